@@ -3,7 +3,7 @@ import { defineConfig, type Options } from 'tsup';
 import { compilerDigest, patchedFengari } from './build/fengari.ts';
 import { luaAsText } from './build/lua-text.ts';
 import { buildScriptRuntime } from './build/script-runtime.ts';
-import { familyContents } from './src/embedded/commands/table.ts';
+import { summarizeFamilies } from './src/embedded/commands/table.ts';
 
 /** What users import, by the names that package.json exports: `tidelock/NAME`, and `tidelock` itself. */
 export const ENTRIES = {
@@ -52,7 +52,7 @@ export const code: Options = {
     __TIDELOCK_VERSION__: JSON.stringify(version),
     __COMPILER_DIGEST__: JSON.stringify(compilerDigest()),
     __SCRIPT_RUNTIME__: JSON.stringify(buildScriptRuntime()),
-    __COMMAND_FAMILIES__: JSON.stringify(JSON.stringify(familyContents())),
+    __COMMAND_FAMILIES__: JSON.stringify(JSON.stringify(summarizeFamilies())),
   },
   esbuildOptions: (options, { format }) => {
     // Comments and blanks are a third of what a process would parse at its start; names stay, for stack traces.

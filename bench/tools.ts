@@ -10,7 +10,7 @@ import { tmpdir } from 'node:os';
 import { basename, join, relative } from 'node:path';
 import { readExpanded } from '../src/embedded/scripting/include/expand.ts';
 import { isRedisScript } from '../src/script-tools/project/check/redis-lua.ts';
-import { EXCLUDED_GLOBS, findFiles } from '../src/script-tools/project/file/find-files.ts';
+import { DEFAULT_EXCLUDED_GLOBS, findFiles } from '../src/script-tools/project/file/find-files.ts';
 import { readText } from '../src/script-tools/project/file/read-text.ts';
 import { repositoriesIn } from '../test/script-tools/lint/corpus/repository.ts';
 import { TOKEN_BUCKET } from './part/script-source.ts';
@@ -92,7 +92,10 @@ async function luaSources(root: string): Promise<Source[]> {
 
 /** Returns the TypeScript files that lint reads, which excludes tests and build output. */
 function typeScriptSources(root: string): Source[] {
-  return findFiles(['**/*.ts'], { root, exclude: EXCLUDED_GLOBS }).map((file) => ({ root, paths: [file] }));
+  return findFiles(['**/*.ts'], { root, exclude: DEFAULT_EXCLUDED_GLOBS }).map((file) => ({
+    root,
+    paths: [file],
+  }));
 }
 
 /**

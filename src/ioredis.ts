@@ -18,7 +18,7 @@ export type * from 'ioredis';
 export { type ExtraOptions, servers };
 
 const installedIoredis = loadInstalled('ioredis') as typeof ioredis;
-const embedded = createRoutedIoredis(installedIoredis, servers.router, { servers });
+const routedIoredis = createRoutedIoredis(installedIoredis, servers.router, { servers });
 
 /**
  * The `Redis` class of ioredis, connected to an embedded server. It accepts the usual options, and also
@@ -35,7 +35,7 @@ const embedded = createRoutedIoredis(installedIoredis, servers.router, { servers
 export const Redis: typeof ioredis.Redis &
   (new (
     options: ioredis.RedisOptions & ExtraOptions,
-  ) => ioredis.Redis) = embedded.Redis;
+  ) => ioredis.Redis) = routedIoredis.Redis;
 /** An ioredis client. */
 export type Redis = ioredis.Redis;
 /**
@@ -50,7 +50,7 @@ export type Redis = ioredis.Redis;
  * await cluster.set('greeting', 'hello');
  * ```
  */
-export const Cluster = embedded.Cluster;
+export const Cluster = routedIoredis.Cluster;
 /** An ioredis cluster client. */
 export type Cluster = ioredis.Cluster;
 

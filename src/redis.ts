@@ -21,7 +21,7 @@ export { servers };
 // version.
 const installedRedis = loadInstalled('redis', '0') as typeof redis;
 hookSockets();
-const embedded = createRoutedNodeRedis(installedRedis, servers.router);
+const embeddedRedis = createRoutedNodeRedis(installedRedis, servers.router);
 
 /**
  * Creates a node-redis client that connects to an embedded server. It accepts the usual options.
@@ -35,19 +35,19 @@ const embedded = createRoutedNodeRedis(installedRedis, servers.router);
  * await redis.set('greeting', 'hello');
  * ```
  */
-export const createClient = embedded.createClient;
+export const createClient = embeddedRedis.createClient;
 /** Creates a pool of node-redis clients that connect to an embedded server. Requires node-redis 5 or later. */
-export const createClientPool = embedded.createClientPool;
+export const createClientPool = embeddedRedis.createClientPool;
 /**
  * Creates a node-redis cluster client. It connects to an embedded single-node cluster, or to `servers.cluster` if you
  * have set that.
  */
-export const createCluster = embedded.createCluster;
+export const createCluster = embeddedRedis.createCluster;
 /**
  * Creates a node-redis Sentinel client. It connects to an embedded server named after the master, or to
  * `servers.replicaSet` if you have set that. Requires node-redis 5 or later.
  */
-export const createSentinel = embedded.createSentinel;
+export const createSentinel = embeddedRedis.createSentinel;
 
 /**
  * Re-exported unchanged from your installed node-redis (4, 5 or 6). An export that your version lacks is `undefined`.
@@ -146,6 +146,6 @@ export const {
 } = installedRedis as typeof redis & Record<string, unknown>;
 
 /** The whole module as one object, for `import redis from 'redis'`. */
-export default { ...installedRedis, ...embedded, servers } as typeof redis & {
+export default { ...installedRedis, ...embeddedRedis, servers } as typeof redis & {
   readonly servers: typeof servers;
 };

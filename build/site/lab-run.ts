@@ -5,7 +5,7 @@ import { joinBlocks } from '../../docs/generator/markdown.ts';
 import { openLibrary } from '../../src/cli/lab/installed-library.ts';
 import { judge } from '../../src/test-tools/lab/check/check-run.ts';
 import { LEFT_GUTTER, RIGHT_PADDING, WIDTH } from '../../src/test-tools/lab/picture/layout.ts';
-import { buildScene } from '../../src/test-tools/lab/picture/scene/scene.ts';
+import { buildPictureModel } from '../../src/test-tools/lab/picture/scene/scene.ts';
 import { renderSvg } from '../../src/test-tools/lab/picture/svg.ts';
 import { readToken } from '../../src/test-tools/lab/search/replay-token.ts';
 import { repeat } from '../../src/test-tools/lab/search/search.ts';
@@ -21,7 +21,7 @@ export async function renderLabRun(): Promise<{ readonly page: string; readonly 
   const replay = readToken(token);
   const history = await repeat(openLibrary(replay.library), replay);
   const verdict = judge(history);
-  const scene = buildScene(history, verdict);
+  const scene = buildPictureModel(history, verdict);
   const percentAt = (us: number): number =>
     Math.round(
       (10_000 * (LEFT_GUTTER + (us / scene.untilUs) * (WIDTH - LEFT_GUTTER - RIGHT_PADDING))) / WIDTH,

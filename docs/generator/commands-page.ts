@@ -7,7 +7,7 @@ import { fileURLToPath } from 'node:url';
 import { commandTable } from '../../src/embedded/commands/table.ts';
 import { type IntroducedIn, includesFeature } from '../../src/embedded/compat/release.ts';
 import type { Command } from '../../src/embedded/core/command/command.ts';
-import { type Argument, readSyntax } from '../../src/embedded/core/command/syntax.ts';
+import { type Argument, parseSyntax } from '../../src/embedded/core/command/syntax.ts';
 import { DIFFERENCES, GENERAL_DIFFERENCES, INTRODUCTION } from './command-difference.ts';
 import { generatedNotice, joinBlocks, table } from './markdown.ts';
 
@@ -85,7 +85,7 @@ function optionsRow(command: Command | undefined, known: readonly string[]): rea
 /** Lists the newer subcommands and options by version, such as `Added in 7.2: SETINFO, KILL with MAXAGE.` */
 function additions(command: Command, known: readonly string[]): readonly string[] {
   const optionsOf = (row: Command, subcommand: string) =>
-    laterOptions(readSyntax(row)).map(({ token, name, ...origin }) => ({
+    laterOptions(parseSyntax(row)).map(({ token, name, ...origin }) => ({
       since: versionsOf(origin),
       subcommand,
       word: `\`${token ?? name}\``,

@@ -9,7 +9,7 @@ import { process } from './platform/node.ts';
 /** ENOTEMPTY is included because a deleted file can stay in its directory until the last program has closed it. */
 const BUSY_CODES = ['EPERM', 'EBUSY', 'EACCES', 'ENOTEMPTY'];
 /** The delay doubles from 1 ms up to this, so all retries take two seconds. */
-const MAX_DELAY_MS = 1_024;
+const MAX_RETRY_DELAY_MS = 1_024;
 
 /** Whether an error may only mean that the file is open elsewhere. Always false on other systems than Windows. */
 export function isBusy(error: unknown): boolean {
@@ -22,7 +22,7 @@ export function retryWhileBusy<Result>(operation: () => Result): Result {
     try {
       return operation();
     } catch (error) {
-      if (!isBusy(error) || delayMs > MAX_DELAY_MS) throw error;
+      if (!isBusy(error) || delayMs > MAX_RETRY_DELAY_MS) throw error;
     }
     sleepSync(delayMs);
   }
@@ -33,7 +33,7 @@ export async function retryWhileBusyAsync<Result>(operation: () => Promise<Resul
     try {
       return await operation();
     } catch (error) {
-      if (!isBusy(error) || delayMs > MAX_DELAY_MS) throw error;
+      if (!isBusy(error) || delayMs > MAX_RETRY_DELAY_MS) throw error;
     }
     await new Promise((resolve) => realSetTimeout(resolve, delayMs));
   }

@@ -4,19 +4,19 @@
  */
 
 // biome-ignore lint/suspicious/noExplicitAny: released programs use its members, whose classes must not be published
-type Internal = any;
+type OpaqueInternalType = any;
 
 export interface DeprecatedCoreMember {
   /** @deprecated This is internal to tidelock, and may change in any release. */
-  readonly core: Internal;
+  readonly core: OpaqueInternalType;
 }
 
 export interface DeprecatedLocalMember {
   /** @deprecated This is internal to tidelock, and may change in any release. */
-  readonly local: Internal;
+  readonly local: OpaqueInternalType;
 }
 
 export interface DeprecatedMonitorMember {
   /** @deprecated This is internal to tidelock, and may change in any release. */
-  readonly monitor: Internal;
+  readonly monitor: OpaqueInternalType;
 }

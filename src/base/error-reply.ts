@@ -7,7 +7,7 @@ import { ErrorReply } from './reply.ts';
 import type { ServerVersion } from './version.ts';
 
 export const WRONG_TYPE = new ErrorReply('WRONGTYPE Operation against a key holding the wrong kind of value');
-export const SYNTAX = new ErrorReply('ERR syntax error');
+export const SYNTAX_ERROR = new ErrorReply('ERR syntax error');
 export const NOT_INTEGER = new ErrorReply('ERR value is not an integer or out of range');
 export const NOT_FLOAT = new ErrorReply('ERR value is not a valid float');
 export const OUT_OF_RANGE = new ErrorReply('ERR index out of range');
@@ -57,21 +57,21 @@ export function unknownCommand(name: ByteString, args: readonly ByteString[]): E
     shown += `'${untilNul(arg).slice(0, MAX_QUOTED_LENGTH - shown.length)}' `;
   }
   return new ErrorReply(
-    `ERR unknown command '${oneLine(untilNul(name).slice(0, MAX_QUOTED_LENGTH))}', with args beginning with: ${oneLine(shown)}`,
+    `ERR unknown command '${replaceLineBreaks(untilNul(name).slice(0, MAX_QUOTED_LENGTH))}', with args beginning with: ${replaceLineBreaks(shown)}`,
   );
 }
 
 /** The error for an unknown subcommand of a container such as CONFIG. */
 export function unknownSubcommand(container: string, given: ByteString): ErrorReply {
   return new ErrorReply(
-    `ERR unknown subcommand '${oneLine(untilNul(given).slice(0, MAX_QUOTED_LENGTH))}'. Try ${container.toUpperCase()} HELP.`,
+    `ERR unknown subcommand '${replaceLineBreaks(untilNul(given).slice(0, MAX_QUOTED_LENGTH))}'. Try ${container.toUpperCase()} HELP.`,
   );
 }
 
 /** The error for a subcommand that was called with the wrong arguments. */
 export function subcommandSyntaxError(container: string, given: ByteString): ErrorReply {
   return new ErrorReply(
-    `ERR unknown subcommand or wrong number of arguments for '${oneLine(untilNul(given).slice(0, MAX_QUOTED_LENGTH))}'. Try ${container.toUpperCase()} HELP.`,
+    `ERR unknown subcommand or wrong number of arguments for '${replaceLineBreaks(untilNul(given).slice(0, MAX_QUOTED_LENGTH))}'. Try ${container.toUpperCase()} HELP.`,
   );
 }
 
@@ -82,6 +82,6 @@ export function untilNul(value: string): string {
 }
 
 /** Replaces CR and LF with spaces, because a RESP error must fit on one line. */
-export function oneLine(text: string): string {
+export function replaceLineBreaks(text: string): string {
   return text.replace(/[\r\n]/g, ' ');
 }

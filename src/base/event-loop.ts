@@ -10,23 +10,23 @@ import { process, timers } from './platform/node.ts';
  * installed. Jest, Vitest and Sinon all use @sinonjs/fake-timers, where each fake has a `clock` property that stores
  * the original as `_name`.
  */
-function unfaked<Value extends object>(value: Value, name: string): Value {
+function getUnfakedOriginal<Value extends object>(value: Value, name: string): Value {
   const { clock } = value as { readonly clock?: Readonly<Record<string, unknown>> };
   return ((typeof clock === 'object' && clock?.[`_${name}`]) || value) as Value;
 }
 
-const RealDate = unfaked(Date, 'Date');
+const RealDate = getUnfakedOriginal(Date, 'Date');
 
 /** The real `setTimeout`, unaffected by fake timers. */
-export const realSetTimeout = unfaked(timers.setTimeout, 'setTimeout');
+export const realSetTimeout = getUnfakedOriginal(timers.setTimeout, 'setTimeout');
 /** The real `clearTimeout`, unaffected by fake timers. */
-export const realClearTimeout = unfaked(timers.clearTimeout, 'clearTimeout');
+export const realClearTimeout = getUnfakedOriginal(timers.clearTimeout, 'clearTimeout');
 /** The real `setImmediate`: runs a callback in a later turn of the event loop. */
-export const realSetImmediate = unfaked(timers.setImmediate, 'setImmediate');
+export const realSetImmediate = getUnfakedOriginal(timers.setImmediate, 'setImmediate');
 /** The real `process.nextTick`: runs a callback after the current code, before the event loop continues. */
-export const nextTick = unfaked(process.nextTick, 'nextTick');
+export const nextTick = getUnfakedOriginal(process.nextTick, 'nextTick');
 /** The real `queueMicrotask`, unaffected by fake timers. */
-export const realQueueMicrotask = unfaked(queueMicrotask, 'queueMicrotask');
+export const realQueueMicrotask = getUnfakedOriginal(queueMicrotask, 'queueMicrotask');
 /**
  * The clock of an application run by `tidelock debug`, which stops while a script is paused in the debugger.
  * cli/debug/application/pausable-clock.ts installs it before any module loads. It is passed here as a property of
@@ -44,7 +44,7 @@ const { steadyClock } = realSetTimeout as { readonly steadyClock?: PausableClock
 steadyClock?.enter(globalThis);
 
 /** The real `Date.now`, unaffected by fake timers. */
-export const dateNow = steadyClock?.dateNow ?? RealDate.now;
+export const realDateNow = steadyClock?.dateNow ?? RealDate.now;
 
 /** Call this after the thread was paused in a debugger, to hide the pause from the application. */
 export function hideElapsedTime(ms: number): void {
@@ -54,7 +54,7 @@ export function hideElapsedTime(ms: number): void {
 /**
  * The real `process.hrtime`, used because `performance` takes 1 ms to load. It stops while the machine is suspended.
  */
-export const hrtime = unfaked(process.hrtime, 'hrtime');
+export const hrtime = getUnfakedOriginal(process.hrtime, 'hrtime');
 
 /** Blocks the thread, including its event loop. `ms` may be less than one millisecond. */
 export function sleepSync(ms: number): void {
@@ -62,7 +62,7 @@ export function sleepSync(ms: number): void {
 }
 
 /** The real `setInterval`, unaffected by fake timers. */
-export const realSetInterval = unfaked(timers.setInterval, 'setInterval');
+export const realSetInterval = getUnfakedOriginal(timers.setInterval, 'setInterval');
 /** The longest interval that Node accepts. */
 const MAX_INTERVAL_MS = 2 ** 31 - 1;
 
@@ -71,7 +71,7 @@ export class KeepAlive {
   #interval: NodeJS.Timeout | undefined;
   #isOn = false;
 
-  set(isOn: boolean): void {
+  setEnabled(isOn: boolean): void {
     if (isOn === this.#isOn) return;
     this.#isOn = isOn;
     if (!isOn) this.#interval?.unref();
@@ -80,7 +80,7 @@ export class KeepAlive {
   }
 
   /** Disables the keep-alive and releases its timer. */
-  end(): void {
+  dispose(): void {
     this.#isOn = false;
     realClearTimeout(this.#interval);
     this.#interval = undefined;

@@ -1,7 +1,7 @@
 /** The suffix that typed functions add to the names of a library and its functions: `shop` becomes `shop__1a2b3c4d5e6f`. */
 
 /** The number of hexadecimal digits of the source's hash that identify a version. */
-export const VERSION_DIGITS = 12;
+export const VERSION_HASH_DIGITS = 12;
 
 const VERSION_SUFFIX_PATTERN = /__[0-9a-f]{12}$/;
 

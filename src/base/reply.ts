@@ -105,7 +105,7 @@ export class BigNumber {
 }
 
 /** Several replies to one command, sent one after another. An empty sequence sends nothing. */
-export class Sequence {
+export class ReplySequence {
   readonly kind = 'sequence';
   readonly replies: readonly Reply[];
   constructor(replies: readonly Reply[]) {
@@ -114,7 +114,7 @@ export class Sequence {
 }
 
 /** A reply with RESP3 attributes (key-value pairs in a flat array). RESP2 omits the attributes. */
-export class Attributed {
+export class AttributedReply {
   readonly kind = 'attributed';
   readonly attributes: readonly Reply[];
   readonly reply: Reply;
@@ -151,8 +151,8 @@ export type Reply =
   | Push
   | Verbatim
   | BigNumber
-  | Sequence
-  | Attributed
+  | ReplySequence
+  | AttributedReply
   | NullArray
   | readonly Reply[];
 
@@ -166,5 +166,5 @@ export const OK = new Status(bytes('OK'));
 export const PONG = new Status(bytes('PONG'));
 export const QUEUED = new Status(bytes('QUEUED'));
 export const NULL_ARRAY = new NullArray();
-export const NO_REPLY = new Sequence([]);
+export const NO_REPLY = new ReplySequence([]);
 export const EMPTY_ARRAY: readonly Reply[] = Object.freeze([]);

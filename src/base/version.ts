@@ -21,6 +21,6 @@ export function serverVersion(product: ServerVersion['product'], version: string
 }
 
 /** Packs a version into a number, with one byte each for major, minor and patch. */
-export function versionNumber(version: string): number {
+export function packVersion(version: string): number {
   return version.split('.').reduce((number, part) => number * 256 + Number(part), 0);
 }

@@ -3,12 +3,12 @@
  * and follows changes to the system time. The steady (monotonic) clock, which stops while the machine is suspended,
  * only provides the fraction of a millisecond.
  */
-const MAX_FRACTION_MS = 0.999;
+const MAX_SUBMILLISECOND_MS = 0.999;
 /**
  * Minimum length of a wall clock millisecond as measured by the steady clock, which may run at a slightly different
  * rate.
  */
-const MIN_TICK_MS = 0.95;
+const MIN_WALL_CLOCK_TICK_MS = 0.95;
 
 export class WallClock {
   readonly #wallMs: () => number;
@@ -33,7 +33,7 @@ export class WallClock {
     const steady = this.#steadyMs();
     if (steady >= this.#skipReadsUntilMs) this.#readWallClock(steady);
     const ms = this.#lastWallMs;
-    const part = Math.min(Math.max(steady + this.#offsetMs - ms, 0), MAX_FRACTION_MS);
+    const part = Math.min(Math.max(steady + this.#offsetMs - ms, 0), MAX_SUBMILLISECOND_MS);
     this.#offsetMs = ms + part - steady;
     return ms * 1000 + Math.floor(part * 1000);
   }
@@ -45,7 +45,7 @@ export class WallClock {
    */
   #readWallClock(steady: number): void {
     const ms = this.#wallMs();
-    if (ms !== this.#lastWallMs) this.#skipReadsUntilMs = this.#lastReadAtMs + MIN_TICK_MS;
+    if (ms !== this.#lastWallMs) this.#skipReadsUntilMs = this.#lastReadAtMs + MIN_WALL_CLOCK_TICK_MS;
     this.#lastWallMs = ms;
     this.#lastReadAtMs = steady;
   }

@@ -3,7 +3,7 @@
  * simulations can control them. test/tidy.test.ts forbids Date.now, Math.random and setTimeout elsewhere.
  */
 
-import { dateNow, hrtime, realClearTimeout, realSetImmediate, realSetTimeout } from './event-loop.ts';
+import { hrtime, realClearTimeout, realDateNow, realSetImmediate, realSetTimeout } from './event-loop.ts';
 import { crypto } from './platform/node.ts';
 import { WallClock } from './wall-clock.ts';
 
@@ -67,10 +67,10 @@ class RealTimer implements Timer {
 
 /** Real time and real random numbers, even if a test has installed fake timers. */
 export class RealWorld implements World {
-  readonly #clock = new WallClock(dateNow, () => this.monotonicMs());
+  readonly #clock = new WallClock(realDateNow, () => this.monotonicMs());
 
   nowMs(): number {
-    return dateNow();
+    return realDateNow();
   }
 
   nowMicros(): number {

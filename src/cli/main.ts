@@ -4,7 +4,7 @@ import { retainPackageFiles } from '../base/package-files.ts';
 import { runLauncher } from './lock/job/launcher.ts';
 import { runWatchdog } from './lock/job/watchdog-process.ts';
 import { createProgram } from './program.ts';
-import { fail, handleClosedOutput } from './terminal/output.ts';
+import { handleClosedOutput, reportFatalError } from './terminal/output.ts';
 
 const subcommandName = process.argv[2] ?? '';
 const isServer = ['serve', 'cluster', 'sentinel', 'play'].includes(subcommandName);
@@ -13,7 +13,7 @@ handleClosedOutput({ isServer });
 // `tidelock lock` starts its watchdog and its launcher as copies of this program.
 if (subcommandName === 'lock-watchdog' && process.send !== undefined) runWatchdog();
 else if (subcommandName === 'lock-launcher' && process.platform === 'win32')
-  runLauncher(process.argv.slice(3)).catch(fail);
+  runLauncher(process.argv.slice(3)).catch(reportFatalError);
 // VS Code starts programs with `node -e 'require(…)'`, for which commander would otherwise guess a different argv
 // layout.
-else createProgram(subcommandName).parseAsync(process.argv, { from: 'node' }).catch(fail);
+else createProgram(subcommandName).parseAsync(process.argv, { from: 'node' }).catch(reportFatalError);

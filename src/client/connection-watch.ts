@@ -41,7 +41,7 @@ class ConnectionWatch {
   lastError: Error | undefined;
   readonly reconnectListeners = new WeakListeners();
   readonly endListeners = new WeakListeners();
-  readonly lastSeen: NonNullable<Instance['lastSeen']> = new Map();
+  readonly lastSeenRestartRecords: NonNullable<Instance['lastSeenRestartRecords']> = new Map();
   /** When the locks last made the client reconnect because it was on a replica. */
   replicaReconnectAtMs = Number.NEGATIVE_INFINITY;
   #isDisconnected = false;
@@ -77,7 +77,7 @@ class ConnectionWatch {
 /** One watch per client, however many Redlock objects use it, because Node warns of a leak above ten listeners. */
 const watchesByClient = new WeakMap<object, ConnectionWatch>();
 
-export function watchOf(client: Emitter): ConnectionWatch {
+export function connectionWatchOf(client: Emitter): ConnectionWatch {
   const watch = watchesByClient.get(client) ?? new ConnectionWatch(client);
   watchesByClient.set(client, watch);
   return watch;

@@ -37,7 +37,7 @@ export function commandClassOf(client: object): CommandClass | undefined {
 export type EvalshaFactory = (sha1: string, keys: readonly string[], args: readonly string[]) => object;
 
 const COMMAND_NAME = 'evalsha';
-const ENCODED_COMMAND_NAME = separatorOf(COMMAND_NAME.length) + COMMAND_NAME;
+const ENCODED_COMMAND_NAME = encodeBulkHeader(COMMAND_NAME.length) + COMMAND_NAME;
 const COMMAND_OPTIONS = { replyEncoding: 'utf8' } as const;
 const NO_ARGUMENTS: readonly string[] = [];
 
@@ -45,7 +45,7 @@ const NO_ARGUMENTS: readonly string[] = [];
 interface EncodedRequest {
   readonly sha1: string;
   readonly keys: readonly string[];
-  readonly args: readonly string[];
+  readonly scriptArgs: readonly string[];
   readonly commandArgs: readonly string[];
   readonly resp: string;
 }
@@ -94,8 +94,8 @@ function createCachingFactory(Command: CommandClass): EvalshaFactory {
   // Cache the last two requests, because lock and release requests alternate.
   let before: EncodedRequest | undefined;
   return (sha1, keys, args) => {
-    if (last === undefined || last.args !== args || last.keys !== keys || last.sha1 !== sha1) {
-      const again = before?.args === args && before.keys === keys && before.sha1 === sha1;
+    if (last === undefined || last.scriptArgs !== args || last.keys !== keys || last.sha1 !== sha1) {
+      const again = before?.scriptArgs === args && before.keys === keys && before.sha1 === sha1;
       [last, before] = [again ? before : encodeRequest(sha1, keys, args), last];
     }
     return new Evalsha(last as EncodedRequest);
@@ -106,24 +106,24 @@ function createCachingFactory(Command: CommandClass): EvalshaFactory {
  * Encodes a request as the client does, into a string that is later written as UTF-8. (The encoder in src/embedded/wire works on
  * bytes instead.)
  */
-function encodeRequest(sha1: string, keys: readonly string[], args: readonly string[]): EncodedRequest {
+function encodeRequest(sha1: string, keys: readonly string[], scriptArgs: readonly string[]): EncodedRequest {
   // Indexed loops are faster than `concat`, which calls into V8's runtime.
-  const commandArgs = new Array<string>(2 + keys.length + args.length);
+  const commandArgs = new Array<string>(2 + keys.length + scriptArgs.length);
   commandArgs[0] = sha1;
   commandArgs[1] = String(keys.length);
   for (let i = 0; i < keys.length; i++) commandArgs[2 + i] = keys[i] as string;
-  for (let i = 0; i < args.length; i++) commandArgs[2 + keys.length + i] = args[i] as string;
+  for (let i = 0; i < scriptArgs.length; i++) commandArgs[2 + keys.length + i] = scriptArgs[i] as string;
   let resp = encodeArguments(commandArgs, false);
   // RESP lengths are in bytes. Nearly all requests are ASCII, so use the string lengths first, and only encode again
   // with byte lengths if the result contains other characters.
   if (Buffer.byteLength(resp) > resp.length) resp = encodeArguments(commandArgs, true);
-  return { sha1, keys, args, commandArgs, resp };
+  return { sha1, keys, scriptArgs, commandArgs, resp };
 }
 
 /** The text between two words, by the length of the second. */
-const SEPARATOR_BY_LENGTH = Array.from({ length: 256 }, (_, length) => separatorOf(length));
+const BULK_HEADER_BY_LENGTH = Array.from({ length: 256 }, (_, length) => encodeBulkHeader(length));
 
-function separatorOf(length: number): string {
+function encodeBulkHeader(length: number): string {
   return `\r\n$${length}\r\n`;
 }
 
@@ -135,7 +135,9 @@ function encodeArguments(args: readonly string[], countsBytes: boolean): string 
     const arg = args[i] as string;
     const length = countsBytes ? Buffer.byteLength(arg) : arg.length;
     parts[2 * i + 1] =
-      length < SEPARATOR_BY_LENGTH.length ? (SEPARATOR_BY_LENGTH[length] as string) : separatorOf(length);
+      length < BULK_HEADER_BY_LENGTH.length
+        ? (BULK_HEADER_BY_LENGTH[length] as string)
+        : encodeBulkHeader(length);
     parts[2 * i + 2] = arg;
   }
   parts[2 * args.length + 1] = '\r\n';

@@ -108,5 +108,5 @@ export interface Instance {
    * a server that has lost its data from a new one.
    * @internal
    */
-  readonly lastSeen?: Map<string, { readonly id: string; readonly since: string }>;
+  readonly lastSeenRestartRecords?: Map<string, { readonly id: string; readonly since: string }>;
 }

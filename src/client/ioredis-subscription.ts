@@ -42,7 +42,7 @@ interface SubscribingClient {
 }
 
 /** Options for the duplicate: they turn off automatic reconnection, and anything else that would alter our commands. */
-const DUPLICATE_OPTIONS = {
+const DUPLICATE_CLIENT_OPTIONS = {
   autoResendUnfulfilledCommands: false,
   autoResubscribe: false,
   commandTimeout: undefined,
@@ -57,19 +57,19 @@ const DUPLICATE_OPTIONS = {
   socketTimeout: undefined,
 };
 
-const ANY_SERVER = '';
+const DEFAULT_SERVER_KEY = '';
 
 export function singleSubscriptionSource(client: DuplicableClient): SubscriptionSource {
   return {
     resolveChannelName: async (channel) => (client.options?.keyPrefix ?? '') + channel,
-    serverOfChannel: () => ANY_SERVER,
+    serverOfChannel: () => DEFAULT_SERVER_KEY,
     open: (_, owner) => openSubscriberConnection(client, owner, false),
   };
 }
 
 /** Subscribes at the master of the channel's slot, because sharded pub/sub messages are delivered within that shard. */
 export function clusterSubscriptionSource(cluster: IoredisCluster): SubscriptionSource {
-  const serverOfChannel = (channel: string) => cluster.slots?.[slotOf(channel)]?.[0] ?? ANY_SERVER;
+  const serverOfChannel = (channel: string) => cluster.slots?.[slotOf(channel)]?.[0] ?? DEFAULT_SERVER_KEY;
   return {
     resolveChannelName: createChannelPrefixer((script, key) => cluster.eval(script, 1, key)),
     serverOfChannel,
@@ -94,7 +94,7 @@ export async function openProbeConnection(
 }
 
 function duplicateUntilAborted(client: DuplicableClient, signal: AbortSignal): SubscribingClient {
-  const connection = client.duplicate(DUPLICATE_OPTIONS);
+  const connection = client.duplicate(DUPLICATE_CLIENT_OPTIONS);
   closeOnAbort(signal, () => {
     // Disconnecting a connection that has already ended would start a timer that keeps the process alive for 2 s.
     if (connection.status !== 'end') connection.disconnect();

@@ -4,7 +4,7 @@
  */
 
 import { createServerQueries } from './appendfsync.ts';
-import { watchOf } from './connection-watch.ts';
+import { connectionWatchOf } from './connection-watch.ts';
 import { guardDirectCommands, type Send } from './direct-command.ts';
 import { type CommandSender, commandClassOf, evalshaFactoryFor } from './evalsha-command.ts';
 import type { Instance, Script } from './instance.ts';
@@ -97,7 +97,7 @@ export function ioredisInstance(client: EvalClient, name: string): Instance {
  * client would otherwise stay there. A client is left alone if it wouldn't reconnect, or would reject commands meanwhile.
  */
 function reconnectFromReplica(client: IoredisClient, nowMs: number): void {
-  const watch = watchOf(client);
+  const watch = connectionWatchOf(client);
   if (
     client.status !== 'ready' ||
     Math.abs(nowMs - watch.replicaReconnectAtMs) < REPLICA_RECONNECT_INTERVAL_MS

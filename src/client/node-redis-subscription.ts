@@ -56,7 +56,7 @@ interface SubscribingClient {
  * Options for the duplicated client that subscribes. They turn off any of the user's options that would alter
  * tidelock's commands. Reconnection is turned off separately, in SOCKET_OVERRIDES.
  */
-const DUPLICATE_OPTIONS = {
+const DUPLICATE_CLIENT_OPTIONS = {
   clientSideCache: undefined,
   commandsQueueMaxLength: undefined,
   disableOfflineQueue: false,
@@ -70,7 +70,7 @@ const NO_RECONNECT_ERROR = new Error('the client must not renew a lost subscript
 const SOCKET_OVERRIDES = { reconnectStrategy: () => NO_RECONNECT_ERROR, socketTimeout: undefined };
 
 type ResolveChannelName = SubscriptionSource['resolveChannelName'];
-const ANY_SERVER = '';
+const DEFAULT_SERVER_KEY = '';
 
 export function singleSubscriptionSource(
   client: SingleClient,
@@ -78,7 +78,7 @@ export function singleSubscriptionSource(
 ): SubscriptionSource {
   return {
     resolveChannelName,
-    serverOfChannel: () => ANY_SERVER,
+    serverOfChannel: () => DEFAULT_SERVER_KEY,
     open: (_, owner) => openSubscriberConnection(duplicateOf(client), owner, false),
   };
 }
@@ -89,7 +89,7 @@ export function poolSubscriptionSource(
 ): SubscriptionSource {
   return {
     resolveChannelName,
-    serverOfChannel: () => ANY_SERVER,
+    serverOfChannel: () => DEFAULT_SERVER_KEY,
     open: async (_, owner) => openSubscriberConnection(await pool.execute(duplicateOf), owner, false),
   };
 }
@@ -104,7 +104,7 @@ export function clusterSubscriptionSource(
     resolveChannelName,
     serverOfChannel: (channel) => {
       const { address, id } = masterOf(channel);
-      return address ?? id ?? ANY_SERVER;
+      return address ?? id ?? DEFAULT_SERVER_KEY;
     },
     open: async (channel, owner) => {
       const master = masterOf(channel);
@@ -122,7 +122,7 @@ export function sentinelSubscriptionSource(
 ): SubscriptionSource {
   return {
     resolveChannelName,
-    serverOfChannel: () => ANY_SERVER,
+    serverOfChannel: () => DEFAULT_SERVER_KEY,
     open: async (_, owner) => {
       const duplicate = sentinel.duplicate({ masterPoolSize: 1, replicaPoolSize: 0, reserveClient: false });
       const connection = await openSubscriberConnection(duplicate, owner, false);
@@ -150,7 +150,7 @@ export async function openProbeConnection(
 
 function duplicateOf(client: SingleClient): SubscribingClient {
   return client.duplicate({
-    ...DUPLICATE_OPTIONS,
+    ...DUPLICATE_CLIENT_OPTIONS,
     socket: { ...client.options?.socket, ...SOCKET_OVERRIDES },
   });
 }

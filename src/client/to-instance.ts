@@ -2,7 +2,7 @@
  * Adapts any supported client to `Instance`. Clients are recognised by their methods, so that no client library has to
  * be imported.
  */
-import { type Emitter, watchOf } from './connection-watch.ts';
+import { connectionWatchOf, type Emitter } from './connection-watch.ts';
 import { type EmbeddedEngine, engineInstance } from './engine.ts';
 import type { Instance } from './instance.ts';
 import { type EvalClient, ioredisInstance, sentinelGroupOf } from './ioredis.ts';
@@ -93,12 +93,12 @@ function createFailingEvaluate(): Instance['evaluate'] {
 
 function withConnectionWatch(client: object, instance: Instance): Instance {
   if (!hasMethod(client, 'on')) return instance;
-  const watch = watchOf(client as Emitter);
+  const watch = connectionWatchOf(client as Emitter);
   // Close the subscriber connection when the user's client quits, or it would keep the process alive.
   if (instance.close !== undefined) watch.endListeners.add(instance.close);
   return {
     ...instance,
-    lastSeen: watch.lastSeen,
+    lastSeenRestartRecords: watch.lastSeenRestartRecords,
     connectionError: () => watch.lastError,
     onReconnect: (listener) => watch.reconnectListeners.add(listener),
   };

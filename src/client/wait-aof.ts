@@ -79,7 +79,7 @@ async function waitAof({ send }: AofConnection, timeoutMs: number): Promise<unkn
  */
 async function checkWaitAofIsReliable({ send }: AofConnection): Promise<Error | undefined> {
   try {
-    if (waitsForFsync(String(await send(['INFO', 'server'])))) return undefined;
+    if (waitAofWaitsForFsync(String(await send(['INFO', 'server'])))) return undefined;
     const policy = parseConfigReply(await send(['CONFIG', 'GET', 'appendfsync'])).get('appendfsync');
     if (policy === 'always') return undefined;
     return new Error(
@@ -100,7 +100,7 @@ async function checkWaitAofIsReliable({ send }: AofConnection): Promise<Error | 
  * Whether this server version's WAITAOF waits for the fsync under every policy. Redis 7.2 and Valkey 7.2 do, Redis 7.4
  * doesn't, and Redis 8.0 does again. tidelock's own engine reports version 7.0, and waits.
  */
-function waitsForFsync(info: string): boolean {
+function waitAofWaitsForFsync(info: string): boolean {
   const [major = 0, minor = 0] =
     parseServerVersion(info, 'valkey') ?? parseServerVersion(info, 'redis') ?? [];
   const isValkey = parseServerVersion(info, 'valkey') !== undefined;

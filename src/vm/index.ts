@@ -35,36 +35,36 @@ export {
   type DualFormBuiltin,
   type Library,
   type LuaHost,
-  returnsNumber,
-  returnsOneValue,
-  returnsString,
+  markReturnsNumber as returnsNumber,
+  markReturnsOneValue as returnsOneValue,
+  markReturnsString as returnsString,
 } from './runtime/builtin.ts';
 export { detachSubstring, mapBytes } from './runtime/long-string.ts';
 export {
+  computeLayout as layoutOf,
   createArrayTable,
   createSingleFieldTable,
-  type Layout,
-  layoutOf,
+  type HashPartLayout as Layout,
 } from './value/constructor-layout.ts';
 export {
   arrayPartSizeFor,
   preallocatesArrays,
-  setValkeyTables,
+  setUsesValkeyTables as setValkeyTables,
   sizeAfterAppends,
   withValkeyTables,
 } from './value/hash.ts';
 export { numberToString, stringToNumber, toNumber, truncate } from './value/number.ts';
 export {
   Coroutine,
-  first,
+  firstResult as first,
   isTruthy,
   type LuaFunction,
   type LuaGenerator,
   type LuaResult,
   LuaTable,
   type LuaValue,
-  listOf,
-  NONE,
+  NO_VALUES as NONE,
+  resultsAsArray as listOf,
   typeName,
   Userdata,
 } from './value/value.ts';

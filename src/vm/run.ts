@@ -2,7 +2,7 @@
  * A call of a Lua function that runs in time slices, so that the event loop can do other work in between. Every
  * function runs in its generator form. The VM must not be used for anything else until the run finishes.
  */
-import { enterRecorder, RunAbort } from './error/error.ts';
+import { RunAbort, swapCurrentRecorder } from './error/error.ts';
 import type { State } from './runtime/state.ts';
 import { SLICE_ENDED, type Threads } from './runtime/thread.ts';
 import type { Coroutine, LuaFunction, LuaValue } from './value/value.ts';
@@ -12,13 +12,13 @@ export class LuaRun {
   readonly #threads: Threads;
   readonly #thread: Coroutine;
   readonly #args: readonly LuaValue[];
-  readonly #depth: number;
+  readonly #initialCCallDepth: number;
 
   constructor(state: State, threads: Threads, body: LuaFunction, args: readonly LuaValue[]) {
     this.#state = state;
     this.#threads = threads;
     this.#args = args;
-    this.#depth = state.depth;
+    this.#initialCCallDepth = state.depth;
     state.consStrings.beginRun();
     state.recorder.beginRun();
     state.isResumable = true;
@@ -32,20 +32,20 @@ export class LuaRun {
    * Runs until the VM's `onFuelExhausted` returns 0. Returns the results if the run has finished, otherwise undefined.
    * @throws LuaError if the function fails, or RunAbort if the run was terminated
    */
-  step(): readonly LuaValue[] | undefined {
-    const outer = enterRecorder(this.#state.recorder);
+  runSlice(): readonly LuaValue[] | undefined {
+    const outer = swapCurrentRecorder(this.#state.recorder);
     try {
       const args = this.#thread.isStarted ? undefined : this.#args;
       const step = this.#threads.advance(this.#thread, args);
       if (step === SLICE_ENDED) return undefined;
-      this.#leave();
+      this.#restoreVmState();
       return step;
     } catch (thrown) {
       const error = this.#state.toOutgoingError(thrown);
-      this.#leave();
+      this.#restoreVmState();
       throw error;
     } finally {
-      enterRecorder(outer);
+      swapCurrentRecorder(outer);
     }
   }
 
@@ -54,11 +54,11 @@ export class LuaRun {
     this.#state.pendingAbort = new RunAbort(reason);
   }
 
-  #leave(): void {
+  #restoreVmState(): void {
     const state = this.#state;
     state.isResumable = false;
     state.pendingAbort = undefined;
-    state.depth = this.#depth;
+    state.depth = this.#initialCCallDepth;
     state.nesting = 0;
     state.current = undefined;
     state.at = undefined;

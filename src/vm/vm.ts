@@ -10,7 +10,7 @@ import type { CompileCache } from '../base/script-call.ts';
 import { combineProbes, type Probe } from './code/probe.ts';
 import { OP, opOf, type Proto } from './code/proto.ts';
 import { compileChunk } from './compile/chunk.ts';
-import { enterRecorder, LuaError, type LuaPosition, type RunAbort } from './error/error.ts';
+import { LuaError, type LuaPosition, type RunAbort, swapCurrentRecorder } from './error/error.ts';
 import { type ParseOptions, parse } from './fengari/parser.ts';
 import { InterpretedChunk } from './interpret/chunk.ts';
 import { RecentChunks } from './interpret/recent-chunks.ts';
@@ -41,7 +41,7 @@ const HEAP_BYTES_PER_SOURCE_BYTE = 320;
 
 /** Options for compiling outside a run: no fuel is charged, but the heap must have room. */
 const HOST_PARSE_OPTIONS: ParseOptions = {
-  depth: 0,
+  cCallDepth: 0,
   chargeFuel: (bytes) => checkHeapRoom(bytes * HEAP_BYTES_PER_SOURCE_BYTE),
 };
 
@@ -78,14 +78,14 @@ export class LuaVm {
     this.host = new Host(runtime);
     this.#threads = new Threads(this.#state, runtime.calls);
     const inlined = makeInlinedBuiltins();
-    for (const each of Object.values(inlined)) this.host.builtin(each);
+    for (const each of Object.values(inlined)) this.host.markAsBuiltin(each);
     const yieldBuiltin = makeYield(this.host, this.#threads);
     this.#environment = makeCodeEnvironment(runtime, { ...inlined, yield: yieldBuiltin });
     this.globals.set('_G', this.globals);
     this.#registerBaseLibrary({
       ...baseLibrary(this.host, inlined),
       ...protectedLibrary(this.host),
-      ...loadLibrary(this.host, (source, name) => this.#load(source, name)),
+      ...loadLibrary(this.host, (source, name) => this.#compileForLoadstring(source, name)),
     });
     this.register('coroutine', coroutineLibrary(this.host, this.#threads, yieldBuiltin));
   }
@@ -118,7 +118,7 @@ export class LuaVm {
     return withMemoryErrors(() => {
       const compile = (): Proto => parse(source, chunkName, HOST_PARSE_OPTIONS);
       const proto = cache?.get(`${chunkName.length}:${chunkName}${source}`, compile) ?? compile();
-      return { body: this.#interpret(proto), strings: collectStrings(proto, new Set()) };
+      return { body: this.#createInterpretedClosure(proto), strings: collectStrings(proto, new Set()) };
     });
   }
 
@@ -130,7 +130,7 @@ export class LuaVm {
     withMemoryErrors(() => parse(source, chunkName, HOST_PARSE_OPTIONS));
   }
 
-  #interpret(proto: Proto): LuaFunction {
+  #createInterpretedClosure(proto: Proto): LuaFunction {
     const watched =
       this.loadWatchedChunk?.(proto) ??
       (this.#environment.probe && compileChunk(proto, this.#environment).factoryOf(proto)());
@@ -142,11 +142,11 @@ export class LuaVm {
   }
 
   /** Compiles a chunk for `loadstring`. This happens during a run, so it is charged fuel. */
-  #load(source: string, name: string): LuaFunction {
+  #compileForLoadstring(source: string, name: string): LuaFunction {
     const compile = (): Proto =>
-      parse(source, name, { depth: this.#state.depth, chargeFuel: this.host.chargeCompiling() });
+      parse(source, name, { cCallDepth: this.#state.depth, chargeFuel: this.host.beginCompileCharge() });
     if (this.loadWatchedChunk !== undefined || this.#environment.probe !== undefined)
-      return this.#interpret(compile());
+      return this.#createInterpretedClosure(compile());
     return this.#recentChunks.get(source, name, () => this.#chunkOf(compile())).mainClosure;
   }
 
@@ -164,7 +164,7 @@ export class LuaVm {
     const { at, depth, current, nesting } = state;
     state.consStrings.beginRun();
     state.recorder.beginRun();
-    const outer = enterRecorder(state.recorder);
+    const outer = swapCurrentRecorder(state.recorder);
     try {
       const compiled = typeof callee === 'function' ? callee.compiled : undefined;
       return this.host.runtime.calls.fromOutside(compiled ?? callee, args);
@@ -176,7 +176,7 @@ export class LuaVm {
       state.at = at;
       throw error;
     } finally {
-      enterRecorder(outer);
+      swapCurrentRecorder(outer);
     }
   }
 
@@ -280,7 +280,7 @@ export class LuaVm {
 
   /** Whether a Lua function, or one nested in it, assigns to an upvalue. `fn` must not be a builtin. */
   assignsUpvalues(fn: LuaFunction): boolean {
-    return assignsUpvalues(this.#state.inspectClosure(fn).unit.proto);
+    return assignsUpvalues(this.#state.inspectClosure(fn).loadedFunction.proto);
   }
 
   /** Whether a `LuaRun` is in progress. */

@@ -1,6 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import { bytes } from '../../src/base/bytes.ts';
-import { oneLine, unknownCommand, unknownSubcommand, WRONG_TYPE } from '../../src/base/error-reply.ts';
+import {
+  replaceLineBreaks,
+  unknownCommand,
+  unknownSubcommand,
+  WRONG_TYPE,
+} from '../../src/base/error-reply.ts';
 
 describe('predefined error replies', () => {
   it('start with an error code such as WRONGTYPE or ERR', () => {
@@ -9,7 +14,7 @@ describe('predefined error replies', () => {
   });
 
   it('replace line breaks, so that the reply fits on one line', () => {
-    expect(oneLine('a\r\nb')).toBe('a  b');
+    expect(replaceLineBreaks('a\r\nb')).toBe('a  b');
     expect(unknownCommand(bytes('a\nb'), [bytes('c\rd')]).text).not.toMatch(/[\r\n]/);
   });
 

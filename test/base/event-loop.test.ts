@@ -91,7 +91,7 @@ describe('with fake timers installed', () => {
     vi.useFakeTimers({ toFake: [...FAKED], now: 0 });
     const path = '../../src/base/event-loop.ts?loaded-late';
     const late = (await import(path)) as typeof import('../../src/base/event-loop.ts');
-    expect(late.dateNow()).toBeGreaterThan(1_700_000_000_000);
+    expect(late.realDateNow()).toBeGreaterThan(1_700_000_000_000);
     const start = late.hrtime();
     await new Promise<void>((resolve) => void late.realSetTimeout(resolve, 2));
     await new Promise<void>((resolve) => void late.realSetImmediate(resolve));

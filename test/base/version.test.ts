@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { serverVersion, versionNumber } from '../../src/base/version.ts';
+import { packVersion, serverVersion } from '../../src/base/version.ts';
 
 it('serverVersion gives Valkey 9.1.2 the Redis version 7.2.4, as Valkey itself does', () => {
   expect(serverVersion('valkey', '9.1.2')).toEqual({
@@ -11,5 +11,5 @@ it('serverVersion gives Valkey 9.1.2 the Redis version 7.2.4, as Valkey itself d
 });
 
 it('encodes a version as one number, with a byte per component', () => {
-  expect(versionNumber('7.0.15')).toBe(0x07000f);
+  expect(packVersion('7.0.15')).toBe(0x07000f);
 });

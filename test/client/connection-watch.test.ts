@@ -3,7 +3,7 @@ import { EventEmitter, once } from 'node:events';
 import { Redis } from 'ioredis';
 import { createClient } from 'redis';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { watchOf } from '../../src/client/connection-watch.ts';
+import { connectionWatchOf } from '../../src/client/connection-watch.ts';
 import { Engine } from '../../src/embedded/engine/engine.ts';
 import type { Server } from '../../src/embedded/network/server.ts';
 import { type LockClient, Redlock } from '../../src/redlock.ts';
@@ -66,8 +66,8 @@ describe.each(CLIENTS)('the error of a failed lock with %s', (_, open) => {
 describe('ConnectionWatch', () => {
   it('is shared per client, and keeps the last error until the client is ready', () => {
     const client = new EventEmitter().on('error', () => {});
-    const watch = watchOf(client);
-    expect(watchOf(client)).toBe(watch);
+    const watch = connectionWatchOf(client);
+    expect(connectionWatchOf(client)).toBe(watch);
     expect(watch.lastError).toBeUndefined();
     // As for `localhost`, which has two addresses.
     client.emit('error', new AggregateError([new Error('connect ECONNREFUSED ::1:6379')]));
@@ -87,7 +87,7 @@ describe('ConnectionWatch', () => {
     const client = new EventEmitter();
     let count = 0;
     const listener = () => count++;
-    watchOf(client).reconnectListeners.add(listener);
+    connectionWatchOf(client).reconnectListeners.add(listener);
     for (const event of events) client.emit(event);
     expect(count).toBe(expected);
   });

@@ -26,13 +26,13 @@ describe('aborting a suspended run', () => {
     vm.fuel = 50_000;
     const run = vm.beginSlicedRun(vm.compile(source, '@user_script'));
     for (let slices = 0; slices < 3; slices++) {
-      expect(run.step()).toBeUndefined();
+      expect(run.runSlice()).toBeUndefined();
       vm.fuel = 50_000;
     }
     run.abort('why');
     let thrown: unknown;
     try {
-      run.step();
+      run.runSlice();
     } catch (error) {
       thrown = error;
     }

@@ -12,7 +12,7 @@ export function runInSlices(
   vm.fuel = fuels[0] ?? 0;
   const run = vm.beginSlicedRun(vm.compile(source, name));
   for (let slices = 1; ; slices++) {
-    const values = run.step();
+    const values = run.runSlice();
     if (values !== undefined) return { values, slices };
     vm.fuel = fuels[slices % fuels.length] ?? 0;
   }

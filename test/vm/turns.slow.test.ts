@@ -36,7 +36,7 @@ class SlicedProgram {
   /** Returns true when the program has finished. */
   step(fuel: number): boolean {
     this.#vm.fuel = fuel;
-    return this.#run === undefined || this.#guarded(() => this.#run?.step() ?? 'goes on') !== 'goes on';
+    return this.#run === undefined || this.#guarded(() => this.#run?.runSlice() ?? 'goes on') !== 'goes on';
   }
 
   #guarded<Result>(action: () => Result): Result | undefined {

@@ -3,14 +3,14 @@ import type { ByteString } from '../bytes.ts';
 
 export const SLOT_COUNT = 16_384;
 
-const POLYNOMIAL = 0x1021;
+const CRC16_POLYNOMIAL = 0x1021;
 const BITS_PER_BYTE = 8;
 
 /** Lookup table for CRC16 (XMODEM), indexed by byte. */
 const CRC16_TABLE: Readonly<Uint16Array> = Uint16Array.from({ length: 256 }, (_, byte) => {
   let crc = byte << BITS_PER_BYTE;
   for (let bit = 0; bit < BITS_PER_BYTE; bit++)
-    crc = (crc & 0x8000) !== 0 ? ((crc << 1) ^ POLYNOMIAL) & 0xffff : (crc << 1) & 0xffff;
+    crc = (crc & 0x8000) !== 0 ? ((crc << 1) ^ CRC16_POLYNOMIAL) & 0xffff : (crc << 1) & 0xffff;
   return crc;
 });
 

@@ -19,7 +19,7 @@ interface RecordedCall extends ScriptCaller {
 
 /** Notes of calls that never reach an engine in this process are dropped beyond this number. */
 const MAX_RECORDED_CALLS = 1000;
-const MAX_FRAMES = 50;
+const MAX_STACK_FRAMES = 50;
 /** Shared by all copies of this package in a realm. */
 const RECORDED_CALLS_KEY = Symbol.for('tidelock.script-callers');
 const STACK_FRAME_PATTERN =
@@ -65,7 +65,7 @@ export function recordScriptCalls<Command>(
 }
 
 /** Returns the caller of the script that is about to run with these keys and arguments. */
-export function takeCaller(words: readonly string[]): ScriptCaller {
+export function takeRecordedCaller(words: readonly string[]): ScriptCaller {
   const wanted = JSON.stringify(words);
   const notes = testRunnerGlobals[RECORDED_CALLS_KEY] ?? [];
   testRunnerGlobals[RECORDED_CALLS_KEY] = notes.filter((note) => note.words !== wanted);
@@ -81,7 +81,7 @@ export function takeCaller(words: readonly string[]): ScriptCaller {
 
 function currentCaller(): ScriptCaller {
   const { stackTraceLimit } = Error;
-  Error.stackTraceLimit = MAX_FRAMES;
+  Error.stackTraceLimit = MAX_STACK_FRAMES;
   const { stack = '' } = new Error();
   Error.stackTraceLimit = stackTraceLimit;
   const frames = stack.split('\n').flatMap((text) => {

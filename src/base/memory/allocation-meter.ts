@@ -28,13 +28,13 @@ class AllocationMeter {
   #measuredBytes = 0;
   /** The size of the unfinished reply that the last request dropped when it ran out of room. */
   #droppedBytes = 0;
-  #isRequestExempt = false;
+  #isExemptFromLimit = false;
 
   /** @param isExempt whether the request comes from the AOF or a master. An estimate must not reject those. */
   beginRequest(isExempt: boolean): void {
     this.#unmeasuredBytes = 0;
     this.#measuredBytes = 0;
-    this.#isRequestExempt = isExempt;
+    this.#isExemptFromLimit = isExempt;
     if (this.#droppedBytes === 0) return;
     // V8's incremental marking may have seen that reply alive. It would then abort with the heap full of garbage.
     collectReleasedBytes(this.#droppedBytes);
@@ -47,7 +47,7 @@ class AllocationMeter {
     if (this.#unmeasuredBytes <= MAX_UNCHECKED_BYTES) return true;
     this.#measuredBytes += this.#unmeasuredBytes;
     this.#unmeasuredBytes = 0;
-    if (this.#isRequestExempt || heapRoomBytes(bytes) >= bytes) return true;
+    if (this.#isExemptFromLimit || heapRoomBytes(bytes) >= bytes) return true;
     this.#droppedBytes += this.#measuredBytes - bytes;
     this.#measuredBytes = 0;
     return false;

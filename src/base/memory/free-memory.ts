@@ -26,7 +26,7 @@ const MIN_FREE_BYTES = 2 ** 20;
  * Fraction of the heap that data may not use, on top of the reserve in heap.ts. Data is long-lived, and the more of the
  * heap it fills, the more often V8 runs a full garbage collection.
  */
-const WORKING_SPACE_FRACTION = 1 / 8;
+const GC_HEADROOM_FRACTION = 1 / 8;
 /** Fraction of the machine's memory that is kept free. */
 const RESERVED_MEMORY_FRACTION = 1 / 10;
 
@@ -36,7 +36,7 @@ export function machineMemoryBytes(): number {
 }
 
 const PROCESS_GAUGE: MemoryGauge = {
-  freeHeapBytes: (neededBytes) => heapRoomBytes(neededBytes, heapLimitBytes() * WORKING_SPACE_FRACTION),
+  freeHeapBytes: (neededBytes) => heapRoomBytes(neededBytes, heapLimitBytes() * GC_HEADROOM_FRACTION),
   freeMachineBytes: () => memoryLimitBytes() * (1 - RESERVED_MEMORY_FRACTION) - process.memoryUsage.rss(),
 };
 

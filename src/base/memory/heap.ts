@@ -24,15 +24,15 @@ const RESERVED_PAGE_FRACTION = 1 / 10;
  * Measuring the free space inside V8's pages is slow, so it is skipped while the pages take up less than this fraction
  * of the heap limit.
  */
-const PAGE_CHECK_THRESHOLD = 0.7;
+const PAGE_CHECK_HEAP_FRACTION = 0.7;
 const OLD_SPACE_BYTES = oldSpaceBytes();
 /** The young generation's share of the heap limit: three times Node 20's default semi-space size. */
-const YOUNG_BYTES = 48 * 2 ** 20;
+const YOUNG_GENERATION_BYTES = 48 * 2 ** 20;
 /**
  * Node 24 adds 192 MiB for the young generation to the heap limit, which long-lived data can't use. With a small
  * `--max-old-space-size`, that would exceed the reserve, so the limit is capped at what it is in Node 20.
  */
-const MAX_HEAP_LIMIT_BYTES = OLD_SPACE_BYTES + YOUNG_BYTES;
+const MAX_HEAP_LIMIT_BYTES = OLD_SPACE_BYTES + YOUNG_GENERATION_BYTES;
 const YOUNG_SPACES = new Set(['new_space', 'new_large_object_space']);
 
 /** Returns the value of `--max-old-space-size`, which V8 has no function for, or Infinity if it isn't set. */
@@ -57,7 +57,7 @@ function heapRoomBytesWithoutGc(marginBytes: number): number {
   const { heap_size_limit: size, used_heap_size: used, total_heap_size: pages } = v8.getHeapStatistics();
   const limit = Math.min(size, MAX_HEAP_LIMIT_BYTES);
   const room = limit * (1 - RESERVED_HEAP_FRACTION) - used - marginBytes;
-  if (pages < Math.min(limit, OLD_SPACE_BYTES) * PAGE_CHECK_THRESHOLD)
+  if (pages < Math.min(limit, OLD_SPACE_BYTES) * PAGE_CHECK_HEAP_FRACTION)
     return Math.min(room, OLD_SPACE_BYTES * USABLE_OLD_SPACE_FRACTION - used);
   let [oldPages, oldUsed] = [0, 0];
   for (const space of heapSpaces()) {
@@ -67,8 +67,8 @@ function heapRoomBytesWithoutGc(marginBytes: number): number {
     if (space.name !== 'new_space') oldUsed += space.used;
   }
   // The margin is sized for the whole heap, and would take up much of a small old generation.
-  const pageMargin = pages < limit * PAGE_CHECK_THRESHOLD ? 0 : marginBytes;
-  const pageRoom = (limit - YOUNG_BYTES) * (1 - RESERVED_PAGE_FRACTION) - oldPages - pageMargin;
+  const pageMargin = pages < limit * PAGE_CHECK_HEAP_FRACTION ? 0 : marginBytes;
+  const pageRoom = (limit - YOUNG_GENERATION_BYTES) * (1 - RESERVED_PAGE_FRACTION) - oldPages - pageMargin;
   return Math.min(room, pageRoom, OLD_SPACE_BYTES * USABLE_OLD_SPACE_FRACTION - oldUsed);
 }
 
@@ -94,7 +94,7 @@ const GC_COOLDOWN_RATIO = 3;
 const MIN_GARBAGE_FRACTION = 1 / 16;
 
 /** Makes V8 collect garbage, but not so often that it slows the process down. */
-class Collector {
+class ThrottledGarbageCollector {
   readonly #world = new RealWorld();
   /** V8's function `gc`; null when it is not available. */
   #gc: (() => void) | null | undefined;
@@ -120,7 +120,7 @@ class Collector {
   }
 }
 
-const collector = new Collector();
+const collector = new ThrottledGarbageCollector();
 
 /** Forces a full garbage collection, which takes up to a second per GB. */
 export function collectGarbage(): void {

@@ -8,12 +8,12 @@ import { type ByteString, bytes, EMPTY } from '../bytes.ts';
 const fromCharCode = String.fromCharCode as (...codes: readonly (number | undefined)[]) => string;
 
 /** Up to this length, it is fastest to read with a single fromCharCode call and to write with a loop. */
-const MAX_SHORT_LENGTH = 24;
+const MAX_SHORT_STRING_LENGTH = 24;
 
 /** Writes a string into the buffer at an offset. The buffer must be long enough. */
 export function writeLatin1(to: Buffer, text: ByteString, at: number): void {
   const { length } = text;
-  if (length > MAX_SHORT_LENGTH) to.latin1Write(text, at, length);
+  if (length > MAX_SHORT_STRING_LENGTH) to.latin1Write(text, at, length);
   else for (let i = 0; i < length; i++) to[at + i] = text.charCodeAt(i);
 }
 
@@ -22,14 +22,14 @@ export function writeLatin1(to: Buffer, text: ByteString, at: number): void {
  * keep its longer parent in memory.
  */
 export function readLatin1(b: Buffer, at: number, length: number): ByteString {
-  if (length <= MAX_SHORT_LENGTH) return bytes(readShortLatin1(b, at, length));
+  if (length <= MAX_SHORT_STRING_LENGTH) return bytes(readShortLatin1(b, at, length));
   return bytes(b.latin1Slice(at, at + length));
 }
 
 /** Maximum length of a string returned by `withByte`. */
-export const MAX_EDITED_LENGTH = 64;
+export const MAX_WITH_BYTE_LENGTH = 64;
 /** Scratch buffer for `withByte`. */
-const scratchBuffer = Buffer.alloc(MAX_EDITED_LENGTH);
+const scratchBuffer = Buffer.alloc(MAX_WITH_BYTE_LENGTH);
 
 /**
  * Returns a flat copy of `text` with the byte at `at` replaced, padding with zero bytes if `at` is past the end.

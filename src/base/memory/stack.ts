@@ -10,7 +10,7 @@ export const MIN_FREE_STACK_BYTES = 2 ** 16;
 const BYTES_PER_LOCAL = 8;
 
 /** Number of dummy assignments in the generated function, enough to stop V8 from inlining it. */
-const PADDING_STATEMENTS = 200;
+const NO_INLINE_STATEMENT_COUNT = 200;
 
 /**
  * After this many stack checks (2 µs each), switch to `createQuickStackCheck`, which takes 30 ms to build its function. Most
@@ -21,12 +21,12 @@ const CHECKS_BEFORE_QUICK_CHECK = 2 ** 14;
 type StackCheck = (never?: (...values: unknown[]) => void) => void;
 
 let stackCheck: StackCheck | undefined;
-let checksLeft = CHECKS_BEFORE_QUICK_CHECK;
+let checksUntilQuickCheck = CHECKS_BEFORE_QUICK_CHECK;
 
 /** Checks that MIN_FREE_STACK_BYTES bytes of stack are free. @throws RangeError (V8's stack overflow error) if they aren't */
 export function checkStackRoom(): void {
   stackCheck ??= createStackCheck();
-  if (checksLeft > 0 && --checksLeft === 0) stackCheck = createQuickStackCheck();
+  if (checksUntilQuickCheck > 0 && --checksUntilQuickCheck === 0) stackCheck = createQuickStackCheck();
   stackCheck();
 }
 
@@ -50,7 +50,7 @@ function createStackCheck(): StackCheck {
  */
 function createQuickStackCheck(): StackCheck {
   const locals = Array.from({ length: MIN_FREE_STACK_BYTES / BYTES_PER_LOCAL }, (_, i) => `v${i}`);
-  const bulk = locals.slice(0, PADDING_STATEMENTS).map((local, i) => `${local}=${locals[i + 1]};`);
+  const bulk = locals.slice(0, NO_INLINE_STATEMENT_COUNT).map((local, i) => `${local}=${locals[i + 1]};`);
   // V8 reserves space for every variable that is referenced, even in unreachable code.
   const text = `var ${locals};if(never!==undefined){${bulk.join('')}never(v0)}return;${locals.join(';')}`;
   return new Function('never', text) as StackCheck;

@@ -80,7 +80,7 @@ export function roundBinary(
   const cut = Math.max(bitLength(whole) - format.mantissaBits, format.minExponent - exponent);
   if (cut <= 0)
     return exponent > format.maxExponent
-      ? fitUnlessOverflow(whole, exponent, format)
+      ? toMagnitudeIfInRange(whole, exponent, format)
       : { mantissa: whole, exponent };
   const shift = BigInt(cut);
   let mantissa = whole >> shift;
@@ -90,14 +90,18 @@ export function roundBinary(
   const rounded = exponent + cut;
   return rounded < format.maxExponent
     ? { mantissa, exponent: rounded }
-    : fitUnlessOverflow(mantissa, rounded, format);
+    : toMagnitudeIfInRange(mantissa, rounded, format);
 }
 
 /**
  * Returns the given mantissa and exponent, or undefined if their value overflows the format. A value with a short
  * mantissa may still fit, even if its exponent exceeds the format's maximum.
  */
-function fitUnlessOverflow(mantissa: bigint, exponent: number, format: FloatFormat): Magnitude | undefined {
+function toMagnitudeIfInRange(
+  mantissa: bigint,
+  exponent: number,
+  format: FloatFormat,
+): Magnitude | undefined {
   return bitLength(mantissa) + exponent > format.mantissaBits + format.maxExponent
     ? undefined
     : { mantissa, exponent };

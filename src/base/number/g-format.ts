@@ -11,12 +11,12 @@ export const POWERS_OF_TEN = Array.from({ length: 23 }, (_, i) => Number(`1e${i}
  * The highest precision that the fast path supports. With more digits, the rounding error from scaling by a power of
  * ten would be too large.
  */
-const MAX_DIGITS = 14;
+const MAX_FAST_PATH_PRECISION = 14;
 const MIN_FAST_PATH_VALUE = 1e-8;
 const MAX_FAST_PATH_VALUE = 1e21;
 /** A fraction is split into two halves of this many digits, because V8 converts small integers to strings fastest. */
-export const DIGITS_PER_HALF = 7;
-export const HALF_DIVISOR = 1e7;
+export const DIGITS_PER_GROUP = 7;
+export const DIGIT_GROUP_DIVISOR = 1e7;
 
 /**
  * Formats a number like C's `%g`, using the fast path.
@@ -45,7 +45,10 @@ export function formatGFast(value: number, precision: number): string | undefine
 /** Whether the fast path supports this magnitude and precision. */
 export function fitsFastPath(size: number, precision: number): boolean {
   return (
-    precision >= 1 && precision <= MAX_DIGITS && size >= MIN_FAST_PATH_VALUE && size < MAX_FAST_PATH_VALUE
+    precision >= 1 &&
+    precision <= MAX_FAST_PATH_PRECISION &&
+    size >= MIN_FAST_PATH_VALUE &&
+    size < MAX_FAST_PATH_VALUE
   );
 }
 
@@ -67,13 +70,13 @@ export function roundedDigits(size: number, places: number, precision: number): 
 function formatFraction(digits: number, places: number): string {
   if (digits === 0) return '';
   let text: string;
-  if (places > DIGITS_PER_HALF) {
-    const high = Math.floor(digits / HALF_DIVISOR);
-    const low = digits - high * HALF_DIVISOR;
+  if (places > DIGITS_PER_GROUP) {
+    const high = Math.floor(digits / DIGIT_GROUP_DIVISOR);
+    const low = digits - high * DIGIT_GROUP_DIVISOR;
     text =
       low === 0
-        ? padWithZeros(high, places - DIGITS_PER_HALF)
-        : padWithZeros(high, places - DIGITS_PER_HALF) + padWithZeros(low, DIGITS_PER_HALF);
+        ? padWithZeros(high, places - DIGITS_PER_GROUP)
+        : padWithZeros(high, places - DIGITS_PER_GROUP) + padWithZeros(low, DIGITS_PER_GROUP);
   } else text = padWithZeros(digits, places);
   let end = text.length;
   while (text.charCodeAt(end - 1) === 48) end--;

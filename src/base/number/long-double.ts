@@ -10,17 +10,17 @@ import { type BinaryFloat, LONG_DOUBLE_FORMAT, parseBinaryFloat, roundBinary } f
 export type LongDouble = BinaryFloat | 'inf' | '-inf';
 
 /** Length limit for a string that Redis parses as a long double (MAX_LONG_DOUBLE_CHARS). */
-const MAX_CHARS = 5 * 1024;
-const DECIMALS = 17;
-const SCALE = 10n ** BigInt(DECIMALS);
+const MAX_LONG_DOUBLE_CHARS = 5 * 1024;
+const PRINTED_DECIMAL_PLACES = 17;
+const DECIMAL_SCALE_FACTOR = 10n ** BigInt(PRINTED_DECIMAL_PLACES);
 const ZERO: BinaryFloat = { negative: false, mantissa: 0n, exponent: 0 };
-const SMALL_INTEGER = /^-?\d{1,15}$/;
+const SMALL_INTEGER_PATTERN = /^-?\d{1,15}$/;
 
 /**
  * Parses a long double like string2ld. Returns undefined for spaces, trailing text, NaN, overflow and underflow to 0.
  */
 export function parseLongDouble(text: ByteString): LongDouble | undefined {
-  if (text.length === 0 || text.length >= MAX_CHARS) return undefined;
+  if (text.length === 0 || text.length >= MAX_LONG_DOUBLE_CHARS) return undefined;
   const endsWithLetter = text.charCodeAt(text.length - 1) > 0x39;
   const infinity = endsWithLetter ? /^([+-]?)inf(inity)?$/i.exec(text) : null;
   if (infinity !== null) return infinity[1] === '-' ? '-inf' : 'inf';
@@ -56,14 +56,14 @@ export function formatLongDouble(value: BinaryFloat): ByteString {
   const { mantissa, exponent } = value;
   if (exponent >= 0) return withSign(value.negative, (mantissa << BigInt(exponent)).toString());
   const shift = BigInt(-exponent);
-  const scaled = mantissa * SCALE;
+  const scaled = mantissa * DECIMAL_SCALE_FACTOR;
   let quotient = scaled >> shift;
   const rest = scaled - (quotient << shift);
   const half = 1n << (shift - 1n);
   if (rest > half || (rest === half && (quotient & 1n) === 1n)) quotient += 1n;
-  const digits = quotient.toString().padStart(DECIMALS + 1, '0');
-  const fraction = digits.slice(-DECIMALS).replace(/0+$/, '');
-  const whole = digits.slice(0, -DECIMALS);
+  const digits = quotient.toString().padStart(PRINTED_DECIMAL_PLACES + 1, '0');
+  const fraction = digits.slice(-PRINTED_DECIMAL_PLACES).replace(/0+$/, '');
+  const whole = digits.slice(0, -PRINTED_DECIMAL_PLACES);
   return withSign(value.negative, fraction === '' ? whole : `${whole}.${fraction}`);
 }
 
@@ -81,7 +81,7 @@ export type FloatSum =
  * @example addFloatStrings(bytes('10.5'), bytes('0.1')) // { kind: 'sum', text: '10.6' }
  */
 export function addFloatStrings(value: ByteString, increment: ByteString): FloatSum {
-  if (SMALL_INTEGER.test(value) && SMALL_INTEGER.test(increment)) {
+  if (SMALL_INTEGER_PATTERN.test(value) && SMALL_INTEGER_PATTERN.test(increment)) {
     return { kind: 'sum', text: bytes(String(Number(value) + Number(increment))) };
   }
   const a = parseLongDouble(value);

@@ -13,7 +13,7 @@ const INT64_MIN = -9223372036854775808n;
 /** Length of the most negative 64-bit integer in decimal. */
 const MAX_INT64_CHARS = 20;
 /** A safe JS integer has at most this many digits. */
-const SAFE_DIGITS = 16;
+const MAX_SAFE_INTEGER_DIGITS = 16;
 
 /**
  * Parses a 64-bit decimal integer like string2ll: no spaces, plus sign, leading zeros or `-0`. Returns a number for a
@@ -26,7 +26,7 @@ export function parseInt64(text: ByteString): number | bigint | undefined {
   let i = negative ? 1 : 0;
   if (i === length) return undefined;
   if (text.charCodeAt(i) === 48) return length === 1 ? 0 : undefined;
-  if (length - i > SAFE_DIGITS) return parseInt64Slow(text);
+  if (length - i > MAX_SAFE_INTEGER_DIGITS) return parseInt64Slow(text);
   let value = 0;
   for (; i < length; i++) {
     const digit = text.charCodeAt(i) - 48;
@@ -70,13 +70,13 @@ function parseShortDecimal(text: ByteString): number | undefined {
     } else if (digit === -2 && whole < 0) whole = digits;
     else return undefined;
   }
-  if (digits === 0 || digits > SAFE_DIGITS || value > Number.MAX_SAFE_INTEGER) return undefined;
+  if (digits === 0 || digits > MAX_SAFE_INTEGER_DIGITS || value > Number.MAX_SAFE_INTEGER) return undefined;
   if (whole >= 0) value /= POWERS_OF_TEN[digits - whole] as number;
   return sign === 45 ? -value : value;
 }
 
 const DECIMAL_PATTERN = /^[+-]?(\d+\.?\d*|\.\d+)(e[+-]?\d+)?$/i;
-const HEX_START = /^[+-]?0x/i;
+const HEX_PREFIX_PATTERN = /^[+-]?0x/i;
 const INFINITY_PATTERN = /^([+-]?)inf(?:inity)?$/i;
 
 /**
@@ -84,7 +84,7 @@ const INFINITY_PATTERN = /^([+-]?)inf(?:inity)?$/i;
  * spaces, trailing text, NaN, overflow and underflow to zero.
  */
 export function parseDouble(text: ByteString): number | undefined {
-  if (text.length <= SAFE_DIGITS + 2) {
+  if (text.length <= MAX_SAFE_INTEGER_DIGITS + 2) {
     const short = parseShortDecimal(text);
     if (short !== undefined) return short;
   }
@@ -95,7 +95,7 @@ export function parseDouble(text: ByteString): number | undefined {
   }
   const infinity = INFINITY_PATTERN.exec(text);
   if (infinity !== null) return infinity[1] === '-' ? -Infinity : Infinity;
-  return HEX_START.test(text) ? parseHexDouble(text) : undefined;
+  return HEX_PREFIX_PATTERN.test(text) ? parseHexDouble(text) : undefined;
 }
 
 function parseHexDouble(text: string): number | undefined {
@@ -154,20 +154,20 @@ export function formatGeneral(value: number, precision: number, keepZeros: boole
   const exponent = Number(text.slice(split + 1));
   const mantissa = text.slice(0, split);
   if (exponent < -4 || exponent >= precision) {
-    return trimZeros(withPoint(mantissa, keepZeros), keepZeros) + text.slice(split);
+    return trimZeros(ensureDecimalPoint(mantissa, keepZeros), keepZeros) + text.slice(split);
   }
   const negative = mantissa.charCodeAt(0) === 45;
   const digits = (negative ? mantissa.slice(1) : mantissa).replace('.', '');
   const placed =
     exponent < 0 ? `0.${'0'.repeat(-exponent - 1)}${digits}` : insertDecimalPoint(digits, exponent + 1);
-  return (negative ? '-' : '') + trimZeros(withPoint(placed, keepZeros), keepZeros);
+  return (negative ? '-' : '') + trimZeros(ensureDecimalPoint(placed, keepZeros), keepZeros);
 }
 
 function insertDecimalPoint(digits: string, at: number): string {
   return at >= digits.length ? digits : `${digits.slice(0, at)}.${digits.slice(at)}`;
 }
 
-function withPoint(text: string, wanted: boolean): string {
+function ensureDecimalPoint(text: string, wanted: boolean): string {
   return wanted && !text.includes('.') ? `${text}.` : text;
 }
 
@@ -188,7 +188,7 @@ export function formatExponential(value: number, decimals: number): string {
   const split = text.lastIndexOf('e');
   const exponent = Number(text.slice(split + 1));
   let mantissa = text.slice(0, split);
-  if (isOdd(mantissa) && isTie(value, decimals - exponent)) mantissa = decrementLastDigit(mantissa);
+  if (isOdd(mantissa) && isRoundingTie(value, decimals - exponent)) mantissa = decrementLastDigit(mantissa);
   if (value === 0 && Object.is(value, -0)) mantissa = `-${mantissa}`;
   const size = Math.abs(exponent);
   return `${mantissa}e${exponent < 0 ? '-' : '+'}${size < 10 ? '0' : ''}${size}`;
@@ -206,7 +206,7 @@ export function formatFixed(value: number, decimals: number): string {
     return BigInt(value).toString() + (decimals === 0 ? '' : `.${'0'.repeat(decimals)}`);
   }
   let text = value.toFixed(decimals);
-  if (isOdd(text) && isTie(value, decimals)) text = decrementLastDigit(text);
+  if (isOdd(text) && isRoundingTie(value, decimals)) text = decrementLastDigit(text);
   return (value < 0 || Object.is(value, -0)) && text.charCodeAt(0) !== 45 ? `-${text}` : text;
 }
 
@@ -224,17 +224,17 @@ function decrementLastDigit(digits: string): string {
 }
 
 /** The largest power of ten that is exact as a double, which makes `%` by it exact too. */
-const MAX_EXACT_POWER = 22;
+const MAX_EXACT_POWER_OF_TEN = 22;
 
 /** Whether rounding to `places` decimal places is an exact tie. Negative `places` means tens, hundreds and so on. */
-function isTie(value: number, places: number): boolean {
+function isRoundingTie(value: number, places: number): boolean {
   if (places >= 0) {
     // A double is halfway between two multiples of 10^-places if and only if it is an odd multiple of 2^-(places + 1).
     const scaled = Math.abs(value) * 2 ** (places + 1);
     return scaled <= Number.MAX_SAFE_INTEGER && scaled % 2 === 1;
   }
   if (!Number.isInteger(value)) return false;
-  if (places >= -MAX_EXACT_POWER) return (Math.abs(value) % 10 ** -places) * 2 === 10 ** -places;
+  if (places >= -MAX_EXACT_POWER_OF_TEN) return (Math.abs(value) % 10 ** -places) * 2 === 10 ** -places;
   const unit = 10n ** BigInt(-places);
   const rest = BigInt(Math.abs(value)) % unit;
   return rest * 2n === unit;

@@ -9,7 +9,7 @@ import { formatG } from './number.ts';
 /** An integer with up to this many trailing zeros is printed without an exponent. */
 const MAX_TRAILING_ZEROS = 7;
 /** A number with up to this many decimal places is printed without an exponent. */
-const MAX_DECIMALS = 6;
+const MAX_FIXED_NOTATION_DECIMALS = 6;
 /**
  * A non-integer whose decimal exponent is between -3 and 3 (a magnitude from 10^-3 up to 10^4) is always printed
  * without an exponent, however many decimal places it has.
@@ -40,7 +40,10 @@ export function formatDigits(value: number): ByteString {
 function formatDecimal(digits: string, power: number): string {
   if (power >= 0 && power <= MAX_TRAILING_ZEROS) return digits + '0'.repeat(power);
   const exponent = power + digits.length - 1;
-  if (power < 0 && (-power <= MAX_DECIMALS || Math.abs(exponent) <= MAX_FIXED_NOTATION_EXPONENT)) {
+  if (
+    power < 0 &&
+    (-power <= MAX_FIXED_NOTATION_DECIMALS || Math.abs(exponent) <= MAX_FIXED_NOTATION_EXPONENT)
+  ) {
     const padded = digits.padStart(1 - power, '0');
     return `${padded.slice(0, power)}.${padded.slice(power)}`;
   }
@@ -67,12 +70,12 @@ const WORD_MASK = (1n << 64n) - 1n;
 const MIN_SCALED_EXPONENT = -60;
 const MAX_SCALED_EXPONENT = -32;
 /** The table of powers of ten starts at 10^MIN_POWER, and its exponents increase by this step. */
-const POWER_STEP = 8;
-const MIN_POWER = -348;
+const CACHED_POWER_STEP = 8;
+const MIN_CACHED_POWER = -348;
 
 function digitsOf(value: number): Decimal {
   const exact = decompose(value);
-  const above = normalized({ fraction: exact.fraction * 2n + 1n, exponent: exact.exponent - 1 });
+  const above = normalize({ fraction: exact.fraction * 2n + 1n, exponent: exact.exponent - 1 });
   // If the value is a power of two, the next smaller double is only half as far away as the next larger one.
   const shift = exact.fraction === HIDDEN_BIT ? 2 : 1;
   const below = (exact.fraction << BigInt(shift)) - 1n;
@@ -81,7 +84,7 @@ function digitsOf(value: number): Decimal {
   const scale = (fraction: bigint): bigint => (fraction * ten.fraction + (1n << 63n)) >> 64n;
   const high = scale(above.fraction) - 1n;
   const low = scale(below << BigInt(exact.exponent - shift - above.exponent)) + 1n;
-  const range = { high, width: high - low, distanceToValue: high - scale(normalized(exact).fraction) };
+  const range = { high, width: high - low, distanceToValue: high - scale(normalize(exact).fraction) };
   return generateDigits(range, -(above.exponent + ten.exponent + WORD_BITS), -power);
 }
 
@@ -97,7 +100,7 @@ function decompose(value: number): DiyFp {
 }
 
 /** Shifts the fraction so that it fills 64 bits, without changing the value. */
-function normalized({ fraction, exponent }: DiyFp): DiyFp {
+function normalize({ fraction, exponent }: DiyFp): DiyFp {
   const shift = WORD_BITS - bitLengthOf(fraction);
   return { fraction: fraction << BigInt(shift), exponent: exponent - shift };
 }
@@ -111,29 +114,30 @@ function bitLengthOf(fraction: bigint): number {
 /** Finds the power of ten that brings this binary exponent between MIN_SCALED_EXPONENT and MAX_SCALED_EXPONENT. */
 function findScalingPower(exponent: number): number {
   const approximate = Math.trunc(-(exponent + 87) * Math.LOG10E * Math.LN2);
-  let power = MIN_POWER + Math.trunc((approximate - MIN_POWER) / POWER_STEP) * POWER_STEP;
+  let power =
+    MIN_CACHED_POWER + Math.trunc((approximate - MIN_CACHED_POWER) / CACHED_POWER_STEP) * CACHED_POWER_STEP;
   for (;;) {
-    const scaled = exponent + exponentOf(power) + WORD_BITS;
+    const scaled = exponent + binaryExponentOf(power) + WORD_BITS;
     if (scaled >= MIN_SCALED_EXPONENT && scaled <= MAX_SCALED_EXPONENT) return power;
-    power += scaled < MIN_SCALED_EXPONENT ? POWER_STEP : -POWER_STEP;
+    power += scaled < MIN_SCALED_EXPONENT ? CACHED_POWER_STEP : -CACHED_POWER_STEP;
   }
 }
 
 /** 10^`power`, rounded to 64 bits. */
 function powerOfTen(power: number): DiyFp {
-  const at = ((power - MIN_POWER) / POWER_STEP) * HEX_DIGITS;
+  const at = ((power - MIN_CACHED_POWER) / CACHED_POWER_STEP) * HEX_DIGITS_PER_POWER;
   return {
-    fraction: BigInt(`0x${POWER_OF_TEN_FRACTIONS.slice(at, at + HEX_DIGITS)}`),
-    exponent: exponentOf(power),
+    fraction: BigInt(`0x${POWER_OF_TEN_FRACTIONS.slice(at, at + HEX_DIGITS_PER_POWER)}`),
+    exponent: binaryExponentOf(power),
   };
 }
 
 /** Returns the binary exponent of 10^`power` when its fraction is normalised to 64 bits. */
-function exponentOf(power: number): number {
+function binaryExponentOf(power: number): number {
   return Math.floor(power * Math.log2(10)) - (WORD_BITS - 1);
 }
 
-const HEX_DIGITS = 16;
+const HEX_DIGITS_PER_POWER = 16;
 /** The top 64 bits of 10^-348, 10^-340 … 10^340, rounded, as 16 hex digits each. */
 const POWER_OF_TEN_FRACTIONS = [
   'fa8fd5a0081c0288baaee17fa23ebf768b16fb203055ac76cf42894a5dce35ea9a6bb0aa55653b2de61acf033d1a45df',
@@ -203,7 +207,7 @@ function generateDigits(
   }
 }
 
-interface Rounding {
+interface RoundingState {
   readonly remainder: bigint;
   readonly width: bigint;
   readonly distanceToValue: bigint;
@@ -214,7 +218,7 @@ interface Rounding {
 /** Decrements the last digit for as long as that brings the result closer to the exact value. */
 function roundTowardValue(
   digits: string,
-  { remainder, width, distanceToValue, lastDigitUnit }: Rounding,
+  { remainder, width, distanceToValue, lastDigitUnit }: RoundingState,
 ): string {
   let last = Number(digits.at(-1));
   for (let rest = remainder; rest < distanceToValue && width - rest >= lastDigitUnit; rest += lastDigitUnit) {

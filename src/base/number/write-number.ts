@@ -1,8 +1,14 @@
 /** Writes numbers into a buffer digit by digit, which is faster than building a string and copying it. */
-import { DIGITS_PER_HALF, fitsFastPath, HALF_DIVISOR, POWERS_OF_TEN, roundedDigits } from './g-format.ts';
+import {
+  DIGIT_GROUP_DIVISOR,
+  DIGITS_PER_GROUP,
+  fitsFastPath,
+  POWERS_OF_TEN,
+  roundedDigits,
+} from './g-format.ts';
 
 /** Exclusive upper limit for the numbers that this file can write. */
-export const WRITABLE_VALUE_LIMIT = 1e9;
+export const FAST_WRITE_VALUE_LIMIT = 1e9;
 /** Below this value, C's `%g` uses exponential notation. */
 const MIN_FIXED_NOTATION_VALUE = 1e-4;
 
@@ -21,7 +27,7 @@ export function writeGFast(
   precision: number,
 ): number | undefined {
   const size = Math.abs(value);
-  if (!(size >= MIN_FIXED_NOTATION_VALUE && size < WRITABLE_VALUE_LIMIT && fitsFastPath(size, precision)))
+  if (!(size >= MIN_FIXED_NOTATION_VALUE && size < FAST_WRITE_VALUE_LIMIT && fitsFastPath(size, precision)))
     return undefined;
   const places = precision - 1 - Math.floor(Math.log10(size));
   const digits = places < 0 ? undefined : roundedDigits(size, places, precision);
@@ -34,10 +40,10 @@ export function writeGFast(
   const rest = digits - whole * unit;
   if (rest === 0) return end;
   out[end++] = POINT_CHAR_CODE;
-  const high = Math.floor(rest / HALF_DIVISOR);
-  const highPlaces = Math.max(0, places - DIGITS_PER_HALF);
+  const high = Math.floor(rest / DIGIT_GROUP_DIVISOR);
+  const highPlaces = Math.max(0, places - DIGITS_PER_GROUP);
   writePadded(out, end, high, highPlaces);
-  writePadded(out, end + highPlaces, rest - high * HALF_DIVISOR, places - highPlaces);
+  writePadded(out, end + highPlaces, rest - high * DIGIT_GROUP_DIVISOR, places - highPlaces);
   end += places;
   while (out[end - 1] === ZERO_CHAR_CODE) end--;
   return end;

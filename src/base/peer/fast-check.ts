@@ -20,7 +20,7 @@ async function loadAnyFastCheckVersion(feature: string): Promise<VersionedFastCh
     // fast-check 5 has no default export, but a test runner's module interop may put all the exports under `default`.
     return module.default ?? module;
   } catch (cause) {
-    throw new Error(`${feature} requires fast-check. ${reasonOf(cause)}`, { cause });
+    throw new Error(`${feature} requires fast-check. ${describeImportFailure(cause)}`, { cause });
   }
 }
 
@@ -37,7 +37,7 @@ async function importFastCheck(): Promise<VersionedFastCheck> {
   }
 }
 
-function reasonOf(cause: unknown): string {
+function describeImportFailure(cause: unknown): string {
   const { code, name, message = cause } = cause as NodeJS.ErrnoException;
   if (code?.endsWith('MODULE_NOT_FOUND')) return 'Install it: npm install --save-dev fast-check';
   // fast-check 5 requires Node 22.12, and throws a ReferenceError on older versions.

@@ -78,11 +78,11 @@ function countBitsInWords(words: Int32Array): number {
   for (const last = words.length - 4; at <= last; at += 4) {
     const [a, b] = [words[at] as number, words[at + 1] as number];
     const [c, d] = [words[at + 2] as number, words[at + 3] as number];
-    const carried = majority(single, a, b);
+    const carried = bitwiseMajority(single, a, b);
     single ^= a ^ b;
-    const alsoCarried = majority(single, c, d);
+    const alsoCarried = bitwiseMajority(single, c, d);
     single ^= c ^ d;
-    fours += popCount(majority(twos, carried, alsoCarried));
+    fours += popCount(bitwiseMajority(twos, carried, alsoCarried));
     twos ^= carried ^ alsoCarried;
   }
   let count = 4 * fours + 2 * popCount(twos) + popCount(single);
@@ -91,7 +91,7 @@ function countBitsInWords(words: Int32Array): number {
 }
 
 /** The bits that are set in at least two of three words: the carry of their sum. */
-function majority(a: number, b: number, c: number): number {
+function bitwiseMajority(a: number, b: number, c: number): number {
   return (a & b) | ((a ^ b) & c);
 }
 
@@ -126,7 +126,7 @@ function isAligned(bytes: Uint8Array, position: number): boolean {
 /** Returns a view of the whole 32-bit words between two byte positions. `start` must be aligned. */
 function wordsOf(bytes: Uint8Array, start: number, end: number): Int32Array {
   const count = Math.max(0, Math.floor((end - start) / WORD_BYTES));
-  return count === 0 ? NO_WORDS : new Int32Array(bytes.buffer, bytes.byteOffset + start, count);
+  return count === 0 ? EMPTY_INT32_ARRAY : new Int32Array(bytes.buffer, bytes.byteOffset + start, count);
 }
 
-const NO_WORDS = new Int32Array(0);
+const EMPTY_INT32_ARRAY = new Int32Array(0);

@@ -4,8 +4,8 @@
  * the first time is set. The `as number` casts on typed array reads are safe, because the index is always in bounds.
  */
 
-const NO_SLOTS = new Int32Array(0);
-const NO_TIMES = new Float64Array(0);
+const EMPTY_INT32_ARRAY = new Int32Array(0);
+const EMPTY_FLOAT64_ARRAY = new Float64Array(0);
 const MIN_CAPACITY = 16;
 
 /**
@@ -18,11 +18,11 @@ export class ExpiryHeap {
   /** The number of slots that have a time. Treat this as read-only. */
   size = 0;
   /** The expiry times, in heap order. */
-  #expiriesAtMs: Float64Array = NO_TIMES;
+  #expiriesAtMs: Float64Array = EMPTY_FLOAT64_ARRAY;
   /** The slot for each entry of `#expiriesAtMs`. */
-  #slots: Int32Array = NO_SLOTS;
+  #slots: Int32Array = EMPTY_INT32_ARRAY;
   /** For each slot, its position in the heap plus 1, or 0 if it has no time. */
-  #positions: Int32Array = NO_SLOTS;
+  #positions: Int32Array = EMPTY_INT32_ARRAY;
 
   /** Returns a slot's time, or undefined if it has none. */
   get(slot: number): number | undefined {
@@ -97,9 +97,9 @@ export class ExpiryHeap {
   /** Removes all times and frees the memory. */
   clear(): void {
     this.size = 0;
-    this.#expiriesAtMs = NO_TIMES;
-    this.#slots = NO_SLOTS;
-    this.#positions = NO_SLOTS;
+    this.#expiriesAtMs = EMPTY_FLOAT64_ARRAY;
+    this.#slots = EMPTY_INT32_ARRAY;
+    this.#positions = EMPTY_INT32_ARRAY;
   }
 
   clone(): ExpiryHeap {

@@ -21,7 +21,7 @@ export type GlobMatcher = (value: ByteString) => boolean;
 type ByteClass = Uint8Array;
 
 /** The part of a pattern between two stars. */
-type Part = TextPart | ClassPart;
+type Part = LiteralPart | ClassPart;
 
 /**
  * Compiles a pattern. `*` alone matches everything, including the empty string, as in KEYS and SCAN. As in Redis, no
@@ -52,7 +52,7 @@ export function compileGlob(pattern: ByteString, options: GlobOptions = {}): Glo
 }
 
 /** A literal part of a pattern. It is compared in a loop, because startsWith is four times slower for a few bytes. */
-class TextPart {
+class LiteralPart {
   readonly length: number;
   readonly #text: string;
 
@@ -127,7 +127,7 @@ function toPart(classes: readonly ByteClass[]): Part {
     if (code < 0 || accepts.indexOf(1, code + 1) >= 0) return new ClassPart(classes);
     text += String.fromCharCode(code);
   }
-  return new TextPart(text);
+  return new LiteralPart(text);
 }
 
 interface Token {
@@ -139,14 +139,14 @@ function tokenAt(pattern: ByteString, at: number, nocase: boolean): Token {
   const char = pattern[at];
   const byteClass = new Uint8Array(256);
   if (char === '?') return { byteClass: byteClass.fill(1), end: at + 1 };
-  if (char === '[') return classAt(pattern, at + 1, nocase);
+  if (char === '[') return parseCharacterClass(pattern, at + 1, nocase);
   const code = char === '\\' && at + 1 < pattern.length ? at + 1 : at;
   addByteToClass(byteClass, pattern.charCodeAt(code), nocase);
   return { byteClass, end: code + 1 };
 }
 
 /** Parses a character class. `start` is the index after its `[`. */
-function classAt(pattern: ByteString, start: number, nocase: boolean): Token {
+function parseCharacterClass(pattern: ByteString, start: number, nocase: boolean): Token {
   const byteClass = new Uint8Array(256);
   const negated = pattern[start] === '^';
   let at = negated ? start + 1 : start;

@@ -11,7 +11,7 @@
  */
 import type { ByteString } from '../bytes.ts';
 import {
-  firstWithHash,
+  firstSlotWithHash,
   insertEntry,
   probe,
   removeEntry,
@@ -321,7 +321,7 @@ export class KeyTable {
     let used = 0;
     for (let i = 0; i < keys.length; i++) used |= cells[(hashes[i] as number) & mask] as number;
     if (used === 0) slots.fill(-1);
-    else for (let i = 0; i < keys.length; i++) slots[i] = firstWithHash(cells, hashes[i] as number);
+    else for (let i = 0; i < keys.length; i++) slots[i] = firstSlotWithHash(cells, hashes[i] as number);
     for (let i = 0; i < keys.length; i++) {
       const slot = slots[i] as number;
       if (slot >= 0 && this.#keys[slot] !== keys[i]) slots[i] = -1;

@@ -19,10 +19,10 @@ export interface StreamEntry {
 /** A callback that receives each entry in turn. Return false to stop. */
 export type StreamVisitor = (id: StreamId, fields: readonly ByteString[]) => unknown;
 
-const DELETED = 0;
+const ENTRY_KIND_DELETED = 0;
 /** The entry stores only its values, and uses the shared field names in `#sharedFieldNames`. */
-const SHARED_FIELD_NAMES = 1;
-const INLINE_FIELD_NAMES = 2;
+const ENTRY_KIND_SHARED_NAMES = 1;
+const ENTRY_KIND_INLINE_NAMES = 2;
 
 const SIZE_FIELD_BYTES = 2;
 const MAX_ENTRY_BYTES = 0xffff;
@@ -55,7 +55,7 @@ export class PackedEntries {
     const sizes: number[] = [];
     let total = 0;
     for (const entry of entries) {
-      const size = sizeOf(entry, first.ms, names);
+      const size = packedSizeOf(entry, first.ms, names);
       if (size > MAX_ENTRY_BYTES) return undefined;
       sizes.push(size);
       total += size;
@@ -120,8 +120,8 @@ export class PackedEntries {
   /** Marks an entry as deleted. Returns false if it already was. */
   remove(index: number): boolean {
     const kindAt = this.#startOf(index) + SIZE_FIELD_BYTES;
-    if (this.#bytes[kindAt] === DELETED) return false;
-    this.#bytes[kindAt] = DELETED;
+    if (this.#bytes[kindAt] === ENTRY_KIND_DELETED) return false;
+    this.#bytes[kindAt] = ENTRY_KIND_DELETED;
     return true;
   }
 
@@ -161,11 +161,11 @@ export class PackedEntries {
 
   #fieldsAt(start: number): readonly ByteString[] | undefined {
     const kind = this.#bytes[start + SIZE_FIELD_BYTES];
-    if (kind === DELETED) return undefined;
+    if (kind === ENTRY_KIND_DELETED) return undefined;
     this.#offset = start + ENTRY_HEADER_BYTES;
     this.#readVarint();
     this.#readVarint();
-    const isSame = kind === SHARED_FIELD_NAMES;
+    const isSame = kind === ENTRY_KIND_SHARED_NAMES;
     const count = isSame ? this.#sharedFieldNames.length : this.#readVarint();
     const fields: ByteString[] = [];
     for (let i = 0; i < count; i++)
@@ -186,7 +186,7 @@ export class PackedEntries {
     content[start] = size & 0xff;
     content[start + 1] = size >> 8;
     content[start + SIZE_FIELD_BYTES] =
-      fields === undefined ? DELETED : isSame ? SHARED_FIELD_NAMES : INLINE_FIELD_NAMES;
+      fields === undefined ? ENTRY_KIND_DELETED : isSame ? ENTRY_KIND_SHARED_NAMES : ENTRY_KIND_INLINE_NAMES;
     this.#offset = start + ENTRY_HEADER_BYTES;
     this.#writeVarint((id.ms as number) - (this.firstId.ms as number));
     this.#writeVarint(id.seq as number);
@@ -227,7 +227,7 @@ export function haveSameFieldNames(fields: readonly ByteString[], names: readonl
 }
 
 /** Returns an entry's packed size, or Infinity if its ID can't be packed. */
-function sizeOf(
+function packedSizeOf(
   { id: { ms, seq }, fields }: StreamEntry,
   firstMs: number,
   names: readonly ByteString[],

@@ -89,7 +89,7 @@ export class RankedTree {
     let rank = 0;
     for (let height = this.#height; height > 0; height--) {
       const at = childIndexFor(node, score, member);
-      rank += sumOf(node.childEntryCounts, at);
+      rank += prefixSum(node.childEntryCounts, at);
       node = node.children[at] as RankedNode;
     }
     this.#foundLeaf = node;
@@ -263,7 +263,7 @@ export class RankedTree {
     let rank = 0;
     for (let height = this.#height; height > 0; height--) {
       const at = partitionPoint(node, 1, isBefore) - 1;
-      rank += sumOf(node.childEntryCounts, at);
+      rank += prefixSum(node.childEntryCounts, at);
       node = node.children[at] as RankedNode;
     }
     return rank + partitionPoint(node, 0, isBefore);
@@ -415,7 +415,7 @@ function splitIndexFor(node: RankedNode, grewAt: number): number {
   return grewAt === node.members.length - 1 ? MAX_NODE_SIZE : MAX_NODE_SIZE >>> 1;
 }
 
-function sumOf(counts: readonly number[], end: number): number {
+function prefixSum(counts: readonly number[], end: number): number {
   let sum = 0;
   for (let at = 0; at < end; at++) sum += counts[at] as number;
   return sum;

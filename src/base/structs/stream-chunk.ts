@@ -106,7 +106,9 @@ export class StreamChunk {
     }
     this.liveCount++;
     this.listpackBytes +=
-      this.#entrySize(id, fields) + integerSize(this.liveCount) - integerSize(this.liveCount - 1);
+      this.#entrySize(id, fields) +
+      listpackIntegerBytes(this.liveCount) -
+      listpackIntegerBytes(this.liveCount - 1);
   }
 
   /** Deletes an entry, leaving a tombstone. Returns false if it was already deleted. */
@@ -115,10 +117,10 @@ export class StreamChunk {
     const { liveCount, deletedCount } = this;
     this.liveCount--;
     this.listpackBytes +=
-      integerSize(liveCount - 1) +
-      integerSize(deletedCount + 1) -
-      integerSize(liveCount) -
-      integerSize(deletedCount);
+      listpackIntegerBytes(liveCount - 1) +
+      listpackIntegerBytes(deletedCount + 1) -
+      listpackIntegerBytes(liveCount) -
+      listpackIntegerBytes(deletedCount);
     return true;
   }
 
@@ -207,20 +209,21 @@ export class StreamChunk {
     const isSame = haveSameFieldNames(fields, this.#masterFields);
     const first = (this.#entries[0] as StreamEntry).id;
     let size =
-      integerSize(0) +
-      integerSize(signedDifference(id.ms, first.ms)) +
-      integerSize(signedDifference(id.seq, first.seq));
-    for (let at = 1; at < fields.length; at += 2) size += stringSize(fields[at] as ByteString);
-    if (isSame) return size + integerSize(pairs + 3);
-    for (let at = 0; at < fields.length; at += 2) size += stringSize(fields[at] as ByteString);
-    return size + integerSize(pairs) + integerSize(2 * pairs + 4);
+      listpackIntegerBytes(0) +
+      listpackIntegerBytes(signedDifference(id.ms, first.ms)) +
+      listpackIntegerBytes(signedDifference(id.seq, first.seq));
+    for (let at = 1; at < fields.length; at += 2) size += listpackStringBytes(fields[at] as ByteString);
+    if (isSame) return size + listpackIntegerBytes(pairs + 3);
+    for (let at = 0; at < fields.length; at += 2) size += listpackStringBytes(fields[at] as ByteString);
+    return size + listpackIntegerBytes(pairs) + listpackIntegerBytes(2 * pairs + 4);
   }
 }
 
 /** Returns a listpack's overhead: header, terminator, counters and the first entry's field names. */
 function listpackOverheadBytes(fields: readonly ByteString[]): number {
-  let size = 6 + 1 + integerSize(0) * 2 + integerSize(fields.length / 2) + integerSize(0);
-  for (let at = 0; at < fields.length; at += 2) size += stringSize(fields[at] as ByteString);
+  let size =
+    6 + 1 + listpackIntegerBytes(0) * 2 + listpackIntegerBytes(fields.length / 2) + listpackIntegerBytes(0);
+  for (let at = 0; at < fields.length; at += 2) size += listpackStringBytes(fields[at] as ByteString);
   return size;
 }
 
@@ -231,7 +234,7 @@ function signedDifference(to: Uint64, from: Uint64): Uint64 {
 }
 
 /** Returns the size of an integer in a listpack, including its trailing length field. */
-export function integerSize(value: Uint64): number {
+export function listpackIntegerBytes(value: Uint64): number {
   if (value >= 0 && value <= 127) return 2;
   if (value >= -4096 && value <= 4095) return 3;
   if (value >= -32768 && value <= 32767) return 4;
@@ -243,10 +246,10 @@ export function integerSize(value: Uint64): number {
  * Returns the size of a string in a listpack, including its trailing length field. Numeric strings are stored as
  * integers.
  */
-export function stringSize(value: ByteString): number {
+export function listpackStringBytes(value: ByteString): number {
   const { length } = value;
   const integer = toInt64(value);
-  if (integer !== undefined) return integerSize(integer);
+  if (integer !== undefined) return listpackIntegerBytes(integer);
   const size = length + (length < 64 ? 1 : length < 4096 ? 2 : 5);
   if (size <= 127) return size + 1;
   if (size < 16383) return size + 2;
@@ -256,7 +259,7 @@ export function stringSize(value: ByteString): number {
 
 /** The maximum length of an int64 in decimal. Up to SAFE_DIGITS digits always fit in a safe integer. */
 const MAX_INT64_LENGTH = 20;
-const SAFE_DIGITS = 15;
+const ALWAYS_SAFE_DIGIT_COUNT = 15;
 const INT64_PATTERN = /^(?:0|-?[1-9][0-9]{0,18})$/;
 
 /** Parses a canonical decimal int64, or returns undefined. */
@@ -265,7 +268,7 @@ function toInt64(value: ByteString): Uint64 | undefined {
   const first = value.charCodeAt(0);
   if ((first < 48 || first > 57) && first !== 45) return undefined;
   if (!INT64_PATTERN.test(value)) return undefined;
-  if (value.length <= SAFE_DIGITS) return Number(value);
+  if (value.length <= ALWAYS_SAFE_DIGIT_COUNT) return Number(value);
   const wide = BigInt(value);
   return wide === BigInt.asIntN(64, wide) ? wide : undefined;
 }

@@ -271,7 +271,7 @@ export class StreamLog {
         continue;
       }
       if (approximate && mayRemove === undefined) break;
-      const isEmptied = this.#trimWithin(index, goal, mayRemove);
+      const isEmptied = this.#trimWithinChunk(index, goal, mayRemove);
       if (!isWhollyPast) break;
       if (isEmptied) this.#chunks.removeAt(index);
       else index++;
@@ -280,7 +280,7 @@ export class StreamLog {
   }
 
   /** Removes entries from the start of one chunk. Returns whether the chunk has no entries left. */
-  #trimWithin(index: number, goal: TrimGoal, mayRemove: TrimOptions['mayRemove']): boolean {
+  #trimWithinChunk(index: number, goal: TrimGoal, mayRemove: TrimOptions['mayRemove']): boolean {
     const chunk = this.#writableChunk(index);
     const end = goal.firstKeptIndex(chunk);
     for (let at = 0; at < end && !goal.isDone(); at++) {

@@ -14,7 +14,7 @@ import {
   readHeaderDigest,
 } from '../../script-tools/script-module/generate-module.ts';
 import { isSameModule } from '../../script-tools/script-module/generated-module.ts';
-import { fail } from '../terminal/output.ts';
+import { reportFatalError } from '../terminal/output.ts';
 import { listInputs, readScripts, type ScriptsByName } from './read-scripts.ts';
 import { watch } from './watch.ts';
 
@@ -44,7 +44,7 @@ export async function bundle(paths: readonly string[], options: BundleOptions): 
       await watch({ listInputs: list, build, output: options.out ?? 'the declaration files' });
     else await build(await list(), () => {});
   } catch (error) {
-    fail(describeSystemError(error));
+    reportFatalError(describeSystemError(error));
   }
 }
 

@@ -74,7 +74,7 @@ export async function readScripts(
 function requireExactSource(script: EmbeddedScript): EmbeddedScript {
   try {
     return assertNoDynamicFragments(
-      isJavaScriptFile(script.file) ? script.evaluateExactly() : checkLiteral(script),
+      isJavaScriptFile(script.file) ? script.evaluateExactly() : requireSingleLiteral(script),
     );
   } catch (error) {
     throw new Error(
@@ -84,7 +84,7 @@ function requireExactSource(script: EmbeddedScript): EmbeddedScript {
 }
 
 /** Outside JavaScript and TypeScript, a script's text is only known exactly if it is a single string literal. */
-function checkLiteral(script: EmbeddedScript): EmbeddedScript {
+function requireSingleLiteral(script: EmbeddedScript): EmbeddedScript {
   if (script.fragments.length === 1) return script;
   throw new Error(`${locationOf(script)}: the exact text of this script is only known at run time`);
 }

@@ -5,7 +5,7 @@
 import { statSync } from 'node:fs';
 import { describeSystemError } from '../../base/system-error.ts';
 
-const POLL_MS = 200;
+const FILE_POLL_INTERVAL_MS = 200;
 /** Searching for new files costs more than checking the known ones, so it is done on every fifth poll. */
 const POLLS_PER_FILE_SEARCH = 5;
 
@@ -45,7 +45,7 @@ export async function watch({ listInputs, build, output }: WatchOptions): Promis
           console.error(`${describeSystemError(error)}\nDid not update ${output}. Watching for changes…`),
       );
     }
-    await new Promise((resolve) => setTimeout(resolve, POLL_MS));
+    await new Promise((resolve) => setTimeout(resolve, FILE_POLL_INTERVAL_MS));
     // Without any script, the build reports that it found none.
     if (polls % POLLS_PER_FILE_SEARCH === 0) files = await listInputs().catch(() => []);
   }

@@ -1,6 +1,6 @@
 /** The `cluster` subcommand and its options. */
 import { type Command, InvalidArgumentError } from 'commander';
-import { compatOption } from '../terminal/compat-option.ts';
+import { createCompatOption } from '../terminal/compat-option.ts';
 import { type ClusterCommandOptions, serveCluster } from './serve-cluster.ts';
 
 const DEFAULT_PORT = 7000;
@@ -28,7 +28,7 @@ export function addClusterCommand(program: Command): void {
       parseInteger,
       100,
     )
-    .addOption(compatOption())
+    .addOption(createCompatOption())
     .helpOption('--help', 'show this help')
     .addHelpText(
       'after',

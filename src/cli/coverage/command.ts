@@ -1,6 +1,6 @@
 /** The `coverage` subcommand. Its options have the same names as in c8 and nyc. */
 import { type Command, InvalidArgumentError, Option } from 'commander';
-import { EXCLUDED_GLOBS, JAVASCRIPT_FILES } from '../../script-tools/project/file/find-files.ts';
+import { DEFAULT_EXCLUDED_GLOBS, JAVASCRIPT_FILES } from '../../script-tools/project/file/find-files.ts';
 import { runWithCoverage } from './coverage.ts';
 
 const DEFAULT_INCLUDE = ['**/*.lua', JAVASCRIPT_FILES];
@@ -48,10 +48,11 @@ export function addCoverageCommand(program: Command): void {
       ),
     )
     .addOption(
-      createPatternsOption('-x, --exclude <patterns>', 'globs of the files to skip', EXCLUDED_GLOBS).default(
-        EXCLUDED_GLOBS,
-        'tests and build output',
-      ),
+      createPatternsOption(
+        '-x, --exclude <patterns>',
+        'globs of the files to skip',
+        DEFAULT_EXCLUDED_GLOBS,
+      ).default(DEFAULT_EXCLUDED_GLOBS, 'tests and build output'),
     )
     .addOption(
       new Option('-r, --reporter <names>', `comma-separated report formats: ${REPORTERS.join(', ')}`)

@@ -15,7 +15,11 @@ import {
 } from '../../script-tools/coverage/file-coverage.ts';
 import { type IstanbulReport, mergeLuaCoverage } from '../../script-tools/coverage/istanbul.ts';
 import { coverageOfFiles } from '../../script-tools/coverage/project-coverage.ts';
-import { EXCLUDED_GLOBS, findFiles, JAVASCRIPT_FILES } from '../../script-tools/project/file/find-files.ts';
+import {
+  DEFAULT_EXCLUDED_GLOBS,
+  findFiles,
+  JAVASCRIPT_FILES,
+} from '../../script-tools/project/file/find-files.ts';
 import {
   createProjectReader,
   type Project,
@@ -80,7 +84,7 @@ export async function runWithCoverage(command: readonly string[], options: Cover
   if (files.length === 0) console.error(NO_FILES_MESSAGE);
   writeReports(files, project(), options);
   for (const stale of findStaleModules(
-    findFiles([JAVASCRIPT_FILES], { root, exclude: EXCLUDED_GLOBS }),
+    findFiles([JAVASCRIPT_FILES], { root, exclude: DEFAULT_EXCLUDED_GLOBS }),
     root,
   ))
     console.error(stale);

@@ -26,8 +26,8 @@ export function createReplayEngine(): Engine {
 }
 
 /** Prints a warning for everything that a load left out. */
-export function warnOfLosses(report: LoadReport & Partial<AofReport>): void {
-  const cut = report.cut === undefined ? [] : [describeTruncation(report.cut)];
+export function warnAboutDroppedData(report: LoadReport & Partial<AofReport>): void {
+  const cut = report.truncation === undefined ? [] : [describeTruncation(report.truncation)];
   for (const loss of [...describeDroppedData(report), ...cut]) console.error(`Warning: ${loss}`);
 }
 
@@ -44,7 +44,7 @@ export async function readAof(
   const engine = createReplayEngine();
   const { core } = engine;
   try {
-    warnOfLosses(await loadAofInto(core, path, options));
+    warnAboutDroppedData(await loadAofInto(core, path, options));
     const parser = new RdbParser(visitor);
     const writer = new DatasetWriter(core, { isSynchronous: true });
     for (let piece = writer.next(); piece !== undefined; piece = writer.next()) parser.push(piece);

@@ -2,7 +2,7 @@
 import { existsSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { AofDirectory } from '../../embedded/persistence/aof/aof-directory.ts';
-import { isOutdated } from '../../embedded/persistence/aof/outdated-aof.ts';
+import { isAofOlderThanSnapshot } from '../../embedded/persistence/aof/outdated-aof.ts';
 
 const SNAPSHOT_FILE_NAME = 'dump.rdb';
 
@@ -16,7 +16,7 @@ export async function resolveDataPath(path: string): Promise<string> {
   if (!statSync(path).isDirectory()) return path;
   const snapshot = join(path, SNAPSHOT_FILE_NAME);
   const log = AofDirectory.findIn(path);
-  if ((await log.readFilePaths()).length > 0 && !(await isOutdated(log, snapshot))) return path;
+  if ((await log.readFilePaths()).length > 0 && !(await isAofOlderThanSnapshot(log, snapshot))) return path;
   if (existsSync(snapshot)) return snapshot;
   throw new Error(`${path} contains neither ${SNAPSHOT_FILE_NAME} nor an AOF`);
 }

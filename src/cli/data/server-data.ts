@@ -8,7 +8,7 @@ import { connect } from './connection.ts';
 import type { ServerUrl } from './server-url.ts';
 
 /** How often to check whether the sync has finished. */
-const POLL_MS = 20;
+const SYNC_POLL_INTERVAL_MS = 20;
 /** A server that sends nothing for this long is assumed not to accept replicas. */
 const SYNC_TIMEOUT_MS = 30_000;
 
@@ -49,7 +49,7 @@ async function pingServer(url: ServerUrl): Promise<void> {
 
 async function waitForSync(replica: Engine, shown: string): Promise<void> {
   let received = '';
-  for (let quietMs = 0; quietMs < SYNC_TIMEOUT_MS; quietMs += POLL_MS) {
+  for (let quietMs = 0; quietMs < SYNC_TIMEOUT_MS; quietMs += SYNC_POLL_INTERVAL_MS) {
     const info = String(replica.call('INFO', 'replication'));
     if (info.includes('master_link_status:up')) return;
     const error = /^replica_error:(.*)/m.exec(info)?.[1];
@@ -57,7 +57,7 @@ async function waitForSync(replica: Engine, shown: string): Promise<void> {
     const now = /master_sync_read_bytes:\d+/.exec(info)?.[0] ?? '';
     if (now !== received) quietMs = 0;
     received = now;
-    await new Promise((resolve) => setTimeout(resolve, POLL_MS));
+    await new Promise((resolve) => setTimeout(resolve, SYNC_POLL_INTERVAL_MS));
   }
   throw new Error(
     `${shown} sent no data for ${SYNC_TIMEOUT_MS / 1000} s: check that it accepts replicas, or pass an RDB file instead`,

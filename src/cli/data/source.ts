@@ -4,7 +4,7 @@ import { splitArguments } from '../../base/split-arguments.ts';
 import type { CompatServer } from '../../embedded/compat/compat.ts';
 import type { Engine } from '../../embedded/engine/engine.ts';
 import { loadInto } from '../../embedded/persistence/load/load.ts';
-import { isAof, loadAofInto, warnOfLosses } from './aof-contents.ts';
+import { isAof, loadAofInto, warnAboutDroppedData } from './aof-contents.ts';
 import { resolveDataPath } from './data-path.ts';
 import { createLoadingBar } from './loading-bar.ts';
 import { loadFromServer } from './server-data.ts';
@@ -23,7 +23,7 @@ export interface DataOptions {
  * Loads `data` into an empty engine, then runs the `before` commands.
  * @throws Error with a one-line message for the user
  */
-export async function fillEngine(engine: Engine, { data, before = [] }: DataOptions): Promise<void> {
+export async function seedEngine(engine: Engine, { data, before = [] }: DataOptions): Promise<void> {
   if (data !== undefined) await loadData(engine, data);
   for (const line of before) {
     const [name, ...args] = splitArguments(fromText(line)) ?? [];
@@ -46,5 +46,5 @@ async function loadData(engine: Engine, given: string): Promise<void> {
   const bar = createLoadingBar();
   const options = { onProgress: bar.show, skipModules: true, onLoaded: () => {} };
   const loading = isAof(path) ? loadAofInto(core, path, options) : loadInto(core, path, options);
-  warnOfLosses(await loading.finally(() => bar.stop()));
+  warnAboutDroppedData(await loading.finally(() => bar.stop()));
 }

@@ -1,7 +1,7 @@
 /** The `debug` subcommand and its options. */
 import type { Command } from 'commander';
-import { compatOption } from '../terminal/compat-option.ts';
-import { beforeOption, dataOption } from '../terminal/data-option.ts';
+import { createCompatOption } from '../terminal/compat-option.ts';
+import { createBeforeOption, createDataOption } from '../terminal/data-option.ts';
 import { parsePort } from '../terminal/port.ts';
 import { debug } from './debug.ts';
 
@@ -20,9 +20,9 @@ export function addDebugCommand(program: Command): void {
       '--script <name>',
       'with a command: stop only in scripts that have this file, function or constant name, or contain this text',
     )
-    .addOption(dataOption())
-    .addOption(beforeOption())
-    .addOption(compatOption())
+    .addOption(createDataOption())
+    .addOption(createBeforeOption())
+    .addOption(createCompatOption())
     .option(
       '--dap [port]',
       'run as a Debug Adapter Protocol server for an editor, on this port or on standard input and output',

@@ -2,14 +2,14 @@
  * Generates the definitions of redis.call and redis.pcall from the command table, with an overload for each command.
  */
 import type { Command } from '../../embedded/core/command/command.ts';
-import { readSyntax } from '../../embedded/core/command/syntax.ts';
+import { parseSyntax } from '../../embedded/core/command/syntax.ts';
 import { isAllowedInScripts, scriptCommands } from '../../script-tools/lint/editor/command.ts';
 import { formatUnionType } from '../../script-tools/lint/value/format-type.ts';
 import { possibleRepliesOf } from '../../script-tools/lint/value/reply.ts';
 import { isOptional } from '../../script-tools/lint/value/syntax-match.ts';
 import { TOKEN_BY_KEYWORD } from '../../vm/code/token.ts';
 
-const ARGUMENT_TYPE = 'string|number';
+const LUA_ARGUMENT_TYPE = 'string|number';
 
 export function generateCommandDefinitions(): string {
   const commands = [...scriptCommands()].sort((a, b) => (a.name < b.name ? -1 : 1));
@@ -36,7 +36,7 @@ function generateDefinition(name: 'call' | 'pcall', text: string, commands: read
   });
   return `---${text}
 ---@param command redis.Command|string
----@param ... ${ARGUMENT_TYPE}
+---@param ... ${LUA_ARGUMENT_TYPE}
 ---@return any
 ${overloads.join('')}function redis.${name}(command, ...) end
 `;
@@ -50,14 +50,14 @@ function parametersOf(command: Command): readonly string[] {
   const names = command.fullName.split('|').map((name, i) => {
     return `${['command', 'subcommand'][i]}: '${name.toUpperCase()}'|'${name}'`;
   });
-  const args = readSyntax(command);
+  const args = parseSyntax(command);
   const end = args.findIndex(
     (argument) => isOptional(argument) || argument.parts !== undefined || argument.flags !== undefined,
   );
   const fixed = end < 0 ? args : args.slice(0, end);
   const taken = new Set<string>();
-  const own = fixed.map((argument) => `${parameterName(argument.name, taken)}: ${ARGUMENT_TYPE}`);
-  return [...names, ...own, ...(end < 0 ? [] : [`...: ${ARGUMENT_TYPE}`])];
+  const own = fixed.map((argument) => `${parameterName(argument.name, taken)}: ${LUA_ARGUMENT_TYPE}`);
+  return [...names, ...own, ...(end < 0 ? [] : [`...: ${LUA_ARGUMENT_TYPE}`])];
 }
 
 function parameterName(name: string, taken: Set<string>): string {

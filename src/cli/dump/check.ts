@@ -44,10 +44,10 @@ export async function checkPath(
   };
   const { paths, lines, brokenFile } = await check();
   if (brokenFile !== undefined && !fixes)
-    return { lines: [...lines, repairAdviceFor(brokenFile, paths, path)], isIntact: false };
-  const backups = brokenFile === undefined ? undefined : await repair(check, { path, directory });
+    return { lines: [...lines, formatRepairAdvice(brokenFile, paths, path)], isIntact: false };
+  const backups = brokenFile === undefined ? undefined : await repairAofUnderLock(check, { path, directory });
   const replayed = await checkCommands(
-    directory === undefined ? await filesUpTo(path) : await directory.files(),
+    directory === undefined ? await findFilesToReplay(path) : await directory.files(),
   );
   const kept = `The original is kept in ${backups?.join(' and ')}`;
   if (replayed.isIntact) {
@@ -78,7 +78,7 @@ interface CheckedAof {
 }
 
 /** Checks again under the directory's lock, because its owner may have written more. Returns the backups' paths. */
-async function repair(
+async function repairAofUnderLock(
   check: () => Promise<CheckedAof>,
   { path, directory }: { readonly path: string; readonly directory: AofDirectory | undefined },
 ): Promise<readonly string[] | undefined> {
@@ -140,7 +140,7 @@ function assertNoLaterPart(path: string): void {
  * Returns the files that must be replayed to check this one: those before it in its manifest, and itself. Returns
  * undefined for an incremental file without a manifest, whose commands may depend on data that isn't there.
  */
-async function filesUpTo(path: string): Promise<AofFiles | undefined> {
+async function findFilesToReplay(path: string): Promise<AofFiles | undefined> {
   const listed = await AofDirectory.findIn(dirname(path))
     .files()
     .catch(() => undefined);
@@ -179,7 +179,7 @@ function describeCheckedFile({ path, size, intactBytes, commandCount, state }: C
   return `${found}, intact up to byte ${intactBytes} (${what})`;
 }
 
-function repairAdviceFor({ path, state }: CheckedFile, paths: readonly string[], given: string): string {
+function formatRepairAdvice({ path, state }: CheckedFile, paths: readonly string[], given: string): string {
   const later = paths.length - 1 - paths.indexOf(path);
   if (state === 'cut' && later === 0)
     return 'The server will drop the incomplete write when it next starts. To drop it now, add --fix.';

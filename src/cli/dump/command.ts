@@ -11,7 +11,7 @@ interface DumpOptions {
   readonly limit?: number;
 }
 
-const DEFAULT_LIMIT = 20;
+const DEFAULT_KEY_LIMIT = 20;
 const PATH_HELP = 'an RDB file (optionally gzipped), an AOF, or a data directory';
 
 export function addDumpCommand(program: Command): void {
@@ -24,7 +24,7 @@ export function addDumpCommand(program: Command): void {
     .argument('<path>', PATH_HELP)
     .option(
       '-n, --limit <count>',
-      `number of keys to show (default: ${DEFAULT_LIMIT}, or all with --json)`,
+      `number of keys to show (default: ${DEFAULT_KEY_LIMIT}, or all with --json)`,
       parseCount,
     )
     .option('--json', 'print JSON instead of a table')
@@ -39,7 +39,7 @@ Examples:
     )
     .action(async (file: string, options: DumpOptions) => {
       const contents = await readWithProgress(await resolveDataPath(file));
-      const keys = contents.keys.slice(0, options.limit ?? (options.json ? undefined : DEFAULT_LIMIT));
+      const keys = contents.keys.slice(0, options.limit ?? (options.json ? undefined : DEFAULT_KEY_LIMIT));
       console.log(
         options.json ? JSON.stringify({ ...contents, keys }, undefined, 2) : formatContents(contents, keys),
       );

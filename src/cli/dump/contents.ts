@@ -49,18 +49,18 @@ export async function readContents(
   let libraries = 0;
   let db = 0;
   const visitor: RdbVisitor = {
-    database: (index) => void (db = index),
-    aux: (name, value) => void (notes[name] = toText(value)),
-    library: () => void libraries++,
-    module: (name) => void modules.add(name),
-    dropped: (what, key) => dropped.add(what, key),
+    onSelectDb: (index) => void (db = index),
+    onAuxField: (name, value) => void (notes[name] = toText(value)),
+    onFunctionLibrary: () => void libraries++,
+    onModuleData: (name) => void modules.add(name),
+    onDroppedData: (what, key) => dropped.add(what, key),
     key: (key, value, facts) => void keys.push(summariseKey(db, key, value, facts)),
   };
   const { version } = isAof(file)
     ? await readAof(file, visitor, options)
     : await readRdbFile(file, visitor, { ...options, skipModules: true });
   keys.sort((a, b) => b.bytes - a.bytes);
-  return { file, version, notes, libraries, modules: [...modules], ...dropped.droppedReportField, keys };
+  return { file, version, notes, libraries, modules: [...modules], ...dropped.reportFields, keys };
 }
 
 function summariseKey(

@@ -3,12 +3,12 @@ import { describeDroppedData } from '../../embedded/persistence/load/dropped-dat
 import type { Contents, KeySummary } from './contents.ts';
 
 /** The maximum length of a key in the table. Longer keys are truncated. */
-const MAX_KEY_LENGTH = 60;
+const MAX_DISPLAYED_KEY_LENGTH = 60;
 const COLUMN_HEADERS = ['db', 'type', 'length', 'bytes', 'expires', 'key'] as const;
 
 export function formatContents(contents: Contents, keys: readonly KeySummary[]): string {
   if (keys.length === 0) return formatSummary(contents);
-  const rows = [COLUMN_HEADERS, ...keys.map(cellsOf)];
+  const rows = [COLUMN_HEADERS, ...keys.map(formatKeyRow)];
   const widths = COLUMN_HEADERS.map((_, column) =>
     Math.max(...rows.map((row) => (row[column] as string).length)),
   );
@@ -35,7 +35,9 @@ export function formatSummary({ file, version, notes, keys, libraries, modules, 
   ].join('\n');
 }
 
-function cellsOf({ db, type, length, bytes, expiresAt, key }: KeySummary): readonly string[] {
-  const shown = JSON.stringify(key.length > MAX_KEY_LENGTH ? `${key.slice(0, MAX_KEY_LENGTH)}…` : key);
+function formatKeyRow({ db, type, length, bytes, expiresAt, key }: KeySummary): readonly string[] {
+  const shown = JSON.stringify(
+    key.length > MAX_DISPLAYED_KEY_LENGTH ? `${key.slice(0, MAX_DISPLAYED_KEY_LENGTH)}…` : key,
+  );
   return [String(db), type, String(length), String(bytes), expiresAt ?? '-', shown];
 }

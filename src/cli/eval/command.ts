@@ -1,7 +1,7 @@
 /** The `eval` subcommand. Its options have the same names as in redis-cli. */
 import type { Command } from 'commander';
-import { compatOption } from '../terminal/compat-option.ts';
-import { beforeOption, dataOption } from '../terminal/data-option.ts';
+import { createCompatOption } from '../terminal/compat-option.ts';
+import { createBeforeOption, createDataOption } from '../terminal/data-option.ts';
 import { addTlsOptions } from '../terminal/tls-option.ts';
 import { runScript } from './eval.ts';
 
@@ -21,9 +21,9 @@ export function addEvalCommand(program: Command): void {
       '-u, --url <url>',
       'run the script on this server: redis://[[user:]password@]host[:port][/db], rediss://… for TLS, or unix:///path; you can also put the password in REDISCLI_AUTH',
     )
-    .addOption(dataOption())
-    .addOption(beforeOption())
-    .addOption(compatOption())
+    .addOption(createDataOption())
+    .addOption(createBeforeOption())
+    .addOption(createCompatOption())
     .option('--raw', 'print the reply without types and quotes (the default when output is piped)')
     .option('--no-raw', 'print the reply with types and quotes (the default in a terminal)');
   addTlsOptions(command)

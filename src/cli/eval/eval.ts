@@ -12,7 +12,7 @@ import { formatReply, toResp2Reply } from '../../embedded/wire/format-reply.ts';
 import { readScript } from '../../script-tools/project/file/read-script.ts';
 import { connect, type RemoteConnection, type TlsOptions } from '../data/connection.ts';
 import { parseServerOption, type ServerUrl } from '../data/server-url.ts';
-import { fillEngine } from '../data/source.ts';
+import { seedEngine } from '../data/source.ts';
 import { formatLogLine } from '../terminal/log-line.ts';
 import { splitKeysAndArguments } from '../terminal/script-arguments.ts';
 import { createFunctionCall, readVersionedLibrary } from './remote-function.ts';
@@ -76,7 +76,7 @@ async function createEngineCaller({
 }: EvalOptions): Promise<(request: Request) => Reply> {
   const engine = new Engine(compat === undefined ? {} : { compat });
   if (data !== undefined || before !== undefined)
-    await fillEngine(engine, {
+    await seedEngine(engine, {
       ...(data !== undefined && { data }),
       ...(before !== undefined && { before }),
     });

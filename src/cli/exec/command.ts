@@ -1,10 +1,10 @@
 /** The `exec` subcommand and its options. */
 import { type Command, InvalidArgumentError } from 'commander';
-import { compatOption } from '../terminal/compat-option.ts';
+import { createCompatOption } from '../terminal/compat-option.ts';
 import { parsePort } from '../terminal/port.ts';
 import { exec } from './exec.ts';
 
-const MAX_COUNT = 1_000;
+const MAX_COUNT_OPTION_VALUE = 1_000;
 
 const HELP_FOOTER = `
 The command gets these environment variables:
@@ -57,7 +57,7 @@ export function addServerOptions(command: Command): Command {
       createCountParser(1),
     )
     .option('--config <name=value>', 'a redis.conf setting for every server; can be repeated', parseSetting)
-    .addOption(compatOption())
+    .addOption(createCompatOption())
     .optionsGroup('Cluster and Sentinel options:')
     .option('--cluster', 'start a Redis Cluster on free ports')
     .option('--cluster-port <port>', 'start a Redis Cluster on consecutive ports from this one', parsePort)
@@ -89,8 +89,8 @@ function parsePorts(text: string, previous: readonly number[] = []): readonly nu
 function createCountParser(min: number): (text: string) => number {
   return (text) => {
     const count = /^\d+$/.test(text) ? Number(text) : -1;
-    if (count < min || count > MAX_COUNT)
-      throw new InvalidArgumentError(`Expected an integer from ${min} to ${MAX_COUNT}.`);
+    if (count < min || count > MAX_COUNT_OPTION_VALUE)
+      throw new InvalidArgumentError(`Expected an integer from ${min} to ${MAX_COUNT_OPTION_VALUE}.`);
     return count;
   };
 }

@@ -1,12 +1,12 @@
 /** `tidelock exec`: runs a command while TCP servers are up, in place of `docker compose up` and `down`. */
 import { usesUpstash } from '../../embedded/upstash/environment.ts';
 import { warmUp } from '../serve/warm-up.ts';
-import { fail } from '../terminal/output.ts';
+import { reportFatalError } from '../terminal/output.ts';
 import { type CommandOptions, runCommand } from '../terminal/run-command.ts';
 import { CommandNotStarted } from '../terminal/start-command.ts';
 import { checkPortsAreFree } from './free-port.ts';
-import { type ExecOptions, fixedPorts, planServices } from './plan.ts';
-import { type Service, startCluster, startSentinels, startServers, startUpstash } from './service.ts';
+import { type ExecOptions, listRequestedPorts, planServices } from './plan.ts';
+import { type RunningService, startCluster, startSentinels, startServers, startUpstash } from './service.ts';
 
 export async function exec(
   args: readonly string[],
@@ -14,8 +14,8 @@ export async function exec(
   child?: CommandOptions,
 ): Promise<void> {
   const plan = planServices(options);
-  await checkPortsAreFree(fixedPorts(plan));
-  const services: Service[] = [];
+  await checkPortsAreFree(listRequestedPorts(plan));
+  const services: RunningService[] = [];
   try {
     // Start standalone servers last. Later services override the variables of earlier ones, so REDIS_URL then points to
     // a server that any client can use.
@@ -28,7 +28,7 @@ export async function exec(
     process.exitCode = await runCommand(args, environment, child);
   } catch (error) {
     if (!(error instanceof CommandNotStarted)) throw error;
-    fail(error);
+    reportFatalError(error);
     process.exitCode = error.exitCode;
   } finally {
     await Promise.all(services.map((service) => service.close()));

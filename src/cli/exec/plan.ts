@@ -93,7 +93,7 @@ function planSentinel(options: ExecOptions): SentinelPlan | undefined {
 }
 
 /** Lists the ports that the user has chosen. */
-export function fixedPorts({ servers, cluster, sentinel }: Plan): readonly number[] {
+export function listRequestedPorts({ servers, cluster, sentinel }: Plan): readonly number[] {
   const range = (first: number, length: number): readonly number[] =>
     first === 0 ? [] : Array.from({ length }, (_, index) => first + index);
   return [

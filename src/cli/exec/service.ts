@@ -17,11 +17,11 @@ const FIXED_PORT_HOSTS = [HOST, '-::1'];
  * How long a node may be unresponsive before a failover starts. The servers share one process, so a test's slow command
  * stalls all of them, and that must not trigger a failover.
  */
-const FAILURE_TIMEOUT_MS = 1_000;
+const FAILURE_DETECTION_MS = 1_000;
 
 type Environment = Readonly<Record<string, string>>;
 
-export interface Service {
+export interface RunningService {
   readonly environment: Environment;
   close(): Promise<unknown>;
 }
@@ -33,7 +33,7 @@ export interface Service {
 export async function startServers(
   { ports, databases }: ServersPlan,
   settings: ServerSettings,
-): Promise<Service> {
+): Promise<RunningService> {
   const engines: Engine[] = [];
   const close = () => Promise.all(engines.map((engine) => engine.close()));
   const opened: number[] = [];
@@ -58,7 +58,7 @@ export async function startServers(
 }
 
 /** Starts a separate server for Upstash's SDK, which can use neither a cluster nor sentinels. */
-export async function startUpstash(settings: ServerSettings): Promise<Service> {
+export async function startUpstash(settings: ServerSettings): Promise<RunningService> {
   const engine = new Engine({ ...optionsFromEnvironment(), ...settings });
   return { environment: await listenForUpstash(engine), close: () => engine.close() };
 }
@@ -68,8 +68,8 @@ async function listenForUpstash(engine: Engine): Promise<Environment> {
   return upstashVariables((await engine.listen({ http: { token } })).url, token);
 }
 
-export async function startCluster(plan: ClusterPlan, settings: ServerSettings): Promise<Service> {
-  const cluster = await Cluster.start({ ...plan, ...settings, nodeTimeoutMs: FAILURE_TIMEOUT_MS });
+export async function startCluster(plan: ClusterPlan, settings: ServerSettings): Promise<RunningService> {
+  const cluster = await Cluster.start({ ...plan, ...settings, nodeTimeoutMs: FAILURE_DETECTION_MS });
   const first = serverEnvironmentOf(cluster.masterOf(0).port, settings);
   return {
     environment: { ...first, REDIS_CLUSTER_NODES: listAddresses(cluster.nodes) },
@@ -77,8 +77,8 @@ export async function startCluster(plan: ClusterPlan, settings: ServerSettings):
   };
 }
 
-export async function startSentinels(plan: SentinelPlan, settings: ServerSettings): Promise<Service> {
-  const group = await ReplicaSet.start({ ...plan, ...settings, downAfterMs: FAILURE_TIMEOUT_MS });
+export async function startSentinels(plan: SentinelPlan, settings: ServerSettings): Promise<RunningService> {
+  const group = await ReplicaSet.start({ ...plan, ...settings, downAfterMs: FAILURE_DETECTION_MS });
   return {
     environment: {
       ...serverEnvironmentOf(group.master.port, settings),

@@ -2,7 +2,7 @@
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import { addServerOptions } from '../exec/command.ts';
 import { fuzz } from './fuzz.ts';
-import { debugFinding, playFinding } from './open-finding.ts';
+import { debugFinding, openFindingInPlayground } from './open-finding.ts';
 
 const FUZZ_RULES = ['runtime-error', 'lost-expiry', 'bad-number', 'lost-in-reply', 'endless-loop'];
 
@@ -53,6 +53,6 @@ Examples:
     )
     .action((args, options) => {
       if (options.debug !== undefined) return debugFinding(options.debug);
-      return options.play === undefined ? fuzz(args, options) : playFinding(options.play);
+      return options.play === undefined ? fuzz(args, options) : openFindingInPlayground(options.play);
     });
 }

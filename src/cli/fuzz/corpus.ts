@@ -6,7 +6,7 @@ import { scriptIdOf } from '../../script-tools/fuzzer/fuzzer.ts';
 const MAX_CALLS_PER_SCRIPT = 60;
 
 /** Returns the calls of each script, those that reach the most new code first (a greedy set cover). */
-export function chooseCalls(
+export function rankCallsPerScript(
   calls: readonly RecordedCall[],
   seed: number,
 ): readonly (readonly RecordedCall[])[] {

@@ -7,18 +7,18 @@ import { retryWhileBusy } from '../../base/busy-file.ts';
 import { toText } from '../../base/bytes.ts';
 import type { RecordedCall } from '../../embedded/engine/script/call-recorder.ts';
 import { FUZZ_DIRECTORY_ENV } from '../../embedded/engine/script/instrumented-runner.ts';
-import type { Origin } from '../../embedded/scripting/include/expanded-script.ts';
+import type { LineOrigin } from '../../embedded/scripting/include/expanded-script.ts';
 import { type FailingCase, Fuzzer, isWarning, type Trial } from '../../script-tools/fuzzer/fuzzer.ts';
 import { isIgnored, toFinding } from '../../script-tools/fuzzer/locate.ts';
 import { Linters } from '../../script-tools/project/check/config-file.ts';
-import { EXCLUDED_GLOBS, JAVASCRIPT_FILES } from '../../script-tools/project/file/find-files.ts';
+import { DEFAULT_EXCLUDED_GLOBS, JAVASCRIPT_FILES } from '../../script-tools/project/file/find-files.ts';
 import { readSourceOrEmpty } from '../../script-tools/project/file/read-text.ts';
 import { readProject } from '../../script-tools/project/project.ts';
 import { exec } from '../exec/exec.ts';
 import type { ExecOptions } from '../exec/plan.ts';
 import type { ScriptLocation } from '../portable/finding.ts';
 import { findUnrunScripts, locateScripts, previewScript, writeReport } from '../portable/portable.ts';
-import { chooseCalls } from './corpus.ts';
+import { rankCallsPerScript } from './corpus.ts';
 import { describeSkipped, formatReport } from './report.ts';
 import { type SavedFinding, saveFindings } from './saved-finding.ts';
 
@@ -46,8 +46,12 @@ export async function fuzz(command: readonly string[], options: FuzzOptions): Pr
   if (!existsSync(root)) throw new Error(`the --root directory ${root} does not exist`);
   if (output !== undefined) writeReport(output, '');
   const settings = new Linters({}, root);
-  const all = chooseCalls(await recordCalls(command, options), seed);
-  const project = readProject({ root, include: ['**/*.lua', JAVASCRIPT_FILES], exclude: EXCLUDED_GLOBS });
+  const all = rankCallsPerScript(await recordCalls(command, options), seed);
+  const project = readProject({
+    root,
+    include: ['**/*.lua', JAVASCRIPT_FILES],
+    exclude: DEFAULT_EXCLUDED_GLOBS,
+  });
   const places = locateScripts(
     all.flatMap((calls) => calls.slice(0, 1).map((call) => ({ source: sourceWithoutShebang(call) }))),
     project,
@@ -69,7 +73,7 @@ export async function fuzz(command: readonly string[], options: FuzzOptions): Pr
     packageScriptCount: all.length - scripts.length,
     failedCallCount,
     unrunScripts,
-    unrecordedReplayCount: unrecorded,
+    unrecordedKeyReplayCount: unrecorded,
     untriedReplayCount: trials.length - replays - unrecorded,
   });
   const findings = saved.map(({ finding }) => finding);
@@ -140,11 +144,11 @@ function collectFindings(
   placesFor: CallLocator,
   { ignore = [], root, settings }: FuzzOptions & { readonly settings: Linters },
 ): readonly SavedFinding[] {
-  const groups = new Map<string, { readonly found: FailingCase; readonly origin: Origin }>();
+  const groups = new Map<string, { readonly found: FailingCase; readonly origin: LineOrigin }>();
   for (const found of fuzzer.failingCases.toSorted((a, b) => Number(isWarning(a)) - Number(isWarning(b)))) {
     const { rule, line } = found.fault;
     const places = placesFor(found.seed.call);
-    const origin = originIn(places, line, 0) ?? {
+    const origin = findLineOrigin(places, line, 0) ?? {
       file: previewScript(sourceWithoutShebang(found.seed.call)),
       line,
     };
@@ -162,7 +166,10 @@ function collectFindings(
     const places = placesFor(found.seed.call);
     const origins = found.seed.call.source
       .split('\n')
-      .map((_, i) => originIn(places, i + 1, MAX_UNMAPPED_LINES) ?? { file: origin.file, line: i + 1 });
+      .map(
+        (_, i) =>
+          findLineOrigin(places, i + 1, MAX_ORIGIN_SEARCH_LINES) ?? { file: origin.file, line: i + 1 },
+      );
     return { finding: toFinding(shrunk, origin), call: shrunk.changedCall, origins };
   });
   return saved.sort(
@@ -172,14 +179,14 @@ function collectFindings(
 }
 
 /** A comment has no place of its own, so the debugger counts back from a line of code at most this far below it. */
-const MAX_UNMAPPED_LINES = 200;
+const MAX_ORIGIN_SEARCH_LINES = 200;
 
 /** Returns the file and line of a script's line. */
-function originIn(
+function findLineOrigin(
   places: readonly ScriptLocation[],
   scriptLine: number,
   maxDistance: number,
-): Origin | undefined {
+): LineOrigin | undefined {
   for (let distance = 0; distance <= maxDistance; distance++)
     for (const { name, toFileLine } of places) {
       const line = toFileLine(scriptLine + distance);

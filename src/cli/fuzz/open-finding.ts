@@ -47,7 +47,7 @@ export async function debugFinding(id: string): Promise<void> {
   scratch.close();
 }
 
-export async function playFinding(id: string): Promise<void> {
+export async function openFindingInPlayground(id: string): Promise<void> {
   const { call, finding, scratch, summary } = openFinding(id);
   const input = {
     script: toText(call.source),

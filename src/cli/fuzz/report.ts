@@ -19,7 +19,7 @@ interface SkippedSummary {
   readonly packageScriptCount: number;
   readonly failedCallCount: number;
   readonly unrunScripts: readonly string[];
-  readonly unrecordedReplayCount: number;
+  readonly unrecordedKeyReplayCount: number;
   readonly untriedReplayCount: number;
 }
 
@@ -29,7 +29,7 @@ export function describeSkipped({
   packageScriptCount,
   failedCallCount,
   unrunScripts,
-  unrecordedReplayCount,
+  unrecordedKeyReplayCount,
   untriedReplayCount,
 }: SkippedSummary): readonly string[] {
   const others =
@@ -38,20 +38,20 @@ export function describeSkipped({
     packageScriptCount > 0 &&
       `Skipped ${pluralise(packageScriptCount, 'script')} of installed packages. Add --packages to include them.`,
     failedCallCount > 0 && `Skipped ${pluralise(failedCallCount, 'call')} that failed without any change.`,
-    unrecordedReplayCount > 0 &&
-      `Skipped ${pluralise(unrecordedReplayCount, 'replay')} that used an unrecorded key, because the database was too large to record. Test with fewer keys.`,
+    unrecordedKeyReplayCount > 0 &&
+      `Skipped ${pluralise(unrecordedKeyReplayCount, 'replay')} that used an unrecorded key, because the database was too large to record. Test with fewer keys.`,
     unrunScripts.length > 0 && `No test ran ${unrunScripts.slice(0, MAX_LISTED_NAMES).join(', ')}${others}.`,
     untriedReplayCount > 0 &&
       `Ran out of time with ${pluralise(untriedReplayCount, 'replay')} left. Raise --seconds to run them.`,
   ].filter((text) => text !== false);
 }
 
-const debugCommand = (index: number): string => `npx tidelock fuzz --debug ${index + 1}`;
+const formatDebugCommand = (index: number): string => `npx tidelock fuzz --debug ${index + 1}`;
 
 export function formatReport(format: 'text' | 'json', report: Report): string {
   const { findings, scripts, calls, replays, skipped, seed } = report;
   if (format === 'json') {
-    const numbered = findings.map((each, i) => ({ id: i + 1, ...each, reproduce: debugCommand(i) }));
+    const numbered = findings.map((each, i) => ({ id: i + 1, ...each, reproduce: formatDebugCommand(i) }));
     return `${JSON.stringify({ ...report, findings: numbered }, undefined, 2)}\n`;
   }
   const errors = findings.filter(({ severity }) => severity === 'error').length;
@@ -60,7 +60,7 @@ export function formatReport(format: 'text' | 'json', report: Report): string {
     '',
     ...findings.map((each, i) =>
       each.severity === 'error'
-        ? `${formatFinding(each)}\n  To reproduce: ${debugCommand(i)}\n`
+        ? `${formatFinding(each)}\n  To reproduce: ${formatDebugCommand(i)}\n`
         : `${formatFinding(each)} #${i + 1}`,
     ),
     ...(warnings > 0 ? ['', 'To reproduce a warning, pass its number to npx tidelock fuzz --debug.'] : []),

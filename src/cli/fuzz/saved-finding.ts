@@ -3,7 +3,7 @@ import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describeSystemError } from '../../base/system-error.ts';
 import type { ReplayableCall } from '../../embedded/engine/script/call-recorder.ts';
-import type { Origin } from '../../embedded/scripting/include/expanded-script.ts';
+import type { LineOrigin } from '../../embedded/scripting/include/expanded-script.ts';
 import type { FuzzFinding } from '../../script-tools/fuzzer/finding.ts';
 
 export interface SavedFinding {
@@ -11,7 +11,7 @@ export interface SavedFinding {
   /** The call, with the change applied. */
   readonly call: ReplayableCall;
   /** The source file and line of each line of the script. */
-  readonly origins: readonly Origin[];
+  readonly origins: readonly LineOrigin[];
 }
 
 const FINDINGS_DIRECTORY = join('node_modules', '.cache', 'tidelock', 'fuzz');

@@ -8,8 +8,8 @@ import { FAULT_KINDS } from '../../test-tools/lab/search/plan-schema.ts';
 import { formatInstallHint, installedVersion } from './installed-library.ts';
 import { ASSUMPTIONS_BY_FLAG } from './option.ts';
 
-const NAME_WIDTH = 26;
-const GUARANTEE_WIDTH = 18;
+const NAME_COLUMN_WIDTH = 26;
+const GUARANTEE_COLUMN_WIDTH = 18;
 
 export function labList(): void {
   const promises = [
@@ -19,7 +19,9 @@ export function labList(): void {
   console.log(
     [
       'Libraries',
-      ...LIBRARIES.map((library) => `  ${library.name.padEnd(NAME_WIDTH)} ${describeInstallStatus(library)}`),
+      ...LIBRARIES.map(
+        (library) => `  ${library.name.padEnd(NAME_COLUMN_WIDTH)} ${describeInstallStatus(library)}`,
+      ),
       '\nTopologies (--topology)',
       `  ${TOPOLOGIES.join(', ')}`,
       '\nFaults (--faults)',
@@ -29,7 +31,7 @@ export function labList(): void {
       '\nAssumptions (--beyond)',
       `  ${Object.keys(ASSUMPTIONS_BY_FLAG).join(', ')}`,
       '\nGuarantees',
-      ...promises.map(([promise, about]) => `  ${promise.padEnd(GUARANTEE_WIDTH)} ${about}`),
+      ...promises.map(([promise, about]) => `  ${promise.padEnd(GUARANTEE_COLUMN_WIDTH)} ${about}`),
     ].join('\n'),
   );
 }

@@ -4,7 +4,7 @@ import { judge } from '../../test-tools/lab/check/check-run.ts';
 import { formatInstant } from '../../test-tools/lab/history/format-time.ts';
 import { writeHistory } from '../../test-tools/lab/history/history.ts';
 import { renderPage } from '../../test-tools/lab/picture/page.ts';
-import { buildScene } from '../../test-tools/lab/picture/scene/scene.ts';
+import { buildPictureModel } from '../../test-tools/lab/picture/scene/scene.ts';
 import { renderSvg } from '../../test-tools/lab/picture/svg.ts';
 import { readToken } from '../../test-tools/lab/search/replay-token.ts';
 import { repeat } from '../../test-tools/lab/search/search.ts';
@@ -19,7 +19,7 @@ export interface ReplayFlags {
   readonly history?: string;
 }
 
-const TIME_WIDTH = 12;
+const TIME_COLUMN_WIDTH = 12;
 
 /**
  * Exits with code 1 if a guarantee was violated although all declared assumptions held.
@@ -33,9 +33,11 @@ export async function labReplay(token: string, flags: ReplayFlags): Promise<void
   const verdict = judge(history);
   console.log(writeTimeline(history, verdict));
   for (const { kind, atUs, text } of tellStory(history, verdict))
-    console.log(`${formatInstant(atUs).padStart(TIME_WIDTH)} ${kind === 'violation' ? '! ' : '  '}${text}`);
+    console.log(
+      `${formatInstant(atUs).padStart(TIME_COLUMN_WIDTH)} ${kind === 'violation' ? '! ' : '  '}${text}`,
+    );
   await writeReport(flags.html, () => renderPage(history, verdict));
-  await writeReport(flags.svg, () => renderSvg(buildScene(history, verdict)));
+  await writeReport(flags.svg, () => renderSvg(buildPictureModel(history, verdict)));
   await writeReport(flags.history, () => writeHistory(history));
   if (verdict.status === 'inside') process.exitCode = 1;
 }

@@ -2,7 +2,7 @@
 
 import type { RuleName } from '../../script-tools/lint/diagnostic/rule.ts';
 import { type LintProjectOptions, lintProject } from '../../script-tools/project/check/check-project.ts';
-import { fail } from '../terminal/output.ts';
+import { reportFatalError } from '../terminal/output.ts';
 import { type FormatName, formatDiagnostics } from './format.ts';
 
 export interface LintFlags {
@@ -32,14 +32,14 @@ export async function lint(paths: readonly string[], flags: LintFlags): Promise<
     // Wait until the report is flushed. If stdout and stderr share a pipe, as in CI, the summary would otherwise appear
     // in the middle of a long report.
     await new Promise((resolve) => process.stdout.write(report, resolve));
-    for (const failure of failures) fail(failure);
+    for (const failure of failures) reportFatalError(failure);
     const summary = `${pluralise(fileCount, 'file')}: ${pluralise(errors.length, 'error')}, ${pluralise(warnings, 'warning')}`;
     if (skipped > 0) console.error(`${summary} (${pluralise(skipped, 'script')} not fully checked)`);
     else if (flags.format === 'text') console.error(summary);
     if (errors.length > 0 || warnings > (flags.maxWarnings ?? Number.POSITIVE_INFINITY)) process.exitCode = 1;
     if (failures.length > 0) process.exitCode = EXIT_INCOMPLETE;
   } catch (error) {
-    fail(error);
+    reportFatalError(error);
     process.exitCode = EXIT_INCOMPLETE;
   }
 }

@@ -5,7 +5,7 @@ import { holderOf, type LockHolder } from '../../locks/redlock/job/inspect.ts';
 import { QuorumLocks } from '../../locks/redlock/quorum-locks.ts';
 import { hideSecrets } from '../terminal/output.ts';
 import { describeHolder, escapeControlCharacters, formatTable } from './format.ts';
-import { readServer, type ServerContents } from './scan.ts';
+import { readServerContents, type ServerContents } from './scan.ts';
 import { createLockServers, type LockServer, type ServerOptions } from './server.ts';
 
 interface ListOptions extends ServerOptions {
@@ -47,7 +47,7 @@ async function readFromQuorum(
   prefix: string,
   { votes }: Quorum,
 ): Promise<readonly ServerContents[]> {
-  const reads = await Promise.allSettled(servers.map((server) => readServer(server, prefix)));
+  const reads = await Promise.allSettled(servers.map((server) => readServerContents(server, prefix)));
   const problems = reads.flatMap((one) => (one.status === 'rejected' ? [String(one.reason?.message)] : []));
   if (servers.length - problems.length < votes) throw new Error(problems.join('\n'));
   for (const problem of problems) console.error(`Warning: ${hideSecrets(problem)}`);

@@ -10,7 +10,7 @@ import {
   MIN_TTL_MS,
 } from '../../locks/redlock/quorum/option.ts';
 import { QuorumLocks } from '../../locks/redlock/quorum-locks.ts';
-import { fail } from '../terminal/output.ts';
+import { reportFatalError } from '../terminal/output.ts';
 import { exitCodeOf, onSignals, raiseAtExit, STOP_SIGNALS } from '../terminal/signal.ts';
 import { CommandNotStarted } from '../terminal/start-command.ts';
 import { describeHolder, escapeControlCharacters } from './format.ts';
@@ -60,7 +60,7 @@ export async function runLocked(
       watchdog,
       maxHoldMs: maxHold,
       leavesBackgroundRunning: options.leaveBackground === true,
-      onBackground: (pids) => reportBackground(pids, options),
+      onBackgroundProcesses: (pids) => reportBackground(pids, options),
     });
   } catch (error) {
     if (signal.aborted && error === signal.reason) {
@@ -122,7 +122,9 @@ function reportBackground(pids: readonly number[], { quiet }: RunOptions): void 
 async function reportFailure(error: unknown, locks: QuorumLocks, name: string): Promise<void> {
   const isHeld = error instanceof LockUnavailable && error.isContention;
   const holder = isHeld ? await inspect(locks, name).catch(() => undefined) : undefined;
-  fail(isHeld && holder !== undefined ? `${error.message}; it is held by ${describeHolder(holder)}` : error);
+  reportFatalError(
+    isHeld && holder !== undefined ? `${error.message}; it is held by ${describeHolder(holder)}` : error,
+  );
   if (error instanceof LockUnavailable) process.exitCode = isHeld ? EXIT_CODES.held : EXIT_CODES.unavailable;
   if (error instanceof JobStopped || error instanceof LockLost) process.exitCode = EXIT_CODES.lost;
   if (error instanceof CommandNotStarted) process.exitCode = error.exitCode;

@@ -27,7 +27,7 @@ const KEYS_PER_SCAN = 1_000;
 const WAITING_WRITER_MEMBER = '!';
 
 /** @throws Error that says why the server can't be read */
-export async function readServer(server: LockServer, prefix: string): Promise<ServerContents> {
+export async function readServerContents(server: LockServer, prefix: string): Promise<ServerContents> {
   const contents: ServerContents = { locks: new Map(), dueAtMsByName: new Map() };
   for (const address of await mastersOf(server, prefix)) {
     const node = { server, address, prefix };
@@ -104,13 +104,13 @@ async function readLocks(
     return [
       each.lock,
       typeof holder === 'string'
-        ? exclusiveHolder(holder, Number(ttls[index]))
-        : sharedHolder(membersOf.get(each) ?? [], Number(counter), nowMs),
+        ? parseExclusiveHolder(holder, Number(ttls[index]))
+        : parseSharedHolder(membersOf.get(each) ?? [], Number(counter), nowMs),
     ];
   });
 }
 
-function exclusiveHolder(holder: string, ttlMs: number): HolderReport {
+function parseExclusiveHolder(holder: string, ttlMs: number): HolderReport {
   const [, value = '-', token] = /^(\S+)\|(\d+)$/.exec(holder) ?? [];
   // Token 0 marks a lock that is reserved for a waiter, and a TTL of -2 a key that no longer exists.
   if (token === '0' || ttlMs === -2) return 'free';
@@ -119,7 +119,7 @@ function exclusiveHolder(holder: string, ttlMs: number): HolderReport {
 }
 
 /** @param members the readers' values, each followed by its deadline, in ascending order */
-function sharedHolder(members: readonly string[], token: number, nowMs: number): HolderReport {
+function parseSharedHolder(members: readonly string[], token: number, nowMs: number): HolderReport {
   const readers = members
     .map((value, index) => ({ value, remainingMs: Number(members[index + 1]) - nowMs }))
     .filter(

@@ -15,8 +15,8 @@ export interface SentinelGroup {
 
 const DEFAULT_PORT = 26379;
 /** A sentinel that doesn't answer within this time is skipped. */
-const TIMEOUT_MS = 1_000;
-const CHECK_EVERY_MS = 1_000;
+const SENTINEL_TIMEOUT_MS = 1_000;
+const MASTER_CHECK_INTERVAL_MS = 1_000;
 
 /** Returns undefined for any other kind of URL. @throws Error if the URL is malformed */
 export function parseSentinelUrl(text: string): SentinelGroup | undefined {
@@ -65,7 +65,7 @@ export class Sentinels {
     const timer = setInterval(async () => {
       const { displayAddress } = await this.#findMaster().catch(() => url);
       if (displayAddress !== url.displayAddress) remote.close();
-    }, CHECK_EVERY_MS).unref();
+    }, MASTER_CHECK_INTERVAL_MS).unref();
     remote.onClose(() => clearInterval(timer));
     // A user who may not call ROLE gets an error reply, and has to trust the sentinel.
     const role = await remote.call([fromText('ROLE')]);
@@ -107,7 +107,7 @@ export class Sentinels {
     const timer = setTimeout(() => {
       timeout.abort();
       this.#connections.get(sentinel)?.close();
-    }, TIMEOUT_MS);
+    }, SENTINEL_TIMEOUT_MS);
     try {
       const remote = await this.#connectionTo(sentinel, timeout.signal);
       const reply = await remote.call(['SENTINEL', 'GET-MASTER-ADDR-BY-NAME', this.#name].map(fromText));

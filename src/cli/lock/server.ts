@@ -29,10 +29,10 @@ export class ServerError extends Error {
 }
 
 /** A connection that doesn't answer within this time is replaced. */
-const TIMEOUT_MS = 5_000;
+const REQUEST_TIMEOUT_MS = 5_000;
 const REDIRECTION_PATTERN = /^(MOVED|ASK) \d+ (\S+)/;
 const MAX_REDIRECTIONS = 5;
-const RECONNECT_MS = 50;
+const RECONNECT_DELAY_MS = 50;
 
 export class LockServer {
   readonly instance: Instance;
@@ -42,7 +42,7 @@ export class LockServer {
   /** The open connections, by `host:port`. */
   readonly #connections = new Map<string, RemoteConnection>();
   /** Serialises requests, because a connection handles only one at a time. */
-  #queue: Promise<unknown> = Promise.resolve();
+  #requestQueue: Promise<unknown> = Promise.resolve();
   #onReconnect = (): void => {};
   #reconnectTimer: NodeJS.Timeout | undefined;
   #hasLostConnection = false;
@@ -104,8 +104,8 @@ export class LockServer {
   }
 
   #enqueue<T>(work: () => Promise<T>): Promise<T> {
-    const result = this.#queue.then(work);
-    this.#queue = result.catch(() => {});
+    const result = this.#requestQueue.then(work);
+    this.#requestQueue = result.catch(() => {});
     return result;
   }
 
@@ -124,13 +124,15 @@ export class LockServer {
   async #send(requests: readonly (readonly string[])[], node: string): Promise<readonly Reply[]> {
     if (this.#isClosed) throw new Error('the connection is closed');
     const stalled = new AbortController();
-    const timer = setTimeout(() => stalled.abort(), TIMEOUT_MS);
+    const timer = setTimeout(() => stalled.abort(), REQUEST_TIMEOUT_MS);
     try {
       const remote = await this.#connectionTo(node, stalled.signal);
       stalled.signal.addEventListener('abort', () => remote.close());
       return await remote.callAll(requests.map((command) => command.map(fromText)));
     } catch (error) {
-      throw stalled.signal.aborted ? new Error(`${node} did not answer within ${TIMEOUT_MS} ms`) : error;
+      throw stalled.signal.aborted
+        ? new Error(`${node} did not answer within ${REQUEST_TIMEOUT_MS} ms`)
+        : error;
     } finally {
       clearTimeout(timer);
     }
@@ -158,7 +160,7 @@ export class LockServer {
     if (this.#isClosed) return;
     clearTimeout(this.#reconnectTimer);
     const reconnect = () => this.call(['PING']).catch(() => this.#reconnectSoon());
-    this.#reconnectTimer = setTimeout(reconnect, RECONNECT_MS).unref();
+    this.#reconnectTimer = setTimeout(reconnect, RECONNECT_DELAY_MS).unref();
   }
 
   /**

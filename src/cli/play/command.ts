@@ -1,6 +1,6 @@
 /** The `play` subcommand and its options. */
 import type { Command } from 'commander';
-import { beforeOption, dataOption } from '../terminal/data-option.ts';
+import { createBeforeOption, createDataOption } from '../terminal/data-option.ts';
 import { parsePort } from '../terminal/port.ts';
 import { isDirectory, type PlayOptions, play } from './play.ts';
 
@@ -15,8 +15,8 @@ export function addPlayCommand(program: Command): void {
       '[target...]',
       'a directory of Lua files, a script followed by "keys , arguments", a playground link, or a command such as npm test',
     )
-    .addOption(dataOption())
-    .addOption(beforeOption())
+    .addOption(createDataOption())
+    .addOption(createBeforeOption())
     .option('-l, --last', 'reopen the script call that was captured the last time you passed a command')
     .option('-p, --port <port>', 'port to listen on at 127.0.0.1; 0 picks a free one', parsePort, 0)
     .passThroughOptions() // Options that follow a command belong to that command.

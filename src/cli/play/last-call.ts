@@ -44,7 +44,7 @@ class CallCapturer implements DebuggerFrontEnd {
 }
 
 function runToEnd(script: ScriptDebugger): void {
-  const slices = script.forward(Number.POSITIVE_INFINITY);
+  const slices = script.runForwardInSlices(Number.POSITIVE_INFINITY);
   while (slices.next().done !== true);
 }
 

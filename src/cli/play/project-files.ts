@@ -14,7 +14,7 @@ import { guessSampleInput } from './sample-input.ts';
 
 export class ProjectFiles {
   readonly #pathOrGlob: string;
-  readonly #hasData: boolean;
+  readonly #hasUserData: boolean;
 
   /**
    * @param pathOrGlob a directory, a file or a glob
@@ -22,7 +22,7 @@ export class ProjectFiles {
    */
   constructor(pathOrGlob: string, hasData = false) {
     this.#pathOrGlob = pathOrGlob;
-    this.#hasData = hasData;
+    this.#hasUserData = hasData;
   }
 
   async paths(): Promise<readonly string[]> {
@@ -50,7 +50,9 @@ export class ProjectFiles {
       headers: {
         etag: version,
         ...(query.has('sample') && {
-          'x-sample': encodeURIComponent(JSON.stringify(guessSampleInput(fromText(script), this.#hasData))),
+          'x-sample': encodeURIComponent(
+            JSON.stringify(guessSampleInput(fromText(script), this.#hasUserData)),
+          ),
         }),
         ...(!isWritable && { 'x-read-only': 'true' }),
       },
@@ -60,7 +62,7 @@ export class ProjectFiles {
 
   /** Reads a file together with everything that it includes. */
   async #open(file: string): Promise<OpenFile> {
-    const { neededDecoding } = readAndDecode(file, 'the script');
+    const { wasTranscoded } = readAndDecode(file, 'the script');
     const { text, includedFiles, includeErrors } = await readExpanded(file, async (each) => {
       if (each !== file && !(await this.#mayInclude(each)))
         throw new Error(`${each} is outside the directory`);
@@ -68,7 +70,7 @@ export class ProjectFiles {
     });
     const notes = includeErrors.map((reason) => `\n-- Not included: ${reason}`).join('');
     const script = toText(text) + notes;
-    const isWritable = includedFiles.size === 0 && !neededDecoding && fromText(script) === text;
+    const isWritable = includedFiles.size === 0 && !wasTranscoded && fromText(script) === text;
     return { script, isWritable, version: `"${createHash('sha1').update(text, 'latin1').digest('hex')}"` };
   }
 

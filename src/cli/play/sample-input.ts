@@ -9,7 +9,7 @@ import { readLibrary } from '../../script-tools/typed-script/signature/library.t
 import { readSignature, type Signature } from '../../script-tools/typed-script/signature/signature.ts';
 import { Random } from '../../vm/stdlib/random.ts';
 
-export type Sample = Partial<Pick<Input, 'functionName' | 'keys' | 'args' | 'data'>>;
+export type SampleInput = Partial<Pick<Input, 'functionName' | 'keys' | 'args' | 'data'>>;
 
 interface InputGuess {
   readonly args: readonly string[];
@@ -19,11 +19,11 @@ interface InputGuess {
 
 /** A number is also a valid string, TTL, score and JSON value. */
 const SAMPLE_NUMBER = '10';
-const MAX_STEPS = 100_000;
+const MAX_SCRIPT_STEPS = 100_000;
 const MAX_GUESSES = 40;
 
 /** Returns the first guess with which the script succeeds, or else the simplest one. It leaves the user's data alone. */
-export function guessSampleInput(source: ByteString, hasData: boolean): Sample {
+export function guessSampleInput(source: ByteString, hasData: boolean): SampleInput {
   const { functionName = '', signature } = readScriptSignature(source) ?? {};
   if (signature === undefined) return {};
   const keys = signature.keys.map(({ name }) => name);
@@ -72,7 +72,7 @@ function scriptSucceeds(
   const named = functionName === '' ? call : { ...call, functionName: fromText(functionName) };
   scratch.load(named);
   for (const key of numericKeys) scratch.send('SET', key, SAMPLE_NUMBER);
-  const { reply } = scratch.run(named, MAX_STEPS);
+  const { reply } = scratch.run(named, MAX_SCRIPT_STEPS);
   scratch.close();
   return !(reply instanceof ErrorReply);
 }

@@ -6,7 +6,11 @@
 import { createHash } from 'node:crypto';
 import { type ByteString, fromText } from '../../base/bytes.ts';
 import { suggestFix } from '../../embedded/portable/explanation.ts';
-import { type Prediction, predictResponse, worstOf } from '../../embedded/portable/predict-response.ts';
+import {
+  findWithWorstVerdict,
+  type Prediction,
+  predictResponse,
+} from '../../embedded/portable/predict-response.ts';
 import type { RecordedScript, RecordedUse } from '../../embedded/portable/record/usage-recorder.ts';
 import { addedFeatureRestriction, memberRestriction } from '../../embedded/portable/target/target.ts';
 import type {
@@ -75,7 +79,7 @@ export function checkScripts(scripts: readonly RecordedScript[], targets: readon
   return new Map(
     scripts.map((script) => [
       script,
-      [...checkScript(script, targets), ...checkSource(script, lint, targets)],
+      [...checkScript(script, targets), ...lintScriptSource(script, lint, targets)],
     ]),
   );
 }
@@ -84,7 +88,7 @@ export function checkScripts(scripts: readonly RecordedScript[], targets: readon
  * Takes from the linter what a recording doesn't show: options and functions that a target may be too old for, and code
  * that Lua 5.4 would run differently.
  */
-function checkSource(
+function lintScriptSource(
   { source }: RecordedScript,
   lint: ScriptLinter,
   targets: readonly Target[],
@@ -178,7 +182,7 @@ function checkedLineOf(
   targets: readonly Target[],
 ): CheckedLine {
   const predictions = new Map(targets.map((target) => [target.name, judgeFor(target)]));
-  const worstPrediction = worstOf([...predictions.values()]) ?? { verdict: 'ok' };
+  const worstPrediction = findWithWorstVerdict([...predictions.values()]) ?? { verdict: 'ok' };
   const key = touched.find(({ rule }) => rule === worstPrediction.rule)?.key;
   return { line, command, key, declaredKeys: declared, predictions, worstPrediction };
 }
@@ -186,9 +190,15 @@ function checkedLineOf(
 /** Merges two results for the same line, keeping the worse verdict for each target. */
 function mergeCheckedLines(a: CheckedLine, b: CheckedLine): CheckedLine {
   const predictions = new Map(
-    [...a.predictions].map(([name, one]) => [name, worstOf([one, b.predictions.get(name) ?? one]) ?? one]),
+    [...a.predictions].map(([name, one]) => [
+      name,
+      findWithWorstVerdict([one, b.predictions.get(name) ?? one]) ?? one,
+    ]),
   );
-  return { ...(worstOf([a.worstPrediction, b.worstPrediction]) === a.worstPrediction ? a : b), predictions };
+  return {
+    ...(findWithWorstVerdict([a.worstPrediction, b.worstPrediction]) === a.worstPrediction ? a : b),
+    predictions,
+  };
 }
 
 /**
@@ -240,7 +250,7 @@ export function resultsOf(
     }
   return [...results.values()].map(({ place, judged }) => {
     const verdictFor = ({ name }: Target): Verdict =>
-      worstOf(judged.flatMap(({ predictions }) => predictions.get(name) ?? []))?.verdict ?? 'ok';
+      findWithWorstVerdict(judged.flatMap(({ predictions }) => predictions.get(name) ?? []))?.verdict ?? 'ok';
     return { location: place, verdicts: new Map(targets.map((target) => [target.name, verdictFor(target)])) };
   });
 }

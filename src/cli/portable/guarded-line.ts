@@ -10,7 +10,7 @@ import { findCommandColumns } from './command-location.ts';
 export type GuardLookup = (line: number, command: string) => readonly string[];
 
 export function createGuardLookup(source: string): GuardLookup {
-  const guards = guardsIn(source);
+  const guards = findFeatureGuards(source);
   if (guards === undefined) return () => [];
   const lines = source.split('\n');
   const starts: number[] = [];
@@ -30,7 +30,7 @@ export function createGuardLookup(source: string): GuardLookup {
  * Finds the script's feature tests. Returns undefined if the source isn't valid Lua, such as the placeholder for a
  * script that is only known by its SHA1.
  */
-function guardsIn(source: string): FeatureGuards | undefined {
+function findFeatureGuards(source: string): FeatureGuards | undefined {
   try {
     return new FeatureGuards(parseChunk(readTokens(source).tokens).block);
   } catch (error) {

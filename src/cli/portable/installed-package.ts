@@ -6,8 +6,8 @@ import { dirname, join, resolve } from 'node:path';
  * Matches characters that may be escaped in JavaScript source, such as quotes and newlines, with any surrounding
  * whitespace. A script is split at these, and only the fragments in between are searched for.
  */
-const ESCAPABLE_CHARACTERS = /\s*["'`\\$\r\n]+\s*/;
-const ESCAPE_WILDCARD = '[^]{0,40}?';
+const ESCAPABLE_CHARACTERS_PATTERN = /\s*["'`\\$\r\n]+\s*/;
+const ESCAPED_TEXT_WILDCARD = '[^]{0,40}?';
 /**
  * The search uses up to PARTS consecutive fragments of a script. Those fragments must have at least MIN_CHARACTERS
  * characters in total.
@@ -24,7 +24,7 @@ export function findScriptPackages(texts: readonly string[], root: string): Read
       const content = readFileSync(file, 'utf8');
       for (const [text, pattern] of missing) {
         if (!pattern.test(content)) continue;
-        found.set(text, nameOf(directory));
+        found.set(text, readPackageNameAndVersion(directory));
         missing.delete(text);
       }
     }
@@ -33,12 +33,12 @@ export function findScriptPackages(texts: readonly string[], root: string): Read
 
 function createSearchPattern(text: string): readonly [readonly [string, RegExp]] | undefined {
   const parts = text
-    .split(ESCAPABLE_CHARACTERS)
+    .split(ESCAPABLE_CHARACTERS_PATTERN)
     .filter((part) => part !== '')
     .slice(0, MAX_FRAGMENTS);
   if (parts.join('').length < MIN_CHARACTERS) return undefined;
   const escaped = parts.map((part) => part.replace(/[.*+?^${}()|[\]\\]/g, '\\$&'));
-  return [[text, new RegExp(escaped.join(ESCAPE_WILDCARD))]];
+  return [[text, new RegExp(escaped.join(ESCAPED_TEXT_WILDCARD))]];
 }
 
 /** Yields the installed packages whose package.json mentions Redis or Valkey, in this directory and its ancestors. */
@@ -66,7 +66,7 @@ function sourceFilesIn(directory: string): readonly string[] {
     .map((name) => join(directory, name));
 }
 
-function nameOf(directory: string): string {
+function readPackageNameAndVersion(directory: string): string {
   const { name, version } = JSON.parse(readManifest(directory)) as { name?: string; version?: string };
   return `${name} ${version}`;
 }

@@ -38,14 +38,14 @@ function splitRawArguments(line: string): readonly ByteString[] {
     const end = isCall ? args.findIndex((arg, i) => i > start && /^\d+$/.test(arg)) : args.length;
     args.splice(start, end - start, args.slice(start, end).join(ARGUMENT_SEPARATOR));
   }
-  return args.map((arg) => bytes(arg.replace(LUA_TOKEN, unescapeArgument)));
+  return args.map((arg) => bytes(arg.replace(LUA_TOKEN_PATTERN, unescapeArgument)));
 }
 
 /**
  * Matches Lua strings, comments and escapes. Inside a quoted Lua string, `\n` is part of the source; anywhere else it
  * is an escaped line break.
  */
-const LUA_TOKEN =
+const LUA_TOKEN_PATTERN =
   /(?:--)?\[(=*)\[.*?\]\1\]|--(?:(?!\\[nr]).)*|(["'])(?:\\.|(?!\2)[^\\])*\2|\\(?:[nrtab]|x[\da-f]{2})/g;
 const ESCAPES: Readonly<Record<string, string>> = { n: '\n', r: '\r', t: '\t', b: '\b', a: '\x07' };
 

@@ -64,8 +64,8 @@ class Monitor {
   readonly #displayAddress: string;
   readonly #markerConnection: RemoteConnection;
   readonly #onLine: (line: string, isRaw: boolean) => void;
-  #ended: Promise<void> = Promise.resolve();
-  #isRaw = false;
+  #streamEnded: Promise<void> = Promise.resolve();
+  #isOutputUnescaped = false;
   #onMarker: () => void = () => undefined;
 
   constructor(shown: string, sender: RemoteConnection, onLine: (line: string, isRaw: boolean) => void) {
@@ -81,9 +81,9 @@ class Monitor {
         take = (line) => this.#handleReply(line);
         resolve(reply);
       };
-      this.#ended = connection.streamReplies([bytes('MONITOR')], (reply) => take(reply));
+      this.#streamEnded = connection.streamReplies([bytes('MONITOR')], (reply) => take(reply));
     });
-    const reply = await Promise.race([first, this.#ended]);
+    const reply = await Promise.race([first, this.#streamEnded]);
     if (reply instanceof ErrorReply) throw this.#createRefusalError('MONITOR', reply);
     if (!(await this.waitForMarker()))
       throw new Error(`${this.#displayAddress} closed the connection after MONITOR. ${ACL_ADVICE}`);
@@ -92,9 +92,9 @@ class Monitor {
   #handleReply(reply: Reply): void {
     if (!(reply instanceof Status)) return;
     if (/"tidelock\\?" portable"$/.test(reply.text)) {
-      this.#isRaw = !reply.text.includes('\\');
+      this.#isOutputUnescaped = !reply.text.includes('\\');
       this.#onMarker();
-    } else this.#onLine(reply.text, this.#isRaw);
+    } else this.#onLine(reply.text, this.#isOutputUnescaped);
   }
 
   /**
@@ -109,7 +109,7 @@ class Monitor {
       .call([bytes('ECHO'), bytes(ECHO_MARKER)])
       .catch(() => undefined);
     if (reply instanceof ErrorReply) throw this.#createRefusalError('ECHO', reply);
-    return (await Promise.race([seen, this.#ended])) ?? false;
+    return (await Promise.race([seen, this.#streamEnded])) ?? false;
   }
 
   #createRefusalError(command: string, { text }: ErrorReply): Error {

@@ -7,7 +7,7 @@ import { findFunction } from '../../embedded/core/port/function-runner.ts';
 import { Engine } from '../../embedded/engine/engine.ts';
 import type {
   RunningCall,
-  ScriptState,
+  ScriptUsageState,
   UsageRecorder,
 } from '../../embedded/portable/record/usage-recorder.ts';
 import { parseScriptFlags } from '../../embedded/portable/triggered-rules.ts';
@@ -21,14 +21,14 @@ export type SourceLookup = (sha: ByteString) => Promise<ByteString | undefined>;
 export class MonitoredScripts {
   readonly #recorder: UsageRecorder;
   readonly #lookUpSource: SourceLookup;
-  readonly #scripts = new Map<ByteString, ScriptState>();
+  readonly #scripts = new Map<ByteString, ScriptUsageState>();
   /**
    * A local engine that provides the command table. The monitored server's function libraries are also loaded into it,
    * to learn the names and flags of their functions.
    */
   readonly #core = new Engine().core;
   readonly #functions = this.#core.scripts.get()?.functions;
-  readonly #commandLinesByScript = new Map<ScriptState, Map<ByteString, number>>();
+  readonly #commandLinesByScript = new Map<ScriptUsageState, Map<ByteString, number>>();
   #runningCall: RunningCall | undefined;
 
   constructor(recorder: UsageRecorder, textOf: SourceLookup) {
@@ -55,7 +55,7 @@ export class MonitoredScripts {
     }
   }
 
-  #addScript(text: ByteString, sha = sha1Hex(text)): ScriptState {
+  #addScript(text: ByteString, sha = sha1Hex(text)): ScriptUsageState {
     const script = this.#recorder.getScriptState(text, parseScriptFlags(text));
     this.#scripts.set(sha, script);
     return script;
@@ -66,7 +66,7 @@ export class MonitoredScripts {
     const [, what = EMPTY, count = EMPTY] = argv;
     const declared = argv.slice(3, 3 + Number(count));
     const isFunction = command.startsWith('fcall');
-    const script = isFunction ? this.#scriptOfFunction(what) : await this.#scriptOf(command, what);
+    const script = isFunction ? this.#scriptOfFunction(what) : await this.#resolveScript(command, what);
     if (script === undefined || declared.length !== Number(count)) return;
     const { source, flags } = script;
     const call = { declared, isFunction, hasShebang: source.startsWith('#!'), flags };
@@ -76,7 +76,7 @@ export class MonitoredScripts {
     if (!isPlaceholderSource(source)) this.#recorder.addCall(script, call);
   }
 
-  async #scriptOf(command: string, what: ByteString): Promise<ScriptState> {
+  async #resolveScript(command: string, what: ByteString): Promise<ScriptUsageState> {
     if (!command.startsWith('evalsha')) return this.#addScript(what);
     const sha = bytes(what.toLowerCase());
     return (
@@ -85,7 +85,7 @@ export class MonitoredScripts {
     );
   }
 
-  #scriptOfFunction(name: ByteString): ScriptState | undefined {
+  #scriptOfFunction(name: ByteString): ScriptUsageState | undefined {
     const found = findFunction(this.#functions, name);
     return found && this.#recorder.getScriptState(found.source, found.flags);
   }
@@ -96,13 +96,13 @@ export class MonitoredScripts {
     const { script, call } = this.#runningCall;
     if (isPlaceholderSource(script.source)) this.#recorder.addCall(script, call);
     const command = this.#core.commands.find(name);
-    this.#recorder.addCommand(this.#runningCall, argv, command, this.#lineOf(script, name));
+    this.#recorder.addCommand(this.#runningCall, argv, command, this.#findCommandLine(script, name));
   }
 
   /**
    * Finds the line that calls a command. The result is cached, because a script may call a command thousands of times.
    */
-  #lineOf(script: ScriptState, command: ByteString): number {
+  #findCommandLine(script: ScriptUsageState, command: ByteString): number {
     const known = this.#commandLinesByScript.get(script) ?? new Map<ByteString, number>();
     this.#commandLinesByScript.set(script, known);
     const line = known.get(command) ?? findCommandLine(script.source, command);

@@ -6,14 +6,14 @@
 import { existsSync, writeFileSync } from 'node:fs';
 import { toText } from '../../base/bytes.ts';
 import { describeSystemError } from '../../base/system-error.ts';
-import type { PORTABLE_DIRECTORY_ENV } from '../../embedded/engine/script/instrumented-runner.ts';
-import { worstOf } from '../../embedded/portable/predict-response.ts';
+import type { PORTABILITY_DIRECTORY_ENV } from '../../embedded/engine/script/instrumented-runner.ts';
+import { findWithWorstVerdict } from '../../embedded/portable/predict-response.ts';
 import type { RecordedScript } from '../../embedded/portable/record/usage-recorder.ts';
 import type { Target } from '../../embedded/portable/target/target-types.ts';
 import { REDIS_CALL_PATTERN } from '../../script-tools/project/check/redis-lua.ts';
 import type { EmbeddedScript } from '../../script-tools/project/embedded/embedded-script.ts';
 import { isSourceFile } from '../../script-tools/project/embedded/read-source-files.ts';
-import { EXCLUDED_GLOBS, JAVASCRIPT_FILES } from '../../script-tools/project/file/find-files.ts';
+import { DEFAULT_EXCLUDED_GLOBS, JAVASCRIPT_FILES } from '../../script-tools/project/file/find-files.ts';
 import { createProjectReader, type Project } from '../../script-tools/project/project.ts';
 import type { TlsOptions } from '../data/connection.ts';
 import { parseServerOption } from '../data/server-url.ts';
@@ -36,9 +36,9 @@ interface PortableOptions extends TlsOptions {
 
 /**
  * The environment variable that tells the command's engines where to record their scripts. Its name is duplicated here,
- * because importing `PORTABLE_DIRECTORY_ENV` would load the engine and delay the user's command.
+ * because importing `PORTABILITY_DIRECTORY_ENV` would load the engine and delay the user's command.
  */
-const PORTABLE_ENV_NAME: typeof PORTABLE_DIRECTORY_ENV = 'TIDELOCK_PORTABLE';
+const PORTABLE_ENV_NAME: typeof PORTABILITY_DIRECTORY_ENV = 'TIDELOCK_PORTABLE';
 
 export async function checkPortability(command: readonly string[], options: PortableOptions): Promise<void> {
   const { target: targets, root, format, output } = options;
@@ -54,14 +54,14 @@ export async function checkPortability(command: readonly string[], options: Port
   const project = createProjectReader({
     root,
     include: ['**/*.lua', JAVASCRIPT_FILES],
-    exclude: EXCLUDED_GLOBS,
+    exclude: DEFAULT_EXCLUDED_GLOBS,
   });
   const url =
     options.url === undefined ? undefined : parseServerOption(options.url, { ...options, option: '--url' });
   const endWatching = url && (await watchServer(url, options, () => scriptSourcesOf(project())));
   const running =
     command.length === 0
-      ? untilInterrupted()
+      ? waitForInterrupt()
       : runAndCollectFiles<RecordedScript>(command, PORTABLE_ENV_NAME);
   // Reading a large project takes seconds, so do it while the command runs.
   project();
@@ -84,13 +84,13 @@ export async function checkPortability(command: readonly string[], options: Port
   const text = formatReport(format, report);
   if (output === undefined) process.stdout.write(text);
   else writeReport(output, text);
-  const worst = worstOf(
+  const worst = findWithWorstVerdict(
     results.flatMap(({ verdicts }) => [...verdicts.values()].map((verdict) => ({ verdict }))),
   );
   if (worst?.verdict === 'fails' || worst?.verdict === 'some-nodes') process.exitCode ||= 1;
 }
 
-async function untilInterrupted(): Promise<{ readonly written: readonly []; readonly code: number }> {
+async function waitForInterrupt(): Promise<{ readonly written: readonly []; readonly code: number }> {
   console.error('Recording scripts. Press Ctrl-C to stop and print the report.');
   await new Promise<void>((resolve) => process.once('SIGINT', () => resolve()));
   return { written: [], code: 0 };
@@ -128,7 +128,7 @@ export function locateScripts(
       const lineTextAt = (line: number): string => project.lineTextAt(path, line);
       const own =
         file === whole && script !== undefined && isSourceFile(path)
-          ? nameScript(script, project)
+          ? formatScriptName(script, project)
           : undefined;
       return {
         name: path,
@@ -160,12 +160,12 @@ export function locateScripts(
   return places;
 }
 
-const MAX_NAME_LENGTH = 40;
+const MAX_SCRIPT_PREVIEW_LENGTH = 40;
 
 /** Uses a script's first line of code as its name. This is for scripts that weren't found in any file. */
 export function previewScript(source: string): string {
   const code = source.split('\n').find((line) => /^\s*[a-z_]/i.test(line)) ?? '';
-  return `'${code.trim().slice(0, MAX_NAME_LENGTH)}…'`;
+  return `'${code.trim().slice(0, MAX_SCRIPT_PREVIEW_LENGTH)}…'`;
 }
 
 /**
@@ -179,16 +179,16 @@ function findBestMatches(source: string, project: Project): readonly EmbeddedScr
 }
 
 /** Returns the file's path, plus the script's name or line if the file contains several scripts. */
-function nameScript(script: EmbeddedScript, { scripts }: Project): string {
+function formatScriptName(script: EmbeddedScript, { scripts }: Project): string {
   const { file, name } = script;
   const others = scripts.filter((other) => other !== script && other.file === file);
   if (others.length === 0) return file;
   return name === '' || others.some((other) => other.name === name)
-    ? `${file}:${firstLine(script)}`
+    ? `${file}:${firstLineNumberOf(script)}`
     : `${file}:${name}`;
 }
 
-const firstLine = ({ file, origins }: EmbeddedScript): number =>
+const firstLineNumberOf = ({ file, origins }: EmbeddedScript): number =>
   origins.find((origin) => origin.file === file)?.line ?? 1;
 
 /**
@@ -206,6 +206,10 @@ export function findUnrunScripts(
     .map(({ path }) => ({ name: path, file: path, line: 1 }));
   const embedded = project.scripts
     .filter((script) => script.isCertainlyLua && !ranScripts.has(script))
-    .map((script) => ({ name: nameScript(script, project), file: script.file, line: firstLine(script) }));
+    .map((script) => ({
+      name: formatScriptName(script, project),
+      file: script.file,
+      line: firstLineNumberOf(script),
+    }));
   return [...files, ...embedded];
 }

@@ -1,6 +1,6 @@
 /** The output formats of `tidelock portable`: text, JSON, GitHub annotations and SARIF. */
 import { type ByteString, toText } from '../../base/bytes.ts';
-import { describeRuleProblem, RULES } from '../../embedded/portable/explanation.ts';
+import { describeRuleProblem, PORTABILITY_RULES } from '../../embedded/portable/explanation.ts';
 import type { Prediction } from '../../embedded/portable/predict-response.ts';
 import type { Evidence, Target, Verdict } from '../../embedded/portable/target/target-types.ts';
 import { type Annotation, formatAnnotation } from '../lint/github.ts';
@@ -86,22 +86,24 @@ function findingsToShow({ findings }: Report): readonly Finding[] {
   return findings
     .filter(
       ({ location, predictions }) =>
-        location.kind !== 'package' && reportedVerdictsOf(predictions).length > 0,
+        location.kind !== 'package' && reportedPredictionsOf(predictions).length > 0,
     )
     .sort((a, b) => a.location.name.localeCompare(b.location.name) || a.line - b.line);
 }
 
-function reportedVerdictsOf(judgements: Finding['predictions']): readonly (readonly [string, Prediction])[] {
+function reportedPredictionsOf(
+  judgements: Finding['predictions'],
+): readonly (readonly [string, Prediction])[] {
   return [...judgements].filter(([, { verdict }]) => REPORTED_VERDICTS.has(verdict));
 }
 
 /** Returns the command and key, such as `GET user:1`, or undefined for a finding about the whole call. */
-function subjectOf({ command, key }: Finding): string | undefined {
+function formatCommandAndKey({ command, key }: Finding): string | undefined {
   return command === undefined || key === undefined ? command : `${command} ${toText(key)}`;
 }
 
 function formatHeading(finding: Finding): string {
-  const subject = subjectOf(finding);
+  const subject = formatCommandAndKey(finding);
   const problem = describeRuleProblem(finding.rule);
   const keys = finding.rule === 'several-slots' ? `: ${formatKeys(finding.declaredKeys)}` : '';
   return `${subject === undefined ? '' : `${subject}: `}${problem}${keys}`;
@@ -116,7 +118,7 @@ function formatKeys(keys: readonly ByteString[]): string {
 }
 
 function formatTargetResponses(finding: Finding): string {
-  const rows = reportedVerdictsOf(finding.predictions).map(([name, { verdict, reply, note, source }]) => [
+  const rows = reportedPredictionsOf(finding.predictions).map(([name, { verdict, reply, note, source }]) => [
     `  ${name}`,
     VERDICT_LABELS[verdict],
     [reply, note && (reply === undefined ? note : `(${note})`), formatCitation(source)]
@@ -136,9 +138,9 @@ function formatCitation(source: Evidence | undefined): string {
 function formatTable({ targets, results }: Report): string {
   const rows = results.map(({ location, verdicts }) => [
     location.script ?? location.name,
-    ...targets.map(({ name, unchecked }) => {
+    ...targets.map(({ name, uncheckedNote }) => {
       const verdict = verdicts.get(name) ?? 'ok';
-      return verdict === 'ok' && unchecked !== undefined ? 'ok*' : VERDICT_LABELS[verdict];
+      return verdict === 'ok' && uncheckedNote !== undefined ? 'ok*' : VERDICT_LABELS[verdict];
     }),
     hashTagAdviceFor(location.name, verdicts),
   ]);
@@ -181,8 +183,8 @@ function collectFootnotes({ targets, findings, results, notRun }: Report): reado
         ([name, { note, source }]) => `${name}: unknown, ${[note, formatCitation(source)].join(' ').trim()}`,
       ),
   );
-  const remarks = targets.flatMap(({ displayName, unchecked, generalNote }) => [
-    ...(unchecked === undefined ? [] : [`* ${displayName} was only partly checked: ${unchecked}`]),
+  const remarks = targets.flatMap(({ displayName, uncheckedNote, generalNote }) => [
+    ...(uncheckedNote === undefined ? [] : [`* ${displayName} was only partly checked: ${uncheckedNote}`]),
     ...(generalNote === undefined ? [] : [generalNote]),
   ]);
   const others = notRun.length > MAX_LISTED_NAMES ? [`and ${notRun.length - MAX_LISTED_NAMES} others`] : [];
@@ -217,7 +219,9 @@ function formatAsJson(report: Report): string {
     verdicts: Object.fromEntries(verdicts),
   }));
   const notRun = report.notRun.map(({ name }) => name);
-  const unchecked = Object.fromEntries(report.targets.map(({ name, unchecked }) => [name, unchecked]));
+  const unchecked = Object.fromEntries(
+    report.targets.map(({ name, uncheckedNote }) => [name, uncheckedNote]),
+  );
   return `${JSON.stringify({ findings, scripts, notRun, unchecked }, undefined, 2)}\n`;
 }
 
@@ -228,7 +232,11 @@ function formatAsGithub(report: Report): string {
 }
 
 function formatAsSarif(report: Report): string {
-  const rules = RULES.map((rule) => ({ rule, text: describeRuleProblem(rule), severity: 'error' as const }));
+  const rules = PORTABILITY_RULES.map((rule) => ({
+    rule,
+    text: describeRuleProblem(rule),
+    severity: 'error' as const,
+  }));
   const notRun = { rule: 'not-run', text: NOT_RUN_MESSAGE, severity: 'warning' as const };
   const findings = [...annotateFindings(report), ...annotateUnrunScripts(report)].map((note) => ({
     ...note,
@@ -258,7 +266,7 @@ function annotateFindings(report: Report): readonly CiAnnotation[] {
     .filter(({ location }) => location.kind === 'file')
     .map((finding) => {
       const { location, line, column, rule, fix } = finding;
-      const told = reportedVerdictsOf(finding.predictions);
+      const told = reportedPredictionsOf(finding.predictions);
       const isError = told.some(([, { verdict }]) => verdict !== 'differs');
       const replies = new Set(told.flatMap(([, { reply }]) => reply ?? []));
       return {

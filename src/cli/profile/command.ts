@@ -1,7 +1,7 @@
 /** The `profile` subcommand and its options. */
 import { type Command, InvalidArgumentError } from 'commander';
-import { compatOption } from '../terminal/compat-option.ts';
-import { beforeOption, dataOption } from '../terminal/data-option.ts';
+import { createCompatOption } from '../terminal/compat-option.ts';
+import { createBeforeOption, createDataOption } from '../terminal/data-option.ts';
 import { profile } from './profile.ts';
 
 function parsePositive(text: string): number {
@@ -23,9 +23,9 @@ export function addProfileCommand(program: Command): void {
       'a script (a Lua file, or src/limit.ts:TAKE) followed by "keys , arguments", or a command to run',
     )
     .option('-s, --seconds <n>', 'with a script: how long to keep running it', parsePositive, 2)
-    .addOption(dataOption())
-    .addOption(beforeOption())
-    .addOption(compatOption())
+    .addOption(createDataOption())
+    .addOption(createBeforeOption())
+    .addOption(createCompatOption())
     .option('-t, --top <n>', 'number of lines to show', parsePositive, 20)
     .option('-o, --output <file>', 'also write a .cpuprofile file for VS Code or Chrome DevTools')
     .passThroughOptions()

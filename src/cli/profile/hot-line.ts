@@ -10,7 +10,7 @@ export interface FileLine {
 export interface HotLine extends FileLine {
   readonly source: string;
   /** The line on which the enclosing function starts, or 0 for top-level code. */
-  readonly functionLine: number;
+  readonly functionStartLine: number;
   /** Sample counts by Redis command. The key '' counts time spent in Lua itself. */
   readonly samples: Map<string, number>;
 }
@@ -23,7 +23,7 @@ export function collectHotLines(profiles: readonly ScriptProfile[], find: LineLo
   for (const { source, places } of profiles.flatMap(({ scripts }) => scripts)) {
     const texts = source.split('\n');
     for (const place of places) {
-      const at = find(source, place.line) ?? { path: titleOf(texts), line: place.line };
+      const at = find(source, place.line) ?? { path: previewScript(texts), line: place.line };
       addSamples(
         lines,
         { ...at, source: texts[place.line - 1]?.trim() ?? '' },
@@ -43,14 +43,14 @@ function addSamples(
   const key = `${at.path}:${at.line}:${functionLine}`;
   let line = lines.get(key);
   if (line === undefined) {
-    line = { ...at, functionLine: functionLine === 0 ? 0 : find(functionLine), samples: new Map() };
+    line = { ...at, functionStartLine: functionLine === 0 ? 0 : find(functionLine), samples: new Map() };
     lines.set(key, line);
   }
   line.samples.set(command, samples + (line.samples.get(command) ?? 0));
 }
 
 /** Builds a title from a script's first line of code. It is used for scripts that weren't found in any file. */
-function titleOf(texts: readonly string[]): string {
+function previewScript(texts: readonly string[]): string {
   const code = texts.find((line) => /^\s*[a-z_]/i.test(line))?.trim() ?? '';
   return `(${code.slice(0, 30)}…)`;
 }

@@ -12,7 +12,7 @@ import { createProfilingRunner } from '../../embedded/engine/script/profiling-ru
 import { mapErrorLines, originOf } from '../../embedded/scripting/include/expanded-script.ts';
 import { type ScriptProfile, ScriptProfiler } from '../../embedded/scripting/profile/script-profiler.ts';
 import { isLibrary } from '../../embedded/scripting/shebang.ts';
-import { EXCLUDED_GLOBS, JAVASCRIPT_FILES } from '../../script-tools/project/file/find-files.ts';
+import { DEFAULT_EXCLUDED_GLOBS, JAVASCRIPT_FILES } from '../../script-tools/project/file/find-files.ts';
 import { readNamedScript, readProject } from '../../script-tools/project/project.ts';
 import type { DataOptions } from '../data/source.ts';
 import { isScript } from '../debug/target/script-argument.ts';
@@ -34,7 +34,7 @@ const MIN_RELIABLE_SAMPLES = 200;
 export async function profile(args: readonly string[], options: ProfileOptions): Promise<void> {
   const [what = ''] = args;
   const { profiles, locateLine } =
-    what === '-' || isScript(what) ? await profileScript(args, options) : await profileCommand(args);
+    what === '-' || isScript(what) ? await profileScript(args, options) : await profileShellCommand(args);
   const lines = collectHotLines(profiles, locateLine);
   const runs = profiles.reduce((sum, each) => sum + each.runs, 0);
   const ms = profiles.reduce((sum, each) => sum + each.ms, 0);
@@ -62,7 +62,7 @@ interface ProfileResult {
   readonly locateLine: LineLocator;
 }
 
-async function profileCommand(args: readonly string[]): Promise<ProfileResult> {
+async function profileShellCommand(args: readonly string[]): Promise<ProfileResult> {
   const { written: profiles, code } = await runAndCollectFiles<ScriptProfile>(args, PROFILE_DIRECTORY_ENV);
   process.exitCode = code;
   const texts = new Set(profiles.flatMap(({ scripts }) => scripts.map(({ source }) => source)));
@@ -70,7 +70,7 @@ async function profileCommand(args: readonly string[]): Promise<ProfileResult> {
   const project = readProject({
     root: process.cwd(),
     include: ['**/*.lua', JAVASCRIPT_FILES],
-    exclude: EXCLUDED_GLOBS,
+    exclude: DEFAULT_EXCLUDED_GLOBS,
   });
   for (const text of texts)
     for (const { path, lineMap } of project.findSourceFiles(text))

@@ -3,7 +3,7 @@ import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { type HotLine, totalSamplesOf } from './hot-line.ts';
 
-const MAX_SOURCE_LENGTH = 60;
+const MAX_SOURCE_LINE_LENGTH = 60;
 
 function formatPercent(part: number, all: number): string {
   return `${((100 * part) / all).toFixed(1)} %`;
@@ -33,7 +33,7 @@ export function formatProfileTables(lines: readonly HotLine[], max: number): str
       formatPercent(totalSamples, all),
       formatPercent(commandSamples, all),
       location,
-      source.length > MAX_SOURCE_LENGTH ? `${source.slice(0, MAX_SOURCE_LENGTH)}…` : source,
+      source.length > MAX_SOURCE_LINE_LENGTH ? `${source.slice(0, MAX_SOURCE_LINE_LENGTH)}…` : source,
     ]);
   const commands = countSamplesByCommand(lines)
     .slice(0, max)
@@ -111,10 +111,10 @@ export function buildCpuProfile(
     return node;
   };
   const top = nodeOf('', undefined, { name: '(root)', url: '', line: 0 });
-  for (const { path, line, functionLine, samples } of lines) {
+  for (const { path, line, functionStartLine, samples } of lines) {
     const url = path.startsWith('(') ? path : pathToFileURL(resolve(root, path)).href;
-    const name = functionLine === 0 ? path : `${path}:${functionLine}`;
-    const own = nodeOf(name, top, { name, url, line: Math.max(1, functionLine) });
+    const name = functionStartLine === 0 ? path : `${path}:${functionStartLine}`;
+    const own = nodeOf(name, top, { name, url, line: Math.max(1, functionStartLine) });
     for (const [command, ticks] of samples) {
       const node = command === '' ? own : nodeOf(`${name} ${command}`, own, { name: command, url, line });
       node.hitCount += ticks;

@@ -10,9 +10,11 @@ import { explore } from '../../test-tools/race/explore.ts';
 import { ModuleLoader } from '../../test-tools/race/load/module-loader.ts';
 import type { ExploreOptions } from '../../test-tools/race/option.ts';
 import { RaceFound } from '../../test-tools/race/report/race-found.ts';
-import { fail } from '../terminal/output.ts';
+import { reportFatalError } from '../terminal/output.ts';
 
-type Flags = Pick<ExploreOptions, 'seconds' | 'schedules' | 'faults' | 'order'> & { readonly svg?: string };
+type RaceCliOptions = Pick<ExploreOptions, 'seconds' | 'schedules' | 'faults' | 'order'> & {
+  readonly svg?: string;
+};
 /** The options of `explore` that a file may export, by name or in its default export. */
 type RaceFileExports = Partial<ExploreOptions> & { readonly default?: Partial<ExploreOptions> };
 
@@ -30,7 +32,7 @@ const EXPORTED_OPTION_NAMES = [
   'faults',
 ] as const;
 
-export async function race(file: string, { svg, ...flags }: Flags): Promise<void> {
+export async function race(file: string, { svg, ...flags }: RaceCliOptions): Promise<void> {
   try {
     const { tried, isComplete, preemptions } = await explore({
       ...(await readOptions(resolve(file))),
@@ -53,7 +55,7 @@ export async function race(file: string, { svg, ...flags }: Flags): Promise<void
       if (svg !== undefined) writeFileSync(svg, error.svg);
       process.exitCode = 1;
     } else {
-      fail(error);
+      reportFatalError(error);
       process.exitCode = 2;
     }
   }

@@ -6,7 +6,7 @@ import { type Command, InvalidArgumentError } from 'commander';
 import { describeSystemError } from '../../base/system-error.ts';
 import type { CompatServer } from '../../embedded/compat/compat.ts';
 import { ReplicaSet } from '../../embedded/topology/replica-set.ts';
-import { compatOption } from '../terminal/compat-option.ts';
+import { createCompatOption } from '../terminal/compat-option.ts';
 
 interface SentinelOptions {
   readonly name: string;
@@ -43,7 +43,7 @@ export function addSentinelCommand(program: Command): void {
     )
     .option('-h, --host <address>', 'address to listen on', '127.0.0.1')
     .option('-a, --requirepass <password>', 'password of the master and replicas (default: none)')
-    .addOption(compatOption())
+    .addOption(createCompatOption())
     .helpOption('--help', 'show this help')
     .addHelpText(
       'after',
@@ -55,10 +55,10 @@ Examples:
   # In another terminal, cause a failover
   redis-cli -p 26379 sentinel failover mymaster`,
     )
-    .action(run);
+    .action(runSentinel);
 }
 
-async function run({ port, serverPort, requirepass, ...options }: SentinelOptions): Promise<void> {
+async function runSentinel({ port, serverPort, requirepass, ...options }: SentinelOptions): Promise<void> {
   const { host, name } = options;
   const password = requirepass === undefined ? {} : { password: requirepass };
   const places = { port: serverPort, sentinelPort: port };

@@ -3,9 +3,9 @@
  */
 import { type Command, InvalidArgumentError } from 'commander';
 import type { CompatServer } from '../../embedded/compat/compat.ts';
-import { compatOption } from '../terminal/compat-option.ts';
+import { createCompatOption } from '../terminal/compat-option.ts';
 import { parsePort } from '../terminal/port.ts';
-import { readOptionLines } from './option-lines.ts';
+import { parseOptionDirectives } from './option-lines.ts';
 import { type ServeRequest, serve } from './serve.ts';
 
 /** The options that commander parses. All other settings are read by option-lines.ts. */
@@ -44,7 +44,7 @@ export function addServeCommand(program: Command): void {
       'token that HTTP clients must send; required with a password, or a host other than localhost',
     )
     .option('--databases <count>', 'number of databases (default: 16)', parsePositive)
-    .addOption(compatOption())
+    .addOption(createCompatOption())
     .option(
       '--skip-modules',
       'skip module data, such as RediSearch indexes, and arrays when loading an RDB file or AOF',
@@ -95,17 +95,17 @@ function toServeRequest(command: Command, options: ServeOptions): ServeRequest {
   const http = httpPort === undefined ? undefined : { port: httpPort, token: httpToken };
   const own = command.options.flatMap(({ long }) => long?.slice(2) ?? []);
   const [first] = command.args;
-  const file = first === '-' || first?.startsWith('-') === false ? first : undefined;
+  const configFile = first === '-' || first?.startsWith('-') === false ? first : undefined;
   // Use the form `--name=value`, because a value such as a password may start with a dash.
   const named = { port, bind: host, unixsocket, requirepass, databases };
   const args = Object.entries(named).flatMap(([name, value]) =>
     value === undefined ? [] : [`--${name}=${value}`],
   );
   try {
-    const given = file === undefined ? command.args : command.args.slice(1);
+    const given = configFile === undefined ? command.args : command.args.slice(1);
     // The remaining arguments come last, so that `--bind`, which can list several addresses, overrides `--host`.
-    const directives = [...readOptionLines(args, own), ...readOptionLines(given, own)];
-    return { file, directives, http, compat, skipModules, isQuiet: quiet };
+    const directives = [...parseOptionDirectives(args, own), ...parseOptionDirectives(given, own)];
+    return { configFile, directives, http, compat, skipModules, isQuiet: quiet };
   } catch (error) {
     return command.error(`error: ${error instanceof Error ? error.message : error}`);
   }

@@ -75,7 +75,7 @@ export function parseDirective(line: string, location: string): Directive | unde
   const [name, ...args] = splitArguments(text) ?? [];
   if (name === undefined)
     throw new Error(`${location}: a quote is not closed, or is not followed by a space`);
-  const values = args.slice(0, countValues(toLower(name), args));
+  const values = args.slice(0, countArgsBeforeComment(toLower(name), args));
   const comment = toText(args.slice(values.length).join(' ') as ByteString);
   return { name: toLower(name), args: values, location, ...(comment !== '' && { comment }) };
 }
@@ -84,7 +84,7 @@ export function parseDirective(line: string, location: string): Directive | unde
  * Counts the words before a trailing comment. A `#` doesn't start a comment in a setting's first value or in the new
  * name of `rename-command`, and in ACL rules `#…` is a password hash.
  */
-function countValues(name: string, args: readonly ByteString[]): number {
+function countArgsBeforeComment(name: string, args: readonly ByteString[]): number {
   const first = name === 'rename-command' ? 2 : 1;
   const at = args.findIndex((arg, index) =>
     name === 'user' ? arg === '#' : index >= first && arg.startsWith('#'),

@@ -37,7 +37,7 @@ export function rewriteConfiguration(before: ByteString, core: Core, hasAclFile:
   for (const name of parameterNames()) {
     const parameter = findParameter(name) as Parameter;
     // Leave settings that tidelock ignores untouched, because they may be meant for redis-server.
-    if (parameter.name !== name || parameter.isIgnorable === true) continue;
+    if (parameter.name !== name || parameter.ignoresOtherValues === true) continue;
     const value = formatParameter(core.config, parameter);
     left.set(name, linesFor(parameter, value));
     if (value !== formatParameter(defaults, parameter)) isNew.add(name);

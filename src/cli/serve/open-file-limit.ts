@@ -15,18 +15,18 @@ const RESERVED_FILE_DESCRIPTORS = 48;
 export function capMaxClients(core: Core, limit = openFileLimit()): void {
   if (limit === undefined) return;
   const { config, log } = core;
-  const clientLimit = limit - RESERVED_FILE_DESCRIPTORS;
-  if (clientLimit < 1)
+  const maxClientsLimit = limit - RESERVED_FILE_DESCRIPTORS;
+  if (maxClientsLimit < 1)
     throw new Error(
       `'ulimit -n' is ${limit}, but the server needs at least ${RESERVED_FILE_DESCRIPTORS + 1} open files`,
     );
-  core.files = { ...core.files, clientLimit };
-  if (config.maxclients <= clientLimit) return;
+  core.files = { ...core.files, maxClientsLimit };
+  if (config.maxclients <= maxClientsLimit) return;
   log.write(
     'warning',
-    `maxclients has been reduced from ${config.maxclients} to ${clientLimit}, because this process can open only ${limit} files. If you need more clients, increase 'ulimit -n'.`,
+    `maxclients has been reduced from ${config.maxclients} to ${maxClientsLimit}, because this process can open only ${limit} files. If you need more clients, increase 'ulimit -n'.`,
   );
-  config.maxclients = clientLimit;
+  config.maxclients = maxClientsLimit;
 }
 
 /**

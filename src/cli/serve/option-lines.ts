@@ -19,7 +19,7 @@ interface OptionDirective extends Directive {
  * @param ownOptions other option names to suggest for a typo, besides the settings
  * @throws Error for an unknown name, which suggests the closest known one
  */
-export function readOptionLines(
+export function parseOptionDirectives(
   args: readonly string[],
   ownOptions: readonly string[],
 ): readonly Directive[] {

@@ -25,7 +25,7 @@ import {
 } from './setting.ts';
 import { shutDownOnSignal } from './signal.ts';
 import { warmUp } from './warm-up.ts';
-import { boundYoungGeneration } from './young-generation.ts';
+import { limitYoungGeneration } from './young-generation.ts';
 
 /**
  * If there is more data than this, the server starts listening before it has finished loading, and replies with LOADING
@@ -36,7 +36,7 @@ const MAX_BYTES_BEFORE_LISTEN = 2 * 2 ** 20;
 /** The parsed command line. */
 export interface ServeRequest {
   /** The path of the configuration file, if one was given. */
-  readonly file: string | undefined;
+  readonly configFile: string | undefined;
   /** The settings and directives from the command line. They are applied after those in the file. */
   readonly directives: readonly Directive[];
   readonly http?: HttpListenOptions | undefined;
@@ -55,9 +55,9 @@ const STARTUP_SETTINGS: ReadonlySet<string> = new Set([
 ]);
 
 export async function serve(request: ServeRequest): Promise<void> {
-  boundYoungGeneration();
-  const { file } = request;
-  const inFile = file === undefined ? [] : await readConfigurationFile(file);
+  limitYoungGeneration();
+  const { configFile } = request;
+  const inFile = configFile === undefined ? [] : await readConfigurationFile(configFile);
   const lines = groupDirectives([...inFile, ...(await expandIncludes(request.directives, ''))]);
   const settings = settingsOf(lines.settings);
   checkSettings(settings);
@@ -69,10 +69,10 @@ export async function serve(request: ServeRequest): Promise<void> {
     applySettings(core, settings, STARTUP_SETTINGS);
     renameCommands(core, lines.commandRenames);
     core.files = createServerFiles(core, {
-      configFile: file,
+      configFile,
       aclFile: pathOf(text('aclfile'), core.config),
     });
-    readUsers(core, lines.userDirectives);
+    initializeUsers(core, lines.userDirectives);
     if (!request.isQuiet) opened.on('log', createLogWriter(pathOf(text('logfile'), core.config)));
     capMaxClients(core);
     if ((await measureDataBytes(core)) > MAX_BYTES_BEFORE_LISTEN) servers = await listen(opened, settings);
@@ -151,7 +151,7 @@ function renameCommands(core: Core, lines: readonly Directive[]): void {
   }
 }
 
-function readUsers(core: Core, lines: readonly Directive[]): void {
+function initializeUsers(core: Core, lines: readonly Directive[]): void {
   const { loadUsers } = core.files ?? {};
   if (loadUsers !== undefined && lines.length > 0)
     throw new Error(

@@ -10,12 +10,12 @@ import { Config } from '../../embedded/core/parameter/config.ts';
 import { findSetting, settingNames } from '../../embedded/core/parameter/other-server-settings.ts';
 import {
   applyParameter,
-  isIgnored,
+  isValueIgnored,
   type Parameter,
   parseParameterValue,
 } from '../../embedded/core/parameter/parameter.ts';
-import { findParameterOf } from '../../embedded/core/parameter/parameter-table.ts';
-import type { Value } from '../../embedded/core/parameter/parameter-type.ts';
+import { findParameterForVersion } from '../../embedded/core/parameter/parameter-table.ts';
+import type { ParameterValue } from '../../embedded/core/parameter/parameter-type.ts';
 import { COMMAND_LINE_LOCATION, type Directive } from './config-file.ts';
 
 export interface Setting {
@@ -143,7 +143,7 @@ export function applySettings(
   used: ReadonlySet<string> = new Set(),
 ): void {
   for (const each of lastSettingPerName(settings)) {
-    const setting = forEmulatedVersion(core, each);
+    const setting = resolveForEmulatedVersion(core, each);
     const value = readSetting(core.config, setting);
     if (!used.has(setting.parameter.name)) applyParameter(core, setting.parameter, value);
   }
@@ -152,8 +152,8 @@ export function applySettings(
 /** Returns a log message for each setting that was accepted but has no effect. */
 export function describeIgnoredSettings(core: Core, settings: readonly Setting[]): readonly string[] {
   return [...lastSettingPerName(settings)]
-    .map((setting) => forEmulatedVersion(core, setting))
-    .filter(({ parameter, value }) => isIgnored(parameter, value))
+    .map((setting) => resolveForEmulatedVersion(core, setting))
+    .filter(({ parameter, value }) => isValueIgnored(parameter, value))
     .map(({ name, value }) => `${name} ${toText(value) || "''"} has no effect in tidelock`);
 }
 
@@ -161,8 +161,8 @@ export function describeIgnoredSettings(core: Core, settings: readonly Setting[]
  * Looks up a setting again for the server version being emulated. A setting that Redis 7.0 lacks is normally ignored,
  * but may take effect when a newer server is emulated.
  */
-function forEmulatedVersion(core: Core, setting: Setting): Setting {
-  const own = findParameterOf(core, setting.parameter.name);
+function resolveForEmulatedVersion(core: Core, setting: Setting): Setting {
+  const own = findParameterForVersion(core, setting.parameter.name);
   const isFollowed =
     own !== undefined && own.fixedValue === undefined && setting.parameter.fixedValue !== undefined;
   return isFollowed ? { ...setting, parameter: own } : setting;
@@ -172,7 +172,7 @@ function lastSettingPerName(settings: readonly Setting[]): Iterable<Setting> {
   return new Map(settings.map((setting) => [setting.parameter, setting])).values();
 }
 
-function readSetting(config: Config, { name, parameter, value }: Setting): Value {
+function readSetting(config: Config, { name, parameter, value }: Setting): ParameterValue {
   const parsed = parseParameterValue(config, parameter, { text: value, atStart: true });
   if ('problem' in parsed) throw new Error(`${name} ${toText(value) || "''"}: ${parsed.problem}`);
   return parsed.value;

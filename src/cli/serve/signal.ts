@@ -7,8 +7,8 @@ import { findParameter, formatParameter } from '../../embedded/core/parameter/pa
 import type { Engine } from '../../embedded/engine/engine.ts';
 
 /** SIGHUP is sent when the terminal closes. SIGBREAK is Ctrl+Break on Windows, which has no SIGTERM. */
-const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGBREAK'] as const;
-type Signal = (typeof SIGNALS)[number];
+const SHUTDOWN_SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGBREAK'] as const;
+type Signal = (typeof SHUTDOWN_SIGNALS)[number];
 
 /**
  * Installs the signal handlers that shut the server down, and logs the shutdown. If the server can't save its data, it
@@ -43,7 +43,7 @@ export function shutDownOnSignal(engine: Engine): void {
   process.once('exit', (code) => {
     if (code === 0) core.log.write('notice', 'Bye bye');
   });
-  for (const signal of SIGNALS) process.on(signal, stop);
+  for (const signal of SHUTDOWN_SIGNALS) process.on(signal, stop);
 }
 
 function shutDown(engine: Engine, signal: Signal): void {

@@ -6,7 +6,7 @@ import { Engine } from '../../embedded/engine/engine.ts';
 import { isRunningUnderTool } from '../../embedded/engine/option/environment.ts';
 
 /** The delay before each warm-up script, so that waiting clients are served first. */
-const PAUSE_MS = 50;
+const WARM_UP_PAUSE_MS = 50;
 
 /** These scripts use common Lua constructs and libraries. Their results don't matter. */
 const WARM_UP_SCRIPTS = [
@@ -49,7 +49,7 @@ export function warmUp(): void {
       return;
     }
     engine.eval(script, ['key'], ['100']);
-    setTimeout(runNext, PAUSE_MS).unref();
+    setTimeout(runNext, WARM_UP_PAUSE_MS).unref();
   };
-  setTimeout(runNext, PAUSE_MS).unref();
+  setTimeout(runNext, WARM_UP_PAUSE_MS).unref();
 }

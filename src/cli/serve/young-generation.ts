@@ -12,7 +12,7 @@ const MAX_YOUNG_BYTES = 8 * 2 ** 20;
  * Lets the young generation grow to MAX_YOUNG_BYTES and no further. It grows during garbage collections, so the size is
  * checked after each.
  */
-export function boundYoungGeneration(): void {
+export function limitYoungGeneration(): void {
   const observer = new PerformanceObserver(() => {
     const young = getHeapSpaceStatistics().find((space) => space.space_name === 'new_space');
     if (young === undefined || young.space_size < MAX_YOUNG_BYTES) return;

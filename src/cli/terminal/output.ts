@@ -15,7 +15,7 @@ export function hideSecrets(text: string): string {
 }
 
 /** Prints an error's message without a stack trace, and sets the exit code to 1. */
-export function fail(error: unknown): void {
+export function reportFatalError(error: unknown): void {
   console.error(hideSecrets(error instanceof Error ? error.message : String(error)));
   process.exitCode = 1;
 }
@@ -29,6 +29,6 @@ export function handleClosedOutput({ isServer }: { isServer: boolean }): void {
   for (const stream of [process.stdout, process.stderr])
     stream.on('error', (error: NodeJS.ErrnoException) => {
       if (isServer || error.code === 'EPIPE') return;
-      fail(`cannot write the output: ${describeSystemError(error)}`);
+      reportFatalError(`cannot write the output: ${describeSystemError(error)}`);
     });
 }

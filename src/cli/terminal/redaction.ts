@@ -13,7 +13,7 @@ const URL_CREDENTIALS_PATTERN = /:\/\/(\S*)@/;
  * Passwords shorter than this are only redacted where they form a whole word. Redacting them inside other words would
  * let a reader guess them from the missing letters.
  */
-const MIN_SUBSTRING_LENGTH = 4;
+const MIN_SUBSTRING_SECRET_LENGTH = 4;
 
 /** Returns all passwords that appear in the command-line arguments. */
 export function secretsIn(args: readonly string[]): readonly string[] {
@@ -41,7 +41,7 @@ export function tryDecodeUri(text: string): string {
 export function withoutSecrets(text: string, secrets: readonly string[]): string {
   let shown = text.replace(/(:\/\/)(?!\[)\S*@/g, `$1${REDACTED}@`);
   for (const secret of secrets)
-    if (secret.length >= MIN_SUBSTRING_LENGTH) shown = shown.replaceAll(secret, REDACTED);
+    if (secret.length >= MIN_SUBSTRING_SECRET_LENGTH) shown = shown.replaceAll(secret, REDACTED);
     else shown = shown.replace(new RegExp(`(?<!\\w)${escapeRegExp(secret)}(?!\\w)`, 'g'), REDACTED);
   return shown;
 }

@@ -17,7 +17,7 @@ import { bumpConfigEpoch } from './gossip/claim.ts';
 import { promoteToMaster } from './gossip/election.ts';
 import { handleMessage, MANUAL_FAILOVER_TIMEOUT_MS } from './gossip/receive.ts';
 import { tick } from './gossip/tick.ts';
-import type { Bus, NodeLinks, Receiver } from './node/bus.ts';
+import type { Bus, BusNode, NodeLinks } from './node/bus.ts';
 import { BusMessageStats } from './node/bus-message-stats.ts';
 import { redirectClientsOfLostSlots } from './node/redirect-clients.ts';
 import { ReplicationRole } from './node/replication-role.ts';
@@ -45,7 +45,7 @@ const MAX_ARGUMENTS_BY_SUBCOMMAND: ReadonlyMap<string, number> = new Map([
 
 const TRANSACTION_ENDING_COMMANDS: ReadonlySet<string> = new Set(['exec', 'discard', 'reset']);
 
-export class LocalNode implements ClusterMembership, Receiver {
+export class LocalNode implements ClusterMembership, BusNode {
   readonly core: Core;
   readonly state: ClusterState;
   readonly role: ReplicationRole;
@@ -187,7 +187,7 @@ export class LocalNode implements ClusterMembership, Receiver {
   tick(): void {
     const { config, replication } = this.core;
     this.state.myself.noFailover =
-      config['cluster-replica-no-failover'] || replication.ifCreated?.applyError !== undefined;
+      config['cluster-replica-no-failover'] || replication.ifCreated?.lastApplyError !== undefined;
     this.runStep(tick);
     this.updateRole();
   }
@@ -215,7 +215,7 @@ export class LocalNode implements ClusterMembership, Receiver {
       .replicasOf(this.state.myself)
       .flatMap(({ address }) => this.#bus.receiverAt(address, this.address) ?? []);
     for (const { core } of replicas) core.replication.get()?.applyReceivedWrites();
-    const offsetOf = ({ core }: Receiver): number => core.replication.get()?.offset ?? 0;
+    const offsetOf = ({ core }: BusNode): number => core.replication.get()?.offset ?? 0;
     replicas.sort((a, b) => offsetOf(b) - offsetOf(a))[0]?.promoteToMaster(0);
   }
 

@@ -14,9 +14,9 @@ import { BYTES_PER_ELEMENT } from '../keyspace/value/value.ts';
 import { datasetDigest, valueDigest } from './debug/digest/dataset.ts';
 import { replyOfType } from './debug/protocol.ts';
 
-const MAX_KEYS = 2 ** 31;
+const MAX_POPULATE_ARG = 2 ** 31;
 /** The memory that a new key and its effect need, counted in elements of a collection. */
-const ELEMENTS_PER_KEY = 4;
+const KEY_OVERHEAD_ELEMENTS = 4;
 const MAX_PACKED_BYTES = 2 ** 32;
 const BAD_PACKED_THRESHOLD = new ErrorReply(
   'ERR argument must be a memory value bigger than 1 and smaller than 4gb',
@@ -201,14 +201,14 @@ const debug = command(
 
 /** Implements DEBUG POPULATE. Unlike Redis, it propagates the new keys, because later writes may depend on them. */
 function populate(ctx: Context, argv: Argv): Reply {
-  const count = boundedArg(arg(argv, 2), 0, MAX_KEYS, NOT_POSITIVE);
+  const count = boundedArg(arg(argv, 2), 0, MAX_POPULATE_ARG, NOT_POSITIVE);
   const prefix = argv[3] ?? 'key';
-  const size = argv[4] === undefined ? 0 : boundedArg(argv[4], 0, MAX_KEYS, NOT_POSITIVE);
+  const size = argv[4] === undefined ? 0 : boundedArg(argv[4], 0, MAX_POPULATE_ARG, NOT_POSITIVE);
   if (argv.length > 5) throw subcommandSyntaxError('debug', arg(argv, 1));
   for (let i = 0; i < count; i++) {
     const key = bytes(`${prefix}:${i}`);
     if (ctx.db.has(key)) continue;
-    if (!ctx.server.memory.tryReserveForCopy(ELEMENTS_PER_KEY + size / BYTES_PER_ELEMENT))
+    if (!ctx.server.memory.tryReserveForCopy(KEY_OVERHEAD_ELEMENTS + size / BYTES_PER_ELEMENT))
       throw OUT_OF_MEMORY;
     const text = `value:${i}`;
     const value = bytes(size === 0 ? text : text.slice(0, size).padEnd(size, '\0'));
@@ -224,8 +224,8 @@ function reload({ server }: Context, args: readonly ByteString[]): Reply {
   const options = new Set(args.map((argument) => argument.toUpperCase()));
   for (const option of options) if (!['MERGE', 'NOFLUSH', 'NOSAVE'].includes(option)) throw BAD_RELOAD;
   server.persistence.get()?.reload({
-    merges: options.has('MERGE'),
-    keepsData: options.has('NOFLUSH'),
+    replacesExistingKeys: options.has('MERGE'),
+    keepsExistingKeys: options.has('NOFLUSH'),
     skipsSave: options.has('NOSAVE'),
   });
   return OK;

@@ -16,7 +16,7 @@ import {
 import { StringBuffer } from '../keyspace/value/string-buffer.ts';
 import { pfdebug, pfselftest } from './hyperloglog/debug.ts';
 import { hashToRegisterAndValue, REGISTER_COUNT } from './hyperloglog/element-hash.ts';
-import { estimate } from './hyperloglog/estimate.ts';
+import { estimateFromRegisters } from './hyperloglog/estimate.ts';
 import {
   cachedCardinality,
   DENSE_BYTES,
@@ -57,7 +57,7 @@ const pfadd = command(
 
 function addToNewSketch(ctx: Context, argv: Argv): number {
   const sketch = Sketch.empty();
-  const changes = addAll(ctx, argv, sketch) + 1;
+  const changes = addElements(ctx, argv, sketch) + 1;
   sketch.invalidateCardinality();
   ctx.db.put(arg(argv, 1), sketch.intoBuffer());
   return changes;
@@ -67,13 +67,13 @@ function addToExistingSketch(ctx: Context, argv: Argv, stored: StringValue): num
   if (stringLength(stored) === DENSE_BYTES && isDense(sketchBytes(stored)))
     return addInPlace(ctx, argv, stored);
   const sketch = Sketch.of(stored);
-  const changes = addAll(ctx, argv, sketch);
+  const changes = addElements(ctx, argv, sketch);
   if (changes > 0) sketch.invalidateCardinality();
   if (changes > 0 || typeof stored !== 'object') ctx.db.put(arg(argv, 1), sketch.intoBuffer());
   return changes;
 }
 
-function addAll(ctx: Context, argv: Argv, sketch: Sketch): number {
+function addElements(ctx: Context, argv: Argv, sketch: Sketch): number {
   const maxSparseBytes = ctx.config['hll-sparse-max-bytes'];
   let changes = 0;
   for (let i = 2; i < argv.length; i++) {
@@ -115,7 +115,7 @@ const pfcount = command(
     reply: 'integer',
   },
   (ctx, argv) => {
-    if (argv.length > 2) return estimate(unionOf(ctx, argv, 1).registers);
+    if (argv.length > 2) return estimateFromRegisters(unionOf(ctx, argv, 1).registers);
     const key = argv[1];
     const stored = lookUpStringForRead(ctx, key);
     if (stored === undefined) return 0;
@@ -154,7 +154,7 @@ const pfmerge = command(
     const { registers, hasDense } = unionOf(ctx, argv, 1);
     const stored = lookUpStringForWrite(ctx, key);
     const sketch = stored === undefined ? Sketch.empty() : Sketch.of(stored);
-    if (hasDense) sketch.toDense();
+    if (hasDense) sketch.convertToDense();
     sketch.raiseRegisters(registers, ctx.config['hll-sparse-max-bytes']);
     sketch.invalidateCardinality();
     ctx.db.put(key, sketch.intoBuffer());

@@ -1,6 +1,6 @@
 /** MEMORY: reports key sizes and memory usage, and triggers garbage collection. */
 import { bytes } from '../../base/bytes.ts';
-import { SYNTAX } from '../../base/error-reply.ts';
+import { SYNTAX_ERROR } from '../../base/error-reply.ts';
 import { collectGarbage } from '../../base/memory/heap.ts';
 import { OK, type Reply, Verbatim } from '../../base/reply.ts';
 import { integerArg, isKeyword } from '../core/command/argument.ts';
@@ -8,7 +8,7 @@ import { type Argv, arg, type Command, type CommandSpec } from '../core/command/
 import { keyAt } from '../core/command/key-spec.ts';
 import { command, containerCommand } from '../core/run/handler.ts';
 import { helpCommand } from '../core/run/help.ts';
-import { keyBytes } from '../keyspace/usage/key-sizes.ts';
+import { estimateEntryBytes } from '../keyspace/usage/key-sizes.ts';
 import { heapReport, memoryDoctorReport } from './memory/doctor.ts';
 import { memoryStatsReply } from './memory/statistics.ts';
 
@@ -43,7 +43,7 @@ const usage = command(
     const value = db.peek(key);
     if (value === undefined) return null;
     const entry = { key, value, expiresAtMs: db.expiryOf(key) };
-    return Math.round(keyBytes(entry, { maxSamples, fieldNames: server.keyspace.fieldNames }));
+    return Math.round(estimateEntryBytes(entry, { maxSamples, fieldNames: server.keyspace.fieldNames }));
   },
 );
 
@@ -51,9 +51,9 @@ const usage = command(
 function samplesArg(argv: Argv<-3>): number {
   let samples = DEFAULT_SAMPLES;
   for (let i = 3; i < argv.length; i += 2) {
-    if (!isKeyword(arg(argv, i), 'SAMPLES') || i + 1 === argv.length) throw SYNTAX;
+    if (!isKeyword(arg(argv, i), 'SAMPLES') || i + 1 === argv.length) throw SYNTAX_ERROR;
     samples = integerArg(arg(argv, i + 1));
-    if (samples < 0) throw SYNTAX;
+    if (samples < 0) throw SYNTAX_ERROR;
   }
   return samples;
 }

@@ -1,6 +1,6 @@
 /** Commands that save the data: SAVE, BGSAVE, LASTSAVE and BGREWRITEAOF. */
 import { bytes } from '../../base/bytes.ts';
-import { SYNTAX } from '../../base/error-reply.ts';
+import { SYNTAX_ERROR } from '../../base/error-reply.ts';
 import { ErrorReply, OK, Status } from '../../base/reply.ts';
 import { isKeyword } from '../core/command/argument.ts';
 import type { Command, CommandSpec } from '../core/command/command.ts';
@@ -63,7 +63,7 @@ const bgsave = command(
       return BGSAVE_CANCELLED_REPLIES[outcome];
     }
     const hasOption = argv.length > 1;
-    if (hasOption && (argv.length > 2 || !isKeyword(argv[1], 'SCHEDULE'))) throw SYNTAX;
+    if (hasOption && (argv.length > 2 || !isKeyword(argv[1], 'SCHEDULE'))) throw SYNTAX_ERROR;
     const schedules = ctx.session.lastCommand === 'exec';
     const outcome = persistenceOf(ctx).saveInBackground({ schedules, isPatient: hasOption });
     return outcome === 'started' ? BGSAVE_STARTED : BGSAVE_SCHEDULED;

@@ -8,7 +8,7 @@ import { WRONG_TYPE } from '../../base/error-reply.ts';
 import { allocationMeter, ESTIMATED_BYTES } from '../../base/memory/allocation-meter.ts';
 import { ErrorReply, type Reply } from '../../base/reply.ts';
 import { type Argv, arg, type Command, type CommandSpec } from '../core/command/command.ts';
-import { type KeySpec, keyAt, keysUnknown } from '../core/command/key-spec.ts';
+import { type KeySpec, keyAt, unknownKeySpec } from '../core/command/key-spec.ts';
 import type { Context } from '../core/run/context.ts';
 import { command } from '../core/run/handler.ts';
 import { ListValue } from '../keyspace/value/list.ts';
@@ -20,12 +20,12 @@ import { createPatternLookup } from './sort/pattern.ts';
 
 type Sortable = ListValue | SetValue | ZSetValue;
 
-const patternKeySpec: KeySpec = keysUnknown({
+const patternKeySpec: KeySpec = unknownKeySpec({
   flags: 'RO ACCESS',
   notes:
     "For the optional BY/GET keyword. It is marked 'unknown' because the key names derive from the content of the key we sort",
 });
-const storeKeySpec: KeySpec = keysUnknown({
+const storeKeySpec: KeySpec = unknownKeySpec({
   flags: 'OW UPDATE',
   notes:
     "For the optional STORE keyword. It is marked 'unknown' because the keyword can appear anywhere in the argument array",
@@ -70,7 +70,7 @@ const sortRo = command(
 export const sortCommands: readonly Command[] = [sort, sortRo];
 
 function runSort(ctx: Context, argv: Argv, mayStore: boolean): Reply {
-  const checkPattern = (option: string): void => checkAccess(ctx, argv, option);
+  const checkPattern = (option: string): void => checkPatternAccess(ctx, argv, option);
   const options = readSortOptions(argv, { mayStore, checkPattern });
   const elements = sortAndLimit(ctx, sortableAt(ctx, arg(argv, 1)), options);
   const lookups = options.getPatterns.map((pattern) => createPatternLookup(ctx, pattern));
@@ -88,7 +88,7 @@ function runSort(ctx: Context, argv: Argv, mayStore: boolean): Reply {
  * BY and GET read keys that the ACL check has not seen, so only users who may read all keys can use them.
  * @throws ErrorReply in cluster mode, or if the user lacks that permission
  */
-function checkAccess({ server, session }: Context, argv: Argv, option: string): void {
+function checkPatternAccess({ server, session }: Context, argv: Argv, option: string): void {
   if (server.cluster !== undefined)
     throw new ErrorReply(`ERR ${option} option of SORT denied in cluster mode.`);
   const command = server.commands.findByOriginalName(argv[0]);

@@ -2,7 +2,7 @@
  * The command table, which maps names to commands. The build records which commands each family contains, and a family
  * is loaded when one of its commands is first used. Most programs use few commands, so this shortens startup.
  */
-import { CommandTable, contentsOf, type FamilyContents } from '../core/command/command-table.ts';
+import { CommandTable, type FamilySummary, summarizeFamily } from '../core/command/command-table.ts';
 import { aclCommands } from './acl.ts';
 import { adminCommands } from './admin.ts';
 import { bitmapCommands } from './bitmap.ts';
@@ -77,14 +77,14 @@ const FAMILY_LOADERS = [
  * esbuild would add an import of it to every module.
  */
 declare const __COMMAND_FAMILIES__: string | undefined;
-const PREBUILT_CONTENTS: readonly FamilyContents[] =
-  typeof __COMMAND_FAMILIES__ === 'undefined' ? familyContents() : JSON.parse(__COMMAND_FAMILIES__);
+const PREBUILT_FAMILY_SUMMARIES: readonly FamilySummary[] =
+  typeof __COMMAND_FAMILIES__ === 'undefined' ? summarizeFamilies() : JSON.parse(__COMMAND_FAMILIES__);
 
 export const commandTable = new CommandTable(
-  FAMILY_LOADERS.map((load, i) => ({ ...(PREBUILT_CONTENTS[i] as FamilyContents), load })),
+  FAMILY_LOADERS.map((load, i) => ({ ...(PREBUILT_FAMILY_SUMMARIES[i] as FamilySummary), load })),
 );
 
 /** Lists the contents of each family. The build stores the result in `__COMMAND_FAMILIES__`. */
-export function familyContents(): readonly FamilyContents[] {
-  return FAMILY_LOADERS.map((load) => contentsOf(load()));
+export function summarizeFamilies(): readonly FamilySummary[] {
+  return FAMILY_LOADERS.map((load) => summarizeFamily(load()));
 }

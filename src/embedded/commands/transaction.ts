@@ -47,7 +47,7 @@ const multi = command(
   },
   ({ session }) => {
     if (session.transaction !== undefined) throw NESTED_MULTI;
-    session.transaction = { queue: [], hasQueueError: false, bytes: 0 };
+    session.transaction = { queue: [], hasQueueError: false, queuedBytes: 0 };
     session.refreshGuardFlags();
     return OK;
   },
@@ -162,7 +162,7 @@ function runQueue(ctx: Context, queue: readonly QueuedCommand[], replies: Reply[
     // A SCRIPT DEBUG session closes the connection when it ends, so the replies to commands queued after a debugged
     // script are not sent.
     const isSent = !ctx.session.closesAfterReply;
-    const outcome = runQueued(ctx, queue[replies.length] as QueuedCommand);
+    const outcome = runQueuedCommand(ctx, queue[replies.length] as QueuedCommand);
     if (outcome instanceof UnfinishedCommand)
       return outcome.andThen((late) => {
         replies.push(isSent ? (late as Reply) : NO_REPLY);
@@ -176,7 +176,7 @@ function runQueue(ctx: Context, queue: readonly QueuedCommand[], replies: Reply[
   return replies;
 }
 
-function runQueued(ctx: Context, { command: queued, argv }: QueuedCommand): Outcome {
+function runQueuedCommand(ctx: Context, { command: queued, argv }: QueuedCommand): Outcome {
   const { session, server } = ctx;
   if (server.limits.eviction !== undefined) server.memory.lastWriteArgv = argv;
   ctx.resp = session.resp;

@@ -80,7 +80,7 @@ export function behaviourOf(server: CompatServer): ServerBehaviour {
 }
 
 /** The default behaviour: Redis 7.0, plus all the commands and options that newer versions added. */
-export const REDIS_7_0: ServerBehaviour = {
+export const DEFAULT_BEHAVIOUR: ServerBehaviour = {
   ...behaviourOf('redis-7.0'),
   ...buildAddedOptionFlags(() => true),
   release: undefined,

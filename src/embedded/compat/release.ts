@@ -25,32 +25,34 @@ export interface IntroducedIn {
  */
 export type SinceVersions = readonly [redis: string, valkey: string];
 
-export const NEVER = '';
+export const NEVER_INTRODUCED = '';
 
 /** The Redis version that Valkey was forked from. */
-const FORK_VERSION: Version = [7, 2];
+const VALKEY_FORK_VERSION: Version = [7, 2];
 
 /** Converts a server's exact version to its release (major and minor). */
 export function releaseOf({ product, version }: Pick<ServerVersion, 'product' | 'version'>): Release {
-  return { product, version: readVersion(version) };
+  return { product, version: parseVersion(version) };
 }
 
 /** Whether a release is at least the given version of its product, and below the end of the range if there is one. */
 export function isReleaseInRange({ product, version }: Release, [redis, valkey]: SinceVersions): boolean {
-  const [since = NEVER, until] = (product === 'valkey' ? valkey : redis).split('..<');
-  if (until !== undefined && isAtMost(readVersion(until), version)) return false;
-  return since !== NEVER && isAtMost(readVersion(since), version);
+  const [since = NEVER_INTRODUCED, until] = (product === 'valkey' ? valkey : redis).split('..<');
+  if (until !== undefined && isAtMost(parseVersion(until), version)) return false;
+  return since !== NEVER_INTRODUCED && isAtMost(parseVersion(since), version);
 }
 
 /** Whether a release includes a command or option with the given origin. */
 export function includesFeature(release: Release, { since, valkeySince }: IntroducedIn): boolean {
-  if (valkeySince !== undefined) return isReleaseInRange(release, [since ?? NEVER, valkeySince]);
+  if (valkeySince !== undefined) return isReleaseInRange(release, [since ?? NEVER_INTRODUCED, valkeySince]);
   const { product, version } = release;
-  return since === undefined || isAtMost(readVersion(since), product === 'valkey' ? FORK_VERSION : version);
+  return (
+    since === undefined || isAtMost(parseVersion(since), product === 'valkey' ? VALKEY_FORK_VERSION : version)
+  );
 }
 
 /** Parses the major and minor version: `7.4.0` becomes [7, 4]. */
-function readVersion(text: string): Version {
+function parseVersion(text: string): Version {
   const [major = 0, minor = 0] = text.split('.').map(Number);
   return [major, minor];
 }

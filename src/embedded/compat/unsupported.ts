@@ -14,50 +14,50 @@ export interface UnsupportedCommands {
   /** The Redis version that added the commands. */
   readonly since: string;
   /** The command names, separated by spaces. `FT.*` stands for all commands with that prefix. */
-  readonly names: string;
+  readonly commandNames: string;
   /** Subcommands and options of commands that tidelock has, such as `XREAD MAXCOUNT`. */
   readonly unsupportedOptions?: readonly string[];
 }
 
 export const UNSUPPORTED_COMMANDS: readonly UnsupportedCommands[] = [
-  { feature: 'search', since: '8.0', names: 'FT.*' },
-  { feature: 'time series', since: '8.0', names: 'TS.*' },
-  { feature: 'probabilistic types', since: '8.0', names: 'BF.* CF.* CMS.* TDIGEST.* TOPK.*' },
+  { feature: 'search', since: '8.0', commandNames: 'FT.*' },
+  { feature: 'time series', since: '8.0', commandNames: 'TS.*' },
+  { feature: 'probabilistic types', since: '8.0', commandNames: 'BF.* CF.* CMS.* TDIGEST.* TOPK.*' },
   {
     feature: 'atomic slot migration',
     since: '8.4',
-    names: 'TRIMSLOTS',
+    commandNames: 'TRIMSLOTS',
     unsupportedOptions: ['CLUSTER MIGRATION', 'CLUSTER SYNCSLOTS'],
   },
-  { feature: 'hot key tracking', since: '8.6', names: 'HOTKEYS' },
+  { feature: 'hot key tracking', since: '8.6', commandNames: 'HOTKEYS' },
   {
     feature: 'arrays',
     since: '8.8',
-    names:
+    commandNames:
       'ARCOUNT ARDEL ARDELRANGE ARGET ARGETRANGE ARGREP ARINFO ARINSERT ARLASTITEMS ARLEN ARMGET ARMSET ARNEXT AROP ARRING ARSCAN ARSEEK ARSET',
   },
   {
     feature: 'the additions of Redis 8.10',
     since: '8.10',
-    names: 'BACKUP BLMOVEM HIMPORT LMOVEM SDIFFCARD SUNIONCARD',
+    commandNames: 'BACKUP BLMOVEM HIMPORT LMOVEM SDIFFCARD SUNIONCARD',
     unsupportedOptions: ['XREAD MAXCOUNT', 'XREAD MAXSIZE', 'XREADGROUP MAXCOUNT', 'XREADGROUP MAXSIZE'],
   },
   {
     feature: 'set members with a TTL',
     since: '8.12',
-    names: 'SADDEX SEXPIRE SEXPIREAT SEXPIRETIME SPERSIST SPEXPIRE SPEXPIREAT SPEXPIRETIME SPTTL STTL',
+    commandNames: 'SADDEX SEXPIRE SEXPIREAT SEXPIRETIME SPERSIST SPEXPIRE SPEXPIREAT SPEXPIRETIME SPTTL STTL',
   },
   {
     feature: 'the other additions of Redis 8.12',
     since: '8.12',
-    names: 'BITRANGEINTARRAY BLESS BZMOVE ZMOVE ZMOVEMEMBER',
+    commandNames: 'BITRANGEINTARRAY BLESS BZMOVE ZMOVE ZMOVEMEMBER',
   },
 ];
 
 /** Looks up a command that Redis has but tidelock lacks, ignoring case. */
-export function findUnsupported(name: string): UnsupportedCommands | undefined {
+export function findUnsupportedCommand(name: string): UnsupportedCommands | undefined {
   const wanted = name.toUpperCase().replace(/\..+/s, '.*');
-  return UNSUPPORTED_COMMANDS.find(({ names }) => names.split(' ').includes(wanted));
+  return UNSUPPORTED_COMMANDS.find(({ commandNames }) => commandNames.split(' ').includes(wanted));
 }
 
 /** Looks up a subcommand or option that Redis has but tidelock lacks, ignoring case. */
@@ -76,7 +76,7 @@ export function unknownCommandError(compat: ServerBehaviour, argv: readonly Byte
   const { text } = unknownCommand(name, args);
   const start =
     args.length === 0 && compat.omitsMissingArguments ? text.slice(0, text.lastIndexOf(', with')) : text;
-  return withUnsupportedNote(start, findUnsupported(name), compat);
+  return withUnsupportedNote(start, findUnsupportedCommand(name), compat);
 }
 
 /** Like `unknownCommandError`, for a subcommand of a container such as CLUSTER. */

@@ -3,7 +3,7 @@ import { ErrorReply } from '../../base/reply.ts';
 import type { ServerVersion } from '../../base/version.ts';
 
 /** Phrases from which Valkey dropped the product name. Everywhere else it replaces "Redis" with "Valkey". */
-const PHRASES_WITHOUT_PRODUCT: readonly (readonly [words: string, instead: string])[] = [
+const VALKEY_PHRASE_REPLACEMENTS: readonly (readonly [words: string, instead: string])[] = [
   ['This Redis instance', 'This instance'],
   ['have a Redis configuration', 'have a configuration'],
   ['in the Redis configuration', 'in the configuration'],
@@ -12,7 +12,7 @@ const PHRASES_WITHOUT_PRODUCT: readonly (readonly [words: string, instead: strin
 
 export function rewordForProduct({ product }: Pick<ServerVersion, 'product'>, error: ErrorReply): ErrorReply {
   if (product === 'redis') return error;
-  const text = PHRASES_WITHOUT_PRODUCT.reduce(
+  const text = VALKEY_PHRASE_REPLACEMENTS.reduce(
     (left, [words, instead]) => left.replace(words, instead),
     `${error.text}`,
   );

@@ -2,8 +2,8 @@
 
 import type { CompileCache } from '../../base/script-call.ts';
 import type { World } from '../../base/world.ts';
-import { REDIS_7_0, type ServerBehaviour } from '../compat/compat.ts';
-import { Memory } from '../keyspace/usage/memory.ts';
+import { DEFAULT_BEHAVIOUR, type ServerBehaviour } from '../compat/compat.ts';
+import { MemoryGuard } from '../keyspace/usage/memory.ts';
 import { Users } from './acl/users.ts';
 import { Clients } from './client/clients.ts';
 import { PubSub } from './client/pubsub.ts';
@@ -17,7 +17,7 @@ import { FieldExpiry } from './key/field-expiry.ts';
 import { Keyspace } from './key/keyspace.ts';
 import { WatchTable } from './key/watch.ts';
 import { MemoryLimits } from './memory/memory-limits.ts';
-import { Observer } from './observe/observer.ts';
+import { CommandObserver } from './observe/observer.ts';
 import { ServerIdentity } from './observe/server-identity.ts';
 import { Stats } from './observe/stats.ts';
 import { Config } from './parameter/config.ts';
@@ -49,7 +49,7 @@ export class Core implements ExecutorHost {
   readonly keyspace: Keyspace;
   readonly fieldExpiry: FieldExpiry = new FieldExpiry(this);
   readonly expiry: ActiveExpiry = new ActiveExpiry(this);
-  readonly memory = new Memory();
+  readonly memory = new MemoryGuard();
   readonly limits: MemoryLimits = new MemoryLimits(this);
 
   readonly clients: Clients = new Clients(this);
@@ -60,7 +60,7 @@ export class Core implements ExecutorHost {
   readonly tracking: TrackingTable = new TrackingTable(this);
 
   readonly stats: Stats;
-  readonly observer: Observer;
+  readonly observer: CommandObserver;
   readonly effects = new EffectStream();
 
   readonly scripts = new Lazy<ScriptRunner>();
@@ -84,7 +84,7 @@ export class Core implements ExecutorHost {
     world: World,
     commands: CommandTable,
     config: Config = new Config(),
-    compat: ServerBehaviour = REDIS_7_0,
+    compat: ServerBehaviour = DEFAULT_BEHAVIOUR,
   ) {
     this.world = world;
     this.config = config;
@@ -93,12 +93,12 @@ export class Core implements ExecutorHost {
     this.commands = commands;
     this.stats = new Stats(commands.idCount, config);
     this.users = new Users({ commands, config, compat });
-    this.users.requirePassword(config.requirepass);
+    this.users.setDefaultPassword(config.requirepass);
     this.keyspace = new Keyspace(this);
     this.identity = new ServerIdentity(world);
     this.executor = new Executor(this);
-    this.observer = new Observer(this);
-    this.observer.refresh();
+    this.observer = new CommandObserver(this);
+    this.observer.refreshTimingSettings();
     this.cron = new Cron(this, this.#cronTasks());
     this.limits.applyConfig();
   }
@@ -114,12 +114,12 @@ export class Core implements ExecutorHost {
         run: () => executor.busyScripts.runWhenIdle(() => clients.closeIdle()),
         nextDueAtMs: () => clients.nextIdleTimeoutAtMs(),
       },
-      { run: never, nextDueAtMs: () => this.#nextSaveMs() },
+      { run: never, nextDueAtMs: () => this.#saveIfDue() },
     ];
   }
 
   /** Starts a snapshot if one is due, unless a slow script is running. Returns the time of the next check. */
-  #nextSaveMs(): number | undefined {
+  #saveIfDue(): number | undefined {
     const persistence = this.persistence.ifCreated;
     if (persistence === undefined) return undefined;
     return this.executor.busyScripts.isActive ? this.world.nowMs() : persistence.tick();
@@ -149,7 +149,7 @@ export class Core implements ExecutorHost {
     this.limits.applyConfig();
     this.users.copyFrom(other.users);
     for (const session of this.clients.sessions.values()) session.refreshGuardFlags();
-    this.observer.refresh();
+    this.observer.refreshTimingSettings();
     this.keyspace.eventMask = other.keyspace.eventMask;
     this.scripts.ifCreated?.flush();
     for (const source of other.scripts.ifCreated?.sources().values() ?? []) this.scripts.get()?.load(source);

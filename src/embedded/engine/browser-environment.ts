@@ -32,7 +32,7 @@ export class PersistenceManager implements Persistence {
   readonly save = throwNoPersistence;
   readonly saveInBackground = throwNoPersistence;
   readonly rewriteAof = throwNoPersistence;
-  readonly toggleAof = throwNoPersistence;
+  readonly setAofEnabled = throwNoPersistence;
   readonly reload = throwNoPersistence;
   readonly reloadAof = throwNoPersistence;
   readonly streamSnapshot = throwNoPersistence;
@@ -48,7 +48,7 @@ export class PersistenceManager implements Persistence {
   }
   dataReplaced(): void {}
   onFlushAll(): void {}
-  settle(): void {}
+  skipFinalSave(): void {}
   async close(): Promise<void> {}
 }
 

@@ -24,7 +24,7 @@ import { Core } from '../core/core.ts';
 import { Config } from '../core/parameter/config.ts';
 import type { LogLine } from '../core/parameter/log.ts';
 import { DEFAULT_SAVE } from '../core/parameter/save-point.ts';
-import { defaultsOf } from '../core/parameter/version-default.ts';
+import { configDefaultsForVersion } from '../core/parameter/version-default.ts';
 import type { SocketlessOptions } from '../network/ioredis-connector.ts';
 import type { ListenOptions, Server } from '../network/server.ts';
 import type { LoadOptions } from '../persistence/load/load.ts';
@@ -59,7 +59,7 @@ import { readListenOptions } from './option/listen-option.ts';
 import { checkOpenOptions, type StorageOptions } from './option/open-option.ts';
 import { PendingCalls } from './pending-calls.ts';
 import type { CallReply, CommandName } from './reply-type.ts';
-import { readLimits, readScriptOptions, type ScriptOptions } from './script-options.ts';
+import { parseScriptLimits, readScriptOptions, type ScriptOptions } from './script-options.ts';
 import { copyInto, coreOfSnapshot, type Snapshot, snapshotOf } from './snapshot.ts';
 import { createSynchronousSession, RUN_TO_COMPLETION } from './synchronous-session.ts';
 
@@ -133,7 +133,7 @@ export class Engine {
     const world = createWorld(options);
     const compat = resolveCompatOption(options);
     const config = new Config();
-    if (compat.server !== 'redis-7.0') Object.assign(config, defaultsOf(compat));
+    if (compat.server !== 'redis-7.0') Object.assign(config, configDefaultsForVersion(compat));
     config.databases = options.databases ?? config.databases;
     config.requirepass = fromText(options.password ?? '');
     const { release } = compat;
@@ -150,7 +150,7 @@ export class Engine {
     this.#core.replication.factory = () => new ReplicationNode(this.#core);
     if (options.config !== undefined) applyConfig(this.#core, options.config);
     this.#core.onShutDown = () => {
-      this.#persistenceManager.settle();
+      this.#persistenceManager.skipFinalSave();
       this.#removeExitHandler();
       void this.halt();
     };
@@ -236,7 +236,7 @@ export class Engine {
       });
       return engine;
     } catch (error) {
-      engine.#persistenceManager.settle();
+      engine.#persistenceManager.skipFinalSave();
       await engine.close();
       throw error;
     }
@@ -583,7 +583,7 @@ export class Engine {
 
   #runScript(request: Word[], ready: number, limits: ScriptLimits | undefined): Plain<string> {
     if (limits === undefined) return toPlainText(this.#runRequest(request, ready));
-    this.#session.scriptRunOptions = { maySuspend: false, limits: readLimits(limits) };
+    this.#session.scriptRunOptions = { maySuspend: false, limits: parseScriptLimits(limits) };
     try {
       return toPlainText(this.#runRequest(request, ready));
     } finally {

@@ -8,14 +8,14 @@ import type { Core } from '../core/core.ts';
  */
 const REQUIRED_IDLE_LOOP_TURNS = 3;
 /** The most event loop turns to wait, so that clients that keep sending can't delay closing forever. */
-const MAX_LOOP_TURNS = 32;
+const MAX_DRAIN_LOOP_TURNS = 32;
 
 /**
- * Resolves once the engine has received no input for `REQUIRED_IDLE_LOOP_TURNS` turns of the event loop, or after `MAX_LOOP_TURNS` at the
+ * Resolves once the engine has received no input for `REQUIRED_IDLE_LOOP_TURNS` turns of the event loop, or after `MAX_DRAIN_LOOP_TURNS` at the
  * latest.
  */
 export async function answerInFlightRequests({ stats }: Core): Promise<void> {
-  for (let turn = 0, quiet = 0; turn < MAX_LOOP_TURNS && quiet < REQUIRED_IDLE_LOOP_TURNS; turn++) {
+  for (let turn = 0, quiet = 0; turn < MAX_DRAIN_LOOP_TURNS && quiet < REQUIRED_IDLE_LOOP_TURNS; turn++) {
     const { inputBytes } = stats;
     await new Promise((resolve) => realSetImmediate(resolve));
     quiet = stats.inputBytes === inputBytes ? quiet + 1 : 0;

@@ -9,19 +9,19 @@ export interface ScriptOptions extends ScriptLimits {
 }
 
 const LIMIT_NAMES = ['timeoutMs', 'maxSteps', 'maxMemoryBytes'] as const;
-const OPTION_NAMES = [...LIMIT_NAMES, 'signal'] as const;
-const ALIASES = { timeLimit: 'timeoutMs', steps: 'maxSteps', memory: 'maxMemoryBytes' };
+const SCRIPT_OPTION_NAMES = [...LIMIT_NAMES, 'signal'] as const;
+const SCRIPT_OPTIONS_BY_ALIAS = { timeLimit: 'timeoutMs', steps: 'maxSteps', memory: 'maxMemoryBytes' };
 
 /** Checks the limits of `eval` and `evalsha`. @throws TypeError for an unknown name, RangeError for an invalid value */
-export function readLimits(limits: ScriptLimits): ScriptLimits {
-  const aliases = { ...ALIASES, signal: 'only evalAsync can be interrupted' };
+export function parseScriptLimits(limits: ScriptLimits): ScriptLimits {
+  const aliases = { ...SCRIPT_OPTIONS_BY_ALIAS, signal: 'only evalAsync can be interrupted' };
   checkOptions(limits, LIMIT_NAMES, { ownerName: 'a script', aliases });
   return checkLimits(limits);
 }
 
 /** Checks the options of `evalAsync`. @throws TypeError for an unknown name, RangeError for an invalid value */
 export function readScriptOptions(options: ScriptOptions): ScriptOptions {
-  checkOptions(options, OPTION_NAMES, { ownerName: 'a script', aliases: ALIASES });
+  checkOptions(options, SCRIPT_OPTION_NAMES, { ownerName: 'a script', aliases: SCRIPT_OPTIONS_BY_ALIAS });
   checkLimits(options);
   return options;
 }

@@ -9,7 +9,7 @@ import { Engine } from './engine.ts';
 import type { EngineOptions } from './option/engine-option.ts';
 
 /** A listening port. */
-export interface Listener {
+export interface PortListener {
   readonly port: number;
   close(): Promise<void>;
 }
@@ -18,9 +18,9 @@ export interface ServerHost {
   /** Creates an empty engine. */
   newEngine(options: Pick<EngineOptions, 'world' | 'password' | 'config' | 'compat'>): Engine;
   /** Makes an engine listen. Port 0 picks a free port. */
-  open(engine: Engine, address: ServerAddress): Promise<Listener>;
+  open(engine: Engine, address: ServerAddress): Promise<PortListener>;
   /** @internal Like `open`, for a sentinel, which has no engine. */
-  openCore(core: Core, address: ServerAddress): Promise<Listener>;
+  listenOnCore(core: Core, address: ServerAddress): Promise<PortListener>;
   /** Stops an engine and closes its clients' connections. */
   close(engine: Engine): Promise<void>;
 }
@@ -28,6 +28,6 @@ export interface ServerHost {
 export const TCP_HOST: ServerHost = {
   newEngine: (options) => new Engine(options),
   open: (engine, { host, port }) => engine.listen({ host, port }),
-  openCore: (core, { host, port }) => listen(core, { host, port }),
+  listenOnCore: (core, { host, port }) => listen(core, { host, port }),
   close: (engine) => engine.halt(),
 };

@@ -45,7 +45,7 @@ export interface DatabaseHost<Database> extends AccessClock {
 }
 
 /** A batch of keys to add, as parallel arrays. */
-export interface NewKeys {
+export interface KeysToAdd {
   readonly keys: readonly ByteString[];
   readonly values: readonly Value[];
   /** Expire times as Unix time in ms, or undefined for keys without a TTL. */

@@ -12,11 +12,11 @@ import { processMemoryBudget } from '../../base/memory/free-memory.ts';
 import { ExpiryHeap } from '../../base/structs/expiry-heap.ts';
 import type { PrefetchedSlots } from '../../base/structs/hash-table/prefetch.ts';
 import { KeyTable } from '../../base/structs/key-table.ts';
-import type { DatabaseContents, DatabaseHost, NewKeys } from './database-host.ts';
+import type { DatabaseContents, DatabaseHost, KeysToAdd } from './database-host.ts';
 import { type KeyVisitor, KeyWalk, type WalkedKey } from './key-walk.ts';
 import { KeyAccessStamps } from './usage/key-access-stamps.ts';
-import { type DataSize, KeySizes } from './usage/key-sizes.ts';
-import type { Memory } from './usage/memory.ts';
+import { type DatasetSize, KeySizes } from './usage/key-sizes.ts';
+import type { MemoryGuard } from './usage/memory.ts';
 import { cloneValue, elementCount, estimateFreedBytes, isStream, typeOf, type Value } from './value/value.ts';
 
 /** How many times RANDOMKEY retries when it picks an expired key that it isn't allowed to delete. */
@@ -27,15 +27,15 @@ export class Database {
   readonly #host: DatabaseHost<Database>;
   #table: KeyTable;
   #values: Value[] = [];
-  #expiry = new ExpiryHeap();
+  #expiryHeap = new ExpiryHeap();
   #accessStamps = new KeyAccessStamps();
   /** A one-entry cache of the last key lookup. Cleared whenever a slot moves. */
-  #lastKey: ByteString | undefined;
-  #lastSlot = -1;
+  #lastLookupKey: ByteString | undefined;
+  #lastLookupSlot = -1;
   /** The snapshot walk in progress, if any. It must be notified before a key changes. */
   #snapshotWalk: KeyWalk | undefined;
   /** The size of each key. Only tracked while `maxmemory` is set. */
-  #sizes: KeySizes | undefined;
+  #keySizes: KeySizes | undefined;
 
   constructor(index: number, host: DatabaseHost<Database>, table = new KeyTable()) {
     this.index = index;
@@ -49,12 +49,12 @@ export class Database {
 
   /** The number of keys that have a TTL. */
   get volatileSize(): number {
-    return this.#expiry.size;
+    return this.#expiryHeap.size;
   }
 
   /** A read-only view of the expire times, by slot. */
   get expiries(): Pick<ExpiryHeap, 'has' | 'slotAt' | 'peekSlot' | 'averageExpiryAtMs'> {
-    return this.#expiry;
+    return this.#expiryHeap;
   }
 
   /** A read-only view of the LRU/LFU data, by slot. */
@@ -95,7 +95,7 @@ export class Database {
     const slot = this.#liveSlot(key);
     if (slot < 0) return void this.#host.keyMissed(this, key);
     this.#host.hits.found++;
-    return this.#expiry.get(slot) ?? null;
+    return this.#expiryHeap.get(slot) ?? null;
   }
 
   /** Looks up a key for writing (lookupKeyWrite in Redis). Updates its access time, but doesn't count a hit or miss. */
@@ -139,14 +139,14 @@ export class Database {
   }
 
   /** Adds new keys in bulk, stopping at the first one that already exists. Returns the number added. */
-  addMany({ keys, values, expiriesMs, accessStamps }: NewKeys): number {
+  addMany({ keys, values, expiriesMs, accessStamps }: KeysToAdd): number {
     const first = this.size;
     const count = this.#table.addMany(keys);
     for (let i = 0; i < count; i++) {
       const slot = first + i;
       this.#initialiseSlot(keys[i] as ByteString, slot, values[i] as Value);
       const expiresAtMs = expiriesMs[i];
-      if (expiresAtMs !== undefined) this.#expiry.set(slot, expiresAtMs);
+      if (expiresAtMs !== undefined) this.#expiryHeap.set(slot, expiresAtMs);
       const mark = accessStamps[i];
       if (mark !== undefined) this.#accessStamps.setStamp(slot, mark);
     }
@@ -172,7 +172,7 @@ export class Database {
         this.#host.keyOverwritten(this, key, typeOf(this.#values[slot] as Value) !== typeOf(value));
       this.#overwrite(slot, value);
       this.#accessStamps.touch(slot, this.#host);
-      if (this.#expiry.size > 0 && !keepsTtl) this.#expiry.remove(slot);
+      if (this.#expiryHeap.size > 0 && !keepsTtl) this.#expiryHeap.remove(slot);
     }
   }
 
@@ -187,9 +187,9 @@ export class Database {
 
   /** Returns a key's expire time as Unix time in ms, or undefined if it has no TTL or doesn't exist. */
   expiryOf(key: ByteString): number | undefined {
-    if (this.#expiry.size === 0) return undefined;
+    if (this.#expiryHeap.size === 0) return undefined;
     const slot = this.#liveSlot(key);
-    return slot < 0 ? undefined : this.#expiry.get(slot);
+    return slot < 0 ? undefined : this.#expiryHeap.get(slot);
   }
 
   /** Sets the expire time of an existing key. */
@@ -197,17 +197,17 @@ export class Database {
     const slot = this.#slotOf(key);
     if (slot < 0) return;
     if (this.#snapshotWalk !== undefined) this.#snapshotWalk.slotWalk.beforeSlotChange(slot);
-    this.#expiry.set(slot, atMs);
+    this.#expiryHeap.set(slot, atMs);
     this.#host.keyGotTtl(this, key, atMs);
   }
 
   /** Removes a key's TTL. Returns false if it had none. */
   clearExpiry(key: ByteString): boolean {
-    if (this.#expiry.size === 0) return false;
+    if (this.#expiryHeap.size === 0) return false;
     const slot = this.#slotOf(key);
     if (slot < 0) return false;
     if (this.#snapshotWalk !== undefined) this.#snapshotWalk.slotWalk.beforeSlotChange(slot);
-    return this.#expiry.remove(slot);
+    return this.#expiryHeap.remove(slot);
   }
 
   /** Returns a key's LRU/LFU mark (see usage/key-access-stamps.ts), or undefined if the key doesn't exist. */
@@ -228,15 +228,15 @@ export class Database {
   }
 
   /** Starts tracking key sizes and adding them to the engine-wide total `all`. Pass undefined to stop. */
-  trackKeySizes(all: DataSize | undefined): void {
-    this.#sizes = all && new KeySizes(all);
-    this.#sizes?.measureAll(this);
+  trackKeySizes(all: DatasetSize | undefined): void {
+    this.#keySizes = all && new KeySizes(all);
+    this.#keySizes?.measureAll(this);
   }
 
   /** Updates a key's tracked size after the command `argv` modified it. */
   updateKeySize(key: ByteString, argv: readonly ByteString[]): void {
     const slot = this.#slotOf(key);
-    if (slot >= 0) this.#sizes?.onKeyChanged(slot, this.keyInSlot(slot), argv);
+    if (slot >= 0) this.#keySizes?.onKeyChanged(slot, this.keyInSlot(slot), argv);
   }
 
   /** Deletes the key in a slot and returns its name, or undefined if it had already expired. */
@@ -302,8 +302,8 @@ export class Database {
   /** Deletes up to `limit` expired keys and returns how many it deleted. */
   expireDue(limit: number): number {
     let removed = 0;
-    while (removed < limit && this.#expiry.size > 0 && this.#expiry.peekAtMs() < this.#host.nowMs()) {
-      this.#expire(this.#expiry.peekSlot());
+    while (removed < limit && this.#expiryHeap.size > 0 && this.#expiryHeap.peekAtMs() < this.#host.nowMs()) {
+      this.#expire(this.#expiryHeap.peekSlot());
       removed++;
     }
     return removed;
@@ -311,23 +311,23 @@ export class Database {
 
   /** Returns the earliest expire time as Unix time in ms, or undefined if no key has a TTL. */
   nextExpiryAtMs(): number | undefined {
-    return this.#expiry.size === 0 ? undefined : this.#expiry.peekAtMs();
+    return this.#expiryHeap.size === 0 ? undefined : this.#expiryHeap.peekAtMs();
   }
 
   clear(): void {
-    if (this.#snapshotWalk !== undefined) this.#detachContents();
+    if (this.#snapshotWalk !== undefined) this.#moveContentsToSnapshot();
     if (this.size > 0) processMemoryBudget.reportFreed(Number.POSITIVE_INFINITY);
     this.#table.clear();
-    this.#lastKey = undefined;
+    this.#lastLookupKey = undefined;
     this.#values = [];
-    this.#expiry.clear();
+    this.#expiryHeap.clear();
     this.#accessStamps = new KeyAccessStamps();
-    this.#sizes?.clear();
+    this.#keySizes?.clear();
     this.#host.databaseFlushed(this);
   }
 
   /** Returns a deep copy of the contents. @throws ErrorReply OOM if there isn't enough memory */
-  copyContents(memory: Pick<Memory, 'tryReserveForCopy'>): DatabaseContents {
+  copyContents(memory: Pick<MemoryGuard, 'tryReserveForCopy'>): DatabaseContents {
     if (!memory.tryReserveForCopy(this.size)) throw OUT_OF_MEMORY;
     return {
       table: this.#table.clone(),
@@ -335,33 +335,33 @@ export class Database {
         if (typeof value === 'object' && !memory.tryReserveForCopy(elementCount(value))) throw OUT_OF_MEMORY;
         return cloneValue(value);
       }),
-      expiry: this.#expiry.clone(),
+      expiry: this.#expiryHeap.clone(),
       accessStamps: this.#accessStamps.clone(),
     };
   }
 
   /** Replaces the contents, taking ownership of the given structures. */
   replaceContents({ table, values, expiry, accessStamps }: DatabaseContents): void {
-    if (this.#snapshotWalk !== undefined) this.#detachContents();
+    if (this.#snapshotWalk !== undefined) this.#moveContentsToSnapshot();
     this.#table = table;
-    this.#lastKey = undefined;
+    this.#lastLookupKey = undefined;
     this.#values = values;
-    this.#expiry = expiry;
+    this.#expiryHeap = expiry;
     this.#accessStamps = accessStamps;
-    this.#sizes?.measureAll(this);
+    this.#keySizes?.measureAll(this);
   }
 
   /** Exchanges the contents of two databases (SWAPDB). */
   swapWith(other: Database): void {
     [this.#table, other.#table] = [other.#table, this.#table];
-    this.#lastKey = undefined;
-    other.#lastKey = undefined;
+    this.#lastLookupKey = undefined;
+    other.#lastLookupKey = undefined;
     [this.#values, other.#values] = [other.#values, this.#values];
-    [this.#expiry, other.#expiry] = [other.#expiry, this.#expiry];
+    [this.#expiryHeap, other.#expiryHeap] = [other.#expiryHeap, this.#expiryHeap];
     [this.#accessStamps, other.#accessStamps] = [other.#accessStamps, this.#accessStamps];
-    if (this.#sizes !== undefined && other.#sizes !== undefined)
-      [this.#sizes, other.#sizes] = [other.#sizes, this.#sizes];
-    else this.#sizes?.measureAll(this);
+    if (this.#keySizes !== undefined && other.#keySizes !== undefined)
+      [this.#keySizes, other.#keySizes] = [other.#keySizes, this.#keySizes];
+    else this.#keySizes?.measureAll(this);
     [this.#snapshotWalk, other.#snapshotWalk] = [other.#snapshotWalk, this.#snapshotWalk];
     if (this.#snapshotWalk !== undefined) this.#snapshotWalk.database = this;
     if (other.#snapshotWalk !== undefined) other.#snapshotWalk.database = other;
@@ -386,7 +386,7 @@ export class Database {
     return {
       key: this.#table.keyAt(slot),
       value: this.#values[slot] as Value,
-      expiresAtMs: this.#expiry.size === 0 ? undefined : this.#expiry.get(slot),
+      expiresAtMs: this.#expiryHeap.size === 0 ? undefined : this.#expiryHeap.get(slot),
       accessStamp: this.#accessStamps.stampOf(slot),
     };
   }
@@ -395,7 +395,7 @@ export class Database {
    * Moves the contents to a temporary database instead of dropping them, because a snapshot in progress still has to
    * read them.
    */
-  #detachContents(): void {
+  #moveContentsToSnapshot(): void {
     this.swapWith(new Database(this.index, this.#host, this.#table.cloneEmpty()));
   }
 
@@ -406,9 +406,9 @@ export class Database {
   #slotOf(key: ByteString): number {
     const slot = this.#table.prefetchedSlotOf(key);
     if (slot >= 0) return slot;
-    if (key === this.#lastKey) return this.#lastSlot;
-    this.#lastKey = key;
-    return (this.#lastSlot = this.#table.find(key));
+    if (key === this.#lastLookupKey) return this.#lastLookupSlot;
+    this.#lastLookupKey = key;
+    return (this.#lastLookupSlot = this.#table.find(key));
   }
 
   /** Returns the slot of a key, or -1 if the key is missing or has expired. */
@@ -419,7 +419,7 @@ export class Database {
   /** Like `#liveSlot`, for write commands. */
   #slotToWrite(key: ByteString): number {
     const slot = this.#slotOf(key);
-    return slot < 0 || this.#expiry.size === 0 || !this.#isExpired(slot)
+    return slot < 0 || this.#expiryHeap.size === 0 || !this.#isExpired(slot)
       ? slot
       : this.#expireBeforeWrite(slot);
   }
@@ -432,13 +432,13 @@ export class Database {
 
   /** Returns `slot`, or -1 if its key has expired. An expired key is deleted if the host allows that. */
   #slotUnlessExpired(slot: number): number {
-    if (slot < 0 || this.#expiry.size === 0 || !this.#isExpired(slot)) return slot;
+    if (slot < 0 || this.#expiryHeap.size === 0 || !this.#isExpired(slot)) return slot;
     if (this.#host.expiredKeyPolicy === 'removed') this.#expire(slot);
     return -1;
   }
 
   #isExpired(slot: number): boolean {
-    const atMs = this.#expiry.get(slot);
+    const atMs = this.#expiryHeap.get(slot);
     return atMs !== undefined && this.#host.nowMs() > atMs && this.#host.expiredKeyPolicy !== 'kept';
   }
 
@@ -454,8 +454,8 @@ export class Database {
 
   /** Initialises the value and access time of a new key, which must be in the last slot. */
   #initialiseSlot(key: ByteString, slot: number, value: Value): void {
-    this.#lastKey = key;
-    this.#lastSlot = slot;
+    this.#lastLookupKey = key;
+    this.#lastLookupSlot = slot;
     if (this.#snapshotWalk !== undefined) this.#snapshotWalk.slotWalk.onSlotAdded(slot);
     this.#values.push(value);
     this.#accessStamps.initialiseSlot(slot, this.#host);
@@ -470,7 +470,7 @@ export class Database {
     if (this.#host.hasBlockedClients && isStream(this.#values[slot]))
       this.#host.streamRemoved(this, this.#table.keyAt(slot));
     if (this.#snapshotWalk !== undefined) this.#snapshotWalk.slotWalk.beforeSlotChange(slot);
-    if (this.#sizes !== undefined) this.#sizes.onValueReplaced(slot);
+    if (this.#keySizes !== undefined) this.#keySizes.onValueReplaced(slot);
     this.#values[slot] = value;
   }
 
@@ -480,15 +480,15 @@ export class Database {
     if (this.#host.hasBlockedClients && isStream(this.#values[slot]))
       this.#host.streamRemoved(this, this.#table.keyAt(slot));
     if (this.#snapshotWalk !== undefined) this.#snapshotWalk.slotWalk.beforeSlotChange(slot);
-    this.#lastKey = undefined;
-    if (this.#expiry.size > 0) this.#expiry.remove(slot);
+    this.#lastLookupKey = undefined;
+    if (this.#expiryHeap.size > 0) this.#expiryHeap.remove(slot);
     const last = this.#table.removeAt(slot);
     if (this.#snapshotWalk !== undefined) this.#snapshotWalk.slotWalk.onSlotRemoved(slot, last);
-    if (this.#sizes !== undefined) this.#sizes.onKeyRemoved(slot, last);
+    if (this.#keySizes !== undefined) this.#keySizes.onKeyRemoved(slot, last);
     const moved = this.#values.pop() as Value;
     if (last === slot) return;
     this.#values[slot] = moved;
     this.#accessStamps.move(last, slot);
-    if (this.#expiry.size > 0) this.#expiry.moveSlot(last, slot);
+    if (this.#expiryHeap.size > 0) this.#expiryHeap.moveSlot(last, slot);
   }
 }

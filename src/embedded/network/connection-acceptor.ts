@@ -8,7 +8,7 @@ import type { NameTable } from '../wire/name-table.ts';
 import { getNameTable } from './command-names.ts';
 import { Connection, type Transport } from './connection.ts';
 import type { Flushable } from './group-commit.ts';
-import { PendingWrites } from './pending-writes.ts';
+import { ReplyFlushQueue } from './pending-writes.ts';
 import { isDeniedByProtectedMode, PROTECTED_MODE_MESSAGE } from './protected-mode.ts';
 import { attachSharedReadBuffer } from './read-buffer.ts';
 
@@ -23,11 +23,11 @@ export class ConnectionAcceptor {
   readonly #commandNames: NameTable<Command>;
   readonly #buffer = Buffer.allocUnsafeSlow(READ_BUFFER_BYTES);
   readonly #connections = new Set<Connection>();
-  readonly #pendingWrites: PendingWrites;
+  readonly #replyFlushQueue: ReplyFlushQueue;
 
   constructor(core: Core, commands: CommandsByName) {
     this.#core = core;
-    this.#pendingWrites = new PendingWrites(core);
+    this.#replyFlushQueue = new ReplyFlushQueue(core);
     this.#commandNames = getNameTable(commands);
   }
 
@@ -40,7 +40,7 @@ export class ConnectionAcceptor {
       accepted.end(refusal, () => accepted.destroy());
       return;
     }
-    this.#pendingWrites.recordAcceptedClient();
+    this.#replyFlushQueue.recordAcceptedClient();
     this.#openConnection(accepted, path);
   }
 
@@ -62,7 +62,7 @@ export class ConnectionAcceptor {
     const socket = attachSharedReadBuffer(accepted, this.#buffer, (chunk, start, end) =>
       connection?.receive(chunk, start, end),
     );
-    const transport = new SocketTransport(socket, this.#pendingWrites, path);
+    const transport = new SocketTransport(socket, this.#replyFlushQueue, path);
     const opened = new Connection(this.#core, this.#commandNames, transport);
     connection = opened;
     this.#connections.add(opened);
@@ -93,12 +93,12 @@ class SocketTransport implements Transport {
   readonly laddr: string;
   readonly fd: number;
   readonly #socket: Socket;
-  readonly #pendingWrites: PendingWrites;
+  readonly #replyFlushQueue: ReplyFlushQueue;
 
   /** `path` is the unix socket that the client has connected to, if any. */
-  constructor(socket: Socket, writes: PendingWrites, path: string | undefined) {
+  constructor(socket: Socket, writes: ReplyFlushQueue, path: string | undefined) {
     this.#socket = socket;
-    this.#pendingWrites = writes;
+    this.#replyFlushQueue = writes;
     const { addr, laddr, fd } = readSocketInfo(socket);
     this.addr = path === undefined ? addr : `${path}:0`;
     this.laddr = path === undefined ? laddr : `${path}:0`;
@@ -110,7 +110,7 @@ class SocketTransport implements Transport {
   }
 
   flushAtTurnEnd(connection: Flushable): void {
-    this.#pendingWrites.add(connection);
+    this.#replyFlushQueue.add(connection);
   }
 
   write(bytes: Buffer, written?: () => void): void {

@@ -7,7 +7,7 @@ import type { ByteString } from '../../base/bytes.ts';
 import { isRangeError } from '../../base/error.ts';
 import { REPLY_TOO_LARGE } from '../../base/error-reply.ts';
 import { realQueueMicrotask } from '../../base/event-loop.ts';
-import { ErrorReply, Push, type Reply, Sequence } from '../../base/reply.ts';
+import { ErrorReply, Push, type Reply, ReplySequence } from '../../base/reply.ts';
 import type { Timer } from '../../base/world.ts';
 import { formatClientLine } from '../core/client/client-line.ts';
 import type { Peer, PeerInfo, Session } from '../core/client/session.ts';
@@ -19,7 +19,7 @@ import { RequestDecoder } from '../wire/decoder.ts';
 import { ReplyWriter } from '../wire/encoder.ts';
 import type { NameTable } from '../wire/name-table.ts';
 import { ProtocolError } from '../wire/protocol-error.ts';
-import { type CallWithSizes, recordSizes } from './message-size.ts';
+import { type MeasuredCall, recordSizes } from './message-size.ts';
 import { Prefetcher } from './prefetch.ts';
 
 /**
@@ -62,7 +62,7 @@ const FLUSH_THRESHOLD_BYTES = 256 * 1024;
  * A connection is closed if a request starts with one of these words, which indicate HTTP. Otherwise a web page could
  * run commands by sending a request to this port.
  */
-const HTTP_PREFIXES: ReadonlySet<string> = new Set(['post', 'host:']);
+const HTTP_REQUEST_MARKERS: ReadonlySet<string> = new Set(['post', 'host:']);
 
 export class Connection implements Peer {
   readonly session: Session;
@@ -96,11 +96,11 @@ export class Connection implements Peer {
   receive(chunk: Buffer, start: number, end: number): void {
     if (this.#closing || this.#closed) return;
     this.#core.stats.inputBytes += end - start;
-    this.#core.stats.reads++;
+    this.#core.stats.socketReadCount++;
     this.#trafficStats.received += end - start;
     this.#trafficStats.reads++;
     this.#decoder.feed(chunk, start, end);
-    this.#runUnlessRunning();
+    this.#runRequestsIfIdle();
     this.#decoder.copyUnreadInput();
     if (this.#isTurnEndFlushPending) return;
     this.#isTurnEndFlushPending = true;
@@ -108,7 +108,7 @@ export class Connection implements Peer {
   }
 
   /** Defers the flush, so that a publisher gets its reply before subscribers get the message, as in redis-server. */
-  #flushAfterSender(): void {
+  #flushAfterPublisherReply(): void {
     if (this.#isTurnEndFlushPending) return;
     this.#isTurnEndFlushPending = true;
     realQueueMicrotask(() => this.#transport.flushAtTurnEnd(this));
@@ -119,7 +119,7 @@ export class Connection implements Peer {
     this.#isTurnEndFlushPending = false;
     this.#flush();
     if (this.#core.limits.clientMemory !== undefined && !this.#closed)
-      this.#core.limits.clientMemory.update(this.session);
+      this.#core.limits.clientMemory.updateAndEvict(this.session);
     this.#applyBackpressure();
     this.#closeIfInputEnded();
   }
@@ -127,7 +127,7 @@ export class Connection implements Peer {
   /** Called when the transport has sent everything that was written. */
   onDrain(): void {
     if (this.#transport.pendingBytes > 0) return;
-    this.#runUnlessRunning();
+    this.#runRequestsIfIdle();
     this.flush();
   }
 
@@ -177,7 +177,7 @@ export class Connection implements Peer {
   push(reply: Reply): void {
     if (this.#closed) return;
     this.#encodeReply(reply);
-    if (!this.#enforceOutputLimit() && !this.#running) this.#flushAfterSender();
+    if (!this.#enforceOutputLimit() && !this.#running) this.#flushAfterPublisherReply();
   }
 
   sendDelayedReply(reply: Reply): void {
@@ -185,7 +185,7 @@ export class Connection implements Peer {
     const { length } = this.#writer;
     this.#writeReplyIfEnabled(reply);
     const replyBytes = this.#writer.length - length;
-    if (replyBytes >= this.#core.observer.largeReplyBytes)
+    if (replyBytes >= this.#core.observer.largeReplyThresholdBytes)
       this.#recordSizes({ reply, transaction: undefined, replyBytes });
     this.#flushSoon();
   }
@@ -198,12 +198,12 @@ export class Connection implements Peer {
     reply,
     transaction,
     replyBytes,
-  }: Pick<CallWithSizes, 'reply' | 'transaction' | 'replyBytes'>): void {
+  }: Pick<MeasuredCall, 'reply' | 'transaction' | 'replyBytes'>): void {
     const { argv } = this.#decoder;
     const found = this.#core.commands.find(argv[0] as ByteString);
     const command = found?.subcommandNamed?.get(argv[1]?.toLowerCase() ?? '') ?? found;
     if (command === undefined) return;
-    const requestBytes = encodedBytes(argv);
+    const requestBytes = requestSizeBytes(argv);
     recordSizes(this.#core, this.session, { command, argv, reply, transaction, requestBytes, replyBytes });
   }
 
@@ -240,7 +240,7 @@ export class Connection implements Peer {
     const isRunning = this.#running;
     const args = isRunning || this.session.isWaiting ? argv : [];
     const requestBytes = args.reduce((sum, arg) => sum + arg.length, partialRequest.bytes);
-    const inputBytes = unreadBytes + (isRunning ? encodedBytes(args) : 0);
+    const inputBytes = unreadBytes + (isRunning ? requestSizeBytes(args) : 0);
     const hasUnsentReplies = this.#writer.length > 0;
     return {
       addr,
@@ -256,7 +256,7 @@ export class Connection implements Peer {
     };
   }
 
-  #runUnlessRunning(): void {
+  #runRequestsIfIdle(): void {
     if (this.#running) return;
     this.#running = true;
     try {
@@ -285,7 +285,7 @@ export class Connection implements Peer {
     let leftBytes = decoder.pendingBytes;
     if (leftBytes > 0) observer.fastCallTimer.open(session);
     decoder.maxBulkBytes = this.#core.config['proto-max-bulk-len'];
-    const mayBeLarge = leftBytes >= observer.largeRequestBytes;
+    const mayBeLarge = leftBytes >= observer.largeRequestThresholdBytes;
     while (
       leftBytes > 0 &&
       !this.#closing &&
@@ -297,7 +297,7 @@ export class Connection implements Peer {
       if (!decoder.hasLookahead) this.#prefetcher.prefetch(session.db, decoder.lookAhead());
       if (!decoder.next()) break;
       const { command, argv } = decoder;
-      if (command === undefined && HTTP_PREFIXES.has((argv[0] as ByteString).toLowerCase())) {
+      if (command === undefined && HTTP_REQUEST_MARKERS.has((argv[0] as ByteString).toLowerCase())) {
         this.close({ flush: false });
         return;
       }
@@ -310,7 +310,7 @@ export class Connection implements Peer {
       const written = this.#writer.length;
       const replyBytes = written - length;
       if (
-        (mayBeLarge || replyBytes >= observer.largeReplyBytes) &&
+        (mayBeLarge || replyBytes >= observer.largeReplyThresholdBytes) &&
         stats.commandsProcessed !== commandsProcessed
       )
         this.#recordSizes({ reply, transaction, replyBytes });
@@ -336,7 +336,7 @@ export class Connection implements Peer {
     const { session } = this;
     const mode = session.replyMode;
     if (mode === 'on' || mode === 'skip-next' || isPushMessage(reply)) this.#encodeReply(reply);
-    else if (reply instanceof Sequence)
+    else if (reply instanceof ReplySequence)
       for (const message of reply.replies) if (message instanceof Push) this.#encodeReply(message);
     if (mode === 'skip') session.replyMode = 'on';
   }
@@ -360,7 +360,7 @@ export class Connection implements Peer {
     this.#flushScheduled = true;
     realQueueMicrotask(() => {
       this.#flushScheduled = false;
-      this.#runUnlessRunning();
+      this.#runRequestsIfIdle();
       this.flush();
     });
   }
@@ -373,11 +373,11 @@ export class Connection implements Peer {
       if (this.#enforceOutputLimit()) return;
       this.#core.stats.outputBytes += length;
       this.#trafficStats.sent += length;
-      this.#core.stats.writes++;
+      this.#core.stats.socketWriteCount++;
       if (this.#transport.writeWithoutCopy === undefined) this.#transport.write(this.#writer.view());
       else this.#transport.writeWithoutCopy(this.#writer.copy());
       if (this.#transport.pendingBytes === 0) this.#writer.reset();
-      else this.#writer.release();
+      else this.#writer.detachBuffer();
     }
     if (!this.#closing) return;
     this.onDisconnect();
@@ -426,13 +426,13 @@ function clientClassOf({ isReplica, isSubscribed }: Session): ClientClass {
 }
 
 /** Returns the size of a request in RESP. */
-function encodedBytes(argv: readonly ByteString[]): number {
+function requestSizeBytes(argv: readonly ByteString[]): number {
   const headBytes = (count: number): number => String(count).length + 3;
   return argv.reduce((sum, { length }) => sum + headBytes(length) + length + 2, headBytes(argv.length));
 }
 
 function isPushMessage(reply: Reply): boolean {
-  return reply instanceof Push || (reply instanceof Sequence && reply.replies[0] instanceof Push);
+  return reply instanceof Push || (reply instanceof ReplySequence && reply.replies[0] instanceof Push);
 }
 
 /** Whether a client has so many unread replies that its requests are paused. */

@@ -15,7 +15,7 @@ export interface Flushable {
  * If an fsync takes less than this, don't wait for more clients: it is faster to let some clients do their own work
  * while the others' writes are synced.
  */
-const FAST_FSYNC_MS = 0.5;
+const FAST_FSYNC_THRESHOLD_MS = 0.5;
 /** The server stops delaying an fsync once at most this fraction of the expected clients has yet to send a request. */
 const MAX_MISSING_CLIENT_FRACTION = 1 / 8;
 /**
@@ -28,12 +28,12 @@ export class GroupCommit {
   readonly #core: Pick<Core, 'logSync' | 'world'>;
   /** The clients of the previous group that haven't sent another request yet. */
   #expectedClients = new Set<Flushable>();
-  #expectedCount = 0;
+  #previousGroupSize = 0;
   /** How many of the waiting connections have already been removed from `#expectedClients`. */
   #checkedWaitingCount = 0;
   #deadlineAtMs = Number.NaN;
   /** The number of upcoming fsyncs that won't wait for more clients. */
-  #waitsToSkip = 0;
+  #remainingWaitsToSkip = 0;
   #nextWaitsToSkip = 1;
 
   constructor(core: Pick<Core, 'logSync' | 'world'>) {
@@ -44,15 +44,15 @@ export class GroupCommit {
   shouldWaitForMore(waiting: readonly Flushable[]): boolean {
     const { logSync, world } = this.#core;
     const { beforeReplies } = logSync;
-    if (logSync.lastFsyncDurationMs < FAST_FSYNC_MS) return false;
+    if (logSync.lastFsyncDurationMs < FAST_FSYNC_THRESHOLD_MS) return false;
     for (; this.#checkedWaitingCount < waiting.length; this.#checkedWaitingCount++)
       this.#expectedClients.delete(waiting[this.#checkedWaitingCount] as Flushable);
-    if (beforeReplies === undefined || this.#waitsToSkip > 0) return false;
-    if (this.#expectedClients.size <= this.#expectedCount * MAX_MISSING_CLIENT_FRACTION) return false;
+    if (beforeReplies === undefined || this.#remainingWaitsToSkip > 0) return false;
+    if (this.#expectedClients.size <= this.#previousGroupSize * MAX_MISSING_CLIENT_FRACTION) return false;
     const nowMs = world.monotonicMs();
     if (Number.isNaN(this.#deadlineAtMs)) this.#deadlineAtMs = nowMs + logSync.lastFsyncDurationMs;
     if (nowMs < this.#deadlineAtMs) return true;
-    this.#waitsToSkip = this.#nextWaitsToSkip;
+    this.#remainingWaitsToSkip = this.#nextWaitsToSkip;
     this.#nextWaitsToSkip = Math.min(this.#nextWaitsToSkip * 2, MAX_SKIPPED_WAITS);
     return false;
   }
@@ -66,10 +66,10 @@ export class GroupCommit {
     this.#deadlineAtMs = Number.NaN;
     const { logSync } = this.#core;
     const { beforeReplies } = logSync;
-    if (logSync.lastFsyncDurationMs < FAST_FSYNC_MS || beforeReplies === undefined) return;
-    if (this.#waitsToSkip > 0) this.#waitsToSkip--;
+    if (logSync.lastFsyncDurationMs < FAST_FSYNC_THRESHOLD_MS || beforeReplies === undefined) return;
+    if (this.#remainingWaitsToSkip > 0) this.#remainingWaitsToSkip--;
     else this.#nextWaitsToSkip = 1;
     this.#expectedClients = new Set(waiting);
-    this.#expectedCount = waiting.length;
+    this.#previousGroupSize = waiting.length;
   }
 }

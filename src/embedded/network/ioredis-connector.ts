@@ -118,8 +118,8 @@ export class SocketlessStream extends EventEmitter implements Runnable {
   readonly #inputQueue: OrderedWriteQueue;
   #output: Buffer | undefined;
   /** Any further buffers that are waiting to be emitted after `#output`. There are rarely any. */
-  #moreOutput: Buffer[] = [];
-  #scheduled = false;
+  #extraOutputBuffers: Buffer[] = [];
+  #isRunScheduled = false;
   readonly #keepAlive = new KeepAlive();
   readonly #imitatesLoopback: boolean;
   #mayKeepProcessAlive: boolean;
@@ -150,7 +150,7 @@ export class SocketlessStream extends EventEmitter implements Runnable {
       laddr: 'in-process',
       fd: -1,
     });
-    if (refusedAt === undefined) this.#connectAfter(imitatesLoopback ? CONNECT_DELAY_TURNS : 1);
+    if (refusedAt === undefined) this.#connectAfterTurns(imitatesLoopback ? CONNECT_DELAY_TURNS : 1);
     else realSetImmediate(() => this.#emitConnectionRefused(refusedAt));
   }
 
@@ -208,9 +208,9 @@ export class SocketlessStream extends EventEmitter implements Runnable {
     return this;
   }
 
-  #connectAfter(turns: number): void {
+  #connectAfterTurns(turns: number): void {
     realSetImmediate(() =>
-      turns > 1 && !this.#ending ? this.#connectAfter(turns - 1) : this.#emitConnect(),
+      turns > 1 && !this.#ending ? this.#connectAfterTurns(turns - 1) : this.#emitConnect(),
     );
   }
 
@@ -234,7 +234,7 @@ export class SocketlessStream extends EventEmitter implements Runnable {
 
   #send(bytes: Buffer): void {
     if (this.#output === undefined) this.#output = bytes;
-    else this.#moreOutput.push(bytes);
+    else this.#extraOutputBuffers.push(bytes);
     this.#scheduleRun();
   }
 
@@ -246,8 +246,8 @@ export class SocketlessStream extends EventEmitter implements Runnable {
   }
 
   #scheduleRun(): void {
-    if (this.#scheduled || this.destroyed) return;
-    this.#scheduled = true;
+    if (this.#isRunScheduled || this.destroyed) return;
+    this.#isRunScheduled = true;
     if (this.#isInHandshake) nextTick(() => this.#runHandshake());
     else if (this.#imitatesLoopback) realSetImmediate(() => this.run());
     else this.#queue.add(this);
@@ -266,9 +266,9 @@ export class SocketlessStream extends EventEmitter implements Runnable {
   /** Runs the requests that were written, then emits the replies. */
   run(): void {
     this.#inputQueue.drain();
-    this.#scheduled = false;
+    this.#isRunScheduled = false;
     const output = this.#output;
-    const more = this.#moreOutput.length > 0 ? this.#moreOutput.splice(0) : undefined;
+    const more = this.#extraOutputBuffers.length > 0 ? this.#extraOutputBuffers.splice(0) : undefined;
     this.#output = undefined;
     if (output !== undefined) this.emit('data', output);
     if (more !== undefined) for (const bytes of more) this.emit('data', bytes);
@@ -285,13 +285,13 @@ export class SocketlessStream extends EventEmitter implements Runnable {
   #updateKeepAlive(): void {
     const { session } = this.#connection;
     const isOfUse = this.#mayKeepProcessAlive && !this.#ending && !this.#core.isClosed;
-    this.#keepAlive.set(isOfUse && (session.isWaiting || session.isSubscribed || session.isMonitor));
+    this.#keepAlive.setEnabled(isOfUse && (session.isWaiting || session.isSubscribed || session.isMonitor));
   }
 
   #finish(hadError: boolean): void {
     if (this.destroyed) return;
     this.destroyed = true;
-    this.#keepAlive.end();
+    this.#keepAlive.dispose();
     this.#connection.onDisconnect();
     if (!hadError) this.emit('end');
     this.emit('close', hadError);

@@ -7,7 +7,7 @@ import type { Core } from '../core/core.ts';
 import { withoutSecrets } from '../core/observe/redaction.ts';
 import { ReplyWriter } from '../wire/encoder.ts';
 
-export interface CallWithSizes {
+export interface MeasuredCall {
   readonly command: Command;
   readonly argv: readonly ByteString[];
   readonly reply: Reply | undefined;
@@ -17,7 +17,7 @@ export interface CallWithSizes {
   readonly replyBytes: number;
 }
 
-export function recordSizes(core: Core, session: Session, call: CallWithSizes): void {
+export function recordSizes(core: Core, session: Session, call: MeasuredCall): void {
   const { command, argv, reply, transaction, requestBytes, replyBytes } = call;
   if (command.name !== 'exec') {
     logCallIfLarge(core, session, { command, argv }, { requestBytes, replyBytes });
@@ -38,20 +38,20 @@ export function recordSizes(core: Core, session: Session, call: CallWithSizes): 
 function logCallIfLarge(
   { observer, world }: Core,
   { peer, name }: Session,
-  { command, argv }: Pick<CallWithSizes, 'command' | 'argv'>,
-  { requestBytes, replyBytes }: Pick<CallWithSizes, 'requestBytes' | 'replyBytes'>,
+  { command, argv }: Pick<MeasuredCall, 'command' | 'argv'>,
+  { requestBytes, replyBytes }: Pick<MeasuredCall, 'requestBytes' | 'replyBytes'>,
 ): void {
   const amounts = [
     [observer.logs['large-request'], requestBytes],
     [observer.logs['large-reply'], replyBytes],
   ] as const;
-  for (const [log, amount] of amounts)
-    if (amount >= log.threshold)
+  for (const [log, microsOrBytes] of amounts)
+    if (microsOrBytes >= log.threshold)
       log.add({
         atMs: world.nowMs(),
         addr: peer.describe().addr,
         clientName: name,
         argv: withoutSecrets(command, argv),
-        amount,
+        microsOrBytes,
       });
 }

@@ -2,24 +2,24 @@
  * Keeps what in-process clients have written until it runs, in the order of the writes. Over loopback, a server reads
  * each write at once, so a command can't overtake one that was written earlier on another connection.
  */
-import { PendingInput, type Receiver } from './pending-input.ts';
+import { type InputReceiver, PendingInput } from './pending-input.ts';
 
 export class OrderedWriteQueue {
   /** The latest writes, which all belong to `#lastWriter`. Usually there are no others. */
   readonly #latestWrites = new PendingInput();
-  #lastWriter: Receiver | undefined;
-  readonly #earlierWrites: { readonly writer: Receiver; readonly chunk: Buffer }[] = [];
+  #lastWriter: InputReceiver | undefined;
+  readonly #earlierWrites: { readonly writer: InputReceiver; readonly chunk: Buffer }[] = [];
   /** The index of the first of `#earlierWrites` that hasn't been delivered. */
   #nextEarlierIndex = 0;
 
-  add(writer: Receiver, chunk: string | Buffer): void {
+  add(writer: InputReceiver, chunk: string | Buffer): void {
     if (this.#lastWriter !== undefined && this.#lastWriter !== writer)
       this.#earlierWrites.push({ writer: this.#lastWriter, chunk: this.#latestWrites.take() });
     this.#lastWriter = writer;
     this.#latestWrites.add(chunk);
   }
 
-  hasWritesOf(writer: Receiver): boolean {
+  hasWritesOf(writer: InputReceiver): boolean {
     return (
       this.#lastWriter === writer ||
       this.#earlierWrites.some((each, i) => i >= this.#nextEarlierIndex && each.writer === writer)
@@ -28,13 +28,13 @@ export class OrderedWriteQueue {
 
   /** Delivers every write. An event listener may add more meanwhile, or call this method again. */
   drain(): void {
-    if (this.#earlierWrites.length > 0) this.#drainEarlier();
+    if (this.#earlierWrites.length > 0) this.#drainEarlierWrites();
     const writer = this.#lastWriter;
     this.#lastWriter = undefined;
     if (writer !== undefined) this.#latestWrites.drainInto(writer);
   }
 
-  #drainEarlier(): void {
+  #drainEarlierWrites(): void {
     for (
       let write = this.#earlierWrites[this.#nextEarlierIndex];
       write !== undefined;

@@ -8,7 +8,7 @@ const MAX_BYTES_PER_CODE_UNIT = 3;
 /** Longer input is kept as Buffers, so that a huge pipeline can't exceed the maximum length of a string. */
 const MAX_TEXT_LENGTH = Math.floor(SCRATCH_BYTES / MAX_BYTES_PER_CODE_UNIT);
 
-export interface Receiver {
+export interface InputReceiver {
   /**
    * Receives the bytes of `chunk` from `start` to `end`. Copy them if you need them later, because the buffer may be
    * reused after the call.
@@ -39,7 +39,7 @@ export class PendingInput {
   }
 
   /** Passes all input to the receiver in one piece. */
-  drainInto(receiver: Receiver): void {
+  drainInto(receiver: InputReceiver): void {
     if (this.#buffers.length > 0) {
       const chunk = this.take();
       receiver.receive(chunk, 0, chunk.length);

@@ -12,11 +12,11 @@ import { type Flushable, GroupCommit } from './group-commit.ts';
  * connect together, replies are held back until all of them, or this many, have been accepted. Otherwise the first
  * client could get a dozen replies before the last client gets one.
  */
-const MAX_AWAITED_CLIENTS = 64;
+const MAX_ACCEPTS_BEFORE_FLUSH = 64;
 /** How long to sleep while waiting for more requests, which frees the CPU for the clients that will send them. */
 const REQUEST_WAIT_SLEEP_MS = 0.05;
 
-export class PendingWrites {
+export class ReplyFlushQueue {
   readonly #core: Core;
   readonly #groupCommit: GroupCommit;
   #waitingConnections: Flushable[] = [];
@@ -25,7 +25,7 @@ export class PendingWrites {
    * The number of clients accepted during the current streak of event loop turns in which new clients kept connecting.
    */
   #acceptedCount = 0;
-  #previousAcceptedCount = 0;
+  #acceptedCountAtLastTurn = 0;
 
   constructor(core: Core) {
     this.#core = core;
@@ -33,7 +33,7 @@ export class PendingWrites {
   }
 
   add(connection: Flushable): void {
-    if (this.#waitingConnections.push(connection) === 1) this.#core.logSync.replyingServerCount++;
+    if (this.#waitingConnections.push(connection) === 1) this.#core.logSync.serversAboutToReplyCount++;
     this.#scheduleFlush();
   }
 
@@ -51,7 +51,7 @@ export class PendingWrites {
   readonly #flushAtTurnEnd = (): void => {
     this.#isFlushScheduled = false;
     if (this.#expectsMoreClients()) this.#scheduleFlush();
-    if (this.#previousAcceptedCount > 0 && this.#previousAcceptedCount < MAX_AWAITED_CLIENTS) return;
+    if (this.#acceptedCountAtLastTurn > 0 && this.#acceptedCountAtLastTurn < MAX_ACCEPTS_BEFORE_FLUSH) return;
     const waiting = this.#waitingConnections;
     if (waiting.length === 0) return;
     if (this.#groupCommit.shouldWaitForMore(waiting)) {
@@ -61,14 +61,14 @@ export class PendingWrites {
     }
     this.#groupCommit.endGroup(waiting);
     this.#waitingConnections = [];
-    this.#core.logSync.replyingServerCount--;
+    this.#core.logSync.serversAboutToReplyCount--;
     for (const connection of waiting) connection.flush();
   };
 
   /** Whether a client connected in this turn, so that more may be waiting. */
   #expectsMoreClients(): boolean {
-    if (this.#acceptedCount === this.#previousAcceptedCount) this.#acceptedCount = 0;
-    this.#previousAcceptedCount = this.#acceptedCount;
+    if (this.#acceptedCount === this.#acceptedCountAtLastTurn) this.#acceptedCount = 0;
+    this.#acceptedCountAtLastTurn = this.#acceptedCount;
     return this.#acceptedCount > 0;
   }
 }

@@ -45,7 +45,7 @@ function prefetchInCollection(
   const slot = db.prefetch([key]).slots[0] as number;
   const value = slot < 0 ? undefined : db.keyInSlot(slot).value;
   return typeof value === 'object' && elementCount(value) >= MIN_PREFETCH_TABLE_SIZE
-    ? value.findAhead?.(requests)
+    ? value.prefetchElements?.(requests)
     : undefined;
 }
 

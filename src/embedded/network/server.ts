@@ -85,7 +85,7 @@ export interface Server {
 
 /** By default, servers only accept connections from this machine. */
 export const DEFAULT_HOST = '127.0.0.1';
-const PRELOAD_DELAY_MS = 1_000;
+const FILE_PRELOAD_DELAY_MS = 1_000;
 
 /**
  * Starts a server, and resolves once it accepts connections. `commands` replaces the engine's command table for its
@@ -153,7 +153,7 @@ export async function listen(
  * package is removed or upgraded. The delay lets servers in tests, which are usually closed sooner, skip the work.
  */
 export function scheduleFilePreload(): Timer {
-  return new RealWorld().setTimer(retainPackageFiles, PRELOAD_DELAY_MS);
+  return new RealWorld().setTimer(retainPackageFiles, FILE_PRELOAD_DELAY_MS);
 }
 
 async function openPort(

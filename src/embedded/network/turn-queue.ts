@@ -4,7 +4,7 @@
  * Running them on `process.nextTick` is fast, but a loop of awaited commands would never let timers or I/O run. So ticks are
  * only used until the clock moves on by a millisecond, the resolution of timers. After that, work waits for the event loop.
  */
-import { dateNow, nextTick, realSetImmediate } from '../../base/event-loop.ts';
+import { nextTick, realDateNow, realSetImmediate } from '../../base/event-loop.ts';
 
 /**
  * The maximum number of `process.nextTick` runs between two event loop turns. It guarantees that timers and I/O run
@@ -24,7 +24,7 @@ export class TurnQueue {
    * The number of times that `process.nextTick` may still be used before the next event loop turn, or -1 if no turn is
    * scheduled.
    */
-  #ticksLeft = -1;
+  #remainingNextTicks = -1;
   #turnScheduledAtMs = 0;
 
   add(runnable: Runnable): void {
@@ -33,9 +33,9 @@ export class TurnQueue {
       return;
     }
     this.#firstReady = runnable;
-    if (this.#ticksLeft < 0) this.#scheduleTurn();
-    else if (this.#ticksLeft === 0 || dateNow() !== this.#turnScheduledAtMs) return;
-    this.#ticksLeft--;
+    if (this.#remainingNextTicks < 0) this.#scheduleTurn();
+    else if (this.#remainingNextTicks === 0 || realDateNow() !== this.#turnScheduledAtMs) return;
+    this.#remainingNextTicks--;
     nextTick(this.#runReady);
   }
 
@@ -44,13 +44,13 @@ export class TurnQueue {
    * callback was intercepted by fake timers.
    */
   #scheduleTurn(): void {
-    this.#ticksLeft = MAX_TICKS_PER_TURN;
-    this.#turnScheduledAtMs = dateNow();
+    this.#remainingNextTicks = MAX_TICKS_PER_TURN;
+    this.#turnScheduledAtMs = realDateNow();
     realSetImmediate(this.#onTurn);
   }
 
   readonly #onTurn = (): void => {
-    this.#ticksLeft = -1;
+    this.#remainingNextTicks = -1;
     if (this.#firstReady === undefined) return;
     // Schedule the next event loop turn before sending the replies. This starts the one millisecond during which
     // `process.nextTick` may be used, so the time that callers spend handling the replies counts towards it.

@@ -83,7 +83,7 @@ export class PersistenceManager implements Persistence {
       disk: options.disk,
       log: this.#log,
       isOwnSnapshotPath: (path) => path === this.path,
-      onFinished: () => this.#updateRequestChecks(),
+      onFinished: () => this.#updateRejectionSource(),
     });
     const { directory, lock } = options;
     if (directory === undefined) return;
@@ -96,7 +96,7 @@ export class PersistenceManager implements Persistence {
       disk: options.disk,
       log: this.#log,
       isSaving: () => this.#writer.runningSnapshot !== undefined,
-      onWriteErrorChange: () => this.#updateRequestChecks(),
+      onWriteErrorChange: () => this.#updateRejectionSource(),
     });
   }
 
@@ -155,7 +155,7 @@ export class PersistenceManager implements Persistence {
     } finally {
       core.keyspace.isLoading = false;
       core.executor.setRejectionSource('loading', false);
-      this.#updateRequestChecks();
+      this.#updateRejectionSource();
     }
   }
 
@@ -194,7 +194,7 @@ export class PersistenceManager implements Persistence {
     return this.#aof?.rewriteInBackground(options) ?? 'started';
   }
 
-  toggleAof(isOn: boolean): void {
+  setAofEnabled(isOn: boolean): void {
     const log = this.#aof;
     if (log === undefined && isOn) throw NO_DATA_DIRECTORY;
     if (log === undefined || isOn === log.isOn) return;
@@ -258,8 +258,9 @@ export class PersistenceManager implements Persistence {
         throw RDB_NOT_LOADED;
       }
     }
-    if (options.keepsData && !options.merges && loader.hasKeyConflicts) throw RDB_NOT_LOADED;
-    this.lastLoadCounts = loader.finish({ keepsData: options.keepsData });
+    if (options.keepsExistingKeys && !options.replacesExistingKeys && loader.hasKeyConflicts)
+      throw RDB_NOT_LOADED;
+    this.lastLoadCounts = loader.finish({ keepsData: options.keepsExistingKeys });
     // Expired keys were left out without a DEL, so the AOF and the replicas would still have them.
     if (!options.skipsSave && this.lastLoadCounts.keysExpired === 0) return;
     this.dataReplaced();
@@ -304,7 +305,7 @@ export class PersistenceManager implements Persistence {
     this.#aof?.tick();
     if (this.#isBackgroundWriteRunning) return undefined;
     const nowMs = this.#core.world.nowMs();
-    const nextMs = this.#isSaveScheduled ? nowMs : this.#nextSaveMs();
+    const nextMs = this.#isSaveScheduled ? nowMs : this.#nextSaveAtMs();
     if (nextMs === undefined || nextMs > nowMs) return nextMs;
     this.#log(`${this.#core.stats.unsavedChanges} changes since the last save. Saving...`);
     this.#startSave(this.path);
@@ -316,7 +317,7 @@ export class PersistenceManager implements Persistence {
     if (!isWrite && command.name !== 'ping') return undefined;
     if (this.#isClosing) return isWrite ? ENGINE_CLOSED : undefined;
     if (this.#hasLostDirectoryLock) return DIRECTORY_LOCK_LOST;
-    const isStopped = this.#writer.hasFailed && this.#core.config['stop-writes-on-bgsave-error'];
+    const isStopped = this.#writer.hasLastSaveFailed && this.#core.config['stop-writes-on-bgsave-error'];
     return isStopped && this.#savePoints().length > 0 ? misconfError(this.#core) : this.#aof?.writeError;
   }
 
@@ -341,7 +342,7 @@ export class PersistenceManager implements Persistence {
    */
   async close(): Promise<void> {
     this.#isClosing = this.path !== undefined;
-    this.#updateRequestChecks();
+    this.#updateRejectionSource();
     const log = this.#aof;
     if (this.#hasLostDirectoryLock) return this.#closeAfterLockLoss();
     try {
@@ -379,7 +380,7 @@ export class PersistenceManager implements Persistence {
   }
 
   /** Marks the final save as unnecessary, because SHUTDOWN has done it or was told to skip it. */
-  settle(): void {
+  skipFinalSave(): void {
     this.#isClosed = true;
   }
 
@@ -500,8 +501,9 @@ export class PersistenceManager implements Persistence {
     log.turnOff();
   }
 
-  #updateRequestChecks(): void {
-    const isObstructed = this.#isClosing || this.#writer.hasFailed || this.#aof?.writeError !== undefined;
+  #updateRejectionSource(): void {
+    const isObstructed =
+      this.#isClosing || this.#writer.hasLastSaveFailed || this.#aof?.writeError !== undefined;
     // An owner can be evicted at any time, so all of its requests are checked.
     this.#core.executor.setRejectionSource('persistence', isObstructed || this.#options.lock !== undefined);
   }
@@ -510,13 +512,13 @@ export class PersistenceManager implements Persistence {
     return parseSavePoints(this.#core.config.save) ?? [];
   }
 
-  #nextSaveMs(): number | undefined {
+  #nextSaveAtMs(): number | undefined {
     const { unsavedChanges } = this.#core.stats;
     const firstMs = nextSaveDueMs(this.#savePoints(), {
       lastSaveMs: this.#writer.lastSaveAtMs,
       unsavedChanges,
     });
-    if (firstMs === undefined || !this.#writer.hasFailed) return firstMs;
+    if (firstMs === undefined || !this.#writer.hasLastSaveFailed) return firstMs;
     return Math.max(firstMs, this.#writer.lastAttemptAtMs + SAVE_RETRY_SECONDS * 1000);
   }
 }

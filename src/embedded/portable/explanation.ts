@@ -69,7 +69,7 @@ const ADVICE_BY_RULE: Readonly<Record<PortabilityRule, Advice>> = {
   flag: { problem: 'some servers do not support every flag in the #!lua line' },
 };
 
-export const RULES = Object.keys(ADVICE_BY_RULE) as readonly PortabilityRule[];
+export const PORTABILITY_RULES = Object.keys(ADVICE_BY_RULE) as readonly PortabilityRule[];
 
 export function describeRuleProblem(rule: PortabilityRule): string {
   return ADVICE_BY_RULE[rule].problem;

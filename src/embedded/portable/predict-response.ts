@@ -25,7 +25,9 @@ const UNDECLARED_KEY_RULES = new Set<PortabilityRule>([
   'foreign-key-of-strict',
 ]);
 
-export function worstOf<Item extends { readonly verdict: Verdict }>(all: readonly Item[]): Item | undefined {
+export function findWithWorstVerdict<Item extends { readonly verdict: Verdict }>(
+  all: readonly Item[],
+): Item | undefined {
   const severityOf = ({ verdict }: Item): number => VERDICTS_BY_SEVERITY.indexOf(verdict);
   return all.reduce<Item | undefined>(
     (worst, each) => (worst === undefined || severityOf(each) > severityOf(worst) ? each : worst),
@@ -53,28 +55,28 @@ export function predictResponse(
   // A `no-cluster` script never starts on this target, so its commands don't matter.
   const exclusion = flags.includes('no-cluster') ? target.rules['no-cluster'] : undefined;
   if (exclusion !== undefined)
-    return command === undefined ? predictionFor(target, 'no-cluster', exclusion) : OK_PREDICTION;
+    return command === undefined ? createPrediction(target, 'no-cluster', exclusion) : OK_PREDICTION;
   const allowsKeys = allowsAllKeys(target, { flags, sha });
   const ofRules = touched
     .filter(({ rule }) => !(allowsKeys && UNDECLARED_KEY_RULES.has(rule)))
-    .map(({ rule, key }) => predictionFor(target, rule, target.rules[rule], key));
+    .map(({ rule, key }) => createPrediction(target, rule, target.rules[rule], key));
   if (command === undefined) {
-    const ofFlags = flags.map((flag) => predictionFor(target, 'flag', flagRestriction(target, flag)));
-    return worstOf([...ofRules, ...ofFlags]) ?? OK_PREDICTION;
+    const ofFlags = flags.map((flag) => createPrediction(target, 'flag', flagRestriction(target, flag)));
+    return findWithWorstVerdict([...ofRules, ...ofFlags]) ?? OK_PREDICTION;
   }
   const refusal = commandRestriction(target, command);
   // The script catches the error for a rejected command. The target never gets as far as checking that command's keys,
   // so the rules about keys don't apply.
   if (usesPcall && refusal?.verdict === 'fails') return OK_PREDICTION;
-  const ofCommand = predictionFor(target, 'command', usesPcall ? undefined : refusal);
-  const worst = worstOf([ofCommand, ...ofRules]) ?? OK_PREDICTION;
+  const ofCommand = createPrediction(target, 'command', usesPcall ? undefined : refusal);
+  const worst = findWithWorstVerdict([ofCommand, ...ofRules]) ?? OK_PREDICTION;
   return {
     ...worst,
     ...(worst.reply && { reply: worst.reply.replaceAll('<command>', command.toUpperCase()) }),
   };
 }
 
-function predictionFor(
+function createPrediction(
   target: Target,
   rule: PortabilityRule,
   fact: TargetBehaviour | undefined,

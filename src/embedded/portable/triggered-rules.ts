@@ -42,7 +42,7 @@ export function keysOf(command: Command | undefined, argv: readonly ByteString[]
 }
 
 /** Whether a command always has exactly one key, as its first argument. */
-export function hasOneKey(command: Command | undefined): boolean {
+export function hasOnlyFirstArgKey(command: Command | undefined): boolean {
   const spec = command?.keys?.length === 1 ? command.keys[0] : undefined;
   if (spec === undefined || spec.positionsOf !== undefined || spec.appliesTo !== undefined) return false;
   const { begin, find } = spec;

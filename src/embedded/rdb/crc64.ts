@@ -18,9 +18,9 @@ interface CrcTables {
   readonly low: Int32Array;
 }
 
-const TABLES = makeTables();
+const CRC_TABLES = createCrcTables();
 
-function makeTables(): CrcTables {
+function createCrcTables(): CrcTables {
   const high = new Int32Array(256 * SLICE_BYTES);
   const low = new Int32Array(256 * SLICE_BYTES);
   for (let byte = 0; byte < 256; byte++) {
@@ -52,7 +52,7 @@ export class Crc64 {
   #low = 0;
 
   update(bytes: Uint8Array): this {
-    const { high: addHigh, low: addLow } = TABLES;
+    const { high: addHigh, low: addLow } = CRC_TABLES;
     const whole = bytes.length - (bytes.length % SLICE_BYTES);
     let high = this.#high;
     let low = this.#low;

@@ -13,30 +13,30 @@ const MAX_LITERALS = 2 ** 5;
 const MAX_DISTANCE = 2 ** 13;
 const MAX_MATCH_LENGTH = 2 ** 8 + 2 ** 3;
 /** References whose length minus 2 is at least this have an additional byte for the length. */
-const LONG_REFERENCE_LENGTH = 7;
+const EXTENDED_LENGTH_THRESHOLD = 7;
 /**
  * Limits that reproduce LibLZF's match lengths exactly. A match normally stops two bytes before the end of the input.
  * But if there is room for at least 17 bytes, LibLZF's unrolled loop matches up to 19 bytes without checking that
  * limit.
  */
 const UNMATCHED_TAIL_BYTES = 2;
-const UNROLLED_MATCH_THRESHOLD = 17;
-const UNROLLED_MATCH_LENGTH = 19;
+const UNROLLED_LOOP_MIN_INPUT_BYTES = 17;
+const UNROLLED_LOOP_MATCH_BYTES = 19;
 /**
  * The maximum ratio of uncompressed to compressed size. It is reached by the longest match, which is encoded in three
  * bytes.
  */
 export const MAX_EXPANSION_RATIO = MAX_MATCH_LENGTH / 3;
 /** Positions are stored as 32-bit integers, so the table is cleared before they would overflow. */
-const MAX_POSITION = 2 ** 31 - 1;
+const MAX_TABLE_POSITION = 2 ** 31 - 1;
 
 /**
  * Extra space in the output buffer, because the compressor can write this many bytes past the size limit before it
  * checks.
  */
-const SLACK_BYTES = 4;
+const OUTPUT_SLACK_BYTES = 4;
 /** Output buffers larger than this aren't kept for reuse. */
-const MAX_REUSED_BYTES = 2 ** 16;
+const MAX_REUSED_BUFFER_BYTES = 2 ** 16;
 
 /**
  * Compresses strings. The hash table isn't cleared between strings, because that would take longer than compressing
@@ -60,7 +60,7 @@ export class LzfCompressor {
    */
   compress(input: Uint8Array, limit: number): Uint8Array | undefined {
     if (input.length === 0 || limit <= 0) return undefined;
-    if (this.#inputStartPosition + input.length >= MAX_POSITION) {
+    if (this.#inputStartPosition + input.length >= MAX_TABLE_POSITION) {
       this.#table.fill(0);
       this.#inputStartPosition = 0;
     }
@@ -74,9 +74,10 @@ export class LzfCompressor {
   }
 
   #getOutputBuffer(limit: number): Uint8Array {
-    if (limit + SLACK_BYTES > MAX_REUSED_BYTES) return new Uint8Array(limit + SLACK_BYTES);
-    if (this.#output.length < limit + SLACK_BYTES)
-      this.#output = new Uint8Array(Math.min(2 * limit + SLACK_BYTES, MAX_REUSED_BYTES));
+    if (limit + OUTPUT_SLACK_BYTES > MAX_REUSED_BUFFER_BYTES)
+      return new Uint8Array(limit + OUTPUT_SLACK_BYTES);
+    if (this.#output.length < limit + OUTPUT_SLACK_BYTES)
+      this.#output = new Uint8Array(Math.min(2 * limit + OUTPUT_SLACK_BYTES, MAX_REUSED_BUFFER_BYTES));
     return this.#output;
   }
 }
@@ -147,7 +148,7 @@ function matchLength(input: Uint8Array, candidate: number, at: number): number {
   if (at - candidate > MAX_DISTANCE) return 0;
   for (let i = 0; i < 3; i++) if (input[candidate + i] !== input[at + i]) return 0;
   const room = Math.min(input.length - at - UNMATCHED_TAIL_BYTES, MAX_MATCH_LENGTH);
-  const max = room >= UNROLLED_MATCH_THRESHOLD ? Math.max(room, UNROLLED_MATCH_LENGTH) : room;
+  const max = room >= UNROLLED_LOOP_MIN_INPUT_BYTES ? Math.max(room, UNROLLED_LOOP_MATCH_BYTES) : room;
   let length = 3;
   while (length < max && input[candidate + length] === input[at + length]) length++;
   return length;
@@ -173,10 +174,10 @@ function writeReference(output: Uint8Array, start: number, { distance, length }:
   const code = length - 2;
   const upper = (distance - 1) >> 8;
   let at = start;
-  if (code < LONG_REFERENCE_LENGTH) output[at++] = upper + (code << 5);
+  if (code < EXTENDED_LENGTH_THRESHOLD) output[at++] = upper + (code << 5);
   else {
-    output[at++] = upper + (LONG_REFERENCE_LENGTH << 5);
-    output[at++] = code - LONG_REFERENCE_LENGTH;
+    output[at++] = upper + (EXTENDED_LENGTH_THRESHOLD << 5);
+    output[at++] = code - EXTENDED_LENGTH_THRESHOLD;
   }
   output[at++] = (distance - 1) & 0xff;
   return at;
@@ -199,7 +200,7 @@ export function decompressLzf(input: Uint8Array, length: number): Uint8Array | u
       continue;
     }
     const code = control >> 5;
-    const isLong = code === LONG_REFERENCE_LENGTH;
+    const isLong = code === EXTENDED_LENGTH_THRESHOLD;
     if (at + (isLong ? 2 : 1) > input.length) return undefined;
     const count = code + 2 + (isLong ? (input[at++] as number) : 0);
     const from = to - ((control & 0x1f) << 8) - 1 - (input[at++] as number);

@@ -18,8 +18,8 @@ export const FIRST_VERSION_WITH_CHECKSUM = 5;
 export const LENGTH_KIND = { six: 0, fourteen: 1, wide: 2, encoded: 3 } as const;
 
 /** The first byte of a 32-bit and of a 64-bit length. */
-export const LENGTH_32 = 0x80;
-export const LENGTH_64 = 0x81;
+export const LENGTH_32_MARKER = 0x80;
+export const LENGTH_64_MARKER = 0x81;
 
 /**
  * The special encodings of a string. They are stored in the lower six bits of a length byte whose kind is `encoded`.
@@ -50,7 +50,7 @@ export const OPCODE = {
 } as const;
 
 /** The name of the auxiliary field that marks a file as written by tidelock. Other readers ignore it. */
-export const WRITER_AUX_FIELD = 'tidelock';
+export const TIDELOCK_AUX_FIELD = 'tidelock';
 
 /** The type bytes of values. Each identifies a data type and its encoding. */
 export const RDB_TYPE = {

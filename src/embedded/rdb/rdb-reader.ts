@@ -7,7 +7,7 @@ import { type ByteString, bytes, MAX_STRING_BYTES } from '../../base/bytes.ts';
 import { readLatin1 } from '../../base/memory/latin1.ts';
 import { decompressLzf, MAX_EXPANSION_RATIO } from './lzf.ts';
 import { NeedMoreBytes, RdbCorruptionError } from './rdb-corruption-error.ts';
-import { LENGTH_32, LENGTH_64, LENGTH_KIND, STRING_ENCODING } from './rdb-format.ts';
+import { LENGTH_32_MARKER, LENGTH_64_MARKER, LENGTH_KIND, STRING_ENCODING } from './rdb-format.ts';
 
 /**
  * For a specially encoded string, `#readLengthOrEncoding` returns `ENCODED - encoding`, which is negative and so can't be
@@ -83,7 +83,8 @@ export class RdbReader {
 
   /** Reads a 64-bit length: a number if it is a safe integer, otherwise a bigint. @throws RdbCorruptionError */
   readUint64(): number | bigint {
-    if (this.#position < this.#end && this.#bytes[this.#position] !== LENGTH_64) return this.readLength();
+    if (this.#position < this.#end && this.#bytes[this.#position] !== LENGTH_64_MARKER)
+      return this.readLength();
     const content = this.readRaw(9);
     const value = content.readBigUInt64BE(1);
     return value <= Number.MAX_SAFE_INTEGER ? Number(value) : value;
@@ -161,8 +162,8 @@ export class RdbReader {
     const lower = first & 0x3f;
     if (kind === LENGTH_KIND.fourteen) return (lower << 8) | this.readByte();
     if (kind === LENGTH_KIND.encoded) return SPECIAL_ENCODING_BASE - lower;
-    if (first === LENGTH_32) return this.#readUint32();
-    if (first === LENGTH_64) return this.#readUint32() * 2 ** 32 + this.#readUint32();
+    if (first === LENGTH_32_MARKER) return this.#readUint32();
+    if (first === LENGTH_64_MARKER) return this.#readUint32() * 2 ** 32 + this.#readUint32();
     throw this.corruptionError(`unknown length encoding ${first}`);
   }
 

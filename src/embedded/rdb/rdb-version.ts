@@ -14,12 +14,12 @@ export interface RdbDialect {
   /** The type byte for hashes with field TTLs. */
   readonly expiringHashType: typeof RDB_TYPE.hashExpiring | typeof RDB_TYPE.hashExpiringPreGa;
   /** Whether a listpack-encoded hash with field TTLs is written with its own type byte. */
-  readonly packsExpiringHash: boolean;
+  readonly hasExpiringHashListpackType: boolean;
   readonly streamType: typeof RDB_TYPE.stream2 | typeof RDB_TYPE.stream3 | typeof RDB_TYPE.stream5;
   /** Whether a long list element is written as a plain quicklist node, without a listpack around it. */
   readonly hasPlainNodes: boolean;
   /** Whether scores in a listpack use the shortest representation instead of 17 significant digits. */
-  readonly shortensScores: boolean;
+  readonly usesShortestScoreFormat: boolean;
   /** The newest payload versions that RESTORE accepts, from Redis and from Valkey. */
   readonly maxRestoreVersions: Readonly<Record<'REDIS' | 'VALKEY', number>>;
 }
@@ -33,10 +33,10 @@ export const REDIS_7_0: RdbDialect = {
   version: 10,
   versionWithFieldTtls: 12,
   expiringHashType: RDB_TYPE.hashExpiring,
-  packsExpiringHash: false,
+  hasExpiringHashListpackType: false,
   streamType: RDB_TYPE.stream2,
   hasPlainNodes: false,
-  shortensScores: false,
+  usesShortestScoreFormat: false,
   maxRestoreVersions: { REDIS: 10, VALKEY: 0 },
 };
 
@@ -49,7 +49,7 @@ export const VALKEY_8: RdbDialect = {
   version: 11,
   streamType: RDB_TYPE.stream3,
   hasPlainNodes: true,
-  shortensScores: true,
+  usesShortestScoreFormat: true,
   maxRestoreVersions: { REDIS: 11, VALKEY: 0 },
 };
 
@@ -57,7 +57,7 @@ export const VALKEY_8: RdbDialect = {
 export const REDIS_8: RdbDialect = {
   ...VALKEY_8,
   version: 12,
-  packsExpiringHash: true,
+  hasExpiringHashListpackType: true,
   maxRestoreVersions: { REDIS: 12, VALKEY: 0 },
 };
 

@@ -6,13 +6,13 @@ import type { ByteString } from '../../base/bytes.ts';
 import { writeLatin1 } from '../../base/memory/latin1.ts';
 import { parseInt64 } from '../../base/number/number.ts';
 import { LzfCompressor } from './lzf.ts';
-import { LENGTH_32, LENGTH_64, LENGTH_KIND, STRING_ENCODING } from './rdb-format.ts';
+import { LENGTH_32_MARKER, LENGTH_64_MARKER, LENGTH_KIND, STRING_ENCODING } from './rdb-format.ts';
 
 const INITIAL_CAPACITY = 256;
 /** A string longer than this can't represent a 32-bit integer. */
 const MAX_INTEGER_LENGTH = 11;
 /** A string shorter than this is not worth compressing. */
-const MIN_COMPRESSED_LENGTH = 21;
+const MIN_BYTES_TO_COMPRESS = 21;
 /** Compression is used only if it saves at least this many bytes. */
 const MIN_COMPRESSION_GAIN_BYTES = 4;
 /** The maximum size of an encoded number, in bytes. */
@@ -85,7 +85,7 @@ export class RdbWriter {
       this.#bytes[this.#length++] = (LENGTH_KIND.fourteen << 6) | (value >> 8);
       this.#bytes[this.#length++] = value & 0xff;
     } else if (value < 2 ** 32) {
-      this.#bytes[this.#length++] = LENGTH_32;
+      this.#bytes[this.#length++] = LENGTH_32_MARKER;
       this.#length = this.#bytes.writeUInt32BE(value, this.#length);
     } else this.#writeLength64(BigInt(value));
   }
@@ -178,7 +178,7 @@ export class RdbWriter {
    * shorter.
    */
   #compress(start: number, length: number): void {
-    if (length < MIN_COMPRESSED_LENGTH || this.#compressor === undefined) return;
+    if (length < MIN_BYTES_TO_COMPRESS || this.#compressor === undefined) return;
     const plain = this.#bytes.subarray(this.#length - length, this.#length);
     const compressed = this.#compressor.compress(plain, length - MIN_COMPRESSION_GAIN_BYTES);
     if (compressed === undefined) return;
@@ -190,7 +190,7 @@ export class RdbWriter {
   }
 
   #writeLength64(value: bigint): void {
-    this.#bytes[this.#length++] = LENGTH_64;
+    this.#bytes[this.#length++] = LENGTH_64_MARKER;
     this.#length = this.#bytes.writeBigUInt64BE(value, this.#length);
   }
 

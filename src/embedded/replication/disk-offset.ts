@@ -7,13 +7,13 @@ import type { Core } from '../core/core.ts';
 
 const NO_OFFSET = -1;
 
-export class DiskOffset {
+export class FsyncedOffsetTracker {
   readonly #core: Core;
   /** Returns the current replication offset. */
   readonly #getReplicationOffset: () => number;
   #syncedOffset = NO_OFFSET;
   /** A checkpoint: once `appendedBytes` of the AOF are synced, the data up to `offset` is on disk. */
-  #checkpoint: { readonly appendedBytes: number; readonly offset: number } | undefined;
+  #pendingCheckpoint: { readonly appendedBytes: number; readonly offset: number } | undefined;
 
   constructor(core: Core, offset: () => number) {
     this.#core = core;
@@ -24,15 +24,16 @@ export class DiskOffset {
   get value(): number {
     const log = this.#core.logSync.progress();
     if (log === undefined) {
-      this.#checkpoint = undefined;
+      this.#pendingCheckpoint = undefined;
       return (this.#syncedOffset = NO_OFFSET);
     }
-    if (this.#checkpoint !== undefined && log.syncedBytes >= this.#checkpoint.appendedBytes) {
-      this.#syncedOffset = this.#checkpoint.offset;
-      this.#checkpoint = undefined;
+    if (this.#pendingCheckpoint !== undefined && log.syncedBytes >= this.#pendingCheckpoint.appendedBytes) {
+      this.#syncedOffset = this.#pendingCheckpoint.offset;
+      this.#pendingCheckpoint = undefined;
     }
     if (log.syncedBytes >= log.appendedBytes) this.#syncedOffset = this.#getReplicationOffset();
-    else this.#checkpoint ??= { appendedBytes: log.appendedBytes, offset: this.#getReplicationOffset() };
+    else
+      this.#pendingCheckpoint ??= { appendedBytes: log.appendedBytes, offset: this.#getReplicationOffset() };
     return this.#syncedOffset;
   }
 }

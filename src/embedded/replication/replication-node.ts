@@ -18,13 +18,13 @@ import type {
   ServerAddress,
   StreamPosition,
 } from '../core/port/replication.ts';
-import { historyInfo } from '../core/port/replication-info.ts';
-import { DiskOffset } from './disk-offset.ts';
+import { buildReplicationHistoryInfo } from '../core/port/replication-info.ts';
+import { FsyncedOffsetTracker } from './disk-offset.ts';
 import { ConnectedReplicas, type ReplicaOwner } from './master/connected-replicas.ts';
 import { Follower } from './replica/follower.ts';
 import { LocalLink, type LocalMaster } from './replica/local-link.ts';
 import { RemoteMaster } from './replica/remote-master.ts';
-import { addressOf, masterLinkInfo, replicasInfo } from './state/info.ts';
+import { addressOf, buildMasterLinkInfo, buildReplicasInfo } from './state/info.ts';
 import type { MasterLink } from './state/master-link.ts';
 import { ReplicationStream } from './stream/replication-stream.ts';
 
@@ -33,7 +33,7 @@ const TOO_FEW_REPLICAS = new ErrorReply('NOREPLICAS Not enough good replicas to 
 const MASTER_DOWN = new ErrorReply(
   "MASTERDOWN Link with MASTER is down and replica-serve-stale-data is set to 'no'.",
 );
-const UNBLOCKED = new ErrorReply(
+const UNBLOCKED_BY_ROLE_CHANGE = new ErrorReply(
   'UNBLOCKED force unblock from blocking operation, instance state changed (master -> replica?)',
 );
 
@@ -43,7 +43,7 @@ export class ReplicationNode implements InProcessReplication<Core>, ReplicaOwner
   readonly replicas: ConnectedReplicas;
   findLocalEngine: InProcessReplication<Core>['findLocalEngine'] = () => undefined;
   onPromoted: InProcessReplication<Core>['onPromoted'] = () => {};
-  readonly #diskOffset: DiskOffset;
+  readonly #fsyncedOffsetTracker: FsyncedOffsetTracker;
   #masterLink: MasterLink | undefined;
   #follower: Follower | undefined;
 
@@ -51,14 +51,14 @@ export class ReplicationNode implements InProcessReplication<Core>, ReplicaOwner
     this.core = core;
     this.stream = new ReplicationStream(core);
     this.replicas = new ConnectedReplicas(this);
-    this.#diskOffset = new DiskOffset(core, () => this.offset);
+    this.#fsyncedOffsetTracker = new FsyncedOffsetTracker(core, () => this.offset);
   }
 
   get isReplica(): boolean {
     return this.#masterLink !== undefined;
   }
 
-  get link(): LocalLink | undefined {
+  get localMasterLink(): LocalLink | undefined {
     return this.#masterLink instanceof LocalLink ? this.#masterLink : undefined;
   }
 
@@ -67,11 +67,11 @@ export class ReplicationNode implements InProcessReplication<Core>, ReplicaOwner
     return isRemote ? this.#follower?.session : undefined;
   }
 
-  get isSynchronized(): boolean {
+  get isMasterOrInSync(): boolean {
     return this.#masterLink === undefined || this.#masterLink.state === 'connected';
   }
 
-  get applyError(): string | undefined {
+  get lastApplyError(): string | undefined {
     return this.#follower?.applyError;
   }
 
@@ -79,8 +79,8 @@ export class ReplicationNode implements InProcessReplication<Core>, ReplicaOwner
     return this.stream.offset;
   }
 
-  get diskOffset(): number {
-    return this.#diskOffset.value;
+  get fsyncedOffset(): number {
+    return this.#fsyncedOffsetTracker.value;
   }
 
   get streamPosition(): StreamPosition | undefined {
@@ -118,7 +118,7 @@ export class ReplicationNode implements InProcessReplication<Core>, ReplicaOwner
   replicaOf(address: ServerAddress): boolean {
     const present = this.#masterLink?.address;
     const isSame = present?.host === address.host && present.port === address.port;
-    if (isSame && this.applyError === undefined) return false;
+    if (isSame && this.lastApplyError === undefined) return false;
     const neighbour = this.findLocalEngine(address);
     if (neighbour !== undefined && neighbour !== this.core) this.replicateFrom(neighbour, { address });
     else this.#becomeReplicaOf(address, () => new RemoteMaster(this.#getOrCreateFollower(), address));
@@ -127,13 +127,13 @@ export class ReplicationNode implements InProcessReplication<Core>, ReplicaOwner
 
   promote({ loseLastMs = 0 }: { readonly loseLastMs?: number } = {}): number {
     if (this.#masterLink === undefined) return 0;
-    const before = this.link?.masterEngine;
+    const before = this.localMasterLink?.masterEngine;
     const lost = this.#masterLink.close(loseLastMs);
     this.#masterLink = undefined;
-    if (this.applyError !== undefined)
+    if (this.lastApplyError !== undefined)
       this.core.log.write(
         'warning',
-        `This replica was promoted without some of its master's writes: ${this.applyError}`,
+        `This replica was promoted without some of its master's writes: ${this.lastApplyError}`,
       );
     this.#follower?.clearErrors();
     this.core.config.replicaof = '';
@@ -152,7 +152,7 @@ export class ReplicationNode implements InProcessReplication<Core>, ReplicaOwner
     else if (name !== 'wait' && name !== 'waitaof') session.replicationOffset = this.offset;
   }
 
-  checkCommandFlags(mask: number, session?: Session): ErrorReply | undefined {
+  checkCommandAllowed(mask: number, session?: Session): ErrorReply | undefined {
     const { config } = this.core;
     const writes = (mask & FLAGS.write) !== 0;
     if (session?.followsRedirects && this.isReplica && this.core.cluster === undefined) {
@@ -162,7 +162,7 @@ export class ReplicationNode implements InProcessReplication<Core>, ReplicaOwner
     if (this.#masterLink === undefined)
       return writes && this.#hasTooFewReplicas() ? TOO_FEW_REPLICAS : undefined;
     if (writes && config['replica-read-only']) return READ_ONLY;
-    const isStale = !this.isSynchronized && !config['replica-serve-stale-data'];
+    const isStale = !this.isMasterOrInSync && !config['replica-serve-stale-data'];
     return isStale && (mask & FLAGS.stale) === 0 ? MASTER_DOWN : undefined;
   }
 
@@ -190,12 +190,13 @@ export class ReplicationNode implements InProcessReplication<Core>, ReplicaOwner
     const replicas = this.replicas.replicaInfos;
     return {
       role: this.isReplica ? 'slave' : 'master',
-      ...(this.#masterLink !== undefined && masterLinkInfo(this.#getOrCreateFollower(), this.#masterLink)),
+      ...(this.#masterLink !== undefined &&
+        buildMasterLinkInfo(this.#getOrCreateFollower(), this.#masterLink)),
       connected_slaves: replicas.length,
       ...(this.#isMinReplicasEnabled && { min_slaves_good_slaves: this.replicas.countGoodReplicas() }),
-      ...replicasInfo(core, replicas),
+      ...buildReplicasInfo(core, replicas),
       master_failover_state: this.replicas.failoverState,
-      ...historyInfo(this.stream.history, core.config['repl-backlog-size']),
+      ...buildReplicationHistoryInfo(this.stream.history, core.config['repl-backlog-size']),
     };
   }
 
@@ -219,9 +220,9 @@ export class ReplicationNode implements InProcessReplication<Core>, ReplicaOwner
     this.#masterLink?.reconnect();
   }
 
-  aofSynced(): void {
+  onAofSynced(): void {
     this.replicas.scheduleAckCheck();
-    this.#masterLink?.aofSynced();
+    this.#masterLink?.onAofSynced();
   }
 
   /** Sends this engine's offset to its master. */
@@ -261,7 +262,7 @@ export class ReplicationNode implements InProcessReplication<Core>, ReplicaOwner
     this.onConfigured();
     for (const session of [...this.core.clients.sessions.values()]) {
       if (session.waiter === undefined) continue;
-      this.core.executor.unblock(session, UNBLOCKED);
+      this.core.executor.unblock(session, UNBLOCKED_BY_ROLE_CHANGE);
       session.peer.close({ flush: true });
     }
   }

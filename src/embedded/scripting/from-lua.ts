@@ -3,7 +3,7 @@
  * conversion is iterative, because tables may be nested as deeply as redis-server's Lua stack allows.
  */
 import { type ByteString, bytes } from '../../base/bytes.ts';
-import { oneLine, untilNul } from '../../base/error-reply.ts';
+import { replaceLineBreaks, untilNul } from '../../base/error-reply.ts';
 import { heapRoomBytes } from '../../base/memory/heap.ts';
 import {
   BigNumber,
@@ -30,7 +30,7 @@ const ITEMS_PER_HEAP_CHECK = 2 ** 15;
  * Free heap required per item converted so far, because arrays grow by copying and `engine.eval` copies the whole
  * reply.
  */
-const BYTES_PER_ITEM = 16;
+const REQUIRED_HEAP_BYTES_PER_ITEM = 16;
 const INT64_MIN = -(2n ** 63n);
 
 /** A table whose contents are still to be converted. */
@@ -109,7 +109,7 @@ class TableConverter {
   }
 
   #checkHeap(): void {
-    const neededBytes = this.#itemCount * BYTES_PER_ITEM;
+    const neededBytes = this.#itemCount * REQUIRED_HEAP_BYTES_PER_ITEM;
     if (heapRoomBytes(neededBytes) < neededBytes) stopForMemory();
   }
 
@@ -148,7 +148,7 @@ class TableConverter {
   }
 
   #fillPairs({ kind, table, output, stackSlots }: PendingTable): void {
-    for (let at = table.advance(0); at >= 0; at = table.advance(at)) {
+    for (let at = table.advanceCursor(0); at >= 0; at = table.advanceCursor(at)) {
       const isMap = kind === 'map';
       output.push(
         this.#convertItem(
@@ -175,11 +175,11 @@ function scalarReplyFromTable(table: LuaTable): Reply | undefined {
   const err = table.get('err');
   if (typeof err === 'string') return errorFromTable(err, table);
   const ok = table.get('ok');
-  if (typeof ok === 'string') return new Status(bytes(oneLine(untilNul(ok))));
+  if (typeof ok === 'string') return new Status(bytes(replaceLineBreaks(untilNul(ok))));
   const double = table.get('double');
   if (typeof double === 'number') return new Double(double);
   const big = table.get('big_number');
-  if (typeof big === 'string') return new BigNumber(bytes(oneLine(big)));
+  if (typeof big === 'string') return new BigNumber(bytes(replaceLineBreaks(big)));
   const verbatim = table.get('verbatim_string');
   return verbatim instanceof LuaTable ? fromVerbatim(verbatim) : undefined;
 }
@@ -191,7 +191,7 @@ function errorFromTable(err: string, table: LuaTable): ErrorReply {
 
 /** Makes an error message a single line: trailing line breaks are removed, and others become spaces. */
 export function toSingleLine(text: string): string {
-  return oneLine(untilNul(text).replace(/[\r\n]+$/, ''));
+  return replaceLineBreaks(untilNul(text).replace(/[\r\n]+$/, ''));
 }
 
 function fromVerbatim(table: LuaTable): Reply | undefined {

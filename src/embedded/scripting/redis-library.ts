@@ -8,7 +8,7 @@ import { formatG } from '../../base/number/number.ts';
 import { formatShortest } from '../../base/number/shortest-double.ts';
 import { ErrorReply, OK, type Reply } from '../../base/reply.ts';
 import { sha1 } from '../../base/sha1.ts';
-import { versionNumber } from '../../base/version.ts';
+import { packVersion } from '../../base/version.ts';
 import {
   createSingleFieldTable,
   type Library,
@@ -50,11 +50,11 @@ const MAX_LOG_LEVEL = 3;
  * The members of `redis` for scripts and functions. They are in redis-server's registration order, which determines the
  * order of `pairs(redis)`.
  */
-export function redisLibrary(host: ScriptHost, run: RunState): Library {
+export function createRedisLibrary(host: ScriptHost, run: RunState): Library {
   return {
     call: makeRedisCall(host, run),
     pcall: returnsOneValue((...args) => protectedCall(host, run, args)),
-    ...logMembers(host),
+    ...createLogMembers(host),
     setresp: (...args) => setProtocol(run, args),
     sha1hex: (...args) => {
       if (args.length !== 1) throw redisApiError('ERR wrong number of arguments');
@@ -98,30 +98,30 @@ function makeRedisCall(host: ScriptHost, run: RunState): LuaFunction {
 }
 
 /** Members that scripts have but functions don't. */
-export const SCRIPT_ONLY_MEMBERS: Library = {
+export const EVAL_ONLY_REDIS_MEMBERS: Library = {
   breakpoint: () => false,
   debug: () => NONE,
   replicate_commands: () => true,
 };
 
 /** The members that are also available while a library is loading. */
-export function logMembers(host: ScriptHost): Library {
+export function createLogMembers(host: ScriptHost): Library {
   return {
     log: (...args) => log(host, args),
     LOG_DEBUG: 0,
     LOG_VERBOSE: 1,
     LOG_NOTICE: 2,
     LOG_WARNING: 3,
-    ...versionMembers(host.compat),
+    ...createVersionMembers(host.compat),
   };
 }
 
-function versionMembers({ product, version, redisVersion }: ScriptHost['compat']): Library {
+function createVersionMembers({ product, version, redisVersion }: ScriptHost['compat']): Library {
   return {
-    REDIS_VERSION_NUM: versionNumber(redisVersion),
+    REDIS_VERSION_NUM: packVersion(redisVersion),
     REDIS_VERSION: redisVersion,
     ...(product === 'valkey' && {
-      VALKEY_VERSION_NUM: versionNumber(version),
+      VALKEY_VERSION_NUM: packVersion(version),
       VALKEY_VERSION: version,
       SERVER_NAME: bytes(product),
     }),

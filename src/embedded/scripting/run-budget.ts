@@ -48,7 +48,7 @@ const SLICE_MS = 5;
  * limits take over from the time limits if the clock doesn't advance, as with a manual clock.
  */
 const MAX_FAST_MODE_REFILLS = 100;
-const MAX_SLICE_REFILLS = 20;
+const MAX_REFILLS_PER_SLICE = 20;
 /** If less heap than this is free, fuel is granted in smaller amounts, so that the heap is checked more often. */
 const LOW_HEAP_BYTES = 256 * 1024 * 1024;
 const LOW_HEAP_REFILL_FUEL = REFILL_FUEL / 10;
@@ -65,7 +65,7 @@ interface FuelCounter {
 
 export class RunBudget {
   readonly #fuelCounter: FuelCounter;
-  readonly #onFuel = (): number => this.#refill();
+  readonly #onFuelExhausted = (): number => this.#refill();
   readonly #clock: () => number;
   readonly #onRefill: () => void;
   readonly #initialFuel: number;
@@ -89,7 +89,7 @@ export class RunBudget {
    */
   #refillCount = 0;
   #startedAtMs = 0;
-  #deadlineMs = Number.POSITIVE_INFINITY;
+  #deadlineAtMs = Number.POSITIVE_INFINITY;
   /** Heap usage at the start of the run or current slice, and the heap's growth during earlier slices. */
   #heapStartBytes = 0;
   #heapGrowthBytes = 0;
@@ -109,7 +109,7 @@ export class RunBudget {
   begin({ maySuspend, limits }: ScriptRunOptions): void {
     this.#mode = maySuspend ? 'fast' : 'unbroken';
     // Set the refill callback on every run, because loading a function library replaces it with another one.
-    this.#fuelCounter.onFuelExhausted = this.#onFuel;
+    this.#fuelCounter.onFuelExhausted = this.#onFuelExhausted;
     this.#refillCount = 0;
     this.#limits = limits;
     if (limits !== undefined) this.#applyLimits(limits);
@@ -118,7 +118,7 @@ export class RunBudget {
 
   #applyLimits({ timeoutMs, maxMemoryBytes }: ScriptLimits): void {
     this.#fuelGranted = 0;
-    this.#deadlineMs = timeoutMs === undefined ? Number.POSITIVE_INFINITY : this.#clock() + timeoutMs;
+    this.#deadlineAtMs = timeoutMs === undefined ? Number.POSITIVE_INFINITY : this.#clock() + timeoutMs;
     this.#heapGrowthBytes = 0;
     if (maxMemoryBytes !== undefined) this.#heapStartBytes = this.#heap.usedBytes();
     this.#fuelCounter.fuel = this.#grantFuel(
@@ -127,7 +127,7 @@ export class RunBudget {
   }
 
   /** Approximate start time of the run: the first clock check, or now if there hasn't been one. */
-  get startedMs(): number {
+  get runStartedAtMs(): number {
     return this.#refillCount === 0 ? this.#clock() : this.#startedAtMs;
   }
 
@@ -176,7 +176,7 @@ export class RunBudget {
     const nowMs = this.#clock();
     if (this.#refillCount++ === 0 && this.#mode === 'fast') this.#startedAtMs = nowMs;
     const forMs = nowMs - this.#startedAtMs;
-    if (this.#mode === 'sliced') return forMs >= SLICE_MS || this.#refillCount > MAX_SLICE_REFILLS;
+    if (this.#mode === 'sliced') return forMs >= SLICE_MS || this.#refillCount > MAX_REFILLS_PER_SLICE;
     if (forMs >= this.#maxFastModeMs || this.#refillCount > MAX_FAST_MODE_REFILLS)
       throw new RunAbort(SWITCH_TO_RESUMABLE);
     return false;
@@ -186,7 +186,7 @@ export class RunBudget {
   #checkLimits({ maxSteps, timeoutMs, maxMemoryBytes }: ScriptLimits): void {
     if (maxSteps !== undefined && this.#fuelGranted >= maxSteps)
       stopScript(`Script stopped after ${maxSteps} steps...`);
-    if (timeoutMs !== undefined && this.#clock() >= this.#deadlineMs)
+    if (timeoutMs !== undefined && this.#clock() >= this.#deadlineAtMs)
       stopScript(`Script stopped after ${timeoutMs} ms...`);
     if (maxMemoryBytes === undefined) return;
     const grownBytes = this.#heapGrowthBytes + this.#heap.usedBytes() - this.#heapStartBytes;

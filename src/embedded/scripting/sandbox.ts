@@ -22,9 +22,9 @@ import { stringLibrary } from '../../vm/stdlib/string.ts';
 import { tableLibrary } from '../../vm/stdlib/table.ts';
 import type { ScriptCompat, ScriptHost } from './host.ts';
 import { makeBitLibrary } from './lib/bit.ts';
-import { cjsonLibrary } from './lib/cjson.ts';
-import { type CjsonOptions, defaultOptions } from './lib/cjson-option.ts';
-import { cmsgpackLibrary } from './lib/cmsgpack.ts';
+import { createCjsonLibrary } from './lib/cjson.ts';
+import { type CjsonOptions, createDefaultOptions } from './lib/cjson-option.ts';
+import { createCmsgpackLibrary } from './lib/cmsgpack.ts';
 import { makeStructLibrary } from './lib/struct.ts';
 import { withValkeyMessages } from './lib/valkey-messages.ts';
 import type { BudgetOptions } from './run-budget.ts';
@@ -76,7 +76,7 @@ export function makeSandbox({
   exposesErrorHandler,
 }: SandboxOptions): Sandbox {
   const vm = new LuaVm();
-  const options = defaultOptions(compat.marksJsonArrays);
+  const options = createDefaultOptions(compat.marksJsonArrays);
   const table = buildTableIncrementally(vm, withServerSpecificMessages(compat, redis));
   vm.register('table', tableLibrary(vm.host));
   vm.host.stringMetatable.set('__index', vm.register('string', stringLibrary(vm.host)));
@@ -87,18 +87,18 @@ export function makeSandbox({
   if (compat.hasClockInScripts) vm.register('os', { clock: () => clockMs() / 1000 });
   vm.register(
     'cjson',
-    cjsonLibrary(vm.host, (library: Library) => vm.host.makeLibraryTable(library), options),
+    createCjsonLibrary(vm.host, (library: Library) => vm.host.makeLibraryTable(library), options),
   );
   vm.globals.set('struct', makeStructLibrary(vm.host));
   vm.register('cmsgpack', {
-    ...cmsgpackLibrary(vm.host),
+    ...createCmsgpackLibrary(vm.host),
     ...(compat.product === 'valkey' && VALKEY_CMSGPACK_MEMBERS),
   });
   vm.globals.set('bit', makeBitLibrary(vm.host));
   const handler = (value: LuaValue): LuaTable => emulateErrorHandler(vm, value);
-  for (const name of apiNames(compat)) vm.globals.set(bytes(name), table);
+  for (const name of redisTableNames(compat)) vm.globals.set(bytes(name), table);
   if (exposesErrorHandler)
-    for (const name of apiNames(compat)) vm.registerGlobals({ [`__${name}__err__handler`]: handler });
+    for (const name of redisTableNames(compat)) vm.registerGlobals({ [`__${name}__err__handler`]: handler });
   vm.globals.set('debug', undefined);
   vm.toPcallFailureResults = (value) => failedPcallResults(vm, value);
   vm.host.stringMetatable.readonly = true;
@@ -107,12 +107,12 @@ export function makeSandbox({
 }
 
 /** The global names of the `redis` table. Valkey also calls it `server`. */
-function apiNames({ namesServerTable }: ScriptCompat): readonly string[] {
+function redisTableNames({ namesServerTable }: ScriptCompat): readonly string[] {
   return namesServerTable ? ['server', 'redis'] : ['redis'];
 }
 
 /** Removes members from the `redis` table. This only affects scripts that are compiled afterwards. */
-export function removeMembers(vm: LuaVm, names: readonly string[]): void {
+export function removeRedisMembers(vm: LuaVm, names: readonly string[]): void {
   const table = vm.globals.get(bytes('redis'));
   if (table instanceof LuaTable) for (const name of names) table.set(bytes(name), undefined);
 }
@@ -131,13 +131,13 @@ function createCheckpoint(
   options: CjsonOptions,
 ): { saveCheckpoint: () => void; restoreCheckpoint: () => void } {
   const marked = { random: random.state, address: vm.host.nextAddress, cjson: { ...options } };
-  let { changeCount } = random;
+  let { stateChangeCount } = random;
   return {
     saveCheckpoint() {
       marked.address = vm.host.nextAddress;
-      if (random.changeCount !== changeCount) {
+      if (random.stateChangeCount !== stateChangeCount) {
         marked.random = random.state;
-        changeCount = random.changeCount;
+        stateChangeCount = random.stateChangeCount;
       }
       if (options.changeCount !== marked.cjson.changeCount) marked.cjson = { ...options };
     },
@@ -153,19 +153,19 @@ function createCheckpoint(
 export function createLoadTimeGlobals(vm: LuaVm, redis: Library, compat: ScriptCompat): LuaTable {
   const globals = new LuaTable();
   const table = buildTableIncrementally(vm, withServerSpecificMessages(compat, redis));
-  table.metatable = strictMetatable(vm);
-  for (const name of apiNames(compat)) globals.set(bytes(name), table);
+  table.metatable = createStrictGlobalsMetatable(vm);
+  for (const name of redisTableNames(compat)) globals.set(bytes(name), table);
   protectGlobals(vm, globals);
   return globals;
 }
 
 /** Makes the globals and library tables read-only, and makes reading an undefined global an error. */
 function protectGlobals(vm: LuaVm, globals: LuaTable): void {
-  for (let at = globals.advance(0); at >= 0; at = globals.advance(at)) {
+  for (let at = globals.advanceCursor(0); at >= 0; at = globals.advanceCursor(at)) {
     const value = globals.valueAt(at);
     if (value instanceof LuaTable) value.readonly = true;
   }
-  globals.metatable = strictMetatable(vm);
+  globals.metatable = createStrictGlobalsMetatable(vm);
   globals.readonly = true;
 }
 
@@ -220,7 +220,7 @@ function failedPcallResults(vm: LuaVm, value: LuaValue): readonly LuaValue[] {
 }
 
 /** A metatable that makes reading an undefined global an error. */
-function strictMetatable(vm: LuaVm): LuaTable {
+function createStrictGlobalsMetatable(vm: LuaVm): LuaTable {
   const metatable = vm.host.makeLibraryTable({
     __index: (_globals, name) => {
       if (typeof name !== 'string' && typeof name !== 'number')

@@ -1,6 +1,6 @@
 /** Parses a script's shebang line, which may declare flags: `#!lua flags=no-writes,allow-stale`. */
 import { type ByteString, bytes, EMPTY } from '../../base/bytes.ts';
-import { oneLine, untilNul } from '../../base/error-reply.ts';
+import { replaceLineBreaks, untilNul } from '../../base/error-reply.ts';
 import { ErrorReply } from '../../base/reply.ts';
 import { splitArguments } from '../../base/split-arguments.ts';
 import type { ServerVersion } from '../../base/version.ts';
@@ -62,7 +62,8 @@ export function parseShebang(
   const [engine = EMPTY, ...options] = words;
   const isLua = product === 'valkey' ? /^#!lua$/i.test(engine) : engine === '#!lua';
   // Valkey parses the options before it checks the engine name, so an invalid option is reported first.
-  const readFlags = (option: string) => readOption(option).map((name) => readFlag(name, acceptsKeyLocking));
+  const readFlags = (option: string) =>
+    parseFlagsOption(option).map((name) => readFlag(name, acceptsKeyLocking));
   const flags = isLua || product === 'valkey' ? new Set(options.flatMap(readFlags)) : NO_FLAGS;
   if (!isLua)
     throw errorReply(
@@ -73,7 +74,7 @@ export function parseShebang(
   return { body: head.body, flags, lacksShebang: false };
 }
 
-function readOption(option: string): readonly string[] {
+function parseFlagsOption(option: string): readonly string[] {
   if (!option.startsWith('flags=')) throw errorReply(`Unknown lua shebang option: ${option}`);
   const listed = option.slice('flags='.length);
   return listed === '' ? [] : listed.split(',').map(untilNul);
@@ -95,5 +96,5 @@ export function unexpectedFlagError(name: string): ErrorReply {
  * unchanged; we replace it with a space.
  */
 function errorReply(text: string): ErrorReply {
-  return new ErrorReply(oneLine(`ERR ${untilNul(text)}`));
+  return new ErrorReply(replaceLineBreaks(`ERR ${untilNul(text)}`));
 }

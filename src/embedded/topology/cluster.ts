@@ -22,7 +22,7 @@ import { buildIoredisClusterOptions, type IoredisCluster } from './ioredis-conne
 import type { ListeningEngine } from './server.ts';
 import { resolveSlot, SlotMove } from './slot-move.ts';
 
-const ID_BYTES = 20;
+const NODE_ID_BYTES = 20;
 
 /** Options for node-redis's `createCluster`, as returned by {@link Cluster.nodeRedis}. */
 export interface NodeRedisCluster {
@@ -93,7 +93,7 @@ export class Cluster {
     const engines = await startEngines(parts, { count, port });
     const planned = engines.map(
       (engine, index): PlannedNode => ({
-        id: bytes(parts.world.randomName(ID_BYTES)),
+        id: bytes(parts.world.randomName(NODE_ID_BYTES)),
         address: nodeAddress(
           announce.host ?? parts.host,
           announce.port === undefined ? engine.port : announce.port + index,
@@ -200,7 +200,7 @@ export class Cluster {
    */
   async failover(node: ClusterNode, { loseLastMs = 0 }: FailoverOptions = {}): Promise<ClusterNode> {
     const replicas = this.#nodes.filter(({ local }) => local?.state.myself.master?.id === node.id);
-    const best = replicas.sort((a, b) => offsetOf(b) - offsetOf(a))[0];
+    const best = replicas.sort((a, b) => replicationOffsetOf(b) - replicationOffsetOf(a))[0];
     if (best?.local === undefined)
       throw new Error(`${node.host}:${node.port} has no running replica to promote`);
     best.local.promoteToMaster(loseLastMs);
@@ -219,7 +219,7 @@ export class Cluster {
    * ```
    */
   cut(a: ClusterNode, b: ClusterNode): void {
-    this.#context.bus.cut(a.announced, b.announced);
+    this.#context.bus.cutLink(a.announced, b.announced);
     this.#updateRoles();
   }
 
@@ -246,7 +246,7 @@ export class Cluster {
   async addNode({ port = 0 }: { readonly port?: number } = {}): Promise<ClusterNode> {
     const { world, host } = this.#context;
     const engine = await startEngine(this.#context, { port });
-    const id = bytes(world.randomName(ID_BYTES));
+    const id = bytes(world.randomName(NODE_ID_BYTES));
     const state = createSingleNodeState({ id, address: nodeAddress(host, engine.port) }, world.nowMs());
     const node = new ClusterNode(engine, state, this.#context);
     this.#nodes.push(node);
@@ -282,7 +282,7 @@ function epochOf({ local }: ClusterNode): number {
   return local?.state.myself.configEpoch ?? 0;
 }
 
-function offsetOf({ local }: ClusterNode): number {
+function replicationOffsetOf({ local }: ClusterNode): number {
   return local?.role.offset ?? 0;
 }
 

@@ -78,7 +78,7 @@ export class ReplicaSetNode implements WatchedServer {
   /** Delays replication from the server's master by `ms` milliseconds. Call it with 0 to remove the delay. */
   lag(ms: number): void {
     this.#lagMs = ms;
-    this.#replication.link?.setLag(ms);
+    this.#replication.localMasterLink?.setLag(ms);
   }
 
   /** Simulates a crash. Connections break, and the sentinels notice after `downAfterMs`. */
@@ -116,17 +116,17 @@ export class ReplicaSetNode implements WatchedServer {
 
   /** The server's `replica-priority` setting, or 0 while it can't apply its master's writes. */
   get priority(): number {
-    return this.#replication.applyError === undefined ? this.#engine.core.config['replica-priority'] : 0;
+    return this.#replication.lastApplyError === undefined ? this.#engine.core.config['replica-priority'] : 0;
   }
 
   /** The replication offset, in bytes. */
   get offset(): number {
-    return this.#replication.offset + (this.#replication.link?.unappliedBytes ?? 0);
+    return this.#replication.offset + (this.#replication.localMasterLink?.unappliedBytes ?? 0);
   }
 
   /** Whether the replication link to the master is up. */
   get isConnectedToMaster(): boolean {
-    return this.#replication.link?.isUp === true;
+    return this.#replication.localMasterLink?.isUp === true;
   }
 
   /**
@@ -154,13 +154,13 @@ export class ReplicaSetNode implements WatchedServer {
     const master = this.#configuredMaster;
     if (master === undefined || !this.isRunning) return;
     const { core } = master.engine;
-    const { link } = this.#replication;
+    const { localMasterLink } = this.#replication;
     const startsDisconnected = !this.#context.network.canReach(this, master);
-    if (link?.masterEngine !== core) {
+    if (localMasterLink?.masterEngine !== core) {
       const address = { host: master.host, port: master.port };
       this.#replication.replicateFrom(core, { address, startsDisconnected }).setLag(this.#lagMs);
-    } else if (startsDisconnected) link.cut();
-    else link.heal();
+    } else if (startsDisconnected) localMasterLink.cut();
+    else localMasterLink.heal();
   }
 
   get #replication(): InProcessReplication<Core> {

@@ -10,12 +10,12 @@ import type { CommandTable } from '../core/command/command-table.ts';
 import { Core } from '../core/core.ts';
 import { Config } from '../core/parameter/config.ts';
 import type { ServerAddress } from '../core/port/replication.ts';
-import type { Listener, ServerHost } from '../engine/server-host.ts';
+import type { PortListener, ServerHost } from '../engine/server-host.ts';
 import { Monitor, type SharedMonitorState } from '../sentinel/monitor/monitor.ts';
 import type { MasterConfig } from '../sentinel/monitor/watched-server.ts';
 import { createSentinelCommandTable } from '../sentinel/subcommand/table.ts';
 
-const ID_BYTES = 20;
+const SENTINEL_ID_BYTES = 20;
 
 /** One sentinel of a {@link ReplicaSet}. You can kill and restart it. */
 // biome-ignore lint/suspicious/noUnsafeDeclarationMerging: the class implements the interface's only member
@@ -29,7 +29,7 @@ export class SentinelNode {
   readonly #world: World;
   readonly #commands: CommandTable;
   #core: Core;
-  #server: Listener | undefined;
+  #server: PortListener | undefined;
   readonly #serverHost: ServerHost;
 
   /** @internal */
@@ -51,7 +51,7 @@ export class SentinelNode {
     this.#port = port;
     this.#world = world;
     this.#serverHost = runsOn;
-    this.monitor = new Monitor(world.randomName(ID_BYTES), this, {
+    this.monitor = new Monitor(world.randomName(SENTINEL_ID_BYTES), this, {
       world,
       parts,
       config,
@@ -83,7 +83,7 @@ export class SentinelNode {
   async restart(): Promise<void> {
     await this.kill();
     this.#core = this.#newCore();
-    this.#server = await this.#serverHost.openCore(this.#core, this);
+    this.#server = await this.#serverHost.listenOnCore(this.#core, this);
     this.#port = this.#server.port;
   }
 

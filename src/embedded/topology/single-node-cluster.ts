@@ -13,7 +13,7 @@ import { assignedSlotRanges } from '../cluster/subcommand/describe.ts';
 import { newRoutingMode } from '../core/client/routing-mode.ts';
 import type { Core } from '../core/core.ts';
 
-const ID_BYTES = 20;
+const NODE_ID_BYTES = 20;
 
 export interface SingleNodeOptions {
   readonly port: number;
@@ -33,7 +33,7 @@ export function startSingleNodeCluster(
   { port, savedConfig, saveConfig }: SingleNodeOptions,
 ): void {
   const { world } = core;
-  const id = /^[0-9a-f]{40}(?= )/m.exec(savedConfig ?? '')?.[0] ?? world.randomName(ID_BYTES);
+  const id = /^[0-9a-f]{40}(?= )/m.exec(savedConfig ?? '')?.[0] ?? world.randomName(NODE_ID_BYTES);
   // Announce an empty IP, which tells clients to keep using the address that they connected to.
   const address = { ip: '', port, busPort: busPortOf(port), hostname: '' };
   const state = createSingleNodeState({ id: bytes(id) as ByteString, address }, world.nowMs());

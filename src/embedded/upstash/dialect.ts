@@ -3,7 +3,7 @@
  * support, and implements Upstash's extensions.
  */
 import { type ByteString, bytes } from '../../base/bytes.ts';
-import { oneLine } from '../../base/error-reply.ts';
+import { replaceLineBreaks } from '../../base/error-reply.ts';
 import { ErrorReply, type Reply } from '../../base/reply.ts';
 import type { RestCommand } from './request.ts';
 
@@ -64,19 +64,19 @@ const TRANSLATORS = new Map<string, (argv: Argv) => Translation | undefined>([
 export function translateCommand(command: RestCommand): Translation | ErrorReply {
   if (command instanceof ErrorReply) return command;
   const name = argumentAt(command, 0);
-  if (!isAllowed(name, command))
+  if (!isAllowedOverRest(name, command))
     return new ErrorReply(`ERR Command "${name.toUpperCase()}" is not allowed in REST`);
   const missing = UNSUPPORTED_COMMAND_PATTERN.exec(name);
   if (missing !== null)
     return new ErrorReply(
-      oneLine(
+      replaceLineBreaks(
         `ERR tidelock does not support Upstash's ${missing[1]?.toUpperCase() ?? 'array'} commands: '${name.slice(0, 64)}'`,
       ),
     );
   return TRANSLATORS.get(name)?.(command) ?? { argv: command };
 }
 
-function isAllowed(name: string, argv: Argv): boolean {
+function isAllowedOverRest(name: string, argv: Argv): boolean {
   if (name === 'client') return argumentAt(argv, 1) === 'setinfo';
   if (name === 'script') return argumentAt(argv, 1) !== 'debug';
   if (name !== 'xread' && name !== 'xreadgroup') return !COMMANDS_BLOCKED_OVER_REST.has(name);

@@ -21,7 +21,7 @@ const NUMBER_START_BYTES = [...Buffer.from('-0123456789')];
 const NUMBER_PART_BYTES = [...Buffer.from('-0123456789.eE+')];
 
 /** A run of the array's elements, without the commas on either side. */
-interface Section {
+interface ArraySection {
   readonly start: number;
   readonly end: number;
   readonly valueCount: number;
@@ -29,7 +29,7 @@ interface Section {
 
 export class JsonArray {
   readonly #body: Buffer;
-  readonly #sections: readonly Section[];
+  readonly #sections: readonly ArraySection[];
   /** The elements of a body that has only one section. */
   #singleSection: readonly unknown[] | undefined;
 
@@ -49,7 +49,7 @@ export class JsonArray {
     for (const section of this.#sections) yield this.#singleSection ?? this.#parse(section);
   }
 
-  #parse(section: Section): readonly unknown[] {
+  #parse(section: ArraySection): readonly unknown[] {
     checkHeapSpace(estimateHeapBytes(section));
     const { start, end } = section;
     const text = this.#body.utf8Slice(start, end);
@@ -62,13 +62,13 @@ export class JsonArray {
   }
 }
 
-function estimateHeapBytes({ start, end, valueCount }: Section): number {
+function estimateHeapBytes({ start, end, valueCount }: ArraySection): number {
   return valueCount * HEAP_BYTES_PER_VALUE + (end - start) * HEAP_BYTES_PER_INPUT_BYTE;
 }
 
 /** Cuts the body at top-level commas. It doesn't validate anything: the body is valid exactly if every section is. */
-function splitIntoSections(body: Buffer, sectionBytes: number): readonly Section[] {
-  const sections: Section[] = [];
+function splitIntoSections(body: Buffer, sectionBytes: number): readonly ArraySection[] {
+  const sections: ArraySection[] = [];
   let start = 0;
   let valueCount = 0;
   let depth = 0;

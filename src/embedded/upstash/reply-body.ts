@@ -10,7 +10,7 @@ import { MAX_RESPONSE_BYTES } from './limit.ts';
 import type { ReplyFormat } from './request.ts';
 
 /** Long strings are encoded in slices of this size. It is a multiple of 3, so base64 needs no padding in between. */
-const SLICE_BYTES = 48 * 1024;
+const ENCODING_SLICE_BYTES = 48 * 1024;
 /** Once a reply has been too large, only replies up to this size are still sent. */
 const SMALL_REPLY_BYTES = 1024;
 
@@ -22,10 +22,10 @@ export class ReplyBody {
   readonly #format: ReplyFormat;
   readonly #maxBytes: number;
   readonly #respWriter = new ReplyWriter({ shortens: true });
-  /** The body consists of these buffers, followed by `#text` or the contents of `#respWriter`. */
+  /** The body consists of these buffers, followed by `#pendingText` or the contents of `#respWriter`. */
   readonly #buffers: Buffer[] = [];
   #bufferedBytes = 0;
-  #text = '';
+  #pendingText = '';
   #isFull = false;
   /** The size beyond which encoding stops, because the reply will be undone. */
   #stopAtBytes = Number.POSITIVE_INFINITY;
@@ -53,25 +53,25 @@ export class ReplyBody {
   }
 
   finish(): readonly (string | Buffer)[] {
-    const last = this.#format === 'resp2' ? this.#respWriter.take() : this.#text;
+    const last = this.#format === 'resp2' ? this.#respWriter.take() : this.#pendingText;
     return [...this.#buffers, last];
   }
 
   /** Undoes the write if JSON's escapes have made the reply too large after all. */
   #tryWrite(reply: Reply): boolean {
-    const [count, bufferedBytes, text] = [this.#buffers.length, this.#bufferedBytes, this.#text];
+    const [count, bufferedBytes, text] = [this.#buffers.length, this.#bufferedBytes, this.#pendingText];
     this.#stopAtBytes = this.#maxBytes;
     this.#write(reply);
     this.#stopAtBytes = Number.POSITIVE_INFINITY;
     if (this.#format === 'resp2' || this.#bufferedBytes <= this.#maxBytes) return true;
-    [this.#buffers.length, this.#bufferedBytes, this.#text] = [count, bufferedBytes, text];
+    [this.#buffers.length, this.#bufferedBytes, this.#pendingText] = [count, bufferedBytes, text];
     return false;
   }
 
   #write(reply: Reply): void {
     if (this.#format === 'resp2') {
       this.#respWriter.write(reply, 2);
-      if (this.#respWriter.length >= SLICE_BYTES) this.#flush();
+      if (this.#respWriter.length >= ENCODING_SLICE_BYTES) this.#flush();
     } else if (reply instanceof ErrorReply) this.#writeJson(reply);
     // Only a top-level "OK" is sent without base64 encoding. An "OK" nested in an array is encoded like any other string,
     // because Upstash's SDK decodes it.
@@ -113,7 +113,7 @@ export class ReplyBody {
 
   #writeString(value: ByteString, isBase64: boolean): void {
     const encode = isBase64 ? toBase64 : toJsonEscaped;
-    if (value.length <= SLICE_BYTES) {
+    if (value.length <= ENCODING_SLICE_BYTES) {
       this.#append(`"${encode(value)}"`);
       return;
     }
@@ -126,13 +126,13 @@ export class ReplyBody {
   }
 
   #append(text: string): void {
-    this.#text += text;
-    if (this.#text.length >= SLICE_BYTES) this.#flush();
+    this.#pendingText += text;
+    if (this.#pendingText.length >= ENCODING_SLICE_BYTES) this.#flush();
   }
 
   #flush(): void {
-    const buffer = this.#format === 'resp2' ? this.#respWriter.take() : Buffer.from(this.#text);
-    this.#text = '';
+    const buffer = this.#format === 'resp2' ? this.#respWriter.take() : Buffer.from(this.#pendingText);
+    this.#pendingText = '';
     this.#buffers.push(buffer);
     this.#bufferedBytes += buffer.length;
   }
@@ -149,7 +149,7 @@ export function* slicesOf(
   const continues = (at: number): boolean =>
     (value.charCodeAt(at) & 0xc0) === 0x80 || value.startsWith('\r\n', at - 1);
   for (let start = 0, end = 0; start < value.length; start = end) {
-    end = start + SLICE_BYTES;
+    end = start + ENCODING_SLICE_BYTES;
     // A character has at most three continuation bytes.
     for (let left = keepsCharacters ? 3 : 0; left > 0 && continues(end); left--) end++;
     yield bytes(value.slice(start, end));

@@ -1,6 +1,6 @@
 /** Builds the responses of Upstash's REST protocol, and its server-sent events. */
 import { bytes, toText } from '../../base/bytes.ts';
-import { ErrorReply, Push, type Reply, Sequence, Status } from '../../base/reply.ts';
+import { ErrorReply, Push, type Reply, ReplySequence, Status } from '../../base/reply.ts';
 import { ReplyBody, slicesOf } from './reply-body.ts';
 import type { ReplyFormat } from './request.ts';
 
@@ -67,7 +67,7 @@ export class BatchResponse {
 
 /** A server-sent event, such as `data: message,chat,hello`. Each line of a message gets its own `data:` field. */
 export function encodeServerSentEvent(reply: Reply): Buffer {
-  if (reply instanceof Sequence) return Buffer.concat(reply.replies.map(encodeServerSentEvent));
+  if (reply instanceof ReplySequence) return Buffer.concat(reply.replies.map(encodeServerSentEvent));
   const words = reply instanceof Push ? reply.items : [reply instanceof Status ? reply.text : reply];
   // Upstash sends MONITOR's confirmation in quotes.
   const text = words.length === 1 && words[0] === 'OK' ? '"OK"' : words.join(',');

@@ -52,7 +52,7 @@ export class RestSession {
         response.add(each);
         continue;
       }
-      const prompt = execute(this.#core, this.#session, each.argv);
+      const prompt = executeCommand(this.#core, this.#session, each.argv);
       const reply = prompt === undefined ? await this.#waitForReply() : prompt;
       const result = reply instanceof ErrorReply || !each.finish ? reply : each.finish(reply, this.#send);
       response.add(result instanceof Promise ? await result : result);
@@ -64,7 +64,7 @@ export class RestSession {
   readonly #send: SendCommands = async (commands) => {
     const replies: Reply[] = [];
     for (const argv of commands) {
-      const reply = execute(this.#core, this.#session, argv);
+      const reply = executeCommand(this.#core, this.#session, argv);
       replies.push(reply === undefined ? await this.#waitForReply() : reply);
     }
     this.#flushAof();
@@ -115,7 +115,7 @@ export function openEventStream(core: Core, argv: readonly ByteString[], sink: E
   const session = core.clients.open(peer);
   session.authenticated = true;
   session.refreshGuardFlags();
-  const reply = execute(core, session, argv);
+  const reply = executeCommand(core, session, argv);
   if (reply instanceof ErrorReply) {
     close();
     throw new RestError(400, toText(reply.text));
@@ -130,7 +130,7 @@ export function failureResponse(core: Core, error: unknown): RestResponse {
   return errorResponse(500, toText(reportInternalError(core, 'a REST request', error).text));
 }
 
-function execute(
+function executeCommand(
   { executor, commands }: Core,
   session: Session,
   argv: readonly ByteString[],

@@ -32,7 +32,7 @@ const INVALID_OPTION = new ErrorReply('ERR invalid option after element');
 const INVALID_LINKS = new ErrorReply('ERR invalid M');
 const QUANTIZATION_MISMATCH = new ErrorReply('ERR asked quantization mismatch with existing vector set');
 const LINKS_MISMATCH = new ErrorReply('ERR asked M value mismatch with existing vector set');
-const NO_PROJECTION = new ErrorReply('ERR cannot add projection to existing set without projection');
+const CANNOT_ADD_PROJECTION = new ErrorReply('ERR cannot add projection to existing set without projection');
 
 interface VaddOptions {
   quantization: Quantization;
@@ -122,7 +122,7 @@ function checkSettings(
   if (links !== form.links) throw LINKS_MISMATCH;
   if (projection === undefined) {
     if (inputDimension !== dimension) throw dimensionMismatchError(inputDimension, dimension);
-    if (reducedDimension !== undefined) throw NO_PROJECTION;
+    if (reducedDimension !== undefined) throw CANNOT_ADD_PROJECTION;
   } else if (reducedDimension !== dimension) throw dimensionMismatchError(inputDimension, dimension);
   else if (inputDimension !== projection.inputDimension)
     throw inputDimensionMismatchError(inputDimension, projection.inputDimension);

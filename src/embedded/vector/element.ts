@@ -36,11 +36,11 @@ export const vemb = command(
     const set = lookUpVectorSetForRead(ctx, arg(argv, 1));
     const index = set?.indexOf(arg(argv, 2)) ?? -1;
     if (set === undefined || index < 0) return null;
-    return isRaw ? rawReply(set, index) : [...set.vectorAt(index)].map(doubleReply);
+    return isRaw ? rawEmbeddingReply(set, index) : [...set.vectorAt(index)].map(doubleReply);
   },
 );
 
-function rawReply(set: VectorSet, index: number) {
+function rawEmbeddingReply(set: VectorSet, index: number) {
   const { raw, range, norm } = set.storedElementAt(index);
   const { quantization } = set.settings;
   const content = bytes(Buffer.from(raw).latin1Slice());

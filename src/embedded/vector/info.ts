@@ -10,7 +10,7 @@ import { baseSpec, checkArity, scoreReply } from './argument.ts';
 import { QUANTIZATION_NAMES } from './element.ts';
 import { lookUpVectorSetForRead } from './vector-set.ts';
 
-const NO_KEY = new ErrorReply('ERR key does not exist');
+const KEY_NOT_FOUND = new ErrorReply('ERR key does not exist');
 const COUNT_NOT_INTEGER = new ErrorReply('ERR COUNT value is not an integer');
 
 const readOnlySpec = {
@@ -35,7 +35,7 @@ export const vdim = command(
   (ctx, argv) => {
     checkArity(argv, 2);
     const set = lookUpVectorSetForRead(ctx, arg(argv, 1));
-    if (set === undefined) throw NO_KEY;
+    if (set === undefined) throw KEY_NOT_FOUND;
     return set.settings.dimension;
   },
 );

@@ -27,7 +27,7 @@ export const vrange = command(
   (ctx, argv) => {
     checkArity(argv, 4, 5);
     const count = argv[4] === undefined ? -1 : integerArg(argv[4], INVALID_COUNT);
-    const [start, end] = [boundArg(arg(argv, 2), 'start'), boundArg(arg(argv, 3), 'end')];
+    const [start, end] = [parseBoundArg(arg(argv, 2), 'start'), parseBoundArg(arg(argv, 3), 'end')];
     if (start === '+' || end === '-') throw MISPLACED_BOUND;
     const set = lookUpVectorSetForRead(ctx, arg(argv, 1));
     const found: ByteString[] = [];
@@ -40,7 +40,7 @@ export const vrange = command(
 );
 
 /** Validates a bound: `-`, `+`, or a name after `[` (inclusive) or `(` (exclusive). */
-function boundArg(text: ByteString, name: string): ByteString {
+function parseBoundArg(text: ByteString, name: string): ByteString {
   if (!/^([+-]$|[[(].)/s.test(text)) throw new ErrorReply(`ERR invalid ${name} range format`);
   return text;
 }

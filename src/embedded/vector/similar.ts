@@ -17,10 +17,10 @@ const DEFAULT_EF = 100;
 /** The default for FILTER-EF is COUNT times this. */
 const FILTER_EF_PER_RESULT = 100;
 /** The heap that one result needs: its entries in the search's arrays and in the reply, and its score. */
-const BYTES_PER_RESULT = 6 * ESTIMATED_BYTES.pushed + 2 * ESTIMATED_BYTES.object;
+const HEAP_BYTES_PER_RESULT = 6 * ESTIMATED_BYTES.pushed + 2 * ESTIMATED_BYTES.object;
 
 const VSIM_SYNTAX_ERROR = new ErrorReply('ERR syntax error in VSIM command');
-const NO_ELEMENT = new ErrorReply('ERR element not found in set');
+const ELEMENT_NOT_FOUND = new ErrorReply('ERR element not found in set');
 const INVALID_COUNT = new ErrorReply('ERR invalid COUNT');
 const INVALID_EPSILON = new ErrorReply('ERR invalid EPSILON');
 const INVALID_FILTER_EF = new ErrorReply('ERR invalid FILTER-EF');
@@ -55,7 +55,7 @@ export const vsim = command(
     if (set === undefined) return EMPTY_ARRAY;
     const { vector, nextIndex } = queryArg(set, argv);
     const options = readOptions(argv, nextIndex);
-    return resultsReply(set, search(set, vector, options), { ...options, resp: ctx.resp });
+    return resultsReply(set, searchWithOptions(set, vector, options), { ...options, resp: ctx.resp });
   },
 );
 
@@ -63,7 +63,7 @@ export const vsim = command(
 function queryArg(set: VectorSet, argv: readonly ByteString[]): { vector: Float32Array; nextIndex: number } {
   if (isKeyword(argv[2], 'ELE')) {
     const index = set.indexOf(arg(argv, 3));
-    if (index < 0) throw NO_ELEMENT;
+    if (index < 0) throw ELEMENT_NOT_FOUND;
     return { vector: set.vectorAt(index), nextIndex: 4 };
   }
   const given = vectorArg(argv, 2);
@@ -97,13 +97,13 @@ function readOptions(argv: readonly ByteString[], first: number): VsimOptions {
 }
 
 function readOptionValue(options: VsimOptions, name: string, value: ByteString | undefined): void {
-  const read = VALUE_OPTIONS[name];
+  const read = VALUE_OPTION_PARSERS[name];
   if (read === undefined || value === undefined) throw VSIM_SYNTAX_ERROR;
   read(options, value);
 }
 
 /** The options that are followed by a value. */
-const VALUE_OPTIONS: Readonly<Record<string, (options: VsimOptions, value: ByteString) => void>> = {
+const VALUE_OPTION_PARSERS: Readonly<Record<string, (options: VsimOptions, value: ByteString) => void>> = {
   COUNT: (options, value) => {
     options.count = positiveIntegerArg(value, INVALID_COUNT);
   },
@@ -122,7 +122,7 @@ const VALUE_OPTIONS: Readonly<Record<string, (options: VsimOptions, value: ByteS
   },
 };
 
-function search(set: VectorSet, vector: Float32Array, options: VsimOptions): NearestRows {
+function searchWithOptions(set: VectorSet, vector: Float32Array, options: VsimOptions): NearestRows {
   const { count, filter, filterEf = count * FILTER_EF_PER_RESULT, isExact } = options;
   const acceptsRow =
     filter &&
@@ -131,7 +131,7 @@ function search(set: VectorSet, vector: Float32Array, options: VsimOptions): Nea
       return attributes !== '' && filter(attributes);
     });
   const ef = isExact ? count : Math.max(count, options.ef);
-  allocationMeter.reserveOrThrow(Math.min(ef, set.size) * BYTES_PER_RESULT);
+  allocationMeter.reserveOrThrow(Math.min(ef, set.size) * HEAP_BYTES_PER_RESULT);
   return set.search(vector, { ef, acceptsRow, isExact, maxVisited: filter && filterEf });
 }
 

@@ -6,7 +6,7 @@
 import { type ByteString, EMPTY } from '../../base/bytes.ts';
 import { WRONG_TYPE } from '../../base/error-reply.ts';
 import { KeyTable } from '../../base/structs/key-table.ts';
-import type { KeySource, MeasureOptions, ModuleValue, Value } from '../keyspace/value/value.ts';
+import type { DatabaseContext, MeasureOptions, ModuleValue, Value } from '../keyspace/value/value.ts';
 import { sampledStringBytes } from '../keyspace/value/value-size.ts';
 import { HnswGraph, type SearchOptions } from './search/graph.ts';
 import type { NearestRows } from './search/link.ts';
@@ -271,12 +271,12 @@ export class VectorSet implements ModuleValue<'vectorset'> {
 }
 
 /** Looks up a vector set for reading. @throws ErrorReply WRONGTYPE if the key holds another type */
-export function lookUpVectorSetForRead(keys: KeySource, key: ByteString): VectorSet | undefined {
+export function lookUpVectorSetForRead(keys: DatabaseContext, key: ByteString): VectorSet | undefined {
   return expectVectorSet(keys.db.lookUpForRead(key));
 }
 
 /** Looks up a vector set for writing. @throws ErrorReply WRONGTYPE if the key holds another type */
-export function lookUpVectorSetForWrite(keys: KeySource, key: ByteString): VectorSet | undefined {
+export function lookUpVectorSetForWrite(keys: DatabaseContext, key: ByteString): VectorSet | undefined {
   return expectVectorSet(keys.db.lookUpForWrite(key));
 }
 

@@ -46,7 +46,7 @@ export class CommandStream {
   }
 
   /** Encodes the commands in a unit that are meant for this destination. `count` is the number of those commands. */
-  add(unit: readonly StreamCommand[], count = this.countCommands(unit)): void {
+  addCommands(unit: readonly StreamCommand[], count = this.countCommands(unit)): void {
     const { writer } = this;
     const isOwn = ({ only }: StreamCommand): boolean => only === undefined || only === this.#destination;
     if (count > 1) {

@@ -42,7 +42,7 @@ const MAX_REUSED_ARGUMENT_BYTES = 40;
 const ARGUMENT_OVERHEAD_BYTES = 32;
 
 /** The maximum number of requests decoded ahead, which is roughly how many cache misses the CPU can overlap. */
-const MAX_LOOKAHEAD = 16;
+const MAX_LOOKAHEAD_REQUESTS = 16;
 const EMPTY_ARRAY: readonly never[] = [];
 
 const EMPTY_BUFFER: Buffer = Buffer.alloc(0);
@@ -57,13 +57,13 @@ export class RequestDecoder<C> {
   #chunk = EMPTY_BUFFER;
   #offset = 0;
   #end = 0;
-  /** Whether the unread input is in `#backlog`, rather than in the caller's chunk, which the caller may overwrite. */
+  /** Whether the unread input is in `#unreadInput`, rather than in the caller's chunk, which the caller may overwrite. */
   #isInputInBacklog = true;
-  readonly #backlog = new GrowingBuffer();
+  readonly #unreadInput = new GrowingBuffer();
   /** The start of a line or argument that continues in the next chunk. */
-  readonly #tail = new GrowingBuffer();
-  /** The number of bytes of `#tail` that have already been searched for a line ending. */
-  #scannedTailBytes = 0;
+  readonly #partialToken = new GrowingBuffer();
+  /** The number of bytes of `#partialToken` that have already been searched for a line ending. */
+  #scannedTokenBytes = 0;
   /**
    * The number of arguments still missing from the current request. `#bulkLength` is the next one's length, or -1 if
    * unknown.
@@ -100,9 +100,9 @@ export class RequestDecoder<C> {
     this.#dropLookahead();
     if (this.#offset < this.#end) {
       this.copyUnreadInput();
-      this.#backlog.dropFirstBytes(this.#offset);
-      this.#backlog.append(chunk, start, end);
-      this.#switchToBacklog();
+      this.#unreadInput.dropFirstBytes(this.#offset);
+      this.#unreadInput.append(chunk, start, end);
+      this.#switchToUnreadInput();
       return;
     }
     this.#chunk = chunk;
@@ -115,9 +115,9 @@ export class RequestDecoder<C> {
   copyUnreadInput(): void {
     this.#dropLookahead();
     if (this.#isInputInBacklog && this.#offset < this.#end) return;
-    this.#backlog.clear();
-    if (this.#offset < this.#end) this.#backlog.append(this.#chunk, this.#offset, this.#end);
-    this.#switchToBacklog();
+    this.#unreadInput.clear();
+    if (this.#offset < this.#end) this.#unreadInput.append(this.#chunk, this.#offset, this.#end);
+    this.#switchToUnreadInput();
   }
 
   /** Bytes of input that aren't part of a complete request yet. */
@@ -127,7 +127,7 @@ export class RequestDecoder<C> {
 
   /** Bytes of input that haven't been parsed into an argument yet. */
   get unreadBytes(): number {
-    return this.#end - this.#offset + this.#tail.length;
+    return this.#end - this.#offset + this.#partialToken.length;
   }
 
   /**
@@ -174,12 +174,16 @@ export class RequestDecoder<C> {
 
   /** Decodes a batch on the fast path. Returns false if the next request is incomplete or needs the slow path. */
   #decodeAhead(): boolean {
-    if (this.#end - this.#offset < MIN_REQUEST_BYTES || this.#missingArguments > 0 || this.#tail.length > 0)
+    if (
+      this.#end - this.#offset < MIN_REQUEST_BYTES ||
+      this.#missingArguments > 0 ||
+      this.#partialToken.length > 0
+    )
       return false;
     const requests: ByteString[][] = [];
     let before = this.argv;
     let at = this.#offset;
-    while (requests.length < MAX_LOOKAHEAD) {
+    while (requests.length < MAX_LOOKAHEAD_REQUESTS) {
       const argv = this.#decodeCompleteAt(at, requests.length, before);
       if (argv === undefined) break;
       at = this.#endOffsets[requests.length] as number;
@@ -260,11 +264,11 @@ export class RequestDecoder<C> {
   #nextIncrementally(): boolean {
     for (;;) {
       if (this.#missingArguments > 0) return this.#readArguments();
-      const isInTail = this.#tail.length > 0;
+      const isInTail = this.#partialToken.length > 0;
       if (!isInTail && this.#offset === this.#end) return false;
-      const first = isInTail ? this.#tail.bytes[0] : this.#chunk[this.#offset];
+      const first = isInTail ? this.#partialToken.bytes[0] : this.#chunk[this.#offset];
       if (first === STAR) {
-        if (!this.#readCount()) return false;
+        if (!this.#readArgumentCount()) return false;
       } else {
         const line = this.#readLine(LF, 'too big inline request');
         if (line === undefined) return false;
@@ -276,7 +280,7 @@ export class RequestDecoder<C> {
   }
 
   /** Reads `*n`. A request with a count of zero or less is ignored. */
-  #readCount(): boolean {
+  #readArgumentCount(): boolean {
     const line = this.#readLine(CR, 'too big mbulk count string');
     if (line === undefined) return false;
     const count = parseInteger(line);
@@ -327,14 +331,14 @@ export class RequestDecoder<C> {
 
   /** Reads an argument. Like Redis, skips the two bytes after it without checking that they are CRLF. */
   #readBulk(length: number): ByteString | undefined {
-    const tail = this.#tail;
+    const tail = this.#partialToken;
     const size = length + 2;
     if (tail.length === 0 && this.#end - this.#offset >= size) {
       const text = readLatin1(this.#chunk, this.#offset, length);
       this.#offset += size;
       return text;
     }
-    this.#appendToTail(Math.min(this.#offset + size - tail.length, this.#end), size);
+    this.#appendToPartialToken(Math.min(this.#offset + size - tail.length, this.#end), size);
     if (tail.length < size) return undefined;
     const text = readLatin1(tail.bytes, 0, length);
     tail.clear();
@@ -343,16 +347,16 @@ export class RequestDecoder<C> {
 
   /** Reads a line, excluding its terminator: either CR followed by any byte, or LF. */
   #readLine(terminator: number, tooLong: ProtocolErrorMessage): string | undefined {
-    const tail = this.#tail;
+    const tail = this.#partialToken;
     const width = terminator === CR ? 2 : 1;
     for (;;) {
-      const inTail = findLineEnd(tail.bytes, this.#scannedTailBytes, tail.length, terminator);
+      const inTail = findLineEnd(tail.bytes, this.#scannedTokenBytes, tail.length, terminator);
       if (inTail >= 0 && inTail + width <= tail.length) {
         const line = tail.bytes.latin1Slice(0, inTail);
         tail.clear();
         return line;
       }
-      this.#scannedTailBytes = inTail >= 0 ? inTail : ~inTail;
+      this.#scannedTokenBytes = inTail >= 0 ? inTail : ~inTail;
       const inChunk =
         inTail >= 0 ? this.#offset - 1 : findLineEnd(this.#chunk, this.#offset, this.#end, terminator);
       const end = inChunk + width;
@@ -362,21 +366,21 @@ export class RequestDecoder<C> {
         return line;
       }
       if (this.#offset === this.#end) break;
-      this.#appendToTail(inChunk >= 0 || inTail >= 0 ? Math.min(end, this.#end) : this.#end);
+      this.#appendToPartialToken(inChunk >= 0 || inTail >= 0 ? Math.min(end, this.#end) : this.#end);
     }
     if (tail.length > MAX_INLINE_BYTES) throw new ProtocolError(tooLong);
     return undefined;
   }
 
-  #appendToTail(end: number, max?: number): void {
-    this.#tail.append(this.#chunk, this.#offset, end, max);
+  #appendToPartialToken(end: number, max?: number): void {
+    this.#partialToken.append(this.#chunk, this.#offset, end, max);
     this.#offset = end;
   }
 
-  #switchToBacklog(): void {
-    this.#chunk = this.#backlog.bytes;
+  #switchToUnreadInput(): void {
+    this.#chunk = this.#unreadInput.bytes;
     this.#offset = 0;
-    this.#end = this.#backlog.length;
+    this.#end = this.#unreadInput.length;
     this.#isInputInBacklog = true;
   }
 
@@ -385,7 +389,7 @@ export class RequestDecoder<C> {
     this.#missingArguments = 0;
     this.#partialArgv = [];
     this.#partialBytes = 0;
-    this.#tail.clear();
+    this.#partialToken.clear();
     this.#offset = this.#end;
     this.copyUnreadInput();
   }

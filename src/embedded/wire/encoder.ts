@@ -7,7 +7,7 @@ import { type ByteString, bytes } from '../../base/bytes.ts';
 import { formatG } from '../../base/number/number.ts';
 import { formatShortest } from '../../base/number/shortest-double.ts';
 import {
-  Attributed,
+  AttributedReply,
   BigNumber,
   Double,
   ErrorReply,
@@ -16,7 +16,7 @@ import {
   OK,
   Push,
   type Reply,
-  Sequence,
+  ReplySequence,
   SetReply,
   Status,
   Verbatim,
@@ -28,8 +28,8 @@ const INITIAL_CAPACITY = 1024;
  * When the writer is reset, a buffer larger than this is freed if less than a quarter of it was used. A buffer larger
  * than RETAINED_CAPACITY is always freed.
  */
-const IDLE_CAPACITY = 64 * 1024;
-const RETAINED_CAPACITY = 1024 * 1024;
+const MAX_UNDERUSED_CAPACITY = 64 * 1024;
+const MAX_RETAINED_CAPACITY = 1024 * 1024;
 
 /** Up to this length, a loop over the characters is faster than the native copy (measured: equal at 24–28). */
 const MAX_LOOP_WRITE_LENGTH = 24;
@@ -109,15 +109,15 @@ export class ReplyWriter {
   /** Empties the buffer for reuse. Later writes overwrite anything that `view` returned. */
   reset(): void {
     const capacity = this.#buffer.length;
-    const isIdle = capacity > IDLE_CAPACITY && this.#length < capacity / 4;
-    if (isIdle || capacity > RETAINED_CAPACITY) this.#buffer = EMPTY_BUFFER;
+    const isIdle = capacity > MAX_UNDERUSED_CAPACITY && this.#length < capacity / 4;
+    if (isIdle || capacity > MAX_RETAINED_CAPACITY) this.#buffer = EMPTY_BUFFER;
     this.#length = 0;
     this.#depth = 0;
     if (this.#openArrays.length > 0) this.#openArrays.length = 0;
   }
 
   /** Switches to a new buffer, so that anything `view` returned stays valid. */
-  release(): void {
+  detachBuffer(): void {
     this.#buffer = EMPTY_BUFFER;
     this.#length = 0;
   }
@@ -125,7 +125,7 @@ export class ReplyWriter {
   /** Returns the bytes written so far and switches to a new buffer, so that the result stays valid. */
   take(): Buffer {
     const taken = this.view();
-    this.release();
+    this.detachBuffer();
     return taken;
   }
 
@@ -156,10 +156,10 @@ export class ReplyWriter {
     else if (reply instanceof SetReply) this.#writeAggregate(resp === 2 ? ARRAY : SET, reply.items, resp);
     else if (reply instanceof Push) this.#writeAggregate(resp === 2 ? ARRAY : PUSH, reply.items, resp);
     else if (reply instanceof NullArray) this.#writeNull(ARRAY, resp);
-    else if (reply instanceof Sequence) for (const each of reply.replies) this.write(each, resp);
+    else if (reply instanceof ReplySequence) for (const each of reply.replies) this.write(each, resp);
     else if (reply instanceof Verbatim) this.#writeVerbatim(reply, resp);
     else if (reply instanceof BigNumber) this.#writeBigNumber(reply.digits, resp);
-    else if (reply instanceof Attributed) this.#writeAttributed(reply, resp);
+    else if (reply instanceof AttributedReply) this.#writeAttributed(reply, resp);
     else if (typeof reply === 'bigint') this.#writeLine(INTEGER, reply.toString());
     else if (typeof reply === 'boolean') this.#writeBoolean(reply, resp);
     else throw new TypeError(`not a reply: ${String(reply satisfies never)}`);
@@ -244,7 +244,7 @@ export class ReplyWriter {
     else this.#writeBulk(digits);
   }
 
-  #writeAttributed({ attributes, reply }: Attributed, resp: 2 | 3): void {
+  #writeAttributed({ attributes, reply }: AttributedReply, resp: 2 | 3): void {
     if (resp === 3) {
       this.#writeHeader(ATTRIBUTE, attributes.length >> 1);
       this.#writeElements(attributes, resp);
@@ -305,14 +305,14 @@ type UncommonReply = Exclude<Reply, null | number | string | Status | ErrorReply
 
 /** Below this limit, a multiple of 1/128 has at most 15 significant digits, so `String` prints its exact value. */
 const MAX_EXACT_DOUBLE = 1e8;
-const EXACT_DENOMINATOR = 128;
+const EXACT_FRACTION_DENOMINATOR = 128;
 
 /**
  * Formats a double. Numbers such as 3 and 1.5, whose shortest form is exact, take a fast path that is ten times
  * quicker.
  */
 function formatDoubleReply(value: number, shortens: boolean): ByteString {
-  const isExact = Math.abs(value) < MAX_EXACT_DOUBLE && Number.isInteger(value * EXACT_DENOMINATOR);
+  const isExact = Math.abs(value) < MAX_EXACT_DOUBLE && Number.isInteger(value * EXACT_FRACTION_DENOMINATOR);
   if (isExact && !Object.is(value, -0)) return bytes(String(value));
   return shortens ? formatShortest(value) : formatG(value, 17);
 }

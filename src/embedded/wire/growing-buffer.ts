@@ -7,7 +7,7 @@ const EMPTY_BUFFER: Buffer = Buffer.alloc(0);
 const INITIAL_CAPACITY = 64;
 
 /** When a buffer larger than this is emptied, it is freed instead of being reused. */
-const RETAINED_CAPACITY = 4 * 1024;
+const MAX_RETAINED_CAPACITY = 4 * 1024;
 
 export class GrowingBuffer {
   /** The backing buffer, of which the first `length` bytes are content. It is replaced when it grows. */
@@ -30,7 +30,7 @@ export class GrowingBuffer {
 
   clear(): void {
     this.length = 0;
-    if (this.bytes.length > RETAINED_CAPACITY) this.bytes = EMPTY_BUFFER;
+    if (this.bytes.length > MAX_RETAINED_CAPACITY) this.bytes = EMPTY_BUFFER;
   }
 
   #grow(length: number, max: number): void {

@@ -3,7 +3,7 @@ import type { ByteString } from '../../base/bytes.ts';
 
 const INITIAL_CAPACITY = 4096;
 /** When a buffer larger than this is emptied, it is freed instead of being reused. */
-const RETAINED_CAPACITY = 1024 * 1024;
+const MAX_RETAINED_CAPACITY = 1024 * 1024;
 /** The maximum size of an array or bulk string header, including the preceding CRLF. */
 const MAX_HEADER_BYTES = 16;
 /** Up to this length, a loop over the characters is faster than the native copy. */
@@ -20,12 +20,12 @@ const ZERO = 48;
 export class RequestWriter {
   /** The number of bytes written so far, including the reserved prefix. */
   length: number;
-  readonly #prefixBytes: number;
+  readonly #reservedPrefixBytes: number;
   #buffer = EMPTY_BUFFER;
 
   /** @param reserved the size of a prefix that the caller fills in later */
   constructor(reserved = 0) {
-    this.#prefixBytes = reserved;
+    this.#reservedPrefixBytes = reserved;
     this.length = reserved;
   }
 
@@ -72,8 +72,8 @@ export class RequestWriter {
   }
 
   clear(): void {
-    this.length = this.#prefixBytes;
-    if (this.#buffer.length > RETAINED_CAPACITY) this.#buffer = EMPTY_BUFFER;
+    this.length = this.#reservedPrefixBytes;
+    if (this.#buffer.length > MAX_RETAINED_CAPACITY) this.#buffer = EMPTY_BUFFER;
   }
 
   #reserve(count: number): void {

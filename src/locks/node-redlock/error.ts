@@ -79,7 +79,7 @@ export class LockError extends Error {
 }
 
 /** The cause of a failed release if the lock was valid until then, so that nobody else can have held it. */
-export class UnconfirmedRelease extends Error {
+export class UnconfirmedReleaseError extends Error {
   constructor(resources: readonly string[]) {
     super(
       `Redis hasn't confirmed the release of ${resources.join(', ')}. tidelock keeps trying until the lock expires`,
@@ -105,18 +105,18 @@ export function createAlreadyExpiredError(cause?: unknown): ExecutionError {
 }
 
 /** One server's reply to any request. */
-export type Reply = Verdict | ReleaseVerdict;
+export type ServerVerdict = Verdict | ReleaseVerdict;
 
 /** @param replies in the order of `clients` */
 export function statsOf(
   clients: readonly Client[],
-  replies: readonly Reply[],
+  replies: readonly ServerVerdict[],
   resources: number,
 ): ExecutionStats {
   const votesFor = new Set<Client>();
   const votesAgainst = new Map<Client, Error>();
   for (let index = 0; index < replies.length; index++) {
-    const reply = replies[index] as Reply;
+    const reply = replies[index] as ServerVerdict;
     const client = clients[index] as Client;
     const error = errorOfVote(reply, resources);
     if (error !== undefined) votesAgainst.set(client, error);
@@ -130,7 +130,7 @@ export function statsOf(
   };
 }
 
-function errorOfVote(reply: Reply, resources: number): Error | undefined {
+function errorOfVote(reply: ServerVerdict, resources: number): Error | undefined {
   switch (reply.kind) {
     case 'granted':
     case 'released':

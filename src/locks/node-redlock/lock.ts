@@ -79,7 +79,7 @@ export class Lock {
       // biome-ignore lint/correctness/noConstructorReturn: one export has to stand for two classes
       return new Lock4(redlock, resources, value, attempts, expiration) as never;
     if (grant === undefined) {
-      this.token = parseValue(value).token;
+      this.token = parseLockValue(value).token;
       this.attempts = attempts;
       this.expiration = expiration;
       return;
@@ -133,7 +133,10 @@ const EXPIRATION_DESCRIPTOR: PropertyDescriptor = {
 };
 
 /** Splits a stored value into the holder's value and the fencing token, which a lock of `redlock` doesn't have. */
-export function parseValue(stored: string): { readonly value: string; readonly token: number | undefined } {
+export function parseLockValue(stored: string): {
+  readonly value: string;
+  readonly token: number | undefined;
+} {
   const [, value, token] = /^(.+@.*)\|(\d+)$/.exec(stored) ?? [];
   return value === undefined ? { value: stored, token: undefined } : { value, token: Number(token) };
 }

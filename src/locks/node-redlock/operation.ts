@@ -4,7 +4,7 @@
  */
 import type { World } from '../../base/world.ts';
 import { driftAllowanceMs } from '../redlock/core/ballot.ts';
-import { readQuorumOf } from '../redlock/core/quorum.ts';
+import { recoveryReadCountOf } from '../redlock/core/quorum.ts';
 import { LockLost, LockUnavailable } from '../redlock/failure/error.ts';
 import type { HeldLock } from '../redlock/hold/held-lock.ts';
 import type { Release } from '../redlock/hold/release.ts';
@@ -18,12 +18,12 @@ import {
   ExecutionError,
   type ExecutionResult,
   type ExecutionStats,
-  type Reply,
   ResourceLockedError,
+  type ServerVerdict,
   statsOf,
-  UnconfirmedRelease,
+  UnconfirmedReleaseError,
 } from './error.ts';
-import { ACQUIRED_STATE_KEY, type AcquiredLockState, Lock, type LockOwner, parseValue } from './lock.ts';
+import { ACQUIRED_STATE_KEY, type AcquiredLockState, Lock, type LockOwner, parseLockValue } from './lock.ts';
 import type { PlainQuorum } from './plain-quorum.ts';
 import {
   type FullSettings,
@@ -87,7 +87,7 @@ export class Operation implements RetryPolicy {
         if (this.#settings.allowShardingProxy !== true && this.#quorum.shardCheck.isNeeded(first))
           await this.#quorum.shardCheck.verify(first, held);
         const hasWaited = !held.params.wasUncontended || waitMs < firstWaitMs;
-        if (hasWaited) this.#padFailedAttemptsTo(Math.min(this.#countStartedDelays(), retries));
+        if (hasWaited) this.#padFailedAttemptsTo(Math.min(this.#countStartedRetryDelays(), retries));
         if (held.winningRound.hasRefusal) this.#emitVoteErrors(held.verdicts);
         return this.#createLock(held, given);
       } catch (error) {
@@ -109,13 +109,13 @@ export class Operation implements RetryPolicy {
     return retryDelayMsOf(this.#settings, this.#world.random());
   }
 
-  onRefusal(replies: readonly Reply[]): void {
+  onRefusal(replies: readonly ServerVerdict[]): void {
     this.#refusalCount++;
     this.#latestStats = this.#emitVoteErrors(replies);
-    this.#padFailedAttemptsTo(Math.min(this.#countStartedDelays(), maxRetriesOf(this.#settings)));
+    this.#padFailedAttemptsTo(Math.min(this.#countStartedRetryDelays(), maxRetriesOf(this.#settings)));
   }
 
-  #countStartedDelays(): number {
+  #countStartedRetryDelays(): number {
     const delays = Math.floor((this.#world.monotonicMs() - this.#startMs) / this.meanDelayMs);
     return this.#latestStats === undefined ? delays : delays + 1;
   }
@@ -129,7 +129,7 @@ export class Operation implements RetryPolicy {
   /** A caller that has only waited behind others in this process has no votes of its own, but the lock was held. */
   #createQueuedStats(): ExecutionStats {
     const { clients, locks } = this.#quorum;
-    const replies = locks.instances.map((instance): Reply => ({ instance, kind: 'lost' }));
+    const replies = locks.instances.map((instance): ServerVerdict => ({ instance, kind: 'lost' }));
     return statsOf(clients, replies, this.#sortedResources.length);
   }
 
@@ -152,7 +152,7 @@ export class Operation implements RetryPolicy {
     }
   }
 
-  /** @throws ExecutionError if the lock was lost, or with the cause `UnconfirmedRelease` if too few servers reply */
+  /** @throws ExecutionError if the lock was lost, or with the cause `UnconfirmedReleaseError` if too few servers reply */
   async release(lock: Lock, pending: UnfinishedReleases): Promise<ExecutionResult> {
     const start = this.#world.nowMs();
     const held = this.#findHeldLock(lock);
@@ -172,7 +172,8 @@ export class Operation implements RetryPolicy {
     this.#recordFailedAttempt(verdicts);
     const wasValid = start < expiration && (!isOwn || held.lossError?.reason === 'released');
     const gone = verdicts.filter(({ kind }) => kind === 'gone').length;
-    if (!wasValid || gone >= readQuorumOf(this.#quorum.locks.quorum)) throw this.#createNoQuorumError();
+    if (!wasValid || gone >= recoveryReadCountOf(this.#quorum.locks.quorum))
+      throw this.#createNoQuorumError();
     return this.#retryRelease(lock, start);
   }
 
@@ -187,7 +188,7 @@ export class Operation implements RetryPolicy {
       await sleep(this.#world, this.delayMs());
       const { verdicts } = await this.#releaseRebuilt(lock);
       const replies = verdicts.map(
-        (each): Reply => (each.kind === 'gone' ? { ...each, kind: 'released' } : each),
+        (each): ServerVerdict => (each.kind === 'gone' ? { ...each, kind: 'released' } : each),
       );
       if (replies.filter(({ kind }) => kind === 'released').length >= quorum.votes)
         return {
@@ -198,7 +199,7 @@ export class Operation implements RetryPolicy {
         };
       this.#recordFailedAttempt(replies);
     }
-    throw this.#createNoQuorumError(new UnconfirmedRelease(this.#sortedResources));
+    throw this.#createNoQuorumError(new UnconfirmedReleaseError(this.#sortedResources));
   }
 
   async #releaseRebuilt({ value }: Lock): Promise<Release> {
@@ -215,12 +216,12 @@ export class Operation implements RetryPolicy {
     if (this.#sortedResources.length === 0) return replacement;
     const { isWon, verdicts } = await this.#quorum.extendRebuilt(
       this.#sortedResources,
-      parseValue(lock.value).value,
+      parseLockValue(lock.value).value,
       duration,
     );
     if (isWon) return replacement;
     const [resources, { quorum }] = [this.#sortedResources, this.#quorum.locks];
-    if (verdicts.filter(({ kind }) => kind === 'lost').length >= readQuorumOf(quorum))
+    if (verdicts.filter(({ kind }) => kind === 'lost').length >= recoveryReadCountOf(quorum))
       throw new LockLost({ resources, reason: 'lost', atMs: this.#world.nowMs(), verdicts });
     throw new LockUnavailable({
       resources,
@@ -236,21 +237,29 @@ export class Operation implements RetryPolicy {
   #findHeldLock(lock: Lock): HeldLock | undefined {
     const own = lock[ACQUIRED_STATE_KEY]?.heldLock;
     if (own !== undefined) return own;
-    const held = this.#quorum.locks.findHeld(parseValue(lock.value).value);
+    const held = this.#quorum.locks.findHeld(parseLockValue(lock.value).value);
     return JSON.stringify(held?.resources) === JSON.stringify(this.#sortedResources) ? held : undefined;
   }
 
-  #createLock(held: HeldLock, settings: Settings | undefined): Lock {
+  #createLock(heldLock: HeldLock, settings: Settings | undefined): Lock {
     const computeAttempts = () => {
-      const last = statsOf(this.#quorum.clients, held.verdicts, this.#sortedResources.length);
+      const last = statsOf(this.#quorum.clients, heldLock.verdicts, this.#sortedResources.length);
       return [...this.#failedAttempts, last].map((stats) => Promise.resolve(stats));
     };
     const state: AcquiredLockState = {
-      heldLock: held,
+      heldLock,
       computeAttempts,
-      expiration: Math.floor(held.expiresAtMs),
+      expiration: Math.floor(heldLock.expiresAtMs),
     };
-    return new Lock(this.#redlock, this.#resources, `${held.value}|${held.token}`, [], 0, settings, state);
+    return new Lock(
+      this.#redlock,
+      this.#resources,
+      `${heldLock.value}|${heldLock.token}`,
+      [],
+      0,
+      settings,
+      state,
+    );
   }
 
   #createRebuiltLock(value: string, startMs: number, duration: number, settings: Settings | undefined): Lock {
@@ -260,13 +269,13 @@ export class Operation implements RetryPolicy {
     return new Lock(this.#redlock, this.#resources, value, [], expiration, settings);
   }
 
-  #recordFailedAttempt(replies: readonly Reply[]): void {
+  #recordFailedAttempt(replies: readonly ServerVerdict[]): void {
     const stats = this.#emitVoteErrors(replies);
     if (this.#settings.retryCount !== -1) this.#failedAttempts.push(stats);
   }
 
   /** Emits an event for each vote against. */
-  #emitVoteErrors(replies: readonly Reply[]): ExecutionStats {
+  #emitVoteErrors(replies: readonly ServerVerdict[]): ExecutionStats {
     const stats = statsOf(this.#quorum.clients, replies, this.#sortedResources.length);
     if (stats.votesAgainst.size === 0) return stats;
     for (const error of stats.votesAgainst.values()) {

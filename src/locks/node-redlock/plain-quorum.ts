@@ -22,11 +22,11 @@ import type { Safeguards } from '../redlock/quorum/quorum-context.ts';
 import { RoundRunner } from '../redlock/quorum/round-runner.ts';
 import { QuorumLocks } from '../redlock/quorum-locks.ts';
 import type { Client } from './error.ts';
-import { parseValue } from './lock.ts';
+import { parseLockValue } from './lock.ts';
 import type { FullSettings } from './settings.ts';
 import { ShardCheck } from './shard-check.ts';
 
-const PREFIX = 'tidelock:';
+const BOOKKEEPING_KEY_PREFIX = 'tidelock:';
 const MAX_CLOCK_RATE_BOUND = 0.25;
 
 /** Overrides with which the lock-safety lab matches the grace period to its short TTLs. */
@@ -59,7 +59,7 @@ export class PlainQuorum {
     this.locks = new QuorumLocks(
       withDatabaseVotes(instances, databases),
       {
-        prefix: PREFIX,
+        prefix: BOOKKEEPING_KEY_PREFIX,
         // redlock asks all servers at once, and old clients would split the votes with a quorum that is asked first.
         spareAfterMs: 0,
         clockRateBound: Math.min(Math.max(driftFactor / 2, 0), MAX_CLOCK_RATE_BOUND),
@@ -120,7 +120,12 @@ export class PlainQuorum {
   /** Extends a lock that this process hasn't acquired, and that it therefore never reclaims. */
   extendRebuilt(resources: readonly string[], value: string, ttlMs: number): Promise<RoundRunner> {
     const claim = this.#claimOf(resources, value);
-    return RoundRunner.confirm(this.locks.context, claim, lockKeyOnlyExtendRequest(claim, ttlMs), ttlMs);
+    return RoundRunner.runConfirmation(
+      this.locks.context,
+      claim,
+      lockKeyOnlyExtendRequest(claim, ttlMs),
+      ttlMs,
+    );
   }
 
   /**
@@ -130,7 +135,7 @@ export class PlainQuorum {
   releaseRebuilt(resources: readonly string[], stored: string): Promise<Release> {
     const { context } = this.locks;
     const { ttlMs, world } = context.settings;
-    const { value, token } = parseValue(stored);
+    const { value, token } = parseLockValue(stored);
     const claim = this.#claimOf(resources, value);
     const request =
       token === undefined ? lockKeyOnlyExtendRequest(claim, 0) : releaseRequest(claim, 'waiters', ttlMs, 1);
@@ -149,20 +154,20 @@ export class PlainQuorum {
 
   #keysOf(resource: string): ResourceKeys {
     const key = this.#keyPrefix + resource;
-    let keys = keysOf(PREFIX, key);
+    let keys = keysOf(BOOKKEEPING_KEY_PREFIX, key);
     if (key === '' || key.includes('{') || key.includes('}')) {
       // A name with stray braces can't be its own hash tag, so use a number from the same slot.
       const slots = this.#slotRecords();
       const slot = slots.slotOf(resource);
       if (slots.slotOf(keys.tokenCounter) !== slot)
-        keys = keysOf(`${PREFIX}slot:`, `{${slots.tagOf(slot)}}${key}`);
+        keys = keysOf(`${BOOKKEEPING_KEY_PREFIX}slot:`, `{${slots.tagOf(slot)}}${key}`);
     }
     const { tokenCounter, queue, tombstonePrefix } = keys;
     return { resource, lock: resource, tokenCounter, queue, tombstonePrefix, channel: queue };
   }
 
   #slotRecords(): SlotRecordKeys {
-    this.#cachedSlotRecords ??= new SlotRecordKeys(PREFIX, this.#keyPrefix);
+    this.#cachedSlotRecords ??= new SlotRecordKeys(BOOKKEEPING_KEY_PREFIX, this.#keyPrefix);
     return this.#cachedSlotRecords;
   }
 }

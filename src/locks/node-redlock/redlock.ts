@@ -18,7 +18,13 @@ export interface Scripts {
 
 type UsingCallback<T> = (signal: RedlockAbortSignal, context: RedlockUsingContext) => Promise<T>;
 
-const SCRIPT_NAMES = ['acquireScript', 'extendScript', 'releaseScript', 'lockScript', 'unlockScript'];
+const CUSTOM_SCRIPT_OPTION_NAMES = [
+  'acquireScript',
+  'extendScript',
+  'releaseScript',
+  'lockScript',
+  'unlockScript',
+];
 /** `using` requires this much time between acquiring a lock and its first extension. */
 const MIN_TIME_BEFORE_EXTENSION_MS = 100;
 /** The key of the unfinished releases. A private member would keep a fake from having the type of the class. */
@@ -62,7 +68,7 @@ export class Redlock extends EventEmitter {
     if (this.clients.size === 0)
       throw new Error('Redlock must be instantiated with at least one redis client.');
     const given: Record<string, unknown> = { ...settings, ...scripts };
-    const script = SCRIPT_NAMES.find((name) => given[name] !== undefined);
+    const script = CUSTOM_SCRIPT_OPTION_NAMES.find((name) => given[name] !== undefined);
     if (script !== undefined)
       throw new TypeError(
         `${script} isn't supported: fencing tokens and restart detection need tidelock's own scripts`,
@@ -170,7 +176,7 @@ export class Redlock extends EventEmitter {
       await context.lock.release();
     } catch (error) {
       // The work was done under the lock, and an error would make the caller repeat it.
-      if (!(Object(error).cause instanceof errors.UnconfirmedRelease)) throw error;
+      if (!(Object(error).cause instanceof errors.UnconfirmedReleaseError)) throw error;
     }
     return result;
   }

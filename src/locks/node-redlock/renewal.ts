@@ -16,13 +16,13 @@ export interface RedlockUsingContext {
   extensions: number;
 }
 
-const MIN_DELAY_MS = 5;
+const MIN_EXTENSION_DELAY_MS = 5;
 
 export class Renewal {
   readonly #context: RedlockUsingContext;
   readonly #world: World;
-  readonly #duration: number;
-  readonly #thresholdMs: number;
+  readonly #durationMs: number;
+  readonly #extensionThresholdMs: number;
   readonly #controller: AbortController;
   readonly #removeEndListener: (() => void) | undefined;
   #timer: Timer | undefined;
@@ -32,13 +32,13 @@ export class Renewal {
     const held = context.lock[ACQUIRED_STATE_KEY]?.heldLock;
     this.#context = context;
     this.#world = world;
-    this.#duration = duration;
-    this.#thresholdMs = thresholdMs;
+    this.#durationMs = duration;
+    this.#extensionThresholdMs = thresholdMs;
     // Reading `isHeld` checks the deadline, which ends the lock if it has passed.
     this.#controller = createLossController(undefined, () => held?.isHeld);
     this.#removeEndListener = held?.onEnd(() => this.#abort(createAlreadyExpiredError(held.lossError)));
     if (held?.isHeld === false) this.#abort(createAlreadyExpiredError(held.lossError));
-    else this.#schedule();
+    else this.#scheduleExtension();
   }
 
   get signal(): RedlockAbortSignal {
@@ -51,21 +51,21 @@ export class Renewal {
     this.#removeEndListener?.();
   }
 
-  #schedule(): void {
+  #scheduleExtension(): void {
     if (this.#isStopped) return;
-    const delayMs = Math.max(this.#remainingMs() - this.#thresholdMs, MIN_DELAY_MS);
+    const delayMs = Math.max(this.#remainingMs() - this.#extensionThresholdMs, MIN_EXTENSION_DELAY_MS);
     this.#timer = this.#world.setTimer(() => void this.#extend(), delayMs, { keepsAlive: true });
   }
 
   /** Calls the public `extend`, which a subclass may have replaced. */
   async #extend(): Promise<void> {
     try {
-      this.#context.lock = await this.#context.lock.extend(this.#duration);
+      this.#context.lock = await this.#context.lock.extend(this.#durationMs);
       this.#context.extensions++;
     } catch (error) {
       if (this.#remainingMs() <= 0) this.#abort(toError(error));
     }
-    this.#schedule();
+    this.#scheduleExtension();
   }
 
   #abort(error: Error): void {

@@ -34,7 +34,7 @@ export class ShardCheck {
   /** A server with hash slots only runs a script if all its keys are on one node. */
   isNeeded(name: string): boolean {
     if (this.#verifiedNames.size > MAX_VERIFIED_NAMES || this.#verifiedNames.has(name)) return false;
-    return !this.#context.batchers.every(({ hasSlots }) => hasSlots);
+    return !this.#context.batchers.every(({ isSharded }) => isSharded);
   }
 
   /**
@@ -57,7 +57,7 @@ export class ShardCheck {
     }));
     const { ttlMs } = held.winningRound.lease;
     const rounds = await Promise.all(
-      requests.map((request) => RoundRunner.confirm(this.#context, claim, request, ttlMs)),
+      requests.map((request) => RoundRunner.runConfirmation(this.#context, claim, request, ttlMs)),
     );
     if (isLast) this.#isProbing = false;
     const verdicts = rounds.find(({ isWon }) => !isWon)?.verdicts;

@@ -29,12 +29,12 @@ const MAX_SPLIT_VOTE_RETRIES = 3;
 /**
  * The maximum random delay added when waiting for a lock to expire, so that waiting clients don't all retry at once.
  */
-const JITTER_MS = 10;
+const EXPIRY_WAIT_JITTER_MS = 10;
 /**
  * The default `waitMs` is extended to outlast a restarted server's grace period, but only if that period has at most
  * this much time left.
  */
-const MAX_GRACE_MS = 30_000;
+const MAX_GRACE_WAIT_MS = 30_000;
 
 /** The services that all acquisitions of one quorum share. */
 export interface SharedServices extends WaiterServices {
@@ -48,7 +48,7 @@ export interface SharedServices extends WaiterServices {
 
 export interface AcquisitionParams {
   readonly resources: readonly string[];
-  readonly terms: ResolvedLockOptions;
+  readonly options: ResolvedLockOptions;
   readonly lockKind: LockKind;
   /** See `LockRequest.isCampaign`. */
   readonly isCampaign: boolean;
@@ -60,7 +60,7 @@ export interface AcquisitionParams {
 }
 
 /** A lock that has been granted. */
-export interface Acquired {
+export interface AcquisitionResult {
   readonly winningRound: RoundRunner;
   readonly turn: Turn;
   readonly attempts: number;
@@ -83,16 +83,16 @@ export class Acquisition {
   #splitVoteCount = 0;
 
   constructor(services: SharedServices, given: AcquisitionParams) {
-    const { terms, lockKind, fastPathAttempt } = given;
+    const { options, lockKind, fastPathAttempt } = given;
     this.#services = services;
     this.#params = given;
-    this.#options = terms;
+    this.#options = options;
     this.#startMs = fastPathAttempt?.lost.lease.since.monotonicMs ?? this.#nowMs();
-    this.#cancellation = services.context.cancellations.forSignal(terms.signal);
+    this.#cancellation = services.context.cancellations.forSignal(options.signal);
     this.#waiter = new Waiter(services, {
-      ttlMs: terms.ttlMs,
+      ttlMs: options.ttlMs,
       channels: lockKind.channels,
-      queued: lockKind.queued,
+      queueKeys: lockKind.queued,
     });
   }
 
@@ -101,7 +101,7 @@ export class Acquisition {
    * succeeds, that caller usually has to wait until the lock is released (see `LockKind.keepsTurnWhileHeld`).
    * @throws LockUnavailable if `waitMs` runs out, or the signal's reason if it aborts
    */
-  async run(): Promise<Acquired> {
+  async run(): Promise<AcquisitionResult> {
     const { lockKind, fastPathAttempt } = this.#params;
     let turn =
       fastPathAttempt?.turn ??
@@ -230,10 +230,10 @@ export class Acquisition {
       context.settings,
       awaitsSlowReplies ? undefined : this.#remainingWaitMs(),
     );
-    const { claim, request, undo } = ask;
+    const { claim, request, undoRequest: undo } = ask;
     const { queueEntry } = this.#waiter;
     const instancesToAsk =
-      ask.asked ??
+      ask.instancesToAsk ??
       (queueEntry === undefined ? context.instanceSelector.selectFor(claim.resources[0]?.lock ?? '') : []);
     const cancellation = this.#cancellation;
     const terms = {
@@ -255,7 +255,7 @@ export class Acquisition {
 
   #onRoundDecided(runner: RoundRunner): RoundRunner {
     this.#lastRound = runner;
-    runner.report(this.#params.resources, ++this.attempts);
+    runner.reportRound(this.#params.resources, ++this.attempts);
     return runner;
   }
 
@@ -264,7 +264,7 @@ export class Acquisition {
     this.#unavailableReason = round.hasExceededBudget && !has('held') ? 'too-late' : 'refused';
     this.#splitVoteCount = has('granted') && (has('held') || has('lost')) ? this.#splitVoteCount + 1 : 0;
     const graceMs = graceLeftMs(verdicts, this.#services.context.quorum);
-    if (graceMs > 0 && graceMs <= MAX_GRACE_MS) this.#services.graceEndsAtMs = this.#nowMs() + graceMs;
+    if (graceMs > 0 && graceMs <= MAX_GRACE_WAIT_MS) this.#services.graceEndsAtMs = this.#nowMs() + graceMs;
   }
 
   /** Whether the caller is first in a fair lock's queue. */
@@ -299,7 +299,7 @@ export class Acquisition {
     const delayMs =
       knownMs === undefined
         ? this.#backoffMs()
-        : Math.min(...knownMs, maxRetryDelayMs) + settings.world.random() * JITTER_MS;
+        : Math.min(...knownMs, maxRetryDelayMs) + settings.world.random() * EXPIRY_WAIT_JITTER_MS;
     await this.#sleep(
       Math.min(delayMs, this.#remainingWaitMs()),
       !isSplit || this.#waiter.queueEntry !== undefined,
@@ -331,7 +331,9 @@ export class Acquisition {
   #remainingWaitMs(): number {
     const { waitMs, waitsOutGrace } = this.#options;
     const graceMs = waitsOutGrace ? this.#services.graceEndsAtMs - this.#startMs : 0;
-    return this.#startMs + Math.min(Math.max(graceMs, 0), MAX_GRACE_MS + waitMs) + waitMs - this.#nowMs();
+    return (
+      this.#startMs + Math.min(Math.max(graceMs, 0), MAX_GRACE_WAIT_MS + waitMs) + waitMs - this.#nowMs()
+    );
   }
 
   #nowMs(): number {

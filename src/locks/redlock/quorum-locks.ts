@@ -3,7 +3,12 @@
  * docs/locks/lock-internals.md lists in reading order.
  */
 import type { Instance } from '../../client/instance.ts';
-import { type Acquired, Acquisition, type AcquisitionParams, type SharedServices } from './acquisition.ts';
+import {
+  Acquisition,
+  type AcquisitionParams,
+  type AcquisitionResult,
+  type SharedServices,
+} from './acquisition.ts';
 import type { KeyLayout, ResourceKeys } from './core/key.ts';
 import type { Quorum } from './core/quorum.ts';
 import { acquireRequest, type Claim, releaseRequest } from './core/request.ts';
@@ -28,7 +33,7 @@ import { inboxChannelOf, parseHandOver } from './wait/queue-entry.ts';
 import { ReleaseFeed } from './wait/release-feed.ts';
 import { sleep, wakerOf } from './wait/sleep.ts';
 
-const VALUE_BYTES = 12;
+const CLIENT_ID_BYTES = 12;
 /** How long `close` waits for running callbacks by default. */
 const CLOSE_TIMEOUT_MS = 10_000;
 
@@ -65,7 +70,7 @@ export class QuorumLocks {
       params.turn.leave();
     },
   };
-  #reentrant: ReentrantLocks | undefined;
+  #reentrantLocks: ReentrantLocks | undefined;
   #closing: Promise<void> | undefined;
   /** Resolves when the locks without a callback that `close` waits for have ended. */
   #nonCallbackLocksEnded: Promise<unknown> | undefined;
@@ -85,7 +90,7 @@ export class QuorumLocks {
       },
       onGracePeriod: (record, leftMs) => this.#services.recovery.rejoinAfter(record, leftMs),
     });
-    const clientId = context.settings.world.randomName(VALUE_BYTES);
+    const clientId = context.settings.world.randomName(CLIENT_ID_BYTES);
     this.context = context;
     this.#services = {
       context,
@@ -211,7 +216,7 @@ export class QuorumLocks {
     const round = this.#createFirstRound(request);
     round.start(() => {
       if (round.isWon) {
-        round.report(request.resources, 1);
+        round.reportRound(request.resources, 1);
         const channels = [(request.keys[0] as ResourceKeys).channel];
         resolve(
           this.#createHeldLock(
@@ -271,10 +276,10 @@ export class QuorumLocks {
     lockKind: LockKind,
     fastPathAttempt?: AcquisitionParams['fastPathAttempt'],
   ): Promise<Lock> {
-    const { resources, options: terms, isCampaign = false } = request;
+    const { resources, options, isCampaign = false } = request;
     const acquisition = new Acquisition(this.#services, {
       resources,
-      terms,
+      options,
       lockKind,
       fastPathAttempt,
       isCampaign,
@@ -311,7 +316,7 @@ export class QuorumLocks {
    */
   #createHeldLock(
     { resources, options }: LockRequest,
-    acquired: Acquired,
+    acquired: AcquisitionResult,
     channels: readonly string[],
   ): Lock | Promise<never> {
     const { winningRound, turn, attempts, waitedMs, wasUncontended } = acquired;
@@ -341,7 +346,7 @@ export class QuorumLocks {
    */
   #reenter({ resources, options }: LockRequest): Promise<Lock> | undefined {
     const { reentrant, permits, isShared, ttlMs, minValidityMs, signal } = options;
-    const held = reentrant ? this.#reentrant?.find({ resources, permits, isShared }) : undefined;
+    const held = reentrant ? this.#reentrantLocks?.find({ resources, permits, isShared }) : undefined;
     if (held === undefined) return undefined;
     const lock = new Lock(held, { isNested: true });
     if (!held.hasLessTimeThanNewLock(ttlMs)) return Promise.resolve(lock);
@@ -353,8 +358,8 @@ export class QuorumLocks {
     const { world } = this.context.settings;
     const { held, resources } = lock;
     if (options.reentrant === true && !lock.isNested) {
-      this.#reentrant ??= new ReentrantLocks();
-      this.#reentrant.add(held, {
+      this.#reentrantLocks ??= new ReentrantLocks();
+      this.#reentrantLocks.add(held, {
         resources,
         permits: options.permits ?? 0,
         isShared: options.shared ?? false,
@@ -405,7 +410,7 @@ export class QuorumLocks {
       this.#nonCallbackLocksEnded = Promise.all(
         others.map((each) => new Promise<void>((end) => each.onEnd(end))),
       );
-      for (const each of held) each.abortSignal('is about to be released: close() was called');
+      for (const each of held) each.askHolderToStop('is about to be released: close() was called');
       const done = Promise.all([...running.map(({ finished }) => finished), this.#nonCallbackLocksEnded]);
       await sleep(settings.world, timeoutMs, undefined, wakerOf(done));
       // The last of them may still be on its way to the servers.

@@ -11,18 +11,18 @@ export type LockCallback<T> = (lock: Lock) => Promise<T> | T;
 
 /** A lock is renewed when this fraction of its remaining time has passed, which leaves time for several retries. */
 const EXTEND_AFTER_FRACTION = 0.5;
-const MIN_DELAY_MS = 5;
+const MIN_RENEWAL_DELAY_MS = 5;
 /** When its lock is lost, a callback has this long to stop by itself, so that its own error can be reported. */
-const LOSS_GRACE_MS = 1_000;
+const LOCK_LOSS_GRACE_MS = 1_000;
 /** How many levels of `error.cause` are followed to find the end of the chain. */
-const MAX_CAUSES = 16;
+const MAX_CAUSE_DEPTH = 16;
 
 /** Renews a lock until it is lost or the returned function is called. */
 export function startRenewal(held: HeldLock, world: World): () => void {
   let stopping: AbortController | undefined;
   let timer: Timer | undefined;
   const schedule = () => {
-    const delayMs = Math.max(held.remainingMs * EXTEND_AFTER_FRACTION, MIN_DELAY_MS);
+    const delayMs = Math.max(held.remainingMs * EXTEND_AFTER_FRACTION, MIN_RENEWAL_DELAY_MS);
     if (held.isHeld && held.mayExtend) timer = world.setTimer(() => void extend(), delayMs);
   };
   const extend = async () => {
@@ -63,7 +63,7 @@ export async function runWhileHeld<T>(
       reject(held.lossError);
     };
     forgetEnd = held.onEnd(() => {
-      if (!held.isTransferred) timer = world.setTimer(giveUp, LOSS_GRACE_MS, { keepsAlive: true });
+      if (!held.isTransferred) timer = world.setTimer(giveUp, LOCK_LOSS_GRACE_MS, { keepsAlive: true });
     });
   });
   const running = callback(lock);
@@ -92,7 +92,7 @@ export function withLockScope<T>(callback: LockCallback<T>): (lock: Lock) => Pro
  */
 function addCause(error: unknown, loss: unknown): void {
   let last = error;
-  for (let depth = 0; depth < MAX_CAUSES && isError(last); depth++) {
+  for (let depth = 0; depth < MAX_CAUSE_DEPTH && isError(last); depth++) {
     if (last === loss) return;
     if (last.cause !== undefined) {
       last = last.cause;

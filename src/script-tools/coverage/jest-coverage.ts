@@ -7,13 +7,13 @@ import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { type CoverageMap, RunnerCoverage } from './runner-coverage.ts';
 
-type Contexts = Iterable<{ readonly config: { readonly coveragePathIgnorePatterns: readonly string[] } }>;
+type JestContexts = Iterable<{ readonly config: { readonly coveragePathIgnorePatterns: readonly string[] } }>;
 
 interface CoverageReporter {
   readonly _globalConfig: { readonly rootDir: string; readonly collectCoverageFrom?: readonly string[] };
   log(message: string): void;
   onRunStart(...given: readonly unknown[]): unknown;
-  onRunComplete(contexts: Contexts, ...given: readonly unknown[]): unknown;
+  onRunComplete(contexts: JestContexts, ...given: readonly unknown[]): unknown;
   _getCoverageResult(): Promise<{ readonly map: CoverageMap; readonly reportContext: ReportContext }>;
 }
 

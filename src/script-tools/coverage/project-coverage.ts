@@ -4,7 +4,7 @@ import { createEmptyCoverage } from '../../embedded/scripting/coverage/empty-cov
 import type { ScriptCoverage } from '../../embedded/scripting/coverage/script-coverage.ts';
 import type { LineMap } from '../../embedded/scripting/include/locate-source.ts';
 import { placeholderCode } from '../lint/syntax/placeholder.ts';
-import { assemble } from '../project/embedded/assembled-script.ts';
+import { assembleScript } from '../project/embedded/assembled-script.ts';
 import type { EmbeddedScript } from '../project/embedded/embedded-script.ts';
 import type { Fragment } from '../project/embedded/text.ts';
 import type { LuaFile, Project } from '../project/project.ts';
@@ -86,7 +86,7 @@ export function fromEmbeddedScript({
   fragments,
 }: EmbeddedScript): UnexecutedScript {
   const lineMapsByFile = new Map<string, Map<number, number>>();
-  const { text, fragmentAt, positionOf } = assemble(fragments, placeholderCode);
+  const { text, fragmentAt, positionOf } = assembleScript(fragments, placeholderCode);
   const isSure = (piece: Fragment): boolean => piece.kind === 'known' && piece.isGuess !== true;
   let start = 0;
   text.split('\n').forEach((code, i) => {

@@ -5,7 +5,7 @@ import { join, relative, resolve } from 'node:path';
 import { retryWhileBusy } from '../../base/busy-file.ts';
 import type { COVERAGE_DIRECTORY_ENV } from '../../embedded/engine/option/coverage-option.ts';
 import type { ScriptCoverage } from '../../embedded/scripting/coverage/script-coverage.ts';
-import { includedFiles } from '../../embedded/scripting/include/expand.ts';
+import { listIncludedFiles } from '../../embedded/scripting/include/expand.ts';
 import { isGenerated } from '../project/embedded/read-source-files.ts';
 import { findFiles } from '../project/file/find-files.ts';
 import { findReferencedLuaFiles } from '../project/file/lua-imports.ts';
@@ -32,7 +32,7 @@ export interface RunnerSettings {
   readonly warn: Warn;
 }
 
-const DIRECTORY_VARIABLE: typeof COVERAGE_DIRECTORY_ENV = 'TIDELOCK_COVERAGE';
+const DIRECTORY_ENV_NAME: typeof COVERAGE_DIRECTORY_ENV = 'TIDELOCK_COVERAGE';
 /** Builds often copy the scripts, and a copy would be reported beside its original. */
 const BUILD_OUTPUT_GLOB = '**/{coverage,dist,build,out}/**';
 
@@ -46,10 +46,10 @@ export class RunnerCoverage {
   /** Makes every engine in the processes that inherit `environment` write its coverage to a temporary directory. */
   constructor(environment: Record<string, string | undefined>) {
     // Under `tidelock coverage`, share its directory.
-    const given = environment[DIRECTORY_VARIABLE] ?? '';
+    const given = environment[DIRECTORY_ENV_NAME] ?? '';
     const directory = given === '' ? mkdtempSync(join(tmpdir(), 'tidelock-')) : given;
     this.#ownsDirectory = given === '';
-    this.#directory = environment[DIRECTORY_VARIABLE] = directory;
+    this.#directory = environment[DIRECTORY_ENV_NAME] = directory;
     if (this.#ownsDirectory)
       process.once('exit', () => retryWhileBusy(() => rmSync(directory, { recursive: true, force: true })));
   }
@@ -84,7 +84,8 @@ export class RunnerCoverage {
     for (const text of new Set(runs.map(({ source }) => source)))
       for (const { path } of project.findSourceFiles(text)) used.add(path);
     // Iterating a Set also visits the entries that are added during the loop.
-    for (const name of used) for (const part of includedFiles(name, sources.get(name) ?? '')) used.add(part);
+    for (const name of used)
+      for (const part of listIncludedFiles(name, sources.get(name) ?? '')) used.add(part);
     const { files } = coverageOfFiles(
       runs,
       {

@@ -48,14 +48,14 @@ function addLuaCoverage({ config, logger }: Vitest, environment: Record<string, 
 /** Earlier versions of Vitest would leave the Lua out without a word, because they never call our hooks. */
 function warnIfTooOld(root: string, isEnabled = false): void {
   if (!isEnabled && !process.argv.some((word) => word.startsWith('--coverage'))) return;
-  const version = findVersion(root);
+  const version = findVitestVersion(root);
   if (/^(?:[012]|3\.[01])\./.test(version))
     process.emitWarning(
       `tidelock needs Vitest 3.2 or later to add Lua to its coverage, but this is ${version}. Upgrade, or use \`tidelock coverage\`.`,
     );
 }
 
-function findVersion(root: string): string {
+function findVitestVersion(root: string): string {
   try {
     return createRequire(resolve(root, 'package.json'))('vitest/package.json').version;
   } catch {

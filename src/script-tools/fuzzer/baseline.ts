@@ -18,7 +18,7 @@ export function keyRoleOf(key: ByteString, call: ReplayableCall, { commands }: R
 }
 
 /** A bulk call may touch thousands of keys. The first ones stand for the rest. */
-const MAX_KEYS = 100;
+const MAX_SAMPLED_KEYS = 100;
 
 export class Baseline {
   /** For each script, whether every recorded call left the key in a role with a TTL. */
@@ -37,7 +37,7 @@ export class Baseline {
   addRun(script: string, call: ReplayableCall, run: Run, scratch: ScratchEngine): void {
     const roles = this.#hasTtlByScriptAndRole.get(script) ?? new Map<string, boolean>();
     this.#hasTtlByScriptAndRole.set(script, roles);
-    for (const key of [...scratch.touchedKeys].slice(0, MAX_KEYS)) {
+    for (const key of [...scratch.touchedKeys].slice(0, MAX_SAMPLED_KEYS)) {
       const ttl = scratch.send('PTTL', key);
       if (ttl === -2) continue;
       const role = keyRoleOf(key, call, run);
@@ -47,7 +47,7 @@ export class Baseline {
     }
     for (const { isWrite, name, argv } of run.commands)
       if (isWrite && name.startsWith('h')) for (const arg of argv.slice(2)) this.#writtenHashFields.add(arg);
-    for (const key of [...writtenKeys(run).keys()].slice(0, MAX_KEYS))
+    for (const key of [...writtenKeys(run).keys()].slice(0, MAX_SAMPLED_KEYS))
       if (!call.data.some(({ name }) => name === key)) this.addCreatedKey(key, scratch);
   }
 

@@ -7,7 +7,7 @@ import {
   COMMANDS_BY_COLLECTION_TYPE,
   DAY_MS,
   elementsIn,
-  timeUnitOf,
+  timestampUnitMsOf,
   typeOfKey,
 } from './change.ts';
 import type { ExecutedCommand, Run, ScratchEngine } from './scratch-engine.ts';
@@ -16,15 +16,15 @@ import type { ExecutedCommand, Run, ScratchEngine } from './scratch-engine.ts';
 export type Candidate = readonly [site: string, change: Change];
 
 /** Above the 7,999 values that `unpack` can return. */
-export const LARGE_SIZE = 10_000;
-const REPEAT_COUNT = 100;
+export const LARGE_COLLECTION_SIZE = 10_000;
+const CALL_REPEAT_COUNT = 100;
 /** A call may have thousands of keys, fields or arguments. The first few stand for the rest. */
-const MAX_KEYS = 20;
-const MAX_FIELDS = 12;
-const MAX_ARGS = 16;
+const MAX_CANDIDATE_KEYS = 20;
+const MAX_CANDIDATE_FIELDS = 12;
+const MAX_CANDIDATE_ARGS = 16;
 
 /** The last of these has 16 digits. A double holds it exactly, but `tostring` and `cjson` only print 14. */
-const EDGE_CASE_NUMBERS = ['0', '-1', String(LARGE_SIZE), '1000000000000001'];
+const EDGE_CASE_NUMBERS = ['0', '-1', String(LARGE_COLLECTION_SIZE), '1000000000000001'];
 const EDGE_CASE_STRINGS = ['', fromText('é😀')];
 
 /** Commands whose reply grows with a collection, although it is a number. */
@@ -40,7 +40,7 @@ export function* stateChanges(
   norms: Baseline,
 ): Iterable<Candidate> {
   const touched = new Set(run.commands.flatMap(({ keys }) => keys));
-  const present = call.data.filter(({ name }) => touched.has(name)).slice(0, MAX_KEYS);
+  const present = call.data.filter(({ name }) => touched.has(name)).slice(0, MAX_CANDIDATE_KEYS);
   for (const { name: key, expiresAtMs } of present) {
     const role = keyRoleOf(key, call, run);
     const type = typeOfKey(scratch, key);
@@ -53,7 +53,7 @@ export function* stateChanges(
     yield [`missing ${role}`, { kind: 'missing-key', key }];
     const reads = run.commands.filter(({ keys }) => keys[0] === key);
     const fields = type === 'hash' ? fieldsOf(key, scratch) : [];
-    for (const [field, line] of [...fieldsRead(reads, fields)].slice(0, MAX_FIELDS))
+    for (const [field, line] of [...fieldsRead(reads, fields)].slice(0, MAX_CANDIDATE_FIELDS))
       if (type === 'zset' || norms.mayLackField(field, fields, call.source))
         yield [`missing ${line} ${field}`, { kind: 'missing-field', key, field }];
     const whole = reads.find(
@@ -64,14 +64,15 @@ export function* stateChanges(
       type in COMMANDS_BY_COLLECTION_TYPE || (type === 'stream' && scratch.send('XLEN', key) !== 0);
     // A hash with fields that the script names is a record, which doesn't grow.
     if (whole !== undefined && canGrow && !fields.some((field) => appearsInSource(field, call.source)))
-      yield [`large ${role} ${whole.line}`, { kind: 'large', key, size: LARGE_SIZE }];
+      yield [`large ${role} ${whole.line}`, { kind: 'large', key, size: LARGE_COLLECTION_SIZE }];
   }
   const readsClock =
     run.commands.some(({ name }) => name === 'time') ||
-    call.args.some((argument) => timeUnitOf(argument, call.nowMs) !== undefined);
+    call.args.some((argument) => timestampUnitMsOf(argument, call.nowMs) !== undefined);
   if (readsClock) for (const ms of [1500, DAY_MS, -5000]) yield [`clock ${ms}`, { kind: 'clock', ms }];
   if (run.commands.some(({ isWrite }) => isWrite))
-    for (const times of [1, REPEAT_COUNT]) yield [`repeated ${times}`, { kind: 'repeated', times }];
+    for (const repeatCount of [1, CALL_REPEAT_COUNT])
+      yield [`repeated ${repeatCount}`, { kind: 'repeated', repeatCount }];
 }
 
 /** Returns the hash fields and sorted set members that a script has read, each with the line that did so. */
@@ -100,9 +101,9 @@ export function isPlainText(argument: string): boolean {
 }
 
 export function* argumentChanges({ args, nowMs }: ReplayableCall): Iterable<Candidate> {
-  for (const [index, argument] of args.slice(0, MAX_ARGS).entries()) {
+  for (const [index, argument] of args.slice(0, MAX_CANDIDATE_ARGS).entries()) {
     // The present time is never 0 or huge. Under fake timers, it may be any date in milliseconds.
-    if (timeUnitOf(argument, nowMs) !== undefined || /^1\d{12}$/.test(argument)) continue;
+    if (timestampUnitMsOf(argument, nowMs) !== undefined || /^1\d{12}$/.test(argument)) continue;
     const values = isNumeric(argument)
       ? [...EDGE_CASE_NUMBERS, `${Math.trunc(Number(argument))}.5`]
       : isPlainText(argument)

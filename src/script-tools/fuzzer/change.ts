@@ -13,8 +13,8 @@ export type Change =
   | { readonly kind: 'expiring' | 'expired'; readonly key: ByteString; readonly ms: number }
   | { readonly kind: 'clock'; readonly ms: number }
   | { readonly kind: 'large'; readonly key: ByteString; readonly size: number }
-  /** The call has already run `times` times. */
-  | { readonly kind: 'repeated'; readonly times: number }
+  /** The call has already run `repeatCount` times. */
+  | { readonly kind: 'repeated'; readonly repeatCount: number }
   | { readonly kind: 'argument'; readonly index: number; readonly value: ByteString };
 
 export const DAY_MS = 86_400_000;
@@ -51,7 +51,9 @@ export function describeChange(
     case 'large':
       return `${quote(change.key)} has ${change.size.toLocaleString('en')} members`;
     case 'repeated':
-      return change.times === 1 ? 'the call is repeated' : `the call is repeated ${change.times} times`;
+      return change.repeatCount === 1
+        ? 'the call is repeated'
+        : `the call is repeated ${change.repeatCount} times`;
     case 'argument': {
       const { index, value } = change;
       const name = /^(?:arg\d*)?$/.test(argNames[index] ?? '') ? '' : ` (${argNames[index]})`;
@@ -79,7 +81,7 @@ export function applyChange(
       growCollection(scratch, change.key, change.size);
       break;
     case 'repeated':
-      for (let i = 0; i < change.times; i++)
+      for (let i = 0; i < change.repeatCount; i++)
         if (scratch.run(call, stepLimit(change, call)).outcome.kind === 'stopped') break;
       break;
     case 'argument':
@@ -92,7 +94,7 @@ export function applyChange(
 const TIME_UNITS_MS = [1000, 1, 0.001];
 
 /** Returns the unit of an argument that is a Unix time near the call, such as `Date.now()`. */
-export function timeUnitOf(argument: ByteString, nowMs: number): number | undefined {
+export function timestampUnitMsOf(argument: ByteString, nowMs: number): number | undefined {
   if (!/^\d{10,}(?:\.\d+)?$/.test(argument)) return undefined;
   return TIME_UNITS_MS.find((unitMs) => Math.abs(Number(argument) * unitMs - nowMs) < DAY_MS);
 }
@@ -100,7 +102,7 @@ export function timeUnitOf(argument: ByteString, nowMs: number): number | undefi
 /** Moves the server's clock, and with it the times that the client passes. */
 function advanceTime(call: ReplayableCall, ms: number): ReplayableCall {
   const args = call.args.map((argument) => {
-    const unitMs = timeUnitOf(argument, call.nowMs);
+    const unitMs = timestampUnitMsOf(argument, call.nowMs);
     return unitMs === undefined ? argument : bytes(String(Number(argument) + Math.round(ms / unitMs)));
   });
   return { ...call, args, nowMs: call.nowMs + ms };
@@ -154,7 +156,7 @@ export const COMMANDS_BY_COLLECTION_TYPE: Readonly<Record<string, CollectionComm
 
 /** Added to the number in a member's copy, so that copies don't collide with small IDs. */
 const COPIED_MEMBER_ID_OFFSET = 100_000;
-const BATCH_SIZE = 1000;
+const GROWTH_BATCH_SIZE = 1000;
 
 /** Fills a collection with copies of its first member. Each copy has its own number, so that JSON stays valid. */
 function growCollection(scratch: ScratchEngine, key: ByteString, size: number): void {
@@ -175,9 +177,9 @@ function growCollection(scratch: ScratchEngine, key: ByteString, size: number): 
     type === 'zset' ? String((scratch.send('ZSCORE', key, member) as { value: number }).value) : value;
   const [, head = `${member}:`, tail = ''] =
     /^(.*?)\d+(\D*)$/s.exec(member.length > 1000 ? '' : member) ?? [];
-  for (let i = scratch.send(countCommand, key) as number; i < size; i += BATCH_SIZE) {
+  for (let i = scratch.send(countCommand, key) as number; i < size; i += GROWTH_BATCH_SIZE) {
     const copies = Array.from(
-      { length: Math.min(BATCH_SIZE, size - i) },
+      { length: Math.min(GROWTH_BATCH_SIZE, size - i) },
       (_, j) => `${head}${COPIED_MEMBER_ID_OFFSET + i + j}${tail}`,
     );
     scratch.send(addCommand, key, ...copies.flatMap((copy) => entryArgs(copy, second)));

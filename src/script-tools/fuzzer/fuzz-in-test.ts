@@ -11,7 +11,7 @@ import { Linters } from '../project/check/config-file.ts';
 import { bigintsToNumbers, type ScriptClient } from '../typed-script/call.ts';
 import { type FilePart, locateLine } from '../typed-script/error-location.ts';
 import { isNumeric, isPlainText } from './candidates.ts';
-import { type Change, DAY_MS, timeUnitOf } from './change.ts';
+import { type Change, DAY_MS, timestampUnitMsOf } from './change.ts';
 import { type FuzzFinding, formatFinding } from './finding.ts';
 import { Fuzzer, type FuzzerOptions, type Seed } from './fuzzer.ts';
 import { isIgnored, toFinding } from './locate.ts';
@@ -136,7 +136,7 @@ function searchRandomly(
   const changes = fast.oneof(
     fast.integer({ min: 1, max: DAY_MS }).map((ms): Change => ({ kind: 'clock', ms })),
     ...args.flatMap((arg, index) => {
-      if (!isPlainText(arg) || timeUnitOf(arg, nowMs) !== undefined) return [];
+      if (!isPlainText(arg) || timestampUnitMsOf(arg, nowMs) !== undefined) return [];
       const values = isNumeric(arg)
         ? numbers.map((n) => bytes(String(n)))
         : fast.string({ unit: 'grapheme' }).map(fromText);

@@ -126,7 +126,7 @@ export class Fuzzer {
       for (const [site, change] of candidates) {
         const rank = counts.get(site) ?? 0;
         counts.set(site, rank + 1);
-        const isSlow = change.kind === 'large' || (change.kind === 'repeated' && change.times > 1);
+        const isSlow = change.kind === 'large' || (change.kind === 'repeated' && change.repeatCount > 1);
         if (rank < (isSlow ? TRIALS_PER_SLOW_CHANGE : TRIALS_PER_CHANGE))
           ranked.push([rank, { seed, change }]);
       }
@@ -142,7 +142,7 @@ export class Fuzzer {
     return this.seeds.flatMap(({ script, call: first }) => {
       if (done.has(script)) return [];
       const scratch = this.#scratchFor(first);
-      const change = { kind: 'repeated', times: 1 } as const;
+      const change = { kind: 'repeated', repeatCount: 1 } as const;
       applyChange(scratch, first, change);
       const call = { ...first, data: scratch.copyAllKeys() };
       const run = scratch.run(call, stepLimit(change, call));
@@ -287,7 +287,8 @@ function shrinkChange(change: Change, fails: (change: Change) => boolean): Chang
   };
   if (change.kind === 'large')
     return bisect(change.size / 1000, (thousands) => ({ ...change, size: thousands * 1000 }));
-  if (change.kind === 'repeated') return bisect(change.times, (times) => ({ ...change, times }));
+  if (change.kind === 'repeated')
+    return bisect(change.repeatCount, (repeatCount) => ({ ...change, repeatCount }));
   if (change.kind !== 'clock') return change;
   return bisect(Math.abs(change.ms), (ms) => ({ ...change, ms: ms * Math.sign(change.ms) }));
 }

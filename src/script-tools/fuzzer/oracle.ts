@@ -35,7 +35,7 @@ export function findFaults(
   if (outcome.kind === 'refused') return [];
   if (outcome.kind === 'stopped') return [{ rule: 'endless-loop', line, message: "the script doesn't end" }];
   if (outcome.kind === 'failed')
-    return [{ rule: 'runtime-error', line, message: describeFailure(run, outcome.error.value) }];
+    return [{ rule: 'runtime-error', line, message: describeRuntimeError(run, outcome.error.value) }];
   const faults: Fault[] = [];
   for (const [key, line] of [...writtenKeys(run)].slice(0, MAX_CHECKED_KEYS))
     if (scratch.send('PTTL', key) === -1 && mustExpire(key))
@@ -51,11 +51,11 @@ export function findFaults(
       });
   }
   if (outcome.kind === 'returned' && !(run.reply instanceof ErrorReply))
-    faults.push(...checkReply(outcome.value, numbers).map((fault) => ({ ...fault, line })));
+    faults.push(...findReplyFaults(outcome.value, numbers).map((fault) => ({ ...fault, line })));
   return faults;
 }
 
-function describeFailure({ commands }: Run, value: LuaValue): string {
+function describeRuntimeError({ commands }: Run, value: LuaValue): string {
   const text = String(value instanceof LuaTable ? value.get('err') : value);
   const message = toText(bytes(text)).replace(/^user_\w+:\d+: /, '');
   const last = commands.at(-1);
@@ -111,7 +111,7 @@ function stringsIn(reply: Reply): readonly string[] {
   return elementsIn(reply)?.flatMap(stringsIn) ?? [];
 }
 
-function checkReply(returned: LuaValue, numbers: BadNumberFinder): readonly Omit<Fault, 'line'>[] {
+function findReplyFaults(returned: LuaValue, numbers: BadNumberFinder): readonly Omit<Fault, 'line'>[] {
   const faults: Omit<Fault, 'line'>[] = [];
   // Iterating a Set also visits the entries that are added during the loop, and a table that contains itself only once.
   const values = new Set([returned]);
@@ -139,7 +139,7 @@ function describeBadNumber(value: LuaValue, numbers: BadNumberFinder): string | 
 }
 
 function hasElementsAfter(table: LuaTable, length: number): boolean {
-  for (let at = table.advance(0); at >= 0; at = table.advance(at)) {
+  for (let at = table.advanceCursor(0); at >= 0; at = table.advanceCursor(at)) {
     const key = table.keyAt(at);
     if (typeof key === 'number' && key > length) return true;
   }

@@ -14,7 +14,7 @@ export function quote(arg: ByteString | string): string {
   );
 }
 
-const UNITS = [
+const DURATION_UNITS = [
   ['d', 86_400_000],
   ['h', 3_600_000],
   ['min', 60_000],
@@ -22,6 +22,6 @@ const UNITS = [
 ] as const;
 
 export function formatDuration(ms: number): string {
-  const [name, unitMs] = UNITS.find(([, each]) => ms >= each) ?? ['ms', 1];
+  const [name, unitMs] = DURATION_UNITS.find(([, each]) => ms >= each) ?? ['ms', 1];
   return `${Number((ms / unitMs).toFixed(1))} ${name}`;
 }

@@ -239,7 +239,7 @@ class Linter {
     const moved = comments.map((remark) => ({ ...remark, start: remark.start + offset }));
     const directives = readDirectives(moved, places);
     for (const { at, name } of directives.unknownRules) report('syntax', at, describeUnknownRule(name));
-    const { chunk, parseErrorAt = lexicalErrorAt } = parse(() => parseChunk(tokens));
+    const { chunk, parseErrorAt = lexicalErrorAt } = tryParse(() => parseChunk(tokens));
     const { vm } = this.#setup.sandboxes;
     const compiles = checkSyntax(
       body,
@@ -261,9 +261,9 @@ class Linter {
       if (this.#isLibrary && !hasErrors)
         checkLibrary(this.#source, { places, acceptsKeyLocking: isUpstash }, report);
     }
-    const found = this.#applySettings([...this.#diagnostics.values()], directives);
+    const found = this.#applyRuleSettings([...this.#diagnostics.values()], directives);
     const { revise } = this.#context;
-    return groupByCause(revise === undefined ? found : this.#applySettings(revise(found), directives));
+    return groupByCause(revise === undefined ? found : this.#applyRuleSettings(revise(found), directives));
   }
 
   /** Returns a function that records diagnostics. The positions passed to that function are relative to `offset`. */
@@ -333,14 +333,14 @@ class Linter {
     for (const usage of analyzer.argumentUsages) checkUnusedPosition(usage, report);
     checkUnusedLocal(chunk, report);
     const isRuleEnabled = (rule: RuleName): boolean => this.#setup.severities.get(rule) !== 'off';
-    checkTree(chunk.block, report, { isRuleEnabled, calls: this.#context.calls ?? [] });
+    checkTree(chunk.block, report, { isRuleEnabled, callSites: this.#context.calls ?? [] });
   }
 
   /**
    * Drops the diagnostics that are turned off or suppressed by an `ignore` comment, gives the rest their configured
    * severity, and sorts them by position.
    */
-  #applySettings(found: readonly Diagnostic[], { isIgnored }: Directives): readonly Diagnostic[] {
+  #applyRuleSettings(found: readonly Diagnostic[], { isIgnored }: Directives): readonly Diagnostic[] {
     return found
       .flatMap((each) => {
         const severity = this.#setup.severities.get(each.rule) ?? 'off';
@@ -366,7 +366,7 @@ function groupByCause(found: readonly Diagnostic[]): readonly Diagnostic[] {
   });
 }
 
-function parse(read: () => Chunk): { readonly chunk?: Chunk; readonly parseErrorAt?: number } {
+function tryParse(read: () => Chunk): { readonly chunk?: Chunk; readonly parseErrorAt?: number } {
   try {
     return { chunk: read() };
   } catch (error) {

@@ -44,11 +44,11 @@ export interface Command {
   /** The step during which the command was called. Each executed line is one step. */
   readonly step: number;
   readonly line: number;
-  readonly words: string;
+  readonly commandText: string;
   readonly reply: string;
   readonly isWrite: boolean;
   /** The command as it would be replicated, if that differs: for example, `SREM` for `SPOP`. */
-  readonly effect?: string;
+  readonly replicatedAs?: string;
 }
 
 export type Change = 'new' | 'gone' | 'changed';
@@ -59,7 +59,7 @@ export interface ValueRow {
   readonly name: string;
   readonly text: string;
   /** The value before the script ran, if it has changed. */
-  readonly before?: string;
+  readonly previousText?: string;
   readonly change?: Change;
 }
 
@@ -116,8 +116,8 @@ export interface Run {
 }
 
 /** The profiler's result: each line's share of the run time, from 0 to 1. */
-export interface Timing {
-  readonly runs: number;
+export interface ProfileResult {
+  readonly runCount: number;
   readonly lines: readonly { readonly line: number; readonly share: number }[];
 }
 
@@ -145,7 +145,7 @@ export interface Completions {
 export interface HoverInfo {
   readonly start: number;
   readonly end: number;
-  readonly code: string;
+  readonly signature: string;
   readonly text: string;
 }
 
@@ -154,7 +154,7 @@ export interface HelpRequest {
   /** `usage` asks for the syntax of the command being typed in the console. `script` is then the console's line. */
   readonly topic: 'completion' | 'explanation' | 'usage';
   readonly script: string;
-  readonly at: number;
+  readonly offset: number;
 }
 
 /** Messages to the worker. `id` increases with each run, so that answers about an older run can be ignored. */
@@ -190,5 +190,5 @@ export type FromWorker =
   | { readonly kind: 'begun'; readonly id: number }
   | { readonly kind: 'ran'; readonly id: number; readonly run: Run; readonly stepState: StepState }
   | { readonly kind: 'step-state'; readonly id: number; readonly stepState: StepState }
-  | { readonly kind: 'timed'; readonly id: number; readonly timing: Timing | undefined }
+  | { readonly kind: 'timed'; readonly id: number; readonly timing: ProfileResult | undefined }
   | { readonly kind: 'checked'; readonly id: number; readonly findings: readonly PageDiagnostic[] };

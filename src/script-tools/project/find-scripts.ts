@@ -3,7 +3,12 @@ import { access, constants, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { isDynamicPattern } from 'tinyglobby';
 import { describeSystemError } from '../../base/system-error.ts';
-import { EXCLUDED_GLOBS, findFiles, JAVASCRIPT_FILES, OTHER_LANGUAGE_FILES } from './file/find-files.ts';
+import {
+  DEFAULT_EXCLUDED_GLOBS,
+  findFiles,
+  JAVASCRIPT_FILES,
+  OTHER_LANGUAGE_FILES,
+} from './file/find-files.ts';
 
 export interface FoundFile {
   readonly path: string;
@@ -49,7 +54,7 @@ async function expandPathArgument(word: string, selection: FileSelection): Promi
     await access(word, constants.R_OK).catch((error: unknown) => {
       throw new Error(`cannot read ${word}: ${describeSystemError(error)}`);
     });
-    return selection === 'all' ? scriptFilesBelow(word) : filesBelow(word, ['**/*.lua']);
+    return selection === 'all' ? findScriptFilesUnder(word) : findFilesUnder(word, ['**/*.lua']);
   }
   const path = withForwardSlashes(word);
   if (found !== undefined) return [path];
@@ -58,20 +63,20 @@ async function expandPathArgument(word: string, selection: FileSelection): Promi
   // skipped.
   const parts = path.split('/');
   const named = parts.findIndex((part) => isDynamicPattern(part));
-  return filesBelow(parts.slice(0, named).join('/') || (named === 0 ? '.' : '/'), [
+  return findFilesUnder(parts.slice(0, named).join('/') || (named === 0 ? '.' : '/'), [
     parts.slice(named).join('/'),
   ]);
 }
 
 /** Returns the Lua files in a directory, and its source files other than tests and build output. */
-export function scriptFilesBelow(directory: string): readonly string[] {
+export function findScriptFilesUnder(directory: string): readonly string[] {
   return [
-    ...filesBelow(directory, ['**/*.lua']),
-    ...filesBelow(directory, [JAVASCRIPT_FILES, OTHER_LANGUAGE_FILES], EXCLUDED_GLOBS),
+    ...findFilesUnder(directory, ['**/*.lua']),
+    ...findFilesUnder(directory, [JAVASCRIPT_FILES, OTHER_LANGUAGE_FILES], DEFAULT_EXCLUDED_GLOBS),
   ];
 }
 
-function filesBelow(
+function findFilesUnder(
   directory: string,
   patterns: readonly string[],
   exclude: readonly string[] = [],

@@ -16,7 +16,7 @@ import { readFileSync, statSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { LINE_BREAK, toText } from '../../base/bytes.ts';
 import { describeSystemError } from '../../base/system-error.ts';
-import { includedFiles } from '../../embedded/scripting/include/expand.ts';
+import { listIncludedFiles } from '../../embedded/scripting/include/expand.ts';
 import type { ExpandedScript } from '../../embedded/scripting/include/expanded-script.ts';
 import {
   coversAllCode,
@@ -73,18 +73,18 @@ export function createProjectReader(options: ProjectFileOptions): () => Project 
   let last: { readonly state: string; readonly project: Project } | undefined;
   return () => {
     const paths = findFiles(options.include, options);
-    const state = paths.map((path) => readFileStamp(resolve(options.root, path))).join();
-    if (last?.state !== state) last = { state, project: readFiles(paths, options.root) };
+    const state = paths.map((path) => readFileFingerprint(resolve(options.root, path))).join();
+    if (last?.state !== state) last = { state, project: readProjectFiles(paths, options.root) };
     return last.project;
   };
 }
 
-function readFileStamp(file: string): string {
+function readFileFingerprint(file: string): string {
   const { mtimeMs, size } = statSync(file, { throwIfNoEntry: false }) ?? {};
   return `${file}:${mtimeMs}:${size}`;
 }
 
-function readFiles(paths: readonly string[], root: string): Project {
+function readProjectFiles(paths: readonly string[], root: string): Project {
   const files = new Map<string, string>();
   for (const path of paths) {
     try {
@@ -112,7 +112,9 @@ export class Project {
     const ofKind = (isWanted: (path: string) => boolean) => [...files].filter(([path]) => isWanted(path));
     this.luaFiles = ofKind((path) => !isSourceFile(path)).map(([path, source]) => ({ path, source }));
     this.#linesByFile = new Map(this.luaFiles.map(({ path, source }) => [path, indexLines(source)]));
-    this.#includes = new Map(this.luaFiles.map(({ path, source }) => [path, includedFiles(path, source)]));
+    this.#includes = new Map(
+      this.luaFiles.map(({ path, source }) => [path, listIncludedFiles(path, source)]),
+    );
     this.#sources = new Map(ofKind(isSourceFile));
     this.#sourceModules = new SourceModules(root);
     this.scripts = readEmbeddedScripts(this.#sources, this.#sourceModules);
@@ -135,7 +137,7 @@ export class Project {
     // short to recognise on its own, or from a string in the application that interpolates the Lua files.
     const rest = this.#matchWithIncludes(lines) ?? matchEmbeddedScripts(text, this.#scriptPatterns);
     const all = [...inLua, ...rest.filter(({ path }) => !inLua.some((file) => file.path === path))];
-    return all.length > 0 ? all : matchEmbeddedScripts(text, this.#fallbackPatterns(text));
+    return all.length > 0 ? all : matchEmbeddedScripts(text, this.#buildFallbackPatterns(text));
   }
 
   /** Returns the embedded scripts that match a script received by the server. */
@@ -172,7 +174,7 @@ export class Project {
    * The last resort for locating a script: builds patterns for every string, even those that don't look like Lua, in
    * the source files that contain part of the script's text.
    */
-  #fallbackPatterns(text: string): readonly ScriptPattern[] {
+  #buildFallbackPatterns(text: string): readonly ScriptPattern[] {
     const longest = text.split(/[\n\r\\'"`]/).sort((a, b) => b.length - a.length)[0] ?? '';
     return [...this.#sources].flatMap(([path, source]) => {
       if (isGenerated(source) || !source.includes(longest.trim())) return [];

@@ -18,13 +18,13 @@ export interface EsbuildPlugin {
   setup(build: unknown): void;
 }
 
-type DefineCacheKey = (generate: (module: { readonly id: string }) => false | undefined) => void;
+type DefineCacheKeyGenerator = (generate: (module: { readonly id: string }) => false | undefined) => void;
 
 interface VitestContext {
   readonly vitest: { readonly config: { readonly changed?: unknown; readonly related?: unknown } };
   /** This is its name since Vitest 5. */
-  readonly defineCacheKeyGenerator?: DefineCacheKey;
-  readonly experimental_defineCacheKeyGenerator?: DefineCacheKey;
+  readonly defineCacheKeyGenerator?: DefineCacheKeyGenerator;
+  readonly experimental_defineCacheKeyGenerator?: DefineCacheKeyGenerator;
 }
 
 /** Returns the Lua file that a module ID refers to, without a query, or undefined for any other module. */

@@ -4,7 +4,7 @@ import { fromText, toText } from '../../base/bytes.ts';
 import { describeSystemError } from '../../base/system-error.ts';
 import {
   type ExpandedScript,
-  type Origin,
+  type LineOrigin,
   originOf,
 } from '../../embedded/scripting/include/expanded-script.ts';
 import { parseScriptSelector } from '../../embedded/scripting/script-selector.ts';
@@ -14,23 +14,23 @@ import { makeSandboxes, type Sandboxes } from '../lint/sandbox/globals.ts';
 import { type LibraryFunction, readLibrary } from '../typed-script/signature/library.ts';
 import { readSignature, type Signature } from '../typed-script/signature/signature.ts';
 
-interface CompiledText {
+interface CompiledLuaBase {
   /** The path from the project's root, or `path:NAME` for a script in a string. */
   readonly file: string;
   /** The text that the server receives. */
   readonly text: string;
   /** The source file and line of each line of `text`. */
-  readonly origins: readonly Origin[];
+  readonly origins: readonly LineOrigin[];
 }
 
-export interface CompiledScript extends CompiledText {
+export interface CompiledScript extends CompiledLuaBase {
   readonly kind: 'script';
   /** The name of the script's file or constant, without an extension or a key count. */
   readonly baseName: string;
   readonly signature: Signature;
 }
 
-export interface CompiledLibrary extends CompiledText {
+export interface CompiledLibrary extends CompiledLuaBase {
   readonly kind: 'library';
   readonly functions: readonly LibraryFunction[];
 }
@@ -52,17 +52,17 @@ export class ScriptCompiler {
     const shown = this.#displayPath(file);
     let compiled: CompiledLua | undefined;
     try {
-      compiled = this.#analyse(shown, script);
+      compiled = this.#compileIfValid(shown, script);
     } catch (error) {
       throw new Error(`${shown}: ${describeSystemError(error)}`, { cause: error });
     }
-    if (compiled === undefined) throw this.#syntaxError(script);
+    if (compiled === undefined) throw this.#createSyntaxError(script);
     if (fromText(toText(script.text)) !== script.text)
       throw new Error(`${shown} is not valid UTF-8: convert the file to UTF-8`);
     return compiled;
   }
 
-  #analyse(file: string, script: ExpandedScript): CompiledLua | undefined {
+  #compileIfValid(file: string, script: ExpandedScript): CompiledLua | undefined {
     const sandboxes = (this.#sandboxes ??= makeSandboxes());
     const origins = script.origins.map((origin) => ({
       file: this.#displayPath(origin.file),
@@ -87,7 +87,7 @@ export class ScriptCompiler {
     return signature && { kind: 'script', file, origins, text, baseName, signature };
   }
 
-  #syntaxError(script: ExpandedScript): Error {
+  #createSyntaxError(script: ExpandedScript): Error {
     const fault = createScriptLinter({})(script.text).find(({ rule }) => rule === 'syntax');
     const { file, line } = originOf(script, fault?.line ?? 1);
     return new Error(`${this.#displayPath(file)}:${line}: ${fault?.message ?? 'this is not valid Lua'}`);

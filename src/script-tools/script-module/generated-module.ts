@@ -15,12 +15,12 @@ import { readTokens, type Token } from '../project/embedded/token.ts';
 import { readPreferringEditor, readSourceOrEmpty } from '../project/file/read-text.ts';
 import { readHeaderDigest } from './generate-module.ts';
 
-type Field = readonly [name: string, value: string];
+type DefinitionField = readonly [name: string, value: string];
 
-const COMPARED_FIELDS: ReadonlySet<string> = new Set(['name', 'keys', 'source']);
+const COMPARED_DEFINITION_FIELDS: ReadonlySet<string> = new Set(['name', 'keys', 'source']);
 
 /** Returns the fields of the module's definitions that decide what the server receives, in source order. */
-function parseModuleFields(module: string): readonly Field[] {
+function parseModuleFields(module: string): readonly DefinitionField[] {
   const file = new SourceFile('', module);
   const textOf = (token: Token | undefined): string | undefined => {
     if (token?.kind !== 'string') return token?.text;
@@ -35,7 +35,7 @@ function parseModuleFields(module: string): readonly Field[] {
     if (textOf(colon) !== ':' || (value?.kind !== 'string' && value?.kind !== 'number')) return [];
     const name = textOf(token) ?? '';
     // Something that was appended to the literal, as in `…` + ' x', makes the field differ.
-    return COMPARED_FIELDS.has(name)
+    return COMPARED_DEFINITION_FIELDS.has(name)
       ? [[name, `${textOf(value)}${/^[,}]$/.test(textOf(next) ?? '') ? '' : '…'}`] as const]
       : [];
   });

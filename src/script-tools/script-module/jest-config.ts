@@ -54,7 +54,7 @@ export function addLuaImports(
     ...config,
     transform: {
       ...(usesBabel ? JEST_DEFAULTS.transform : config.transform),
-      '\\.lua$': [transformer, { options, self: transformer }],
+      '\\.lua$': [transformer, { options, transformerPath: transformer }],
     },
     // Jest only watches files with these extensions.
     moduleFileExtensions: [...inherited.moduleFileExtensions, 'lua'],

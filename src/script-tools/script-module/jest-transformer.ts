@@ -2,7 +2,7 @@
 import { createHash } from 'node:crypto';
 import { statSync } from 'node:fs';
 import { dirname, relative } from 'node:path';
-import { includedFiles } from '../../embedded/scripting/include/expand.ts';
+import { listIncludedFiles } from '../../embedded/scripting/include/expand.ts';
 import { LuaImporter, readImportedScript } from './lua-import.ts';
 import type { LuaImportOptions } from './lua-options.ts';
 
@@ -14,10 +14,10 @@ interface TransformOptions {
 /** What `withTidelock` passes: the user's options, and the path of this file. */
 interface TransformerConfig {
   readonly options: LuaImportOptions;
-  readonly self: string;
+  readonly transformerPath: string;
 }
 
-function createTransformer({ options, self }: TransformerConfig) {
+function createTransformer({ options, transformerPath }: TransformerConfig) {
   let importer: LuaImporter | undefined;
   const modules = new Map<string, string>();
   return {
@@ -32,7 +32,7 @@ function createTransformer({ options, self }: TransformerConfig) {
         code = wrapWithStalenessCheck(
           code,
           times,
-          `jest.requireActual(${JSON.stringify(self)}).compile(${JSON.stringify([path, rootDir, options]).slice(1, -1)})`,
+          `jest.requireActual(${JSON.stringify(transformerPath)}).compile(${JSON.stringify([path, rootDir, options]).slice(1, -1)})`,
         );
       modules.set(path, code);
       return createHash('sha1').update(`${instrument} ${path} ${code}`).digest('hex');
@@ -63,7 +63,7 @@ function extract(
 ): Set<string> {
   if (!path.endsWith('.lua')) return new Set(extractDefault(code));
   return new Set(
-    includedFiles(path, code).map((file) => `./${relative(dirname(path), file).replaceAll('\\', '/')}`),
+    listIncludedFiles(path, code).map((file) => `./${relative(dirname(path), file).replaceAll('\\', '/')}`),
   );
 }
 

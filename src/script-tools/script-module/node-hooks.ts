@@ -11,7 +11,7 @@ type LoadHook = (
 ) => unknown;
 
 /** The parts of `node:module` that depend on Node's version. */
-interface Hooks {
+interface NodeModuleHooksApi {
   register?(url: URL): void;
   registerHooks?(hooks: { readonly load: LoadHook }): void;
 }
@@ -63,7 +63,7 @@ export function registerLuaHooks(): void {
     value: (module: { _compile(code: string, path: string): void }, path: string) =>
       module._compile(compile(path, 'commonjs'), path),
   });
-  const hooks: Hooks = nodeModule;
+  const hooks: NodeModuleHooksApi = nodeModule;
   if (hooks.registerHooks !== undefined && hasReliableSynchronousHooks())
     hooks.registerHooks({ load: createLoadHook(compile) });
   else if (hooks.register !== undefined)

@@ -29,7 +29,7 @@ const STANDALONE_TYPES: readonly (readonly [name: string, parameters: readonly s
   ['ClientFunction', ['Args', 'Reply'], `{ ${CALL_SIGNATURES}; readonly library: ClientLibrary }`],
 ];
 
-const ARGS_CONSTRAINT = 'readonly unknown[]';
+const ARGS_TYPE_CONSTRAINT = 'readonly unknown[]';
 
 /** @param kind the module's `ModuleKind` */
 export function generateStandalonePrelude(kind: 'types' | 'module' | 'commonjs'): string {
@@ -38,12 +38,12 @@ export function generateStandalonePrelude(kind: 'types' | 'module' | 'commonjs')
   const types = STANDALONE_TYPES.map(([name, parameters, type]) => {
     if (kind !== 'types') {
       const templates = parameters.map(
-        (each) => `@template ${each === 'Args' ? `{${ARGS_CONSTRAINT}} ` : ''}${each}`,
+        (each) => `@template ${each === 'Args' ? `{${ARGS_TYPE_CONSTRAINT}} ` : ''}${each}`,
       );
       return `/**\n${[...templates, `@typedef {${type}} ${name}`].map((line) => ` * ${line}\n`).join('')} */`;
     }
     const list = parameters
-      .map((each) => (each === 'Args' ? `Args extends ${ARGS_CONSTRAINT}` : each))
+      .map((each) => (each === 'Args' ? `Args extends ${ARGS_TYPE_CONSTRAINT}` : each))
       .join(', ');
     return `export type ${name}${list === '' ? '' : `<${list}>`} = ${type};`;
   });

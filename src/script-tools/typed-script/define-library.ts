@@ -189,7 +189,9 @@ async function deleteOtherVersions(send: CommandSender, name: string): Promise<r
     'LIBRARYNAME',
     `${stem}__*`,
   ])) as readonly LibraryListEntry[];
-  const others = listed.map(nameOf).filter((other) => other !== name && stripVersionSuffix(other) === stem);
+  const others = listed
+    .map(libraryNameOf)
+    .filter((other) => other !== name && stripVersionSuffix(other) === stem);
   for (const other of others)
     await send(['FUNCTION', 'DELETE', other]).catch((error: unknown) => {
       if (!hasMessage(error, 'ERR Library not found')) throw error;
@@ -203,7 +205,7 @@ type LibraryListEntry =
   | ReadonlyMap<string, unknown>
   | { readonly library_name: unknown };
 
-function nameOf(listed: LibraryListEntry): string {
+function libraryNameOf(listed: LibraryListEntry): string {
   if ('library_name' in listed) return String(listed.library_name);
   return String('get' in listed ? listed.get('library_name') : listed[1]);
 }

@@ -17,7 +17,7 @@ export type Caller = 'redis-client' | 'trusted' | 'unknown';
  * frame without having found a client's connection code means that Node or the library called application code, so the
  * application opened the socket.
  */
-const CALLER_FILE_PATTERN = /^node:|\/built\/|\/dist\/lib\//;
+const STACK_SEARCH_STOP_PATTERN = /^node:|\/built\/|\/dist\/lib\//;
 /** The number of stack frames to inspect. It leaves room for spies and instrumentation that wrap `net.connect`. */
 const MAX_FRAMES = 12;
 
@@ -28,7 +28,7 @@ export function identifyCaller(hook: CallableFunction): Caller {
     const file = fileOf(frame);
     const name = frame.getFunctionName() ?? '';
     if (CLIENT_LIBRARIES.some((library) => library.isConnectFrame(file, name))) return 'redis-client';
-    if (CALLER_FILE_PATTERN.test(file)) break;
+    if (STACK_SEARCH_STOP_PATTERN.test(file)) break;
   }
   const file = fileOf(frames[0]);
   const ownFile = fileOf(captureFrames(captureFrames, 1)[0]);

@@ -23,7 +23,7 @@ interface NodeModule {
   _compile(code: string, file: string, ...others: readonly unknown[]): unknown;
 }
 
-const PATCHED = Symbol.for('tidelock.patched');
+const PATCHED_MARKER_KEY = Symbol.for('tidelock.patched');
 
 function findModule<Router>(
   libraries: readonly Library<Router>[],
@@ -46,8 +46,8 @@ function findModule<Router>(
  */
 function redirectOnce(file: string, exported: () => Exports, router: AddressRouter): void {
   const redirect = findModule(CLIENT_LIBRARIES, file)?.redirect;
-  if (redirect === undefined || exported().default === undefined || PATCHED in exported()) return;
-  Object.defineProperty(exported(), PATCHED, { value: true });
+  if (redirect === undefined || exported().default === undefined || PATCHED_MARKER_KEY in exported()) return;
+  Object.defineProperty(exported(), PATCHED_MARKER_KEY, { value: true });
   redirect(exported() as { default: object }, router);
 }
 
@@ -138,7 +138,7 @@ export class LibraryHooks<Router> {
       );
       this.#seenFiles.add(file);
       if (exports !== undefined)
-        findModule(this.#libraries, file)?.hold?.(
+        findModule(this.#libraries, file)?.intercept?.(
           { exports, getSiblingExports: () => undefined },
           this.#router,
           this.#patches,
@@ -155,12 +155,12 @@ export class LibraryHooks<Router> {
     let hasHooked = false;
     for (const file of Object.keys(cache)) {
       if (this.#seenFiles.has(file)) continue;
-      const hold = findModule(this.#libraries, file)?.hold;
-      if (hold !== undefined && cache[file]?.loaded === false) continue;
+      const intercept = findModule(this.#libraries, file)?.intercept;
+      if (intercept !== undefined && cache[file]?.loaded === false) continue;
       this.#seenFiles.add(file);
-      if (hold === undefined) continue;
+      if (intercept === undefined) continue;
       const getSiblingExports = (name: string) => cache[join(dirname(file), name)]?.exports;
-      hold({ exports: cache[file]?.exports, getSiblingExports }, this.#router, this.#patches);
+      intercept({ exports: cache[file]?.exports, getSiblingExports }, this.#router, this.#patches);
       hasHooked = true;
     }
     return hasHooked;

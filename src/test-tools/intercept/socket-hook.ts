@@ -13,27 +13,27 @@ import { connectionRefusedError } from '../../embedded/network/refused-connectio
 import { type Address, type ConnectOptions, normalizeAddress, toAddress } from './base/address.ts';
 import { mainGlobal, oncePerProcess } from './base/realm.ts';
 import { findExclusiveRouter, findRegistration } from './base/registration.ts';
-import { type AddressRouter, ROUTE, type Route } from './base/router.ts';
+import { type AddressRouter, ROUTE_OPTION_KEY, type Route } from './base/router.ts';
 import { identifyCaller } from './connect-caller.ts';
 
 type Connect = (...args: unknown[]) => Socket;
-type SocketOptions = ConnectOptions & { readonly [ROUTE]?: Route };
+type SocketOptions = ConnectOptions & { readonly [ROUTE_OPTION_KEY]?: Route };
 type Chunks = readonly { readonly chunk: string | Uint8Array; readonly encoding: BufferEncoding }[];
 type WriteCallback = (error?: Error | null) => void;
 
 /** The sockets of unrecognised clients under `tidelock/register`, until their protocol is known. */
-type WatchedSockets = WeakMap<Socket, { readonly address: Address; readonly router: AddressRouter }>;
+type UnidentifiedSockets = WeakMap<Socket, { readonly address: Address; readonly router: AddressRouter }>;
 
 const REDIS_PORT = 6379;
 /** The start of a command in RESP: an array of bulk strings. Some clients write the array's header by itself. */
-const RESP_COMMAND = /^\*\d+\r\n(\$\d|$)/;
+const RESP_COMMAND_START_PATTERN = /^\*\d+\r\n(\$\d|$)/;
 const RESP_HEAD_BYTES = 16;
 /** A readiness check, which neither reads nor changes data. */
-const PING = /^\*1\r\n\$4\r\nping\r\n$/i;
+const RESP_PING_PATTERN = /^\*1\r\n\$4\r\nping\r\n$/i;
 
 export function hookSockets(): void {
   oncePerProcess('sockets', () => {
-    const watched: WatchedSockets = new WeakMap();
+    const watched: UnidentifiedSockets = new WeakMap();
     const connectPlain = net.connect as Connect;
     const connect = interceptConnect(connectPlain, connectPlain, watched);
     Object.assign(net, { connect, createConnection: connect });
@@ -43,7 +43,7 @@ export function hookSockets(): void {
   });
 }
 
-function interceptConnect(original: Connect, connectPlain: Connect, watched: WatchedSockets): Connect {
+function interceptConnect(original: Connect, connectPlain: Connect, watched: UnidentifiedSockets): Connect {
   const redirect = (options: SocketOptions, route: Route, args: readonly unknown[]): Socket => {
     const target = route(options);
     const socket =
@@ -59,14 +59,14 @@ function interceptConnect(original: Connect, connectPlain: Connect, watched: Wat
     const exclusive = findExclusiveRouter();
     exclusive?.onBeforeConnect();
     if (exclusive !== undefined) {
-      const isRedis = ROUTE in options || Number(options.port) === REDIS_PORT;
+      const isRedis = ROUTE_OPTION_KEY in options || Number(options.port) === REDIS_PORT;
       if (isRedis || identifyCaller(connect) === 'redis-client') {
         const socket = exclusive.openSocket() as Socket;
         const listener = args.at(-1);
         return typeof listener === 'function' ? socket.once('connect', () => listener.call(socket)) : socket;
       }
     }
-    if (options[ROUTE] !== undefined) return redirect(options, options[ROUTE], args);
+    if (options[ROUTE_OPTION_KEY] !== undefined) return redirect(options, options[ROUTE_OPTION_KEY], args);
     const router = findRegistration(args[0])?.router;
     if (router === undefined) return original(...args);
     const [caller, address] = [identifyCaller(connect), toAddress(options)];
@@ -94,11 +94,11 @@ function rewriteErrorAddress(error: NodeJS.ErrnoException, options: ConnectOptio
 }
 
 /** Patches the methods below `socket.write`, which spies and tracers may wrap for themselves. */
-function hookWrites(watched: WatchedSockets): void {
+function hookWrites(watched: UnidentifiedSockets): void {
   const { prototype } = net.Socket;
   const { _write: write, _writev: writeMany } = prototype;
   const isTaken = (socket: Socket, chunks: Chunks, done: WriteCallback): boolean => {
-    if (isDiverted(socket, chunks)) {
+    if (tryDivertWrite(socket, chunks)) {
       done();
       return true;
     }
@@ -115,31 +115,35 @@ function hookWrites(watched: WatchedSockets): void {
     };
 }
 
-function isDiverted(socket: Socket, chunks: Chunks): boolean {
+function tryDivertWrite(socket: Socket, chunks: Chunks): boolean {
   const router = findExclusiveRouter();
   // A server's replies and the data on a pipe may look like commands, but no client has sent them to Redis.
   if (router === undefined || Reflect.get(socket, 'server') || '_isStdio' in socket || !socket.readable)
     return false;
   return (
-    (router.hasDiverted(socket) || RESP_COMMAND.test(readHead(chunks))) &&
-    router.divert(socket, concatChunks(chunks))
+    (router.hasDiverted(socket) || RESP_COMMAND_START_PATTERN.test(readFirstBytes(chunks))) &&
+    router.divertWrite(socket, concatChunks(chunks))
   );
 }
 
 /** Returns an error if a client that can't be redirected, such as a bundled ioredis, writes to a real server. */
-function findBlockedWriteError(socket: Socket, chunks: Chunks, watched: WatchedSockets): Error | undefined {
+function findBlockedWriteError(
+  socket: Socket,
+  chunks: Chunks,
+  watched: UnidentifiedSockets,
+): Error | undefined {
   const watch = watched.get(socket);
   if (watch === undefined) return undefined;
-  const head = readHead(chunks);
-  if (PING.test(head)) return undefined;
+  const head = readFirstBytes(chunks);
+  if (RESP_PING_PATTERN.test(head)) return undefined;
   watched.delete(socket);
   const { address, router } = watch;
-  if (!RESP_COMMAND.test(head)) return undefined;
+  if (!RESP_COMMAND_START_PATTERN.test(head)) return undefined;
   const isAllowed = router.isReal(address) || router.listensAt(address) || isServedByThisProcess(address);
   return isAllowed ? undefined : new Error(describeBlockedConnection(normalizeAddress(address)));
 }
 
-function readHead(chunks: Chunks): string {
+function readFirstBytes(chunks: Chunks): string {
   const heads = chunks
     .slice(0, RESP_HEAD_BYTES)
     .map(({ chunk }) =>

@@ -20,7 +20,7 @@ import { type SpaceChanges, SUITE_ASSUMPTIONS } from './search/space.ts';
 import { type ReplayCommand, replayCommand } from './story/replay-command.ts';
 import { formatStory, tellStory } from './story/story.ts';
 import { writeTimeline } from './story/text-timeline.ts';
-import { createTestReplayCommand, REPLAY_VARIABLE, readEnvironment } from './suite/environment.ts';
+import { createTestReplayCommand, REPLAY_TOKEN_ENV_VAR, readEnvironment } from './suite/environment.ts';
 
 /** The `describe` and `it` functions of Vitest, Jest or `node:test`. */
 export interface TestRunner {
@@ -177,7 +177,7 @@ function defineSearchTests(suite: Suite, runner: TestRunner): void {
 function defineReplayTest(suite: Suite, runner: TestRunner, replay: Replay): void {
   const { adapter, options, replayCommand: command } = suite;
   if (replay.library !== adapter.name) {
-    runner.it(`is not replayed: ${REPLAY_VARIABLE} is for ${replay.library}`, async () => {});
+    runner.it(`is not replayed: ${REPLAY_TOKEN_ENV_VAR} is for ${replay.library}`, async () => {});
     return;
   }
   const body = async () => {
@@ -191,7 +191,7 @@ function defineReplayTest(suite: Suite, runner: TestRunner, replay: Replay): voi
       command,
     );
   };
-  runner.it(`upholds its guarantees in the run from ${REPLAY_VARIABLE}`, body, SHRINK_ALLOWANCE_MS);
+  runner.it(`upholds its guarantees in the run from ${REPLAY_TOKEN_ENV_VAR}`, body, SHRINK_ALLOWANCE_MS);
 }
 
 /**

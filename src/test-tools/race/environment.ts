@@ -1,6 +1,6 @@
 /** Reads what `explore` needs from its surroundings: the replay code, the test's clock and timeout, and the CI system. */
 import { relative, sep } from 'node:path';
-import { dateNow } from '../../base/event-loop.ts';
+import { realDateNow } from '../../base/event-loop.ts';
 import { isUserFrame, parseFrames } from './runtime/call-site.ts';
 
 const SCHEDULE_VARIABLE = 'TIDELOCK_ORDER';
@@ -34,7 +34,7 @@ const MAX_FAKE_CLOCK_LAG_MS = 3_600_000;
 
 /** Whether the test has chosen its time. Fake timers that merely stopped the clock at the present don't count. */
 export function isPinnedTime(testClockMs: number): boolean {
-  return Math.abs(testClockMs - dateNow()) > MAX_FAKE_CLOCK_LAG_MS;
+  return Math.abs(testClockMs - realDateNow()) > MAX_FAKE_CLOCK_LAG_MS;
 }
 
 interface RunningTest {
@@ -67,7 +67,7 @@ export function readTestTimeoutMs(): number {
     Reflect.get(globalThis, Symbol.for('TEST_TIMEOUT_SYMBOL')) ?? (state.config ?? state).testTimeout;
   // A timeout of 0 turns it off.
   const timeoutMs = (test?.timeout ?? shared ?? DEFAULT_TEST_TIMEOUT_MS) || Number.POSITIVE_INFINITY;
-  const leftMs = timeoutMs - (dateNow() - (test?.startedAt ?? test?.result?.startTime ?? dateNow()));
+  const leftMs = timeoutMs - (realDateNow() - (test?.startedAt ?? test?.result?.startTime ?? realDateNow()));
   // A test's start includes its hooks and earlier attempts, which have their own timeouts.
   return Math.min(timeoutMs, Math.max(timeoutMs / 2, leftMs));
 }

@@ -15,7 +15,7 @@ import {
 import { ModuleLoader } from './load/module-loader.ts';
 import { checkExploreOptions, type ExploreOptions } from './option.ts';
 import { findSearchCaveats, type SearchCaveats } from './report/coverage.ts';
-import { describeRun, RaceFound } from './report/race-found.ts';
+import { formatRaceHeadline, RaceFound } from './report/race-found.ts';
 import { buildTable, type Table } from './report/row.ts';
 import { drawSchedule } from './report/schedule-svg.ts';
 import { formatTable } from './report/table-text.ts';
@@ -26,7 +26,7 @@ import { MAX_MOVES } from './schedule/execution.ts';
 import { formatReplayCode, parseReplayCode } from './schedule/replay-code.ts';
 import { Sandbox } from './schedule/sandbox.ts';
 import { Budget } from './search/budget.ts';
-import { type Coverage, Explorer } from './search/explorer.ts';
+import { Explorer, type SearchCoverage } from './search/explorer.ts';
 import { ScheduleMismatch } from './search/replay.ts';
 import { omitsCallers, type Problem, type Run, Runner } from './search/runner.ts';
 import { addStartTime, findRoundStartTime, runReplayCode } from './search/start-time.ts';
@@ -108,17 +108,17 @@ export async function explore(options: ExploreOptions): Promise<Exploration> {
   return runExclusively(() => exploreInSandbox(options, stack));
 }
 
-const QUEUE_KEY = Symbol.for('tidelock.race');
-const globalState = globalThis as { [QUEUE_KEY]?: Promise<unknown> };
+const EXPLORATION_QUEUE_KEY = Symbol.for('tidelock.race');
+const globalState = globalThis as { [EXPLORATION_QUEUE_KEY]?: Promise<unknown> };
 
 /** Queues explorations, because each one takes over the clock of the whole process. */
 function runExclusively<Result>(work: () => Promise<Result>): Promise<Result> {
-  const own = (globalState[QUEUE_KEY] ?? Promise.resolve()).then(work, work);
-  globalState[QUEUE_KEY] = own;
+  const own = (globalState[EXPLORATION_QUEUE_KEY] ?? Promise.resolve()).then(work, work);
+  globalState[EXPLORATION_QUEUE_KEY] = own;
   return own;
 }
 
-async function exploreInSandbox(options: ExploreOptions, stack: string): Promise<Exploration> {
+async function exploreInSandbox(options: ExploreOptions, exploreCallStack: string): Promise<Exploration> {
   const { load, faults = [], sharesClient = false, seconds, schedules } = options;
   const budget = new Budget({ seconds, schedules, timeoutMs: readTestTimeoutMs() });
   const given = options.schedule ?? options.order;
@@ -135,7 +135,7 @@ async function exploreInSandbox(options: ExploreOptions, stack: string): Promise
     nowMs,
     restoresDatabase: options.restoreDatabase === true,
     comparesRows: options.finally === undefined && options.always === undefined,
-    directories: parseFrames(stack)
+    packageSearchDirectories: parseFrames(exploreCallStack)
       .filter(isUserFrame)
       .slice(0, 1)
       .map(({ file }) => dirname(file)),
@@ -148,7 +148,7 @@ async function exploreInSandbox(options: ExploreOptions, stack: string): Promise
     const context = {
       options,
       runner,
-      stack,
+      exploreCallStack,
       mapper,
       triedScheduleCount: 1,
       isStartTimePinned: isPinnedTime(nowMs),
@@ -160,7 +160,7 @@ async function exploreInSandbox(options: ExploreOptions, stack: string): Promise
     });
     if (run.problem === undefined) return createReplayResult(`the order ${schedule}`, context);
     const pinned = code.startMs === undefined ? '' : `@${code.startMs}`;
-    throw createRaceFound(run, pinned + formatRun(run, runner), context);
+    throw createRaceFound(run, pinned + formatRunAsReplayCode(run, runner), context);
   } finally {
     await sandbox.close();
   }
@@ -170,7 +170,7 @@ interface ReportContext {
   readonly options: ExploreOptions;
   readonly runner: Runner;
   /** The stack of the call to `explore`. */
-  readonly stack: string;
+  readonly exploreCallStack: string;
   readonly mapper: SourceMapper;
   readonly triedScheduleCount: number;
   /** Whether the test has chosen the time at which the clock starts. */
@@ -187,7 +187,7 @@ async function search(given: ReportContext): Promise<Exploration> {
   const suspect = 'moves' in result ? result : runner.toleratedRun?.run;
   // An endless schedule is slow to replay, and is endless whenever it starts.
   if (suspect !== undefined && suspect.moves.length < MAX_MOVES) {
-    const code = formatRun(suspect, runner);
+    const code = formatRunAsReplayCode(suspect, runner);
     const roundMs = await findRoundStartTime(explorer, runner, suspect, code);
     if (roundMs !== undefined) {
       const clockBoundaryNote = given.clockBoundaryNote ?? describeClockBoundaryRestart(code, roundMs, given);
@@ -195,24 +195,28 @@ async function search(given: ReportContext): Promise<Exploration> {
     }
   }
   if (!('moves' in result)) return createSearchResult(result, context);
-  throw createRaceFound(result, await addStartTime(explorer, runner, formatRun(result, runner)), context);
+  throw createRaceFound(
+    result,
+    await addStartTime(explorer, runner, formatRunAsReplayCode(result, runner)),
+    context,
+  );
 }
 
 function describeClockBoundaryRestart(
   code: string,
   roundMs: number,
-  { runner, stack }: ReportContext,
+  { runner, exploreCallStack }: ReportContext,
 ): string {
   const { startMs } = runner.sandbox.runtime;
   const [start, round] = [startMs, roundMs].map((ms) => new Date(ms).toISOString());
   return (
     `it started again at ${round}, because a schedule that starts at ${start} may fail when the clock advances ` +
     `while a caller sleeps. That is harmless if the caller only enters the next time window, as with a rate limit. ` +
-    `To see that schedule, run \`${replayCommand(`@${startMs}${code}`, stack)}\``
+    `To see that schedule, run \`${replayCommand(`@${startMs}${code}`, exploreCallStack)}\``
   );
 }
 
-function createSearchResult(coverage: Coverage, context: ReportContext): Exploration {
+function createSearchResult(coverage: SearchCoverage, context: ReportContext): Exploration {
   const { runner, clockBoundaryNote, isStartTimePinned } = context;
   let { incompleteReasons, warnings } = findSearchCaveats(runner, coverage);
   // A pinned time is part of the test. With the real clock, `isComplete` must not depend on when the test runs.
@@ -244,7 +248,7 @@ function createResult(
   }: SearchCaveats & Pick<Exploration, 'preemptions' | 'summary'>,
   context: ReportContext,
 ): Exploration {
-  const { runner, stack, mapper, triedScheduleCount: tried } = context;
+  const { runner, exploreCallStack: stack, mapper, triedScheduleCount: tried } = context;
   const isComplete = incompleteReasons.length === 0;
   // Log a warning, because test runners show it under the test's name. The return value of a passing test is easy to
   // miss.
@@ -271,7 +275,7 @@ function createResult(
   };
 }
 
-function formatRun({ moves, scope }: Run, { allCallersScope, sandbox }: Runner): string {
+function formatRunAsReplayCode({ moves, scope }: Run, { allCallersScope, sandbox }: Runner): string {
   return formatReplayCode(moves, {
     omitsOthers: omitsCallers(scope, allCallersScope),
     isEndless: moves.length >= MAX_MOVES,
@@ -288,15 +292,15 @@ function buildRunTable(run: Run, { options, mapper }: ReportContext): Table {
 }
 
 function createRaceFound(run: Run, schedule: string, context: ReportContext): RaceFound {
-  const { stack, triedScheduleCount: tried } = context;
+  const { exploreCallStack, triedScheduleCount: tried } = context;
   const problem = run.problem as Problem;
-  const title = describeRun(run);
+  const title = formatRaceHeadline(run);
   const table = buildRunTable(run, context);
   const count = `${tried} ${tried === 1 ? 'schedule' : 'schedules'} tried.`;
-  const message = `${title}\n\n${formatTable(table)}\n\n${count} To reproduce: ${replayCommand(schedule, stack)}`;
+  const message = `${title}\n\n${formatTable(table)}\n\n${count} To reproduce: ${replayCommand(schedule, exploreCallStack)}`;
   const cause = 'error' in problem ? problem.error : undefined;
   const found = new RaceFound(message, { schedule, tried, cause, draw: () => drawSchedule(title, table) });
   // Use the stack of the `explore` call, so that test runners point at the test instead of this file.
-  found.stack = stack.replace(/^.*/, () => `${found.name}: ${found.message}`);
+  found.stack = exploreCallStack.replace(/^.*/, () => `${found.name}: ${found.message}`);
   return found;
 }

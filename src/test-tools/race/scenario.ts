@@ -55,7 +55,7 @@ export function createScenario(
       ...clients.map((code) => toCaller(code, 'client')),
       ...background.map((code) => toCaller(code, 'background')),
     ],
-    firstIdenticalCallers: clients.map((code) => clients.indexOf(code)),
+    firstIdenticalCallerIndexes: clients.map((code) => clients.indexOf(code)),
     sharesMemory: options.sharesMemory ?? loader === undefined,
     needsAllInterleavings: options.sharesMemory === true,
     hasSetup: setup !== undefined,

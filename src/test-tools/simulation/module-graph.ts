@@ -40,7 +40,7 @@ interface Module {
   readonly filename: string;
   readonly id: string;
   /** For a module with top-level await, a promise that settles when it has finished evaluating. */
-  evaluation?: unknown;
+  evaluationPromise?: unknown;
 }
 
 /** The parameters of a module's function, for CommonJS and for ES modules. */
@@ -87,7 +87,7 @@ export class ModuleGraph {
   readonly #globalValues: readonly unknown[];
   readonly #modules = new Map<string, Module>();
   readonly #compiledFiles: CompiledFiles;
-  readonly #resolvedPaths: Map<string, string>;
+  readonly #resolutionCache: Map<string, string>;
   readonly #monitor: ProcessMonitor;
   readonly #provideExports: (name: string) => unknown;
   readonly #options: GraphOptions;
@@ -98,8 +98,8 @@ export class ModuleGraph {
     this.#options = options;
     this.#monitor = monitor;
     this.#provideExports = options.provideExports ?? (() => undefined);
-    this.#resolvedPaths = RESOLUTION_CACHES.get(compiledFiles) ?? new Map();
-    RESOLUTION_CACHES.set(compiledFiles, this.#resolvedPaths);
+    this.#resolutionCache = RESOLUTION_CACHES.get(compiledFiles) ?? new Map();
+    RESOLUTION_CACHES.set(compiledFiles, this.#resolutionCache);
     const isLoadedPackageFile = (path: string) => this.#isLoadedPackageFile(path);
     const { builtins, globals } = createProcessEnvironment(world, {
       network,
@@ -132,7 +132,7 @@ export class ModuleGraph {
   /** Loads a file, waits for its top-level await, and returns its exports. */
   async evaluate(file: string): Promise<{ readonly exports: unknown }> {
     const module = this.#resolveAndLoad(file, file, 'require');
-    await module.evaluation;
+    await module.evaluationPromise;
     return module;
   }
 
@@ -167,11 +167,11 @@ export class ModuleGraph {
 
   #resolve(name: string, from: string, loadMethod: LoadMethod): string {
     const label = `${loadMethod}\0${dirname(from)}\0${name}`;
-    let file = this.#resolvedPaths.get(label);
+    let file = this.#resolutionCache.get(label);
     if (file === undefined) {
       file = (this.#options.resolve ?? resolveModule)(name, from, loadMethod);
       if (!isAbsolute(file)) throw new ForbiddenModule(name, from);
-      this.#resolvedPaths.set(label, file);
+      this.#resolutionCache.set(label, file);
     }
     return file;
   }
@@ -184,16 +184,16 @@ export class ModuleGraph {
     this.#modules.set(file, module);
     if (given !== undefined) return module;
     if (file.endsWith('.json')) module.exports = JSON.parse(readFileSync(file, 'utf8'));
-    else this.#run(file, module);
+    else this.#runModule(file, module);
     return module;
   }
 
-  #run(file: string, module: Module): void {
+  #runModule(file: string, module: Module): void {
     const { outer, isEsModule } = this.#compile(file);
     const inner = outer(...this.#globalValues);
     if (isEsModule) {
       const importFrom = (name: string) => this.#import(name, file);
-      module.evaluation = inner(module.exports, importFrom, module, createImportMeta(file));
+      module.evaluationPromise = inner(module.exports, importFrom, module, createImportMeta(file));
       return;
     }
     const require = (name: string) => this.require(name, file);

@@ -73,12 +73,12 @@ export class VirtualSocket extends Duplex implements SocketEvents {
   open({ host = 'localhost', port = 0, timeout = 0 }: ConnectOptions): this {
     this.connecting = true;
     if (timeout > 0) this.setTimeout(timeout);
-    if (isIP(host) === 0) this.#context.world.defer(() => this.#lookUp(host, Number(port)));
+    if (isIP(host) === 0) this.#context.world.defer(() => this.#lookUpAndConnect(host, Number(port)));
     else this.#connectToPeer({ address: host, port: Number(port) });
     return this;
   }
 
-  #lookUp(host: string, port: number): void {
+  #lookUpAndConnect(host: string, port: number): void {
     if (this.destroyed) return;
     const address = this.#context.network.resolve(host);
     if (address === undefined) {

@@ -83,7 +83,7 @@ function wrapMulti(multi: Command): Command {
       const reply = handlerOf(multi)?.(ctx, argv) as Reply;
       const { transaction } = ctx.session;
       if (transaction !== undefined)
-        transaction.refusalOf = (command, args) =>
+        transaction.checkBeforeQueueing = (command, args) =>
           isCrossSlot(slotsOf(command, args)) ? CROSS_SLOT_ERROR : undefined;
       return reply;
     },

@@ -24,7 +24,7 @@ const CHECKSUM_BYTES = 20;
 /** Longer keys aren't cached. BullMQ's largest script has 40 kB. */
 const MAX_KEY_LENGTH = 2 ** 17;
 /** Limits the writes of one process, in case its scripts are generated and never repeat. */
-const MAX_WRITES = 100;
+const MAX_WRITES_PER_PROCESS = 100;
 /** Limits the total length of the keys whose entries also stay in memory. All of BullMQ's scripts have 400 kB. */
 const MAX_IN_MEMORY_LENGTH = 2 ** 21;
 
@@ -33,9 +33,9 @@ type Entry = readonly [build: string, key: string, compiled: unknown];
 export class DiskCache implements CompileCache {
   readonly #directory: string;
   readonly #buildId: string;
-  readonly #inMemory = new Map<string, unknown>();
-  #inMemoryLength = 0;
-  #writesLeft = MAX_WRITES;
+  readonly #memoryCache = new Map<string, unknown>();
+  #cachedKeysLength = 0;
+  #writesLeft = MAX_WRITES_PER_PROCESS;
 
   /** @param build identifies the compiler. Entries that another compiler wrote are ignored. */
   constructor(directory: string, build: string) {
@@ -45,10 +45,10 @@ export class DiskCache implements CompileCache {
 
   get<Compiled>(key: string, compile: () => Compiled): Compiled {
     if (key.length > MAX_KEY_LENGTH) return compile();
-    if (this.#inMemory.has(key)) return this.#inMemory.get(key) as Compiled;
+    if (this.#memoryCache.has(key)) return this.#memoryCache.get(key) as Compiled;
     const compiled = this.#readOrCompile(key, compile);
-    this.#inMemoryLength += key.length;
-    if (this.#inMemoryLength <= MAX_IN_MEMORY_LENGTH) this.#inMemory.set(key, compiled);
+    this.#cachedKeysLength += key.length;
+    if (this.#cachedKeysLength <= MAX_IN_MEMORY_LENGTH) this.#memoryCache.set(key, compiled);
     return compiled;
   }
 

@@ -50,7 +50,7 @@ export class LocalRouter implements AddressRouter {
    * names.
    */
   readonly #commandsByEngine = new Map<Engine, CommandsByName>();
-  #refusedPath: string | undefined;
+  #refusingSocketPath: string | undefined;
   /** Each engine's socket path, by kind of client. */
   readonly #socketPathsByKind = {
     single: new Map<Engine, string>(),
@@ -113,16 +113,16 @@ export class LocalRouter implements AddressRouter {
   pathTo(address: Address, via: readonly Address[] = [address]): string {
     return this.isReachable(via)
       ? this.#getOrOpenSocketPath(this.#registry.at(address), 'single')
-      : this.refusedPath;
+      : this.refusingSocketPath;
   }
 
   pathToCluster(addresses: readonly Address[]): string {
-    if (!this.isReachable(addresses)) return this.refusedPath;
+    if (!this.isReachable(addresses)) return this.refusingSocketPath;
     return this.#getOrOpenSocketPath(this.#registry.join(addresses), 'cluster');
   }
 
   pathToSentinel(name: string, sentinels: readonly Address[] = [{ host: name }]): string {
-    if (!this.isReachable(sentinels)) return this.refusedPath;
+    if (!this.isReachable(sentinels)) return this.refusingSocketPath;
     return this.#getOrOpenSocketPath(this.#registry.at({ host: name }), 'sentinel');
   }
 
@@ -143,8 +143,8 @@ export class LocalRouter implements AddressRouter {
     return found && { host: found.host, port: found.port };
   }
 
-  get refusedPath(): string {
-    return (this.#refusedPath ??= createSocketPath(new RealWorld().randomName(8)));
+  get refusingSocketPath(): string {
+    return (this.#refusingSocketPath ??= createSocketPath(new RealWorld().randomName(8)));
   }
 
   /** Answers a request in Upstash's REST protocol. If the server is stopped, it rejects like `fetch`. */

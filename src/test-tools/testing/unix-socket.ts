@@ -16,7 +16,7 @@ import { mainGlobal, oncePerProcess } from '../intercept/base/realm.ts';
  * The server shares a thread with its clients, so it can't accept any until they have all called `connect`, and a Unix
  * socket fails with EAGAIN once its backlog is full. The operating system lowers this number to its own limit.
  */
-const BACKLOG = 65_535;
+const LISTEN_BACKLOG = 65_535;
 
 /** A listener of a server, such as a port or a Unix socket, that can be closed and reopened at the same address. */
 export interface ReopenableListener {
@@ -41,7 +41,7 @@ export function createLocalSocketListener(
       // `createListeningServer` binds the socket synchronously, so clients can connect before its promise resolves.
       opening = createListeningServer(
         { path },
-        { accept: (socket) => acceptor.accept(socket, path), backlog: BACKLOG },
+        { accept: (socket) => acceptor.accept(socket, path), backlog: LISTEN_BACKLOG },
       );
       (await opening).unref();
     },

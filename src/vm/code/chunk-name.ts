@@ -4,8 +4,8 @@
  */
 
 /** Buffer sizes for the name: LUA_IDSIZE for runtime errors, and llex.c's MAXSRC for compile errors. */
-export const RUNTIME_NAME_SIZE = 60;
-export const COMPILE_NAME_SIZE = 80;
+export const RUNTIME_CHUNK_NAME_SIZE = 60;
+export const COMPILE_CHUNK_NAME_SIZE = 80;
 
 export function formatChunkName(name: string, size: number): string {
   const nul = name.indexOf('\0');

@@ -4,7 +4,7 @@
  */
 import { untilNul } from '../../base/error-reply.ts';
 import { stringToNumber } from '../value/number.ts';
-import { ESCAPES, LUA_53_TOKEN_OFFSET, TOKEN, TOKEN_BY_KEYWORD, tokenText } from './token.ts';
+import { ESCAPED_CHAR_BY_CODE, LUA_53_TOKEN_OFFSET, TOKEN, TOKEN_BY_KEYWORD, tokenText } from './token.ts';
 
 /** Thrown for a syntax error. `nearText` is the token to quote in the message. */
 export class LuaSyntaxError {
@@ -58,39 +58,39 @@ export class Lexer {
   number = 0;
   text = '';
   /** Offset where the last token starts. */
-  start = 0;
+  tokenStart = 0;
   readonly #source: string;
   readonly #chargeFuel: ChargeFuel;
   #offset = 0;
   /** The offset up to which fuel has already been charged. */
-  #chargedUpTo = 0;
-  #current: number;
+  #fuelChargedOffset = 0;
+  #currentChar: number;
   /** Mirrors the C lexer's token buffer, which some error messages quote. */
-  #buffer = '';
+  #tokenBuffer = '';
 
   constructor(source: string, pay: ChargeFuel) {
     this.#source = source;
     this.#chargeFuel = pay;
-    this.#current = source.length === 0 ? EOZ : source.charCodeAt(0);
+    this.#currentChar = source.length === 0 ? EOZ : source.charCodeAt(0);
   }
 
   /** Offset where the last token ends. */
-  get end(): number {
+  get tokenEndOffset(): number {
     return this.#offset;
   }
 
   /** Reads the next token and returns its type (see token.ts). */
   read(): number {
-    if (this.#offset >= this.#chargedUpTo) this.#chargeBlocks();
-    this.#buffer = '';
+    if (this.#offset >= this.#fuelChargedOffset) this.#chargeFuelForScannedBlocks();
+    this.#tokenBuffer = '';
     for (;;) {
-      const c = this.#current;
-      this.start = this.#offset;
+      const c = this.#currentChar;
+      this.tokenStart = this.#offset;
       if (c === LF || c === CR) this.#newLine();
-      else if (c === SPACE || (c >= TAB && c < CR)) this.#skip(WHITESPACE_RUN);
+      else if (c === SPACE || (c >= TAB && c < CR)) this.#skipMatching(WHITESPACE_RUN);
       else if (c === MINUS) {
         this.#next();
-        if (this.#current !== MINUS) return MINUS;
+        if (this.#currentChar !== MINUS) return MINUS;
         this.#skipComment();
       } else if (isIdentifierCharacter(c))
         return isDigit(c) ? this.#readNumeral(this.#offset) : this.#readNameOrKeyword();
@@ -99,19 +99,19 @@ export class Lexer {
   }
 
   /** Charges fuel for all blocks up to the current position. A long token may span several. */
-  #chargeBlocks(): void {
+  #chargeFuelForScannedBlocks(): void {
     const { length } = this.#source;
-    while (this.#chargedUpTo <= this.#offset && this.#chargedUpTo < length) {
-      const bytes = Math.min(CHARGE_BLOCK_BYTES, length - this.#chargedUpTo);
+    while (this.#fuelChargedOffset <= this.#offset && this.#fuelChargedOffset < length) {
+      const bytes = Math.min(CHARGE_BLOCK_BYTES, length - this.#fuelChargedOffset);
       this.#chargeFuel(bytes);
-      this.#chargedUpTo += bytes;
+      this.#fuelChargedOffset += bytes;
     }
   }
 
   /** The token's text for the "near" part of an error message. */
   nearText(token: number): string {
     const isQuoted = token === TOKEN.NAME || token === TOKEN.STRING || token === TOKEN.NUMBER;
-    return isQuoted ? this.#buffer : tokenText(token);
+    return isQuoted ? this.#tokenBuffer : tokenText(token);
   }
 
   #throwSyntaxError(message: string, token: number): never {
@@ -120,61 +120,62 @@ export class Lexer {
 
   #next(): void {
     this.#offset++;
-    this.#current = this.#offset < this.#source.length ? this.#source.charCodeAt(this.#offset) : EOZ;
+    this.#currentChar = this.#offset < this.#source.length ? this.#source.charCodeAt(this.#offset) : EOZ;
   }
 
-  #skip(run: RegExp): void {
+  #skipMatching(run: RegExp): void {
     const source = this.#source;
     run.lastIndex = this.#offset;
     run.test(source);
     const at = run.lastIndex;
     this.#offset = at;
-    this.#current = at < source.length ? source.charCodeAt(at) : EOZ;
+    this.#currentChar = at < source.length ? source.charCodeAt(at) : EOZ;
   }
 
-  #saveRun(run: RegExp): void {
+  #saveMatching(run: RegExp): void {
     const start = this.#offset;
-    this.#skip(run);
-    this.#buffer += this.#source.slice(start, this.#offset);
+    this.#skipMatching(run);
+    this.#tokenBuffer += this.#source.slice(start, this.#offset);
   }
 
   #saveNext(): void {
-    this.#buffer += String.fromCharCode(this.#current);
+    this.#tokenBuffer += String.fromCharCode(this.#currentChar);
     this.#next();
   }
 
   /** Consumes the current character if it is one of `characters`. */
   #consumeIf(characters: string): boolean {
-    if (this.#current === EOZ || !characters.includes(String.fromCharCode(this.#current))) return false;
+    if (this.#currentChar === EOZ || !characters.includes(String.fromCharCode(this.#currentChar)))
+      return false;
     this.#next();
     return true;
   }
 
   #newLine(): void {
-    const old = this.#current;
+    const old = this.#currentChar;
     this.#next();
-    if ((this.#current === LF || this.#current === CR) && this.#current !== old) this.#next();
+    if ((this.#currentChar === LF || this.#currentChar === CR) && this.#currentChar !== old) this.#next();
     this.line++;
   }
 
   #skipComment(): void {
     this.#next();
-    if (this.#current === OPEN) {
+    if (this.#currentChar === OPEN) {
       const level = this.#skipSeparator();
-      this.#buffer = '';
+      this.#tokenBuffer = '';
       if (level >= 0) {
         this.#readLongString(level, true);
-        this.#buffer = '';
+        this.#tokenBuffer = '';
         return;
       }
     }
-    this.#skip(REST_OF_LINE);
+    this.#skipMatching(REST_OF_LINE);
   }
 
   #readSymbol(c: number): number {
     switch (c) {
       case EOZ:
-        this.#chargeBlocks();
+        this.#chargeFuelForScannedBlocks();
         return TOKEN.EOS;
       case OPEN:
         return this.#readOpenBracket();
@@ -204,7 +205,7 @@ export class Lexer {
   /** Returns the token `double` if a `=` follows, otherwise `single`. */
   #readOptionalEquals(single: number, double: number): number {
     this.#next();
-    if (this.#current !== EQUALS) return single;
+    if (this.#currentChar !== EQUALS) return single;
     this.#next();
     return double;
   }
@@ -212,33 +213,33 @@ export class Lexer {
   #readDots(): number {
     const start = this.#offset;
     this.#saveNext();
-    if (this.#current === DOT || this.#current === 0) {
+    if (this.#currentChar === DOT || this.#currentChar === 0) {
       this.#saveNext();
-      if (this.#current !== DOT && this.#current !== 0) return TOKEN.CONCAT;
+      if (this.#currentChar !== DOT && this.#currentChar !== 0) return TOKEN.CONCAT;
       this.#saveNext();
       return TOKEN.DOTS;
     }
-    return isDigit(this.#current) ? this.#readNumeral(start) : DOT;
+    return isDigit(this.#currentChar) ? this.#readNumeral(start) : DOT;
   }
 
   #readNameOrKeyword(): number {
     const start = this.#offset;
-    this.#skip(IDENTIFIER_RUN);
+    this.#skipMatching(IDENTIFIER_RUN);
     const word = this.#source.slice(start, this.#offset);
-    this.#buffer = word;
+    this.#tokenBuffer = word;
     this.text = word;
     return TOKEN_BY_KEYWORD.get(word) ?? TOKEN.NAME;
   }
 
   /** Reads the rest of a number that starts at offset `start`. */
   #readNumeral(start: number): number {
-    while (isDigit(this.#current) || this.#current === DOT) this.#next();
+    while (isDigit(this.#currentChar) || this.#currentChar === DOT) this.#next();
     // llex.c uses strchr, which also matches the terminating NUL. So a NUL byte is accepted as an exponent marker and
     // as a sign.
     if (this.#consumeIf('eE\0')) this.#consumeIf('+-\0');
-    this.#skip(IDENTIFIER_RUN);
-    this.#buffer = this.#source.slice(start, this.#offset);
-    const number = stringToNumber(untilNul(this.#buffer));
+    this.#skipMatching(IDENTIFIER_RUN);
+    this.#tokenBuffer = this.#source.slice(start, this.#offset);
+    const number = stringToNumber(untilNul(this.#tokenBuffer));
     if (number === undefined) return this.#throwSyntaxError('malformed number', TOKEN.NUMBER);
     this.number = number;
     return TOKEN.NUMBER;
@@ -248,7 +249,7 @@ export class Lexer {
     const level = this.#skipSeparator();
     if (level >= 0) {
       this.#readLongString(level, false);
-      this.text = this.#buffer.slice(2 + level, this.#buffer.length - 2 - level);
+      this.text = this.#tokenBuffer.slice(2 + level, this.#tokenBuffer.length - 2 - level);
       return TOKEN.STRING;
     }
     return level === -1 ? OPEN : this.#throwSyntaxError('invalid long string delimiter', TOKEN.STRING);
@@ -259,21 +260,21 @@ export class Lexer {
    * number if the second bracket is missing.
    */
   #skipSeparator(): number {
-    const bracket = this.#current;
+    const bracket = this.#currentChar;
     let count = 0;
     this.#saveNext();
-    while (this.#current === EQUALS) {
+    while (this.#currentChar === EQUALS) {
       this.#saveNext();
       count++;
     }
-    return this.#current === bracket ? count : -count - 1;
+    return this.#currentChar === bracket ? count : -count - 1;
   }
 
   #readLongString(level: number, isComment: boolean): void {
     this.#saveNext();
-    if (this.#current === LF || this.#current === CR) this.#newLine();
+    if (this.#currentChar === LF || this.#currentChar === CR) this.#newLine();
     for (;;) {
-      switch (this.#current) {
+      switch (this.#currentChar) {
         case EOZ:
           this.#throwSyntaxError(isComment ? 'unfinished long comment' : 'unfinished long string', TOKEN.EOS);
           break;
@@ -283,20 +284,20 @@ export class Lexer {
           return;
         case LF:
         case CR:
-          this.#buffer = isComment ? '' : `${this.#buffer}\n`;
+          this.#tokenBuffer = isComment ? '' : `${this.#tokenBuffer}\n`;
           this.#newLine();
           break;
         default:
-          if (isComment) this.#skip(LONG_STRING_RUN);
-          else this.#saveRun(LONG_STRING_RUN);
+          if (isComment) this.#skipMatching(LONG_STRING_RUN);
+          else this.#saveMatching(LONG_STRING_RUN);
       }
     }
   }
 
   #readString(delimiter: number): number {
     this.#saveNext();
-    while (this.#current !== delimiter) {
-      switch (this.#current) {
+    while (this.#currentChar !== delimiter) {
+      switch (this.#currentChar) {
         case EOZ:
           return this.#throwSyntaxError('unfinished string', TOKEN.EOS);
         case LF:
@@ -307,22 +308,22 @@ export class Lexer {
           this.#readEscape();
           break;
         default:
-          this.#saveRun(delimiter === QUOTE ? DOUBLE_QUOTED_RUN : SINGLE_QUOTED_RUN);
+          this.#saveMatching(delimiter === QUOTE ? DOUBLE_QUOTED_RUN : SINGLE_QUOTED_RUN);
       }
     }
     this.#saveNext();
-    this.text = this.#buffer.slice(1, -1);
+    this.text = this.#tokenBuffer.slice(1, -1);
     return TOKEN.STRING;
   }
 
   #readEscape(): void {
-    const c = this.#current;
-    const simple = ESCAPES.get(c);
+    const c = this.#currentChar;
+    const simple = ESCAPED_CHAR_BY_CODE.get(c);
     if (simple !== undefined) {
-      this.#buffer += simple;
+      this.#tokenBuffer += simple;
       this.#next();
     } else if (c === LF || c === CR) {
-      this.#buffer += '\n';
+      this.#tokenBuffer += '\n';
       this.#newLine();
     } else if (isDigit(c)) this.#readDecimalEscape();
     else if (c !== EOZ) this.#saveNext();
@@ -330,11 +331,11 @@ export class Lexer {
 
   #readDecimalEscape(): void {
     let code = 0;
-    for (let i = 0; i < 3 && isDigit(this.#current); i++) {
-      code = 10 * code + this.#current - 48;
+    for (let i = 0; i < 3 && isDigit(this.#currentChar); i++) {
+      code = 10 * code + this.#currentChar - 48;
       this.#next();
     }
     if (code > 255) this.#throwSyntaxError('escape sequence too large', TOKEN.STRING);
-    this.#buffer += String.fromCharCode(code);
+    this.#tokenBuffer += String.fromCharCode(code);
   }
 }

@@ -113,7 +113,7 @@ export const argSBx = (code: number): number => (code >>> 14) - 0x1ffff;
 export const CONSTANT_BIT = 0x100;
 
 /** luaO_int2fb: packs a table's size as a "floating byte", rounding up. */
-export function packSize(size: number): number {
+export function encodeFloatingByte(size: number): number {
   let exponent = 0;
   let mantissa = size;
   for (; mantissa >= 16; exponent++) mantissa = (mantissa + 1) >> 1;
@@ -121,7 +121,7 @@ export function packSize(size: number): number {
 }
 
 /** luaO_fb2int: unpacks a table size from a "floating byte". */
-export function unpackSize(packed: number): number {
+export function decodeFloatingByte(packed: number): number {
   const exponent = packed >> 3;
   return exponent === 0 ? packed : ((packed & 7) + 8) * 2 ** (exponent - 1);
 }

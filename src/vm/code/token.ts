@@ -103,6 +103,6 @@ export const BLOCK_END_TOKENS = new Set<number>([
 ]);
 
 /** Maps the character code after a backslash to the character that the escape stands for. */
-export const ESCAPES = new Map(
+export const ESCAPED_CHAR_BY_CODE = new Map(
   [...'abfnrtv'].map((letter, i) => [letter.charCodeAt(0), '\x07\b\f\n\r\t\v'[i] as string]),
 );

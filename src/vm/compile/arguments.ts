@@ -25,7 +25,7 @@ export function endsWithVarargs(writer: CodeWriter): boolean {
   return opOf(writer.proto.code[writer.pc - 1] as number) === OP.VARARG;
 }
 
-export function registersAsText(writer: CodeWriter, from: number, to: number): string[] {
+export function registerExpressions(writer: CodeWriter, from: number, to: number): string[] {
   const texts: string[] = [];
   for (let register = from; register < to; register++) texts.push(writer.readRegister(register));
   return texts;
@@ -34,10 +34,10 @@ export function registersAsText(writer: CodeWriter, from: number, to: number): s
 export function argumentsOf(writer: CodeWriter, start: number, packedCount: number): ArgumentsCode {
   if (packedCount > 0)
     return {
-      withSpread: registersAsText(writer, start, start + packedCount - 1).join(','),
+      withSpread: registerExpressions(writer, start, start + packedCount - 1).join(','),
       withSingleValue: undefined,
     };
-  const fixed = registersAsText(writer, start, multiValueStart(writer));
+  const fixed = registerExpressions(writer, start, multiValueStart(writer));
   if (endsWithVarargs(writer))
     return { withSpread: [...fixed, '...va'].join(','), withSingleValue: undefined };
   const withSingleValue = [...fixed, 'm'].join(',');

@@ -7,7 +7,7 @@ import type { LuaFunction } from '../value/value.ts';
 import { argumentsOf, directCall } from './arguments.ts';
 import type { CodeWriter } from './code-writer.ts';
 import { constantStringBefore } from './flow/register-flow.ts';
-import { numberGuard } from './operation.ts';
+import { numberGuardCode } from './operation.ts';
 
 /** For each `LuaFunction.operation`, builds the equivalent JS expression from numeric operands. */
 const INLINE_MATH_OPERATIONS = new Map<string | undefined, (...numbers: string[]) => string>([
@@ -67,5 +67,5 @@ function inlineMathOperation(
   if (operate === undefined || argB(instruction) !== operate.length + 1) return undefined;
   const registers = Array.from({ length: operate.length }, (_, i) => argA(instruction) + 1 + i);
   const numbers = registers.map((register) => writer.readRegister(register));
-  return { guard: numberGuard(writer, registers, numbers), text: operate(...numbers) };
+  return { guard: numberGuardCode(writer, registers, numbers), text: operate(...numbers) };
 }

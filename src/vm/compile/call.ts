@@ -15,7 +15,7 @@ import {
   directCall,
   endsWithVarargs,
   multiValueStart,
-  registersAsText,
+  registerExpressions,
   toSpreadableArguments,
 } from './arguments.ts';
 import { builtinOf, writeBuiltinCall } from './builtin-call.ts';
@@ -149,9 +149,9 @@ export function writeReturn(writer: CodeWriter, instruction: number): void {
 function returnExpression(writer: CodeWriter, a: number, packedCount: number): string {
   if (packedCount === 1) return 'NONE';
   if (packedCount === 2) return writer.readRegister(a);
-  if (packedCount > 2) return `[${registersAsText(writer, a, a + packedCount - 1)}]`;
+  if (packedCount > 2) return `[${registerExpressions(writer, a, a + packedCount - 1)}]`;
   const open = endsWithVarargs(writer) ? 'va' : 'm';
-  const fixed = registersAsText(writer, a, multiValueStart(writer));
+  const fixed = registerExpressions(writer, a, multiValueStart(writer));
   if (fixed.length === 0) return open;
   const spread = open === 'va' ? '...va' : writer.isResultSingleValue ? 'm' : '...(Array.isArray(m)?m:[m])';
   return `[${fixed},${spread}]`;

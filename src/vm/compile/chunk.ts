@@ -11,7 +11,7 @@ import { checkHeapRoom } from '../../base/memory/heap.ts';
 import { vm } from '../../base/platform/node.ts';
 import type { Proto } from '../code/proto.ts';
 import type { CodeEnvironment, Mode } from '../runtime/code-environment.ts';
-import type { Box, Site, Unit } from '../runtime/state.ts';
+import type { Box, LoadedFunction, Site } from '../runtime/state.ts';
 import type { LuaFunction, LuaGenerator, LuaResult, LuaValue } from '../value/value.ts';
 import type { CompilationContext } from './code-writer.ts';
 import { writeFunction, writeOsrEntry } from './function.ts';
@@ -40,7 +40,7 @@ interface Compilation {
   readonly names: GeneratedNames;
 }
 
-class CompiledUnit implements Unit {
+class CompiledFunction implements LoadedFunction {
   readonly proto: Proto;
   readonly #environment: CodeEnvironment;
   readonly #factories: Factories;
@@ -90,8 +90,8 @@ class CompiledUnit implements Unit {
     const text = write(shared);
     const children = proto.children.map((_, i) => `f${i}=extra[${i}]`);
     const declared = children.length === 0 ? '' : `const ${children};`;
-    const extraValues = proto.children.map((child) => this.#factories.get(child));
-    return evaluate(this.#environment, { mode, names, extraValues, body: `${declared}return ${text};` });
+    const linkedValues = proto.children.map((child) => this.#factories.get(child));
+    return evaluate(this.#environment, { mode, names, linkedValues, body: `${declared}return ${text};` });
   }
 }
 
@@ -99,12 +99,12 @@ interface GeneratedCode {
   readonly mode: Mode;
   readonly names: GeneratedNames;
   /** Passed to the generated code as its `extra` parameter. */
-  readonly extraValues: readonly unknown[];
+  readonly linkedValues: readonly unknown[];
   /** The JS source. It must have a line break before each call site, and no others. */
   readonly body: string;
 }
 
-function evaluate(environment: CodeEnvironment, { mode, names, extraValues, body }: GeneratedCode): unknown {
+function evaluate(environment: CodeEnvironment, { mode, names, linkedValues, body }: GeneratedCode): unknown {
   const bindings = environment.bindings(mode);
   const head = `"use strict";const {${Object.keys(bindings).join(',')}}=bindings;`;
   checkHeapRoom(body.length * HEAP_BYTES_PER_CHARACTER);
@@ -116,16 +116,16 @@ function evaluate(environment: CodeEnvironment, { mode, names, extraValues, body
   const make = IS_MAIN_REALM
     ? vm.compileFunction(code, parameters, { filename })
     : (evaluateInThisRealm(`(function(${parameters}){${code}\n})`, filename) as typeof Function.prototype);
-  return make(bindings, extraValues, ...names.arguments());
+  return make(bindings, linkedValues, ...names.arguments());
 }
 
 /** The compiled JS functions of a chunk. */
 export class CompiledChunk {
-  readonly #units: ReadonlyMap<Proto, CompiledUnit>;
+  readonly #functionByProto: ReadonlyMap<Proto, CompiledFunction>;
   readonly #factories: Factories;
 
-  constructor(units: ReadonlyMap<Proto, CompiledUnit>, factories: Factories) {
-    this.#units = units;
+  constructor(units: ReadonlyMap<Proto, CompiledFunction>, factories: Factories) {
+    this.#functionByProto = units;
     this.#factories = factories;
   }
 
@@ -136,12 +136,12 @@ export class CompiledChunk {
 
   /** Returns a function's generator form, or undefined if the function is compiled separately from this chunk. */
   makeGenerator(proto: Proto, upvalues: readonly Box[]): GeneratorForm | undefined {
-    return this.#units.get(proto)?.makeGenerator(upvalues);
+    return this.#functionByProto.get(proto)?.makeGenerator(upvalues);
   }
 
   /** Compiles a function for entry at instruction `start`, which is the start of a loop iteration. */
   makeOsrEntry(proto: Proto, start: number, upvalues: readonly Box[]): OsrEntry {
-    return (this.#units.get(proto) as CompiledUnit).makeOsrEntry(start, upvalues);
+    return (this.#functionByProto.get(proto) as CompiledFunction).makeOsrEntry(start, upvalues);
   }
 }
 
@@ -173,7 +173,7 @@ export function compileChunk(
   checkHeapRoom(protos.reduce((sum, { code }) => sum + code.length, 0) * HEAP_BYTES_PER_INSTRUCTION);
   const names = new GeneratedNames();
   const units = new Map(
-    protos.map((proto) => [proto, new CompiledUnit(proto, environment, { factories, names })]),
+    protos.map((proto) => [proto, new CompiledFunction(proto, environment, { factories, names })]),
   );
   const indices = new Map([...protos, ...factories.keys()].map((proto, i) => [proto, i]));
   const shared = createCompilationContext(
@@ -181,8 +181,8 @@ export function compileChunk(
     { names, environment },
     (child) => `f${indices.get(child)}`,
   );
-  const extraValues = [...units.values(), ...factories.values()];
-  let body = `const ${extraValues.map((_, i) => `${i < protos.length ? 'x' : 'f'}${i}=extra[${i}]`)};`;
+  const linkedValues = [...units.values(), ...factories.values()];
+  let body = `const ${linkedValues.map((_, i) => `${i < protos.length ? 'x' : 'f'}${i}=extra[${i}]`)};`;
   protos.forEach((proto, i) => {
     body += `const f${i}=${writeFunction(proto, shared, `x${i}`)};`;
   });
@@ -190,7 +190,7 @@ export function compileChunk(
   const compiled = evaluate(environment, {
     mode: 'plain',
     names,
-    extraValues,
+    linkedValues,
     body,
   }) as Factory<LuaFunction>[];
   protos.forEach((proto, i) => {

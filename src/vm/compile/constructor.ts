@@ -3,15 +3,15 @@
  * known at compile time, so the table is created with all keys in place, and setting a field is a plain assignment.
  */
 
-import { argA, argB, argC, OP, opOf, unpackSize } from '../code/proto.ts';
-import { layoutOf } from '../value/constructor-layout.ts';
+import { argA, argB, argC, decodeFloatingByte, OP, opOf } from '../code/proto.ts';
+import { computeLayout } from '../value/constructor-layout.ts';
 import type { CodeWriter, ConstructorField } from './code-writer.ts';
 
 /**
  * The largest field count that a NEWTABLE instruction stores exactly. Larger counts are rounded, so we can't tell how
  * many fields a larger constructor has.
  */
-const MAX_FIELDS = 15;
+const MAX_EXACT_FIELD_COUNT = 15;
 
 /**
  * Maps the pc of each of a constructor's `count` SETTABLE instructions to its field name. Undefined unless all names
@@ -34,16 +34,18 @@ function findFieldStores(writer: CodeWriter, table: number, count: number): Map<
 
 /** NEWTABLE: creates a table, with a precomputed hash layout if possible. */
 export function writeNewTable(writer: CodeWriter, instruction: number): void {
-  const count = unpackSize(argC(instruction));
-  const arraySize = unpackSize(argB(instruction));
+  const count = decodeFloatingByte(argC(instruction));
+  const arraySize = decodeFloatingByte(argB(instruction));
   const stores =
-    count > 0 && count <= MAX_FIELDS ? findFieldStores(writer, argA(instruction), count) : undefined;
+    count > 0 && count <= MAX_EXACT_FIELD_COUNT
+      ? findFieldStores(writer, argA(instruction), count)
+      : undefined;
   if (stores === undefined) {
     writer.writeRegister(argA(instruction), `new T(${arraySize},${count})`);
     return;
   }
   const fieldNames = [...stores.values()];
-  const { nodes, lastFree, valueIndexes, isCollisionFree } = layoutOf(fieldNames);
+  const { nodes, lastFree, valueIndexes, isCollisionFree } = computeLayout(fieldNames);
   [...stores.keys()].forEach((pc, index) => {
     writer.constructorFieldsByPc.set(pc, {
       fieldNames,

@@ -129,7 +129,7 @@ function writeForPreparation(writer: CodeWriter, instruction: number): void {
  * instruction before FORPREP loads a constant into the step's register, and no jump skips that instruction. A step such
  * as `x or 2` compiles to such a jump.
  */
-function constantStep(proto: Proto, pc: number): number | undefined {
+function constantLoopStep(proto: Proto, pc: number): number | undefined {
   const a = argA(proto.code[pc] as number);
   const body = pc + 1 + ((proto.code[pc] as number) >>> 14) - 0x1ffff;
   const load = proto.code[body - 2];
@@ -146,7 +146,7 @@ function loopCondition(writer: CodeWriter, pc: number): string {
     return `${writer.readRegister(a + 1)}!==undefined`;
   const [index, limit, stride] = [0, 1, 2].map((i) => writer.readRegister(a + i)) as [string, string, string];
   writer.emit(`${index}=${index}+${stride};`);
-  const step = constantStep(writer.proto, pc);
+  const step = constantLoopStep(writer.proto, pc);
   if (step === undefined) return `${stride}>0?${index}<=${limit}:${limit}<=${index}`;
   return step > 0 ? `${index}<=${limit}` : `${limit}<=${index}`;
 }
@@ -207,7 +207,7 @@ function createStructureHooks(writer: CodeWriter, registers: RegisterFlow | unde
 }
 
 /** The temporaries of the generated code, each with a pattern that detects whether the code uses it. */
-const TEMPORARIES = new Map(
+const USAGE_PATTERN_BY_TEMPORARY = new Map(
   ['n', 'i', 'v', 'x', 'y', 'z', 'm'].map((name) => [name, new RegExp(`\\b${name}=`)]),
 );
 
@@ -215,7 +215,9 @@ const TEMPORARIES = new Map(
 function declareVariables(writer: CodeWriter, registers: readonly string[]): string {
   const body = writer.text();
   // Declare only the temporaries in use, because each takes stack space, which matters in deep recursion.
-  const variables = ['n', 'i', 'v', 'x', 'y', 'z', 'm'].filter((name) => TEMPORARIES.get(name)?.test(body));
+  const variables = ['n', 'i', 'v', 'x', 'y', 'z', 'm'].filter((name) =>
+    USAGE_PATTERN_BY_TEMPORARY.get(name)?.test(body),
+  );
   variables.push(...registers);
   writer.proto.code.forEach((instruction) => {
     const cursor = `c${argA(instruction)}=0`;
@@ -275,7 +277,7 @@ export function writeFunction(proto: Proto, shared: CompilationContext, unit: st
     proto.implicitArg === 'table' ? `${writer.readRegister(proto.parameterCount)}=extraArguments(va);` : '';
   writeBody(writer);
   const body = `{${head.text()}${declareVariables(writer, registerDeclarations(writer))}${start}${writer.text()}}`;
-  if (shared.mode === 'generator') return generatorFactory(passed, params, body);
+  if (shared.mode === 'generator') return generatorFactoryCode(passed, params, body);
   const text = `function(${params})${body}`;
   // Parentheses make V8 compile the main function eagerly. Otherwise it would preparse it now and parse it again later.
   return `(function(${passed}){return ${proto.lineDefined === 0 ? `(${text})` : text}})`;
@@ -286,7 +288,7 @@ export function writeFunction(proto: Proto, shared: CompilationContext, unit: st
  * because V8 takes 3 µs to prepare a new generator function for its first call, and every coroutine may have its own
  * closure.
  */
-function generatorFactory(passed: readonly string[], params: readonly string[], body: string): string {
+function generatorFactoryCode(passed: readonly string[], params: readonly string[], body: string): string {
   const all = [...passed, ...params];
   const form = passed.length === 0 ? 'form' : `(${params})=>form(${all})`;
   return `(()=>{const form=function*(${all})${body};return(${passed})=>${form}})()`;

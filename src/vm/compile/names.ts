@@ -25,7 +25,7 @@ function canBeLiteral(value: LuaValue): value is Constant {
 }
 
 /** The JS expression for the call site (`s`) or constant (`k`) with this index. */
-function slotExpression(name: 's' | 'k', index: number): string {
+function siteOrConstantExpression(name: 's' | 'k', index: number): string {
   return index < MAX_NAMED_PARAMETERS ? `${name}${index}` : `${name}[${index}]`;
 }
 
@@ -41,7 +41,7 @@ export class GeneratedNames {
     if (numbers === undefined)
       this.#siteNumbersByProto.set(proto, (numbers = new Int32Array(proto.code.length)));
     if (numbers[pc] === 0) numbers[pc] = this.sites.push(new Site(proto, pc));
-    return slotExpression('s', (numbers[pc] as number) - 1);
+    return siteOrConstantExpression('s', (numbers[pc] as number) - 1);
   }
 
   /** Whether the instruction already has a call site. */
@@ -54,7 +54,7 @@ export class GeneratedNames {
     if (canBeLiteral(value)) return literal(value);
     let name = this.#nameByConstant.get(value);
     if (name === undefined)
-      this.#nameByConstant.set(value, (name = slotExpression('k', this.#nameByConstant.size)));
+      this.#nameByConstant.set(value, (name = siteOrConstantExpression('k', this.#nameByConstant.size)));
     return name;
   }
 
@@ -65,7 +65,9 @@ export class GeneratedNames {
    */
   parameters(): string[] {
     const first = (name: 's' | 'k', all: number): string[] =>
-      Array.from({ length: Math.min(all, MAX_NAMED_PARAMETERS) }, (_, i) => slotExpression(name, i));
+      Array.from({ length: Math.min(all, MAX_NAMED_PARAMETERS) }, (_, i) =>
+        siteOrConstantExpression(name, i),
+      );
     return ['s', 'k', ...first('s', this.sites.length), ...first('k', this.#nameByConstant.size)];
   }
 

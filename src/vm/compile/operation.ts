@@ -5,7 +5,7 @@
 import { argA, argB, argC, CONSTANT_BIT, OP, opOf } from '../code/proto.ts';
 import type { CodeWriter } from './code-writer.ts';
 
-const OPERATORS = new Map<
+const ARITHMETIC_CODE_BY_OPCODE = new Map<
   number,
   { readonly helper: string; readonly text: (a: string, b: string) => string }
 >([
@@ -18,7 +18,7 @@ const OPERATORS = new Map<
 ]);
 
 /** A JS guard that checks that all operands are numbers, or '' if they are known to be. */
-export function numberGuard(
+export function numberGuardCode(
   writer: CodeWriter,
   operands: readonly number[],
   texts: readonly string[],
@@ -39,9 +39,9 @@ export function writeArithmetic(writer: CodeWriter, instruction: number): void {
   const [left, right] = [argB(instruction), argC(instruction)];
   const a = reusableOperand(writer, left, 'x');
   const b = reusableOperand(writer, right, 'y');
-  const operator = OPERATORS.get(opOf(instruction));
+  const operator = ARITHMETIC_CODE_BY_OPCODE.get(opOf(instruction));
   if (operator === undefined) throw new Error(`no such operator: ${opOf(instruction)}`);
-  const guard = numberGuard(writer, [left, right], [a, b]);
+  const guard = numberGuardCode(writer, [left, right], [a, b]);
   const fast = operator.text(a, b);
   writer.writeRegister(
     argA(instruction),
@@ -53,7 +53,7 @@ export function writeArithmetic(writer: CodeWriter, instruction: number): void {
 
 export function writeUnaryMinus(writer: CodeWriter, instruction: number): void {
   const a = reusableOperand(writer, argB(instruction), 'x');
-  const guard = numberGuard(writer, [argB(instruction)], [a]);
+  const guard = numberGuardCode(writer, [argB(instruction)], [a]);
   writer.writeRegister(
     argA(instruction),
     guard === '' ? `-${a}` : `${guard}?-${a}:${writer.wrapMetamethodCall(`negate(${a},${writer.site()})`)}`,
@@ -126,7 +126,7 @@ function orderingCondition(writer: CodeWriter, instruction: number): string {
   const b = reusableOperand(writer, right, 'y');
   const isLess = opOf(instruction) === OP.LT;
   const fast = `${a}${isLess ? '<' : '<='}${b}`;
-  const guard = numberGuard(writer, [left, right], [a, b]);
+  const guard = numberGuardCode(writer, [left, right], [a, b]);
   if (guard === '') return fast;
   const slow = writer.wrapMetamethodCall(`${isLess ? 'less' : 'lessEqual'}(${a},${b},${writer.site()})`);
   return `(${guard}?${fast}:${slow})`;

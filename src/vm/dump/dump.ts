@@ -12,13 +12,13 @@ import { compileFunctions } from './statement-reader.ts';
  * `\27Lua`, version 5.1, official format, little-endian, then the sizes of int, size_t, Instruction and lua_Number (a
  * double).
  */
-const HEADER = '\x1bLua\x51\0\x01\x04\x08\x04\x08\0';
+const BYTECODE_HEADER = '\x1bLua\x51\0\x01\x04\x08\x04\x08\0';
 
 const [NIL, BOOLEAN, NUMBER, STRING] = ['\0', '\x01', '\x03', '\x04'] as const;
 
 /** Returns the Lua 5.1 bytecode of a function and its nested functions, by recompiling its chunk's source. */
 export function dumpFunction({ chunk, indexInChunk }: Proto, pay: ChargeFuel): string {
-  const parts = [HEADER];
+  const parts = [BYTECODE_HEADER];
   writeFunction(
     compileFunctions(new Lexer(chunk.text, pay))[indexInChunk] as FunctionCode,
     dumpString(chunk.name),

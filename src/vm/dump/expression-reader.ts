@@ -1,5 +1,5 @@
 /** Parses expressions and compiles them to Lua 5.1 bytecode for `string.dump` (the expression half of lparser.c). */
-import { packSize } from '../code/proto.ts';
+import { encodeFloatingByte } from '../code/proto.ts';
 import { SYMBOL, TOKEN } from '../code/token.ts';
 import {
   ALL_RESULTS,
@@ -84,10 +84,10 @@ export class ExpressionReader {
     for (;;) {
       const operator = tokens.kind;
       const priorities = prioritiesOf(operator);
-      if (priorities === undefined || priorities.left <= limit) return left;
+      if (priorities === undefined || priorities.leftPriority <= limit) return left;
       tokens.next();
       prepareLeft(this.code, operator, left);
-      applyBinary(this.code, operator, left, this.parseExpression(priorities.right));
+      applyBinary(this.code, operator, left, this.parseExpression(priorities.rightPriority));
     }
   }
 
@@ -251,8 +251,8 @@ export class ExpressionReader {
     }
     tokens.expect(BRACE_CLOSE);
     this.#closeLastListItems(all);
-    code.setB(at, packSize(all.itemCount));
-    code.setC(at, packSize(all.fieldCount));
+    code.setB(at, encodeFloatingByte(all.itemCount));
+    code.setC(at, encodeFloatingByte(all.fieldCount));
     return table;
   }
 

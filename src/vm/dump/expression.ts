@@ -19,7 +19,7 @@ type Kind =
   | 'upvalue'
   /** `info` is the constant index of the global's name. */
   | 'global'
-  /** `info` is the table's register, and `key` is the key as an RK operand. */
+  /** `info` is the table's register, and `keyOperand` is the key as an RK operand. */
   | 'indexed'
   /** `info` is the pc of the jump that is taken if the comparison is true. */
   | 'comparison'
@@ -34,7 +34,7 @@ type Kind =
 export class Expression {
   kind: Kind;
   info: number;
-  key = 0;
+  keyOperand = 0;
   /**
    * The value of a numeric literal. It starts as undefined instead of 0, because V8 allocates a heap number for every
    * instance if a field only ever holds numbers.
@@ -113,9 +113,9 @@ export function dischargeVariable(code: FunctionCode, e: Expression): void {
       e.setKind('movable', code.emit(encodeABx(OPCODE.GETGLOBAL, 0, e.info)));
       break;
     case 'indexed':
-      code.freeRegister(e.key);
+      code.freeRegister(e.keyOperand);
       code.freeRegister(e.info);
-      e.setKind('movable', code.emitABC(OPCODE.GETTABLE, 0, e.info, e.key));
+      e.setKind('movable', code.emitABC(OPCODE.GETTABLE, 0, e.info, e.keyOperand));
       break;
     default:
       setOneResult(code, e);
@@ -245,14 +245,14 @@ export function storeVariable(code: FunctionCode, variable: Expression, value: E
       code.emit(encodeABx(OPCODE.SETGLOBAL, toAnyRegister(code, value), variable.info));
       break;
     default:
-      code.emitABC(OPCODE.SETTABLE, variable.info, variable.key, toOperand(code, value));
+      code.emitABC(OPCODE.SETTABLE, variable.info, variable.keyOperand, toOperand(code, value));
   }
   freeExpression(code, value);
 }
 
 /** Turns `table` into the expression `table[key]` (luaK_indexed). */
 export function emitIndex(code: FunctionCode, table: Expression, key: Expression): void {
-  table.key = toOperand(code, key);
+  table.keyOperand = toOperand(code, key);
   table.kind = 'indexed';
 }
 

@@ -74,10 +74,10 @@ export class FunctionCode {
   /** The pc of the last jump target. That instruction must not be merged with the one before it. */
   #lastTarget = -1;
   readonly #constantIndexes = new Map<Constant, number>();
-  readonly #reader: LineSource;
+  readonly #lineSource: LineSource;
 
   constructor(reader: LineSource, lineDefined: number) {
-    this.#reader = reader;
+    this.#lineSource = reader;
     this.lineDefined = lineDefined;
   }
 
@@ -93,7 +93,7 @@ export class FunctionCode {
       this.#pendingJumps = NO_JUMPS;
     }
     this.instructions.push(instruction);
-    this.lines.push(this.#reader.lastLine);
+    this.lines.push(this.#lineSource.lastLine);
     return nextPc;
   }
 

@@ -20,8 +20,8 @@ import { encodeABC, OPCODE } from './instruction.ts';
 
 interface BinaryOperator {
   /** Left and right binding priority. */
-  readonly left: number;
-  readonly right: number;
+  readonly leftPriority: number;
+  readonly rightPriority: number;
   readonly opcode: number;
 }
 
@@ -42,29 +42,38 @@ function skipFoldOnZeroDivisor(fold: Fold): Fold {
 const { MINUS, LENGTH } = SYMBOL;
 
 const ARITHMETIC_OPERATORS = new Map<number, Arithmetic>([
-  [SYMBOL.PLUS, { left: 6, right: 6, opcode: OPCODE.ADD, fold: FOLD.add }],
-  [MINUS, { left: 6, right: 6, opcode: OPCODE.SUB, fold: FOLD.subtract }],
-  [SYMBOL.STAR, { left: 7, right: 7, opcode: OPCODE.MUL, fold: FOLD.multiply }],
-  [SYMBOL.SLASH, { left: 7, right: 7, opcode: OPCODE.DIV, fold: skipFoldOnZeroDivisor(FOLD.divide) }],
-  [SYMBOL.PERCENT, { left: 7, right: 7, opcode: OPCODE.MOD, fold: skipFoldOnZeroDivisor(FOLD.modulo) }],
-  [SYMBOL.CARET, { left: 10, right: 9, opcode: OPCODE.POW, fold: FOLD.power }],
+  [SYMBOL.PLUS, { leftPriority: 6, rightPriority: 6, opcode: OPCODE.ADD, fold: FOLD.add }],
+  [MINUS, { leftPriority: 6, rightPriority: 6, opcode: OPCODE.SUB, fold: FOLD.subtract }],
+  [SYMBOL.STAR, { leftPriority: 7, rightPriority: 7, opcode: OPCODE.MUL, fold: FOLD.multiply }],
+  [
+    SYMBOL.SLASH,
+    { leftPriority: 7, rightPriority: 7, opcode: OPCODE.DIV, fold: skipFoldOnZeroDivisor(FOLD.divide) },
+  ],
+  [
+    SYMBOL.PERCENT,
+    { leftPriority: 7, rightPriority: 7, opcode: OPCODE.MOD, fold: skipFoldOnZeroDivisor(FOLD.modulo) },
+  ],
+  [SYMBOL.CARET, { leftPriority: 10, rightPriority: 9, opcode: OPCODE.POW, fold: FOLD.power }],
 ]);
 
 const COMPARISON_OPERATORS = new Map<number, Comparison>([
-  [TOKEN.EQ, { left: 3, right: 3, opcode: OPCODE.EQ, jumpIfResult: 1 }],
-  [TOKEN.NE, { left: 3, right: 3, opcode: OPCODE.EQ, jumpIfResult: 0 }],
-  [SYMBOL.LESS, { left: 3, right: 3, opcode: OPCODE.LT, jumpIfResult: 1 }],
-  [TOKEN.LE, { left: 3, right: 3, opcode: OPCODE.LE, jumpIfResult: 1 }],
-  [SYMBOL.GREATER, { left: 3, right: 3, opcode: OPCODE.LT, jumpIfResult: 0 }],
-  [TOKEN.GE, { left: 3, right: 3, opcode: OPCODE.LE, jumpIfResult: 0 }],
+  [TOKEN.EQ, { leftPriority: 3, rightPriority: 3, opcode: OPCODE.EQ, jumpIfResult: 1 }],
+  [TOKEN.NE, { leftPriority: 3, rightPriority: 3, opcode: OPCODE.EQ, jumpIfResult: 0 }],
+  [SYMBOL.LESS, { leftPriority: 3, rightPriority: 3, opcode: OPCODE.LT, jumpIfResult: 1 }],
+  [TOKEN.LE, { leftPriority: 3, rightPriority: 3, opcode: OPCODE.LE, jumpIfResult: 1 }],
+  [SYMBOL.GREATER, { leftPriority: 3, rightPriority: 3, opcode: OPCODE.LT, jumpIfResult: 0 }],
+  [TOKEN.GE, { leftPriority: 3, rightPriority: 3, opcode: OPCODE.LE, jumpIfResult: 0 }],
 ]);
 
-const PRIORITIES = new Map<number, { readonly left: number; readonly right: number }>([
+const PRIORITIES_BY_TOKEN = new Map<
+  number,
+  { readonly leftPriority: number; readonly rightPriority: number }
+>([
   ...ARITHMETIC_OPERATORS,
   ...COMPARISON_OPERATORS,
-  [TOKEN.CONCAT, { left: 5, right: 4 }],
-  [TOKEN.AND, { left: 2, right: 2 }],
-  [TOKEN.OR, { left: 1, right: 1 }],
+  [TOKEN.CONCAT, { leftPriority: 5, rightPriority: 4 }],
+  [TOKEN.AND, { leftPriority: 2, rightPriority: 2 }],
+  [TOKEN.OR, { leftPriority: 1, rightPriority: 1 }],
 ]);
 
 export const UNARY_PRIORITY = 8;
@@ -73,8 +82,10 @@ const UNARY_OPERATORS = new Set<number>([MINUS, LENGTH, TOKEN.NOT]);
 export const isUnary = (token: number): boolean => UNARY_OPERATORS.has(token);
 
 /** The priorities of a binary operator, or undefined if the token isn't one. */
-export function prioritiesOf(token: number): { readonly left: number; readonly right: number } | undefined {
-  return PRIORITIES.get(token);
+export function prioritiesOf(
+  token: number,
+): { readonly leftPriority: number; readonly rightPriority: number } | undefined {
+  return PRIORITIES_BY_TOKEN.get(token);
 }
 
 function emitTestAndJump(code: FunctionCode, test: number): JumpList {

@@ -13,7 +13,7 @@ interface Block {
   readonly outerLocalCount: number;
   breakJumps: JumpList;
   /** Whether a closure has captured one of the block's local variables. */
-  isCaptured: boolean;
+  hasCapturedLocal: boolean;
 }
 
 export class Scope {
@@ -56,7 +56,7 @@ export class Scope {
       isLoop: kind === 'loop',
       outerLocalCount,
       breakJumps: NO_JUMPS,
-      isCaptured: false,
+      hasCapturedLocal: false,
     };
   }
 
@@ -65,19 +65,19 @@ export class Scope {
     const block = this.#block as Block;
     this.#block = block.parent;
     this.removeLocals(block.outerLocalCount);
-    if (block.isCaptured) code.emitABC(OPCODE.CLOSE, block.outerLocalCount, 0, 0);
+    if (block.hasCapturedLocal) code.emitABC(OPCODE.CLOSE, block.outerLocalCount, 0, 0);
     code.firstFreeRegister = code.activeLocals.length;
     code.patchToHere(block.breakJumps);
   }
 
-  get isCaptured(): boolean {
-    return (this.#block as Block).isCaptured;
+  get isCurrentBlockCaptured(): boolean {
+    return (this.#block as Block).hasCapturedLocal;
   }
 
   emitBreak(): void {
     let block = this.#block as Block;
     let isCaptured = false;
-    for (; !block.isLoop; block = block.parent as Block) isCaptured ||= block.isCaptured;
+    for (; !block.isLoop; block = block.parent as Block) isCaptured ||= block.hasCapturedLocal;
     if (isCaptured) this.code.emitABC(OPCODE.CLOSE, block.outerLocalCount, 0, 0);
     block.breakJumps = this.code.concatJumps(block.breakJumps, this.code.emitJump());
   }
@@ -122,6 +122,6 @@ export class Scope {
   #markCaptured(register: number): void {
     let block = this.#block;
     while (block !== undefined && block.outerLocalCount > register) block = block.parent;
-    if (block !== undefined) block.isCaptured = true;
+    if (block !== undefined) block.hasCapturedLocal = true;
   }
 }

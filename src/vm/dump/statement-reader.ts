@@ -156,7 +156,7 @@ class StatementReader {
     this.#parseStatements();
     this.#tokens.expect(TOKEN.UNTIL);
     const again = this.#parseCondition();
-    if (scope.isCaptured) {
+    if (scope.isCurrentBlockCaptured) {
       scope.emitBreak();
       code.patchToHere(again);
       scope.leaveBlock();
@@ -344,12 +344,12 @@ class StatementReader {
   #resolveConflict(register: number, targets: readonly Expression[]): void {
     const code = this.#code;
     const held = targets.filter(
-      ({ kind, info, key }) => kind === 'indexed' && (info === register || key === register),
+      ({ kind, info, keyOperand }) => kind === 'indexed' && (info === register || keyOperand === register),
     );
     if (held.length === 0) return;
     for (const target of held) {
       if (target.info === register) target.info = code.firstFreeRegister;
-      if (target.key === register) target.key = code.firstFreeRegister;
+      if (target.keyOperand === register) target.keyOperand = code.firstFreeRegister;
     }
     code.emitABC(OPCODE.MOVE, code.firstFreeRegister, register, 0);
     code.reserveRegisters(1);

@@ -35,7 +35,7 @@ const HANDLER_FRAME_NAMES = new Set(['asHandler', 'generatorAsHandler']);
  * The name of the JS function that creates the errors for failed Lua operations. An error created anywhere else was
  * raised by a builtin, and that builtin takes up one level of the Lua stack.
  */
-const ERROR_FACTORY_NAME = 'errorAt';
+const ERROR_FACTORY_FRAME_NAME = 'errorAt';
 /** The JS methods that execute a trampolined tail call, after the calling function has returned. */
 const TRAMPOLINE_FRAME_NAMES = new Set(['finish', 'restarted']);
 /** The name of the interpreter's main function. */
@@ -50,7 +50,7 @@ const CONTINUATION_FRAME_NAME = 'runToEnd';
 
 /** The number of JS frames to capture on the first attempt. One level of the Lua stack takes one to six JS frames. */
 const INITIAL_FRAME_COUNT = 10;
-const MAX_FRAMES = 200_000;
+const MAX_CAPTURED_JS_FRAMES = 200_000;
 /** Number of JS frames captured for each error inside an `xpcall`. */
 const MAX_ERROR_FRAMES = 300;
 
@@ -60,7 +60,7 @@ const FIRST_SITE_LINE = 2;
 /** A node in the linked list of interpreted calls, innermost first. */
 export interface InterpretedCall {
   readonly site: CallLocation;
-  readonly below: InterpretedCall | undefined;
+  readonly outerCall: InterpretedCall | undefined;
 }
 
 const SCRIPT_NAME_PREFIX = 'tidelock-lua-';
@@ -69,13 +69,13 @@ const INITIAL_SWEEP_THRESHOLD = 256;
 /** Maps the script name and line of generated code to call sites. Entries for garbage-collected code are swept. */
 export class ChunkRegistry<Site extends CallLocation> {
   readonly #chunks = new Map<string, WeakRef<readonly Site[]>>();
-  #count = 0;
+  #nextChunkId = 0;
   #sweepThreshold = INITIAL_SWEEP_THRESHOLD;
 
   /** Returns a unique script name for generated code in which each of `sites` starts a new line, in order. */
   register(sites: readonly Site[]): string {
     if (this.#chunks.size >= this.#sweepThreshold) this.#sweep();
-    const name = `${SCRIPT_NAME_PREFIX}${this.#count++}`;
+    const name = `${SCRIPT_NAME_PREFIX}${this.#nextChunkId++}`;
     this.#chunks.set(name, new WeakRef(sites));
     return name;
   }
@@ -99,11 +99,11 @@ export class ChunkRegistry<Site extends CallLocation> {
 export class CapturedErrorStack {
   readonly #holder: StackHolder = {};
   /** The innermost interpreted call at the time of the error. */
-  readonly interpreted: InterpretedCall | undefined;
+  readonly innermostInterpretedCall: InterpretedCall | undefined;
 
   /** @param isWhole whether to capture the whole stack rather than only the innermost few calls */
   constructor(isWhole: boolean, interpreted: InterpretedCall | undefined) {
-    this.interpreted = interpreted;
+    this.innermostInterpretedCall = interpreted;
     captureStack(this.#holder, isWhole ? MAX_ERROR_FRAMES : INITIAL_FRAME_COUNT, CapturedErrorStack);
   }
 
@@ -129,7 +129,7 @@ interface StackState<Site extends CallLocation> {
    * nested, it belongs to the innermost one. Undefined if no handler is running.
    */
   readonly handledError: HandledError | undefined;
-  readonly recorder: { readonly interpreted: InterpretedCall | undefined };
+  readonly recorder: { readonly innermostInterpretedCall: InterpretedCall | undefined };
 }
 
 /** The call site at a stack level, like `lua_getstack`. Level 1 is the caller of the running builtin. */
@@ -142,7 +142,7 @@ export function siteOfLevel<Site extends CallLocation>(
     const levels = new LevelCollector(running);
     const end = levels.addFrames(frames, level, running.handledError);
     if (levels.levels.length >= level) return levels.levels[level - 1];
-    if (end === 'over' || frames.length < limit || limit >= MAX_FRAMES) return undefined;
+    if (end === 'over' || frames.length < limit || limit >= MAX_CAPTURED_JS_FRAMES) return undefined;
   }
 }
 
@@ -160,7 +160,7 @@ class LevelCollector<Site extends CallLocation> {
 
   constructor({ chunks, recorder }: StackState<Site>) {
     this.#chunks = chunks;
-    this.#nextInterpretedCall = recorder.interpreted;
+    this.#nextInterpretedCall = recorder.innermostInterpretedCall;
   }
 
   /** Adds frames until there are `max` levels. Returns `over` if it reaches the bottom of the Lua stack first. */
@@ -177,7 +177,7 @@ class LevelCollector<Site extends CallLocation> {
         const failed = handled?.stack;
         if (failed === undefined) this.#addLevelWithoutSite('builtin');
         else {
-          this.#nextInterpretedCall = failed.interpreted;
+          this.#nextInterpretedCall = failed.innermostInterpretedCall;
           this.#beginErrorFrames(failed.frames);
           return this.addFrames(failed.frames, max, handled?.outerError);
         }
@@ -196,7 +196,7 @@ class LevelCollector<Site extends CallLocation> {
         frame.getFunctionName() === INTERPRETER_FRAME_NAME || this.#chunks.siteOf(frame) !== undefined,
     );
     const raisers = first < 0 ? frames : frames.slice(0, first);
-    if (raisers.some((frame) => frame.getFunctionName() === ERROR_FACTORY_NAME))
+    if (raisers.some((frame) => frame.getFunctionName() === ERROR_FACTORY_FRAME_NAME))
       this.#lastLevelKind = 'builtin';
     else this.#addLevelWithoutSite('builtin');
   }
@@ -215,7 +215,7 @@ class LevelCollector<Site extends CallLocation> {
 
   #nextInterpreted(): StackLevel<Site> {
     const call = this.#nextInterpretedCall;
-    this.#nextInterpretedCall = call?.below;
+    this.#nextInterpretedCall = call?.outerCall;
     return call?.site as StackLevel<Site>;
   }
 

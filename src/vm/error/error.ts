@@ -13,16 +13,16 @@ import { CapturedErrorStack, type InterpretedCall } from './call-stack.ts';
  * Later errors capture only the innermost few calls. For comparison, an error handler that keeps failing is called 200
  * times, each time with a new error.
  */
-const MAX_FULL_CAPTURES = 500;
+const MAX_FULL_STACK_CAPTURES = 500;
 
 /**
  * Captures the stack of errors raised inside `xpcall`, because its handler may ask for the calls that led to the error.
  */
 export class StackRecorder {
   /** The innermost interpreted call. */
-  interpreted: InterpretedCall | undefined = undefined;
+  innermostInterpretedCall: InterpretedCall | undefined = undefined;
   /** The number of interpreted calls on the stack. */
-  depth = 0;
+  interpretedCallDepth = 0;
   #activeXpcallCount = 0;
   #captureCount = 0;
 
@@ -44,7 +44,7 @@ export class StackRecorder {
   captureStackIfInXpcall(): CapturedErrorStack | undefined {
     return this.#activeXpcallCount === 0
       ? undefined
-      : new CapturedErrorStack(this.#captureCount++ < MAX_FULL_CAPTURES, this.interpreted);
+      : new CapturedErrorStack(this.#captureCount++ < MAX_FULL_STACK_CAPTURES, this.innermostInterpretedCall);
   }
 }
 
@@ -56,7 +56,7 @@ export class StackRecorder {
 let currentRecorder = new StackRecorder();
 
 /** Sets the current recorder. Returns the previous one, which the caller must restore on leaving the VM. */
-export function enterRecorder(recorder: StackRecorder): StackRecorder {
+export function swapCurrentRecorder(recorder: StackRecorder): StackRecorder {
   const outer = currentRecorder;
   currentRecorder = recorder;
   return outer;
@@ -78,7 +78,7 @@ export class LuaError {
   /** Where the error was raised. Set when it is caught, and undefined if no Lua function was running. */
   position: LuaPosition | undefined = undefined;
   /** Whether a Lua operation, such as indexing or arithmetic, raised the error, rather than a builtin. */
-  isFromOperation = false;
+  isFromVmInstruction = false;
   /** The stack that led to the error, if an `xpcall` is running. */
   readonly stack: CapturedErrorStack | undefined;
 

@@ -4,7 +4,7 @@
  */
 import { FOLD, type Fold } from '../code/folding.ts';
 import { type Lexer, LuaSyntaxError } from '../code/lexer.ts';
-import { type Constant, ENVIRONMENT_NAME, packSize } from '../code/proto.ts';
+import { type Constant, ENVIRONMENT_NAME, encodeFloatingByte } from '../code/proto.ts';
 import { TOKEN, tokenText } from '../code/token.ts';
 import { LuaError } from '../error/error.ts';
 
@@ -127,7 +127,7 @@ const BINARY_FOLDS: readonly Fold[] = [
 const lobject = {
   LocVar,
   TValue,
-  luaO_int2fb: packSize,
+  luaO_int2fb: encodeFloatingByte,
   luaO_arith(_L: null, op: number, a: TValue, b: TValue, result: TValue): void {
     result.value = (BINARY_FOLDS[op] ?? FOLD.negate)(a.value as number, b.value as number);
   },

@@ -21,13 +21,13 @@ export function fengariPath(file: string): string {
 }
 
 /** @throws Error if the text to replace is missing or ambiguous, as it may be in another version of fengari */
-export function applyPatch(source: string, { reason, find, through, replace, replacesAll }: Patch): string {
+export function applyPatch(source: string, { reason, find, findEnd, replace, replacesAll }: Patch): string {
   const start = source.indexOf(find);
   if (replacesAll && start >= 0) return source.replaceAll(find, replace);
-  const last = through === undefined ? start : source.indexOf(through, start + find.length);
+  const last = findEnd === undefined ? start : source.indexOf(findEnd, start + find.length);
   if (start < 0 || last < 0 || source.includes(find, start + 1))
     throw new Error(`This patch no longer applies to fengari: ${reason}. Update src/vm/fengari/patches.ts.`);
-  return source.slice(0, start) + replace + source.slice(last + (through ?? find).length);
+  return source.slice(0, start) + replace + source.slice(last + (findEnd ?? find).length);
 }
 
 /** The source of a function that takes `HOST` and returns the exports of lparser.js. */
@@ -46,6 +46,6 @@ export function linkerSource(): string {
   })`;
 }
 
-const link = new Function(`return ${linkerSource()}\n//# sourceURL=fengari/src/lparser.js`)();
+const linkParserModules = new Function(`return ${linkerSource()}\n//# sourceURL=fengari/src/lparser.js`)();
 
-export const lparser: FengariParser = link(HOST);
+export const lparser: FengariParser = linkParserModules(HOST);

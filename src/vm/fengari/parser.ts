@@ -1,7 +1,7 @@
 /** Compiles Lua source to bytecode with fengari's parser and code generator. Every script that runs comes through here. */
 import { untilNul } from '../../base/error-reply.ts';
 import { checkHeapRoom } from '../../base/memory/heap.ts';
-import { COMPILE_NAME_SIZE, formatChunkName, RUNTIME_NAME_SIZE } from '../code/chunk-name.ts';
+import { COMPILE_CHUNK_NAME_SIZE, formatChunkName, RUNTIME_CHUNK_NAME_SIZE } from '../code/chunk-name.ts';
 import { type ChargeFuel, Lexer, LuaSyntaxError } from '../code/lexer.ts';
 import { type Chunk, OP, opOf, type Proto } from '../code/proto.ts';
 import { LuaError } from '../error/error.ts';
@@ -13,24 +13,36 @@ export interface ParseOptions {
    * The current depth of C calls. As in C Lua, nested blocks and expressions count towards the same limit
    * (LUAI_MAXCCALLS).
    */
-  readonly depth: number;
+  readonly cCallDepth: number;
   readonly chargeFuel: ChargeFuel;
 }
 
-const UNMETERED: ParseOptions = { depth: 0, chargeFuel: () => undefined };
+const UNMETERED_PARSE_OPTIONS: ParseOptions = { cCallDepth: 0, chargeFuel: () => undefined };
 
 /**
  * Compiles a chunk, given as a byte string, and returns its main function.
  * @throws LuaError with Lua 5.1's message if it does not compile
  */
-export function parse(source: string, chunkName: string, { depth, chargeFuel } = UNMETERED): Proto {
+export function parse(
+  source: string,
+  chunkName: string,
+  { cCallDepth, chargeFuel } = UNMETERED_PARSE_OPTIONS,
+): Proto {
   try {
     const lexer = new Lexer(source, chargeFuel);
-    const main = lparser.luaY_parser({ nCcalls: depth }, lexer, null, new lparser.Dyndata(), chunkName).p;
+    const main = lparser.luaY_parser(
+      { nCcalls: cCallDepth },
+      lexer,
+      null,
+      new lparser.Dyndata(),
+      chunkName,
+    ).p;
     return new ProtoConverter(source, chunkName).convert(main);
   } catch (fault) {
     if (!(fault instanceof LuaSyntaxError)) throw fault;
-    throw new LuaError(`${formatChunkName(chunkName, COMPILE_NAME_SIZE)}:${fault.line}: ${fault.message}`);
+    throw new LuaError(
+      `${formatChunkName(chunkName, COMPILE_CHUNK_NAME_SIZE)}:${fault.line}: ${fault.message}`,
+    );
   }
 }
 
@@ -46,7 +58,7 @@ class ProtoConverter {
 
   constructor(text: string, name: string) {
     this.#chunk = { text, name: untilNul(name) };
-    this.#source = formatChunkName(name, RUNTIME_NAME_SIZE);
+    this.#source = formatChunkName(name, RUNTIME_CHUNK_NAME_SIZE);
   }
 
   convert(proto: FengariProto): Proto {

@@ -4,11 +4,11 @@
  * The instruction set stays that of 5.3. They are written for the exact version that package.json pins.
  */
 
-/** Replaces `find`, which must occur exactly once. With `through`, replaces everything up to and including that text. */
+/** Replaces `find`, which must occur exactly once. With `findEnd`, replaces everything up to and including that text. */
 export interface Patch {
   readonly reason: string;
   readonly find: string;
-  readonly through?: string;
+  readonly findEnd?: string;
   readonly replace: string;
   /** Replace every occurrence of `find`, of which there must be at least one. */
   readonly replacesAll?: true;
@@ -18,7 +18,7 @@ const GRAMMAR_PATCHES: readonly Patch[] = [
   {
     reason: 'a statement takes at most one `;`, `break` ends its block, and a block is one nesting level',
     find: 'while (!block_follow(ls, 1)) {',
-    through: '        statement(ls);\n    }',
+    findEnd: '        statement(ls);\n    }',
     replace: `enterlevel(ls);
       for (let last = false; !last && !block_follow(ls, 1); testnext(ls, 59)) {
         last = ls.t.token === R.TK_RETURN || ls.t.token === R.TK_BREAK;
@@ -29,7 +29,7 @@ const GRAMMAR_PATCHES: readonly Patch[] = [
   {
     reason: 'there is no empty statement, and a statement is not a nesting level',
     find: 'enterlevel(ls);\n    switch(ls.t.token) {',
-    through: 'break;\n        }',
+    findEnd: 'break;\n        }',
     replace: 'switch (ls.t.token) {',
   },
   {
@@ -66,7 +66,7 @@ const CONTROL_FLOW_PATCHES: readonly Patch[] = [
   {
     reason: '`break` is a jump to the end of the loop, not a `goto`',
     find: 'const gotostat = function(ls, pc) {',
-    through: '\n};',
+    findEnd: '\n};',
     replace: `const breakstat = function(ls) {
       let fs = ls.fs, bl = fs.bl, upval = 0;
       for (; bl && !bl.isloop; bl = bl.previous) upval |= bl.upval;
@@ -88,7 +88,7 @@ const CONTROL_FLOW_PATCHES: readonly Patch[] = [
   {
     reason: 'upvalues are closed by an instruction of their own, after the locals have left the scope',
     find: 'const leaveblock = function(fs) {',
-    through: '\n};',
+    findEnd: '\n};',
     replace: `const closeupvalues = function(fs, bl) {
       luaK_codeAsBx(fs, OP_JMP, bl.nactvar + 1, 0);
     };
@@ -115,7 +115,7 @@ const CONTROL_FLOW_PATCHES: readonly Patch[] = [
   {
     reason: 'the test of an `if` has the line of its condition, and `if … then break` is no special case',
     find: 'expr(ls, v);  /* read condition */\n    checknext(ls, R.TK_THEN);',
-    through: 'jf = v.f;\n    }',
+    findEnd: 'jf = v.f;\n    }',
     replace: 'jf = cond(ls); checknext(ls, R.TK_THEN); enterblock(fs, bl, false);',
   },
   {
@@ -134,7 +134,7 @@ const LIMIT_PATCHES: readonly Patch[] = [
   {
     reason: 'the message for a limit has other words, and names no token',
     find: 'let msg = lobject.luaO_pushfstring(L, to_luastring("too many %s (limit is %d) in %s", true),',
-    through: 'llex.luaX_syntaxerror(fs.ls, msg);',
+    findEnd: 'llex.luaX_syntaxerror(fs.ls, msg);',
     replace: 'semerror(fs.ls, where + " has more than " + limit + " " + what);',
   },
   {
@@ -210,7 +210,7 @@ const CODE_GENERATOR_PATCHES: readonly Patch[] = [
   {
     reason: 'each function has its own constants, in which 0 and -0 are the same',
     find: 'const addk = function(fs, key, v) {',
-    through: '\n};',
+    findEnd: '\n};',
     replace: 'const addk = function(fs, key, v) { return fs.f.addConstant(v.value); };',
   },
 ];
@@ -220,7 +220,7 @@ const WITHOUT_VM_PATCHES: readonly Patch[] = [
   {
     reason: 'the main function is not pushed on a stack',
     find: 'let cl = lfunc.luaF_newLclosure(L, 1);',
-    through: 'sethvalue(lexstate.h);',
+    findEnd: 'sethvalue(lexstate.h);',
     replace: 'let cl = {};',
   },
   { reason: 'nothing is popped from a stack', find: 'delete L.stack[--L.top];', replace: '' },
@@ -240,7 +240,7 @@ const SPEED_PATCHES: readonly Patch[] = [
   {
     reason: 'for speed, looking up a local variable makes no calls',
     find: 'for (let i = fs.nactvar - 1; i >= 0; i--) {',
-    through: '.varname))',
+    findEnd: '.varname))',
     replace: `const active = fs.ls.dyd.actvar.arr, first = fs.firstlocal, locals = fs.f.locvars;
       for (let i = fs.nactvar - 1; i >= 0; i--) { if (locals[active[first + i].idx].varname === n)`,
   },
@@ -252,7 +252,7 @@ export const PATCHES_BY_FILE: Readonly<Record<string, readonly Patch[]>> = {
     {
       reason: 'for speed, an instruction decodes its operands on demand instead of after every change',
       find: 'const fullins = function(ins) {',
-      through: '\n};',
+      findEnd: '\n};',
       replace: `class Instruction {
         constructor(code) { this.code = code; }
         get opcode() { return this.code & 0x3f; }
@@ -266,7 +266,7 @@ export const PATCHES_BY_FILE: Readonly<Record<string, readonly Patch[]>> = {
     {
       reason: 'for speed, setting an operand makes no calls',
       find: 'i.code = (i.code & MASK0(size, pos))',
-      through: 'return fullins(i);',
+      findEnd: 'return fullins(i);',
       replace: 'const mask = ((1 << size) - 1) << pos; i.code = (i.code & ~mask) | ((v << pos) & mask);',
     },
   ],

@@ -8,9 +8,15 @@ import { isRangeError } from '../../base/error.ts';
 import { ENVIRONMENT_NAME, type Proto } from '../code/proto.ts';
 import { type CompiledChunk, compileChunk, type Factory } from '../compile/chunk.ts';
 import type { CodeEnvironment, Runtime } from '../runtime/code-environment.ts';
-import { type Box, fuelFor, type Site, type Unit } from '../runtime/state.ts';
-import { type LuaFunction, type LuaGenerator, type LuaResult, type LuaValue, NONE } from '../value/value.ts';
-import { Frame, type FrameUnit } from './frame.ts';
+import { type Box, fuelFor, type LoadedFunction, type Site } from '../runtime/state.ts';
+import {
+  type LuaFunction,
+  type LuaGenerator,
+  type LuaResult,
+  type LuaValue,
+  NO_VALUES,
+} from '../value/value.ts';
+import { Frame, type FrameFunction } from './frame.ts';
 import { interpret } from './operation.ts';
 
 /**
@@ -26,7 +32,7 @@ const INSTRUCTIONS_PER_CALL = 20;
  * The maximum depth of interpreted calls. Deeper calls trigger compilation, because an interpreted call takes three
  * times as much JS stack.
  */
-const MAX_DEPTH = 16;
+const MAX_INTERPRETED_CALL_DEPTH = 16;
 
 function countInstructions({ code, children }: Proto): number {
   return children.reduce((sum, child) => sum + countInstructions(child), code.length);
@@ -39,7 +45,7 @@ export class InterpretedChunk {
   readonly #runtime: Runtime;
   readonly #environment: CodeEnvironment;
   readonly #thresholdOverride: number | undefined;
-  readonly #units = new Map<Proto, InterpretedUnit>();
+  readonly #functionByProto = new Map<Proto, InterpretedFunction>();
   /** The separate chunks for functions that hadn't been called when this chunk was compiled. */
   readonly #separateChunks = new Map<Proto, InterpretedChunk>();
   #compiled: CompiledChunk | undefined;
@@ -67,7 +73,7 @@ export class InterpretedChunk {
   }
 
   #compileSeparately(proto: Proto): Factory<LuaFunction> | undefined {
-    if (proto === this.#main || this.#units.get(proto)?.wasCalled === true) return undefined;
+    if (proto === this.#main || this.#functionByProto.get(proto)?.wasCalled === true) return undefined;
     const chunk = new InterpretedChunk(proto, this.#runtime, this.#environment, this.#thresholdOverride);
     this.#separateChunks.set(proto, chunk);
     return (...captured) => chunk.closure(proto, captured);
@@ -80,7 +86,9 @@ export class InterpretedChunk {
 
   /** The compiled chunk, compiling it now if it has become hot. Undefined while it should still be interpreted. */
   get compiledIfHot(): CompiledChunk | undefined {
-    const isDue = this.#instructionsUntilCompile <= 0 || this.#runtime.state.recorder.depth >= MAX_DEPTH;
+    const isDue =
+      this.#instructionsUntilCompile <= 0 ||
+      this.#runtime.state.recorder.interpretedCallDepth >= MAX_INTERPRETED_CALL_DEPTH;
     if (this.#compiled !== undefined || !isDue) return this.#compiled;
     try {
       return this.compiled;
@@ -96,15 +104,16 @@ export class InterpretedChunk {
     this.#instructionsUntilCompile -= instructions;
   }
 
-  #unitOf(proto: Proto): InterpretedUnit {
-    let unit = this.#units.get(proto);
-    if (unit === undefined) this.#units.set(proto, (unit = new InterpretedUnit(proto, this.#runtime, this)));
+  #functionOf(proto: Proto): InterpretedFunction {
+    let unit = this.#functionByProto.get(proto);
+    if (unit === undefined)
+      this.#functionByProto.set(proto, (unit = new InterpretedFunction(proto, this.#runtime, this)));
     return unit;
   }
 
   closure(proto: Proto, captured: readonly Box[]): LuaFunction {
     if (this.#compiled !== undefined) return this.#compiled.factoryOf(proto)(...captured);
-    const unit = this.#unitOf(proto);
+    const unit = this.#functionOf(proto);
     const closure: LuaFunction = (...args) => {
       if (closure.compiled !== undefined) return closure.compiled(...args);
       const chunk = this.compiledIfHot;
@@ -116,7 +125,7 @@ export class InterpretedChunk {
   }
 }
 
-class InterpretedUnit implements Unit, FrameUnit {
+class InterpretedFunction implements LoadedFunction, FrameFunction {
   readonly proto: Proto;
   readonly runtime: Runtime;
   readonly sites: (Site | undefined)[] = [];
@@ -149,16 +158,16 @@ class InterpretedUnit implements Unit, FrameUnit {
     const { state } = this.runtime;
     this.wasCalled = true;
     state.fuel -= fuelFor(proto.code.length);
-    if (state.fuel < 0 && state.enter(this, captured)) return NONE;
+    if (state.fuel < 0 && state.enter(this, captured)) return NO_VALUES;
     this.#chunk.recordInstructions(proto.code.length + INSTRUCTIONS_PER_CALL);
-    const frame = new Frame(this, this.#arrangeUpvalues(captured), args);
+    const frame = new Frame(this, this.#arrangeByUpvalueIndex(captured), args);
     const result = interpret(frame);
     if (frame.osrPc < 0) return result;
     return this.#chunk.compiled.makeOsrEntry(proto, frame.osrPc, captured)(frame.registers, frame.varargs);
   }
 
   /** Arranges the captured boxes by upvalue index, leaving a gap at the index of the globals table. */
-  #arrangeUpvalues(captured: readonly Box[]): readonly (Box | undefined)[] {
+  #arrangeByUpvalueIndex(captured: readonly Box[]): readonly (Box | undefined)[] {
     let next = 0;
     return this.proto.upvalues.map(({ name }) => (name === ENVIRONMENT_NAME ? undefined : captured[next++]));
   }

@@ -5,13 +5,13 @@
 
 import { argA, argSBx, CONSTANT_BIT, OP, opOf, type Proto } from '../code/proto.ts';
 import type { InterpretedCall } from '../error/call-stack.ts';
-import { extraArguments } from '../runtime/access.ts';
+import { createImplicitArgTable } from '../runtime/access.ts';
 import type { Runtime } from '../runtime/code-environment.ts';
 import { Box, fuelFor, Site } from '../runtime/state.ts';
-import { type LuaResult, type LuaValue, NONE } from '../value/value.ts';
+import { type LuaResult, type LuaValue, NO_VALUES } from '../value/value.ts';
 
 /** The function that a frame executes. */
-export interface FrameUnit {
+export interface FrameFunction {
   readonly proto: Proto;
   readonly runtime: Runtime;
   /** Call sites by pc, created on demand. */
@@ -23,7 +23,7 @@ export interface FrameUnit {
 }
 
 export class Frame implements InterpretedCall {
-  readonly unit: FrameUnit;
+  readonly loadedFunction: FrameFunction;
   readonly proto: Proto;
   readonly runtime: Runtime;
   /** The upvalues by index. The entry for the globals table is undefined. */
@@ -36,7 +36,7 @@ export class Frame implements InterpretedCall {
    * Holds the results of an instruction that produces a variable number of values, until the next instruction consumes
    * them all. `multiValueStart` is the register of the first result.
    */
-  multiValues: readonly LuaValue[] = NONE;
+  multiValues: readonly LuaValue[] = NO_VALUES;
   multiValueStart = 0;
   result: LuaResult = undefined;
   isFinished = false;
@@ -47,21 +47,22 @@ export class Frame implements InterpretedCall {
   pausedAt: Site | undefined = undefined;
   /** The pc where compiled code should take over, or −1 if the interpreter ran to the end. */
   osrPc = -1;
-  below: InterpretedCall | undefined = undefined;
+  outerCall: InterpretedCall | undefined = undefined;
   readonly #registers: (LuaValue | Box)[];
   /** Whether the jump to the upcoming FORLOOP or TFORCALL has already charged the fuel for that loop iteration. */
   #isIterationCharged = false;
 
-  constructor(unit: FrameUnit, upvalues: readonly (Box | undefined)[], args: readonly LuaValue[]) {
+  constructor(unit: FrameFunction, upvalues: readonly (Box | undefined)[], args: readonly LuaValue[]) {
     const { proto } = unit;
-    this.unit = unit;
+    this.loadedFunction = unit;
     this.proto = proto;
     this.runtime = unit.runtime;
     this.upvalues = upvalues;
-    this.varargs = proto.isVararg ? args.slice(proto.parameterCount) : NONE;
+    this.varargs = proto.isVararg ? args.slice(proto.parameterCount) : NO_VALUES;
     this.#registers = args.slice(0, proto.parameterCount);
     while (this.#registers.length < proto.registerCount) this.#registers.push(undefined);
-    if (proto.implicitArg === 'table') this.#registers[proto.parameterCount] = extraArguments(this.varargs);
+    if (proto.implicitArg === 'table')
+      this.#registers[proto.parameterCount] = createImplicitArgTable(this.varargs);
   }
 
   get registers(): readonly (LuaValue | Box)[] {
@@ -69,7 +70,7 @@ export class Frame implements InterpretedCall {
   }
 
   get site(): Site {
-    const { sites } = this.unit;
+    const { sites } = this.loadedFunction;
     return (sites[this.pc] ??= new Site(this.proto, this.pc));
   }
 
@@ -107,7 +108,7 @@ export class Frame implements InterpretedCall {
   }
 
   /** Executes the JMP at `at`, which is the current instruction or the one after the current test. */
-  jump(at: number): void {
+  executeJumpAt(at: number): void {
     const word = this.proto.code[at] as number;
     if (argA(word) !== 0) this.#closeUpvalues(argA(word) - 1);
     this.goTo(at + 1 + argSBx(word));
@@ -154,7 +155,7 @@ export class Frame implements InterpretedCall {
     const length = this.pc - target;
     state.fuel -= fuelFor(length);
     if (state.fuel < 0 && state.pause(this.site)) this.pausedAt = this.site;
-    if (!this.unit.shouldCompileAfter(Math.max(length, 1))) return;
+    if (!this.loadedFunction.shouldCompileAfter(Math.max(length, 1))) return;
     this.osrPc = target;
     this.isFinished = true;
   }

@@ -10,17 +10,25 @@ import {
   argC,
   argSBx,
   CONSTANT_BIT,
+  decodeFloatingByte,
   ENVIRONMENT_NAME,
   OP,
   opOf,
   type Proto,
-  unpackSize,
 } from '../code/proto.ts';
 import { setList } from '../runtime/access.ts';
 import { prepareFor } from '../runtime/arithmetic.ts';
 import type { Box, TailCall } from '../runtime/state.ts';
 import { hashString } from '../value/hash.ts';
-import { first, isTruthy, type LuaResult, LuaTable, type LuaValue, listOf, NONE } from '../value/value.ts';
+import {
+  firstResult,
+  isTruthy,
+  type LuaResult,
+  LuaTable,
+  type LuaValue,
+  NO_VALUES,
+  resultsAsArray,
+} from '../value/value.ts';
 import type { Frame } from './frame.ts';
 
 export type Operation = (frame: Frame, instruction: number) => void;
@@ -60,17 +68,17 @@ export const OPERATIONS: readonly Operation[] = indexByOpcode([
   [OP.NOT, (frame, instruction) => frame.set(argA(instruction), !isTruthy(frame.get(argB(instruction))))],
   [OP.LEN, lengthOperation],
   [OP.CONCAT, concatenate],
-  [OP.JMP, (frame) => frame.jump(frame.pc)],
+  [OP.JMP, (frame) => frame.executeJumpAt(frame.pc)],
   [OP.EQ, (frame, instruction) => branch(frame, equals(frame, instruction) === (argA(instruction) !== 0))],
   [
     OP.LT,
     (frame, instruction) =>
-      branch(frame, isOrdered(frame, instruction, 'less') === (argA(instruction) !== 0)),
+      branch(frame, areOperandsOrdered(frame, instruction, 'less') === (argA(instruction) !== 0)),
   ],
   [
     OP.LE,
     (frame, instruction) =>
-      branch(frame, isOrdered(frame, instruction, 'lessEqual') === (argA(instruction) !== 0)),
+      branch(frame, areOperandsOrdered(frame, instruction, 'lessEqual') === (argA(instruction) !== 0)),
   ],
   [
     OP.TEST,
@@ -140,7 +148,10 @@ function writeIndexed(frame: Frame, object: LuaValue, instruction: number): LuaV
 }
 
 function newTable(frame: Frame, instruction: number): void {
-  frame.set(argA(instruction), new LuaTable(unpackSize(argB(instruction)), unpackSize(argC(instruction))));
+  frame.set(
+    argA(instruction),
+    new LuaTable(decodeFloatingByte(argB(instruction)), decodeFloatingByte(argC(instruction))),
+  );
 }
 
 function readMethod(frame: Frame, instruction: number): void {
@@ -197,7 +208,7 @@ function concatenate(frame: Frame, instruction: number): void {
 
 /** Takes or skips the jump that follows a test. */
 export function branch(frame: Frame, isTaken: boolean): void {
-  if (isTaken) frame.jump(frame.pc + 1);
+  if (isTaken) frame.executeJumpAt(frame.pc + 1);
   else frame.goTo(frame.pc + 2);
 }
 
@@ -207,7 +218,7 @@ export function equals(frame: Frame, instruction: number): boolean {
   return a === b || (a instanceof LuaTable && frame.runtime.arithmetic.equalTables(a, b, frame.site));
 }
 
-export function isOrdered(frame: Frame, instruction: number, order: 'less' | 'lessEqual'): boolean {
+export function areOperandsOrdered(frame: Frame, instruction: number, order: 'less' | 'lessEqual'): boolean {
   return frame.runtime.arithmetic[order](
     frame.operand(argB(instruction)),
     frame.operand(argC(instruction)),
@@ -234,7 +245,7 @@ export function valuesFrom(frame: Frame, start: number, packedCount: number): Lu
   return values;
 }
 
-function invoke(frame: Frame, instruction: number): LuaResult {
+function invokeCallee(frame: Frame, instruction: number): LuaResult {
   const { state, calls } = frame.runtime;
   const callee = frame.get(argA(instruction));
   const args = valuesFrom(frame, argA(instruction) + 1, argB(instruction));
@@ -243,7 +254,7 @@ function invoke(frame: Frame, instruction: number): LuaResult {
 }
 
 function call(frame: Frame, instruction: number): void {
-  let result = invoke(frame, instruction);
+  let result = invokeCallee(frame, instruction);
   if (Array.isArray(result)) {
     // Propagate an error that the callee returned rather than threw.
     if ((result as TailCall).error !== undefined) {
@@ -260,12 +271,12 @@ function call(frame: Frame, instruction: number): void {
  * are kept in `frame.open` for the next instruction instead.
  */
 export function storeResults(frame: Frame, start: number, packedCount: number, result: LuaResult): void {
-  if (packedCount === 2) frame.set(start, first(result));
+  if (packedCount === 2) frame.set(start, firstResult(result));
   else if (packedCount === 0) {
-    frame.multiValues = listOf(result);
+    frame.multiValues = resultsAsArray(result);
     frame.multiValueStart = start;
   } else {
-    const values = listOf(result);
+    const values = resultsAsArray(result);
     for (let i = 0; i < packedCount - 1; i++) frame.set(start + i, values[i]);
   }
 }
@@ -279,15 +290,15 @@ function tailCall(frame: Frame, instruction: number): void {
   const isBuiltin = typeof callee === 'function' && callee.isBuiltin === true;
   if (!isBuiltin && --state.tail < 0) {
     frame.finishCall(
-      calls.postpone(callee, valuesFrom(frame, argA(instruction) + 1, argB(instruction)), frame.site),
+      calls.deferTailCall(callee, valuesFrom(frame, argA(instruction) + 1, argB(instruction)), frame.site),
     );
     return;
   }
-  frame.finishCall(invoke(frame, instruction));
+  frame.finishCall(invokeCallee(frame, instruction));
 }
 
 function returnValues(frame: Frame, start: number, packedCount: number): LuaResult {
-  if (packedCount === 1) return NONE;
+  if (packedCount === 1) return NO_VALUES;
   return packedCount === 2 ? frame.get(start) : valuesFrom(frame, start, packedCount);
 }
 
@@ -347,7 +358,7 @@ function makeClosure(frame: Frame, instruction: number): void {
   const captured = child.upvalues
     .filter(({ name }) => name !== ENVIRONMENT_NAME)
     .map(({ inStack, index }) => (inStack ? frame.box(index) : (frame.upvalues[index] as Box)));
-  frame.set(argA(instruction), frame.unit.closure(child, captured));
+  frame.set(argA(instruction), frame.loadedFunction.closure(child, captured));
 }
 
 function copyVarargs(frame: Frame, instruction: number): void {
@@ -363,17 +374,17 @@ function copyVarargs(frame: Frame, instruction: number): void {
 export function interpret(frame: Frame): LuaResult {
   const { recorder } = frame.runtime.state;
   const { code } = frame.proto;
-  frame.below = recorder.interpreted;
-  recorder.interpreted = frame;
-  recorder.depth++;
+  frame.outerCall = recorder.innermostInterpretedCall;
+  recorder.innermostInterpretedCall = frame;
+  recorder.interpretedCallDepth++;
   try {
     while (!frame.isFinished) {
       const instruction = code[++frame.pc] as number;
       (OPERATIONS[opOf(instruction)] as Operation)(frame, instruction);
     }
   } finally {
-    recorder.interpreted = frame.below;
-    recorder.depth--;
+    recorder.innermostInterpretedCall = frame.outerCall;
+    recorder.interpretedCallDepth--;
   }
   return frame.result;
 }

@@ -80,7 +80,7 @@ export function scaleByPowerOfTwo(x: number, exponent: number): number {
 
 const scratchDouble = new Float64Array(1);
 const scratchWords = new Int32Array(scratchDouble.buffer);
-const HIGH_WORD = new Int32Array(new Float64Array([1]).buffer)[1] === 0 ? 0 : 1;
+const HIGH_WORD_INDEX = new Int32Array(new Float64Array([1]).buffer)[1] === 0 ? 0 : 1;
 /** How many bits of the mantissa are in the same 32-bit word as the exponent. */
 const HIGH_MANTISSA_BITS = 20;
 
@@ -88,5 +88,5 @@ const HIGH_MANTISSA_BITS = 20;
 export function exponentOf(x: number): number {
   if (x < MIN_NORMAL) return exponentOf(x * 2 ** 52) - 52;
   scratchDouble[0] = x;
-  return ((scratchWords[HIGH_WORD] as number) >> HIGH_MANTISSA_BITS) - EXPONENT_BIAS;
+  return ((scratchWords[HIGH_WORD_INDEX] as number) >> HIGH_MANTISSA_BITS) - EXPONENT_BIAS;
 }

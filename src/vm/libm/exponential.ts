@@ -16,8 +16,8 @@ import {
 } from './exp2-table.ts';
 
 /** Outside these limits, the result underflows to 0 or overflows to infinity. */
-const UNDERFLOW_LIMIT = -746;
-const OVERFLOW_LIMIT = 710;
+const EXP_UNDERFLOW_LIMIT = -746;
+const EXP_OVERFLOW_LIMIT = 710;
 
 /** C's exp. */
 export function exp(x: number): number {
@@ -26,7 +26,7 @@ export function exp(x: number): number {
 
 /** e^(x + rest), where `rest` holds the low-order bits that don't fit in `x`. */
 export function expOfDoubleDouble(x: number, rest: number): number {
-  if (!(x > UNDERFLOW_LIMIT && x < OVERFLOW_LIMIT)) return Math.exp(x);
+  if (!(x > EXP_UNDERFLOW_LIMIT && x < EXP_OVERFLOW_LIMIT)) return Math.exp(x);
   const { powers, relativeErrors } = getExp2Table();
   const steps = Math.round(x * STEPS_PER_UNIT);
   const index = steps & (EXP2_TABLE_SIZE - 1);

@@ -5,18 +5,18 @@
 import { exp } from './exponential.ts';
 
 /** From this value up, e^-x is too small to affect e^x. */
-const LARGE_ARGUMENT = 22;
+const EXP_DOMINANCE_THRESHOLD = 22;
 
 /** C's sinh. */
 export function sinh(x: number): number {
-  if (!(Math.abs(x) >= LARGE_ARGUMENT)) return Math.sinh(x);
+  if (!(Math.abs(x) >= EXP_DOMINANCE_THRESHOLD)) return Math.sinh(x);
   return x < 0 ? -halfExp(-x) : halfExp(x);
 }
 
 /** C's cosh. */
 export function cosh(x: number): number {
   const size = Math.abs(x);
-  if (size >= LARGE_ARGUMENT) return halfExp(size);
+  if (size >= EXP_DOMINANCE_THRESHOLD) return halfExp(size);
   if (!(size >= Math.LN2 / 2)) return Math.cosh(x);
   const growth = exp(size);
   return 0.5 * growth + 0.5 / growth;

@@ -6,8 +6,8 @@ import { LuaError } from '../error/error.ts';
 import { hashString } from '../value/hash.ts';
 import { INVALID_KEY, VALUE_OFFSET } from '../value/lua-table.ts';
 import { END_OF_CHAIN } from '../value/slots.ts';
-import { first, LuaTable, type LuaValue } from '../value/value.ts';
-import type { Calls, Metacall } from './call.ts';
+import { firstResult, LuaTable, type LuaValue } from '../value/value.ts';
+import type { CallDispatcher, Metacall } from './call.ts';
 import { errorAt, type Site, type State, type TailCall, toReturnedError } from './state.ts';
 import { indexedName } from './value-name.ts';
 
@@ -17,7 +17,7 @@ const MAX_METAMETHOD_CHAIN = 100;
 export const READONLY_MESSAGE = 'Attempt to modify a readonly table';
 
 export class TableAccess {
-  readonly #calls: Calls;
+  readonly #calls: CallDispatcher;
   readonly #state: State;
   readonly #callMetamethod: Metacall;
   /**
@@ -27,7 +27,7 @@ export class TableAccess {
   readonly #indexHash = hashString('__index');
   readonly #newIndexHash = hashString('__newindex');
 
-  constructor(calls: Calls, state: State, meta: Metacall) {
+  constructor(calls: CallDispatcher, state: State, meta: Metacall) {
     this.#calls = calls;
     this.#state = state;
     this.#callMetamethod = meta;
@@ -132,7 +132,7 @@ export class TableAccess {
    * Creates the "attempt to index" error for a nil value. It is wrapped in a `TailCall`, so that compiled code can
    * return the error instead of throwing it.
    */
-  indexNil(site: Site): TailCall {
+  createNilIndexError(site: Site): TailCall {
     return toReturnedError(this.#indexError(undefined, 0, site), site);
   }
 
@@ -147,7 +147,7 @@ export class TableAccess {
         if (current instanceof LuaTable) return undefined;
         throw new LuaError(`attempt to index a ${typeof current} value`);
       }
-      if (typeof handler === 'function') return first(this.#calls.fromBuiltin(handler, current, key));
+      if (typeof handler === 'function') return firstResult(this.#calls.fromBuiltin(handler, current, key));
       current = handler;
     }
     throw new LuaError('loop in gettable');
@@ -158,10 +158,10 @@ export class TableAccess {
    * the table has changed.
    */
   cursorAfterKey(table: LuaTable, key: LuaValue, cursor: number, site: Site): number {
-    if (key === undefined) return table.advance(0);
+    if (key === undefined) return table.advanceCursor(0);
     // A cursor of 0 means that the position is unknown, because the loop started from an explicit key or was compiled
     // while it was already running. Don't call `keyAt(0)` in that case, because it would wrongly match the Lua key 0.
-    if (cursor > 0 && table.keyAt(cursor) === key) return table.advance(cursor);
+    if (cursor > 0 && table.keyAt(cursor) === key) return table.advanceCursor(cursor);
     const next = table.nextCursor(key);
     if (next !== INVALID_KEY) return next;
     this.#state.at = site;
@@ -198,7 +198,7 @@ export function setVarargs(table: LuaTable, values: readonly LuaValue[]): void {
  * names have hash collisions. In that case, assigning nil to one field changes the slots of the fields after it, so the
  * table is rebuilt field by field.
  */
-export function setLaidOut(
+export function setPrecomputedField(
   table: LuaTable,
   names: readonly string[],
   index: number,
@@ -219,7 +219,7 @@ export function setLaidOut(
 }
 
 /** Builds Lua 5.1's implicit `arg`: a table of the varargs, with their count in `n`. */
-export function extraArguments(values: readonly LuaValue[]): LuaTable {
+export function createImplicitArgTable(values: readonly LuaValue[]): LuaTable {
   const table = new LuaTable(values.length, 1);
   for (let i = 0; i < values.length; i++) table.setNumber(i + 1, values[i]);
   table.set('n', values.length);

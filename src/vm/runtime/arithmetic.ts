@@ -7,8 +7,8 @@ import { argB, argC } from '../code/proto.ts';
 import { LuaError } from '../error/error.ts';
 import { power } from '../libm/power.ts';
 import { numberToString, toNumber } from '../value/number.ts';
-import { first, isTruthy, LuaTable, type LuaValue, typeName } from '../value/value.ts';
-import type { Calls, Metacall } from './call.ts';
+import { firstResult, isTruthy, LuaTable, type LuaValue, typeName } from '../value/value.ts';
+import type { CallDispatcher, Metacall } from './call.ts';
 import { errorAt, type Site, type State } from './state.ts';
 import { operandName, registerName } from './value-name.ts';
 
@@ -20,7 +20,7 @@ function isStringOrNumber(value: LuaValue): value is string | number {
 
 export class Arithmetic {
   readonly #state: State;
-  readonly #calls: Calls;
+  readonly #calls: CallDispatcher;
   readonly #callMetamethod: Metacall;
   readonly add: BinaryOperation;
   readonly sub: BinaryOperation;
@@ -29,7 +29,7 @@ export class Arithmetic {
   readonly mod: BinaryOperation;
   readonly pow: BinaryOperation;
 
-  constructor(state: State, calls: Calls, meta: Metacall) {
+  constructor(state: State, calls: CallDispatcher, meta: Metacall) {
     this.#state = state;
     this.#calls = calls;
     this.#callMetamethod = meta;
@@ -140,7 +140,7 @@ export class Arithmetic {
   #callOrderMetamethod(a: LuaValue, b: LuaValue, event: string, site: Site | undefined): boolean | undefined {
     const handler = this.orderHandler(a, b, event);
     if (handler === undefined) return undefined;
-    if (site === undefined) return isTruthy(first(this.#calls.fromBuiltin(handler, a, b)));
+    if (site === undefined) return isTruthy(firstResult(this.#calls.fromBuiltin(handler, a, b)));
     return isTruthy(this.#callMetamethod(handler, a, b, undefined, site));
   }
 

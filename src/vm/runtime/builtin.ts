@@ -16,7 +16,7 @@
  * form.
  *
  * A function that a builtin creates at runtime, such as gmatch's iterator, must be marked with `host.builtin(f)`. A
- * builtin that always returns exactly one value should be marked with `returnsOneValue`, `returnsNumber` or `returnsString`,
+ * builtin that always returns exactly one value should be marked with `markReturnsOneValue`, `markReturnsNumber` or `markReturnsString`,
  * which makes calls to it faster.
  */
 import type { LuaFunction, LuaGenerator, LuaResult, LuaTable, LuaValue } from '../value/value.ts';
@@ -42,7 +42,7 @@ export interface LuaHost {
   /** Like `call`, but for the generator form of a builtin: `const result = yield* host.callGenerator(f, a, b)`. */
   callGenerator(callee: LuaValue, ...args: LuaValue[]): LuaGenerator;
   /** Marks a JS function as a builtin that calls no Lua functions. */
-  builtin(fn: (...args: LuaValue[]) => LuaResult): LuaFunction;
+  markAsBuiltin(fn: (...args: LuaValue[]) => LuaResult): LuaFunction;
   /** The metatable of any value; all strings share one. */
   metatableOf(value: LuaValue): LuaTable | undefined;
   /** The value's metamethod with this name, such as `__tostring`, or nil if there is none. */
@@ -56,7 +56,7 @@ export interface LuaHost {
   /** `a == b` with metamethods. */
   equals(a: LuaValue, b: LuaValue): boolean;
   /** Charges fuel for a builtin's work: about one unit per 16 bytes, or per element. */
-  charge(units: number): void;
+  chargeFuel(units: number): void;
   /** The bytecode of a Lua function, for string.dump. */
   dump(fn: LuaFunction): string;
   /**
@@ -71,14 +71,14 @@ export interface LuaHost {
 type Builtin = (...args: LuaValue[]) => LuaResult;
 
 /** Declares that a builtin returns exactly one value whenever it returns. The builtin may still raise an error. */
-export function returnsOneValue(fn: (...args: LuaValue[]) => LuaValue): Builtin {
+export function markReturnsOneValue(fn: (...args: LuaValue[]) => LuaValue): Builtin {
   const marked: LuaFunction = fn;
   marked.resultType = 'value';
   return fn;
 }
 
 /** Declares that a builtin returns a string whenever it returns. The builtin may still raise an error. */
-export function returnsString(fn: (...args: LuaValue[]) => string): Builtin {
+export function markReturnsString(fn: (...args: LuaValue[]) => string): Builtin {
   const marked: LuaFunction = fn;
   marked.resultType = 'string';
   return fn;
@@ -88,7 +88,7 @@ export function returnsString(fn: (...args: LuaValue[]) => string): Builtin {
  * Declares that a builtin returns a number whenever it returns. The builtin may still raise an error.
  * @param operation the builtin's name in compile/builtin-call.ts, if compiled code can inline it
  */
-export function returnsNumber(fn: (...args: LuaValue[]) => number, operation?: string): Builtin {
+export function markReturnsNumber(fn: (...args: LuaValue[]) => number, operation?: string): Builtin {
   const marked: LuaFunction = fn;
   marked.resultType = 'number';
   if (operation !== undefined) marked.inlineMathOperation = operation;

@@ -4,7 +4,7 @@
  */
 import { LuaError } from '../error/error.ts';
 import {
-  first,
+  firstResult,
   type GeneratorOf,
   type LuaFunction,
   type LuaGenerator,
@@ -25,7 +25,7 @@ import {
 import { calleeName, iteratorName, type ValueName } from './value-name.ts';
 
 /** The class of all generator objects, for `instanceof`. */
-export const Gen: { new (): LuaGenerator } = makeGeneratorClass();
+export const GeneratorClass: { new (): LuaGenerator } = makeGeneratorClass();
 
 function makeGeneratorClass(): { new (): LuaGenerator } {
   const generator = (function* (): Generator {})();
@@ -43,7 +43,7 @@ export type Metacall = (handler: LuaValue, a: LuaValue, b: LuaValue, c: LuaValue
 /** The most consecutive tail calls that count as separate stack levels for the `level` argument of `error`. */
 const MAX_SHOWN_TAIL_CALLS = 8;
 
-export class Calls {
+export class CallDispatcher {
   readonly #state: State;
 
   constructor(state: State) {
@@ -103,7 +103,9 @@ export class Calls {
     // Undo `deepen`. A builtin iterator has already finished, and for a Lua iterator `#driveWithoutYield` increments the depth
     // again while it runs.
     this.#state.depth--;
-    return begun instanceof Gen || begun instanceof TailCall ? this.#driveWithoutYield(begun) : begun;
+    return begun instanceof GeneratorClass || begun instanceof TailCall
+      ? this.#driveWithoutYield(begun)
+      : begun;
   }
 
   #iteratorOf(callee: LuaValue, site: Site): LuaFunction {
@@ -118,21 +120,21 @@ export class Calls {
    */
   *#driveWithoutYield(begun: LuaResult | LuaGenerator): LuaGenerator {
     this.#state.enterCCall();
-    const result = yield* this.drive(begun);
+    const result = yield* this.driveToCompletion(begun);
     this.#state.depth--;
     return result;
   }
 
   /** Runs a started call to completion in generator form, including any tail calls that it ends with. */
-  *drive(begun: LuaResult | LuaGenerator): LuaGenerator {
+  *driveToCompletion(begun: LuaResult | LuaGenerator): LuaGenerator {
     let result = begun;
-    while (result instanceof Gen || result instanceof TailCall)
-      result = result instanceof TailCall ? this.restart(result) : yield* result as LuaGenerator;
+    while (result instanceof GeneratorClass || result instanceof TailCall)
+      result = result instanceof TailCall ? this.beginTailCallChain(result) : yield* result as LuaGenerator;
     return result as LuaResult;
   }
 
   /** Calls a metamethod for an operation at `site`. */
-  metacall(handler: LuaValue, a: LuaValue, b: LuaValue, c: LuaValue, site: Site): LuaResult {
+  callMetamethod(handler: LuaValue, a: LuaValue, b: LuaValue, c: LuaValue, site: Site): LuaResult {
     const state = this.#state;
     state.at = site;
     state.enterCCall();
@@ -144,16 +146,17 @@ export class Calls {
     return result;
   }
 
-  readonly meta: Metacall = (handler, a, b, c, site) => first(this.metacall(handler, a, b, c, site));
+  readonly plainMetacall: Metacall = (handler, a, b, c, site) =>
+    firstResult(this.callMetamethod(handler, a, b, c, site));
 
-  readonly metaGenerator: Metacall = (handler, a, b, c, site) => {
-    if (!this.#state.isResumable) return first(this.metacall(handler, a, b, c, site));
+  readonly resumableMetacall: Metacall = (handler, a, b, c, site) => {
+    if (!this.#state.isResumable) return firstResult(this.callMetamethod(handler, a, b, c, site));
     return this.#metacallGenerator(handler, [a, b, c], site) as unknown as LuaValue;
   };
 
   *#metacallGenerator(handler: LuaValue, args: LuaValue[], site: Site): GeneratorOf<LuaValue> {
     this.#state.at = site;
-    return first(yield* this.#driveWithoutYield(this.start(handler, args, site)));
+    return firstResult(yield* this.#driveWithoutYield(this.beginCall(handler, args, site)));
   }
 
   /** Calls a value on behalf of a builtin (`LuaHost.call`). */
@@ -216,7 +219,9 @@ export class Calls {
     const at = state.at;
     state.at = undefined;
     state.enterCCall(at);
-    const result = yield* this.drive(this.beginFunctionCall(this.resolveCallable(callee, args), args));
+    const result = yield* this.driveToCompletion(
+      this.beginFunctionCall(this.resolveCallable(callee, args), args),
+    );
     state.depth--;
     state.at = at;
     return result;
@@ -231,7 +236,7 @@ export class Calls {
     return handler;
   }
 
-  postpone(callee: LuaValue, args: readonly LuaValue[], site: Site): TailCall {
+  deferTailCall(callee: LuaValue, args: readonly LuaValue[], site: Site): TailCall {
     this.#state.tail = TAIL_CALLS_PER_TRAMPOLINE;
     const call = new TailCall();
     call.callee = callee;
@@ -251,12 +256,12 @@ export class Calls {
     return current;
   }
 
-  firstOf(result: LuaResult): LuaValue {
-    return first(this.finish(result));
+  finishToFirstValue(result: LuaResult): LuaValue {
+    return firstResult(this.finish(result));
   }
 
   /** Starts a call in generator form. Returns its result, or the callee's generator for the caller to run. */
-  start(callee: LuaValue, args: LuaValue[], site: Site): LuaResult | LuaGenerator {
+  beginCall(callee: LuaValue, args: LuaValue[], site: Site): LuaResult | LuaGenerator {
     if (typeof callee === 'function') return this.beginFunctionCall(callee, args);
     const handler = this.metamethod(callee, '__call');
     if (typeof handler === 'function') return this.beginFunctionCall(handler, [callee, ...args]);
@@ -266,15 +271,17 @@ export class Calls {
   beginFunctionCall(fn: LuaFunction, args: readonly LuaValue[]): LuaResult | LuaGenerator {
     const state = this.#state;
     const generator = fn.generator === undefined ? state.generatorOf(fn) : fn.generator;
-    return generator === null || (fn.isBuiltin && !fn.yields && !state.isResumable)
+    return generator === null || (fn.isBuiltin && !fn.canYield && !state.isResumable)
       ? fn(...args)
       : generator(...args);
   }
 
   /** Starts the call that a function has returned as a `TailCall`, using the callee's generator form. */
-  restart(call: TailCall): LuaResult | LuaGenerator {
+  beginTailCallChain(call: TailCall): LuaResult | LuaGenerator {
     const begun = this.#beginTailCall(call);
-    return begun instanceof Gen ? this.restarted(begun as LuaGenerator, MAX_SHOWN_TAIL_CALLS) : begun;
+    return begun instanceof GeneratorClass
+      ? this.restarted(begun as LuaGenerator, MAX_SHOWN_TAIL_CALLS)
+      : begun;
   }
 
   /**
@@ -285,7 +292,7 @@ export class Calls {
     let result: LuaResult | LuaGenerator = yield* begun;
     while (result instanceof TailCall) {
       const next = this.#beginTailCall(result);
-      if (!(next instanceof Gen)) return next as LuaResult;
+      if (!(next instanceof GeneratorClass)) return next as LuaResult;
       result = yield* room > 1 ? this.restarted(next as LuaGenerator, room - 1) : (next as LuaGenerator);
     }
     return result;
@@ -294,6 +301,6 @@ export class Calls {
   #beginTailCall(call: TailCall): LuaResult | LuaGenerator {
     this.#state.at = call.site;
     if (call.error !== undefined) throw call.error;
-    return this.start(call.callee, [...call.args], call.site as Site);
+    return this.beginCall(call.callee, [...call.args], call.site as Site);
   }
 }

@@ -8,27 +8,34 @@ import type { Probe } from '../code/probe.ts';
 import type { ChunkRegistry } from '../error/call-stack.ts';
 import { power } from '../libm/power.ts';
 import type { FixedGlobals } from '../value/fixed-globals.ts';
-import { Handover, type LuaFunction, type LuaResult, LuaTable, type LuaValue, NONE } from '../value/value.ts';
-import { extraArguments, setLaidOut, setList, setVarargs, TableAccess } from './access.ts';
+import {
+  FreshStackCall,
+  type LuaFunction,
+  type LuaResult,
+  LuaTable,
+  type LuaValue,
+  NO_VALUES,
+} from '../value/value.ts';
+import { createImplicitArgTable, setList, setPrecomputedField, setVarargs, TableAccess } from './access.ts';
 import { Arithmetic, prepareFor } from './arithmetic.ts';
-import { Calls, Gen } from './call.ts';
-import { generatorComparison } from './generator-comparison.ts';
-import { Box, MAX_NESTING, type Site, type State, TailCall } from './state.ts';
+import { CallDispatcher, GeneratorClass } from './call.ts';
+import { generatorComparisonBindings } from './generator-comparison.ts';
+import { Box, MAX_GENERATOR_NESTING, type Site, type State, TailCall } from './state.ts';
 
 export interface Runtime {
   readonly state: State;
-  readonly calls: Calls;
+  readonly calls: CallDispatcher;
   readonly access: TableAccess;
   readonly arithmetic: Arithmetic;
 }
 
 export function makeRuntime(state: State): Runtime {
-  const calls = new Calls(state);
+  const calls = new CallDispatcher(state);
   return {
     state,
     calls,
-    access: new TableAccess(calls, state, calls.meta),
-    arithmetic: new Arithmetic(state, calls, calls.meta),
+    access: new TableAccess(calls, state, calls.plainMetacall),
+    arithmetic: new Arithmetic(state, calls, calls.plainMetacall),
   };
 }
 
@@ -90,12 +97,12 @@ function plainBindings(runtime: Runtime, inlined: InlinedBuiltins): Bindings {
 
 function generatorBindings(runtime: Runtime, inlined: InlinedBuiltins): Bindings {
   const { state, calls } = runtime;
-  const arithmetic = new Arithmetic(state, calls, calls.metaGenerator);
+  const arithmetic = new Arithmetic(state, calls, calls.resumableMetacall);
   return {
     ...commonBindings(runtime, inlined),
-    ...accessBindings(new TableAccess(calls, state, calls.metaGenerator)),
+    ...accessBindings(new TableAccess(calls, state, calls.resumableMetacall)),
     ...arithmeticBindings(arithmetic),
-    ...generatorComparison({ state, calls, arithmetic, plainArithmetic: runtime.arithmetic }),
+    ...generatorComparisonBindings({ state, calls, arithmetic, plainArithmetic: runtime.arithmetic }),
     callIterator: (callee: LuaValue, a: LuaValue, b: LuaValue, site: Site) =>
       calls.callIteratorGenerator(callee, a, b, site),
   };
@@ -108,10 +115,10 @@ function commonBindings({ state, calls, access }: Runtime, inlined: InlinedBuilt
     T: LuaTable,
     Box,
     TailCall,
-    Gen,
-    Handover,
-    MAX_NESTING,
-    NONE,
+    Gen: GeneratorClass,
+    FreshStackCall: FreshStackCall,
+    MAX_NESTING: MAX_GENERATOR_NESTING,
+    NONE: NO_VALUES,
     NEXT: inlined.next,
     INEXT: inlined.ipairsStep,
     SELECT: inlined.select,
@@ -119,23 +126,24 @@ function commonBindings({ state, calls, access }: Runtime, inlined: InlinedBuilt
     prepareFor,
     advance: (table: LuaTable, key: LuaValue, cursor: number, site: Site) =>
       access.cursorAfterKey(table, key, cursor, site),
-    setLaidOut,
+    setLaidOut: setPrecomputedField,
     setList,
     setVarargs,
-    extraArguments,
+    extraArguments: createImplicitArgTable,
     callValue: (callee: LuaValue, args: readonly LuaValue[], site: Site) =>
       calls.callValue(callee, args, site),
-    postpone: (callee: LuaValue, args: readonly LuaValue[], site: Site) => calls.postpone(callee, args, site),
+    postpone: (callee: LuaValue, args: readonly LuaValue[], site: Site) =>
+      calls.deferTailCall(callee, args, site),
     finish: (result: LuaResult) => calls.finish(result),
-    firstOf: (result: LuaResult) => calls.firstOf(result),
-    start: (callee: LuaValue, args: LuaValue[], site: Site) => calls.start(callee, args, site),
-    restart: (call: TailCall) => calls.restart(call),
+    firstOf: (result: LuaResult) => calls.finishToFirstValue(result),
+    start: (callee: LuaValue, args: LuaValue[], site: Site) => calls.beginCall(callee, args, site),
+    restart: (call: TailCall) => calls.beginTailCallChain(call),
   };
 }
 
 function accessBindings(access: TableAccess): Bindings {
   return {
-    indexNil: (site: Site) => access.indexNil(site),
+    indexNil: (site: Site) => access.createNilIndexError(site),
     getField: (object: LuaValue, key: string, hash: number, site: Site) =>
       access.getField(object, key, hash, site),
     getIndex: (object: LuaValue, key: LuaValue, site: Site) => access.getIndex(object, key, site),

@@ -4,12 +4,12 @@
  */
 import { type GeneratorOf, isTruthy, type LuaTable, type LuaValue } from '../value/value.ts';
 import { type Arithmetic, firstConcatRegister } from './arithmetic.ts';
-import { type Calls, Gen } from './call.ts';
+import { type CallDispatcher, GeneratorClass } from './call.ts';
 import type { Site, State } from './state.ts';
 
 interface ComparisonContext {
   readonly state: State;
-  readonly calls: Calls;
+  readonly calls: CallDispatcher;
   /** The arithmetic operations for Lua code that runs as a generator. Their metamethod calls may return generators. */
   readonly arithmetic: Arithmetic;
   /** The ordinary arithmetic operations, whose metamethod calls never return generators. */
@@ -17,15 +17,17 @@ interface ComparisonContext {
 }
 
 /** Returns the operations under the names that compiled code uses. */
-export function generatorComparison({
+export function generatorComparisonBindings({
   state,
   calls,
   arithmetic,
   plainArithmetic,
 }: ComparisonContext): Readonly<Record<string, unknown>> {
   function* truthOf(handler: LuaValue, a: LuaValue, b: LuaValue, site: Site): GeneratorOf<boolean> {
-    const value: unknown = calls.metaGenerator(handler, a, b, undefined, site);
-    return isTruthy(value instanceof Gen ? yield* value as GeneratorOf<LuaValue> : (value as LuaValue));
+    const value: unknown = calls.resumableMetacall(handler, a, b, undefined, site);
+    return isTruthy(
+      value instanceof GeneratorClass ? yield* value as GeneratorOf<LuaValue> : (value as LuaValue),
+    );
   }
 
   function* notLess(handler: LuaValue, a: LuaValue, b: LuaValue, site: Site): GeneratorOf<boolean> {
@@ -37,7 +39,7 @@ export function generatorComparison({
     let result = values.at(-1);
     for (let i = values.length - 2; i >= 0; i--) {
       const value: unknown = arithmetic.concatRegisters(values[i], result, site, base + i);
-      result = value instanceof Gen ? yield* value as GeneratorOf<LuaValue> : (value as LuaValue);
+      result = value instanceof GeneratorClass ? yield* value as GeneratorOf<LuaValue> : (value as LuaValue);
     }
     return result;
   }

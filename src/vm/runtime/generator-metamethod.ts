@@ -3,7 +3,7 @@
  * they call can pause. The non-generator versions are methods of `LuaHost`.
  */
 
-import { first, type GeneratorOf, isTruthy, LuaTable, type LuaValue } from '../value/value.ts';
+import { firstResult, type GeneratorOf, isTruthy, LuaTable, type LuaValue } from '../value/value.ts';
 import type { LuaHost } from './builtin.ts';
 
 /** The maximum length of an `__index` chain (MAXTAGLOOP in lvm.c). */
@@ -17,7 +17,7 @@ export function* indexGenerator(host: LuaHost, object: LuaValue, key: LuaValue):
     if (value !== undefined || holder.metatable === undefined) return value;
     const handler = host.metamethod(holder, '__index');
     if (handler === undefined) return undefined;
-    if (typeof handler === 'function') return first(yield* host.callGenerator(handler, holder, key));
+    if (typeof handler === 'function') return firstResult(yield* host.callGenerator(handler, holder, key));
     holder = handler;
   }
   return host.index(holder, key);
@@ -28,7 +28,7 @@ export function* lessThanGenerator(host: LuaHost, a: LuaValue, b: LuaValue): Gen
   if (typeof a === 'object' && typeof b === 'object') {
     const handler = host.metamethod(a, '__lt');
     if (handler !== undefined && handler === host.metamethod(b, '__lt'))
-      return isTruthy(first(yield* host.callGenerator(handler, a, b)));
+      return isTruthy(firstResult(yield* host.callGenerator(handler, a, b)));
   }
   return host.lessThan(a, b);
 }

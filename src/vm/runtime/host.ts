@@ -5,7 +5,7 @@ import { dumpFunction } from '../dump/dump.ts';
 import { numberToString } from '../value/number.ts';
 import {
   Coroutine,
-  first,
+  firstResult,
   isTruthy,
   type LuaFunction,
   type LuaGenerator,
@@ -65,7 +65,7 @@ export class Host implements LuaHost {
     return this.runtime.calls.generatorFromBuiltin(callee, ...args);
   }
 
-  builtin(fn: (...args: LuaValue[]) => LuaResult): LuaFunction {
+  markAsBuiltin(fn: (...args: LuaValue[]) => LuaResult): LuaFunction {
     const marked: LuaFunction = fn;
     marked.generator = null;
     marked.isBuiltin = true;
@@ -79,7 +79,7 @@ export class Host implements LuaHost {
   makeDualFormBuiltin({ plain, generator }: DualFormBuiltin): LuaFunction {
     if ((plain as LuaFunction).isBuiltin)
       throw new Error("A builtin with two forms can't be shared between VMs");
-    const marked = this.builtin(plain);
+    const marked = this.markAsBuiltin(plain);
     marked.generator = generator;
     return marked;
   }
@@ -93,7 +93,8 @@ export class Host implements LuaHost {
   }
 
   toLuaMember(member: LuaValue | DualFormBuiltin): LuaValue {
-    if (typeof member === 'function') return member.generator === undefined ? this.builtin(member) : member;
+    if (typeof member === 'function')
+      return member.generator === undefined ? this.markAsBuiltin(member) : member;
     return typeof member === 'object' && 'plain' in member
       ? this.makeDualFormBuiltin(member)
       : (member as LuaValue);
@@ -127,12 +128,12 @@ export class Host implements LuaHost {
     if (a === b) return true;
     const handler = this.runtime.arithmetic.equalityHandler(a, b);
     if (handler === undefined) return false;
-    return isTruthy(first(this.call(handler, a, b)));
+    return isTruthy(firstResult(this.call(handler, a, b)));
   }
 
   dump(fn: LuaFunction): string {
-    const { proto } = this.#state.inspectClosure(fn).unit;
-    return dumpFunction(proto, this.chargeCompiling());
+    const { proto } = this.#state.inspectClosure(fn).loadedFunction;
+    return dumpFunction(proto, this.beginCompileCharge());
   }
 
   trackConcatResult(text: string): string {
@@ -140,12 +141,12 @@ export class Host implements LuaHost {
   }
 
   /** Call this before compiling a chunk. Returns the callback that charges fuel as the source is scanned. */
-  chargeCompiling(): ChargeFuel {
-    this.charge(COMPILE_FUEL);
-    return (bytes) => this.charge(COMPILE_FUEL_PER_BYTE * bytes);
+  beginCompileCharge(): ChargeFuel {
+    this.chargeFuel(COMPILE_FUEL);
+    return (bytes) => this.chargeFuel(COMPILE_FUEL_PER_BYTE * bytes);
   }
 
-  charge(units: number): void {
+  chargeFuel(units: number): void {
     const state = this.#state;
     if (units > HEAP_CHECK_FUEL_THRESHOLD) checkHeapRoom(units * BYTES_PER_FUEL_UNIT);
     state.fuel -= units;

@@ -5,15 +5,15 @@
 import { flatten } from '../value/cons-string.ts';
 import type { LuaHost } from './builtin.ts';
 
-const CHUNK_BYTES = 1 << 14;
+const BLOCK_BYTES = 1 << 14;
 
 /** Applies `map` to a string block by block. `map` must convert each byte independently of the others. */
 export function mapBytes(host: LuaHost, text: string, map: (text: string) => string): string {
-  if (text.length <= CHUNK_BYTES) return map(text);
+  if (text.length <= BLOCK_BYTES) return map(text);
   let out = '';
-  for (let at = 0; at < text.length; at += CHUNK_BYTES) {
-    const mapped = flatten(map(text.slice(at, at + CHUNK_BYTES)));
-    host.charge(mapped.length >> 4);
+  for (let at = 0; at < text.length; at += BLOCK_BYTES) {
+    const mapped = flatten(map(text.slice(at, at + BLOCK_BYTES)));
+    host.chargeFuel(mapped.length >> 4);
     out += mapped;
   }
   return out;

@@ -77,14 +77,14 @@ export function toReturnedError(error: LuaError, site: Site | undefined): TailCa
 }
 
 /** A function prototype that has been loaded into a VM, together with a factory for the function's generator form. */
-export interface Unit {
+export interface LoadedFunction {
   readonly proto: Proto;
   /** Creates the generator form of the closure with these upvalues. */
   makeGenerator(upvalues: readonly Box[]): (...args: LuaValue[]) => LuaGenerator;
 }
 
 export interface ClosureInternals {
-  readonly unit: Unit;
+  readonly loadedFunction: LoadedFunction;
   readonly upvalues: readonly Box[];
 }
 
@@ -103,7 +103,7 @@ export function fuelFor(instructions: number): number {
 export const TAIL_CALLS_PER_TRAMPOLINE = 200;
 
 /** Maximum nesting of generators before the next call is moved to a fresh JS stack (see `Handover`). */
-export const MAX_NESTING = 200;
+export const MAX_GENERATOR_NESTING = 200;
 
 /** LUAI_MAXCCALLS: the maximum depth of "C calls", which are calls made by builtins and metamethods. */
 export const MAX_C_CALL_DEPTH = 200;
@@ -149,7 +149,7 @@ export class State {
   onStackOverflow: () => RunAbort | undefined = () => undefined;
   /** Converts an error value to the results of a failed `pcall`. */
   toPcallFailureResults: (value: LuaValue) => readonly LuaValue[] = (value) => [false, value];
-  #isInspecting = false;
+  #isInspectingClosure = false;
   #inspectedClosure: ClosureInternals | undefined = undefined;
 
   /**
@@ -201,31 +201,31 @@ export class State {
    * Called on function entry when the fuel has run out. Returns true if `inspectClosure` is inspecting the closure, in which
    * case the function must return without running.
    */
-  enter(unit: Unit, upvalues: readonly Box[]): boolean {
-    if (!this.#isInspecting) {
+  enter(loadedFunction: LoadedFunction, upvalues: readonly Box[]): boolean {
+    if (!this.#isInspectingClosure) {
       this.spend();
       return false;
     }
-    this.#isInspecting = false;
-    this.#inspectedClosure = { unit, upvalues };
+    this.#isInspectingClosure = false;
+    this.#inspectedClosure = { loadedFunction, upvalues };
     return true;
   }
 
   /** Returns a function's generator form, creating it on first use. Returns null for a builtin with only one form. */
   generatorOf(fn: LuaFunction): ((...args: LuaValue[]) => LuaGenerator) | null {
     if (fn.generator !== undefined) return fn.generator;
-    const { unit, upvalues } = this.inspectClosure(fn);
-    return (fn.generator = unit.makeGenerator(upvalues));
+    const { loadedFunction, upvalues } = this.inspectClosure(fn);
+    return (fn.generator = loadedFunction.makeGenerator(upvalues));
   }
 
   /**
-   * Returns the `Unit` and upvalues of a Lua closure (not a builtin). Only the closure itself can reach them, so it is
+   * Returns the `LoadedFunction` and upvalues of a Lua closure (not a builtin). Only the closure itself can reach them, so it is
    * called with no fuel left. It then passes them to `enter` and returns without running.
    */
   inspectClosure(fn: LuaFunction): ClosureInternals {
     const fuel = this.fuel;
     this.fuel = 0;
-    this.#isInspecting = true;
+    this.#isInspectingClosure = true;
     fn();
     this.fuel = fuel;
     const revealed = this.#inspectedClosure;
@@ -326,6 +326,6 @@ export class State {
 export function errorAt(site: Site, message: string): LuaError {
   const error = new LuaError(site.errorPrefix + message);
   error.position = site.position;
-  error.isFromOperation = true;
+  error.isFromVmInstruction = true;
   return error;
 }

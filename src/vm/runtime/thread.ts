@@ -8,20 +8,20 @@
 import { LuaError } from '../error/error.ts';
 import {
   Coroutine,
-  Handover,
+  FreshStackCall,
   type LuaGenerator,
   type LuaResult,
   type LuaValue,
-  listOf,
+  resultsAsArray,
 } from '../value/value.ts';
-import { type Calls, Gen } from './call.ts';
-import { MAX_NESTING, type State, TailCall, toReturnedError } from './state.ts';
+import { type CallDispatcher, GeneratorClass } from './call.ts';
+import { MAX_GENERATOR_NESTING, type State, TailCall, toReturnedError } from './state.ts';
 
 /**
- * The maximum number of generators in a thread. Each generator holds up to `MAX_NESTING` calls, so a thread can reach
+ * The maximum number of generators in a thread. Each generator holds up to `MAX_GENERATOR_NESTING` calls, so a thread can reach
  * Lua's call limit of 20,000 (LUAI_MAXCALLS).
  */
-const MAX_FRAMES = 100;
+const MAX_GENERATORS_PER_THREAD = 100;
 
 /** The fuel (units of VM work) that each call of `coroutine.resume` costs. */
 const RESUME_FUEL = 30;
@@ -39,9 +39,9 @@ export const SLICE_ENDED = Symbol('tick');
 
 export class Threads {
   readonly #state: State;
-  readonly #calls: Calls;
+  readonly #calls: CallDispatcher;
 
-  constructor(state: State, calls: Calls) {
+  constructor(state: State, calls: CallDispatcher) {
     this.#state = state;
     this.#calls = calls;
   }
@@ -102,14 +102,14 @@ export class Threads {
     if (current !== undefined) current.status = 'normal';
     state.current = coroutine;
     state.at = undefined;
-    state.nesting = coroutine.nesting;
+    state.nesting = coroutine.generatorNesting;
     return { at, depth, current, nesting };
   }
 
   #leave(coroutine: Coroutine, { at, depth, current, nesting }: SavedThreadState): void {
     const state = this.#state;
     if (current !== undefined) current.status = 'running';
-    coroutine.nesting = state.nesting;
+    coroutine.generatorNesting = state.nesting;
     state.nesting = nesting;
     state.current = current;
     state.depth = depth;
@@ -127,10 +127,10 @@ export class Threads {
       send = this.#pushGenerator(thread, this.#calls.beginFunctionCall(thread.body, values ?? []));
     }
     for (;;) {
-      const generator = thread.frames.at(-1);
+      const generator = thread.generatorStack.at(-1);
       if (generator === undefined) {
         thread.status = 'dead';
-        return listOf(send);
+        return resultsAsArray(send);
       }
       let isOver = true;
       try {
@@ -138,14 +138,15 @@ export class Threads {
         isOver = false;
         send = undefined;
         if (step.done) send = this.#popGenerator(thread, step.value);
-        else if (step.value instanceof Handover) send = this.#pushGenerator(thread, step.value.generator);
+        else if (step.value instanceof FreshStackCall)
+          send = this.#pushGenerator(thread, step.value.generator);
         else if (step.value === undefined) return SLICE_ENDED;
         else {
           thread.status = 'suspended';
           return step.value;
         }
       } catch (thrown) {
-        if (isOver) thread.frames.pop();
+        if (isOver) thread.generatorStack.pop();
         send = this.#propagateError(thread, thrown);
       }
     }
@@ -157,26 +158,27 @@ export class Threads {
    */
   #pushGenerator(thread: Coroutine, begun: LuaResult | LuaGenerator): LuaResult | undefined {
     let current = begun;
-    while (current instanceof TailCall) current = this.#calls.restart(current);
-    if (!(current instanceof Gen)) return current as LuaResult;
-    if (thread.frames.length >= MAX_FRAMES) throw new LuaError('stack overflow', 'position');
+    while (current instanceof TailCall) current = this.#calls.beginTailCallChain(current);
+    if (!(current instanceof GeneratorClass)) return current as LuaResult;
+    if (thread.generatorStack.length >= MAX_GENERATORS_PER_THREAD)
+      throw new LuaError('stack overflow', 'position');
     this.#state.nesting = 0;
-    thread.frames.push(current as LuaGenerator);
+    thread.generatorStack.push(current as LuaGenerator);
     return undefined;
   }
 
   /** Pops the finished top generator. If it ended with a tail call, that call takes its place. */
   #popGenerator(thread: Coroutine, result: LuaResult | LuaGenerator): LuaResult | undefined {
-    thread.frames.pop();
-    this.#state.nesting = MAX_NESTING + 1;
+    thread.generatorStack.pop();
+    this.#state.nesting = MAX_GENERATOR_NESTING + 1;
     return this.#pushGenerator(thread, result);
   }
 
   /** Passes an error to the waiting generator. If there is none, the thread fails with it. */
   #propagateError(thread: Coroutine, thrown: unknown): LuaResult {
     const error = this.#state.toLuaError(thrown);
-    if (thread.frames.length === 0) throw error;
-    this.#state.nesting = MAX_NESTING + 1;
+    if (thread.generatorStack.length === 0) throw error;
+    this.#state.nesting = MAX_GENERATOR_NESTING + 1;
     return toReturnedError(error, this.#state.at);
   }
 }

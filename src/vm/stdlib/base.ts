@@ -6,23 +6,23 @@ import { untilNul } from '../../base/error-reply.ts';
 import { badArgument, LuaError, raise } from '../error/error.ts';
 import { nextEntry, READONLY_MESSAGE } from '../runtime/access.ts';
 import { checkInteger, checkString, checkTable, optInteger } from '../runtime/argument.ts';
-import { type Library, returnsOneValue, returnsString } from '../runtime/builtin.ts';
+import { type Library, markReturnsOneValue, markReturnsString } from '../runtime/builtin.ts';
 import type { InlinedBuiltins } from '../runtime/code-environment.ts';
 import type { Host } from '../runtime/host.ts';
 import { type State, toReturnedError } from '../runtime/state.ts';
 import { numberToString, toNumber } from '../value/number.ts';
 import {
-  first,
+  firstResult,
   type LuaGenerator,
   type LuaResult,
   LuaTable,
   type LuaValue,
-  NONE,
+  NO_VALUES,
   typeName,
 } from '../value/value.ts';
 
 /** LUAI_MAXCSTACK: the maximum number of arguments and results of a builtin. */
-const MAX_STACK = 8000;
+const MAX_C_STACK_SLOTS = 8000;
 
 function checkAny(position: number, args: readonly LuaValue[]): LuaValue {
   return args.length < position ? badArgument(position, 'value expected') : args[position - 1];
@@ -172,9 +172,9 @@ function makeUnpack(state: State): (list?: LuaValue, from?: LuaValue, to?: LuaVa
     const table = checkTable(1, list, arguments.length);
     const start = optInteger(2, from, 1) | 0;
     const end = to === undefined ? table.length() : checkInteger(3, to) | 0;
-    if (start > end) return NONE;
+    if (start > end) return NO_VALUES;
     const given = to !== undefined ? 3 : from !== undefined ? 2 : 1;
-    if (end - start + 1 + given > MAX_STACK) return raise('too many results to unpack');
+    if (end - start + 1 + given > MAX_C_STACK_SLOTS) return raise('too many results to unpack');
     if (end - start > MAX_UNCHARGED_VALUES) state.fuel -= end - start;
     const { array } = table;
     if (start > 0 && end < array.length) return array.slice(start, end + 1);
@@ -196,7 +196,7 @@ function toStringBuiltin(host: Host, args: readonly LuaValue[]): LuaValue {
   if (typeof value === 'number') return numberToString(value);
   const handler = host.metamethod(value, '__tostring');
   if (handler === undefined) return host.rawToString(value);
-  return first(host.call(handler, value));
+  return firstResult(host.call(handler, value));
 }
 
 /** The functions, in lbaselib.c's order. */
@@ -207,26 +207,26 @@ export function baseLibrary(host: Host, inlined: Omit<InlinedBuiltins, 'yield'>)
     collectgarbage: collectGarbage,
     error: (value, level) => error(state, value, level),
     gcinfo: () => REPORTED_MEMORY_KIB,
-    getmetatable: returnsOneValue((...args) => getMetatable(host, args)),
+    getmetatable: markReturnsOneValue((...args) => getMetatable(host, args)),
     next: inlined.next,
     rawequal: (...args) => {
       checkAny(1, args);
       checkAny(2, args);
       return args[0] === args[1];
     },
-    rawget: returnsOneValue((...args) => {
+    rawget: markReturnsOneValue((...args) => {
       const table = checkTable(1, args[0], args.length);
       return table.get(checkAny(2, args));
     }),
-    rawset: returnsOneValue(rawSet),
+    rawset: markReturnsOneValue(rawSet),
     select: inlined.select,
-    setmetatable: returnsOneValue(setMetatable),
-    tonumber: returnsOneValue(toNumberInBase),
+    setmetatable: markReturnsOneValue(setMetatable),
+    tonumber: markReturnsOneValue(toNumberInBase),
     tostring: {
-      plain: returnsOneValue((...args) => toStringBuiltin(host, args)),
+      plain: markReturnsOneValue((...args) => toStringBuiltin(host, args)),
       generator: (...args) => toStringGenerator(host, args),
     },
-    type: returnsString(function type(value?: LuaValue) {
+    type: markReturnsString(function type(value?: LuaValue) {
       // biome-ignore lint/complexity/noArguments: only the error message needs it, and a rest array would slow every call
       return arguments.length === 0 ? badArgument(1, 'value expected') : typeName(value);
     }),

@@ -23,12 +23,12 @@ function checkBody(value: LuaValue): LuaFunction {
   return value;
 }
 
-function wrap(host: Host, threads: Threads, body: LuaFunction): LuaFunction {
+function createWrappedCoroutine(host: Host, threads: Threads, body: LuaFunction): LuaFunction {
   const coroutine = new Coroutine(body);
   return host.makeDualFormBuiltin({
-    plain: (...args) => valuesOf(threads.resume(coroutine, args)),
+    plain: (...args) => unwrapResumeResult(threads.resume(coroutine, args)),
     *generator(...args): LuaGenerator {
-      return valuesOf(yield* threads.resumeGenerator(coroutine, args));
+      return unwrapResumeResult(yield* threads.resumeGenerator(coroutine, args));
     },
   });
 }
@@ -36,7 +36,7 @@ function wrap(host: Host, threads: Threads, body: LuaFunction): LuaFunction {
 /**
  * Returns the yielded or returned values for `coroutine.wrap`. Rethrows an error with the caller's position prepended.
  */
-function valuesOf(resumed: ResumeResult): LuaResult {
+function unwrapResumeResult(resumed: ResumeResult): LuaResult {
   if (resumed.ok) return resumed.values;
   const { value } = resumed.error;
   if (typeof value === 'number') throw new LuaError(numberToString(value), 'position');
@@ -61,7 +61,7 @@ export function makeYield(host: Host, threads: Threads): LuaFunction {
     plain: () => throwCannotYield(),
     generator: (...args) => (threads.mayYield ? yieldGenerator(args) : throwCannotYield()),
   });
-  fn.yields = true;
+  fn.canYield = true;
   return fn;
 }
 
@@ -77,7 +77,7 @@ export function coroutineLibrary(host: Host, threads: Threads, yieldBuiltin: Lua
     },
     running: () => state.current,
     status: (coroutine) => checkCoroutine(coroutine).status,
-    wrap: (body) => wrap(host, threads, checkBody(body)),
+    wrap: (body) => createWrappedCoroutine(host, threads, checkBody(body)),
     yield: yieldBuiltin,
   };
 }

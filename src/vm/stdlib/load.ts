@@ -7,7 +7,7 @@ import { checkString, optString } from '../runtime/argument.ts';
 import type { Library } from '../runtime/builtin.ts';
 import type { Host } from '../runtime/host.ts';
 import {
-  first,
+  firstResult,
   type GeneratorOf,
   type LuaFunction,
   type LuaGenerator,
@@ -18,7 +18,7 @@ import {
 type Compile = (source: string, chunkName: string) => LuaFunction;
 
 function tryLoad(host: Host, load: () => LuaFunction): LuaResult {
-  const undo = makeErrorHandler(host);
+  const undo = makeLoadErrorHandler(host);
   try {
     return load();
   } catch (thrown) {
@@ -27,7 +27,7 @@ function tryLoad(host: Host, load: () => LuaFunction): LuaResult {
 }
 
 function* tryLoadGenerator(host: Host, load: () => GeneratorOf<LuaFunction>): LuaGenerator {
-  const undo = makeErrorHandler(host);
+  const undo = makeLoadErrorHandler(host);
   try {
     return yield* load();
   } catch (thrown) {
@@ -39,7 +39,7 @@ function* tryLoadGenerator(host: Host, load: () => GeneratorOf<LuaFunction>): Lu
  * Saves the VM's call state, and returns an error handler. The handler restores that state, and returns nil and the
  * error message as Lua results.
  */
-function makeErrorHandler({ runtime: { state } }: Host): (thrown: unknown) => LuaResult {
+function makeLoadErrorHandler({ runtime: { state } }: Host): (thrown: unknown) => LuaResult {
   const { at, depth, nesting } = state;
   return (thrown) => {
     const error = state.toLuaError(thrown);
@@ -54,7 +54,7 @@ function makeErrorHandler({ runtime: { state } }: Host): (thrown: unknown) => Lu
 function readFragments(host: Host, reader: LuaValue): string {
   let source = '';
   for (;;) {
-    const piece = first(host.call(reader));
+    const piece = firstResult(host.call(reader));
     if (isEndOfInput(piece)) return source;
     source += checkString(1, piece);
   }
@@ -63,7 +63,7 @@ function readFragments(host: Host, reader: LuaValue): string {
 function* readFragmentsGenerator(host: Host, reader: LuaValue): GeneratorOf<string> {
   let source = '';
   for (;;) {
-    const piece = first(yield* host.callGenerator(reader));
+    const piece = firstResult(yield* host.callGenerator(reader));
     if (isEndOfInput(piece)) return source;
     source += checkString(1, piece);
   }
@@ -76,7 +76,10 @@ function isEndOfInput(piece: LuaValue): boolean {
 }
 
 /** Reads the arguments of `load`. */
-function readArguments(args: readonly LuaValue[]): { readonly reader: LuaValue; readonly chunkName: string } {
+function checkLoadArguments(args: readonly LuaValue[]): {
+  readonly reader: LuaValue;
+  readonly chunkName: string;
+} {
   const [reader, name] = args;
   if (typeof reader !== 'function') badType(1, 'function', reader, args.length);
   return { reader, chunkName: optString(2, name, '=(load)') };
@@ -86,11 +89,11 @@ export function loadLibrary(host: Host, compile: Compile): Library {
   return {
     load: {
       plain: (...args) => {
-        const { reader, chunkName } = readArguments(args);
+        const { reader, chunkName } = checkLoadArguments(args);
         return tryLoad(host, () => compile(readFragments(host, reader), chunkName));
       },
       generator: (...args) => {
-        const { reader, chunkName } = readArguments(args);
+        const { reader, chunkName } = checkLoadArguments(args);
         return tryLoadGenerator(host, function* () {
           return compile(yield* readFragmentsGenerator(host, reader), chunkName);
         });

@@ -12,7 +12,7 @@ import { log } from '../libm/logarithm.ts';
 import { power } from '../libm/power.ts';
 import { cos, sin, tan } from '../libm/trigonometry.ts';
 import { checkInteger, checkNumber } from '../runtime/argument.ts';
-import { type Library, returnsNumber } from '../runtime/builtin.ts';
+import { type Library, markReturnsNumber } from '../runtime/builtin.ts';
 import type { LuaResult, LuaValue } from '../value/value.ts';
 import { RANDOM_MAX, type Random } from './random.ts';
 
@@ -32,18 +32,18 @@ export function mathLibrary(random: Random): Library {
     cos: makeUnaryBuiltin(cos),
     deg: makeUnaryBuiltin((x) => x / RADIANS_PER_DEGREE),
     exp: makeUnaryBuiltin(exp),
-    floor: returnsNumber(floor, 'floor'),
+    floor: markReturnsNumber(floor, 'floor'),
     fmod,
     frexp,
-    ldexp: returnsNumber(ldexp),
+    ldexp: markReturnsNumber(ldexp),
     log10: makeUnaryBuiltin(Math.log10),
     log: makeUnaryBuiltin(log),
-    max: returnsNumber(max, 'max'),
-    min: returnsNumber(min, 'min'),
+    max: markReturnsNumber(max, 'max'),
+    min: markReturnsNumber(min, 'min'),
     modf,
     pow: makeBinaryBuiltin(power),
     rad: makeUnaryBuiltin((x) => x * RADIANS_PER_DEGREE),
-    random: returnsNumber((...args) => randomNumber(random, args)),
+    random: markReturnsNumber((...args) => randomNumber(random, args)),
     randomseed(seed?: LuaValue) {
       random.seed(checkInteger(1, seed, arguments.length));
       return [];
@@ -62,7 +62,7 @@ export function mathLibrary(random: Random): Library {
 type Builtin = (...args: LuaValue[]) => LuaResult;
 
 function makeUnaryBuiltin(compute: (x: number) => number, operation?: string): Builtin {
-  return returnsNumber(function apply(x?: LuaValue): number {
+  return markReturnsNumber(function apply(x?: LuaValue): number {
     return compute(typeof x === 'number' ? x : checkNumber(1, x, arguments.length));
   }, operation);
 }
@@ -72,7 +72,7 @@ function makeUnaryBuiltin(compute: (x: number) => number, operation?: string): B
  * that order.
  */
 function makeBinaryBuiltin(compute: (x: number, y: number) => number): Builtin {
-  return returnsNumber(function apply(x?: LuaValue, y?: LuaValue): number {
+  return markReturnsNumber(function apply(x?: LuaValue, y?: LuaValue): number {
     const right = checkNumber(2, y, arguments.length);
     return compute(checkNumber(1, x, arguments.length), right);
   });

@@ -7,7 +7,7 @@ import { badArgument, type LuaError, RunAbort } from '../error/error.ts';
 import type { Library } from '../runtime/builtin.ts';
 import type { Host } from '../runtime/host.ts';
 import { MAX_C_CALL_DEPTH, MAX_HANDLER_DEPTH, type State, TailCall } from '../runtime/state.ts';
-import { first, isList, type LuaGenerator, type LuaResult, type LuaValue } from '../value/value.ts';
+import { firstResult, isList, type LuaGenerator, type LuaResult, type LuaValue } from '../value/value.ts';
 
 /**
  * The result of `pcall()` with no arguments. Redis's `pcall` then tries to call the `true` that it pushed as its own
@@ -96,21 +96,22 @@ function* pcallGenerator(host: Host, args: LuaValue[]): LuaGenerator {
 interface XpcallFailure {
   readonly saved: SavedState;
   readonly value: LuaValue;
-  readonly depth: number;
+  readonly cCallDepth: number;
   readonly stack: CapturedErrorStack | undefined;
 }
 
 const HANDLER_FAILED_RESULT: LuaResult = [false, 'error in error handling'];
 
-function failureOf(state: State, saved: SavedState, thrown: unknown): XpcallFailure {
+function toXpcallFailure(state: State, saved: SavedState, thrown: unknown): XpcallFailure {
   const { depth } = state;
-  const { value, stack, isFromOperation, position } = recoverFromError(state, saved, thrown);
+  const { value, stack, isFromVmInstruction, position } = recoverFromError(state, saved, thrown);
   const hasRoom = depth !== MAX_C_CALL_DEPTH - 1;
-  if (hasRoom || !isFromOperation || position === undefined) return { saved, value, depth, stack };
+  if (hasRoom || !isFromVmInstruction || position === undefined)
+    return { saved, value, cCallDepth: depth, stack };
   // The error occurred at the maximum C-call depth, so calling the handler would overflow the C stack. Replace the
   // error with that overflow, at the position of the failed operation.
   const overflow = `${position.source}:${position.line}: C stack overflow`;
-  return { saved, value: overflow, depth: MAX_C_CALL_DEPTH, stack };
+  return { saved, value: overflow, cCallDepth: MAX_C_CALL_DEPTH, stack };
 }
 
 /**
@@ -122,12 +123,12 @@ function callHandler(host: Host, handler: LuaValue, failure: XpcallFailure): Lua
   if (typeof handler !== 'function') return HANDLER_FAILED_RESULT;
   const outer = state.handledError;
   let below = outer;
-  for (let last = failure; last.depth < MAX_HANDLER_DEPTH; ) {
+  for (let last = failure; last.cCallDepth < MAX_HANDLER_DEPTH; ) {
     enterHandler(state, last, below);
     try {
       return finishHandler(state, failure, calls.asHandler(handler, last.value));
     } catch (thrown) {
-      last = failureOf(state, failure.saved, thrown);
+      last = toXpcallFailure(state, failure.saved, thrown);
       below = state.handledError;
     } finally {
       state.handledError = outer;
@@ -141,12 +142,12 @@ function* callHandlerGenerator(host: Host, handler: LuaValue, failure: XpcallFai
   if (typeof handler !== 'function') return HANDLER_FAILED_RESULT;
   const outer = state.handledError;
   let below = outer;
-  for (let last = failure; last.depth < MAX_HANDLER_DEPTH; ) {
+  for (let last = failure; last.cCallDepth < MAX_HANDLER_DEPTH; ) {
     enterHandler(state, last, below);
     try {
       return finishHandler(state, failure, yield* calls.generatorAsHandler(handler, last.value));
     } catch (thrown) {
-      last = failureOf(state, failure.saved, thrown);
+      last = toXpcallFailure(state, failure.saved, thrown);
       below = state.handledError;
     } finally {
       state.handledError = outer;
@@ -157,16 +158,16 @@ function* callHandlerGenerator(host: Host, handler: LuaValue, failure: XpcallFai
 
 function enterHandler(
   state: State,
-  { depth, stack }: XpcallFailure,
+  { cCallDepth, stack }: XpcallFailure,
   outerError: HandledError | undefined,
 ): void {
-  state.depth = depth;
+  state.depth = cCallDepth;
   state.handledError = { stack, outerError };
 }
 
 function finishHandler(state: State, { saved }: XpcallFailure, result: LuaResult): LuaResult {
   state.depth = saved.depth;
-  return [false, first(result)];
+  return [false, firstResult(result)];
 }
 
 function xpcall(host: Host, args: LuaValue[]): LuaResult {
@@ -177,7 +178,7 @@ function xpcall(host: Host, args: LuaValue[]): LuaResult {
   try {
     return successResult(host.call(args[0]));
   } catch (thrown) {
-    return callHandler(host, args[1], failureOf(state, { at, depth, nesting }, thrown));
+    return callHandler(host, args[1], toXpcallFailure(state, { at, depth, nesting }, thrown));
   } finally {
     state.recorder.leaveXpcall();
   }
@@ -191,7 +192,7 @@ function* xpcallGenerator(host: Host, args: LuaValue[]): LuaGenerator {
   try {
     return successResult(yield* host.callGenerator(args[0]));
   } catch (thrown) {
-    return yield* callHandlerGenerator(host, args[1], failureOf(state, { at, depth, nesting }, thrown));
+    return yield* callHandlerGenerator(host, args[1], toXpcallFailure(state, { at, depth, nesting }, thrown));
   } finally {
     state.recorder.leaveXpcall();
   }

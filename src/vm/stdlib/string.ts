@@ -5,44 +5,48 @@
 import { bytes, isAscii, toLower, toUpper } from '../../base/bytes.ts';
 import { badArgument, badType, LuaError, raise } from '../error/error.ts';
 import { checkInteger, checkString } from '../runtime/argument.ts';
-import { type Library, type LuaHost, returnsNumber, returnsString } from '../runtime/builtin.ts';
+import { type Library, type LuaHost, markReturnsNumber, markReturnsString } from '../runtime/builtin.ts';
 import { detachSubstring } from '../runtime/long-string.ts';
-import { type LuaResult, type LuaValue, NONE } from '../value/value.ts';
+import { type LuaResult, type LuaValue, NO_VALUES } from '../value/value.ts';
 import { PatternCache } from './pattern/pattern-cache.ts';
 import { FormatCache, formatString } from './string/format.ts';
 import { makeFind, makeGmatch, makeMatch } from './string/search.ts';
 import { makeGsub } from './string/substitute.ts';
 
 /** V8's maximum string length. Exceeding it raises "not enough memory". */
-const MAX_LENGTH = 0x1fffffe8;
+const MAX_STRING_LENGTH = 0x1fffffe8;
 /** luaconf.h LUAI_MAXCSTACK: the maximum number of arguments and results of a builtin. */
-const MAX_STACK = 8000;
+const MAX_C_STACK_SLOTS = 8000;
 
 /** Makes the library for one VM. */
 export function stringLibrary(host: LuaHost): Library {
-  const patterns = new PatternCache((units) => host.charge(units));
+  const patterns = new PatternCache((units) => host.chargeFuel(units));
   let formats: FormatCache | undefined;
   const gmatch = makeGmatch(host, patterns);
   return {
     byte,
-    char: returnsString(char),
-    dump: returnsString((...args) => dump(host, args)),
+    char: markReturnsString(char),
+    dump: markReturnsString((...args) => dump(host, args)),
     find: makeFind(host, patterns),
-    format: returnsString((...args) => {
-      host.charge(args.length);
+    format: markReturnsString((...args) => {
+      host.chargeFuel(args.length);
       formats ??= new FormatCache(host);
       return formatString(host, formats, args);
     }),
     gfind: gmatch,
     gmatch,
     gsub: makeGsub(host, patterns),
-    len: returnsNumber(len),
-    lower: makeMapper(host, (text) => (isAscii(text) ? text.toLowerCase() : toLower(bytes(text)))),
+    len: markReturnsNumber(len),
+    lower: makeStringTransformBuiltin(host, (text) =>
+      isAscii(text) ? text.toLowerCase() : toLower(bytes(text)),
+    ),
     match: makeMatch(host, patterns),
     rep: makeRep(host),
-    reverse: makeMapper(host, reverse),
-    sub: returnsString(sub),
-    upper: makeMapper(host, (text) => (isAscii(text) ? text.toUpperCase() : toUpper(bytes(text)))),
+    reverse: makeStringTransformBuiltin(host, reverse),
+    sub: markReturnsString(sub),
+    upper: makeStringTransformBuiltin(host, (text) =>
+      isAscii(text) ? text.toUpperCase() : toUpper(bytes(text)),
+    ),
   };
 }
 
@@ -62,9 +66,9 @@ function byte(s?: LuaValue, i?: LuaValue, j?: LuaValue): LuaResult {
     text.length,
   );
   const from = Math.max(1, given);
-  if (from > last) return NONE;
+  if (from > last) return NO_VALUES;
   if (from === last) return text.charCodeAt(from - 1);
-  if (last - from + 1 + arguments.length > MAX_STACK) raise('stack overflow (string slice too long)');
+  if (last - from + 1 + arguments.length > MAX_C_STACK_SLOTS) raise('stack overflow (string slice too long)');
   const codes: LuaValue[] = [];
   for (let at = from - 1; at < last; at++) codes.push(text.charCodeAt(at));
   return codes;
@@ -99,20 +103,23 @@ function sub(s?: LuaValue, i?: LuaValue, j?: LuaValue): string {
 }
 
 function makeRep(host: LuaHost): (...args: LuaValue[]) => LuaResult {
-  return returnsString(function rep(s?: LuaValue, n?: LuaValue): string {
+  return markReturnsString(function rep(s?: LuaValue, n?: LuaValue): string {
     const text = checkString(1, s, arguments.length);
     const count = checkInteger(2, n, arguments.length) | 0;
     if (count <= 0 || text === '') return '';
-    if (text.length * count > MAX_LENGTH) throw new LuaError('not enough memory');
-    host.charge((text.length * count) >>> 4);
+    if (text.length * count > MAX_STRING_LENGTH) throw new LuaError('not enough memory');
+    host.chargeFuel((text.length * count) >>> 4);
     return host.trackConcatResult(text.repeat(count));
   });
 }
 
-function makeMapper(host: LuaHost, map: (text: string) => string): (...args: LuaValue[]) => LuaResult {
-  return returnsString(function mapper(s?: LuaValue): string {
+function makeStringTransformBuiltin(
+  host: LuaHost,
+  map: (text: string) => string,
+): (...args: LuaValue[]) => LuaResult {
+  return markReturnsString(function mapper(s?: LuaValue): string {
     const text = checkString(1, s, arguments.length);
-    host.charge(text.length >> 4);
+    host.chargeFuel(text.length >> 4);
     return map(text);
   });
 }

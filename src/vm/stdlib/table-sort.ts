@@ -8,42 +8,42 @@ import { checkTable } from '../runtime/argument.ts';
 import type { DualFormBuiltin, LuaHost } from '../runtime/builtin.ts';
 import { lessThanGenerator } from '../runtime/generator-metamethod.ts';
 import {
-  first,
+  firstResult,
   type GeneratorOf,
   isTruthy,
   type LuaFunction,
   type LuaTable,
   type LuaValue,
-  NONE,
+  NO_VALUES,
 } from '../value/value.ts';
 
-type Less = (a: LuaValue, b: LuaValue) => boolean;
-type LessGenerator = (a: LuaValue, b: LuaValue) => GeneratorOf<boolean>;
+type LessThanComparator = (a: LuaValue, b: LuaValue) => boolean;
+type LessThanGeneratorComparator = (a: LuaValue, b: LuaValue) => GeneratorOf<boolean>;
 
 /** Creates the `table.sort(t, less)` builtin. */
 export function makeSort(host: LuaHost): DualFormBuiltin {
   return {
     plain(...args) {
       const { table, length, comparator } = prepareSort(host, args);
-      if (comparator === undefined && sortHomogeneous(table, length)) return NONE;
-      const less: Less =
+      if (comparator === undefined && sortHomogeneous(table, length)) return NO_VALUES;
+      const less: LessThanComparator =
         comparator === undefined
           ? (a, b) => host.lessThan(a, b)
-          : (a, b) => isTruthy(first(host.callWithTwoArgs(comparator, a, b)));
+          : (a, b) => isTruthy(firstResult(host.callWithTwoArgs(comparator, a, b)));
       sortRange(table, 1, length, less);
-      return NONE;
+      return NO_VALUES;
     },
     *generator(...args) {
       const { table, length, comparator } = prepareSort(host, args);
-      if (comparator === undefined && sortHomogeneous(table, length)) return NONE;
-      const less: LessGenerator =
+      if (comparator === undefined && sortHomogeneous(table, length)) return NO_VALUES;
+      const less: LessThanGeneratorComparator =
         comparator === undefined
           ? (a, b) => lessThanGenerator(host, a, b)
           : function* (a, b) {
-              return isTruthy(first(yield* host.callGenerator(comparator, a, b)));
+              return isTruthy(firstResult(yield* host.callGenerator(comparator, a, b)));
             };
       yield* sortRangeGenerator(table, 1, length, less);
-      return NONE;
+      return NO_VALUES;
     },
   };
 }
@@ -59,7 +59,7 @@ function prepareSort(host: LuaHost, args: readonly LuaValue[]): SortJob {
   const comparator = args[1];
   if (comparator !== undefined && typeof comparator !== 'function') badType(2, 'function', comparator);
   const length = table.length();
-  host.charge(length);
+  host.chargeFuel(length);
   return { table, length, comparator };
 }
 
@@ -106,7 +106,7 @@ function throwInvalidOrder(): never {
 }
 
 /** auxsort in ltablib.c. It only recurses into the smaller partition, so the depth is O(log n). */
-function sortRange(table: LuaTable, low: number, high: number, less: Less): void {
+function sortRange(table: LuaTable, low: number, high: number, less: LessThanComparator): void {
   let l = low;
   let u = high;
   while (l < u) {
@@ -124,7 +124,7 @@ function sortRange(table: LuaTable, low: number, high: number, less: Less): void
 }
 
 /** Orders t[l], the middle element and t[u] (median of three). Returns the middle index. */
-function medianOfThree(table: LuaTable, l: number, u: number, less: Less): number {
+function medianOfThree(table: LuaTable, l: number, u: number, less: LessThanComparator): number {
   let a = getElement(table, l);
   let b = getElement(table, u);
   if (less(b, a)) swap(table, l, b, u, a);
@@ -140,7 +140,7 @@ function medianOfThree(table: LuaTable, l: number, u: number, less: Less): numbe
   return i;
 }
 
-function partition(table: LuaTable, l: number, u: number, middle: number, less: Less): number {
+function partition(table: LuaTable, l: number, u: number, middle: number, less: LessThanComparator): number {
   const pivot = getElement(table, middle);
   swap(table, middle, getElement(table, u - 1), u - 1, pivot);
   let i = l;
@@ -168,7 +168,7 @@ function* sortRangeGenerator(
   table: LuaTable,
   low: number,
   high: number,
-  less: LessGenerator,
+  less: LessThanGeneratorComparator,
 ): GeneratorOf<void> {
   let l = low;
   let u = high;
@@ -190,7 +190,7 @@ function* medianOfThreeGenerator(
   table: LuaTable,
   l: number,
   u: number,
-  less: LessGenerator,
+  less: LessThanGeneratorComparator,
 ): GeneratorOf<number> {
   let a = getElement(table, l);
   let b = getElement(table, u);
@@ -212,7 +212,7 @@ function* partitionGenerator(
   l: number,
   u: number,
   middle: number,
-  less: LessGenerator,
+  less: LessThanGeneratorComparator,
 ): GeneratorOf<number> {
   const pivot = getElement(table, middle);
   swap(table, middle, getElement(table, u - 1), u - 1, pivot);

@@ -9,18 +9,18 @@ import {
   type DualFormBuiltin,
   type Library,
   type LuaHost,
-  returnsNumber,
-  returnsString,
+  markReturnsNumber,
+  markReturnsString,
 } from '../runtime/builtin.ts';
 import { numberToString } from '../value/number.ts';
 import {
-  first,
+  firstResult,
   type LuaFunction,
   type LuaGenerator,
   type LuaResult,
   type LuaTable,
   type LuaValue,
-  NONE,
+  NO_VALUES,
   typeName,
 } from '../value/value.ts';
 import { makeSort } from './table-sort.ts';
@@ -31,7 +31,7 @@ export function tableLibrary(host: LuaHost): Library {
     concat: makeConcat(host),
     foreach: makeForeach(host),
     foreachi: makeForeachi(host),
-    getn: returnsNumber(function getn(t?: LuaValue) {
+    getn: markReturnsNumber(function getn(t?: LuaValue) {
       return checkTable(1, t, arguments.length).length();
     }),
     maxn: makeMaxn(host),
@@ -65,7 +65,7 @@ function makeInsert(host: LuaHost): (t?: LuaValue, ...rest: LuaValue[]) => LuaRe
     else if (rest.length === 2)
       rawSetIndex(table, openGap(host, table, checkInteger(2, rest[0]) | 0), rest[1]);
     else raise("wrong number of arguments to 'insert'");
-    return NONE;
+    return NO_VALUES;
   };
 }
 
@@ -75,7 +75,7 @@ function makeInsert(host: LuaHost): (t?: LuaValue, ...rest: LuaValue[]) => LuaRe
  */
 function openGap(host: LuaHost, table: LuaTable, position: number): number {
   const end = Math.max(table.length() + 1, position);
-  host.charge((end - position) >> 2);
+  host.chargeFuel((end - position) >> 2);
   for (let i = end; i > position; i--) rawSetIndex(table, i, table.getNumber(i - 1));
   return position;
 }
@@ -85,7 +85,7 @@ function makeRemove(host: LuaHost): (t?: LuaValue, at?: LuaValue) => LuaResult {
     const table = checkTable(1, t, arguments.length);
     const end = table.length();
     const position = at === undefined ? end : checkInteger(2, at) | 0;
-    if (position < 1 || position > end) return NONE;
+    if (position < 1 || position > end) return NO_VALUES;
     const removed = position < table.array.length ? table.array[position] : table.getNumber(position);
     if (position < end) closeGap(host, table, position);
     rawSetIndex(table, end, undefined);
@@ -98,7 +98,7 @@ function makeRemove(host: LuaHost): (t?: LuaValue, at?: LuaValue) => LuaResult {
  */
 function closeGap(host: LuaHost, table: LuaTable, position: number): void {
   const end = table.length();
-  host.charge((end - position) >> 2);
+  host.chargeFuel((end - position) >> 2);
   const { array } = table;
   // Fast path for a typical queue, which lies entirely in the array part.
   if (end < array.length && !table.readonly) for (let i = position; i < end; i++) array[i] = array[i + 1];
@@ -106,16 +106,16 @@ function closeGap(host: LuaHost, table: LuaTable, position: number): void {
 }
 
 function makeMaxn(host: LuaHost): (t?: LuaValue) => LuaResult {
-  return returnsNumber(function maxn(t) {
+  return markReturnsNumber(function maxn(t) {
     const table = checkTable(1, t, arguments.length);
     let max = 0;
     let count = 0;
-    for (let cursor = table.nextCursor(undefined); cursor >= 0; cursor = table.advance(cursor)) {
+    for (let cursor = table.nextCursor(undefined); cursor >= 0; cursor = table.advanceCursor(cursor)) {
       const key = table.keyAt(cursor);
       if (typeof key === 'number' && key > max) max = key;
       count++;
     }
-    host.charge(count >> 1);
+    host.chargeFuel(count >> 1);
     return max;
   });
 }
@@ -124,7 +124,7 @@ function makeMaxn(host: LuaHost): (t?: LuaValue) => LuaResult {
 const CONCAT_BATCH_SIZE = 256;
 
 function makeConcat(host: LuaHost): (...args: LuaValue[]) => LuaResult {
-  return returnsString(function concat(
+  return markReturnsString(function concat(
     t?: LuaValue,
     separator?: LuaValue,
     i?: LuaValue,
@@ -135,17 +135,17 @@ function makeConcat(host: LuaHost): (...args: LuaValue[]) => LuaResult {
     const from = i === undefined ? 1 : checkInteger(3, i) | 0;
     const to = j === undefined ? table.length() : checkInteger(4, j) | 0;
     if (from > to) return '';
-    let text = concatElementText(table, from);
+    let text = elementTextForConcat(table, from);
     for (let at = from + 1; at <= to; at++) {
-      text += between + concatElementText(table, at);
-      if ((at & (CONCAT_BATCH_SIZE - 1)) === 0) host.charge(CONCAT_BATCH_SIZE);
+      text += between + elementTextForConcat(table, at);
+      if ((at & (CONCAT_BATCH_SIZE - 1)) === 0) host.chargeFuel(CONCAT_BATCH_SIZE);
     }
-    host.charge(((to - from) & (CONCAT_BATCH_SIZE - 1)) + (text.length >> 4));
+    host.chargeFuel(((to - from) & (CONCAT_BATCH_SIZE - 1)) + (text.length >> 4));
     return host.trackConcatResult(text);
   });
 }
 
-function concatElementText(table: LuaTable, index: number): string {
+function elementTextForConcat(table: LuaTable, index: number): string {
   const value = table.getNumber(index);
   if (typeof value === 'string') return value;
   if (typeof value === 'number') return numberToString(value);
@@ -159,20 +159,20 @@ function makeForeachi(host: LuaHost): DualFormBuiltin {
       const length = table.length();
       const fn = checkFunction(2, args[1], args.length);
       for (let i = 1; i <= length; i++) {
-        const result = first(host.call(fn, i, table.getNumber(i)));
+        const result = firstResult(host.call(fn, i, table.getNumber(i)));
         if (result !== undefined) return result;
       }
-      return NONE;
+      return NO_VALUES;
     },
     *generator(...args): LuaGenerator {
       const table = checkTable(1, args[0], args.length);
       const length = table.length();
       const fn = checkFunction(2, args[1], args.length);
       for (let i = 1; i <= length; i++) {
-        const result = first(yield* host.callGenerator(fn, i, table.getNumber(i)));
+        const result = firstResult(yield* host.callGenerator(fn, i, table.getNumber(i)));
         if (result !== undefined) return result;
       }
-      return NONE;
+      return NO_VALUES;
     },
   };
 }
@@ -185,22 +185,22 @@ function makeForeach(host: LuaHost): DualFormBuiltin {
       const fn = checkFunction(2, args[1], args.length);
       for (let cursor = table.nextCursor(undefined); cursor >= 0; ) {
         const key = table.keyAt(cursor) as LuaValue;
-        const result = first(host.call(fn, key, table.valueAt(cursor)));
+        const result = firstResult(host.call(fn, key, table.valueAt(cursor)));
         if (result !== undefined) return result;
         cursor = nextCursor(table, key);
       }
-      return NONE;
+      return NO_VALUES;
     },
     *generator(...args): LuaGenerator {
       const table = checkTable(1, args[0], args.length);
       const fn = checkFunction(2, args[1], args.length);
       for (let cursor = table.nextCursor(undefined); cursor >= 0; ) {
         const key = table.keyAt(cursor) as LuaValue;
-        const result = first(yield* host.callGenerator(fn, key, table.valueAt(cursor)));
+        const result = firstResult(yield* host.callGenerator(fn, key, table.valueAt(cursor)));
         if (result !== undefined) return result;
         cursor = nextCursor(table, key);
       }
-      return NONE;
+      return NO_VALUES;
     },
   };
 }

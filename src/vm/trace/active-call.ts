@@ -28,7 +28,7 @@ export class ActiveCall implements InterpretedCall {
   readonly frame: Frame;
   readonly coroutine: Coroutine | undefined;
   readonly #callSite: Site | undefined;
-  below: InterpretedCall | undefined = undefined;
+  outerCall: InterpretedCall | undefined = undefined;
   /** The pc that the hook last saw, for detecting new lines and backward jumps. */
   lastHookedPc = -1;
 
@@ -70,8 +70,8 @@ export class ActiveCall implements InterpretedCall {
    * calls are skipped.
    */
   get caller(): ActiveCall | undefined {
-    let call = this.below;
-    while (call !== undefined && !(call instanceof ActiveCall)) call = call.below;
+    let call = this.outerCall;
+    while (call !== undefined && !(call instanceof ActiveCall)) call = call.outerCall;
     return call;
   }
 
@@ -101,8 +101,9 @@ export class ActiveCall implements InterpretedCall {
   /** Call this when the frame's coroutine is resumed, to link its bottom frame to `resumer`. */
   linkToResumer(resumer: InterpretedCall | undefined): void {
     let first: ActiveCall = this;
-    while (first.below instanceof ActiveCall && first.below.coroutine === this.coroutine) first = first.below;
-    first.below = resumer;
+    while (first.outerCall instanceof ActiveCall && first.outerCall.coroutine === this.coroutine)
+      first = first.outerCall;
+    first.outerCall = resumer;
   }
 }
 

@@ -4,23 +4,30 @@
  * nothing: a VM without a hook doesn't even load this directory.
  */
 import { type Chunk, ENVIRONMENT_NAME, OP, opOf, type Proto } from '../code/proto.ts';
-import { Frame, type FrameUnit } from '../interpret/frame.ts';
+import { Frame, type FrameFunction } from '../interpret/frame.ts';
 import { OPERATIONS, type Operation } from '../interpret/operation.ts';
 import { TableAccess } from '../runtime/access.ts';
 import { Arithmetic } from '../runtime/arithmetic.ts';
-import { Gen } from '../runtime/call.ts';
+import { GeneratorClass } from '../runtime/call.ts';
 import type { Runtime } from '../runtime/code-environment.ts';
-import { generatorComparison } from '../runtime/generator-comparison.ts';
-import { type Box, fuelFor, MAX_NESTING, Site, TailCall, type Unit } from '../runtime/state.ts';
+import { generatorComparisonBindings } from '../runtime/generator-comparison.ts';
+import {
+  type Box,
+  fuelFor,
+  type LoadedFunction,
+  MAX_GENERATOR_NESTING,
+  Site,
+  TailCall,
+} from '../runtime/state.ts';
 import { SLICE_ENDED, Threads } from '../runtime/thread.ts';
 import {
   Coroutine,
-  Handover,
+  FreshStackCall,
   type LuaFunction,
   type LuaGenerator,
   type LuaResult,
   type LuaValue,
-  NONE,
+  NO_VALUES,
 } from '../value/value.ts';
 import type { LuaVm } from '../vm.ts';
 import { ActiveCall } from './active-call.ts';
@@ -54,7 +61,7 @@ export interface LuaHook {
 export function setHook(vm: LuaVm, hook: LuaHook): void {
   const tracer = new Tracer(vm.host.runtime, hook);
   vm.loadWatchedChunk = (main) =>
-    hook.watches?.(main.chunk) === false ? undefined : new WatchedUnit(main, tracer).closure(main, []);
+    hook.watches?.(main.chunk) === false ? undefined : new WatchedFunction(main, tracer).closure(main, []);
 }
 
 /**
@@ -62,12 +69,15 @@ export function setHook(vm: LuaVm, hook: LuaHook): void {
  * metamethod's generator instead of calling it.
  */
 function generatorRuntime({ state, calls, arithmetic: plainArithmetic }: Runtime): Runtime {
-  const arithmetic = new Arithmetic(state, calls, calls.metaGenerator);
+  const arithmetic = new Arithmetic(state, calls, calls.resumableMetacall);
   return {
     state,
     calls,
-    access: new TableAccess(calls, state, calls.metaGenerator),
-    arithmetic: Object.assign(arithmetic, generatorComparison({ state, calls, arithmetic, plainArithmetic })),
+    access: new TableAccess(calls, state, calls.resumableMetacall),
+    arithmetic: Object.assign(
+      arithmetic,
+      generatorComparisonBindings({ state, calls, arithmetic, plainArithmetic }),
+    ),
   };
 }
 
@@ -104,8 +114,8 @@ class Tracer {
         state.wake(start);
       }
     }
-    call.below = recorder.interpreted;
-    recorder.interpreted = call;
+    call.outerCall = recorder.innermostInterpretedCall;
+    recorder.innermostInterpretedCall = call;
     try {
       if (this.#hook.enter !== undefined) this.#callHook(() => this.#hook.enter?.(call));
       while (!frame.isFinished) {
@@ -120,8 +130,9 @@ class Tracer {
         if (step === undefined) (OPERATIONS[op] as Operation)(frame, instruction);
         else {
           let result = step.begin(frame, instruction);
-          if (result instanceof Gen || result instanceof TailCall) result = yield* this.#drive(result);
-          if (recorder.interpreted !== call) this.#relinkStack(call, instruction);
+          if (result instanceof GeneratorClass || result instanceof TailCall)
+            result = yield* this.#drive(result);
+          if (recorder.innermostInterpretedCall !== call) this.#relinkStack(call, instruction);
           step.end(frame, instruction, result);
         }
         if (frame.pausedAt !== undefined) {
@@ -133,7 +144,7 @@ class Tracer {
       }
       return frame.result;
     } finally {
-      recorder.interpreted = call.below;
+      recorder.innermostInterpretedCall = call.outerCall;
       if (this.#hook.leave !== undefined) this.#callHook(() => this.#hook.leave?.(call));
     }
   }
@@ -145,11 +156,12 @@ class Tracer {
     const { state, calls } = this.runtime;
     let result = begun;
     for (;;) {
-      if (result instanceof Gen) {
-        if (++state.nesting > MAX_NESTING) result = yield new Handover(result as LuaGenerator);
+      if (result instanceof GeneratorClass) {
+        if (++state.nesting > MAX_GENERATOR_NESTING)
+          result = yield new FreshStackCall(result as LuaGenerator);
         else result = yield* result as LuaGenerator;
         state.nesting--;
-      } else if (result instanceof TailCall) result = calls.restart(result);
+      } else if (result instanceof TailCall) result = calls.beginTailCallChain(result);
       else return result as LuaResult;
     }
   }
@@ -160,8 +172,9 @@ class Tracer {
     const op = opOf(instruction);
     const callee =
       op === OP.CALL || op === OP.TAILCALL ? call.frame.get((instruction >>> 6) & 0xff) : undefined;
-    if (typeof callee === 'function' && callee.yields === true) call.linkToResumer(recorder.interpreted);
-    recorder.interpreted = call;
+    if (typeof callee === 'function' && callee.canYield === true)
+      call.linkToResumer(recorder.innermostInterpretedCall);
+    recorder.innermostInterpretedCall = call;
   }
 
   /** Asks the hook whether to pause. */
@@ -214,11 +227,11 @@ class Tracer {
 }
 
 /** A Lua function in a chunk that a debug hook is watching. */
-class WatchedUnit implements Unit, FrameUnit {
+class WatchedFunction implements LoadedFunction, FrameFunction {
   readonly proto: Proto;
   readonly sites: (Site | undefined)[] = [];
   readonly #tracer: Tracer;
-  readonly #children = new Map<Proto, WatchedUnit>();
+  readonly #children = new Map<Proto, WatchedFunction>();
 
   constructor(proto: Proto, tracer: Tracer) {
     this.proto = proto;
@@ -235,21 +248,21 @@ class WatchedUnit implements Unit, FrameUnit {
   }
 
   closure(proto: Proto, captured: readonly Box[]): LuaFunction {
-    if (proto !== this.proto) return this.#childUnit(proto).closure(proto, captured);
+    if (proto !== this.proto) return this.#childFunction(proto).closure(proto, captured);
     const { state } = this.runtime;
     const closure: LuaFunction = (...args) => {
       // `State.inspectClosure` reads a closure's upvalues by calling it with `state.fuel` set to 0. In that case
       // `state.enter` returns true, and the function must return without running.
-      if (state.fuel <= 0 && state.enter(this, captured)) return NONE;
+      if (state.fuel <= 0 && state.enter(this, captured)) return NO_VALUES;
       return this.#tracer.runToEnd(closure, args);
     };
     closure.generator = this.makeGenerator(captured);
     return closure;
   }
 
-  #childUnit(proto: Proto): WatchedUnit {
+  #childFunction(proto: Proto): WatchedFunction {
     let child = this.#children.get(proto);
-    if (child === undefined) this.#children.set(proto, (child = new WatchedUnit(proto, this.#tracer)));
+    if (child === undefined) this.#children.set(proto, (child = new WatchedFunction(proto, this.#tracer)));
     return child;
   }
 

@@ -6,9 +6,9 @@
 import { argA, argB, argC, OP } from '../code/proto.ts';
 import type { Frame } from '../interpret/frame.ts';
 import {
+  areOperandsOrdered,
   branch,
   equals,
-  isOrdered,
   OPERATIONS,
   type Operation,
   storeResults,
@@ -36,8 +36,8 @@ export const SPLIT_INSTRUCTIONS: readonly (SplitInstruction | undefined)[] = ind
     { begin: OPERATIONS[op] as Operation, end: () => undefined },
   ]),
   [OP.EQ, splitComparison(equals)],
-  [OP.LT, splitComparison((frame, instruction) => isOrdered(frame, instruction, 'less'))],
-  [OP.LE, splitComparison((frame, instruction) => isOrdered(frame, instruction, 'lessEqual'))],
+  [OP.LT, splitComparison((frame, instruction) => areOperandsOrdered(frame, instruction, 'less'))],
+  [OP.LE, splitComparison((frame, instruction) => areOperandsOrdered(frame, instruction, 'lessEqual'))],
   [
     OP.CALL,
     {
@@ -49,7 +49,7 @@ export const SPLIT_INSTRUCTIONS: readonly (SplitInstruction | undefined)[] = ind
     OP.TAILCALL,
     { begin: tailCall, end: (frame, instruction, result) => storeCallResults(frame, instruction, 0, result) },
   ],
-  [OP.TFORCALL, { begin: callIterator, end: storeVariables }],
+  [OP.TFORCALL, { begin: callIterator, end: storeLoopVariables }],
 ]);
 
 function indexByOpcode(
@@ -83,7 +83,7 @@ function call(frame: Frame, instruction: number): LuaResult | LuaGenerator {
   const { state, calls } = frame.runtime;
   const args = valuesFrom(frame, argA(instruction) + 1, argB(instruction));
   state.at = frame.site;
-  return calls.start(frame.get(argA(instruction)), args, frame.site);
+  return calls.beginCall(frame.get(argA(instruction)), args, frame.site);
 }
 
 /**
@@ -96,7 +96,7 @@ function tailCall(frame: Frame, instruction: number): unknown {
   const fn = typeof callee === 'function' ? callee : calls.metamethod(callee, '__call');
   if (typeof fn === 'function' && fn.isBuiltin === true) return call(frame, instruction);
   frame.finishCall(
-    calls.postpone(callee, valuesFrom(frame, argA(instruction) + 1, argB(instruction)), frame.site),
+    calls.deferTailCall(callee, valuesFrom(frame, argA(instruction) + 1, argB(instruction)), frame.site),
   );
   return undefined;
 }
@@ -113,6 +113,6 @@ function callIterator(frame: Frame, instruction: number): LuaResult | LuaGenerat
   return calls.callIteratorGenerator(frame.get(a), frame.get(a + 1), frame.get(a + 2), frame.site);
 }
 
-function storeVariables(frame: Frame, instruction: number, result: unknown): void {
+function storeLoopVariables(frame: Frame, instruction: number, result: unknown): void {
   storeResults(frame, argA(instruction) + 3, argC(instruction) + 1, result as LuaResult);
 }

@@ -9,7 +9,7 @@ import { END_OF_CHAIN, NODE_STRIDE } from './slots.ts';
 import { LuaTable, type LuaValue } from './value.ts';
 
 /** The hash part that results from setting the fields in order, assuming that no value is nil. */
-export interface Layout {
+export interface HashPartLayout {
   /** The node array, with all keys in place and nil values. */
   readonly nodes: readonly unknown[];
   readonly lastFree: number;
@@ -23,7 +23,10 @@ export interface Layout {
  * Computes the layout that results from setting these fields, which must be distinct.
  * @param table the empty table to start from. By default it is preallocated, as a constructor would do.
  */
-export function layoutOf(names: readonly string[], table = new LuaTable(0, names.length)): Layout {
+export function computeLayout(
+  names: readonly string[],
+  table = new LuaTable(0, names.length),
+): HashPartLayout {
   for (const name of names) table.setString(name, hashString(name), true);
   const nodes = table.nodes.map((slot) => (slot === true ? undefined : slot));
   const valueIndexes = names.map((name) => nodes.indexOf(name) + VALUE_OFFSET);

@@ -16,7 +16,7 @@ let usesValkeyTables = false;
  * Selects Valkey's or Redis's table behaviour. Returns the previous setting, which the caller must restore on leaving
  * the VM.
  */
-export function setValkeyTables(ofValkey: boolean): boolean {
+export function setUsesValkeyTables(ofValkey: boolean): boolean {
   const outer = usesValkeyTables;
   usesValkeyTables = ofValkey;
   return outer;
@@ -24,11 +24,11 @@ export function setValkeyTables(ofValkey: boolean): boolean {
 
 /** Runs `action` with Valkey's or Redis's table behaviour. Creating a VM and compiling for it need this too. */
 export function withValkeyTables<Result>(ofValkey: boolean, action: () => Result): Result {
-  const outer = setValkeyTables(ofValkey);
+  const outer = setUsesValkeyTables(ofValkey);
   try {
     return action();
   } finally {
-    setValkeyTables(outer);
+    setUsesValkeyTables(outer);
   }
 }
 
@@ -73,10 +73,10 @@ function murmur(text: string): number {
   const blocks = length & ~3;
   let hash = length;
   for (let i = 0; i < blocks; i += 4) {
-    hash ^= scrambleBlock(bytesAt(text, i, 4));
+    hash ^= scrambleBlock(readLittleEndian(text, i, 4));
     hash = (Math.imul((hash << 13) | (hash >>> 19), 5) + 0xe6546b64) | 0;
   }
-  if (blocks < length) hash ^= scrambleBlock(bytesAt(text, blocks, length - blocks));
+  if (blocks < length) hash ^= scrambleBlock(readLittleEndian(text, blocks, length - blocks));
   hash ^= length;
   hash = Math.imul(hash ^ (hash >>> 16), 0x85ebca6b);
   hash = Math.imul(hash ^ (hash >>> 13), 0xc2b2ae35);
@@ -84,7 +84,7 @@ function murmur(text: string): number {
 }
 
 /** Reads up to four bytes as a little-endian integer. */
-function bytesAt(text: string, start: number, count: number): number {
+function readLittleEndian(text: string, start: number, count: number): number {
   let value = 0;
   for (let i = count - 1; i >= 0; i--) value = (value << 8) | text.charCodeAt(start + i);
   return value;

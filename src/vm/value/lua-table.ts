@@ -227,24 +227,24 @@ export class LuaTable<Value> {
 
   /**
    * Returns the cursor of the entry after `key`, or of the first entry if `key` is nil. Returns -1 at the end, and
-   * INVALID_KEY if `key` isn't in the table. `keyAt` and `valueAt` read the entry at a cursor, and `advance` moves on
+   * INVALID_KEY if `key` isn't in the table. `keyAt` and `valueAt` read the entry at a cursor, and `advanceCursor` moves on
    * without a lookup.
    */
   nextCursor(key: unknown): number {
-    if (key === undefined) return this.advance(0);
+    if (key === undefined) return this.advanceCursor(0);
     if (typeof key === 'number' && (key | 0) === key && key > 0 && key <= this.#arraySize())
-      return this.advance(key);
+      return this.advanceCursor(key);
     let at: number;
     if (typeof key === 'string') at = this.nodeOffsetOf(key, hashString(key));
     else at = typeof key === 'number' ? this.#findNumber(key, hashNumber(key)) : this.#findOtherKey(key);
-    return at === END_OF_CHAIN ? INVALID_KEY : this.advance(this.#arraySize() + 1 + at / NODE_STRIDE);
+    return at === END_OF_CHAIN ? INVALID_KEY : this.advanceCursor(this.#arraySize() + 1 + at / NODE_STRIDE);
   }
 
   /**
    * Returns the cursor of the first entry after `cursor`, or -1 if there is none. Pass 0 to get the table's first
    * entry.
    */
-  advance(cursor: number): number {
+  advanceCursor(cursor: number): number {
     const { array, nodes } = this;
     let next = cursor + 1;
     for (; next < array.length; next++) if (array[next] !== undefined) return next;
@@ -494,7 +494,7 @@ export class LuaTable<Value> {
     const oldSize = this.#arraySize();
     const size = hashSize === 0 ? 0 : 1 << ceilLog2(hashSize);
     // This throws if the heap is too full, so do it before changing anything.
-    const tail = SegmentedArrayTail.forSize(arraySize, oldTail);
+    const tail = SegmentedArrayTail.createForSize(arraySize, oldTail);
     const headSize = Math.min(arraySize, SEGMENT_SIZE);
     const array = headSize >= oldArray.length ? extendedArray(oldArray, headSize) : oldArray;
     this.nodes = size === 0 ? EMPTY_NODES : newNodes(size);

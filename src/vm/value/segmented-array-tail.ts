@@ -31,7 +31,7 @@ export class SegmentedArrayTail<Value> {
    * elements of `before`, which must not be used afterwards.
    * @throws RangeError if the heap is too full
    */
-  static forSize<Value>(
+  static createForSize<Value>(
     last: number,
     before?: SegmentedArrayTail<Value>,
   ): SegmentedArrayTail<Value> | undefined {

@@ -12,7 +12,7 @@ export const NODE_STRIDE = 4;
 export const END_OF_CHAIN = -1;
 
 /** An array or hash part with more slots than this is only allocated if the heap has room for twice its size. */
-const MAX_UNCHECKED_LENGTH = 2 ** 18;
+const MAX_SLOTS_WITHOUT_HEAP_CHECK = 2 ** 18;
 const SLOT_BYTES = 8;
 /** Arrays of up to this length are copied with a loop, which is faster than `concat`. */
 const MAX_LOOP_COPY_LENGTH = 128;
@@ -20,7 +20,7 @@ const MAX_LOOP_COPY_LENGTH = 128;
  * The maximum number of slots. For an array part, this is C Lua's limit. A hash part can have only a quarter as many
  * nodes, because V8 limits the length of arrays.
  */
-const MAX_LENGTH = 2 ** 26;
+const MAX_SLOT_COUNT = 2 ** 26;
 
 /**
  * The array literals below contain this variable instead of a literal `undefined`. That makes V8 allocate them at their
@@ -45,9 +45,9 @@ function repeatPattern(pattern: readonly Slot[], times: number): readonly Slot[]
  * @throws RangeError if it doesn't
  */
 export function checkRoomForSlots(length: number): void {
-  if (length <= MAX_UNCHECKED_LENGTH) return;
+  if (length <= MAX_SLOTS_WITHOUT_HEAP_CHECK) return;
   const bytes = 2 * SLOT_BYTES * length;
-  if (length > MAX_LENGTH || heapRoomBytes(bytes) < bytes) throw new RangeError('no room for a table');
+  if (length > MAX_SLOT_COUNT || heapRoomBytes(bytes) < bytes) throw new RangeError('no room for a table');
 }
 
 /**

@@ -3,7 +3,7 @@
  *
  * A Lua function is a JS function with positional arguments. nil is `undefined`, so missing arguments are nil. A
  * function returns a single result as itself, and any other number of results as an array (an array of one is allowed
- * too). Never modify a result array, because it may be shared, as `NONE` is. runtime/builtin.ts explains how to write
+ * too). Never modify a result array, because it may be shared, as `NO_VALUES` is. runtime/builtin.ts explains how to write
  * builtins.
  *
  * Every Lua function also has a generator form, which can pause at any call or loop iteration. Coroutines and
@@ -24,13 +24,17 @@ export type LuaResult = LuaValue | readonly LuaValue[];
 
 /**
  * A running function in generator form. It yields undefined when a time slice ends, an array for `coroutine.yield`, and
- * a `Handover` when the JS stack has become too deep.
+ * a `FreshStackCall` when the JS stack has become too deep.
  */
-export type GeneratorOf<Result> = Generator<readonly LuaValue[] | Handover | undefined, Result, LuaResult>;
+export type GeneratorOf<Result> = Generator<
+  readonly LuaValue[] | FreshStackCall | undefined,
+  Result,
+  LuaResult
+>;
 export type LuaGenerator = GeneratorOf<LuaResult>;
 
 /** A request to run a call on a fresh JS stack. runtime/thread.ts runs it and sends the result back. */
-export class Handover {
+export class FreshStackCall {
   readonly generator: LuaGenerator;
   constructor(generator: LuaGenerator) {
     this.generator = generator;
@@ -59,7 +63,7 @@ export interface LuaFunction {
   /** For a closure that started out interpreted, its compiled equivalent. */
   compiled?: LuaFunction;
   /** Set for coroutine.yield, the only builtin in Lua 5.1 that can yield. */
-  yields?: true;
+  canYield?: true;
 }
 
 /** Light userdata, such as `cjson.null`. It has an identity but no contents. */
@@ -85,9 +89,9 @@ export class Coroutine {
    * The coroutine's stack of generators, its body first. Each runs on a fresh JS stack and waits for the result of the
    * next.
    */
-  readonly frames: LuaGenerator[] = [];
+  readonly generatorStack: LuaGenerator[] = [];
   /** The nesting depth of calls within the top generator. */
-  nesting = 0;
+  generatorNesting = 0;
   constructor(body: LuaFunction) {
     this.body = body;
   }
@@ -97,7 +101,7 @@ export class Coroutine {
  * The empty result list. It isn't frozen, because a frozen array has a different hidden class, which would slow down
  * every call site.
  */
-export const NONE: readonly LuaValue[] = [];
+export const NO_VALUES: readonly LuaValue[] = [];
 
 /** The result of Lua's `type`. */
 export function typeName(value: LuaValue): string {
@@ -122,11 +126,11 @@ export function isList(result: LuaResult): result is readonly LuaValue[] {
 }
 
 /** The first result, or nil if there is none. */
-export function first(result: LuaResult): LuaValue {
+export function firstResult(result: LuaResult): LuaValue {
   return isList(result) ? result[0] : result;
 }
 
 /** All results as an array, which must not be changed. */
-export function listOf(result: LuaResult): readonly LuaValue[] {
+export function resultsAsArray(result: LuaResult): readonly LuaValue[] {
   return isList(result) ? result : [result];
 }

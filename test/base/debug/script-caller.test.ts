@@ -1,5 +1,5 @@
 import { afterEach, expect, it, vi } from 'vitest';
-import { recordScriptCalls, takeCaller } from '../../../src/base/debug/script-caller.ts';
+import { recordScriptCalls, takeRecordedCaller } from '../../../src/base/debug/script-caller.ts';
 
 afterEach(() => void vi.unstubAllEnvs());
 
@@ -12,8 +12,8 @@ it('the debugger finds the application line that called a script, unless two lin
   client.send(['FCALL', 'f', 1, 'b']);
   const test =
     'the debugger finds the application line that called a script, unless two lines made the same call';
-  expect(takeCaller(['b'])).toEqual({ place: undefined, test });
-  expect(takeCaller(['a', '5'])).toEqual({
+  expect(takeRecordedCaller(['b'])).toEqual({ place: undefined, test });
+  expect(takeRecordedCaller(['a', '5'])).toEqual({
     place: expect.stringMatching(/script-caller\.test\.ts:\d+$/),
     test,
   });

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { bytes } from '../../../src/base/bytes.ts';
-import { MAX_EDITED_LENGTH, readLatin1, withByte } from '../../../src/base/memory/latin1.ts';
+import { MAX_WITH_BYTE_LENGTH, readLatin1, withByte } from '../../../src/base/memory/latin1.ts';
 
 test('textAt decodes a buffer range of any length as Latin-1', () => {
   const buffer = Buffer.from(Array.from({ length: 600 }, (_, i) => (i * 7) & 0xff));
@@ -18,7 +18,7 @@ test("textAt returns a string that later changes to the buffer don't affect", ()
 test('withByte sets one byte, and pads a shorter string with zeros', () => {
   const text = bytes('\xff'.repeat(20));
   for (const length of [0, 1, 12, 20])
-    for (let at = 0; at < MAX_EDITED_LENGTH; at++) {
+    for (let at = 0; at < MAX_WITH_BYTE_LENGTH; at++) {
       const edited = Buffer.alloc(Math.max(length, at + 1));
       edited.write('\xff'.repeat(length), 'latin1');
       edited[at] = 0x80;

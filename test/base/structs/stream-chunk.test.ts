@@ -1,6 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import { bytes } from '../../../src/base/bytes.ts';
-import { integerSize, StreamChunk, stringSize } from '../../../src/base/structs/stream-chunk.ts';
+import {
+  listpackIntegerBytes,
+  listpackStringBytes,
+  StreamChunk,
+} from '../../../src/base/structs/stream-chunk.ts';
 import { streamId } from '../../../src/base/structs/stream-id.ts';
 
 const fields = [bytes('f'), bytes('v')];
@@ -30,11 +34,11 @@ describe('StreamChunk', () => {
     ['+1', 4],
     ['1.5', 5],
   ])('computes the same listpack size for %j as Redis', (value, size) => {
-    expect(stringSize(bytes(value))).toBe(size);
+    expect(listpackStringBytes(bytes(value))).toBe(size);
   });
 
   it("computes an integer's listpack size from its width", () => {
-    expect([0, -1, 4096, -32769, 8388608, 2147483648, 2n ** 62n].map(integerSize)).toEqual([
+    expect([0, -1, 4096, -32769, 8388608, 2147483648, 2n ** 62n].map(listpackIntegerBytes)).toEqual([
       2, 3, 4, 5, 6, 10, 10,
     ]);
   });
@@ -46,7 +50,9 @@ describe('StreamChunk', () => {
     chunk.append(streamId(5, 1), fields);
     const same = chunk.listpackBytes - first;
     chunk.append(streamId(5, 2), [bytes('g'), bytes('v')]);
-    expect(chunk.listpackBytes - first - same).toBe(same + stringSize(bytes('g')) + integerSize(1));
+    expect(chunk.listpackBytes - first - same).toBe(
+      same + listpackStringBytes(bytes('g')) + listpackIntegerBytes(1),
+    );
   });
 
   it('leaves a tombstone for a removed entry', () => {

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { captureLastCall, readSavedCall } from '../../../src/cli/play/last-call.ts';
-import { Workbench } from '../../../src/script-tools/playground/worker/workbench.ts';
+import { ScriptWorkbench } from '../../../src/script-tools/playground/worker/workbench.ts';
 import { RUN_FROM_SOURCE_FLAGS } from '../../support/source/option.ts';
 
 const fromHere = (path: string): string => fileURLToPath(new URL(path, import.meta.url));
@@ -40,7 +40,7 @@ it('captures the last failed call with its data, file and caller, so that the pl
     caller: expect.stringMatching(/^Called from program.mts:\d+\.$/),
   });
   expect(readSavedCall(directory)).toEqual(found);
-  const workbench = new Workbench();
+  const workbench = new ScriptWorkbench();
   if (found.dataset !== undefined) workbench.loadDataset(found.dataset);
   const rest = { functionName: '', data: '', server: '', nowMs: 0, script: '', keys: '', args: '' };
   const run = await workbench.run({ ...rest, ...found.input }, async () => true);

@@ -6,7 +6,7 @@ import { fromText } from '../../../src/base/bytes.ts';
 import { createRequestHandler, type PlayOptions } from '../../../src/cli/play/play.ts';
 import { guessSampleInput } from '../../../src/cli/play/sample-input.ts';
 import type { Project } from '../../../src/script-tools/playground/protocol.ts';
-import { Workbench } from '../../../src/script-tools/playground/worker/workbench.ts';
+import { ScriptWorkbench } from '../../../src/script-tools/playground/worker/workbench.ts';
 import { withSlashes } from '../../support/project-files.ts';
 
 let directory: string;
@@ -77,7 +77,7 @@ describe('tidelock play', () => {
     const before = ['SET a "\\x00\\xff" PX 5000', 'ZADD z 1.5 m'];
     const { files, dataset } = await projectFor([directory], { before });
     expect(files).toHaveLength(2);
-    const workbench = new Workbench();
+    const workbench = new ScriptWorkbench();
     if (dataset !== undefined) workbench.loadDataset(dataset);
     const script =
       "return {redis.call('GET', 'a'), redis.call('PTTL', 'a'), redis.call('ZRANGE', 'z', 0, -1)}";

@@ -71,7 +71,7 @@ script           cluster     dragonfly
 lua/limit.lua    some nodes  fails
 lua/release.lua  ok          ok*
 
-* Dragonfly was only partly checked: ${findTarget('dragonfly')?.unchecked}
+* Dragonfly was only partly checked: ${findTarget('dragonfly')?.uncheckedNote}
 ${findTarget('dragonfly')?.generalNote}
 Not checked, because they did not run: lua/old.lua
 `);

@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
-import { readOptionLines } from '../../../src/cli/serve/option-lines.ts';
+import { parseOptionDirectives } from '../../../src/cli/serve/option-lines.ts';
 import { settingsOf } from '../../../src/cli/serve/setting.ts';
 
 const read = (...args: string[]) =>
-  readOptionLines(args, ['port', 'quiet']).map((line) => [line.name, ...line.args]);
+  parseOptionDirectives(args, ['port', 'quiet']).map((line) => [line.name, ...line.args]);
 const valuesOf = (...args: string[]) =>
-  settingsOf(readOptionLines(args, [])).map(({ parameter, value }) => [parameter.name, value]);
+  settingsOf(parseOptionDirectives(args, [])).map(({ parameter, value }) => [parameter.name, value]);
 
 describe('a command-line option of tidelock serve', () => {
   it('becomes a configuration line, with all arguments up to the next option', () => {

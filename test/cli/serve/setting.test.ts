@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
-import { readOptionLines } from '../../../src/cli/serve/option-lines.ts';
+import { parseOptionDirectives } from '../../../src/cli/serve/option-lines.ts';
 import { exposureWarning } from '../../../src/cli/serve/serve.ts';
 import { applySettings, describeIgnoredSettings, settingsOf } from '../../../src/cli/serve/setting.ts';
 import { Engine } from '../../../src/embedded/engine/engine.ts';
 
-const read = (...args: string[]) => settingsOf(readOptionLines(args, []));
+const read = (...args: string[]) => settingsOf(parseOptionDirectives(args, []));
 
 describe('settings', () => {
   it('accept several values for tls-protocols', () => {

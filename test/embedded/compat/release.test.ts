@@ -3,7 +3,7 @@ import { bytes } from '../../../src/base/bytes.ts';
 import {
   includesFeature,
   isReleaseInRange,
-  NEVER,
+  NEVER_INTRODUCED,
   releaseOf,
   type SinceVersions,
 } from '../../../src/embedded/compat/release.ts';
@@ -33,11 +33,11 @@ describe('server releases', () => {
   );
 
   it.each<[string, 'redis' | 'valkey', SinceVersions, boolean]>([
-    ['8.10.1', 'redis', ['8.4', NEVER], true],
-    ['8.2.0', 'redis', ['8.10', NEVER], false],
-    ['8.10.1', 'valkey', ['8.0', NEVER], false],
-    ['9.1.2', 'valkey', [NEVER, '9.1'], true],
-    ['9.0.3', 'valkey', [NEVER, '9.1'], false],
+    ['8.10.1', 'redis', ['8.4', NEVER_INTRODUCED], true],
+    ['8.2.0', 'redis', ['8.10', NEVER_INTRODUCED], false],
+    ['8.10.1', 'valkey', ['8.0', NEVER_INTRODUCED], false],
+    ['9.1.2', 'valkey', [NEVER_INTRODUCED, '9.1'], true],
+    ['9.0.3', 'valkey', [NEVER_INTRODUCED, '9.1'], false],
   ])(
     'isReleaseInRange compares version %s of %s numerically, not as text, with the minimum Redis and Valkey versions %j',
     (version, product, since, expected) => {

@@ -5,7 +5,7 @@ import { commandTable } from '../../../src/embedded/commands/table.ts';
 import { UNSUPPORTED_COMMANDS } from '../../../src/embedded/compat/unsupported.ts';
 import { Engine } from '../../../src/embedded/engine/engine.ts';
 
-const NAMES = UNSUPPORTED_COMMANDS.flatMap(({ names }) => names.split(' '));
+const NAMES = UNSUPPORTED_COMMANDS.flatMap(({ commandNames }) => commandNames.split(' '));
 
 it('docs/embedded/differences.md lists exactly the unsupported commands', () => {
   const page = readFileSync(new URL('../../../docs/embedded/differences.md', import.meta.url), 'utf8');

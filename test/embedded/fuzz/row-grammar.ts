@@ -1,7 +1,7 @@
 /** Generates mostly valid requests for any command from its syntax in the command table. */
 import fc from 'fast-check';
 import type { Command } from '../../../src/embedded/core/command/command.ts';
-import { type Argument, readSyntax } from '../../../src/embedded/core/command/syntax.ts';
+import { type Argument, parseSyntax } from '../../../src/embedded/core/command/syntax.ts';
 import { lit, opt, pick, seq, some, type Words } from './combinators.ts';
 
 /** Sample values for arguments, by name or type. */
@@ -18,7 +18,7 @@ const USUAL: Vocabulary = {
 
 export function requestsOf(command: Command, vocabulary: Vocabulary): Words {
   const words = { ...USUAL, ...vocabulary };
-  return seq(...command.fullName.toUpperCase().split('|'), wordsOf(readSyntax(command), words));
+  return seq(...command.fullName.toUpperCase().split('|'), wordsOf(parseSyntax(command), words));
 }
 
 function wordsOf(args: readonly Argument[], vocabulary: Vocabulary): Words {

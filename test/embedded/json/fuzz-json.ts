@@ -13,7 +13,7 @@ import { bytes } from '../../../src/base/bytes.ts';
 import { ErrorReply } from '../../../src/base/reply.ts';
 import { Engine } from '../../../src/embedded/engine/engine.ts';
 import { formatJson } from '../../../src/embedded/json/value/format.ts';
-import { deepBytes } from '../../../src/embedded/json/value/json.ts';
+import { deepHeapBytes } from '../../../src/embedded/json/value/json.ts';
 import { parseJson } from '../../../src/embedded/json/value/parse.ts';
 import { EngineConnection } from '../../support/commands/differential.ts';
 import { SEED } from '../../support/seed.ts';
@@ -57,7 +57,7 @@ const documents = fc.property(edited(fc.json({ stringUnit: 'grapheme' })), (text
   try {
     const { value, bytes: size } = parseJson(bytes(Buffer.from(text).toString('latin1')));
     deepStrictEqual(JSON.parse(Buffer.from(formatJson(value), 'latin1').toString()), expected);
-    strictEqual(size, deepBytes(value));
+    strictEqual(size, deepHeapBytes(value));
   } catch (error) {
     if (!(error instanceof ErrorReply)) throw error;
     // Unlike JavaScript, Redis rejects infinite numbers and lone surrogates.

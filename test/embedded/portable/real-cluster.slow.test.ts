@@ -5,7 +5,7 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { Engine } from '../../../src/embedded/engine/engine.ts';
 import { createRecordingRunner } from '../../../src/embedded/engine/script/recording-runner.ts';
-import { predictResponse, worstOf } from '../../../src/embedded/portable/predict-response.ts';
+import { findWithWorstVerdict, predictResponse } from '../../../src/embedded/portable/predict-response.ts';
 import { UsageRecorder } from '../../../src/embedded/portable/record/usage-recorder.ts';
 import { findTarget } from '../../../src/embedded/portable/target/target.ts';
 import type { Target, Verdict } from '../../../src/embedded/portable/target/target-types.ts';
@@ -56,7 +56,7 @@ function verdictOf(calls: readonly Call[]): Verdict {
   const recorded = recorder
     .takeUpdatedScripts()
     .flatMap(([, { uses, flags }]) => uses.map((use) => ({ ...use, flags })));
-  return worstOf(recorded.map((use) => predictResponse(cluster, use)))?.verdict ?? 'ok';
+  return findWithWorstVerdict(recorded.map((use) => predictResponse(cluster, use)))?.verdict ?? 'ok';
 }
 
 describe.skipIf(!clusterAvailable)('a real redis-server cluster', () => {

@@ -54,7 +54,7 @@ it('scripts and functions with the allow-key-locking flag keep it after a snapsh
 it('allow-key-locking is enforced in the debugger', () => {
   const script = { source: bytes(flagged("return redis.call('GET', 'other')")), keys: [], args: [] };
   const debugged = openDebugger(new Engine({ clock: 'manual' }), script, () => {});
-  Array.from(debugged.forward(Number.POSITIVE_INFINITY));
+  Array.from(debugged.runForwardInSlices(Number.POSITIVE_INFINITY));
   expect(debugged.reply).toMatchObject({ text: expect.stringContaining(DYNAMIC) });
 });
 

@@ -19,13 +19,13 @@ function namesIn(stream: CommandStream): string {
 
 it('the replication stream sends SELECT before MULTI, and later SELECTs inside the transaction', () => {
   const stream = new CommandStream('replicas');
-  stream.add([set(5, 'aof'), set(3), set(4)]);
-  stream.add([set(4)]);
+  stream.addCommands([set(5, 'aof'), set(3), set(4)]);
+  stream.addCommands([set(4)]);
   expect(namesIn(stream)).toBe('SELECT 3, MULTI, SET, SELECT 4, SET, EXEC, SET');
 });
 
 it('the AOF stream writes MULTI before SELECT', () => {
   const stream = new CommandStream('aof');
-  stream.add([set(3), set(3)]);
+  stream.addCommands([set(3), set(3)]);
   expect(namesIn(stream)).toBe('MULTI, SELECT 3, SET, SET, EXEC');
 });

@@ -10,7 +10,7 @@ import {
   OK,
   Push,
   type Reply,
-  Sequence,
+  ReplySequence,
   SetReply,
   Status,
   Verbatim,
@@ -67,7 +67,7 @@ const ROWS: readonly [title: string, reply: Reply, resp2: string, resp3: string]
     '$20\r\n12345678901234567890\r\n',
     '(12345678901234567890\r\n',
   ],
-  ['a sequence', new Sequence([1, new Push([])]), ':1\r\n*0\r\n', ':1\r\n>0\r\n'],
+  ['a sequence', new ReplySequence([1, new Push([])]), ':1\r\n*0\r\n', ':1\r\n>0\r\n'],
   ['silence', NO_REPLY, '', ''],
 ];
 

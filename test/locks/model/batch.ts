@@ -9,7 +9,7 @@ import { buildCallArguments, createCallPrefixes } from '../../../src/locks/redlo
 import { keysOf } from '../../../src/locks/redlock/core/key.ts';
 import { parseAnswers } from '../../../src/locks/redlock/core/reply.ts';
 import * as requests from '../../../src/locks/redlock/core/request.ts';
-import { policyOf } from '../../../src/locks/redlock/core/restart-check.ts';
+import { restartPolicyOf } from '../../../src/locks/redlock/core/restart-check.ts';
 import type { Scripts } from '../../../src/locks/redlock/core/script.ts';
 import { RequestMerger } from '../../../src/locks/redlock/instance/request-merger.ts';
 import { resolveSettings } from '../../../src/locks/redlock/quorum/option.ts';
@@ -28,7 +28,7 @@ const HEADS = createCallPrefixes(
     ...SETTINGS,
     layout: { naming: 'prefixed' },
     diskTimeoutMs: undefined,
-    restartPolicy: policyOf(SETTINGS, { protectedTtlMs: 10_000, overlapMs: 0, isAlone: true }),
+    restartPolicy: restartPolicyOf(SETTINGS, { protectedTtlMs: 10_000, overlapMs: 0, isAlone: true }),
   },
   'PUBLISH',
 )('record');
@@ -47,7 +47,7 @@ const REQUESTS: readonly ((claim: requests.Claim, other: string) => Request)[] =
   (claim) => requests.extendRequest(claim, { ttlMs: 2 * TTL_MS, token: TOKEN, action: 'extend' }),
   (claim) => requests.releaseRequest(claim, 'waiters', TTL_MS),
   (claim) => requests.uncontendedReleaseRequest(claim, TTL_MS),
-  (claim) => requests.joinRequest(claim, TTL_MS, TOKEN + 500),
+  (claim) => requests.copyLockRequest(claim, TTL_MS, TOKEN + 500),
   (claim) => requests.raiseTokenRequest(claim, TOKEN + 900),
   (claim, other) =>
     requests.adoptRequest(claim, { ttlMs: TTL_MS, tombstoneMs: 1_000 }, { value: other, token: TOKEN }),

@@ -2,7 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import type { Instance } from '../../../src/client/instance.ts';
 import { Engine } from '../../../src/embedded/engine/engine.ts';
-import { tokenAt } from '../../../src/locks/redlock/core/token-clock.ts';
+import { tokenFromClock } from '../../../src/locks/redlock/core/token-clock.ts';
 import { type Lock, LockLost, LockUnavailable, Redlock } from '../../../src/redlock.ts';
 import {
   advanceTime,
@@ -273,5 +273,5 @@ it("fencing tokens, which are based on the clock, lose no digits in Lua's tostri
   const { token } = await new Redlock([engine]).acquire('job');
   const script = 'return { tostring(tonumber(ARGV[1])), cjson.encode(tonumber(ARGV[1])) }';
   expect(engine.eval(script, [], [token])).toEqual([String(token), String(token)]);
-  expect(token).toBe(tokenAt(Date.UTC(2054, 0)) + 1);
+  expect(token).toBe(tokenFromClock(Date.UTC(2054, 0)) + 1);
 });

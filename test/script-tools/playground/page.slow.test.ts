@@ -11,7 +11,7 @@ import { type PageServer, servePage } from '../../../src/cli/play/page-server.ts
 import { createRequestHandler } from '../../../src/cli/play/play.ts';
 import { EXAMPLES } from '../../../src/script-tools/playground/example/all.ts';
 import { decodeLink, type LinkState } from '../../../src/script-tools/playground/page/link.ts';
-import { Workbench } from '../../../src/script-tools/playground/worker/workbench.ts';
+import { ScriptWorkbench } from '../../../src/script-tools/playground/worker/workbench.ts';
 import { chromiumPath } from '../../support/installed.ts';
 import { launchChromium } from '../../support/lab/browser.ts';
 
@@ -194,7 +194,7 @@ describe.skipIf(chromiumPath === undefined)('the playground page', () => {
   it('runs every example and can step back in it', async () => {
     // The first example is already open, so it comes last.
     for (const { id, ...example } of EXAMPLES.toReversed()) {
-      const { reply = '' } = await new Workbench().run(
+      const { reply = '' } = await new ScriptWorkbench().run(
         { ...example, functionName: '', server: '', nowMs: 1e12 },
         async () => true,
       );

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { Input, KeyList } from '../../../src/script-tools/playground/protocol.ts';
 import { ConsoleClients } from '../../../src/script-tools/playground/worker/client.ts';
 import { EditorAssistant } from '../../../src/script-tools/playground/worker/editor-assistant.ts';
-import { Workbench } from '../../../src/script-tools/playground/worker/workbench.ts';
+import { ScriptWorkbench } from '../../../src/script-tools/playground/worker/workbench.ts';
 
 const INPUT: Input = { script: '', functionName: '', keys: '', args: '', data: '', server: '', nowMs: 1e12 };
 const always = async (): Promise<boolean> => true;
@@ -16,7 +16,7 @@ describe('running a script in the playground', () => {
   it("returns the reply in redis-cli's format, and each command with its line number", async () => {
     const script =
       "local old = redis.call('GET', KEYS[1])\nredis.call('SET', KEYS[1], ARGV[1])\nreturn {old, false, 1}";
-    const run = await new Workbench().run(
+    const run = await new ScriptWorkbench().run(
       { ...INPUT, script, keys: 'a', args: '"two words"', data: 'SET a 1' },
       always,
     );
@@ -33,7 +33,7 @@ describe('running a script in the playground', () => {
   it('shows the members of a JSON document, and which of them changed', async () => {
     const script = "redis.call('JSON.NUMINCRBY', 'doc', '$.n', 1)";
     const data = String.raw`JSON.SET doc $ '{"n":1,"a\"b":["é"]}'`;
-    const workbench = new Workbench();
+    const workbench = new ScriptWorkbench();
     const { stepCount } = await workbench.run({ ...INPUT, script, data }, always);
     expect(keysOf(workbench.goTo(stepCount))).toEqual([
       [
@@ -49,8 +49,8 @@ describe('running a script in the playground', () => {
 
   it('shows the effect of a non-deterministic write, such as SREM for SPOP', async () => {
     const script = "redis.call('SPOP', 's')\nredis.call('DEL', 'none')\nredis.call('SET', 'a', 1)";
-    const run = await new Workbench().run({ ...INPUT, script, data: 'SADD s b' }, always);
-    expect(run.commands.map(({ isWrite, effect }) => [isWrite, effect])).toEqual([
+    const run = await new ScriptWorkbench().run({ ...INPUT, script, data: 'SADD s b' }, always);
+    expect(run.commands.map(({ isWrite, replicatedAs }) => [isWrite, replicatedAs])).toEqual([
       [true, 'SREM s b'],
       [false, undefined],
       [true, undefined],
@@ -58,7 +58,7 @@ describe('running a script in the playground', () => {
   });
 
   it('marks the changes that the script has made up to the selected step', async () => {
-    const workbench = new Workbench();
+    const workbench = new ScriptWorkbench();
     const script = `redis.call('LPUSH', 'list', 'new')
       redis.call('HSET', 'hash', 'b', 3)
       redis.call('DEL', 'gone')
@@ -115,13 +115,13 @@ describe('running a script in the playground', () => {
       { isLibrary: true, reply: /no function ; it defines f/ },
     ],
   ])('reports an error for %s', async (_title, given, expected) => {
-    const run = await new Workbench().run({ ...INPUT, ...given }, always);
+    const run = await new ScriptWorkbench().run({ ...INPUT, ...given }, always);
     const wanted = Object.entries(expected).map(([name, value]) => [name, matching(value)]);
     expect(run).toMatchObject(Object.fromEntries(wanted));
   });
 
   it('seeking to a line stops at its start, and goes on to its next execution each time it is repeated', async () => {
-    const workbench = new Workbench();
+    const workbench = new ScriptWorkbench();
     await workbench.run(
       { ...INPUT, script: 'local n = 0\nfor i = 1, 2 do\n\n  n = n + i\nend\nreturn n' },
       always,
@@ -136,7 +136,7 @@ describe('running a script in the playground', () => {
   });
 
   it('lets you inspect the last step after you stop the script', async () => {
-    const workbench = new Workbench();
+    const workbench = new ScriptWorkbench();
     const run = await workbench.run(
       { ...INPUT, script: 'local n = 0\nwhile true do n = n + 1 end' },
       async () => false,
@@ -147,7 +147,7 @@ describe('running a script in the playground', () => {
 
   it('emulates the selected server version', async () => {
     const script = "return redis.call('HEXPIRE', 'a', 1, 'FIELDS', 1, 'b')";
-    const run = await new Workbench().run({ ...INPUT, script, server: 'redis-7.0' }, always);
+    const run = await new ScriptWorkbench().run({ ...INPUT, script, server: 'redis-7.0' }, always);
     expect(run).toMatchObject({ isError: true, reply: expect.stringMatching(/Unknown Redis command/) });
   });
 });
@@ -159,7 +159,7 @@ function matching(value: unknown): unknown {
 
 describe('playground console clients', () => {
   it("start from the displayed data, can unblock each other's blocking commands, and receive Pub/Sub messages", async () => {
-    const workbench = new Workbench();
+    const workbench = new ScriptWorkbench();
     const input = {
       ...INPUT,
       script: "redis.call('INCR', KEYS[1])\nreturn redis.call('INCR', KEYS[1])",
@@ -195,7 +195,7 @@ describe('playground console clients', () => {
 
   /** Types commands after a script that increments `n`, and returns the output and the last state of the Data panel. */
   async function type(...lines: readonly string[]): Promise<{ output: string[]; data: KeyList }> {
-    const workbench = new Workbench();
+    const workbench = new ScriptWorkbench();
     await workbench.run({ ...INPUT, script: "redis.call('INCR', 'n')", data: 'MSET n 1 old 1' }, always);
     const seen = { output: [] as string[], data: { keys: [], hiddenKeyCount: 0 } as KeyList };
     const room = new ConsoleClients(workbench.forkForConsole(), {
@@ -219,7 +219,7 @@ describe('playground console clients', () => {
   });
 
   it('see a TTL count down without the key being marked as changed, until it expires', async () => {
-    const workbench = new Workbench();
+    const workbench = new ScriptWorkbench();
     await workbench.run({ ...INPUT, script: 'return 1', data: 'SET a 1 EX 10' }, always);
     const { engine, listKeys } = workbench.forkForConsole();
     engine.clock.advance(2_050);

@@ -75,7 +75,7 @@ export function defineMultiConnectionTests(family: string, scenarios: readonly C
             );
       }
       for (const [name, { engineConnection: ours, redisConnection: theirs }] of pairs) {
-        if (!ours.session.closing)
+        if (!ours.session.isClosing)
           expect(ours.call(['PING']), `${name} gets nothing more`).toBe(await theirs.call('PING'));
         theirs.close();
       }

@@ -12,12 +12,12 @@ class Unknown {
   on_connect(): void {}
 }
 
-it.each(MODULES.filter(({ hold }) => hold !== undefined))(
+it.each(MODULES.filter(({ intercept }) => intercept !== undefined))(
   'explore throws for an unsupported version of $file',
-  ({ hold }) => {
+  ({ intercept }) => {
     const exports = { default: Unknown, RedisClient: Unknown };
     expect(() =>
-      hold?.({ exports, getSiblingExports: () => exports }, {} as CommandRouter, new Patches()),
+      intercept?.({ exports, getSiblingExports: () => exports }, {} as CommandRouter, new Patches()),
     ).toThrow(MESSAGE);
   },
 );

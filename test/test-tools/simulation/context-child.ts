@@ -24,7 +24,7 @@ for (let attempt = 0; attempt < TERMINATIONS; attempt++) {
   timeline.onUncaughtError = () => bad.kill();
   const stop = watchForRealTime(timeline, () => {});
   bad.scheduleAfter(1, () => void awaitForEver());
-  await runTimeline(timeline, { untilUs: 20_000, limitMs: 150 });
+  await runTimeline(timeline, { untilUs: 20_000, eventTimeoutMs: 150 });
   stop();
 }
 

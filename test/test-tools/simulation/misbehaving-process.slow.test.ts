@@ -27,7 +27,7 @@ let files = 0;
  * Runs `body` in the process `bad` while the process `good` counts its event loop turns. Returns the problems that were
  * detected.
  */
-async function run(body: string, limitMs = 20_000) {
+async function run(body: string, eventTimeoutMs = 20_000) {
   const chance = new SeededRandom(1);
   const timeline = new Timeline(chance);
   const clocks = createClocks({ wallUs: 0, monotonicUs: 0, driftPpm: 0 });
@@ -52,7 +52,7 @@ async function run(body: string, limitMs = 20_000) {
   let turns = 0;
   for (let ms = 1; ms <= 10; ms++) good?.setTimer(() => void turns++, ms);
   try {
-    await runTimeline(timeline, { untilUs: 20_000, limitMs });
+    await runTimeline(timeline, { untilUs: 20_000, eventTimeoutMs });
   } finally {
     stop();
   }

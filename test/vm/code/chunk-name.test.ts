@@ -1,5 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import { COMPILE_NAME_SIZE, formatChunkName, RUNTIME_NAME_SIZE } from '../../../src/vm/code/chunk-name.ts';
+import {
+  COMPILE_CHUNK_NAME_SIZE,
+  formatChunkName,
+  RUNTIME_CHUNK_NAME_SIZE,
+} from '../../../src/vm/code/chunk-name.ts';
 
 /** The text that `lua5.1` shows before the line number for `loadstring('error()', name)`. */
 const ROWS: readonly (readonly [name: string, shown: string])[] = [
@@ -13,10 +17,10 @@ const ROWS: readonly (readonly [name: string, shown: string])[] = [
 
 describe('chunk names in error messages', () => {
   it.each(ROWS)('formats %j as %s', (name, shown) => {
-    expect(formatChunkName(name, RUNTIME_NAME_SIZE)).toBe(shown);
+    expect(formatChunkName(name, RUNTIME_CHUNK_NAME_SIZE)).toBe(shown);
   });
 
   it('keeps more of a long name in compile errors before truncating it', () => {
-    expect(formatChunkName('x'.repeat(70), COMPILE_NAME_SIZE)).toBe(`[string "${'x'.repeat(63)}..."]`);
+    expect(formatChunkName('x'.repeat(70), COMPILE_CHUNK_NAME_SIZE)).toBe(`[string "${'x'.repeat(63)}..."]`);
   });
 });

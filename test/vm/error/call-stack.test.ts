@@ -11,7 +11,7 @@ end
 print(select(2, pcall(function()
   outer()
 end)))`;
-  vm.beginSlicedRun(vm.compile(source, '@s')).step();
+  vm.beginSlicedRun(vm.compile(source, '@s')).runSlice();
   return output.join('').replace(/ ?x\n$/, '');
 }
 

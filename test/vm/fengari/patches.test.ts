@@ -45,7 +45,7 @@ it.each([
   ['is missing', { find: 'c' }],
   ['occurs twice', { find: 'a' }],
   ['should be replaced everywhere but is missing', { find: 'c', replacesAll: true as const }],
-  ['has no end marker', { find: 'b', through: 'c' }],
+  ['has no end marker', { find: 'b', findEnd: 'c' }],
 ])('applyPatch throws if the text to replace %s', (_, target) => {
   expect(() => applyPatch('a b a', { reason: 'a reason', replace: '', ...target })).toThrow(
     'This patch no longer applies to fengari: a reason.',

@@ -109,7 +109,7 @@ function linesOf(
     else {
       vm.onFuelExhausted = () => 0;
       const run = vm.beginSlicedRun(body);
-      while (run.step() === undefined) vm.fuel = 50;
+      while (run.runSlice() === undefined) vm.fuel = 50;
     }
   } catch (error) {
     if (error instanceof LuaError) output.push(`error: ${error.message}\n`);

@@ -77,7 +77,7 @@ describe('read-only globals that are inlined at compile time', () => {
 
 /** Yields every builtin reachable from the globals, with its name. */
 function* builtinsOf(table: LuaTable, prefix = ''): Iterable<readonly [string, LuaFunction]> {
-  for (let at = table.advance(0); at >= 0; at = table.advance(at)) {
+  for (let at = table.advanceCursor(0); at >= 0; at = table.advanceCursor(at)) {
     const name = `${prefix}${String(table.keyAt(at))}`;
     const value = table.valueAt(at);
     if (typeof value === 'function') yield [name, value];

@@ -28,7 +28,8 @@ function runOnLuaTable(history: readonly Write[]): string {
   const table = new LuaTable();
   for (const { key: each, isNil } of history) table.set(each, isNil ? undefined : 1);
   const keys: string[] = [];
-  for (let at = table.advance(0); at >= 0; at = table.advance(at)) keys.push(show(table.keyAt(at)));
+  for (let at = table.advanceCursor(0); at >= 0; at = table.advanceCursor(at))
+    keys.push(show(table.keyAt(at)));
   return `${table.length()} ${keys.join(' ')}`;
 }
 

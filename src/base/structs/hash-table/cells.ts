@@ -29,7 +29,7 @@ export function probe<K>(cells: Int32Array, keys: readonly K[], key: K, hash: nu
 }
 
 /** Returns the first slot whose stored hash bits match, without comparing keys, or -1 if there is none. */
-export function firstWithHash(cells: Int32Array, hash: number): number {
+export function firstSlotWithHash(cells: Int32Array, hash: number): number {
   const mask = cells.length - 1;
   for (let at = hash & mask; ; at = (at + 1) & mask) {
     const cell = cells[at] as number;
@@ -48,7 +48,7 @@ export function insertEntry(cells: Int32Array, slot: number, hash: number): void
 
 /** Changes the slot number of an existing entry that has this hash. */
 export function renumberEntry(cells: Int32Array, slot: number, hash: number, newSlot: number): void {
-  cells[positionOf(cells, slot, hash)] = (hash & ~(cells.length - 1)) | (newSlot + 1);
+  cells[cellPositionOf(cells, slot, hash)] = (hash & ~(cells.length - 1)) | (newSlot + 1);
 }
 
 /**
@@ -57,7 +57,7 @@ export function renumberEntry(cells: Int32Array, slot: number, hash: number, new
  */
 export function removeEntry(cells: Int32Array, slot: number, hashes: Int32Array): void {
   const mask = cells.length - 1;
-  let gap = positionOf(cells, slot, hashes[slot] as number);
+  let gap = cellPositionOf(cells, slot, hashes[slot] as number);
   for (let at = (gap + 1) & mask; ; at = (at + 1) & mask) {
     const cell = cells[at] as number;
     if (cell === 0) break;
@@ -69,7 +69,7 @@ export function removeEntry(cells: Int32Array, slot: number, hashes: Int32Array)
   cells[gap] = 0;
 }
 
-function positionOf(cells: Int32Array, slot: number, hash: number): number {
+function cellPositionOf(cells: Int32Array, slot: number, hash: number): number {
   const mask = cells.length - 1;
   let at = hash & mask;
   while (((cells[at] as number) & mask) !== slot + 1) at = (at + 1) & mask;

@@ -6,16 +6,16 @@
 import type { ByteString } from '../../bytes.ts';
 
 const NO_KEYS: readonly never[] = [];
-const FIRST_CAPACITY = 16;
+const INITIAL_CAPACITY = 16;
 
 export class PrefetchedSlots {
   #keys: readonly ByteString[] = NO_KEYS;
   #currentIndex = 0;
   #prefetchSink = 0;
   /** The hash of each key. */
-  hashes = new Int32Array(FIRST_CAPACITY);
+  hashes = new Int32Array(INITIAL_CAPACITY);
   /** The slot of each key, or -1 if it is unknown. */
-  slots = new Int32Array(FIRST_CAPACITY);
+  slots = new Int32Array(INITIAL_CAPACITY);
 
   /** Starts a new batch. The caller then fills in `hashes` and `slots`. */
   beginBatch(keys: readonly ByteString[]): void {

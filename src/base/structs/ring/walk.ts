@@ -7,17 +7,17 @@
 import type { IncrementalWalk } from '../hash-table/walk.ts';
 
 /** The Ring methods that the walk uses. */
-interface Source<T> {
+interface ReadableRing<T> {
   get(at: number): T | undefined;
   slice(start: number, stop: number): T[];
 }
 
 export class RingWalk<T> implements IncrementalWalk {
-  readonly #source: Source<T>;
+  readonly #source: ReadableRing<T>;
   readonly #visit: (value: T) => void;
-  /** Positions in the ring that are still to be visited: from `#nextPosition` up to, not including, `#end`. */
+  /** Positions in the ring that are still to be visited: from `#nextPosition` up to, not including, `#endPosition`. */
   #nextPosition = 0;
-  #end: number;
+  #endPosition: number;
   /** Unvisited values that were removed from the back of the ring, last one first. */
   readonly #removedFromBack: T[] = [];
   /** The original values of overwritten elements, keyed by their position when the walk began. */
@@ -27,16 +27,16 @@ export class RingWalk<T> implements IncrementalWalk {
   /** A copy of the unvisited values, made by `beforeMove`. */
   #unvisitedCopy: T[] | undefined;
 
-  constructor(source: Source<T>, length: number, visit: (value: T) => void) {
+  constructor(source: ReadableRing<T>, length: number, visit: (value: T) => void) {
     this.#source = source;
     this.#visit = visit;
-    this.#end = length;
+    this.#endPosition = length;
   }
 
   /** Visits values until `isFull` returns true. Returns false once the walk has finished. */
   step(isFull: () => boolean): boolean {
     if (this.#unvisitedCopy !== undefined) return this.#stepThroughCopy(this.#unvisitedCopy, isFull);
-    while (this.#nextPosition < this.#end) {
+    while (this.#nextPosition < this.#endPosition) {
       if (isFull()) return true;
       this.#visit(this.#valueAt(this.#nextPosition));
       this.#nextPosition++;
@@ -52,29 +52,29 @@ export class RingWalk<T> implements IncrementalWalk {
   afterPushFront(): void {
     this.#positionShift++;
     this.#nextPosition++;
-    this.#end++;
+    this.#endPosition++;
   }
 
   /** Call this before removing the first `count` values. */
   beforeRemoveFront(count: number): void {
-    for (; this.#nextPosition < Math.min(count, this.#end); this.#nextPosition++)
+    for (; this.#nextPosition < Math.min(count, this.#endPosition); this.#nextPosition++)
       this.#visit(this.#valueAt(this.#nextPosition));
     this.#positionShift -= count;
     this.#nextPosition = Math.max(0, this.#nextPosition - count);
-    this.#end = Math.max(this.#nextPosition, this.#end - count);
+    this.#endPosition = Math.max(this.#nextPosition, this.#endPosition - count);
   }
 
   /** Call this before removing the values from position `from` to the end. */
   beforeRemoveBack(from: number): void {
-    for (; this.#end > Math.max(from, this.#nextPosition); this.#end--)
-      this.#removedFromBack.push(this.#valueAt(this.#end - 1));
+    for (; this.#endPosition > Math.max(from, this.#nextPosition); this.#endPosition--)
+      this.#removedFromBack.push(this.#valueAt(this.#endPosition - 1));
   }
 
   /** Call this before overwriting a value. */
   beforeSet(at: number): void {
     if (
       at < this.#nextPosition ||
-      at >= this.#end ||
+      at >= this.#endPosition ||
       this.#overwrittenByPosition.has(at - this.#positionShift)
     )
       return;
@@ -83,7 +83,7 @@ export class RingWalk<T> implements IncrementalWalk {
 
   /** Call this before moving values in the middle. Afterwards, the walk no longer reads from the ring. */
   beforeMove(): void {
-    const rest = this.#source.slice(this.#nextPosition, this.#end);
+    const rest = this.#source.slice(this.#nextPosition, this.#endPosition);
     for (const [position, value] of this.#overwrittenByPosition) {
       const at = position + this.#positionShift - this.#nextPosition;
       if (at >= 0 && at < rest.length) rest[at] = value;

@@ -24,7 +24,7 @@ import {
 import { generatePausableClockModule } from './pausable-clock.ts';
 
 /** How often to poll the directory. */
-const POLL_MS = 20;
+const CALL_POLL_INTERVAL_MS = 20;
 
 export interface WaitingCall extends ForwardedCall {
   /** The path of an RDB file with the engine's data at the time of the call. */
@@ -69,7 +69,7 @@ export class CallQueue {
       this.#scanForCalls();
       const [first] = this.#waitingCallsByPath.values();
       if (first !== undefined) return first;
-      await new Promise((resolve) => setTimeout(resolve, POLL_MS));
+      await new Promise((resolve) => setTimeout(resolve, CALL_POLL_INTERVAL_MS));
     }
     return undefined;
   }
@@ -103,11 +103,12 @@ export class CallQueue {
    */
   async waitUntilOutcomeRead(call: WaitingCall, isRunning: () => boolean): Promise<void> {
     const { outcome } = callFilePaths(call.snapshotPath.replace(/\.rdb$/, ''));
-    while (existsSync(outcome) && isRunning()) await new Promise((resolve) => setTimeout(resolve, POLL_MS));
+    while (existsSync(outcome) && isRunning())
+      await new Promise((resolve) => setTimeout(resolve, CALL_POLL_INTERVAL_MS));
   }
 
   /** Tells the debugged program to run this script without the debugger from now on, until `clearSkippedScripts` is called. */
-  pass({ name }: ForwardedCall): void {
+  skipScript({ name }: ForwardedCall): void {
     writeFileSync(skipMarkerPath(this.#directory, name), '');
   }
 

@@ -13,7 +13,7 @@ import {
   locateBreakpoint,
   type ScriptWithSource,
 } from '../target/breakpoints.ts';
-import { moveForward } from '../target/move-forward.ts';
+import { stepForward } from '../target/move-forward.ts';
 import type { SessionEndReason } from '../terminal/prompt-loop.ts';
 import type { CallQueue, WaitingCall } from './call-queue.ts';
 import { type CallSource, CallSources } from './call-source.ts';
@@ -26,7 +26,7 @@ export interface DebuggerFrontEnd {
    * Set by `CallSessions`. The front end calls it when the user changes breakpoints while the debugged program is
    * running.
    */
-  changed?: () => void;
+  onBreakpointsChanged?: () => void;
   /** Called at the start of each script call that might pause. */
   beginCall(call: WaitingCall, source: CallSource): CallListener;
 }
@@ -63,7 +63,7 @@ export class CallSessions {
   constructor({ queue, frontEnd, root, script }: CallSessionsOptions) {
     this.#queue = queue;
     this.#frontEnd = frontEnd;
-    frontEnd.changed = () => queue.clearSkippedScripts();
+    frontEnd.onBreakpointsChanged = () => queue.clearSkippedScripts();
     this.#stopRule = new StopRule(frontEnd.breakpoints, script);
     this.#sources = new CallSources(root, script);
   }
@@ -93,13 +93,13 @@ export class CallSessions {
     const decision = this.#stopRule.decide(call, source);
     if (decision === 'pass') {
       this.skippedScripts.add(source.label);
-      this.#queue.pass(call);
+      this.#queue.skipScript(call);
       this.#queue.answer(call);
       return 'go on';
     }
     this.hasDebuggedCall = true;
     const listener = this.#frontEnd.beginCall(call, source);
-    const { script, close } = await openForwardedCall(call, call.snapshotPath, (text) =>
+    const { scriptDebugger: script, close } = await openForwardedCall(call, call.snapshotPath, (text) =>
       listener.print(text),
     );
     try {
@@ -168,5 +168,5 @@ export function isRunning(id: number): boolean {
 
 /** Runs the script until it hits a breakpoint or changes something that is watched. */
 async function runToFirstStop(script: ScriptDebugger): Promise<StopReason | undefined> {
-  return script.navigator.isAtBreakpoint ? STOPPED_AT_BREAKPOINT : moveForward(script, 'on', () => false);
+  return script.navigator.isAtBreakpoint ? STOPPED_AT_BREAKPOINT : stepForward(script, 'on', () => false);
 }

@@ -5,7 +5,7 @@
 import { join } from 'node:path';
 import { toText } from '../../../base/bytes.ts';
 import type { ForwardedCall } from '../../../embedded/engine/script/forwarded-call.ts';
-import type { ExpandedScript, Origin } from '../../../embedded/scripting/include/expanded-script.ts';
+import type { ExpandedScript, LineOrigin } from '../../../embedded/scripting/include/expanded-script.ts';
 import { JAVASCRIPT_FILES } from '../../../script-tools/project/file/find-files.ts';
 import { type MatchedFile, type Project, readProject } from '../../../script-tools/project/project.ts';
 import { createPackageScriptMatcher } from './package-script.ts';
@@ -24,7 +24,7 @@ export interface CallSource extends ExpandedScript {
    * that isn't in the project has its generated name, plus the `--script` value if an installed package has a matching
    * Lua file of that name.
    */
-  readonly selectorNames: readonly string[];
+  readonly scriptFilterNames: readonly string[];
   /** Whether the script is in none of the project's files, as is the case for scripts from packages. */
   readonly isOutsideProject: boolean;
 }
@@ -66,21 +66,21 @@ export class CallSources {
       label: isOutsideProject ? `${unknown} (${previewScript(source)})` : `${own}`,
       includedFiles: new Set(files.map(({ path }) => path)),
       includeErrors: [],
-      selectorNames: isOutsideProject
-        ? [unknown, ...this.#namesInPackages(text)]
+      scriptFilterNames: isOutsideProject
+        ? [unknown, ...this.#findPackageScriptNames(text)]
         : scripts.flatMap(({ allNames }) => allNames),
       isOutsideProject,
     };
   }
 
-  #namesInPackages(text: string): readonly string[] {
+  #findPackageScriptNames(text: string): readonly string[] {
     if (this.#scriptFilter === undefined) return [];
     this.#matchesScriptFilter ??= createPackageScriptMatcher(this.#scriptFilter, this.#root);
     return this.#matchesScriptFilter(text) ? [this.#scriptFilter] : [];
   }
 }
 
-function createLineOrigins(file: string, count: number): readonly Origin[] {
+function createLineOrigins(file: string, count: number): readonly LineOrigin[] {
   return Array.from({ length: count }, (_, i) => ({ file, line: i + 1 }));
 }
 
@@ -89,14 +89,14 @@ function createLineOrigins(file: string, count: number): readonly Origin[] {
  * position is calculated from the nearest mapped line before them, or from the first mapped line if there is none
  * before.
  */
-function fillLineOrigins(files: readonly MatchedFile[], count: number): readonly Origin[] {
-  const places = new Map<number, Origin>();
+function fillLineOrigins(files: readonly MatchedFile[], count: number): readonly LineOrigin[] {
+  const places = new Map<number, LineOrigin>();
   for (const { path: file, lineMap } of files)
     for (const [own, line] of lineMap) if (!places.has(own)) places.set(own, { file, line });
   let near = Math.min(...places.keys());
   return Array.from({ length: count }, (_, i) => {
     if (places.has(i + 1)) near = i + 1;
-    const { file, line } = places.get(near) as Origin;
+    const { file, line } = places.get(near) as LineOrigin;
     return { file, line: Math.max(1, line + i + 1 - near) };
   });
 }

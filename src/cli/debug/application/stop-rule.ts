@@ -16,7 +16,7 @@ import type { CallSource } from './call-source.ts';
 export type StopDecision = 'stop' | 'run' | 'pass';
 
 /** A script can pause itself by calling redis.breakpoint(). */
-const BREAKPOINT_CALL = /\bredis\.breakpoint\b/;
+const BREAKPOINT_CALL_PATTERN = /\bredis\.breakpoint\b/;
 
 export class StopRule {
   readonly #breakpoints: Breakpoints;
@@ -38,7 +38,9 @@ export class StopRule {
     const places = this.#breakpoints.all;
     if (places.length === 0 && this.watchedKeys.length === 0) return 'stop';
     const isReachable = places.some(({ file }) => findSourceFile(source, file) !== undefined);
-    return isReachable || this.watchedKeys.length > 0 || BREAKPOINT_CALL.test(source.text) ? 'run' : 'pass';
+    return isReachable || this.watchedKeys.length > 0 || BREAKPOINT_CALL_PATTERN.test(source.text)
+      ? 'run'
+      : 'pass';
   }
 
   #matchesScriptFilter({ name, kind }: ForwardedCall, source: CallSource): boolean {
@@ -49,6 +51,6 @@ export class StopRule {
       (file) =>
         file === wanted || file.endsWith(`/${wanted}`) || basename(file).replace(/\..*/, '') === wanted,
     );
-    return isNamed || source.selectorNames.includes(wanted) || source.text.includes(wanted);
+    return isNamed || source.scriptFilterNames.includes(wanted) || source.text.includes(wanted);
   }
 }

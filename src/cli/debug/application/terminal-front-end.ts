@@ -15,12 +15,12 @@ const CONTINUE_HINT = 'Type "continue" to resume your program.';
 
 export class TerminalFrontEnd implements DebuggerFrontEnd {
   readonly breakpoints = new Breakpoints();
-  readonly #lines: LineReader;
+  readonly #lineReader: LineReader;
   readonly #output: BufferedOutput;
 
   /** @param output the debugged command's output, which is held back while a script is paused */
   constructor(lines: LineReader, output: BufferedOutput) {
-    this.#lines = lines;
+    this.#lineReader = lines;
     this.#output = output;
   }
 
@@ -35,10 +35,10 @@ export class TerminalFrontEnd implements DebuggerFrontEnd {
           breakpoints: this.breakpoints,
           isCalledByProgram: true,
         });
-        const ending = await session.run(this.#lines, reason);
+        const ending = await session.run(this.#lineReader, reason);
         if (!isRunning(call.process))
           view.error('The process that called this script has exited. Its tests may have timed out.');
-        this.#lines.releaseTerminal();
+        this.#lineReader.releaseTerminal();
         this.#output.resume();
         return this.#resolveEndReason(ending);
       },
@@ -47,6 +47,6 @@ export class TerminalFrontEnd implements DebuggerFrontEnd {
 
   #resolveEndReason(ending: SessionEndReason): SessionEndReason {
     if (ending !== 'end of input') return ending;
-    return this.#lines.isTerminal ? 'quit' : 'detach';
+    return this.#lineReader.isTerminal ? 'quit' : 'detach';
   }
 }

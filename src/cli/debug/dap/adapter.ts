@@ -22,8 +22,8 @@ import type { DebuggerFrontEnd } from '../application/call-sessions.ts';
 import { runDebugged } from '../application/debug-application.ts';
 import { Breakpoints, type ScriptWithSource } from '../target/breakpoints.ts';
 import { realPath } from '../target/code-line.ts';
-import { moveForward } from '../target/move-forward.ts';
-import { type OpenedScript, openTarget } from '../target/target.ts';
+import { stepForward } from '../target/move-forward.ts';
+import { openTarget, type StartedScript } from '../target/target.ts';
 import type { SessionEndReason } from '../terminal/prompt-loop.ts';
 import { describeCall } from '../terminal/view.ts';
 import { CAPABILITIES, IMMEDIATE_REQUESTS, INTERRUPTION_BY_REQUEST } from './capabilities.ts';
@@ -37,7 +37,7 @@ import {
   checkConfiguration,
   commandLineOf,
   type LaunchConfiguration,
-  withConfigurationNames,
+  replaceFlagsWithFieldNames,
 } from './launch-configuration.ts';
 import type { Request } from './message-stream.ts';
 import type { RequestArguments, SourceBreakpoint } from './request.ts';
@@ -46,7 +46,7 @@ type ResponseBody = object | undefined;
 type RequestHandler = (given: RequestArguments) => ResponseBody | Promise<ResponseBody>;
 
 /** The script that is currently being debugged. */
-interface Session extends ScriptWithSource, OpenedScript {
+interface Session extends ScriptWithSource, StartedScript {
   readonly configuration: LaunchConfiguration;
   readonly inspector: Inspector;
 }
@@ -67,7 +67,7 @@ interface DebuggedProgram {
 export class Adapter {
   readonly #send: (message: object) => void;
   readonly #breakpoints = new Breakpoints<EditorBreakpoint>();
-  #breakpointCount = 0;
+  #lastBreakpointId = 0;
   /** The IDs of the data breakpoints, in the form that `#applyDataBreakpoints` parses. */
   #dataBreakpointIds: readonly string[] = [];
   #session: Session | undefined;
@@ -80,10 +80,10 @@ export class Adapter {
     }),
   };
   /** Whether the script has finished and its reply has been shown. */
-  #hasEnded = false;
+  #hasScriptFinished = false;
   #pendingInterruption: 'pause' | 'end' | undefined;
   #currentRun: Promise<void> = Promise.resolve();
-  #isRunning = false;
+  #isScriptRunning = false;
   isDisconnected = false;
 
   constructor(send: (message: object) => void) {
@@ -108,7 +108,7 @@ export class Adapter {
     const answer = (outcome: object): void =>
       this.#send({ type: 'response', request_seq: seq, command, ...outcome });
     if (!IMMEDIATE_REQUESTS.has(command)) await this.#currentRun;
-    if (!this.#isRunning && command in INTERRUPTION_BY_REQUEST) this.#pendingInterruption = undefined;
+    if (!this.#isScriptRunning && command in INTERRUPTION_BY_REQUEST) this.#pendingInterruption = undefined;
     try {
       const handler = this.#handlers[command] ?? this.#inspectionHandlers[command];
       if (handler === undefined && !(command in this.#postResponseActions))
@@ -233,16 +233,16 @@ export class Adapter {
       },
       (text) => this.#print(text, 'stdout'),
     ).catch((error: Error) => {
-      throw new Error(withConfigurationNames(error.message));
+      throw new Error(replaceFlagsWithFieldNames(error.message));
     });
     await this.#session?.close();
     this.#session = { ...opened, expanded, configuration, inspector: new Inspector(opened.script, expanded) };
-    this.#hasEnded = false;
+    this.#hasScriptFinished = false;
     this.#applyDataBreakpoints(this.#session);
-    this.#showBreakpoints(this.#session);
+    this.#sendBreakpointUpdates(this.#session);
   }
 
-  #showBreakpoints(session: Session): void {
+  #sendBreakpointUpdates(session: Session): void {
     for (const breakpoint of this.#applyBreakpoints(session))
       this.#sendEvent('breakpoint', { reason: 'changed', breakpoint });
   }
@@ -252,11 +252,11 @@ export class Adapter {
     const path = realPath(file);
     const others = this.#breakpoints.all.filter((each) => realPath(each.file) !== path);
     const wanted = given.map(({ line = 0, condition = '' }) => ({
-      ...{ id: ++this.#breakpointCount, file, line },
+      ...{ id: ++this.#lastBreakpointId, file, line },
       condition: condition === '' ? undefined : condition,
     }));
     this.#breakpoints.all = [...others, ...wanted];
-    this.#frontEnd.changed?.();
+    this.#frontEnd.onBreakpointsChanged?.();
     const shown =
       this.#session === undefined && this.#program !== undefined
         ? this.#breakpoints.all.map(describePendingBreakpoint)
@@ -346,9 +346,9 @@ export class Adapter {
     const { configuration } = program;
     const inspector = new Inspector(opened.script, opened.expanded);
     this.#session = { ...opened, configuration, inspector, close: () => Promise.resolve() };
-    this.#hasEnded = false;
+    this.#hasScriptFinished = false;
     this.#applyDataBreakpoints(this.#session);
-    this.#showBreakpoints(this.#session);
+    this.#sendBreakpointUpdates(this.#session);
     this.#print(describeCall(call));
     this.#sendStopped(...(reason === undefined ? (['entry'] as const) : toDapStopReason(reason)));
     return new Promise((resolve) => {
@@ -375,23 +375,23 @@ export class Adapter {
   async #stepScript(move: StepKind, direction: Direction): Promise<void> {
     const { script } = this.#requiredSession;
     const before = script.commandCount;
-    this.#isRunning = true;
+    this.#isScriptRunning = true;
     const why =
       direction === 'back'
         ? script.move(move, direction)
-        : await moveForward(script, move, () => this.#pendingInterruption !== undefined);
+        : await stepForward(script, move, () => this.#pendingInterruption !== undefined);
     const isEnding = this.#pendingInterruption === 'end';
-    this.#isRunning = false;
+    this.#isScriptRunning = false;
     this.#pendingInterruption = undefined;
     if (isEnding) return;
-    if (direction === 'forward' && !this.#hasEnded)
+    if (direction === 'forward' && !this.#hasScriptFinished)
       for (const { commandText, reply } of script.commandsFrom(before))
         this.#print(`${commandText} => ${reply}`);
     if (script.reply !== undefined) {
       this.#handleScriptEnd(this.#requiredSession);
       return;
     }
-    if (direction === 'back') this.#hasEnded = false;
+    if (direction === 'back') this.#hasScriptFinished = false;
     this.#sendStopped(...toDapStopReason(why));
   }
 
@@ -401,13 +401,13 @@ export class Adapter {
    */
   #handleScriptEnd({ script, expanded, configuration }: Session): void {
     const { reply = null } = script;
-    const isFinal = this.#hasEnded || configuration.noDebug === true;
-    if (!this.#hasEnded) {
+    const isFinal = this.#hasScriptFinished || configuration.noDebug === true;
+    if (!this.#hasScriptFinished) {
       this.#print(`The script returned: ${formatReply(reply, { raw: false }).trimEnd()}`);
       if (reply instanceof ErrorReply)
         for (const line of mapErrorLines(reply.text, expanded)) this.#print(fromText(line));
     }
-    this.#hasEnded = true;
+    this.#hasScriptFinished = true;
     if (isFinal && this.#program?.resume !== undefined) {
       this.#program.resume('go on');
       return;

@@ -9,7 +9,7 @@ import type {
 } from '../../../embedded/scripting/debugger/script-debugger.ts';
 import {
   type ExpandedScript,
-  formatLine,
+  formatLineReference,
   originOf,
 } from '../../../embedded/scripting/include/expanded-script.ts';
 import type { RequestArguments } from './request.ts';
@@ -20,7 +20,7 @@ const MAX_VALUE_LENGTH = 500;
 const REDIS_COMMAND_PATTERN = /^redis\s+(.+)$/is;
 
 /** A scope or a table, which the user can expand in the editor. */
-interface Container {
+interface VariableContainer {
   readonly contents: () => readonly ShownVariable[];
   /** The stack frame in which to evaluate the expressions for this container's entries. 0 is the innermost frame. */
   readonly level: number;
@@ -41,7 +41,7 @@ export class Inspector {
   readonly #script: ScriptDebugger;
   readonly #expandedScript: ExpandedScript;
   /** The containers, indexed by `variablesReference - 1`. They are valid until the script resumes. */
-  #containers: Container[] = [];
+  #containers: VariableContainer[] = [];
 
   constructor(script: ScriptDebugger, whole: ExpandedScript) {
     this.#script = script;
@@ -64,7 +64,7 @@ export class Inspector {
 
   scopes({ frameId = 1 }: RequestArguments): object {
     const level = frameId - 1;
-    const scope = (name: string, container: Omit<Container, 'level'>): object => ({
+    const scope = (name: string, container: Omit<VariableContainer, 'level'>): object => ({
       name,
       variablesReference: this.#addContainer({ ...container, level }),
       expensive: false,
@@ -72,11 +72,11 @@ export class Inspector {
     return {
       scopes: [
         scope('Variables', { contents: () => this.#script.variablesOf(level), path: '' }),
-        scope('KEYS and ARGV', { contents: () => this.#globals(), path: '' }),
+        scope('KEYS and ARGV', { contents: () => this.#listKeysAndArgv(), path: '' }),
         scope('Commands', {
           contents: () =>
             this.#script.commandsFrom(0).map(({ line, commandText, reply }) => ({
-              name: fromText(formatLine(this.#expandedScript, line)),
+              name: fromText(formatLineReference(this.#expandedScript, line)),
               text: `${commandText} => ${reply}`,
               value: undefined,
             })),
@@ -86,7 +86,7 @@ export class Inspector {
   }
 
   /** Returns KEYS and ARGV, or nothing for a library function, which doesn't have them. */
-  #globals(): readonly ShownVariable[] {
+  #listKeysAndArgv(): readonly ShownVariable[] {
     return ['KEYS', 'ARGV'].flatMap((name) => {
       const result = this.#script.inspect(name);
       return 'error' in result ? [] : { name, ...result };
@@ -128,8 +128,8 @@ export class Inspector {
   }
 
   #assign({ luaExpression: path, level }: FrameExpression, value = ''): object {
-    this.#unwrap(this.#script.execute(`${path} = ${fromText(value)}`, level));
-    return this.#formatValue(this.#unwrap(this.#script.inspect(path, level)), { path, level });
+    this.#unwrapOrThrow(this.#script.execute(`${path} = ${fromText(value)}`, level));
+    return this.#formatValue(this.#unwrapOrThrow(this.#script.inspect(path, level)), { path, level });
   }
 
   /**
@@ -147,7 +147,7 @@ export class Inspector {
     const result = isLook ? this.#script.inspect(text, level) : this.#script.execute(text, level);
     // Console input may have side effects, so don't offer it as an expression that the editor could evaluate again.
     const path = isLook ? (/^[\w.]+$/.test(text) ? text : `(${text})`) : undefined;
-    const { value, variablesReference } = this.#formatValue(this.#unwrap(result), { path, level });
+    const { value, variablesReference } = this.#formatValue(this.#unwrapOrThrow(result), { path, level });
     return { result: value, variablesReference };
   }
 
@@ -155,7 +155,7 @@ export class Inspector {
    * Unwraps the result of an evaluation.
    * @throws Error with Lua's error message
    */
-  #unwrap(result: ShownResult): Exclude<ShownResult, { error: string }> {
+  #unwrapOrThrow(result: ShownResult): Exclude<ShownResult, { error: string }> {
     if ('error' in result) throw new Error(decodeForDisplay(result.error));
     return result;
   }
@@ -166,7 +166,7 @@ export class Inspector {
    */
   #formatValue(
     { text, value }: Pick<ShownVariable, 'text' | 'value'>,
-    place: Omit<Container, 'contents'>,
+    place: Omit<VariableContainer, 'contents'>,
   ): { value: string; variablesReference: number } {
     const contents = (): readonly ShownVariable[] => this.#script.tableEntriesOf(value) ?? [];
     return {
@@ -177,13 +177,16 @@ export class Inspector {
     };
   }
 
-  #addContainer(container: Container): number {
+  #addContainer(container: VariableContainer): number {
     return this.#containers.push(container);
   }
 }
 
 /** Returns the Lua expression for a variable or a table entry. */
-function luaExpressionOf({ path }: Container, { name, accessSuffix }: ShownVariable): string | undefined {
+function luaExpressionOf(
+  { path }: VariableContainer,
+  { name, accessSuffix }: ShownVariable,
+): string | undefined {
   if (path === '') return name;
   return path && accessSuffix && `${path}${accessSuffix}`;
 }

@@ -80,6 +80,6 @@ export function commandLineOf({
 }
 
 /** Replaces command-line options in a message, such as `--data`, with the names of the configuration fields. */
-export function withConfigurationNames(message: string): string {
+export function replaceFlagsWithFieldNames(message: string): string {
   return message.replace(/--(data|before|compat)\b/g, '"$1"');
 }

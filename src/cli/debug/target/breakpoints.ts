@@ -9,13 +9,13 @@ import { findSyntaxError } from '../../../embedded/scripting/debugger/expression
 import type { ScriptDebugger } from '../../../embedded/scripting/debugger/script-debugger.ts';
 import {
   type ExpandedScript,
+  type LineOrigin,
   lineOf,
-  type Origin,
 } from '../../../embedded/scripting/include/expanded-script.ts';
 import { isSourceFile } from '../../../script-tools/project/embedded/read-source-files.ts';
 import { codeLineAt, filesOf, findSourceFile } from './code-line.ts';
 
-export interface Breakpoint extends Origin {
+export interface Breakpoint extends LineOrigin {
   /**
    * A Lua expression that must be true for the breakpoint to pause. Without a condition, the breakpoint always pauses.
    */

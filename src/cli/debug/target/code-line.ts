@@ -4,8 +4,8 @@ import { resolve } from 'node:path';
 import type { ScriptDebugger } from '../../../embedded/scripting/debugger/script-debugger.ts';
 import {
   type ExpandedScript,
+  type LineOrigin,
   lineOf,
-  type Origin,
 } from '../../../embedded/scripting/include/expanded-script.ts';
 
 /** Returns a script's source files, in order of first appearance. */
@@ -36,7 +36,11 @@ export function realPath(file: string): string {
  * Returns the script's first line with code at or after a line in a source file. If that source line only interpolates
  * a fragment, returns the fragment's first line with code.
  */
-export function codeLineAt(script: ScriptDebugger, whole: ExpandedScript, place: Origin): number | undefined {
+export function codeLineAt(
+  script: ScriptDebugger,
+  whole: ExpandedScript,
+  place: LineOrigin,
+): number | undefined {
   const start = lineOf(whole, place);
   if (start === undefined) {
     const before = lineOf(whole, { ...place, line: place.line - 1 });

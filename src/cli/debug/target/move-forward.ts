@@ -10,12 +10,12 @@ import type { ScriptDebugger } from '../../../embedded/scripting/debugger/script
  * Runs the script until a stepping command such as `next` completes, or until a step number is reached. If the script
  * pauses earlier, for example at a breakpoint, resolves to the reason.
  */
-export async function moveForward(
+export async function stepForward(
   script: ScriptDebugger,
   goal: StepKind | number,
   isInterrupted: () => boolean,
 ): Promise<StopReason | undefined> {
-  const slices = script.forward(goal);
+  const slices = script.runForwardInSlices(goal);
   for (let slice = slices.next(); ; slice = slices.next()) {
     if (slice.done === true) return slice.value;
     await yieldToEventLoop();

@@ -5,7 +5,7 @@ import { openDebugger } from '../../../embedded/engine/debug/open-debugger.ts';
 import { Engine } from '../../../embedded/engine/engine.ts';
 import type { ScriptDebugger } from '../../../embedded/scripting/debugger/script-debugger.ts';
 import { type ExpandedScript, mapErrorLines } from '../../../embedded/scripting/include/expanded-script.ts';
-import { type DataOptions, fillEngine } from '../../data/source.ts';
+import { type DataOptions, seedEngine } from '../../data/source.ts';
 
 export interface DebugTarget extends DataOptions {
   readonly expanded: ExpandedScript;
@@ -16,7 +16,7 @@ export interface DebugTarget extends DataOptions {
 }
 
 /** A script that is paused before its first line. */
-export interface OpenedScript {
+export interface StartedScript {
   readonly script: ScriptDebugger;
   close(): Promise<void>;
 }
@@ -25,7 +25,7 @@ export interface OpenedScript {
  * @param print receives the script's output from redis.debug and redis.log
  * @throws Error with a message for the user, if the script or its data can't be loaded
  */
-export async function openTarget(target: DebugTarget, print: (text: string) => void): Promise<OpenedScript> {
+export async function openTarget(target: DebugTarget, print: (text: string) => void): Promise<StartedScript> {
   const { expanded, keys, args, functionName } = target;
   const source = expanded.text;
   const engine = await openEngine(target);
@@ -53,6 +53,6 @@ export async function openEngine(given: DataOptions, prepare?: (engine: Engine) 
     ...(compat !== undefined && { compat }),
   });
   prepare?.(engine);
-  await fillEngine(engine, given);
+  await seedEngine(engine, given);
   return engine;
 }

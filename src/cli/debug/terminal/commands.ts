@@ -206,11 +206,11 @@ export function findCommand(name: string): DebugCommand | undefined {
   return exact ?? (similar.length === 1 ? similar[0] : undefined);
 }
 
-const HELP_WIDTH = 38;
+const HELP_COLUMN_WIDTH = 38;
 
 function printHelp(print: (line: string) => void): void {
   for (const { names, parameters = '', help: text } of COMMANDS)
-    print(`${`${names.join(', ')} ${parameters}`.trimEnd().padEnd(HELP_WIDTH)}  ${text}`);
+    print(`${`${names.join(', ')} ${parameters}`.trimEnd().padEnd(HELP_COLUMN_WIDTH)}  ${text}`);
   print('An empty line repeats the last stepping command.');
 }
 

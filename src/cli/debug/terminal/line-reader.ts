@@ -14,7 +14,7 @@ export interface KeyHandler {
 export class LineReader {
   readonly isTerminal: boolean;
   readonly #input: NodeJS.ReadStream;
-  readonly #lines: Interface;
+  readonly #readline: Interface;
   readonly #lineIterator: AsyncIterator<string>;
   /** Whether the input has ended. Lines may still be buffered, but Node 24 throws if a closed interface is used. */
   #isClosed = false;
@@ -23,7 +23,7 @@ export class LineReader {
   constructor(input: NodeJS.ReadStream, output: NodeJS.WriteStream) {
     this.isTerminal = input.isTTY === true && output.isTTY === true;
     this.#input = input;
-    this.#lines = createInterface({
+    this.#readline = createInterface({
       input,
       ...(this.isTerminal && {
         output,
@@ -32,29 +32,29 @@ export class LineReader {
       terminal: this.isTerminal,
       prompt: this.isTerminal ? PROMPT : '',
     });
-    this.#lines.on('SIGINT', () => {
-      if (this.keyHandler?.interrupt() !== true) this.#lines.close();
+    this.#readline.on('SIGINT', () => {
+      if (this.keyHandler?.interrupt() !== true) this.#readline.close();
     });
-    this.#lines.once('close', () => (this.#isClosed = true));
-    this.#lineIterator = this.#lines[Symbol.asyncIterator]();
+    this.#readline.once('close', () => (this.#isClosed = true));
+    this.#lineIterator = this.#readline[Symbol.asyncIterator]();
   }
 
   /** Prompts for a line. Resolves to undefined at the end of the input. */
   async next(): Promise<string | undefined> {
     this.#setRawMode(true);
-    if (!this.#isClosed) this.#lines.prompt();
+    if (!this.#isClosed) this.#readline.prompt();
     const { value, done } = await this.#lineIterator.next();
     return done === true ? undefined : value;
   }
 
   /** Releases the terminal until the next prompt, so that Ctrl-C reaches every process running in it. */
   releaseTerminal(): void {
-    if (!this.#isClosed) this.#lines.pause();
+    if (!this.#isClosed) this.#readline.pause();
     this.#setRawMode(false);
   }
 
   close(): void {
-    this.#lines.close();
+    this.#readline.close();
   }
 
   #setRawMode(isRaw: boolean): void {

@@ -9,7 +9,7 @@ import {
 import type { ScriptDebugger } from '../../../embedded/scripting/debugger/script-debugger.ts';
 import type { ExpandedScript } from '../../../embedded/scripting/include/expanded-script.ts';
 import { Breakpoints } from '../target/breakpoints.ts';
-import { moveForward, yieldToEventLoop } from '../target/move-forward.ts';
+import { stepForward, yieldToEventLoop } from '../target/move-forward.ts';
 import { COMMANDS, findCommand, type Session } from './commands.ts';
 import type { KeyHandler, LineReader } from './line-reader.ts';
 import type { View } from './view.ts';
@@ -37,7 +37,7 @@ export class PromptSession implements Session, KeyHandler {
   /** The last stepping command, which an empty line repeats. */
   #lastStepCommand = '';
   #endReason: SessionEndReason | undefined;
-  #isMoving = false;
+  #isStepping = false;
   #isInterrupted = false;
 
   constructor(
@@ -52,7 +52,7 @@ export class PromptSession implements Session, KeyHandler {
   }
 
   get expanded(): ExpandedScript {
-    return this.view.whole;
+    return this.view.expandedScript;
   }
 
   /** Shows the script's position, then runs the user's commands until the session ends. */
@@ -74,7 +74,7 @@ export class PromptSession implements Session, KeyHandler {
   /** Handles Ctrl-C. Returns whether the script was running. */
   interrupt(): boolean {
     this.#isInterrupted = true;
-    return this.#isMoving;
+    return this.#isStepping;
   }
 
   /** Steps `times` times, or until the script pauses for another reason, and shows the new position. */
@@ -85,19 +85,19 @@ export class PromptSession implements Session, KeyHandler {
       return;
     }
     const before = script.commandCount;
-    this.#isMoving = true;
+    this.#isStepping = true;
     this.#isInterrupted = false;
     let reason: StopReason | undefined;
     for (let i = 1; i <= times && reason === undefined; i++) {
       reason =
         direction === 'back'
           ? script.move(move, direction)
-          : await moveForward(script, move, () => this.#isInterrupted);
+          : await stepForward(script, move, () => this.#isInterrupted);
       if (script.line === undefined) break;
       if (i % STEPS_PER_INTERRUPT_CHECK === 0) await yieldToEventLoop();
       if (this.#isInterrupted) reason ??= INTERRUPTED;
     }
-    this.#isMoving = false;
+    this.#isStepping = false;
     if (direction === 'forward') view.printCommands(script.commandsFrom(before));
     view.printStop(script, reason?.text);
   }
@@ -105,11 +105,11 @@ export class PromptSession implements Session, KeyHandler {
   async goTo(step: number): Promise<void> {
     const { script, view } = this;
     let reason: StopReason | undefined;
-    this.#isMoving = true;
+    this.#isStepping = true;
     this.#isInterrupted = false;
-    if (step > script.step) reason = await moveForward(script, step, () => this.#isInterrupted);
+    if (step > script.step) reason = await stepForward(script, step, () => this.#isInterrupted);
     else script.goTo(step);
-    this.#isMoving = false;
+    this.#isStepping = false;
     view.printStop(script, reason?.text);
   }
 

@@ -18,9 +18,9 @@ import type {
 } from '../../../embedded/scripting/debugger/script-debugger.ts';
 import {
   type ExpandedScript,
-  formatLine,
+  formatLineReference,
+  type LineOrigin,
   mapErrorLines,
-  type Origin,
   originOf,
 } from '../../../embedded/scripting/include/expanded-script.ts';
 import { isJavaScriptFile } from '../../../embedded/scripting/script-selector.ts';
@@ -29,9 +29,9 @@ import { formatReply } from '../../../embedded/wire/format-reply.ts';
 /** Lines shown before and after the current one. */
 const CONTEXT_LINES = 2;
 const LINE_NUMBER_WIDTH = 4;
-const DEFAULT_WIDTH = 120;
+const DEFAULT_TERMINAL_WIDTH = 120;
 /** The maximum number of commands, and of variables, to show when the script pauses. */
-const MAX_ITEMS = 10;
+const MAX_PRINTED_ITEMS = 10;
 
 const STYLES = { current: '1', quiet: '2', reason: '36', error: '31' } as const;
 
@@ -42,7 +42,7 @@ interface Output {
 }
 
 export class View {
-  readonly whole: ExpandedScript;
+  readonly expandedScript: ExpandedScript;
   readonly #lines: readonly string[];
   readonly #output: Output;
   readonly #hasColours: boolean;
@@ -51,15 +51,15 @@ export class View {
 
   constructor(whole: ExpandedScript, output: Output, advice = '') {
     this.#finishedHint = advice;
-    this.whole = whole;
+    this.expandedScript = whole;
     this.#lines = whole.text.replace(/\r?\n$/, '').split(/\r?\n/);
     this.#output = output;
     this.#hasColours = output.isTTY === true && !process.env.NO_COLOR;
   }
 
   /** Returns the source location at which the script is paused, or its last line if it has finished. */
-  locationOf({ line = this.#lines.length }: ScriptDebugger): Origin {
-    return originOf(this.whole, line);
+  locationOf({ line = this.#lines.length }: ScriptDebugger): LineOrigin {
+    return originOf(this.expandedScript, line);
   }
 
   /** Prints a line. `text` is a byte string, like the script's source. */
@@ -106,7 +106,7 @@ export class View {
     this.print(`The script returned: ${formatReply(reply, { raw: false }).trimEnd()}`);
     const isError = reply instanceof ErrorReply;
     if (isError)
-      for (const line of mapErrorLines(reply.text, this.whole)) this.print(fromText(line), 'quiet');
+      for (const line of mapErrorLines(reply.text, this.expandedScript)) this.print(fromText(line), 'quiet');
     const back = isError ? 'Type "back" to inspect the last line that ran. ' : '';
     if (back + this.#finishedHint !== '') this.print(`${back}${this.#finishedHint}`.trimEnd(), 'quiet');
   }
@@ -114,12 +114,12 @@ export class View {
   /**
    * Prints `context` lines on each side of a source line, with an arrow at the current line and `#` at each breakpoint.
    */
-  printSource(script: ScriptDebugger, { file, line: around }: Origin, context: number): void {
+  printSource(script: ScriptDebugger, { file, line: around }: LineOrigin, context: number): void {
     const own = this.#lines.flatMap((source, i) => {
-      const origin = originOf(this.whole, i + 1);
+      const origin = originOf(this.expandedScript, i + 1);
       // Skip a blank line of the script if the script line after it maps to the same line number in the source, or that
       // number would be listed twice. This happens before a fragment that starts on its file's first line.
-      const isDouble = source.trim() === '' && this.whole.origins[i + 1]?.line === origin.line;
+      const isDouble = source.trim() === '' && this.expandedScript.origins[i + 1]?.line === origin.line;
       return origin.file === file && !isDouble ? [{ line: origin.line, source, scriptLine: i + 1 }] : [];
     });
     const all = [...own, ...findFragmentLines(file, new Set(own.map(({ line }) => line)))];
@@ -147,7 +147,7 @@ export class View {
 
   /** Formats a script line's location, such as `line 3` or `lib.lua:3`. */
   formatLineLocation(line: number): string {
-    return fromText(formatLine(this.whole, line));
+    return fromText(formatLineReference(this.expandedScript, line));
   }
 
   printBreakpoint(line: number, condition: string | undefined): void {
@@ -162,13 +162,13 @@ export class View {
 
   /** Prints the last few items of a list, and names the debugger command that shows them all. */
   #printLastItems<Item>(items: readonly Item[], command: string, show: (item: Item) => void): void {
-    const hidden = items.length - MAX_ITEMS;
+    const hidden = items.length - MAX_PRINTED_ITEMS;
     if (hidden > 0) this.print(`... ${hidden} more: type "${command}" to see all`, 'quiet');
-    for (const item of items.slice(-MAX_ITEMS)) show(item);
+    for (const item of items.slice(-MAX_PRINTED_ITEMS)) show(item);
   }
 
   #truncate(text: string): string {
-    const width = this.#output.columns || DEFAULT_WIDTH;
+    const width = this.#output.columns || DEFAULT_TERMINAL_WIDTH;
     return bytes(text.length <= width ? text : `${text.slice(0, width - 3)}...`);
   }
 }

@@ -29,7 +29,7 @@ interface ProcessEntry {
   readonly pidAndStartTime: string;
 }
 
-const POLL_MS = 100;
+const EXIT_POLL_INTERVAL_MS = 100;
 /** A process may fork just before it is killed, so `kill` repeats its search up to this many times. */
 const MAX_KILL_ROUNDS = 100;
 
@@ -45,13 +45,13 @@ export function currentSessionId(): number {
 
 export class Job {
   readonly identity: JobIdentity;
-  readonly #command: string | undefined;
+  readonly #commandPidAndStartTime: string | undefined;
   /** The members that the last search found. They remain members when their parent exits. */
   #lastSeenProcesses: ReadonlySet<string> = new Set();
 
   constructor(identity: JobIdentity) {
     this.identity = identity;
-    this.#command = readProcess(String(identity.pid))?.pidAndStartTime;
+    this.#commandPidAndStartTime = readProcess(String(identity.pid))?.pidAndStartTime;
   }
 
   /** Returns the IDs of the running processes. A negative ID is a process group. */
@@ -88,7 +88,7 @@ export class Job {
 
   /** Resolves when all processes have exited. */
   async waitForExit(): Promise<void> {
-    while (this.pids().length > 0) await sleep(POLL_MS);
+    while (this.pids().length > 0) await sleep(EXIT_POLL_INTERVAL_MS);
   }
 
   #findPids({ crossesSessions = false } = {}): readonly number[] {
@@ -103,7 +103,8 @@ export class Job {
       readProc(`${entry.pid}/environ`).includes(id);
     const members = new Set(
       all.filter(
-        (entry) => entry.pidAndStartTime === this.#command || (isInSession(entry) && isMarked(entry)),
+        (entry) =>
+          entry.pidAndStartTime === this.#commandPidAndStartTime || (isInSession(entry) && isMarked(entry)),
       ),
     );
     // The loop also visits the members that it adds.

@@ -5,11 +5,11 @@
  * `taskkill` can't find a tree whose root is gone. So the main process starts this one through cmd.exe: the shell dies
  * with it, while the launcher and the command's tree remain.
  */
-import { fail } from '../../terminal/output.ts';
+import { reportFatalError } from '../../terminal/output.ts';
 import { onSignals, processExists, sendSignal } from '../../terminal/signal.ts';
 import { CommandNotStarted, startCommand } from '../../terminal/start-command.ts';
 
-const POLL_MS = 100;
+const PARENT_POLL_INTERVAL_MS = 100;
 
 export async function runLauncher(commandLine: readonly string[]): Promise<void> {
   const shell = process.ppid;
@@ -21,11 +21,11 @@ export async function runLauncher(commandLine: readonly string[]): Promise<void>
       if (child.pid === undefined || processExists(shell)) return;
       clearInterval(timer);
       sendSignal(child.pid, 'SIGKILL');
-    }, POLL_MS).unref();
+    }, PARENT_POLL_INTERVAL_MS).unref();
     process.exitCode = await exited;
   } catch (error) {
     if (!(error instanceof CommandNotStarted)) throw error;
-    fail(error);
+    reportFatalError(error);
     process.exitCode = error.exitCode;
   }
 }

@@ -20,20 +20,20 @@ export interface SupervisionOptions {
   readonly maxHoldMs: number | undefined;
   readonly leavesBackgroundRunning: boolean;
   /** Called if the command has exited, but the job is still running a second later. */
-  readonly onBackground: (pids: readonly number[]) => void;
+  readonly onBackgroundProcesses: (pids: readonly number[]) => void;
 }
 
 /** The job didn't run to its end under the lock. */
 export class JobStopped extends Error {}
 
 /** The lock is renewed this early and often so that a short outage of Redis doesn't stop the job. */
-const RENEW_AFTER_FRACTION = 0.1;
+const RENEW_AFTER_TTL_FRACTION = 0.1;
 const MAX_RENEWAL_INTERVAL_MS = 1_000;
 /** The job gets SIGTERM when this share of the TTL is left. */
-const STOP_AT_FRACTION = 0.2;
+const SIGTERM_TTL_LEFT_FRACTION = 0.2;
 const MAX_STOP_LEAD_MS = 5_000;
 /** The job gets SIGKILL when this share of the TTL is left, because finding its processes takes time. */
-const KILL_AT_FRACTION = 0.05;
+const SIGKILL_TTL_LEFT_FRACTION = 0.05;
 const MAX_KILL_LEAD_MS = 500;
 const REPORT_BACKGROUND_AFTER_MS = 1_000;
 /** These signals have a meaning only for the command itself, and would kill most of its children. */
@@ -62,7 +62,7 @@ export async function supervise(
   };
   lock.ensureValid();
   lock.signal.addEventListener('abort', onLoss, { signal: done.signal });
-  void renew(supervision, done.signal);
+  void keepLockRenewed(supervision, done.signal);
   if (maxHoldMs !== undefined)
     done.signal.onabort = callAfter(Date.now(), maxHoldMs, () =>
       stop(`${subject} has reached its --max-hold`),
@@ -82,7 +82,7 @@ export async function supervise(
 }
 
 async function runJob(commandLine: readonly string[], supervision: SupervisionOptions): Promise<number> {
-  const { lock, watchdog, leavesBackgroundRunning, onBackground } = supervision;
+  const { lock, watchdog, leavesBackgroundRunning, onBackgroundProcesses } = supervision;
   const id = randomUUID();
   // The ID is enough to find the command, in case this process is killed before it can report the process ID.
   watchdog.send({ kind: 'job', identity: { id } });
@@ -107,7 +107,7 @@ async function runJob(commandLine: readonly string[], supervision: SupervisionOp
   const stopForwarding = forwardSignals(child, (signal) => job.signal(signal), !detached);
   const code = await exited;
   if (!leavesBackgroundRunning) {
-    const timer = setTimeout(() => onBackground(job.pids()), REPORT_BACKGROUND_AFTER_MS);
+    const timer = setTimeout(() => onBackgroundProcesses(job.pids()), REPORT_BACKGROUND_AFTER_MS);
     await job.waitForExit();
     clearTimeout(timer);
   }
@@ -117,12 +117,12 @@ async function runJob(commandLine: readonly string[], supervision: SupervisionOp
 }
 
 /** Renews the lock until it is lost or `signal` aborts. */
-async function renew(supervision: SupervisionOptions, signal: AbortSignal): Promise<void> {
+async function keepLockRenewed(supervision: SupervisionOptions, signal: AbortSignal): Promise<void> {
   const { lock, ttlMs } = supervision;
   while (lock.isHeld && !signal.aborted) {
     sendLeaseToWatchdog(supervision);
     // After a failure, try again. The lock's signal reports a loss, and the watchdog enforces the deadline.
-    await sleep(Math.min(ttlMs * RENEW_AFTER_FRACTION, MAX_RENEWAL_INTERVAL_MS), undefined, { signal })
+    await sleep(Math.min(ttlMs * RENEW_AFTER_TTL_FRACTION, MAX_RENEWAL_INTERVAL_MS), undefined, { signal })
       .then(() => lock.extend({ signal }))
       .catch(() => {});
   }
@@ -134,8 +134,8 @@ function sendLeaseToWatchdog({ lock, ttlMs, watchdog }: SupervisionOptions): voi
   watchdog.send({
     kind: 'lease',
     sentAtMs,
-    stopAfterMs: remainingMs - Math.min(ttlMs * STOP_AT_FRACTION, MAX_STOP_LEAD_MS),
-    killAfterMs: remainingMs - Math.min(ttlMs * KILL_AT_FRACTION, MAX_KILL_LEAD_MS),
+    stopAfterMs: remainingMs - Math.min(ttlMs * SIGTERM_TTL_LEFT_FRACTION, MAX_STOP_LEAD_MS),
+    killAfterMs: remainingMs - Math.min(ttlMs * SIGKILL_TTL_LEFT_FRACTION, MAX_KILL_LEAD_MS),
   });
 }
 

@@ -23,9 +23,9 @@ export type WatchdogMessage =
 /** The watchdog's exit code if it has stopped the job. */
 export const EXIT_STOPPED_JOB = 70;
 
-const KILL_AFTER_MS = 5_000;
+const SIGKILL_DELAY_MS = 5_000;
 /** Timers don't count the time that the machine sleeps, so the wall clock is read at least this often. */
-const CHECK_EVERY_MS = 250;
+const CLOCK_CHECK_INTERVAL_MS = 250;
 
 export function runWatchdog(): void {
   let job: Job | undefined;
@@ -37,7 +37,7 @@ export function runWatchdog(): void {
     job.signal('SIGTERM');
     // A suspended process can't handle SIGTERM until it continues.
     job.signal('SIGCONT');
-    setTimeout(() => job?.kill(), KILL_AFTER_MS);
+    setTimeout(() => job?.kill(), SIGKILL_DELAY_MS);
   };
   const finish = async (): Promise<void> => {
     if (isStopping) await job?.waitForExit();
@@ -62,7 +62,7 @@ export function runWatchdog(): void {
     process.exitCode = EXIT_STOPPED_JOB;
     for (const cancel of cancels) cancel();
     // On Windows, killing is asynchronous.
-    setTimeout(() => process.exit(), CHECK_EVERY_MS);
+    setTimeout(() => process.exit(), CLOCK_CHECK_INTERVAL_MS);
   });
   // systemd signals every process of a unit. The job still needs its watchdog while it cleans up.
   onSignals([...STOP_SIGNALS, 'SIGUSR1', 'SIGUSR2'], () => {});
@@ -73,7 +73,7 @@ export function runWatchdog(): void {
 export function callAfter(sinceMs: number, delayMs: number, callback: () => void): () => void {
   const monotonicAtMs = performance.now() + delayMs - Math.max(0, Date.now() - sinceMs);
   const leftMs = () => Math.min(monotonicAtMs - performance.now(), sinceMs + delayMs - Date.now());
-  const schedule = () => setTimeout(check, Math.max(0, Math.min(leftMs(), CHECK_EVERY_MS)));
+  const schedule = () => setTimeout(check, Math.max(0, Math.min(leftMs(), CLOCK_CHECK_INTERVAL_MS)));
   const check = (): void => {
     if (leftMs() <= 0) callback();
     else timer = schedule();

@@ -8,7 +8,7 @@ import type { Member } from '../state/member.ts';
  * learn of its master's failure. The delay is capped at half the node timeout. redis-server has no such cap, but
  * in-process messages arrive instantly.
  */
-const MAX_DELAY_MS = 500;
+const MAX_ELECTION_BASE_DELAY_MS = 500;
 /** The additional delay for each replica that has newer data. */
 const MAX_RANK_DELAY_MS = 1000;
 const MIN_ELECTION_TIMEOUT_MS = 400;
@@ -18,7 +18,7 @@ const ELECTION_RETRY_TIMEOUT_FACTOR = 2;
  * The default value of `repl-ping-replica-period`. A replica may only stand for election if its data is younger than a
  * maximum age, and this period is added to that maximum.
  */
-const REPLICATION_PING_MS = 10_000;
+const REPLICATION_PING_PERIOD_MS = 10_000;
 
 /** Advances a replica's election. Called on every tick. */
 export function runElection(step: ClusterStep): void {
@@ -48,13 +48,15 @@ function mayRunForElection({ state, data }: ClusterStep, isManual: boolean): boo
   if (master.health !== 'failed' || noFailover) return false;
   const { nodeTimeoutMs, replicaValidityFactor } = state.settings;
   const ageMs = Math.max(0, data.dataAgeMs - nodeTimeoutMs);
-  return replicaValidityFactor === 0 || ageMs <= REPLICATION_PING_MS + nodeTimeoutMs * replicaValidityFactor;
+  return (
+    replicaValidityFactor === 0 || ageMs <= REPLICATION_PING_PERIOD_MS + nodeTimeoutMs * replicaValidityFactor
+  );
 }
 
 function scheduleElection(step: ClusterStep, isManual: boolean): void {
   const { state, nowMs } = step;
-  const rank = isManual ? 0 : rankOf(state, step.data.replicationOffset);
-  const minMs = Math.min(MAX_DELAY_MS, state.settings.nodeTimeoutMs / 2);
+  const rank = isManual ? 0 : electionRankOf(state, step.data.replicationOffset);
+  const minMs = Math.min(MAX_ELECTION_BASE_DELAY_MS, state.settings.nodeTimeoutMs / 2);
   const delayMs = isManual ? 0 : Math.floor(minMs * (1 + step.random())) + rank * rankDelayMs(state);
   state.election = { startsAtMs: nowMs + delayMs, hasAsked: false, epoch: 0, votes: new Set(), rank };
   step.needsBroadcast = true;
@@ -68,14 +70,14 @@ function rankDelayMs({ settings }: ClusterState): number {
 /** Postpones the election if another replica turns out to have newer data. */
 function postponeIfOutranked({ state, data }: ClusterStep): void {
   const { election } = state;
-  const rank = rankOf(state, data.replicationOffset);
+  const rank = electionRankOf(state, data.replicationOffset);
   if (rank <= election.rank) return;
   election.startsAtMs += (rank - election.rank) * rankDelayMs(state);
   election.rank = rank;
 }
 
 /** How many replicas of the same master have newer data. */
-function rankOf(state: ClusterState, offset: number): number {
+function electionRankOf(state: ClusterState, offset: number): number {
   const { myself } = state;
   const siblings = myself.master === undefined ? [] : state.replicasOf(myself.master);
   return siblings.filter((other) => other !== myself && !other.noFailover && other.replicationOffset > offset)

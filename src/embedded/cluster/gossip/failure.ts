@@ -61,7 +61,7 @@ function recordFailureReport(
 }
 
 /** Drops expired failure reports, and returns how many remain. */
-export function countReports({ state, nowMs }: ClusterStep, member: Member): number {
+export function countValidFailureReports({ state, nowMs }: ClusterStep, member: Member): number {
   const oldestMs = nowMs - state.settings.nodeTimeoutMs * FAIL_REPORT_VALIDITY_FACTOR;
   for (const [id, atMs] of member.failReportAtMsByNode)
     if (atMs < oldestMs) member.failReportAtMsByNode.delete(id);
@@ -72,7 +72,7 @@ export function countReports({ state, nowMs }: ClusterStep, member: Member): num
 export function markFailedIfQuorum(step: ClusterStep, member: Member): void {
   const { state } = step;
   if (member.health !== 'suspected') return;
-  const agreeing = countReports(step, member) + (isMaster(state.myself) ? 1 : 0);
+  const agreeing = countValidFailureReports(step, member) + (isMaster(state.myself) ? 1 : 0);
   if (agreeing < state.quorum) return;
   member.health = 'failed';
   member.failedAtMs = step.nowMs;

@@ -7,7 +7,7 @@ import { isMaster, type Member } from '../state/member.ts';
  * A master rejects requests for this long after starting, so that it can learn whether it was replaced. Unlike in
  * redis-server, the wait ends early once all other masters have responded.
  */
-const STARTUP_DELAY_MS = 2000;
+const MASTER_STARTUP_DELAY_MS = 2000;
 /**
  * After being in a minority partition, a master waits before it rejoins. The delay is the node timeout, clamped to
  * these bounds.
@@ -21,7 +21,7 @@ export function updateClusterHealth(step: ClusterStep): void {
   const masters = state.mastersWithSlots();
   state.size = Math.max(1, masters.length);
   const isStarting =
-    nowMs - state.startedAtMs < STARTUP_DELAY_MS &&
+    nowMs - state.startedAtMs < MASTER_STARTUP_DELAY_MS &&
     masters.some((master) => master !== myself && master.pongReceivedAtMs < state.startedAtMs);
   if (isMaster(myself) && !state.isOk && isStarting) return;
   const reachable = masters.filter(({ health }) => health === 'ok').length;

@@ -45,7 +45,7 @@ function dispatchMessage(step: ClusterStep, sender: Member | undefined, message:
       beginManualFailover(step, sender);
       break;
     case 'update':
-      applyUpdate(step, message);
+      handleUpdateMessage(step, message);
       break;
     default:
       message satisfies never;
@@ -87,7 +87,7 @@ function applyHeader({ state, nowMs }: ClusterStep, sender: Member, { header }: 
   sender.shardId = header.shardId;
   if (sender === state.myself.master) state.myself.shardId = header.shardId;
   const { manualFailover } = state;
-  const isOfMyMaster = sender === state.myself.master && header.isPaused;
+  const isOfMyMaster = sender === state.myself.master && header.isPausedForFailover;
   if (isOfMyMaster && manualFailover?.masterOffset === undefined && manualFailover !== undefined)
     manualFailover.masterOffset = header.replicationOffset;
 }
@@ -180,7 +180,7 @@ function updateSenderSlots(step: ClusterStep, sender: Member, header: Message['h
     resolveEpochCollision(step, sender);
 }
 
-function applyUpdate(step: ClusterStep, message: MessageOfType<'update'>): void {
+function handleUpdateMessage(step: ClusterStep, message: MessageOfType<'update'>): void {
   const { state } = step;
   const owner = state.members.get(message.owner);
   if (owner === undefined || owner.configEpoch >= message.configEpoch) return;

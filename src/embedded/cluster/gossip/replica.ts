@@ -6,7 +6,7 @@ import { becomeReplicaOf } from './claim.ts';
 import { runElection } from './election.ts';
 
 /** How long a master must be without replicas before another master's replica migrates to it. */
-const MIGRATION_DELAY_MS = 5000;
+const REPLICA_MIGRATION_DELAY_MS = 5000;
 
 /** Called on every tick, and after any message that may let an election proceed. */
 export function runReplicaTasks(step: ClusterStep): void {
@@ -43,7 +43,7 @@ function migrateToOrphanedMaster(step: ClusterStep): void {
   const candidates = groups.filter(({ length }) => length === max).flat();
   if (siblings.length < max || candidates.some(({ id }) => id < myself.id)) return;
   const orphan = masters.find(
-    ({ orphanedAtMs }) => orphanedAtMs !== 0 && nowMs - orphanedAtMs > MIGRATION_DELAY_MS,
+    ({ orphanedAtMs }) => orphanedAtMs !== 0 && nowMs - orphanedAtMs > REPLICA_MIGRATION_DELAY_MS,
   );
   if (orphan !== undefined) becomeReplicaOf(step, orphan);
 }

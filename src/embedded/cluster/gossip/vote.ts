@@ -22,14 +22,14 @@ export function answerVoteRequest(
   if (header.currentEpoch < state.currentEpoch || state.lastVoteEpoch === state.currentEpoch) return;
   if (master === undefined || (master.health !== 'failed' && !isForced)) return;
   if (nowMs - master.votedAtMs < state.settings.nodeTimeoutMs * VOTE_COOLDOWN_TIMEOUT_FACTOR) return;
-  if (claimsNewerSlot(step, header)) return;
+  if (hasStaleSlotClaim(step, header)) return;
   master.votedAtMs = nowMs;
   state.lastVoteEpoch = state.currentEpoch;
   step.send(candidate.address, { type: 'auth-ack' });
 }
 
 /** Whether any slot that the candidate claims has an owner with a newer config epoch than the candidate's master. */
-function claimsNewerSlot({ state }: ClusterStep, header: Header): boolean {
+function hasStaleSlotClaim({ state }: ClusterStep, header: Header): boolean {
   for (const slot of claimedSlots(header.slots))
     if ((state.slotOwners.ownerOf(slot)?.configEpoch ?? 0) > header.configEpoch) return true;
   return false;

@@ -21,7 +21,7 @@ export interface NodeLinks {
   announceAddress(address: NodeAddress): void;
 }
 
-export interface Receiver {
+export interface BusNode {
   readonly address: NodeAddress;
   /** The node's engine, which replicas in the same process replicate from directly. */
   readonly core: Core;
@@ -38,16 +38,16 @@ export interface Receiver {
 const MAX_MESSAGES_PER_DELIVERY = 1_000_000;
 
 export class Bus {
-  readonly #receiversByAddress = new Map<string, Receiver>();
+  readonly #receiversByAddress = new Map<string, BusNode>();
   /** Maps each announced address to the node's original address. */
-  readonly #originalAddresses = new Map<string, string>();
+  readonly #originalByAnnouncedAddress = new Map<string, string>();
   readonly #cutLinks = new NetworkPartitions();
   #queue: { readonly from: string; readonly to: string; readonly message: Message }[] = [];
   #isDelivering = false;
-  #isScheduled = false;
+  #isDeliveryScheduled = false;
 
   /** Connects a node to the bus, and returns its links to the other nodes. */
-  attach(receiver: Receiver): NodeLinks {
+  attach(receiver: BusNode): NodeLinks {
     const from = this.#originalAddressKey(receiver.address);
     this.#receiversByAddress.set(from, receiver);
     return {
@@ -58,17 +58,17 @@ export class Bus {
       isConnected: (to) => this.#canReach(from, this.#originalAddressKey(to)),
       announceAddress: (address) => {
         if (this.#originalAddressKey(address) !== from)
-          this.#originalAddresses.set(addressKey(address), from);
+          this.#originalByAnnouncedAddress.set(addressKey(address), from);
       },
     };
   }
 
-  detach(receiver: Receiver): void {
+  detach(receiver: BusNode): void {
     const key = this.#originalAddressKey(receiver.address);
     if (this.#receiversByAddress.get(key) === receiver) this.#receiversByAddress.delete(key);
   }
 
-  cut(a: NodeAddress, b: NodeAddress): void {
+  cutLink(a: NodeAddress, b: NodeAddress): void {
     this.#cutLinks.cut(this.#originalAddressKey(a), this.#originalAddressKey(b));
   }
 
@@ -82,7 +82,7 @@ export class Bus {
   }
 
   /** Returns the node at `to`, if it is reachable from `from`. */
-  receiverAt(to: NodeAddress, from: NodeAddress): Receiver | undefined {
+  receiverAt(to: NodeAddress, from: NodeAddress): BusNode | undefined {
     const key = this.#originalAddressKey(to);
     return this.#canReach(this.#originalAddressKey(from), key)
       ? this.#receiversByAddress.get(key)
@@ -110,7 +110,7 @@ export class Bus {
 
   #originalAddressKey(address: NodeAddress): string {
     const key = addressKey(address);
-    return this.#originalAddresses.get(key) ?? key;
+    return this.#originalByAnnouncedAddress.get(key) ?? key;
   }
 
   #canReach(from: string, to: string): boolean {
@@ -123,10 +123,10 @@ export class Bus {
 
   /** Delivers asynchronously, because the sender may still be running the command that caused the message. */
   #scheduleDelivery(): void {
-    if (this.#isScheduled || this.#isDelivering) return;
-    this.#isScheduled = true;
+    if (this.#isDeliveryScheduled || this.#isDelivering) return;
+    this.#isDeliveryScheduled = true;
     realQueueMicrotask(() => {
-      this.#isScheduled = false;
+      this.#isDeliveryScheduled = false;
       this.deliverQueued();
     });
   }

@@ -14,13 +14,13 @@ export class ReplicationRole {
   #master: Core | undefined;
   #link: ReplicaLink<Core> | undefined;
   #lagMs = 0;
-  #lastContactMs: number;
+  #lastContactAtMs: number;
 
   constructor(core: Core, bus: Bus, address: NodeAddress) {
     this.#core = core;
     this.#bus = bus;
     this.#address = address;
-    this.#lastContactMs = core.world.nowMs();
+    this.#lastContactAtMs = core.world.nowMs();
   }
 
   /** The node's replication offset. It is 0 for a replica that has no data yet. */
@@ -32,7 +32,7 @@ export class ReplicationRole {
 
   /** The time since a disconnected replica last heard from its master, or 0 while it is connected. */
   get dataAgeMs(): number {
-    return this.#link?.isUp === false ? this.#core.world.nowMs() - this.#lastContactMs : 0;
+    return this.#link?.isUp === false ? this.#core.world.nowMs() - this.#lastContactAtMs : 0;
   }
 
   /** Applies the writes received from the master. Until they are applied, a test can still simulate their loss. */
@@ -56,7 +56,7 @@ export class ReplicationRole {
     if (core === undefined) this.#link?.cut();
     else if (core !== this.#master) this.#connect(core, master.address);
     else this.#link?.heal();
-    if (this.#link?.isUp === true) this.#lastContactMs = this.#core.world.nowMs();
+    if (this.#link?.isUp === true) this.#lastContactAtMs = this.#core.world.nowMs();
   }
 
   /** Promotes the engine to master, dropping the writes of the last `loseLastMs` milliseconds. */

@@ -11,7 +11,7 @@ import type { SlotMigration } from '../state/slot-migration.ts';
 import type { Bus } from './bus.ts';
 
 /** How many migrations are remembered. Older ones are dropped. */
-const MAX_HISTORY = 1000;
+const MAX_HISTORY_LENGTH = 1000;
 const MIGRATION_NAME_BYTES = 20;
 const TARGET_UNREACHABLE = 'The target node is unreachable, or is not a primary';
 
@@ -73,7 +73,7 @@ export class SlotMigrations {
 
   /** Records a migration that this node takes part in. */
   addToHistory(migration: SlotMigration): void {
-    this.#history = [migration, ...this.#history].slice(0, MAX_HISTORY);
+    this.#history = [migration, ...this.#history].slice(0, MAX_HISTORY_LENGTH);
   }
 
   /** Runs `work` once the engine is no longer busy with a long-running script. */

@@ -20,12 +20,13 @@ const SELECT_NOT_ALLOWED = errorReply('SELECT is not allowed in cluster mode');
 const MOVE_NOT_ALLOWED = errorReply('MOVE is not allowed in cluster mode');
 const SWAPDB_NOT_ALLOWED = errorReply('SWAPDB is not allowed in cluster mode');
 const COPY_NOT_ALLOWED = errorReply('Copying to another database is not allowed in cluster mode');
-const OUT_OF_RANGE = errorReply('DB index is out of range');
+const DB_INDEX_OUT_OF_RANGE = errorReply('DB index is out of range');
 const SORT_BY_DENIED = errorReply('BY option of SORT denied in Cluster mode.');
 const SORT_GET_DENIED = errorReply('GET option of SORT denied in Cluster mode.');
-const CROSS_SLOT_SUFFIX = 'denied in Cluster mode when keys formed by the pattern may be in different slots.';
-const SORT_BY_CROSS_SLOT = errorReply(`BY option of SORT ${CROSS_SLOT_SUFFIX}`);
-const SORT_GET_CROSS_SLOT = errorReply(`GET option of SORT ${CROSS_SLOT_SUFFIX}`);
+const CROSS_SLOT_ERROR_SUFFIX =
+  'denied in Cluster mode when keys formed by the pattern may be in different slots.';
+const SORT_BY_CROSS_SLOT = errorReply(`BY option of SORT ${CROSS_SLOT_ERROR_SUFFIX}`);
+const SORT_GET_CROSS_SLOT = errorReply(`GET option of SORT ${CROSS_SLOT_ERROR_SUFFIX}`);
 const REPLICAOF_NOT_ALLOWED = errorReply('REPLICAOF not allowed in cluster mode.');
 const FAILOVER_NOT_ALLOWED = errorReply(
   'FAILOVER not allowed in cluster mode. Use CLUSTER FAILOVER command instead.',
@@ -36,16 +37,16 @@ const COMMAND_CHECKS: ReadonlyMap<string, CommandCheck> = new Map<string, Comman
     'select',
     (argv, compat) => {
       if (!isOtherDatabase(argv[1])) return undefined;
-      return compat.limitsDatabasesInCluster ? OUT_OF_RANGE : SELECT_NOT_ALLOWED;
+      return compat.limitsDatabasesInCluster ? DB_INDEX_OUT_OF_RANGE : SELECT_NOT_ALLOWED;
     },
   ],
-  ['move', (_argv, compat) => (compat.limitsDatabasesInCluster ? OUT_OF_RANGE : MOVE_NOT_ALLOWED)],
+  ['move', (_argv, compat) => (compat.limitsDatabasesInCluster ? DB_INDEX_OUT_OF_RANGE : MOVE_NOT_ALLOWED)],
   ['swapdb', () => SWAPDB_NOT_ALLOWED],
   [
     'copy',
     (argv, compat) => {
-      if (!isOtherDatabase(valueAfter('DB', argv, 3))) return undefined;
-      return compat.limitsCopyInCluster ? OUT_OF_RANGE : COPY_NOT_ALLOWED;
+      if (!isOtherDatabase(valueAfterKeyword('DB', argv, 3))) return undefined;
+      return compat.limitsCopyInCluster ? DB_INDEX_OUT_OF_RANGE : COPY_NOT_ALLOWED;
     },
   ],
   ['sort', checkSortPatterns],
@@ -93,7 +94,7 @@ function checkSortPatterns(
   return undefined;
 }
 
-function valueAfter(arg: string, argv: readonly ByteString[], from: number): ByteString | undefined {
+function valueAfterKeyword(arg: string, argv: readonly ByteString[], from: number): ByteString | undefined {
   for (let i = from; i < argv.length; i++) if (isKeyword(argv[i] as ByteString, arg)) return argv[i + 1];
   return undefined;
 }

@@ -32,7 +32,7 @@ export interface Envelope {
   readonly message: Message;
 }
 
-const ID_BYTES = 20;
+const NODE_ID_BYTES = 20;
 /**
  * In a cluster with up to this many members, a gossip message describes all of them. In a larger cluster, it describes
  * a random sample of about this size.
@@ -67,7 +67,7 @@ export class ClusterStep {
   }
 
   newId(): NodeId {
-    return this.#world.randomName(ID_BYTES) as NodeId;
+    return this.#world.randomName(NODE_ID_BYTES) as NodeId;
   }
 
   newMember(id: NodeId, address: NodeAddress): Member {
@@ -126,7 +126,7 @@ export class ClusterStep {
       master: myself.master?.id,
       shardId: myself.shardId,
       noFailover: myself.noFailover,
-      isPaused: manualFailover?.replica !== undefined,
+      isPausedForFailover: manualFailover?.replica !== undefined,
     };
   }
 }

@@ -22,7 +22,7 @@ export interface Header {
   readonly shardId: ByteString;
   readonly noFailover: boolean;
   /** Whether the sender is a master that has paused its clients for a manual failover. */
-  readonly isPaused: boolean;
+  readonly isPausedForFailover: boolean;
 }
 
 /** The sender's view of one other node. */

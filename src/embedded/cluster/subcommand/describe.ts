@@ -31,16 +31,16 @@ export const slots: ClusterHandler = (request) => {
   return assignedSlotRanges(state).map(({ first, last, owner }) => [
     first,
     last,
-    describeForClient(state, owner),
+    slotsNodeReply(state, owner),
     ...state
       .replicasOf(owner)
-      .filter((replica) => replica.health !== 'failed' && offsetOf(request, replica) > 0)
-      .map((replica) => describeForClient(state, replica)),
+      .filter((replica) => replica.health !== 'failed' && replicationOffsetOf(request, replica) > 0)
+      .map((replica) => slotsNodeReply(state, replica)),
   ]);
 };
 
 /** Describes a node for CLUSTER SLOTS: endpoint, port, ID, and a map of its other addresses. */
-function describeForClient(state: ClusterState, member: Member): Reply {
+function slotsNodeReply(state: ClusterState, member: Member): Reply {
   const { id, address } = member;
   const { preferredEndpoint } = state.settings;
   const endpoint = preferredEndpoint === 'unknown-endpoint' ? null : bytes(endpointOf(state, member));
@@ -51,7 +51,7 @@ function describeForClient(state: ClusterState, member: Member): Reply {
   return [endpoint, address.port, id, new MapReply(others.map(bytes))];
 }
 
-function offsetOf({ step }: ClusterRequest, member: Member): number {
+function replicationOffsetOf({ step }: ClusterRequest, member: Member): number {
   return member === step.state.myself ? step.data.replicationOffset : member.replicationOffset;
 }
 
@@ -64,14 +64,14 @@ export const shards: ClusterHandler = (request) => {
       bytes('slots'),
       own.flatMap(({ first, last }) => [first, last]),
       bytes('nodes'),
-      [master, ...state.replicasOf(master)].map((member) => describeInShard(request, member)),
+      [master, ...state.replicasOf(master)].map((member) => shardsNodeReply(request, member)),
     ]);
   });
 };
 
-function describeInShard(request: ClusterRequest, member: Member): Reply {
+function shardsNodeReply(request: ClusterRequest, member: Member): Reply {
   const { id, address, health } = member;
-  const offset = offsetOf(request, member);
+  const offset = replicationOffsetOf(request, member);
   const isLoading = !isMaster(member) && offset === 0;
   const fields: Readonly<Record<string, Reply>> = {
     id,

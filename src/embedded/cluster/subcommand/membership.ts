@@ -4,7 +4,7 @@
  */
 import type { ByteString } from '../../../base/bytes.ts';
 import { SLOT_COUNT } from '../../../base/cluster/hash-slot.ts';
-import { SYNTAX } from '../../../base/error-reply.ts';
+import { SYNTAX_ERROR } from '../../../base/error-reply.ts';
 import { ErrorReply, OK, Status } from '../../../base/reply.ts';
 import { integerArg } from '../../core/command/argument.ts';
 import { becomeReplicaOf, bumpConfigEpoch } from '../gossip/claim.ts';
@@ -28,7 +28,7 @@ const MASTER_FAILED = errorReply('Master is down or failed, please use CLUSTER F
 const KNOWS_OTHER_NODES = errorReply(
   'The user can assign a config epoch only when the node does not know any other node.',
 );
-const HAS_EPOCH = errorReply('Node config epoch is already non-zero');
+const EPOCH_ALREADY_SET = errorReply('Node config epoch is already non-zero');
 
 const SINGLE_NODE_ERROR = errorReply(
   "Nodes in other processes cannot join this server: 'tidelock cluster' runs several nodes in one process",
@@ -89,7 +89,7 @@ function requireMember({ state }: ClusterStep, id: ByteString | undefined): Memb
 export const failover: ClusterHandler = ({ step, args }) => {
   const { state, nowMs } = step;
   const how = args[0]?.toUpperCase();
-  if (args.length > 1 || (how !== undefined && how !== 'FORCE' && how !== 'TAKEOVER')) throw SYNTAX;
+  if (args.length > 1 || (how !== undefined && how !== 'FORCE' && how !== 'TAKEOVER')) throw SYNTAX_ERROR;
   const { master } = state.myself;
   if (master === undefined) throw NOT_A_REPLICA;
   if (master.health === 'failed' && how === undefined) throw MASTER_FAILED;
@@ -114,7 +114,7 @@ export const failover: ClusterHandler = ({ step, args }) => {
 export const reset: ClusterHandler = ({ step, core, args }) => {
   const { state } = step;
   const how = args[0]?.toUpperCase() ?? 'SOFT';
-  if (how !== 'SOFT' && how !== 'HARD') throw SYNTAX;
+  if (how !== 'SOFT' && how !== 'HARD') throw SYNTAX_ERROR;
   const { myself } = state;
   if (isMaster(myself) && core.keyspace.databases[0]?.size !== 0) throw RESET_WITH_KEYS;
   if (!isMaster(myself)) core.keyspace.databases[0]?.clear();
@@ -144,7 +144,7 @@ export const setConfigEpoch: ClusterHandler = ({ step, args }) => {
   const epoch = integerArg(args[0] as ByteString);
   if (epoch < 0) throw errorReply(`Invalid config epoch specified: ${epoch}`);
   if (state.members.size > 1) throw KNOWS_OTHER_NODES;
-  if (state.myself.configEpoch !== 0) throw HAS_EPOCH;
+  if (state.myself.configEpoch !== 0) throw EPOCH_ALREADY_SET;
   state.myself.configEpoch = epoch;
   state.currentEpoch = Math.max(state.currentEpoch, epoch);
   return OK;

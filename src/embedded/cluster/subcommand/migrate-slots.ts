@@ -1,6 +1,6 @@
 /** Valkey 9's CLUSTER MIGRATESLOTS and related subcommands, which migrate slots atomically. */
 import { type ByteString, bytes } from '../../../base/bytes.ts';
-import { SYNTAX, untilNul } from '../../../base/error-reply.ts';
+import { SYNTAX_ERROR, untilNul } from '../../../base/error-reply.ts';
 import { ErrorReply, MapReply, OK, type Reply } from '../../../base/reply.ts';
 import { isKeyword } from '../../core/command/argument.ts';
 import { slotArg } from '../../core/command/slot-argument.ts';
@@ -16,8 +16,8 @@ const TARGET_IS_MYSELF = errorReply('Target node can not be this node.');
 const NOT_SERVED = errorReply('Slots are not served by this node.');
 const SEVERAL_SHARDS = errorReply('Requested slots span multiple shards');
 const MANUAL_MIGRATION = errorReply('Slots are being manually migrated');
-const NONE_ONGOING = errorReply('No migrations ongoing');
-const ID_LENGTH = 40;
+const NO_ONGOING_MIGRATIONS = errorReply('No migrations ongoing');
+const NODE_ID_LENGTH = 40;
 
 type Range = readonly [first: number, last: number];
 
@@ -49,7 +49,7 @@ function readGroups(state: ClusterState, args: readonly ByteString[]): readonly 
   const groups: MigrationGroup[] = [];
   const before: Range[] = [];
   for (let at = 0; at < args.length; ) {
-    if (!isKeyword(truncateAtNul(args[at++]), 'SLOTSRANGE')) throw SYNTAX;
+    if (!isKeyword(truncateAtNul(args[at++]), 'SLOTSRANGE')) throw SYNTAX_ERROR;
     const ranges: Range[] = [];
     for (; at < args.length && !isKeyword(args[at], 'NODE'); at += 2) {
       const range = readRange(args[at] as ByteString, args[at + 1]);
@@ -59,7 +59,7 @@ function readGroups(state: ClusterState, args: readonly ByteString[]): readonly 
       ranges.push(range);
       before.push(range);
     }
-    if (at + 1 >= args.length) throw SYNTAX;
+    if (at + 1 >= args.length) throw SYNTAX_ERROR;
     if (ranges.length === 0) throw NO_RANGES;
     groups.push({ ranges, target: requireTargetNode(state, args[at + 1] as ByteString) });
     at += 2;
@@ -73,7 +73,7 @@ function truncateAtNul(arg: ByteString | undefined): ByteString | undefined {
 }
 
 function readRange(first: ByteString, last: ByteString | undefined): Range {
-  if (last === undefined) throw SYNTAX;
+  if (last === undefined) throw SYNTAX_ERROR;
   const range = [slotArg(first), slotArg(last)] as const;
   if (range[0] > range[1])
     throw errorReply(`Start slot number ${range[0]} is greater than end slot number ${range[1]}.`);
@@ -85,7 +85,7 @@ function slotsOf([first, last]: Range): readonly number[] {
 }
 
 function requireTargetNode({ members, myself }: ClusterState, id: ByteString): Member {
-  if (id.length !== ID_LENGTH) throw errorReply(`Invalid node name: ${id}`);
+  if (id.length !== NODE_ID_LENGTH) throw errorReply(`Invalid node name: ${id}`);
   const target = members.get(id);
   if (target === undefined) throw errorReply(`Unknown node name: ${id}`);
   if (target === myself) throw TARGET_IS_MYSELF;
@@ -93,7 +93,7 @@ function requireTargetNode({ members, myself }: ClusterState, id: ByteString): M
 }
 
 export const cancelSlotMigrations: ClusterHandler = ({ migrations }: ClusterRequest) => {
-  if (!migrations.cancel()) throw NONE_ONGOING;
+  if (!migrations.cancel()) throw NO_ONGOING_MIGRATIONS;
   return OK;
 };
 
@@ -126,5 +126,5 @@ function describeMigration(migration: SlotMigration): Reply {
 
 /** CLUSTER SYNCSLOTS is internal to Valkey's migration protocol, which in-process nodes don't need. */
 export const syncSlots: ClusterHandler = () => {
-  throw SYNTAX;
+  throw SYNTAX_ERROR;
 };

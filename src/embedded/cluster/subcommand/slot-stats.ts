@@ -1,7 +1,7 @@
 /** Valkey's CLUSTER SLOT-STATS and CLUSTER FLUSHSLOT, which count and delete the keys in a node's slots. */
 import { type ByteString, bytes } from '../../../base/bytes.ts';
 import { SLOT_COUNT } from '../../../base/cluster/hash-slot.ts';
-import { SYNTAX } from '../../../base/error-reply.ts';
+import { SYNTAX_ERROR } from '../../../base/error-reply.ts';
 import { parseInt64 } from '../../../base/number/number.ts';
 import { ErrorReply, MapReply, OK, type Reply } from '../../../base/reply.ts';
 import { isKeyword } from '../../core/command/argument.ts';
@@ -11,7 +11,7 @@ import type { ClusterHandler } from './request.ts';
 const UNKNOWN_SUBCOMMAND = new ErrorReply(
   "ERR unknown subcommand or wrong number of arguments for 'SLOT-STATS'. Try CLUSTER HELP.",
 );
-const NO_METRIC = new ErrorReply('ERR Unrecognized sort metric for ORDERBY.');
+const UNKNOWN_SORT_METRIC = new ErrorReply('ERR Unrecognized sort metric for ORDERBY.');
 const BAD_LIMIT = new ErrorReply(
   `ERR Limit has to lie in between 1 and ${SLOT_COUNT} (maximum number of slots).`,
 );
@@ -46,7 +46,7 @@ function parseOrderBy(args: readonly ByteString[]): {
   readonly isAscending: boolean;
   readonly limit: number;
 } {
-  if (!isKeyword(args[0], 'KEY-COUNT')) throw NO_METRIC;
+  if (!isKeyword(args[0], 'KEY-COUNT')) throw UNKNOWN_SORT_METRIC;
   let limit = SLOT_COUNT;
   let isAscending = false;
   for (let i = 1; i < args.length; i++) {
@@ -54,7 +54,7 @@ function parseOrderBy(args: readonly ByteString[]): {
     else if (isKeyword(args[i], 'LIMIT') && i + 1 < args.length) {
       limit = Number(parseInt64(args[++i] as ByteString) ?? 0);
       if (limit < 1 || limit > SLOT_COUNT) throw BAD_LIMIT;
-    } else throw SYNTAX;
+    } else throw SYNTAX_ERROR;
   }
   return { isAscending, limit };
 }
@@ -62,7 +62,7 @@ function parseOrderBy(args: readonly ByteString[]): {
 export const flushSlot: ClusterHandler = ({ core, step, args: [slot, how, ...others] }) => {
   const wanted = slotArg(slot as ByteString);
   if (others.length > 0 || (how !== undefined && !isKeyword(how, 'ASYNC') && !isKeyword(how, 'SYNC')))
-    throw SYNTAX;
+    throw SYNTAX_ERROR;
   const { ctx } = core.executor;
   for (const key of step.data.newestKeys(wanted, Number.POSITIVE_INFINITY)) {
     ctx.db.delete(key);

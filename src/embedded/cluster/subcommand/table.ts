@@ -4,7 +4,7 @@ import { hashSlotOf, SLOT_COUNT } from '../../../base/cluster/hash-slot.ts';
 import { ErrorReply, OK } from '../../../base/reply.ts';
 import { integerArg } from '../../core/command/argument.ts';
 import { helpText } from '../../core/run/help.ts';
-import { countReports } from '../gossip/failure.ts';
+import { countValidFailureReports } from '../gossip/failure.ts';
 import * as describe from './describe.ts';
 import { HELP_LINES } from './help.ts';
 import * as membership from './membership.ts';
@@ -32,7 +32,7 @@ const getKeysInSlot: ClusterHandler = ({ step, args }) => {
 const countFailureReports: ClusterHandler = ({ step, args: [id] }) => {
   const member = step.state.members.get(id as ByteString);
   if (member === undefined) throw new ErrorReply(`ERR Unknown node ${id}`);
-  return countReports(step, member);
+  return countValidFailureReports(step, member);
 };
 
 export const CLUSTER_HANDLERS: ReadonlyMap<string, ClusterHandler> = new Map<string, ClusterHandler>([

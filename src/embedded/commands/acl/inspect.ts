@@ -3,7 +3,7 @@ import { bytes } from '../../../base/bytes.ts';
 import { subcommandSyntaxError } from '../../../base/error-reply.ts';
 import { Double, ErrorReply, MapReply, OK, type Reply } from '../../../base/reply.ts';
 import { findDenial } from '../../core/acl/access.ts';
-import type { LogEntry } from '../../core/acl/denial-log.ts';
+import type { DenialLogEntry } from '../../core/acl/denial-log.ts';
 import { integerArg, isKeyword } from '../../core/command/argument.ts';
 import { CATEGORIES } from '../../core/command/category.ts';
 import { arg, fitsArity } from '../../core/command/command.ts';
@@ -11,9 +11,9 @@ import { resolveSubcommand } from '../../core/command/request.ts';
 import { command } from '../../core/run/handler.ts';
 import { adminSpec, unrestrictedSpec } from './base-spec.ts';
 
-const MAX_BITS = 4096;
+const MAX_GENPASS_BITS = 4096;
 const BITS_OUT_OF_RANGE = new ErrorReply(
-  `ERR ACL GENPASS argument must be the number of bits for the output password, a positive number up to ${MAX_BITS}`,
+  `ERR ACL GENPASS argument must be the number of bits for the output password, a positive number up to ${MAX_GENPASS_BITS}`,
 );
 /** How many entries ACL LOG returns without a count. */
 const DEFAULT_LOG_COUNT = 10;
@@ -61,7 +61,7 @@ export const genpass = command(
   ({ world }, argv) => {
     if (argv.length > 3) throw subcommandSyntaxError('acl', argv[1]);
     const bits = argv.length === 3 ? integerArg(arg(argv, 2)) : 256;
-    if (bits <= 0 || bits > MAX_BITS) throw BITS_OUT_OF_RANGE;
+    if (bits <= 0 || bits > MAX_GENPASS_BITS) throw BITS_OUT_OF_RANGE;
     const digits = Math.ceil(bits / 4);
     return bytes(world.randomName(Math.ceil(digits / 2)).slice(0, digits));
   },
@@ -89,14 +89,14 @@ export const log = command(
       .map(
         (entry) =>
           new MapReply([
-            ...entryFields(entry, server.keyspace.nowMs()),
+            ...logEntryFields(entry, server.keyspace.nowMs()),
             ...(numbersDenials ? idAndTimestampFields(entry) : []),
           ]),
       );
   },
 );
 
-function entryFields(entry: LogEntry, nowMs: number): readonly Reply[] {
+function logEntryFields(entry: DenialLogEntry, nowMs: number): readonly Reply[] {
   return [
     bytes('count'),
     entry.count,
@@ -115,10 +115,10 @@ function entryFields(entry: LogEntry, nowMs: number): readonly Reply[] {
   ];
 }
 
-function idAndTimestampFields({ id, firstAtMs, atMs }: LogEntry): readonly Reply[] {
+function idAndTimestampFields({ id, firstDeniedAtMs, atMs }: DenialLogEntry): readonly Reply[] {
   return [
     [bytes('entry-id'), id],
-    [bytes('timestamp-created'), firstAtMs],
+    [bytes('timestamp-created'), firstDeniedAtMs],
     [bytes('timestamp-last-updated'), atMs],
   ].flat();
 }

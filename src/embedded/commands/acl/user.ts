@@ -3,9 +3,9 @@ import { type ByteString, bytes } from '../../../base/bytes.ts';
 import { ErrorReply, MapReply, OK, type Reply, SetReply } from '../../../base/reply.ts';
 import { AclRuleError } from '../../core/acl/rule-error.ts';
 import type { Selector } from '../../core/acl/selector.ts';
-import { joinSelectors, type User } from '../../core/acl/user.ts';
+import { joinSelectorArgs, type User } from '../../core/acl/user.ts';
 import type { Session } from '../../core/client/session.ts';
-import { positionsFrom } from '../../core/observe/redaction.ts';
+import { argPositionsFrom } from '../../core/observe/redaction.ts';
 import type { Context } from '../../core/run/context.ts';
 import { command } from '../../core/run/handler.ts';
 import { adminSpec } from './base-spec.ts';
@@ -24,7 +24,7 @@ export const setuser = command(
       '6.2.0 Added channel patterns.',
       '7.0.0 Added selectors, and separate read and write permissions for keys.',
     ],
-    secretsIn: (argv) => positionsFrom(2, argv),
+    secretsIn: (argv) => argPositionsFrom(2, argv),
   },
   (ctx, argv) => {
     const name = argv[2];
@@ -32,7 +32,7 @@ export const setuser = command(
     const { users } = ctx.server;
     const known = users.find(name);
     const before = known?.selectors ?? [];
-    const { rules, unmatched } = joinSelectors(argv.slice(3), ctx.compat);
+    const { rules, unmatched } = joinSelectorArgs(argv.slice(3), ctx.compat);
     if (unmatched !== undefined)
       throw new ErrorReply(`ERR Unmatched parenthesis in acl selector starting at '${unmatched}'.`);
     applyRules(known ?? users.createUnregistered(name), rules, (user) => users.add(user));
@@ -48,7 +48,7 @@ export const setuser = command(
 function applyRules(user: User, rules: readonly string[], add: (user: User) => void): void {
   let applied = '';
   try {
-    user.apply(rules, (rule) => {
+    user.applyRules(rules, (rule) => {
       applied = rule;
     });
   } catch (error) {

@@ -3,7 +3,7 @@ import { bytes } from '../../../base/bytes.ts';
 import { EMPTY_ARRAY, MapReply, type Reply, SetReply, Status } from '../../../base/reply.ts';
 import { type IntroducedIn, includesFeature, type Release } from '../../compat/release.ts';
 import { type Command, FLAGS } from '../../core/command/command.ts';
-import { type Argument, readSyntax } from '../../core/command/syntax.ts';
+import { type Argument, parseSyntax } from '../../core/command/syntax.ts';
 
 /** Redis 8.0 has no documentation for the commands of its vector set module, and only returns these fields. */
 const MODULE_COMMAND_DOCS = ['group', 'module', 'module', 'vectorset'].map(bytes);
@@ -27,7 +27,7 @@ export function commandDocs(command: Command, release: Release | undefined): Rep
     fields.push(bytes('doc_flags'), new SetReply([status(isInternal ? 'syscmd' : 'deprecated')]));
   if (deprecated !== undefined)
     fields.push(bytes('deprecated_since'), bytes(deprecated[0]), bytes('replaced_by'), bytes(deprecated[1]));
-  const args = readSyntax(command);
+  const args = parseSyntax(command);
   const history = [...describeAddedArguments(args, release), ...(command.history ?? [])].toSorted(
     (one, other) => one.localeCompare(other, 'en', { numeric: true }),
   );
@@ -81,12 +81,12 @@ function argumentReplies(args: readonly Argument[], release: Release | undefined
 }
 
 function argumentReply(argument: Argument, release: Release | undefined): Reply {
-  const { name, display = name, type, keySpec, token, deprecatedSince, flags, parts } = argument;
+  const { name, display = name, type, keySpecIndex, token, deprecatedSince, flags, parts } = argument;
   const since = reportedSinceVersion(argument, release);
   const fields: Reply[] = [bytes('name'), bytes(name), bytes('type'), bytes(type)];
   if (parts === undefined && release !== undefined && includesFeature(release, DISPLAY_TEXT_SINCE))
     fields.push(bytes('display_text'), bytes(display));
-  if (keySpec !== undefined) fields.push(bytes('key_spec_index'), keySpec);
+  if (keySpecIndex !== undefined) fields.push(bytes('key_spec_index'), keySpecIndex);
   if (token !== undefined) fields.push(bytes('token'), bytes(token));
   if (since !== undefined) fields.push(bytes('since'), bytes(since));
   if (deprecatedSince !== undefined) fields.push(bytes('deprecated_since'), bytes(deprecatedSince));

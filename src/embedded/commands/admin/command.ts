@@ -1,7 +1,7 @@
 /** COMMAND and its subcommands, which show the command table to clients. */
 
 import { type ByteString, bytes } from '../../../base/bytes.ts';
-import { SYNTAX } from '../../../base/error-reply.ts';
+import { SYNTAX_ERROR } from '../../../base/error-reply.ts';
 import { ErrorReply, MapReply, type Reply, SetReply } from '../../../base/reply.ts';
 import { compileGlob } from '../../../base/structs/glob.ts';
 import { isKeyword } from '../../core/command/argument.ts';
@@ -100,10 +100,10 @@ const list = command(
 function filterCommands({ commands }: Server, argv: Argv): readonly Command[] {
   const { all, byCategory } = commands.categories;
   if (argv.length === 2) return all;
-  if (argv.length !== 5 || !isKeyword(argv[2], 'FILTERBY')) throw SYNTAX;
+  if (argv.length !== 5 || !isKeyword(argv[2], 'FILTERBY')) throw SYNTAX_ERROR;
   if (isKeyword(argv[3], 'MODULE')) return [];
   if (isKeyword(argv[3], 'ACLCAT')) return byCategory.get(arg(argv, 4).toLowerCase()) ?? [];
-  if (!isKeyword(argv[3], 'PATTERN')) throw SYNTAX;
+  if (!isKeyword(argv[3], 'PATTERN')) throw SYNTAX_ERROR;
   const matches = compileGlob(arg(argv, 4), { nocase: true });
   return all.filter((each) => matches(bytes(each.fullName)));
 }

@@ -1,13 +1,13 @@
 /** CONFIG GET, SET, RESETSTAT and REWRITE. */
 
 import { type ByteString, bytes, toLower } from '../../../base/bytes.ts';
-import { SYNTAX } from '../../../base/error-reply.ts';
+import { SYNTAX_ERROR } from '../../../base/error-reply.ts';
 import { ErrorReply, MapReply, OK, type Reply } from '../../../base/reply.ts';
 import { compileGlob } from '../../../base/structs/glob.ts';
 import { isAccessAllowed } from '../../core/client/protected-access.ts';
 import { type Argv, arg, type CommandSpec } from '../../core/command/command.ts';
 import type { Outcome } from '../../core/command/outcome.ts';
-import { createWaitingCommand } from '../../core/command/waiting-command.ts';
+import { createAsyncCommand } from '../../core/command/waiting-command.ts';
 import {
   applyParameter,
   currentValue,
@@ -16,8 +16,8 @@ import {
   type Parameter,
   parseParameterValue,
 } from '../../core/parameter/parameter.ts';
-import { findParameterOf, parameterNamesOf } from '../../core/parameter/parameter-table.ts';
-import type { Value } from '../../core/parameter/parameter-type.ts';
+import { findParameterForVersion, parameterNamesForVersion } from '../../core/parameter/parameter-table.ts';
+import type { ParameterValue } from '../../core/parameter/parameter-type.ts';
 import type { Context } from '../../core/run/context.ts';
 import { command, containerCommand } from '../../core/run/handler.ts';
 import { helpCommand } from '../../core/run/help.ts';
@@ -33,7 +33,7 @@ const CANNOT_WAIT_FOR_REBIND = new ErrorReply(
 /** Parameters that contain credentials, which MONITOR and the slow log redact. */
 const SECRET_PARAMETER_PATTERN = /^(requirepass|masterauth|masteruser|tls-(client-)?key-file-pass)$/i;
 
-type Assignments = ReadonlyMap<Parameter, Value>;
+type Assignments = ReadonlyMap<Parameter, ParameterValue>;
 
 const baseSpec = {
   group: 'server',
@@ -61,16 +61,19 @@ const get = command(
       }
     const flat: Reply[] = [];
     for (const [name, shown] of found)
-      flat.push(shown, bytes(formatParameter(server.config, findParameterOf(server, name) as Parameter)));
+      flat.push(
+        shown,
+        bytes(formatParameter(server.config, findParameterForVersion(server, name) as Parameter)),
+      );
     return new MapReply(flat);
   },
 );
 
 /** Returns the parameter names that match a pattern. A name without wildcards is returned as the client wrote it. */
 function matchingNames(server: Server, pattern: ByteString): readonly ByteString[] {
-  if (!/[*?[]/.test(pattern)) return findParameterOf(server, pattern) === undefined ? [] : [pattern];
+  if (!/[*?[]/.test(pattern)) return findParameterForVersion(server, pattern) === undefined ? [] : [pattern];
   const matches = compileGlob(pattern, { nocase: true });
-  return parameterNamesOf(server).map(bytes).filter(matches);
+  return parameterNamesForVersion(server).map(bytes).filter(matches);
 }
 
 const set = command(
@@ -86,7 +89,7 @@ const set = command(
       argv.flatMap((argument, i) => (SECRET_PARAMETER_PATTERN.test(argument) && i % 2 === 0 ? [i + 1] : [])),
   },
   (ctx, argv) => {
-    if (argv.length % 2 !== 0) throw SYNTAX;
+    if (argv.length % 2 !== 0) throw SYNTAX_ERROR;
     const { server } = ctx;
     const assignments = readAssignments(ctx, argv);
     const moves = requiredPortRebinds(server, assignments);
@@ -107,7 +110,7 @@ function assignAndRebind(ctx: Context, assignments: Assignments, moves: PortRebi
   const before = new Map([...assignments.keys()].map((each) => [each, currentValue(server.config, each)]));
   applyAssignments(server, assignments);
   const moved = rebindPorts(server, moves, { port, 'tls-port': tlsPort, bind });
-  return createWaitingCommand(
+  return createAsyncCommand(
     'config',
     server.world.monotonicMs(),
     moved.then((problem) => () => {
@@ -132,7 +135,7 @@ function readAssignments({ server, session }: Context, argv: Argv): Assignments 
   const given = new Map<string, { readonly parameter: Parameter; readonly text: ByteString }>();
   for (let i = 2; i < argv.length; i += 2) {
     const name = arg(argv, i);
-    const parameter = findParameterOf(server, name);
+    const parameter = findParameterForVersion(server, name);
     if (parameter === undefined)
       throw new ErrorReply(`ERR Unknown option or number of arguments for CONFIG SET - '${name}'`);
     const lock = immutabilityError(parameter, mayChangeProtected);
@@ -140,7 +143,7 @@ function readAssignments({ server, session }: Context, argv: Argv): Assignments 
     if (given.has(toLower(name))) throw configSetError(name, 'duplicate parameter');
     given.set(toLower(name), { parameter, text: arg(argv, i + 1) });
   }
-  const assignments = new Map<Parameter, Value>();
+  const assignments = new Map<Parameter, ParameterValue>();
   for (const [name, { parameter, text }] of given) {
     // TLS settings can be changed at runtime if the server can reload its certificates, or if it has no TLS port and so
     // doesn't use them.
@@ -150,7 +153,7 @@ function readAssignments({ server, session }: Context, argv: Argv): Assignments 
       (isTlsParameter(parameter) && parameter.fixedValue === undefined && isFree);
     const parsed = parseParameterValue(config, parameter, { text, atStart });
     if ('problem' in parsed) throw configSetError(name as ByteString, parsed.problem);
-    const clientLimit = files?.clientLimit ?? Number.POSITIVE_INFINITY;
+    const clientLimit = files?.maxClientsLimit ?? Number.POSITIVE_INFINITY;
     if (parameter.name === 'maxclients' && Number(parsed.value) > clientLimit)
       throw configSetError(
         name as ByteString,
@@ -164,7 +167,7 @@ function readAssignments({ server, session }: Context, argv: Argv): Assignments 
 /** Turns the AOF on or off. This is applied first, because it can fail even though the value is valid. */
 function toggleAof(server: Server, isOn: boolean): void {
   try {
-    server.persistence.get()?.toggleAof(isOn);
+    server.persistence.get()?.setAofEnabled(isOn);
   } catch (thrown) {
     throw thrown instanceof ErrorReply ? configSetError(bytes('appendonly'), thrown.text.slice(4)) : thrown;
   }
@@ -179,7 +182,7 @@ function applyCertificates(server: Server, assignments: Assignments): void {
   const changed = [...assignments].filter(([parameter]) => isTlsParameter(parameter));
   const [first] = changed;
   if (first === undefined || server.files?.applyCertificates === undefined) return;
-  const config = server.config as unknown as Record<string, Value | undefined>;
+  const config = server.config as unknown as Record<string, ParameterValue | undefined>;
   const before = Object.fromEntries(changed.map(([{ name }]) => [name, config[name]]));
   for (const [parameter, value] of changed) applyParameter(server, parameter, value);
   try {

@@ -1,13 +1,13 @@
 /** CONFIG SET port, tls-port and bind, which rebind the server's listening sockets while clients stay connected. */
 import type { Parameter } from '../../core/parameter/parameter.ts';
-import type { Value } from '../../core/parameter/parameter-type.ts';
+import type { ParameterValue } from '../../core/parameter/parameter-type.ts';
 import { CANNOT_LISTEN, type PortName, type PortRebinders } from '../../core/port/port-rebinders.ts';
 import type { Server } from '../../core/run/server.ts';
 
 const CANNOT_BIND = 'Failed to bind to specified addresses.';
 const PORT_NAMES = ['port', 'tls-port'] as const satisfies readonly PortName[];
 
-type Assignments = ReadonlyMap<Pick<Parameter, 'name'>, Value>;
+type Assignments = ReadonlyMap<Pick<Parameter, 'name'>, ParameterValue>;
 
 /**
  * The ports that must be rebound. Each maps to the name of the parameter whose change requires the rebinding, for use

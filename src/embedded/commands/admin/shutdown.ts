@@ -1,7 +1,7 @@
 /**
  * SHUTDOWN: closes the engine, its servers and all connections. If save points are configured, it saves the data first.
  */
-import { SYNTAX } from '../../../base/error-reply.ts';
+import { SYNTAX_ERROR } from '../../../base/error-reply.ts';
 import { ErrorReply, NO_REPLY, OK, type Reply } from '../../../base/reply.ts';
 import type { Session } from '../../core/client/session.ts';
 import type { Argv } from '../../core/command/command.ts';
@@ -25,11 +25,11 @@ function readOptions({ compat }: Server, argv: Argv): ReadonlySet<Option> {
   const options = new Set<Option>();
   for (const arg of argv.slice(1)) {
     const option = OPTIONS.find((each) => each === arg.toUpperCase());
-    if (option === undefined || (VALKEY_9_OPTIONS.has(option) && !compat.hasSafeShutdown)) throw SYNTAX;
+    if (option === undefined || (VALKEY_9_OPTIONS.has(option) && !compat.hasSafeShutdown)) throw SYNTAX_ERROR;
     options.add(option);
   }
-  if (options.has('SAVE') && options.has('NOSAVE')) throw SYNTAX;
-  if (options.has('ABORT') && options.size > 1) throw SYNTAX;
+  if (options.has('SAVE') && options.has('NOSAVE')) throw SYNTAX_ERROR;
+  if (options.has('ABORT') && options.size > 1) throw SYNTAX_ERROR;
   return options;
 }
 

@@ -44,7 +44,7 @@ export const setbit = command(
     const before = (byte >> shift) & 1;
     const changes = before !== bit || position >= buffer.length;
     if (changes) buffer.setByte(position, (byte & ~(1 << shift)) | (bit << shift));
-    else buffer.markWritten();
+    else buffer.markModifiedInPlace();
     if (buffer !== existing) ctx.db.put(key, buffer);
     if (changes) ctx.recordWrite('$', 'setbit', key);
     return before;

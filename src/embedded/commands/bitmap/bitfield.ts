@@ -1,5 +1,5 @@
 /** BITFIELD and BITFIELD_RO: read, set and increment integers of any width inside a string value. */
-import { SYNTAX } from '../../../base/error-reply.ts';
+import { SYNTAX_ERROR } from '../../../base/error-reply.ts';
 import { ErrorReply, type Reply } from '../../../base/reply.ts';
 import { int64Arg, isKeyword } from '../../core/command/argument.ts';
 import { type Argv, arg, type CommandSpec } from '../../core/command/command.ts';
@@ -114,7 +114,7 @@ function parseOperationKind(argv: Argv, position: number, left: number): Operati
   if (isKeyword(argv[position], 'GET') && left >= 2) return 'GET';
   if (isKeyword(argv[position], 'SET') && left >= 3) return 'SET';
   if (isKeyword(argv[position], 'INCRBY') && left >= 3) return 'INCRBY';
-  throw SYNTAX;
+  throw SYNTAX_ERROR;
 }
 
 function runGetOperations(ctx: Context, argv: Argv, operations: readonly Operation[]): Reply {

@@ -1,6 +1,6 @@
 /** BITOP: combines string values bit by bit, and stores the result. */
 import { EMPTY } from '../../../base/bytes.ts';
-import { SYNTAX } from '../../../base/error-reply.ts';
+import { SYNTAX_ERROR } from '../../../base/error-reply.ts';
 import { ErrorReply } from '../../../base/reply.ts';
 import { isKeyword } from '../../core/command/argument.ts';
 import { arg } from '../../core/command/command.ts';
@@ -60,7 +60,7 @@ export const bitop = command(
     const operation = (ctx.compat.comparesBitmaps ? ALL_OPERATION_NAMES : BASIC_OPERATION_NAMES).find(
       (name) => isKeyword(argv[1], name),
     );
-    if (operation === undefined) throw SYNTAX;
+    if (operation === undefined) throw SYNTAX_ERROR;
     if (operation === 'NOT' && argv.length !== 4) throw NOT_NEEDS_ONE_SOURCE;
     if (operation in FIRST_VS_UNION_OPERATIONS && argv.length === 4)
       throw new ErrorReply(`ERR BITOP ${operation} must be called with at least two source keys.`);

@@ -42,7 +42,7 @@ export function openBitmapForWrite(ctx: Context, key: ByteString, offset: number
   const hasGrown = existing === undefined || stringLength(existing) <= lastByte;
   const buffer = toStringBuffer(existing);
   if (hasGrown) buffer.setByte(lastByte, 0);
-  else buffer.markWritten();
+  else buffer.markModifiedInPlace();
   if (buffer !== existing) ctx.db.put(key, buffer);
   return { buffer, hasGrown };
 }

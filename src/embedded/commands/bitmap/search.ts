@@ -1,6 +1,6 @@
 /** Bitmap commands that search a value: BITCOUNT, BITPOS. */
 import type { ByteString } from '../../../base/bytes.ts';
-import { SYNTAX } from '../../../base/error-reply.ts';
+import { SYNTAX_ERROR } from '../../../base/error-reply.ts';
 import { ErrorReply } from '../../../base/reply.ts';
 import { countBits, findBit } from '../../../base/structs/bit-set.ts';
 import { integerArg, isKeyword } from '../../core/command/argument.ts';
@@ -32,7 +32,7 @@ export const bitcount = command(
   },
   (ctx, argv) => {
     if (ctx.compat.checksBitRangeFirst) {
-      if (argv.length === 3 && !ctx.compat.countsBitsToEnd) throw SYNTAX;
+      if (argv.length === 3 && !ctx.compat.countsBitsToEnd) throw SYNTAX_ERROR;
       checkRange(argv.slice(2));
     }
     const value = lookUpStringForRead(ctx, argv[1]);
@@ -40,7 +40,7 @@ export const bitcount = command(
     const length = stringLength(value);
     if (argv.length === 2) return countSetBits(value, { first: 0, last: length * 8 - 1 });
     const needsEnd = !ctx.compat.countsBitsToEnd;
-    if (argv.length > 5 || (argv.length === 3 && needsEnd)) throw SYNTAX;
+    if (argv.length > 5 || (argv.length === 3 && needsEnd)) throw SYNTAX_ERROR;
     const start = integerArg(arg(argv, 2));
     const end = argv.length > 3 ? integerArg(arg(argv, 3)) : -1;
     if (start < 0 && end < 0 && start > end) return 0;
@@ -59,7 +59,7 @@ function countSetBits(value: StringValue, { first, last }: BitRange): number {
 
 /** Validates the range arguments without looking at the key. @throws ErrorReply if one is invalid */
 function checkRange([start, end, unit, ...others]: readonly ByteString[]): void {
-  if (others.length > 0) throw SYNTAX;
+  if (others.length > 0) throw SYNTAX_ERROR;
   if (start !== undefined) integerArg(start);
   isBitUnit(unit);
   if (end !== undefined) integerArg(end);
@@ -81,7 +81,7 @@ export const bitpos = command(
     if (ctx.compat.checksBitRangeFirst) checkRange(argv.slice(3));
     const value = lookUpStringForRead(ctx, argv[1]);
     if (value === undefined) return bit === 1 ? -1 : 0;
-    if (argv.length > 6) throw SYNTAX;
+    if (argv.length > 6) throw SYNTAX_ERROR;
     const length = stringLength(value);
     const start = argv.length > 3 ? integerArg(arg(argv, 3)) : 0;
     const inBits = isBitUnit(argv[5]);
@@ -120,7 +120,7 @@ interface BitRange {
 function isBitUnit(unit: ByteString | undefined): boolean {
   if (unit === undefined || isKeyword(unit, 'BYTE')) return false;
   if (isKeyword(unit, 'BIT')) return true;
-  throw SYNTAX;
+  throw SYNTAX_ERROR;
 }
 
 /** Converts `start` and `end` to a range of bits. Negative positions count from the end of the value. */

@@ -30,7 +30,7 @@ const CURSOR_PATTERN = /^([^-]+)-([^-]+)-(\d+)$/;
 
 interface ScanPosition {
   readonly slot: number;
-  readonly index: number;
+  readonly keyIndex: number;
 }
 
 export const clusterscan = command(
@@ -59,11 +59,11 @@ function scan(ctx: Context, cluster: ClusterMembership, args: readonly ByteStrin
   const [cursor = bytes(''), ...others] = args;
   const { slot: wanted, rest } = extractSlotOption(others);
   const { count, matchesPattern, type } = parseScanOptions(ctx.compat, [cursor, cursor, ...rest], 'keys');
-  if (type !== undefined && !TYPES.has(type.toLowerCase()))
+  if (type !== undefined && !KEY_TYPE_NAMES.has(type.toLowerCase()))
     throw new ErrorReply(`ERR unknown type name '${type}'`);
   const pattern = findMatchPattern(rest);
   const only = wanted ?? (pattern === undefined ? undefined : slotOfPattern(pattern));
-  if (cursor === END_CURSOR) return [formatCursor(index, { slot: only ?? 0, index: 0 }, ANY_NODE_TAG), []];
+  if (cursor === END_CURSOR) return [formatCursor(index, { slot: only ?? 0, keyIndex: 0 }, ANY_NODE_TAG), []];
   const start = parseCursor(index, cursor);
   if (wanted !== undefined && start.slot !== wanted) throw CURSOR_SLOT_MISMATCH;
   if (only !== undefined && start.slot !== only) return [bytes(END_CURSOR), []];
@@ -76,7 +76,7 @@ function scan(ctx: Context, cluster: ClusterMembership, args: readonly ByteStrin
   ];
 }
 
-const TYPES: ReadonlySet<string> = new Set(['string', 'list', 'set', 'zset', 'hash', 'stream']);
+const KEY_TYPE_NAMES: ReadonlySet<string> = new Set(['string', 'list', 'set', 'zset', 'hash', 'stream']);
 
 function hasType({ keyspace: { databases } }: Context, key: ByteString, type: ByteString): boolean {
   const value = databases[0]?.peek(key);
@@ -111,11 +111,11 @@ function findMatchPattern(args: readonly ByteString[]): ByteString | undefined {
 function parseCursor(keys: SlotIndex, cursor: ByteString): ScanPosition {
   const [, mark, , index] = CURSOR_PATTERN.exec(cursor) ?? [];
   if (mark === undefined) throw INVALID_CURSOR;
-  return { slot: hashSlotOf(cursor), index: mark === keys.versionTag ? Number(index) : 0 };
+  return { slot: hashSlotOf(cursor), keyIndex: mark === keys.versionTag ? Number(index) : 0 };
 }
 
-function formatCursor(keys: SlotIndex, { slot, index }: ScanPosition, mark = keys.versionTag): ByteString {
-  return bytes(`${slot < SLOT_COUNT ? `${mark}-{${keys.hashTagFor(slot)}}-${index}` : END_CURSOR}`);
+function formatCursor(keys: SlotIndex, { slot, keyIndex }: ScanPosition, mark = keys.versionTag): ByteString {
+  return bytes(`${slot < SLOT_COUNT ? `${mark}-{${keys.hashTagFor(slot)}}-${keyIndex}` : END_CURSOR}`);
 }
 
 /**
@@ -128,14 +128,14 @@ function collectKeys(
   { count, isWhole }: { readonly count: number; readonly isWhole: boolean },
 ): { readonly keys: readonly ByteString[]; readonly next?: ScanPosition } {
   const keys: ByteString[] = [];
-  let { slot, index } = start;
+  let { slot, keyIndex } = start;
   for (; slot < SLOT_COUNT && cluster.hasKeysOf(slot); slot++) {
-    const part = cluster.slotKeys.scanSlot(slot, index, count - keys.length);
+    const part = cluster.slotKeys.scanSlot(slot, keyIndex, count - keys.length);
     keys.push(...part.keys);
-    if (part.next !== undefined) return { keys, next: { slot, index: part.next } };
+    if (part.next !== undefined) return { keys, next: { slot, keyIndex: part.next } };
     if (!isWhole) return { keys };
-    index = 0;
-    if (keys.length >= count) return { keys, next: { slot: slot + 1, index } };
+    keyIndex = 0;
+    if (keys.length >= count) return { keys, next: { slot: slot + 1, keyIndex } };
   }
-  return { keys, next: { slot, index: 0 } };
+  return { keys, next: { slot, keyIndex: 0 } };
 }

@@ -1,6 +1,6 @@
 /** The filters that CLIENT KILL, and in Valkey also CLIENT LIST, use to select connections. */
 import { type ByteString, bytes } from '../../../base/bytes.ts';
-import { SYNTAX } from '../../../base/error-reply.ts';
+import { SYNTAX_ERROR } from '../../../base/error-reply.ts';
 import { parseInt64 } from '../../../base/number/number.ts';
 import { ErrorReply } from '../../../base/reply.ts';
 import { clientTypeOf, flagLetters, parseClientType } from '../../core/client/client-line.ts';
@@ -117,7 +117,7 @@ export function readFilters(server: Server, argv: Argv, invalidId: ErrorReply): 
   const conditions: Condition[] = [];
   let skipsCaller: boolean | undefined;
   for (let i = 2; i < argv.length; i += 2) {
-    if (i + 1 >= argv.length) throw SYNTAX;
+    if (i + 1 >= argv.length) throw SYNTAX_ERROR;
     const name = arg(argv, i).toUpperCase();
     const value = arg(argv, i + 1);
     const isOpposite = server.compat.hasExtendedClientFilters && name.startsWith('NOT-');
@@ -142,7 +142,9 @@ function readIds(server: Server, argv: Argv, from: number, invalidId: ErrorReply
   const args = [arg(argv, from)];
   while (killsSeveralIds && parseInt64(argv[from + args.length] ?? bytes('')) !== undefined)
     args.push(arg(argv, from + args.length));
-  const ids = args.map((argument) => integerArg(argument, rejectsInvalidClientIds ? SYNTAX : invalidId));
+  const ids = args.map((argument) =>
+    integerArg(argument, rejectsInvalidClientIds ? SYNTAX_ERROR : invalidId),
+  );
   if (ids.some((id) => id < 1)) throw ID_NOT_POSITIVE;
   return new Set(ids);
 }
@@ -155,14 +157,14 @@ function parseCondition(server: Server, option: string, value: ByteString, isOpp
   }
   if (option === 'IDLE' && hasExtendedClientFilters && !isOpposite) {
     const ms = secondsArg(value, 'idle') * 1000;
-    return (session) => server.keyspace.nowMs() - session.activeAtMs >= ms;
+    return (session) => server.keyspace.nowMs() - session.lastActiveAtMs >= ms;
   }
   const filter = Object.hasOwn(BASE_FILTERS, option)
     ? BASE_FILTERS[option]
     : hasExtendedClientFilters
       ? VALKEY_9_FILTERS[option]
       : undefined;
-  if (filter === undefined) throw SYNTAX;
+  if (filter === undefined) throw SYNTAX_ERROR;
   return filter(server, value);
 }
 
@@ -174,6 +176,6 @@ function secondsArg(value: ByteString, name: string): number {
 
 function parseYesNo(value: ByteString): boolean {
   const argument = value.toUpperCase();
-  if (argument !== 'YES' && argument !== 'NO') throw SYNTAX;
+  if (argument !== 'YES' && argument !== 'NO') throw SYNTAX_ERROR;
   return argument === 'YES';
 }

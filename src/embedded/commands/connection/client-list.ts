@@ -1,6 +1,6 @@
 /** CLIENT INFO, LIST and KILL. */
 import { type ByteString, bytes } from '../../../base/bytes.ts';
-import { SYNTAX } from '../../../base/error-reply.ts';
+import { SYNTAX_ERROR } from '../../../base/error-reply.ts';
 import { ErrorReply, OK, type Reply, Verbatim } from '../../../base/reply.ts';
 import { clientTypeOf, formatClientLine, parseClientType } from '../../core/client/client-line.ts';
 import type { Session } from '../../core/client/session.ts';
@@ -66,7 +66,7 @@ function parseListFilter(server: Server, argv: Argv, own: Session): (session: Se
   const { filtersClientList, rejectsInvalidClientIds } = server.compat;
   const isPlain = isKeyword(argv[2], 'ID') && argv.slice(3).every((argument) => /^-?\d+$/.test(argument));
   if (!filtersClientList || (isPlain && !rejectsInvalidClientIds))
-    return parseLegacyFilter(argv, rejectsInvalidClientIds ? SYNTAX : INVALID_ID);
+    return parseLegacyFilter(argv, rejectsInvalidClientIds ? SYNTAX_ERROR : INVALID_ID);
   const { conditions, skipsCaller = false } = readFilters(server, argv, INVALID_ID);
   return (session) =>
     !(skipsCaller && session === own) && conditions.every((condition) => condition(session));
@@ -78,7 +78,7 @@ function parseLegacyFilter(argv: Argv, invalidId: ErrorReply): (session: Session
     const type = parseClientType(arg(argv, 3));
     return (session) => clientTypeOf(session) === type;
   }
-  if (!isKeyword(argv[2], 'ID') || argv.length === 3) throw SYNTAX;
+  if (!isKeyword(argv[2], 'ID') || argv.length === 3) throw SYNTAX_ERROR;
   const ids = new Set(argv.slice(3).map((text) => integerArg(text, invalidId)));
   return (session) => ids.has(session.id);
 }

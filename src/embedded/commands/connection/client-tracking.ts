@@ -1,6 +1,6 @@
 /** CLIENT TRACKING, CACHING, TRACKINGINFO and GETREDIR: the commands for client-side caching. */
 import { type ByteString, bytes } from '../../../base/bytes.ts';
-import { SYNTAX } from '../../../base/error-reply.ts';
+import { SYNTAX_ERROR } from '../../../base/error-reply.ts';
 import { ErrorReply, MapReply, OK, SetReply } from '../../../base/reply.ts';
 import type { ClientTracking, TrackingMode, TrackingOptions } from '../../core/client/client-tracking.ts';
 import { integerArg, isKeyword } from '../../core/command/argument.ts';
@@ -48,7 +48,7 @@ export const clientTracking = command(
     const parsed = parseArguments(server, argv);
     if (isKeyword(argv[2], 'ON')) server.tracking.start(session, validateOptions(parsed, session.tracking));
     else if (isKeyword(argv[2], 'OFF')) server.tracking.stop(session);
-    else throw SYNTAX;
+    else throw SYNTAX_ERROR;
     return OK;
   },
 );
@@ -60,27 +60,27 @@ interface ParsedArguments extends Omit<TrackingOptions, 'mode' | 'noLoop'> {
 function parseArguments({ clients: { sessions } }: Server, argv: Argv): ParsedArguments {
   const keywords = new Set<string>();
   const prefixes: ByteString[] = [];
-  let redirectTo = 0;
+  let redirectClientId = 0;
   for (let i = 3; i < argv.length; i++) {
     const argument = arg(argv, i).toUpperCase();
     const value = argv[i + 1];
     if (argument === 'REDIRECT' && value !== undefined) {
-      if (redirectTo !== 0) throw ERRORS.oneRedirect;
-      redirectTo = integerArg(value);
-      if (!sessions.has(redirectTo)) throw ERRORS.noSuchClient;
+      if (redirectClientId !== 0) throw ERRORS.oneRedirect;
+      redirectClientId = integerArg(value);
+      if (!sessions.has(redirectClientId)) throw ERRORS.noSuchClient;
       i++;
     } else if (argument === 'PREFIX' && value !== undefined) {
       prefixes.push(value);
       i++;
     } else if (['BCAST', 'OPTIN', 'OPTOUT', 'NOLOOP'].includes(argument)) keywords.add(argument);
-    else throw SYNTAX;
+    else throw SYNTAX_ERROR;
   }
-  return { keywords, prefixes, redirectTo };
+  return { keywords, prefixes, redirectClientId };
 }
 
 /** Validates the options against each other and against the client's current settings, and returns the new settings. */
 function validateOptions(
-  { keywords, prefixes, redirectTo }: ParsedArguments,
+  { keywords, prefixes, redirectClientId }: ParsedArguments,
   present: ClientTracking | undefined,
 ): TrackingOptions {
   const mode = modeOf(keywords);
@@ -94,7 +94,7 @@ function validateOptions(
   if (isBroadcast) checkOverlap(prefixes, present?.prefixes ?? []);
   return {
     mode,
-    redirectTo,
+    redirectClientId,
     noLoop: keywords.has('NOLOOP'),
     prefixes: isBroadcast && prefixes.length === 0 ? [bytes('')] : prefixes,
   };
@@ -134,7 +134,7 @@ export const clientCaching = command(
     if (tracking === undefined) throw ERRORS.notTracking;
     if (isKeyword(argv[2], 'YES')) {
       if (tracking.mode !== 'optin') throw ERRORS.cachingYes;
-    } else if (!isKeyword(argv[2], 'NO')) throw SYNTAX;
+    } else if (!isKeyword(argv[2], 'NO')) throw SYNTAX_ERROR;
     else if (tracking.mode !== 'optout') throw ERRORS.cachingNo;
     tracking.hasCachingOverride = true;
     return OK;
@@ -155,7 +155,7 @@ export const clientTrackingInfo = command(
       bytes('flags'),
       new SetReply(flagsOf(tracking).map(bytes)),
       bytes('redirect'),
-      tracking?.redirectTo ?? -1,
+      tracking?.redirectClientId ?? -1,
       bytes('prefixes'),
       tracking?.prefixes ?? [],
     ]),
@@ -182,5 +182,5 @@ export const clientGetRedir = command(
     arity: 2,
     syntax: '',
   },
-  ({ session: { tracking } }) => tracking?.redirectTo ?? -1,
+  ({ session: { tracking } }) => tracking?.redirectClientId ?? -1,
 );

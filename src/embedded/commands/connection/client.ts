@@ -1,7 +1,7 @@
 /** The CLIENT container command and its simple subcommands. */
 
 import { EMPTY } from '../../../base/bytes.ts';
-import { SYNTAX } from '../../../base/error-reply.ts';
+import { SYNTAX_ERROR } from '../../../base/error-reply.ts';
 import { ErrorReply, NO_REPLY, OK } from '../../../base/reply.ts';
 import { isKeyword } from '../../core/command/argument.ts';
 import type { CommandSpec } from '../../core/command/command.ts';
@@ -89,7 +89,7 @@ const reply = command(
     else if (isKeyword(argv[2], 'OFF')) session.replyMode = 'off';
     else if (isKeyword(argv[2], 'SKIP'))
       session.replyMode = session.replyMode === 'off' ? 'off' : 'skip-next';
-    else throw SYNTAX;
+    else throw SYNTAX_ERROR;
     return session.replyMode === 'on' ? OK : NO_REPLY;
   },
 );
@@ -106,7 +106,7 @@ const noEvict = command(
     syntax: 'enabled(ON|OFF)',
   },
   ({ session }, argv) => {
-    if (!isKeyword(argv[2], 'ON') && !isKeyword(argv[2], 'OFF')) throw SYNTAX;
+    if (!isKeyword(argv[2], 'ON') && !isKeyword(argv[2], 'OFF')) throw SYNTAX_ERROR;
     session.noEvict = isKeyword(argv[2], 'ON');
     return OK;
   },
@@ -122,7 +122,7 @@ const noTouch = command(
     syntax: 'ON|OFF',
   },
   ({ session }, argv) => {
-    if (!isKeyword(argv[2], 'ON') && !isKeyword(argv[2], 'OFF')) throw SYNTAX;
+    if (!isKeyword(argv[2], 'ON') && !isKeyword(argv[2], 'OFF')) throw SYNTAX_ERROR;
     session.noTouch = isKeyword(argv[2], 'ON');
     session.refreshGuardFlags();
     return OK;

@@ -1,13 +1,13 @@
 /** AUTH and HELLO: authentication and protocol negotiation. If no username is given, the user is `default`. */
 
 import { type ByteString, bytes } from '../../../base/bytes.ts';
-import { SYNTAX } from '../../../base/error-reply.ts';
+import { SYNTAX_ERROR } from '../../../base/error-reply.ts';
 import { ErrorReply, MapReply, OK } from '../../../base/reply.ts';
 import { builtInModules } from '../../compat/built-in-module.ts';
 import { recordDenial } from '../../core/client/acl-check.ts';
 import { integerArg, isKeyword } from '../../core/command/argument.ts';
 import { type Argv, arg, type CommandSpec } from '../../core/command/command.ts';
-import { positionsAfter, positionsFrom } from '../../core/observe/redaction.ts';
+import { argPositionsAfterOption, argPositionsFrom } from '../../core/observe/redaction.ts';
 import type { Context } from '../../core/run/context.ts';
 import { command } from '../../core/run/handler.ts';
 import { checkClientName } from './client-name.ts';
@@ -40,10 +40,10 @@ export const auth = command(
     complexity: 'O(n) where n is the number of passwords of the user',
     arity: -2,
     syntax: '[username +6.0.0] password',
-    secretsIn: (argv) => positionsFrom(1, argv),
+    secretsIn: (argv) => argPositionsFrom(1, argv),
   },
   (ctx, argv) => {
-    if (argv.length > 3) throw SYNTAX;
+    if (argv.length > 3) throw SYNTAX_ERROR;
     if (argv.length === 2) {
       if (ctx.server.users.default.hasNoPassword) throw NO_PASSWORD;
       authenticate(ctx, argv[0], [DEFAULT_USER, argv[1]]);
@@ -62,12 +62,12 @@ export const hello = command(
     arity: -1,
     syntax: '[arguments(protover [AUTH username_password(username password)] [SETNAME clientname])]',
     history: ['6.2.0 The protocol version is optional, and defaults to the current one.'],
-    secretsIn: (argv) => positionsAfter('AUTH', 2, argv),
+    secretsIn: (argv) => argPositionsAfterOption('AUTH', 2, argv),
   },
   (ctx, argv) => {
     const { session } = ctx;
     const version = argv[1] === undefined ? undefined : parseProtocolVersion(argv[1]);
-    const name = readOptions(ctx, argv);
+    const name = applyHelloOptions(ctx, argv);
     if (!session.authenticated) throw HELLO_NO_AUTH;
     if (name !== undefined) session.name = name;
     if (version !== undefined) session.resp = version;
@@ -84,7 +84,7 @@ function parseProtocolVersion(text: ByteString): 2 | 3 {
 }
 
 /** Parses HELLO's options and returns the SETNAME value. As in Redis, AUTH takes effect immediately. */
-function readOptions(ctx: Context, argv: Argv): ByteString | undefined {
+function applyHelloOptions(ctx: Context, argv: Argv): ByteString | undefined {
   let name: ByteString | undefined;
   let i = 2;
   while (i < argv.length) {

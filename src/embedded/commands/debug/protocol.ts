@@ -1,14 +1,14 @@
 /** DEBUG PROTOCOL: returns a sample reply of each RESP3 type, so that clients can test their parsers. */
 import { type ByteString, bytes } from '../../../base/bytes.ts';
 import {
-  Attributed,
+  AttributedReply,
   BigNumber,
   Double,
   ErrorReply,
   MapReply,
   Push,
   type Reply,
-  Sequence,
+  ReplySequence,
   SetReply,
   Verbatim,
 } from '../../../base/reply.ts';
@@ -24,11 +24,11 @@ const SAMPLE_REPLIES_BY_TYPE: Readonly<Record<string, Reply>> = {
   array: [0, 1, 2],
   set: new SetReply([0, 1, 2]),
   map: new MapReply([0, false, 1, true, 2, false]),
-  attrib: new Attributed(
+  attrib: new AttributedReply(
     [bytes('key-popularity'), [bytes('key:123'), 90]],
     bytes('Some real reply following the attribute'),
   ),
-  push: new Sequence([
+  push: new ReplySequence([
     new Push([bytes('server-cpu-usage'), 42]),
     bytes('Some real reply following the push reply'),
   ]),
@@ -49,6 +49,7 @@ export function replyOfType(name: ByteString, { resp, compat }: Context): Reply 
   if (reply === undefined) throw UNKNOWN_TYPE;
   if (type === 'push' && resp === 2) throw NOT_IN_RESP2;
   // Newer servers send the command's reply first, and then the push message that the command caused.
-  if (reply instanceof Sequence && compat.pushesAfterReply) return new Sequence([...reply.replies].reverse());
+  if (reply instanceof ReplySequence && compat.pushesAfterReply)
+    return new ReplySequence([...reply.replies].reverse());
   return reply;
 }

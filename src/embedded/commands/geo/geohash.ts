@@ -26,7 +26,7 @@ export interface Cell {
 }
 
 /** The `step` of the finest grid. */
-export const MAX_STEP = 26;
+export const MAX_GRID_STEP = 26;
 
 /** The area that the Mercator projection covers, which excludes the poles. */
 export const MERCATOR_EXTENT: Extent = {
@@ -74,7 +74,7 @@ export function interleaveCell({ column, row }: Cell): number {
 
 /** Returns the sorted set score that encodes a point. */
 export function encodeScore(point: Point): number {
-  return interleaveCell(cellAt(point, MAX_STEP));
+  return interleaveCell(cellAt(point, MAX_GRID_STEP));
 }
 
 /** Decodes a score to the centre of its cell. Any score can be decoded. */
@@ -93,7 +93,7 @@ export function decodeScore(score: number): Point {
  * arithmetic follows Redis's order of operations, so that rounding errors are identical.
  */
 function cellCentre(index: number, min: number, max: number): number {
-  const cells = 1 << MAX_STEP;
+  const cells = 1 << MAX_GRID_STEP;
   const start = min + (index / cells) * (max - min);
   const end = min + ((index + 1) / cells) * (max - min);
   return clamp((start + end) / 2, min, max);
@@ -101,7 +101,7 @@ function cellCentre(index: number, min: number, max: number): number {
 
 /** Returns the standard 11-character geohash. The last character is always 0, because a score only has 52 bits. */
 export function geohashString(score: number): string {
-  let bits = BigInt(interleaveCell(cellAt(decodeScore(score), MAX_STEP, GLOBE_EXTENT))) >> 2n;
+  let bits = BigInt(interleaveCell(cellAt(decodeScore(score), MAX_GRID_STEP, GLOBE_EXTENT))) >> 2n;
   let text = '0';
   for (let i = 0; i < 10; i++) {
     text = (GEOHASH_ALPHABET[Number(bits & 31n)] as string) + text;
@@ -116,10 +116,10 @@ function clamp(value: number, min: number, max: number): number {
 
 /** Inserts a 0 bit before each bit of `value`. `value` must have at most 27 bits for the result to be exact. */
 function spreadBits(value: number): number {
-  return spread16(Math.floor(value / 2 ** 16)) * 2 ** 32 + (spread16(value & 0xffff) >>> 0);
+  return spread16Bits(Math.floor(value / 2 ** 16)) * 2 ** 32 + (spread16Bits(value & 0xffff) >>> 0);
 }
 
-function spread16(value: number): number {
+function spread16Bits(value: number): number {
   let bits = value;
   bits = (bits | (bits << 8)) & 0x00ff00ff;
   bits = (bits | (bits << 4)) & 0x0f0f0f0f;

@@ -1,6 +1,6 @@
 /** Geo commands for individual members: GEOADD, GEOPOS, GEOHASH, GEODIST. */
 import { type ByteString, bytes } from '../../../base/bytes.ts';
-import { SYNTAX } from '../../../base/error-reply.ts';
+import { SYNTAX_ERROR } from '../../../base/error-reply.ts';
 import { formatFixed } from '../../../base/number/number.ts';
 import { Double, NULL_ARRAY, type Reply } from '../../../base/reply.ts';
 import { isKeyword } from '../../core/command/argument.ts';
@@ -9,7 +9,7 @@ import { keyAt } from '../../core/command/key-spec.ts';
 import type { Context } from '../../core/run/context.ts';
 import { command, type Handler } from '../../core/run/handler.ts';
 import { lookUpZSetForRead, lookUpZSetForWrite, ZSetValue } from '../../keyspace/value/zset.ts';
-import { ADDED, UNCHANGED } from '../../keyspace/value/zset-entry.ts';
+import { MEMBER_ADDED, MEMBER_UNCHANGED } from '../../keyspace/value/zset-entry.ts';
 import { pointArg, unitArg } from './argument.ts';
 import { decodeScore, encodeScore, geohashString, type Point } from './geohash.ts';
 import { distanceM } from './shape.ts';
@@ -63,10 +63,10 @@ function addOnePosition(ctx: Context, argv: Argv): Reply {
   let zset = lookUpZSetForWrite(ctx, key);
   if (zset === undefined) ctx.db.put(key, (zset = new ZSetValue()));
   const did = zset.add(score, member, ctx.config);
-  if (did === UNCHANGED) return 0;
+  if (did === MEMBER_UNCHANGED) return 0;
   ctx.recordWrite('z', 'zadd', key);
   if (ctx.server.effects.hasListeners) ctx.propagateAs('zadd', key, String(score), member);
-  return did === ADDED ? 1 : 0;
+  return did === MEMBER_ADDED ? 1 : 0;
 }
 
 /**
@@ -83,7 +83,7 @@ function firstPositionIndex(argv: Argv): number {
     else if (isKeyword(argv[first], 'XX')) isKnown = true;
     else if (!isKeyword(argv[first], 'CH')) break;
   }
-  if ((argv.length - first) % 3 !== 0 || (isNew && isKnown)) throw SYNTAX;
+  if ((argv.length - first) % 3 !== 0 || (isNew && isKnown)) throw SYNTAX_ERROR;
   return first;
 }
 
@@ -135,7 +135,7 @@ export const geodist = command(
     reply: 'decimal?',
   },
   (ctx, argv) => {
-    if (argv.length > 5) throw SYNTAX;
+    if (argv.length > 5) throw SYNTAX_ERROR;
     const unitM = argv.length === 5 ? unitArg(arg(argv, 4)) : 1;
     const entries = lookUpZSetForRead(ctx, argv[1])?.entries;
     const from = entries?.scoreOf(argv[2]);

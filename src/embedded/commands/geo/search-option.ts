@@ -1,6 +1,6 @@
 /** Reads the options of the geo searches, which may be in any order. */
 import type { ByteString } from '../../../base/bytes.ts';
-import { SYNTAX } from '../../../base/error-reply.ts';
+import { SYNTAX_ERROR } from '../../../base/error-reply.ts';
 import { ErrorReply } from '../../../base/reply.ts';
 import type { Differences } from '../../compat/difference.ts';
 import { integerArg, isKeyword } from '../../core/command/argument.ts';
@@ -10,7 +10,7 @@ import { boxArgs, pointArg, radiusArg, unitArg } from './argument.ts';
 import { decodeScore, type Point } from './geohash.ts';
 import { createPolygon, type Polygon, type Shape } from './shape.ts';
 
-const NO_MEMBER = new ErrorReply('ERR could not decode requested zset member');
+const MEMBER_NOT_FOUND = new ErrorReply('ERR could not decode requested zset member');
 const COUNT_TOO_SMALL = new ErrorReply('ERR COUNT must be > 0');
 const BAD_VERTEX_COUNT = new ErrorReply('ERR invalid number of vertices');
 const ANY_WITHOUT_COUNT = new ErrorReply('ERR the ANY argument requires COUNT argument');
@@ -30,7 +30,7 @@ export interface SearchGrammar {
    */
   readonly storeSyntax: 'key' | 'flag' | 'none';
   /** Whether BYPOLYGON is supported. */
-  readonly hasPolygons?: boolean;
+  readonly supportsPolygons?: boolean;
 }
 
 /** The parts of the search area that have been parsed so far. */
@@ -89,7 +89,9 @@ export function readRadius(request: SearchRequest, argv: Argv, at: number): void
 export function memberPoint({ compat }: SearchRequest, zset: ZSetValue, member: ByteString): Point {
   const score = zset.entries.scoreOf(member);
   if (score === undefined)
-    throw compat.namesMissingMember ? new ErrorReply(`ERR member ${member} does not exist`) : NO_MEMBER;
+    throw compat.namesMissingMember
+      ? new ErrorReply(`ERR member ${member} does not exist`)
+      : MEMBER_NOT_FOUND;
   return decodeScore(score);
 }
 
@@ -108,9 +110,9 @@ export function readOptions(
       (form.hasShapeOptions
         ? (readCenter(request, argv, at, zset) ??
           readShapeSize(request, argv, at) ??
-          (form.hasPolygons ? readPolygon(request, argv, at) : undefined))
+          (form.supportsPolygons ? readPolygon(request, argv, at) : undefined))
         : undefined);
-    if (length === undefined) throw SYNTAX;
+    if (length === undefined) throw SYNTAX_ERROR;
     at += length;
   }
 }

@@ -4,7 +4,7 @@ import type { ByteString } from '../../../base/bytes.ts';
 import { allocationMeter, ESTIMATED_BYTES } from '../../../base/memory/allocation-meter.ts';
 import { EMPTY_ARRAY, type Reply } from '../../../base/reply.ts';
 import { type Argv, arg, type Command, type CommandSpec } from '../../core/command/command.ts';
-import { type KeySpec, keyAt, keysAfter } from '../../core/command/key-spec.ts';
+import { type KeySpec, keyAt, keysAfterKeyword } from '../../core/command/key-spec.ts';
 import type { Context } from '../../core/run/context.ts';
 import { command } from '../../core/run/handler.ts';
 import { fitsListpack, lookUpZSetForRead, ZSetValue } from '../../keyspace/value/zset.ts';
@@ -19,7 +19,7 @@ import {
   type SearchGrammar,
   SearchRequest,
 } from './search-option.ts';
-import { coveringCells, distanceWithinM, type Shape } from './shape.ts';
+import { coveringCells, distanceIfInsideM, type Shape } from './shape.ts';
 
 /** A member inside the area. */
 interface GeoMatch {
@@ -51,7 +51,7 @@ export const geosearch = command(
     syntax: `key ${SHAPE_SYNTAX} ${ORDER_AND_COUNT_SYNTAX} ${WITH_OPTIONS_SYNTAX}`,
     history: ['7.0.0 Units can be upper case.'],
   },
-  (ctx, argv) => searchByOptions(ctx, argv, 1, undefined),
+  (ctx, argv) => runGeosearch(ctx, argv, 1, undefined),
 );
 
 export const geosearchstore = command(
@@ -69,14 +69,14 @@ export const geosearchstore = command(
     reply: 'integer',
     history: ['7.0.0 Units can be upper case.'],
   },
-  (ctx, argv) => searchByOptions(ctx, argv, 2, argv[1]),
+  (ctx, argv) => runGeosearch(ctx, argv, 2, argv[1]),
 );
 
-function searchByOptions(ctx: Context, argv: Argv, source: number, target: ByteString | undefined): Reply {
+function runGeosearch(ctx: Context, argv: Argv, source: number, target: ByteString | undefined): Reply {
   const form: SearchGrammar = {
     hasShapeOptions: true,
     storeSyntax: target === undefined ? 'none' : 'flag',
-    hasPolygons: ctx.compat.searchesPolygons,
+    supportsPolygons: ctx.compat.searchesPolygons,
   };
   const zset = lookUpZSetForRead(ctx, arg(argv, source));
   const request = new SearchRequest(ctx.compat);
@@ -128,7 +128,7 @@ function radiusCommand(around: 'place' | 'member', isReadonly: boolean, instead:
 
 function storeKeySpecs(from: number): readonly KeySpec[] {
   return ['STORE', 'STOREDIST'].map((keyword) =>
-    keysAfter(keyword, from, { lastKey: 0, step: 1, limit: 0 }, 'OW UPDATE'),
+    keysAfterKeyword(keyword, from, { lastKey: 0, step: 1, limit: 0 }, 'OW UPDATE'),
   );
 }
 
@@ -174,7 +174,7 @@ function membersWithin(zset: ZSetValue, shape: Shape, limit: number): GeoMatch[]
   const visit = (score: number, member: ByteString): void => {
     if (found.length >= limit) return;
     const point = decodeScore(score);
-    const distanceM = distanceWithinM(shape, point);
+    const distanceM = distanceIfInsideM(shape, point);
     if (distanceM === undefined) return;
     allocationMeter.reserveOrThrow(ESTIMATED_BYTES.pushed + 3 * ESTIMATED_BYTES.object);
     found.push({ member, score, point, distanceM });

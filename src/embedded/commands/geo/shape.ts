@@ -1,5 +1,5 @@
 /** Circles, boxes and polygons on the globe: distances between points, and the cells of the grid that cover an area. */
-import { type Cell, cellAt, type Extent, extentOf, MAX_STEP, type Point } from './geohash.ts';
+import { type Cell, cellAt, type Extent, extentOf, MAX_GRID_STEP, type Point } from './geohash.ts';
 
 /** The Earth's radius as used by Redis. */
 const EARTH_RADIUS_M = 6372797.560856;
@@ -34,7 +34,7 @@ export function distanceM(a: Point, b: Point): number {
 }
 
 /** Returns the distance of a point from the centre, or undefined if the point is outside the area. */
-export function distanceWithinM(shape: Shape, point: Point): number | undefined {
+export function distanceIfInsideM(shape: Shape, point: Point): number | undefined {
   const { center } = shape;
   if (isOutsideLatitudeRange(shape, point)) return undefined;
   if (shape.kind === 'box') {
@@ -42,7 +42,7 @@ export function distanceWithinM(shape: Shape, point: Point): number | undefined 
     const along = distanceM(point, { longitude: point.longitude, latitude: center.latitude });
     if (across > shape.widthM / 2 || along > shape.heightM / 2) return undefined;
   }
-  if (shape.kind === 'polygon' && !isInside(shape.vertices, point)) return undefined;
+  if (shape.kind === 'polygon' && !isInsidePolygon(shape.vertices, point)) return undefined;
   const distance = distanceM(center, point);
   return shape.kind === 'circle' && distance > shape.radiusM ? undefined : distance;
 }
@@ -89,7 +89,7 @@ export function createPolygon(vertices: readonly Point[]): Polygon {
 }
 
 /** Ray casting: a point is inside if a line running east from it crosses the edges an odd number of times. */
-function isInside(vertices: readonly Point[], { longitude, latitude }: Point): boolean {
+function isInsidePolygon(vertices: readonly Point[], { longitude, latitude }: Point): boolean {
   let isOdd = false;
   let from = vertices.at(-1) as Point;
   for (const to of vertices) {
@@ -167,13 +167,13 @@ function boundingRadiusM(shape: Shape): number {
 }
 
 function estimateGridStep(radiusM: number, latitude: number): number {
-  if (radiusM === 0) return MAX_STEP;
+  if (radiusM === 0) return MAX_GRID_STEP;
   let step = -1;
   for (let reachM = radiusM; reachM < MERCATOR_MAX_M; reachM *= 2) step++;
   // Cells are narrower near the poles.
   if (Math.abs(latitude) > 66) step--;
   if (Math.abs(latitude) > 80) step--;
-  return Math.min(Math.max(step, 1), MAX_STEP);
+  return Math.min(Math.max(step, 1), MAX_GRID_STEP);
 }
 
 /** Returns a neighbouring cell, wrapping around at the edges of the grid. */

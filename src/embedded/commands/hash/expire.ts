@@ -1,13 +1,13 @@
 /** Commands for the TTL of individual hash fields (Redis 7.4): the HEXPIRE and HTTL families, and HPERSIST. */
 import { type ByteString, toUpper } from '../../../base/bytes.ts';
-import { oneLine, SYNTAX } from '../../../base/error-reply.ts';
+import { replaceLineBreaks, SYNTAX_ERROR } from '../../../base/error-reply.ts';
 import { parseInt64 } from '../../../base/number/number.ts';
 import { ErrorReply, type Reply } from '../../../base/reply.ts';
 import { isKeyword } from '../../core/command/argument.ts';
 import { type Argv, arg, type Command, type CommandSpec } from '../../core/command/command.ts';
-import { EX, EXAT, PX, PXAT, type TimeForm } from '../../core/command/expire-time.ts';
+import { EX, EXAT, type ExpireTimeFormat, PX, PXAT } from '../../core/command/expire-time.ts';
 import { keyAt } from '../../core/command/key-spec.ts';
-import { mayExpireAt, readConditions } from '../../core/key/expire-condition.ts';
+import { mayExpireAt, parseExpireConditions } from '../../core/key/expire-condition.ts';
 import type { Context } from '../../core/run/context.ts';
 import { command } from '../../core/run/handler.ts';
 import type { HashValue } from '../../keyspace/value/hash.ts';
@@ -35,7 +35,7 @@ const baseSpec = {
 } as const satisfies Partial<CommandSpec>;
 
 /** Each command's name, its time unit and origin, and the name of its time argument in COMMAND DOCS. */
-const EXPIRE_COMMANDS: readonly (readonly [name: string, form: TimeForm, time: string])[] = [
+const EXPIRE_COMMANDS: readonly (readonly [name: string, form: ExpireTimeFormat, time: string])[] = [
   ['hexpire', EX, 'seconds'],
   ['hpexpire', PX, 'milliseconds'],
   ['hexpireat', EXAT, 'unix-time-seconds'],
@@ -63,10 +63,10 @@ interface ExpireRequest {
   readonly fields: readonly ByteString[];
 }
 
-function readExpire(ctx: Context, argv: Argv<-6>, form: TimeForm, name: string): ExpireRequest {
+function readExpire(ctx: Context, argv: Argv<-6>, form: ExpireTimeFormat, name: string): ExpireRequest {
   if (ctx.compat.treatsFieldsAsValkey) {
     const at = findFieldsKeyword(argv, 3);
-    const conditionFlags = readConditions(argv, at);
+    const conditionFlags = parseExpireConditions(argv, at);
     const fields = fieldsArg(ctx, argv, at);
     return { atMs: fieldExpireTimeArg(ctx, argv[2], form, name), conditionFlags, fields };
   }
@@ -77,8 +77,8 @@ function readExpire(ctx: Context, argv: Argv<-6>, form: TimeForm, name: string):
   const end = CONDITION_PATTERN.test(argv[3]) ? 4 : 3;
   return {
     atMs,
-    conditionFlags: readConditions(argv, end),
-    fields: fieldsArg(ctx, argv, end, { noCount: NUMFIELDS_NOT_POSITIVE }),
+    conditionFlags: parseExpireConditions(argv, end),
+    fields: fieldsArg(ctx, argv, end, { redisError: NUMFIELDS_NOT_POSITIVE }),
   };
 }
 
@@ -95,7 +95,8 @@ function readInAnyOrder(argv: Argv<-6>): Omit<ExpireRequest, 'atMs'> | ErrorRepl
       conditions.add(toUpper(argument));
       continue;
     }
-    if (!isKeyword(argument, 'FIELDS')) return new ErrorReply(oneLine(`ERR unknown argument: ${argument}`));
+    if (!isKeyword(argument, 'FIELDS'))
+      return new ErrorReply(replaceLineBreaks(`ERR unknown argument: ${argument}`));
     if (fields !== undefined) return new ErrorReply('ERR FIELDS keyword specified multiple times');
     if (at + 2 >= argv.length)
       return new ErrorReply('ERR FIELDS requires at least numfields and one field argument');
@@ -108,10 +109,10 @@ function readInAnyOrder(argv: Argv<-6>): Omit<ExpireRequest, 'atMs'> | ErrorRepl
   if (fields === undefined) return new ErrorReply('ERR missing FIELDS argument');
   if (conditions.size > 1) return new ErrorReply('ERR Multiple condition flags specified');
   const inOrder = [argv[0], argv[1], argv[2], ...conditions] as const;
-  return { conditionFlags: readConditions(inOrder, inOrder.length), fields };
+  return { conditionFlags: parseExpireConditions(inOrder, inOrder.length), fields };
 }
 
-function expire(ctx: Context, argv: Argv<-6>, form: TimeForm, name: string): Reply {
+function expire(ctx: Context, argv: Argv<-6>, form: ExpireTimeFormat, name: string): Reply {
   const { hash, request } = lookUpAndParse(
     ctx,
     () => lookUpHashForWrite(ctx, argv[1]),
@@ -222,7 +223,7 @@ export const hashTimeCommands: readonly Command[] = TTL_COMMANDS.map(([name, uni
       const { hash, request: fields } = lookUpAndParse(
         ctx,
         () => lookUpHashForRead(ctx, argv[1]),
-        () => fieldsArg(ctx, argv, 2, { wrongCount: SYNTAX }),
+        () => fieldsArg(ctx, argv, 2, { valkeyError: SYNTAX_ERROR }),
       );
       const fromMs = isLeft ? ctx.nowMs() : 0;
       return fields.map((field) => {

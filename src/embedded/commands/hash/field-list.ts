@@ -4,20 +4,24 @@
  * the key, whereas Redis does so afterwards.
  */
 import type { ByteString } from '../../../base/bytes.ts';
-import { SYNTAX } from '../../../base/error-reply.ts';
+import { SYNTAX_ERROR } from '../../../base/error-reply.ts';
 import { parseInt64 } from '../../../base/number/number.ts';
 import { ErrorReply } from '../../../base/reply.ts';
 import { int64Arg, isKeyword } from '../../core/command/argument.ts';
-import { expireTimeArg, invalidExpireTime, type TimeForm } from '../../core/command/expire-time.ts';
+import { type ExpireTimeFormat, expireTimeArg, invalidExpireTime } from '../../core/command/expire-time.ts';
 import type { Context } from '../../core/run/context.ts';
 import type { HashValue } from '../../keyspace/value/hash.ts';
 
-const NO_FIELDS = new ErrorReply('ERR Mandatory argument FIELDS is missing or not at the right position');
-const WRONG_COUNT = new ErrorReply('ERR The `numfields` parameter must match the number of arguments');
-const NOT_POSITIVE = new ErrorReply('ERR Number of fields must be a positive integer');
+const MISSING_FIELDS_KEYWORD = new ErrorReply(
+  'ERR Mandatory argument FIELDS is missing or not at the right position',
+);
+const FIELD_COUNT_MISMATCH = new ErrorReply(
+  'ERR The `numfields` parameter must match the number of arguments',
+);
+const FIELD_COUNT_NOT_POSITIVE = new ErrorReply('ERR Number of fields must be a positive integer');
 const NEGATIVE_TIME = new ErrorReply('ERR invalid expire time, must be >= 0');
 /** Valkey's single error for any invalid field count. */
-export const BAD_COUNT = new ErrorReply(
+export const VALKEY_BAD_FIELD_COUNT = new ErrorReply(
   'ERR numfields should be greater than 0 and match the provided number of fields',
 );
 /** The latest expire time that Redis can store for a field. */
@@ -39,9 +43,9 @@ export function lookUpAndParse<Read>(
 
 /** The errors that `fieldsArg` throws for an invalid field count, which differ between commands. */
 export interface FieldCountErrors {
-  readonly noCount?: ErrorReply;
+  readonly redisError?: ErrorReply;
   /** The error for any invalid count when imitating Valkey. Not used when imitating Redis. */
-  readonly wrongCount?: ErrorReply;
+  readonly valkeyError?: ErrorReply;
 }
 
 /** Parses `FIELDS numfields field ...`, from index `at` to the end of the request. @throws ErrorReply */
@@ -49,20 +53,20 @@ export function fieldsArg(
   { compat }: Context,
   argv: readonly ByteString[],
   at: number,
-  { noCount = NOT_POSITIVE, wrongCount = BAD_COUNT }: FieldCountErrors = {},
+  { redisError = FIELD_COUNT_NOT_POSITIVE, valkeyError = VALKEY_BAD_FIELD_COUNT }: FieldCountErrors = {},
 ): readonly ByteString[] {
   const isValkey = compat.treatsFieldsAsValkey;
-  if (!isKeyword(argv[at], 'FIELDS')) throw isValkey ? SYNTAX : NO_FIELDS;
+  if (!isKeyword(argv[at], 'FIELDS')) throw isValkey ? SYNTAX_ERROR : MISSING_FIELDS_KEYWORD;
   const fields = argv.slice(at + 2);
   const text = argv[at + 1] ?? ('' as ByteString);
   if (isValkey) {
     const count = int64Arg(text);
-    if (count < 1 || fields.length !== Number(count)) throw wrongCount;
+    if (count < 1 || fields.length !== Number(count)) throw valkeyError;
     return fields;
   }
   const count = parseInt64(text);
-  if (count === undefined || count < 1) throw noCount;
-  if (fields.length !== Number(count)) throw WRONG_COUNT;
+  if (count === undefined || count < 1) throw redisError;
+  if (fields.length !== Number(count)) throw FIELD_COUNT_MISMATCH;
   return fields;
 }
 
@@ -70,7 +74,7 @@ export function fieldsArg(
 export function fieldExpireTimeArg(
   ctx: Context,
   text: ByteString,
-  form: TimeForm,
+  form: ExpireTimeFormat,
   commandName: string,
 ): number {
   const isValkey = ctx.compat.treatsFieldsAsValkey;
@@ -83,6 +87,6 @@ export function fieldExpireTimeArg(
 /** Finds the FIELDS keyword at or after index `from`, as Valkey does. @throws ErrorReply if it is missing */
 export function findFieldsKeyword(argv: readonly ByteString[], from: number): number {
   const at = argv.findIndex((arg, i) => i >= from && i < argv.length - 1 && isKeyword(arg, 'FIELDS'));
-  if (at < 0) throw BAD_COUNT;
+  if (at < 0) throw VALKEY_BAD_FIELD_COUNT;
   return at;
 }

@@ -3,16 +3,16 @@
  * after the fields, and Valkey has its own rules.
  */
 import type { ByteString } from '../../../base/bytes.ts';
-import { SYNTAX, wrongArity } from '../../../base/error-reply.ts';
+import { SYNTAX_ERROR, wrongArity } from '../../../base/error-reply.ts';
 import { parseInt64 } from '../../../base/number/number.ts';
 import { ErrorReply } from '../../../base/reply.ts';
 import { int64Arg } from '../../core/command/argument.ts';
 import { type Argv, arg } from '../../core/command/command.ts';
-import { EX, EXAT, PX, PXAT, type TimeForm } from '../../core/command/expire-time.ts';
+import { EX, EXAT, type ExpireTimeFormat, PX, PXAT } from '../../core/command/expire-time.ts';
 import type { Context } from '../../core/run/context.ts';
-import { BAD_COUNT, fieldExpireTimeArg, fieldsArg, findFieldsKeyword } from './field-list.ts';
+import { fieldExpireTimeArg, fieldsArg, findFieldsKeyword, VALKEY_BAD_FIELD_COUNT } from './field-list.ts';
 
-const TIME_FORMS: ReadonlyMap<string, TimeForm> = new Map([
+const TIME_FORMS: ReadonlyMap<string, ExpireTimeFormat> = new Map([
   ['EX', EX],
   ['PX', PX],
   ['EXAT', EXAT],
@@ -48,7 +48,7 @@ export function readOptions(ctx: Context, argv: Argv<-5>, grammar: Grammar): Opt
   const { treatsFieldsAsValkey, readsFieldOptionsAnywhere } = ctx.compat;
   if (treatsFieldsAsValkey) return readAsValkey(ctx, argv, grammar);
   return grammar.name === 'hsetex' || readsFieldOptionsAnywhere
-    ? readSequentially(ctx, argv, grammar)
+    ? readOptionsInAnyOrder(ctx, argv, grammar)
     : readFixedPositions(ctx, argv, grammar);
 }
 
@@ -63,7 +63,7 @@ function readFixedPositions(ctx: Context, argv: Argv<-5>, { name, ttlFlag }: Gra
   return { atMs: fieldExpireTimeArg(ctx, argv[3], form, name), fieldArgs: fieldsArg(ctx, argv, 4) };
 }
 
-function readSequentially(ctx: Context, argv: Argv<-5>, grammar: Grammar): Options {
+function readOptionsInAnyOrder(ctx: Context, argv: Argv<-5>, grammar: Grammar): Options {
   const options: Options = { fieldArgs: [] };
   for (let i = 2; i < argv.length; i++) {
     const given = arg(argv, i);
@@ -131,15 +131,15 @@ function readAsValkey(ctx: Context, argv: Argv<-5>, { name, argsPerField }: Gram
   for (let i = 2; i < at; i++) {
     const argument = arg(argv, i).toUpperCase();
     const choice = choices.findIndex((args) => args.includes(argument));
-    if (choice < 0 || (chosen[choice] ?? argument) !== argument) throw SYNTAX;
+    if (choice < 0 || (chosen[choice] ?? argument) !== argument) throw SYNTAX_ERROR;
     chosen[choice] = argument;
     if (!TIME_FORMS.has(argument)) continue;
-    if (++i === at) throw SYNTAX;
+    if (++i === at) throw SYNTAX_ERROR;
     time = arg(argv, i);
   }
   const count = int64Arg(arg(argv, at + 1));
   const fieldArgs = argv.slice(at + 2);
-  if (count < 1 || fieldArgs.length !== Number(count) * argsPerField) throw BAD_COUNT;
+  if (count < 1 || fieldArgs.length !== Number(count) * argsPerField) throw VALKEY_BAD_FIELD_COUNT;
   const [lifetime, fieldCondition, keyCondition] = chosen;
   const form = TIME_FORMS.get(lifetime ?? '');
   return {

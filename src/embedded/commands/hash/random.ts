@@ -1,6 +1,6 @@
 /** HRANDFIELD: random fields of a hash. */
 
-import { SYNTAX } from '../../../base/error-reply.ts';
+import { SYNTAX_ERROR } from '../../../base/error-reply.ts';
 import { allocationMeter, ESTIMATED_BYTES } from '../../../base/memory/allocation-meter.ts';
 import { EMPTY_ARRAY, ErrorReply, type Reply } from '../../../base/reply.ts';
 import { int64Arg, isKeyword } from '../../core/command/argument.ts';
@@ -8,9 +8,9 @@ import { type Argv, arg } from '../../core/command/command.ts';
 import { keyAt } from '../../core/command/key-spec.ts';
 import {
   distinctRandomIndexes,
-  pickCountArg,
   randomIndex,
   randomIndexesWithRepeats,
+  sampleCountArg,
 } from '../../core/command/sample.ts';
 import type { Context } from '../../core/run/context.ts';
 import { command } from '../../core/run/handler.ts';
@@ -45,9 +45,9 @@ export const hrandfield = command(
 
 function randomFieldsReply(ctx: Context, argv: Argv<-2>): Reply {
   const given = arg(argv, 2);
-  const count = pickCountArg(given);
+  const count = sampleCountArg(given);
   const withValues = argv.length > 3;
-  if (argv.length > 4 || (withValues && !isKeyword(argv[3], 'WITHVALUES'))) throw SYNTAX;
+  if (argv.length > 4 || (withValues && !isKeyword(argv[3], 'WITHVALUES'))) throw SYNTAX_ERROR;
   if (withValues && isTooManyPairs(int64Arg(given))) throw COUNT_OUT_OF_RANGE;
   const hash = lookUpHashForRead(ctx, argv[1]);
   if (hash === undefined || count === 0) return EMPTY_ARRAY;

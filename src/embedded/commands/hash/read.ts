@@ -6,7 +6,7 @@ import { EMPTY_ARRAY, MapReply, type Reply } from '../../../base/reply.ts';
 import { arg } from '../../core/command/command.ts';
 import { keyAt } from '../../core/command/key-spec.ts';
 import { cursorArg, parseScanOptions, scanReply } from '../../core/command/scan.ts';
-import { type NamedFields, NO_FIELDS, withoutExpiredFields } from '../../core/key/expired-fields.ts';
+import { NO_FIELDS, type RequestedFields, withoutExpiredFields } from '../../core/key/expired-fields.ts';
 import type { Context } from '../../core/run/context.ts';
 import { command } from '../../core/run/handler.ts';
 import { HashValue } from '../../keyspace/value/hash.ts';
@@ -194,6 +194,10 @@ export const hscan = command(
 );
 
 /** Looks up a hash for reading. @throws ErrorReply WRONGTYPE if the key holds another type */
-export function lookUpHashForRead(ctx: Context, key: ByteString, named?: NamedFields): HashValue | undefined {
+export function lookUpHashForRead(
+  ctx: Context,
+  key: ByteString,
+  named?: RequestedFields,
+): HashValue | undefined {
   return withoutExpiredFields(ctx, key, expectClass(ctx.db.lookUpForRead(key), HashValue), named);
 }

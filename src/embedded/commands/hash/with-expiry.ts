@@ -2,7 +2,7 @@
 import type { ByteString } from '../../../base/bytes.ts';
 import type { Reply } from '../../../base/reply.ts';
 import type { CommandSpec } from '../../core/command/command.ts';
-import { TIME_SYNTAX } from '../../core/command/expire-time.ts';
+import { EXPIRE_TIME_SYNTAX } from '../../core/command/expire-time.ts';
 import { keyAt } from '../../core/command/key-spec.ts';
 import { NO_FIELDS, purgeExpiredFields } from '../../core/key/expired-fields.ts';
 import type { Context } from '../../core/run/context.ts';
@@ -31,7 +31,7 @@ export const hgetex = command(
     arity: -5,
     flags: 'write fast',
     keys: [keyAt(1, 'RW ACCESS UPDATE')],
-    syntax: `key [expiration(${TIME_SYNTAX}|PERSIST)] FIELDS fields(numfields<integer> field ...)`,
+    syntax: `key [expiration(${EXPIRE_TIME_SYNTAX}|PERSIST)] FIELDS fields(numfields<integer> field ...)`,
   },
   (ctx, argv) => {
     const { hash, request } = lookUpAndParse(
@@ -84,7 +84,7 @@ export const hsetex = command(
     arity: -6,
     flags: 'write denyoom fast',
     keys: [keyAt(1, 'RW UPDATE')],
-    syntax: `key [key-condition(NX|XX) valkey+9.0.0] [condition(FNX|FXX)] [expiration(${TIME_SYNTAX}|KEEPTTL)] FIELDS fields(numfields<integer> data(field value) ...)`,
+    syntax: `key [key-condition(NX|XX) valkey+9.0.0] [condition(FNX|FXX)] [expiration(${EXPIRE_TIME_SYNTAX}|KEEPTTL)] FIELDS fields(numfields<integer> data(field value) ...)`,
   },
   (ctx, argv) => {
     const { fieldArgs, atMs, ttlFlag, fieldCondition, keyCondition } = readOptions(ctx, argv, HSETEX_GRAMMAR);
@@ -92,7 +92,13 @@ export const hsetex = command(
     const fields = fieldArgs.filter((_, i) => i % 2 === 0);
     const found = lookUpHashForWrite(ctx, key, NO_FIELDS);
     if (found !== undefined && (fieldCondition ?? ttlFlag) !== undefined)
-      purgeExpiredFields(ctx.server, { db: ctx.db, key, hash: found, namedFields: fields, keepsKey: true });
+      purgeExpiredFields(ctx.server, {
+        db: ctx.db,
+        key,
+        hash: found,
+        namedFields: fields,
+        keepsEmptyHash: true,
+      });
     if (keyCondition !== undefined && (found !== undefined) !== (keyCondition === 'XX')) return 0;
     if (fieldCondition !== undefined) {
       const wanted = fieldCondition === 'FXX';

@@ -4,7 +4,7 @@ import { wrongArity } from '../../../base/error-reply.ts';
 import { OK } from '../../../base/reply.ts';
 import { type Argv, arg } from '../../core/command/command.ts';
 import { keyAt } from '../../core/command/key-spec.ts';
-import { type NamedFields, NO_FIELDS, withoutExpiredFields } from '../../core/key/expired-fields.ts';
+import { NO_FIELDS, type RequestedFields, withoutExpiredFields } from '../../core/key/expired-fields.ts';
 import type { Context } from '../../core/run/context.ts';
 import { command } from '../../core/run/handler.ts';
 import { HashValue } from '../../keyspace/value/hash.ts';
@@ -132,7 +132,7 @@ export const hdel = command(
 export function lookUpHashForWrite(
   ctx: Context,
   key: ByteString,
-  named?: NamedFields,
+  named?: RequestedFields,
 ): HashValue | undefined {
   return withoutExpiredFields(ctx, key, expectClass(ctx.db.lookUpForWrite(key), HashValue), named);
 }
@@ -141,7 +141,7 @@ export function lookUpHashForWrite(
  * Looks up a hash for writing, creating it if it doesn't exist.
  * @throws ErrorReply WRONGTYPE if the key holds another type
  */
-export function getOrCreateHash(ctx: Context, key: ByteString, named?: NamedFields): HashValue {
+export function getOrCreateHash(ctx: Context, key: ByteString, named?: RequestedFields): HashValue {
   const found = lookUpHashForWrite(ctx, key, named);
   if (found !== undefined) return found;
   const made = new HashValue();

@@ -51,7 +51,7 @@ function convertToDense(
   const content = sketchBytes(existing);
   if (isDense(content)) return { content, isNew: false };
   const sketch = Sketch.of(existing);
-  sketch.toDense();
+  sketch.convertToDense();
   const dense = sketch.intoBuffer();
   ctx.db.put(key, dense);
   ctx.dirty++;
@@ -77,7 +77,7 @@ export const pfselftest = command(
   (ctx) => {
     const maxSparseBytes = ctx.config['hll-sparse-max-bytes'];
     const dense = Sketch.empty();
-    dense.toDense();
+    dense.convertToDense();
     const mixed = Sketch.empty();
     const offset = Math.floor(ctx.world.random() * 1e9);
     for (let i = 1; i <= SELFTEST_ELEMENTS; i++) {

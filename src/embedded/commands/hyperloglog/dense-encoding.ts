@@ -5,12 +5,16 @@
 import { REGISTER_COUNT } from './element-hash.ts';
 
 const REGISTERS_PER_GROUP = 4;
-const GROUP_BYTES = 3;
-const DENSE_BYTES = (REGISTER_COUNT / REGISTERS_PER_GROUP) * GROUP_BYTES;
+const REGISTER_GROUP_BYTES = 3;
+const DENSE_REGISTERS_BYTES = (REGISTER_COUNT / REGISTERS_PER_GROUP) * REGISTER_GROUP_BYTES;
 
 /** Merges a dense HyperLogLog into `registers`, keeping the maximum of each register. */
 export function mergeDense(registers: Uint8Array, dense: Uint8Array): void {
-  for (let register = 0, at = 0; at < DENSE_BYTES; register += REGISTERS_PER_GROUP, at += GROUP_BYTES) {
+  for (
+    let register = 0, at = 0;
+    at < DENSE_REGISTERS_BYTES;
+    register += REGISTERS_PER_GROUP, at += REGISTER_GROUP_BYTES
+  ) {
     const group =
       (dense[at] as number) | ((dense[at + 1] as number) << 8) | ((dense[at + 2] as number) << 16);
     if (group === 0) continue;
@@ -27,7 +31,11 @@ function raiseRegister(registers: Uint8Array, register: number, value: number): 
 
 /** Writes registers in the dense encoding. */
 export function writeDense(dense: Uint8Array, registers: Uint8Array): void {
-  for (let register = 0, at = 0; at < DENSE_BYTES; register += REGISTERS_PER_GROUP, at += GROUP_BYTES) {
+  for (
+    let register = 0, at = 0;
+    at < DENSE_REGISTERS_BYTES;
+    register += REGISTERS_PER_GROUP, at += REGISTER_GROUP_BYTES
+  ) {
     const group =
       (registers[register] as number) |
       ((registers[register + 1] as number) << 6) |

@@ -7,7 +7,7 @@ import { REGISTER_COUNT, REMAINING_HASH_BITS } from './element-hash.ts';
 const ALPHA = 0.7213475204444817;
 
 /** The estimated number of different elements for these registers. */
-export function estimate(registers: Uint8Array): number {
+export function estimateFromRegisters(registers: Uint8Array): number {
   const counts = buildRegisterHistogram(registers);
   let z = REGISTER_COUNT * tau((REGISTER_COUNT - (counts[REMAINING_HASH_BITS + 1] ?? 0)) / REGISTER_COUNT);
   for (let run = REMAINING_HASH_BITS; run >= 1; run--) z = (z + (counts[run] ?? 0)) * 0.5;

@@ -11,7 +11,7 @@ import { type StringValue, stringLength, textOf, viewOf } from '../../keyspace/v
 import { MAX_JS_STRING_LENGTH, StringBuffer } from '../../keyspace/value/string-buffer.ts';
 import { mergeDense, writeDense } from './dense-encoding.ts';
 import { REGISTER_COUNT } from './element-hash.ts';
-import { estimate } from './estimate.ts';
+import { estimateFromRegisters } from './estimate.ts';
 import {
   MAX_SPARSE_VALUE,
   MAX_VALUE_RUN_LENGTH,
@@ -28,24 +28,24 @@ const HEADER_BYTES = 16;
 const ENCODING_OFFSET = 4;
 const CARDINALITY_OFFSET = 8;
 const STALE_FLAG_OFFSET = 15;
-const DENSE = 0;
-const SPARSE = 1;
+const DENSE_ENCODING = 0;
+const SPARSE_ENCODING = 1;
 export const DENSE_BYTES = HEADER_BYTES + (REGISTER_COUNT * 6) / 8;
 /**
  * The most that the sparse encoding can grow when one register is set, which can split a run of zeros into three runs.
  */
-const MAX_GROWTH_BYTES = 3;
+const MAX_SPARSE_GROWTH_BYTES = 3;
 /** The number of runs around a change that are checked for merging with a neighbour. */
 const MAX_RUNS_TO_MERGE = 5;
 
-const NOT_SKETCH = new ErrorReply('WRONGTYPE Key is not a valid HyperLogLog string value.');
+const NOT_HYPERLOGLOG = new ErrorReply('WRONGTYPE Key is not a valid HyperLogLog string value.');
 export const CORRUPTED = new ErrorReply('INVALIDOBJ Corrupted HLL object detected');
 
 /**
  * Scratch buffer for modifying small sketches, which are stored as strings. Allocating a new Buffer each time would
  * take longer than the modification itself.
  */
-const scratch = Buffer.alloc(MAX_JS_STRING_LENGTH);
+const scratchBuffer = Buffer.alloc(MAX_JS_STRING_LENGTH);
 
 /** Returns a string value's bytes. @throws ErrorReply if the value isn't a HyperLogLog */
 export function sketchBytes(value: StringValue): Buffer {
@@ -57,8 +57,9 @@ function validateSketch(value: StringValue, content: Buffer, length = content.le
     typeof value !== 'number' &&
     length >= HEADER_BYTES &&
     content.readUInt32BE(0) === MAGIC &&
-    (content[ENCODING_OFFSET] === SPARSE || (content[ENCODING_OFFSET] === DENSE && length === DENSE_BYTES));
-  if (!isSketch) throw NOT_SKETCH;
+    (content[ENCODING_OFFSET] === SPARSE_ENCODING ||
+      (content[ENCODING_OFFSET] === DENSE_ENCODING && length === DENSE_BYTES));
+  if (!isSketch) throw NOT_HYPERLOGLOG;
   return content;
 }
 
@@ -83,10 +84,10 @@ export class Sketch {
   }
 
   static empty(): Sketch {
-    scratch.writeUInt32BE(MAGIC);
-    scratch.fill(0, ENCODING_OFFSET, HEADER_BYTES);
-    scratch[ENCODING_OFFSET] = SPARSE;
-    return new Sketch(scratch, writeRun(scratch, HEADER_BYTES, 0, REGISTER_COUNT));
+    scratchBuffer.writeUInt32BE(MAGIC);
+    scratchBuffer.fill(0, ENCODING_OFFSET, HEADER_BYTES);
+    scratchBuffer[ENCODING_OFFSET] = SPARSE_ENCODING;
+    return new Sketch(scratchBuffer, writeRun(scratchBuffer, HEADER_BYTES, 0, REGISTER_COUNT));
   }
 
   /**
@@ -97,12 +98,12 @@ export class Sketch {
   static of(value: StringValue): Sketch {
     const length = stringLength(value);
     if (length > MAX_JS_STRING_LENGTH) return new Sketch(sketchBytes(value), length, true);
-    writeLatin1(scratch, textOf(value), 0);
-    return new Sketch(validateSketch(value, scratch, length), length);
+    writeLatin1(scratchBuffer, textOf(value), 0);
+    return new Sketch(validateSketch(value, scratchBuffer, length), length);
   }
 
   get isSparse(): boolean {
-    return this.#bytes[ENCODING_OFFSET] === SPARSE;
+    return this.#bytes[ENCODING_OFFSET] === SPARSE_ENCODING;
   }
 
   /** Returns the sketch's bytes as a value to store. The sketch must not be used afterwards. */
@@ -119,7 +120,7 @@ export class Sketch {
     if (this.isSparse) {
       const did = value > MAX_SPARSE_VALUE ? 'full' : this.#raiseSparse(register, value, maxSparseBytes);
       if (did !== 'full') return did;
-      this.toDense();
+      this.convertToDense();
     }
     this.#copyOnWrite();
     return raiseDense(this.#bytes, register, value);
@@ -137,11 +138,11 @@ export class Sketch {
   }
 
   /** Converts the sketch to the dense encoding. @throws ErrorReply if it is corrupt */
-  toDense(): void {
+  convertToDense(): void {
     if (!this.isSparse) return;
     const dense = Buffer.allocUnsafeSlow(DENSE_BYTES);
     this.#bytes.copy(dense, 0, 0, HEADER_BYTES);
-    dense[ENCODING_OFFSET] = DENSE;
+    dense[ENCODING_OFFSET] = DENSE_ENCODING;
     writeDense(dense.subarray(HEADER_BYTES), registersOf(this.#bytes.subarray(0, this.#length)));
     this.#bytes = dense;
     this.#length = dense.length;
@@ -157,7 +158,7 @@ export class Sketch {
   /** Copies the buffer before the first write if it is shared, leaving room to grow. */
   #copyOnWrite(): void {
     if (!this.#isBorrowed) return;
-    const own = Buffer.allocUnsafeSlow(this.#length + (this.isSparse ? MAX_GROWTH_BYTES : 0));
+    const own = Buffer.allocUnsafeSlow(this.#length + (this.isSparse ? MAX_SPARSE_GROWTH_BYTES : 0));
     this.#bytes.copy(own, 0, 0, this.#length);
     this.#bytes = own;
     this.#isBorrowed = false;
@@ -285,12 +286,12 @@ export function mergeSketch(registers: Uint8Array, content: Buffer): void {
 }
 
 export function isDense(content: Buffer): boolean {
-  return content[ENCODING_OFFSET] === DENSE;
+  return content[ENCODING_OFFSET] === DENSE_ENCODING;
 }
 
 /** Estimates the number of distinct elements. @throws ErrorReply if the sketch is corrupt */
 export function estimateCardinality(content: Buffer): number {
-  return estimate(registersOf(content));
+  return estimateFromRegisters(registersOf(content));
 }
 
 /** Returns the cached cardinality, or undefined if it is stale. */

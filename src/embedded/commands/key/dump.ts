@@ -1,6 +1,6 @@
 /** DUMP and RESTORE: serialise and deserialise a value, in a format compatible with Redis. */
 import { type ByteString, bytes } from '../../../base/bytes.ts';
-import { BAD_DUMP_PAYLOAD, SYNTAX } from '../../../base/error-reply.ts';
+import { BAD_DUMP_PAYLOAD, SYNTAX_ERROR } from '../../../base/error-reply.ts';
 import { ErrorReply, OK, type Reply } from '../../../base/reply.ts';
 import { integerArg, isKeyword } from '../../core/command/argument.ts';
 import { type Argv, arg, type CommandSpec } from '../../core/command/command.ts';
@@ -134,7 +134,7 @@ function readOptions(argv: Argv): RestoreOptions {
       options.idleSeconds = parseBoundedInteger(arg(argv, ++i), Number.POSITIVE_INFINITY, BAD_IDLETIME);
     else if (isKeyword(argument, 'FREQ') && hasNext && options.idleSeconds === undefined)
       options.frequency = parseBoundedInteger(arg(argv, ++i), MAX_FREQ, BAD_FREQ);
-    else throw SYNTAX;
+    else throw SYNTAX_ERROR;
   }
   return options;
 }

@@ -4,14 +4,14 @@ import type { Argv, Command, CommandSpec } from '../../core/command/command.ts';
 import {
   EX,
   EXAT,
+  type ExpireTimeFormat,
   expireTimeArg,
   millisecondsReply,
   PX,
   PXAT,
-  type TimeForm,
 } from '../../core/command/expire-time.ts';
 import { keyAt } from '../../core/command/key-spec.ts';
-import { mayExpireAt, readConditions } from '../../core/key/expire-condition.ts';
+import { mayExpireAt, parseExpireConditions } from '../../core/key/expire-condition.ts';
 import type { Context } from '../../core/run/context.ts';
 import { deleteExpiredKey } from '../../core/run/delete-expired-key.ts';
 import { command } from '../../core/run/handler.ts';
@@ -59,7 +59,7 @@ interface ExpireCommandSpec {
   readonly timeSyntax: string;
 }
 
-function expireCommand(form: TimeForm, { timeSyntax, ...own }: ExpireCommandSpec): Command {
+function expireCommand(form: ExpireTimeFormat, { timeSyntax, ...own }: ExpireCommandSpec): Command {
   return command(
     {
       ...baseSpec,
@@ -72,9 +72,9 @@ function expireCommand(form: TimeForm, { timeSyntax, ...own }: ExpireCommandSpec
   );
 }
 
-function runExpire(ctx: Context, argv: Argv<-3>, form: TimeForm, commandName: string): Reply {
+function runExpire(ctx: Context, argv: Argv<-3>, form: ExpireTimeFormat, commandName: string): Reply {
   const key = argv[1];
-  const conditions = argv.length > 3 ? readConditions(argv) : 0;
+  const conditions = argv.length > 3 ? parseExpireConditions(argv) : 0;
   const nowMs = ctx.nowMs();
   const atMs = expireTimeArg(argv[2], form, { nowMs, commandName });
   if (ctx.db.lookUpForWrite(key) === undefined) return 0;

@@ -1,13 +1,13 @@
 /** MIGRATE: moves keys to another server. No other command runs until that server has replied. */
 import { type ByteString, bytes } from '../../../base/bytes.ts';
-import { SYNTAX } from '../../../base/error-reply.ts';
+import { SYNTAX_ERROR } from '../../../base/error-reply.ts';
 import { ErrorReply, OK, type Reply, Status } from '../../../base/reply.ts';
 import { integerArg, isKeyword } from '../../core/command/argument.ts';
 import { type Argv, arg } from '../../core/command/command.ts';
-import { keyAt, keysAfter } from '../../core/command/key-spec.ts';
+import { keyAt, keysAfterKeyword } from '../../core/command/key-spec.ts';
 import type { Outcome } from '../../core/command/outcome.ts';
-import { createWaitingCommand } from '../../core/command/waiting-command.ts';
-import { positionsAfter } from '../../core/observe/redaction.ts';
+import { createAsyncCommand } from '../../core/command/waiting-command.ts';
+import { argPositionsAfterOption } from '../../core/observe/redaction.ts';
 import { type RemoteCall, RemoteFailure, type RemoteServer } from '../../core/port/remote-call.ts';
 import type { Context } from '../../core/run/context.ts';
 import { command } from '../../core/run/handler.ts';
@@ -44,10 +44,13 @@ export const migrate = command(
     acl: 'keyspace write slow dangerous',
     keys: [
       { ...keyAt(3, 'RW ACCESS DELETE'), appliesTo: (argv) => argv[3] !== '' },
-      keysAfter('KEYS', -2, { lastKey: -1, step: 1, limit: 0 }, 'RW ACCESS DELETE INCOMPLETE'),
+      keysAfterKeyword('KEYS', -2, { lastKey: -1, step: 1, limit: 0 }, 'RW ACCESS DELETE INCOMPLETE'),
     ],
     tips: ['nondeterministic_output'],
-    secretsIn: (argv) => [...positionsAfter('AUTH', 1, argv, 6), ...positionsAfter('AUTH2', 2, argv, 6)],
+    secretsIn: (argv) => [
+      ...argPositionsAfterOption('AUTH', 1, argv, 6),
+      ...argPositionsAfterOption('AUTH2', 2, argv, 6),
+    ],
     syntax:
       'host port key_or_empty_string(key|empty_string="") destination-db timeout<integer> [COPY +3.0.0] [REPLACE +3.0.0] [authentication([AUTH password +4.0.7]|[AUTH2 username_password(username password) +6.0.0])] [KEYS key@1 ... +3.0.6]',
   },
@@ -77,7 +80,7 @@ function readOptions(argv: Argv<-6>): MigrateOptions {
       if (argv[3] !== '') throw KEY_AND_KEYS;
       keys = argv.slice(i + 1);
       break;
-    } else throw SYNTAX;
+    } else throw SYNTAX_ERROR;
   }
   const timeoutMs = integerArg(argv[5]);
   const db = integerArg(argv[4]);
@@ -95,14 +98,14 @@ function sendKeys(ctx: Context, callRemote: RemoteCall, options: MigrateOptions)
     ...(options.auth === undefined ? [] : [[bytes('AUTH'), ...options.auth]]),
     [bytes('SELECT'), bytes(String(options.db))],
   ];
-  const requests = options.keys.map((key) => restoreCommand(ctx, key, options.replaces));
+  const requests = options.keys.map((key) => buildRestoreArgv(ctx, key, options.replaces));
   const ready = callRemote(options.server, [...introduction, ...requests])
     .then((replies) => () => finishMigration(ctx, options, replies))
     .catch((error: unknown) => () => toErrorReply(error));
-  return createWaitingCommand('migrate', ctx.world.monotonicMs(), ready);
+  return createAsyncCommand('migrate', ctx.world.monotonicMs(), ready);
 }
 
-function restoreCommand(ctx: Context, key: ByteString, replaces: boolean): readonly ByteString[] {
+function buildRestoreArgv(ctx: Context, key: ByteString, replaces: boolean): readonly ByteString[] {
   const { server, db } = ctx;
   const value = db.peek(key);
   if (server.serializer === undefined || value === undefined)

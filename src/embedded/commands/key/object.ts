@@ -12,11 +12,11 @@ import { encodingOf } from '../../keyspace/value/encoding.ts';
 import { integerOf, isString } from '../../keyspace/value/string.ts';
 import type { Value } from '../../keyspace/value/value.ts';
 
-const NO_LFU = new ErrorReply(
+const FREQUENCY_NOT_TRACKED = new ErrorReply(
   'ERR An LFU maxmemory policy is not selected, access frequency not tracked. Please note that when switching between policies at runtime LRU and LFU data will take some time to adjust.',
 );
 
-const NO_LRU = new ErrorReply(
+const IDLE_TIME_NOT_TRACKED = new ErrorReply(
   'ERR An LFU maxmemory policy is selected, idle time not tracked. Please note that when switching between policies at runtime LRU and LFU data will take some time to adjust.',
 );
 
@@ -42,7 +42,7 @@ const idletime = objectCommand(
   'Returns the number of seconds since a key was last accessed.',
   (ctx, argv) => {
     const { idleSeconds } = decodeIdleAndFrequency(ctx.keyspace, ctx.db.accessStampOf(argv[2]) ?? 0);
-    if (idleSeconds === undefined) throw NO_LRU;
+    if (idleSeconds === undefined) throw IDLE_TIME_NOT_TRACKED;
     return idleSeconds;
   },
 );
@@ -58,15 +58,15 @@ const freq = objectCommand(
   'Returns the access frequency of a key. Requires an LFU policy.',
   (ctx, argv) => {
     const { frequency } = decodeIdleAndFrequency(ctx.keyspace, ctx.db.accessStampOf(argv[2]) ?? 0);
-    if (frequency === undefined) throw NO_LFU;
+    if (frequency === undefined) throw FREQUENCY_NOT_TRACKED;
     return frequency;
   },
 );
 
-type InspectValue = (ctx: Context, argv: Argv<3>, value: Value) => Reply;
+type ValueInspector = (ctx: Context, argv: Argv<3>, value: Value) => Reply;
 
 /** Creates a subcommand that inspects the value at a key, and returns null if the key doesn't exist. */
-function objectCommand(name: string, summary: string, inspect: InspectValue): Command {
+function objectCommand(name: string, summary: string, inspect: ValueInspector): Command {
   const spec = {
     ...baseSpec,
     name,
@@ -81,13 +81,13 @@ function objectCommand(name: string, summary: string, inspect: InspectValue): Co
     reply: name === 'encoding' ? 'string?' : 'integer?',
   } as const;
   return command(spec, (ctx, argv) => {
-    const value = lookUp(ctx, argv);
+    const value = peekValue(ctx, argv);
     return value === undefined ? null : inspect(ctx, argv, value);
   });
 }
 
 /** Looks up the key. This counts as a hit or a miss, but sends no keymiss event and does not reset the idle time. */
-function lookUp(ctx: Context, argv: Argv<-3>): Value | undefined {
+function peekValue(ctx: Context, argv: Argv<-3>): Value | undefined {
   const value = ctx.db.peek(argv[2]);
   if (value === undefined) ctx.keyspace.hits.missed++;
   else ctx.keyspace.hits.found++;

@@ -35,7 +35,15 @@ export const keys = command(
 );
 
 /** The valid arguments of SCAN TYPE, for versions that reject unknown types. */
-const TYPES: ReadonlySet<string> = new Set(['string', 'list', 'set', 'zset', 'hash', 'stream', 'module']);
+const SCAN_TYPE_NAMES: ReadonlySet<string> = new Set([
+  'string',
+  'list',
+  'set',
+  'zset',
+  'hash',
+  'stream',
+  'module',
+]);
 
 export const scan = command(
   {
@@ -53,7 +61,7 @@ export const scan = command(
     const cursor = cursorArg(argv[1], ctx.compat);
     const { count, matchesPattern, type } = parseScanOptions(ctx.compat, argv, 'keys');
     const wanted = type?.toLowerCase();
-    if (wanted !== undefined && ctx.compat.rejectsUnknownTypes && !TYPES.has(wanted))
+    if (wanted !== undefined && ctx.compat.rejectsUnknownTypes && !SCAN_TYPE_NAMES.has(wanted))
       throw new ErrorReply(`ERR unknown type name '${type}'`);
     const found: ByteString[] = [];
     const next = ctx.db.scan(cursor, count, (key, value) => {

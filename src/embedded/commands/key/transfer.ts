@@ -1,6 +1,6 @@
 /** Key commands that move or copy a value to another key or database: RENAME, RENAMENX, MOVE, COPY. */
 import type { ByteString } from '../../../base/bytes.ts';
-import { DB_OUT_OF_RANGE, NO_SUCH_KEY, OUT_OF_MEMORY, SYNTAX } from '../../../base/error-reply.ts';
+import { DB_OUT_OF_RANGE, NO_SUCH_KEY, OUT_OF_MEMORY, SYNTAX_ERROR } from '../../../base/error-reply.ts';
 import { ErrorReply, OK } from '../../../base/reply.ts';
 import { int32Arg, isKeyword } from '../../core/command/argument.ts';
 import { type Argv, arg, type CommandSpec } from '../../core/command/command.ts';
@@ -167,7 +167,7 @@ function parseCopyOptions(
     const argument = arg(argv, i);
     if (isKeyword(argument, 'REPLACE')) replaces = true;
     else if (isKeyword(argument, 'DB') && i + 1 < argv.length) target = databaseArg(ctx, arg(argv, ++i));
-    else throw SYNTAX;
+    else throw SYNTAX_ERROR;
   }
   return { target, replaces };
 }

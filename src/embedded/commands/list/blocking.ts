@@ -6,7 +6,7 @@ import type { ByteString } from '../../../base/bytes.ts';
 import { NULL_ARRAY, type Reply } from '../../../base/reply.ts';
 import { timeoutArg } from '../../core/command/argument.ts';
 import { type Argv, arg, type CommandSpec } from '../../core/command/command.ts';
-import { keyAt, keyNum, keyRange } from '../../core/command/key-spec.ts';
+import { keyAt, keyRange, keysByNumkeys } from '../../core/command/key-spec.ts';
 import { Block, type Outcome } from '../../core/command/outcome.ts';
 import type { Context } from '../../core/run/context.ts';
 import { command } from '../../core/run/handler.ts';
@@ -16,8 +16,8 @@ import {
   afterElementsPopped,
   lookUpListForWrite,
   multiPopArgs,
+  multiPopReply,
   popFromFirstNonEmpty,
-  popWithKey,
 } from './pop.ts';
 
 const baseSpec = {
@@ -85,7 +85,7 @@ export const blmpop = command(
     complexity: 'O(N+M) where N is the number of keys and M the number of elements returned.',
     arity: -5,
     flags: 'write blocking movablekeys',
-    keys: [keyNum(2, 'RW ACCESS DELETE')],
+    keys: [keysByNumkeys(2, 'RW ACCESS DELETE')],
     syntax: 'timeout numkeys key ... where(LEFT|RIGHT) [COUNT count]',
     reply: 'other?',
   },
@@ -96,7 +96,7 @@ export const blmpop = command(
     if (popped !== undefined) return popped;
     return new Block(request.keys, timeoutMs, NULL_ARRAY, (key) => {
       const list = listForBlockedClient(ctx, key);
-      return list && popWithKey(ctx, key, list, request);
+      return list && multiPopReply(ctx, key, list, request);
     });
   },
 );
@@ -169,13 +169,13 @@ function moveOrWait(
   { timeoutMs, propagatedArgvIfImmediate, propagatedArgvIfUnblocked }: BlockingMoveOptions,
 ): Outcome {
   if (lookUpListForWrite(ctx, route.source) !== undefined)
-    return moveNow(ctx, route, propagatedArgvIfImmediate);
+    return moveAndPropagate(ctx, route, propagatedArgvIfImmediate);
   const serve = (key: ByteString) =>
-    listForBlockedClient(ctx, key) && moveNow(ctx, route, propagatedArgvIfUnblocked);
+    listForBlockedClient(ctx, key) && moveAndPropagate(ctx, route, propagatedArgvIfUnblocked);
   return new Block([route.source], timeoutMs, NULL_ARRAY, serve, null);
 }
 
-function moveNow(ctx: Context, route: MoveSpec, effect: readonly string[]): Reply {
+function moveAndPropagate(ctx: Context, route: MoveSpec, effect: readonly string[]): Reply {
   const element = moveElement(ctx, route);
   ctx.propagateAs(...effect);
   return element;

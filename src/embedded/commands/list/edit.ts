@@ -1,5 +1,5 @@
 /** List commands that change elements anywhere in the list: LSET, LINSERT, LREM, LTRIM. */
-import { NO_SUCH_KEY, OUT_OF_RANGE, SYNTAX } from '../../../base/error-reply.ts';
+import { NO_SUCH_KEY, OUT_OF_RANGE, SYNTAX_ERROR } from '../../../base/error-reply.ts';
 import { OK } from '../../../base/reply.ts';
 import { integerArg, isKeyword } from '../../core/command/argument.ts';
 import { keyAt } from '../../core/command/key-spec.ts';
@@ -47,7 +47,7 @@ export const linsert = command(
   (ctx, argv) => {
     const [, key, where, pivot, element] = argv;
     const after = isKeyword(where, 'AFTER');
-    if (!after && !isKeyword(where, 'BEFORE')) throw SYNTAX;
+    if (!after && !isKeyword(where, 'BEFORE')) throw SYNTAX_ERROR;
     const list = lookUpListForWrite(ctx, key);
     if (list === undefined) return 0;
     if (!list.insert(after ? 'after' : 'before', pivot, element)) return -1;

@@ -1,10 +1,10 @@
 /** List commands that pop from one end: LPOP, RPOP, LMPOP. BLPOP and BLMPOP share the helpers in this file. */
 import type { ByteString } from '../../../base/bytes.ts';
-import { NOT_POSITIVE, SYNTAX, wrongArity } from '../../../base/error-reply.ts';
+import { NOT_POSITIVE, SYNTAX_ERROR, wrongArity } from '../../../base/error-reply.ts';
 import { EMPTY_ARRAY, ErrorReply, NULL_ARRAY, type Reply } from '../../../base/reply.ts';
 import { boundedArg, isKeyword } from '../../core/command/argument.ts';
 import { type Argv, arg, type CommandSpec } from '../../core/command/command.ts';
-import { keyAt, keyNum } from '../../core/command/key-spec.ts';
+import { keyAt, keysByNumkeys } from '../../core/command/key-spec.ts';
 import type { Context } from '../../core/run/context.ts';
 import { command } from '../../core/run/handler.ts';
 import { ListValue, type Side } from '../../keyspace/value/list.ts';
@@ -70,7 +70,7 @@ export const lmpop = command(
     arity: -4,
     flags: 'write movablekeys',
     acl: 'write list slow',
-    keys: [keyNum(1, 'RW ACCESS DELETE')],
+    keys: [keysByNumkeys(1, 'RW ACCESS DELETE')],
     syntax: 'numkeys key ... where(LEFT|RIGHT) [COUNT count]',
     reply: 'other?',
   },
@@ -93,11 +93,11 @@ export function multiPopArgs(
 ): PopOptions & { readonly keys: readonly ByteString[] } {
   const numkeys = boundedArg(arg(argv, from), 1, Infinity, BAD_NUMKEYS);
   const end = from + 1 + numkeys;
-  if (end >= argv.length) throw SYNTAX;
+  if (end >= argv.length) throw SYNTAX_ERROR;
   const side = sideArg(arg(argv, end));
   let count = 1;
   for (let i = end + 1; i < argv.length; i += 2) {
-    if (i > end + 1 || !isKeyword(argv[i], 'COUNT') || i + 1 === argv.length) throw SYNTAX;
+    if (i > end + 1 || !isKeyword(argv[i], 'COUNT') || i + 1 === argv.length) throw SYNTAX_ERROR;
     count = boundedArg(arg(argv, i + 1), 1, Infinity, BAD_COUNT);
   }
   return { keys: argv.slice(from + 1, end), side, count };
@@ -107,7 +107,7 @@ export function multiPopArgs(
 export function sideArg(text: ByteString): Side {
   if (isKeyword(text, 'LEFT')) return 'left';
   if (isKeyword(text, 'RIGHT')) return 'right';
-  throw SYNTAX;
+  throw SYNTAX_ERROR;
 }
 
 /**
@@ -120,13 +120,13 @@ export function popFromFirstNonEmpty(
 ): Reply | undefined {
   for (const key of keys) {
     const list = lookUpListForWrite(ctx, key);
-    if (list !== undefined) return popWithKey(ctx, key, list, take);
+    if (list !== undefined) return multiPopReply(ctx, key, list, take);
   }
   return undefined;
 }
 
 /** Pops from one list and builds LMPOP's reply. It is propagated as LPOP or RPOP with the actual count. */
-export function popWithKey(ctx: Context, key: ByteString, list: ListValue, take: PopOptions): Reply {
+export function multiPopReply(ctx: Context, key: ByteString, list: ListValue, take: PopOptions): Reply {
   const elements = popMany(ctx, key, list, take);
   ctx.propagateAs(take.side === 'left' ? 'LPOP' : 'RPOP', key, String(elements.length));
   return [key, elements];

@@ -26,7 +26,7 @@ export const lpush = command(
     history: ['2.4.0 Accepts multiple elements.'],
   },
   (ctx, argv) => {
-    const list = expectClass(ctx.db.lookUpForWrite(argv[1]), ListValue) ?? makeList(ctx, argv);
+    const list = expectClass(ctx.db.lookUpForWrite(argv[1]), ListValue) ?? createList(ctx, argv);
     return push(ctx, argv, list, 'left');
   },
 );
@@ -41,7 +41,7 @@ export const rpush = command(
     history: ['2.4.0 Accepts multiple elements.'],
   },
   (ctx, argv) => {
-    const list = expectClass(ctx.db.lookUpForWrite(argv[1]), ListValue) ?? makeList(ctx, argv);
+    const list = expectClass(ctx.db.lookUpForWrite(argv[1]), ListValue) ?? createList(ctx, argv);
     return push(ctx, argv, list, 'right');
   },
 );
@@ -76,7 +76,7 @@ export const rpushx = command(
   },
 );
 
-function makeList(ctx: Context, argv: Argv<-3>): ListValue {
+function createList(ctx: Context, argv: Argv<-3>): ListValue {
   const list = new ListValue();
   ctx.db.put(argv[1], list);
   return list;

@@ -1,7 +1,7 @@
 /** List commands that read: LLEN, LINDEX, LRANGE, LPOS. */
 
 import type { ByteString } from '../../../base/bytes.ts';
-import { SYNTAX } from '../../../base/error-reply.ts';
+import { SYNTAX_ERROR } from '../../../base/error-reply.ts';
 import { allocationMeter, ESTIMATED_BYTES } from '../../../base/memory/allocation-meter.ts';
 import { EMPTY_ARRAY, ErrorReply, type Reply } from '../../../base/reply.ts';
 import { boundedArg, int64Arg, integerArg, isKeyword } from '../../core/command/argument.ts';
@@ -105,14 +105,14 @@ export const lpos = command(
     reply: 'integer? | integer[] with COUNT',
   },
   (ctx, argv) => {
-    const options = parsePositionOptions(argv, ctx.compat.limitsRank);
+    const options = parseLposOptions(argv, ctx.compat.limitsRank);
     const list = lookUpListForRead(ctx, argv[1]);
     const found = list === undefined ? [] : positionsOf(list, argv[2], options);
     return options.count === undefined ? (found[0] ?? null) : (found as Reply);
   },
 );
 
-interface PositionOptions {
+interface LposOptions {
   /** RANK: the match to start from. A negative rank searches from the tail. */
   readonly rank: number;
   /** COUNT: the number of matches, or 0 for all. If undefined, one match is returned without an array. */
@@ -121,12 +121,12 @@ interface PositionOptions {
   readonly maxlen: number;
 }
 
-function parsePositionOptions(argv: Argv, limitsRank: boolean): PositionOptions {
+function parseLposOptions(argv: Argv, limitsRank: boolean): LposOptions {
   let rank = 1;
   let count: number | undefined;
   let maxlen = 0;
   for (let i = 3; i < argv.length; i += 2) {
-    if (i + 1 === argv.length) throw SYNTAX;
+    if (i + 1 === argv.length) throw SYNTAX_ERROR;
     const value = arg(argv, i + 1);
     if (isKeyword(argv[i], 'RANK')) {
       const exact = int64Arg(value);
@@ -135,12 +135,12 @@ function parsePositionOptions(argv: Argv, limitsRank: boolean): PositionOptions 
       if (rank === 0) throw ZERO_RANK;
     } else if (isKeyword(argv[i], 'COUNT')) count = boundedArg(value, 0, Infinity, NEGATIVE_COUNT);
     else if (isKeyword(argv[i], 'MAXLEN')) maxlen = boundedArg(value, 0, Infinity, NEGATIVE_MAXLEN);
-    else throw SYNTAX;
+    else throw SYNTAX_ERROR;
   }
   return { rank, count, maxlen };
 }
 
-function positionsOf(list: ListValue, element: ByteString, options: PositionOptions): number[] {
+function positionsOf(list: ListValue, element: ByteString, options: LposOptions): number[] {
   const { items, length } = list;
   const backward = options.rank < 0;
   const reach = options.maxlen === 0 ? length : Math.min(options.maxlen, length);

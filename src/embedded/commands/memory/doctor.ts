@@ -1,43 +1,43 @@
 /** MEMORY DOCTOR and MALLOC-STATS: human-readable reports on the memory of this engine and its process. */
 import { heapLimitBytes, heapRoomBytes, heapSpaces } from '../../../base/memory/heap.ts';
-import { type MemoryUsage, memoryUsage } from '../../core/memory/used-memory.ts';
+import { type MemoryUsage, measureMemoryUsage } from '../../core/memory/used-memory.ts';
 import type { Server } from '../../core/run/server.ts';
 
 const MIB = 2 ** 20;
 /** Below this much data, MEMORY DOCTOR reports that there is too little to diagnose. */
 const MIN_DIAGNOSED_BYTES = 5 * MIB;
-const SCRIPT_COUNT_THRESHOLD = 1000;
+const MANY_SCRIPTS_THRESHOLD = 1000;
 
-interface CheckInput {
-  readonly core: Server;
+interface DoctorCheckInput {
+  readonly server: Server;
   readonly usage: MemoryUsage;
 }
 
 /** Each check returns a description of a problem and its fix, or undefined if there is no problem. */
-const MEMORY_DOCTOR_CHECKS: readonly ((input: CheckInput) => string | undefined)[] = [
+const MEMORY_DOCTOR_CHECKS: readonly ((input: DoctorCheckInput) => string | undefined)[] = [
   () =>
     heapRoomBytes() < heapLimitBytes() / 10
       ? `V8's heap is nearly full, and writes will be rejected once it fills up. The limit is ${formatMib(heapLimitBytes())}; raise it with node --max-old-space-size.`
       : undefined,
-  ({ core }) =>
-    core.config.maxmemory > heapLimitBytes() / 2
+  ({ server }) =>
+    server.config.maxmemory > heapLimitBytes() / 2
       ? `maxmemory is more than half of V8's heap (${formatMib(heapLimitBytes())}). The garbage collector needs headroom, so lower maxmemory or start node with a larger --max-old-space-size.`
       : undefined,
   ({ usage: { clientBytes, totalBytes } }) =>
     clientBytes > totalBytes / 4
       ? `Client buffers use ${formatMib(clientBytes)}. Check qbuf and omem in CLIENT LIST to find the clients, and set maxmemory-clients to limit them.`
       : undefined,
-  ({ core }) => {
-    const count = core.scripts.ifCreated?.usage().count ?? 0;
-    return count > SCRIPT_COUNT_THRESHOLD
+  ({ server }) => {
+    const count = server.scripts.ifCreated?.usage().count ?? 0;
+    return count > MANY_SCRIPTS_THRESHOLD
       ? `${count} scripts are cached. Instead of generating a script for each call, pass the values that change in KEYS and ARGV.`
       : undefined;
   },
 ];
 
 export function memoryDoctorReport(server: Server): string {
-  const usage = memoryUsage(server);
-  const found = MEMORY_DOCTOR_CHECKS.flatMap((check) => check({ core: server, usage }) ?? []);
+  const usage = measureMemoryUsage(server);
+  const found = MEMORY_DOCTOR_CHECKS.flatMap((check) => check({ server: server, usage }) ?? []);
   if (found.length > 0) return found.map((problem) => `* ${problem}\n`).join('');
   if (usage.totalBytes < MIN_DIAGNOSED_BYTES)
     return 'There is too little data to diagnose memory problems.\n';

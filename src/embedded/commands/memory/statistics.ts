@@ -4,14 +4,14 @@
  * physical memory.
  */
 import { Double, MapReply, type Reply } from '../../../base/reply.ts';
-import { isReleaseInRange, NEVER, releaseOf, type SinceVersions } from '../../compat/release.ts';
-import { memoryUsage, processMemory } from '../../core/memory/used-memory.ts';
+import { isReleaseInRange, NEVER_INTRODUCED, releaseOf, type SinceVersions } from '../../compat/release.ts';
+import { measureMemoryUsage, readProcessMemory } from '../../core/memory/used-memory.ts';
 import type { Server } from '../../core/run/server.ts';
 import type { Database } from '../../keyspace/database.ts';
 import { EXPIRY_OVERHEAD_BYTES, KEY_OVERHEAD_BYTES } from '../../keyspace/usage/key-sizes.ts';
 
 export function memoryStatsReply(server: Server): Reply {
-  const usage = memoryUsage(server);
+  const usage = measureMemoryUsage(server);
   const overhead = usage.totalBytes - usage.datasetBytes;
   const netBytes = Math.max(1, usage.totalBytes - usage.startupBytes);
   return MapReply.of(
@@ -50,11 +50,11 @@ const REDIS_7_4: SinceVersions = ['7.4', '8.0'];
  * nothing to report for these fields, so all are 0.
  */
 const NEWER_FIELDS: readonly (readonly [after: string, since: SinceVersions, names: string])[] = [
-  ['replication.backlog', ['8.0', NEVER], 'replica.fullsync.buffer'],
-  ['replication.backlog', [NEVER, '9.0'], 'replicas.repl.buffer'],
-  ['clients.normal', ['8.8', NEVER], 'clients.normal.shared clients.normal.unshared'],
-  ['cluster.links', [NEVER, '9.0'], 'cluster.slot_import cluster.slot_export'],
-  ['functions.caches', ['8.0', NEVER], 'script.VMs'],
+  ['replication.backlog', ['8.0', NEVER_INTRODUCED], 'replica.fullsync.buffer'],
+  ['replication.backlog', [NEVER_INTRODUCED, '9.0'], 'replicas.repl.buffer'],
+  ['clients.normal', ['8.8', NEVER_INTRODUCED], 'clients.normal.shared clients.normal.unshared'],
+  ['cluster.links', [NEVER_INTRODUCED, '9.0'], 'cluster.slot_import cluster.slot_export'],
+  ['functions.caches', ['8.0', NEVER_INTRODUCED], 'script.VMs'],
   [AFTER_DATABASES_MARKER, REDIS_7_4, 'overhead.db.hashtable.lut overhead.db.hashtable.rehashing'],
   ['overhead.total', REDIS_7_4, 'db.dict.rehashing.count'],
   ['allocator.resident', REDIS_7_4, 'allocator.muzzy'],
@@ -82,7 +82,7 @@ function databaseField(db: Database, { server }: Server['compat']): Field {
 }
 
 function processMemoryFields(server: Server, totalBytes: number): readonly Field[] {
-  const { heapUsed, heapTotal, external, rss } = processMemory(server);
+  const { heapUsed, heapTotal, external, rss } = readProcessMemory(server);
   const allocated = heapUsed + external;
   const active = heapTotal + external;
   const resident = Math.min(rss, active);

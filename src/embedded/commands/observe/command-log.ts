@@ -4,13 +4,13 @@ import type { ByteString } from '../../../base/bytes.ts';
 import { ErrorReply, OK } from '../../../base/reply.ts';
 import { isKeyword } from '../../core/command/argument.ts';
 import type { CommandSpec } from '../../core/command/command.ts';
-import type { CommandLog, LogName } from '../../core/observe/command-log.ts';
+import type { CommandLog, CommandLogName } from '../../core/observe/command-log.ts';
 import { command, containerCommand } from '../../core/run/handler.ts';
 import { helpCommand } from '../../core/run/help.ts';
 import type { Server } from '../../core/run/server.ts';
 import { countArg, newestEntries } from './slow-log.ts';
 
-const LOG_NAMES: readonly LogName[] = ['slow', 'large-request', 'large-reply'];
+const LOG_NAMES: readonly CommandLogName[] = ['slow', 'large-request', 'large-reply'];
 const BAD_TYPE = new ErrorReply(`ERR type should be one of the following: ${LOG_NAMES.join(', ')}`);
 
 const baseSpec = {

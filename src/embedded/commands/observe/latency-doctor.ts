@@ -32,7 +32,7 @@ export function latencyReport({ isOn, series }: LatencyEvents, config: Config, n
 }
 
 function summarizeSeries({ samples, maxMs }: LatencySeries, nowSeconds: number): string {
-  const latencies = samples.map(({ ms }) => ms);
+  const latencies = samples.map(({ durationMs }) => durationMs);
   const average = mean(latencies);
   const deviation = mean(latencies.map((ms) => Math.abs(ms - average)));
   const seconds = Math.max(1, nowSeconds - (samples[0]?.atSeconds ?? nowSeconds));

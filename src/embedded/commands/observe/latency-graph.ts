@@ -18,12 +18,12 @@ const AGE_UNITS = [
   ['s', 1],
 ] as const;
 
-export function latencyGraph(
+export function drawLatencyGraph(
   event: string,
   { samples, maxMs }: Pick<LatencySeries, 'samples' | 'maxMs'>,
   nowSeconds: number,
 ): string {
-  const latencies = samples.map(({ ms }) => ms);
+  const latencies = samples.map(({ durationMs }) => durationMs);
   const low = Math.min(...latencies);
   const high = Math.max(...latencies);
   const parts: string[] = [];
@@ -41,8 +41,8 @@ export function latencyGraph(
 
 function drawBars(samples: readonly LatencySample[], low: number, high: number): readonly string[] {
   const range = Math.max(1, high - low);
-  const heights = samples.map(({ ms }) =>
-    Math.min(HEIGHT_LEVEL_COUNT - 1, Math.floor(((ms - low) * HEIGHT_LEVEL_COUNT) / range)),
+  const heights = samples.map(({ durationMs }) =>
+    Math.min(HEIGHT_LEVEL_COUNT - 1, Math.floor(((durationMs - low) * HEIGHT_LEVEL_COUNT) / range)),
   );
   return Array.from({ length: ROWS }, (_, row) => {
     const floor = (ROWS - row - 1) * BAR_TOP_CHARACTERS.length;

@@ -7,7 +7,7 @@ import { command, containerCommand } from '../../core/run/handler.ts';
 import { helpCommand } from '../../core/run/help.ts';
 import type { Server } from '../../core/run/server.ts';
 import { latencyReport } from './latency-doctor.ts';
-import { latencyGraph } from './latency-graph.ts';
+import { drawLatencyGraph } from './latency-graph.ts';
 
 const baseSpec = {
   group: 'server',
@@ -29,7 +29,7 @@ const latest = command(
   ({ server }) =>
     [...server.observer.latency.series].map(([event, { samples, maxMs, sumMs, count }]): Reply => {
       const last = samples.at(-1);
-      const found = [bytes(event), last?.atSeconds ?? 0, last?.ms ?? 0, maxMs];
+      const found = [bytes(event), last?.atSeconds ?? 0, last?.durationMs ?? 0, maxMs];
       return server.compat.sumsLatencies ? [...found, sumMs, count] : found;
     }),
 );
@@ -43,7 +43,10 @@ const history = command(
     syntax: 'event',
   },
   ({ server }, argv) =>
-    (server.observer.latency.series.get(argv[2])?.samples ?? []).map(({ atSeconds, ms }) => [atSeconds, ms]),
+    (server.observer.latency.series.get(argv[2])?.samples ?? []).map(({ atSeconds, durationMs }) => [
+      atSeconds,
+      durationMs,
+    ]),
 );
 
 const graph = command(
@@ -57,7 +60,7 @@ const graph = command(
   ({ server }, argv) => {
     const series = server.observer.latency.series.get(argv[2]);
     if (series === undefined) throw new ErrorReply(`ERR No samples available for event '${argv[2]}'`);
-    return new Verbatim(bytes(latencyGraph(argv[2], series, Math.floor(server.keyspace.nowMs() / 1000))));
+    return new Verbatim(bytes(drawLatencyGraph(argv[2], series, Math.floor(server.keyspace.nowMs() / 1000))));
   },
 );
 
@@ -127,7 +130,8 @@ function findCommandWithSubcommands(server: Server, name: ByteString): readonly 
 
 function histogramReply(histogram: Histogram): Reply {
   const steps: Reply[] = [];
-  for (const { micros, count } of histogram.cumulativeCounts()) steps.push(micros, count);
+  for (const { upperBoundMicros, cumulativeCount } of histogram.cumulativeCounts())
+    steps.push(upperBoundMicros, cumulativeCount);
   return new MapReply([bytes('calls'), histogram.totalCount, bytes('histogram_usec'), new MapReply(steps)]);
 }
 

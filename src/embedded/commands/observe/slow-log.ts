@@ -48,11 +48,11 @@ export function countArg(text: ByteString): number {
 }
 
 export function newestEntries(log: CommandLog, count: number): Reply {
-  return log.newest(count === -1 ? Number.MAX_SAFE_INTEGER : count).map(entryReply);
+  return log.newestEntries(count === -1 ? Number.MAX_SAFE_INTEGER : count).map(entryReply);
 }
 
-function entryReply({ id, atMs, amount, argv, addr, clientName }: LogEntry): Reply {
-  return [id, Math.floor(atMs / 1000), amount, argv, bytes(addr) as ByteString, clientName];
+function entryReply({ id, atMs, microsOrBytes, argv, addr, clientName }: LogEntry): Reply {
+  return [id, Math.floor(atMs / 1000), microsOrBytes, argv, bytes(addr) as ByteString, clientName];
 }
 
 const len = command(

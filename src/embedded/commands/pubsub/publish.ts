@@ -64,7 +64,7 @@ const help = helpCommand('PUBSUB', { group: 'pubsub', acl: 'slow', since: '6.2.0
   '    Count the subscribers of each shard channel.',
 ]);
 
-function introspectionCommand(
+function createPubsubSubcommand(
   name: string,
   arity: number,
   details: { since: string; summary: string; syntax: string },
@@ -95,32 +95,32 @@ export const pubsub = containerCommand({
   acl: 'slow',
   syntax: '',
   subcommands: [
-    introspectionCommand(
+    createPubsubSubcommand(
       'channels',
       -2,
       { since: '2.8.0', summary: 'Lists the channels that have subscribers.', syntax: '[pattern]' },
       (ctx, argv) => filterByPattern(ctx.server.pubsub.channelNames(), argv),
     ),
-    introspectionCommand(
+    createPubsubSubcommand(
       'numpat',
       2,
       { since: '2.8.0', summary: 'Counts the patterns that have subscribers.', syntax: '' },
       (ctx) => ctx.server.pubsub.patternCount,
     ),
-    introspectionCommand(
+    createPubsubSubcommand(
       'numsub',
       -2,
       { since: '2.8.0', summary: 'Counts the subscribers of channels.', syntax: '[channel ...]' },
       (ctx, argv) =>
         subscriberCountsReply(argv.slice(2), (channel) => ctx.server.pubsub.subscriberCount(channel)),
     ),
-    introspectionCommand(
+    createPubsubSubcommand(
       'shardchannels',
       -2,
       { since: '7.0.0', summary: 'Lists the shard channels that have subscribers.', syntax: '[pattern]' },
       (ctx, argv) => filterByPattern(ctx.server.pubsub.shardChannelNames(), argv),
     ),
-    introspectionCommand(
+    createPubsubSubcommand(
       'shardnumsub',
       -2,
       {

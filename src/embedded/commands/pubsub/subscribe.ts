@@ -3,7 +3,7 @@
  * one request may have several replies. In RESP3 they are push messages.
  */
 import { type ByteString, bytes } from '../../../base/bytes.ts';
-import { ErrorReply, Push, Sequence } from '../../../base/reply.ts';
+import { ErrorReply, Push, ReplySequence } from '../../../base/reply.ts';
 import type { Session } from '../../core/client/session.ts';
 import type { Argv, CommandSpec } from '../../core/command/command.ts';
 import { keyRange } from '../../core/command/key-spec.ts';
@@ -132,7 +132,7 @@ function createSubscribeHandler(name: string, kind: SubscriptionKind): Handler {
   );
   return (ctx: Context, argv: Argv) => {
     if (!ctx.session.mayBlock) throw noListener;
-    return new Sequence(
+    return new ReplySequence(
       argv.slice(1).map((channel) => {
         kind.subscribe(ctx, channel);
         return new Push([arg, channel, kind.count(ctx.session)]);
@@ -146,7 +146,7 @@ function createUnsubscribeHandler(name: string, kind: SubscriptionKind): Handler
   return (ctx: Context, argv: Argv) => {
     const channels = argv.length > 1 ? argv.slice(1) : [...kind.subscriptionsOf(ctx.session)];
     if (channels.length === 0) return new Push([arg, null, kind.count(ctx.session)]);
-    return new Sequence(
+    return new ReplySequence(
       channels.map((channel) => {
         kind.unsubscribe(ctx, channel);
         return new Push([arg, channel, kind.count(ctx.session)]);

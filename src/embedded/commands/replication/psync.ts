@@ -25,7 +25,7 @@ export const replconf = command(
     syntax: '',
     isInternal: true,
   },
-  (ctx, argv) => replicationOf(ctx).replicas.configure(ctx.session, argv.slice(1)),
+  (ctx, argv) => replicationOf(ctx).replicas.handleReplconf(ctx.session, argv.slice(1)),
 );
 
 export const psync = command(
@@ -43,7 +43,7 @@ export const psync = command(
     const isFailover = isKeyword(argv[3], 'FAILOVER');
     if (isFailover && !isReplica) throw FAILOVER_TO_MASTER;
     const from = { id: argv[1], offset: integerArg(argv[2]) - 1 };
-    return replicas.synchronize(ctx.session, { from, isFailover });
+    return replicas.handleSyncRequest(ctx.session, { from, isFailover });
   },
 );
 
@@ -57,5 +57,5 @@ export const sync = command(
     arity: 1,
     syntax: '',
   },
-  (ctx) => replicationOf(ctx).replicas.synchronize(ctx.session, {}),
+  (ctx) => replicationOf(ctx).replicas.handleSyncRequest(ctx.session, {}),
 );

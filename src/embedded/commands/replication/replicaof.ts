@@ -1,6 +1,6 @@
 /** REPLICAOF, SLAVEOF and FAILOVER: the commands that change a server's replication role. */
 import { bytes } from '../../../base/bytes.ts';
-import { SYNTAX } from '../../../base/error-reply.ts';
+import { SYNTAX_ERROR } from '../../../base/error-reply.ts';
 import { ErrorReply, OK, Status } from '../../../base/reply.ts';
 import { integerArg, isKeyword } from '../../core/command/argument.ts';
 import { type Argv, arg, type CommandSpec } from '../../core/command/command.ts';
@@ -30,10 +30,10 @@ export function replicationOf({ server }: Context): Replication {
 function handleReplicaOf(ctx: Context, argv: Argv<3>): Status {
   const replication = replicationOf(ctx);
   if (isKeyword(argv[1], 'NO') && isKeyword(argv[2], 'ONE')) {
-    const { applyError } = replication;
-    if (applyError !== undefined && !ctx.config['skip-unsupported-data'])
+    const { lastApplyError } = replication;
+    if (lastApplyError !== undefined && !ctx.config['skip-unsupported-data'])
       throw new ErrorReply(
-        `ERR This replica lacks some of its master's writes, because ${applyError}. To promote it anyway, run CONFIG SET skip-unsupported-data yes first`,
+        `ERR This replica lacks some of its master's writes, because ${lastApplyError}. To promote it anyway, run CONFIG SET skip-unsupported-data yes first`,
       );
     replication.promote();
     return OK;
@@ -94,7 +94,7 @@ function parseFailoverOptions(argv: Argv): FailoverOptions {
       target = { host: arg(argv, i + 1), port: integerArg(arg(argv, i + 2)) };
       i += 2;
     } else if (isKeyword(argv[i], 'FORCE') && !isForced) isForced = true;
-    else throw SYNTAX;
+    else throw SYNTAX_ERROR;
   }
   return { target, timeoutMs, isForced };
 }

@@ -4,7 +4,7 @@ import type { ErrorReply } from '../../../base/reply.ts';
 import type { ScriptArguments } from '../../../base/script-call.ts';
 import { integerArg } from '../../core/command/argument.ts';
 import type { Argv, CommandSpec } from '../../core/command/command.ts';
-import { keyNum } from '../../core/command/key-spec.ts';
+import { keysByNumkeys } from '../../core/command/key-spec.ts';
 import type { ScriptRunner } from '../../core/port/script-runner.ts';
 import type { Context } from '../../core/run/context.ts';
 
@@ -14,7 +14,7 @@ export const callSpec = {
   arity: -3,
   flags: 'noscript stale skip_monitor may_replicate no_mandatory_keys movablekeys',
   acl: 'slow scripting',
-  keys: [keyNum(2, 'RW access update')],
+  keys: [keysByNumkeys(2, 'RW access update')],
   syntax: 'script numkeys [key ...] [arg ...]',
 } as const satisfies Partial<CommandSpec>;
 
@@ -22,25 +22,25 @@ export const readonlyCallSpec = {
   ...callSpec,
   since: '7.0.0',
   flags: 'readonly noscript stale skip_monitor no_mandatory_keys movablekeys',
-  keys: [keyNum(2, 'RO access')],
+  keys: [keysByNumkeys(2, 'RO access')],
 } as const satisfies Partial<CommandSpec>;
 
 /** The same key specification as in `callSpec`, with the `notes` field that COMMAND INFO shows. */
 export const keySpecsWithNotes = [
   {
-    ...keyNum(2, 'RW access update'),
+    ...keysByNumkeys(2, 'RW access update'),
     notes: 'We cannot tell how the keys will be used so we assume the worst, RW and UPDATE',
   },
 ];
 export const readonlyKeySpecsWithNotes = [
   {
-    ...keyNum(2, 'RO access'),
+    ...keysByNumkeys(2, 'RO access'),
     notes: 'We cannot tell how the keys will be used so we assume the worst, RO and ACCESS',
   },
 ];
 
-export const READ_WRITE = { readonly: false };
-export const READ_ONLY = { readonly: true };
+export const READ_WRITE_MODE = { readonly: false };
+export const READ_ONLY_MODE = { readonly: true };
 
 const FIRST_KEY_INDEX = 3;
 

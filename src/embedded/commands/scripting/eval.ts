@@ -10,8 +10,8 @@ import {
   callSpec,
   keySpecsWithNotes,
   parseScriptArguments,
-  READ_ONLY,
-  READ_WRITE,
+  READ_ONLY_MODE,
+  READ_WRITE_MODE,
   readonlyCallSpec,
   readonlyKeySpecsWithNotes,
   runnerOf,
@@ -39,7 +39,7 @@ export const evaluate = command(
     summary: 'Runs a Lua script atomically.',
     keys: keySpecsWithNotes,
   },
-  (ctx, argv) => evaluateSource(ctx, argv, READ_WRITE),
+  (ctx, argv) => evaluateSource(ctx, argv, READ_WRITE_MODE),
 );
 
 export const evaluateReadonly = command(
@@ -49,7 +49,7 @@ export const evaluateReadonly = command(
     summary: 'Runs a read-only Lua script.',
     keys: readonlyKeySpecsWithNotes,
   },
-  (ctx, argv) => evaluateSource(ctx, argv, READ_ONLY),
+  (ctx, argv) => evaluateSource(ctx, argv, READ_ONLY_MODE),
 );
 
 export const evaluateSha = command(
@@ -63,7 +63,7 @@ export const evaluateSha = command(
   (ctx, argv) => {
     if (argv[1].length !== SHA_LENGTH) throw noScript(ctx.compat);
     if (ctx.session.scriptDebugMode !== undefined) throw EVALSHA_NOT_DEBUGGABLE;
-    return runnerOf(ctx).evalSha(argv[1], parseScriptArguments(argv), READ_WRITE);
+    return runnerOf(ctx).evalSha(argv[1], parseScriptArguments(argv), READ_WRITE_MODE);
   },
 );
 
@@ -77,6 +77,6 @@ export const evaluateShaReadonly = command(
   (ctx, argv) => {
     if (argv[1].length !== SHA_LENGTH) throw noScript(ctx.compat);
     if (ctx.session.scriptDebugMode !== undefined) throw EVALSHA_NOT_DEBUGGABLE;
-    return runnerOf(ctx).evalSha(argv[1], parseScriptArguments(argv), READ_ONLY);
+    return runnerOf(ctx).evalSha(argv[1], parseScriptArguments(argv), READ_ONLY_MODE);
   },
 );

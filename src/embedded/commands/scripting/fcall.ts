@@ -9,15 +9,15 @@ import {
   callSpec,
   keySpecsWithNotes,
   parseScriptArguments,
-  READ_ONLY,
-  READ_WRITE,
+  READ_ONLY_MODE,
+  READ_WRITE_MODE,
   readonlyCallSpec,
   readonlyKeySpecsWithNotes,
   runnerOf,
 } from './call.ts';
 
 const FUNCTION_NOT_FOUND = new ErrorReply('ERR Function not found');
-const BAD_COUNT = new ErrorReply('ERR Bad number of keys provided');
+const INVALID_NUMKEYS = new ErrorReply('ERR Bad number of keys provided');
 
 const baseSpec = {
   since: '7.0.0',
@@ -33,7 +33,7 @@ export const fcall = command(
     summary: 'Calls a function from a loaded library.',
     keys: keySpecsWithNotes,
   },
-  (ctx, argv) => callFunction(ctx, argv, READ_WRITE),
+  (ctx, argv) => callFunction(ctx, argv, READ_WRITE_MODE),
 );
 
 export const fcallReadonly = command(
@@ -44,11 +44,11 @@ export const fcallReadonly = command(
     summary: 'Calls a read-only function.',
     keys: readonlyKeySpecsWithNotes,
   },
-  (ctx, argv) => callFunction(ctx, argv, READ_ONLY),
+  (ctx, argv) => callFunction(ctx, argv, READ_ONLY_MODE),
 );
 
 function callFunction(ctx: Context, argv: Argv<-3>, mode: ScriptMode): Outcome {
   const { functions } = runnerOf(ctx);
   if (!functions.has(argv[1])) throw FUNCTION_NOT_FOUND;
-  return functions.call(argv[1], parseScriptArguments(argv, BAD_COUNT), mode);
+  return functions.call(argv[1], parseScriptArguments(argv, INVALID_NUMKEYS), mode);
 }

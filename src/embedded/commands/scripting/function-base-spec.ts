@@ -1,5 +1,5 @@
 /** Command metadata and helpers shared by the FUNCTION subcommands. */
-import { oneLine } from '../../../base/error-reply.ts';
+import { replaceLineBreaks } from '../../../base/error-reply.ts';
 import { ErrorReply } from '../../../base/reply.ts';
 import type { CommandSpec } from '../../core/command/command.ts';
 import type { FunctionRunner } from '../../core/port/function-runner.ts';
@@ -27,5 +27,5 @@ export function functionRunnerOf(ctx: Context): FunctionRunner {
 
 /** Builds an error reply from a message that may quote user input, so line breaks are removed. */
 export function errorReply(text: string): ErrorReply {
-  return new ErrorReply(oneLine(`ERR ${text}`));
+  return new ErrorReply(replaceLineBreaks(`ERR ${text}`));
 }

@@ -11,7 +11,7 @@ import type { Context } from '../../core/run/context.ts';
 import { command } from '../../core/run/handler.ts';
 import { baseSpec, errorReply, functionRunnerOf } from './function-base-spec.ts';
 
-const NO_PATTERN = new ErrorReply('ERR library name argument was not given');
+const MISSING_LIBRARY_NAME = new ErrorReply('ERR library name argument was not given');
 
 /** Lua is the only language for functions. FUNCTION STATS calls a language an "engine". */
 const LUA_ENGINE_NAME = bytes('LUA');
@@ -46,7 +46,7 @@ function readListOptions(args: readonly ByteString[]): ListOptions {
     const word = arg(args, i);
     if (!options.withCode && isKeyword(word, 'WITHCODE')) options.withCode = true;
     else if (options.pattern === undefined && isKeyword(word, 'LIBRARYNAME')) {
-      if (i === args.length - 1) throw NO_PATTERN;
+      if (i === args.length - 1) throw MISSING_LIBRARY_NAME;
       options.pattern = arg(args, ++i);
     } else throw errorReply(`Unknown argument ${untilNul(word)}`);
   }

@@ -3,13 +3,13 @@
 import { process } from '../../../base/platform/node.ts';
 import { infoWithoutReplication } from '../../core/port/replication-info.ts';
 import type { Context } from '../../core/run/context.ts';
-import type { Fields } from './newer-info.ts';
+import type { InfoFields } from './newer-info.ts';
 
-export function persistenceFields({ server }: Context): Fields {
+export function persistenceFields({ server }: Context): InfoFields {
   return server.persistence.get()?.getInfo() ?? {};
 }
 
-export function replicationFields({ server }: Context): Fields {
+export function replicationFields({ server }: Context): InfoFields {
   return server.replication.ifCreated?.getInfo() ?? infoWithoutReplication(server);
 }
 
@@ -18,7 +18,7 @@ interface ProcessWithThreadCpu {
   readonly threadCpuUsage?: typeof process.cpuUsage;
 }
 
-export function cpuFields(): Fields {
+export function cpuFields(): InfoFields {
   const { user, system } = process.cpuUsage();
   const thread = (process as ProcessWithThreadCpu).threadCpuUsage?.() ?? { user, system };
   return {
@@ -31,10 +31,10 @@ export function cpuFields(): Fields {
   };
 }
 
-export function commandStatsFields({ server }: Context): Fields {
+export function commandStatsFields({ server }: Context): InfoFields {
   const fields: Record<string, string> = {};
   for (const command of server.commands.categories.all) {
-    const calls = server.stats.callsById[command.id] ?? 0;
+    const calls = server.stats.callCountsByCommandId[command.id] ?? 0;
     const rejected = server.stats.rejectedCallsById[command.id] ?? 0;
     if (calls === 0 && rejected === 0) continue;
     const micros = Math.round(server.stats.totalMicrosOf(command));
@@ -45,7 +45,7 @@ export function commandStatsFields({ server }: Context): Fields {
   return fields;
 }
 
-export function errorStatsFields({ server }: Context): Fields {
+export function errorStatsFields({ server }: Context): InfoFields {
   const fields: Record<string, string> = {};
   for (const [code, count] of server.stats.errorsByCode.entries())
     fields[`errorstat_${code.replace(/[#:\r\n]/g, '_')}`] = `count=${count}`;
@@ -53,7 +53,7 @@ export function errorStatsFields({ server }: Context): Fields {
 }
 
 /** Each command's latency in µs, at the percentiles set by `latency-tracking-info-percentiles`. */
-export function latencyStatsFields({ server }: Context): Fields {
+export function latencyStatsFields({ server }: Context): InfoFields {
   const percentiles = server.config['latency-tracking-info-percentiles']
     .split(' ')
     .filter((each) => each !== '');

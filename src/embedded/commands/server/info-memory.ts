@@ -3,22 +3,22 @@
  * whole process shares.
  */
 
-import { type MemoryUsage, memoryUsage, processMemory } from '../../core/memory/used-memory.ts';
+import { type MemoryUsage, measureMemoryUsage, readProcessMemory } from '../../core/memory/used-memory.ts';
 import type { Context } from '../../core/run/context.ts';
 import type { Server } from '../../core/run/server.ts';
-import type { Fields } from './newer-info.ts';
+import type { InfoFields } from './newer-info.ts';
 
 /** Memory used by the Lua VMs. Always 0, because it is part of the JS heap and cannot be measured separately. */
 const LUA_VM_BYTES = 0;
 
-export function memoryFields({ server }: Context): readonly Fields[] {
-  const usage = memoryUsage(server);
-  const { rss, heapUsed, heapTotal, external, machineBytes } = processMemory(server);
-  const active = heapTotal + external;
+export function memoryFields({ server }: Context): readonly InfoFields[] {
+  const usage = measureMemoryUsage(server);
+  const { rss, heapUsed, heapTotal, external, machineBytes } = readProcessMemory(server);
+  const allocatorActive = heapTotal + external;
   const heap: ProcessMemoryBytes = {
-    allocated: heapUsed + external,
-    active,
-    resident: Math.min(rss, active),
+    allocatorAllocated: heapUsed + external,
+    allocatorActive,
+    allocatorResident: Math.min(rss, allocatorActive),
     rss,
     systemTotal: machineBytes,
   };
@@ -48,9 +48,9 @@ export function memoryFields({ server }: Context): readonly Fields[] {
 }
 
 interface ProcessMemoryBytes {
-  readonly allocated: number;
-  readonly active: number;
-  readonly resident: number;
+  readonly allocatorAllocated: number;
+  readonly allocatorActive: number;
+  readonly allocatorResident: number;
   /** The resident set size of the process. */
   readonly rss: number;
   /** Total system memory. */
@@ -60,7 +60,7 @@ interface ProcessMemoryBytes {
 function usedMemoryFields(
   { totalBytes, peakBytes, startupBytes, datasetBytes }: MemoryUsage,
   heap: ProcessMemoryBytes,
-): Fields {
+): InfoFields {
   return {
     used_memory: totalBytes,
     used_memory_human: bytesToHuman(totalBytes),
@@ -73,15 +73,15 @@ function usedMemoryFields(
     used_memory_startup: startupBytes,
     used_memory_dataset: datasetBytes,
     used_memory_dataset_perc: percent(datasetBytes, totalBytes - startupBytes),
-    allocator_allocated: heap.allocated,
-    allocator_active: heap.active,
-    allocator_resident: heap.resident,
+    allocator_allocated: heap.allocatorAllocated,
+    allocator_active: heap.allocatorActive,
+    allocator_resident: heap.allocatorResident,
     total_system_memory: heap.systemTotal,
     total_system_memory_human: bytesToHuman(heap.systemTotal),
   };
 }
 
-function scriptMemoryFields({ scripts: { ifCreated: runner } }: Server): Fields {
+function scriptMemoryFields({ scripts: { ifCreated: runner } }: Server): InfoFields {
   const { count, sourceBytes } = runner?.usage() ?? { count: 0, sourceBytes: 0 };
   const functions = runner?.functions.usage() ?? { count: 0, libraries: 0, bytes: 0 };
   const sources = sourceBytes + functions.bytes;
@@ -104,15 +104,15 @@ function scriptMemoryFields({ scripts: { ifCreated: runner } }: Server): Fields 
 
 function fragmentationFields(
   { totalBytes }: MemoryUsage,
-  { allocated, active, resident, rss }: ProcessMemoryBytes,
-): Fields {
+  { allocatorAllocated, allocatorActive, allocatorResident, rss }: ProcessMemoryBytes,
+): InfoFields {
   return {
-    allocator_frag_ratio: (active / allocated).toFixed(2),
-    allocator_frag_bytes: active - allocated,
-    allocator_rss_ratio: (resident / active).toFixed(2),
-    allocator_rss_bytes: resident - active,
-    rss_overhead_ratio: (rss / resident).toFixed(2),
-    rss_overhead_bytes: rss - resident,
+    allocator_frag_ratio: (allocatorActive / allocatorAllocated).toFixed(2),
+    allocator_frag_bytes: allocatorActive - allocatorAllocated,
+    allocator_rss_ratio: (allocatorResident / allocatorActive).toFixed(2),
+    allocator_rss_bytes: allocatorResident - allocatorActive,
+    rss_overhead_ratio: (rss / allocatorResident).toFixed(2),
+    rss_overhead_bytes: rss - allocatorResident,
     mem_fragmentation_ratio: (rss / totalBytes).toFixed(2),
     mem_fragmentation_bytes: rss - totalBytes,
   };

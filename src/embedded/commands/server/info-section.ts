@@ -5,12 +5,12 @@ import type { Context } from '../../core/run/context.ts';
 import type { Server } from '../../core/run/server.ts';
 import type { Database } from '../../keyspace/database.ts';
 import type { HashValue } from '../../keyspace/value/hash.ts';
-import type { Fields } from './newer-info.ts';
+import type { InfoFields } from './newer-info.ts';
 
 /** Number of keys with a TTL that are sampled for avg_ttl. */
-const TTL_SAMPLES = 1000;
+const AVG_TTL_SAMPLE_COUNT = 1000;
 
-export function serverFields({ server }: Context): readonly Fields[] {
+export function serverFields({ server }: Context): readonly InfoFields[] {
   const isValkey = server.compat.product === 'valkey';
   const mode = server.cluster === undefined ? 'standalone' : 'cluster';
   const uptime = Math.floor((server.keyspace.nowMs() - server.identity.startedAtMs) / 1000);
@@ -48,7 +48,7 @@ export function serverFields({ server }: Context): readonly Fields[] {
   ];
 }
 
-function versionFields({ compat }: Server): Fields {
+function versionFields({ compat }: Server): InfoFields {
   const { product, version, redisVersion } = compat;
   if (product === 'redis') return { redis_version: version };
   return {
@@ -59,7 +59,7 @@ function versionFields({ compat }: Server): Fields {
   };
 }
 
-export function clientFields({ server }: Context): Fields {
+export function clientFields({ server }: Context): InfoFields {
   let inputBytes = 0;
   let outputBytes = 0;
   let blocked = server.waiting.size;
@@ -81,13 +81,13 @@ export function clientFields({ server }: Context): Fields {
   };
 }
 
-export function keyspaceFields({ server }: Context): Fields {
+export function keyspaceFields({ server }: Context): InfoFields {
   const fields: Record<string, string> = {};
   for (const db of server.keyspace.databases) {
     if (db.size === 0) continue;
     const averageTtlMs = Math.max(
       0,
-      Math.floor(db.expiries.averageExpiryAtMs(TTL_SAMPLES) - server.keyspace.nowMs()),
+      Math.floor(db.expiries.averageExpiryAtMs(AVG_TTL_SAMPLE_COUNT) - server.keyspace.nowMs()),
     );
     const hashes = server.compat.countsExpiringHashes ? `,subexpiry=${countExpiringHashes(server, db)}` : '';
     fields[`db${db.index}`] = `keys=${db.size},expires=${db.volatileSize},avg_ttl=${averageTtlMs}${hashes}`;

@@ -1,9 +1,9 @@
 /** The Stats section of INFO: counters since startup or the last CONFIG RESETSTAT. */
 import type { Context } from '../../core/run/context.ts';
 import type { Server } from '../../core/run/server.ts';
-import type { Fields } from './newer-info.ts';
+import type { InfoFields } from './newer-info.ts';
 
-export function statsFields({ server }: Context): readonly Fields[] {
+export function statsFields({ server }: Context): readonly InfoFields[] {
   return [
     trafficFields(server),
     ...keyStatsFields(server),
@@ -13,7 +13,7 @@ export function statsFields({ server }: Context): readonly Fields[] {
   ];
 }
 
-function trafficFields({ stats: counters }: Server): Fields {
+function trafficFields({ stats: counters }: Server): InfoFields {
   return {
     total_connections_received: counters.connectionsReceived,
     total_commands_processed: counters.commandsProcessed,
@@ -37,7 +37,7 @@ function formatKilobytes(bytes: number): string {
   return (bytes / 1024).toFixed(2);
 }
 
-function keyStatsFields(server: Server): readonly Fields[] {
+function keyStatsFields(server: Server): readonly InfoFields[] {
   const { stats: counters } = server;
   return [
     {
@@ -59,12 +59,12 @@ function keyStatsFields(server: Server): readonly Fields[] {
 }
 
 /** Only the server versions that evict cached scripts report this field. */
-function evictedScriptFields({ compat, scripts: { ifCreated: usedScripts } }: Server): Fields {
+function evictedScriptFields({ compat, scripts: { ifCreated: usedScripts } }: Server): InfoFields {
   if (compat.keptEvalScripts === Number.POSITIVE_INFINITY) return {};
   return { evicted_scripts: usedScripts?.usage().evictedCount ?? 0 };
 }
 
-function pubsubFields({ pubsub }: Server): Fields {
+function pubsubFields({ pubsub }: Server): InfoFields {
   return {
     pubsub_channels: pubsub.channelNames().length,
     pubsub_patterns: pubsub.patternCount,
@@ -76,7 +76,7 @@ function pubsubFields({ pubsub }: Server): Fields {
  * Stats fields that are always 0, because the engine never forks and has no active defragmentation.
  * `slave_expires_tracked_keys` has a real value, and is only here to keep Redis's field order.
  */
-function alwaysZeroFields({ expiry }: Server): Fields {
+function alwaysZeroFields({ expiry }: Server): InfoFields {
   return {
     latest_fork_usec: 0,
     total_forks: 0,
@@ -91,7 +91,7 @@ function alwaysZeroFields({ expiry }: Server): Fields {
   };
 }
 
-function clientStatsFields({ stats: counters, tracking }: Server): Fields {
+function clientStatsFields({ stats: counters, tracking }: Server): InfoFields {
   const { keys: tracked, items, prefixes } = tracking.counts;
   return {
     tracking_total_keys: tracked,
@@ -100,8 +100,8 @@ function clientStatsFields({ stats: counters, tracking }: Server): Fields {
     unexpected_error_replies: counters.unexpectedErrors,
     total_error_replies: counters.errorReplies,
     dump_payload_sanitizations: 0,
-    total_reads_processed: counters.reads,
-    total_writes_processed: counters.writes,
+    total_reads_processed: counters.socketReadCount,
+    total_writes_processed: counters.socketWriteCount,
     io_threaded_reads_processed: 0,
     io_threaded_writes_processed: 0,
     reply_buffer_shrinks: 0,

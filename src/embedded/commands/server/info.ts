@@ -18,9 +18,9 @@ import {
 import { memoryFields } from './info-memory.ts';
 import { clientFields, keyspaceFields, serverFields } from './info-section.ts';
 import { statsFields } from './info-stats.ts';
-import { type Section, sectionsForVersion } from './newer-info.ts';
+import { type InfoSection, sectionsForVersion } from './newer-info.ts';
 
-const SECTIONS: Readonly<Record<string, Section>> = {
+const SECTIONS: Readonly<Record<string, InfoSection>> = {
   server: { title: 'Server', isDefault: true, fields: serverFields },
   clients: { title: 'Clients', isDefault: true, fields: (ctx) => [clientFields(ctx)] },
   memory: { title: 'Memory', isDefault: true, fields: memoryFields },
@@ -57,7 +57,7 @@ export const info = command(
   (ctx, argv) => new Verbatim(renderSections(ctx, requestedSections(ctx.server, argv.slice(1)))),
 );
 
-function requestedSections(server: Server, args: readonly ByteString[]): readonly Section[] {
+function requestedSections(server: Server, args: readonly ByteString[]): readonly InfoSection[] {
   const wanted = new Set(args.map((arg) => arg.toLowerCase()));
   const everything = wanted.has('all') || wanted.has('everything');
   const defaults = wanted.size === 0 || wanted.has('default');
@@ -71,7 +71,7 @@ function requestedSections(server: Server, args: readonly ByteString[]): readonl
     );
 }
 
-function renderSections(ctx: Context, sections: readonly Section[]): ByteString {
+function renderSections(ctx: Context, sections: readonly InfoSection[]): ByteString {
   let text = '';
   for (const { title, fields } of sections) {
     text += `${text === '' ? '' : '\r\n'}# ${title}\r\n`;

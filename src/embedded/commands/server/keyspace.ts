@@ -1,6 +1,6 @@
 /** TIME, DBSIZE, FLUSHALL, FLUSHDB, SWAPDB. */
 import { bytes } from '../../../base/bytes.ts';
-import { DB_OUT_OF_RANGE, SYNTAX } from '../../../base/error-reply.ts';
+import { DB_OUT_OF_RANGE, SYNTAX_ERROR } from '../../../base/error-reply.ts';
 import { ErrorReply, OK, type Reply } from '../../../base/reply.ts';
 import { integerArg, isKeyword } from '../../core/command/argument.ts';
 import type { Argv, CommandSpec } from '../../core/command/command.ts';
@@ -87,7 +87,7 @@ export const flushdb = command(
 /** SYNC and ASYNC behave the same here: dropping the tables is O(1), and the garbage collector does the rest. */
 function flush(ctx: Context, argv: Argv, databases: readonly Database[]): Reply {
   if (argv.length > 2 || (argv.length === 2 && !isKeyword(argv[1], 'SYNC') && !isKeyword(argv[1], 'ASYNC')))
-    throw SYNTAX;
+    throw SYNTAX_ERROR;
   for (const db of databases) {
     ctx.server.watches.touchAll(db, undefined);
     ctx.dirty += db.size;

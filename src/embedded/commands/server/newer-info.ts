@@ -1,39 +1,39 @@
 /** The INFO sections and fields that were added after Redis 7.0. */
-import { isReleaseInRange, NEVER, releaseOf, type SinceVersions } from '../../compat/release.ts';
+import { isReleaseInRange, NEVER_INTRODUCED, releaseOf, type SinceVersions } from '../../compat/release.ts';
 import type { Context } from '../../core/run/context.ts';
 import type { Server } from '../../core/run/server.ts';
 import { keySizeFields } from './key-sizes.ts';
 
-type Value = string | number;
+type InfoValue = string | number;
 
 /** INFO values by field name. */
-export type Fields = Readonly<Record<string, Value>>;
+export type InfoFields = Readonly<Record<string, InfoValue>>;
 
 /** A section of INFO. */
-export interface Section {
+export interface InfoSection {
   readonly title: string;
   readonly isDefault: boolean;
   /** Returns the section's fields as a list of groups. Merging the groups into one object would be ten times slower. */
-  readonly fields: (ctx: Context) => readonly Fields[];
+  readonly fields: (ctx: Context) => readonly InfoFields[];
   /** Replaces `fields` if the client asks for the section by name. For fields that are expensive to compute. */
-  readonly fieldsIfRequestedByName?: Section['fields'];
+  readonly fieldsIfRequestedByName?: InfoSection['fields'];
 }
 
 const REDIS_7_2: SinceVersions = ['7.2', '7.2'];
 const REDIS_7_4: SinceVersions = ['7.4', '8.0'];
-const REDIS_7_4_ONLY: SinceVersions = ['7.4', NEVER];
-const REDIS_8: SinceVersions = ['8.0', NEVER];
-const REDIS_8_8: SinceVersions = ['8.8', NEVER];
-const VALKEY_8: SinceVersions = [NEVER, '8.0'];
-const VALKEY_9: SinceVersions = [NEVER, '9.0'];
+const REDIS_7_4_ONLY: SinceVersions = ['7.4', NEVER_INTRODUCED];
+const REDIS_8: SinceVersions = ['8.0', NEVER_INTRODUCED];
+const REDIS_8_8: SinceVersions = ['8.8', NEVER_INTRODUCED];
+const VALKEY_8: SinceVersions = [NEVER_INTRODUCED, '8.0'];
+const VALKEY_9: SinceVersions = [NEVER_INTRODUCED, '9.0'];
 
 /**
  * Fields to insert into an INFO section, ahead of the existing field named by `before`, or at the end of the section if
  * `before` is empty. `names` is space-separated.
  */
-type AddedFields = readonly [section: string, before: string, since: SinceVersions, names: string];
+type NewerInfoFields = readonly [section: string, before: string, since: SinceVersions, names: string];
 
-const ADDED_FIELDS: readonly AddedFields[] = [
+const NEWER_INFO_FIELDS: readonly NewerInfoFields[] = [
   ['server', '', REDIS_7_2, 'listener0'],
   ['clients', 'clients_in_timeout_table', REDIS_7_4, 'pubsub_clients watching_clients'],
   ['clients', '', REDIS_8_8, 'active_clients'],
@@ -111,26 +111,29 @@ const ADDED_FIELDS: readonly AddedFields[] = [
 ];
 
 /** Computes the value of each added field. Fields that are not listed describe features the engine lacks, and are 0. */
-const VALUE_GETTERS_BY_FIELD: Readonly<Record<string, (server: Server) => Value>> = {
+const VALUE_GETTERS_BY_FIELD: Readonly<Record<string, (server: Server) => InfoValue>> = {
   listener0: ({ config }) => `name=tcp,bind=${config.bind},port=${config.port}`,
   pubsub_clients: ({ clients: { sessions } }) =>
     countMatching(sessions.values(), ({ isSubscribed }) => isSubscribed),
   watching_clients: ({ clients: { sessions } }) =>
     countMatching(sessions.values(), ({ watchedKeysByDb }) => watchedKeysByDb.size > 0),
   total_watched_keys: ({ watches }) => watches.keyCount,
-  total_blocking_keys: ({ waiting }) => waiting.keyCount(),
-  total_blocking_keys_on_nokey: ({ waiting }) => waiting.keyCount('xreadgroup'),
+  total_blocking_keys: ({ waiting }) => waiting.blockingKeyCount(),
+  total_blocking_keys_on_nokey: ({ waiting }) => waiting.blockingKeyCount('xreadgroup'),
   paused_reason: ({ clients: { pause } }) => (pause === undefined ? 'none' : 'client_pause'),
   paused_actions: ({ clients: { pause } }) => pause?.mode ?? 'none',
   paused_timeout_milliseconds: ({ world, clients: { pause } }) =>
-    pause === undefined ? 0 : Math.max(0, Math.round(pause.untilMs - world.nowMs())),
+    pause === undefined ? 0 : Math.max(0, Math.round(pause.expiresAtMs - world.nowMs())),
   expired_subkeys: ({ fieldExpiry }) => fieldExpiry.expiredFields,
   expired_subkeys_active: ({ fieldExpiry }) => fieldExpiry.activelyExpiredFields,
   expired_keys_active: ({ stats }) => stats.activelyExpiredKeys,
   active_clients: ({ keyspace, clients: { sessions } }) =>
-    countMatching(sessions.values(), ({ activeAtMs }) => activeAtMs >= keyspace.lruClockSeconds * 1000),
+    countMatching(
+      sessions.values(),
+      ({ lastActiveAtMs }) => lastActiveAtMs >= keyspace.lruClockSeconds * 1000,
+    ),
   used_memory_peak_time: ({ memory }) => Math.floor(memory.peakAtMs / 1000),
-  total_client_processing_events: ({ stats }) => stats.reads,
+  total_client_processing_events: ({ stats }) => stats.socketReadCount,
   avg_pipeline_length: () => '0.00',
   slowlog_commands_count: ({ observer }) => observer.logs.slow.totals.count,
   slowlog_commands_time_ms_max: ({ observer }) => (observer.logs.slow.totals.max / 1000).toFixed(2),
@@ -157,12 +160,14 @@ function countMatching<Item>(items: Iterable<Item>, isCounted: (item: Item) => b
 /** Returns the INFO sections of the emulated server version, in that version's order. */
 export function sectionsForVersion(
   { compat }: Server,
-  common: Readonly<Record<string, Section>>,
-): Readonly<Record<string, Section>> {
+  common: Readonly<Record<string, InfoSection>>,
+): Readonly<Record<string, InfoSection>> {
   const release = releaseOf(compat);
-  const sections: Record<string, Section> = {};
+  const sections: Record<string, InfoSection> = {};
   for (const [name, section] of Object.entries(common)) {
-    const added = ADDED_FIELDS.filter(([of, , since]) => of === name && isReleaseInRange(release, since));
+    const added = NEWER_INFO_FIELDS.filter(
+      ([of, , since]) => of === name && isReleaseInRange(release, since),
+    );
     sections[name] = { ...section, fields: (ctx) => withNewerFields(ctx, section.fields(ctx), added) };
     for (const [follower, after, since, more] of NEWER_SECTIONS)
       if (after in sections && !(follower in sections) && isReleaseInRange(release, since))
@@ -173,10 +178,10 @@ export function sectionsForVersion(
 
 function withNewerFields(
   { server }: Context,
-  fields: readonly Fields[],
-  added: readonly AddedFields[],
-): readonly Fields[] {
-  const all: Record<string, Value> = {};
+  fields: readonly InfoFields[],
+  added: readonly NewerInfoFields[],
+): readonly InfoFields[] {
+  const all: Record<string, InfoValue> = {};
   const add = (place: string): void => {
     for (const [, before, , names] of added)
       if (before === place)
@@ -196,7 +201,7 @@ const NEWER_SECTIONS: readonly (readonly [
   name: string,
   after: string,
   since: SinceVersions,
-  section: Section,
+  section: InfoSection,
 ])[] = [
   [
     'tls',
@@ -224,7 +229,11 @@ const NEWER_SECTIONS: readonly (readonly [
           stats,
           clients: { sessions },
         },
-      }) => [{ io_thread_0: `clients=${sessions.size},reads=${stats.reads},writes=${stats.writes}` }],
+      }) => [
+        {
+          io_thread_0: `clients=${sessions.size},reads=${stats.socketReadCount},writes=${stats.socketWriteCount}`,
+        },
+      ],
     },
   ],
   ['hotkeys', 'cpu', REDIS_8_8, { title: 'Hotkeys', isDefault: true, fields: () => [] }],

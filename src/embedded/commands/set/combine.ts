@@ -4,13 +4,13 @@
  */
 
 import { type ByteString, EMPTY } from '../../../base/bytes.ts';
-import { NUMKEYS_TOO_LARGE, SYNTAX } from '../../../base/error-reply.ts';
+import { NUMKEYS_TOO_LARGE, SYNTAX_ERROR } from '../../../base/error-reply.ts';
 import { allocationMeter, ESTIMATED_BYTES } from '../../../base/memory/allocation-meter.ts';
 import { parseInt64 } from '../../../base/number/number.ts';
 import { ErrorReply, SetReply } from '../../../base/reply.ts';
 import { boundedArg, isKeyword } from '../../core/command/argument.ts';
 import { type Argv, arg } from '../../core/command/command.ts';
-import { keyAt, keyNum, keyRange } from '../../core/command/key-spec.ts';
+import { keyAt, keyRange, keysByNumkeys } from '../../core/command/key-spec.ts';
 import type { Context } from '../../core/run/context.ts';
 import { command } from '../../core/run/handler.ts';
 import { lookUpSetForRead, type SetLimits, SetValue } from '../../keyspace/value/set.ts';
@@ -23,9 +23,9 @@ type InputSets = readonly (SetValue | undefined)[];
 type SetOperation = (inputs: InputSets, limits: SetLimits) => SetValue | undefined;
 
 /** Computes the members of the result, for use in a reply. */
-type ListMembers = (inputs: InputSets, limits: SetLimits) => readonly ByteString[];
+type MemberLister = (inputs: InputSets, limits: SetLimits) => readonly ByteString[];
 
-function createReadCommand(name: string, verb: string, complexity: string, listing: ListMembers) {
+function createReadCommand(name: string, verb: string, complexity: string, listing: MemberLister) {
   return command(
     {
       name,
@@ -94,12 +94,12 @@ const INTERSECTION_COMPLEXITY =
 const TOTAL_SIZE_COMPLEXITY = 'O(N) where N is the total number of members in all the sets.';
 
 export const sinter = createReadCommand('sinter', 'the intersection', INTERSECTION_COMPLEXITY, commonMembers);
-export const sunion = createReadCommand('sunion', 'the union', TOTAL_SIZE_COMPLEXITY, toListMembers(union));
+export const sunion = createReadCommand('sunion', 'the union', TOTAL_SIZE_COMPLEXITY, toMemberLister(union));
 export const sdiff = createReadCommand(
   'sdiff',
   'the difference',
   TOTAL_SIZE_COMPLEXITY,
-  toListMembers(difference),
+  toMemberLister(difference),
 );
 
 export const sinterstore = createStoreCommand(
@@ -140,7 +140,7 @@ export const sintercard = command(
     arity: -3,
     flags: 'readonly movablekeys',
     acl: 'read set slow',
-    keys: [keyNum(1, 'RO ACCESS')],
+    keys: [keysByNumkeys(1, 'RO ACCESS')],
     syntax: 'numkeys key ... [LIMIT limit]',
     reply: 'integer',
   },
@@ -158,7 +158,7 @@ export const sintercard = command(
 function limitArg(argv: Argv, from: number): number {
   let limit = 0;
   for (let i = from; i < argv.length; i += 2) {
-    if (!isKeyword(argv[i], 'LIMIT') || i + 1 === argv.length) throw SYNTAX;
+    if (!isKeyword(argv[i], 'LIMIT') || i + 1 === argv.length) throw SYNTAX_ERROR;
     limit = boundedArg(arg(argv, i + 1), 0, Infinity, LIMIT_NEGATIVE);
   }
   return limit;
@@ -200,7 +200,7 @@ function commonMembers(inputs: InputSets): ByteString[] {
 function intersection(inputs: InputSets, limits: SetLimits): SetValue | undefined {
   const members = commonMembers(inputs);
   const result = limits['set-max-listpack-entries'] === 0 ? new SetValue() : createSetFor(members, limits);
-  for (const member of members) addTo(result, member, limits);
+  for (const member of members) addToResult(result, member, limits);
   return undefinedIfEmpty(result);
 }
 
@@ -216,7 +216,7 @@ function createSetFor(members: readonly ByteString[], limits: SetLimits): SetVal
 function union(inputs: InputSets, limits: SetLimits): SetValue | undefined {
   const result = new SetValue();
   for (const input of inputs)
-    if (input !== undefined) for (const member of input.members()) addTo(result, member, limits);
+    if (input !== undefined) for (const member of input.members()) addToResult(result, member, limits);
   return undefinedIfEmpty(result);
 }
 
@@ -233,19 +233,19 @@ function difference(inputs: InputSets, limits: SetLimits): SetValue | undefined 
   const result = new SetValue();
   if (asking <= copying) {
     for (const member of first.members())
-      if (!others.some((other) => other.has(member))) addTo(result, member, limits);
+      if (!others.some((other) => other.has(member))) addToResult(result, member, limits);
   } else {
-    for (const member of first.members()) addTo(result, member, limits);
+    for (const member of first.members()) addToResult(result, member, limits);
     for (const other of others) for (const member of other.members()) result.delete(member);
   }
   return undefinedIfEmpty(result);
 }
 
-function toListMembers(operation: SetOperation): ListMembers {
+function toMemberLister(operation: SetOperation): MemberLister {
   return (inputs, limits) => operation(inputs, limits)?.members() ?? [];
 }
 
-function addTo(result: SetValue, member: ByteString, limits: SetLimits): void {
+function addToResult(result: SetValue, member: ByteString, limits: SetLimits): void {
   allocationMeter.reserveOrThrow(ESTIMATED_BYTES.member);
   result.add(member, limits);
 }

@@ -1,7 +1,7 @@
 /** Set commands that return random members: SPOP and SRANDMEMBER. */
 
 import type { ByteString } from '../../../base/bytes.ts';
-import { NOT_POSITIVE, SYNTAX } from '../../../base/error-reply.ts';
+import { NOT_POSITIVE, SYNTAX_ERROR } from '../../../base/error-reply.ts';
 import { allocationMeter, ESTIMATED_BYTES } from '../../../base/memory/allocation-meter.ts';
 import { EMPTY_ARRAY, type Reply, SetReply } from '../../../base/reply.ts';
 import { boundedArg } from '../../core/command/argument.ts';
@@ -10,9 +10,9 @@ import { deletionCommand } from '../../core/command/effect.ts';
 import { keyAt } from '../../core/command/key-spec.ts';
 import {
   distinctRandomIndexes,
-  pickCountArg,
   randomIndex,
   randomIndexesWithRepeats,
+  sampleCountArg,
 } from '../../core/command/sample.ts';
 import type { Context } from '../../core/run/context.ts';
 import { command } from '../../core/run/handler.ts';
@@ -36,7 +36,7 @@ export const spop = command(
     reply: 'string? | string[] with count',
   },
   (ctx, argv) => {
-    if (argv.length > 3) throw SYNTAX;
+    if (argv.length > 3) throw SYNTAX_ERROR;
     if (argv[2] !== undefined) return popSeveral(ctx, argv[1], argv[2]);
     const set = lookUpSetForWrite(ctx, argv[1]);
     return set === undefined ? null : popOne(ctx, argv[1], set);
@@ -93,13 +93,13 @@ export const srandmember = command(
     reply: 'string? | string[] with count',
   },
   (ctx, argv) => {
-    if (argv.length > 3) throw SYNTAX;
+    if (argv.length > 3) throw SYNTAX_ERROR;
     const random = () => ctx.world.random();
     if (argv.length === 2) {
       const set = lookUpSetForRead(ctx, argv[1]);
       return set === undefined ? null : set.memberAt(randomIndex(set.size, random));
     }
-    const count = pickCountArg(arg(argv, 2));
+    const count = sampleCountArg(arg(argv, 2));
     const set = lookUpSetForRead(ctx, argv[1]);
     if (set === undefined || count === 0) return EMPTY_ARRAY;
     if (count >= set.size) return set.members().slice();

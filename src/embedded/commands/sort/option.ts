@@ -1,6 +1,6 @@
 /** The options of SORT and SORT_RO. */
 import type { ByteString } from '../../../base/bytes.ts';
-import { SYNTAX } from '../../../base/error-reply.ts';
+import { SYNTAX_ERROR } from '../../../base/error-reply.ts';
 import { integerArg, isKeyword } from '../../core/command/argument.ts';
 import { type Argv, arg } from '../../core/command/command.ts';
 
@@ -55,7 +55,7 @@ function readOption(options: SortOptions, argv: Argv, at: number, rules: SortPer
     options.count = integerArg(arg(argv, at + 2));
     return 3;
   } else if (left >= 1 && readPattern(options, argument, arg(argv, at + 1), rules)) return 2;
-  else throw SYNTAX;
+  else throw SYNTAX_ERROR;
   return 1;
 }
 

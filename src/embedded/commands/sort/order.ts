@@ -5,9 +5,9 @@ import { ErrorReply } from '../../../base/reply.ts';
 import type { Differences } from '../../compat/difference.ts';
 import type { PatternLookup } from './pattern.ts';
 
-const NOT_NUMBERS = new ErrorReply("ERR One or more scores can't be converted into double");
+const WEIGHT_NOT_NUMERIC = new ErrorReply("ERR One or more scores can't be converted into double");
 
-interface Weighted<Weight> {
+interface WeightedElement<Weight> {
   readonly element: ByteString;
   readonly weight: Weight;
 }
@@ -27,11 +27,11 @@ export function sortByNumber(
   elements: readonly ByteString[],
   { weightOf, sign, compat }: SortContext,
 ): readonly ByteString[] {
-  const weighed = elements.map((element): Weighted<number> => {
+  const weighed = elements.map((element): WeightedElement<number> => {
     const text = weightOf(element);
     return { element, weight: text === undefined ? 0 : parseWeight(text, compat) };
   });
-  if (weighed.some(({ weight }) => Number.isNaN(weight))) throw NOT_NUMBERS;
+  if (weighed.some(({ weight }) => Number.isNaN(weight))) throw WEIGHT_NOT_NUMERIC;
   weighed.sort((a, b) => {
     if (a.weight === b.weight) return sign * compareBytes(a.element, b.element);
     return a.weight < b.weight ? -sign : sign;
@@ -44,7 +44,7 @@ export function sortAlphabetically(
   elements: readonly ByteString[],
   { weightOf, sign }: SortContext,
 ): readonly ByteString[] {
-  const weighed = elements.map((element): Weighted<ByteString | undefined> => {
+  const weighed = elements.map((element): WeightedElement<ByteString | undefined> => {
     return { element, weight: weightOf(element) };
   });
   weighed.sort((a, b) => {

@@ -8,7 +8,7 @@ import type { StreamLog } from '../../../base/structs/stream-log.ts';
 import { formatStreamId } from '../../keyspace/value/stream/id.ts';
 
 /** A range of entries; both ends are included. */
-export interface Range {
+export interface EntryRange {
   readonly from: StreamId;
   readonly to: StreamId;
   /** The maximum number of entries; 0 means no limit. */
@@ -21,17 +21,17 @@ export function entryReply(id: StreamId, fields: readonly ByteString[]): Reply {
 }
 
 /** Estimates the heap size of an entry's reply. It is many times the size of the packed entry. */
-export function entryBytes(fields: readonly ByteString[]): number {
+export function estimateEntryReplyBytes(fields: readonly ByteString[]): number {
   let size = ESTIMATED_BYTES.pushed + 2 * ESTIMATED_BYTES.tuple + ESTIMATED_BYTES.object;
   for (const arg of fields) size += ESTIMATED_BYTES.object + arg.length;
   return size;
 }
 
 /** Returns the entries in a range, in ascending order. */
-export function entriesReply(log: StreamLog, { from, to, count }: Range): readonly Reply[] {
+export function entriesReply(log: StreamLog, { from, to, count }: EntryRange): readonly Reply[] {
   const entries: Reply[] = [];
   log.range(from, to, (id, fields) => {
-    allocationMeter.reserveOrThrow(entryBytes(fields));
+    allocationMeter.reserveOrThrow(estimateEntryReplyBytes(fields));
     entries.push(entryReply(id, fields));
     return entries.length !== count;
   });
@@ -39,10 +39,10 @@ export function entriesReply(log: StreamLog, { from, to, count }: Range): readon
 }
 
 /** Returns the entries in a range, in descending order. */
-export function entriesReverseReply(log: StreamLog, { from, to, count }: Range): readonly Reply[] {
+export function entriesReverseReply(log: StreamLog, { from, to, count }: EntryRange): readonly Reply[] {
   const entries: Reply[] = [];
   log.rangeReverse(from, to, (id, fields) => {
-    allocationMeter.reserveOrThrow(entryBytes(fields));
+    allocationMeter.reserveOrThrow(estimateEntryReplyBytes(fields));
     entries.push(entryReply(id, fields));
     return entries.length !== count;
   });

@@ -1,6 +1,6 @@
 /** Idempotent producers (Redis 8.6): the IDMP and IDMPAUTO options of XADD, and the commands XCFGSET and XIDMPRECORD. */
 import { type ByteString, fromBuffer } from '../../../base/bytes.ts';
-import { NO_SUCH_KEY, SYNTAX } from '../../../base/error-reply.ts';
+import { NO_SUCH_KEY, SYNTAX_ERROR } from '../../../base/error-reply.ts';
 import { ErrorReply, OK } from '../../../base/reply.ts';
 import { compareStreamIds, type StreamId, type Uint64 } from '../../../base/structs/stream-id.ts';
 import { xxh128 } from '../../../base/structs/xxh3/xxh128.ts';
@@ -69,13 +69,17 @@ function hashFields(fields: readonly ByteString[]): ByteString {
 }
 
 /** A message, with the entry ID that its XADD asks for. */
-interface SentMessage {
+interface IdempotentMessage {
   readonly identity: MessageIdentity;
   readonly requestedId: { readonly ms: Uint64; readonly seq: Uint64 | undefined } | undefined;
 }
 
 /** If the message is a duplicate, counts it and returns the ID of its original entry. */
-export function findOriginalEntryId(ctx: Context, stream: Stream, sent: SentMessage): StreamId | undefined {
+export function findOriginalEntryId(
+  ctx: Context,
+  stream: Stream,
+  sent: IdempotentMessage,
+): StreamId | undefined {
   const { producers } = stream;
   const { producer, idempotencyId } = sent.identity;
   producers.expireIdsOfProducer(producer, ctx.nowMs());
@@ -90,7 +94,10 @@ export function findOriginalEntryId(ctx: Context, stream: Stream, sent: SentMess
  * On replay, the master's decision counts, because our own IDs may expire earlier or later than its IDs did. It gave a
  * new message a new entry ID. A duplicate has `*` if it comes from Redis, and the original ID if it comes from us.
  */
-function originalEntryIdOnReplay({ lastId }: Stream, { requestedId }: SentMessage): StreamId | undefined {
+function originalEntryIdOnReplay(
+  { lastId }: Stream,
+  { requestedId }: IdempotentMessage,
+): StreamId | undefined {
   if (requestedId?.seq === undefined) return lastId;
   const given = { ms: requestedId.ms, seq: requestedId.seq };
   return compareStreamIds(given, lastId) <= 0 ? given : undefined;
@@ -131,7 +138,7 @@ export const xcfgset = command(
   },
   (ctx, argv) => {
     const { producers } = requireStream(ctx, argv[1]);
-    for (const [field, value] of parseLimits(argv)) {
+    for (const [field, value] of parseIdempotencyLimits(argv)) {
       if (producers[field] === value) continue;
       producers[field] = value;
       producers.clear();
@@ -141,11 +148,13 @@ export const xcfgset = command(
   },
 );
 
-function parseLimits(argv: Argv): ReadonlyMap<(typeof IDEMPOTENCY_LIMITS)[number]['field'], number> {
+function parseIdempotencyLimits(
+  argv: Argv,
+): ReadonlyMap<(typeof IDEMPOTENCY_LIMITS)[number]['field'], number> {
   const given = new Map<(typeof IDEMPOTENCY_LIMITS)[number]['field'], number>();
   for (let at = 2; at < argv.length; at += 2) {
     const limit = IDEMPOTENCY_LIMITS.find(({ option }) => isKeyword(argv[at], option));
-    if (limit === undefined || at + 1 === argv.length) throw SYNTAX;
+    if (limit === undefined || at + 1 === argv.length) throw SYNTAX_ERROR;
     const { option, field, max, unit } = limit;
     if (given.has(field)) throw new ErrorReply(`ERR ${option} specified multiple times`);
     const value = integerArg(arg(argv, at + 1));

@@ -1,5 +1,5 @@
 /** XLEN, XRANGE, XREVRANGE. */
-import { SYNTAX } from '../../../base/error-reply.ts';
+import { SYNTAX_ERROR } from '../../../base/error-reply.ts';
 import { EMPTY_ARRAY, NULL_ARRAY } from '../../../base/reply.ts';
 import { integerArg, isKeyword } from '../../core/command/argument.ts';
 import { type Argv, arg, type CommandSpec } from '../../core/command/command.ts';
@@ -76,7 +76,7 @@ export const xrevrange = command(
 function countArg(argv: Argv): number {
   let count = -1;
   for (let at = 4; at < argv.length; at += 2) {
-    if (!isKeyword(argv[at], 'COUNT') || at + 1 >= argv.length) throw SYNTAX;
+    if (!isKeyword(argv[at], 'COUNT') || at + 1 >= argv.length) throw SYNTAX_ERROR;
     count = Math.max(0, integerArg(arg(argv, at + 1)));
   }
   return count;

@@ -1,6 +1,6 @@
 /** XDEL, and XSETID, which sets the last id and the counters of a stream. */
 import type { ByteString } from '../../../base/bytes.ts';
-import { NO_SUCH_KEY, SYNTAX } from '../../../base/error-reply.ts';
+import { NO_SUCH_KEY, SYNTAX_ERROR } from '../../../base/error-reply.ts';
 import { ErrorReply, OK } from '../../../base/reply.ts';
 import {
   compareStreamIds,
@@ -93,7 +93,7 @@ interface SetIdOptions {
 function parseSetIdOptions(argv: Argv, id: StreamId): SetIdOptions {
   const counters: SetIdOptions = { entriesAdded: undefined, maxDeletedId: MIN_STREAM_ID };
   for (let at = 3; at < argv.length; at += 2) {
-    if (at + 1 >= argv.length) throw SYNTAX;
+    if (at + 1 >= argv.length) throw SYNTAX_ERROR;
     const value: ByteString = arg(argv, at + 1);
     if (isKeyword(argv[at], 'ENTRIESADDED')) {
       counters.entriesAdded = int64Arg(value);
@@ -101,7 +101,7 @@ function parseSetIdOptions(argv: Argv, id: StreamId): SetIdOptions {
     } else if (isKeyword(argv[at], 'MAXDELETEDID')) {
       counters.maxDeletedId = idArg(value);
       if (compareStreamIds(id, counters.maxDeletedId) < 0) throw ID_BELOW_GIVEN_MAX_DELETED;
-    } else throw SYNTAX;
+    } else throw SYNTAX_ERROR;
   }
   return counters;
 }

@@ -1,6 +1,11 @@
 /** Parses the arguments of XREAD and XREADGROUP: options, then STREAMS, the keys, and one ID per key. */
 import { type ByteString, EMPTY } from '../../../base/bytes.ts';
-import { oneLine, SYNTAX, TIMEOUT_NEGATIVE, TIMEOUT_NOT_INTEGER } from '../../../base/error-reply.ts';
+import {
+  replaceLineBreaks,
+  SYNTAX_ERROR,
+  TIMEOUT_NEGATIVE,
+  TIMEOUT_NOT_INTEGER,
+} from '../../../base/error-reply.ts';
 import { ErrorReply } from '../../../base/reply.ts';
 import type { Differences } from '../../compat/difference.ts';
 import { integerArg, isKeyword } from '../../core/command/argument.ts';
@@ -45,14 +50,14 @@ export class ReadRequest {
  * Parses an XREAD or XREADGROUP request.
  * @throws ErrorReply if the arguments are invalid
  */
-export function readRequest(ctx: Context, name: 'xread' | 'xreadgroup', argv: Argv): ReadRequest {
+export function parseReadRequest(ctx: Context, name: 'xread' | 'xreadgroup', argv: Argv): ReadRequest {
   const { compat } = ctx;
   const request = new ReadRequest();
   const isGroup = name === 'xreadgroup';
   let hasGroup = false;
   let at = 1;
   while (!(isKeyword(argv[at], 'STREAMS') && at + 1 < argv.length)) {
-    if (at >= argv.length) throw SYNTAX;
+    if (at >= argv.length) throw SYNTAX_ERROR;
     if (isKeyword(argv[at], 'GROUP') && isGroup) hasGroup = true;
     if (isKeyword(argv[at], 'BLOCK') && ctx.inScript && !compat.callsBlockingInScripts)
       throw blockInScriptError(argv[0]);
@@ -105,7 +110,7 @@ function readOption(
     request.consumer = arg(argv, at + 2);
     return at + 3;
   }
-  if (!isKeyword(argument, 'NOACK')) throw SYNTAX;
+  if (!isKeyword(argument, 'NOACK')) throw SYNTAX_ERROR;
   if (!isGroup) throw NOACK_IN_XREAD;
   request.noAck = true;
   return at + 1;
@@ -113,5 +118,7 @@ function readOption(
 
 /** Builds the error for BLOCK inside a script. The command name keeps the capitalisation that the script used. */
 function blockInScriptError(name: ByteString): ErrorReply {
-  return new ErrorReply(oneLine(`ERR ${name} command is not allowed with BLOCK option from scripts`));
+  return new ErrorReply(
+    replaceLineBreaks(`ERR ${name} command is not allowed with BLOCK option from scripts`),
+  );
 }

@@ -38,7 +38,7 @@ const IDS_EXHAUSTED = new ErrorReply(
 );
 
 /** The misleading error that Redis 7.0 returns when the sequence numbers of a millisecond are exhausted. */
-const SEQUENCE_USED_UP = new ErrorReply('ERR Elements are too large to be stored');
+const SEQUENCE_EXHAUSTED = new ErrorReply('ERR Elements are too large to be stored');
 
 /** The requested ID: explicit, milliseconds only (`5-*`), or undefined for `*`. */
 type RequestedId = StreamId | { readonly ms: Uint64; readonly seq: undefined } | undefined;
@@ -165,7 +165,7 @@ function chooseId(ctx: Context, lastId: StreamId | undefined, wanted: RequestedI
   if (wanted.seq === undefined) {
     if (wanted.ms > lastId.ms) return { ms: wanted.ms, seq: 0 };
     if (wanted.ms < lastId.ms) throw ID_TOO_SMALL;
-    if (next.ms > lastId.ms) throw ctx.compat.reportsExhaustedSequence ? ID_TOO_SMALL : SEQUENCE_USED_UP;
+    if (next.ms > lastId.ms) throw ctx.compat.reportsExhaustedSequence ? ID_TOO_SMALL : SEQUENCE_EXHAUSTED;
     return next;
   }
   if (compareStreamIds(wanted, lastId) <= 0) throw ID_TOO_SMALL;

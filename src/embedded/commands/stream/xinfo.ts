@@ -1,7 +1,7 @@
 /** XINFO: details of a stream, its groups and their consumers. */
 
 import { EMPTY } from '../../../base/bytes.ts';
-import { NO_SUCH_KEY, oneLine, subcommandSyntaxError } from '../../../base/error-reply.ts';
+import { NO_SUCH_KEY, replaceLineBreaks, subcommandSyntaxError } from '../../../base/error-reply.ts';
 import { allocationMeter, ESTIMATED_BYTES } from '../../../base/memory/allocation-meter.ts';
 import { ErrorReply, MapReply, type Reply } from '../../../base/reply.ts';
 import { MAX_STREAM_ID, MIN_STREAM_ID, type Uint64 } from '../../../base/structs/stream-id.ts';
@@ -25,7 +25,7 @@ import { entriesReply, entriesReverseReply } from './entry.ts';
  */
 const DEFAULT_COUNT = 10;
 /** The active time of a consumer that has never received an entry. */
-const NEVER_ACTIVE = -1;
+const NEVER_ACTIVE_TIME_MS = -1;
 const FULL_RANGE = { from: MIN_STREAM_ID, to: MAX_STREAM_ID } as const;
 
 const baseSpec = {
@@ -52,7 +52,7 @@ const streamSubcommand = command(
   (ctx, argv) => {
     const stream = requireStream(ctx, argv);
     const count = parseFullCount(argv);
-    stream.producers.expireAll(ctx.nowMs());
+    stream.producers.removeAllExpiredIds(ctx.nowMs());
     return count === undefined ? summaryReply(stream, ctx.compat) : fullReply(stream, count, ctx.compat);
   },
 );
@@ -85,7 +85,9 @@ const consumersSubcommand = command(
     const [, , key, name] = argv;
     const group = requireStream(ctx, argv).group(name);
     if (group === undefined)
-      throw new ErrorReply(oneLine(`NOGROUP No such consumer group '${name}' for key name '${key}'`));
+      throw new ErrorReply(
+        replaceLineBreaks(`NOGROUP No such consumer group '${name}' for key name '${key}'`),
+      );
     return [...group.consumers].map((consumer) => consumerReply(ctx, consumer));
   },
 );
@@ -157,7 +159,7 @@ function producerFields({ producers }: Stream): readonly (readonly [string, Repl
   return [
     ['idmp-duration', producers.durationSeconds],
     ['idmp-maxsize', producers.maxSize],
-    ['pids-tracked', producers.size],
+    ['pids-tracked', producers.producerCount],
     ['iids-tracked', producers.idCount],
     ['iids-added', producers.addedCount],
     ['iids-duplicates', producers.duplicateCount],
@@ -199,7 +201,7 @@ function groupReply(stream: Stream, group: ConsumerGroup, compat: Differences): 
 
 function consumerReply(ctx: Context, { name, pending, seenAtMs, activeAtMs }: Consumer): Reply {
   const since = (atMs: number): number => Math.max(0, ctx.nowMs() - atMs);
-  const inactive = activeAtMs === undefined ? NEVER_ACTIVE : since(activeAtMs);
+  const inactive = activeAtMs === undefined ? NEVER_ACTIVE_TIME_MS : since(activeAtMs);
   return mapReply(
     ['name', name],
     ['pending', pending.size],
@@ -234,7 +236,7 @@ function fullGroupReply({ stream, group, compat }: GroupContext, count: number):
 }
 
 function fullConsumerReply(
-  { name, seenAtMs, activeAtMs = NEVER_ACTIVE, pending }: Consumer,
+  { name, seenAtMs, activeAtMs = NEVER_ACTIVE_TIME_MS, pending }: Consumer,
   count: number,
   { reportsConsumerActiveTime }: Differences,
 ): Reply {

@@ -10,7 +10,7 @@ import {
   previousStreamId,
   type StreamId,
 } from '../../../base/structs/stream-id.ts';
-import { keysAfter } from '../../core/command/key-spec.ts';
+import { keysAfterKeyword } from '../../core/command/key-spec.ts';
 import { Block } from '../../core/command/outcome.ts';
 import type { Context } from '../../core/run/context.ts';
 import { command } from '../../core/run/handler.ts';
@@ -18,7 +18,7 @@ import { formatStreamId } from '../../keyspace/value/stream/id.ts';
 import { lookUpStreamForRead, Stream } from '../../keyspace/value/stream/stream.ts';
 import { entriesReply, perStreamReply } from './entry.ts';
 import { idArg } from './id.ts';
-import { type ReadRequest, readRequest } from './request.ts';
+import { parseReadRequest, type ReadRequest } from './request.ts';
 
 const NEW_ONLY_IN_GROUPS = new ErrorReply(
   'ERR The > ID can be specified only when calling XREADGROUP using the GROUP <group> <consumer> option.',
@@ -34,14 +34,14 @@ export const xread = command(
     arity: -4,
     flags: 'readonly blocking movablekeys',
     acl: 'read stream slow blocking',
-    keys: [keysAfter('STREAMS', 1, { lastKey: -1, step: 1, limit: 2 }, 'RO ACCESS')],
+    keys: [keysAfterKeyword('STREAMS', 1, { lastKey: -1, step: 1, limit: 2 }, 'RO ACCESS')],
     syntax: '[COUNT count] [BLOCK milliseconds] STREAMS streams(key ... id ...)',
     reply: 'other?',
   },
   (ctx, argv) => {
-    const request = readRequest(ctx, 'xread', argv);
+    const request = parseReadRequest(ctx, 'xread', argv);
     const after = startingIds(ctx, request);
-    const found = readNow(ctx, request, after);
+    const found = readAvailableEntries(ctx, request, after);
     if (found.length > 0) return perStreamReply(found, ctx.resp);
     if (request.timeoutMs === undefined) return NULL_ARRAY;
     const block = new Block(request.keys, request.timeoutMs, NULL_ARRAY, (key) => {
@@ -79,7 +79,11 @@ function idBeforeLastEntry(ctx: Context, stream: Stream | undefined): StreamId {
 }
 
 /** Returns alternating keys and entries for the streams that have new entries. */
-function readNow(ctx: Context, { keys, count }: ReadRequest, after: readonly StreamId[]): Reply[] {
+function readAvailableEntries(
+  ctx: Context,
+  { keys, count }: ReadRequest,
+  after: readonly StreamId[],
+): Reply[] {
   const flat: Reply[] = [];
   for (const [i, key] of keys.entries()) {
     const stream = ctx.db.peek(key);

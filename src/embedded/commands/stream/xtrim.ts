@@ -1,6 +1,6 @@
 /** XTRIM, and the trimming options that it shares with XADD. */
 import type { ByteString } from '../../../base/bytes.ts';
-import { SYNTAX } from '../../../base/error-reply.ts';
+import { SYNTAX_ERROR } from '../../../base/error-reply.ts';
 import { ErrorReply } from '../../../base/reply.ts';
 import {
   MAX_STREAM_ID,
@@ -28,14 +28,14 @@ const LIMIT_WITHOUT_STRATEGY = new ErrorReply(
 const LIMIT_WITHOUT_APPROXIMATE = new ErrorReply(
   'ERR syntax error, LIMIT cannot be used without the special ~ option',
 );
-const NEGATIVE_LENGTH = new ErrorReply('ERR The MAXLEN argument must be >= 0.');
+const NEGATIVE_MAXLEN = new ErrorReply('ERR The MAXLEN argument must be >= 0.');
 const NEGATIVE_LIMIT = new ErrorReply('ERR The LIMIT argument must be >= 0.');
 
 /** The maximum number of chunks that an approximate trim removes if LIMIT is not given. */
 const DEFAULT_CHUNKS_PER_TRIM = 100;
 /** The default LIMIT, in entries, when `stream-node-max-entries` is 0 (unlimited). */
-const UNBOUNDED_CHUNK_LIMIT = 10_000;
-const MAX_DEFAULT_LIMIT = 1_000_000;
+const FALLBACK_TRIM_LIMIT = 10_000;
+const MAX_DEFAULT_TRIM_LIMIT = 1_000_000;
 
 const REFERENCE_POLICIES = ['KEEPREF', 'DELREF', 'ACKED'] as const;
 /**
@@ -81,7 +81,7 @@ export class TrimOptions {
     const hasValue = at + 1 < argv.length;
     if (hasValue && (isKeyword(argument, 'MAXLEN') || isKeyword(argument, 'MINID')))
       return this.#readThreshold(argv, at);
-    if (!hasValue || !isKeyword(argument, 'LIMIT')) return this.#readPolicy(argument) ? at + 1 : at;
+    if (!hasValue || !isKeyword(argument, 'LIMIT')) return this.#tryReadPolicy(argument) ? at + 1 : at;
     this.limit = integerArg(arg(argv, at + 1));
     if (this.limit < 0) throw NEGATIVE_LIMIT;
     return at + 2;
@@ -103,7 +103,7 @@ export class TrimOptions {
   trimStream(stream: Stream): number {
     if (this.strategy === undefined) return 0;
     const { threshold, approximate } = this.strategy;
-    const limit = approximate ? (this.limit ?? defaultLimit(this.#ctx.config)) : 0;
+    const limit = approximate ? (this.limit ?? defaultTrimLimit(this.#ctx.config)) : 0;
     const isPlain = this.policy === undefined || this.policy === 'KEEPREF';
     const options = {
       approximate,
@@ -144,7 +144,7 @@ export class TrimOptions {
     return true;
   }
 
-  #readPolicy(argument: ByteString): boolean {
+  #tryReadPolicy(argument: ByteString): boolean {
     if (this.policy !== undefined || !this.#ctx.compat.trimsByReferences) return false;
     this.policy = parsePolicy(argument);
     return this.policy !== undefined;
@@ -156,22 +156,22 @@ export class TrimOptions {
     const isMarked = at + 2 < argv.length && (mark === '~' || mark === '=');
     const thresholdIndex = isMarked ? at + 2 : at + 1;
     const threshold = isKeyword(arg(argv, at), 'MAXLEN')
-      ? lengthArg(arg(argv, thresholdIndex))
+      ? maxLenArg(arg(argv, thresholdIndex))
       : idArg(arg(argv, thresholdIndex));
     this.strategy = { threshold, approximate: isMarked && mark === '~', thresholdIndex };
     return thresholdIndex + 1;
   }
 }
 
-function lengthArg(text: ByteString): number {
+function maxLenArg(text: ByteString): number {
   const length = integerArg(text);
-  if (length < 0) throw NEGATIVE_LENGTH;
+  if (length < 0) throw NEGATIVE_MAXLEN;
   return length;
 }
 
-function defaultLimit(config: Config): number {
+function defaultTrimLimit(config: Config): number {
   const limit = DEFAULT_CHUNKS_PER_TRIM * config['stream-node-max-entries'];
-  return limit > 0 ? Math.min(limit, MAX_DEFAULT_LIMIT) : UNBOUNDED_CHUNK_LIMIT;
+  return limit > 0 ? Math.min(limit, MAX_DEFAULT_TRIM_LIMIT) : FALLBACK_TRIM_LIMIT;
 }
 
 export const xtrim = command(
@@ -193,7 +193,7 @@ export const xtrim = command(
     const options = new TrimOptions(ctx);
     for (let at = 2; at < argv.length; ) {
       const end = options.parseOption(argv, at);
-      if (end === at) throw SYNTAX;
+      if (end === at) throw SYNTAX_ERROR;
       at = end;
     }
     options.validate(true);

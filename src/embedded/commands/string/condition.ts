@@ -6,12 +6,12 @@ import { type StringValue, textOf, viewOf } from '../../keyspace/value/string.ts
 
 export type Condition = 'IFEQ' | 'IFNE' | 'IFDEQ' | 'IFDNE';
 
-const DIGEST_LENGTH = 16;
+const DIGEST_HEX_LENGTH = 16;
 const BAD_DIGEST = new ErrorReply('ERR must be exactly 16 hexadecimal characters');
 
 /** Returns the digest of a string as 16 hexadecimal digits. */
 export function digestOf(value: StringValue): ByteString {
-  return bytes(xxh3(viewOf(value)).toString(16).padStart(DIGEST_LENGTH, '0'));
+  return bytes(xxh3(viewOf(value)).toString(16).padStart(DIGEST_HEX_LENGTH, '0'));
 }
 
 /**
@@ -32,6 +32,6 @@ export function meetsCondition(value: StringValue, condition: Condition, wanted:
 }
 
 function hasDigest(value: StringValue, wanted: ByteString): boolean {
-  if (wanted.length !== DIGEST_LENGTH) throw BAD_DIGEST;
+  if (wanted.length !== DIGEST_HEX_LENGTH) throw BAD_DIGEST;
   return digestOf(value) === wanted.toLowerCase();
 }

@@ -3,7 +3,7 @@ import type { ByteString } from '../../../base/bytes.ts';
 import { wrongArity } from '../../../base/error-reply.ts';
 import { ErrorReply } from '../../../base/reply.ts';
 import type { CommandSpec } from '../../core/command/command.ts';
-import { millisecondsReply, TIME_SYNTAX } from '../../core/command/expire-time.ts';
+import { EXPIRE_TIME_SYNTAX, millisecondsReply } from '../../core/command/expire-time.ts';
 import { keyAt } from '../../core/command/key-spec.ts';
 import type { Context } from '../../core/run/context.ts';
 import { deleteExpiredKey } from '../../core/run/delete-expired-key.ts';
@@ -97,7 +97,7 @@ export const getex = command(
     summary: 'Returns the string value of a key and sets or removes its expiry.',
     arity: -2,
     keys: [{ ...keyAt(1, 'RW ACCESS UPDATE'), notes: 'RW and UPDATE because it changes the TTL' }],
-    syntax: `key [expiration!one(${TIME_SYNTAX}|PERSIST)]`,
+    syntax: `key [expiration!one(${EXPIRE_TIME_SYNTAX}|PERSIST)]`,
     reply: 'string?',
   },
   (ctx, argv) => {
@@ -108,7 +108,7 @@ export const getex = command(
     const atMs = parseExpireAtMs(ctx, argv, options, 'getex');
     if (atMs !== undefined) {
       if (atMs <= ctx.nowMs()) deleteExpiredKey(ctx, argv[1]);
-      else expire(ctx, argv[1], atMs);
+      else setKeyExpiry(ctx, argv[1], atMs);
     } else if ((options & OPTION_BITS.PERSIST) !== 0 && ctx.db.clearExpiry(argv[1])) {
       ctx.recordWrite('g', 'persist', argv[1]);
       ctx.propagateAs('PERSIST', argv[1]);
@@ -123,7 +123,7 @@ function deleteKey(ctx: Context, key: ByteString): void {
   ctx.propagateAs('DEL', key);
 }
 
-function expire(ctx: Context, key: ByteString, atMs: number): void {
+function setKeyExpiry(ctx: Context, key: ByteString, atMs: number): void {
   ctx.db.setExpiry(key, atMs);
   ctx.recordWrite('g', 'expire', key);
   if (ctx.server.effects.hasListeners) ctx.propagateAs('PEXPIREAT', key, String(millisecondsReply(atMs)));

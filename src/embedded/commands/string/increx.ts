@@ -1,6 +1,6 @@
 /** INCREX (Redis 8.8): increments a counter within bounds, and sets its TTL, in one step. */
 import { type ByteString, bytes } from '../../../base/bytes.ts';
-import { NOT_FLOAT, NOT_INTEGER, SYNTAX } from '../../../base/error-reply.ts';
+import { NOT_FLOAT, NOT_INTEGER, SYNTAX_ERROR } from '../../../base/error-reply.ts';
 import type { BinaryFloat } from '../../../base/number/binary-float.ts';
 import {
   addLongDouble,
@@ -15,11 +15,11 @@ import { type Argv, arg } from '../../core/command/command.ts';
 import {
   EX,
   EXAT,
+  EXPIRE_TIME_SYNTAX,
   millisecondsReply,
   PX,
   PXAT,
   positiveExpireTimeArg,
-  TIME_SYNTAX,
 } from '../../core/command/expire-time.ts';
 import { addInt64 } from '../../core/command/int64.ts';
 import { keyAt } from '../../core/command/key-spec.ts';
@@ -37,7 +37,7 @@ const INT64_MIN = -(2n ** 63n);
 const LONG_DOUBLE_MAX: BinaryFloat = { negative: false, mantissa: 2n ** 64n - 1n, exponent: 16_320 };
 const ZERO = bytes('0');
 
-const TIME_FORMS = new Map([
+const EXPIRE_TIME_FORMATS = new Map([
   ['EX', EX],
   ['PX', PX],
   ['EXAT', EXAT],
@@ -73,7 +73,7 @@ export const increx = command(
     flags: 'write denyoom fast',
     acl: 'write string fast',
     keys: [keyAt(1, 'RW ACCESS UPDATE')],
-    syntax: `key [increment!one(BYFLOAT float<double>|BYINT integer<integer>)] [LBOUND lowerbound<double>] [UBOUND upperbound<double>] [SATURATE] [expiration!one(${TIME_SYNTAX}|PERSIST)] [ENX]`,
+    syntax: `key [increment!one(BYFLOAT float<double>|BYINT integer<integer>)] [LBOUND lowerbound<double>] [UBOUND upperbound<double>] [SATURATE] [expiration!one(${EXPIRE_TIME_SYNTAX}|PERSIST)] [ENX]`,
     reply: '[integer integer] | [double double] with BYFLOAT',
   },
   (ctx, argv) => {
@@ -121,7 +121,7 @@ function applyTtl(ctx: Context, key: ByteString, atMs: number | 'persist' | unde
 
 function expireTimeOf(ctx: Context, { expiry }: Options): number | undefined {
   if (typeof expiry !== 'object') return undefined;
-  const form = TIME_FORMS.get(expiry.option) ?? EX;
+  const form = EXPIRE_TIME_FORMATS.get(expiry.option) ?? EX;
   return positiveExpireTimeArg(expiry.time, form, { nowMs: ctx.nowMs(), commandName: 'increx' });
 }
 
@@ -134,21 +134,22 @@ function parseOptions(argv: Argv): Options {
       options.keepsExistingTtl = true;
     else if (option === 'PERSIST' && !options.keepsExistingTtl && !options.expiry) options.expiry = 'persist';
     else if (++at < argv.length) parseOptionWithValue(options, option, arg(argv, at));
-    else throw SYNTAX;
+    else throw SYNTAX_ERROR;
   }
   return options;
 }
 
 function parseOptionWithValue(options: Options, option: string, value: ByteString): void {
   if ((option === 'LBOUND' || option === 'UBOUND') && options[option] === undefined) options[option] = value;
-  else if (TIME_FORMS.has(option) && options.expiry === undefined) options.expiry = { option, time: value };
+  else if (EXPIRE_TIME_FORMATS.has(option) && options.expiry === undefined)
+    options.expiry = { option, time: value };
   else if (option === 'BYINT' && options.increment === undefined)
     options.increment = parseInteger(value, 'Increment');
   else if (option === 'BYFLOAT' && options.increment === undefined) {
     const increment = parseFloat80(value, 'Increment');
     if (typeof increment === 'string') throw new ErrorReply('ERR BYFLOAT increment cannot be Infinity');
     options.increment = increment;
-  } else throw SYNTAX;
+  } else throw SYNTAX_ERROR;
 }
 
 function parseInteger(text: ByteString, name: string): number | bigint {

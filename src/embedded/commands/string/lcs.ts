@@ -3,7 +3,7 @@
  * Redis's algorithm, so it picks the same subsequence when there are several.
  */
 import { type ByteString, bytes, EMPTY } from '../../../base/bytes.ts';
-import { SYNTAX } from '../../../base/error-reply.ts';
+import { SYNTAX_ERROR } from '../../../base/error-reply.ts';
 import { ErrorReply, MapReply, type Reply } from '../../../base/reply.ts';
 import { integerArg, isKeyword } from '../../core/command/argument.ts';
 import { type Argv, arg } from '../../core/command/command.ts';
@@ -16,11 +16,11 @@ const NOT_STRINGS = new ErrorReply('ERR The specified keys must contain string v
 const LENGTH_AND_INDEXES = new ErrorReply(
   'ERR If you want both the length and indexes, please just use IDX.',
 );
-const TOO_LARGE = new ErrorReply(
+const LCS_TABLE_TOO_LARGE = new ErrorReply(
   'ERR Insufficient memory, transient memory for LCS exceeds proto-max-bulk-len',
 );
 /** The size of one cell in Redis's dynamic programming table, whose total size is limited by `proto-max-bulk-len`. */
-const CELL_BYTES = 4;
+const TABLE_CELL_BYTES = 4;
 
 export const lcs = command(
   {
@@ -42,10 +42,10 @@ export const lcs = command(
     const options = readOptions(argv);
     const a = textOf(first);
     const b = textOf(second);
-    checkSize(ctx, a, b);
+    checkTableSize(ctx, a, b);
     if (options.wantsLength) return computeLcsLength(a, b);
     const found = backtrack(a, b, buildLengthTable(a, b));
-    return options.wantsIndexes ? matchesReply(found, options) : found.text;
+    return options.wantsIndexes ? matchesReply(found, options) : found.subsequence;
   },
 );
 
@@ -70,15 +70,15 @@ function readOptions(argv: Argv): Options {
     else if (isKeyword(argument, 'WITHMATCHLEN')) options.withMatchLength = true;
     else if (isKeyword(argument, 'MINMATCHLEN') && i + 1 < argv.length)
       options.minMatchLength = Math.max(0, integerArg(arg(argv, ++i)));
-    else throw SYNTAX;
+    else throw SYNTAX_ERROR;
   }
   if (options.wantsLength && options.wantsIndexes) throw LENGTH_AND_INDEXES;
   return options;
 }
 
-function checkSize(ctx: Context, a: ByteString, b: ByteString): void {
-  const size = (a.length + 1) * (b.length + 1) * CELL_BYTES;
-  if (size > ctx.config['proto-max-bulk-len']) throw TOO_LARGE;
+function checkTableSize(ctx: Context, a: ByteString, b: ByteString): void {
+  const size = (a.length + 1) * (b.length + 1) * TABLE_CELL_BYTES;
+  if (size > ctx.config['proto-max-bulk-len']) throw LCS_TABLE_TOO_LARGE;
 }
 
 /**
@@ -122,7 +122,7 @@ interface Match {
 }
 
 interface LcsResult {
-  readonly text: ByteString;
+  readonly subsequence: ByteString;
   /** The matches in the order they are found, from the end of the strings to the start. */
   readonly matches: readonly Match[];
 }
@@ -150,7 +150,7 @@ function backtrack(a: ByteString, b: ByteString, table: Uint32Array): LcsResult 
     if ((table[(i - 1) * width + j] as number) > (table[i * width + j - 1] as number)) i--;
     else j--;
   }
-  return { text: bytes(text), matches };
+  return { subsequence: bytes(text), matches };
 }
 
 function matchesReply(found: LcsResult, options: Options): Reply {
@@ -163,5 +163,5 @@ function matchesReply(found: LcsResult, options: Options): Reply {
     ];
     matches.push(options.withMatchLength ? [...ranges, length] : ranges);
   }
-  return new MapReply([bytes('matches'), matches, bytes('len'), found.text.length]);
+  return new MapReply([bytes('matches'), matches, bytes('len'), found.subsequence.length]);
 }

@@ -1,10 +1,10 @@
 /** String commands that store several values at once: MSET, MSETNX, MSETEX. */
-import { SYNTAX, wrongArity } from '../../../base/error-reply.ts';
+import { SYNTAX_ERROR, wrongArity } from '../../../base/error-reply.ts';
 import { ErrorReply, OK } from '../../../base/reply.ts';
 import { integerArg } from '../../core/command/argument.ts';
 import { type Argv, arg, type CommandSpec } from '../../core/command/command.ts';
-import { millisecondsReply, TIME_SYNTAX } from '../../core/command/expire-time.ts';
-import { keyNum, keyRange } from '../../core/command/key-spec.ts';
+import { EXPIRE_TIME_SYNTAX, millisecondsReply } from '../../core/command/expire-time.ts';
+import { keyRange, keysByNumkeys } from '../../core/command/key-spec.ts';
 import { prefetchKeys } from '../../core/command/prefetch.ts';
 import type { Context } from '../../core/run/context.ts';
 import { command } from '../../core/run/handler.ts';
@@ -31,7 +31,7 @@ export const mset = command(
   },
   (ctx, argv) => {
     if (argv.length % 2 === 0) throw wrongArity('mset');
-    storeAll(ctx, argv);
+    setAllPairs(ctx, argv);
     return OK;
   },
 );
@@ -48,14 +48,14 @@ export const msetnx = command(
   (ctx, argv) => {
     if (argv.length % 2 === 0) throw wrongArity('msetnx');
     for (let i = 1; i < argv.length; i += 2) if (ctx.db.lookUpForWrite(arg(argv, i)) !== undefined) return 0;
-    storeAll(ctx, argv);
+    setAllPairs(ctx, argv);
     return 1;
   },
 );
 
-const BAD_COUNT = new ErrorReply('ERR invalid numkeys value or out of range');
+const INVALID_NUMKEYS = new ErrorReply('ERR invalid numkeys value or out of range');
 const MISSING_PAIRS = new ErrorReply('ERR wrong number of key-value pairs');
-const MAX_COUNT = 2 ** 31 - 1;
+const MAX_NUMKEYS = 2 ** 31 - 1;
 
 export const msetex = command(
   {
@@ -67,16 +67,16 @@ export const msetex = command(
     valkeySince: '9.1.0',
     arity: -4,
     flags: 'write denyoom movablekeys',
-    keys: [keyNum(1, 'OW UPDATE', 2)],
+    keys: [keysByNumkeys(1, 'OW UPDATE', 2)],
     tips: ['request_policy:multi_shard', 'response_policy:all_succeeded'],
-    syntax: `numkeys data(key value) ... [condition(NX|XX)] [expiration(${TIME_SYNTAX}|KEEPTTL)]`,
+    syntax: `numkeys data(key value) ... [condition(NX|XX)] [expiration(${EXPIRE_TIME_SYNTAX}|KEEPTTL)]`,
     reply: 'integer',
   },
   (ctx, argv) => {
-    const count = integerArg(argv[1], BAD_COUNT);
-    if (count < 1 || count > MAX_COUNT) throw BAD_COUNT;
+    const count = integerArg(argv[1], INVALID_NUMKEYS);
+    if (count < 1 || count > MAX_NUMKEYS) throw INVALID_NUMKEYS;
     const end = 2 + 2 * count;
-    if (end > argv.length) throw ctx.compat.namesMissingPairs ? MISSING_PAIRS : SYNTAX;
+    if (end > argv.length) throw ctx.compat.namesMissingPairs ? MISSING_PAIRS : SYNTAX_ERROR;
     const options = readOptions(argv, end, MSETEX_OPTIONS);
     const atMs = parseExpireAtMs(ctx, argv, options, 'msetex');
     const keys = argv.slice(2, end).filter((_, i) => i % 2 === 0);
@@ -101,7 +101,7 @@ export const msetex = command(
   },
 );
 
-function storeAll(ctx: Context, argv: Argv): void {
+function setAllPairs(ctx: Context, argv: Argv): void {
   const ahead = prefetchKeys(ctx.db, argv, 2);
   for (let i = 1; i < argv.length; i += 2) {
     const key = arg(argv, i);

@@ -3,9 +3,16 @@
  * the expiry argument in the higher bits. That way, parsing `SET lock token NX PX 30000` allocates nothing.
  */
 import type { ByteString } from '../../../base/bytes.ts';
-import { SYNTAX } from '../../../base/error-reply.ts';
+import { SYNTAX_ERROR } from '../../../base/error-reply.ts';
 import { type Argv, arg } from '../../core/command/command.ts';
-import { EX, EXAT, PX, PXAT, positiveExpireTimeArg, type TimeForm } from '../../core/command/expire-time.ts';
+import {
+  EX,
+  EXAT,
+  type ExpireTimeFormat,
+  PX,
+  PXAT,
+  positiveExpireTimeArg,
+} from '../../core/command/expire-time.ts';
 import type { Context } from '../../core/run/context.ts';
 
 export const OPTION_BITS = {
@@ -50,10 +57,10 @@ export function readOptions(argv: Argv, from: number, allowed: number): number {
   let options = 0;
   for (let i = from; i < argv.length; i++) {
     const option = optionBitOf(arg(argv, i)) & allowed;
-    if (option === 0 || (options & conflictsOf(option)) !== 0) throw SYNTAX;
+    if (option === 0 || (options & conflictingOptionsOf(option)) !== 0) throw SYNTAX_ERROR;
     options |= option;
     if ((option & (EXPIRE_TIME_OPTIONS | COMPARE_OPTIONS)) === 0) continue;
-    if (++i === argv.length) throw SYNTAX;
+    if (++i === argv.length) throw SYNTAX_ERROR;
     if ((option & COMPARE_OPTIONS) !== 0) continue;
     options = (options & OPTION_MASK) | (i << EXPIRY_INDEX_SHIFT);
   }
@@ -72,16 +79,16 @@ export function parseExpireAtMs(
 ): number | undefined {
   if ((options & EXPIRE_TIME_OPTIONS) === 0) return undefined;
   const text = arg(argv, options >> EXPIRY_INDEX_SHIFT);
-  return positiveExpireTimeArg(text, timeFormOf(options), { nowMs: ctx.nowMs(), commandName });
+  return positiveExpireTimeArg(text, expireTimeFormatOf(options), { nowMs: ctx.nowMs(), commandName });
 }
 
-function timeFormOf(options: number): TimeForm {
+function expireTimeFormatOf(options: number): ExpireTimeFormat {
   if ((options & OPTION_BITS.PX) !== 0) return PX;
   if ((options & OPTION_BITS.EX) !== 0) return EX;
   return (options & OPTION_BITS.EXAT) !== 0 ? EXAT : PXAT;
 }
 
-function conflictsOf(option: number): number {
+function conflictingOptionsOf(option: number): number {
   if ((option & COMPARE_OPTIONS) !== 0) return CONDITION_OPTIONS;
   if ((option & CONDITION_OPTIONS) !== 0) return CONDITION_OPTIONS & ~option;
   return option === OPTION_BITS.GET ? 0 : EXPIRY_OPTIONS & ~option;
@@ -92,12 +99,12 @@ function conflictsOf(option: number): number {
  * comparisons with it are safe.
  */
 const CASE_BIT = 0x20;
-const LOWER_N = 110;
-const LOWER_X = 120;
-const LOWER_E = 101;
-const LOWER_P = 112;
+const LOWER_N_CHAR_CODE = 110;
+const LOWER_X_CHAR_CODE = 120;
+const LOWER_E_CHAR_CODE = 101;
+const LOWER_P_CHAR_CODE = 112;
 
-const LONG_OPTIONS: ReadonlyMap<string, number> = new Map([
+const BIT_BY_LONG_OPTION: ReadonlyMap<string, number> = new Map([
   ['GET', OPTION_BITS.GET],
   ['EXAT', OPTION_BITS.EXAT],
   ['PXAT', OPTION_BITS.PXAT],
@@ -115,16 +122,16 @@ const LONG_OPTIONS: ReadonlyMap<string, number> = new Map([
  */
 function optionBitOf(argument: ByteString): number {
   if (argument.length !== 2)
-    return LONG_OPTIONS.get(argument) ?? LONG_OPTIONS.get(argument.toUpperCase()) ?? 0;
-  if ((argument.charCodeAt(1) | CASE_BIT) !== LOWER_X) return 0;
+    return BIT_BY_LONG_OPTION.get(argument) ?? BIT_BY_LONG_OPTION.get(argument.toUpperCase()) ?? 0;
+  if ((argument.charCodeAt(1) | CASE_BIT) !== LOWER_X_CHAR_CODE) return 0;
   switch (argument.charCodeAt(0) | CASE_BIT) {
-    case LOWER_N:
+    case LOWER_N_CHAR_CODE:
       return OPTION_BITS.NX;
-    case LOWER_X:
+    case LOWER_X_CHAR_CODE:
       return OPTION_BITS.XX;
-    case LOWER_E:
+    case LOWER_E_CHAR_CODE:
       return OPTION_BITS.EX;
-    case LOWER_P:
+    case LOWER_P_CHAR_CODE:
       return OPTION_BITS.PX;
     default:
       return 0;

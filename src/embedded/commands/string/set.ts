@@ -1,15 +1,15 @@
 /** String commands that store one value: SET, SETNX, SETEX, PSETEX, GETSET. */
 import type { ByteString } from '../../../base/bytes.ts';
-import { SYNTAX } from '../../../base/error-reply.ts';
+import { SYNTAX_ERROR } from '../../../base/error-reply.ts';
 import { OK, type Reply } from '../../../base/reply.ts';
 import { isKeyword } from '../../core/command/argument.ts';
 import { type Argv, arg, type CommandSpec } from '../../core/command/command.ts';
 import {
   EX,
+  type ExpireTimeFormat,
   millisecondsReply,
   PX,
   positiveExpireTimeArg,
-  type TimeForm,
 } from '../../core/command/expire-time.ts';
 import { keyAt } from '../../core/command/key-spec.ts';
 import type { Context } from '../../core/run/context.ts';
@@ -81,7 +81,7 @@ function setWithOptions(ctx: Context, argv: Argv<-3>): Reply {
 /** @throws ErrorReply if the emulated server version does not support the condition */
 function assertConditionSupported({ compat }: Context, options: number): void {
   const { setsIfEqual, setsIfNotEqual } = compat;
-  if (!((options & OPTION_BITS.IFEQ) !== 0 ? setsIfEqual : setsIfNotEqual)) throw SYNTAX;
+  if (!((options & OPTION_BITS.IFEQ) !== 0 ? setsIfEqual : setsIfNotEqual)) throw SYNTAX_ERROR;
 }
 
 const CONDITIONS: readonly Condition[] = ['IFEQ', 'IFNE', 'IFDEQ', 'IFDNE'];
@@ -180,7 +180,7 @@ export const psetex = command(
   (ctx, argv) => storeWithTtl(ctx, argv, PX, 'psetex'),
 );
 
-function storeWithTtl(ctx: Context, argv: Argv<-4>, form: TimeForm, commandName: string): Reply {
+function storeWithTtl(ctx: Context, argv: Argv<-4>, form: ExpireTimeFormat, commandName: string): Reply {
   const atMs = positiveExpireTimeArg(argv[2], form, { nowMs: ctx.nowMs(), commandName });
   storeWithExpireAt(ctx, argv[1], arg(argv, 3), atMs);
   return OK;

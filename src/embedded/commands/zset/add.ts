@@ -1,5 +1,5 @@
 /** Sorted set commands that set scores: ZADD and ZINCRBY. */
-import { SYNTAX } from '../../../base/error-reply.ts';
+import { SYNTAX_ERROR } from '../../../base/error-reply.ts';
 import { Double, ErrorReply, type Reply } from '../../../base/reply.ts';
 import { floatArg, isKeyword } from '../../core/command/argument.ts';
 import { type Argv, arg } from '../../core/command/command.ts';
@@ -7,7 +7,7 @@ import { keyAt } from '../../core/command/key-spec.ts';
 import type { Context } from '../../core/run/context.ts';
 import { command } from '../../core/run/handler.ts';
 import { lookUpZSetForWrite, ZSetValue } from '../../keyspace/value/zset.ts';
-import { ADDED, UNCHANGED, UPDATED } from '../../keyspace/value/zset-entry.ts';
+import { MEMBER_ADDED, MEMBER_UNCHANGED, SCORE_UPDATED } from '../../keyspace/value/zset-entry.ts';
 
 const XX_AND_NX = new ErrorReply('ERR XX and NX options at the same time are not compatible');
 const GT_LT_NX = new ErrorReply('ERR GT, LT, and/or NX options at the same time are not compatible');
@@ -21,7 +21,7 @@ const LT = 8;
 const CH = 16;
 const INCR = 32;
 /** Options whose result depends on the member's current score. */
-const NEEDS_CURRENT_SCORE = NX | XX | GT | LT | INCR;
+const SCORE_DEPENDENT_OPTIONS = NX | XX | GT | LT | INCR;
 
 const OPTION_BITS: readonly (readonly [string, number])[] = [
   ['NX', NX],
@@ -83,7 +83,7 @@ function runZadd(ctx: Context, argv: Argv<-4>, given: number): Reply {
     options |= option;
   }
   const argCount = argv.length - first;
-  if (argCount === 0 || argCount % 2 !== 0) throw SYNTAX;
+  if (argCount === 0 || argCount % 2 !== 0) throw SYNTAX_ERROR;
   if (options !== 0) checkOptions(options, argCount);
   return argCount === 2 ? addOne(ctx, argv, first, options) : addSeveral(ctx, argv, first, options);
 }
@@ -110,12 +110,12 @@ function addOne(ctx: Context, argv: Argv<-4>, first: number, options: number): R
   if (zset === undefined) return zaddReply(options, 0, 0, undefined);
   const member = arg(argv, first + 1);
   const settled =
-    (options & NEEDS_CURRENT_SCORE) === 0
+    (options & SCORE_DEPENDENT_OPTIONS) === 0
       ? score
       : resolveScore(zset.entries.scoreOf(member), score, options);
-  const did = settled === undefined ? UNCHANGED : zset.add(settled, member, ctx.config);
-  if (did !== UNCHANGED) ctx.recordWrite('z', (options & INCR) === 0 ? 'zadd' : 'zincr', key);
-  return zaddReply(options, did === ADDED ? 1 : 0, did === UPDATED ? 1 : 0, settled);
+  const did = settled === undefined ? MEMBER_UNCHANGED : zset.add(settled, member, ctx.config);
+  if (did !== MEMBER_UNCHANGED) ctx.recordWrite('z', (options & INCR) === 0 ? 'zadd' : 'zincr', key);
+  return zaddReply(options, did === MEMBER_ADDED ? 1 : 0, did === SCORE_UPDATED ? 1 : 0, settled);
 }
 
 function addSeveral(ctx: Context, argv: Argv<-4>, first: number, options: number): Reply {
@@ -128,12 +128,12 @@ function addSeveral(ctx: Context, argv: Argv<-4>, first: number, options: number
   for (let i = 0; i < scores.length; i++) {
     const member = arg(argv, first + 2 * i + 1);
     let score: number | undefined = scores[i] as number;
-    if ((options & NEEDS_CURRENT_SCORE) !== 0)
+    if ((options & SCORE_DEPENDENT_OPTIONS) !== 0)
       score = resolveScore(zset.entries.scoreOf(member), score, options);
     if (score === undefined) continue;
     const did = zset.add(score, member, ctx.config);
-    if (did === ADDED) added++;
-    else if (did === UPDATED) updated++;
+    if (did === MEMBER_ADDED) added++;
+    else if (did === SCORE_UPDATED) updated++;
   }
   if (added + updated > 0) ctx.recordWrite('z', 'zadd', argv[1], added + updated);
   return zaddReply(options, added, updated, undefined);

@@ -4,11 +4,11 @@
  * the additions affects the last digit of a floating-point sum.
  */
 import type { ByteString } from '../../../base/bytes.ts';
-import { SYNTAX, WRONG_TYPE } from '../../../base/error-reply.ts';
+import { SYNTAX_ERROR, WRONG_TYPE } from '../../../base/error-reply.ts';
 import { ErrorReply } from '../../../base/reply.ts';
 import { boundedArg, floatArg, integerArg, isKeyword } from '../../core/command/argument.ts';
 import { type Argv, arg, type Command } from '../../core/command/command.ts';
-import { keyAt, keyNum } from '../../core/command/key-spec.ts';
+import { keyAt, keysByNumkeys } from '../../core/command/key-spec.ts';
 import type { Context } from '../../core/run/context.ts';
 import { command } from '../../core/run/handler.ts';
 import { SetValue } from '../../keyspace/value/set.ts';
@@ -17,11 +17,11 @@ import {
   type Aggregate,
   difference,
   forEachCommonMember,
-  type Input,
   intersection,
   type Operation,
   sortBySize,
   union,
+  type WeightedInput,
 } from './operation.ts';
 import { resultReply, storeResult, WITH_SCORES_REPLY_TYPE } from './result.ts';
 
@@ -29,7 +29,7 @@ const WEIGHT_NOT_FLOAT = new ErrorReply('ERR weight value is not a float');
 const LIMIT_NEGATIVE = new ErrorReply("ERR LIMIT can't be negative");
 
 /** The options that a command takes. */
-interface Grammar {
+interface AllowedOptions {
   readonly allowsWeights: boolean;
   readonly allowsWithScores: boolean;
   readonly allowsLimit: boolean;
@@ -37,7 +37,7 @@ interface Grammar {
 
 /** The parsed arguments of a request. */
 interface CombineRequest {
-  readonly inputs: Input[];
+  readonly inputs: WeightedInput[];
   aggregate: Aggregate;
   withScores: boolean;
   /** The LIMIT option of ZINTERCARD. 0 means no limit. */
@@ -49,28 +49,28 @@ function parseRequest(
   ctx: Context,
   argv: Argv,
   from: number,
-  { name, grammar }: { name: string; grammar: Grammar },
+  { name, grammar }: { name: string; grammar: AllowedOptions },
 ): CombineRequest {
   const numkeys = integerArg(arg(argv, from));
   if (numkeys < 1) throw new ErrorReply(`ERR at least 1 input key is needed for '${name}' command`);
   const end = from + 1 + numkeys;
-  if (end > argv.length) throw SYNTAX;
-  const inputs: Input[] = [];
+  if (end > argv.length) throw SYNTAX_ERROR;
+  const inputs: WeightedInput[] = [];
   for (let i = from + 1; i < end; i++) inputs.push({ value: lookUpInput(ctx, arg(argv, i)), weight: 1 });
   const request: CombineRequest = { inputs, aggregate: 'sum', withScores: false, limit: 0 };
   for (let i = end; i < argv.length; ) i = readOption(argv, i, grammar, request);
-  if (request.aggregate === 'count' && !ctx.compat.aggregatesCounts) throw SYNTAX;
+  if (request.aggregate === 'count' && !ctx.compat.aggregatesCounts) throw SYNTAX_ERROR;
   return request;
 }
 
-function lookUpInput(ctx: Context, key: ByteString): Input['value'] {
+function lookUpInput(ctx: Context, key: ByteString): WeightedInput['value'] {
   const value = ctx.db.lookUpForRead(key);
   if (value === undefined || value instanceof ZSetValue || value instanceof SetValue) return value;
   throw WRONG_TYPE;
 }
 
 /** Parses the option at index `at` and returns the index of the next. */
-function readOption(argv: Argv, at: number, grammar: Grammar, request: CombineRequest): number {
+function readOption(argv: Argv, at: number, grammar: AllowedOptions, request: CombineRequest): number {
   const argument = argv[at];
   const left = argv.length - at;
   const { inputs } = request;
@@ -92,7 +92,7 @@ function readOption(argv: Argv, at: number, grammar: Grammar, request: CombineRe
     request.limit = boundedArg(arg(argv, at + 1), 0, Infinity, LIMIT_NEGATIVE);
     return at + 2;
   }
-  throw SYNTAX;
+  throw SYNTAX_ERROR;
 }
 
 function aggregateArg(argument: ByteString): Aggregate {
@@ -100,7 +100,7 @@ function aggregateArg(argument: ByteString): Aggregate {
   if (isKeyword(argument, 'MIN')) return 'min';
   if (isKeyword(argument, 'MAX')) return 'max';
   if (isKeyword(argument, 'COUNT')) return 'count';
-  throw SYNTAX;
+  throw SYNTAX_ERROR;
 }
 
 /** Describes union, intersection or difference: the text for its command docs, and the function that computes it. */
@@ -132,10 +132,15 @@ const DIFFERENCE: OperationSpec = {
   operation: difference,
 };
 
-const WEIGHTED_SYNTAX = ' [WEIGHTS weight!double ...] [AGGREGATE aggregate(SUM|MIN|MAX|COUNT +8.8.0)]';
+const WEIGHTS_AGGREGATE_SYNTAX =
+  ' [WEIGHTS weight!double ...] [AGGREGATE aggregate(SUM|MIN|MAX|COUNT +8.8.0)]';
 
 function createReadCommand(name: string, spec: OperationSpec): Command {
-  const grammar: Grammar = { allowsWeights: spec.allowsWeights, allowsWithScores: true, allowsLimit: false };
+  const grammar: AllowedOptions = {
+    allowsWeights: spec.allowsWeights,
+    allowsWithScores: true,
+    allowsLimit: false,
+  };
   return command(
     {
       name,
@@ -146,8 +151,8 @@ function createReadCommand(name: string, spec: OperationSpec): Command {
       arity: -3,
       flags: 'readonly movablekeys',
       acl: 'read sortedset slow',
-      keys: [keyNum(1, 'RO ACCESS')],
-      syntax: `numkeys key ...${spec.allowsWeights ? WEIGHTED_SYNTAX : ''} [WITHSCORES]`,
+      keys: [keysByNumkeys(1, 'RO ACCESS')],
+      syntax: `numkeys key ...${spec.allowsWeights ? WEIGHTS_AGGREGATE_SYNTAX : ''} [WITHSCORES]`,
       reply: WITH_SCORES_REPLY_TYPE,
     },
     (ctx, argv) => {
@@ -158,7 +163,11 @@ function createReadCommand(name: string, spec: OperationSpec): Command {
 }
 
 function createStoreCommand(name: string, since: string, spec: OperationSpec): Command {
-  const grammar: Grammar = { allowsWeights: spec.allowsWeights, allowsWithScores: false, allowsLimit: false };
+  const grammar: AllowedOptions = {
+    allowsWeights: spec.allowsWeights,
+    allowsWithScores: false,
+    allowsLimit: false,
+  };
   return command(
     {
       name,
@@ -169,8 +178,8 @@ function createStoreCommand(name: string, since: string, spec: OperationSpec): C
       arity: -4,
       flags: 'write denyoom movablekeys',
       acl: 'write sortedset slow',
-      keys: [keyAt(1, 'OW UPDATE'), keyNum(2, 'RO ACCESS')],
-      syntax: `destination numkeys key@1 ...${spec.allowsWeights ? WEIGHTED_SYNTAX : ''}`,
+      keys: [keyAt(1, 'OW UPDATE'), keysByNumkeys(2, 'RO ACCESS')],
+      syntax: `destination numkeys key@1 ...${spec.allowsWeights ? WEIGHTS_AGGREGATE_SYNTAX : ''}`,
       reply: 'integer',
     },
     (ctx, argv) => {
@@ -197,12 +206,12 @@ export const zintercard = command(
     arity: -3,
     flags: 'readonly movablekeys',
     acl: 'read sortedset slow',
-    keys: [keyNum(1, 'RO ACCESS')],
+    keys: [keysByNumkeys(1, 'RO ACCESS')],
     syntax: 'numkeys key ... [LIMIT limit]',
     reply: 'integer',
   },
   (ctx, argv) => {
-    const grammar: Grammar = { allowsWeights: false, allowsWithScores: false, allowsLimit: true };
+    const grammar: AllowedOptions = { allowsWeights: false, allowsWithScores: false, allowsLimit: true };
     const { inputs, limit } = parseRequest(ctx, argv, 1, { name: 'zintercard', grammar });
     let cardinality = 0;
     forEachCommonMember(sortBySize(inputs), 'sum', () => ++cardinality !== limit);

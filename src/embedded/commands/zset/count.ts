@@ -13,20 +13,20 @@ import { parseLexRange, parseScoreRange, rankRange } from './interval.ts';
  */
 type RangeParser = (argv: Argv<4>, ctx: Context) => (zset: ZSetValue) => RankRange;
 
-const byRank: RangeParser = (argv) => {
+const parseRankRangeArgs: RangeParser = (argv) => {
   const start = integerArg(argv[2]);
   const stop = integerArg(argv[3]);
   return ({ size }) => rankRange(size, start, stop);
 };
 
-const byScore: RangeParser = (argv, ctx) => {
+const parseScoreRangeArgs: RangeParser = (argv, ctx) => {
   const range = parseScoreRange(argv[2], argv[3], ctx);
   return (zset) => zset.ranksInScoreRange(range);
 };
 
-const byLex: RangeParser = (argv) => {
+const parseLexRangeArgs: RangeParser = (argv) => {
   const range = parseLexRange(argv[2], argv[3]);
-  return (zset) => zset.ranksInLexRange(range, { reverse: false, offset: 0 });
+  return (zset) => zset.ranksInLexRange(range, { reverse: false, skipCount: 0 });
 };
 
 interface RangeCommandSpec {
@@ -65,7 +65,7 @@ export const zcount = createCountCommand(
     summary: 'Counts the members of a sorted set with scores in a range.',
     syntax: 'key min<double> max<double>',
   },
-  byScore,
+  parseScoreRangeArgs,
 );
 
 export const zlexcount = createCountCommand(
@@ -75,7 +75,7 @@ export const zlexcount = createCountCommand(
     summary: 'Counts the members of a sorted set in a lexicographic range. All scores must be equal.',
     syntax: 'key min max',
   },
-  byLex,
+  parseLexRangeArgs,
 );
 
 /** Creates a command that removes a range. Its keyspace event is named after the command. */
@@ -113,7 +113,7 @@ export const zremrangebyrank = createRemoveCommand(
     summary: 'Removes the members of a sorted set between two ranks.',
     syntax: 'key start stop',
   },
-  byRank,
+  parseRankRangeArgs,
 );
 
 export const zremrangebyscore = createRemoveCommand(
@@ -123,7 +123,7 @@ export const zremrangebyscore = createRemoveCommand(
     summary: 'Removes the members of a sorted set with scores in a range.',
     syntax: 'key min<double> max<double>',
   },
-  byScore,
+  parseScoreRangeArgs,
 );
 
 export const zremrangebylex = createRemoveCommand(
@@ -133,5 +133,5 @@ export const zremrangebylex = createRemoveCommand(
     summary: 'Removes the members of a sorted set in a lexicographic range. All scores must be equal.',
     syntax: 'key min max',
   },
-  byLex,
+  parseLexRangeArgs,
 );

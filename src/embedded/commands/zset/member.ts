@@ -1,7 +1,7 @@
 /** Sorted set commands for individual members: ZREM, ZSCORE, ZMSCORE, ZCARD, ZRANK, ZREVRANK and ZSCAN. */
 
 import { type ByteString, bytes } from '../../../base/bytes.ts';
-import { SYNTAX, wrongArity } from '../../../base/error-reply.ts';
+import { SYNTAX_ERROR, wrongArity } from '../../../base/error-reply.ts';
 import { allocationMeter, ESTIMATED_BYTES } from '../../../base/memory/allocation-meter.ts';
 import { formatG } from '../../../base/number/number.ts';
 import { formatShortest } from '../../../base/number/shortest-double.ts';
@@ -159,7 +159,7 @@ function rankReply(ctx: Context, argv: Argv<-3>, counted: (rank: number, size: n
  */
 function checkWithScore(argv: Argv<-3>): void {
   if (argv.length > 4) throw wrongArity(argv[0].toLowerCase());
-  if (!isKeyword(argv[3], 'WITHSCORE')) throw SYNTAX;
+  if (!isKeyword(argv[3], 'WITHSCORE')) throw SYNTAX_ERROR;
 }
 
 export const zscan = command(

@@ -11,27 +11,27 @@ import type { SortedEntries } from './result.ts';
 export type Aggregate = 'sum' | 'min' | 'max' | 'count';
 
 /** One input. `value` is undefined if the key does not exist. */
-export interface Input {
+export interface WeightedInput {
   readonly value: ZSetValue | SetValue | undefined;
   weight: number;
 }
 
-export type Operation = (inputs: readonly Input[], aggregate: Aggregate) => SortedEntries;
+export type Operation = (inputs: readonly WeightedInput[], aggregate: Aggregate) => SortedEntries;
 
 /** In a plain set every member has this score. */
 const PLAIN_SET_SCORE = 1;
 
-function sizeOf({ value }: Input): number {
+function sizeOf({ value }: WeightedInput): number {
   return value?.size ?? 0;
 }
 
-function scoreIn({ value }: Input, member: ByteString): number | undefined {
+function scoreIn({ value }: WeightedInput, member: ByteString): number | undefined {
   if (value instanceof SetValue) return value.has(member) ? PLAIN_SET_SCORE : undefined;
   return value?.entries.scoreOf(member);
 }
 
 /** Calls `visit` for each entry of an input. */
-function forEachEntry({ value }: Input, visit: (score: number, member: ByteString) => void): void {
+function forEachEntry({ value }: WeightedInput, visit: (score: number, member: ByteString) => void): void {
   if (value instanceof SetValue) for (const member of value.members()) visit(PLAIN_SET_SCORE, member);
   else value?.entries.range(0, value.size, visit);
 }
@@ -52,13 +52,13 @@ function aggregateScores(total: number, score: number, aggregate: Aggregate): nu
   return replaces ? score : total;
 }
 
-export function sortBySize(inputs: readonly Input[]): readonly Input[] {
+export function sortBySize(inputs: readonly WeightedInput[]): readonly WeightedInput[] {
   return [...inputs].sort((a, b) => sizeOf(a) - sizeOf(b));
 }
 
 /** Calls `visit` for each member that is in all inputs, until it returns false. The smallest input must come first. */
 export function forEachCommonMember(
-  inputs: readonly Input[],
+  inputs: readonly WeightedInput[],
   aggregate: Aggregate,
   visit: (score: number, member: ByteString) => boolean,
 ): void {
@@ -77,7 +77,7 @@ export function forEachCommonMember(
   });
 }
 
-export function intersection(inputs: readonly Input[], aggregate: Aggregate): SortedEntries {
+export function intersection(inputs: readonly WeightedInput[], aggregate: Aggregate): SortedEntries {
   const scores: number[] = [];
   const members: ByteString[] = [];
   forEachCommonMember(sortBySize(inputs), aggregate, (score, member) => {
@@ -89,7 +89,7 @@ export function intersection(inputs: readonly Input[], aggregate: Aggregate): So
   return sortEntries(scores, members);
 }
 
-export function union(inputs: readonly Input[], aggregate: Aggregate): SortedEntries {
+export function union(inputs: readonly WeightedInput[], aggregate: Aggregate): SortedEntries {
   const totals = new Dict<number>();
   for (const input of sortBySize(inputs))
     forEachEntry(input, (score, member) => {
@@ -101,7 +101,7 @@ export function union(inputs: readonly Input[], aggregate: Aggregate): SortedEnt
   return sortEntries(totals.values, totals.keys);
 }
 
-export function difference(inputs: readonly Input[]): SortedEntries {
+export function difference(inputs: readonly WeightedInput[]): SortedEntries {
   const [first, ...others] = inputs;
   const scores: number[] = [];
   const members: ByteString[] = [];

@@ -4,17 +4,17 @@
  */
 
 import type { ByteString } from '../../../base/bytes.ts';
-import { NOT_POSITIVE, SYNTAX } from '../../../base/error-reply.ts';
+import { NOT_POSITIVE, SYNTAX_ERROR } from '../../../base/error-reply.ts';
 import { allocationMeter } from '../../../base/memory/allocation-meter.ts';
 import { Double, EMPTY_ARRAY, ErrorReply, NULL_ARRAY, type Reply } from '../../../base/reply.ts';
 import { boundedArg, isKeyword, timeoutArg } from '../../core/command/argument.ts';
 import { type Argv, arg, type Command } from '../../core/command/command.ts';
-import { keyAt, keyNum, keyRange } from '../../core/command/key-spec.ts';
+import { keyAt, keyRange, keysByNumkeys } from '../../core/command/key-spec.ts';
 import { Block, type Outcome } from '../../core/command/outcome.ts';
 import type { Context } from '../../core/run/context.ts';
 import { command } from '../../core/run/handler.ts';
 import { lookUpZSetForWrite, ZSetValue } from '../../keyspace/value/zset.ts';
-import { scoredEntryBytes } from './result.ts';
+import { estimateScoredEntryBytes } from './result.ts';
 
 const NUMKEYS_NOT_POSITIVE = new ErrorReply('ERR numkeys should be greater than 0');
 const COUNT_NOT_POSITIVE = new ErrorReply('ERR count should be greater than 0');
@@ -41,7 +41,7 @@ function popMembers(
   const { entries } = zset;
   const { size } = entries;
   const taken = Math.min(count, size);
-  allocationMeter.reserveOrThrow(taken * scoredEntryBytes(repliesInPairs));
+  allocationMeter.reserveOrThrow(taken * estimateScoredEntryBytes(repliesInPairs));
   const popped: Reply[] = [];
   const keep = repliesInPairs
     ? (score: number, member: ByteString) => void popped.push([member, new Double(score)])
@@ -72,7 +72,7 @@ function popCommand(side: PopSide): Command {
       reply: 'string|double[] | [string double][] with count',
     },
     (ctx, argv) => {
-      if (argv.length > 3) throw SYNTAX;
+      if (argv.length > 3) throw SYNTAX_ERROR;
       const counted = argv.length === 3;
       const count = counted ? boundedArg(arg(argv, 2), 0, Infinity, NOT_POSITIVE) : 1;
       const zset = lookUpZSetForWrite(ctx, argv[1]);
@@ -110,10 +110,10 @@ function parseMultiPop(argv: Argv, from: number): MultiPopRequest {
   const numkeys = boundedArg(arg(argv, from), 1, Infinity, NUMKEYS_NOT_POSITIVE);
   const whereAt = from + numkeys + 1;
   const side = isKeyword(argv[whereAt], 'MIN') ? 'min' : isKeyword(argv[whereAt], 'MAX') ? 'max' : undefined;
-  if (side === undefined) throw SYNTAX;
+  if (side === undefined) throw SYNTAX_ERROR;
   let count: number | undefined;
   for (let i = whereAt + 1; i < argv.length; i += 2) {
-    if (count !== undefined || !isKeyword(argv[i], 'COUNT') || i + 1 === argv.length) throw SYNTAX;
+    if (count !== undefined || !isKeyword(argv[i], 'COUNT') || i + 1 === argv.length) throw SYNTAX_ERROR;
     count = boundedArg(arg(argv, i + 1), 1, Infinity, COUNT_NOT_POSITIVE);
   }
   return { keys: argv.slice(from + 1, whereAt), side, count: count ?? 1 };
@@ -143,7 +143,7 @@ export const zmpop = command(
     arity: -4,
     flags: 'write movablekeys',
     acl: 'write sortedset slow',
-    keys: [keyNum(1, 'RW ACCESS DELETE')],
+    keys: [keysByNumkeys(1, 'RW ACCESS DELETE')],
     syntax: 'numkeys key ... where(MIN|MAX) [COUNT count]',
     reply: 'other?',
   },
@@ -206,7 +206,7 @@ export const bzmpop = command(
     arity: -5,
     flags: 'write blocking movablekeys',
     acl: 'write sortedset slow blocking',
-    keys: [keyNum(2, 'RW ACCESS DELETE')],
+    keys: [keysByNumkeys(2, 'RW ACCESS DELETE')],
     syntax: 'timeout numkeys key ... where(MIN|MAX) [COUNT count]',
     reply: 'other?',
   },

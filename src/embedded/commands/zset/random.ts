@@ -1,6 +1,6 @@
 /** ZRANDMEMBER: returns random members of a sorted set, optionally with their scores. */
 
-import { SYNTAX } from '../../../base/error-reply.ts';
+import { SYNTAX_ERROR } from '../../../base/error-reply.ts';
 import { allocationMeter } from '../../../base/memory/allocation-meter.ts';
 import { Double, EMPTY_ARRAY, ErrorReply, type Reply } from '../../../base/reply.ts';
 import { isKeyword } from '../../core/command/argument.ts';
@@ -8,13 +8,13 @@ import { arg } from '../../core/command/command.ts';
 import { keyAt } from '../../core/command/key-spec.ts';
 import {
   distinctRandomIndexes,
-  pickCountArg,
   randomIndex,
   randomIndexesWithRepeats,
+  sampleCountArg,
 } from '../../core/command/sample.ts';
 import { command } from '../../core/run/handler.ts';
 import { lookUpZSetForRead, type ZSetValue } from '../../keyspace/value/zset.ts';
-import { entriesReply, scoredEntryBytes } from './result.ts';
+import { entriesReply, estimateScoredEntryBytes } from './result.ts';
 
 const COUNT_OUT_OF_RANGE = new ErrorReply('ERR value is out of range');
 /**
@@ -44,9 +44,9 @@ export const zrandmember = command(
       const entries = lookUpZSetForRead(ctx, argv[1])?.entries;
       return entries === undefined ? null : entries.memberAt(randomIndex(entries.size, random));
     }
-    const count = pickCountArg(arg(argv, 2));
+    const count = sampleCountArg(arg(argv, 2));
     const withScores = argv.length > 3;
-    if (argv.length > 4 || (withScores && !isKeyword(argv[3], 'WITHSCORES'))) throw SYNTAX;
+    if (argv.length > 4 || (withScores && !isKeyword(argv[3], 'WITHSCORES'))) throw SYNTAX_ERROR;
     if (withScores && Math.abs(count) >= MAX_COUNT_WITH_SCORES) throw COUNT_OUT_OF_RANGE;
     const zset = lookUpZSetForRead(ctx, argv[1]);
     if (zset === undefined || count === 0) return EMPTY_ARRAY;
@@ -56,13 +56,13 @@ export const zrandmember = command(
     const indexes =
       count < 0 ? randomIndexesWithRepeats(size, -count, random) : distinctRandomIndexes(size, count, random);
     return withScores
-      ? scoredReply(zset, indexes, ctx.resp)
+      ? membersWithScoresReply(zset, indexes, ctx.resp)
       : indexes.map((index) => zset.entries.memberAt(index));
   },
 );
 
-function scoredReply({ entries }: ZSetValue, indexes: readonly number[], resp: 2 | 3): Reply {
-  allocationMeter.reserveOrThrow(indexes.length * scoredEntryBytes(resp === 3));
+function membersWithScoresReply({ entries }: ZSetValue, indexes: readonly number[], resp: 2 | 3): Reply {
+  allocationMeter.reserveOrThrow(indexes.length * estimateScoredEntryBytes(resp === 3));
   const reply: Reply[] = [];
   for (const index of indexes) {
     const member = entries.memberAt(index);

@@ -4,7 +4,7 @@
  */
 
 import type { ByteString } from '../../../base/bytes.ts';
-import { SYNTAX } from '../../../base/error-reply.ts';
+import { SYNTAX_ERROR } from '../../../base/error-reply.ts';
 import { allocationMeter, ESTIMATED_BYTES } from '../../../base/memory/allocation-meter.ts';
 import { EMPTY_ARRAY, ErrorReply, type Reply } from '../../../base/reply.ts';
 import { integerArg, isKeyword } from '../../core/command/argument.ts';
@@ -59,7 +59,7 @@ function parseQuery(argv: Argv, from: number, implied: ImpliedOptions, storing: 
     } else if (query.reverse === undefined && isKeyword(argument, 'REV')) query.reverse = true;
     else if (query.by === undefined && isKeyword(argument, 'BYLEX')) query.by = 'lex';
     else if (query.by === undefined && isKeyword(argument, 'BYSCORE')) query.by = 'score';
-    else throw SYNTAX;
+    else throw SYNTAX_ERROR;
   }
   if (query.limit !== -1 && (query.by ?? 'rank') === 'rank') throw LIMIT_WITH_RANK_RANGE;
   if (query.withScores && query.by === 'lex') throw WITHSCORES_WITH_BYLEX;
@@ -83,7 +83,8 @@ function parseRange(
   }
   if (query.by === 'lex') {
     const range = reverse ? parseLexRange(second, first) : parseLexRange(first, second);
-    return (zset) => applyLimit(zset.ranksInLexRange(range, { reverse, offset }), 0, limit, reverse);
+    return (zset) =>
+      applyLimit(zset.ranksInLexRange(range, { reverse, skipCount: offset }), 0, limit, reverse);
   }
   const start = integerArg(first);
   const stop = integerArg(second);

@@ -9,7 +9,7 @@ import { ZSetValue } from '../../keyspace/value/zset.ts';
 import type { EntryVisitor, RankRange } from '../../keyspace/value/zset-entry.ts';
 
 /** The heap size of a member and its score in a reply. */
-export function scoredEntryBytes(inPairs: boolean): number {
+export function estimateScoredEntryBytes(inPairs: boolean): number {
   return ESTIMATED_BYTES.pushed + ESTIMATED_BYTES.object + (inPairs ? ESTIMATED_BYTES.object : 0);
 }
 
@@ -34,7 +34,7 @@ export function storeResult(ctx: Context, key: ByteString, result: SortedEntries
 }
 
 /** How ZRANGESTORE selected its entries. */
-export interface RangeSelection {
+export interface RangeStoreOptions {
   readonly reverse: boolean;
   /** True for a range by rank, where Redis knows the number of entries before it stores them. */
   readonly isSizeKnown: boolean;
@@ -47,7 +47,7 @@ export interface RangeSelection {
  */
 export function scoresAsStored(
   { scores, members }: SortedEntries,
-  { reverse, isSizeKnown }: RangeSelection,
+  { reverse, isSizeKnown }: RangeStoreOptions,
   config: Config,
 ): readonly number[] {
   const maxEntries = config['zset-max-listpack-entries'];
@@ -73,7 +73,8 @@ export function entriesReply(zset: ZSetValue, { start, stop }: RankRange, format
   const reply: Reply[] = [];
   if (start >= stop) return reply;
   allocationMeter.reserveOrThrow(
-    (stop - start) * (format.withScores ? scoredEntryBytes(format.resp === 3) : ESTIMATED_BYTES.pushed),
+    (stop - start) *
+      (format.withScores ? estimateScoredEntryBytes(format.resp === 3) : ESTIMATED_BYTES.pushed),
   );
   const visit = createReplyCollector(reply, format.withScores, format.resp);
   if (format.reverse) zset.entries.rangeReverse(start, stop, visit);
@@ -84,7 +85,7 @@ export function entriesReply(zset: ZSetValue, { start, stop }: RankRange, format
 /** Builds the reply for a result, lowest score first. */
 export function resultReply({ scores, members }: SortedEntries, withScores: boolean, resp: 2 | 3): Reply {
   if (!withScores) return members;
-  allocationMeter.reserveOrThrow(members.length * scoredEntryBytes(resp === 3));
+  allocationMeter.reserveOrThrow(members.length * estimateScoredEntryBytes(resp === 3));
   const reply: Reply[] = [];
   const visit = createReplyCollector(reply, withScores, resp);
   for (let at = 0; at < members.length; at++) visit(scores[at] as number, members[at] as ByteString);

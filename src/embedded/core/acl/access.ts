@@ -39,7 +39,7 @@ const CHANNEL_ARGS_BY_COMMAND: Readonly<
 };
 
 /** Returns the permission error as Redis 7.2 and later word it, for both clients and scripts. */
-export function denialMessage(
+export function formatDenialMessage(
   userName: ByteString,
   { reason, fullName }: { readonly reason: DeniedAttempt['reason']; readonly fullName: string },
 ): string {

@@ -1,7 +1,7 @@
 /** Formats and parses users as in an ACL file or ACL LIST, one per line: `user alice on >secret ~* +@read`. */
 import { type ByteString, bytes } from '../../../base/bytes.ts';
 import { AclRuleError, MESSAGE_BY_REASON } from './rule-error.ts';
-import { joinSelectors, type User } from './user.ts';
+import { joinSelectorArgs, type User } from './user.ts';
 import type { Users } from './users.ts';
 
 const NO_CHANGES_WARNING =
@@ -52,13 +52,13 @@ export function parseUsers(
 
 /** Applies rules one at a time, and returns the error messages for the invalid ones. */
 export function applyRules(user: User, args: readonly string[], location: string): readonly string[] {
-  const { rules, unmatched } = joinSelectors(args, user.settings.compat);
+  const { rules, unmatched } = joinSelectorArgs(args, user.settings.compat);
   if (unmatched !== undefined) return [`${location}: Unmatched parenthesis in selector definition.`];
   const problems: string[] = [];
   let hasSyntaxError = false;
   for (const rule of rules) {
     try {
-      user.apply([rule.replace(/^[\t\r]+|[\t\r]+$/g, '')]);
+      user.applyRules([rule.replace(/^[\t\r]+|[\t\r]+$/g, '')]);
     } catch (error) {
       if (!(error instanceof AclRuleError)) throw error;
       const isUnknown = error.message === MESSAGE_BY_REASON.unknown;

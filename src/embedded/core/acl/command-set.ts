@@ -10,20 +10,20 @@ import type { CommandTable } from '../command/command-table.ts';
 import { throwRuleError } from './rule-error.ts';
 
 export class CommandSet {
-  readonly #commands: CommandTable;
+  readonly #commandTable: CommandTable;
   /** Commands that differ from the initial rule: allowed after `-@all`, or not allowed after `+@all`. */
   readonly #exceptionsToDefault = new Set<Command['id']>();
   readonly #allowedFirstArgs = new Map<Command['id'], readonly string[]>();
   /** The rules applied since the initial `+@all` or `-@all`, in order, such as `+@read` and `-get`. */
   #rules: readonly string[] = [];
-  readonly #keepsRules: boolean;
+  readonly #describesOriginalRules: boolean;
   /** True if the initial rule is `+@all`, so that every command not in `#exceptionsToDefault` is allowed. */
   #allowsAllByDefault = false;
 
   /** @param keepsRules whether `describe` returns the rules as they were given, like Redis 7.2 and later */
   constructor(commands: CommandTable, keepsRules = false) {
-    this.#commands = commands;
-    this.#keepsRules = keepsRules;
+    this.#commandTable = commands;
+    this.#describesOriginalRules = keepsRules;
   }
 
   /** Whether all commands are allowed. */
@@ -40,7 +40,7 @@ export class CommandSet {
 
   /** Allows or forbids the commands of a category. @throws AclRuleError for an unknown category */
   setCategory(category: string, isAllowed: boolean): void {
-    const found = this.#commands.categories.byCategory.get(category) ?? throwRuleError('unknown');
+    const found = this.#commandTable.categories.byCategory.get(category) ?? throwRuleError('unknown');
     for (const command of found) this.#setAllowed(command, isAllowed);
     this.#recordRule(`@${category}`, isAllowed);
   }
@@ -51,7 +51,7 @@ export class CommandSet {
    * @throws AclRuleError for an unknown command or an invalid rule
    */
   setCommand(name: string, isAllowed: boolean): void {
-    const command = this.#commands.findByFullName(name);
+    const command = this.#commandTable.findByFullName(name);
     if (command !== undefined) {
       this.#setAllowed(command, isAllowed);
       this.#recordRule(name, isAllowed);
@@ -59,7 +59,7 @@ export class CommandSet {
     }
     const bar = name.lastIndexOf('|');
     if (bar < 0 || !isAllowed) throwRuleError('unknown');
-    const parent = this.#commands.findByFullName(name.slice(0, bar)) ?? throwRuleError('unknown');
+    const parent = this.#commandTable.findByFullName(name.slice(0, bar)) ?? throwRuleError('unknown');
     const argument = name.slice(bar + 1);
     if (name.slice(0, bar).includes('|')) throwRuleError('argumentOfSubcommand');
     if (argument === '') throwRuleError('syntax');
@@ -77,7 +77,7 @@ export class CommandSet {
   }
 
   clone(): CommandSet {
-    const copy = new CommandSet(this.#commands, this.#keepsRules);
+    const copy = new CommandSet(this.#commandTable, this.#describesOriginalRules);
     copy.#rules = this.#rules;
     copy.#allowsAllByDefault = this.#allowsAllByDefault;
     for (const id of this.#exceptionsToDefault) copy.#exceptionsToDefault.add(id);
@@ -90,13 +90,13 @@ export class CommandSet {
    * @param keepsRules return the rules as they were given, whichever version the engine imitates
    */
   describe(keepsRules = false): string {
-    if (keepsRules || this.#keepsRules)
+    if (keepsRules || this.#describesOriginalRules)
       return [this.#allowsAllByDefault ? '+@all' : '-@all', ...this.#rules].join(' ');
     const isAdded = !this.#allowsAllByDefault;
     if (this.#exceptionsToDefault.size + this.#allowedFirstArgs.size === 0)
       return isAdded ? '-@all' : '+@all';
     const sign = isAdded ? '+' : '-';
-    const described = new CommandSet(this.#commands);
+    const described = new CommandSet(this.#commandTable);
     described.setAll(!isAdded);
     const rules = [isAdded ? '-@all' : '+@all'];
     const rest = this.clone();
@@ -111,7 +111,7 @@ export class CommandSet {
       rules.push(`${sign}@${best}`);
       left.delete(best);
     }
-    for (const command of this.#commands.categories.all) {
+    for (const command of this.#commandTable.categories.all) {
       const isAllowed = this.#allows(command);
       if (described.#allows(command) !== isAllowed) {
         rules.push(`${isAllowed ? '+' : '-'}${command.fullName}`);
@@ -145,7 +145,7 @@ export class CommandSet {
     for (const category of categories) {
       let same = 0;
       let different = 0;
-      for (const command of this.#commands.categories.byCategory.get(category) ?? []) {
+      for (const command of this.#commandTable.categories.byCategory.get(category) ?? []) {
         if (this.#allows(command) === isAdded) same++;
         else different++;
       }

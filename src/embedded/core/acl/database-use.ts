@@ -11,7 +11,7 @@ export interface DatabaseUse {
 }
 
 /** Commands that take database numbers as arguments. `alone` means that they don't also use the selected database. */
-const DATABASE_ARGUMENTS: Readonly<
+const DATABASE_ARGS_BY_COMMAND: Readonly<
   Record<string, { readonly positions: (argv: readonly ByteString[]) => readonly number[]; alone?: boolean }>
 > = {
   select: { positions: () => [1], alone: true },
@@ -31,7 +31,7 @@ export function databasesUsed(
   current: number,
 ): readonly DatabaseUse[] {
   if (name === 'flushall') return [{ database: 'all', argIndex: 0 }];
-  const named = DATABASE_ARGUMENTS[name];
+  const named = DATABASE_ARGS_BY_COMMAND[name];
   const usesCurrent = named?.alone !== true && (keys !== undefined || acl.split(' ').includes('keyspace'));
   const uses: DatabaseUse[] = [];
   for (const argIndex of named?.positions(argv) ?? []) {

@@ -12,11 +12,11 @@ export interface DeniedAttempt {
   readonly atMs: number;
 }
 
-export interface LogEntry extends DeniedAttempt {
+export interface DenialLogEntry extends DeniedAttempt {
   readonly count: number;
   /** A sequence number that starts at 0 when the server starts. */
   readonly id: number;
-  readonly firstAtMs: number;
+  readonly firstDeniedAtMs: number;
 }
 
 const MERGE_WINDOW_MS = 60_000;
@@ -32,10 +32,10 @@ export class DenialLog {
     channel: 0,
     auth: 0,
   };
-  #entries: readonly LogEntry[] = [];
+  #entries: readonly DenialLogEntry[] = [];
   #nextId = 0;
 
-  get entries(): readonly LogEntry[] {
+  get entries(): readonly DenialLogEntry[] {
     return this.#entries;
   }
 
@@ -44,8 +44,12 @@ export class DenialLog {
     this.countsByReason[attempt.reason]++;
     const same = this.#entries.slice(0, DUPLICATE_SEARCH_DEPTH).find((entry) => isSameDenial(entry, attempt));
     const others = this.#entries.filter((entry) => entry !== same);
-    const { id, firstAtMs, count } = same ?? { id: this.#nextId++, firstAtMs: attempt.atMs, count: 0 };
-    this.#entries = [{ ...attempt, id, firstAtMs, count: count + 1 }, ...others].slice(0, maxEntries);
+    const { id, firstDeniedAtMs, count } = same ?? {
+      id: this.#nextId++,
+      firstDeniedAtMs: attempt.atMs,
+      count: 0,
+    };
+    this.#entries = [{ ...attempt, id, firstDeniedAtMs, count: count + 1 }, ...others].slice(0, maxEntries);
   }
 
   clear(): void {

@@ -30,18 +30,18 @@ const WHITESPACE_OR_NUL_PATTERN = /[\s\0]/;
 export class Selector {
   readonly commands: CommandSet;
   /** The allowed key patterns, or undefined if all keys are allowed. */
-  #keys: readonly KeyPattern[] | undefined = [];
+  #keyPatterns: readonly KeyPattern[] | undefined = [];
   /** The allowed channel patterns, or undefined if all channels are allowed. */
-  #channels: readonly ChannelPattern[] | undefined = [];
+  #channelPatterns: readonly ChannelPattern[] | undefined = [];
 
   /** The allowed databases, or undefined if all databases are allowed. */
   #databases: readonly number[] | undefined;
-  readonly #limitsDatabases: boolean;
+  readonly #supportsDatabaseRules: boolean;
 
   /** @param limitsDatabases whether database rules such as `db=1,2` are supported (Valkey 9) */
   constructor(commands: CommandSet, limitsDatabases = false) {
     this.commands = commands;
-    this.#limitsDatabases = limitsDatabases;
+    this.#supportsDatabaseRules = limitsDatabases;
   }
 
   get hasAllDatabases(): boolean {
@@ -55,8 +55,8 @@ export class Selector {
   /** Whether everything is allowed, so that requests need no permission check. */
   get isUnrestricted(): boolean {
     return (
-      this.#keys === undefined &&
-      this.#channels === undefined &&
+      this.#keyPatterns === undefined &&
+      this.#channelPatterns === undefined &&
       this.#databases === undefined &&
       this.commands.allowsAll
     );
@@ -64,31 +64,31 @@ export class Selector {
 
   /** The allowed channel patterns, or undefined if all channels are allowed. */
   get channelPatterns(): readonly string[] | undefined {
-    return this.#channels?.map(({ text }) => text);
+    return this.#channelPatterns?.map(({ text }) => text);
   }
 
   /** Applies one rule, such as `+get`, `~orders:*` or `resetchannels`. @throws AclRuleError if the rule is invalid */
-  apply(rule: string): void {
+  applyRule(rule: string): void {
     const arg = rule.toLowerCase();
-    if (arg === 'allkeys' || arg === '~*') this.#keys = undefined;
-    else if (arg === 'resetkeys') this.#keys = [];
-    else if (arg === 'allchannels' || arg === '&*') this.#channels = undefined;
-    else if (arg === 'resetchannels') this.#channels = [];
+    if (arg === 'allkeys' || arg === '~*') this.#keyPatterns = undefined;
+    else if (arg === 'resetkeys') this.#keyPatterns = [];
+    else if (arg === 'allchannels' || arg === '&*') this.#channelPatterns = undefined;
+    else if (arg === 'resetchannels') this.#channelPatterns = [];
     else if (arg === 'allcommands' || arg === '+@all') this.commands.setAll(true);
     else if (arg === 'nocommands' || arg === '-@all') this.commands.setAll(false);
     else if (rule[0] === '~' || rule[0] === '%') this.#addKeyPattern(rule);
     else if (rule[0] === '&') this.#addChannelPattern(rule.slice(1));
     else if (rule[0] === '+' || rule[0] === '-') this.#applyCommandRule(rule);
-    else if (!this.#limitsDatabases) throwRuleError('syntax');
+    else if (!this.#supportsDatabaseRules) throwRuleError('syntax');
     else if (arg === 'alldbs') this.#databases = undefined;
     else if (arg === 'resetdbs') this.#databases = [];
-    else if (arg.startsWith('db=')) this.#databases = readDatabases(arg.slice('db='.length));
+    else if (arg.startsWith('db=')) this.#databases = parseDatabaseList(arg.slice('db='.length));
     else throwRuleError('syntax');
   }
 
   mayUseKey(key: ByteString, use: RequiredKeyAccess): boolean {
-    if (this.#keys === undefined) return true;
-    return this.#keys.some(
+    if (this.#keyPatterns === undefined) return true;
+    return this.#keyPatterns.some(
       ({ matches, allowsRead, allowsWrite }) =>
         (allowsRead || !use.read) && (allowsWrite || !use.write) && matches(key),
     );
@@ -96,7 +96,7 @@ export class Selector {
 
   /** Whether all keys may be read. SORT with BY or GET needs this, because its keys are not known before it runs. */
   get mayReadAllKeys(): boolean {
-    return this.#keys?.some(({ text, allowsRead }) => allowsRead && text === '*') ?? true;
+    return this.#keyPatterns?.some(({ text, allowsRead }) => allowsRead && text === '*') ?? true;
   }
 
   /**
@@ -104,22 +104,24 @@ export class Selector {
    * channel patterns.
    */
   mayUseChannel(channel: ByteString, isPattern: boolean): boolean {
-    if (this.#channels === undefined) return true;
-    return this.#channels.some(({ text, matches }) => (isPattern ? text === channel : matches(channel)));
+    if (this.#channelPatterns === undefined) return true;
+    return this.#channelPatterns.some(({ text, matches }) =>
+      isPattern ? text === channel : matches(channel),
+    );
   }
 
   clone(): Selector {
-    const copy = new Selector(this.commands.clone(), this.#limitsDatabases);
+    const copy = new Selector(this.commands.clone(), this.#supportsDatabaseRules);
     copy.#databases = this.#databases;
-    copy.#keys = this.#keys;
-    copy.#channels = this.#channels;
+    copy.#keyPatterns = this.#keyPatterns;
+    copy.#channelPatterns = this.#channelPatterns;
     return copy;
   }
 
   /** Formats the key patterns as ACL rules. */
   describeKeys(): string {
-    if (this.#keys === undefined) return '~*';
-    return this.#keys
+    if (this.#keyPatterns === undefined) return '~*';
+    return this.#keyPatterns
       .map(
         ({ text, allowsRead, allowsWrite }) =>
           `${allowsRead && allowsWrite ? '' : allowsRead ? '%R' : '%W'}~${text}`,
@@ -128,20 +130,20 @@ export class Selector {
   }
 
   describeChannels(): string {
-    if (this.#channels === undefined) return '&*';
-    return this.#channels.map(({ text }) => `&${text}`).join(' ');
+    if (this.#channelPatterns === undefined) return '&*';
+    return this.#channelPatterns.map(({ text }) => `&${text}`).join(' ');
   }
 
   /** Formats the databases for ACL GETUSER. Returns undefined if the imitated server has no database rules. */
   describeDatabases(): string | undefined {
-    if (!this.#limitsDatabases) return undefined;
+    if (!this.#supportsDatabaseRules) return undefined;
     if (this.#databases === undefined) return 'alldbs';
     return this.#databases.length === 0 ? '' : `db=${this.#databases.join(',')}`;
   }
 
   /** Returns ACL rules that reproduce this selector. See CommandSet.describe for `keepsRules`. */
   describe(keepsRules?: boolean): string {
-    const channels = this.#channels === undefined ? '&*' : `resetchannels ${this.describeChannels()}`;
+    const channels = this.#channelPatterns === undefined ? '&*' : `resetchannels ${this.describeChannels()}`;
     const databases = this.#databases === undefined ? '' : this.describeDatabases() || 'resetdbs';
     return [this.describeKeys(), channels.trim(), databases, this.commands.describe(keepsRules)]
       .filter((part) => part !== '')
@@ -151,28 +153,28 @@ export class Selector {
   #addKeyPattern(rule: string): void {
     const [, sort, text] =
       /^(~|%(?:rw?|wr?)~)(.*)$/is.exec(rule) ??
-      throwRuleError(this.#keys === undefined ? 'keysAfterAll' : 'syntax');
-    if (this.#keys === undefined) throwRuleError('keysAfterAll');
+      throwRuleError(this.#keyPatterns === undefined ? 'keysAfterAll' : 'syntax');
+    if (this.#keyPatterns === undefined) throwRuleError('keysAfterAll');
     if (text === undefined || sort === undefined || WHITESPACE_OR_NUL_PATTERN.test(text))
       throwRuleError('syntax');
-    const known = this.#keys.find((pattern) => pattern.text === text);
+    const known = this.#keyPatterns.find((pattern) => pattern.text === text);
     const added: KeyPattern = {
       text,
       matches: compileGlob(bytes(text)),
       allowsRead: sort === '~' || /r/i.test(sort) || known?.allowsRead === true,
       allowsWrite: sort === '~' || /w/i.test(sort) || known?.allowsWrite === true,
     };
-    this.#keys =
+    this.#keyPatterns =
       known === undefined
-        ? [...this.#keys, added]
-        : this.#keys.map((each) => (each === known ? added : each));
+        ? [...this.#keyPatterns, added]
+        : this.#keyPatterns.map((each) => (each === known ? added : each));
   }
 
   #addChannelPattern(text: string): void {
-    if (this.#channels === undefined) throwRuleError('channelsAfterAll');
+    if (this.#channelPatterns === undefined) throwRuleError('channelsAfterAll');
     if (WHITESPACE_OR_NUL_PATTERN.test(text)) throwRuleError('syntax');
-    if (this.#channels.some((pattern) => pattern.text === text)) return;
-    this.#channels = [...this.#channels, { text, matches: compileGlob(bytes(text)) }];
+    if (this.#channelPatterns.some((pattern) => pattern.text === text)) return;
+    this.#channelPatterns = [...this.#channelPatterns, { text, matches: compileGlob(bytes(text)) }];
   }
 
   #applyCommandRule(rule: string): void {
@@ -183,7 +185,7 @@ export class Selector {
 }
 
 /** Parses a list of database numbers such as `1,2`, and sorts it. @throws AclRuleError if a number is invalid */
-function readDatabases(text: string): readonly number[] {
+function parseDatabaseList(text: string): readonly number[] {
   const args = text.split(',');
   if (args.some((arg) => !/^-?\d+$/.test(arg))) throwRuleError('syntax');
   if (args.some((arg) => arg.startsWith('-'))) throwRuleError('databaseOutOfRange');

@@ -81,7 +81,7 @@ export class User {
    * @param onRule called before each rule, so that the caller can tell which one failed
    * @throws AclRuleError if a rule is invalid
    */
-  apply(rules: readonly string[], onRule: (rule: string) => void = () => {}): void {
+  applyRules(rules: readonly string[], onRule: (rule: string) => void = () => {}): void {
     const next = new User(this.name, this.settings);
     next.copyFrom(this);
     for (const rule of rules) {
@@ -131,7 +131,7 @@ export class User {
       this.#sanitizePayloadFlag = 'sanitize-payload';
     } else if (/^[>#<!]/.test(rule)) this.#changePassword(rule);
     else if (rule.startsWith('(') && rule.endsWith(')')) this.#addSelector(rule.slice(1, -1));
-    else this.#selectors[0]?.apply(rule);
+    else this.#selectors[0]?.applyRule(rule);
   }
 
   #changePassword(rule: string): void {
@@ -151,13 +151,13 @@ export class User {
   #newSelector(): Selector {
     const { commands, compat } = this.settings;
     const selector = new Selector(new CommandSet(commands, compat.keepsCommandRules), compat.limitsDatabases);
-    selector.apply(this.settings.config['acl-pubsub-default']);
+    selector.applyRule(this.settings.config['acl-pubsub-default']);
     return selector;
   }
 
   #addSelector(rules: string): void {
     const selector = this.#newSelector();
-    for (const rule of rules.split(/\s+/)) if (rule !== '') selector.apply(rule);
+    for (const rule of rules.split(/\s+/)) if (rule !== '') selector.applyRule(rule);
     this.#selectors = [...this.#selectors, selector];
   }
 }
@@ -170,7 +170,7 @@ function hashPassword(password: ByteString): string {
  * Joins the arguments from `(` to `)` into one selector rule (ACLMergeSelectorArguments in Redis). `unmatched` is the
  * first argument of a selector that is never closed.
  */
-export function joinSelectors(
+export function joinSelectorArgs(
   args: readonly string[],
   { joinsOpenSelectors }: Pick<ServerBehaviour, 'joinsOpenSelectors'>,
 ): {

@@ -14,7 +14,7 @@ export class Users {
   constructor(settings: UserSettings) {
     this.#settings = settings;
     this.default = this.add(this.createUnregistered(DEFAULT_USER_NAME));
-    this.default.apply(['on', 'nopass', '~*', '&*', '+@all']);
+    this.default.applyRules(['on', 'nopass', '~*', '&*', '+@all']);
   }
 
   /** All users, sorted by name. */
@@ -43,8 +43,8 @@ export class Users {
   }
 
   /** Implements `requirepass`: sets the only password of the `default` user. An empty string removes the password. */
-  requirePassword(password: string): void {
-    this.default.apply(password === '' ? ['nopass'] : ['resetpass', `>${password}`]);
+  setDefaultPassword(password: string): void {
+    this.default.applyRules(password === '' ? ['nopass'] : ['resetpass', `>${password}`]);
   }
 
   /**

@@ -41,7 +41,7 @@ export class BusyScriptRunner {
   #argv: readonly ByteString[] = [];
   #unfinishedCommand: UnfinishedCommand | undefined;
   #onFinish: (outcome: Outcome) => void = () => {};
-  #waitingCallbacks: (() => void)[] = [];
+  #onIdleCallbacks: (() => void)[] = [];
   #isBusy = false;
 
   constructor(engine: BusyScriptHost) {
@@ -103,14 +103,14 @@ export class BusyScriptRunner {
 
   /** Runs internal work between commands: immediately, or after the slow script has finished. */
   runWhenIdle(work: () => void): void {
-    if (this.isActive) this.#waitingCallbacks.push(work);
+    if (this.isActive) this.#onIdleCallbacks.push(work);
     else work();
   }
 
   /** Abandons the running command and any queued work. Called when the engine closes. */
   abandon(): void {
     this.#unfinishedCommand = undefined;
-    this.#waitingCallbacks = [];
+    this.#onIdleCallbacks = [];
   }
 
   #runSlice(): void {
@@ -122,7 +122,8 @@ export class BusyScriptRunner {
     }
     this.#unfinishedCommand = outcome ?? this.#unfinishedCommand;
     this.#scheduleNextSlice(this.#unfinishedCommand);
-    if (this.#unfinishedCommand.whenReady === undefined) this.#checkBusy(this.#unfinishedCommand.script);
+    if (this.#unfinishedCommand.whenReady === undefined)
+      this.#markBusyIfOverdue(this.#unfinishedCommand.script);
   }
 
   #scheduleNextSlice({ whenReady }: UnfinishedCommand): void {
@@ -132,7 +133,7 @@ export class BusyScriptRunner {
   }
 
   /** Once the script exceeds `busy-reply-threshold`, resumes the postponed requests so that they get a BUSY error. */
-  #checkBusy({ startedAtMs }: RunningScript): void {
+  #markBusyIfOverdue({ startedAtMs }: RunningScript): void {
     const thresholdMs = this.#engine.config['busy-reply-threshold'];
     if (this.#isBusy || thresholdMs === 0) return;
     if (this.#engine.world.monotonicMs() - startedAtMs < thresholdMs) return;
@@ -141,8 +142,8 @@ export class BusyScriptRunner {
   }
 
   #finish(outcome: Outcome): void {
-    const waiting = this.#waitingCallbacks;
-    this.#waitingCallbacks = [];
+    const waiting = this.#onIdleCallbacks;
+    this.#onIdleCallbacks = [];
     this.#session = undefined;
     this.#unfinishedCommand = undefined;
     this.#isBusy = false;

@@ -45,7 +45,7 @@ export function formatClientLine(context: ClientLineContext, session: Session): 
   const nowMs = keyspace.nowMs();
   const peer = session.peer.describe();
   const age = Math.floor((nowMs - session.createdAtMs) / 1000);
-  const idle = Math.max(0, Math.floor((nowMs - session.activeAtMs) / 1000));
+  const idle = Math.max(0, Math.floor((nowMs - session.lastActiveAtMs) / 1000));
   const capabilities = compat.tellsCapabilities ? ` capa=${session.followsRedirects ? 'r' : ''}` : '';
   const watched = compat.tellsWatchedKeys ? ` watch=${countWatchedKeys(session)}` : '';
   const thread = compat.tellsThreadOfClient ? ' io-thread=0' : '';
@@ -54,9 +54,9 @@ export function formatClientLine(context: ClientLineContext, session: Session): 
     `id=${session.id} addr=${peer.addr} laddr=${peer.laddr} fd=${peer.fd} name=${session.name}` +
       ` age=${age} idle=${idle} flags=${flagLetters(session, peer)}${capabilities} db=${session.db.index}` +
       `${formatSubscriptionCounts(session)} multi=${transaction?.queue.length ?? -1}${watched} qbuf=${peer.inputBytes} qbuf-free=${freeQueryBufferBytes(context, session, peer)}` +
-      ` argv-mem=${peer.requestBytes ?? 0} multi-mem=${transaction?.bytes ?? 0} rbs=${REPLY_BUFFER_BYTES} rbp=0 obl=0` +
+      ` argv-mem=${peer.requestBytes ?? 0} multi-mem=${transaction?.queuedBytes ?? 0} rbs=${REPLY_BUFFER_BYTES} rbp=0 obl=0` +
       `${peer.outputBytes > 0 ? ` oll=1 omem=${peer.outputBytes}` : ' oll=0 omem=0'}${sharing} tot-mem=${estimateClientBytes(context, session, peer)} events=r cmd=${session.lastCommand}` +
-      ` user=${session.userName} redir=${session.tracking?.redirectTo ?? -1} resp=${session.resp}` +
+      ` user=${session.userName} redir=${session.tracking?.redirectClientId ?? -1} resp=${session.resp}` +
       ` lib-name=${session.libraryName} lib-ver=${session.libraryVersion}${thread}${compat.tellsClientTraffic ? formatTrafficFields(session, peer) : ''}\n`,
   );
 }
@@ -94,7 +94,7 @@ export function flagLetters(session: Session, { addr }: PeerInfo): string {
   if (session.tracking?.isRedirectBroken) letters += 'R';
   if (session.tracking?.mode === 'broadcast') letters += 'B';
   if (session.isWatchedKeyModified) letters += 'd';
-  if (session.closing) letters += 'c';
+  if (session.isClosing) letters += 'c';
   if (session.noEvict) letters += 'e';
   if (session.noTouch) letters += 'T';
   if (/^[/\\]/.test(addr)) letters += 'U';

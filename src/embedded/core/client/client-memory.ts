@@ -34,13 +34,13 @@ export class ClientMemory {
     this.#host = limited;
     for (const session of limited.clients.sessions.values()) this.#updateUsage(session);
     // Defer eviction until the client that set the limit has received its reply.
-    limited.world.defer(() => this.#evict());
+    limited.world.defer(() => this.#evictIfOverLimit());
   }
 
   /** Call this after a client's buffers have changed. */
-  update(session: Session): void {
+  updateAndEvict(session: Session): void {
     this.#updateUsage(session);
-    if (this.#totalBytes >= this.#limitBytes()) this.#evict();
+    if (this.#totalBytes >= this.#limitBytes()) this.#evictIfOverLimit();
   }
 
   /** Stops accounting for a client, for example after it disconnects. */
@@ -71,7 +71,7 @@ export class ClientMemory {
     return Math.max(MIN_LIMIT_BYTES, bytes);
   }
 
-  #evict(): void {
+  #evictIfOverLimit(): void {
     const limitBytes = this.#limitBytes();
     if (this.#totalBytes < limitBytes) return;
     // Measure every client again before evicting, because idle clients may have released their query buffers.

@@ -6,7 +6,7 @@ import type { Differences } from '../../compat/difference.ts';
 import type { PeerInfo, Session } from './session.ts';
 
 /** Sizes of the client struct and of its reply buffer. */
-const CLIENT_BYTES = 768;
+const CLIENT_STRUCT_BYTES = 768;
 export const REPLY_BUFFER_BYTES = 1024;
 
 /** Size of the query buffer, which is released once the client has been idle for QUERY_BUFFER_IDLE_MS. */
@@ -17,12 +17,12 @@ const QUERY_BUFFER_IDLE_MS = 3000;
  * Memory overhead per argument, queued command, watched key, pattern, channel and tracking prefix, not counting their
  * strings.
  */
-export const ARGUMENT_BYTES = 8;
-const QUEUED_COMMAND_BYTES = 24;
-const WATCHED_KEY_BYTES = 56;
-const PATTERN_BYTES = 24;
-const CHANNEL_BYTES = 24;
-const PREFIX_BYTES = 64;
+export const ARGUMENT_OVERHEAD_BYTES = 8;
+const QUEUED_COMMAND_OVERHEAD_BYTES = 24;
+const WATCHED_KEY_OVERHEAD_BYTES = 56;
+const PATTERN_OVERHEAD_BYTES = 24;
+const CHANNEL_OVERHEAD_BYTES = 24;
+const TRACKING_PREFIX_OVERHEAD_BYTES = 64;
 
 /** The engine state needed to estimate a client's memory usage. */
 export interface ClientSizeContext {
@@ -38,23 +38,25 @@ export function estimateClientBytes(
 ): number {
   const { transaction, watchedKeysByDb, channels, shardChannels, patterns, tracking } = session;
   const queued =
-    transaction === undefined ? 0 : transaction.bytes + transaction.queue.length * QUEUED_COMMAND_BYTES;
+    transaction === undefined
+      ? 0
+      : transaction.queuedBytes + transaction.queue.length * QUEUED_COMMAND_OVERHEAD_BYTES;
   let watchedCount = 0;
   for (const keys of watchedKeysByDb.values()) watchedCount += keys.size;
   return (
-    CLIENT_BYTES +
+    CLIENT_STRUCT_BYTES +
     REPLY_BUFFER_BYTES +
     peerInfo.inputBytes +
     freeQueryBufferBytes(context, session, peerInfo) +
     (peerInfo.requestBytes ?? 0) +
-    (peerInfo.argumentCount ?? 0) * ARGUMENT_BYTES +
+    (peerInfo.argumentCount ?? 0) * ARGUMENT_OVERHEAD_BYTES +
     peerInfo.outputBytes +
     queued +
-    watchedCount * WATCHED_KEY_BYTES +
-    patterns.size * PATTERN_BYTES +
+    watchedCount * WATCHED_KEY_OVERHEAD_BYTES +
+    patterns.size * PATTERN_OVERHEAD_BYTES +
     estimateChannelTableBytes(channels.size) +
     estimateChannelTableBytes(shardChannels.size) +
-    (tracking?.prefixes.length ?? 0) * PREFIX_BYTES
+    (tracking?.prefixes.length ?? 0) * TRACKING_PREFIX_OVERHEAD_BYTES
   );
 }
 
@@ -70,11 +72,11 @@ export function freeQueryBufferBytes(
   const { inputBytes, pendingArgumentBytes = 0 } = peerInfo;
   const isKept = compat.sharesRequestRoom
     ? inputBytes > 0
-    : keyspace.nowMs() - session.activeAtMs < QUERY_BUFFER_IDLE_MS;
+    : keyspace.nowMs() - session.lastActiveAtMs < QUERY_BUFFER_IDLE_MS;
   return Math.max(inputBytes, pendingArgumentBytes, isKept ? QUERY_BUFFER_BYTES : 0) - inputBytes;
 }
 
 /** Estimates the size of a channel hash table, whose bucket count is a power of two. */
 function estimateChannelTableBytes(count: number): number {
-  return count === 0 ? 0 : count * CHANNEL_BYTES + 8 * 2 ** Math.ceil(Math.log2(Math.max(4, count)));
+  return count === 0 ? 0 : count * CHANNEL_OVERHEAD_BYTES + 8 * 2 ** Math.ceil(Math.log2(Math.max(4, count)));
 }

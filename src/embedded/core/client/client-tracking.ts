@@ -14,7 +14,7 @@ export interface TrackingOptions {
   /** NOLOOP: the client gets no invalidations for its own writes. */
   readonly noLoop: boolean;
   /** REDIRECT: the ID of the client that receives the invalidations, or 0 for this client. */
-  readonly redirectTo: number;
+  readonly redirectClientId: number;
   /** The key prefixes, in `broadcast` mode. */
   readonly prefixes: readonly ByteString[];
 }

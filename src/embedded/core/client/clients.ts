@@ -11,12 +11,12 @@ type PausePurpose = 'command' | 'failover' | 'shutdown';
 
 /** When a pause ends, and whether it applies to all commands or only to writes. */
 interface PauseRequest {
-  readonly untilMs: number;
+  readonly expiresAtMs: number;
   readonly mode: 'all' | 'write';
 }
 
 export interface Pause extends PauseRequest {
-  readonly timer: Timer;
+  readonly expiryTimer: Timer;
 }
 
 /** The parts of the engine that Clients depends on. */
@@ -73,7 +73,7 @@ export class Clients {
   }
 
   close(session: Session): void {
-    session.closing = true;
+    session.isClosing = true;
     this.sessions.delete(session.id);
     session.postponedCommand = undefined;
     this.#host.forgetSession(session);
@@ -82,7 +82,7 @@ export class Clients {
 
   /** Closes every session and its connection. */
   closeAll(): void {
-    this.pause?.timer.cancel();
+    this.pause?.expiryTimer.cancel();
     for (const session of [...this.sessions.values()]) {
       this.close(session);
       session.peer.close({ flush: false });
@@ -97,7 +97,7 @@ export class Clients {
     this.#dropExpiredPauses();
     const before = this.#pauses.get(purpose);
     this.#pauses.set(purpose, {
-      untilMs: Math.max(this.#host.world.nowMs() + timeoutMs, before?.untilMs ?? 0),
+      expiresAtMs: Math.max(this.#host.world.nowMs() + timeoutMs, before?.expiresAtMs ?? 0),
       mode: before?.mode === 'all' ? 'all' : mode,
     });
     this.#recomputePause();
@@ -110,7 +110,8 @@ export class Clients {
 
   #dropExpiredPauses(): void {
     const nowMs = this.#host.world.nowMs();
-    for (const [purpose, { untilMs }] of this.#pauses) if (untilMs <= nowMs) this.#pauses.delete(purpose);
+    for (const [purpose, { expiresAtMs }] of this.#pauses)
+      if (expiresAtMs <= nowMs) this.#pauses.delete(purpose);
   }
 
   /**
@@ -121,13 +122,15 @@ export class Clients {
   #recomputePause(): void {
     const { pause: before } = this;
     const { world, executor } = this.#host;
-    before?.timer.cancel();
+    before?.expiryTimer.cancel();
     this.#dropExpiredPauses();
     const demands = [...this.#pauses.values()];
     const mode = demands.some((each) => each.mode === 'all') ? 'all' : 'write';
-    const untilMs = Math.max(...demands.filter((each) => each.mode === mode).map((each) => each.untilMs));
-    const timer = () => world.setTimer(() => this.#recomputePause(), untilMs - world.nowMs());
-    this.pause = demands.length === 0 ? undefined : { mode, untilMs, timer: timer() };
+    const expiresAtMs = Math.max(
+      ...demands.filter((each) => each.mode === mode).map((each) => each.expiresAtMs),
+    );
+    const timer = () => world.setTimer(() => this.#recomputePause(), expiresAtMs - world.nowMs());
+    this.pause = demands.length === 0 ? undefined : { mode, expiresAtMs, expiryTimer: timer() };
     if (before !== undefined && this.pause?.mode !== before.mode && mode === 'write')
       world.defer(() => executor.resumePostponed());
   }
@@ -138,7 +141,7 @@ export class Clients {
     if (config.timeout === 0) return;
     const silentSinceMs = world.nowMs() - config.timeout * 1000;
     for (const session of [...this.sessions.values()])
-      if (session.activeAtMs < silentSinceMs && mayTimeOut(session)) session.peer.close({ flush: false });
+      if (session.lastActiveAtMs < silentSinceMs && mayTimeOut(session)) session.peer.close({ flush: false });
   }
 
   /** Returns when the next client will reach the idle timeout, or undefined if none will. */
@@ -147,8 +150,8 @@ export class Clients {
     if (config.timeout === 0) return undefined;
     let firstMs: number | undefined;
     for (const session of this.sessions.values())
-      if (mayTimeOut(session) && (firstMs === undefined || session.activeAtMs < firstMs))
-        firstMs = session.activeAtMs;
+      if (mayTimeOut(session) && (firstMs === undefined || session.lastActiveAtMs < firstMs))
+        firstMs = session.lastActiveAtMs;
     return firstMs === undefined ? undefined : firstMs + config.timeout * 1000;
   }
 }

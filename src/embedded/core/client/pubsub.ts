@@ -11,9 +11,9 @@ interface PatternSubscription {
   readonly sessions: Set<Session>;
 }
 
-const MESSAGE = bytes('message');
-const PATTERN_MESSAGE = bytes('pmessage');
-const SHARD_MESSAGE = bytes('smessage');
+const MESSAGE_PUSH_TYPE = bytes('message');
+const PMESSAGE_PUSH_TYPE = bytes('pmessage');
+const SMESSAGE_PUSH_TYPE = bytes('smessage');
 
 export class PubSub {
   readonly #subscribersByChannel = new Map<ByteString, Set<Session>>();
@@ -89,13 +89,13 @@ export class PubSub {
   publish(channel: ByteString, message: ByteString): number {
     let receivers = 0;
     for (const session of this.#subscribersByChannel.get(channel) ?? []) {
-      this.#send(session, new Push([MESSAGE, channel, message]));
+      this.#send(session, new Push([MESSAGE_PUSH_TYPE, channel, message]));
       receivers++;
     }
     for (const [pattern, { matches, sessions }] of this.#subscriptionsByPattern) {
       if (!matches(channel)) continue;
       for (const session of sessions) {
-        this.#send(session, new Push([PATTERN_MESSAGE, pattern, channel, message]));
+        this.#send(session, new Push([PMESSAGE_PUSH_TYPE, pattern, channel, message]));
         receivers++;
       }
     }
@@ -104,7 +104,8 @@ export class PubSub {
 
   publishShard(channel: ByteString, message: ByteString): number {
     const sessions = this.#subscribersByShardChannel.get(channel);
-    for (const session of sessions ?? []) this.#send(session, new Push([SHARD_MESSAGE, channel, message]));
+    for (const session of sessions ?? [])
+      this.#send(session, new Push([SMESSAGE_PUSH_TYPE, channel, message]));
     return sessions?.size ?? 0;
   }
 

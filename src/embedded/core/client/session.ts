@@ -98,12 +98,12 @@ export interface Transaction {
   /** Set if a command was rejected while being queued. EXEC then fails with EXECABORT. */
   hasQueueError: boolean;
   /** Total size of the queued commands. */
-  bytes: number;
+  queuedBytes: number;
   /**
    * An extra check for connections with their own restrictions. Returns an error to reject a command instead of
    * queueing it.
    */
-  refusalOf?: (command: Command, argv: readonly ByteString[]) => ErrorReply | undefined;
+  checkBeforeQueueing?: (command: Command, argv: readonly ByteString[]) => ErrorReply | undefined;
 }
 
 /** A session that is blocked on keys. */
@@ -114,7 +114,7 @@ export interface Waiter {
   readonly argv: readonly ByteString[];
   readonly block: Block;
   readonly db: Database;
-  timer: Timer | undefined;
+  timeoutTimer: Timer | undefined;
   /** The timer for `Block.retryInMs`. */
   retryTimer?: Timer;
 }
@@ -158,7 +158,7 @@ export class Session {
    * current one.
    */
   replyMode: 'on' | 'off' | 'skip-next' | 'skip' = 'on';
-  closing = false;
+  isClosing = false;
   /** The CLIENT TRACKING settings, or undefined while tracking is off. */
   tracking: ClientTracking | undefined;
   /** Whether the client has sent MONITOR. */
@@ -187,7 +187,7 @@ export class Session {
   isMaster = false;
   /** The replication offset after the client's last command, for WAIT. Only updated while there are replicas. */
   replicationOffset = 0;
-  activeAtMs: number;
+  lastActiveAtMs: number;
   /**
    * Cluster routing state. Undefined outside cluster mode, and for in-process callers, which always use the node's own
    * data.
@@ -201,7 +201,7 @@ export class Session {
     this.peer = peer;
     this.db = db;
     this.createdAtMs = createdMs;
-    this.activeAtMs = createdMs;
+    this.lastActiveAtMs = createdMs;
     this.authenticated = authenticated;
     this.refreshGuardFlags();
   }

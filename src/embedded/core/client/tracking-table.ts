@@ -12,9 +12,9 @@ import type { Config } from '../parameter/config.ts';
 import type { TrackingOptions } from './client-tracking.ts';
 import type { Session } from './session.ts';
 
-const INVALIDATE = bytes('invalidate');
-const REDIRECT_BROKEN = bytes('tracking-redir-broken');
-const MESSAGE = bytes('message');
+const INVALIDATE_PUSH_TYPE = bytes('invalidate');
+const REDIRECT_BROKEN_PUSH_TYPE = bytes('tracking-redir-broken');
+const MESSAGE_PUSH_TYPE = bytes('message');
 /** The channel on which RESP2 clients receive invalidations that are redirected to them. */
 const INVALIDATE_CHANNEL = bytes('__redis__:invalidate');
 
@@ -52,8 +52,8 @@ export class TrackingTable {
   readonly #broadcastsByPrefix = new Map<ByteString, PrefixBroadcast>();
   readonly #trackingSessions = new Set<Session>();
   #isBroadcastScheduled = false;
-  /** Set once any client has enabled tracking. From then on, key changes must be reported to `keyChanged`. */
-  isActive = false;
+  /** Set once any client has enabled tracking. From then on, key changes must be reported to `onKeyChanged`. */
+  wasEverEnabled = false;
 
   constructor(engine: TrackingHost) {
     this.#engine = engine;
@@ -90,7 +90,7 @@ export class TrackingTable {
     session.tracking = { ...options, prefixes, hasCachingOverride: false, isRedirectBroken: false };
     session.refreshGuardFlags();
     this.#trackingSessions.add(session);
-    this.isActive = true;
+    this.wasEverEnabled = true;
     for (const prefix of prefixes) {
       const broadcast = this.#broadcastsByPrefix.get(prefix);
       if (broadcast !== undefined) broadcast.sessions.add(session);
@@ -112,13 +112,13 @@ export class TrackingTable {
 
   /** Runs a tracking client's request, and records the keys that the request read. */
   runAndTrackReads<Result>(session: Session, request: Request, run: () => Result): Result {
-    const readsBefore = this.#trackedReadCount;
+    const readsBefore = this.#keyLookupCount;
     const result = run();
     const { mask } = request.command;
     // As in Redis 7.0, a script that looked up any key counts as having read all of its KEYS.
     const isScript = (mask & FLAGS.skip_monitor) !== 0;
     const hasRead = isScript
-      ? this.#trackedReadCount > readsBefore && !this.#engine.compat.tracksReadsOfScripts
+      ? this.#keyLookupCount > readsBefore && !this.#engine.compat.tracksReadsOfScripts
       : (mask & FLAGS.readonly) !== 0;
     if (hasRead) this.recordReadKeys(session, request);
     return result;
@@ -133,7 +133,7 @@ export class TrackingTable {
   }
 
   /** Invalidates a key that `client` modified. `client` is undefined if the key expired or was evicted. */
-  keyChanged(key: ByteString, client: Session | undefined): void {
+  onKeyChanged(key: ByteString, client: Session | undefined): void {
     if (this.#broadcastsByPrefix.size > 0) this.#queueForBroadcast(key, client);
     this.#invalidate(key);
   }
@@ -145,7 +145,7 @@ export class TrackingTable {
     for (const session of this.#trackingSessions) this.#sendInvalidation(session, null, isFirst);
   }
 
-  get #trackedReadCount(): number {
+  get #keyLookupCount(): number {
     const { found, missed } = this.#engine.keyspace.hits;
     return found + missed;
   }
@@ -232,11 +232,12 @@ export class TrackingTable {
     if (tracking === undefined) return;
     const { executor } = this.#engine;
     const { sessions } = this.#engine.clients;
-    const isRedirected = tracking.redirectTo !== 0;
-    const target = isRedirected ? sessions.get(tracking.redirectTo) : session;
+    const isRedirected = tracking.redirectClientId !== 0;
+    const target = isRedirected ? sessions.get(tracking.redirectClientId) : session;
     if (target === undefined) {
       tracking.isRedirectBroken = true;
-      if (session.resp === 3) executor.sendPush(session, new Push([REDIRECT_BROKEN, tracking.redirectTo]));
+      if (session.resp === 3)
+        executor.sendPush(session, new Push([REDIRECT_BROKEN_PUSH_TYPE, tracking.redirectClientId]));
       return;
     }
     const message = invalidationMessage(target, keys, isRedirected);
@@ -248,6 +249,8 @@ export class TrackingTable {
 
 /** RESP2 has no push type, so invalidations can only be sent as pub/sub messages to a subscribed REDIRECT target. */
 function invalidationMessage(target: Session, keys: Reply, isRedirected: boolean): Push | undefined {
-  if (target.resp === 3) return new Push([INVALIDATE, keys]);
-  return isRedirected && target.isSubscribed ? new Push([MESSAGE, INVALIDATE_CHANNEL, keys]) : undefined;
+  if (target.resp === 3) return new Push([INVALIDATE_PUSH_TYPE, keys]);
+  return isRedirected && target.isSubscribed
+    ? new Push([MESSAGE_PUSH_TYPE, INVALIDATE_CHANNEL, keys])
+    : undefined;
 }

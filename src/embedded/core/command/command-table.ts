@@ -10,22 +10,22 @@ import { assignIds, type Command, type RegistrationOptions } from './command.ts'
 import { createSpecAdjuster } from './version-difference.ts';
 
 /** Describes a family's commands without loading them. */
-export interface FamilyContents {
+export interface FamilySummary {
   /** The lowercase command names, separated by spaces. */
-  readonly names: string;
+  readonly commandNames: string;
   /** How many commands there are, subcommands included. */
-  readonly count: number;
+  readonly commandCount: number;
 }
 
 /** Commands that are loaded together. */
-export interface CommandFamily extends FamilyContents {
+export interface CommandFamily extends FamilySummary {
   readonly load: () => readonly Command[];
 }
 
-export function contentsOf(commands: readonly Command[]): FamilyContents {
+export function summarizeFamily(commands: readonly Command[]): FamilySummary {
   return {
-    names: commands.map(({ name }) => name).join(' '),
-    count: commands.reduce((sum, { subcommands = [] }) => sum + 1 + subcommands.length, 0),
+    commandNames: commands.map(({ name }) => name).join(' '),
+    commandCount: commands.reduce((sum, { subcommands = [] }) => sum + 1 + subcommands.length, 0),
   };
 }
 
@@ -88,7 +88,7 @@ export class CommandTable {
     let idCount = 0;
     this.#unloadedFamilies = families.map((family) => {
       const firstId = idCount;
-      idCount += family.count;
+      idCount += family.commandCount;
       return { family, firstId };
     });
     this.idCount = idCount;
@@ -96,7 +96,7 @@ export class CommandTable {
 
   /** Creates a table from commands that are already loaded. */
   static of(commands: readonly Command[]): CommandTable {
-    return new CommandTable([{ ...contentsOf(commands), load: () => commands }]);
+    return new CommandTable([{ ...summarizeFamily(commands), load: () => commands }]);
   }
 
   /** Returns the table for a specific release. The result is cached. */
@@ -119,7 +119,7 @@ export class CommandTable {
 
   /** The lowercase names of all declared commands. Reading this doesn't load any family. */
   get declaredNames(): readonly string[] {
-    return this.#families.flatMap(({ names }) => names.split(' '));
+    return this.#families.flatMap(({ commandNames }) => commandNames.split(' '));
   }
 
   /** All commands, family by family. */
@@ -188,7 +188,9 @@ export class CommandTable {
 
   /** Loads the family that declares this command, if it isn't loaded yet, and returns the command. */
   #loadFamilyOf(name: string): Command | undefined {
-    const found = this.#unloadedFamilies.find(({ family }) => ` ${family.names} `.includes(` ${name} `));
+    const found = this.#unloadedFamilies.find(({ family }) =>
+      ` ${family.commandNames} `.includes(` ${name} `),
+    );
     if (found === undefined) return undefined;
     this.#loadFamily(found);
     return this.#commands.get(name);

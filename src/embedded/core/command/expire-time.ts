@@ -10,18 +10,18 @@ const INT64_MAX = (1n << 63n) - 1n;
 const INT64_MIN = -(1n << 63n);
 
 /** The unit and origin of an expire time. EX and PX are relative to now, while EXAT and PXAT are Unix times. */
-export interface TimeForm {
+export interface ExpireTimeFormat {
   readonly unitMs: 1 | 1000;
   readonly isRelative: boolean;
 }
 
-export const EX: TimeForm = { unitMs: 1000, isRelative: true };
-export const PX: TimeForm = { unitMs: 1, isRelative: true };
-export const EXAT: TimeForm = { unitMs: 1000, isRelative: false };
-export const PXAT: TimeForm = { unitMs: 1, isRelative: false };
+export const EX: ExpireTimeFormat = { unitMs: 1000, isRelative: true };
+export const PX: ExpireTimeFormat = { unitMs: 1, isRelative: true };
+export const EXAT: ExpireTimeFormat = { unitMs: 1000, isRelative: false };
+export const PXAT: ExpireTimeFormat = { unitMs: 1, isRelative: false };
 
 /** The syntax fragment for all four expire options, each of which requires a positive value. */
-export const TIME_SYNTAX =
+export const EXPIRE_TIME_SYNTAX =
   'EX seconds!positive|PX milliseconds!positive|EXAT unix-time-seconds!positive|PXAT unix-time-milliseconds!positive';
 
 /** The current time, for EX and PX, and the command name to use in error messages. */
@@ -35,18 +35,22 @@ export interface ExpireTimeContext {
  * @throws ErrorReply "value is not an integer or out of range", or "invalid expire time in '…' command" if the result
  * overflows 64 bits
  */
-export function expireTimeArg(text: ByteString, form: TimeForm, origin: ExpireTimeContext): number {
+export function expireTimeArg(text: ByteString, form: ExpireTimeFormat, origin: ExpireTimeContext): number {
   return toUnixTimeMs(int64Arg(text), form, origin);
 }
 
 /** Like `expireTimeArg`, but also rejects zero and negative values, as SET and GETEX do. */
-export function positiveExpireTimeArg(text: ByteString, form: TimeForm, origin: ExpireTimeContext): number {
+export function positiveExpireTimeArg(
+  text: ByteString,
+  form: ExpireTimeFormat,
+  origin: ExpireTimeContext,
+): number {
   const time = int64Arg(text);
   if (time <= 0) throw invalidExpireTime(origin.commandName);
   return toUnixTimeMs(time, form, origin);
 }
 
-function toUnixTimeMs(time: number | bigint, form: TimeForm, origin: ExpireTimeContext): number {
+function toUnixTimeMs(time: number | bigint, form: ExpireTimeFormat, origin: ExpireTimeContext): number {
   const baseMs = form.isRelative ? origin.nowMs : 0;
   if (typeof time === 'number') {
     const atMs = time * form.unitMs + baseMs;

@@ -47,7 +47,7 @@ export function keyRange(index: number, lastKey: number, step: number, flags: st
 }
 
 /** A key count at `index`, followed by that many keys, each with `step - 1` further arguments. */
-export function keyNum(index: number, flags: string, step = 1): KeySpec {
+export function keysByNumkeys(index: number, flags: string, step = 1): KeySpec {
   return {
     flags,
     begin: { kind: 'index', index },
@@ -58,7 +58,7 @@ export function keyNum(index: number, flags: string, step = 1): KeySpec {
 /**
  * Keys after a keyword such as STREAMS. A `limit` of 2 means that the first half of the remaining arguments are keys.
  */
-export function keysAfter(
+export function keysAfterKeyword(
   keyword: string,
   startFrom: number,
   find: { lastKey: number; step: number; limit: number },
@@ -68,7 +68,7 @@ export function keysAfter(
 }
 
 /** Keys that can only be found by the command itself, or that depend on the data. */
-export function keysUnknown(spec: Pick<KeySpec, 'flags' | 'notes' | 'positionsOf'>): KeySpec {
+export function unknownKeySpec(spec: Pick<KeySpec, 'flags' | 'notes' | 'positionsOf'>): KeySpec {
   return { ...spec, begin: { kind: 'unknown' }, find: { kind: 'unknown' } };
 }
 

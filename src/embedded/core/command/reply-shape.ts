@@ -15,10 +15,10 @@ export type ReplyShape =
   | { readonly kind: 'status'; readonly statuses: readonly string[] }
   | { readonly kind: 'tuple' | 'choice'; readonly shapes: readonly ReplyShape[] }
   | { readonly kind: 'optional'; readonly shape: ReplyShape }
-  | { readonly kind: 'list'; readonly element: ReplyShape; readonly length: ListLength };
+  | { readonly kind: 'list'; readonly element: ReplyShape; readonly length: ListLengthKind };
 
 /** Whether an array's length is set by the request (`given`), grows with the data (`unbounded`), or neither (`any`). */
-export type ListLength = 'given' | 'unbounded' | 'any';
+export type ListLengthKind = 'given' | 'unbounded' | 'any';
 
 /** One of the possible reply shapes of a command. */
 export interface ReplyCase {
@@ -28,7 +28,7 @@ export interface ReplyCase {
 }
 
 const SIMPLE_KINDS = ['integer', 'double', 'string', 'decimal', 'map', 'other'] as const;
-const LIST_LENGTH_BY_SUFFIX: Readonly<Record<string, ListLength>> = {
+const LIST_LENGTH_BY_SUFFIX: Readonly<Record<string, ListLengthKind>> = {
   '[]': 'any',
   '[n]': 'given',
   '[*]': 'unbounded',
@@ -50,7 +50,7 @@ function parseReplyShape(text: string): ReplyShape {
     return {
       kind: 'list',
       element: parseReplyShape(list[1] as string),
-      length: LIST_LENGTH_BY_SUFFIX[list[2] as string] as ListLength,
+      length: LIST_LENGTH_BY_SUFFIX[list[2] as string] as ListLengthKind,
     };
   if (text.startsWith('['))
     return { kind: 'tuple', shapes: text.slice(1, -1).split(' ').map(parseReplyShape) };

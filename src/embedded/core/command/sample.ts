@@ -12,8 +12,8 @@ import { int64Arg } from './argument.ts';
  * The maximum number of elements in a reply that allows repeats. Redis has no limit and would run out of memory. Here,
  * 2^25 elements already take 256 MiB of references before any of the reply is written.
  */
-const MAX_RANDOM_PICKS = 2 ** 25;
-const TOO_MANY_PICKS = new ErrorReply('ERR value is out of range');
+const MAX_SAMPLE_SIZE = 2 ** 25;
+const SAMPLE_TOO_LARGE = new ErrorReply('ERR value is out of range');
 
 const COUNT_OUT_OF_RANGE = new ErrorReply(
   'ERR value is out of range, value must between -9223372036854775807 and 9223372036854775807',
@@ -26,7 +26,7 @@ const INT64_MIN = -(2n ** 63n);
  * @throws ErrorReply "value is not an integer or out of range", or Redis's error for -2^63, which can't be negated in
  * 64 bits
  */
-export function pickCountArg(text: ByteString): number {
+export function sampleCountArg(text: ByteString): number {
   const count = int64Arg(text);
   if (count === INT64_MIN) throw COUNT_OUT_OF_RANGE;
   return Number(count);
@@ -42,7 +42,7 @@ export function randomIndex(size: number, random: () => number): number {
  * @throws ErrorReply "value is out of range" if `count` exceeds 2^25, a limit that Redis doesn't have
  */
 export function randomIndexesWithRepeats(size: number, count: number, random: () => number): number[] {
-  if (count > MAX_RANDOM_PICKS) throw TOO_MANY_PICKS;
+  if (count > MAX_SAMPLE_SIZE) throw SAMPLE_TOO_LARGE;
   allocationMeter.reserveOrThrow(count * (ESTIMATED_BYTES.pushed + ESTIMATED_BYTES.slot));
   const indexes: number[] = [];
   for (let i = 0; i < count; i++) indexes.push(randomIndex(size, random));

@@ -3,7 +3,7 @@
  * collection defines the meaning of its own cursor.
  */
 import { type ByteString, bytes } from '../../../base/bytes.ts';
-import { INVALID_CURSOR, SYNTAX } from '../../../base/error-reply.ts';
+import { INVALID_CURSOR, SYNTAX_ERROR } from '../../../base/error-reply.ts';
 import { parseInt64 } from '../../../base/number/number.ts';
 import { ErrorReply, type Reply } from '../../../base/reply.ts';
 import { compileGlob, type GlobMatcher } from '../../../base/structs/glob.ts';
@@ -42,12 +42,12 @@ export function cursorArg(text: ByteString, { rejectsInvalidCursors }: Differenc
   if (text === '0') return 0;
   if (rejectsInvalidCursors) {
     if (text === '' || Number(parseInt64(text) ?? 0) < 0) throw INVALID_CURSOR;
-    return readCursor(text.replace(/^[ \t\n\v\f\r]+/, ''));
+    return parseCursor(text.replace(/^[ \t\n\v\f\r]+/, ''));
   }
-  return text === '' ? 0 : readCursor(text);
+  return text === '' ? 0 : parseCursor(text);
 }
 
-function readCursor(text: string): number {
+function parseCursor(text: string): number {
   if (!/^[+-]?[0-9]+$/.test(text)) throw INVALID_CURSOR;
   const negative = text.startsWith('-');
   const magnitude = BigInt(/[0-9]+$/.exec(text)?.[0] ?? 0);
@@ -76,13 +76,13 @@ export function parseScanOptions(
       i--;
       continue;
     }
-    if (value === undefined) throw SYNTAX;
+    if (value === undefined) throw SYNTAX_ERROR;
     if (isKeyword(arg, 'COUNT')) {
       count = integerArg(value);
-      if (count < 1) throw SYNTAX;
+      if (count < 1) throw SYNTAX_ERROR;
     } else if (isKeyword(arg, 'MATCH')) matchesPattern = value === '*' ? undefined : compileGlob(value);
     else if (scanned === 'keys' && isKeyword(arg, 'TYPE')) type = value;
-    else throw SYNTAX;
+    else throw SYNTAX_ERROR;
   }
   return { count, matchesPattern, type, omitsValues };
 }

@@ -25,7 +25,7 @@ export interface Argument extends IntroducedIn {
   readonly type: string;
   /** The display text, if it differs from the name. */
   readonly display?: string | undefined;
-  readonly keySpec?: number | undefined;
+  readonly keySpecIndex?: number | undefined;
   readonly taken?: AcceptedValue | undefined;
   readonly token?: string | undefined;
   readonly deprecatedSince?: string;
@@ -37,14 +37,14 @@ export interface Argument extends IntroducedIn {
 export interface CommandSyntax {
   readonly syntax: string;
   /**
-   * The parsed form of `syntax`. `readSyntax` caches it here, because the linter needs it for every call to the
+   * The parsed form of `syntax`. `parseSyntax` caches it here, because the linter needs it for every call to the
    * command.
    */
   parsedSyntax: readonly Argument[] | undefined;
 }
 
 /** Parses a command's syntax string into argument descriptions. */
-export function readSyntax(row: CommandSyntax): readonly Argument[] {
+export function parseSyntax(row: CommandSyntax): readonly Argument[] {
   row.parsedSyntax ??= new SyntaxParser(row.syntax).parseSequence();
   return row.parsedSyntax;
 }
@@ -143,7 +143,7 @@ class SyntaxParser {
     }
     const type = given ?? TYPE_BY_ARG_NAME.get(name) ?? 'string';
     const spec = keySpec ?? (type === 'key' ? '0' : undefined);
-    return { ...own, display, type, keySpec: spec === undefined ? undefined : Number(spec) };
+    return { ...own, display, type, keySpecIndex: spec === undefined ? undefined : Number(spec) };
   }
 }
 

@@ -2,14 +2,19 @@
  * Differences in command metadata between server versions, so that COMMAND, ACL and request validation match the server
  * being imitated. New commands and options aren't listed here, since the command table already records their versions.
  */
-import { isReleaseInRange, NEVER, type Release, type SinceVersions } from '../../compat/release.ts';
+import {
+  isReleaseInRange,
+  NEVER_INTRODUCED,
+  type Release,
+  type SinceVersions,
+} from '../../compat/release.ts';
 import type { CommandSpec } from './command.ts';
 import { type KeySpec, keyAt, keyRange } from './key-spec.ts';
 
 const REDIS_7_2: SinceVersions = ['7.2', '7.2'];
-const REDIS_8_8: SinceVersions = ['8.8', NEVER];
-const VALKEY_8: SinceVersions = [NEVER, '8.0'];
-const VALKEY_9: SinceVersions = [NEVER, '9.0'];
+const REDIS_8_8: SinceVersions = ['8.8', NEVER_INTRODUCED];
+const VALKEY_8: SinceVersions = [NEVER_INTRODUCED, '8.0'];
+const VALKEY_9: SinceVersions = [NEVER_INTRODUCED, '9.0'];
 
 const ALL_NODES_TIPS = ['request_policy:all_nodes', 'response_policy:all_succeeded'];
 
@@ -89,13 +94,13 @@ const SPEC_CHANGES: readonly SpecChange[] = [
   },
   { since: ['7.4', '9.0'], commandNames: 'hexpire hpexpire hexpireat hpexpireat', flags: '-denyoom' },
   {
-    since: ['8.0', NEVER],
+    since: ['8.0', NEVER_INTRODUCED],
     commandNames: 'hgetex',
     keys: (before) => before.map((spec) => ({ ...spec, notes: 'RW and UPDATE because it changes the TTL' })),
   },
   // In Redis these commands come from a module that declares very little metadata.
   {
-    since: ['8.0', NEVER],
+    since: ['8.0', NEVER_INTRODUCED],
     commandNames:
       'vadd vcard vdim vemb vgetattr vinfo vismember vlinks vrandmember vrange vrem vsetattr vsim',
     flags: '+module',
@@ -159,21 +164,21 @@ const SPEC_CHANGES: readonly SpecChange[] = [
   },
   // Debian's Redis 8.0.2 reports these key specs as incomplete, although upstream 8.0.6 doesn't.
   {
-    since: ['8.0..<8.2', NEVER],
+    since: ['8.0..<8.2', NEVER_INTRODUCED],
     commandNames: 'xread',
     keys: markKeySpecsIncomplete(
       'Incomplete because a stream key named STREAMS (or options before it) can shift the STREAMS keyword; fall back to xreadGetKeys',
     ),
   },
   {
-    since: ['8.0..<8.2', NEVER],
+    since: ['8.0..<8.2', NEVER_INTRODUCED],
     commandNames: 'xreadgroup',
     keys: markKeySpecsIncomplete(
       'Incomplete because a consumer/group named STREAMS (or options before GROUP) can shift the STREAMS keyword; fall back to xreadGetKeys',
     ),
   },
   {
-    since: ['8.0..<8.2', NEVER],
+    since: ['8.0..<8.2', NEVER_INTRODUCED],
     commandNames: 'georadius georadiusbymember',
     keys: (before) =>
       before.map((spec) => {

@@ -11,7 +11,7 @@ import { UnfinishedCommand } from './outcome.ts';
  * throw.
  * @param name identifies the command in messages about slow commands
  */
-export function createWaitingCommand(
+export function createAsyncCommand(
   name: string,
   startedAtMs: number,
   ready: Promise<() => Reply>,

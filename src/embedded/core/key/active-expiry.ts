@@ -11,10 +11,10 @@ import type { FieldExpiry } from './field-expiry.ts';
 import type { Keyspace } from './keyspace.ts';
 
 /** The maximum number of keys deleted from a database in one batch, which takes about 5 ms. */
-const BATCH_SIZE = 5000;
+const MAX_KEYS_PER_BATCH = 5000;
 /** The pause after a batch lasts this many times as long as the batch took. */
 const PAUSE_TO_BATCH_TIME_RATIO = 3;
-const MIN_PAUSE_MS = 1;
+const MIN_BATCH_PAUSE_MS = 1;
 
 /** The parts of the engine that ActiveExpiry depends on. */
 export interface ActiveExpiryHost {
@@ -93,7 +93,11 @@ export class ActiveExpiry {
 
   #expireReplicaKeys(): void {
     for (const [db, keys] of this.#replicaExpiriesByDb)
-      for (let count = 0; count < BATCH_SIZE && keys.earliestAtMs < this.#engine.keyspace.nowMs(); count++) {
+      for (
+        let count = 0;
+        count < MAX_KEYS_PER_BATCH && keys.earliestAtMs < this.#engine.keyspace.nowMs();
+        count++
+      ) {
         const key = keys.earliestKey as ByteString;
         keys.delete(key);
         // Check that the key has really expired, because its TTL may have been changed or removed since it was tracked.
@@ -106,17 +110,17 @@ export class ActiveExpiry {
     const { world, keyspace, fieldExpiry, stats, observer } = this.#engine;
     const startMs = world.monotonicMs();
     for (const db of keyspace.databases)
-      if (db.volatileSize > 0) stats.activelyExpiredKeys += db.expireDue(BATCH_SIZE);
-    fieldExpiry.expireDue(BATCH_SIZE);
+      if (db.volatileSize > 0) stats.activelyExpiredKeys += db.expireDue(MAX_KEYS_PER_BATCH);
+    fieldExpiry.expireDue(MAX_KEYS_PER_BATCH);
     const ms = world.monotonicMs() - startMs;
     stats.expiryMs += ms;
     observer.latency.add('expire-cycle', ms, world.nowMs());
     const next = this.nextDueAtMs();
     if (next !== undefined && next < keyspace.nowMs())
-      this.#pause(Math.max(MIN_PAUSE_MS, ms * PAUSE_TO_BATCH_TIME_RATIO));
+      this.#scheduleNextBatch(Math.max(MIN_BATCH_PAUSE_MS, ms * PAUSE_TO_BATCH_TIME_RATIO));
   }
 
-  #pause(ms: number): void {
+  #scheduleNextBatch(ms: number): void {
     this.#pauseTimer = this.#engine.world.setTimer(() => {
       this.#pauseTimer = undefined;
       this.run();

@@ -39,7 +39,7 @@ export class BlockedClients {
   }
 
   remove(waiter: Waiter): void {
-    waiter.timer?.cancel();
+    waiter.timeoutTimer?.cancel();
     waiter.retryTimer?.cancel();
     this.#allWaiters.delete(waiter);
     const byKey = this.#waitersByDbAndKey.get(waiter.db);
@@ -68,7 +68,7 @@ export class BlockedClients {
   }
 
   /** Counts the keys that sessions are blocked on, optionally only for the command with the given name. */
-  keyCount(name?: string): number {
+  blockingKeyCount(name?: string): number {
     let count = 0;
     for (const byKey of this.#waitersByDbAndKey.values())
       for (const waiters of byKey.values())

@@ -1,6 +1,6 @@
 /** The NX, XX, GT and LT conditions of the EXPIRE family of commands, for both keys and hash fields. */
 import type { ByteString } from '../../../base/bytes.ts';
-import { oneLine } from '../../../base/error-reply.ts';
+import { replaceLineBreaks } from '../../../base/error-reply.ts';
 import { ErrorReply } from '../../../base/reply.ts';
 import { isKeyword } from '../command/argument.ts';
 import { type Argv, arg } from '../command/command.ts';
@@ -15,7 +15,7 @@ const GT = 4;
 const LT = 8;
 
 /** Parses the conditions between the time argument and `end`. @throws ErrorReply for unknown or conflicting options */
-export function readConditions(argv: Argv, end = argv.length): number {
+export function parseExpireConditions(argv: Argv, end = argv.length): number {
   let conditions = 0;
   for (let i = 3; i < end; i++) conditions |= conditionFlagOf(arg(argv, i));
   if ((conditions & NX) !== 0 && conditions !== NX) throw NX_CONFLICT;
@@ -28,7 +28,7 @@ function conditionFlagOf(argument: ByteString): number {
   if (isKeyword(argument, 'XX')) return XX;
   if (isKeyword(argument, 'GT')) return GT;
   if (isKeyword(argument, 'LT')) return LT;
-  throw new ErrorReply(`ERR Unsupported option ${oneLine(argument)}`);
+  throw new ErrorReply(`ERR Unsupported option ${replaceLineBreaks(argument)}`);
 }
 
 /** Checks NX, XX, GT and LT. For GT and LT, a key without expiry counts as one that expires at infinity. */

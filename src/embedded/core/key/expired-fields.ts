@@ -15,21 +15,21 @@ export interface FieldExpiryHost {
 }
 
 /** The field or fields that a command names. Undefined stands for all fields. */
-export type NamedFields = ByteString | readonly ByteString[] | undefined;
+export type RequestedFields = ByteString | readonly ByteString[] | undefined;
 
-export interface PurgeRequest {
+export interface FieldPurgeRequest {
   readonly db: Database;
   readonly key: ByteString;
   readonly hash: HashValue;
-  readonly namedFields?: NamedFields;
+  readonly namedFields?: RequestedFields;
   /** Set if the command is about to add fields, so that an emptied hash must not be deleted. */
-  readonly keepsKey?: boolean;
+  readonly keepsEmptyHash?: boolean;
 }
 
 /** Deletes expired fields. Returns false if that emptied the hash, in which case the key is deleted too. */
 export function purgeExpiredFields(
   engine: FieldExpiryHost,
-  { db, key, hash, namedFields, keepsKey = false }: PurgeRequest,
+  { db, key, hash, namedFields, keepsEmptyHash = false }: FieldPurgeRequest,
 ): boolean {
   const { keyspace, effects, compat } = engine;
   if (keyspace.expiredKeyPolicy !== 'removed' || hash.earliestExpiryAtMs >= keyspace.nowMs()) return true;
@@ -42,7 +42,7 @@ export function purgeExpiredFields(
   if (fields.length === 0) return true;
   engine.fieldExpiry.expiredFields += fields.length;
   effects.record(db.index, [bytes('HDEL'), key, ...fields]);
-  const isLeft = hash.size > 0 || keepsKey;
+  const isLeft = hash.size > 0 || keepsEmptyHash;
   if (!isLeft) db.delete(key);
   keyspace.keyModified(db, key, false);
   // If a command for a single field empties the hash, Redis only publishes `del`.
@@ -56,7 +56,7 @@ export function purgeExpiredFields(
 
 function removeExpiredNamedFields(
   hash: HashValue,
-  named: NonNullable<NamedFields>,
+  named: NonNullable<RequestedFields>,
   nowMs: number,
 ): readonly ByteString[] {
   return [named].flat().filter((field) => (hash.expiryOf(field) ?? nowMs) < nowMs && hash.delete(field));
@@ -70,7 +70,7 @@ export function withoutExpiredFields(
   { db, server }: { readonly db: Database; readonly server: FieldExpiryHost },
   key: ByteString,
   hash: HashValue | undefined,
-  namedFields?: NamedFields,
+  namedFields?: RequestedFields,
 ): HashValue | undefined {
   const { keyspace } = server;
   if (hash === undefined || !hash.hasFieldTtls || hash.earliestExpiryAtMs >= keyspace.nowMs()) return hash;
@@ -82,4 +82,4 @@ export function withoutExpiredFields(
 }
 
 /** For commands that don't look at expiry times at all. */
-export const NO_FIELDS: NamedFields = [];
+export const NO_FIELDS: RequestedFields = [];

@@ -15,12 +15,12 @@ import type { Session } from '../client/session.ts';
 import { deletionCommand, type EffectStream } from '../command/effect.ts';
 import type { Config } from '../parameter/config.ts';
 import {
+  buildFieldEventMessages,
+  buildKeyEventMessages,
   EVENT_CLASS,
   type EventClass,
-  eventMessages,
   FIELD_CHANNEL_MASK,
   type FieldEvent,
-  fieldMessages,
 } from '../parameter/keyspace-event.ts';
 
 /** The parts of the engine that react to key changes. */
@@ -32,8 +32,8 @@ export interface KeyspaceHost {
   readonly pubsub: { publish(channel: ByteString, message: ByteString): void };
   readonly watches: { touch(db: Database, key: ByteString): void };
   readonly tracking: {
-    readonly isActive: boolean;
-    keyChanged(key: ByteString, client: Session | undefined): void;
+    readonly wasEverEnabled: boolean;
+    onKeyChanged(key: ByteString, client: Session | undefined): void;
   };
   readonly waiting: {
     readonly size: number;
@@ -77,7 +77,7 @@ export class Keyspace implements DatabaseHost<Database> {
   readonly #blockedClients: KeyspaceHost['waiting'];
   readonly #watches: KeyspaceHost['watches'];
   readonly #tracking: KeyspaceHost['tracking'];
-  readonly #limits: KeyspaceHost['limits'];
+  readonly #memoryLimits: KeyspaceHost['limits'];
   #executionUnitNowMs = 0;
   /** True under an LRM (least recently modified) policy, where only writes renew a key. */
   #touchesOnWriteOnly = false;
@@ -87,7 +87,7 @@ export class Keyspace implements DatabaseHost<Database> {
     this.#blockedClients = host.waiting;
     this.#watches = host.watches;
     this.#tracking = host.tracking;
-    this.#limits = host.limits;
+    this.#memoryLimits = host.limits;
     this.hits = host.stats.hits;
     const { config, world } = host;
     this.config = config;
@@ -153,12 +153,12 @@ export class Keyspace implements DatabaseHost<Database> {
 
   /** Reports a modified key (signalModifiedKey in Redis). `isByClient` is false if the key expired or was evicted. */
   keyModified(db: Database, key: ByteString, isByClient = true): void {
-    const { eviction } = this.#limits;
+    const { eviction } = this.#memoryLimits;
     if (eviction !== undefined) eviction.keyModified(db, key);
     if (this.#touchesOnWriteOnly) this.touchForLrm(db, key);
     this.#watches.touch(db, key);
-    if (this.#tracking.isActive)
-      this.#tracking.keyChanged(key, isByClient ? this.#host.executor.client : undefined);
+    if (this.#tracking.wasEverEnabled)
+      this.#tracking.onKeyChanged(key, isByClient ? this.#host.executor.client : undefined);
   }
 
   /** Renews a key under an LRM policy. Call this for a change that doesn't go through `keyModified`. */
@@ -215,7 +215,7 @@ export class Keyspace implements DatabaseHost<Database> {
   /** Publishes a keyspace notification if its class is enabled in `notify-keyspace-events`. */
   notify(eventClass: EventClass, event: string, key: ByteString, db: Database): void {
     if (this.eventMask === 0 || (this.eventMask & EVENT_CLASS[eventClass]) === 0) return;
-    for (const [channel, message] of eventMessages(this.eventMask, db.index, event, key))
+    for (const [channel, message] of buildKeyEventMessages(this.eventMask, db.index, event, key))
       this.#host.pubsub.publish(channel, message);
   }
 
@@ -223,7 +223,7 @@ export class Keyspace implements DatabaseHost<Database> {
   notifyFields(db: Database, event: FieldEvent): void {
     const mask = this.eventMask;
     if (mask === 0 || (mask & EVENT_CLASS.h) === 0 || (mask & FIELD_CHANNEL_MASK) === 0) return;
-    for (const [channel, message] of fieldMessages(mask, db.index, event))
+    for (const [channel, message] of buildFieldEventMessages(mask, db.index, event))
       this.#host.pubsub.publish(channel, message);
   }
 }

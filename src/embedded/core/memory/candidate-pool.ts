@@ -12,7 +12,7 @@ import type { AccessClock, KeyAccessStamps } from '../../keyspace/usage/key-acce
  * The pool size: twice the number of evictions per sampling round (DRAWN_FOR in eviction.ts). A smaller pool would lose
  * good candidates from earlier rounds.
  */
-const POOL_CAPACITY = 32;
+const EVICTION_POOL_CAPACITY = 32;
 
 /** The parts of a database that the pool reads: its size, its keys' usage statistics, and which keys have a TTL. */
 interface SampledDatabase {
@@ -29,7 +29,7 @@ export interface KeyLocation<Database> {
 
 interface Candidate<Database> extends KeyLocation<Database> {
   readonly accessStamp: number;
-  readonly age: number;
+  readonly evictionScore: number;
 }
 
 export class CandidatePool<Database extends SampledDatabase> {
@@ -44,16 +44,16 @@ export class CandidatePool<Database extends SampledDatabase> {
   /** Adds the key in `slot`, unless it is already in the pool or the pool is full of older keys. */
   add(db: Database, slot: number): void {
     const candidates = this.#candidates;
-    const isFull = candidates.length === POOL_CAPACITY;
-    const age = db.accessStamps.evictionScoreOf(slot, this.#clock);
-    if (isFull && age <= (candidates[0] as Candidate<Database>).age) return;
+    const isFull = candidates.length === EVICTION_POOL_CAPACITY;
+    const evictionScore = db.accessStamps.evictionScoreOf(slot, this.#clock);
+    if (isFull && evictionScore <= (candidates[0] as Candidate<Database>).evictionScore) return;
     const accessStamp = db.accessStamps.stampOf(slot);
     for (const other of candidates)
       if (other.slot === slot && other.accessStamp === accessStamp && other.db === db) return;
     if (isFull) candidates.shift();
     let index = candidates.length;
-    while (index > 0 && (candidates[index - 1] as Candidate<Database>).age > age) index--;
-    candidates.splice(index, 0, { db, slot, accessStamp, age });
+    while (index > 0 && (candidates[index - 1] as Candidate<Database>).evictionScore > evictionScore) index--;
+    candidates.splice(index, 0, { db, slot, accessStamp, evictionScore });
   }
 
   /**

@@ -6,12 +6,12 @@
 import type { ByteString } from '../../../base/bytes.ts';
 import type { Timer, World } from '../../../base/world.ts';
 import type { Database } from '../../keyspace/database.ts';
-import type { DataSize } from '../../keyspace/usage/key-sizes.ts';
+import type { DatasetSize } from '../../keyspace/usage/key-sizes.ts';
 import { deletionCommand, type EffectStream } from '../command/effect.ts';
 import type { Keyspace } from '../key/keyspace.ts';
 import type { Config } from '../parameter/config.ts';
 import { CandidatePool, type KeyLocation } from './candidate-pool.ts';
-import { type MemoryConsumers, overheadBytes } from './used-memory.ts';
+import { estimateOverheadBytes, type MemoryConsumers } from './used-memory.ts';
 
 /** Check the time limit once per this many evictions. */
 const EVICTIONS_PER_TIME_CHECK = 16;
@@ -36,7 +36,7 @@ export interface EvictionHost extends MemoryConsumers {
 
 export class Eviction {
   readonly #engine: EvictionHost;
-  readonly #dataSize: DataSize;
+  readonly #dataSize: DatasetSize;
   /** Memory used by client buffers, scripts and other overhead, as last measured by the cron. */
   #overheadBytes = 0;
   readonly #policy: EvictionPolicy;
@@ -51,7 +51,7 @@ export class Eviction {
     this.#dataSize = { bytes: 0, fieldNames: keyspace.fieldNames };
     memory.hasMaxmemory = true;
     for (const db of keyspace.databases) db.trackKeySizes(this.#dataSize);
-    this.#overheadBytes = overheadBytes(engine);
+    this.#overheadBytes = estimateOverheadBytes(engine);
   }
 
   /** The total size of all keys and values. */
@@ -61,7 +61,7 @@ export class Eviction {
 
   /** Called by the cron. Measures the overhead again, and evicts keys even if no requests arrive. */
   tick(): void {
-    this.#overheadBytes = overheadBytes(this.#engine);
+    this.#overheadBytes = estimateOverheadBytes(this.#engine);
     const { executor, keyspace } = this.#engine;
     if (!keyspace.isLoading && this.isOverLimit()) executor.runInternalWork(() => this.run());
   }
@@ -91,7 +91,7 @@ export class Eviction {
    */
   run(): void {
     const { memory, world } = this.#engine;
-    const limitMs = timeLimitMs(this.#engine.config['maxmemory-eviction-tenacity']);
+    const limitMs = evictionTimeLimitMs(this.#engine.config['maxmemory-eviction-tenacity']);
     let startMs: number | undefined;
     for (let evicted = 1; this.isOverLimit(); evicted++) {
       const victim = this.#policy.chooseKey();
@@ -141,7 +141,7 @@ export class Eviction {
  * Converts `maxmemory-eviction-tenacity` to the time that eviction may delay a request. The default gives 0.5 ms, as in
  * Redis.
  */
-function timeLimitMs(tenacity: number): number {
+function evictionTimeLimitMs(tenacity: number): number {
   if (tenacity <= 10) return tenacity * 0.05;
   return tenacity < 100 ? 0.5 * 1.15 ** (tenacity - 10) : Number.POSITIVE_INFINITY;
 }

@@ -6,7 +6,7 @@ import type { Reply } from '../../../base/reply.ts';
 /** A reply of up to this size costs no more than the command that asked for it. */
 const SMALL_REPLY_BYTES = 64;
 /** A generous guess for one element of a collection, which isn't worth measuring. */
-const ELEMENT_BYTES = 1024;
+const ESTIMATED_ELEMENT_BYTES = 1024;
 
 export class ReplyHeapGuard {
   #uncheckedBytes = 0;
@@ -33,7 +33,7 @@ export class ReplyHeapGuard {
 function estimateReplyBytes(reply: Reply): number {
   if (typeof reply === 'string') return reply.length;
   if (typeof reply !== 'object' || reply === null) return 0;
-  if (!('kind' in reply)) return reply.length * ELEMENT_BYTES;
-  if (reply.kind === 'map') return reply.keysAndValues.length * ELEMENT_BYTES;
-  return reply.kind === 'set' ? reply.items.length * ELEMENT_BYTES : 0;
+  if (!('kind' in reply)) return reply.length * ESTIMATED_ELEMENT_BYTES;
+  if (reply.kind === 'map') return reply.keysAndValues.length * ESTIMATED_ELEMENT_BYTES;
+  return reply.kind === 'set' ? reply.items.length * ESTIMATED_ELEMENT_BYTES : 0;
 }

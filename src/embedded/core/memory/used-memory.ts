@@ -8,8 +8,12 @@ import { process } from '../../../base/platform/node.ts';
 import type { StringPool } from '../../../base/structs/string-pool.ts';
 import type { World } from '../../../base/world.ts';
 import type { Database } from '../../keyspace/database.ts';
-import { EXPIRY_OVERHEAD_BYTES, KEY_OVERHEAD_BYTES, keyBytes } from '../../keyspace/usage/key-sizes.ts';
-import type { Memory, ProcessMemory } from '../../keyspace/usage/memory.ts';
+import {
+  EXPIRY_OVERHEAD_BYTES,
+  estimateEntryBytes,
+  KEY_OVERHEAD_BYTES,
+} from '../../keyspace/usage/key-sizes.ts';
+import type { MemoryGuard, ProcessMemory } from '../../keyspace/usage/memory.ts';
 import { type ClientSizeContext, estimateClientBytes } from '../client/client-size.ts';
 import type { Session } from '../client/session.ts';
 
@@ -39,7 +43,7 @@ export interface MemoryUsage {
 
 /** The parts of an engine that use memory. */
 export interface MemoryConsumers extends ClientSizeContext {
-  readonly memory: Memory;
+  readonly memory: MemoryGuard;
   readonly keyspace: ClientSizeContext['keyspace'] & {
     readonly databases: readonly Database[];
     readonly fieldNames: StringPool;
@@ -56,9 +60,9 @@ interface StoredScripts {
   readonly functions: { usage(): { readonly bytes: number } };
 }
 
-export function memoryUsage(consumers: MemoryConsumers): MemoryUsage {
+export function measureMemoryUsage(consumers: MemoryConsumers): MemoryUsage {
   const dataBytes = consumers.limits.eviction?.dataBytes ?? estimateDataBytes(consumers);
-  const clientBytes = clientsBytes(consumers);
+  const clientBytes = estimateAllClientsBytes(consumers);
   const scriptBytes = consumers.scripts.ifCreated?.usage().sourceBytes ?? 0;
   const functionBytes = consumers.scripts.ifCreated?.functions.usage().bytes ?? 0;
   let keyCount = 0;
@@ -86,11 +90,11 @@ export function memoryUsage(consumers: MemoryConsumers): MemoryUsage {
 }
 
 /** Returns the process's memory statistics, for INFO and MEMORY. */
-export function processMemory({
+export function readProcessMemory({
   memory,
   world,
 }: {
-  readonly memory: Memory;
+  readonly memory: MemoryGuard;
   readonly world: World;
 }): ProcessMemory {
   const nowMs = world.monotonicMs();
@@ -105,11 +109,11 @@ export function processMemory({
 }
 
 /** Returns the memory used by everything except the keyspace. */
-export function overheadBytes(consumers: MemoryConsumers): number {
+export function estimateOverheadBytes(consumers: MemoryConsumers): number {
   const functions = consumers.scripts.ifCreated?.functions.usage().bytes ?? 0;
   return (
     EMPTY_ENGINE_BYTES +
-    clientsBytes(consumers) +
+    estimateAllClientsBytes(consumers) +
     (consumers.scripts.ifCreated?.usage().sourceBytes ?? 0) +
     functions
   );
@@ -122,7 +126,7 @@ function estimateDataBytes({ keyspace: { databases, fieldNames } }: MemoryConsum
     const looked = Math.min(db.size, KEY_SAMPLE_SIZE);
     let bytes = 0;
     for (let i = 0; i < looked; i++)
-      bytes += keyBytes(db.keyInSlot(Math.floor((i * db.size) / looked)), {
+      bytes += estimateEntryBytes(db.keyInSlot(Math.floor((i * db.size) / looked)), {
         maxSamples: 5,
         fieldNames: fieldNames,
       });
@@ -131,7 +135,7 @@ function estimateDataBytes({ keyspace: { databases, fieldNames } }: MemoryConsum
   return sum;
 }
 
-function clientsBytes(consumers: MemoryConsumers): number {
+function estimateAllClientsBytes(consumers: MemoryConsumers): number {
   let sum = 0;
   for (const session of consumers.clients.sessions.values()) sum += estimateClientBytes(consumers, session);
   return sum;

@@ -6,19 +6,19 @@ import { type ByteString, bytes } from '../../../base/bytes.ts';
 import type { Config } from '../parameter/config.ts';
 
 /** The types of command log. */
-export type LogName = 'slow' | 'large-request' | 'large-reply';
+export type CommandLogName = 'slow' | 'large-request' | 'large-reply';
 
 /** The two settings for each log: its threshold (-1 disables logging) and its maximum length. */
-const PARAMETERS_BY_LOG = {
+const PARAMETER_NAMES_BY_LOG = {
   slow: ['slowlog-log-slower-than', 'slowlog-max-len'],
   'large-request': ['commandlog-request-larger-than', 'commandlog-large-request-max-len'],
   'large-reply': ['commandlog-reply-larger-than', 'commandlog-large-reply-max-len'],
-} as const satisfies Readonly<Record<LogName, readonly [least: keyof Config, length: keyof Config]>>;
+} as const satisfies Readonly<Record<CommandLogName, readonly [least: keyof Config, length: keyof Config]>>;
 
 export interface LoggedRequest {
   readonly argv: readonly ByteString[];
   /** The duration in microseconds, or the size of the request or reply in bytes, depending on the log. */
-  readonly amount: number;
+  readonly microsOrBytes: number;
   readonly atMs: number;
   /** The client's address. */
   readonly addr: string;
@@ -29,20 +29,20 @@ export interface LogEntry extends LoggedRequest {
   readonly id: number;
 }
 
-const NO_TOTALS = { count: 0, sum: 0, max: 0 };
+const EMPTY_LOG_TOTALS = { count: 0, sum: 0, max: 0 };
 
 export class CommandLog {
   readonly #config: Config;
-  readonly #name: LogName;
+  readonly #name: CommandLogName;
   /** Whether a maximum length of 0 disables the log but keeps its existing entries. */
   readonly #keepsEntriesAtZeroLength: boolean;
   /** Sorted from oldest to newest. */
   #entries: LogEntry[] = [];
   #nextId = 0;
   /** The number, sum and maximum of all amounts logged since CONFIG RESETSTAT. */
-  totals = NO_TOTALS;
+  totals = EMPTY_LOG_TOTALS;
 
-  constructor(config: Config, name: LogName, keepsLast: boolean) {
+  constructor(config: Config, name: CommandLogName, keepsLast: boolean) {
     this.#config = config;
     this.#name = name;
     this.#keepsEntriesAtZeroLength = keepsLast;
@@ -50,7 +50,7 @@ export class CommandLog {
 
   /** The threshold at which requests are logged, or Infinity if the log is disabled. */
   get threshold(): number {
-    const [min, length] = PARAMETERS_BY_LOG[this.#name];
+    const [min, length] = PARAMETER_NAMES_BY_LOG[this.#name];
     const isOff = this.#config[min] < 0 || (this.#keepsEntriesAtZeroLength && this.#config[length] === 0);
     return isOff ? Number.POSITIVE_INFINITY : this.#config[min];
   }
@@ -62,19 +62,23 @@ export class CommandLog {
   add(request: LoggedRequest): void {
     this.#entries.push({ ...request, argv: truncateRequest(request.argv, this.#config), id: this.#nextId++ });
     const { count, sum, max } = this.totals;
-    this.totals = { count: count + 1, sum: sum + request.amount, max: Math.max(max, request.amount) };
-    const excess = this.#entries.length - this.#config[PARAMETERS_BY_LOG[this.#name][1]];
+    this.totals = {
+      count: count + 1,
+      sum: sum + request.microsOrBytes,
+      max: Math.max(max, request.microsOrBytes),
+    };
+    const excess = this.#entries.length - this.#config[PARAMETER_NAMES_BY_LOG[this.#name][1]];
     if (excess === 1) this.#entries.shift();
     else if (excess > 1) this.#entries.splice(0, excess);
   }
 
   /** Returns the latest `count` entries, newest first. */
-  newest(count: number): readonly LogEntry[] {
+  newestEntries(count: number): readonly LogEntry[] {
     return count === 0 ? [] : this.#entries.slice(-count).reverse();
   }
 
   resetStats(): void {
-    this.totals = NO_TOTALS;
+    this.totals = EMPTY_LOG_TOTALS;
   }
 
   clear(): void {

@@ -50,19 +50,19 @@ export class FastCallBatchTimer {
 
   /** Finishes timing the requests started by `open`. */
   close(): void {
-    if (this.#requests.length > 0) this.lap(this.#world.monotonicMs());
+    if (this.#requests.length > 0) this.startNextBatch(this.#world.monotonicMs());
     this.#session = undefined;
   }
 
   /** Adds a finished request to the current batch. Only for requests that weren't timed individually. */
   add(request: readonly ByteString[]): void {
-    if (this.#requests.push(request) === MAX_CALLS_PER_BATCH) this.lap(this.#world.monotonicMs());
+    if (this.#requests.push(request) === MAX_CALLS_PER_BATCH) this.startNextBatch(this.#world.monotonicMs());
   }
 
   /**
    * Ends the current batch and starts a new one. Also called around an individually timed command, to exclude its time.
    */
-  lap(nowMs: number): void {
+  startNextBatch(nowMs: number): void {
     const ms = nowMs - this.#batchStartedAtMs;
     if (ms >= this.slowThresholdMs && this.#session !== undefined && this.#requests.length > 0)
       this.#onSlowBatch(this.#session, this.#requests, ms);

@@ -4,7 +4,7 @@ import { type Command, FLAGS } from '../command/command.ts';
 /**
  * A request with up to this many arguments takes only microseconds, even if the command does work for each argument.
  */
-const MAX_FAST_ARGUMENTS = 64;
+const MAX_FAST_REQUEST_ARGS = 64;
 
 /**
  * Overrides for commands whose `fast` flag is misleading. Each value is the maximum number of arguments, including the
@@ -26,15 +26,15 @@ const MAX_ARGUMENTS_BY_COMMAND: Readonly<Record<string, number>> = {
   spublish: 0,
   discard: 0,
   swapdb: 0,
-  mset: MAX_FAST_ARGUMENTS,
-  msetnx: MAX_FAST_ARGUMENTS,
-  del: MAX_FAST_ARGUMENTS,
-  geoadd: MAX_FAST_ARGUMENTS,
-  geopos: MAX_FAST_ARGUMENTS,
-  geohash: MAX_FAST_ARGUMENTS,
-  bitfield: MAX_FAST_ARGUMENTS,
-  blpop: MAX_FAST_ARGUMENTS,
-  brpop: MAX_FAST_ARGUMENTS,
+  mset: MAX_FAST_REQUEST_ARGS,
+  msetnx: MAX_FAST_REQUEST_ARGS,
+  del: MAX_FAST_REQUEST_ARGS,
+  geoadd: MAX_FAST_REQUEST_ARGS,
+  geopos: MAX_FAST_REQUEST_ARGS,
+  geohash: MAX_FAST_REQUEST_ARGS,
+  bitfield: MAX_FAST_REQUEST_ARGS,
+  blpop: MAX_FAST_REQUEST_ARGS,
+  brpop: MAX_FAST_REQUEST_ARGS,
   exec: Number.POSITIVE_INFINITY,
 };
 
@@ -46,6 +46,6 @@ export function maxFastArgumentCount({ name, mask, complexity }: Command): numbe
   if ((mask & FLAGS.skip_monitor) !== 0) return Number.POSITIVE_INFINITY;
   return (
     MAX_ARGUMENTS_BY_COMMAND[name] ??
-    ((mask & FLAGS.fast) !== 0 || /^(O\(1\))?$/.test(complexity) ? MAX_FAST_ARGUMENTS : 0)
+    ((mask & FLAGS.fast) !== 0 || /^(O\(1\))?$/.test(complexity) ? MAX_FAST_REQUEST_ARGS : 0)
   );
 }

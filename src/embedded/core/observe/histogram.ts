@@ -5,17 +5,17 @@
 
 /** The number of significant bits kept for each value. */
 const PRECISION_BITS = 8;
-const MAX_NANOS = 1e9;
+const MAX_RECORDED_NANOS = 1e9;
 /**
  * `cumulativeCounts` groups durations into power-of-two ranges. The first range ends at 2^FIRST_STEP_POWER ns (about 1 µs), and
  * each later range ends at twice the previous limit.
  */
-const FIRST_STEP_POWER = 10;
+const FIRST_RANGE_LOG2_NANOS = 10;
 
-/** A cumulative count: `count` values took at most `micros`. */
-export interface HistogramStep {
-  readonly micros: number;
-  readonly count: number;
+/** A cumulative count: `cumulativeCount` values took at most `upperBoundMicros`. */
+export interface CumulativeBucket {
+  readonly upperBoundMicros: number;
+  readonly cumulativeCount: number;
 }
 
 export class Histogram {
@@ -31,7 +31,7 @@ export class Histogram {
 
   /** Records a duration in ns, `times` times. Durations are capped at one second. */
   add(nanos: number, times: number): void {
-    const highest = highestOfBucket(Math.min(Math.max(Math.floor(nanos), 1), MAX_NANOS));
+    const highest = highestOfBucket(Math.min(Math.max(Math.floor(nanos), 1), MAX_RECORDED_NANOS));
     this.#countsByBucket.set(highest, (this.#countsByBucket.get(highest) ?? 0) + times);
     this.#totalCount += times;
     const step = powerOfTwoIndexOf(highest);
@@ -51,13 +51,16 @@ export class Histogram {
   }
 
   /** Returns cumulative counts up to 1 µs, 2 µs, 4 µs and so on, omitting ranges that contain no durations. */
-  cumulativeCounts(): readonly HistogramStep[] {
-    const steps: HistogramStep[] = [];
-    let count = 0;
+  cumulativeCounts(): readonly CumulativeBucket[] {
+    const steps: CumulativeBucket[] = [];
+    let cumulativeCount = 0;
     for (const [step, added] of this.#countsByPowerOfTwo.entries()) {
       if (added === 0) continue;
-      count += added;
-      steps.push({ micros: Math.floor(highestOfBucket(2 ** (FIRST_STEP_POWER + step)) / 1000), count });
+      cumulativeCount += added;
+      steps.push({
+        upperBoundMicros: Math.floor(highestOfBucket(2 ** (FIRST_RANGE_LOG2_NANOS + step)) / 1000),
+        cumulativeCount,
+      });
     }
     return steps;
   }
@@ -69,8 +72,8 @@ export class Histogram {
 
 /** Returns the index of the power-of-two range that contains the bucket whose highest value is `highest`. */
 function powerOfTwoIndexOf(highest: number): number {
-  const power = Math.max(FIRST_STEP_POWER, 31 - Math.clz32(highest));
-  return power - FIRST_STEP_POWER + (highest > highestOfBucket(2 ** power) ? 1 : 0);
+  const power = Math.max(FIRST_RANGE_LOG2_NANOS, 31 - Math.clz32(highest));
+  return power - FIRST_RANGE_LOG2_NANOS + (highest > highestOfBucket(2 ** power) ? 1 : 0);
 }
 
 /** The lowest value that falls into the same bucket. */

@@ -4,7 +4,7 @@ import type { Config } from '../parameter/config.ts';
 /** One sample of the latency monitor: the duration of the longest event that occurred during the second `atSeconds`. */
 export interface LatencySample {
   readonly atSeconds: number;
-  readonly ms: number;
+  readonly durationMs: number;
 }
 
 export interface LatencySeries {
@@ -17,7 +17,7 @@ export interface LatencySeries {
   readonly sumMs: number;
 }
 
-const MAX_SAMPLES = 160;
+const MAX_LATENCY_SAMPLES = 160;
 const EMPTY_SERIES: LatencySeries = { samples: [], maxMs: 0, count: 0, sumMs: 0 };
 
 export class LatencyEvents {
@@ -46,10 +46,10 @@ export class LatencyEvents {
     const atSeconds = Math.floor(nowMs / 1000);
     const last = samples.at(-1);
     const isSameSecond = last?.atSeconds === atSeconds;
-    const others = isSameSecond ? samples.slice(0, -1) : samples.slice(1 - MAX_SAMPLES);
-    const longest = isSameSecond ? Math.max(last.ms, whole) : whole;
+    const others = isSameSecond ? samples.slice(0, -1) : samples.slice(1 - MAX_LATENCY_SAMPLES);
+    const longest = isSameSecond ? Math.max(last.durationMs, whole) : whole;
     this.#seriesByEvent.set(event, {
-      samples: [...others, { atSeconds, ms: longest }],
+      samples: [...others, { atSeconds, durationMs: longest }],
       maxMs: Math.max(maxMs, whole),
       count: count + 1,
       sumMs: sumMs + whole,

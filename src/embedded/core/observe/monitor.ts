@@ -11,7 +11,7 @@ import { type Command, FLAGS } from '../command/command.ts';
 import { withoutSecrets } from './redaction.ts';
 
 /** The client or script that sent a command. */
-interface Sender {
+interface CommandSender {
   readonly session: Session;
   readonly inScript: boolean;
 }
@@ -45,7 +45,7 @@ export class Monitors {
   }
 
   /** Sends a command to all monitors. As in Redis, admin commands are skipped. */
-  broadcastCommand(sender: Sender, command: Command, argv: readonly ByteString[]): void {
+  broadcastCommand(sender: CommandSender, command: Command, argv: readonly ByteString[]): void {
     if (this.#sessions.size === 0 || (command.mask & FLAGS.admin) !== 0) return;
     const micros = this.#engine.world.nowMicros();
     const seconds = Math.floor(micros / MICROS_PER_SECOND);
@@ -59,7 +59,7 @@ export class Monitors {
 }
 
 /** Returns `lua` for commands called by scripts and functions, and the client's address otherwise. */
-function addressOf({ inScript, session }: Sender): string {
+function addressOf({ inScript, session }: CommandSender): string {
   if (inScript) return 'lua';
   const { addr } = session.peer.describe();
   return /^[/\\]/.test(addr) ? `unix:${addr.replace(/:0$/, '')}` : addr;

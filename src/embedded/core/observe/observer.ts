@@ -10,7 +10,7 @@ import type { Session } from '../client/session.ts';
 import { type Command, FLAGS } from '../command/command.ts';
 import type { CommandTable } from '../command/command-table.ts';
 import type { Config } from '../parameter/config.ts';
-import { CommandLog, type LogName } from './command-log.ts';
+import { CommandLog, type CommandLogName } from './command-log.ts';
 import { FastCallBatchTimer } from './fast-call-batch-timer.ts';
 import { maxFastArgumentCount } from './fast-request.ts';
 import { LatencyEvents } from './latency-events.ts';
@@ -20,11 +20,11 @@ import { guessSlowestRequest, type SlowRequest } from './slow-request.ts';
 import type { Stats } from './stats.ts';
 
 /** The number of initial calls of each command that are always timed. */
-const ALWAYS_TIMED_CALLS = 16;
+const INITIAL_TIMED_CALL_COUNT = 16;
 /** After ALWAYS_TIMED_CALLS, one in this many calls is timed. Must be a power of two. */
 const TIMING_SAMPLE_INTERVAL = 128;
 /** If `slowlog-log-slower-than` is below this many microseconds, every command is timed. */
-const MIN_SLOW_MICROS = 1000;
+const MIN_SAMPLED_SLOWLOG_MICROS = 1000;
 
 /** The parts of the engine that Observer depends on. */
 export interface ObservedEngine extends MonitoredEngine {
@@ -48,12 +48,12 @@ export interface Call {
   readonly argv: readonly ByteString[];
 }
 
-export class Observer {
+export class CommandObserver {
   readonly monitors: Monitors;
-  readonly logs: Readonly<Record<LogName, CommandLog>>;
+  readonly logs: Readonly<Record<CommandLogName, CommandLog>>;
   /** The size thresholds, in bytes, for logging large requests and replies. */
-  largeRequestBytes = Number.POSITIVE_INFINITY;
-  largeReplyBytes = Number.POSITIVE_INFINITY;
+  largeRequestThresholdBytes = Number.POSITIVE_INFINITY;
+  largeReplyThresholdBytes = Number.POSITIVE_INFINITY;
   readonly latency: LatencyEvents;
   readonly #engine: ObservedEngine;
   /** Times, in batches, the requests that aren't timed individually. */
@@ -63,7 +63,7 @@ export class Observer {
   constructor(engine: ObservedEngine) {
     this.#engine = engine;
     this.monitors = new Monitors(engine);
-    const log = (name: LogName) =>
+    const log = (name: CommandLogName) =>
       new CommandLog(engine.config, name, engine.compat.keepsSlowLogAtZeroLength);
     this.logs = {
       slow: log('slow'),
@@ -72,7 +72,7 @@ export class Observer {
     };
     this.latency = new LatencyEvents(engine.config);
     this.fastCallTimer = new FastCallBatchTimer(engine.world, (session, requests, ms) =>
-      this.#logSlowest(session, requests, ms),
+      this.#logLikelySlowRequest(session, requests, ms),
     );
   }
 
@@ -90,21 +90,23 @@ export class Observer {
     session.refreshGuardFlags();
     if (isMonitor) this.monitors.add(session);
     else this.monitors.delete(session);
-    this.refresh();
+    this.refreshTimingSettings();
   }
 
   /** Call this after changing a setting that affects which commands are timed. */
-  refresh(): void {
+  refreshTimingSettings(): void {
     const { config, stats } = this.#engine;
     const slowerThan = config['slowlog-log-slower-than'];
     this.#timesAllCalls =
-      this.monitors.size > 0 || this.latency.isOn || (slowerThan >= 0 && slowerThan < MIN_SLOW_MICROS);
+      this.monitors.size > 0 ||
+      this.latency.isOn ||
+      (slowerThan >= 0 && slowerThan < MIN_SAMPLED_SLOWLOG_MICROS);
     this.fastCallTimer.slowThresholdMs =
       this.#timesAllCalls || slowerThan < 0 ? Number.POSITIVE_INFINITY : slowerThan / 1000;
     stats.nextSampleCallById.fill(0);
     if (!this.#engine.compat.logsSizes) return;
-    this.largeRequestBytes = this.logs['large-request'].threshold;
-    this.largeReplyBytes = this.logs['large-reply'].threshold;
+    this.largeRequestThresholdBytes = this.logs['large-request'].threshold;
+    this.largeReplyThresholdBytes = this.logs['large-reply'].threshold;
   }
 
   /**
@@ -114,9 +116,11 @@ export class Observer {
     if (this.#timesAllCalls) return true;
     const { id } = command;
     const { stats, config } = this.#engine;
-    const calls = stats.callsById[id] as number;
+    const calls = stats.callCountsByCommandId[id] as number;
     const next =
-      calls < ALWAYS_TIMED_CALLS ? calls : Math.ceil(calls / TIMING_SAMPLE_INTERVAL) * TIMING_SAMPLE_INTERVAL;
+      calls < INITIAL_TIMED_CALL_COUNT
+        ? calls
+        : Math.ceil(calls / TIMING_SAMPLE_INTERVAL) * TIMING_SAMPLE_INTERVAL;
     const shortWords =
       config['slowlog-log-slower-than'] < 0 ? Number.POSITIVE_INFINITY : maxFastArgumentCount(command);
     stats.nextSampleCallById[id] = next;
@@ -135,7 +139,7 @@ export class Observer {
     }
     const nowMs = this.#engine.world.monotonicMs();
     if (ctx.inScript) this.startTimingScript(ctx, nowMs);
-    else this.fastCallTimer.lap(nowMs);
+    else this.fastCallTimer.startNextBatch(nowMs);
     return nowMs;
   }
 
@@ -154,7 +158,7 @@ export class Observer {
   recordDuration(ctx: CallContext, call: Call, sinceMs: number): void {
     const ms = this.#msSinceLastReading() - sinceMs;
     if ((call.command.mask & FLAGS.skip_monitor) !== 0) this.#isTimingScript = false;
-    this.#engine.stats.addSample(call.command, ms * 1000);
+    this.#engine.stats.addDurationSample(call.command, ms * 1000);
     this.#recordLatency(ctx, call, ms);
   }
 
@@ -180,16 +184,16 @@ export class Observer {
 
   #msSinceLastReading(): number {
     const nowMs = this.#engine.world.monotonicMs();
-    this.fastCallTimer.lap(nowMs);
+    this.fastCallTimer.startNextBatch(nowMs);
     return nowMs;
   }
 
-  #recordLatency(ctx: CallContext, { command, argv }: Call, ms: number): void {
+  #recordLatency(ctx: CallContext, { command, argv }: Call, durationMs: number): void {
     const { world } = this.#engine;
     const isFast = (command.mask & FLAGS.fast) !== 0;
-    if (this.latency.isOn) this.latency.add(isFast ? 'fast-command' : 'command', ms, world.nowMs());
-    if ((command.mask & FLAGS.skip_slowlog) !== 0 || !this.#isSlow(ms)) return;
-    const slow = { argv: withoutSecrets(command, argv), ms };
+    if (this.latency.isOn) this.latency.add(isFast ? 'fast-command' : 'command', durationMs, world.nowMs());
+    if ((command.mask & FLAGS.skip_slowlog) !== 0 || !this.#isSlow(durationMs)) return;
+    const slow = { argv: withoutSecrets(command, argv), durationMs };
     if (ctx.inScript) this.#logScriptCommand(ctx, slow);
     else this.#addToSlowLog(ctx.session, slow);
   }
@@ -202,17 +206,21 @@ export class Observer {
   }
 
   /** Logs the most likely culprit when a batch of normally fast requests was slow. */
-  #logSlowest(session: Session, requests: readonly (readonly ByteString[])[], ms: number): void {
+  #logLikelySlowRequest(session: Session, requests: readonly (readonly ByteString[])[], ms: number): void {
     const slow = guessSlowestRequest(this.#engine, session.db, { requests, ms });
-    if (slow !== undefined && this.#isSlow(slow.ms)) this.#addToSlowLog(session, slow);
+    if (slow !== undefined && this.#isSlow(slow.durationMs)) this.#addToSlowLog(session, slow);
   }
 
   #isSlow(ms: number): boolean {
     return Math.floor(ms * 1000) >= this.logs.slow.threshold;
   }
 
-  #addToSlowLog({ peer, name }: Session, { argv, ms }: SlowRequest, addr = peer.describe().addr): void {
-    const amount = Math.floor(ms * 1000);
-    this.logs.slow.add({ argv, amount, atMs: this.#engine.world.nowMs(), addr, clientName: name });
+  #addToSlowLog(
+    { peer, name }: Session,
+    { argv, durationMs }: SlowRequest,
+    addr = peer.describe().addr,
+  ): void {
+    const microsOrBytes = Math.floor(durationMs * 1000);
+    this.logs.slow.add({ argv, microsOrBytes, atMs: this.#engine.world.nowMs(), addr, clientName: name });
   }
 }

@@ -12,17 +12,17 @@ export function withoutSecrets({ secretsIn }: Command, argv: readonly ByteString
 }
 
 /** Returns the positions of all arguments from `first` to the end. */
-export function positionsFrom(first: number, argv: readonly ByteString[]): readonly number[] {
+export function argPositionsFrom(first: number, argv: readonly ByteString[]): readonly number[] {
   return argv.flatMap((_, i) => (i >= first ? [i] : []));
 }
 
 /** Returns the positions of the `count` arguments after `option`, which is searched for starting at `first`. */
-export function positionsAfter(
+export function argPositionsAfterOption(
   option: string,
   count: number,
   argv: readonly ByteString[],
   first = 1,
 ): readonly number[] {
   const at = argv.findIndex((arg, i) => i >= first && arg.toUpperCase() === option);
-  return at < 0 ? [] : positionsFrom(at + 1, argv).slice(0, count);
+  return at < 0 ? [] : argPositionsFrom(at + 1, argv).slice(0, count);
 }

@@ -14,7 +14,7 @@ import type { Stats } from './stats.ts';
 /** A request for the slow log. */
 export interface SlowRequest {
   readonly argv: readonly ByteString[];
-  readonly ms: number;
+  readonly durationMs: number;
 }
 
 /** Returns the request that was most likely slow, or undefined if all of them are exempt from the slow log. */
@@ -28,14 +28,14 @@ export function guessSlowestRequest(
     const command = found && resolveSubcommand(found, argv);
     return command === undefined || (command.mask & FLAGS.skip_slowlog) !== 0
       ? []
-      : { command, argv, bytes: requestAndValueSize(db, argv), usualMs: averageMs(stats, command) };
+      : { command, argv, bytes: requestAndValueSize(db, argv), usualMs: averageCallMs(stats, command) };
   });
   const [first, ...others] = calls.sort((a, b) => b.bytes - a.bytes);
   if (first === undefined) return undefined;
   const argv = withoutSecrets(first.command, first.argv);
   return {
     argv: others.length === 0 ? argv : [...argv, bytes(`... (or one of ${others.length} requests with it)`)],
-    ms: ms - others.reduce((sum, other) => sum + other.usualMs, 0),
+    durationMs: ms - others.reduce((sum, other) => sum + other.usualMs, 0),
   };
 }
 
@@ -45,6 +45,6 @@ function requestAndValueSize(db: Database, argv: readonly ByteString[]): number 
   return argv.reduce((sum, { length }) => sum + length, value === undefined ? 0 : estimateFreedBytes(value));
 }
 
-function averageMs(stats: Stats, command: Command): number {
-  return stats.totalMicrosOf(command) / 1000 / Math.max(1, stats.callsById[command.id] as number);
+function averageCallMs(stats: Stats, command: Command): number {
+  return stats.totalMicrosOf(command) / 1000 / Math.max(1, stats.callCountsByCommandId[command.id] as number);
 }

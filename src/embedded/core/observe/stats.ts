@@ -40,7 +40,7 @@ export class Stats {
   errorReplies = 0;
   /** The number of commands from the master that failed on this replica. */
   unexpectedErrors = 0;
-  totalBlocked = 0;
+  totalBlockedCommands = 0;
   /** The number of module values created so far. Used to give each one the ID that VINFO shows. */
   moduleValueCount = 0;
   /** Replica synchronisations: full, partial, and partial ones refused because the backlog no longer had the data. */
@@ -48,8 +48,8 @@ export class Stats {
   partialSyncs = 0;
   refusedPartialSyncs = 0;
   /** The number of reads from and writes to connections. */
-  reads = 0;
-  writes = 0;
+  socketReadCount = 0;
+  socketWriteCount = 0;
   /** Total time spent on active expiration. */
   expiryMs = 0;
   /** Per-second rates, refreshed by the cron. */
@@ -59,7 +59,7 @@ export class Stats {
   readonly hits = { found: 0, missed: 0 };
   readonly errorsByCode = new ErrorCounts();
   /** Per-command counters, indexed by command ID. A call is counted when it finishes. */
-  readonly callsById: Float64Array;
+  readonly callCountsByCommandId: Float64Array;
   readonly failedCallsById: Float64Array;
   readonly rejectedCallsById: Float64Array;
   /** For each command, the call count at which the next timed sample is due. */
@@ -73,14 +73,14 @@ export class Stats {
   readonly #timedCallsById: Float64Array;
   readonly #totalMicrosById: Float64Array;
   readonly #lastMicrosById: Float64Array;
-  readonly #histograms: (Histogram | undefined)[] = [];
+  readonly #latencyHistogramsById: (Histogram | undefined)[] = [];
 
   readonly #config: Config;
 
   /** @param idCount the number of command IDs in the command table */
   constructor(idCount: number, config: Config) {
     this.#config = config;
-    this.callsById = new Float64Array(idCount);
+    this.callCountsByCommandId = new Float64Array(idCount);
     this.failedCallsById = new Float64Array(idCount);
     this.rejectedCallsById = new Float64Array(idCount);
     this.nextSampleCallById = new Float64Array(idCount);
@@ -93,22 +93,22 @@ export class Stats {
   /** Counts a finished call. */
   countCall({ id }: Command): void {
     this.commandsProcessed++;
-    this.callsById[id] = (this.callsById[id] as number) + 1;
+    this.callCountsByCommandId[id] = (this.callCountsByCommandId[id] as number) + 1;
   }
 
   /** Fast check: true if the observer definitely won't time a call with this many arguments. */
-  isUntimed({ id }: Command, argCount: number): boolean {
+  canSkipTiming({ id }: Command, argCount: number): boolean {
     return (
-      (this.callsById[id] as number) < (this.nextSampleCallById[id] as number) &&
+      (this.callCountsByCommandId[id] as number) < (this.nextSampleCallById[id] as number) &&
       argCount <= (this.maxUntimedArguments[id] as number)
     );
   }
 
   /** Records a sampled duration in µs, and uses it as the estimate for the untimed calls since the previous sample. */
-  addSample(command: Command, micros: number): void {
+  addDurationSample(command: Command, micros: number): void {
     const { id } = command;
     this.#lastMicrosById[id] = micros;
-    const untimed = (this.callsById[id] as number) - (this.#timedCallsById[id] as number);
+    const untimed = (this.callCountsByCommandId[id] as number) - (this.#timedCallsById[id] as number);
     this.#recordDuration(command, micros, Math.max(1, untimed));
   }
 
@@ -121,21 +121,24 @@ export class Stats {
     this.#timedCallsById[id] = (this.#timedCallsById[id] as number) + calls;
     this.#totalMicrosById[id] = (this.#totalMicrosById[id] as number) + micros * calls;
     if (!this.#config['latency-tracking']) return;
-    this.#histograms[id] ??= new Histogram();
-    this.#histograms[id].add(Math.floor(micros) * 1000, calls);
+    this.#latencyHistogramsById[id] ??= new Histogram();
+    this.#latencyHistogramsById[id].add(Math.floor(micros) * 1000, calls);
   }
 
   /** Returns the estimated total duration of all calls to a command, in µs. */
   totalMicrosOf({ id }: Command): number {
-    const untimed = Math.max(0, (this.callsById[id] as number) - (this.#timedCallsById[id] as number));
+    const untimed = Math.max(
+      0,
+      (this.callCountsByCommandId[id] as number) - (this.#timedCallsById[id] as number),
+    );
     return (this.#totalMicrosById[id] as number) + untimed * (this.#lastMicrosById[id] as number);
   }
 
   /** Returns a command's latency histogram, or undefined if no call was timed or `latency-tracking` is off. */
   histogramOf(command: Command): Histogram | undefined {
     const { id } = command;
-    const histogram = this.#histograms[id];
-    const untimed = (this.callsById[id] as number) - (this.#timedCallsById[id] as number);
+    const histogram = this.#latencyHistogramsById[id];
+    const untimed = (this.callCountsByCommandId[id] as number) - (this.#timedCallsById[id] as number);
     if (histogram !== undefined && untimed > 0)
       this.#recordDuration(command, this.#lastMicrosById[id] as number, untimed);
     return histogram;
@@ -178,16 +181,16 @@ export class Stats {
     this.fullSyncs = 0;
     this.partialSyncs = 0;
     this.refusedPartialSyncs = 0;
-    this.reads = 0;
-    this.writes = 0;
+    this.socketReadCount = 0;
+    this.socketWriteCount = 0;
     this.expiryMs = 0;
     this.#resetRateBaseline(this.#lastCountedAtMs);
     this.hits.found = 0;
     this.hits.missed = 0;
     this.errorsByCode.clear();
-    this.#histograms.length = 0;
+    this.#latencyHistogramsById.length = 0;
     for (const counter of [
-      this.callsById,
+      this.callCountsByCommandId,
       this.failedCallsById,
       this.rejectedCallsById,
       this.nextSampleCallById,

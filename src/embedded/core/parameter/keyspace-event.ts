@@ -40,16 +40,16 @@ export const REDIS_7_0_LETTERS = 'Ag$lshzxeKEtmdn';
 export const REDIS_8_8_LETTERS = `${REDIS_7_0_LETTERS}ocaSTIV`;
 
 /** The classes that `A` stands for, in the order in which CONFIG GET lists them. `a` is for arrays. */
-const CLASSES_IN_A = [...'g$lshzxetda'] as readonly EventLetter[];
+const EVENT_CLASSES_IN_ALIAS_A = [...'g$lshzxetda'] as readonly EventLetter[];
 /** The classes that `A` doesn't include. As in Redis, CONFIG GET still omits them if its output contains `A`. */
 const CLASSES_NOT_IN_A = [...'noc'] as readonly EventLetter[];
-const TRAILING_LETTERS = [...'KEmSTIV'] as readonly EventLetter[];
+const EVENT_LETTERS_LISTED_LAST = [...'KEmSTIV'] as readonly EventLetter[];
 
 /** Parses a setting such as `KEA` into a bit mask. Returns undefined if it contains an unknown letter. */
 export function parseEventClasses(text: string): number | undefined {
   let mask = 0;
   for (const letter of text) {
-    if (letter === 'A') for (const each of CLASSES_IN_A) mask |= EVENT_CLASS[each];
+    if (letter === 'A') for (const each of EVENT_CLASSES_IN_ALIAS_A) mask |= EVENT_CLASS[each];
     else if (letter in EVENT_CLASS) mask |= EVENT_CLASS[letter as EventLetter];
     else return undefined;
   }
@@ -59,17 +59,17 @@ export function parseEventClasses(text: string): number | undefined {
 /** Formats a bit mask in the same way as the Redis version that has the given `letters`. */
 export function formatEventClasses(mask: number, letters = REDIS_7_0_LETTERS): string {
   const has = (letter: EventLetter): boolean => (mask & EVENT_CLASS[letter]) !== 0;
-  const hasAll = CLASSES_IN_A.every((letter) => has(letter) || !letters.includes(letter));
+  const hasAll = EVENT_CLASSES_IN_ALIAS_A.every((letter) => has(letter) || !letters.includes(letter));
   return [
-    ...(hasAll ? ['A'] : [...CLASSES_IN_A, ...CLASSES_NOT_IN_A].filter(has)),
-    ...TRAILING_LETTERS.filter(has),
+    ...(hasAll ? ['A'] : [...EVENT_CLASSES_IN_ALIAS_A, ...CLASSES_NOT_IN_A].filter(has)),
+    ...EVENT_LETTERS_LISTED_LAST.filter(has),
   ].join('');
 }
 
 /**
  * Returns the (channel, message) pairs for an event: the keyspace form if K is set, and the keyevent form if E is set.
  */
-export function eventMessages(
+export function buildKeyEventMessages(
   mask: number,
   db: number,
   event: string,
@@ -88,8 +88,8 @@ export interface FieldEvent {
   readonly fields: readonly ByteString[];
 }
 
-/** Like `eventMessages`, for the subkey channels that S, T, I and V select. */
-export function fieldMessages(
+/** Like `buildKeyEventMessages`, for the subkey channels that S, T, I and V select. */
+export function buildFieldEventMessages(
   mask: number,
   db: number,
   { event, key, fields }: FieldEvent,

@@ -3,11 +3,11 @@
  * Redis before 7.0. They are recognised at startup, but not by CONFIG GET or SET on the default engine.
  */
 import type { FixedParameter } from './fixed.ts';
-import { findParameter, fixedParameter, type Parameter, parameterNames } from './parameter.ts';
+import { createFixedParameter, findParameter, type Parameter, parameterNames } from './parameter.ts';
 import { BOOLEAN_RULE, enumRule, INT_MAX, integerRule, memoryRule, TEXT_RULE } from './parameter-type.ts';
 
 /** Newer aliases for Redis 7.0 parameters. */
-const ALIASES: Readonly<Record<string, string>> = {
+const PARAMETER_NAMES_BY_NEWER_ALIAS: Readonly<Record<string, string>> = {
   'aof-rewrite-cpulist': 'aof_rewrite_cpulist',
   'bgsave-cpulist': 'bgsave_cpulist',
   'bio-cpulist': 'bio_cpulist',
@@ -18,7 +18,7 @@ const ALIASES: Readonly<Record<string, string>> = {
   'server-cpulist': 'server_cpulist',
 };
 
-const COUNT_RULE = integerRule(0);
+const NON_NEGATIVE_INTEGER_RULE = integerRule(0);
 const PORT_RULE = integerRule(0, '65535');
 
 /**
@@ -28,48 +28,48 @@ const PORT_RULE = integerRule(0, '65535');
  */
 const NO_EFFECT_SETTINGS: Readonly<Record<string, FixedParameter>> = {
   'active-defrag-cycle-us': [integerRule(0, '100000'), '500', 'ignorable'],
-  'aof-load-corrupt-tail-max-size': [COUNT_RULE, '0', 'ignorable'],
+  'aof-load-corrupt-tail-max-size': [NON_NEGATIVE_INTEGER_RULE, '0', 'ignorable'],
   'array-slice-size': [integerRule(256, '65536'), '4096', 'ignorable'],
   'array-sparse-kmax': [integerRule(0, '256'), '10', 'ignorable'],
   'array-sparse-kmin': [integerRule(0, '256'), '5', 'ignorable'],
   'availability-zone': [TEXT_RULE, '', 'ignorable'],
-  'backup-sealed-ttl': [COUNT_RULE, '0', 'ignorable'],
+  'backup-sealed-ttl': [NON_NEGATIVE_INTEGER_RULE, '0', 'ignorable'],
   backupdirname: [TEXT_RULE, 'backupdir', 'ignorable'],
   'cluster-announce-client-ipv4': [TEXT_RULE, '', 'ignorable'],
   'cluster-announce-client-ipv6': [TEXT_RULE, '', 'ignorable'],
   'cluster-announce-client-port': [PORT_RULE, '0', 'ignorable'],
   'cluster-announce-client-tls-port': [PORT_RULE, '0', 'ignorable'],
   'cluster-announce-human-nodename': [TEXT_RULE, '', 'ignorable'],
-  'cluster-blacklist-ttl': [COUNT_RULE, '60', 'ignorable'],
+  'cluster-blacklist-ttl': [NON_NEGATIVE_INTEGER_RULE, '60', 'ignorable'],
   'cluster-bus-port-protected-mode': [BOOLEAN_RULE, 'no', 'ignorable'],
   'cluster-compatibility-sample-ratio': [integerRule(0, '100'), '0', 'ignorable'],
   'cluster-config-save-behavior': [enumRule('sync', 'best-effort'), 'sync', 'ignorable'],
   'cluster-databases': [integerRule(1, INT_MAX), '1', 'immutable', 'ignorable'],
   'cluster-manual-failover-timeout': [integerRule(1, INT_MAX), '5000', 'ignorable'],
   'cluster-slot-migration-handoff-max-lag-bytes': [memoryRule(), '1048576', 'ignorable'],
-  'cluster-slot-migration-log-max-len': [COUNT_RULE, '1000', 'ignorable'],
-  'cluster-slot-migration-write-pause-timeout': [COUNT_RULE, '10000', 'ignorable'],
+  'cluster-slot-migration-log-max-len': [NON_NEGATIVE_INTEGER_RULE, '1000', 'ignorable'],
+  'cluster-slot-migration-write-pause-timeout': [NON_NEGATIVE_INTEGER_RULE, '10000', 'ignorable'],
   'cluster-slot-stats-enabled': [BOOLEAN_RULE, 'no', 'ignorable'],
-  'commandlog-large-reply-max-len': [COUNT_RULE, '128', 'ignorable'],
-  'commandlog-large-request-max-len': [COUNT_RULE, '128', 'ignorable'],
+  'commandlog-large-reply-max-len': [NON_NEGATIVE_INTEGER_RULE, '128', 'ignorable'],
+  'commandlog-large-request-max-len': [NON_NEGATIVE_INTEGER_RULE, '128', 'ignorable'],
   'commandlog-reply-larger-than': [integerRule(-1), '1048576', 'ignorable'],
   'commandlog-request-larger-than': [integerRule(-1), '1048576', 'ignorable'],
   'dual-channel-replication-enabled': [BOOLEAN_RULE, 'no', 'ignorable'],
   'extended-redis-compatibility': [BOOLEAN_RULE, 'no', 'ignorable'],
   'hash-seed': [TEXT_RULE, '', 'immutable', 'ignorable'],
   'gopher-enabled': [BOOLEAN_RULE, 'no', 'immutable', 'ignorable'],
-  'hash-max-template-entries': [COUNT_RULE, '0', 'ignorable'],
-  'hash-min-template-entries': [COUNT_RULE, '0', 'ignorable'],
-  'hash-rdb-load-max-template-entries': [COUNT_RULE, '0', 'ignorable'],
-  'hash-rdb-load-min-template-entries': [COUNT_RULE, '0', 'ignorable'],
-  'hash-rdb-load-template-disassembly-threshold': [COUNT_RULE, '0', 'ignorable'],
+  'hash-max-template-entries': [NON_NEGATIVE_INTEGER_RULE, '0', 'ignorable'],
+  'hash-min-template-entries': [NON_NEGATIVE_INTEGER_RULE, '0', 'ignorable'],
+  'hash-rdb-load-max-template-entries': [NON_NEGATIVE_INTEGER_RULE, '0', 'ignorable'],
+  'hash-rdb-load-min-template-entries': [NON_NEGATIVE_INTEGER_RULE, '0', 'ignorable'],
+  'hash-rdb-load-template-disassembly-threshold': [NON_NEGATIVE_INTEGER_RULE, '0', 'ignorable'],
   // Valkey defaults to yes, but tidelock defaults to no, because its log does contain client and user names. With this
   // default, a user who sets it to yes is warned that the setting is ignored.
   'hide-user-data-from-log': [BOOLEAN_RULE, 'no', 'ignorable'],
   'import-mode': [BOOLEAN_RULE, 'no'],
   'key-memory-histograms': [BOOLEAN_RULE, 'no', 'ignorable'],
   'lazyexpire-nested-arbitrary-keys': [BOOLEAN_RULE, 'yes', 'ignorable'],
-  'list-max-ziplist-entries': [COUNT_RULE, '512', 'ignorable'],
+  'list-max-ziplist-entries': [NON_NEGATIVE_INTEGER_RULE, '512', 'ignorable'],
   'list-max-ziplist-value': [memoryRule(), '64', 'ignorable'],
   'locale-collate': [TEXT_RULE, '', 'ignorable'],
   'log-format': [enumRule('legacy', 'logfmt'), 'legacy', 'ignorable'],
@@ -91,8 +91,8 @@ const NO_EFFECT_SETTINGS: Readonly<Record<string, FixedParameter>> = {
   'repl-mptcp': [BOOLEAN_RULE, 'no', 'immutable', 'ignorable'],
   'repl-rdb-channel': [BOOLEAN_RULE, 'no', 'ignorable'],
   'replica-full-sync-buffer-limit': [memoryRule(), '0', 'ignorable'],
-  'set-max-listpack-entries': [COUNT_RULE, '128', 'ignorable'],
-  'set-max-listpack-value': [COUNT_RULE, '64', 'ignorable'],
+  'set-max-listpack-entries': [NON_NEGATIVE_INTEGER_RULE, '128', 'ignorable'],
+  'set-max-listpack-value': [NON_NEGATIVE_INTEGER_RULE, '64', 'ignorable'],
   'slot-migration-max-failover-repl-bytes': [memoryRule(-1), '0', 'ignorable'],
   'slowlog-entry-max-argc': [integerRule(2, INT_MAX), '32', 'ignorable'],
   'slowlog-entry-max-string-len': [integerRule(1), '128', 'ignorable'],
@@ -106,17 +106,21 @@ const NO_EFFECT_SETTINGS: Readonly<Record<string, FixedParameter>> = {
   'vset-force-single-threaded-execution': [BOOLEAN_RULE, 'no', 'ignorable'],
 };
 
-const PARAMETERS: ReadonlyMap<string, Parameter> = new Map([
-  ...Object.entries(ALIASES).map(([name, known]) => [name, findParameter(known) as Parameter] as const),
-  ...Object.entries(NO_EFFECT_SETTINGS).map(([name, row]) => [name, fixedParameter(name, row)] as const),
+const SETTINGS_BY_NAME: ReadonlyMap<string, Parameter> = new Map([
+  ...Object.entries(PARAMETER_NAMES_BY_NEWER_ALIAS).map(
+    ([name, known]) => [name, findParameter(known) as Parameter] as const,
+  ),
+  ...Object.entries(NO_EFFECT_SETTINGS).map(
+    ([name, row]) => [name, createFixedParameter(name, row)] as const,
+  ),
 ]);
 
 /** Looks up a setting from a configuration file, whichever server the file was written for. */
 export function findSetting(name: string): Parameter | undefined {
-  return findParameter(name) ?? PARAMETERS.get(name.toLowerCase());
+  return findParameter(name) ?? SETTINGS_BY_NAME.get(name.toLowerCase());
 }
 
 /** Every name that `findSetting` knows. */
 export function settingNames(): readonly string[] {
-  return [...parameterNames(), ...PARAMETERS.keys()];
+  return [...parameterNames(), ...SETTINGS_BY_NAME.keys()];
 }

@@ -6,7 +6,7 @@
 import type { ServerBehaviour } from '../../compat/compat.ts';
 import {
   isReleaseInRange,
-  NEVER,
+  NEVER_INTRODUCED,
   type Release,
   releaseOf,
   type SinceVersions,
@@ -18,47 +18,49 @@ import { findParameter, type Parameter, parameterNames } from './parameter.ts';
 import { enumRule, INT_MAX, integerRule, shutdownFlagsRule, type ValueRule } from './parameter-type.ts';
 import { EVICTION_POLICIES } from './supported.ts';
 
-const ADDED_PARAMETERS: readonly (readonly [since: SinceVersions, names: string])[] = [
+const PARAMETERS_ADDED_BY_VERSION: readonly (readonly [since: SinceVersions, names: string])[] = [
   [
     ['8.0', '8.0'],
     'aof-rewrite-cpulist bgsave-cpulist bio-cpulist cluster-announce-human-nodename hide-user-data-from-log locale-collate max-new-connections-per-cycle max-new-tls-connections-per-cycle server-cpulist set-max-listpack-entries set-max-listpack-value',
   ],
-  [['8.0', NEVER], 'cluster-compatibility-sample-ratio replica-full-sync-buffer-limit'],
+  [['8.0', NEVER_INTRODUCED], 'cluster-compatibility-sample-ratio replica-full-sync-buffer-limit'],
   [
-    ['8.8', NEVER],
+    ['8.8', NEVER_INTRODUCED],
     'aof-load-corrupt-tail-max-size array-slice-size array-sparse-kmax array-sparse-kmin cluster-slot-migration-handoff-max-lag-bytes cluster-slot-migration-write-pause-timeout cluster-slot-stats-enabled key-memory-histograms lookahead slowlog-entry-max-argc slowlog-entry-max-string-len stream-idmp-duration stream-idmp-maxsize tls-auth-clients-user vset-force-single-threaded-execution',
   ],
   [
-    [NEVER, '8.0'],
+    [NEVER_INTRODUCED, '8.0'],
     'active-defrag-cycle-us availability-zone cluster-announce-client-ipv4 cluster-announce-client-ipv6 cluster-blacklist-ttl cluster-manual-failover-timeout cluster-slot-stats-enabled commandlog-execution-slower-than commandlog-large-reply-max-len commandlog-large-request-max-len commandlog-reply-larger-than commandlog-request-larger-than commandlog-slow-execution-max-len dual-channel-replication-enabled extended-redis-compatibility import-mode log-format log-timestamp-format prefetch-batch-max-size primaryauth primaryuser rdb-version-check rdma-bind rdma-completion-vector rdma-port rdma-rx-size unixsocketgroup',
   ],
   [
-    [NEVER, '9.0'],
+    [NEVER_INTRODUCED, '9.0'],
     'cluster-announce-client-port cluster-announce-client-tls-port cluster-config-save-behavior cluster-databases cluster-slot-migration-log-max-len hash-seed mptcp repl-mptcp slot-migration-max-failover-repl-bytes tls-auth-clients-user tls-auto-reload-interval',
   ],
 ];
 
 /** Parameters that CONFIG GET only returns when asked for by exact name. */
-const HIDDEN_PARAMETERS: typeof ADDED_PARAMETERS = [[['8.8', NEVER], 'lazyexpire-nested-arbitrary-keys']];
+const HIDDEN_PARAMETERS: typeof PARAMETERS_ADDED_BY_VERSION = [
+  [['8.8', NEVER_INTRODUCED], 'lazyexpire-nested-arbitrary-keys'],
+];
 
 const REMOVED_PARAMETERS: readonly (readonly [since: SinceVersions, names: string])[] = [
   [['8.0', '8.0'], 'aof-disable-auto-gc io-threads-do-reads'],
-  [[NEVER, '8.0'], 'dynamic-hz'],
-  [[NEVER, '9.0'], 'sanitize-dump-payload'],
+  [[NEVER_INTRODUCED, '8.0'], 'dynamic-hz'],
+  [[NEVER_INTRODUCED, '9.0'], 'sanitize-dump-payload'],
 ];
 
 /** Parameters whose valid values changed in newer versions. */
-const CHANGED_RULES: readonly (readonly [
+const RULES_CHANGED_BY_VERSION: readonly (readonly [
   since: SinceVersions,
   name: string,
   rule: ValueRule,
   change?: Parameter['mutability'],
 ])[] = [
   [['7.0..<8.2', '7.2'], 'notify-keyspace-events', { kind: 'events', letters: REDIS_7_0_LETTERS }],
-  [['8.8', NEVER], 'notify-keyspace-events', { kind: 'events', letters: REDIS_8_8_LETTERS }],
+  [['8.8', NEVER_INTRODUCED], 'notify-keyspace-events', { kind: 'events', letters: REDIS_8_8_LETTERS }],
   [['7.0..<8.6', '7.2'], 'maxmemory-policy', enumRule(...EVICTION_POLICIES)],
   [
-    ['8.6', NEVER],
+    ['8.6', NEVER_INTRODUCED],
     'maxmemory-policy',
     enumRule(
       ...EVICTION_POLICIES.slice(0, 4),
@@ -68,16 +70,20 @@ const CHANGED_RULES: readonly (readonly [
       'noeviction',
     ),
   ],
-  [['8.6', NEVER], 'tls-auth-clients-user', enumRule('CN', 'off')],
-  [['8.4', NEVER], 'cluster-slot-stats-enabled', enumRule('no', 'yes', 'cpu', 'net', 'mem')],
+  [['8.6', NEVER_INTRODUCED], 'tls-auth-clients-user', enumRule('CN', 'off')],
+  [['8.4', NEVER_INTRODUCED], 'cluster-slot-stats-enabled', enumRule('no', 'yes', 'cpu', 'net', 'mem')],
   [['7.4', '8.0'], 'loglevel', enumRule(...LOG_LEVELS, 'nothing')],
-  [[NEVER, '9.0'], 'log-format', enumRule('legacy', 'logfmt', 'json')],
+  [[NEVER_INTRODUCED, '9.0'], 'log-format', enumRule('legacy', 'logfmt', 'json')],
   [['7.4', '8.0'], 'maxmemory-samples', integerRule(1, '64')],
-  [['8.8', NEVER], 'repl-diskless-load', enumRule('disabled', 'on-empty-db', 'swapdb', 'flushdb')],
-  [[NEVER, '8.0'], 'repl-diskless-load', enumRule('disabled', 'on-empty-db', 'swapdb', 'flush-before-load')],
-  [[NEVER, '9.0'], 'io-threads', integerRule(1, '256'), 'always'],
-  [[NEVER, '9.0'], 'shutdown-on-sigint', shutdownFlagsRule('safe', 'failover')],
-  [[NEVER, '9.0'], 'shutdown-on-sigterm', shutdownFlagsRule('safe', 'failover')],
+  [['8.8', NEVER_INTRODUCED], 'repl-diskless-load', enumRule('disabled', 'on-empty-db', 'swapdb', 'flushdb')],
+  [
+    [NEVER_INTRODUCED, '8.0'],
+    'repl-diskless-load',
+    enumRule('disabled', 'on-empty-db', 'swapdb', 'flush-before-load'),
+  ],
+  [[NEVER_INTRODUCED, '9.0'], 'io-threads', integerRule(1, '256'), 'always'],
+  [[NEVER_INTRODUCED, '9.0'], 'shutdown-on-sigint', shutdownFlagsRule('safe', 'failover')],
+  [[NEVER_INTRODUCED, '9.0'], 'shutdown-on-sigterm', shutdownFlagsRule('safe', 'failover')],
 ];
 
 /** Valkey's defaults for parameters that can't be changed in tidelock, where they differ from Redis's defaults. */
@@ -105,13 +111,13 @@ const NEWER_IMPLEMENTED_PARAMETERS: Readonly<Record<string, ValueRule>> = {
   'set-max-listpack-value': integerRule(),
 };
 
-function findAddedParameter(name: string): Parameter | undefined {
+function findNewerVersionParameter(name: string): Parameter | undefined {
   const rule = NEWER_IMPLEMENTED_PARAMETERS[name];
   return rule === undefined ? findSetting(name) : { name, rule, mutability: 'always' };
 }
 
 /** Looks up a parameter of the imitated server by name or alias, ignoring case. */
-export function findParameterOf(
+export function findParameterForVersion(
   { compat }: { readonly compat: ServerBehaviour },
   name: string,
 ): Parameter | undefined {
@@ -119,27 +125,31 @@ export function findParameterOf(
   const { release } = compat;
   if (release === undefined)
     return Object.hasOwn(NEWER_DEFAULT_ENGINE_PARAMETERS, arg)
-      ? findAddedParameter(arg)
+      ? findNewerVersionParameter(arg)
       : findParameter(name);
   if (isListedForRelease(REMOVED_PARAMETERS, release, arg)) return undefined;
   const found =
     findParameter(name) ??
-    (isListedForRelease([...ADDED_PARAMETERS, ...HIDDEN_PARAMETERS], release, arg)
-      ? findAddedParameter(arg)
+    (isListedForRelease([...PARAMETERS_ADDED_BY_VERSION, ...HIDDEN_PARAMETERS], release, arg)
+      ? findNewerVersionParameter(arg)
       : undefined);
   if (found === undefined) return undefined;
   const [, , rule = found.rule, mutability = found.mutability] =
-    CHANGED_RULES.find(([since, of]) => of === arg && isReleaseInRange(release, since)) ?? [];
+    RULES_CHANGED_BY_VERSION.find(([since, of]) => of === arg && isReleaseInRange(release, since)) ?? [];
   const fixedValue =
     compat.product === 'valkey' ? (VALKEY_FIXED_VALUES[arg] ?? found.fixedValue) : found.fixedValue;
   return { ...found, rule, mutability, ...(fixedValue !== undefined && { fixedValue }) };
 }
 
 /** Every name that CONFIG GET knows, aliases included. */
-export function parameterNamesOf({ compat }: { readonly compat: ServerBehaviour }): readonly string[] {
+export function parameterNamesForVersion({
+  compat,
+}: {
+  readonly compat: ServerBehaviour;
+}): readonly string[] {
   if (compat.server === 'redis-7.0') return parameterNames();
   const release = releaseOf(compat);
-  const added = ADDED_PARAMETERS.flatMap(([since, names]) =>
+  const added = PARAMETERS_ADDED_BY_VERSION.flatMap(([since, names]) =>
     isReleaseInRange(release, since) ? names.split(' ') : [],
   );
   return [
@@ -148,6 +158,10 @@ export function parameterNamesOf({ compat }: { readonly compat: ServerBehaviour 
   ];
 }
 
-function isListedForRelease(rows: typeof ADDED_PARAMETERS, release: Release, name: string): boolean {
+function isListedForRelease(
+  rows: typeof PARAMETERS_ADDED_BY_VERSION,
+  release: Release,
+  name: string,
+): boolean {
   return rows.some(([since, names]) => isReleaseInRange(release, since) && names.split(' ').includes(name));
 }

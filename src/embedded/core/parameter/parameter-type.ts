@@ -4,7 +4,7 @@ import { parseMemory } from './memory-size.ts';
 import { NO_OUTPUT_LIMITS, parseOutputLimits } from './output-limit.ts';
 import { parseSavePoints } from './save-point.ts';
 
-export type Value = string | number | boolean;
+export type ParameterValue = string | number | boolean;
 
 export type ValueRule =
   | { readonly kind: 'integer' | 'memory' | 'octal'; readonly min: number; readonly max: string }
@@ -29,7 +29,7 @@ export type ValueRule =
     };
 
 /** A parsed value, or the reason why parsing failed. */
-export type ParseResult = { readonly value: Value } | { readonly problem: string };
+export type ParseResult = { readonly value: ParameterValue } | { readonly problem: string };
 
 const LONG_MAX = '9223372036854775807';
 export const INT_MAX = '2147483647';
@@ -58,20 +58,20 @@ export function parseValue(rule: ValueRule, text: string): ParseResult {
     case 'boolean':
       return parseBoolean(text);
     case 'integer':
-      return checkNumber(
+      return checkNumberInRange(
         rule,
         /^(0|-?[1-9]\d{0,18})$/.test(text) ? Number(text) : undefined,
         "argument couldn't be parsed into an integer",
       );
     case 'octal':
       // The octal digits are stored as if they were decimal: the string `'700'` becomes the number 700.
-      return checkNumber(
+      return checkNumberInRange(
         rule,
         /^[0-7]{1,5}$/.test(text) ? Number(text) : undefined,
         "argument couldn't be parsed as an octal number",
       );
     case 'memory':
-      return checkNumber(
+      return checkNumberInRange(
         rule,
         rule.min < 0 && /^-\d+$/.test(text) ? Number(text) : parseMemory(text),
         'argument must be a memory value',
@@ -85,7 +85,7 @@ export function parseValue(rule: ValueRule, text: string): ParseResult {
     case 'save':
       return parseSavePoints(text) === undefined ? { problem: 'Invalid save parameters' } : { value: text };
     case 'shutdown':
-      return parseShutdown(rule.choices, text);
+      return parseShutdownFlags(rule.choices, text);
     case 'percentiles':
       return parsePercentiles(text);
     case 'output limits': {
@@ -123,7 +123,7 @@ function parseBoolean(text: string): ParseResult {
   return { problem: "argument must be 'yes' or 'no'" };
 }
 
-function checkNumber(
+function checkNumberInRange(
   { min, max }: { readonly min: number; readonly max: string },
   value: number | undefined,
   problem: string,
@@ -163,7 +163,7 @@ export function shutdownFlagsRule(...further: readonly string[]): ValueRule {
   return { kind: 'shutdown', choices: ['default', 'save', 'nosave', 'now', 'force', ...further] };
 }
 
-function parseShutdown(known: readonly string[], text: string): ParseResult {
+function parseShutdownFlags(known: readonly string[], text: string): ParseResult {
   const given = text.toLowerCase().split(' ');
   for (const arg of given) {
     const parsed = parseEnum(known, arg);

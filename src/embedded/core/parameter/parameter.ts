@@ -6,8 +6,8 @@
 import type { Config } from './config.ts';
 import { FIXED_PARAMETERS, type FixedParameter } from './fixed.ts';
 import { CHANNEL_MASK, formatEventClasses, parseEventClasses } from './keyspace-event.ts';
-import { type ParseResult, parseValue, type Value, type ValueRule } from './parameter-type.ts';
-import { STORED_PARAMETERS } from './stored.ts';
+import { type ParameterValue, type ParseResult, parseValue, type ValueRule } from './parameter-type.ts';
+import { STORE_ONLY_PARAMETERS } from './stored.ts';
 import { SUPPORTED_PARAMETERS, type SupportedParameter } from './supported.ts';
 
 export interface Parameter {
@@ -18,7 +18,7 @@ export interface Parameter {
   /** The only allowed value, for a parameter that isn't a field of Config. */
   readonly fixedValue?: string;
   /** Whether values other than `fixedValue` are accepted at startup, even though they have no effect. */
-  readonly isIgnorable?: boolean;
+  readonly ignoresOtherValues?: boolean;
   /**
    * The default value as a string, for a parameter that has no field in Config until it is first set (see stored.ts).
    */
@@ -26,7 +26,7 @@ export interface Parameter {
 }
 
 /** Old parameter names that Redis still accepts. */
-const ALIASES: Readonly<Record<string, string>> = {
+const PARAMETER_NAMES_BY_ALIAS: Readonly<Record<string, string>> = {
   'cluster-slave-no-failover': 'cluster-replica-no-failover',
   'cluster-slave-validity-factor': 'cluster-replica-validity-factor',
   'hash-max-ziplist-entries': 'hash-max-listpack-entries',
@@ -48,22 +48,24 @@ const ALIASES: Readonly<Record<string, string>> = {
   'zset-max-ziplist-value': 'zset-max-listpack-value',
 };
 
-const PARAMETERS: ReadonlyMap<string, Parameter> = indexParametersByName();
+const PARAMETERS_BY_NAME: ReadonlyMap<string, Parameter> = indexParametersByName();
 
 function indexParametersByName(): Map<string, Parameter> {
   const found = new Map<string, Parameter>();
   for (const [name, row] of Object.entries(SUPPORTED_PARAMETERS))
     found.set(name, { name, mutability: 'always', ...row });
-  for (const [name, row] of Object.entries(FIXED_PARAMETERS)) found.set(name, fixedParameter(name, row));
-  for (const [name, [rule, defaultValue, mutability = 'always']] of Object.entries(STORED_PARAMETERS))
+  for (const [name, row] of Object.entries(FIXED_PARAMETERS))
+    found.set(name, createFixedParameter(name, row));
+  for (const [name, [rule, defaultValue, mutability = 'always']] of Object.entries(STORE_ONLY_PARAMETERS))
     found.set(name, { name, rule, mutability, defaultValue });
-  for (const [alias, name] of Object.entries(ALIASES)) found.set(alias, found.get(name) as Parameter);
+  for (const [alias, name] of Object.entries(PARAMETER_NAMES_BY_ALIAS))
+    found.set(alias, found.get(name) as Parameter);
   return found;
 }
 
-export function fixedParameter(name: string, [rule, fixedValue, ...marks]: FixedParameter): Parameter {
+export function createFixedParameter(name: string, [rule, fixedValue, ...marks]: FixedParameter): Parameter {
   const mutability = marks.includes('immutable') ? 'immutable' : 'never';
-  return { name, rule, mutability, fixedValue, isIgnorable: marks.includes('ignorable') };
+  return { name, rule, mutability, fixedValue, ignoresOtherValues: marks.includes('ignorable') };
 }
 
 /** Parameters that CONFIG GET only returns when asked for by exact name, not by pattern. */
@@ -76,36 +78,36 @@ const HIDDEN_PARAMETERS: ReadonlySet<string> = new Set([
   'watchdog-period',
 ]);
 
-const VISIBLE_NAMES: readonly string[] = [...PARAMETERS.keys()].filter(
+const VISIBLE_PARAMETER_NAMES: readonly string[] = [...PARAMETERS_BY_NAME.keys()].filter(
   (name) => !HIDDEN_PARAMETERS.has(name),
 );
 
 /** Returns all names that a CONFIG GET pattern can match, including aliases. */
 export function parameterNames(): readonly string[] {
-  return VISIBLE_NAMES;
+  return VISIBLE_PARAMETER_NAMES;
 }
 
 /** Looks up a parameter by name or alias, ignoring case. */
 export function findParameter(name: string): Parameter | undefined {
-  return PARAMETERS.get(name.toLowerCase());
+  return PARAMETERS_BY_NAME.get(name.toLowerCase());
 }
 
 /** Formats a parameter's current value for CONFIG GET. */
 export function formatParameter(config: Config, { name, rule, fixedValue, defaultValue }: Parameter): string {
   if (fixedValue !== undefined) return fixedValue;
-  const value = (config as unknown as Readonly<Record<string, Value>>)[name] ?? defaultValue ?? '';
+  const value = (config as unknown as Readonly<Record<string, ParameterValue>>)[name] ?? defaultValue ?? '';
   return rule.kind === 'events'
     ? formatEventClasses(parseEventClasses(String(value)) ?? 0, rule.letters)
     : formatValue(value);
 }
 
 /** Returns a parameter's current value, in the form that `applyParameter` takes. */
-export function currentValue(config: Config, parameter: Parameter): Value {
+export function currentValue(config: Config, parameter: Parameter): ParameterValue {
   const parsed = parseValue(parameter.rule, formatParameter(config, parameter));
   return 'value' in parsed ? parsed.value : '';
 }
 
-function formatValue(value: Value): string {
+function formatValue(value: ParameterValue): string {
   return typeof value === 'boolean' ? (value ? 'yes' : 'no') : String(value);
 }
 
@@ -130,7 +132,7 @@ export function parseParameterValue(
   const parsed = parseValue(parameter.rule, text);
   if ('problem' in parsed) return parsed;
   const isFree = atStart
-    ? parameter.isIgnorable === true ||
+    ? parameter.ignoresOtherValues === true ||
       (parameter.fixedValue === undefined && parameter.mutability !== 'never')
     : parameter.mutability === 'always';
   const present = formatParameter(config, parameter);
@@ -144,9 +146,9 @@ export function parseParameterValue(
 }
 
 /** Whether this value is accepted at startup but has no effect. */
-export function isIgnored({ rule, fixedValue, isIgnorable }: Parameter, text: string): boolean {
+export function isValueIgnored({ rule, fixedValue, ignoresOtherValues }: Parameter, text: string): boolean {
   const parsed = parseValue(rule, text);
-  return isIgnorable === true && 'value' in parsed && formatValue(parsed.value) !== fixedValue;
+  return ignoresOtherValues === true && 'value' in parsed && formatValue(parsed.value) !== fixedValue;
 }
 
 const MIN_BACKLOG_BYTES = 16 * 1024;
@@ -159,8 +161,8 @@ const MEMORY_LIMIT_PARAMETER_PATTERN =
 export interface ConfiguredEngine {
   readonly config: Config;
   readonly keyspace: { eventMask: number };
-  readonly users: { requirePassword(password: string): void };
-  readonly observer: { refresh(): void };
+  readonly users: { setDefaultPassword(password: string): void };
+  readonly observer: { refreshTimingSettings(): void };
   readonly tracking: { enforceMaxKeys(): void };
   readonly limits: { applyConfig(): void };
   readonly cluster: { onConfigured(): void } | undefined;
@@ -174,24 +176,24 @@ export interface ConfiguredEngine {
 export function applyParameter(
   engine: ConfiguredEngine,
   { name, fixedValue }: Parameter,
-  value: Value,
+  value: ParameterValue,
 ): void {
   if (fixedValue !== undefined) return;
   const { config, replication } = engine;
   Object.assign(config, { [name]: clampValue(name, value) });
   (name === 'min-replicas-to-write' ? replication.get() : replication.ifCreated)?.onConfigured();
-  if (/^(slowlog|commandlog|latency)-/.test(name)) engine.observer.refresh();
+  if (/^(slowlog|commandlog|latency)-/.test(name)) engine.observer.refreshTimingSettings();
   if (name === 'tracking-table-max-keys') engine.tracking.enforceMaxKeys();
   if (MEMORY_LIMIT_PARAMETER_PATTERN.test(name)) engine.limits.applyConfig();
   if (name.startsWith('cluster-announce-')) engine.cluster?.onConfigured();
-  if (name === 'requirepass') engine.users.requirePassword(config.requirepass);
+  if (name === 'requirepass') engine.users.setDefaultPassword(config.requirepass);
   if (name !== 'notify-keyspace-events') return;
   const mask = parseEventClasses(config['notify-keyspace-events']) ?? 0;
   engine.keyspace.eventMask = (mask & CHANNEL_MASK) === 0 ? 0 : mask;
 }
 
 /** As in Redis, a few parameters clamp out-of-range values instead of rejecting them. */
-function clampValue(name: string, value: Value): Value {
+function clampValue(name: string, value: ParameterValue): ParameterValue {
   if (name === 'hz') return Math.min(500, Math.max(1, Number(value)));
   return name === 'repl-backlog-size' ? Math.max(MIN_BACKLOG_BYTES, Number(value)) : value;
 }

@@ -19,18 +19,22 @@ import type { SupportedParameter } from './supported.ts';
  * Describes a configuration parameter: its validation rule, its default value as a string, and any restriction on when
  * the parameter can be changed.
  */
-type StoredParameter = readonly [rule: ValueRule, initial: string, change?: SupportedParameter['mutability']];
+type StoreOnlyParameter = readonly [
+  rule: ValueRule,
+  initial: string,
+  change?: SupportedParameter['mutability'],
+];
 
 const PORT_RULE = integerRule(0, '65535');
-const CPU_LIST_PARAMETER: StoredParameter = [TEXT_RULE, '', 'immutable'];
-const FILE_PARAMETER: StoredParameter = [TEXT_RULE, '', 'immutable'];
+const CPU_LIST_PARAMETER: StoreOnlyParameter = [TEXT_RULE, '', 'immutable'];
+const FILE_PARAMETER: StoreOnlyParameter = [TEXT_RULE, '', 'immutable'];
 /**
  * A TLS setting with a string value. Each new connection to a master uses the current value, whereas the TLS port uses
  * the value that it had when it started listening.
  */
-const TLS_STRING_PARAMETER: StoredParameter = [TEXT_RULE, ''];
+const TLS_STRING_PARAMETER: StoreOnlyParameter = [TEXT_RULE, ''];
 
-export const STORED_PARAMETERS: Readonly<Record<string, StoredParameter>> = {
+export const STORE_ONLY_PARAMETERS: Readonly<Record<string, StoreOnlyParameter>> = {
   'active-defrag-cycle-max': [integerRule(1, '99'), '25'],
   'active-defrag-cycle-min': [integerRule(1, '99'), '1'],
   'active-defrag-ignore-bytes': [memoryRule(1), '104857600'],

@@ -49,14 +49,14 @@ export const EVICTION_POLICIES = [
 const MIB = 1024 * 1024;
 
 /** Parameters that don't exist in Redis 7.0. */
-type NewerParameter =
+type PostRedis70Parameter =
   | `set-max-listpack-${string}`
   | `commandlog-${string}`
   | `slowlog-entry-${string}`
   | `stream-idmp-${string}`;
 
 export const SUPPORTED_PARAMETERS: Readonly<
-  Record<Exclude<keyof Config, NewerParameter>, SupportedParameter>
+  Record<Exclude<keyof Config, PostRedis70Parameter>, SupportedParameter>
 > = {
   'hash-max-listpack-entries': { rule: integerRule() },
   'hash-max-listpack-value': { rule: memoryRule() },

@@ -3,7 +3,7 @@
 import type { Differences } from '../../compat/difference.ts';
 import type { Config } from './config.ts';
 
-export function defaultsOf({ usesListpackForSets, freesLazily }: Differences): Partial<Config> {
+export function configDefaultsForVersion({ usesListpackForSets, freesLazily }: Differences): Partial<Config> {
   return {
     ...(usesListpackForSets && { 'set-max-listpack-entries': 128 }),
     ...(freesLazily && {

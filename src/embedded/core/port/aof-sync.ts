@@ -21,7 +21,7 @@ export class AofSync {
   /** The duration of the last fsync if replies had to wait for it (`appendfsync always`), otherwise 0. */
   lastFsyncDurationMs = 0;
   /** The number of servers that will send replies, and therefore flush the AOF, at the end of this event loop turn. */
-  replyingServerCount = 0;
+  serversAboutToReplyCount = 0;
   /** Returns how much of the AOF has been appended and fsynced, or undefined while the AOF is disabled. */
   progress: () => AofProgress | undefined = () => undefined;
 }

@@ -24,7 +24,7 @@ export interface Persistence {
   /** Starts or schedules a background rewrite of the AOF (BGREWRITEAOF). @throws ErrorReply */
   rewriteAof(options: { readonly schedules: boolean }): 'started' | 'scheduled';
   /** Turns the AOF on or off. @throws ErrorReply, in which case nothing has changed */
-  toggleAof(isOn: boolean): void;
+  setAofEnabled(isOn: boolean): void;
   /** Call this after the dataset was replaced without recording effects, for example by loading a snapshot. */
   dataReplaced(): void;
   /**
@@ -60,9 +60,9 @@ export interface SnapshotTransfer {
 /** The options of DEBUG RELOAD. */
 export interface ReloadOptions {
   /** MERGE: a key in the file replaces an existing key with the same name. */
-  readonly merges: boolean;
+  readonly replacesExistingKeys: boolean;
   /** NOFLUSH: don't remove the existing keys first. */
-  readonly keepsData: boolean;
+  readonly keepsExistingKeys: boolean;
   /** NOSAVE: load the last snapshot without saving first. */
   readonly skipsSave: boolean;
 }

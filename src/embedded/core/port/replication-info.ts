@@ -18,7 +18,10 @@ interface ReplicationHistoryState {
   readonly backlog: { readonly length: number } | undefined;
 }
 
-export function historyInfo(history: ReplicationHistoryState, backlogLimit: number): ReplicationInfo {
+export function buildReplicationHistoryInfo(
+  history: ReplicationHistoryState,
+  backlogLimit: number,
+): ReplicationInfo {
   const { backlog, offset } = history;
   return {
     master_replid: history.id,
@@ -44,6 +47,6 @@ export function infoWithoutReplication({
     role: 'master',
     connected_slaves: 0,
     master_failover_state: 'no-failover',
-    ...historyInfo(history, config['repl-backlog-size']),
+    ...buildReplicationHistoryInfo(history, config['repl-backlog-size']),
   };
 }

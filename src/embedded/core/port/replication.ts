@@ -31,7 +31,7 @@ export interface Replication {
   /** The replication offset: the number of bytes that this engine, or its master, has written to the stream. */
   readonly offset: number;
   /** The offset up to which this engine's AOF has been fsynced, or -1 if the AOF is disabled. */
-  readonly diskOffset: number;
+  readonly fsyncedOffset: number;
   readonly replicas: Replicas;
   /** The dataset's position in the replication stream, or undefined if there is no stream. */
   readonly streamPosition: StreamPosition | undefined;
@@ -44,7 +44,7 @@ export interface Replication {
    * Why this replica couldn't apply its master's last write, or undefined if it could. Such a replica must not be
    * promoted automatically, because it lacks writes that the master has acknowledged.
    */
-  readonly applyError: string | undefined;
+  readonly lastApplyError: string | undefined;
   /** The session that represents the master's network connection, or undefined if there is none. */
   readonly masterSession: Session | undefined;
   /** Makes this engine a replica of the server at `address`. Returns false if it already is, and is healthy. */
@@ -66,12 +66,12 @@ export interface Replication {
   /** Call this before checking a client's request, so that a replica first applies the writes that it has received. */
   beforeRequest(command: Command, session: Session): void;
   /** Returns an error if a command with this FLAGS mask isn't allowed in the current role, otherwise undefined. */
-  checkCommandFlags(mask: number, session?: Session): ErrorReply | undefined;
+  checkCommandAllowed(mask: number, session?: Session): ErrorReply | undefined;
   /** Returns the reply to ROLE. */
   role(): Reply;
   getInfo(): ReplicationInfo;
   /** Called after each fsync of the AOF. */
-  aofSynced(): void;
+  onAofSynced(): void;
   /** Call this after a configuration change. */
   onConfigured(): void;
   close(): void;
@@ -80,7 +80,7 @@ export interface Replication {
 /** Extends Replication to engines in the same process, which replicate without a socket. */
 export interface InProcessReplication<Engine> extends Replication {
   /** The link to this engine's master, if the master is in the same process. */
-  readonly link: ReplicaLink<Engine> | undefined;
+  readonly localMasterLink: ReplicaLink<Engine> | undefined;
   /**
    * Finds the in-process engine for an address given to REPLICAOF. By default it finds none, and a socket is opened
    * instead.
@@ -105,9 +105,9 @@ export interface Replicas {
     options: { readonly isLocal: boolean; readonly replicas: number; readonly timeoutMs: number },
   ): Outcome;
   /** Implements REPLCONF, by which a replica reports its address, capabilities and offset. */
-  configure(session: Session, args: readonly ByteString[]): Reply;
+  handleReplconf(session: Session, args: readonly ByteString[]): Reply;
   /** Implements PSYNC and SYNC, which turn the session into a replica connection. */
-  synchronize(session: Session, request: SyncRequest): Reply;
+  handleSyncRequest(session: Session, request: SyncRequest): Reply;
   /** Implements FAILOVER. */
   failOver(options: FailoverOptions): void;
   /** Implements FAILOVER ABORT. */

@@ -3,7 +3,7 @@ export interface ServerFiles {
   /** The configuration file, for INFO. */
   readonly configurationPath?: string;
   /** The highest `maxclients` that the limit on open files allows. */
-  readonly clientLimit?: number;
+  readonly maxClientsLimit?: number;
   /** Implements CONFIG REWRITE. @throws Error if the file can't be written */
   readonly rewriteConfiguration?: () => void;
   /**

@@ -38,7 +38,7 @@ function reexecute(ctx: Context, { command, argv, block }: Waiter, key: ByteStri
 }
 
 /** Schedules another attempt for a blocked command that time alone can unblock, such as XREADGROUP CLAIM. */
-export function retryLater(server: Server, waiter: Waiter): void {
+export function scheduleWaiterRetry(server: Server, waiter: Waiter): void {
   const { db, block } = waiter;
   if (block.retryInMs === undefined) return;
   const { waiting, world, clients, executor } = server;
@@ -48,7 +48,7 @@ export function retryLater(server: Server, waiter: Waiter): void {
   const retry = (): void => {
     if (waiter.session.waiter !== waiter) return;
     if (clients.pause === undefined) executor.runInternalWork(markReady);
-    else retryLater(server, waiter);
+    else scheduleWaiterRetry(server, waiter);
   };
   waiter.retryTimer?.cancel();
   waiter.retryTimer = world.setTimer(() => executor.busyScripts.runWhenIdle(retry), block.retryInMs());

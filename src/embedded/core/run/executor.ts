@@ -10,7 +10,7 @@ import type { ByteString } from '../../../base/bytes.ts';
 import { OUT_OF_MEMORY, wrongArity } from '../../../base/error-reply.ts';
 import { allocationMeter } from '../../../base/memory/allocation-meter.ts';
 import { processMemoryBudget } from '../../../base/memory/free-memory.ts';
-import { ErrorReply, type Reply, Sequence } from '../../../base/reply.ts';
+import { ErrorReply, type Reply, ReplySequence } from '../../../base/reply.ts';
 import { unknownCommandError, unknownSubcommandError } from '../../compat/unsupported.ts';
 import type { Database } from '../../keyspace/database.ts';
 import { NoTouchPolicy } from '../../keyspace/usage/lfu.ts';
@@ -21,7 +21,7 @@ import { Block, type Outcome, UnfinishedCommand } from '../command/outcome.ts';
 import { resolveSubcommand } from '../command/request.ts';
 import type { Eviction } from '../memory/eviction.ts';
 import type { Call } from '../observe/observer.ts';
-import { retryLater, serveWaiter } from './blocking.ts';
+import { scheduleWaiterRetry, serveWaiter } from './blocking.ts';
 import { Context } from './context.ts';
 import type { Handler } from './handler.ts';
 import { InternalError, recoverFromHandlerError, reportInternalError } from './internal-error.ts';
@@ -56,7 +56,7 @@ export class Executor implements CommandRunner {
   #postponedSessions: Session[] = [];
   readonly #engine: ExecutorHost;
   readonly #activeRejectionSources = new Set<RejectionSource>();
-  #mayRefuse = false;
+  #mayRejectRequests = false;
   #isRunning = false;
 
   constructor(engine: ExecutorHost) {
@@ -70,14 +70,14 @@ export class Executor implements CommandRunner {
   }
 
   get mayRejectRequests(): boolean {
-    return this.#mayRefuse;
+    return this.#mayRejectRequests;
   }
 
   /** Called by a part of the engine when it starts or stops rejecting commands (see request-check.ts). */
   setRejectionSource(part: RejectionSource, isOn: boolean): void {
     if (isOn) this.#activeRejectionSources.add(part);
     else this.#activeRejectionSources.delete(part);
-    this.#mayRefuse = this.#activeRejectionSources.size > 0;
+    this.#mayRejectRequests = this.#activeRejectionSources.size > 0;
   }
 
   /**
@@ -99,7 +99,7 @@ export class Executor implements CommandRunner {
       return this.#reject(session, { command, argv }, wrongArity(command.fullName));
     if (
       session.guardFlags !== 0 ||
-      this.#mayRefuse ||
+      this.#mayRejectRequests ||
       engine.clients.pause !== undefined ||
       this.busyScripts.isActive
     ) {
@@ -168,9 +168,9 @@ export class Executor implements CommandRunner {
    */
   invoke(command: Command, argv: Argv): Outcome {
     const { observer, stats } = this.#engine;
-    if (!stats.isUntimed(command, argv.length) && observer.shouldTime(command, argv))
+    if (!stats.canSkipTiming(command, argv.length) && observer.shouldTime(command, argv))
       return this.#callObserved(command, argv);
-    const outcome = this.#call(command, argv);
+    const outcome = this.#callHandler(command, argv);
     if (observer.fastCallTimer.isOpen && !this.ctx.inScript) observer.fastCallTimer.add(argv);
     return outcome;
   }
@@ -181,7 +181,7 @@ export class Executor implements CommandRunner {
     const { observer } = this.#engine;
     const call = { command, argv };
     const sinceMs = observer.onCallStart(ctx, call);
-    const outcome = this.#call(command, argv);
+    const outcome = this.#callHandler(command, argv);
     if (outcome instanceof UnfinishedCommand)
       return outcome.andThen((late) => {
         observer.onCallEnd(ctx, call);
@@ -193,7 +193,7 @@ export class Executor implements CommandRunner {
     return outcome;
   }
 
-  #call(command: Command, argv: Argv): Outcome {
+  #callHandler(command: Command, argv: Argv): Outcome {
     const { ctx } = this;
     const { stats } = this.#engine;
     const before = ctx.dirty;
@@ -209,14 +209,14 @@ export class Executor implements CommandRunner {
     ctx.client.commandCount++;
     if (typeof outcome === 'object') {
       if ((command.mask & MAY_REPLY_LATER_FLAGS) !== 0 && outcome instanceof UnfinishedCommand)
-        return this.#finishLater(outcome, { command, argv });
+        return this.#attachCompletionHandlers(outcome, { command, argv });
       if (outcome instanceof ErrorReply) this.#countFailure(command, outcome);
     }
     if (ctx.dirty !== before && !ctx.isPropagationReplaced) this.#engine.effects.record(db.index, argv);
     return outcome;
   }
 
-  #finishLater(unfinished: UnfinishedCommand, call: Call): UnfinishedCommand {
+  #attachCompletionHandlers(unfinished: UnfinishedCommand, call: Call): UnfinishedCommand {
     return unfinished
       .catchErrors((thrown) => this.#toErrorReply(thrown, call))
       .andThen((late) => {
@@ -243,7 +243,7 @@ export class Executor implements CommandRunner {
     this.#switchToSession(session);
     if (this.#engine.limits.eviction !== undefined) this.#engine.memory.lastWriteArgv = argv;
     try {
-      const outcome = this.#call(command, argv);
+      const outcome = this.#callHandler(command, argv);
       if (outcome instanceof ErrorReply && outcome instanceof InternalError) throw outcome.cause;
       return outcome;
     } finally {
@@ -321,7 +321,7 @@ export class Executor implements CommandRunner {
     tracking.resetCachingOverride(session, command);
     const messages = session.pendingPushes.splice(0);
     if (messages.length === 0) return reply;
-    if (reply !== undefined) return new Sequence([reply, ...messages]);
+    if (reply !== undefined) return new ReplySequence([reply, ...messages]);
     for (const message of messages) session.peer.push(message);
     return undefined;
   }
@@ -389,7 +389,7 @@ export class Executor implements CommandRunner {
       session.hasSuspendedScript = false;
       this.#engine.stats.unsavedChanges += this.ctx.dirty;
       this.#afterExecutionUnit();
-      if (!session.closing) this.#sendDelayedReply(session, outcome as Reply);
+      if (!session.isClosing) this.#sendDelayedReply(session, outcome as Reply);
       this.resumePostponed();
     });
   }
@@ -481,7 +481,7 @@ export class Executor implements CommandRunner {
     if (reply !== undefined) {
       if (sinceMs !== undefined) observer.recordDuration(ctx, waiter, sinceMs);
       this.unblock(session, reply);
-    } else retryLater(this.#engine, waiter);
+    } else scheduleWaiterRetry(this.#engine, waiter);
     if (this.#engine.effects.pendingCount !== 0) this.#engine.effects.flush();
   }
 
@@ -489,12 +489,13 @@ export class Executor implements CommandRunner {
     const { block } = request;
     if (!session.mayBlock) return block.nonBlockingReply;
     const { waiting, stats, world } = this.#engine;
-    const waiter: Waiter = { ...request, session, db: session.db, timer: undefined };
+    const waiter: Waiter = { ...request, session, db: session.db, timeoutTimer: undefined };
     session.waiter = waiter;
     waiting.add(waiter);
-    stats.totalBlocked++;
-    if (block.timeoutMs > 0) waiter.timer = world.setTimer(() => this.#timeOut(waiter), block.timeoutMs);
-    if (block.retryInMs !== undefined) retryLater(this.#engine, waiter);
+    stats.totalBlockedCommands++;
+    if (block.timeoutMs > 0)
+      waiter.timeoutTimer = world.setTimer(() => this.#timeOut(waiter), block.timeoutMs);
+    if (block.retryInMs !== undefined) scheduleWaiterRetry(this.#engine, waiter);
     return undefined;
   }
 
@@ -508,7 +509,7 @@ export class Executor implements CommandRunner {
   /** Records client activity for CLIENT LIST and the idle `timeout`. Rejected requests count as activity too. */
   #recordActivity(session: Session, command: Command | undefined): void {
     session.lastCommand = command?.fullName ?? 'NULL';
-    session.activeAtMs = this.#engine.keyspace.lruClockSeconds * 1000;
+    session.lastActiveAtMs = this.#engine.keyspace.lruClockSeconds * 1000;
   }
 
   #reject(session: Session, { command, argv }: RejectedRequest, error: ErrorReply): ErrorReply {

@@ -7,7 +7,7 @@
  */
 import { type ByteString, bytes, fromText } from '../../../base/bytes.ts';
 import { isError, isRangeError } from '../../../base/error.ts';
-import { oneLine } from '../../../base/error-reply.ts';
+import { replaceLineBreaks } from '../../../base/error-reply.ts';
 import { checkStackRoom } from '../../../base/memory/stack.ts';
 import { ErrorReply } from '../../../base/reply.ts';
 import type { Database } from '../../keyspace/database.ts';
@@ -25,7 +25,11 @@ export class InternalError extends ErrorReply {
   readonly cause: unknown;
 
   constructor(where: string, cause: unknown) {
-    super(fromText(oneLine(`ERR internal error in ${where}: ${isError(cause) ? cause.message : cause}`)));
+    super(
+      fromText(
+        replaceLineBreaks(`ERR internal error in ${where}: ${isError(cause) ? cause.message : cause}`),
+      ),
+    );
     this.cause = cause;
   }
 }
@@ -56,7 +60,7 @@ export function recoverFromHandlerError(ctx: Context, call: Call, thrown: unknow
   // This replica now differs from its master, and needs a full resynchronisation.
   if (server.keyspace.isApplyingFromMaster)
     server.world.defer(() => server.replication.ifCreated?.dataReplaced());
-  if (!propagateKeys(ctx, call)) propagateEverything(server);
+  if (!propagateKeyValues(ctx, call)) propagateWholeDataset(server);
   return reply;
 }
 
@@ -64,7 +68,7 @@ export function recoverFromHandlerError(ctx: Context, call: Call, thrown: unknow
  * Propagates the current values of the keys that a failed command may have written. Returns false if those keys can't
  * be determined or serialised.
  */
-function propagateKeys(ctx: Context, { command, argv }: Call): boolean {
+function propagateKeyValues(ctx: Context, { command, argv }: Call): boolean {
   try {
     const keys = keysWrittenBy(ctx.server.commands, argv);
     if (keys === 'any' || keys.length === 0 || CROSS_DATABASE_COMMANDS.has(command.name)) return false;
@@ -95,7 +99,7 @@ function buildRecreateCommand({ serializer, log }: Server, db: Database, key: By
 }
 
 /** Writes the whole dataset to the AOF, and makes the replicas resynchronise. */
-function propagateEverything(server: Server): void {
+function propagateWholeDataset(server: Server): void {
   const { effects, persistence, replication } = server;
   // Propagate the earlier writes of this script or transaction first. The full dataset already includes them, so
   // sending them afterwards would apply them twice.

@@ -1,8 +1,8 @@
 /** Queues the requests sent between MULTI and EXEC. */
 import type { ByteString } from '../../../base/bytes.ts';
 import { QUEUED, type Reply } from '../../../base/reply.ts';
-import type { Memory } from '../../keyspace/usage/memory.ts';
-import { ARGUMENT_BYTES } from '../client/client-size.ts';
+import type { MemoryGuard } from '../../keyspace/usage/memory.ts';
+import { ARGUMENT_OVERHEAD_BYTES } from '../client/client-size.ts';
 import type { Session } from '../client/session.ts';
 import { type Argv, type Command, FLAGS } from '../command/command.ts';
 
@@ -11,7 +11,7 @@ export function queueRequest(session: Session, command: Command, argv: readonly 
   if (transaction !== undefined) {
     transaction.queue.push({ command, argv: argv as Argv });
     for (let i = 0; i < argv.length; i++)
-      transaction.bytes += (argv[i] as ByteString).length + ARGUMENT_BYTES;
+      transaction.queuedBytes += (argv[i] as ByteString).length + ARGUMENT_OVERHEAD_BYTES;
   }
   return QUEUED;
 }
@@ -20,7 +20,7 @@ export function queueRequest(session: Session, command: Command, argv: readonly 
  * Whether EXEC may run, as far as memory is concerned. False only if memory is full and a queued command has the
  * denyoom flag.
  */
-export function hasMemoryForExec(memory: Memory, { transaction }: Session): boolean {
+export function hasMemoryForExec(memory: MemoryGuard, { transaction }: Session): boolean {
   const grows = transaction?.queue.some(({ command }) => (command.mask & FLAGS.denyoom) !== 0);
   return grows !== true || transaction?.hasQueueError === true || memory.tryReserveForRequest([]);
 }

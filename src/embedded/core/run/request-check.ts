@@ -6,7 +6,7 @@ import type { ByteString } from '../../../base/bytes.ts';
 import { NO_AUTH } from '../../../base/error-reply.ts';
 import { ErrorReply } from '../../../base/reply.ts';
 import { rewordForProduct } from '../../compat/valkey-messages.ts';
-import { denialMessage } from '../acl/access.ts';
+import { formatDenialMessage } from '../acl/access.ts';
 import type { DeniedAttempt } from '../acl/denial-log.ts';
 import { checkAcl } from '../client/acl-check.ts';
 import { GUARD_FLAGS, type QueuedCommand, type Session } from '../client/session.ts';
@@ -18,11 +18,11 @@ import type { Server } from './server.ts';
 export type RequestDecision = ErrorReply | 'queue' | 'postpone' | undefined;
 
 const LOADING = new ErrorReply('LOADING Redis is loading the dataset in memory');
-const NOT_FOR_MONITORS = new ErrorReply("ERR Replica can't interact with the keyspace");
+const MONITOR_KEYSPACE_ACCESS_ERROR = new ErrorReply("ERR Replica can't interact with the keyspace");
 const NOT_IN_TRANSACTION = new ErrorReply('ERR Command not allowed inside a transaction');
 
 /** Commands that are not queued inside MULTI. */
-const UNQUEUED_COMMANDS: ReadonlySet<string> = new Set([
+const COMMANDS_NOT_QUEUED_IN_MULTI: ReadonlySet<string> = new Set([
   'exec',
   'discard',
   'multi',
@@ -44,7 +44,7 @@ const ALLOWED_WHILE_SUBSCRIBED: ReadonlySet<string> = new Set([
 ]);
 
 /** Flags of the commands that a MONITOR client may not send, because Redis treats a monitor as a kind of replica. */
-const KEYSPACE_FLAGS = FLAGS.readonly | FLAGS.write | FLAGS.may_replicate;
+const KEYSPACE_ACCESS_FLAGS = FLAGS.readonly | FLAGS.write | FLAGS.may_replicate;
 
 /**
  * Checks a request, in the same order as Redis. Only needed if `session.guard` isn't 0, the engine is paused or busy,
@@ -81,7 +81,7 @@ export function checkRequest(
   }
   if ((session.guardFlags & GUARD_FLAGS.subscribed) !== 0 && !ALLOWED_WHILE_SUBSCRIBED.has(command.name))
     return notWhileSubscribedError(command.fullName);
-  if (session.isMonitor && (command.mask & KEYSPACE_FLAGS) !== 0) return NOT_FOR_MONITORS;
+  if (session.isMonitor && (command.mask & KEYSPACE_ACCESS_FLAGS) !== 0) return MONITOR_KEYSPACE_ACCESS_ERROR;
   if (busyScripts.isActive) {
     if ((command.mask & FLAGS.allow_busy) === 0) return busyScripts.busyReply;
   } else if (
@@ -90,8 +90,8 @@ export function checkRequest(
     isPaused(server, session, { command, argv: argv as Argv })
   )
     return 'postpone';
-  if (!inTransaction || UNQUEUED_COMMANDS.has(command.name)) return undefined;
-  return session.transaction?.refusalOf?.(command, argv) ?? 'queue';
+  if (!inTransaction || COMMANDS_NOT_QUEUED_IN_MULTI.has(command.name)) return undefined;
+  return session.transaction?.checkBeforeQueueing?.(command, argv) ?? 'queue';
 }
 
 /**
@@ -114,7 +114,7 @@ function checkServerState(server: Server, command: Command, session: Session): E
     if (ofQueued !== undefined) return ofQueued;
     mask = (mask | (queued.command.mask & FLAGS.write)) & (queued.command.mask | ~STALE_AND_LOADING_FLAGS);
   }
-  const ofRole = server.replication.ifCreated?.checkCommandFlags(mask, session);
+  const ofRole = server.replication.ifCreated?.checkCommandAllowed(mask, session);
   if (ofRole !== undefined) return ofRole;
   return server.keyspace.isLoading && (mask & FLAGS.loading) === 0
     ? rewordForProduct(server.compat, LOADING)
@@ -134,7 +134,7 @@ function noPermissionError(
 ): ErrorReply {
   const { fullName } = command;
   if (compat.namesDeniedUser)
-    return new ErrorReply(`NOPERM ${denialMessage(userName, { reason, fullName })}`);
+    return new ErrorReply(`NOPERM ${formatDenialMessage(userName, { reason, fullName })}`);
   if (reason !== 'command')
     return new ErrorReply(
       `NOPERM this user has no permissions to access one of the ${reason}s used as arguments`,

@@ -1,9 +1,9 @@
 /** The errors for commands that a script may not call, worded as in the server being imitated. */
 import type { ByteString } from '../../../base/bytes.ts';
-import { oneLine, unknownSubcommand } from '../../../base/error-reply.ts';
+import { replaceLineBreaks, unknownSubcommand } from '../../../base/error-reply.ts';
 import { ErrorReply } from '../../../base/reply.ts';
 import type { ServerBehaviour } from '../../compat/compat.ts';
-import { denialMessage } from '../acl/access.ts';
+import { formatDenialMessage } from '../acl/access.ts';
 import type { DeniedAttempt } from '../acl/denial-log.ts';
 import type { Command } from '../command/command.ts';
 import { keyPositions } from '../command/key-spec.ts';
@@ -68,7 +68,7 @@ export function aclErrorInScript(
   denied: { readonly reason: DeniedAttempt['reason']; readonly fullName: string },
 ): ErrorReply {
   return compat.namesDeniedUser
-    ? new ErrorReply(`ERR ACL failure in script: ${denialMessage(userName, denied)}`)
+    ? new ErrorReply(`ERR ACL failure in script: ${formatDenialMessage(userName, denied)}`)
     : ACL_ERROR_BY_REASON[denied.reason];
 }
 
@@ -92,6 +92,6 @@ export function checkKeyLocking(
     .find((each) => !lockedKeys.includes(each));
   if (key === undefined) return undefined;
   return new ErrorReply(
-    oneLine(`ERR Dynamic keys are not allowed ${KEY_LOCKING_ERROR_SUFFIX}. Key was: ${key}`),
+    replaceLineBreaks(`ERR Dynamic keys are not allowed ${KEY_LOCKING_ERROR_SUFFIX}. Key was: ${key}`),
   );
 }

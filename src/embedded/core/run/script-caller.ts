@@ -38,7 +38,7 @@ const SCRIPT_RESTRICTED_FLAGS = FLAGS.noscript | FLAGS.write | FLAGS.may_replica
 /** Where effects are propagated, indexed by the argument of redis.set_repl. */
 const PROPAGATION_TARGETS = ['none', 'aof', 'replicas', 'all'] as const;
 
-export class ScriptCaller {
+export class ScriptCommandRunner {
   readonly compat: ServerBehaviour;
   /** The context in which the script's commands run. */
   readonly ctx: Context;
@@ -95,7 +95,7 @@ export class ScriptCaller {
     this.#routingMode = ctx.session.routing;
     this.#isStaleReplica =
       this.#server.executor.mayRejectRequests &&
-      this.#server.replication.ifCreated?.checkCommandFlags(0) !== undefined;
+      this.#server.replication.ifCreated?.checkCommandAllowed(0) !== undefined;
     this.#tracksReadKeys = ctx.session.tracking !== undefined && this.compat.tracksReadsOfScripts;
     this.#checksEveryCommand =
       this.#hasAclRestrictions ||
@@ -241,7 +241,7 @@ export class ScriptCaller {
     if (this.#server.executor.mayRejectRequests) {
       const refusal =
         this.#server.persistence.ifCreated?.checkCommand(command) ??
-        this.#server.replication.ifCreated?.checkCommandFlags(command.mask);
+        this.#server.replication.ifCreated?.checkCommandAllowed(command.mask);
       if (refusal !== undefined) return refusal;
     }
     const mayGrow = (command.mask & FLAGS.denyoom) === 0 || this.#server.memory.tryReserveForRequest(argv);

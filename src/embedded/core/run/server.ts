@@ -2,7 +2,7 @@
 import type { Reply } from '../../../base/reply.ts';
 import type { World } from '../../../base/world.ts';
 import type { ServerBehaviour } from '../../compat/compat.ts';
-import type { Memory } from '../../keyspace/usage/memory.ts';
+import type { MemoryGuard } from '../../keyspace/usage/memory.ts';
 import type { Users } from '../acl/users.ts';
 import type { BusyScriptRunner } from '../busy/busy-script.ts';
 import type { Clients } from '../client/clients.ts';
@@ -19,7 +19,7 @@ import type { FieldExpiry } from '../key/field-expiry.ts';
 import type { Keyspace } from '../key/keyspace.ts';
 import type { WatchTable } from '../key/watch.ts';
 import type { MemoryLimits } from '../memory/memory-limits.ts';
-import type { Observer } from '../observe/observer.ts';
+import type { CommandObserver } from '../observe/observer.ts';
 import type { ServerIdentity } from '../observe/server-identity.ts';
 import type { Stats } from '../observe/stats.ts';
 import type { Config } from '../parameter/config.ts';
@@ -70,7 +70,7 @@ export interface Server {
   readonly cron: { isPaused: boolean };
   /** Set by DEBUG SET-DISABLE-DENY-SCRIPTS, which lets scripts call commands that have the noscript flag. */
   allowsNoscriptCommands: boolean;
-  readonly memory: Memory;
+  readonly memory: MemoryGuard;
   readonly limits: MemoryLimits;
 
   readonly clients: Clients;
@@ -81,7 +81,7 @@ export interface Server {
   readonly tracking: TrackingTable;
 
   readonly stats: Stats;
-  readonly observer: Observer;
+  readonly observer: CommandObserver;
   readonly effects: EffectStream;
 
   readonly scripts: Lazy<ScriptRunner>;

@@ -11,7 +11,7 @@ import {
 import { ScriptDebugger } from '../../scripting/debugger/script-debugger.ts';
 import { parseShebang } from '../../scripting/shebang.ts';
 import { Engine } from '../engine.ts';
-import { type ScriptCallContext, ScriptData } from './script-data.ts';
+import { EngineDebugDataset, type ScriptCallContext } from './script-data.ts';
 
 export interface DebuggedScript {
   readonly source: ByteString;
@@ -45,7 +45,7 @@ export function openDebugger(
     readonly: flags.includes('no-writes') || callContext?.mode.readonly === true,
     ...(flags.includes('allow-key-locking') && { lockedKeys: keys }),
   };
-  const data = new ScriptData(engine, { ...callContext, mode }, print);
+  const data = new EngineDebugDataset(engine, { ...callContext, mode }, print);
   return new ScriptDebugger(program, data, (argv, key) => isWriteCommand(engine.core, argv, key), print);
 }
 

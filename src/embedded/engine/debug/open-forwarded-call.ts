@@ -9,7 +9,7 @@ import { openDebugger } from './open-debugger.ts';
 
 export interface DebuggedCall {
   /** The debugger, paused before the script's first line. */
-  readonly script: ScriptDebugger;
+  readonly scriptDebugger: ScriptDebugger;
   close(): Promise<void>;
 }
 
@@ -37,9 +37,9 @@ export async function openForwardedCall(
     if (user !== undefined) engine.call('ACL', 'SETUSER', user.name, 'reset', ...user.rules.split(' '));
     const callContext = { mode: { readonly: isReadonly }, db, user: user?.name };
     const functionName = kind === 'function' ? { functionName: name } : undefined;
-    const script = openDebugger(engine, { ...call, ...functionName, callContext }, print);
-    script.move('into', 'forward');
-    return { script, close: () => engine.close() };
+    const scriptDebugger = openDebugger(engine, { ...call, ...functionName, callContext }, print);
+    scriptDebugger.move('into', 'forward');
+    return { scriptDebugger, close: () => engine.close() };
   } catch (error) {
     await engine.close();
     throw error;

@@ -9,7 +9,7 @@ import { SYNCHRONOUS_PEER } from '../../core/client/session.ts';
 import type { Effect } from '../../core/command/effect.ts';
 import type { Core } from '../../core/core.ts';
 import type { ScriptMode } from '../../core/port/function-runner.ts';
-import { ScriptCaller } from '../../core/run/script-caller.ts';
+import { ScriptCommandRunner } from '../../core/run/script-caller.ts';
 import type { DebugDataset } from '../../scripting/debugger/replay.ts';
 import type { HostCommand, ScriptHost } from '../../scripting/host.ts';
 import type { Engine } from '../engine.ts';
@@ -23,11 +23,11 @@ export interface ScriptCallContext {
   readonly user?: ByteString | undefined;
 }
 
-export class ScriptData implements DebugDataset {
+export class EngineDebugDataset implements DebugDataset {
   readonly #original: Engine;
   readonly #context: ScriptCallContext;
   readonly #print: (text: string) => void;
-  #copy: Engine;
+  #copiedEngine: Engine;
   host: ScriptHost;
   effects: readonly Effect[] = [];
 
@@ -39,21 +39,21 @@ export class ScriptData implements DebugDataset {
     this.#original = original;
     this.#context = context;
     this.#print = print;
-    this.#copy = original.fork();
+    this.#copiedEngine = original.fork();
     this.host = this.#newHost();
   }
 
   readonly reset = (): void => {
-    void this.#copy.close();
-    this.#copy = this.#original.fork();
+    void this.#copiedEngine.close();
+    this.#copiedEngine = this.#original.fork();
     this.host = this.#newHost();
   };
 
   #newHost(): ScriptHost {
     const effects: Effect[] = [];
     this.effects = effects;
-    this.#copy.on('effect', (group) => void effects.push(...group));
-    return new PerCommandHost(this.#copy.core, this.#context, this.#print);
+    this.#copiedEngine.on('effect', (group) => void effects.push(...group));
+    return new NonAtomicScriptHost(this.#copiedEngine.core, this.#context, this.#print);
   }
 }
 
@@ -61,9 +61,9 @@ export class ScriptData implements DebugDataset {
  * Runs a debugged script's commands. Each runs separately rather than as part of one atomic script call, because the
  * debugger may pause between them.
  */
-class PerCommandHost implements ScriptHost {
+class NonAtomicScriptHost implements ScriptHost {
   readonly #core: Core;
-  readonly #caller: ScriptCaller;
+  readonly #caller: ScriptCommandRunner;
   readonly #clock = new RealWorld();
   readonly #print: (text: string) => void;
 
@@ -71,7 +71,7 @@ class PerCommandHost implements ScriptHost {
     this.#core = core;
     this.#print = print;
     const { ctx } = core.executor;
-    this.#caller = new ScriptCaller(core, ctx);
+    this.#caller = new ScriptCommandRunner(core, ctx);
     const session = core.clients.open(SYNCHRONOUS_PEER);
     session.db = core.keyspace.databases[db] ?? session.db;
     session.user = user === undefined ? undefined : core.users.find(user);

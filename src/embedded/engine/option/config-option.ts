@@ -9,7 +9,7 @@ import {
   parameterNames,
   parseParameterValue,
 } from '../../core/parameter/parameter.ts';
-import { findParameterOf, parameterNamesOf } from '../../core/parameter/parameter-table.ts';
+import { findParameterForVersion, parameterNamesForVersion } from '../../core/parameter/parameter-table.ts';
 
 /** Server settings, by their names in redis.conf. */
 export type ConfigOption = Readonly<Record<string, string | number | boolean>>;
@@ -34,7 +34,7 @@ const HINTS_BY_SETTING: ReadonlyMap<string, string> = new Map([
  * Settings that redis-server only accepts at startup. `config` can set them, because the engine opens its files
  * afterwards.
  */
-const STARTUP_SETTINGS: ReadonlySet<string> = new Set(['appenddirname', 'appendfilename']);
+const STARTUP_ONLY_SETTINGS: ReadonlySet<string> = new Set(['appenddirname', 'appendfilename']);
 
 /**
  * Applies any setting that CONFIG SET accepts, plus those in STARTUP_SETTINGS. @throws TypeError for an unknown name or an
@@ -42,14 +42,14 @@ const STARTUP_SETTINGS: ReadonlySet<string> = new Set(['appenddirname', 'appendf
  */
 export function applyConfig(core: Core, config: ConfigOption): void {
   for (const [name, value] of Object.entries(config)) {
-    const parameter = findParameterOf(core, name);
+    const parameter = findParameterForVersion(core, name);
     if (parameter === undefined)
       throw new TypeError(`config has no setting '${name}'${suggestSetting(core, name)}`);
     const hint = HINTS_BY_SETTING.get(parameter.name);
     if (hint !== undefined) throw new TypeError(`config cannot set '${name}': ${hint}`);
     setParameter(core, parameter, {
       text: fromText(formatValue(value)),
-      atStart: STARTUP_SETTINGS.has(parameter.name),
+      atStart: STARTUP_ONLY_SETTINGS.has(parameter.name),
     });
   }
 }
@@ -87,7 +87,7 @@ function formatValue(value: string | number | boolean): string {
 }
 
 function suggestSetting(core: Core, name: string): string {
-  const nearest = nearestName(name, parameterNamesOf(core));
+  const nearest = nearestName(name, parameterNamesForVersion(core));
   return nearest === undefined ? '' : `: did you mean '${nearest}'?`;
 }
 

@@ -10,7 +10,7 @@ import type { VmOptions } from '../../scripting/sandbox.ts';
 export const COVERAGE_DIRECTORY_ENV = 'TIDELOCK_COVERAGE';
 
 /** Returns the VM options that record coverage. `own` is the engine's own counter, if it has one. */
-export function coverageOptions(own: ScriptCounter | undefined): VmOptions | undefined {
+export function createCoverageVmOptions(own: ScriptCounter | undefined): VmOptions | undefined {
   const directory = process.env[COVERAGE_DIRECTORY_ENV] ?? '';
   const shared = directory === '' ? undefined : getSharedCounter(directory);
   if (own === undefined && shared === undefined) return undefined;

@@ -6,7 +6,7 @@ import {
   COMPAT_SERVERS,
   type Compat,
   type CompatServer,
-  REDIS_7_0,
+  DEFAULT_BEHAVIOUR,
   type ServerBehaviour,
 } from '../../compat/compat.ts';
 import type { TargetName } from '../../portable/target/target-types.ts';
@@ -122,7 +122,7 @@ function checkCompat(compat: EngineOptions['compat']): void {
 
 /** Resolves the `compat` option into the behaviours that differ between server versions. */
 export function resolveCompatOption({ compat }: EngineOptions): ServerBehaviour {
-  return typeof compat === 'string' ? behaviourOf(compat) : { ...REDIS_7_0, ...compat };
+  return typeof compat === 'string' ? behaviourOf(compat) : { ...DEFAULT_BEHAVIOUR, ...compat };
 }
 
 /** The source of time and random numbers that the options select. */

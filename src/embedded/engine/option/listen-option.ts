@@ -11,7 +11,13 @@ const LISTEN_OPTION_NAMES = optionNames<ListenOptions>({
   http: true,
 });
 /** Maps option names from redis.conf and Node to ours, for error messages. */
-const ALIASES = { bind: 'host', address: 'host', hostname: 'host', unixsocket: 'path', socket: 'path' };
+const LISTEN_OPTIONS_BY_ALIAS = {
+  bind: 'host',
+  address: 'host',
+  hostname: 'host',
+  unixsocket: 'path',
+  socket: 'path',
+};
 
 /** @throws TypeError for an unknown option or invalid arguments */
 export function readListenOptions([first = {}, host]: readonly [
@@ -21,7 +27,7 @@ export function readListenOptions([first = {}, host]: readonly [
   if (host !== undefined && (typeof host !== 'string' || typeof first !== 'number'))
     throw new TypeError('engine.listen takes ({ port, host }) or (port, host), and returns a promise');
   if (typeof first === 'number') return { port: first, ...(host !== undefined && { host }) };
-  checkOptions(first, LISTEN_OPTION_NAMES, { ownerName: 'engine.listen', aliases: ALIASES });
+  checkOptions(first, LISTEN_OPTION_NAMES, { ownerName: 'engine.listen', aliases: LISTEN_OPTIONS_BY_ALIAS });
   if (first.http) checkHttpOptions(first);
   return first;
 }

@@ -12,7 +12,7 @@ import type { Database } from '../../keyspace/database.ts';
 import { elementCount } from '../../keyspace/value/value.ts';
 import { keysOf } from '../../portable/triggered-rules.ts';
 import { PathProbe } from '../../scripting/coverage/path-probe.ts';
-import { sharePerDirectory } from '../../scripting/coverage/result-directory.ts';
+import { memoizeByDirectory } from '../../scripting/coverage/result-directory.ts';
 import { withCallOverride } from '../../scripting/host.ts';
 import { createCallResolver } from './called-script.ts';
 import { type CalledScript, luaScriptRunner, type RunnerOptions } from './lua-script-runner.ts';
@@ -67,19 +67,19 @@ interface CallCapture {
 }
 
 /** Returns the recorder that all engines in this process share, which writes to the given directory. */
-export const callRecorderFor = sharePerDirectory((directory) => {
+export const callRecorderFor = memoizeByDirectory((directory) => {
   let count = 0;
   return new CallRecorder((call) => directory.write(count++, call));
 });
 
 export class CallRecorder {
-  readonly #scripts = new Map<string, ScriptCallHistory>();
+  readonly #callHistoryByScript = new Map<string, ScriptCallHistory>();
   readonly #onCall: (call: RecordedCall) => void;
-  readonly #maxOtherKeys: number;
+  readonly #maxUntouchedKeys: number;
 
   constructor(onCall: (call: RecordedCall) => void, maxOtherKeys = MAX_UNTOUCHED_KEYS) {
     this.#onCall = onCall;
-    this.#maxOtherKeys = maxOtherKeys;
+    this.#maxUntouchedKeys = maxOtherKeys;
   }
 
   scriptRunner(core: Core, options: RunnerOptions = {}): ScriptRunner {
@@ -118,8 +118,8 @@ export class CallRecorder {
     source: ByteString,
   ): CallCapture | undefined {
     const id = kind === 'script' ? name : `${name} ${source}`;
-    const history = this.#scripts.get(id) ?? { callCount: 0, seenCoveragePaths: new Set() };
-    this.#scripts.set(id, history);
+    const history = this.#callHistoryByScript.get(id) ?? { callCount: 0, seenCoveragePaths: new Set() };
+    this.#callHistoryByScript.set(id, history);
     history.callCount++;
     if (history.seenCoveragePaths.size >= MAX_CALLS_PER_SCRIPT) return undefined;
     const keys = scriptArgs.argv.slice(scriptArgs.firstKeyIndex, scriptArgs.firstArgIndex);
@@ -146,7 +146,7 @@ export class CallRecorder {
     const id = `${path} ${[...touchedKeys].some(existed)}`;
     if (history.seenCoveragePaths.has(id)) return;
     history.seenCoveragePaths.add(id);
-    const isWhole = db.size <= this.#maxOtherKeys;
+    const isWhole = db.size <= this.#maxUntouchedKeys;
     const known = new Set([...touchedKeys, ...call.keys]);
     const names = isWhole ? new Set([...known, ...db.keys(() => true)]) : known;
     const data = [...names].flatMap(

@@ -65,13 +65,13 @@ function cloneCore(core: Core, makeScripts: ScriptRunnerFactory): Core {
 
 class CopyDebugSession implements InteractiveCommand {
   readonly #client: Session;
-  readonly #copy: Core;
+  readonly #copiedCore: Core;
   readonly #copySession: Session;
   #onFinished: (reply: Reply) => void = () => {};
 
   constructor(client: Session, copy: Core) {
     this.#client = client;
-    this.#copy = copy;
+    this.#copiedCore = copy;
     const copySession = copy.clients.open(this.#createRelayPeer());
     copySession.db = copy.keyspace.databases[client.db.index] ?? copySession.db;
     copySession.resp = client.resp;
@@ -97,19 +97,19 @@ class CopyDebugSession implements InteractiveCommand {
 
   run(argv: Argv, end: (reply: Reply) => void): void {
     this.#onFinished = end;
-    const { commands, executor } = this.#copy;
+    const { commands, executor } = this.#copiedCore;
     const reply = executor.execute(this.#copySession, commands.find(argv[0]), argv);
     if (reply !== undefined) this.#finish(reply);
   }
 
   #finish(reply: Reply): void {
     this.#client.interactiveCommand = undefined;
-    this.#copy.close();
+    this.#copiedCore.close();
     this.#onFinished(reply);
   }
 
   stop(message: string): void {
-    this.#copy.executor.busyScripts.script?.stop(message);
+    this.#copiedCore.executor.busyScripts.script?.stop(message);
   }
 
   onRequest(args: readonly ByteString[]): void {
@@ -117,7 +117,7 @@ class CopyDebugSession implements InteractiveCommand {
   }
 
   onDisconnect(): void {
-    this.#copy.close();
+    this.#copiedCore.close();
   }
 }
 

@@ -6,7 +6,7 @@
  * exactly what the user saw, including any changes made while debugging.
  */
 import { type ByteString, EMPTY } from '../../../base/bytes.ts';
-import { type ScriptCaller, takeCaller } from '../../../base/debug/script-caller.ts';
+import { type ScriptCaller, takeRecordedCaller } from '../../../base/debug/script-caller.ts';
 import type { Reply } from '../../../base/reply.ts';
 import type { CompatServer } from '../../compat/compat.ts';
 import type { Effect } from '../../core/command/effect.ts';
@@ -64,7 +64,7 @@ export function forwardCallsTo(path: string, core: Core): NonNullable<RunnerOpti
   const directory = new CallDirectory(path);
   return (call) => {
     // Taken even for a call that the debugger doesn't want, so that no later call gets its note.
-    const caller = takeCaller(call.scriptArgs.argv.slice(call.scriptArgs.firstKeyIndex));
+    const caller = takeRecordedCaller(call.scriptArgs.argv.slice(call.scriptArgs.firstKeyIndex));
     if (!directory.shouldIntercept(call.name)) return undefined;
     const forwarded = { ...toForwardedCall(core, call), caller };
     const outcome = directory.sendCallAndWait<CallOutcome>(forwarded, writeRdbSync(core));

@@ -7,7 +7,7 @@ import type { ScriptRunner } from '../../core/port/script-runner.ts';
 import { getSharedRecorder } from '../../portable/record/usage-directory.ts';
 import type { ScriptCounter } from '../../scripting/coverage/script-counter.ts';
 import { getSharedProfiler } from '../../scripting/profile/profile-directory.ts';
-import { coverageOptions } from '../option/coverage-option.ts';
+import { createCoverageVmOptions } from '../option/coverage-option.ts';
 import type { EngineOptions } from '../option/engine-option.ts';
 import { callRecorderFor } from './call-recorder.ts';
 import { forwardCallsTo } from './forwarded-call.ts';
@@ -23,7 +23,7 @@ export const PROFILE_DIRECTORY_ENV = 'TIDELOCK_PROFILE';
 export const DEBUG_DIRECTORY_ENV = 'TIDELOCK_DEBUG';
 
 /** The environment variable that names the directory for recordings of non-portable script behaviour. */
-export const PORTABLE_DIRECTORY_ENV = 'TIDELOCK_PORTABLE';
+export const PORTABILITY_DIRECTORY_ENV = 'TIDELOCK_PORTABLE';
 
 /** The environment variable that names the directory for the calls that `tidelock fuzz` replays. */
 export const FUZZ_DIRECTORY_ENV = 'TIDELOCK_FUZZ';
@@ -39,12 +39,12 @@ export function scriptRunner(
 ): ScriptRunner {
   const directory = process.env[PROFILE_DIRECTORY_ENV] ?? '';
   const calls = process.env[DEBUG_DIRECTORY_ENV] ?? '';
-  const counted = coverageOptions(counter);
+  const counted = createCoverageVmOptions(counter);
   const options = like === undefined ? counted : runnerOptionsForTarget(like, core, counted);
   if (calls !== '') return luaScriptRunner(core, { ...options, interceptCall: forwardCallsTo(calls, core) });
   const fuzzed = process.env[FUZZ_DIRECTORY_ENV] ?? '';
   if (fuzzed !== '') return callRecorderFor(fuzzed).scriptRunner(core, options);
-  const uses = process.env[PORTABLE_DIRECTORY_ENV] ?? '';
+  const uses = process.env[PORTABILITY_DIRECTORY_ENV] ?? '';
   if (uses !== '') return createRecordingRunner(core, getSharedRecorder(uses), options);
   return directory === ''
     ? luaScriptRunner(core, options)

@@ -6,7 +6,7 @@ import { type ByteString, bytes } from '../../../base/bytes.ts';
 import { ErrorReply, type Reply, Status } from '../../../base/reply.ts';
 import type { InteractiveCommand, Session } from '../../core/client/session.ts';
 import { type Outcome, type RunningScript, UnfinishedCommand } from '../../core/command/outcome.ts';
-import type { ScriptCaller } from '../../core/run/script-caller.ts';
+import type { ScriptCommandRunner } from '../../core/run/script-caller.ts';
 import { Ldb } from '../../scripting/debugger/ldb/ldb.ts';
 import { createScriptProgram, type Invocation } from '../../scripting/debugger/program.ts';
 
@@ -19,7 +19,7 @@ const DEFAULT_TIME_LIMIT_MS = 5000;
 /**
  * Debugs a script on the real data, as SCRIPT DEBUG SYNC does. `begin` throws an ErrorReply if the script can't run.
  */
-export function debugInPlace(caller: ScriptCaller, begin: () => Invocation): Outcome {
+export function debugInPlace(caller: ScriptCommandRunner, begin: () => Invocation): Outcome {
   const { config, world, client } = caller.ctx;
   let invocation: Invocation;
   try {

@@ -16,7 +16,7 @@ import {
   type ScriptCall,
 } from '../../portable/triggered-rules.ts';
 import { withCallOverride } from '../../scripting/host.ts';
-import { removeMembers, type VmOptions } from '../../scripting/sandbox.ts';
+import { removeRedisMembers, type VmOptions } from '../../scripting/sandbox.ts';
 import { createCallResolver } from './called-script.ts';
 import type { RunnerOptions } from './lua-script-runner.ts';
 
@@ -34,7 +34,7 @@ export function runnerOptionsForTarget(name: string, core: Core, options?: VmOpt
   return {
     ...(target.name === 'upstash' && { acceptsKeyLocking: () => true }),
     onVmCreated: (vm) => {
-      removeMembers(vm, missingRedisMembers(target));
+      removeRedisMembers(vm, listMissingRedisApiMembers(target));
       options?.onVmCreated?.(vm);
     },
     interceptCall: (script) => {
@@ -54,13 +54,13 @@ export function runnerOptionsForTarget(name: string, core: Core, options?: VmOpt
         const reply =
           checkTargetRestriction(target, { command, touched, flags: call.flags, sha }) ??
           host.call(argv, resp, known);
-        return command.toLowerCase() === 'info' ? withoutFields(reply, target.missingInfoFields) : reply;
+        return command.toLowerCase() === 'info' ? withoutInfoFields(reply, target.missingInfoFields) : reply;
       }),
   };
 }
 
 /** The reply to INFO without the fields that the target doesn't have. */
-function withoutFields(reply: Reply, fields: readonly string[] = []): Reply {
+function withoutInfoFields(reply: Reply, fields: readonly string[] = []): Reply {
   if (!(reply instanceof Verbatim) || fields.length === 0) return reply;
   return new Verbatim(bytes(reply.text.replace(new RegExp(`^(${fields.join('|')}):.*\r\n`, 'gm'), '')));
 }
@@ -78,6 +78,6 @@ function checkTargetRestriction(target: Target, action: ScriptOperation): ErrorR
 }
 
 /** Returns the members of Lua's `redis` table that the target lacks. */
-function missingRedisMembers({ missingRedisMembers: members = [] }: Target): readonly string[] {
+function listMissingRedisApiMembers({ missingRedisMembers: members = [] }: Target): readonly string[] {
   return members.flatMap(([names, { verdict }]) => (verdict === 'fails' ? names.split(' ') : []));
 }

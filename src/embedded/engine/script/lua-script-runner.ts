@@ -13,7 +13,7 @@ import type { Core } from '../../core/core.ts';
 import type { FunctionRunner, ScriptMode } from '../../core/port/function-runner.ts';
 import type { ScriptRunner } from '../../core/port/script-runner.ts';
 import type { Context } from '../../core/run/context.ts';
-import { ScriptCaller } from '../../core/run/script-caller.ts';
+import { ScriptCommandRunner } from '../../core/run/script-caller.ts';
 import type { Server } from '../../core/run/server.ts';
 import { dialectOf } from '../../persistence/value/rdb-version.ts';
 import { createLibraryWriter, type LibraryWriter, readLibraries } from '../../rdb/file/function-payload.ts';
@@ -61,7 +61,7 @@ export function luaScriptRunner(core: Core, given?: RunnerOptions): ScriptRunner
     ...given,
   };
   const { ctx } = core.executor;
-  const caller = new ScriptCaller(core, ctx);
+  const caller = new ScriptCommandRunner(core, ctx);
   const host = options.wrapHost?.(caller) ?? caller;
   const scripts = new ScriptRegistry(host, core.compat.keptEvalScripts, options);
   const { random } = scripts;
@@ -134,7 +134,7 @@ function withLockedKeys(
 
 /** Prepares `caller` to run a script. Returns an error if the script isn't allowed to run. */
 function enterScript(
-  caller: ScriptCaller,
+  caller: ScriptCommandRunner,
   script: Script,
   args: ScriptArguments,
   mode: ScriptMode,
@@ -164,7 +164,7 @@ function checkFlagsForRole(
 ): ErrorReply | undefined {
   if (!mayRejectRequests || replication === undefined) return undefined;
   const mask = (script.mayWrite ? FLAGS.write : 0) | (script.allowsStale ? FLAGS.stale : 0);
-  const refusal = replication.checkCommandFlags(mask);
+  const refusal = replication.checkCommandAllowed(mask);
   const isRouted = refusal !== undefined && script.mayWrite && routing !== undefined;
   return (isRouted ? cluster?.movedErrorFor(routing.slot) : undefined) ?? refusal;
 }
@@ -193,7 +193,7 @@ function declaresWrites(
   called: ByteString,
 ): boolean | undefined {
   if (!command.startsWith('fcall'))
-    return declaredWriteFlag(() =>
+    return scriptDeclaresWrites(() =>
       command.startsWith('evalsha') ? scripts.fromSha(called) : scripts.getOrCompile(called),
     );
   const fn = functions.find(called);
@@ -201,7 +201,7 @@ function declaresWrites(
 }
 
 /** Whether a script declares that it writes. Undefined if it declares no flags, or can't be loaded. */
-function declaredWriteFlag(find: () => Script): boolean | undefined {
+function scriptDeclaresWrites(find: () => Script): boolean | undefined {
   try {
     const { isReadonly, mayWrite } = find();
     return isReadonly ? false : mayWrite || undefined;
@@ -212,7 +212,7 @@ function declaredWriteFlag(find: () => Script): boolean | undefined {
 }
 
 /** Cleans up after a script that finished without being suspended, and reports its duration if it was timed. */
-function leaveScript(caller: ScriptCaller, argv: readonly ByteString[]): void {
+function leaveScript(caller: ScriptCommandRunner, argv: readonly ByteString[]): void {
   caller.leaveScript();
   const { ctx } = caller;
   if (ctx.scriptStartedAtMs !== undefined)
@@ -230,7 +230,7 @@ function withSlotRestriction(
 
 function createFunctionRunner(
   core: Core,
-  caller: ScriptCaller,
+  caller: ScriptCommandRunner,
   functions: FunctionRegistry,
   takeOver: (call: Omit<CalledScript, 'random'>) => { readonly reply: Reply } | undefined,
 ): FunctionRunner {
@@ -300,13 +300,13 @@ function measureLibraries(libraries: Iterable<FunctionLibrary>): { libraries: nu
  * the script's own session, until the script finishes.
  */
 function toUnfinishedCommand(
-  caller: ScriptCaller,
+  caller: ScriptCommandRunner,
   { kind, name, run }: Pick<RunningScript, 'kind' | 'name'> & { readonly run: SlicedRun },
 ): UnfinishedCommand {
   const script: RunningScript = {
     kind,
     name,
-    startedAtMs: run.startedMs,
+    startedAtMs: run.startedAtMs,
     hasWritten: () => caller.hasWritten,
     stop: (message) => run.stop(message),
   };

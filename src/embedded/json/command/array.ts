@@ -12,12 +12,12 @@ import { type ExpandFormat, FORMAT_IN_RESP2, toExpandedReply, WRONG_FORMAT } fro
 import {
   checkGrowthLimits,
   denyOomWriteSpec,
-  indexArg,
   maxDepthOf,
   missingPathError,
-  pathArg,
+  parseIndexArg,
+  parsePathArg,
   replyForPath,
-  updateEach,
+  updateEachMatch,
   writeSpec,
 } from './shared.ts';
 
@@ -45,18 +45,18 @@ export const arrinsert = command(
     arity: -5,
     syntax: 'key path index value ...',
   },
-  (ctx, argv) => insertIntoArrays(ctx, argv, indexArg(argv[3])),
+  (ctx, argv) => insertIntoArrays(ctx, argv, parseIndexArg(argv[3])),
 );
 
 /** @param index where to insert, or undefined to append */
 function insertIntoArrays(ctx: Context, argv: Argv<-4>, index: number | undefined): Reply {
-  const path = pathArg(ctx, argv[2]);
+  const path = parsePathArg(ctx, argv[2]);
   const parsed = argv.slice(index === undefined ? 3 : 4).map((text) => parseJson(text));
-  const results = updateEach(
+  const results = updateEachMatch(
     ctx,
     { key: argv[1], path },
     {
-      event: index === undefined ? 'json.arrappend' : 'json.arrinsert',
+      keyspaceEvent: index === undefined ? 'json.arrappend' : 'json.arrinsert',
       accepts: isArray,
       noMatchError: () =>
         missingPathError(ctx, index === undefined ? path.originalText : path.jsonPath, 'not an array'),
@@ -93,15 +93,15 @@ export const arrpop = command(
     const expansion = format === undefined ? undefined : parseFormat(ctx, format);
     const rest = argv.slice(format === undefined ? 2 : 4);
     const [given, indexText] = rest;
-    const path = pathArg(ctx, given);
+    const path = parsePathArg(ctx, given);
     if (path.isLegacy && expansion !== undefined) throw LEGACY_PATH_FORMAT_ERROR;
     // As in Redis, an invalid index means the last element.
     const index = Number((indexText === undefined ? undefined : parseInt64(indexText)) ?? -1);
-    const popped = updateEach(
+    const popped = updateEachMatch(
       ctx,
       { key: argv[1], path },
       {
-        event: 'json.arrpop',
+        keyspaceEvent: 'json.arrpop',
         accepts: isArray,
         noMatchError: () => missingPathError(ctx, path.jsonPath, 'not an array'),
         apply: (document, array) =>
@@ -141,13 +141,13 @@ export const arrtrim = command(
     syntax: 'key path start stop',
   },
   (ctx, argv) => {
-    const path = pathArg(ctx, argv[2]);
-    const [start, stop] = [indexArg(argv[3]), indexArg(argv[4])];
-    const results = updateEach(
+    const path = parsePathArg(ctx, argv[2]);
+    const [start, stop] = [parseIndexArg(argv[3]), parseIndexArg(argv[4])];
+    const results = updateEachMatch(
       ctx,
       { key: argv[1], path },
       {
-        event: 'json.arrtrim',
+        keyspaceEvent: 'json.arrtrim',
         accepts: isArray,
         noMatchError: () => missingPathError(ctx, path.jsonPath, 'not an array'),
         apply: (document, array) => {

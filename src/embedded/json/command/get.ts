@@ -11,9 +11,9 @@ import { command } from '../../core/run/handler.ts';
 import { BYTES_PER_ELEMENT } from '../../keyspace/value/value.ts';
 import type { Path } from '../path/parse-path.ts';
 import { JsonDocument } from '../value/document.ts';
-import { COMPACT_LAYOUT, formatReply, type Layout } from '../value/format.ts';
+import { COMPACT_LAYOUT, formatJsonReply, type JsonLayout } from '../value/format.ts';
 import {
-  deepBytes,
+  deepHeapBytes,
   isInteger,
   isNumber,
   type Json,
@@ -23,11 +23,11 @@ import {
 } from '../value/json.ts';
 import { JsonMembers } from '../value/members.ts';
 import {
-  firstValue,
   lookUpDocumentForRead,
   missingPathError,
-  pathArg,
+  parsePathArg,
   readSpec,
+  requireFirstMatchValue,
   selectValues,
 } from './shared.ts';
 
@@ -48,18 +48,18 @@ export const get = command(
     reply: 'string? | other? with FORMAT',
   },
   (ctx, argv) => {
-    const { paths, layout, expansion } = parseGet(ctx, argv);
+    const { paths, layout, expandFormat } = parseGet(ctx, argv);
     const document = lookUpDocumentForRead(ctx, argv[1]);
     if (document === undefined) return null;
-    if (expansion !== undefined)
+    if (expandFormat !== undefined)
       return paths.map((path) =>
         path.isValid
-          ? ensureMemoryFor(ctx, selectValues(document, path)).map((value) =>
-              toExpandedReply(value, expansion, layout),
+          ? requireReplyMemory(ctx, selectValues(document, path)).map((value) =>
+              toExpandedReply(value, expandFormat, layout),
             )
           : [],
       );
-    return formatReply(
+    return formatJsonReply(
       paths.length === 1
         ? evaluatePath(ctx, document, paths[0] as Path)
         : resultsByPath(ctx, document, paths),
@@ -70,35 +70,35 @@ export const get = command(
 
 interface GetOptions {
   readonly paths: readonly Path[];
-  readonly layout: Layout;
-  readonly expansion: ExpandFormat | undefined;
+  readonly layout: JsonLayout;
+  readonly expandFormat: ExpandFormat | undefined;
 }
 
 function parseGet(ctx: Context, argv: Argv): GetOptions {
   const { resp } = ctx;
   const paths: Path[] = [];
   let layout = COMPACT_LAYOUT;
-  let expansion: ExpandFormat | undefined;
+  let expandFormat: ExpandFormat | undefined;
   for (let at = 2; at < argv.length; at++) {
     const argument = arg(argv, at);
     const option = /^(indent|newline|space|format|noescape)$/i.test(argument)
       ? argument.toLowerCase()
       : undefined;
-    if (option === undefined) paths.push(pathArg(ctx, argument));
+    if (option === undefined) paths.push(parsePathArg(ctx, argument));
     if (option === undefined || option === 'noescape') continue;
     if (option === 'format' && resp === 2 && paths.length === 0) throw FORMAT_IN_RESP2;
     const value: string | undefined = argv[++at];
     if (value === undefined) throw wrongArity('json.get');
     if (option !== 'format') layout = { ...layout, [option]: value };
-    else if (value === 'EXPAND' || value === 'EXPAND1') expansion = resp === 3 ? value : undefined;
-    else if (value === 'STRING') expansion = undefined;
+    else if (value === 'EXPAND' || value === 'EXPAND1') expandFormat = resp === 3 ? value : undefined;
+    else if (value === 'STRING') expandFormat = undefined;
     else throw WRONG_FORMAT;
   }
-  return { paths: paths.length === 0 ? [pathArg(ctx)] : paths, layout, expansion };
+  return { paths: paths.length === 0 ? [parsePathArg(ctx)] : paths, layout, expandFormat };
 }
 
 function evaluatePath(ctx: Context, document: JsonDocument, path: Path): Json {
-  return path.isLegacy ? firstValue(ctx, document, path) : selectValues(document, path);
+  return path.isLegacy ? requireFirstMatchValue(ctx, document, path) : selectValues(document, path);
 }
 
 /** Maps each path to its matches, or to its first match if all paths are legacy. Redis ignores invalid paths here. */
@@ -124,21 +124,21 @@ export const mget = command(
     reply: 'string?[]',
   },
   (ctx, argv) => {
-    const path = pathArg(ctx, argv.at(-1));
+    const path = parsePathArg(ctx, argv.at(-1));
     return argv.slice(1, -1).map((key) => {
       const document = ctx.db.lookUpForRead(key);
       if (!(document instanceof JsonDocument) || !path.isValid) return null;
       const values = selectValues(document, path);
       const result = path.isLegacy ? values[0] : values;
-      return result === undefined ? null : formatReply(result);
+      return result === undefined ? null : formatJsonReply(result);
     });
   },
 );
 
 /** Returns the values if there is enough memory to convert them to replies. Nested matches are converted repeatedly. */
-function ensureMemoryFor<Values extends readonly Json[]>({ server }: Context, values: Values): Values {
+function requireReplyMemory<Values extends readonly Json[]>({ server }: Context, values: Values): Values {
   for (const value of values)
-    if (!server.memory.tryReserveForCopy(deepBytes(value) / BYTES_PER_ELEMENT)) throw REPLY_TOO_LARGE;
+    if (!server.memory.tryReserveForCopy(deepHeapBytes(value) / BYTES_PER_ELEMENT)) throw REPLY_TOO_LARGE;
   return values;
 }
 
@@ -153,7 +153,7 @@ export function numberReply(number: JsonNumber): Reply {
 export function toExpandedReply(value: Json, expansion: ExpandFormat, layout = COMPACT_LAYOUT): Reply {
   if (value === null || typeof value === 'boolean') return value;
   if (isNumber(value)) return numberReply(value);
-  if (expansion === 'EXPAND1') return formatReply(value, layout);
+  if (expansion === 'EXPAND1') return formatJsonReply(value, layout);
   if (typeof value === 'string') return value;
   if (Array.isArray(value)) return value.map((element) => toExpandedReply(element, expansion));
   return new MapReply([...value].flatMap(([name, member]) => [name, toExpandedReply(member, expansion)]));
@@ -169,12 +169,12 @@ export const resp = command(
     reply: 'other?',
   },
   (ctx, [, key, given]) => {
-    const path = pathArg(ctx, given);
+    const path = parsePathArg(ctx, given);
     const document = lookUpDocumentForRead(ctx, key);
     if (document === undefined) return null;
-    const replies = ensureMemoryFor(
+    const replies = requireReplyMemory(
       ctx,
-      path.isLegacy ? [firstValue(ctx, document, path)] : selectValues(document, path),
+      path.isLegacy ? [requireFirstMatchValue(ctx, document, path)] : selectValues(document, path),
     ).map(toResp);
     return path.isLegacy ? (replies[0] as Reply) : replies;
   },

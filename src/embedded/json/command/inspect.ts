@@ -13,18 +13,18 @@ import type { Context } from '../../core/run/context.ts';
 import { command } from '../../core/run/handler.ts';
 import type { Path } from '../path/parse-path.ts';
 import type { JsonDocument } from '../value/document.ts';
-import { areEqual, deepBytes, type Json, typeOfJson } from '../value/json.ts';
+import { areEqual, deepHeapBytes, type Json, typeOfJson } from '../value/json.ts';
 import { JsonMembers } from '../value/members.ts';
 import { parseJson } from '../value/parse.ts';
 import { clampIndex } from './array.ts';
 import {
-  firstValue,
-  indexArg,
   lookUpDocumentForRead,
   missingPathError,
   NO_KEY,
-  pathArg,
+  parseIndexArg,
+  parsePathArg,
   readSpec,
+  requireFirstMatchValue,
   selectValues,
   wrongValueTypeError,
 } from './shared.ts';
@@ -79,7 +79,7 @@ export const inspectionCommands: readonly Command[] = INSPECT_COMMAND_SPECS.map(
     command(
       { ...readSpec, name, summary, arity: -2, syntax: 'key [path]', reply: 'other?' },
       (ctx, [, key, given]) => {
-        const path = pathArg(ctx, given);
+        const path = parsePathArg(ctx, given);
         const document = lookUpDocumentForRead(ctx, key);
         if (document === undefined) return path.isLegacy ? null : noKeyError(ctx, path);
         if (!path.isLegacy) return selectValues(document, path).map(describe);
@@ -102,7 +102,7 @@ export const type = command(
   },
   (ctx, [, key, given]) => {
     const document = lookUpDocumentForRead(ctx, key);
-    const reply = document === undefined ? null : typesAt(document, pathArg(ctx, given));
+    const reply = document === undefined ? null : typesAt(document, parsePathArg(ctx, given));
     return ctx.resp === 3 ? [reply] : reply;
   },
 );
@@ -122,8 +122,8 @@ export const arrindex = command(
     syntax: 'key path value [range(start [stop])]',
   },
   (ctx, [, key, given, text, ...range]) => {
-    const path = pathArg(ctx, given);
-    const [start = 0, stop = 0] = range.slice(0, 2).map(indexArg);
+    const path = parsePathArg(ctx, given);
+    const [start = 0, stop = 0] = range.slice(0, 2).map(parseIndexArg);
     if (range.length > 2) throw wrongArity('json.arrindex');
     const wanted = parseJson(text).value;
     const document = lookUpDocumentForRead(ctx, key);
@@ -136,13 +136,16 @@ export const arrindex = command(
       return -1;
     };
     if (!path.isLegacy) return selectValues(document, path).map(indexIn);
-    const value = firstValue(ctx, document, path);
+    const value = requireFirstMatchValue(ctx, document, path);
     return indexIn(value) ?? wrongValueTypeError(ctx, 'array', typeOfJson(value));
   },
 );
 
 const UNKNOWN_SUBCOMMAND = new ErrorReply('ERR unknown subcommand - try `JSON.DEBUG HELP`');
-const HELP = ['MEMORY <key> [path] - reports memory usage', 'HELP                - this message'].map(bytes);
+const JSON_DEBUG_HELP_LINES = [
+  'MEMORY <key> [path] - reports memory usage',
+  'HELP                - this message',
+].map(bytes);
 
 export const debug = command(
   {
@@ -154,14 +157,14 @@ export const debug = command(
     syntax: 'subcommand(HELP|MEMORY memory(key [path]))',
   },
   (ctx, [, subcommand, key, given]) => {
-    if (isKeyword(subcommand, 'HELP')) return HELP;
+    if (isKeyword(subcommand, 'HELP')) return JSON_DEBUG_HELP_LINES;
     if (!isKeyword(subcommand, 'MEMORY')) throw UNKNOWN_SUBCOMMAND;
     if (key === undefined) throw wrongArity('json.debug');
-    const path = pathArg(ctx, given);
+    const path = parsePathArg(ctx, given);
     const document = lookUpDocumentForRead(ctx, key);
     if (document === undefined) return path.isLegacy ? 0 : [];
     return path.isLegacy
-      ? deepBytes(firstValue(ctx, document, path))
-      : selectValues(document, path).map(deepBytes);
+      ? deepHeapBytes(requireFirstMatchValue(ctx, document, path))
+      : selectValues(document, path).map(deepHeapBytes);
   },
 );

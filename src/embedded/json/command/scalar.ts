@@ -4,7 +4,7 @@ import { ErrorReply } from '../../../base/reply.ts';
 import type { Command } from '../../core/command/command.ts';
 import type { Context } from '../../core/run/context.ts';
 import { command } from '../../core/run/handler.ts';
-import type { JsonDocument, Match } from '../value/document.ts';
+import type { JsonDocument, PathMatch } from '../value/document.ts';
 import { formatJson } from '../value/format.ts';
 import {
   isInteger,
@@ -21,15 +21,15 @@ import {
   checkGrowthLimits,
   denyOomWriteSpec,
   missingPathError,
-  pathArg,
+  parsePathArg,
   replyForPath,
-  updateEach,
+  updateEachMatch,
   writeSpec,
   wrongValueTypeError,
 } from './shared.ts';
 
 const BAD_NUMBER = new ErrorReply('bad input number');
-const OVERFLOW = new ErrorReply('ERR numeric overflow');
+const NUMERIC_OVERFLOW = new ErrorReply('ERR numeric overflow');
 
 interface NumericOperation {
   readonly name: string;
@@ -74,7 +74,7 @@ function power(base: bigint, exponent: bigint): bigint {
  * Two signed 64-bit integers give an integer, and anything else gives a float. Before Redis 8.8, the integer wraps around
  * on overflow. It always does for the AOF and a master's commands, which may come from such a version.
  */
-function calculate(
+function applyNumericOperation(
   { compat, keyspace }: Context,
   operation: NumericOperation,
   [a, b]: readonly [JsonNumber, JsonNumber],
@@ -84,7 +84,8 @@ function calculate(
     const result = operation.applyToIntegers(BigInt(x), BigInt(y));
     const wrapped = BigInt.asIntN(64, result);
     const isChecked = compat.checksJsonArithmetic && !keyspace.isReplaying;
-    if (isChecked && (wrapped !== result || operation.overflows?.(BigInt(x), BigInt(y)))) throw OVERFLOW;
+    if (isChecked && (wrapped !== result || operation.overflows?.(BigInt(x), BigInt(y))))
+      throw NUMERIC_OVERFLOW;
     return makeInteger(wrapped);
   }
   const result = operation.applyToFloats(Number(x), Number(y));
@@ -94,14 +95,14 @@ function calculate(
 }
 
 /** Calculates every result before anything changes. A path can match the same number more than once. */
-function calculateAll(
-  matches: readonly Match[],
+function calculateResultsByMatch(
+  matches: readonly PathMatch[],
   next: (value: JsonNumber) => JsonNumber,
-): ReadonlyMap<Match, JsonNumber> {
-  const latest = new Map<Json | undefined, Map<Match['key'], JsonNumber>>();
+): ReadonlyMap<PathMatch, JsonNumber> {
+  const latest = new Map<Json | undefined, Map<PathMatch['key'], JsonNumber>>();
   return new Map(
     matches.map((match) => {
-      const siblings = latest.get(match.parent?.value) ?? new Map<Match['key'], JsonNumber>();
+      const siblings = latest.get(match.parent?.value) ?? new Map<PathMatch['key'], JsonNumber>();
       const result = next(siblings.get(match.key) ?? (match.value as JsonNumber));
       latest.set(match.parent?.value, siblings.set(match.key, result));
       return [match, result];
@@ -119,13 +120,13 @@ export const numberCommands: readonly Command[] = NUMERIC_OPERATIONS.map((operat
       syntax: 'key path value<double>',
     },
     (ctx, [, key, given, operand]) => {
-      const path = pathArg(ctx, given);
-      let planned: ReadonlyMap<Match, JsonNumber> | undefined;
-      const results = updateEach(
+      const path = parsePathArg(ctx, given);
+      let planned: ReadonlyMap<PathMatch, JsonNumber> | undefined;
+      const results = updateEachMatch(
         ctx,
         { key, path },
         {
-          event: operation.name,
+          keyspaceEvent: operation.name,
           accepts: isNumber,
           noMatchError:
             ctx.resp === 3
@@ -134,7 +135,9 @@ export const numberCommands: readonly Command[] = NUMERIC_OPERATIONS.map((operat
           check: (_, matches) => {
             const { value } = parseJson(operand);
             if (!isNumber(value)) throw BAD_NUMBER;
-            planned = calculateAll(matches, (old) => calculate(ctx, operation, [old, value]));
+            planned = calculateResultsByMatch(matches, (old) =>
+              applyNumericOperation(ctx, operation, [old, value]),
+            );
           },
           apply: (document, _, match) => replaceMatch(document, match, planned?.get(match) as JsonNumber),
         },
@@ -145,7 +148,7 @@ export const numberCommands: readonly Command[] = NUMERIC_OPERATIONS.map((operat
   ),
 );
 
-function replaceMatch<Value extends Json>(document: JsonDocument, match: Match, value: Value): Value {
+function replaceMatch<Value extends Json>(document: JsonDocument, match: PathMatch, value: Value): Value {
   document.replace(match, value);
   return value;
 }
@@ -159,12 +162,12 @@ export const toggle = command(
     syntax: 'key path',
   },
   (ctx, [, key, given]) => {
-    const path = pathArg(ctx, given);
-    const results = updateEach(
+    const path = parsePathArg(ctx, given);
+    const results = updateEachMatch(
       ctx,
       { key, path },
       {
-        event: 'json.toggle',
+        keyspaceEvent: 'json.toggle',
         accepts: (value) => typeof value === 'boolean',
         noMatchError: () => missingPathError(ctx, path.jsonPath, 'not a bool'),
         apply: (document, value, match) => replaceMatch(document, match, !value),
@@ -185,14 +188,14 @@ export const strappend = command(
     syntax: 'key [path] value',
   },
   (ctx, [, key, first, second]) => {
-    const path = pathArg(ctx, second === undefined ? undefined : first);
+    const path = parsePathArg(ctx, second === undefined ? undefined : first);
     const text = second ?? first;
     let suffix = '';
-    const results = updateEach(
+    const results = updateEachMatch(
       ctx,
       { key, path },
       {
-        event: 'json.strappend',
+        keyspaceEvent: 'json.strappend',
         accepts: (value) => typeof value === 'string',
         noMatchError: () => missingPathError(ctx, path.jsonPath, 'not a string'),
         check: (document, matches) => {

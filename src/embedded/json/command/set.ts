@@ -1,7 +1,7 @@
 /** The JSON commands that store and delete whole values: JSON.SET, MSET, MERGE, DEL, FORGET and CLEAR. */
 
 import type { ByteString } from '../../../base/bytes.ts';
-import { SYNTAX, wrongArity } from '../../../base/error-reply.ts';
+import { SYNTAX_ERROR, wrongArity } from '../../../base/error-reply.ts';
 import { ErrorReply, OK, type Reply } from '../../../base/reply.ts';
 import { type Argv, arg, type Command } from '../../core/command/command.ts';
 import { keyRange } from '../../core/command/key-spec.ts';
@@ -9,11 +9,11 @@ import type { Context } from '../../core/run/context.ts';
 import { command } from '../../core/run/handler.ts';
 import type { Path } from '../path/parse-path.ts';
 import { rootMatch, selectMatches } from '../path/select.ts';
-import { JsonDocument, type Match } from '../value/document.ts';
+import { JsonDocument, type PathMatch } from '../value/document.ts';
 import {
   type Container,
   cloneJson,
-  deepBytes,
+  deepHeapBytes,
   isContainer,
   isNumber,
   type Json,
@@ -22,7 +22,7 @@ import {
   memberBytes,
   numericValue,
 } from '../value/json.ts';
-import { MAX_DOCUMENT_BYTES, TOO_LARGE } from '../value/limit.ts';
+import { DOCUMENT_TOO_LARGE, MAX_DOCUMENT_BYTES } from '../value/limit.ts';
 import { JsonMembers } from '../value/members.ts';
 import { FLOAT_FORMATS, type FloatFormat, narrowFloatArrays } from '../value/narrow-float.ts';
 import { type ParsedJson, parseJson } from '../value/parse.ts';
@@ -32,9 +32,9 @@ import {
   type GrowthEstimate,
   lookUpDocumentForWrite,
   maxDepthOf,
-  pathArg,
+  parsePathArg,
   sortInnermostFirst,
-  updateEach,
+  updateEachMatch,
   writeSpec,
 } from './shared.ts';
 
@@ -44,8 +44,8 @@ const OUT_OF_RANGE = new ErrorReply('ERR array index out of range');
 
 /** Where a value is stored: in place of existing values, or as a new member of an object. */
 interface WriteTargets {
-  readonly existing: readonly Match[];
-  readonly newMember?: { readonly object: Match; readonly name: ByteString };
+  readonly existing: readonly PathMatch[];
+  readonly newMember?: { readonly object: PathMatch; readonly name: ByteString };
 }
 
 const NO_TARGETS: WriteTargets = { existing: [] };
@@ -62,7 +62,7 @@ export const set = command(
   },
   (ctx, argv) => {
     const key = argv[1];
-    const path = pathArg(ctx, argv[2]);
+    const path = parsePathArg(ctx, argv[2]);
     const { condition, floatFormat } = parseOptions(ctx, argv, 'json.set');
     const document = lookUpDocumentForWrite(ctx, key);
     const parsed = parseValue(argv[3], floatFormat);
@@ -92,7 +92,7 @@ function parseOptions({ compat }: Context, argv: Argv, name: 'json.set' | 'json.
       continue;
     }
     if (argument !== 'FORMAT' && !(argument === 'FPHA' && name === 'json.set' && compat.hasJsonFpha))
-      throw SYNTAX;
+      throw SYNTAX_ERROR;
     const value: string | undefined = argv[++at];
     if (value === undefined) throw wrongArity(name);
     if (argument === 'FPHA') options.floatFormat = floatFormatOf(value.toUpperCase());
@@ -111,18 +111,18 @@ function parseValue(text: ByteString, floatFormat: FloatFormat | undefined): Par
   const parsed = parseJson(text);
   if (floatFormat === undefined) return parsed;
   const value = narrowFloatArrays(parsed.value, floatFormat);
-  const bytes = deepBytes(value);
-  if (bytes > MAX_DOCUMENT_BYTES) throw TOO_LARGE;
+  const bytes = deepHeapBytes(value);
+  if (bytes > MAX_DOCUMENT_BYTES) throw DOCUMENT_TOO_LARGE;
   return { ...parsed, value, bytes };
 }
 
-interface Assignment {
+interface PathAssignment {
   readonly key: ByteString;
   readonly path: Path;
   readonly parsed: ParsedJson;
 }
 
-function createDocument(ctx: Context, { key, path, parsed }: Assignment, event: string): Reply {
+function createDocument(ctx: Context, { key, path, parsed }: PathAssignment, event: string): Reply {
   if (!path.isRoot) throw NOT_AT_ROOT;
   ctx.db.put(key, new JsonDocument(parsed.value, parsed.bytes));
   ctx.recordWrite('d', event, key);
@@ -171,19 +171,19 @@ function storeAtTargets(
 }
 
 /** Groups matches by their container. The root has none, and is left out. */
-function groupByContainer(matches: readonly Match[]): Map<Container, Set<Match['key']>> {
-  const keys = new Map<Container, Set<Match['key']>>();
+function groupByContainer(matches: readonly PathMatch[]): Map<Container, Set<PathMatch['key']>> {
+  const keys = new Map<Container, Set<PathMatch['key']>>();
   for (const { parent, key } of matches)
     if (parent !== undefined)
       keys.set(
         parent.value as Container,
-        (keys.get(parent.value as Container) ?? new Set<Match['key']>()).add(key),
+        (keys.get(parent.value as Container) ?? new Set<PathMatch['key']>()).add(key),
       );
   return keys;
 }
 
 /** Drops the matches that are inside another match. */
-function outermostMatches(matches: readonly Match[]): readonly Match[] {
+function outermostMatches(matches: readonly PathMatch[]): readonly PathMatch[] {
   if (matches.length < 2) return matches;
   const keys = groupByContainer(matches);
   return matches.filter((match) => {
@@ -206,10 +206,10 @@ export const mset = command(
   (ctx, argv) => {
     if (argv.length % 3 !== 1) throw wrongArity('json.mset');
     // As in Redis, all paths are evaluated before the first change.
-    const planned: (Assignment & { readonly targets: WriteTargets })[] = [];
+    const planned: (PathAssignment & { readonly targets: WriteTargets })[] = [];
     const sizes = new Map<ByteString, number>();
     for (let at = 1; at < argv.length; at += 3) {
-      const [key, path] = [arg(argv, at), pathArg(ctx, argv[at + 1])];
+      const [key, path] = [arg(argv, at), parsePathArg(ctx, argv[at + 1])];
       const document = lookUpDocumentForWrite(ctx, key);
       if (document === undefined && !path.isRoot) throw NOT_AT_ROOT;
       const found = document === undefined ? { existing: [rootMatch(null)] } : findTargets(document, path);
@@ -242,7 +242,7 @@ export const merge = command(
   },
   (ctx, argv) => {
     const key = argv[1];
-    const path = pathArg(ctx, argv[2]);
+    const path = parsePathArg(ctx, argv[2]);
     parseOptions(ctx, argv, 'json.merge');
     const document = lookUpDocumentForWrite(ctx, key);
     const parsed = parseJson(argv[3]);
@@ -289,12 +289,12 @@ export const deleteCommands: readonly Command[] = ['json.del', 'json.forget'].ma
       reply: 'integer',
     },
     (ctx, [, key, given]) => {
-      const path = pathArg(ctx, given);
+      const path = parsePathArg(ctx, given);
       const document = lookUpDocumentForWrite(ctx, key);
       if (document === undefined) return 0;
       const count = path.isRoot
         ? 1
-        : deleteAll(document, outermostMatches(selectMatches(document, path.steps)));
+        : deleteMatches(document, outermostMatches(selectMatches(document, path.steps)));
       if (count === 0) return 0;
       if (path.isRoot || !isClearable(document.root)) ctx.db.delete(key);
       ctx.recordWrite('d', 'json.del', key);
@@ -303,7 +303,7 @@ export const deleteCommands: readonly Command[] = ['json.del', 'json.forget'].ma
   ),
 );
 
-function deleteAll(document: JsonDocument, matches: readonly Match[]): number {
+function deleteMatches(document: JsonDocument, matches: readonly PathMatch[]): number {
   let count = 0;
   for (const [container, keys] of groupByContainer(matches)) {
     count += keys.size;
@@ -329,11 +329,11 @@ export const clear = command(
     reply: 'integer',
   },
   (ctx, [, key, given]) =>
-    updateEach(
+    updateEachMatch(
       ctx,
-      { key, path: pathArg(ctx, given) },
+      { key, path: parsePathArg(ctx, given) },
       {
-        event: 'json.clear',
+        keyspaceEvent: 'json.clear',
         accepts: isClearable,
         noMatchError: undefined,
         apply: (document, value, match) => {

@@ -1,6 +1,6 @@
 /** Helpers that the JSON commands share: command table fields, key lookups, errors, and the loop over a path's matches. */
 import type { ByteString } from '../../../base/bytes.ts';
-import { OUT_OF_MEMORY, oneLine } from '../../../base/error-reply.ts';
+import { OUT_OF_MEMORY, replaceLineBreaks } from '../../../base/error-reply.ts';
 import { ErrorReply, type Reply } from '../../../base/reply.ts';
 import { integerArg } from '../../core/command/argument.ts';
 import type { CommandSpec } from '../../core/command/command.ts';
@@ -9,9 +9,9 @@ import type { Context } from '../../core/run/context.ts';
 import { BYTES_PER_ELEMENT, type Value } from '../../keyspace/value/value.ts';
 import { Path } from '../path/parse-path.ts';
 import { selectMatches } from '../path/select.ts';
-import { JsonDocument, type Match } from '../value/document.ts';
+import { JsonDocument, type PathMatch } from '../value/document.ts';
 import type { Json } from '../value/json.ts';
-import { MAX_DOCUMENT_BYTES, MAX_DOCUMENT_DEPTH, TOO_DEEP, TOO_LARGE } from '../value/limit.ts';
+import { DOCUMENT_TOO_LARGE, MAX_DOCUMENT_BYTES, MAX_DOCUMENT_DEPTH, TOO_DEEP } from '../value/limit.ts';
 
 const baseSpec = {
   since: '8.0.0',
@@ -55,23 +55,27 @@ function expectDocument(value: Value | undefined): JsonDocument | undefined {
 }
 
 /** @param given the default is the root, as a legacy path */
-export function pathArg({ client }: Context, given?: ByteString): Path {
+export function parsePathArg({ client }: Context, given?: ByteString): Path {
   return new Path(given, client.isUpstash);
 }
 
-export function indexArg(text: ByteString): number {
+export function parseIndexArg(text: ByteString): number {
   return integerArg(text, NOT_AN_INTEGER);
 }
 
 /** The error for a legacy path without a suitable match. `or` names the other possible cause. */
 export function missingPathError({ compat }: Context, path: ByteString, or?: string): ErrorReply {
   const quoted = compat.shortensJsonErrors ? '' : ` '${path}'`;
-  return new ErrorReply(oneLine(`ERR Path${quoted} does not exist${or === undefined ? '' : ` or ${or}`}`));
+  return new ErrorReply(
+    replaceLineBreaks(`ERR Path${quoted} does not exist${or === undefined ? '' : ` or ${or}`}`),
+  );
 }
 
 export function wrongValueTypeError({ compat }: Context, expected: string, found: string): ErrorReply {
   const actual = compat.shortensJsonErrors ? '' : ` but found ${found}`;
-  return new ErrorReply(oneLine(`WRONGTYPE wrong type of path value - expected ${expected}${actual}`));
+  return new ErrorReply(
+    replaceLineBreaks(`WRONGTYPE wrong type of path value - expected ${expected}${actual}`),
+  );
 }
 
 export function selectValues(document: JsonDocument, path: Path): Json[] {
@@ -79,7 +83,7 @@ export function selectValues(document: JsonDocument, path: Path): Json[] {
 }
 
 /** Returns the value that a legacy path selects. @throws ErrorReply if there is none */
-export function firstValue(ctx: Context, document: JsonDocument, path: Path): Json {
+export function requireFirstMatchValue(ctx: Context, document: JsonDocument, path: Path): Json {
   const [first] = selectMatches(document, path.steps);
   if (first === undefined) throw missingPathError(ctx, path.jsonPath);
   return first.value;
@@ -99,31 +103,31 @@ export function checkGrowthLimits(
   { bytes, depth }: GrowthEstimate,
 ): void {
   if (depth > MAX_DOCUMENT_DEPTH) throw TOO_DEEP;
-  if (document.bytes + bytes > MAX_DOCUMENT_BYTES) throw TOO_LARGE;
+  if (document.bytes + bytes > MAX_DOCUMENT_BYTES) throw DOCUMENT_TOO_LARGE;
   if (!ctx.server.memory.tryReserveForCopy(bytes / BYTES_PER_ELEMENT)) throw OUT_OF_MEMORY;
 }
 
-export function maxDepthOf(matches: readonly Pick<Match, 'depth'>[]): number {
+export function maxDepthOf(matches: readonly Pick<PathMatch, 'depth'>[]): number {
   return matches.reduce((deepest, { depth }) => Math.max(deepest, depth), 0);
 }
 
 /** Describes a command that changes every match of a certain type. */
 export interface MatchUpdate<Target extends Json, Result> {
-  readonly event: string;
+  readonly keyspaceEvent: string;
   readonly accepts: (value: Json) => value is Target;
   /** The error for a legacy path without a match of that type. Without it, the path is treated like a JSONPath. */
   readonly noMatchError: (() => ErrorReply) | undefined;
   /** Throws if the change is impossible for any of the matches. `apply` must not fail afterwards. */
-  readonly check?: (document: JsonDocument, matches: readonly Match[]) => void;
+  readonly check?: (document: JsonDocument, matches: readonly PathMatch[]) => void;
   /** Changes one match. It returns null if there was nothing to change. */
-  readonly apply: (document: JsonDocument, value: Target, match: Match) => Result | null;
+  readonly apply: (document: JsonDocument, value: Target, match: PathMatch) => Result | null;
 }
 
 /** Applies an update, and returns a result for each match: null if it has another type. A legacy path omits those. */
-export function updateEach<Target extends Json, Result>(
+export function updateEachMatch<Target extends Json, Result>(
   ctx: Context,
   { key, path }: { readonly key: ByteString; readonly path: Path },
-  { event, accepts, noMatchError, check, apply }: MatchUpdate<Target, Result>,
+  { keyspaceEvent, accepts, noMatchError, check, apply }: MatchUpdate<Target, Result>,
 ): (Result | null)[] {
   const document = lookUpDocumentForWrite(ctx, key);
   if (document === undefined) throw NO_KEY;
@@ -132,16 +136,16 @@ export function updateEach<Target extends Json, Result>(
   const isLegacy = path.isLegacy && noMatchError !== undefined;
   if (targets.length === 0 && isLegacy) throw noMatchError();
   if (targets.length > 0) check?.(document, targets);
-  const results = new Map<Match, Result | null>();
+  const results = new Map<PathMatch, Result | null>();
   for (const match of sortInnermostFirst(targets))
     results.set(match, apply(document, document.currentValueAt(match) as Target, match));
   const replies = (isLegacy ? targets : matches).map((match) => results.get(match) ?? null);
-  if (replies.some((reply) => reply !== null)) ctx.recordWrite('d', event, key);
+  if (replies.some((reply) => reply !== null)) ctx.recordWrite('d', keyspaceEvent, key);
   return replies;
 }
 
 /** Orders matches so that changing one never moves or removes another that is still to be changed. */
-export function sortInnermostFirst(matches: readonly Match[]): readonly Match[] {
+export function sortInnermostFirst(matches: readonly PathMatch[]): readonly PathMatch[] {
   return matches.length < 2 ? matches : matches.toSorted((a, b) => b.depth - a.depth);
 }
 

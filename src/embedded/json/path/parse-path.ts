@@ -3,7 +3,7 @@
  * path such as `.a.b`. It is rewritten to JSONPath, and only the replies to it differ.
  */
 import { type ByteString, bytes } from '../../../base/bytes.ts';
-import { oneLine } from '../../../base/error-reply.ts';
+import { replaceLineBreaks } from '../../../base/error-reply.ts';
 import { ErrorReply } from '../../../base/reply.ts';
 import { type Json, makeFloat, makeInteger } from '../value/json.ts';
 import { checkUtf8 } from '../value/parse.ts';
@@ -15,7 +15,7 @@ export type PathStep =
   | { readonly kind: 'filter'; readonly filter: Filter }
   | { readonly kind: 'all' }
   /** `..`, which selects a value and everything in it, for the step that follows. */
-  | { readonly kind: 'descend'; readonly isInnerFirst: boolean };
+  | { readonly kind: 'descend'; readonly listsInnerMatchesFirst: boolean };
 
 export type FilterOperand =
   | { readonly kind: 'constant'; readonly value: Json }
@@ -43,12 +43,12 @@ export class Path {
   /** The equivalent JSONPath. */
   readonly jsonPath: ByteString;
   readonly isLegacy: boolean;
-  readonly #isInnerFirst: boolean;
+  readonly #listsInnerMatchesFirst: boolean;
   #steps: readonly PathStep[] | undefined;
 
   /** @param isInnerFirst whether `..` lists nested matches before outer ones, as Upstash does */
   constructor(given = bytes('.'), isInnerFirst = false) {
-    this.#isInnerFirst = isInnerFirst;
+    this.#listsInnerMatchesFirst = isInnerFirst;
     this.originalText = given;
     this.isLegacy = !/^\$($|[.[])/.test(given);
     this.jsonPath = this.isLegacy
@@ -72,16 +72,16 @@ export class Path {
 
   /** @throws ErrorReply if the path is invalid */
   get steps(): readonly PathStep[] {
-    return (this.#steps ??= new PathParser(this.jsonPath, this.#isInnerFirst).parsePath());
+    return (this.#steps ??= new PathParser(this.jsonPath, this.#listsInnerMatchesFirst).parsePath());
   }
 }
 
 const MAX_PATH_BYTES = 2 ** 20;
-const TOO_LONG = new ErrorReply('ERR the JSON path is longer than 1 MB');
+const PATH_TOO_LONG = new ErrorReply('ERR the JSON path is longer than 1 MB');
 /** The most nested filters and parentheses. */
-const MAX_NESTING = 64;
-const TOO_NESTED = new ErrorReply(
-  `ERR the JSON path has more than ${MAX_NESTING} nested filters or parentheses`,
+const MAX_FILTER_NESTING = 64;
+const PATH_TOO_NESTED = new ErrorReply(
+  `ERR the JSON path has more than ${MAX_FILTER_NESTING} nested filters or parentheses`,
 );
 /** An error quotes at most this many bytes on each side of the problem. */
 const ERROR_CONTEXT_BYTES = 200;
@@ -90,7 +90,7 @@ const NAME_PATTERN = /[\w\-`~+#%$^/:]+/y;
 const INTEGER_PATTERN = /-?(?:[1-9]\d*|0)/y;
 const POSITIVE_INTEGER_PATTERN = /[1-9]\d*/y;
 const DECIMAL_PATTERN = /-?(?:[1-9]\d*|0)(?:\.\d+)?/y;
-const CONSTANTS = new Map<string, Json>([
+const JSON_LITERALS_BY_TEXT = new Map<string, Json>([
   ['true', true],
   ['false', false],
   ['null', null],
@@ -100,17 +100,17 @@ const EXPECTED_IN_BRACKETS =
 
 class PathParser {
   readonly #text: ByteString;
-  readonly #isInnerFirst: boolean;
+  readonly #listsInnerMatchesFirst: boolean;
   #offset = 1;
   #nesting = 0;
 
   constructor(text: ByteString, isInnerFirst: boolean) {
-    this.#isInnerFirst = isInnerFirst;
+    this.#listsInnerMatchesFirst = isInnerFirst;
     this.#text = text;
   }
 
   parsePath(): readonly PathStep[] {
-    if (this.#text.length > MAX_PATH_BYTES) throw TOO_LONG;
+    if (this.#text.length > MAX_PATH_BYTES) throw PATH_TOO_LONG;
     checkUtf8(this.#text);
     const steps = this.#parseSteps();
     if (this.#peek() !== undefined) this.#fail("EOI, '..'");
@@ -122,7 +122,8 @@ class PathParser {
     const first = this.#parseMember();
     const steps: PathStep[] = first === undefined ? [] : [first];
     for (let next = this.#peek(); next === '.' || next === '['; next = this.#peek()) {
-      if (this.#accept('..')) steps.push({ kind: 'descend', isInnerFirst: this.#isInnerFirst });
+      if (this.#accept('..'))
+        steps.push({ kind: 'descend', listsInnerMatchesFirst: this.#listsInnerMatchesFirst });
       else this.#accept('.');
       steps.push(
         this.#accept('[') ? this.#parseBracket() : (this.#parseMember() ?? this.#fail("<string>, '*'")),
@@ -161,7 +162,7 @@ class PathParser {
 
   /** `&&` binds more tightly than `||`. */
   #parseFilter(): Filter {
-    if (++this.#nesting > MAX_NESTING) throw TOO_NESTED;
+    if (++this.#nesting > MAX_FILTER_NESTING) throw PATH_TOO_NESTED;
     const filters = this.#parseList(
       '||',
       (): Filter => ({ kind: 'every', filters: this.#parseList('&&', () => this.#parseCondition()) }),
@@ -186,7 +187,8 @@ class PathParser {
     if (this.#accept('@')) return { kind: 'current', steps: this.#parseSteps() };
     if (this.#accept('$')) return { kind: 'root', steps: this.#parseSteps() };
     if (this.#isAtQuote()) return { kind: 'constant', value: this.#parseString() };
-    for (const [word, value] of CONSTANTS) if (this.#accept(word)) return { kind: 'constant', value };
+    for (const [word, value] of JSON_LITERALS_BY_TEXT)
+      if (this.#accept(word)) return { kind: 'constant', value };
     const digits =
       this.#match(DECIMAL_PATTERN) ?? this.#fail("'@', '$', '<number>', <string>, true, false, null");
     const isInteger = digits.length <= 20 && !digits.includes('.');
@@ -248,7 +250,9 @@ class PathParser {
     const after = this.#text.slice(at, at + ERROR_CONTEXT_BYTES);
     const marked = after === '' ? `${before} <<<<----` : `${before} ---->>>> ${after}`;
     throw new PathSyntaxError(
-      oneLine(`Error occurred on position ${at}, "${marked}", expected one of the following: ${expected}.`),
+      replaceLineBreaks(
+        `Error occurred on position ${at}, "${marked}", expected one of the following: ${expected}.`,
+      ),
     );
   }
 }

@@ -12,12 +12,12 @@ type NfaState =
   | { readonly kind: 'test' | 'assert'; readonly pattern: RegExp; readonly next: NfaState };
 
 /** A parsed piece of a pattern: a function that builds its states in front of `next`. */
-type Fragment = (next: NfaState) => NfaState;
+type NfaFragment = (next: NfaState) => NfaState;
 
-const MAX_STATES = 10_000;
-const MAX_NESTING = 64;
-const TOO_COMPLEX = new ErrorReply('ERR the regular expression in the JSON path is too complex');
-const UNSUPPORTED = new ErrorReply(
+const MAX_NFA_STATES = 10_000;
+const MAX_GROUP_NESTING = 64;
+const REGEX_TOO_COMPLEX = new ErrorReply('ERR the regular expression in the JSON path is too complex');
+const UNSUPPORTED_REGEX_SYNTAX = new ErrorReply(
   'ERR tidelock does not support this regular expression syntax in JSON paths',
 );
 
@@ -26,7 +26,7 @@ class InvalidPattern extends Error {}
 
 const WORD_CHARACTERS = String.raw`\p{Alphabetic}\p{M}\p{Nd}\p{Pc}`;
 const WORD_BOUNDARY_SOURCE = `(?<=[${WORD_CHARACTERS}])(?![${WORD_CHARACTERS}])|(?<![${WORD_CHARACTERS}])(?=[${WORD_CHARACTERS}])`;
-const ASSERTIONS = new Map([
+const JS_SOURCE_BY_ASSERTION = new Map([
   ['^', '^'],
   ['$', '$'],
   ['\\A', '(?<![^])'],
@@ -52,7 +52,7 @@ export class Regex {
 
   /** @throws ErrorReply if the pattern is too complex, or uses syntax that only Rust has */
   constructor(pattern: string) {
-    const parser = new PatternParser(pattern);
+    const parser = new RegexParser(pattern);
     try {
       this.#start = parser.parseAutomaton();
     } catch (error) {
@@ -87,7 +87,7 @@ function matchesAt(pattern: RegExp, text: string, at: number): boolean {
   return pattern.test(text);
 }
 
-class PatternParser {
+class RegexParser {
   readonly #pattern: string;
   #offset = 0;
   #flags = '';
@@ -98,15 +98,15 @@ class PatternParser {
   }
 
   parseAutomaton(): NfaState {
-    if (this.#pattern.length > MAX_STATES) throw TOO_COMPLEX;
+    if (this.#pattern.length > MAX_NFA_STATES) throw REGEX_TOO_COMPLEX;
     const fragment = this.#parseAlternatives(0);
     if (this.#offset < this.#pattern.length) throw new InvalidPattern();
     return fragment({ kind: 'match' });
   }
 
-  #parseAlternatives(nesting: number): Fragment {
-    if (nesting > MAX_NESTING) throw TOO_COMPLEX;
-    const choices: Fragment[][] = [[]];
+  #parseAlternatives(nesting: number): NfaFragment {
+    if (nesting > MAX_GROUP_NESTING) throw REGEX_TOO_COMPLEX;
+    const choices: NfaFragment[][] = [[]];
     for (
       let next = this.#pattern[this.#offset];
       next !== undefined && next !== ')';
@@ -130,9 +130,9 @@ class PatternParser {
   }
 
   /** Parses a group, or flags such as `(?i)`, which apply until the enclosing group ends. */
-  #parseGroup(nesting: number): Fragment {
+  #parseGroup(nesting: number): NfaFragment {
     const [, on = '', off = '', end] = this.#match(GROUP_START_PATTERN) ?? [];
-    if (/[^imsuU]/.test(on) || /[^imsU]/.test(off)) throw UNSUPPORTED;
+    if (/[^imsuU]/.test(on) || /[^imsU]/.test(off)) throw UNSUPPORTED_REGEX_SYNTAX;
     const outer = this.#flags;
     this.#flags = [...'ims'].filter((flag) => `${outer}${on}`.includes(flag) && !off.includes(flag)).join('');
     if (end === ')') return (next) => next;
@@ -142,11 +142,11 @@ class PatternParser {
     return fragment;
   }
 
-  #parseAtom(): Fragment {
+  #parseAtom(): NfaFragment {
     const [atom] = this.#match(ATOM_PATTERN) ?? [];
     if (atom === undefined || /^\\[\dk]/.test(atom)) throw new InvalidPattern();
-    const assertion = ASSERTIONS.get(atom);
-    const pattern = this.#compile(assertion ?? toJavaScript(atom, this.#flags.includes('s')));
+    const assertion = JS_SOURCE_BY_ASSERTION.get(atom);
+    const pattern = this.#compile(assertion ?? translateAtom(atom, this.#flags.includes('s')));
     return (next) => this.#countState({ kind: assertion === undefined ? 'test' : 'assert', pattern, next });
   }
 
@@ -154,21 +154,21 @@ class PatternParser {
     try {
       return new RegExp(source, `uy${this.#flags}`);
     } catch {
-      throw UNSUPPORTED;
+      throw UNSUPPORTED_REGEX_SYNTAX;
     }
   }
 
-  #parseQuantifier(fragment: Fragment, nesting: number): Fragment {
+  #parseQuantifier(fragment: NfaFragment, nesting: number): NfaFragment {
     const found = this.#match(QUANTIFIER_PATTERN);
     if (found === undefined) return fragment;
-    if (nesting > MAX_NESTING) throw TOO_COMPLEX;
+    if (nesting > MAX_GROUP_NESTING) throw REGEX_TOO_COMPLEX;
     const [, sign, least, comma, most] = found;
     const min = sign === undefined ? Number(least) : Number(sign === '+');
     const isOpen = sign === undefined ? most === '' : sign !== '?';
     const max = isOpen ? min : sign === '?' ? 1 : comma === undefined ? min : Number(most);
     if (max < min) throw new InvalidPattern();
-    if (max > MAX_STATES) throw TOO_COMPLEX;
-    const repeated: Fragment = (next) => {
+    if (max > MAX_NFA_STATES) throw REGEX_TOO_COMPLEX;
+    const repeated: NfaFragment = (next) => {
       const loop: NfaState[] = [next];
       let state = this.#countState({ kind: 'split', next: loop });
       if (isOpen) loop.push(fragment(state));
@@ -183,7 +183,7 @@ class PatternParser {
   }
 
   #countState(state: NfaState): NfaState {
-    if (++this.stateCount > MAX_STATES) throw TOO_COMPLEX;
+    if (++this.stateCount > MAX_NFA_STATES) throw REGEX_TOO_COMPLEX;
     return state;
   }
 
@@ -196,12 +196,12 @@ class PatternParser {
 }
 
 /** Translates a pattern for one character from Rust's syntax to JavaScript's. */
-function toJavaScript(atom: string, dotMatchesNewline: boolean): string {
+function translateAtom(atom: string, dotMatchesNewline: boolean): string {
   if (atom === '.') return dotMatchesNewline ? '[^]' : '[^\\n]';
   if (atom === '\\W') return `[^${WORD_CHARACTERS}]`;
   if (atom[0] !== '[') return `[${atom[0] === '\\' ? translateEscape(atom) : escapeLiteral(atom)}]`;
   // Nested classes, POSIX classes and set operations mean something else in JavaScript.
-  if (/\[|&&|--|~~/.test(atom.slice(1).replace(/\\./gs, 'x'))) throw UNSUPPORTED;
+  if (/\[|&&|--|~~/.test(atom.slice(1).replace(/\\./gs, 'x'))) throw UNSUPPORTED_REGEX_SYNTAX;
   return atom.replace(new RegExp(ESCAPE_SOURCE, 'gsu'), translateEscape).replace(/^(\[\^?)\]/, '$1\\]');
 }
 

@@ -7,27 +7,27 @@ import { type ByteString, compareBytes, toText } from '../../../base/bytes.ts';
 import { REPLY_TOO_LARGE } from '../../../base/error-reply.ts';
 import { processMemoryBudget } from '../../../base/memory/free-memory.ts';
 import { ErrorReply } from '../../../base/reply.ts';
-import type { JsonDocument, Match } from '../value/document.ts';
-import { areEqual, deepBytes, isContainer, isNumber, type Json, numericValue } from '../value/json.ts';
+import type { JsonDocument, PathMatch } from '../value/document.ts';
+import { areEqual, deepHeapBytes, isContainer, isNumber, type Json, numericValue } from '../value/json.ts';
 import { JsonMembers } from '../value/members.ts';
 import type { Filter, FilterOperand, Operator, PathStep } from './parse-path.ts';
 import { Regex } from './regex.ts';
 
 /** The work allowed for any path, in values visited, and the extra work allowed for each byte of the document. */
 const BASE_WORK_BUDGET = 2_000_000;
-const WORK_PER_BYTE = 4;
-const TOO_MUCH_WORK = new ErrorReply(
+const WORK_BUDGET_PER_BYTE = 4;
+const PATH_TOO_EXPENSIVE = new ErrorReply(
   'ERR the JSON path visits too many values: use fewer `..` steps, wildcards or nested filters',
 );
 /** The heap size of a Match. */
-const MATCH_BYTES = 64;
+const MATCH_HEAP_BYTES = 64;
 
 /** Returns the matches in document order. @throws ErrorReply if that takes too much work */
-export function selectMatches(document: JsonDocument, steps: readonly PathStep[]): readonly Match[] {
+export function selectMatches(document: JsonDocument, steps: readonly PathStep[]): readonly PathMatch[] {
   return new PathEvaluator(document).run(document.root, steps);
 }
 
-export function rootMatch(value: Json): Match {
+export function rootMatch(value: Json): PathMatch {
   return { value, parent: undefined, key: 0, depth: 0 };
 }
 
@@ -40,13 +40,13 @@ class PathEvaluator {
 
   constructor(document: JsonDocument) {
     this.#root = document.root;
-    this.#workLeft = BASE_WORK_BUDGET + WORK_PER_BYTE * document.bytes;
+    this.#workLeft = BASE_WORK_BUDGET + WORK_BUDGET_PER_BYTE * document.bytes;
   }
 
-  run(start: Json, steps: readonly PathStep[]): readonly Match[] {
-    let matches: readonly Match[] = [rootMatch(start)];
+  run(start: Json, steps: readonly PathStep[]): readonly PathMatch[] {
+    let matches: readonly PathMatch[] = [rootMatch(start)];
     for (const step of steps) {
-      const next: Match[] = [];
+      const next: PathMatch[] = [];
       for (const match of matches) this.#applyStep(step, match, next);
       if (next.length === 0) return next;
       matches = next;
@@ -56,10 +56,10 @@ class PathEvaluator {
 
   readonly #spendWork = (work: number): void => {
     this.#workLeft -= work;
-    if (this.#workLeft < 0) throw TOO_MUCH_WORK;
+    if (this.#workLeft < 0) throw PATH_TOO_EXPENSIVE;
   };
 
-  #applyStep(step: PathStep, parent: Match, found: Match[]): void {
+  #applyStep(step: PathStep, parent: PathMatch, found: PathMatch[]): void {
     const { value } = parent;
     this.#spendWork(1);
     if (!isContainer(value)) return;
@@ -96,12 +96,12 @@ class PathEvaluator {
         });
         break;
       case 'descend':
-        this.#descend(parent, found, step.isInnerFirst);
+        this.#descend(parent, found, step.listsInnerMatchesFirst);
     }
   }
 
   /** Adds a container and all the containers in it. Other values are left out, because no step can select from them. */
-  #descend(parent: Match, found: Match[], isInnerFirst: boolean): void {
+  #descend(parent: PathMatch, found: PathMatch[], isInnerFirst: boolean): void {
     const { value } = parent;
     if (!isContainer(value)) return;
     if (!isInnerFirst) addMatch(found, parent);
@@ -169,10 +169,10 @@ class PathEvaluator {
 /** Free heap space is checked once for this many matches. */
 const MATCHES_PER_HEAP_CHECK = 2 ** 14;
 
-function addMatch(found: Match[], match: Match): void {
+function addMatch(found: PathMatch[], match: PathMatch): void {
   if (
     found.push(match) % MATCHES_PER_HEAP_CHECK === 0 &&
-    !processMemoryBudget.tryReserve(MATCHES_PER_HEAP_CHECK * MATCH_BYTES)
+    !processMemoryBudget.tryReserve(MATCHES_PER_HEAP_CHECK * MATCH_HEAP_BYTES)
   )
     throw REPLY_TOO_LARGE;
 }
@@ -184,7 +184,7 @@ function clampIndex(index: number, length: number): number {
 
 function comparisonWork(a: Json, b: Json): number {
   if (typeof a === 'string' && typeof b === 'string') return 1 + (Math.min(a.length, b.length) >> 6);
-  return isContainer(a) && isContainer(b) ? deepBytes(a) >> 3 : 1;
+  return isContainer(a) && isContainer(b) ? deepHeapBytes(a) >> 3 : 1;
 }
 
 /** Returns the sign of `a - b`, or NaN if the values can't be ordered. */

@@ -5,8 +5,8 @@
 
 import { bytes } from '../../../base/bytes.ts';
 import { ErrorReply } from '../../../base/reply.ts';
-import { type Json, type JsonObject, makeFloat, makeInteger, memberBytes, shallowBytes } from './json.ts';
-import { MAX_DOCUMENT_DEPTH, SizeMeter, TOO_DEEP } from './limit.ts';
+import { type Json, type JsonObject, makeFloat, makeInteger, memberBytes, shallowHeapBytes } from './json.ts';
+import { JsonSizeMeter, MAX_DOCUMENT_DEPTH, TOO_DEEP } from './limit.ts';
 import { JsonMembers } from './members.ts';
 import { FLOAT_FORMATS, type FloatFormat, toShortestNarrowDecimal, unpackFloat } from './narrow-float.ts';
 import { checkUtf8 } from './parse.ts';
@@ -54,7 +54,7 @@ export function decodeCbor(content: Buffer): Json {
 
 class CborDecoder {
   readonly #content: Buffer;
-  readonly #meter = new SizeMeter();
+  readonly #meter = new JsonSizeMeter();
   #offset = 0;
 
   constructor(content: Buffer) {
@@ -73,7 +73,7 @@ class CborDecoder {
       head >> 5 === MAJOR_TYPE.simple
         ? this.#readSimpleValue(head & 31)
         : this.#readItem(head >> 5, this.#readArgument(head & 31), depth);
-    this.#meter.add(shallowBytes(value));
+    this.#meter.add(shallowHeapBytes(value));
     return value;
   }
 
@@ -99,7 +99,7 @@ class CborDecoder {
     for (let left = size; left > 0; left--) {
       const name = this.#readValue(depth);
       if (typeof name !== 'string' || object.has(name)) throw INVALID_CBOR;
-      this.#meter.add(memberBytes(name) - shallowBytes(name));
+      this.#meter.add(memberBytes(name) - shallowHeapBytes(name));
       object.set(name, this.#readValue(depth));
     }
     return object.compact();
@@ -114,7 +114,7 @@ class CborDecoder {
     const array: Json[] = [];
     for (let at = 0; at < content.length; at += width) {
       const element = read(content, at);
-      this.#meter.add(shallowBytes(element));
+      this.#meter.add(shallowHeapBytes(element));
       array.push(element);
     }
     return array;

@@ -6,14 +6,14 @@
 import type { ByteString } from '../../../base/bytes.ts';
 import { BYTES_PER_ELEMENT, type ModuleValue } from '../../keyspace/value/value.ts';
 import { formatJson } from './format.ts';
-import { cloneJson, deepBytes, type Json, type JsonObject, memberBytes } from './json.ts';
+import { cloneJson, deepHeapBytes, type Json, type JsonObject, memberBytes } from './json.ts';
 import { JsonMembers } from './members.ts';
 
 /** A value in a document, with the way to it from the root. */
-export interface Match {
+export interface PathMatch {
   readonly value: Json;
   /** The array or object that contains the value. Undefined for the root. */
-  readonly parent: Match | undefined;
+  readonly parent: PathMatch | undefined;
   readonly key: ByteString | number;
   /** The number of arrays and objects around the value. */
   readonly depth: number;
@@ -27,7 +27,7 @@ export class JsonDocument implements ModuleValue<'ReJSON-RL'> {
   #root: Json;
   #bytes: number;
 
-  constructor(root: Json, bytes = deepBytes(root)) {
+  constructor(root: Json, bytes = deepHeapBytes(root)) {
     this.#root = root;
     this.#bytes = bytes;
   }
@@ -46,7 +46,7 @@ export class JsonDocument implements ModuleValue<'ReJSON-RL'> {
   }
 
   /** Returns the value that is now in the place of a match, or undefined if an earlier change has removed that place. */
-  currentValueAt({ parent, key }: Match): Json | undefined {
+  currentValueAt({ parent, key }: PathMatch): Json | undefined {
     if (parent === undefined) return this.#root;
     const container = this.currentValueAt(parent);
     if (typeof key === 'number') return Array.isArray(container) ? container[key] : undefined;
@@ -54,14 +54,14 @@ export class JsonDocument implements ModuleValue<'ReJSON-RL'> {
   }
 
   /** Replaces the value in the place of a match, which must still exist. */
-  replace(match: Match, value: Json, bytes = deepBytes(value)): void {
+  replace(match: PathMatch, value: Json, bytes = deepHeapBytes(value)): void {
     const { parent, key } = match;
     if (parent === undefined) {
       this.#root = value;
       this.#bytes = bytes;
       return;
     }
-    this.#bytes += bytes - deepBytes(this.currentValueAt(match) as Json);
+    this.#bytes += bytes - deepHeapBytes(this.currentValueAt(match) as Json);
     const container = this.currentValueAt(parent);
     if (typeof key === 'number') (container as Json[])[key] = value;
     else (container as JsonObject).set(key, value);
@@ -70,14 +70,14 @@ export class JsonDocument implements ModuleValue<'ReJSON-RL'> {
   /** Adds or replaces a member of an object in this document. */
   setMember(object: JsonObject, name: ByteString, value: Json): void {
     const old = object.get(name);
-    this.#bytes += deepBytes(value) + (old === undefined ? memberBytes(name) : -deepBytes(old));
+    this.#bytes += deepHeapBytes(value) + (old === undefined ? memberBytes(name) : -deepHeapBytes(old));
     object.set(name, value);
   }
 
   deleteMember(object: JsonObject, name: ByteString): void {
     const old = object.get(name);
     if (old === undefined) return;
-    this.#bytes -= memberBytes(name) + deepBytes(old);
+    this.#bytes -= memberBytes(name) + deepHeapBytes(old);
     object.delete(name);
   }
 
@@ -85,7 +85,7 @@ export class JsonDocument implements ModuleValue<'ReJSON-RL'> {
   insert(array: Json[], index: number, values: readonly Json[]): void {
     const moved = array.splice(index);
     for (const value of values) {
-      this.#bytes += deepBytes(value);
+      this.#bytes += deepHeapBytes(value);
       array.push(value);
     }
     for (const value of moved) array.push(value);
@@ -94,7 +94,7 @@ export class JsonDocument implements ModuleValue<'ReJSON-RL'> {
   /** Removes `count` elements from an array in this document, and returns them. */
   remove(array: Json[], index: number, count: number): readonly Json[] {
     const removed = array.splice(index, count);
-    for (const value of removed) this.#bytes -= deepBytes(value);
+    for (const value of removed) this.#bytes -= deepHeapBytes(value);
     return removed;
   }
 
@@ -104,7 +104,7 @@ export class JsonDocument implements ModuleValue<'ReJSON-RL'> {
     for (const index of indexes) kept = Math.min(kept, index as number);
     for (let at = kept; at < array.length; at++) {
       const value = array[at] as Json;
-      if (indexes.has(at)) this.#bytes -= deepBytes(value);
+      if (indexes.has(at)) this.#bytes -= deepHeapBytes(value);
       else array[kept++] = value;
     }
     array.length = kept;

@@ -13,35 +13,35 @@ import {
 } from './json.ts';
 
 /** The INDENT, NEWLINE and SPACE options of JSON.GET. */
-export interface Layout {
+export interface JsonLayout {
   readonly indent: string;
   readonly newline: string;
   readonly space: string;
 }
 
-export const COMPACT_LAYOUT: Layout = { indent: '', newline: '', space: '' };
+export const COMPACT_LAYOUT: JsonLayout = { indent: '', newline: '', space: '' };
 
 /** The output is flattened in pieces of this length, because a rope of short strings takes many times its length. */
 const CHUNK_LENGTH = 2 ** 16;
 
 /** @throws ErrorReply if the text would be longer than a string can be */
 export function formatJson(value: Json, layout = COMPACT_LAYOUT): ByteString {
-  return new Formatter(layout, false).format(value);
+  return new JsonFormatter(layout, false).format(value);
 }
 
 /** Like `formatJson`, but stops if the heap is nearly full. A reply can be far longer than its document. */
-export function formatReply(value: Json, layout = COMPACT_LAYOUT): ByteString {
-  return new Formatter(layout, true).format(value);
+export function formatJsonReply(value: Json, layout = COMPACT_LAYOUT): ByteString {
+  return new JsonFormatter(layout, true).format(value);
 }
 
-class Formatter {
-  readonly #layout: Layout;
+class JsonFormatter {
+  readonly #layout: JsonLayout;
   readonly #isCompact: boolean;
   readonly #checksHeap: boolean;
   #output = '';
   #chunk = '';
 
-  constructor(layout: Layout, checksRoom: boolean) {
+  constructor(layout: JsonLayout, checksRoom: boolean) {
     this.#layout = layout;
     this.#isCompact = layout.indent === '' && layout.newline === '';
     this.#checksHeap = checksRoom;

@@ -77,7 +77,7 @@ export function areEqual(a: Json, b: Json | undefined, isStrict: boolean): boole
 }
 
 /** Sizes in V8's heap: a reference, a boxed number, an empty array, an empty object, and a member's share of the index. */
-const HEAP_BYTES = { slot: 8, boxed: 16, array: 48, object: 88, member: 8 } as const;
+const V8_HEAP_BYTES = { slot: 8, boxed: 16, array: 48, object: 88, member: 8 } as const;
 
 /** Matches the characters that JSON text must escape. */
 export const NEEDS_ESCAPE_PATTERN = /["\\\x00-\x1f]/g;
@@ -86,12 +86,14 @@ export const NEEDS_ESCAPE_PATTERN = /["\\\x00-\x1f]/g;
  * Estimates a value's heap size, without its elements. A string also counts its escapes, so that the JSON text of a
  * value is never more than twice as long as the estimate.
  */
-export function shallowBytes(value: Json): number {
-  if (typeof value === 'string') return HEAP_BYTES.slot + stringHeapBytes(value) + escapeOverheadBytes(value);
-  if (typeof value === 'number') return HEAP_BYTES.slot + ((value | 0) === value ? 0 : HEAP_BYTES.boxed);
-  if (value === null || typeof value === 'boolean') return HEAP_BYTES.slot;
-  if (isNumber(value)) return HEAP_BYTES.slot + 3 * HEAP_BYTES.boxed;
-  return HEAP_BYTES.slot + (Array.isArray(value) ? HEAP_BYTES.array : HEAP_BYTES.object);
+export function shallowHeapBytes(value: Json): number {
+  if (typeof value === 'string')
+    return V8_HEAP_BYTES.slot + stringHeapBytes(value) + escapeOverheadBytes(value);
+  if (typeof value === 'number')
+    return V8_HEAP_BYTES.slot + ((value | 0) === value ? 0 : V8_HEAP_BYTES.boxed);
+  if (value === null || typeof value === 'boolean') return V8_HEAP_BYTES.slot;
+  if (isNumber(value)) return V8_HEAP_BYTES.slot + 3 * V8_HEAP_BYTES.boxed;
+  return V8_HEAP_BYTES.slot + (Array.isArray(value) ? V8_HEAP_BYTES.array : V8_HEAP_BYTES.object);
 }
 
 /** A control character can take six bytes as text, so it counts as three. */
@@ -104,16 +106,16 @@ function escapeOverheadBytes(text: ByteString): number {
 
 /** Estimates the heap size of an object's member, without its value. */
 export function memberBytes(name: ByteString): number {
-  return HEAP_BYTES.member + shallowBytes(name);
+  return V8_HEAP_BYTES.member + shallowHeapBytes(name);
 }
 
 /** Estimates the heap size of a value with all its elements. */
-export function deepBytes(value: Json): number {
-  let sum = shallowBytes(value);
-  if (Array.isArray(value)) for (const element of value) sum += deepBytes(element);
+export function deepHeapBytes(value: Json): number {
+  let sum = shallowHeapBytes(value);
+  if (Array.isArray(value)) for (const element of value) sum += deepHeapBytes(element);
   else if (value instanceof JsonMembers)
     value.forEach((member, name) => {
-      sum += memberBytes(name) + deepBytes(member);
+      sum += memberBytes(name) + deepHeapBytes(member);
     });
   return sum;
 }

@@ -14,23 +14,25 @@ export const TOO_DEEP = new ErrorReply(
 
 /** The largest heap size of a document. Its text then always fits into one string, which snapshots rely on. */
 export const MAX_DOCUMENT_BYTES = 250 * 2 ** 20;
-export const TOO_LARGE = new ErrorReply('ERR the JSON document would take more than 250 MB of memory');
+export const DOCUMENT_TOO_LARGE = new ErrorReply(
+  'ERR the JSON document would take more than 250 MB of memory',
+);
 
 /** Free heap space is checked once for this many bytes. */
-const RESERVATION_BYTES = 2 ** 18;
+const RESERVATION_BATCH_BYTES = 2 ** 18;
 
 /** Adds up the size of a value while it is being built, and stops before it gets too large. */
-export class SizeMeter {
+export class JsonSizeMeter {
   bytes = 0;
-  #reservedBytes = RESERVATION_BYTES;
+  #reservedBytes = RESERVATION_BATCH_BYTES;
 
   /** @throws ErrorReply if the value exceeds the limit for documents, or the heap is nearly full */
   add(bytes: number): void {
     this.bytes += bytes;
     if (this.bytes <= this.#reservedBytes) return;
-    if (this.bytes > MAX_DOCUMENT_BYTES) throw TOO_LARGE;
-    if (!processMemoryBudget.tryReserve(this.bytes + RESERVATION_BYTES - this.#reservedBytes))
+    if (this.bytes > MAX_DOCUMENT_BYTES) throw DOCUMENT_TOO_LARGE;
+    if (!processMemoryBudget.tryReserve(this.bytes + RESERVATION_BATCH_BYTES - this.#reservedBytes))
       throw OUT_OF_MEMORY;
-    this.#reservedBytes = Math.min(this.bytes + RESERVATION_BYTES, MAX_DOCUMENT_BYTES);
+    this.#reservedBytes = Math.min(this.bytes + RESERVATION_BATCH_BYTES, MAX_DOCUMENT_BYTES);
   }
 }

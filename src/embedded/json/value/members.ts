@@ -19,17 +19,17 @@ export class JsonMembers<Value> {
   }
 
   get(name: ByteString): Value | undefined {
-    const at = this.#find(name);
+    const at = this.#positionOfName(name);
     return at < 0 ? undefined : (this.#namesAndValues[at + 1] as Value);
   }
 
   has(name: ByteString): boolean {
-    return this.#find(name) >= 0;
+    return this.#positionOfName(name) >= 0;
   }
 
   set(name: ByteString, value: Value): void {
     const items = this.#namesAndValues;
-    const at = this.#find(name);
+    const at = this.#positionOfName(name);
     if (at >= 0) {
       items[at + 1] = value;
       return;
@@ -41,7 +41,7 @@ export class JsonMembers<Value> {
   }
 
   delete(name: ByteString): void {
-    const at = this.#find(name);
+    const at = this.#positionOfName(name);
     if (at < 0) return;
     const [lastName, lastValue] = this.#namesAndValues.splice(-2) as [ByteString, Value];
     this.#positionByName?.delete(name);
@@ -81,7 +81,7 @@ export class JsonMembers<Value> {
     return this;
   }
 
-  #find(name: ByteString): number {
+  #positionOfName(name: ByteString): number {
     if (this.#positionByName !== undefined) return this.#positionByName.get(name) ?? -1;
     const items = this.#namesAndValues;
     for (let at = 0; at < items.length; at += 2) if (items[at] === name) return at;

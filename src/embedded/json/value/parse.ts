@@ -6,15 +6,15 @@
 import { type ByteString, bytes, fromText, isAscii, toBuffer, toText } from '../../../base/bytes.ts';
 import { ErrorReply } from '../../../base/reply.ts';
 import {
-  deepBytes,
+  deepHeapBytes,
   type Json,
   type JsonObject,
   makeFloat,
   makeInteger,
   memberBytes,
-  shallowBytes,
+  shallowHeapBytes,
 } from './json.ts';
-import { MAX_ARGUMENT_DEPTH, SizeMeter } from './limit.ts';
+import { JsonSizeMeter, MAX_ARGUMENT_DEPTH } from './limit.ts';
 import { JsonMembers } from './members.ts';
 
 /** A value, with its estimated heap size and the number of nested arrays and objects. */
@@ -34,17 +34,19 @@ export function checkUtf8(text: ByteString): void {
 /** @throws ErrorReply if the text is invalid, too deep or too large */
 export function parseJson(text: ByteString, maxDepth = MAX_ARGUMENT_DEPTH): ParsedJson {
   checkUtf8(text);
-  return new Parser(text, maxDepth).parseDocument();
+  return new JsonParser(text, maxDepth).parseDocument();
 }
 
 const [QUOTE, COMMA, COLON, BACKSLASH] = [0x22, 0x2c, 0x3a, 0x5c];
 const [OPEN_ARRAY, CLOSE_ARRAY, OPEN_OBJECT, CLOSE_OBJECT] = [0x5b, 0x5d, 0x7b, 0x7d];
-const LITERALS = new Map<string | undefined, Json>([
+const LITERALS_BY_FIRST_LETTER = new Map<string | undefined, Json>([
   ['t', true],
   ['f', false],
   ['n', null],
 ]);
-const ESCAPES = new Map([...'"\\/bfnrt'].map((letter, i) => [letter, '"\\/\b\f\n\r\t'[i]]));
+const CHARACTERS_BY_ESCAPE_LETTER = new Map(
+  [...'"\\/bfnrt'].map((letter, i) => [letter, '"\\/\b\f\n\r\t'[i]]),
+);
 
 /** An integer with up to this many characters is always safe. */
 const MAX_SAFE_DIGITS = 15;
@@ -53,10 +55,10 @@ const MAX_INTEGER_DIGITS = 20;
 /** V8 copies a shorter substring. A longer one would keep the whole text in memory, so we copy it ourselves. */
 const MIN_SLICED_STRING_LENGTH = 13;
 
-class Parser {
+class JsonParser {
   readonly #text: ByteString;
   readonly #maxDepth: number;
-  readonly #meter = new SizeMeter();
+  readonly #meter = new JsonSizeMeter();
   #buffer: Buffer | undefined;
   #offset = 0;
   #deepestNesting = 0;
@@ -84,14 +86,14 @@ class Parser {
     const code = this.#peek();
     let value: Json;
     if (code === QUOTE) value = this.#parseString();
-    else if (code === OPEN_OBJECT) value = this.#parseObject(this.#descend(depth));
-    else if (code === OPEN_ARRAY) value = this.#parseArray(this.#descend(depth));
+    else if (code === OPEN_OBJECT) value = this.#parseObject(this.#enterContainer(depth));
+    else if (code === OPEN_ARRAY) value = this.#parseArray(this.#enterContainer(depth));
     else value = code === 0x2d || isDigit(code) ? this.#parseNumber() : this.#parseLiteral();
-    this.#meter.add(shallowBytes(value));
+    this.#meter.add(shallowHeapBytes(value));
     return value;
   }
 
-  #descend(depth: number): number {
+  #enterContainer(depth: number): number {
     if (depth >= this.#maxDepth) this.#fail('recursion limit exceeded');
     this.#offset++;
     this.#deepestNesting = Math.max(this.#deepestNesting, depth + 1);
@@ -113,7 +115,7 @@ class Parser {
       if (this.#peek() !== COLON) this.#fail('expected `:`', 'an object');
       this.#offset++;
       const replaced = object.get(name);
-      this.#meter.add(replaced === undefined ? memberBytes(name) : -deepBytes(replaced));
+      this.#meter.add(replaced === undefined ? memberBytes(name) : -deepHeapBytes(replaced));
       object.set(name, this.#parseValue(depth));
     }
     return object.compact();
@@ -138,7 +140,7 @@ class Parser {
   }
 
   #parseLiteral(): Json {
-    const value = LITERALS.get(this.#text[this.#offset]);
+    const value = LITERALS_BY_FIRST_LETTER.get(this.#text[this.#offset]);
     if (value === undefined) return this.#fail('expected value');
     for (const letter of String(value)) {
       if (this.#text[this.#offset] !== letter) this.#fail('expected ident');
@@ -217,9 +219,9 @@ class Parser {
   /** Reads what follows a backslash, and returns it as UTF-8. */
   #parseEscape(): string {
     const letter = this.#text[this.#offset] ?? '';
-    if (letter !== 'u' && !ESCAPES.has(letter)) this.#fail('invalid escape', 'a string');
+    if (letter !== 'u' && !CHARACTERS_BY_ESCAPE_LETTER.has(letter)) this.#fail('invalid escape', 'a string');
     this.#offset++;
-    if (letter !== 'u') return ESCAPES.get(letter) as string;
+    if (letter !== 'u') return CHARACTERS_BY_ESCAPE_LETTER.get(letter) as string;
     const unit = this.#parseHexDigits();
     if (unit < 0xd800 || unit > 0xdfff) return fromText(String.fromCharCode(unit));
     if (unit < 0xdc00) {

@@ -14,7 +14,7 @@ import { elementCount, type MeasureOptions, type ObjectValue, type Value } from 
 import { primitiveHeapBytes, stringHeapBytes, valueHeapBytes } from '../value/value-size.ts';
 
 /** Totals across all databases of an engine. */
-export interface DataSize {
+export interface DatasetSize {
   /** The size of all keys and values. Kept as an integer, so that rounding errors don't accumulate. */
   bytes: number;
   /** The interned field names, which are shared by all hashes. */
@@ -27,17 +27,17 @@ export const KEY_OVERHEAD_BYTES = 40;
 export const EXPIRY_OVERHEAD_BYTES = 24;
 
 /** Collections with at most this many elements are measured again after every change. */
-const SMALL_COLLECTION_SIZE = 24;
+const MAX_SMALL_COLLECTION_SIZE = 24;
 /** Up to this size, a collection is measured in full whenever its element count crosses a power of two. */
 const MAX_FULLY_MEASURED_SIZE = 1024;
 /**
  * The number of elements that are sampled to estimate the size of a collection that is too large to measure in full.
  */
-const SAMPLE_COUNT = 256;
+const ELEMENT_SAMPLE_COUNT = 256;
 const MIN_CAPACITY = 16;
 
 /** A key with its value and expire time. */
-export interface Entry {
+export interface KeyEntry {
   readonly key: ByteString;
   readonly value: Value;
   /** Undefined if the key has no TTL. */
@@ -45,11 +45,11 @@ export interface Entry {
 }
 
 /** The size of a key with its value. */
-export function keyBytes(entry: Entry, measuring: MeasureOptions): number {
+export function estimateEntryBytes(entry: KeyEntry, measuring: MeasureOptions): number {
   return keyOverheadBytes(entry) + valueHeapBytes(entry.value, measuring);
 }
 
-function keyOverheadBytes({ key, expiresAtMs }: Entry): number {
+function keyOverheadBytes({ key, expiresAtMs }: KeyEntry): number {
   return KEY_OVERHEAD_BYTES + stringHeapBytes(key) + (expiresAtMs === undefined ? 0 : EXPIRY_OVERHEAD_BYTES);
 }
 
@@ -62,7 +62,7 @@ interface LargeCollection {
 }
 
 export class KeySizes {
-  readonly #totals: DataSize;
+  readonly #totals: DatasetSize;
   /** The number of bytes that this database contributes to the engine-wide total in `#totals`. */
   #databaseBytes = 0;
   /** The size of each key and its value, by slot. 0 for a key that hasn't been measured yet. */
@@ -70,12 +70,12 @@ export class KeySizes {
   /** The large collections, by slot. All other values are measured in full. */
   readonly #largeCollectionsBySlot = new Map<number, LargeCollection>();
 
-  constructor(all: DataSize) {
+  constructor(all: DatasetSize) {
     this.#totals = all;
   }
 
   /** Updates the size of the key in `slot` after the command `argv` modified it. */
-  onKeyChanged(slot: number, entry: Entry, argv: readonly ByteString[]): void {
+  onKeyChanged(slot: number, entry: KeyEntry, argv: readonly ByteString[]): void {
     if (slot >= this.#bytesBySlot.length) this.#grow(slot);
     const fixed = keyOverheadBytes(entry);
     const { value } = entry;
@@ -84,7 +84,10 @@ export class KeySizes {
       return;
     }
     const before = (this.#bytesBySlot[slot] as number) - fixed;
-    this.#setSlotBytes(slot, Math.round(fixed + this.#valueBytes(slot, value, { argv, before })));
+    this.#setSlotBytes(
+      slot,
+      Math.round(fixed + this.#estimateChangedValueBytes(slot, value, { argv, before })),
+    );
   }
 
   /** Call this when the value in `slot` is replaced. */
@@ -102,7 +105,7 @@ export class KeySizes {
   }
 
   /** Discards all sizes and measures every key in the database again. */
-  measureAll(db: { readonly size: number; keyInSlot(slot: number): Entry }): void {
+  measureAll(db: { readonly size: number; keyInSlot(slot: number): KeyEntry }): void {
     this.clear();
     for (let slot = 0; slot < db.size; slot++) this.onKeyChanged(slot, db.keyInSlot(slot), []);
   }
@@ -130,7 +133,7 @@ export class KeySizes {
   }
 
   /** Returns a value's new size, given the command that changed it (`argv`) and its previous size (`before`). */
-  #valueBytes(
+  #estimateChangedValueBytes(
     slot: number,
     value: ObjectValue,
     { argv, before }: { readonly argv: readonly ByteString[]; readonly before: number },
@@ -138,21 +141,24 @@ export class KeySizes {
     const large = this.#largeCollectionsBySlot.get(slot);
     if (!isSizedIncrementally(value)) {
       if (large !== undefined) this.#largeCollectionsBySlot.delete(slot);
-      return this.#measureValueBytes(value, SAMPLE_COUNT);
+      return this.#measureValueBytes(value, ELEMENT_SAMPLE_COUNT);
     }
     const count = elementCount(value);
     if (large === undefined) {
       this.#largeCollectionsBySlot.set(slot, { elementCount: count, overwriteCount: 0 });
-      return this.#measureValueBytes(value, SAMPLE_COUNT);
+      return this.#measureValueBytes(value, ELEMENT_SAMPLE_COUNT);
     }
     const known = large.elementCount;
     large.elementCount = count;
     if (count <= MAX_FULLY_MEASURED_SIZE && Math.clz32(count) !== Math.clz32(known))
       return this.#measureValueBytes(value, 0, large);
     if (count < known) return (before * count) / known;
-    if (count > known) return before + (count - known) * addedBytes(value, argv, count - known);
+    if (count > known)
+      return before + (count - known) * estimateAddedElementBytes(value, argv, count - known);
     large.overwriteCount++;
-    return large.overwriteCount * 4 < count ? before : this.#measureValueBytes(value, SAMPLE_COUNT, large);
+    return large.overwriteCount * 4 < count
+      ? before
+      : this.#measureValueBytes(value, ELEMENT_SAMPLE_COUNT, large);
   }
 
   #measureValueBytes(value: ObjectValue, maxSamples: number, large?: LargeCollection): number {
@@ -171,7 +177,7 @@ export class KeySizes {
 function isSizedIncrementally(value: ObjectValue): boolean {
   if (!(value.type in ELEMENT_BYTES_BY_TYPE)) return false;
   return (
-    elementCount(value) > SMALL_COLLECTION_SIZE && !(value.type === 'set' && (value as SetValue).isIntset)
+    elementCount(value) > MAX_SMALL_COLLECTION_SIZE && !(value.type === 'set' && (value as SetValue).isIntset)
   );
 }
 
@@ -179,7 +185,11 @@ function isSizedIncrementally(value: ObjectValue): boolean {
 const ELEMENT_BYTES_BY_TYPE: Readonly<Record<string, number>> = { list: 12, set: 32, hash: 40, zset: 72 };
 
 /** Estimates the average size of `count` added elements, assuming that they are the command's last arguments. */
-function addedBytes({ type }: ObjectValue, argv: readonly ByteString[], count: number): number {
+function estimateAddedElementBytes(
+  { type }: ObjectValue,
+  argv: readonly ByteString[],
+  count: number,
+): number {
   const width = type === 'hash' || type === 'zset' ? 2 : 1;
   const from = Math.max(2, argv.length - count * width);
   let sum = 0;

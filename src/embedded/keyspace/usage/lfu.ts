@@ -8,8 +8,8 @@ import type { AccessClock, AccessStampPolicy } from './key-access-stamps.ts';
 /** The initial counter (LFU_INIT_VAL in Redis), which keeps new keys from being evicted first. */
 const INITIAL_LFU_COUNT = 5;
 const MAX_LFU_COUNT = 255;
-const COUNT_BITS = 8;
-const MINUTES_MASK = 0xffff;
+const LFU_COUNT_BITS = 8;
+const LFU_MINUTES_MASK = 0xffff;
 
 /** The random source and settings that control how counters grow and decay. */
 interface LfuSettings {
@@ -36,7 +36,7 @@ export class LfuCounter implements AccessStampPolicy {
 
   /** Returns the mark for the given counter, stamped with the current minute. */
   stampForCount(count: number): number {
-    return (this.#currentMinute() << COUNT_BITS) | count;
+    return (this.#currentMinute() << LFU_COUNT_BITS) | count;
   }
 
   stampAfterAccess(mark: number): number {
@@ -49,7 +49,7 @@ export class LfuCounter implements AccessStampPolicy {
     const count = mark & MAX_LFU_COUNT;
     const minutesForOne = this.#settings.config['lfu-decay-time'];
     if (minutesForOne === 0) return count;
-    const minutes = (this.#currentMinute() - (mark >>> COUNT_BITS)) & MINUTES_MASK;
+    const minutes = (this.#currentMinute() - (mark >>> LFU_COUNT_BITS)) & LFU_MINUTES_MASK;
     return Math.max(0, count - Math.floor(minutes / minutesForOne));
   }
 
@@ -65,7 +65,7 @@ export class LfuCounter implements AccessStampPolicy {
   }
 
   #currentMinute(): number {
-    return Math.floor(this.#clock.lruClockSeconds / 60) & MINUTES_MASK;
+    return Math.floor(this.#clock.lruClockSeconds / 60) & LFU_MINUTES_MASK;
   }
 }
 

@@ -8,9 +8,9 @@ import { type MemoryBudget, processMemoryBudget } from '../../../base/memory/fre
 /** Overhead per stored argument: V8's string header and the table entries. */
 const ARGUMENT_OVERHEAD_BYTES = 64;
 /** Bytes per element when a collection is copied. The element's string is shared with the original. */
-const ELEMENT_BYTES = 48;
+const COPIED_ELEMENT_BYTES = 48;
 /** Memory is reserved in batches of this size, enough for a thousand or more small writes. */
-const RESERVATION_BYTES = 2 ** 18;
+const RESERVATION_BATCH_BYTES = 2 ** 18;
 
 /** The process's memory usage and the machine's total memory, in bytes. */
 export interface ProcessMemory extends NodeJS.MemoryUsage {
@@ -19,7 +19,7 @@ export interface ProcessMemory extends NodeJS.MemoryUsage {
   readonly measuredAtMs: number;
 }
 
-export class Memory {
+export class MemoryGuard {
   /** The highest memory usage measured for this engine (see embedded/core/memory/used-memory.ts). */
   peakBytes = 0;
   /** The Unix time in ms at which `peakBytes` was measured. */
@@ -32,8 +32,8 @@ export class Memory {
    * locally keeps the check on each write to 3 ns.
    */
   #reservedBytesLeft = 0;
-  #isFull = false;
-  #isLimited = false;
+  #isOverMaxmemory = false;
+  #hasMaxmemory = false;
   /** The arguments of the latest write, used to estimate key sizes while `maxmemory` is set. */
   lastWriteArgv: readonly ByteString[] = [];
 
@@ -45,9 +45,9 @@ export class Memory {
 
   /** Whether `maxmemory` is set. If so, every request takes the slow path, which records its arguments in `lastWriteArgv`. */
   set hasMaxmemory(isLimited: boolean) {
-    this.#isLimited = isLimited;
+    this.#hasMaxmemory = isLimited;
     this.#reservedBytesLeft = -1;
-    this.#isFull = false;
+    this.#isOverMaxmemory = false;
   }
 
   /**
@@ -55,11 +55,11 @@ export class Memory {
    * that was allowed to start writing can continue.
    */
   set isFull(isFull: boolean) {
-    this.#isFull = isFull;
+    this.#isOverMaxmemory = isFull;
   }
 
   get isFull(): boolean {
-    return this.#isFull;
+    return this.#isOverMaxmemory;
   }
 
   /** Whether there is enough memory to store a request's arguments. If so, that memory is reserved. */
@@ -67,26 +67,26 @@ export class Memory {
     let size = 0;
     for (let i = 1; i < argv.length; i++) size += ARGUMENT_OVERHEAD_BYTES + (argv[i] as ByteString).length;
     this.#reservedBytesLeft -= size;
-    return this.#reservedBytesLeft >= 0 || this.#reserve(argv, size);
+    return this.#reservedBytesLeft >= 0 || this.#tryReserveFromBudget(argv, size);
   }
 
   /** Call this after elements or keys were deleted or shortened. */
   reportFreedElements(changes: number): void {
-    processMemoryBudget.reportFreed(ELEMENT_BYTES * changes);
+    processMemoryBudget.reportFreed(COPIED_ELEMENT_BYTES * changes);
   }
 
   /** Whether there is enough memory to copy this many elements. If so, that memory is reserved. */
   tryReserveForCopy(elements: number): boolean {
-    return this.#budget.tryReserve(ELEMENT_BYTES * elements);
+    return this.#budget.tryReserve(COPIED_ELEMENT_BYTES * elements);
   }
 
-  #reserve(argv: readonly ByteString[], size: number): boolean {
-    if (this.#isLimited) {
+  #tryReserveFromBudget(argv: readonly ByteString[], size: number): boolean {
+    if (this.#hasMaxmemory) {
       this.lastWriteArgv = argv;
-      return !this.#isFull && this.#budget.tryReserve(size);
+      return !this.#isOverMaxmemory && this.#budget.tryReserve(size);
     }
-    const isThere = this.#budget.tryReserve(size + RESERVATION_BYTES);
-    this.#reservedBytesLeft = isThere ? RESERVATION_BYTES : -1;
+    const isThere = this.#budget.tryReserve(size + RESERVATION_BATCH_BYTES);
+    this.#reservedBytesLeft = isThere ? RESERVATION_BATCH_BYTES : -1;
     return isThere;
   }
 }

@@ -20,7 +20,7 @@ export function encodingOf(
   owningKey: OwningKey,
 ): string {
   if (typeof value === 'string' && compat.embedsWithKey && parseInt64(value) === undefined)
-    return value.length <= embstrLimit(owningKey, compat) ? 'embstr' : 'raw';
+    return value.length <= maxEmbstrBytes(owningKey, compat) ? 'embstr' : 'raw';
   if (typeof value !== 'object' || value instanceof StringBuffer) return stringEncoding(value);
   if (
     value instanceof ListValue &&
@@ -34,17 +34,19 @@ export function encodingOf(
 }
 
 /** Bytes available for an `embstr` value and its key: `short` in Redis 8.2 and Valkey 8, and `long` from Valkey 9. */
-const EMBSTR_BYTES = { short: 41, long: 113 } as const;
+const EMBSTR_CAPACITY_BYTES = { short: 41, long: 113 } as const;
 /** In Valkey 9, keys of at least this length have a larger header. */
-const LONG_KEY_LENGTH = 32;
+const MIN_LARGE_HEADER_KEY_BYTES = 32;
 
-function embstrLimit(
+function maxEmbstrBytes(
   { key, hasTtl }: OwningKey,
   { product, embedsLongStrings: isLong }: ServerBehaviour,
 ): number {
   const room =
-    (isLong ? EMBSTR_BYTES.long : EMBSTR_BYTES.short) - key.length - (hasTtl && product === 'valkey' ? 8 : 0);
-  return isLong && key.length >= LONG_KEY_LENGTH ? room - 2 : room;
+    (isLong ? EMBSTR_CAPACITY_BYTES.long : EMBSTR_CAPACITY_BYTES.short) -
+    key.length -
+    (hasTtl && product === 'valkey' ? 8 : 0);
+  return isLong && key.length >= MIN_LARGE_HEADER_KEY_BYTES ? room - 2 : room;
 }
 
 /** The byte limits that `list-max-listpack-size` values -1 to -5 stand for. */

@@ -71,7 +71,7 @@ export class HashValue implements ObjectValue {
     return at < 0 ? undefined : body[at + 1];
   }
 
-  findAhead(requests: readonly (readonly ByteString[])[]): PrefetchedSlots | undefined {
+  prefetchElements(requests: readonly (readonly ByteString[])[]): PrefetchedSlots | undefined {
     const body = this.#storage;
     return Array.isArray(body) ? undefined : body.prefetch(requests.map((argv) => argv[2] ?? EMPTY));
   }
@@ -102,7 +102,7 @@ export class HashValue implements ObjectValue {
   setPairs(args: readonly ByteString[], from: number, context: HashContext): number {
     const before = this.size;
     const body = this.#storage;
-    if (Array.isArray(body) && args.length - from > 2) this.#setFlat(body, args, from, context);
+    if (Array.isArray(body) && args.length - from > 2) this.#setPairsInArray(body, args, from, context);
     else
       for (let i = from; i < args.length; i += 2)
         this.set(elementAt(args, i), elementAt(args, i + 1), context);
@@ -270,7 +270,7 @@ export class HashValue implements ObjectValue {
       this.#storage.set(field, value);
       return;
     }
-    const grown = growArray(body, length + 2);
+    const grown = growPairArray(body, length + 2);
     grown[length] = context.fieldNames.intern(field);
     grown[length + 1] = value;
     this.#storage = grown;
@@ -280,7 +280,12 @@ export class HashValue implements ObjectValue {
    * Sets several field-value pairs in a hash that is stored as a flat array. The array is copied at most once, because
    * the copy is large enough even if every field is new.
    */
-  #setFlat(body: ByteString[], args: readonly ByteString[], from: number, context: HashContext): void {
+  #setPairsInArray(
+    body: ByteString[],
+    args: readonly ByteString[],
+    from: number,
+    context: HashContext,
+  ): void {
     const room = body.length + args.length - from;
     if (room > MAX_FLAT_PAIRS * 2) {
       for (let i = from; i < args.length; i += 2)
@@ -298,7 +303,7 @@ export class HashValue implements ObjectValue {
         target[position + 1] = value;
         continue;
       }
-      if (target === body) target = growArray(body, room);
+      if (target === body) target = growPairArray(body, room);
       target[used] = context.fieldNames.intern(field);
       target[used + 1] = value;
       used += 2;
@@ -318,7 +323,7 @@ function positionOf(pairs: readonly ByteString[], field: ByteString, length = pa
 }
 
 /** Copies an array into a longer one of exactly `length` elements. `push` would over-allocate. */
-function growArray(pairs: readonly ByteString[], length: number): ByteString[] {
+function growPairArray(pairs: readonly ByteString[], length: number): ByteString[] {
   const grown = new Array<ByteString>(length);
   for (let i = 0; i < pairs.length; i++) grown[i] = elementAt(pairs, i);
   return grown;

@@ -11,7 +11,7 @@ import type { IncrementalWalk } from '../../../base/structs/hash-table/walk.ts';
 import { IntSet, type WideInt } from '../../../base/structs/int-set.ts';
 import { KeySet } from '../../../base/structs/key-set.ts';
 import type { SizeLimits } from './size-limits.ts';
-import { expectClass, type KeySource, type MeasureOptions, type ObjectValue } from './value.ts';
+import { type DatabaseContext, expectClass, type MeasureOptions, type ObjectValue } from './value.ts';
 import { sampledStringBytes } from './value-size.ts';
 
 /** The settings that determine a set's encoding. `set-max-listpack-entries` is 0 for versions without listpack sets. */
@@ -82,7 +82,7 @@ export class SetValue implements ObjectValue {
     return value !== undefined && this.#intset.has(value);
   }
 
-  findAhead(requests: readonly (readonly ByteString[])[]): PrefetchedSlots | undefined {
+  prefetchElements(requests: readonly (readonly ByteString[])[]): PrefetchedSlots | undefined {
     return this.#hashTable?.prefetch(requests.map((argv) => argv[2] ?? EMPTY));
   }
 
@@ -207,12 +207,12 @@ export class SetValue implements ObjectValue {
 }
 
 /** Looks up a set for reading. @throws ErrorReply WRONGTYPE if the key holds another type */
-export function lookUpSetForRead(keys: KeySource, key: ByteString): SetValue | undefined {
+export function lookUpSetForRead(keys: DatabaseContext, key: ByteString): SetValue | undefined {
   return expectClass(keys.db.lookUpForRead(key), SetValue);
 }
 
 /** Looks up a set for writing. @throws ErrorReply WRONGTYPE if the key holds another type */
-export function lookUpSetForWrite(keys: KeySource, key: ByteString): SetValue | undefined {
+export function lookUpSetForWrite(keys: DatabaseContext, key: ByteString): SetValue | undefined {
   return expectClass(keys.db.lookUpForWrite(key), SetValue);
 }
 

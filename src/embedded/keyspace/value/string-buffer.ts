@@ -11,7 +11,7 @@ import { type ByteString, bytes, EMPTY, MAX_STRING_BYTES, toBuffer } from '../..
 import { isRangeError } from '../../../base/error.ts';
 import { OUT_OF_MEMORY } from '../../../base/error-reply.ts';
 import { processMemoryBudget } from '../../../base/memory/free-memory.ts';
-import { MAX_EDITED_LENGTH, readLatin1, withByte } from '../../../base/memory/latin1.ts';
+import { MAX_WITH_BYTE_LENGTH, readLatin1, withByte } from '../../../base/memory/latin1.ts';
 import { ErrorReply } from '../../../base/reply.ts';
 import type { ObjectValue } from './value.ts';
 import { stringHeapBytes } from './value-size.ts';
@@ -111,13 +111,13 @@ export class StringBuffer implements ObjectValue {
   }
 
   /** Marks the value as modified in place, which changes its encoding to `raw`. */
-  markWritten(): void {
+  markModifiedInPlace(): void {
     this.#isFloatResult = false;
   }
 
   /** Sets one byte, padding with zero bytes if the position is past the end. */
   setByte(position: number, value: number): void {
-    if (this.#isStoredAsString() && Math.max(position + 1, this.#length) <= MAX_EDITED_LENGTH) {
+    if (this.#isStoredAsString() && Math.max(position + 1, this.#length) <= MAX_WITH_BYTE_LENGTH) {
       this.#isFloatResult = false;
       this.#text = withByte(this.#text, position, value);
       this.#length = this.#text.length;

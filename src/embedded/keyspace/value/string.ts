@@ -6,7 +6,7 @@ import { type ByteString, bytes, EMPTY, toBuffer } from '../../../base/bytes.ts'
 import { WRONG_TYPE } from '../../../base/error-reply.ts';
 import { parseInt64 } from '../../../base/number/number.ts';
 import { StringBuffer } from './string-buffer.ts';
-import type { KeySource, Value } from './value.ts';
+import type { DatabaseContext, Value } from './value.ts';
 
 export type StringValue = ByteString | number | StringBuffer;
 
@@ -16,12 +16,12 @@ const MAX_EMBSTR_LENGTH = 44;
 const MAX_INT64_DIGITS = 20;
 
 /** Looks up a string for reading. @throws ErrorReply WRONGTYPE if the key holds another type */
-export function lookUpStringForRead(keys: KeySource, key: ByteString): StringValue | undefined {
+export function lookUpStringForRead(keys: DatabaseContext, key: ByteString): StringValue | undefined {
   return expectString(keys.db.lookUpForRead(key));
 }
 
 /** Looks up a string for writing. @throws ErrorReply WRONGTYPE if the key holds another type */
-export function lookUpStringForWrite(keys: KeySource, key: ByteString): StringValue | undefined {
+export function lookUpStringForWrite(keys: DatabaseContext, key: ByteString): StringValue | undefined {
   return expectString(keys.db.lookUpForWrite(key));
 }
 

@@ -30,7 +30,7 @@ export interface ObjectValue {
   /** A deep copy that shares nothing mutable. */
   clone(): ObjectValue;
   /** Prefetches the elements of a large collection that upcoming requests will look up (see embedded/network/prefetch.ts). */
-  findAhead?(requests: readonly (readonly ByteString[])[]): PrefetchedSlots | undefined;
+  prefetchElements?(requests: readonly (readonly ByteString[])[]): PrefetchedSlots | undefined;
   /** Returns the estimated heap size (see value-size.ts). */
   heapBytes(measuring: MeasureOptions): number;
 }
@@ -45,7 +45,7 @@ export interface ModuleValue<Name extends ModuleTypeName> extends ObjectValue {
 }
 
 /** Any object with a selected database, such as Context. The lookup helpers need nothing more. */
-export interface KeySource {
+export interface DatabaseContext {
   readonly db: {
     lookUpForRead(key: ByteString): Value | undefined;
     lookUpForWrite(key: ByteString): Value | undefined;

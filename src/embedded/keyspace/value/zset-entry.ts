@@ -5,10 +5,10 @@
 import type { ByteString } from '../../../base/bytes.ts';
 
 /** The possible results of `upsert`. */
-export const UNCHANGED = 0;
-export const ADDED = 1;
-export const UPDATED = 2;
-export type UpsertResult = typeof UNCHANGED | typeof ADDED | typeof UPDATED;
+export const MEMBER_UNCHANGED = 0;
+export const MEMBER_ADDED = 1;
+export const SCORE_UPDATED = 2;
+export type UpsertResult = typeof MEMBER_UNCHANGED | typeof MEMBER_ADDED | typeof SCORE_UPDATED;
 
 /** A callback that receives each entry in turn. */
 export type EntryVisitor = (score: number, member: ByteString) => void;
@@ -33,7 +33,7 @@ export interface LexRange {
  */
 export interface RangeTraversal {
   readonly reverse: boolean;
-  readonly offset: number;
+  readonly skipCount: number;
 }
 
 /** The ranks from `start` up to, but not including, `stop`. Empty if `start >= stop`. */

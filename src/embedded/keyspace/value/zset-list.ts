@@ -4,16 +4,16 @@
  */
 import type { ByteString } from '../../../base/bytes.ts';
 import {
-  ADDED,
   EMPTY_RANK_RANGE,
   type EntryVisitor,
   type LexRange,
+  MEMBER_ADDED,
+  MEMBER_UNCHANGED,
   type RangeTraversal,
   type RankRange,
+  SCORE_UPDATED,
   satisfiesMax,
   satisfiesMin,
-  UNCHANGED,
-  UPDATED,
   type UpsertResult,
   type ZSetEntries,
 } from './zset-entry.ts';
@@ -64,13 +64,13 @@ export class ZSetList implements ZSetEntries {
     const at = this.#members.indexOf(member);
     if (at < 0) {
       this.insert(score, member);
-      return ADDED;
+      return MEMBER_ADDED;
     }
-    if (this.#scores[at] === score) return UNCHANGED;
+    if (this.#scores[at] === score) return MEMBER_UNCHANGED;
     const kept = this.#members[at] as ByteString;
     this.#removeAt(at);
     this.insert(score, kept);
-    return UPDATED;
+    return SCORE_UPDATED;
   }
 
   /** Adds a member that is known to be absent. */
@@ -119,14 +119,14 @@ export class ZSetList implements ZSetEntries {
    * the scores aren't all equal. The range is empty unless the first member that satisfies the starting bound also
    * satisfies the other bound. Members skipped by `offset` aren't checked.
    */
-  ranksInLexRange({ min, max }: LexRange, { reverse, offset }: RangeTraversal): RankRange {
+  ranksInLexRange({ min, max }: LexRange, { reverse, skipCount }: RangeTraversal): RankRange {
     const members = this.#members;
     const { length } = members;
     if (reverse) {
       let stop = length;
       while (stop > 0 && !satisfiesMax(members[stop - 1] as ByteString, max)) stop--;
       if (stop === 0 || !satisfiesMin(members[stop - 1] as ByteString, min)) return EMPTY_RANK_RANGE;
-      stop -= offset;
+      stop -= skipCount;
       let start = stop;
       while (start > 0 && satisfiesMin(members[start - 1] as ByteString, min)) start--;
       return { start, stop };
@@ -134,7 +134,7 @@ export class ZSetList implements ZSetEntries {
     let start = 0;
     while (start < length && !satisfiesMin(members[start] as ByteString, min)) start++;
     if (start === length || !satisfiesMax(members[start] as ByteString, max)) return EMPTY_RANK_RANGE;
-    start += offset;
+    start += skipCount;
     let stop = start;
     while (stop < length && satisfiesMax(members[stop] as ByteString, max)) stop++;
     return { start, stop };

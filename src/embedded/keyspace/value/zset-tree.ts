@@ -7,13 +7,13 @@ import { Dict } from '../../../base/structs/dict.ts';
 import type { PrefetchedSlots } from '../../../base/structs/hash-table/prefetch.ts';
 import { RankedTree } from '../../../base/structs/ranked-tree.ts';
 import {
-  ADDED,
   type EntryVisitor,
   type LexRange,
+  MEMBER_ADDED,
+  MEMBER_UNCHANGED,
   type RangeTraversal,
   type RankRange,
-  UNCHANGED,
-  UPDATED,
+  SCORE_UPDATED,
   type UpsertResult,
   type ZSetEntries,
 } from './zset-entry.ts';
@@ -67,17 +67,17 @@ export class ZSetTree implements ZSetEntries {
     if (slot < 0) {
       this.#tree.insert(score, member);
       if (this.#snapshotWalk !== undefined) this.#snapshotWalk.afterAdd(score, member);
-      return ADDED;
+      return MEMBER_ADDED;
     }
     const before = this.#scores.valueAt(slot);
-    if (before === score) return UNCHANGED;
+    if (before === score) return MEMBER_UNCHANGED;
     const kept = this.#scores.keyAt(slot);
     if (this.#snapshotWalk !== undefined) this.#snapshotWalk.beforeRemoval(before, kept);
     this.#scores.setAt(slot, score);
     this.#tree.delete(before, kept);
     this.#tree.insert(score, kept);
     if (this.#snapshotWalk !== undefined) this.#snapshotWalk.afterAdd(score, kept);
-    return UPDATED;
+    return SCORE_UPDATED;
   }
 
   delete(member: ByteString): boolean {
@@ -99,7 +99,7 @@ export class ZSetTree implements ZSetEntries {
     return this.#tree.countLess(score, inclusive);
   }
 
-  ranksInLexRange({ min, max }: LexRange, { reverse, offset }: RangeTraversal): RankRange {
+  ranksInLexRange({ min, max }: LexRange, { reverse, skipCount }: RangeTraversal): RankRange {
     const { size } = this;
     const start =
       min.kind === 'member'
@@ -113,7 +113,7 @@ export class ZSetTree implements ZSetEntries {
         : max.kind === '+'
           ? size
           : 0;
-    return reverse ? { start, stop: stop - offset } : { start: start + offset, stop };
+    return reverse ? { start, stop: stop - skipCount } : { start: start + skipCount, stop };
   }
 
   range(start: number, stop: number, visit: EntryVisitor): void {

@@ -6,13 +6,13 @@ import type { ByteString } from '../../../base/bytes.ts';
 import type { PrefetchedSlots } from '../../../base/structs/hash-table/prefetch.ts';
 import type { IncrementalWalk } from '../../../base/structs/hash-table/walk.ts';
 import type { SizeLimits } from './size-limits.ts';
-import { expectClass, type KeySource, type MeasureOptions, type ObjectValue } from './value.ts';
+import { type DatabaseContext, expectClass, type MeasureOptions, type ObjectValue } from './value.ts';
 import { sampledStringBytes } from './value-size.ts';
 import {
-  ADDED,
   EMPTY_RANK_RANGE,
   type EntryVisitor,
   type LexRange,
+  MEMBER_ADDED,
   type RangeTraversal,
   type RankRange,
   satisfiesMax,
@@ -89,7 +89,7 @@ export class ZSetValue implements ObjectValue {
     return (this.#list ?? this.#tree) as ZSetEntries;
   }
 
-  findAhead(requests: readonly (readonly ByteString[])[]): PrefetchedSlots | undefined {
+  prefetchElements(requests: readonly (readonly ByteString[])[]): PrefetchedSlots | undefined {
     return this.#tree?.prefetch(requests);
   }
 
@@ -102,7 +102,7 @@ export class ZSetValue implements ObjectValue {
     if (list.scoreOf(member) !== undefined) return list.upsert(score, member);
     this.convertToTree();
     this.#ensureTree().upsert(score, member);
-    return ADDED;
+    return MEMBER_ADDED;
   }
 
   /** Converts the listpack representation to a tree, which OBJECT ENCODING reports as `skiplist`. */
@@ -128,12 +128,12 @@ export class ZSetValue implements ObjectValue {
    */
   ranksInLexRange(range: LexRange, walk: RangeTraversal): RankRange {
     const { entries } = this;
-    if (walk.offset < 0 || !this.#mayOverlap(range)) return EMPTY_RANK_RANGE;
+    if (walk.skipCount < 0 || !this.#mayOverlapRange(range)) return EMPTY_RANK_RANGE;
     const ranks = entries.ranksInLexRange(range, walk);
     return ranks.start < ranks.stop ? ranks : EMPTY_RANK_RANGE;
   }
 
-  #mayOverlap({ min, max }: LexRange): boolean {
+  #mayOverlapRange({ min, max }: LexRange): boolean {
     const { entries } = this;
     let reaches = false;
     entries.range(0, 1, (_score, member) => {
@@ -192,11 +192,11 @@ export class ZSetValue implements ObjectValue {
 }
 
 /** Looks up a sorted set for reading. @throws ErrorReply WRONGTYPE if the key holds another type */
-export function lookUpZSetForRead(keys: KeySource, key: ByteString): ZSetValue | undefined {
+export function lookUpZSetForRead(keys: DatabaseContext, key: ByteString): ZSetValue | undefined {
   return expectClass(keys.db.lookUpForRead(key), ZSetValue);
 }
 
 /** Looks up a sorted set for writing. @throws ErrorReply WRONGTYPE if the key holds another type */
-export function lookUpZSetForWrite(keys: KeySource, key: ByteString): ZSetValue | undefined {
+export function lookUpZSetForWrite(keys: DatabaseContext, key: ByteString): ZSetValue | undefined {
   return expectClass(keys.db.lookUpForWrite(key), ZSetValue);
 }

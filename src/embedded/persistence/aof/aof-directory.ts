@@ -87,15 +87,15 @@ export class AofDirectory {
     const names = (['appenddirname', 'appendfilename'] as const)
       .filter((name) => this.#names[name] !== DEFAULT_NAMES[name])
       .map((name) => ` --${name} ${shellQuote(toText(bytes(this.#names[name])))}`);
-    const start = `tidelock serve --dir ${shellQuote(this.dataDirectory)}${names.join('')}`;
+    const serveCommand = `tidelock serve --dir ${shellQuote(this.dataDirectory)}${names.join('')}`;
     if (manifest === undefined)
-      return { paths: this.hasLegacyFile ? [this.legacyFilePath] : [], repairCommand, start };
+      return { paths: this.hasLegacyFile ? [this.legacyFilePath] : [], repairCommand, serveCommand };
     const parts = partsOf(manifest);
     return {
       paths: parts.map(({ name }) => this.pathOf(name)),
       sealedBytes: parts.map(({ sealedBytes }) => sealedBytes),
       repairCommand,
-      start,
+      serveCommand,
     };
   }
 

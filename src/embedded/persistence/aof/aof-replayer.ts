@@ -16,7 +16,7 @@ import type { GroupVisitor } from './file/aof-file.ts';
 import { AofFileError } from './file/aof-file-error.ts';
 import { isSelect } from './file/corruption.ts';
 
-const OUT_OF_MEMORY =
+const OUT_OF_MEMORY_REASON =
   'its data does not fit into the Node.js heap (raise the limit with node --max-old-space-size)';
 
 export class AofReplayer {
@@ -40,8 +40,9 @@ export class AofReplayer {
   visitorFor(path: string): GroupVisitor {
     return (group, offset) => {
       for (const argv of group) {
-        let failure = this.#run(argv, path);
-        if (failure === WRONG_TYPE && this.#deleteExpiredKeys(argv)) failure = this.#run(argv, path);
+        let failure = this.#replayCommand(argv, path);
+        if (failure === WRONG_TYPE && this.#deleteExpiredKeys(argv))
+          failure = this.#replayCommand(argv, path);
         if (failure === undefined || this.#trySkipCommand(argv, failure)) continue;
         const location = group.length > 1 ? `in the transaction at byte ${offset}` : `at byte ${offset}`;
         const outcome =
@@ -58,13 +59,13 @@ export class AofReplayer {
     };
   }
 
-  #run(argv: readonly ByteString[], path: string): ErrorReply | 'unknown' | undefined {
+  #replayCommand(argv: readonly ByteString[], path: string): ErrorReply | 'unknown' | undefined {
     const { commands, executor, memory } = this.#core;
     const found = commands.findByOriginalName(argv[0] as string);
     const command = found === undefined ? undefined : resolveSubcommand(found, argv);
     if (command?.handler === undefined || !fitsArity(command.arity, argv.length)) return 'unknown';
     if ((command.mask & FLAGS.denyoom) !== 0 && !memory.tryReserveForRequest(argv))
-      throw new AofFileError(path, OUT_OF_MEMORY);
+      throw new AofFileError(path, OUT_OF_MEMORY_REASON);
     const outcome = executor.replay(this.#session, command, argv as Argv);
     return outcome instanceof ErrorReply ? outcome : undefined;
   }

@@ -10,8 +10,8 @@ import type { AofProgress } from '../../core/port/aof-sync.ts';
 import type { AppendableFile } from '../disk/disk.ts';
 import { Batch } from './file/batch.ts';
 
-const SYNC_EVERY_MS = 1000;
-const RETRY_DELAY_MS = 1000;
+const FSYNC_INTERVAL_MS = 1000;
+const WRITE_RETRY_DELAY_MS = 1000;
 /** A batch of this size is written immediately, without waiting for the end of the turn. */
 const LARGE_BATCH_BYTES = 4 * 2 ** 20;
 /** redis-server's wording for the errors that Node describes differently. */
@@ -48,7 +48,7 @@ export class AofWriter {
   #isBaseWritten = false;
   /** Whether a failed write has left a partial batch in the file, beyond offset `#size`. */
   #hasPartialBatch = false;
-  #syncing: Promise<void> | undefined;
+  #runningFsync: Promise<void> | undefined;
   #syncTimer: Timer | undefined;
   #retryTimer: Timer | undefined;
   #isCommitScheduled = false;
@@ -58,10 +58,10 @@ export class AofWriter {
   constructor(core: Core, events: AofWriterCallbacks) {
     this.#core = core;
     this.#callbacks = events;
-    core.logSync.progress = () => this.#progress;
+    core.logSync.progress = () => this.#syncProgress;
   }
 
-  get #progress(): AofProgress | undefined {
+  get #syncProgress(): AofProgress | undefined {
     if (this.#file === undefined) return undefined;
     const syncedBytes = this.#isBaseWritten ? this.#fileStartOffset + this.#syncedBytes : -1;
     return { appendedBytes: this.#appendedBytes, syncedBytes };
@@ -82,8 +82,8 @@ export class AofWriter {
   }
 
   /** Resolves when the background fsync has finished. Undefined if none is running. */
-  get syncing(): Promise<void> | undefined {
-    return this.#syncing;
+  get runningFsync(): Promise<void> | undefined {
+    return this.#runningFsync;
   }
 
   /**
@@ -125,7 +125,7 @@ export class AofWriter {
   /** Records that the AOF base file, which precedes the current file, is now on disk. */
   markBaseWritten(): void {
     this.#isBaseWritten = true;
-    this.#core.replication.ifCreated?.aofSynced();
+    this.#core.replication.ifCreated?.onAofSynced();
   }
 
   /** Writes and syncs everything. @throws Error if the disk fails */
@@ -176,10 +176,10 @@ export class AofWriter {
     const wasEmpty = batch.isEmpty;
     const { config, world } = this.#core;
     batch.add(group, {
-      seconds: config['aof-timestamp-enabled'] ? Math.floor(world.nowMs() / 1000) : undefined,
+      timestampSeconds: config['aof-timestamp-enabled'] ? Math.floor(world.nowMs() / 1000) : undefined,
       syncedBytes: this.#syncedBytes,
     });
-    if (batch.length > LARGE_BATCH_BYTES) this.#commitEarly();
+    if (batch.length > LARGE_BATCH_BYTES) this.#commitMidCommand();
     else if (wasEmpty && !batch.isEmpty && this.writeError === undefined) this.#scheduleCommit();
   };
 
@@ -206,12 +206,12 @@ export class AofWriter {
     }
     logSync.lastFsyncDurationMs = world.monotonicMs() - startMs;
     this.#syncedBytes = this.#size;
-    this.#core.replication.ifCreated?.aofSynced();
+    this.#core.replication.ifCreated?.onAofSynced();
     return undefined;
   };
 
   /** Writes the batch while its command is still running. A failure is kept for that command's reply. */
-  #commitEarly(): void {
+  #commitMidCommand(): void {
     const refusal = this.commit();
     if (refusal === undefined) return;
     const { logSync } = this.#core;
@@ -239,7 +239,7 @@ export class AofWriter {
     this.#core.world.defer(() => {
       this.#isCommitScheduled = false;
       if (this.#batch.isEmpty) return;
-      if (this.#core.logSync.replyingServerCount > 0) this.#scheduleCommit();
+      if (this.#core.logSync.serversAboutToReplyCount > 0) this.#scheduleCommit();
       else this.commit();
     });
   }
@@ -270,7 +270,7 @@ export class AofWriter {
     this.writeError = new ErrorReply(`MISCONF Errors writing to the AOF file: ${formatStrerror(error)}`);
     this.#callbacks.onFailure(error, isLost);
     if (!isLost && !this.#callbacks.hasLostDirectoryLock())
-      this.#retryTimer = this.#core.world.setTimer(() => this.resumeAfterFailure(), RETRY_DELAY_MS);
+      this.#retryTimer = this.#core.world.setTimer(() => this.resumeAfterFailure(), WRITE_RETRY_DELAY_MS);
     return this.writeError;
   }
 
@@ -288,12 +288,12 @@ export class AofWriter {
   }
 
   #scheduleFsync(): void {
-    if (this.#syncTimer !== undefined || this.#syncing !== undefined) return;
+    if (this.#syncTimer !== undefined || this.#runningFsync !== undefined) return;
     this.#syncTimer = this.#core.world.setTimer(() => {
       this.#syncTimer = undefined;
       if (this.#skipsFsync) this.#scheduleFsync();
       else this.#fsyncInBackground();
-    }, SYNC_EVERY_MS);
+    }, FSYNC_INTERVAL_MS);
   }
 
   #fsyncInBackground(): void {
@@ -301,16 +301,16 @@ export class AofWriter {
     const size = this.#size;
     if (file === undefined || size === this.#syncedBytes) return;
     const over = (error?: Error): void => {
-      this.#syncing = undefined;
+      this.#runningFsync = undefined;
       if (this.#file !== file) return;
       if (error !== undefined) this.#fail(error, true);
       else {
         this.#syncedBytes = Math.max(size, this.#syncedBytes);
-        this.#core.replication.ifCreated?.aofSynced();
+        this.#core.replication.ifCreated?.onAofSynced();
         if (this.#size > this.#syncedBytes) this.#scheduleFsync();
       }
     };
-    this.#syncing = file
+    this.#runningFsync = file
       .sync()
       .runAsync()
       .then(() => over(), over);
@@ -323,8 +323,8 @@ export class AofWriter {
     this.#syncTimer?.cancel();
     this.#syncTimer = undefined;
     if (file === undefined) return;
-    if (this.#syncing === undefined) file.close();
-    else void this.#syncing.then(() => file.close());
+    if (this.#runningFsync === undefined) file.close();
+    else void this.#runningFsync.then(() => file.close());
   }
 }
 

@@ -28,7 +28,7 @@ import { type AofPart, formatManifest, type Manifest, partsOf, UNFINISHED_MANIFE
 
 const REWRITE_IN_PROGRESS = new ErrorReply('ERR Background append only file rewriting already in progress');
 const AOF_IS_OFF = new ErrorReply('ERR The AOF is off: turn it on with CONFIG SET appendonly yes');
-const RETRY_DELAY_MS = 1000;
+const REWRITE_RETRY_DELAY_MS = 1000;
 
 export interface AppendOnlyFileOptions {
   /** The data directory. The AOF lives in a subdirectory. */
@@ -45,7 +45,7 @@ export interface AppendOnlyFileOptions {
 }
 
 /** An AOF rewrite in progress. */
-interface Rewrite {
+interface RunningRewrite {
   readonly startedAtMs: number;
   done: Promise<boolean>;
   isAborted: boolean;
@@ -58,7 +58,7 @@ export class AppendOnlyFile {
   readonly #writer: AofWriter;
   #manifest: Manifest | undefined;
   #unsubscribeFromEffects: (() => void) | undefined;
-  #rewrite: Rewrite | undefined;
+  #rewrite: RunningRewrite | undefined;
   #isRewriteScheduled = false;
   /**
    * Set when it is unknown which writes reached the disk, as after a failed fsync. Only a rewrite can recover from
@@ -127,7 +127,7 @@ export class AppendOnlyFile {
     const report = await runProcedureAsync(loadAof(this.#core, this.#directory.filesOf(manifest), options));
     this.#manifest = manifest;
     this.#isLegacySingleFile = manifest === undefined;
-    if (report.cut !== undefined) this.#options.log(describeTruncation(report.cut), 'warning');
+    if (report.truncation !== undefined) this.#options.log(describeTruncation(report.truncation), 'warning');
     return report;
   }
 
@@ -163,7 +163,8 @@ export class AppendOnlyFile {
     await this.#directory.removeLeftovers(this.#manifest, this.#options.disk);
     this.#subscribeToEffects();
     if (this.#manifest !== undefined && report !== undefined) {
-      if (report.cut !== undefined) await this.#truncate(report.cut.path, report.cut.intactBytes);
+      if (report.truncation !== undefined)
+        await this.#truncate(report.truncation.path, report.truncation.intactBytes);
       if (isTakeover) await this.#sealIncrementalFiles(this.#manifest, report);
       return this.#resumeAppending(this.#manifest, report);
     }
@@ -273,7 +274,7 @@ export class AppendOnlyFile {
   /** Syncs everything and closes the AOF. @throws Error if the disk fails, after which it can be called again */
   async close(): Promise<void> {
     await this.abortRewrite();
-    await this.#writer.syncing;
+    await this.#writer.runningFsync;
     if (!this.isOn) return;
     if (this.containsAllData) {
       if (this.#needsRewrite) this.#beginRewrite();
@@ -286,7 +287,7 @@ export class AppendOnlyFile {
 
   /** Stops writing, and discards pending writes. */
   abandon(): void {
-    this.#stop();
+    this.#stopReceivingEffects();
     this.#writer.abandon();
   }
 
@@ -311,7 +312,7 @@ export class AppendOnlyFile {
       aof_base_size: this.#autoRewritePolicy.sizeAfterRewrite,
       aof_pending_rewrite: 0,
       aof_buffer_length: this.#writer.pendingBytes,
-      aof_pending_bio_fsync: this.#writer.syncing === undefined ? 0 : 1,
+      aof_pending_bio_fsync: this.#writer.runningFsync === undefined ? 0 : 1,
       aof_delayed_fsync: 0,
     };
   }
@@ -320,7 +321,7 @@ export class AppendOnlyFile {
     this.#unsubscribeFromEffects = this.#core.effects.listen(this.#writer.appendEffects);
   }
 
-  #stop(): void {
+  #stopReceivingEffects(): void {
     this.#unsubscribeFromEffects?.();
     this.#unsubscribeFromEffects = undefined;
   }
@@ -392,7 +393,7 @@ export class AppendOnlyFile {
 
   #beginRewrite(): void {
     this.#isRewriteScheduled = false;
-    const rewrite: Rewrite = {
+    const rewrite: RunningRewrite = {
       startedAtMs: this.#core.world.nowMs(),
       done: Promise.resolve(false),
       isAborted: false,
@@ -404,14 +405,14 @@ export class AppendOnlyFile {
     );
   }
 
-  #finishRewrite(rewrite: Rewrite, error: Error | undefined): boolean {
+  #finishRewrite(rewrite: RunningRewrite, error: Error | undefined): boolean {
     const { log } = this.#options;
     this.#rewrite = undefined;
     this.#lastRewriteSeconds = this.#secondsSince(rewrite.startedAtMs);
     this.#core.cron.wake();
     if (rewrite.isAborted) return false;
     const isUrgent = this.#manifest === undefined || this.#needsRewrite;
-    if (isUrgent) this.#core.world.setTimer(() => this.tick(), RETRY_DELAY_MS);
+    if (isUrgent) this.#core.world.setTimer(() => this.tick(), REWRITE_RETRY_DELAY_MS);
     if (error === undefined) {
       this.#rewriteCount++;
       this.#autoRewritePolicy.consecutiveFailures = 0;
@@ -427,7 +428,7 @@ export class AppendOnlyFile {
    * Rewrites the AOF. It writes a snapshot of the data as the new base file, and sends all writes after that snapshot
    * to a new incremental file. Once the base is on disk, it replaces the manifest with one that lists these two files.
    */
-  async #writeBase(rewrite: Rewrite): Promise<void> {
+  async #writeBase(rewrite: RunningRewrite): Promise<void> {
     const { disk, directory } = this.#options;
     const core = this.#core;
     const old = this.#manifest;

@@ -42,7 +42,7 @@ export async function checkAof({ paths, sealedBytes }: AofFiles): Promise<readon
 }
 
 /** Returns a path for a damaged file's backup that doesn't replace the backup of an earlier repair. */
-function findBackupPath(path: string): string {
+function findUnusedBackupPath(path: string): string {
   let backup = `${path}.damaged`;
   for (let n = 2; statSync(backup, { throwIfNoEntry: false })?.isFile(); n++) backup = `${path}.${n}.damaged`;
   return backup;
@@ -50,7 +50,7 @@ function findBackupPath(path: string): string {
 
 /** Backs up a file and truncates it to its intact part. Returns the path of the backup. */
 export async function repairFile({ path, intactBytes }: CheckedFile, disk: Disk): Promise<string> {
-  const backup = findBackupPath(path);
+  const backup = findUnusedBackupPath(path);
   await copyFile(path, backup);
   // The backup must be on disk first, or a power failure could lose both copies.
   await truncateAndSync(backup, (await stat(backup)).size, disk);
@@ -92,7 +92,7 @@ export async function repairAof(
   const kept: string[] = [];
   for (const part of later) {
     const path = directory.pathOf(part.name);
-    const backup = findBackupPath(path);
+    const backup = findUnusedBackupPath(path);
     if ((await stat(path)).size > 0) kept.push(backup);
     await disk.rename(path, backup).runAsync();
   }

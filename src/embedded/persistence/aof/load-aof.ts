@@ -7,7 +7,7 @@ import { retryWhileBusy } from '../../../base/busy-file.ts';
 import type { Core } from '../../core/core.ts';
 import { RdbParser } from '../../rdb/file/file-parser.ts';
 import { MAGIC_LENGTH } from '../../rdb/rdb-format.ts';
-import { type DiskProcedure, perform } from '../disk/disk-operation.ts';
+import { type DiskProcedure, yieldOperation } from '../disk/disk-operation.ts';
 import { InputFile } from '../disk/input-file.ts';
 import { DatasetLoader, type LoadReport } from '../load/dataset-loader.ts';
 import { DroppedTally } from '../load/dropped-data.ts';
@@ -26,7 +26,7 @@ export interface AofFiles {
   /** The shell command that repairs the files, for error messages. */
   readonly repairCommand: string;
   /** The shell command that starts a server on the files, for error messages. */
-  readonly start?: string;
+  readonly serveCommand?: string;
   /** Whether the files are known to be complete, so that a truncated write counts as corruption. Default false. */
   readonly isComplete?: boolean;
 }
@@ -36,7 +36,9 @@ export interface AofReport extends LoadReport {
   /** How many bytes of each file were loaded. */
   readonly loadedBytes: ReadonlyMap<string, number>;
   /** If the last write was truncated: the file, and how many of its bytes are intact. */
-  readonly cut: { readonly path: string; readonly intactBytes: number; readonly size: number } | undefined;
+  readonly truncation:
+    | { readonly path: string; readonly intactBytes: number; readonly size: number }
+    | undefined;
 }
 
 /** @throws AofFileError or RdbFileError, leaving the files unchanged */
@@ -47,10 +49,10 @@ export function* loadAof(core: Core, files: AofFiles, options: ReadOptions = {})
   const loadedBytes = new Map<string, number>();
   const totalBytes = sizes.reduce((sum, size) => sum + size, 0);
   const dropped = new DroppedTally();
-  const replay = new AofReplayer(core, dropped, files.start);
+  const replay = new AofReplayer(core, dropped, files.serveCommand);
   let report: LoadReport = { keysLoaded: 0, keysExpired: 0, modules: [], persistedFields: 0 };
   let before = 0;
-  let cut: AofReport['cut'];
+  let truncation: AofReport['truncation'];
   for (const [index, path] of files.paths.entries()) {
     const onRead = (bytes: number): void => options.onProgress?.({ bytes: before + bytes, totalBytes });
     let start = 0;
@@ -73,15 +75,19 @@ export function* loadAof(core: Core, files: AofFiles, options: ReadOptions = {})
         throw corruptionError(path, end.intactBytes, { isLast, ...files });
       if (!core.config['aof-load-truncated'])
         throw truncationError(path, end.intactBytes, files.repairCommand);
-      cut = { path, intactBytes: end.intactBytes, size: end.size };
+      truncation = { path, intactBytes: end.intactBytes, size: end.size };
     }
     before += sizes[index] as number;
   }
   const keysLoaded = core.keyspace.databases.reduce((sum, db) => sum + db.size, 0);
-  return { ...report, keysLoaded, ...dropped.droppedReportField, loadedBytes, cut };
+  return { ...report, keysLoaded, ...dropped.reportFields, loadedBytes, truncation };
 }
 
-export function describeTruncation({ path, intactBytes, size }: NonNullable<AofReport['cut']>): string {
+export function describeTruncation({
+  path,
+  intactBytes,
+  size,
+}: NonNullable<AofReport['truncation']>): string {
   return `The last write to ${path} was cut off: discarding ${size - intactBytes} bytes from offset ${intactBytes}`;
 }
 
@@ -158,7 +164,7 @@ function* feedParser(file: InputFile, parser: RdbParser, { onProgress }: ReadOpt
   let at = 0;
   while (!parser.isComplete && at < size) {
     const chunk = Buffer.allocUnsafeSlow(Math.min(CHUNK_BYTES, size - at));
-    const count = yield* perform(file.read(chunk, 0, at));
+    const count = yield* yieldOperation(file.read(chunk, 0, at));
     if (count === 0) break;
     parser.push(chunk.subarray(0, count));
     at += count;

@@ -35,7 +35,7 @@ export function isUnfinishedManifest(text: string): boolean {
 
 export function formatManifest({ base, incrementalFiles, history }: Manifest): string {
   const line = (type: string) => (part: AofPart) =>
-    `file ${formatName(part.name)} seq ${part.sequence} type ${type}${part.sealedBytes === undefined ? '' : ` sealed ${part.sealedBytes}`}\n`;
+    `file ${quoteFileName(part.name)} seq ${part.sequence} type ${type}${part.sealedBytes === undefined ? '' : ` sealed ${part.sealedBytes}`}\n`;
   const bases = base === undefined ? [] : [base];
   return [...bases.map(line('b')), ...history.map(line('h')), ...incrementalFiles.map(line('i'))].join('');
 }
@@ -44,7 +44,7 @@ export function formatManifest({ base, incrementalFiles, history }: Manifest): s
  * Quotes a file name as `aofInfoFormat` in aof.c does. Unlike redis-server, it also quotes names that contain a single
  * quote; redis-server doesn't, and then can't read its own manifest.
  */
-function formatName(name: string): string {
+function quoteFileName(name: string): string {
   return /[^!-~]|["'\\]/.test(name) ? quoteArgument(fromText(name)) : name;
 }
 

@@ -8,7 +8,7 @@ import { open } from 'node:fs/promises';
 import { retryWhileBusyAsync } from '../../../base/busy-file.ts';
 import { toText } from '../../../base/bytes.ts';
 import { RdbParser } from '../../rdb/file/file-parser.ts';
-import { WRITER_AUX_FIELD } from '../../rdb/rdb-format.ts';
+import { TIDELOCK_AUX_FIELD } from '../../rdb/rdb-format.ts';
 import type { Disk } from '../disk/disk.ts';
 import { AofDirectory, type AofNames } from './aof-directory.ts';
 
@@ -17,17 +17,17 @@ const AUX_FIELDS_READ_BYTES = 4096;
 /** All time zone offsets are multiples of this. */
 const TIME_ZONE_STEP_SECONDS = 15 * 60;
 /** ZIP archives store times with a resolution of two seconds. */
-const ZIP_RESOLUTION_SECONDS = 2;
+const ZIP_TIME_RESOLUTION_SECONDS = 2;
 
 /** Whether the snapshot was started after the last write to the AOF. @throws AofFileError */
-export async function isOutdated(aof: AofDirectory, snapshot: string): Promise<boolean> {
+export async function isAofOlderThanSnapshot(aof: AofDirectory, snapshot: string): Promise<boolean> {
   if (!existsSync(snapshot)) return false;
   const paths = await aof.readFilePaths();
   if (paths.length === 0) return false;
   const auxFields = await readAuxFields(snapshot);
   const lastWriteSeconds =
     Math.max(...paths.map(modifiedAtSeconds)) - estimateMtimeSkewSeconds(auxFields, snapshot);
-  if (auxFields.has(WRITER_AUX_FIELD) || createdAtSeconds(auxFields) <= lastWriteSeconds) return false;
+  if (auxFields.has(TIDELOCK_AUX_FIELD) || createdAtSeconds(auxFields) <= lastWriteSeconds) return false;
   // Some copy and archive tools reset modification times, which can make the AOF look older than it is. To detect that,
   // read the creation time recorded in the AOF's base file. If that is later than the AOF's last modification, the
   // modification times can't be trusted.
@@ -43,7 +43,7 @@ function estimateMtimeSkewSeconds(auxFields: ReadonlyMap<string, string>, snapsh
   const aheadSeconds = modifiedAtSeconds(snapshot) - createdAtSeconds(auxFields);
   if (aheadSeconds > -TIME_ZONE_STEP_SECONDS) return 0;
   return (
-    Math.floor((aheadSeconds + ZIP_RESOLUTION_SECONDS) / TIME_ZONE_STEP_SECONDS) * TIME_ZONE_STEP_SECONDS
+    Math.floor((aheadSeconds + ZIP_TIME_RESOLUTION_SECONDS) / TIME_ZONE_STEP_SECONDS) * TIME_ZONE_STEP_SECONDS
   );
 }
 
@@ -73,7 +73,7 @@ export async function findOutdatedAof(
 ): Promise<OutdatedAof | undefined> {
   if (directory === undefined || snapshot === undefined) return undefined;
   const files = new AofDirectory(directory, names);
-  if (!(await isOutdated(files, snapshot))) return undefined;
+  if (!(await isAofOlderThanSnapshot(files, snapshot))) return undefined;
   return {
     renameAsOutdated: async () => {
       const path = existsSync(files.manifestPath) ? files.path : files.legacyFilePath;
@@ -103,7 +103,7 @@ async function readAuxFields(snapshot: string): Promise<ReadonlyMap<string, stri
       0,
     );
     const parser = new RdbParser({
-      aux: (name, value) => void auxFields.set(name, toText(value)),
+      onAuxField: (name, value) => void auxFields.set(name, toText(value)),
       key: () => {},
     });
     parser.push(buffer.subarray(0, bytesRead));

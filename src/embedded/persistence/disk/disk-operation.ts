@@ -13,7 +13,7 @@ export interface DiskOperation<Result> {
 export type DiskProcedure<Result> = Generator<DiskOperation<unknown>, Result, unknown>;
 
 /** Yields one operation, and returns its result with the right type. */
-export function* perform<Result>(operation: DiskOperation<Result>): DiskProcedure<Result> {
+export function* yieldOperation<Result>(operation: DiskOperation<Result>): DiskProcedure<Result> {
   return (yield operation) as Result;
 }
 

@@ -4,7 +4,7 @@
  */
 import { dirname, join } from 'node:path';
 import type { Disk, OpenFile } from './disk.ts';
-import { type DiskProcedure, perform } from './disk-operation.ts';
+import { type DiskProcedure, yieldOperation } from './disk-operation.ts';
 
 /** The file is synced after this many bytes, so that the final sync is quick. */
 const SYNC_EVERY_BYTES = 8 * 2 ** 20;
@@ -36,21 +36,21 @@ export function* saveFile(
 ): DiskProcedure<number> {
   const directory = dirname(path);
   const temporary = temporaryPath(directory, tempFileId);
-  const file = yield* perform(disk.create(temporary));
+  const file = yield* yieldOperation(disk.create(temporary));
   let bytes = 0;
   try {
     try {
       bytes = yield* writeAll(chunks, file);
     } finally {
-      yield* perform(file.close());
+      yield* yieldOperation(file.close());
     }
     beforeRename?.();
-    yield* perform(disk.rename(temporary, path));
+    yield* yieldOperation(disk.rename(temporary, path));
   } catch (error) {
-    yield* perform(disk.remove(temporary));
+    yield* yieldOperation(disk.remove(temporary));
     throw error;
   }
-  yield* perform(disk.syncDirectory(directory));
+  yield* yieldOperation(disk.syncDirectory(directory));
   return bytes;
 }
 
@@ -58,13 +58,13 @@ function* writeAll(chunks: ChunkReader, file: OpenFile): DiskProcedure<number> {
   let bytes = 0;
   let unsynced = 0;
   for (let chunk = chunks.next(); chunk !== undefined; chunk = chunks.next()) {
-    yield* perform(file.write(chunk));
+    yield* yieldOperation(file.write(chunk));
     bytes += chunk.length;
     unsynced += chunk.length;
     if (unsynced < SYNC_EVERY_BYTES) continue;
-    yield* perform(file.sync());
+    yield* yieldOperation(file.sync());
     unsynced = 0;
   }
-  yield* perform(file.sync());
+  yield* yieldOperation(file.sync());
   return bytes;
 }

@@ -9,7 +9,7 @@ import { deletionCommand } from '../../core/command/effect.ts';
 import type { Core } from '../../core/core.ts';
 import type { StreamPosition } from '../../core/port/replication.ts';
 import { Database } from '../../keyspace/database.ts';
-import type { DatabaseHost, NewKeys } from '../../keyspace/database-host.ts';
+import type { DatabaseHost, KeysToAdd } from '../../keyspace/database-host.ts';
 import { type AccessStampContext, encodeAccessStamp } from '../../keyspace/usage/idle-and-frequency.ts';
 import type { Value } from '../../keyspace/value/value.ts';
 import type { KeyMetadata, RdbVisitor } from '../../rdb/file/file-parser.ts';
@@ -84,7 +84,7 @@ export class DatasetLoader implements RdbVisitor {
     const nowMs = this.#keepsExpiredKeys ? () => 0 : () => keyspace.nowMs();
     this.#valueContext = { config, stats, fieldNames: keyspace.fieldNames, nowMs };
     this.#nowMs = core.world.nowMs();
-    this.#host = createSilentHost(core, this.#nowMs);
+    this.#host = createLoadingHost(core, this.#nowMs);
     this.#accessStampContext = {
       lruClockSeconds: this.#host.lruClockSeconds,
       lfuCounter: core.keyspace.lfuCounter,
@@ -95,7 +95,7 @@ export class DatasetLoader implements RdbVisitor {
     this.#database = this.#databases[0] as Database;
   }
 
-  database(index: number): void {
+  onSelectDb(index: number): void {
     const database = this.#databases[index];
     if (database === undefined)
       throw new UnloadableContentError(
@@ -105,7 +105,7 @@ export class DatasetLoader implements RdbVisitor {
     this.#database = database;
   }
 
-  end(): void {
+  onEnd(): void {
     this.#flushBatch();
   }
 
@@ -113,19 +113,19 @@ export class DatasetLoader implements RdbVisitor {
     this.#database.reserve(keyCount);
   }
 
-  aux(name: ByteString, value: ByteString): void {
+  onAuxField(name: ByteString, value: ByteString): void {
     if (name.startsWith('repl-')) this.#auxFields.set(name, value);
   }
 
-  library(source: ByteString): void {
+  onFunctionLibrary(source: ByteString): void {
     this.#libraries.push(source);
   }
 
-  module(name: string): void {
+  onModuleData(name: string): void {
     this.#modules.add(name);
   }
 
-  dropped(what: string, key: ByteString | undefined): void {
+  onDroppedData(what: string, key: ByteString | undefined): void {
     this.#droppedTally.add(what, key);
   }
 
@@ -206,7 +206,7 @@ export class DatasetLoader implements RdbVisitor {
       keysLoaded: this.#keysLoaded,
       keysExpired: this.#keysExpired,
       modules: [...this.#modules],
-      ...this.#droppedTally.droppedReportField,
+      ...this.#droppedTally.reportFields,
       persistedFields: 0,
     };
   }
@@ -253,7 +253,7 @@ function mergeDatabase(db: Database, loaded: Database): void {
  * Returns a `DatabaseHost` that sends no notifications and never expires keys, for databases that are still being
  * loaded.
  */
-function createSilentHost({ keyspace: { stampPolicy } }: Core, nowMs: number): DatabaseHost<Database> {
+function createLoadingHost({ keyspace: { stampPolicy } }: Core, nowMs: number): DatabaseHost<Database> {
   const nothing = (): void => {};
   return {
     nowMs: () => Number.NEGATIVE_INFINITY,
@@ -274,7 +274,7 @@ function createSilentHost({ keyspace: { stampPolicy } }: Core, nowMs: number): D
 }
 
 /** Collects keys for a bulk insert, which is faster than adding them one by one. */
-class KeyBatch implements NewKeys {
+class KeyBatch implements KeysToAdd {
   readonly keys: ByteString[] = [];
   readonly values: Value[] = [];
   readonly expiriesMs: (number | undefined)[] = [];

@@ -24,7 +24,7 @@ export class DroppedTally {
   }
 
   /** The `dropped` field of a report. It is omitted if nothing was dropped. */
-  get droppedReportField(): { readonly dropped?: readonly DroppedData[] } {
+  get reportFields(): { readonly dropped?: readonly DroppedData[] } {
     return this.#byKind.size === 0 ? {} : { dropped: [...this.#byKind.values()] };
   }
 }

@@ -30,7 +30,7 @@ export async function readRdbFile(
   visitor: RdbVisitor,
   options: ReadOptions = {},
 ): Promise<RdbParser> {
-  return withFileName(path, async () => {
+  return withFileNameInErrors(path, async () => {
     const file = await retryWhileBusyAsync(() => open(path, 'r'));
     try {
       const { size } = await file.stat();
@@ -52,7 +52,7 @@ export async function readRdbBytes(
   visitor: RdbVisitor,
   options: ReadOptions = {},
 ): Promise<RdbParser> {
-  return withFileName('the bytes given', async () => {
+  return withFileNameInErrors('the bytes given', async () => {
     const isCompressed = isGzip(content);
     const parser = new RdbParser(visitor, isCompressed ? options : { ...options, size: content.length });
     const chunks = slicesOf(content);
@@ -95,7 +95,7 @@ export function readRdbBytesSync(content: Buffer, visitor: RdbVisitor): RdbParse
   }
 }
 
-async function withFileName(file: string, read: () => Promise<RdbParser>): Promise<RdbParser> {
+async function withFileNameInErrors(file: string, read: () => Promise<RdbParser>): Promise<RdbParser> {
   try {
     return await read();
   } catch (error) {

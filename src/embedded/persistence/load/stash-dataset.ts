@@ -11,7 +11,7 @@ export function stashDataset(core: Core): () => void {
   const loader = new DatasetLoader(core);
   loader.finish();
   return () => {
-    for (const { source } of libraries) loader.library(source);
+    for (const { source } of libraries) loader.onFunctionLibrary(source);
     loader.finish();
   };
 }

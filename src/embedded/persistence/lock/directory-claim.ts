@@ -16,9 +16,9 @@ export class DirectoryClaim {
   readonly #world: World;
   readonly #socket: LivenessSocket | undefined;
   readonly #path: string;
-  #timer: Timer | undefined;
+  #renewTimer: Timer | undefined;
   #state: 'held' | 'lost' | 'released' = 'held';
-  #checkedAtMs = 0;
+  #lockCheckedAtMs = 0;
 
   /** @throws Error if the directory can't be written */
   static async create(directory: string, world: World): Promise<DirectoryClaim> {
@@ -46,7 +46,7 @@ export class DirectoryClaim {
     this.#socket = socket;
     this.#path = entryPath(directory, id, 'lock');
     this.#createLockFile();
-    this.#timer = world.setTimer(() => this.#renew(), RENEW_INTERVAL_MS);
+    this.#renewTimer = world.setTimer(() => this.#renew(), RENEW_INTERVAL_MS);
   }
 
   /** Asks the file system whether the claim still stands. Returns false if it can't tell. */
@@ -54,13 +54,13 @@ export class DirectoryClaim {
     if (this.#state !== 'held') return false;
     if (existsSync(this.#path)) return true;
     try {
-      if (this.#reclaim()) return true;
+      if (this.#recreateLockFile()) return true;
     } catch (error) {
       // Unless the directory is gone, the error may pass, as with a failing disk.
       if ((error as NodeJS.ErrnoException).code !== 'ENOENT') return false;
     }
     this.#state = 'lost';
-    this.#timer?.cancel();
+    this.#renewTimer?.cancel();
     this.onLost();
     return false;
   }
@@ -71,8 +71,8 @@ export class DirectoryClaim {
    */
   isLost(): boolean {
     const nowMs = this.#world.nowMs();
-    if (nowMs !== this.#checkedAtMs) this.isHeld();
-    this.#checkedAtMs = nowMs;
+    if (nowMs !== this.#lockCheckedAtMs) this.isHeld();
+    this.#lockCheckedAtMs = nowMs;
     return this.#state === 'lost';
   }
 
@@ -80,7 +80,7 @@ export class DirectoryClaim {
   async release(): Promise<void> {
     if (this.#state === 'released') return;
     this.#state = 'released';
-    this.#timer?.cancel();
+    this.#renewTimer?.cancel();
     try {
       realDisk.remove(this.#path).runSync();
     } catch {
@@ -104,7 +104,7 @@ export class DirectoryClaim {
   }
 
   /** Replaces a missing lock file, unless another process has claimed the directory or used it meanwhile. */
-  #reclaim(): boolean {
+  #recreateLockFile(): boolean {
     if (!this.#isUncontested()) return false;
     this.#createLockFile();
     let isReclaimed = false;
@@ -127,7 +127,7 @@ export class DirectoryClaim {
 
   #renew(): void {
     if (this.isLost()) return;
-    this.#timer = this.#world.setTimer(() => this.#renew(), RENEW_INTERVAL_MS);
+    this.#renewTimer = this.#world.setTimer(() => this.#renew(), RENEW_INTERVAL_MS);
     try {
       // Only the change matters to this version, but 0.2 compares the value with its clock.
       utimesSync(this.#path, this.#world.nowMs() / 1000, this.#world.nowMs() / 1000);

@@ -23,13 +23,13 @@ import { DirectoryClaim } from './directory-claim.ts';
 import { hasLegacyOwner } from './liveness-socket.ts';
 import { entryPath, listClaimIds, RENEW_INTERVAL_MS } from './lock-files.ts';
 import { LockGuardedDisk } from './lock-guarded-disk.ts';
-import { OtherOwner, type OtherOwnerState } from './other-owner.ts';
+import { OtherLockOwner, type OtherOwnerState } from './other-owner.ts';
 
-const POLL_INTERVAL_MS = 20;
+const OWNER_POLL_INTERVAL_MS = 20;
 /** How many polls a live rival gets to back off. One in another container first has to see our lock file change. */
 const MAX_POLLS_BY_STATE: Partial<Record<OtherOwnerState, number>> = {
   listening: 10,
-  renewing: (1.5 * RENEW_INTERVAL_MS) / POLL_INTERVAL_MS,
+  renewing: (1.5 * RENEW_INTERVAL_MS) / OWNER_POLL_INTERVAL_MS,
 };
 
 export interface DirectoryLock {
@@ -74,12 +74,12 @@ export async function lockDirectory(path: string, world: World = new RealWorld()
     async prepareToRead(path) {
       const temporary = listTemporaryEntries(dirname(path));
       if (claim.isHeld()) for (const entry of temporary) await disk.remove(entry).runAsync();
-      disk.recordVersion(path);
+      disk.recordFingerprint(path);
       if (!claim.isHeld()) throw new DirectoryInUse(directory);
     },
     async finishTakeover() {
       // While data is loading, some files aren't watched yet, so a deleted lock file can't be replaced safely.
-      claim.isDataUnchanged = () => disk.isUnchanged();
+      claim.isDataUnchanged = () => disk.areDataFilesUnchanged();
       for (const id of evicted) await realDisk.remove(entryPath(directory, id, 'evicted')).runAsync();
     },
     release: () => claim.release(),
@@ -91,14 +91,14 @@ async function waitForOtherOwners(
   claim: DirectoryClaim,
   world: World,
 ): Promise<ReadonlyMap<string, OtherOwnerState>> {
-  const rivals = new Map<string, { readonly rival: OtherOwner; livePolls: number }>();
+  const rivals = new Map<string, { readonly rival: OtherLockOwner; livePolls: number }>();
   for (;;) {
     const states = new Map<string, OtherOwnerState>();
     for (const id of listClaimIds(claim.directory, 'lock')) {
       if (id === claim.id) continue;
-      const known = rivals.get(id) ?? { rival: new OtherOwner(claim.directory, id, world), livePolls: 0 };
+      const known = rivals.get(id) ?? { rival: new OtherLockOwner(claim.directory, id, world), livePolls: 0 };
       rivals.set(id, known);
-      const state = await known.rival.check();
+      const state = await known.rival.checkState();
       states.set(id, state);
       const maxPolls = MAX_POLLS_BY_STATE[state];
       // If several processes start at the same time, the one with the smallest ID wins, and the others back off.
@@ -106,7 +106,9 @@ async function waitForOtherOwners(
         throw new DirectoryInUse(claim.directory);
     }
     if ([...states.values()].every((state) => state === 'dead' || state === 'silent')) return states;
-    await new Promise<void>((resolve) => world.setTimer(resolve, POLL_INTERVAL_MS, { keepsAlive: true }));
+    await new Promise<void>((resolve) =>
+      world.setTimer(resolve, OWNER_POLL_INTERVAL_MS, { keepsAlive: true }),
+    );
   }
 }
 

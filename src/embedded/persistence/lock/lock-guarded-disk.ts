@@ -22,22 +22,22 @@ export function describeLockLoss(directory: string): string {
 export class LockGuardedDisk implements Disk {
   readonly #claim: DirectoryClaim;
   /** The versions of each file that this process has read or written: the last one, and one that is replacing it. */
-  readonly #versionsByPath = new Map<string, readonly (string | undefined)[]>();
+  readonly #fingerprintsByPath = new Map<string, readonly (string | undefined)[]>();
   readonly #openFiles = new Set<RealAppendableFile>();
 
   constructor(claim: DirectoryClaim) {
     this.#claim = claim;
   }
 
-  /** Remembers the current version of a file, so that `isUnchanged` notices when another process replaces it. */
-  recordVersion(path: string): void {
-    this.#versionsByPath.set(path, [versionOf(path)]);
+  /** Remembers the current version of a file, so that `areDataFilesUnchanged` notices when another process replaces it. */
+  recordFingerprint(path: string): void {
+    this.#fingerprintsByPath.set(path, [readFileFingerprint(path)]);
   }
 
   /** Whether no other process has written to the data files. */
-  isUnchanged(): boolean {
-    for (const [path, known] of this.#versionsByPath) {
-      const version = versionOf(path);
+  areDataFilesUnchanged(): boolean {
+    for (const [path, known] of this.#fingerprintsByPath) {
+      const version = readFileFingerprint(path);
       if (version !== undefined && !known.includes(version)) return false;
     }
     return [...this.#openFiles].every((file) => file.isUnchanged());
@@ -70,7 +70,8 @@ export class LockGuardedDisk implements Disk {
 
   rename(from: string, to: string): DiskOperation<void> {
     return this.#withClaimCheck(to, () => {
-      if (this.#isInDataDirectory(to)) this.#versionsByPath.set(to, [versionOf(to), versionOf(from)]);
+      if (this.#isInDataDirectory(to))
+        this.#fingerprintsByPath.set(to, [readFileFingerprint(to), readFileFingerprint(from)]);
       return realDisk.rename(from, to);
     });
   }
@@ -78,7 +79,7 @@ export class LockGuardedDisk implements Disk {
   remove(path: string): DiskOperation<void> {
     if (!this.#isInDataDirectory(path) || TEMPORARY_FILE_PATTERN.test(basename(path)))
       return realDisk.removeDirectory(path);
-    this.#versionsByPath.delete(path);
+    this.#fingerprintsByPath.delete(path);
     return this.#withClaimCheck(path, () => {
       const trash = this.#moveToTrash(path);
       const removal = realDisk.removeDirectory(trash);
@@ -165,7 +166,7 @@ export class LockGuardedDisk implements Disk {
 }
 
 /** Identifies a file's contents in a way that survives renaming. Returns undefined if there is no such file. */
-function versionOf(path: string): string | undefined {
+function readFileFingerprint(path: string): string | undefined {
   const file = existsSync(path) ? statSync(path, { throwIfNoEntry: false, bigint: true }) : undefined;
   return file === undefined ? undefined : `${file.ino} ${file.size} ${file.mtimeNs}`;
 }

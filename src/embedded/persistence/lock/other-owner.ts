@@ -16,13 +16,13 @@ const EVICTION_TIMEOUT_MS = 10_000;
  */
 export type OtherOwnerState = 'listening' | 'renewing' | 'undecided' | 'dead' | 'silent';
 
-export class OtherOwner {
+export class OtherLockOwner {
   readonly id: string;
   readonly #directory: string;
   readonly #world: World;
   /** The lock file's modification time, and when we first saw that value on our own monotonic clock. */
   #lastObservedMtime: { readonly mtimeMs: number; readonly atMs: number } | undefined;
-  #hasRenewed = false;
+  #hasRenewedLock = false;
 
   constructor(directory: string, id: string, world: World) {
     this.#directory = directory;
@@ -30,7 +30,7 @@ export class OtherOwner {
     this.#world = world;
   }
 
-  async check(): Promise<OtherOwnerState> {
+  async checkState(): Promise<OtherOwnerState> {
     const path = entryPath(this.#directory, this.id, 'lock');
     // Read the clock first, so that a pause of this process can't pass for the rival's silence.
     const startMs = this.#world.monotonicMs();
@@ -49,10 +49,10 @@ export class OtherOwner {
       return process.platform === 'darwin' ? 'silent' : 'dead';
     }
     if (this.#lastObservedMtime?.mtimeMs !== file.mtimeMs) {
-      this.#hasRenewed = this.#lastObservedMtime !== undefined;
+      this.#hasRenewedLock = this.#lastObservedMtime !== undefined;
       this.#lastObservedMtime = { mtimeMs: file.mtimeMs, atMs: this.#world.monotonicMs() };
     }
     if (startMs - this.#lastObservedMtime.atMs >= EVICTION_TIMEOUT_MS) return 'silent';
-    return this.#hasRenewed ? 'renewing' : 'undecided';
+    return this.#hasRenewedLock ? 'renewing' : 'undecided';
   }
 }

@@ -34,20 +34,20 @@ export class DatasetWriter {
   readonly #queuedLargeValues: LargeValueWriter[] = [];
   /** The large value being written. Nothing else may be written until it is complete. */
   #currentLargeValue: LargeValueWriter | undefined;
-  /** The output that is ready. `#returnedBytes` is how much of it `next` has returned. */
+  /** The output that is ready. `#readyOutputOffset` is how much of it `next` has returned. */
   #readyOutput: Buffer | undefined;
-  #returnedBytes = 0;
+  #readyOutputOffset = 0;
   #currentWalkIndex = 0;
   #isFinished = false;
   /** The number of keys at the start. */
-  readonly keyCount: number;
+  readonly initialKeyCount: number;
   keysWritten = 0;
 
   constructor(core: Core, { isSynchronous = false, dialect, encoder }: DatasetWriterOptions = {}) {
     core.replication.ifCreated?.applyReceivedWrites();
     this.#isSynchronous = isSynchronous;
     this.#encoder = encoder ?? new RdbEncoder(core, { dialect });
-    this.keyCount = core.keyspace.databases.reduce((sum, db) => sum + db.size, 0);
+    this.initialKeyCount = core.keyspace.databases.reduce((sum, db) => sum + db.size, 0);
     this.#encoder.begin();
     this.#walks = core.keyspace.databases
       .filter((db) => db.size > 0)
@@ -65,9 +65,12 @@ export class DatasetWriter {
       if (this.#isFinished) return undefined;
       this.#writeStep();
     }
-    const chunk = this.#readyOutput.subarray(this.#returnedBytes, this.#returnedBytes + MAX_CHUNK_BYTES);
-    this.#returnedBytes += chunk.length;
-    if (this.#returnedBytes === this.#readyOutput.length) this.#readyOutput = undefined;
+    const chunk = this.#readyOutput.subarray(
+      this.#readyOutputOffset,
+      this.#readyOutputOffset + MAX_CHUNK_BYTES,
+    );
+    this.#readyOutputOffset += chunk.length;
+    if (this.#readyOutputOffset === this.#readyOutput.length) this.#readyOutput = undefined;
     if (!this.#isFinished) this.#encoder.checksum?.update(chunk);
     return chunk;
   }
@@ -101,7 +104,7 @@ export class DatasetWriter {
 
   #takeOutput(source: ChunkSource): void {
     this.#readyOutput = source.take();
-    this.#returnedBytes = 0;
+    this.#readyOutputOffset = 0;
   }
 
   #writeKey(index: number, found: WalkedKey): void {

@@ -17,7 +17,7 @@ export interface RunningSnapshot {
   /** The file that it replaces. Undefined if the caller writes the chunks itself. */
   path?: string;
   /** The complete temporary file, once it is being renamed to `path`. */
-  renamedFrom?: string;
+  tempFilePath?: string;
   done: Promise<boolean>;
   isAborted: boolean;
 }
@@ -37,7 +37,7 @@ export class SnapshotWriter {
   runningSnapshot: RunningSnapshot | undefined;
   lastSaveAtMs: number;
   lastAttemptAtMs = 0;
-  hasFailed = false;
+  hasLastSaveFailed = false;
   /** The error of the last failed snapshot. */
   lastError: unknown;
   #lastSaveDurationSeconds = -1;
@@ -56,7 +56,7 @@ export class SnapshotWriter {
     const writer = new DatasetWriter(this.#core, { isSynchronous: true });
     try {
       runProcedureSync(saveFile(writer, this.#saveTargetFor(path)));
-      this.#recordSave(this.#core.stats.unsavedChanges);
+      this.#recordSuccessfulSave(this.#core.stats.unsavedChanges);
       return true;
     } catch (error) {
       this.lastError = error;
@@ -84,7 +84,7 @@ export class SnapshotWriter {
     const target = this.#saveTargetFor(path);
     const beforeRename = (): void => {
       throwIfAborted();
-      running.renamedFrom = temporaryPath(dirname(path), target.tempFileId);
+      running.tempFilePath = temporaryPath(dirname(path), target.tempFileId);
     };
     running.done = runProcedureAsync(saveFile(chunks, { ...target, beforeRename })).then(
       () => this.#finish(running, path),
@@ -121,10 +121,10 @@ export class SnapshotWriter {
     running.isAborted = true;
     running.writer.end();
     this.runningSnapshot = undefined;
-    if (running.renamedFrom === undefined) return;
+    if (running.tempFilePath === undefined) return;
     // The rename may still be waiting in Node's thread pool. It can't be cancelled, but it fails without its source.
     try {
-      this.#options.disk.remove(running.renamedFrom).runSync();
+      this.#options.disk.remove(running.tempFilePath).runSync();
     } catch (error) {
       this.#options.log(`Error removing an aborted snapshot: ${(error as Error).message}`, 'warning');
     }
@@ -133,15 +133,18 @@ export class SnapshotWriter {
   infoFields(): PersistenceInfo {
     const { runningSnapshot } = this;
     const { world, stats } = this.#core;
-    const { keysWritten, keyCount } = runningSnapshot?.writer ?? { keysWritten: 0, keyCount: 0 };
+    const { keysWritten, initialKeyCount } = runningSnapshot?.writer ?? {
+      keysWritten: 0,
+      initialKeyCount: 0,
+    };
     return {
-      current_fork_perc: (keyCount === 0 ? 0 : (100 * keysWritten) / keyCount).toFixed(2),
+      current_fork_perc: (initialKeyCount === 0 ? 0 : (100 * keysWritten) / initialKeyCount).toFixed(2),
       current_save_keys_processed: keysWritten,
-      current_save_keys_total: keyCount,
+      current_save_keys_total: initialKeyCount,
       rdb_changes_since_last_save: stats.unsavedChanges,
       rdb_bgsave_in_progress: runningSnapshot === undefined ? 0 : 1,
       rdb_last_save_time: Math.floor(this.lastSaveAtMs / 1000),
-      rdb_last_bgsave_status: this.hasFailed ? 'err' : 'ok',
+      rdb_last_bgsave_status: this.hasLastSaveFailed ? 'err' : 'ok',
       rdb_last_bgsave_time_sec: this.#lastSaveDurationSeconds,
       rdb_current_bgsave_time_sec: runningSnapshot
         ? Math.floor((world.nowMs() - runningSnapshot.startedAtMs) / 1000)
@@ -158,7 +161,7 @@ export class SnapshotWriter {
     this.endSnapshot(running);
     // If it was aborted too late to stop it, a newer snapshot may already have marked the same changes as saved.
     if (!running.isAborted && this.#options.isOwnSnapshotPath(path))
-      this.#recordSave(running.unsavedChangeCount);
+      this.#recordSuccessfulSave(running.unsavedChangeCount);
     this.#options.log('Background saving terminated with success');
     return true;
   }
@@ -167,16 +170,16 @@ export class SnapshotWriter {
     this.endSnapshot(running);
     if (running.isAborted) return false;
     this.lastError = error;
-    this.hasFailed = true;
+    this.hasLastSaveFailed = true;
     this.#options.onFinished();
     this.#options.log(`Background saving error: ${(error as Error).message}`, 'warning');
     return false;
   }
 
-  #recordSave(changes: number): void {
+  #recordSuccessfulSave(changes: number): void {
     this.#core.stats.unsavedChanges -= changes;
     this.lastSaveAtMs = this.#core.world.nowMs();
-    this.hasFailed = false;
+    this.hasLastSaveFailed = false;
     this.#options.onFinished();
     this.#saveCount++;
   }

@@ -60,6 +60,7 @@ function groupFromRdb(
     for (const { id, deliveredAtMs, deliveryCount } of pending)
       group.addPending(id, consumer, deliveredAtMs, deliveryCount);
   }
-  for (const { id, deliveryCount } of unassignedEntries) group.releaseEntry(id).deliveryCount = deliveryCount;
+  for (const { id, deliveryCount } of unassignedEntries)
+    group.unassignEntry(id).deliveryCount = deliveryCount;
   return group;
 }

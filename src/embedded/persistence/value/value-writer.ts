@@ -218,7 +218,10 @@ export class ValueWriter {
         listpack.writeString(member);
         if (Number.isInteger(score) && Math.abs(score) < MAX_INTEGER_SCORE && !Object.is(score, -0))
           listpack.writeInteger(score);
-        else listpack.writeString(this.#dialect.shortensScores ? formatShortest(score) : formatG(score, 17));
+        else
+          listpack.writeString(
+            this.#dialect.usesShortestScoreFormat ? formatShortest(score) : formatG(score, 17),
+          );
       });
       writer.writeBufferAsString(listpack.end());
       return;
@@ -254,10 +257,15 @@ function rdbTypeOf(stored: Value, dialect: RdbDialect): number {
   }
 }
 
-function rdbTypeOfHash(value: HashValue, { packsExpiringHash, expiringHashType }: RdbDialect): number {
+function rdbTypeOfHash(
+  value: HashValue,
+  { hasExpiringHashListpackType, expiringHashType }: RdbDialect,
+): number {
   const encoding = value.encoding();
   if (!value.hasFieldTtls) return encoding === 'listpack' ? RDB_TYPE.hashListpack : RDB_TYPE.hash;
-  return packsExpiringHash && encoding === 'listpackex' ? RDB_TYPE.hashListpackExpiring : expiringHashType;
+  return hasExpiringHashListpackType && encoding === 'listpackex'
+    ? RDB_TYPE.hashListpackExpiring
+    : expiringHashType;
 }
 
 const SET_TYPE_BY_ENCODING: Readonly<Record<string, number>> = {

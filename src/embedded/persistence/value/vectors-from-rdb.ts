@@ -6,7 +6,7 @@ import { VectorSet } from '../../vector/vector-set.ts';
 import type { ValueResult } from './value-result.ts';
 
 /** Sanity limits. No server writes larger values, and accepting them would allocate too much memory. */
-const MAX_LINKS = 4096;
+const MAX_LINKS_PER_ELEMENT = 4096;
 const MAX_HNSW_LAYERS = 64;
 
 /** Builds the vector set, or reports why its data is invalid. `id` is the new set's unique number within its engine. */
@@ -59,7 +59,8 @@ function findValidationError({
   elements,
 }: RdbVectorSet): string | undefined {
   if (dimension === 0) return 'a vector set has no dimensions';
-  if (linksPerElement < 2 || linksPerElement > MAX_LINKS) return 'a vector set has the wrong number of links';
+  if (linksPerElement < 2 || linksPerElement > MAX_LINKS_PER_ELEMENT)
+    return 'a vector set has the wrong number of links';
   if (projection !== undefined && projection.matrix.length !== projection.inputs * dimension * 4)
     return 'the projection of a vector set has the wrong size';
   const bytes = rowBytes(precision satisfies Quantization, dimension);

@@ -12,7 +12,7 @@ const ELEMENT_OVERHEAD_BYTES = 8;
 /**
  * The size limit of a node when `list-max-listpack-size` is an element count. A single larger element may exceed it.
  */
-const SIZE_SAFETY_LIMIT = 8192;
+const NODE_SAFETY_LIMIT_BYTES = 8192;
 /** The node size limits for negative values of `list-max-listpack-size`, starting with -1. */
 const NODE_SIZE_LIMITS: readonly number[] = [4096, 8192, 16384, 32768, 65536];
 
@@ -60,5 +60,5 @@ export function writeList(
 function maxNodeBytes(fill: number): number {
   return fill < 0
     ? (NODE_SIZE_LIMITS[Math.min(-fill, NODE_SIZE_LIMITS.length) - 1] as number)
-    : SIZE_SAFETY_LIMIT;
+    : NODE_SAFETY_LIMIT_BYTES;
 }

@@ -19,7 +19,7 @@ const ID_BYTES = 16;
 /** The value for a consumer group whose `entries-read` is unknown. */
 const UNKNOWN_ENTRIES_READ = 2n ** 64n - 1n;
 /** The value written as a consumer's `active-time` if the consumer hasn't received any entry yet. */
-const NEVER_ACTIVE = -1;
+const NEVER_ACTIVE_TIMESTAMP = -1;
 
 /** A stream with the RDB type to write it as. */
 export interface StreamWithRdbType {
@@ -34,7 +34,7 @@ export interface StreamWithRdbType {
 export function withRdbType(stream: Stream, dialect: RdbDialect): StreamWithRdbType {
   const { producers, groups } = stream;
   const needsNewest =
-    producers.size > 0 ||
+    producers.producerCount > 0 ||
     !producers.hasDefaultLimits ||
     [...groups].some(({ unassignedEntries }) => unassignedEntries.size > 0);
   return { stream, type: needsNewest ? RDB_TYPE.stream5 : dialect.streamType };
@@ -108,7 +108,7 @@ export function writeStreamMetadata(to: RdbWriter, { stream, type }: StreamWithR
 function writeProducers(to: RdbWriter, { producers }: Stream): void {
   to.writeLength(producers.durationSeconds);
   to.writeLength(producers.maxSize);
-  to.writeLength(producers.size);
+  to.writeLength(producers.producerCount);
   for (const [producer, ids] of producers.sortedByName()) {
     to.writeString(producer);
     to.writeLength(ids.size);
@@ -135,7 +135,7 @@ function writeGroup(to: RdbWriter, group: ConsumerGroup, type: StreamWithRdbType
   for (const consumer of group.consumers) {
     to.writeString(consumer.name);
     to.writeInt64(consumer.seenAtMs);
-    if (type >= RDB_TYPE.stream3) to.writeInt64(consumer.activeAtMs ?? NEVER_ACTIVE);
+    if (type >= RDB_TYPE.stream3) to.writeInt64(consumer.activeAtMs ?? NEVER_ACTIVE_TIMESTAMP);
     to.writeLength(consumer.pending.size);
     for (const nack of consumer.pending) writeId(to, nack);
   }

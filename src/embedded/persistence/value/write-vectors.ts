@@ -5,11 +5,11 @@
 
 import type { RdbWriter } from '../../rdb/rdb-writer.ts';
 import {
-  FLAG,
+  HNSW_M_MULTIPLIER,
   ITEM_TAG,
-  LINKS_MULTIPLIER,
   PRECISION_CODE,
   VECTOR_MODULE_ID,
+  VECTOR_SET_FLAG,
 } from '../../rdb/value/vector-format.ts';
 import type { VectorSet } from '../../vector/vector-set.ts';
 
@@ -28,9 +28,11 @@ export class VectorSetWriter {
     writer.writeUint64(VECTOR_MODULE_ID);
     this.#writeUnsigned(dimension);
     this.#writeUnsigned(set.size);
-    this.#writeUnsigned(links * LINKS_MULTIPLIER + PRECISION_CODE[quantization]);
+    this.#writeUnsigned(links * HNSW_M_MULTIPLIER + PRECISION_CODE[quantization]);
     const hasAttributes = set.attributeCount > 0;
-    this.#writeUnsigned((projection ? FLAG.projection : 0) | (hasAttributes ? FLAG.attributes : 0));
+    this.#writeUnsigned(
+      (projection ? VECTOR_SET_FLAG.projection : 0) | (hasAttributes ? VECTOR_SET_FLAG.attributes : 0),
+    );
     if (projection === undefined) return;
     this.#writeUnsigned(projection.inputDimension);
     writer.writeByte(ITEM_TAG.string);

@@ -3,11 +3,11 @@
  * portable` provides. They are written soon after each new kind of use is seen.
  */
 import { realSetImmediate } from '../../../base/event-loop.ts';
-import { type ResultDirectory, sharePerDirectory } from '../../scripting/coverage/result-directory.ts';
+import { memoizeByDirectory, type ResultDirectory } from '../../scripting/coverage/result-directory.ts';
 import { UsageRecorder } from './usage-recorder.ts';
 
 /** Returns the recorder that all engines in this process share, which writes to the given directory. */
-export const getSharedRecorder = sharePerDirectory(createWritingRecorder);
+export const getSharedRecorder = memoizeByDirectory(createWritingRecorder);
 
 function createWritingRecorder(directory: ResultDirectory): UsageRecorder {
   let isPlanned = false;

@@ -10,7 +10,7 @@ import { OP, opOf } from '../../../vm/code/proto.ts';
 import type { Command } from '../../core/command/command.ts';
 import {
   areInSeveralSlots,
-  hasOneKey,
+  hasOnlyFirstArgKey,
   keysOf,
   rulesTriggeredByCall,
   rulesTriggeredByCommand,
@@ -43,7 +43,7 @@ export interface RecordedScript {
 const MAX_EXAMPLE_KEYS = 8;
 
 /** The recorder's state for one script. */
-export interface ScriptState {
+export interface ScriptUsageState {
   readonly source: ByteString;
   readonly flags: readonly string[];
   readonly uses: Map<string, RecordedUse>;
@@ -59,14 +59,14 @@ export interface ScriptState {
 
 /** A running script and how it was called. */
 export interface RunningCall {
-  readonly script: ScriptState;
+  readonly script: ScriptUsageState;
   readonly call: ScriptCall;
 }
 
 export class UsageRecorder implements Probe {
   /** Holds the current line number, which the instrumented code writes. */
   readonly #currentLineCell = new Float64Array(1);
-  readonly #scripts = new Map<string, ScriptState>();
+  readonly #scripts = new Map<string, ScriptUsageState>();
   readonly #onNewUse: () => void;
 
   /** @param onNew called whenever a new kind of use is recorded */
@@ -87,7 +87,7 @@ export class UsageRecorder implements Probe {
   }
 
   /** Returns the state for a script with these flags. The same source and flags always give the same object. */
-  getScriptState(source: ByteString, flags: readonly string[]): ScriptState {
+  getScriptState(source: ByteString, flags: readonly string[]): ScriptUsageState {
     const id = `${flags} ${source}`;
     let script = this.#scripts.get(id);
     if (script === undefined)
@@ -109,7 +109,7 @@ export class UsageRecorder implements Probe {
   // memory. That makes them five times as fast.
 
   /** Records a script call. */
-  addCall(script: ScriptState, call: ScriptCall): void {
+  addCall(script: ScriptUsageState, call: ScriptCall): void {
     const { length } = call.declared;
     const kind = 1 << (length < 2 ? length : areInSeveralSlots(call.declared) ? 2 : 3);
     if ((script.seenCallKindBits & kind) !== 0) return;
@@ -129,7 +129,7 @@ export class UsageRecorder implements Probe {
     line: number = this.#currentLineCell[0] as number,
   ): void {
     const name = argv[0] as ByteString;
-    const isPlain = hasOneKey(command) && call.declared.includes(argv[1] as ByteString);
+    const isPlain = hasOnlyFirstArgKey(command) && call.declared.includes(argv[1] as ByteString);
     const seen = isPlain ? (script.seenPlainCommandsByLine[line] ??= []) : undefined;
     if (seen?.includes(name)) return;
     seen?.push(name);
@@ -141,7 +141,7 @@ export class UsageRecorder implements Probe {
     });
   }
 
-  #addUse(script: ScriptState, { declared }: ScriptCall, use: Omit<RecordedUse, 'declared'>): void {
+  #addUse(script: ScriptUsageState, { declared }: ScriptCall, use: Omit<RecordedUse, 'declared'>): void {
     let kind = `${use.line} ${use.command}`;
     for (const { rule } of use.touched) kind += ` ${rule}`;
     if (script.uses.has(kind)) return;

@@ -112,13 +112,13 @@ export interface Target {
   /** The rules that this target enforces. Anything that isn't listed is allowed. */
   readonly rules: Readonly<Partial<Record<PortabilityRule, TargetBehaviour>>>;
   /** Commands that scripts can't call on this target. Listing a command such as `memory` covers all its subcommands. */
-  readonly commands?: BehavioursByName;
+  readonly restrictedCommands?: BehavioursByName;
   /** Members of `redis` that are missing, such as `set_repl`. */
   readonly missingRedisMembers?: BehavioursByName;
   /** Fields that are missing from this target's INFO reply. */
   readonly missingInfoFields?: readonly string[];
   /** The `#!lua` flags that the target rejects. */
-  readonly flags?: BehavioursByName;
+  readonly rejectedFlags?: BehavioursByName;
   /** The Redis version whose command set the target has. Undefined if it doesn't match any version. */
   readonly release?: Release;
   /** The flag in a `--!df flags=…` comment that allows keys that are not in KEYS. */
@@ -128,7 +128,7 @@ export interface Target {
   /** Whether the target runs scripts on Lua 5.4 without emulating 5.1. */
   readonly runsLua54?: true;
   /** What an `ok` for this target leaves unchecked. Reports mark the verdict, and print this. */
-  readonly unchecked?: string;
+  readonly uncheckedNote?: string;
   /** A note for reports that applies to all scripts on this target. */
   readonly generalNote?: string;
 }

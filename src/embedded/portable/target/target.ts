@@ -48,7 +48,8 @@ export function unknownTargetMessage(name: string): string {
 export function commandRestriction(target: Target, command: string): TargetBehaviour | undefined {
   const name = command.toLowerCase();
   const [container = name] = name.split(/[| ]/);
-  const listed = findBehaviour(target.commands, name) ?? findBehaviour(target.commands, container);
+  const listed =
+    findBehaviour(target.restrictedCommands, name) ?? findBehaviour(target.restrictedCommands, container);
   const row = commandTable.get(container);
   if (listed !== undefined || row === undefined) return listed;
   if (row.group === 'json' ? !TARGETS_WITH_JSON.has(target.name) : isNewerThanCommandLists(row))
@@ -91,7 +92,7 @@ export function memberRestriction(target: Target, member: string): TargetBehavio
  */
 export function flagRestriction(target: Target, flag: string): TargetBehaviour | undefined {
   if (flag === 'allow-key-locking' && target.name !== 'upstash') return { verdict: 'fails' };
-  return findBehaviour(target.flags, flag);
+  return findBehaviour(target.rejectedFlags, flag);
 }
 
 /**

@@ -3,22 +3,22 @@ import type { BehavioursByName, Evidence, Target, TargetBehaviour } from './targ
 
 const testedEvidence = (name: string): Evidence => ({ kind: 'tried', name, date: '2026-12' });
 const sourceCodeEvidence = (name: string, date: string): Evidence => ({ kind: 'source code', name, date });
-const pageEvidence = (name: string, date = 'undated'): Evidence => ({ kind: 'page', name, date });
-const threadEvidence = (name: string, date: string): Evidence => ({ kind: 'thread', name, date });
+const webPageEvidence = (name: string, date = 'undated'): Evidence => ({ kind: 'page', name, date });
+const forumThreadEvidence = (name: string, date: string): Evidence => ({ kind: 'thread', name, date });
 
 type BehaviourDetails = Omit<TargetBehaviour, 'verdict' | 'reply'>;
 
-const fails = (reply?: string, others?: BehaviourDetails): TargetBehaviour => ({
+const failingBehaviour = (reply?: string, others?: BehaviourDetails): TargetBehaviour => ({
   verdict: 'fails',
   reply,
   ...others,
 });
-const differs = (note: string, others?: BehaviourDetails): TargetBehaviour => ({
+const differingBehaviour = (note: string, others?: BehaviourDetails): TargetBehaviour => ({
   verdict: 'differs',
   note,
   ...others,
 });
-const unknown = (note: string, others?: BehaviourDetails): TargetBehaviour => ({
+const unknownBehaviour = (note: string, others?: BehaviourDetails): TargetBehaviour => ({
   verdict: 'unknown',
   note,
   ...others,
@@ -29,45 +29,54 @@ const NOT_FROM_SCRIPT_ERROR = 'ERR This Redis command is not allowed from script
 const CROSS_SLOT_ERROR = "CROSSSLOT Keys in request don't hash to the same slot";
 
 const CLUSTER_RULES: Target['rules'] = {
-  'several-slots': fails(CROSS_SLOT_ERROR),
-  'no-cluster': fails("ERR Can not run script on cluster, 'no-cluster' flag is set."),
+  'several-slots': failingBehaviour(CROSS_SLOT_ERROR),
+  'no-cluster': failingBehaviour("ERR Can not run script on cluster, 'no-cluster' flag is set."),
   'foreign-key': { verdict: 'some-nodes', reply: NON_LOCAL_KEY_ERROR },
-  'foreign-key-of-strict': fails('ERR Script attempted to access keys that do not hash to the same slot'),
-  'command-across-slots': fails(NON_LOCAL_KEY_ERROR),
-  'whole-keyspace': differs('sees only the keys of one node'),
-  'other-database': fails('ERR SELECT is not allowed in cluster mode'),
-  'copy-to-database': fails('ERR Copying to another database is not allowed in cluster mode'),
-  'sort-pattern': fails('ERR BY option of SORT denied in Cluster mode.'),
-  'sort-pattern-in-slot': unknown(
+  'foreign-key-of-strict': failingBehaviour(
+    'ERR Script attempted to access keys that do not hash to the same slot',
+  ),
+  'command-across-slots': failingBehaviour(NON_LOCAL_KEY_ERROR),
+  'whole-keyspace': differingBehaviour('sees only the keys of one node'),
+  'other-database': failingBehaviour('ERR SELECT is not allowed in cluster mode'),
+  'copy-to-database': failingBehaviour('ERR Copying to another database is not allowed in cluster mode'),
+  'sort-pattern': failingBehaviour('ERR BY option of SORT denied in Cluster mode.'),
+  'sort-pattern-in-slot': unknownBehaviour(
     'Redis 7 rejects patterns in SORT, but Redis 8 and Valkey allow them if they have the hash tag of the key',
   ),
 };
 
-const CLUSTER_COMMANDS: BehavioursByName = [
-  ['swapdb move', fails('ERR <command> is not allowed in cluster mode')],
+const CLUSTER_REJECTED_COMMANDS: BehavioursByName = [
+  ['swapdb move', failingBehaviour('ERR <command> is not allowed in cluster mode')],
 ];
 
-const UNDECLARED_IN_DRAGONFLY = fails('script tried accessing undeclared key, key: <key>', {
-  note: 'to allow it, start the script with --!df flags=allow-undeclared-keys',
-});
+const DRAGONFLY_UNDECLARED_KEY_FAILURE = failingBehaviour(
+  'script tried accessing undeclared key, key: <key>',
+  {
+    note: 'to allow it, start the script with --!df flags=allow-undeclared-keys',
+  },
+);
 
-const ENTERPRISE_SOURCE: BehaviourDetails = { source: pageEvidence('redis/docs, compatibility', '2026-08') };
-const SELECT_IS_NO_OP = differs('SELECT does nothing', ENTERPRISE_SOURCE);
-const REJECTED_IN_ENTERPRISE: BehavioursByName = [
-  ['info slowlog acl move swapdb migrate lastsave', fails(undefined, ENTERPRISE_SOURCE)],
+const ENTERPRISE_EVIDENCE_DETAILS: BehaviourDetails = {
+  source: webPageEvidence('redis/docs, compatibility', '2026-08'),
+};
+const SELECT_IS_NO_OP = differingBehaviour('SELECT does nothing', ENTERPRISE_EVIDENCE_DETAILS);
+const ENTERPRISE_REJECTED_COMMANDS: BehavioursByName = [
+  ['info slowlog acl move swapdb migrate lastsave', failingBehaviour(undefined, ENTERPRISE_EVIDENCE_DETAILS)],
 ];
 
-const LOCKS_WHOLE_DATABASE = differs('works, but locks the whole database while the script runs');
+const WHOLE_DATABASE_LOCK_BEHAVIOUR = differingBehaviour(
+  'works, but locks the whole database while the script runs',
+);
 
 const ROUTED_BY_FIRST_KEY: TargetBehaviour = {
   verdict: 'some-nodes',
   note: 'the first key determines which server runs the script',
 };
 
-const TAIR_KEYS_REJECTION = fails(
+const TAIR_KEYS_REJECTION = failingBehaviour(
   'ERR bad lua script for redis cluster, all the keys that the script uses should be passed using the KEYS array, and KEYS should not be in expression',
   {
-    source: threadEvidence('go-redis/redis_rate', 'undated'),
+    source: forumThreadEvidence('go-redis/redis_rate', 'undated'),
     note: 'to allow it, set script_check_enable to 0',
   },
 );
@@ -78,66 +87,68 @@ export const TARGETS: readonly Target[] = [
     displayName: 'Redis Cluster',
     source: testedEvidence('Redis 7.0 and 8.0, Valkey 8.1 and 9.1'),
     rules: CLUSTER_RULES,
-    commands: CLUSTER_COMMANDS,
+    restrictedCommands: CLUSTER_REJECTED_COMMANDS,
   },
   {
     name: 'elasticache-serverless',
     displayName: 'ElastiCache Serverless',
-    source: pageEvidence('ElastiCache User Guide, Lua scripts'),
+    source: webPageEvidence('ElastiCache User Guide, Lua scripts'),
     rules: {
-      'keyless-call': fails('ERR Lua scripts without any input keys are not supported.'),
-      'several-slots': fails(),
-      function: fails(),
-      'undeclared-key': unknown('it is not known whether keys outside KEYS work'),
-      'foreign-key': fails('ERR internal error', {
-        source: threadEvidence('Effect-TS/effect-smol', '2026-06'),
+      'keyless-call': failingBehaviour('ERR Lua scripts without any input keys are not supported.'),
+      'several-slots': failingBehaviour(),
+      function: failingBehaviour(),
+      'undeclared-key': unknownBehaviour('it is not known whether keys outside KEYS work'),
+      'foreign-key': failingBehaviour('ERR internal error', {
+        source: forumThreadEvidence('Effect-TS/effect-smol', '2026-06'),
       }),
-      'foreign-key-of-strict': fails('ERR internal error', {
-        source: threadEvidence('Effect-TS/effect-smol', '2026-06'),
+      'foreign-key-of-strict': failingBehaviour('ERR internal error', {
+        source: forumThreadEvidence('Effect-TS/effect-smol', '2026-06'),
       }),
     },
-    commands: [
+    restrictedCommands: [
       [
         'keys object memory move swapdb lastsave slowlog latency wait migrate',
-        fails(NOT_FROM_SCRIPT_ERROR, {
-          source: pageEvidence('ElastiCache User Guide, supported and restricted commands'),
+        failingBehaviour(NOT_FROM_SCRIPT_ERROR, {
+          source: webPageEvidence('ElastiCache User Guide, supported and restricted commands'),
         }),
       ],
       [
         'time',
-        unknown('scripts could not call TIME in 2024', { source: threadEvidence('symfony/symfony', '2024') }),
+        unknownBehaviour('scripts could not call TIME in 2024', {
+          source: forumThreadEvidence('symfony/symfony', '2024'),
+        }),
       ],
     ],
   },
   {
     name: 'memorydb',
     displayName: 'MemoryDB',
-    source: pageEvidence('MemoryDB Developer Guide, restricted commands'),
+    source: webPageEvidence('MemoryDB Developer Guide, restricted commands'),
     rules: CLUSTER_RULES,
-    commands: [...CLUSTER_COMMANDS, ['migrate', fails()]],
+    restrictedCommands: [...CLUSTER_REJECTED_COMMANDS, ['migrate', failingBehaviour()]],
   },
   {
     name: 'elasticache',
     displayName: 'ElastiCache',
-    source: pageEvidence('ElastiCache User Guide, supported and restricted commands', '2025'),
+    source: webPageEvidence('ElastiCache User Guide, supported and restricted commands', '2025'),
     rules: {},
-    commands: [['migrate', fails()]],
+    restrictedCommands: [['migrate', failingBehaviour()]],
     generalNote: 'If you use ElastiCache in cluster mode, also add the cluster target.',
   },
   {
     name: 'memorystore',
     displayName: 'Memorystore for Redis',
-    source: pageEvidence('Memorystore for Redis, product constraints'),
+    source: webPageEvidence('Memorystore for Redis, product constraints'),
     rules: {},
-    commands: [['object lastsave migrate command cluster config', fails()]],
+    restrictedCommands: [['object lastsave migrate command cluster config', failingBehaviour()]],
     generalNote: 'If you use Memorystore Cluster, also add the cluster target.',
   },
   {
     name: 'azure-managed-redis',
     displayName: 'Azure Managed Redis',
-    source: pageEvidence('Azure Managed Redis, choose clustering policy'),
+    source: webPageEvidence('Azure Managed Redis, choose clustering policy'),
     rules: { ...CLUSTER_RULES, 'other-database': SELECT_IS_NO_OP },
-    commands: REJECTED_IN_ENTERPRISE,
+    restrictedCommands: ENTERPRISE_REJECTED_COMMANDS,
     generalNote:
       'With the Enterprise clustering policy, Azure Managed Redis behaves like the redis-cloud target.',
   },
@@ -145,31 +156,33 @@ export const TARGETS: readonly Target[] = [
     name: 'redis-cloud',
     aliases: ['redis-enterprise'],
     displayName: 'Redis Cloud',
-    source: pageEvidence('redis/docs, clustering and compatibility', '2026-08'),
+    source: webPageEvidence('redis/docs, clustering and compatibility', '2026-08'),
     rules: {
-      'keyless-call': unknown('it is not known whether calls without keys work'),
-      'several-slots': fails(),
+      'keyless-call': unknownBehaviour('it is not known whether calls without keys work'),
+      'several-slots': failingBehaviour(),
       'foreign-key': { verdict: 'some-nodes', note: 'possibly without an error' },
       'foreign-key-of-strict': { verdict: 'some-nodes', note: 'possibly without an error' },
       'other-database': SELECT_IS_NO_OP,
     },
-    commands: REJECTED_IN_ENTERPRISE,
+    restrictedCommands: ENTERPRISE_REJECTED_COMMANDS,
   },
   {
     name: 'upstash',
     displayName: 'Upstash',
-    source: pageEvidence('upstash/docs, key locking and commands', '2026-08'),
+    source: webPageEvidence('upstash/docs, key locking and commands', '2026-08'),
     rules: {
-      'undeclared-key': LOCKS_WHOLE_DATABASE,
-      'foreign-key': LOCKS_WHOLE_DATABASE,
-      'foreign-key-of-strict': LOCKS_WHOLE_DATABASE,
-      'other-database': fails(),
+      'undeclared-key': WHOLE_DATABASE_LOCK_BEHAVIOUR,
+      'foreign-key': WHOLE_DATABASE_LOCK_BEHAVIOUR,
+      'foreign-key-of-strict': WHOLE_DATABASE_LOCK_BEHAVIOUR,
+      'other-database': failingBehaviour(),
     },
-    commands: [['sort object move swapdb lcs spublish slowlog xsetid', fails()]],
+    restrictedCommands: [['sort object move swapdb lcs spublish slowlog xsetid', failingBehaviour()]],
     missingRedisMembers: [
       [
         'replicate_commands',
-        unknown('it was not supported in 2023', { source: threadEvidence('upstash/redis-js', '2023-04') }),
+        unknownBehaviour('it was not supported in 2023', {
+          source: forumThreadEvidence('upstash/redis-js', '2023-04'),
+        }),
       ],
     ],
   },
@@ -178,22 +191,25 @@ export const TARGETS: readonly Target[] = [
     displayName: 'Dragonfly',
     source: sourceCodeEvidence('dragonflydb/dragonfly 1.40', '2026-08'),
     rules: {
-      function: fails(),
-      shebang: fails("unexpected symbol near '#'"),
-      'undeclared-key': UNDECLARED_IN_DRAGONFLY,
-      'foreign-key': UNDECLARED_IN_DRAGONFLY,
-      'foreign-key-of-strict': UNDECLARED_IN_DRAGONFLY,
+      function: failingBehaviour(),
+      shebang: failingBehaviour("unexpected symbol near '#'"),
+      'undeclared-key': DRAGONFLY_UNDECLARED_KEY_FAILURE,
+      'foreign-key': DRAGONFLY_UNDECLARED_KEY_FAILURE,
+      'foreign-key-of-strict': DRAGONFLY_UNDECLARED_KEY_FAILURE,
     },
-    commands: [
-      ['flushall flushdb move', fails('not allowed from script')],
-      ['lcs object swapdb geosearchstore migrate msetex delifeq waitaof', fails()],
-      ['hpexpire hexpireat hpexpireat hpttl hexpiretime hpersist hgetdel xackdel xdelex', fails()],
-      ['vadd vemb vismember vrem vgetattr vsetattr vcard vdim vinfo vlinks vrandmember vsim vrange', fails()],
+    restrictedCommands: [
+      ['flushall flushdb move', failingBehaviour('not allowed from script')],
+      ['lcs object swapdb geosearchstore migrate msetex delifeq waitaof', failingBehaviour()],
+      ['hpexpire hexpireat hpexpireat hpttl hexpiretime hpersist hgetdel xackdel xdelex', failingBehaviour()],
+      [
+        'vadd vemb vismember vrem vgetattr vsetattr vcard vdim vinfo vlinks vrandmember vsim vrange',
+        failingBehaviour(),
+      ],
     ],
     missingRedisMembers: [
       [
         'setresp set_repl REPL_NONE REPL_AOF REPL_SLAVE REPL_REPLICA REPL_ALL acl_check_cmd breakpoint',
-        fails(),
+        failingBehaviour(),
       ],
     ],
     missingInfoFields: ['run_id', 'second_repl_offset'],
@@ -212,7 +228,7 @@ export const TARGETS: readonly Target[] = [
       '6990147f5d1999b936dac3b6f7e5d2071908bcf3',
     ],
     runsLua54: true,
-    unchecked:
+    uncheckedNote:
       'it runs Lua 5.4, but your scripts ran on Lua 5.1. Only the differences that the source shows were checked, not those that depend on values: fractions in replies and indexes, integer overflow, % by zero, and strings of unknown origin in math.max.',
     generalNote:
       'With --default_lua_flags=allow-undeclared-keys, Dragonfly accepts any key, but blocks all other commands while a script runs.',
@@ -221,25 +237,25 @@ export const TARGETS: readonly Target[] = [
     name: 'keydb',
     displayName: 'KeyDB',
     source: sourceCodeEvidence('Snapchat/KeyDB 6.3.4', '2024-04'),
-    rules: { function: fails(), shebang: fails() },
+    rules: { function: failingBehaviour(), shebang: failingBehaviour() },
     release: { product: 'redis', version: [6, 2] },
   },
   {
     name: 'garnet',
     displayName: 'Garnet',
     source: sourceCodeEvidence('microsoft/garnet 2.1', '2026-08'),
-    rules: { function: fails() },
-    commands: [
+    rules: { function: failingBehaviour() },
+    restrictedCommands: [
       [
         'xadd xack xautoclaim xclaim xdel xgroup xinfo xlen xpending xrange xread xreadgroup xrevrange xsetid xtrim',
-        fails(),
+        failingBehaviour(),
       ],
-      ['sort sort_ro copy touch randomkey move msetex digest delex delifeq waitaof', fails()],
-      ['hgetex hsetex hgetdel xackdel xdelex xnack xcfgset xidmprecord', fails()],
-      ['spublish', fails(undefined, { note: 'scripts may not call it' })],
+      ['sort sort_ro copy touch randomkey move msetex digest delex delifeq waitaof', failingBehaviour()],
+      ['hgetex hsetex hgetdel xackdel xdelex xnack xcfgset xidmprecord', failingBehaviour()],
+      ['spublish', failingBehaviour(undefined, { note: 'scripts may not call it' })],
     ],
-    missingRedisMembers: [['set_repl breakpoint debug', fails()]],
-    unchecked: 'it emulates Lua 5.1 on Lua 5.4, and no differences between them were checked.',
+    missingRedisMembers: [['set_repl breakpoint debug', failingBehaviour()]],
+    uncheckedNote: 'it emulates Lua 5.1 on Lua 5.4, and no differences between them were checked.',
     generalNote:
       'Garnet only runs scripts if started with --lua, and they are not atomic. Use --lua-transaction-mode to lock the keys in KEYS.',
   },
@@ -248,24 +264,24 @@ export const TARGETS: readonly Target[] = [
     displayName: 'Kvrocks',
     source: sourceCodeEvidence('apache/kvrocks', '2024-10'),
     rules: {},
-    flags: [['allow-oom allow-stale', fails()]],
-    commands: [
+    rejectedFlags: [['allow-oom allow-stale', failingBehaviour()]],
+    restrictedCommands: [
       [
         'touch spublish swapdb',
-        fails(undefined, { source: pageEvidence('apache/kvrocks-website', '2026-07') }),
+        failingBehaviour(undefined, { source: webPageEvidence('apache/kvrocks-website', '2026-07') }),
       ],
     ],
-    missingRedisMembers: [['replicate_commands set_repl acl_check_cmd', fails()]],
+    missingRedisMembers: [['replicate_commands set_repl acl_check_cmd', failingBehaviour()]],
     generalNote: 'With lua-strict-key-accessing yes, Kvrocks rejects keys that are not in KEYS.',
   },
   {
     name: 'tair',
     displayName: 'Tair',
-    source: pageEvidence('Tair, Lua script syntax and solutions to common errors', '2025-07'),
+    source: webPageEvidence('Tair, Lua script syntax and solutions to common errors', '2025-07'),
     rules: {
-      'keyless-call': fails(),
-      'several-slots': fails(),
-      'declared-key': unknown('each key must be a literal KEYS[n] in redis.call, not a variable'),
+      'keyless-call': failingBehaviour(),
+      'several-slots': failingBehaviour(),
+      'declared-key': unknownBehaviour('each key must be a literal KEYS[n] in redis.call, not a variable'),
       'undeclared-key': TAIR_KEYS_REJECTION,
       'foreign-key': TAIR_KEYS_REJECTION,
       'foreign-key-of-strict': TAIR_KEYS_REJECTION,
@@ -276,11 +292,11 @@ export const TARGETS: readonly Target[] = [
     displayName: 'Envoy',
     source: sourceCodeEvidence('envoyproxy/envoy', 'undated'),
     rules: {
-      'keyless-call': fails(undefined, {
+      'keyless-call': failingBehaviour(undefined, {
         note: 'it routes a script by its first argument, so one is required',
       }),
       'several-slots': ROUTED_BY_FIRST_KEY,
-      function: fails("unsupported command 'FCALL'"),
+      function: failingBehaviour("unsupported command 'FCALL'"),
       'foreign-key': ROUTED_BY_FIRST_KEY,
       'foreign-key-of-strict': ROUTED_BY_FIRST_KEY,
     },

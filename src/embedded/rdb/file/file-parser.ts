@@ -41,22 +41,22 @@ export interface KeyMetadata {
 export interface RdbVisitor {
   key(key: ByteString, value: RdbValue, metadata: KeyMetadata): void;
   /** Called when the file switches databases. The keys that follow belong to the database with this index. */
-  database?(index: number): void;
+  onSelectDb?(index: number): void;
   /**
    * Receives an estimate of the number of keys in the current database. This is the count recorded in the file, limited
    * to the number of keys that a file of this size could contain.
    */
   onKeyCountHint?(keyCount: number): void;
   /** Called after the last key, once the file is known to be intact. */
-  end?(): void;
+  onEnd?(): void;
   /** Receives the source of a function library. */
-  library?(source: ByteString): void;
+  onFunctionLibrary?(source: ByteString): void;
   /** Receives an auxiliary metadata field, such as `redis-ver`. */
-  aux?(name: ByteString, value: ByteString): void;
+  onAuxField?(name: ByteString, value: ByteString): void;
   /** Called when module data is skipped. `key` is undefined if the data doesn't belong to a key. */
-  module?(name: string, key: ByteString | undefined): void;
+  onModuleData?(name: string, key: ByteString | undefined): void;
   /** Called for anything else in the file that tidelock can't keep. `what` is a noun phrase, such as `arrays`. */
-  dropped?(what: string, key: ByteString | undefined): void;
+  onDroppedData?(what: string, key: ByteString | undefined): void;
 }
 
 export interface RdbParserOptions {
@@ -67,7 +67,7 @@ export interface RdbParserOptions {
    */
   readonly skipModules?: boolean;
   /** How the user can turn on `skipModules`, for the error message. @internal */
-  readonly skipOptionHint?: string;
+  readonly skipModulesHint?: string;
   /**
    * The file's size in bytes, if known. A value that claims to be longer than the rest of the file is then rejected
    * immediately.
@@ -92,12 +92,12 @@ export class RdbParser {
   readonly #crc = new Crc64();
   readonly #templates: HashTemplates = new Map();
   /** Descriptions of the parts of the current key that can't be kept. */
-  readonly #droppedParts = new Set<string>();
+  readonly #droppedKeyParts = new Set<string>();
   #lastKey: ByteString | undefined;
-  #content: Buffer = EMPTY_BUFFER;
-  /** Chunks received after `#content`, buffered until there are enough bytes to continue parsing. */
-  #chunks: Buffer[] = [];
-  #chunksLength = 0;
+  #currentBuffer: Buffer = EMPTY_BUFFER;
+  /** Chunks received after `#currentBuffer`, buffered until there are enough bytes to continue parsing. */
+  #pendingChunks: Buffer[] = [];
+  #pendingChunkBytes = 0;
   #missingBytes = MAGIC_LENGTH;
   #receivedBytes = 0;
   #version = 0;
@@ -122,7 +122,7 @@ export class RdbParser {
 
   /** The bytes after the end of the RDB data. In an AOF with an RDB preamble, these are the commands. */
   get trailingBytes(): Buffer {
-    return Buffer.concat([this.#content.subarray(this.#reader.position), ...this.#chunks]);
+    return Buffer.concat([this.#currentBuffer.subarray(this.#reader.position), ...this.#pendingChunks]);
   }
 
   /**
@@ -132,10 +132,10 @@ export class RdbParser {
    */
   push(chunk: Buffer): void {
     this.#receivedBytes += chunk.length;
-    this.#chunks.push(chunk);
-    this.#chunksLength += chunk.length;
-    if (this.#isComplete || this.#chunksLength < this.#missingBytes) {
-      this.#chunks[this.#chunks.length - 1] = Buffer.from(chunk);
+    this.#pendingChunks.push(chunk);
+    this.#pendingChunkBytes += chunk.length;
+    if (this.#isComplete || this.#pendingChunkBytes < this.#missingBytes) {
+      this.#pendingChunks[this.#pendingChunks.length - 1] = Buffer.from(chunk);
       return;
     }
     this.#parseBuffered({ isLast: false });
@@ -154,8 +154,8 @@ export class RdbParser {
 
   #parseBuffered(options: { readonly isLast: boolean }): void {
     const reader = this.#reader;
-    this.#content = this.#joinBufferedChunks();
-    reader.switchToBuffer(this.#content, options);
+    this.#currentBuffer = this.#joinBufferedChunks();
+    reader.switchToBuffer(this.#currentBuffer, options);
     let start = 0;
     try {
       if (this.#version === 0) this.#readHeader();
@@ -171,13 +171,13 @@ export class RdbParser {
 
   /** Concatenates the unread bytes and the buffered chunks. */
   #joinBufferedChunks(): Buffer {
-    const unread = this.#content.subarray(this.#reader.position);
+    const unread = this.#currentBuffer.subarray(this.#reader.position);
     const joined =
-      unread.length === 0 && this.#chunks.length === 1
-        ? (this.#chunks[0] as Buffer)
-        : Buffer.concat([unread, ...this.#chunks]);
-    this.#chunks = [];
-    this.#chunksLength = 0;
+      unread.length === 0 && this.#pendingChunks.length === 1
+        ? (this.#pendingChunks[0] as Buffer)
+        : Buffer.concat([unread, ...this.#pendingChunks]);
+    this.#pendingChunks = [];
+    this.#pendingChunkBytes = 0;
     return joined;
   }
 
@@ -193,10 +193,10 @@ export class RdbParser {
         `the file is truncated: at least ${missing - size + this.#receivedBytes} bytes are missing`,
       );
     reader.position = start;
-    if (this.#version !== 0) this.#crc.update(this.#content.subarray(0, start));
-    this.#content = Buffer.from(this.#content.subarray(start));
-    reader.switchToBuffer(this.#content, { isLast: false });
-    this.#missingBytes = Math.max(missing, this.#content.length);
+    if (this.#version !== 0) this.#crc.update(this.#currentBuffer.subarray(0, start));
+    this.#currentBuffer = Buffer.from(this.#currentBuffer.subarray(start));
+    reader.switchToBuffer(this.#currentBuffer, { isLast: false });
+    this.#missingBytes = Math.max(missing, this.#currentBuffer.length);
     if (size !== undefined) this.#missingBytes = Math.min(this.#missingBytes, size - this.#receivedBytes);
   }
 
@@ -234,7 +234,7 @@ export class RdbParser {
     switch (opcode) {
       case OPCODE.database: {
         const index = reader.readLength();
-        this.#visitor.database?.(index);
+        this.#visitor.onSelectDb?.(index);
         return;
       }
       case OPCODE.databaseSize: {
@@ -246,13 +246,13 @@ export class RdbParser {
       case OPCODE.aux: {
         const name = reader.readString();
         const value = reader.readString();
-        this.#visitor.aux?.(name, value);
+        this.#visitor.onAuxField?.(name, value);
         return;
       }
       case OPCODE.function:
       case OPCODE.functionOfCandidate: {
         const source = opcode === OPCODE.function ? reader.readString() : readPreGaLibrary(reader);
-        this.#visitor.library?.(source);
+        this.#visitor.onFunctionLibrary?.(source);
         return;
       }
       case OPCODE.slotInfo:
@@ -266,7 +266,7 @@ export class RdbParser {
         else this.#skipKeyMetadata();
         return;
       case OPCODE.neverEvicted:
-        this.#droppedParts.add('the protection from eviction');
+        this.#droppedKeyParts.add('the protection from eviction');
         return;
       case OPCODE.moduleAux:
         this.#readModuleAux();
@@ -285,7 +285,7 @@ export class RdbParser {
     const reader = this.#reader;
     reader.readString();
     for (let left = reader.readCount(2); left > 0; left--) for (let i = 0; i < 2; i++) reader.readLength();
-    this.#visitor.dropped?.('the state of an unfinished slot import', undefined);
+    this.#visitor.onDroppedData?.('the state of an unfinished slot import', undefined);
   }
 
   #skipKeyMetadata(): void {
@@ -293,7 +293,7 @@ export class RdbParser {
     for (let left = reader.readCount(5); left > 0; left--) {
       reader.readRaw(4);
       skipModuleItems(reader);
-      this.#droppedParts.add('the metadata that modules attached');
+      this.#droppedKeyParts.add('the metadata that modules attached');
     }
   }
 
@@ -336,16 +336,20 @@ export class RdbParser {
   #readKey(type: number): void {
     const reader = this.#reader;
     const key = reader.readString();
-    const dropped = this.#droppedParts;
-    const value = readValue(reader, type, { isValkey: this.#isValkey, templates: this.#templates, dropped });
+    const droppedParts = this.#droppedKeyParts;
+    const value = readValue(reader, type, {
+      isValkey: this.#isValkey,
+      templates: this.#templates,
+      droppedParts,
+    });
     this.#lastKey = key;
     const metadata = this.#metadata;
     this.#metadata = NO_METADATA;
     if (value instanceof SkippedValue) this.#reportSkippedData(value.module, key);
     else this.#visitor.key(key, value, metadata);
-    if (dropped.size === 0) return;
-    for (const what of dropped) this.#visitor.dropped?.(what, key);
-    dropped.clear();
+    if (droppedParts.size === 0) return;
+    for (const what of droppedParts) this.#visitor.onDroppedData?.(what, key);
+    droppedParts.clear();
   }
 
   #readModuleAux(): void {
@@ -360,14 +364,14 @@ export class RdbParser {
   /** Reports the data of a module, or an array if `module` is undefined. */
   #reportSkippedData(module: string | undefined, key: ByteString | undefined): void {
     const what = module === undefined ? 'is an array' : `contains data from the module '${module}'`;
-    const { skipModules, skipOptionHint = 'set skipModules, or pass --skip-modules to tidelock serve' } =
+    const { skipModules, skipModulesHint = 'set skipModules, or pass --skip-modules to tidelock serve' } =
       this.#options;
     if (skipModules !== true)
       throw this.#reader.corruptionError(
-        `${key === undefined ? 'the file' : `the key ${quoteKey(key)}`} ${what}, which tidelock does not support. To load everything else, ${skipOptionHint}`,
+        `${key === undefined ? 'the file' : `the key ${quoteKey(key)}`} ${what}, which tidelock does not support. To load everything else, ${skipModulesHint}`,
       );
-    if (module === undefined) this.#visitor.dropped?.('arrays', key);
-    else this.#visitor.module?.(module, key);
+    if (module === undefined) this.#visitor.onDroppedData?.('arrays', key);
+    else this.#visitor.onModuleData?.(module, key);
   }
 
   #finish(): void {
@@ -375,7 +379,7 @@ export class RdbParser {
     const end = reader.position;
     if (this.#version >= FIRST_VERSION_WITH_CHECKSUM) {
       const stored = reader.readRaw(CHECKSUM_LENGTH);
-      this.#crc.update(this.#content.subarray(0, end));
+      this.#crc.update(this.#currentBuffer.subarray(0, end));
       if (this.#options.checksum !== false && !isAllZeros(stored) && !this.#crc.digest().equals(stored))
         throw new RdbCorruptionError(
           'checksum mismatch: the file is corrupt or was modified. Restore it from a backup',
@@ -383,7 +387,7 @@ export class RdbParser {
         );
     }
     this.#isComplete = true;
-    this.#visitor.end?.();
+    this.#visitor.onEnd?.();
   }
 }
 

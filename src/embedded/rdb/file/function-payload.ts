@@ -14,8 +14,8 @@ import { readPreGaLibrary } from '../value/library.ts';
  * The error for a library in the format of the Redis 7.0 release candidates. Redis 7.0 accepts that format, but later
  * versions don't.
  */
-const PRE_GA_FORMAT = new ErrorReply('ERR Pre-GA function format not supported');
-const NOT_A_FUNCTION = new ErrorReply('ERR given type is not a function');
+const PRE_GA_FORMAT_ERROR = new ErrorReply('ERR Pre-GA function format not supported');
+const NOT_A_FUNCTION_ERROR = new ErrorReply('ERR given type is not a function');
 
 /** Builds a FUNCTION DUMP payload from the sources of libraries. */
 export type LibraryWriter = (sources: Iterable<ByteString>) => ByteString;
@@ -52,15 +52,15 @@ export function* readLibraries(payload: ByteString, dialect?: RdbDialect): Itera
   if (opened === undefined) throw BAD_DUMP_PAYLOAD;
   const reader = new RdbReader(opened.content);
   while (reader.remainingBytes > FOOTER_LENGTH) {
-    yield readSource(reader, dialect);
+    yield readLibrarySource(reader, dialect);
   }
 }
 
-function readSource(reader: RdbReader, dialect = REDIS_7_0): ByteString {
+function readLibrarySource(reader: RdbReader, dialect = REDIS_7_0): ByteString {
   const opcode = reader.readByte();
-  if (opcode === OPCODE.functionOfCandidate && dialect.version > REDIS_7_0.version) throw PRE_GA_FORMAT;
+  if (opcode === OPCODE.functionOfCandidate && dialect.version > REDIS_7_0.version) throw PRE_GA_FORMAT_ERROR;
   if (opcode === OPCODE.functionOfCandidate) return readPreGaLibrary(reader, readOrThrow);
-  if (opcode !== OPCODE.function) throw NOT_A_FUNCTION;
+  if (opcode !== OPCODE.function) throw NOT_A_FUNCTION_ERROR;
   return readOrThrow('library payload', () => reader.readString());
 }
 

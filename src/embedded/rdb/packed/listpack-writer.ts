@@ -5,7 +5,7 @@ import { parseInt64 } from '../../../base/number/number.ts';
 
 const HEADER_BYTES = 6;
 const END_MARKER = 0xff;
-const MAX_HEADER_COUNT = 0xfffe;
+const MAX_HEADER_ITEM_COUNT = 0xfffe;
 const INITIAL_CAPACITY = 1024;
 /**
  * The maximum number of bytes that an item needs in addition to its string: the encoding, the length and the trailing
@@ -40,7 +40,7 @@ export class ListpackWriter {
   end(): Buffer {
     this.#bytes[this.#length] = END_MARKER;
     this.#bytes.writeUInt32LE(this.size, 0);
-    this.#bytes.writeUInt16LE(Math.min(this.#count, MAX_HEADER_COUNT + 1), 4);
+    this.#bytes.writeUInt16LE(Math.min(this.#count, MAX_HEADER_ITEM_COUNT + 1), 4);
     return this.#bytes.subarray(0, this.size);
   }
 

@@ -9,10 +9,13 @@ import type { RdbReader } from '../rdb-reader.ts';
 /** Wraps the reading of each field, so that the caller can name the field in an error message. */
 export type FieldReadWrapper = <Result>(part: string, read: () => Result) => Result;
 
-const READ_DIRECTLY: FieldReadWrapper = (_part, read) => read();
+const READ_FIELD_UNWRAPPED: FieldReadWrapper = (_part, read) => read();
 
 /** Reads a library and returns its source in the current format, with the engine and name in a shebang line. */
-export function readPreGaLibrary(reader: RdbReader, readPart: FieldReadWrapper = READ_DIRECTLY): ByteString {
+export function readPreGaLibrary(
+  reader: RdbReader,
+  readPart: FieldReadWrapper = READ_FIELD_UNWRAPPED,
+): ByteString {
   const name = readPart('library name', () => reader.readString());
   const engine = readPart('engine name', () => reader.readString());
   const isDescribed = readPart('library description indicator', () => reader.readLength()) !== 0;

@@ -6,7 +6,7 @@ import type { RdbReader } from '../rdb-reader.ts';
 import { ITEM_TAG } from './vector-format.ts';
 
 const MODULE_NAME_ALPHABET = 'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_';
-const NAME_LENGTH = 9;
+const MODULE_NAME_LENGTH = 9;
 const VERSION_BITS = 10n;
 
 /** Reads the id of a module and returns its name. */
@@ -18,7 +18,7 @@ export function readModuleName(reader: RdbReader): string {
 export function readModuleId(reader: RdbReader): { readonly name: string; readonly version: number } {
   const id = BigInt(reader.readUint64());
   let name = '';
-  for (let at = 0; at < NAME_LENGTH; at++)
+  for (let at = 0; at < MODULE_NAME_LENGTH; at++)
     name = MODULE_NAME_ALPHABET[Number((id >> (VERSION_BITS + BigInt(6 * at))) & 63n)] + name;
   return { name, version: Number(BigInt.asUintN(Number(VERSION_BITS), id)) };
 }

@@ -23,7 +23,7 @@ const ID_BYTES = 16;
 /** The heap size of a decoded pending entry. */
 const PENDING_ENTRY_HEAP_BYTES = 250;
 /** A decoded node is about ten times as large as a stored one, so a long stream isn't kept in that form. */
-const MAX_DECODED_NODES = 100;
+const MAX_NODES_KEPT_DECODED = 100;
 
 /** The features that later stream formats add to the original one. */
 interface StreamFormat {
@@ -49,7 +49,7 @@ export function readStream(reader: RdbReader, type: number): RdbStream {
   const layout = streamFormatOf(type);
   const nodes: (() => RdbStreamNode)[] = [];
   for (let left = reader.readCount(2); left > 0; left--)
-    nodes.push(readNode(reader, nodes.length < MAX_DECODED_NODES));
+    nodes.push(readNode(reader, nodes.length < MAX_NODES_KEPT_DECODED));
   reader.readUint64(); // Skip the entry count, which can be derived from the nodes.
   const lastId = readId(reader);
   if (layout.hasCounters) readId(reader); // Skip the ID of the first entry, which can be derived from the nodes.

@@ -25,7 +25,7 @@ export interface ValueContext {
   readonly isValkey: boolean;
   readonly templates: HashTemplates;
   /** Collects a description of each part of the value that tidelock can't keep. */
-  readonly dropped?: Set<string>;
+  readonly droppedParts?: Set<string>;
 }
 
 /** Placeholder for a value that was skipped, because tidelock doesn't implement its type. */

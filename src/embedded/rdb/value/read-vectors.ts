@@ -2,7 +2,13 @@
 import { type ByteString, EMPTY } from '../../../base/bytes.ts';
 import type { RdbReader } from '../rdb-reader.ts';
 import type { RdbVectorElement, RdbVectorSet } from './rdb-value.ts';
-import { ELEMENT_VERSION_FLAG, FLAG, ITEM_TAG, LINKS_MULTIPLIER, PRECISION_CODE } from './vector-format.ts';
+import {
+  ELEMENT_VERSION_FLAG,
+  HNSW_M_MULTIPLIER,
+  ITEM_TAG,
+  PRECISION_CODE,
+  VECTOR_SET_FLAG,
+} from './vector-format.ts';
 
 /** Reads the data that follows the module ID. @throws RdbCorruptionError if it is corrupt */
 export function readVectorSet(reader: RdbReader): RdbVectorSet {
@@ -10,21 +16,22 @@ export function readVectorSet(reader: RdbReader): RdbVectorSet {
   const dimension = items.readSafeInteger();
   const size = items.readSafeInteger();
   const form = items.readSafeInteger();
-  const precision = PRECISION_BY_CODE.get(form % LINKS_MULTIPLIER);
+  const precision = PRECISION_BY_CODE.get(form % HNSW_M_MULTIPLIER);
   if (precision === undefined) throw reader.corruptionError('a vector set has an unknown quantization type');
   const flags = items.readSafeInteger();
   const projection =
-    (flags & FLAG.projection) === 0
+    (flags & VECTOR_SET_FLAG.projection) === 0
       ? undefined
       : { inputs: items.readSafeInteger(), matrix: items.readBuffer() };
   const elements: RdbVectorElement[] = [];
-  for (let left = size; left > 0; left--) elements.push(readElement(items, (flags & FLAG.attributes) !== 0));
+  for (let left = size; left > 0; left--)
+    elements.push(readElement(items, (flags & VECTOR_SET_FLAG.attributes) !== 0));
   items.expectEnd();
   return {
     kind: 'vectorset',
     dimension,
     precision,
-    linksPerElement: Math.floor(form / LINKS_MULTIPLIER),
+    linksPerElement: Math.floor(form / HNSW_M_MULTIPLIER),
     projection,
     elements,
   };
@@ -41,17 +48,17 @@ function readElement(items: ModuleItemReader, hasAttributes: boolean): RdbVector
   const element = items.readString();
   const attributes = hasAttributes ? items.readString() : EMPTY;
   const vector = items.readBuffer();
-  const end = items.readSafeInteger() + items.integerCount;
+  const end = items.readSafeInteger() + items.integersRead;
   const sequenceNumber = items.readSafeInteger();
   const form = items.readSafeInteger();
   const height = (form % ELEMENT_VERSION_FLAG) + 1;
   const links: number[][] = [];
   // Each layer is stored as two counts followed by the layer's links. The newer format adds the distance to the
   // farthest link. The loop stops before the element's last integer, which contains two packed floats.
-  while (items.integerCount < end - 1) {
+  while (items.integersRead < end - 1) {
     const count = items.readSafeInteger();
     items.readSafeInteger();
-    if (items.integerCount + count >= end)
+    if (items.integersRead + count >= end)
       throw items.corruptionError('an element of a vector set has too many links');
     links.push(Array.from({ length: count }, () => items.readSafeInteger()));
     if (form >= ELEMENT_VERSION_FLAG) items.readUnsigned();
@@ -74,7 +81,7 @@ function readElement(items: ModuleItemReader, hasAttributes: boolean): RdbVector
 class ModuleItemReader {
   readonly #reader: RdbReader;
   /** How many integers have been read. */
-  integerCount = 0;
+  integersRead = 0;
 
   constructor(reader: RdbReader) {
     this.#reader = reader;
@@ -82,7 +89,7 @@ class ModuleItemReader {
 
   readUnsigned(): number | bigint {
     this.#expectTag(ITEM_TAG.unsigned);
-    this.integerCount++;
+    this.integersRead++;
     return this.#reader.readUint64();
   }
 

@@ -14,9 +14,9 @@ export const ITEM_TAG = { end: 0, signed: 1, unsigned: 2, float: 3, double: 4, s
  * The codes for quantization types. They are in the low byte of an integer whose higher bits hold the HNSW parameter M.
  */
 export const PRECISION_CODE = { float: 0, byte: 1, bit: 2 } as const;
-export const LINKS_MULTIPLIER = 256;
+export const HNSW_M_MULTIPLIER = 256;
 
-export const FLAG = { projection: 1, attributes: 2 } as const;
+export const VECTOR_SET_FLAG = { projection: 1, attributes: 2 } as const;
 
 /**
  * A version flag in the integer that holds an element's highest layer, set by Redis releases after 8.0.2. If it is set,

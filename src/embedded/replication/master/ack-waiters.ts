@@ -48,7 +48,7 @@ export class AckWaiters {
       () => checkProgress().reply,
       () => undefined,
     );
-    this.#pending = [...this.#stillWaiting(), { ...condition, session, block }];
+    this.#pending = [...this.#filterActiveWaits(), { ...condition, session, block }];
     request();
     return block;
   }
@@ -56,7 +56,7 @@ export class AckWaiters {
   /** Unblocks the clients whose condition is now met. Called after a replica's acknowledgement or a local fsync. */
   unblockSatisfied(): void {
     if (this.#pending.length === 0) return;
-    this.#pending = this.#stillWaiting();
+    this.#pending = this.#filterActiveWaits();
     for (const { session, checkProgress } of this.#pending) {
       const { reply, isSatisfied } = checkProgress();
       if (isSatisfied) this.#executor.unblock(session, reply);
@@ -64,7 +64,7 @@ export class AckWaiters {
   }
 
   /** Filters out clients that have been answered or have disconnected. */
-  #stillWaiting(): readonly PendingWait[] {
+  #filterActiveWaits(): readonly PendingWait[] {
     return this.#pending.filter(({ session, block }) => session.waiter?.block === block);
   }
 }

@@ -3,7 +3,7 @@
  * clients that wait for those.
  */
 import { type ByteString, bytes, toLower } from '../../../base/bytes.ts';
-import { SYNTAX } from '../../../base/error-reply.ts';
+import { SYNTAX_ERROR } from '../../../base/error-reply.ts';
 import { ErrorReply, NO_REPLY, OK, type Reply } from '../../../base/reply.ts';
 import { splitArguments } from '../../../base/split-arguments.ts';
 import type { Timer } from '../../../base/world.ts';
@@ -32,7 +32,7 @@ export interface ReplicaOwner
   extends SyncSource,
     Pick<DemotableMaster, 'isReplica' | 'offset' | 'swapRolesWith' | 'promote'> {
   /** Whether the engine is a master, or a replica that is in sync with its master. */
-  readonly isSynchronized: boolean;
+  readonly isMasterOrInSync: boolean;
   /** Called when the replication stream is turned on or off. */
   onConfigured(): void;
   /** Sends this engine's offset to its own master. */
@@ -110,7 +110,7 @@ export class ConnectedReplicas implements Replicas {
         address: addressOf(replica.core),
         state: 'online',
         offset: replica.core.replication.get()?.offset ?? 0,
-        diskOffset: replica.core.replication.get()?.diskOffset ?? -1,
+        fsyncedOffset: replica.core.replication.get()?.fsyncedOffset ?? -1,
         lagSeconds: Math.floor(lagMs / 1000),
       }),
     );
@@ -202,7 +202,7 @@ export class ConnectedReplicas implements Replicas {
     const checkProgress = (): WaitProgress => {
       const isSynced = (logSync.progress()?.syncedBytes ?? -1) >= takenBytes;
       const online = this.replicaInfos.filter(({ state }) => state === 'online');
-      const count = online.filter(({ diskOffset }) => diskOffset >= replicationOffset).length;
+      const count = online.filter(({ fsyncedOffset }) => fsyncedOffset >= replicationOffset).length;
       const isSatisfied = (isSynced || !options.isLocal) && count >= options.replicas;
       return { reply: [isSynced ? 1 : 0, count], isSatisfied };
     };
@@ -213,8 +213,8 @@ export class ConnectedReplicas implements Replicas {
     return this.#ackWaiters.wait(session, condition, () => this.#requestAcknowledgements());
   }
 
-  configure(session: Session, args: readonly ByteString[]): Reply {
-    if (args.length % 2 !== 0) throw SYNTAX;
+  handleReplconf(session: Session, args: readonly ByteString[]): Reply {
+    if (args.length % 2 !== 0) throw SYNTAX_ERROR;
     for (let i = 0; i < args.length; i += 2) {
       const name = toLower(args[i] as ByteString);
       const value = args[i + 1] as ByteString;
@@ -233,13 +233,13 @@ export class ConnectedReplicas implements Replicas {
     return OK;
   }
 
-  synchronize(session: Session, { from, isFailover = false }: SyncRequest): Reply {
+  handleSyncRequest(session: Session, { from, isFailover = false }: SyncRequest): Reply {
     const { core, stream } = this.#owner;
     if (isFailover) {
       if (from?.id !== stream.history.id) throw FAILOVER_REPLID_MISMATCH;
       this.#owner.promote();
     }
-    if (!this.#owner.isSynchronized) throw NOT_SYNCHRONIZED;
+    if (!this.#owner.isMasterOrInSync) throw NOT_SYNCHRONIZED;
     const replica = this.#remoteOf(session);
     if (replica.state !== 'handshake' || session.peer.send === undefined) return NO_REPLY;
     session.isReplica = true;

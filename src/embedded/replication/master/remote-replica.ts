@@ -13,7 +13,7 @@ export class RemoteReplica {
   /** `handshake` until PSYNC arrives, then the state that INFO reports. */
   state: 'handshake' | ReplicaInfo['state'] = 'handshake';
   offset = 0;
-  diskOffset = -1;
+  fsyncedOffset = -1;
   acknowledgedAtMs = 0;
   announcedPort = 0;
   announcedHost = '';
@@ -43,7 +43,7 @@ export class RemoteReplica {
    * Whether to wait for the replica's ACK before sending it the stream. A replica only looks for the snapshot's EOF
    * marker at the end of each read, so nothing may be sent after the marker until it has been seen.
    */
-  #awaitsAck = false;
+  #awaitsSnapshotAck = false;
 
   constructor(core: Core, session: Session) {
     this.session = session;
@@ -107,20 +107,20 @@ export class RemoteReplica {
     } else this.send(this.#eofMark);
     if (this.wantsSnapshotOnly) this.session.peer.close({ flush: true });
     else if (this.#eofMark === '') this.#goOnline();
-    else this.#awaitsAck = true;
+    else this.#awaitsSnapshotAck = true;
   }
 
   /** Handles REPLCONF ACK. */
   acknowledge(offset: number, diskOffset: number): void {
     this.offset = Math.max(this.offset, offset);
-    this.diskOffset = Math.max(this.diskOffset, diskOffset);
+    this.fsyncedOffset = Math.max(this.fsyncedOffset, diskOffset);
     this.acknowledgedAtMs = this.#core.world.nowMs();
-    if (this.#awaitsAck) this.#goOnline();
+    if (this.#awaitsSnapshotAck) this.#goOnline();
   }
 
   #goOnline(): void {
     this.state = 'online';
-    this.#awaitsAck = false;
+    this.#awaitsSnapshotAck = false;
     this.acknowledgedAtMs = this.#core.world.nowMs();
     for (const bytes of this.#bufferedWrites) this.send(bytes);
     this.#bufferedWrites = [];

@@ -50,7 +50,7 @@ export class LocalLink implements ReplicaLink<Core>, MasterLink, LocalReplica {
   #hasApplyFailed = false;
   #isApplying = false;
   #isDelivering = false;
-  #timer: Timer | undefined;
+  #deliveryTimer: Timer | undefined;
   downSinceMs: number;
   /**
    * The time at which the link went down. It is read from the master's monotonic clock, so it can be compared with the
@@ -89,7 +89,7 @@ export class LocalLink implements ReplicaLink<Core>, MasterLink, LocalReplica {
     return this.#lagMs;
   }
 
-  get lastContactMs(): number {
+  get lastContactAtMs(): number {
     return this.master.core.world.nowMs() - this.#lagMs;
   }
 
@@ -101,13 +101,13 @@ export class LocalLink implements ReplicaLink<Core>, MasterLink, LocalReplica {
 
   cut(): void {
     if (!this.isUp) return;
-    if (this.#isDelivering || this.#timer !== undefined) this.applyReceivedWrites();
+    if (this.#isDelivering || this.#deliveryTimer !== undefined) this.applyReceivedWrites();
     const nowMs = this.#nowMs;
     if (this.#lagMs > 0) this.#setQueue(this.#queue.filter(({ atMs }) => atMs + this.#lagMs <= nowMs));
     this.#state = 'connect';
     this.downSinceMs = this.master.core.world.nowMs();
     this.#downAtMonotonicMs = nowMs;
-    this.#timer?.cancel();
+    this.#deliveryTimer?.cancel();
     this.master.replicas.removeLink(this);
   }
 
@@ -173,7 +173,7 @@ export class LocalLink implements ReplicaLink<Core>, MasterLink, LocalReplica {
   /** Does nothing, because an in-process master reads the replica's offset directly. */
   acknowledge(): void {}
 
-  aofSynced(): void {
+  onAofSynced(): void {
     if (this.isUp) this.master.replicas.scheduleAckCheck();
   }
 
@@ -193,7 +193,7 @@ export class LocalLink implements ReplicaLink<Core>, MasterLink, LocalReplica {
   get #wouldFormCycle(): boolean {
     let above = this.master.core;
     while (above !== this.replica.core) {
-      const link = above.replication.get()?.link;
+      const link = above.replication.get()?.localMasterLink;
       if (link?.isUp !== true) return false;
       above = link.masterEngine;
     }
@@ -243,15 +243,15 @@ export class LocalLink implements ReplicaLink<Core>, MasterLink, LocalReplica {
     if (next === undefined || this.#isDelivering) return;
     const { world } = this.master.core;
     const delayMs = next.atMs + this.#lagMs - this.#nowMs;
-    this.#timer?.cancel();
-    if (delayMs > 0) this.#timer = world.setTimer(() => this.#deliver(), delayMs);
+    this.#deliveryTimer?.cancel();
+    if (delayMs > 0) this.#deliveryTimer = world.setTimer(() => this.#deliverQueuedWrites(), delayMs);
     else {
       this.#isDelivering = true;
-      world.defer(() => this.#deliver());
+      world.defer(() => this.#deliverQueuedWrites());
     }
   }
 
-  #deliver(): void {
+  #deliverQueuedWrites(): void {
     this.#isDelivering = false;
     if (!this.isUp) return;
     this.applyReceivedWrites();

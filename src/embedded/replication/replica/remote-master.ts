@@ -31,7 +31,7 @@ export interface RemoteMasterOptions {
 export class RemoteMaster implements MasterLink {
   readonly address: ServerAddress;
   state: LinkState = 'connect';
-  lastContactMs = 0;
+  lastContactAtMs = 0;
   downSinceMs: number;
   transfer: TransferProgress | undefined;
   readonly #follower: Follower;
@@ -39,13 +39,13 @@ export class RemoteMaster implements MasterLink {
   #socket: Socket | undefined;
   /** Parses the current connection's stream. Bytes that are still queued for any other reader are dropped. */
   #reader: StreamReader | undefined;
-  #timer: Timer | undefined;
+  #heartbeatOrRetryTimer: Timer | undefined;
   #isClosed = false;
   /**
    * Whether the last acknowledgement sent to the master reported data that wasn't on disk yet. If so, another
    * acknowledgement is sent after the next fsync.
    */
-  #hasUnsyncedAck = false;
+  #needsAckAfterFsync = false;
 
   constructor(follower: Follower, address: ServerAddress, options: RemoteMasterOptions = {}) {
     this.#follower = follower;
@@ -60,7 +60,7 @@ export class RemoteMaster implements MasterLink {
 
   close(): number {
     this.#isClosed = true;
-    this.#timer?.cancel();
+    this.#heartbeatOrRetryTimer?.cancel();
     this.#socket?.destroy();
     return 0;
   }
@@ -73,15 +73,15 @@ export class RemoteMaster implements MasterLink {
   acknowledge(): void {
     if (this.state !== 'connected') return;
     const { offset, core } = this.#follower;
-    const diskOffset = core.replication.get()?.diskOffset ?? -1;
-    this.#hasUnsyncedAck = diskOffset >= 0 && diskOffset < offset;
+    const diskOffset = core.replication.get()?.fsyncedOffset ?? -1;
+    this.#needsAckAfterFsync = diskOffset >= 0 && diskOffset < offset;
     const argv = ['REPLCONF', 'ACK', String(offset)];
     if (diskOffset >= 0) argv.push('FACK', String(diskOffset));
     this.#socket?.write(encodeRequest(argv.map(bytes)));
   }
 
-  aofSynced(): void {
-    if (this.#hasUnsyncedAck) this.acknowledge();
+  onAofSynced(): void {
+    if (this.#needsAckAfterFsync) this.acknowledge();
   }
 
   #connect(): void {
@@ -144,7 +144,7 @@ export class RemoteMaster implements MasterLink {
     this.acknowledge();
     const reader = new StreamReader();
     this.#reader = reader;
-    input.streamTo((chunk) => this.#read(socket, reader, chunk));
+    input.streamTo((chunk) => this.#handleStreamChunk(socket, reader, chunk));
   }
 
   #continuePartialResync({ id }: PsyncReply): void {
@@ -153,14 +153,14 @@ export class RemoteMaster implements MasterLink {
     follower.core.log.write('notice', 'Successful partial resynchronization with master.');
   }
 
-  #read(socket: Socket, reader: StreamReader, chunk: Buffer): void {
+  #handleStreamChunk(socket: Socket, reader: StreamReader, chunk: Buffer): void {
     if (this.#isClosed || reader !== this.#reader) return;
     const { core } = this.#follower;
     this.#recordContact();
     if (core.executor.isRunning) {
       socket.pause();
       core.executor.busyScripts.runWhenIdle(() => {
-        this.#read(socket, reader, chunk);
+        this.#handleStreamChunk(socket, reader, chunk);
         socket.resume();
       });
       return;
@@ -183,7 +183,7 @@ export class RemoteMaster implements MasterLink {
   }
 
   #recordContact(): void {
-    this.lastContactMs = this.#follower.core.world.nowMs();
+    this.lastContactAtMs = this.#follower.core.world.nowMs();
   }
 
   #reportFirstSync(hasContinued: boolean): void {
@@ -195,10 +195,10 @@ export class RemoteMaster implements MasterLink {
   /** Sends an acknowledgement and checks for a timeout, once a second while connected. */
   #heartbeat(): void {
     const { world, config, log } = this.#follower.core;
-    this.#timer?.cancel();
-    this.#timer = world.setTimer(() => {
+    this.#heartbeatOrRetryTimer?.cancel();
+    this.#heartbeatOrRetryTimer = world.setTimer(() => {
       this.acknowledge();
-      const isSilent = world.nowMs() - this.lastContactMs > config['repl-timeout'] * 1000;
+      const isSilent = world.nowMs() - this.lastContactAtMs > config['repl-timeout'] * 1000;
       if (isSilent && this.state !== 'connecting') {
         log.write('warning', 'MASTER timeout: no data nor PING received...');
         this.#socket?.destroy();
@@ -216,7 +216,7 @@ export class RemoteMaster implements MasterLink {
     this.state = 'connect';
     this.transfer = undefined;
     this.#reportFirstSync(false);
-    this.#timer?.cancel();
-    this.#timer = world.setTimer(() => this.#connect(), HEARTBEAT_MS);
+    this.#heartbeatOrRetryTimer?.cancel();
+    this.#heartbeatOrRetryTimer = world.setTimer(() => this.#connect(), HEARTBEAT_MS);
   }
 }

@@ -9,7 +9,7 @@ import type { Core } from '../../core/core.ts';
 import type { Database } from '../../keyspace/database.ts';
 import { ANY_DATABASE } from '../../wire/command-stream.ts';
 
-const OUT_OF_MEMORY =
+const OUT_OF_MEMORY_MESSAGE =
   "the master's data does not fit into the Node.js heap (raise the limit with node --max-old-space-size)";
 
 /** Thrown when a write from the master can't be applied, so that only a full resync can make the replica equal again. */
@@ -21,7 +21,7 @@ export class ReplicationApplier {
   /** The database that the master selected last. */
   #selectedDatabase = ANY_DATABASE;
   /** The first failure in the command or transaction that is being applied. */
-  #failure: string | undefined;
+  #firstErrorMessage: string | undefined;
 
   constructor(core: Core) {
     this.#core = core;
@@ -63,7 +63,7 @@ export class ReplicationApplier {
    */
   apply(group: EffectGroup): void {
     const { memory, executor, keyspace } = this.#core;
-    this.#failure = undefined;
+    this.#firstErrorMessage = undefined;
     const unit: QueuedCommand[] = [];
     let selected = this.#selectedDatabase;
     for (const { db, argv } of group) {
@@ -76,21 +76,21 @@ export class ReplicationApplier {
       if (command?.handler === undefined || !fitsArity(command.arity, argv.length))
         this.#warn(`the master sent the command '${argv[0]}', which tidelock does not support`);
       else if ((command.mask & FLAGS.denyoom) !== 0 && !memory.tryReserveForRequest(argv))
-        throw new Error(OUT_OF_MEMORY);
+        throw new Error(OUT_OF_MEMORY_MESSAGE);
       else unit.push({ command, argv: argv as Argv });
     }
     this.#throwIfDiverged();
     this.#selectedDatabase = selected;
     this.#session.lastCommand = unit.at(-1)?.command.fullName ?? this.#session.lastCommand;
-    this.#session.activeAtMs = this.#core.keyspace.lruClockSeconds * 1000;
+    this.#session.lastActiveAtMs = this.#core.keyspace.lruClockSeconds * 1000;
     if (group.length > 1) this.#applyTransaction(unit);
     else executor.applyFromMaster(this.#session, unit, this.#onCommandError);
     this.#throwIfDiverged();
   }
 
   #throwIfDiverged(): void {
-    if (this.#failure !== undefined && !this.#core.config['skip-unsupported-data'])
-      throw new DivergenceError(this.#failure);
+    if (this.#firstErrorMessage !== undefined && !this.#core.config['skip-unsupported-data'])
+      throw new DivergenceError(this.#firstErrorMessage);
   }
 
   /**
@@ -122,7 +122,7 @@ export class ReplicationApplier {
 
   #warn(problem: string): void {
     const { config, log, persistence, stats } = this.#core;
-    this.#failure ??= problem;
+    this.#firstErrorMessage ??= problem;
     stats.unexpectedErrors++;
     log.write('warning', `== CRITICAL == This replica differs from its master: ${problem}`);
     if (config['propagation-error-behavior'] === 'ignore' || !config['replica-read-only']) return;

@@ -27,7 +27,7 @@ export async function receiveSnapshot(
   const loader = new DatasetLoader(core, { keepsExpired: true });
   const parser = new RdbParser(loader, {
     skipModules: core.config['skip-unsupported-data'],
-    skipOptionHint: 'set skip-unsupported-data to yes',
+    skipModulesHint: 'set skip-unsupported-data to yes',
     ...(length !== undefined && { size: Number(length) }),
   });
   while (!parser.isComplete) {

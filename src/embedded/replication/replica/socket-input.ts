@@ -23,8 +23,8 @@ export class SocketInput {
       socket.pause();
       this.#wakeReader();
     });
-    socket.on('error', (error) => this.#finish(error));
-    socket.on('close', () => this.#finish(new Error('the connection was closed')));
+    socket.on('error', (error) => this.#closeWithError(error));
+    socket.on('close', () => this.#closeWithError(new Error('the connection was closed')));
   }
 
   /** Returns the next chunk as it was received. @throws Error if the connection ends */
@@ -82,7 +82,7 @@ export class SocketInput {
     this.#socket.resume();
   }
 
-  #finish(error: Error): void {
+  #closeWithError(error: Error): void {
     this.#closeError ??= error;
     this.#wakeReader();
   }

@@ -10,7 +10,7 @@ export interface ReplicaInfo {
   /** The offset that the replica has acknowledged. */
   readonly offset: number;
   /** The offset up to which the replica's AOF is on disk, or -1 if it has no AOF. */
-  readonly diskOffset: number;
+  readonly fsyncedOffset: number;
   /** The seconds since the replica's last acknowledgement. */
   readonly lagSeconds: number;
 }
@@ -34,7 +34,7 @@ interface ReplicaState {
 }
 
 /** Returns the fields that a replica reports about its master. */
-export function masterLinkInfo(
+export function buildMasterLinkInfo(
   { core, offset, applyError, syncError }: ReplicaState,
   source: MasterLink,
 ): ReplicationInfo {
@@ -46,11 +46,11 @@ export function masterLinkInfo(
     master_host: source.address.host,
     master_port: source.address.port,
     master_link_status: isUp ? 'up' : 'down',
-    master_last_io_seconds_ago: isUp ? secondsSince(source.lastContactMs) : -1,
+    master_last_io_seconds_ago: isUp ? secondsSince(source.lastContactAtMs) : -1,
     master_sync_in_progress: source.state === 'sync' ? 1 : 0,
     slave_read_repl_offset: offset,
     slave_repl_offset: offset,
-    ...transferInfo(source, secondsSince),
+    ...buildTransferInfo(source, secondsSince),
     ...(!isUp && { master_link_down_since_seconds: secondsSince(source.downSinceMs) }),
     ...(error !== undefined && { replica_error: error.replace(/[^ -~]/g, '?') }),
     // Sentinel never promotes a replica whose priority is 0.
@@ -61,8 +61,8 @@ export function masterLinkInfo(
 }
 
 /** Returns the fields that only appear during a full sync. */
-function transferInfo(
-  { transfer, lastContactMs }: MasterLink,
+function buildTransferInfo(
+  { transfer, lastContactAtMs }: MasterLink,
   secondsSince: (atMs: number) => number,
 ): ReplicationInfo {
   if (transfer === undefined) return {};
@@ -72,11 +72,11 @@ function transferInfo(
     master_sync_read_bytes: readBytes,
     master_sync_left_bytes: totalBytes - readBytes,
     master_sync_perc: (totalBytes === 0 ? 0 : (100 * readBytes) / totalBytes).toFixed(2),
-    master_sync_last_io_seconds_ago: secondsSince(lastContactMs),
+    master_sync_last_io_seconds_ago: secondsSince(lastContactAtMs),
   };
 }
 
-export function replicasInfo({ compat }: Core, replicas: readonly ReplicaInfo[]): ReplicationInfo {
+export function buildReplicasInfo({ compat }: Core, replicas: readonly ReplicaInfo[]): ReplicationInfo {
   const type = compat.product === 'valkey' ? ',type=replica' : '';
   const facts: Record<string, string> = {};
   for (const [index, { address, state, offset, lagSeconds }] of replicas.entries())

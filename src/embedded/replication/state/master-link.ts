@@ -14,7 +14,7 @@ export interface MasterLink {
   readonly address: ServerAddress;
   readonly state: LinkState;
   /** When data last arrived from the master, in milliseconds since the epoch. */
-  readonly lastContactMs: number;
+  readonly lastContactAtMs: number;
   /** When the connection was lost, or the first attempt to connect began, in milliseconds since the epoch. */
   readonly downSinceMs: number;
   /** The progress of the full sync, while one is running. */
@@ -24,7 +24,7 @@ export interface MasterLink {
   /** Sends the replica's offset to the master. */
   acknowledge(): void;
   /** Called after the replica has synced its AOF. */
-  aofSynced(): void;
+  onAofSynced(): void;
   /** Reconnects, because the replica's data no longer matches the master's. */
   reconnect(): void;
   /**

@@ -24,35 +24,35 @@ export interface LocalReplica {
 }
 
 /** Output is buffered until the end of the event loop turn, or until it reaches this size. */
-const FLUSH_BYTES = 64 * 1024;
+const FLUSH_THRESHOLD_BYTES = 64 * 1024;
 
 export class ReplicationFeed {
   readonly #history: ReplicationHistory;
   readonly #world: World;
-  readonly #commands = new CommandStream('replicas');
+  readonly #commandStream = new CommandStream('replicas');
   readonly #localReplicas = new Set<LocalReplica>();
   /** Sends bytes to the remote replicas. Undefined if there are none. */
-  #send: ((bytes: Buffer) => void) | undefined;
+  #sendToRemoteReplicas: ((bytes: Buffer) => void) | undefined;
   #isFlushScheduled = false;
 
   constructor(history: ReplicationHistory, world: World, selectsInTransaction = false) {
-    this.#commands.selectsBeforeMulti = !selectsInTransaction;
+    this.#commandStream.selectsBeforeMulti = !selectsInTransaction;
     this.#history = history;
     this.#world = world;
   }
 
   get offset(): number {
-    return this.#history.offset + this.#commands.writer.length;
+    return this.#history.offset + this.#commandStream.writer.length;
   }
 
   /** The database that is currently selected in the stream, or 0 if none is. */
   get database(): number {
-    return Math.max(0, this.#commands.database);
+    return Math.max(0, this.#commandStream.database);
   }
 
   /** Whether any replica is reading the stream. */
   get hasReplicas(): boolean {
-    return this.#localReplicas.size > 0 || this.#send !== undefined;
+    return this.#localReplicas.size > 0 || this.#sendToRemoteReplicas !== undefined;
   }
 
   addLocalReplica(follower: LocalReplica): void {
@@ -66,22 +66,22 @@ export class ReplicationFeed {
   /** Sets the function that receives all further bytes for remote replicas. */
   setRemoteSender(send: ((bytes: Buffer) => void) | undefined): void {
     this.flush();
-    this.#send = send;
+    this.#sendToRemoteReplicas = send;
   }
 
   /** Marks the point where a freshly synced replica starts reading. The next command is preceded by a SELECT. */
   markReplicaStart(): void {
     this.flush();
-    this.#commands.forceNextSelect();
+    this.#commandStream.forceNextSelect();
   }
 
   /** Writes the effects of one command, script or transaction. */
   write(group: EffectGroup, atMs: number): void {
-    const count = this.#commands.countCommands(group);
+    const count = this.#commandStream.countCommands(group);
     if (count === 0) return;
-    const { writer } = this.#commands;
+    const { writer } = this.#commandStream;
     const start = writer.length;
-    this.#commands.add(group, count);
+    this.#commandStream.addCommands(group, count);
     if (this.#localReplicas.size > 0) {
       const sent = count === group.length ? group : group.filter(({ only }) => only !== 'aof');
       this.#notifyLocalReplicas({ group: sent, bytes: Buffer.from(writer.view(start)), atMs });
@@ -96,17 +96,17 @@ export class ReplicationFeed {
 
   /** Relays a unit from this engine's master. */
   relay(unit: StreamUnit): void {
-    this.#commands.writer.writeRaw(unit.bytes);
+    this.#commandStream.writer.writeRaw(unit.bytes);
     this.#notifyLocalReplicas(unit);
     this.#scheduleFlush();
   }
 
   flush(): void {
-    const { writer } = this.#commands;
+    const { writer } = this.#commandStream;
     if (writer.length === 0) return;
     const bytes = writer.view();
     this.#history.append(bytes);
-    this.#send?.(Buffer.from(bytes));
+    this.#sendToRemoteReplicas?.(Buffer.from(bytes));
     writer.clear();
   }
 
@@ -115,8 +115,8 @@ export class ReplicationFeed {
   }
 
   #scheduleFlush(): void {
-    if (this.#commands.writer.length > FLUSH_BYTES) this.flush();
-    if (this.#send === undefined || this.#isFlushScheduled) return;
+    if (this.#commandStream.writer.length > FLUSH_THRESHOLD_BYTES) this.flush();
+    if (this.#sendToRemoteReplicas === undefined || this.#isFlushScheduled) return;
     this.#isFlushScheduled = true;
     this.#world.defer(() => {
       this.#isFlushScheduled = false;

@@ -14,7 +14,7 @@ export class StreamReader {
   readonly #decoder = new RequestDecoder(EMPTY_NAME_TABLE);
   /** The bytes of an incomplete unit from earlier chunks. */
   #partialUnit: Buffer[] = [];
-  #group: Effect[] = [];
+  #pendingEffects: Effect[] = [];
   #database = ANY_DATABASE;
   #isInTransaction = false;
 
@@ -33,8 +33,8 @@ export class StreamReader {
     while (decoder.next()) {
       if (!this.#addToUnit(decoder.argv)) continue;
       const end = bytes.length - decoder.pendingBytes;
-      const group = this.#group;
-      this.#group = [];
+      const group = this.#pendingEffects;
+      this.#pendingEffects = [];
       yield { group, bytes: this.#prependPartialUnit(bytes.subarray(start, end)), atMs };
       start = end;
     }
@@ -61,7 +61,7 @@ export class StreamReader {
     }
     if (name === 'MULTI') this.#isInTransaction = true;
     else if (name === 'EXEC') this.#isInTransaction = false;
-    else this.#group.push({ db: this.#database, argv });
+    else this.#pendingEffects.push({ db: this.#database, argv });
     return !this.#isInTransaction;
   }
 }

@@ -5,16 +5,16 @@
  * after. Writing only at process exit isn't enough, because Jest doesn't pass the exit event to tests.
  */
 import { realSetImmediate, realSetTimeout } from '../../../base/event-loop.ts';
-import { type ResultDirectory, sharePerDirectory } from './result-directory.ts';
+import { memoizeByDirectory, type ResultDirectory } from './result-directory.ts';
 import { ScriptCounter } from './script-counter.ts';
 
 /** Delay before writing updated hit counts when a run covered no new code. */
 const WRITE_DELAY_MS = 100;
 
 /** Returns the counter that all engines in this process share. It writes to the given directory. */
-export const getSharedCounter = sharePerDirectory(createWritingCounter);
+export const getSharedCounter = memoizeByDirectory(createFileBackedCounter);
 
-function createWritingCounter(directory: ResultDirectory): ScriptCounter {
+function createFileBackedCounter(directory: ResultDirectory): ScriptCounter {
   const write = (which: 'all' | 'new'): void => {
     for (const [index, script] of counter.takeCoverage(which)) directory.write(index, script);
   };

@@ -7,7 +7,7 @@ import { retryWhileBusy } from '../../../base/busy-file.ts';
 import { RealWorld } from '../../../base/world.ts';
 
 /** Returns a getter that gives all engines in this process the same counter or profiler for a result directory. */
-export function sharePerDirectory<Tool>(make: (directory: ResultDirectory) => Tool): (path: string) => Tool {
+export function memoizeByDirectory<Tool>(make: (directory: ResultDirectory) => Tool): (path: string) => Tool {
   let present: { readonly path: string; readonly tool: Tool } | undefined;
   return (path) => {
     if (present?.path !== path) present = { path, tool: make(new ResultDirectory(path)) };

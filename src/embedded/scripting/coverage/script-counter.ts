@@ -84,7 +84,10 @@ export class ScriptCounter implements Probe {
   takeCoverage(which: 'all' | 'new'): readonly (readonly [index: number, script: ScriptCoverage])[] {
     return [...this.#countsBySource.values()].flatMap((counted, index) => {
       if (!(which === 'all' ? counted.hasRunSinceTake : counted.mayHaveNewCoverage)) return [];
-      const reached = counted.functionCounters.reduce((sum, tally) => sum + countCovered(tally), 0);
+      const reached = counted.functionCounters.reduce(
+        (sum, tally) => sum + countCoveredBlocksAndBranches(tally),
+        0,
+      );
       // A long-running script may not have finished yet, so keep checking it on later calls until a check finds no
       // newly covered code.
       counted.mayHaveNewCoverage = reached !== counted.lastCoveredCount;
@@ -112,7 +115,7 @@ function hasRun(tally: FunctionCounters | undefined): boolean {
 }
 
 /** Number of distinct blocks and branch outcomes that a function has covered. */
-function countCovered(tally: FunctionCounters | undefined): number {
+function countCoveredBlocksAndBranches(tally: FunctionCounters | undefined): number {
   return tally === undefined ? 0 : countNonZero(tally.blockCounts) + countNonZero(tally.branchCounts);
 }
 

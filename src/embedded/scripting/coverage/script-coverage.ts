@@ -62,7 +62,7 @@ export function createFunctionCounters({ code }: Proto): FunctionCounters {
  * Matches lines with only `end` and closing brackets. They may have instructions, but users don't think of them as
  * code.
  */
-const CLOSERS_ONLY_PATTERN = /^(?:[\s)\]};,]|end\b)*(?:--.*)?$/;
+const BLOCK_END_LINE_PATTERN = /^(?:[\s)\]};,]|end\b)*(?:--.*)?$/;
 
 /** @param tallyOf returns a function's counts, or undefined if it was never called */
 export function coverageOf(
@@ -91,7 +91,7 @@ export function coverageOf(
   return {
     source,
     lines: [...lines]
-      .filter(([line]) => !CLOSERS_ONLY_PATTERN.test(text[line - 1] ?? ''))
+      .filter(([line]) => !BLOCK_END_LINE_PATTERN.test(text[line - 1] ?? ''))
       .map(([line, hits]) => ({ line, hits }))
       .sort(byLine),
     functions: functions.sort(byLine),
@@ -103,7 +103,7 @@ export function coverageOf(
  * Adds a function's line counts to `lines`. A line's count is that of the first instruction on it that was executed.
  */
 function addLineCounts(proto: Proto, tally: FunctionCounters, lines: Map<number, number>): void {
-  const executed = executionCounts(proto, tally);
+  const executed = computeExecutionCounts(proto, tally);
   const own = new Map<number, number>();
   proto.code.forEach((_, pc) => {
     const line = proto.lines[pc] as number;
@@ -116,7 +116,7 @@ function addLineCounts(proto: Proto, tally: FunctionCounters, lines: Map<number,
  * Execution count of each instruction. Only the first instruction of a basic block or line is counted; the rest inherit
  * its count.
  */
-function executionCounts(proto: Proto, { blockCounts }: FunctionCounters): Float64Array {
+function computeExecutionCounts(proto: Proto, { blockCounts }: FunctionCounters): Float64Array {
   const executed = new Float64Array(proto.code.length);
   for (const block of findBlocks(proto.code)) {
     let hits = 0;

@@ -65,12 +65,12 @@ export class CallDirectory {
         process.emitWarning(`tidelock couldn't send a script call to the debugger: ${error}`);
       return undefined;
     }
-    const outcome = this.#waitFor(files.outcome);
+    const outcome = this.#waitForOutcomeFile(files.outcome);
     hideElapsedTime(this.#world.monotonicMs() - sinceMs);
     return outcome === undefined ? undefined : ((JSON.parse(outcome) as Outcome | null) ?? undefined);
   }
 
-  #waitFor(file: string): string | undefined {
+  #waitForOutcomeFile(file: string): string | undefined {
     for (let looks = 1; looks % POLLS_PER_LIVENESS_CHECK !== 0 || this.#hasDebugger; looks++) {
       if (existsSync(file)) {
         const outcome = readFileSync(file, 'utf8');

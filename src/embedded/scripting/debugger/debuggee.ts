@@ -16,14 +16,14 @@ import { RunBudget, StopRequest } from '../run-budget.ts';
 import { buildFailureReply } from '../script-error.ts';
 import type { LibraryListener } from './observed-library.ts';
 import type { LoadedProgram, Program } from './program.ts';
-import { CallRecorder, type DebugDataset, type RecordedCall, type Write } from './replay.ts';
+import { CallRecorder, type DebugDataset, type RecordedCall, type RecordedWrite } from './replay.ts';
 
 /** Describes the line that the script is about to execute. */
 export interface LineEvent {
   readonly step: number;
   readonly line: number;
   /** The chunk name, as shown in error messages. */
-  readonly source: string;
+  readonly chunkName: string;
   /** The current stack frame, linked to its callers. Valid until the script resumes. */
   readonly call: ActiveCall;
   /** Whether the script has called `redis.breakpoint()` since the previous line. */
@@ -70,7 +70,7 @@ export class Debuggee {
   readonly #program: Program;
   readonly #callRecorder: CallRecorder;
   readonly #listener: DebugListener;
-  readonly #userCodeLimits: ScriptRunOptions;
+  readonly #userActionRunOptions: ScriptRunOptions;
   /** The listener to notify: `#listener`, or a no-op listener during a replay. */
   #activeListener: DebugListener;
   #activeRun: ActiveRun | undefined;
@@ -93,12 +93,12 @@ export class Debuggee {
    * Set once the script has failed, so that we don't pause in the error object's metamethods, which may still run
    * afterwards.
    */
-  #isFailing = false;
+  #hasScriptFailed = false;
 
   /** @param limitMs time limit for code that the user enters at a pause */
   constructor(program: Program, data: DebugDataset, debugListener: DebugListener, limitMs: number) {
     this.#program = program;
-    this.#userCodeLimits = { maySuspend: false, limits: { timeoutMs: limitMs } };
+    this.#userActionRunOptions = { maySuspend: false, limits: { timeoutMs: limitMs } };
     this.#listener = debugListener;
     this.#activeListener = debugListener;
     this.#callRecorder = new CallRecorder(data, {
@@ -150,7 +150,7 @@ export class Debuggee {
   }
 
   /** The step at which a stack frame was entered. This identifies the frame across replays. */
-  entryStepOf(call: ActiveCall): number {
+  frameEntryStepOf(call: ActiveCall): number {
     return this.#frameStartSteps.get(call) ?? 0;
   }
 
@@ -194,7 +194,7 @@ export class Debuggee {
   }
 
   /** The script's writes up to the current line, as replayable commands. */
-  get effects(): readonly Write[] {
+  get effects(): readonly RecordedWrite[] {
     return this.#callRecorder.effects;
   }
 
@@ -255,7 +255,7 @@ export class Debuggee {
     this.#callRecorder.rewind();
     this.#currentStep = 0;
     this.#pausedAt = undefined;
-    this.#isFailing = false;
+    this.#hasScriptFailed = false;
     const listener: LibraryListener = {
       onError: (message) => this.#activeListener.onError(message),
       onDebugPrint: (values) => this.#activeListener.onDebugPrint(values),
@@ -284,13 +284,13 @@ export class Debuggee {
     const machine = this.#startedRun;
     this.#wasJustResumed = true;
     try {
-      let results = machine.run.step();
-      while (results === undefined && this.#pausedAt === undefined) results = machine.run.step();
+      let results = machine.run.runSlice();
+      while (results === undefined && this.#pausedAt === undefined) results = machine.run.runSlice();
       if (results !== undefined) this.#finish(fromLua(results[0], machine.state.resp));
     } catch (thrown) {
       const error = stopToLuaError(thrown) ?? thrown;
       if (!(error instanceof LuaError)) throw error;
-      this.#isFailing = true;
+      this.#hasScriptFailed = true;
       this.#finish(
         buildFailureReply(machine.vm, error, {
           name: this.#program.name,
@@ -312,7 +312,7 @@ export class Debuggee {
    */
   #onLine(call: ActiveCall, line: number): boolean {
     this.#mainProto ??= call.proto;
-    if (this.#activeRun === undefined || this.#isFailing) return false;
+    if (this.#activeRun === undefined || this.#hasScriptFailed) return false;
     if (this.#pausedAt !== undefined) return this.#runPendingAction();
     this.#wasJustResumed = false;
     const step = ++this.#currentStep;
@@ -321,7 +321,7 @@ export class Debuggee {
     const event = {
       step,
       line,
-      source: call.proto.displayName,
+      chunkName: call.proto.displayName,
       call,
       isBreakpointRequested: this.#isBreakpointRequested,
     };
@@ -349,7 +349,7 @@ export class Debuggee {
 
   #performAction<Result>(act: UserAction<Result>, call: ActiveCall | undefined): Result {
     const { vm, budget } = this.#startedRun;
-    budget.begin(this.#userCodeLimits);
+    budget.begin(this.#userActionRunOptions);
     try {
       return this.#withServerTableImplementation(() => act(vm, call));
     } finally {

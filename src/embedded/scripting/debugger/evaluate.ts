@@ -21,7 +21,7 @@ export type Evaluation = { readonly value: LuaValue } | { readonly error: string
 
 /** Runs `code` as an expression or, if that doesn't compile, as a statement. */
 export function evaluate(vm: LuaVm, code: string): Evaluation {
-  return catchAsEvaluation(vm, () => first(vm.call(compile(vm, code))));
+  return catchAsEvaluation(vm, () => first(vm.call(compileExpressionOrStatement(vm, code))));
 }
 
 /** Calls redis.call. */
@@ -30,7 +30,7 @@ export function callCommand(vm: LuaVm, argv: readonly string[]): Evaluation {
   return catchAsEvaluation(vm, () => first(vm.call(library.get('call'), ...argv)));
 }
 
-function compile(vm: LuaVm, code: string): LuaFunction {
+function compileExpressionOrStatement(vm: LuaVm, code: string): LuaFunction {
   try {
     return vm.compile(`return ${code}`, EVAL_CHUNK);
   } catch (thrown) {

@@ -11,19 +11,19 @@ const TOO_DEEP_MESSAGE = '<max recursion level reached! Nested table?>';
 /**
  * Maximum number of values to print. A table that contains itself several times would otherwise produce huge output.
  */
-const MAX_VALUES = 1_000_000;
+const MAX_PRINTED_VALUES = 1_000_000;
 
 interface ValueStyle {
   /** Significant digits of numbers. */
-  readonly digits: number;
+  readonly significantDigits: number;
   /** The text for `cjson.null`. */
   readonly jsonNull: string;
 }
 
 /** For SCRIPT DEBUG, whose output equals that of redis-server. */
-const REDIS_STYLE: ValueStyle = { digits: 6, jsonNull: '"light-userdata@(nil)"' };
+const REDIS_STYLE: ValueStyle = { significantDigits: 6, jsonNull: '"light-userdata@(nil)"' };
 /** For our own debugger: numbers as in Lua's `tostring`, and JSON's null as you would write it in a script. */
-export const LUA_STYLE: ValueStyle = { digits: 14, jsonNull: 'cjson.null' };
+export const LUA_STYLE: ValueStyle = { significantDigits: 14, jsonNull: 'cjson.null' };
 
 export function formatValue(vm: LuaVm, value: LuaValue, style = REDIS_STYLE): string {
   return new ValuePrinter(vm, style).print(value, 0);
@@ -32,7 +32,7 @@ export function formatValue(vm: LuaVm, value: LuaValue, style = REDIS_STYLE): st
 class ValuePrinter {
   readonly #vm: LuaVm;
   readonly #style: ValueStyle;
-  #remainingValues = MAX_VALUES;
+  #remainingValues = MAX_PRINTED_VALUES;
 
   constructor(vm: LuaVm, style: ValueStyle) {
     this.#vm = vm;
@@ -42,7 +42,7 @@ class ValuePrinter {
   print(value: LuaValue, depth: number): string {
     if (depth === MAX_DEPTH || this.#remainingValues-- <= 0) return TOO_DEEP_MESSAGE;
     if (typeof value === 'string') return quoteArgument(bytes(value));
-    if (typeof value === 'number') return formatG(value, this.#style.digits);
+    if (typeof value === 'number') return formatG(value, this.#style.significantDigits);
     if (value === JSON_NULL) return this.#style.jsonNull;
     if (value === undefined || typeof value === 'boolean') return value === undefined ? 'nil' : `${value}`;
     return value instanceof LuaTable ? this.#printTable(value, depth) : `"${this.#printReference(value)}"`;
@@ -53,7 +53,7 @@ class ValuePrinter {
     const keys: LuaValue[] = [];
     const values: string[] = [];
     let isList = true;
-    for (let at = table.advance(0); at >= 0; at = table.advance(at)) {
+    for (let at = table.advanceCursor(0); at >= 0; at = table.advanceCursor(at)) {
       isList &&= table.keyAt(at) === keys.length + 1;
       keys.push(table.keyAt(at) as LuaValue);
       values.push(this.print(table.valueAt(at), depth + 1));

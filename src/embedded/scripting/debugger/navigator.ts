@@ -14,7 +14,7 @@ import { type ChangeTracker, evaluateAt, Watches, type WritePredicate } from './
 const USER_CHUNKS: ReadonlySet<string> = new Set(['user_script', 'user_function']);
 
 /** The script is paused after running this long. The clock is checked every `LINES_PER_CLOCK_CHECK` lines. */
-const RUN_LIMIT_MS = 5000;
+const MAX_UNPAUSED_RUN_MS = 5000;
 const LINES_PER_CLOCK_CHECK = 1024;
 /** Length of a time slice, after which the caller may interrupt the script. */
 const SLICE_MS = 50;
@@ -40,7 +40,7 @@ export const INTERRUPTED: StopReason = { kind: 'pause', text: 'interrupted' };
 const STOPPED_AT_FIRST_LINE: StopReason = { kind: 'entry', text: 'reached the first line' };
 const TIMED_OUT: StopReason = {
   kind: 'pause',
-  text: `still running after ${RUN_LIMIT_MS / 1000} s, possibly an infinite loop`,
+  text: `still running after ${MAX_UNPAUSED_RUN_MS / 1000} s, possibly an infinite loop`,
 };
 
 export class Navigator {
@@ -62,7 +62,7 @@ export class Navigator {
    */
   frameIdAt(level: number): number {
     const call = callStackOf(this.#debuggee.pausedAt?.call)[level];
-    return call === undefined ? 1 : this.#debuggee.entryStepOf(call);
+    return call === undefined ? 1 : this.#debuggee.frameEntryStepOf(call);
   }
 
   /** Whether the script is paused at a breakpoint. */
@@ -98,12 +98,12 @@ export class Navigator {
       isPaused = false;
       this.#debuggee.resumeUntil((event) => {
         isPaused = false;
-        if (!USER_CHUNKS.has(event.source)) return false;
+        if (!USER_CHUNKS.has(event.chunkName)) return false;
         reason = isFar ? undefined : this.#stopReasonAt(event, trackers);
         if (reason !== undefined || isEnd(event)) return true;
         if (event.step % LINES_PER_CLOCK_CHECK !== 0) return false;
         const nowMs = this.#clock();
-        if (nowMs - sinceMs >= RUN_LIMIT_MS) reason = TIMED_OUT;
+        if (nowMs - sinceMs >= MAX_UNPAUSED_RUN_MS) reason = TIMED_OUT;
         else isPaused = nowMs - sliceMs >= SLICE_MS;
         return isPaused || reason !== undefined;
       });
@@ -122,7 +122,7 @@ export class Navigator {
     const trackers = this.watches.createTrackers(undefined);
     let reason: StopReason | undefined;
     const step = this.#debuggee.findPreviousStep((event) => {
-      if (!USER_CHUNKS.has(event.source)) return false;
+      if (!USER_CHUNKS.has(event.chunkName)) return false;
       const found = this.#stopReasonAt(event, trackers);
       if (found === undefined && !isEnd(event)) return false;
       reason = found;
@@ -141,7 +141,7 @@ export class Navigator {
     let step = debuggee.reply === undefined ? debuggee.step - 1 : debuggee.step;
     if (step < 1) return STOPPED_AT_FIRST_LINE;
     do debuggee.rewindTo(step--);
-    while (step > 0 && !USER_CHUNKS.has(debuggee.pausedAt?.source ?? ''));
+    while (step > 0 && !USER_CHUNKS.has(debuggee.pausedAt?.chunkName ?? ''));
     return undefined;
   }
 
@@ -156,8 +156,8 @@ export class Navigator {
     const { pausedAt } = this.#debuggee;
     if (pausedAt === undefined) running.add(1);
     for (let call: ActiveCall | undefined = pausedAt?.call; call !== undefined; call = call.caller)
-      if (move === 'over' || call !== pausedAt?.call) running.add(this.#debuggee.entryStepOf(call));
-    return ({ call }) => running.has(this.#debuggee.entryStepOf(call));
+      if (move === 'over' || call !== pausedAt?.call) running.add(this.#debuggee.frameEntryStepOf(call));
+    return ({ call }) => running.has(this.#debuggee.frameEntryStepOf(call));
   }
 
   #stopReasonAt(event: LineEvent, trackers: readonly ChangeTracker[]): StopReason | undefined {

@@ -8,7 +8,7 @@ import { HANDLER_CHUNK } from '../error-object.ts';
 import { parseLibraryShebang } from '../function/library-shebang.ts';
 import { makeRegisterFunction, type RegisteredFunctions } from '../function/register.ts';
 import type { ScriptHost } from '../host.ts';
-import { logMembers, type RunState, redisLibrary, sha1Hex } from '../redis-library.ts';
+import { createLogMembers, createRedisLibrary, type RunState, sha1Hex } from '../redis-library.ts';
 import { createLoadTimeGlobals, makeSandbox } from '../sandbox.ts';
 import { parseShebang } from '../shebang.ts';
 import { buildArgvTable, buildKeysTable } from '../to-lua.ts';
@@ -55,7 +55,10 @@ export function createScriptProgram({ source, args, random }: Invocation): Progr
     const { vm } = makeSandbox({
       compat: host.compat,
       clockMs: () => host.monotonicMs(),
-      redis: withErrorReporting({ ...redisLibrary(host, state), ...createDebugMembers(listener) }, listener),
+      redis: withErrorReporting(
+        { ...createRedisLibrary(host, state), ...createDebugMembers(listener) },
+        listener,
+      ),
       random: restoreRandom(random),
       exposesErrorHandler: true,
     });
@@ -83,7 +86,7 @@ export function createFunctionProgram({ source, args, random }: Invocation, name
     const { vm } = makeSandbox({
       compat: host.compat,
       clockMs: () => host.monotonicMs(),
-      redis: withErrorReporting(redisLibrary(host, state), listener),
+      redis: withErrorReporting(createRedisLibrary(host, state), listener),
       random: restoreRandom(random),
       exposesErrorHandler: false,
     });
@@ -92,7 +95,7 @@ export function createFunctionProgram({ source, args, random }: Invocation, name
       () => registration,
       () => true,
     );
-    const members = { register_function, ...logMembers(host) };
+    const members = { register_function, ...createLogMembers(host) };
     const globals = createLoadTimeGlobals(vm, members, host.compat);
     installHook(vm, hook);
     const main = vm.compile(parseLibraryShebang(source, host.compat).body, '@user_function');
@@ -105,10 +108,10 @@ export function createFunctionProgram({ source, args, random }: Invocation, name
 }
 
 /** Chunks that aren't the user's script, and so are never stepped through. */
-const SKIPPED_CHUNKS: ReadonlySet<string> = new Set([EVAL_CHUNK, HANDLER_CHUNK]);
+const NON_USER_CHUNKS: ReadonlySet<string> = new Set([EVAL_CHUNK, HANDLER_CHUNK]);
 
 function installHook(vm: LuaVm, hook: LuaHook): void {
-  setHook(vm, { watches: ({ name }) => !SKIPPED_CHUNKS.has(name), ...hook });
+  setHook(vm, { watches: ({ name }) => !NON_USER_CHUNKS.has(name), ...hook });
 }
 
 function restoreRandom(state: RandomState | undefined): Random {

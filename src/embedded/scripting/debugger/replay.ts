@@ -15,7 +15,7 @@ export interface RecordedCall {
   readonly resp: 2 | 3;
   readonly reply: Reply;
   /** The command's writes, as replayable commands. Empty if they aren't known. */
-  readonly effects: readonly Write[];
+  readonly effects: readonly RecordedWrite[];
   /** Whether the command was rejected before it ran. */
   readonly isRejected: boolean;
   /** The step number (see debuggee.ts) and line of the call. */
@@ -36,10 +36,10 @@ export interface DebugDataset {
   /** Restores the host's data to its state before the script. Undefined if stepping back isn't supported. */
   readonly reset?: () => void;
   /** The writes so far, as replayable commands. */
-  readonly effects?: readonly Write[];
+  readonly effects?: readonly RecordedWrite[];
 }
 
-export interface Write {
+export interface RecordedWrite {
   readonly db: number;
   readonly argv: readonly ByteString[];
 }
@@ -87,13 +87,13 @@ export class CallRecorder implements ScriptHost {
 
   /** Runs a read-only command against the data as of the current line. */
   runReadOnlyCommand(argv: readonly ByteString[]): Reply {
-    this.#syncDataTo(this.#callCount);
+    this.#restoreDataAfterCalls(this.#callCount);
     return this.#dataset.host.call(argv, 2);
   }
 
   /** The writes up to the current line, as replayable commands. */
-  get effects(): readonly Write[] {
-    this.#syncDataTo(this.#callCount);
+  get effects(): readonly RecordedWrite[] {
+    this.#restoreDataAfterCalls(this.#callCount);
     return this.#dataset.effects ?? [];
   }
 
@@ -112,7 +112,7 @@ export class CallRecorder implements ScriptHost {
   }
 
   #run(argv: readonly ByteString[], resp: 2 | 3, known?: HostCommand): RecordedCall {
-    this.#syncDataTo(this.#calls.length);
+    this.#restoreDataAfterCalls(this.#calls.length);
     const { host } = this.#dataset;
     const earlier = this.#dataset.effects?.length ?? 0;
     const reply = host.call(argv, resp, known);
@@ -125,7 +125,7 @@ export class CallRecorder implements ScriptHost {
   }
 
   /** Brings the data to its state after the first `count` recorded calls. */
-  #syncDataTo(count: number): void {
+  #restoreDataAfterCalls(count: number): void {
     if (this.#appliedCallCount > count) {
       this.#dataset.reset?.();
       this.#appliedCallCount = 0;

@@ -15,7 +15,7 @@ import { formatDebugReply } from './format-reply.ts';
 import { formatValue, LUA_STYLE } from './format-value.ts';
 import { type Direction, Navigator, type StepKind, type StopReason } from './navigator.ts';
 import type { Program } from './program.ts';
-import type { DebugDataset, RecordedCall, Write } from './replay.ts';
+import type { DebugDataset, RecordedCall, RecordedWrite } from './replay.ts';
 import { callStackOf } from './stack.ts';
 import type { WritePredicate } from './watch.ts';
 
@@ -58,7 +58,7 @@ export interface ShownCommand {
 export type ShownResult = { readonly text: string; readonly value: LuaValue } | { readonly error: string };
 
 /** Maximum number of table entries shown. */
-const MAX_ENTRIES = 1000;
+const MAX_SHOWN_TABLE_ENTRIES = 1000;
 
 export class ScriptDebugger {
   readonly #debuggee: Debuggee;
@@ -106,7 +106,7 @@ export class ScriptDebugger {
   }
 
   /** The script's writes so far, as replayable commands. */
-  get effects(): readonly Write[] {
+  get effects(): readonly RecordedWrite[] {
     return this.#debuggee.effects;
   }
 
@@ -119,7 +119,7 @@ export class ScriptDebugger {
   }
 
   /** Moves forward, or to a later step, in time slices. Stop iterating to leave the script paused where it is. */
-  forward(goal: StepKind | number): Generator<undefined, StopReason | undefined> {
+  runForwardInSlices(goal: StepKind | number): Generator<undefined, StopReason | undefined> {
     return this.navigator.moveForwardInSlices(goal);
   }
 
@@ -153,7 +153,11 @@ export class ScriptDebugger {
   tableEntriesOf(value: LuaValue): readonly ShownVariable[] | undefined {
     if (!(value instanceof LuaTable)) return undefined;
     const entries: ShownVariable[] = [];
-    for (let at = value.advance(0); at >= 0 && entries.length < MAX_ENTRIES; at = value.advance(at)) {
+    for (
+      let at = value.advanceCursor(0);
+      at >= 0 && entries.length < MAX_SHOWN_TABLE_ENTRIES;
+      at = value.advanceCursor(at)
+    ) {
       const key = value.keyAt(at) as LuaValue;
       const name = typeof key === 'string' ? key : this.#formatValue(key);
       entries.push({ ...this.#toShownVariable(name, value.valueAt(at)), accessSuffix: indexSyntaxFor(key) });

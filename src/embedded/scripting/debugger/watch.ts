@@ -65,7 +65,7 @@ export class Watches {
   #createValueTracker({ expression, frameId: scope }: Extract<Watch, { kind: 'expression' }>): ChangeTracker {
     let last: string | undefined;
     return (event) => {
-      if (this.#debuggee.entryStepOf(event.call) !== scope) return undefined;
+      if (this.#debuggee.frameEntryStepOf(event.call) !== scope) return undefined;
       const result = evaluateAt(this.#debuggee, expression, event);
       const before = last;
       // An expression that fails, for example because its variable is out of scope, counts as unchanged.

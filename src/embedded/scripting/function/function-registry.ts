@@ -11,7 +11,7 @@ import { parseLibraryShebang } from './library-shebang.ts';
 import { LibraryStore } from './library-store.ts';
 import { type LibraryLoadOptions, LibraryVm } from './library-vm.ts';
 
-const NONE_REGISTERED = new ErrorReply('ERR No functions registered');
+const NO_FUNCTIONS_REGISTERED = new ErrorReply('ERR No functions registered');
 
 /** What FUNCTION RESTORE does with existing libraries. */
 export type RestorePolicy = 'append' | 'replace' | 'flush';
@@ -101,7 +101,7 @@ export class FunctionRegistry {
     const { name, body } = parseLibraryShebang(source, this.#compat);
     if (others?.libraries.has(name)) throw new ErrorReply(`ERR Library '${name}' already exists`);
     const functions = this.#vm.load(body, terms);
-    if (functions.length === 0) throw NONE_REGISTERED;
+    if (functions.length === 0) throw NO_FUNCTIONS_REGISTERED;
     return { name, source, functions };
   }
 }

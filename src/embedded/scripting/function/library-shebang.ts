@@ -1,6 +1,6 @@
 /** Parses a library's shebang line, which gives its engine and name: `#!lua name=mylib`. */
 import { type ByteString, bytes, EMPTY } from '../../../base/bytes.ts';
-import { oneLine, untilNul } from '../../../base/error-reply.ts';
+import { replaceLineBreaks, untilNul } from '../../../base/error-reply.ts';
 import { ErrorReply } from '../../../base/reply.ts';
 import { splitArguments } from '../../../base/split-arguments.ts';
 import type { ScriptCompat } from '../host.ts';
@@ -60,5 +60,5 @@ function readName(options: readonly ByteString[]): string {
 }
 
 function errorReply(text: string): ErrorReply {
-  return new ErrorReply(oneLine(`ERR ${text}`));
+  return new ErrorReply(replaceLineBreaks(`ERR ${text}`));
 }

@@ -3,14 +3,14 @@
  * created on first use and then kept, because a library's variables keep their values between calls.
  */
 import { type ByteString, bytes } from '../../../base/bytes.ts';
-import { oneLine, untilNul } from '../../../base/error-reply.ts';
+import { replaceLineBreaks, untilNul } from '../../../base/error-reply.ts';
 import { heapRoomBytes } from '../../../base/memory/heap.ts';
 import { ErrorReply, type Reply } from '../../../base/reply.ts';
 import type { ScriptArguments, ScriptRunOptions } from '../../../base/script-call.ts';
 import { LuaError, type LuaTable, type LuaValue, type LuaVm, withValkeyTables } from '../../../vm/index.ts';
 import type { Random } from '../../../vm/stdlib/random.ts';
 import type { ScriptHost } from '../host.ts';
-import { logMembers, type RunState, redisLibrary } from '../redis-library.ts';
+import { createLogMembers, createRedisLibrary, type RunState } from '../redis-library.ts';
 import { LuaRunner } from '../run/lua-runner.ts';
 import { ReplyLog } from '../run/reply-log.ts';
 import type { SlicedRun } from '../run/sliced-run.ts';
@@ -24,7 +24,7 @@ import { builtinsOf, keepsState } from './stateful-check.ts';
 /** Chunk name of libraries, which appears in error messages. */
 const LIBRARY_CHUNK = '@user_function';
 /** How long a library may take to register its functions. */
-const LOAD_LIMIT_MS = 500;
+const LOAD_TIMEOUT_MS = 500;
 /** How much work, in units of VM fuel, a loading library does between clock checks. */
 const LOAD_FUEL_PER_CHECK = 100_000;
 /** If the clock doesn't advance, as with a manual clock, loading a library times out after this many clock checks. */
@@ -90,7 +90,7 @@ export class LibraryVm {
     const registration: RegisteredFunctions = new Map();
     this.#registeredFunctions = registration;
     try {
-      withErrorReply('Error registering functions', errorValueFormatter(vm), () =>
+      withErrorReply('Error registering functions', createErrorValueFormatter(vm), () =>
         vm.withGlobals(globals, () => this.#withLoadTimeout(vm, isStored, () => vm.call(main))),
       );
     } finally {
@@ -123,7 +123,7 @@ export class LibraryVm {
     vm.fuel = LOAD_FUEL_PER_CHECK;
     vm.onFuelExhausted = () => {
       const elapsedMs = isStored ? 0 : this.#host.monotonicMs() - startMs;
-      const isOver = elapsedMs === 0 ? --rations === 0 : elapsedMs > LOAD_LIMIT_MS;
+      const isOver = elapsedMs === 0 ? --rations === 0 : elapsedMs > LOAD_TIMEOUT_MS;
       if (isOver) throw redisApiError('ERR FUNCTION LOAD timeout');
       if (heapRoomBytes() <= 0) throw new LuaError('not enough memory');
       return LOAD_FUEL_PER_CHECK;
@@ -150,7 +150,7 @@ export class LibraryVm {
     const sandbox = makeSandbox({
       compat: this.#host.compat,
       clockMs: () => log.clockMs(),
-      redis: redisLibrary(log, this.#runState),
+      redis: createRedisLibrary(log, this.#runState),
       random: this.#random,
       exposesErrorHandler: false,
     });
@@ -160,7 +160,7 @@ export class LibraryVm {
     );
     const { vm } = sandbox;
     this.#options.onVmCreated?.(vm);
-    const members = { register_function, ...logMembers(this.#host) };
+    const members = { register_function, ...createLogMembers(this.#host) };
     const whileLoading = createLoadTimeGlobals(vm, members, this.#host.compat);
     const prepare = ({ args }: FunctionCall): readonly LuaValue[] => {
       this.#runState.resp = 2;
@@ -182,7 +182,7 @@ export class LibraryVm {
 
 const identity = (text: ByteString): ByteString => text;
 const errorMessageOf = (error: LuaError): string => error.message;
-const errorValueFormatter =
+const createErrorValueFormatter =
   (vm: LuaVm) =>
   (error: LuaError): string =>
     errorValueToMessage(vm, error.value);
@@ -197,6 +197,6 @@ function withErrorReply<Result>(
     return action();
   } catch (error) {
     if (!(error instanceof LuaError)) throw error;
-    throw new ErrorReply(oneLine(`ERR ${what}: ${untilNul(text(error))}`));
+    throw new ErrorReply(replaceLineBreaks(`ERR ${what}: ${untilNul(text(error))}`));
   }
 }

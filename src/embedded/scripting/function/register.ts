@@ -12,7 +12,7 @@ import { BAD_NAME_MESSAGE, isValidName } from './library-shebang.ts';
 export type RegisteredFunctions = Map<ByteString, RegisteredFunction>;
 type RegisteredFunction = Omit<LibraryFunction, 'keepsState'>;
 
-const NOT_LOADING = 'redis.register_function can only be called on FUNCTION LOAD command';
+const REGISTER_OUTSIDE_LOAD_MESSAGE = 'redis.register_function can only be called on FUNCTION LOAD command';
 const WRONG_ARGUMENT_COUNT = 'wrong number of arguments to redis.register_function';
 const UNKNOWN_FLAG = 'unknown flag given';
 const NOT_A_TABLE =
@@ -28,7 +28,7 @@ export function makeRegisterFunction(
 ): (...args: LuaValue[]) => typeof NONE {
   return (...args) => {
     const registration = loading();
-    if (registration === undefined) throw registrationError(NOT_LOADING);
+    if (registration === undefined) throw registrationError(REGISTER_OUTSIDE_LOAD_MESSAGE);
     if (args.length < 1 || args.length > 2) throw registrationError(WRONG_ARGUMENT_COUNT);
     const fn = args.length === 1 ? readNamedArguments(args[0]) : readPositionalArguments(args[0], args[1]);
     if (fn.flags.has('allow-key-locking') && acceptsKeyLocking?.() !== true)
@@ -86,7 +86,7 @@ function requireArgument<T>(name: string, value: T | undefined, kind: string): T
 function readNamedArguments(table: LuaValue): RegisteredFunction {
   if (!(table instanceof LuaTable)) throw registrationError(NOT_A_TABLE);
   const named: NamedArguments = {};
-  for (let at = table.advance(0); at >= 0; at = table.advance(at)) {
+  for (let at = table.advanceCursor(0); at >= 0; at = table.advanceCursor(at)) {
     const key = toLuaString(table.keyAt(at) as LuaValue);
     if (key === undefined)
       throw registrationError('named argument key given to redis.register_function is not a string');

@@ -21,7 +21,7 @@ export function builtinsOf(...globals: readonly LuaTable[]): ReadonlySet<LuaValu
 }
 
 function* valuesOf(table: LuaTable): Iterable<LuaValue> {
-  for (let at = table.advance(0); at >= 0; at = table.advance(at)) yield table.valueAt(at);
+  for (let at = table.advanceCursor(0); at >= 0; at = table.advanceCursor(at)) yield table.valueAt(at);
 }
 
 /**

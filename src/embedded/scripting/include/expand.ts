@@ -4,7 +4,7 @@
  */
 import { dirname, join, normalize } from 'node:path';
 import { type ByteString, bytes } from '../../../base/bytes.ts';
-import type { ExpandedScript, Origin } from './expanded-script.ts';
+import type { ExpandedScript, LineOrigin } from './expanded-script.ts';
 
 const INCLUDE_PATTERN = /^--+[ \t]*@include[ \t]+(["'])(.+?)\1[; \t\r]*$/;
 
@@ -48,7 +48,7 @@ type FileReadGenerator<Result> = Generator<string, Result, ByteString>;
 
 function* expand(file: string): FileReadGenerator<ExpandedScript> {
   const lines: string[] = [];
-  const origins: Origin[] = [];
+  const origins: LineOrigin[] = [];
   const includedFiles = new Set<string>();
   const includeErrors: string[] = [];
   const known = new Set([toForwardSlashes(normalize(file))]);
@@ -79,7 +79,7 @@ export function parseIncludeLine(file: string, line: string): string | undefined
 }
 
 /** The files that a source includes directly. */
-export function includedFiles(file: string, text: string): readonly string[] {
+export function listIncludedFiles(file: string, text: string): readonly string[] {
   return text.includes('@include')
     ? text.split('\n').flatMap((line) => parseIncludeLine(file, line) ?? [])
     : [];

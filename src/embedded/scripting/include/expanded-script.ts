@@ -5,7 +5,7 @@
 import type { ByteString } from '../../../base/bytes.ts';
 
 /** The file and line that a line of the expanded script comes from. */
-export interface Origin {
+export interface LineOrigin {
   readonly file: string;
   readonly line: number;
 }
@@ -13,7 +13,7 @@ export interface Origin {
 export interface ExpandedScript {
   readonly text: ByteString;
   /** One entry for each line of `text`. */
-  readonly origins: readonly Origin[];
+  readonly origins: readonly LineOrigin[];
   /** The files that were included. */
   readonly includedFiles: ReadonlySet<string>;
   /** One error message for each file that couldn't be included. */
@@ -21,12 +21,12 @@ export interface ExpandedScript {
 }
 
 /** Returns the origin of a line of the expanded script. Lines past the end map to the last line. */
-export function originOf({ origins }: ExpandedScript, line: number): Origin {
-  return (origins[line - 1] ?? origins.at(-1)) as Origin;
+export function originOf({ origins }: ExpandedScript, line: number): LineOrigin {
+  return (origins[line - 1] ?? origins.at(-1)) as LineOrigin;
 }
 
 /** The inverse of `originOf`. Returns undefined if that line of the file isn't part of the script. */
-export function lineOf({ origins }: ExpandedScript, { file, line }: Origin): number | undefined {
+export function lineOf({ origins }: ExpandedScript, { file, line }: LineOrigin): number | undefined {
   const index = origins.findIndex((origin) => origin.file === file && origin.line === line);
   return index < 0 ? undefined : index + 1;
 }
@@ -37,7 +37,7 @@ function isSingleFile({ includedFiles, origins }: ExpandedScript): boolean {
 }
 
 /** Formats a line number for users: `line 3`, or `file:line` if the script's line numbers differ from the file's. */
-export function formatLine(script: ExpandedScript, line: number): string {
+export function formatLineReference(script: ExpandedScript, line: number): string {
   const origin = originOf(script, line);
   return isSingleFile(script) ? `line ${line}` : `${origin.file}:${origin.line}`;
 }
@@ -53,5 +53,5 @@ export function mapErrorLines(message: string, script: ExpandedScript): readonly
   const lines = new Map(
     [...message.matchAll(LINE_REFERENCE_PATTERN)].map(([name, line]) => [name, Number(line)]),
   );
-  return [...lines].map(([name, line]) => `${name} is ${formatLine(script, line)}`);
+  return [...lines].map(([name, line]) => `${name} is ${formatLineReference(script, line)}`);
 }

@@ -11,7 +11,7 @@ import {
 } from '../../../vm/index.ts';
 import { type Builtin, makeLibraryTable } from './library-table.ts';
 
-const FUNCTION_COUNT = 12;
+const LIBRARY_FUNCTION_COUNT = 12;
 /**
  * 2^52 + 2^51. Adding it to a number leaves the number's low 32 bits, rounded to even, in the low bits of the mantissa.
  */
@@ -22,7 +22,7 @@ const scratchWords = new Int32Array(scratchDouble.buffer);
 const LOW_WORD_INDEX = new Int32Array(new Float64Array([INT32_CONVERSION_BIAS + 1]).buffer)[0] === 1 ? 0 : 1;
 
 export function makeBitLibrary(host: LuaHost): LuaTable {
-  return makeLibraryTable(host, FUNCTION_COUNT, {
+  return makeLibraryTable(host, LIBRARY_FUNCTION_COUNT, {
     tobit: makeUnaryOp((bits) => bits),
     bnot: makeUnaryOp((bits) => ~bits),
     band: makeVariadicOp((a, b) => a & b),

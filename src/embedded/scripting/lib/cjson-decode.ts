@@ -65,7 +65,7 @@ export function decodeJson(
   return new Decoder(host, text, options).parseDocument();
 }
 
-function arrayMetatable(): LuaTable {
+function createArrayMetatable(): LuaTable {
   const metatable = new LuaTable();
   metatable.set(ARRAY_MARKER_FIELD, true);
   metatable.readonly = true;
@@ -125,7 +125,7 @@ class Decoder {
 
   #parseValue(): LuaValue {
     if (++this.#valueCount % VALUES_PER_FUEL_CHARGE === 0)
-      this.#host.charge(VALUES_PER_FUEL_CHARGE * VALUE_FUEL);
+      this.#host.chargeFuel(VALUES_PER_FUEL_CHARGE * VALUE_FUEL);
     switch (this.#tokenType) {
       case 'T_STRING':
       case 'T_NUMBER':
@@ -169,7 +169,7 @@ class Decoder {
   #parseArray(): LuaTable {
     this.#descend();
     const table = new LuaTable();
-    if (this.#options.marksArrays) table.metatable = arrayMetatable();
+    if (this.#options.marksArrays) table.metatable = createArrayMetatable();
     this.#nextToken();
     let done = this.#isToken('T_ARR_END');
     for (let i = 1; !done; i++) {
@@ -254,7 +254,7 @@ class Decoder {
       if (escaped === undefined) return;
       value += escaped;
       if (++escapes % ESCAPES_PER_FUEL_CHARGE === 0) {
-        this.#host.charge(ESCAPES_PER_FUEL_CHARGE);
+        this.#host.chargeFuel(ESCAPES_PER_FUEL_CHARGE);
       }
     }
     this.#setToken('T_STRING', bytes(value), 1);

@@ -2,7 +2,7 @@
  * Encodes JSON as lua-cjson does: `/` is escaped, numbers have 14 significant digits, and sparse arrays are rejected.
  */
 import { formatG } from '../../../base/number/number.ts';
-import { WRITABLE_VALUE_LIMIT, writeGFast, writeSmallInteger } from '../../../base/number/write-number.ts';
+import { FAST_WRITE_VALUE_LIMIT, writeGFast, writeSmallInteger } from '../../../base/number/write-number.ts';
 import {
   type LuaHost,
   LuaTable,
@@ -34,11 +34,11 @@ const BUFFER_BYTES = 4_096;
 /**
  * A string longer than this is first searched for characters to escape, and is appended in one go if there are none.
  */
-const SHORT_STRING_LENGTH = 100;
+const ESCAPE_PRESCAN_THRESHOLD = 100;
 /** A string longer than this might not fit in the output buffer once it is escaped. */
 const MAX_BUFFERED_STRING_LENGTH = 600;
-const SHORT_OUTPUT_BYTES = 24;
-const MAX_DIGITS = 9;
+const MAX_SHORT_OUTPUT_BYTES = 24;
+const MAX_SMALL_INTEGER_DIGITS = 9;
 /** Enough bytes for any number, such as `-0.00012345678901234`. */
 const MAX_NUMBER_BYTES = 32;
 /** Length of an escape such as `\u001f`. */
@@ -75,7 +75,7 @@ export class JsonEncoder {
     this.#flushedText = '';
     this.#bufferLength = 0;
     this.#writeValue(value, 0);
-    if (this.#bufferLength <= SHORT_OUTPUT_BYTES && this.#flushedText === '')
+    if (this.#bufferLength <= MAX_SHORT_OUTPUT_BYTES && this.#flushedText === '')
       return shortOutputToString(this.#buffer).slice(0, this.#bufferLength);
     const text = this.#flushedText + this.#buffer.latin1Slice(0, this.#bufferLength);
     this.#flushedText = '';
@@ -117,7 +117,7 @@ export class JsonEncoder {
 
   #writeTable(table: LuaTable, depth: number): void {
     if (depth > this.#options.encodeMaxDepth) raise(`Cannot serialise, excessive nesting (${depth})`);
-    this.#host.charge(TABLE_FUEL);
+    this.#host.chargeFuel(TABLE_FUEL);
     const isMarked = table.metatable !== undefined && isMarkedArray(table.metatable, this.#options);
     const length = isMarked ? table.length() : arrayLength(table, this.#options);
     if (isMarked && length === 0) this.#writeUnescaped('[]');
@@ -126,7 +126,7 @@ export class JsonEncoder {
     for (let i = 1; i <= length; i++) {
       this.#writeByte(i === 1 ? ARRAY_BRACKETS.begin : COMMA);
       this.#writeValue(table.getNumber(i), depth);
-      if (i % ITEMS_PER_FUEL_CHARGE === 0) this.#host.charge(ITEMS_PER_FUEL_CHARGE * ITEM_FUEL);
+      if (i % ITEMS_PER_FUEL_CHARGE === 0) this.#host.chargeFuel(ITEMS_PER_FUEL_CHARGE * ITEM_FUEL);
     }
     if (length > 0) this.#writeByte(ARRAY_BRACKETS.end);
   }
@@ -134,7 +134,7 @@ export class JsonEncoder {
   #writeFields(table: LuaTable, depth: number): void {
     let turns = 0;
     this.#writeByte(OBJECT_BRACES.begin);
-    for (let at = table.advance(0); at >= 0; at = table.advance(at)) {
+    for (let at = table.advanceCursor(0); at >= 0; at = table.advanceCursor(at)) {
       const key = table.keyAt(at) as LuaValue;
       if (turns > 0) this.#writeByte(COMMA);
       if (typeof key === 'string') this.#writeString(key);
@@ -145,18 +145,18 @@ export class JsonEncoder {
       } else throwUnserialisable(key, 'table key must be a number or string');
       this.#writeByte(COLON);
       this.#writeValue(table.valueAt(at), depth);
-      if (++turns % ITEMS_PER_FUEL_CHARGE === 0) this.#host.charge(ITEMS_PER_FUEL_CHARGE * ITEM_FUEL);
+      if (++turns % ITEMS_PER_FUEL_CHARGE === 0) this.#host.chargeFuel(ITEMS_PER_FUEL_CHARGE * ITEM_FUEL);
     }
     this.#writeByte(OBJECT_BRACES.end);
   }
 
   #writeNumber(value: number): void {
     // Zero is excluded because it may be -0.
-    const isCount = value > 0 && value < WRITABLE_VALUE_LIMIT && value === Math.floor(value);
+    const isCount = value > 0 && value < FAST_WRITE_VALUE_LIMIT && value === Math.floor(value);
     const { precision } = this.#options;
     const buffer = this.#reserve(MAX_NUMBER_BYTES);
     const end =
-      isCount && precision >= MAX_DIGITS
+      isCount && precision >= MAX_SMALL_INTEGER_DIGITS
         ? writeSmallInteger(buffer, this.#bufferLength, value)
         : writeGFast(buffer, this.#bufferLength, value, precision);
     if (end !== undefined) this.#bufferLength = end;
@@ -171,7 +171,7 @@ export class JsonEncoder {
   }
 
   #writeString(text: string): void {
-    if (text.length > SHORT_STRING_LENGTH && this.#tryAppendUnescaped(text)) return;
+    if (text.length > ESCAPE_PRESCAN_THRESHOLD && this.#tryAppendUnescaped(text)) return;
     const buffer = this.#reserve(text.length * MAX_ESCAPE_BYTES + 2);
     buffer[this.#bufferLength] = QUOTE;
     const end = writeEscaped(buffer, this.#bufferLength + 1, text);
@@ -195,7 +195,7 @@ export class JsonEncoder {
 }
 
 /**
- * Converts the first `SHORT_OUTPUT_BYTES` bytes to a string. This is twice as fast as `latin1Slice`, which calls into Node's C++
+ * Converts the first `MAX_SHORT_OUTPUT_BYTES` bytes to a string. This is twice as fast as `latin1Slice`, which calls into Node's C++
  * code.
  */
 function shortOutputToString(buffer: Buffer): string {
@@ -215,10 +215,10 @@ function throwUnserialisable(value: LuaValue, reason: string): never {
 function arrayLength(table: LuaTable, options: CjsonOptions): number {
   let max = 0;
   let items = 0;
-  for (let at = table.advance(0); at >= 0; at = table.advance(at)) {
+  for (let at = table.advanceCursor(0); at >= 0; at = table.advanceCursor(at)) {
     const key = table.keyAt(at);
     if (typeof key !== 'number' || key < 1 || Math.floor(key) !== key) return -1;
-    if (key > max) max = toInt(key);
+    if (key > max) max = toCInt(key);
     items++;
   }
   const isSparse = options.sparseRatio > 0 && max > items * options.sparseRatio && max > options.sparseSafe;
@@ -229,7 +229,7 @@ function arrayLength(table: LuaTable, options: CjsonOptions): number {
 const INT_MAX = 0x7fffffff;
 
 /** lua-cjson keeps the largest index in a C int, so an index that is too large becomes INT_MIN. */
-function toInt(key: number): number {
+function toCInt(key: number): number {
   return key <= INT_MAX ? key : -INT_MAX - 1;
 }
 
@@ -248,7 +248,7 @@ function escapeText(text: string): string {
 function writeEscaped(out: Buffer, start: number, text: string): number {
   const { length } = text;
   let end = start;
-  if (length <= SHORT_OUTPUT_BYTES)
+  if (length <= MAX_SHORT_OUTPUT_BYTES)
     for (let i = 0; i < length; i++) end = writeByte(out, end, text.charCodeAt(i));
   else {
     const copy = start + length * (MAX_ESCAPE_BYTES - 1);

@@ -17,7 +17,7 @@ import {
 } from '../../../vm/index.ts';
 
 import { JSON_NULL } from './cjson-option.ts';
-import { MAX_FIELDS, RecordShapes } from './record-shape.ts';
+import { MAX_RECORD_FIELDS, RecordShapes } from './record-shape.ts';
 
 /** Returned for input that this decoder doesn't handle. */
 export const NEEDS_FALLBACK: unique symbol = Symbol('not plain');
@@ -31,14 +31,14 @@ const POWERS_OF_TEN = Array.from({ length: SAFE_DIGITS + 1 }, (_, i) => 10 ** i)
 /**
  * Arrays up to this length are collected first and then made into a table of the right size, which avoids growing it.
  */
-const SHORT_ARRAY_LENGTH = 64;
+const MAX_PRESIZED_ARRAY_LENGTH = 64;
 const NUMBER_PATTERN = /-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?/y;
 
 const QUOTE = 34;
 const COMMA = 44;
 const MINUS = 45;
-const POINT = 46;
-const ZERO = 48;
+const DECIMAL_POINT = 46;
+const DIGIT_ZERO = 48;
 const COLON = 58;
 const ARRAY_END = 93;
 const OBJECT_END = 125;
@@ -94,7 +94,7 @@ export class FastJsonDecoder {
 
   #parseValue(depth: number): LuaValue | typeof NEEDS_FALLBACK {
     if (++this.#valueCount % VALUES_PER_FUEL_CHARGE === 0)
-      this.#host.charge(VALUES_PER_FUEL_CHARGE * VALUE_FUEL);
+      this.#host.chargeFuel(VALUES_PER_FUEL_CHARGE * VALUE_FUEL);
     const code = this.#skipSpace();
     if (code === QUOTE) return this.#parseString();
     if (code === 0x7b) return depth < this.#maxDepth ? this.#parseObject(depth + 1) : NEEDS_FALLBACK;
@@ -168,7 +168,7 @@ export class FastJsonDecoder {
       const value = this.#parseValue(depth);
       if (value === NEEDS_FALLBACK) return NEEDS_FALLBACK;
       if (large) large.set(key, value);
-      else if (keys.push(key) + values.push(value) > 2 * MAX_FIELDS)
+      else if (keys.push(key) + values.push(value) > 2 * MAX_RECORD_FIELDS)
         large = this.#shapes.buildTable(depth, keys, values);
       const after = this.#skipSpace();
       this.#offset++;
@@ -184,7 +184,7 @@ export class FastJsonDecoder {
   #tryPredictedKey(depth: number, index: number): string | undefined {
     const name = this.#shapes.predictName(depth, index);
     if (name !== undefined && this.#trySkipName(name)) return name;
-    const earlier = this.#shapes.predictFallbackName(depth, index);
+    const earlier = this.#shapes.predictNameFromPreviousShape(depth, index);
     return earlier !== undefined && this.#trySkipName(earlier) ? earlier : undefined;
   }
 
@@ -231,7 +231,7 @@ export class FastJsonDecoder {
       const value = this.#parseValue(depth);
       if (value === NEEDS_FALLBACK) return NEEDS_FALLBACK;
       if (large) large.setNumber(i, value);
-      else if (values.push(value) === SHORT_ARRAY_LENGTH) large = buildArrayTable(values);
+      else if (values.push(value) === MAX_PRESIZED_ARRAY_LENGTH) large = buildArrayTable(values);
       const after = this.#skipSpace();
       this.#offset++;
       if (after === ARRAY_END) return large ?? buildArrayTable(values);
@@ -255,17 +255,18 @@ export class FastJsonDecoder {
     let code = first === MINUS ? (input[++at] as number) : first;
     const start = at;
     let digits = 0;
-    for (; code >= ZERO && code <= 57; code = input[++at] as number) digits = digits * 10 + code - ZERO;
+    for (; code >= DIGIT_ZERO && code <= 57; code = input[++at] as number)
+      digits = digits * 10 + code - DIGIT_ZERO;
     const whole = at - start;
     let decimals = 0;
-    if (code === POINT) {
-      for (code = input[++at] as number; code >= ZERO && code <= 57; code = input[++at] as number) {
-        digits = digits * 10 + code - ZERO;
+    if (code === DECIMAL_POINT) {
+      for (code = input[++at] as number; code >= DIGIT_ZERO && code <= 57; code = input[++at] as number) {
+        digits = digits * 10 + code - DIGIT_ZERO;
         decimals++;
       }
       if (decimals === 0) return NEEDS_FALLBACK;
     }
-    const isCanonical = whole === 1 || (whole > 0 && input[start] !== ZERO);
+    const isCanonical = whole === 1 || (whole > 0 && input[start] !== DIGIT_ZERO);
     if (isCanonical && whole + decimals <= SAFE_DIGITS && isDelimiter(code)) {
       this.#offset = at;
       const size = decimals === 0 ? digits : digits / (POWERS_OF_TEN[decimals] as number);

@@ -44,7 +44,7 @@ export const ARRAY_MARKER_FIELD = bytes('__is_cjson_array');
 const INT_MAX = 2147483647;
 const MAX_PRECISION = 14;
 
-export function defaultOptions(canMarkArrays = true): CjsonOptions {
+export function createDefaultOptions(canMarkArrays = true): CjsonOptions {
   return {
     sparseConvert: false,
     sparseRatio: 2,
@@ -79,7 +79,7 @@ function createOptionSetters(
 ): Readonly<Record<string, (...args: LuaValue[]) => LuaResult>> {
   return {
     ...(options.marksArrays !== undefined && {
-      decode_array_with_array_mt: booleanSetter(options, 'marksArrays'),
+      decode_array_with_array_mt: createBooleanSetter(options, 'marksArrays'),
     }),
     encode_sparse_array: (...args) => {
       checkMaxArguments(args, 3);
@@ -92,20 +92,20 @@ function createOptionSetters(
       options.sparseSafe = readIntegerOption(args, 3, { current: options.sparseSafe, min: 0, max: INT_MAX });
       return [options.sparseConvert, options.sparseRatio, options.sparseSafe];
     },
-    encode_max_depth: integerSetter(options, 'encodeMaxDepth', INT_MAX),
-    decode_max_depth: integerSetter(options, 'decodeMaxDepth', INT_MAX),
-    encode_number_precision: integerSetter(options, 'precision', MAX_PRECISION),
-    encode_keep_buffer: booleanSetter(options, 'keepBuffer'),
+    encode_max_depth: createIntegerSetter(options, 'encodeMaxDepth', INT_MAX),
+    decode_max_depth: createIntegerSetter(options, 'decodeMaxDepth', INT_MAX),
+    encode_number_precision: createIntegerSetter(options, 'precision', MAX_PRECISION),
+    encode_keep_buffer: createBooleanSetter(options, 'keepBuffer'),
     encode_invalid_numbers: (...args) => {
       checkMaxArguments(args, 1);
       if (args[0] !== undefined) options.encodeInvalid = readEncodeInvalidOption(args);
       return options.encodeInvalid === 'null' ? bytes('null') : options.encodeInvalid === 'on';
     },
-    decode_invalid_numbers: booleanSetter(options, 'decodeInvalid'),
+    decode_invalid_numbers: createBooleanSetter(options, 'decodeInvalid'),
   };
 }
 
-function integerSetter(
+function createIntegerSetter(
   options: CjsonOptions,
   name: 'encodeMaxDepth' | 'decodeMaxDepth' | 'precision',
   max: number,
@@ -117,7 +117,7 @@ function integerSetter(
   };
 }
 
-function booleanSetter(
+function createBooleanSetter(
   options: CjsonOptions,
   name: 'keepBuffer' | 'decodeInvalid' | 'marksArrays',
 ): (...args: LuaValue[]) => boolean {

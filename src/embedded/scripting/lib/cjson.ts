@@ -12,13 +12,13 @@ import {
 import { decodeJson } from './cjson-decode.ts';
 import { JsonEncoder } from './cjson-encode.ts';
 import { FastJsonDecoder } from './cjson-fast.ts';
-import { type CjsonOptions, createOptionLibrary, defaultOptions, JSON_NULL } from './cjson-option.ts';
+import { type CjsonOptions, createDefaultOptions, createOptionLibrary, JSON_NULL } from './cjson-option.ts';
 
 /** The library's members, in lua-cjson's registration order. `install` builds the table that `cjson.new` returns. */
-export function cjsonLibrary(
+export function createCjsonLibrary(
   host: LuaHost,
   install: (library: Library) => LuaTable,
-  options: CjsonOptions = defaultOptions(),
+  options: CjsonOptions = createDefaultOptions(),
 ): Library {
   /**
    * The decoder and encoder are created on first use. Most scripts need neither, and their modules are loaded lazily.
@@ -30,18 +30,19 @@ export function cjsonLibrary(
       if (args.length !== 1) badArgument(1, 'expected 1 argument');
       encoder ??= new JsonEncoder(host, options);
       const text = encoder.encode(args[0]);
-      host.charge(text.length >> 4);
+      host.chargeFuel(text.length >> 4);
       return text;
     }),
     decode: returnsOneValue((...args) => {
       if (args.length !== 1) badArgument(1, 'expected 1 argument');
       const text = checkString(1, args[0], args.length);
-      host.charge(text.length >> 4);
+      host.chargeFuel(text.length >> 4);
       decoder ??= new FastJsonDecoder(host);
       return decodeJson(host, text, options, decoder);
     }),
     ...createOptionLibrary(options),
-    new: () => install(cjsonLibrary(host, install, defaultOptions(options.marksArrays !== undefined))),
+    new: () =>
+      install(createCjsonLibrary(host, install, createDefaultOptions(options.marksArrays !== undefined))),
     null: JSON_NULL,
     _NAME: bytes('cjson'),
     _VERSION: bytes('2.1.0'),

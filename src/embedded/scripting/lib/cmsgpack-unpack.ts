@@ -8,10 +8,10 @@ import {
   raise,
   sizeAfterAppends,
 } from '../../../vm/index.ts';
-import { MAX_FIELDS, type RecordShapes } from './record-shape.ts';
+import { MAX_RECORD_FIELDS, type RecordShapes } from './record-shape.ts';
 
 /** Maximum number of results that fit on Lua's C stack. */
-const MAX_VALUES = 7999;
+const MAX_RESULT_COUNT = 7999;
 /** Maximum nesting depth that fits on Lua's C stack. */
 const MAX_DEPTH = 3995;
 const scratch = new DataView(new ArrayBuffer(8));
@@ -37,7 +37,7 @@ export function unpackItems(
   const cursor = new MsgpackReader(decoding, data, offset);
   const values: LuaValue[] = [];
   while (cursor.offset < data.length && values.length < limit) {
-    if (values.length >= MAX_VALUES) raise(TOO_MANY_RESULTS);
+    if (values.length >= MAX_RESULT_COUNT) raise(TOO_MANY_RESULTS);
     values.push(cursor.readValue());
   }
   return { values, end: cursor.offset };
@@ -176,7 +176,7 @@ class MsgpackReader {
   /** The enclosing frames, outermost first. An explicit stack replaces recursion, because nesting may be deep. */
   readonly #outerFrames: (Frame | undefined)[] = [];
   /** Set if the last item was the header of a non-empty array or map. */
-  #newFrame: Frame | undefined;
+  #justOpenedFrame: Frame | undefined;
 
   constructor({ host, shapes }: DecodeContext, data: string, at: number) {
     this.#host = host;
@@ -188,13 +188,13 @@ class MsgpackReader {
   /** Reads the next value, including everything nested in it. */
   readValue(): LuaValue {
     for (;;) {
-      this.#newFrame = undefined;
+      this.#justOpenedFrame = undefined;
       if (++this.#itemCount % ITEMS_PER_FUEL_CHARGE === 0)
-        this.#host.charge(ITEMS_PER_FUEL_CHARGE * ITEM_FUEL);
+        this.#host.chargeFuel(ITEMS_PER_FUEL_CHARGE * ITEM_FUEL);
       let value = this.#readItem();
-      if (this.#newFrame !== undefined) {
+      if (this.#justOpenedFrame !== undefined) {
         this.#outerFrames.push(this.#frame);
-        this.#frame = this.#newFrame;
+        this.#frame = this.#justOpenedFrame;
         continue;
       }
       for (;;) {
@@ -227,9 +227,9 @@ class MsgpackReader {
     if (depth >= MAX_DEPTH)
       raise(isMap ? TOO_MANY_RESULTS : 'stack overflow (in function mp_decode_to_lua_array)');
     if (length === 0) return new LuaTable();
-    if (!isMap) this.#newFrame = new ArrayFrame(length);
-    else if (length > MAX_FIELDS) this.#newFrame = new MapFrame(length);
-    else this.#newFrame = new RecordFrame(this.#shapes, depth, length);
+    if (!isMap) this.#justOpenedFrame = new ArrayFrame(length);
+    else if (length > MAX_RECORD_FIELDS) this.#justOpenedFrame = new MapFrame(length);
+    else this.#justOpenedFrame = new RecordFrame(this.#shapes, depth, length);
     return undefined;
   }
 

@@ -77,7 +77,7 @@ function inspectTable(table: LuaTable): { readonly count: number; readonly isArr
   let max = 0;
   let count = 0;
   let isArray = true;
-  for (let at = table.advance(0); at >= 0; at = table.advance(at)) {
+  for (let at = table.advanceCursor(0); at >= 0; at = table.advanceCursor(at)) {
     const key = table.keyAt(at);
     count++;
     if (typeof key !== 'number' || key <= 0 || (key | 0) !== key) isArray = false;
@@ -91,13 +91,13 @@ const ITEMS_PER_FUEL_CHARGE = 64;
 
 function packTable(host: LuaHost, table: LuaTable, level: number): string {
   const { count, isArray } = inspectTable(table);
-  host.charge(1 + (count >> 2));
+  host.chargeFuel(1 + (count >> 2));
   if (!isArray) return packMap(host, table, count, level);
   const length = table.length();
   let packed = packHeader(length, ARRAY_TAGS);
   for (let i = 1; i <= length; i++) {
     packed += packValue(host, table.getNumber(i), level + 1);
-    if (i % ITEMS_PER_FUEL_CHARGE === 0) host.charge(ITEMS_PER_FUEL_CHARGE);
+    if (i % ITEMS_PER_FUEL_CHARGE === 0) host.chargeFuel(ITEMS_PER_FUEL_CHARGE);
   }
   return packed;
 }
@@ -105,10 +105,10 @@ function packTable(host: LuaHost, table: LuaTable, level: number): string {
 function packMap(host: LuaHost, table: LuaTable, count: number, level: number): string {
   let packed = packHeader(count, MAP_TAGS);
   let turns = 0;
-  for (let at = table.advance(0); at >= 0; at = table.advance(at)) {
+  for (let at = table.advanceCursor(0); at >= 0; at = table.advanceCursor(at)) {
     packed +=
       packValue(host, table.keyAt(at) as LuaValue, level + 1) + packValue(host, table.valueAt(at), level + 1);
-    if (++turns % ITEMS_PER_FUEL_CHARGE === 0) host.charge(2 * ITEMS_PER_FUEL_CHARGE);
+    if (++turns % ITEMS_PER_FUEL_CHARGE === 0) host.chargeFuel(2 * ITEMS_PER_FUEL_CHARGE);
   }
   return packed;
 }
@@ -149,7 +149,7 @@ const checkInteger = (position: number, value: LuaValue, count?: number): number
   Math.trunc(checkNumber(position, value, count)) | 0;
 
 /** The library's members, in lua-cmsgpack's registration order. */
-export function cmsgpackLibrary(host: LuaHost): Library {
+export function createCmsgpackLibrary(host: LuaHost): Library {
   const decoding = { host, shapes: new RecordShapes() };
   return {
     pack: (...args) => pack(host, args),

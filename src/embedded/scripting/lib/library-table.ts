@@ -15,7 +15,7 @@ export function makeLibraryTable(
 ): LuaTable {
   const table = new LuaTable(0, size);
   for (const [name, member] of Object.entries(members)) {
-    table.set(name, typeof member === 'function' ? host.builtin(member) : member);
+    table.set(name, typeof member === 'function' ? host.markAsBuiltin(member) : member);
   }
   return table;
 }

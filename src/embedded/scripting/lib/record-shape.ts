@@ -6,7 +6,7 @@
 import { type Layout, LuaTable, type LuaValue, layoutOf } from '../../../vm/index.ts';
 
 /** Tables with more fields aren't treated as records. */
-export const MAX_FIELDS = 32;
+export const MAX_RECORD_FIELDS = 32;
 /** Names with these characters are escaped in JSON, so they can't be matched byte for byte. */
 const NEEDS_ESCAPE_PATTERN = /["\\\0]/;
 
@@ -22,7 +22,7 @@ export class RecordShape {
 
   /** Returns undefined if there are too many names, duplicates, or names that need escaping. */
   static fromNames(names: readonly string[]): RecordShape | undefined {
-    const isRecord = names.length <= MAX_FIELDS && new Set(names).size === names.length;
+    const isRecord = names.length <= MAX_RECORD_FIELDS && new Set(names).size === names.length;
     return isRecord && !names.some((name) => NEEDS_ESCAPE_PATTERN.test(name))
       ? new RecordShape(names)
       : undefined;
@@ -65,7 +65,7 @@ export class RecordShapes {
   }
 
   /** Like `predictName`, but predicts the name from the second most recent shape at this depth. */
-  predictFallbackName(depth: number, index: number): string | undefined {
+  predictNameFromPreviousShape(depth: number, index: number): string | undefined {
     return this.#previousShapes[depth]?.names[index];
   }
 

@@ -4,7 +4,7 @@ import { ErrorReply } from '../../../base/reply.ts';
 import { type Library, LuaError, LuaTable, type LuaValue } from '../../../vm/index.ts';
 
 /** These functions aren't wrapped, because their errors mostly come from commands and don't mention `redis.`. */
-const UNWRAPPED_MEMBERS: ReadonlySet<string> = new Set(['call', 'pcall']);
+const MEMBERS_WITHOUT_REWORDING: ReadonlySet<string> = new Set(['call', 'pcall']);
 
 /**
  * Errors that Valkey only detects after the library has loaded, so they lack the "Error registering functions" prefix.
@@ -17,7 +17,9 @@ export function withValkeyMessages(members: Library): Library {
   return Object.fromEntries(
     Object.entries(members).map(([name, member]) => [
       name,
-      typeof member === 'function' && !UNWRAPPED_MEMBERS.has(name) ? withRewordedErrors(member) : member,
+      typeof member === 'function' && !MEMBERS_WITHOUT_REWORDING.has(name)
+        ? withRewordedErrors(member)
+        : member,
     ]),
   );
 }

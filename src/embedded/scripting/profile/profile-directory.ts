@@ -3,16 +3,16 @@
  * also shortly after each run, because test runners kill their workers.
  */
 import { realSetTimeout } from '../../../base/event-loop.ts';
-import { type ResultDirectory, sharePerDirectory } from '../coverage/result-directory.ts';
+import { memoizeByDirectory, type ResultDirectory } from '../coverage/result-directory.ts';
 import { ScriptProfiler } from './script-profiler.ts';
 
 /** Delay between a run and writing the profile. */
 const WRITE_DELAY_MS = 20;
 
 /** Returns the profiler that all engines in this process share. It writes to the given directory. */
-export const getSharedProfiler = sharePerDirectory(createWritingProfiler);
+export const getSharedProfiler = memoizeByDirectory(createFileBackedProfiler);
 
-function createWritingProfiler(directory: ResultDirectory): ScriptProfiler {
+function createFileBackedProfiler(directory: ResultDirectory): ScriptProfiler {
   let isPlanned = false;
   const write = (): void => {
     isPlanned = false;

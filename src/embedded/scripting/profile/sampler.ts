@@ -13,18 +13,18 @@ const SHARED_CELL_COUNT = 3;
 /** Maximum number of position IDs. Any further positions are counted under the last ID. */
 const MAX_POSITIONS = 2 ** 16;
 /** Minimum sleep between samples. In practice the interval is about 0.1 ms. */
-const SAMPLE_SLEEP_MS = 0.05;
+const MIN_SAMPLE_INTERVAL_MS = 0.05;
 /** The worker exits after this many consecutive samples with no script running, which takes a few seconds. */
 const MAX_IDLE_SAMPLES = 20_000;
 /** How long to wait for the worker to start. */
-const START_TIMEOUT_MS = 5_000;
+const WORKER_START_TIMEOUT_MS = 5_000;
 
 const WORKER_SOURCE = `
 const { cells, samples } = require('node:worker_threads').workerData;
 Atomics.store(cells, ${IS_RUNNING}, 1);
 Atomics.notify(cells, ${IS_RUNNING});
 for (let idle = 0; idle < ${MAX_IDLE_SAMPLES}; ) {
-  Atomics.wait(cells, ${PAUSE}, 0, ${SAMPLE_SLEEP_MS});
+  Atomics.wait(cells, ${PAUSE}, 0, ${MIN_SAMPLE_INTERVAL_MS});
   const place = Atomics.load(cells, ${POSITION});
   if (place === 0) idle++;
   else {
@@ -50,6 +50,6 @@ export class Sampler {
     if (this.sharedCells[IS_RUNNING] !== 0) return;
     const { sharedCells: cells, sampleCountsByPosition: samples } = this;
     new Worker(WORKER_SOURCE, { eval: true, workerData: { cells, samples }, env: {}, execArgv: [] }).unref();
-    Atomics.wait(cells, IS_RUNNING, 0, START_TIMEOUT_MS);
+    Atomics.wait(cells, IS_RUNNING, 0, WORKER_START_TIMEOUT_MS);
   }
 }

@@ -13,7 +13,7 @@ const COMMAND_FUEL = 16;
 const ELEMENT_FUEL = 4;
 
 /** The array of replies is reused for the next run if it is no longer than this. */
-const MAX_REUSED_LENGTH = 1024;
+const MAX_REUSED_ARRAY_LENGTH = 1024;
 
 /**
  * Before a command runs, check the free JS stack space if there have been this many Lua calls since the last check.
@@ -56,7 +56,7 @@ export class ReplyLog implements ScriptHost {
   /** The replies to replay after a restart, the index of the next one, and the number of `redis.log` calls to skip. */
   #repliesToReplay: readonly Reply[] = NO_REPLIES;
   #replayIndex = 0;
-  #logCallCount = 0;
+  #recordedLogCallCount = 0;
 
   constructor(host: ScriptHost) {
     this.#host = host;
@@ -71,7 +71,7 @@ export class ReplyLog implements ScriptHost {
     this.#recordingFuelLeft = mode === 'short' ? SHORT_RECORDING_FUEL : Number.MAX_SAFE_INTEGER;
     this.#nextStackCheckFuel = this.fuelCounter.fuel - CALLS_PER_STACK_CHECK;
     this.#repliesToReplay = NO_REPLIES;
-    this.#logCallCount = 0;
+    this.#recordedLogCallCount = 0;
   }
 
   /** Whether all replies have been recorded, so that the run can be restarted. */
@@ -91,7 +91,7 @@ export class ReplyLog implements ScriptHost {
 
   /** Discards the recorded replies at the end of a run. */
   discardReplies(): void {
-    if (this.#replyCount > MAX_REUSED_LENGTH) this.#replies = [];
+    if (this.#replyCount > MAX_REUSED_ARRAY_LENGTH) this.#replies = [];
     else for (let i = 0; i < this.#replyCount; i++) this.#replies[i] = null;
     this.#replyCount = 0;
   }
@@ -111,7 +111,7 @@ export class ReplyLog implements ScriptHost {
 
   call(argv: readonly ByteString[], resp: 2 | 3, known?: HostCommand): Reply {
     if (this.#repliesToReplay !== NO_REPLIES) return this.#replayCall(argv, resp);
-    if (this.fuelCounter.fuel < this.#nextStackCheckFuel) this.#checkStack();
+    if (this.fuelCounter.fuel < this.#nextStackCheckFuel) this.#checkStackHeadroom();
     const reply = this.#host.call(argv, resp, known);
     const fuel = COMMAND_FUEL + (typeof reply === 'string' ? reply.length >> 4 : fuelCostOf(reply));
     if (this.#isRecording) this.#record(reply, fuel);
@@ -120,7 +120,7 @@ export class ReplyLog implements ScriptHost {
     return reply;
   }
 
-  #checkStack(): void {
+  #checkStackHeadroom(): void {
     checkStackRoom();
     this.#nextStackCheckFuel = this.fuelCounter.fuel - CALLS_PER_STACK_CHECK;
   }
@@ -142,9 +142,9 @@ export class ReplyLog implements ScriptHost {
   }
 
   log(level: number, message: ByteString): void {
-    if (this.#isRecording) this.#logCallCount++;
-    else if (this.#logCallCount > 0) {
-      this.#logCallCount--;
+    if (this.#isRecording) this.#recordedLogCallCount++;
+    else if (this.#recordedLogCallCount > 0) {
+      this.#recordedLogCallCount--;
       return;
     }
     this.#host.log(level, message);

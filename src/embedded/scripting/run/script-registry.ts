@@ -1,14 +1,14 @@
 /** Compiles, caches and runs EVAL scripts. They share one Lua VM, which is created on first use. */
 
 import { type ByteString, bytes } from '../../../base/bytes.ts';
-import { noScript, oneLine } from '../../../base/error-reply.ts';
+import { noScript, replaceLineBreaks } from '../../../base/error-reply.ts';
 import { ErrorReply, type Reply } from '../../../base/reply.ts';
 import type { ScriptArguments, ScriptRunOptions } from '../../../base/script-call.ts';
 import { LuaError, type LuaVm, NONE, withValkeyTables } from '../../../vm/index.ts';
 import { Random } from '../../../vm/stdlib/random.ts';
 import { clusterPolicyOf, oomPolicyOf } from '../flag.ts';
 import type { ScriptHost } from '../host.ts';
-import { type RunState, redisLibrary, SCRIPT_ONLY_MEMBERS, sha1Hex } from '../redis-library.ts';
+import { createRedisLibrary, EVAL_ONLY_REDIS_MEMBERS, type RunState, sha1Hex } from '../redis-library.ts';
 import { makeSandbox, type Sandbox, type VmOptions } from '../sandbox.ts';
 import { type Script, ScriptCache, type UsedGlobals } from '../script-cache.ts';
 import { parseShebang } from '../shebang.ts';
@@ -136,7 +136,7 @@ export class ScriptRegistry {
       return this.#getScriptVm().vm.compileLazily(body, SCRIPT_CHUNK, this.#options.compileCache);
     } catch (error) {
       if (!(error instanceof LuaError)) throw error;
-      throw new ErrorReply(oneLine(`ERR Error compiling script (new function): ${error.message}`));
+      throw new ErrorReply(replaceLineBreaks(`ERR Error compiling script (new function): ${error.message}`));
     }
   }
 
@@ -154,7 +154,7 @@ export class ScriptRegistry {
     const sandbox = makeSandbox({
       compat: this.#host.compat,
       clockMs: () => log.clockMs(),
-      redis: { ...redisLibrary(log, this.#state), ...SCRIPT_ONLY_MEMBERS },
+      redis: { ...createRedisLibrary(log, this.#state), ...EVAL_ONLY_REDIS_MEMBERS },
       random: this.random,
       exposesErrorHandler: true,
     });
@@ -175,11 +175,11 @@ export class ScriptRegistry {
 }
 
 /** Functions and tables through which a script can access a global variable without naming that variable. */
-const INDIRECT_GLOBAL_ACCESS = ['_G', 'load', 'loadstring'];
+const INDIRECT_GLOBAL_ACCESSORS = ['_G', 'load', 'loadstring'];
 
 /** Whether a script may use KEYS and ARGV, judging by its string constants, which include the names of globals. */
 function usedGlobalsOf(strings: ReadonlySet<string>): UsedGlobals {
-  const isRoundabout = INDIRECT_GLOBAL_ACCESS.some((way) => strings.has(way));
+  const isRoundabout = INDIRECT_GLOBAL_ACCESSORS.some((way) => strings.has(way));
   const may = (name: string): boolean => isRoundabout || strings.has(name);
   return { keys: may('KEYS'), args: may('ARGV') };
 }

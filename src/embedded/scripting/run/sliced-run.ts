@@ -20,13 +20,13 @@ export class SlicedRun {
   readonly #budget: RunBudget;
   readonly #replyConverter: ReplyConverter;
   /** Start time on the host's clock. */
-  readonly startedMs: number;
+  readonly startedAtMs: number;
 
   constructor(run: LuaRun, budget: RunBudget, replies: ReplyConverter) {
     this.#run = run;
     this.#budget = budget;
     this.#replyConverter = replies;
-    this.startedMs = budget.startedMs;
+    this.startedAtMs = budget.runStartedAtMs;
   }
 
   /** Runs one slice. Returns the reply, or undefined if the script hasn't finished. */
@@ -34,7 +34,7 @@ export class SlicedRun {
     this.#budget.beginSlice();
     const outer = setValkeyTables(this.#replyConverter.isValkey);
     try {
-      const results = this.#run.step();
+      const results = this.#run.runSlice();
       return results === undefined ? undefined : this.#replyConverter.fromResult(results[0]);
     } catch (thrown) {
       return this.#replyConverter.fromError(thrown);

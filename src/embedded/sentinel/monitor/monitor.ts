@@ -111,7 +111,7 @@ export class Monitor {
     this.#exchangeConfig();
     this.#checkObjectivelyDown();
     if (this.isObjectivelyDown && nowMs >= this.#nextFailoverAtMs) this.#tryFailover(nowMs);
-    this.#correctRoles();
+    this.#reconfigureStaleServers();
   }
 
   /** Implements SENTINEL SET. `args` is the option and its value, for the `+set` event. */
@@ -278,7 +278,7 @@ export class Monitor {
   }
 
   /** Reconfigures servers that missed a failover, and so still act as master or replicate the old master. */
-  #correctRoles(): void {
+  #reconfigureStaleServers(): void {
     const { master } = this;
     if (this.isDown(master) || master.role !== 'master' || master.hello !== this.config) return;
     for (const replica of this.#reachableReplicas()) {

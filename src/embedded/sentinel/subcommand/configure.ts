@@ -18,7 +18,7 @@ const INVALID_PORT_NUMBER = new ErrorReply('ERR Invalid port number.');
 const PORT_NOT_INTEGER = new ErrorReply('ERR Invalid port');
 const INVALID_QUORUM = new ErrorReply('ERR Invalid quorum');
 const QUORUM_TOO_LOW = new ErrorReply('ERR Quorum must be 1 or greater.');
-const NOT_IN_GROUP = new ErrorReply(
+const SERVER_NOT_IN_GROUP = new ErrorReply(
   'ERR This sentinel can only monitor the servers of its own group, under a single name',
 );
 const SCRIPTS_DENIED = new ErrorReply(
@@ -27,7 +27,7 @@ const SCRIPTS_DENIED = new ErrorReply(
 const MAX_PORT = 65_535;
 
 /** An option of SENTINEL SET. `argCount` is the number of arguments that its value takes. */
-interface SetOption {
+interface SentinelSetOption {
   readonly argCount: number;
   /**
    * Parses the value, and returns undefined if it is invalid. @throws ErrorReply if the option can't be changed at
@@ -36,8 +36,8 @@ interface SetOption {
   readonly parse: (value: ByteString) => Partial<MonitorSettings> | undefined;
 }
 
-const positiveSettingParser =
-  (name: keyof MonitorSettings): SetOption['parse'] =>
+const createPositiveSettingParser =
+  (name: keyof MonitorSettings): SentinelSetOption['parse'] =>
   (value) =>
     /^[1-9]\d{0,9}$/.test(value) ? { [name]: Number(value) } : undefined;
 /**
@@ -49,11 +49,11 @@ const rejectScripts = (): never => {
   throw SCRIPTS_DENIED;
 };
 
-const SET_OPTION_BY_NAME: Readonly<Record<string, SetOption>> = {
-  quorum: { argCount: 1, parse: positiveSettingParser('quorum') },
-  'down-after-milliseconds': { argCount: 1, parse: positiveSettingParser('downAfterMs') },
-  'failover-timeout': { argCount: 1, parse: positiveSettingParser('failoverTimeoutMs') },
-  'parallel-syncs': { argCount: 1, parse: positiveSettingParser('parallelSyncs') },
+const SET_OPTION_BY_NAME: Readonly<Record<string, SentinelSetOption>> = {
+  quorum: { argCount: 1, parse: createPositiveSettingParser('quorum') },
+  'down-after-milliseconds': { argCount: 1, parse: createPositiveSettingParser('downAfterMs') },
+  'failover-timeout': { argCount: 1, parse: createPositiveSettingParser('failoverTimeoutMs') },
+  'parallel-syncs': { argCount: 1, parse: createPositiveSettingParser('parallelSyncs') },
   'auth-pass': { argCount: 1, parse: ignoreOption },
   'auth-user': { argCount: 1, parse: ignoreOption },
   'rename-command': { argCount: 2, parse: ignoreOption },
@@ -187,6 +187,6 @@ function startMonitoring(monitor: Monitor, { name, host, port, quorum }: WatchRe
   const isOfGroup = monitor.sharedState.servers.some(
     (server) => formatAddress(server) === `${host}:${number}`,
   );
-  if (monitor.isWatching || !isOfGroup) throw NOT_IN_GROUP;
+  if (monitor.isWatching || !isOfGroup) throw SERVER_NOT_IN_GROUP;
   monitor.watch(name, votes);
 }

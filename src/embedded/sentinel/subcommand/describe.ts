@@ -11,7 +11,7 @@ function toMapReply(fields: Fields): MapReply {
   return new MapReply(Object.entries(fields).flat().map(String).map(bytes));
 }
 
-function commonFields(
+function commonInstanceFields(
   monitor: Monitor,
   endpoint: Endpoint,
   own: { readonly name: string; readonly runId: string; readonly kind: string },
@@ -46,7 +46,7 @@ export function describeMaster(monitor: Monitor): MapReply {
   const { master } = monitor;
   const { name, quorum, failoverTimeoutMs, parallelSyncs = 1 } = monitor.settings;
   return toMapReply({
-    ...commonFields(monitor, master, { name, runId: master.runId, kind: 'master' }),
+    ...commonInstanceFields(monitor, master, { name, runId: master.runId, kind: 'master' }),
     ...serverFields(monitor, master),
     'config-epoch': monitor.config.epoch,
     'num-slaves': monitor.replicas.length,
@@ -60,7 +60,11 @@ export function describeMaster(monitor: Monitor): MapReply {
 export function describeReplica(monitor: Monitor, replica: WatchedServer): MapReply {
   const { master, isConnectedToMaster } = replica;
   return toMapReply({
-    ...commonFields(monitor, replica, { name: formatAddress(replica), runId: replica.runId, kind: 'slave' }),
+    ...commonInstanceFields(monitor, replica, {
+      name: formatAddress(replica),
+      runId: replica.runId,
+      kind: 'slave',
+    }),
     ...serverFields(monitor, replica),
     'master-link-down-time': 0,
     'master-link-status': isConnectedToMaster ? 'ok' : 'err',
@@ -75,7 +79,7 @@ export function describeReplica(monitor: Monitor, replica: WatchedServer): MapRe
 export function describeSentinel(monitor: Monitor, peer: Peer): MapReply {
   const { id, vote } = peer.monitor;
   return toMapReply({
-    ...commonFields(monitor, peer, { name: id, runId: id, kind: 'sentinel' }),
+    ...commonInstanceFields(monitor, peer, { name: id, runId: id, kind: 'sentinel' }),
     'last-hello-message': monitor.nowMs() - monitor.lastSeenAtMs(peer),
     'voted-leader': vote.leader || '?',
     'voted-leader-epoch': vote.epoch,

@@ -31,9 +31,11 @@ export const PRECEDENCE: ReadonlyMap<Operator, number> = new Map(
 );
 
 /** Operators and parentheses, the longest first. */
-const SYMBOLS: readonly (Operator | '(' | ')')[] = [...PRECEDENCE.keys(), '(' as const, ')' as const].sort(
-  (a, b) => b.length - a.length,
-);
+const SYMBOLS_LONGEST_FIRST: readonly (Operator | '(' | ')')[] = [
+  ...PRECEDENCE.keys(),
+  '(' as const,
+  ')' as const,
+].sort((a, b) => b.length - a.length);
 
 const SPACE_PATTERN = /[ \t-\r]*/y;
 const OPERATOR_CHARACTERS_PATTERN = /[A-Za-z+\-*%/!()<>=|&]+/y;
@@ -43,7 +45,7 @@ const NUMBER_PATTERN = /-?[\d.eE]*/y;
 export class FilterTokenizer {
   readonly #source: ByteString;
   /** The expression up to its first NUL byte, where Redis's C code stops reading. */
-  readonly #text: string;
+  readonly #sourceBeforeNul: string;
   #offset = 0;
   /**
    * Whether the previous token was a value. If so, a minus sign means subtraction; otherwise it starts a negative
@@ -53,13 +55,13 @@ export class FilterTokenizer {
 
   constructor(expression: ByteString) {
     this.#source = expression;
-    this.#text = expression.split('\0', 1)[0] as string;
+    this.#sourceBeforeNul = expression.split('\0', 1)[0] as string;
   }
 
   /** Returns the next token, or undefined at the end. @throws ErrorReply on a syntax error */
   next(): Token | undefined {
     this.#consume(SPACE_PATTERN);
-    if (this.#offset === this.#text.length) return undefined;
+    if (this.#offset === this.#sourceBeforeNul.length) return undefined;
     const token = this.#readValue() ?? this.#readSymbol();
     this.#isAfterValue = token.kind !== 'operator' && token.kind !== 'open';
     return token;
@@ -70,19 +72,22 @@ export class FilterTokenizer {
    * expression.
    */
   syntaxError(at = this.#source.length): ErrorReply {
-    const shown = at === this.#source.length ? this.#source : this.#text.slice(at);
+    const shown = at === this.#source.length ? this.#source : this.#sourceBeforeNul.slice(at);
     return new ErrorReply(`ERR syntax error in FILTER expression near: ${shown}`);
   }
 
   #readValue(): Token | undefined {
-    const character = this.#text[this.#offset] as string;
+    const character = this.#sourceBeforeNul[this.#offset] as string;
     if (character === '.') {
       const selector = this.#match(SELECTOR_PATTERN);
       if (selector === undefined) throw this.syntaxError(this.#offset);
       return { kind: 'selector', field: selector[1] as string };
     }
     if (character === '[') return { kind: 'value', value: this.#readTuple() };
-    if (character === '-' && (this.#isAfterValue || !/\d/.test(this.#text[this.#offset + 1] ?? '')))
+    if (
+      character === '-' &&
+      (this.#isAfterValue || !/\d/.test(this.#sourceBeforeNul[this.#offset + 1] ?? ''))
+    )
       return undefined;
     const value = this.#readScalar();
     return value === undefined ? undefined : { kind: 'value', value };
@@ -90,16 +95,16 @@ export class FilterTokenizer {
 
   /** Reads a number or a string literal. */
   #readScalar(): ByteString | number | undefined {
-    const character = this.#text[this.#offset] ?? '';
+    const character = this.#sourceBeforeNul[this.#offset] ?? '';
     if (/[\d-]/.test(character)) {
       const value = Number(this.#consume(NUMBER_PATTERN) || Number.NaN);
       if (Number.isNaN(value)) throw this.syntaxError(this.#offset);
       return value;
     }
     if (character !== '"' && character !== "'") return undefined;
-    const end = findClosingQuote(this.#text, this.#offset);
-    if (end < 0) throw this.syntaxError(this.#text.length);
-    const text = this.#text.slice(this.#offset + 1, end);
+    const end = findClosingQuote(this.#sourceBeforeNul, this.#offset);
+    if (end < 0) throw this.syntaxError(this.#sourceBeforeNul.length);
+    const text = this.#sourceBeforeNul.slice(this.#offset + 1, end);
     this.#offset = end + 1;
     return bytes(text);
   }
@@ -110,13 +115,13 @@ export class FilterTokenizer {
     this.#offset++;
     for (;;) {
       this.#consume(SPACE_PATTERN);
-      if (this.#text[this.#offset] === ']') break;
+      if (this.#sourceBeforeNul[this.#offset] === ']') break;
       const element = this.#readScalar();
       if (element === undefined) throw this.syntaxError(this.#offset);
       elements.push(element);
       this.#consume(SPACE_PATTERN);
-      if (this.#text[this.#offset] === ']') break;
-      if (this.#text[this.#offset] !== ',') throw this.syntaxError(this.#offset);
+      if (this.#sourceBeforeNul[this.#offset] === ']') break;
+      if (this.#sourceBeforeNul[this.#offset] !== ',') throw this.syntaxError(this.#offset);
       this.#offset++;
     }
     this.#offset++;
@@ -124,7 +129,7 @@ export class FilterTokenizer {
   }
 
   #readSymbol(): Token {
-    const sign = SYMBOLS.find((each) => this.#text.startsWith(each, this.#offset));
+    const sign = SYMBOLS_LONGEST_FIRST.find((each) => this.#sourceBeforeNul.startsWith(each, this.#offset));
     if (sign === undefined) {
       this.#consume(OPERATOR_CHARACTERS_PATTERN);
       throw this.syntaxError(this.#offset);
@@ -140,7 +145,7 @@ export class FilterTokenizer {
 
   #match(pattern: RegExp): RegExpExecArray | undefined {
     pattern.lastIndex = this.#offset;
-    const match = pattern.exec(this.#text);
+    const match = pattern.exec(this.#sourceBeforeNul);
     if (match === null) return undefined;
     this.#offset += match[0].length;
     return match;

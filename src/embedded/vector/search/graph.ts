@@ -20,7 +20,7 @@ const MAX_LAYERS = 16;
 /** Each search marks the rows it visits with a new number. When the numbers reach this limit, all marks are cleared. */
 const MAX_VISIT_MARK = 2 ** 16 - 1;
 /** The search effort for relinking a row that a removal has left without links. */
-const REPAIR_EF = 32;
+const RELINK_EF = 32;
 
 export interface SearchOptions {
   /**
@@ -114,7 +114,7 @@ export class HnswGraph {
     const start = bottom.anyRowExcept(row);
     if (start < 0 || bottom.linkCountOf(row) > 0) return;
     this.vectors.setQueryRow(row);
-    const found = this.#searchLayer(0, [start], { ef: REPAIR_EF });
+    const found = this.#searchLayer(0, [start], { ef: RELINK_EF });
     linkNearest(this.#linkedLayerAt(0), row, found, this.linksPerRow);
   }
 

@@ -19,7 +19,7 @@ export interface KernelArgs {
 const { fround, imul } = Math;
 
 /** Computes dot products of int8 vectors. */
-export function compareBytes({
+export function computeInt8DotProducts({
   buffer,
   queryOffset,
   rowsOffset,
@@ -43,7 +43,7 @@ export function compareBytes({
  * Computes dot products of float32 vectors. To round exactly as Redis does, it adds groups of four products to two
  * accumulators in turn, and any remaining products to the first.
  */
-export function compareFloats({
+export function computeFloatDotProducts({
   buffer,
   queryOffset,
   rowsOffset,
@@ -87,7 +87,7 @@ function sumFourProducts(pair: VectorPair, at: number): number {
 }
 
 /** Computes Hamming distances: the number of bits that differ. */
-export function compareBits({
+export function computeHammingDistances({
   buffer,
   queryOffset,
   rowsOffset,

@@ -52,10 +52,10 @@ export const MAX_PAGES = 2 ** 16;
  * reserved.
  */
 export function makeKernel(pages: number): DistanceKernel | undefined {
-  if (WebAssembly === undefined || MODULE === undefined) return undefined;
+  if (WebAssembly === undefined || KERNEL_MODULE === undefined) return undefined;
   try {
     const memory = new WebAssembly.Memory({ initial: pages, maximum: MAX_PAGES });
-    const { exports } = new WebAssembly.Instance(MODULE, { '': { '': memory } });
+    const { exports } = new WebAssembly.Instance(KERNEL_MODULE, { '': { '': memory } });
     return { memory, ...(exports as Omit<DistanceKernel, 'memory'>) };
   } catch (error) {
     if (error instanceof RangeError) return undefined;
@@ -67,9 +67,9 @@ const { WebAssembly } = globalThis as { readonly WebAssembly?: WebAssemblyApi };
 
 type Bytecode = readonly number[];
 
-const TYPE = { i32: 0x7f, i64: 0x7e, f32: 0x7d, v128: 0x7b } as const;
-const NO_RESULT = 0x40;
-const SIMD = 0xfd;
+const VALUE_TYPE = { i32: 0x7f, i64: 0x7e, f32: 0x7d, v128: 0x7b } as const;
+const VOID_BLOCK_TYPE = 0x40;
+const SIMD_PREFIX = 0xfd;
 
 /** The indices of WebAssembly locals: the eight parameters, then two locals that every function has. */
 const LOCAL_INDEX = {
@@ -91,37 +91,48 @@ const [FIRST, SECOND, THIRD] = [10, 11, 12];
 const localGet = (variable: number): Bytecode => [0x20, variable];
 const localSet = (variable: number): Bytecode => [0x21, variable];
 const i32Const = (value: number): Bytecode => [0x41, value];
-const ADD = 0x6a;
-const END = 0x0b;
-const simd = (operation: number): Bytecode => [SIMD, ...encodeLeb128(operation)];
-const simdLane = (operation: number, lane: number): Bytecode => [SIMD, operation, lane];
+const I32_ADD = 0x6a;
+const END_OPCODE = 0x0b;
+const emitSimd = (operation: number): Bytecode => [SIMD_PREFIX, ...encodeLeb128(operation)];
+const emitSimdLane = (operation: number, lane: number): Bytecode => [SIMD_PREFIX, operation, lane];
 
 /** Emits a load from the address `base + at + offset`. */
 function emitLoad(instruction: Bytecode, base: number, offset = 0): Bytecode {
-  return [...localGet(base), ...localGet(LOCAL_INDEX.at), ADD, ...instruction, 0, offset];
+  return [...localGet(base), ...localGet(LOCAL_INDEX.at), I32_ADD, ...instruction, 0, offset];
 }
 
 const I32_LOAD: Bytecode = [0x28];
 const I64_LOAD: Bytecode = [0x29];
 const F32_LOAD: Bytecode = [0x2a];
-const V128_LOAD: Bytecode = [SIMD, 0];
+const V128_LOAD: Bytecode = [SIMD_PREFIX, 0];
 const [F32_ADD, F32_MULTIPLY] = [0x92, 0x94];
 
 function incrementLocal(variable: number, by: number): Bytecode {
-  return [...localGet(variable), ...i32Const(by), ADD, ...localSet(variable)];
+  return [...localGet(variable), ...i32Const(by), I32_ADD, ...localSet(variable)];
 }
 
 /** Emits a loop that repeats `body` while `at` is less than the local `limit`. The body must advance `at`. */
 function emitLoopWhileBelow(limit: number, body: Bytecode): Bytecode {
   const leaveAtLimit = [...localGet(LOCAL_INDEX.at), ...localGet(limit), 0x4f, 0x0d, 1];
-  return [0x02, NO_RESULT, 0x03, NO_RESULT, ...leaveAtLimit, ...body, 0x0c, 0, END, END];
+  return [
+    0x02,
+    VOID_BLOCK_TYPE,
+    0x03,
+    VOID_BLOCK_TYPE,
+    ...leaveAtLimit,
+    ...body,
+    0x0c,
+    0,
+    END_OPCODE,
+    END_OPCODE,
+  ];
 }
 
 /** Emits the loop over all rows. For each, it runs `compare`, then stores `result` with the opcode `store`. */
 function emitRowLoop(compare: Bytecode, result: Bytecode, store: number): Bytecode {
   const { rows, ids, stride, row, at, results, count } = LOCAL_INDEX;
   return [
-    ...[0x02, NO_RESULT, 0x03, NO_RESULT, ...localGet(count), 0x45, 0x0d, 1],
+    ...[0x02, VOID_BLOCK_TYPE, 0x03, VOID_BLOCK_TYPE, ...localGet(count), 0x45, 0x0d, 1],
     ...[
       ...localGet(rows),
       ...localGet(ids),
@@ -130,13 +141,13 @@ function emitRowLoop(compare: Bytecode, result: Bytecode, store: number): Byteco
       0,
       ...localGet(stride),
       0x6c,
-      ADD,
+      I32_ADD,
       ...localSet(row),
     ],
     ...[...i32Const(0), ...localSet(at), ...compare],
     ...[...localGet(results), ...result, store, 2, 0],
     ...[...incrementLocal(ids, 4), ...incrementLocal(results, 4), ...incrementLocal(count, -1 & 0x7f)],
-    ...[0x0c, 0, END, END],
+    ...[0x0c, 0, END_OPCODE, END_OPCODE],
   ];
 }
 
@@ -145,17 +156,17 @@ function emitAddProducts(multiply: number): Bytecode {
   return [
     ...localGet(SECOND),
     ...localGet(THIRD),
-    ...simd(multiply),
-    ...simd(126),
+    ...emitSimd(multiply),
+    ...emitSimd(126),
     ...localGet(FIRST),
-    ...simd(174),
+    ...emitSimd(174),
     ...localSet(FIRST),
   ];
 }
 
-const ZERO_VECTOR: Bytecode = [SIMD, 12, ...new Array<number>(16).fill(0)];
+const ZERO_VECTOR: Bytecode = [SIMD_PREFIX, 12, ...new Array<number>(16).fill(0)];
 
-const DOT_BYTES = emitRowLoop(
+const INT8_DOT_PRODUCT_CODE = emitRowLoop(
   [
     ...ZERO_VECTOR,
     ...localSet(FIRST),
@@ -169,7 +180,11 @@ const DOT_BYTES = emitRowLoop(
       ...[...emitAddProducts(156), ...emitAddProducts(157), ...incrementLocal(LOCAL_INDEX.at, 16)],
     ]),
   ],
-  [0, 1, 2, 3].flatMap((lane) => [...localGet(FIRST), ...simdLane(27, lane), ...(lane === 0 ? [] : [ADD])]),
+  [0, 1, 2, 3].flatMap((lane) => [
+    ...localGet(FIRST),
+    ...emitSimdLane(27, lane),
+    ...(lane === 0 ? [] : [I32_ADD]),
+  ]),
   0x36,
 );
 
@@ -181,18 +196,18 @@ function emitAddFourProducts(sum: number, offset: number): Bytecode {
   const products = [
     ...emitLoad(V128_LOAD, LOCAL_INDEX.query, offset),
     ...emitLoad(V128_LOAD, LOCAL_INDEX.row, offset),
-    ...simd(230),
+    ...emitSimd(230),
     ...localSet(THIRD),
   ];
   const added = [0, 1, 2, 3].flatMap((lane) => [
     ...localGet(THIRD),
-    ...simdLane(31, lane),
+    ...emitSimdLane(31, lane),
     ...(lane === 0 ? [] : [F32_ADD]),
   ]);
   return [...products, ...localGet(sum), ...added, F32_ADD, ...localSet(sum)];
 }
 
-const DOT_FLOATS = emitRowLoop(
+const FLOAT_DOT_PRODUCT_CODE = emitRowLoop(
   [
     ...[0x43, 0, 0, 0, 0, ...localSet(FIRST), 0x43, 0, 0, 0, 0, ...localSet(SECOND)],
     ...emitLoopWhileBelow(LOCAL_INDEX.even, [
@@ -213,7 +228,7 @@ const DOT_FLOATS = emitRowLoop(
   0x38,
 );
 
-const DIFFERING_BITS = emitRowLoop(
+const HAMMING_DISTANCE_CODE = emitRowLoop(
   [
     ...[0x42, 0, ...localSet(FIRST)],
     ...emitLoopWhileBelow(LOCAL_INDEX.even, [
@@ -232,40 +247,48 @@ interface WasmFunction {
   readonly code: Bytecode;
 }
 
-const FUNCTIONS: readonly WasmFunction[] = [
-  { name: 'dotBytes', localTypes: [TYPE.v128, TYPE.v128, TYPE.v128], code: DOT_BYTES },
-  { name: 'dotFloats', localTypes: [TYPE.f32, TYPE.f32, TYPE.v128], code: DOT_FLOATS },
-  { name: 'differingBits', localTypes: [TYPE.i64], code: DIFFERING_BITS },
+const KERNEL_FUNCTIONS: readonly WasmFunction[] = [
+  {
+    name: 'dotBytes',
+    localTypes: [VALUE_TYPE.v128, VALUE_TYPE.v128, VALUE_TYPE.v128],
+    code: INT8_DOT_PRODUCT_CODE,
+  },
+  {
+    name: 'dotFloats',
+    localTypes: [VALUE_TYPE.f32, VALUE_TYPE.f32, VALUE_TYPE.v128],
+    code: FLOAT_DOT_PRODUCT_CODE,
+  },
+  { name: 'differingBits', localTypes: [VALUE_TYPE.i64], code: HAMMING_DISTANCE_CODE },
 ];
 
 /** Assembles the module from its sections: types, the imported memory, functions, exports and code. */
 function assembleModule(): Uint8Array {
-  const parameters = new Array<number>(PARAMETER_COUNT).fill(TYPE.i32);
+  const parameters = new Array<number>(PARAMETER_COUNT).fill(VALUE_TYPE.i32);
   const body = ({ localTypes, code }: WasmFunction): Bytecode => {
-    const variables = [TYPE.i32, TYPE.i32, ...localTypes].flatMap((type) => [1, type]);
-    return withSizePrefix([localTypes.length + 2, ...variables, ...code, END]);
+    const variables = [VALUE_TYPE.i32, VALUE_TYPE.i32, ...localTypes].flatMap((type) => [1, type]);
+    return withSizePrefix([localTypes.length + 2, ...variables, ...code, END_OPCODE]);
   };
   return Uint8Array.from([
     ...[0, 0x61, 0x73, 0x6d, 1, 0, 0, 0],
-    ...encodeSection(1, [[0x60, ...encodeVector(parameters.map((type) => [type])), 0]]),
+    ...encodeSection(1, [[0x60, ...encodeWasmVector(parameters.map((type) => [type])), 0]]),
     ...encodeSection(2, [[0, 0, 2, 1, 1, ...encodeLeb128(MAX_PAGES)]]),
     ...encodeSection(
       3,
-      FUNCTIONS.map(() => [0]),
+      KERNEL_FUNCTIONS.map(() => [0]),
     ),
     ...encodeSection(
       7,
-      FUNCTIONS.map(({ name }, at) => [...withSizePrefix([...Buffer.from(name)]), 0, at]),
+      KERNEL_FUNCTIONS.map(({ name }, at) => [...withSizePrefix([...Buffer.from(name)]), 0, at]),
     ),
-    ...encodeSection(10, FUNCTIONS.map(body)),
+    ...encodeSection(10, KERNEL_FUNCTIONS.map(body)),
   ]);
 }
 
 function encodeSection(id: number, items: readonly Bytecode[]): Bytecode {
-  return [id, ...withSizePrefix(encodeVector(items))];
+  return [id, ...withSizePrefix(encodeWasmVector(items))];
 }
 
-function encodeVector(items: readonly Bytecode[]): Bytecode {
+function encodeWasmVector(items: readonly Bytecode[]): Bytecode {
   return [...encodeLeb128(items.length), ...items.flat()];
 }
 
@@ -279,4 +302,4 @@ function encodeLeb128(value: number): Bytecode {
 }
 
 /** The compiled module. Undefined if WebAssembly is unavailable, for example under `node --jitless`. */
-const MODULE = WebAssembly && new WebAssembly.Module(assembleModule());
+const KERNEL_MODULE = WebAssembly && new WebAssembly.Module(assembleModule());

@@ -32,8 +32,8 @@ export function linkNearest(linkedLayer: LinkedLayer, row: number, found: Neares
     if (other === row) continue;
     const isBehind = isNearAny(linkedLayer.vectors, {
       row: other,
-      others: chosen,
-      distance: found.distances[at] as number,
+      otherRows: chosen,
+      maxDistance: found.distances[at] as number,
     });
     (isBehind ? rest : chosen).push(other);
   }
@@ -45,14 +45,15 @@ export function linkNearest(linkedLayer: LinkedLayer, row: number, found: Neares
 
 interface ProximityQuery {
   readonly row: number;
-  readonly others: readonly number[];
-  readonly distance: number;
+  readonly otherRows: readonly number[];
+  readonly maxDistance: number;
 }
 
-function isNearAny(vectors: VectorRows, { row, others, distance }: ProximityQuery): boolean {
-  if (others.length === 0) return false;
-  computeDistances(vectors, row, others);
-  for (let at = 0; at < others.length; at++) if ((vectors.distances[at] as number) < distance) return true;
+function isNearAny(vectors: VectorRows, { row, otherRows, maxDistance }: ProximityQuery): boolean {
+  if (otherRows.length === 0) return false;
+  computeDistances(vectors, row, otherRows);
+  for (let at = 0; at < otherRows.length; at++)
+    if ((vectors.distances[at] as number) < maxDistance) return true;
   return false;
 }
 

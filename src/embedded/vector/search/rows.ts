@@ -7,7 +7,12 @@
  * then the rows.
  */
 
-import { compareBits, compareBytes, compareFloats, type KernelArgs } from './javascript-kernel.ts';
+import {
+  computeFloatDotProducts,
+  computeHammingDistances,
+  computeInt8DotProducts,
+  type KernelArgs,
+} from './javascript-kernel.ts';
 import { type DistanceKernel, MAX_PAGES, makeKernel, PAGE_BYTES } from './kernel.ts';
 
 export type Quantization = 'float' | 'byte' | 'bit';
@@ -17,7 +22,7 @@ const MIN_BATCH_SIZE = 64;
 /** Rows are aligned to this many bytes, the width of a SIMD register. */
 const ROW_ALIGNMENT = 16;
 const MAX_NON_WASM_BYTES = 2 ** 16;
-const MAX_BYTES = PAGE_BYTES * MAX_PAGES;
+const MAX_MEMORY_BYTES = PAGE_BYTES * MAX_PAGES;
 /** In int8 quantization, the component with the largest magnitude maps to ±127. */
 const INT8_MAX = 127;
 const { fround } = Math;
@@ -85,7 +90,7 @@ export class VectorRows {
 
   /** The maximum number of rows that fit in memory. */
   get maxRows(): number {
-    return Math.floor((MAX_BYTES - this.#querySlotOffset) / this.#stride) - 1;
+    return Math.floor((MAX_MEMORY_BYTES - this.#querySlotOffset) / this.#stride) - 1;
   }
 
   /** How much memory the rows take. */
@@ -194,12 +199,12 @@ export class VectorRows {
   }
 
   #compareFloats(count: number): void {
-    this.#runKernel('dotFloats', compareFloats, count);
+    this.#runKernel('dotFloats', computeFloatDotProducts, count);
     for (let i = 0; i < count; i++) this.distances[i] = cosineToDistance(this.#floatResults[i] as number);
   }
 
   #compareBytes(count: number): void {
-    this.#runKernel('dotBytes', compareBytes, count);
+    this.#runKernel('dotBytes', computeInt8DotProducts, count);
     const scale = fround(this.#queryQuantizationRange / INT8_MAX);
     for (let i = 0; i < count; i++) {
       const range = fround((this.#quantizationRanges[this.rowsToCompare[i] as number] as number) / INT8_MAX);
@@ -211,7 +216,7 @@ export class VectorRows {
   }
 
   #compareBits(count: number): void {
-    this.#runKernel('differingBits', compareBits, count);
+    this.#runKernel('differingBits', computeHammingDistances, count);
     for (let i = 0; i < count; i++)
       this.distances[i] = fround(((this.#integerResults[i] as number) * 2) / this.dimension);
   }

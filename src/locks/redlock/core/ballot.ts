@@ -130,7 +130,7 @@ export class Ballot {
 
   /** The reducer's state. Reading it ends the fast path. */
   get round(): Round {
-    this.#round ??= this.#replayIntoReducer();
+    this.#round ??= this.#replayVotesIntoRound();
     return this.#round;
   }
 
@@ -153,11 +153,11 @@ export class Ballot {
   }
 
   /** Counts an instance's answer to a request to raise its fencing counter. */
-  countRaiseVote(instance: number, vote: Vote): readonly RoundEffect[] {
+  countTokenRaiseVote(instance: number, vote: Vote): readonly RoundEffect[] {
     return this.step({ kind: 'raise-vote', instance, vote, elapsedMs: this.elapsedMs });
   }
 
-  /** Applies an event. Only votes can win a round, and those come through `countVote` and `countRaiseVote`. */
+  /** Applies an event. Only votes can win a round, and those come through `countVote` and `countTokenRaiseVote`. */
   step(event: RoundEvent): readonly RoundEffect[] {
     const [round, effects] = stepRound(this.round, event);
     this.#round = round;
@@ -201,7 +201,7 @@ export class Ballot {
     return ballot;
   }
 
-  #replayIntoReducer(): Round {
+  #replayVotesIntoRound(): Round {
     const { safeguards, quorum } = this.#rules;
     const { instances, votes } = quorum;
     const releases = safeguards.releaseOnAll ? 'all' : 'granted';

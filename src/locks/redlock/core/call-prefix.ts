@@ -27,7 +27,7 @@ export interface CallPrefix {
 export type CallPrefixes = Readonly<Record<Request['script'], CallPrefix>>;
 
 /** Returns the heads for one way of detecting restarts. They are cached, so a call to several instances is encoded once. */
-export type PrefixesByDetection = (sign: RestartDetection) => CallPrefixes;
+export type CallPrefixLookup = (sign: RestartDetection) => CallPrefixes;
 
 export interface CallPrefixOptions {
   readonly layout: KeyLayout;
@@ -44,7 +44,7 @@ export function layoutArgsOf({ database, naming }: KeyLayout): readonly string[]
 }
 
 /** @param publish the command that notifies waiting clients: PUBLISH, or SPUBLISH on a cluster */
-export function createCallPrefixes(options: CallPrefixOptions, publish: string): PrefixesByDetection {
+export function createCallPrefixes(options: CallPrefixOptions, publish: string): CallPrefixLookup {
   const { restartPolicy, diskTimeoutMs: onDiskWithinMs } = options;
   const layout = layoutArgsOf(options.layout);
   const usesRunId = restartPolicy.mode === 'record' || restartPolicy.mode === 'run-id';

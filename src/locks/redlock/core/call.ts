@@ -2,7 +2,7 @@
 import { isError } from '../../../base/error.ts';
 import type { Instance, Script } from '../../../client/instance.ts';
 
-export interface Call {
+export interface ScriptCall {
   readonly script: Script;
   readonly keys: readonly string[];
   readonly args: readonly string[];
@@ -14,7 +14,7 @@ type ReplyCallback = (reply: unknown) => void;
 /** Calls `settle` once with the reply or the error. Returns true if that will happen asynchronously. */
 export function evalScript(
   instance: Instance,
-  { script, keys, args, signal }: Call,
+  { script, keys, args, signal }: ScriptCall,
   settle: ReplyCallback,
 ): boolean {
   let reply: unknown;
@@ -35,7 +35,7 @@ export function evalScript(
 /** Like `evalScript`, but settles only once the script's writes are on the instance's disk. */
 export function evalScriptAndWaitForDisk(
   instance: Instance,
-  call: Call,
+  call: ScriptCall,
   timeoutMs: number,
   settle: ReplyCallback,
 ): void {

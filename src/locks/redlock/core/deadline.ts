@@ -10,12 +10,12 @@ import { type Lease, MIN_VALIDITY_MS, readClocks, remainingMs } from './validity
 export class Deadline {
   readonly #world: World;
   #lease: Lease;
-  #hasEnded: boolean;
+  #hasExpired: boolean;
 
   constructor(world: World, won: Ballot) {
     this.#world = world;
     this.#lease = won.lease;
-    this.#hasEnded = won.phase !== 'won';
+    this.#hasExpired = won.phase !== 'won';
   }
 
   get lease(): Lease {
@@ -24,10 +24,10 @@ export class Deadline {
 
   /** The time for which the lock is still held. Once it has been 0, it stays 0. */
   get remainingMs(): number {
-    if (this.#hasEnded) return 0;
+    if (this.#hasExpired) return 0;
     const leftMs = remainingMs(this.#lease, readClocks(this.#world));
-    this.#hasEnded = leftMs < MIN_VALIDITY_MS;
-    return this.#hasEnded ? 0 : leftMs;
+    this.#hasExpired = leftMs < MIN_VALIDITY_MS;
+    return this.#hasExpired ? 0 : leftMs;
   }
 
   /**
@@ -42,6 +42,6 @@ export class Deadline {
   }
 
   expire(): void {
-    this.#hasEnded = true;
+    this.#hasExpired = true;
   }
 }

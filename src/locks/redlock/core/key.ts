@@ -72,8 +72,8 @@ export function witnessKey(record: string): string {
  * that hashes to its slot.
  */
 export class SlotRecordKeys {
-  readonly #prefix: string;
-  readonly #keyPrefix: string;
+  readonly #lockPrefix: string;
+  readonly #clientKeyPrefix: string;
   /**
    * For each hash slot, the number that is used as its hash tag. The array stores that number plus one, so that 0 can
    * mean that no number has been found for the slot yet.
@@ -83,12 +83,12 @@ export class SlotRecordKeys {
 
   /** @param keyPrefix the prefix that the client adds to every key */
   constructor(prefix: string, keyPrefix = '') {
-    this.#prefix = prefix;
-    this.#keyPrefix = keyPrefix;
+    this.#lockPrefix = prefix;
+    this.#clientKeyPrefix = keyPrefix;
   }
 
   slotOf(key: string): number {
-    return slotOf(this.#keyPrefix + key);
+    return slotOf(this.#clientKeyPrefix + key);
   }
 
   /** Returns the key of the restart-tracking record that is in the same hash slot as `key`. */
@@ -101,7 +101,7 @@ export class SlotRecordKeys {
   }
 
   #recordKeyOfSlot(slot: number): string {
-    return restartRecordKey(this.#prefix, this.tagOf(slot));
+    return restartRecordKey(this.#lockPrefix, this.tagOf(slot));
   }
 
   /**

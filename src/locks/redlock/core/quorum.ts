@@ -70,7 +70,7 @@ export function quorumOf(instances: number, tolerate: FaultBudget = {}, votes?: 
  * Returns how many other instances must be read to be sure that they overlap every earlier quorum. With n instances and
  * a quorum of q, that is n − q + 1.
  */
-export function readQuorumOf(quorum: Quorum): number {
+export function recoveryReadCountOf(quorum: Quorum): number {
   return quorum.instances - quorum.votes + 1;
 }
 

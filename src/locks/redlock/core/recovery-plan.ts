@@ -23,8 +23,8 @@
  */
 import { isError } from '../../../base/error.ts';
 import { textOf, toNumber } from '../../../client/normalise-reply.ts';
-import { type Quorum, readQuorumOf } from './quorum.ts';
-import { tokenAt } from './token-clock.ts';
+import { type Quorum, recoveryReadCountOf } from './quorum.ts';
+import { tokenFromClock } from './token-clock.ts';
 
 /** The state of an instance's record. */
 export type RecordState =
@@ -75,16 +75,16 @@ export function planRecovery(states: readonly RecordState[], view: RecoveryInput
           {
             instance,
             step: 'recover',
-            initialCounter: Math.max(reach, tokenAt(untilMs)),
+            initialCounter: Math.max(reach, tokenFromClock(untilMs)),
             untilMs,
           },
         ];
   });
 }
 
-type EmptyRecordState = Extract<RecordState, { readonly kind: 'amnesiac' }>;
+type MissingRecordState = Extract<RecordState, { readonly kind: 'amnesiac' }>;
 
-export function hasNoRecord(state: RecordState): state is EmptyRecordState {
+export function hasNoRecord(state: RecordState): state is MissingRecordState {
   return state.kind === 'amnesiac';
 }
 
@@ -94,12 +94,12 @@ export function hasNoRecord(state: RecordState): state is EmptyRecordState {
  * quorum soon lost all its data, its counters would restart from the clock, below tokens that it had already granted.
  */
 function planBootstrap(
-  states: readonly EmptyRecordState[],
+  states: readonly MissingRecordState[],
   earlier: readonly RecordState[],
 ): readonly RecoveryStep[] {
   if (!hasUnchangedMarkers(states, earlier)) return [];
   const markers = states.map(({ marker }) => marker);
-  const initialCounter = tokenAt(Math.max(...states.map(({ nowMs }) => nowMs)));
+  const initialCounter = tokenFromClock(Math.max(...states.map(({ nowMs }) => nowMs)));
   return markers.map((_, instance) => ({ instance, step: 'bootstrap', initialCounter, markers }));
 }
 
@@ -108,7 +108,7 @@ function planBootstrap(
  * in between.
  */
 export function hasUnchangedMarkers(
-  states: readonly EmptyRecordState[],
+  states: readonly MissingRecordState[],
   earlier: readonly RecordState[],
 ): boolean {
   return states.every(({ marker }, instance) => {
@@ -139,13 +139,13 @@ function planQuarantine(instance: number, durationMs: number): RecoveryStep {
 function highestRecoveredToken(states: readonly RecordState[], view: RecoveryInputs): number | undefined {
   const count = (kind: RecordState['kind']) => states.filter((state) => state.kind === kind).length;
   const isEnough =
-    count('voting') >= readQuorumOf(view.quorum) ||
+    count('voting') >= recoveryReadCountOf(view.quorum) ||
     count('voting') + count('unrecovered') >= view.quorum.votes;
   return isEnough ? Math.max(...states.map((state) => ('high' in state ? state.high : 0))) : undefined;
 }
 
 /** The arguments of admit.lua for a step. */
-export function argsOf(step: RecoveryStep): readonly string[] {
+export function admitArgsOf(step: RecoveryStep): readonly string[] {
   switch (step.step) {
     case 'bootstrap':
       return [step.step, String(step.initialCounter), step.markers.join(' ')];

@@ -13,7 +13,7 @@ export type ScriptAnswer = number | readonly string[];
 
 /** The error message after this keyword is a single field, even if it contains spaces. */
 const ERROR_REPLY_PREFIX = 'broken ';
-const NUMBER_PATTERN = /^\d+$/;
+const INTEGER_PATTERN = /^\d+$/;
 
 /**
  * Splits a reply into one answer per request. Returns undefined if the reply is malformed. Integers may arrive as
@@ -31,7 +31,7 @@ export function parseAnswers(
 }
 
 function parseAnswer(line: string): ScriptAnswer {
-  if (NUMBER_PATTERN.test(line)) return Number(line);
+  if (INTEGER_PATTERN.test(line)) return Number(line);
   return line.startsWith(ERROR_REPLY_PREFIX)
     ? [ERROR_REPLY_PREFIX.trimEnd(), line.slice(ERROR_REPLY_PREFIX.length)]
     : line.split(' ');

@@ -114,7 +114,7 @@ export function queueRequest(
   };
 }
 
-export function joinRequest(claim: Claim, ttlMs: number, token: number): Request {
+export function copyLockRequest(claim: Claim, ttlMs: number, token: number): Request {
   if (claim.mode === 'shared') return readLockRequest(claim, ttlMs, token, token);
   return {
     script: 'join',
@@ -224,7 +224,7 @@ export function adoptRequest(
     script: 'adopt',
     keys: [
       ...scriptKeysOf(claim),
-      ...claim.resources.map(({ tombstonePrefix }) => tombstonePrefix + stripLabel(sender.value)),
+      ...claim.resources.map(({ tombstonePrefix }) => tombstonePrefix + lockValueWithoutLabel(sender.value)),
     ],
     args: [
       ...resourceCountAndValue(claim),
@@ -242,7 +242,7 @@ export function holderQueryRequest({ lock, tokenCounter }: ResourceKeys): Reques
 }
 
 /** Asks whether a periodic job is due, or stores the due time that the instance has proposed for the next run. */
-export function scheduleRequest(key: string, periodMs: number, nextDue = 'read'): Request {
+export function jobScheduleRequest(key: string, periodMs: number, nextDue = 'read'): Request {
   return { script: 'schedule', keys: [key], args: [String(periodMs), nextDue] };
 }
 
@@ -301,7 +301,7 @@ function hasKeyword(answer: unknown, keyword: string): boolean {
 }
 
 function scriptKeysOf({ resources, value }: Claim, hasQueue = false): readonly string[] {
-  const name = stripLabel(value);
+  const name = lockValueWithoutLabel(value);
   const keys: string[] = [];
   for (let i = 0; i < resources.length; i++) {
     const { lock, tokenCounter, tombstonePrefix, queue } = resources[i] as ResourceKeys;
@@ -312,7 +312,7 @@ function scriptKeysOf({ resources, value }: Claim, hasQueue = false): readonly s
 }
 
 /** Returns a lock value without its label. */
-function stripLabel(value: string): string {
+function lockValueWithoutLabel(value: string): string {
   const labelAt = value.indexOf('@');
   return labelAt < 0 ? value : value.slice(0, labelAt);
 }

@@ -39,7 +39,7 @@ export const FAILOVER_OVERLAP_MS = 15_000;
  * Turns the options into a policy. Only `restart` can remove a check, and not one that another option asks for. No other
  * option belongs here: `waitForDisk`, for example, says nothing about replicas or about other clients' locks.
  */
-export function policyOf(
+export function restartPolicyOf(
   options: { restart: RestartPolicy['mode']; quarantineNewServers: boolean; clockRateBound: number },
   { protectedTtlMs, overlapMs, isAlone }: { protectedTtlMs: number; overlapMs: number; isAlone: boolean },
 ): RestartPolicy {
@@ -80,8 +80,8 @@ export interface CheckResult extends Pick<LastCheck, 'id' | 'since'> {
   readonly hasStartedGrace: boolean;
   readonly graceLeftMs: number;
   /** See suspect-node-tracker.ts. */
-  readonly term: string;
-  readonly epoch: number;
+  readonly nodeTerm: string;
+  readonly clusterEpoch: number;
   /** The server's `maxmemory-policy` if it can evict keys, otherwise empty. */
   readonly evictionPolicy: string;
 }
@@ -115,8 +115,8 @@ const MAX_SHARED_CHECK_AGE_MS = 500;
  */
 const MAX_PROBED_RECORDS = 64;
 /** The settings of a server with `appendfsync always` are read again after this many calls, in case they have changed. */
-const REREAD_EVERY_CALLS = 4_096;
-const SWEEP_CONCURRENCY = 64;
+const CALLS_PER_CONFIG_REREAD = 4_096;
+const SLOT_CHECK_CONCURRENCY = 64;
 const MIN_SWEEP_INTERVAL_MS = 30_000;
 const INITIAL_DETECTION_BY_MODE = {
   record: 'witness',
@@ -132,7 +132,7 @@ export class RestartCheck {
   readonly #lastChecks = new Map<string, LastCheck>();
   readonly #runningChecks = new Map<string, RunningCheck>();
   /** Records whose first check has been sent. */
-  readonly #usedRecords = new Set<string>();
+  readonly #checkStartedRecords = new Set<string>();
   readonly #suspectNodes: SuspectNodeTracker;
   /** Whether the server had `appendfsync always` when this client last looked. */
   #isFsyncAlways = false;
@@ -141,7 +141,7 @@ export class RestartCheck {
   #reconnectCount = 0;
   #reconnectedAtMs = Number.NEGATIVE_INFINITY;
   #knowsEvictionPolicy = false;
-  #sweptAtMs = Number.NEGATIVE_INFINITY;
+  #allSlotsCheckedAtMs = Number.NEGATIVE_INFINITY;
 
   constructor(instance: Instance, tools: RestartCheckContext) {
     this.#instance = instance;
@@ -155,9 +155,10 @@ export class RestartCheck {
    * arrives before the reply.
    */
   beforeCall(record: string): void {
-    if (this.#isFsyncAlways && ++this.#callCount % REREAD_EVERY_CALLS === 0) void this.check(record, true);
-    if (this.#usedRecords.has(record) || this.detection === 'nothing') return;
-    this.#usedRecords.add(record);
+    if (this.#isFsyncAlways && ++this.#callCount % CALLS_PER_CONFIG_REREAD === 0)
+      void this.check(record, true);
+    if (this.#checkStartedRecords.has(record) || this.detection === 'nothing') return;
+    this.#checkStartedRecords.add(record);
     this.#firstUsedAtMs ??= this.#context.world.monotonicMs();
     void this.check(record);
   }
@@ -179,7 +180,7 @@ export class RestartCheck {
    * Checks the restart records right after a reconnect. If the server needs a grace period, it then starts now instead
    * of at the next lock request.
    */
-  onReconnect(records: readonly string[] = [...this.#usedRecords].slice(-MAX_PROBED_RECORDS)): void {
+  onReconnect(records: readonly string[] = [...this.#checkStartedRecords].slice(-MAX_PROBED_RECORDS)): void {
     this.#reconnectCount++;
     this.#suspectNodes.onReconnect();
     this.#reconnectedAtMs = this.#context.world.monotonicMs();
@@ -233,12 +234,12 @@ export class RestartCheck {
 
   /** Records a result as soon as it arrives, before the replies that follow it on the connection are handled. */
   #recordResult(record: string, result: CheckResult, reconnectCount: number): void {
-    const { id, since, needsServerInfo, term, graceLeftMs, epoch } = result;
+    const { id, since, needsServerInfo, nodeTerm, graceLeftMs, clusterEpoch } = result;
     if (needsServerInfo && this.#lastChecks.has(record)) return;
     this.#lastChecks.set(record, { id, since, reconnectCount, isComplete: !needsServerInfo });
-    if (!needsServerInfo && id !== '') this.#instance.lastSeen?.set(record, { id, since });
+    if (!needsServerInfo && id !== '') this.#instance.lastSeenRestartRecords?.set(record, { id, since });
     if (!needsServerInfo && this.#context.allRecordKeys() !== undefined)
-      this.#suspectNodes.recordCheck(term, graceLeftMs > 0, epoch);
+      this.#suspectNodes.recordCheck(nodeTerm, graceLeftMs > 0, clusterEpoch);
   }
 
   #hasJustReconnected(): boolean {
@@ -273,7 +274,8 @@ export class RestartCheck {
   ): Promise<CheckResult | Error> {
     const { script, layoutArgs, restartPolicy, signal, world } = this.#context;
     const seen = this.#lastChecks.get(record);
-    const last = seen?.isComplete === true ? seen : (this.#instance.lastSeen?.get(record) ?? seen);
+    const last =
+      seen?.isComplete === true ? seen : (this.#instance.lastSeenRestartRecords?.get(record) ?? seen);
     const flags = [
       restartPolicy.isOnlyInstance && 'is_alone',
       restartPolicy.mode === 'disk' && 'trusts_disk',
@@ -297,7 +299,7 @@ export class RestartCheck {
     const call = { script, keys: [record, witnessKey(record)], args, signal };
     return new Promise((resolve) =>
       evalScript(this.#instance, call, (reply) => {
-        const result = parseResult(reply);
+        const result = parseCheckResult(reply);
         if (!isError(result)) note?.(result);
         resolve(result);
       }),
@@ -312,8 +314,8 @@ export class RestartCheck {
   async #checkAllSlots(): Promise<void> {
     const nowMs = this.#context.world.monotonicMs();
     const records = this.#context.allRecordKeys()?.[Symbol.iterator]();
-    if (records === undefined || nowMs - this.#sweptAtMs < MIN_SWEEP_INTERVAL_MS) return;
-    this.#sweptAtMs = nowMs;
+    if (records === undefined || nowMs - this.#allSlotsCheckedAtMs < MIN_SWEEP_INTERVAL_MS) return;
+    this.#allSlotsCheckedAtMs = nowMs;
     const work = async () => {
       for (let isFirst = true; ; isFirst = false) {
         const next = records.next();
@@ -324,11 +326,11 @@ export class RestartCheck {
           return;
       }
     };
-    await Promise.all(Array.from({ length: SWEEP_CONCURRENCY }, work));
+    await Promise.all(Array.from({ length: SLOT_CHECK_CONCURRENCY }, work));
   }
 }
 
-function parseResult(reply: unknown): CheckResult | Error {
+function parseCheckResult(reply: unknown): CheckResult | Error {
   if (isError(reply)) return reply;
   const words = (textOf(reply) ?? '').split(' ').map((word) => (word === '-' ? '' : word));
   const [
@@ -338,7 +340,7 @@ function parseResult(reply: unknown): CheckResult | Error {
     since = '',
     hasBegun,
     leftMs = 0,
-    term = '',
+    nodeTerm = '',
     evictionPolicy = '',
     epoch = 0,
   ] = words;
@@ -350,8 +352,8 @@ function parseResult(reply: unknown): CheckResult | Error {
     since,
     hasStartedGrace: hasBegun === '1',
     graceLeftMs: Number(leftMs),
-    term,
-    epoch: Number(epoch),
+    nodeTerm,
+    clusterEpoch: Number(epoch),
     evictionPolicy,
   };
 }

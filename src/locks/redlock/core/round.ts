@@ -90,30 +90,30 @@ export type RoundEffect =
   /** Reports that the round has been won or lost. This effect occurs once per round. */
   | { readonly kind: 'decide' };
 
-export type Step = readonly [Round, readonly RoundEffect[]];
+export type RoundTransition = readonly [Round, readonly RoundEffect[]];
 
 export const NO_EFFECTS: readonly RoundEffect[] = [];
-const SPARE: InstanceState = { kind: 'spare' };
+const SPARE_STATE: InstanceState = { kind: 'spare' };
 export const DECIDE_EFFECTS: readonly RoundEffect[] = [{ kind: 'decide' }];
-const ASKED: InstanceState = { kind: 'asked' };
-const RAISING: InstanceState = { kind: 'raising' };
-const CONFIRMED: InstanceState = { kind: 'confirmed' };
-const SURPLUS: InstanceState = { kind: 'surplus' };
+const ASKED_STATE: InstanceState = { kind: 'asked' };
+const RAISING_TOKEN_STATE: InstanceState = { kind: 'raising' };
+const CONFIRMED_STATE: InstanceState = { kind: 'confirmed' };
+const SURPLUS_GRANT_STATE: InstanceState = { kind: 'surplus' };
 
 /** Returns the initial state, in which all instances except the spares have just been asked. */
 export function createRound(rule: RoundRule, spares: readonly number[] = []): Round {
-  const instanceStates = new Array<InstanceState>(rule.instances).fill(ASKED);
-  for (const spare of spares) instanceStates[spare] = SPARE;
+  const instanceStates = new Array<InstanceState>(rule.instances).fill(ASKED_STATE);
+  for (const spare of spares) instanceStates[spare] = SPARE_STATE;
   return { rule, phase: 'voting', token: 0, instanceStates, hasExceededBudget: false };
 }
 
 /** Applies one event. */
-export function stepRound(round: Round, event: RoundEvent): Step {
+export function stepRound(round: Round, event: RoundEvent): RoundTransition {
   switch (event.kind) {
     case 'vote':
       return applyVote(round, event.instance, event.vote, event.elapsedMs);
     case 'raise-vote':
-      return applyRaiseVote(round, event.instance, event.vote, event.elapsedMs);
+      return applyTokenRaiseVote(round, event.instance, event.vote, event.elapsedMs);
     case 'time-out':
       return applyTimeout(round, event.afterMs, event.elapsedMs);
     case 'ask-spares':
@@ -143,7 +143,7 @@ export function isHeldByOther(state: InstanceState): boolean {
   return state.kind === 'against' && state.vote.kind === 'held';
 }
 
-function applyVote(round: Round, instance: number, vote: Vote, elapsedMs: number): Step {
+function applyVote(round: Round, instance: number, vote: Vote, elapsedMs: number): RoundTransition {
   const state = round.instanceStates[instance];
   if (state === undefined) return [round, NO_EFFECTS];
   // If a request was sent twice, the second reply may be a grant that needs releasing.
@@ -166,21 +166,27 @@ function applyVote(round: Round, instance: number, vote: Vote, elapsedMs: number
 }
 
 /** Handles a grant that arrives after the round has chosen its fencing token. */
-function applyGrantAfterTokenChosen(round: Round, instance: number, token: number, elapsedMs: number): Step {
-  if (token === round.token) return decideIfPossible(withState(round, instance, CONFIRMED), elapsedMs);
-  if (token > round.token) return decideIfPossible(withState(round, instance, SURPLUS), elapsedMs);
-  const [next, effects] = decideIfPossible(withState(round, instance, RAISING), elapsedMs);
+function applyGrantAfterTokenChosen(
+  round: Round,
+  instance: number,
+  token: number,
+  elapsedMs: number,
+): RoundTransition {
+  if (token === round.token) return decideIfPossible(withState(round, instance, CONFIRMED_STATE), elapsedMs);
+  if (token > round.token)
+    return decideIfPossible(withState(round, instance, SURPLUS_GRANT_STATE), elapsedMs);
+  const [next, effects] = decideIfPossible(withState(round, instance, RAISING_TOKEN_STATE), elapsedMs);
   if (next.phase === 'lost') return [next, effects];
   return [next, [...effects, { kind: 'raise', instance, token: round.token }]];
 }
 
-function applyRaiseVote(round: Round, instance: number, vote: Vote, elapsedMs: number): Step {
+function applyTokenRaiseVote(round: Round, instance: number, vote: Vote, elapsedMs: number): RoundTransition {
   if (round.instanceStates[instance]?.kind !== 'raising') return [round, NO_EFFECTS];
-  const state: InstanceState = vote.kind === 'granted' ? CONFIRMED : { kind: 'against', vote };
+  const state: InstanceState = vote.kind === 'granted' ? CONFIRMED_STATE : { kind: 'against', vote };
   return decideIfPossible(withState(round, instance, state), elapsedMs);
 }
 
-function applyTimeout(round: Round, afterMs: number, elapsedMs: number): Step {
+function applyTimeout(round: Round, afterMs: number, elapsedMs: number): RoundTransition {
   const late = { kind: 'against', vote: { kind: 'timed-out', afterMs } } as const;
   const states = round.instanceStates.map((state): InstanceState => {
     if (state.kind === 'asked') return late;
@@ -190,13 +196,13 @@ function applyTimeout(round: Round, afterMs: number, elapsedMs: number): Step {
 }
 
 /** Decides the round if the votes so far allow it. A round that has used up its time budget is always lost. */
-function decideIfPossible(round: Round, elapsedMs: number): Step {
+function decideIfPossible(round: Round, elapsedMs: number): RoundTransition {
   if (!isUndecided(round)) return [round, NO_EFFECTS];
   if (elapsedMs >= round.rule.budgetMs) return loseRound(round, true);
-  return round.phase === 'voting' ? decideVoting(round) : decideRaising(round);
+  return round.phase === 'voting' ? decideVotingPhase(round) : decideTokenRaisePhase(round);
 }
 
-function decideVoting(round: Round): Step {
+function decideVotingPhase(round: Round): RoundTransition {
   const { votes } = round.rule;
   let [granted, asked, spare, token] = [0, 0, 0, 0];
   for (const state of round.instanceStates) {
@@ -216,21 +222,27 @@ function decideVoting(round: Round): Step {
  * Sets the round's final fencing token once a quorum has granted the lock. Instances that granted a smaller token are
  * asked to raise their counters to this one.
  */
-function chooseToken(round: Round, token: number): Step {
+function chooseToken(round: Round, token: number): RoundTransition {
   const instanceStates = round.instanceStates.slice();
   const raises: RoundEffect[] = [];
   for (let instance = 0; instance < instanceStates.length; instance++) {
     const state = instanceStates[instance] as InstanceState;
     if (state.kind !== 'granted') continue;
-    instanceStates[instance] = state.token === token ? CONFIRMED : RAISING;
+    instanceStates[instance] = state.token === token ? CONFIRMED_STATE : RAISING_TOKEN_STATE;
     if (state.token < token) raises.push({ kind: 'raise', instance, token });
   }
   const { rule, hasExceededBudget } = round;
-  const [next, effects] = decideRaising({ rule, phase: 'raising', token, instanceStates, hasExceededBudget });
+  const [next, effects] = decideTokenRaisePhase({
+    rule,
+    phase: 'raising',
+    token,
+    instanceStates,
+    hasExceededBudget,
+  });
   return [next, raises.length === 0 ? effects : [...effects, ...raises]];
 }
 
-function decideRaising(round: Round): Step {
+function decideTokenRaisePhase(round: Round): RoundTransition {
   const { votes } = round.rule;
   const confirmed = countInstancesInState(round, 'confirmed');
   if (confirmed >= votes) return [withPhase(round, 'won'), DECIDE_EFFECTS];
@@ -239,14 +251,14 @@ function decideRaising(round: Round): Step {
   return open + countInstancesInState(round, 'spare') < votes ? loseRound(round, false) : askSpares(round);
 }
 
-function askSpares(round: Round): Step {
+function askSpares(round: Round): RoundTransition {
   const spares = indexesOf(round.instanceStates, ({ kind }) => kind === 'spare');
   if (spares.length === 0) return [round, NO_EFFECTS];
-  const states = round.instanceStates.map((state) => (state.kind === 'spare' ? ASKED : state));
+  const states = round.instanceStates.map((state) => (state.kind === 'spare' ? ASKED_STATE : state));
   return [withStates(round, states), spares.map((instance): RoundEffect => ({ kind: 'ask', instance }))];
 }
 
-function loseRound(round: Round, hasExceededBudget: boolean): Step {
+function loseRound(round: Round, hasExceededBudget: boolean): RoundTransition {
   const { rule, token, instanceStates } = round;
   const { releaseOnLoss } = rule;
   const toRelease = indexesOf(

@@ -22,7 +22,7 @@ import want from '../../../../lua/locks/want.lua';
 import type { Script } from '../../../client/instance.ts';
 import { versionedScriptName } from './script-name.ts';
 
-const SOURCES = {
+const LUA_SOURCES = {
   acquire,
   admit,
   adopt,
@@ -44,7 +44,7 @@ const SOURCES = {
   want,
 };
 
-export type ScriptName = keyof typeof SOURCES;
+export type ScriptName = keyof typeof LUA_SOURCES;
 
 export type Scripts = Readonly<Record<ScriptName, Script>>;
 
@@ -56,7 +56,7 @@ export function createScript(name: ScriptName, source: string): Script {
 
 /** Digests are computed once per process, because some services create a Redlock for every request. */
 const SCRIPTS = Object.fromEntries(
-  Object.entries(SOURCES).map(([name, source]) => [name, createScript(name as ScriptName, source)]),
+  Object.entries(LUA_SOURCES).map(([name, source]) => [name, createScript(name as ScriptName, source)]),
 ) as Scripts;
 
 export function loadScripts(): Scripts {

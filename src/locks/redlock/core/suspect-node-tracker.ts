@@ -8,8 +8,8 @@
 import type { World } from '../../../base/world.ts';
 
 /** The most terms to remember. Forgetting one costs at most a needless grace period. */
-const MAX_TERMS = 256;
-const TRUSTED = -1;
+const MAX_TRACKED_NODE_TERMS = 256;
+const TRUSTED_TERM_MARKER = -1;
 
 export class SuspectNodeTracker {
   readonly #world: World;
@@ -17,7 +17,7 @@ export class SuspectNodeTracker {
   readonly #graceSeenAtMsByTerm = new Map<string, number | undefined>();
   #suspectsUnseenTerms = false;
   /** The cluster's latest epoch before the first reconnect. A node that is promoted later has a larger one. */
-  #epoch = 0;
+  #epochBeforeReconnect = 0;
 
   constructor(world: World) {
     this.#world = world;
@@ -30,13 +30,13 @@ export class SuspectNodeTracker {
 
   /** Records the result of a check. */
   recordCheck(term: string, isInGrace: boolean, epoch: number): void {
-    if (!this.#suspectsUnseenTerms) this.#epoch = Math.max(this.#epoch, epoch);
+    if (!this.#suspectsUnseenTerms) this.#epochBeforeReconnect = Math.max(this.#epochBeforeReconnect, epoch);
     const sinceMs =
       this.#graceSeenAtMsByTerm.get(term) ?? (isInGrace ? this.#world.monotonicMs() : undefined);
     this.#graceSeenAtMsByTerm.delete(term);
     this.#graceSeenAtMsByTerm.set(term, sinceMs);
     const [oldest = ''] = this.#graceSeenAtMsByTerm.keys();
-    if (this.#graceSeenAtMsByTerm.size > MAX_TERMS) this.#graceSeenAtMsByTerm.delete(oldest);
+    if (this.#graceSeenAtMsByTerm.size > MAX_TRACKED_NODE_TERMS) this.#graceSeenAtMsByTerm.delete(oldest);
   }
 
   /** Returns the argument for check.lua. */
@@ -44,8 +44,8 @@ export class SuspectNodeTracker {
     const nowMs = this.#world.monotonicMs();
     const words = [...this.#graceSeenAtMsByTerm].flatMap(([term, sinceMs]) => {
       if (sinceMs !== undefined) return [`${term}=${Math.floor(nowMs - sinceMs)}`];
-      return this.#suspectsUnseenTerms ? [`${term}=${TRUSTED}`] : [];
+      return this.#suspectsUnseenTerms ? [`${term}=${TRUSTED_TERM_MARKER}`] : [];
     });
-    return [...words, ...(this.#suspectsUnseenTerms ? [`*=${this.#epoch}`] : [])].join(' ');
+    return [...words, ...(this.#suspectsUnseenTerms ? [`*=${this.#epochBeforeReconnect}`] : [])].join(' ');
   }
 }

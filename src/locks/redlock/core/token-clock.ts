@@ -5,6 +5,6 @@ const FAST_CLOCK_EPOCH_MS = 1_700_000_000_000;
 const TOKENS_PER_MS = 100;
 
 /** Returns a token that exceeds all tokens granted before this time. locks/part/token-clock.lua has the same formula. */
-export function tokenAt(wallMs: number): number {
+export function tokenFromClock(wallMs: number): number {
   return wallMs + (TOKENS_PER_MS - 1) * Math.max(0, wallMs - FAST_CLOCK_EPOCH_MS);
 }

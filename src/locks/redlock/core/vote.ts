@@ -102,7 +102,7 @@ export function parseVote(answer: unknown): Vote {
 }
 
 /** Whether the instance is unreachable or has lost data, neither of which is likely to change in the next moment. */
-export function cannotVote({ kind }: Vote): boolean {
+export function isUnavailableVote({ kind }: Vote): boolean {
   return kind === 'down' || kind === 'amnesiac' || kind === 'quarantined' || kind === 'unrecovered';
 }
 

@@ -47,7 +47,7 @@ const MAX_CACHED_SCRIPTS = 256;
 export class RedisFence {
   readonly #instance: Instance;
   readonly #prefix: string;
-  readonly #idleMs: number;
+  readonly #tokenIdleMs: number;
   readonly #enterScript = createScript('enter', enter);
   readonly #guardedScriptsBySource = new Map<string, Script>();
 
@@ -59,7 +59,7 @@ export class RedisFence {
       throw new TypeError('prefix must be a string without braces, which Redis would treat as a hash tag');
     this.#instance = instance;
     this.#prefix = prefix;
-    this.#idleMs = idleMs;
+    this.#tokenIdleMs = idleMs;
   }
 
   /**
@@ -71,7 +71,7 @@ export class RedisFence {
   async enter(fenced: Fenced, signal: AbortSignal = NEVER_ABORTED_SIGNAL): Promise<void> {
     assertFenced(fenced);
     const { resources, token } = fenced;
-    const args = [String(token), String(this.#idleMs)];
+    const args = [String(token), String(this.#tokenIdleMs)];
     const answer = await this.#instance.evaluate(
       this.#enterScript,
       this.#scriptKeysOf(fenced, []),

@@ -45,7 +45,7 @@ export interface SqlPredicate {
   readonly params: readonly SqlValue[];
 }
 
-const PLACEHOLDERS: Readonly<Record<'question' | 'dollar' | 'at', (position: number) => string>> = {
+const PLACEHOLDER_FORMATTERS: Readonly<Record<'question' | 'dollar' | 'at', (position: number) => string>> = {
   question: () => '?',
   dollar: (position) => `$${position}`,
   at: (position) => `@p${position}`,
@@ -76,17 +76,17 @@ const IDENTIFIER_PATTERN = /^[A-Za-z_][A-Za-z0-9_$]*(\.[A-Za-z_][A-Za-z0-9_$]*)*
 export class SqlFence {
   readonly #run: RunSql;
   readonly #column: string;
-  readonly #placeholder: (position: number) => string;
+  readonly #formatPlaceholder: (position: number) => string;
 
   constructor(run: RunSql, options: SqlFenceOptions = {}) {
     const { column = 'fence', placeholder = 'question' } = options;
-    const write = PLACEHOLDERS[placeholder];
+    const write = PLACEHOLDER_FORMATTERS[placeholder];
     if (typeof run !== 'function') throw new TypeError('SqlFence needs a function that runs a SQL statement');
     if (write === undefined)
       throw new TypeError(`placeholder must be one of question, dollar, at, got ${String(placeholder)}`);
     this.#run = run;
     this.#column = checkIdentifier(column);
-    this.#placeholder = write;
+    this.#formatPlaceholder = write;
   }
 
   /**
@@ -98,7 +98,7 @@ export class SqlFence {
    */
   async enter(fenced: Pick<Fenced, 'token'>, row: SqlRow): Promise<void> {
     assertFenced(fenced);
-    const statement = new Statement(this.#placeholder);
+    const statement = new Statement(this.#formatPlaceholder);
     statement
       .appendSql(`UPDATE ${checkIdentifier(row.table)} SET ${this.#column} = `)
       .appendParameter(fenced.token)
@@ -128,7 +128,7 @@ export class SqlFence {
   ): Promise<void> {
     const columns = Object.entries(values);
     if (columns.length === 0) throw new RangeError('an update needs at least one column');
-    const statement = new Statement(this.#placeholder);
+    const statement = new Statement(this.#formatPlaceholder);
     statement.appendSql(`UPDATE ${checkIdentifier(row.table)} SET `);
     columns.forEach(([column, value], index) => {
       statement.appendSql(`${index === 0 ? '' : ', '}${checkIdentifier(column)} = `).appendParameter(value);
@@ -158,7 +158,7 @@ export class SqlFence {
    */
   predicate(fenced: Pick<Fenced, 'token'>, position = 1): SqlPredicate {
     assertFenced(fenced);
-    return { sql: `${this.#column} = ${this.#placeholder(position)}`, params: [fenced.token] };
+    return { sql: `${this.#column} = ${this.#formatPlaceholder(position)}`, params: [fenced.token] };
   }
 
   /**
@@ -181,10 +181,10 @@ export class SqlFence {
 class Statement {
   readonly params: SqlValue[] = [];
   sql = '';
-  readonly #placeholder: (position: number) => string;
+  readonly #formatPlaceholder: (position: number) => string;
 
   constructor(placeholder: (position: number) => string) {
-    this.#placeholder = placeholder;
+    this.#formatPlaceholder = placeholder;
   }
 
   appendSql(text: string): this {
@@ -194,7 +194,7 @@ class Statement {
 
   appendParameter(value: SqlValue): this {
     this.params.push(value);
-    this.sql += this.#placeholder(this.params.length);
+    this.sql += this.#formatPlaceholder(this.params.length);
     return this;
   }
 }

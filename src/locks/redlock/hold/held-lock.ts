@@ -5,7 +5,7 @@
 import type { Timer, World } from '../../../base/world.ts';
 import { driftAllowanceMs } from '../core/ballot.ts';
 import { Deadline } from '../core/deadline.ts';
-import { readQuorumOf } from '../core/quorum.ts';
+import { recoveryReadCountOf } from '../core/quorum.ts';
 import {
   type Claim,
   clusterExtendRequest,
@@ -30,7 +30,7 @@ import { type Release, releaseClaim } from './release.ts';
 import { formatTicket } from './ticket.ts';
 
 /** The deadline is checked at least this often, because a timer does not notice when the wall clock jumps. */
-const CHECK_EVERY_MS = 1_000;
+const DEADLINE_CHECK_INTERVAL_MS = 1_000;
 /** After this delay, a lock is copied to the instances that weren't needed to win it. Most are released by then. */
 const COPY_TO_SPARES_AFTER_MS = 10;
 /**
@@ -82,7 +82,7 @@ export class HeldLock implements TimedOperation {
   readonly #context: QuorumContext;
   /** Whether the lock has been transferred to another process. */
   isTransferred = false;
-  #runner: RoundRunner;
+  #latestRound: RoundRunner;
   /** Created when the lock is first sent to all instances, so that any of them may have it from then on. */
   #maintainer: LockMaintainer | undefined;
   #endListeners: Set<() => void> | undefined;
@@ -92,12 +92,12 @@ export class HeldLock implements TimedOperation {
   /** The timer that checks the deadline. */
   #timer: Timer | undefined;
   #hasCopiedToSpares = false;
-  #releasing: Promise<Release> | undefined;
+  #releasePromise: Promise<Release> | undefined;
 
   constructor(context: QuorumContext, won: RoundRunner, terms: HeldLockParams) {
     this.#context = context;
     this.winningRound = won;
-    this.#runner = won;
+    this.#latestRound = won;
     this.#deadline = new Deadline(context.settings.world, won.ballot);
     this.params = terms;
     this.claim = won.claim;
@@ -154,7 +154,7 @@ export class HeldLock implements TimedOperation {
 
   /** Whether `release` or `transfer` has been called. */
   get isReleased(): boolean {
-    return this.#releasing !== undefined;
+    return this.#releasePromise !== undefined;
   }
 
   get slot(): number | undefined {
@@ -163,7 +163,7 @@ export class HeldLock implements TimedOperation {
 
   /** What each instance answered in the round that granted or last extended the lock. */
   get verdicts(): readonly Verdict[] {
-    return this.#runner.verdicts;
+    return this.#latestRound.verdicts;
   }
 
   /** Whether this lock has less time left than a new lock with this TTL would have. */
@@ -196,7 +196,7 @@ export class HeldLock implements TimedOperation {
   }
 
   /** Asks the holder to stop, by aborting its signal. The lock is still held, and can be extended. */
-  abortSignal(detail: string): void {
+  askHolderToStop(detail: string): void {
     const lostAt = readClocks(this.#context.settings.world);
     this.#abortController ??= createLossController(this.#lossRecord, () => this.#checkDeadline());
     this.#abortController.abort(
@@ -215,7 +215,7 @@ export class HeldLock implements TimedOperation {
     await this.extend(options);
     this.ensureValid();
     this.isTransferred = true;
-    this.#releasing = Promise.resolve({ wasHeld: false, verdicts: [] });
+    this.#releasePromise = Promise.resolve({ wasHeld: false, verdicts: [] });
     this.#end('released', [], undefined, 'was transferred');
     this.reportReleasePublished(0);
     const { resources, value, token, slot } = this;
@@ -258,7 +258,7 @@ export class HeldLock implements TimedOperation {
       await this.#runExtension(runner);
       const { round } = runner;
       if (this.#deadline.extend(runner.ballot)) {
-        this.#runner = runner;
+        this.#latestRound = runner;
         this.#scheduleDeadlineCheck();
         this.#ensureMaintainer().copyToInstances(instancesWithoutLock(round));
         reportExtension(this.#context, this, { runner, outcome: 'extended' });
@@ -308,25 +308,25 @@ export class HeldLock implements TimedOperation {
 
   /** Releases the lock at every instance, once. Never rejects. */
   release(): Promise<Release> {
-    if (this.#releasing === undefined) {
+    if (this.#releasePromise === undefined) {
       const at = readClocks(this.#context.settings.world);
       // Send the release requests before updating the local state, so that the instances can process them in the
       // meantime.
       const { releases } = this.#context.reporter;
       if (releases.hasListeners) {
         const run = () => this.#releaseClaim(at);
-        this.#releasing = reportRelease(this.#context, this, {
+        this.#releasePromise = reportRelease(this.#context, this, {
           at,
           hadEnded: this.#lossRecord !== undefined,
           run,
         });
       } else {
         releases.count++;
-        this.#releasing = this.#releaseClaim(at);
+        this.#releasePromise = this.#releaseClaim(at);
       }
       this.#end('released', [], at);
     }
-    return this.#releasing;
+    return this.#releasePromise;
   }
 
   #releaseClaim({ monotonicMs }: ClockReading): Promise<Release> {
@@ -350,7 +350,7 @@ export class HeldLock implements TimedOperation {
   #createExtensionError(runner: RoundRunner, isLate: boolean): Error {
     const { verdicts } = runner;
     const notOurs = verdicts.filter(({ kind }) => kind === 'lost').length;
-    if (notOurs >= readQuorumOf(this.#context.quorum)) {
+    if (notOurs >= recoveryReadCountOf(this.#context.quorum)) {
       const loss = this.#end('lost', verdicts).loss;
       reportExtension(this.#context, this, { runner, outcome: 'lost' });
       return loss;
@@ -368,8 +368,8 @@ export class HeldLock implements TimedOperation {
 
   /** Called when an instance has stored the lock. If that was after the release, the lock is released there again. */
   onStoredAtInstance(instance: number): void {
-    if (this.#releasing !== undefined && !this.isTransferred)
-      this.winningRound.pendingReleases.releaseLate(instance);
+    if (this.#releasePromise !== undefined && !this.isTransferred)
+      this.winningRound.pendingReleases.releaseLateGrant(instance);
   }
 
   /** The time until the lock's keys may expire on the instances. */
@@ -395,7 +395,7 @@ export class HeldLock implements TimedOperation {
 
   #scheduleDeadlineCheck(): void {
     this.#timer?.cancel();
-    const delayMs = Math.min(this.#deadline.remainingMs, CHECK_EVERY_MS);
+    const delayMs = Math.min(this.#deadline.remainingMs, DEADLINE_CHECK_INTERVAL_MS);
     this.#timer = this.#context.settings.world.setTimer(() => this.#onTimer(), delayMs);
   }
 

@@ -6,12 +6,12 @@
  * period survives data loss. The replies also tell a holder if its lock was removed. Without replies, it relies on the TTL.
  */
 import type { Timer } from '../../../base/world.ts';
-import { type Claim, extendRequest, joinRequest } from '../core/request.ts';
-import { cannotVote, parseExtensionVote, parseVote } from '../core/vote.ts';
+import { type Claim, copyLockRequest, extendRequest } from '../core/request.ts';
+import { isUnavailableVote, parseExtensionVote, parseVote } from '../core/vote.ts';
 import type { Verdict } from '../failure/error.ts';
 import type { QuorumContext } from '../quorum/quorum-context.ts';
 
-const MAX_INTERVAL_MS = 2_000;
+const MAX_CONFIRMATION_INTERVAL_MS = 2_000;
 /** A holder confirms its lock at least this many times within one grace period. */
 const CONFIRMATIONS_PER_GRACE_PERIOD = 4;
 /** An instance that has left this many requests unanswered is skipped, so that they don't pile up in its client. */
@@ -32,7 +32,7 @@ export interface MaintainedLock {
 export class LockMaintainer {
   readonly #context: QuorumContext;
   readonly #lock: MaintainedLock;
-  readonly #unansweredByInstance: number[] = [];
+  readonly #unansweredCountByInstance: number[] = [];
   #timer: Timer | undefined;
 
   constructor(context: QuorumContext, lock: MaintainedLock) {
@@ -45,9 +45,9 @@ export class LockMaintainer {
     const { claim, token, isHeld, keyTtlLeftMs } = this.#lock;
     if (!isHeld || keyTtlLeftMs <= 0) return;
     for (const index of missing)
-      this.#context.batchers[index]?.send(joinRequest(claim, keyTtlLeftMs, token), (answer) => {
+      this.#context.batchers[index]?.send(copyLockRequest(claim, keyTtlLeftMs, token), (answer) => {
         const vote = parseVote(answer);
-        if (cannotVote(vote)) this.#context.batchers[index]?.markSuspected();
+        if (isUnavailableVote(vote)) this.#context.batchers[index]?.markSuspected();
         if (vote.kind === 'granted') this.#lock.onStoredAtInstance(index);
       });
   }
@@ -57,7 +57,10 @@ export class LockMaintainer {
     const { settings, restartPolicy, safeguards } = this.#context;
     this.#timer?.cancel();
     if (!this.#lock.isHeld || !safeguards.reasserts) return;
-    const intervalMs = Math.min(MAX_INTERVAL_MS, restartPolicy.graceMs / CONFIRMATIONS_PER_GRACE_PERIOD);
+    const intervalMs = Math.min(
+      MAX_CONFIRMATION_INTERVAL_MS,
+      restartPolicy.graceMs / CONFIRMATIONS_PER_GRACE_PERIOD,
+    );
     this.#timer = settings.world.setTimer(
       () => this.confirmLockHeld(MAX_UNANSWERED_CONFIRMATIONS),
       intervalMs,
@@ -75,12 +78,12 @@ export class LockMaintainer {
     );
     this.scheduleConfirmation();
     batchers.forEach((batcher, index) => {
-      const unanswered = this.#unansweredByInstance[index] ?? 0;
+      const unanswered = this.#unansweredCountByInstance[index] ?? 0;
       if (unanswered >= maxUnanswered) return;
-      this.#unansweredByInstance[index] = unanswered + 1;
+      this.#unansweredCountByInstance[index] = unanswered + 1;
       batcher.send(request, (answer) => {
         const vote = parseExtensionVote(answer);
-        this.#unansweredByInstance[index] = 0;
+        this.#unansweredCountByInstance[index] = 0;
         verdicts[index] = { instance: batcher.instance.name, ...vote };
         if (vote.kind === 'granted') this.#lock.onStoredAtInstance(index);
         // Until a quorum of instances reports that they no longer have the lock, no other client can acquire it.

@@ -7,7 +7,7 @@ import type { HeldLock } from './held-lock.ts';
 
 /** One running callback, and the callbacks around it. */
 interface LockScope {
-  readonly held: HeldLock;
+  readonly heldLock: HeldLock;
   readonly outer: LockScope | undefined;
   /** Timers and sockets that a callback creates inherit its scope, and can outlive it. */
   isOpen: boolean;
@@ -18,11 +18,11 @@ class LockScopes {
   #openCount = 0;
 
   /** Runs a callback in a new scope for this lock. */
-  async run<T>(held: HeldLock, callback: () => Promise<T> | T): Promise<T> {
+  async run<T>(heldLock: HeldLock, callback: () => Promise<T> | T): Promise<T> {
     // Skip closed scopes, or a job that schedules its own next run would build an endless chain.
     let outer = this.#storage.getStore();
     while (outer?.isOpen === false) outer = outer.outer;
-    const scope: LockScope = { held, outer, isOpen: true };
+    const scope: LockScope = { heldLock, outer, isOpen: true };
     this.#openCount++;
     try {
       return await this.#storage.run(scope, callback);
@@ -37,7 +37,7 @@ class LockScopes {
   enclosingLocks(): readonly HeldLock[] {
     const locks: HeldLock[] = [];
     for (let scope = this.#storage.getStore(); scope !== undefined; scope = scope.outer)
-      if (scope.isOpen) locks.push(scope.held);
+      if (scope.isOpen) locks.push(scope.heldLock);
     return locks;
   }
 }

@@ -4,7 +4,7 @@
  */
 import { createHash } from 'node:crypto';
 
-const VERSION = 'tidelock1';
+const TICKET_VERSION = 'tidelock1';
 const CHECKSUM_LENGTH = 8;
 
 export interface TransferTicket {
@@ -20,14 +20,15 @@ export interface TransferTicket {
 
 export function formatTicket(ticket: TransferTicket): string {
   const body = Buffer.from(JSON.stringify(ticket)).toString('base64url');
-  return `${VERSION}.${body}.${checksumOf(body)}`;
+  return `${TICKET_VERSION}.${body}.${checksumOf(body)}`;
 }
 
 /** @throws TypeError if the string isn't an intact ticket, or the ticket is for a different prefix */
 export function parseTicket(text: string, prefix: string): TransferTicket {
   const [version, body = '', checksum, ...rest] = typeof text === 'string' ? text.split('.') : [];
-  if (version !== VERSION) throw new TypeError('adopt() needs the string that lock.transfer() returned');
-  const ticket = checksum === checksumOf(body) && rest.length === 0 ? decode(body) : undefined;
+  if (version !== TICKET_VERSION)
+    throw new TypeError('adopt() needs the string that lock.transfer() returned');
+  const ticket = checksum === checksumOf(body) && rest.length === 0 ? decodeTicketBody(body) : undefined;
   if (ticket === undefined)
     throw new TypeError('the ticket is damaged: pass it on exactly as lock.transfer() returned it');
   if (ticket.prefix !== prefix)
@@ -37,7 +38,7 @@ export function parseTicket(text: string, prefix: string): TransferTicket {
   return ticket;
 }
 
-function decode(body: string): TransferTicket | undefined {
+function decodeTicketBody(body: string): TransferTicket | undefined {
   try {
     const ticket: TransferTicket = JSON.parse(Buffer.from(body, 'base64url').toString());
     const { resources, value, token, ttlMs, slot = 0 } = ticket;

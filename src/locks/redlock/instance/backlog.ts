@@ -7,12 +7,12 @@
 import type { World } from '../../../base/world.ts';
 import type { Request } from '../core/request.ts';
 
-const MAX_BYTES = 32 * 2 ** 20;
+const MAX_BACKLOG_BYTES = 32 * 2 ** 20;
 /** The memory of a waiting call: its promises, timers and round, and the client's command. */
 const HEAP_BYTES_PER_REQUEST = 3_072;
 /** The memory of each key, in its string, in the arrays that list it, and in the client's buffer. */
 const HEAP_BYTES_PER_KEY = 128;
-const PROBE_EVERY_MS = 5_000;
+const OVERFLOW_PROBE_INTERVAL_MS = 5_000;
 
 /** One call's share of the backlog. */
 export interface BacklogEntry {
@@ -36,10 +36,10 @@ export class Backlog {
   add(batch: readonly { readonly request: Request }[]): BacklogEntry | undefined {
     let bytes = HEAP_BYTES_PER_REQUEST * batch.length;
     for (let i = 0; i < batch.length; i++) bytes += HEAP_BYTES_PER_KEY * (batch[i]?.request.keys.length ?? 0);
-    const isProbe = this.bytes > MAX_BYTES;
+    const isProbe = this.bytes > MAX_BACKLOG_BYTES;
     if (isProbe) {
       const nowMs = this.#world.monotonicMs();
-      if (nowMs - this.#probedAtMs < PROBE_EVERY_MS) return undefined;
+      if (nowMs - this.#probedAtMs < OVERFLOW_PROBE_INTERVAL_MS) return undefined;
       this.#probedAtMs = nowMs;
     }
     this.bytes += bytes;

@@ -5,7 +5,7 @@
 import { nextTick } from '../../../base/event-loop.ts';
 
 export class EndOfTickQueue {
-  readonly #schedule: (callback: () => void) => void;
+  readonly #scheduleCallback: (callback: () => void) => void;
   #callbacks: (() => void)[] = [];
   /** The number of ticks in which callbacks have run. It serves as an ID for the current tick. */
   tickCount = 0;
@@ -17,7 +17,7 @@ export class EndOfTickQueue {
   };
 
   constructor(schedule: (callback: () => void) => void = nextTick) {
-    this.#schedule = schedule;
+    this.#scheduleCallback = schedule;
   }
 
   /** Whether any callback is scheduled. */
@@ -27,7 +27,7 @@ export class EndOfTickQueue {
 
   /** Schedules a callback to run once at the end of this tick. Callbacks run in the order in which they were added. */
   add(callback: () => void): void {
-    if (this.#callbacks.length === 0) this.#schedule(this.#runCallbacks);
+    if (this.#callbacks.length === 0) this.#scheduleCallback(this.#runCallbacks);
     this.#callbacks.push(callback);
   }
 

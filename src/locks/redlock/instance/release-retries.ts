@@ -10,8 +10,8 @@ import type { Request } from '../core/request.ts';
  * locks were granted before the outage.
  */
 const MAX_PENDING_RETRIES = 1_024;
-const FIRST_DELAY_MS = 50;
-const MAX_DELAY_MS = 1_000;
+const FIRST_RETRY_DELAY_MS = 50;
+const MAX_RETRY_DELAY_MS = 1_000;
 
 export class ReleaseRetries {
   readonly #world: World;
@@ -38,7 +38,7 @@ export class ReleaseRetries {
     if (nowMs - failedAtMs >= (request.retryForMs ?? 0)) return;
     this.#failedAtMs.set(request, failedAtMs);
     this.#pendingRequests.add(request);
-    const delayMs = Math.min(FIRST_DELAY_MS + (nowMs - failedAtMs) / 2, MAX_DELAY_MS);
+    const delayMs = Math.min(FIRST_RETRY_DELAY_MS + (nowMs - failedAtMs) / 2, MAX_RETRY_DELAY_MS);
     this.#timer ??= this.#world.setTimer(() => this.flush(), delayMs);
   }
 

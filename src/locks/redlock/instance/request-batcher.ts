@@ -8,12 +8,12 @@ import { realQueueMicrotask } from '../../../base/event-loop.ts';
 import type { World } from '../../../base/world.ts';
 import type { Instance, Unsubscribe } from '../../../client/instance.ts';
 import { isReadOnlyError } from '../../../client/normalise-reply.ts';
-import { type Call, evalScript, evalScriptAndWaitForDisk } from '../core/call.ts';
+import { evalScript, evalScriptAndWaitForDisk, type ScriptCall } from '../core/call.ts';
 import {
   buildCallArguments,
   type CallPrefix,
+  type CallPrefixLookup,
   layoutArgsOf,
-  type PrefixesByDetection,
 } from '../core/call-prefix.ts';
 import { type KeyLayout, restartRecordKey, SlotRecordKeys } from '../core/key.ts';
 import { parseAnswers } from '../core/reply.ts';
@@ -43,7 +43,7 @@ export interface BatcherOptions {
   /** See `Safeguards.keyPrefix`. */
   readonly keyPrefix?: string | undefined;
   readonly layout: KeyLayout;
-  readonly callPrefixes: PrefixesByDetection;
+  readonly callPrefixes: CallPrefixLookup;
   readonly restartPolicy: RestartPolicy;
   /** Called after the client has reconnected. */
   readonly onReconnect?: () => void;
@@ -67,7 +67,7 @@ export interface BatcherOptions {
  * The interval at which a suspected instance (one that timed out or couldn't grant locks) is tried again. When the
  * interval has passed, the next round of lock requests includes that instance in addition to a quorum of healthy ones.
  */
-const PROBE_EVERY_MS = 250;
+const SUSPECT_PROBE_INTERVAL_MS = 250;
 
 /** Receives the answer and the instance's index. */
 export type AnswerListener = (answer: unknown, instance: number) => void;
@@ -98,7 +98,7 @@ export class RequestBatcher {
   readonly #instanceIndex: number;
   readonly #closeController = new AbortController();
   readonly #signal = this.#closeController.signal;
-  readonly #recordKey: string;
+  readonly #restartRecordKey: string;
   readonly #restartCheck: RestartCheck;
   readonly #releaseRetries: ReleaseRetries;
   /**
@@ -126,7 +126,7 @@ export class RequestBatcher {
   readonly #onReconnect = () => {
     if (this.#signal.aborted) return;
     this.#backlog.reset();
-    this.#restartCheck.onReconnect(this.#slotRecords === undefined ? [this.#recordKey] : undefined);
+    this.#restartCheck.onReconnect(this.#slotRecords === undefined ? [this.#restartRecordKey] : undefined);
     this.#releaseRetries.flush();
     this.#options.onReconnect?.();
   };
@@ -148,7 +148,7 @@ export class RequestBatcher {
       onChecked: (record, result) => this.#onChecked(record, result),
     });
     this.#releaseRetries = new ReleaseRetries(world, (request) => this.send(request, () => {}));
-    this.#recordKey = restartRecordKey(options.prefix);
+    this.#restartRecordKey = restartRecordKey(options.prefix);
     this.#endOfTick = options.endOfTick ?? new EndOfTickQueue();
     this.#endOfTurn = options.endOfTurn ?? new EndOfTickQueue((callback) => options.world.defer(callback));
     this.#merger = options.merger ?? new RequestMerger();
@@ -175,7 +175,7 @@ export class RequestBatcher {
   }
 
   /** Whether the instance is a cluster, or a proxy that rejects keys in different hash slots. */
-  get hasSlots(): boolean {
+  get isSharded(): boolean {
     return this.#slotRecords !== undefined;
   }
 
@@ -206,7 +206,7 @@ export class RequestBatcher {
   /** Whether it is time to probe a suspected instance. Returns true at most once per PROBE_EVERY_MS. */
   tryStartProbe(): boolean {
     const nowMs = this.#options.world.monotonicMs();
-    if (nowMs - this.#suspectedDownAtMs < PROBE_EVERY_MS) return false;
+    if (nowMs - this.#suspectedDownAtMs < SUSPECT_PROBE_INTERVAL_MS) return false;
     this.#suspectedDownAtMs = nowMs;
     return true;
   }
@@ -216,7 +216,9 @@ export class RequestBatcher {
    * cluster has one per hash slot, so this returns the one in the slot of `key`.
    */
   restartRecordKeyFor(key: string): string {
-    return this.#slotRecords === undefined ? this.#recordKey : this.#slotRecords.recordKeyInSlotOf(key);
+    return this.#slotRecords === undefined
+      ? this.#restartRecordKey
+      : this.#slotRecords.recordKeyInSlotOf(key);
   }
 
   async close(): Promise<void> {
@@ -269,7 +271,12 @@ export class RequestBatcher {
       head,
       first,
     );
-    const call: Call = { script: this.#options.scripts[request.script], keys, args, signal: this.#signal };
+    const call: ScriptCall = {
+      script: this.#options.scripts[request.script],
+      keys,
+      args,
+      signal: this.#signal,
+    };
     const receive = (reply: unknown): void => {
       if (flight.isInsideSendCall) realQueueMicrotask(() => receive(reply));
       else this.#onReply(flight, first, reply);
@@ -281,7 +288,7 @@ export class RequestBatcher {
   }
 
   #firstKeyOf({ firstKey, keys }: Request, head: CallPrefix): string {
-    if (this.#slotRecords === undefined) return firstKey ?? this.#recordKey;
+    if (this.#slotRecords === undefined) return firstKey ?? this.#restartRecordKey;
     const key = keys[0] ?? '';
     return head.keys === 'any' ? key : (firstKey ?? this.#slotRecords.recordKeyInSlotOf(key));
   }
@@ -302,7 +309,8 @@ export class RequestBatcher {
     const head = this.#callPrefixOf((flight.batch[0] as QueuedRequest).request);
     if (isError(reply)) {
       if (isReadOnlyError(reply)) this.instance.leaveReplica?.(this.#options.world.monotonicMs());
-      if (record === this.#recordKey && CROSS_SLOT_PATTERN.test(reply.message)) this.#resendBySlot(flight);
+      if (record === this.#restartRecordKey && CROSS_SLOT_PATTERN.test(reply.message))
+        this.#resendBySlot(flight);
       else this.#completeCall(flight, reply);
     } else if (head.needsCheck === true && !this.#restartCheck.isTrustedReply(record, reply)) {
       if (flight.restartCheckRetries++ < MAX_RESTART_CHECK_RETRIES)

@@ -12,7 +12,7 @@ export const TIMER_RESOLUTION_MS = 1;
  * The longest time between two checks for expired timeouts. The timer isn't cancelled when the last operation finishes,
  * so it can keep the process alive for up to this long.
  */
-const MAX_SLEEP_MS = 20;
+const MAX_CHECK_INTERVAL_MS = 20;
 /**
  * If the timer fires more than this many milliseconds late, the process was busy. Replies may then have arrived without
  * being read, because the event loop runs timers before I/O. So the check for expired timeouts is deferred until those
@@ -81,7 +81,7 @@ export class SharedTimer {
   #wakeAt(atMs: number): void {
     const nowMs = this.#world.monotonicMs();
     this.#timer?.cancel();
-    this.#wakesAtMs = Math.min(atMs, nowMs + MAX_SLEEP_MS);
+    this.#wakesAtMs = Math.min(atMs, nowMs + MAX_CHECK_INTERVAL_MS);
     this.#timer = this.#world.setTimer(
       () => this.#wake(),
       Math.max(0, this.#wakesAtMs - nowMs),

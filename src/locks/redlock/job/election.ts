@@ -45,7 +45,7 @@ export class Election {
   readonly #locks: QuorumLocks;
   readonly #name: string;
   readonly #resignController = new AbortController();
-  readonly #done: Promise<void>;
+  readonly #campaignPromise: Promise<void>;
   #lock: Lock | undefined;
 
   /** @internal */
@@ -58,7 +58,7 @@ export class Election {
     const resign = () => void this.resign();
     if (signal?.aborted === true) this.#resignController.abort();
     signal?.addEventListener('abort', resign, { once: true });
-    this.#done = this.#campaign(callback, lockOptions, onError).finally(() =>
+    this.#campaignPromise = this.#campaign(callback, lockOptions, onError).finally(() =>
       signal?.removeEventListener('abort', resign),
     );
   }
@@ -96,9 +96,14 @@ export class Election {
   async resign(): Promise<void> {
     const lock = this.#lock;
     this.#resignController.abort();
-    lock?.held.abortSignal('is about to be released: resign() was called');
+    lock?.held.askHolderToStop('is about to be released: resign() was called');
     if (lock !== undefined && lockScopes.enclosingLocks().includes(lock.held)) return;
-    await sleep(this.#locks.context.settings.world, RESIGN_TIMEOUT_MS, undefined, wakerOf(this.#done));
+    await sleep(
+      this.#locks.context.settings.world,
+      RESIGN_TIMEOUT_MS,
+      undefined,
+      wakerOf(this.#campaignPromise),
+    );
     await lock?.release();
   }
 

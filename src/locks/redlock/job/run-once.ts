@@ -5,7 +5,7 @@
  */
 import { textOf } from '../../../client/normalise-reply.ts';
 import { keysOf } from '../core/key.ts';
-import { scheduleRequest } from '../core/request.ts';
+import { jobScheduleRequest } from '../core/request.ts';
 import { LockUnavailable } from '../failure/error.ts';
 import type { Lock } from '../lock.ts';
 import { askQuorum } from '../quorum/ask-all.ts';
@@ -71,9 +71,9 @@ async function claimPeriod(context: QuorumContext, name: string, periodMs: numbe
   const readings = await askQuorum(context, {
     resource: name,
     action: 'read the schedule of',
-    request: scheduleRequest(key, periodMs),
+    request: jobScheduleRequest(key, periodMs),
     parse: (answer, instance) => {
-      const [word, nextDue] = fieldsOf(answer);
+      const [word, nextDue] = answerToStrings(answer);
       return word === 'due' || word === 'early' ? { instance, nextDue } : undefined;
     },
     // An instance that has lost its data always replies `due`, so one `due` proves nothing. Only an `early` reply lets
@@ -87,9 +87,9 @@ async function claimPeriod(context: QuorumContext, name: string, periodMs: numbe
     // Each instance gets the time that it proposed, by its own clock. One that hasn't answered keeps its old schedule.
     request: (instance) => {
       const nextDue = readings.find((reading) => reading.instance === instance)?.nextDue;
-      return nextDue === undefined ? undefined : scheduleRequest(key, periodMs, nextDue);
+      return nextDue === undefined ? undefined : jobScheduleRequest(key, periodMs, nextDue);
     },
-    parse: (answer) => fieldsOf(answer)[0] === 'stored' || undefined,
+    parse: (answer) => answerToStrings(answer)[0] === 'stored' || undefined,
   });
   return true;
 }
@@ -98,6 +98,6 @@ function isNotDueYet({ nextDue }: { readonly nextDue: string | undefined }): boo
   return nextDue === undefined;
 }
 
-function fieldsOf(answer: unknown): readonly (string | undefined)[] {
+function answerToStrings(answer: unknown): readonly (string | undefined)[] {
   return Array.isArray(answer) ? answer.map(textOf) : [];
 }

@@ -5,7 +5,7 @@
  */
 
 import type { ResourceKeys } from '../core/key.ts';
-import { readQuorumOf } from '../core/quorum.ts';
+import { recoveryReadCountOf } from '../core/quorum.ts';
 import { adoptRequest, type Claim } from '../core/request.ts';
 import { LockLost, type Verdict } from '../failure/error.ts';
 import type { TransferTicket } from '../hold/ticket.ts';
@@ -55,19 +55,19 @@ export class AdoptedKind implements LockKind {
     return {
       claim,
       request: adoptRequest(claim, { ttlMs: this.#ttlMs, tombstoneMs }, this.#transferTicket),
-      undo: {
+      undoRequest: {
         ...adoptRequest(claim, { ttlMs: 0, tombstoneMs }, this.#transferTicket),
         retryForMs: this.#ttlMs,
       },
       // An instance that isn't asked would keep the sender's value until the ticket expires.
-      asked: this.#context.allInstances,
+      instancesToAsk: this.#context.allInstances,
     };
   }
 
   /** @throws LockLost if too few instances still store the transferring process's lock value to form a quorum */
   onRefused(verdicts: readonly Verdict[]): boolean {
     const { quorum, settings } = this.#context;
-    if (verdicts.filter(({ kind }) => kind === 'lost').length < readQuorumOf(quorum)) return false;
+    if (verdicts.filter(({ kind }) => kind === 'lost').length < recoveryReadCountOf(quorum)) return false;
     if (verdicts.some(({ kind }) => kind === 'granted') && this.#splitVoteCount++ < MAX_SPLIT_VOTE_RETRIES)
       return false;
     throw new LockLost({

@@ -21,7 +21,7 @@ import { ExclusiveKind, type LockKindParams } from './lock-kind.ts';
  */
 const QUEUE_ENTRY_TTL_MS = 2_000;
 /** A waiter renews its place at least this often. */
-const RENEW_INTERVAL_MS = 500;
+const QUEUE_RENEW_INTERVAL_MS = 500;
 /**
  * Special tickets for leaving the queue. LEAVE: the waiter has the lock, and its release will wake the next waiter.
  * GIVE_UP_TICKET: the script must wake the next waiter now.
@@ -53,7 +53,7 @@ export class FairKind extends ExclusiveKind {
   readonly #context: QuorumContext;
   readonly #keys: readonly QueueKeys[];
   readonly #waiterId: string;
-  #ticket = 0;
+  #queueTicket = 0;
   #firstInQueueSinceMs: number | undefined;
 
   constructor(
@@ -71,7 +71,7 @@ export class FairKind extends ExclusiveKind {
   }
 
   override get maxRetryDelayMs(): number {
-    return RENEW_INTERVAL_MS;
+    return QUEUE_RENEW_INTERVAL_MS;
   }
 
   /**
@@ -80,12 +80,15 @@ export class FairKind extends ExclusiveKind {
    */
   async mayRequest(): Promise<boolean> {
     const nowMs = this.#context.settings.world.monotonicMs();
-    if (this.#firstInQueueSinceMs !== undefined && nowMs - this.#firstInQueueSinceMs < RENEW_INTERVAL_MS)
+    if (
+      this.#firstInQueueSinceMs !== undefined &&
+      nowMs - this.#firstInQueueSinceMs < QUEUE_RENEW_INTERVAL_MS
+    )
       return true;
     let positions = await this.#enqueue();
-    const ticket = Math.max(...positions.map((place) => place.ticket), this.#ticket);
+    const ticket = Math.max(...positions.map((place) => place.ticket), this.#queueTicket);
     const isSettled = positions.every((place) => place.ticket === ticket);
-    this.#ticket = ticket;
+    this.#queueTicket = ticket;
     if (!isSettled) positions = await this.#enqueue();
     const { votes } = this.#context.quorum;
     const isFirst =
@@ -107,10 +110,10 @@ export class FairKind extends ExclusiveKind {
    */
   #enqueue(): Promise<readonly QueuePosition[]> {
     return askAll(this.#context, {
-      request: queueRequest(this.#keys, this.#waiterId, this.#ticket, QUEUE_ENTRY_TTL_MS),
+      request: queueRequest(this.#keys, this.#waiterId, this.#queueTicket, QUEUE_ENTRY_TTL_MS),
       ttlMs: this.params.ttlMs,
       parse: parsePosition,
-      isEnough: (positions) => isDecided(positions, this.#context.quorum.votes),
+      isEnough: (positions) => isTurnDecided(positions, this.#context.quorum.votes),
     });
   }
 }
@@ -119,7 +122,7 @@ export class FairKind extends ExclusiveKind {
  * Returns true once a quorum says that the caller is first in the queue, or a quorum says that it isn't. Until then,
  * the caller waits for the remaining instances, so that one stale instance doesn't hold it back.
  */
-function isDecided(positions: readonly QueuePosition[], votes: number): boolean {
+function isTurnDecided(positions: readonly QueuePosition[], votes: number): boolean {
   const first = positions.filter(({ aheadCount }) => aheadCount === 0).length;
   return first >= votes || positions.length - first >= votes;
 }

@@ -13,9 +13,9 @@ export interface RoundRequest {
   readonly claim: Claim;
   readonly request: Request;
   /** The request that undoes an instance's grant if the round is lost. By default, a release request is sent. */
-  readonly undo?: Request;
+  readonly undoRequest?: Request;
   /** The instances to ask at once. By default, a quorum is asked first. */
-  readonly asked?: readonly number[];
+  readonly instancesToAsk?: readonly number[];
 }
 
 /** The strategy for requesting one kind of lock. Each acquisition creates its own. */

@@ -9,21 +9,21 @@ import { acquireOrReserveRequest, type Claim, releaseRequest } from '../core/req
 import type { QuorumContext } from '../quorum/quorum-context.ts';
 import { ExclusiveKind, type LockKindParams, type RoundRequest } from './lock-kind.ts';
 
-const RESERVE_AFTER_MS = 1_000;
+const BASE_RESERVATION_MS = 1_000;
 
 export class MultiResourceKind extends ExclusiveKind {
   readonly #context: QuorumContext;
-  #ticket: number;
+  #queueTicket: number;
   #reservation: Claim | undefined;
-  #reservationMs = RESERVE_AFTER_MS;
+  #reservationMs = BASE_RESERVATION_MS;
   #reservedUntilMs: number;
 
   constructor(context: QuorumContext, terms: LockKindParams, want: (ms: number) => void) {
     super(terms, want);
     const { world } = context.settings;
     this.#context = context;
-    this.#ticket = world.nowMicros();
-    this.#reservedUntilMs = world.monotonicMs() + RESERVE_AFTER_MS;
+    this.#queueTicket = world.nowMicros();
+    this.#reservedUntilMs = world.monotonicMs() + BASE_RESERVATION_MS;
   }
 
   override buildRequest(value: string): RoundRequest {
@@ -32,14 +32,14 @@ export class MultiResourceKind extends ExclusiveKind {
     if (nowMs >= this.#reservedUntilMs) {
       this.#giveUpReservations();
       // Go to the back of the queues, so that those who waited for a reservation get their turn.
-      if (this.#reservation !== undefined) this.#ticket = this.#context.settings.world.nowMicros();
+      if (this.#reservation !== undefined) this.#queueTicket = this.#context.settings.world.nowMicros();
       this.#reservation = { resources: keys, value: `r${value}` };
       this.#reservationMs *= 2;
       this.#reservedUntilMs = nowMs + this.#reservationMs;
     }
     if (this.#reservation === undefined) return super.buildRequest(value);
     const claim: Claim = { resources: keys, value };
-    const place = { ticket: this.#ticket, reservation: this.#reservation.value };
+    const place = { ticket: this.#queueTicket, reservation: this.#reservation.value };
     return { claim, request: acquireOrReserveRequest(claim, ttlMs, tokenHint(), place) };
   }
 
@@ -52,7 +52,10 @@ export class MultiResourceKind extends ExclusiveKind {
   #giveUpReservations(): void {
     const claim = this.#reservation;
     if (claim === undefined) return;
-    const leave = acquireOrReserveRequest(claim, 0, 0, { ticket: this.#ticket, reservation: claim.value });
+    const leave = acquireOrReserveRequest(claim, 0, 0, {
+      ticket: this.#queueTicket,
+      reservation: claim.value,
+    });
     const release = releaseRequest(claim, 'waiters', this.params.ttlMs);
     for (const batcher of this.#context.batchers)
       for (const request of [leave, release]) batcher.send(request, () => {});

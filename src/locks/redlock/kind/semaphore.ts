@@ -34,7 +34,7 @@ export class SemaphoreKind implements LockKind {
   readonly #params: LockKindParams;
   readonly #freePermitIndexes: number[] = [];
   #permitIndex: number;
-  #scanCount = 0;
+  #permitScanCount = 0;
   #nextFreeInMs = MAX_POLL_INTERVAL_MS;
 
   /** @param terms the parameters of the requested lock. `terms.keys` has one entry for each permit of the semaphore. */
@@ -58,8 +58,8 @@ export class SemaphoreKind implements LockKind {
   }
 
   async onRefused(): Promise<boolean> {
-    if (this.#freePermitIndexes.length === 0 && this.#scanCount < MAX_PERMIT_SCANS) {
-      this.#scanCount++;
+    if (this.#freePermitIndexes.length === 0 && this.#permitScanCount < MAX_PERMIT_SCANS) {
+      this.#permitScanCount++;
       await this.#findFreePermits();
     }
     const next = this.#freePermitIndexes.splice(
@@ -67,7 +67,7 @@ export class SemaphoreKind implements LockKind {
       1,
     )[0];
     if (next === undefined) {
-      this.#scanCount = 0;
+      this.#permitScanCount = 0;
       return false;
     }
     this.#permitIndex = next;
@@ -95,7 +95,7 @@ export class SemaphoreKind implements LockKind {
       const left = seen.map((each) => each[slot] ?? -1);
       const free = left.filter((ms) => ms === 0).length;
       if (free >= quorum.votes) this.#freePermitIndexes.push(slot);
-      else this.#nextFreeInMs = Math.min(this.#nextFreeInMs, timeUntilFree(left, quorum.votes));
+      else this.#nextFreeInMs = Math.min(this.#nextFreeInMs, msUntilPermitFree(left, quorum.votes));
     }
   }
 }
@@ -104,7 +104,7 @@ export class SemaphoreKind implements LockKind {
  * Returns the time until a permit is free on at least `votes` instances. `left` contains the permit's remaining TTL on
  * each instance that replied. Locks without a TTL are ignored.
  */
-function timeUntilFree(left: readonly number[], votes: number): number {
+function msUntilPermitFree(left: readonly number[], votes: number): number {
   const ends = left.filter((ms) => ms >= 0).sort((a, b) => a - b);
   return ends[votes - 1] ?? MAX_POLL_INTERVAL_MS;
 }

@@ -25,7 +25,7 @@ export class PendingReleases {
    * out, another one is sent.
    */
   readonly #retryTimeouts: (TimedOperation | undefined)[] = [];
-  #onAnswered: (() => void) | undefined;
+  #onQuorumAnswered: (() => void) | undefined;
 
   constructor(context: QuorumContext, claim: Claim, ttlMs: number, undo?: Request) {
     this.undoRequest = undo;
@@ -42,9 +42,9 @@ export class PendingReleases {
 
   /** Calls `wake` when a reply makes `isAnsweredByQuorum` true. Returns a function that unregisters it. */
   onWake(wake: () => void): () => void {
-    this.#onAnswered = wake;
+    this.#onQuorumAnswered = wake;
     return () => {
-      this.#onAnswered = undefined;
+      this.#onQuorumAnswered = undefined;
     };
   }
 
@@ -53,12 +53,12 @@ export class PendingReleases {
     this.#sentAtMs[instance] = this.#context.settings.world.monotonicMs();
     this.#context.batchers[instance]?.send(request, (answer) => {
       this.#sentAtMs[instance] = undefined;
-      if (this.#retryTimeouts[instance] !== undefined) this.#endRetry(instance, answer);
+      if (this.#retryTimeouts[instance] !== undefined) this.#retryIfFailed(instance, answer);
       // The request to acquire the lock was sent twice, and the duplicate may still arrive and take the lock again. To
       // block it, release once more: a release that doesn't find the lock leaves a tombstone, but this one found the
       // lock and left none.
-      else if (this.wasAcquireResent && (countReleased(answer) ?? 0) > 0) this.releaseUnused(instance);
-      if (this.#onAnswered !== undefined && this.isAnsweredByQuorum) this.#onAnswered();
+      else if (this.wasAcquireResent && (countReleased(answer) ?? 0) > 0) this.releaseUnusedGrant(instance);
+      if (this.#onQuorumAnswered !== undefined && this.isAnsweredByQuorum) this.#onQuorumAnswered();
       listener?.(answer, instance);
     });
   }
@@ -67,33 +67,33 @@ export class PendingReleases {
    * Handles the reply to a release that was still in flight when a late grant arrived from the same instance. If that
    * release failed, sends another one.
    */
-  #endRetry(instance: number, answer: unknown): void {
+  #retryIfFailed(instance: number, answer: unknown): void {
     this.#context.sharedTimer.delete(this.#retryTimeouts[instance] as TimedOperation);
     this.#retryTimeouts[instance] = undefined;
-    if (countReleased(answer) === undefined) this.releaseUnused(instance);
+    if (countReleased(answer) === undefined) this.releaseUnusedGrant(instance);
   }
 
   /**
    * Releases an instance's grant for a claim that never became a held lock. The release isn't published, because nobody
    * needs to be notified.
    */
-  releaseUnused(instance: number): void {
+  releaseUnusedGrant(instance: number): void {
     this.send(instance, this.undoRequest ?? releaseRequest(this.#claim, 'nobody', this.#ttlMs));
   }
 
   /** Releases a grant that came too late to be used. */
-  releaseLate(instance: number): void {
+  releaseLateGrant(instance: number): void {
     if (this.#retryTimeouts[instance] !== undefined) return;
     const sentAtMs = this.#sentAtMs[instance];
     if (sentAtMs === undefined) {
-      this.releaseUnused(instance);
+      this.releaseUnusedGrant(instance);
       return;
     }
     const retry: TimedOperation = {
       dueAtMs: sentAtMs + instanceTimeoutOf(this.#context.settings, this.#ttlMs),
       onDue: () => {
         this.#retryTimeouts[instance] = undefined;
-        this.releaseUnused(instance);
+        this.releaseUnusedGrant(instance);
       },
     };
     this.#retryTimeouts[instance] = retry;

@@ -5,7 +5,7 @@ import type { RoundSafeguards } from '../core/ballot.ts';
 import { createCallPrefixes } from '../core/call-prefix.ts';
 import type { KeyLayout } from '../core/key.ts';
 import { type Quorum, quorumOf } from '../core/quorum.ts';
-import { FAILOVER_OVERLAP_MS, policyOf, type RestartPolicy } from '../core/restart-check.ts';
+import { FAILOVER_OVERLAP_MS, type RestartPolicy, restartPolicyOf } from '../core/restart-check.ts';
 import { loadScripts, type Scripts } from '../core/script.ts';
 import { TokenHints } from '../fence/token-hint.ts';
 import { EndOfTickQueue } from '../instance/end-of-tick-queue.ts';
@@ -71,7 +71,7 @@ export function buildContext(
   assertDistinct(instances);
   if (settings.waitForDisk) assertSupportsWaitForDisk(instances);
   const safeguards = safeguardsOf(settings, without);
-  const restartPolicy = policyOf(settings, { ...safeguards, isAlone: instances.length === 1 });
+  const restartPolicy = restartPolicyOf(settings, { ...safeguards, isAlone: instances.length === 1 });
   const endOfTick = new EndOfTickQueue();
   const merger = new RequestMerger();
   const endOfTurn = new EndOfTickQueue((callback) => settings.world.defer(callback));

@@ -1,7 +1,7 @@
 /** Reads the records of all instances when one can't vote, and applies the steps of core/recovery-plan.ts. */
 import type { Timer } from '../../../base/world.ts';
 import {
-  argsOf,
+  admitArgsOf,
   hasNoRecord,
   hasUnchangedMarkers,
   parseRecordState,
@@ -15,7 +15,7 @@ import { instanceTimeoutOf, replyTimeoutMs } from './option.ts';
 import type { QuorumContext } from './quorum-context.ts';
 
 /** The average pause before the records are read again, if the last read changed nothing. */
-const CHECK_EVERY_MS = 250;
+const RECORD_POLL_INTERVAL_MS = 250;
 /** The size of the nonce in the marker that each read leaves on an instance without a record. */
 const NONCE_BYTES = 9;
 
@@ -38,7 +38,7 @@ type RecoveryVote = Verdict | RecordState;
 
 export class Recovery {
   readonly #context: QuorumContext;
-  readonly #records = new Map<string, RecordRecoveryState>();
+  readonly #stateByRecord = new Map<string, RecordRecoveryState>();
 
   constructor(context: QuorumContext) {
     this.#context = context;
@@ -97,12 +97,12 @@ export class Recovery {
     };
     known.graceEndTimer ??= settings.world.setTimer(
       () => void rejoin(),
-      leftMs + CHECK_EVERY_MS * settings.world.random(),
+      leftMs + RECORD_POLL_INTERVAL_MS * settings.world.random(),
     );
   }
 
   close(): void {
-    for (const { graceEndTimer } of this.#records.values()) graceEndTimer?.cancel();
+    for (const { graceEndTimer } of this.#stateByRecord.values()) graceEndTimer?.cancel();
   }
 
   #scheduleRejoin(key: string, states: readonly RecordState[]): void {
@@ -114,10 +114,10 @@ export class Recovery {
 
   #recoveryStateOf(key: string): RecordRecoveryState {
     const record = this.#context.batchers.map((batcher) => batcher.restartRecordKeyFor(key)).join(' ');
-    let known = this.#records.get(record);
+    let known = this.#stateByRecord.get(record);
     if (known === undefined) {
       known = { lastStates: [], runningRecovery: undefined, nextReadAtMs: 0, graceEndTimer: undefined };
-      this.#records.set(record, known);
+      this.#stateByRecord.set(record, known);
     }
     return known;
   }
@@ -143,7 +143,7 @@ export class Recovery {
         return vote?.kind === 'unrecovered' ? vote.untilMs : undefined;
       },
     });
-    await Promise.all(steps.map((step) => this.#sendRequest(step.instance, key, 'admit', argsOf(step))));
+    await Promise.all(steps.map((step) => this.#sendRequest(step.instance, key, 'admit', admitArgsOf(step))));
     if (steps.some(({ step }) => step === 'quarantine')) this.rejoinAfter(key, restartPolicy.graceMs);
     // Another client may have initialised the instance meanwhile, in which case a retry is worthwhile too.
     const hasBegun = states.some(
@@ -151,7 +151,7 @@ export class Recovery {
     );
     const helps = hasBegun || steps.some(({ step }) => step !== 'quarantine');
     // The pause is random, so that an instance that is down periodically can't be down at every read.
-    const pauseMs = CHECK_EVERY_MS * (0.5 + settings.world.random());
+    const pauseMs = RECORD_POLL_INTERVAL_MS * (0.5 + settings.world.random());
     known.nextReadAtMs = helps ? 0 : settings.world.monotonicMs() + pauseMs;
     return helps;
   }

@@ -19,7 +19,7 @@ import {
   type RoundEffect,
 } from '../core/round.ts';
 import type { Lease } from '../core/validity.ts';
-import { cannotVote, parseExtensionVote, parseVote, type Vote } from '../core/vote.ts';
+import { isUnavailableVote, parseExtensionVote, parseVote, type Vote } from '../core/vote.ts';
 import type { Verdict } from '../failure/error.ts';
 import { TIMER_RESOLUTION_MS, type TimedOperation } from '../instance/shared-timer.ts';
 import type { Cancellation } from './cancellation.ts';
@@ -82,7 +82,7 @@ export class RoundRunner implements TimedOperation {
   }
 
   /** Runs a round that extends or confirms a lock on all instances, and resolves when it is decided. */
-  static async confirm(
+  static async runConfirmation(
     context: QuorumContext,
     claim: Claim,
     request: Request,
@@ -226,7 +226,7 @@ export class RoundRunner implements TimedOperation {
   #isWorthWaiting(): boolean {
     const { quorum, sharedTimer } = this.#context;
     const { instanceStates } = this.round;
-    if (this.#remainingMs() < TIMER_RESOLUTION_MS || sharedTimer.isClosing) return false;
+    if (this.#remainingWaitMs() < TIMER_RESOLUTION_MS || sharedTimer.isClosing) return false;
     if (instanceStates.some(isHeldByOther) && instanceStates.some(({ kind }) => kind === 'granted'))
       return false;
     const mayCount = instanceStates.filter(({ kind }, index) =>
@@ -237,24 +237,25 @@ export class RoundRunner implements TimedOperation {
 
   #keepWaiting(): void {
     const { settings, sharedTimer } = this.#context;
-    this.dueAtMs = settings.world.monotonicMs() + Math.min(this.#timeoutMs(), this.#remainingMs());
+    this.dueAtMs =
+      settings.world.monotonicMs() + Math.min(this.#instanceTimeoutMs(), this.#remainingWaitMs());
     sharedTimer.add(this);
     if (++this.#timeoutCount < this.#resendAtTimeoutCount) return;
     this.#resendAtTimeoutCount *= 2;
     this.pendingReleases.wasAcquireResent = true;
     // The request or its reply may have been lost. Resending is safe, because the scripts are idempotent.
     this.round.instanceStates.forEach(({ kind }, instance) => {
-      if (kind === 'raising') this.#raiseToken(instance, this.round.token);
+      if (kind === 'raising') this.#raiseFencingCounter(instance, this.round.token);
       else if (kind === 'asked') this.#context.batchers[instance]?.send(this.#params.request, this.#onAnswer);
     });
   }
 
-  #remainingMs(): number {
+  #remainingWaitMs(): number {
     return Math.min(this.#params.maxReplyWaitMs, this.ballot.budgetMs) - this.ballot.elapsedMs;
   }
 
   /** Reports the decided round of an acquisition. @param attempt counts from 1 */
-  report(resources: readonly string[], attempt: number): void {
+  reportRound(resources: readonly string[], attempt: number): void {
     this.#context.reporter.rounds.report(() => ({
       kind: 'round',
       resources,
@@ -279,19 +280,19 @@ export class RoundRunner implements TimedOperation {
 
   #countVote(instance: number, vote: Vote, isRaise: boolean): void {
     const { ballot } = this;
-    if (vote.kind === 'granted' || vote.kind === 'held') this.#updateHints(vote.token);
-    else if (cannotVote(vote)) this.#context.batchers[instance]?.markSuspected();
+    if (vote.kind === 'granted' || vote.kind === 'held') this.#updateTokenHints(vote.token);
+    else if (isUnavailableVote(vote)) this.#context.batchers[instance]?.markSuspected();
     this.#runEffects(
       ballot.phase,
-      isRaise ? ballot.countRaiseVote(instance, vote) : ballot.countVote(instance, vote),
+      isRaise ? ballot.countTokenRaiseVote(instance, vote) : ballot.countVote(instance, vote),
     );
     if (vote.kind === 'granted') this.#params.onGrant?.(instance);
     if (this.#unansweredInstances?.delete(instance) !== true) return;
     if (this.#unansweredInstances.size === 0) this.#context.sharedTimer.delete(this);
-    if (vote.kind !== 'held' && vote.kind !== 'granted') this.pendingReleases.releaseUnused(instance);
+    if (vote.kind !== 'held' && vote.kind !== 'granted') this.pendingReleases.releaseUnusedGrant(instance);
   }
 
-  #updateHints(token: number): void {
+  #updateTokenHints(token: number): void {
     const { resources } = this.claim;
     if (token === this.#lastTokenHint) return;
     this.#lastTokenHint = token;
@@ -311,16 +312,16 @@ export class RoundRunner implements TimedOperation {
       } else if (effect.kind === 'ask') {
         batchers[effect.instance]?.send(this.#params.request, this.#onAnswer);
         this.#scheduleReplyTimeout(settings.world.monotonicMs(), false);
-      } else if (effect.kind === 'raise') this.#raiseToken(effect.instance, effect.token);
+      } else if (effect.kind === 'raise') this.#raiseFencingCounter(effect.instance, effect.token);
       else if (before !== 'lost') this.#undoGrant(effect.instance);
-      else this.pendingReleases.releaseLate(effect.instance);
+      else this.pendingReleases.releaseLateGrant(effect.instance);
     }
     if (before !== 'voting' || this.ballot.phase !== 'raising') return;
     const hasSpares = this.round.instanceStates.some(({ kind }) => kind === 'spare');
     this.#scheduleReplyTimeout(settings.world.monotonicMs(), hasSpares);
   }
 
-  #raiseToken(instance: number, token: number): void {
+  #raiseFencingCounter(instance: number, token: number): void {
     this.#context.batchers[instance]?.send(raiseTokenRequest(this.claim, token), (answer) =>
       this.#countVote(instance, parseVote(answer), true),
     );
@@ -336,7 +337,7 @@ export class RoundRunner implements TimedOperation {
     const wasSentOnce = this.#timeoutCount < TIMEOUTS_BEFORE_FIRST_RESEND;
     if (wasSentOnce && state !== undefined && isHeldByOther(state)) return;
     if (!wasSentOnce || state?.kind !== 'asked' || !instanceStates.some(isHeldByOther)) {
-      this.pendingReleases.releaseUnused(instance);
+      this.pendingReleases.releaseUnusedGrant(instance);
       return;
     }
     this.#unansweredInstances ??= new Set();
@@ -347,7 +348,7 @@ export class RoundRunner implements TimedOperation {
   #releaseUnanswered(): void {
     if (this.#unansweredInstances === undefined) return;
     this.#context.sharedTimer.delete(this);
-    for (const instance of this.#unansweredInstances) this.pendingReleases.releaseUnused(instance);
+    for (const instance of this.#unansweredInstances) this.pendingReleases.releaseUnusedGrant(instance);
     this.#unansweredInstances = undefined;
   }
 
@@ -358,12 +359,12 @@ export class RoundRunner implements TimedOperation {
    */
   #scheduleReplyTimeout(sinceMs: number, hasSpares: boolean): void {
     const { settings, sharedTimer } = this.#context;
-    const timeoutMs = this.#timeoutMs();
+    const timeoutMs = this.#instanceTimeoutMs();
     this.dueAtMs = sinceMs + (hasSpares ? Math.min(settings.spareAfterMs, timeoutMs) : timeoutMs);
     sharedTimer.add(this);
   }
 
-  #timeoutMs(): number {
+  #instanceTimeoutMs(): number {
     return instanceTimeoutOf(this.#context.settings, this.#params.ttlMs);
   }
 }

@@ -46,9 +46,9 @@ export interface OpenTelemetryApi {
   readonly metrics: { getMeter(name: string): TelemetryMeter };
 }
 
-const SCOPE = 'tidelock';
+const INSTRUMENTATION_SCOPE = 'tidelock';
 /** `SpanStatusCode.ERROR` of the API. */
-const STATUS_ERROR = 2;
+const SPAN_STATUS_ERROR = 2;
 const MS_IN_SECOND = 1_000;
 /** OpenTelemetry's default buckets start at 5, and would put nearly every duration in seconds into the first. */
 const HISTOGRAM_BUCKETS_SECONDS = [
@@ -78,7 +78,7 @@ const HISTOGRAM_BUCKETS_SECONDS = [
 export function openTelemetry(api: OpenTelemetryApi): LockTelemetry {
   if (api.metrics === undefined)
     throw new TypeError('openTelemetry() requires @opentelemetry/api 1.3 or later, which exports `metrics`.');
-  const tracer = api.trace.getTracer(SCOPE);
+  const tracer = api.trace.getTracer(INSTRUMENTATION_SCOPE);
   return {
     span: (span, run) =>
       tracer.startActiveSpan(
@@ -86,7 +86,7 @@ export function openTelemetry(api: OpenTelemetryApi): LockTelemetry {
         { attributes: { 'redlock.resources': span.resources.join(' ') } },
         (open) => runInSpan(open, span, run),
       ),
-    record: createMetricsRecorder(api.metrics.getMeter(SCOPE)),
+    record: createMetricsRecorder(api.metrics.getMeter(INSTRUMENTATION_SCOPE)),
   };
 }
 
@@ -99,7 +99,7 @@ async function runInSpan<T>(open: TelemetrySpan, span: LockSpan<T>, run: () => P
   } catch (error) {
     const told = isError(error) ? error : new Error(String(error));
     open.recordException(told);
-    open.setStatus({ code: STATUS_ERROR, message: told.message });
+    open.setStatus({ code: SPAN_STATUS_ERROR, message: told.message });
     throw error;
   } finally {
     open.end();

@@ -135,13 +135,13 @@ export class LocalQueue {
 class TakenTurn implements Turn {
   readonly #queue: LocalQueue;
   readonly #resources: readonly string[];
-  readonly #handoverCount: number | undefined;
+  readonly #handoverLimit: number | undefined;
   #hasLeft = false;
 
   constructor(queue: LocalQueue, resources: readonly string[], handovers: number | undefined) {
     this.#queue = queue;
     this.#resources = resources;
-    this.#handoverCount = handovers;
+    this.#handoverLimit = handovers;
   }
 
   yieldsToOthers(): boolean {
@@ -156,6 +156,6 @@ class TakenTurn implements Turn {
 
   /** Returns how many more local callers may get a turn before this process lets other processes go first. */
   #handoversLeft(): number {
-    return this.#handoverCount ?? this.#queue.countWaiting(this.#resources);
+    return this.#handoverLimit ?? this.#queue.countWaiting(this.#resources);
   }
 }

@@ -57,7 +57,7 @@ export class QueueEntry {
   #lastRound: RoundRunner | undefined;
   /** The instances to which the last request was sent at once. */
   #askedInstances: readonly number[] = [];
-  #previousValue = '-';
+  #previousLockValue = '-';
   #timer: Timer | undefined;
 
   constructor(context: QuorumContext, terms: QueueEntryParams) {
@@ -80,8 +80,8 @@ export class QueueEntry {
         ...this.#grants.keys(),
       ]),
     ];
-    this.#releasePrevious();
-    this.#previousValue = this.#lastRound?.claim.value ?? '-';
+    this.#releasePreviousValue();
+    this.#previousLockValue = this.#lastRound?.claim.value ?? '-';
     this.#forgetGrants();
     const request = this.#buildRequest(terms.claim, ttlMs, tokenHints.hintFor([keys.resource]));
     this.#askedInstances = instancesToAsk;
@@ -96,7 +96,7 @@ export class QueueEntry {
     if (message === 'later') this.#timer ??= this.#context.settings.world.setTimer(wake, YIELD_DELAY_MS);
     else if (handOver === undefined) wake();
     else if (handOver.value === this.#lastRound?.claim.value) this.#addGrant(handOver, instance);
-    else if (handOver.value !== this.#previousValue || !this.#askedInstances.includes(instance))
+    else if (handOver.value !== this.#previousLockValue || !this.#askedInstances.includes(instance))
       onOrphanedGrant(message, instance);
   }
 
@@ -121,7 +121,7 @@ export class QueueEntry {
     const instances = new Set([...this.#queuedInstances(), ...(isAcquired ? [] : this.#grants.keys())]);
     this.#forgetGrants();
     if (runner === undefined) return;
-    this.#releasePrevious();
+    this.#releasePreviousValue();
     for (const instance of instances) {
       const batcher = this.#context.batchers[instance];
       batcher?.send(this.#buildRequest(runner.claim, 0, 0), () => {});
@@ -133,11 +133,16 @@ export class QueueEntry {
    * Releases the lock value of the previous request. This is only needed on instances that may have missed the latest
    * request, because they may still hold a grant for the previous value.
    */
-  #releasePrevious(): void {
+  #releasePreviousValue(): void {
     const runner = this.#lastRound;
-    if (runner === undefined || this.#previousValue === '-' || (runner.isWon && !runner.mayGrantLate)) return;
+    if (runner === undefined || this.#previousLockValue === '-' || (runner.isWon && !runner.mayGrantLate))
+      return;
     const { verdicts, askedInstances, claim } = runner;
-    const request = releaseRequest({ ...claim, value: this.#previousValue }, 'nobody', this.#params.ttlMs);
+    const request = releaseRequest(
+      { ...claim, value: this.#previousLockValue },
+      'nobody',
+      this.#params.ttlMs,
+    );
     for (const instance of askedInstances)
       if (!['held', 'granted'].includes(verdicts[instance]?.kind ?? ''))
         this.#context.batchers[instance]?.send(request, () => {});
@@ -172,7 +177,7 @@ export class QueueEntry {
     return waitRequest(claim, ttlMs, hint, {
       ticket: this.#ticket,
       client: this.#params.clientId,
-      previousValue: this.#previousValue,
+      previousValue: this.#previousLockValue,
     });
   }
 }

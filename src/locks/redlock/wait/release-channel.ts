@@ -8,8 +8,8 @@ import type { RequestBatcher } from '../instance/request-batcher.ts';
 import type { QuorumContext } from '../quorum/quorum-context.ts';
 
 /** The backoff for resubscribing to one instance. It doubles up to the limit, and half of each delay is random. */
-const FIRST_RETRY_MS = 100;
-const MAX_RETRY_MS = 5_000;
+const FIRST_RESUBSCRIBE_DELAY_MS = 100;
+const MAX_RESUBSCRIBE_DELAY_MS = 5_000;
 
 export interface ChannelListener {
   onMessage(message: string, instance: number): void;
@@ -75,7 +75,7 @@ export class ReleaseChannel {
     const onLost = () => {
       if (isLost) return;
       isLost = true;
-      if (stop !== undefined && this.#unsubscribes.delete(stop)) this.#retry(batcher, 0);
+      if (stop !== undefined && this.#unsubscribes.delete(stop)) this.#scheduleResubscribe(batcher, 0);
     };
     const unsubscribe = await batcher.subscribe(
       this.#name,
@@ -83,7 +83,7 @@ export class ReleaseChannel {
       onLost,
     );
     if (this.#isClosed) return unsubscribe?.();
-    if (unsubscribe === undefined || isLost) return this.#retry(batcher, failures + 1);
+    if (unsubscribe === undefined || isLost) return this.#scheduleResubscribe(batcher, failures + 1);
     // Wrap `unsubscribe` in a new function, because `#unsubscribes` is a Set, and two subscriptions may return the same
     // function.
     stop = () => unsubscribe();
@@ -91,10 +91,13 @@ export class ReleaseChannel {
     if (failures > 0) for (const listener of this.#listeners) listener.onMissedMessages();
   }
 
-  #retry(batcher: RequestBatcher, failures: number): void {
+  #scheduleResubscribe(batcher: RequestBatcher, failures: number): void {
     if (this.#isClosed || batcher.instance.subscribe === undefined) return;
     const { world } = this.#context.settings;
-    const ceilingMs = Math.min(FIRST_RETRY_MS * 2 ** Math.min(failures, 10), MAX_RETRY_MS);
+    const ceilingMs = Math.min(
+      FIRST_RESUBSCRIBE_DELAY_MS * 2 ** Math.min(failures, 10),
+      MAX_RESUBSCRIBE_DELAY_MS,
+    );
     const timer = world.setTimer(
       () => {
         this.#retryTimers.delete(timer);

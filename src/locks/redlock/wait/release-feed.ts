@@ -8,7 +8,7 @@ import type { QuorumContext } from '../quorum/quorum-context.ts';
 import { type ChannelListener, ReleaseChannel } from './release-channel.ts';
 import { sleep, wakerOf } from './sleep.ts';
 
-const KEEP_OPEN_MS = 5_000;
+const IDLE_CHANNEL_TIMEOUT_MS = 5_000;
 /**
  * After releasing a lock that other processes are waiting for, this process waits this long before it asks for the lock
  * again. That is enough for one of them to complete a round.
@@ -142,7 +142,7 @@ export class ReleaseFeed {
       this.#closeTimers.delete(name);
       if (channel.totalListenersAdded === totalListenersAdded) this.#close(name);
       else this.#closeLater(name);
-    }, KEEP_OPEN_MS);
+    }, IDLE_CHANNEL_TIMEOUT_MS);
     this.#closeTimers.set(name, timer);
   }
 

@@ -1,8 +1,8 @@
 /** Delays between rounds: exponential backoff with full jitter, or the user's own function. */
 import type { Backoff, RetryDelay } from '../quorum/option.ts';
 
-const BASE_MS = 5;
-const CAP_MS = 1_000;
+const DEFAULT_BACKOFF_BASE_MS = 5;
+const DEFAULT_BACKOFF_CAP_MS = 1_000;
 /** Limits the exponent. After 30 doublings, the delay has long since reached its cap. */
 const MAX_DOUBLINGS = 30;
 
@@ -16,6 +16,6 @@ export function retryDelayMs(retry: Backoff | RetryDelay, attempt: number, rando
     if (!(delayMs > 0)) return 0;
     return delayMs;
   }
-  const ceilingMs = (retry.baseMs ?? BASE_MS) * 2 ** Math.min(attempt - 1, MAX_DOUBLINGS);
-  return random() * Math.min(retry.capMs ?? CAP_MS, ceilingMs);
+  const ceilingMs = (retry.baseMs ?? DEFAULT_BACKOFF_BASE_MS) * 2 ** Math.min(attempt - 1, MAX_DOUBLINGS);
+  return random() * Math.min(retry.capMs ?? DEFAULT_BACKOFF_CAP_MS, ceilingMs);
 }

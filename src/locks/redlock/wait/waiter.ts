@@ -26,7 +26,7 @@ export interface WaiterParams {
   /** The channels of the lock's resources. */
   readonly channels: readonly string[];
   /** The resource whose queue the caller may join; undefined for kinds of locks that have none. */
-  readonly queued: ResourceKeys | undefined;
+  readonly queueKeys: ResourceKeys | undefined;
 }
 
 export class Waiter implements Waker {
@@ -68,9 +68,9 @@ export class Waiter implements Waker {
    */
   reuseSubscription(): void {
     const { releaseFeed, clientId } = this.#services;
-    const { queued, channels } = this.#params;
-    if (queued !== undefined) {
-      if (releaseFeed.isOpen(inboxChannelOf(queued, clientId))) this.#openInbox(queued);
+    const { queueKeys, channels } = this.#params;
+    if (queueKeys !== undefined) {
+      if (releaseFeed.isOpen(inboxChannelOf(queueKeys, clientId))) this.#openInbox(queueKeys);
     } else if (channels.every((name) => releaseFeed.isOpen(name))) this.#openBroadcasts();
   }
 
@@ -79,13 +79,13 @@ export class Waiter implements Waker {
    * @returns true if a subscription is new. The caller must then retry, because it may have missed the release
    */
   async subscribeToReleases(verdicts: readonly Verdict[]): Promise<boolean> {
-    const { queued, ttlMs } = this.#params;
+    const { queueKeys, ttlMs } = this.#params;
     const ignoresQueue = verdicts.some(
       (one) => one.kind === 'held' && (one.by !== undefined || one.ignoresQueue),
     );
     const opened = [
-      queued !== undefined && this.#inboxSubscription === undefined && this.#openInbox(queued),
-      (queued === undefined || ignoresQueue) &&
+      queueKeys !== undefined && this.#inboxSubscription === undefined && this.#openInbox(queueKeys),
+      (queueKeys === undefined || ignoresQueue) &&
         this.#broadcastSubscription === undefined &&
         this.#openBroadcasts(),
     ].filter((subscription) => subscription !== false);
@@ -145,7 +145,7 @@ export class Waiter implements Waker {
 
   #createQueueEntry(): QueueEntry | undefined {
     const { context, clientId, onOrphanedGrant } = this.#services;
-    const { queued: keys, ttlMs } = this.#params;
+    const { queueKeys: keys, ttlMs } = this.#params;
     if (keys === undefined) return undefined;
     const stray = (message: string, instance: number) => onOrphanedGrant(keys, message, instance);
     return new QueueEntry(context, { keys, clientId, ttlMs, wake: this.#wakeUp, onOrphanedGrant: stray });

@@ -9,7 +9,7 @@ import { NOT_INSTALLED_MESSAGE } from './language-server.ts';
 import type { VsCodeApi } from './vscode-api.ts';
 
 /** The default path of the coverage report, relative to the workspace folder. */
-const REPORT_PATH = 'coverage/lua/lcov.info';
+const DEFAULT_COVERAGE_REPORT_PATH = 'coverage/lua/lcov.info';
 
 /** Maps each line number (1-based) to its execution count. */
 type HitsByLine = ReadonlyMap<number, number>;
@@ -62,7 +62,7 @@ export function registerCoverage(code: VsCodeApi, workspaceState: Memento): read
     files = new Map();
     showAll();
   };
-  const reports = workspace.createFileSystemWatcher(`**/${REPORT_PATH}`);
+  const reports = workspace.createFileSystemWatcher(`**/${DEFAULT_COVERAGE_REPORT_PATH}`);
   return [
     ran,
     missed,

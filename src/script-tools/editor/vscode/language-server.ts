@@ -26,7 +26,7 @@ export type ConnectClient = (module: string, directory: string) => Client;
 
 export const NOT_INSTALLED_MESSAGE =
   'To check and debug Redis scripts, install tidelock in this project: npm install --save-dev tidelock';
-export const TOO_OLD_MESSAGE =
+export const TIDELOCK_TOO_OLD_MESSAGE =
   'The version of tidelock in this project has no language server. To upgrade, run: npm install --save-dev tidelock@latest';
 
 const REDIS_CALL_PATTERN = /\b(?:redis|server)\.p?call\b/;
@@ -50,7 +50,7 @@ export async function startLanguageServer(
   for (const { uri } of workspace.workspaceFolders ?? []) {
     const module = findTidelockCli(uri.fsPath);
     if (module === undefined) continue;
-    if (!(await hasSubcommand(module, 'lsp'))) return tellAtScript(TOO_OLD_MESSAGE);
+    if (!(await hasSubcommand(module, 'lsp'))) return tellAtScript(TIDELOCK_TOO_OLD_MESSAGE);
     const client = connect(module, uri.fsPath);
     await client.start();
     return client;

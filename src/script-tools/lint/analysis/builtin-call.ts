@@ -5,7 +5,7 @@ import type { Report } from '../diagnostic/rule.ts';
 import { reportNoCommand } from '../rule/command-arguments.ts';
 import { checkDebugging } from '../rule/debugging.ts';
 import { checkLostDigits } from '../rule/lost-digits.ts';
-import { reportFirstArgument, reportMissingLogLevel } from '../rule/type-error.ts';
+import { reportFirstArgumentType, reportMissingLogLevel } from '../rule/type-error.ts';
 import { checkUnpackLimit } from '../rule/unpack-limit.ts';
 import { FIRST_ARGUMENT_TYPES } from '../sandbox/argument-type.ts';
 import type { Call } from '../syntax/tree.ts';
@@ -13,7 +13,7 @@ import { type LocatedArguments, loopValuesOf } from '../value/builtin.ts';
 import { toCallArgument } from '../value/call-argument.ts';
 import type { AnalysisSettings, Frame } from '../value/frame.ts';
 import { withPcallError } from '../value/reply.ts';
-import { rejectedTypes, TYPE, UNKNOWN, type Value, withFacts } from '../value/value.ts';
+import { findRejectedTypes, TYPE, UNKNOWN, type Value, withFacts } from '../value/value.ts';
 import { checkRequest } from './redis-call.ts';
 
 interface CallContext {
@@ -48,7 +48,7 @@ export function checkBuiltinCall(
 ): Value | undefined {
   const { report, portability } = context.settings;
   checkFirstArgument(name, args, report);
-  portability?.call(name, call.at, args.values);
+  portability?.onBuiltinCall(name, call.at, args.values);
   checkDebugging(name, call.at, report);
   return Object.hasOwn(CHECK_BY_BUILTIN, name) ? CHECK_BY_BUILTIN[name]?.(args, call, context) : undefined;
 }
@@ -60,18 +60,18 @@ function checkFirstArgument(name: string, { values, offsets }: LocatedArguments,
   const [at] = offsets;
   if (needed === undefined || value === undefined || at === undefined) return;
   const wrong = rejectedParameterTypes(value, needed);
-  if (wrong !== 0) reportFirstArgument(name, { needed, types: wrong, at }, report);
+  if (wrong !== 0) reportFirstArgumentType(name, { needed, types: wrong, at }, report);
 }
 
 /** Returns the types that a parameter rejects. Lua coerces numbers to strings, and numeric strings to numbers. */
 function rejectedParameterTypes(value: Value, needed: 'string' | 'number' | 'table'): number {
-  if (needed === 'table') return rejectedTypes(value, TYPE.table);
+  if (needed === 'table') return findRejectedTypes(value, TYPE.table);
   const isWord = typeof value.constant === 'string' && toNumber(value.constant) === undefined;
-  return needed === 'number' && isWord ? TYPE.string : rejectedTypes(value, TYPE.string | TYPE.number);
+  return needed === 'number' && isWord ? TYPE.string : findRejectedTypes(value, TYPE.string | TYPE.number);
 }
 
 function checkCommandCall(
-  { values, offsets, mayHaveMore, mayUnpackNothing }: LocatedArguments,
+  { values, offsets, mayHaveMore, maybeEmptyUnpackAt }: LocatedArguments,
   { at, args }: Call,
   { settings, frame }: CallContext,
   isCaught: boolean,
@@ -86,7 +86,7 @@ function checkCommandCall(
   const onWrite = (name: string): void => {
     frame.firstWriteCommand ??= name;
   };
-  const reply = checkRequest({ args: words, mayHaveMore, mayUnpackNothing }, at, {
+  const reply = checkRequest({ args: words, mayHaveMore, maybeEmptyUnpackAt }, at, {
     report,
     target,
     portability,
@@ -102,15 +102,15 @@ function checkCommandCall(
 function checkUnpack({ values }: LocatedArguments, call: Call, { settings }: CallContext): Value {
   checkUnpackLimit(values, call, settings.report);
   const [list] = values;
-  const sources = list?.table === undefined ? UNKNOWN.sources : list.sources;
-  return withFacts(UNKNOWN, { sources, extraResults: 'unknown' });
+  const sourceBits = list?.table === undefined ? UNKNOWN.sourceBits : list.sourceBits;
+  return withFacts(UNKNOWN, { sourceBits, extraResults: 'unknown' });
 }
 
 function inferIterator(name: string, { values: [value] }: LocatedArguments): Value {
   return withFacts(UNKNOWN, {
     extraResults: 'unknown',
-    elements: loopValuesOf(name, value),
-    growsWith: value?.growsWith,
+    loopValues: loopValuesOf(name, value),
+    unboundedCommand: value?.unboundedCommand,
   });
 }
 

@@ -17,7 +17,7 @@ export interface Registration {
 export function findRegistrations({ statements }: Block): readonly Registration[] {
   return statements.flatMap((statement) =>
     statement.kind === 'call' && statement.call.kind === 'call' && isRegisterFunction(statement.call.callee)
-      ? [{ statement, ...readArguments(statement.call.args) }]
+      ? [{ statement, ...readRegistrationArguments(statement.call.args) }]
       : [],
   );
 }
@@ -41,7 +41,7 @@ function isRegisterFunction(e: Expression): boolean {
 }
 
 /** Reads the arguments of `register_function`: either a name and a function, or one table of named arguments. */
-function readArguments([first, second]: readonly Expression[]): Omit<Registration, 'statement'> {
+function readRegistrationArguments([first, second]: readonly Expression[]): Omit<Registration, 'statement'> {
   if (first?.kind !== 'table') return { name: first, callback: second };
   const named = (name: string): Expression | undefined =>
     first.items.find(({ key }) => key?.kind === 'string' && key.value.toLowerCase() === name)?.value;

@@ -88,8 +88,8 @@ export function narrowAfterOperation(
 }
 
 /** Whether the value is a function that the sandbox lacks. Scripts may test for such a function before they call it. */
-function isMissingFunction({ types, name }: Value): boolean {
-  return types === TYPE.nil && name !== undefined;
+function isMissingFunction({ types, builtinName }: Value): boolean {
+  return types === TYPE.nil && builtinName !== undefined;
 }
 
 /**
@@ -102,7 +102,7 @@ function typeGuardOf(e: Expression, peek: (e: Expression) => Value): readonly [V
   const { left, right } = e;
   if (left.kind === 'name' && left.variable !== undefined) return [left.variable, peek(right).types];
   if (right.kind === 'name' && right.variable !== undefined) return [right.variable, peek(left).types];
-  return typeCallGuard(left, right) ?? typeCallGuard(right, left);
+  return parseTypeCheck(left, right) ?? parseTypeCheck(right, left);
 }
 
 /** Narrows `b` in `a == b` to the types of `a`. */
@@ -117,7 +117,7 @@ function narrowRightOperand(
 }
 
 /** Recognises `type(v) == 'string'`. */
-function typeCallGuard(call: Expression, name: Expression): readonly [Variable, number] | undefined {
+function parseTypeCheck(call: Expression, name: Expression): readonly [Variable, number] | undefined {
   if (call.kind !== 'call' || name.kind !== 'string' || call.callee.kind !== 'name') return undefined;
   const [argument] = call.args;
   if (call.callee.name !== 'type' || argument?.kind !== 'name' || argument.variable === undefined)

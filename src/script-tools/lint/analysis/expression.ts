@@ -33,7 +33,7 @@ import {
   inferResult,
   type LocatedArguments,
   memberOf,
-  sourceOf,
+  sourceBitsOfValue,
   UNKNOWN_MULTI_RESULT,
 } from '../value/builtin.ts';
 import type { AnalysisSettings, Environment, Frame } from '../value/frame.ts';
@@ -42,14 +42,14 @@ import {
   constantValue,
   FALSY,
   type FunctionSummary,
+  findRejectedTypes,
   firstValue,
   NIL,
   NUMBER,
   narrow,
   ofType,
-  REPLY_FIELDS,
   REPLY_FORM,
-  rejectedTypes,
+  REPLY_FORM_BY_FIELD,
   SOURCE,
   STRING,
   TABLE,
@@ -84,7 +84,7 @@ export class ExpressionAnalyzer {
    */
   readonly #defensiveTests = new Set<Expression>();
   /** Comparisons of a value with nil or false, where the same condition also uses that value elsewhere. */
-  readonly #guards = new Set<Expression>();
+  readonly #nilGuards = new Set<Expression>();
   /** Arrays whose length the script has checked. */
   #lengthCheckedArrays = new Set<Variable>();
   /** Tracks which Redis keys the script knows to exist. */
@@ -114,7 +114,7 @@ export class ExpressionAnalyzer {
   evaluate(e: Expression): Value {
     const object = e.kind === 'index' ? this.#evaluateObject(e) : undefined;
     const value = e.kind === 'index' ? this.#evaluateIndex(e, object as Value) : this.#infer(e);
-    return this.#settings.revise?.(e, value, object) ?? value;
+    return this.#settings.reviseValue?.(e, value, object) ?? value;
   }
 
   #infer(e: Exclude<Expression, Index>): Value {
@@ -128,13 +128,13 @@ export class ExpressionAnalyzer {
         return constantValue(e.value);
       case 'string':
         return e.value.includes(PLACEHOLDER_NAME)
-          ? withFacts(STRING, { sources: SOURCE.unknown })
+          ? withFacts(STRING, { sourceBits: SOURCE.unknown })
           : constantValue(e.value);
       case 'varargs':
       case 'opaque':
         return UNKNOWN_MULTI_RESULT;
       case 'function':
-        return ofType(TYPE.function, { definition: this.#analyzeFunction(e.body) });
+        return ofType(TYPE.function, { functionSummary: this.#analyzeFunction(e.body) });
       case 'name':
         return this.#markUsedAsTable(this.#lookUp(e));
       case 'group':
@@ -154,7 +154,7 @@ export class ExpressionAnalyzer {
 
   /** Evaluates an expression list. As in Lua, the last expression may yield any number of values. */
   evaluateList(expressions: readonly Expression[]): LocatedArguments {
-    let mayUnpackNothing: number | undefined;
+    let maybeEmptyUnpackAt: number | undefined;
     const values: Value[] = [];
     const offsets: number[] = [];
     let mayHaveMore = false;
@@ -162,22 +162,22 @@ export class ExpressionAnalyzer {
       const all = this.evaluate(each);
       const { extraResults } = all;
       const value = firstValue(all);
-      mayUnpackNothing = value.mayUnpackNothing === true ? startOf(each) : undefined;
+      maybeEmptyUnpackAt = value.mayUnpackNothing === true ? startOf(each) : undefined;
       const isLast = i === expressions.length - 1;
       const others = isLast && extraResults !== undefined ? extraResults : [];
       mayHaveMore = others === 'unknown';
       // If nothing is known about the last expression, it may yield no value at all, so don't add a value for it.
-      const isSomething = value.types !== UNKNOWN.types || value.elements !== undefined || value.isComputed;
+      const isSomething = value.types !== UNKNOWN.types || value.loopValues !== undefined || value.isComputed;
       if (!mayHaveMore || isSomething === true) values.push(value);
       if (others !== 'unknown') values.push(...others);
       while (offsets.length < values.length) offsets.push(startOf(each));
     });
-    return { values, offsets, mayHaveMore, mayUnpackNothing };
+    return { values, offsets, mayHaveMore, maybeEmptyUnpackAt };
   }
 
   #lookUp(e: Name): Value {
     const { variable, name, at } = e;
-    if (variable === undefined) return this.#globalNames.find(name, e, this.frame.globals);
+    if (variable === undefined) return this.#globalNames.resolve(name, e, this.frame.globals);
     const value = this.growingArrays.withGrowthInfo(variable, this.#valueOf(variable));
     this.#settings.onVariable?.(at, value);
     return value;
@@ -191,8 +191,8 @@ export class ExpressionAnalyzer {
    * If an array's length depends on a command whose reply can be arbitrarily long, returns the name of that command.
    * Otherwise returns undefined.
    */
-  unboundedCommandOf({ variable }: Name): string | undefined {
-    return variable && this.growingArrays.withGrowthInfo(variable, this.#valueOf(variable)).growsWith;
+  unboundedSourceCommandOf({ variable }: Name): string | undefined {
+    return variable && this.growingArrays.withGrowthInfo(variable, this.#valueOf(variable)).unboundedCommand;
   }
 
   /** Notes that KEYS or ARGV is used as a whole table, so any of its elements may be used. */
@@ -209,15 +209,19 @@ export class ExpressionAnalyzer {
     const key = this.evaluate(e.key);
     if (key.constant === 1) this.#markLengthChecked(e.object);
     const { report } = this.#settings;
-    const wrong = rejectedTypes(object, TYPE.table | TYPE.string, TYPE.true | TYPE.number | TYPE.function);
+    const wrong = findRejectedTypes(
+      object,
+      TYPE.table | TYPE.string,
+      TYPE.true | TYPE.number | TYPE.function,
+    );
     if (wrong !== 0) {
-      if (object.name !== undefined && wrong === TYPE.nil)
-        reportUnknownFunction(object.name, e.object, this.#settings);
+      if (object.builtinName !== undefined && wrong === TYPE.nil)
+        reportUnknownFunction(object.builtinName, e.object, this.#settings);
       else checkOperandType('index', { types: wrong, at: e.at }, report);
       return UNKNOWN;
     }
     if ((object.likelyTypes & TYPE.false) !== 0 && (object.types & TYPE.table) !== 0)
-      this.missingKeys.checkUse(object, e.at);
+      this.missingKeys.checkUnguardedUse(object, e.at);
     const { table } = object;
     if (table?.kind === 'library')
       return typeof key.constant === 'string'
@@ -253,37 +257,42 @@ export class ExpressionAnalyzer {
     // Passing `#list` as an argument doesn't prove that the array is non-empty, so don't record it as a length check.
     const hasLength = e.args.some((arg) => arg.kind === 'unary' && arg.operator === '#');
     const args = hasLength
-      ? this.withoutLengthChecks(() => this.evaluateList(e.args))
+      ? this.discardingLengthChecks(() => this.evaluateList(e.args))
       : this.evaluateList(e.args);
-    const wrong = rejectedTypes(callee, TYPE.function | TYPE.table, TYPE.true | TYPE.number | TYPE.string);
+    const wrong = findRejectedTypes(
+      callee,
+      TYPE.function | TYPE.table,
+      TYPE.true | TYPE.number | TYPE.string,
+    );
     if (wrong !== 0) {
-      if (callee.name !== undefined) reportUnknownFunction(callee.name, e.callee, this.#settings);
+      if (callee.builtinName !== undefined)
+        reportUnknownFunction(callee.builtinName, e.callee, this.#settings);
       else checkOperandType('call', { types: wrong, at: e.at }, this.#settings.report);
     }
-    const { definition, name } = callee;
-    checkTooNewFunction(name, e.at, this.#settings);
-    if (definition !== undefined) {
-      this.#settings.portability?.onHelperCall(definition.body.parameters, args.values);
-      this.#settings.helperCalls?.addCall(definition.body, e, args);
-      return this.#evaluateUserCall(definition, e.at);
+    const { functionSummary, builtinName } = callee;
+    checkTooNewFunction(builtinName, e.at, this.#settings);
+    if (functionSummary !== undefined) {
+      this.#settings.portability?.onHelperCall(functionSummary.body.parameters, args.values);
+      this.#settings.helperCalls?.addCall(functionSummary.body, e, args);
+      return this.#evaluateUserCall(functionSummary, e.at);
     }
-    if (name === undefined) return UNKNOWN_MULTI_RESULT;
-    if (name === 'next' || name === 'table.getn') this.#markLengthChecked(e.args[0]);
-    if (name === 'table.insert') this.growingArrays.recordAppend(e.args[0]);
-    if (name === 'cjson.encode') this.#checkJsonEncoded(e.args[0], args.values[0]);
-    this.missingKeys.checkBuiltinArguments(name, e, args.values);
+    if (builtinName === undefined) return UNKNOWN_MULTI_RESULT;
+    if (builtinName === 'next' || builtinName === 'table.getn') this.#markLengthChecked(e.args[0]);
+    if (builtinName === 'table.insert') this.growingArrays.recordAppend(e.args[0]);
+    if (builtinName === 'cjson.encode') this.#checkEmptyJsonArrays(e.args[0], args.values[0]);
+    this.missingKeys.checkBuiltinArguments(builtinName, e, args.values);
     const result =
-      checkBuiltinCall(name, args, e, { settings: this.#settings, frame: this.frame }) ??
-      inferResult(name, args);
-    return name === 'unpack' && this.#mayBeEmpty(e.args, args.values[0])
+      checkBuiltinCall(builtinName, args, e, { settings: this.#settings, frame: this.frame }) ??
+      inferResult(builtinName, args);
+    return builtinName === 'unpack' && this.#mayBeEmpty(e.args, args.values[0])
       ? withFacts(result, { mayUnpackNothing: true })
       : result;
   }
 
   /** Reports array replies that may be empty, also inside a table, because cjson encodes them as `{}`. */
-  #checkJsonEncoded(e: Expression | undefined, value: Value | undefined): void {
+  #checkEmptyJsonArrays(e: Expression | undefined, value: Value | undefined): void {
     if (e?.kind === 'table')
-      for (const item of e.items) this.#checkJsonEncoded(item.value, this.values.get(item.value));
+      for (const item of e.items) this.#checkEmptyJsonArrays(item.value, this.values.get(item.value));
     else if (e !== undefined && value?.table !== undefined && this.#mayBeEmpty([e], value))
       reportEmptyObject(startOf(e), this.#settings.report);
   }
@@ -308,7 +317,7 @@ export class ExpressionAnalyzer {
    * Runs `part`, then forgets any array length checks that it recorded. This is for uses of a length that prove
    * nothing: after `for i = 1, #list do … end`, for example, the array may still be empty.
    */
-  withoutLengthChecks<Result>(part: () => Result): Result {
+  discardingLengthChecks<Result>(part: () => Result): Result {
     const before = new Set(this.#lengthCheckedArrays);
     const result = part();
     this.#lengthCheckedArrays = before;
@@ -341,7 +350,7 @@ export class ExpressionAnalyzer {
     const value = this.evaluate(e.operand);
     if (e.operator === '#') this.#markLengthChecked(e.operand);
     const accepted = e.operator === '#' ? TYPE.string | TYPE.table : TYPE.string | TYPE.number;
-    const wrong = rejectedTypes(value, accepted);
+    const wrong = findRejectedTypes(value, accepted);
     const what = e.operator === '#' ? 'get length of' : 'perform arithmetic on';
     checkOperandType(what, { types: wrong, at: e.at }, this.#settings.report);
     if (e.operator === '-' && typeof value.constant === 'number') return constantValue(-value.constant);
@@ -355,11 +364,12 @@ export class ExpressionAnalyzer {
     if ((left.types & right.types) === 0) this.constantComparisons.add(e);
     if (e.operator === '==' || e.operator === '~=') this.missingKeys.recordComparison(e, left, right);
     else if (!/[<>]/.test(e.operator) || (left.types & right.types & ~FALSY) !== 0)
-      for (const value of [left, right]) this.missingKeys.checkUse(value, e.at);
+      for (const value of [left, right]) this.missingKeys.checkUnguardedUse(value, e.at);
     if (e.operator === '..')
       for (const side of [e.left, e.right]) this.#settings.helperCalls?.recordStringOrNumberUse(side);
     else if (/[<>]/.test(e.operator)) this.growingArrays.recordComparison(e);
-    if (this.#settings.revise !== undefined) this.environment = narrowAfterOperation(e, this.environment);
+    if (this.#settings.reviseValue !== undefined)
+      this.environment = narrowAfterOperation(e, this.environment);
     // Comparing two numeric strings is fine if the script has checked their lengths, because digit strings of equal
     // length sort in numerical order.
     const areLengthsKnown = [e.left, e.right].every(
@@ -377,7 +387,7 @@ export class ExpressionAnalyzer {
    * when the value can be false doesn't count as redundant, because that is a real mistake.
    */
   #isRedundantGuard(e: BinaryOperation, left: Value, right: Value): boolean {
-    if (!this.#guards.has(e) && this.#settings.isFollowingCalls !== true) return false;
+    if (!this.#nilGuards.has(e) && this.#settings.isFollowingCalls !== true) return false;
     const isNilCheck = [left, right].some(({ types }) => (types & ~FALSY) === 0);
     return isNilCheck && !comparesFalseReplyWithNil(left, right) && !comparesFalseReplyWithNil(right, left);
   }
@@ -385,7 +395,7 @@ export class ExpressionAnalyzer {
   #recordDefensiveTests(e: BinaryOperation): void {
     const { defensiveTests, guards } = classifyTests(e);
     for (const test of defensiveTests) this.#defensiveTests.add(test);
-    for (const test of guards) this.#guards.add(test);
+    for (const test of guards) this.#nilGuards.add(test);
   }
 
   /**
@@ -456,11 +466,11 @@ export class ExpressionAnalyzer {
    * Determines the reply type of a table from its first special field, such as `err` or `ok`. A status reply needs a
    * string in `ok`.
    */
-  #replyFormOf({ items }: TableConstructor): number {
-    const field = items.find(({ key }) => key?.kind === 'string' && REPLY_FIELDS.has(key.value));
+  #inferReplyForm({ items }: TableConstructor): number {
+    const field = items.find(({ key }) => key?.kind === 'string' && REPLY_FORM_BY_FIELD.has(key.value));
     if (field?.key?.kind !== 'string') return REPLY_FORM.list;
     const isText = this.values.get(field.value)?.types === TYPE.string;
-    const form = REPLY_FIELDS.get(field.key.value) ?? REPLY_FORM.other;
+    const form = REPLY_FORM_BY_FIELD.get(field.key.value) ?? REPLY_FORM.other;
     return form === REPLY_FORM.status && !isText ? REPLY_FORM.other : form;
   }
 
@@ -469,9 +479,9 @@ export class ExpressionAnalyzer {
     for (const { key, value } of e.items) {
       if (key !== undefined) this.evaluate(key);
       const item = this.evaluate(value);
-      sources |= sourceOf(item);
+      sources |= sourceBitsOfValue(item);
       this.values.set(value, item);
     }
-    return withFacts(TABLE, { sources: sources | SOURCE.unknown, replyFormBits: this.#replyFormOf(e) });
+    return withFacts(TABLE, { sourceBits: sources | SOURCE.unknown, replyFormBits: this.#inferReplyForm(e) });
   }
 }

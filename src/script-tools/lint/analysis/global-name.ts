@@ -21,8 +21,8 @@ type LibraryFacts = Extract<TableFacts, { kind: 'library' }>;
 
 export class GlobalNames {
   readonly #settings: AnalysisSettings;
-  readonly keys = createUsage('keys', 'KEYS');
-  readonly args = createUsage('args', 'ARGV');
+  readonly keysUsage = createUsage('keys', 'KEYS');
+  readonly argvUsage = createUsage('args', 'ARGV');
 
   constructor(settings: AnalysisSettings) {
     this.#settings = settings;
@@ -32,11 +32,11 @@ export class GlobalNames {
     return memberOf(this.#settings.globals, 'string', '')?.table as LibraryFacts;
   }
 
-  find(name: string, written: Expression, globals: LuaTable): Value {
+  resolve(name: string, written: Expression, globals: LuaTable): Value {
     const { declaredGlobals, assignedGlobals, isLibrary, target } = this.#settings;
     if (declaredGlobals.has(name) || name.includes(PLACEHOLDER_NAME)) return UNKNOWN;
-    if (!isLibrary && name === 'KEYS') return argumentTableValue(this.keys);
-    if (!isLibrary && name === 'ARGV') return argumentTableValue(this.args);
+    if (!isLibrary && name === 'KEYS') return argumentTableValue(this.keysUsage);
+    if (!isLibrary && name === 'ARGV') return argumentTableValue(this.argvUsage);
     if (name === 'os' && target?.hasClock === true) return UNKNOWN;
     const known = memberOf(
       globals,
@@ -53,7 +53,7 @@ export class GlobalNames {
    * here as unknown, or returned as a nil value that remembers the member's name.
    */
   findMember({ name: owner, members }: LibraryFacts, name: string, written: Expression): Value {
-    if (owner === '_G') return this.find(name, written, members);
+    if (owner === '_G') return this.resolve(name, written, members);
     const known = memberOf(members, name, owner);
     if (known !== undefined) return known;
     reportUnknownFunction(`${owner}.${name}`, written, this.#settings);
@@ -67,5 +67,5 @@ export function createUsage(source: ArgumentUsage['source'], name: string): Argu
 }
 
 export function argumentTableValue(words: ArgumentUsage): Value {
-  return ofType(TYPE.table, { table: { kind: 'words', usage: words }, sources: SOURCE[words.source] });
+  return ofType(TYPE.table, { table: { kind: 'words', usage: words }, sourceBits: SOURCE[words.source] });
 }

@@ -76,7 +76,7 @@ export class HelperCallAnalyzer implements HelperCalls {
     );
     return body.parameters.map((_, i) => {
       const values = passed.map(({ values, mayHaveMore }) => values[i] ?? (mayHaveMore ? UNKNOWN : NIL));
-      return joinArguments(isEscaping ? [...values, UNKNOWN] : values);
+      return joinParameterValues(isEscaping ? [...values, UNKNOWN] : values);
     });
   }
 }
@@ -86,13 +86,13 @@ export class HelperCallAnalyzer implements HelperCalls {
  * because the function may use another parameter to tell which type it received. Constants and missing arguments aren't
  * relied on either: they select branches, and other scripts that share the function may pass different values.
  */
-function joinArguments(values: readonly Value[]): Value {
+function joinParameterValues(values: readonly Value[]): Value {
   const all = values.reduce(union);
-  const { growsWith, json } = all;
+  const { unboundedCommand, jsonState } = all;
   const types = all.types & ~FALSY;
   const isOneType = types === TYPE.string || types === TYPE.number || types === TYPE.table;
   if (!isOneType || values.every(({ constant }) => constant !== undefined))
-    return withFacts(UNKNOWN, { growsWith, json });
+    return withFacts(UNKNOWN, { unboundedCommand, jsonState });
   return withFacts(all, { likelyTypes: all.likelyTypes & ~TYPE.nil, commandOffset: undefined });
 }
 
@@ -101,9 +101,9 @@ function joinArguments(values: readonly Value[]): Value {
  * key name or a table that the script built.
  */
 function mayYieldNewDiagnostics(value: Value, isOnlyPassedOn: boolean): boolean {
-  const { types, sources, table, growsWith, json, fractionLikelihood, size } = value;
-  if (growsWith !== undefined || json !== undefined || table !== undefined) return true;
+  const { types, sourceBits, table, unboundedCommand, jsonState, fractionLikelihood, magnitude } = value;
+  if (unboundedCommand !== undefined || jsonState !== undefined || table !== undefined) return true;
   if (types === UNKNOWN.types || (types & TYPE.table) !== 0) return false;
-  if (isOnlyPassedOn) return fractionLikelihood !== undefined || Boolean(size);
-  return (types & TYPE.number) !== 0 || (sources & SOURCE.keys) === 0;
+  if (isOnlyPassedOn) return fractionLikelihood !== undefined || Boolean(magnitude);
+  return (types & TYPE.number) !== 0 || (sourceBits & SOURCE.keys) === 0;
 }

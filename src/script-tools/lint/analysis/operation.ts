@@ -10,14 +10,14 @@ import { checkOperandType, reportNotNumeric } from '../rule/type-error.ts';
 import { constantInitializer } from '../syntax/json.ts';
 import { requestIn, textOf } from '../syntax/request.ts';
 import type { BinaryOperation, BinaryOperator, Expression } from '../syntax/tree.ts';
-import { sourceOf } from '../value/builtin.ts';
+import { sourceBitsOfValue } from '../value/builtin.ts';
 import {
   BOOLEAN,
   constantValue,
-  fractionOf,
+  findRejectedTypes,
+  fractionLikelihoodOf,
   NUMBER,
   ofType,
-  rejectedTypes,
   STRING,
   TYPE,
   type Value,
@@ -61,28 +61,28 @@ function checkConcatenation(e: BinaryOperation, left: Value, right: Value, repor
   for (const value of [left, right])
     checkOperandType(
       'concatenate',
-      { types: rejectedTypes(value, TYPE.string | TYPE.number, INVALID_OPERAND_TYPES), at: e.at },
+      { types: findRejectedTypes(value, TYPE.string | TYPE.number, INVALID_OPERAND_TYPES), at: e.at },
       report,
     );
   for (const value of [left, right]) checkLostDigits(value, e.at, report);
-  const sources = sourceOf(left) | sourceOf(right);
+  const sourceBits = sourceBitsOfValue(left) | sourceBitsOfValue(right);
   const isShort = typeof left.constant === 'string' && typeof right.constant === 'string';
   const text = isShort ? `${left.constant}${right.constant}` : undefined;
   if (text === undefined || text.length > MAX_FOLDED_LENGTH)
-    return withFacts(STRING, { sources, isComputed: true });
-  return withFacts(constantValue(text), { sources });
+    return withFacts(STRING, { sourceBits, isComputed: true });
+  return withFacts(constantValue(text), { sourceBits });
 }
 
 /** Estimates the magnitude of the result. */
 function estimateMagnitude(operator: BinaryOperator, left: Value, right: Value): number | undefined {
-  if (operator === '+') return Math.max(left.size ?? 0, right.size ?? 0);
-  if (left.size === undefined || right.size === undefined) return undefined;
-  return FOLD_BY_OPERATOR[operator]?.(left.size, right.size);
+  if (operator === '+') return Math.max(left.magnitude ?? 0, right.magnitude ?? 0);
+  if (left.magnitude === undefined || right.magnitude === undefined) return undefined;
+  return FOLD_BY_OPERATOR[operator]?.(left.magnitude, right.magnitude);
 }
 
 function checkArithmetic(e: BinaryOperation, left: Value, right: Value, report: Report): Value {
   for (const value of [left, right]) {
-    const wrong = rejectedTypes(value, TYPE.number | TYPE.string, INVALID_OPERAND_TYPES);
+    const wrong = findRejectedTypes(value, TYPE.number | TYPE.string, INVALID_OPERAND_TYPES);
     checkOperandType('perform arithmetic on', { types: wrong, at: e.at }, report);
     if (typeof value.constant === 'string' && toNumber(value.constant) === undefined)
       reportNotNumeric(value.constant, e.at, report);
@@ -90,13 +90,13 @@ function checkArithmetic(e: BinaryOperation, left: Value, right: Value, report: 
   const fold = FOLD_BY_OPERATOR[e.operator];
   if (typeof left.constant === 'number' && typeof right.constant === 'number' && fold !== undefined)
     return constantValue(fold(left.constant, right.constant));
-  let fractionLikelihood = fractionOf([left, right]);
+  let fractionLikelihood = fractionLikelihoodOf([left, right]);
   // Dividing by a constant usually converts a unit, and then dropping the fraction is often intended.
   if (e.operator === '/' && !isPairCount(e.left, right))
     fractionLikelihood = right.constant === undefined ? 'likely' : (fractionLikelihood ?? 'possible');
   return withFacts(NUMBER, {
-    sources: left.sources | right.sources,
-    size: estimateMagnitude(e.operator, left, right),
+    sourceBits: left.sourceBits | right.sourceBits,
+    magnitude: estimateMagnitude(e.operator, left, right),
     fractionLikelihood,
   });
 }

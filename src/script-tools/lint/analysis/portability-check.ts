@@ -37,12 +37,12 @@ export class PortabilityCheck implements PortabilityHooks {
     isCaught: boolean,
   ): void {
     checkRefusedCommand(command, { request, keys, isCaught }, this.#context);
-    const handlesErrors = isCaught && !this.#context.guards.isReturned(request.args[0]?.at ?? 0);
+    const handlesErrors = isCaught && !this.#context.guards.isCallResultReturned(request.args[0]?.at ?? 0);
     for (const key of keys) this.#keyCheck.checkKey(key, handlesErrors);
     this.#valuesInKeys.checkCommand(command, request, keys);
   }
 
-  call(name: string, at: number, values: readonly Value[]): void {
+  onBuiltinCall(name: string, at: number, values: readonly Value[]): void {
     const [value] = values;
     const difference = differenceInCall(name, at, values);
     if (difference !== undefined) reportLuaDifference(difference, this.#context);

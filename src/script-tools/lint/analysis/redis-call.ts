@@ -12,7 +12,7 @@ import { checkCommandArguments } from '../rule/command-arguments.ts';
 import { checkJsonRoundTrip } from '../rule/json-round-trip.ts';
 import { reportNotInScript } from '../rule/not-in-script.ts';
 import { checkTooNew } from '../rule/too-new.ts';
-import { reportWrongArgument } from '../rule/type-error.ts';
+import { reportRedisCallArgumentType } from '../rule/type-error.ts';
 import { checkUndeclaredKeys } from '../rule/undeclared-key.ts';
 import { checkJsonModule, reportUnknownCommand, reportUnknownSubcommand } from '../rule/unknown-command.ts';
 import { checkWholeCollection } from '../rule/whole-collection.ts';
@@ -40,11 +40,11 @@ export interface CommandContext {
 }
 
 /** The argument types that `redis.call` accepts. */
-const ARGUMENT_TYPES = TYPE.string | TYPE.number;
+const REDIS_CALL_ARGUMENT_TYPES = TYPE.string | TYPE.number;
 
 /** Reports problems with a command call, and returns the inferred reply. */
 export function checkRequest(request: CallArguments, at: number, context: CommandContext): Value {
-  for (const word of request.args) checkType(word, context.report);
+  for (const word of request.args) checkArgumentType(word, context.report);
   const [name] = request.args;
   if (name?.text === undefined) return UNKNOWN;
   const command = findCommand(request, context);
@@ -70,13 +70,13 @@ export function checkRequest(request: CallArguments, at: number, context: Comman
   return reply;
 }
 
-function checkType({ value, at }: CallArgument, report: Report): void {
+function checkArgumentType({ value, at }: CallArgument, report: Report): void {
   const isWrong =
-    (value.types & ARGUMENT_TYPES) === 0 ||
+    (value.types & REDIS_CALL_ARGUMENT_TYPES) === 0 ||
     (value.likelyTypes & (TYPE.true | TYPE.table | TYPE.function)) !== 0;
   if (!isWrong) return;
-  const wrong = (value.likelyTypes === 0 ? value.types : value.likelyTypes) & ~ARGUMENT_TYPES;
-  reportWrongArgument(typeName(wrong), at, report);
+  const wrong = (value.likelyTypes === 0 ? value.types : value.likelyTypes) & ~REDIS_CALL_ARGUMENT_TYPES;
+  reportRedisCallArgumentType(typeName(wrong), at, report);
 }
 
 /** Looks up the command or subcommand, and reports it if it is unknown or too new for the target. */

@@ -27,12 +27,12 @@ import {
   type ArgumentUsage,
   type FunctionSummary,
   firstValue,
-  fractionOf,
+  fractionLikelihoodOf,
   isComputed,
   NIL,
   NUMBER,
   ofType,
-  REPLY_FIELDS,
+  REPLY_FORM_BY_FIELD,
   replyFormOf,
   TABLE,
   TYPE,
@@ -79,7 +79,7 @@ export class StatementAnalyzer {
     this.#expressions = new ExpressionAnalyzer(settings, main, (body) =>
       this.#analyzeFunction(body, undefined),
     );
-    this.argumentUsages = [this.#expressions.globalNames.keys, this.#expressions.globalNames.args];
+    this.argumentUsages = [this.#expressions.globalNames.keysUsage, this.#expressions.globalNames.argvUsage];
   }
 
   /** Analyses a function of this script again, with known parameters. */
@@ -140,7 +140,7 @@ export class StatementAnalyzer {
         return false;
       }
       case 'numbers':
-        return this.#expressions.withoutLengthChecks(() => this.#analyzeLoop(statement));
+        return this.#expressions.discardingLengthChecks(() => this.#analyzeLoop(statement));
       default:
         return this.#analyzeLoop(statement);
     }
@@ -175,7 +175,10 @@ export class StatementAnalyzer {
 
   #analyzeLocalFunction(variable: Variable, body: FunctionBody): boolean {
     this.#setVariable(variable, ofType(TYPE.function));
-    this.#setVariable(variable, ofType(TYPE.function, { definition: this.#analyzeFunction(body, variable) }));
+    this.#setVariable(
+      variable,
+      ofType(TYPE.function, { functionSummary: this.#analyzeFunction(body, variable) }),
+    );
     return true;
   }
 
@@ -199,16 +202,16 @@ export class StatementAnalyzer {
     if (key.kind === 'binary' || key.kind === 'name') this.#expressions.growingArrays.recordAppend(object);
     if (table.table?.kind === 'library') reportTableWrite(table.table.name, at, this.#settings.report);
     else if (object.kind !== 'name' || object.variable === undefined) return;
-    else if (key.kind === 'string' && REPLY_FIELDS.has(key.value))
+    else if (key.kind === 'string' && REPLY_FORM_BY_FIELD.has(key.value))
       this.#setVariable(
         object.variable,
-        withFacts(table, { table: undefined, replyFormBits: REPLY_FIELDS.get(key.value) }),
+        withFacts(table, { table: undefined, replyFormBits: REPLY_FORM_BY_FIELD.get(key.value) }),
         object.at,
       );
     else if (table.table !== undefined)
       this.#setVariable(
         object.variable,
-        withFacts(TABLE, { replyFormBits: replyFormOf(table), growsWith: table.growsWith }),
+        withFacts(TABLE, { replyFormBits: replyFormOf(table), unboundedCommand: table.unboundedCommand }),
         object.at,
       );
     else if ((table.isComputed === true || table.parameter !== undefined) && !isComputed(value))
@@ -300,21 +303,21 @@ export class StatementAnalyzer {
     const { values, offsets } = this.#expressions.evaluateList(loop.values);
     if (loop.kind === 'numbers') {
       for (const [i, value] of values.entries())
-        this.#expressions.missingKeys.checkUse(value, offsets[i] ?? loop.at);
+        this.#expressions.missingKeys.checkUnguardedUse(value, offsets[i] ?? loop.at);
       const [, last, step] = loop.values;
       const array = lengthOperandOf(last);
       // A loop with a step of 1 or 2 visits every element or pair. A loop with a larger step is assumed to process the
       // array in batches.
       const isEach = step === undefined || (step.kind === 'number' && step.value <= 2);
       const growsWith =
-        array?.kind === 'name' && isEach ? this.#expressions.unboundedCommandOf(array) : undefined;
-      return { values: [withFacts(NUMBER, { fractionLikelihood: fractionOf(values) })], growsWith };
+        array?.kind === 'name' && isEach ? this.#expressions.unboundedSourceCommandOf(array) : undefined;
+      return { values: [withFacts(NUMBER, { fractionLikelihood: fractionLikelihoodOf(values) })], growsWith };
     }
     const [iterator] = values;
     const [written] = loop.values;
     if (iterator?.table !== undefined && written !== undefined)
       reportMissingIterator(written, this.#settings.report);
-    return { values: iterator?.elements ?? [], growsWith: iterator?.growsWith };
+    return { values: iterator?.loopValues ?? [], growsWith: iterator?.unboundedCommand };
   }
 
   #forgetReassignedVariables({ at, end }: Loop): void {

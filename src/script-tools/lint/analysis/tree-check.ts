@@ -14,7 +14,7 @@ import { checkNoExpiry, KEY_RESETTING_COMMANDS } from '../rule/no-expiry.ts';
 import { checkOneReply } from '../rule/one-reply.ts';
 import { checkPersistentKey } from '../rule/persistent-key.ts';
 import { checkSlowCommand } from '../rule/slow-command.ts';
-import { reportWrongArgument } from '../rule/type-error.ts';
+import { reportRedisCallArgumentType } from '../rule/type-error.ts';
 import { checkUnusedResult } from '../rule/unused-result.ts';
 import { checkValueInKeys } from '../rule/value-in-keys.ts';
 import { FIRST_ARGUMENT_TYPES } from '../sandbox/argument-type.ts';
@@ -31,14 +31,10 @@ const MAX_TRACE_DEPTH = 6;
 interface TreeOptions {
   /** Whether a rule is enabled. The checks of optional rules don't run at all when they are off, to save time. */
   readonly isRuleEnabled: (rule: RuleName) => boolean;
-  readonly calls: readonly CallSite[];
+  readonly callSites: readonly CallSite[];
 }
 
-export function checkTree(
-  block: Block,
-  report: Report,
-  { isRuleEnabled, calls: callSites }: TreeOptions,
-): void {
+export function checkTree(block: Block, report: Report, { isRuleEnabled, callSites }: TreeOptions): void {
   const uses = new TreeIndex(block);
   const calls: Call[] = [];
   for (const node of uses.nodes) {
@@ -117,7 +113,8 @@ function checkTableArguments({ args }: Request, uses: TreeIndex, report: Report)
     const variable = arg.kind === 'name' ? arg.variable : undefined;
     if (variable?.initializer?.kind !== 'table') continue;
     const tables = uses.valuesOf(variable).filter(({ kind }) => kind === 'table');
-    if (tables.length > variable.assignmentOffsets.length) reportWrongArgument('table', arg.at, report);
+    if (tables.length > variable.assignmentOffsets.length)
+      reportRedisCallArgumentType('table', arg.at, report);
   }
 }
 
@@ -141,6 +138,6 @@ function checkUsedAsTables(calls: readonly Call[], uses: TreeIndex, report: Repo
     for (const arg of uses.usesOf(variable)) {
       const place = isRequest(uses.parentOf(arg)) ? placeOf(arg) : undefined;
       if (place !== undefined && names.some((name) => placeOf(name) === place))
-        reportWrongArgument('table', arg.at, report);
+        reportRedisCallArgumentType('table', arg.at, report);
     }
 }

@@ -1,7 +1,7 @@
 /** Formats a command's syntax as the Redis documentation does: `SET key value [NX|XX] [EX seconds|PX milliseconds]`. */
 
 import type { Command } from '../../../embedded/core/command/command.ts';
-import { type Argument, readSyntax } from '../../../embedded/core/command/syntax.ts';
+import { type Argument, parseSyntax } from '../../../embedded/core/command/syntax.ts';
 
 export function usageOf(command: Command): string {
   return usageParts(command).join(' ');
@@ -9,7 +9,7 @@ export function usageOf(command: Command): string {
 
 /** Returns the command's name, followed by the syntax of each argument. */
 export function usageParts(command: Command): readonly string[] {
-  return [displayName(command.fullName), ...readSyntax(command).map(formatArgument)];
+  return [displayName(command.fullName), ...parseSyntax(command).map(formatArgument)];
 }
 
 /** Converts `config|get` to `CONFIG GET`. */

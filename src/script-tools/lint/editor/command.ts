@@ -3,7 +3,7 @@ import { type ByteString, bytes, fromText } from '../../../base/bytes.ts';
 import { commandTable } from '../../../embedded/commands/table.ts';
 import { type Command, FLAGS } from '../../../embedded/core/command/command.ts';
 import { resolveSubcommand } from '../../../embedded/core/command/request.ts';
-import { type Argument, readSyntax } from '../../../embedded/core/command/syntax.ts';
+import { type Argument, parseSyntax } from '../../../embedded/core/command/syntax.ts';
 import { formatType, formatUnionType } from '../value/format-type.ts';
 import { inferReply, possibleRepliesOf, scanReplyOf } from '../value/reply.ts';
 import { isOptional, optionsAfter } from '../value/syntax-match.ts';
@@ -23,7 +23,7 @@ export function completionsAfter(words: ConstantArguments): readonly (Command | 
   const command = commandOf(words);
   if (command === undefined) return [];
   if (words.length === 1 && command.subcommands !== undefined) return command.subcommands;
-  return optionsAfter(readSyntax(command), words.slice(nameWordCount(command)).map(bytesOf));
+  return optionsAfter(parseSyntax(command), words.slice(nameWordCount(command)).map(bytesOf));
 }
 
 export function isAllowedInScripts({ mask, isInternal }: Command): boolean {
@@ -67,7 +67,7 @@ export function parameterIndexAt(
   words: ConstantArguments,
   index: number,
 ): number | undefined {
-  const args = readSyntax(command);
+  const args = parseSyntax(command);
   const at = index - nameWordCount(command);
   if (at < 0 || args.length === 0) return undefined;
   const firstOption = args.findIndex(isOptional);

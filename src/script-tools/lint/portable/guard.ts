@@ -49,7 +49,7 @@ export class FeatureGuards {
    * Whether the script directly returns the result of a call, be it a reply or an error. `place` identifies the call by
    * the offset of its command name.
    */
-  isReturned(place: number): boolean {
+  isCallResultReturned(place: number): boolean {
     return this.#returnedCallOffsets.has(place);
   }
 
@@ -96,14 +96,14 @@ function featureChecksIn(condition: Expression): FeatureChecks {
       ? { membersIfTrue: [...left.membersIfTrue, ...right.membersIfTrue], membersIfFalse: [] }
       : { membersIfTrue: [], membersIfFalse: [...left.membersIfFalse, ...right.membersIfFalse] };
   }
-  return { membersIfTrue: membersIn(condition), membersIfFalse: [] };
+  return { membersIfTrue: redisMembersIn(condition), membersIfFalse: [] };
 }
 
 /**
  * Returns the members of `redis` that a condition mentions without calling them, as in `redis.set_repl` or
  * `pcall(redis.set_repl, 0)`.
  */
-function membersIn(condition: Expression): readonly string[] {
+function redisMembersIn(condition: Expression): readonly string[] {
   const found: string[] = [];
   walk(condition, (node, around) => {
     const isCalled = (around as Call | undefined)?.callee === node;

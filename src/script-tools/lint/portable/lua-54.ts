@@ -103,10 +103,10 @@ export function differencesInSource({ source, start, block }: Script): readonly 
 
 const LUA_51_ESCAPE_PATTERN = /^\\[abfnrtv\\'"\r\n\d]$/;
 /** The number of variables and operators to look through. */
-const MAX_DEPTH = 8;
+const MAX_TRACE_DEPTH = 8;
 
 /** Whether Lua 5.4 gives a float for an expression even if its value is whole. */
-function isFloat(written: Expression, depth = MAX_DEPTH): boolean {
+function isFloat(written: Expression, depth = MAX_TRACE_DEPTH): boolean {
   const e = constantInitializer(written) ?? written;
   if (depth === 0) return false;
   if (e.kind === 'group') return isFloat(e.inner, depth - 1);

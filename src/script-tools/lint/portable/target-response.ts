@@ -24,7 +24,7 @@ export interface PortabilityProblem {
   readonly addition?: AddedFeature;
 }
 
-export function failsOnAny(answers: readonly TargetResponse[]): boolean {
+export function failsOnAnyTarget(answers: readonly TargetResponse[]): boolean {
   return answers.some(({ behaviour }) => behaviour.verdict === 'fails');
 }
 

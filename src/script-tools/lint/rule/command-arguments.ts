@@ -2,12 +2,12 @@
 import { nearestName } from '../../../base/option-name.ts';
 import { findUnsupportedForm } from '../../../embedded/compat/unsupported.ts';
 import { type Command, fitsArity } from '../../../embedded/core/command/command.ts';
-import { readSyntax } from '../../../embedded/core/command/syntax.ts';
+import { parseSyntax } from '../../../embedded/core/command/syntax.ts';
 import { errorRule, type Report } from '../diagnostic/rule.ts';
 import { displayName, usageOf } from '../diagnostic/usage.ts';
 import { type CallArgument, type CallArguments, spellingFix } from '../value/call-argument.ts';
 import type { AnalysisSettings } from '../value/frame.ts';
-import { type ExpectedType, findConflict, findMismatch, type Mismatch } from '../value/syntax-match.ts';
+import { type ExpectedType, findMismatch, findOptionConflict, type Mismatch } from '../value/syntax-match.ts';
 import { checkArityIfEmpty } from './empty-list.ts';
 import { checkFractionArgument } from './fraction-argument.ts';
 import { reportTooNewOption } from './too-new.ts';
@@ -36,18 +36,18 @@ export function checkCommandArguments(
     around.report('command-arguments', at, `too ${few} arguments; expected ${usageOf(command)}`);
     return false;
   }
-  if (request.mayUnpackNothing !== undefined)
-    checkArityIfEmpty(command, { at: request.mayUnpackNothing, count: words.length }, around.report);
+  if (request.maybeEmptyUnpackAt !== undefined)
+    checkArityIfEmpty(command, { at: request.maybeEmptyUnpackAt, count: words.length }, around.report);
   if (command.syntax === '') return true;
   const args = words.slice(command.fullName.includes('|') ? 2 : 1);
-  const syntax = readSyntax(command);
+  const syntax = parseSyntax(command);
   const matching = { mayHaveMore, target: around.target };
   const texts = args.map(({ text }) => text);
   const shape = JSON.stringify([command.fullName, mayHaveMore, texts]);
   const mismatch = around.validRequests?.has(shape) ? undefined : findMismatch(syntax, texts, matching);
   if (mismatch === undefined) around.validRequests?.add(shape);
   if (mismatch === undefined) {
-    const conflict = findConflict(syntax, texts);
+    const conflict = findOptionConflict(syntax, texts);
     if (conflict !== undefined) {
       const { at: place = at, text } = args[conflict.index] ?? {};
       around.report('command-arguments', place, `${text} cannot be used together with ${conflict.first}`);

@@ -17,7 +17,7 @@ export const DIFFERS_ON_TARGET = warningRule(
 );
 
 /** Commands whose arguments after the key are numbers. */
-const NUMERIC_COMMAND_PATTERN = /expire(?:at)?$|^(?:in|de)crby$/;
+const NUMERIC_ARGUMENT_COMMAND_PATTERN = /expire(?:at)?$|^(?:in|de)crby$/;
 
 /** Commands whose arguments after the key are hash fields and values. */
 const HASH_FIELD_COMMAND_PATTERN = /^h(?!ello)/;
@@ -28,7 +28,7 @@ export function reportDifference(
   portabilityProblem: PortabilityProblem,
   services: PortabilityContext,
 ): void {
-  reportOnTargets(`${subject} may behave differently on your target`, portabilityProblem, services);
+  reportIfTargetsDiffer(`${subject} may behave differently on your target`, portabilityProblem, services);
 }
 
 /** Reports code that Lua 5.4 runs differently, on the targets that use that version. */
@@ -49,7 +49,7 @@ export function checkKeylessCall(keys: ArgumentUsage | undefined, services: Port
   if (usesKeys || source.includes(PLACEHOLDER_NAME)) return;
   const responses = services.collectAffectedTargets(at, (target) => target.rules['keyless-call']);
   const problem = 'this script uses no keys, but your target may require at least one';
-  reportOnTargets(problem, { at, responses, fix: suggestFix('keyless-call') }, services);
+  reportIfTargetsDiffer(problem, { at, responses, fix: suggestFix('keyless-call') }, services);
 }
 
 /** Finds numbers and hash fields that are passed in KEYS. A cluster hashes them like key names, usually to another slot. */
@@ -67,7 +67,7 @@ export class ValuesInKeysCheck {
   checkCommand({ fullName }: Command, request: CallArguments, keys: readonly CallArgument[]): void {
     for (const { value } of keys) this.#usedKeyPositions.add(positionInKeys(value));
     const others = request.args.filter((word) => !keys.includes(word));
-    if (NUMERIC_COMMAND_PATTERN.test(fullName))
+    if (NUMERIC_ARGUMENT_COMMAND_PATTERN.test(fullName))
       for (const { value, at } of others) this.checkUsedAsNumber(value, at);
     if (HASH_FIELD_COMMAND_PATTERN.test(fullName)) this.#hashFieldArguments.push(...others);
   }
@@ -91,11 +91,11 @@ export class ValuesInKeysCheck {
     if (position === undefined) return;
     const responses = this.#context.collectAffectedTargets(at, (target) => target.rules['several-slots']);
     const problem = `KEYS[${position}] is used as ${what}, but your target treats it as a key, probably in another hash slot`;
-    reportOnTargets(problem, { at, responses, fix: 'pass it in ARGV' }, this.#context);
+    reportIfTargetsDiffer(problem, { at, responses, fix: 'pass it in ARGV' }, this.#context);
   }
 }
 
-function reportOnTargets(
+function reportIfTargetsDiffer(
   problem: string,
   portabilityProblem: PortabilityProblem,
   services: PortabilityContext,
@@ -109,6 +109,6 @@ function reportOnTargets(
 }
 
 /** Returns `n` if the value is `KEYS[n]`, unchanged. */
-function positionInKeys({ word, sources, isComputed }: Value): number | undefined {
-  return sources === SOURCE.keys && isComputed !== true ? word?.position : undefined;
+function positionInKeys({ scriptArgument, sourceBits, isComputed }: Value): number | undefined {
+  return sourceBits === SOURCE.keys && isComputed !== true ? scriptArgument?.position : undefined;
 }

@@ -13,7 +13,7 @@ export const EMPTY_LIST = warningRule(
 
 /** Checks calls such as `redis.call('DEL', unpack(list))`. */
 export function checkEmptyList(lists: readonly PossiblyEmptyArray[], uses: TreeIndex, report: Report): void {
-  for (const list of lists.flatMap(({ unpacked }) => unpacked)) {
+  for (const list of lists.flatMap(({ unguardedUnpackSites }) => unguardedUnpackSites)) {
     const unpack = uses.parentOf(list);
     const request = requestIn(uses.parentOf(unpack));
     const command = commandTable.get(request?.name ?? '');

@@ -7,12 +7,12 @@ export const EMPTY_OBJECT = warningRule(
 );
 
 export function checkEmptyObject(lists: readonly PossiblyEmptyArray[], report: Report): void {
-  for (const { encoded } of lists)
-    if (encoded !== undefined)
+  for (const { firstEncodeSite } of lists)
+    if (firstEncodeSite !== undefined)
       report(
         'empty-object',
-        encoded.at,
-        `if '${encoded.name}' is empty, cjson.encode produces {} instead of []; use the string '[]' in that case`,
+        firstEncodeSite.at,
+        `if '${firstEncodeSite.name}' is empty, cjson.encode produces {} instead of []; use the string '[]' in that case`,
         { cause: 'cjson' },
       );
 }

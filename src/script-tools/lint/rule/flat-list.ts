@@ -1,6 +1,6 @@
 /** Reports access to a named field of a flat array reply, such as that of HGETALL. */
 import { type Report, warningRule } from '../diagnostic/rule.ts';
-import { REPLY_FIELDS, REPLY_FORM, type Value } from '../value/value.ts';
+import { REPLY_FORM, REPLY_FORM_BY_FIELD, type Value } from '../value/value.ts';
 
 export const FLAT_LIST = warningRule(
   'a named field of a reply that is a flat array, such as the reply of HGETALL',
@@ -29,6 +29,6 @@ export function checkPcallArrayField(
   report: Report,
 ): void {
   const isList = command !== undefined && replyFormBits === (REPLY_FORM.list | REPLY_FORM.error);
-  if (isList && typeof field === 'string' && !REPLY_FIELDS.has(field))
+  if (isList && typeof field === 'string' && !REPLY_FORM_BY_FIELD.has(field))
     reportFlatList({ list: 'this reply', field }, at, report);
 }

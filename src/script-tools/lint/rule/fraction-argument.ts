@@ -2,7 +2,7 @@
 
 import { bytes } from '../../../base/bytes.ts';
 import type { Command } from '../../../embedded/core/command/command.ts';
-import { readSyntax } from '../../../embedded/core/command/syntax.ts';
+import { parseSyntax } from '../../../embedded/core/command/syntax.ts';
 import { createWrapFix } from '../diagnostic/fix.ts';
 import { type Report, warningRule } from '../diagnostic/rule.ts';
 import { displayName } from '../diagnostic/usage.ts';
@@ -29,7 +29,7 @@ export function checkFractionArgument(
 ): void {
   if (args.every(({ value }) => value.fractionLikelihood === undefined)) return;
   const samples = args.map(({ text, value }) => text ?? (value.fractionLikelihood && SAMPLE_FRACTION));
-  const mismatch = findMismatch(readSyntax(command), samples, matching);
+  const mismatch = findMismatch(parseSyntax(command), samples, matching);
   const isWhole = mismatch?.expected.type === 'integer' || mismatch?.expected.type === 'positive';
   const word = isWhole ? args[mismatch.index] : undefined;
   if (word === undefined) return;

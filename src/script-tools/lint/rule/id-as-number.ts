@@ -26,7 +26,7 @@ export function checkIdAsNumber(calls: readonly Call[], uses: TreeIndex, report:
         ? [lastFieldName(from), uses.fieldNameFor(call)].some(isIdName) && isConvertedToString(call, uses)
         : isIdName(variable.name) &&
           !isUsedAsCounter(variable, uses) &&
-          !(isJsonDecodeCall(call) && isTable(variable, uses)) &&
+          !(isJsonDecodeCall(call) && isUsedAsTable(variable, uses)) &&
           uses.usesOf(variable).some((name) => isConvertedToString(name, uses));
     if (isWritten)
       report(
@@ -60,7 +60,7 @@ function isUsedAsCounter(variable: Variable, uses: TreeIndex): boolean {
  * Whether the script indexes or iterates over a variable. If so, the variable holds a table and not an ID, even if it
  * has a name such as `byId`.
  */
-function isTable(variable: Variable, uses: TreeIndex): boolean {
+function isUsedAsTable(variable: Variable, uses: TreeIndex): boolean {
   return uses.usesOf(variable).some((name) => {
     const around = uses.parentOf(name);
     return (around?.kind === 'index' && around.object === name) || /^i?pairs$/.test(calledName(around) ?? '');

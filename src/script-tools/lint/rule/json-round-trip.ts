@@ -12,7 +12,7 @@ export const JSON_ROUND_TRIP = warningRule(
 /** Checks the arguments of a write command. */
 export function checkJsonRoundTrip(args: readonly CallArgument[], report: Report): void {
   for (const { value, at } of args)
-    if (value.json === 'encoded again')
+    if (value.jsonState === 'encoded again')
       report(
         'json-round-trip',
         at,

@@ -31,13 +31,13 @@ export function checkLibrary(
   } catch (failure) {
     if (!(failure instanceof ErrorReply)) throw failure;
     const { 1: line, 2: message = failure.text } = /user_function:(\d+): (.*)$/s.exec(failure.text) ?? [];
-    const at = line === undefined ? findOnlyRegistration(source) : places.firstNonBlankOffset(Number(line));
+    const at = line === undefined ? soleRegistrationOffset(source) : places.firstNonBlankOffset(Number(line));
     report('library', at, message.replace(/^ERR (Error registering functions: (ERR )?)?/, ''));
   }
 }
 
 /** Returns the offset of the library's only `redis.register_function` call, or 0 if there isn't exactly one. */
-function findOnlyRegistration(source: string): number {
+function soleRegistrationOffset(source: string): number {
   const [first, second] = [...source.matchAll(/\bredis\s*\.\s*register_function\b/g)];
   return first === undefined || second !== undefined ? 0 : first.index;
 }

@@ -10,11 +10,11 @@ export const LOST_DIGITS = warningRule(
 const MIN_LOSSY_INTEGER = 1e14;
 
 export function checkLostDigits(
-  { types, size = 0, constant: known }: Value,
+  { types, magnitude = 0, constant: known }: Value,
   at: number,
   report: Report,
 ): void {
-  if (types !== TYPE.number || size < MIN_LOSSY_INTEGER || !Number.isFinite(size)) return;
+  if (types !== TYPE.number || magnitude < MIN_LOSSY_INTEGER || !Number.isFinite(magnitude)) return;
   if (typeof known === 'number' && Number(known.toPrecision(14)) === known) return;
   report(
     'lost-digits',

@@ -15,7 +15,7 @@ export const LOST_ERROR = warningRule('an error from `pcall` or `redis.pcall` th
  * Commands whose errors are safe to ignore. All except XGROUP work on keys of any type, so they can't fail with
  * WRONGTYPE. XGROUP's usual error only means that the group already exists.
  */
-const HARMLESS_COMMANDS =
+const IGNORABLE_ERROR_COMMANDS =
   /^(?:del|unlink|exists|touch|type|p?ttl|p?expire(?:at)?|persist|publish|time|scan|dbsize|xgroup)$/;
 /** Functions that would treat an error table as a normal value, or fail on it. */
 const ERROR_UNAWARE_FUNCTIONS =
@@ -25,8 +25,8 @@ export function checkLostError(calls: readonly Call[], uses: TreeIndex, report: 
   for (const call of calls) {
     const name = calledName(call);
     if (name === 'pcall') checkPcall(call, uses, report);
-    else if (/\.pcall$/.test(name ?? '') && isRequest(call) && !isHarmless(requestIn(call)))
-      checkReply(call, uses, report);
+    else if (/\.pcall$/.test(name ?? '') && isRequest(call) && !isErrorIgnorable(requestIn(call)))
+      checkRedisPcall(call, uses, report);
   }
 }
 
@@ -34,15 +34,15 @@ export function checkLostError(calls: readonly Call[], uses: TreeIndex, report: 
  * Whether a command's error is safe to ignore. EXPIRE only qualifies if its TTL is a constant, because a computed TTL
  * may not be an integer. EXPIRE would then fail, and the key would never expire.
  */
-function isHarmless(request: Request | undefined): boolean {
+function isErrorIgnorable(request: Request | undefined): boolean {
   if (request === undefined) return true;
   return (
-    HARMLESS_COMMANDS.test(request.name) &&
+    IGNORABLE_ERROR_COMMANDS.test(request.name) &&
     (!request.name.includes('expire') || textOf(request.args[1]) !== undefined)
   );
 }
 
-function checkReply(call: Call, uses: TreeIndex, report: Report): void {
+function checkRedisPcall(call: Call, uses: TreeIndex, report: Report): void {
   const command = commandTable.get(requestIn(call)?.name ?? '');
   const isWrite = command !== undefined && mayWrite(command);
   const isBlind = (e: Expression): boolean => treatsErrorAsValue(e, { uses, isWrite });
@@ -61,7 +61,7 @@ function checkReply(call: Call, uses: TreeIndex, report: Report): void {
 /** Reports `local ok, result = pcall(…)` if `result` is used but `ok` is not. */
 function checkPcall(call: Call, uses: TreeIndex, report: Report): void {
   const [callee, command] = call.args;
-  const isSafe = command?.kind === 'string' && HARMLESS_COMMANDS.test(command.value.toLowerCase());
+  const isSafe = command?.kind === 'string' && IGNORABLE_ERROR_COMMANDS.test(command.value.toLowerCase());
   const around = uses.parentOf(call);
   if (callee === undefined || isSafe || around === undefined) return;
   // A bare `pcall(…)` statement is how a script ignores an error on purpose.

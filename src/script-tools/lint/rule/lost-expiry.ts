@@ -5,7 +5,7 @@ import {
   type Branch,
   enclosingBranches,
   hasReturn,
-  outcomeImplying,
+  outcomeImplyingFact,
 } from '../syntax/branch.ts';
 import { isSameExpression, type Request, requestIn, textOf } from '../syntax/request.ts';
 import type { Block, Expression } from '../syntax/tree.ts';
@@ -96,7 +96,7 @@ export function omitsTtlOnPurpose({ name, args, call }: Request, plain: Request,
     inputsOf(e).some((part) => times.some((time) => isSameExpression(part, time)));
   const isWithout = ({ statement, clause }: Branch): boolean =>
     statement.clauses.some((each) => {
-      const outcome = outcomeImplying(each.condition, (e) => outcomeImplyingPresence(e, isTime));
+      const outcome = outcomeImplyingFact(each.condition, (e) => outcomeImplyingPresence(e, isTime));
       if (outcome !== undefined) return outcome !== (each === clause);
       // We don't recognise this condition. Assume that omitting the TTL is deliberate if the condition involves the TTL
       // value, and the same `if` contains the command that sets the TTL.
@@ -154,7 +154,7 @@ function overwritesExistingKey(
   uses: TreeIndex,
 ): boolean {
   const isThere = (condition: Expression): boolean | undefined =>
-    outcomeImplying(condition, (e) => outcomeImplyingExistence(e, key));
+    outcomeImplyingFact(condition, (e) => outcomeImplyingExistence(e, key));
   const isMade = (block: Block | undefined): boolean =>
     ends.some((end) => [...uses.ancestorsOf(end.call)].includes(block as Block));
   const isOtherBranch = enclosingBranches(call, uses).some(({ statement, clause }) => {

@@ -2,7 +2,7 @@
 import { createReplaceFix } from '../diagnostic/fix.ts';
 import { type Report, warningRule } from '../diagnostic/rule.ts';
 import { type Expression, spanOf, startOf } from '../syntax/tree.ts';
-import { REPLY_FIELDS, TYPE, type Value } from '../value/value.ts';
+import { REPLY_FORM_BY_FIELD, TYPE, type Value } from '../value/value.ts';
 
 export const LOST_IN_REPLY = warningRule(
   'a returned value that Redis drops from the reply: a fraction, a named field, or anything after a nil',
@@ -18,7 +18,7 @@ export function checkLostInReply(
   values: ReadonlyMap<Expression, Value>,
   report: Report,
 ): void {
-  if (e !== undefined) checkReturned(e, value, values, report);
+  if (e !== undefined) checkReturnedValue(e, value, values, report);
   if (second !== undefined)
     report(
       'lost-in-reply',
@@ -27,7 +27,7 @@ export function checkLostInReply(
     );
 }
 
-function checkReturned(
+function checkReturnedValue(
   e: Expression,
   value: Value,
   values: ReadonlyMap<Expression, Value>,
@@ -41,7 +41,7 @@ function checkReturned(
     );
   if (e.kind !== 'table') return;
   const names = e.items.map(({ key }) => (key?.kind === 'string' ? key.value : undefined));
-  if (names.some((name) => name !== undefined && REPLY_FIELDS.has(name))) return;
+  if (names.some((name) => name !== undefined && REPLY_FORM_BY_FIELD.has(name))) return;
   const field = e.items.find((_, i) => names[i] !== undefined);
   if (field?.key !== undefined)
     report(
@@ -66,6 +66,6 @@ function checkReturned(
               : undefined,
         },
       );
-    checkReturned(item, itemValue, values, report);
+    checkReturnedValue(item, itemValue, values, report);
   });
 }

@@ -37,7 +37,7 @@ export function checkMissingArguments(calls: readonly CallSite[], uses: TreeInde
       if (call === undefined) continue;
       const own = elements.filter((element) => positionOf(element) === position);
       const reads = own.flatMap((element) => followAliases(element, uses));
-      if (reads.some((read) => isTested(read, uses))) continue;
+      if (reads.some((read) => toleratesNil(read, uses))) continue;
       // If some call sites pass this element and others don't, report it only if the script reads it unconditionally. A
       // conditional read might run only for the call sites that do pass it.
       const needed = short.length === calls.length ? reads : reads.filter((read) => alwaysRuns(read, uses));
@@ -63,10 +63,11 @@ function followAliases(e: Expression, uses: TreeIndex): readonly Expression[] {
  * Whether the script tolerates nil for this expression: it is used in a condition, is given a default, or is passed to
  * a helper function that may check it.
  */
-function isTested(e: Expression, uses: TreeIndex): boolean {
+function toleratesNil(e: Expression, uses: TreeIndex): boolean {
   const parent = uses.parentOf(e);
   if (parent === undefined || 'condition' in parent) return true;
-  if (parent.kind === 'binary') return /^(?:and|or|[=~]=)$/.test(parent.operator) && !isRequiredBy(parent, e);
+  if (parent.kind === 'binary')
+    return /^(?:and|or|[=~]=)$/.test(parent.operator) && !isComparedWithCallResult(parent, e);
   if (parent.kind === 'unary') return parent.operator === 'not';
   return parent.kind === 'call' && /^(?:type|assert|)$/.test(calledName(parent) ?? '');
 }
@@ -75,7 +76,7 @@ function isTested(e: Expression, uses: TreeIndex): boolean {
  * Whether `e` is compared with the result of a call, in which case the script needs `e` to have a value. If ARGV[1] is
  * nil, `redis.call('GET', key) == ARGV[1]` raises no error, but it can never be true.
  */
-function isRequiredBy(
+function isComparedWithCallResult(
   { operator, left, right }: Extract<Expression, { kind: 'binary' }>,
   e: Expression,
 ): boolean {

@@ -8,7 +8,7 @@ import { optionalRule, type Report, warningRule } from '../diagnostic/rule.ts';
 import { FIRST_ARGUMENT_TYPES } from '../sandbox/argument-type.ts';
 import { firstKeyOf } from '../syntax/argument-role.ts';
 import {
-  ARRAY_COMMANDS,
+  ARRAY_REPLY_COMMANDS,
   COUNTING_COMMANDS,
   isSameExpression,
   type Request,
@@ -48,7 +48,7 @@ export class MissingKeyTracker {
   readonly #report: Report;
   readonly #keys: KeyState[] = [];
   /** The keys from which HGET has read a constant field. */
-  readonly #hashes: KeyState[] = [];
+  readonly #hashKeys: KeyState[] = [];
   /** Maps the offset of each command to its key. */
   readonly #keyByOffset = new Map<number, KeyState>();
   /** The offsets of commands whose reply is known not to be false. */
@@ -60,7 +60,7 @@ export class MissingKeyTracker {
   /** The offsets of ZRANGE calls with BYSCORE. */
   readonly #byScoreOffsets = new Set<number | undefined>();
   /** The offsets of range commands whose LIMIT skips the first elements. */
-  readonly #laterPageOffsets = new Set<number | undefined>();
+  readonly #skippingLimitOffsets = new Set<number | undefined>();
   /**
    * The hash fields that the script has written or tested. They aren't tracked per key, because a helper function may
    * refer to the same key by another variable name.
@@ -94,7 +94,7 @@ export class MissingKeyTracker {
    * example, `if mode == false or mode == 'LRU'` proves nothing about the hash's other fields.
    */
   withinConditional(choice: () => { readonly hasExit: boolean }): void {
-    const unknown = this.#hashes
+    const unknown = this.#hashKeys
       .filter(({ isExistenceTested }) => !isExistenceTested)
       .map((key) => ({ key, before: key.requestCount }));
     if (choice().hasExit) return;
@@ -142,7 +142,7 @@ export class MissingKeyTracker {
   }
 
   /** Checks a value that is used where false or nil would raise an error. */
-  checkUse({ commandOffset, types }: Value, at: number): void {
+  checkUnguardedUse({ commandOffset, types }: Value, at: number): void {
     const isEither = (types & FALSY) !== 0 && (types & ~FALSY) !== 0;
     const key = this.#keyOf(commandOffset);
     if (key === undefined || !isEither || this.#truthyReplyOffsets.has(commandOffset as number)) return;
@@ -166,7 +166,7 @@ export class MissingKeyTracker {
    * elements always gives false.
    */
   isSizeChecked({ commandOffset, command = '' }: Value): boolean {
-    if (this.#laterPageOffsets.has(commandOffset)) return false;
+    if (this.#skippingLimitOffsets.has(commandOffset)) return false;
     const counts =
       command.endsWith('byscore') || this.#byScoreOffsets.has(commandOffset) ? /^zcount$/ : COUNTING_COMMANDS;
     return this.#keyOf(commandOffset)?.commands.some((name) => counts.test(name)) === true;
@@ -181,7 +181,7 @@ export class MissingKeyTracker {
     const needed = FIRST_ARGUMENT_TYPES.get(name);
     values.forEach((value, i) => {
       const isNeeded = name === 'redis.call' || (i === 0 && (needed === 'string' || needed === 'number'));
-      if (isNeeded) this.checkUse(value, startOf(call.args[i] ?? call));
+      if (isNeeded) this.checkUnguardedUse(value, startOf(call.args[i] ?? call));
       else if (name === 'assert' || name === 'type') this.recordExistenceTest(value);
     });
     const request = requestIn(call);
@@ -208,14 +208,14 @@ export class MissingKeyTracker {
     this.#keyByOffset.set(at, known);
     known.requestCount++;
     if (name === 'hget' || name === 'hmget') this.#hashReadOffsets.add(at);
-    const options = ARRAY_COMMANDS.test(name) ? rangeOptions(args) : [];
+    const options = ARRAY_REPLY_COMMANDS.test(name) ? rangeOptions(args) : [];
     if (options.includes('BYSCORE')) this.#byScoreOffsets.add(at);
     if (options.includes('LIMIT') && options[options.indexOf('LIMIT') + 1] !== '0')
-      this.#laterPageOffsets.add(at);
+      this.#skippingLimitOffsets.add(at);
     if (FIELD_WRITE_OR_TEST_COMMANDS.test(name)) this.#recordFields(known, args);
     const field = name === 'hget' ? textOf(args[1]) : undefined;
     if (field !== undefined) this.#fieldByOffset.set(at, field);
-    if (field !== undefined && !this.#hashes.includes(known)) this.#hashes.push(known);
+    if (field !== undefined && !this.#hashKeys.includes(known)) this.#hashKeys.push(known);
     const hasField = field === undefined || known.hasDynamicFields || this.#writtenOrTestedFields.has(field);
     if (hasField && known.commands.some((other) => other !== name)) this.#truthyReplyOffsets.add(at);
     const done = name === 'set' && args.length > 2 ? 'setnx' : name;

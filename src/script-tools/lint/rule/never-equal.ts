@@ -27,8 +27,8 @@ export function checkNeverEqual(e: BinaryOperation, left: Value, right: Value, r
 }
 
 /** Whether the script compares a reply with nil, although that reply is false, not nil, when the key is missing. */
-export function comparesFalseReplyWithNil({ types, sources }: Value, other: Value): boolean {
-  return other.types === TYPE.nil && (types & TYPE.false) !== 0 && (sources & SOURCE.reply) !== 0;
+export function comparesFalseReplyWithNil({ types, sourceBits }: Value, other: Value): boolean {
+  return other.types === TYPE.nil && (types & TYPE.false) !== 0 && (sourceBits & SOURCE.reply) !== 0;
 }
 
 /** Explains why two values can never be equal, if it is one of the common mistakes. */

@@ -38,15 +38,15 @@ interface KeyOperation {
  */
 const MAX_CALLER_DEPTH = 3;
 
-export function checkPersistentKey(requests: readonly Request[], uses: TreeIndex, report: Report): void {
+export function checkPersistentKey(requests: readonly Request[], treeIndex: TreeIndex, report: Report): void {
   const operations = requests.flatMap(keyOperationsOf);
   const expiriesAndDeletes = addCallerOperations(
     operations.filter(({ request }) => setsAnyTtl(request) || KEY_REMOVING_COMMANDS.test(request.name)),
-    uses,
+    treeIndex,
   );
   const isLeft = (step: KeyOperation, depth: number): boolean => {
-    if (isExpiredOrDeleted(step, { expiriesAndDeletes, operations, uses })) return false;
-    const callers = depth < MAX_CALLER_DEPTH ? callersOf(step, uses) : [];
+    if (isExpiredOrDeleted(step, { expiriesAndDeletes, operations, treeIndex })) return false;
+    const callers = depth < MAX_CALLER_DEPTH ? callerOperationsOf(step, treeIndex) : [];
     return callers.length === 0 || callers.some((caller) => isLeft(caller, depth + 1));
   };
   const reported: Expression[] = [];
@@ -103,11 +103,11 @@ function addCallerOperations(
   depth = 0,
 ): readonly KeyOperation[] {
   if (depth === MAX_CALLER_DEPTH) return steps;
-  const callers = steps.flatMap((step) => callersOf(step, uses));
+  const callers = steps.flatMap((step) => callerOperationsOf(step, uses));
   return [...steps, ...addCallerOperations(callers, uses, depth + 1)];
 }
 
-function callersOf({ request, key, call }: KeyOperation, uses: TreeIndex): readonly KeyOperation[] {
+function callerOperationsOf({ request, key, call }: KeyOperation, uses: TreeIndex): readonly KeyOperation[] {
   const name = resolveVariable(key);
   return uses.callsOfEnclosingFunction(call).map(({ call: caller, parameters }) => {
     const position = parameters.findIndex((each) => name.kind === 'name' && each === name.variable);
@@ -119,39 +119,39 @@ interface ScriptOperations {
   readonly operations: readonly KeyOperation[];
   /** The commands in the script that set a TTL or delete a key. */
   readonly expiriesAndDeletes: readonly KeyOperation[];
-  readonly uses: TreeIndex;
+  readonly treeIndex: TreeIndex;
 }
 
 /** Whether the function that writes a key also makes sure that the key expires or is deleted. */
 function isExpiredOrDeleted(
   step: KeyOperation,
-  { operations, expiriesAndDeletes, uses }: ScriptOperations,
+  { operations, expiriesAndDeletes, treeIndex }: ScriptOperations,
 ): boolean {
   const { request, key, call } = step;
-  const own = uses.enclosingFunction(call);
+  const own = treeIndex.enclosingFunction(call);
   const ofKey = expiriesAndDeletes.filter(
-    (end) => mayBeSameKey(end.key, key) && uses.enclosingFunction(end.call) === own,
+    (end) => mayBeSameKey(end.key, key) && treeIndex.enclosingFunction(end.call) === own,
   );
-  if (ofKey.some((end) => runsAfter(end, step, uses))) return true;
+  if (ofKey.some((end) => runsAfter(end, step, treeIndex))) return true;
   const given = ofKey.filter((end) => setsAnyTtl(end.request));
   // EXPIRE has no effect on a key that doesn't exist yet.
   const isMade = (end: KeyOperation): boolean =>
     /^p?set/.test(end.request.name) ||
     operations.some(
-      (each) => createsKey(each.request) && isSameExpression(each.key, key) && isBefore(each, end, uses),
+      (each) => createsKey(each.request) && isSameExpression(each.key, key) && isBefore(each, end, treeIndex),
     );
-  if (given.some((end) => omitsTtlOnPurpose(end.request, request, uses) && isMade(end))) return true;
+  if (given.some((end) => omitsTtlOnPurpose(end.request, request, treeIndex) && isMade(end))) return true;
   if (TTL_CLEARING_COMMANDS.test(request.name)) return false;
   // Don't report `if isNew then SET … EX … else INCR … end`, where another branch of the same `if` creates the key with
   // a TTL.
-  const choice = enclosingBranches(call, uses)[0]?.statement;
+  const choice = enclosingBranches(call, treeIndex)[0]?.statement;
   const isInstead = (end: KeyOperation): boolean =>
     /^p?set/.test(end.request.name) &&
     choice !== undefined &&
-    enclosingBranches(end.call, uses)[0]?.statement === choice;
+    enclosingBranches(end.call, treeIndex)[0]?.statement === choice;
   return (
-    given.some((end) => isInstead(end) || (isBefore(end, step, uses) && isMade(end))) ||
-    isKeyKnownToExist(call, key, uses)
+    given.some((end) => isInstead(end) || (isBefore(end, step, treeIndex) && isMade(end))) ||
+    isKeyKnownToExist(call, key, treeIndex)
   );
 }
 

@@ -7,7 +7,7 @@ import type { Release } from '../../../embedded/compat/release.ts';
 import type { Command } from '../../../embedded/core/command/command.ts';
 import { mayWrite } from '../../../embedded/core/command/request.ts';
 import { suggestFix } from '../../../embedded/portable/explanation.ts';
-import { worstOf } from '../../../embedded/portable/predict-response.ts';
+import { findWithWorstVerdict } from '../../../embedded/portable/predict-response.ts';
 import {
   addedFeatureRestriction,
   commandRestriction,
@@ -20,7 +20,7 @@ import { hasShebang } from '../../../embedded/scripting/shebang.ts';
 import { errorRule } from '../diagnostic/rule.ts';
 import { displayName } from '../diagnostic/usage.ts';
 import type { PortabilityContext } from '../portable/portability-context.ts';
-import { describeResponses, failsOnAny, type PortabilityProblem } from '../portable/target-response.ts';
+import { describeResponses, failsOnAnyTarget, type PortabilityProblem } from '../portable/target-response.ts';
 import type { CallArgument, CallArguments } from '../value/call-argument.ts';
 import { reportDifference } from './differs-on-target.ts';
 import { findNewOption, NEW_FUNCTIONS } from './too-new.ts';
@@ -52,18 +52,18 @@ export function checkRefusedCommand(
 ): void {
   const { fullName } = command;
   const name = displayName(fullName);
-  const rules = rulesOf(request, keys);
+  const rules = portabilityRulesOf(request, keys);
   const at = request.args[0]?.at ?? 0;
   const responses = services.collectAffectedTargets(at, (target) => {
     const refusal = services.checksServerVersion ? undefined : commandRestriction(target, fullName);
     const facts = [refusal, ...rules.map((rule) => target.rules[rule])].filter((fact) => fact !== undefined);
-    return worstOf(facts.filter(({ verdict }) => !isCaught || verdict !== 'fails'));
+    return findWithWorstVerdict(facts.filter(({ verdict }) => !isCaught || verdict !== 'fails'));
   });
   const fix =
     FIX_BY_COMMAND[fullName] ??
     rules.map((rule) => suggestFix(rule)).find((each) => each !== undefined) ??
     (mayWrite(command) ? undefined : 'call it with redis.pcall if the script can do without it');
-  reportOnTargets(name, { at, responses, fix, command: name, cause: name }, services);
+  reportIfAnyTargetFails(name, { at, responses, fix, command: name, cause: name }, services);
   const option = isCaught ? undefined : findNewOption(command, request, REDIS_8_0);
   if (option !== undefined) checkRefusedFeature(option, at, services);
 }
@@ -73,7 +73,7 @@ function checkRefusedFeature(addition: AddedFeature, at: number, services: Porta
   const responses = services.collectAffectedTargets(at, (target) =>
     addedFeatureRestriction(target, addition),
   );
-  reportOnTargets(addition.name, { at, responses, cause: addition.name, addition }, services);
+  reportIfAnyTargetFails(addition.name, { at, responses, cause: addition.name, addition }, services);
 }
 
 /** Checks a call of a sandbox function, such as `redis.set_repl`. */
@@ -87,7 +87,7 @@ export function checkRefusedMember(name: string, at: number, services: Portabili
     const refusal = memberRestriction(target, name);
     return refusal === undefined || isReferencedWithoutCall(member, services) ? undefined : refusal;
   });
-  reportOnTargets(
+  reportIfAnyTargetFails(
     name,
     { at, responses, fix: `guard the call with 'if ${name} then'`, cause: name },
     services,
@@ -104,7 +104,7 @@ export function checkRefusedHeader(isLibrary: boolean, services: PortabilityCont
   const { source, start: at } = services.script;
   const check = (rule: PortabilityRule, subject: string): void => {
     const responses = services.collectAffectedTargets(at, (target) => target.rules[rule]);
-    reportOnTargets(subject, { at, responses, fix: suggestFix(rule) }, services);
+    reportIfAnyTargetFails(subject, { at, responses, fix: suggestFix(rule) }, services);
   };
   if (isLibrary) check('function', 'a function library');
   if (hasShebang(source)) check('shebang', 'the #!lua line');
@@ -112,17 +112,17 @@ export function checkRefusedHeader(isLibrary: boolean, services: PortabilityCont
     const answers = services.collectAffectedTargets(at, (target) =>
       flag === 'no-cluster' ? target.rules[flag] : flagRestriction(target, flag),
     );
-    reportOnTargets(`the flag ${flag}`, { at, responses: answers }, services);
+    reportIfAnyTargetFails(`the flag ${flag}`, { at, responses: answers }, services);
   }
 }
 
-function reportOnTargets(
+function reportIfAnyTargetFails(
   subject: string,
   portabilityProblem: PortabilityProblem,
   services: PortabilityContext,
 ): void {
   const { at, responses, cause, addition } = portabilityProblem;
-  if (failsOnAny(responses))
+  if (failsOnAnyTarget(responses))
     services.report(
       'refused-by-target',
       at,
@@ -136,7 +136,10 @@ function reportOnTargets(
 }
 
 /** The portability rules that apply to a command as a whole. `refused-key` covers its individual keys. */
-function rulesOf({ args }: CallArguments, keys: readonly CallArgument[]): readonly PortabilityRule[] {
+function portabilityRulesOf(
+  { args }: CallArguments,
+  keys: readonly CallArgument[],
+): readonly PortabilityRule[] {
   const argv = args.map(({ text }) => text ?? UNKNOWN_ARGUMENT);
   const known = keys.flatMap(({ text }) => (text === undefined ? [] : [text]));
   // If a SORT pattern has a hash tag and the key isn't a constant, the two may well share that tag, so don't report the

@@ -6,7 +6,7 @@ import { suggestFix } from '../../../embedded/portable/explanation.ts';
 import { errorRule } from '../diagnostic/rule.ts';
 import { ComputedKeys } from '../portable/computed-key.ts';
 import type { PortabilityContext } from '../portable/portability-context.ts';
-import { describeResponses, failsOnAny } from '../portable/target-response.ts';
+import { describeResponses, failsOnAnyTarget } from '../portable/target-response.ts';
 import { PLACEHOLDER_NAME } from '../syntax/placeholder.ts';
 import type { Expression, Variable } from '../syntax/tree.ts';
 import { type CallArgument, describeKey } from '../value/call-argument.ts';
@@ -63,15 +63,15 @@ export class RefusedKeyCheck {
         ? ['this key is not written as a literal KEYS[n]', 'use KEYS[n] directly in the call']
         : [describeKey({ text, value: computed }), suggestFix(rule)];
     const message = describeResponses(problem, { at, responses, fix, key: text });
-    services.report(failsOnAny(responses) ? 'refused-key' : 'undeclared-key', at, message, {
+    services.report(failsOnAnyTarget(responses) ? 'refused-key' : 'undeclared-key', at, message, {
       cause: problem,
     });
   }
 }
 
 /** Whether a key that the script builds may be derived from an element of KEYS, and so share its hash tag. */
-function mayShareHashTagWithKeys({ sources }: Value): boolean {
-  return (sources & SOURCE.keys) !== 0 || (sources & (SOURCE.unknown | SOURCE.args)) === SOURCE.unknown;
+function mayShareHashTagWithKeys({ sourceBits }: Value): boolean {
+  return (sourceBits & SOURCE.keys) !== 0 || (sourceBits & (SOURCE.unknown | SOURCE.args)) === SOURCE.unknown;
 }
 
 /** Whether an expression is a literal `KEYS[n]`, or a placeholder that the application may fill in with one. */

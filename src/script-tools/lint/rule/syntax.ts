@@ -32,7 +32,7 @@ export function checkSyntax(
     const isSame = parseErrorAt !== undefined && lineIndex.positionOf(parseErrorAt).line === Number(line);
     const name = / near '(.*)'$/s.exec(message)?.[1];
     const at = isSame ? parseErrorAt : lineIndex.firstNonBlankOffset(Number(line));
-    const odd = isSame ? describeOddCharacter(body.slice(parseErrorAt - offset)) : undefined;
+    const odd = isSame ? describeUnprintableCharacter(body.slice(parseErrorAt - offset)) : undefined;
     report(
       'syntax',
       at,
@@ -54,7 +54,7 @@ const INVISIBLE_CHARACTER_NAMES: Readonly<Record<string, string>> = {
 };
 
 /** Names the character at the start of `rest` unless it is printable ASCII. Lua only shows its first byte. */
-function describeOddCharacter(rest: string): string | undefined {
+function describeUnprintableCharacter(rest: string): string | undefined {
   const [character = ' '] = toText(bytes(rest.slice(0, 4)));
   if (/^[\t-\r -~\udc80-\udcff]/.test(character)) return undefined;
   const code = `U+${(character.codePointAt(0) ?? 0).toString(16).toUpperCase().padStart(4, '0')}`;

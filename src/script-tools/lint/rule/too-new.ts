@@ -1,7 +1,7 @@
 /** Finds commands and options that are newer than the `--target` version. */
 import { type IntroducedIn, includesFeature, type Release } from '../../../embedded/compat/release.ts';
 import type { Command } from '../../../embedded/core/command/command.ts';
-import { type Argument, readSyntax } from '../../../embedded/core/command/syntax.ts';
+import { type Argument, parseSyntax } from '../../../embedded/core/command/syntax.ts';
 import type { AddedFeature } from '../../../embedded/portable/target/target-types.ts';
 import { errorRule, type Report } from '../diagnostic/rule.ts';
 import { describeSinceVersions, type Target } from '../diagnostic/target.ts';
@@ -32,7 +32,7 @@ export function reportTooNewOption(
   { at, text, target }: Pick<CallArgument, 'at' | 'text'> & { readonly target: Target },
   report: Report,
 ): void {
-  const origin = originOfOption(readSyntax(command), text?.toUpperCase(), target.release);
+  const origin = originOfOption(parseSyntax(command), text?.toUpperCase(), target.release);
   const required = origin === undefined ? 'a newer server' : describeSinceVersions(origin);
   const what = text === undefined ? 'these arguments' : `'${text}'`;
   report(
@@ -50,7 +50,7 @@ export function findNewOption(
 ): AddedFeature | undefined {
   if (command.syntax === '') return undefined;
   const texts = args.slice(command.fullName.includes('|') ? 2 : 1).map(({ text }) => text);
-  const syntax = readSyntax(command);
+  const syntax = parseSyntax(command);
   const mismatch = findMismatch(syntax, texts, { mayHaveMore, target: { release } });
   const keyword = mismatch && texts[mismatch.index]?.toUpperCase();
   const origin = originOfOption(syntax, keyword, release);

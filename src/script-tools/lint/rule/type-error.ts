@@ -26,11 +26,11 @@ export function reportNotNumeric(text: string, at: number, report: Report): void
   report('type-error', at, `attempt to perform arithmetic on a string value: '${text}' is not a number`);
 }
 
-export function reportWrongArgument(type: string, at: number, report: Report): void {
+export function reportRedisCallArgumentType(type: string, at: number, report: Report): void {
   report('type-error', at, `arguments of redis.call must be strings or numbers, but this is a ${type} value`);
 }
 
-export function reportFirstArgument(
+export function reportFirstArgumentType(
   name: string,
   { needed, types, at }: { readonly needed: string; readonly types: number; readonly at: number },
   report: Report,

@@ -9,7 +9,7 @@ export const UNDECLARED_KEY = optionalRule(
 
 export function checkUndeclaredKeys(keys: readonly CallArgument[], report: Report): void {
   for (const key of keys) {
-    if ((key.value.sources & (SOURCE.unknown | SOURCE.keys)) !== 0) continue;
+    if ((key.value.sourceBits & (SOURCE.unknown | SOURCE.keys)) !== 0) continue;
     report('undeclared-key', key.at, `${describeKey(key)}, so on a cluster it may belong to another node`, {
       cause: key.text === undefined ? describeKey(key) : key.text.replace(/[^:]*$/, '') || key.text,
     });

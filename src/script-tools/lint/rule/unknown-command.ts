@@ -5,7 +5,7 @@
 import { nearestName } from '../../../base/option-name.ts';
 import { commandTable } from '../../../embedded/commands/table.ts';
 import { type IntroducedIn, includesFeature } from '../../../embedded/compat/release.ts';
-import { findUnsupported } from '../../../embedded/compat/unsupported.ts';
+import { findUnsupportedCommand } from '../../../embedded/compat/unsupported.ts';
 import type { Command } from '../../../embedded/core/command/command.ts';
 import { errorRule, type Report, warningRule } from '../diagnostic/rule.ts';
 import { describeSinceVersions } from '../diagnostic/target.ts';
@@ -35,7 +35,7 @@ export function reportUnknownCommand(
   { report, target }: Pick<AnalysisSettings, 'report' | 'target'>,
 ): void {
   const { at, text: name = '' } = word;
-  const unsupported = findUnsupported(name);
+  const unsupported = findUnsupportedCommand(name);
   if (unsupported !== undefined) {
     const origin = { since: `${unsupported.since}.0`, fullName: name };
     if (target !== undefined && !includesFeature(target.release, origin))

@@ -21,7 +21,7 @@ export class GrowingArrays {
   /** Arrays whose length is compared with a limit. */
   readonly #cappedArrays = new Set<Variable>();
   /** The enclosing loops over unbounded replies. */
-  readonly #loops: { readonly at: number; readonly command: string }[] = [];
+  readonly #unboundedLoops: { readonly at: number; readonly command: string }[] = [];
 
   /**
    * Runs `body`, which analyses a loop. `command` is set if the loop iterates over that command's entire unbounded
@@ -29,9 +29,9 @@ export class GrowingArrays {
    */
   inLoop<Result>(at: number, command: string | undefined, body: () => Result): Result {
     if (command === undefined) return body();
-    this.#loops.push({ at, command });
+    this.#unboundedLoops.push({ at, command });
     const result = body();
-    this.#loops.pop();
+    this.#unboundedLoops.pop();
     return result;
   }
 
@@ -42,7 +42,7 @@ export class GrowingArrays {
   recordAppend(array: Expression | undefined): void {
     const variable = variableIn(array);
     if (variable?.initializer?.kind !== 'table' || variable.assignmentOffsets.length > 0) return;
-    const loop = this.#loops.findLast(({ at }) => variable.at < at);
+    const loop = this.#unboundedLoops.findLast(({ at }) => variable.at < at);
     if (loop !== undefined) this.#commandByArray.set(variable, loop.command);
   }
 
@@ -62,15 +62,15 @@ export class GrowingArrays {
   }
 
   /**
-   * Returns a variable's value with `growsWith` updated: set if the array is filled from an unbounded reply, and
+   * Returns a variable's value with `unboundedCommand` updated: set if the array is filled from an unbounded reply, and
    * cleared if the script limits its length.
    */
   withGrowthInfo(variable: Variable, value: Value): Value {
-    if (this.#commandByArray.size === 0 && value.growsWith === undefined) return value;
-    const growsWith = this.#cappedArrays.has(variable)
+    if (this.#commandByArray.size === 0 && value.unboundedCommand === undefined) return value;
+    const unboundedCommand = this.#cappedArrays.has(variable)
       ? undefined
-      : (value.growsWith ?? this.#commandByArray.get(variable));
-    return growsWith === value.growsWith ? value : withFacts(value, { growsWith });
+      : (value.unboundedCommand ?? this.#commandByArray.get(variable));
+    return unboundedCommand === value.unboundedCommand ? value : withFacts(value, { unboundedCommand });
   }
 }
 
@@ -87,10 +87,10 @@ export function checkUnpackLimit([list]: readonly Value[], { at, args }: Call, r
   const [array, first, last] = args;
   const isToEnd =
     last === undefined || (first?.kind === 'number' && isSameExpression(lengthOperandOf(last), array));
-  if (list?.growsWith === undefined || !isToEnd) return;
+  if (list?.unboundedCommand === undefined || !isToEnd) return;
   // Don't report an array built from HGETALL, because it usually holds only the few fields of one record.
-  if (list.growsWith === 'hgetall' && list.table === undefined) return;
-  const name = displayName(list.growsWith);
+  if (list.unboundedCommand === 'hgetall' && list.table === undefined) return;
+  const name = displayName(list.unboundedCommand);
   report(
     'unpack-limit',
     at,

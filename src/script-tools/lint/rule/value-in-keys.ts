@@ -1,6 +1,6 @@
 /** Finds elements of KEYS that are never used as keys. A cluster hashes them anyway, and rejects the call with CROSSSLOT. */
 import type { Group } from '../../../embedded/core/command/command.ts';
-import { readSyntax } from '../../../embedded/core/command/syntax.ts';
+import { parseSyntax } from '../../../embedded/core/command/syntax.ts';
 import { type Report, warningRule } from '../diagnostic/rule.ts';
 import { findArgumentRoles, UNKNOWN_ARGUMENT } from '../syntax/argument-role.ts';
 import { type Request, resolveVariable } from '../syntax/request.ts';
@@ -18,16 +18,16 @@ const GROUPS_STORING_KEY_NAMES: ReadonlySet<Group> = new Set(['set', 'list', 'so
 export function checkValueInKeys(requests: readonly Request[], uses: TreeIndex, report: Report): void {
   const values = requests.flatMap((request) =>
     request.args.filter(
-      (arg, i) => positionIn(arg) !== undefined && !isNamedAsKey(arg) && isValueAt(request, i + 1),
+      (arg, i) => keysIndexOf(arg) !== undefined && !isNamedAsKey(arg) && isValueAt(request, i + 1),
     ),
   );
   if (values.length === 0) return;
   const others = uses.nodes
     .filter((node): node is Expression => node.kind === 'name' || node.kind === 'index')
     .filter((e) => !values.includes(e) && uses.variableInitializedBy(e) === undefined);
-  const usedOtherwise = new Set(others.map(positionIn));
+  const usedOtherwise = new Set(others.map(keysIndexOf));
   for (const value of values) {
-    const position = positionIn(value);
+    const position = keysIndexOf(value);
     if (usedOtherwise.has(position)) continue;
     const message = `KEYS[${position}] is not used as a key, but a cluster requires it to be in the same slot as the other keys; pass it in ARGV`;
     report('value-in-keys', value.at, message, { cause: 'KEYS' });
@@ -43,7 +43,8 @@ function isValueAt(request: Request, position: number): boolean {
   if (command.keys?.some(({ begin }) => begin.kind === 'unknown')) return false;
   if (!GROUPS_STORING_KEY_NAMES.has(command.group)) return true;
   const fits = (words: ArgumentValues): boolean =>
-    findMismatch(readSyntax(command), words.slice(1), { mayHaveMore: true, target: undefined }) === undefined;
+    findMismatch(parseSyntax(command), words.slice(1), { mayHaveMore: true, target: undefined }) ===
+    undefined;
   return fits(constantValues) && !fits(constantValues.with(position, UNKNOWN_ARGUMENT));
 }
 
@@ -54,7 +55,7 @@ function isValueAt(request: Request, position: number): boolean {
 const isNamedAsKey = (e: Expression): boolean => e.kind === 'name' && /key/i.test(e.name);
 
 /** Returns 2 for `KEYS[2]`, or for a variable that holds it. */
-function positionIn(e: Expression): number | undefined {
+function keysIndexOf(e: Expression): number | undefined {
   const element = resolveVariable(e);
   if (element.kind !== 'index' || element.key.kind !== 'number') return undefined;
   return element.object.kind === 'name' && element.object.name === 'KEYS' ? element.key.value : undefined;

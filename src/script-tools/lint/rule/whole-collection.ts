@@ -9,15 +9,15 @@ export const WHOLE_COLLECTION = optionalRule(
 );
 
 export function checkWholeCollection(
-  { growsWith, table }: Value,
+  { unboundedCommand, table }: Value,
   request: CallArguments,
   report: Report,
 ): void {
   // The `slow-command` rule already reports the KEYS command.
-  if (growsWith === undefined || growsWith === 'keys') return;
+  if (unboundedCommand === undefined || unboundedCommand === 'keys') return;
   const isWhole = table?.kind === 'list' && table.lengthKind === 'unbounded';
   const text = isWhole
     ? 'the whole collection, however large it is; read it in batches'
     : 'the whole range, however large it is; add a limit';
-  report('whole-collection', request.args[0]?.at ?? 0, `${displayName(growsWith)} returns ${text}`);
+  report('whole-collection', request.args[0]?.at ?? 0, `${displayName(unboundedCommand)} returns ${text}`);
 }

@@ -1,13 +1,13 @@
 /** The globals that scripts and functions can use, read from the real sandbox so that the two can't drift apart. */
 import { bytes } from '../../../base/bytes.ts';
-import { REDIS_7_0 } from '../../../embedded/compat/compat.ts';
+import { DEFAULT_BEHAVIOUR } from '../../../embedded/compat/compat.ts';
 import { makeRegisterFunction } from '../../../embedded/scripting/function/register.ts';
 import type { ScriptHost } from '../../../embedded/scripting/host.ts';
 import {
-  logMembers,
+  createLogMembers,
+  createRedisLibrary,
+  EVAL_ONLY_REDIS_MEMBERS,
   type RunState,
-  redisLibrary,
-  SCRIPT_ONLY_MEMBERS,
 } from '../../../embedded/scripting/redis-library.ts';
 import { createLoadTimeGlobals, makeSandbox } from '../../../embedded/scripting/sandbox.ts';
 import { LuaTable, type LuaValue, type LuaVm } from '../../../vm/index.ts';
@@ -16,7 +16,7 @@ import { constantValue, NIL, ofType, TYPE, type Value, withFacts } from '../valu
 
 /** A stub host. The linter never runs commands, so its methods do nothing. */
 export const STUB_HOST: ScriptHost = {
-  compat: REDIS_7_0,
+  compat: DEFAULT_BEHAVIOUR,
   findCommand: () => undefined,
   call: () => null,
   checkAcl: () => undefined,
@@ -38,13 +38,13 @@ export interface Sandboxes {
 
 export function makeSandboxes(): Sandboxes {
   const state: RunState = { resp: 2 };
-  const redis = redisLibrary(STUB_HOST, state);
+  const redis = createRedisLibrary(STUB_HOST, state);
   const random = new Random();
   const { compat } = STUB_HOST;
   const forScripts = makeSandbox({
     compat,
     clockMs: () => 0,
-    redis: { ...redis, ...SCRIPT_ONLY_MEMBERS },
+    redis: { ...redis, ...EVAL_ONLY_REDIS_MEMBERS },
     random,
     exposesErrorHandler: true,
   });
@@ -56,7 +56,7 @@ export function makeSandboxes(): Sandboxes {
     functionGlobals: forFunctions.globals,
     libraryLoadGlobals: createLoadTimeGlobals(
       forFunctions.vm,
-      { register_function, ...logMembers(STUB_HOST) },
+      { register_function, ...createLogMembers(STUB_HOST) },
       compat,
     ),
   };
@@ -70,20 +70,21 @@ export function memberOf(table: LuaTable, name: string, owner: string): Value | 
   const path = owner === '' || owner === '_G' ? name : `${owner}.${name}`;
   const value = table.get(bytes(name));
   if (value !== undefined) return toAbstractValue(value, path);
-  return table.metatable === undefined ? withFacts(NIL, { name: path }) : undefined;
+  return table.metatable === undefined ? withFacts(NIL, { builtinName: path }) : undefined;
 }
 
-function toAbstractValue(value: LuaValue, name: string): Value {
+function toAbstractValue(value: LuaValue, builtinName: string): Value {
   if (typeof value === 'string' || typeof value === 'number') return constantValue(value);
-  if (typeof value === 'function') return ofType(TYPE.function, { name });
+  if (typeof value === 'function') return ofType(TYPE.function, { builtinName });
   if (value instanceof LuaTable)
-    return ofType(TYPE.table, { table: { kind: 'library', name, members: value }, name });
+    return ofType(TYPE.table, { table: { kind: 'library', name: builtinName, members: value }, builtinName });
   return ofType(typeof value === 'boolean' ? (value ? TYPE.true : TYPE.false) : TYPE.other);
 }
 
 /** Returns the keys of a sandbox table. */
 export function namesIn(table: LuaTable): readonly string[] {
   const names: string[] = [];
-  for (let at = table.advance(0); at >= 0; at = table.advance(at)) names.push(String(table.keyAt(at)));
+  for (let at = table.advanceCursor(0); at >= 0; at = table.advanceCursor(at))
+    names.push(String(table.keyAt(at)));
   return names;
 }

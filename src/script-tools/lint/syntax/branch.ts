@@ -44,13 +44,13 @@ export function areMutuallyExclusive(first: Call, second: Call, uses: TreeIndex)
  * `ofPart` defines the fact: given a simple test, it returns which result of that test (true or false) implies the
  * fact, or undefined if neither does.
  */
-export function isGuaranteedAt(
+export function isFactGuaranteedAt(
   part: Call,
   ofPart: (part: Expression) => boolean | undefined,
   uses: TreeIndex,
 ): boolean {
   const says = ({ condition }: If['clauses'][number]): boolean | undefined =>
-    outcomeImplying(condition, ofPart);
+    outcomeImplyingFact(condition, ofPart);
   const isInBranch = ({ statement: { clauses }, clause }: Branch): boolean =>
     clauses.slice(0, clause && clauses.indexOf(clause) + 1).some((each) => says(each) === (each === clause));
   const around = [...uses.ancestorsOf(part)];
@@ -58,7 +58,7 @@ export function isGuaranteedAt(
     if (each.at > part.at || around.includes(each)) return false;
     const [claim] =
       each.kind === 'call' && calledName(each.call) === 'assert' ? (each.call as Call).args : [];
-    if (each.kind !== 'if') return claim !== undefined && outcomeImplying(claim, ofPart) === true;
+    if (each.kind !== 'if') return claim !== undefined && outcomeImplyingFact(claim, ofPart) === true;
     const open = each.clauses.findIndex(({ block }) => !hasReturn(block));
     return each.clauses.slice(0, open < 0 ? undefined : open).some((clause) => says(clause) === false);
   };
@@ -72,17 +72,19 @@ export function isGuaranteedAt(
  * Returns which result of a condition (true or false) implies some fact, such as "the key exists", or undefined if
  * neither does. `ofPart` answers this for simple tests, and this function handles `and`, `or` and `not`.
  */
-export function outcomeImplying(
+export function outcomeImplyingFact(
   e: Expression,
   ofPart: (part: Expression) => boolean | undefined,
 ): boolean | undefined {
-  if (e.kind === 'group') return outcomeImplying(e.inner, ofPart);
+  if (e.kind === 'group') return outcomeImplyingFact(e.inner, ofPart);
   if (e.kind === 'unary' && e.operator === 'not') {
-    const outcome = outcomeImplying(e.operand, ofPart);
+    const outcome = outcomeImplyingFact(e.operand, ofPart);
     return outcome === undefined ? undefined : !outcome;
   }
   if (e.kind !== 'binary' || (e.operator !== 'and' && e.operator !== 'or')) return ofPart(e);
   // If an `and` is true, all its operands are true. If an `or` is false, all its operands are false.
   const outcome = e.operator === 'and';
-  return [e.left, e.right].some((side) => outcomeImplying(side, ofPart) === outcome) ? outcome : undefined;
+  return [e.left, e.right].some((side) => outcomeImplyingFact(side, ofPart) === outcome)
+    ? outcome
+    : undefined;
 }

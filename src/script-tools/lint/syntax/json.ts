@@ -6,8 +6,8 @@ import type { AncestorNode } from './walk.ts';
 export const isJsonDecodeCall = (e: Expression | undefined): boolean => calledName(e) === 'cjson.decode';
 
 /** Returns the `job` in `job.parent.id`. */
-function rootOf(e: Expression): Name | undefined {
-  if (e.kind === 'index') return rootOf(e.object);
+function rootNameOf(e: Expression): Name | undefined {
+  if (e.kind === 'index') return rootNameOf(e.object);
   return e.kind === 'name' ? e : undefined;
 }
 
@@ -87,5 +87,5 @@ function containingVariable(value: unknown, around: AncestorNode): Variable | un
   if (around.kind === 'local') return around.variables.find(({ initializer }) => initializer === value);
   if (around.kind !== 'assignment') return undefined;
   const target = around.targets[around.values.indexOf(value as Expression)];
-  return target?.kind === 'index' ? rootOf(target)?.variable : undefined;
+  return target?.kind === 'index' ? rootNameOf(target)?.variable : undefined;
 }

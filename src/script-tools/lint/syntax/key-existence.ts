@@ -1,6 +1,6 @@
 /** Determines whether the conditions that lead to a call prove that a key exists. */
-import { enclosingBranches, isGuaranteedAt } from './branch.ts';
-import { ARRAY_COMMANDS, isSameExpression, requestIn, textOf } from './request.ts';
+import { enclosingBranches, isFactGuaranteedAt } from './branch.ts';
+import { ARRAY_REPLY_COMMANDS, isSameExpression, requestIn, textOf } from './request.ts';
 import type { Call, Expression } from './tree.ts';
 import { calledName, type TreeIndex } from './tree-index.ts';
 import type { AncestorNode } from './walk.ts';
@@ -14,7 +14,7 @@ export function isKeyKnownToExist(call: Call, key: Expression, uses: TreeIndex):
   const isOrdered = (e: Expression | undefined): boolean =>
     e?.kind === 'binary' && /^[<>]/.test(e.operator) && [e.left, e.right].some(isRead);
   return (
-    isGuaranteedAt(call, (e) => outcomeImplyingExistence(e, key), uses) ||
+    isFactGuaranteedAt(call, (e) => outcomeImplyingExistence(e, key), uses) ||
     [...uses.ancestorsOf(call)].some((part) => iteratesOverKey(part, key)) ||
     enclosingBranches(call, uses).some(({ statement }) => isOrdered(statement.clauses[0]?.condition))
   );
@@ -25,7 +25,7 @@ function iteratesOverKey(part: AncestorNode, key: Expression): boolean {
   const limit = part.kind === 'numbers' ? part.values[1] : undefined;
   const iterator = part.kind === 'each' ? part.values[0] : undefined;
   const list = limit?.kind === 'unary' ? limit.operand : iterator?.kind === 'call' && iterator.args[0];
-  return list ? ARRAY_COMMANDS.test(sourceCommandOf(list, key)) : false;
+  return list ? ARRAY_REPLY_COMMANDS.test(sourceCommandOf(list, key)) : false;
 }
 
 /** For a missing key, the commands in `READ_COMMANDS` return nothing, and those in `NUMERIC_REPLY_COMMANDS` return 0 or less. */

@@ -18,7 +18,7 @@ export function parseIncompleteChunk(tokens: readonly Token[]): Chunk {
 class StatementParser {
   readonly #tokens: TokenReader;
   readonly #scopes = new Scopes();
-  readonly #locals: (readonly Variable[])[] = [];
+  readonly #variablesByLocalStatement: (readonly Variable[])[] = [];
   readonly #assignedGlobals = new Set<string>();
   readonly #expressions: ExpressionParser;
   #visibleAtEnd: readonly Variable[] | undefined;
@@ -52,7 +52,7 @@ class StatementParser {
     this.#tokens.expect(TOKEN.EOS);
     return {
       block: { statements },
-      variablesByLocalStatement: this.#locals,
+      variablesByLocalStatement: this.#variablesByLocalStatement,
       assignedGlobals: this.#assignedGlobals,
       occurrences: this.#scopes.occurrences,
       visibleAtEnd: this.#visibleAtEnd ?? [],
@@ -179,14 +179,14 @@ class StatementParser {
     const { text, start } = this.#tokens.expect(TOKEN.NAME);
     const variable = this.#scopes.declare(text, 'function', start);
     this.#scopes.bringIntoScope(variable);
-    this.#locals.push([variable]);
+    this.#variablesByLocalStatement.push([variable]);
     const body = this.#expressions.parseFunctionBody('plain', at);
     return { kind: 'function', at, variable, body };
   }
 
   #parseLocal(at: number): Statement {
     const variables = this.#parseNames('local');
-    this.#locals.push(variables);
+    this.#variablesByLocalStatement.push(variables);
     try {
       const values = this.#tokens.trySkip(SYMBOL.EQUALS) ? this.#expressions.parseList() : [];
       for (const [i, variable] of variables.entries()) variable.initializer = values[i];

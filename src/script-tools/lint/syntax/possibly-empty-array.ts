@@ -3,7 +3,7 @@
  */
 import { constantInitializer, isJsonDecodeCall, isJsonEncoded } from './json.ts';
 import {
-  ARRAY_COMMANDS,
+  ARRAY_REPLY_COMMANDS,
   COUNTING_COMMANDS,
   isRequest,
   isSameExpression,
@@ -18,18 +18,18 @@ import { type AncestorNode, walk } from './walk.ts';
 /** The risky uses of an array that may be empty, for example because only a loop or a condition adds elements to it. */
 export interface PossiblyEmptyArray {
   /** The first place where the array is encoded as JSON. */
-  readonly encoded: Name | undefined;
+  readonly firstEncodeSite: Name | undefined;
   /** The places where the array is unpacked without a length check. */
-  readonly unpacked: readonly Name[];
+  readonly unguardedUnpackSites: readonly Name[];
 }
 
 export function findPossiblyEmptyArrays(uses: TreeIndex): readonly PossiblyEmptyArray[] {
   const lists: PossiblyEmptyArray[] = [];
   for (const variable of uses.variables) {
     if (variable.kind === 'parameter')
-      lists.push({ encoded: undefined, unpacked: findParameterUnpacks(variable, uses) });
+      lists.push({ firstEncodeSite: undefined, unguardedUnpackSites: findParameterUnpacks(variable, uses) });
     else if (isRequest(variable.initializer))
-      lists.push({ encoded: undefined, unpacked: findReplyUnpacks(variable, uses) });
+      lists.push({ firstEncodeSite: undefined, unguardedUnpackSites: findReplyUnpacks(variable, uses) });
     if (!isEmptyTable(variable.initializer)) continue;
     const roles = uses.usesOf(variable).map((name) => ({ name, ...classifyArrayUse(name, uses) }));
     const added = roles.filter(({ role }) => role === 'added');
@@ -41,11 +41,11 @@ export function findPossiblyEmptyArrays(uses: TreeIndex): readonly PossiblyEmpty
     const isFlagged = (used: Name): boolean =>
       added.every(({ name }) => ancestorsNotShared(used, name, uses).some(({ kind }) => kind === 'if'));
     const isSafe = (used: Name): boolean =>
-      isGuarded(used, isFiltered(used), uses) ||
+      hasNonEmptyGuard(used, isFiltered(used), uses) ||
       isFlagged(used) ||
       (!isFiltered(used) &&
         added.some(({ name }) =>
-          ancestorsNotShared(name, used, uses).some((loop) => hasCheckedSource(loop, uses)),
+          ancestorsNotShared(name, used, uses).some((loop) => isLoopSourceChecked(loop, uses)),
         ));
     const mayBeEmpty = roles.filter(
       ({ name: used, role }) =>
@@ -53,8 +53,8 @@ export function findPossiblyEmptyArrays(uses: TreeIndex): readonly PossiblyEmpty
         added.every(({ name }) => mayBeSkipped(ancestorsNotShared(name, used, uses), role)),
     );
     lists.push({
-      encoded: mayBeEmpty.find(({ role }) => role === 'encoded')?.name,
-      unpacked: mayBeEmpty.filter(({ role }) => role === 'unpacked').map(({ name }) => name),
+      firstEncodeSite: mayBeEmpty.find(({ role }) => role === 'encoded')?.name,
+      unguardedUnpackSites: mayBeEmpty.filter(({ role }) => role === 'unpacked').map(({ name }) => name),
     });
   }
   return lists;
@@ -67,7 +67,7 @@ export function findPossiblyEmptyArrays(uses: TreeIndex): readonly PossiblyEmpty
 function findParameterUnpacks(parameter: Variable, uses: TreeIndex): readonly Name[] {
   const names = uses.usesOf(parameter);
   const unpacked = names.filter(
-    (name) => classifyArrayUse(name, uses).role === 'unpacked' && !isGuarded(name, false, uses),
+    (name) => classifyArrayUse(name, uses).role === 'unpacked' && !hasNonEmptyGuard(name, false, uses),
   );
   const isOnlyRead = (name: Name): boolean => /^(?:read|unpacked)$/.test(classifyArrayUse(name, uses).role);
   const mayBeEmpty = (arg: Expression | undefined): boolean => {
@@ -76,7 +76,7 @@ function findParameterUnpacks(parameter: Variable, uses: TreeIndex): readonly Na
     return (
       mayBeEmptyArray(constantInitializer(arg), uses) &&
       others.every(isOnlyRead) &&
-      !isGuarded(arg, false, uses)
+      !hasNonEmptyGuard(arg, false, uses)
     );
   };
   if (unpacked.length === 0 || !names.every(isOnlyRead)) return [];
@@ -97,7 +97,7 @@ function findReplyUnpacks(variable: Variable, uses: TreeIndex): readonly Name[] 
   if (!isOpen || !names.every((name) => /^(?:read|unpacked)$/.test(classifyArrayUse(name, uses).role)))
     return [];
   return unpacked.filter(
-    (name) => classifyArrayUse(name, uses).role === 'unpacked' && !isGuarded(name, false, uses),
+    (name) => classifyArrayUse(name, uses).role === 'unpacked' && !hasNonEmptyGuard(name, false, uses),
   );
 }
 
@@ -113,7 +113,8 @@ function mayBeEmptyArray(e: Expression | undefined, uses: TreeIndex): boolean {
     COUNTING_COMMANDS.test(other.name) &&
     isSameExpression(other.args[0], request.args[0]);
   return (
-    (ARRAY_COMMANDS.test(request.name) || request.name === 'keys') && !uses.nodes.map(requestIn).some(counts)
+    (ARRAY_REPLY_COMMANDS.test(request.name) || request.name === 'keys') &&
+    !uses.nodes.map(requestIn).some(counts)
   );
 }
 
@@ -176,7 +177,7 @@ function classifyArrayUse(name: Name, uses: TreeIndex): { readonly role: ArrayUs
  * If a script compares an array's length with a number at least this large, the linter assumes that it is testing for a
  * full batch, not for an empty array.
  */
-const MIN_BATCH_SIZE = 10;
+const MIN_BATCH_LIMIT = 10;
 
 /**
  * Whether a use of `#list`, directly or through a variable, may be a test for emptiness. It isn't one if the length is
@@ -194,7 +195,7 @@ function mayTestForEmpty(length: Expression, uses: TreeIndex): boolean {
   if (isWithUnknown && (isLeft ? /^[+>]$/ : /^[-+]$/).test(around.operator)) return false;
   return /^[-+]$/.test(around.operator)
     ? mayTestForEmpty(around, uses)
-    : !(Number(textOf(around.right)) >= MIN_BATCH_SIZE);
+    : !(Number(textOf(around.right)) >= MIN_BATCH_LIMIT);
 }
 
 /** Whether a table key is an array index, such as `#list + 1` or a loop counter. */
@@ -219,7 +220,7 @@ function mayBeSkipped(parts: readonly AncestorNode[], role: ArrayUseKind): boole
 }
 
 /** Whether a loop copies from KEYS or ARGV, or iterates over something whose size the script has already checked. */
-function hasCheckedSource(loop: AncestorNode, uses: TreeIndex): boolean {
+function isLoopSourceChecked(loop: AncestorNode, uses: TreeIndex): boolean {
   if (loop.kind !== 'each' && loop.kind !== 'numbers') return false;
   const isCompared = (name: Name): boolean => {
     const parent = uses.parentOf(name);
@@ -257,7 +258,7 @@ function ancestorsNotShared(part: Name, other: Name, uses: TreeIndex): readonly 
  * array is accepted too, because `part` may be built from that array; but it isn't accepted if the elements are
  * filtered on the way (`isFiltered`). An upper limit such as `#list < 100` is never accepted.
  */
-function isGuarded(part: Name, isFiltered: boolean, uses: TreeIndex): boolean {
+function hasNonEmptyGuard(part: Name, isFiltered: boolean, uses: TreeIndex): boolean {
   for (const around of uses.ancestorsOf(part)) {
     if (around.kind === 'repeat' || !('condition' in around || around.kind === 'numbers')) continue;
     let isMeasured = false;

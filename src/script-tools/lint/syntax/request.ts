@@ -14,7 +14,7 @@ export interface Request {
 }
 
 /** Commands that return elements of their key as an array, which may be empty. */
-export const ARRAY_COMMANDS = /^(?:[lz](?:rev)?range(?:by\w+)?|smembers|hkeys|hvals|hgetall)$/;
+export const ARRAY_REPLY_COMMANDS = /^(?:[lz](?:rev)?range(?:by\w+)?|smembers|hkeys|hvals|hgetall)$/;
 /** Commands that return the number of elements in a key, or whether it exists. */
 export const COUNTING_COMMANDS = /^(?:exists|llen|scard|hlen|xlen|zcard|zcount)$/;
 

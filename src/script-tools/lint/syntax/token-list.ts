@@ -49,12 +49,12 @@ export function readTokens(source: string): TokenList {
     } catch (fault) {
       if (!(fault instanceof LuaSyntaxError)) throw fault;
       kind = TOKEN.EOS;
-      lexicalErrorAt = lexer.start;
+      lexicalErrorAt = lexer.tokenStart;
     }
-    const { start, text, number } = lexer;
+    const { tokenStart: start, text, number } = lexer;
     const between = start - end < '--'.length ? '' : source.slice(end, start);
     if (between.includes('--')) comments.push({ text: between, start: end });
-    end = lexer.end;
+    end = lexer.tokenEndOffset;
     tokens.push({ kind, text, numberValue: number, start, end, line: lexer.line });
   }
   return { tokens, comments, lexicalErrorAt };

@@ -2,7 +2,7 @@
 import {
   FALSY,
   firstValue,
-  fractionOf,
+  fractionLikelihoodOf,
   NUMBER,
   ofType,
   REPLY_FORM,
@@ -27,58 +27,58 @@ export interface LocatedArguments extends Arguments {
    * If the last argument is an `unpack` call whose array may be unexpectedly empty, this is the source offset of that
    * call.
    */
-  readonly mayUnpackNothing?: number | undefined;
+  readonly maybeEmptyUnpackAt?: number | undefined;
 }
 
 type ResultInferrer = (args: Arguments) => Value;
 
 const MAYBE_NUMBER = ofType(TYPE.number | TYPE.nil, { likelyTypes: TYPE.number });
 const MAYBE_STRING = ofType(TYPE.string | TYPE.nil, { likelyTypes: TYPE.string });
-const STATUS = ofType(TYPE.table, { table: { kind: 'status' } });
+const STATUS_REPLY = ofType(TYPE.table, { table: { kind: 'status' } });
 const BOOLEAN = ofType(TYPE.true | TYPE.false);
 const FRACTION = ofType(TYPE.number, { fractionLikelihood: 'likely' });
 
 /** Combines the origins (SOURCE bits) of the arguments, which the result inherits. */
-function sourcesOf({ values, mayHaveMore }: Arguments): number {
+function sourceBitsOfArguments({ values, mayHaveMore }: Arguments): number {
   const start: number = mayHaveMore ? SOURCE.unknown : 0;
-  return values.reduce((sources, value) => sources | sourceOf(value), start);
+  return values.reduce((sources, value) => sources | sourceBitsOfValue(value), start);
 }
 
 /**
  * Returns the origins of a value, as SOURCE bits. A table that the script built itself may contain strings of any
  * origin, so it also gets `SOURCE.unknown`.
  */
-export function sourceOf({ sources, table, types, isComputed }: Value): number {
-  if (isComputed === true) return sources;
+export function sourceBitsOfValue({ sourceBits, table, types, isComputed }: Value): number {
+  if (isComputed === true) return sourceBits;
   if (table?.kind === 'words') return SOURCE[table.usage.source];
-  return sources | ((types & TYPE.table) === 0 || table !== undefined ? 0 : SOURCE.unknown);
+  return sourceBits | ((types & TYPE.table) === 0 || table !== undefined ? 0 : SOURCE.unknown);
 }
 
 const alwaysReturning =
   (value: Value): ResultInferrer =>
   (args) =>
-    withFacts(value, { sources: sourcesOf(args), isComputed: true });
+    withFacts(value, { sourceBits: sourceBitsOfArguments(args), isComputed: true });
 
 /** Infers a numeric result that has a fractional part only if one of the arguments does. */
 const inferNumericResult: ResultInferrer = (args) =>
   withFacts(NUMBER, {
-    sources: sourcesOf(args),
-    size: args.values.length === 1 ? args.values[0]?.size : undefined,
-    fractionLikelihood: fractionOf(args.values),
+    sourceBits: sourceBitsOfArguments(args),
+    magnitude: args.values.length === 1 ? args.values[0]?.magnitude : undefined,
+    fractionLikelihood: fractionLikelihoodOf(args.values),
   });
 
 const inferToNumber: ResultInferrer = (args) => {
   const {
-    word,
+    scriptArgument,
     commandOffset,
     types = 0,
   }: Partial<Value> = args.values.length === 1 ? (args.values[0] ?? {}) : {};
-  const { sources, fractionLikelihood, size } = inferNumericResult(args);
+  const { sourceBits, fractionLikelihood, magnitude } = inferNumericResult(args);
   return withFacts(MAYBE_NUMBER, {
-    sources,
+    sourceBits,
     fractionLikelihood,
-    size,
-    word: word && { ...word, isNumber: true },
+    magnitude,
+    scriptArgument: scriptArgument && { ...scriptArgument, isNumber: true },
     commandOffset: (types & FALSY) === 0 ? undefined : commandOffset,
   });
 };
@@ -86,37 +86,37 @@ const inferToNumber: ResultInferrer = (args) => {
 function inferToString(args: Arguments): Value {
   const [{ isComputed, parameter } = UNKNOWN] = args.values;
   return withFacts(STRING, {
-    sources: sourcesOf(args),
+    sourceBits: sourceBitsOfArguments(args),
     isComputed,
     parameter,
-    fractionLikelihood: fractionOf(args.values),
+    fractionLikelihood: fractionLikelihoodOf(args.values),
   });
 }
 
-function inferEncode(args: Arguments): Value {
-  const json = args.values[0]?.json === 'decoded' ? 'encoded again' : undefined;
-  return withFacts(STRING, { sources: sourcesOf(args), isComputed: true, json });
+function inferEncodeResult(args: Arguments): Value {
+  const jsonState = args.values[0]?.jsonState === 'decoded' ? 'encoded again' : undefined;
+  return withFacts(STRING, { sourceBits: sourceBitsOfArguments(args), isComputed: true, jsonState });
 }
 
 /**
  * Infers the result of a decoding function such as `cjson.decode`. The result has the same origin (SOURCE bits) as the
  * encoded string.
  */
-function inferDecode(name: string, args: Arguments): Value {
-  const sources = sourcesOf(args);
-  const isStored = name === 'cjson.decode' && (sources & (SOURCE.reply | SOURCE.unknown)) !== 0;
+function inferDecodeResult(name: string, args: Arguments): Value {
+  const sourceBits = sourceBitsOfArguments(args);
+  const isStored = name === 'cjson.decode' && (sourceBits & (SOURCE.reply | SOURCE.unknown)) !== 0;
   return withFacts(UNKNOWN_MULTI_RESULT, {
-    sources,
+    sourceBits,
     isComputed: true,
-    json: isStored ? 'decoded' : undefined,
+    jsonState: isStored ? 'decoded' : undefined,
   });
 }
 
 /** `pcall(cjson.decode, text)` returns a flag and the decoded value. */
 function inferPcall({ values: [callee, ...values], mayHaveMore }: Arguments): Value {
-  if (callee?.name !== 'cjson.decode') return UNKNOWN_MULTI_RESULT;
+  if (callee?.builtinName !== 'cjson.decode') return UNKNOWN_MULTI_RESULT;
   return withFacts(BOOLEAN, {
-    extraResults: [firstValue(inferDecode(callee.name, { values, mayHaveMore }))],
+    extraResults: [firstValue(inferDecodeResult(callee.builtinName, { values, mayHaveMore }))],
   });
 }
 
@@ -128,7 +128,7 @@ const RESULT_INFERRERS: readonly (readonly [ResultInferrer, string])[] = [
     cmsgpack.pack struct.pack redis.sha1hex bit.tohex`,
   ],
   [inferToString, 'tostring'],
-  [inferEncode, 'cjson.encode'],
+  [inferEncodeResult, 'cjson.encode'],
   [
     alwaysReturning(NUMBER),
     `math.fmod string.len table.getn table.maxn bit.band bit.bor bit.bxor bit.bnot bit.lshift
@@ -138,7 +138,7 @@ const RESULT_INFERRERS: readonly (readonly [ResultInferrer, string])[] = [
   [(args) => withFacts(inferNumericResult(args), { fractionLikelihood: undefined }), 'math.floor math.ceil'],
   [alwaysReturning(FRACTION), 'math.sqrt math.exp math.log math.log10 math.sin math.cos math.tan'],
   [inferToNumber, 'tonumber'],
-  [alwaysReturning(STATUS), 'redis.status_reply'],
+  [alwaysReturning(STATUS_REPLY), 'redis.status_reply'],
   [alwaysReturning(ofType(TYPE.table, { replyFormBits: REPLY_FORM.error })), 'redis.error_reply'],
   [alwaysReturning(BOOLEAN), 'rawequal redis.acl_check_cmd'],
   [alwaysReturning(withFacts(MAYBE_STRING, { extraResults: 'unknown' })), 'string.match'],
@@ -158,7 +158,7 @@ export function inferResult(name: string, args: Arguments): Value {
   if (name === 'pcall') return inferPcall(args);
   return (
     INFERRER_BY_BUILTIN.get(name)?.(args) ??
-    (DECODE_FUNCTION_PATTERN.test(name) ? inferDecode(name, args) : UNKNOWN_MULTI_RESULT)
+    (DECODE_FUNCTION_PATTERN.test(name) ? inferDecodeResult(name, args) : UNKNOWN_MULTI_RESULT)
   );
 }
 
@@ -172,13 +172,13 @@ export function loopValuesOf(name: string | undefined, value: Value | undefined)
 /** Returns a member of a table whose contents are unknown. The member inherits the table's origin. */
 export function memberOf(table: Value): Value {
   const { isComputed, parameter } = table;
-  return withFacts(UNKNOWN, { sources: sourceOf(table), isComputed, parameter });
+  return withFacts(UNKNOWN, { sourceBits: sourceBitsOfValue(table), isComputed, parameter });
 }
 
 /** Returns an element of KEYS, ARGV or an array reply, assuming that it exists. */
 export function elementOf({ table }: Value): Value {
   if (table?.kind === 'list') return table.element;
-  return table?.kind === 'words' ? withFacts(STRING, { sources: SOURCE[table.usage.source] }) : UNKNOWN;
+  return table?.kind === 'words' ? withFacts(STRING, { sourceBits: SOURCE[table.usage.source] }) : UNKNOWN;
 }
 
 /** Roughly the current Unix time in seconds, used to estimate the magnitude of the TIME reply. */
@@ -190,7 +190,7 @@ const APPROXIMATE_UNIX_SECONDS = 1.8e9;
  */
 export function elementAt(value: Value, position?: number): Value {
   if (value.command === 'time' && position === 1)
-    return withFacts(elementOf(value), { size: APPROXIMATE_UNIX_SECONDS });
+    return withFacts(elementOf(value), { magnitude: APPROXIMATE_UNIX_SECONDS });
   const item = value.table?.kind === 'list' ? value.table.items?.[(position ?? 0) - 1] : undefined;
   if (item !== undefined) return item;
   const element = elementOf(value);
@@ -199,6 +199,6 @@ export function elementAt(value: Value, position?: number): Value {
   const isWord = value.table?.kind === 'words' && position !== undefined;
   return withFacts(element, {
     types: element.types | TYPE.nil,
-    word: isWord ? { position, isNumber: false } : undefined,
+    scriptArgument: isWord ? { position, isNumber: false } : undefined,
   });
 }

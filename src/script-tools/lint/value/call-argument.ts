@@ -20,7 +20,7 @@ export interface CallArguments {
   /** An unknown number of further arguments may follow. */
   readonly mayHaveMore: boolean;
   /** The offset of a trailing `unpack` whose array may be unexpectedly empty. */
-  readonly mayUnpackNothing?: number | undefined;
+  readonly maybeEmptyUnpackAt?: number | undefined;
 }
 
 export function toCallArgument(value: Value, at: number, expression?: Expression): CallArgument {
@@ -34,9 +34,9 @@ export function describeKey(key: Pick<CallArgument, 'text' | 'value'>): string {
 
 function describeSource({ text, value }: Pick<CallArgument, 'text' | 'value'>): string {
   if (text !== undefined) return `the key '${text}' is hard-coded`;
-  if ((value.sources & SOURCE.keys) !== 0) return 'this key is derived from another key';
-  if ((value.sources & SOURCE.args) !== 0) return 'this key is built from ARGV';
-  return (value.sources & SOURCE.reply) !== 0
+  if ((value.sourceBits & SOURCE.keys) !== 0) return 'this key is derived from another key';
+  if ((value.sourceBits & SOURCE.args) !== 0) return 'this key is built from ARGV';
+  return (value.sourceBits & SOURCE.reply) !== 0
     ? 'this key is read from stored data'
     : 'this key is built by the script';
 }

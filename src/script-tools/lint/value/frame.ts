@@ -38,7 +38,7 @@ export interface PortabilityHooks {
    */
   onCommand(command: Command, request: CallArguments, keys: readonly CallArgument[], isCaught: boolean): void;
   /** Called for each call of a built-in function. */
-  call(name: string, at: number, values: readonly Value[]): void;
+  onBuiltinCall(name: string, at: number, values: readonly Value[]): void;
   /** Called for each call of one of the script's own functions, with the arguments. */
   onHelperCall(parameters: readonly Variable[], values: readonly Value[]): void;
 }
@@ -76,7 +76,7 @@ export interface AnalysisSettings {
    * Replaces the value of each expression, for inferring types. `object` is the table whose element the expression reads.
    * With this hook, comparisons and arithmetic also narrow their operands, which would hide repeated diagnostics.
    */
-  readonly revise?: (e: Expression, value: Value, object?: Value) => Value;
+  readonly reviseValue?: (e: Expression, value: Value, object?: Value) => Value;
   /** Called with the value of a local variable at each occurrence of its name. */
   readonly onVariable?: (at: number, value: Value) => void;
   readonly target: Target | undefined;

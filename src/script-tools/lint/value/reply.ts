@@ -5,12 +5,12 @@
 
 import type { Command } from '../../../embedded/core/command/command.ts';
 import {
-  type ListLength,
+  type ListLengthKind,
   parseReplyNotation,
   type ReplyCase,
   type ReplyShape,
 } from '../../../embedded/core/command/reply-shape.ts';
-import { type Argument, readSyntax } from '../../../embedded/core/command/syntax.ts';
+import { type Argument, parseSyntax } from '../../../embedded/core/command/syntax.ts';
 import { isSameExpression } from '../syntax/request.ts';
 import type { CallArguments } from './call-argument.ts';
 import { isOptional } from './syntax-match.ts';
@@ -28,7 +28,7 @@ import {
 } from './value.ts';
 
 const { reply } = SOURCE;
-const STRING_REPLY = withFacts(STRING, { sources: reply });
+const STRING_REPLY = withFacts(STRING, { sourceBits: reply });
 
 /** Infers the reply to a command call. */
 export function inferReply(command: Command, request: CallArguments): Value {
@@ -36,10 +36,11 @@ export function inferReply(command: Command, request: CallArguments): Value {
   const values = cases.map(({ shape }) => valueOfReplyShape(shape, request));
   const value =
     cases.length === 1 ? (values[0] as Value) : selectReply(values, cases, optionsOf(command, request));
-  const growsWith = isUnbounded(command.fullName, value, request) ? command.fullName : undefined;
-  if (value === UNKNOWN) return growsWith === undefined ? value : withFacts(value, { growsWith });
+  const unboundedCommand = isUnboundedReply(command.fullName, value, request) ? command.fullName : undefined;
+  if (value === UNKNOWN)
+    return unboundedCommand === undefined ? value : withFacts(value, { unboundedCommand });
   const commandOffset = value.table?.kind === 'list' ? request.args[0]?.at : value.commandOffset;
-  return withFacts(value, { command: command.fullName, commandOffset, growsWith });
+  return withFacts(value, { command: command.fullName, commandOffset, unboundedCommand });
 }
 
 /** Commands that return every matching element, each paired with the option that limits the size of the reply. */
@@ -49,7 +50,7 @@ const LIMIT_OPTION_BY_COMMAND: readonly (readonly [commands: RegExp, option: str
 ];
 
 /** Whether a reply can grow with the stored data, because nothing in the command limits its length. */
-function isUnbounded(name: string, { table }: Value, { args, mayHaveMore }: CallArguments): boolean {
+function isUnboundedReply(name: string, { table }: Value, { args, mayHaveMore }: CallArguments): boolean {
   if (table?.kind === 'list' && table.lengthKind === 'unbounded') return true;
   const options = (): readonly (string | undefined)[] => args.slice(2).map(({ text }) => text?.toUpperCase());
   const isByValue = name === 'zrange' && options().some((each) => each === 'BYSCORE' || each === 'BYLEX');
@@ -115,7 +116,7 @@ function valueOfReplyShape(form: ReplyShape, request: CallArguments): Value {
       return withFacts(value, {
         types: types | TYPE.false,
         likelyTypes: likelyTypes | TYPE.false,
-        sources: reply,
+        sourceBits: reply,
         commandOffset,
       });
     }
@@ -124,7 +125,7 @@ function valueOfReplyShape(form: ReplyShape, request: CallArguments): Value {
   }
 }
 
-function arrayValue(element: Value, lengthKind: ListLength): Value {
+function arrayValue(element: Value, lengthKind: ListLengthKind): Value {
   return ofType(TYPE.table, { table: { kind: 'list', element, lengthKind } });
 }
 
@@ -147,7 +148,7 @@ function optionsOf(command: Command, { args: words, mayHaveMore }: CallArguments
   const { arity, fullName } = command;
   if (!mayHaveMore && words.length === Math.abs(arity))
     return { areOptionsConstant: true, hasOption: () => false };
-  const args = readSyntax(command);
+  const args = parseSyntax(command);
   const first = args.findIndex(isOptional);
   const taking = new Set(tokensWithValue(args));
   const found = words

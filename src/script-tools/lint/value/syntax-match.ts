@@ -46,7 +46,7 @@ const EXPECTED_TYPE_BY_ARGUMENT_TYPE: Readonly<Record<string, ExpectedType>> = {
 /** Arguments that give the number of repetitions of the next argument, such as `numkeys`. */
 const COUNT_ARGUMENT_PATTERN = /^num(keys|fields|values)$/;
 /** Score bounds, which may be exclusive, as in `(1`. */
-const SCORE_LIMITS = new Set(['min', 'max']);
+const SCORE_BOUND_NAMES = new Set(['min', 'max']);
 
 export interface MatchOptions {
   /** Whether an unknown number of further arguments may follow. */
@@ -93,22 +93,22 @@ export function optionsAfter(syntax: readonly Argument[], texts: ArgumentValues)
     mayHaveMore: true,
     target: undefined,
   });
-  const repeated = new Set(repeatedTokens(syntax));
+  const repeated = new Set(repeatableTokens(syntax));
   const given = new Set(texts.map((text) => text?.toUpperCase()));
   return matcher
     .optionsAt(syntax, texts.length)
     .filter((option) => repeated.has(option) || !given.has(option))
-    .filter((option) => findConflict(syntax, [...texts, bytes(option)]) === undefined);
+    .filter((option) => findOptionConflict(syntax, [...texts, bytes(option)]) === undefined);
 }
 
 /** An argument that matches no option. Appending it makes the matcher record the options that it expected there. */
 const NON_MATCHING_OPTION = bytes('\0');
 
-function repeatedTokens(args: readonly Argument[]): readonly string[] {
+function repeatableTokens(args: readonly Argument[]): readonly string[] {
   return args.flatMap(({ flags = [], token, parts = [] }) => {
     const inner = flags.includes('multiple_token') || flags.includes('multiple') ? tokensIn(parts) : [];
     const own = flags.includes('multiple_token') && token !== undefined ? [token] : [];
-    return [...own, ...inner, ...repeatedTokens(parts)];
+    return [...own, ...inner, ...repeatableTokens(parts)];
   });
 }
 
@@ -120,7 +120,7 @@ function tokensIn(args: readonly Argument[]): readonly string[] {
 }
 
 /** Finds the second of two mutually exclusive options, such as NX and XX. Returns undefined if there is no conflict. */
-export function findConflict(
+export function findOptionConflict(
   syntax: readonly Argument[],
   texts: ArgumentValues,
 ): { readonly index: number; readonly first: string } | undefined {
@@ -204,7 +204,7 @@ class SyntaxMatcher {
         const counted = COUNT_ARGUMENT_PATTERN.test(parts[i]?.name ?? '') ? parts[i + 1] : undefined;
         positions =
           counted?.flags?.includes('multiple') === true
-            ? this.#matchCounted(parts[i] as Argument, counted, positions)
+            ? this.#matchCountedArguments(parts[i] as Argument, counted, positions)
             : this.#matchArgument(parts[i] as Argument, positions);
         i += counted === undefined ? 1 : 2;
       }
@@ -217,7 +217,7 @@ class SyntaxMatcher {
     const once = (positions: ArgumentIndexes): ArgumentIndexes =>
       mergeArgumentIndexes(
         parts.map((part) =>
-          this.#matchArgument({ ...part, flags: without(part.flags, 'optional') }, positions),
+          this.#matchArgument({ ...part, flags: withoutItem(part.flags, 'optional') }, positions),
         ),
       );
     const found = matchZeroOrMore(once, once(from));
@@ -225,7 +225,7 @@ class SyntaxMatcher {
   }
 
   /** Matches a count, such as `numkeys`, followed by that many arguments. */
-  #matchCounted(number: Argument, counted: Argument, from: ArgumentIndexes): ArgumentIndexes {
+  #matchCountedArguments(number: Argument, counted: Argument, from: ArgumentIndexes): ArgumentIndexes {
     const item = { ...counted, flags: [] };
     const all = from.map((at) => {
       const start = this.#matchArgument(number, [at]);
@@ -293,7 +293,7 @@ function isOfType(text: ByteString, { type, name }: ExpectedArgument): boolean {
   if (type === 'positive') return Number(parseInt64(text) ?? 0) > 0;
   if (type === 'id') return !/^[a-z]/i.test(text);
   if (type !== 'double') return true;
-  const limit = SCORE_LIMITS.has(name) && text.startsWith('(') ? text.slice(1) : text;
+  const limit = SCORE_BOUND_NAMES.has(name) && text.startsWith('(') ? text.slice(1) : text;
   return parseDouble(limit as ByteString) !== undefined;
 }
 
@@ -301,7 +301,7 @@ export function isOptional({ flags = [], taken }: Argument): boolean {
   return flags.includes('optional') || taken === 'nothing';
 }
 
-function without<Each>(list: readonly Each[] | undefined, word: Each): readonly Each[] {
+function withoutItem<Each>(list: readonly Each[] | undefined, word: Each): readonly Each[] {
   return (list ?? []).filter((each) => each !== word);
 }
 

@@ -21,7 +21,7 @@ export const BOOLEAN = TYPE.true | TYPE.false;
 export const REPLY_FORM = { list: 1, status: 2, error: 4, other: 8 } as const;
 
 /** The fields that turn a returned table into an error, a status or a RESP3 type. */
-export const REPLY_FIELDS: ReadonlyMap<string, number> = new Map([
+export const REPLY_FORM_BY_FIELD: ReadonlyMap<string, number> = new Map([
   ['err', REPLY_FORM.error],
   ['ok', REPLY_FORM.status],
   ...['map', 'set', 'double', 'big_number', 'verbatim_string'].map(
@@ -41,7 +41,7 @@ export interface Value {
    */
   readonly likelyTypes: number;
   /** Where the value comes from, as SOURCE bits. This is 0 for a literal in the script. */
-  readonly sources: number;
+  readonly sourceBits: number;
   /**
    * Set if the script built the value or read it from stored data. Such a value is not an element of KEYS, and doesn't
    * contain one.
@@ -58,14 +58,14 @@ export interface Value {
   /**
    * Set if the value is an element of KEYS or ARGV. Such a value is only nil if the caller doesn't pass that element.
    */
-  readonly word?: ScriptArgument | undefined;
+  readonly scriptArgument?: ScriptArgument | undefined;
   /**
    * The name of a built-in function, such as `redis.call`. If the value is nil because a library member doesn't exist,
    * this is that member's name.
    */
-  readonly name?: string | undefined;
+  readonly builtinName?: string | undefined;
   /** Set if the value is one of the script's own functions. */
-  readonly definition?: FunctionSummary | undefined;
+  readonly functionSummary?: FunctionSummary | undefined;
   /** The command that returned this value. */
   readonly command?: string | undefined;
   /**
@@ -77,14 +77,14 @@ export interface Value {
    * Set if the array's length grows with the stored data. The array is then a command's unbounded reply, or was built
    * from one, and this field is that command's name.
    */
-  readonly growsWith?: string | undefined;
+  readonly unboundedCommand?: string | undefined;
   /**
    * `decoded` marks a table that was decoded from stored JSON. `encoded again` marks the string that results from
    * encoding such a table.
    */
-  readonly json?: 'decoded' | 'encoded again' | undefined;
+  readonly jsonState?: 'decoded' | 'encoded again' | undefined;
   /** The approximate magnitude of a number or numeric string. */
-  readonly size?: number | undefined;
+  readonly magnitude?: number | undefined;
   /**
    * Set if a number or numeric string may have a fractional part. The result of dividing by a constant is marked
    * `possible` rather than `likely`.
@@ -93,7 +93,7 @@ export interface Value {
   /** The number of elements that a list has at least, because the script has checked that. */
   readonly minLength?: number | undefined;
   /** For an iterator: the values of the loop variables. */
-  readonly elements?: readonly Value[] | undefined;
+  readonly loopValues?: readonly Value[] | undefined;
   /** Marks the result of `unpack` on an array whose length wasn't checked. That call may return no values at all. */
   readonly mayUnpackNothing?: true | undefined;
   /** The further values of an expression with multiple results, or `unknown` if their number isn't known. */
@@ -152,34 +152,34 @@ export function withFacts(value: Value, facts?: Partial<Value>): Value {
   const copy: Required<Value> = {
     types: value.types,
     likelyTypes: value.likelyTypes,
-    sources: value.sources,
+    sourceBits: value.sourceBits,
     isComputed: value.isComputed,
     parameter: value.parameter,
     constant: value.constant,
     table: value.table,
     replyFormBits: value.replyFormBits,
-    word: value.word,
-    name: value.name,
-    definition: value.definition,
+    scriptArgument: value.scriptArgument,
+    builtinName: value.builtinName,
+    functionSummary: value.functionSummary,
     command: value.command,
     commandOffset: value.commandOffset,
-    growsWith: value.growsWith,
-    json: value.json,
-    size: value.size,
+    unboundedCommand: value.unboundedCommand,
+    jsonState: value.jsonState,
+    magnitude: value.magnitude,
     fractionLikelihood: value.fractionLikelihood,
     minLength: value.minLength,
-    elements: value.elements,
+    loopValues: value.loopValues,
     mayUnpackNothing: value.mayUnpackNothing,
     extraResults: value.extraResults,
   };
   return Object.assign(copy, facts);
 }
 
-export const UNKNOWN = withFacts({ types: ALL_TYPES, likelyTypes: 0, sources: SOURCE.unknown });
+export const UNKNOWN = withFacts({ types: ALL_TYPES, likelyTypes: 0, sourceBits: SOURCE.unknown });
 
 /** Creates a value whose possible types (`types`) and expected types (`likelyTypes`) are both the given ones. */
 export function ofType(types: number, more?: Partial<Value>): Value {
-  return withFacts({ types, likelyTypes: types, sources: 0 }, more);
+  return withFacts({ types, likelyTypes: types, sourceBits: 0 }, more);
 }
 
 export const NIL = ofType(TYPE.nil);
@@ -190,22 +190,22 @@ export const TABLE = ofType(TYPE.table);
 export function constantValue(value: string | number): Value {
   const isNumber = typeof value === 'number';
   const types = isNumber ? TYPE.number : TYPE.string;
-  const size = isNumber ? Math.abs(value) : undefined;
+  const magnitude = isNumber ? Math.abs(value) : undefined;
   const fractionLikelihood =
     isNumber && Number.isFinite(value) && !Number.isInteger(value) ? 'likely' : undefined;
-  return ofType(types, { constant: value, size, fractionLikelihood });
+  return ofType(types, { constant: value, magnitude, fractionLikelihood });
 }
 
 /** Whether a number computed from these values has a fractional part. */
-export function fractionOf(values: readonly Value[]): Value['fractionLikelihood'] {
+export function fractionLikelihoodOf(values: readonly Value[]): Value['fractionLikelihood'] {
   if (values.some(({ fractionLikelihood }) => fractionLikelihood === 'likely')) return 'likely';
   return values.some(({ fractionLikelihood }) => fractionLikelihood === 'possible') ? 'possible' : undefined;
 }
 
 /** Whether a value definitely isn't an element of KEYS, and doesn't contain one. */
-export function isComputed({ isComputed: isMade, sources, types, table }: Value): boolean {
+export function isComputed({ isComputed: isMade, sourceBits, types, table }: Value): boolean {
   const isOwnTable = types === TYPE.table && table === undefined;
-  return isMade === true || (!isOwnTable && (sources & (SOURCE.unknown | SOURCE.keys)) === 0);
+  return isMade === true || (!isOwnTable && (sourceBits & (SOURCE.unknown | SOURCE.keys)) === 0);
 }
 
 /** Merges two values into one that covers both. */
@@ -216,26 +216,32 @@ export function union(a: Value, b: Value): Value {
   return {
     types: a.types | b.types,
     likelyTypes: a.likelyTypes | b.likelyTypes,
-    sources: a.sources | b.sources,
+    sourceBits: a.sourceBits | b.sourceBits,
     isComputed: isComputed(a) && isComputed(b) ? true : undefined,
     parameter: same('parameter'),
     constant: same('constant'),
     table: a.table === undefined || b.table === undefined ? mergeTableFacts(a, b) : same('table'),
     replyFormBits: replyFormOf(a) | replyFormOf(b),
-    word: (a.types & TYPE.nil) === 0 ? b.word : (b.types & TYPE.nil) === 0 ? a.word : same('word'),
-    name: same('name'),
-    definition: same('definition'),
+    scriptArgument:
+      (a.types & TYPE.nil) === 0
+        ? b.scriptArgument
+        : (b.types & TYPE.nil) === 0
+          ? a.scriptArgument
+          : same('scriptArgument'),
+    builtinName: same('builtinName'),
+    functionSummary: same('functionSummary'),
     command: same('command'),
     commandOffset: a.commandOffset ?? b.commandOffset,
-    growsWith: a.growsWith ?? b.growsWith,
-    // Keep the `json` marker only if both values have it, or if one of them is nil or false. A script that falls back to
+    unboundedCommand: a.unboundedCommand ?? b.unboundedCommand,
+    // Keep the `jsonState` marker only if both values have it, or if one of them is nil or false. A script that falls back to
     // a table of its own, as in `stored and cjson.decode(stored) or {}`, probably wrote the stored JSON itself, and
     // re-encoding JSON that came from cjson changes nothing.
-    json: (a.types & ~FALSY) === 0 ? b.json : (b.types & ~FALSY) === 0 ? a.json : same('json'),
-    size: same('size'),
-    fractionLikelihood: fractionOf([a, b]),
+    jsonState:
+      (a.types & ~FALSY) === 0 ? b.jsonState : (b.types & ~FALSY) === 0 ? a.jsonState : same('jsonState'),
+    magnitude: same('magnitude'),
+    fractionLikelihood: fractionLikelihoodOf([a, b]),
     minLength: a.minLength && b.minLength && Math.min(a.minLength, b.minLength),
-    elements: same('elements'),
+    loopValues: same('loopValues'),
     mayUnpackNothing: undefined,
     extraResults: a.extraResults === undefined && b.extraResults === undefined ? undefined : 'unknown',
   };
@@ -258,7 +264,7 @@ export function replyFormOf({ types, table, replyFormBits = REPLY_FORM.other }: 
  * Returns the value's likely types that an operation would reject, as TYPE bits, or 0 if there are none. A type is
  * likely if the value is expected to have it in at least some runs.
  */
-export function rejectedTypes(value: Value, accepted: number, refused = ~accepted & ~FALSY): number {
+export function findRejectedTypes(value: Value, accepted: number, refused = ~accepted & ~FALSY): number {
   if ((value.types & accepted) === 0) return value.likelyTypes & ~FALSY || value.types;
   return value.likelyTypes & refused;
 }

@@ -4,7 +4,7 @@ import type { Example } from './example.ts';
 /** The fields that a visitor types into. */
 export type EditableFields = Pick<Example, 'script' | 'keys' | 'args' | 'data'>;
 
-export function isSameSource(one: EditableFields, other: EditableFields): boolean {
+export function hasSameEditableFields(one: EditableFields, other: EditableFields): boolean {
   return (['script', 'keys', 'args', 'data'] as const).every((field) => one[field] === other[field]);
 }
 

@@ -6,7 +6,7 @@ import type { EngineClient } from './engine-client.ts';
 /** Each client keeps this many commands and replies on screen. */
 const MAX_LINES = 200;
 /** Longer replies are truncated. */
-const MAX_CHARACTERS = 20_000;
+const MAX_REPLY_LENGTH = 20_000;
 
 const RESET_NOTE =
   'The data and this connection were reset to match the script. To keep a key, create it under Setup.';
@@ -17,14 +17,14 @@ interface Client {
 }
 
 export class ClientPanel {
-  readonly #engine: EngineClient;
+  readonly #engineClient: EngineClient;
   readonly #getInput: () => Input;
   readonly #container = elementById('clients', HTMLElement);
   readonly #clients: Client[] = [];
 
   /** @param input returns the current script and its arguments, for the "Send script" button */
   constructor(engine: EngineClient, input: () => Input) {
-    this.#engine = engine;
+    this.#engineClient = engine;
     this.#getInput = input;
     elementById('another', HTMLButtonElement).addEventListener('click', () => this.#addClient().focus());
     this.clear();
@@ -41,7 +41,7 @@ export class ClientPanel {
   showResetNotice(): void {
     for (const { lines, statusElement } of this.#clients) {
       statusElement.textContent = '';
-      if (lines.lastElementChild?.matches(':not(em)')) print(lines, 'em', RESET_NOTE);
+      if (lines.lastElementChild?.matches(':not(em)')) appendOutput(lines, 'em', RESET_NOTE);
     }
   }
 
@@ -52,15 +52,15 @@ export class ClientPanel {
 
   #sendLine(client: number, line: string): void {
     const { lines } = this.#clients[client - 1] as Client;
-    print(lines, 'p', `> ${line}`);
-    this.#engine.send({ kind: 'type', client, line });
+    appendOutput(lines, 'p', `> ${line}`);
+    this.#engineClient.send({ kind: 'type', client, line });
   }
 
   showOutput(client: number, text: string, isWaiting: boolean): void {
     const there = this.#clients[client - 1];
     if (there === undefined) return;
     there.statusElement.textContent = isWaiting ? 'blocked…' : '';
-    if (text !== '') print(there.lines, 'pre', text.slice(0, MAX_CHARACTERS));
+    if (text !== '') appendOutput(there.lines, 'pre', text.slice(0, MAX_REPLY_LENGTH));
   }
 
   #addClient(): HTMLInputElement {
@@ -86,8 +86,8 @@ export class ClientPanel {
       'Send script',
     );
     script.addEventListener('click', () => {
-      print(lines, 'p', '> (the script in the editor)');
-      this.#engine.send({ kind: 'eval', client: number, input: this.#getInput() });
+      appendOutput(lines, 'p', '> (the script in the editor)');
+      this.#engineClient.send({ kind: 'eval', client: number, input: this.#getInput() });
     });
     this.#handlePromptInput(prompt, hint, (line) => this.#sendLine(number, line));
     const head = element(
@@ -140,7 +140,7 @@ export class ClientPanel {
     });
     prompt.addEventListener('input', async () => {
       const script = prompt.value;
-      const answer = await this.#engine.query({ topic: 'usage', script, at: script.length });
+      const answer = await this.#engineClient.query({ topic: 'usage', script, offset: script.length });
       if (prompt.value !== script) return;
       proposals = answer !== undefined && 'names' in answer ? answer : undefined;
       hint.textContent = proposals?.names[0]?.code ?? '';
@@ -148,7 +148,7 @@ export class ClientPanel {
   }
 }
 
-function print(lines: HTMLElement, kind: 'p' | 'pre' | 'em', text: string): void {
+function appendOutput(lines: HTMLElement, kind: 'p' | 'pre' | 'em', text: string): void {
   lines.append(element(kind, {}, text));
   while (lines.childElementCount > MAX_LINES) lines.firstElementChild?.remove();
   lines.scrollTop = lines.scrollHeight;

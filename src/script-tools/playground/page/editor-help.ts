@@ -15,7 +15,7 @@ export type QueryWorker = EngineClient['query'];
 
 export function createEditorHelp(ask: QueryWorker): Extension {
   return [
-    autocompletion({ override: [(context) => complete(context, ask)], icons: false }),
+    autocompletion({ override: [(context) => completeAtCursor(context, ask)], icons: false }),
     hoverTooltip((view, at) => createHoverTooltip(view, at, ask)),
   ];
 }
@@ -45,11 +45,14 @@ export function applyEdits(view: EditorView, edits: Edits): void {
   view.dispatch({ changes: edits.map(({ start, end, text }) => ({ from: start, to: end, insert: text })) });
 }
 
-async function complete(context: CompletionContext, ask: QueryWorker): Promise<CompletionResult | null> {
+async function completeAtCursor(
+  context: CompletionContext,
+  ask: QueryWorker,
+): Promise<CompletionResult | null> {
   const { pos, state, explicit } = context;
   const written = context.matchBefore(/['".:]\w*|\w+/);
   if (written === null && !explicit) return null;
-  const found = await ask({ topic: 'completion', script: state.doc.toString(), at: pos });
+  const found = await ask({ topic: 'completion', script: state.doc.toString(), offset: pos });
   if (found === undefined || !('names' in found)) return null;
   const word = state.sliceDoc(found.from, pos);
   // Offer no completions once a name is complete, so that Enter starts a new line instead of picking a longer name.
@@ -64,11 +67,11 @@ async function complete(context: CompletionContext, ask: QueryWorker): Promise<C
   return { from: found.from, options, filter: false };
 }
 
-async function createHoverTooltip({ state }: EditorView, at: number, ask: QueryWorker) {
-  const found = await ask({ topic: 'explanation', script: state.doc.toString(), at });
-  if (found === undefined || !('code' in found)) return null;
-  const { start, end, code, text } = found;
-  return { pos: start, end, above: true, create: () => ({ dom: renderDescription(code, text) }) };
+async function createHoverTooltip({ state }: EditorView, offset: number, ask: QueryWorker) {
+  const found = await ask({ topic: 'explanation', script: state.doc.toString(), offset });
+  if (found === undefined || !('signature' in found)) return null;
+  const { start, end, signature, text } = found;
+  return { pos: start, end, above: true, create: () => ({ dom: renderDescription(signature, text) }) };
 }
 
 function renderDescription(code: string, text: string): HTMLElement {

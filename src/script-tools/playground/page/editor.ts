@@ -6,7 +6,7 @@ import { lua } from '@codemirror/legacy-modes/mode/lua';
 import { setDiagnostics } from '@codemirror/lint';
 import { EditorState, type Extension } from '@codemirror/state';
 import { EditorView, keymap, lineNumbers, placeholder } from '@codemirror/view';
-import type { PageDiagnostic, Timing } from '../protocol.ts';
+import type { PageDiagnostic, ProfileResult } from '../protocol.ts';
 import {
   applyEdits,
   createEditorHelp,
@@ -26,7 +26,7 @@ export interface Editor {
   /** Highlights the line that will run next. */
   highlightLine(line: number | undefined): void;
   /** Shows each line's share of the run time, until the script is edited. */
-  showLineTimes(lines: Timing['lines']): void;
+  showLineTimes(lines: ProfileResult['lines']): void;
   applyEdits(edits: Edits): void;
   /** Moves the cursor to a position, and focuses the editor. */
   moveCursor(line: number, column: number): void;
@@ -40,7 +40,7 @@ export interface EditorCallbacks {
   readonly seekLine: (line: number) => void;
 }
 
-function extensionsFor({ onEdit, queryWorker, seekLine }: EditorCallbacks): Extension {
+function createEditorExtensions({ onEdit, queryWorker, seekLine }: EditorCallbacks): Extension {
   const seekFrom = ({ state }: EditorView, at: number): boolean => {
     seekLine(state.doc.lineAt(at).number);
     return true;
@@ -86,7 +86,7 @@ export function makeEditor(container: HTMLElement, callbacks: EditorCallbacks): 
     const answer = await callbacks.queryWorker(question);
     return askedIn === opened ? answer : undefined;
   };
-  const extensions = extensionsFor({ ...callbacks, queryWorker });
+  const extensions = createEditorExtensions({ ...callbacks, queryWorker });
   const view = new EditorView({ state: EditorState.create({ extensions }), parent: root, root });
   return {
     get text() {

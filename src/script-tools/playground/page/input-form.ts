@@ -1,7 +1,7 @@
 /**
  * The left half of the page: the editor, the lint diagnostics, and the fields for KEYS, ARGV and the setup commands.
  */
-import type { Input, PageDiagnostic, Timing } from '../protocol.ts';
+import type { Input, PageDiagnostic, ProfileResult } from '../protocol.ts';
 import { type Editor, type EditorCallbacks, makeEditor } from './editor.ts';
 import { element, elementById } from './element.ts';
 
@@ -58,7 +58,7 @@ export class InputForm {
   }
 
   /** Shows each line's share of the run time. */
-  showLineTimes(lines: Timing['lines']): void {
+  showLineTimes(lines: ProfileResult['lines']): void {
     this.#editor.showLineTimes(lines);
   }
 

@@ -3,10 +3,10 @@
  */
 import { StateEffect, StateField } from '@codemirror/state';
 import { Decoration, type DecorationSet, EditorView } from '@codemirror/view';
-import type { Timing } from '../protocol.ts';
+import type { ProfileResult } from '../protocol.ts';
 
 /** Shows each line's share of the run time as a bar behind the line. */
-export const setLineTimes = StateEffect.define<Timing['lines']>();
+export const setLineTimes = StateEffect.define<ProfileResult['lines']>();
 const lineTimesField = StateField.define<DecorationSet>({
   create: () => Decoration.none,
   update(marks, { effects, docChanged, state }) {

@@ -24,10 +24,10 @@ export interface DecodedLink {
   readonly problem?: string;
 }
 
-const VERSION = 1;
+const LINK_FORMAT_VERSION = 1;
 const LINK_PATTERN = /^#(\d{1,9})\.([\w-]+)$/;
 /** The limit for a decompressed link, which guards against decompression bombs. */
-const MAX_CHARACTERS = 20_000_000;
+const MAX_DECOMPRESSED_LENGTH = 20_000_000;
 
 const BROKEN_LINK_MESSAGE = 'This link is broken. Check that you copied all of it.';
 const NEWER_VERSION_MESSAGE =
@@ -38,11 +38,11 @@ export function isLink(text: string): boolean {
 }
 
 export async function encodeLink(saved: LinkState): Promise<string> {
-  const packed = await throughStream(
+  const packed = await transformBytes(
     new TextEncoder().encode(JSON.stringify(saved)),
     new CompressionStream('deflate-raw'),
   );
-  return `#${VERSION}.${toBase64(packed)}`;
+  return `#${LINK_FORMAT_VERSION}.${toBase64(packed)}`;
 }
 
 /**
@@ -53,7 +53,7 @@ export async function encodeLink(saved: LinkState): Promise<string> {
 export async function decodeLink(link: string, servers: readonly string[]): Promise<DecodedLink> {
   const { 1: version, 2: text = '' } = LINK_PATTERN.exec(link) ?? [];
   if (version === undefined) return { problem: BROKEN_LINK_MESSAGE };
-  const isNewer = Number(version) > VERSION;
+  const isNewer = Number(version) > LINK_FORMAT_VERSION;
   const found = await decompressFields(text).catch(() => undefined);
   const state = stateFromFields(found, servers);
   if (state === undefined)
@@ -66,15 +66,15 @@ export async function decodeLink(link: string, servers: readonly string[]): Prom
   return { state, ...((isNewer || isLess) && { problem: NEWER_VERSION_MESSAGE }) };
 }
 
-type Fields = Readonly<Record<string, unknown>>;
+type LinkFields = Readonly<Record<string, unknown>>;
 
-async function decompressFields(text: string): Promise<Fields | undefined> {
-  const bytes = await throughStream(fromBase64(text), new DecompressionStream('deflate-raw'));
+async function decompressFields(text: string): Promise<LinkFields | undefined> {
+  const bytes = await transformBytes(fromBase64(text), new DecompressionStream('deflate-raw'));
   const found: unknown = JSON.parse(new TextDecoder('utf-8', { fatal: true }).decode(bytes));
-  return typeof found === 'object' && found !== null ? (found as Fields) : undefined;
+  return typeof found === 'object' && found !== null ? (found as LinkFields) : undefined;
 }
 
-function stateFromFields(fields: Fields | undefined, servers: readonly string[]): LinkState | undefined {
+function stateFromFields(fields: LinkFields | undefined, servers: readonly string[]): LinkState | undefined {
   if (typeof fields?.script !== 'string') return undefined;
   const text = (name: string): string => (typeof fields[name] === 'string' ? fields[name] : '');
   const count = (name: string): number | undefined => {
@@ -97,7 +97,7 @@ function stateFromFields(fields: Fields | undefined, servers: readonly string[])
   };
 }
 
-async function throughStream(
+async function transformBytes(
   bytes: Uint8Array<ArrayBuffer>,
   stream: CompressionStream | DecompressionStream,
 ): Promise<Uint8Array> {
@@ -107,7 +107,7 @@ async function throughStream(
   for (let next = await reader.read(); !next.done; next = await reader.read()) {
     chunks.push(next.value);
     length += next.value.length;
-    if (length > MAX_CHARACTERS) throw new RangeError('the link is too large after decompression');
+    if (length > MAX_DECOMPRESSED_LENGTH) throw new RangeError('the link is too large after decompression');
   }
   const whole = new Uint8Array(length);
   let at = 0;

@@ -5,7 +5,7 @@ import { element, elementById } from './element.ts';
 /** Longer replies are truncated to keep the page responsive. A button copies the full reply. */
 const MAX_REPLY_LENGTH = 20_000;
 const MAX_PREVIEW_LENGTH = 200;
-const HIGHLIGHT_MS = 800;
+const REPLY_HIGHLIGHT_MS = 800;
 
 /** Renders the reply if the script has finished, or else the variables at the current line. */
 export function renderCurrentStep(run: Run, stepState: StepState): readonly Node[] {
@@ -25,7 +25,7 @@ export function revealReply(): void {
   const section = elementById('result', HTMLElement);
   // Inside an iframe, `block: 'start'` would also scroll the surrounding page.
   section.scrollIntoView({ block: window.parent === window ? 'start' : 'nearest' });
-  section.animate({ backgroundColor: ['var(--soft)', 'transparent'] }, HIGHLIGHT_MS);
+  section.animate({ backgroundColor: ['var(--soft)', 'transparent'] }, REPLY_HIGHLIGHT_MS);
 }
 
 function renderStopped({ stopMessage, stepCount }: Run, { step }: StepState): readonly Node[] {
@@ -74,7 +74,7 @@ export function renderCommands(run: Run, stepState: StepState, go: (step: number
 }
 
 function renderCommand(command: Command, isDone: boolean, go: (step: number) => void): Node {
-  const { line, words, reply, isWrite, effect, step } = command;
+  const { line, commandText, reply, isWrite, replicatedAs, step } = command;
   const button = element(
     'button',
     { type: 'button', title: `Go to this call, on line ${line}` },
@@ -82,8 +82,8 @@ function renderCommand(command: Command, isDone: boolean, go: (step: number) => 
     element(
       'span',
       { class: isWrite ? 'words write' : 'words' },
-      words,
-      effect === undefined ? undefined : element('small', {}, `replicated as ${effect}`),
+      commandText,
+      replicatedAs === undefined ? undefined : element('small', {}, `replicated as ${replicatedAs}`),
     ),
     element('span', { class: 'answer' }, reply),
   );
@@ -121,7 +121,7 @@ function renderKey({ name, type, size, ttlMs, change, rows, hiddenRowCount }: Ke
   );
 }
 
-const ITEM_NAMES: Readonly<Record<string, readonly [one: string, many: string]>> = {
+const ITEM_NOUNS_BY_TYPE: Readonly<Record<string, readonly [one: string, many: string]>> = {
   list: ['element', 'elements'],
   hash: ['field', 'fields'],
   set: ['member', 'members'],
@@ -131,28 +131,28 @@ const ITEM_NAMES: Readonly<Record<string, readonly [one: string, many: string]>>
 
 /** Formats a key's type and size, such as `hash, 2 fields`. */
 function formatTypeAndSize(type: string, size: number): string {
-  const name = ITEM_NAMES[type]?.[size === 1 ? 0 : 1];
+  const name = ITEM_NOUNS_BY_TYPE[type]?.[size === 1 ? 0 : 1];
   return name === undefined ? type : `${type}, ${size.toLocaleString('en')} ${name}`;
 }
 
 /**
  * Renders one field, member or element. It gets a +, − or ~ sign only if the key as a whole is neither new nor deleted.
  */
-function renderValueRow({ name, text, before, change }: ValueRow, ofKey: Key['change']): Node {
+function renderValueRow({ name, text, previousText, change }: ValueRow, ofKey: Key['change']): Node {
   const sign = change === undefined || ofKey !== 'changed' ? '' : CHANGE_SIGNS[change];
   return element(
     'li',
     { class: change },
     element('span', { class: 'sign', 'aria-hidden': true }, sign),
     name === '' ? undefined : element('span', { class: 'name' }, name),
-    before === undefined ? undefined : element('del', {}, before),
+    previousText === undefined ? undefined : element('del', {}, previousText),
     text === ''
       ? undefined
       : element(change === 'gone' && ofKey === 'changed' ? 'del' : 'span', { class: 'text' }, text),
   );
 }
 
-const UNITS = [
+const DURATION_UNITS = [
   [86_400_000, 'd'],
   [3_600_000, 'h'],
   [60_000, 'min'],
@@ -161,6 +161,6 @@ const UNITS = [
 
 /** Formats a duration in the largest unit that gives a whole number, such as `90 s` or `2 h`. */
 function formatDuration(ms: number): string {
-  const [size, unit] = UNITS.find(([each]) => ms >= each && ms % each === 0) ?? [1, 'ms'];
+  const [size, unit] = DURATION_UNITS.find(([each]) => ms >= each && ms % each === 0) ?? [1, 'ms'];
   return `${(ms / size).toLocaleString('en')} ${unit}`;
 }

@@ -4,7 +4,7 @@
  */
 
 import { EXAMPLES } from '../example/all.ts';
-import type { FromWorker, Input, KeyList, Project, Run, StepState, Timing } from '../protocol.ts';
+import type { FromWorker, Input, KeyList, ProfileResult, Project, Run, StepState } from '../protocol.ts';
 import { ClientPanel } from './client-panel.ts';
 import { element, elementById } from './element.ts';
 import { EngineClient } from './engine-client.ts';
@@ -17,13 +17,13 @@ import { ScriptMenu } from './script-menu.ts';
 import { Timeline } from './timeline.ts';
 
 /** The script runs once the user has stopped typing for this long. */
-const DEBOUNCE_MS = 300;
+const RUN_DEBOUNCE_MS = 300;
 /** Longer links aren't stored in the URL, because browsers reject very long URLs. */
 const MAX_LINK_LENGTH = 500_000;
 
 export class Playground {
   readonly #form = new InputForm({
-    onEdit: () => this.#runSoon(),
+    onEdit: () => this.#scheduleDebouncedRun(),
     queryWorker: (question) => this.#engineClient.query(question),
     seekLine: (line) => this.#engineClient.seekLine(line),
   });
@@ -45,7 +45,7 @@ export class Playground {
   /** The console commands that a shared link contains. The page sends them once the script has run. */
   #linkedCommands: string | undefined;
   #shownStep: number | undefined;
-  #linkRequestCount = 0;
+  #latestLinkRequestId = 0;
   #isNoticeTransient = false;
   #fileBar: FileBar | undefined;
 
@@ -65,7 +65,7 @@ export class Playground {
     if (kept !== undefined && location.hash === '') history.replaceState(null, '', kept);
     if (location.search === '?project') await this.#openProject();
     else if (location.hash.length > 1) await this.openLink(location.hash);
-    else this.#open(this.#menu.selectScript(EXAMPLES[0]?.id));
+    else this.#openInput(this.#menu.selectScript(EXAMPLES[0]?.id));
   }
 
   run(): void {
@@ -73,7 +73,7 @@ export class Playground {
     this.#engineClient.run(this.#form.input);
   }
 
-  #open(input: Partial<Input>): void {
+  #openInput(input: Partial<Input>): void {
     this.#showNotice('');
     this.#form.open(input);
     this.#clientPanel.clear();
@@ -83,15 +83,15 @@ export class Playground {
   /** Opens a script from the menu. It pushes a browser history entry, so that Back returns to the previous script. */
   #switchTo(input: Partial<Input>): void {
     history.pushState(null, '', location.href);
-    this.#open(input);
+    this.#openInput(input);
   }
 
   /** Opens the link in a URL fragment. Falls back to the first example if the link is broken. */
   async openLink(hash: string): Promise<void> {
     const { state, problem = '' } = await decodeLink(hash, this.#form.servers);
-    if (state === undefined) this.#open(this.#menu.selectScript(EXAMPLES[0]?.id));
+    if (state === undefined) this.#openInput(this.#menu.selectScript(EXAMPLES[0]?.id));
     else {
-      this.#open(state);
+      this.#openInput(state);
       this.#menu.selectMatching(this.#form.input, state.example);
       this.#linkedStep = state.step;
       this.#linkedCommands = state.typed;
@@ -124,12 +124,12 @@ export class Playground {
     await this.#fileBar.open(known ?? (files[0] as string), known === undefined ? input : state);
   }
 
-  #runSoon(): void {
+  #scheduleDebouncedRun(): void {
     if (this.#fileBar === undefined) this.#menu.saveDraft(this.#form.input);
     else this.#fileBar.updateSaveButton();
     if (this.#isNoticeTransient) this.#showNotice('');
     clearTimeout(this.#debounceTimer);
-    this.#debounceTimer = setTimeout(() => this.run(), DEBOUNCE_MS);
+    this.#debounceTimer = setTimeout(() => this.run(), RUN_DEBOUNCE_MS);
   }
 
   #onMessage(message: FromWorker): void {
@@ -172,12 +172,12 @@ export class Playground {
     }
   }
 
-  #showTiming(timing: Timing | undefined): void {
+  #showTiming(timing: ProfileResult | undefined): void {
     this.#form.showLineTimes(timing?.lines ?? []);
     this.#showTransientNotice(
       timing === undefined
         ? 'Only a script that runs to completion can be profiled.'
-        : `The editor shows each line's share of the run time, measured over ${timing.runs.toLocaleString('en')} runs.`,
+        : `The editor shows each line's share of the run time, measured over ${timing.runCount.toLocaleString('en')} runs.`,
     );
   }
 
@@ -237,10 +237,10 @@ export class Playground {
   }
 
   async #saveToUrl(): Promise<void> {
-    const number = ++this.#linkRequestCount;
+    const number = ++this.#latestLinkRequestId;
     const link = await this.#createLink();
     // Compression is asynchronous, so a newer link may already have been stored.
-    if (number === this.#linkRequestCount)
+    if (number === this.#latestLinkRequestId)
       history.replaceState(null, '', link.length > MAX_LINK_LENGTH ? '#' : link);
   }
 

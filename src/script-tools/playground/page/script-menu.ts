@@ -4,7 +4,7 @@
  */
 import { EXAMPLES } from '../example/all.ts';
 import type { Example } from '../example/example.ts';
-import { type EditableFields, isBasedOn, isSameSource } from '../example/resemblance.ts';
+import { type EditableFields, hasSameEditableFields, isBasedOn } from '../example/resemblance.ts';
 import type { Input } from '../protocol.ts';
 import { element, elementById } from './element.ts';
 
@@ -51,7 +51,7 @@ export class ScriptMenu {
 
   /** Selects the menu entry that matches the input from a shared link. Adds a draft if no entry matches. */
   selectMatching(input: Input, exampleId: string | undefined): void {
-    const known = this.#drafts.find((draft) => isSameSource(draft.input, input));
+    const known = this.#drafts.find((draft) => hasSameEditableFields(draft.input, input));
     this.selectScript(known?.option.value ?? exampleId);
     this.saveDraft(input);
   }
@@ -59,7 +59,7 @@ export class ScriptMenu {
   /** Saves the visitor's input in the current draft. The first edit creates the draft, which gets the `name`. */
   saveDraft(input: Input, name?: string): void {
     if (this.#currentDraft !== undefined) this.#currentDraft.input = input;
-    else if (!isSameSource(input, this.#originExample ?? EMPTY_SCRIPT))
+    else if (!hasSameEditableFields(input, this.#originExample ?? EMPTY_SCRIPT))
       this.#currentDraft = this.#addDraft(input, name);
     this.#updateMenuAndLesson(input.script);
   }

@@ -4,15 +4,15 @@
  */
 import { type ByteString, fromText, toText } from '../../../base/bytes.ts';
 import { realSetTimeout } from '../../../base/event-loop.ts';
-import { type Reply, Sequence } from '../../../base/reply.ts';
+import { type Reply, ReplySequence } from '../../../base/reply.ts';
 import { splitArguments } from '../../../base/split-arguments.ts';
 import { RealWorld } from '../../../base/world.ts';
 import { type Session, SILENT_PEER } from '../../../embedded/core/client/session.ts';
 import type { Engine } from '../../../embedded/engine/engine.ts';
 import { formatReply, toResp2Reply } from '../../../embedded/wire/format-reply.ts';
 import type { Input, KeyList } from '../protocol.ts';
-import { helpText } from './help.ts';
-import { requestsOf } from './request.ts';
+import { formatHelp } from './help.ts';
+import { buildRequests } from './request.ts';
 import type { ConsoleData } from './workbench.ts';
 
 export interface ConsoleListener {
@@ -23,9 +23,9 @@ export interface ConsoleListener {
 }
 
 /** How often the engine's clock is advanced to match real time. */
-const TICK_MS = 50;
+const CLOCK_TICK_INTERVAL_MS = 50;
 /** How often TTLs in the Data panel are updated. */
-const REFRESH_MS = 1000;
+const TTL_REFRESH_INTERVAL_MS = 1000;
 
 export class ConsoleClients {
   readonly #engine: Engine;
@@ -36,7 +36,7 @@ export class ConsoleClients {
   #lastTickAtMs = this.#clock.monotonicMs();
   #refreshedAtMs = this.#lastTickAtMs;
   /** Whether the Data panel is out of date: there was a write, or it shows a TTL. */
-  #isStale = true;
+  #isDataPanelStale = true;
   #isOpen = true;
 
   /** @param data the data that the clients work on; `close()` also closes its engine */
@@ -45,7 +45,7 @@ export class ConsoleClients {
     this.#data = data;
     this.#listener = listener;
     this.#engine.on('effect', () => {
-      this.#isStale = true;
+      this.#isDataPanelStale = true;
     });
     this.#tick();
   }
@@ -55,13 +55,13 @@ export class ConsoleClients {
     const args = splitArguments(fromText(line));
     if (args === undefined) this.#onReply(client, 'Invalid argument(s)', false);
     else if (args[0]?.toLowerCase() === 'help')
-      this.#onReply(client, helpText(args.slice(1).map(toText)), false);
+      this.#onReply(client, formatHelp(args.slice(1).map(toText)), false);
     else if (args.length > 0) this.#send(client, args);
   }
 
   /** Runs the editor's script from this client, with EVAL or FCALL. */
   runScript(client: number, input: Input): void {
-    for (const request of requestsOf(input)) this.#send(client, request);
+    for (const request of buildRequests(input)) this.#send(client, request);
   }
 
   #send(client: number, argv: readonly ByteString[]): void {
@@ -70,7 +70,7 @@ export class ConsoleClients {
     const session = this.#sessionOf(client);
     try {
       const reply = core.executor.execute(session, core.commands.find(argv[0] as ByteString), argv);
-      this.#onReply(client, reply === undefined ? '' : textOf(reply), reply === undefined);
+      this.#onReply(client, reply === undefined ? '' : formatCliReply(reply), reply === undefined);
     } catch (error) {
       // A command throws if it needs something that browsers lack, such as a socket.
       this.#onReply(client, `(error) ${(error as Error).message}`, false);
@@ -84,9 +84,9 @@ export class ConsoleClients {
 
   #refresh(): void {
     this.#refreshedAtMs = this.#lastTickAtMs;
-    if (!this.#isStale) return;
+    if (!this.#isDataPanelStale) return;
     const data = this.#data.listKeys();
-    this.#isStale = data.keys.some(({ ttlMs }) => ttlMs !== undefined);
+    this.#isDataPanelStale = data.keys.some(({ ttlMs }) => ttlMs !== undefined);
     this.#listener.onDataChanged(data);
   }
 
@@ -98,7 +98,7 @@ export class ConsoleClients {
   #sessionOf(client: number): Session {
     const known = this.#sessions.get(client);
     if (known !== undefined) return known;
-    const tell = (reply: Reply): void => this.#onReply(client, textOf(reply), false);
+    const tell = (reply: Reply): void => this.#onReply(client, formatCliReply(reply), false);
     const session = this.#engine.core.clients.open({
       ...SILENT_PEER,
       push: tell,
@@ -122,8 +122,8 @@ export class ConsoleClients {
   #tick(): void {
     if (!this.#isOpen) return;
     this.#advanceClock();
-    if (this.#lastTickAtMs - this.#refreshedAtMs >= REFRESH_MS) this.#refresh();
-    realSetTimeout(() => this.#tick(), TICK_MS);
+    if (this.#lastTickAtMs - this.#refreshedAtMs >= TTL_REFRESH_INTERVAL_MS) this.#refresh();
+    realSetTimeout(() => this.#tick(), CLOCK_TICK_INTERVAL_MS);
   }
 
   #advanceClock(): void {
@@ -135,7 +135,7 @@ export class ConsoleClients {
 }
 
 /** Formats a reply as redis-cli does. One command can have several replies, such as SUBSCRIBE with two channels. */
-function textOf(reply: Reply): string {
-  if (reply instanceof Sequence) return reply.replies.map(textOf).join('\n');
+function formatCliReply(reply: Reply): string {
+  if (reply instanceof ReplySequence) return reply.replies.map(formatCliReply).join('\n');
   return formatReply(toResp2Reply(reply), { raw: false }).trimEnd();
 }

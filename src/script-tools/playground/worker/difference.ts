@@ -75,7 +75,7 @@ function compareNamedRows(before: readonly SnapshotRow[], now: readonly Snapshot
     const old = left.get(part.name);
     left.delete(part.name);
     if (old === undefined) return markAdded(part);
-    return old.text === part.text ? part : { ...part, before: old.text, change: 'changed' };
+    return old.text === part.text ? part : { ...part, previousText: old.text, change: 'changed' };
   });
   return [...parts, ...[...left.values()].map(markRemoved)];
 }

@@ -44,7 +44,7 @@ export class EditorAssistant {
       return {
         start: use.at,
         end: use.at + variable.name.length,
-        code: `${variable.name}: ${formatType(value)}`,
+        signature: `${variable.name}: ${formatType(value)}`,
         text: from,
       };
     }
@@ -54,7 +54,12 @@ export class EditorAssistant {
     const command = arg?.text === undefined ? undefined : commandOf(args);
     if (command === undefined || arg === undefined) return undefined;
     const reply = `Return type in Lua: ${replyTypeText(command, args)}`;
-    return { start: arg.start, end: arg.end, code: usageOf(command), text: `${command.summary}\n${reply}` };
+    return {
+      start: arg.start,
+      end: arg.end,
+      signature: usageOf(command),
+      text: `${command.summary}\n${reply}`,
+    };
   }
 
   /**

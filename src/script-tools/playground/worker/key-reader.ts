@@ -21,11 +21,11 @@ export interface KeySnapshot {
 
 /** Limits for how many items of a value are read, and how many characters of each item are shown. */
 const MAX_READ_ROWS = 1000;
-const MAX_CHARACTERS = 400;
+const MAX_VALUE_LENGTH = 400;
 
 /** Returns undefined if the key doesn't exist. */
 export function readKey(read: ReadOnlyCaller, key: ByteString): KeySnapshot | undefined {
-  const type = stringOf(read('TYPE', key));
+  const type = replyToString(read('TYPE', key));
   if (type === 'none') return undefined;
   const ttlMs = Number(read('PTTL', key));
   const { size, rows } = (READER_BY_TYPE[type] ?? readUnknownType)(read, key);
@@ -38,7 +38,7 @@ type ValueReader = (read: ReadOnlyCaller, key: ByteString) => Pick<KeySnapshot, 
 const READER_BY_TYPE: Readonly<Record<string, ValueReader>> = {
   string(read, key) {
     const size = Number(read('STRLEN', key));
-    const value = read('GETRANGE', key, '0', `${MAX_CHARACTERS}`) as ByteString;
+    const value = read('GETRANGE', key, '0', `${MAX_VALUE_LENGTH}`) as ByteString;
     return { size, rows: [{ name: '', text: quoteValue(value) }] };
   },
   list(read, key) {
@@ -60,11 +60,11 @@ const READER_BY_TYPE: Readonly<Record<string, ValueReader>> = {
   },
   hash(read, key) {
     const [, pairs] = read('HSCAN', key, '0', 'COUNT', `${MAX_READ_ROWS}`) as readonly [Reply, ByteString[]];
-    return { size: Number(read('HLEN', key)), rows: toPairs(pairs) };
+    return { size: Number(read('HLEN', key)), rows: pairsToRows(pairs) };
   },
   zset(read, key) {
     const pairs = read('ZRANGE', key, '0', `${MAX_READ_ROWS - 1}`, 'WITHSCORES') as readonly ByteString[];
-    const rows = toPairs(pairs).map(({ name, text }) => ({ name, text: text.slice(1, -1) }));
+    const rows = pairsToRows(pairs).map(({ name, text }) => ({ name, text: text.slice(1, -1) }));
     return { size: Number(read('ZCARD', key)), rows };
   },
   stream(read, key) {
@@ -79,7 +79,7 @@ const READER_BY_TYPE: Readonly<Record<string, ValueReader>> = {
   'ReJSON-RL'(read, key) {
     const textAt = (path: string): string => {
       const text = toText(read('JSON.GET', key, path) as ByteString).slice(1, -1);
-      return text.length <= MAX_CHARACTERS ? text : `${text.slice(0, MAX_CHARACTERS)}…`;
+      return text.length <= MAX_VALUE_LENGTH ? text : `${text.slice(0, MAX_VALUE_LENGTH)}…`;
     };
     const [names] = read('JSON.OBJKEYS', key, '$') as readonly [readonly ByteString[] | null];
     if (!names?.length) return { size: 0, rows: [{ name: '', text: textAt('$') }] };
@@ -94,7 +94,7 @@ function readUnknownType(): ReturnType<ValueReader> {
   return { size: 0, rows: [] };
 }
 
-function toPairs(args: readonly ByteString[]): readonly SnapshotRow[] {
+function pairsToRows(args: readonly ByteString[]): readonly SnapshotRow[] {
   const parts: SnapshotRow[] = [];
   for (let i = 0; i + 1 < args.length; i += 2)
     parts.push({ name: quoteValue(args[i] as ByteString), text: quoteValue(args[i + 1] as ByteString) });
@@ -102,11 +102,11 @@ function toPairs(args: readonly ByteString[]): readonly SnapshotRow[] {
 }
 
 function quoteValue(arg: ByteString): string {
-  return arg.length <= MAX_CHARACTERS
+  return arg.length <= MAX_VALUE_LENGTH
     ? quoteArgument(arg)
-    : `${quoteArgument(bytes(arg.slice(0, MAX_CHARACTERS)))}…`;
+    : `${quoteArgument(bytes(arg.slice(0, MAX_VALUE_LENGTH)))}…`;
 }
 
-function stringOf(reply: Reply): string {
+function replyToString(reply: Reply): string {
   return reply instanceof Status || reply instanceof ErrorReply ? reply.text : String(reply);
 }

@@ -3,7 +3,7 @@ import { realSetImmediate } from '../../../base/event-loop.ts';
 import type { Completions, FromWorker, HelpRequest, HoverInfo, Input, ToWorker } from '../protocol.ts';
 import { ConsoleClients } from './client.ts';
 import { EditorAssistant } from './editor-assistant.ts';
-import { Workbench } from './workbench.ts';
+import { ScriptWorkbench } from './workbench.ts';
 
 /** The part of the worker's global scope that we use. This file is compiled without the DOM types. */
 interface WorkerScope {
@@ -17,7 +17,7 @@ type Handlers = {
 
 class PageWorker {
   readonly #send: (message: FromWorker) => void;
-  readonly #workbench = new Workbench();
+  readonly #workbench = new ScriptWorkbench();
   readonly #assistant = new EditorAssistant();
   #consoleClients: ConsoleClients | undefined;
   /** The id of the latest run. */
@@ -48,7 +48,8 @@ class PageWorker {
     stop: () => {
       this.#isStopped = true;
     },
-    ask: ({ queryId, question }) => this.#send({ kind: 'answer', queryId, answer: this.#answerTo(question) }),
+    ask: ({ queryId, question }) =>
+      this.#send({ kind: 'answer', queryId, answer: this.#answerHelpRequest(question) }),
     type: ({ client, line }) => this.#openConsole().runLine(client, line),
     eval: ({ client, input }) => this.#openConsole().runScript(client, input),
   };
@@ -74,11 +75,11 @@ class PageWorker {
     this.#send({ kind: 'ran', id, run, stepState: this.#workbench.goTo(run.stepCount) });
   }
 
-  #answerTo({ topic, script, at }: HelpRequest): Completions | HoverInfo | undefined {
+  #answerHelpRequest({ topic, script, offset }: HelpRequest): Completions | HoverInfo | undefined {
     if (topic === 'usage') return this.#assistant.commandSyntaxFor(script);
     return topic === 'completion'
-      ? this.#assistant.complete(script, at)
-      : this.#assistant.hoverInfoAt(script, at);
+      ? this.#assistant.complete(script, offset)
+      : this.#assistant.hoverInfoAt(script, offset);
   }
 
   #openConsole(): ConsoleClients {
@@ -101,7 +102,7 @@ class PageWorker {
   }
 }
 
-const scope = globalThis as never as WorkerScope;
-const worker = new PageWorker((message) => scope.postMessage(message));
-scope.onmessage = ({ data }) => worker.handleMessage(data);
-scope.postMessage({ kind: 'ready' });
+const workerScope = globalThis as never as WorkerScope;
+const worker = new PageWorker((message) => workerScope.postMessage(message));
+workerScope.onmessage = ({ data }) => worker.handleMessage(data);
+workerScope.postMessage({ kind: 'ready' });

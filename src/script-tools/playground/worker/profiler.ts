@@ -10,7 +10,7 @@ import { luaScriptRunner } from '../../../embedded/engine/script/lua-script-runn
 import type { Probe, ProbePoint } from '../../../vm/code/probe.ts';
 
 /** Creates a script runner that reports each line of its scripts and functions to `clock`. */
-export function createTimedRunner(core: Core, clock: LineClock): ScriptRunner {
+export function createTimedRunner(core: Core, clock: LineProfiler): ScriptRunner {
   const runner = luaScriptRunner(core, { onVmCreated: (vm) => vm.addProbe(clock) });
   const timed = (outcome: Outcome): Outcome => {
     clock.end();
@@ -24,14 +24,14 @@ export function createTimedRunner(core: Core, clock: LineClock): ScriptRunner {
   };
 }
 
-export class LineClock implements Probe {
-  readonly #now: () => number;
+export class LineProfiler implements Probe {
+  readonly #readTimeMs: () => number;
   readonly #msByLine = new Map<number, number>();
   #line = 0;
   #lineStartedAtMs = 0;
 
   constructor(now: () => number) {
-    this.#now = now;
+    this.#readTimeMs = now;
   }
 
   before({ proto, pc, startsLineOrBlock, bindValue }: ProbePoint): string {
@@ -40,7 +40,7 @@ export class LineClock implements Probe {
 
   /** Adds the elapsed time to the previous line. Line 0 means that the script has finished. */
   readonly #enterLine = (line: number): void => {
-    const nowMs = this.#now();
+    const nowMs = this.#readTimeMs();
     if (this.#line !== 0)
       this.#msByLine.set(this.#line, (this.#msByLine.get(this.#line) ?? 0) + nowMs - this.#lineStartedAtMs);
     this.#line = line;

@@ -5,7 +5,12 @@ import { isLibrary } from '../../../embedded/scripting/shebang.ts';
 import type { Input } from '../protocol.ts';
 
 /** Returns EVAL for a script, or FUNCTION LOAD followed by FCALL for a function library. */
-export function requestsOf({ script, functionName, keys, args }: Input): readonly (readonly ByteString[])[] {
+export function buildRequests({
+  script,
+  functionName,
+  keys,
+  args,
+}: Input): readonly (readonly ByteString[])[] {
   const source = fromText(script);
   const [names = [], others = []] = [keys, args].map((text) => splitArguments(fromText(text)) ?? []);
   const words = [fromText(`${names.length}`), ...names, ...others];

@@ -12,23 +12,23 @@ import type { Effect } from '../../../embedded/core/command/effect.ts';
 import { keysWrittenBy } from '../../../embedded/core/command/written-key.ts';
 import { openDebugger } from '../../../embedded/engine/debug/open-debugger.ts';
 import { OriginalDataRestorer } from '../../../embedded/engine/debug/original-data-restorer.ts';
-import { ScriptData } from '../../../embedded/engine/debug/script-data.ts';
+import { EngineDebugDataset } from '../../../embedded/engine/debug/script-data.ts';
 import { Engine } from '../../../embedded/engine/engine.ts';
 import { applyEffects } from '../../../embedded/engine/script/apply-effects.ts';
 import { ScriptDebugger } from '../../../embedded/scripting/debugger/script-debugger.ts';
 import { isLibrary } from '../../../embedded/scripting/shebang.ts';
 import { formatReply, toResp2Reply } from '../../../embedded/wire/format-reply.ts';
-import type { Command, Dataset, Input, Key, KeyList, Run, StepState, Timing } from '../protocol.ts';
+import type { Command, Dataset, Input, Key, KeyList, ProfileResult, Run, StepState } from '../protocol.ts';
 import { compareKey, pickChangedFirst } from './difference.ts';
 import { type KeySnapshot, type ReadOnlyCaller, readKey } from './key-reader.ts';
-import { createTimedRunner, LineClock } from './profiler.ts';
-import { requestsOf } from './request.ts';
+import { createTimedRunner, LineProfiler } from './profiler.ts';
+import { buildRequests } from './request.ts';
 
 /** Limits for how much of a run is sent to the page. */
 const MAX_COMMANDS = 1000;
 const MAX_KEYS = 100;
 const MAX_LOG_LINES = 200;
-const MAX_CHARACTERS = 2000;
+const MAX_TEXT_LENGTH = 2000;
 /**
  * The size limit for the script's reply. It is much higher than the other limits, because the visitor can copy the full
  * reply.
@@ -36,7 +36,7 @@ const MAX_CHARACTERS = 2000;
 const MAX_REPLY_LENGTH = 10_000_000;
 
 /** How long the profiler repeats a script. The first `WARM_UP_FRACTION` of that time warms up the JIT and isn't counted. */
-const PROFILE_MS = 500;
+const PROFILE_DURATION_MS = 500;
 const WARM_UP_FRACTION = 0.2;
 
 /** The data as the setup commands leave it, before the script runs. `snapshotsByKey` caches the keys that have been read. */
@@ -44,9 +44,9 @@ interface InitialData {
   /** The input that the data was built from, as a cache key. */
   readonly cacheKey: string;
   readonly engine: Engine;
-  readonly read: ReadOnlyCaller;
+  readonly callReadOnly: ReadOnlyCaller;
   readonly keyNames: readonly ByteString[];
-  readonly errors: readonly string[];
+  readonly setupErrors: readonly string[];
   readonly snapshotsByKey: Map<ByteString, KeySnapshot | undefined>;
 }
 
@@ -66,7 +66,7 @@ export interface ConsoleData {
   listKeys(): KeyList;
 }
 
-export class Workbench {
+export class ScriptWorkbench {
   readonly #clock = new RealWorld();
   #dataset: Dataset | undefined;
   #initialData: InitialData | undefined;
@@ -85,10 +85,10 @@ export class Workbench {
    * @param shouldContinue called after each slice; if it resolves to false, the script is paused at its current line
    */
   async run(input: Input, shouldContinue: () => Promise<boolean>): Promise<Run> {
-    const data = this.#dataFor(input);
+    const data = this.#initialDataFor(input);
     const printed: string[] = [];
     const script = openInDebugger(input, data.engine, (text) => {
-      if (printed.length < MAX_LOG_LINES) printed.push(truncate(toText(text as ByteString)));
+      if (printed.length < MAX_LOG_LINES) printed.push(truncateText(toText(text as ByteString)));
     });
     const isOpen = script instanceof ScriptDebugger;
     const opened = isOpen ? { script, stepCount: 0, isComplete: false } : undefined;
@@ -113,10 +113,10 @@ export class Workbench {
       isError: reply instanceof ErrorReply,
       isLibrary: isLibrary(fromText(input.script)),
       ...(stopMessage !== undefined && { stopMessage }),
-      commands: isOpen ? commandsOf(script) : [],
+      commands: isOpen ? listCalledCommands(script) : [],
       commandCount: isOpen ? script.commandCount : 0,
       printed,
-      setupErrors: data.errors,
+      setupErrors: data.setupErrors,
     };
   }
 
@@ -136,7 +136,7 @@ export class Workbench {
       variables: script
         .variablesOf()
         .filter(({ text }) => !text.startsWith('"function@'))
-        .map(({ name, text }) => ({ name, text: truncate(text) })),
+        .map(({ name, text }) => ({ name, text: truncateText(text) })),
       commandCount: script.commandCount,
       ...this.#listKeys(script),
     };
@@ -160,29 +160,29 @@ export class Workbench {
   }
 
   /** Profiles the last run's script by repeating it on the same data. Returns undefined if that run didn't finish. */
-  profile(input: Input): Timing | undefined {
+  profile(input: Input): ProfileResult | undefined {
     if (this.#initialData === undefined || this.#lastRun?.isComplete !== true) return undefined;
     const engine = this.#initialData.engine.fork();
-    const clock = new LineClock(() => this.#clock.monotonicMs());
+    const clock = new LineProfiler(() => this.#clock.monotonicMs());
     engine.core.scripts.factory = () => createTimedRunner(engine.core, clock);
-    const [call = [], ...loading] = requestsOf(input).toReversed();
+    const [call = [], ...loading] = buildRequests(input).toReversed();
     const send = createSender(engine);
     for (const request of loading) send(request);
     const data = new OriginalDataRestorer(engine);
     const startMs = this.#clock.monotonicMs();
-    let [runs, isWarm, ms] = [0, false, 0];
-    while (ms < PROFILE_MS) {
-      if (!isWarm && ms > PROFILE_MS * WARM_UP_FRACTION) {
+    let [runCount, isWarm, ms] = [0, false, 0];
+    while (ms < PROFILE_DURATION_MS) {
+      if (!isWarm && ms > PROFILE_DURATION_MS * WARM_UP_FRACTION) {
         isWarm = true;
         clock.reset();
       }
       send(call);
       data.restore();
-      runs++;
+      runCount++;
       ms = this.#clock.monotonicMs() - startMs;
     }
     void engine.close();
-    return { runs, lines: clock.timeShareByLine };
+    return { runCount, lines: clock.timeShareByLine };
   }
 
   /** Copies the data at the current step, for the console. */
@@ -191,9 +191,9 @@ export class Workbench {
     const engine = data.engine.fork();
     const effects = this.#lastRun?.script.effects ?? [];
     engine.core.executor.runInternalWork(() => void applyEffects(engine.core, effects));
-    const written = writtenKeys(effects, data);
+    const written = collectWrittenKeys(effects, data);
     engine.on('effect', (group) => {
-      for (const key of writtenKeys(group, data)) written.add(key);
+      for (const key of collectWrittenKeys(group, data)) written.add(key);
     });
     const startMs = engine.clock.nowMs();
     return { engine, listKeys: () => listConsoleKeys(data, engine, written, engine.clock.nowMs() - startMs) };
@@ -202,7 +202,7 @@ export class Workbench {
   /** Lists the keys, including the changes that the script has made up to the current step. */
   #listKeys(script: ScriptDebugger | undefined): KeyList {
     const data = this.#initialData as InitialData;
-    const written = writtenKeys(script?.effects ?? [], data);
+    const written = collectWrittenKeys(script?.effects ?? [], data);
     return listKeys([...data.keyNames, ...written], written, (name) => {
       const before = readInitialKey(data, name);
       if (script === undefined || !written.has(name)) return [before, before];
@@ -214,7 +214,7 @@ export class Workbench {
   }
 
   /** Returns the data for an input. It is rebuilt only if the setup commands, the server or the time have changed. */
-  #dataFor({ data, server, nowMs }: Input): InitialData {
+  #initialDataFor({ data, server, nowMs }: Input): InitialData {
     const cacheKey = JSON.stringify([data, server, nowMs]);
     if (this.#initialData?.cacheKey === cacheKey) return this.#initialData;
     void this.#initialData?.engine.close();
@@ -224,17 +224,17 @@ export class Workbench {
       ...(server !== '' && { compat: server as CompatServer }),
     });
     if (this.#dataset !== undefined) restoreDataset(engine, this.#dataset);
-    const errors = runSetupCommands(engine, data);
-    const read = createReader(engine);
-    const keyNames = read('KEYS', '*') as readonly ByteString[];
-    this.#initialData = { cacheKey, engine, errors, read, keyNames, snapshotsByKey: new Map() };
+    const setupErrors = runSetupCommands(engine, data);
+    const callReadOnly = createReader(engine);
+    const keyNames = callReadOnly('KEYS', '*') as readonly ByteString[];
+    this.#initialData = { cacheKey, engine, setupErrors, callReadOnly, keyNames, snapshotsByKey: new Map() };
     return this.#initialData;
   }
 }
 
 /** Reads from a copy of the engine, so that the reads don't show up in its statistics or in MONITOR. */
 function createReader(engine: Engine): ReadOnlyCaller {
-  const { host } = new ScriptData(engine, { mode: { readonly: true } }, () => {});
+  const { host } = new EngineDebugDataset(engine, { mode: { readonly: true } }, () => {});
   return (...argv) => toResp2Reply(host.call(argv as ByteString[], 2));
 }
 
@@ -250,7 +250,7 @@ function listKeys(
     MAX_KEYS,
   );
   const keys = chosen.flatMap(
-    ({ name }): Key | [] => compareKey(truncate(toText(name)), ...versionsOf(name)) ?? [],
+    ({ name }): Key | [] => compareKey(truncateText(toText(name)), ...versionsOf(name)) ?? [],
   );
   return { keys, hiddenKeyCount: names.length - chosen.length };
 }
@@ -341,7 +341,7 @@ async function runToEnd(
   shouldContinue: () => Promise<boolean>,
 ): Promise<string | undefined> {
   // Moving to a step number ignores breakpoints, so moving to step Infinity runs the script to its end.
-  const slices = script.forward(Number.POSITIVE_INFINITY);
+  const slices = script.runForwardInSlices(Number.POSITIVE_INFINITY);
   let slice = slices.next();
   while (slice.done !== true) {
     if (!(await shouldContinue())) return 'You stopped the script here.';
@@ -352,12 +352,12 @@ async function runToEnd(
   );
 }
 
-function commandsOf(script: ScriptDebugger): readonly Command[] {
+function listCalledCommands(script: ScriptDebugger): readonly Command[] {
   return script.commandsUpTo(MAX_COMMANDS).map(({ commandText, reply, effect, ...others }) => ({
     ...others,
-    words: truncate(toText(commandText as ByteString)),
-    reply: truncate(toText(reply as ByteString)),
-    ...(effect !== '' && { effect: truncate(toText(effect as ByteString)) }),
+    commandText: truncateText(toText(commandText as ByteString)),
+    reply: truncateText(toText(reply as ByteString)),
+    ...(effect !== '' && { replicatedAs: truncateText(toText(effect as ByteString)) }),
   }));
 }
 
@@ -365,7 +365,7 @@ function commandsOf(script: ScriptDebugger): readonly Command[] {
  * Returns the keys that these effects write. A command without key arguments, such as FLUSHALL, counts as writing every
  * key.
  */
-function writtenKeys(effects: readonly Effect[], { engine, keyNames }: InitialData): Set<ByteString> {
+function collectWrittenKeys(effects: readonly Effect[], { engine, keyNames }: InitialData): Set<ByteString> {
   const written = new Set<ByteString>();
   for (const { argv } of effects) {
     const keys = keysWrittenBy(engine.core.commands, argv);
@@ -376,15 +376,15 @@ function writtenKeys(effects: readonly Effect[], { engine, keyNames }: InitialDa
 
 /** Reads a key as it was before the script ran, and caches the result. */
 function readInitialKey(
-  { snapshotsByKey: all, read }: InitialData,
+  { snapshotsByKey: all, callReadOnly }: InitialData,
   name: ByteString,
 ): KeySnapshot | undefined {
-  if (!all.has(name)) all.set(name, readKey(read, name));
+  if (!all.has(name)) all.set(name, readKey(callReadOnly, name));
   return all.get(name);
 }
 
-function truncate(text: string): string {
-  return text.length <= MAX_CHARACTERS ? text : `${text.slice(0, MAX_CHARACTERS)}…`;
+function truncateText(text: string): string {
+  return text.length <= MAX_TEXT_LENGTH ? text : `${text.slice(0, MAX_TEXT_LENGTH)}…`;
 }
 
 function formatTruncatedReply(reply: Reply): string {

@@ -34,7 +34,7 @@ import {
   mayBeExplainedByOtherCode,
 } from './fragment.ts';
 import {
-  findOtherHost,
+  findOtherHostMarker,
   findRequiredModules,
   isRedisScript,
   META_FILE_PATTERN,
@@ -57,13 +57,13 @@ export interface CheckResult {
 export interface CheckOptions {
   readonly linters: Pick<Linters, 'linterFor'>;
   readonly language?: string | undefined;
-  readonly textOf?: EditorTextLookup | undefined;
+  readonly readEditorText?: EditorTextLookup | undefined;
   /** The text of standard input, if one of the files is `-`. */
   readonly stdin?: ByteString | undefined;
   /** Whether a header (a Lua file of declarations only) elsewhere in the project declares a name. */
   readonly isDeclaredElsewhere?: (name: string) => boolean;
   /** The rest of the project, which is read but not reported. */
-  readonly surroundings?: EnclosingProject;
+  readonly enclosingProject?: EnclosingProject;
 }
 
 /**
@@ -72,13 +72,13 @@ export interface CheckOptions {
  */
 export function checkFiles(files: readonly FoundFile[], options: CheckOptions): CheckResult {
   const selection = new SelectedFiles(files);
-  const others = (options.surroundings?.paths() ?? []).filter((path) => !selection.has(path));
+  const others = (options.enclosingProject?.paths() ?? []).filter((path) => !selection.has(path));
   const read = readFiles([...files.map(({ path }) => path), ...others], selection, options);
   const used = [...read.luaFiles].filter(([file, { includedFiles }]) =>
     [file, ...includedFiles].some((path) => selection.has(path)),
   );
   const paths = [...files.map(({ path }) => displayPath(path)), ...used.map(([file]) => file)];
-  const sources = findRelatedSources(paths, read.sources, options.textOf);
+  const sources = findRelatedSources(paths, read.sources, options.readEditorText);
   if (sources.size === read.sources.size) return checkContents(read, selection, options);
   // Parsing every source file is slow, so only do it if a diagnostic depends on the rest of the project.
   let needsProject = false;
@@ -119,12 +119,12 @@ function checkContents(
   selection: SelectedFiles,
   options: CheckOptions,
 ): CheckResult {
-  const { linters, language, textOf } = options;
+  const { linters, language, readEditorText } = options;
   const isSelected = (path: string): boolean => selection.has(path);
-  const programs = new SourceModules('.', textOf);
-  const foundScripts = readEmbeddedAndImportedScripts(sources, programs, language);
-  const embeddedScripts = foundScripts.filter((script) => luaFileOf(script) === undefined);
-  const analysis = analyzeProject({ luaFiles, sources, foundScripts, embeddedScripts }, options);
+  const programs = new SourceModules('.', readEditorText);
+  const allScripts = readEmbeddedAndImportedScripts(sources, programs, language);
+  const embeddedScripts = allScripts.filter((script) => verbatimLuaFileOf(script) === undefined);
+  const analysis = analyzeProject({ luaFiles, sources, allScripts, embeddedScripts }, options);
   const { fragmentAnalyzer: fragments, usageOf } = analysis;
 
   const relevant = embeddedScripts.filter(({ fragments }) =>
@@ -142,7 +142,7 @@ function checkContents(
     ([file, script]) => isWanted(file, script) || includers.has(resolve(file)),
   );
   const complete = scripts.filter(([, { includeErrors }]) => includeErrors.length === 0);
-  const context = { ...analysis, linters, foundScripts, includers, checkedFiles: inPrograms.checkedFiles };
+  const context = { ...analysis, linters, allScripts, includers, checkedFiles: inPrograms.checkedFiles };
   const diagnostics = [...inPrograms.diagnostics, ...lintLuaFiles(complete, context)];
 
   const wholes = [...complete, ...relevant.map((script) => [script.file, script] as const)];
@@ -195,7 +195,7 @@ function indexIncluders(scripts: readonly ExpandedScript[]): Map<string, readonl
 interface LuaLintContext
   extends ProjectAnalysis,
     Pick<CheckOptions, 'linters'>,
-    Pick<ProjectContents, 'foundScripts'> {
+    Pick<ProjectContents, 'allScripts'> {
   /** The scripts that include each file, keyed by its absolute path. */
   readonly includers: ReadonlyMap<string, readonly ExpandedScript[]>;
   /** The files that were already checked as part of a script in a source file. */
@@ -206,7 +206,7 @@ function lintLuaFiles(
   scripts: readonly (readonly [file: string, script: ExpandedScript])[],
   {
     linters,
-    foundScripts,
+    allScripts,
     includers,
     checkedFiles,
     fragmentAnalyzer,
@@ -222,8 +222,8 @@ function lintLuaFiles(
     ([, a], [, b]) => b.includedFiles.size - a.includedFiles.size,
   )) {
     if (parts.has(resolve(file))) continue;
-    const calls = foundScripts
-      .filter((each) => luaFileOf(each) === resolve(file))
+    const calls = allScripts
+      .filter((each) => verbatimLuaFileOf(each) === resolve(file))
       .flatMap((each) => each.callSites);
     const globals = (includers.get(resolve(file)) ?? []).flatMap(({ text }) =>
       listTopLevelDeclarations(text),
@@ -245,7 +245,7 @@ function lintLuaFiles(
 
 interface ProjectContents extends Omit<LoadedFiles, 'readErrors'> {
   /** The scripts that the source files contain or load, and those of them that aren't simply a Lua file. */
-  readonly foundScripts: readonly EmbeddedScript[];
+  readonly allScripts: readonly EmbeddedScript[];
   readonly embeddedScripts: readonly EmbeddedScript[];
 }
 
@@ -258,11 +258,11 @@ interface ProjectAnalysis {
 
 /** Works out how the project uses each Lua file, and which Lua it may join to others in a way that we can't follow. */
 function analyzeProject(
-  { luaFiles, sources, foundScripts, embeddedScripts }: ProjectContents,
-  { isDeclaredElsewhere, surroundings }: CheckOptions,
+  { luaFiles, sources, allScripts, embeddedScripts }: ProjectContents,
+  { isDeclaredElsewhere, enclosingProject }: CheckOptions,
 ): ProjectAnalysis {
   const run = new Set([
-    ...foundScripts.flatMap((script) => (script.isSentToRedis ? (luaFileOf(script) ?? []) : [])),
+    ...allScripts.flatMap((script) => (script.isSentToRedis ? (verbatimLuaFileOf(script) ?? []) : [])),
     ...[...sources].flatMap(([path, source]) => findTypedLuaImports(path, source)),
   ]);
   const included = new Set(
@@ -274,19 +274,19 @@ function analyzeProject(
     ...lua.map(([file, { text }]) => ({ file, text })),
     ...embeddedScripts,
   ];
-  const mayBePreprocessed = (file: string): boolean => surroundings?.hasLoader(file) ?? true;
+  const mayBePreprocessed = (file: string): boolean => enclosingProject?.hasLoaderFor(file) ?? true;
   const fragmentAnalyzer = new FragmentAnalyzer({
     luaTexts: textsOf(own),
     prependableTexts: textsOf(loose),
     applicationSources: [...sources.values()],
     isDeclaredByOtherHeader: isDeclaredElsewhere ?? (() => false),
     mayBePreprocessed,
-    mayBeJoinedTo: (other, file) => surroundings?.mayBeConcatenatedWith(other, file) ?? true,
+    mayBeJoinedTo: (other, file) => enclosingProject?.mayBeConcatenatedWith(other, file) ?? true,
   });
   const usageOf = (file: string): LuaUsage => (run.has(resolve(file)) ? 'run' : 'file');
-  const isInProject = (module: string): boolean => surroundings?.hasModule(module) ?? true;
+  const isInProject = (module: string): boolean => enclosingProject?.hasModule(module) ?? true;
   const findReasonToSkip: ProjectAnalysis['findReasonToSkip'] = (file, text, found) => {
-    const host = META_FILE_PATTERN.test(text) ? '---@meta' : findOtherHost(text);
+    const host = META_FILE_PATTERN.test(text) ? '---@meta' : findOtherHostMarker(text);
     // Redis has no `require`, so a script can only use it if a loader inlines the modules.
     const modules = host === 'require' ? findRequiredModules(text) : undefined;
     const isScript = modules !== undefined && !(modules.some(isInProject) && mayBePreprocessed(file));
@@ -298,21 +298,23 @@ function analyzeProject(
 }
 
 /** Returns the absolute path of the Lua file, if a script found in a source file is simply that file, unmodified. */
-function luaFileOf({ fragments: [piece, another] }: EmbeddedScript): string | undefined {
+function verbatimLuaFileOf({ fragments: [piece, another] }: EmbeddedScript): string | undefined {
   return another === undefined && piece?.file.path.endsWith('.lua') === true
     ? resolve(piece.file.path)
     : undefined;
 }
 
 function isPlainLua(text: string): boolean {
-  return !META_FILE_PATTERN.test(text) && findOtherHost(text) === undefined;
+  return !META_FILE_PATTERN.test(text) && findOtherHostMarker(text) === undefined;
 }
 
 /** Lua for another host may be or contain a script if it calls Redis commands, and is then reported as `not-checked`. */
 function mayBeScript(text: string): boolean {
   return (
     isRedisScript(text) ||
-    (REDIS_CALL_PATTERN.test(text) && !META_FILE_PATTERN.test(text) && findOtherHost(text) !== undefined)
+    (REDIS_CALL_PATTERN.test(text) &&
+      !META_FILE_PATTERN.test(text) &&
+      findOtherHostMarker(text) !== undefined)
   );
 }
 
@@ -357,7 +359,7 @@ interface LoadedFiles {
 function readFiles(
   paths: readonly string[],
   selection: SelectedFiles,
-  { language, textOf = () => undefined, stdin }: CheckOptions,
+  { language, readEditorText = () => undefined, stdin }: CheckOptions,
 ): LoadedFiles {
   const luaFiles = new Map<string, ExpandedScript>();
   const sources = new Map<string, string>();
@@ -368,21 +370,21 @@ function readFiles(
         sources.set(
           displayPath(path),
           path === '-'
-            ? toText(stdin ?? readPreferringEditor(path, textOf))
-            : (textOf(path) ?? readSourceFile(path)),
+            ? toText(stdin ?? readPreferringEditor(path, readEditorText))
+            : (readEditorText(path) ?? readSourceFile(path)),
         );
         continue;
       }
       const read = (file: string): ByteString => {
         if (file === '-' && stdin !== undefined) return stdin;
-        if (textOf(file) !== undefined) return readPreferringEditor(file, textOf);
-        const { text, neededDecoding } = (selection.has(path) ? readAndDecode : readAndDecodeQuietly)(
+        if (readEditorText(file) !== undefined) return readPreferringEditor(file, readEditorText);
+        const { text, wasTranscoded } = (selection.has(path) ? readAndDecode : readAndDecodeQuietly)(
           file,
           'the script',
         );
         // Restore the mark of a file that has a BOM or is UTF-16, so that `byte-order-mark` reports it. Standard input is
         // exempt, because the shell may have added the BOM.
-        return neededDecoding && file === path ? bytes(UTF8_BOM + text) : text;
+        return wasTranscoded && file === path ? bytes(UTF8_BOM + text) : text;
       };
       luaFiles.set(path, readExpandedSync(path, read));
     } catch (error) {

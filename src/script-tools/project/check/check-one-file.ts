@@ -7,7 +7,7 @@ import type { LuaIndex } from './lua-index.ts';
 /** If many scripts include a file, lint it as part of at most this many of them. */
 const MAX_INCLUDING_SCRIPTS = 5;
 
-interface FileCheckContext extends Pick<CheckOptions, 'linters' | 'textOf' | 'surroundings'> {
+interface FileCheckContext extends Pick<CheckOptions, 'linters' | 'readEditorText' | 'enclosingProject'> {
   /** Returns the project's Lua files. It isn't called for most source files. */
   readonly index: () => LuaIndex;
 }
@@ -15,16 +15,16 @@ interface FileCheckContext extends Pick<CheckOptions, 'linters' | 'textOf' | 'su
 /** @param path an absolute path with forward slashes */
 export function checkOneFile(
   path: string,
-  { linters, textOf, index, surroundings }: FileCheckContext,
+  { linters, readEditorText, index, enclosingProject }: FileCheckContext,
 ): Pick<CheckResult, 'diagnostics' | 'failures'> {
   const files = isSourceFile(path) ? [path] : index().scriptsIncluding(path).slice(0, MAX_INCLUDING_SCRIPTS);
   const { diagnostics, failures } = checkFiles(
     files.map((file) => ({ path: file, isNamedExplicitly: false })),
     {
       linters,
-      textOf,
+      readEditorText,
       // Reading the project for every file would be too slow, so only ask it about loaders.
-      ...(surroundings && { surroundings: { ...surroundings, paths: () => [] } }),
+      ...(enclosingProject && { enclosingProject: { ...enclosingProject, paths: () => [] } }),
       isDeclaredElsewhere: (name) => index().isDeclaredByOtherHeader(path, name),
     },
   );

@@ -86,22 +86,28 @@ export async function lintProject(
   if (language !== undefined && !Object.hasOwn(LANGUAGES, language))
     throw new TypeError(`unknown language '${language}'; use one of ${Object.keys(LANGUAGES).join(', ')}`);
   const texts = new Map(Object.entries(contents).map(([path, text]) => [resolve(path), text]));
-  const textOf = (path: string): string | undefined =>
+  const readEditorText = (path: string): string | undefined =>
     texts.size === 0 ? undefined : texts.get(resolve(path));
   const notices: string[] = [];
   const inMemory = paths
-    .filter((path) => textOf(path) !== undefined)
+    .filter((path) => readEditorText(path) !== undefined)
     .map((path) => ({ path, isNamedExplicitly: true }));
   const onDisk = await findScripts(
-    paths.filter((path) => textOf(path) === undefined),
+    paths.filter((path) => readEditorText(path) === undefined),
     'all',
     (notice) => notices.push(notice),
   );
   const linters = new Linters(settings, '.');
   const stdin = onDisk.some(({ path }) => path === '-') ? await readText('-', 'the script') : undefined;
   const files = [...inMemory, ...onDisk];
-  const surroundings = findEnclosingProject(files.map(({ path }) => path).filter((path) => path !== '-'));
-  const { skipped, ...checked } = checkFiles(files, { linters, language, textOf, stdin, surroundings });
+  const enclosingProject = findEnclosingProject(files.map(({ path }) => path).filter((path) => path !== '-'));
+  const { skipped, ...checked } = checkFiles(files, {
+    linters,
+    language,
+    readEditorText,
+    stdin,
+    enclosingProject,
+  });
   if (skipped.length > 0) {
     const others = skipped.length > 1 ? ` and ${skipped.length - 1} more` : '';
     notices.push(`skipped Lua that doesn't mention Redis: ${skipped[0]}${others}. Name a file to check it.`);

@@ -23,9 +23,9 @@ const SETTING_NAMES = ['target', 'rules', 'globals'];
 /** Provides the linter for each file of a project. Command-line options take precedence over the configuration file. */
 export class Linters {
   readonly #cliOptions: LintOptions;
-  readonly #root: string;
+  readonly #configDirectory: string;
   readonly #configuration: Configuration;
-  readonly #cache = new Map<string, ScriptLinter>();
+  readonly #linterByOptions = new Map<string, ScriptLinter>();
 
   /**
    * Searches for the configuration file in `directory` and its parents.
@@ -35,7 +35,7 @@ export class Linters {
   constructor(cliOptions: LintOptions, directory: string) {
     const file = findConfigFile(resolve(directory));
     this.#cliOptions = cliOptions;
-    this.#root = file === undefined ? '.' : dirname(file);
+    this.#configDirectory = file === undefined ? '.' : dirname(file);
     this.#configuration = file === undefined ? {} : readConfigFile(file);
     // Validate all settings now, so that a mistake is reported even if its directory contains no scripts.
     const { folders = {}, ...own } = this.#configuration;
@@ -53,9 +53,9 @@ export class Linters {
    * it.
    */
   warnings(): readonly string[] {
-    const file = join(this.#root, CONFIG_FILE_NAME);
+    const file = join(this.#configDirectory, CONFIG_FILE_NAME);
     return Object.keys(this.#configuration.folders ?? {})
-      .filter((directory) => !existsSync(join(this.#root, directory)))
+      .filter((directory) => !existsSync(join(this.#configDirectory, directory)))
       .map(
         (directory) => `${file}: '${directory}' under "folders" does not exist, so its settings are ignored`,
       );
@@ -74,7 +74,7 @@ export class Linters {
 
   #optionsFor(path: string): LintOptions {
     const { folders = {}, ...own } = this.#configuration;
-    const place = relative(this.#root, resolve(path)).replaceAll('\\', '/');
+    const place = relative(this.#configDirectory, resolve(path)).replaceAll('\\', '/');
     const around = Object.entries(folders)
       .filter(([directory]) => `/${place}/`.startsWith(posix.join('/', directory, '/')))
       .sort(([a], [b]) => a.length - b.length)
@@ -84,8 +84,8 @@ export class Linters {
 
   #linterWith(options: LintOptions): ScriptLinter {
     const key = JSON.stringify(options);
-    const linter = this.#cache.get(key) ?? createScriptLinter(withoutFuzzRules(options));
-    this.#cache.set(key, linter);
+    const linter = this.#linterByOptions.get(key) ?? createScriptLinter(withoutFuzzRules(options));
+    this.#linterByOptions.set(key, linter);
     return linter;
   }
 }
@@ -109,12 +109,12 @@ function readConfigFile(file: string): Configuration {
   try {
     const configuration: Configuration = JSON.parse(readFileSync(file, 'utf8').replace(/^\uFEFF/, ''));
     checkOptions(configuration, ['$schema', ...SETTING_NAMES, 'folders'], { ownerName: CONFIG_FILE_NAME });
-    checkTypes(configuration);
+    checkSettingTypes(configuration);
     for (const [directory, settings] of Object.entries(configuration.folders ?? {})) {
       if (directory.includes('*'))
         throw new Error(`${directory} is a glob pattern, but "folders" only accepts directories and files`);
       checkOptions(settings, SETTING_NAMES, { ownerName: `the folder ${directory}` });
-      checkTypes(settings);
+      checkSettingTypes(settings);
     }
     return configuration;
   } catch (error) {
@@ -137,7 +137,7 @@ const SETTING_TYPE_CHECKS = [
   ['folders', isObject, 'an object, such as { "src/queue": { "target": "valkey8" } }'],
 ] as const;
 
-function checkTypes(settings: Configuration): void {
+function checkSettingTypes(settings: Configuration): void {
   for (const [name, isRight, wanted] of SETTING_TYPE_CHECKS)
     if (name in settings && !isRight(settings[name])) throw new Error(`'${name}' must be ${wanted}`);
 }

@@ -6,7 +6,7 @@ import { existsSync, readFileSync, statSync } from 'node:fs';
 import { homedir, tmpdir } from 'node:os';
 import { basename, dirname, join, relative, resolve, sep } from 'node:path';
 import { findFiles } from '../file/find-files.ts';
-import { scriptFilesBelow } from '../find-scripts.ts';
+import { findScriptFilesUnder } from '../find-scripts.ts';
 import { CONFIG_FILE_NAME } from './config-file.ts';
 
 export interface EnclosingProject {
@@ -15,7 +15,7 @@ export interface EnclosingProject {
   /** Whether the project contains a Lua file with this name. */
   hasModule(name: string): boolean;
   /** Whether the project contains code, in any language, that could change this Lua file before Redis gets it. */
-  hasLoader(file: string): boolean;
+  hasLoaderFor(file: string): boolean;
   /** Whether code in `other` may complete the Lua in `file`. Tests only serve other tests. */
   mayBeConcatenatedWith(other: string, file: string): boolean;
 }
@@ -43,36 +43,36 @@ export function findEnclosingProject(files: readonly string[]): EnclosingProject
   const mayBeConcatenatedWith = (other: string, file: string): boolean => !isTest(other) || isTest(file);
   let found: readonly string[] | undefined;
   const paths = (): readonly string[] =>
-    (found ??= roots.flatMap((root) => scriptFilesBelow(relative('.', root) || '.')));
+    (found ??= roots.flatMap((root) => findScriptFilesUnder(relative('.', root) || '.')));
   let code: readonly { readonly path: string; readonly text: string }[] | undefined;
   return {
     paths,
     hasModule: (name) => paths().some((path) => basename(path) === `${name}.lua`),
     mayBeConcatenatedWith,
-    hasLoader(file) {
+    hasLoaderFor(file) {
       code ??= [...files, ...roots.flatMap(findCodeFiles)]
-        .map((path) => ({ path, text: readCode(path) }))
+        .map((path) => ({ path, text: readCodeFile(path) }))
         // Lua for another host, such as nginx, can load scripts too.
         .filter(({ path, text }) =>
           (path.endsWith('.lua') ? /\bio\.open\b/ : SCRIPT_MENTION_PATTERN).test(text),
         );
       return code.some(
         ({ path, text }) =>
-          mayLoad(text, file) && mayBeConcatenatedWith(path, file) && resolve(path) !== resolve(file),
+          mayLoadLuaFile(text, file) && mayBeConcatenatedWith(path, file) && resolve(path) !== resolve(file),
       );
     },
   };
 }
 
 /** Whether code names this Lua file or its directory, or builds the names of Lua files at run time. */
-function mayLoad(code: string, file: string): boolean {
-  const [name, directory] = [basename(file, '.lua'), basename(dirname(resolve(file)))].map(escapeName);
+function mayLoadLuaFile(code: string, file: string): boolean {
+  const [name, directory] = [basename(file, '.lua'), basename(dirname(resolve(file)))].map(fileNameToPattern);
   const named = `(?<![\\w-])${name}\\.lua\\b|['"\`]${name}['"\`]|(?:['"\`]|(?<!/)/)${directory}/?(?:['"\`*]|\\$)`;
   return DYNAMIC_LUA_PATH_PATTERN.test(code) || new RegExp(named).test(code);
 }
 
 /** Turns a file name into a pattern that matches it. */
-export function escapeName(name: string): string {
+export function fileNameToPattern(name: string): string {
   return name.replace(/[^\w-]/g, '.');
 }
 
@@ -89,7 +89,7 @@ function findCodeFiles(root: string): readonly string[] {
   return findFiles(['**/*'], { root, exclude: NON_CODE_GLOBS }).map((path) => join(root, path));
 }
 
-function readCode(path: string): string {
+function readCodeFile(path: string): string {
   try {
     return statSync(path).size <= MAX_CODE_BYTES ? readFileSync(path, 'latin1') : '';
   } catch {

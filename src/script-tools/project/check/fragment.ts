@@ -24,13 +24,14 @@ const TEMPLATE_SYNTAX_PATTERN = /<%|\{%|\{\{\s*[\w.]+\s*\}\}/;
  * A Python `format` field in a position where it can't be a Lua table: `if {condition} redis`, `math.{name}`, a
  * command's argument, or alone on a line.
  */
-const PYTHON_FORMAT_FIELD =
+const PYTHON_FORMAT_FIELD_PATTERN =
   /(?:\b(?:if|not|and|or|while|until|then|do|else)\s+|\w\.)\{\w+\}|\.p?call\([^()]*,\s*\{\w+\}|^[ \t]*\{\w+\}[ \t]*$/m;
 /**
  * Named placeholders, which are never valid Lua: Carmine's `_:name` without a call, and Python's `{0[name]}`, `{0.name}`
  * and `{name!r}`.
  */
-const NAMED_PLACEHOLDER = /\b_:[a-z][\w-]*(?![\w-]|\s*[({'"])|\{\d+(?:\[\w+\]|\.[a-z_]\w*)+\}|\{\w+![rsa]\}/i;
+const NAMED_PLACEHOLDER_PATTERN =
+  /\b_:[a-z][\w-]*(?![\w-]|\s*[({'"])|\{\d+(?:\[\w+\]|\.[a-z_]\w*)+\}|\{\w+![rsa]\}/i;
 /** The first token of a placeholder such as `%s` or `@key`. */
 const PLACEHOLDER_START_PATTERN = /^[%@$?{]/;
 /**
@@ -84,7 +85,7 @@ export function listTopLevelDeclarations(text: string): readonly string[] {
   const { block } = parseIncompleteChunk(readDraftTokens(text));
   const last = block.statements.at(-1);
   const value = last?.kind === 'return' ? last.values[0] : undefined;
-  if (value?.kind !== 'name' || value.variable === undefined || !isModule(value, block))
+  if (value?.kind !== 'name' || value.variable === undefined || !isModuleTable(value, block))
     return block.statements.flatMap(listDeclaredNames);
   return [
     value.variable.name,
@@ -111,7 +112,7 @@ function hasSideEffects({ statements }: Block, top: Block): boolean {
         statement.clauses.some(({ block }) => hasSideEffects(block, top)) ||
         hasSideEffects(statement.elseBlock ?? { statements: [] }, top)
       );
-    if (statement.kind === 'return') return !isModule(statement.values[0], top);
+    if (statement.kind === 'return') return !isModuleTable(statement.values[0], top);
     return 'block' in statement && hasSideEffects(statement.block, top);
   });
 }
@@ -120,7 +121,7 @@ function hasSideEffects({ statements }: Block, top: Block): boolean {
  * Whether a returned value is a table of functions. A file returns one so that it can be loaded with `require`, and no
  * script would reply with it.
  */
-function isModule(value: Expression | undefined, { statements }: Block): boolean {
+function isModuleTable(value: Expression | undefined, { statements }: Block): boolean {
   const variable = value?.kind === 'name' ? value.variable : undefined;
   if (variable?.initializer?.kind !== 'table') return false;
   const addsFunction = (statement: Statement): boolean => {
@@ -309,7 +310,7 @@ function findPlaceholder(
   const isBroken =
     fault !== undefined &&
     (TEMPLATE_SYNTAX_PATTERN.test(code) ||
-      NAMED_PLACEHOLDER.test(code) ||
+      NAMED_PLACEHOLDER_PATTERN.test(code) ||
       PLACEHOLDER_START_PATTERN.test(fault.name ?? ''));
-  return isBroken || PYTHON_FORMAT_FIELD.test(code) ? first : undefined;
+  return isBroken || PYTHON_FORMAT_FIELD_PATTERN.test(code) ? first : undefined;
 }

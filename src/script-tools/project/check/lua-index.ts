@@ -1,7 +1,7 @@
 /** The Lua files of a directory and their includes. Tools that lint one file at a time need them as its context. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { includedFiles } from '../../../embedded/scripting/include/expand.ts';
+import { listIncludedFiles } from '../../../embedded/scripting/include/expand.ts';
 import { findFiles } from '../file/find-files.ts';
 import { decodeToString, type EditorTextLookup } from '../file/read-text.ts';
 import { isProvidedByHeader } from './fragment.ts';
@@ -15,7 +15,7 @@ export class LuaIndex {
       const path = join(directory, name).replaceAll('\\', '/');
       try {
         const text = textOf?.(path) ?? decodeToString(readFileSync(path));
-        this.#files.set(path, { includes: includedFiles(path, text), text });
+        this.#files.set(path, { includes: listIncludedFiles(path, text), text });
       } catch {
         // The file was just deleted, or we may not read it. That is reported if the file itself is linted.
       }

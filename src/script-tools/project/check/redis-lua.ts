@@ -17,7 +17,7 @@ const REQUIRE_PATTERN = /\brequire\s*\(?\s*['"[]/;
 /** Matches a `require` of a library that Redis has built in. */
 const BUILTIN_REQUIRE_PATTERN = /^local\s+\w+\s*=\s*require\s*\(?\s*['"](?:cjson|cmsgpack|struct|bit)['"]/gm;
 /** Matches a module that is loaded into a local variable, and captures the last segment of its name. */
-const LOCAL_REQUIRE =
+const LOCAL_REQUIRE_PATTERN =
   /^[ \t]*local\s+\w+\s*=\s*require\s*\(?\s*['"](?:[^'"\n]*?[./])??([\w-]+)(?:\.lua)?['"]/gm;
 /** Matches code that provides the globals of a script itself, as a test with a mock does. */
 const GLOBAL_DEFINITION_PATTERN = /\b(?:redis|server|KEYS|ARGV)(?:\.\w+|\[\w+\])?\s*=(?!=)/;
@@ -38,7 +38,9 @@ export const META_FILE_PATTERN = /^---\s*@meta\b/;
 
 export function isRedisScript(text: string): boolean {
   return (
-    REDIS_SCRIPT_PATTERN.test(text) && !META_FILE_PATTERN.test(text) && findOtherHost(text) === undefined
+    REDIS_SCRIPT_PATTERN.test(text) &&
+    !META_FILE_PATTERN.test(text) &&
+    findOtherHostMarker(text) === undefined
   );
 }
 
@@ -46,7 +48,7 @@ export function isRedisScript(text: string): boolean {
  * Returns a word that shows that the code is written for another Lua host, such as `ngx` or `require`, or undefined if
  * there is none. Comments and strings are ignored.
  */
-export function findOtherHost(text: string): string | undefined {
+export function findOtherHostMarker(text: string): string | undefined {
   if (
     ![REQUIRE_PATTERN, WEB_SERVER_API_PATTERN, OTHER_HOST_GLOBALS, REDIS_CLI_LINE_PATTERN].some(
       (pattern) => text.search(pattern) >= 0,
@@ -83,8 +85,8 @@ function isOnlyForRedis(code: string, text: string): boolean {
 export function findRequiredModules(text: string): readonly string[] | undefined {
   const code = blankCommentsAndStrings(text);
   if (!REDIS_CALL_PATTERN.test(code) || GLOBAL_DEFINITION_PATTERN.test(code)) return undefined;
-  if (findOtherHost(text.replace(BUILTIN_REQUIRE_PATTERN, '')) === undefined) return [];
-  const rest = text.replace(LOCAL_REQUIRE, '');
+  if (findOtherHostMarker(text.replace(BUILTIN_REQUIRE_PATTERN, '')) === undefined) return [];
+  const rest = text.replace(LOCAL_REQUIRE_PATTERN, '');
   if (!isOnlyForRedis(blankCommentsAndStrings(rest), rest)) return undefined;
-  return [...text.matchAll(LOCAL_REQUIRE)].map(({ 1: name = '' }) => name);
+  return [...text.matchAll(LOCAL_REQUIRE_PATTERN)].map(({ 1: name = '' }) => name);
 }

@@ -2,7 +2,7 @@
 import { basename, resolve } from 'node:path';
 import { SourceModule, SourceModules } from '../embedded/source-file.ts';
 import type { EditorTextLookup } from '../file/read-text.ts';
-import { escapeName } from './enclosing-project.ts';
+import { fileNameToPattern } from './enclosing-project.ts';
 
 const IMPORT_PATTERN = /\b(?:from|import|require)\s*\(?\s*['"`]([^'"`\n]+)['"`]/g;
 
@@ -17,7 +17,9 @@ export function findRelatedSources(
 ): ReadonlyMap<string, string> {
   const wanted = new Set(paths.map((path) => resolve(path)));
   if ([...sources.keys()].every((path) => wanted.has(resolve(path)))) return sources;
-  const names = paths.filter((path) => !sources.has(path)).map((path) => escapeName(basename(path, '.lua')));
+  const names = paths
+    .filter((path) => !sources.has(path))
+    .map((path) => fileNameToPattern(basename(path, '.lua')));
   const pattern = new RegExp(`['"\`/](?:${names.join('|')})(?:\\.lua\\b|['"\`])`);
   const naming = new Set(
     [...sources].flatMap(([path, text]) => (names.length > 0 && pattern.test(text) ? path : [])),

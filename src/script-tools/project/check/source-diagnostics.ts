@@ -8,7 +8,7 @@ import type { Diagnostic, ScriptLinter } from '../../lint/lint.ts';
 import { NOT_CHECKED_MESSAGES } from '../../lint/rule/not-checked.ts';
 import { describeUnknownRule } from '../../lint/rule/syntax.ts';
 import { PLACEHOLDER_NAME, placeholderCode } from '../../lint/syntax/placeholder.ts';
-import { type AssembledScript, assemble } from '../embedded/assembled-script.ts';
+import { type AssembledScript, assembleScript } from '../embedded/assembled-script.ts';
 import type { EmbeddedScript } from '../embedded/embedded-script.ts';
 import type { SourceModules } from '../embedded/source-file.ts';
 import type { DynamicFragment, Fragment, SourceFile } from '../embedded/text.ts';
@@ -32,7 +32,7 @@ export class SourceLinter {
   readonly #linterOf: (path: string) => ScriptLinter;
   readonly #sourceModules: SourceModules;
   readonly #fragmentAnalyzer: FragmentAnalyzer;
-  readonly #comments = new Map<string, SourceComments | undefined>();
+  readonly #commentsByPath = new Map<string, SourceComments | undefined>();
 
   constructor(
     linterOf: (path: string) => ScriptLinter,
@@ -66,7 +66,7 @@ export class SourceLinter {
   }
 
   #lintScript(script: EmbeddedScript, checkedFiles: Set<string>): readonly LocatedDiagnostic[] {
-    const assembled = assemble(script.fragments, placeholderCode);
+    const assembled = assembleScript(script.fragments, placeholderCode);
     const lines = new LuaLineIndex(assembled.text);
     const isShown = (diagnostic: Diagnostic): boolean =>
       !this.#isSilenced(diagnostic, script, { assembled, lines });
@@ -119,11 +119,11 @@ export class SourceLinter {
   }
 
   #commentsOf(path: string): SourceComments | undefined {
-    if (!this.#comments.has(path)) {
+    if (!this.#commentsByPath.has(path)) {
       const program = this.#sourceModules.get(path);
-      this.#comments.set(path, program && new SourceComments(program));
+      this.#commentsByPath.set(path, program && new SourceComments(program));
     }
-    return this.#comments.get(path);
+    return this.#commentsByPath.get(path);
   }
 }
 

@@ -24,7 +24,7 @@ export interface AssembledScript {
 /** Returns the text to insert for an unknown piece, given the text before it and the next piece. */
 export type PlaceholderFiller = (unknown: DynamicFragment, before: string, after: string) => string;
 
-export function assemble(pieces: readonly Fragment[], fill: PlaceholderFiller): AssembledScript {
+export function assembleScript(pieces: readonly Fragment[], fill: PlaceholderFiller): AssembledScript {
   const starts: number[] = [];
   let text = '';
   pieces.forEach((piece, i) => {

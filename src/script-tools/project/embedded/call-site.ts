@@ -19,7 +19,7 @@ interface TokenRange {
 
 /** Names that suggest an array. ioredis flattens arrays, so such an expression may supply any number of arguments. */
 const ARRAY_NAME_PATTERN = /(?:[^s]s|argv|list|array|arr|rest|map|flat|flatMap|concat|slice|filter|split)$/i;
-const UNIT_SUFFIX_PATTERN =
+const SCALAR_UNIT_SUFFIX_PATTERN =
   /(?:Ms|_ms|_MS|[sS]ec(?:ond)?s|SEC(?:OND)?S|illis|inutes|[pP]oints|[tT]okens|[rR]equests)$/;
 const CLIENT_NAME_PATTERN = /redis|client|conn|pipeline|multi/i;
 
@@ -136,6 +136,6 @@ class CallReader {
     const last =
       textOf(this.#tokens[end - 1]) === ')' ? findEnclosingBracket(this.#tokens, end - 1) - 1 : end - 1;
     const name = textOf(this.#tokens[last]) ?? '';
-    return ARRAY_NAME_PATTERN.test(name) && !UNIT_SUFFIX_PATTERN.test(name);
+    return ARRAY_NAME_PATTERN.test(name) && !SCALAR_UNIT_SUFFIX_PATTERN.test(name);
   }
 }

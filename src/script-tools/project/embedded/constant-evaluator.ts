@@ -40,7 +40,7 @@ export interface EvaluationResult {
 
 const NO_VALUES: ReadonlyMap<string, Value> = new Map();
 /** The maximum depth of names that refer to other names. Anything deeper is unknown, as is a circular definition. */
-const MAX_DEPTH = 30;
+const MAX_REFERENCE_DEPTH = 30;
 /** Limits on an expression's nesting depth and total number of terms. An expression that exceeds either is unknown. */
 const [MAX_NESTING, MAX_TERMS] = [200, 20_000];
 /**
@@ -55,7 +55,7 @@ const IGNORED_STRING_METHODS =
 /** Recognises regular expression literals that are equivalent to a fixed string, such as `/name/g`. */
 const FIXED_STRING_REGEX_PATTERN = /^\s*\/((?:[\w%@<>{}:#-]|\\\W)+)\/(g?)\s*$/;
 /** Java and C# string builders. The constructor's argument may be a capacity instead of a string. */
-const STRING_BUILDERS = /^String(?:Builder|Buffer)$/;
+const STRING_BUILDER_CLASS_PATTERN = /^String(?:Builder|Buffer)$/;
 /** Functions that only reindent or tag their string argument. */
 const PASS_THROUGH_FUNCTIONS = /(?:dedent|indent|trim|lua|^String|^freeze$|minif)/i;
 /** Functions that build a file path from a directory and names. */
@@ -63,7 +63,7 @@ const PATH_FUNCTIONS = /^(?:join|resolve|URL|fileURLToPath)$/;
 const FILE_READ_FUNCTIONS = /^(?:readFileSync|readFile|readLua\w*|loadLua\w*)$/;
 const EVALUATED_FUNCTIONS = [
   /^(?:require|import)$/,
-  STRING_BUILDERS,
+  STRING_BUILDER_CLASS_PATTERN,
   PASS_THROUGH_FUNCTIONS,
   PATH_FUNCTIONS,
   FILE_READ_FUNCTIONS,
@@ -73,7 +73,7 @@ export class ConstantEvaluator {
   readonly #sourceModules: SourceModules;
   readonly #importMode: ImportMode;
   readonly #isExact: boolean;
-  readonly #cache = new Map<Declaration, Value>();
+  readonly #valueByDeclaration = new Map<Declaration, Value>();
   /** The current nesting depth of terms, and the total number evaluated for this expression. */
   #nestingDepth = 0;
   #evaluatedTermCount = 0;
@@ -87,7 +87,7 @@ export class ConstantEvaluator {
   /** Evaluates the expression that starts at a token. Except in `exact` mode, it stops before a `?` or a comparison. */
   evaluateAt(sourceModule: SourceModule, position: TokenPosition): EvaluationResult {
     this.#evaluatedTermCount = 0;
-    const scope = { sourceModule, argumentsByName: NO_VALUES, depth: 0 };
+    const scope = { sourceModule, argumentsByName: NO_VALUES, referenceDepth: 0 };
     return this.#isExact
       ? this.#evaluateConditional(position.tokens, position.index, scope)
       : this.#evaluateConcatenation(position.tokens, position.index, scope);
@@ -97,7 +97,7 @@ export class ConstantEvaluator {
    * Returns a value that is only a guess. The `exact` mode doesn't accept guesses, so in that mode the result is
    * UNKNOWN.
    */
-  #guessUnlessExact(value: Value): Value {
+  #acceptGuessUnlessExact(value: Value): Value {
     return this.#isExact ? UNKNOWN : value;
   }
 
@@ -112,7 +112,11 @@ export class ConstantEvaluator {
     const isCertain =
       !this.#isExact || isUnmodifiedVariable(sourceModule, name, declaration, declaration.block.end);
     return isCertain
-      ? this.#evaluateDeclaration(declaration, { sourceModule, argumentsByName: NO_VALUES, depth: 0 })
+      ? this.#evaluateDeclaration(declaration, {
+          sourceModule,
+          argumentsByName: NO_VALUES,
+          referenceDepth: 0,
+        })
       : UNKNOWN;
   }
 
@@ -129,7 +133,7 @@ export class ConstantEvaluator {
         this.#toFragments(value, before, scope),
         this.#toFragments(right.value, span, scope),
       ]);
-      if (isArithmetic) value = this.#guessUnlessExact(value);
+      if (isArithmetic) value = this.#acceptGuessUnlessExact(value);
       nextIndex = right.nextIndex;
     }
     return { value, nextIndex };
@@ -155,7 +159,7 @@ export class ConstantEvaluator {
   }
 
   #evaluateTerm(tokens: readonly Token[], start: number, scope: Scope): EvaluationResult {
-    const isTooDeep = scope.depth > MAX_DEPTH || this.#nestingDepth >= MAX_NESTING;
+    const isTooDeep = scope.referenceDepth > MAX_REFERENCE_DEPTH || this.#nestingDepth >= MAX_NESTING;
     if (isTooDeep || this.#evaluatedTermCount >= MAX_TERMS) return { value: UNKNOWN, nextIndex: start };
     this.#evaluatedTermCount++;
     this.#nestingDepth++;
@@ -218,7 +222,7 @@ export class ConstantEvaluator {
   #evaluateNumber(fragments: readonly ConstantFragment[]): Value {
     const value: Value = { kind: 'text', fragments, isNumber: true };
     const text = toConstantString(value);
-    return String(Number(text)) === text ? value : this.#guessUnlessExact(value);
+    return String(Number(text)) === text ? value : this.#acceptGuessUnlessExact(value);
   }
 
   /** Evaluates `a ? b : c`, `&&`, `||` and `??`, by taking the first alternative that is a non-blank string. */
@@ -285,7 +289,7 @@ export class ConstantEvaluator {
         ? {
             value: token.isRaw
               ? this.#evaluateString(token, scope)
-              : this.#guessUnlessExact(this.#evaluateString(token, scope)),
+              : this.#acceptGuessUnlessExact(this.#evaluateString(token, scope)),
             nextIndex: at + 1,
           }
         : undefined;
@@ -354,7 +358,7 @@ export class ConstantEvaluator {
       if (value.kind !== 'members') return { value: UNKNOWN, nextIndex: at + 1 };
     }
     if (value.kind === 'text' && IGNORED_STRING_METHODS.test(name))
-      return { value: this.#guessUnlessExact(value), nextIndex: at + 1 };
+      return { value: this.#acceptGuessUnlessExact(value), nextIndex: at + 1 };
     if (value.kind === 'members') return { value: value.getMember(name), nextIndex: at + 1 };
     // Resolve a class field, as in `this.name` or `Limiter.name`.
     const { sourceModule } = scope;
@@ -387,7 +391,7 @@ export class ConstantEvaluator {
       toConstantString(this.#evaluateConditional(tokens, index + 2, scope).value) ??
       '';
     const before: Value = { kind: 'text', fragments };
-    if (!/\w/.test(search)) return this.#guessUnlessExact(before);
+    if (!/\w/.test(search)) return this.#acceptGuessUnlessExact(before);
     const last = findItemEnd(tokens, comma + 1, end);
     const { value, nextIndex } = this.#evaluateConditional(tokens, comma + 1, scope);
     const by = this.#toFragments(
@@ -445,11 +449,11 @@ export class ConstantEvaluator {
       return this.#evaluateConditional(inner, index, {
         ...closureScope,
         argumentsByName,
-        depth: scope.depth + 1,
+        referenceDepth: scope.referenceDepth + 1,
       }).value;
     }
-    if (STRING_BUILDERS.test(name))
-      return this.#guessUnlessExact(/\D/.test(toConstantString(first) ?? '') ? first : concatenate([]));
+    if (STRING_BUILDER_CLASS_PATTERN.test(name))
+      return this.#acceptGuessUnlessExact(/\D/.test(toConstantString(first) ?? '') ? first : concatenate([]));
     if (name === 'require' || name === 'import')
       return this.#importFile(toConstantString(first), scope.sourceModule);
     // Whether the path starts from `__dirname` or `import.meta`. Other paths are relative to a directory that is only
@@ -460,14 +464,14 @@ export class ConstantEvaluator {
         .some((token) => /^(?:__dirname|meta)$/.test(textOf(token) ?? ''));
     if (FILE_READ_FUNCTIONS.test(name)) {
       const text = this.#readFile(items, scope.sourceModule);
-      return name.startsWith('readFile') && isBesideFile() ? text : this.#guessUnlessExact(text);
+      return name.startsWith('readFile') && isBesideFile() ? text : this.#acceptGuessUnlessExact(text);
     }
     if (PATH_FUNCTIONS.test(name))
       return items.filter(({ kind }) => kind !== 'text').length <= 1 && isBesideFile()
         ? joinConstantPath(items)
-        : this.#guessUnlessExact(joinConstantPath(items));
+        : this.#acceptGuessUnlessExact(joinConstantPath(items));
     if (items.length !== 1 || !PASS_THROUGH_FUNCTIONS.test(name)) return UNKNOWN;
-    return name === 'freeze' || name === 'String' ? first : this.#guessUnlessExact(first);
+    return name === 'freeze' || name === 'String' ? first : this.#acceptGuessUnlessExact(first);
   }
 
   /**
@@ -497,12 +501,12 @@ export class ConstantEvaluator {
       : file;
   }
 
-  #resolveExport(sourceModule: SourceModule, name: string, depth: number): Value {
+  #resolveExport(sourceModule: SourceModule, name: string, referenceDepth: number): Value {
     const { exports, starExports } = sourceModule.declarations;
-    const scope: Scope = { sourceModule, argumentsByName: NO_VALUES, depth };
-    if (depth > MAX_DEPTH) return UNKNOWN;
+    const scope: Scope = { sourceModule, argumentsByName: NO_VALUES, referenceDepth };
+    if (referenceDepth > MAX_REFERENCE_DEPTH) return UNKNOWN;
     const shown = exports.get(name) ?? name;
-    if (typeof shown !== 'string') return this.#resolveImport(shown, sourceModule, depth + 1);
+    if (typeof shown !== 'string') return this.#resolveImport(shown, sourceModule, referenceDepth + 1);
     const own = sourceModule.declarations.resolve(shown, Number.POSITIVE_INFINITY);
     if (own !== undefined)
       return this.#resolveVariable(shown, { declaration: own, at: own.block.end }, scope);
@@ -514,7 +518,7 @@ export class ConstantEvaluator {
         : this.#resolveVariable('exports', { declaration: common, at: common.block.end }, scope);
     if (all.kind === 'members') return all.getMember(name);
     for (const from of starExports) {
-      const value = this.#resolveImport({ from, name }, sourceModule, depth + 1);
+      const value = this.#resolveImport({ from, name }, sourceModule, referenceDepth + 1);
       if (value.kind !== 'unknown') return value;
     }
     return UNKNOWN;
@@ -535,12 +539,12 @@ export class ConstantEvaluator {
   #resolveName(name: string, at: number, scope: Scope): Value {
     const given = scope.argumentsByName.get(name);
     if (given !== undefined) return given;
-    const { sourceModule, depth } = scope;
+    const { sourceModule, referenceDepth } = scope;
     const declaration = sourceModule.declarations.resolve(name, at);
     if (declaration !== undefined) return this.#resolveVariable(name, { declaration, at }, scope);
     const imported = sourceModule.declarations.imports.get(name);
     if (imported === undefined || (this.#isExact && isImportShadowed(sourceModule, name, at))) return UNKNOWN;
-    return this.#resolveImport(imported, sourceModule, depth + 1);
+    return this.#resolveImport(imported, sourceModule, referenceDepth + 1);
   }
 
   #resolveVariable(
@@ -553,11 +557,11 @@ export class ConstantEvaluator {
   }
 
   /** Evaluates a declared variable, including everything that is appended to it. */
-  #evaluateDeclaration(declaration: Declaration, { sourceModule, depth }: Scope): Value {
-    const known = this.#cache.get(declaration);
+  #evaluateDeclaration(declaration: Declaration, { sourceModule, referenceDepth }: Scope): Value {
+    const known = this.#valueByDeclaration.get(declaration);
     if (known !== undefined) return known;
-    this.#cache.set(declaration, UNKNOWN); // Guards against a circular definition.
-    const scope: Scope = { sourceModule, argumentsByName: NO_VALUES, depth: depth + 1 };
+    this.#valueByDeclaration.set(declaration, UNKNOWN); // Guards against a circular definition.
+    const scope: Scope = { sourceModule, argumentsByName: NO_VALUES, referenceDepth: referenceDepth + 1 };
     const { tokens, index } = declaration.value;
     const first = this.#evaluateConditional(tokens, index, scope).value;
     const own =
@@ -574,8 +578,9 @@ export class ConstantEvaluator {
       return addsLineBreak ? withLineBreak(pieces) : pieces;
     });
     const sum = all.length === 0 || own.kind !== 'text' ? own : concatenate([own.fragments, ...all]);
-    const value = all.length > 0 && own.kind === 'text' && own.isNumber ? this.#guessUnlessExact(sum) : sum;
-    this.#cache.set(declaration, value);
+    const value =
+      all.length > 0 && own.kind === 'text' && own.isNumber ? this.#acceptGuessUnlessExact(sum) : sum;
+    this.#valueByDeclaration.set(declaration, value);
     return value;
   }
 
@@ -589,8 +594,8 @@ export class ConstantEvaluator {
           token?.kind === 'string'
             ? scope.sourceModule.file.source.slice(token.start + 1, token.end - 1)
             : token?.text;
-        if (key !== name || scope.depth > MAX_DEPTH) continue;
-        const inner = { ...scope, depth: scope.depth + 1 };
+        if (key !== name || scope.referenceDepth > MAX_REFERENCE_DEPTH) continue;
+        const inner = { ...scope, referenceDepth: scope.referenceDepth + 1 };
         const isShort = textOf(tokens[i + 1]) !== ':';
         if (this.#isExact && (mayBeOverridden(tokens, i, end - 1) || textOf(tokens[i + 1]) === '('))
           return UNKNOWN;

@@ -9,16 +9,16 @@ export interface TokenPosition {
 }
 
 /** The source range of a pair of brackets. */
-interface Block {
-  readonly bracket: string;
+interface BracketRange {
+  readonly openingBracket: string;
   readonly start: number;
   end: number;
-  readonly outer?: Block | undefined;
+  readonly outer?: BracketRange | undefined;
 }
 
 interface AppendedValue {
   readonly value: TokenPosition;
-  readonly block: Block;
+  readonly block: BracketRange;
   /** A line break is appended after the value, as with `AppendLine`. */
   readonly addsLineBreak?: boolean;
 }
@@ -28,7 +28,7 @@ export interface Declaration {
   readonly value: TokenPosition;
   /** The property that a destructuring declaration reads: `a` in `const { a: name } = value`. */
   readonly member?: string;
-  readonly block: Block;
+  readonly block: BracketRange;
   /** The values appended with `+=` or `append`, each with its enclosing block. */
   readonly appendedValues: AppendedValue[];
 }
@@ -95,14 +95,14 @@ class DeclarationReader implements Declarations {
   readonly #tokens: readonly Token[];
   readonly #source: string;
   /** The innermost open block. */
-  #currentBlock: Block = { bracket: '{', start: 0, end: Number.POSITIVE_INFINITY };
+  #currentBlock: BracketRange = { openingBracket: '{', start: 0, end: Number.POSITIVE_INFINITY };
   /** All blocks, sorted by start offset. */
   readonly #blocks = [this.#currentBlock];
   /**
    * The declarations by name and block. This keeps lookups fast in files such as bundles, which declare the same name
    * thousands of times.
    */
-  readonly #byNameAndBlock = new Map<string, Map<Block, Declaration[]>>();
+  readonly #byNameAndBlock = new Map<string, Map<BracketRange, Declaration[]>>();
 
   constructor(tokens: readonly Token[], source: string) {
     this.#tokens = tokens;
@@ -140,7 +140,7 @@ class DeclarationReader implements Declarations {
   #trackBracket(text: string, at: number): void {
     if (text in CLOSING_BRACKETS) {
       this.#currentBlock = {
-        bracket: text,
+        openingBracket: text,
         start: at,
         end: Number.POSITIVE_INFINITY,
         outer: this.#currentBlock,
@@ -169,7 +169,7 @@ class DeclarationReader implements Declarations {
   #readAssignment(i: number, name: string): void {
     const offset = this.#tokens[i]?.start as number;
     // Inside parentheses or square brackets, `name =` is a parameter's default value or a named argument.
-    if (this.#currentBlock.bracket !== '{') return;
+    if (this.#currentBlock.openingBracket !== '{') return;
     const next = this.#tokenText(i + 1);
     const before = this.#tokenText(i - 1);
     if (next === '=' && findAssignedNameIndex(this.#tokens, i + 1) === i)

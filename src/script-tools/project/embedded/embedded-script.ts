@@ -4,9 +4,9 @@
  */
 
 import { bytes, fromText } from '../../../base/bytes.ts';
-import type { ExpandedScript, Origin } from '../../../embedded/scripting/include/expanded-script.ts';
+import type { ExpandedScript, LineOrigin } from '../../../embedded/scripting/include/expanded-script.ts';
 import type { CallSite } from '../../lint/rule/missing-argument.ts';
-import { type AssembledScript, assemble, type PlaceholderFiller } from './assembled-script.ts';
+import { type AssembledScript, assembleScript, type PlaceholderFiller } from './assembled-script.ts';
 import { looksLikeLua } from './lua-text.ts';
 import { evaluateExactly, isAppended, type ScriptCandidate } from './script-candidate.ts';
 import type { SourceModules } from './source-file.ts';
@@ -43,7 +43,7 @@ export function collectEmbeddedScripts(
   for (const text of texts) {
     const key = fragmentIdsOf(text.fragments).join();
     const known = byPieces.get(key);
-    byPieces.set(key, known === undefined ? text : mergeScriptTexts(known, text));
+    byPieces.set(key, known === undefined ? text : mergeScriptCandidates(known, text));
   }
   const all = [...byPieces.values()];
   const users = new Map<string, ScriptCandidate[]>();
@@ -61,7 +61,7 @@ function fragmentIdsOf(pieces: readonly Fragment[]): readonly string[] {
   );
 }
 
-function mergeScriptTexts(a: ScriptCandidate, b: ScriptCandidate): ScriptCandidate {
+function mergeScriptCandidates(a: ScriptCandidate, b: ScriptCandidate): ScriptCandidate {
   const luaEvidence =
     [a, b].find((each) => each.luaEvidence === 'run')?.luaEvidence ?? a.luaEvidence ?? b.luaEvidence;
   return {
@@ -69,7 +69,7 @@ function mergeScriptTexts(a: ScriptCandidate, b: ScriptCandidate): ScriptCandida
     name: a.name === '' ? b.name : a.name,
     aliases: [...(a.aliases ?? []), b.name],
     luaEvidence,
-    calls: [...(a.calls ?? []), ...(b.calls ?? [])],
+    callSites: [...(a.callSites ?? []), ...(b.callSites ?? [])],
   };
 }
 
@@ -108,10 +108,10 @@ function isMessageQuotingScript(
 const fillWithSourceExpression: PlaceholderFiller = ({ expression }) => `\${${expression}}`;
 
 function toEmbeddedScript(text: ScriptCandidate, programs: SourceModules): EmbeddedScript {
-  const { sourceModule, fragments, name, aliases = [], luaEvidence, calls = [] } = text;
+  const { sourceModule, fragments, name, aliases = [], luaEvidence, callSites = [] } = text;
   const { path } = sourceModule.file;
-  const assembled = assemble(fragments, fillWithSourceExpression);
-  const origins = originsOf(assembled);
+  const assembled = assembleScript(fragments, fillWithSourceExpression);
+  const origins = lineOriginsOf(assembled);
   return {
     file: path,
     name,
@@ -121,7 +121,7 @@ function toEmbeddedScript(text: ScriptCandidate, programs: SourceModules): Embed
     isCertainlyLua: luaEvidence !== undefined || looksLikeLua(constantTextOf(text)),
     isSentToRedis: luaEvidence === 'run',
     isAppended: isAppended(text.position),
-    callSites: calls,
+    callSites,
     evaluateExactly: () =>
       toEmbeddedScript({ ...text, fragments: evaluateExactly(text, programs) }, programs),
     text: bytes(fromText(assembled.text)),
@@ -132,7 +132,7 @@ function toEmbeddedScript(text: ScriptCandidate, programs: SourceModules): Embed
 }
 
 /** Returns the file and line that each line of an assembled script comes from. */
-export function originsOf({ text, positionOf }: AssembledScript): readonly Origin[] {
+export function lineOriginsOf({ text, positionOf }: AssembledScript): readonly LineOrigin[] {
   let start = 0;
   return text.split('\n').map((line) => {
     const { file, line: number } = positionOf(start + Math.max(0, line.search(/\S/)));

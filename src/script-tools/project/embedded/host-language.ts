@@ -28,11 +28,11 @@ interface Language {
   readonly concatenatesAdjacent?: true;
 }
 
-const C_STYLE_COMMENT = /(?:\s+|\/\/.*|\/\*[\s\S]*?(?:\*\/|$))+/y;
+const C_STYLE_COMMENT_PATTERN = /(?:\s+|\/\/.*|\/\*[\s\S]*?(?:\*\/|$))+/y;
 const SINGLE_QUOTED: StringSyntax = { open: /'/y, close: "'" };
 const DOUBLE_QUOTED: StringSyntax = { open: /"/y, close: '"' };
 /** Matches the interpolation `{name}`, but not the escape `{{`. */
-const BRACE_INTERPOLATION = /\{(?!\{)([^{}]*)\}/y;
+const BRACE_INTERPOLATION_PATTERN = /\{(?!\{)([^{}]*)\}/y;
 
 export const LANGUAGES: Readonly<Record<string, Language>> = {
   python: {
@@ -41,7 +41,7 @@ export const LANGUAGES: Readonly<Record<string, Language>> = {
     strings: [
       ...['"""', "'''", '"', "'"].flatMap((close): readonly StringSyntax[] => [
         { open: new RegExp(`(?:[rR][bB]?|[bB][rR])${close}`, 'y'), close, isRaw: true },
-        { open: new RegExp(`[fF]${close}`, 'y'), close, interpolation: BRACE_INTERPOLATION },
+        { open: new RegExp(`[fF]${close}`, 'y'), close, interpolation: BRACE_INTERPOLATION_PATTERN },
         { open: new RegExp(`[bBuU]?${close}`, 'y'), close },
       ]),
     ],
@@ -49,17 +49,17 @@ export const LANGUAGES: Readonly<Record<string, Language>> = {
   },
   go: {
     extensions: ['go'],
-    comment: C_STYLE_COMMENT,
+    comment: C_STYLE_COMMENT_PATTERN,
     strings: [{ open: /`/y, close: '`', isRaw: true }, DOUBLE_QUOTED, SINGLE_QUOTED],
   },
   java: {
     extensions: ['java', 'kt'],
-    comment: C_STYLE_COMMENT,
+    comment: C_STYLE_COMMENT_PATTERN,
     strings: [{ open: /"""/y, close: '"""' }, DOUBLE_QUOTED, SINGLE_QUOTED],
   },
   csharp: {
     extensions: ['cs'],
-    comment: C_STYLE_COMMENT,
+    comment: C_STYLE_COMMENT_PATTERN,
     strings: [
       { open: /"""/y, close: '"""', isRaw: true },
       {
@@ -67,10 +67,10 @@ export const LANGUAGES: Readonly<Record<string, Language>> = {
         close: '"',
         isRaw: true,
         escapesByDoubling: true,
-        interpolation: BRACE_INTERPOLATION,
+        interpolation: BRACE_INTERPOLATION_PATTERN,
       },
       { open: /@"/y, close: '"', isRaw: true, escapesByDoubling: true },
-      { open: /\$"/y, close: '"', interpolation: BRACE_INTERPOLATION },
+      { open: /\$"/y, close: '"', interpolation: BRACE_INTERPOLATION_PATTERN },
       DOUBLE_QUOTED,
       SINGLE_QUOTED,
     ],
@@ -110,7 +110,7 @@ export function languageOf(path: string): string | undefined {
 
 const IDENTIFIER_PATTERN = /[$@]?[A-Za-z_\x80-\uffff][\w\x80-\uffff]*[!?]?/y;
 const NUMBER_PATTERN = /\d[\w.]*/y;
-const PUNCTUATION = /:=|=>|->|::|&&|\|\||\+\+|--|[-+*/%&|^=!<>]=+|[\s\S]/y;
+const PUNCTUATION_PATTERN = /:=|=>|->|::|&&|\|\||\+\+|--|[-+*/%&|^=!<>]=+|[\s\S]/y;
 /** Maps operators of other languages to their JavaScript equivalents. */
 const JAVASCRIPT_EQUIVALENTS: Readonly<Record<string, string>> = { ':=': '=', '->': '.', '::': '.' };
 
@@ -174,7 +174,7 @@ class HostLanguageTokenizer {
         : this.#match(NUMBER_PATTERN) !== undefined
           ? 'number'
           : 'mark';
-    if (kind === 'mark') this.#match(PUNCTUATION);
+    if (kind === 'mark') this.#match(PUNCTUATION_PATTERN);
     const written = this.#source.slice(start, this.#offset);
     const text =
       written === this.#language.concatOperator ? '+' : (JAVASCRIPT_EQUIVALENTS[written] ?? written);

@@ -8,7 +8,7 @@ import { createPathsMatcher, type PathsMatcher, parseTsconfig } from 'get-tsconf
 
 export class ImportAliases {
   readonly #root: string;
-  readonly #matchers = new Map<string, PathsMatcher>();
+  readonly #matcherByDirectory = new Map<string, PathsMatcher>();
   readonly #workspacePackageDirectories = new Map<string, string | undefined>();
 
   constructor(root: string) {
@@ -19,16 +19,18 @@ export class ImportAliases {
   candidatePaths(name: string, directory: string): readonly string[] {
     const from = resolve(this.#root, directory);
     const aliased = this.#matcherFor(from)(name);
-    return [...aliased, ...this.#workspaceCandidates(name, from)].map((path) => relative(this.#root, path));
+    return [...aliased, ...this.#workspaceCandidatePaths(name, from)].map((path) =>
+      relative(this.#root, path),
+    );
   }
 
   #matcherFor(directory: string): PathsMatcher {
-    let matcher = this.#matchers.get(directory);
+    let matcher = this.#matcherByDirectory.get(directory);
     if (matcher === undefined) {
       const file = ['tsconfig.json', 'jsconfig.json'].map((name) => join(directory, name)).find(existsSync);
       if (file !== undefined) matcher = readMatcher(file);
       else matcher = dirname(directory) === directory ? NO_ALIASES : this.#matcherFor(dirname(directory));
-      this.#matchers.set(directory, matcher);
+      this.#matcherByDirectory.set(directory, matcher);
     }
     return matcher;
   }
@@ -37,7 +39,7 @@ export class ImportAliases {
    * Returns candidate paths in a workspace package. Sources come before build output, because diagnostics should point
    * at the source.
    */
-  #workspaceCandidates(name: string, from: string): readonly string[] {
+  #workspaceCandidatePaths(name: string, from: string): readonly string[] {
     const [, own, file] = /^((?:@[\w.-]+\/)?[\w.-]+)(?:\/(.+))?$/.exec(name) ?? [];
     const directory = own === undefined ? undefined : this.#findWorkspacePackage(from, own);
     if (directory === undefined) return [];

@@ -22,7 +22,7 @@ const LUA_LINE_PATTERNS: readonly RegExp[] = [
 /** The minimum share of lines that must look like Lua. */
 const MIN_LUA_LINE_SHARE = 0.6;
 /** Syntax that exists in JavaScript but not in Lua. */
-const JAVASCRIPT_SYNTAX =
+const JAVASCRIPT_SYNTAX_PATTERN =
   /(?:^|[;{}\n])\s*(?:const|let|var|import|export|await)\s|=>|===|!==|\/\/ |&&|\|\||\{\s*\w+: /;
 /**
  * Signs of a Redis script. If one is present, JavaScript syntax such as `&&` or `const` is probably just a mistake in
@@ -47,9 +47,10 @@ export function looksLikeLua(text: string): boolean {
 }
 
 export function isJavaScript(text: string): boolean {
-  if (!JAVASCRIPT_SYNTAX.test(text)) return false;
+  if (!JAVASCRIPT_SYNTAX_PATTERN.test(text)) return false;
   const code = blankCommentsAndStrings(text);
   return (
-    JAVASCRIPT_SYNTAX.test(code) && (JAVASCRIPT_HINT_PATTERN.test(code) || !REDIS_SCRIPT_PATTERN.test(code))
+    JAVASCRIPT_SYNTAX_PATTERN.test(code) &&
+    (JAVASCRIPT_HINT_PATTERN.test(code) || !REDIS_SCRIPT_PATTERN.test(code))
   );
 }

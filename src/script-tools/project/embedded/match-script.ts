@@ -34,21 +34,21 @@ export function toCompactText(text: string): CompactText {
 }
 
 /** A run of constant characters. */
-interface ConstantRun {
+interface ConstantSegment {
   readonly text: string;
   /** For each character, the piece that it comes from and its index in that piece. */
-  readonly origins: readonly (readonly [ConstantFragment, number])[];
+  readonly characterOrigins: readonly (readonly [ConstantFragment, number])[];
 }
 
 export interface ScriptPattern {
   /** The stretches of constant text that a matching script must contain, in order. Any text may appear between them. */
-  readonly runs: readonly ConstantRun[];
+  readonly constantSegments: readonly ConstantSegment[];
   readonly startsWithWildcard: boolean;
   readonly endsWithWildcard: boolean;
 }
 
 export function buildScriptPattern(pieces: readonly Fragment[]): ScriptPattern {
-  const runs: ConstantRun[] = [];
+  const constantSegments: ConstantSegment[] = [];
   let isOpen = true;
   const isUnsure = (piece: Fragment | undefined): boolean =>
     piece !== undefined && (piece.kind === 'unknown' || piece.isGuess === true);
@@ -59,11 +59,18 @@ export function buildScriptPattern(pieces: readonly Fragment[]): ScriptPattern {
     }
     const { text, originalIndexes } = i === 0 ? toCompactText(piece.value) : compactFragment(piece.value);
     const places = originalIndexes.map((index) => [piece, index] as const);
-    const last = isOpen ? undefined : runs.pop();
-    runs.push({ text: `${last?.text ?? ''}${text}`, origins: [...(last?.origins ?? []), ...places] });
+    const last = isOpen ? undefined : constantSegments.pop();
+    constantSegments.push({
+      text: `${last?.text ?? ''}${text}`,
+      characterOrigins: [...(last?.characterOrigins ?? []), ...places],
+    });
     isOpen = false;
   }
-  return { runs, startsWithWildcard: isUnsure(pieces[0]), endsWithWildcard: isUnsure(pieces.at(-1)) };
+  return {
+    constantSegments,
+    startsWithWildcard: isUnsure(pieces[0]),
+    endsWithWildcard: isUnsure(pieces.at(-1)),
+  };
 }
 
 /**
@@ -100,22 +107,22 @@ export function matchReceivedScript(
 
 /** Returns the origin of each character of a compacted text, or undefined if the text doesn't match the pattern. */
 function matchCharacters(
-  { runs, startsWithWildcard, endsWithWildcard }: ScriptPattern,
+  { constantSegments, startsWithWildcard, endsWithWildcard }: ScriptPattern,
   text: string,
 ): readonly (readonly [ConstantFragment, number] | undefined)[] | undefined {
-  const isWhole = runs.length === 1 && !startsWithWildcard && !endsWithWildcard;
-  const [first] = runs;
+  const isWhole = constantSegments.length === 1 && !startsWithWildcard && !endsWithWildcard;
+  const [first] = constantSegments;
   if (first === undefined) return undefined;
-  if (isWhole) return first.text === text ? first.origins : undefined;
-  if (runs.reduce((sum, run) => sum + run.text.length, 0) < MIN_CONSTANT_LENGTH) return undefined;
+  if (isWhole) return first.text === text ? first.characterOrigins : undefined;
+  if (constantSegments.reduce((sum, run) => sum + run.text.length, 0) < MIN_CONSTANT_LENGTH) return undefined;
   const places: (readonly [ConstantFragment, number] | undefined)[] = new Array(text.length);
   let from = 0;
-  for (const [i, run] of runs.entries()) {
-    const isLast = i === runs.length - 1 && !endsWithWildcard;
+  for (const [i, run] of constantSegments.entries()) {
+    const isLast = i === constantSegments.length - 1 && !endsWithWildcard;
     const at = isLast ? text.length - run.text.length : text.indexOf(run.text, from);
     if (at < from || (i === 0 && !startsWithWildcard && at !== 0) || !text.startsWith(run.text, at))
       return undefined;
-    run.origins.forEach((place, j) => {
+    run.characterOrigins.forEach((place, j) => {
       places[at + j] = place;
     });
     from = at + run.text.length;

@@ -27,7 +27,7 @@ export interface ScriptCandidate {
   readonly luaEvidence: 'run' | 'name' | undefined;
   /** The start of the string's expression. */
   readonly position: TokenPosition;
-  readonly calls?: readonly CallSite[];
+  readonly callSites?: readonly CallSite[];
 }
 
 const REDIS_CALL_PATTERN = /\b(?:redis|server)\s*\.\s*p?call\b|^\s*#!lua\b.*\n/;
@@ -42,7 +42,7 @@ const SCRIPT_FUNCTION_NAME_PATTERN = /^eval(?:_?ro)?$|script$|(?:script|function
  * Functions that take a script after other arguments, such as `evalWriteAsync`. This must not match `evaluate`, which
  * browser automation uses.
  */
-const EVAL_METHODS = /^eval[A-Z_]/;
+const EVAL_METHOD_PATTERN = /^eval[A-Z_]/;
 /** The maximum number of tokens between a call's opening parenthesis and its script argument. */
 const MAX_TOKENS_BEFORE_SCRIPT = 40;
 /** The arguments that precede a script in a raw command, as in `sendCommand(['SCRIPT', 'LOAD', text])`. */
@@ -68,7 +68,7 @@ export function createScriptFinder(
 
 function withCallSites(text: ScriptCandidate): ScriptCandidate {
   const { sourceModule, position, name, luaEvidence } = text;
-  return luaEvidence === 'run' ? { ...text, calls: findCallSites(sourceModule, position, name) } : text;
+  return luaEvidence === 'run' ? { ...text, callSites: findCallSites(sourceModule, position, name) } : text;
 }
 
 /** Evaluates a script again without guessing. Whatever is not certain becomes an unknown piece. */
@@ -170,7 +170,7 @@ function evaluateStringAt(
     : isMarkedAsLua(sourceModule, tokens, index)
       ? 'name'
       : undefined;
-  const owner = SCRIPT_OPTION_NAME_PATTERN.test(name) ? findOwnerName(sourceModule, tokens, index) : '';
+  const owner = SCRIPT_OPTION_NAME_PATTERN.test(name) ? findOptionOwnerName(sourceModule, tokens, index) : '';
   return {
     script: { sourceModule, fragments: value.fragments, name: owner || name, luaEvidence, position },
     next,
@@ -213,7 +213,11 @@ function joinAsLines(value: Value, { file, tokens }: SourceModule, index: number
  * Returns the name of the command or variable whose option holds the script: `take` in `defineCommand('take', { lua:
  * …`, or `TAKE` in `const TAKE = defineScript({ SCRIPT: …`.
  */
-function findOwnerName({ file: { source } }: SourceModule, tokens: readonly Token[], index: number): string {
+function findOptionOwnerName(
+  { file: { source } }: SourceModule,
+  tokens: readonly Token[],
+  index: number,
+): string {
   const open = findEnclosingBracket(tokens, index);
   const [call, before] = [textOf(tokens[open - 1]), tokens[open - 2]];
   if (call === ',' && before?.kind === 'string') return source.slice(before.start + 1, before.end - 1);
@@ -250,7 +254,7 @@ function isSentToRedis({ file: { source } }: SourceModule, tokens: readonly Toke
   const open =
     before === '(' || before === ',' ? findEnclosingBracket(tokens, index, MAX_TOKENS_BEFORE_SCRIPT) : -1;
   const callee = textOf(tokens[open]) === '(' ? (textOf(tokens[open - 1]) ?? '') : '';
-  if ((before === '(' ? SCRIPT_FUNCTION_NAME_PATTERN : EVAL_METHODS).test(callee)) return true;
+  if ((before === '(' ? SCRIPT_FUNCTION_NAME_PATTERN : EVAL_METHOD_PATTERN).test(callee)) return true;
   for (let i = index - 1; i >= Math.max(0, index - LOOKBEHIND_TOKENS); i--) {
     const token = tokens[i] as Token;
     if (token.kind !== 'string' && token.text !== ',' && token.text !== '[') return false;

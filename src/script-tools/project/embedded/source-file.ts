@@ -55,7 +55,7 @@ const IMPORT_SUFFIXES = ['', '.ts', '.tsx', '.js', '.mjs', '.cjs', '.mts', '.cts
 
 export class SourceModules {
   readonly #root: string;
-  readonly #textOf: EditorTextLookup;
+  readonly #readEditorText: EditorTextLookup;
   readonly #aliases: ImportAliases;
   readonly #filesByPath = new Map<string, SourceModule | SourceFile | undefined>();
   readonly #resolvedImports = new Map<string, SourceModule | SourceFile | undefined>();
@@ -63,7 +63,7 @@ export class SourceModules {
   /** Paths are relative to `root`. `textOf` supplies the contents of files that are open in an editor. */
   constructor(root: string, textOf: EditorTextLookup = () => undefined) {
     this.#root = root;
-    this.#textOf = textOf;
+    this.#readEditorText = textOf;
     this.#aliases = new ImportAliases(root);
   }
 
@@ -84,7 +84,7 @@ export class SourceModules {
   resolveImport(from: SourceFile, name: string): SourceModule | SourceFile | undefined {
     const path = name.replace(/\?.*$/, '');
     const directory = dirname(from.path);
-    if (path.startsWith('.')) return this.#fileAt(join(directory, path));
+    if (path.startsWith('.')) return this.#resolvePathCached(join(directory, path));
     const key = `${directory}\0${path}`;
     if (!this.#resolvedImports.has(key)) {
       // Make the path absolute only if the importing file's path is. Otherwise a file could be loaded under two paths,
@@ -92,12 +92,12 @@ export class SourceModules {
       const paths = this.#aliases
         .candidatePaths(path, directory)
         .map((each) => (isAbsolute(directory) ? resolve(this.#root, each) : each));
-      this.#resolvedImports.set(key, paths.map((each) => this.#fileAt(each)).find(Boolean));
+      this.#resolvedImports.set(key, paths.map((each) => this.#resolvePathCached(each)).find(Boolean));
     }
     return this.#resolvedImports.get(key);
   }
 
-  #fileAt(path: string): SourceModule | SourceFile | undefined {
+  #resolvePathCached(path: string): SourceModule | SourceFile | undefined {
     const wanted = path.replaceAll('\\', '/');
     if (!this.#resolvedImports.has(wanted)) this.#resolvedImports.set(wanted, this.#resolvePath(wanted));
     return this.#resolvedImports.get(wanted);
@@ -114,7 +114,7 @@ export class SourceModules {
   }
 
   #exists(path: string): boolean {
-    if (this.#filesByPath.has(path) || this.#textOf(path) !== undefined) return true;
+    if (this.#filesByPath.has(path) || this.#readEditorText(path) !== undefined) return true;
     return /\.\w+$/.test(path) && existsSync(resolve(this.#root, path));
   }
 
@@ -122,7 +122,7 @@ export class SourceModules {
     if (this.#filesByPath.has(path)) return this.#filesByPath.get(path);
     let read: SourceModule | SourceFile | undefined;
     try {
-      const source = this.#textOf(path) ?? decodeToString(readFileSync(resolve(this.#root, path)));
+      const source = this.#readEditorText(path) ?? decodeToString(readFileSync(resolve(this.#root, path)));
       read = isJavaScriptFile(path)
         ? new SourceModule(new SourceFile(path, source))
         : new SourceFile(path, source);

@@ -175,11 +175,12 @@ function decodeCharacterAt(
   const code = byte ?? unit ?? point;
   if (octal !== undefined) return { value: String.fromCharCode(Number.parseInt(octal, 8)), length };
   return {
-    value: code === undefined ? (SIMPLE_ESCAPES[letter] ?? letter) : characterOf(Number.parseInt(code, 16)),
+    value:
+      code === undefined ? (SIMPLE_ESCAPES[letter] ?? letter) : codePointToString(Number.parseInt(code, 16)),
     length,
   };
 }
 
-function characterOf(code: number): string {
+function codePointToString(code: number): string {
   return code <= 0x10ffff ? String.fromCodePoint(code) : '';
 }

@@ -33,7 +33,7 @@ export interface Span {
 }
 
 /** Type parameters, which js-tokens would read as a JSX tag: `<T,>`, `<T extends U>`, `<T>(`. */
-const TYPE_PARAMETERS = /<(?=(?:const )?[A-Z]\w*(?:,| extends | = )|(?:[A-Z]|T[A-Z]\w*)>\()/g;
+const TYPE_PARAMETERS_PATTERN = /<(?=(?:const )?[A-Z]\w*(?:,| extends | = )|(?:[A-Z]|T[A-Z]\w*)>\()/g;
 
 /**
  * Tokenises JavaScript or TypeScript. `mayHaveJsx` must be false for .ts files, where `<T>value` is a type assertion.
@@ -42,7 +42,7 @@ export function readTokens(source: string, mayHaveJsx = false): readonly Token[]
   // Only try JSX if the file contains `</` or `/>`, because every JSX element ends with one of them.
   if (mayHaveJsx && /<\/|\/>/.test(source)) {
     const reader = new TokenReader(source);
-    const tokens = reader.read(jsTokens(source.replace(TYPE_PARAMETERS, '^'), { jsx: true }));
+    const tokens = reader.read(jsTokens(source.replace(TYPE_PARAMETERS_PATTERN, '^'), { jsx: true }));
     if (reader.hasParsedJsxCorrectly) return tokens;
   }
   return new TokenReader(source).read(jsTokens(source));

@@ -21,7 +21,7 @@ export interface Scope {
   /** The arguments of the function being evaluated, by parameter name. */
   readonly argumentsByName: ReadonlyMap<string, Value>;
   /** The number of variable references that were followed to reach this expression. */
-  readonly depth: number;
+  readonly referenceDepth: number;
 }
 
 export const UNKNOWN: Value = { kind: 'unknown' };

@@ -26,30 +26,31 @@ export interface Problem {
 
 interface PackageCache {
   readonly linters: Linters;
-  index?: LuaIndex;
-  surroundings?: EnclosingProject;
+  luaIndex?: LuaIndex;
+  enclosingProject?: EnclosingProject;
 }
 
 export class FileLinter {
-  readonly #packages = new Map<string, PackageCache>();
+  readonly #cacheByPackage = new Map<string, PackageCache>();
   readonly #lintedFiles = new Set<string>();
 
   /** @throws Error if `tidelock.lint.json` is invalid */
   lint(filename: string, text: string): readonly Problem[] {
     const path = resolve(filename).replaceAll('\\', '/');
     // ESLint doesn't say when a run starts, but it lints each file once per run. An editor keeps us loaded for hours.
-    if (this.#lintedFiles.has(path)) for (const cache of [this.#lintedFiles, this.#packages]) cache.clear();
+    if (this.#lintedFiles.has(path))
+      for (const cache of [this.#lintedFiles, this.#cacheByPackage]) cache.clear();
     this.#lintedFiles.add(path);
-    const root = findPackage(dirname(path)) ?? dirname(path);
-    const found = this.#packages.get(root) ?? { linters: new Linters({}, root) };
-    this.#packages.set(root, found);
+    const root = findPackageDirectory(dirname(path)) ?? dirname(path);
+    const found = this.#cacheByPackage.get(root) ?? { linters: new Linters({}, root) };
+    this.#cacheByPackage.set(root, found);
     const { diagnostics, failures } = checkOneFile(path, {
       linters: found.linters,
-      surroundings: (found.surroundings ??= findEnclosingProject([
+      enclosingProject: (found.enclosingProject ??= findEnclosingProject([
         existsSync(path) ? path : join(root, 'package.json'),
       ])),
-      textOf: (file) => (file === path ? text : undefined),
-      index: () => (found.index ??= new LuaIndex(root, ['**/*.lua'])),
+      readEditorText: (file) => (file === path ? text : undefined),
+      index: () => (found.luaIndex ??= new LuaIndex(root, ['**/*.lua'])),
     });
     const file = new SourceFile(path, text);
     const unread = failures.map(
@@ -66,9 +67,9 @@ export class FileLinter {
   }
 }
 
-function findPackage(directory: string): string | undefined {
+function findPackageDirectory(directory: string): string | undefined {
   if ([CONFIG_FILE_NAME, 'package.json'].some((name) => existsSync(join(directory, name)))) return directory;
-  return dirname(directory) === directory ? undefined : findPackage(dirname(directory));
+  return dirname(directory) === directory ? undefined : findPackageDirectory(dirname(directory));
 }
 
 function toProblem(diagnostic: FileDiagnostic, file: SourceFile): Problem {

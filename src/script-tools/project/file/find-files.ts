@@ -6,7 +6,7 @@ export const JAVASCRIPT_FILES = '**/*.{js,cjs,mjs,jsx,ts,cts,mts,tsx}';
 /** Source files in the other supported languages. */
 export const OTHER_LANGUAGE_FILES = '**/*.{py,go,rb,java,kt,php,cs}';
 /** Tests, vendored code and build output, which are skipped unless the user names them. */
-export const EXCLUDED_GLOBS = [
+export const DEFAULT_EXCLUDED_GLOBS = [
   '**/{coverage,dist,build,out}/**',
   '**/{test,tests,__tests__}/**',
   '**/*.{test,spec}.*',

@@ -46,7 +46,7 @@ export function readAndDecode(
 
 interface DecodedFile {
   readonly text: ByteString;
-  readonly neededDecoding: boolean;
+  readonly wasTranscoded: boolean;
 }
 
 /** Like `readAndDecode`, but doesn't warn about invalid UTF-8. Use it for files that the user didn't ask about. */
@@ -58,7 +58,7 @@ export function readAndDecodeQuietly(
   try {
     const content = read(file);
     const text = decodeText(content);
-    return { text, neededDecoding: fromBuffer(content) !== text };
+    return { text, wasTranscoded: fromBuffer(content) !== text };
   } catch (error) {
     throw new Error(`cannot read ${what} ${file}: ${describeSystemError(error)}`);
   }

@@ -9,7 +9,7 @@ import type {
 } from '../../lint/syntax/tree.ts';
 import { type Node, walk } from '../../lint/syntax/walk.ts';
 
-export type ListName = 'KEYS' | 'ARGV';
+export type ParameterListName = 'KEYS' | 'ARGV';
 
 export interface ParameterFacts {
   /** The name of the first variable or table field that this key or argument is assigned to. */
@@ -24,7 +24,7 @@ export interface ParameterFacts {
 
 /** The element of KEYS or ARGV that an expression derives from. */
 interface ParameterUse extends Partial<Omit<ParameterFacts, 'name'>> {
-  readonly list: ListName;
+  readonly list: ParameterListName;
   readonly position: number;
   /**
    * Set if the expression is the result of a function such as `cjson.decode` or `tostring`. Testing that result doesn't
@@ -45,17 +45,17 @@ export class ParameterUses {
    * 2`.
    */
   readonly #firstOptionalIndexes = { KEYS: Number.POSITIVE_INFINITY, ARGV: Number.POSITIVE_INFINITY };
-  readonly #dynamicallyUsedLists = new Set<ListName>();
+  readonly #dynamicallyUsedLists = new Set<ParameterListName>();
 
-  readonly #listOf: ListResolver;
+  readonly #parameterListOf: ListResolver;
 
   /** @param parameters the parameters of a library function, which take the place of KEYS and ARGV */
   constructor(block: Block, parameters?: readonly Variable[]) {
-    this.#listOf = (e) => listOf(e, parameters);
+    this.#parameterListOf = (e) => parameterListOf(e, parameters);
     walk(block, (node) => this.#visit(node));
   }
 
-  factsAt(list: ListName, position: number): ParameterFacts {
+  factsAt(list: ParameterListName, position: number): ParameterFacts {
     const found = this.#getOrCreateFacts(list, position);
     const isOptional = found.isOptional || position >= this.#firstOptionalIndexes[list];
     // If the script also uses KEYS or ARGV as a whole, an optional element may be the first of a variadic list with
@@ -68,12 +68,12 @@ export class ParameterUses {
   }
 
   /** Returns the highest constant index that the script uses. */
-  highestIndex(list: ListName): number {
+  highestIndex(list: ParameterListName): number {
     return this.#highestIndexes[list];
   }
 
   /** Whether the script uses the list as a whole or with a non-constant index. */
-  isUsedDynamically(list: ListName): boolean {
+  isUsedDynamically(list: ParameterListName): boolean {
     return this.#dynamicallyUsedLists.has(list);
   }
 
@@ -83,7 +83,7 @@ export class ParameterUses {
     return use?.list === 'ARGV' ? use.position : undefined;
   }
 
-  #getOrCreateFacts(list: ListName, position: number): ParameterFacts {
+  #getOrCreateFacts(list: ParameterListName, position: number): ParameterFacts {
     const key = `${list}[${position}]`;
     let found = this.#factsByParameter.get(key);
     if (found === undefined) {
@@ -117,7 +117,7 @@ export class ParameterUses {
   }
 
   #recordDynamicUse(e: Expression): void {
-    const list = this.#listOf(e);
+    const list = this.#parameterListOf(e);
     if (list !== undefined) this.#dynamicallyUsedLists.add(list);
   }
 
@@ -139,7 +139,7 @@ export class ParameterUses {
   #visitLocal({ variables, values }: Local): void {
     for (const [i, variable] of variables.entries())
       this.#nameAfterVariable(variable, values[i] && this.#resolveUse(values[i]));
-    const rest = matchUnpackCall(values.at(-1), this.#listOf);
+    const rest = matchUnpackCall(values.at(-1), this.#parameterListOf);
     if (rest === undefined) return;
     this.#handledNodes.add(rest.node);
     for (const [i, variable] of variables.slice(values.length - 1).entries())
@@ -207,7 +207,8 @@ export class ParameterUses {
 
   /** Handles length checks: `#ARGV > 2` makes the third and later arguments optional. */
   #visitLengthCheck({ operator, left, right }: BinaryOperation, aborts: boolean, isNegated: boolean): void {
-    const list = left.kind === 'unary' && left.operator === '#' ? this.#listOf(left.operand) : undefined;
+    const list =
+      left.kind === 'unary' && left.operator === '#' ? this.#parameterListOf(left.operand) : undefined;
     if (list === undefined || right.kind !== 'number') return;
     const isEmpty = right.value === 0;
     const asksForMore = operator === '>' || operator === '>=' || operator === (isEmpty ? '~=' : '==');
@@ -226,7 +227,7 @@ export class ParameterUses {
       case 'name':
         return e.variable && this.#useByVariable.get(e.variable);
       case 'index': {
-        const list = this.#listOf(e.object);
+        const list = this.#parameterListOf(e.object);
         return list && e.key.kind === 'number' ? { list, position: e.key.value } : undefined;
       }
       case 'call':
@@ -251,19 +252,24 @@ export class ParameterUses {
     if (use === undefined || use.isDecoded) return undefined;
     if (isGlobal(callee, 'tonumber'))
       return base === undefined ? { ...use, isNumber: true } : { ...use, mayBeNonNumeric: true };
-    return isDecoder(callee) || isGlobal(callee, 'tostring') ? { ...use, isDecoded: true } : undefined;
+    return isDecodeFunction(callee) || isGlobal(callee, 'tostring') ? { ...use, isDecoded: true } : undefined;
   }
 }
 
 const CONSTANT_KINDS: ReadonlySet<string> = new Set(['nil', 'false', 'true', 'number', 'string', 'table']);
 
-type ListResolver = (e: Expression) => ListName | undefined;
+type ListResolver = (e: Expression) => ParameterListName | undefined;
 
-const LISTS: readonly ListName[] = ['KEYS', 'ARGV'];
+const PARAMETER_LIST_NAMES: readonly ParameterListName[] = ['KEYS', 'ARGV'];
 
-function listOf(e: Expression, parameters: readonly Variable[] | undefined): ListName | undefined {
-  if (parameters === undefined) return LISTS.find((list) => isGlobal(e, list));
-  return e.kind === 'name' && e.variable !== undefined ? LISTS[parameters.indexOf(e.variable)] : undefined;
+function parameterListOf(
+  e: Expression,
+  parameters: readonly Variable[] | undefined,
+): ParameterListName | undefined {
+  if (parameters === undefined) return PARAMETER_LIST_NAMES.find((list) => isGlobal(e, list));
+  return e.kind === 'name' && e.variable !== undefined
+    ? PARAMETER_LIST_NAMES[parameters.indexOf(e.variable)]
+    : undefined;
 }
 
 function isGlobal(e: Expression, name: string): boolean {
@@ -286,7 +292,7 @@ function matchUnpackCall(e: Expression | undefined, listOf: ListResolver) {
 }
 
 /** Recognises decoders such as `cjson.decode`, whose result still represents the argument. */
-function isDecoder(callee: Expression): boolean {
+function isDecodeFunction(callee: Expression): boolean {
   return (
     callee.kind === 'index' && callee.key.kind === 'string' && /^(decode|unpack)$/.test(callee.key.value)
   );

@@ -8,7 +8,7 @@
  */
 import { createHash } from 'node:crypto';
 import { type ByteString, bytes, toText } from '../../../base/bytes.ts';
-import { addVersionSuffix, VERSION_DIGITS } from '../../../base/library-version.ts';
+import { addVersionSuffix, VERSION_HASH_DIGITS } from '../../../base/library-version.ts';
 import { findRegistrations, type Registration } from '../../lint/analysis/callback.ts';
 import type { Sandboxes } from '../../lint/sandbox/globals.ts';
 import type { Block, FunctionBody, Statement } from '../../lint/syntax/tree.ts';
@@ -55,7 +55,7 @@ export function readLibrary(source: ByteString, sandboxes: Sandboxes): Library |
   const [head, , libraryName] = LIBRARY_NAME_PATTERN.exec(source) ?? [];
   if (head === undefined || libraryName === undefined)
     throw new Error('the #!lua line has no valid library name');
-  const hash = createHash('sha1').update(source, 'latin1').digest('hex').slice(0, VERSION_DIGITS);
+  const hash = createHash('sha1').update(source, 'latin1').digest('hex').slice(0, VERSION_HASH_DIGITS);
   const registrations = findRegistrations(parsed.chunk.block);
   const names = registrations.map(({ name }) => name).filter((name) => name?.kind === 'string');
   const mentions = parsed.tokens.filter(

@@ -23,11 +23,11 @@ export function findNumberVariables(block: Block): ReadonlySet<Variable> {
   return numbers;
 }
 
-const ARITHMETIC: ReadonlySet<string> = new Set(['+', '-', '*', '/', '%', '^']);
+const ARITHMETIC_OPERATORS: ReadonlySet<string> = new Set(['+', '-', '*', '/', '%', '^']);
 
 function isNumber(e: Expression | undefined, numbers: ReadonlySet<Variable>): boolean {
   if (e?.kind === 'name') return e.variable !== undefined && numbers.has(e.variable);
   if (e?.kind === 'group') return isNumber(e.inner, numbers);
   if (e?.kind === 'unary') return e.operator !== 'not';
-  return e?.kind === 'number' || (e?.kind === 'binary' && ARITHMETIC.has(e.operator));
+  return e?.kind === 'number' || (e?.kind === 'binary' && ARITHMETIC_OPERATORS.has(e.operator));
 }

@@ -4,7 +4,7 @@
  */
 import { toCamelCase } from './camel-case.ts';
 import { nameInComments } from './comment-name.ts';
-import type { ListName, ParameterUses } from './infer.ts';
+import type { ParameterListName, ParameterUses } from './infer.ts';
 
 export interface Parameter {
   /** The parameter's name, in camel case and unique within the script. */
@@ -15,13 +15,13 @@ export interface Parameter {
   readonly isOptional: boolean;
 }
 
-export function parametersOf(
+export function inferNamedParameters(
   uses: ParameterUses,
   comments: string,
   counts: { readonly keys: number; readonly args: number },
 ): { readonly keys: readonly Parameter[]; readonly args: readonly Parameter[] } {
   const taken = new Set<string>();
-  const named = (list: ListName, count: number): readonly Parameter[] => {
+  const named = (list: ParameterListName, count: number): readonly Parameter[] => {
     const found = Array.from({ length: count }, (_, i) => uses.factsAt(list, i + 1));
     const lastRequired = found.findLastIndex(({ isOptional }) => !isOptional);
     return found.map(({ name, isNumber, mayBeNonNumeric, isOptional }, i) => ({
@@ -36,7 +36,7 @@ export function parametersOf(
   return { keys: named('KEYS', counts.keys), args: named('ARGV', counts.args) };
 }
 
-function defaultName(list: ListName, index: number, count: number): string {
+function defaultName(list: ParameterListName, index: number, count: number): string {
   const name = list === 'KEYS' ? 'key' : 'arg';
   return count === 1 ? name : `${name}${index + 1}`;
 }

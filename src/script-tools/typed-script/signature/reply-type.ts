@@ -7,7 +7,7 @@ import { ALL_TYPES, REPLY_FORM, replyFormOf, TYPE, type Value } from '../../lint
 const NEVER_TYPE = 'never';
 const UNKNOWN_TYPE = 'unknown';
 const UNKNOWN_ARRAY_TYPE = 'unknown[]';
-const LITERAL_TYPE_PATTERN = /^[\w:. -]{1,40}$/;
+const LITERAL_TYPE_TEXT_PATTERN = /^[\w:. -]{1,40}$/;
 
 /** A value that a script returns, with its expression. */
 export interface ReturnedValue {
@@ -33,7 +33,7 @@ export function replyTypeOf(returned: readonly ReturnedValue[], facts: ReplyFact
  * because that is where scripts put the tag that tells their outcomes apart.
  */
 function literalTypeOf({ types, constant }: Value): string | undefined {
-  return types === TYPE.string && typeof constant === 'string' && LITERAL_TYPE_PATTERN.test(constant)
+  return types === TYPE.string && typeof constant === 'string' && LITERAL_TYPE_TEXT_PATTERN.test(constant)
     ? `'${constant}'`
     : undefined;
 }
@@ -42,14 +42,14 @@ function literalTypeOf({ types, constant }: Value): string | undefined {
 function typesOf({ expression, value }: ReturnedValue, facts: ReplyFacts): readonly string[] {
   if (isNumberVariable(expression, facts)) return ['number'];
   if (expression?.kind === 'table' && replyFormOf(value) === REPLY_FORM.list)
-    return [tupleOf(expression, facts)];
+    return [inferTupleType(expression, facts)];
   const types = typesWithoutImpossibleNil(value, facts);
   if (value.types === ALL_TYPES) return [UNKNOWN_TYPE];
   const members: string[] = [];
   // Redis converts true to 1, and truncates numbers to integers.
   if ((types & (TYPE.number | TYPE.true)) !== 0) members.push('number');
   if ((types & TYPE.string) !== 0) members.push('string');
-  if ((types & TYPE.table) !== 0) members.push(...tableTypes(value, facts));
+  if ((types & TYPE.table) !== 0) members.push(...inferTableTypes(value, facts));
   if ((types & (TYPE.nil | TYPE.false | TYPE.function | TYPE.other)) !== 0) members.push('null');
   return members;
 }
@@ -63,7 +63,7 @@ function typesWithoutImpossibleNil(value: Value, { isRequiredParameter }: ReplyF
   return isRequiredParameter(value) ? value.types & ~TYPE.nil : value.types;
 }
 
-function tableTypes(value: Value, facts: ReplyFacts): readonly string[] {
+function inferTableTypes(value: Value, facts: ReplyFacts): readonly string[] {
   const { table } = value;
   if (table?.kind === 'words') return ['string[]'];
   if (table?.kind === 'list')
@@ -82,7 +82,7 @@ function arrayTypeOf(element: string): string {
 }
 
 /** Returns the tuple type for a table constructor. Redis cuts off the reply at the first nil. */
-function tupleOf({ items }: TableConstructor, facts: ReplyFacts): string {
+function inferTupleType({ items }: TableConstructor, facts: ReplyFacts): string {
   const elements = items.filter(({ key }) => key === undefined).map((item) => item.value);
   const last = elements.at(-1);
   // The table's length is unknown in two cases: if it is `{}`, which is usually filled later, and if its last item may

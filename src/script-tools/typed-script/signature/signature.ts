@@ -11,10 +11,10 @@ import type { Chunk, Expression, FunctionBody } from '../../lint/syntax/tree.ts'
 import type { AnalysisSettings, Frame } from '../../lint/value/frame.ts';
 import { type ArgumentUsage, NIL, SOURCE, type Value } from '../../lint/value/value.ts';
 import { readDeclaredReplyType } from './declared-reply.ts';
-import { type ListName, ParameterUses } from './infer.ts';
+import { type ParameterListName, ParameterUses } from './infer.ts';
 import { findNumberVariables } from './number-variable.ts';
 import { mayBeOmitted } from './omitted-argument.ts';
-import { type Parameter, parametersOf } from './parameter-name.ts';
+import { inferNamedParameters, type Parameter } from './parameter-name.ts';
 import { type ReturnedValue, replyTypeOf } from './reply-type.ts';
 import { TableWrites } from './table-writes.ts';
 import { ValueReviser } from './value-reviser.ts';
@@ -78,7 +78,7 @@ export function inferSignature(
   const comments = toText(bytes(remarks.map(({ text }) => text).join('\n')));
   const tables = new TableWrites(chunk.block, body?.parameters);
   const numberVariables = findNumberVariables(chunk.block);
-  const { returned, values, usages } = analyse(chunk, body, {
+  const { returned, values, usages } = analyseUntilStable(chunk, body, {
     sandboxes,
     valueReviser: new ValueReviser(tables, numberVariables),
   });
@@ -100,14 +100,14 @@ interface AnalysisContext {
 }
 
 /** Analyses a script until its assumptions about changed tables hold. Each further run has fewer of them. */
-function analyse(chunk: Chunk, body: FunctionBody | undefined, context: AnalysisContext) {
-  let result = analyseOnce(chunk, body, context);
-  while (context.valueReviser.dropContradictedAssumptions()) result = analyseOnce(chunk, body, context);
+function analyseUntilStable(chunk: Chunk, body: FunctionBody | undefined, context: AnalysisContext) {
+  let result = analyseValuesOnce(chunk, body, context);
+  while (context.valueReviser.dropContradictedAssumptions()) result = analyseValuesOnce(chunk, body, context);
   return result;
 }
 
 /** Runs the linter's value analysis, and collects the replies of the script, or of the library function `body`. */
-function analyseOnce(
+function analyseValuesOnce(
   chunk: Chunk,
   body: FunctionBody | undefined,
   { sandboxes, valueReviser }: AnalysisContext,
@@ -121,7 +121,7 @@ function analyseOnce(
       returned.push({ expression, value });
       values = known;
     },
-    revise: (e, value, object) => valueReviser.reviseValue(e, value, object),
+    reviseValue: (e, value, object) => valueReviser.reviseValue(e, value, object),
     target: undefined,
     declaredGlobals: new Set(),
     assignedGlobals: chunk.assignedGlobals,
@@ -149,12 +149,12 @@ function inferParameters(
   { comments, minKeys }: { readonly comments: string; readonly minKeys: number },
   [keys, args]: readonly ArgumentUsage[],
 ): InferredParameters {
-  const count = (list: ListName, usage: ArgumentUsage | undefined, min = 0): number =>
+  const count = (list: ParameterListName, usage: ArgumentUsage | undefined, min = 0): number =>
     Math.max(min, uses.highestIndex(list), ...(usage?.firstUseOffsetByIndex.keys() ?? []));
-  const hasMore = (list: ListName, usage: ArgumentUsage | undefined): boolean =>
+  const hasMore = (list: ParameterListName, usage: ArgumentUsage | undefined): boolean =>
     (usage?.isUsedDynamically === true && uses.isUsedDynamically(list)) ||
     count(list, usage) > MAX_NAMED_PARAMETERS;
-  const parameters = parametersOf(uses, comments, {
+  const parameters = inferNamedParameters(uses, comments, {
     keys: Math.min(count('KEYS', keys, minKeys), MAX_NAMED_PARAMETERS),
     args: Math.min(count('ARGV', args), MAX_NAMED_PARAMETERS),
   });
@@ -172,11 +172,11 @@ function createRequiredParameterTest({
   args,
   hasMoreKeys,
 }: InferredParameters): (value: Value) => boolean {
-  return ({ word, sources }) => {
-    const list = sources === SOURCE.args ? args : sources === SOURCE.keys && !hasMoreKeys ? keys : [];
-    const found = word && list[word.position - 1];
+  return ({ scriptArgument, sourceBits }) => {
+    const list = sourceBits === SOURCE.args ? args : sourceBits === SOURCE.keys && !hasMoreKeys ? keys : [];
+    const found = scriptArgument && list[scriptArgument.position - 1];
     if (found === undefined || (list === args && found.isOptional)) return false;
-    return !word?.isNumber || (list === args && found.isNumber);
+    return !scriptArgument?.isNumber || (list === args && found.isNumber);
   };
 }
 

@@ -10,7 +10,7 @@ import type { AncestorNode } from '../../lint/syntax/walk.ts';
 export type AllocationSite = Expression | Variable | 'KEYS' | 'ARGV';
 
 /** One change of a table. Without a `value`, it only removes or reorders elements. */
-export interface Write {
+export interface TableWrite {
   readonly field?: string | undefined;
   /** The key, if it isn't a constant field name. */
   readonly key?: Expression | undefined;
@@ -30,8 +30,8 @@ export class TableWrites {
   /** The sites that each variable may refer to, and that each function may return. */
   readonly #pointsTo = new Map<Variable | FunctionBody, Set<AllocationSite>>();
   readonly #contentsBySite = new Map<AllocationSite, Set<AllocationSite>>();
-  readonly #writesBySite = new Map<AllocationSite, Map<unknown, Write>>();
-  #hasAddedSites = false;
+  readonly #writesBySite = new Map<AllocationSite, Map<unknown, TableWrite>>();
+  #hasSiteSetGrown = false;
 
   /** @param parameters the parameters of a library function, which take the place of KEYS and ARGV */
   constructor(block: Block, parameters: readonly Variable[] = []) {
@@ -39,12 +39,12 @@ export class TableWrites {
     for (const parameter of parameters) this.#addSites(this.#pointsTo, parameter, [parameter]);
     // The sets only grow, and there are only so many sites, so this ends.
     do {
-      this.#hasAddedSites = false;
+      this.#hasSiteSetGrown = false;
       for (const node of this.tree.nodes) this.#visit(node);
-    } while (this.#hasAddedSites);
+    } while (this.#hasSiteSetGrown);
   }
 
-  writesTo(site: AllocationSite): readonly Write[] {
+  writesTo(site: AllocationSite): readonly TableWrite[] {
     return [...(this.#writesBySite.get(site)?.values() ?? [])];
   }
 
@@ -167,7 +167,7 @@ export class TableWrites {
     }
   }
 
-  #recordWrite(tables: Sites, place: Expression, write: Write, stored: Sites): void {
+  #recordWrite(tables: Sites, place: Expression, write: TableWrite, stored: Sites): void {
     for (const table of tables) {
       this.#writesBySite.set(table, (this.#writesBySite.get(table) ?? new Map()).set(place, write));
       this.#addSites(this.#contentsBySite, table, stored);
@@ -192,6 +192,6 @@ export class TableWrites {
     const before = set.size;
     for (const site of sites) set.add(site);
     sets.set(key, set);
-    this.#hasAddedSites ||= set.size > before;
+    this.#hasSiteSetGrown ||= set.size > before;
   }
 }

@@ -10,22 +10,22 @@ import { calledName } from '../../lint/syntax/tree-index.ts';
 import { elementOf } from '../../lint/value/builtin.ts';
 import {
   ALL_TYPES,
-  REPLY_FIELDS,
   REPLY_FORM,
+  REPLY_FORM_BY_FIELD,
   replyFormOf,
   TYPE,
   UNKNOWN,
   type Value,
   withFacts,
 } from '../../lint/value/value.ts';
-import type { AllocationSite, TableWrites, Write } from './table-writes.ts';
+import type { AllocationSite, TableWrite, TableWrites } from './table-writes.ts';
 
 /** Commands whose string replies are always numbers. */
 const NUMERIC_REPLY_COMMANDS = /^(?:time|zscore|zincrby|h?incrbyfloat)$/;
 
 export class ValueReviser {
   readonly #tableWrites: TableWrites;
-  readonly #values = new Map<Expression, Value>();
+  readonly #valueByExpression = new Map<Expression, Value>();
   /** The element types of the changed lists that are assumed to keep them. */
   readonly #elementTypesBySite = new Map<AllocationSite, number>();
   /** The tables that may contain anything. */
@@ -47,8 +47,8 @@ export class ValueReviser {
     const before = this.#unknownContentSites.size + this.#unknownReplySites.size;
     for (const site of this.#seenSites)
       for (const write of this.#tableWrites.writesTo(site)) {
-        const types = this.#typesOf(write);
-        const isReplyField = REPLY_FIELDS.has(write.field ?? '');
+        const types = this.#writtenTypesOf(write);
+        const isReplyField = REPLY_FORM_BY_FIELD.has(write.field ?? '');
         if ((isReplyField && types !== TYPE.string) || this.#mayBeReplyField(write.key))
           this.#unknownReplySites.add(site);
         const kept = (this.#elementTypesBySite.get(site) ?? 0) & ~TYPE.table;
@@ -63,13 +63,13 @@ export class ValueReviser {
     if (key === undefined || key.kind === 'number') return false;
     if (key.kind === 'name' && key.variable !== undefined && this.#numberVariables.has(key.variable))
       return false;
-    const { types, constant } = this.#values.get(key) ?? UNKNOWN;
-    return (types & TYPE.string) !== 0 && (typeof constant !== 'string' || REPLY_FIELDS.has(constant));
+    const { types, constant } = this.#valueByExpression.get(key) ?? UNKNOWN;
+    return (types & TYPE.string) !== 0 && (typeof constant !== 'string' || REPLY_FORM_BY_FIELD.has(constant));
   }
 
-  #typesOf({ value }: Write): number {
+  #writtenTypesOf({ value }: TableWrite): number {
     if (value === undefined) return 0;
-    return value === 'unknown' ? ALL_TYPES : (this.#values.get(value)?.types ?? ALL_TYPES);
+    return value === 'unknown' ? ALL_TYPES : (this.#valueByExpression.get(value)?.types ?? ALL_TYPES);
   }
 
   /** @param object the value of the table, if `e` reads one of its elements */
@@ -81,7 +81,7 @@ export class ValueReviser {
     if ((value.types & TYPE.table) !== 0)
       for (const site of this.#tableWrites.sitesOf(e))
         value = this.#applyWrites(site, value, site === e || value.table !== undefined);
-    this.#values.set(e, value);
+    this.#valueByExpression.set(e, value);
     return value;
   }
 
@@ -99,7 +99,7 @@ export class ValueReviser {
       return withFacts(value, { table: { kind: 'list', element, lengthKind: 'any' }, minLength: undefined });
     }
     const replyFormBits = writes.reduce(
-      (all, { field = '' }) => all | (REPLY_FIELDS.get(field) ?? 0),
+      (all, { field = '' }) => all | (REPLY_FORM_BY_FIELD.get(field) ?? 0),
       replyFormOf(value),
     );
     return withFacts(value, { table: undefined, replyFormBits, minLength: undefined });
@@ -114,7 +114,7 @@ export class ValueReviser {
     }
     if (object.table?.kind !== 'list' || value.types === ALL_TYPES || value.types === TYPE.nil) return value;
     const isFixed = object.table.lengthKind === 'given';
-    const length = Math.max(object.minLength ?? 0, isFixed ? Math.min(...sites.map(countElements)) : 0);
+    const length = Math.max(object.minLength ?? 0, isFixed ? Math.min(...sites.map(countReplyElements)) : 0);
     const isThere = e.key.kind === 'number' && Number.isInteger(e.key.value) && e.key.value <= length;
     const types = isThere ? value.types & ~TYPE.nil : value.types | TYPE.nil;
     return withFacts(value, { types, command: object.command });
@@ -127,13 +127,15 @@ export class ValueReviser {
     if (name === 'string.match') {
       // An empty capture returns a position.
       const pattern = e.args[e.kind === 'call' ? 1 : 0];
-      const text = pattern && this.#values.get(pattern)?.constant;
+      const text = pattern && this.#valueByExpression.get(pattern)?.constant;
       return typeof text === 'string' && !text.includes('()')
         ? value
         : withFacts(value, { types: value.types | TYPE.number });
     }
     const given =
-      name === 'tonumber' && e.args.length === 1 ? this.#values.get(e.args[0] as Expression) : undefined;
+      name === 'tonumber' && e.args.length === 1
+        ? this.#valueByExpression.get(e.args[0] as Expression)
+        : undefined;
     const isNumeric =
       given?.types === TYPE.number ||
       (given?.types === TYPE.string && NUMERIC_REPLY_COMMANDS.test(given.command ?? ''));
@@ -155,8 +157,8 @@ export class ValueReviser {
     if (e === undefined) return false;
     if (e.kind === 'string' || (e.kind === 'binary' && e.operator === '..')) return true;
     if (this.#isCaughtError(e)) return true;
-    const { types, word } = this.#values.get(e) ?? UNKNOWN;
-    if (types === TYPE.string || word?.isNumber === false) return true;
+    const { types, scriptArgument } = this.#valueByExpression.get(e) ?? UNKNOWN;
+    if (types === TYPE.string || scriptArgument?.isNumber === false) return true;
     if (e.kind !== 'name' || e.variable?.kind !== 'parameter' || e.variable.assignmentOffsets.length > 0)
       return false;
     const { variable } = e;
@@ -197,7 +199,7 @@ function findErrFieldOwner(e: Expression): Variable | undefined {
 }
 
 /** Returns the length of a reply that has a fixed length, or one element for each key or field that the call names. */
-function countElements(site: AllocationSite): number {
+function countReplyElements(site: AllocationSite): number {
   if (typeof site !== 'object' || site.kind !== 'call') return 0;
   const [name, ...args] = site.args;
   const command = name?.kind === 'string' ? name.value.toLowerCase() : '';

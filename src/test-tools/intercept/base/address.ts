@@ -16,20 +16,20 @@ export interface ConnectOptions {
 
 const DEFAULT_PORT = 6379;
 /** Names of the local machine. They all map to the same embedded server. */
-const LOOPBACK: ReadonlySet<string> = new Set(['localhost', '127.0.0.1', '::1', '[::1]', '0.0.0.0']);
-const SOCKET_PATH = /^(\/|\0|\.{1,2}\/|\\\\)/;
+const LOOPBACK_HOSTS: ReadonlySet<string> = new Set(['localhost', '127.0.0.1', '::1', '[::1]', '0.0.0.0']);
+const SOCKET_PATH_PATTERN = /^(\/|\0|\.{1,2}\/|\\\\)/;
 
 /** Returns the canonical form of an address: `localhost:6379`, or the path of a unix socket. */
 export function normalizeAddress(address: Address = {}): string {
   if (typeof address === 'number') return normalizeAddress({ port: address });
-  if (typeof address === 'string') return normalizeString(address);
+  if (typeof address === 'string') return normalizeAddressString(address);
   const { host = 'localhost', port = DEFAULT_PORT } = address;
   const name = host.includes(':') && !host.startsWith('[') ? `[${host}]` : host.toLowerCase();
-  return `${LOOPBACK.has(host) ? 'localhost' : name}:${port}`;
+  return `${LOOPBACK_HOSTS.has(host) ? 'localhost' : name}:${port}`;
 }
 
-function normalizeString(text: string): string {
-  if (SOCKET_PATH.test(text)) return text;
+function normalizeAddressString(text: string): string {
+  if (SOCKET_PATH_PATTERN.test(text)) return text;
   if (/^\d+$/.test(text)) return normalizeAddress({ port: text });
   const url = new URL(text.includes('://') ? text : `redis://${text}`);
   if (url.protocol === 'unix:') return url.pathname;
@@ -38,6 +38,6 @@ function normalizeString(text: string): string {
 
 /** Extracts the address from connect options. */
 export function toAddress({ path, host, port }: ConnectOptions): Address {
-  if (path) return SOCKET_PATH.test(path) ? path : `./${path}`;
+  if (path) return SOCKET_PATH_PATTERN.test(path) ? path : `./${path}`;
   return { ...(host && { host }), ...(port && { port }) };
 }

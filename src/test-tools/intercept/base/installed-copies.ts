@@ -18,12 +18,14 @@ export function findInstalledCopies(names: readonly string[], starts: readonly s
       if (existsSync(join(modules, name))) copies.add(realpathSync(join(modules, name)));
     for (const directory of listPackages(modules)) visit(directory);
   };
-  for (const start of starts) for (const directory of ancestors(start)) visit(directory);
+  for (const start of starts) for (const directory of listAncestorDirectories(start)) visit(directory);
   return [...copies];
 }
 
-function ancestors(directory: string): readonly string[] {
-  return dirname(directory) === directory ? [directory] : [directory, ...ancestors(dirname(directory))];
+function listAncestorDirectories(directory: string): readonly string[] {
+  return dirname(directory) === directory
+    ? [directory]
+    : [directory, ...listAncestorDirectories(dirname(directory))];
 }
 
 /** Lists the package directories in a `node_modules`. Scoped packages and pnpm's store are one level deeper. */

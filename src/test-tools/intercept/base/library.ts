@@ -20,7 +20,7 @@ export interface LibraryModule<Router> {
   /** Patches the file as it loads, so that its clients connect to the router's servers. */
   redirect?(exported: { default: object }, router: AddressRouter): void;
   /** Patches the loaded file, so that its commands or queries wait for the router. */
-  hold?(module: LoadedModule, router: Router, patches: Patches): void;
+  intercept?(module: LoadedModule, router: Router, patches: Patches): void;
 }
 
 export interface Library<Router> {

@@ -48,7 +48,7 @@ export function registerRunner(registration: Registration): void {
  */
 export function findRegistration(argument: unknown): Registration | undefined {
   const mainRealm = mainGlobal.Object.prototype;
-  const realm = rootPrototype(argument) ?? mainRealm;
+  const realm = findRootPrototype(argument) ?? mainRealm;
   const found = processRegistrations.byRealm.get(realm) ?? processRegistrations.byRealm.get(mainRealm);
   if (found !== undefined || realm !== mainRealm) return found;
   // The argument is a primitive or comes from the main realm, so it doesn't identify a test sandbox. Fall back to the
@@ -58,7 +58,7 @@ export function findRegistration(argument: unknown): Registration | undefined {
     : processRegistrations.runner;
 }
 
-function rootPrototype(value: unknown): object | undefined {
+function findRootPrototype(value: unknown): object | undefined {
   const parent = typeof value === 'object' && value !== null ? Object.getPrototypeOf(value) : null;
-  return parent === null ? undefined : (rootPrototype(parent) ?? parent);
+  return parent === null ? undefined : (findRootPrototype(parent) ?? parent);
 }

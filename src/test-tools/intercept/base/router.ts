@@ -13,7 +13,7 @@ import type { StartedCluster, StartedReplicaSet } from './started-group.ts';
 export type Route = (options: ConnectOptions) => Duplex | ConnectOptions;
 
 /** The key of a socket option whose value is a `Route`. This option works even if `tidelock/register` isn't loaded. */
-export const ROUTE = Symbol.for('tidelock.route');
+export const ROUTE_OPTION_KEY = Symbol.for('tidelock.route');
 
 /** A server's host and port. */
 export interface Endpoint {
@@ -26,7 +26,7 @@ export interface AddressRouter {
   readonly cluster: StartedCluster | undefined;
   readonly replicaSet: StartedReplicaSet | undefined;
   /** The path of a socket at which nothing listens. */
-  readonly refusedPath: string;
+  readonly refusingSocketPath: string;
   openSocket(options: ConnectOptions): Duplex | ConnectOptions;
   /** Whether a Redis client may connect to the real server at this address. */
   isReal(address: Address): boolean;
@@ -56,7 +56,7 @@ export interface ExclusiveRouter {
   /** Whether Redis commands on this real socket have been diverted before, so that all further writes must be too. */
   hasDiverted(socket: Socket): boolean;
   /** Receives Redis commands that a client has written to a real socket. Returns false to let them through. */
-  divert(socket: Socket, data: Buffer): boolean;
+  divertWrite(socket: Socket, data: Buffer): boolean;
 }
 
 /** A common interface to the clients of all supported libraries. */
@@ -92,7 +92,7 @@ export interface CommandRouter {
   /** Reports that a hook has changed how a client sends its commands. */
   onHookChange(): void;
   /** Makes sure that a client is connected to the router's server. */
-  adopt(control: ClientControl): unknown;
+  ensureConnected(control: ClientControl): unknown;
   /** Returns true if the router will call `command.send` later. Otherwise the client must send the command now. */
   intercept(control: ClientControl, command: OutgoingCommand): boolean;
 }

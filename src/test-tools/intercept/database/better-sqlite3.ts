@@ -5,7 +5,7 @@ import { type Database, hasMethods, type QueryRouter, type Row } from './query.t
 
 export const BETTER_SQLITE3: Library<QueryRouter> = {
   packages: ['better-sqlite3'],
-  modules: [{ file: 'lib/index.js', hold: observeStatements }],
+  modules: [{ file: 'lib/index.js', intercept: observeStatements }],
 };
 
 const STATEMENT_METHODS = ['run', 'get', 'all', 'iterate'];

@@ -11,7 +11,7 @@ import {
 
 export const MONGODB: Library<QueryRouter> = {
   packages: ['mongodb'],
-  modules: [{ file: 'lib/operations/execute_operation.js', hold: interceptOperations }],
+  modules: [{ file: 'lib/operations/execute_operation.js', intercept: interceptOperations }],
 };
 
 interface Client {
@@ -63,7 +63,7 @@ function interceptOperations({ exports }: LoadedModule, router: QueryRouter, pat
         isWrite: !READ_COMMAND_PATTERN.test(name),
         run: async () => execute(client, operation, callback === undefined ? last : undefined),
         rollBack: () => session?.inTransaction() && session.abortTransaction(),
-        summarize,
+        summarize: extractCursorDocuments,
       });
       return callback === undefined ? result : forwardToCallback(result, callback);
     },
@@ -71,7 +71,7 @@ function interceptOperations({ exports }: LoadedModule, router: QueryRouter, pat
 }
 
 /** Returns the documents of a cursor's reply, which the driver parses lazily. */
-function summarize(result: unknown): unknown {
+function extractCursorDocuments(result: unknown): unknown {
   const reply = (result as { toObject?(): unknown } | null)?.toObject?.() ?? result;
   const { cursor } = Object(reply) as {
     readonly cursor?: { readonly firstBatch?: unknown; readonly nextBatch?: unknown };

@@ -8,8 +8,8 @@ export const MYSQL2: Library<QueryRouter> = {
   packages: ['mysql2'],
   // The classes moved to lib/base in version 3.11.
   modules: ['lib/base', 'lib'].flatMap((directory) => [
-    { file: `${directory}/connection.js`, hold: interceptQueries },
-    { file: `${directory}/pool.js`, hold: hookPool },
+    { file: `${directory}/connection.js`, intercept: interceptQueries },
+    { file: `${directory}/pool.js`, intercept: hookPool },
   ]),
 };
 

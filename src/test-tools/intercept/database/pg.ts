@@ -14,8 +14,8 @@ export const PG: Library<QueryRouter> = {
   // This also matches pg-pool.
   packages: ['pg'],
   modules: [
-    { file: 'lib/client.js', hold: interceptQueries },
-    { file: 'index.js', hold: hookPool },
+    { file: 'lib/client.js', intercept: interceptQueries },
+    { file: 'index.js', intercept: hookPool },
   ],
 };
 

@@ -6,8 +6,8 @@ import { type Database, hasMethods, type QueryRouter, type Row } from './query.t
 export const PGLITE: Library<QueryRouter> = {
   packages: ['@electric-sql/pglite'],
   modules: [
-    { file: 'dist/index.cjs', hold: interceptQueries },
-    { file: 'dist/index.js', isEsModule: true, hold: interceptQueries },
+    { file: 'dist/index.cjs', intercept: interceptQueries },
+    { file: 'dist/index.js', isEsModule: true, intercept: interceptQueries },
   ],
 };
 
@@ -38,7 +38,7 @@ function interceptQueries({ exports }: LoadedModule, router: QueryRouter, patche
     'transaction',
     (transaction) =>
       function (this: PGlite, body: Method) {
-        const callback = (own: Record<string, Method>) => {
+        const transactionBody = (own: Record<string, Method>) => {
           for (const name of ['query', 'exec', 'sql']) own[name] &&= hold(own[name], this);
           return body(own);
         };
@@ -50,7 +50,7 @@ function interceptQueries({ exports }: LoadedModule, router: QueryRouter, patche
           text: 'transaction',
           isWrite: false,
           isInTransaction: true,
-          callback,
+          transactionBody,
           run,
         });
       },

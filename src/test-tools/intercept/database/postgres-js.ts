@@ -6,8 +6,8 @@ import { type Database, hasMethods, type QueryRouter, type Row } from './query.t
 export const POSTGRES_JS: Library<QueryRouter> = {
   packages: ['postgres'],
   modules: [
-    { file: 'cjs/src/index.js', hold: interceptQueries },
-    { file: 'src/index.js', isEsModule: true, hold: interceptQueries },
+    { file: 'cjs/src/index.js', intercept: interceptQueries },
+    { file: 'src/index.js', isEsModule: true, intercept: interceptQueries },
   ],
 };
 

@@ -49,7 +49,7 @@ export interface Query extends Statement {
   /** Set if the driver knows that the query is part of a transaction. */
   readonly isInTransaction?: boolean;
   /** The body of a transaction, which `run` receives in wrapped form. */
-  readonly callback?: Method;
+  readonly transactionBody?: Method;
   run(callback?: Method): Promise<unknown>;
   /** Rolls back the connection's open transaction. */
   rollBack?(): unknown;

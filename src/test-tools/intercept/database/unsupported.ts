@@ -7,9 +7,14 @@ import type { Patches } from '../base/patches.ts';
 import { hasMethods, type QueryRouter } from './query.ts';
 
 /** A package, the file that exports its class, that class (empty if it is the export itself), and its methods. */
-type Driver = readonly [name: string, file: string, className: string, methods: readonly string[]];
+type UnsupportedDriverSpec = readonly [
+  name: string,
+  file: string,
+  className: string,
+  methods: readonly string[],
+];
 
-const DRIVERS: readonly Driver[] = [
+const UNSUPPORTED_DRIVER_SPECS: readonly UnsupportedDriverSpec[] = [
   ['sqlite3', 'lib/sqlite3.js', 'Database', ['prepare', 'run', 'get', 'all', 'each', 'exec']],
   ['libsql', 'index.js', '', ['prepare', 'exec']],
   ['pg-native', 'index.js', '', ['query', 'execute']],
@@ -17,15 +22,15 @@ const DRIVERS: readonly Driver[] = [
 ];
 
 export const UNSUPPORTED_DRIVERS: readonly Library<QueryRouter>[] = [
-  ...DRIVERS.map(watchDriver),
+  ...UNSUPPORTED_DRIVER_SPECS.map(watchDriver),
   {
     packages: ['sql.js'],
-    modules: ['dist/sql-wasm.js', 'dist/sql-asm.js'].map((file) => ({ file, hold: watchSqlJs })),
+    modules: ['dist/sql-wasm.js', 'dist/sql-asm.js'].map((file) => ({ file, intercept: watchSqlJs })),
   },
 ];
 
-function watchDriver([name, file, className, methods]: Driver): Library<QueryRouter> {
-  const hold = ({ exports }: LoadedModule, router: QueryRouter, patches: Patches) => {
+function watchDriver([name, file, className, methods]: UnsupportedDriverSpec): Library<QueryRouter> {
+  const intercept = ({ exports }: LoadedModule, router: QueryRouter, patches: Patches) => {
     const prototype = className === '' ? exports.prototype : findPrototype(exports, className);
     if (hasMethods(router, name, prototype, methods))
       watchMethodCalls(
@@ -35,7 +40,7 @@ function watchDriver([name, file, className, methods]: Driver): Library<QueryRou
         patches,
       );
   };
-  return { packages: [name], modules: [{ file, hold }] };
+  return { packages: [name], modules: [{ file, intercept }] };
 }
 
 interface SqlJsDatabase {

@@ -23,12 +23,12 @@ export const IOREDIS: RedisLibrary = {
     ...['built/Redis.js', 'built/redis/index.js'].map((file) => ({
       file,
       redirect: redirectClients,
-      hold: interceptCommands,
+      intercept: interceptCommands,
     })),
     // The first releases of ioredis 4 export the class itself. They have no `Connector`, so the socket hook redirects them.
     {
       file: 'built/redis.js',
-      hold: (module, ...rest) =>
+      intercept: (module, ...rest) =>
         interceptCommands({ ...module, exports: { default: module.exports } }, ...rest),
     },
     {
@@ -53,7 +53,7 @@ export interface RoutedIoredis {
 const toArgumentList = ({ name, args }: IoredisCommand): readonly unknown[] => [name, ...args];
 
 /** The ioredis constructor ignores any arguments after the third. */
-const MAX_ARGUMENTS = 3;
+const MAX_CONSTRUCTOR_ARGUMENTS = 3;
 
 /**
  * Returns classes that connect to the router's servers, and leaves the real ones unchanged. `Redis` is a proxy of the real class,
@@ -94,7 +94,7 @@ function redirectClients(exported: { default: object }, router: AddressRouter): 
     parseOptions.apply(this, args);
     const { options } = this;
     if (options.Connector || (!options.sentinels && router.isReal(toAddress(options)))) return;
-    const group = replicaSetOptions(options, router);
+    const group = buildReplicaSetOptions(options, router);
     if (group !== undefined) Object.assign(options, group);
     // Make `Connector` non-enumerable, so that tests can still compare `client.options` with the options they passed.
     else
@@ -109,15 +109,17 @@ function redirectClients(exported: { default: object }, router: AddressRouter): 
 
 /** ioredis takes up to three arguments in any order and skips empty ones. The first that sets an option wins. */
 function routeConstructorArguments(given: readonly unknown[], router: AddressRouter): readonly unknown[] {
-  const args = given.slice(0, MAX_ARGUMENTS).filter((each) => each !== undefined && each !== null);
+  const args = given
+    .slice(0, MAX_CONSTRUCTOR_ARGUMENTS)
+    .filter((each) => each !== undefined && each !== null);
   const objects = args.filter((each): each is Options => typeof each === 'object');
   const options: Options = Object.assign({}, ...[...objects].reverse());
-  const added = replicaSetOptions(options, router) ?? {
+  const added = buildReplicaSetOptions(options, router) ?? {
     Connector: options.Connector ?? createServerConnector(router),
   };
   const [first] = objects;
   if (first !== undefined) return args.map((each) => (each === first ? { ...first, ...added } : each));
-  if (args.length < MAX_ARGUMENTS) return [...args, added];
+  if (args.length < MAX_CONSTRUCTOR_ARGUMENTS) return [...args, added];
   throw new TypeError('The third argument of new Redis() must be an options object.');
 }
 
@@ -157,7 +159,7 @@ const CLEARED_PRODUCTION_OPTIONS = {
 /**
  * Returns options that connect a Sentinel client to `servers.replicaSet`, or undefined if no replica set is reachable.
  */
-function replicaSetOptions(options: Options, router: AddressRouter): object | undefined {
+function buildReplicaSetOptions(options: Options, router: AddressRouter): object | undefined {
   if (!options.sentinels || router.replicaSet === undefined) return undefined;
   if (!router.isReachable(sentinelAddresses(options))) return undefined;
   return { ...CLEARED_PRODUCTION_OPTIONS, ...router.replicaSet.ioredis() };
@@ -175,7 +177,7 @@ function createRoutedCluster(real: typeof ioredis.Cluster, router: AddressRouter
     readonly #startupNodes: ioredis.ClusterNode[];
 
     constructor(startupNodes: ioredis.ClusterNode[], options?: ioredis.ClusterOptions) {
-      const own = clusterOptions(startupNodes as readonly Address[], router);
+      const own = buildClusterOptions(startupNodes as readonly Address[], router);
       const redisOptions = { ...options?.redisOptions, ...own, tls: undefined };
       super(startupNodes, { dnsLookup: skipDnsLookup, ...options, redisOptions });
       this.#startupNodes = startupNodes;
@@ -196,7 +198,7 @@ function createRoutedCluster(real: typeof ioredis.Cluster, router: AddressRouter
  * Returns options that connect a cluster client to `servers.cluster`, with that cluster's credentials in place of the
  * client's. If no cluster was started, they connect it to an emulated single node.
  */
-function clusterOptions(
+function buildClusterOptions(
   addresses: readonly Address[],
   router: AddressRouter,
 ): { readonly Connector: ConnectorClass } {
@@ -243,7 +245,7 @@ function interceptCommands({ exports }: LoadedModule, router: CommandRouter, pat
     'connect',
     'sendCommand',
   ]);
-  const connector = (client: Ioredis) => connectorFor(client.connector, router, state);
+  const connector = (client: Ioredis) => wrapConnector(client.connector, router, state);
   const state = { isActive: true };
   patches.onUndo(() => Object.assign(state, { isActive: false }));
   patches.wrap(
@@ -323,7 +325,7 @@ interface IoredisCommand {
  * Wraps an ioredis connector so that it connects to the embedded server during the exploration, bypassing sentinels and
  * custom connectors. Afterwards it delegates to the original connector.
  */
-function connectorFor(current: Connector, router: CommandRouter, state: { isActive: boolean }): Connector {
+function wrapConnector(current: Connector, router: CommandRouter, state: { isActive: boolean }): Connector {
   const original = current.original ?? current;
   let socket: { end(): void } | undefined;
   return {

@@ -12,7 +12,7 @@ import type { ClientControl, CommandRouter } from '../base/router.ts';
 export const LEGACY_NODE_REDIS: RedisLibrary = {
   packages: ['redis'],
   isConnectFrame: (file, functionName) => file.endsWith('/index.js') && /\bcreate_stream$/.test(functionName),
-  modules: [{ file: 'index.js', hold: interceptCommands }],
+  modules: [{ file: 'index.js', intercept: interceptCommands }],
 };
 
 function interceptCommands({ exports }: LoadedModule, router: CommandRouter, patches: Patches): void {

@@ -20,7 +20,7 @@ import {
   type AddressRouter,
   type ClientControl,
   type CommandRouter,
-  ROUTE,
+  ROUTE_OPTION_KEY,
   type Route,
 } from '../base/router.ts';
 
@@ -34,7 +34,7 @@ export const NODE_REDIS: RedisLibrary = {
     ),
   modules: [
     ...(isDebugged() ? [{ file: 'dist/lib/client/commands-queue.js', redirect: recordScriptCallers }] : []),
-    { file: 'dist/lib/client/socket.js', hold: interceptCommands },
+    { file: 'dist/lib/client/socket.js', intercept: interceptCommands },
     { file: 'dist/lib/cluster/index.js', redirect: patchCreateMethod(routeClusterOptions) },
     { file: 'dist/lib/sentinel/index.js', redirect: patchCreateMethod(routeSentinelOptions) },
     {
@@ -75,7 +75,7 @@ export type Factories = Pick<
 
 interface ClientOptions {
   readonly url?: string;
-  readonly socket?: ConnectOptions & { readonly tls?: unknown; readonly [ROUTE]?: Route };
+  readonly socket?: ConnectOptions & { readonly tls?: unknown; readonly [ROUTE_OPTION_KEY]?: Route };
   readonly username?: string;
   readonly password?: string;
   readonly maintNotifications?: string;
@@ -94,7 +94,7 @@ interface SentinelOptions {
   readonly nodeAddressMap?: unknown;
 }
 
-function refuseVersion3(): never {
+function throwUnsupportedVersion(): never {
   throw new TypeError(
     'tidelock/redis requires node-redis 4 or later. With an older version, use tidelock/register or `tidelock exec`.',
   );
@@ -105,11 +105,11 @@ function refuseVersion3(): never {
  * client throws.
  */
 const UNSUPPORTED_VERSION_FACTORIES: Factories & { readonly RedisClient: unknown } = {
-  createClient: refuseVersion3,
-  createClientPool: refuseVersion3,
-  createCluster: refuseVersion3,
-  createSentinel: refuseVersion3,
-  RedisClient: refuseVersion3,
+  createClient: throwUnsupportedVersion,
+  createClientPool: throwUnsupportedVersion,
+  createCluster: throwUnsupportedVersion,
+  createSentinel: throwUnsupportedVersion,
+  RedisClient: throwUnsupportedVersion,
 };
 
 /** Wraps the factories of an installed node-redis so that their clients connect to the router's servers. */
@@ -151,7 +151,7 @@ function routeClusterOptions(options: ClusterOptions, router: AddressRouter): Cl
     rootNodes: addresses.map((address) => ({ socket: toHostAndPort(address) })),
     defaults: withRoute(
       defaults,
-      (given) => router.findClusterNode(addresses, toAddress(given)) ?? { path: router.refusedPath },
+      (given) => router.findClusterNode(addresses, toAddress(given)) ?? { path: router.refusingSocketPath },
     ),
   };
 }
@@ -195,7 +195,11 @@ function routeSentinelOptions(options: SentinelOptions, router: AddressRouter): 
 
 /** Maintenance notifications are turned off because their handshake looks up the host name. */
 function withRoute(options: ClientOptions | undefined, route: Route): ClientOptions {
-  return { ...options, maintNotifications: 'disabled', socket: { ...options?.socket, [ROUTE]: route } };
+  return {
+    ...options,
+    maintNotifications: 'disabled',
+    socket: { ...options?.socket, [ROUTE_OPTION_KEY]: route },
+  };
 }
 
 function withoutCredentials({
@@ -271,7 +275,7 @@ function interceptCommands(
     'subscribe',
     (subscribe) =>
       function (this: object, ...args: unknown[]) {
-        if (socket?.isOpen) router.adopt(createNodeRedisControl(socket));
+        if (socket?.isOpen) router.ensureConnected(createNodeRedisControl(socket));
         return subscribe.apply(this, args);
       },
   );

@@ -25,7 +25,7 @@ interface Mutex {
 }
 interface HeldMutex {
   readonly mutex: Mutex;
-  readonly lost: AbortController;
+  readonly lockLostController: AbortController;
 }
 
 /** The library's lock classes. The `Redlock…` classes use all instances, and the other two use only the first. */
@@ -85,18 +85,18 @@ function wrapLibrary(
 ): LockLibrary<HeldMutex> {
   return {
     acquire: async ({ resource, ttlMs, waitMs, signal }) => {
-      const lost = new AbortController();
+      const lockLostController = new AbortController();
       const mutex = mutexOf(resource, {
         lockTimeout: ttlMs,
         acquireTimeout: waitMs,
-        onLockLost: (error: Error) => lost.abort(error),
+        onLockLost: (error: Error) => lockLostController.abort(error),
       });
       await mutex.acquire(signal);
-      return { mutex, lost };
+      return { mutex, lockLostController };
     },
     release: ({ mutex }) => mutex.release(),
     remainingMs: ({ mutex }) => (mutex.isAcquired ? Number.POSITIVE_INFINITY : 0),
-    signal: ({ lost }) => lost.signal,
+    signal: ({ lockLostController }) => lockLostController.signal,
     isRefusal,
   };
 }

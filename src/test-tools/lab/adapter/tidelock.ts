@@ -36,7 +36,7 @@ export interface TidelockOptions {
 }
 
 /** `maxTtlMs` as a multiple of the plan's TTL. An instance that has lost data is quarantined for `maxTtlMs`. */
-const MAX_TTL_FACTOR = 2;
+const MAX_TTL_TO_TTL_RATIO = 2;
 /** The extra grace period after a failover, in TTLs. This matches the real defaults of 15 s and a 10 s TTL. */
 const FAILOVER_GRACE_TTLS = 1.5;
 /**
@@ -74,7 +74,7 @@ export function tidelockAdapter({
         ttlMs,
         waitMs,
         clockRateBound,
-        maxTtlMs: MAX_TTL_FACTOR * ttlMs,
+        maxTtlMs: MAX_TTL_TO_TTL_RATIO * ttlMs,
         label: '',
         ...locks,
       };

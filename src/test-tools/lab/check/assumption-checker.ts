@@ -6,10 +6,10 @@ import type { Assumptions, EventKind, EventOf, LabEvent } from '../history/event
 import { formatDuration, formatInstant } from '../history/format-time.ts';
 import type { RunFacts } from './facts/run-facts.ts';
 import type { AssumptionName, Violation } from './guarantee/violation.ts';
-import { findUnmeasuredSpans } from './unmeasured-span.ts';
+import { findClockBlindSpots } from './unmeasured-span.ts';
 
 /** A fault that broke a declared assumption, and the period during which it had an effect. */
-export interface Breach {
+export interface AssumptionBreach {
   readonly assumption: AssumptionName;
   readonly atUs: number;
   readonly untilUs: number;
@@ -17,7 +17,7 @@ export interface Breach {
 }
 
 /** A fault of a kind that is allowed a limited number of times, such as data loss or eviction. */
-interface LimitedFault {
+interface CountLimitedFault {
   readonly atUs: number;
   /** When the fault's effect ends. Undefined for an instantaneous fault. */
   readonly untilUs?: number;
@@ -33,8 +33,8 @@ export class AssumptionChecker {
    * Faults that each break an assumption by themselves, unlike data loss and evictions, which are counted against a
    * limit.
    */
-  readonly #standaloneBreaches: Breach[] = [];
-  readonly #limitedFaults: Readonly<Record<'amnesia' | 'evictions', LimitedFault[]>> = {
+  readonly #standaloneBreaches: AssumptionBreach[] = [];
+  readonly #countLimitedFaults: Readonly<Record<'amnesia' | 'evictions', CountLimitedFault[]>> = {
     amnesia: [],
     evictions: [],
   };
@@ -46,12 +46,12 @@ export class AssumptionChecker {
     this.#checkDelays(facts);
     this.#checkPauses(facts);
     this.#checkIsolation(facts);
-    for (const { fromUs, description, ...span } of findUnmeasuredSpans(facts))
+    for (const { fromUs, description, ...span } of findClockBlindSpots(facts))
       this.#standaloneBreaches.push({ ...span, atUs: fromUs, sentence: description });
   }
 
   /** Returns the breaches that may have caused a violation, in chronological order. */
-  findBreachesBefore({ sinceUs, atUs, reliesOn }: Violation): readonly Breach[] {
+  findBreachesBefore({ sinceUs, atUs, reliesOn }: Violation): readonly AssumptionBreach[] {
     const single = this.#standaloneBreaches.filter(
       (breach) => breach.atUs <= atUs && breach.untilUs >= sinceUs,
     );
@@ -67,8 +67,8 @@ export class AssumptionChecker {
     assumption: 'amnesia' | 'evictions',
     sinceUs: number,
     untilUs: number,
-  ): readonly Breach[] {
-    const felt = this.#limitedFaults[assumption].filter(
+  ): readonly AssumptionBreach[] {
+    const felt = this.#countLimitedFaults[assumption].filter(
       (fault) => sinceUs <= (fault.untilUs ?? fault.atUs) && fault.atUs <= untilUs,
     );
     const distinct = [...new Map(felt.map((fault) => [fault.targetId, fault])).values()];
@@ -81,7 +81,7 @@ export class AssumptionChecker {
     take?.(event, {
       assumptions: this.#assumptions,
       standaloneBreaches: this.#standaloneBreaches,
-      limitedFaults: this.#limitedFaults,
+      countLimitedFaults: this.#countLimitedFaults,
       endAtUs,
     });
   }
@@ -133,7 +133,7 @@ export class AssumptionChecker {
       open.delete(instance);
       if (atUs === undefined) return;
       const description = `At ${formatInstant(atUs)}, ${instance} is cut off from its replicas, so it loses later writes (${describeAllowedDataLoss(this.#assumptions)}).`;
-      this.#limitedFaults.amnesia.push({ atUs, untilUs, targetId: instance, description });
+      this.#countLimitedFaults.amnesia.push({ atUs, untilUs, targetId: instance, description });
     };
     for (const event of events) {
       if (event.kind === 'isolated') open.set(event.instance, event.at);
@@ -155,8 +155,8 @@ export class AssumptionChecker {
 
 interface BreachCheckContext {
   readonly assumptions: Assumptions;
-  readonly standaloneBreaches: Breach[];
-  readonly limitedFaults: Readonly<Record<'amnesia' | 'evictions', LimitedFault[]>>;
+  readonly standaloneBreaches: AssumptionBreach[];
+  readonly countLimitedFaults: Readonly<Record<'amnesia' | 'evictions', CountLimitedFault[]>>;
   readonly endAtUs: number;
 }
 
@@ -175,9 +175,9 @@ const EVENT_CHECKS: { readonly [Kind in EventKind]?: EventCheck<Kind> } = {
     const sentence = `At ${formatInstant(at)}, ${instance} stops responding for ${formatDuration(forUs)} (allowed: ${formatDuration(assumptions.delayUs)}).`;
     standaloneBreaches.push({ assumption: 'delayUs', atUs: at, untilUs: at + forUs, sentence });
   },
-  'key-evicted': ({ at, instance, key }, { assumptions, limitedFaults }) => {
+  'key-evicted': ({ at, instance, key }, { assumptions, countLimitedFaults }) => {
     const description = `At ${formatInstant(at)}, ${instance} evicts the key for ${key} (evictions allowed: ${assumptions.evictions}).`;
-    limitedFaults.evictions.push({ atUs: at, targetId: `${instance} ${at} ${key}`, description });
+    countLimitedFaults.evictions.push({ atUs: at, targetId: `${instance} ${at} ${key}`, description });
   },
   back: countDataLoss,
   flush: countDataLoss,
@@ -186,12 +186,12 @@ const EVENT_CHECKS: { readonly [Kind in EventKind]?: EventCheck<Kind> } = {
 
 function countDataLoss(
   { at, kind, instance, memory, lost }: EventOf<'back' | 'flush' | 'failover'>,
-  { assumptions, limitedFaults }: BreachCheckContext,
+  { assumptions, countLimitedFaults }: BreachCheckContext,
 ): void {
   if (memory === 'kept' && lost.length === 0) return;
   const cause = { back: 'a restart', flush: 'a flush', failover: 'a failover' }[kind];
   const description = `At ${formatInstant(at)}, ${instance} loses data in ${cause} (${describeAllowedDataLoss(assumptions)}).`;
-  limitedFaults.amnesia.push({ atUs: at, targetId: instance, description });
+  countLimitedFaults.amnesia.push({ atUs: at, targetId: instance, description });
 }
 
 function describeAllowedDataLoss({ amnesia }: Assumptions): string {

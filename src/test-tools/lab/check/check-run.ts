@@ -3,8 +3,8 @@
  * outside them. Only the history is needed, so stored runs can be checked too.
  */
 import type { History } from '../history/history.ts';
-import { AssumptionChecker, type Breach } from './assumption-checker.ts';
-import { type RunFacts, readFacts } from './facts/run-facts.ts';
+import { type AssumptionBreach, AssumptionChecker } from './assumption-checker.ts';
+import { buildRunFacts, type RunFacts } from './facts/run-facts.ts';
 import { bypassChecker } from './guarantee/bypass.ts';
 import { cleanChecker } from './guarantee/clean.ts';
 import { deadlineChecker } from './guarantee/deadline.ts';
@@ -46,7 +46,7 @@ export interface CheckedViolation extends Violation {
   /** `'inside'` if all relevant assumptions held, so the violation is a bug. Otherwise `'outside'`. */
   readonly verdict: 'inside' | 'outside';
   /** The faults that broke an assumption and may have caused the violation. Empty for a bug. */
-  readonly broken: readonly Breach[];
+  readonly broken: readonly AssumptionBreach[];
 }
 
 /** The result of checking one guarantee in one run. */
@@ -94,7 +94,7 @@ export interface Verdict {
  * ```
  */
 export function checkHistory(history: History): Verdict {
-  const facts = readFacts(history);
+  const facts = buildRunFacts(history);
   const budget = new AssumptionChecker(facts);
   const promises = [
     ...CHECKERS.map((checker) => runChecker(checker, facts, budget)),

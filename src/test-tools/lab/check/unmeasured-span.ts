@@ -9,7 +9,7 @@ import type { RunFacts } from './facts/run-facts.ts';
 import type { Span } from './facts/span.ts';
 import type { AssumptionName } from './guarantee/violation.ts';
 
-interface UnmeasuredSpan extends Span {
+interface ClockBlindSpot extends Span {
   readonly assumption: AssumptionName;
   readonly description: string;
 }
@@ -19,7 +19,7 @@ interface UnmeasuredSpan extends Span {
  * excused if its period overlaps both faults. To express that, the span starts at the later of their start times, and
  * ends at the earlier of their end times.
  */
-export function findUnmeasuredSpans({ events, endAtUs }: RunFacts): readonly UnmeasuredSpan[] {
+export function findClockBlindSpots({ events, endAtUs }: RunFacts): readonly ClockBlindSpot[] {
   const steps: EventOf<'clock-step'>[] = [];
   const spans: (Span & { readonly client: string })[] = [];
   const asleep = new Map<string, number>();

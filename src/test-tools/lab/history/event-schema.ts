@@ -6,13 +6,13 @@ import {
   booleanField,
   checkFields,
   countField,
+  formatJsonPreview,
   integerField,
   isJsonObject,
   type JsonObject,
   nonNegativeField,
   oneOf,
   optional,
-  quote,
   stringArrayField,
   stringField,
   timestampField,
@@ -139,7 +139,7 @@ const GUARANTEE_SCHEMA: { readonly [Field in keyof GuaranteeLimits]-?: Validator
 export function checkEvent(row: JsonObject): string | undefined {
   const { kind, at, ...rest } = row;
   if (typeof kind !== 'string' || !Object.hasOwn(EVENT_SCHEMAS, kind))
-    return `unknown event kind ${quote(kind)}`;
+    return `unknown event kind ${formatJsonPreview(kind)}`;
   if (!timestampField.accepts(at)) return `at must be ${timestampField.expectation}`;
   return checkFields(rest, EVENT_SCHEMAS[kind as EventKind]);
 }

@@ -77,11 +77,12 @@ export function checkFields(
     if (validator === undefined || (validator.optional && row[field] === undefined)) continue;
     if (!validator.accepts(row[field])) return `${field} must be ${validator.expectation}`;
   }
-  for (const field in row) if (!Object.hasOwn(fields, field)) return `unknown field ${quote(field)}`;
+  for (const field in row)
+    if (!Object.hasOwn(fields, field)) return `unknown field ${formatJsonPreview(field)}`;
   return undefined;
 }
 
 /** Formats a value as shortened JSON for an error message. */
-export function quote(value: unknown): string {
+export function formatJsonPreview(value: unknown): string {
   return JSON.stringify(value)?.slice(0, 60) ?? 'undefined';
 }

@@ -35,7 +35,7 @@ export class HistoryError extends Error {
 }
 
 /** Collects events in order of time. Throws if the order is wrong, which is a bug in the simulation. */
-export class Recorder {
+export class HistoryBuilder {
   readonly #header: RunHeader;
   readonly #events: LabEvent[] = [];
   #lastEventAtUs = 0;
@@ -126,12 +126,12 @@ function parseJsonLine(
 }
 
 function toCanonicalJson(value: unknown): string {
-  return JSON.stringify(sortFields(value));
+  return JSON.stringify(sortKeysDeep(value));
 }
 
-function sortFields(value: unknown): unknown {
+function sortKeysDeep(value: unknown): unknown {
   if (!isJsonObject(value)) return value;
   const copy: Record<string, unknown> = {};
-  for (const field of Object.keys(value).sort()) copy[field] = sortFields(value[field]);
+  for (const field of Object.keys(value).sort()) copy[field] = sortKeysDeep(value[field]);
   return copy;
 }

@@ -4,13 +4,13 @@
  * A release can hand the lock to a waiter, so one client's call may write another client's value. The owner of a value
  * must therefore be recorded when the value is first sent, not when it is written.
  */
-import type { Recorder, Sender } from './recorder.ts';
+import type { Recorder, SendingCall } from './recorder.ts';
 
 const LOCK_VALUE_PATTERN = /[0-9a-f]{24}-\d+(@[^\s|"\\]*)?/g;
 const MIN_LOCK_VALUE_LENGTH = 26;
 
 /** Records `sender` as the owner of each lock value in `args` that has no owner yet. */
-export function recordOwners(recorder: Recorder, args: readonly string[], sender: Sender): void {
+export function recordOwners(recorder: Recorder, args: readonly string[], sender: SendingCall): void {
   for (const arg of args) {
     if (arg.length < MIN_LOCK_VALUE_LENGTH) continue;
     for (const [value] of arg.matchAll(LOCK_VALUE_PATTERN)) recorder.ownerOf(value, sender);
@@ -18,6 +18,6 @@ export function recordOwners(recorder: Recorder, args: readonly string[], sender
 }
 
 /** Replaces the lock values in a string with the names of their owners. */
-export function replaceValuesWithOwners(recorder: Recorder, text: string, sender: Sender): string {
+export function replaceValuesWithOwners(recorder: Recorder, text: string, sender: SendingCall): string {
   return text.replace(LOCK_VALUE_PATTERN, (value) => recorder.ownerOf(value, sender));
 }

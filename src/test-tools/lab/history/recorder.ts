@@ -15,7 +15,7 @@ type WithoutClient<Event> = Event extends { readonly client: string } ? Omit<Eve
 export type NewClientEvent = WithoutClient<NewEvent>;
 
 /** The client and the operation on whose behalf something is sent. */
-export interface Sender {
+export interface SendingCall {
   readonly client: string;
   /**
    * The number of the call. Undefined if the process has several concurrent callers, because the lab then only learns
@@ -85,7 +85,7 @@ export class Recorder {
   }
 
   /** Returns the owner of a lock value: the call that first used it. */
-  ownerOf(value: string, sender: Sender): string {
+  ownerOf(value: string, sender: SendingCall): string {
     let owner = this.#ownerByValue.get(value);
     if (owner === undefined) {
       owner = `${sender.client}/${sender.op ?? `~${this.#ownerByValue.size}`}`;
@@ -98,7 +98,7 @@ export class Recorder {
    * Returns the owner of a value that is being written to a lock key. `before` is the key's previous owner. If all
    * clients write the same value, such as `1`, the latest writer owns that value.
    */
-  ownerOfWrite(value: string, sender: Sender, before: string | undefined): string {
+  ownerOfWrite(value: string, sender: SendingCall, before: string | undefined): string {
     const isPlain = !this.#ownerByValue.has(value) || this.#nonRandomValues.has(value);
     // `op` is 0 or undefined in two cases: when no client made the write (after a restart, for example), and when the
     // process has several concurrent callers.
@@ -123,11 +123,11 @@ export class Recorder {
 
   buildHistory(header: RunHeader): History {
     if (this.#ownerByProvisionalName.size > 0)
-      for (const event of this.#events) this.#replaceProvisionalNames(event as OwnerFields);
+      for (const event of this.#events) this.#replaceProvisionalOwnerNames(event as OwnerFields);
     return { header, events: this.#events };
   }
 
-  #replaceProvisionalNames(event: OwnerFields): void {
+  #replaceProvisionalOwnerNames(event: OwnerFields): void {
     const realName = (name: string) => this.#ownerByProvisionalName.get(name) ?? name;
     if (event.owner !== undefined) event.owner = realName(event.owner);
     if (event.text !== undefined) event.text = event.text.replace(/c\d+\/~\d+/g, realName);

@@ -16,7 +16,7 @@ export const TOPOLOGIES: readonly Topology[] = ['single', 'sentinel', 'cluster']
 /** An earlier state of an instance, as saved in a snapshot file. */
 export interface Snapshot {
   /** When the snapshot was taken, in simulated time. */
-  readonly takenUs: number;
+  readonly takenAtUs: number;
   /** The fraction of keys that are missing from the snapshot. */
   readonly missingKeyFraction: number;
   /** When the new process started, if it has been loading the snapshot since then. */
@@ -33,7 +33,7 @@ export type DataLoss = 'nothing' | 'all' | { readonly lossWindowUs: number } | S
  * Reports that a restart or failover has replaced a master. `dataState` says whether the new master has all the data, an
  * older state, or nothing.
  */
-export interface MasterChange {
+export interface MasterReplacement {
   readonly kind: 'back' | 'failover';
   readonly dataState: 'kept' | 'stale' | 'empty';
 }
@@ -67,5 +67,5 @@ export interface Deployment {
 }
 
 export function isSnapshot(loss: DataLoss): loss is Snapshot {
-  return typeof loss === 'object' && 'takenUs' in loss;
+  return typeof loss === 'object' && 'takenAtUs' in loss;
 }

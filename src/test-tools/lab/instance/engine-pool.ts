@@ -152,12 +152,12 @@ export class EnginePool {
    */
   promote(engine: Engine, loseLastMs: number): void {
     const replication = engine.core.replication.get();
-    if (replication?.link?.isUp !== true)
+    if (replication?.localMasterLink?.isUp !== true)
       throw new RangeError(
         'The run wrote more data than a simulated replica can buffer. Use fewer clients or rounds.',
       );
     this.#replicationChangeCount++;
-    replication.link.setLag(0);
+    replication.localMasterLink.setLag(0);
     replication.promote({ loseLastMs });
     this.#findInUse(engine).world.isStopped = false;
     engine.core.identity.simulateRestart();

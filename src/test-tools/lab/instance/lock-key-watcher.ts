@@ -6,7 +6,7 @@
  */
 import type { Effect } from '../../../embedded/core/command/effect.ts';
 import type { LockKeyReader } from '../adapter/adapter.ts';
-import type { Recorder, Sender } from '../history/recorder.ts';
+import type { Recorder, SendingCall } from '../history/recorder.ts';
 import type { ScheduledEvent } from '../world/event-queue.ts';
 import type { Machine } from '../world/machine.ts';
 import type { EventOwner, Timeline } from '../world/timeline.ts';
@@ -25,17 +25,17 @@ export interface LockKeyWatcherContext {
   readonly timeline: Timeline;
   readonly recorder: Recorder;
   readonly parseLockKey: LockKeyReader;
-  readonly readReader?: LockKeyReader | undefined;
+  readonly parseReaderMember?: LockKeyReader | undefined;
 }
 
 /** A locked resource. `holderId` identifies the combination of resource and holder. */
-export interface HeldKey {
+export interface ResourceHolder {
   readonly resource: string;
   readonly holderId: string;
 }
 
 /** The sender recorded for writes that no client made, such as evictions. */
-export const NO_SENDER: Sender = { client: 'nobody', op: 0 };
+export const NO_SENDER: SendingCall = { client: 'nobody', op: 0 };
 
 const US_PER_MS = 1000;
 /** The expiry time recorded for a lock key without a TTL. It is later than the end of any run. */
@@ -44,7 +44,7 @@ const NO_EXPIRY_US = 2 ** 50;
  * Maps the names of frequent commands, in upper and lower case, to upper case. This is faster than calling
  * `toUpperCase` on every write.
  */
-const UPPER_CASE_NAMES = new Map(
+const UPPER_CASE_COMMAND_NAMES = new Map(
   ['SET', 'PEXPIREAT', 'DEL', 'ZADD', 'ZREM'].flatMap((name) => [
     [name, name],
     [name.toLowerCase(), name],
@@ -69,12 +69,12 @@ export class LockKeyWatcher {
   }
 
   /** The resources that are currently locked on this instance. */
-  get resources(): readonly string[] {
+  get lockedResources(): readonly string[] {
     return [...this.#keys.values()].map(({ resource }) => resource);
   }
 
   /** The held resources with their holders. */
-  get heldKeys(): readonly HeldKey[] {
+  get resourceHolders(): readonly ResourceHolder[] {
     return [...this.#keys.values()].map(({ resource, owner }) => ({
       resource,
       holderId: readerMapKey(resource, owner),
@@ -82,11 +82,13 @@ export class LockKeyWatcher {
   }
 
   /** Returns the resource and holder that a SET or ZADD would create, or undefined if it doesn't write a lock. */
-  heldKeyOf(argv: readonly string[]): HeldKey | undefined {
+  resourceHolderOf(argv: readonly string[]): ResourceHolder | undefined {
     const [name, key = ''] = argv;
-    const { parseLockKey, readReader, recorder } = this.#context;
+    const { parseLockKey, parseReaderMember, recorder } = this.#context;
     const lock =
-      name === 'ZADD' ? readReader?.(key, argv[ZADD_MEMBER_INDEX] ?? '') : parseLockKey(key, argv[2] ?? '');
+      name === 'ZADD'
+        ? parseReaderMember?.(key, argv[ZADD_MEMBER_INDEX] ?? '')
+        : parseLockKey(key, argv[2] ?? '');
     if (lock === undefined) return undefined;
     const { resource, holder } = lock;
     return { resource, holderId: readerMapKey(resource, recorder.ownerOf(holder, NO_SENDER)) };
@@ -101,10 +103,14 @@ export class LockKeyWatcher {
    * Processes the writes of one command, script or transaction. `goneKind` is the kind of event to record in the
    * history when one of the writes deletes a lock key.
    */
-  processWrites(group: readonly Effect[], sender: Sender, goneKind: 'key-released' | 'key-evicted'): void {
+  processWrites(
+    group: readonly Effect[],
+    sender: SendingCall,
+    goneKind: 'key-released' | 'key-evicted',
+  ): void {
     for (const { argv } of group) {
       const [name = '', key = ''] = argv as readonly string[];
-      switch (UPPER_CASE_NAMES.get(name) ?? name.toUpperCase()) {
+      switch (UPPER_CASE_COMMAND_NAMES.get(name) ?? name.toUpperCase()) {
         case 'SET':
           this.#onSet(key, argv, sender);
           break;
@@ -134,7 +140,7 @@ export class LockKeyWatcher {
     this.#keys.clear();
   }
 
-  #onSet(key: string, argv: readonly string[], sender: Sender): void {
+  #onSet(key: string, argv: readonly string[], sender: SendingCall): void {
     const lock = this.#context.parseLockKey(key, argv[2] ?? '');
     if (lock === undefined) return;
     const { resource } = lock;
@@ -145,9 +151,9 @@ export class LockKeyWatcher {
     this.#trackKey(key, { key, isReadLock: false, resource, owner, expiresAtMs, expiryEvent: undefined });
   }
 
-  #addReader(key: string, argv: readonly string[], sender: Sender): void {
+  #addReader(key: string, argv: readonly string[], sender: SendingCall): void {
     const reader = argv[ZADD_MEMBER_INDEX] ?? '';
-    const lock = this.#context.readReader?.(key, reader);
+    const lock = this.#context.parseReaderMember?.(key, reader);
     if (lock === undefined) return;
     const owner = this.#context.recorder.ownerOf(lock.holder, sender);
     const { resource } = lock;
@@ -189,7 +195,7 @@ export class LockKeyWatcher {
   }
 
   #untrackReaders(key: string, kind: 'key-released' | 'key-evicted'): void {
-    if (this.#context.readReader === undefined) return;
+    if (this.#context.parseReaderMember === undefined) return;
     for (const [name, tracked] of this.#keys)
       if (tracked.isReadLock && tracked.key === key) this.#untrackKey(name, kind);
   }

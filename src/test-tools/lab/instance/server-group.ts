@@ -8,7 +8,7 @@ import type { Engine } from '../../../embedded/engine/engine.ts';
 import { Cluster } from '../../../embedded/topology/cluster.ts';
 import { ReplicaSet } from '../../../embedded/topology/replica-set.ts';
 import type { Machine } from '../world/machine.ts';
-import type { DataLoss, Deployment, MasterChange } from './deployment.ts';
+import type { DataLoss, Deployment, MasterReplacement } from './deployment.ts';
 import type { EnginePool } from './engine-pool.ts';
 import { SimulatedHost } from './simulated-host.ts';
 
@@ -40,7 +40,7 @@ interface GroupNode {
 }
 
 /** The operations that faults need, common to Sentinel groups and clusters. */
-interface Group {
+interface ReplicaSetOrCluster {
   readonly nodes: readonly GroupNode[];
   /** Cuts a server off from all others, and from the sentinels. */
   isolate(node: GroupNode): void;
@@ -58,7 +58,7 @@ export interface ServerGroupContext {
    * Whether the clients are real Redis clients that connect over sockets. Such clients discover the master themselves.
    */
   readonly usesSocketClients: boolean;
-  readonly onChange: (change: MasterChange) => void;
+  readonly onMasterReplaced: (change: MasterReplacement) => void;
   /**
    * Returns a current lock key, if there is one. Faults target the master that stores it, because other cluster masters
    * may hold no locks.
@@ -73,7 +73,7 @@ export class ServerGroup implements Deployment {
   readonly #context: ServerGroupContext;
   readonly #host: SimulatedHost;
   #masters: readonly Engine[] = [];
-  #group: Group | undefined;
+  #group: ReplicaSetOrCluster | undefined;
   /** The server that has crashed or was cut off. */
   #faultedNode: GroupNode | undefined;
 
@@ -112,7 +112,7 @@ export class ServerGroup implements Deployment {
       if (!this.#masters.includes(before)) return;
       // No replica was promoted during the downtime, so the restarted server is still the master.
       this.#replaceMaster(before, node.engine);
-      this.#context.onChange({ kind: 'back', dataState: loss === 'all' ? 'empty' : 'kept' });
+      this.#context.onMasterReplaced({ kind: 'back', dataState: loss === 'all' ? 'empty' : 'kept' });
     });
   }
 
@@ -150,7 +150,7 @@ export class ServerGroup implements Deployment {
     if (before === undefined || !this.#masters.includes(before)) return;
     this.#replaceMaster(before, engine);
     const isComplete = before.core.replication.get()?.offset === engine.core.replication.get()?.offset;
-    this.#context.onChange({ kind: 'failover', dataState: isComplete ? 'kept' : 'stale' });
+    this.#context.onMasterReplaced({ kind: 'failover', dataState: isComplete ? 'kept' : 'stale' });
   }
 
   #replaceMaster(before: Engine, next: Engine): void {
@@ -164,7 +164,7 @@ interface GroupLocation {
   readonly host: string;
 }
 
-async function startReplicaSet(location: GroupLocation, runsOn: SimulatedHost): Promise<Group> {
+async function startReplicaSet(location: GroupLocation, runsOn: SimulatedHost): Promise<ReplicaSetOrCluster> {
   const group = await ReplicaSet.start(
     {
       name: MASTER_NAME,
@@ -196,7 +196,7 @@ async function startReplicaSet(location: GroupLocation, runsOn: SimulatedHost): 
   };
 }
 
-async function startCluster(location: GroupLocation, runsOn: SimulatedHost): Promise<Group> {
+async function startCluster(location: GroupLocation, runsOn: SimulatedHost): Promise<ReplicaSetOrCluster> {
   const cluster = await Cluster.start(
     { masters: CLUSTER_MASTER_COUNT, replicas: REPLICAS_PER_MASTER, port: FIRST_PORT, ...location },
     runsOn,

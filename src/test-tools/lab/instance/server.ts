@@ -6,10 +6,10 @@
 import type { EffectGroup } from '../../../embedded/core/command/effect.ts';
 import type { Core } from '../../../embedded/core/core.ts';
 import type { Engine } from '../../../embedded/engine/engine.ts';
-import type { Sender } from '../history/recorder.ts';
+import type { SendingCall } from '../history/recorder.ts';
 import type { Machine } from '../world/machine.ts';
 import type { Timeline } from '../world/timeline.ts';
-import type { DataLoss, Deployment, MasterChange, Topology } from './deployment.ts';
+import type { DataLoss, Deployment, MasterReplacement, Topology } from './deployment.ts';
 import type { EnginePool } from './engine-pool.ts';
 import { LockKeyWatcher, type LockKeyWatcherContext, NO_SENDER } from './lock-key-watcher.ts';
 import { ServerGroup } from './server-group.ts';
@@ -34,7 +34,7 @@ export class Server {
   readonly #lockKeyWatcher: LockKeyWatcher;
   readonly #deployment: Deployment;
   readonly #links: { dropConnections(): void }[] = [];
-  #sender: Sender = NO_SENDER;
+  #sender: SendingCall = NO_SENDER;
   #removalEventKind: 'key-released' | 'key-evicted' = 'key-released';
   #unsubscribers: readonly (() => void)[] = [];
 
@@ -43,12 +43,12 @@ export class Server {
     this.#recorder = tools.recorder;
     this.#lockKeyWatcher = new LockKeyWatcher(machine, tools);
     const { topology = 'single', address = '' } = tools;
-    const onChange = (change: MasterChange): void => this.#recordMasterChange(change);
+    const onMasterReplaced = (change: MasterReplacement): void => this.#recordMasterReplacement(change);
     const findLockKey = (): string | undefined => this.#lockKeyWatcher.keys[0];
     this.#deployment =
       topology === 'single'
-        ? new SingleServer(machine, { ...tools, onChange })
-        : new ServerGroup(machine, { ...tools, topology, address, onChange, findLockKey });
+        ? new SingleServer(machine, { ...tools, onMasterReplaced })
+        : new ServerGroup(machine, { ...tools, topology, address, onMasterReplaced, findLockKey });
     this.#subscribeToWrites();
   }
 
@@ -77,7 +77,7 @@ export class Server {
   }
 
   /** Registers a link to this instance, so that a crash drops the link's connections. */
-  attach(link: { dropConnections(): void }): void {
+  registerLink(link: { dropConnections(): void }): void {
     this.#links.push(link);
   }
 
@@ -85,14 +85,14 @@ export class Server {
    * Runs `work` on the master's engine on behalf of a client, so that the history attributes the keys it writes to that
    * client.
    */
-  runOnMaster<Result>(sender: Sender, work: (engine: Engine) => Result): Result {
+  runOnMaster<Result>(sender: SendingCall, work: (engine: Engine) => Result): Result {
     const { engine } = this;
     if (engine === undefined) throw new Error('ECONNREFUSED');
     return this.runAsSender(sender, () => work(engine));
   }
 
   /** Like `runOnMaster`, for a socket-level client that is already connected to a particular server. */
-  runAsSender<Result>(sender: Sender, work: () => Result): Result {
+  runAsSender<Result>(sender: SendingCall, work: () => Result): Result {
     this.#sender = sender;
     try {
       return work();
@@ -143,13 +143,13 @@ export class Server {
 
   flush(): void {
     if (this.engine === undefined) return;
-    const lost = this.#lockKeyWatcher.resources;
+    const lost = this.#lockKeyWatcher.lockedResources;
     this.#recorder.write({ kind: 'flush', instance: this.name, memory: 'empty', lost });
     for (const master of this.#deployment.masters) master.call('FLUSHALL');
   }
 
   /** Evicts the oldest lock key, as if the server were short of memory. */
-  evict(): void {
+  evictOldestLockKey(): void {
     const [key] = this.#lockKeyWatcher.keys;
     if (key === undefined) return;
     this.#removalEventKind = 'key-evicted';
@@ -179,10 +179,10 @@ export class Server {
    * Records a restart or failover in the history, with the lock keys that were lost. Keys that survived are tracked
    * again as if they had just been written.
    */
-  #recordMasterChange({ kind, dataState: memory }: MasterChange): void {
+  #recordMasterReplacement({ kind, dataState: memory }: MasterReplacement): void {
     if (kind === 'failover') this.#dropLinks();
     const found = memory === 'kept' ? [] : this.#dumpKeysAsCommands();
-    const lost = memory === 'kept' ? [] : this.#takeLostResources(found);
+    const lost = memory === 'kept' ? [] : this.#resetKeysAndListLostResources(found);
     this.#recorder.write({ kind, memory, instance: this.name, lost });
     const group = found.map((argv) => ({ db: 0, argv: argv as unknown as EffectGroup[number]['argv'] }));
     this.#lockKeyWatcher.processWrites(group, NO_SENDER, 'key-released');
@@ -200,10 +200,10 @@ export class Server {
    * Clears the list of tracked lock keys, and returns the resources that have lost a key. `found` contains the commands
    * that would recreate the surviving keys.
    */
-  #takeLostResources(found: readonly (readonly string[])[]): readonly string[] {
-    const before = this.#lockKeyWatcher.heldKeys;
+  #resetKeysAndListLostResources(found: readonly (readonly string[])[]): readonly string[] {
+    const before = this.#lockKeyWatcher.resourceHolders;
     this.#lockKeyWatcher.untrackAll();
-    const after = new Set(found.map((argv) => this.#lockKeyWatcher.heldKeyOf(argv)?.holderId));
+    const after = new Set(found.map((argv) => this.#lockKeyWatcher.resourceHolderOf(argv)?.holderId));
     const gone = before.filter(({ holderId }) => !after.has(holderId));
     return [...new Set(gone.map(({ resource }) => resource))];
   }

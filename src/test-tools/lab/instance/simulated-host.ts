@@ -5,7 +5,7 @@
 import type { Core } from '../../../embedded/core/core.ts';
 import type { ServerAddress } from '../../../embedded/core/port/replication.ts';
 import type { Engine } from '../../../embedded/engine/engine.ts';
-import type { Listener, ServerHost } from '../../../embedded/engine/server-host.ts';
+import type { PortListener, ServerHost } from '../../../embedded/engine/server-host.ts';
 import type { Machine } from '../world/machine.ts';
 import type { EnginePool } from './engine-pool.ts';
 
@@ -37,11 +37,11 @@ export class SimulatedHost implements ServerHost {
     return engine;
   }
 
-  open({ core }: Engine, address: ServerAddress): Promise<Listener> {
-    return this.openCore(core, address);
+  open({ core }: Engine, address: ServerAddress): Promise<PortListener> {
+    return this.listenOnCore(core, address);
   }
 
-  async openCore(core: Core, { port }: ServerAddress): Promise<Listener> {
+  async listenOnCore(core: Core, { port }: ServerAddress): Promise<PortListener> {
     this.#coreByPort.set(port, core);
     return { port, close: async () => this.#stopListening(core) };
   }

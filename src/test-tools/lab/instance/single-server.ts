@@ -7,7 +7,7 @@ import type { Core } from '../../../embedded/core/core.ts';
 import type { Engine } from '../../../embedded/engine/engine.ts';
 import type { Machine } from '../world/machine.ts';
 import type { Timeline } from '../world/timeline.ts';
-import { type DataLoss, type Deployment, isSnapshot, type MasterChange } from './deployment.ts';
+import { type DataLoss, type Deployment, isSnapshot, type MasterReplacement } from './deployment.ts';
 import type { EnginePool } from './engine-pool.ts';
 
 export interface SingleServerContext {
@@ -15,7 +15,7 @@ export interface SingleServerContext {
   readonly pool: EnginePool;
   /** How many restarts and failovers the plan has for this server. A hidden replica is kept only while some remain. */
   readonly plannedRecoveryCount: number;
-  readonly onChange: (change: MasterChange) => void;
+  readonly onMasterReplaced: (change: MasterReplacement) => void;
 }
 
 /** The port on which the server listens. */
@@ -70,7 +70,7 @@ export class SingleServer implements Deployment {
   }
 
   failback(lagUs: number): void {
-    const { pool, onChange } = this.#context;
+    const { pool, onMasterReplaced } = this.#context;
     const [master, interim] = [this.#engine, this.#replica];
     if (interim === undefined) return;
     this.crash();
@@ -78,14 +78,14 @@ export class SingleServer implements Deployment {
     this.#isRunning = true;
     // The history must first see the interim master's data, because synchronising with it isn't a client's write.
     this.#engine = interim;
-    onChange({ kind: 'failover', dataState: 'stale' });
+    onMasterReplaced({ kind: 'failover', dataState: 'stale' });
     pool.move(master, this.#machine);
     master.core.replication.get()?.replicateFrom(interim.core);
     master.core.replication.get()?.promote({ loseLastMs: 0 });
     this.#engine = master;
     this.#recoveriesLeft--;
     this.#attachReplica();
-    onChange({ kind: 'failover', dataState: 'kept' });
+    onMasterReplaced({ kind: 'failover', dataState: 'kept' });
     pool.giveBack(interim);
   }
 
@@ -104,8 +104,8 @@ export class SingleServer implements Deployment {
     if (this.#replica !== undefined) this.#context.pool.giveBack(this.#replica);
   }
 
-  #recover(loss: DataLoss, change: MasterChange): void {
-    const { pool, onChange } = this.#context;
+  #recover(loss: DataLoss, change: MasterReplacement): void {
+    const { pool, onMasterReplaced } = this.#context;
     const before = this.#engine;
     const replica = this.#replica;
     if (replica !== undefined && loss !== 'all') {
@@ -120,8 +120,8 @@ export class SingleServer implements Deployment {
     if (isSnapshot(loss) && loss.loadingSinceUs !== undefined) this.#loadInNewProcess(loss.loadingSinceUs);
     this.#recoveriesLeft--;
     this.#attachReplica();
-    onChange(change);
-    // Giving the old engine back to the pool deletes its data. Do that only after `onChange`, or the deletion would be
+    onMasterReplaced(change);
+    // Giving the old engine back to the pool deletes its data. Do that only after `onMasterReplaced`, or the deletion would be
     // recorded in the history.
     pool.giveBack(before);
   }
@@ -149,7 +149,7 @@ export class SingleServer implements Deployment {
     if (loss === 'nothing') return 0;
     const { nowUs } = this.#context.timeline;
     const { monotonic } = this.#machine;
-    const untilUs = isSnapshot(loss) ? loss.takenUs : nowUs - loss.lossWindowUs;
+    const untilUs = isSnapshot(loss) ? loss.takenAtUs : nowUs - loss.lossWindowUs;
     if (untilUs === nowUs) return 0;
     return (monotonic.readAt(nowUs) - monotonic.readAt(untilUs)) / US_PER_MS - ROUNDING_MARGIN_MS;
   }

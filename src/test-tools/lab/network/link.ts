@@ -58,11 +58,11 @@ export class Link {
   readonly #random: SeededRandom;
   readonly #quality: LinkQuality;
   readonly #connections = new Set<Connection>();
-  readonly #blocked: Record<Direction, boolean> = { to: false, from: false };
+  readonly #isBlockedByDirection: Record<Direction, boolean> = { to: false, from: false };
   readonly #nextPlannedDelayUs: () => number;
   /** The shortest and longest delay of a message. */
   readonly #delayRangeUs: readonly [number, number];
-  readonly #subscriptions = new Set<() => void>();
+  readonly #subscriptionDroppers = new Set<() => void>();
   /** Whether the instance refuses new subscriptions. */
   refusesSubscriptions = false;
   #extraDelayUs = 0;
@@ -88,8 +88,8 @@ export class Link {
   }
 
   /** Attaches the link to the client's restarted process, and cuts the old process's connections. */
-  rebind(client: Machine): void {
-    this.resetSilently();
+  rebindClient(client: Machine): void {
+    this.resetWithoutRecording();
     this.#ends = { ...this.#ends, client };
   }
 
@@ -106,24 +106,24 @@ export class Link {
   }
 
   isBlocked(way: Direction): boolean {
-    return this.#blocked[way];
+    return this.#isBlockedByDirection[way];
   }
 
   /** Blocks one direction, or both, until `heal`. */
   block(way: Direction | 'both'): void {
-    if (way !== 'from') this.#blocked.to = true;
-    if (way !== 'to') this.#blocked.from = true;
+    if (way !== 'from') this.#isBlockedByDirection.to = true;
+    if (way !== 'to') this.#isBlockedByDirection.from = true;
     this.#recordEvent({ kind: 'partition', way });
   }
 
   /** Ends all faults on the link, and resends the messages that were held back. */
   heal(): void {
     const wasSlow = this.#extraDelayUs > 0;
-    const isFaulty = this.#blocked.to || this.#blocked.from || wasSlow;
+    const isFaulty = this.#isBlockedByDirection.to || this.#isBlockedByDirection.from || wasSlow;
     this.#lossRate = this.#quality.lossShare;
     if (!isFaulty) return;
-    this.#blocked.to = false;
-    this.#blocked.from = false;
+    this.#isBlockedByDirection.to = false;
+    this.#isBlockedByDirection.from = false;
     this.#extraDelayUs = 0;
     this.#recordEvent({ kind: 'heal' });
     for (const connection of this.#connections) {
@@ -135,11 +135,11 @@ export class Link {
   /** Resets all connections, so that the client sees them close immediately. */
   resetConnections(): void {
     this.#recordEvent({ kind: 'reset' });
-    this.resetSilently();
+    this.resetWithoutRecording();
   }
 
   /** Like `resetConnections`, but records no event in the history. */
-  resetSilently(): void {
+  resetWithoutRecording(): void {
     for (const connection of [...this.#connections]) connection.reset();
   }
 
@@ -154,15 +154,15 @@ export class Link {
    * @returns a function that unregisters the subscription
    */
   addSubscription(forget: () => void): () => void {
-    this.#subscriptions.add(forget);
-    return () => void this.#subscriptions.delete(forget);
+    this.#subscriptionDroppers.add(forget);
+    return () => void this.#subscriptionDroppers.delete(forget);
   }
 
   /** Drops all the client's subscriptions and starts refusing new ones. The connections stay open. */
   dropSubscriptions(): void {
     this.refusesSubscriptions = true;
-    for (const forget of this.#subscriptions) forget();
-    this.#subscriptions.clear();
+    for (const forget of this.#subscriptionDroppers) forget();
+    this.#subscriptionDroppers.clear();
   }
 
   setExtraDelay(byUs: number): void {
@@ -295,7 +295,7 @@ export class Connection {
   }
 
   /**
-   * After `resetSilently`, runs `action` once all messages that were still in flight to the instance have arrived or been lost.
+   * After `resetWithoutRecording`, runs `action` once all messages that were still in flight to the instance have arrived or been lost.
    */
   onInFlightDrained(action: () => void): void {
     if (this.#inFlight.length === 0) action();

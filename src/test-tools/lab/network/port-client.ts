@@ -2,7 +2,7 @@
  * A minimal stand-in for an ioredis client, which published libraries get at the `port` level. It has the methods that
  * lock libraries call, accepts arrays and callbacks as ioredis does, and sends one message per call.
  */
-import type { Sender } from '../history/recorder.ts';
+import type { SendingCall } from '../history/recorder.ts';
 import type { PortConnection } from './port-connection.ts';
 
 type Callback = (error: unknown, reply?: unknown) => void;
@@ -12,7 +12,7 @@ type Argument = string | number | Uint8Array;
 const NO_OP_METHODS = ['on', 'once', 'off', 'removeListener', 'setMaxListeners', 'disconnect'] as const;
 
 /** The commands that lock libraries send. */
-const COMMANDS = [
+const LOCK_LIBRARY_COMMANDS = [
   ...[
     'eval',
     'evalsha',
@@ -38,7 +38,7 @@ const MAX_DESCRIPTION_LENGTH = 200;
  * Creates a client.
  * @param sender returns the client and call that the process is currently acting for
  */
-export function createPortClient(connection: PortConnection, sender: () => Sender): object {
+export function createPortClient(connection: PortConnection, sender: () => SendingCall): object {
   const send = (name: string, given: readonly unknown[]): unknown => {
     const callback = given.at(-1);
     const hasCallback = typeof callback === 'function';
@@ -63,7 +63,8 @@ export function createPortClient(connection: PortConnection, sender: () => Sende
     },
   };
   for (const name of NO_OP_METHODS) client[name] = () => client;
-  for (const name of COMMANDS) client[name] = (...given: readonly unknown[]) => send(name, given);
+  for (const name of LOCK_LIBRARY_COMMANDS)
+    client[name] = (...given: readonly unknown[]) => send(name, given);
   return client;
 }
 
@@ -75,7 +76,7 @@ interface ScriptDefinition {
 
 function sendCommand(
   connection: PortConnection,
-  sender: Sender,
+  sender: SendingCall,
   name: string,
   args: readonly Argument[],
 ): Promise<unknown> {

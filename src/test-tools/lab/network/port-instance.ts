@@ -5,7 +5,7 @@
 import { engineInstance } from '../../../client/engine.ts';
 import type { Instance, Script, Unsubscribe } from '../../../client/instance.ts';
 import { recordOwners, replaceValuesWithOwners } from '../history/lock-value.ts';
-import type { Sender } from '../history/recorder.ts';
+import type { SendingCall } from '../history/recorder.ts';
 import type { Link } from './link.ts';
 import { PortConnection, type PortServer } from './port-connection.ts';
 
@@ -25,7 +25,7 @@ export class PortInstance implements Instance {
   readonly name: string;
   readonly #connection: PortConnection;
   readonly #server: PortServer;
-  readonly #sender: () => Sender;
+  readonly #getSender: () => SendingCall;
   readonly #subscriptions = new Set<Subscription>();
   readonly #reconnectListeners: (() => void)[] = [];
   /** Whether the connection was lost and the server hasn't replied since. */
@@ -34,15 +34,15 @@ export class PortInstance implements Instance {
   #isClosed = false;
 
   /** @param sender returns the client and call that the process is currently acting for */
-  constructor(link: Link, server: PortServer, sender: () => Sender) {
+  constructor(link: Link, server: PortServer, sender: () => SendingCall) {
     this.name = server.name;
     this.#connection = new PortConnection(link, server, () => this.#onConnectionLost());
     this.#server = server;
-    this.#sender = sender;
+    this.#getSender = sender;
   }
 
   evaluate(script: Script, keys: readonly string[], args: readonly string[]): Promise<unknown> {
-    const sender = this.#sender();
+    const sender = this.#getSender();
     recordOwners(this.#connection.link.recorder, args, sender);
     const text = () => `${script.name} ${this.#formatForHistory(args)}`;
     const work = () =>
@@ -53,7 +53,7 @@ export class PortInstance implements Instance {
   }
 
   async info(): Promise<string> {
-    return String(await this.#call('INFO'));
+    return String(await this.#sendCommand('INFO'));
   }
 
   /**
@@ -90,7 +90,7 @@ export class PortInstance implements Instance {
     return this.#send(
       () => `subscribe ${channel}`,
       () =>
-        this.#server.runOnMaster(this.#sender(), (engine) => {
+        this.#server.runOnMaster(this.#getSender(), (engine) => {
           const { link } = this.#connection;
           if (link.refusesSubscriptions) throw new Error(SUBSCRIBE_DENIED_ERROR);
           const deliver = (message: string) =>
@@ -124,8 +124,8 @@ export class PortInstance implements Instance {
     });
   }
 
-  #call(command: string): Promise<unknown> {
-    const work = () => this.#server.runOnMaster(this.#sender(), (engine) => engine.call(command));
+  #sendCommand(command: string): Promise<unknown> {
+    const work = () => this.#server.runOnMaster(this.#getSender(), (engine) => engine.call(command));
     return this.#send(() => command.toLowerCase(), work, true);
   }
 
@@ -146,7 +146,7 @@ export class PortInstance implements Instance {
     };
     this.#connection.link.ends.client.scheduleAfter(
       RECONNECT_DELAY_US,
-      () => void this.#call('PING').then(again, again),
+      () => void this.#sendCommand('PING').then(again, again),
     );
   }
 
@@ -175,7 +175,7 @@ export class PortInstance implements Instance {
     return replaceValuesWithOwners(
       this.#connection.link.recorder,
       JSON.stringify(value ?? null),
-      this.#sender(),
+      this.#getSender(),
     );
   }
 }

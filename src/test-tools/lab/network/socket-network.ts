@@ -7,7 +7,7 @@
 import type { Core } from '../../../embedded/core/core.ts';
 import type { Connection as ServerConnection } from '../../../embedded/network/connection.ts';
 import type { ClientConnection, Network, Peer, SocketEvents, SocketFault } from '../../simulation/network.ts';
-import type { Sender } from '../history/recorder.ts';
+import type { SendingCall } from '../history/recorder.ts';
 import type { Server } from '../instance/server.ts';
 import { openConnection } from '../instance/socket-connection.ts';
 import type { Machine } from '../world/machine.ts';
@@ -31,7 +31,7 @@ export function addressOf(index: number): string {
 export class SocketNetwork implements Network {
   readonly localAddress = LOCAL_ADDRESS;
   readonly #machine: Machine;
-  readonly #sender: () => Sender;
+  readonly #getSender: () => SendingCall;
   readonly #routes = new Map<string, Route>();
   readonly #addressByName = new Map<string, string>();
   #lastPort = FIRST_LOCAL_PORT;
@@ -40,9 +40,9 @@ export class SocketNetwork implements Network {
    * @param routes the instances, whose names also work as host names
    * @param sender returns the client and call that the process is currently acting for
    */
-  constructor(machine: Machine, routes: readonly Route[], sender: () => Sender) {
+  constructor(machine: Machine, routes: readonly Route[], sender: () => SendingCall) {
     this.#machine = machine;
-    this.#sender = sender;
+    this.#getSender = sender;
     routes.forEach((route, index) => {
       this.#routes.set(addressOf(index), route);
       this.#addressByName.set(route.server.name, addressOf(index));
@@ -58,7 +58,12 @@ export class SocketNetwork implements Network {
     const route = this.#routes.get(peer.address);
     if (route?.server.ports.includes(peer.port) !== true)
       return refuseConnection(this.#machine, { localPort, events });
-    return new SimulatedConnection(this.#machine, route, { localPort, peer, events, sender: this.#sender });
+    return new SimulatedConnection(this.#machine, route, {
+      localPort,
+      peer,
+      events,
+      sender: this.#getSender,
+    });
   }
 }
 
@@ -81,7 +86,7 @@ interface ConnectionOptions {
   readonly localPort: number;
   readonly peer: Peer;
   readonly events: SocketEvents;
-  readonly sender: () => Sender;
+  readonly sender: () => SendingCall;
 }
 
 class SimulatedConnection implements ClientConnection {
@@ -89,8 +94,8 @@ class SimulatedConnection implements ClientConnection {
   readonly #machine: Machine;
   readonly #route: Route;
   readonly #options: ConnectionOptions;
-  readonly #connection: Connection;
-  #server: ServerConnection | undefined;
+  readonly #linkConnection: Connection;
+  #serverConnection: ServerConnection | undefined;
   #isAccepted = false;
   /** Whether the instance has closed its side. */
   #isClosedByServer = false;
@@ -102,13 +107,13 @@ class SimulatedConnection implements ClientConnection {
     this.#machine = machine;
     this.#route = route;
     this.#options = terms;
-    this.#connection = route.link.open(() => this.#onConnectionLost(), 0);
-    this.#connection.send({ direction: 'to', describe: () => 'connect', deliver: () => this.#accept() });
+    this.#linkConnection = route.link.open(() => this.#onConnectionLost(), 0);
+    this.#linkConnection.send({ direction: 'to', describe: () => 'connect', deliver: () => this.#accept() });
   }
 
   write(bytes: Buffer): void {
     const sender = this.#options.sender();
-    this.#connection.send({
+    this.#linkConnection.send({
       direction: 'to',
       describe: () => formatRequests(bytes),
       deliver: () => this.#runOnServer(sender, (server) => server.receive(bytes, 0, bytes.length)),
@@ -116,12 +121,12 @@ class SimulatedConnection implements ClientConnection {
   }
 
   end(): void {
-    this.#connection.send({
+    this.#linkConnection.send({
       direction: 'to',
       describe: () => 'end',
       deliver: () => {
-        this.#server?.onDisconnect();
-        this.#server = undefined;
+        this.#serverConnection?.onDisconnect();
+        this.#serverConnection = undefined;
         this.#endFromServer();
       },
     });
@@ -130,35 +135,35 @@ class SimulatedConnection implements ClientConnection {
   close(): void {
     if (this.#isClosedByClient) return;
     this.#isClosedByClient = true;
-    if (!this.#connection.isOpen) return;
+    if (!this.#linkConnection.isOpen) return;
     const deliver = () => {
-      this.#server?.onDisconnect();
-      this.#connection.close();
+      this.#serverConnection?.onDisconnect();
+      this.#linkConnection.close();
     };
-    this.#connection.send({ direction: 'to', describe: () => 'close', deliver });
+    this.#linkConnection.send({ direction: 'to', describe: () => 'close', deliver });
   }
 
   #accept(): void {
     const core = this.#route.server.coreAt(this.#options.peer.port);
     if (core === undefined) {
-      this.#failConnection(this.#connection, 'ECONNREFUSED');
+      this.#failConnection(this.#linkConnection, 'ECONNREFUSED');
       return;
     }
-    this.#server = this.#openServer(core);
+    this.#serverConnection = this.#openServerConnection(core);
     const opened = () => {
       this.#isAccepted = true;
       this.#notifyClient((events) => events.onOpen());
     };
-    this.#connection.send({ direction: 'from', describe: () => 'accepted', deliver: opened });
+    this.#linkConnection.send({ direction: 'from', describe: () => 'accepted', deliver: opened });
   }
 
-  #openServer(core: Core): ServerConnection {
+  #openServerConnection(core: Core): ServerConnection {
     const { peer, localPort } = this.#options;
     return openConnection(core, {
       addr: `${LOCAL_ADDRESS}:${localPort}`,
       laddr: `${peer.address}:${peer.port}`,
       send: (bytes) =>
-        this.#connection.send({
+        this.#linkConnection.send({
           direction: 'from',
           describe: () => formatReplies(bytes),
           deliver: () => this.#notifyClient((events) => events.onData(bytes)),
@@ -170,23 +175,23 @@ class SimulatedConnection implements ClientConnection {
   #endFromServer(): void {
     if (this.#isClosedByServer) return;
     this.#isClosedByServer = true;
-    this.#connection.send({
+    this.#linkConnection.send({
       direction: 'from',
       describe: () => 'end',
       deliver: () => this.#notifyClient((events) => events.onEnd()),
     });
   }
 
-  #runOnServer(sender: Sender, work: (server: ServerConnection) => void): void {
-    const server = this.#server;
+  #runOnServer(sender: SendingCall, work: (server: ServerConnection) => void): void {
+    const server = this.#serverConnection;
     if (server !== undefined) this.#route.server.runAsSender(sender, () => work(server));
   }
 
   /** Handles a connection that a fault or the instance has closed. */
   #onConnectionLost(): void {
-    this.#connection.onInFlightDrained(() => {
-      this.#server?.onDisconnect();
-      this.#server = undefined;
+    this.#linkConnection.onInFlightDrained(() => {
+      this.#serverConnection?.onDisconnect();
+      this.#serverConnection = undefined;
     });
     this.#sendReset();
   }

@@ -2,7 +2,7 @@
  * The layout of a picture. Vertical positions are in pixels. Horizontal positions are in units of one thousandth of the
  * run.
  */
-import type { Lane, Mark, Scene } from './scene/mark.ts';
+import type { Lane, Mark, PictureModel } from './scene/mark.ts';
 
 /** The width of the whole run in horizontal layout units, regardless of its duration and the zoom level. */
 export const TIME_AXIS_UNITS = 1000;
@@ -15,7 +15,7 @@ export const MARGIN = 12;
 export const TOP_PADDING = 48;
 const BOTTOM_PADDING = 10;
 /** Space above each group of lanes, for its heading. */
-export const GROUP_GAP = 22;
+export const LANE_GROUP_GAP = 22;
 const SKEW_GRAPH_HEIGHT = 16;
 
 const LANE_HEIGHTS: Readonly<Record<Lane['kind'], number>> = { client: 40, link: 15, instance: 26 };
@@ -35,11 +35,11 @@ export interface Layout {
   readonly height: number;
 }
 
-export function layOut(scene: Scene): Layout {
+export function layOut(scene: PictureModel): Layout {
   let top = TOP_PADDING;
   let last: Lane['kind'] | undefined;
   const lanes = scene.lanes.map((lane) => {
-    if (last !== lane.kind) top += GROUP_GAP;
+    if (last !== lane.kind) top += LANE_GROUP_GAP;
     last = lane.kind;
     const bare = LANE_HEIGHTS[lane.kind];
     const height = bare + (lane.skew.length > 0 ? SKEW_GRAPH_HEIGHT : 0);
@@ -51,7 +51,7 @@ export function layOut(scene: Scene): Layout {
 }
 
 /** Converts a time to a horizontal position in units, rounded to three decimal places. */
-export function timeToUnits(scene: Scene, us: number): number {
+export function timeToUnits(scene: PictureModel, us: number): number {
   return Math.round((us / scene.untilUs) * TIME_AXIS_UNITS * 1000) / 1000;
 }
 

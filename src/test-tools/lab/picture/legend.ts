@@ -1,25 +1,25 @@
 /** The legend of a picture. It lists only what the scene contains, and draws its samples with the picture's own CSS. */
-import type { Mark, Scene } from './scene/mark.ts';
+import type { Mark, PictureModel } from './scene/mark.ts';
 import { GLYPHS, glyphOf } from './timeline.ts';
 
 /** The size of the small sample drawing next to each legend entry, in pixels. */
-export const SAMPLE_WIDTH = 24;
-export const SAMPLE_HEIGHT = 14;
+export const SWATCH_WIDTH = 24;
+export const SWATCH_HEIGHT = 14;
 
 export interface LegendEntry {
   readonly text: string;
   /** The SVG elements of the entry's sample drawing, which must fit into SAMPLE_WIDTH by SAMPLE_HEIGHT. */
-  readonly sample: string;
+  readonly swatchSvg: string;
   /** A shorter text for small screens. Only the most important entries have one. */
   readonly shortText?: string;
 }
 
 interface LegendCandidate extends LegendEntry {
-  appearsIn(scene: Scene): boolean;
+  appearsIn(scene: PictureModel): boolean;
 }
 
-function drawSampleBar(classes: string, height = SAMPLE_HEIGHT - 2): string {
-  return `<rect class="m ${classes}" x="1" y="${(SAMPLE_HEIGHT - height) / 2}" width="${SAMPLE_WIDTH - 2}" height="${height}"/>`;
+function drawBarSwatch(classes: string, height = SWATCH_HEIGHT - 2): string {
+  return `<rect class="m ${classes}" x="1" y="${(SWATCH_HEIGHT - height) / 2}" width="${SWATCH_WIDTH - 2}" height="${height}"/>`;
 }
 
 function hasMarkMatching(matches: (mark: Mark) => boolean): LegendCandidate['appearsIn'] {
@@ -37,7 +37,7 @@ function createSymbolEntry(
 ): LegendCandidate {
   return {
     text,
-    sample: `<path class="${kind}" transform="translate(${SAMPLE_WIDTH / 2} ${SAMPLE_HEIGHT / 2})" d="${GLYPHS[glyph]}"/>`,
+    swatchSvg: `<path class="${kind}" transform="translate(${SWATCH_WIDTH / 2} ${SWATCH_HEIGHT / 2})" d="${GLYPHS[glyph]}"/>`,
     appearsIn: hasMarkMatching((mark) => mark.kind === kind && glyphOf(mark) === glyph),
   };
 }
@@ -46,8 +46,9 @@ function createOverlapEntry(verdict: 'inside' | 'outside', text: string): Legend
   return {
     text,
     shortText: 'Overlap',
-    sample: drawSampleBar(`clash ${verdict}`),
-    appearsIn: ({ bands }) => bands.some((band) => band.isOverlap && band.verdict === verdict),
+    swatchSvg: drawBarSwatch(`clash ${verdict}`),
+    appearsIn: ({ violationBands }) =>
+      violationBands.some((band) => band.isOverlap && band.verdict === verdict),
   };
 }
 
@@ -57,68 +58,68 @@ const LEGEND_CANDIDATES: readonly LegendCandidate[] = [
   {
     text: 'Client believes it holds the lock',
     shortText: 'Holds lock (or key)',
-    sample: drawSampleBar('claim c0'),
+    swatchSvg: drawBarSwatch('claim c0'),
     appearsIn: hasMarkOfKind('claim'),
   },
   {
     text: 'Client works under the lock',
-    sample: drawSampleBar('claim c0') + drawSampleBar('work', 4),
+    swatchSvg: drawBarSwatch('claim c0') + drawBarSwatch('work', 4),
     appearsIn: hasMarkOfKind('work'),
   },
   {
     text: "Client's key is on most servers",
     shortText: 'Key on most servers',
-    sample: drawSampleBar('real', 7),
+    swatchSvg: drawBarSwatch('real', 7),
     appearsIn: hasMarkOfKind('real'),
   },
   {
     text: 'Client waits for the lock',
     shortText: 'Waits for lock',
-    sample: drawSampleBar('wait c0', 6),
+    swatchSvg: drawBarSwatch('wait c0', 6),
     appearsIn: hasMarkOfKind('wait'),
   },
   {
     text: "Key on a server, in its owner's colour",
-    sample: drawSampleBar('key c0'),
+    swatchSvg: drawBarSwatch('key c0'),
     appearsIn: hasMarkOfKind('key'),
   },
   {
     text: 'Client is paused',
     shortText: 'Paused',
-    sample: drawSampleBar('pause'),
+    swatchSvg: drawBarSwatch('pause'),
     appearsIn: hasMarkOfKind('pause'),
   },
   {
     text: 'Server is down',
     shortText: 'Server down',
-    sample: drawSampleBar('down'),
+    swatchSvg: drawBarSwatch('down'),
     appearsIn: hasMarkOfKind('down'),
   },
   {
     text: 'Network is cut',
     shortText: 'Network cut',
-    sample: drawSampleBar('cut'),
+    swatchSvg: drawBarSwatch('cut'),
     appearsIn: hasMarkOfKind('cut'),
   },
   {
     text: 'Network or server is slow',
     shortText: 'Slow',
-    sample: drawSampleBar('delay'),
+    swatchSvg: drawBarSwatch('delay'),
     appearsIn: hasMarkOfKind('delay', 'slow'),
   },
   {
     text: 'Request (down) and reply (up)',
-    sample: '<path class="msg c0" d="M5 1L11 13M13 13L19 1"/>',
+    swatchSvg: '<path class="msg c0" d="M5 1L11 13M13 13L19 1"/>',
     appearsIn: hasMarkOfKind('message'),
   },
   {
     text: 'Lost message',
-    sample: '<path class="msg lost" d="M9 1L15 13"/>',
+    swatchSvg: '<path class="msg lost" d="M9 1L15 13"/>',
     appearsIn: hasMarkMatching(({ isLost }) => isLost === true),
   },
   {
     text: "Clock's offset from true time",
-    sample: '<path class="skew" d="M1 10H12V4H23"/>',
+    swatchSvg: '<path class="skew" d="M1 10H12V4H23"/>',
     appearsIn: ({ lanes }) => lanes.some(({ skew }) => skew.length > 0),
   },
   createSymbolEntry('told', 'point', 'Client learns it lost the lock'),
@@ -129,6 +130,6 @@ const LEGEND_CANDIDATES: readonly LegendCandidate[] = [
   createSymbolEntry('other', 'fault', 'Server restart, or another fault'),
 ];
 
-export function legendOf(scene: Scene): readonly LegendEntry[] {
+export function legendOf(scene: PictureModel): readonly LegendEntry[] {
   return LEGEND_CANDIDATES.filter(({ appearsIn }) => appearsIn(scene));
 }

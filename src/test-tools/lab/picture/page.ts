@@ -12,14 +12,14 @@ import { headlineOf } from '../story/headline.ts';
 import { PAGE_SCRIPT } from './page-script.ts';
 import { PAGE_STYLE } from './page-style.ts';
 import {
+  buildPageScriptData,
   type CheckedRun,
   formatCount,
   type ReportOptions,
   type RunSection,
   renderRunSection,
-  scriptDataOf,
 } from './run-section.ts';
-import { buildScene } from './scene/scene.ts';
+import { buildPictureModel } from './scene/scene.ts';
 import { DRAWING_CSS } from './style.ts';
 
 /**
@@ -50,12 +50,12 @@ export function renderPage(history: History, verdict: Verdict, options: ReportOp
  * ```
  */
 export function renderReport(runs: readonly CheckedRun[], options: ReportOptions = {}): string {
-  const sections = sectionsOf(runs);
+  const sections = createRunSections(runs);
   const [first] = sections;
   if (first === undefined) throw new RangeError('renderReport needs at least one run');
-  const name = escapeMarkup(first.scene.title);
+  const name = escapeMarkup(first.pictureModel.title);
   const isOne = sections.length === 1;
-  const title = isOne ? `${name}, seed ${first.scene.seed}` : name;
+  const title = isOne ? `${name}, seed ${first.pictureModel.seed}` : name;
   const body = isOne
     ? renderRunSection(first, `<h1>${name}</h1>`, options)
     : `<h1>${name}</h1>\n${renderTableOfContents(sections)}\n${sections.map((run, place) => renderRunSection(run, `<h2>Run ${place + 1}</h2>`, options)).join('\n')}`;
@@ -74,30 +74,30 @@ ${DRAWING_CSS}</style>
 <button id="theme" aria-label="Switch between the light and dark theme">◐</button>
 ${body}
 <div id="tip" hidden></div>
-<script type="application/json" id="facts">${escapeJson(sections.map(scriptDataOf))}</script>
+<script type="application/json" id="facts">${escapeJson(sections.map(buildPageScriptData))}</script>
 <script>${PAGE_SCRIPT}</script>
 </body>
 </html>
 `;
 }
 
-function sectionsOf(runs: readonly CheckedRun[]): readonly RunSection[] {
+function createRunSections(runs: readonly CheckedRun[]): readonly RunSection[] {
   // Remove duplicate runs, because shrinking may reduce violations of different guarantees to the same run.
   const distinct = new Map(runs.map((run) => [run.history.header.replay || run, run]));
   return [...distinct.values()].sort(byMostSevere).map((run, place) => ({
     ...run,
-    scene: buildScene(run.history, run.judged),
+    pictureModel: buildPictureModel(run.history, run.judged),
     idSuffix: place === 0 ? '' : `-${place + 1}`,
   }));
 }
 
 function byMostSevere(one: CheckedRun, other: CheckedRun): number {
-  const [a, b] = [mostSevereOf(one), mostSevereOf(other)];
+  const [a, b] = [mostSevereViolationOf(one), mostSevereViolationOf(other)];
   if (a === undefined || b === undefined) return Number(a === undefined) - Number(b === undefined);
   return bySeverity(a, b);
 }
 
-function mostSevereOf({ judged }: CheckedRun): CheckedViolation | undefined {
+function mostSevereViolationOf({ judged }: CheckedRun): CheckedViolation | undefined {
   return judged.violations.toSorted(bySeverity)[0];
 }
 

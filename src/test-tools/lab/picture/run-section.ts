@@ -8,8 +8,8 @@ import { type ReplayCommand, replayCommand } from '../story/replay-command.ts';
 import { tellStory } from '../story/story.ts';
 import { BADGE_SPACING } from './badge.ts';
 import { LEFT_GUTTER, layOut, RIGHT_PADDING, TIME_AXIS_UNITS, timeToUnits, WIDTH } from './layout.ts';
-import { legendOf, SAMPLE_HEIGHT, SAMPLE_WIDTH } from './legend.ts';
-import { describeBand, type Scene, type ViolationBand } from './scene/mark.ts';
+import { legendOf, SWATCH_HEIGHT, SWATCH_WIDTH } from './legend.ts';
+import { describeBand, type PictureModel, type ViolationBand } from './scene/mark.ts';
 import { drawTimeline } from './timeline.ts';
 
 /** The number of violation badges to show at once. This many fit side by side on a phone. */
@@ -42,23 +42,23 @@ export interface ReportOptions {
 
 /** Everything needed to render one run. `idSuffix` is appended to element ids to keep them unique in the page. */
 export interface RunSection extends CheckedRun {
-  readonly scene: Scene;
+  readonly pictureModel: PictureModel;
   readonly idSuffix: string;
 }
 
 /** Renders the section as HTML. `heading` must already be escaped. */
 export function renderRunSection(run: RunSection, heading: string, options: ReportOptions = {}): string {
-  const { history, judged, scene, idSuffix } = run;
+  const { history, judged, pictureModel, idSuffix } = run;
   return `<section class="run" id="run${idSuffix}">
 ${renderHeader(run, heading, options)}
-${renderViolations(scene)}
-${renderFigure(scene, idSuffix)}
+${renderViolations(pictureModel)}
+${renderFigure(pictureModel, idSuffix)}
 ${renderEventList(history, judged)}
 </section>`;
 }
 
 function renderHeader(
-  { history: { header }, judged, scene }: RunSection,
+  { history: { header }, judged, pictureModel }: RunSection,
   heading: string,
   options: ReportOptions,
 ): string {
@@ -72,14 +72,14 @@ function renderHeader(
         : ['outside', `${formatCount(all, 'violation')}, but only after an assumption was broken`];
   const { replayCommand: say = replayCommand } = options;
   const replay =
-    scene.replayToken === ''
+    pictureModel.replayToken === ''
       ? ''
       : `<details class="replay"><summary>To reproduce this run</summary><code>${escapeMarkup(say(header.replay))}</code></details>`;
   const facts = [
-    `seed ${scene.seed}`,
+    `seed ${pictureModel.seed}`,
     formatCount(header.clients.length, 'client'),
     formatCount(header.instances.length, 'Redis server'),
-    `${formatSeconds(scene.untilUs)} of simulated time`,
+    `${formatSeconds(pictureModel.untilUs)} of simulated time`,
   ];
   return `<header><div>${heading}<p>${facts.join(' · ')}</p></div>
 <p class="verdict ${tone}">${verdict}</p>${replay}</header>`;
@@ -90,9 +90,9 @@ export function formatCount(number: number, noun: string): string {
   return `${number} ${noun}${number === 1 ? '' : 's'}`;
 }
 
-function renderViolations({ bands }: Scene): string {
-  if (bands.length === 0) return '';
-  return `<div class="violations" role="group" aria-label="Violations"><ol>${bands.map(renderViolation).join('')}</ol></div>`;
+function renderViolations({ violationBands }: PictureModel): string {
+  if (violationBands.length === 0) return '';
+  return `<div class="violations" role="group" aria-label="Violations"><ol>${violationBands.map(renderViolation).join('')}</ol></div>`;
 }
 
 function renderViolation(band: ViolationBand, index: number): string {
@@ -103,7 +103,7 @@ function renderViolation(band: ViolationBand, index: number): string {
   return `<li><button class="${band.verdict}" data-band="${index}"><b>${index + 1}</b><span><strong>${escapeMarkup(describeBand(band))}</strong><small>At ${formatSeconds(band.fromUs)} · guarantee: ${escapeMarkup(band.guarantee)}${why}</small></span></button></li>`;
 }
 
-function renderFigure(scene: Scene, suffix: string): string {
+function renderFigure(scene: PictureModel, idSuffix: string): string {
   const { height } = layOut(scene);
   const left =
     scene.omittedMarkCount > 0
@@ -116,18 +116,18 @@ function renderFigure(scene: Scene, suffix: string): string {
 <button data-key="n" title="Zoom to the next violation (n)">Next violation</button>
 <span class="keys">Drag to pan, <kbd>Shift</kbd> + scroll to zoom. Arrow keys select, <kbd>Enter</kbd> zooms in.</span>
 </div>
-<div class="scroll"><svg id="picture${suffix}" class="picture" xmlns="http://www.w3.org/2000/svg" viewBox="0 0 ${WIDTH} ${height}" width="${WIDTH}" role="application" tabindex="0" aria-label="Timeline of clients, network and Redis servers" aria-describedby="detail${suffix}">
-${drawTimeline(scene, { suffix, maxBadges: MAX_BADGES })}
-<rect id="cursor${suffix}" class="cursor" display="none" rx="3"/></svg></div>
-<p id="detail${suffix}" class="detail" role="status" aria-live="polite">Hover over or tap any bar or symbol to see what it means.</p>${left}
+<div class="scroll"><svg id="picture${idSuffix}" class="picture" xmlns="http://www.w3.org/2000/svg" viewBox="0 0 ${WIDTH} ${height}" width="${WIDTH}" role="application" tabindex="0" aria-label="Timeline of clients, network and Redis servers" aria-describedby="detail${idSuffix}">
+${drawTimeline(scene, { idSuffix, maxBadges: MAX_BADGES })}
+<rect id="cursor${idSuffix}" class="cursor" display="none" rx="3"/></svg></div>
+<p id="detail${idSuffix}" class="detail" role="status" aria-live="polite">Hover over or tap any bar or symbol to see what it means.</p>${left}
 ${renderLegend(scene)}
 </figure>`;
 }
 
-function renderLegend(scene: Scene): string {
+function renderLegend(scene: PictureModel): string {
   const items = legendOf(scene).map(
-    ({ sample, text }) =>
-      `<li><svg width="${SAMPLE_WIDTH}" height="${SAMPLE_HEIGHT}" aria-hidden="true">${sample}</svg>${escapeMarkup(text)}</li>`,
+    ({ swatchSvg, text }) =>
+      `<li><svg width="${SWATCH_WIDTH}" height="${SWATCH_HEIGHT}" aria-hidden="true">${swatchSvg}</svg>${escapeMarkup(text)}</li>`,
   );
   return `<ul class="legend" aria-label="Legend">${items.join('')}</ul>`;
 }
@@ -144,23 +144,23 @@ function renderEventList(history: History, verdict: Verdict): string {
  * Returns the data for the page's script. Marks are sorted by lane and then by time, which is the order of keyboard
  * navigation.
  */
-export function scriptDataOf({ scene, idSuffix: suffix }: RunSection): unknown {
-  const marks = scene.marks
+export function buildPageScriptData({ pictureModel, idSuffix: suffix }: RunSection): unknown {
+  const marks = pictureModel.marks
     .map(
-      ({ lane, fromUs, untilUs, text }) =>
-        [lane, timeToUnits(scene, fromUs), timeToUnits(scene, untilUs), text] as const,
+      ({ laneIndex, fromUs, untilUs, text }) =>
+        [laneIndex, timeToUnits(pictureModel, fromUs), timeToUnits(pictureModel, untilUs), text] as const,
     )
     .sort((a, b) => a[0] - b[0] || a[1] - b[1]);
   return {
     suffix,
     marks,
-    bands: scene.bands.map((band) => [
-      timeToUnits(scene, band.fromUs),
-      timeToUnits(scene, band.untilUs),
+    bands: pictureModel.violationBands.map((band) => [
+      timeToUnits(pictureModel, band.fromUs),
+      timeToUnits(pictureModel, band.untilUs),
       band.headline,
     ]),
-    lanes: layOut(scene).lanes.map(({ top, height }) => [top, height]),
-    untilUs: scene.untilUs,
+    lanes: layOut(pictureModel).lanes.map(({ top, height }) => [top, height]),
+    untilUs: pictureModel.untilUs,
     gutter: LEFT_GUTTER,
     right: RIGHT_PADDING,
     units: TIME_AXIS_UNITS,

@@ -6,8 +6,8 @@
 import { escapeMarkup } from '../../../base/markup/escape.ts';
 import { THEME_CSS } from '../../../base/markup/theme.ts';
 import { layOut, MARGIN, WIDTH } from './layout.ts';
-import { type LegendEntry, legendOf, SAMPLE_HEIGHT, SAMPLE_WIDTH } from './legend.ts';
-import { describeBand, type Mark, type Scene } from './scene/mark.ts';
+import { type LegendEntry, legendOf, SWATCH_HEIGHT, SWATCH_WIDTH } from './legend.ts';
+import { describeBand, type Mark, type PictureModel } from './scene/mark.ts';
 import { DRAWING_CSS, SMALL_SCREEN_CSS } from './style.ts';
 import { drawBadge, drawTimeline } from './timeline.ts';
 
@@ -19,28 +19,28 @@ const LINE_HEIGHT = 22;
 /** The caption and legend for small screens are scaled up by this factor, to offset the browser shrinking the image. */
 const SMALL_SCREEN_SCALE = 2;
 /** The number of characters in a line of the caption, at normal size. */
-const LINE_LENGTH = 114;
+const CAPTION_LINE_CHARS = 114;
 const LEGEND_COLUMNS = 3;
-const SMALL_LEGEND_COLUMNS = 2;
+const SMALL_SCREEN_LEGEND_COLUMNS = 2;
 
 /** SVG elements that start at y = 0, and their height. */
-interface Block {
+interface SvgBlock {
   readonly markup: string;
   readonly height: number;
 }
 
 /** Renders a run as an SVG image, for example for a README. */
-export function renderSvg(scene: Scene): string {
+export function renderSvg(scene: PictureModel): string {
   const entries = legendOf(scene);
-  const briefEntries = entries.flatMap(({ shortText, sample }) =>
-    shortText === undefined ? [] : { text: shortText, sample },
+  const briefEntries = entries.flatMap(({ shortText, swatchSvg }) =>
+    shortText === undefined ? [] : { text: shortText, swatchSvg },
   );
   const blocks = [
-    combineResponsiveBlocks(renderCaption(scene), renderSmallCaption(scene)),
+    combineResponsiveBlocks(renderCaption(scene), renderSmallScreenCaption(scene)),
     { markup: drawTimeline(scene, { maxBadges: MAX_LISTED_VIOLATIONS }), height: layOut(scene).height },
     combineResponsiveBlocks(
       renderLegend(entries, LEGEND_COLUMNS, WIDTH),
-      renderLegend(briefEntries, SMALL_LEGEND_COLUMNS, WIDTH / SMALL_SCREEN_SCALE),
+      renderLegend(briefEntries, SMALL_SCREEN_LEGEND_COLUMNS, WIDTH / SMALL_SCREEN_SCALE),
     ),
   ];
   let height = MARGIN;
@@ -59,67 +59,70 @@ ${body.join('\n')}
 `;
 }
 
-function combineResponsiveBlocks(wide: Block, small: Block): Block {
+function combineResponsiveBlocks(wide: SvgBlock, small: SvgBlock): SvgBlock {
   return {
     markup: `<g class="wide">${wide.markup}</g><g class="small" transform="scale(${SMALL_SCREEN_SCALE})">${small.markup}</g>`,
     height: Math.max(wide.height, small.height * SMALL_SCREEN_SCALE),
   };
 }
 
-function worstHeadlineOf({ bands: [worst] }: Scene): string {
+function worstHeadlineOf({ violationBands: [worst] }: PictureModel): string {
   return worst?.headline ?? 'No guarantee was violated.';
 }
 
 /** Describes the first faults that the lab injected, since they usually explain the violation. */
-function formatFaultLines({ marks }: Scene): readonly string[] {
+function formatFaultLines({ marks }: PictureModel): readonly string[] {
   const faults = marks.filter(({ kind }) => FAULT_KINDS.has(kind)).sort((a, b) => a.fromUs - b.fromUs);
   const sentences = faults.slice(0, MAX_LISTED_FAULTS).map((mark) => mark.text);
   if (faults.length > MAX_LISTED_FAULTS) sentences.push(`…and ${faults.length - MAX_LISTED_FAULTS} more.`);
-  return sentences.length === 0 ? [] : wrapText(`Faults: ${sentences.join(' ')}`, LINE_LENGTH);
+  return sentences.length === 0 ? [] : wrapText(`Faults: ${sentences.join(' ')}`, CAPTION_LINE_CHARS);
 }
 
-function renderCaption(scene: Scene): Block {
-  const { title, seed, bands } = scene;
+function renderCaption(scene: PictureModel): SvgBlock {
+  const { title, seed, violationBands } = scene;
   const rows = [renderText('heading', MARGIN, `A simulated run of ${title} (seed ${seed})`)];
   rows.push(...formatFaultLines(scene).map((line) => renderText('faults', MARGIN, line)));
-  const indent = MARGIN + SAMPLE_WIDTH + 2;
-  for (const [index, band] of bands.slice(0, MAX_LISTED_VIOLATIONS).entries()) {
+  const indent = MARGIN + SWATCH_WIDTH + 2;
+  for (const [index, band] of violationBands.slice(0, MAX_LISTED_VIOLATIONS).entries()) {
     const { verdict } = band;
     const note = verdict === 'outside' ? ' An assumption was broken first.' : '';
     const badge = `<g class="no ${verdict}" transform="translate(${MARGIN + 9} -2)">${drawBadge(index)}</g>`;
-    const lines = wrapText(describeBand(band) + note, LINE_LENGTH);
+    const lines = wrapText(describeBand(band) + note, CAPTION_LINE_CHARS);
     rows.push(...lines.map((line, row) => (row === 0 ? badge : '') + renderText('say', indent, line)));
   }
-  if (bands.length === 0) rows.push(renderText('say', MARGIN, 'No guarantee was violated.'));
-  if (bands.length > MAX_LISTED_VIOLATIONS)
-    rows.push(renderText('say', indent, `…and ${bands.length - MAX_LISTED_VIOLATIONS} more.`));
+  if (violationBands.length === 0) rows.push(renderText('say', MARGIN, 'No guarantee was violated.'));
+  if (violationBands.length > MAX_LISTED_VIOLATIONS)
+    rows.push(renderText('say', indent, `…and ${violationBands.length - MAX_LISTED_VIOLATIONS} more.`));
   return stackRows(rows, LINE_HEIGHT);
 }
 
-function renderSmallCaption(scene: Scene): Block {
-  const lines = wrapText(`${scene.title}: ${worstHeadlineOf(scene)}`, LINE_LENGTH / SMALL_SCREEN_SCALE - 9);
+function renderSmallScreenCaption(scene: PictureModel): SvgBlock {
+  const lines = wrapText(
+    `${scene.title}: ${worstHeadlineOf(scene)}`,
+    CAPTION_LINE_CHARS / SMALL_SCREEN_SCALE - 9,
+  );
   return stackRows(
     lines.map((line) => renderText('heading', MARGIN / SMALL_SCREEN_SCALE, line)),
     LINE_HEIGHT - 2,
   );
 }
 
-function renderLegend(entries: readonly LegendEntry[], columns: number, width: number): Block {
+function renderLegend(entries: readonly LegendEntry[], columns: number, width: number): SvgBlock {
   const rows: string[] = [];
-  for (const [index, { sample, text: label }] of entries.entries()) {
+  for (const [index, { swatchSvg, text: label }] of entries.entries()) {
     const row = Math.floor(index / columns);
     const x = Math.round(MARGIN + ((index % columns) * (width - MARGIN)) / columns);
     rows[row] =
-      `${rows[row] ?? ''}<g transform="translate(${x} 3)">${sample}</g>${renderText('note', x + SAMPLE_WIDTH + 8, label)}`;
+      `${rows[row] ?? ''}<g transform="translate(${x} 3)">${swatchSvg}</g>${renderText('note', x + SWATCH_WIDTH + 8, label)}`;
   }
-  return stackRows(rows, SAMPLE_HEIGHT + 5);
+  return stackRows(rows, SWATCH_HEIGHT + 5);
 }
 
 function renderText(className: string, x: number, content: string): string {
-  return `<text class="${className}" x="${x}" y="${SAMPLE_HEIGHT}">${escapeMarkup(content)}</text>`;
+  return `<text class="${className}" x="${x}" y="${SWATCH_HEIGHT}">${escapeMarkup(content)}</text>`;
 }
 
-function stackRows(rows: readonly string[], rowHeight: number): Block {
+function stackRows(rows: readonly string[], rowHeight: number): SvgBlock {
   return {
     markup: rows
       .map((row, index) => `<g transform="translate(0 ${index * rowHeight})">${row}</g>`)

@@ -10,7 +10,7 @@ import { spreadBadgePositions } from './badge.ts';
 import {
   barGeometryOf,
   chooseAxisTicks,
-  GROUP_GAP,
+  LANE_GROUP_GAP,
   type Layout,
   LEFT_GUTTER,
   layOut,
@@ -22,7 +22,7 @@ import {
   timeToUnits,
   WIDTH,
 } from './layout.ts';
-import type { Lane, Mark, Scene, SkewPoint, ViolationBand } from './scene/mark.ts';
+import type { Lane, Mark, PictureModel, SkewPoint, ViolationBand } from './scene/mark.ts';
 
 /** The width in pixels of one unit of the time axis, before zooming. */
 const PIXELS_PER_UNIT = (WIDTH - LEFT_GUTTER - RIGHT_PADDING) / TIME_AXIS_UNITS;
@@ -31,27 +31,27 @@ const MAX_NUMBERED_BADGES = 50;
 /** The approximate width of a character in a label, in pixels. */
 const CHARACTER_WIDTH = 6.6;
 /** The y coordinate of the line below the badges, where their pointers end. */
-const BADGE_BOTTOM = 28;
+const BADGE_BOTTOM_Y = 28;
 
 export interface DrawOptions {
   /** Appended to the ids, if a page has several pictures. */
-  readonly suffix?: string;
+  readonly idSuffix?: string;
   /** The number of badges to show at first. */
   readonly maxBadges: number;
 }
 
 /** Returns the content of the `<svg>` element, without its style. */
-export function drawTimeline(scene: Scene, { suffix = '', maxBadges }: DrawOptions): string {
+export function drawTimeline(scene: PictureModel, { idSuffix = '', maxBadges }: DrawOptions): string {
   const layout = layOut(scene);
-  const occurrences = scene.bands.flatMap((band) => [
+  const occurrences = scene.violationBands.flatMap((band) => [
     band,
     ...band.repeatedSpans.map((span) => ({ ...band, ...span })),
   ]);
   return [
-    `<g id="lanes${suffix}">${layout.lanes.map(drawLane).join('')}${drawHeadings(layout)}</g>`,
-    `<g id="axis${suffix}">${drawAxis(scene, layout)}</g>`,
-    `<clipPath id="clip${suffix}"><rect x="${LEFT_GUTTER}" y="0" width="${WIDTH - LEFT_GUTTER - RIGHT_PADDING}" height="${layout.height}"/></clipPath>`,
-    `<g clip-path="url(#clip${suffix})"><g id="plot${suffix}" transform="translate(${LEFT_GUTTER} 0) scale(${PIXELS_PER_UNIT} 1)">`,
+    `<g id="lanes${idSuffix}">${layout.lanes.map(drawLane).join('')}${drawHeadings(layout)}</g>`,
+    `<g id="axis${idSuffix}">${drawAxis(scene, layout)}</g>`,
+    `<clipPath id="clip${idSuffix}"><rect x="${LEFT_GUTTER}" y="0" width="${WIDTH - LEFT_GUTTER - RIGHT_PADDING}" height="${layout.height}"/></clipPath>`,
+    `<g clip-path="url(#clip${idSuffix})"><g id="plot${idSuffix}" transform="translate(${LEFT_GUTTER} 0) scale(${PIXELS_PER_UNIT} 1)">`,
     `<g class="bands">${occurrences.map((band) => drawBand(scene, layout, band)).join('')}</g>`,
     BAR_DRAW_ORDER.flatMap((kind) => scene.marks.filter((mark) => mark.kind === kind))
       .map((mark) => drawBar(scene, layout, mark))
@@ -59,11 +59,11 @@ export function drawTimeline(scene: Scene, { suffix = '', maxBadges }: DrawOptio
     drawMessages(scene, layout),
     layout.lanes.map((placed) => drawSkew(scene, placed)).join(''),
     occurrences.map((band) => drawOverlapOutline(scene, layout, band)).join(''),
-    `</g><g id="words${suffix}">`,
+    `</g><g id="words${idSuffix}">`,
     scene.marks.map((mark) => drawLabel(scene, layout, mark)).join(''),
     scene.marks.map((mark) => drawPoint(scene, layout, mark)).join(''),
     drawOverlapLabel(scene),
-    `</g></g><g id="badges${suffix}">${drawBadges(scene, maxBadges)}</g>`,
+    `</g></g><g id="badges${idSuffix}">${drawBadges(scene, maxBadges)}</g>`,
   ].join('\n');
 }
 
@@ -90,7 +90,7 @@ function drawLane({ lane, top, height, skewGraphTop }: PlacedLane): string {
       : '';
   const skew =
     lane.skew.length > 0
-      ? `<text class="ahead" x="${MARGIN}" y="${skewGraphTop + 11}">clock ${escapeMarkup(formatSkew(maxSkew(lane.skew)))}</text>`
+      ? `<text class="ahead" x="${MARGIN}" y="${skewGraphTop + 11}">clock ${escapeMarkup(formatSkew(maxClockSkewUs(lane.skew)))}</text>`
       : '';
   return (
     `<rect class="lane ${lane.kind}" x="0" y="${top}" width="${WIDTH}" height="${height}"/>${swatch}` +
@@ -126,7 +126,7 @@ function drawNameTooltip(name: string): string {
   return name.length > MAX_NAME_LENGTH ? `<title>${escapeMarkup(name)}</title>` : '';
 }
 
-function drawAxis(scene: Scene, { height }: Layout): string {
+function drawAxis(scene: PictureModel, { height }: Layout): string {
   return chooseAxisTicks(0, scene.untilUs)
     .map((us) => {
       const x = toPixels(timeToUnits(scene, us));
@@ -135,23 +135,23 @@ function drawAxis(scene: Scene, { height }: Layout): string {
     .join('');
 }
 
-function drawBar(scene: Scene, layout: Layout, mark: Mark): string {
-  const placed = layout.lanes[mark.lane];
+function drawBar(scene: PictureModel, layout: Layout, mark: Mark): string {
+  const placed = layout.lanes[mark.laneIndex];
   if (placed === undefined) return '';
   const [top, height] = barGeometryOf(mark.kind, placed.lane.kind);
-  const colour = mark.client < 0 ? '' : ` c${mark.client % CLIENT_COLOUR_COUNT}`;
+  const colour = mark.clientIndex < 0 ? '' : ` c${mark.clientIndex % CLIENT_COLOUR_COUNT}`;
   return `<rect class="m ${mark.kind}${colour}" ${formatSpanAttributes(scene, mark)} y="${placed.top + top}" height="${height}"/>`;
 }
 
 function formatSpanAttributes(
-  scene: Scene,
+  scene: PictureModel,
   { fromUs, untilUs }: { fromUs: number; untilUs: number },
 ): string {
   const x = timeToUnits(scene, fromUs);
   return `x="${x}" width="${round(timeToUnits(scene, untilUs) - x)}"`;
 }
 
-function drawBand(scene: Scene, { height }: Layout, band: ViolationBand): string {
+function drawBand(scene: PictureModel, { height }: Layout, band: ViolationBand): string {
   return `<rect class="m band ${band.verdict}" ${formatSpanAttributes(scene, band)} y="${TOP_PADDING}" height="${height - TOP_PADDING}"/>`;
 }
 
@@ -159,7 +159,7 @@ function drawBand(scene: Scene, { height }: Layout, band: ViolationBand): string
  * Outlines the period of an overlap in each holder's lane. The outline doesn't scale with the zoom, so even a brief
  * overlap is visible.
  */
-function drawOverlapOutline(scene: Scene, { lanes }: Layout, band: ViolationBand): string {
+function drawOverlapOutline(scene: PictureModel, { lanes }: Layout, band: ViolationBand): string {
   if (!band.isOverlap) return '';
   const frames = band.laneIndexes.flatMap((lane) => lanes[lane] ?? []);
   return frames
@@ -171,31 +171,31 @@ function drawOverlapOutline(scene: Scene, { lanes }: Layout, band: ViolationBand
 }
 
 /** Labels the most severe overlap, right above the clients. */
-function drawOverlapLabel(scene: Scene): string {
-  const band = scene.bands.find(({ isOverlap }) => isOverlap);
+function drawOverlapLabel(scene: PictureModel): string {
+  const band = scene.violationBands.find(({ isOverlap }) => isOverlap);
   if (band === undefined) return '';
-  const x = middleOf(scene, band);
+  const x = bandMidpointInUnits(scene, band);
   const words = band.guarantee === 'permits' ? 'too many holders' : 'two holders';
   // Keep the arrow above the overlap, and put the text on whichever side has more room.
   const [anchor, dx, label] =
     x > TIME_AXIS_UNITS / 2 ? ['end', '.4em', `${words} ▼`] : ['start', '-.4em', `▼ ${words}`];
-  return `<g data-x="${x}" transform="translate(${toPixels(x)} 0)"><text class="overlap ${band.verdict}" text-anchor="${anchor}" dx="${dx}" y="${TOP_PADDING + GROUP_GAP - 5}">${label}</text></g>`;
+  return `<g data-x="${x}" transform="translate(${toPixels(x)} 0)"><text class="overlap ${band.verdict}" text-anchor="${anchor}" dx="${dx}" y="${TOP_PADDING + LANE_GROUP_GAP - 5}">${label}</text></g>`;
 }
 
 /**
  * Merges each link's messages into one path for delivered and one for lost messages, so that thousands of them render
  * quickly.
  */
-function drawMessages(scene: Scene, { lanes }: Layout): string {
+function drawMessages(scene: PictureModel, { lanes }: Layout): string {
   const paths = new Map<string, string[]>();
   for (const mark of scene.marks) {
-    const placed = lanes[mark.lane];
+    const placed = lanes[mark.laneIndex];
     if (mark.kind !== 'message' || placed === undefined) continue;
     const [above, below] = [placed.top + 1, placed.top + placed.height - 1];
-    const [y1, y2] = mark.way === 'to' ? [above, below] : [below, above];
-    const name = `msg c${mark.client % CLIENT_COLOUR_COUNT}${mark.isLost ? ' lost' : ''}`;
-    const path = paths.get(`${mark.lane} ${name}`) ?? [];
-    paths.set(`${mark.lane} ${name}`, path);
+    const [y1, y2] = mark.direction === 'to' ? [above, below] : [below, above];
+    const name = `msg c${mark.clientIndex % CLIENT_COLOUR_COUNT}${mark.isLost ? ' lost' : ''}`;
+    const path = paths.get(`${mark.laneIndex} ${name}`) ?? [];
+    paths.set(`${mark.laneIndex} ${name}`, path);
     const end = mark.isLost ? (y1 + y2) / 2 : y2;
     path.push(`M${timeToUnits(scene, mark.fromUs)} ${y1}L${timeToUnits(scene, mark.untilUs)} ${end}`);
   }
@@ -204,9 +204,9 @@ function drawMessages(scene: Scene, { lanes }: Layout): string {
     .join('');
 }
 
-function drawSkew(scene: Scene, { lane, skewGraphTop }: PlacedLane): string {
+function drawSkew(scene: PictureModel, { lane, skewGraphTop }: PlacedLane): string {
   if (lane.skew.length === 0) return '';
-  const max = Math.max(Math.abs(maxSkew(lane.skew)), 1);
+  const max = Math.max(Math.abs(maxClockSkewUs(lane.skew)), 1);
   const middle = skewGraphTop + 8;
   const points = lane.skew.map(
     ({ atUs, aheadUs }) => `${timeToUnits(scene, atUs)},${round(middle - (aheadUs / max) * 6)}`,
@@ -218,8 +218,8 @@ function drawSkew(scene: Scene, { lane, skewGraphTop }: PlacedLane): string {
  * Draws a bar's label, which is hidden if it is wider than the bar. The page uses `data-w`, the bar's width, to check
  * that again after each zoom.
  */
-function drawLabel(scene: Scene, { lanes }: Layout, mark: Mark): string {
-  const placed = lanes[mark.lane];
+function drawLabel(scene: PictureModel, { lanes }: Layout, mark: Mark): string {
+  const placed = lanes[mark.laneIndex];
   if (mark.label === undefined || mark.untilUs === mark.fromUs) return '';
   const [top, height] = barGeometryOf(mark.kind, placed?.lane.kind ?? 'client');
   const x = timeToUnits(scene, mark.fromUs);
@@ -245,8 +245,8 @@ export function glyphOf({ label }: Mark): keyof typeof GLYPHS {
   return label === 'told' || label === 'write' || label === 'refused' || label === 'kill' ? label : 'other';
 }
 
-function drawPoint(scene: Scene, { lanes }: Layout, mark: Mark): string {
-  const placed = lanes[mark.lane];
+function drawPoint(scene: PictureModel, { lanes }: Layout, mark: Mark): string {
+  const placed = lanes[mark.laneIndex];
   if (placed === undefined || (mark.kind !== 'point' && mark.kind !== 'fault')) return '';
   const x = timeToUnits(scene, mark.fromUs);
   const y = placed.top + Math.min(placed.height / 2, 14);
@@ -257,14 +257,14 @@ function drawPoint(scene: Scene, { lanes }: Layout, mark: Mark): string {
  * Draws the numbered violation badges side by side, each with a line to the start of its violation. Badges beyond
  * `maxBadges` are hidden until the reader zooms in.
  */
-function drawBadges(scene: Scene, maxBadges: number): string {
-  const bands = scene.bands.slice(0, MAX_NUMBERED_BADGES);
+function drawBadges(scene: PictureModel, maxBadges: number): string {
+  const bands = scene.violationBands.slice(0, MAX_NUMBERED_BADGES);
   const starts = bands.map(({ fromUs }) => timeToUnits(scene, fromUs));
   const spread = spreadBadgePositions(starts.slice(0, maxBadges).map(toPixels), WIDTH - MARGIN);
   const badges = bands.map(({ verdict }, index) => {
     const start = starts[index] ?? 0;
     const x = round(spread[index] ?? 0);
-    const pointer = `<line x1="0" y1="20" x2="${round(toPixels(start) - x)}" y2="${BADGE_BOTTOM}"/>`;
+    const pointer = `<line x1="0" y1="20" x2="${round(toPixels(start) - x)}" y2="${BADGE_BOTTOM_Y}"/>`;
     return `<g class="no ${verdict}" data-x="${start}" transform="translate(${x} 0)"${index < maxBadges ? '' : ' display="none"'}>${pointer}${drawBadge(index)}</g>`;
   });
   return badges.join('');
@@ -275,7 +275,7 @@ export function drawBadge(index: number): string {
   return `<circle cx="0" cy="12" r="9"/><text x="0" y="16">${index + 1}</text>`;
 }
 
-function middleOf(scene: Scene, { fromUs, untilUs }: ViolationBand): number {
+function bandMidpointInUnits(scene: PictureModel, { fromUs, untilUs }: ViolationBand): number {
   return timeToUnits(scene, (fromUs + untilUs) / 2);
 }
 
@@ -288,7 +288,7 @@ function round(value: number): number {
 }
 
 /** Returns the clock's largest offset from true time, ahead or behind. */
-function maxSkew(skew: readonly SkewPoint[]): number {
+function maxClockSkewUs(skew: readonly SkewPoint[]): number {
   return skew.reduce((max, { aheadUs }) => (Math.abs(aheadUs) > Math.abs(max) ? aheadUs : max), 0);
 }
 

@@ -64,9 +64,11 @@ function renderRow({ guarantee, description, cells }: MatrixRow): string {
   return `<tr><th scope="row">${guarantee}<small>${escapeMarkup(description)}</small></th>${cells.map(renderCell).join('')}</tr>`;
 }
 
-function renderCell({ outcome, text, first }: Cell): string {
-  if (first === undefined) return `<td class="${outcome}">${text}</td>`;
+function renderCell({ outcome, text, firstFailure }: Cell): string {
+  if (firstFailure === undefined) return `<td class="${outcome}">${text}</td>`;
   const replay =
-    first.replay === '' ? `seed ${first.seed}` : `tidelock lab replay ${escapeMarkup(first.replay)}`;
-  return `<td class="${outcome}"><details><summary>${text}</summary><div>${escapeMarkup(describeFailure(first))}<code>${replay}</code></div></details></td>`;
+    firstFailure.replay === ''
+      ? `seed ${firstFailure.seed}`
+      : `tidelock lab replay ${escapeMarkup(firstFailure.replay)}`;
+  return `<td class="${outcome}"><details><summary>${text}</summary><div>${escapeMarkup(describeFailure(firstFailure))}<code>${replay}</code></div></details></td>`;
 }

@@ -11,10 +11,10 @@ export function matrixMarkdown(tallies: readonly LibraryTally[]): string {
   const heads = tallies.map(({ library }) => escapeCell(library));
   const failures: string[] = [];
   const lines = rows.map(({ guarantee, cells }) => {
-    const shown = cells.map(({ text, outcome, first }, index) => {
-      if (first === undefined) return text;
+    const shown = cells.map(({ text, outcome, firstFailure }, index) => {
+      if (firstFailure === undefined) return text;
       failures.push(
-        `${failures.length + 1}. **${heads[index]}, ${guarantee}**, seed ${first.seed}: ${escapeCell(describeFailure(first))}${first.replay === '' ? '' : `\n   \`tidelock lab replay ${first.replay}\``}`,
+        `${failures.length + 1}. **${heads[index]}, ${guarantee}**, seed ${firstFailure.seed}: ${escapeCell(describeFailure(firstFailure))}${firstFailure.replay === '' ? '' : `\n   \`tidelock lab replay ${firstFailure.replay}\``}`,
       );
       return `${outcome === 'inside' ? `**${text}**` : text} [${failures.length}]`;
     });

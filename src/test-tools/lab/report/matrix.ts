@@ -12,7 +12,7 @@ export interface Cell {
   readonly outcome: Outcome;
   /** The result in a few words. */
   readonly text: string;
-  readonly first?: Failure;
+  readonly firstFailure?: Failure;
 }
 
 /** One guarantee, with a cell for each library. */
@@ -45,7 +45,7 @@ function cellOf({ promises, runs }: LibraryTally, promise: GuaranteeName): Cell 
     outside: `excused in ${outside} of ${runs} runs`,
     inside: `violated in ${inside} of ${runs} runs`,
   }[outcome];
-  return { outcome, text, ...(first !== undefined && { first }) };
+  return { outcome, text, ...(first !== undefined && { firstFailure: first }) };
 }
 
 /** Describes a violation for the report. If a broken assumption excuses it, the description names that assumption. */

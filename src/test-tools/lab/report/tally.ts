@@ -77,7 +77,7 @@ export class Tally {
   readonly #library: string;
   readonly #guarantees = new Map<GuaranteeName, GuaranteeTally>();
   #runCount = 0;
-  #acquisitions = 0;
+  #acquisitionCount = 0;
   #simulatedUs = 0;
 
   constructor(library: string) {
@@ -87,7 +87,7 @@ export class Tally {
   /** Adds one run and its verdict. */
   add(history: History, verdict: Verdict): void {
     this.#runCount++;
-    for (const { kind } of history.events) if (kind === 'acquire') this.#acquisitions++;
+    for (const { kind } of history.events) if (kind === 'acquire') this.#acquisitionCount++;
     this.#simulatedUs += history.events.at(-1)?.at ?? 0;
     for (const result of verdict.promises) this.#addGuarantee(history, result);
   }
@@ -97,7 +97,7 @@ export class Tally {
     return {
       library: this.#library,
       runs: this.#runCount,
-      acquisitions: this.#acquisitions,
+      acquisitions: this.#acquisitionCount,
       simulatedUs: this.#simulatedUs,
       promises: [...this.#guarantees.values()],
     };

@@ -6,7 +6,7 @@
  */
 import { isError } from '../../../base/error.ts';
 import type { AcquireRequest, LockLibrary, UsingScope } from '../adapter/adapter.ts';
-import type { NewClientEvent, Recorder, Sender } from '../history/recorder.ts';
+import type { NewClientEvent, Recorder, SendingCall } from '../history/recorder.ts';
 import type { DriftingClock } from '../world/drifting-clock.ts';
 import type { Machine } from '../world/machine.ts';
 import type { SeededRandom } from '../world/random.ts';
@@ -35,7 +35,7 @@ export interface ClientContext {
   readonly transferTickets: TransferTicket[];
   readonly nextCallNumber: () => number;
   /** Starts the library in a process. */
-  readonly startLibrary: (machine: Machine, sender: () => Sender) => LockLibrary;
+  readonly startLibrary: (machine: Machine, sender: () => SendingCall) => LockLibrary;
 }
 
 /** An `acquire` call that hasn't settled yet. */
@@ -54,9 +54,9 @@ const US_PER_MS = 1000;
  */
 const MAX_OVERRUN_TTLS = 2;
 /** The fraction of `using` callbacks that may run longer than the TTL, to exercise automatic renewal. */
-const LONG_CALLBACK_FRACTION = 0.5;
+const LONG_USING_CALLBACK_FRACTION = 0.5;
 /** How many times per TTL a `using` callback checks the lock's current deadline. */
-const CHECKS_PER_TTL = 4;
+const DEADLINE_CHECKS_PER_TTL = 4;
 /** How many levels of nested causes are searched for the callback's own error. */
 const MAX_CAUSE_DEPTH = 5;
 /** The maximum length of an error message in the history. */
@@ -69,7 +69,7 @@ export class Client {
   #machine: Machine;
   #library: LockLibrary | undefined;
   /** The number of remaining rounds for each caller. */
-  readonly #roundsLeft: number[];
+  readonly #roundsLeftByCaller: number[];
   #currentCallNumber = 0;
   #isPermanentlyKilled = false;
 
@@ -79,7 +79,7 @@ export class Client {
     this.#random = random;
     this.#context = tools;
     const { callers, rounds } = tools.workload;
-    this.#roundsLeft = Array.from({ length: callers }, () => rounds);
+    this.#roundsLeftByCaller = Array.from({ length: callers }, () => rounds);
   }
 
   get machine(): Machine {
@@ -87,7 +87,7 @@ export class Client {
   }
 
   get isDone(): boolean {
-    return this.#isPermanentlyKilled || this.#roundsLeft.every((left) => left === 0);
+    return this.#isPermanentlyKilled || this.#roundsLeftByCaller.every((left) => left === 0);
   }
 
   /** Schedules an event on the client's simulated machine that starts the lock library and its callers. */
@@ -96,11 +96,11 @@ export class Client {
     machine.scheduleAfter(1, () => {
       const library = this.#context.startLibrary(machine, () => ({
         client: this.name,
-        op: this.#roundsLeft.length > 1 ? undefined : this.#currentCallNumber,
+        op: this.#roundsLeftByCaller.length > 1 ? undefined : this.#currentCallNumber,
       }));
       this.#library = library;
-      if (library.holder === undefined) this.#roundsLeft.length = 1;
-      for (const caller of this.#roundsLeft.keys()) void this.#runCaller(machine, library, caller);
+      if (library.holder === undefined) this.#roundsLeftByCaller.length = 1;
+      for (const caller of this.#roundsLeftByCaller.keys()) void this.#runCaller(machine, library, caller);
     });
   }
 
@@ -127,10 +127,10 @@ export class Client {
 
   async #runCaller(machine: Machine, library: LockLibrary, caller: number): Promise<void> {
     const { workload } = this.#context;
-    for (let left = this.#roundsLeft[caller] ?? 0; left > 0; left--) {
+    for (let left = this.#roundsLeftByCaller[caller] ?? 0; left > 0; left--) {
       await this.#sleep(machine, this.#random.nextFloat() * workload.thinkMs);
       await this.#runRound(machine, library);
-      this.#roundsLeft[caller] = left - 1;
+      this.#roundsLeftByCaller[caller] = left - 1;
     }
   }
 
@@ -173,7 +173,7 @@ export class Client {
       const token = library.token?.(held);
       holding = this.#enterCriticalSection(pending, token, this.#toDeadlineUs(library.remainingMs(held)));
       if (ticket) this.#recordEvent({ kind: 'adopted', lock: pending.op, ticket: ticket.lockName });
-      const holder = this.#roundsLeft.length > 1 ? library.holder?.(held) : undefined;
+      const holder = this.#roundsLeftByCaller.length > 1 ? library.holder?.(held) : undefined;
       if (holder !== undefined) this.#context.recorder.setOwner(holder, `${this.name}/${pending.op}`);
       this.#watchLossSignal(library, holding, library.signal?.(held));
     } catch (error) {
@@ -187,10 +187,11 @@ export class Client {
     const abandons = random.chance(workload.abandons);
     const twice = random.chance(workload.releasesTwice);
     await this.#sleep(machine, workMs / 2);
-    const own = resourceNumber(pending.request);
+    const own = parseResourceNumber(pending.request);
     if (below === undefined && own > 1 && this.#sampleBehaviour('nests'))
       await this.#acquireAndRelease(machine, library, own);
-    if (!holding.hasEnded && holding.recordHeldQuery(library.remainingMs(held) > 0)) holding.writeResources();
+    if (!holding.isReleasedOrLost && holding.recordIsHeldResult(library.remainingMs(held) > 0))
+      holding.writeResources();
     if (extendsIt) held = await this.#extend(library, holding, held);
     await this.#sleep(machine, workMs / 2);
     holding.leave();
@@ -209,7 +210,7 @@ export class Client {
     role?: 'job' | 'leader',
   ): Promise<void> {
     const pending = this.#beginAcquire(machine, undefined, role && { resource: resourceName(1) });
-    const workMs = this.#pickWorkMs(LONG_CALLBACK_FRACTION);
+    const workMs = this.#pickWorkMs(LONG_USING_CALLBACK_FRACTION);
     let holding: CriticalSection | undefined;
     let release: number | undefined;
     let own: Error | undefined;
@@ -230,10 +231,10 @@ export class Client {
             periodUs: pending.request.ttlMs * US_PER_MS,
           });
         this.#watchLossSignal(library, mine, scope.signal);
-        await this.#workFor(machine, scope, { section: mine, ms: workMs / 2 });
+        await this.#workFor(machine, scope, { section: mine, durationMs: workMs / 2 });
         if (this.#isLockStillHeld(mine, scope)) mine.writeResources();
-        await this.#workFor(machine, scope, { section: mine, ms: workMs / 2 });
-        if (mine.wasNotified) own = new Error('the work was interrupted');
+        await this.#workFor(machine, scope, { section: mine, durationMs: workMs / 2 });
+        if (mine.wasNotifiedOfLoss) own = new Error('the work was interrupted');
         end(mine);
         if (own !== undefined) throw own;
       });
@@ -247,7 +248,7 @@ export class Client {
         );
       else this.#recordFailure(end(holding), false, error);
       if (own !== undefined && !containsError(error, own)) {
-        const text = `the callback threw "${own.message}", but the caller got ${firstLine(error)}`;
+        const text = `the callback threw "${own.message}", but the caller got ${formatErrorFirstLine(error)}`;
         this.#recordEvent({ kind: 'lost-error', text });
       }
     } finally {
@@ -259,9 +260,9 @@ export class Client {
    * Works for `ms`, or until the lock is lost. Checks periodically, and at the lock's deadline, whether the library has
    * renewed the lock.
    */
-  async #workFor(machine: Machine, scope: UsingScope, { section, ms }: WorkSpan): Promise<void> {
-    const checkEveryMs = this.#context.workload.ttlMs / CHECKS_PER_TTL;
-    let leftMs = ms;
+  async #workFor(machine: Machine, scope: UsingScope, { section, durationMs }: WorkSpan): Promise<void> {
+    const checkEveryMs = this.#context.workload.ttlMs / DEADLINE_CHECKS_PER_TTL;
+    let leftMs = durationMs;
     while (leftMs > 0) {
       const { remainingMs = Number.POSITIVE_INFINITY } = scope;
       const sleepMs = Math.min(
@@ -276,8 +277,8 @@ export class Client {
 
   #isLockStillHeld(holding: CriticalSection, { signal, remainingMs }: UsingScope): boolean {
     return (
-      !holding.hasEnded &&
-      holding.recordHeldQuery(
+      !holding.isReleasedOrLost &&
+      holding.recordIsHeldResult(
         remainingMs === undefined ? !signal.aborted : remainingMs > 0,
         this.#toDeadlineUs(remainingMs),
       )
@@ -366,7 +367,7 @@ export class Client {
    * Tries to extend the lock. Resolves to the library's new lock object, or to the old one if the lock wasn't extended.
    */
   async #extend(library: LockLibrary, holding: CriticalSection, before: unknown): Promise<unknown> {
-    if (library.extend === undefined || holding.hasEnded) return before;
+    if (library.extend === undefined || holding.isReleasedOrLost) return before;
     const { ttlMs: wholeMs } = this.#context.workload;
     const ttlMs = this.#random.chance(0.5) ? wholeMs : Math.ceil(wholeMs / 2);
     const op = this.#context.nextCallNumber();
@@ -415,7 +416,7 @@ export class Client {
   }
 
   #recordFailure(op: number, isRefusal: boolean, error: unknown): void {
-    this.#recordEvent({ kind: isRefusal ? 'refused' : 'failed', op, error: firstLine(error) });
+    this.#recordEvent({ kind: isRefusal ? 'refused' : 'failed', op, error: formatErrorFirstLine(error) });
   }
 
   /**
@@ -471,7 +472,7 @@ interface GrantedEventDraft {
 /** A period of work while holding a lock. */
 interface WorkSpan {
   readonly section: CriticalSection;
-  readonly ms: number;
+  readonly durationMs: number;
 }
 
 /** Whether `error` is `own`, or wraps it as a cause, a suppressed error or part of an AggregateError. */
@@ -491,12 +492,12 @@ function resourceName(resource: number): string {
   return `r${resource}`;
 }
 
-function resourceNumber({ resource }: AcquireRequest): number {
+function parseResourceNumber({ resource }: AcquireRequest): number {
   return Number(resource.slice(1));
 }
 
 /** Formats an error's first line. The rest may contain a stack trace, which differs between machines. */
-function firstLine(error: unknown): string {
+function formatErrorFirstLine(error: unknown): string {
   const text = isError(error) ? Error.prototype.toString.call(error) : String(error);
   return (text.split('\n')[0] ?? '').slice(0, MAX_ERROR_LENGTH);
 }

@@ -30,10 +30,10 @@ export class CriticalSection {
   readonly #lockInfo: AcquiredLockInfo;
   readonly #context: CriticalSectionContext;
   /** The value of each protected resource when the work began. */
-  readonly #initialValues: readonly number[];
-  #hasEnded = false;
+  readonly #initialResourceValues: readonly number[];
+  #isReleasedOrLost = false;
   #isInSection = true;
-  #wasNotified = false;
+  #wasNotifiedOfLoss = false;
 
   /** Enters the critical section. */
   constructor(facts: AcquiredLockInfo, tools: CriticalSectionContext) {
@@ -41,19 +41,19 @@ export class CriticalSection {
     this.#lockInfo = facts;
     this.#context = tools;
     tools.recordEvent({ kind: 'enter', lock: this.acquireCallNumber });
-    this.#initialValues = facts.isReader
+    this.#initialResourceValues = facts.isReader
       ? []
       : facts.resources.map((resource) => tools.store.readWithToken(resource, facts.token));
   }
 
   /** Whether the lock was released, or reported as lost. */
-  get hasEnded(): boolean {
-    return this.#hasEnded;
+  get isReleasedOrLost(): boolean {
+    return this.#isReleasedOrLost;
   }
 
   /** Whether the library reported the lock as lost before it was released. */
-  get wasNotified(): boolean {
-    return this.#wasNotified;
+  get wasNotifiedOfLoss(): boolean {
+    return this.#wasNotifiedOfLoss;
   }
 
   /** Stops the work when the library's signal aborts. */
@@ -63,9 +63,9 @@ export class CriticalSection {
   ): void {
     if (signal === undefined) return;
     const tell = () => {
-      if (this.#hasEnded) return;
-      this.#hasEnded = true;
-      this.#wasNotified = true;
+      if (this.#isReleasedOrLost) return;
+      this.#isReleasedOrLost = true;
+      this.#wasNotifiedOfLoss = true;
       this.#context.recordEvent({
         kind: 'told',
         lock: this.acquireCallNumber,
@@ -81,7 +81,7 @@ export class CriticalSection {
    * Records the library's answer to whether the lock is still held.
    * @param untilUs the lock's deadline, if known
    */
-  recordHeldQuery(held: boolean, untilUs?: number): boolean {
+  recordIsHeldResult(held: boolean, untilUs?: number): boolean {
     const { acquireCallNumber: lock } = this;
     const isKnown = held && untilUs !== undefined;
     this.#context.recordEvent(
@@ -93,7 +93,7 @@ export class CriticalSection {
   /** Writes to each protected resource. Does nothing under a read lock. */
   writeResources(): void {
     const { acquireCallNumber: lock, resources, token } = this.#lockInfo;
-    for (const [place, read] of this.#initialValues.entries()) {
+    for (const [place, read] of this.#initialResourceValues.entries()) {
       const resource = resources[place] as string;
       const { value, accepted } = this.#context.store.write(resource, token);
       this.#context.recordEvent(
@@ -112,6 +112,6 @@ export class CriticalSection {
 
   /** Marks the lock as released. Later notifications from the library are ignored. */
   markReleased(): void {
-    this.#hasEnded = true;
+    this.#isReleasedOrLost = true;
   }
 }

@@ -12,9 +12,9 @@ import type { Fault, FaultKind } from './plan.ts';
 export interface FaultTargets {
   readonly timeline: Timeline;
   readonly recorder: Recorder;
-  readonly client: (name: string) => Pick<Client, 'machine' | 'kill' | 'restart'> | undefined;
-  readonly server: (name: string) => Server | undefined;
-  readonly links: (client: string, instance?: string) => readonly Link[];
+  readonly findClient: (name: string) => Pick<Client, 'machine' | 'kill' | 'restart'> | undefined;
+  readonly findServer: (name: string) => Server | undefined;
+  readonly findLinks: (client: string, instance?: string) => readonly Link[];
 }
 
 /** Begins a fault; returns the function that ends it. */
@@ -24,32 +24,32 @@ type FaultStarter<Kind extends FaultKind> = (
 ) => (() => void) | undefined;
 
 const US_PER_MS = 1000;
-const PPM = 1_000_000;
+const PARTS_PER_MILLION = 1_000_000;
 
 const FAULT_STARTERS: { readonly [Kind in FaultKind]: FaultStarter<Kind> } = {
   pause: ({ node, forMs }, targets) =>
-    stopMachine(
+    pauseOrSuspendMachine(
       { node, forMs, kind: 'pause' },
       targets,
       (machine) => machine.pause(),
       (machine) => machine.resume(),
     ),
   suspend: ({ node, forMs }, targets) =>
-    stopMachine(
+    pauseOrSuspendMachine(
       { node, forMs, kind: 'suspend' },
       targets,
       (machine) => machine.suspend(),
-      (machine) => machine.wake(),
+      (machine) => machine.wakeFromSuspend(),
     ),
-  kill: ({ node }, { client, links, recorder }) => {
-    const killed = client(node);
+  kill: ({ node }, { findClient, findLinks, recorder }) => {
+    const killed = findClient(node);
     if (killed === undefined || killed.machine.state === 'dead') return undefined;
     recorder.write({ kind: 'kill', client: node });
     killed.kill();
-    for (const link of links(node)) link.resetSilently();
+    for (const link of findLinks(node)) link.resetWithoutRecording();
     return () => {
-      const machine = killed.machine.createSuccessor();
-      for (const link of links(node)) link.rebind(machine);
+      const machine = killed.machine.createRestartedMachine();
+      for (const link of findLinks(node)) link.rebindClient(machine);
       recorder.write({ kind: 'restart', client: node });
       killed.restart(machine);
     };
@@ -61,68 +61,68 @@ const FAULT_STARTERS: { readonly [Kind in FaultKind]: FaultStarter<Kind> } = {
   },
   'clock-rate': ({ node, driftPpm }, targets) => {
     machineOf(node, targets)?.setDrift(driftPpm);
-    targets.recorder.write({ kind: 'clock-rate', node, rate: 1 + driftPpm / PPM });
+    targets.recorder.write({ kind: 'clock-rate', node, rate: 1 + driftPpm / PARTS_PER_MILLION });
     return undefined;
   },
-  crash: ({ node, losesMs }, { server }) => {
-    const crashed = server(node);
+  crash: ({ node, losesMs }, { findServer }) => {
+    const crashed = findServer(node);
     if (crashed?.engine === undefined) return undefined;
     crashed.crash();
     const loss =
       losesMs === 'all' ? losesMs : losesMs === 0 ? 'nothing' : { lossWindowUs: losesMs * US_PER_MS };
     return () => crashed.restart(loss);
   },
-  failover: ({ node, lagMs }, { server }) => {
-    server(node)?.failover(lagMs * US_PER_MS);
+  failover: ({ node, lagMs }, { findServer }) => {
+    findServer(node)?.failover(lagMs * US_PER_MS);
     return undefined;
   },
-  lag: ({ node, byMs }, { server }) => {
-    server(node)?.setReplicationLag(byMs * US_PER_MS);
-    return () => server(node)?.setReplicationLag(0);
+  lag: ({ node, byMs }, { findServer }) => {
+    findServer(node)?.setReplicationLag(byMs * US_PER_MS);
+    return () => findServer(node)?.setReplicationLag(0);
   },
-  isolate: ({ node }, { server }) => {
-    server(node)?.isolate();
-    return () => server(node)?.rejoin();
+  isolate: ({ node }, { findServer }) => {
+    findServer(node)?.isolate();
+    return () => findServer(node)?.rejoin();
   },
-  flush: ({ node }, { server }) => {
-    server(node)?.flush();
+  flush: ({ node }, { findServer }) => {
+    findServer(node)?.flush();
     return undefined;
   },
-  snapshot: ({ node, agoMs, losesShare }, { server, timeline }) => {
-    const crashed = server(node);
+  snapshot: ({ node, agoMs, losesShare }, { findServer, timeline }) => {
+    const crashed = findServer(node);
     if (crashed?.engine === undefined) return undefined;
-    const takenUs = timeline.nowUs - agoMs * US_PER_MS;
+    const takenAtUs = timeline.nowUs - agoMs * US_PER_MS;
     crashed.crash();
-    return () => crashed.restart({ takenUs, missingKeyFraction: losesShare });
+    return () => crashed.restart({ takenAtUs, missingKeyFraction: losesShare });
   },
-  'slow-start': ({ node, agoMs }, { server, timeline }) => {
-    const crashed = server(node);
+  'slow-start': ({ node, agoMs }, { findServer, timeline }) => {
+    const crashed = findServer(node);
     if (crashed?.engine === undefined) return undefined;
     const { nowUs } = timeline;
     crashed.crash();
     return () =>
-      crashed.restart({ takenUs: nowUs - agoMs * US_PER_MS, missingKeyFraction: 0, loadingSinceUs: nowUs });
+      crashed.restart({ takenAtUs: nowUs - agoMs * US_PER_MS, missingKeyFraction: 0, loadingSinceUs: nowUs });
   },
-  failback: ({ node, lagMs }, { server }) => {
-    server(node)?.failback(lagMs * US_PER_MS);
+  failback: ({ node, lagMs }, { findServer }) => {
+    findServer(node)?.failback(lagMs * US_PER_MS);
     return undefined;
   },
-  evict: ({ node }, { server }) => {
-    server(node)?.evict();
+  evict: ({ node }, { findServer }) => {
+    findServer(node)?.evictOldestLockKey();
     return undefined;
   },
   partition: ({ client, instance, way }, targets) =>
-    startLinkFault(targets.links(client, instance), (link) => link.block(way)),
+    startLinkFault(targets.findLinks(client, instance), (link) => link.block(way)),
   slow: ({ client, instance, byMs }, targets) =>
-    startLinkFault(targets.links(client, instance), (link) => link.setExtraDelay(byMs * US_PER_MS)),
+    startLinkFault(targets.findLinks(client, instance), (link) => link.setExtraDelay(byMs * US_PER_MS)),
   loss: ({ client, instance, share }, targets) =>
-    startLinkFault(targets.links(client, instance), (link) => link.setLossRate(share)),
+    startLinkFault(targets.findLinks(client, instance), (link) => link.setLossRate(share)),
   reset: ({ client, instance }, targets) => {
-    for (const link of targets.links(client, instance)) link.resetConnections();
+    for (const link of targets.findLinks(client, instance)) link.resetConnections();
     return undefined;
   },
   unsubscribe: ({ client, instance, forMs }, targets) => {
-    const links = targets.links(client, instance);
+    const links = targets.findLinks(client, instance);
     targets.recorder.write({ kind: 'unsubscribe', client, instance, forUs: forMs * US_PER_MS });
     for (const link of links) link.dropSubscriptions();
     return () => {
@@ -166,7 +166,7 @@ export function scheduleFaults(faults: readonly Fault[], targets: FaultTargets):
   };
 }
 
-function stopMachine(
+function pauseOrSuspendMachine(
   { node, forMs, kind }: { node: string; forMs: number; kind: 'pause' | 'suspend' },
   targets: FaultTargets,
   stop: (machine: Machine) => void,
@@ -175,7 +175,7 @@ function stopMachine(
   const machine = machineOf(node, targets);
   if (machine?.state !== 'running') return undefined;
   stop(machine);
-  const isClient = targets.client(node) !== undefined;
+  const isClient = targets.findClient(node) !== undefined;
   if (isClient) targets.recorder.write({ kind, client: node });
   else targets.recorder.write({ kind: 'slow', instance: node, forUs: forMs * US_PER_MS });
   return () => {
@@ -192,6 +192,6 @@ function startLinkFault(links: readonly Link[], begin: (link: Link) => void): ()
   };
 }
 
-function machineOf(node: string, { client, server }: FaultTargets): Machine | undefined {
-  return client(node)?.machine ?? server(node)?.machine;
+function machineOf(node: string, { findClient, findServer }: FaultTargets): Machine | undefined {
+  return findClient(node)?.machine ?? findServer(node)?.machine;
 }

@@ -7,7 +7,7 @@ import type { Instance } from '../../../client/instance.ts';
 import { type LockClient, toInstance } from '../../../client/to-instance.ts';
 import { type CompiledFiles, ModuleGraph } from '../../simulation/module-graph.ts';
 import { recordOwners } from '../history/lock-value.ts';
-import type { Recorder, Sender } from '../history/recorder.ts';
+import type { Recorder, SendingCall } from '../history/recorder.ts';
 import type { Topology } from '../instance/deployment.ts';
 import { type ClientName, type OpenClients, openClients } from '../network/redis-client.ts';
 import { addressOf, type Route, SocketNetwork } from '../network/socket-network.ts';
@@ -23,7 +23,7 @@ export interface ProcessContext {
   readonly routes: readonly Route[];
   readonly topology: Topology;
   /** Returns the client and call that the process is currently acting for. */
-  readonly sender: () => Sender;
+  readonly sender: () => SendingCall;
   readonly compiledFiles: CompiledFiles;
   /** The directory from which packages are resolved. */
   readonly directory: string;

@@ -8,7 +8,7 @@ import type { CompiledFiles } from '../../simulation/module-graph.ts';
 import type { LabAdapter, LockLibrary } from '../adapter/adapter.ts';
 import type { MisbehaviourEvent } from '../history/event.ts';
 import type { History } from '../history/history.ts';
-import { Recorder, type Sender } from '../history/recorder.ts';
+import { Recorder, type SendingCall } from '../history/recorder.ts';
 import type { Topology } from '../instance/deployment.ts';
 import { EnginePool } from '../instance/engine-pool.ts';
 import { Server } from '../instance/server.ts';
@@ -114,7 +114,7 @@ const OPTION_NAMES = optionNames<RunRequest>({
 
 const US_PER_MS = 1000;
 /** The Unix time at which runs start. Each machine's wall clock adds its own offset. */
-const EPOCH_MS = 1_700_000_000_000;
+const RUN_START_UNIX_MS = 1_700_000_000_000;
 const MIN_UPTIME_US = 3_600_000_000;
 /**
  * Slack per round when estimating how long the clients need, so that the fault phase doesn't end before they finish.
@@ -196,7 +196,7 @@ class SimulationRun {
       timeline: this.#timeline,
       recorder: this.#recorder,
       parseLockKey: adapter.readLock,
-      readReader: adapter.readReader,
+      parseReaderMember: adapter.readReader,
       pool: request.pool ?? new EnginePool(),
       topology: this.#topology,
       usesSocketClients: request.sockets !== undefined,
@@ -276,8 +276,8 @@ class SimulationRun {
     // Third-party code runs with a real-time limit and with stack traces. tidelock's own locks need neither, so they
     // run without both, which is faster.
     const terms = this.#runsThirdPartyCode
-      ? { limitMs: this.#request.limitMs ?? HANDLER_TIMEOUT_MS }
-      : { frames: 0 };
+      ? { eventTimeoutMs: this.#request.limitMs ?? HANDLER_TIMEOUT_MS }
+      : { stackTraceLimit: 0 };
     return runTimeline(this.#timeline, { ...phase, ...terms });
   }
 
@@ -298,11 +298,11 @@ class SimulationRun {
     for (const client of this.#clients) client.close();
     await this.#runPhase({ untilUs: this.#timeline.nowUs + CLOSE_GRACE_PERIOD_US });
     for (const { machine, name } of this.#clients)
-      if (machine.timerCount > 0)
+      if (machine.referencedTimerCount > 0)
         this.#recordMisbehaviour(
           name,
           'leaked-timer',
-          `${machine.timerCount} still pending at the end of the run`,
+          `${machine.referencedTimerCount} still pending at the end of the run`,
         );
     for (const server of this.#servers) server.close();
   }
@@ -313,7 +313,7 @@ class SimulationRun {
     const driftPpm = chance.nextInt(-clocks.driftPpm, clocks.driftPpm);
     const offsetMs = chance.nextInt(-clocks.offsetMs, clocks.offsetMs);
     if (driftPpm !== 0) this.#recorder.write({ kind: 'clock-rate', node: name, rate: 1 + driftPpm / 1e6 });
-    const wallUs = (EPOCH_MS + offsetMs) * US_PER_MS + chance.nextInt(0, US_PER_MS - 1);
+    const wallUs = (RUN_START_UNIX_MS + offsetMs) * US_PER_MS + chance.nextInt(0, US_PER_MS - 1);
     const clock = { wallUs, monotonicUs: MIN_UPTIME_US + chance.nextInt(0, MIN_UPTIME_US), driftPpm };
     return new Machine(this.#timeline, name, { chance, clocks: createClocks(clock) });
   }
@@ -327,10 +327,10 @@ class SimulationRun {
     };
     const link = new Link({ client, instance: server.machine }, this.#request.plan.network, tools);
     this.#links.set(label, link);
-    server.attach(link);
+    server.registerLink(link);
   }
 
-  #startLibrary(machine: Machine, sender: () => Sender): LockLibrary {
+  #startLibrary(machine: Machine, sender: () => SendingCall): LockLibrary {
     const { plan, adapter, sockets, packages } = this.#request;
     const { ttlMs, waitMs } = plan.workload;
     const params = { ttlMs, waitMs, clockRateBound: plan.assumptions.clockRateBound };
@@ -364,9 +364,9 @@ class SimulationRun {
     return {
       timeline: this.#timeline,
       recorder: this.#recorder,
-      client: (name) => this.#clients.find((client) => client.name === name),
-      server: (name) => this.#servers.find((server) => server.name === name),
-      links: (client, instance) =>
+      findClient: (name) => this.#clients.find((client) => client.name === name),
+      findServer: (name) => this.#servers.find((server) => server.name === name),
+      findLinks: (client, instance) =>
         [...this.#links]
           .filter(([label]) => matchesLinkLabel(label, client, instance))
           .map(([, link]) => link),

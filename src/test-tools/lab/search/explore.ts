@@ -14,7 +14,7 @@ import { EnginePool } from '../instance/engine-pool.ts';
 import { type Late, type Plan, type PlanChanges, planOf } from '../run/plan.ts';
 import { directoryOf, type PackageOptions, run } from '../run/run.ts';
 import type { Replay } from './replay-token.ts';
-import { requestOf } from './search.ts';
+import { createRunRequest } from './search.ts';
 
 /** Options for {@link explore}. */
 export interface ExploreOptions {
@@ -154,7 +154,7 @@ class DelayExplorer {
 
   constructor(options: ExploreOptions) {
     this.#options = options;
-    this.#plan = createSmallPlan(options.plan);
+    this.#plan = createExplorationPlan(options.plan);
     this.#delaysMs = options.delaysMs ?? defaultDelaysMs(this.#plan);
     this.#packageOptions = { compiled: new Map(), directory: directoryOf(options) };
   }
@@ -195,7 +195,7 @@ class DelayExplorer {
     const plan = { ...this.#plan, late };
     const { adapter } = this.#options;
     const replay: Replay = { library: adapter.name, level: 'port', seed: SEED, plan };
-    const request = requestOf(adapter, replay, this.#packageOptions);
+    const request = createRunRequest(adapter, replay, this.#packageOptions);
     const history = await run({ ...request, pool: this.#pool, messages: true });
     this.#runCount++;
     this.#options.onRun?.(this.#runCount);
@@ -231,7 +231,7 @@ class DelayExplorer {
   }
 }
 
-function createSmallPlan(changes: PlanChanges = {}): Plan {
+function createExplorationPlan(changes: PlanChanges = {}): Plan {
   const ofGroups = (changes.topology ?? 'single') === 'single' ? {} : FAILOVER_SCENARIO;
   return planOf({
     instances: 3,

@@ -7,11 +7,11 @@ import type { SearchSpace } from './space.ts';
 /** The upper bound of raw random numbers, which are scaled to their real range once the run's length is known. */
 export const MAX_RAW_RANDOM = 65_535;
 const US_PER_MS = 1_000;
-export const PPM = 1e6;
+export const PARTS_PER_MILLION = 1e6;
 /** A duration that is "about the TTL" differs from the TTL by at most this much. */
 const NEAR_TTL_TOLERANCE_MS = 30;
 /** The longest faults last two TTLs, plus up to this many additional TTLs. */
-const MAX_EXTRA_TTLS = 20;
+const MAX_EXTRA_FAULT_DURATION_TTLS = 20;
 /** The longest downtime of an instance that loses data. */
 const MAX_DOWNTIME_MS = 500;
 /** The longest downtime of a quick restart, which clients barely notice. */
@@ -20,8 +20,8 @@ const MAX_QUICK_RESTART_MS = 30;
  * Controls how far a fault goes beyond an assumption that the search breaks on purpose. Clock drift exceeds the assumed
  * bound by a factor of up to about MAX_EXCESS_FACTOR. A duration exceeds its assumed bound by at least MIN_EXCESS_MS.
  */
-const MAX_EXCESS_FACTOR = 10;
-const MIN_EXCESS_MS = 100;
+const MAX_OVER_LIMIT_FACTOR = 10;
+const MIN_OVER_LIMIT_MS = 100;
 const DIRECTIONS = ['to', 'from', 'both'] as const;
 
 /** The raw random numbers for one fault. `createFaultFromDraft` scales them once the length of the run is known. */
@@ -30,7 +30,7 @@ export interface FaultDraft {
   readonly rawStartTime: number;
   readonly durationCategory: number;
   readonly rawDuration: number;
-  readonly client: number;
+  readonly rawClientIndex: number;
   readonly rawInstanceIndex: number;
   readonly rawMagnitude: number;
   readonly sign: number;
@@ -41,15 +41,15 @@ export interface FaultDraft {
 /** The properties of the run that a fault is generated for. */
 export interface FaultContext {
   readonly searchSpace: Required<SearchSpace>;
-  readonly clients: number;
-  readonly instances: number;
+  readonly clientCount: number;
+  readonly instanceCount: number;
   readonly topology: Topology;
   readonly ttlMs: number;
   /** Faults begin between `faultWindowStartMs` and `fromMs + spanMs`. */
   readonly faultWindowStartMs: number;
   readonly faultWindowMs: number;
   /** Identifies the only instance that may lose data in a run that stays within the declared assumptions. */
-  readonly dataLossInstance: number;
+  readonly dataLossInstanceNumber: number;
 }
 
 /**
@@ -68,7 +68,8 @@ const SINGLE_SERVER_FAULTS: ReadonlySet<FaultKind> = new Set(['snapshot', 'slow-
 function pickDurationMs({ durationCategory, rawDuration }: FaultDraft, ttlMs: number): number {
   if (durationCategory === 0) return 1 + scaleRawRandom(rawDuration, 49);
   if (durationCategory === 1) return 1 + scaleRawRandom(rawDuration, ttlMs - 1);
-  if (durationCategory === 4) return 2 * ttlMs + scaleRawRandom(rawDuration, MAX_EXTRA_TTLS * ttlMs);
+  if (durationCategory === 4)
+    return 2 * ttlMs + scaleRawRandom(rawDuration, MAX_EXTRA_FAULT_DURATION_TTLS * ttlMs);
   const min = Math.max(1, ttlMs - NEAR_TTL_TOLERANCE_MS);
   return (
     min +
@@ -88,9 +89,11 @@ export function createFaultFromDraft(draft: FaultDraft, scope: FaultContext): re
   const { kind } = draft;
   const { ttlMs, searchSpace } = scope;
   const atMs = scope.faultWindowStartMs + scaleRawRandom(draft.rawStartTime, scope.faultWindowMs);
-  const client = `c${1 + (draft.client % scope.clients)}`;
-  const instance = `i${1 + (draft.rawInstanceIndex % scope.instances)}`;
-  const mayForget = mayBreakAssumption(searchSpace, 'amnesia') ? instance : `i${scope.dataLossInstance}`;
+  const client = `c${1 + (draft.rawClientIndex % scope.clientCount)}`;
+  const instance = `i${1 + (draft.rawInstanceIndex % scope.instanceCount)}`;
+  const mayForget = mayBreakAssumption(searchSpace, 'amnesia')
+    ? instance
+    : `i${scope.dataLossInstanceNumber}`;
   if (!suitsTopology(kind, scope)) return [];
   const limitMs = (name: 'pauseUs' | 'delayUs') => searchSpace.assume[name] / US_PER_MS;
   const forMs = pickDurationMs(draft, ttlMs);
@@ -108,9 +111,9 @@ export function createFaultFromDraft(draft: FaultDraft, scope: FaultContext): re
     case 'kill':
       return [{ kind, node: client, atMs, forMs }];
     case 'clock-step':
-      return createClockStep(draft, scope, { atMs, client, instance });
+      return createClockStepFault(draft, scope, { atMs, client, instance });
     case 'clock-rate':
-      return createClockRate(draft, scope, { atMs, client, instance });
+      return createClockRateFault(draft, scope, { atMs, client, instance });
     case 'crash':
       return [createCrash(draft, scope, { atMs, instance, forMs })];
     case 'flush':
@@ -161,7 +164,7 @@ interface FaultTarget {
  * Creates a clock jump. In runs that stay within the declared assumptions, only clients' clocks jump, because a jump on
  * a server would expire locks early.
  */
-function createClockStep(
+function createClockStepFault(
   draft: FaultDraft,
   { searchSpace, ttlMs }: FaultContext,
   { atMs, client, instance }: FaultTarget,
@@ -174,14 +177,14 @@ function createClockStep(
   return byMs === 0 ? [] : [{ kind, node: client, atMs, byMs: draft.sign * byMs }];
 }
 
-function createClockRate(
+function createClockRateFault(
   draft: FaultDraft,
   { searchSpace }: FaultContext,
   { atMs, client, instance }: FaultTarget,
 ): readonly Fault[] {
-  const limitPpm = Math.floor(searchSpace.assume.clockRateBound * PPM);
+  const limitPpm = Math.floor(searchSpace.assume.clockRateBound * PARTS_PER_MILLION);
   const ppm = mayBreakAssumption(searchSpace, 'clockRateBound')
-    ? limitPpm + 1_000 + scaleRawRandom(draft.rawMagnitude, MAX_EXCESS_FACTOR * limitPpm)
+    ? limitPpm + 1_000 + scaleRawRandom(draft.rawMagnitude, MAX_OVER_LIMIT_FACTOR * limitPpm)
     : scaleRawRandom(draft.rawMagnitude, limitPpm);
   if (ppm === 0) return [];
   return [
@@ -195,7 +198,7 @@ function createClockRate(
  */
 function createCrash(
   draft: FaultDraft,
-  { searchSpace, dataLossInstance, topology }: FaultContext,
+  { searchSpace, dataLossInstanceNumber, topology }: FaultContext,
   { atMs, instance, forMs }: Omit<FaultTarget, 'client'> & { readonly forMs: number },
 ): Fault {
   const kind = 'crash';
@@ -213,7 +216,7 @@ function createCrash(
           : scaleRawRandom(draft.rawMagnitude, 1_000),
     };
   if (searchSpace.assume.amnesia === 0) return { kind, node: instance, atMs, forMs, losesMs: 0 };
-  return { kind, node: `i${dataLossInstance}`, atMs, forMs: awayMs, losesMs: 'all' };
+  return { kind, node: `i${dataLossInstanceNumber}`, atMs, forMs: awayMs, losesMs: 'all' };
 }
 
 /**
@@ -222,12 +225,12 @@ function createCrash(
  */
 function createSnapshotRestart(
   draft: FaultDraft,
-  { searchSpace, dataLossInstance }: FaultContext,
+  { searchSpace, dataLossInstanceNumber }: FaultContext,
   { atMs, instance }: Omit<FaultTarget, 'client'>,
 ): Fault {
   return {
     kind: 'snapshot',
-    node: mayBreakAssumption(searchSpace, 'amnesia') ? instance : `i${dataLossInstance}`,
+    node: mayBreakAssumption(searchSpace, 'amnesia') ? instance : `i${dataLossInstanceNumber}`,
     atMs,
     forMs:
       1 +
@@ -242,6 +245,9 @@ function mayBreakAssumption({ beyond }: Required<SearchSpace>, name: AssumptionN
 }
 
 function pickMsBeyondLimit({ rawMagnitude }: FaultDraft, limitMs: number): number {
-  const min = Math.floor(limitMs) + MIN_EXCESS_MS;
-  return min + scaleRawRandom(rawMagnitude, Math.max(MAX_EXCESS_FACTOR * MIN_EXCESS_MS, Math.floor(limitMs)));
+  const min = Math.floor(limitMs) + MIN_OVER_LIMIT_MS;
+  return (
+    min +
+    scaleRawRandom(rawMagnitude, Math.max(MAX_OVER_LIMIT_FACTOR * MIN_OVER_LIMIT_MS, Math.floor(limitMs)))
+  );
 }

@@ -19,14 +19,14 @@ import {
   type FaultContext,
   type FaultDraft,
   MAX_RAW_RANDOM,
-  PPM,
+  PARTS_PER_MILLION,
   REPLICATION_FAULTS,
   scaleRawRandom,
 } from './fault-draft.ts';
 import { createFirstSampleGenerator } from './random-generator.ts';
 import {
+  ASSUMPTION_BY_FAULT_KIND,
   hasReplicatedTopology,
-  LIMITING_ASSUMPTIONS,
   resolveSearchSpace,
   type SearchSpace,
   type SpaceChanges,
@@ -76,8 +76,8 @@ export function planArbitrary(
   const sometimes = (habit: ClientBehaviour) => behaviourRateArbitrary(fc, space, habit);
   return fc
     .record<DraftPlan>({
-      instances: fc.constantFrom(...space.instances),
-      clients: fc.constantFrom(...space.clients),
+      instanceCount: fc.constantFrom(...space.instances),
+      clientCount: fc.constantFrom(...space.clients),
       workload: workloadArbitrary(fc, space),
       rawWorkDuration: scaled,
       waitInTtls: fc.integer({ min: 1, max: 4 }),
@@ -88,7 +88,7 @@ export function planArbitrary(
         jitterShare: fc.constantFrom(1, 1, 0.02),
       }),
       enabledFaultKinds: fc.subarray(kinds),
-      dataLossInstance: fc.nat(8),
+      rawDataLossInstanceIndex: fc.nat(8),
       hasStartupFaults: fc.constantFrom(false, false, false, true),
       healsEarly: fc.boolean(),
       rawHealTime: scaled,
@@ -111,15 +111,15 @@ export function planArbitrary(
 
 /** The random numbers for a plan, before they are scaled. */
 interface DraftPlan {
-  readonly instances: number;
-  readonly clients: number;
+  readonly instanceCount: number;
+  readonly clientCount: number;
   readonly workload: Omit<Workload, 'waitMs' | 'workMs' | 'callers' | OptionalBehaviour>;
   readonly rawWorkDuration: number;
   /** How many TTLs a caller waits. */
   readonly waitInTtls: number;
   readonly network: Plan['network'];
   readonly enabledFaultKinds: readonly FaultKind[];
-  readonly dataLossInstance: number;
+  readonly rawDataLossInstanceIndex: number;
   /** Whether faults are injected while the clients are still connecting. */
   readonly hasStartupFaults: boolean;
   /** Whether faults end while the clients are still working. `rawHealTime` determines when. */
@@ -178,7 +178,7 @@ function faultArbitrary(fc: FastCheckApi, kinds: readonly FaultKind[]): FastChec
     rawStartTime: scaled,
     durationCategory: fc.integer({ min: 0, max: 4 }),
     rawDuration: scaled,
-    client: fc.nat(63),
+    rawClientIndex: fc.nat(63),
     rawInstanceIndex: fc.nat(8),
     rawMagnitude: scaled,
     sign: fc.constantFrom(1, -1),
@@ -187,29 +187,29 @@ function faultArbitrary(fc: FastCheckApi, kinds: readonly FaultKind[]): FastChec
 }
 
 function createPlanFromDraft(draft: DraftPlan, searchSpace: Required<SearchSpace>): CompletePlan {
-  const { instances, clients, workload, network, dataLossInstance, topology } = draft;
+  const { instanceCount, clientCount, workload, network, rawDataLossInstanceIndex, topology } = draft;
   const { ttlMs, rounds } = workload;
   const workMs = 1 + scaleRawRandom(draft.rawWorkDuration, Math.min(ttlMs, 40) - 1);
   // Estimate how long the clients will work. Half of the `using` callbacks are long, and those take one TTL on average.
   const spanMs = Math.ceil(rounds * (workMs + 10 + (workload.uses * ttlMs) / 2));
   const scope: FaultContext = {
     searchSpace,
-    clients,
-    instances,
+    clientCount,
+    instanceCount,
     topology,
     ttlMs,
     faultWindowStartMs: draft.hasStartupFaults ? 0 : STARTUP_END_MS,
     faultWindowMs: draft.hasStartupFaults ? STARTUP_FAULT_WINDOW_MS : spanMs,
-    dataLossInstance: 1 + (dataLossInstance % instances),
+    dataLossInstanceNumber: 1 + (rawDataLossInstanceIndex % instanceCount),
   };
   const isIn = new Set(draft.enabledFaultKinds);
   const faults = draft.faults
     .filter(({ kind }) => isIn.has(kind))
     .flatMap((one) => createFaultFromDraft(one, scope));
   return planOf({
-    instances,
+    instances: instanceCount,
     topology,
-    clients,
+    clients: clientCount,
     network,
     late: [],
     faults: faults.sort((one, other) => one.atMs - other.atMs),
@@ -221,7 +221,7 @@ function createPlanFromDraft(draft: DraftPlan, searchSpace: Required<SearchSpace
       workMs,
       waitMs: ttlMs * draft.waitInTtls,
     },
-    clocks: { driftPpm: Math.floor(searchSpace.assume.clockRateBound * PPM), offsetMs: 1_000 },
+    clocks: { driftPpm: Math.floor(searchSpace.assume.clockRateBound * PARTS_PER_MILLION), offsetMs: 1_000 },
     assumptions: searchSpace.assume,
     promises: searchSpace.promises,
   });
@@ -252,7 +252,7 @@ export function planner(fc: FastCheckApi, changes: SpaceChanges = {}): (seed: nu
  */
 function allowsFault(space: Required<SearchSpace>, kind: FaultKind): boolean {
   const { assume, beyond } = space;
-  const needed = LIMITING_ASSUMPTIONS[kind];
+  const needed = ASSUMPTION_BY_FAULT_KIND[kind];
   if (needed === undefined || beyond.includes(needed)) return true;
   if (hasReplicatedTopology(space) && REPLICATION_FAULTS.has(kind)) return true;
   // On single servers, replication faults are only injected if `beyond` asks for data loss.

@@ -8,12 +8,12 @@ import {
   checkFields,
   countField,
   createValidator,
+  formatJsonPreview,
   integerField,
   isJsonObject,
   type JsonObject,
   nonNegativeField,
   oneOf,
-  quote,
   stringField,
   type Validator,
 } from '../history/field-validator.ts';
@@ -145,13 +145,13 @@ export function readPlan(changes: unknown): CompletePlan {
     throw new PlanError(`late must be an array of at most ${PLAN_LIMITS.faults} items`);
   late.forEach(checkDelayedMessage);
   const calm = planOf() as unknown as JsonObject;
-  const integer: Record<string, unknown> = { ...calm, topology, faults, late };
-  if (instances !== undefined) integer.instances = instances;
-  if (clients !== undefined) integer.clients = clients;
-  if (healMs !== undefined) integer.healMs = healMs;
+  const merged: Record<string, unknown> = { ...calm, topology, faults, late };
+  if (instances !== undefined) merged.instances = instances;
+  if (clients !== undefined) merged.clients = clients;
+  if (healMs !== undefined) merged.healMs = healMs;
   for (const [name, part] of Object.entries(parts))
-    integer[name] = { ...(calm[name] as JsonObject), ...(part as JsonObject) };
-  const plan = integer as unknown as CompletePlan;
+    merged[name] = { ...(calm[name] as JsonObject), ...(part as JsonObject) };
+  const plan = merged as unknown as CompletePlan;
   try {
     checkPlan(plan);
   } catch (error) {
@@ -161,7 +161,7 @@ export function readPlan(changes: unknown): CompletePlan {
 }
 
 function checkSection(name: string, part: unknown): void {
-  if (!Object.hasOwn(SECTION_SCHEMAS, name)) throw new PlanError(`unknown field ${quote(name)}`);
+  if (!Object.hasOwn(SECTION_SCHEMAS, name)) throw new PlanError(`unknown field ${formatJsonPreview(name)}`);
   if (!isJsonObject(part)) throw new PlanError(`${name} must be an object`);
   const validators = SECTION_SCHEMAS[name] ?? {};
   const known = Object.fromEntries(
@@ -182,7 +182,7 @@ function checkFaultFields(fault: unknown): void {
   if (!isJsonObject(fault)) throw new PlanError('a fault must be an object');
   const { kind } = fault;
   if (typeof kind !== 'string' || !Object.hasOwn(FAULT_SCHEMAS, kind))
-    throw new PlanError(`unknown fault kind ${quote(kind)}`);
+    throw new PlanError(`unknown fault kind ${formatJsonPreview(kind)}`);
   const wrong = checkFields(fault, FAULT_SCHEMAS[kind as FaultKind]);
   if (wrong !== undefined) throw new PlanError(`${kind}: ${wrong}`);
 }

@@ -9,15 +9,15 @@ const JUMP_POLYNOMIAL = [0x635d2dff, 0x8a5cd789, 0x5c472f96, 0x121fd215] as cons
 /** Two 64-bit words, each stored as its high and low 32 bits. */
 type State = readonly [high0: number, low0: number, high1: number, low1: number];
 
-class Generator {
+class Xorshift128Plus {
   #state: State;
 
   constructor(state: State) {
     this.#state = state;
   }
 
-  clone(): Generator {
-    return new Generator(this.#state);
+  clone(): Xorshift128Plus {
+    return new Xorshift128Plus(this.#state);
   }
 
   next(): number {
@@ -55,8 +55,8 @@ class Generator {
 }
 
 /** Returns the generator that fast-check would use for the first sample of a seed. */
-export function createFirstSampleGenerator(seed: number): Generator {
-  const generator = new Generator([-1, ~seed, seed | 0, 0]);
+export function createFirstSampleGenerator(seed: number): Xorshift128Plus {
+  const generator = new Xorshift128Plus([-1, ~seed, seed | 0, 0]);
   generator.jump();
   return generator;
 }

@@ -182,11 +182,11 @@ export async function search(options: SearchOptions): Promise<SearchResult> {
  * ```
  */
 export function repeat(adapter: LabAdapter, replay: Replay, packages: PackageOptions = {}): Promise<History> {
-  return run({ ...requestOf(adapter, replay, packages), messages: true });
+  return run({ ...createRunRequest(adapter, replay, packages), messages: true });
 }
 
 /** Converts the contents of a replay token into the options for `run`. */
-export function requestOf(adapter: LabAdapter, replay: Replay, packages: PackageOptions): RunRequest {
+export function createRunRequest(adapter: LabAdapter, replay: Replay, packages: PackageOptions): RunRequest {
   const { seed, plan, level } = replay;
   const client = 'client' in adapter ? adapter.client : 'ioredis';
   const request = { seed, plan, adapter, replay: writeToken(replay) };
@@ -202,7 +202,7 @@ class RandomSearch {
   readonly #findings = new Map<string, Finding>();
   readonly #level: Level;
   readonly #packageOptions: PackageOptions;
-  #shrinkingMs = 0;
+  #timeSpentShrinkingMs = 0;
   #seedCount = 0;
   #failingRunCount = 0;
   readonly #setupValidator: SetupValidator;
@@ -234,7 +234,7 @@ class RandomSearch {
 
   /** The real time spent so far, not counting shrinking. */
   get #elapsedSeconds(): number {
-    return (this.#world.monotonicMs() - this.#startedAtMs - this.#shrinkingMs) / MS_PER_S;
+    return (this.#world.monotonicMs() - this.#startedAtMs - this.#timeSpentShrinkingMs) / MS_PER_S;
   }
 
   get #progress(): Progress {
@@ -263,7 +263,7 @@ class RandomSearch {
       const secondsUntil = this.#elapsedSeconds;
       const startMs = this.#world.monotonicMs();
       this.#findings.set(kind, await this.#shrinkFinding(replay, violation, secondsUntil));
-      this.#shrinkingMs += this.#world.monotonicMs() - startMs;
+      this.#timeSpentShrinkingMs += this.#world.monotonicMs() - startMs;
       if (this.#options.stopsAtFirst === true) return;
     }
   }
@@ -298,7 +298,7 @@ class RandomSearch {
   }
 
   async #runAndCheck(replay: Replay, messages = false): Promise<readonly [History, Verdict]> {
-    const request = requestOf(this.#options.adapter, replay, this.#packageOptions);
+    const request = createRunRequest(this.#options.adapter, replay, this.#packageOptions);
     const history = await run({ ...request, pool: this.#pool, messages });
     return [history, checkHistory(history)];
   }

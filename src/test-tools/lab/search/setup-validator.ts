@@ -14,9 +14,9 @@ export class SetupValidator {
   /** Whether `readLock` has returned any resource that a client did request. */
   #hasSeenRequestedResource = false;
   /** The number of runs with more than one instance in which at least one lock key was seen. */
-  #multiInstanceRuns = 0;
+  #multiInstanceRunCount = 0;
   /** Whether any run had lock keys on more than one instance. */
-  #usesSeveralInstances = false;
+  #sawKeysOnSeveralInstances = false;
 
   constructor(library: string) {
     this.#library = library;
@@ -35,8 +35,8 @@ export class SetupValidator {
       else this.#unrequestedResource ??= event.key;
     }
     if (instances.size > 0) this.#hasSeenRequestedResource = true;
-    if (instances.size > 0 && header.instances.length > 1) this.#multiInstanceRuns++;
-    if (instances.size > 1) this.#usesSeveralInstances = true;
+    if (instances.size > 0 && header.instances.length > 1) this.#multiInstanceRunCount++;
+    if (instances.size > 1) this.#sawKeysOnSeveralInstances = true;
   }
 
   /** Describes the setup problem and its fix, or is undefined if there is none. */
@@ -48,7 +48,7 @@ export class SetupValidator {
     }
     if (this.#unrequestedResource !== undefined && !this.#hasSeenRequestedResource)
       return `The readLock function for ${library} returned the resource '${this.#unrequestedResource}', which no client requested. Make it strip what the library adds to the name, such as a prefix.`;
-    if (this.#multiInstanceRuns > 0 && !this.#usesSeveralInstances)
+    if (this.#multiInstanceRunCount > 0 && !this.#sawKeysOnSeveralInstances)
       return `${library} was given several servers but only used one. If it is designed for a single server, pass the option space: { instances: [1] }`;
     return undefined;
   }

@@ -40,7 +40,7 @@ export interface ShrinkResult {
 /** Yields smaller variants of a plan, most aggressive first. */
 type ShrinkStrategy = (plan: CompletePlan) => Iterable<CompletePlan>;
 
-const MAX_RUNS = 500;
+const DEFAULT_MAX_SHRINK_RUNS = 500;
 /**
  * Shrinking keeps at least this many instances, because a violation with fewer instances says nothing about quorums.
  */
@@ -74,7 +74,7 @@ export async function shrink(
   stillFails: StillFails,
   options: ShrinkOptions = {},
 ): Promise<ShrinkResult> {
-  const { mostRuns = MAX_RUNS, signal } = options;
+  const { mostRuns = DEFAULT_MAX_SHRINK_RUNS, signal } = options;
   let smallest = completePlan(plan);
   const tried = new Set([JSON.stringify(smallest)]);
   let runs = 0;

@@ -103,7 +103,7 @@ export interface SpaceChanges extends Partial<Omit<SearchSpace, 'assume' | 'beyo
  * For each kind of fault, the assumption that limits it. If that limit is 0, the fault isn't injected. Kinds that
  * aren't listed are always allowed.
  */
-export const LIMITING_ASSUMPTIONS: { readonly [Kind in FaultKind]?: AssumptionName } = {
+export const ASSUMPTION_BY_FAULT_KIND: { readonly [Kind in FaultKind]?: AssumptionName } = {
   'clock-step': 'clockStepUs',
   'clock-rate': 'clockRateBound',
   failover: 'amnesia',

@@ -22,12 +22,12 @@ const DATA_LOSS_TEXTS = {
   empty: 'with no data',
 } as const;
 
-const withFullStop = (text: string): string => (text.endsWith('.') ? text : `${text}.`);
+const ensureTrailingPeriod = (text: string): string => (text.endsWith('.') ? text : `${text}.`);
 
 const createMisbehaviourFormatter =
   (words: string) =>
   ({ client, text }: { client: string; text: string }): string =>
-    `${client}'s library ${words}: ${withFullStop(text)}`;
+    `${client}'s library ${words}: ${ensureTrailingPeriod(text)}`;
 
 const formatTokenSuffix = (token: number | undefined): string =>
   token === undefined ? '' : ` with fencing token ${token}`;
@@ -43,8 +43,8 @@ const EVENT_FORMATTERS: EventFormatters = {
   abort: ({ client }) => `${client} cancels its call.`,
   granted: ({ client, untilUs, token }) =>
     `${client} is granted the lock${untilUs === undefined ? '' : ` until ${formatSeconds(untilUs)}`}${formatTokenSuffix(token)}.`,
-  refused: ({ client, error }) => `${client} is refused: ${withFullStop(error)}`,
-  failed: ({ client, error }) => `${client}'s call fails: ${withFullStop(error)}`,
+  refused: ({ client, error }) => `${client} is refused: ${ensureTrailingPeriod(error)}`,
+  failed: ({ client, error }) => `${client}'s call fails: ${ensureTrailingPeriod(error)}`,
   settled: ({ client }) => `${client}'s release completes.`,
   told: ({ client, cause }) => `${client} is told that its lock ${LOSS_CAUSE_TEXTS[cause]}.`,
   asked: ({ client, held }) =>

@@ -48,12 +48,12 @@ export function tellStory(
       skipped++;
       continue;
     }
-    pushOmission(lines, skipped, event.at);
+    pushOmittedEventsLine(lines, skipped, event.at);
     skipped = 0;
     lines.push({ kind: 'event', atUs: event.at, text: stripControlCharacters(describeEvent(event)) });
   }
-  pushOmission(lines, skipped, told.at(-1)?.at ?? 0);
-  const marks = verdict.violations.map(violationLine).sort((a, b) => a.atUs - b.atUs);
+  pushOmittedEventsLine(lines, skipped, told.at(-1)?.at ?? 0);
+  const marks = verdict.violations.map(createViolationLine).sort((a, b) => a.atUs - b.atUs);
   return mergeLines(lines, marks);
 }
 
@@ -75,7 +75,7 @@ export function explainViolation({ sentence, resource, verdict, broken }: Checke
 
 const LINE_PREFIXES = { event: ' ', violation: '!', omission: '…' } as const;
 
-function violationLine(violation: CheckedViolation): StoryLine {
+function createViolationLine(violation: CheckedViolation): StoryLine {
   return {
     kind: 'violation',
     atUs: violation.atUs,
@@ -83,7 +83,7 @@ function violationLine(violation: CheckedViolation): StoryLine {
   };
 }
 
-function pushOmission(lines: StoryLine[], count: number, atUs: number): void {
+function pushOmittedEventsLine(lines: StoryLine[], count: number, atUs: number): void {
   if (count > 0)
     lines.push({ kind: 'omission', atUs, text: `${count} ${count === 1 ? 'event' : 'events'} omitted` });
 }
@@ -98,7 +98,9 @@ function selectEventsNearViolations(
   maxLines: number,
 ): ReadonlySet<number> {
   if (events.length <= maxLines) return new Set(events.keys());
-  const centres = violations.slice(0, MAX_VIOLATIONS_WITH_CONTEXT).map(({ atUs }) => indexAt(events, atUs));
+  const centres = violations
+    .slice(0, MAX_VIOLATIONS_WITH_CONTEXT)
+    .map(({ atUs }) => firstEventIndexFrom(events, atUs));
   if (centres.length === 0) centres.push(0);
   const reach = Math.max(1, Math.floor(maxLines / centres.length / 2));
   const kept = new Set<number>();
@@ -110,7 +112,7 @@ function selectEventsNearViolations(
 /** Only this many violations are shown with the events around them. Later ones are shown on their own. */
 const MAX_VIOLATIONS_WITH_CONTEXT = 10;
 
-function indexAt(events: readonly LabEvent[], atUs: number): number {
+function firstEventIndexFrom(events: readonly LabEvent[], atUs: number): number {
   const index = events.findIndex((event) => event.at >= atUs);
   return index < 0 ? events.length : index;
 }

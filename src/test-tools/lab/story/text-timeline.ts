@@ -4,7 +4,7 @@
  */
 
 import type { CheckedViolation, Verdict } from '../check/check-run.ts';
-import { type RunFacts, readFacts } from '../check/facts/run-facts.ts';
+import { buildRunFacts, type RunFacts } from '../check/facts/run-facts.ts';
 import type { Span } from '../check/facts/span.ts';
 import { bySeverity } from '../check/severity.ts';
 import { formatDuration } from '../history/format-time.ts';
@@ -53,15 +53,15 @@ export interface TimelineOptions {
  * ```
  */
 export function writeTimeline(history: History, verdict: Verdict, options: TimelineOptions = {}): string {
-  const facts = readFacts(history);
+  const facts = buildRunFacts(history);
   const columns = Math.max(10, options.columns ?? COLUMNS);
   const endUs = pictureEndUs(history, verdict);
   const scale = new TimeScale(endUs, columns);
   const { header } = history;
   const { replayCommand: say = replayCommand } = options;
   const rows = [
-    ...header.clients.map((name) => formatRow(name, scale.drawRow(clientSpans(facts, verdict, name)))),
-    ...header.instances.map((name) => formatRow(name, scale.drawRow(instanceSpans(facts, name)))),
+    ...header.clients.map((name) => formatRow(name, scale.drawRow(buildClientSpans(facts, verdict, name)))),
+    ...header.instances.map((name) => formatRow(name, scale.drawRow(buildInstanceSpans(facts, name)))),
   ];
   const broken = formatRow(
     'violation',
@@ -102,7 +102,7 @@ function formatRow(name: string, lane: string): string {
   return `${cut.padStart(MAX_NAME_LENGTH)} │${lane}│`;
 }
 
-function clientSpans(facts: RunFacts, verdict: Verdict, client: string): readonly FilledSpan[] {
+function buildClientSpans(facts: RunFacts, verdict: Verdict, client: string): readonly FilledSpan[] {
   const { calls, events, holds, pauses, endAtUs } = facts;
   const waits = calls.filter(
     ({ requestEvent }) => requestEvent.client === client && requestEvent.kind === 'acquire',
@@ -129,7 +129,10 @@ function clientSpans(facts: RunFacts, verdict: Verdict, client: string): readonl
   ];
 }
 
-function instanceSpans({ keyLifetimes, events, endAtUs }: RunFacts, instance: string): readonly FilledSpan[] {
+function buildInstanceSpans(
+  { keyLifetimes, events, endAtUs }: RunFacts,
+  instance: string,
+): readonly FilledSpan[] {
   const lives = [...keyLifetimes.values()].flat().filter((life) => life.instance === instance);
   const paint = lives.map(
     ({ fromUs, untilUs, owner }): FilledSpan => ({ fromUs, untilUs, fillCharacter: ownerSymbolOf(owner) }),
@@ -158,26 +161,26 @@ function spanOf({ atUs, untilUs }: CheckedViolation): Span {
 /** Converts times to columns. */
 class TimeScale {
   readonly #endUs: number;
-  readonly #columns: number;
+  readonly #columnCount: number;
 
   constructor(endUs: number, columns: number) {
     this.#endUs = Math.max(1, endUs);
-    this.#columns = columns;
+    this.#columnCount = columns;
   }
 
   /** Draws one row. A span that is shorter than a column still fills a whole column. */
   drawRow(paints: readonly FilledSpan[]): string {
-    const lane = new Array<string>(this.#columns).fill(' ');
+    const lane = new Array<string>(this.#columnCount).fill(' ');
     for (const { fromUs, untilUs, fillCharacter } of paints) {
-      const first = this.#column(fromUs);
-      const last = Math.max(first, this.#column(untilUs - 1));
+      const first = this.#columnAt(fromUs);
+      const last = Math.max(first, this.#columnAt(untilUs - 1));
       for (let column = first; column <= last; column++) lane[column] = fillCharacter;
     }
     return lane.join('');
   }
 
-  #column(us: number): number {
-    const column = Math.floor((us / this.#endUs) * this.#columns);
-    return Math.min(Math.max(0, column), this.#columns - 1);
+  #columnAt(us: number): number {
+    const column = Math.floor((us / this.#endUs) * this.#columnCount);
+    return Math.min(Math.max(0, column), this.#columnCount - 1);
   }
 }

@@ -8,9 +8,9 @@ import { type Replay, readToken } from '../search/replay-token.ts';
 import type { ReplayCommand } from '../story/replay-command.ts';
 
 /** Holds a replay token. If it is set, the suite replays that run instead of searching. */
-export const REPLAY_VARIABLE = 'TIDELOCK_REPLAY';
+export const REPLAY_TOKEN_ENV_VAR = 'TIDELOCK_REPLAY';
 /** Holds the path for the HTML report. */
-export const HTML_VARIABLE = 'TIDELOCK_HTML';
+export const HTML_REPORT_ENV_VAR = 'TIDELOCK_HTML';
 /** The file name that the printed replay command gives to the HTML report. */
 const REPLAY_REPORT_FILE = 'replay.html';
 
@@ -22,7 +22,7 @@ export interface EnvironmentSettings {
 
 /** @throws TokenError if TIDELOCK_REPLAY is not a valid replay token */
 export function readEnvironment(): EnvironmentSettings {
-  const { [REPLAY_VARIABLE]: token = '', [HTML_VARIABLE]: html = '' } = process.env;
+  const { [REPLAY_TOKEN_ENV_VAR]: token = '', [HTML_REPORT_ENV_VAR]: html = '' } = process.env;
   return { ...(token !== '' && { replay: readToken(token) }), ...(html !== '' && { html }) };
 }
 
@@ -31,9 +31,11 @@ export function readEnvironment(): EnvironmentSettings {
  * @param caller the function that the test file called, used to find that file in the stack trace
  */
 export function createTestReplayCommand(caller: (...given: never[]) => unknown): ReplayCommand {
-  const command = [runnerCommand(), findTestFile(caller)].filter((word) => word !== undefined).join(' ');
+  const command = [detectRunnerCommand(), findTestFile(caller)]
+    .filter((word) => word !== undefined)
+    .join(' ');
   return (token) => {
-    const variables = { [REPLAY_VARIABLE]: token, [HTML_VARIABLE]: REPLAY_REPORT_FILE };
+    const variables = { [REPLAY_TOKEN_ENV_VAR]: token, [HTML_REPORT_ENV_VAR]: REPLAY_REPORT_FILE };
     const words = Object.entries(variables).map(([name, value]) =>
       process.platform === 'win32' ? `$env:${name}='${value}';` : `${name}=${value}`,
     );
@@ -42,7 +44,7 @@ export function createTestReplayCommand(caller: (...given: never[]) => unknown):
 }
 
 /** Returns the command for the current test runner, which is detected from its environment variables. */
-function runnerCommand(): string {
+function detectRunnerCommand(): string {
   const { VITEST, JEST_WORKER_ID } = process.env;
   if (VITEST !== undefined) return 'npx vitest run';
   if (JEST_WORKER_ID !== undefined) return 'npx jest';

@@ -49,7 +49,7 @@ export interface MachineTimer extends Timer {
 const NO_TIMER: MachineTimer = { cancel: () => {}, ref: () => {}, unref: () => {} };
 
 interface PendingTimer {
-  readonly dueUs: number;
+  readonly dueAtMonotonicUs: number;
   isReferenced: boolean;
   callback: (() => void) | undefined;
   scheduledEvent: ScheduledEvent<EventOwner> | undefined;
@@ -65,12 +65,12 @@ export class Machine implements World, EventOwner {
   readonly #monotonic: DriftingClock;
   readonly #timers: PendingTimer[] = [];
   /**
-   * Timer events have their own `Owner`, which collects them in `#heldTimers` while the machine is paused. That lets
+   * Timer events have their own `Owner`, which collects them in `#timersQueuedWhilePaused` while the machine is paused. That lets
    * them run before the queued messages when the machine resumes, as in Node.
    */
   readonly #timerOwner: EventOwner;
-  readonly #heldTimers: ScheduledEvent<EventOwner>[] = [];
-  readonly #heldEvents: ScheduledEvent<EventOwner>[] = [];
+  readonly #timersQueuedWhilePaused: ScheduledEvent<EventOwner>[] = [];
+  readonly #eventsQueuedWhilePaused: ScheduledEvent<EventOwner>[] = [];
   #state: State = 'running';
   /** Called after a clock jumps or changes rate, so that events that depend on it can be rescheduled. */
   onClockChange: (() => void) | undefined;
@@ -85,11 +85,14 @@ export class Machine implements World, EventOwner {
     this.#random = random;
     this.#wall = clocks.wall;
     this.#monotonic = clocks.monotonic;
-    this.#timerOwner = { name, admitEvent: (event) => this.#admitOrHold(event, this.#heldTimers) };
+    this.#timerOwner = {
+      name,
+      admitEvent: (event) => this.#admitOrQueueEvent(event, this.#timersQueuedWhilePaused),
+    };
   }
 
   /** Creates the process that replaces this one after it has died. It keeps the same clocks. */
-  createSuccessor(): Machine {
+  createRestartedMachine(): Machine {
     const clocks = { wall: this.#wall, monotonic: this.#monotonic };
     this.#monotonic.resume(this.#timeline.nowUs);
     return new Machine(this.#timeline, this.name, { chance: this.#random, clocks });
@@ -100,7 +103,7 @@ export class Machine implements World, EventOwner {
   }
 
   /** The number of timers that would keep the process alive. Any that remain at the end of a run are leaks. */
-  get timerCount(): number {
+  get referencedTimerCount(): number {
     let count = 0;
     for (const { isReferenced } of this.#timers) if (isReferenced) count++;
     return count;
@@ -139,8 +142,13 @@ export class Machine implements World, EventOwner {
     // event. Ignore its timers.
     if (this.#state === 'dead') return NO_TIMER;
     const delay = delayMs >= MIN_DELAY_MS && delayMs <= MAX_DELAY_MS ? delayMs : MIN_DELAY_MS;
-    const dueUs = this.#monotonic.readAt(this.#timeline.nowUs) + Math.ceil(delay * US_PER_MS);
-    const pending: PendingTimer = { dueUs, isReferenced: true, callback, scheduledEvent: undefined };
+    const dueAtMonotonicUs = this.#monotonic.readAt(this.#timeline.nowUs) + Math.ceil(delay * US_PER_MS);
+    const pending: PendingTimer = {
+      dueAtMonotonicUs,
+      isReferenced: true,
+      callback,
+      scheduledEvent: undefined,
+    };
     this.#timers.push(pending);
     this.#scheduleTimer(pending);
     return {
@@ -172,7 +180,7 @@ export class Machine implements World, EventOwner {
   }
 
   admitEvent(event: ScheduledEvent<EventOwner>): boolean {
-    return this.#admitOrHold(event, this.#heldEvents);
+    return this.#admitOrQueueEvent(event, this.#eventsQueuedWhilePaused);
   }
 
   /** Holds back all events until `resume`; the clocks continue. */
@@ -184,15 +192,15 @@ export class Machine implements World, EventOwner {
   resume(): void {
     if (this.#state !== 'paused') return;
     this.#state = 'running';
-    const held = [...this.#heldTimers.splice(0), ...this.#heldEvents.splice(0)];
+    const held = [...this.#timersQueuedWhilePaused.splice(0), ...this.#eventsQueuedWhilePaused.splice(0)];
     held.forEach(({ action }, index) => void this.scheduleAfter(index, action));
   }
 
   /** Kills the process and discards its pending events. */
   kill(): void {
     this.#state = 'dead';
-    this.#heldEvents.length = 0;
-    this.#heldTimers.length = 0;
+    this.#eventsQueuedWhilePaused.length = 0;
+    this.#timersQueuedWhilePaused.length = 0;
     for (const pending of [...this.#timers]) this.#removeTimer(pending);
   }
 
@@ -215,7 +223,7 @@ export class Machine implements World, EventOwner {
     this.#rescheduleTimers();
   }
 
-  wake(): void {
+  wakeFromSuspend(): void {
     this.#monotonic.resume(this.#timeline.nowUs);
     this.#rescheduleTimers();
     this.resume();
@@ -231,7 +239,7 @@ export class Machine implements World, EventOwner {
   }
 
   #scheduleTimer(pending: PendingTimer): void {
-    const atUs = this.#monotonic.trueTimeOfReading(pending.dueUs, this.#timeline.nowUs);
+    const atUs = this.#monotonic.trueTimeOfReading(pending.dueAtMonotonicUs, this.#timeline.nowUs);
     if (atUs === undefined) return;
     pending.scheduledEvent = this.#timeline.scheduleAt(atUs, this.#timerOwner, () => {
       const { callback } = pending;
@@ -240,7 +248,7 @@ export class Machine implements World, EventOwner {
     });
   }
 
-  #admitOrHold(event: ScheduledEvent<EventOwner>, held: ScheduledEvent<EventOwner>[]): boolean {
+  #admitOrQueueEvent(event: ScheduledEvent<EventOwner>, held: ScheduledEvent<EventOwner>[]): boolean {
     if (this.#state === 'paused') held.push(event);
     return this.#state === 'running';
   }

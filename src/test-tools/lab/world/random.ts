@@ -4,7 +4,7 @@
  */
 
 /** FNV-1a hash of the label, as the seed of a fork. */
-function hashOf(label: string): number {
+function fnv1aHash(label: string): number {
   let hash = 0x811c9dc5;
   for (let i = 0; i < label.length; i++) hash = Math.imul(hash ^ label.charCodeAt(i), 0x01000193);
   return hash >>> 0;
@@ -12,7 +12,7 @@ function hashOf(label: string): number {
 
 const UINT32_RANGE = 2 ** 32;
 /** How many of the generator's first outputs are discarded, because they depend on only some bits of the seed. */
-const DISCARDED_OUTPUT_COUNT = 12;
+const WARM_UP_ROUNDS = 12;
 
 export class SeededRandom {
   #a: number;
@@ -27,8 +27,8 @@ export class SeededRandom {
     this.#label = label;
     this.#a = seed | 0;
     this.#b = Math.floor(seed / UINT32_RANGE) | 0;
-    this.#c = hashOf(label) | 0;
-    for (let i = 0; i < DISCARDED_OUTPUT_COUNT; i++) this.nextUint32();
+    this.#c = fnv1aHash(label) | 0;
+    for (let i = 0; i < WARM_UP_ROUNDS; i++) this.nextUint32();
   }
 
   /** An independent generator, which depends only on this seed and the label. */

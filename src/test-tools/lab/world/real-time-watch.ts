@@ -33,7 +33,7 @@ export type RealTimeListener = (process: string, kind: string) => void;
 interface RealTimeWatch {
   readonly timeline: Timeline;
   readonly onRealTimeUse: RealTimeListener;
-  readonly reportedKeys: Set<string>;
+  readonly reportedRealTimeUses: Set<string>;
 }
 
 /**
@@ -46,16 +46,19 @@ const realTimeAsyncHook = createHook({
     // An AsyncResource created by user code only carries context, and doesn't wait for anything.
     if (IGNORED_RESOURCE_TYPES.has(kind) || resource instanceof AsyncResource) return;
     if (INTERNAL_WORK_KEY in executionAsyncResource()) return;
-    for (const watch of activeWatches) checkResource(watch, kind);
+    for (const watch of activeWatches) reportRealTimeUseOnce(watch, kind);
   },
 });
 
-function checkResource({ timeline, onRealTimeUse, reportedKeys }: RealTimeWatch, kind: string): void {
+function reportRealTimeUseOnce(
+  { timeline, onRealTimeUse, reportedRealTimeUses }: RealTimeWatch,
+  kind: string,
+): void {
   const owner = timeline.currentOwner?.name;
-  if (owner === undefined || timeline.isInterrupted) return;
+  if (owner === undefined || timeline.isTurnInterruptedByError) return;
   const label = `${owner} ${kind}`;
-  if (reportedKeys.has(label)) return;
-  reportedKeys.add(label);
+  if (reportedRealTimeUses.has(label)) return;
+  reportedRealTimeUses.add(label);
   onRealTimeUse(owner, kind);
 }
 
@@ -64,17 +67,17 @@ function checkResource({ timeline, onRealTimeUse, reportedKeys }: RealTimeWatch,
  * `activeWatches`), AsyncLocalStorage would stop working in the host application. Entering a store up front registers that
  * hook permanently.
  */
-let hostStorage: AsyncLocalStorage<undefined> | undefined;
+let warmUpAsyncLocalStorage: AsyncLocalStorage<undefined> | undefined;
 
 function registerAsyncLocalStorageHook(): void {
-  if (hostStorage !== undefined) return;
-  hostStorage = new AsyncLocalStorage();
-  hostStorage.enterWith(undefined);
+  if (warmUpAsyncLocalStorage !== undefined) return;
+  warmUpAsyncLocalStorage = new AsyncLocalStorage();
+  warmUpAsyncLocalStorage.enterWith(undefined);
 }
 
 /** Watches every turn of a timeline until the returned function is called. */
 export function watchForRealTime(timeline: Timeline, onRealTimeUse: RealTimeListener): () => void {
-  const watch: RealTimeWatch = { timeline, onRealTimeUse, reportedKeys: new Set() };
+  const watch: RealTimeWatch = { timeline, onRealTimeUse, reportedRealTimeUses: new Set() };
   activeWatches.add(watch);
   registerAsyncLocalStorageHook();
   realTimeAsyncHook.enable();

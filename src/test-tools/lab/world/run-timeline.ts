@@ -47,13 +47,13 @@ export interface RunTimelineOptions {
    * Interrupts a simulated event after this much real time, and reports an error to the process that owns the event.
    * Requires `process._tickCallback`.
    */
-  readonly limitMs?: number;
+  readonly eventTimeoutMs?: number;
   /**
    * The depth of stack traces during the run; 1 by default. It is low because errors are frequent, and histories don't
    * store their stacks. Capturing full stacks would take 10% of a run's time. Even one frame takes 5% with tidelock's
    * locks, which create an error whenever a lock ends.
    */
-  readonly frames?: number;
+  readonly stackTraceLimit?: number;
 }
 
 /**
@@ -64,7 +64,7 @@ export interface RunTimelineOptions {
 export async function runTimeline(timeline: Timeline, options: RunTimelineOptions): Promise<void> {
   const stopCapture = captureErrors(timeline);
   const { stackTraceLimit } = Error;
-  Error.stackTraceLimit = options.frames ?? DEFAULT_STACK_TRACE_LIMIT;
+  Error.stackTraceLimit = options.stackTraceLimit ?? DEFAULT_STACK_TRACE_LIMIT;
   try {
     await runBatches(timeline, options);
   } finally {
@@ -76,7 +76,7 @@ export async function runTimeline(timeline: Timeline, options: RunTimelineOption
 function captureErrors(timeline: Timeline): () => void {
   const mayCapture = !process.hasUncaughtExceptionCaptureCallback();
   const blame = (error: unknown) => {
-    timeline.isInterrupted = true;
+    timeline.isTurnInterruptedByError = true;
     // If the time limit fires between two events, no simulated process caused it, so ignore it.
     if (timeline.isInTurn || !isTimeoutError(error)) timeline.reportUncaughtError(error);
   };
@@ -93,7 +93,7 @@ function captureErrors(timeline: Timeline): () => void {
 
 function runBatches(timeline: Timeline, options: RunTimelineOptions): Promise<void> {
   const inner = options.usesEventLoop === true ? undefined : findTickCallback();
-  const { limitMs } = options;
+  const { eventTimeoutMs } = options;
   return new Promise<void>((resolve) => {
     const round = () => {
       // Schedule the next batch of events first, because an error in a `nextTick` callback aborts this batch. That
@@ -105,7 +105,9 @@ function runBatches(timeline: Timeline, options: RunTimelineOptions): Promise<vo
           inner === undefined ? runTurnOnEventLoop(timeline, options) : runTurns(timeline, options, inner);
       };
       runBatchWithWatch(
-        limitMs === undefined || inner === undefined ? turns : () => runWithTimeout(limitMs, turns),
+        eventTimeoutMs === undefined || inner === undefined
+          ? turns
+          : () => runWithTimeout(eventTimeoutMs, turns),
       );
       if (goesOn) return;
       clearImmediate(next);
@@ -123,15 +125,15 @@ function runBatches(timeline: Timeline, options: RunTimelineOptions): Promise<vo
  */
 function runTurns(timeline: Timeline, options: RunTimelineOptions, drain: () => void): boolean {
   // An earlier turn may have thrown an error before all its microtasks had run.
-  timeline.isInterrupted = false;
+  timeline.isTurnInterruptedByError = false;
   if (timeline.isInTurn) drain();
   timeline.endTurn();
-  const { limitMs } = options;
-  const max = limitMs === undefined ? TURNS_PER_BATCH : TURNS_PER_TIMED_BATCH;
+  const { eventTimeoutMs } = options;
+  const max = eventTimeoutMs === undefined ? TURNS_PER_BATCH : TURNS_PER_TIMED_BATCH;
   const untilMs =
-    REAL_WORLD.monotonicMs() + (limitMs ?? Number.POSITIVE_INFINITY) * BATCH_TIME_LIMIT_FRACTION;
+    REAL_WORLD.monotonicMs() + (eventTimeoutMs ?? Number.POSITIVE_INFINITY) * BATCH_TIME_LIMIT_FRACTION;
   for (let i = 0; i < max; i++) {
-    if (limitMs !== undefined && i % TURNS_PER_CLOCK_READ === 0 && REAL_WORLD.monotonicMs() >= untilMs)
+    if (eventTimeoutMs !== undefined && i % TURNS_PER_CLOCK_READ === 0 && REAL_WORLD.monotonicMs() >= untilMs)
       return true;
     if (isRunFinished(timeline, options) || !timeline.runNextEvent(options.untilUs)) return false;
     if (!timeline.skipsMicrotaskDrain) drain();
@@ -145,7 +147,7 @@ function runTurns(timeline: Timeline, options: RunTimelineOptions, drain: () => 
  * false when the run is over.
  */
 function runTurnOnEventLoop(timeline: Timeline, options: RunTimelineOptions): boolean {
-  timeline.isInterrupted = false;
+  timeline.isTurnInterruptedByError = false;
   timeline.endTurn();
   return !isRunFinished(timeline, options) && timeline.runNextEvent(options.untilUs);
 }

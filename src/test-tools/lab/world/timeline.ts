@@ -35,7 +35,7 @@ export class Timeline {
    * Whether an uncaught error has escaped to Node. Node then runs the event's remaining microtasks itself, and `drive`
    * continues with the next event.
    */
-  isInterrupted = false;
+  isTurnInterruptedByError = false;
   /** Called for uncaught errors; without it, an uncaught error ends the run. */
   onUncaughtError: UncaughtErrorListener | undefined;
 

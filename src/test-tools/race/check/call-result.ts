@@ -16,21 +16,21 @@ const IGNORED_HEADER_PATTERN =
 const MAX_DEPTH = 3;
 
 /** The headers of a result's HTTP responses by name, or the message of an error under `ERROR_MESSAGE_KEY`. */
-export type ResultDetails = Readonly<Record<string, string>>;
+export type HeadersOrErrorMessage = Readonly<Record<string, string>>;
 
 export const ERROR_MESSAGE_KEY = 'error message';
 
 export class CallResult {
   readonly value: unknown;
   readonly text: string;
-  readonly headers: ResultDetails;
+  readonly headersOrErrorMessage: HeadersOrErrorMessage;
   readonly isResponse: boolean;
   /** Describes the part of the value that can't be compared, such as a stream, if there is one. */
   readonly uncomparablePart: string | undefined;
 
-  private constructor(value: unknown, comparable: unknown, headers: ResultDetails) {
+  private constructor(value: unknown, comparable: unknown, headers: HeadersOrErrorMessage) {
     this.value = value;
-    this.headers = headers;
+    this.headersOrErrorMessage = headers;
     this.isResponse = comparable instanceof HttpResult;
     try {
       this.text = comparable instanceof HttpResult ? comparable.toJSON() : formatValueExactly(comparable);

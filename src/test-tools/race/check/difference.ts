@@ -2,7 +2,7 @@
 import type { KeySnapshot } from '../redis/final-data.ts';
 import type { Outcome } from './outcome.ts';
 
-const MISSING_VALUE: KeySnapshot = { text: undefined, expiresAtMs: undefined };
+const MISSING_KEY_SNAPSHOT: KeySnapshot = { text: undefined, expiresAtMs: undefined };
 
 export type Difference =
   | {
@@ -23,7 +23,10 @@ export type Difference =
 export function compareEffects(own: Outcome, serial: Outcome): readonly Difference[] {
   const differences: Difference[] = [];
   for (const name of new Set([...own.data.keys(), ...serial.data.keys()])) {
-    const [actual, expected] = [own.data.get(name) ?? MISSING_VALUE, serial.data.get(name) ?? MISSING_VALUE];
+    const [actual, expected] = [
+      own.data.get(name) ?? MISSING_KEY_SNAPSHOT,
+      serial.data.get(name) ?? MISSING_KEY_SNAPSHOT,
+    ];
     if (actual.text !== expected.text || hasTtl(actual) !== hasTtl(expected))
       differences.push({ kind: 'key', name: name.replace(/^0 /, ''), actual, expected });
   }

@@ -8,27 +8,28 @@ import type { Outcome } from './outcome.ts';
 import { isSignificantHeader } from './serial-outcomes.ts';
 
 const MESSAGES_LABEL = 'the published messages';
-const describeDetail = (name: string) => (name === ERROR_MESSAGE_KEY ? `the ${name}` : `the ${name} header`);
+const describeHeaderOrErrorMessage = (name: string) =>
+  name === ERROR_MESSAGE_KEY ? `the ${name}` : `the ${name} header`;
 const isMessage = ({ kind }: Write) => kind === 'message';
 
 export class NondeterminismMasker {
   /** The names of the parts. A column is `table.column`, and a table is listed if its number of changed rows differs. */
-  readonly #ignoredParts = new Set<string>();
+  readonly #ignoredPartNames = new Set<string>();
   /** Headers such as a request counter, whose absence from the check isn't worth a warning. */
   readonly #silentlyIgnoredHeaders = new Set<string>();
 
   get incompleteReason(): string | undefined {
-    const names = [...this.#ignoredParts].filter((name) => !this.#silentlyIgnoredHeaders.has(name));
+    const names = [...this.#ignoredPartNames].filter((name) => !this.#silentlyIgnoredHeaders.has(name));
     if (names.length === 0) return undefined;
     return `${names.join(', ')} differed between two runs of the same schedule, and couldn't be compared. Set \`restoreDatabase: true\`, reset the state in \`setup\`, or check the outcome in \`finally\``;
   }
 
   /** Compares two runs of one schedule. Returns whether it found anything new to leave out. */
   learnUnstableParts(first: Outcome, second: Outcome): boolean {
-    const { size } = this.#ignoredParts;
+    const { size } = this.#ignoredPartNames;
     const compare = (name: string, list: (outcome: Outcome) => readonly unknown[]) => {
       const isStable = list(first).toSorted().join() === list(second).toSorted().join();
-      if (!isStable) this.#ignoredParts.add(name);
+      if (!isStable) this.#ignoredPartNames.add(name);
       return isStable;
     };
     for (const { table, values } of [...first.rowChanges, ...second.rowChanges]) {
@@ -40,27 +41,29 @@ export class NondeterminismMasker {
         );
     }
     for (const name of [...first.resultDetails, ...second.resultDetails].flatMap(Object.keys)) {
-      compare(describeDetail(name), ({ resultDetails }) =>
+      compare(describeHeaderOrErrorMessage(name), ({ resultDetails }) =>
         resultDetails.map((own, caller) => `${caller} ${own[name]}`),
       );
       if (name !== ERROR_MESSAGE_KEY && !isSignificantHeader(name))
-        this.#silentlyIgnoredHeaders.add(describeDetail(name));
+        this.#silentlyIgnoredHeaders.add(describeHeaderOrErrorMessage(name));
     }
     compare(MESSAGES_LABEL, ({ writes }) => writes.filter(isMessage).map(({ text }) => text));
-    return this.#ignoredParts.size > size;
+    return this.#ignoredPartNames.size > size;
   }
 
   mask(outcome: Outcome): Outcome {
-    if (this.#ignoredParts.size === 0) return outcome;
+    if (this.#ignoredPartNames.size === 0) return outcome;
     const keep = (values: Readonly<Record<string, string>>, toName: (key: string) => string) =>
-      Object.fromEntries(Object.entries(values).filter(([key]) => !this.#ignoredParts.has(toName(key))));
+      Object.fromEntries(Object.entries(values).filter(([key]) => !this.#ignoredPartNames.has(toName(key))));
     return {
       ...outcome,
       rowChanges: outcome.rowChanges
-        .filter(({ table }) => !this.#ignoredParts.has(table))
+        .filter(({ table }) => !this.#ignoredPartNames.has(table))
         .map((row) => ({ ...row, values: keep(row.values, (column) => `${row.table}.${column}`) })),
-      resultDetails: outcome.resultDetails.map((details) => keep(details, describeDetail)),
-      writes: outcome.writes.filter((write) => !isMessage(write) || !this.#ignoredParts.has(MESSAGES_LABEL)),
+      resultDetails: outcome.resultDetails.map((details) => keep(details, describeHeaderOrErrorMessage)),
+      writes: outcome.writes.filter(
+        (write) => !isMessage(write) || !this.#ignoredPartNames.has(MESSAGES_LABEL),
+      ),
     };
   }
 }

@@ -10,8 +10,8 @@ import {
   describeThrown,
   ERROR_MESSAGE_KEY,
   findProgrammingError,
+  type HeadersOrErrorMessage,
   type RefusalKind,
-  type ResultDetails,
 } from './call-result.ts';
 
 export interface Outcome {
@@ -20,7 +20,7 @@ export interface Outcome {
    * hasn't finished, has crashed, or runs in the background.
    */
   readonly results: readonly (string | undefined)[];
-  readonly resultDetails: readonly ResultDetails[];
+  readonly resultDetails: readonly HeadersOrErrorMessage[];
   readonly refusalKinds: readonly RefusalKind[];
   readonly data: FinalData;
   readonly rowChanges: readonly RowChange[];
@@ -51,10 +51,10 @@ export async function captureOutcome(
     .filter(({ kind }) => kind !== 'query' || !databases.rowsReflectAllWrites);
   const { seeded } = runtime;
   return {
-    results: actors.map(resultText),
-    resultDetails: actors.map(readDetails),
+    results: actors.map(formatActorResult),
+    resultDetails: actors.map(readResultDetails),
     refusalKinds: actors.map((actor) =>
-      actor.callOutcome && resultText(actor) ? classifyRefusal(actor.callOutcome, refused) : undefined,
+      actor.callOutcome && formatActorResult(actor) ? classifyRefusal(actor.callOutcome, refused) : undefined,
     ),
     data: readFinalData(host.server),
     rowChanges,
@@ -72,27 +72,27 @@ export async function captureOutcome(
   };
 }
 
-function resultText({ callOutcome, hasCrashed, role }: Actor): string | undefined {
+function formatActorResult({ callOutcome, hasCrashed, role }: Actor): string | undefined {
   if (callOutcome === undefined || hasCrashed || role === 'background') return undefined;
   return callOutcome.kind === 'threw'
     ? `throws ${findProgrammingError(callOutcome) ?? ''}`.trim()
     : (callOutcome.value as CallResult).text;
 }
 
-function readDetails({ callOutcome }: Actor): ResultDetails {
+function readResultDetails({ callOutcome }: Actor): HeadersOrErrorMessage {
   if (callOutcome === undefined) return {};
   return callOutcome.kind === 'threw'
     ? { [ERROR_MESSAGE_KEY]: describeThrown(callOutcome.error) }
-    : (callOutcome.value as CallResult).headers;
+    : (callOutcome.value as CallResult).headersOrErrorMessage;
 }
 
 /** Applies a function to every value in an outcome. `location` names the key, column or header that contains the value. */
 export function mapOutcomeValues(outcome: Outcome, map: (text: string, location: string) => string): Outcome {
-  const mapValues = (values: ResultDetails, prefix: string) =>
+  const mapValues = (values: HeadersOrErrorMessage, prefix: string) =>
     Object.fromEntries(Object.entries(values).map(([name, text]) => [name, map(text, prefix + name)]));
   const keys = [...outcome.data].map(([name, value]) => ({
     name: map(name, 'key'),
-    value: mapValue(value, (text) => map(text, name)),
+    value: mapKeySnapshot(value, (text) => map(text, name)),
   }));
   const data = new Map<string, KeySnapshot>();
   // Two keys may have the same name now. They are told apart by their values.
@@ -112,7 +112,7 @@ export function mapOutcomeValues(outcome: Outcome, map: (text: string, location:
 }
 
 /** Sorts the members of a set or hash again if they have changed, because their order may depend on what was masked. */
-function mapValue(value: KeySnapshot, map: (text: string) => string): KeySnapshot {
+function mapKeySnapshot(value: KeySnapshot, map: (text: string) => string): KeySnapshot {
   if (value.members === undefined) return { ...value, text: value.text && map(value.text) };
   const members = value.members.map(map);
   if (members.every((member, at) => member === value.members?.[at])) return value;

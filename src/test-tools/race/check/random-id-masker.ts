@@ -14,25 +14,25 @@ const WORD_PATTERN = /[\w-]+/g;
 const LONG_ID_PATTERN = /^(?=.*\d).{8}|.{16}/;
 const NUMBER_SUFFIX_PATTERN = /^(\D*)(\d+)$/;
 /** Matches a seeded word that may be an amount or a choice, whose exact value matters. */
-const SIGNIFICANT_VALUE_PATTERN = /^([\d-]+|.{1,5})$/;
+const SHORT_OR_NUMERIC_WORD_PATTERN = /^([\d-]+|.{1,5})$/;
 /** A short number that changes by no more than this between two runs is a counter that `setup` didn't reset. */
 const MAX_COUNTER_STEP = 100;
 
-interface Occurrence {
+interface WordOccurrence {
   readonly word: string;
   /** The place in the outcome, the preceding word and the length. */
-  readonly position: string;
+  readonly positionSignature: string;
 }
 
 export class RandomIdMasker {
   /** Explains a guess: a short number that keeps changing may be a random code, or state that `setup` didn't reset. */
   incompleteReason: string | undefined;
-  readonly #randomPositions = new Set<string>();
+  readonly #randomPositionSignatures = new Set<string>();
   /** Words that appeared in both runs of a schedule, and so aren't random. */
   readonly #stableWords = new Set(['true', 'false', 'null']);
 
   get hasFoundRandomIds(): boolean {
-    return this.#randomPositions.size > 0;
+    return this.#randomPositionSignatures.size > 0;
   }
 
   /** Whether the outcomes have words that only a second run can classify. */
@@ -48,7 +48,7 @@ export class RandomIdMasker {
     second: readonly Outcome[],
     { isReseeded = false } = {},
   ): boolean {
-    const { size } = this.#randomPositions;
+    const { size } = this.#randomPositionSignatures;
     const others = new Set(this.#listUnstableWords(second).map(({ word }) => word));
     for (const { word } of this.#listUnstableWords(first)) if (others.has(word)) this.#stableWords.add(word);
     const listCandidates = (own: readonly Outcome[], other: readonly Outcome[]) => {
@@ -56,22 +56,25 @@ export class RandomIdMasker {
         this.#listUnstableWords(other).flatMap(({ word }) => listPossibleDataParts(word)),
       );
       const hasData = (word: string) =>
-        SIGNIFICANT_VALUE_PATTERN.test(word) || listPossibleDataParts(word).some((part) => parts.has(part));
+        SHORT_OR_NUMERIC_WORD_PATTERN.test(word) ||
+        listPossibleDataParts(word).some((part) => parts.has(part));
       return this.#listUnstableWords(own).filter(({ word }) => !(isReseeded && hasData(word)));
     };
     const [ones, twos] = [listCandidates(first, second), listCandidates(second, first)];
-    for (const { word, position } of [...ones, ...twos])
-      if (LONG_ID_PATTERN.test(word)) this.#randomPositions.add(position);
-    for (const { word, position } of ones.filter((each) => !LONG_ID_PATTERN.test(each.word))) {
+    for (const { word, positionSignature } of [...ones, ...twos])
+      if (LONG_ID_PATTERN.test(word)) this.#randomPositionSignatures.add(positionSignature);
+    for (const { word, positionSignature: position } of ones.filter(
+      (each) => !LONG_ID_PATTERN.test(each.word),
+    )) {
       const steps = twos
-        .filter((each) => each.position === position)
+        .filter((each) => each.positionSignature === position)
         .map((each) => numericSuffixDifference(each.word, word));
       if (steps.length === 0 || steps.some((step) => Math.abs(step) <= MAX_COUNTER_STEP)) continue;
-      this.#randomPositions.add(position);
+      this.#randomPositionSignatures.add(position);
       if (!isReseeded && !steps.some(Number.isNaN))
         this.incompleteReason ??= `the number ${word} changes from run to run, and was taken for a random code. If it isn't one, reset it in \`setup\`. Otherwise check the outcome in \`finally\``;
     }
-    return this.#randomPositions.size > size;
+    return this.#randomPositionSignatures.size > size;
   }
 
   mask(outcome: Outcome): Outcome {
@@ -85,24 +88,28 @@ export class RandomIdMasker {
     for (const [caller, text] of [...outcome.listSentTexts(), ...returned.entries()])
       for (const word of text.match(WORD_PATTERN) ?? [])
         if (random.has(word) && !authors.has(word)) authors.set(word, caller);
-    const labels = createLabels([...authors]);
+    const labels = createIdLabels([...authors]);
     return mapOutcomeValues(outcome, (text) =>
       text.replace(WORD_PATTERN, (word) => labels.get(word) ?? (random.has(word) ? '<random>' : word)),
     );
   }
 
-  #findRandomWords(all: readonly Occurrence[]): ReadonlySet<string> {
-    return new Set(all.filter(({ position }) => this.#randomPositions.has(position)).map(({ word }) => word));
+  #findRandomWords(all: readonly WordOccurrence[]): ReadonlySet<string> {
+    return new Set(
+      all
+        .filter(({ positionSignature }) => this.#randomPositionSignatures.has(positionSignature))
+        .map(({ word }) => word),
+    );
   }
 
-  #listUnstableWords(outcomes: readonly Outcome[]): readonly Occurrence[] {
+  #listUnstableWords(outcomes: readonly Outcome[]): readonly WordOccurrence[] {
     const blank = (word = '') => (this.#stableWords.has(word) ? word : '*');
     return outcomes.flatMap(listOutcomeValues).flatMap(([text, place]) =>
       (text.match(WORD_PATTERN) ?? []).flatMap((word, at, words) => {
         if (this.#stableWords.has(word)) return [];
         return {
           word,
-          position: `${place.replace(WORD_PATTERN, blank)} ${blank(words[at - 1])} ${word.length}`,
+          positionSignature: `${place.replace(WORD_PATTERN, blank)} ${blank(words[at - 1])} ${word.length}`,
         };
       }),
     );
@@ -119,7 +126,7 @@ function listPossibleDataParts(word: string): readonly string[] {
 }
 
 /** Numbers the IDs of each author. Those of `setup` have no letter. */
-function createLabels(
+function createIdLabels(
   authors: readonly (readonly [name: string, caller: number])[],
 ): ReadonlyMap<string, string> {
   const counts = new Map<number, number>();

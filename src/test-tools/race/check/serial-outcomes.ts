@@ -15,7 +15,12 @@ export type ToleratedDifference =
   /** A caller's `null`, `false` or error may mean that it was refused. */
   | { readonly kind: 'refusal'; readonly caller: number }
   /** Another error message or header may not matter. */
-  | { readonly kind: 'detail'; readonly caller: number; readonly name: string; readonly expected: string }
+  | {
+      readonly kind: 'detail';
+      readonly caller: number;
+      readonly detailName: string;
+      readonly expected: string;
+    }
   /** A key with a TTL may be a cache entry, and a write may have been harmless. */
   | { readonly kind: 'effect'; readonly difference: Difference }
   /** It may be fine that a call begins before the timer of the previous one has fired. */
@@ -115,11 +120,12 @@ export class SerialOutcomes {
         .filter((other) => serial.results[other] === actual.results[caller])
         .map((other) => ({
           other,
-          details: compareDetails(actual, caller, serial.resultDetails[other] ?? {}),
+          details: compareResultDetails(actual, caller, serial.resultDetails[other] ?? {}),
         }))
         .filter(
           ({ details }) =>
-            hasTimePassed(actual, serial) || !details.some(({ name }) => isSignificantHeader(name)),
+            hasTimePassed(actual, serial) ||
+            !details.some(({ detailName }) => isSignificantHeader(detailName)),
         )
         .sort((a, b) => a.details.length - b.details.length);
       if (closest !== undefined) {
@@ -174,7 +180,7 @@ export class SerialOutcomes {
   }
 }
 
-function compareDetails(
+function compareResultDetails(
   { resultDetails }: Outcome,
   caller: number,
   expected: Outcome['resultDetails'][number],
@@ -182,7 +188,12 @@ function compareDetails(
   const actual = resultDetails[caller] ?? {};
   return Object.keys({ ...actual, ...expected })
     .filter((name) => actual[name] !== expected[name])
-    .map((name) => ({ kind: 'detail', caller, name, expected: expected[name] ?? 'missing' }));
+    .map((detailName) => ({
+      kind: 'detail',
+      caller,
+      detailName,
+      expected: expected[detailName] ?? 'missing',
+    }));
 }
 
 /** Whether time has passed in either execution, so that a header or a message may differ only by a time. */

@@ -1,5 +1,5 @@
 /** Hides the timestamps that differ between runs, or between schedules, only because of when a clock was read. */
-import { dateNow } from '../../../base/event-loop.ts';
+import { realDateNow } from '../../../base/event-loop.ts';
 import { maskCurrentTimestamps, maskDates } from '../runtime/format-value.ts';
 import { listOutcomeValues, mapOutcomeValues, type Outcome } from './outcome.ts';
 
@@ -14,7 +14,7 @@ export function maskDatabaseTimes(outcome: Outcome, startMs: number): Outcome {
   const wasSent = (date: string) =>
     outcome.listSentTexts().some(([caller, text]) => caller >= 0 && text.includes(date));
   const labelFuture = (date: string) =>
-    Date.parse(date) > dateNow() && !wasSent(date) ? '<later>' : undefined;
+    Date.parse(date) > realDateNow() && !wasSent(date) ? '<later>' : undefined;
   return mapOutcomeValues(outcome, (text) =>
     maskDates(maskCurrentTimestamps(maskCurrentTimestamps(text), startMs), labelFuture),
   );

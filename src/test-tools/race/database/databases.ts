@@ -1,15 +1,15 @@
 /** Keeps track of the databases that a test uses. Reads their rows to compare schedules, and restores them on request. */
-import { dateNow, realClearTimeout, realSetTimeout, sleepSync } from '../../../base/event-loop.ts';
+import { realClearTimeout, realDateNow, realSetTimeout, sleepSync } from '../../../base/event-loop.ts';
 import type { Database, Statement } from '../../intercept/database/query.ts';
 import { Actor } from '../runtime/actor.ts';
 import type { RaceRuntime } from '../runtime/race-runtime.ts';
 import { createMongoStore } from './mongo-store.ts';
 import { findUnresetChanges, type RowChange, RowDiffer } from './row-changes.ts';
 import { createSqlStore } from './sql-store.ts';
-import { type DatabaseStore, formatRow, MAX_ROWS, type Tables } from './store.ts';
+import { type DatabaseStore, formatRow, MAX_ROWS_PER_TABLE, type Tables } from './store.ts';
 
 /** How long reading or restoring a database may take. An open transaction could block it forever. */
-const ACCESS_TIMEOUT_MS = 5_000;
+const DATABASE_ACCESS_TIMEOUT_MS = 5_000;
 /** How often the search restarts because the callers use a database that `setup` didn't. */
 const MAX_SEARCH_RESTARTS = 10;
 /** A database object that this many schedules in a row haven't used belonged to an earlier schedule. */
@@ -26,8 +26,8 @@ interface TrackedDatabase {
   /** Resolves when the data has been saved and read, which must happen before the first query. */
   initialization?: Promise<unknown>;
   /** The rows after this schedule's `setup`, and those at its end. */
-  baseline?: Tables | undefined;
-  final?: Tables | undefined;
+  baselineTables?: Tables | undefined;
+  finalTables?: Tables | undefined;
   isUnreadable?: boolean;
   unusedScheduleCount: number;
 }
@@ -44,7 +44,7 @@ export class Databases {
   readonly #shouldRestore: boolean;
   readonly #shouldCompareRows: boolean;
   readonly #inspectorActor = new Actor(-1, 'hook');
-  readonly #problems = new Set<string>();
+  readonly #problemDescriptions = new Set<string>();
   #entries: TrackedDatabase[] = [];
   #hasBaselines = false;
   #scheduleCount = 0;
@@ -71,14 +71,14 @@ export class Databases {
   /** Explains which rows couldn't be compared. */
   get incompleteReasons(): readonly string[] {
     const tooLarge = this.#entries.flatMap(({ rowDiffer }) => [...rowDiffer.oversizedTables]);
-    const large = `the rows of ${tooLarge.join(', ')} weren't compared, because there are more than ${MAX_ROWS}. Use a smaller database, or check them in \`finally\``;
-    return [...this.#problems, ...(tooLarge.length > 0 && this.#shouldCompareRows ? [large] : [])];
+    const large = `the rows of ${tooLarge.join(', ')} weren't compared, because there are more than ${MAX_ROWS_PER_TABLE}. Use a smaller database, or check them in \`finally\``;
+    return [...this.#problemDescriptions, ...(tooLarge.length > 0 && this.#shouldCompareRows ? [large] : [])];
   }
 
   /** Whether a query names one of the application's tables, unlike those with which an ORM sets up a connection. */
   mentionsAppTable(query: string): boolean {
     const words = new Set(query.toLowerCase().match(/\w+/g));
-    const tables = this.#entries.flatMap(({ baseline }) => [...(baseline?.keys() ?? [])]);
+    const tables = this.#entries.flatMap(({ baselineTables }) => [...(baselineTables?.keys() ?? [])]);
     return tables.some((table) => words.has(table.toLowerCase().match(/\w+/g)?.at(-1) ?? ''));
   }
 
@@ -107,7 +107,7 @@ export class Databases {
   /** The virtual clock starts up to a second early. A database must not be told a present that is its own future. */
   #sleepUntilStartTime(describe: () => string): void {
     const { startMs } = this.#runtime;
-    const leadMs = startMs - dateNow();
+    const leadMs = startMs - realDateNow();
     if (leadMs <= 0 || leadMs > 1000) return;
     const present = new RegExp(`${startMs / 1000}|${new Date(startMs).toISOString().slice(13, 19)}`);
     if (present.test(describe())) sleepSync(leadMs + 1);
@@ -130,13 +130,13 @@ export class Databases {
       entry.initialization = entry.restoreFunctionPromise;
     }
     if (!this.#hasBaselines) return entry;
-    const read = this.#readTables(entry).then((tables) => (entry.baseline = tables));
+    const read = this.#readTables(entry).then((tables) => (entry.baselineTables = tables));
     entry.initialization = Promise.all([entry.restoreFunctionPromise, read]);
     entry.initialization.catch(() => {});
     if (!this.#shouldCompareRows) return entry;
-    if (this.#searchRestartCount++ < MAX_SEARCH_RESTARTS) this.#runtime.hasLearned = true;
+    if (this.#searchRestartCount++ < MAX_SEARCH_RESTARTS) this.#runtime.needsRestart = true;
     else
-      this.#problems.add(
+      this.#problemDescriptions.add(
         "the callers keep opening new databases, whose rows weren't compared. Open them in `setup`",
       );
     return entry;
@@ -152,7 +152,7 @@ export class Databases {
         entry.unusedScheduleCount++ > MAX_UNUSED_SCHEDULES);
     for (const { database, restoreFunctionPromise } of this.#entries)
       if (restoreFunctionPromise !== undefined && database.isClosed?.())
-        this.#problems.add(
+        this.#problemDescriptions.add(
           `${database.name} couldn't be restored, because its client was closed. Keep the client open`,
         );
     this.#entries = this.#entries.filter((entry) => !isStale(entry));
@@ -168,11 +168,13 @@ export class Databases {
     if (!this.#shouldCompareRows && this.#scheduleCount++ >= MAX_SETUP_CHECK_SCHEDULES) return;
     this.#hasBaselines = true;
     for (const entry of this.#entries) {
-      const { baseline: before, final } = entry;
+      const { baselineTables: before, finalTables } = entry;
       const baseline = await this.#readTables(entry);
-      Object.assign(entry, { baseline, final: undefined });
-      if (before && final && baseline)
-        for (const name of findUnresetChanges(before, final, baseline)) this.leakedTablesAndColumns.add(name);
+      entry.baselineTables = baseline;
+      entry.finalTables = undefined;
+      if (before && finalTables && baseline)
+        for (const name of findUnresetChanges(before, finalTables, baseline))
+          this.leakedTablesAndColumns.add(name);
       this.#runtime.seeded.push(() => formatRow([...(baseline?.values() ?? [])]));
     }
   }
@@ -180,12 +182,12 @@ export class Databases {
   async readChanges(): Promise<readonly RowChange[]> {
     const all: RowChange[] = [];
     for (const entry of this.#hasBaselines ? this.#entries : []) {
-      entry.final = entry.baseline && (await this.#readTables(entry));
-      if (entry.baseline && entry.final)
-        all.push(...entry.rowDiffer.findChanges(entry.baseline, entry.final));
+      entry.finalTables = entry.baselineTables && (await this.#readTables(entry));
+      if (entry.baselineTables && entry.finalTables)
+        all.push(...entry.rowDiffer.findChanges(entry.baselineTables, entry.finalTables));
     }
     // Earlier outcomes list statements instead of rows, so they can't be compared with this one.
-    this.#runtime.hasLearned ||= this.#shouldCompareRows && all.length > 0 && !this.hasSeenRowChange;
+    this.#runtime.needsRestart ||= this.#shouldCompareRows && all.length > 0 && !this.hasSeenRowChange;
     this.hasSeenRowChange ||= all.length > 0;
     return all;
   }
@@ -197,8 +199,8 @@ export class Databases {
     } catch (error) {
       entry.isUnreadable = true;
       if (!this.#shouldCompareRows) return undefined;
-      this.#runtime.hasLearned = true;
-      this.#problems.add(
+      this.#runtime.needsRestart = true;
+      this.#problemDescriptions.add(
         `the rows of ${entry.database.name} couldn't be read (${(error as Error).message}). Check them in \`finally\``,
       );
       return undefined;
@@ -221,8 +223,11 @@ export class Databases {
   ): Promise<Result> {
     return new Promise((resolve, reject) => {
       const timeout = realSetTimeout(
-        () => reject(new Error(`${entry.database.name} didn't answer within ${ACCESS_TIMEOUT_MS / 1000} s`)),
-        ACCESS_TIMEOUT_MS,
+        () =>
+          reject(
+            new Error(`${entry.database.name} didn't answer within ${DATABASE_ACCESS_TIMEOUT_MS / 1000} s`),
+          ),
+        DATABASE_ACCESS_TIMEOUT_MS,
       );
       const result = this.#runtime.run({ actor: this.#inspectorActor, isInsideCall: true }, async () =>
         work((entry.store ??= openStore(entry.database))),

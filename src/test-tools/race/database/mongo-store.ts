@@ -1,9 +1,15 @@
 /** Reads and restores the documents of a MongoDB database. */
 import type { MongoDatabase } from '../../intercept/database/query.ts';
-import { checkSizes, type DatabaseStore, findChangedTables, MAX_ROWS, type Tables } from './store.ts';
+import {
+  checkRowLimit,
+  type DatabaseStore,
+  findChangedTables,
+  MAX_ROWS_PER_TABLE,
+  type Tables,
+} from './store.ts';
 
 /** Keeps the BSON type of every value, so that a restored document is identical. */
-const EXACT_FIND_OPTIONS = { promoteValues: false, bsonRegExp: true, limit: MAX_ROWS + 1 };
+const EXACT_FIND_OPTIONS = { promoteValues: false, bsonRegExp: true, limit: MAX_ROWS_PER_TABLE + 1 };
 
 export function createMongoStore(database: MongoDatabase): DatabaseStore {
   const readTables = async (): Promise<Tables> => {
@@ -18,7 +24,7 @@ export function createMongoStore(database: MongoDatabase): DatabaseStore {
   };
   const saveTables = async () => {
     const saved = await readTables();
-    checkSizes(saved);
+    checkRowLimit(saved);
     return async () => {
       // A collection that has been dropped must be filled again too.
       const dropped = [...saved.keys()].map((name) => [name, { rows: [], idColumns: new Map() }] as const);

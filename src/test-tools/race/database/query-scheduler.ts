@@ -41,12 +41,12 @@ export class QueryScheduler implements QueryRouter {
 
   send(query: Query): Promise<unknown> {
     const stage = this.#runtime;
-    if (this.#databases.isInspecting) return query.run(query.callback);
+    if (this.#databases.isInspecting) return query.run(query.transactionBody);
     if (query.socket !== undefined) this.#io.driverSockets.add(query.socket);
     const actor = stage.scheduledActor;
     if (actor === undefined) return this.#runUnscheduled(query);
     const description = describeQuery(query);
-    const { connection, callback, summarize } = query;
+    const { connection, transactionBody, summarize } = query;
     const invoke = ([wrapped]: readonly unknown[]) => {
       // The statements of one postgres.js transaction don't have an object in common, except for their caller.
       if (connection !== undefined)
@@ -63,7 +63,7 @@ export class QueryScheduler implements QueryRouter {
       isUnordered: connection === undefined,
       store: 'database',
       description,
-      args: callback === undefined ? [] : [callback],
+      args: transactionBody === undefined ? [] : [transactionBody],
       invoke,
       summarize,
     }).promise;
@@ -71,7 +71,7 @@ export class QueryScheduler implements QueryRouter {
 
   async #runUnscheduled(query: Query): Promise<unknown> {
     const { context } = this.#runtime;
-    const callback = query.callback && this.#bindToCurrentContext(query.callback);
+    const callback = query.transactionBody && this.#bindToCurrentContext(query.transactionBody);
     this.#runtime.seeded.push(() => describeQuery(query).text);
     // After a schedule, unfinished callers run on. The next one must not begin while their queries are under way.
     const step = Object.assign(new Step(context.actor, 0), { usesDatabase: true });
@@ -136,7 +136,7 @@ export class QueryScheduler implements QueryRouter {
     step.operations = [
       { kind: 'call', queueOwner: this, name: text, stack, describe: () => text, ...unscheduled },
     ];
-    step.footprint.intents.add(STEPS_RESOURCE);
+    step.footprint.potentialWrites.add(STEPS_RESOURCE);
     this.#runtime.onSynchronousStep(step);
     return step;
   }
@@ -165,7 +165,7 @@ export class QueryScheduler implements QueryRouter {
   onConnect(): void {
     // An ORM sets up a new connection with queries that later schedules won't send, because they reuse it.
     if (this.#runtime.scheduledActor !== undefined && this.#searchRestartCount++ < MAX_SEARCH_RESTARTS)
-      this.#runtime.hasLearned = true;
+      this.#runtime.needsRestart = true;
   }
 
   reportUnhookedDriver(driver: string): void {
@@ -173,13 +173,13 @@ export class QueryScheduler implements QueryRouter {
   }
 
   reportUncontrolledIo(description: string): void {
-    if (this.#runtime.scheduledActor !== undefined) this.#io.reportUncontrolled(description);
+    if (this.#runtime.scheduledActor !== undefined) this.#io.reportUncontrolledIo(description);
   }
 }
 
 function recordQueryError(actor: Actor, error: unknown): void {
   const { code } = Object(error) as { readonly code?: unknown };
-  if (DEADLOCK_ERROR_CODES.has(code)) actor.deadlock = error;
+  if (DEADLOCK_ERROR_CODES.has(code)) actor.deadlockError = error;
   actor.hasInvalidQuery ||= INVALID_QUERY_CODE_PATTERN.test(String(code));
 }
 

@@ -4,7 +4,7 @@
  */
 import type { Row } from '../../intercept/database/query.ts';
 import { maskCurrentTimestamps } from '../runtime/format-value.ts';
-import { formatRow, MAX_ROWS, type Tables } from './store.ts';
+import { formatRow, MAX_ROWS_PER_TABLE, type Tables } from './store.ts';
 
 /** A row that has appeared (1) or disappeared (-1). An update is one of each. */
 export interface RowChange {
@@ -23,10 +23,10 @@ export class RowDiffer {
   readonly #initialIdsByTable = new Map<string, readonly string[]>();
 
   findChanges(before: Tables, after: Tables): readonly RowChange[] {
-    const ids = this.#mapIds(before);
+    const ids = this.#mapIdsToFirstSchedule(before);
     return [...new Set([...before.keys(), ...after.keys()])].flatMap((table) => {
       const [old, current] = [before.get(table), after.get(table)];
-      if (Math.max(old?.rows.length ?? 0, current?.rows.length ?? 0) > MAX_ROWS)
+      if (Math.max(old?.rows.length ?? 0, current?.rows.length ?? 0) > MAX_ROWS_PER_TABLE)
         this.oversizedTables.add(table);
       if (this.oversizedTables.has(table)) return [];
       const showValue = (column: string, value: unknown) => {
@@ -40,16 +40,19 @@ export class RowDiffer {
         return { table, countDelta, values: Object.fromEntries(values) };
       };
       const [oldRows = [], rows = []] = [old?.rows, current?.rows];
-      return [...subtract(rows, oldRows).map(toChange(1)), ...subtract(oldRows, rows).map(toChange(-1))];
+      return [
+        ...subtractRows(rows, oldRows).map(toChange(1)),
+        ...subtractRows(oldRows, rows).map(toChange(-1)),
+      ];
     });
   }
 
   /** For each table that generates IDs, maps the IDs of its existing rows to those of the first schedule. */
-  #mapIds(tables: Tables): ReadonlyMap<string, ReadonlyMap<string, string>> {
+  #mapIdsToFirstSchedule(tables: Tables): ReadonlyMap<string, ReadonlyMap<string, string>> {
     const maps = new Map<string, ReadonlyMap<string, string>>();
     for (const [name, { rows, idColumns }] of tables) {
       const [column] = [...idColumns].find(([, source]) => source === name) ?? [];
-      if (column === undefined || rows.length > MAX_ROWS) continue;
+      if (column === undefined || rows.length > MAX_ROWS_PER_TABLE) continue;
       const ids = rows
         .map((row) => row[column])
         .sort((a, b) => Number(a) - Number(b))
@@ -71,7 +74,7 @@ export function findUnresetChanges(before: Tables, after: Tables, next: Tables):
   return [...next].flatMap(([table, { rows }]) => {
     const [oldRows = [], finalRows = []] = [before.get(table)?.rows, after.get(table)?.rows];
     if (rows.length !== oldRows.length) return [table];
-    if (rows.length > MAX_ROWS) return [];
+    if (rows.length > MAX_ROWS_PER_TABLE) return [];
     const hasLeaked = (column: string) => {
       const list = (all: readonly Row[]) =>
         all
@@ -85,7 +88,7 @@ export function findUnresetChanges(before: Tables, after: Tables, next: Tables):
   });
 }
 
-function subtract(rows: readonly Row[], others: readonly Row[]): readonly Row[] {
+function subtractRows(rows: readonly Row[], others: readonly Row[]): readonly Row[] {
   const counts = new Map<string, number>();
   for (const text of others.map(formatRow)) counts.set(text, (counts.get(text) ?? 0) + 1);
   return rows.filter((row) => {

@@ -3,7 +3,7 @@
  * statements and receives their rows, because SQLite has to run them synchronously.
  */
 import type { Row, SqlSession } from '../../intercept/database/query.ts';
-import { MAX_ROWS } from './store.ts';
+import { MAX_ROWS_PER_TABLE } from './store.ts';
 
 export type QueryGenerator<Result> = Generator<string, Result, readonly Row[]>;
 
@@ -22,7 +22,7 @@ export interface Column {
 export type Catalogue = ReadonlyMap<string, readonly Column[]>;
 
 interface Dialect {
-  readonly columns: string;
+  readonly columnsSql: string;
   /** Counts the queries that wait for a lock. */
   readonly blocked?: string;
   readTables(catalogue: Catalogue): QueryGenerator<ReadonlyMap<string, readonly Row[]>>;
@@ -30,17 +30,17 @@ interface Dialect {
   saveTables(catalogue: Catalogue): QueryGenerator<(tables: readonly string[]) => QueryGenerator<void>>;
 }
 
-const LIMIT_CLAUSE = `LIMIT ${MAX_ROWS + 1}`;
+const LIMIT_CLAUSE = `LIMIT ${MAX_ROWS_PER_TABLE + 1}`;
 const quoteLiteral = (text: string) => `'${text.replaceAll("'", "''")}'`;
 const quoteIdentifier = (name: string, mark: string) => mark + name.replaceAll(mark, mark + mark) + mark;
 
-function listColumns(catalogue: Catalogue, table: string, mark: string): string {
+function formatColumnList(catalogue: Catalogue, table: string, mark: string): string {
   const columns = (catalogue.get(table) ?? []).filter(({ computed }) => !Number(computed));
   return columns.map(({ col }) => quoteIdentifier(col, mark)).join(', ');
 }
 
 const POSTGRES: Dialect = {
-  columns: `
+  columnsSql: `
     SELECT c.oid::regclass::text AS tbl, a.attname::text AS col, (a.attgenerated <> '')::int AS computed,
       CASE WHEN pg_get_serial_sequence(c.oid::regclass::text, a.attname) IS NOT NULL THEN c.oid::regclass::text
       ELSE (SELECT confrelid::regclass::text FROM pg_constraint
@@ -69,7 +69,7 @@ const POSTGRES: Dialect = {
     for (const table of catalogue.keys()) {
       const [saved] =
         yield `SELECT quote_literal(coalesce(array_agg((t.*)::text), '{}')::text) AS list FROM ONLY ${table} t`;
-      const columns = listColumns(catalogue, table, '"');
+      const columns = formatColumnList(catalogue, table, '"');
       const rows = `SELECT ${columns} FROM unnest(${saved?.list}::text[]::${table}[])`;
       inserts.set(table, `INSERT INTO ${table} (${columns}) OVERRIDING SYSTEM VALUE ${rows}`);
     }
@@ -105,14 +105,14 @@ function* copyTables(
   const copyOf = (table: string) => `tidelock_copy_${names.indexOf(table)}`;
   for (const table of names) {
     yield `DROP ${mark === '`' ? 'TEMPORARY TABLE IF EXISTS ' : 'TABLE IF EXISTS temp.'}${copyOf(table)}`;
-    yield `CREATE TEMPORARY TABLE ${copyOf(table)} AS SELECT ${listColumns(catalogue, table, mark)} FROM ${quoteIdentifier(table, mark)}`;
+    yield `CREATE TEMPORARY TABLE ${copyOf(table)} AS SELECT ${formatColumnList(catalogue, table, mark)} FROM ${quoteIdentifier(table, mark)}`;
   }
   return function* (tables) {
     yield 'BEGIN';
     try {
       for (const table of tables) yield `DELETE FROM ${quoteIdentifier(table, mark)}`;
       for (const table of tables)
-        yield `INSERT INTO ${quoteIdentifier(table, mark)} (${listColumns(catalogue, table, mark)}) SELECT * FROM ${copyOf(table)}`;
+        yield `INSERT INTO ${quoteIdentifier(table, mark)} (${formatColumnList(catalogue, table, mark)}) SELECT * FROM ${copyOf(table)}`;
       yield 'COMMIT';
     } catch (error) {
       yield 'ROLLBACK';
@@ -126,7 +126,7 @@ function checkNoTriggers([trigger]: readonly Row[]): void {
 }
 
 const MYSQL: Dialect = {
-  columns: `
+  columnsSql: `
     SELECT c.table_name AS tbl, c.column_name AS col, c.extra REGEXP '(VIRTUAL|STORED) GENERATED' AS computed,
       IF(c.extra LIKE '%auto_increment%', c.table_name, (SELECT MIN(k.referenced_table_name)
         FROM information_schema.key_column_usage k
@@ -158,7 +158,7 @@ const MYSQL: Dialect = {
 };
 
 const SQLITE: Dialect = {
-  columns: `
+  columnsSql: `
     SELECT t.name AS tbl, c.name AS col, c.hidden AS computed,
       CASE WHEN c.pk = 1 AND upper(c.type) = 'INTEGER' AND t.sql LIKE '%AUTOINCREMENT%' THEN t.name
       ELSE (SELECT k."table" FROM pragma_foreign_key_list(t.name) k WHERE k."from" = c.name) END AS ids

@@ -1,14 +1,14 @@
 /** Reads and restores the tables of an SQL database. */
 import type { Row, SqlSession } from '../../intercept/database/query.ts';
 import { type Catalogue, type Column, DIALECTS, type QueryGenerator } from './sql-dialects.ts';
-import { checkSizes, type DatabaseStore, findChangedTables, type Tables } from './store.ts';
+import { checkRowLimit, type DatabaseStore, findChangedTables, type Tables } from './store.ts';
 
 export function createSqlStore(session: SqlSession): DatabaseStore {
   const dialect = DIALECTS[session.kind];
   let known: Catalogue | undefined;
   function* readCatalogue(): QueryGenerator<Catalogue> {
     const catalogue = new Map<string, readonly Column[]>();
-    for (const column of (yield dialect.columns) as readonly unknown[] as readonly Column[])
+    for (const column of (yield dialect.columnsSql) as readonly unknown[] as readonly Column[])
       catalogue.set(column.tbl, [...(catalogue.get(column.tbl) ?? []), column]);
     return catalogue;
   }
@@ -32,7 +32,7 @@ export function createSqlStore(session: SqlSession): DatabaseStore {
   function* save(): QueryGenerator<() => Promise<void>> {
     const catalogue = yield* readCatalogue();
     const saved = yield* readTables(catalogue);
-    checkSizes(saved);
+    checkRowLimit(saved);
     const restoreTables = yield* dialect.saveTables(catalogue);
     function* restore(): QueryGenerator<void> {
       yield* restoreTables(findChangedTables(saved, yield* readTables(catalogue)));

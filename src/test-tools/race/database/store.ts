@@ -2,10 +2,10 @@
 import type { Row } from '../../intercept/database/query.ts';
 
 /** The most rows of one table that are compared or restored. */
-export const MAX_ROWS = 2_000;
+export const MAX_ROWS_PER_TABLE = 2_000;
 
 export interface Table {
-  /** Up to `MAX_ROWS` + 1 rows. */
+  /** Up to `MAX_ROWS_PER_TABLE` + 1 rows. */
   readonly rows: readonly Row[];
   /**
    * For each column of IDs, the table that generates them: this one for a serial column, or the one to which a foreign
@@ -29,9 +29,9 @@ export interface DatabaseStore {
 }
 
 /** @throws Error if a table is too large to be restored before every schedule */
-export function checkSizes(tables: Tables): void {
+export function checkRowLimit(tables: Tables): void {
   for (const [name, { rows }] of tables)
-    if (rows.length > MAX_ROWS) throw new Error(`${name} has more than ${MAX_ROWS} rows`);
+    if (rows.length > MAX_ROWS_PER_TABLE) throw new Error(`${name} has more than ${MAX_ROWS_PER_TABLE} rows`);
 }
 
 export function findChangedTables(saved: Tables, current: Tables): readonly string[] {

@@ -23,13 +23,13 @@ const REQUIRE_CALL_PATTERN = /\brequire\(\s*(['"])([^'"]+)\1\s*\)/g;
 export class ModuleLoader {
   /** Called when a shared package has been imported for the first time, before the application can use it. */
   onPackageLoaded = (): void => {};
-  readonly #entry: string;
+  readonly #entryFile: string;
   readonly #env: NodeJS.ProcessEnv;
   readonly #aliases: PathsMatcher | undefined;
   readonly #transpiler: Transpiler;
   readonly #compiledFiles: CompiledFiles = new Map();
-  readonly #visited = new Set<string>();
-  readonly #packages = new Set<string>();
+  readonly #scannedFiles = new Set<string>();
+  readonly #loadedPackageFiles = new Set<string>();
   readonly #mocks = new Map<string, unknown>();
   /** The modules with top-level await, dependencies first. */
   readonly #asyncModules: string[] = [];
@@ -41,7 +41,7 @@ export class ModuleLoader {
       throw new Error(
         `load: there is no file ${path}. A path is relative to the working directory. For one relative to the test, use new URL('./file.ts', import.meta.url)`,
       );
-    this.#entry = createRequire(path).resolve(realpathSync(path));
+    this.#entryFile = createRequire(path).resolve(realpathSync(path));
     this.#env = env;
     // Most modules load without their tsconfig.json, so a broken one is no reason to stop.
     const tsconfig = tryOrUndefined(() => getTsconfig(path));
@@ -51,7 +51,7 @@ export class ModuleLoader {
 
   /** Looks for mocks and top-level await among the imports. Must be called before `load`. */
   async prepare(): Promise<void> {
-    await this.#scanImports(this.#entry);
+    await this.#scanImports(this.#entryFile);
   }
 
   /**
@@ -71,7 +71,7 @@ export class ModuleLoader {
       scriptName: (file) => (this.#env.JEST_WORKER_ID === undefined ? file : `${file}?load`),
     });
     for (const file of this.#asyncModules) await graph.evaluate(file);
-    return graph.evaluate(this.#entry);
+    return graph.evaluate(this.#entryFile);
   }
 
   mapToSource(frame: Frame): Frame | undefined {
@@ -82,9 +82,9 @@ export class ModuleLoader {
     const file = isBuiltin(name) ? `node:${name}` : name;
     if (this.#mocks.has(file)) return this.#mocks.get(file);
     if (!isSharedModule(file)) return undefined;
-    const exports: unknown = createRequire(this.#entry)(file);
-    if (!this.#packages.has(file)) this.onPackageLoaded();
-    this.#packages.add(file);
+    const exports: unknown = createRequire(this.#entryFile)(file);
+    if (!this.#loadedPackageFiles.has(file)) this.onPackageLoaded();
+    this.#loadedPackageFiles.add(file);
     return exports;
   }
 
@@ -98,8 +98,8 @@ export class ModuleLoader {
   }
 
   async #scanImports(file: string): Promise<void> {
-    if (this.#visited.has(file)) return;
-    this.#visited.add(file);
+    if (this.#scannedFiles.has(file)) return;
+    this.#scannedFiles.add(file);
     const mock = await findMock(file);
     if (mock !== undefined) this.#mocks.set(file, mock.exports);
     if (mock !== undefined || isBuiltin(file) || isSharedModule(file) || /\.(json|node)$/.test(file)) return;

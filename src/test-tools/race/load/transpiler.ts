@@ -30,11 +30,11 @@ interface TypeScript {
 }
 
 export class Transpiler {
-  readonly #config: DecoratorOptions;
+  readonly #decoratorOptions: DecoratorOptions;
   readonly #translations = new Map<string, Translation & { readonly isAsync: boolean }>();
 
   constructor(config: DecoratorOptions) {
-    this.#config = config;
+    this.#decoratorOptions = config;
   }
 
   translate(source: string, loader: string, file: string): string {
@@ -58,7 +58,7 @@ export class Transpiler {
   }
 
   #translate(original: string, loader: string, file: string): Translation & { readonly isAsync: boolean } {
-    const { experimentalDecorators = false, emitDecoratorMetadata } = this.#config;
+    const { experimentalDecorators = false, emitDecoratorMetadata } = this.#decoratorOptions;
     const needsMetadata =
       emitDecoratorMetadata && loader.startsWith('ts') && DECORATOR_PATTERN.test(original);
     const source = (needsMetadata ? compileDecorators(original, file) : undefined) ?? original;

@@ -50,7 +50,7 @@ export class ConnectStepTracker {
     this.#firstSharedAttempt ??= opening;
     if (this.schedulesConnects !== undefined || this.#firstSharedAttempt.clock === clock) return;
     this.schedulesConnects = true;
-    this.#runtime.hasLearned = true;
+    this.#runtime.needsRestart = true;
   }
 
   /** Returns the function that opens a new connection, or hands that to the scheduler. */

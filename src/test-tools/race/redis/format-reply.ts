@@ -1,7 +1,7 @@
 /** Formats Redis replies and arguments for people. */
 import { type ByteString, toText } from '../../../base/bytes.ts';
 import {
-  Attributed,
+  AttributedReply,
   BigNumber,
   Double,
   ErrorReply,
@@ -9,7 +9,7 @@ import {
   NullArray,
   Push,
   type Reply,
-  Sequence,
+  ReplySequence,
   SetReply,
   Status,
   Verbatim,
@@ -29,9 +29,9 @@ export function formatFullReply(reply: Reply): string {
   if (isList(reply)) return `[${reply.map(formatFullReply).join(', ')}]`;
   if (reply instanceof SetReply) return `{${reply.items.map(formatFullReply).join(', ')}}`;
   if (reply instanceof Push) return `[${reply.items.map(formatFullReply).join(', ')}]`;
-  if (reply instanceof Sequence) return reply.replies.map(formatFullReply).join(', ');
+  if (reply instanceof ReplySequence) return reply.replies.map(formatFullReply).join(', ');
   if (reply instanceof MapReply) return `{${formatPairs(reply.keysAndValues)}}`;
-  if (reply instanceof Attributed) return formatFullReply(reply.reply);
+  if (reply instanceof AttributedReply) return formatFullReply(reply.reply);
   if (reply instanceof Double) return String(reply.text ?? reply.value);
   if (reply instanceof BigNumber) return reply.digits;
   if (reply instanceof Status || reply instanceof ErrorReply || reply instanceof Verbatim)

@@ -104,7 +104,7 @@ export class RedisHost implements ExclusiveRouter {
     return this.#divertedSockets.has(socket);
   }
 
-  divert(socket: Socket, data: Buffer): boolean {
+  divertWrite(socket: Socket, data: Buffer): boolean {
     return this.#divertedSockets.write(socket, data);
   }
 
@@ -157,7 +157,7 @@ export class RedisHost implements ExclusiveRouter {
    * Records that the scheduler has already picked this command while it was still inside the client library, so that
    * the command isn't held back a second time when it reaches the socket.
    */
-  release(name: string, step: Step): void {
+  recordPickedStep(name: string, step: Step): void {
     this.#stepsAwaitingSocketWrite.push({ name, step });
   }
 

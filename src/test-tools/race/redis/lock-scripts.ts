@@ -4,7 +4,7 @@ import { type ByteString, toText } from '../../../base/bytes.ts';
 import { parseLockKey } from '../../../locks/redlock/core/key.ts';
 import { loadScripts, type ScriptName } from '../../../locks/redlock/core/script.ts';
 
-const DEFAULT_PREFIX = 'lock:';
+const DEFAULT_LOCK_PREFIX = 'lock:';
 /** The scripts whose name isn't the operation that the user asked for. */
 const OPERATION_BY_SCRIPT: Partial<Record<ScriptName, string>> = {
   wait: 'acquire',
@@ -22,17 +22,17 @@ export function runsLockScript([, script = '']: readonly string[]): boolean {
 export function describeLockScript(sha: string, keys: readonly ByteString[]): string | undefined {
   const [name] = Object.entries(loadScripts()).find(([, { sha1 }]) => sha1 === sha) ?? [];
   if (name === undefined) return undefined;
-  const resources = findResources(keys.map((key) => toText(key)));
+  const resources = findLockedResources(keys.map((key) => toText(key)));
   return resources.length === 0
     ? `lock ${name}`
     : `${OPERATION_BY_SCRIPT[name as ScriptName] ?? name} ${resources.join(', ')}`;
 }
 
-function findResources(keys: readonly string[]): readonly string[] {
+function findLockedResources(keys: readonly string[]): readonly string[] {
   // With a custom prefix, assume that it ends where the resource's hash tag begins.
-  const hasDefaultPrefix = keys.every((key) => key.startsWith(DEFAULT_PREFIX));
+  const hasDefaultPrefix = keys.every((key) => key.startsWith(DEFAULT_LOCK_PREFIX));
   const names = keys.map(
-    (key) => parseLockKey(hasDefaultPrefix ? DEFAULT_PREFIX : key.slice(0, key.indexOf('{')), key)?.name,
+    (key) => parseLockKey(hasDefaultPrefix ? DEFAULT_LOCK_PREFIX : key.slice(0, key.indexOf('{')), key)?.name,
   );
   return [...new Set(names)].filter((name) => name !== undefined);
 }

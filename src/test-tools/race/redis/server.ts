@@ -44,7 +44,7 @@ export class RedisServer {
   readonly engine: Engine;
   readonly commandTable: NameTable<Command>;
   /** Counts the commands, scripts and transactions that have changed data. */
-  writes = 0;
+  writeCount = 0;
   /** The messages that the callers have published in this schedule, except those of tidelock's locks. */
   publishedMessages: Write[] = [];
   readonly #runtime: RaceRuntime;
@@ -60,7 +60,7 @@ export class RedisServer {
     this.engine = new Engine({ world: createEngineWorld(stage), ...optionsFromEnvironment() });
     const { core } = this.engine;
     this.#replica = hasReplica ? new RedisServer(stage) : undefined;
-    this.#inspectorSession = this.open(SILENT_PEER);
+    this.#inspectorSession = this.openSession(SILENT_PEER);
     this.#inspectorSession.resp = 3;
     // Any credentials are accepted, and cluster clients find a single node.
     const commands = createStandaloneCommands(core);
@@ -78,7 +78,7 @@ export class RedisServer {
       return invoke(command, argv);
     };
     core.effects.listen((group) => {
-      this.writes++;
+      this.writeCount++;
       this.replicate();
       this.#unreplicatedWrite = group;
     });
@@ -99,13 +99,13 @@ export class RedisServer {
     return this.#runtime.clock.elapsedMs;
   }
 
-  open(peer: Peer): Session {
+  openSession(peer: Peer): Session {
     const session = this.engine.core.clients.open(peer);
     session.scriptRunOptions = { maySuspend: false };
     return session;
   }
 
-  close(session: Session): void {
+  closeSession(session: Session): void {
     this.engine.core.clients.close(session);
   }
 
@@ -132,16 +132,16 @@ export class RedisServer {
   execute(session: Session, request: Request, footprint?: Footprint): Reply | undefined {
     const { executor } = this.engine.core;
     if (footprint === undefined) return executor.execute(session, request.command, request.argv);
-    const { writes } = this;
+    const { writeCount } = this;
     const own = new Footprint();
     this.#runningRequest = { request, footprint: own };
     const reply = executor.execute(session, request.command, request.argv);
     this.#runningRequest = undefined;
-    const hasWritten = this.writes !== writes || reply === undefined;
+    const hasWritten = this.writeCount !== writeCount || reply === undefined;
     if (this.#replica !== undefined) footprint[hasWritten ? 'writes' : 'reads'].add(REPLICATION_RESOURCE);
     for (const name of own.reads) footprint.reads.add(name);
-    for (const name of own.intents) {
-      footprint.intents.add(name);
+    for (const name of own.potentialWrites) {
+      footprint.potentialWrites.add(name);
       footprint[hasWritten || name === PUBSUB_RESOURCE ? 'writes' : 'reads'].add(name);
     }
     footprint.conflictsWithAll ||= own.conflictsWithAll;
@@ -164,7 +164,7 @@ export class RedisServer {
   }
 
   /** Times out a blocked command. */
-  timeOut(session: Session): void {
+  timeOutBlockedCommand(session: Session): void {
     const { waiter } = session;
     if (waiter !== undefined) this.engine.core.executor.unblock(session, waiter.block.timeoutReply);
   }
@@ -243,13 +243,13 @@ function addKeysToFootprint(
   // Don't record the keys that a script declares. They matter only if the script's commands use them, and those
   // commands are recorded themselves.
   if (command.group === 'scripting') return;
-  if (command.group === 'pubsub') footprint.intents.add(PUBSUB_RESOURCE);
+  if (command.group === 'pubsub') footprint.potentialWrites.add(PUBSUB_RESOURCE);
   let count = 0;
   for (const spec of command.keys ?? []) {
     const flags = spec.flagsOf?.(argv) ?? spec.flags;
     if (flags.includes('not_key')) continue;
     for (const at of keyPositions([spec], argv) ?? []) {
-      footprint[flags.startsWith('RO') ? 'reads' : 'intents'].add(
+      footprint[flags.startsWith('RO') ? 'reads' : 'potentialWrites'].add(
         resourceName({ db, key: argv[at] as ByteString }),
       );
       count++;
@@ -258,5 +258,5 @@ function addKeysToFootprint(
   if ((count > 0 && !hasUndeclaredKeys(command)) || (command.mask & (FLAGS.write | FLAGS.readonly)) === 0)
     return;
   footprint.conflictsWithAll = true;
-  footprint[command.mask & FLAGS.write ? 'intents' : 'reads'].add(ALL_KEYS_RESOURCE);
+  footprint[command.mask & FLAGS.write ? 'potentialWrites' : 'reads'].add(ALL_KEYS_RESOURCE);
 }

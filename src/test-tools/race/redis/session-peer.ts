@@ -33,7 +33,7 @@ export class SessionPeer implements Peer {
   constructor(server: RedisServer, stage: RaceRuntime) {
     this.#server = server;
     this.#runtime = stage;
-    this.session = server.open(this);
+    this.session = server.openSession(this);
   }
 
   get isBlocked(): boolean {
@@ -99,7 +99,7 @@ export class SessionPeer implements Peer {
   }
 
   timeOut(): void {
-    this.#server.timeOut(this.session);
+    this.#server.timeOutBlockedCommand(this.session);
   }
 
   /** Ends any blocking command or WATCH that an unfinished schedule left on a long-lived connection. */
@@ -114,7 +114,7 @@ export class SessionPeer implements Peer {
 
   disconnect(): void {
     this.#unblock();
-    this.#server.close(this.session);
+    this.#server.closeSession(this.session);
   }
 
   describe(): PeerInfo {

@@ -17,7 +17,7 @@ import { commandName } from './request-formatter.ts';
 
 interface ClientOrigin {
   /** The actor that connected the client, if one did. */
-  readonly owner: Actor | undefined;
+  readonly connectingActor: Actor | undefined;
   /** The clock of the schedule in which the client connected, which identifies that schedule. */
   readonly clock: VirtualClock;
 }
@@ -55,7 +55,7 @@ export class SharedClients implements CommandRouter {
   }
 
   onHookChange(): void {
-    this.host.stage.hasLearned = true;
+    this.host.stage.needsRestart = true;
   }
 
   onConnect(client: object): void {
@@ -63,7 +63,7 @@ export class SharedClients implements CommandRouter {
     const isStep = this.host.connectSteps.recordConnect(client);
     if (this.#originByClient.has(client)) return;
     // Other callers may use the client as soon as it is connected, so its commands must be held like theirs.
-    this.#originByClient.set(client, { owner: isStep ? undefined : owner, clock });
+    this.#originByClient.set(client, { connectingActor: isStep ? undefined : owner, clock });
     clientsWithoutServer.add(client);
   }
 
@@ -71,19 +71,19 @@ export class SharedClients implements CommandRouter {
    * Makes sure that a client is connected to the embedded server. Returns whether the client is shared, meaning that it
    * was connected by someone other than the running actor.
    */
-  adopt(control: ClientControl): boolean {
+  ensureConnected(control: ClientControl): boolean {
     const { stage } = this.host;
     const { client } = control;
     const usage = this.#originByClient.get(client);
     this.host.connectSteps.recordUse(control);
     if (usage === undefined) {
-      this.#originByClient.set(client, { owner: undefined, clock: stage.clock });
+      this.#originByClient.set(client, { connectingActor: undefined, clock: stage.clock });
       this.#redirectedClients.set(client, {
         control,
         hadServer: control.isReady() && !clientsWithoutServer.has(client),
       });
       stage.runUnscheduled(() => control.reconnect());
-      stage.hasLearned = true;
+      stage.needsRestart = true;
       return true;
     }
     if (
@@ -92,7 +92,7 @@ export class SharedClients implements CommandRouter {
       !this.#redirectedClients.has(client)
     )
       this.#redirectedClients.set(client, { control, hadServer: false });
-    return usage.owner !== stage.context.actor;
+    return usage.connectingActor !== stage.context.actor;
   }
 
   /**
@@ -107,9 +107,9 @@ export class SharedClients implements CommandRouter {
     // Connection commands such as PING normally bypass the scheduler. They must still queue behind the caller's held
     // commands, unless the client is reconnecting and needs its handshake first.
     const mustQueue =
-      control.isReady() && actor?.pending.some((each) => each.queueOwner === queueOwner) === true;
+      control.isReady() && actor?.pendingOperations.some((each) => each.queueOwner === queueOwner) === true;
     if ((isHandshake(name) && !mustQueue) || control.isClosed()) return false;
-    const isShared = this.adopt(control);
+    const isShared = this.ensureConnected(control);
     if (actor === undefined) return false;
     if (!isShared) {
       host.recordCallSite(actor, name);
@@ -120,11 +120,11 @@ export class SharedClients implements CommandRouter {
       sharedConnection: queueOwner,
       isReady: () => control.isReady() || control.isClosed(),
       run: (step) => {
-        if (control.isReady()) host.release(name, step);
+        if (control.isReady()) host.recordPickedStep(name, step);
         // A deferred reply must not hold up the socket, so it waits inside the client.
-        step.isLate &&= !step.isDeferred;
+        step.isReplyLate &&= !step.isReplyDeferred;
         const defer = (settle: () => void) => host.stage.lateReplies.hold(step, settle);
-        host.stage.run({ actor }, () => command.send(step.isDeferred ? defer : undefined));
+        host.stage.run({ actor }, () => command.send(step.isReplyDeferred ? defer : undefined));
       },
     });
     actor.addPending(operation);

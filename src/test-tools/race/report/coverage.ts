@@ -1,7 +1,7 @@
 /** Explains the gaps in a search that found no race, and throws if the search checked nothing at all. */
 import { callerLetter } from '../runtime/actor.ts';
 import type { Budget } from '../search/budget.ts';
-import { type Coverage, SHARED_MEMORY_PREEMPTION_BOUND } from '../search/explorer.ts';
+import { type SearchCoverage, SHARED_MEMORY_PREEMPTION_BOUND } from '../search/explorer.ts';
 import type { Runner } from '../search/runner.ts';
 import { describeToleratedRun } from './tolerated-difference.ts';
 
@@ -19,10 +19,10 @@ export interface SearchCaveats {
 }
 
 /** @throws Error if the test checked nothing, so that it couldn't have found a race */
-export function findSearchCaveats(runner: Runner, coverage: Coverage): SearchCaveats {
+export function findSearchCaveats(runner: Runner, coverage: SearchCoverage): SearchCaveats {
   const { io, host, databases, timerPolicy, unhookedDrivers } = runner.sandbox;
   const leaks = formatTruncatedList([...databases.leakedTablesAndColumns]);
-  const opaque = [...runner.opaqueResults].map(([caller, part]) => ({
+  const opaque = [...runner.opaqueResultByCaller].map(([caller, part]) => ({
     isFunction: part === 'a function',
     text: `caller ${callerLetter(caller)} returns ${part}, which can't be compared between schedules. Return plain data such as a status or an ID, or check the results in \`finally\``,
   }));
@@ -37,7 +37,7 @@ export function findSearchCaveats(runner: Runner, coverage: Coverage): SearchCav
       "the explorer can't see the queries of Prisma's own engine. Use a driver adapter, or add the Prisma client to `steps`",
     host.hasSharedConnectionQueue &&
       "the callers share a Redis client whose commands the explorer can't reorder. Give each caller its own client, as `load` does",
-    runner.skippedWork,
+    runner.skippedWorkWarning,
     host.connectSteps.incompleteReason,
     timerPolicy.coverageWarning,
     runner.callerFailures.coverageWarning,
@@ -63,13 +63,13 @@ export function findSearchCaveats(runner: Runner, coverage: Coverage): SearchCav
     incompleteReasons: budgetGap === undefined ? blindSpots : [budgetGap, ...blindSpots],
     warnings: [
       unshared,
-      runner.setupData && REUSED_SETUP_WARNING,
+      runner.restoreSetupData && REUSED_SETUP_WARNING,
       ...opaque.map(({ isFunction, text }) => isFunction && text),
     ].filter((each) => typeof each === 'string'),
   };
 }
 
-function explainNothingChecked({ contention, budget }: Runner, coverage: Coverage): string | undefined {
+function explainNothingChecked({ contention, budget }: Runner, coverage: SearchCoverage): string | undefined {
   if (contention.isEmpty)
     return (
       'no caller sent a Redis command, ran a query or called a method in `steps`. ' +
@@ -97,7 +97,7 @@ function describeUnsharedData({ contention, scenario }: Runner): string | undefi
 
 function describeSharedMemoryCaveat(
   { scenario, budget }: Runner,
-  { sharedMemoryPreemptionBound: bound }: Coverage,
+  { sharedMemoryPreemptionBound: bound }: SearchCoverage,
 ): string | undefined {
   if (bound >= (scenario.needsAllInterleavings ? Number.POSITIVE_INFINITY : SHARED_MEMORY_PREEMPTION_BOUND))
     return undefined;
@@ -114,7 +114,7 @@ function describeExhaustedLimit({ hasTimedOut }: Budget): string {
 
 function describeBudgetCaveat(
   { contention, budget }: Runner,
-  { preemptionBound, pairPreemptionBound = -1, randomScheduleCount }: Coverage,
+  { preemptionBound, pairPreemptionBound = -1, randomScheduleCount }: SearchCoverage,
 ): string {
   const upTo = (count: number) =>
     count === Number.POSITIVE_INFINITY

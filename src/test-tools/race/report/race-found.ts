@@ -72,14 +72,14 @@ export class RaceFound extends Error {
   }
 }
 
-export function describeRun({ problem, moves }: Run): string {
+export function formatRaceHeadline({ problem, moves }: Run): string {
   const headline = describeProblem(problem as Problem);
   const turns = moves
     .map(callerOfMove)
     .filter((caller) => caller !== undefined)
     .filter((caller, at, all) => caller !== all[at - 1]);
   const isSerial = turns.length > 1 && new Set(turns).size === turns.length && !moves.some(isFault);
-  const isAtEnd = problem?.kind === 'invariant' && problem.name === 'finally';
+  const isAtEnd = problem?.kind === 'invariant' && problem.invariantName === 'finally';
   return isSerial && isAtEnd
     ? `${headline}\nThe callers ran one at a time, so check the assertion and \`setup\` first.`
     : headline;
@@ -94,7 +94,7 @@ function describeProblem(problem: Problem): string {
     case 'deadlock':
       return `Deadlock: the database aborted a query of caller ${callerLetter(problem.caller)}, which then threw.`;
     case 'invariant':
-      return `The \`${problem.name}\` check ${describeFailure(problem.error)}.`;
+      return `The \`${problem.invariantName}\` check ${describeInvariantFailure(problem.error)}.`;
     case 'not serializable':
       return `Race condition: ${describeMismatch(problem.outcome, problem.serialOutcomes)}.${problem.isProven ? '' : UNPROVEN_RACE_NOTE}`;
     default:
@@ -102,7 +102,7 @@ function describeProblem(problem: Problem): string {
   }
 }
 
-function describeFailure(error: unknown): string {
+function describeInvariantFailure(error: unknown): string {
   if (error === undefined) return 'returned false';
   return `failed: ${isError(error) ? error.message.trim().replace(/\.$/, '') : String(error)}`;
 }

@@ -13,7 +13,7 @@ const FAULT_REMARKS = { 'lost reply': ', but the reply is lost', lag: ' from a l
 
 export interface Row {
   /** The step number. Empty for the row that summarizes a collapsed loop. */
-  readonly mark: string;
+  readonly stepLabel: string;
   /** The index into `Table.callers`; undefined if the row concerns all of them. */
   readonly column: number | undefined;
   readonly text: string;
@@ -38,7 +38,7 @@ export function buildTable(
   );
   const requests = [...new Set(steps.map(describeRequest))];
   const replies = [...new Set(steps.map((step) => step.describeReply?.() ?? ''))];
-  const toRow = (event: TraceEvent): Omit<Row, 'mark'> => {
+  const toRow = (event: TraceEvent): Omit<Row, 'stepLabel'> => {
     if (event.kind === 'wait') return { column: undefined, text: `${event.ms} ms pass`, location: '' };
     if (event.kind === 'expiry') return { column: undefined, text: `${event.key} expires`, location: '' };
     if (event.kind === 'crash')
@@ -46,7 +46,7 @@ export function buildTable(
     const reply =
       event.describeReply &&
       `${event.wasBlocked ? 'blocks, then ' : ''}${excerpt(event.describeReply(), replies)}`;
-    const text = `${excerpt(describeRequest(event), requests)} → ${reply ?? 'blocks'}${event.fault ? FAULT_REMARKS[event.fault] : ''}${event.isLate ? ', but the reply is late' : ''}`;
+    const text = `${excerpt(describeRequest(event), requests)} → ${reply ?? 'blocks'}${event.fault ? FAULT_REMARKS[event.fault] : ''}${event.isReplyLate ? ', but the reply is late' : ''}`;
     return { column: callers.indexOf(event.actor.index), text, location: '' };
   };
   const endingTexts = callOutcomes.map((ending) =>
@@ -63,11 +63,11 @@ export function buildTable(
       ending: isStuck ? 'never finishes' : ending,
     };
   };
-  const rows = events.map((event, at) => ({ mark: String(at + 1), ...toRow(event) }));
+  const rows = events.map((event, at) => ({ stepLabel: String(at + 1), ...toRow(event) }));
   // Formatting a call stack is slow, so look up source locations only for the rows that remain after loops are
   // collapsed.
   const folded = foldLoops(rows, events);
-  const shown = folded.map(({ mark }) => events[Number(mark) - 1]);
+  const shown = folded.map(({ stepLabel }) => events[Number(stepLabel) - 1]);
   const locations = findStepLocations(
     shown.filter((event) => event?.kind === 'step'),
     mapper,
@@ -124,7 +124,7 @@ function foldLoops(rows: readonly Row[], events: readonly TraceEvent[]): readonl
         .reduce((sum, event) => sum + (event.kind === 'wait' ? event.ms : 0), 0);
       const what = period === 1 ? `step ${at + 1} repeats` : `steps ${at + 1}-${at + period} repeat`;
       const text = `… ${what} ${rounds - 1} more times${ms > 0 ? `, for ${ms} ms` : ''}`;
-      folded.push({ mark: '', column: undefined, text, location: '' });
+      folded.push({ stepLabel: '', column: undefined, text, location: '' });
     }
     at = end;
   }

@@ -10,11 +10,11 @@ const ROW_HEIGHT_PX = 26;
 const BOX_HEIGHT_PX = 20;
 const COLUMN_GAP_PX = 24;
 /** The width of one character in the monospace font, in pixels. */
-const CHARACTER_WIDTH = 6.7;
-const TITLE_CHARACTER_WIDTH = 7.2;
-const TITLE_HEIGHT = 18;
+const CHARACTER_WIDTH_PX = 6.7;
+const TITLE_CHARACTER_WIDTH_PX = 7.2;
+const TITLE_HEIGHT_PX = 18;
 const TITLE_WRAP_PATTERN = /.{1,90}(?:\s|$)|\S+/g;
-const PADDING = 8;
+const PADDING_PX = 8;
 
 const colourCssRules = Array.from(
   { length: CLIENT_COLOUR_COUNT },
@@ -37,9 +37,9 @@ export function drawSchedule(title: string, table: Table): string {
   const { callers, rows } = table;
   const lines = title.match(TITLE_WRAP_PATTERN) ?? [];
   const layout = layOut(lines, table);
-  const headHeight = lines.length * TITLE_HEIGHT;
+  const headHeight = lines.length * TITLE_HEIGHT_PX;
   const bottom = rowTop(rows.length + 1);
-  const height = headHeight + bottom + ROW_HEIGHT_PX + PADDING;
+  const height = headHeight + bottom + ROW_HEIGHT_PX + PADDING_PX;
   const columns = callers.map(({ title: name, ending }, column) => {
     const x = layout.columnLeftEdges[column] ?? 0;
     const colour = colourClassOf(column);
@@ -54,7 +54,7 @@ export function drawSchedule(title: string, table: Table): string {
 <title>${escapeMarkup(title)}</title>
 <style>${THEME_CSS}
 ${STYLE}</style>
-${lines.map((line, at) => `<text class="title" x="${PADDING}" y="${20 + at * TITLE_HEIGHT}">${escapeMarkup(line)}</text>`).join('\n')}
+${lines.map((line, at) => `<text class="title" x="${PADDING_PX}" y="${20 + at * TITLE_HEIGHT_PX}">${escapeMarkup(line)}</text>`).join('\n')}
 <g transform="translate(0 ${headHeight})">
 ${columns.join('\n')}
 ${rows.map((row, at) => drawRow(row, rowTop(at + 1), layout)).join('\n')}
@@ -76,20 +76,20 @@ function layOut(title: readonly string[], table: Table): Layout {
   return {
     columnLeftEdges,
     width: Math.ceil(
-      Math.max(left, ...title.map(({ length }) => length * TITLE_CHARACTER_WIDTH + 2 * PADDING)),
+      Math.max(left, ...title.map(({ length }) => length * TITLE_CHARACTER_WIDTH_PX + 2 * PADDING_PX)),
     ),
   };
 }
 
 function drawRow(
-  { mark, column, text, location }: Row,
+  { stepLabel, column, text, location }: Row,
   top: number,
   { columnLeftEdges, width }: Layout,
 ): string {
-  const number = drawText(mark, 'mark', [LEFT_MARGIN_PX - PADDING, top]);
+  const number = drawText(stepLabel, 'mark', [LEFT_MARGIN_PX - PADDING_PX, top]);
   if (column === undefined) {
-    const line = `<line class="time" x1="${LEFT_MARGIN_PX}" x2="${width - PADDING}" y1="${top + BOX_HEIGHT_PX}" y2="${top + BOX_HEIGHT_PX}"/>`;
-    return number + line + drawText(text, 'dim', [LEFT_MARGIN_PX + 2 * PADDING, top]);
+    const line = `<line class="time" x1="${LEFT_MARGIN_PX}" x2="${width - PADDING_PX}" y1="${top + BOX_HEIGHT_PX}" y2="${top + BOX_HEIGHT_PX}"/>`;
+    return number + line + drawText(text, 'dim', [LEFT_MARGIN_PX + 2 * PADDING_PX, top]);
   }
   return (
     number +
@@ -106,7 +106,7 @@ function drawText(text: string, style: string, [x, top]: Point): string {
 
 function drawBox(text: string, style: string, [x, top]: Point): string {
   const frame = `<rect class="${style}" x="${x}" y="${top}" width="${textWidth(text.length)}" height="${BOX_HEIGHT_PX}" rx="3"/>`;
-  return frame + drawText(text, '', [x + PADDING, top]);
+  return frame + drawText(text, '', [x + PADDING_PX, top]);
 }
 
 function rowTop(row: number): number {
@@ -114,7 +114,7 @@ function rowTop(row: number): number {
 }
 
 function textWidth(letters: number): number {
-  return letters * CHARACTER_WIDTH + 2 * PADDING;
+  return letters * CHARACTER_WIDTH_PX + 2 * PADDING_PX;
 }
 
 function colourClassOf(column: number): string {

@@ -76,7 +76,7 @@ export class Footprint {
   /**
    * Resources that the step could have written if the data had been different, such as the key of a failed `SET NX`.
    */
-  readonly intents = new Set<string>();
+  readonly potentialWrites = new Set<string>();
   /**
    * Whether the step may affect any other step, because it woke another caller, advanced the clock or used all keys.
    */
@@ -103,9 +103,9 @@ export class Step {
   readonly operationIndex: number;
   readonly fault: OperationFault | undefined;
   /** Whether the reply is held back, to be delivered by a later step. */
-  isLate = false;
+  isReplyLate = false;
   /** Whether the caller's code is kept from seeing the reply, while the connection goes on (see shared-connection.ts). */
-  isDeferred = false;
+  isReplyDeferred = false;
   /** Whether the step has run a query on a driver that tidelock hooks. */
   usesDatabase = false;
   operations: readonly Operation[] = [];
@@ -139,7 +139,7 @@ export class Actor {
    * generate the same random lock value.
    */
   readonly random: ManualWorld;
-  pending: Operation[] = [];
+  pendingOperations: Operation[] = [];
   /** Blocking Redis commands that wait for a key. */
   readonly blockedSteps = new Set<Step>();
   /** The calls to methods in the `steps` option that have started but not yet finished. */
@@ -148,11 +148,11 @@ export class Actor {
   /** Whether a database has rejected one of the actor's queries as invalid, as for a missing table. */
   hasInvalidQuery = false;
   /** The error with which a database has aborted one of the actor's queries to end a deadlock. */
-  deadlock: unknown;
+  deadlockError: unknown;
   /**
    * Callbacks that simulate the death of the caller's process, by releasing its database connections and transactions.
    */
-  readonly onCrash: (() => unknown)[] = [];
+  readonly crashCallbacks: (() => unknown)[] = [];
   callOutcome: CallOutcome | undefined;
   /**
    * The call stack at which the actor last created a promise. Only recorded when a failing schedule is rerun for the
@@ -197,12 +197,12 @@ export class Actor {
   }
 
   addPending(operation: Operation): void {
-    this.pending.push(operation);
+    this.pendingOperations.push(operation);
     this.activityCount++;
   }
 
   removePending(operations: readonly Operation[]): void {
-    this.pending = this.pending.filter((each) => !operations.includes(each));
+    this.pendingOperations = this.pendingOperations.filter((each) => !operations.includes(each));
   }
 
   /**
@@ -211,10 +211,11 @@ export class Actor {
    */
   get readyOperations(): readonly Operation[] {
     if (this.hasCrashed) return [];
-    const oldest = this.pending.filter(
-      (each, at) => this.pending.findIndex(({ queueOwner }) => queueOwner === each.queueOwner) === at,
+    const oldest = this.pendingOperations.filter(
+      (each, at) =>
+        this.pendingOperations.findIndex(({ queueOwner }) => queueOwner === each.queueOwner) === at,
     );
-    const others = this.pending.filter((each) => each.isUnordered && !oldest.includes(each));
+    const others = this.pendingOperations.filter((each) => each.isUnordered && !oldest.includes(each));
     return [...oldest, ...others].filter((each) => each.isReady());
   }
 
@@ -224,13 +225,13 @@ export class Actor {
   }
 }
 
-const FIRST_LETTER = 'a'.charCodeAt(0);
+const FIRST_LETTER_CODE = 'a'.charCodeAt(0);
 
 /** Callers are called a, b, c and so on. */
 export function callerLetter(index: number): string {
-  return String.fromCharCode(FIRST_LETTER + index);
+  return String.fromCharCode(FIRST_LETTER_CODE + index);
 }
 
 export function callerIndex(letter: string): number {
-  return letter.charCodeAt(0) - FIRST_LETTER;
+  return letter.charCodeAt(0) - FIRST_LETTER_CODE;
 }

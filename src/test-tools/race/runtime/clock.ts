@@ -7,7 +7,7 @@ const MIN_DELAY_MS = 1;
 
 export class VirtualTimer implements Timer {
   readonly owner: Actor;
-  readonly atMs: number;
+  readonly dueAtMs: number;
   readonly callback: () => void;
   /** The scheduler never advances time just to fire an unreferenced timer. */
   isReferenced = true;
@@ -15,13 +15,13 @@ export class VirtualTimer implements Timer {
    * Whether the timer belongs to an `AbortSignal.timeout`. Such a timer is unreferenced, but it can still fire to wake
    * a caller that is waiting for Redis.
    */
-  isDeadline = false;
+  isAbortTimeout = false;
   readonly #timers: Set<VirtualTimer>;
 
   constructor(timers: Set<VirtualTimer>, owner: Actor, due: { atMs: number; callback: () => void }) {
     this.#timers = timers.add(this);
     this.owner = owner;
-    this.atMs = due.atMs;
+    this.dueAtMs = due.atMs;
     this.callback = due.callback;
   }
 
@@ -65,19 +65,19 @@ export class VirtualClock {
     const waitsForRedis = actor.blockedSteps.size > 0 || actor.isSubscribed;
     let atMs = Number.POSITIVE_INFINITY;
     for (const timer of this.#timers)
-      if (timer.owner === actor && (timer.isReferenced || (timer.isDeadline && waitsForRedis)))
-        atMs = Math.min(atMs, timer.atMs);
+      if (timer.owner === actor && (timer.isReferenced || (timer.isAbortTimeout && waitsForRedis)))
+        atMs = Math.min(atMs, timer.dueAtMs);
     return atMs;
   }
 
   /** The time at which the next timer of any actor fires. Timers that were `unref`ed are ignored. */
   get nextTimerAtMs(): number {
     const timers = [...this.#timers].filter(({ isReferenced, owner }) => isReferenced && !owner.hasCrashed);
-    return Math.min(...timers.map(({ atMs }) => atMs));
+    return Math.min(...timers.map(({ dueAtMs }) => dueAtMs));
   }
 
   hasTimerDueBy(untilMs: number): boolean {
-    return [...this.#timers].some(({ atMs, owner }) => atMs <= untilMs && !owner.hasCrashed);
+    return [...this.#timers].some(({ dueAtMs, owner }) => dueAtMs <= untilMs && !owner.hasCrashed);
   }
 
   /**
@@ -87,10 +87,14 @@ export class VirtualClock {
   takeDueTimer(untilMs: number, owners?: readonly Actor[]): VirtualTimer | undefined {
     let first: VirtualTimer | undefined;
     for (const timer of this.#timers)
-      if (timer.atMs <= untilMs && !timer.owner.hasCrashed && timer.atMs < (first?.atMs ?? untilMs + 1))
+      if (
+        timer.dueAtMs <= untilMs &&
+        !timer.owner.hasCrashed &&
+        timer.dueAtMs < (first?.dueAtMs ?? untilMs + 1)
+      )
         if (owners?.includes(timer.owner) ?? true) first = timer;
     first?.cancel();
-    if (first !== undefined) this.elapsedMs = Math.max(this.elapsedMs, first.atMs);
+    if (first !== undefined) this.elapsedMs = Math.max(this.elapsedMs, first.dueAtMs);
     return first;
   }
 }

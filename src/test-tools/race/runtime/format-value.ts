@@ -1,6 +1,6 @@
 /** Formats JavaScript values, both for people and to compare the results of two schedules. */
 import { isError } from '../../../base/error.ts';
-import { dateNow } from '../../../base/event-loop.ts';
+import { realDateNow } from '../../../base/event-loop.ts';
 
 const TIMESTAMP_PATTERN = /(\d{4}-\d\d-\d\d)[T ]\d\d:\d\d:\d\d(?:\.\d+)?(?:Z|[+-]\d\d(?::?\d\d)?)?/g;
 /** Only the date of a timestamp is examined, because it may be in any time zone. */
@@ -12,7 +12,7 @@ export class OpaqueValueError extends Error {}
 /** JSON, extended with Map, Set, BigInt and errors. An opaque value is shown by its class. */
 export function formatValue(value: unknown): string {
   try {
-    return serialize(value, false);
+    return serializeValue(value, false);
   } catch {
     return describeClass(value);
   }
@@ -25,7 +25,7 @@ export function formatValue(value: unknown): string {
 export function formatValueExactly(value: unknown): string {
   if (typeof value === 'function') throw new OpaqueValueError('a function');
   try {
-    return serialize(value, true);
+    return serializeValue(value, true);
   } catch (error) {
     throw error instanceof OpaqueValueError
       ? error
@@ -33,7 +33,7 @@ export function formatValueExactly(value: unknown): string {
   }
 }
 
-function serialize(root: unknown, isExact: boolean): string {
+function serializeValue(root: unknown, isExact: boolean): string {
   const replace = (_name: string, value: unknown): unknown => {
     if (typeof value === 'bigint') return `${value}n`;
     if (typeof value !== 'object' || value === null || Array.isArray(value)) return value;
@@ -55,7 +55,7 @@ export function maskDates(text: string, label: (date: string) => string | undefi
 }
 
 /** Hides the timestamps of the present, such as those that a database generates for `DEFAULT now()`. */
-export function maskCurrentTimestamps(text: string, nowMs = dateNow()): string {
+export function maskCurrentTimestamps(text: string, nowMs = realDateNow()): string {
   return maskDates(text, (date) =>
     Math.abs(Date.parse(date) - nowMs) < CURRENT_DATE_MARGIN_MS ? '<now>' : undefined,
   );

@@ -24,7 +24,7 @@ import type { RaceRuntime } from './race-runtime.ts';
 const NS_PER_MS = 1_000_000;
 const NS_PER_S = 1_000_000_000n;
 /** A buffer of this size that is filled in place is a pool, from which `nanoid` and `uuid` take the bytes of many IDs. */
-const MIN_POOL_BYTES = 128;
+const MIN_RANDOM_POOL_BYTES = 128;
 
 /** Creates a World with the schedule's virtual clock and the random numbers of whichever actor is running. */
 export function createWorld(stage: RaceRuntime): World {
@@ -62,7 +62,8 @@ function createRealTimer(callback: () => void, delayMs: number): Timer & { ref()
 export function patchTime(stage: RaceRuntime, world: World, patches: Patches): void {
   const { globals, promises } = createVirtualTimers(world);
   const Signal = createVirtualAbortSignal({
-    setTimer: (callback, delayMs) => Object.assign(world.setTimer(callback, delayMs), { isDeadline: true }),
+    setTimer: (callback, delayMs) =>
+      Object.assign(world.setTimer(callback, delayMs), { isAbortTimeout: true }),
   });
   // Clear real timers too, because a timer may have been set before the exploration began.
   const clear = (name: 'clearTimeout' | 'clearInterval') => {
@@ -134,7 +135,9 @@ export function patchRandom(world: World, patches: Patches): void {
   // A pool outlives the schedule. With seeded bytes it would repeat its IDs, and shift the caller's other numbers.
   const exceptPools = (real: Method) =>
     function (this: unknown, view: NodeJS.ArrayBufferView, ...rest: unknown[]) {
-      return view.byteLength < MIN_POOL_BYTES ? own.randomFillSync(view) : real.call(this, view, ...rest);
+      return view.byteLength < MIN_RANDOM_POOL_BYTES
+        ? own.randomFillSync(view)
+        : real.call(this, view, ...rest);
     };
   patches.assign(Math, { random: world.random });
   patches.assign(crypto, { randomBytes, pseudoRandomBytes, randomFill, randomInt, randomUUID });

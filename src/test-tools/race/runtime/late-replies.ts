@@ -8,7 +8,7 @@ interface HeldReply {
   readonly connection: object;
   readonly actor: Actor;
   readonly operation: Operation;
-  readonly isDeferred: boolean;
+  readonly isReplyDeferred: boolean;
   readonly send: () => void;
 }
 
@@ -35,7 +35,7 @@ export class LateReplies {
 
   /** Returns the oldest reply that is kept from an actor's code although its connection has delivered it. */
   findDeferred(actor: Actor): Operation | undefined {
-    return this.#heldReplies.find((each) => each.actor === actor && each.isDeferred)?.operation;
+    return this.#heldReplies.find((each) => each.actor === actor && each.isReplyDeferred)?.operation;
   }
 
   /** Whether an operation's reply would have to wait behind a late one. */
@@ -45,7 +45,7 @@ export class LateReplies {
 
   /** Calls `send` now or, if the step is late, when the scheduler picks the reply. */
   deliver(step: Step | undefined, send: () => void): void {
-    if (step?.isLate) this.hold(step, send);
+    if (step?.isReplyLate) this.hold(step, send);
     else send();
   }
 
@@ -55,7 +55,7 @@ export class LateReplies {
       send();
       return;
     }
-    const connection = step.isDeferred ? step : connectionOf(request);
+    const connection = step.isReplyDeferred ? step : connectionOf(request);
     const operation: Operation = {
       kind: 'reply',
       queueOwner: {},
@@ -71,7 +71,7 @@ export class LateReplies {
         send();
       },
     };
-    const held = { connection, actor: step.actor, operation, isDeferred: step.isDeferred, send };
+    const held = { connection, actor: step.actor, operation, isReplyDeferred: step.isReplyDeferred, send };
     this.#heldReplies.push(held);
     step.actor.addPending(operation);
   }

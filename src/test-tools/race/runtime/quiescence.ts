@@ -16,7 +16,7 @@ import type { RealIo } from './real-io.ts';
  * How long to wait for an unresponsive caller before reporting that it hangs. This limit applies when no other caller
  * could be blocking it.
  */
-export const MAX_WAIT_MS = 5_000;
+export const HANG_TIMEOUT_MS = 5_000;
 /** The shortest wait before a query to another process counts as blocked. */
 const MIN_BLOCKED_WAIT_MS = 15;
 /**
@@ -33,12 +33,12 @@ const SOCKET_SILENCE_MS = 3;
  * A timer with a delay up to this long may be batching the work of several callers. So one caller may be waiting for
  * such a timer even though another caller has set it.
  */
-export const MAX_BATCHING_MS = 100;
+export const MAX_BATCH_TIMER_DELAY_MS = 100;
 /** After this many turns of the event loop without progress, the explorer sleeps between turns. */
 const MAX_IDLE_TURNS = 20;
 
 /** How long to wait for a query that doesn't seem to be blocked. */
-const MAX_QUERY_MS = 1_000;
+const UNBLOCKED_QUERY_TIMEOUT_MS = 1_000;
 
 /** The databases' answer to whether all open queries wait for a lock. */
 interface LockWaitStatus {
@@ -65,7 +65,7 @@ export class Quiescence {
   /** Each actor's activity count at the moment when it was assumed to be blocked. */
   readonly #activityWhenBlocked = new WeakMap<Actor, number>();
   #slowestWaitMs = 0;
-  #onQuiet: (() => void)[] = [];
+  #quietCallbacks: (() => void)[] = [];
 
   constructor(stage: RaceRuntime, io: RealIo, countBlocked: () => Promise<number | undefined>) {
     this.#countBlockedQueries = countBlocked;
@@ -75,7 +75,7 @@ export class Quiescence {
 
   /** Resolves when the clients that are connecting have become ready. */
   untilQuiet(): Promise<void> {
-    return new Promise((resolve) => this.#onQuiet.push(resolve));
+    return new Promise((resolve) => this.#quietCallbacks.push(resolve));
   }
 
   /**
@@ -86,9 +86,9 @@ export class Quiescence {
     let isAlone = false;
     let answer: LockWaitStatus | undefined;
     for (let waitedMs = 0; ; ) {
-      await this.#drain();
-      if (this.#onQuiet.length > 0) {
-        for (const resolve of this.#onQuiet.splice(0)) resolve();
+      await this.#drainEventLoop();
+      if (this.#quietCallbacks.length > 0) {
+        for (const resolve of this.#quietCallbacks.splice(0)) resolve();
         continue;
       }
       if (isAlone) this.#slowestWaitMs = Math.max(this.#slowestWaitMs, waitedMs);
@@ -104,7 +104,9 @@ export class Quiescence {
         continue;
       }
       const queryWaitMs = isQuerying ? this.#queryWaitMs(actors, answer) : undefined;
-      const blockedAfterMs = isAlone ? MAX_WAIT_MS : (queryWaitMs ?? this.#blockedAfterMs(undecided));
+      const blockedAfterMs = isAlone
+        ? HANG_TIMEOUT_MS
+        : (queryWaitMs ?? this.#assumeBlockedAfterMs(undecided));
       const limitMs = Math.max(blockedAfterMs, this.#socketWaitMs());
       if (waitedMs >= limitMs) {
         this.hasAssumedBlocked ||= silent.length > 0;
@@ -127,9 +129,11 @@ export class Quiescence {
 
   /** Returns how long to wait for open queries, or undefined if only their duration can tell whether they are blocked. */
   #queryWaitMs(actors: readonly Actor[], answer: LockWaitStatus | undefined): number | undefined {
-    if (!this.#runtime.mayHoldLocks || answer === undefined) return MAX_QUERY_MS;
+    if (!this.#runtime.mayHoldLocks || answer === undefined) return UNBLOCKED_QUERY_TIMEOUT_MS;
     if (answer.areBlocked === undefined) return undefined;
-    return answer.areBlocked && answer.progressCount === countProgress(actors) ? 0 : MAX_QUERY_MS;
+    return answer.areBlocked && answer.progressCount === countProgress(actors)
+      ? 0
+      : UNBLOCKED_QUERY_TIMEOUT_MS;
   }
 
   /**
@@ -155,7 +159,7 @@ export class Quiescence {
 
   #waitsForScheduler(actor: Actor): boolean {
     return (
-      actor.pending.length > 0 ||
+      actor.pendingOperations.length > 0 ||
       actor.blockedSteps.size > 0 ||
       actor.isSubscribed ||
       Number.isFinite(this.#runtime.clock.wakesAtMs(actor))
@@ -170,12 +174,12 @@ export class Quiescence {
       actor.hasStarted && (actor.role === 'background' || !actor.isFinished);
     // A call may be waiting for a pending operation of the same caller. This happens when a `fetch` in the `steps`
     // option calls a server in this process, and that server's operations wait for the scheduler.
-    const waitsForItself = (actor: Actor) => actor.pending.length > 0;
+    const waitsForItself = (actor: Actor) => actor.pendingOperations.length > 0;
     // A caller may be waiting for a timer that an earlier caller has set, if a module uses that timer to batch the work
     // of several callers.
     const { nextTimerAtMs, elapsedMs } = this.#runtime.clock;
     const mayAwaitTimer = ({ role, openCalls }: Actor) =>
-      role !== 'hook' && openCalls.size === 0 && nextTimerAtMs <= elapsedMs + MAX_BATCHING_MS;
+      role !== 'hook' && openCalls.size === 0 && nextTimerAtMs <= elapsedMs + MAX_BATCH_TIMER_DELAY_MS;
     return (
       silent.some(mayAwaitTimer) ||
       silent.some(waitsForItself) ||
@@ -183,10 +187,10 @@ export class Quiescence {
     );
   }
 
-  #blockedAfterMs(silent: readonly Actor[]): number {
+  #assumeBlockedAfterMs(silent: readonly Actor[]): number {
     if (silent.length === 0) return this.waitMultiplier > 1 ? 1 : 0;
     const minMs = this.#io.socketsAwaitingReply.length > 0 ? MIN_BLOCKED_WAIT_MS : 1;
-    return Math.min(MAX_WAIT_MS, (minMs + 2 * this.#slowestWaitMs) * this.waitMultiplier);
+    return Math.min(HANG_TIMEOUT_MS, (minMs + 2 * this.#slowestWaitMs) * this.waitMultiplier);
   }
 
   /**
@@ -200,25 +204,25 @@ export class Quiescence {
     const waits = this.#io.socketsAwaitingReply
       .filter(({ isInsideCall }) => isInsideCall !== true)
       .map(({ actor }) =>
-        actor.callOutcome !== undefined || actor.pending.length > 0
+        actor.callOutcome !== undefined || actor.pendingOperations.length > 0
           ? MAX_SOCKET_WAIT_MS
-          : Math.min(MAX_WAIT_MS, clock.wakesAtMs(actor) - clock.elapsedMs),
+          : Math.min(HANG_TIMEOUT_MS, clock.wakesAtMs(actor) - clock.elapsedMs),
       );
     const { activeActor } = this.#runtime;
-    const hasTimeout = activeActor.pending.length === 0 && activeActor.callOutcome === undefined;
+    const hasTimeout = activeActor.pendingOperations.length === 0 && activeActor.callOutcome === undefined;
     const mayGetMore = hasTimeout && (activeActor.role === 'hook' || this.#io.uncontrolledIo.length > 0);
     return Math.max(mayGetMore ? SOCKET_SILENCE_MS : 0, ...waits);
   }
 
   /** Runs the event loop until it has nothing left to do right away. */
-  async #drain(): Promise<void> {
+  async #drainEventLoop(): Promise<void> {
     const stage = this.#runtime;
     for (let quiet = 0, spins = 0; quiet < (this.#io.hasSockets ? 3 : 1) * this.waitMultiplier; spins++) {
       const { activityCount } = stage;
       await stage.nextEventLoopTurn();
       const isWorking = this.#io.hasBackgroundWork;
       quiet = isWorking || (this.#io.hasSockets && activityCount !== stage.activityCount) ? 0 : quiet + 1;
-      if (spins > MAX_WAIT_MS) return;
+      if (spins > HANG_TIMEOUT_MS) return;
       if (isWorking && spins > MAX_IDLE_TURNS) await stage.waitBriefly();
     }
   }

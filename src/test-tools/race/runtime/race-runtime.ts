@@ -35,14 +35,14 @@ export class RaceRuntime {
   /** The actor that the scheduler resumed last. Code without a context belongs to it. */
   activeActor = new Actor(-1, 'hook');
   /** How many calls to the methods in the `steps` option are currently in progress. */
-  openCalls = 0;
+  openCallCount = 0;
   /** Whether the run records what a report needs: call stacks, replies and the names of scripts. */
   isTracing = false;
   /**
    * Set if this run has discovered an operation that bypassed the scheduler. Later runs will intercept that operation,
    * so the search has to restart.
    */
-  hasLearned = false;
+  needsRestart = false;
   hasUsedRandom = false;
   /** Describes the commands and queries of this schedule's `setup`. */
   seeded: (() => string)[] = [];
@@ -58,7 +58,7 @@ export class RaceRuntime {
   readonly #internalActor = new Actor(-1, 'hook');
   #nextQueuePosition = 0;
   #tracedPromiseCount = 0;
-  #wake: (() => void) | undefined;
+  #endBriefWait: (() => void) | undefined;
 
   constructor(nowMs: number) {
     this.startMs = Math.ceil(nowMs / 1000) * 1000;
@@ -68,7 +68,7 @@ export class RaceRuntime {
   get context(): ActorContext {
     const context = this.#storage.getStore();
     if (context !== undefined && !context.actor.hasRunEnded) return context;
-    return { actor: this.activeActor, isInsideCall: context?.isInsideCall ?? this.openCalls > 0 };
+    return { actor: this.activeActor, isInsideCall: context?.isInsideCall ?? this.openCallCount > 0 };
   }
 
   /** The actor whose code is running, if its operations must wait for the scheduler. */
@@ -120,21 +120,19 @@ export class RaceRuntime {
   }
 
   beginSchedule(isTracing: boolean): void {
-    Object.assign(this, {
-      clock: new VirtualClock(this.startMs, this.freezesClock),
-      seeded: [],
-      isTracing,
-      hasLearned: false,
-      openCalls: 0,
-      mayHoldLocks: false,
-    });
+    this.clock = new VirtualClock(this.startMs, this.freezesClock);
+    this.seeded = [];
+    this.isTracing = isTracing;
+    this.needsRestart = false;
+    this.openCallCount = 0;
+    this.mayHoldLocks = false;
     this.#tracedPromiseCount = 0;
   }
 
   /** Records that something has happened, and wakes a pending `waitBriefly`. */
   recordActivity(): void {
     this.activityCount++;
-    this.#wake?.();
+    this.#endBriefWait?.();
   }
 
   /** Waits for one turn of the event loop. */
@@ -146,12 +144,12 @@ export class RaceRuntime {
   waitBriefly(): Promise<void> {
     return new Promise((resolve) => {
       const wake = () => {
-        this.#wake = undefined;
+        this.#endBriefWait = undefined;
         realClearTimeout(timeout);
         resolve();
       };
       const timeout = realSetTimeout(wake, 1);
-      this.#wake = wake;
+      this.#endBriefWait = wake;
     });
   }
 

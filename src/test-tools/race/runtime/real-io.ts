@@ -31,7 +31,7 @@ export class RealIo {
   /** The sockets on which a driver runs scheduled queries. */
   readonly driverSockets = new WeakSet<object>();
   readonly #bytesReadAtWrite = new WeakMap<Socket, number>();
-  readonly #paths = new WeakMap<Socket, string>();
+  readonly #pathBySocket = new WeakMap<Socket, string>();
   /** The drivers' handshakes and other work that will finish by itself. */
   readonly #backgroundWork = new Set<object>();
   /** Whether any real socket has been used. Loopback data needs extra turns of the event loop to arrive. */
@@ -39,17 +39,17 @@ export class RealIo {
   /** Whether a caller has sent a query through Prisma, whose own engine uses no socket of Node's. */
   usesPrisma = false;
   readonly #runtime: RaceRuntime;
-  readonly #isRedirected: (socket: Socket) => boolean;
+  readonly #isDiverted: (socket: Socket) => boolean;
   /** Sockets that are connecting, or that have sent something and received nothing since. */
   readonly #unansweredSockets = new Map<Socket, ActorContext>();
   /** The client ports of connections that a server in this process has accepted. */
   readonly #localPorts = new Set<number | undefined>();
-  readonly #servers = new Map<Server, Actor>();
+  readonly #ownerByServer = new Map<Server, Actor>();
   #cryptoJobCount = 0;
 
   /** @param isDiverted whether a socket's writes go to the embedded Redis */
   constructor(stage: RaceRuntime, patches: Patches, isDiverted: (socket: Socket) => boolean) {
-    this.#isRedirected = isDiverted;
+    this.#isDiverted = isDiverted;
     this.#runtime = stage;
     this.#watchSockets(patches);
     this.#watchServers(patches);
@@ -63,11 +63,11 @@ export class RealIo {
     );
   }
 
-  reportUncontrolled(description: string): void {
+  reportUncontrolledIo(description: string): void {
     this.#uncontrolledIo.set(description, undefined);
   }
 
-  clearUncontrolled(): void {
+  clearUncontrolledIo(): void {
     this.#uncontrolledIo.clear();
   }
 
@@ -94,7 +94,7 @@ export class RealIo {
    */
   get socketsAwaitingReply(): readonly (ActorContext & { readonly address: string })[] {
     for (const socket of this.#unansweredSockets.keys())
-      if (socket.destroyed || this.#isLocal(socket)) this.#unansweredSockets.delete(socket);
+      if (socket.destroyed || this.#isInProcessSocket(socket)) this.#unansweredSockets.delete(socket);
       // A socket with the `onread` option, as postgres.js uses, receives data without calling `push`.
       else if (socket.bytesRead > (this.#bytesReadAtWrite.get(socket) ?? 0)) this.#onSocketAnswered(socket);
     return [...this.#unansweredSockets].map(([socket, context]) => ({
@@ -115,16 +115,16 @@ export class RealIo {
 
   /** Closes the servers of callers that never finished, such as supertest's. They would keep the process alive. */
   closeAbandonedServers(): void {
-    for (const [server, owner] of this.#servers)
+    for (const [server, owner] of this.#ownerByServer)
       if (owner.callOutcome === undefined || owner.role === 'background') {
         server.close();
         (server as { closeAllConnections?(): void }).closeAllConnections?.();
       }
-    this.#servers.clear();
+    this.#ownerByServer.clear();
     this.#unansweredSockets.clear();
   }
 
-  #isLocal(socket: Socket): boolean {
+  #isInProcessSocket(socket: Socket): boolean {
     return (
       Boolean((socket as { server?: unknown }).server) ||
       (socket.localAddress === socket.remoteAddress && this.#localPorts.has(socket.localPort))
@@ -146,8 +146,8 @@ export class RealIo {
     const context = this.#unansweredSockets.get(socket);
     this.#unansweredSockets.delete(socket);
     if (this.driverSockets.has(socket)) return;
-    if (context?.actor.isScheduled && !context.isInsideCall && !this.#isLocal(socket))
-      this.#uncontrolledIo.set(addressOf(socket), this.#paths.get(socket) ?? socket.remotePort);
+    if (context?.actor.isScheduled && !context.isInsideCall && !this.#isInProcessSocket(socket))
+      this.#uncontrolledIo.set(addressOf(socket), this.#pathBySocket.get(socket) ?? socket.remotePort);
   }
 
   #watchSockets(patches: Patches): void {
@@ -155,7 +155,7 @@ export class RealIo {
     const sending = (original: Method) =>
       function (this: Socket, ...args: unknown[]) {
         const result = original.apply(this, args);
-        if (io.#isRedirected(this)) io.#unansweredSockets.delete(this);
+        if (io.#isDiverted(this)) io.#unansweredSockets.delete(this);
         else io.#onSocketWrite(this);
         return result;
       };
@@ -168,7 +168,7 @@ export class RealIo {
           // `net.connect` passes its arguments as an array.
           const [target] = args.flat() as [string | { readonly path?: unknown } | undefined];
           const path = typeof target === 'object' ? target.path : target;
-          if (typeof path === 'string' && path.includes('/')) io.#paths.set(this, path);
+          if (typeof path === 'string' && path.includes('/')) io.#pathBySocket.set(this, path);
           return original.apply(this, args);
         },
     );
@@ -207,7 +207,7 @@ export class RealIo {
       (original) =>
         function (this: Server, ...args: unknown[]) {
           const { actor } = io.#runtime.context;
-          if (actor.role !== 'hook') io.#servers.set(this, actor);
+          if (actor.role !== 'hook') io.#ownerByServer.set(this, actor);
           return original.apply(this, args);
         },
     );
@@ -224,7 +224,7 @@ export class RealIo {
         this.#runtime.scheduledActor === undefined
       )
         return;
-      if ((uses.get(path) ?? use) !== use) this.reportUncontrolled(`the file ${path}`);
+      if ((uses.get(path) ?? use) !== use) this.reportUncontrolledIo(`the file ${path}`);
       uses.set(path, use);
     };
     for (const [name, use, at] of FILE_METHODS) {

@@ -1,10 +1,10 @@
 /** Winds down the callers after a schedule, so that the next one starts from the same state. */
 import { type Actor, Step } from '../runtime/actor.ts';
-import { MAX_BATCHING_MS } from '../runtime/quiescence.ts';
+import { MAX_BATCH_TIMER_DELAY_MS } from '../runtime/quiescence.ts';
 import type { Sandbox } from './sandbox.ts';
 
 const MAX_CLEANUP_ROUNDS = 20;
-const MAX_WAIT_MS = 500;
+const MAX_CLEANUP_WAIT_MS = 500;
 /** Callers that have returned, and still have timers after this many timers and steps, are assumed never to stop. */
 const MAX_LEFTOVER_TIMER_ROUNDS = 60;
 
@@ -43,14 +43,14 @@ export async function cleanUp(sandbox: Sandbox, actors: readonly Actor[]): Promi
 /** Simulates the death of a caller's process. */
 export async function releaseResources({ host, runtime }: Sandbox, actor: Actor): Promise<void> {
   host.disconnect(actor);
-  const releases = actor.onCrash
+  const releases = actor.crashCallbacks
     .splice(0)
     .map((release) => runtime.run({ actor, isInsideCall: true }, async () => release()));
   // Don't wait for the cleanup if the caller has a blocked query. The rollback is queued behind that query, so it
   // can't run until the query is unblocked.
   let isDone = releases.length === 0 || actor.openCalls.size > 0;
   void Promise.allSettled(releases).then(() => (isDone = true));
-  for (let waitedMs = 0; !isDone && waitedMs < MAX_WAIT_MS; waitedMs++) await runtime.waitBriefly();
+  for (let waitedMs = 0; !isDone && waitedMs < MAX_CLEANUP_WAIT_MS; waitedMs++) await runtime.waitBriefly();
 }
 
 function isBusy({ readyOperations, openCalls }: Actor): boolean {
@@ -97,7 +97,7 @@ async function fireNextTimer(
  */
 async function flushShortTimers(sandbox: Sandbox, actors: readonly Actor[]): Promise<void> {
   const { clock } = sandbox.runtime;
-  const untilMs = clock.elapsedMs + MAX_BATCHING_MS;
+  const untilMs = clock.elapsedMs + MAX_BATCH_TIMER_DELAY_MS;
   if (!clock.hasTimerDueBy(untilMs)) return;
   for (const actor of actors) actor.isScheduled = false;
   await sandbox.advanceTime(untilMs);
@@ -117,7 +117,7 @@ async function runOperations({ runtime, quiescence, io }: Sandbox, actors: reado
     actors.some(({ openCalls }) => [...openCalls].some((step) => step.usesDatabase));
   for (
     let waitedMs = 0;
-    (io.socketsAwaitingReply.length > 0 || awaitsQuery()) && waitedMs < MAX_WAIT_MS;
+    (io.socketsAwaitingReply.length > 0 || awaitsQuery()) && waitedMs < MAX_CLEANUP_WAIT_MS;
     waitedMs++
   )
     await runtime.waitBriefly();

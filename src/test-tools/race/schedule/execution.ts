@@ -37,7 +37,7 @@ export interface ExecutionModel {
   /** Whether a caller's operation may run before another's that was sent earlier on the same connection. */
   readonly mayReorderSharedConnection: boolean;
   /** If set, the callers get other random numbers, but sleep for these times, which they had in an earlier run. */
-  readonly reseedWith?: readonly (readonly number[])[];
+  readonly reseedWithDelaysMs?: readonly (readonly number[])[];
 }
 
 /** An entry in the report of a schedule. */
@@ -81,7 +81,7 @@ export class Execution {
     this.#sandbox = sandbox;
     this.#options = options;
     this.actors = options.callers.map(
-      ({ role }, index) => new Actor(index, role, assumptions.reseedWith?.[index]),
+      ({ role }, index) => new Actor(index, role, assumptions.reseedWithDelaysMs?.[index]),
     );
     this.#choices = new StepChoices(this.actors, sandbox.runtime.lateReplies, assumptions.memoryModel);
     this.clockTimesMs = [this.nowMs];
@@ -94,7 +94,7 @@ export class Execution {
   }
 
   get #writeCount(): number {
-    return this.actors.reduce((sum, { writes }) => sum + writes.length, this.#sandbox.host.server.writes);
+    return this.actors.reduce((sum, { writes }) => sum + writes.length, this.#sandbox.host.server.writeCount);
   }
 
   async startBackgroundCallers(): Promise<void> {
@@ -109,7 +109,7 @@ export class Execution {
   }
 
   /** The clients that have a timer pending, even if they have returned. */
-  get #sleepers(): readonly Actor[] {
+  get #sleepingActors(): readonly Actor[] {
     const { timerPolicy } = this.#sandbox;
     return this.actors.filter(
       (actor) => actor.role === 'client' && Number.isFinite(timerPolicy.wakesAtMs(actor)),
@@ -119,7 +119,8 @@ export class Execution {
   /** Whether a caller that has returned still has a timer pending. */
   get hasTrailingTimer(): boolean {
     return (
-      this.#sandbox.timerPolicy.exploresTrailingWork && this.#sleepers.some(({ isFinished }) => isFinished)
+      this.#sandbox.timerPolicy.exploresTrailingWork &&
+      this.#sleepingActors.some(({ isFinished }) => isFinished)
     );
   }
 
@@ -148,7 +149,7 @@ export class Execution {
     // iteration of the polling loop.
     const isPolling = this.#idlePollCount > 0 && this.#writeCountAtLastWait === this.#writeCount;
     const align = ({ caller }: { caller: number }) =>
-      this.#sandbox.timerPolicy.listAlignedStarts(caller, this.#sleepers, wait?.ms ?? 0);
+      this.#sandbox.timerPolicy.listAlignedStarts(caller, this.#sleepingActors, wait?.ms ?? 0);
     const moves =
       wait === undefined
         ? [...steps, ...starts, ...(steps.length > 0 ? this.#listLatencyMoves() : [])]
@@ -170,7 +171,9 @@ export class Execution {
       .flatMap((move) => [
         move,
         ...faults
-          .filter((fault) => !move.isLate && actor.readyOperations[move.operationIndex]?.allowsFault(fault))
+          .filter(
+            (fault) => !move.isReplyLate && actor.readyOperations[move.operationIndex]?.allowsFault(fault),
+          )
           .map((fault) => ({ ...move, fault })),
       ]);
   }
@@ -181,7 +184,9 @@ export class Execution {
     if (own === undefined) return [];
     const isAhead = ({ sharedQueuePosition }: Operation) =>
       sharedQueuePosition?.connection === own.connection && sharedQueuePosition.position < own.position;
-    return this.actors.filter((other) => other !== actor && !other.hasCrashed && other.pending.some(isAhead));
+    return this.actors.filter(
+      (other) => other !== actor && !other.hasCrashed && other.pendingOperations.some(isAhead),
+    );
   }
 
   #listLatencyMoves(): readonly Move[] {
@@ -192,9 +197,13 @@ export class Execution {
     const isRetrying = (actor: Actor) => {
       const { footprint } =
         this.events.findLast((event): event is Step => event.kind === 'step' && event.actor === actor) ?? {};
-      return footprint !== undefined && footprint.intents.size > 0 && footprint.writes.size === 0;
+      return footprint !== undefined && footprint.potentialWrites.size > 0 && footprint.writes.size === 0;
     };
-    if (this.#sleepers.filter((actor) => timerPolicy.wakesAtMs(actor) === this.nowMs + ms).every(isRetrying))
+    if (
+      this.#sleepingActors
+        .filter((actor) => timerPolicy.wakesAtMs(actor) === this.nowMs + ms)
+        .every(isRetrying)
+    )
       return [];
     const { server } = host;
     const expires = server.keysWithTtl.some(
@@ -272,7 +281,9 @@ export class Execution {
     footprint.conflictsWithAll = true;
     if (move.kind === 'wait') {
       const { timerPolicy } = this.#sandbox;
-      const woken = this.#sleepers.find((actor) => timerPolicy.wakesAtMs(actor) === this.nowMs + move.ms);
+      const woken = this.#sleepingActors.find(
+        (actor) => timerPolicy.wakesAtMs(actor) === this.nowMs + move.ms,
+      );
       await this.#advanceTime(move.ms);
       if (woken !== undefined && this.#isSerial && !this.#hasFault) timerPolicy.recordWakeUp(woken);
     } else if (move.kind === 'crash') await this.#crashCaller(move.caller);
@@ -294,8 +305,8 @@ export class Execution {
     caller,
     operationIndex,
     fault,
-    isLate = false,
-    isDeferred = false,
+    isReplyLate = false,
+    isReplyDeferred = false,
   }: StepMove): Promise<Footprint> {
     const actor = this.#actorAt(caller);
     const step = new Step(actor, operationIndex, fault);
@@ -306,16 +317,17 @@ export class Execution {
     let next = actor.readyOperations[operationIndex];
     for (const { index } of this.#findOvertakenActors(actor, operationIndex))
       this.overtakenMoveIndexes.add(this.moves.findLastIndex((move) => callerOfMove(move) === index));
-    step.isDeferred = isDeferred;
-    step.isLate = isLate || isDeferred || (next !== undefined && runtime.lateReplies.isBehindLateReply(next));
+    step.isReplyDeferred = isReplyDeferred;
+    step.isReplyLate =
+      isReplyLate || isReplyDeferred || (next !== undefined && runtime.lateReplies.isBehindLateReply(next));
     for (let parts = 0; next !== undefined && parts < MAX_MOVES; parts++) {
       const { queueOwner } = next;
       const group = next.isUnordered
         ? [next]
-        : this.#findAtomicGroup(actor.pending.filter((each) => each.queueOwner === queueOwner));
+        : this.#findAtomicGroup(actor.pendingOperations.filter((each) => each.queueOwner === queueOwner));
       // After NOSCRIPT, a client may send SCRIPT LOAD. Later schedules find the script cached and skip that command, so
       // restart the search.
-      if (step.continuationReason === 'script' && next.name === 'script') runtime.hasLearned = true;
+      if (step.continuationReason === 'script' && next.name === 'script') runtime.needsRestart = true;
       step.operations = step.continuationReason === 'transaction' ? [...step.operations, ...group] : group;
       step.continuationReason = undefined;
       runtime.activeActor = actor;

@@ -25,9 +25,9 @@ export type Move =
       readonly operationIndex: number;
       readonly fault?: OperationFault | undefined;
       /** Whether the reply is held back. Delivering it is another step of the same caller. */
-      readonly isLate?: boolean;
+      readonly isReplyLate?: boolean;
       /** See `Step.isDeferred`. No search offers such a move. */
-      readonly isDeferred?: boolean;
+      readonly isReplyDeferred?: boolean;
     }
   /** Time passes. With `isLatency`, it does so although a caller has an operation that could run. */
   | { readonly kind: 'wait'; readonly ms: number; readonly isLatency?: boolean }
@@ -37,7 +37,7 @@ export type Move =
 /** Returns a string key that identifies a move. */
 export function moveId(move: Move): string {
   if (move.kind === 'step')
-    return `${move.caller}.${move.operationIndex}${move.fault ?? ''}${move.isLate ? ' late' : ''}`;
+    return `${move.caller}.${move.operationIndex}${move.fault ?? ''}${move.isReplyLate ? ' late' : ''}`;
   if (move.kind === 'expiry') return `expiry ${move.db} ${move.key}`;
   if (move.kind === 'wait') return move.isLatency ? 'latency' : 'wait';
   return move.kind === 'start' ? `start ${move.caller}+${move.afterMs ?? 0}` : `crash ${move.caller}`;
@@ -63,11 +63,11 @@ export function callerOfMove(move: Move | undefined): number | undefined {
  * ran last (`last`), continues another running caller, advances time, or starts a new caller.
  */
 export function pickDefaultMove(moves: readonly Move[], last: number | undefined): Move | undefined {
-  const steps = moves.filter((move) => move.kind === 'step' && move.fault === undefined && !move.isLate);
+  const steps = moves.filter((move) => move.kind === 'step' && move.fault === undefined && !move.isReplyLate);
   return (
     steps.find((move) => callerOfMove(move) === last) ??
     steps[0] ??
-    moves.find((move) => move.kind === 'step' && move.isLate) ??
+    moves.find((move) => move.kind === 'step' && move.isReplyLate) ??
     moves.find(({ kind }) => kind === 'wait') ??
     moves.find(({ kind }) => kind === 'start')
   );

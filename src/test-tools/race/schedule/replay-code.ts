@@ -53,7 +53,7 @@ function formatMove(move: Move, next: Move | undefined): string {
       return `${move.afterMs ? `+${move.afterMs}` : ''}${isImplied ? '' : `${callerLetter(move.caller)}0`}`;
     }
     case 'step':
-      return `${callerLetter(move.caller)}${move.operationIndex > 0 ? move.operationIndex + 1 : ''}${move.fault ? SUFFIX_BY_FAULT[move.fault] : ''}${move.isLate ? '^' : ''}`;
+      return `${callerLetter(move.caller)}${move.operationIndex > 0 ? move.operationIndex + 1 : ''}${move.fault ? SUFFIX_BY_FAULT[move.fault] : ''}${move.isReplyLate ? '^' : ''}`;
     case 'crash':
       return `${callerLetter(move.caller)}!`;
     case 'wait':
@@ -107,5 +107,11 @@ function parseMove({
   if (mark === '!') return { kind: 'crash', caller };
   if (line === '0') return { kind: 'start', caller };
   const fault = mark === '?' ? 'lost reply' : mark === '~' ? 'lag' : undefined;
-  return { kind: 'step', caller, operationIndex: line ? Number(line) - 1 : 0, fault, isLate: mark === '^' };
+  return {
+    kind: 'step',
+    caller,
+    operationIndex: line ? Number(line) - 1 : 0,
+    fault,
+    isReplyLate: mark === '^',
+  };
 }

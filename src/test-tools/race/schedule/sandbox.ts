@@ -19,7 +19,7 @@ import { SharedClients } from '../redis/shared-clients.ts';
 import { patchUpstash } from '../redis/upstash.ts';
 import { Actor, type CallOutcome } from '../runtime/actor.ts';
 import { createWorld, patchRandom, patchRealWorld, patchTime } from '../runtime/globals.ts';
-import { MAX_WAIT_MS, Quiescence } from '../runtime/quiescence.ts';
+import { HANG_TIMEOUT_MS, Quiescence } from '../runtime/quiescence.ts';
 import { RaceRuntime } from '../runtime/race-runtime.ts';
 import { RealIo } from '../runtime/real-io.ts';
 import { StepInstrumenter } from '../step/instrument.ts';
@@ -36,7 +36,7 @@ interface SandboxOptions extends HostOptions {
   readonly restoresDatabase: boolean;
   readonly comparesRows: boolean;
   /** The directories in which the test's packages are looked for, besides the working directory. */
-  readonly directories: readonly string[];
+  readonly packageSearchDirectories: readonly string[];
 }
 
 export class Sandbox {
@@ -50,7 +50,7 @@ export class Sandbox {
   readonly databases: Databases;
   readonly #driverHooks: LibraryHooks<QueryRouter>;
   readonly #queryRouter: QueryRouter;
-  readonly #directories: readonly string[];
+  readonly #packageSearchDirectories: readonly string[];
   #watchesNodeSqlite = false;
   readonly #patches = new Patches();
   readonly #clients: SharedClients;
@@ -62,7 +62,7 @@ export class Sandbox {
     // the globals aren't patched while the client is halfway through connecting.
     await new Promise<void>((resolve) => realSetImmediate(() => resolve()));
     const sandbox = new Sandbox(options);
-    await sandbox.#driverHooks.hookEsModules(options.directories);
+    await sandbox.#driverHooks.hookEsModules(options.packageSearchDirectories);
     sandbox.#patchGlobals(options);
     return sandbox;
   }
@@ -86,7 +86,7 @@ export class Sandbox {
     this.io.driverEndpoints = this.databases.endpoints;
     this.#queryRouter = new QueryScheduler(stage, this.databases, this.io);
     this.#driverHooks = new LibraryHooks(DATABASE_DRIVERS, this.#queryRouter, patches);
-    this.#directories = options.directories;
+    this.#packageSearchDirectories = options.packageSearchDirectories;
     this.quiescence = new Quiescence(stage, this.io, () => this.databases.countBlockedQueries());
   }
 
@@ -104,15 +104,20 @@ export class Sandbox {
   hookClients(): void {
     this.#clientHooks.hookLoadedModules();
     // A driver that an application loads on first use may already have run a query.
-    if (this.#driverHooks.hookLoadedModules()) this.runtime.hasLearned = true;
+    if (this.#driverHooks.hookLoadedModules()) this.runtime.needsRestart = true;
     if (this.#watchesNodeSqlite || !watchNodeSqlite(this.#queryRouter, this.#patches)) return;
     this.#watchesNodeSqlite = true;
-    this.runtime.hasLearned = true;
+    this.runtime.needsRestart = true;
   }
 
   /** The database drivers that are installed or loaded, but whose queries can't be intercepted. */
   get unhookedDrivers(): readonly string[] {
-    return [...new Set([...this.databases.unhookedDrivers, ...findUnhookableDrivers(this.#directories)])];
+    return [
+      ...new Set([
+        ...this.databases.unhookedDrivers,
+        ...findUnhookableDrivers(this.#packageSearchDirectories),
+      ]),
+    ];
   }
 
   /** If the callers have used a real socket, tries what may bring it under control, and asks for a restart. */
@@ -120,9 +125,9 @@ export class Sandbox {
     const { io, stepInstrumenter, runtime } = this;
     if (io.uncontrolledIo.length === 0) return;
     this.hookClients();
-    if (runtime.hasLearned || !stepInstrumenter.hasTargets || stepInstrumenter.instrumentsBuilders) return;
+    if (runtime.needsRestart || !stepInstrumenter.hasTargets || stepInstrumenter.instrumentsBuilders) return;
     stepInstrumenter.instrumentsBuilders = true;
-    runtime.hasLearned = true;
+    runtime.needsRestart = true;
   }
 
   start(actor: Actor, work: () => unknown): void {
@@ -177,7 +182,7 @@ export class Sandbox {
   }
 
   createHangError(name: string, actor: Actor): Error {
-    const waited = `${name} has waited ${MAX_WAIT_MS / 1000} s`;
+    const waited = `${name} has waited ${HANG_TIMEOUT_MS / 1000} s`;
     const [call] = actor.openCalls;
     if (call !== undefined)
       return new Error(`${waited} for ${call.operations[0]?.describe()}, which never finished`);

@@ -38,14 +38,15 @@ export class StepChoices {
       const step = { kind: 'step', caller: actor.index, operationIndex } as const;
       return [
         ...(this.#replies.isBehindLateReply(operation) ? [] : [step]),
-        ...(this.#mayBeLate(actor, operation) ? [{ ...step, isLate: true }] : []),
+        ...(this.#mayBeLate(actor, operation) ? [{ ...step, isReplyLate: true }] : []),
       ];
     });
   }
 
   /** Call this before each move. */
   trackLateSteps(move: Move): void {
-    const access = move.kind === 'step' && move.isLate ? this.#operationOf(move).predictAccess() : undefined;
+    const access =
+      move.kind === 'step' && move.isReplyLate ? this.#operationOf(move).predictAccess() : undefined;
     const isOnServer = access !== undefined && access.store !== 'memory' && this.#memoryModel === 'shared';
     this.#lateStepAccesses = isOnServer ? [...this.#lateStepAccesses, access] : [];
   }
@@ -55,7 +56,7 @@ export class StepChoices {
     if (this.#lateStepAccesses.length === 0) return [];
     return steps.filter(
       (move) =>
-        move.isLate ||
+        move.isReplyLate ||
         this.#lateStepAccesses.some((late) => mayConflict(late, this.#operationOf(move).predictAccess())),
     );
   }
@@ -73,13 +74,14 @@ export class StepChoices {
       return (
         this.#replies.isBehindLateReply(operation) ||
         (!isBlockingOrSubscribe(operation) &&
-          actor.pending.some((other) => isElsewhere(other) && !isBlockingOrSubscribe(other)))
+          actor.pendingOperations.some((other) => isElsewhere(other) && !isBlockingOrSubscribe(other)))
       );
-    const isBusy = actor.pending.some(isElsewhere) || actor.blockedSteps.size + actor.openCalls.size > 0;
+    const isBusy =
+      actor.pendingOperations.some(isElsewhere) || actor.blockedSteps.size + actor.openCalls.size > 0;
     const others = this.#actors.filter((each) => each !== actor && !each.hasCrashed);
     if (access.store === 'memory') return isBusy || others.some((each) => !each.isFinished);
     // The operations behind this one count too, because they can't run before it.
-    const pending = [actor, ...others].flatMap((each) => each.pending);
+    const pending = [actor, ...others].flatMap((each) => each.pendingOperations);
     const elsewhere = pending.filter(isElsewhere);
     return pending.some(
       (own) =>

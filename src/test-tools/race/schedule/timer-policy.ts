@@ -60,7 +60,7 @@ export class TimerPolicy {
   /** Records that a caller has sent something now, although it has returned. */
   recordTrailingWork(actor: Actor): void {
     const tailMs = this.#runtime.clock.elapsedMs - actor.endedAtMs;
-    this.#runtime.hasLearned ||= this.#includesTrailingWork && tailMs > this.#trailingWorkMs;
+    this.#runtime.needsRestart ||= this.#includesTrailingWork && tailMs > this.#trailingWorkMs;
     this.#trailingWorkMs = Math.max(this.#trailingWorkMs, tailMs);
   }
 
@@ -68,7 +68,7 @@ export class TimerPolicy {
   abandonTrailingWork(gap: string): void {
     this.coverageWarning = gap;
     this.#trailingWorkMs = 0;
-    this.#runtime.hasLearned = true;
+    this.#runtime.needsRestart = true;
   }
 
   reportEndlessTrailingWork({ index }: Actor): void {
@@ -83,7 +83,7 @@ export class TimerPolicy {
     const ms = this.#runtime.clock.elapsedMs - startedAtMs;
     if (known.length >= MAX_ALIGNED_WAKE_UPS || known.includes(ms)) return;
     this.#wakeUpsByCaller.set(index, [...known, ms]);
-    this.#runtime.hasLearned = true;
+    this.#runtime.needsRestart = true;
   }
 
   /** Whether two callers sleep for the same times. With jitter, even two calls of one function don't. */
@@ -112,8 +112,10 @@ export class TimerPolicy {
     const ms = atMs - this.#runtime.clock.elapsedMs;
     if (ms > MAX_LATENCY_MS) return undefined;
     // The timer of a caller that waits for something else too is a timeout.
-    const onlySleeps = ({ role, pending, openCalls, blockedSteps, isSubscribed }: Actor) =>
-      role === 'client' && pending.length + openCalls.size + blockedSteps.size === 0 && !isSubscribed;
+    const onlySleeps = ({ role, pendingOperations, openCalls, blockedSteps, isSubscribed }: Actor) =>
+      role === 'client' &&
+      pendingOperations.length + openCalls.size + blockedSteps.size === 0 &&
+      !isSubscribed;
     return actors.every((actor) => this.wakesAtMs(actor) > atMs || onlySleeps(actor)) ? ms : undefined;
   }
 }

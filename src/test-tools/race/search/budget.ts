@@ -30,7 +30,7 @@ export class Budget {
   readonly #deadlineSeconds: number;
   #spentWork = 0;
   readonly #createdAt = hrtime();
-  #startedAt = hrtime();
+  #firstScheduleStartedAt = hrtime();
 
   constructor({ seconds, schedules, timeoutMs }: Limits) {
     const isDefault = seconds === undefined && schedules === undefined;
@@ -49,7 +49,7 @@ export class Budget {
     const queries = steps.filter(({ usesDatabase }) => usesDatabase).length;
     const scripts = steps.filter(({ operations }) => operations[0]?.name === 'eval').length;
     // Don't count the time of the first run, because it may load modules and open connections.
-    if (this.scheduleCount++ === 0) this.#startedAt = hrtime();
+    if (this.scheduleCount++ === 0) this.#firstScheduleStartedAt = hrtime();
     this.#spentWork += WORK_COSTS.run + WORK_COSTS.move * moves.length + WORK_COSTS.query * queries;
     this.#spentWork += WORK_COSTS.script * scripts + WORK_COSTS.connection * connections;
   }
@@ -69,14 +69,14 @@ export class Budget {
     return Math.max(
       this.scheduleCount / this.#maxSchedules,
       this.#spentWork / this.#maxWork,
-      secondsSince(this.#startedAt) / this.#maxSeconds,
+      secondsSince(this.#firstScheduleStartedAt) / this.#maxSeconds,
     );
   }
 
   /** Whether a time limit has been exceeded by so much that even shrinking a failure has to stop. */
   get isPastHardDeadline(): boolean {
     const left = [
-      this.#maxSeconds - secondsSince(this.#startedAt),
+      this.#maxSeconds - secondsSince(this.#firstScheduleStartedAt),
       this.#deadlineSeconds - secondsSince(this.#createdAt),
     ];
     return Math.min(...left) * 1000 < -TIMEOUT_MARGIN_MS / 2;

@@ -3,7 +3,7 @@ import { ALL_KEYS_RESOURCE } from '../redis/server.ts';
 import type { Footprint } from '../runtime/actor.ts';
 
 interface ResourceUsers {
-  readonly all: Set<number>;
+  readonly allCallers: Set<number>;
   readonly writers: Set<number>;
   /** The callers that sent a write command for the resource, even if that command changed nothing. */
   readonly potentialWriters: Set<number>;
@@ -16,17 +16,17 @@ export class Contention {
     return this.#usersByResource.size === 0;
   }
 
-  record(caller: number, { reads, writes, intents }: Footprint): void {
-    for (const name of [...reads, ...writes, ...intents]) {
+  record(caller: number, { reads, writes, potentialWrites }: Footprint): void {
+    for (const name of [...reads, ...writes, ...potentialWrites]) {
       const users = this.#usersByResource.get(name) ?? {
-        all: new Set(),
+        allCallers: new Set(),
         writers: new Set(),
         potentialWriters: new Set(),
       };
       this.#usersByResource.set(name, users);
-      users.all.add(caller);
+      users.allCallers.add(caller);
       if (writes.has(name)) users.writers.add(caller);
-      if (intents.has(name)) users.potentialWriters.add(caller);
+      if (potentialWrites.has(name)) users.potentialWriters.add(caller);
     }
   }
 
@@ -37,7 +37,7 @@ export class Contention {
       [...(callers ?? [])].every((each) => each === caller);
     return (
       [...reads].every((name) => isOnlyOne(this.#usersByResource.get(name)?.writers)) &&
-      [...writes].every((name) => isOnlyOne(this.#usersByResource.get(name)?.all))
+      [...writes].every((name) => isOnlyOne(this.#usersByResource.get(name)?.allCallers))
     );
   }
 
@@ -45,15 +45,15 @@ export class Contention {
   get contendedResources(): readonly string[] {
     return [...this.#usersByResource]
       .filter(
-        ([name, { all, potentialWriters }]) =>
-          name === ALL_KEYS_RESOURCE || (potentialWriters.size > 0 && all.size > 1),
+        ([name, { allCallers, potentialWriters }]) =>
+          name === ALL_KEYS_RESOURCE || (potentialWriters.size > 0 && allCallers.size > 1),
       )
       .map(([name]) => name.replace(/^0 /, ''));
   }
 
   resourcesUsedBy(caller: number): readonly string[] {
     return [...this.#usersByResource]
-      .filter(([, { all }]) => all.has(caller))
+      .filter(([, { allCallers }]) => allCallers.has(caller))
       .map(([name]) => name.replace(/^0 /, ''));
   }
 }

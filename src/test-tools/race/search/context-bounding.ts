@@ -49,7 +49,7 @@ interface Edge {
    * A description of the caller's next action after this move. If swapping two steps changes this description, the
    * callers share state that is missing from the footprint (the record of what a step reads and writes).
    */
-  readonly nextAction: string;
+  readonly nextActionDescription: string;
 }
 
 /** A schedule prefix that ends with `move`. */
@@ -59,14 +59,14 @@ interface Branch {
   readonly move: Move;
   /** The caller that ran most recently in this schedule prefix, counting `move` itself. */
   readonly lastCaller: number | undefined;
-  readonly preemptions: number;
+  readonly preemptionCount: number;
   /** Whether the branch starts identical callers out of order, and so mirrors another branch. */
   readonly isSymmetricDuplicate: boolean;
 }
 
 export interface SearchOptions {
   /** Whether steps with independent footprints may be assumed to commute. */
-  readonly reduces: boolean;
+  readonly usesPartialOrderReduction: boolean;
   /** Whether arguments and results are the same whenever a schedule is repeated. */
   readonly hasStableValues: boolean;
   /** If set, only serial schedules are explored, and their outcomes are added to these. */
@@ -108,14 +108,17 @@ export class ContextBoundedSearch {
   constructor(runner: Runner, scope: RunScope, options: SearchOptions) {
     this.#runner = runner;
     this.#scope = scope;
-    this.#options = { ...options, reduces: options.reduces && scope.memoryModel !== 'shared' };
+    this.#options = {
+      ...options,
+      usesPartialOrderReduction: options.usesPartialOrderReduction && scope.memoryModel !== 'shared',
+    };
     // Identical callers have different random seeds. If they use random numbers, the default check can't treat their
     // results as interchangeable, so the serial schedules must run them in every order.
     this.#permutesIdenticalCallers =
       scope.callers.length <= MAX_PERMUTED_CALLERS ||
       (runner.usesDefaultCheck && runner.sandbox.runtime.hasUsedRandom);
     const groupOf = (caller: number) =>
-      this.#permutesIdenticalCallers ? caller : runner.scenario.firstIdenticalCallers[caller];
+      this.#permutesIdenticalCallers ? caller : runner.scenario.firstIdenticalCallerIndexes[caller];
     const groups = [...new Set(scope.callers.map(groupOf))];
     this.serialOutcomes =
       options.serialOutcomesToExtend ??
@@ -171,8 +174,8 @@ export class ContextBoundedSearch {
         this.#expand((branch.from.edges.get(moveId(branch.move)) as Edge).to, branch);
       }
       queue.shift();
-      this.#exploredCountByPreemptions[branch.preemptions] =
-        (this.#exploredCountByPreemptions[branch.preemptions] ?? 0) + 1;
+      this.#exploredCountByPreemptions[branch.preemptionCount] =
+        (this.#exploredCountByPreemptions[branch.preemptionCount] ?? 0) + 1;
       if (queue.length === 0) this.#requeueDeferredBranches();
     }
     for (const run of this.#timerOverlapRuns.splice(0)) {
@@ -199,9 +202,10 @@ export class ContextBoundedSearch {
     let match = serialOutcomes.match(outcome);
     if (isSettled(match)) return run;
     const reorderings = moves.filter(
-      (move) => move.kind === 'step' && (move.isLate || move.operationIndex > 0),
+      (move) => move.kind === 'step' && (move.isReplyLate || move.operationIndex > 0),
     ).length;
-    const mayHaveMerged = this.#options.reduces && sharesMemory && this.#scope.callers.length > 2;
+    const mayHaveMerged =
+      this.#options.usesPartialOrderReduction && sharesMemory && this.#scope.callers.length > 2;
     const goal = this.#hasSeenConcurrentOperations || mayHaveMerged ? UNLIMITED : reorderings;
     const search = (this.#serialSearch ??= this.#createSerialSearch());
     const isUnfinished = () => goal > 0 && search.preemptionBound < goal;
@@ -234,14 +238,14 @@ export class ContextBoundedSearch {
       { ...this.#scope, memoryModel: memoryModel === 'ignored' ? 'separate' : memoryModel },
       {
         ...this.#options,
-        reduces: this.#options.reduces && !this.#runner.sharesMemory,
+        usesPartialOrderReduction: this.#options.usesPartialOrderReduction && !this.#runner.sharesMemory,
         serialOutcomesToExtend: this.serialOutcomes,
       },
     );
   }
 
   #expand(state: State, parent: Branch | undefined): void {
-    const { lastCaller, preemptions = 0, isSymmetricDuplicate = false } = parent ?? {};
+    const { lastCaller, preemptionCount = 0, isSymmetricDuplicate = false } = parent ?? {};
     const context = `${lastCaller} ${isSymmetricDuplicate}`;
     if (state.expandedContexts.has(context)) return;
     state.expandedContexts.add(context);
@@ -253,15 +257,15 @@ export class ContextBoundedSearch {
         from: state,
         move,
         lastCaller: findLastCaller(state, move, lastCaller),
-        preemptions: preemptions + preemptionCost(state, move, lastCaller),
+        preemptionCount: preemptionCount + preemptionCost(state, move, lastCaller),
         isSymmetricDuplicate: isSymmetricDuplicate || this.#startsOutOfOrder(state, move),
       };
       if (
         branch.isSymmetricDuplicate &&
-        ((branch.preemptions > 0 && !isSerialOnly) || !this.#permutesIdenticalCallers)
+        ((branch.preemptionCount > 0 && !isSerialOnly) || !this.#permutesIdenticalCallers)
       )
         continue;
-      (this.#branchesByPreemptions[branch.preemptions] ??= []).push(branch);
+      (this.#branchesByPreemptions[branch.preemptionCount] ??= []).push(branch);
     }
   }
 
@@ -269,7 +273,7 @@ export class ContextBoundedSearch {
     if (move.kind !== 'start') return false;
     const { scenario, sandbox } = this.#runner;
     const isTwin = (other: number) =>
-      scenario.firstIdenticalCallers[other] === scenario.firstIdenticalCallers[move.caller] &&
+      scenario.firstIdenticalCallerIndexes[other] === scenario.firstIdenticalCallerIndexes[move.caller] &&
       (this.#scope.callers.length > MAX_PERMUTED_CALLERS ||
         sandbox.timerPolicy.haveSameWakeUps(other, move.caller));
     return moves.some((each) => each.kind === 'start' && each.caller < move.caller && isTwin(each.caller));
@@ -283,7 +287,7 @@ export class ContextBoundedSearch {
     const preempted = parent?.lastCaller;
     // If the user passed an `always` invariant, no branch can be skipped, because the invariant may read keys that only
     // one caller uses.
-    if (!this.#options.reduces || this.#runner.scenario.always !== undefined) return false;
+    if (!this.#options.usesPartialOrderReduction || this.#runner.scenario.always !== undefined) return false;
     if (preempted === undefined || preempted === lastCaller || isFault(move)) return false;
     const isPrivate = (state: State, step: Move) => {
       const edge = state.edges.get(moveId(step));
@@ -305,7 +309,7 @@ export class ContextBoundedSearch {
     for (const branch of deferred)
       (this.#isRedundant(branch)
         ? this.#deferredBranches
-        : (this.#branchesByPreemptions[branch.preemptions] ??= [])
+        : (this.#branchesByPreemptions[branch.preemptionCount] ??= [])
       ).push(branch);
   }
 
@@ -316,14 +320,23 @@ export class ContextBoundedSearch {
   #findEdge({ from, move }: Branch): Edge | undefined {
     const id = moveId(move);
     const known = from.edges.get(id);
-    if (known !== undefined || !this.#options.reduces || move.kind !== 'step' || !isNormalStep(move))
+    if (
+      known !== undefined ||
+      !this.#options.usesPartialOrderReduction ||
+      move.kind !== 'step' ||
+      !isStepWithoutFaultOrDelay(move)
+    )
       return known;
     for (const first of from.incoming) {
-      if (first.move.kind !== 'step' || first.move.caller === move.caller || !isNormalStep(first.move))
+      if (
+        first.move.kind !== 'step' ||
+        first.move.caller === move.caller ||
+        !isStepWithoutFaultOrDelay(first.move)
+      )
         continue;
       const swapped = first.from.edges.get(id);
       const closing = swapped?.to.edges.get(moveId(first.move));
-      if (swapped === undefined || closing?.nextAction !== first.nextAction) continue;
+      if (swapped === undefined || closing?.nextActionDescription !== first.nextActionDescription) continue;
       if (
         !swapped.footprint.commutesWith(first.footprint) ||
         !swapped.footprint.commutesWith(closing.footprint)
@@ -361,7 +374,7 @@ export class ContextBoundedSearch {
       isSerial: true,
       choose: (moves: readonly Move[], execution: Execution) => {
         key ??= new StateKey(this.#histories, execution, this.#options.hasStableValues);
-        const name = this.#options.reduces
+        const name = this.#options.usesPartialOrderReduction
           ? key.value
           : `${key.value} ${this.#histories.intern(execution.moves.map(moveId).join())}`;
         const { size } = this.#states;
@@ -383,7 +396,12 @@ export class ContextBoundedSearch {
       observe: (move: Move, footprint: Footprint) => {
         walk.isSerial &&= !breaksSerialExecution(state, move, last);
         last = findLastCaller(state, move, last);
-        arrival = { from: state, move, footprint, nextAction: (key as StateKey).advance(move, footprint) };
+        arrival = {
+          from: state,
+          move,
+          footprint,
+          nextActionDescription: (key as StateKey).advance(move, footprint),
+        };
       },
     };
     return walk;
@@ -398,7 +416,9 @@ export class ContextBoundedSearch {
       moves,
       runningCallers,
       isAfterLateStep:
-        previous?.kind === 'step' ? previous.isLate === true : previous !== undefined && isLatency(previous),
+        previous?.kind === 'step'
+          ? previous.isReplyLate === true
+          : previous !== undefined && isLatency(previous),
       edges: new Map(),
       incoming: [],
       expandedContexts: new Set<string>(),
@@ -417,6 +437,6 @@ function linkEdge(edge: Edge): Edge {
   return edge;
 }
 
-function isNormalStep(step: Move & { kind: 'step' }): boolean {
-  return step.fault === undefined && !step.isLate;
+function isStepWithoutFaultOrDelay(step: Move & { kind: 'step' }): boolean {
+  return step.fault === undefined && !step.isReplyLate;
 }

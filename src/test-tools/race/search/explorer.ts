@@ -42,7 +42,7 @@ const MAX_PAIR_PREEMPTIONS = 2;
  * rest.
  */
 const PAIR_BUDGET_FRACTION = 0.5;
-const SEARCH_BUDGET_FRACTION = 0.7;
+const SYSTEMATIC_BUDGET_FRACTION = 0.7;
 /** The number of preemptions up to which a complete search covers races on shared variables, by default. */
 export const SHARED_MEMORY_PREEMPTION_BOUND = 2;
 /** The fraction of the budget up to which the search goes beyond that bound. */
@@ -54,7 +54,7 @@ const FINALLY_BEFORE_TIMERS_WARNING =
   "a caller leaves a timer that sends commands after it has returned. `finally` fails once that timer has fired, so those commands weren't checked. Assert the state after the timer, or clear it";
 
 /** How much was covered by a search that found no race. */
-export interface Coverage {
+export interface SearchCoverage {
   /** All schedules with up to this many preemptions have passed. */
   readonly preemptionBound: number;
   /** The preemption bound reached for every pair of callers, if pairs were explored. */
@@ -68,7 +68,7 @@ export interface Coverage {
 
 export class Explorer {
   readonly #runner: Runner;
-  readonly #options = { reduces: true, hasStableValues: true };
+  readonly #options = { usesPartialOrderReduction: true, hasStableValues: true };
   readonly #searches = new Map<string, ContextBoundedSearch>();
 
   constructor(runner: Runner) {
@@ -76,12 +76,12 @@ export class Explorer {
   }
 
   /** Runs the search. Returns a failing run or, if no schedule fails, a summary of how much the search covered. */
-  async search(): Promise<Run | Coverage> {
+  async search(): Promise<Run | SearchCoverage> {
     try {
-      return await this.#search();
+      return await this.#searchWithRestarts();
     } catch (error) {
       if (!(error instanceof NotRepeatableError) || !(await this.#trySetupSnapshot())) throw error;
-      return this.#search().catch((second: unknown) =>
+      return this.#searchWithRestarts().catch((second: unknown) =>
         Promise.reject(second instanceof NotRepeatableError ? error : second),
       );
     }
@@ -108,23 +108,23 @@ export class Explorer {
       return run.problem === undefined && findDifference(firstRun, run, detail) === undefined;
     };
     sandbox.quiescence.waitMultiplier = 1;
-    runner.setupData = runner.firstSetupData;
+    runner.restoreSetupData = runner.restoreFirstSetupData;
     if (await behavesAsAtFirst('values')) return true;
     sandbox.host.server.reset();
     await scenario.prepare();
-    runner.setupData = sandbox.host.server.snapshotData();
+    runner.restoreSetupData = sandbox.host.server.snapshotData();
     return behavesAsAtFirst('names');
   }
 
-  #search(): Promise<Run | Coverage> {
+  #searchWithRestarts(): Promise<Run | SearchCoverage> {
     return this.#withRestarts(async () => {
-      const result = (await this.#checkDeterminism()) ?? (await this.#explore());
+      const result = (await this.#checkDeterminism()) ?? (await this.#runSearchPhases());
       if ('moves' in result) return this.#shrinkAndConfirmFailure(result);
-      await this.#confirmToleratedRun();
+      await this.#confirmToleratedRunRepeats();
       // Even an interleaving may be the first to load a driver.
       const { sandbox } = this.#runner;
       sandbox.hookClients();
-      if (sandbox.runtime.hasLearned) throw new RestartSearch();
+      if (sandbox.runtime.needsRestart) throw new RestartSearch();
       return result;
     });
   }
@@ -174,7 +174,7 @@ export class Explorer {
     const run = await runner.run(runner.allCallersScope, followPlan([]), 'log');
     const first = runner.firstRun as Run;
     const { timerPolicy, databases } = runner.sandbox;
-    if (run.problem?.kind === 'invariant' && run.problem.name === 'finally') {
+    if (run.problem?.kind === 'invariant' && run.problem.invariantName === 'finally') {
       this.#includeTrailingWork();
       if (timerPolicy.exploresTrailingWork && first.problem === undefined) {
         timerPolicy.abandonTrailingWork(FINALLY_BEFORE_TIMERS_WARNING);
@@ -186,7 +186,7 @@ export class Explorer {
     // The very first run didn't wait for the timers of callers that had returned.
     const later = timerPolicy.exploresTrailingWork ? await this.#repeatRun(first) : again;
     checkRowsAreReset(first, later, databases);
-    runner.skippedWork ??= findSkippedWork(first, later, databases);
+    runner.skippedWorkWarning ??= findSkippedWork(first, later, databases);
     // The very first run may differ from all others because it initialises things.
     if (run.moves === first.moves && findDifference(run, again, 'values') !== undefined)
       throw new RestartSearch();
@@ -240,8 +240,8 @@ export class Explorer {
     // slow caller was once mistaken for a blocked one, or the callers share state that is missing from their steps'
     // footprints (the recorded reads and writes).
     if (quiescence.hasAssumedBlocked && quiescence.waitMultiplier === 1) quiescence.waitMultiplier *= 4;
-    else if (this.#options.reduces) {
-      this.#options.reduces = false;
+    else if (this.#options.usesPartialOrderReduction) {
+      this.#options.usesPartialOrderReduction = false;
       this.#runner.sharesMemory = true;
     } else throw createNondeterminismError('the callers behaved differently from before');
     throw new RestartSearch();
@@ -254,7 +254,7 @@ export class Explorer {
     return search;
   }
 
-  async #explore(): Promise<Run | Coverage> {
+  async #runSearchPhases(): Promise<Run | SearchCoverage> {
     const runner = this.#runner;
     const { allCallersScope } = runner;
     const hasPairs = allCallersScope.callers.length > MAX_CALLERS_WITHOUT_PAIRS;
@@ -267,13 +267,13 @@ export class Explorer {
         if (failure !== undefined) return failure;
       }
     const search = this.#getOrCreateSearch(runner.allCallersScope);
-    const serialFailure = await search.explore(0, SEARCH_BUDGET_FRACTION);
+    const serialFailure = await search.explore(0, SYSTEMATIC_BUDGET_FRACTION);
     if (serialFailure !== undefined) return serialFailure;
     if (search.preemptionBound >= 0) this.#checkCallerFailures();
     const failure =
       (await search.explore(MAX_PAIR_PREEMPTIONS, PAIR_BUDGET_FRACTION)) ??
-      (await this.#exploreSharedMemoryInPairs(1, SEARCH_BUDGET_FRACTION)) ??
-      (await search.explore(UNLIMITED, SEARCH_BUDGET_FRACTION));
+      (await this.#exploreSharedMemoryInPairs(1, SYSTEMATIC_BUDGET_FRACTION)) ??
+      (await search.explore(UNLIMITED, SYSTEMATIC_BUDGET_FRACTION));
     if (failure !== undefined) return failure;
     if (search.preemptionBound === UNLIMITED) this.#includeTrailingWork();
     const memory = this.#getOrCreateSearch({ ...allCallersScope, ...SINGLE_PROCESS_MODEL });
@@ -336,7 +336,10 @@ export class Explorer {
     const pairs = new Map<string, RunScope>();
     for (const second of callers)
       for (const first of callers.slice(0, second)) {
-        const name = [scenario.firstIdenticalCallers[first], scenario.firstIdenticalCallers[second]]
+        const name = [
+          scenario.firstIdenticalCallerIndexes[first],
+          scenario.firstIdenticalCallerIndexes[second],
+        ]
           .sort()
           .join();
         if (!pairs.has(name))
@@ -384,7 +387,7 @@ export class Explorer {
    * @param isSuspect whether a run has the failure, or needs the guess, that is in question
    * @throws Restart if that only came about because a command overtook another on a connection that the callers share
    */
-  async #checkOvertaking(run: Run, isSuspect: (run: Run) => boolean): Promise<void> {
+  async #restartIfCausedByOvertaking(run: Run, isSuspect: (run: Run) => boolean): Promise<void> {
     const runner = this.#runner;
     if (!runner.sharesMemory || run.overtakenMoveIndexes.size === 0) return;
     const repeats = async (strategy: Strategy) =>
@@ -398,11 +401,11 @@ export class Explorer {
   }
 
   /** Reruns the schedule that a guess has excused, with call stacks, and makes sure that its outcome isn't random. */
-  async #confirmToleratedRun(): Promise<void> {
+  async #confirmToleratedRunRepeats(): Promise<void> {
     const { toleratedRun } = this.#runner;
     if (toleratedRun === undefined) return;
     const { serialOutcomes } = this.#getOrCreateSearch(toleratedRun.run.scope);
-    await this.#checkOvertaking(
+    await this.#restartIfCausedByOvertaking(
       toleratedRun.run,
       ({ outcome }) => !outcome || serialOutcomes.match(outcome)?.toleratedDifferences.length !== 0,
     );
@@ -425,7 +428,7 @@ export class Explorer {
       const again = await runner.run(runner.allCallersScope, followPlan([]));
       if (again.problem?.kind === 'invariant') throw createStateLeakError(again.problem.error);
     }
-    await this.#checkOvertaking(failure, (run) => run.problem !== undefined);
+    await this.#restartIfCausedByOvertaking(failure, (run) => run.problem !== undefined);
     const shrunk =
       problem?.kind === 'stuck' || problem?.kind === 'deadlock'
         ? failure

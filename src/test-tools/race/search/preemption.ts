@@ -47,7 +47,7 @@ export function breaksSerialExecution(state: SchedulingPoint, move: Move, last: 
 export function preemptionCost(state: SchedulingPoint, move: Move, last: number | undefined): number {
   const reorders =
     move.kind === 'step' &&
-    (move.isLate === true ||
+    (move.isReplyLate === true ||
       state.moves.some(
         (each) =>
           each.kind === 'step' && each.caller === move.caller && each.operationIndex < move.operationIndex,

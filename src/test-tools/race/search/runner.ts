@@ -24,7 +24,7 @@ import { describeActor } from './state-key.ts';
 /** The user's callers, hooks and invariants, in the form that the runner calls them. */
 export interface Scenario extends ExecutionOptions {
   /** For each caller, the index of the first caller with the same function. */
-  readonly firstIdenticalCallers: readonly number[];
+  readonly firstIdenticalCallerIndexes: readonly number[];
   readonly sharesMemory: boolean;
   /** Whether a complete search must try every order of the callers' code, without a preemption bound. */
   readonly needsAllInterleavings: boolean;
@@ -62,7 +62,7 @@ export type Problem =
       readonly isProven: boolean;
     }
   /** `error` is undefined if the invariant returned false. */
-  | { readonly kind: 'invariant'; readonly name: 'always' | 'finally'; readonly error: unknown }
+  | { readonly kind: 'invariant'; readonly invariantName: 'always' | 'finally'; readonly error: unknown }
   | { readonly kind: 'deadlock'; readonly caller: number; readonly error: unknown }
   | { readonly kind: 'stuck'; readonly callers: readonly number[] };
 
@@ -140,7 +140,7 @@ export class Runner {
   /** Whether the application has been seen to rely on the order of a shared connection (see shared-connection.ts). */
   needsSharedConnectionOrder = false;
   /** A warning, set if later schedules skipped an operation of the first one, for example because of a cache in memory. */
-  skippedWork: string | undefined;
+  skippedWorkWarning: string | undefined;
   /** How long the longest schedule has lasted on the virtual clock. */
   longestScheduleMs = 0;
   /** The total number of caller runs, over all schedules. */
@@ -148,11 +148,11 @@ export class Runner {
   /** Whether the callers may share variables. It becomes true if they are seen to, whatever the options say. */
   sharesMemory: boolean;
   /** Describes each caller's result, if the default check couldn't look inside it. */
-  readonly opaqueResults = new Map<number, string>();
+  readonly opaqueResultByCaller = new Map<number, string>();
   /** Adds the data that the first call of `setup` has left in Redis. */
-  firstSetupData = (): void => {};
+  restoreFirstSetupData = (): void => {};
   /** If set, this function provides each schedule's data, and `setup` isn't called any more. */
-  setupData: (() => void) | undefined;
+  restoreSetupData: (() => void) | undefined;
   /** The very first run, even if it was discarded. */
   firstRun: Run | undefined;
 
@@ -167,9 +167,11 @@ export class Runner {
   withStartTime(startMs: number): Runner {
     this.sandbox.runtime.startMs = startMs;
     this.budget.resetSpentWork();
-    const { skippedWork, setupData, firstSetupData } = this;
     const runner = new Runner(this.sandbox, this.scenario, this.budget);
-    return Object.assign(runner, { skippedWork, setupData, firstSetupData });
+    runner.skippedWorkWarning = this.skippedWorkWarning;
+    runner.restoreSetupData = this.restoreSetupData;
+    runner.restoreFirstSetupData = this.restoreFirstSetupData;
+    return runner;
   }
 
   get usesDefaultCheck(): boolean {
@@ -192,7 +194,7 @@ export class Runner {
     for (const { callOutcome, index } of execution.actors) {
       const part =
         callOutcome?.kind === 'returned' ? (callOutcome.value as CallResult).uncomparablePart : undefined;
-      if (part !== undefined) this.opaqueResults.set(index, part);
+      if (part !== undefined) this.opaqueResultByCaller.set(index, part);
     }
     const { runtime, databases } = this.sandbox;
     const outcome = await captureOutcome(execution, this.sandbox, this.scenario.refused);
@@ -222,7 +224,7 @@ export class Runner {
 
   async #detectRandomIds(run: Run, { isReseeded }: { readonly isReseeded: boolean }): Promise<void> {
     const wantsOutcome = ({ moves }: Execution) => run.outcomesByMoveCount.has(moves.length);
-    const scope = isReseeded ? { ...run.scope, reseedWith: run.timerDelaysMs } : run.scope;
+    const scope = isReseeded ? { ...run.scope, reseedWithDelaysMs: run.timerDelaysMs } : run.scope;
     const again = await this.#runOnce(scope, { ...followPlan(run.moves), wantsOutcome }, 'none');
     // If other numbers have led the callers down another path, the two runs can't be compared.
     if (isReseeded && joinEventNames(run) !== joinEventNames(again)) return;
@@ -235,9 +237,9 @@ export class Runner {
     runtime.beginSchedule(detail === 'report');
     host.server.reset();
     await databases.restore();
-    if (this.setupData === undefined) await this.scenario.prepare();
-    else this.setupData();
-    if (this.firstRun === undefined) this.firstSetupData = host.server.snapshotData();
+    if (this.restoreSetupData === undefined) await this.scenario.prepare();
+    else this.restoreSetupData();
+    if (this.firstRun === undefined) this.restoreFirstSetupData = host.server.snapshotData();
     await databases.readBaselines();
     host.server.replicate();
     const execution = new Execution(this.sandbox, this.scenario, scope);
@@ -245,7 +247,7 @@ export class Runner {
       execution.events.push(step);
       this.contention.record(step.actor.index, step.footprint);
       // A synchronous query is part of the caller's code, so the data behaves like a shared variable.
-      runtime.hasLearned ||= !this.sharesMemory;
+      runtime.needsRestart ||= !this.sharesMemory;
       this.sharesMemory = true;
     };
     let run: Run;
@@ -257,13 +259,13 @@ export class Runner {
     this.budget.spend(execution, host.openedConnectionCount - openedConnectionCount);
     this.callerRunCount += execution.actors.filter(({ hasStarted }) => hasStarted).length;
     // IDs can't be learned from the very first run, which may initialise things.
-    runtime.hasLearned ||= this.firstRun === undefined && runtime.hasUsedRandom && this.usesDefaultCheck;
+    runtime.needsRestart ||= this.firstRun === undefined && runtime.hasUsedRandom && this.usesDefaultCheck;
     // A driver that the application loads on first use has no hooks yet.
     if (this.firstRun === undefined) this.sandbox.hookClients();
     this.firstRun ??= run;
     this.sandbox.interceptEscapedRequests();
-    if (!runtime.hasLearned) return run;
-    this.sandbox.io.clearUncontrolled();
+    if (!runtime.needsRestart) return run;
+    this.sandbox.io.clearUncontrolledIo();
     throw new RestartSearch();
   }
 
@@ -278,7 +280,7 @@ export class Runner {
     const outcomesByMoveCount = new Map<number, Outcome>();
     const initialOperationsByCaller = new Map<number, readonly string[]>();
     const { server } = this.sandbox.host;
-    const { writes: writesBefore } = server;
+    const { writeCount: writesBefore } = server;
     await execution.startBackgroundCallers();
     let problem: Problem | undefined;
     while (problem === undefined) {
@@ -293,7 +295,7 @@ export class Runner {
       strategy.observe?.(move, footprint);
       const actor = actors[callerOfMove(move) ?? -1];
       if (move.kind === 'start') {
-        initialOperationsByCaller.set(move.caller, actor?.pending.map(({ name }) => name) ?? []);
+        initialOperationsByCaller.set(move.caller, actor?.pendingOperations.map(({ name }) => name) ?? []);
         if (initialOperationsByCaller.size === 1)
           this.initialOperationsWhenFirst.set(move.caller, initialOperationsByCaller.get(move.caller) ?? []);
       }
@@ -308,7 +310,8 @@ export class Runner {
     const writes = actors.flatMap((actor) => actor.writes);
     this.callerFailures.record(actors);
     this.longestScheduleMs = Math.max(this.longestScheduleMs, execution.nowMs);
-    this.hasWritten ||= writes.length + server.publishedMessages.length > 0 || server.writes > writesBefore;
+    this.hasWritten ||=
+      writes.length + server.publishedMessages.length > 0 || server.writeCount > writesBefore;
     const { overtakenMoveIndexes, hasWaitedBetweenCalls } = execution;
     const trace = { scope, moves, events: events.map(snapshotEvent), log, overtakenMoveIndexes, writes };
     const timerDelaysMs = actors.map((actor) => actor.timerDelaysMs);
@@ -320,10 +323,10 @@ export class Runner {
   #checkAlwaysInvariant(): Problem | undefined {
     try {
       return this.scenario.always?.() === false
-        ? { kind: 'invariant', name: 'always', error: undefined }
+        ? { kind: 'invariant', invariantName: 'always', error: undefined }
         : undefined;
     } catch (error) {
-      return { kind: 'invariant', name: 'always', error };
+      return { kind: 'invariant', invariantName: 'always', error };
     }
   }
 
@@ -337,10 +340,10 @@ export class Runner {
           },
         );
     const victim = execution.actors.find(
-      ({ deadlock, callOutcome: ending }) => deadlock !== undefined && ending?.kind === 'threw',
+      ({ deadlockError, callOutcome: ending }) => deadlockError !== undefined && ending?.kind === 'threw',
     );
     if (victim !== undefined)
-      return { problem: { kind: 'deadlock', caller: victim.index, error: victim.deadlock } };
+      return { problem: { kind: 'deadlock', caller: victim.index, error: victim.deadlockError } };
     const stuck = execution.runningActors.filter(({ role }) => role === 'client').map(({ index }) => index);
     // Stuck callers are only a problem if every caller took part in the run. Otherwise they may just be waiting for a
     // caller that was left out.
@@ -357,7 +360,7 @@ export class Runner {
     return {
       problem: {
         kind: 'invariant',
-        name: 'finally',
+        invariantName: 'finally',
         error: verdict.kind === 'threw' ? verdict.error : undefined,
       },
     };

@@ -34,8 +34,8 @@ export function createLateReplyStrategy(
           actors[planned.caller]?.readyOperations[planned.operationIndex] === undefined
         )
           continue;
-        const isDeferred = overtakenMoveIndexes.has(at++);
-        return planned.kind === 'step' && !planned.isLate ? { ...planned, isDeferred } : planned;
+        const isReplyDeferred = overtakenMoveIndexes.has(at++);
+        return planned.kind === 'step' && !planned.isReplyLate ? { ...planned, isReplyDeferred } : planned;
       }
     },
   };

@@ -3,7 +3,7 @@ import { callerOfMove, isFault, type Move } from '../schedule/move.ts';
 import type { Run, RunScope } from './runner.ts';
 
 /** The maximum number of schedules to run while shrinking. */
-const MAX_ATTEMPTS = 150;
+const MAX_SHRINK_ATTEMPTS = 150;
 
 /** Runs a planned schedule, skipping moves that aren't possible, and checks the result. */
 export type PlanRunner = (scope: RunScope, plan: readonly Move[]) => Promise<Run>;
@@ -37,7 +37,7 @@ export async function removeContextSwitches(
   isLate: () => boolean,
 ): Promise<Run> {
   let best = failure;
-  for (let attempts = 0, at = 0; attempts < MAX_ATTEMPTS && at < best.moves.length && !isLate(); at++)
+  for (let attempts = 0, at = 0; attempts < MAX_SHRINK_ATTEMPTS && at < best.moves.length && !isLate(); at++)
     for (const plan of listSimplerPlans(best.moves, at)) {
       attempts++;
       const run = await attempt(best.scope, plan);

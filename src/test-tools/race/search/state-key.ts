@@ -25,22 +25,22 @@ export class HistoryInterner {
 
 /** Describes a caller's pending operations and result, with or without their values. */
 export function describeActor(
-  { pending, callOutcome, role, hasCrashed }: Actor,
+  { pendingOperations, callOutcome, role, hasCrashed }: Actor,
   withValues: boolean,
 ): string {
   if (hasCrashed) return 'has crashed';
-  const parts = pending.map((each) => (withValues ? each.describe() : each.name));
+  const parts = pendingOperations.map((each) => (withValues ? each.describe() : each.name));
   if (callOutcome !== undefined && role === 'client')
     parts.push(withValues ? describeCallOutcome(callOutcome) : callOutcome.kind);
   return maskCurrentTimestamps(parts.join('; ')) || 'waits';
 }
 
 export class StateKey {
-  readonly #table: HistoryInterner;
+  readonly #histories: HistoryInterner;
   readonly #execution: Execution;
   readonly #usesValues: boolean;
   readonly #historyIds: number[];
-  readonly #lastWrites = new Map<string, number>();
+  readonly #lastWriteHistoryIdByResource = new Map<string, number>();
   /**
    * Identifies the last move that can affect every caller, such as advancing the clock, by its number in
    * `HistoryInterner`. All later steps depend on that move.
@@ -48,7 +48,7 @@ export class StateKey {
   #lastGlobalMoveId = 0;
 
   constructor(table: HistoryInterner, execution: Execution, usesValues: boolean) {
-    this.#table = table;
+    this.#histories = table;
     this.#execution = execution;
     this.#usesValues = usesValues;
     this.#historyIds = execution.actors.map(() => 0);
@@ -63,16 +63,18 @@ export class StateKey {
     const { actors } = this.#execution;
     if (footprint.conflictsWithAll || !('caller' in move)) {
       const reaction = actors.map((actor) => describeActor(actor, this.#usesValues)).join(' | ');
-      this.#lastGlobalMoveId = this.#table.intern(`${this.value} ${moveId(move)} ${reaction}`);
+      this.#lastGlobalMoveId = this.#histories.intern(`${this.value} ${moveId(move)} ${reaction}`);
       return reaction;
     }
     const reaction = describeActor(actors[move.caller] as Actor, this.#usesValues);
-    const seen = [...footprint.reads, ...footprint.writes].map((name) => this.#lastWrites.get(name) ?? 0);
-    const history = this.#table.intern(
+    const seen = [...footprint.reads, ...footprint.writes].map(
+      (name) => this.#lastWriteHistoryIdByResource.get(name) ?? 0,
+    );
+    const history = this.#histories.intern(
       `${this.#historyIds[move.caller]} ${this.#lastGlobalMoveId} ${moveId(move)} ${seen} ${reaction}`,
     );
     this.#historyIds[move.caller] = history;
-    for (const name of footprint.writes) this.#lastWrites.set(name, history);
+    for (const name of footprint.writes) this.#lastWriteHistoryIdByResource.set(name, history);
     return reaction;
   }
 }

@@ -20,8 +20,8 @@ import { TransactionTracker } from './transactions.ts';
 export type StepTargets = readonly object[] | Readonly<Record<string, object>>;
 
 /** How many levels of a nested mock, such as `{ users: { find } }`, are searched for methods. */
-const MAX_DEPTH = 3;
-const IGNORED_METHODS = new Set([
+const MAX_NESTING_DEPTH = 3;
+const UNINSTRUMENTED_METHODS = new Set([
   ...Object.getOwnPropertyNames(EventEmitter.prototype),
   'then',
   'catch',
@@ -52,7 +52,7 @@ export class StepInstrumenter {
   readonly #runtime: RaceRuntime;
   readonly #patches: Patches;
   readonly #wrappers = new WeakSet<object>();
-  readonly #asyncMethods = new Set<string>();
+  readonly #asyncMethodNames = new Set<string>();
   readonly #transactions = new TransactionTracker();
 
   constructor(stage: RaceRuntime, patches: Patches) {
@@ -67,10 +67,10 @@ export class StepInstrumenter {
   instrument(targets: StepTargets): void {
     for (const [key, value] of Object.entries(targets)) {
       this.hasTargets = true;
-      const name = Array.isArray(targets) ? defaultName(value) : key;
+      const name = Array.isArray(targets) ? defaultTargetName(value) : key;
       if (typeof value === 'function' && (value === globalThis.fetch || name === 'fetch'))
         this.#wrapMethod(globalThis, 'fetch', { name: '', queueOwner: globalThis });
-      else if (this.#instrumentObject(unwrapOrm(value), { name, queueOwner: value }, MAX_DEPTH) === 0)
+      else if (this.#instrumentObject(unwrapOrm(value), { name, queueOwner: value }, MAX_NESTING_DEPTH) === 0)
         throw new TypeError(
           typeof value === 'function'
             ? `steps: ${name} is a function, which can't be replaced where it is used. Pass the object or module that contains it, as in steps: { mailer }`
@@ -152,7 +152,7 @@ export class StepInstrumenter {
       const actor = this.#runtime.scheduledActor;
       if (actor === undefined) return this.#runUnscheduled(() => invoke(args));
       const isAsync =
-        this.#asyncMethods.has(name) || Reflect.get(original, Symbol.toStringTag) === 'AsyncFunction';
+        this.#asyncMethodNames.has(name) || Reflect.get(original, Symbol.toStringTag) === 'AsyncFunction';
       if (!isAsync) return this.#callAndDetectAsync(actor, target, { name, args, invoke });
       const tracked = (given: readonly unknown[]) => {
         const { sql } = describeCall(name, args);
@@ -190,8 +190,8 @@ export class StepInstrumenter {
   #callAndDetectAsync(actor: Actor, target: InstrumentedTarget, { name, args, invoke }: Call): unknown {
     const stage = this.#runtime;
     const learn = () => {
-      stage.hasLearned ||= !this.#asyncMethods.has(name);
-      this.#asyncMethods.add(name);
+      stage.needsRestart ||= !this.#asyncMethodNames.has(name);
+      this.#asyncMethodNames.add(name);
     };
     let hasReturned = false;
     const last = findCallback(args);
@@ -204,7 +204,7 @@ export class StepInstrumenter {
     );
     hasReturned = true;
     if (!isThenable(result)) {
-      if (this.instrumentsBuilders && isBuilder(result))
+      if (this.instrumentsBuilders && isQueryBuilder(result))
         this.#instrumentObject(result, { ...target, name }, 1);
       return result;
     }
@@ -231,7 +231,7 @@ export class StepInstrumenter {
 
 type Call = Pick<CallOptions, 'name' | 'args' | 'invoke'>;
 
-function isBuilder(value: unknown): value is object {
+function isQueryBuilder(value: unknown): value is object {
   return Object.prototype.toString.call(value) === '[object Object]';
 }
 
@@ -252,7 +252,7 @@ function isPrisma(value: object): boolean {
   return '_request' in value && '$transaction' in value;
 }
 
-function defaultName(value: object): string {
+function defaultTargetName(value: object): string {
   if (typeof value === 'function') return value.name;
   if (isPrisma(value)) return 'prisma';
   const name = isPlainObject(value) ? 'object' : value.constructor.name.replace(/^Bound/, '');
@@ -273,7 +273,11 @@ function propertyNames(object: object): ReadonlySet<string> {
     each = Object.getPrototypeOf(each)
   )
     for (const [name, { get }] of Object.entries(Object.getOwnPropertyDescriptors(each)))
-      if (!/^[_A-Z]/.test(name) && !IGNORED_METHODS.has(name) && (get === undefined || isPlainObject(object)))
+      if (
+        !/^[_A-Z]/.test(name) &&
+        !UNINSTRUMENTED_METHODS.has(name) &&
+        (get === undefined || isPlainObject(object))
+      )
         if (
           typeof object !== 'function' ||
           !/^(caller|arguments|mock.*|getMock.*|withImplementation)$/.test(name)

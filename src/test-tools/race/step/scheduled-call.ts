@@ -49,7 +49,7 @@ export class ScheduledCall {
   readonly #actor: Actor;
   readonly #options: CallOptions;
   readonly #stack: CallStack | undefined;
-  #step: Step | undefined;
+  #runningStep: Step | undefined;
   #lastStep: Step | undefined;
   #hasReturned = false;
   #returnsPromise = false;
@@ -86,25 +86,25 @@ export class ScheduledCall {
   }
 
   #beginStep(step: Step): void {
-    this.#step = step;
+    this.#runningStep = step;
     this.#lastStep = step;
     this.#actor.openCalls.add(step);
-    this.#runtime.openCalls++;
+    this.#runtime.openCallCount++;
     // Even a SELECT may write, through a function or a view, so every call conflicts with every other.
     step.footprint.writes.add(STEPS_RESOURCE);
-    step.footprint.intents.add(STEPS_RESOURCE);
+    step.footprint.potentialWrites.add(STEPS_RESOURCE);
   }
 
   #finishStep(reply: () => string): void {
-    const step = this.#step;
+    const step = this.#runningStep;
     if (step === undefined) return;
-    this.#step = undefined;
+    this.#runningStep = undefined;
     // Format the reply now, because the caller may modify the result before the report is written.
     const text = this.#runtime.isTracing ? reply() : '';
     step.describeReply = () => text;
     this.#actor.openCalls.delete(step);
     this.#actor.activityCount++;
-    this.#runtime.openCalls = Math.max(0, this.#runtime.openCalls - 1);
+    this.#runtime.openCallCount = Math.max(0, this.#runtime.openCallCount - 1);
     this.#runtime.recordActivity();
   }
 
@@ -137,7 +137,7 @@ export class ScheduledCall {
     } finally {
       // For a transaction, the step that ends the call is the one that commits.
       const last = this.#lastStep;
-      if (last?.isLate && this.#step === undefined && (given === args || this.#returnsPromise))
+      if (last?.isReplyLate && this.#runningStep === undefined && (given === args || this.#returnsPromise))
         await new Promise<void>((resolve) => this.#runtime.lateReplies.deliver(last, resolve));
       // A crashed caller must not continue, so hold its result until the schedule is over.
       if (this.#actor.hasCrashed && this.#actor.isScheduled)
@@ -187,10 +187,10 @@ export class ScheduledCall {
         reject(error);
       };
       const onCrash = () => rollBack(new Error(CRASHED_MESSAGE));
-      actor.onCrash.push(onCrash);
+      actor.crashCallbacks.push(onCrash);
       const finish = (verb: string, proceed: () => void) => {
         const run = () => {
-          actor.onCrash.splice(actor.onCrash.indexOf(onCrash) >>> 0, 1);
+          actor.crashCallbacks.splice(actor.crashCallbacks.indexOf(onCrash) >>> 0, 1);
           proceed();
         };
         if (actor.isScheduled) this.#enqueueOperation(`${name} ${verb}`, `${name} ${verb}`, run);

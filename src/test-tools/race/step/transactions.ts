@@ -27,7 +27,7 @@ export class TransactionTracker {
     } else if (/^(begin|start transaction)\b/i.test(sql) || (isInTransaction && open?.actor !== actor)) {
       const own = { actor, writesBefore: actor.writes.length };
       this.#openByConnection.set(connection, own);
-      actor.onCrash.push(() => {
+      actor.crashCallbacks.push(() => {
         if (this.#openByConnection.get(connection) !== own) return undefined;
         this.#openByConnection.delete(connection);
         actor.writes.splice(own.writesBefore);

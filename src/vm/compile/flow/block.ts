@@ -198,7 +198,7 @@ function findDominators(blocks: readonly Block[]): number[] {
       let best = -1;
       for (const predecessor of predecessors) {
         if (parent[predecessor] === -1) continue;
-        best = best === -1 ? predecessor : intersect(parent, best, predecessor);
+        best = best === -1 ? predecessor : commonDominator(parent, best, predecessor);
       }
       if (parent[index] !== best) {
         parent[index] = best;
@@ -209,7 +209,7 @@ function findDominators(blocks: readonly Block[]): number[] {
   return parent;
 }
 
-function intersect(parent: readonly number[], a: number, b: number): number {
+function commonDominator(parent: readonly number[], a: number, b: number): number {
   let left = a;
   let right = b;
   while (left !== right) {
@@ -226,7 +226,7 @@ function intersect(parent: readonly number[], a: number, b: number): number {
 export function isReducible(blocks: readonly Block[]): boolean {
   const parent = findDominators(blocks);
   return blocks.every(({ index, predecessors }) =>
-    predecessors.every((from) => from < index || intersect(parent, from, index) === index),
+    predecessors.every((from) => from < index || commonDominator(parent, from, index) === index),
   );
 }
 

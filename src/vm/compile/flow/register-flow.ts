@@ -202,7 +202,10 @@ function transfer(context: FlowContext, facts: Map<number, RegisterFact>, pc: nu
   }
 }
 
-function intersection(a: Map<number, RegisterFact> | undefined, b: RegisterFacts): Map<number, RegisterFact> {
+function intersectFacts(
+  a: Map<number, RegisterFact> | undefined,
+  b: RegisterFacts,
+): Map<number, RegisterFact> {
   if (a === undefined) return new Map(b);
   for (const [register, fact] of a) if (b.get(register) !== fact) a.delete(register);
   return a;
@@ -227,7 +230,7 @@ export function analyseRegisters(context: FlowContext, blocks: readonly Block[])
       // A predecessor with no facts yet is a loop's back edge. The next pass takes it into account.
       for (const from of block.predecessors) {
         const facts = atEnd[from];
-        if (facts !== undefined) start = intersection(start, facts);
+        if (facts !== undefined) start = intersectFacts(start, facts);
       }
       factsAtStart[block.index] = start ?? new Map();
       const end = factsAtEnd(context, block, factsAtStart[block.index] as RegisterFacts);

@@ -5,7 +5,7 @@
 /** One entry per byte value: 1 if the class matches it, otherwise 0. */
 export type CharSet = Uint8Array;
 
-const ESCAPE = 37;
+const PERCENT_ESCAPE = 37;
 const CARET = 94;
 const DASH = 45;
 
@@ -24,7 +24,7 @@ const LOWER: [number, number] = [97, 122];
 const DIGIT: [number, number] = [48, 57];
 
 /** The predefined classes by letter, as in ctype.h. An upper-case letter gives the complement. */
-const CLASSES: ReadonlyMap<number, CharSet> = new Map(
+const CHAR_SET_BY_CLASS_LETTER: ReadonlyMap<number, CharSet> = new Map(
   Object.entries({
     a: setFromRanges(UPPER, LOWER),
     c: setFromRanges([0, 31], [127, 127]),
@@ -56,7 +56,7 @@ export function singleByteSet(code: number): CharSet {
 
 /** The class for `%x`: a predefined class if the letter names one, otherwise the character itself. */
 export function escapeClassSet(code: number): CharSet {
-  return CLASSES.get(code) ?? singleByteSet(code);
+  return CHAR_SET_BY_CLASS_LETTER.get(code) ?? singleByteSet(code);
 }
 
 /** The class for `[…]` (matchbracketclass in lstrlib.c). `open` and `close` are the positions of the brackets. */
@@ -65,9 +65,9 @@ export function parseBracketSet(pattern: string, open: number, close: number): C
   const isNegated = pattern.charCodeAt(open + 1) === CARET;
   for (let p = open + (isNegated ? 2 : 1); p < close; p++) {
     const code = pattern.charCodeAt(p);
-    if (code === ESCAPE) {
+    if (code === PERCENT_ESCAPE) {
       p++;
-      merge(set, escapeClassSet(pattern.charCodeAt(p)));
+      addAllToSet(set, escapeClassSet(pattern.charCodeAt(p)));
     } else if (pattern.charCodeAt(p + 1) === DASH && p + 2 < close) {
       p += 2;
       set.fill(1, code, Math.max(code, pattern.charCodeAt(p) + 1));
@@ -76,12 +76,12 @@ export function parseBracketSet(pattern: string, open: number, close: number): C
   return isNegated ? complement(set) : set;
 }
 
-function merge(into: CharSet, from: CharSet): void {
+function addAllToSet(into: CharSet, from: CharSet): void {
   for (let code = 0; code < 256; code++) if (from[code] === 1) into[code] = 1;
 }
 
 /** The class's only byte, or -1 if it doesn't have exactly one. */
-export function onlyMember(set: CharSet): number {
+export function soleByteOf(set: CharSet): number {
   const first = set.indexOf(1);
   return first >= 0 && set.indexOf(1, first + 1) < 0 ? first : -1;
 }

@@ -30,7 +30,7 @@ export interface MatchState {
 }
 
 /** Maximum number of pattern items. redis-server crashes with a stack overflow somewhere above 10,000. */
-const MAX_ITEMS = 2000;
+const MAX_PATTERN_ITEMS = 2000;
 
 /** Makes the matcher of a parsed pattern. */
 export function buildMatcher(items: readonly Item[], state: MatchState): MatchStep {
@@ -41,9 +41,9 @@ export function buildMatcher(items: readonly Item[], state: MatchState): MatchSt
     step =
       run.length > 1
         ? unquantifiedRunStep(run, state, step)
-        : stepOf({ item: items[i] as Item, itemIndex: i, state, next: step });
+        : buildStep({ item: items[i] as Item, itemIndex: i, state, next: step });
     i -= Math.max(0, run.length - 1);
-    if (++nested > MAX_ITEMS) return () => raise('pattern too complex');
+    if (++nested > MAX_PATTERN_ITEMS) return () => raise('pattern too complex');
   }
   return step;
 }
@@ -87,7 +87,7 @@ interface ItemContext {
   readonly next: MatchStep;
 }
 
-function stepOf(link: ItemContext): MatchStep {
+function buildStep(link: ItemContext): MatchStep {
   const { item, state, next } = link;
   switch (item.kind) {
     case 'set':
@@ -227,7 +227,7 @@ function backReferenceStep(index: number, state: MatchState, next: MatchStep): M
 }
 
 function balanceStep(
-  { open, close }: { open: number; close: number },
+  { openByte: open, closeByte: close }: { openByte: number; closeByte: number },
   { itemIndex, state, next }: ItemContext,
 ): MatchStep {
   return (from) => {

@@ -71,7 +71,7 @@ export class SearchCost {
  * Whether a pattern starts with `.*` or similar. If such a pattern fails at one position, it fails at all later ones.
  */
 export function startsWithWildcard(items: readonly Item[]): boolean {
-  const first = firstItem(items);
+  const first = firstNonCaptureItem(items);
   if (first?.kind !== 'set' || first.quantifier === 'once' || first.quantifier === '?') return false;
   return !first.set.includes(0) && items.every(({ kind }) => kind !== 'back');
 }
@@ -119,13 +119,13 @@ function setsOverlap(a: CharSet, b: CharSet): boolean {
  * `%d*`) accept.
  */
 function hasDisjointStart(items: readonly Item[]): boolean {
-  const first = firstItem(items);
+  const first = firstNonCaptureItem(items);
   if (first?.kind !== 'set' || first.quantifier !== 'once') return false;
   const repeats = items.filter((item): item is SetItem => item.kind === 'set' && item.quantifier !== 'once');
   return repeats.every(({ set }) => !setsOverlap(set, first.set));
 }
 
-function firstItem(items: readonly Item[]): Item | undefined {
+function firstNonCaptureItem(items: readonly Item[]): Item | undefined {
   return items.find(({ kind }) => kind !== 'open' && kind !== 'close');
 }
 

@@ -5,7 +5,7 @@
  */
 
 /** The maximum size of a memo, in bytes. If a search would need a larger memo, it runs without memoisation. */
-const MAX_BYTES = 1 << 26;
+const MAX_MEMO_BYTES = 1 << 26;
 
 export class FailureMemo {
   readonly #failuresByItem: (Uint8Array | undefined)[];
@@ -17,7 +17,7 @@ export class FailureMemo {
   }
 
   static fitsMemoryLimit(items: number, subject: string): boolean {
-    return items * (subject.length + 1) <= MAX_BYTES;
+    return items * (subject.length + 1) <= MAX_MEMO_BYTES;
   }
 
   /** The item's failure marks: 1 at each position where it has failed. */

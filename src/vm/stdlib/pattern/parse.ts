@@ -2,7 +2,7 @@
  * Parses a Lua 5.1 pattern into items. Lua only reports a malformed part when matching reaches it, so such a part
  * becomes a final `errorItem` item that raises the error. As in C Lua, a NUL ends the pattern.
  */
-import { ANY, type CharSet, escapeClassSet, onlyMember, parseBracketSet, singleByteSet } from './char-set.ts';
+import { ANY, type CharSet, escapeClassSet, parseBracketSet, singleByteSet, soleByteOf } from './char-set.ts';
 
 export type Quantifier = 'once' | '*' | '+' | '-' | '?';
 
@@ -16,7 +16,7 @@ export type Item =
   | { readonly kind: 'open'; readonly index: number; readonly isPosition: boolean }
   | { readonly kind: 'close'; readonly index: number }
   | { readonly kind: 'back'; readonly index: number; readonly isPosition: boolean }
-  | { readonly kind: 'balance'; readonly open: number; readonly close: number }
+  | { readonly kind: 'balance'; readonly openByte: number; readonly closeByte: number }
   | { readonly kind: 'frontier'; readonly set: CharSet }
   | { readonly kind: 'end' }
   | { readonly kind: 'fault'; readonly message: string };
@@ -113,7 +113,7 @@ class Parser {
     const at = this.#offset + 2;
     if (at + 1 >= this.#text.length) return errorItem('unbalanced pattern');
     this.#offset += 4;
-    return { kind: 'balance', open: this.#text.charCodeAt(at), close: this.#text.charCodeAt(at + 1) };
+    return { kind: 'balance', openByte: this.#text.charCodeAt(at), closeByte: this.#text.charCodeAt(at + 1) };
   }
 
   #parseFrontier(): Item {
@@ -145,7 +145,7 @@ class Parser {
     }
     const quantifier = QUANTIFIERS.get(text[this.#offset] ?? '') ?? 'once';
     if (quantifier !== 'once') this.#offset++;
-    return { kind: 'set', set, singleByte: onlyMember(set), quantifier };
+    return { kind: 'set', set, singleByte: soleByteOf(set), quantifier };
   }
 
   /** The position after the `]` that closes the `[` at `open`, or -1 if there is none (classend). */

@@ -9,7 +9,7 @@ import type { FuelCharger } from './search-budget.ts';
 const MAX_PATTERNS = 500;
 /** Longer patterns are not cached. */
 const MAX_CACHED_LENGTH = 4096;
-const RECENT_COUNT = 8;
+const RECENT_PATTERN_COUNT = 8;
 /** Fuel per byte for compiling a pattern. Four bytes of character class can take up to 300 bytes of memory. */
 const FUEL_PER_BYTE = 8;
 
@@ -19,18 +19,20 @@ export class PatternCache {
    * The cache for anchored patterns. Its keys include the leading `^`, because removing it would create a new
    * substring, which V8 would have to hash on every call.
    */
-  readonly #anchored = new Map<string, Pattern>();
-  readonly #charge: FuelCharger;
+  readonly #anchoredPatterns = new Map<string, Pattern>();
+  readonly #chargeFuel: FuelCharger;
   /**
    * A ring buffer of the most recently used patterns. Only the patterns in it keep a reference to the string that they
    * last searched, so that older strings can be garbage-collected. It holds several patterns because `gsub` still needs
    * its own match after its callback has used other patterns.
    */
-  readonly #recent: (Pattern | undefined)[] = new Array<undefined>(RECENT_COUNT).fill(undefined);
+  readonly #recentPatterns: (Pattern | undefined)[] = new Array<undefined>(RECENT_PATTERN_COUNT).fill(
+    undefined,
+  );
   #nextRecentIndex = 0;
 
   constructor(charge: FuelCharger = () => {}) {
-    this.#charge = charge;
+    this.#chargeFuel = charge;
   }
 
   /**
@@ -40,26 +42,26 @@ export class PatternCache {
   get(text: string, isAnchored = false): Pattern {
     const start = isAnchored ? 1 : 0;
     if (text.length > MAX_CACHED_LENGTH) return this.#compile(text.slice(start));
-    const patterns = isAnchored ? this.#anchored : this.#patterns;
+    const patterns = isAnchored ? this.#anchoredPatterns : this.#patterns;
     let pattern = patterns.get(text);
     if (pattern === undefined) {
       if (patterns.size >= MAX_PATTERNS) patterns.clear();
       pattern = this.#compile(text.slice(start));
       patterns.set(text, pattern);
     }
-    if (!this.#recent.includes(pattern)) this.#remember(pattern);
+    if (!this.#recentPatterns.includes(pattern)) this.#addToRecentPatterns(pattern);
     return pattern;
   }
 
-  #remember(pattern: Pattern): void {
-    this.#recent[this.#nextRecentIndex]?.releaseSubject();
-    this.#recent[this.#nextRecentIndex] = pattern;
-    this.#nextRecentIndex = (this.#nextRecentIndex + 1) % RECENT_COUNT;
+  #addToRecentPatterns(pattern: Pattern): void {
+    this.#recentPatterns[this.#nextRecentIndex]?.releaseSubject();
+    this.#recentPatterns[this.#nextRecentIndex] = pattern;
+    this.#nextRecentIndex = (this.#nextRecentIndex + 1) % RECENT_PATTERN_COUNT;
   }
 
   #compile(text: string): Pattern {
-    this.#charge(text.length * FUEL_PER_BYTE);
+    this.#chargeFuel(text.length * FUEL_PER_BYTE);
     const nul = text.indexOf('\0');
-    return new Pattern(nul < 0 ? text : text.slice(0, nul), this.#charge);
+    return new Pattern(nul < 0 ? text : text.slice(0, nul), this.#chargeFuel);
   }
 }

@@ -80,7 +80,7 @@ export class Pattern {
     if (++this.#useCount > USES_BEFORE_REGEXP) {
       if (this.#useCount === USES_BEFORE_REGEXP + 1) this.#compileRegExps();
       if (this.#searchRegExp !== undefined && this.#budget.allowsRegExp(subject, subject.length - from + 1))
-        return this.#execute(this.#searchRegExp, subject, from);
+        return this.#execRegExp(this.#searchRegExp, subject, from);
     }
     this.#regExpMatch = undefined;
     const state = this.#state;
@@ -113,7 +113,7 @@ export class Pattern {
     if (++this.#useCount > USES_BEFORE_REGEXP) {
       if (this.#useCount === USES_BEFORE_REGEXP + 1) this.#compileRegExps();
       if (this.#stickyRegExp !== undefined && this.#budget.allowsRegExp(subject, 1))
-        return this.#execute(this.#stickyRegExp, subject, at);
+        return this.#execRegExp(this.#stickyRegExp, subject, at);
     }
     this.#regExpMatch = undefined;
     this.#budget.beginSearch(this.#state, subject);
@@ -178,7 +178,7 @@ export class Pattern {
     return true;
   }
 
-  #execute(regexp: RegExp, subject: string, from: number): boolean {
+  #execRegExp(regexp: RegExp, subject: string, from: number): boolean {
     regexp.lastIndex = from;
     const found = regexp.exec(subject);
     if (found === null) {

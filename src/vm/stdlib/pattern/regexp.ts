@@ -7,7 +7,7 @@ import type { CharSet } from './char-set.ts';
 import type { Item, ParsedPattern, Quantifier } from './parse.ts';
 
 /** Longer patterns are not worth compiling. */
-const MAX_ITEMS = 200;
+const MAX_REGEXP_ITEMS = 200;
 
 const REGEXP_QUANTIFIERS: Readonly<Record<Quantifier, string>> = {
   once: '',
@@ -19,7 +19,8 @@ const REGEXP_QUANTIFIERS: Readonly<Record<Quantifier, string>> = {
 
 /** The source of an equivalent RegExp (without the flags `u` and `m`), or undefined if there is none. */
 export function regexpSource(parsed: ParsedPattern): string | undefined {
-  if (parsed.items.length > MAX_ITEMS || parsed.captures.some((kind) => kind !== 'text')) return undefined;
+  if (parsed.items.length > MAX_REGEXP_ITEMS || parsed.captures.some((kind) => kind !== 'text'))
+    return undefined;
   let source = '';
   for (const item of parsed.items) {
     const part = itemSource(item);

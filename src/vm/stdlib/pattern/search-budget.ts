@@ -24,15 +24,15 @@ const REGEXP_FUEL_SHIFT = 8;
 const ESTIMATE_FUEL_SHIFT = 6;
 const MATCHER_FUEL_SHIFT = 2;
 /** The maximum subject length for a RegExp search. A longer subject could overflow V8's backtracking stack. */
-const MAX_REGEXP_SUBJECT = 2 ** 20;
+const MAX_REGEXP_SUBJECT_LENGTH = 2 ** 20;
 
 /** The matcher charges fuel every this many steps. */
 const STEPS_PER_CHARGE = 4096;
 /**
- * A search fails with "pattern too complex" once it exceeds its step limit. The limit is `MAX_STEPS` (about a second)
+ * A search fails with "pattern too complex" once it exceeds its step limit. The limit is `BASE_STEP_LIMIT` (about a second)
  * plus `MAX_STEPS_PER_POSITION` × the number of pattern items × the subject's length.
  */
-const MAX_STEPS = 2 ** 25;
+const BASE_STEP_LIMIT = 2 ** 25;
 const MAX_STEPS_PER_POSITION = 8;
 
 /** The subject lengths up to which a RegExp search costs no fuel (`maxUnchargedLength`), and is always fast enough (`maxSafeLength`). */
@@ -42,42 +42,42 @@ interface LengthLimits {
 }
 
 /** A pattern's cost model, built when its RegExp is first used. */
-interface Estimate {
+interface RegExpCostModel {
   readonly cost: SearchCost;
-  readonly lengths: Readonly<Record<'one' | 'all', LengthLimits>>;
+  readonly lengthLimits: Readonly<Record<'one' | 'all', LengthLimits>>;
 }
 
 export class SearchBudget {
   readonly #items: readonly Item[];
-  readonly #charge: FuelCharger;
-  #estimate: Estimate | undefined = undefined;
+  readonly #chargeFuel: FuelCharger;
+  #costModel: RegExpCostModel | undefined = undefined;
   /** The estimated steps per RegExp attempt, or 0 if the search is free. */
   #stepsPerAttempt = 0;
-  /** A one-entry cache for `#estimateFor`: the last subject and its result. */
+  /** A one-entry cache for `#estimateStepsPerAttempt`: the last subject and its result. */
   #estimatedSubject = '';
   #estimateCoversAllStarts = false;
   #estimatedSteps = 0;
-  #worstCaseKey = 0;
+  #worstCaseCacheKey = 0;
   #worstCaseSteps = 0;
   #stepsTaken = 0;
 
   constructor(items: readonly Item[], charge: FuelCharger) {
     this.#items = items;
-    this.#charge = charge;
+    this.#chargeFuel = charge;
   }
 
   /** Whether a RegExp may search this subject from `starts` positions. Call `chargeRegExpSearch` after the search. */
   allowsRegExp(subject: string, starts: number): boolean {
     const { length } = subject;
-    const { cost, lengths } = (this.#estimate ??= estimateOf(this.#items));
-    const { maxUnchargedLength, maxSafeLength } = starts === 1 ? lengths.one : lengths.all;
+    const { cost, lengthLimits } = (this.#costModel ??= buildCostModel(this.#items));
+    const { maxUnchargedLength, maxSafeLength } = starts === 1 ? lengthLimits.one : lengthLimits.all;
     this.#stepsPerAttempt = 0;
     if (length <= maxUnchargedLength) return true;
-    if (length > MAX_REGEXP_SUBJECT) return false;
+    if (length > MAX_REGEXP_SUBJECT_LENGTH) return false;
     const price =
       length <= maxSafeLength
-        ? this.#worstCase(cost, length, starts)
-        : this.#estimateFor(cost, subject, starts);
+        ? this.#worstCaseStepsPerAttempt(cost, length, starts)
+        : this.#estimateStepsPerAttempt(cost, subject, starts);
     if (starts * price > MAX_REGEXP_STEPS) return false;
     this.#stepsPerAttempt = price;
     return true;
@@ -86,28 +86,28 @@ export class SearchBudget {
   /** Charges fuel for a RegExp search that tried `tried` positions and matched `matched` bytes. */
   chargeRegExpSearch(tried: number, matched: number): void {
     const steps = this.#stepsPerAttempt === 0 ? 0 : this.#stepsPerAttempt * tried + matched;
-    if (steps > 0) this.#charge(steps >>> REGEXP_FUEL_SHIFT);
+    if (steps > 0) this.#chargeFuel(steps >>> REGEXP_FUEL_SHIFT);
   }
 
   /**
    * Returns the worst-case number of steps for one match attempt, assuming that every repetition spans the whole
    * subject. The result is cached, because `gsub` needs it again for each match.
    */
-  #worstCase(cost: SearchCost, length: number, starts: number): number {
+  #worstCaseStepsPerAttempt(cost: SearchCost, length: number, starts: number): number {
     const key = starts > 1 ? length : -length;
-    if (key !== this.#worstCaseKey) this.#worstCaseSteps = cost.stepsPerAttempt(starts, () => length);
-    this.#worstCaseKey = key;
+    if (key !== this.#worstCaseCacheKey) this.#worstCaseSteps = cost.stepsPerAttempt(starts, () => length);
+    this.#worstCaseCacheKey = key;
     return this.#worstCaseSteps;
   }
 
   /** Estimates the steps per attempt from the subject's actual contents. */
-  #estimateFor(cost: SearchCost, subject: string, starts: number): number {
+  #estimateStepsPerAttempt(cost: SearchCost, subject: string, starts: number): number {
     const isKnown = subject === this.#estimatedSubject && starts > 1 === this.#estimateCoversAllStarts;
     // Store the subject even if it equals the cached one, so that the next comparison is by pointer. V8 compares two
     // equal copies of a string byte by byte.
     this.#estimatedSubject = subject;
     if (isKnown) return this.#estimatedSteps;
-    this.#charge(subject.length >> ESTIMATE_FUEL_SHIFT);
+    this.#chargeFuel(subject.length >> ESTIMATE_FUEL_SHIFT);
     this.#estimateCoversAllStarts = starts > 1;
     this.#estimatedSteps = cost.stepsPerAttempt(starts, (set) => longestRun(set, subject));
     return this.#estimatedSteps;
@@ -133,19 +133,22 @@ export class SearchBudget {
     state.stepsLeft = STEPS_PER_CHARGE;
     this.#stepsTaken += STEPS_PER_CHARGE;
     const places = Math.max(1, items) * state.subject.length;
-    if (this.#stepsTaken > MAX_STEPS + MAX_STEPS_PER_POSITION * places) raise('pattern too complex');
+    if (this.#stepsTaken > BASE_STEP_LIMIT + MAX_STEPS_PER_POSITION * places) raise('pattern too complex');
     if (state.memo === undefined && items > 0 && FailureMemo.fitsMemoryLimit(items, state.subject))
       state.memo = new FailureMemo(items, state.subject);
-    this.#charge(STEPS_PER_CHARGE >> MATCHER_FUEL_SHIFT);
+    this.#chargeFuel(STEPS_PER_CHARGE >> MATCHER_FUEL_SHIFT);
   }
 }
 
-function estimateOf(items: readonly Item[]): Estimate {
+function buildCostModel(items: readonly Item[]): RegExpCostModel {
   const cost = new SearchCost(items);
-  return { cost, lengths: { one: lengthsOf(cost, 'one'), all: lengthsOf(cost, 'all') } };
+  return {
+    cost,
+    lengthLimits: { one: computeLengthLimits(cost, 'one'), all: computeLengthLimits(cost, 'all') },
+  };
 }
 
-function lengthsOf(cost: SearchCost, places: 'one' | 'all'): LengthLimits {
+function computeLengthLimits(cost: SearchCost, places: 'one' | 'all'): LengthLimits {
   return {
     maxUnchargedLength: cost.maxSubjectLengthWithin(MAX_UNCHARGED_STEPS, places),
     maxSafeLength: cost.maxSubjectLengthWithin(MAX_REGEXP_STEPS, places),

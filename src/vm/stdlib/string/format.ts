@@ -33,7 +33,7 @@ export interface ParsedFormat {
   readonly trailingText: string;
 }
 
-type Converter = (directive: Directive, value: LuaValue, position: number, host: LuaHost) => string;
+type DirectiveFormatter = (directive: Directive, value: LuaValue, position: number, host: LuaHost) => string;
 
 /** Maximum number of cached formats, and maximum length of a cached format. */
 const MAX_FORMATS = 300;
@@ -60,7 +60,7 @@ export class FormatCache {
 
   get(text: string): ParsedFormat {
     if (text.length > MAX_CACHED_LENGTH) {
-      this.#host.charge(text.length * FUEL_PER_BYTE);
+      this.#host.chargeFuel(text.length * FUEL_PER_BYTE);
       return parseFormat(text);
     }
     let format = this.#formats.get(text);
@@ -81,7 +81,7 @@ export function formatString(host: LuaHost, cache: FormatCache, args: readonly L
   for (const directive of format.directives) {
     if (++position > args.length) badArgument(position, 'no value');
     if (directive.errorMessage !== undefined) raise(directive.errorMessage);
-    const convert = CONVERTERS.get(directive.conversion) as Converter;
+    const convert = FORMATTER_BY_CONVERSION.get(directive.conversion) as DirectiveFormatter;
     out += directive.precedingText + convert(directive, args[position - 1], position, host);
   }
   return host.trackConcatResult(out + format.trailingText);
@@ -125,19 +125,19 @@ function directiveOf(precedingText: string, parts: RegExpExecArray, conversion: 
     width: Number(parts[2]),
     precision: parts[3] === undefined ? -1 : Number(parts[3].slice(1)),
     conversion,
-    errorMessage: directiveError(flags, conversion),
+    errorMessage: describeDirectiveError(flags, conversion),
   };
 }
 
-function directiveError(flags: string, conversion: string): string | undefined {
+function describeDirectiveError(flags: string, conversion: string): string | undefined {
   if (flags.length > MAX_FLAGS) return 'invalid format (repeated flags)';
   if (conversion >= '0' && conversion <= '9') return 'invalid format (width or precision too long)';
-  return CONVERTERS.has(conversion)
+  return FORMATTER_BY_CONVERSION.has(conversion)
     ? undefined
     : `invalid option '%${conversion === '\0' ? '' : conversion}' to 'format'`;
 }
 
-const CONVERTERS: ReadonlyMap<string, Converter> = new Map<string, Converter>([
+const FORMATTER_BY_CONVERSION: ReadonlyMap<string, DirectiveFormatter> = new Map<string, DirectiveFormatter>([
   ['c', formatChar],
   ['d', formatSigned],
   ['i', formatSigned],
@@ -209,12 +209,12 @@ function formatMagnitude(integer: number): string {
   return BigInt(Math.abs(integer)).toString();
 }
 
-const RADIX: Readonly<Record<string, number>> = { o: 8, u: 10, x: 16, X: 16 };
+const RADIX_BY_CONVERSION: Readonly<Record<string, number>> = { o: 8, u: 10, x: 16, X: 16 };
 
 function formatUnsigned(directive: Directive, value: LuaValue, position: number): string {
   const { conversion } = directive;
   const integer = toUnsigned(checkNumber(position, value));
-  let digits = integer.toString(RADIX[conversion]);
+  let digits = integer.toString(RADIX_BY_CONVERSION[conversion]);
   if (conversion === 'X') digits = digits.toUpperCase();
   digits = withPrecision(directive, digits);
   if (!directive.alternate || conversion === 'u') return padNumber(directive, '', digits);

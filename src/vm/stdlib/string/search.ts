@@ -4,7 +4,7 @@
 // biome-ignore-all lint/complexity/noArguments: `arguments.length` tells a missing argument from nil; a rest array is slower.
 import { checkInteger, checkString } from '../../runtime/argument.ts';
 import type { LuaHost } from '../../runtime/builtin.ts';
-import { type LuaFunction, type LuaResult, type LuaValue, NONE } from '../../value/value.ts';
+import { type LuaFunction, type LuaResult, type LuaValue, NO_VALUES } from '../../value/value.ts';
 import type { PatternCache } from '../pattern/pattern-cache.ts';
 
 const SPECIAL_CHARACTERS = /[\^$*+?.([%-]/;
@@ -18,7 +18,7 @@ export function makeFind(host: LuaHost, cache: PatternCache): Builtin {
     const subject = typeof s === 'string' ? s : checkString(1, s, arguments.length);
     const text = typeof p === 'string' ? p : checkString(2, p, arguments.length);
     const from = init === undefined ? 0 : startPosition(init, subject.length);
-    if (subject.length > MAX_UNCHARGED_LENGTH) host.charge(subject.length >> 4);
+    if (subject.length > MAX_UNCHARGED_LENGTH) host.chargeFuel(subject.length >> 4);
     if ((plain !== undefined && plain !== false) || !hasSpecials(text)) {
       const at = subject.indexOf(text, from);
       return at < 0 ? undefined : [at + 1, at + text.length];
@@ -38,7 +38,7 @@ export function makeMatch(host: LuaHost, cache: PatternCache): Builtin {
     const subject = typeof s === 'string' ? s : checkString(1, s, arguments.length);
     const text = typeof p === 'string' ? p : checkString(2, p, arguments.length);
     const from = init === undefined ? 0 : startPosition(init, subject.length);
-    if (subject.length > MAX_UNCHARGED_LENGTH) host.charge(subject.length >> 4);
+    if (subject.length > MAX_UNCHARGED_LENGTH) host.chargeFuel(subject.length >> 4);
     const isAnchored = text.charCodeAt(0) === CARET;
     const pattern = cache.get(text, isAnchored);
     const isFound = isAnchored ? pattern.matchAt(subject, from) : pattern.search(subject, from);
@@ -53,12 +53,12 @@ export function makeGmatch(host: LuaHost, cache: PatternCache): Builtin {
     const subject = checkString(1, s, arguments.length);
     const pattern = cache.get(checkString(2, p, arguments.length));
     let from = 0;
-    return host.builtin(() => {
+    return host.markAsBuiltin(() => {
       if (from > subject.length || !pattern.search(subject, from)) {
         from = subject.length + 1;
-        return NONE;
+        return NO_VALUES;
       }
-      host.charge(1 + ((pattern.end - from) >> 4));
+      host.chargeFuel(1 + ((pattern.end - from) >> 4));
       from = pattern.end > pattern.start ? pattern.end : pattern.end + 1;
       return pattern.captureCount > 1 ? pattern.pushCaptures([], true) : pattern.capture(0);
     });

@@ -8,7 +8,14 @@ import type { DualFormBuiltin, LuaHost } from '../../runtime/builtin.ts';
 import { indexGenerator } from '../../runtime/generator-metamethod.ts';
 import { flatten } from '../../value/cons-string.ts';
 import { numberToString } from '../../value/number.ts';
-import { first, isTruthy, type LuaGenerator, LuaTable, type LuaValue, typeName } from '../../value/value.ts';
+import {
+  firstResult,
+  isTruthy,
+  type LuaGenerator,
+  LuaTable,
+  type LuaValue,
+  typeName,
+} from '../../value/value.ts';
 import type { Pattern } from '../pattern/pattern.ts';
 import type { PatternCache } from '../pattern/pattern-cache.ts';
 
@@ -22,10 +29,10 @@ export function makeGsub(host: LuaHost, cache: PatternCache): DualFormBuiltin {
       const run = new Substitution(host, cache, args);
       const replacement = args[2];
       if (run.tryReplaceWithString(replacement, templates)) return run.results();
-      while (run.advance()) {
+      while (run.findNextMatch()) {
         run.appendReplacement(
           typeof replacement === 'function'
-            ? first(host.call(replacement, ...run.captures()))
+            ? firstResult(host.call(replacement, ...run.captures()))
             : host.index(replacement, run.lookupKey()),
         );
       }
@@ -35,10 +42,10 @@ export function makeGsub(host: LuaHost, cache: PatternCache): DualFormBuiltin {
       const run = new Substitution(host, cache, args);
       const replacement = args[2];
       if (run.tryReplaceWithString(replacement, templates)) return run.results();
-      while (run.advance()) {
+      while (run.findNextMatch()) {
         run.appendReplacement(
           typeof replacement === 'function'
-            ? first(yield* host.callGenerator(replacement, ...run.captures()))
+            ? firstResult(yield* host.callGenerator(replacement, ...run.captures()))
             : yield* indexGenerator(host, replacement, run.lookupKey()),
         );
       }
@@ -77,8 +84,8 @@ const MATCH_FUEL = 4;
  * The output is flattened after this many matches or bytes, because V8's ropes take much more memory (see
  * value/cons-string.ts).
  */
-const CHUNK_MATCHES = 256;
-const CHUNK_BYTES = 1 << 16;
+const MATCHES_PER_FLUSH = 256;
+const BYTES_PER_FLUSH = 1 << 16;
 
 /**
  * The state of one `gsub` call. None of it is kept in the `Pattern`, because a replacement function may use the same
@@ -90,13 +97,13 @@ class Substitution {
   readonly #pattern: Pattern;
   readonly #isAnchored: boolean;
   readonly #maxReplacements: number;
-  #count = 0;
+  #matchCount = 0;
   /** The subject has been copied or replaced up to this position. */
   #copiedUpTo = 0;
   /** Where the next search starts. Past the end of the subject once there is nothing left to search. */
   #searchFrom = 0;
-  #start = 0;
-  #end = 0;
+  #matchStart = 0;
+  #matchEnd = 0;
   #flattenedOutput = '';
   /**
    * The end of the output, which hasn't been flattened yet and may still be a V8 rope, and the number of matches in
@@ -118,22 +125,22 @@ class Substitution {
       !(kind instanceof LuaTable)
     )
       badArgument(3, 'string/function/table expected');
-    host.charge(this.#subject.length >> 4);
+    host.chargeFuel(this.#subject.length >> 4);
     this.#isAnchored = text.charCodeAt(0) === 94;
     this.#pattern = cache.get(text, this.#isAnchored);
   }
 
   /** Finds the next match. */
-  advance(): boolean {
-    if (this.#count >= this.#maxReplacements || this.#searchFrom > this.#subject.length) return false;
+  findNextMatch(): boolean {
+    if (this.#matchCount >= this.#maxReplacements || this.#searchFrom > this.#subject.length) return false;
     const isFound = this.#isAnchored
-      ? this.#count === 0 && this.#pattern.matchAt(this.#subject, 0)
+      ? this.#matchCount === 0 && this.#pattern.matchAt(this.#subject, 0)
       : this.#pattern.search(this.#subject, this.#searchFrom);
     if (!isFound) return false;
-    this.#count++;
-    this.#start = this.#pattern.start;
-    this.#end = this.#pattern.end;
-    this.#searchFrom = this.#end > this.#start ? this.#end : this.#end + 1;
+    this.#matchCount++;
+    this.#matchStart = this.#pattern.start;
+    this.#matchEnd = this.#pattern.end;
+    this.#searchFrom = this.#matchEnd > this.#matchStart ? this.#matchEnd : this.#matchEnd + 1;
     return true;
   }
 
@@ -158,29 +165,29 @@ class Substitution {
   tryReplaceWithString(replacement: LuaValue, templates: TemplateCache): boolean {
     if (typeof replacement !== 'string' && typeof replacement !== 'number') return false;
     const text = typeof replacement === 'string' ? replacement : numberToString(replacement);
-    if (!text.includes('%')) while (this.advance()) this.#write(text);
+    if (!text.includes('%')) while (this.findNextMatch()) this.#write(text);
     else {
       const pieces = templates.fragmentsOf(text);
       const regexp = this.#isAnchored ? undefined : this.#pattern.globalRegExpFor(this.#subject, pieces);
       if (regexp !== undefined) this.#replaceMatches(regexp, pieces);
-      else while (this.advance()) this.#write(this.#expandTemplate(pieces));
+      else while (this.findNextMatch()) this.#write(this.#expandTemplate(pieces));
     }
     return true;
   }
 
   /**
-   * Fast path for a replacement string. It skips the bookkeeping that `advance` does for each match, which accounts for
+   * Fast path for a replacement string. It skips the bookkeeping that `findNextMatch` does for each match, which accounts for
    * a fifth of the running time.
    */
   #replaceMatches(regexp: RegExp, pieces: readonly (string | number)[]): void {
     let tried = 0;
-    for (regexp.lastIndex = 0; this.#count < this.#maxReplacements; this.#count++) {
+    for (regexp.lastIndex = 0; this.#matchCount < this.#maxReplacements; this.#matchCount++) {
       const found = regexp.exec(this.#subject);
-      tried += (found?.index ?? this.#subject.length) - this.#end + 1;
+      tried += (found?.index ?? this.#subject.length) - this.#matchEnd + 1;
       if (found === null) break;
-      this.#start = found.index;
-      this.#end = regexp.lastIndex;
-      if (this.#end === this.#start) regexp.lastIndex++;
+      this.#matchStart = found.index;
+      this.#matchEnd = regexp.lastIndex;
+      if (this.#matchEnd === this.#matchStart) regexp.lastIndex++;
       let text = '';
       for (const piece of pieces) text += typeof piece === 'string' ? piece : found[piece];
       this.#write(text);
@@ -189,7 +196,7 @@ class Substitution {
   }
 
   results(): readonly LuaValue[] {
-    this.#host.charge(this.#pendingMatchCount * MATCH_FUEL);
+    this.#host.chargeFuel(this.#pendingMatchCount * MATCH_FUEL);
     const length =
       this.#flattenedOutput.length + this.#pendingOutput.length + this.#subject.length - this.#copiedUpTo;
     checkHeapRoom(length);
@@ -197,19 +204,19 @@ class Substitution {
       this.#host.trackConcatResult(
         this.#flattenedOutput + this.#pendingOutput + this.#subject.slice(this.#copiedUpTo),
       ),
-      this.#count,
+      this.#matchCount,
     ];
   }
 
   #write(text: string): void {
-    this.#pendingOutput += this.#subject.slice(this.#copiedUpTo, this.#start) + text;
-    this.#copiedUpTo = this.#end;
-    if (++this.#pendingMatchCount >= CHUNK_MATCHES || this.#pendingOutput.length > CHUNK_BYTES)
+    this.#pendingOutput += this.#subject.slice(this.#copiedUpTo, this.#matchStart) + text;
+    this.#copiedUpTo = this.#matchEnd;
+    if (++this.#pendingMatchCount >= MATCHES_PER_FLUSH || this.#pendingOutput.length > BYTES_PER_FLUSH)
       this.#flushPendingOutput();
   }
 
   #flushPendingOutput(): void {
-    this.#host.charge(this.#pendingMatchCount * MATCH_FUEL + (this.#pendingOutput.length >> 4));
+    this.#host.chargeFuel(this.#pendingMatchCount * MATCH_FUEL + (this.#pendingOutput.length >> 4));
     this.#flattenedOutput += flatten(this.#pendingOutput);
     this.#pendingOutput = '';
     this.#pendingMatchCount = 0;

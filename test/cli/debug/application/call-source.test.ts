@@ -30,7 +30,7 @@ redis.defineCommand('look', { lua: LOOK });
   );
   const source = bytes(`\n  ${TIME}\n  return now\n`);
   const call = { kind: 'script', name: 'a'.repeat(40), source } as ForwardedCall;
-  expect(new CallSources(directory).sourceOf(call).selectorNames).toEqual(['LOOK', 'look']);
+  expect(new CallSources(directory).sourceOf(call).scriptFilterNames).toEqual(['LOOK', 'look']);
 });
 
 function sourceOf(text: string): CallSource {
@@ -62,7 +62,7 @@ it.each([
   const sources = new CallSources(join(directory, 'packages/shop'), name);
   const namesOf = (text: string): readonly string[] =>
     sources.sourceOf({ kind: 'script', name: 'a'.repeat(40), source: bytes(text) } as ForwardedCall)
-      .selectorNames;
+      .scriptFilterNames;
   const sent = `local function next() return 1 end\n${own.replace('\n\n', '\n')}`;
   expect(namesOf(sent)).toContain(name);
   expect(namesOf(sent.replace('SADD', 'SREM'))).not.toContain(name);

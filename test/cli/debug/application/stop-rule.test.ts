@@ -13,7 +13,7 @@ function sourceIn(file: string | undefined, text = 'return 1'): CallSource {
     includedFiles: new Set(file === undefined ? [] : [file]),
     includeErrors: [],
     label: '',
-    selectorNames: file === undefined ? [] : ['LIMIT'],
+    scriptFilterNames: file === undefined ? [] : ['LIMIT'],
     isOutsideProject: file === undefined,
   };
 }

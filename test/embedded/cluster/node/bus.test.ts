@@ -41,7 +41,7 @@ describe('in-process cluster bus', () => {
 
   it('drops messages sent over a disconnected link', () => {
     const { bus, fromA, send, received } = pair();
-    bus.cut(B, A);
+    bus.cutLink(B, A);
     send('mfstart');
     bus.deliverQueued();
     expect([fromA.isConnected(B), received]).toEqual([false, []]);

@@ -6,7 +6,7 @@ it('a failover pause and CLIENT PAUSE end independently, and the stricter one ap
   const engine = new Engine({ clock: 'manual' });
   const { clock } = engine;
   const { clients } = engine.core;
-  const held = () => clients.pause && [clients.pause.mode, clients.pause.untilMs - clock.nowMs()];
+  const held = () => clients.pause && [clients.pause.mode, clients.pause.expiresAtMs - clock.nowMs()];
   clients.startPause('failover', { timeoutMs: 1000, mode: 'write' });
   engine.call('CLIENT', 'PAUSE', 100, 'ALL');
   expect(held()).toEqual(['all', 100]);

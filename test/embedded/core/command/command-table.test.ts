@@ -23,8 +23,8 @@ describe('CommandTable', () => {
   it('loads a command family lazily, when one of its commands is first looked up', () => {
     const loaded: string[] = [];
     const family = (name: string) => ({
-      names: name,
-      count: 1,
+      commandNames: name,
+      commandCount: 1,
       load: () => {
         loaded.push(name);
         return [command({ ...row, name, arity: 1 }, () => 1)];

@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { bytes } from '../../../../src/base/bytes.ts';
-import { INVALID_CURSOR, SYNTAX } from '../../../../src/base/error-reply.ts';
-import { behaviourOf, REDIS_7_0 } from '../../../../src/embedded/compat/compat.ts';
+import { INVALID_CURSOR, SYNTAX_ERROR } from '../../../../src/base/error-reply.ts';
+import { behaviourOf, DEFAULT_BEHAVIOUR } from '../../../../src/embedded/compat/compat.ts';
 import {
   cursorArg,
   parseScanOptions,
@@ -11,7 +11,7 @@ import {
 } from '../../../../src/embedded/core/command/scan.ts';
 
 function optionsOf(text: string, scanned: ScanTarget = 'keys') {
-  return parseScanOptions(REDIS_7_0, text.split(' ').map(bytes), scanned);
+  return parseScanOptions(DEFAULT_BEHAVIOUR, text.split(' ').map(bytes), scanned);
 }
 
 function thrownBy(work: () => unknown): unknown {
@@ -33,13 +33,13 @@ describe('SCAN cursors', () => {
     ['-18446744073709551615', 1],
     ['18446744073709551615', 2 ** 64],
   ])('%j is parsed as %d', (text, cursor) => {
-    expect(cursorArg(bytes(text), REDIS_7_0)).toBe(cursor);
+    expect(cursorArg(bytes(text), DEFAULT_BEHAVIOUR)).toBe(cursor);
   });
 
   it.each(['x', ' 1', '1 ', '1x', '+', '-', '+-1', '1.0', '0x1', '18446744073709551616'])(
     '%j is rejected as an invalid cursor',
     (text) => {
-      expect(thrownBy(() => cursorArg(bytes(text), REDIS_7_0))).toBe(INVALID_CURSOR);
+      expect(thrownBy(() => cursorArg(bytes(text), DEFAULT_BEHAVIOUR))).toBe(INVALID_CURSOR);
     },
   );
 
@@ -54,7 +54,7 @@ describe('SCAN cursors', () => {
     fc.assert(
       fc.property(fc.maxSafeInteger(), (cursor) => {
         const [text] = scanReply(Math.abs(cursor), []) as unknown as [string];
-        expect(cursorArg(bytes(text), REDIS_7_0)).toBe(Math.abs(cursor));
+        expect(cursorArg(bytes(text), DEFAULT_BEHAVIOUR)).toBe(Math.abs(cursor));
       }),
     );
   });
@@ -81,7 +81,7 @@ describe('SCAN options', () => {
   it.each(['COUNT', 'COUNT 0', 'COUNT -1', 'MATCH', 'TYPE set', 'FOO', 'FOO 1', 'COUNT 1 MATCH'])(
     '%j is a syntax error for HSCAN',
     (text) => {
-      expect(thrownBy(() => optionsOf(`HSCAN k 0 ${text}`, 'hash'))).toBe(SYNTAX);
+      expect(thrownBy(() => optionsOf(`HSCAN k 0 ${text}`, 'hash'))).toBe(SYNTAX_ERROR);
     },
   );
 });

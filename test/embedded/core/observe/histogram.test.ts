@@ -5,10 +5,10 @@ import { Histogram } from '../../../../src/embedded/core/observe/histogram.ts';
 it('uses the same bucket boundaries as redis-server', () => {
   const histogram = new Histogram();
   for (let micros = 0; micros <= 1000; micros++) histogram.add(micros * 1000, 1);
-  expect(histogram.cumulativeCounts().map(({ micros }) => micros)).toEqual([
+  expect(histogram.cumulativeCounts().map(({ upperBoundMicros }) => upperBoundMicros)).toEqual([
     1, 2, 4, 8, 16, 33, 66, 132, 264, 528, 1056,
   ]);
-  expect(histogram.cumulativeCounts().at(-1)?.count).toBe(1001);
+  expect(histogram.cumulativeCounts().at(-1)?.cumulativeCount).toBe(1001);
 });
 
 it('reports every percentile to within 1%', () => {

@@ -4,7 +4,7 @@ import { findSetting, settingNames } from '../../../../src/embedded/core/paramet
 import {
   findParameter,
   formatParameter,
-  isIgnored,
+  isValueIgnored,
   type Parameter,
   parameterNames,
   parseParameterValue,
@@ -31,7 +31,7 @@ describe('settings from other server versions', () => {
     for (const name of foreign) {
       const text = formatParameter(config, find(name));
       expect(read(name, text), name).toHaveProperty('value');
-      expect(isIgnored(find(name), text), name).toBe(false);
+      expect(isValueIgnored(find(name), text), name).toBe(false);
     }
   });
 
@@ -54,7 +54,7 @@ describe('settings from other server versions', () => {
     ['syslog-enabled', 'YES'],
   ])('%s %s is accepted but ignored', (name, text) => {
     expect(read(name, text)).toHaveProperty('value');
-    expect(isIgnored(find(name), text)).toBe(true);
+    expect(isValueIgnored(find(name), text)).toBe(true);
   });
 
   it.each([
@@ -65,6 +65,6 @@ describe('settings from other server versions', () => {
     ['tls-auth-clients-user', 'CN', "only the value 'off' is supported"],
   ])('%s %s is rejected', (name, text, problem) => {
     expect(read(name, text)).toEqual({ problem });
-    expect(isIgnored(find(name), text)).toBe(false);
+    expect(isValueIgnored(find(name), text)).toBe(false);
   });
 });

@@ -1,12 +1,12 @@
 import { expect, it } from 'vitest';
-import { behaviourOf, REDIS_7_0 } from '../../../../src/embedded/compat/compat.ts';
-import { defaultsOf } from '../../../../src/embedded/core/parameter/version-default.ts';
+import { behaviourOf, DEFAULT_BEHAVIOUR } from '../../../../src/embedded/compat/compat.ts';
+import { configDefaultsForVersion } from '../../../../src/embedded/core/parameter/version-default.ts';
 import { Engine } from '../../../../src/index.ts';
 
 it('parameter defaults match the emulated server version', () => {
-  expect(defaultsOf(REDIS_7_0)).toEqual({});
-  expect(defaultsOf(behaviourOf('redis-8.0'))).toEqual({ 'set-max-listpack-entries': 128 });
-  expect(defaultsOf(behaviourOf('valkey-8.1'))).toMatchObject({ 'lazyfree-lazy-expire': true });
+  expect(configDefaultsForVersion(DEFAULT_BEHAVIOUR)).toEqual({});
+  expect(configDefaultsForVersion(behaviourOf('redis-8.0'))).toEqual({ 'set-max-listpack-entries': 128 });
+  expect(configDefaultsForVersion(behaviourOf('valkey-8.1'))).toMatchObject({ 'lazyfree-lazy-expire': true });
 });
 
 it('parameters of newer servers are available only when such a server is emulated', () => {

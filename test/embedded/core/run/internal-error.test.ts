@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { expect, it, onTestFinished } from 'vitest';
 import type { Command } from '../../../../src/embedded/core/command/command.ts';
-import { CommandTable, contentsOf } from '../../../../src/embedded/core/command/command-table.ts';
+import { CommandTable, summarizeFamily } from '../../../../src/embedded/core/command/command-table.ts';
 import type { Serializer } from '../../../../src/embedded/core/port/serializer.ts';
 import type { Handler } from '../../../../src/embedded/core/run/handler.ts';
 import { Engine } from '../../../../src/embedded/engine/engine.ts';
@@ -194,7 +194,7 @@ it('a lazily loaded group of commands that failed to load is loaded again on the
     if (tries++ === 0) throw new Error('EMFILE');
     return commands;
   };
-  const table = new CommandTable([{ ...contentsOf(commands), load }]);
+  const table = new CommandTable([{ ...summarizeFamily(commands), load }]);
   expect(() => table.get('get')).toThrow('EMFILE');
   expect(table.get('get')?.name).toBe('get');
 });

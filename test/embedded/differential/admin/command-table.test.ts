@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { findUnsupported } from '../../../../src/embedded/compat/unsupported.ts';
+import { findUnsupportedCommand } from '../../../../src/embedded/compat/unsupported.ts';
 import { Engine } from '../../../../src/embedded/engine/engine.ts';
 import { canonicalizeReply } from '../../../support/commands/canonical.ts';
 import { EngineConnection } from '../../../support/commands/differential.ts';
@@ -43,7 +43,8 @@ function versionsIn(history: RespNode): string {
 /** Whether docs/embedded/differences.md lists the command as unsupported. */
 function isUnsupported(name: string): boolean {
   return (
-    /^cluster\|(migration|syncslots)$/.test(name) || findUnsupported(name.replace(/\|.*/, '')) !== undefined
+    /^cluster\|(migration|syncslots)$/.test(name) ||
+    findUnsupportedCommand(name.replace(/\|.*/, '')) !== undefined
   );
 }
 

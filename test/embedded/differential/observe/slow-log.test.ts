@@ -1,7 +1,7 @@
 /** Sends the same requests to tidelock and redis-server, and compares what SLOWLOG and LATENCY record. */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { splitArguments } from '../../../../src/base/split-arguments.ts';
-import { latencyGraph } from '../../../../src/embedded/commands/observe/latency-graph.ts';
+import { drawLatencyGraph } from '../../../../src/embedded/commands/observe/latency-graph.ts';
 import { Engine } from '../../../../src/embedded/engine/engine.ts';
 import { differential, EngineConnection, exact, sameShape } from '../../../support/commands/differential.ts';
 import { type Oracle, oracleAvailable, RawConnection, requireOracle } from '../../../support/redis/oracle.ts';
@@ -150,7 +150,7 @@ describe.skipIf(!oracleAvailable)(
         [...raw.matchAll(/:(\d+)/g)].map(([, digits]) => Number(digits));
       const flat = numbers(await theirs.call('LATENCY', 'HISTORY', 'command'));
       const samples = flat.flatMap((atSeconds, i) =>
-        i % 2 === 0 ? [{ atSeconds, ms: flat[i + 1] ?? 0 }] : [],
+        i % 2 === 0 ? [{ atSeconds, durationMs: flat[i + 1] ?? 0 }] : [],
       );
       // A busy machine adds other events, in any order.
       const latest = await theirs.call('LATENCY', 'LATEST');
@@ -160,7 +160,7 @@ describe.skipIf(!oracleAvailable)(
         Number(digits),
       );
       const drawn = [nowSeconds, nowSeconds - 1].map((now) =>
-        latencyGraph('command', { samples, maxMs }, now),
+        drawLatencyGraph('command', { samples, maxMs }, now),
       );
       expect(drawn).toContain(graph.replace(/^\$\d+\r\n/, '').replace(/\r\n$/, ''));
     });

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { bytes } from '../../../../src/base/bytes.ts';
-import { behaviourOf, REDIS_7_0 } from '../../../../src/embedded/compat/compat.ts';
+import { behaviourOf, DEFAULT_BEHAVIOUR } from '../../../../src/embedded/compat/compat.ts';
 import { Config } from '../../../../src/embedded/core/parameter/config.ts';
 import { encodingOf } from '../../../../src/embedded/keyspace/value/encoding.ts';
 import { ListValue } from '../../../../src/embedded/keyspace/value/list.ts';
@@ -14,7 +14,7 @@ function encoding(elements: readonly string[], size = -2, compat = NEWER): strin
 }
 
 it('the encoding of a short list depends on the emulated version', () => {
-  expect(encoding(['a'], -2, REDIS_7_0)).toBe('quicklist');
+  expect(encoding(['a'], -2, DEFAULT_BEHAVIOUR)).toBe('quicklist');
   expect(encoding(['a'])).toBe('listpack');
 });
 

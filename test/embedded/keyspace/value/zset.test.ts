@@ -5,10 +5,10 @@ import { type ByteString, bytes, compareBytes } from '../../../../src/base/bytes
 import { Config } from '../../../../src/embedded/core/parameter/config.ts';
 import { ZSetValue } from '../../../../src/embedded/keyspace/value/zset.ts';
 import {
-  ADDED,
   type LexBound,
-  UNCHANGED,
-  UPDATED,
+  MEMBER_ADDED,
+  MEMBER_UNCHANGED,
+  SCORE_UPDATED,
 } from '../../../../src/embedded/keyspace/value/zset-entry.ts';
 
 const config = new Config();
@@ -44,10 +44,11 @@ function applyWrites(writes: readonly (readonly [string, number, ByteString])[])
   for (const [kind, value, name] of writes) {
     if (kind === 'add') {
       const before = model.get(name);
-      const expected = before === undefined ? ADDED : before === value ? UNCHANGED : UPDATED;
+      const expected =
+        before === undefined ? MEMBER_ADDED : before === value ? MEMBER_UNCHANGED : SCORE_UPDATED;
       assert.equal(zset.add(value, name, config), expected);
-      if (expected !== UNCHANGED) model.set(name, value);
-      wasTree ||= expected === ADDED && (model.size > 12 || name.length > 6);
+      if (expected !== MEMBER_UNCHANGED) model.set(name, value);
+      wasTree ||= expected === MEMBER_ADDED && (model.size > 12 || name.length > 6);
     } else if (kind === 'delete') assert.equal(zset.entries.delete(name), model.delete(name));
     else {
       const gone = inOrder(model).slice(value, value + 2);
@@ -140,7 +141,7 @@ describe('ZSetValue', () => {
               (toMax > 0 || (toMax === 0 && max.inclusive))
             );
           });
-          const { start, stop } = zset.ranksInLexRange({ min, max }, { reverse, offset: 0 });
+          const { start, stop } = zset.ranksInLexRange({ min, max }, { reverse, skipCount: 0 });
           expect(entriesOf(zset, start, stop).map(([, name]) => name)).toEqual(expected);
         },
       ),

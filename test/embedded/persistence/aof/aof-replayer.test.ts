@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { beforeEach, expect, it, onTestFinished, vi } from 'vitest';
 import { ManualWorld } from '../../../../src/base/world.ts';
-import { fillEngine } from '../../../../src/cli/data/source.ts';
+import { seedEngine } from '../../../../src/cli/data/source.ts';
 import { checkPath } from '../../../../src/cli/dump/check.ts';
 import { AofFileError, Engine, type LoadReport } from '../../../../src/index.ts';
 import { IS_WINDOWS } from '../../../support/platform.ts';
@@ -51,7 +51,7 @@ it.each([
     expect([verdict?.isIntact, verdict?.lines.at(-1)]).toEqual([false, expect.stringContaining(message)]);
   }
   await using engine = new Engine();
-  await expect(fillEngine(engine, { data: dir })).rejects.toThrow(message);
+  await expect(seedEngine(engine, { data: dir })).rejects.toThrow(message);
   expect([filesIn(dir), readFileSync(file, 'utf8')]).toEqual([before, content]);
 });
 
@@ -97,7 +97,7 @@ it('warns when an AOF loaded as data for a script ends in a truncated write', as
   const print = vi.spyOn(console, 'error').mockImplementation(() => {});
   onTestFinished(() => print.mockRestore());
   await using engine = new Engine();
-  await fillEngine(engine, { data: dir });
+  await seedEngine(engine, { data: dir });
   expect(engine.call('KEYS', '*')).toEqual(['first']);
   expect(print.mock.calls).toEqual([[expect.stringMatching(/^Warning: The last write to .* was cut off/)]]);
 });

@@ -72,7 +72,9 @@ describe('command support of each Redis-compatible server', () => {
   });
 
   it("every command named in a server's list of restrictions is a command that tidelock knows", () => {
-    const listed = TARGETS.flatMap(({ commands = [] }) => commands.flatMap(([names]) => names.split(' ')));
+    const listed = TARGETS.flatMap(({ restrictedCommands = [] }) =>
+      restrictedCommands.flatMap(([names]) => names.split(' ')),
+    );
     expect(listed.filter((name) => commandTable.get(name) === undefined)).toEqual([]);
   });
 });

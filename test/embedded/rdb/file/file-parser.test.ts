@@ -47,7 +47,7 @@ function read(file: Buffer, pieceSize = file.length, options: RdbParserOptions =
   const keys: [ByteString, RdbValue][] = [];
   const modules: string[] = [];
   const parser = new RdbParser(
-    { key: (key, value) => keys.push([key, value]), module: (name) => modules.push(name) },
+    { key: (key, value) => keys.push([key, value]), onModuleData: (name) => modules.push(name) },
     options,
   );
   for (let at = 0; at < file.length; at += pieceSize) parser.push(file.subarray(at, at + pieceSize));
@@ -199,7 +199,7 @@ describe('a file from a newer server', () => {
     expect(() => read(file)).toThrow('the key "array" is an array, which tidelock does not support');
     const seen: string[] = [];
     const parser = new RdbParser(
-      { key: (key) => seen.push(key), dropped: (what, key) => seen.push(`${key}: ${what}`) },
+      { key: (key) => seen.push(key), onDroppedData: (what, key) => seen.push(`${key}: ${what}`) },
       { skipModules: true },
     );
     for (const byte of file) parser.push(Buffer.of(byte));

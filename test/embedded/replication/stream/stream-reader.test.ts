@@ -22,7 +22,7 @@ it('parses the same commands and transactions however the stream is chunked', ()
   fc.assert(
     fc.property(units, fc.array(fc.integer({ min: 1, max: 50 }), { minLength: 1 }), (written, lengths) => {
       const stream = new CommandStream('replicas');
-      for (const unit of written) stream.add(unit);
+      for (const unit of written) stream.addCommands(unit);
       const whole = Buffer.from(stream.writer.view());
       const reader = new StreamReader();
       const read: unknown[] = [];

@@ -5,7 +5,7 @@
 import fc from 'fast-check';
 import { beforeEach, describe, expect, it } from 'vitest';
 import { type ByteString, bytes } from '../../../../src/base/bytes.ts';
-import { REDIS_7_0 } from '../../../../src/embedded/compat/compat.ts';
+import { DEFAULT_BEHAVIOUR } from '../../../../src/embedded/compat/compat.ts';
 import {
   Debuggee,
   type DebugListener,
@@ -28,7 +28,7 @@ return sum`;
 
 /** A server with one command: INCRBY. */
 class Counter implements ScriptHost {
-  readonly compat = REDIS_7_0;
+  readonly compat = DEFAULT_BEHAVIOUR;
   total = 0;
   readonly logged: string[] = [];
   readonly called: string[] = [];

@@ -4,7 +4,7 @@ import { bytes, fromText, toText } from '../../../../src/base/bytes.ts';
 import { decodeJson } from '../../../../src/embedded/scripting/lib/cjson-decode.ts';
 import { JsonEncoder } from '../../../../src/embedded/scripting/lib/cjson-encode.ts';
 import { FastJsonDecoder, NEEDS_FALLBACK } from '../../../../src/embedded/scripting/lib/cjson-fast.ts';
-import { defaultOptions, JSON_NULL } from '../../../../src/embedded/scripting/lib/cjson-option.ts';
+import { createDefaultOptions, JSON_NULL } from '../../../../src/embedded/scripting/lib/cjson-option.ts';
 import { LuaError, LuaTable, type LuaValue, LuaVm } from '../../../../src/vm/index.ts';
 import { codePoint } from '../../../support/code-point.ts';
 
@@ -16,7 +16,7 @@ function toJs(value: LuaValue): unknown {
   if (value === JSON_NULL) return null;
   if (!(value instanceof LuaTable)) return value;
   const pairs: [unknown, unknown][] = [];
-  for (let at = value.advance(0); at >= 0; at = value.advance(at))
+  for (let at = value.advanceCursor(0); at >= 0; at = value.advanceCursor(at))
     pairs.push([value.keyAt(at), toJs(value.valueAt(at))]);
   return pairs;
 }
@@ -25,7 +25,7 @@ const document = fc.json({ stringUnit: codePoint, maxDepth: 4 }).map((text) => f
 
 describe('cjson', () => {
   it('round-trips any JSON document', () => {
-    const options = { ...defaultOptions(), sparseRatio: 0 };
+    const options = { ...createDefaultOptions(), sparseRatio: 0 };
     const encoder = new JsonEncoder(host, options);
     fc.assert(
       fc.property(document, (text) => {
@@ -38,7 +38,7 @@ describe('cjson', () => {
   });
 
   it('decodes the same with the fast decoder as with the full one', () => {
-    const options = { ...defaultOptions(), decodeMaxDepth: 1000 };
+    const options = { ...createDefaultOptions(), decodeMaxDepth: 1000 };
     fc.assert(
       fc.property(document, (text) => {
         const plain = fast.decode(text, 1000);
@@ -89,13 +89,15 @@ describe('cjson', () => {
 
   it.each([24, 25, 100, 101, 600, 601])('encodes %i control characters in a row', (length) => {
     const text = `${'\x01'.repeat(length - 1)}\x02`;
-    expect(new JsonEncoder(host, defaultOptions()).encode(text)).toBe(JSON.stringify(text));
+    expect(new JsonEncoder(host, createDefaultOptions()).encode(text)).toBe(JSON.stringify(text));
   });
 
   it('throws for a document that is truncated at any byte', () => {
     const text = bytes('{"a":[1,2.5,{"b":null}],"c":"x"}');
     for (let length = 0; length < text.length; length++) {
-      expect(() => decodeJson(host, bytes(text.slice(0, length)), defaultOptions(), fast)).toThrow(LuaError);
+      expect(() => decodeJson(host, bytes(text.slice(0, length)), createDefaultOptions(), fast)).toThrow(
+        LuaError,
+      );
     }
   });
 
@@ -107,7 +109,7 @@ describe('cjson', () => {
     ['"\\u00e9"', '"é"'],
     ['"a/b"', '"a\\/b"'],
   ])('%s is re-encoded as %s', (text, expected) => {
-    const options = defaultOptions();
+    const options = createDefaultOptions();
     expect(new JsonEncoder(host, options).encode(decodeJson(host, fromText(text), options, fast))).toBe(
       fromText(expected),
     );

@@ -1,8 +1,8 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { makeBitLibrary } from '../../../../src/embedded/scripting/lib/bit.ts';
-import { cjsonLibrary } from '../../../../src/embedded/scripting/lib/cjson.ts';
-import { defaultOptions } from '../../../../src/embedded/scripting/lib/cjson-option.ts';
-import { cmsgpackLibrary } from '../../../../src/embedded/scripting/lib/cmsgpack.ts';
+import { createCjsonLibrary } from '../../../../src/embedded/scripting/lib/cjson.ts';
+import { createDefaultOptions } from '../../../../src/embedded/scripting/lib/cjson-option.ts';
+import { createCmsgpackLibrary } from '../../../../src/embedded/scripting/lib/cmsgpack.ts';
 import { makeStructLibrary } from '../../../../src/embedded/scripting/lib/struct.ts';
 import type { LuaVm } from '../../../../src/vm/index.ts';
 import { type Oracle, oracleAvailable, requireOracle } from '../../../support/redis/oracle.ts';
@@ -14,9 +14,13 @@ function libraryVm(): LuaVm {
   const vm = standardVm();
   const tables = {
     cjson: vm.host.makeLibraryTable(
-      cjsonLibrary(vm.host, (library) => vm.host.makeLibraryTable(library), defaultOptions(false)),
+      createCjsonLibrary(
+        vm.host,
+        (library) => vm.host.makeLibraryTable(library),
+        createDefaultOptions(false),
+      ),
     ),
-    cmsgpack: vm.host.makeLibraryTable(cmsgpackLibrary(vm.host)),
+    cmsgpack: vm.host.makeLibraryTable(createCmsgpackLibrary(vm.host)),
     struct: makeStructLibrary(vm.host),
     bit: makeBitLibrary(vm.host),
   };

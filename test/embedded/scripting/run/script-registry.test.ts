@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { bytes } from '../../../../src/base/bytes.ts';
 import { Double, ErrorReply, MapReply, type Reply, SetReply, Status } from '../../../../src/base/reply.ts';
-import { REDIS_7_0 } from '../../../../src/embedded/compat/compat.ts';
+import { DEFAULT_BEHAVIOUR } from '../../../../src/embedded/compat/compat.ts';
 import { fromLua } from '../../../../src/embedded/scripting/from-lua.ts';
 import type { ScriptHost } from '../../../../src/embedded/scripting/host.ts';
 import { ScriptRegistry } from '../../../../src/embedded/scripting/run/script-registry.ts';
@@ -10,7 +10,7 @@ import { toLua } from '../../../../src/embedded/scripting/to-lua.ts';
 import { LuaTable } from '../../../../src/vm/index.ts';
 
 const silentHost: ScriptHost = {
-  compat: REDIS_7_0,
+  compat: DEFAULT_BEHAVIOUR,
   findCommand: () => undefined,
   call: () => null,
   checkAcl: () => true,

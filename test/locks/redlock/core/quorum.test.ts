@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { quorumOf, readQuorumOf } from '../../../../src/locks/redlock/core/quorum.ts';
+import { quorumOf, recoveryReadCountOf } from '../../../../src/locks/redlock/core/quorum.ts';
 
 /** Draws the quorum for up to 9 servers, so that a change in the arithmetic shows up as a picture. */
 function drawQuorums(dataLoss: number): string {
@@ -68,7 +68,7 @@ describe('quorumOf', () => {
       for (let k = 0; k < n; k++) {
         const quorum = quorumOf(n, { dataLoss: k });
         expect(2 * quorum.votes - n).toBeGreaterThan(k);
-        expect(quorum.votes + readQuorumOf(quorum)).toBeGreaterThan(n);
+        expect(quorum.votes + recoveryReadCountOf(quorum)).toBeGreaterThan(n);
         if (quorum.votes > 1) expect(2 * (quorum.votes - 1) - n).toBeLessThanOrEqual(k);
       }
   });

@@ -13,7 +13,7 @@ import {
   type Client,
   NOT_INSTALLED_MESSAGE,
   startLanguageServer,
-  TOO_OLD_MESSAGE,
+  TIDELOCK_TOO_OLD_MESSAGE,
 } from '../../../../src/script-tools/editor/vscode/language-server.ts';
 import {
   parseKeysAndArguments,
@@ -83,7 +83,7 @@ describe('starting the language server', () => {
 
   it('shows a message instead if the installed tidelock is too old', async () => {
     write('node_modules/tidelock/dist/cli.js', "process.exit(process.argv.includes('--help') ? 0 : 1)");
-    expect(await start("redis.call('GET')")).toEqual({ said: [TOO_OLD_MESSAGE] });
+    expect(await start("redis.call('GET')")).toEqual({ said: [TIDELOCK_TOO_OLD_MESSAGE] });
   });
 });
 

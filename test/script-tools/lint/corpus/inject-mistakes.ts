@@ -187,7 +187,7 @@ async function isDetected({ kind, change, host, linter, declared }: Check): Prom
       edits.reduce((sum, { start, end, text }) => (end <= at ? sum + text.length - (end - start) : sum), at);
     const { diagnostics } = checkFiles([{ path: file.path, isNamedExplicitly: false }], {
       linters: { linterFor: () => linter },
-      textOf: (path) => (path === file.path ? file.source : undefined),
+      readEditorText: (path) => (path === file.path ? file.source : undefined),
       isDeclaredElsewhere: (name) => declared.has(name),
     });
     const offsets = diagnostics

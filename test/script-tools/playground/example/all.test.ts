@@ -4,7 +4,7 @@ import { formatReply } from '../../../../src/embedded/wire/format-reply.ts';
 import { ReplyDecoder } from '../../../../src/embedded/wire/reply-decoder.ts';
 import { EXAMPLES } from '../../../../src/script-tools/playground/example/all.ts';
 import type { Example } from '../../../../src/script-tools/playground/example/example.ts';
-import { Workbench } from '../../../../src/script-tools/playground/worker/workbench.ts';
+import { ScriptWorkbench } from '../../../../src/script-tools/playground/worker/workbench.ts';
 import { oracleAvailable } from '../../../support/redis/oracle.ts';
 import { oracleClient } from '../../../support/redis/oracle-client.ts';
 
@@ -33,7 +33,7 @@ describe.skipIf(!oracleAvailable)('playground examples (needs redis-server)', ()
     '%s returns the same reply as on redis-server',
     async (_id, example) => {
       const input = { ...example, functionName: '', server: '', nowMs: 1e12 };
-      const run = await new Workbench().run(input, async () => true);
+      const run = await new ScriptWorkbench().run(input, async () => true);
       expect(run.setupErrors).toEqual([]);
       expect(run.reply).toBe(await replyOfServer(example));
     },

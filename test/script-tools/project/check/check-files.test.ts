@@ -29,7 +29,7 @@ it.each([
 function check(files: Readonly<Record<string, string>>): CheckResult {
   const linters = new Linters({}, '.');
   const [path = ''] = Object.keys(files);
-  return checkFiles([{ path, isNamedExplicitly: true }], { linters, textOf: (file) => files[file] });
+  return checkFiles([{ path, isNamedExplicitly: true }], { linters, readEditorText: (file) => files[file] });
 }
 
 it.each([

@@ -23,7 +23,7 @@ async function check(files: Files, options: LintOptions = {}): Promise<readonly 
   const paths = Object.keys(files).map((path) => ({ path, isNamedExplicitly: false }));
   const { diagnostics } = checkFiles(paths, {
     linters: { linterFor: () => wordless },
-    textOf: (path) => files[path],
+    readEditorText: (path) => files[path],
   });
   return diagnostics.map(({ file, line, rule }) => `${file}:${line} ${rule}`);
 }

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
 import {
-  EXCLUDED_GLOBS,
+  DEFAULT_EXCLUDED_GLOBS,
   findFiles,
   JAVASCRIPT_FILES,
 } from '../../../../src/script-tools/project/file/find-files.ts';
@@ -44,7 +44,7 @@ it.each([
 });
 
 it('skips the build output of every package, and unreadable directories', () => {
-  const found = findFiles(['**/*.lua', JAVASCRIPT_FILES], { root, exclude: EXCLUDED_GLOBS });
+  const found = findFiles(['**/*.lua', JAVASCRIPT_FILES], { root, exclude: DEFAULT_EXCLUDED_GLOBS });
   // The root user can read every directory.
   expect(found.filter((path) => path !== 'closed/a.lua').join(' ')).toBe(
     'a.lua lua/a.lua lua/b/a.lua lua2/a.lua src/a.js',

@@ -5,7 +5,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { CHECKERS } from '../../../../src/test-tools/lab/check/check-run.ts';
-import { readFacts } from '../../../../src/test-tools/lab/check/facts/run-facts.ts';
+import { buildRunFacts } from '../../../../src/test-tools/lab/check/facts/run-facts.ts';
 import type { PromiseName } from '../../../../src/test-tools/lab/check/guarantee/violation.ts';
 import type { LabEvent } from '../../../../src/test-tools/lab/history/event.ts';
 import type { History } from '../../../../src/test-tools/lab/history/history.ts';
@@ -247,7 +247,7 @@ describe('each checker agrees with a brute-force definition of its guarantee', (
             history,
           );
           if (expected) broken++;
-          const facts = readFacts(history);
+          const facts = buildRunFacts(history);
           const found = checker?.appliesTo(facts) ? [...checker.findViolations(facts)] : [];
           expect(found.length > 0, found[0]?.sentence).toBe(expected);
         }),

@@ -1,7 +1,7 @@
 /** Hand-written histories for each guarantee. It is long because it is one table, with a row for each way to keep or violate one. */
 import { describe, expect, it } from 'vitest';
 import { CHECKERS } from '../../../../src/test-tools/lab/check/check-run.ts';
-import { IncoherentHistory, readFacts } from '../../../../src/test-tools/lab/check/facts/run-facts.ts';
+import { buildRunFacts, IncoherentHistory } from '../../../../src/test-tools/lab/check/facts/run-facts.ts';
 import type { PromiseName } from '../../../../src/test-tools/lab/check/guarantee/violation.ts';
 import type { LabEvent } from '../../../../src/test-tools/lab/history/event.ts';
 import { ALL_GUARANTEES } from '../../../support/lab/history.ts';
@@ -487,7 +487,7 @@ const ROWS: readonly Row[] = [
 
 function violationMessages(promise: PromiseName, events: Row[2]): readonly string[] {
   const checker = CHECKERS.find((one) => one.guarantee === promise);
-  const facts = readFacts(historyFromEvents(events, { promises: ALL_GUARANTEES }));
+  const facts = buildRunFacts(historyFromEvents(events, { promises: ALL_GUARANTEES }));
   return checker?.appliesTo(facts) ? [...checker.findViolations(facts)].map(({ sentence }) => sentence) : [];
 }
 
@@ -519,6 +519,6 @@ describe('an inconsistent history', () => {
       [a.acquire(0), a.granted(1, 9), a.release(2, 3).slice(0, 1), lockEventBuilders('a', 101).granted(3)],
     ],
   ])('throws IncoherentHistory for %s', (_, events) =>
-    expect(() => readFacts(historyFromEvents(events))).toThrow(IncoherentHistory),
+    expect(() => buildRunFacts(historyFromEvents(events))).toThrow(IncoherentHistory),
   );
 });

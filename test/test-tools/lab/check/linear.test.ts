@@ -5,7 +5,7 @@
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { readFacts } from '../../../../src/test-tools/lab/check/facts/run-facts.ts';
+import { buildRunFacts } from '../../../../src/test-tools/lab/check/facts/run-facts.ts';
 import {
   listMutexOperations,
   type MutexOperation,
@@ -18,7 +18,7 @@ const a = lockEventBuilders('a', 1);
 const b = lockEventBuilders('b', 2);
 
 function steps(...events: readonly (LabEvent | readonly LabEvent[])[]): readonly MutexOperation[] {
-  return listMutexOperations(readFacts(historyFromEvents(events)).holds);
+  return listMutexOperations(buildRunFacts(historyFromEvents(events)).holds);
 }
 
 describe('linearizability of a mutex', () => {

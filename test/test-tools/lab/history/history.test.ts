@@ -3,8 +3,8 @@ import { describe, expect, it } from 'vitest';
 import type { LabEvent } from '../../../../src/test-tools/lab/history/event.ts';
 import {
   type History,
+  HistoryBuilder,
   hashHistory,
-  Recorder,
   readHistory,
   writeHistory,
 } from '../../../../src/test-tools/lab/history/history.ts';
@@ -126,7 +126,7 @@ describe('serialising a history', () => {
 
 describe('Recorder', () => {
   it('stores events, and throws for one whose time is earlier than the last or not an integer', () => {
-    const recorder = new Recorder(header());
+    const recorder = new HistoryBuilder(header());
     recorder.record({ at: 5, kind: 'healed' });
     expect(() => recorder.record({ at: 4, kind: 'end' })).toThrow('end at 4 comes after an event at 5');
     expect(() => recorder.record({ at: 5.5, kind: 'end' })).toThrow('end at 5.5');

@@ -12,7 +12,7 @@ import { Timeline } from '../../../../src/test-tools/lab/world/timeline.ts';
 /** Returns the events for these writes, until the keys have expired. `clients` names each writer, by default c1. */
 async function historyOf(
   writes: readonly (readonly string[])[],
-  readers: Pick<LockKeyWatcherContext, 'parseLockKey' | 'readReader'>,
+  readers: Pick<LockKeyWatcherContext, 'parseLockKey' | 'parseReaderMember'>,
   clients: readonly string[] = [],
 ): Promise<readonly unknown[]> {
   const chance = new SeededRandom(3);
@@ -36,8 +36,8 @@ it("records a read lock's holder with two entries as expired only when the last 
     ['ZADD', 'r1', '10', 'first'],
     ['ZADD', 'r1', '30', 'second'],
   ];
-  const readReader = (resource: string, holder: string) => ({ resource, holder });
-  expect(await historyOf(writes, { parseLockKey: () => undefined, readReader })).toEqual([
+  const parseReaderMember = (resource: string, holder: string) => ({ resource, holder });
+  expect(await historyOf(writes, { parseLockKey: () => undefined, parseReaderMember })).toEqual([
     ['key-granted', 0],
     ['key-granted', 0],
     ['key-expired', 30_000],

@@ -109,7 +109,7 @@ describe('a simulated Redis instance', () => {
   it('records evicted, released and lost keys as different events', async () => {
     const { server, set, history } = setUp();
     set('a');
-    server.evict();
+    server.evictOldestLockKey();
     set('b');
     server.runOnMaster({ client: 'c1', op: 5 }, (engine) => engine.call('DEL', 'b'));
     set('c');

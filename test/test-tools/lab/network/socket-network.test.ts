@@ -38,7 +38,7 @@ function setUp() {
   });
   const quality = { leastUs: 1_000, mostUs: 1_000, lossShare: 0, jitterShare: 1 };
   const link = new Link({ client, instance: server.machine }, quality, { recorder, chance });
-  server.attach(link);
+  server.registerLink(link);
   const sender = () => ({ client: 'c1', op: 1 });
   const network = new SocketNetwork(client, [{ server, link }], sender);
   const graph = new ModuleGraph(client, { compiledFiles: compiled, network });

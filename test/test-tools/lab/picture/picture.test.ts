@@ -6,18 +6,18 @@ import { BADGE_SPACING, spreadBadgePositions } from '../../../../src/test-tools/
 import { chooseAxisTicks } from '../../../../src/test-tools/lab/picture/layout.ts';
 import { legendOf } from '../../../../src/test-tools/lab/picture/legend.ts';
 import { renderPage } from '../../../../src/test-tools/lab/picture/page.ts';
-import { buildScene } from '../../../../src/test-tools/lab/picture/scene/scene.ts';
-import { skewOf } from '../../../../src/test-tools/lab/picture/scene/skew.ts';
+import { buildPictureModel } from '../../../../src/test-tools/lab/picture/scene/scene.ts';
+import { computeClockSkewPoints } from '../../../../src/test-tools/lab/picture/scene/skew.ts';
 import { renderSvg } from '../../../../src/test-tools/lab/picture/svg.ts';
 import { header } from '../../../support/lab/history.ts';
 import { createTwoHoldersHistory } from '../../../support/lab/history-example.ts';
 
 const run = createTwoHoldersHistory();
 const verdict = judge(run);
-const scene = buildScene(run, verdict);
+const scene = buildPictureModel(run, verdict);
 const marksOf = (name: string) =>
   scene.marks
-    .filter((mark) => scene.lanes[mark.lane]?.name === name)
+    .filter((mark) => scene.lanes[mark.laneIndex]?.name === name)
     .map(({ kind, fromUs, untilUs }) => `${kind} ${fromUs / 1000}-${untilUs / 1000}`);
 
 describe('the timeline of a run', () => {
@@ -57,7 +57,7 @@ describe('the timeline of a run', () => {
   });
 
   it('highlights the time during which two clients hold the lock, until the first learns that it has lost it', () =>
-    expect(scene.bands.find(({ guarantee }) => guarantee === 'exclusion')).toMatchObject({
+    expect(scene.violationBands.find(({ guarantee }) => guarantee === 'exclusion')).toMatchObject({
       fromUs: 15_600_000,
       untilUs: 18_052_000,
       laneIndexes: [0, 1],
@@ -75,7 +75,7 @@ describe('the rendered picture of a run', () => {
   const [overlap] = verdict.violations.filter(({ promise }) => promise === 'exclusion');
   if (overlap === undefined) throw new Error('the example has no overlap');
   const textOf = (violations: typeof verdict.violations): string =>
-    renderSvg(buildScene(run, { ...verdict, violations }))
+    renderSvg(buildPictureModel(run, { ...verdict, violations }))
       .replace(/<style>[\s\S]*<\/style>/, '')
       .replace(/<[^>]*>/g, ' ');
 
@@ -89,7 +89,7 @@ describe('the rendered picture of a run', () => {
   it('lists a repeated violation once, and draws every occurrence', () => {
     const violations = [0, 1, 2].map((index) => ({ ...overlap, atUs: index, untilUs: index + 1 }));
     expect(textOf(violations).match(/for less than 1 ms\. This happens 3 times\./g)).toHaveLength(1);
-    expect(buildScene(run, { ...verdict, violations }).bands).toMatchObject([
+    expect(buildPictureModel(run, { ...verdict, violations }).violationBands).toMatchObject([
       { repeatedSpans: { length: 2 } },
     ]);
   });
@@ -99,7 +99,7 @@ describe('the rendered picture of a run', () => {
     expect(texts).toEqual(
       expect.arrayContaining(['Overlap: too many holders', 'Server is down', 'Client is paused']),
     );
-    expect(legendOf({ ...scene, bands: [], marks: [], lanes: [] })).toEqual([]);
+    expect(legendOf({ ...scene, violationBands: [], marks: [], lanes: [] })).toEqual([]);
     for (const markup of [renderSvg(scene), renderPage(run, verdict)])
       expect(markup).toContain('Server is down');
   });
@@ -130,13 +130,13 @@ describe('clock skew', () => {
       { at: 300, kind: 'clock-rate', node: 'b', rate: 2 },
       { at: 400, kind: 'end' },
     ];
-    expect(skewOf(events, 'a').map(({ atUs, aheadUs }) => [atUs, aheadUs])).toEqual([
+    expect(computeClockSkewPoints(events, 'a').map(({ atUs, aheadUs }) => [atUs, aheadUs])).toEqual([
       [100, 0],
       [200, 50],
       [200, -30],
       [400, 70],
     ]);
-    expect(skewOf(events, 'c')).toEqual([]);
+    expect(computeClockSkewPoints(events, 'c')).toEqual([]);
   });
 });
 
@@ -169,7 +169,7 @@ describe('an untrusted string', () => {
   it.each([
     ['the HTML page for a library name that contains markup', () => renderPage(evil, judge(evil))],
     ['the HTML page for names that contain markup', () => renderPage(named, judge(named))],
-    ['the SVG for names that contain markup', () => renderSvg(buildScene(named, judge(named)))],
+    ['the SVG for names that contain markup', () => renderSvg(buildPictureModel(named, judge(named)))],
   ])('is escaped in %s', (_, render) => {
     const markup = render();
     expect(markup).not.toContain('<img');

@@ -40,7 +40,7 @@ describe('a simulated machine', () => {
     const { timeline, machine, seen, note } = setUp();
     machine.setTimer(note('timer'), 100);
     timeline.scheduleExternal(50_000, () => machine.suspend());
-    timeline.scheduleExternal(SECOND_US, () => machine.wake());
+    timeline.scheduleExternal(SECOND_US, () => machine.wakeFromSuspend());
     await runTimeline(timeline, { untilUs: 2 * SECOND_US });
     expect(seen).toEqual(['timer at 1050000']);
     expect({ wallMs: machine.nowMs(), monotonicMs: machine.monotonicMs() }).toEqual({
@@ -63,7 +63,7 @@ describe('a simulated machine', () => {
     machine.setTimer(note('timer'), 100);
     machine.scheduleAfter(100_000, note('message'));
     machine.kill();
-    machine.createSuccessor().setTimer(note('successor'), 90);
+    machine.createRestartedMachine().setTimer(note('successor'), 90);
     await runTimeline(timeline, { untilUs: SECOND_US });
     expect(seen).toEqual(['successor at 100000']);
   });

@@ -33,7 +33,7 @@ async function run(body: string): Promise<unknown> {
   const stop = watchForRealTime(timeline, () => {});
   machine.scheduleAfter(1, () => void graph.require(file, here));
   try {
-    await runTimeline(timeline, { untilUs: 1e6, limitMs: 20_000 });
+    await runTimeline(timeline, { untilUs: 1e6, eventTimeoutMs: 20_000 });
   } finally {
     stop();
   }

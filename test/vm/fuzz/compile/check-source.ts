@@ -112,7 +112,7 @@ function findNonLuaValue(values: readonly unknown[], depth = 0): string | undefi
   for (const value of values) {
     if (!isLuaValue(value)) return `a run gave ${describe(value)}`;
     if (!(value instanceof LuaTable) || depth === MAX_DEPTH) continue;
-    for (let at = value.advance(0); at >= 0; at = value.advance(at)) {
+    for (let at = value.advanceCursor(0); at >= 0; at = value.advanceCursor(at)) {
       const foreign = findNonLuaValue([value.keyAt(at), value.valueAt(at)], depth + 1);
       if (foreign !== undefined) return foreign;
     }

@@ -4,7 +4,7 @@ const DOTS_PER_CHAR_Y = 4;
 /** The first Braille character, which has no dots. */
 const BLANK_BRAILLE_CODE = 0x2800;
 /** The bit that represents each dot of a Braille character, listed row by row. */
-const DOT_BITS = [0x01, 0x08, 0x02, 0x10, 0x04, 0x20, 0x40, 0x80];
+const BRAILLE_DOT_BITS = [0x01, 0x08, 0x02, 0x10, 0x04, 0x20, 0x40, 0x80];
 
 export class DotCanvas {
   readonly columns: number;
@@ -28,7 +28,9 @@ export class DotCanvas {
     )
       return;
     const at = Math.floor(down / DOTS_PER_CHAR_Y) * this.columns + Math.floor(across / DOTS_PER_CHAR_X);
-    const bit = DOT_BITS[(down % DOTS_PER_CHAR_Y) * DOTS_PER_CHAR_X + (across % DOTS_PER_CHAR_X)] as number;
+    const bit = BRAILLE_DOT_BITS[
+      (down % DOTS_PER_CHAR_Y) * DOTS_PER_CHAR_X + (across % DOTS_PER_CHAR_X)
+    ] as number;
     this.#characters[at] = (this.#characters[at] as number) | bit;
   }
 

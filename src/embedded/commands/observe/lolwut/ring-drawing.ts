@@ -11,7 +11,7 @@ export interface RingOptions {
 }
 
 /** A drawing with more characters than this is cut off. */
-const MAX_CHARACTERS = 2 ** 20;
+const MAX_DRAWING_CHARACTERS = 2 ** 20;
 /** The margin on each side, in dots. */
 const MARGIN_DOTS = 2;
 /**
@@ -25,7 +25,7 @@ export function drawRings({ columns, ringsAcross, ringsDown, random }: RingOptio
   const margin = columns > 2 ? MARGIN_DOTS : 0;
   const side = Math.floor((2 * (columns - margin)) / ringsAcross);
   const height = side * ringsDown + 2 * margin;
-  const rows = Math.max(1, Math.min(Math.ceil(height / 4), Math.floor(MAX_CHARACTERS / columns)));
+  const rows = Math.max(1, Math.min(Math.ceil(height / 4), Math.floor(MAX_DRAWING_CHARACTERS / columns)));
   const canvas = new DotCanvas(columns, rows);
   for (let down = 0; down < ringsDown; down++) {
     const disorder = ringsDown === 1 ? 0 : down / (ringsDown - 1);

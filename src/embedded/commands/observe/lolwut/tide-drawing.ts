@@ -8,7 +8,7 @@ export interface TideOptions {
 }
 
 /** ANSI foreground and background colour codes, from black to white. */
-const GREYS = ['0;30;40', '0;90;100', '0;37;47', '0;97;107'] as const;
+const GREY_ANSI_CODES = ['0;30;40', '0;90;100', '0;37;47', '0;97;107'] as const;
 const [BLACK, DARK, LIGHT, WHITE] = [0, 1, 2, 3] as const;
 type Grey = 0 | 1 | 2 | 3;
 
@@ -34,7 +34,7 @@ export function drawTide({ columns, rows, random }: TideOptions): string {
   };
   let picture = '';
   for (let y = 0; y < rows; y++) {
-    for (let x = 0; x < columns; x++) picture += `\x1b[${GREYS[greyAt(x, y)]}m \x1b[0m`;
+    for (let x = 0; x < columns; x++) picture += `\x1b[${GREY_ANSI_CODES[greyAt(x, y)]}m \x1b[0m`;
     picture += '\n';
   }
   return picture;

@@ -1,6 +1,6 @@
 /** XDELEX and XACKDEL: delete entries, with control over what happens to the references that consumer groups hold. */
 import type { ByteString } from '../../../../base/bytes.ts';
-import { SYNTAX } from '../../../../base/error-reply.ts';
+import { SYNTAX_ERROR } from '../../../../base/error-reply.ts';
 import { ErrorReply } from '../../../../base/reply.ts';
 import type { StreamId } from '../../../../base/structs/stream-id.ts';
 import { integerArg, isKeyword } from '../../../core/command/argument.ts';
@@ -14,9 +14,9 @@ import { lookUpStreamForWrite, type Stream } from '../../../keyspace/value/strea
 import { idArg } from '../id.ts';
 import { parsePolicy, type ReferencePolicy } from '../xtrim.ts';
 
-const BAD_COUNT = new ErrorReply('ERR Number of IDs must be a positive integer');
-const NO_IDS = new ErrorReply('ERR IDS option is required');
-const WRONG_COUNT = new ErrorReply('ERR The `numids` parameter must match the number of arguments');
+const INVALID_NUMIDS = new ErrorReply('ERR Number of IDs must be a positive integer');
+const MISSING_IDS_OPTION = new ErrorReply('ERR IDS option is required');
+const NUMIDS_MISMATCH = new ErrorReply('ERR The `numids` parameter must match the number of arguments');
 
 /** The result codes that are returned for each ID. */
 const NOT_FOUND_CODE = -1;
@@ -47,7 +47,7 @@ export const xdelex = command(
     const { policy, ids } = readOptions(argv, 2);
     if (stream === undefined) return ids.map(() => NOT_FOUND_CODE);
     const deletion = new EntryDeleter(ctx, argv[1], stream);
-    return deletion.mapIds(ids, (id) => {
+    return deletion.processIds(ids, (id) => {
       if (!deletion.applyReferencePolicy(id, policy)) return STILL_REFERENCED_CODE;
       return deletion.delete(id) ? DELETED_CODE : NOT_FOUND_CODE;
     });
@@ -69,7 +69,7 @@ export const xackdel = command(
     const group = stream?.group(argv[2]);
     if (stream === undefined || group === undefined) return ids.map(() => NOT_FOUND_CODE);
     const deletion = new EntryDeleter(ctx, argv[1], stream);
-    return deletion.mapIds(ids, (id) => {
+    return deletion.processIds(ids, (id) => {
       if (!deletion.acknowledge(group, id)) return NOT_FOUND_CODE;
       if (!deletion.applyReferencePolicy(id, policy)) return STILL_REFERENCED_CODE;
       deletion.delete(id);
@@ -83,18 +83,18 @@ function readOptions(argv: Argv, start: number): { policy: ReferencePolicy; ids:
   let ids: readonly ByteString[] | undefined;
   for (let at = start; at < argv.length; at++) {
     if (isKeyword(argv[at], 'IDS') && at + 1 < argv.length) {
-      const count = integerArg(arg(argv, at + 1), BAD_COUNT);
-      if (count < 1) throw BAD_COUNT;
+      const count = integerArg(arg(argv, at + 1), INVALID_NUMIDS);
+      if (count < 1) throw INVALID_NUMIDS;
       ids = argv.slice(at + 2, at + 2 + count);
-      if (ids.length < count) throw WRONG_COUNT;
+      if (ids.length < count) throw NUMIDS_MISMATCH;
       at += 1 + count;
       continue;
     }
     const named = parsePolicy(argv[at]);
-    if (named === undefined || policy !== undefined) throw SYNTAX;
+    if (named === undefined || policy !== undefined) throw SYNTAX_ERROR;
     policy = named;
   }
-  if (ids === undefined) throw NO_IDS;
+  if (ids === undefined) throw MISSING_IDS_OPTION;
   return { policy: policy ?? 'KEEPREF', ids };
 }
 
@@ -114,7 +114,7 @@ class EntryDeleter {
   }
 
   /** Calls `handle` for each ID. All IDs are validated before anything changes. */
-  mapIds(ids: readonly ByteString[], handle: (id: StreamId) => number): number[] {
+  processIds(ids: readonly ByteString[], handle: (id: StreamId) => number): number[] {
     const replies = ids.map(idArg).map(handle);
     if (this.#deletedCount > 0) this.#ctx.recordWrite('t', 'xdel', this.#key, this.#deletedCount);
     return replies;

@@ -1,6 +1,6 @@
 /** Looks up consumer groups and consumers, and propagates changes to the pending entries list (PEL). */
 import type { ByteString } from '../../../../base/bytes.ts';
-import { oneLine } from '../../../../base/error-reply.ts';
+import { replaceLineBreaks } from '../../../../base/error-reply.ts';
 import { ErrorReply } from '../../../../base/reply.ts';
 import type { Context } from '../../../core/run/context.ts';
 import type { ConsumerGroup } from '../../../keyspace/value/stream/group.ts';
@@ -25,7 +25,7 @@ export function requireGroup(
 ): GroupLookup {
   const group = stream?.group(name);
   if (stream !== undefined && group !== undefined) return { key, stream, group };
-  throw new ErrorReply(oneLine(`NOGROUP No such key '${key}' or consumer group '${name}'${more}`));
+  throw new ErrorReply(replaceLineBreaks(`NOGROUP No such key '${key}' or consumer group '${name}'${more}`));
 }
 
 /** Returns the named consumer, creating it if necessary, and updates its seen time. */

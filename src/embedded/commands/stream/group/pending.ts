@@ -1,7 +1,7 @@
 /** XACK and XPENDING: entries that were delivered and not yet acknowledged. */
 
 import { type ByteString, bytes, EMPTY } from '../../../../base/bytes.ts';
-import { SYNTAX } from '../../../../base/error-reply.ts';
+import { SYNTAX_ERROR } from '../../../../base/error-reply.ts';
 import { allocationMeter, ESTIMATED_BYTES } from '../../../../base/memory/allocation-meter.ts';
 import { EMPTY_ARRAY, NULL_ARRAY, type Reply } from '../../../../base/reply.ts';
 import { compareStreamIds, type StreamId } from '../../../../base/structs/stream-id.ts';
@@ -76,10 +76,10 @@ export const xpending = command(
 
 function parseFilter(argv: Argv): PendingFilter | undefined {
   if (argv.length === 3) return undefined;
-  if (argv.length < 6 || argv.length > 9) throw SYNTAX;
+  if (argv.length < 6 || argv.length > 9) throw SYNTAX_ERROR;
   const hasIdle = isKeyword(argv[3], 'IDLE');
   const minIdleMs = hasIdle ? integerArg(arg(argv, 4)) : 0;
-  if (hasIdle && argv.length < 8) throw SYNTAX;
+  if (hasIdle && argv.length < 8) throw SYNTAX_ERROR;
   const at = hasIdle ? 5 : 3;
   const count = Math.max(0, integerArg(arg(argv, at + 2)));
   const from = startArg(arg(argv, at));

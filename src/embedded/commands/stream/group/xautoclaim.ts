@@ -1,7 +1,7 @@
 /** XAUTOCLAIM: scans a group's pending entries and claims those that have been idle long enough. */
 
 import type { ByteString } from '../../../../base/bytes.ts';
-import { SYNTAX } from '../../../../base/error-reply.ts';
+import { SYNTAX_ERROR } from '../../../../base/error-reply.ts';
 import { allocationMeter, ESTIMATED_BYTES } from '../../../../base/memory/allocation-meter.ts';
 import { ErrorReply, type Reply } from '../../../../base/reply.ts';
 import { MIN_STREAM_ID, type StreamId } from '../../../../base/structs/stream-id.ts';
@@ -13,7 +13,7 @@ import { command } from '../../../core/run/handler.ts';
 import { formatStreamId } from '../../../keyspace/value/stream/id.ts';
 import type { Consumer, Nack } from '../../../keyspace/value/stream/pending-list.ts';
 import { lookUpStreamForRead } from '../../../keyspace/value/stream/stream.ts';
-import { entryBytes, entryReply } from '../entry.ts';
+import { entryReply, estimateEntryReplyBytes } from '../entry.ts';
 import { startArg } from '../id.ts';
 import {
   type GroupLookup,
@@ -29,7 +29,7 @@ const INVALID_COUNT = new ErrorReply('ERR COUNT must be > 0');
 
 const DEFAULT_COUNT = 100;
 /** The scan examines at most COUNT times this many entries. */
-const ATTEMPTS_PER_COUNT = 10;
+const SCAN_LIMIT_FACTOR = 10;
 /**
  * The largest valid COUNT. Redis multiplies it by 16 (the size of an ID in bytes, which exceeds ATTEMPTS_PER_COUNT), and
  * the product must fit in a signed 64-bit integer.
@@ -69,11 +69,12 @@ export const xautoclaim = command(
     const options = parseOptions(argv);
     const found = requireGroup(lookUpStreamForRead(ctx, key), { key, name: argv[2] });
     allocationMeter.reserveOrThrow(
-      Math.min(options.count, found.group.pending.size) * (entryBytes([]) + ESTIMATED_BYTES.effect),
+      Math.min(options.count, found.group.pending.size) *
+        (estimateEntryReplyBytes([]) + ESTIMATED_BYTES.effect),
     );
     ctx.propagateAs();
     ctx.db.beforeValueChange(key);
-    return claimNext(ctx, { ...found, ...options, consumerName: argv[3], minIdleMs, from });
+    return claimNextBatch(ctx, { ...found, ...options, consumerName: argv[3], minIdleMs, from });
   },
 );
 
@@ -83,7 +84,7 @@ function parseOptions(argv: Argv): Options {
   for (let at = 6; at < argv.length; at++) {
     if (isKeyword(argv[at], 'COUNT') && at + 1 < argv.length) count = countArg(arg(argv, ++at));
     else if (isKeyword(argv[at], 'JUSTID')) justId = true;
-    else throw SYNTAX;
+    else throw SYNTAX_ERROR;
   }
   return { count, justId };
 }
@@ -95,12 +96,12 @@ function countArg(text: ByteString): number {
 }
 
 /** Returns the cursor for the next call (`0-0` when done), the claimed entries, and the IDs of deleted entries. */
-function claimNext(ctx: Context, claim: AutoClaimRequest): Reply {
+function claimNextBatch(ctx: Context, claim: AutoClaimRequest): Reply {
   const { stream, group, count, minIdleMs } = claim;
   const claimed: Reply[] = [];
   const deleted: Reply[] = [];
   let consumer = resolveClaimingConsumer(ctx, claim, claim.consumerName);
-  let attempts = count * ATTEMPTS_PER_COUNT;
+  let attempts = count * SCAN_LIMIT_FACTOR;
   let nack = group.pending.ceiling(claim.from);
   while (nack !== undefined && attempts-- > 0 && claimed.length + deleted.length < count) {
     const fields = stream.log.get(nack);

@@ -1,6 +1,6 @@
 /** XCLAIM: transfers pending entries that have been idle long enough to another consumer. */
 import type { ByteString } from '../../../../base/bytes.ts';
-import { oneLine } from '../../../../base/error-reply.ts';
+import { replaceLineBreaks } from '../../../../base/error-reply.ts';
 import { ErrorReply, type Reply } from '../../../../base/reply.ts';
 import {
   compareStreamIds,
@@ -30,7 +30,7 @@ import {
 const INVALID_MIN_IDLE = new ErrorReply('ERR Invalid min-idle-time argument for XCLAIM');
 const INVALID_IDLE = new ErrorReply('ERR Invalid IDLE option argument for XCLAIM');
 const INVALID_TIME = new ErrorReply('ERR Invalid TIME option argument for XCLAIM');
-const INVALID_COUNT = new ErrorReply('ERR Invalid RETRYCOUNT option argument for XCLAIM');
+const INVALID_RETRYCOUNT = new ErrorReply('ERR Invalid RETRYCOUNT option argument for XCLAIM');
 
 interface Options {
   /** The delivery time given with IDLE or TIME. Undefined means the current time. */
@@ -116,7 +116,7 @@ function parseOptions(argv: Argv, start: number, nowMs: number): Options {
     else if (isKeyword(word, 'JUSTID')) options.justId = true;
     else if (at + 1 < argv.length && readOptionWithValue(options, { word, value: arg(argv, at + 1), nowMs }))
       at++;
-    else throw new ErrorReply(oneLine(`ERR Unrecognized XCLAIM option '${word}'`));
+    else throw new ErrorReply(replaceLineBreaks(`ERR Unrecognized XCLAIM option '${word}'`));
   }
   return options;
 }
@@ -129,7 +129,7 @@ function readOptionWithValue(
   if (isKeyword(word, 'IDLE')) options.deliveredAtMs = nowMs - integerArg(value, INVALID_IDLE);
   else if (isKeyword(word, 'TIME')) options.deliveredAtMs = integerArg(value, INVALID_TIME);
   else if (isKeyword(word, 'RETRYCOUNT')) {
-    const count = int64Arg(value, INVALID_COUNT);
+    const count = int64Arg(value, INVALID_RETRYCOUNT);
     options.deliveryCount = count < 0 ? undefined : count;
   } else if (isKeyword(word, 'LASTID')) options.lastId = idArg(value);
   else return false;

@@ -1,7 +1,7 @@
 /** XGROUP: creates and destroys the groups of a stream, and their consumers. */
 
 import type { ByteString } from '../../../../base/bytes.ts';
-import { oneLine, subcommandSyntaxError } from '../../../../base/error-reply.ts';
+import { replaceLineBreaks, subcommandSyntaxError } from '../../../../base/error-reply.ts';
 import { ErrorReply, OK, type Reply } from '../../../../base/reply.ts';
 import {
   MAX_STREAM_ID,
@@ -20,7 +20,7 @@ import { lookUpStreamForWrite, Stream } from '../../../keyspace/value/stream/str
 import { idArg } from '../id.ts';
 import { createConsumer, type GroupLookup } from './lookup.ts';
 
-const KEY_NEEDED = new ErrorReply(
+const KEY_MUST_EXIST = new ErrorReply(
   'ERR The XGROUP subcommand requires the key to exist. Note that for CREATE you may want to use the MKSTREAM option to create an empty stream automatically.',
 );
 const BUSY_GROUP = new ErrorReply('BUSYGROUP Consumer Group name already exists');
@@ -50,16 +50,16 @@ const create = command(
     history: ['7.0.0 Added the option `ENTRIESREAD`.'],
   },
   (ctx, argv) => {
-    const { mayCreateStream, entriesRead } = parsePositionOptions(argv, true);
+    const { mayCreateStream, entriesRead } = parseGroupOptions(argv, true);
     const [, , key, name] = argv;
     const existing = lookUpStreamForWrite(ctx, key);
-    if (existing === undefined && !mayCreateStream) throw KEY_NEEDED;
+    if (existing === undefined && !mayCreateStream) throw KEY_MUST_EXIST;
     if (argv.length > MAX_CREATE_ARGS) throw subcommandSyntaxError('xgroup', argv[1]);
-    const lastId = positionArg(argv[4], existing);
+    const lastId = lastDeliveredIdArg(argv[4], existing);
     const stream = existing ?? createStream(ctx, key);
     if (stream.group(name) !== undefined) throw BUSY_GROUP;
     stream.addGroup(new ConsumerGroup(name, lastId, clampEntriesRead(ctx, stream, entriesRead)));
-    notifyChange(ctx, 'xgroup-create', key);
+    recordGroupChange(ctx, 'xgroup-create', key);
     return OK;
   },
 );
@@ -75,13 +75,13 @@ const setId = command(
     history: ['7.0.0 Added the option `ENTRIESREAD`.'],
   },
   (ctx, argv) => {
-    const { entriesRead } = parsePositionOptions(argv, false);
+    const { entriesRead } = parseGroupOptions(argv, false);
     const { key, stream, group } = lookUpGroup(ctx, argv);
     if (argv.length > MAX_SETID_ARGS) throw subcommandSyntaxError('xgroup', argv[1]);
     group.lastId =
-      argv[4] === '-' ? MIN_STREAM_ID : argv[4] === '+' ? MAX_STREAM_ID : positionArg(argv[4], stream);
+      argv[4] === '-' ? MIN_STREAM_ID : argv[4] === '+' ? MAX_STREAM_ID : lastDeliveredIdArg(argv[4], stream);
     group.entriesRead = clampEntriesRead(ctx, stream, entriesRead);
-    notifyChange(ctx, 'xgroup-setid', key);
+    recordGroupChange(ctx, 'xgroup-setid', key);
     return OK;
   },
 );
@@ -99,9 +99,9 @@ const destroy = command(
   (ctx, argv) => {
     const key = argv[2];
     const stream = lookUpStreamForWrite(ctx, key);
-    if (stream === undefined) throw KEY_NEEDED;
+    if (stream === undefined) throw KEY_MUST_EXIST;
     if (!stream.removeGroup(argv[3])) return 0;
-    notifyChange(ctx, 'xgroup-destroy', key);
+    recordGroupChange(ctx, 'xgroup-destroy', key);
     ctx.server.waiting.markReady(ctx.db, key);
     return 1;
   },
@@ -139,7 +139,7 @@ const deleteConsumer = command(
     const { key, group } = lookUpGroup(ctx, argv);
     const consumer = group.removeConsumer(argv[4]);
     if (consumer === undefined) return 0;
-    notifyChange(ctx, 'xgroup-delconsumer', key);
+    recordGroupChange(ctx, 'xgroup-delconsumer', key);
     return consumer.pending.size;
   },
 );
@@ -170,7 +170,7 @@ export const xgroup = containerCommand({
   subcommands: [create, destroy, createConsumerCommand, help, deleteConsumer, setId],
 });
 
-interface PositionOptions {
+interface GroupOptions {
   readonly mayCreateStream: boolean;
   readonly entriesRead: Uint64 | undefined;
 }
@@ -179,7 +179,7 @@ interface PositionOptions {
  * Parses ENTRIESREAD and, if allowed, MKSTREAM.
  * @throws ErrorReply if an option is invalid
  */
-function parsePositionOptions(argv: Argv<-5>, mayMakeStream: boolean): PositionOptions {
+function parseGroupOptions(argv: Argv<-5>, mayMakeStream: boolean): GroupOptions {
   let mayCreateStream = false;
   let entriesRead: Uint64 | undefined;
   for (let at = 5; at < argv.length; at++) {
@@ -197,7 +197,7 @@ function parsePositionOptions(argv: Argv<-5>, mayMakeStream: boolean): PositionO
  * Parses an ID, where `$` means the stream's last ID.
  * @throws ErrorReply if the ID is invalid
  */
-function positionArg(text: ByteString, stream: Stream | undefined): StreamId {
+function lastDeliveredIdArg(text: ByteString, stream: Stream | undefined): StreamId {
   return text === '$' ? (stream?.lastId ?? MIN_STREAM_ID) : idArg(text);
 }
 
@@ -225,15 +225,15 @@ function createStream(ctx: Context, key: ByteString): Stream {
 function lookUpGroup(ctx: Context, argv: Argv<-4>): GroupLookup {
   const [, , key, name] = argv;
   const stream = lookUpStreamForWrite(ctx, key);
-  if (stream === undefined) throw KEY_NEEDED;
+  if (stream === undefined) throw KEY_MUST_EXIST;
   const group = stream.group(name);
   if (group === undefined)
-    throw new ErrorReply(oneLine(`NOGROUP No such consumer group '${name}' for key name '${key}'`));
+    throw new ErrorReply(replaceLineBreaks(`NOGROUP No such consumer group '${name}' for key name '${key}'`));
   return { key, stream, group };
 }
 
 /** Counts a change and sends its keyspace notification. As in Redis, changes to groups do not trigger WATCH. */
-function notifyChange(ctx: Context, event: string, key: ByteString): Reply {
+function recordGroupChange(ctx: Context, event: string, key: ByteString): Reply {
   ctx.dirty++;
   ctx.notify('t', event, key);
   return OK;

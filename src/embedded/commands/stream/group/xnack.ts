@@ -1,6 +1,6 @@
 /** XNACK (Redis 8.8): releases pending entries, so that any consumer can claim them at once. */
 import type { ByteString } from '../../../../base/bytes.ts';
-import { oneLine } from '../../../../base/error-reply.ts';
+import { replaceLineBreaks } from '../../../../base/error-reply.ts';
 import { ErrorReply } from '../../../../base/reply.ts';
 import { canonicalUint64, type Uint64 } from '../../../../base/structs/stream-id.ts';
 import { boundedArg, int64Arg, isKeyword } from '../../../core/command/argument.ts';
@@ -13,10 +13,10 @@ import { idArg } from '../id.ts';
 import { requireGroup } from './lookup.ts';
 
 const INVALID_MODE = new ErrorReply('ERR mode must be SILENT, FAIL, or FATAL');
-const INVALID_COUNT = new ErrorReply('ERR numids must be a positive integer');
-const WRONG_COUNT = new ErrorReply("ERR number of IDs doesn't match numids");
-const NEGATIVE_RETRIES = new ErrorReply('ERR Invalid RETRYCOUNT value, must be >= 0');
-const NO_IDS = new ErrorReply('ERR syntax error, expected IDS keyword');
+const INVALID_NUMIDS = new ErrorReply('ERR numids must be a positive integer');
+const NUMIDS_MISMATCH = new ErrorReply("ERR number of IDs doesn't match numids");
+const NEGATIVE_RETRYCOUNT = new ErrorReply('ERR Invalid RETRYCOUNT value, must be >= 0');
+const MISSING_IDS_OPTION = new ErrorReply('ERR syntax error, expected IDS keyword');
 
 /** How each mode changes an entry's delivery count. */
 const DELIVERY_COUNT_UPDATERS = new Map<string, (count: Uint64) => Uint64>([
@@ -48,7 +48,7 @@ export const xnack = command(
     let released = 0;
     for (const id of ids.map(idArg)) {
       if (group.pending.get(id) === undefined && !(force && stream.log.has(id))) continue;
-      const nack = group.releaseEntry(id);
+      const nack = group.unassignEntry(id);
       nack.deliveryCount = retryCount ?? nextCount(nack.deliveryCount);
       released++;
     }
@@ -73,16 +73,16 @@ function parseOptions(argv: Argv): Options {
     const value = argv[at + 1];
     if (isKeyword(argument, 'FORCE')) force = true;
     else if (value !== undefined && isKeyword(argument, 'IDS')) {
-      const count = boundedArg(value, 1, 2 ** 31 - 1, INVALID_COUNT);
+      const count = boundedArg(value, 1, 2 ** 31 - 1, INVALID_NUMIDS);
       ids = argv.slice(at + 2, at + 2 + count);
-      if (ids.length < count) throw WRONG_COUNT;
+      if (ids.length < count) throw NUMIDS_MISMATCH;
       at += 1 + count;
     } else if (value !== undefined && isKeyword(argument, 'RETRYCOUNT')) {
       retryCount = int64Arg(value);
-      if (retryCount < 0) throw NEGATIVE_RETRIES;
+      if (retryCount < 0) throw NEGATIVE_RETRYCOUNT;
       at++;
-    } else throw new ErrorReply(oneLine(`ERR Unrecognized XNACK option '${argument}'`));
+    } else throw new ErrorReply(replaceLineBreaks(`ERR Unrecognized XNACK option '${argument}'`));
   }
-  if (ids === undefined) throw NO_IDS;
+  if (ids === undefined) throw MISSING_IDS_OPTION;
   return { ids, retryCount, force };
 }

@@ -12,7 +12,7 @@ import {
   nextStreamId,
   type StreamId,
 } from '../../../../base/structs/stream-id.ts';
-import { keysAfter } from '../../../core/command/key-spec.ts';
+import { keysAfterKeyword } from '../../../core/command/key-spec.ts';
 import { Block } from '../../../core/command/outcome.ts';
 import type { Context } from '../../../core/run/context.ts';
 import { command } from '../../../core/run/handler.ts';
@@ -20,9 +20,9 @@ import type { Database } from '../../../keyspace/database.ts';
 import { formatStreamId } from '../../../keyspace/value/stream/id.ts';
 import { Consumer, type Nack } from '../../../keyspace/value/stream/pending-list.ts';
 import { lookUpStreamForRead, Stream } from '../../../keyspace/value/stream/stream.ts';
-import { entryBytes, entryReply, perStreamReply } from '../entry.ts';
+import { entryReply, estimateEntryReplyBytes, perStreamReply } from '../entry.ts';
 import { idArg } from '../id.ts';
-import { type ReadRequest, readRequest } from '../request.ts';
+import { parseReadRequest, type ReadRequest } from '../request.ts';
 import { createConsumer, type GroupLookup, propagateClaim, propagateLastId, requireGroup } from './lookup.ts';
 
 const DOLLAR_ID_NOT_ALLOWED = new ErrorReply(
@@ -33,9 +33,9 @@ const STREAM_GONE = new ErrorReply('UNBLOCKED the stream key no longer exists');
 const GROUP_GONE = new ErrorReply('NOGROUP the consumer group this client was blocked on no longer exists');
 
 /** The minimum time between two checks by a blocked CLAIM whose groups have no pending entries. */
-const IDLE_RETRY_MS = 1000;
+const NO_PENDING_RETRY_MS = 1000;
 /** Up to this many entries are delivered without measuring them first. */
-const MAX_UNMEASURED_ENTRIES = 1000;
+const MAX_ENTRIES_WITHOUT_HEAP_CHECK = 1000;
 
 /** One of the streams named in an XREADGROUP request, with its consumer group and the ID to read after. */
 interface StreamSource extends GroupLookup {
@@ -54,13 +54,13 @@ export const xreadgroup = command(
     arity: -7,
     flags: 'write blocking movablekeys',
     acl: 'write stream slow blocking',
-    keys: [keysAfter('STREAMS', 4, { lastKey: -1, step: 1, limit: 2 }, 'RO ACCESS')],
+    keys: [keysAfterKeyword('STREAMS', 4, { lastKey: -1, step: 1, limit: 2 }, 'RO ACCESS')],
     syntax:
       'GROUP group_consumer(group consumer) [COUNT count] [BLOCK milliseconds] [CLAIM min-idle-time<integer> +8.4.0] [NOACK] STREAMS streams(key ... id ...)',
     reply: 'other?',
   },
   (ctx, argv) => {
-    const request = readRequest(ctx, 'xreadgroup', argv);
+    const request = parseReadRequest(ctx, 'xreadgroup', argv);
     const sources: StreamSource[] = [];
     for (let i = 0; i < request.keys.length; i++) sources.push(resolveSource(ctx, request, i));
     checkHeapSpace(sources);
@@ -78,7 +78,7 @@ export const xreadgroup = command(
       serveBlocked(ctx, request, key),
     );
     const { db, world } = ctx;
-    if (request.minIdleMs !== undefined) block.retryInMs = () => untilClaimableMs(db, request, world.nowMs());
+    if (request.minIdleMs !== undefined) block.retryInMs = () => msUntilClaimable(db, request, world.nowMs());
     return block;
   },
 );
@@ -110,10 +110,12 @@ function hasNewEntries({ stream, group }: GroupLookup): boolean {
 function checkHeapSpace(sources: readonly StreamSource[]): void {
   let size = 0;
   for (const { stream, group, request } of sources.filter(wantsNewEntries)) {
-    if (Math.min(request.count || stream.size, stream.size) <= MAX_UNMEASURED_ENTRIES) continue;
+    if (Math.min(request.count || stream.size, stream.size) <= MAX_ENTRIES_WITHOUT_HEAP_CHECK) continue;
     let count = 0;
     stream.log.range(nextStreamId(group.lastId) ?? MAX_STREAM_ID, MAX_STREAM_ID, (_id, fields) => {
-      size += entryBytes(fields) + (request.noAck ? 0 : ESTIMATED_BYTES.member + ESTIMATED_BYTES.effect);
+      size +=
+        estimateEntryReplyBytes(fields) +
+        (request.noAck ? 0 : ESTIMATED_BYTES.member + ESTIMATED_BYTES.effect);
       return ++count !== request.count;
     });
   }
@@ -177,17 +179,17 @@ function findClaimable(
     if (!nack.isIdle(minIdleMs, nowMs)) break;
     if (stream.log.has(nack) && found.push(nack) === count) break;
   }
-  allocationMeter.reserveOrThrow(found.length * (entryBytes([]) + ESTIMATED_BYTES.effect));
+  allocationMeter.reserveOrThrow(found.length * (estimateEntryReplyBytes([]) + ESTIMATED_BYTES.effect));
   return found;
 }
 
 /** Returns how long a blocked CLAIM must wait until a pending entry has been idle long enough. */
-function untilClaimableMs(
+function msUntilClaimable(
   db: Database,
   { keys, group: name, minIdleMs = 0 }: ReadRequest,
   nowMs: number,
 ): number {
-  let waitMs = Math.max(minIdleMs, IDLE_RETRY_MS);
+  let waitMs = Math.max(minIdleMs, NO_PENDING_RETRY_MS);
   for (const key of keys) {
     const stream = db.peek(key);
     if (!(stream instanceof Stream)) continue;
@@ -260,7 +262,7 @@ function redeliverPending(
   const entries: Reply[] = [];
   for (let nack = pending.after(afterId); nack !== undefined; nack = pending.after(nack)) {
     const fields = stream.log.get(nack);
-    allocationMeter.reserveOrThrow(entryBytes(fields ?? []));
+    allocationMeter.reserveOrThrow(estimateEntryReplyBytes(fields ?? []));
     if (fields === undefined) entries.push([formatStreamId(nack), NULL_ARRAY]);
     else {
       entries.push(entryReply(nack, fields));

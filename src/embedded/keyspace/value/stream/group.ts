@@ -84,7 +84,7 @@ export class ConsumerGroup {
   }
 
   /** Makes an entry pending without a consumer (XNACK). If it wasn't pending, its delivery count is 0. */
-  releaseEntry(id: StreamId): Nack {
+  unassignEntry(id: StreamId): Nack {
     let nack = this.pending.get(id);
     if (nack === undefined) this.pending.add((nack = new Nack(id, undefined, 0, 0)));
     this.#detachFromConsumer(nack);
@@ -118,7 +118,7 @@ export class ConsumerGroup {
         copy.addPending(nack, consumerCopy, nack.deliveredAtMs, nack.deliveryCount).deliverySequence =
           nack.deliverySequence;
     }
-    for (const nack of this.unassignedEntries) copy.releaseEntry(nack).deliveryCount = nack.deliveryCount;
+    for (const nack of this.unassignedEntries) copy.unassignEntry(nack).deliveryCount = nack.deliveryCount;
     copy.#deliverySequence = this.#deliverySequence;
     return copy;
   }

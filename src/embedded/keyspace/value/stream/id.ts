@@ -20,7 +20,7 @@ export function formatStreamId(id: StreamId): ByteString {
 
 /** Parses `ms-seq`, or `ms` alone with `missingSeq` as the sequence number. Returns undefined for an invalid ID. */
 export function parseStreamId(given: ByteString, missingSeq: Uint64): StreamId | undefined {
-  const text = asCString(given);
+  const text = truncateIdAtNul(given);
   if (text === undefined) return undefined;
   const dash = text.indexOf('-');
   const ms = parseUint64(dash < 0 ? text : text.slice(0, dash));
@@ -30,12 +30,12 @@ export function parseStreamId(given: ByteString, missingSeq: Uint64): StreamId |
 
 /** Parses an ID of the form `ms-*` and returns `ms`. Returns undefined for any other form. */
 export function parseAutoSequenceId(given: ByteString): Uint64 | undefined {
-  const text = asCString(given);
+  const text = truncateIdAtNul(given);
   if (text === undefined || !text.endsWith('-*') || text.indexOf('-') !== text.length - 2) return undefined;
   return parseUint64(text.slice(0, -2));
 }
 
-function asCString(given: ByteString): string | undefined {
+function truncateIdAtNul(given: ByteString): string | undefined {
   if (given.length > MAX_ID_LENGTH) return undefined;
   const nul = given.indexOf('\0');
   return nul < 0 ? given : given.slice(0, nul);

@@ -11,7 +11,7 @@ export const DEFAULT_IDMP_LIMIT = 100;
 /** The minimum time between two sweeps over all producers during XADD. */
 const SWEEP_INTERVAL_MS = 1000;
 
-type RecentIds = Map<ByteString, StreamId>;
+type EntryIdsByMessageId = Map<ByteString, StreamId>;
 
 export class IdempotentProducers {
   durationSeconds: number;
@@ -23,7 +23,7 @@ export class IdempotentProducers {
   duplicateCount: Uint64 = 0;
   /** The number of IDs remembered now, for all producers together. */
   idCount = 0;
-  #idsByProducer: Map<ByteString, RecentIds> | undefined;
+  #idsByProducer: Map<ByteString, EntryIdsByMessageId> | undefined;
   #sweptAtMs = 0;
 
   constructor(durationSeconds = DEFAULT_IDMP_LIMIT, maxSize = DEFAULT_IDMP_LIMIT) {
@@ -32,7 +32,7 @@ export class IdempotentProducers {
   }
 
   /** The number of producers that have a remembered ID. */
-  get size(): number {
+  get producerCount(): number {
     return this.#idsByProducer?.size ?? 0;
   }
 
@@ -53,7 +53,7 @@ export class IdempotentProducers {
   /** Remembers a message as the producer's newest, and forgets its oldest one if there are too many. */
   recordMessage(producer: ByteString, message: ByteString, entry: StreamId): void {
     this.#idsByProducer ??= new Map();
-    const ids: RecentIds = this.#idsByProducer.get(producer) ?? new Map();
+    const ids: EntryIdsByMessageId = this.#idsByProducer.get(producer) ?? new Map();
     this.#idsByProducer.set(producer, ids);
     this.idCount -= ids.size;
     ids.delete(message);
@@ -64,11 +64,11 @@ export class IdempotentProducers {
 
   /** Forgets the expired IDs of one producer, and from time to time those of the others, which may have gone idle. */
   expireIdsOfProducer(producer: ByteString, nowMs: number): void {
-    if (nowMs - this.#sweptAtMs >= SWEEP_INTERVAL_MS) this.expireAll(nowMs);
+    if (nowMs - this.#sweptAtMs >= SWEEP_INTERVAL_MS) this.removeAllExpiredIds(nowMs);
     else this.#removeExpiredIds(producer, nowMs);
   }
 
-  expireAll(nowMs: number): void {
+  removeAllExpiredIds(nowMs: number): void {
     this.#sweptAtMs = nowMs;
     for (const producer of this.#idsByProducer?.keys() ?? []) this.#removeExpiredIds(producer, nowMs);
   }

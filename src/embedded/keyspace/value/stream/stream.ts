@@ -14,7 +14,7 @@ import {
 import { type StreamLimits, StreamLog } from '../../../../base/structs/stream-log.ts';
 import type { Differences } from '../../../compat/difference.ts';
 import type { SizeLimits } from '../size-limits.ts';
-import { expectClass, type KeySource, type MeasureOptions, type ObjectValue } from '../value.ts';
+import { type DatabaseContext, expectClass, type MeasureOptions, type ObjectValue } from '../value.ts';
 import { sampledStringBytes } from '../value-size.ts';
 import type { ConsumerGroup } from './group.ts';
 import { IdempotentProducers } from './idempotent-producers.ts';
@@ -38,7 +38,7 @@ class ConfiguredLimits implements StreamLimits {
 }
 
 /** The version differences that affect how a group's lag is computed. */
-type LagCompat = Pick<Differences, 'countsReadFromLast' | 'knowsLagOfRest'>;
+type LagVersionDifferences = Pick<Differences, 'countsReadFromLast' | 'knowsLagOfRest'>;
 
 export class Stream implements ObjectValue {
   readonly type = 'stream';
@@ -121,7 +121,7 @@ export class Stream implements ObjectValue {
   }
 
   /** Advances a group past an entry that it has read. `id` must be greater than the group's last delivered ID. */
-  advanceGroup(group: ConsumerGroup, id: StreamId, rule: LagCompat): void {
+  advanceGroup(group: ConsumerGroup, id: StreamId, rule: LagVersionDifferences): void {
     const isCounted = rule.countsReadFromLast
       ? compareStreamIds(group.lastId, this.firstId()) >= 0 && !this.#hasDeletionFrom(group.lastId)
       : !this.#hasInteriorDeletionFrom(id);
@@ -131,7 +131,7 @@ export class Stream implements ObjectValue {
   }
 
   /** Returns the number of entries that a group has yet to read, or undefined if deletions make that unknown. */
-  lagOf(group: ConsumerGroup, rule: LagCompat): Uint64 | undefined {
+  lagOf(group: ConsumerGroup, rule: LagVersionDifferences): Uint64 | undefined {
     const { lastId, entriesRead } = group;
     if (this.entriesAdded === 0) return 0;
     if (rule.knowsLagOfRest && (this.size === 0 || this.#precedesAllEntries(lastId))) return this.size;
@@ -153,7 +153,10 @@ export class Stream implements ObjectValue {
    * Like `entriesAddedUpTo`, but follows the imitated version. Newer versions return undefined (unknown) for any ID lower
    * than the highest deleted ID, even if the deleted entry was at the start of the stream.
    */
-  #versionedEntriesAddedUpTo({ countsReadFromLast }: LagCompat, id: StreamId): Uint64 | undefined {
+  #versionedEntriesAddedUpTo(
+    { countsReadFromLast }: LagVersionDifferences,
+    id: StreamId,
+  ): Uint64 | undefined {
     const isBeforeGap = this.size > 0 && !isZeroId(id) && compareStreamIds(id, this.maxDeletedId) < 0;
     return countsReadFromLast && isBeforeGap ? undefined : this.entriesAddedUpTo(id);
   }
@@ -164,7 +167,7 @@ export class Stream implements ObjectValue {
 
   heapBytes({ maxSamples }: MeasureOptions): number {
     let bytes = 780 + this.log.heapBytes(maxSamples, fieldsHeapBytes);
-    bytes += 250 * this.producers.size + 130 * this.producers.idCount;
+    bytes += 250 * this.producers.producerCount + 130 * this.producers.idCount;
     for (const group of this.groups) bytes += 700 + 500 * group.consumers.size + 120 * group.pending.size;
     return bytes;
   }
@@ -206,12 +209,12 @@ export class Stream implements ObjectValue {
 }
 
 /** Looks up a stream for reading. @throws ErrorReply WRONGTYPE if the key holds another type */
-export function lookUpStreamForRead(keys: KeySource, key: ByteString): Stream | undefined {
+export function lookUpStreamForRead(keys: DatabaseContext, key: ByteString): Stream | undefined {
   return expectClass(keys.db.lookUpForRead(key), Stream);
 }
 
 /** Looks up a stream for writing. @throws ErrorReply WRONGTYPE if the key holds another type */
-export function lookUpStreamForWrite(keys: KeySource, key: ByteString): Stream | undefined {
+export function lookUpStreamForWrite(keys: DatabaseContext, key: ByteString): Stream | undefined {
   return expectClass(keys.db.lookUpForWrite(key), Stream);
 }
 

@@ -19,7 +19,7 @@ import { ANY_DATABASE } from '../../../wire/command-stream.ts';
 import type { DatasetEncoder, LargeValueWriter } from '../../snapshot/dataset-encoder.ts';
 import { Batch } from '../file/batch.ts';
 import { LongStringWriter } from './long-string-writer.ts';
-import { commandsAfterEntries, writeEntries, writeStream } from './stream-commands.ts';
+import { streamMetadataCommands, writeEntries, writeStream } from './stream-commands.ts';
 import { VariadicCommandWriter, type WriteCommand } from './variadic-command-writer.ts';
 
 /** The chunk size. Writing one chunk takes about a millisecond. */
@@ -186,7 +186,7 @@ function walkStream(
   config: Core['config'],
 ): ContentWalk {
   const chunks = stream.log.freeze();
-  const rest = [...commandsAfterEntries(key, stream, config)];
+  const rest = [...streamMetadataCommands(key, stream, config)];
   let at = 0;
   let written = 0;
   return {

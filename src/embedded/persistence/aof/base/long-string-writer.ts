@@ -10,7 +10,7 @@ import { formatChecksumLine } from '../file/batch.ts';
 
 const CHUNK_BYTES = 128 * 1024;
 
-export interface LongStringKey {
+export interface LongStringKeyInfo {
   readonly database: number;
   readonly key: ByteString;
   /** The command that sets the key's TTL, if it has one. */
@@ -19,40 +19,40 @@ export interface LongStringKey {
 
 export class LongStringWriter implements LargeValueWriter {
   readonly #text: ByteString;
-  readonly #head: Buffer;
-  readonly #tail: Buffer;
+  readonly #bytesBeforeValue: Buffer;
+  readonly #bytesAfterValue: Buffer;
   readonly #checksum = new Crc64();
-  #hasChecksum = false;
+  #isChecksumWritten = false;
   #offset = 0;
   #readyChunk: Buffer | undefined;
 
-  constructor(text: ByteString, { database, key, expiryCommand }: LongStringKey) {
+  constructor(text: ByteString, { database, key, expiryCommand }: LongStringKeyInfo) {
     this.#text = text;
     const head = new RequestWriter();
     head.writeCommand([bytes('SELECT'), bytes(String(database))]);
     head.writeString(`*3\r\n$3\r\nSET\r\n$${key.length}\r\n${key}\r\n$${text.length}\r\n`);
-    this.#head = head.view();
+    this.#bytesBeforeValue = head.view();
     const tail = new RequestWriter();
     tail.writeString('\r\n');
     if (expiryCommand !== undefined) tail.writeCommand(expiryCommand);
-    this.#tail = tail.view();
-    this.#checksum.update(this.#head);
+    this.#bytesAfterValue = tail.view();
+    this.#checksum.update(this.#bytesBeforeValue);
   }
 
   step(): boolean {
     const chunk = Buffer.from(this.#text.slice(this.#offset, this.#offset + CHUNK_BYTES), 'latin1');
     this.#offset += chunk.length;
     const isOver = this.#offset === this.#text.length;
-    if (this.#hasChecksum) {
-      this.#readyChunk = isOver ? Buffer.concat([chunk, this.#tail]) : chunk;
+    if (this.#isChecksumWritten) {
+      this.#readyChunk = isOver ? Buffer.concat([chunk, this.#bytesAfterValue]) : chunk;
       return !isOver;
     }
     this.#checksum.update(chunk);
     if (!isOver) return true;
-    const sum = this.#checksum.update(this.#tail).digest().readUInt32LE(0);
-    const length = this.#head.length + this.#text.length + this.#tail.length;
-    this.#readyChunk = Buffer.concat([Buffer.from(formatChecksumLine(length, sum)), this.#head]);
-    this.#hasChecksum = true;
+    const sum = this.#checksum.update(this.#bytesAfterValue).digest().readUInt32LE(0);
+    const length = this.#bytesBeforeValue.length + this.#text.length + this.#bytesAfterValue.length;
+    this.#readyChunk = Buffer.concat([Buffer.from(formatChecksumLine(length, sum)), this.#bytesBeforeValue]);
+    this.#isChecksumWritten = true;
     this.#offset = 0;
     return true;
   }

@@ -15,7 +15,7 @@ type Argv = readonly ByteString[];
 
 export function writeStream(write: WriteCommand, key: ByteString, stream: Stream, config: SizeLimits): void {
   for (const chunk of stream.log.chunks) writeEntries(write, key, chunk);
-  for (const argv of commandsAfterEntries(key, stream, config)) write(argv);
+  for (const argv of streamMetadataCommands(key, stream, config)) write(argv);
 }
 
 export function writeEntries(write: WriteCommand, key: ByteString, chunk: StreamChunk): void {
@@ -23,7 +23,7 @@ export function writeEntries(write: WriteCommand, key: ByteString, chunk: Stream
 }
 
 /** Yields the commands that restore the stream's counters and consumer groups. */
-export function* commandsAfterEntries(key: ByteString, stream: Stream, config: SizeLimits): Iterable<Argv> {
+export function* streamMetadataCommands(key: ByteString, stream: Stream, config: SizeLimits): Iterable<Argv> {
   if (stream.size === 0) yield argvOf('XADD', key, 'MAXLEN', '0', '0-1', 'x', 'y');
   const counters = ['ENTRIESADDED', String(stream.entriesAdded)];
   const deleted = ['MAXDELETEDID', formatStreamId(stream.maxDeletedId)];

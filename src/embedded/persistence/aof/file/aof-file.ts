@@ -3,7 +3,7 @@
  * batch with a valid checksum, and, for redis-server's commands without a checksum, complete commands and transactions.
  */
 import type { ByteString } from '../../../../base/bytes.ts';
-import { type DiskProcedure, perform } from '../../disk/disk-operation.ts';
+import { type DiskProcedure, yieldOperation } from '../../disk/disk-operation.ts';
 import { InputFile } from '../../disk/input-file.ts';
 import { CHECKSUM_LINE_LENGTH, CHECKSUM_LINE_PATTERN, isChecksumLine } from './batch.ts';
 import { matchesChecksum } from './checksum.ts';
@@ -102,7 +102,7 @@ class FileWindow {
     kept.copy(content);
     let filled = kept.length;
     while (filled < wanted) {
-      const count = yield* perform(this.#file.read(content, filled, at + filled));
+      const count = yield* yieldOperation(this.#file.read(content, filled, at + filled));
       if (count === 0) throw new Error('the file was truncated while it was being read');
       filled += count;
     }

@@ -20,7 +20,7 @@ export const SYNCED_LINE_PATTERN = /^#SYNCED:(\d+)\r\n/;
 /** The annotations that an AOF can contain besides commands. */
 export interface BatchAnnotations {
   /** When the commands were run, in seconds since the epoch. */
-  readonly seconds?: number | undefined;
+  readonly timestampSeconds?: number | undefined;
   /** How many bytes of the file have been synced to disk. */
   readonly syncedBytes?: number;
 }
@@ -32,7 +32,7 @@ export function isChecksumLine(content: Buffer, at: number): boolean {
 export class Batch {
   readonly #commands = new CommandStream('aof', CHECKSUM_LINE_LENGTH);
   readonly #writer = this.#commands.writer;
-  #annotatedSeconds = 0;
+  #lastAnnotatedAtSeconds = 0;
   #annotatedSyncedBytes = 0;
 
   get isEmpty(): boolean {
@@ -48,18 +48,18 @@ export class Batch {
    * Adds the effects of one command, script or transaction. Several effects are wrapped in MULTI and EXEC, so that they
    * are replayed atomically.
    */
-  add(group: EffectGroup, { seconds, syncedBytes }: BatchAnnotations = {}): void {
+  add(group: EffectGroup, { timestampSeconds, syncedBytes }: BatchAnnotations = {}): void {
     const count = this.#commands.countCommands(group);
     if (count === 0) return;
     if (syncedBytes !== undefined) this.annotateSyncedBytes(syncedBytes);
-    if (seconds === undefined) this.#annotatedSeconds = 0;
-    else if (seconds !== this.#annotatedSeconds) this.annotateTimestamp(seconds);
-    this.#commands.add(group, count);
+    if (timestampSeconds === undefined) this.#lastAnnotatedAtSeconds = 0;
+    else if (timestampSeconds !== this.#lastAnnotatedAtSeconds) this.annotateTimestamp(timestampSeconds);
+    this.#commands.addCommands(group, count);
   }
 
   /** Writes a timestamp annotation for the following commands, in seconds since the epoch. */
   annotateTimestamp(seconds: number): void {
-    this.#annotatedSeconds = seconds;
+    this.#lastAnnotatedAtSeconds = seconds;
     this.#writer.writeString(`#TS:${seconds}\r\n`);
   }
 

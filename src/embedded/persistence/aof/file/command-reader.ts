@@ -2,8 +2,8 @@
 import { type ByteString, bytes } from '../../../../base/bytes.ts';
 
 const LF = 10;
-const STAR = 42;
-const DOLLAR = 36;
+const ARRAY_PREFIX_BYTE = 42;
+const BULK_PREFIX_BYTE = 36;
 const ANNOTATION_PREFIX_BYTE = 35;
 /** The longest header or annotation line, which is the size of redis-server's line buffer. */
 const MAX_LINE_BYTES = 1024;
@@ -39,17 +39,17 @@ export class CommandReader {
       this.offset = end;
       return 'note';
     }
-    return first === STAR ? this.#parseCommand() : 'malformed';
+    return first === ARRAY_PREFIX_BYTE ? this.#parseCommand() : 'malformed';
   }
 
   #parseCommand(): ParseResult {
     this.#end = this.offset;
-    const count = this.#parseHeader(STAR);
+    const count = this.#parseHeader(ARRAY_PREFIX_BYTE);
     if (typeof count === 'string') return count;
     if (count < 1) return 'malformed';
     const argv: ByteString[] = [];
     for (let i = 0; i < count; i++) {
-      const length = this.#parseHeader(DOLLAR);
+      const length = this.#parseHeader(BULK_PREFIX_BYTE);
       if (typeof length === 'string') return length;
       const start = this.#end;
       this.#end += length + 2;

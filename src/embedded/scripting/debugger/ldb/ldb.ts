@@ -12,16 +12,16 @@ import { formatValue } from '../format-value.ts';
 import type { Program } from '../program.ts';
 import type { DebugDataset, RecordedCall } from '../replay.ts';
 import { calledNameOf, callStackOf, variablesOf } from '../stack.ts';
-import { Listing } from './listing.ts';
+import { SourceListing } from './listing.ts';
 import { type LdbMessages, messagesFor } from './messages.ts';
 
 const SCRIPT_CHUNK = 'user_script';
 const CONTEXT_LINES = 5;
-const ALL_LINES = 1_000_000;
+const WHOLE_SCRIPT_CONTEXT_LINES = 1_000_000;
 /** Maximum number of arguments shown when a command is logged. */
 const MAX_SHOWN_ARGUMENTS = 10;
-const DEFAULT_MAX_LENGTH = 256;
-const MIN_MAX_LENGTH = 60;
+const DEFAULT_REPLY_MAXLEN = 256;
+const MIN_REPLY_MAXLEN = 60;
 const TRIMMED_HINT = "<hint> The above reply was trimmed. Use 'maxlen 0' to disable trimming.";
 const DISCONNECT_TIMEOUT_MESSAGE = 'timeout during Lua debugging with client closing connection';
 /** Maximum number of arguments in a debugger command, and maximum size of each in bytes. */
@@ -37,24 +37,24 @@ const toInteger = (text: string | undefined): number => Number.parseInt(text ?? 
 
 export class Ldb {
   readonly #debuggee: Debuggee;
-  readonly #listing: Listing;
+  readonly #listing: SourceListing;
   readonly #messages: LdbMessages;
   readonly #clock: () => number;
   /** How long the script may run without pausing. */
-  readonly #runLimitMs: number;
+  readonly #maxUnpausedRunMs: number;
   #outputLines: string[] = [];
   /** Whether to pause before the next line. Commands and errors are only logged while stepping. */
   #isStepping = true;
   #isBreakRequested = false;
-  #maxLength = DEFAULT_MAX_LENGTH;
+  #replyMaxlen = DEFAULT_REPLY_MAXLEN;
   #wasTrimHintShown = false;
   #resumedAtMs = 0;
 
   constructor(program: Program, data: DebugDataset, limitMs: number) {
-    this.#listing = new Listing(program.source);
+    this.#listing = new SourceListing(program.source);
     this.#messages = messagesFor(data.host.compat);
     this.#clock = () => data.host.monotonicMs();
-    this.#runLimitMs = limitMs;
+    this.#maxUnpausedRunMs = limitMs;
     const witness: DebugListener = {
       onCall: (argv) => this.#showCall(argv),
       onReply: (call) => this.#showReply(call),
@@ -108,14 +108,15 @@ export class Ldb {
       return;
     }
     const arg = name.toLowerCase();
-    const command = COMMANDS.find((each) => each === arg || each.charAt(0) === arg) ?? this.#aliasOf(arg);
+    const command =
+      COMMANDS.find((each) => each === arg || each.charAt(0) === arg) ?? this.#resolveCommandAlias(arg);
     const isKnown = command !== undefined && (command !== 'redis' || args.length > 0);
     const lines = isKnown ? this.#handlers[command](args) : [this.#messages.unknownCommand];
     if (lines !== undefined) this.#outputLines.push(...lines);
   }
 
   /** Valkey also accepts `valkey` and `v` for the `redis` command. */
-  #aliasOf(arg: string): 'redis' | undefined {
+  #resolveCommandAlias(arg: string): 'redis' | undefined {
     return this.#messages.apiTableName === 'server' && (arg === 'v' || arg === 'valkey')
       ? 'redis'
       : undefined;
@@ -133,13 +134,13 @@ export class Ldb {
         context === undefined ? CONTEXT_LINES : toInteger(context),
       );
     },
-    whole: () => this.#listing.formatAround(1, ALL_LINES),
+    whole: () => this.#listing.formatAround(1, WHOLE_SCRIPT_CONTEXT_LINES),
     print: (args) => this.#print(args),
     break: (args) => this.#listing.runBreakCommand(args),
     trace: () => this.#trace(),
     eval: (args) => this.#evaluate(args.join(' ')),
     redis: (args) => this.#callCommand(args),
-    maxlen: (args) => [this.#setMaxLength(args)],
+    maxlen: (args) => [this.#setReplyMaxlen(args)],
     abort: () => this.#raiseError('script aborted for user request'),
   };
 
@@ -160,10 +161,10 @@ export class Ldb {
   }
 
   /** Decides whether to pause before a line. */
-  #shouldPause({ line, source, step }: LineEvent): boolean {
+  #shouldPause({ line, chunkName, step }: LineEvent): boolean {
     this.#listing.currentLine = line;
-    if (!source.includes(SCRIPT_CHUNK)) return false;
-    const reason = this.#pauseReason(line, step);
+    if (!chunkName.includes(SCRIPT_CHUNK)) return false;
+    const reason = this.#describePauseReason(line, step);
     if (reason === undefined) return false;
     this.#isStepping = false;
     this.#isBreakRequested = false;
@@ -171,7 +172,7 @@ export class Ldb {
     return true;
   }
 
-  #pauseReason(line: number, step: number): string | undefined {
+  #describePauseReason(line: number, step: number): string | undefined {
     if (this.#isBreakRequested) return `${this.#messages.apiTableName}.breakpoint() called`;
     if (this.#listing.hasBreakpoint(line)) return 'break point';
     if (this.#isStepping) return 'step over';
@@ -180,7 +181,7 @@ export class Ldb {
 
   /** Whether the script has run for too long without pausing. */
   #hasRunTooLong(step: number): boolean {
-    return step % LINES_PER_CLOCK_CHECK === 0 && this.#clock() - this.#resumedAtMs >= this.#runLimitMs;
+    return step % LINES_PER_CLOCK_CHECK === 0 && this.#clock() - this.#resumedAtMs >= this.#maxUnpausedRunMs;
   }
 
   #print([name]: readonly ByteString[]): readonly string[] {
@@ -223,15 +224,15 @@ export class Ldb {
     return [];
   }
 
-  #setMaxLength(args: readonly ByteString[]): string {
+  #setReplyMaxlen(args: readonly ByteString[]): string {
     if (args.length === 1) {
       const length = toInteger(args[0]);
       this.#wasTrimHintShown = true;
-      this.#maxLength = length === 0 ? 0 : Math.max(length, MIN_MAX_LENGTH);
+      this.#replyMaxlen = length === 0 ? 0 : Math.max(length, MIN_REPLY_MAXLEN);
     }
-    return this.#maxLength === 0
+    return this.#replyMaxlen === 0
       ? '<value> replies are unlimited.'
-      : `<value> replies are truncated at ${this.#maxLength} bytes.`;
+      : `<value> replies are truncated at ${this.#replyMaxlen} bytes.`;
   }
 
   #formatValue(value: LuaValue): string {
@@ -244,8 +245,8 @@ export class Ldb {
 
   /** Truncates a line to `maxlen`. The first truncated line is followed by a hint. */
   #truncateLine(line: string): readonly string[] {
-    if (this.#maxLength === 0 || line.length <= this.#maxLength) return [line];
-    const trimmed = `${line.slice(0, this.#maxLength)} ...`;
+    if (this.#replyMaxlen === 0 || line.length <= this.#replyMaxlen) return [line];
+    const trimmed = `${line.slice(0, this.#replyMaxlen)} ...`;
     if (this.#wasTrimHintShown) return [trimmed];
     this.#wasTrimHintShown = true;
     return [trimmed, TRIMMED_HINT];

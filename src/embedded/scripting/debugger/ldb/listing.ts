@@ -5,7 +5,7 @@ import { parseInt64 } from '../../../../base/number/number.ts';
 const MAX_BREAKPOINTS = 64;
 const LINE_NUMBER_WIDTH = 3;
 
-export class Listing {
+export class SourceListing {
   readonly #lines: readonly string[];
   readonly #breakpoints: number[] = [];
   /** The line that most recently started executing. It may be in another chunk, such as one from `loadstring`. */

@@ -116,7 +116,7 @@ function* parseOptions(host: LuaHost, whole: string): Generator<FormatOption> {
   }
 
   for (let read = 1; at < text.length; read++) {
-    if (read % OPTIONS_PER_FUEL_CHARGE === 0) host.charge(OPTIONS_PER_FUEL_CHARGE);
+    if (read % OPTIONS_PER_FUEL_CHARGE === 0) host.chargeFuel(OPTIONS_PER_FUEL_CHARGE);
     const letter = text[at++] as string;
     if (letter === '>' || letter === '<') isBigEndian = letter === '>';
     else if (letter === '!') {

@@ -17,7 +17,7 @@ const UNNECESSARY_CODE_RULES = new Set<RuleName>(['unused-local', 'unreachable']
 export function lintOpenFile(path: string, project: Project): readonly FileDiagnostic[] {
   return checkOneFile(path, {
     linters: project.lintersFor(path),
-    textOf: (file) => project.files.textOf(file),
+    readEditorText: (file) => project.files.textOf(file),
     index: () => project.luaIndexFor(path),
   }).diagnostics;
 }

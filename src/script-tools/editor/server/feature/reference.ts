@@ -8,13 +8,13 @@ import { type Script, spanOf } from '../project/script.ts';
 import { declarationAt, nameRange } from './definition.ts';
 
 /**
- * The uses of a variable in one script. `allUses` lists the occurrences of all variables in the script, and `targetUses` only
+ * The uses of a variable in one script. `allUses` lists the occurrences of all variables in the script, and `selectedVariableUses` only
  * the occurrences of this variable.
  */
 export interface VariableUses {
   readonly script: Script;
   readonly allUses: readonly NameUse[];
-  readonly targetUses: readonly NameUse[];
+  readonly selectedVariableUses: readonly NameUse[];
 }
 
 /**
@@ -31,15 +31,15 @@ export async function findOccurrences(
   return scripts.flatMap((script) => {
     const at = script.offsetAt(declared.start);
     const allUses = findNameUses(script.text, project.sandboxes);
-    const targetUses = allUses.filter(({ variable }) => variable.at === at);
-    return targetUses.length === 0 ? [] : [{ script, allUses, targetUses }];
+    const selectedVariableUses = allUses.filter(({ variable }) => variable.at === at);
+    return selectedVariableUses.length === 0 ? [] : [{ script, allUses, selectedVariableUses }];
   });
 }
 
 /** Maps the occurrences to ranges in the user's files, without duplicates. */
 export function spansOf(found: readonly VariableUses[]): readonly Span[] {
-  const all = found.flatMap(({ script, targetUses }) =>
-    targetUses.map((use) => spanOf(script, nameRange(use.at, use))),
+  const all = found.flatMap(({ script, selectedVariableUses }) =>
+    selectedVariableUses.map((use) => spanOf(script, nameRange(use.at, use))),
   );
   return [...new Map(all.map((span) => [JSON.stringify(span), span])).values()];
 }

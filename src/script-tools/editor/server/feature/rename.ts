@@ -37,13 +37,13 @@ function renameError(message: string): ResponseError<void> {
 
 /** Whether every name in the script still resolves to the same variable after the rename. */
 function preservesBindings(
-  { script: { text }, allUses, targetUses }: VariableUses,
+  { script: { text }, allUses, selectedVariableUses }: VariableUses,
   name: string,
   { sandboxes }: Project,
 ): boolean {
   let renamed = '';
   let from = 0;
-  for (const { at, variable } of targetUses) {
+  for (const { at, variable } of selectedVariableUses) {
     renamed += text.slice(from, at) + name;
     from = at + variable.name.length;
   }

@@ -6,18 +6,18 @@ import { pathOf, uriOf } from './location.ts';
 export class OpenFiles {
   readonly #documents: TextDocuments<TextDocument>;
   /** Maps each path to the editor's own URI for it, which may be encoded differently from the one we would build. */
-  readonly #uris = new Map<string, string>();
+  readonly #uriByPath = new Map<string, string>();
 
   constructor(documents: TextDocuments<TextDocument>) {
     this.#documents = documents;
   }
 
   add({ uri }: TextDocument): void {
-    this.#uris.set(this.pathOf(uri), uri);
+    this.#uriByPath.set(this.pathOf(uri), uri);
   }
 
   remove({ uri }: TextDocument): void {
-    this.#uris.delete(this.pathOf(uri));
+    this.#uriByPath.delete(this.pathOf(uri));
   }
 
   /**
@@ -31,15 +31,15 @@ export class OpenFiles {
   }
 
   get paths(): readonly string[] {
-    return [...this.#uris.keys()];
+    return [...this.#uriByPath.keys()];
   }
 
   uriOf(path: string): string {
-    return this.#uris.get(path) ?? uriOf(path);
+    return this.#uriByPath.get(path) ?? uriOf(path);
   }
 
   documentOf(path: string): TextDocument | undefined {
-    return this.#documents.get(this.#uris.get(path) ?? '');
+    return this.#documents.get(this.#uriByPath.get(path) ?? '');
   }
 
   /**

@@ -24,7 +24,7 @@ export class Project {
    * shown again each time.
    */
   #lastWarning: string | undefined;
-  #directories: readonly string[] = [];
+  #workspaceFolders: readonly string[] = [];
   readonly #lintersByDirectory = new Map<string, Linters>();
   readonly #luaIndexByDirectory = new Map<string, LuaIndex>();
 
@@ -43,7 +43,7 @@ export class Project {
 
   /** Sets the editor's workspace folders. */
   setWorkspaceFolders(directories: readonly string[]): void {
-    this.#directories = [...directories].sort((a, b) => b.length - a.length);
+    this.#workspaceFolders = [...directories].sort((a, b) => b.length - a.length);
     this.refresh();
   }
 
@@ -103,7 +103,7 @@ export class Project {
   }
 
   #directoryOf(path: string): string {
-    return this.#directories.find((directory) => path.startsWith(`${directory}/`)) ?? dirname(path);
+    return this.#workspaceFolders.find((directory) => path.startsWith(`${directory}/`)) ?? dirname(path);
   }
 
   /** Returns the Lua files of the workspace folder that contains a file, or else those in the file's directory. */
@@ -114,7 +114,7 @@ export class Project {
       // An untitled document has no directory.
       const exists =
         isAbsolute(directory) && statSync(directory, { throwIfNoEntry: false })?.isDirectory() === true;
-      const pattern = this.#directories.includes(directory) ? '**/*.lua' : '*.lua';
+      const pattern = this.#workspaceFolders.includes(directory) ? '**/*.lua' : '*.lua';
       files = new LuaIndex(directory, exists ? [pattern] : [], this.#textOf);
       this.#luaIndexByDirectory.set(directory, files);
     }

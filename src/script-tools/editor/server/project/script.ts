@@ -6,7 +6,7 @@ import {
   originOf,
 } from '../../../../embedded/scripting/include/expanded-script.ts';
 import { placeholderCode } from '../../../lint/syntax/placeholder.ts';
-import { assemble } from '../../../project/embedded/assembled-script.ts';
+import { assembleScript } from '../../../project/embedded/assembled-script.ts';
 import type { EmbeddedScript } from '../../../project/embedded/embedded-script.ts';
 import type { FilePlace } from '../../../project/embedded/text.ts';
 import type { Span } from './location.ts';
@@ -38,7 +38,7 @@ export function fromLuaFiles(whole: ExpandedScript): Script {
 
 /** Builds the script that is embedded in the strings of a source file. */
 export function fromEmbeddedScript({ fragments }: EmbeddedScript): Script {
-  return assemble(fragments, placeholderCode);
+  return assembleScript(fragments, placeholderCode);
 }
 
 /** Maps a range in a script to a range in the user's file. */

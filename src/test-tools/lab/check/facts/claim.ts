@@ -11,12 +11,12 @@ import type { Span } from './span.ts';
 export type ClaimEndReason = 'deadline' | 'told' | 'released' | 'killed' | 'denied' | 'open';
 
 /** A period during which the library says that the client holds the lock. `requestedAtUs` is when the client requested it. */
-export interface Claim extends Span {
+export interface OwnershipClaim extends Span {
   readonly requestedAtUs: number;
 }
 
 /** A granted lock. */
-export interface Hold {
+export interface GrantedLock {
   readonly name: string;
   readonly acquireEvent: EventOf<'acquire'>;
   readonly grantEvent: EventOf<'granted'>;
@@ -24,7 +24,7 @@ export interface Hold {
    * The lock's claims, in chronological order and without overlaps. A lock that had already expired when it was granted
    * has a claim of one microsecond.
    */
-  readonly claims: readonly Claim[];
+  readonly claims: readonly OwnershipClaim[];
   /** The latest deadline that the library reported, or Infinity if it reports none. */
   readonly deadlineUs: number;
   readonly endReason: ClaimEndReason;
@@ -34,7 +34,7 @@ export interface Hold {
   readonly releasedOrKilledAtUs: number | undefined;
 }
 
-interface OpenHold extends Hold {
+interface MutableGrantedLock extends GrantedLock {
   readonly claims: { readonly requestedAtUs: number; readonly fromUs: number; untilUs: number }[];
   deadlineUs: number;
   endReason: ClaimEndReason;
@@ -47,13 +47,13 @@ interface OpenHold extends Hold {
 const MIN_CLAIM_US = 1;
 
 export class ClaimTracker {
-  readonly #holds = new Map<string, OpenHold>();
-  readonly #holdsByClient = new Map<string, Set<OpenHold>>();
+  readonly #holds = new Map<string, MutableGrantedLock>();
+  readonly #holdsByClient = new Map<string, Set<MutableGrantedLock>>();
 
   onGranted(acquireEvent: EventOf<'acquire'>, grantEvent: EventOf<'granted'>): void {
     const name = `${acquireEvent.client}/${acquireEvent.op}`;
     const deadlineUs = grantEvent.untilUs ?? Number.POSITIVE_INFINITY;
-    const hold: OpenHold = {
+    const hold: MutableGrantedLock = {
       name,
       acquireEvent,
       grantEvent,
@@ -84,7 +84,7 @@ export class ClaimTracker {
    * Records the library's answer when the client asks whether it still holds the lock. If the answer is yes, the
    * library is claiming that the lock is held at that moment, even if its deadline has passed.
    */
-  onHeldQuery(name: string, { at, held, untilUs }: EventOf<'asked'>): void {
+  onIsHeldResult(name: string, { at, held, untilUs }: EventOf<'asked'>): void {
     const hold = this.#holds.get(name);
     const last = hold?.claims.at(-1);
     if (hold === undefined || last === undefined || hold.hasEnded) return;
@@ -109,12 +109,12 @@ export class ClaimTracker {
     for (const { name } of this.#openHoldsOf(client)) this.endHold(name, at, 'killed');
   }
 
-  finish(endAt: number): readonly Hold[] {
+  finish(endAt: number): readonly GrantedLock[] {
     for (const open of this.#holdsByClient.values()) for (const hold of open) finishClaim(hold, endAt);
     return [...this.#holds.values()].flatMap(splitByResource);
   }
 
-  #openHoldsOf(client: string): Set<OpenHold> {
+  #openHoldsOf(client: string): Set<MutableGrantedLock> {
     let open = this.#holdsByClient.get(client);
     if (open === undefined) {
       open = new Set();
@@ -125,14 +125,14 @@ export class ClaimTracker {
 }
 
 /** Splits a multi-resource lock into one lock per resource. */
-function splitByResource(hold: Hold): readonly Hold[] {
+function splitByResource(hold: GrantedLock): readonly GrantedLock[] {
   const { resources } = hold.acquireEvent;
   if (resources === undefined) return [hold];
   return resources.map((resource) => ({ ...hold, acquireEvent: { ...hold.acquireEvent, resource } }));
 }
 
 /** Extends the lock's current claim to a new deadline, or starts a new claim if that one has expired. */
-function renewClaim(hold: OpenHold, { requestedAtUs, fromUs, untilUs }: Claim): void {
+function renewClaim(hold: MutableGrantedLock, { requestedAtUs, fromUs, untilUs }: OwnershipClaim): void {
   const last = hold.claims.at(-1);
   if (last === undefined || hold.hasEnded) return;
   hold.deadlineUs = untilUs;
@@ -145,11 +145,15 @@ function renewClaim(hold: OpenHold, { requestedAtUs, fromUs, untilUs }: Claim): 
  * history, if the claim has no deadline. A claim with a deadline is left unchanged, even if the deadline is after the
  * end of the history.
  */
-function finishClaim({ claims }: OpenHold, endAt: number): void {
+function finishClaim({ claims }: MutableGrantedLock, endAt: number): void {
   const last = claims.at(-1);
   if (last?.untilUs === Number.POSITIVE_INFINITY) last.untilUs = Math.max(last.fromUs, endAt) + MIN_CLAIM_US;
 }
 
-function createClaim(requestedAtUs: number, fromUs: number, deadlineUs: number): OpenHold['claims'][number] {
+function createClaim(
+  requestedAtUs: number,
+  fromUs: number,
+  deadlineUs: number,
+): MutableGrantedLock['claims'][number] {
   return { requestedAtUs, fromUs, untilUs: Math.max(deadlineUs, fromUs + MIN_CLAIM_US) };
 }

@@ -1,6 +1,6 @@
 /** Tracks how long each lock key existed on each instance, and when a majority of a lock's keys existed at once. */
 import type { EventOf } from '../../history/event.ts';
-import type { Hold } from './claim.ts';
+import type { GrantedLock } from './claim.ts';
 import type { Span } from './span.ts';
 
 /** The lifetime of one key; `untilUs` is Infinity if it existed until the end of the history. */
@@ -12,14 +12,14 @@ export interface KeyLifetime extends Span {
   readonly endReason: 'key-released' | 'key-expired' | 'key-evicted' | 'back' | 'flush' | 'failover' | 'open';
 }
 
-interface OpenLifetime extends KeyLifetime {
+interface MutableKeyLifetime extends KeyLifetime {
   untilUs: number;
   endReason: KeyLifetime['endReason'];
 }
 
 export class KeyTracker {
-  readonly #lifetimesByOwner = new Map<string, OpenLifetime[]>();
-  readonly #openByInstance = new Map<string, Set<OpenLifetime>>();
+  readonly #lifetimesByOwner = new Map<string, MutableKeyLifetime[]>();
+  readonly #openByInstance = new Map<string, Set<MutableKeyLifetime>>();
 
   /**
    * Records a grant or an extension. It starts a new lifetime if the owner's key doesn't exist at that moment, which
@@ -28,7 +28,7 @@ export class KeyTracker {
   onKeyGranted({ at, instance, key, owner }: EventOf<'key-granted' | 'key-extended'>): void {
     if (this.#findOpenLifetime(instance, key, owner) !== undefined) return;
     const untilUs = Number.POSITIVE_INFINITY;
-    const lifetime: OpenLifetime = { instance, key, owner, fromUs: at, untilUs, endReason: 'open' };
+    const lifetime: MutableKeyLifetime = { instance, key, owner, fromUs: at, untilUs, endReason: 'open' };
     const lifetimes = this.#lifetimesByOwner.get(owner) ?? [];
     this.#lifetimesByOwner.set(owner, lifetimes);
     lifetimes.push(lifetime);
@@ -57,13 +57,13 @@ export class KeyTracker {
     return this.#lifetimesByOwner;
   }
 
-  #endLifetime(lifetime: OpenLifetime, at: number, end: KeyLifetime['endReason']): void {
+  #endLifetime(lifetime: MutableKeyLifetime, at: number, end: KeyLifetime['endReason']): void {
     lifetime.untilUs = at;
     lifetime.endReason = end;
     this.#openLifetimesOf(lifetime.instance).delete(lifetime);
   }
 
-  #findOpenLifetime(instance: string, key: string, owner: string): OpenLifetime | undefined {
+  #findOpenLifetime(instance: string, key: string, owner: string): MutableKeyLifetime | undefined {
     return this.#lifetimesByOwner
       .get(owner)
       ?.findLast(
@@ -71,7 +71,7 @@ export class KeyTracker {
       );
   }
 
-  #openLifetimesOf(instance: string): Set<OpenLifetime> {
+  #openLifetimesOf(instance: string): Set<MutableKeyLifetime> {
     let lifetimes = this.#openByInstance.get(instance);
     if (lifetimes === undefined) this.#openByInstance.set(instance, (lifetimes = new Set()));
     return lifetimes;
@@ -84,7 +84,7 @@ export class KeyTracker {
  */
 export function keyLifetimesOf(
   keys: ReadonlyMap<string, readonly KeyLifetime[]>,
-  { name, acquireEvent }: Hold,
+  { name, acquireEvent }: GrantedLock,
 ): readonly KeyLifetime[] {
   const lifetimes = keys.get(name) ?? [];
   return acquireEvent.resources === undefined

@@ -1,30 +1,30 @@
 /** Finds overlapping claims with a sweep line over each resource's claims. */
-import type { Hold } from './claim.ts';
+import type { GrantedLock } from './claim.ts';
 import type { Span } from './span.ts';
 
 /** A claim (a period during which a client is told that it holds a lock), together with that lock. */
-export interface LockClaim extends Span {
-  readonly hold: Hold;
+export interface ClaimWithLock extends Span {
+  readonly hold: GrantedLock;
 }
 
 /** The claims that are active at one point in time. */
 export interface ActiveClaims {
-  readonly exclusive: ReadonlySet<LockClaim>;
-  readonly shared: ReadonlySet<LockClaim>;
+  readonly exclusive: ReadonlySet<ClaimWithLock>;
+  readonly shared: ReadonlySet<ClaimWithLock>;
 }
 
 interface ClaimBoundary {
   readonly atUs: number;
-  readonly claim: LockClaim;
+  readonly claim: ClaimWithLock;
   readonly isStart: boolean;
 }
 
 /** Yields each claim as it starts, together with the other claims that are active on the same resource. */
 export function* iterateClaimStarts(
-  holds: readonly Hold[],
-): Iterable<{ readonly entering: LockClaim; readonly present: ActiveClaims }> {
+  holds: readonly GrantedLock[],
+): Iterable<{ readonly entering: ClaimWithLock; readonly present: ActiveClaims }> {
   for (const ofResource of groupByResource(holds).values()) {
-    const present = { exclusive: new Set<LockClaim>(), shared: new Set<LockClaim>() };
+    const present = { exclusive: new Set<ClaimWithLock>(), shared: new Set<ClaimWithLock>() };
     for (const { claim, isStart } of listClaimBoundaries(ofResource)) {
       const side = present[claim.hold.acquireEvent.mode];
       if (!isStart) side.delete(claim);
@@ -37,8 +37,8 @@ export function* iterateClaimStarts(
 }
 
 /** Groups locks by resource, keeping the order in which they were granted. */
-export function groupByResource(holds: readonly Hold[]): ReadonlyMap<string, readonly Hold[]> {
-  const groups = new Map<string, Hold[]>();
+export function groupByResource(holds: readonly GrantedLock[]): ReadonlyMap<string, readonly GrantedLock[]> {
+  const groups = new Map<string, GrantedLock[]>();
   for (const hold of holds) {
     const group = groups.get(hold.acquireEvent.resource);
     if (group === undefined) groups.set(hold.acquireEvent.resource, [hold]);
@@ -48,7 +48,7 @@ export function groupByResource(holds: readonly Hold[]): ReadonlyMap<string, rea
 }
 
 /** Returns the starts and ends of all claims in order. Ends sort first on a tie, so adjacent claims don't overlap. */
-function listClaimBoundaries(holds: readonly Hold[]): readonly ClaimBoundary[] {
+function listClaimBoundaries(holds: readonly GrantedLock[]): readonly ClaimBoundary[] {
   return holds
     .flatMap((hold) => hold.claims.map((claim) => ({ ...claim, hold })))
     .filter(({ fromUs, untilUs }) => fromUs < untilUs)

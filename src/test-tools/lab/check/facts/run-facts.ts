@@ -4,7 +4,7 @@
  */
 import type { EventKind, EventOf, LabEvent, RunHeader } from '../../history/event.ts';
 import type { History } from '../../history/history.ts';
-import { ClaimTracker, type Hold } from './claim.ts';
+import { ClaimTracker, type GrantedLock } from './claim.ts';
 import { type KeyLifetime, KeyTracker } from './key-lifetime.ts';
 import type { Span } from './span.ts';
 
@@ -26,7 +26,7 @@ export interface RunFacts {
   /** All calls, in the order they were made. */
   readonly calls: readonly Readonly<Call>[];
   /** All locks, in the order they were granted. */
-  readonly holds: readonly Hold[];
+  readonly holds: readonly GrantedLock[];
   /** The lifetimes of the keys, grouped by owner, in the order they were created. */
   readonly keyLifetimes: ReadonlyMap<string, readonly KeyLifetime[]>;
   /** When each client was paused, in order. */
@@ -52,15 +52,15 @@ export function formatCallId(client: string, op: number): string {
 }
 
 /** @throws IncoherentHistory if an event refers to a call or lock that doesn't exist */
-export function readFacts({ header, events }: History): RunFacts {
-  const reader = new FactsReader();
+export function buildRunFacts({ header, events }: History): RunFacts {
+  const reader = new RunFactsBuilder();
   for (const event of events) reader.processEvent(event);
   return { header, events, ...reader.finish(events.at(-1)?.at ?? 0) };
 }
 
 type Handlers = { readonly [Kind in EventKind]?: (event: EventOf<Kind>) => void };
 
-class FactsReader {
+class RunFactsBuilder {
   readonly #calls = new Map<string, Call>();
   readonly #claims = new ClaimTracker();
   readonly #keys = new KeyTracker();
@@ -84,7 +84,7 @@ class FactsReader {
     failed: (event) => void this.#recordOutcome(event),
     settled: (event) => void this.#recordOutcome(event),
     told: (event) => this.#claims.onLossNotified(formatCallId(event.client, event.lock), event),
-    asked: (event) => this.#claims.onHeldQuery(formatCallId(event.client, event.lock), event),
+    asked: (event) => this.#claims.onIsHeldResult(formatCallId(event.client, event.lock), event),
     kill: (event) => this.#recordKill(event),
     pause: (event) => this.#recordPause(event),
     suspend: (event) => this.#recordPause(event),

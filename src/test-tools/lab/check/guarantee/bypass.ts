@@ -25,13 +25,13 @@ export const bypassChecker: Checker = {
         if (isStart && resources.length === 1) queue.set(call, 0);
         if (isStart) continue;
         queue.delete(call);
-        yield* countOvertakes(call, queue, bound);
+        yield* findOvertakeViolations(call, queue, bound);
       }
     }
   },
 };
 
-interface WaitBoundary {
+interface WaitStartOrEnd {
   readonly atUs: number;
   readonly call: Call;
   readonly isStart: boolean;
@@ -41,7 +41,7 @@ interface WaitBoundary {
  * Returns when each `acquire` call started and stopped waiting, in order. A call also stops waiting if it is aborted,
  * its client dies, or the run ends.
  */
-function listWaitBoundaries({ calls, endAtUs }: RunFacts): readonly WaitBoundary[] {
+function listWaitBoundaries({ calls, endAtUs }: RunFacts): readonly WaitStartOrEnd[] {
   return calls
     .filter(({ requestEvent }) => requestEvent.kind === 'acquire')
     .flatMap((call) => [
@@ -59,7 +59,11 @@ function listWaitBoundaries({ calls, endAtUs }: RunFacts): readonly WaitBoundary
  * Counts a grant as overtaking every earlier caller that is still waiting, and yields a violation for each caller that
  * is now overtaken more than `bound` times.
  */
-function* countOvertakes(granted: Call, queue: Map<Call, number>, bound: number): Iterable<Violation> {
+function* findOvertakeViolations(
+  granted: Call,
+  queue: Map<Call, number>,
+  bound: number,
+): Iterable<Violation> {
   if (granted.outcome?.kind !== 'granted') return;
   for (const [waiter, count] of queue) {
     if (waiter.requestEvent.at >= granted.requestEvent.at) continue;

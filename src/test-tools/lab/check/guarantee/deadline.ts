@@ -3,7 +3,7 @@
  * must exist on a majority of the instances.
  */
 import { formatDuration, formatInstant } from '../../history/format-time.ts';
-import type { Hold } from '../facts/claim.ts';
+import type { GrantedLock } from '../facts/claim.ts';
 import {
   findFirstUncoveredUs,
   findQuorumSpans,
@@ -42,7 +42,7 @@ export const deadlineChecker: Checker = {
 };
 
 /** Whether the lock had already expired, by the library's own deadline, when it was granted. */
-function wasExpiredWhenGranted({ grantEvent }: Hold): boolean {
+function wasExpiredWhenGranted({ grantEvent }: GrantedLock): boolean {
   return grantEvent.untilUs !== undefined && grantEvent.untilUs <= grantEvent.at;
 }
 
@@ -50,7 +50,7 @@ function createExpiredGrantViolation({
   acquireEvent: { client, resource, at },
   grantEvent,
   name,
-}: Hold): Violation {
+}: GrantedLock): Violation {
   return {
     promise: 'deadline',
     sinceUs: at,
@@ -101,7 +101,7 @@ function findResourcesWithKeys({ keyLifetimes }: RunFacts): ReadonlySet<string> 
   return names;
 }
 
-function findSpanWithoutQuorum(hold: Hold, quorumSpans: readonly Span[]): Span | undefined {
+function findSpanWithoutQuorum(hold: GrantedLock, quorumSpans: readonly Span[]): Span | undefined {
   for (const claim of hold.claims) {
     const atUs = findFirstUncoveredUs(requiredKeySpan(claim, hold), quorumSpans);
     if (atUs !== undefined) return { fromUs: atUs, untilUs: claim.untilUs };
@@ -113,19 +113,19 @@ function findSpanWithoutQuorum(hold: Hold, quorumSpans: readonly Span[]): Span |
  * Returns the period during which a held lock's keys must exist in Redis. If the library reports no deadline, that is
  * only the first instant.
  */
-function requiredKeySpan({ fromUs, untilUs }: Span, { deadlineUs }: Hold): Span {
+function requiredKeySpan({ fromUs, untilUs }: Span, { deadlineUs }: GrantedLock): Span {
   return { fromUs, untilUs: Number.isFinite(deadlineUs) ? untilUs : Math.min(untilUs, fromUs + 1) };
 }
 
-interface KeyEvidence {
+interface MissingKeysDetails {
   readonly lifetimes: readonly KeyLifetime[];
   readonly instanceCount: number;
 }
 
 function createMissingKeysViolation(
-  hold: Hold,
+  hold: GrantedLock,
   { fromUs, untilUs }: Span,
-  { lifetimes, instanceCount }: KeyEvidence,
+  { lifetimes, instanceCount }: MissingKeysDetails,
 ): Violation {
   const { client, resource, at } = hold.acquireEvent;
   const count = new Set(

@@ -2,8 +2,8 @@
  * The `exclusion` guarantee (mutual exclusion): two exclusive locks on a resource are never claimed at the same time.
  */
 import { formatDuration, formatInstant } from '../../history/format-time.ts';
-import type { Hold } from '../facts/claim.ts';
-import { iterateClaimStarts, type LockClaim } from '../facts/overlap.ts';
+import type { GrantedLock } from '../facts/claim.ts';
+import { type ClaimWithLock, iterateClaimStarts } from '../facts/overlap.ts';
 import {
   type AssumptionName,
   alwaysApplies,
@@ -29,8 +29,8 @@ export const exclusionChecker: Checker = {
 /** Builds the violation for two conflicting claims that overlap. */
 export function createOverlapViolation(
   promise: Violation['promise'],
-  first: LockClaim,
-  second: LockClaim,
+  first: ClaimWithLock,
+  second: ClaimWithLock,
 ): Violation {
   const untilUs = Math.min(first.untilUs, second.untilUs);
   const { resource } = second.hold.acquireEvent;
@@ -48,20 +48,20 @@ export function createOverlapViolation(
   };
 }
 
-function describeClaimStart({ hold, fromUs }: LockClaim): string {
+function describeClaimStart({ hold, fromUs }: ClaimWithLock): string {
   const { client } = hold.acquireEvent;
   return fromUs === hold.grantEvent.at ? `${client} acquires` : `${client} is told that it still holds`;
 }
 
 /** Describes the earlier holder: when it acquired the lock, and when and how it stopped holding it. */
-function describeEarlierHolder({ hold, untilUs }: LockClaim): string {
+function describeEarlierHolder({ hold, untilUs }: ClaimWithLock): string {
   const { client } = hold.acquireEvent;
   const last = hold.claims.at(-1)?.untilUs;
   const word = last === untilUs ? END_DESCRIPTIONS[hold.endReason] : 'held until';
   return `${client} holds it (acquired at ${formatInstant(hold.grantEvent.at)}, ${word} ${formatInstant(untilUs)})`;
 }
 
-const END_DESCRIPTIONS: Readonly<Record<Hold['endReason'], string>> = {
+const END_DESCRIPTIONS: Readonly<Record<GrantedLock['endReason'], string>> = {
   deadline: 'valid until',
   told: 'reported lost at',
   released: 'released at',
@@ -74,7 +74,7 @@ const END_DESCRIPTIONS: Readonly<Record<Hold['endReason'], string>> = {
  * Returns the assumptions that these locks rely on. A lock without a deadline also assumes that its holder isn't
  * paused, because the holder only learns of a loss through a notification.
  */
-export function assumptionsForLocks(holds: readonly Hold[]): readonly AssumptionName[] {
+export function assumptionsForLocks(holds: readonly GrantedLock[]): readonly AssumptionName[] {
   return holds.some(({ deadlineUs }) => deadlineUs === Number.POSITIVE_INFINITY)
     ? [...LEASE_ASSUMPTIONS, 'pauseUs']
     : LEASE_ASSUMPTIONS;

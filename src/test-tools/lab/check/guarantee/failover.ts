@@ -4,7 +4,7 @@
  */
 import type { EventOf } from '../../history/event.ts';
 import { formatInstant } from '../../history/format-time.ts';
-import type { Claim, Hold } from '../facts/claim.ts';
+import type { GrantedLock, OwnershipClaim } from '../facts/claim.ts';
 import { type KeyLifetime, keyLifetimesOf } from '../facts/key-lifetime.ts';
 import { groupByResource } from '../facts/overlap.ts';
 import type { RunFacts } from '../facts/run-facts.ts';
@@ -26,7 +26,7 @@ export const failoverChecker: Checker = {
     for (const ofResource of groupByResource(facts.holds.filter(isMutex)).values())
       for (const hold of ofResource) {
         const lost = findFirstFailoverLoss(hold, ofResource, facts);
-        if (lost !== undefined && mustSurviveLoss(lost, losses, facts)) yield lost;
+        if (lost !== undefined && mustSurviveDataLoss(lost, losses, facts)) yield lost;
       }
   },
 };
@@ -36,7 +36,7 @@ function isDataLossEvent(event: RunFacts['events'][number]): event is DataLossEv
   return isKind && (event.memory !== 'kept' || event.lost.length > 0);
 }
 
-function isMutex({ acquireEvent }: Hold): boolean {
+function isMutex({ acquireEvent }: GrantedLock): boolean {
   return acquireEvent.mode === 'exclusive' && acquireEvent.limit === 1;
 }
 
@@ -44,28 +44,36 @@ function isMutex({ acquireEvent }: Hold): boolean {
  * Whether the library guarantees that a lock survives the data loss behind this violation. The guarantee only applies
  * if at most `promises.failovers` instances lost data while the lock was held.
  */
-function mustSurviveLoss(lost: Violation, losses: readonly DataLossEvent[], { header }: RunFacts): boolean {
+function mustSurviveDataLoss(
+  lost: Violation,
+  losses: readonly DataLossEvent[],
+  { header }: RunFacts,
+): boolean {
   const felt = losses.filter(({ at }) => lost.sinceUs <= at && at <= lost.atUs);
   return new Set(felt.map(({ instance }) => instance)).size <= (header.promises.failovers ?? 0);
 }
 
 /** Returns the violation for the first time that a failover lost this lock, or undefined if none did. */
-function findFirstFailoverLoss(hold: Hold, others: readonly Hold[], facts: RunFacts): Violation | undefined {
+function findFirstFailoverLoss(
+  hold: GrantedLock,
+  others: readonly GrantedLock[],
+  facts: RunFacts,
+): Violation | undefined {
   const lives = keyLifetimesOf(facts.keyLifetimes, hold);
   const promoted = lives.filter(({ endReason }) => endReason === 'failover');
   if (promoted.length === 0) return undefined;
-  const isLost = ({ atUs }: LossCause): boolean => isLostToFailoverAt(lives, atUs, quorumOf(facts));
+  const isLost = ({ atUs }: FailoverLockLoss): boolean => isLostToFailoverAt(lives, atUs, quorumOf(facts));
   for (const claim of hold.claims) {
     const taken = others
       .filter((rival) => rival !== hold)
       .flatMap((competingHold) =>
         competingHold.claims.map(
-          ({ fromUs }): LossCause => ({ lifetimes: promoted, atUs: fromUs, competingHold }),
+          ({ fromUs }): FailoverLockLoss => ({ lifetimes: promoted, atUs: fromUs, competingHold }),
         ),
       );
     const gone = promoted
       .filter(({ untilUs }) => !lives.some((life) => isWithin(life, untilUs)))
-      .map((life): LossCause => ({ lifetimes: [life], atUs: life.untilUs }));
+      .map((life): FailoverLockLoss => ({ lifetimes: [life], atUs: life.untilUs }));
     const cause = [...taken, ...gone].find((one) => isWithin(claim, one.atUs) && isLost(one));
     if (cause !== undefined) return createViolation(hold, claim, cause);
   }
@@ -85,16 +93,16 @@ function isLostToFailoverAt(lives: readonly KeyLifetime[], atUs: number, quorum:
   return left < quorum && left + lost >= quorum;
 }
 
-interface LossCause {
+interface FailoverLockLoss {
   readonly lifetimes: readonly KeyLifetime[];
   readonly atUs: number;
-  readonly competingHold?: Hold;
+  readonly competingHold?: GrantedLock;
 }
 
 function createViolation(
-  { acquireEvent, name }: Hold,
-  { untilUs }: Claim,
-  { lifetimes, atUs, competingHold }: LossCause,
+  { acquireEvent, name }: GrantedLock,
+  { untilUs }: OwnershipClaim,
+  { lifetimes, atUs, competingHold }: FailoverLockLoss,
 ): Violation {
   const { client, resource } = acquireEvent;
   const [first] = lifetimes;

@@ -3,7 +3,7 @@
  * than that grant.
  */
 import { formatInstant } from '../../history/format-time.ts';
-import type { Hold } from '../facts/claim.ts';
+import type { GrantedLock } from '../facts/claim.ts';
 import { groupByResource } from '../facts/overlap.ts';
 import { type Checker, DATA_LOSS_ASSUMPTIONS, type Violation } from './violation.ts';
 
@@ -21,13 +21,13 @@ export const fencingTokenChecker: Checker = {
   },
 };
 
-function* findMissingTokens(holds: readonly Hold[]): Iterable<Violation> {
+function* findMissingTokens(holds: readonly GrantedLock[]): Iterable<Violation> {
   for (const hold of holds)
     if (hold.grantEvent.token === undefined) yield createViolation([hold], 'without a fencing token');
 }
 
-function* findDuplicateTokens(holds: readonly Hold[]): Iterable<Violation> {
-  const seen = new Map<number, Hold>();
+function* findDuplicateTokens(holds: readonly GrantedLock[]): Iterable<Violation> {
+  const seen = new Map<number, GrantedLock>();
   for (const hold of holds) {
     const { token } = hold.grantEvent;
     if (token === undefined) continue;
@@ -42,16 +42,16 @@ function* findDuplicateTokens(holds: readonly Hold[]): Iterable<Violation> {
  * Finds grants whose fencing token is smaller than a token that had already been granted when the lock was requested.
  * Readers may share a token with each other and with the preceding writer.
  */
-function* findDecreasingTokens(holds: readonly Hold[]): Iterable<Violation> {
+function* findDecreasingTokens(holds: readonly GrantedLock[]): Iterable<Violation> {
   const asking = [...holds].sort((a, b) => a.acquireEvent.at - b.acquireEvent.at);
-  const largest: { exclusive: Hold | undefined; shared: Hold | undefined } = {
+  const largest: { exclusive: GrantedLock | undefined; shared: GrantedLock | undefined } = {
     exclusive: undefined,
     shared: undefined,
   };
   let next = 0;
   for (const hold of asking) {
     for (; (holds[next]?.grantEvent.at ?? Number.POSITIVE_INFINITY) < hold.acquireEvent.at; next++) {
-      const earlier = holds[next] as Hold;
+      const earlier = holds[next] as GrantedLock;
       if (tokenOf(earlier) > tokenOf(largest[earlier.acquireEvent.mode]))
         largest[earlier.acquireEvent.mode] = earlier;
     }
@@ -65,9 +65,12 @@ function* findDecreasingTokens(holds: readonly Hold[]): Iterable<Violation> {
 }
 
 function findEarlierLargerGrant(
-  hold: Hold,
-  { exclusive, shared }: { readonly exclusive: Hold | undefined; readonly shared: Hold | undefined },
-): Hold | undefined {
+  hold: GrantedLock,
+  {
+    exclusive,
+    shared,
+  }: { readonly exclusive: GrantedLock | undefined; readonly shared: GrantedLock | undefined },
+): GrantedLock | undefined {
   const token = hold.grantEvent.token;
   if (token === undefined) return undefined;
   if (hold.acquireEvent.mode === 'shared') return token < tokenOf(exclusive) ? exclusive : undefined;
@@ -75,16 +78,16 @@ function findEarlierLargerGrant(
   return token < tokenOf(shared) ? shared : undefined;
 }
 
-function tokenOf(hold: Hold | undefined): number {
+function tokenOf(hold: GrantedLock | undefined): number {
   return hold?.grantEvent.token ?? -1;
 }
 
-function describeGrant({ acquireEvent, grantEvent }: Hold): string {
+function describeGrant({ acquireEvent, grantEvent }: GrantedLock): string {
   return `${acquireEvent.client} already got token ${grantEvent.token} at ${formatInstant(grantEvent.at)}`;
 }
 
-function createViolation(holds: readonly Hold[], what: string): Violation {
-  const last = holds.at(-1) as Hold;
+function createViolation(holds: readonly GrantedLock[], what: string): Violation {
+  const last = holds.at(-1) as GrantedLock;
   const { client, resource } = last.acquireEvent;
   return {
     promise: 'tokens',

@@ -1,6 +1,6 @@
 /** The `told` guarantee: a holder that hasn't released its lock is notified promptly when the lock expires. */
 import { formatDuration, formatInstant } from '../../history/format-time.ts';
-import type { Hold } from '../facts/claim.ts';
+import type { GrantedLock } from '../facts/claim.ts';
 import { findQuorumSpans, keyLifetimesOf } from '../facts/key-lifetime.ts';
 import type { RunFacts } from '../facts/run-facts.ts';
 import { addTimeExcludingPauses } from '../facts/span.ts';
@@ -26,7 +26,7 @@ export const lossNotificationChecker: Checker = {
  * Returns the lock's deadline as the library reported it. If the library reports none, returns when the key stopped
  * existing on a majority of instances.
  */
-function effectiveDeadlineUs(hold: Hold, facts: RunFacts): number | undefined {
+function effectiveDeadlineUs(hold: GrantedLock, facts: RunFacts): number | undefined {
   if (Number.isFinite(hold.deadlineUs)) return Math.max(hold.deadlineUs, hold.grantEvent.at);
   const standing = findQuorumSpans(keyLifetimesOf(facts.keyLifetimes, hold), quorumOf(facts));
   const untilUs = standing.findLast(({ fromUs }) => fromUs <= hold.grantEvent.at)?.untilUs;
@@ -36,7 +36,7 @@ function effectiveDeadlineUs(hold: Hold, facts: RunFacts): number | undefined {
 }
 
 /** Returns when the holder stopped relying on the lock, because it was notified, released the lock or died. */
-function stoppedRelyingAtUs({ lossNotification, releasedOrKilledAtUs }: Hold): number {
+function stoppedRelyingAtUs({ lossNotification, releasedOrKilledAtUs }: GrantedLock): number {
   return Math.min(
     lossNotification?.at ?? Number.POSITIVE_INFINITY,
     releasedOrKilledAtUs ?? Number.POSITIVE_INFINITY,
@@ -48,7 +48,7 @@ function stoppedRelyingAtUs({ lossNotification, releasedOrKilledAtUs }: Hold): n
  * during which the client can't be notified.
  */
 function notificationDueUs(
-  { acquireEvent, grantEvent }: Hold,
+  { acquireEvent, grantEvent }: GrantedLock,
   deadlineUs: number,
   { header, pauses }: RunFacts,
 ): number {
@@ -57,7 +57,7 @@ function notificationDueUs(
   return addTimeExcludingPauses(deadlineUs, limitUs, pauses.get(acquireEvent.client) ?? []);
 }
 
-function createViolation(hold: Hold, deadlineUs: number, endAt: number): Violation {
+function createViolation(hold: GrantedLock, deadlineUs: number, endAt: number): Violation {
   const { client, resource, at } = hold.acquireEvent;
   const untilUs = Math.min(stoppedRelyingAtUs(hold), endAt);
   const word = hold.lossNotification === undefined ? 'has still not been notified' : 'is only notified';

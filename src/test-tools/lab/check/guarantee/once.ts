@@ -4,7 +4,7 @@
  */
 import type { EventOf } from '../../history/event.ts';
 import { formatDuration, formatInstant } from '../../history/format-time.ts';
-import type { Hold } from '../facts/claim.ts';
+import type { GrantedLock } from '../facts/claim.ts';
 import { formatCallId, type RunFacts } from '../facts/run-facts.ts';
 import { type Checker, CLOCK_ASSUMPTIONS, LEASE_ASSUMPTIONS } from './violation.ts';
 
@@ -57,10 +57,10 @@ export const oneAdopterChecker: Checker = {
 function* pairWithPreviousHold<Kind extends 'ran' | 'adopted'>(
   { events, holds }: RunFacts,
   kind: Kind,
-  subjectOf: (event: EventOf<Kind>, hold: Hold) => string,
+  subjectOf: (event: EventOf<Kind>, hold: GrantedLock) => string,
 ) {
   const byName = new Map(holds.map((hold) => [hold.name, hold]));
-  const previous = new Map<string, Hold>();
+  const previous = new Map<string, GrantedLock>();
   let lostAtUs = Number.NEGATIVE_INFINITY;
   for (const each of events) {
     if ('memory' in each && each.memory !== 'kept') lostAtUs = each.at;
@@ -74,7 +74,7 @@ function* pairWithPreviousHold<Kind extends 'ran' | 'adopted'>(
   }
 }
 
-function violationFieldsOf(earlier: Hold, later: Hold) {
+function violationFieldsOf(earlier: GrantedLock, later: GrantedLock) {
   const { at } = later.grantEvent;
   return {
     sinceUs: earlier.acquireEvent.at,

@@ -1,6 +1,6 @@
 /** The `permits` guarantee: a semaphore never has more holders than permits. */
 import { formatInstant } from '../../history/format-time.ts';
-import { iterateClaimStarts, type LockClaim } from '../facts/overlap.ts';
+import { type ClaimWithLock, iterateClaimStarts } from '../facts/overlap.ts';
 import { assumptionsForLocks } from './exclusion.ts';
 import type { Checker, Violation } from './violation.ts';
 
@@ -20,7 +20,7 @@ export const permitsChecker: Checker = {
   },
 };
 
-function createTooManyHoldersViolation(entering: LockClaim, others: readonly LockClaim[]): Violation {
+function createTooManyHoldersViolation(entering: ClaimWithLock, others: readonly ClaimWithLock[]): Violation {
   const all = [...others, entering];
   const { client, resource, limit } = entering.hold.acquireEvent;
   const names = others.map(({ hold }) => hold.acquireEvent.client).join(', ');

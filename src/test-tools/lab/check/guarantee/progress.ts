@@ -28,7 +28,7 @@ interface ContentionChange {
 
 interface Stall {
   readonly sinceUs: number;
-  readonly atUs: number;
+  readonly limitReachedAtUs: number;
   readonly waitedUs: number;
 }
 
@@ -78,7 +78,7 @@ function findFirstStall(steps: readonly ContentionChange[], limitUs: number): St
   let sinceUs = steps[0]?.atUs ?? 0;
   for (const step of steps) {
     if (waiting > 0 && holding === 0) waitedUs += step.atUs - lastUs;
-    if (waitedUs > limitUs) return { sinceUs, atUs: step.atUs - (waitedUs - limitUs), waitedUs };
+    if (waitedUs > limitUs) return { sinceUs, limitReachedAtUs: step.atUs - (waitedUs - limitUs), waitedUs };
     if (step.isGrant) [waitedUs, sinceUs] = [0, step.atUs];
     waiting += step.waiterDelta;
     holding += step.holderDelta;
@@ -87,7 +87,11 @@ function findFirstStall(steps: readonly ContentionChange[], limitUs: number): St
   return undefined;
 }
 
-function createViolation(resource: string, { sinceUs, atUs, waitedUs }: Stall, healedAt: number): Violation {
+function createViolation(
+  resource: string,
+  { sinceUs, limitReachedAtUs: atUs, waitedUs }: Stall,
+  healedAt: number,
+): Violation {
   return {
     promise: 'progress',
     sinceUs: healedAt,

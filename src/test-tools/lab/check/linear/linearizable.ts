@@ -3,7 +3,7 @@
  * with increasing fencing tokens.
  */
 import { formatInstant } from '../../history/format-time.ts';
-import type { Hold } from '../facts/claim.ts';
+import type { GrantedLock } from '../facts/claim.ts';
 import { groupByResource } from '../facts/overlap.ts';
 import type { RunFacts } from '../facts/run-facts.ts';
 import { assumptionsForLocks } from '../guarantee/exclusion.ts';
@@ -36,7 +36,7 @@ export function checkMutexLinearizability({ holds }: RunFacts): LinearizabilityR
   return { violations, undecidedResources };
 }
 
-function isMutex({ acquireEvent }: Hold): boolean {
+function isMutex({ acquireEvent }: GrantedLock): boolean {
   return acquireEvent.mode === 'exclusive' && acquireEvent.limit === 1;
 }
 

@@ -22,11 +22,11 @@ export type LinearizationResult =
 
 /** A state of the model, plus the numbers of the pending steps that have already taken effect in it. */
 interface SearchState {
-  readonly state: MutexState;
+  readonly mutexState: MutexState;
   readonly appliedOperationIndexes: readonly number[];
 }
 
-interface ReturnSearchParams {
+interface LinearizeOperationParams {
   /** The step whose return is being processed. */
   readonly operation: MutexOperation;
   readonly pendingOperations: readonly MutexOperation[];
@@ -38,7 +38,7 @@ export function linearize(steps: readonly MutexOperation[], maxStates = MAX_STAT
   const calls = [...steps].sort((a, b) => a.requestedAtUs - b.requestedAtUs);
   let pendingOperations: MutexOperation[] = [];
   let called = 0;
-  let configs: readonly SearchState[] = [{ state: INITIAL_STATE, appliedOperationIndexes: [] }];
+  let configs: readonly SearchState[] = [{ mutexState: INITIAL_STATE, appliedOperationIndexes: [] }];
   for (const operation of steps) {
     for (; (calls[called]?.requestedAtUs ?? Number.POSITIVE_INFINITY) <= operation.fromUs; called++)
       pendingOperations.push(calls[called] as MutexOperation);
@@ -57,7 +57,7 @@ export function linearize(steps: readonly MutexOperation[], maxStates = MAX_STAT
  */
 function findStatesAfterReturn(
   configs: readonly SearchState[],
-  moment: ReturnSearchParams,
+  moment: LinearizeOperationParams,
 ): readonly SearchState[] | undefined {
   const { index } = moment.operation;
   const seen = new Set<string>();
@@ -70,7 +70,7 @@ function findStatesAfterReturn(
     seen.add(key);
     if (config.appliedOperationIndexes.includes(index))
       found.push({
-        state: config.state,
+        mutexState: config.mutexState,
         appliedOperationIndexes: config.appliedOperationIndexes.filter((other) => other !== index),
       });
     stack.push(...generateSuccessorStates(config, moment));
@@ -79,21 +79,21 @@ function findStatesAfterReturn(
 }
 
 function* generateSuccessorStates(
-  { state, appliedOperationIndexes }: SearchState,
-  { operation: { fromUs }, pendingOperations }: ReturnSearchParams,
+  { mutexState, appliedOperationIndexes }: SearchState,
+  { operation: { fromUs }, pendingOperations }: LinearizeOperationParams,
 ): Iterable<SearchState> {
-  const free = freeMutex(state, fromUs);
-  if (free !== undefined) yield { state: free, appliedOperationIndexes };
+  const free = freeMutex(mutexState, fromUs);
+  if (free !== undefined) yield { mutexState: free, appliedOperationIndexes };
   for (const step of pendingOperations) {
-    const next = appliedOperationIndexes.includes(step.index) ? undefined : applyOperation(state, step);
+    const next = appliedOperationIndexes.includes(step.index) ? undefined : applyOperation(mutexState, step);
     if (next !== undefined)
       yield {
-        state: next,
+        mutexState: next,
         appliedOperationIndexes: [...appliedOperationIndexes, step.index].sort((a, b) => a - b),
       };
   }
 }
 
-function keyOf({ state, appliedOperationIndexes }: SearchState): string {
-  return `${state.owningOperation?.index ?? ''} ${state.token} ${appliedOperationIndexes.join(' ')}`;
+function keyOf({ mutexState, appliedOperationIndexes }: SearchState): string {
+  return `${mutexState.owningOperation?.index ?? ''} ${mutexState.lastFencingToken} ${appliedOperationIndexes.join(' ')}`;
 }

@@ -2,7 +2,7 @@
  * Builds the marks in a client's lane: when it waits, when it believes it holds the lock, when its keys really exist,
  * when it works or is paused, and what its library tells it.
  */
-import type { Hold } from '../../check/facts/claim.ts';
+import type { GrantedLock } from '../../check/facts/claim.ts';
 import { findQuorumSpans, keyLifetimesOf } from '../../check/facts/key-lifetime.ts';
 import type { RunFacts } from '../../check/facts/run-facts.ts';
 import type { LabEvent } from '../../history/event.ts';
@@ -10,7 +10,7 @@ import { formatDuration } from '../../history/format-time.ts';
 import { describeEvent } from '../../story/describe-event.ts';
 import { capitalize, displayName } from '../../story/display-name.ts';
 import { formatSeconds } from '../../story/duration.ts';
-import type { LaneIndex, Mark } from './mark.ts';
+import type { LaneLookup, Mark } from './mark.ts';
 import { pairEventsIntoSpans } from './span-between.ts';
 
 /** Events that are drawn as symbols. Other events are drawn as bars. */
@@ -25,22 +25,25 @@ const POINT_EVENT_KINDS: ReadonlySet<LabEvent['kind']> = new Set([
 ]);
 const FAULT_EVENT_KINDS: ReadonlySet<LabEvent['kind']> = new Set(['kill']);
 
-export function clientMarks(facts: RunFacts, index: LaneIndex): readonly Mark[] {
+export function createClientMarks(facts: RunFacts, index: LaneLookup): readonly Mark[] {
   return [
-    ...waitMarks(facts, index),
-    ...facts.holds.flatMap((hold) => holdMarks(facts, hold, index)),
-    ...workMarks(facts, index),
-    ...pauseMarks(facts, index),
-    ...pointMarks(facts, index),
+    ...createWaitMarks(facts, index),
+    ...facts.holds.flatMap((hold) => createLockMarks(facts, hold, index)),
+    ...createWorkMarks(facts, index),
+    ...createPauseMarks(facts, index),
+    ...createPointMarks(facts, index),
   ];
 }
 
-function locateClient(index: LaneIndex, client: string): { lane: number; client: number } | undefined {
-  const lane = index.byClient.get(client);
-  return lane === undefined ? undefined : { lane, client: index.clientIndexOf(client) };
+function locateClient(
+  index: LaneLookup,
+  client: string,
+): { laneIndex: number; clientIndex: number } | undefined {
+  const laneIndex = index.byClient.get(client);
+  return laneIndex === undefined ? undefined : { laneIndex, clientIndex: index.clientIndexOf(client) };
 }
 
-function waitMarks({ events, endAtUs }: RunFacts, index: LaneIndex): readonly Mark[] {
+function createWaitMarks({ events, endAtUs }: RunFacts, index: LaneLookup): readonly Mark[] {
   const spans = pairEventsIntoSpans(events, endAtUs, {
     openingKey: (event) => (event.kind === 'acquire' ? `${event.client}/${event.op}` : undefined),
     closingKey: (event) =>
@@ -58,7 +61,7 @@ function waitMarks({ events, endAtUs }: RunFacts, index: LaneIndex): readonly Ma
   });
 }
 
-function holdMarks(facts: RunFacts, hold: Hold, index: LaneIndex): readonly Mark[] {
+function createLockMarks(facts: RunFacts, hold: GrantedLock, index: LaneLookup): readonly Mark[] {
   const [client, resource] = [hold.acquireEvent.client, hold.acquireEvent.resource].map(displayName);
   const place = locateClient(index, hold.acquireEvent.client);
   if (place === undefined) return [];
@@ -81,7 +84,7 @@ function holdMarks(facts: RunFacts, hold: Hold, index: LaneIndex): readonly Mark
   return [...claims, ...real];
 }
 
-function workMarks({ events, endAtUs }: RunFacts, index: LaneIndex): readonly Mark[] {
+function createWorkMarks({ events, endAtUs }: RunFacts, index: LaneLookup): readonly Mark[] {
   const spans = pairEventsIntoSpans(events, endAtUs, {
     openingKey: (event) => (event.kind === 'enter' ? `${event.client}/${event.lock}` : undefined),
     closingKey: (event) => (event.kind === 'leave' ? `${event.client}/${event.lock}` : undefined),
@@ -96,7 +99,7 @@ function workMarks({ events, endAtUs }: RunFacts, index: LaneIndex): readonly Ma
   });
 }
 
-function pauseMarks({ pauses: byClient, endAtUs }: RunFacts, index: LaneIndex): readonly Mark[] {
+function createPauseMarks({ pauses: byClient, endAtUs }: RunFacts, index: LaneLookup): readonly Mark[] {
   return [...byClient].flatMap(([client, spans]) => {
     const place = locateClient(index, client);
     if (place === undefined) return [];
@@ -108,7 +111,7 @@ function pauseMarks({ pauses: byClient, endAtUs }: RunFacts, index: LaneIndex): 
   });
 }
 
-function pointMarks({ events }: RunFacts, index: LaneIndex): readonly Mark[] {
+function createPointMarks({ events }: RunFacts, index: LaneLookup): readonly Mark[] {
   return events.flatMap((event) => {
     if (!POINT_EVENT_KINDS.has(event.kind) || !('client' in event)) return [];
     const place = locateClient(index, event.client);

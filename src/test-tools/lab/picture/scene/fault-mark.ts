@@ -1,7 +1,7 @@
 /** Builds the marks for server, network and clock faults. */
 import type { LabEvent } from '../../history/event.ts';
 import { describeEvent } from '../../story/describe-event.ts';
-import type { LaneIndex, Mark, MarkKind } from './mark.ts';
+import type { LaneLookup, Mark, MarkKind } from './mark.ts';
 import { pairEventsIntoSpans, type SpanBoundaries } from './span-between.ts';
 
 /** Faults with a duration, and how they are drawn. */
@@ -63,7 +63,11 @@ const INSTANT_FAULTS: ReadonlySet<LabEvent['kind']> = new Set([
   'lost-error',
 ]);
 
-export function faultMarks(events: readonly LabEvent[], index: LaneIndex, endUs: number): readonly Mark[] {
+export function createFaultMarks(
+  events: readonly LabEvent[],
+  index: LaneLookup,
+  endUs: number,
+): readonly Mark[] {
   const lasting = FAULTS_WITH_DURATION.flatMap((pairing) =>
     pairEventsIntoSpans(events, endUs, pairing).flatMap(({ openingEvent, fromUs, untilUs }) =>
       createFaultMark(openingEvent, index, { kind: pairing.kind, fromUs, untilUs, label: pairing.label }),
@@ -94,14 +98,14 @@ export function faultMarks(events: readonly LabEvent[], index: LaneIndex, endUs:
 
 function createFaultMark(
   event: LabEvent,
-  index: LaneIndex,
+  index: LaneLookup,
   part: Pick<Mark, 'kind' | 'fromUs' | 'untilUs'> & { label: string },
 ): readonly Mark[] {
-  const lane = laneOf(event, index);
-  return lane === undefined ? [] : [{ ...part, lane, client: -1, text: describeEvent(event) }];
+  const laneIndex = laneOf(event, index);
+  return laneIndex === undefined ? [] : [{ ...part, laneIndex, clientIndex: -1, text: describeEvent(event) }];
 }
 
-function laneOf(event: LabEvent, { byClient, byInstance, byLink }: LaneIndex): number | undefined {
+function laneOf(event: LabEvent, { byClient, byInstance, byLink }: LaneLookup): number | undefined {
   if ('node' in event) return byClient.get(event.node) ?? byInstance.get(event.node);
   if ('client' in event && 'instance' in event) return byLink.get(`${event.client} ${event.instance}`);
   if ('instance' in event) return byInstance.get(event.instance);

@@ -4,7 +4,7 @@ import type { RunFacts } from '../../check/facts/run-facts.ts';
 import { clientOf } from '../../story/describe-event.ts';
 import { capitalize, displayName } from '../../story/display-name.ts';
 import { formatSeconds } from '../../story/duration.ts';
-import type { LaneIndex, Mark } from './mark.ts';
+import type { LaneLookup, Mark } from './mark.ts';
 
 const END_DESCRIPTIONS: Readonly<Record<KeyLifetime['endReason'], string>> = {
   'key-released': 'is released',
@@ -16,10 +16,10 @@ const END_DESCRIPTIONS: Readonly<Record<KeyLifetime['endReason'], string>> = {
   open: 'still exists',
 };
 
-export function keyMarks({ keyLifetimes, endAtUs }: RunFacts, index: LaneIndex): readonly Mark[] {
+export function createKeyMarks({ keyLifetimes, endAtUs }: RunFacts, index: LaneLookup): readonly Mark[] {
   return [...keyLifetimes.values()].flat().flatMap((life) => {
-    const lane = index.byInstance.get(life.instance);
-    if (lane === undefined) return [];
+    const laneIndex = index.byInstance.get(life.instance);
+    if (laneIndex === undefined) return [];
     const untilUs = Math.min(life.untilUs, endAtUs);
     const owner = clientOf(life.owner);
     const text = capitalize(
@@ -29,8 +29,8 @@ export function keyMarks({ keyLifetimes, endAtUs }: RunFacts, index: LaneIndex):
     return [
       {
         kind: 'key',
-        lane,
-        client: index.clientIndexOf(owner),
+        laneIndex,
+        clientIndex: index.clientIndexOf(owner),
         fromUs: life.fromUs,
         untilUs,
         text,

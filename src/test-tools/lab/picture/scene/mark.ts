@@ -40,14 +40,14 @@ export type MarkKind =
 /** One mark in a lane, with the sentence that describes it. */
 export interface Mark extends Span {
   readonly kind: MarkKind;
-  readonly lane: number;
+  readonly laneIndex: number;
   /** The index of the client that the mark belongs to, or -1 if there is none. */
-  readonly client: number;
+  readonly clientIndex: number;
   readonly text: string;
   /** A short label, which is shown in or beside the mark if there is room. */
   readonly label?: string;
   /** For a message: its direction, and whether it was lost. */
-  readonly way?: 'to' | 'from';
+  readonly direction?: 'to' | 'from';
   readonly isLost?: boolean;
 }
 
@@ -70,21 +70,21 @@ export interface ViolationBand extends Span {
 }
 
 /** The content of a picture. */
-export interface Scene {
+export interface PictureModel {
   readonly title: string;
   readonly replayToken: string;
   readonly seed: number;
   readonly lanes: readonly Lane[];
   readonly marks: readonly Mark[];
   /** The violations, most severe first. */
-  readonly bands: readonly ViolationBand[];
+  readonly violationBands: readonly ViolationBand[];
   readonly untilUs: number;
   /** The number of marks that were dropped because the run has too many. */
   readonly omittedMarkCount: number;
 }
 
 /** Maps the ids of clients, servers and links to lane indices. */
-export interface LaneIndex {
+export interface LaneLookup {
   readonly byClient: ReadonlyMap<string, number>;
   readonly byInstance: ReadonlyMap<string, number>;
   /** Keyed by the client's id and the server's id, separated by a space. */

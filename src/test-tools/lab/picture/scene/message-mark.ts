@@ -5,11 +5,11 @@
 import type { EventOf, LabEvent } from '../../history/event.ts';
 import { formatDuration } from '../../history/format-time.ts';
 import { displayName } from '../../story/display-name.ts';
-import type { LaneIndex, Mark } from './mark.ts';
+import type { LaneLookup, Mark } from './mark.ts';
 
 type Message = EventOf<'sent' | 'delivered' | 'lost'>;
 
-export function messageMarks(events: readonly LabEvent[], index: LaneIndex): readonly Mark[] {
+export function createAllMessageMarks(events: readonly LabEvent[], index: LaneLookup): readonly Mark[] {
   const underway = new Map<number, Message>();
   const marks: Mark[] = [];
   for (const event of events) {
@@ -25,14 +25,24 @@ export function messageMarks(events: readonly LabEvent[], index: LaneIndex): rea
   return marks;
 }
 
-function createMessageMarks(sent: Message, arrival: Message, index: LaneIndex): readonly Mark[] {
-  const lane = index.byLink.get(`${sent.client} ${sent.instance}`);
-  if (lane === undefined) return [];
+function createMessageMarks(sent: Message, arrival: Message, index: LaneLookup): readonly Mark[] {
+  const laneIndex = index.byLink.get(`${sent.client} ${sent.instance}`);
+  if (laneIndex === undefined) return [];
   const { client, instance, way } = sent;
   const isLost = arrival.kind === 'lost';
   const [from, to] = way === 'to' ? [client, instance] : [instance, client];
   const fate = isLost ? 'lost' : `took ${formatDuration(arrival.at - sent.at)}`;
   const text = `${displayName(from)} → ${displayName(to)}, ${fate}: ${sent.text}`;
   const span = { fromUs: sent.at, untilUs: arrival.at };
-  return [{ kind: 'message', lane, client: index.clientIndexOf(client), ...span, text, way, isLost }];
+  return [
+    {
+      kind: 'message',
+      laneIndex,
+      clientIndex: index.clientIndexOf(client),
+      ...span,
+      text,
+      direction: way,
+      isLost,
+    },
+  ];
 }

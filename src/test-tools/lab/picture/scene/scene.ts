@@ -1,37 +1,37 @@
 /** Builds the scene of a run from its history and verdict: the lanes, their marks, and the violations. */
 
 import type { CheckedViolation, Verdict } from '../../check/check-run.ts';
-import { type RunFacts, readFacts } from '../../check/facts/run-facts.ts';
+import { buildRunFacts, type RunFacts } from '../../check/facts/run-facts.ts';
 import { bySeverity } from '../../check/severity.ts';
 import type { History } from '../../history/history.ts';
 import { clientOf } from '../../story/describe-event.ts';
 import { displayName, replaceIdsWithNames } from '../../story/display-name.ts';
 import { pictureEndUs } from '../../story/duration.ts';
 import { headlineOf } from '../../story/headline.ts';
-import { clientMarks } from './client-mark.ts';
-import { faultMarks } from './fault-mark.ts';
-import { keyMarks } from './key-mark.ts';
-import type { Lane, LaneIndex, Mark, Scene, ViolationBand } from './mark.ts';
-import { messageMarks } from './message-mark.ts';
-import { skewOf } from './skew.ts';
+import { createClientMarks } from './client-mark.ts';
+import { createFaultMarks } from './fault-mark.ts';
+import { createKeyMarks } from './key-mark.ts';
+import type { Lane, LaneLookup, Mark, PictureModel, ViolationBand } from './mark.ts';
+import { createAllMessageMarks } from './message-mark.ts';
+import { computeClockSkewPoints } from './skew.ts';
 
 /** The maximum number of marks in a picture. More would make it unreadable, and the browser slow. */
 const MAX_MARKS = 50_000;
 
 const OVERLAP_GUARANTEES: ReadonlySet<string> = new Set(['exclusion', 'readers-writers', 'permits']);
 
-export function buildScene(history: History, verdict: Verdict): Scene {
+export function buildPictureModel(history: History, verdict: Verdict): PictureModel {
   const { header, events } = history;
   const untilUs = pictureEndUs(history, verdict);
   const { lanes, index } = buildLanes(history);
-  const whole = readFacts(history);
+  const whole = buildRunFacts(history);
   // Bars that never finish are drawn up to the right edge of the picture.
   const facts = { ...whole, endAtUs: untilUs };
   const marks: Mark[] = [
-    ...clientMarks(facts, index),
-    ...keyMarks(facts, index),
-    ...faultMarks(events, index, untilUs),
-    ...messageMarks(events, index),
+    ...createClientMarks(facts, index),
+    ...createKeyMarks(facts, index),
+    ...createFaultMarks(events, index, untilUs),
+    ...createAllMessageMarks(events, index),
   ];
   return {
     title: header.library,
@@ -39,17 +39,17 @@ export function buildScene(history: History, verdict: Verdict): Scene {
     seed: header.seed,
     lanes,
     marks: marks.slice(0, MAX_MARKS),
-    bands: bandsOf(verdict, facts, index),
+    violationBands: createViolationBands(verdict, facts, index),
     untilUs,
     omittedMarkCount: Math.max(0, marks.length - MAX_MARKS),
   };
 }
 
-function buildLanes(history: History): { lanes: readonly Lane[]; index: LaneIndex } {
+function buildLanes(history: History): { lanes: readonly Lane[]; index: LaneLookup } {
   const { header, events } = history;
   const lanes: Lane[] = [];
   const put = (lane: Omit<Lane, 'skew'>, node?: string): number =>
-    lanes.push({ ...lane, skew: node === undefined ? [] : skewOf(events, node) }) - 1;
+    lanes.push({ ...lane, skew: node === undefined ? [] : computeClockSkewPoints(events, node) }) - 1;
   const numbers = new Map(header.clients.map((name, number) => [name, number]));
   const byClient = new Map(
     header.clients.map((name, number) => [
@@ -58,7 +58,7 @@ function buildLanes(history: History): { lanes: readonly Lane[]; index: LaneInde
     ]),
   );
   const byLink = new Map(
-    linksOf(history).map(([from, to]) => [
+    listUsedLinks(history).map(([from, to]) => [
       `${from} ${to}`,
       put({
         kind: 'link',
@@ -77,7 +77,7 @@ function buildLanes(history: History): { lanes: readonly Lane[]; index: LaneInde
 }
 
 /** Returns the client-server pairs that appear in any event. Other links get no lane. */
-function linksOf({ header, events }: History): readonly (readonly [string, string])[] {
+function listUsedLinks({ header, events }: History): readonly (readonly [string, string])[] {
   const used = new Set(
     events.map((event) =>
       'client' in event && 'instance' in event ? `${event.client} ${event.instance}` : '',
@@ -89,7 +89,11 @@ function linksOf({ header, events }: History): readonly (readonly [string, strin
 }
 
 /** Makes one band for each violation, except that repeats are added to the band of the first occurrence. */
-function bandsOf({ violations }: Verdict, facts: RunFacts, index: LaneIndex): readonly ViolationBand[] {
+function createViolationBands(
+  { violations }: Verdict,
+  facts: RunFacts,
+  index: LaneLookup,
+): readonly ViolationBand[] {
   const bands = new Map<string, ViolationBand>();
   for (const violation of violations.toSorted(bySeverity)) {
     const next = createBand(violation, index, facts);
@@ -108,7 +112,7 @@ function bandsOf({ violations }: Verdict, facts: RunFacts, index: LaneIndex): re
 
 function createBand(
   violation: CheckedViolation,
-  index: LaneIndex,
+  index: LaneLookup,
   { events, endAtUs: endUs }: RunFacts,
 ): ViolationBand {
   const clients = new Set(violation.locks.map(clientOf));

@@ -5,7 +5,7 @@ import type { SkewPoint } from './mark.ts';
 /**
  * Returns the machine's clock offset at each point where it changes, or an empty array if its clock is never changed.
  */
-export function skewOf(events: readonly LabEvent[], node: string): readonly SkewPoint[] {
+export function computeClockSkewPoints(events: readonly LabEvent[], node: string): readonly SkewPoint[] {
   const points: SkewPoint[] = [];
   let [atUs, aheadUs, rate] = [0, 0, 1];
   const advance = (toUs: number): void => {
