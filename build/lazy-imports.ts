@@ -321,7 +321,7 @@ export const LAZY_PARTS: LazyParts = {
     'embedded/network/message-size.ts': ['embedded/network/connection.ts'],
     'embedded/keyspace/usage/key-sizes.ts': ['embedded/keyspace/database.ts'],
     'embedded/core/memory/reply-heap-guard.ts': ['embedded/commands/string/read.ts'],
-    'embedded/core/observe/slow-request.ts': ['embedded/core/observe/observer.ts'],
+    'embedded/core/observe/slow-request.ts': ['embedded/core/observe/command-observer.ts'],
   },
   rights: {
     'embedded/core/acl/access.ts': ['request-check', 'script-caller', 'script-call-errors'].map(
@@ -332,7 +332,7 @@ export const LAZY_PARTS: LazyParts = {
     ),
     'embedded/core/client/acl-check.ts': [
       'embedded/core/run/request-check.ts',
-      'embedded/core/run/script-caller.ts',
+      'embedded/core/run/script-command-runner.ts',
     ],
     'embedded/compat/valkey-messages.ts': [
       'embedded/core/run/request-check.ts',

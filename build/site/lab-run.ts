@@ -5,7 +5,7 @@ import { joinBlocks } from '../../docs/generator/markdown.ts';
 import { openLibrary } from '../../src/cli/lab/installed-library.ts';
 import { judge } from '../../src/test-tools/lab/check/check-run.ts';
 import { LEFT_GUTTER, RIGHT_PADDING, WIDTH } from '../../src/test-tools/lab/picture/layout.ts';
-import { buildPictureModel } from '../../src/test-tools/lab/picture/scene/scene.ts';
+import { buildPictureModel } from '../../src/test-tools/lab/picture/scene/picture-model.ts';
 import { renderSvg } from '../../src/test-tools/lab/picture/svg.ts';
 import { readToken } from '../../src/test-tools/lab/search/replay-token.ts';
 import { repeat } from '../../src/test-tools/lab/search/search.ts';

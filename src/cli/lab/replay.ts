@@ -4,7 +4,7 @@ import { judge } from '../../test-tools/lab/check/check-run.ts';
 import { formatInstant } from '../../test-tools/lab/history/format-time.ts';
 import { writeHistory } from '../../test-tools/lab/history/history.ts';
 import { renderPage } from '../../test-tools/lab/picture/page.ts';
-import { buildPictureModel } from '../../test-tools/lab/picture/scene/scene.ts';
+import { buildPictureModel } from '../../test-tools/lab/picture/scene/picture-model.ts';
 import { renderSvg } from '../../test-tools/lab/picture/svg.ts';
 import { readToken } from '../../test-tools/lab/search/replay-token.ts';
 import { repeat } from '../../test-tools/lab/search/search.ts';

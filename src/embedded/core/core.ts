@@ -3,7 +3,7 @@
 import type { CompileCache } from '../../base/script-call.ts';
 import type { World } from '../../base/world.ts';
 import { DEFAULT_BEHAVIOUR, type ServerBehaviour } from '../compat/compat.ts';
-import { MemoryGuard } from '../keyspace/usage/memory.ts';
+import { MemoryGuard } from '../keyspace/usage/memory-guard.ts';
 import { Users } from './acl/users.ts';
 import { Clients } from './client/clients.ts';
 import { PubSub } from './client/pubsub.ts';
@@ -17,7 +17,7 @@ import { FieldExpiry } from './key/field-expiry.ts';
 import { Keyspace } from './key/keyspace.ts';
 import { WatchTable } from './key/watch.ts';
 import { MemoryLimits } from './memory/memory-limits.ts';
-import { CommandObserver } from './observe/observer.ts';
+import { CommandObserver } from './observe/command-observer.ts';
 import { ServerIdentity } from './observe/server-identity.ts';
 import { Stats } from './observe/stats.ts';
 import { Config } from './parameter/config.ts';

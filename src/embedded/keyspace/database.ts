@@ -16,7 +16,7 @@ import type { DatabaseContents, DatabaseHost, KeysToAdd } from './database-host.
 import { type KeyVisitor, KeyWalk, type WalkedKey } from './key-walk.ts';
 import { KeyAccessStamps } from './usage/key-access-stamps.ts';
 import { type DatasetSize, KeySizes } from './usage/key-sizes.ts';
-import type { MemoryGuard } from './usage/memory.ts';
+import type { MemoryGuard } from './usage/memory-guard.ts';
 import { cloneValue, elementCount, estimateFreedBytes, isStream, typeOf, type Value } from './value/value.ts';
 
 /** How many times RANDOMKEY retries when it picks an expired key that it isn't allowed to delete. */

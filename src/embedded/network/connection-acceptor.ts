@@ -8,9 +8,9 @@ import type { NameTable } from '../wire/name-table.ts';
 import { getNameTable } from './command-names.ts';
 import { Connection, type Transport } from './connection.ts';
 import type { Flushable } from './group-commit.ts';
-import { ReplyFlushQueue } from './pending-writes.ts';
 import { isDeniedByProtectedMode, PROTECTED_MODE_MESSAGE } from './protected-mode.ts';
 import { attachSharedReadBuffer } from './read-buffer.ts';
+import { ReplyFlushQueue } from './reply-flush-queue.ts';
 
 /**
  * All sockets of a server share one buffer for reading, because input is always processed within the read callback.

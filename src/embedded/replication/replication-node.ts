@@ -19,7 +19,7 @@ import type {
   StreamPosition,
 } from '../core/port/replication.ts';
 import { buildReplicationHistoryInfo } from '../core/port/replication-info.ts';
-import { FsyncedOffsetTracker } from './disk-offset.ts';
+import { FsyncedOffsetTracker } from './fsynced-offset-tracker.ts';
 import { ConnectedReplicas, type ReplicaOwner } from './master/connected-replicas.ts';
 import { Follower } from './replica/follower.ts';
 import { LocalLink, type LocalMaster } from './replica/local-link.ts';

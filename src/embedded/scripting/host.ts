@@ -1,6 +1,6 @@
 /**
  * The interface that scripts need from the engine: commands, a clock and random numbers. Nothing in src/embedded/scripting depends
- * on the engine itself. The implementation is in embedded/core/run/script-caller.ts.
+ * on the engine itself. The implementation is in embedded/core/run/script-command-runner.ts.
  */
 import type { ByteString } from '../../base/bytes.ts';
 import type { ErrorReply, Reply } from '../../base/reply.ts';

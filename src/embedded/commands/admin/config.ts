@@ -5,9 +5,9 @@ import { SYNTAX_ERROR } from '../../../base/error-reply.ts';
 import { ErrorReply, MapReply, OK, type Reply } from '../../../base/reply.ts';
 import { compileGlob } from '../../../base/structs/glob.ts';
 import { isAccessAllowed } from '../../core/client/protected-access.ts';
+import { createAsyncCommand } from '../../core/command/async-command.ts';
 import { type Argv, arg, type CommandSpec } from '../../core/command/command.ts';
 import type { Outcome } from '../../core/command/outcome.ts';
-import { createAsyncCommand } from '../../core/command/waiting-command.ts';
 import {
   applyParameter,
   currentValue,

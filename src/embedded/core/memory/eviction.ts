@@ -1,6 +1,6 @@
 /**
  * Eviction: enforces `maxmemory`. Before each request, keys are evicted according to `maxmemory-policy` until the data
- * fits. If no key can be evicted, commands that would use more memory are rejected (see embedded/keyspace/usage/memory.ts). An
+ * fits. If no key can be evicted, commands that would use more memory are rejected (see embedded/keyspace/usage/memory-guard.ts). An
  * engine without a limit has no Eviction, and doesn't track sizes.
  */
 import type { ByteString } from '../../../base/bytes.ts';

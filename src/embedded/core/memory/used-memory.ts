@@ -13,7 +13,7 @@ import {
   estimateEntryBytes,
   KEY_OVERHEAD_BYTES,
 } from '../../keyspace/usage/key-sizes.ts';
-import type { MemoryGuard, ProcessMemory } from '../../keyspace/usage/memory.ts';
+import type { MemoryGuard, ProcessMemory } from '../../keyspace/usage/memory-guard.ts';
 import { type ClientSizeContext, estimateClientBytes } from '../client/client-size.ts';
 import type { Session } from '../client/session.ts';
 

@@ -1,6 +1,6 @@
 /**
  * Stats: the counters shown by INFO. Reading the clock costs as much as a GET, so only a sample of calls is timed (see
- * observe/observer.ts). Each sample is also used as the estimate for the untimed calls before it.
+ * observe/command-observer.ts). Each sample is also used as the estimate for the untimed calls before it.
  */
 import type { Command } from '../command/command.ts';
 import type { Config } from '../parameter/config.ts';

@@ -20,7 +20,7 @@ import { type Argv, type Command, FLAGS, fitsArity } from '../command/command.ts
 import { Block, type Outcome, UnfinishedCommand } from '../command/outcome.ts';
 import { resolveSubcommand } from '../command/request.ts';
 import type { Eviction } from '../memory/eviction.ts';
-import type { Call } from '../observe/observer.ts';
+import type { Call } from '../observe/command-observer.ts';
 import { scheduleWaiterRetry, serveWaiter } from './blocking.ts';
 import { Context } from './context.ts';
 import type { Handler } from './handler.ts';

@@ -13,7 +13,7 @@ import { ErrorReply } from '../../../base/reply.ts';
 import type { Database } from '../../keyspace/database.ts';
 import { FLAGS } from '../command/command.ts';
 import { keysWrittenBy } from '../command/written-key.ts';
-import type { Call } from '../observe/observer.ts';
+import type { Call } from '../observe/command-observer.ts';
 import type { Context } from './context.ts';
 import type { Server } from './server.ts';
 

@@ -1,7 +1,7 @@
 /** Queues the requests sent between MULTI and EXEC. */
 import type { ByteString } from '../../../base/bytes.ts';
 import { QUEUED, type Reply } from '../../../base/reply.ts';
-import type { MemoryGuard } from '../../keyspace/usage/memory.ts';
+import type { MemoryGuard } from '../../keyspace/usage/memory-guard.ts';
 import { ARGUMENT_OVERHEAD_BYTES } from '../client/client-size.ts';
 import type { Session } from '../client/session.ts';
 import { type Argv, type Command, FLAGS } from '../command/command.ts';

@@ -2,7 +2,7 @@
 import type { Reply } from '../../../base/reply.ts';
 import type { World } from '../../../base/world.ts';
 import type { ServerBehaviour } from '../../compat/compat.ts';
-import type { MemoryGuard } from '../../keyspace/usage/memory.ts';
+import type { MemoryGuard } from '../../keyspace/usage/memory-guard.ts';
 import type { Users } from '../acl/users.ts';
 import type { BusyScriptRunner } from '../busy/busy-script.ts';
 import type { Clients } from '../client/clients.ts';
@@ -19,7 +19,7 @@ import type { FieldExpiry } from '../key/field-expiry.ts';
 import type { Keyspace } from '../key/keyspace.ts';
 import type { WatchTable } from '../key/watch.ts';
 import type { MemoryLimits } from '../memory/memory-limits.ts';
-import type { CommandObserver } from '../observe/observer.ts';
+import type { CommandObserver } from '../observe/command-observer.ts';
 import type { ServerIdentity } from '../observe/server-identity.ts';
 import type { Stats } from '../observe/stats.ts';
 import type { Config } from '../parameter/config.ts';

@@ -11,7 +11,7 @@ import {
 import { ScriptDebugger } from '../../scripting/debugger/script-debugger.ts';
 import { parseShebang } from '../../scripting/shebang.ts';
 import { Engine } from '../engine.ts';
-import { EngineDebugDataset, type ScriptCallContext } from './script-data.ts';
+import { EngineDebugDataset, type ScriptCallContext } from './engine-debug-dataset.ts';
 
 export interface DebuggedScript {
   readonly source: ByteString;

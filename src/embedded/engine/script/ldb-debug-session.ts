@@ -6,7 +6,7 @@ import { type ByteString, bytes } from '../../../base/bytes.ts';
 import { ErrorReply, type Reply, Status } from '../../../base/reply.ts';
 import type { InteractiveCommand, Session } from '../../core/client/session.ts';
 import { type Outcome, type RunningScript, UnfinishedCommand } from '../../core/command/outcome.ts';
-import type { ScriptCommandRunner } from '../../core/run/script-caller.ts';
+import type { ScriptCommandRunner } from '../../core/run/script-command-runner.ts';
 import { Ldb } from '../../scripting/debugger/ldb/ldb.ts';
 import { createScriptProgram, type Invocation } from '../../scripting/debugger/program.ts';
 

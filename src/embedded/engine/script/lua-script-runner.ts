@@ -13,7 +13,7 @@ import type { Core } from '../../core/core.ts';
 import type { FunctionRunner, ScriptMode } from '../../core/port/function-runner.ts';
 import type { ScriptRunner } from '../../core/port/script-runner.ts';
 import type { Context } from '../../core/run/context.ts';
-import { ScriptCommandRunner } from '../../core/run/script-caller.ts';
+import { ScriptCommandRunner } from '../../core/run/script-command-runner.ts';
 import type { Server } from '../../core/run/server.ts';
 import { dialectOf } from '../../persistence/value/rdb-version.ts';
 import { createLibraryWriter, type LibraryWriter, readLibraries } from '../../rdb/file/function-payload.ts';

@@ -4,9 +4,9 @@
  */
 import type { Assumptions, EventKind, EventOf, LabEvent } from '../history/event.ts';
 import { formatDuration, formatInstant } from '../history/format-time.ts';
+import { findClockBlindSpots } from './clock-blind-spot.ts';
 import type { RunFacts } from './facts/run-facts.ts';
 import type { AssumptionName, Violation } from './guarantee/violation.ts';
-import { findClockBlindSpots } from './unmeasured-span.ts';
 
 /** A fault that broke a declared assumption, and the period during which it had an effect. */
 export interface AssumptionBreach {

@@ -19,7 +19,7 @@ import {
   type RunSection,
   renderRunSection,
 } from './run-section.ts';
-import { buildPictureModel } from './scene/scene.ts';
+import { buildPictureModel } from './scene/picture-model.ts';
 import { DRAWING_CSS } from './style.ts';
 
 /**

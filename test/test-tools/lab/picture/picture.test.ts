@@ -6,7 +6,7 @@ import { BADGE_SPACING, spreadBadgePositions } from '../../../../src/test-tools/
 import { chooseAxisTicks } from '../../../../src/test-tools/lab/picture/layout.ts';
 import { legendOf } from '../../../../src/test-tools/lab/picture/legend.ts';
 import { renderPage } from '../../../../src/test-tools/lab/picture/page.ts';
-import { buildPictureModel } from '../../../../src/test-tools/lab/picture/scene/scene.ts';
+import { buildPictureModel } from '../../../../src/test-tools/lab/picture/scene/picture-model.ts';
 import { computeClockSkewPoints } from '../../../../src/test-tools/lab/picture/scene/skew.ts';
 import { renderSvg } from '../../../../src/test-tools/lab/picture/svg.ts';
 import { header } from '../../../support/lab/history.ts';

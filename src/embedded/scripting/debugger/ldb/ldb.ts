@@ -12,8 +12,8 @@ import { formatValue } from '../format-value.ts';
 import type { Program } from '../program.ts';
 import type { DebugDataset, RecordedCall } from '../replay.ts';
 import { calledNameOf, callStackOf, variablesOf } from '../stack.ts';
-import { SourceListing } from './listing.ts';
 import { type LdbMessages, messagesFor } from './messages.ts';
+import { SourceListing } from './source-listing.ts';
 
 const SCRIPT_CHUNK = 'user_script';
 const CONTEXT_LINES = 5;

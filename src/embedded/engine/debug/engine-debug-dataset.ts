@@ -9,7 +9,7 @@ import { SYNCHRONOUS_PEER } from '../../core/client/session.ts';
 import type { Effect } from '../../core/command/effect.ts';
 import type { Core } from '../../core/core.ts';
 import type { ScriptMode } from '../../core/port/function-runner.ts';
-import { ScriptCommandRunner } from '../../core/run/script-caller.ts';
+import { ScriptCommandRunner } from '../../core/run/script-command-runner.ts';
 import type { DebugDataset } from '../../scripting/debugger/replay.ts';
 import type { HostCommand, ScriptHost } from '../../scripting/host.ts';
 import type { Engine } from '../engine.ts';
