@@ -2,10 +2,10 @@
  * `tidelock check`: checks whether an RDB file, an AOF or a data directory can be loaded. `--fix` truncates an AOF at
  * the first damaged write.
  */
-import { existsSync, lstatSync, readdirSync, realpathSync, statSync } from 'node:fs';
-import { basename, dirname, resolve } from 'node:path';
+import { existsSync, lstatSync, realpathSync, statSync } from 'node:fs';
+import { dirname, resolve } from 'node:path';
 import { RealWorld } from '../../base/world.ts';
-import { AofDirectory } from '../../embedded/persistence/aof/aof-directory.ts';
+import { AofDirectory, findLaterPart } from '../../embedded/persistence/aof/aof-directory.ts';
 import {
   type CheckedFile,
   checkAof,
@@ -105,8 +105,12 @@ async function repairAofUnderLock(
  */
 async function findBrokenPart(directory: AofDirectory, path: string): Promise<CheckedFile | undefined> {
   if (!isBesideManifest(directory, path)) {
-    assertNoLaterPart(path);
-    return undefined;
+    const later = findLaterPart(path);
+    if (later === undefined) return undefined;
+    throw new AofFileError(
+      path,
+      `its AOF has no manifest, and truncating only this file would leave a gap before ${later}: restore the manifest, or copy the file to another directory and repair it there`,
+    );
   }
   const listed = await directory.files();
   const index = listed.paths.indexOf(resolve(path));
@@ -117,23 +121,6 @@ async function findBrokenPart(directory: AofDirectory, path: string): Promise<Ch
     sealedBytes: [listed.sealedBytes?.[index]],
   });
   return file?.state === 'whole' ? undefined : file;
-}
-
-/** @throws AofFileError if the file's directory contains a later incremental file of the same AOF */
-function assertNoLaterPart(path: string): void {
-  const parse = (name: string) =>
-    /^(?<prefix>.+)\.(?<sequence>\d+)\.(?<type>base|incr)\.aof$/.exec(name)?.groups;
-  const own = parse(basename(path));
-  const later = readdirSync(dirname(path)).find((name) => {
-    const other = parse(name);
-    if (own === undefined || other?.type !== 'incr' || other.prefix !== own.prefix) return false;
-    return own.type === 'base' || Number(other.sequence) > Number(own.sequence);
-  });
-  if (later !== undefined)
-    throw new AofFileError(
-      path,
-      `its AOF has no manifest, and truncating only this file would leave a gap before ${later}: restore the manifest, or copy the file to another directory and repair it there`,
-    );
 }
 
 /**

@@ -2,30 +2,14 @@
 import { join } from 'node:path';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { describe, expect, it } from 'vitest';
-import { Engine } from '../../../src/embedded/engine/engine.ts';
+import type { Engine } from '../../../src/embedded/engine/engine.ts';
 import { EngineConnection } from '../../support/commands/differential.ts';
 import { until } from '../../support/until.ts';
-import { engineOn, info, reopen } from './aof/simulated-engine.ts';
-import { SimulatedDisk } from './snapshot/simulated-disk.ts';
+import { info, readSnapshot, reopen, startWithSnapshot } from './aof/simulated-engine.ts';
 
 const TO_REDIS = { onBegin: () => {}, valkeyVersion: undefined };
 const PATH = join('/data', 'dump.rdb');
 const COPY = join('/backup', 'copy.rdb');
-
-/** Starts an engine with a save point, whose key `k` is `old` on disk. */
-async function start({ appendonly = false, appendfsync = 'everysec' } = {}) {
-  const disk = new SimulatedDisk();
-  const subject = await engineOn(disk, appendfsync, appendonly);
-  subject.engine.call('CONFIG', 'SET', 'save', '3600 1');
-  subject.engine.call('SET', 'k', 'old');
-  subject.engine.call('SAVE');
-  return { ...subject, disk };
-}
-
-async function readSnapshot(content: Buffer | undefined): Promise<unknown> {
-  await using engine = await Engine.load(content as Buffer);
-  return engine.call('GET', 'k');
-}
 
 /** Starts a script that sets `k` to `half`, then pauses between time slices, and finally sets it to `new`. */
 function startLongScript(engine: Engine): () => Promise<void> {
@@ -39,7 +23,7 @@ function startLongScript(engine: Engine): () => Promise<void> {
 
 describe('save(path)', () => {
   it('waits for a running BGSAVE, and includes the writes made since that began', async () => {
-    const { engine, disk } = await start();
+    const { engine, disk } = await startWithSnapshot();
     disk.takesTime = true;
     engine.call('BGSAVE');
     engine.call('SET', 'k', 'new');
@@ -49,7 +33,7 @@ describe('save(path)', () => {
   });
 
   it('rejects, and leaves no file, if FLUSHALL aborts it', async () => {
-    const { engine, disk } = await start();
+    const { engine, disk } = await startWithSnapshot();
     disk.takesTime = true;
     const saved = engine.save(COPY);
     await nextTurn();
@@ -59,7 +43,7 @@ describe('save(path)', () => {
   });
 
   it('makes all of a file durable that is large enough to be synced in several steps', async () => {
-    const { engine, disk } = await start();
+    const { engine, disk } = await startWithSnapshot();
     engine.call('CONFIG', 'SET', 'rdbcompression', 'no');
     engine.call('SET', 'k', 'x'.repeat(9 * 2 ** 20));
     await engine.save(COPY);
@@ -69,7 +53,7 @@ describe('save(path)', () => {
 
 describe('close()', () => {
   it('rejects writes that its final snapshot would miss, but still answers PING', async () => {
-    const { engine, disk } = await start();
+    const { engine, disk } = await startWithSnapshot();
     const connection = new EngineConnection(engine);
     engine.call('SET', 'k', 'new');
     disk.takesTime = true;
@@ -82,7 +66,7 @@ describe('close()', () => {
   });
 
   it('resolves if FLUSHALL aborts its final snapshot, because that writes its own', async () => {
-    const { engine, disk, snapshots } = await start();
+    const { engine, disk, snapshots } = await startWithSnapshot();
     engine.call('SET', 'k', 'new');
     disk.takesTime = true;
     const closed = engine.close();
@@ -95,14 +79,14 @@ describe('close()', () => {
 
 describe('when the process exits without close()', () => {
   it('unsaved changes are saved', async () => {
-    const { engine, disk, snapshots } = await start();
+    const { engine, disk, snapshots } = await startWithSnapshot();
     engine.call('SET', 'k', 'new');
     expect(snapshots.saveAtExit()).toBeUndefined();
     expect(await readSnapshot(disk.afterPowerLoss(PATH))).toBe('new');
   });
 
   it("a running script's partial writes are not saved, and the loss is reported", async () => {
-    const { engine, disk, snapshots } = await start();
+    const { engine, disk, snapshots } = await startWithSnapshot();
     engine.call('SET', 'other', 'unsaved');
     const finishScript = startLongScript(engine);
     expect(snapshots.saveAtExit()).toMatch(/the last changes are not saved in .*: a script was running/);
@@ -113,7 +97,7 @@ describe('when the process exits without close()', () => {
 
 describe('a long script', () => {
   it('delays an AOF rewrite, whose base would otherwise contain half of its writes', async () => {
-    const { engine, disk } = await start({ appendonly: true, appendfsync: 'always' });
+    const { engine, disk } = await startWithSnapshot({ appendonly: true, appendfsync: 'always' });
     engine.call('BGREWRITEAOF');
     const finishScript = startLongScript(engine);
     await finishScript();
@@ -123,7 +107,7 @@ describe('a long script', () => {
   });
 
   it("delays the snapshot for a replica's full sync", async () => {
-    const { engine, snapshots } = await start();
+    const { engine, snapshots } = await startWithSnapshot();
     const finishScript = startLongScript(engine);
     const chunks: Buffer[] = [];
     const streamed = snapshots.streamSnapshot({
@@ -136,7 +120,7 @@ describe('a long script', () => {
 });
 
 it("the snapshot for a replica's full sync fails if FLUSHALL aborts it, instead of ending early", async () => {
-  const { engine, snapshots } = await start();
+  const { engine, snapshots } = await startWithSnapshot();
   const streamed = snapshots.streamSnapshot({
     ...TO_REDIS,
     onChunk: async () => void engine.call('FLUSHALL'),
@@ -146,7 +130,7 @@ it("the snapshot for a replica's full sync fails if FLUSHALL aborts it, instead 
 
 describe('the AOF', () => {
   it('is synced once a snapshot has finished, if no-appendfsync-on-rewrite has delayed that', async () => {
-    const { engine, disk, snapshots } = await start({ appendonly: true });
+    const { engine, disk, snapshots } = await startWithSnapshot({ appendonly: true });
     engine.call('CONFIG', 'SET', 'no-appendfsync-on-rewrite', 'yes');
     const { promise: isSent, resolve: finishSending } = withResolvers();
     const streamed = snapshots.streamSnapshot({ ...TO_REDIS, onChunk: () => isSent });
@@ -162,7 +146,7 @@ describe('the AOF', () => {
   });
 
   it('stays intact if the disk fills up while close() appends its last annotation', async () => {
-    const { engine, disk } = await start({ appendonly: true });
+    const { engine, disk } = await startWithSnapshot({ appendonly: true });
     engine.call('SET', 'k', 'new');
     const aof = disk.files.find((path) => path.endsWith('.incr.aof')) as string;
     const before = disk.read(aof);

@@ -5,31 +5,18 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import { describe, expect, it } from 'vitest';
 import { Engine } from '../../../src/embedded/engine/engine.ts';
 import { PersistenceManager } from '../../../src/embedded/persistence/persistence-manager.ts';
-import { engineOn, info, reopen } from './aof/simulated-engine.ts';
+import { info, readSnapshot, reopen, startWithSnapshot } from './aof/simulated-engine.ts';
 import { SimulatedDisk } from './snapshot/simulated-disk.ts';
 
 const PATH = join('/data', 'dump.rdb');
 const NOT_SHUT_DOWN = 'ERR Errors trying to SHUTDOWN';
-
-/** Starts an engine with a save point, whose key `k` is `old` in the snapshot file. */
-async function start({ appendonly = false } = {}) {
-  const disk = new SimulatedDisk();
-  const subject = await engineOn(disk, 'everysec', appendonly);
-  subject.engine.call('CONFIG', 'SET', 'save', '3600 1');
-  subject.engine.call('SET', 'k', 'old');
-  subject.engine.call('SAVE');
-  return { ...subject, disk };
-}
 
 function failNextOperation(disk: SimulatedDisk): void {
   disk.failsAt = disk.operations + 1;
 }
 
 /** Returns the value of `k` in the snapshot file after a power loss. */
-async function readSnapshot(disk: SimulatedDisk, path = PATH): Promise<unknown> {
-  await using engine = await Engine.load(disk.afterPowerLoss(path) as Buffer);
-  return engine.call('GET', 'k');
-}
+const readSavedValue = (disk: SimulatedDisk, path = PATH) => readSnapshot(disk.afterPowerLoss(path));
 
 const readAof = (disk: SimulatedDisk): Promise<unknown> => reopen(disk, (engine) => engine.call('GET', 'k'));
 
@@ -60,19 +47,19 @@ describe('a command whose snapshot fails', () => {
     [['SHUTDOWN'], NOT_SHUT_DOWN],
     [['SHUTDOWN', 'SAVE'], NOT_SHUT_DOWN],
   ] as const)('returns an error, and leaves the changes for close() to save: %j', async (request, error) => {
-    const { engine, disk, log } = await start();
+    const { engine, disk, log } = await startWithSnapshot();
     engine.call('SET', 'k', 'new');
     failNextOperation(disk);
     const [name, ...args]: readonly [string, ...string[]] = request;
     expect(() => engine.call(name, ...args)).toThrow(error);
     expect(log).toContainEqual(expect.stringContaining('Error trying to save the DB: ENOSPC'));
-    expect(await readSnapshot(disk)).toBe('old');
+    expect(await readSavedValue(disk)).toBe('old');
     await engine.close();
-    expect(await readSnapshot(disk)).toBe('new');
+    expect(await readSavedValue(disk)).toBe('new');
   });
 
   it('keeps the AOF on if it is CONFIG SET appendonly no', async () => {
-    const { engine, disk } = await start({ appendonly: true });
+    const { engine, disk } = await startWithSnapshot({ appendonly: true });
     failNextOperation(disk);
     expect(() => engine.call('CONFIG', 'SET', 'appendonly', 'no')).toThrow('so the AOF stays on');
     engine.call('SET', 'k', 'new');
@@ -84,7 +71,7 @@ describe('a command whose snapshot fails', () => {
 
 describe('an AOF that cannot be written', () => {
   it('stops SHUTDOWN if its fsync fails, and close() then rewrites it', async () => {
-    const { engine, disk, log } = await start({ appendonly: true });
+    const { engine, disk, log } = await startWithSnapshot({ appendonly: true });
     engine.call('CONFIG', 'SET', 'save', '');
     engine.call('SET', 'k', 'new');
     disk.failsToSync = true;
@@ -96,7 +83,7 @@ describe('an AOF that cannot be written', () => {
   });
 
   it('makes close() reject, until the disk works again', async () => {
-    const { engine, disk } = await start({ appendonly: true });
+    const { engine, disk } = await startWithSnapshot({ appendonly: true });
     engine.call('SET', 'k', 'new');
     disk.failsToSync = true;
     await expect(engine.close()).rejects.toThrow(/the last changes are not saved in .*: EIO/);
@@ -106,7 +93,7 @@ describe('an AOF that cannot be written', () => {
   });
 
   it('only causes a warning in close() after SHUTDOWN FORCE', async () => {
-    const { engine, disk, log } = await start({ appendonly: true });
+    const { engine, disk, log } = await startWithSnapshot({ appendonly: true });
     disk.roomForGrowth = 0;
     expect(() => engine.call('SET', 'k', 'new')).toThrow('MISCONF');
     engine.call('SHUTDOWN', 'FORCE');
@@ -115,7 +102,7 @@ describe('an AOF that cannot be written', () => {
   });
 
   it('is reported when the process exits, unless the last retry succeeds', async () => {
-    const { engine, disk, snapshots } = await start({ appendonly: true });
+    const { engine, disk, snapshots } = await startWithSnapshot({ appendonly: true });
     engine.call('CONFIG', 'SET', 'appendfsync', 'always');
     disk.roomForGrowth = 0;
     expect(() => engine.call('SET', 'k', 'new')).toThrow('MISCONF');
@@ -128,7 +115,7 @@ describe('an AOF that cannot be written', () => {
 
 describe('a background snapshot', () => {
   it('that fails is retried after five seconds', async () => {
-    const { engine, disk } = await start();
+    const { engine, disk } = await startWithSnapshot();
     engine.call('CONFIG', 'SET', 'save', '1 1');
     engine.call('SET', 'k', 'new');
     failNextOperation(disk);
@@ -136,19 +123,19 @@ describe('a background snapshot', () => {
     await nextTurn();
     engine.clock.advance(4000);
     await nextTurn();
-    expect(await readSnapshot(disk)).toBe('old');
+    expect(await readSavedValue(disk)).toBe('old');
     engine.clock.advance(2000);
     await nextTurn();
-    expect(await readSnapshot(disk)).toBe('new');
+    expect(await readSavedValue(disk)).toBe('new');
   });
 
   it('is followed by another in close() if it lacks the last write', async () => {
-    const { engine, disk } = await start();
+    const { engine, disk } = await startWithSnapshot();
     disk.takesTime = true;
     engine.call('BGSAVE');
     engine.call('SET', 'k', 'new');
     await engine.close();
-    expect([await readSnapshot(disk), info(engine, 'rdb_saves')]).toEqual(['new', '3']);
+    expect([await readSavedValue(disk), info(engine, 'rdb_saves')]).toEqual(['new', '3']);
   });
 
   it('makes close() reject if a command aborts it, and the next close() saves the data', async () => {
@@ -166,7 +153,7 @@ describe('a background snapshot', () => {
     expect(() => engine.call('DEBUG', 'LOADAOF')).toThrow('The AOF is off');
     await expect(closed).rejects.toThrow(/the last changes are not saved in .*aborted/);
     await engine.close();
-    expect(await readSnapshot(disk, join(directory, 'dump.rdb'))).toBe('new');
+    expect(await readSavedValue(disk, join(directory, 'dump.rdb'))).toBe('new');
   });
 
   describe.each(LAST_OPERATIONS)('that is waiting for its %s', (operation) => {
@@ -175,31 +162,31 @@ describe('a background snapshot', () => {
       [['FLUSHALL'], null],
       [['CONFIG', 'SET', 'appendonly', 'no'], 'new'],
     ] as const)('does not overwrite the newer snapshot of %j', async (request, expected) => {
-      const { engine, disk } = await start({ appendonly: true });
+      const { engine, disk } = await startWithSnapshot({ appendonly: true });
       await runBackgroundSaveUntil(operation, engine, disk);
       engine.call('SET', 'k', 'new');
       const [name, ...args]: readonly [string, ...string[]] = request;
       engine.call(name, ...args);
       for (const _ of LAST_OPERATIONS) await nextTurn();
       expect(disk.files).not.toContainEqual(expect.stringContaining('temp-'));
-      expect(await readSnapshot(disk)).toBe(expected);
+      expect(await readSavedValue(disk)).toBe(expected);
     });
   });
 
   it('that is aborted after its rename does not mark later writes as saved', async () => {
-    const { engine, disk } = await start();
+    const { engine, disk } = await startWithSnapshot();
     await runBackgroundSaveUntil('syncDirectory', engine, disk);
     engine.call('FLUSHALL');
     await nextTurn();
     engine.call('SET', 'k', 'new');
     await engine.close();
-    expect(await readSnapshot(disk)).toBe('new');
+    expect(await readSavedValue(disk)).toBe('new');
   });
 });
 
 describe('close() saves the data of restore()', () => {
   async function startRestored() {
-    const subject = await start();
+    const subject = await startWithSnapshot();
     const { engine } = subject;
     engine.call('SET', 'k', 'restored');
     const snapshot = engine.snapshot();
@@ -213,7 +200,7 @@ describe('close() saves the data of restore()', () => {
     const { engine, disk } = await startRestored();
     await engine.save(join('/backup', 'copy.rdb'));
     await engine.close();
-    expect(await readSnapshot(disk)).toBe('restored');
+    expect(await readSavedValue(disk)).toBe('restored');
   });
 
   it('after a background snapshot has failed', async () => {
@@ -221,6 +208,6 @@ describe('close() saves the data of restore()', () => {
     failNextOperation(disk);
     await expect(engine.save()).rejects.toThrow('ENOSPC');
     await engine.close();
-    expect(await readSnapshot(disk)).toBe('restored');
+    expect(await readSavedValue(disk)).toBe('restored');
   });
 });

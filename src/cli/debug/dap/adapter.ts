@@ -194,7 +194,7 @@ export class Adapter {
     this.#sendEvent('output', { category, output: `${toText(bytes(text))}\n` });
   }
 
-  /** Loads the current version of the script. If that fails, the previous session stays open. */
+  /** Loads the current version of the script. If that fails, the running debug session stays open. */
   async #launch(given: LaunchConfiguration): Promise<undefined> {
     const configuration = checkConfiguration(given);
     const argv = commandLineOf(configuration);

@@ -18,7 +18,22 @@ export interface AofNames {
 
 const DEFAULT_NAMES: AofNames = { appenddirname: 'appendonlydir', appendfilename: 'appendonly.aof' };
 const MANIFEST_EXTENSION = '.manifest';
-const PART_SUFFIX_PATTERN = /\.\d+\.(base\.(rdb|aof)|incr\.aof)$/;
+const PART_SUFFIX_PATTERN = /\.(\d+)\.(base\.(?:rdb|aof)|incr\.aof)$/;
+
+/** Returns the name of a later incremental file of the same AOF in this file's directory, going by names alone. */
+export function findLaterPart(path: string): string | undefined {
+  const parse = (name: string) => {
+    const [suffix, sequence, type] = PART_SUFFIX_PATTERN.exec(name) ?? [];
+    if (suffix === undefined) return undefined;
+    return { prefix: name.slice(0, -suffix.length), sequence: Number(sequence), isBase: type !== 'incr.aof' };
+  };
+  const own = parse(basename(path));
+  if (own === undefined) return undefined;
+  return readdirSync(dirname(path)).find((name) => {
+    const other = parse(name);
+    return other?.prefix === own.prefix && !other.isBase && (own.isBase || other.sequence > own.sequence);
+  });
+}
 
 /** The directory of one AOF. It must not contain another AOF, because it is deleted when the AOF is turned off. */
 export class AofDirectory {

@@ -26,7 +26,7 @@ export interface SaveTarget {
   /** A unique hex string for the temporary file's name. */
   readonly tempFileId: string;
   /** Called when the new file is on disk. It can throw to keep the old file. */
-  readonly beforeRename?: () => void;
+  readonly beforeRename?: (tempFilePath: string) => void;
 }
 
 /** Returns the size of the new file. @throws Error if the disk fails, leaving the old file unchanged */
@@ -44,7 +44,7 @@ export function* saveFile(
     } finally {
       yield* yieldOperation(file.close());
     }
-    beforeRename?.();
+    beforeRename?.(temporary);
     yield* yieldOperation(disk.rename(temporary, path));
   } catch (error) {
     yield* yieldOperation(disk.remove(temporary));

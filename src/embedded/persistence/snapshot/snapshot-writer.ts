@@ -1,11 +1,10 @@
 /** Writes one snapshot at a time, synchronously or in the background, and remembers the result of the last one. */
-import { dirname } from 'node:path';
 import type { Core } from '../../core/core.ts';
 import type { LogLevel } from '../../core/parameter/log.ts';
 import type { PersistenceInfo } from '../../core/port/persistence.ts';
 import type { Disk } from '../disk/disk.ts';
 import { runProcedureAsync, runProcedureSync } from '../disk/disk-operation.ts';
-import { saveFile, temporaryPath } from '../disk/save-file.ts';
+import { saveFile } from '../disk/save-file.ts';
 import { DatasetWriter, type DatasetWriterOptions } from './dataset-writer.ts';
 
 /** A snapshot that is being written. */
@@ -81,12 +80,11 @@ export class SnapshotWriter {
         return running.writer.next();
       },
     };
-    const target = this.#saveTargetFor(path);
-    const beforeRename = (): void => {
+    const beforeRename = (tempFilePath: string): void => {
       throwIfAborted();
-      running.tempFilePath = temporaryPath(dirname(path), target.tempFileId);
+      running.tempFilePath = tempFilePath;
     };
-    running.done = runProcedureAsync(saveFile(chunks, { ...target, beforeRename })).then(
+    running.done = runProcedureAsync(saveFile(chunks, { ...this.#saveTargetFor(path), beforeRename })).then(
       () => this.#finish(running, path),
       (error: unknown) => this.#fail(running, error),
     );

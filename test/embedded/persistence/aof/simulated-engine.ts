@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { Engine } from '../../../../src/embedded/engine/engine.ts';
 import { PersistenceManager } from '../../../../src/embedded/persistence/persistence-manager.ts';
-import type { SimulatedDisk } from '../snapshot/simulated-disk.ts';
+import { SimulatedDisk } from '../snapshot/simulated-disk.ts';
 
 interface Subject {
   readonly engine: Engine;
@@ -28,6 +28,22 @@ export async function engineOn(
   engine.call('CONFIG', 'SET', 'appendfsync', appendfsync);
   await snapshots.load({ appendonly }, () => {});
   return { engine, log, snapshots };
+}
+
+/** Starts an engine with a save point, whose key `k` is `old` in the snapshot file. */
+export async function startWithSnapshot({ appendonly = false, appendfsync = 'everysec' } = {}) {
+  const disk = new SimulatedDisk();
+  const subject = await engineOn(disk, appendfsync, appendonly);
+  subject.engine.call('CONFIG', 'SET', 'save', '3600 1');
+  subject.engine.call('SET', 'k', 'old');
+  subject.engine.call('SAVE');
+  return { ...subject, disk };
+}
+
+/** Returns the value of `k` in a snapshot. */
+export async function readSnapshot(content: Buffer | undefined): Promise<unknown> {
+  await using engine = await Engine.load(content as Buffer);
+  return engine.call('GET', 'k');
 }
 
 /** Opens what a disk has kept, as the next start finds it. */
