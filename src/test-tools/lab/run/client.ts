@@ -257,7 +257,7 @@ export class Client {
   }
 
   /**
-   * Works for `ms`, or until the lock is lost. Checks periodically, and at the lock's deadline, whether the library has
+   * Works for `durationMs`, or until the lock is lost. Checks periodically, and at the lock's deadline, whether the library has
    * renewed the lock.
    */
   async #workFor(machine: Machine, scope: UsingScope, { section, durationMs }: WorkSpan): Promise<void> {
