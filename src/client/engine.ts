@@ -3,7 +3,7 @@
  *
  * The engine may come from another copy of this package, so its objects are never checked with `instanceof`. For the
  * same reason, its `core` is typed as `object`: the ESM and CommonJS typings each declare their own `Core`, and an
- * application may use both.
+ * application may use both. Released versions use the same members of `core`, so those must keep their names.
  */
 import { type ByteString, fromText, toText } from '../base/bytes.ts';
 import { type Plain, toPlainText, type Word } from '../base/plain/plain-reply.ts';
@@ -57,10 +57,10 @@ export function evaluateInEngine(
   }
 }
 
-/** The connection of the sessions that this adapter opens. It discards all output. */
+/** Discards all output. It repeats the engine's `SYNCHRONOUS_PEER`, so that the locks load none of the engine's code. */
 const IN_PROCESS_PEER: Peer = {
   push: () => {},
-  sendDelayedReply: () => {},
+  answer: () => {},
   close: () => {},
   describe: () => ({ addr: 'in-process', laddr: 'in-process', fd: -1, inputBytes: 0, outputBytes: 0 }),
 };
@@ -68,7 +68,7 @@ const IN_PROCESS_PEER: Peer = {
 /** Opens a temporary session that can block, which WAITAOF needs. */
 async function withSession<T>(core: Core, use: (connection: AofConnection) => Promise<T>): Promise<T> {
   let answer = (_: Reply) => {};
-  const session = core.clients.open({ ...IN_PROCESS_PEER, sendDelayedReply: (reply) => answer(reply) });
+  const session = core.clients.open({ ...IN_PROCESS_PEER, answer: (reply) => answer(reply) });
   const send: Send = async (args) => {
     const argv = args.map(fromText);
     const reply = core.executor.execute(session, core.commands.find(argv[0] as ByteString), argv);

@@ -59,7 +59,7 @@ class PendingCall {
       this.#resolve = resolve;
       this.fail = reject;
     });
-    const peer = { ...SYNCHRONOUS_PEER, sendDelayedReply: (reply: Reply) => this.#settle(reply) };
+    const peer = { ...SYNCHRONOUS_PEER, answer: (reply: Reply) => this.#settle(reply) };
     this.#session = new Session(
       0,
       peer,

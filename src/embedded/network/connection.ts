@@ -180,7 +180,7 @@ export class Connection implements Peer {
     if (!this.#enforceOutputLimit() && !this.#running) this.#flushAfterPublisherReply();
   }
 
-  sendDelayedReply(reply: Reply): void {
+  answer(reply: Reply): void {
     if (this.#closed) return;
     const { length } = this.#writer;
     this.#writeReplyIfEnabled(reply);

@@ -28,7 +28,7 @@ export class RestSession {
 
   constructor(core: Core) {
     this.#core = core;
-    const peer = { ...SILENT_PEER, sendDelayedReply: (reply: Reply) => this.#resolveReply(reply) };
+    const peer = { ...SILENT_PEER, answer: (reply: Reply) => this.#resolveReply(reply) };
     const db = core.keyspace.databases[0] as Database;
     this.#session = new Session(0, peer, db, core.identity.startedAtMs, true);
     this.#session.isUpstash = true;
@@ -111,7 +111,7 @@ export function openEventStream(core: Core, argv: readonly ByteString[], sink: E
       end();
     else sink.write(encodeServerSentEvent(reply));
   };
-  const peer: Peer = { ...SILENT_PEER, push, sendDelayedReply: push, close: end };
+  const peer: Peer = { ...SILENT_PEER, push, answer: push, close: end };
   const session = core.clients.open(peer);
   session.authenticated = true;
   session.refreshGuardFlags();

@@ -114,7 +114,7 @@ describe('sets', () => {
     engine.call('SADD', 's', 'a', 'b', 'c');
     const session = engine.core.clients.open({
       push: () => {},
-      sendDelayedReply: () => {},
+      answer: () => {},
       close: () => {},
       describe: () => ({ addr: '', laddr: '', fd: 1, inputBytes: 0, outputBytes: 0 }),
     });

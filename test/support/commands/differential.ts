@@ -158,7 +158,7 @@ export class EngineConnection {
     this.#writer = new ReplyWriter({ shortens: engine.core.compat.shortensDoubles });
     this.session = engine.core.clients.open({
       push: (reply) => this.received.push(this.#encode(reply)),
-      sendDelayedReply: (reply) => this.received.push(this.#encode(reply)),
+      answer: (reply) => this.received.push(this.#encode(reply)),
       close: () => {},
       describe: () => ({ addr: '127.0.0.1:1', laddr: '127.0.0.1:2', fd: 1, inputBytes: 0, outputBytes: 0 }),
     });

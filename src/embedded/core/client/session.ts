@@ -20,14 +20,17 @@ export interface InteractiveCommand {
   onDisconnect(): void;
 }
 
-/** The output side of a session: a network connection or an in-process caller. */
+/**
+ * The output side of a session: a network connection or an in-process caller. The lock clients of released versions
+ * implement it too (see client/engine.ts), so its required methods must keep their names.
+ */
 export interface Peer {
   /** Sends an out-of-band message, such as a published message. */
   push(reply: Reply): void;
   /** Sends raw bytes, such as a snapshot or the replication stream. `sent` is called once they have been written. */
   send?(bytes: Buffer, sent?: () => void): void;
   /** Sends the delayed reply of a blocked or postponed command. The client's next request may then run. */
-  sendDelayedReply(reply: Reply): void;
+  answer(reply: Reply): void;
   /** Closes the connection. With `flush`, pending output is sent first. */
   close(options: { flush: boolean }): void;
   /**
@@ -60,7 +63,7 @@ export interface PeerInfo {
 /** A peer that discards all output, for the sessions of scripts and synchronous callers. */
 export const SILENT_PEER: Peer = {
   push: () => {},
-  sendDelayedReply: () => {},
+  answer: () => {},
   close: () => {},
   describe: () => ({ addr: '', laddr: '', fd: -1, inputBytes: 0, outputBytes: 0 }),
 };

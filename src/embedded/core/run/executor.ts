@@ -136,7 +136,7 @@ export class Executor implements CommandRunner {
       if (held === undefined) continue;
       session.postponedCommand = undefined;
       const reply = this.execute(session, this.#engine.commands.find(held.argv[0]), held.argv);
-      if (reply !== undefined) session.peer.sendDelayedReply(reply);
+      if (reply !== undefined) session.peer.answer(reply);
     }
   }
 
@@ -308,7 +308,7 @@ export class Executor implements CommandRunner {
 
   /** Sends a delayed reply, followed by any push messages that were waiting for it. */
   #sendDelayedReply(session: Session, reply: Reply): void {
-    session.peer.sendDelayedReply(reply);
+    session.peer.answer(reply);
     for (const message of session.pendingPushes.splice(0)) session.peer.push(message);
   }
 

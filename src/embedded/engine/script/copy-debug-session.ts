@@ -88,7 +88,7 @@ class CopyDebugSession implements InteractiveCommand {
     const { peer } = this.#client;
     return {
       push: (reply) => peer.push(reply),
-      sendDelayedReply: (reply) => this.#finish(reply),
+      answer: (reply) => this.#finish(reply),
       // Don't close the real client here. It is closed later, after it has received its reply.
       close: () => {},
       describe: () => peer.describe(),

@@ -102,7 +102,7 @@ export class ConsoleClients {
     const session = this.#engine.core.clients.open({
       ...SILENT_PEER,
       push: tell,
-      sendDelayedReply: tell,
+      answer: tell,
       close: () => {
         this.#sessions.delete(client);
         this.#onReply(client, 'The server has closed the connection.', false);

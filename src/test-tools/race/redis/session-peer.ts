@@ -88,7 +88,7 @@ export class SessionPeer implements Peer {
     this.timesOutAtMs = Number.POSITIVE_INFINITY;
   }
 
-  sendDelayedReply(reply: Reply): void {
+  answer(reply: Reply): void {
     if (this.#blockedStep !== undefined) this.#blockedStep.describeReply = () => formatReply(reply);
     this.#unblock();
     this.#onReply(reply);

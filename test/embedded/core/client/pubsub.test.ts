@@ -8,7 +8,7 @@ function listener(engine: Engine): { session: Session; heard: unknown[] } {
   const received: unknown[] = [];
   const session = engine.core.clients.open({
     push: (reply) => received.push((reply as Push).items),
-    sendDelayedReply: () => {},
+    answer: () => {},
     close: () => {},
     describe: () => ({ addr: '', laddr: '', fd: -1, inputBytes: 0, outputBytes: 0 }),
   });

@@ -27,7 +27,7 @@ describe('keyspace events', () => {
     const received: unknown[] = [];
     const listener = engine.core.clients.open({
       push: (reply) => received.push((reply as Push).items.slice(-2)),
-      sendDelayedReply: () => {},
+      answer: () => {},
       close: () => {},
       describe: () => ({ addr: '', laddr: '', fd: -1, inputBytes: 0, outputBytes: 0 }),
     });

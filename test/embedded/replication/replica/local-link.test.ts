@@ -285,7 +285,7 @@ describe('WAIT', () => {
     const answers: unknown[] = [];
     const session = core.clients.open({
       push: () => {},
-      sendDelayedReply: (reply) => answers.push(reply),
+      answer: (reply) => answers.push(reply),
       close: () => {},
       describe: () => ({ addr: '', laddr: '', fd: -1, inputBytes: 0, outputBytes: 0 }),
     });

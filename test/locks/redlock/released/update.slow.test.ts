@@ -2,8 +2,11 @@
  * This version and released versions on the same servers, as during a rolling deployment: their locks exclude each
  * other, fencing tokens keep increasing, and no client suspects a restart.
  */
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { Redis } from 'ioredis';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { Engine } from '../../../../src/embedded/engine/engine.ts';
 import DropIn, { Lock as DropInLock } from '../../../../src/node-redlock.ts';
 import { type Lock, type LockClient, Redlock, type RedlockOptions } from '../../../../src/redlock.ts';
@@ -153,6 +156,23 @@ it.each([
     const fourth = await rival.acquire(['job'], 1_000, { retryCount: 0 });
     const tokens = [first, second, third, fourth].map(({ token = 0 }) => token);
     expect([...new Set(tokens)].sort((a, b) => a - b)).toEqual(tokens);
+  },
+);
+
+it.each(RELEASES.slice(3))(
+  'the release %s can wait for the fsync of an engine of this version',
+  async (_, Old) => {
+    const dir = mkdtempSync(join(tmpdir(), 'tidelock-release-'));
+    onTestFinished(() => rmSync(dir, { recursive: true }));
+    await using engine = await Engine.open({
+      dir,
+      compat: 'redis-8.0',
+      appendonly: true,
+      appendfsync: 'everysec',
+    });
+    const locks = new Old([engine], { waitForDisk: true, instanceTimeoutMs: 30_000 });
+    expect((await locks.acquire('job', { ttlMs: 120_000 })).isHeld).toBe(true);
+    await locks.close();
   },
 );
 
