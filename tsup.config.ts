@@ -36,7 +36,7 @@ export const JEST_FILES = {
   'jest-worker': 'src/test-tools/testing/jest-worker.ts',
 };
 /** Not exported, and not for bundles: `tidelock/lua-loader` gives Node its path. */
-export const HOOK_FILES = { 'lua-loader-hooks': 'src/lua-loader-hooks.ts' };
+export const HOOK_FILES = { 'lua-loader-hooks': 'src/script-tools/script-module/lua-loader-hooks.ts' };
 /** Only ES modules, and not for bundles. */
 export const PROGRAMS = { vitest: 'src/vitest.ts', cli: 'src/cli/main.ts' };
 

@@ -78,8 +78,8 @@ export const LAZY_PARTS: LazyParts = {
   'cli-eval-function': { 'cli/eval/remote-function.ts': ['cli/eval/eval.ts'] },
   // Every test file loads `tidelock/jest` or `tidelock/vitest`, but only the configuration needs these.
   'jest-config': {
-    'script-tools/script-module/jest-config.ts': ['jest.ts'],
-    'script-tools/coverage/jest-coverage.ts': ['jest.ts'],
+    'script-tools/script-module/jest-config.ts': ['cli/test-runner/jest.ts'],
+    'script-tools/coverage/jest-coverage.ts': ['cli/test-runner/jest.ts'],
   },
   'lua-import': {
     'script-tools/script-module/lua-import.ts': [
@@ -324,7 +324,7 @@ export const LAZY_PARTS: LazyParts = {
     'embedded/core/observe/slow-request.ts': ['embedded/core/observe/command-observer.ts'],
   },
   rights: {
-    'embedded/core/acl/access.ts': ['request-check', 'script-caller', 'script-call-errors'].map(
+    'embedded/core/acl/access.ts': ['request-check', 'script-command-runner', 'script-call-errors'].map(
       (name) => `embedded/core/run/${name}.ts`,
     ),
     'embedded/core/acl/rule-error.ts': ['command-set', 'selector', 'user'].map(

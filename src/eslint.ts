@@ -10,9 +10,4 @@
  * export default [...tidelock.configs.recommended];
  * ```
  */
-import { createPlugin, type EslintPlugin } from './script-tools/project/eslint/plugin.ts';
-
-/** The plugin, for ESLint's flat configuration. @hidden */
-const plugin: EslintPlugin = createPlugin();
-
-export default plugin;
+export { default } from './script-tools/project/eslint/plugin.ts';

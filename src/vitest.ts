@@ -10,28 +10,6 @@
  * export default defineConfig({ test: { setupFiles: ['tidelock/vitest'] } });
  * ```
  */
-import { servers } from './test-tools/testing/global-servers.ts';
-import { getTestEngine, setUpTestServer } from './test-tools/testing/setup.ts';
-
-/**
- * The engine that serves `REDIS_URL`. Use it to seed or inspect data without a client.
- *
- * @example
- * ```ts
- * import { engine } from 'tidelock/vitest';
- * import { beforeAll } from 'vitest';
- *
- * beforeAll(() => {
- *   engine.call('SET', 'stock', 5);
- * });
- * ```
- */
-export const engine = getTestEngine(servers);
-export { type PluginOptions, tidelock, type VitePlugin } from './vitest-plugin.ts';
-export { servers };
-
-// A configuration file imports this module for the plugin. There is no test file to serve then.
-if ('__vitest_worker__' in globalThis) {
-  const { beforeEach, afterEach } = await import('vitest');
-  await setUpTestServer(servers, { beforeEach, afterEach }, process.env);
-}
+export { type PluginOptions, tidelock, type VitePlugin } from './cli/test-runner/vitest-plugin.ts';
+export { servers } from './test-tools/testing/global-servers.ts';
+export { engine } from './test-tools/testing/runner/vitest-setup.ts';

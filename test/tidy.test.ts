@@ -11,6 +11,7 @@ import {
   findLongFunctions,
   findMutableModuleState,
   importsOf,
+  onlyReExports,
   readSources,
   type Source,
   topLevelDirectoryOf,
@@ -227,6 +228,11 @@ describe('source files', () => {
       }),
     );
     expect(wrong).toEqual([]);
+  });
+
+  it('only re-export if they are entry points, except for the two that exist to run their setup', () => {
+    const withCode = sources.filter((source) => isEntryPoint(source.path) && !onlyReExports(source));
+    expect(pathsOf(withCode).toSorted()).toEqual(['lua-loader.ts', 'register.ts']);
   });
 
   it('start with a header comment', () => {

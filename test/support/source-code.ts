@@ -11,7 +11,7 @@ export interface Source {
 
 /** Parses every source file. The syntax trees take 200 MB, so release them after use. */
 export function readSources(): readonly Source[] {
-  return filesBelow(SRC, /(?<!\.d)\.ts$|\/loader\/[^/]+\.cjs$/).map((path) => {
+  return filesBelow(SRC, /(?<!\.d)\.ts$|package-loader[\\/][^/]+\.cjs$/).map((path) => {
     const text = readProjectFile(path);
     return {
       path: withSlashes(relative(SRC, path)),
@@ -19,6 +19,11 @@ export function readSources(): readonly Source[] {
       tree: ts.createSourceFile(path, text, ts.ScriptTarget.Latest, true),
     };
   });
+}
+
+/** Whether a file consists of nothing but `export … from` statements. */
+export function onlyReExports({ tree }: Source): boolean {
+  return tree.statements.every((each) => ts.isExportDeclaration(each) && each.moduleSpecifier !== undefined);
 }
 
 /** The part of src that contains a file, such as `embedded`. An entry point is its own part. */

@@ -23,7 +23,7 @@ interface RuleContext {
 
 const RULE_NAME_BY_SEVERITY: Readonly<Record<Severity, string>> = { error: 'errors', warning: 'warnings' };
 
-export function createPlugin(): EslintPlugin {
+function createPlugin(): EslintPlugin {
   const linter = new FileLinter();
   const problems = new WeakMap<object, readonly Problem[]>();
   const problemsIn = ({ filename, sourceCode }: RuleContext): readonly Problem[] => {
@@ -100,3 +100,8 @@ function createLuaProcessor(linter: FileLinter): object {
     },
   };
 }
+
+/** The plugin, for ESLint's flat configuration. @hidden */
+const plugin: EslintPlugin = createPlugin();
+
+export default plugin;

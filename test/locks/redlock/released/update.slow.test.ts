@@ -168,7 +168,6 @@ it.each(RELEASES.slice(3))(
       dir,
       compat: 'redis-8.0',
       appendonly: true,
-      appendfsync: 'everysec',
     });
     const locks = new Old([engine], { waitForDisk: true, instanceTimeoutMs: 30_000 });
     expect((await locks.acquire('job', { ttlMs: 120_000 })).isHeld).toBe(true);
