@@ -1,4 +1,5 @@
 /** Locks with default options on imitations of managed services, and on engines that are passed directly. */
+
 import { cpSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -9,6 +10,7 @@ import { Engine } from '../../../src/embedded/engine/engine.ts';
 import { TARGET_NAMES } from '../../../src/embedded/portable/target/target.ts';
 import type { TargetName } from '../../../src/embedded/portable/target/target-types.ts';
 import { type Instance, LockUnavailable, Redlock } from '../../../src/redlock.ts';
+import { createCachingEngine } from '../../support/compile-cache.ts';
 import { flushPending } from '../../support/redlock/quorum.ts';
 
 const cleanups: (() => unknown)[] = [];
@@ -56,7 +58,7 @@ function replaceableServer(first: Engine, name: string, hasInfo = true) {
 
 describe.each(TARGET_NAMES as TargetName[])('on a server like %s', (like) => {
   it('every kind of lock works at once, without a warning, also after SCRIPT FLUSH and FLUSHALL', async () => {
-    const engine = new Engine({ like });
+    const engine = createCachingEngine({ like });
     const [codes, { open }] = [warnings(), replaceableServer(engine, like)];
     const [locks, rival] = [open(), open()];
     for (const command of [['PING'], ['SCRIPT', 'FLUSH'], ['FLUSHALL']] as const) {
@@ -72,7 +74,7 @@ describe.each(TARGET_NAMES as TargetName[])('on a server like %s', (like) => {
   });
 
   it('a restart from an older snapshot starts a grace period, even for a client that has never used the server', async () => {
-    const [before, file] = [new Engine({ like }), join(newDirectory(), 'dump.rdb')];
+    const [before, file] = [createCachingEngine({ like }), join(newDirectory(), 'dump.rdb')];
     const locks = replaceableServer(before, like).open();
     await locks.using('job', () => {});
     await before.save(file);
@@ -82,22 +84,22 @@ describe.each(TARGET_NAMES as TargetName[])('on a server like %s', (like) => {
   });
 
   it('an empty restart is detected by a client that has used the server before', async () => {
-    const { open, replace } = replaceableServer(new Engine({ like }), like, false);
+    const { open, replace } = replaceableServer(createCachingEngine({ like }), like, false);
     const [holder, rival] = [open(), open()];
     await rival.using('job', () => {});
     await holder.acquire('job');
-    replace(new Engine({ like }));
+    replace(createCachingEngine({ like }));
     await expect(rival.tryAcquire('job')).rejects.toThrow('has lost its data');
   });
 });
 
 it('INFO in a script has master_replid but no run_id on a server like Dragonfly', () => {
-  const info = new Engine({ like: 'dragonfly' }).eval("return redis.call('INFO')");
+  const info = createCachingEngine({ like: 'dragonfly' }).eval("return redis.call('INFO')");
   expect([/run_id/.test(String(info)), /master_replid/.test(String(info))]).toEqual([false, true]);
 });
 
 it('if an ACL denies INFO and OBJECT, locks work with one warning, and a reconnect is treated as a restart', async () => {
-  const engine = new Engine();
+  const engine = createCachingEngine();
   engine.call('ACL', 'SETUSER', 'default', '-info', '-object');
   const redis = new Redis({ ...engine.ioredis(), enableReadyCheck: false });
   cleanups.push(() => redis.disconnect());
@@ -121,7 +123,10 @@ it.each([
 ])(
   'locking with maxmemory-policy %s and maxmemory %s (imitated server: %s) emits the warnings %j',
   async (policy, maxmemory, like, expected) => {
-    const engine = new Engine({ config: { maxmemory, 'maxmemory-policy': policy }, ...(like && { like }) });
+    const engine = createCachingEngine({
+      config: { maxmemory, 'maxmemory-policy': policy },
+      ...(like && { like }),
+    });
     const [codes, { open }] = [warnings(), replaceableServer(engine, policy)];
     for (const locks of [open(), open()]) await locks.using('job', () => {});
     await flushPending();
@@ -162,15 +167,15 @@ describe('an Engine that is passed directly', () => {
   });
 
   it('rejects waitForDisk with an explanation if appendonly is off', async () => {
-    await expect(new Redlock([new Engine()], { waitForDisk: true }).tryAcquire('job')).rejects.toThrow(
-      'appendonly is disabled',
-    );
+    await expect(
+      new Redlock([createCachingEngine()], { waitForDisk: true }).tryAcquire('job'),
+    ).rejects.toThrow('appendonly is disabled');
   });
 
   it('has no grace period after fork or restore', async () => {
-    const engine = new Engine();
+    const engine = createCachingEngine();
     await new Redlock([engine]).using('job', () => {});
-    const other = new Engine();
+    const other = createCachingEngine();
     other.restore(engine.snapshot());
     for (const copy of [engine.fork(), other])
       expect((await new Redlock([copy]).tryAcquire('job'))?.isHeld).toBe(true);

@@ -2,14 +2,16 @@
  * Quorums of embedded engines on a manual clock. Each instance is behind a link that can delay or drop messages and
  * refuse connections, and has a clock with its own rate.
  */
+
 import { ManualWorld, type Timer, type World } from '../../../src/base/world.ts';
 import type { Instance, Script } from '../../../src/client/instance.ts';
 import { toInstance } from '../../../src/client/to-instance.ts';
-import { Engine } from '../../../src/embedded/engine/engine.ts';
+import type { Engine } from '../../../src/embedded/engine/engine.ts';
 import type { RedlockOptions } from '../../../src/locks/redlock/quorum/option.ts';
 import type { Safeguards } from '../../../src/locks/redlock/quorum/quorum-context.ts';
 import { QuorumLocks } from '../../../src/locks/redlock/quorum-locks.ts';
 import { Redlock } from '../../../src/redlock.ts';
+import { createCachingEngine } from '../compile-cache.ts';
 
 /** A clock that runs at its own rate relative to the true clock, and can jump. */
 export class DriftingWorld implements World {
@@ -76,7 +78,7 @@ export function nameOf({ name }: Script): string {
 /** Returns an empty engine in a world. It is never the same engine as `before`. */
 export type EngineFactory = (world: World, before?: Engine) => Engine;
 
-const newEngine: EngineFactory = (world) => new Engine({ world });
+const newEngine: EngineFactory = (world) => createCachingEngine({ world });
 
 /** One engine and the link to it. */
 export class Node {

@@ -1,11 +1,12 @@
 /** Compares the fast path of acquire.lua with part/grant.lua, which wait.lua always uses, on every kind of data. */
+
 import { describe, expect, it } from 'vitest';
-import { Engine } from '../../../../src/embedded/engine/engine.ts';
 import { buildCallArguments } from '../../../../src/locks/redlock/core/call-prefix.ts';
 import { keysOf } from '../../../../src/locks/redlock/core/key.ts';
 import { parseAnswers } from '../../../../src/locks/redlock/core/reply.ts';
 import { acquireRequest, type Request, waitRequest } from '../../../../src/locks/redlock/core/request.ts';
 import { loadScripts } from '../../../../src/locks/redlock/core/script.ts';
+import { createCachingEngine } from '../../../support/compile-cache.ts';
 
 const RECORD = 'lock:record';
 const KEYS = keysOf('lock:', 'job');
@@ -35,7 +36,7 @@ const CASES = COUNTERS.flatMap((counter) =>
 );
 
 function outcomeOf(setup: readonly Command[], request: Request, proposed: number) {
-  const engine = new Engine({ clock: 'manual' });
+  const engine = createCachingEngine({ clock: 'manual' });
   for (const [name, ...words] of setup) engine.call(name, ...words);
   const { keys, args } = buildCallArguments(request, HEAD, RECORD);
   const [answer] =

@@ -2,9 +2,9 @@
 
 import { Redis } from 'ioredis';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
-import { Engine } from '../../../../src/embedded/engine/engine.ts';
 import { parseAnswers } from '../../../../src/locks/redlock/core/reply.ts';
 import type { ScriptName } from '../../../../src/locks/redlock/core/script.ts';
+import { createCachingEngine } from '../../../support/compile-cache.ts';
 import { type Oracle, oracleAvailable, requireOracle } from '../../../support/redis/oracle.ts';
 import {
   type RawServer,
@@ -21,7 +21,7 @@ const DAY = '86400000';
 const HOUR_MS = 3_600_000;
 
 function embedded(): RawServer {
-  const engine = new Engine();
+  const engine = createCachingEngine();
   return {
     eval: async (source, keys, args) => engine.eval(source, keys, args),
     call: async (name, ...words) => engine.call(name as string, ...words),
