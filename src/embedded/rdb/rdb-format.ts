@@ -50,7 +50,7 @@ export const OPCODE = {
 } as const;
 
 /** The name of the auxiliary field that marks a file as written by tidelock. Other readers ignore it. */
-export const TIDELOCK_AUX_FIELD = 'tidelock';
+export const WRITER_MARK_AUX_FIELD = 'tidelock';
 
 /** The type bytes of values. Each identifies a data type and its encoding. */
 export const RDB_TYPE = {

@@ -174,12 +174,8 @@ export class RequestDecoder<C> {
 
   /** Decodes a batch on the fast path. Returns false if the next request is incomplete or needs the slow path. */
   #decodeAhead(): boolean {
-    if (
-      this.#end - this.#offset < MIN_REQUEST_BYTES ||
-      this.#missingArguments > 0 ||
-      this.#partialToken.length > 0
-    )
-      return false;
+    const isMidRequest = this.#missingArguments > 0 || this.#partialToken.length > 0;
+    if (isMidRequest || this.#end - this.#offset < MIN_REQUEST_BYTES) return false;
     const requests: ByteString[][] = [];
     let before = this.argv;
     let at = this.#offset;

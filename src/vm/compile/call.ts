@@ -44,7 +44,7 @@ function writeInvocation(writer: CodeWriter, instruction: number, into: string):
 /** The JS that drives a callee's generator to completion, forwarding its yields. */
 function driveGeneratorCode(name: string): string {
   const loop = `for(let g=${name},k=g.next();;k=g.next(yield k.value))if(k.done){${name}=k.value;break}`;
-  const guarded = `if(++S.nesting>MAX_NESTING)${name}=yield new Handover(${name});else{${loop}}S.nesting--;`;
+  const guarded = `if(++S.nesting>MAX_NESTING)${name}=yield new FreshStackCall(${name});else{${loop}}S.nesting--;`;
   return `for(;;)if(${name} instanceof Gen){${guarded}}else if(${name} instanceof TailCall)${name}=restart(${name});else break;`;
 }
 

@@ -8,7 +8,7 @@
  *
  * An `xpcall` handler runs after the failed calls have left V8's stack, so those are captured when the error is raised.
  * A level has no position if the JS engine exposes no stack trace, if it lies beyond a trampolined tail call in plain
- * mode, or if it lies beyond a generator that runs on a separate stack (`Handover`).
+ * mode, or if it lies beyond a generator that runs on a separate stack (`FreshStackCall`).
  */
 import { OP, opOf, type Proto } from '../code/proto.ts';
 

@@ -116,7 +116,7 @@ function commonBindings({ state, calls, access }: Runtime, inlined: InlinedBuilt
     Box,
     TailCall,
     Gen: GeneratorClass,
-    FreshStackCall: FreshStackCall,
+    FreshStackCall,
     MAX_NESTING: MAX_GENERATOR_NESTING,
     NONE: NO_VALUES,
     NEXT: inlined.next,

@@ -102,7 +102,7 @@ export function fuelFor(instructions: number): number {
 /** After this many tail calls, one is returned to the caller to execute (a trampoline), which unwinds the JS stack. */
 export const TAIL_CALLS_PER_TRAMPOLINE = 200;
 
-/** Maximum nesting of generators before the next call is moved to a fresh JS stack (see `Handover`). */
+/** Maximum nesting of generators before the next call is moved to a fresh JS stack (see `FreshStackCall`). */
 export const MAX_GENERATOR_NESTING = 200;
 
 /** LUAI_MAXCCALLS: the maximum depth of "C calls", which are calls made by builtins and metamethods. */

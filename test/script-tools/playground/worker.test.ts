@@ -24,8 +24,8 @@ describe('running a script in the playground', () => {
       reply: '1) "1"\n2) (nil)\n3) (integer) 1',
       stepCount: 4,
       commands: [
-        { line: 1, words: 'GET a', reply: '"1"', isWrite: false },
-        { line: 2, words: 'SET a "two words"', reply: 'OK', isWrite: true },
+        { line: 1, commandText: 'GET a', reply: '"1"', isWrite: false },
+        { line: 2, commandText: 'SET a "two words"', reply: 'OK', isWrite: true },
       ],
     });
   });
@@ -268,11 +268,11 @@ describe("the playground's editor assistance", () => {
     expect(assistant.hoverInfoAt(text, 7)).toMatchObject({
       start: 6,
       end: 7,
-      code: 'n: number',
+      signature: 'n: number',
       text: 'The reply of INCR',
     });
     expect(assistant.hoverInfoAt(text, 22)).toMatchObject({
-      code: 'INCR key',
+      signature: 'INCR key',
       text: expect.stringMatching(/\nReturn type in Lua: number/),
     });
   });

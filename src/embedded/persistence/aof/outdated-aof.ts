@@ -8,7 +8,7 @@ import { open } from 'node:fs/promises';
 import { retryWhileBusyAsync } from '../../../base/busy-file.ts';
 import { toText } from '../../../base/bytes.ts';
 import { RdbParser } from '../../rdb/file/file-parser.ts';
-import { TIDELOCK_AUX_FIELD } from '../../rdb/rdb-format.ts';
+import { WRITER_MARK_AUX_FIELD } from '../../rdb/rdb-format.ts';
 import type { Disk } from '../disk/disk.ts';
 import { AofDirectory, type AofNames } from './aof-directory.ts';
 
@@ -27,7 +27,7 @@ export async function isAofOlderThanSnapshot(aof: AofDirectory, snapshot: string
   const auxFields = await readAuxFields(snapshot);
   const lastWriteSeconds =
     Math.max(...paths.map(modifiedAtSeconds)) - estimateMtimeSkewSeconds(auxFields, snapshot);
-  if (auxFields.has(TIDELOCK_AUX_FIELD) || createdAtSeconds(auxFields) <= lastWriteSeconds) return false;
+  if (auxFields.has(WRITER_MARK_AUX_FIELD) || createdAtSeconds(auxFields) <= lastWriteSeconds) return false;
   // Some copy and archive tools reset modification times, which can make the AOF look older than it is. To detect that,
   // read the creation time recorded in the AOF's base file. If that is later than the AOF's last modification, the
   // modification times can't be trusted.

@@ -4,7 +4,7 @@ import type { Core } from '../../core/core.ts';
 import type { WalkedKey } from '../../keyspace/key-walk.ts';
 import { decodeIdleAndFrequency, type IdleAndFrequency } from '../../keyspace/usage/idle-and-frequency.ts';
 import { Crc64 } from '../../rdb/crc64.ts';
-import { MAGIC_LENGTH, OPCODE, TIDELOCK_AUX_FIELD } from '../../rdb/rdb-format.ts';
+import { MAGIC_LENGTH, OPCODE, WRITER_MARK_AUX_FIELD } from '../../rdb/rdb-format.ts';
 import type { RdbDialect } from '../../rdb/rdb-version.ts';
 import { RdbWriter } from '../../rdb/rdb-writer.ts';
 import { dialectOf } from '../value/rdb-version.ts';
@@ -91,7 +91,7 @@ export class RdbEncoder implements DatasetEncoder {
     aux('redis-bits', 64);
     aux('ctime', Math.floor(core.world.nowMs() / 1000));
     aux('used-mem', process.memoryUsage.rss());
-    aux(TIDELOCK_AUX_FIELD, 1);
+    aux(WRITER_MARK_AUX_FIELD, 1);
     const position = this.#isAofBase ? undefined : core.replication.ifCreated?.streamPosition;
     if (position !== undefined) {
       aux('repl-stream-db', position.db);

@@ -91,9 +91,7 @@ export function createFaultFromDraft(draft: FaultDraft, scope: FaultContext): re
   const atMs = scope.faultWindowStartMs + scaleRawRandom(draft.rawStartTime, scope.faultWindowMs);
   const client = `c${1 + (draft.rawClientIndex % scope.clientCount)}`;
   const instance = `i${1 + (draft.rawInstanceIndex % scope.instanceCount)}`;
-  const mayForget = mayBreakAssumption(searchSpace, 'amnesia')
-    ? instance
-    : `i${scope.dataLossInstanceNumber}`;
+  const dataLossNode = pickDataLossNode(instance, scope);
   if (!suitsTopology(kind, scope)) return [];
   const limitMs = (name: 'pauseUs' | 'delayUs') => searchSpace.assume[name] / US_PER_MS;
   const forMs = pickDurationMs(draft, ttlMs);
@@ -117,18 +115,18 @@ export function createFaultFromDraft(draft: FaultDraft, scope: FaultContext): re
     case 'crash':
       return [createCrash(draft, scope, { atMs, instance, forMs })];
     case 'flush':
-      return [{ kind, node: mayForget, atMs }];
+      return [{ kind, node: dataLossNode, atMs }];
     case 'snapshot':
       return [createSnapshotRestart(draft, scope, { atMs, instance })];
     case 'slow-start':
-      return [{ kind, node: mayForget, atMs, forMs, agoMs: scaleRawRandom(draft.rawMagnitude, atMs) }];
+      return [{ kind, node: dataLossNode, atMs, forMs, agoMs: scaleRawRandom(draft.rawMagnitude, atMs) }];
     case 'failback':
     case 'failover':
-      return [{ kind, node: mayForget, atMs, lagMs: scaleRawRandom(draft.rawMagnitude, ttlMs) }];
+      return [{ kind, node: dataLossNode, atMs, lagMs: scaleRawRandom(draft.rawMagnitude, ttlMs) }];
     case 'lag':
-      return [{ kind, node: mayForget, atMs, forMs, byMs: 1 + scaleRawRandom(draft.rawMagnitude, ttlMs) }];
+      return [{ kind, node: dataLossNode, atMs, forMs, byMs: 1 + scaleRawRandom(draft.rawMagnitude, ttlMs) }];
     case 'isolate':
-      return scope.topology === 'single' ? [] : [{ kind, node: mayForget, atMs, forMs }];
+      return scope.topology === 'single' ? [] : [{ kind, node: dataLossNode, atMs, forMs }];
     case 'evict':
       return [{ kind, node: instance, atMs }];
     case 'partition': {
@@ -146,6 +144,11 @@ export function createFaultFromDraft(draft: FaultDraft, scope: FaultContext): re
     case 'unsubscribe':
       return [{ kind, client, instance, atMs, forMs }];
   }
+}
+
+/** Returns the instance that may lose data: this one, or else the only one that the assumptions allow. */
+function pickDataLossNode(instance: string, { searchSpace, dataLossInstanceNumber }: FaultContext): string {
+  return mayBreakAssumption(searchSpace, 'amnesia') ? instance : `i${dataLossInstanceNumber}`;
 }
 
 /** Whether a kind of fault can occur in the plan's topology. */

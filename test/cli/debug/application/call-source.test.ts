@@ -48,7 +48,7 @@ it('finds the name and main file of a script that starts with interpolated fragm
     `import { HEAD } from './piece';\nconst READ = \`\${HEAD}\n\${more()}\nreturn redis.call('GET', own)\`;`,
   );
   const source = sourceOf("local own = KEYS[1]\nlocal a\nlocal b\nreturn redis.call('GET', own)");
-  expect(source).toMatchObject({ selectorNames: ['READ'], label: join(directory, 'main.ts') });
+  expect(source).toMatchObject({ scriptFilterNames: ['READ'], label: join(directory, 'main.ts') });
 });
 
 it.each([
@@ -70,7 +70,7 @@ it.each([
 
 it("labels a package's script with its first comment, and a name that --script accepts", () => {
   expect(sourceOf('--[[\n  Adds a job\n]]\nreturn 1')).toMatchObject({
-    selectorNames: ['script-aaaaaaaa'],
+    scriptFilterNames: ['script-aaaaaaaa'],
     label: 'script-aaaaaaaa (Adds a job)',
   });
 });
