@@ -68,7 +68,8 @@ function heapRoomBytesWithoutGc(marginBytes: number): number {
   }
   // The margin is sized for the whole heap, and would take up much of a small old generation.
   const pageMargin = pages < limit * PAGE_CHECK_HEAP_FRACTION ? 0 : marginBytes;
-  const pageRoom = (limit - YOUNG_GENERATION_BYTES) * (1 - RESERVED_PAGE_FRACTION) - oldPages - pageMargin;
+  const oldLimit = Number.isFinite(OLD_SPACE_BYTES) ? OLD_SPACE_BYTES : limit - YOUNG_GENERATION_BYTES;
+  const pageRoom = oldLimit * (1 - RESERVED_PAGE_FRACTION) - oldPages - pageMargin;
   return Math.min(room, pageRoom, OLD_SPACE_BYTES * USABLE_OLD_SPACE_FRACTION - oldUsed);
 }
 
