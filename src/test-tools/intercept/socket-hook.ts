@@ -57,7 +57,7 @@ function interceptConnect(original: Connect, connectPlain: Connect, watched: Uni
   return function connect(...args) {
     const options = readArguments(args);
     const exclusive = findExclusiveRouter();
-    exclusive?.onBeforeConnect();
+    exclusive?.willConnect();
     if (exclusive !== undefined) {
       const isRedis = ROUTE_OPTION_KEY in options || Number(options.port) === REDIS_PORT;
       if (isRedis || identifyCaller(connect) === 'redis-client') {
@@ -122,7 +122,7 @@ function tryDivertWrite(socket: Socket, chunks: Chunks): boolean {
     return false;
   return (
     (router.hasDiverted(socket) || RESP_COMMAND_START_PATTERN.test(readFirstBytes(chunks))) &&
-    router.divertWrite(socket, concatChunks(chunks))
+    router.divert(socket, concatChunks(chunks))
   );
 }
 

@@ -113,16 +113,16 @@ export class LocalRouter implements AddressRouter {
   pathTo(address: Address, via: readonly Address[] = [address]): string {
     return this.isReachable(via)
       ? this.#getOrOpenSocketPath(this.#registry.at(address), 'single')
-      : this.refusingSocketPath;
+      : this.refusedPath;
   }
 
   pathToCluster(addresses: readonly Address[]): string {
-    if (!this.isReachable(addresses)) return this.refusingSocketPath;
+    if (!this.isReachable(addresses)) return this.refusedPath;
     return this.#getOrOpenSocketPath(this.#registry.join(addresses), 'cluster');
   }
 
   pathToSentinel(name: string, sentinels: readonly Address[] = [{ host: name }]): string {
-    if (!this.isReachable(sentinels)) return this.refusingSocketPath;
+    if (!this.isReachable(sentinels)) return this.refusedPath;
     return this.#getOrOpenSocketPath(this.#registry.at({ host: name }), 'sentinel');
   }
 
@@ -143,7 +143,7 @@ export class LocalRouter implements AddressRouter {
     return found && { host: found.host, port: found.port };
   }
 
-  get refusingSocketPath(): string {
+  get refusedPath(): string {
     return (this.#refusingSocketPath ??= createSocketPath(new RealWorld().randomName(8)));
   }
 

@@ -31,7 +31,7 @@ type SocketRequest = {
   readonly [Name in keyof SocketPathProvider]: readonly [Name, ...Parameters<SocketPathProvider[Name]>];
 }[keyof SocketPathProvider];
 
-/** The environment data that a parent thread passes to its workers. */
+/** The environment data that a parent thread passes to its workers, which may run another version of tidelock. */
 interface ParentThreadData {
   readonly path: string;
   readonly threadId: number;
@@ -39,7 +39,7 @@ interface ParentThreadData {
    * The parent's `VITEST` variable. Vitest sets it for its own pool threads, so a different value marks a thread that
    * Vitest started.
    */
-  readonly vitestEnvValue: string | undefined;
+  readonly vitest: string | undefined;
 }
 
 const ENVIRONMENT_DATA_KEY = 'tidelock.servers';
@@ -59,7 +59,7 @@ export function shareServersWithThreads(paths: SocketPathProvider): () => string
 
 function prepareWorkerListener(paths: SocketPathProvider): () => void {
   const path = createSocketPath(new RealWorld().randomName(8));
-  const parent: ParentThreadData = { path, threadId, vitestEnvValue: process.env.VITEST };
+  const parent: ParentThreadData = { path, threadId, vitest: process.env.VITEST };
   setEnvironmentData(ENVIRONMENT_DATA_KEY, { ...parent });
   let isOpen = false;
   const open = (): void => {
@@ -201,5 +201,5 @@ export class ParentThreadLink {
 export function findParentThreadLink(): ParentThreadLink | undefined {
   const parent = getEnvironmentData(ENVIRONMENT_DATA_KEY) as unknown as ParentThreadData | undefined;
   if (parent === undefined || parent.threadId === threadId) return undefined;
-  return parent.vitestEnvValue === process.env.VITEST ? new ParentThreadLink(parent.path) : undefined;
+  return parent.vitest === process.env.VITEST ? new ParentThreadLink(parent.path) : undefined;
 }

@@ -46,6 +46,6 @@ it('captures the last failed call with its data, file and caller, so that the pl
   const run = await workbench.run({ ...rest, ...found.input }, async () => true);
   expect(run).toMatchObject({
     reply: '(error) EMPTY bob b',
-    commands: [{ words: 'DECR bucket', reply: '-1' }],
+    commands: [{ commandText: 'DECR bucket', reply: '-1' }],
   });
 });

@@ -21,12 +21,12 @@ export interface Endpoint {
   readonly port: number;
 }
 
-/** Connects clients to a server for each address. */
+/** Connects clients to a server for each address. Other versions of tidelock share it, so don't rename its members. */
 export interface AddressRouter {
   readonly cluster: StartedCluster | undefined;
   readonly replicaSet: StartedReplicaSet | undefined;
   /** The path of a socket at which nothing listens. */
-  readonly refusingSocketPath: string;
+  readonly refusedPath: string;
   openSocket(options: ConnectOptions): Duplex | ConnectOptions;
   /** Whether a Redis client may connect to the real server at this address. */
   isReal(address: Address): boolean;
@@ -48,15 +48,18 @@ export interface AddressRouter {
   pathToSentinel(name: string, sentinels?: readonly Address[]): string;
 }
 
-/** Takes all Redis traffic of the process for a while, including that on connections which are already open. */
+/**
+ * Takes all Redis traffic of the process for a while, including that on connections which are already open. The socket
+ * hook that calls it may belong to another version of tidelock, so don't rename its members.
+ */
 export interface ExclusiveRouter {
   openSocket(): Duplex;
   /** Called before any socket connects. */
-  onBeforeConnect(): void;
+  willConnect(): void;
   /** Whether Redis commands on this real socket have been diverted before, so that all further writes must be too. */
   hasDiverted(socket: Socket): boolean;
   /** Receives Redis commands that a client has written to a real socket. Returns false to let them through. */
-  divertWrite(socket: Socket, data: Buffer): boolean;
+  divert(socket: Socket, data: Buffer): boolean;
 }
 
 /** A common interface to the clients of all supported libraries. */

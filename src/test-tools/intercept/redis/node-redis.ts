@@ -151,7 +151,7 @@ function routeClusterOptions(options: ClusterOptions, router: AddressRouter): Cl
     rootNodes: addresses.map((address) => ({ socket: toHostAndPort(address) })),
     defaults: withRoute(
       defaults,
-      (given) => router.findClusterNode(addresses, toAddress(given)) ?? { path: router.refusingSocketPath },
+      (given) => router.findClusterNode(addresses, toAddress(given)) ?? { path: router.refusedPath },
     ),
   };
 }

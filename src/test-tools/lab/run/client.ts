@@ -257,8 +257,8 @@ export class Client {
   }
 
   /**
-   * Works for `durationMs`, or until the lock is lost. Checks periodically, and at the lock's deadline, whether the library has
-   * renewed the lock.
+   * Works for `durationMs`, or until the lock is lost. Checks periodically, and at the lock's deadline, whether
+   * the library has renewed the lock.
    */
   async #workFor(machine: Machine, scope: UsingScope, { section, durationMs }: WorkSpan): Promise<void> {
     const checkEveryMs = this.#context.workload.ttlMs / DEADLINE_CHECKS_PER_TTL;

@@ -2,6 +2,7 @@
 import dns from 'node:dns';
 import dnsPromises from 'node:dns/promises';
 import type { Socket } from 'node:net';
+import { VERSION } from '../../../base/package-version.ts';
 import { ManualWorld } from '../../../base/world.ts';
 import { FLAGS } from '../../../embedded/core/command/command.ts';
 import type { Method, Patches } from '../../intercept/base/patches.ts';
@@ -24,9 +25,9 @@ import { SessionPeer } from './session-peer.ts';
 
 /**
  * Holds the `RedisHost` of the latest exploration. Connections left over from an earlier exploration switch to that
- * host.
+ * host. They use its internals, so each version of tidelock has its own slot.
  */
-const latestHostRef = oncePerProcess<{ host?: RedisHost }>('race host', () => ({}));
+const latestHostRef = oncePerProcess<{ host?: RedisHost }>(`race host ${VERSION}`, () => ({}));
 
 export interface HostOptions {
   readonly hasReplica: boolean;
@@ -45,7 +46,7 @@ export class RedisHost implements ExclusiveRouter {
   /** Counts the connections that clients have opened. */
   openedConnectionCount = 0;
   /** Called before a socket connects, so that a client library that has just been loaded can be hooked. */
-  onBeforeConnect = (): void => {};
+  willConnect = (): void => {};
   readonly #divertedSockets = new DivertedSockets(this);
   readonly #sharesClient: boolean;
   /** The environment of the virtual sockets. Its clock never advances, so they never time out. */
@@ -104,7 +105,7 @@ export class RedisHost implements ExclusiveRouter {
     return this.#divertedSockets.has(socket);
   }
 
-  divertWrite(socket: Socket, data: Buffer): boolean {
+  divert(socket: Socket, data: Buffer): boolean {
     return this.#divertedSockets.write(socket, data);
   }
 

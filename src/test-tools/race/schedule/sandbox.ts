@@ -96,7 +96,7 @@ export class Sandbox {
     patchRandom(this.world, patches);
     patchRealWorld(stage, this.world, patches);
     patchUpstash(this.host, options.environment, patches);
-    this.host.onBeforeConnect = () => this.hookClients();
+    this.host.willConnect = () => this.hookClients();
     syncBuiltinESMExports();
   }
 

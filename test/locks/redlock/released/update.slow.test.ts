@@ -169,6 +169,7 @@ it.each(RELEASES.slice(3))(
       compat: 'redis-8.0',
       appendonly: true,
     });
+    engine.call('CONFIG', 'SET', 'appendfsync', 'always');
     const locks = new Old([engine], { waitForDisk: true, instanceTimeoutMs: 30_000 });
     expect((await locks.acquire('job', { ttlMs: 120_000 })).isHeld).toBe(true);
     await locks.close();
