@@ -1,4 +1,5 @@
 import { configDefaults, defineConfig } from 'vitest/config';
+import { BaseSequencer, type TestSpecification } from 'vitest/node';
 import { IS_SOAK } from './test/support/effort.ts';
 import { SkipReporter } from './test/support/skip-reporter.ts';
 import { RUN_FROM_SOURCE_FLAGS } from './test/support/source/option.ts';
@@ -13,14 +14,19 @@ const ONLY_REDIS_7 = 'test/embedded/differential/memory/client.test.ts';
 const BUILD_FIRST = 'test/support/cli/build-first.mjs';
 
 /**
- * Test files share their workers, but each of these groups gets its own. The lab turns on Node's promise hooks for good,
- * which slows down later tests. The race explorer takes any timer or random number in the process for its callers', so a
- * client that another test has left reconnecting would change its searches.
+ * Test files share their workers, but these get their own. The race explorer takes any timer or random number in the
+ * process for its callers', so a client that another test has left reconnecting would change its searches.
  */
-const SEPARATE = {
-  lab: ['test/test-tools/lab', 'test/test-tools/simulation'],
-  race: ['test/test-tools/race'],
-};
+const RACE = ['test/test-tools/race'];
+
+/** Runs the lab's tests last in their workers. The lab turns on Node's promise hooks for good, which slows down others. */
+class LabLastSequencer extends BaseSequencer {
+  override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
+    const rank = ({ moduleId, project }: TestSpecification): number =>
+      project.name === 'race' ? 2 : Number(/test-tools\/(lab|simulation)\//.test(moduleId));
+    return (await super.sort(files)).toSorted((a, b) => rank(a) - rank(b));
+  }
+}
 
 /** With `--mode redis-8.0`, and so on, these compare with that server instead of redis-server 7.0. */
 const COMPARING = ['test/embedded/differential', 'test/embedded/commands'];
@@ -59,10 +65,8 @@ export default defineConfig(({ mode }) => {
     test: {
       projects: isComparing
         ? [project('compare', COMPARING)]
-        : [
-            project('general', ['test'], Object.values(SEPARATE).flat()),
-            ...Object.entries(SEPARATE).map(([name, directories]) => project(name, directories)),
-          ],
+        : [project('general', ['test'], RACE), project('race', RACE)],
+      sequence: { sequencer: LabLastSequencer },
       globalSetup:
         { slow: [BUILD_FIRST], coverage: [BUILD_FIRST, 'test/support/source/coverage-setup.mjs'] }[mode] ??
         [],

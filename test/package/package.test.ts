@@ -164,8 +164,8 @@ describe('the installed files', () => {
   });
 
   it('include complete Lua scripts that pass `tidelock lint`', async () => {
-    const scripts = join(BARE, 'node_modules/tidelock/lua/**/*.lua');
-    expect(await run(BARE, process.execPath, COMMAND, 'lint', scripts)).toMatch(
+    const installed = join(BARE, 'node_modules/tidelock');
+    expect(await run(installed, process.execPath, COMMAND, 'lint', 'lua/**/*.lua')).toMatch(
       /^3\d files: 0 errors, 0 warnings\n$/,
     );
   });

@@ -1,5 +1,5 @@
 /** Tests the Lua script tools as users call them from the installed package. */
-import { writeFileSync } from 'node:fs';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { APP, BARE, run, write } from './run.ts';
@@ -14,14 +14,13 @@ describe('the installed Lua linter', () => {
   });
 
   it('reports a diagnostic through `tidelock lint`', async () => {
-    const file = write('limit.lua', "if redis.call('EXISTS', KEYS[1]) then return 1 end");
-    const output = await run(
-      APP,
-      process.execPath,
-      join(BARE, 'node_modules/tidelock/dist/cli.js'),
-      'lint',
-      file,
-    );
+    // The linter reads the whole project, and other tests fill APP with large bundles.
+    const project = join(APP, '../lint');
+    mkdirSync(project);
+    writeFileSync(join(project, 'package.json'), '{ "private": true }');
+    writeFileSync(join(project, 'limit.lua'), "if redis.call('EXISTS', KEYS[1]) then return 1 end");
+    const command = join(BARE, 'node_modules/tidelock/dist/cli.js');
+    const output = await run(project, process.execPath, command, 'lint', 'limit.lua');
     expect(output).toMatch(
       /^limit\.lua:1:4 warning this condition is always true: EXISTS .*\(always-true\)\n1 file: 0 errors, 1 warning\n$/,
     );

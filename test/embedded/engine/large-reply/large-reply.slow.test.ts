@@ -3,6 +3,7 @@
  * interface.
  */
 import { expect, it } from 'vitest';
+import { quickOrFull } from '../../../support/effort.ts';
 import { type Job, runJobs } from './sweep.ts';
 
 const job = (way: Job['way'], line: string): Job => ({ way, argv: line.split(' ') });
@@ -33,7 +34,7 @@ it('repeated refusals of large replies never abort the process', async () => {
     job('call', 'XREAD STREAMS k 0'),
     job('socket', 'XREADGROUP GROUP g g NOACK STREAMS k >'),
   ];
-  const jobs = Array.from({ length: 7 }, () => round).flat();
+  const jobs = Array.from({ length: quickOrFull(4, 15) }, () => round).flat();
   expect(await runJobs('stream', jobs, 32)).toEqual(jobs.map(() => expect.stringMatching(REFUSED)));
 });
 
