@@ -87,7 +87,8 @@ const RESTRICTED: readonly (readonly [code: RegExp, files: RegExp, instead: stri
 /** Mutable module-level variables, each with the reason why engines can't affect each other through it. */
 const SHARED_STATE: Readonly<Record<string, string>> = {
   'base/memory/stack.ts stackCheck': 'a stateless function that is created on first use',
-  'base/memory/stack.ts checksUntilQuickCheck': 'counts down to when a faster, equivalent function is created',
+  'base/memory/stack.ts checksUntilQuickCheck':
+    'counts down to when a faster, equivalent function is created',
   'base/memory/free-memory.ts processMemoryBudget': 'the memory of the process, which all engines share',
   'base/memory/heap.ts collector': "V8's heap, which all engines share",
   'base/structs/hash-table/hash.ts seedOfProcess': 'a random number that has no visible effect',
