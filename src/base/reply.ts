@@ -2,6 +2,8 @@
  * Reply: the reply of a command, independent of the protocol. Common types are plain JS values, the others small
  * classes. src/embedded/wire encodes them in RESP2 or RESP3, and src/embedded/scripting converts them to Lua.
  *
+ * The lock client of 0.3 reads the replies of newer engines, so their fields must keep their names.
+ *
  * The classes form a closed union. Converters switch on `kind` without a default, so the compiler lists every converter
  * that a new class needs.
  */
@@ -53,9 +55,9 @@ export class Double {
 /** Key-value pairs in one flat array (key, value, key, value …): a map in RESP3, a flat array in RESP2. */
 export class MapReply {
   readonly kind = 'map';
-  readonly keysAndValues: readonly Reply[];
+  readonly flat: readonly Reply[];
   constructor(flat: readonly Reply[]) {
-    this.keysAndValues = flat;
+    this.flat = flat;
   }
 
   /** Builds a map from name-value pairs. */

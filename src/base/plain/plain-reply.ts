@@ -11,7 +11,12 @@ import { CommandError } from './command-error.ts';
 import { decodeFieldName, encodeFieldName } from './field-name.ts';
 
 /** One argument of a command. Strings are encoded as UTF-8, and numbers as decimal strings. */
-export type Word = string | number | bigint | Uint8Array;
+export type CommandArgument = string | number | bigint | Uint8Array;
+/**
+ * The former name of {@link CommandArgument}. Generated modules keep it, so that `bundle --check` accepts existing ones.
+ * @deprecated Use `CommandArgument`, which is the same type.
+ */
+export type Word = CommandArgument;
 
 /**
  * A reply as a plain JavaScript value. `Text` is the type of bulk strings: `string` for `call`, `Buffer` for
@@ -31,8 +36,8 @@ export type Plain<Text> =
   | readonly Plain<Text>[]
   | { readonly [key: string]: Plain<Text> };
 
-/** Converts an argument to bytes. @throws TypeError for anything that is not a Word */
-export function encodeArgument(arg: Word): ByteString {
+/** Converts an argument to bytes. @throws TypeError for anything that is not a CommandArgument */
+export function encodeArgument(arg: CommandArgument): ByteString {
   if (typeof arg === 'string') return isAscii(arg) ? bytes(arg) : encodeFieldName(arg);
   if (typeof arg === 'number' || typeof arg === 'bigint') return bytes(String(arg));
   // Unlike `instanceof`, this also accepts an array from another realm, such as a Jest sandbox.
@@ -120,11 +125,11 @@ function toObject<Text>(
   map: MapReply,
   decode: (value: ByteString) => Text,
 ): { readonly [key: string]: Plain<Text> } {
-  reserveHeap(map.keysAndValues.length * ESTIMATED_BYTES.object);
+  reserveHeap(map.flat.length * ESTIMATED_BYTES.object);
   const object: { [key: string]: Plain<Text> } = {};
-  for (let i = 0; i + 1 < map.keysAndValues.length; i += 2) {
-    const name = toFieldName(map.keysAndValues[i] as Reply);
-    const value = toPlainValue(map.keysAndValues[i + 1] as Reply, decode);
+  for (let i = 0; i + 1 < map.flat.length; i += 2) {
+    const name = toFieldName(map.flat[i] as Reply);
+    const value = toPlainValue(map.flat[i + 1] as Reply, decode);
     reserveHeap(typeof value === 'string' ? value.length : BUFFER_OVERHEAD_BYTES);
     if (name === '__proto__') defineField(object, name, value);
     else object[name] = value;

@@ -55,7 +55,7 @@ function shortenDoubles(reply: Reply): Reply {
   reserveHeap(Array.isArray(reply) ? reply.length * ESTIMATED_BYTES.slot : ESTIMATED_BYTES.object);
   if (reply instanceof Double) return reply.text ?? formatShortest(reply.value);
   if (Array.isArray(reply)) return reply.map(shortenDoubles);
-  return reply instanceof MapReply ? reply.keysAndValues.map(shortenDoubles) : reply;
+  return reply instanceof MapReply ? reply.flat.map(shortenDoubles) : reply;
 }
 
 /** In RESP2, maps and sets become flat arrays, and doubles become strings. */
@@ -69,9 +69,7 @@ function taggedToLua(reply: Exclude<TaggedReply, Status>, resp: 2 | 3): LuaValue
         ? (reply.text ?? formatG(reply.value, 17))
         : createSingleFieldTable('double', reply.value);
     case 'map':
-      return resp === 2
-        ? repliesToTable(reply.keysAndValues, 2)
-        : createSingleFieldTable('map', mapToTable(reply));
+      return resp === 2 ? repliesToTable(reply.flat, 2) : createSingleFieldTable('map', mapToTable(reply));
     case 'set':
       return resp === 2 ? repliesToTable(reply.items, 2) : createSingleFieldTable('set', setToTable(reply));
     case 'push':
@@ -116,11 +114,11 @@ function copyIncrementally(list: LuaTable, length: number): LuaTable {
   return table;
 }
 
-function mapToTable({ keysAndValues }: MapReply): LuaTable {
-  reserveHeap(keysAndValues.length * ESTIMATED_BYTES.object);
+function mapToTable({ flat }: MapReply): LuaTable {
+  reserveHeap(flat.length * ESTIMATED_BYTES.object);
   const table = new LuaTable();
-  for (let i = 0; i + 1 < keysAndValues.length; i += 2)
-    setUnlessNil(table, keysAndValues[i] as Reply, toLua(keysAndValues[i + 1] as Reply, 3));
+  for (let i = 0; i + 1 < flat.length; i += 2)
+    setUnlessNil(table, flat[i] as Reply, toLua(flat[i + 1] as Reply, 3));
   return table;
 }
 

@@ -175,7 +175,7 @@ function toJsonReply(reply: Reply): ByteString | number | bigint | null | ErrorR
     case 'attributed':
       return toJsonReply(reply.reply);
     case 'map':
-      return reply.keysAndValues;
+      return reply.flat;
     case 'set':
     case 'push':
       return reply.items;

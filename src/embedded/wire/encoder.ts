@@ -152,7 +152,7 @@ export class ReplyWriter {
   #writeUncommon(reply: UncommonReply, resp: 2 | 3): void {
     if (reply instanceof Double)
       this.#writeDouble(reply.text ?? formatDoubleReply(reply.value, this.#shortensDoubles), resp);
-    else if (reply instanceof MapReply) this.#writeMap(reply.keysAndValues, resp);
+    else if (reply instanceof MapReply) this.#writeMap(reply.flat, resp);
     else if (reply instanceof SetReply) this.#writeAggregate(resp === 2 ? ARRAY : SET, reply.items, resp);
     else if (reply instanceof Push) this.#writeAggregate(resp === 2 ? ARRAY : PUSH, reply.items, resp);
     else if (reply instanceof NullArray) this.#writeNull(ARRAY, resp);

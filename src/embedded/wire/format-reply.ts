@@ -78,7 +78,7 @@ function toDisplayForm(reply: Reply): ScalarText | readonly Reply[] {
     case 'big-number':
       return { raw: reply.digits };
     case 'map':
-      return reply.keysAndValues;
+      return reply.flat;
     case 'set':
     case 'push':
       return reply.items;

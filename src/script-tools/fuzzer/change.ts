@@ -114,7 +114,7 @@ export function typeOfKey(scratch: ScratchEngine, key: ByteString): string {
 
 /** Returns the elements of an array, set or map reply. */
 export function elementsIn(reply: Reply): readonly Reply[] | undefined {
-  if (reply instanceof MapReply) return reply.keysAndValues;
+  if (reply instanceof MapReply) return reply.flat;
   if (reply instanceof SetReply) return reply.items;
   return isArrayReply(reply) ? reply : undefined;
 }

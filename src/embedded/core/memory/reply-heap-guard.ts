@@ -34,6 +34,6 @@ function estimateReplyBytes(reply: Reply): number {
   if (typeof reply === 'string') return reply.length;
   if (typeof reply !== 'object' || reply === null) return 0;
   if (!('kind' in reply)) return reply.length * ESTIMATED_ELEMENT_BYTES;
-  if (reply.kind === 'map') return reply.keysAndValues.length * ESTIMATED_ELEMENT_BYTES;
+  if (reply.kind === 'map') return reply.flat.length * ESTIMATED_ELEMENT_BYTES;
   return reply.kind === 'set' ? reply.items.length * ESTIMATED_ELEMENT_BYTES : 0;
 }

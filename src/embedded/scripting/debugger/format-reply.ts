@@ -23,7 +23,7 @@ export function formatDebugReply(reply: Reply, resp: 2 | 3): string {
     case 'double':
       return resp === 2 ? quoteArgument(formatDoubleReply(reply)) : `(double) ${formatDoubleReply(reply)}`;
     case 'map':
-      return resp === 2 ? formatDebugReply(reply.keysAndValues, 2) : formatMap(reply);
+      return resp === 2 ? formatDebugReply(reply.flat, 2) : formatMap(reply);
     case 'set':
       return resp === 2 ? formatDebugReply(reply.items, 2) : `~(${formatItems(reply.items, 3)})`;
     // redis-server's debugger prints nothing for the RESP3 types that it doesn't know.
@@ -42,12 +42,10 @@ function formatItems(items: readonly Reply[], resp: 2 | 3): string {
   return items.map((item) => formatDebugReply(item, resp)).join(',');
 }
 
-function formatMap({ keysAndValues }: MapReply): string {
+function formatMap({ flat }: MapReply): string {
   const pairs: string[] = [];
-  for (let i = 0; i + 1 < keysAndValues.length; i += 2)
-    pairs.push(
-      `${formatDebugReply(keysAndValues[i] as Reply, 3)} => ${formatDebugReply(keysAndValues[i + 1] as Reply, 3)}`,
-    );
+  for (let i = 0; i + 1 < flat.length; i += 2)
+    pairs.push(`${formatDebugReply(flat[i] as Reply, 3)} => ${formatDebugReply(flat[i + 1] as Reply, 3)}`);
   return `{${pairs.join(',')}}`;
 }
 

@@ -186,7 +186,7 @@ export class ReplyLog implements ScriptHost {
 function fuelCostOf(reply: Reply): number {
   if (typeof reply === 'string') return reply.length >> 4;
   if (Array.isArray(reply)) return totalFuelCostOf(reply);
-  if (reply instanceof MapReply) return totalFuelCostOf(reply.keysAndValues);
+  if (reply instanceof MapReply) return totalFuelCostOf(reply.flat);
   return reply instanceof SetReply ? totalFuelCostOf(reply.items) : 0;
 }
 

@@ -53,6 +53,6 @@ function readValue(server: RedisServer, { db, key }: KeyLocation): KeySnapshot {
 function listMembers(reply: Reply): string[] | undefined {
   if (reply instanceof SetReply) return reply.items.map(formatFullReply);
   if (!(reply instanceof MapReply)) return undefined;
-  const texts = reply.keysAndValues.map(formatFullReply);
+  const texts = reply.flat.map(formatFullReply);
   return texts.flatMap((field, at) => (at % 2 === 0 ? [`${field}: ${texts[at + 1]}`] : []));
 }

@@ -30,7 +30,7 @@ export function formatFullReply(reply: Reply): string {
   if (reply instanceof SetReply) return `{${reply.items.map(formatFullReply).join(', ')}}`;
   if (reply instanceof Push) return `[${reply.items.map(formatFullReply).join(', ')}]`;
   if (reply instanceof ReplySequence) return reply.replies.map(formatFullReply).join(', ');
-  if (reply instanceof MapReply) return `{${formatPairs(reply.keysAndValues)}}`;
+  if (reply instanceof MapReply) return `{${formatPairs(reply.flat)}}`;
   if (reply instanceof AttributedReply) return formatFullReply(reply.reply);
   if (reply instanceof Double) return String(reply.text ?? reply.value);
   if (reply instanceof BigNumber) return reply.digits;
