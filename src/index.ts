@@ -1,7 +1,7 @@
 /** An embedded Redis for Node.js: a single server, a cluster or a Sentinel setup inside your process. */
 
 export { CommandError } from './base/plain/command-error.ts';
-export type { Plain, Word } from './base/plain/plain-reply.ts';
+export type { CommandArgument, Plain, Word } from './base/plain/plain-reply.ts';
 export type { ScriptLimits } from './base/script-call.ts';
 export type { Compat, CompatServer } from './embedded/compat/compat.ts';
 export type { Effect } from './embedded/core/command/effect.ts';

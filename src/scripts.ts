@@ -1,6 +1,6 @@
 /** `tidelock/scripts`: call your Lua scripts as typed functions, with ioredis, node-redis, Upstash or an `Engine`. */
 
-export type { Word } from './base/plain/plain-reply.ts';
+export type { CommandArgument, Word } from './base/plain/plain-reply.ts';
 export type { FuzzFinding, FuzzRule } from './script-tools/fuzzer/finding.ts';
 export { fuzzScript } from './script-tools/fuzzer/fuzz-script.ts';
 export type { FuzzOutcome, FuzzScriptOptions } from './script-tools/fuzzer/option.ts';

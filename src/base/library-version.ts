@@ -15,6 +15,6 @@ export function stripVersionSuffix(name: string): string | undefined {
 }
 
 /** Restores the names in a library that was sent to a server, so that its text matches the user's file again. */
-export function stripVersionSuffixes(source: string): string {
+export function restoreOriginalFunctionNames(source: string): string {
   return source.replace(/(\w)__[0-9a-f]{12}\b/g, '$1');
 }

@@ -6,7 +6,7 @@
  * application may use both. Released versions use the same members of `core`, so those must keep their names.
  */
 import { type ByteString, fromText, toText } from '../base/bytes.ts';
-import { type Plain, toPlainText, type Word } from '../base/plain/plain-reply.ts';
+import { type CommandArgument, type Plain, toPlainText } from '../base/plain/plain-reply.ts';
 import type { Push, Reply } from '../base/reply.ts';
 import type { Peer } from '../embedded/core/client/session.ts';
 import type { Core } from '../embedded/core/core.ts';
@@ -24,8 +24,8 @@ export interface EmbeddedEngine {
   /** @deprecated This is internal to tidelock. Pass an `Engine` instead of building such an object. */
   readonly core?: object;
   call?(...args: string[]): unknown;
-  evalsha(sha1: string, keys: readonly Word[], args: readonly Word[]): Plain<string>;
-  eval(source: string, keys: readonly Word[], args: readonly Word[]): Plain<string>;
+  evalsha(sha1: string, keys: readonly CommandArgument[], args: readonly CommandArgument[]): Plain<string>;
+  eval(source: string, keys: readonly CommandArgument[], args: readonly CommandArgument[]): Plain<string>;
 }
 
 export function engineInstance(engine: EmbeddedEngine, name: string): Instance {
@@ -46,8 +46,8 @@ export function engineInstance(engine: EmbeddedEngine, name: string): Instance {
 export function evaluateInEngine(
   engine: EmbeddedEngine,
   { sha1, source }: Script,
-  keys: readonly Word[],
-  args: readonly Word[],
+  keys: readonly CommandArgument[],
+  args: readonly CommandArgument[],
 ): Plain<string> {
   try {
     return engine.evalsha(sha1, keys, args);

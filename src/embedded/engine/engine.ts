@@ -8,11 +8,11 @@ import type { DeprecatedCoreMember } from '../../base/deprecated-member.ts';
 import { checkOptions } from '../../base/option-name.ts';
 import { retainPackageFiles } from '../../base/package-files.ts';
 import {
+  type CommandArgument,
   encodeArgument,
   type Plain,
   toPlainBuffer,
   toPlainText,
-  type Word,
 } from '../../base/plain/plain-reply.ts';
 import type { Reply } from '../../base/reply.ts';
 import type { ScriptLimits } from '../../base/script-call.ts';
@@ -263,9 +263,9 @@ export class Engine {
    * engine.call('HGETALL', 'user:1'); // { name: 'Ada', visits: '1' }
    * ```
    */
-  call<Name extends CommandName>(name: Name, ...args: readonly Word[]): CallReply<Name>;
-  call(name: string, ...args: readonly Word[]): Plain<string>;
-  call(...request: Word[]): Plain<string> {
+  call<Name extends CommandName>(name: Name, ...args: readonly CommandArgument[]): CallReply<Name>;
+  call(name: string, ...args: readonly CommandArgument[]): Plain<string>;
+  call(...request: CommandArgument[]): Plain<string> {
     return toPlainText(this.#runRequest(request));
   }
 
@@ -282,7 +282,7 @@ export class Engine {
    * engine.callBuffer('GET', 'image'); // <Buffer ff d8>
    * ```
    */
-  callBuffer(name: string, ...args: readonly Word[]): Plain<Buffer> {
+  callBuffer(name: string, ...args: readonly CommandArgument[]): Plain<Buffer> {
     return toPlainBuffer(this.#runRequest([name, ...args]));
   }
 
@@ -303,11 +303,15 @@ export class Engine {
    */
   eval(
     script: string | Uint8Array,
-    keys?: readonly Word[],
-    args?: readonly Word[],
+    keys?: readonly CommandArgument[],
+    args?: readonly CommandArgument[],
     limits?: ScriptLimits,
   ): Plain<string>;
-  eval(script: string | Uint8Array, numkeys: number, ...keysAndArgs: readonly Word[]): Plain<string>;
+  eval(
+    script: string | Uint8Array,
+    numkeys: number,
+    ...keysAndArgs: readonly CommandArgument[]
+  ): Plain<string>;
   eval(script: string | Uint8Array, ...tail: EvalArguments): Plain<string> {
     return this.#runScript(buildEvalArgv('EVAL', script, tail), 1, optionsOf(tail));
   }
@@ -322,8 +326,13 @@ export class Engine {
    * engine.evalsha(sha1, [], ['hello']); // 'hello'
    * ```
    */
-  evalsha(sha1: string, keys?: readonly Word[], args?: readonly Word[], limits?: ScriptLimits): Plain<string>;
-  evalsha(sha1: string, numkeys: number, ...keysAndArgs: readonly Word[]): Plain<string>;
+  evalsha(
+    sha1: string,
+    keys?: readonly CommandArgument[],
+    args?: readonly CommandArgument[],
+    limits?: ScriptLimits,
+  ): Plain<string>;
+  evalsha(sha1: string, numkeys: number, ...keysAndArgs: readonly CommandArgument[]): Plain<string>;
   evalsha(sha1: string, ...tail: EvalArguments): Plain<string> {
     const ready = this.#isKnownScriptSha(sha1) ? 2 : 1;
     return this.#runScript(buildEvalArgv('EVALSHA', sha1, tail), ready, optionsOf(tail));
@@ -344,14 +353,14 @@ export class Engine {
    */
   evalAsync(
     script: string | Uint8Array,
-    keys?: readonly Word[],
-    args?: readonly Word[],
+    keys?: readonly CommandArgument[],
+    args?: readonly CommandArgument[],
     options?: ScriptOptions,
   ): Promise<Plain<string>>;
   evalAsync(
     script: string | Uint8Array,
     numkeys: number,
-    ...keysAndArgs: readonly Word[]
+    ...keysAndArgs: readonly CommandArgument[]
   ): Promise<Plain<string>>;
   async evalAsync(script: string | Uint8Array, ...tail: EvalArguments): Promise<Plain<string>> {
     const argv = buildEvalArgv('EVAL', script, tail).map(encodeArgument);
@@ -581,7 +590,7 @@ export class Engine {
     return false;
   }
 
-  #runScript(request: Word[], ready: number, limits: ScriptLimits | undefined): Plain<string> {
+  #runScript(request: CommandArgument[], ready: number, limits: ScriptLimits | undefined): Plain<string> {
     if (limits === undefined) return toPlainText(this.#runRequest(request, ready));
     this.#session.scriptRunOptions = { maySuspend: false, limits: parseScriptLimits(limits) };
     try {
@@ -595,14 +604,14 @@ export class Engine {
    * Runs a command. The first `ready` elements of `request` are already byte strings. The others are converted in place,
    * so the array must not be shared.
    */
-  #runRequest(request: Word[], ready = 0): Reply {
+  #runRequest(request: CommandArgument[], ready = 0): Reply {
     if (request.length === 0) throw new TypeError('call() needs a command name');
     const core = this.#core;
     // A known command name is ASCII, so skip encoding it. This is worthwhile because the name is often half of a
     // request's text.
     const known = typeof request[0] === 'string' ? core.commands.findByExactName(request[0]) : undefined;
     for (let i = known === undefined ? ready : ready || 1; i < request.length; i++)
-      request[i] = encodeArgument(request[i] as Word);
+      request[i] = encodeArgument(request[i] as CommandArgument);
     const argv = request as ByteString[];
     const found = known ?? core.commands.find(argv[0] as ByteString);
     const reply = core.executor.execute(this.#session, found, argv) as Reply;

@@ -3,13 +3,18 @@
  * followed by the keys and arguments, as in other clients. Anything else is rejected, because a string in place of an
  * array would be split into characters.
  */
-import type { Word } from '../../base/plain/plain-reply.ts';
+import type { CommandArgument } from '../../base/plain/plain-reply.ts';
 import type { ScriptOptions } from './script-options.ts';
 
 /** The arguments after the script: `keys, args, options`, or `numkeys, key …, arg …`. */
-export type EvalArguments = readonly (Word | readonly Word[] | ScriptOptions | undefined)[];
+export type EvalArguments = readonly (
+  | CommandArgument
+  | readonly CommandArgument[]
+  | ScriptOptions
+  | undefined
+)[];
 
-const NO_ARGUMENTS: readonly Word[] = [];
+const NO_ARGUMENTS: readonly CommandArgument[] = [];
 
 /**
  * Builds the argument array of an EVAL or EVALSHA command. It is allocated at its exact length, because spreading is
@@ -20,16 +25,16 @@ export function buildEvalArgv(
   name: 'EVAL' | 'EVALSHA',
   script: string | Uint8Array,
   tail: EvalArguments,
-): Word[] {
+): CommandArgument[] {
   const [keys = NO_ARGUMENTS, args = NO_ARGUMENTS] = tail;
-  if (typeof keys === 'number') return [name, script, ...(tail as readonly Word[])];
+  if (typeof keys === 'number') return [name, script, ...(tail as readonly CommandArgument[])];
   if (!isList(keys) || !isList(args) || tail.length > 3) throw invalidArgumentsError(name);
-  const argv = new Array<Word>(3 + keys.length + args.length);
+  const argv = new Array<CommandArgument>(3 + keys.length + args.length);
   argv[0] = name;
   argv[1] = script;
   argv[2] = `${keys.length}`;
-  for (let i = 0; i < keys.length; i++) argv[3 + i] = keys[i] as Word;
-  for (let i = 0; i < args.length; i++) argv[3 + keys.length + i] = args[i] as Word;
+  for (let i = 0; i < keys.length; i++) argv[3 + i] = keys[i] as CommandArgument;
+  for (let i = 0; i < args.length; i++) argv[3 + keys.length + i] = args[i] as CommandArgument;
   return argv;
 }
 
@@ -38,7 +43,7 @@ export function optionsOf(tail: EvalArguments): ScriptOptions | undefined {
   return typeof tail[0] === 'number' ? undefined : (tail[2] as ScriptOptions | undefined);
 }
 
-function isList(value: EvalArguments[number]): value is readonly Word[] {
+function isList(value: EvalArguments[number]): value is readonly CommandArgument[] {
   return Array.isArray(value);
 }
 

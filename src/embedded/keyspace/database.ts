@@ -240,7 +240,7 @@ export class Database {
   }
 
   /** Deletes the key in a slot and returns its name, or undefined if it had already expired. */
-  removeSlot(slot: number): ByteString | undefined {
+  removeKeyAtTableSlot(slot: number): ByteString | undefined {
     if (this.#slotUnlessExpired(slot) < 0) return undefined;
     const key = this.#table.keyAt(slot);
     this.#removeAt(slot);

@@ -192,7 +192,7 @@ export function getSharedQuorum(
   tuning?: LabOverrides,
 ): PlainQuorum {
   let node = quorumCache;
-  for (const client of clients) node = node.next.get(client) ?? addCacheNode(node, client);
+  for (const client of clients) node = node.next.get(client) ?? addQuorumCacheNode(node, client);
   const { driftFactor, db, restart, quarantineNewServers } = settings;
   for (let i = 0; i < node.quorums.length; i++) {
     const entry = node.quorums[i] as QuorumCacheNode['quorums'][number];
@@ -204,7 +204,7 @@ export function getSharedQuorum(
   return quorum;
 }
 
-function addCacheNode(node: QuorumCacheNode, client: Client): QuorumCacheNode {
+function addQuorumCacheNode(node: QuorumCacheNode, client: Client): QuorumCacheNode {
   if (Object(client) !== client) throw new TypeError(`Redlock needs Redis clients, got ${String(client)}`);
   const next: QuorumCacheNode = { next: new WeakMap(), quorums: [] };
   node.next.set(client, next);

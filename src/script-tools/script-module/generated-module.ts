@@ -5,7 +5,7 @@
 import { existsSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { toText } from '../../base/bytes.ts';
-import { stripVersionSuffixes } from '../../base/library-version.ts';
+import { restoreOriginalFunctionNames } from '../../base/library-version.ts';
 import { readExpandedSync } from '../../embedded/scripting/include/expand.ts';
 import { parseScriptSelector } from '../../embedded/scripting/script-selector.ts';
 import { isGenerated, readEmbeddedScripts } from '../project/embedded/read-source-files.ts';
@@ -64,7 +64,9 @@ function describeIfStale(path: string, module: string, root: string): string | u
   const stale = fields.flatMap(([field, source], i) => {
     const name = fields.findLast(([other], j) => j < i && other === 'name')?.[1];
     if (field !== 'source' || name === undefined) return [];
-    return readCurrentSources(name, dirname(resolve(root, path))).includes(stripVersionSuffixes(source))
+    return readCurrentSources(name, dirname(resolve(root, path))).includes(
+      restoreOriginalFunctionNames(source),
+    )
       ? []
       : [name];
   });
@@ -90,7 +92,7 @@ function readCurrentSources(name: string, directory: string): readonly string[] 
           new SourceModules(directory),
         ).map((each) => each.evaluateExactly());
   return [
-    ...scripts.map(({ text }) => stripVersionSuffixes(toText(text).replaceAll('\r\n', '\n'))),
+    ...scripts.map(({ text }) => restoreOriginalFunctionNames(toText(text).replaceAll('\r\n', '\n'))),
     ...above,
   ];
 }

@@ -1,5 +1,5 @@
 /** Validates the arguments of a script call, and splits them into KEYS and ARGV. */
-import type { Word } from '../../base/plain/plain-reply.ts';
+import type { CommandArgument } from '../../base/plain/plain-reply.ts';
 
 export interface KeysAndArguments {
   readonly keys: readonly (string | Buffer)[];
@@ -56,5 +56,5 @@ function toArgument(value: unknown, describe: () => string): string | Buffer {
 
 function describeValue(value: unknown): string {
   if (Array.isArray(value)) return 'an array';
-  return typeof value === 'object' && value !== null ? 'an object' : String(value as Word);
+  return typeof value === 'object' && value !== null ? 'an object' : String(value as CommandArgument);
 }

@@ -2,14 +2,14 @@
  * Wraps a client so that the strings in its replies are Buffers. Scripts with binary replies need this, because
  * decoding them as UTF-8 loses data. Each client library has its own way to request Buffers.
  */
-import type { Plain, Word } from '../../base/plain/plain-reply.ts';
+import type { CommandArgument, Plain } from '../../base/plain/plain-reply.ts';
 import type { ScriptClient } from './call.ts';
 
 /** The client-specific members that `ScriptClient` doesn't declare. */
 interface ClientSpecificMembers {
   /** Only an Engine has this member. Testing for `callBuffer` alone isn't enough, because ioredis has that too. */
   ioredis?: unknown;
-  callBuffer?(name: string, ...args: readonly Word[]): Plain<Buffer>;
+  callBuffer?(name: string, ...args: readonly CommandArgument[]): Plain<Buffer>;
   /** Provided by ioredis and iovalkey. */
   evalshaBuffer?(...args: readonly unknown[]): Promise<unknown>;
   evalBuffer?(...args: readonly unknown[]): Promise<unknown>;
@@ -50,8 +50,9 @@ function engineWithBufferReplies(
   engine: object,
   call: NonNullable<ClientSpecificMembers['callBuffer']>,
 ): ScriptClient {
-  const run = (name: string) => (script: string, keys: readonly Word[], args: readonly Word[]) =>
-    asBuffers(call(name, script, keys.length, ...keys, ...args));
+  const run =
+    (name: string) => (script: string, keys: readonly CommandArgument[], args: readonly CommandArgument[]) =>
+      asBuffers(call(name, script, keys.length, ...keys, ...args));
   return {
     core: engine,
     ioredis() {},

@@ -4,7 +4,7 @@
  */
 import { isError } from '../../base/error.ts';
 import { stripVersionSuffix } from '../../base/library-version.ts';
-import type { Word } from '../../base/plain/plain-reply.ts';
+import type { CommandArgument } from '../../base/plain/plain-reply.ts';
 import { checkKeyCount, splitKeysAndArguments } from './argument.ts';
 import type { ScriptClient, ScriptPipeline } from './call.ts';
 import type { BufferReply, ScriptDefinition } from './define-script.ts';
@@ -48,7 +48,7 @@ export interface ClientLibrary {
    *
    * @throws TypeError if `keys` is neither a non-negative integer nor `'list'`.
    */
-  defineFunction<Args extends readonly unknown[] = readonly Word[], Reply = unknown>(
+  defineFunction<Args extends readonly unknown[] = readonly CommandArgument[], Reply = unknown>(
     definition: FunctionDefinition,
   ): ClientFunction<Args, Reply>;
 }
@@ -59,7 +59,10 @@ export interface ClientLibrary {
  * @typeParam Args The types of the keys and arguments.
  * @typeParam Reply The type of the reply.
  */
-export interface ClientFunction<Args extends readonly unknown[] = readonly Word[], Reply = unknown> {
+export interface ClientFunction<
+  Args extends readonly unknown[] = readonly CommandArgument[],
+  Reply = unknown,
+> {
   /**
    * Calls the function with `FCALL`. If the server doesn't have it, loads the library on every master and calls again.
    *

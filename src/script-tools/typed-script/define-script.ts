@@ -3,7 +3,7 @@
  * files, with names and types for the keys and arguments.
  */
 import { createHash } from 'node:crypto';
-import type { Word } from '../../base/plain/plain-reply.ts';
+import type { CommandArgument } from '../../base/plain/plain-reply.ts';
 import { checkKeyCount, splitKeysAndArguments } from './argument.ts';
 import { withBufferReplies } from './buffer-replies.ts';
 import { queueScript, runScript, type ScriptClient, type ScriptPipeline } from './call.ts';
@@ -54,7 +54,7 @@ export type BufferReply<Reply> = Reply extends string
  * @typeParam Args The types of the keys and arguments.
  * @typeParam Reply The type of the reply.
  */
-export interface ClientScript<Args extends readonly unknown[] = readonly Word[], Reply = unknown> {
+export interface ClientScript<Args extends readonly unknown[] = readonly CommandArgument[], Reply = unknown> {
   /**
    * Runs the script with `EVALSHA`. If the server doesn't have it cached, for example after a restart or failover, the
    * script is sent again with `EVAL`.
@@ -114,7 +114,7 @@ export interface ClientScript<Args extends readonly unknown[] = readonly Word[],
  * const left = await take(new Redis(), 'bucket:7', 3);
  * ```
  */
-export function defineScript<Args extends readonly unknown[] = readonly Word[], Reply = unknown>(
+export function defineScript<Args extends readonly unknown[] = readonly CommandArgument[], Reply = unknown>(
   definition: ScriptDefinition,
 ): ClientScript<Args, Reply> {
   const { name, source, files = [{ from: 1, file: name, line: 1 }] } = definition;

@@ -1,6 +1,6 @@
 /** Initial data for a server, in the forms that ioredis-mock accepts. */
 import { types } from 'node:util';
-import type { Word } from '../../base/plain/plain-reply.ts';
+import type { CommandArgument } from '../../base/plain/plain-reply.ts';
 import type { Engine } from '../../embedded/engine/engine.ts';
 
 type ScalarValue = string | number | Uint8Array;
@@ -64,7 +64,7 @@ export function writeInitialData(engine: Engine, data: InitialData, { db, keyPre
   }
 }
 
-type Request = readonly [command: string, ...words: Word[]];
+type Request = readonly [command: string, ...words: CommandArgument[]];
 
 // `instanceof` would miss the collections of a Jest sandbox.
 const isSet = (value: unknown): value is ReadonlySet<ScalarValue> => types.isSet(value);
@@ -74,12 +74,12 @@ function buildSeedRequests(value: InitialValue): readonly Request[] {
   if (typeof value !== 'object' || types.isUint8Array(value)) return [['SET', value]];
   if (isSet(value)) return [['SADD', ...value]];
   if (isMap(value)) return [['ZADD', ...[...value].flatMap(([member, score]) => [scoreOf(score), member])]];
-  if (!Array.isArray(value)) return [['HSET', ...(Object.entries(value).flat() as Word[])]];
+  if (!Array.isArray(value)) return [['HSET', ...(Object.entries(value).flat() as CommandArgument[])]];
   if (!Array.isArray(value[0])) return [['RPUSH', ...(value as readonly ScalarValue[])]];
   return (value as readonly StreamEntry[]).map(([id, args]) => ['XADD', id, ...args]);
 }
 
-function scoreOf(score: Score): Word {
+function scoreOf(score: Score): CommandArgument {
   return typeof score === 'object' ? score.score : score;
 }
 

@@ -13,7 +13,7 @@ import { firstResult, isList, type LuaGenerator, type LuaResult, type LuaValue }
  * The result of `pcall()` with no arguments. Redis's `pcall` then tries to call the `true` that it pushed as its own
  * result.
  */
-const NO_ARGUMENTS_RESULT: LuaResult = [false, 'attempt to call a boolean value'];
+const PCALL_WITHOUT_ARGUMENTS_RESULT: LuaResult = [false, 'attempt to call a boolean value'];
 
 function successResult(result: LuaResult): LuaResult {
   return isList(result) ? [true, ...result] : [true, result];
@@ -45,7 +45,7 @@ function recoverFromError(state: State, saved: SavedState, thrown: unknown): Lua
  */
 const plainPcall = {
   guarded(host: Host, args: LuaValue[]): LuaResult {
-    if (args.length === 0) return NO_ARGUMENTS_RESULT;
+    if (args.length === 0) return PCALL_WITHOUT_ARGUMENTS_RESULT;
     const { state, calls } = host.runtime;
     const at = state.at;
     const depth = state.depth;
@@ -80,7 +80,7 @@ const plainPcall = {
 };
 
 function* pcallGenerator(host: Host, args: LuaValue[]): LuaGenerator {
-  if (args.length === 0) return NO_ARGUMENTS_RESULT;
+  if (args.length === 0) return PCALL_WITHOUT_ARGUMENTS_RESULT;
   const { state } = host.runtime;
   const { at, depth, nesting } = state;
   let error: LuaError;

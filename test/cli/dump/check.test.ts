@@ -64,7 +64,7 @@ it.each([
   }
 });
 
-it('check --fix on a sealed file keeps the later files if the damage is in the part that is ignored', async () => {
+it('check --fix keeps the later files if the damage lies past the length that the manifest records', async () => {
   const dir = createDataDirectory({ ...createAofFiles(` sealed ${push('kept').length}`), [FIRST]: DAMAGED });
   await checkPath(join(dir, FIRST), { fixes: true });
   expect(await readList(dir)).toEqual(['base', 'kept', 'second']);

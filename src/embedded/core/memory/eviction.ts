@@ -118,7 +118,7 @@ export class Eviction {
 
   #evict({ db, slot }: KeyLocation<Database>): void {
     const { keyspace, stats, effects, config } = this.#engine;
-    const key = db.removeSlot(slot);
+    const key = db.removeKeyAtTableSlot(slot);
     if (key === undefined) return;
     this.#keyBeingEvicted = key;
     stats.evictedKeys++;

@@ -1,30 +1,30 @@
 /**
- * KeyAccessStamps: the access data for each key in a database, stored as one number per slot, called the mark (the `lru` field
+ * KeyAccessStamps: the access data for each key in a database, stored as one number per slot, called the access stamp (the `lru` field
  * in Redis). It holds the last access time, or the access frequency under an LFU policy. Eviction and OBJECT read it.
  */
 
-/** Determines how a key's access data (its mark) is updated: from the LRU clock, or by a AccessStampPolicy. */
+/** Determines how a key's access stamp is updated: from the LRU clock, or by an AccessStampPolicy. */
 export interface AccessClock {
-  /** The LRU clock: Unix time in seconds, updated periodically. An accessed key gets this value as its mark. */
+  /** The LRU clock: Unix time in seconds, updated periodically. An accessed key gets this value as its access stamp. */
   readonly lruClockSeconds: number;
-  /** If set, this rule computes each key's access data (its mark), and the LRU clock isn't used. */
+  /** If set, this rule computes each key's access stamp, and the LRU clock isn't used. */
   readonly stampPolicy: AccessStampPolicy | undefined;
 }
 
-/** Computes a key's access data (its mark) when that data isn't a plain access time, for example an LFU counter. */
+/** Computes a key's access stamp when that data isn't a plain access time, for example an LFU counter. */
 export interface AccessStampPolicy {
-  /** Returns the initial access data (the mark) for a new key. */
+  /** Returns the initial access stamp for a new key. */
   initialStamp(): number;
-  /** Returns the updated access data (the mark) for a key that has just been accessed. */
-  stampAfterAccess(mark: number): number;
+  /** Returns the updated access stamp for a key that has just been accessed. */
+  stampAfterAccess(accessStamp: number): number;
   /** Returns a key's eviction score. Keys with higher scores are evicted first. */
-  evictionScoreOf(mark: number): number;
+  evictionScoreOf(accessStamp: number): number;
 }
 
 const MIN_CAPACITY = 16;
 
 /**
- * Stores each key's last access time or LFU counter (its mark), by slot. The owning database must call `initialiseSlot` for
+ * Stores each key's last access time or LFU counter (its access stamp), by slot. The owning database must call `initialiseSlot` for
  * every new slot, and `move` for every slot that moves.
  */
 export class KeyAccessStamps {
@@ -66,16 +66,16 @@ export class KeyAccessStamps {
     return this.#stamps[slot] as number;
   }
 
-  setStamp(slot: number, mark: number): void {
-    this.#stamps[slot] = mark;
+  setStamp(slot: number, accessStamp: number): void {
+    this.#stamps[slot] = accessStamp;
   }
 
   /** Returns the eviction score of the key in `slot`. Keys with higher scores are evicted first. */
   evictionScoreOf(slot: number, clock: AccessClock): number {
-    const mark = this.#stamps[slot] as number;
+    const accessStamp = this.#stamps[slot] as number;
     return clock.stampPolicy === undefined
-      ? clock.lruClockSeconds - mark
-      : clock.stampPolicy.evictionScoreOf(mark);
+      ? clock.lruClockSeconds - accessStamp
+      : clock.stampPolicy.evictionScoreOf(accessStamp);
   }
 
   /**

@@ -18,7 +18,7 @@ interface LfuSettings {
 }
 
 /**
- * Counts accesses like Redis's evict.c, with a logarithmic counter from 0 to 255 that decays over time. A mark stores
+ * Counts accesses like Redis's evict.c, with a logarithmic counter from 0 to 255 that decays over time. An access stamp stores
  * the counter in its low 8 bits, and the minute of the last update in the bits above.
  */
 export class LfuCounter implements AccessStampPolicy {
@@ -34,27 +34,27 @@ export class LfuCounter implements AccessStampPolicy {
     return this.stampForCount(INITIAL_LFU_COUNT);
   }
 
-  /** Returns the mark for the given counter, stamped with the current minute. */
+  /** Returns the access stamp for the given counter, stamped with the current minute. */
   stampForCount(count: number): number {
     return (this.#currentMinute() << LFU_COUNT_BITS) | count;
   }
 
-  stampAfterAccess(mark: number): number {
-    const count = this.decayedCountOf(mark);
+  stampAfterAccess(accessStamp: number): number {
+    const count = this.decayedCountOf(accessStamp);
     return this.stampForCount(this.#shouldIncrement(count) ? count + 1 : count);
   }
 
   /** Returns the counter, decremented once for every `lfu-decay-time` minutes since the last access. */
-  decayedCountOf(mark: number): number {
-    const count = mark & MAX_LFU_COUNT;
+  decayedCountOf(accessStamp: number): number {
+    const count = accessStamp & MAX_LFU_COUNT;
     const minutesForOne = this.#settings.config['lfu-decay-time'];
     if (minutesForOne === 0) return count;
-    const minutes = (this.#currentMinute() - (mark >>> LFU_COUNT_BITS)) & LFU_MINUTES_MASK;
+    const minutes = (this.#currentMinute() - (accessStamp >>> LFU_COUNT_BITS)) & LFU_MINUTES_MASK;
     return Math.max(0, count - Math.floor(minutes / minutesForOne));
   }
 
-  evictionScoreOf(mark: number): number {
-    return MAX_LFU_COUNT - this.decayedCountOf(mark);
+  evictionScoreOf(accessStamp: number): number {
+    return MAX_LFU_COUNT - this.decayedCountOf(accessStamp);
   }
 
   /** Decides at random whether an access increments the counter. The higher the counter, the less likely that is. */
@@ -87,11 +87,11 @@ export class NoTouchPolicy implements AccessStampPolicy {
     return this.#wrappedPolicy?.initialStamp() ?? this.#clock.lruClockSeconds;
   }
 
-  stampAfterAccess(mark: number): number {
-    return mark;
+  stampAfterAccess(accessStamp: number): number {
+    return accessStamp;
   }
 
-  evictionScoreOf(mark: number): number {
-    return this.#wrappedPolicy?.evictionScoreOf(mark) ?? this.#clock.lruClockSeconds - mark;
+  evictionScoreOf(accessStamp: number): number {
+    return this.#wrappedPolicy?.evictionScoreOf(accessStamp) ?? this.#clock.lruClockSeconds - accessStamp;
   }
 }

@@ -17,7 +17,7 @@ import { sampledStringBytes } from './value-size.ts';
 const MAX_FLAT_PAIRS = 24;
 
 /** The engine state needed to write to a hash: the configured size limits, and the pool of interned field names. */
-export interface HashContext {
+export interface HashEncodingContext {
   readonly config: SizeLimits;
   readonly fieldNames: StringPool;
 }
@@ -37,7 +37,11 @@ export class HashValue implements ObjectValue {
    * Creates a hash from a flat array (field, value, field, value …), taking ownership of the array. Returns undefined
    * if a field is duplicated. `isListpack` is whether Redis would encode it as a listpack.
    */
-  static fromPairs(pairs: ByteString[], isListpack: boolean, context: HashContext): HashValue | undefined {
+  static fromPairs(
+    pairs: ByteString[],
+    isListpack: boolean,
+    context: HashEncodingContext,
+  ): HashValue | undefined {
     const created = new HashValue();
     created.#isListpack = isListpack;
     if (pairs.length > MAX_FLAT_PAIRS * 2) {
@@ -82,7 +86,7 @@ export class HashValue implements ObjectValue {
   }
 
   /** Sets a field, and returns true if it is new. */
-  set(field: ByteString, value: ByteString, context: HashContext): boolean {
+  set(field: ByteString, value: ByteString, context: HashEncodingContext): boolean {
     this.#convertIfTooLong(field, value, context.config);
     const body = this.#storage;
     let isNew = true;
@@ -99,7 +103,7 @@ export class HashValue implements ObjectValue {
   }
 
   /** Sets the field-value pairs in `args`, starting at index `from`. Returns the number of new fields. */
-  setPairs(args: readonly ByteString[], from: number, context: HashContext): number {
+  setPairs(args: readonly ByteString[], from: number, context: HashEncodingContext): number {
     const before = this.size;
     const body = this.#storage;
     if (Array.isArray(body) && args.length - from > 2) this.#setPairsInArray(body, args, from, context);
@@ -263,7 +267,7 @@ export class HashValue implements ObjectValue {
     if (this.#isListpack && this.size > config['hash-max-listpack-entries']) this.#isListpack = false;
   }
 
-  #append(body: ByteString[], field: ByteString, value: ByteString, context: HashContext): void {
+  #append(body: ByteString[], field: ByteString, value: ByteString, context: HashEncodingContext): void {
     const { length } = body;
     if (length >= MAX_FLAT_PAIRS * 2) {
       this.#storage = toDict(body);
@@ -284,7 +288,7 @@ export class HashValue implements ObjectValue {
     body: ByteString[],
     args: readonly ByteString[],
     from: number,
-    context: HashContext,
+    context: HashEncodingContext,
   ): void {
     const room = body.length + args.length - from;
     if (room > MAX_FLAT_PAIRS * 2) {

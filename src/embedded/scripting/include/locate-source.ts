@@ -3,7 +3,7 @@
  * trimmed, or with other files included, so the search compares trimmed lines.
  */
 import { LINE_BREAK } from '../../../base/bytes.ts';
-import { stripVersionSuffixes } from '../../../base/library-version.ts';
+import { restoreOriginalFunctionNames } from '../../../base/library-version.ts';
 
 /** Maps line numbers in the script to line numbers in the file. Both start at 1. */
 export type LineMap = ReadonlyMap<number, number>;
@@ -16,7 +16,7 @@ export interface IndexedLines {
 }
 
 export function indexLines(text: string): IndexedLines {
-  const lines = stripVersionSuffixes(text)
+  const lines = restoreOriginalFunctionNames(text)
     .replace(/^\uFEFF/, '')
     .replace(/^#!.*/, '')
     .split(LINE_BREAK)

@@ -208,12 +208,12 @@ export class RestartCheck {
 
   async #runCheck(record: string, rereads: boolean): Promise<Error | undefined> {
     const reconnects = this.#reconnectCount;
-    const note = (result: CheckResult) => this.#recordResult(record, result, reconnects);
+    const onResult = (result: CheckResult) => this.#recordResult(record, result, reconnects);
     const canAsk = this.#instance.info !== undefined || this.#instance.syncedRun !== undefined;
     let result = await this.#sendCheckScript(
       record,
       rereads ? await this.#fetchServerInfo() : canAsk ? undefined : NO_SERVER_INFO,
-      note,
+      onResult,
     );
     for (
       let lookUps = 1;
@@ -223,7 +223,7 @@ export class RestartCheck {
       result = await this.#sendCheckScript(
         record,
         lookUps < MAX_SERVER_INFO_FETCHES ? await this.#fetchServerInfo() : NO_SERVER_INFO,
-        note,
+        onResult,
       );
     if (isError(result)) return result;
     this.#knowsEvictionPolicy = true;
@@ -266,11 +266,11 @@ export class RestartCheck {
     return [info ?? '', syncedRun ?? ''];
   }
 
-  /** @param note receives the result synchronously. A sweep has none, because the client doesn't use those records */
+  /** @param onResult receives the result synchronously. A sweep has none, because the client doesn't use those records */
   #sendCheckScript(
     record: string,
     facts: ServerInfo | undefined,
-    note?: (result: CheckResult) => void,
+    onResult?: (result: CheckResult) => void,
   ): Promise<CheckResult | Error> {
     const { script, layoutArgs, restartPolicy, signal, world } = this.#context;
     const seen = this.#lastChecks.get(record);
@@ -281,7 +281,7 @@ export class RestartCheck {
       restartPolicy.mode === 'disk' && 'trusts_disk',
       restartPolicy.quarantinesNewServers && 'distrusts_new',
       !this.#knowsEvictionPolicy && 'is_first',
-      note === undefined && seen === undefined && 'is_sweep',
+      onResult === undefined && seen === undefined && 'is_sweep',
       this.#hasJustReconnected() && 'has_reconnected',
       facts !== undefined && 'has_facts',
     ];
@@ -300,7 +300,7 @@ export class RestartCheck {
     return new Promise((resolve) =>
       evalScript(this.#instance, call, (reply) => {
         const result = parseCheckResult(reply);
-        if (!isError(result)) note?.(result);
+        if (!isError(result)) onResult?.(result);
         resolve(result);
       }),
     );

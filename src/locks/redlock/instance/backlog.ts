@@ -17,7 +17,8 @@ const OVERFLOW_PROBE_INTERVAL_MS = 5_000;
 /** One call's share of the backlog. */
 export interface BacklogEntry {
   readonly bytes: number;
-  readonly generation: number;
+  /** How often the backlog had been reset when this entry was added. */
+  readonly resetCount: number;
   readonly isProbe: boolean;
 }
 
@@ -25,7 +26,7 @@ export class Backlog {
   /** The estimated memory of the unanswered requests. */
   bytes = 0;
   readonly #world: World;
-  #generation = 0;
+  #resetCount = 0;
   #probedAtMs = Number.NEGATIVE_INFINITY;
 
   constructor(world: World) {
@@ -43,19 +44,19 @@ export class Backlog {
       this.#probedAtMs = nowMs;
     }
     this.bytes += bytes;
-    return { bytes, generation: this.#generation, isProbe };
+    return { bytes, resetCount: this.#resetCount, isProbe };
   }
 
   /** @param isAnswered whether the server replied, as opposed to the client giving up */
-  remove({ bytes, generation, isProbe }: BacklogEntry, isAnswered: boolean): void {
-    if (generation !== this.#generation) return;
+  remove({ bytes, resetCount, isProbe }: BacklogEntry, isAnswered: boolean): void {
+    if (resetCount !== this.#resetCount) return;
     if (isProbe && isAnswered) this.reset();
     else this.bytes -= bytes;
   }
 
   /** Stops counting the calls that were sent so far. Their replies are still delivered. */
   reset(): void {
-    this.#generation++;
+    this.#resetCount++;
     this.bytes = 0;
   }
 }

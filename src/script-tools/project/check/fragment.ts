@@ -94,7 +94,7 @@ export function listTopLevelDeclarations(text: string): readonly string[] {
 }
 
 /** Whether the text is a header that declares this name for other code. */
-export function isProvidedByHeader(text: string, name: string): boolean {
+export function isSharedPreludeDeclaring(text: string, name: string): boolean {
   return (
     text.includes(name) &&
     listHeaderDeclarations(text).length > 0 &&
@@ -244,7 +244,7 @@ export class FragmentAnalyzer {
       other.text !== text && other.text.includes(name) && this.#project.mayBeJoinedTo(other.file, file);
     const isProvided = ({ name = '' }: Diagnostic): boolean =>
       this.#project.prependableTexts.some(
-        (other) => mayServe(other, name) && isProvidedByHeader(other.text, name),
+        (other) => mayServe(other, name) && isSharedPreludeDeclaring(other.text, name),
       ) ||
       this.#project.isDeclaredByOtherHeader(name) ||
       this.#mayBeGeneratedFunction(name, text);

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { listIncludedFiles } from '../../../embedded/scripting/include/expand.ts';
 import { findFiles } from '../file/find-files.ts';
 import { decodeToString, type EditorTextLookup } from '../file/read-text.ts';
-import { isProvidedByHeader } from './fragment.ts';
+import { isSharedPreludeDeclaring } from './fragment.ts';
 
 export class LuaIndex {
   readonly #files = new Map<string, { readonly includes: readonly string[]; readonly text: string }>();
@@ -24,7 +24,7 @@ export class LuaIndex {
 
   /** Whether another file is a header (a file of declarations only) that declares this name. */
   isDeclaredByOtherHeader(path: string, name: string): boolean {
-    return [...this.#files].some(([file, { text }]) => file !== path && isProvidedByHeader(text, name));
+    return [...this.#files].some(([file, { text }]) => file !== path && isSharedPreludeDeclaring(text, name));
   }
 
   /**

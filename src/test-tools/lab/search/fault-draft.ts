@@ -33,7 +33,7 @@ export interface FaultDraft {
   readonly rawClientIndex: number;
   readonly rawInstanceIndex: number;
   readonly rawMagnitude: number;
-  readonly sign: number;
+  readonly clockErrorSign: number;
   /** Whether the fault targets an instance rather than a client, if it could target either. */
   readonly targetsServer: boolean;
 }
@@ -175,9 +175,9 @@ function createClockStepFault(
   const kind = 'clock-step';
   const limitMs = Math.floor(searchSpace.assume.clockStepUs / US_PER_MS);
   if (mayBreakAssumption(searchSpace, 'clockStepUs'))
-    return [{ kind, node: instance, atMs, byMs: draft.sign * pickMsBeyondLimit(draft, limitMs) }];
+    return [{ kind, node: instance, atMs, byMs: draft.clockErrorSign * pickMsBeyondLimit(draft, limitMs) }];
   const byMs = scaleRawRandom(draft.rawMagnitude, Math.min(2 * ttlMs, limitMs));
-  return byMs === 0 ? [] : [{ kind, node: client, atMs, byMs: draft.sign * byMs }];
+  return byMs === 0 ? [] : [{ kind, node: client, atMs, byMs: draft.clockErrorSign * byMs }];
 }
 
 function createClockRateFault(
@@ -191,7 +191,12 @@ function createClockRateFault(
     : scaleRawRandom(draft.rawMagnitude, limitPpm);
   if (ppm === 0) return [];
   return [
-    { kind: 'clock-rate', node: draft.targetsServer ? instance : client, atMs, driftPpm: draft.sign * ppm },
+    {
+      kind: 'clock-rate',
+      node: draft.targetsServer ? instance : client,
+      atMs,
+      driftPpm: draft.clockErrorSign * ppm,
+    },
   ];
 }
 

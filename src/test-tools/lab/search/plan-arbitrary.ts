@@ -181,7 +181,7 @@ function faultArbitrary(fc: FastCheckApi, kinds: readonly FaultKind[]): FastChec
     rawClientIndex: fc.nat(63),
     rawInstanceIndex: fc.nat(8),
     rawMagnitude: scaled,
-    sign: fc.constantFrom(1, -1),
+    clockErrorSign: fc.constantFrom(1, -1),
     targetsServer: fc.boolean(),
   });
 }

@@ -5,7 +5,7 @@
 import type { Write } from '../runtime/actor.ts';
 import { ERROR_MESSAGE_KEY } from './call-result.ts';
 import type { Outcome } from './outcome.ts';
-import { isSignificantHeader } from './serial-outcomes.ts';
+import { isHttpHeaderPartOfResult } from './serial-outcomes.ts';
 
 const MESSAGES_LABEL = 'the published messages';
 const describeHeaderOrErrorMessage = (name: string) =>
@@ -44,7 +44,7 @@ export class NondeterminismMasker {
       compare(describeHeaderOrErrorMessage(name), ({ resultDetails }) =>
         resultDetails.map((own, caller) => `${caller} ${own[name]}`),
       );
-      if (name !== ERROR_MESSAGE_KEY && !isSignificantHeader(name))
+      if (name !== ERROR_MESSAGE_KEY && !isHttpHeaderPartOfResult(name))
         this.#silentlyIgnoredHeaders.add(describeHeaderOrErrorMessage(name));
     }
     compare(MESSAGES_LABEL, ({ writes }) => writes.filter(isMessage).map(({ text }) => text));

@@ -35,7 +35,7 @@ export interface SerialMatch {
 }
 
 /** Whether a header is part of the answer itself. Others, such as `X-Cache`, may only describe how it was found. */
-export function isSignificantHeader(header: string): boolean {
+export function isHttpHeaderPartOfResult(header: string): boolean {
   return header === 'location' || header === 'content-location' || header === 'set-cookie';
 }
 
@@ -125,7 +125,7 @@ export class SerialOutcomes {
         .filter(
           ({ details }) =>
             hasTimePassed(actual, serial) ||
-            !details.some(({ detailName }) => isSignificantHeader(detailName)),
+            !details.some(({ detailName }) => isHttpHeaderPartOfResult(detailName)),
         )
         .sort((a, b) => a.details.length - b.details.length);
       if (closest !== undefined) {

@@ -3,7 +3,7 @@ import { enableCrossCopyInstanceof, isError } from '../../../base/error.ts';
 import { ERROR_MESSAGE_KEY } from '../check/call-result.ts';
 import { type Difference, hasTtl } from '../check/difference.ts';
 import type { Outcome } from '../check/outcome.ts';
-import { isSignificantHeader, type SerialOutcomes } from '../check/serial-outcomes.ts';
+import { isHttpHeaderPartOfResult, type SerialOutcomes } from '../check/serial-outcomes.ts';
 import { callerLetter } from '../runtime/actor.ts';
 import { callerOfMove, isFault } from '../schedule/move.ts';
 import type { Problem, Run } from '../search/runner.ts';
@@ -127,7 +127,7 @@ function listResults({ results, resultDetails }: Outcome): readonly string[] {
   return results.flatMap((result, caller) => {
     const { [ERROR_MESSAGE_KEY]: error, ...headers } = resultDetails[caller] ?? {};
     const shown = Object.entries(headers).flatMap(([name, text]) =>
-      isSignificantHeader(name) ? ` (${name}: ${text})` : [],
+      isHttpHeaderPartOfResult(name) ? ` (${name}: ${text})` : [],
     );
     return result === undefined ? [] : error === undefined ? result + shown.join('') : `throws ${error}`;
   });

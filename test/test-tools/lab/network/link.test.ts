@@ -81,7 +81,7 @@ describe('a simulated network link', () => {
     expect(connection.isOpen).toBe(false);
   });
 
-  it('drops all messages when the instance goes down, even after a reset', async () => {
+  it('drops the in-flight messages of an already reset connection when the instance goes down', async () => {
     const { link, connection, seen, send, wait } = setUp();
     send('a');
     link.resetConnections();
