@@ -113,9 +113,10 @@ function checkHeapSpace(sources: readonly StreamSource[]): void {
     if (Math.min(request.count || stream.size, stream.size) <= MAX_ENTRIES_WITHOUT_HEAP_CHECK) continue;
     let count = 0;
     stream.log.range(nextStreamId(group.lastId) ?? MAX_STREAM_ID, MAX_STREAM_ID, (_id, fields) => {
-      size +=
-        estimateEntryReplyBytes(fields) +
-        (request.noAck ? 0 : ESTIMATED_BYTES.member + ESTIMATED_BYTES.effect);
+      const replyBytes = estimateEntryReplyBytes(fields);
+      // Decoding creates garbage too, which V8 may put straight into the old generation.
+      allocationMeter.reserveOrThrow(replyBytes);
+      size += replyBytes + (request.noAck ? 0 : ESTIMATED_BYTES.member + ESTIMATED_BYTES.effect);
       return ++count !== request.count;
     });
   }
