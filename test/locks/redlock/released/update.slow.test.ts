@@ -159,18 +159,17 @@ it.each([
   },
 );
 
-it.each(RELEASES.slice(3))(
-  'the release %s can wait for the fsync of an engine of this version',
-  async (_, Old) => {
+it.each([
+  ['redis-8.0', 'everysec'],
+  ['valkey-8.1', 'always'],
+] as const)(
+  'the release 86251ce0 can use waitForDisk on an engine of this version with compat %s and appendfsync %s',
+  async (compat, policy) => {
     const dir = mkdtempSync(join(tmpdir(), 'tidelock-release-'));
     onTestFinished(() => rmSync(dir, { recursive: true }));
-    await using engine = await Engine.open({
-      dir,
-      compat: 'redis-8.0',
-      appendonly: true,
-    });
-    engine.call('CONFIG', 'SET', 'appendfsync', 'always');
-    const locks = new Old([engine], { waitForDisk: true, instanceTimeoutMs: 30_000 });
+    await using engine = await Engine.open({ dir, compat, appendonly: true });
+    engine.call('CONFIG', 'SET', 'appendfsync', policy);
+    const locks = new Fifth([engine], { waitForDisk: true, instanceTimeoutMs: 30_000 });
     expect((await locks.acquire('job', { ttlMs: 120_000 })).isHeld).toBe(true);
     await locks.close();
   },
