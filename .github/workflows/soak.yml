@@ -23,6 +23,8 @@ jobs:
       options: --init
     steps:
       - uses: actions/checkout@v6
+      # .ci/windows fetches from the checkout.
+      - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - uses: mamba-org/setup-micromamba@v2
         with:
           init-shell: none

@@ -20,7 +20,7 @@ export interface IntroducedIn {
 }
 
 /**
- * The Redis and Valkey versions that introduced a behaviour, such as `8.1`, or NEVER if that server doesn't have it.
+ * The Redis and Valkey versions that introduced a behaviour, such as `8.1`, or NEVER_INTRODUCED if that server doesn't have it.
  * A behaviour that was later removed has a range: `8.0..<8.4` applies from 8.0 up to, but not including, 8.4.
  */
 export type SinceVersions = readonly [redis: string, valkey: string];
