@@ -149,6 +149,23 @@ describe('the lock of a data directory', () => {
     expect([lock.isTakeover, world.monotonicMs() >= 10_000]).toEqual([true, true]);
   });
 
+  // macOS also refuses connections to a live process that is paused.
+  it.each([
+    ['darwin', true],
+    ['linux', false],
+  ])(
+    'on %s, an owner whose socket refuses connections counts as possibly paused: %s',
+    async (name, mayBePaused) => {
+      lockAndCrash(dir);
+      const { platform } = process;
+      onTestFinished(() => void Object.defineProperty(process, 'platform', { value: platform }));
+      Object.defineProperty(process, 'platform', { value: name });
+      const lock = await lockDirectory(dir);
+      await lock.release();
+      expect(lock.isTakeover).toBe(mayBePaused);
+    },
+  );
+
   it('is lost if its lock file is deleted while the data is still loading', async () => {
     const lock = await lockDirectory(dir);
     onTestFinished(() => lock.release());
