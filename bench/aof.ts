@@ -24,8 +24,8 @@ async function startServer(name: string, program: readonly string[], appendfsync
   const socket = join(home, 's');
   const log =
     appendfsync === undefined ? [] : ['--dir', home, '--appendonly', 'yes', '--appendfsync', appendfsync];
-  const [command = '', ...words] = program;
-  const server = spawn(command, [...words, '--unixsocket', socket, '--save', '', ...log]);
+  const [command = '', ...args] = program;
+  const server = spawn(command, [...args, '--unixsocket', socket, '--save', '', ...log]);
   await new Promise<void>((resolve, reject) => {
     server.once('error', reject);
     server.stdout.on('data', (text: Buffer) => {

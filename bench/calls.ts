@@ -79,8 +79,8 @@ async function measureScenarios(src: string): Promise<Record<string, string>> {
 
   const engine = new Engine({ clock: 'manual' });
   const socket = connect((await engine.listen()).port as number, '127.0.0.1');
-  const words = ['EVALSHA', String(engine.call('SCRIPT', 'LOAD', INCRBY_SCRIPT)), '1', 'counter', '1'];
-  const request = `*${words.length}\r\n${words.map((word) => `$${word.length}\r\n${word}\r\n`).join('')}`;
+  const argv = ['EVALSHA', String(engine.call('SCRIPT', 'LOAD', INCRBY_SCRIPT)), '1', 'counter', '1'];
+  const request = `*${argv.length}\r\n${argv.map((arg) => `$${arg.length}\r\n${arg}\r\n`).join('')}`;
   const ask = () => {
     socket.write(request);
     return once(socket, 'data');

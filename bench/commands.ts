@@ -101,12 +101,12 @@ async function measure(label: string): Promise<Row> {
 }
 
 async function toRequest(text: string): Promise<Request> {
-  const words = text
+  const args = text
     .split(' ')
-    .map(async (word) =>
-      word.startsWith('dump:') ? ((await client.dumpBuffer(word.slice(5))) as Buffer) : word,
+    .map(async (arg) =>
+      arg.startsWith('dump:') ? ((await client.dumpBuffer(arg.slice(5))) as Buffer) : arg,
     );
-  return (await Promise.all(words)) as unknown as Request;
+  return (await Promise.all(args)) as unknown as Request;
 }
 
 const seedRequests = createSeedRequests(size) as unknown as Request[];

@@ -17,7 +17,7 @@ import { COMPARE_AND_DELETE, RETURN_ONE, TOKEN_BUCKET } from './part/script-sour
 import { measureRate, printTable, type Row } from './part/table.ts';
 
 interface ScriptClient extends Client {
-  eval(script: string, keys: number, ...words: (string | number)[]): Promise<unknown>;
+  eval(script: string, keys: number, ...args: (string | number)[]): Promise<unknown>;
 }
 
 const Mock = createRequire(import.meta.url)('ioredis-mock') as new () => ScriptClient;

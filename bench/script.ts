@@ -58,13 +58,13 @@ function createRedisTimer(
   load: readonly string[],
 ): () => number {
   const port = String(server.port);
-  const cli = (...words: string[]): string =>
-    execFileSync('redis-cli', ['-p', port, ...words], { encoding: 'utf8' }).trim();
+  const cli = (...args: string[]): string =>
+    execFileSync('redis-cli', ['-p', port, ...args], { encoding: 'utf8' }).trim();
   cli('SET', 'key', 'value');
-  const words = ['EVALSHA', cli('SCRIPT', 'LOAD', script), String(keys.length), ...keys, ...args];
+  const argv = ['EVALSHA', cli('SCRIPT', 'LOAD', script), String(keys.length), ...keys, ...args];
   return () => {
     cli('CONFIG', 'RESETSTAT');
-    execFileSync('redis-benchmark', ['-p', port, ...load, '-n', '10000', '-q', ...words], {
+    execFileSync('redis-benchmark', ['-p', port, ...load, '-n', '10000', '-q', ...argv], {
       stdio: 'ignore',
     });
     return Number(/cmdstat_evalsha:.*usec_per_call=([\d.]+)/.exec(cli('INFO', 'commandstats'))?.[1]);

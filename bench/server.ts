@@ -33,16 +33,16 @@ interface Measurement {
 const REQUESTS_BY_PIPELINE_DEPTH: Readonly<Record<number, number>> = { 1: 60_000, 16: 300_000 };
 const KEY_COUNT = 100_000;
 
-function benchmark({ port }: ServerProcess, pipeline: number, words: readonly string[]): string {
+function benchmark({ port }: ServerProcess, pipeline: number, argv: readonly string[]): string {
   const requests = REQUESTS_BY_PIPELINE_DEPTH[pipeline] as number;
   const numbers = { '-p': port, '-c': 50, '-n': requests, '-P': pipeline, '-r': KEY_COUNT };
-  const args = [...Object.entries(numbers).flat().map(String), '--csv', ...words];
+  const args = [...Object.entries(numbers).flat().map(String), '--csv', ...argv];
   return execFileSync('redis-benchmark', args, { encoding: 'utf8', stdio: ['ignore', 'pipe', 'ignore'] });
 }
 
-function measureRequests(server: ServerProcess, pipeline: number, words: readonly string[]): Measurement {
+function measureRequests(server: ServerProcess, pipeline: number, args: readonly string[]): Measurement {
   const before = readProcessUsage(server.pid).cpuSeconds;
-  const last = benchmark(server, pipeline, words).trim().split('\n').at(-1) as string;
+  const last = benchmark(server, pipeline, args).trim().split('\n').at(-1) as string;
   const perSecond = Number(/","([\d.]+)"/.exec(last)?.[1]);
   const cpuSeconds = readProcessUsage(server.pid).cpuSeconds - before;
   return { perSecond, cpuMicros: (cpuSeconds * 1e6) / (REQUESTS_BY_PIPELINE_DEPTH[pipeline] as number) };
@@ -65,7 +65,7 @@ const rows: Row[] = [];
 function compare(
   label: string,
   pipeline: number,
-  words: readonly string[],
+  args: readonly string[],
   targetRatio: number,
   cpuReach?: number,
 ): void {
@@ -74,8 +74,8 @@ function compare(
     { length: RUNS + 1 },
     () =>
       [
-        measureRequests(tidelockServer, pipeline, words),
-        measureRequests(redisServer, pipeline, words),
+        measureRequests(tidelockServer, pipeline, args),
+        measureRequests(redisServer, pipeline, args),
       ] as const,
   ).slice(1); // The first warms up.
   const of = (side: 0 | 1, field: keyof Measurement): number =>
@@ -132,8 +132,8 @@ const FILL_SCRIPT = `for i = 1, tonumber(ARGV[1]) do
   redis.call('SADD', 'many', string.format('element:%012d', i))
   redis.call('ZADD', 'ranked', math.random(1e8), string.format('member:%012d', i))
 end`;
-for (const [name, words] of SIMPLE_COMMANDS) compare(`-P 1 ${name}`, 1, words, 0.95, 1.4);
-for (const [name, words] of SIMPLE_COMMANDS) compare(`-P 16 ${name}`, 16, words, 1, 1);
+for (const [name, argv] of SIMPLE_COMMANDS) compare(`-P 1 ${name}`, 1, argv, 0.95, 1.4);
+for (const [name, argv] of SIMPLE_COMMANDS) compare(`-P 16 ${name}`, 16, argv, 1, 1);
 if (DATA_TYPE_COMMANDS.some(([name]) => /POP|LRANGE/.test(name) && ROW_FILTER.test(`-P 16 ${name}`)))
   for (const server of [tidelockServer, redisServer])
     execFileSync('redis-cli', [
@@ -144,7 +144,7 @@ if (DATA_TYPE_COMMANDS.some(([name]) => /POP|LRANGE/.test(name) && ROW_FILTER.te
       '0',
       String((RUNS + 2) * (REQUESTS_BY_PIPELINE_DEPTH[16] as number)),
     ]);
-for (const [name, words] of DATA_TYPE_COMMANDS) compare(`-P 16 ${name}`, 16, words, 1, 1.1);
+for (const [name, argv] of DATA_TYPE_COMMANDS) compare(`-P 16 ${name}`, 16, argv, 1, 1.1);
 compare('-P 16 EVALSHA return 1', 16, ['EVALSHA', scriptShas[0], '0'], 1);
 compare(
   '-P 16 EVALSHA compare-and-delete',

@@ -25,7 +25,7 @@ export interface Workload {
 export const COMMANDS_PER_RUN = KEYS.length;
 
 export const WORKLOADS: readonly Workload[] = (['set', 'get'] as const).flatMap((command): Workload[] => {
-  const words = (key: string): string[] => (command === 'get' ? [command, key] : [command, key, VALUE]);
+  const args = (key: string): string[] => (command === 'get' ? [command, key] : [command, key, VALUE]);
   return [
     {
       what: `${command.toUpperCase()}, awaited one by one`,
@@ -41,7 +41,7 @@ export const WORKLOADS: readonly Workload[] = (['set', 'get'] as const).flatMap(
       commandsPerWrite: BATCH_SIZE,
       async run(client) {
         for (let at = 0; at < KEYS.length; at += BATCH_SIZE)
-          await client.pipeline(KEYS.slice(at, at + BATCH_SIZE).map(words)).exec();
+          await client.pipeline(KEYS.slice(at, at + BATCH_SIZE).map(args)).exec();
       },
     },
   ];

@@ -33,10 +33,10 @@ export function createSeedRequests(size: number): string[][] {
     key: string,
     element: (i: number) => readonly (string | number)[],
   ): string[][] => {
-    const words = numbers.flatMap(element).map(String);
+    const args = numbers.flatMap(element).map(String);
     const requests: string[][] = [];
-    for (let i = 0; i < words.length; i += ARGUMENTS_PER_REQUEST)
-      requests.push([command, key, ...words.slice(i, i + ARGUMENTS_PER_REQUEST)]);
+    for (let i = 0; i < args.length; i += ARGUMENTS_PER_REQUEST)
+      requests.push([command, key, ...args.slice(i, i + ARGUMENTS_PER_REQUEST)]);
     return requests;
   };
   const digits = String(size).length;

@@ -20,8 +20,8 @@ const ESCAPE_BY_CHARACTER: Readonly<Record<string, string>> = {
 };
 
 /** Wraps a string in double quotes, escaping everything except printable ASCII (sdscatrepr in Redis). */
-export function quoteArgument(word: ByteString): string {
-  const body = word.replace(
+export function quoteArgument(arg: ByteString): string {
+  const body = arg.replace(
     /[\x00-\x1f"\\\x7f-\xff]/g,
     (char) => ESCAPE_BY_CHARACTER[char] ?? `\\x${char.charCodeAt(0).toString(16).padStart(2, '0')}`,
   );
@@ -36,15 +36,15 @@ export interface SplitOptions {
 
 /** Splits a line into arguments. Returns undefined if a quote is not closed, or is not followed by a space. */
 export function splitArguments(line: string, rules: SplitOptions = {}): ByteString[] | undefined {
-  const words: ByteString[] = [];
+  const args: ByteString[] = [];
   let at = skipSpace(line, 0);
   while (at < line.length) {
-    const word = readArgument(line, at, rules);
-    if (word === undefined) return undefined;
-    words.push(bytes(word.text));
-    at = skipSpace(line, word.end);
+    const arg = readArgument(line, at, rules);
+    if (arg === undefined) return undefined;
+    args.push(bytes(arg.text));
+    at = skipSpace(line, arg.end);
   }
-  return words;
+  return args;
 }
 
 /** A parsed fragment and the position after it. */

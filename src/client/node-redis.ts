@@ -181,12 +181,12 @@ function createEvaluate(client: NodeRedisClient): Evaluate {
 /** The cluster clients of node-redis 4 send `eval` and `evalSha` to a random node, so pass the first key for routing. */
 function createRoutedEvaluate(cluster: Cluster): Evaluate {
   return async ({ sha1, source }, keys, args) => {
-    const words = [String(keys.length), ...keys, ...args];
+    const argv = [String(keys.length), ...keys, ...args];
     try {
-      return await cluster.sendCommand(keys[0], false, ['EVALSHA', sha1, ...words]);
+      return await cluster.sendCommand(keys[0], false, ['EVALSHA', sha1, ...argv]);
     } catch (error) {
       if (!isNoScriptError(error)) throw error;
-      return cluster.sendCommand(keys[0], false, ['EVAL', source, ...words]);
+      return cluster.sendCommand(keys[0], false, ['EVAL', source, ...argv]);
     }
   };
 }

@@ -50,12 +50,12 @@ export async function evaluateOnUpstash(
   { sha1, source }: Script,
   [keys, args]: readonly [keys: readonly string[], args: readonly string[]],
 ): Promise<unknown> {
-  const words = [String(keys.length), ...keys, ...args];
+  const argv = [String(keys.length), ...keys, ...args];
   try {
-    return await send(client, ['EVALSHA', sha1, ...words]);
+    return await send(client, ['EVALSHA', sha1, ...argv]);
   } catch (error) {
     if (!isNoScriptError(error)) throw error;
-    return send(client, ['EVAL', source, ...words]);
+    return send(client, ['EVAL', source, ...argv]);
   }
 }
 

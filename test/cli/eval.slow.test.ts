@@ -66,8 +66,8 @@ describe('tidelock eval', () => {
     ['lists its functions', [], 0, 'hello\npeek\n'],
     ['calls one, with keys and arguments', ['hello', 'k', ',', 'you'], 0, 'hello you\n'],
     ['reports an unknown function', ['helo'], 1, 'ERR Function not found\n'],
-  ])('loads a library, and %s', async (_title, words, code, stdout) => {
-    expect(await tidelock.run(['eval', library, ...words])).toEqual({ code, stdout, stderr: '' });
+  ])('loads a library, and %s', async (_title, args, code, stdout) => {
+    expect(await tidelock.run(['eval', library, ...args])).toEqual({ code, stdout, stderr: '' });
   });
 
   it.concurrent("calls a function with --url, and leaves the server's own library of that name alone", async () => {
@@ -133,7 +133,7 @@ describe('tidelock eval', () => {
       ['eval', '--pasword', 'hunter22', '-'],
       ['hunter22', '-a', 'hunter22'],
     ];
-    for (const { code, stdout, stderr } of await Promise.all(misplaced.map((words) => tidelock.run(words)))) {
+    for (const { code, stdout, stderr } of await Promise.all(misplaced.map((args) => tidelock.run(args)))) {
       expect([code, stdout]).toEqual([1, '']);
       expect(stderr).not.toContain('hunter22');
     }

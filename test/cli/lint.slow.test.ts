@@ -92,8 +92,8 @@ ${at('bad.lua')}:2:16 error ${comparison} (type-error)
     const project = at('configured');
     mkdirSync(project);
     writeFileSync(join(project, 'tidelock.lint.json'), '{ "folders": { "qeue": {} } }');
-    const words = ['lint', '--format', 'json', '--max-warnings', '0', at('good.lua')];
-    const { code, stdout, stderr } = await tidelock.run(words, '', {}, project);
+    const args = ['lint', '--format', 'json', '--max-warnings', '0', at('good.lua')];
+    const { code, stdout, stderr } = await tidelock.run(args, '', {}, project);
     expect([code, JSON.parse(stdout)]).toEqual([0, []]);
     expect(stderr).toMatch(/^Warning: .*tidelock\.lint\.json: 'qeue' under "folders" does not exist.*\n$/);
   });
@@ -198,8 +198,8 @@ ${file}:7:59 error SET has no option 'XN'; did you mean NX? (command-arguments)
 it.each(['text', 'checkstyle'])(
   'counts a skipped script as a warning in the %s format, so --max-warnings 0 fails',
   async (format) => {
-    const words = ['lint', '--format', format, '--max-warnings', '0', '--language', 'python', '-'];
-    expect(await tidelock.run(words, `LUA = "return redis.call('GET', %s)"`)).toMatchObject({
+    const args = ['lint', '--format', format, '--max-warnings', '0', '--language', 'python', '-'];
+    expect(await tidelock.run(args, `LUA = "return redis.call('GET', %s)"`)).toMatchObject({
       code: 1,
       stdout: expect.stringContaining('not checked: this is a template'),
       stderr: '1 file: 0 errors, 1 warning (1 script not fully checked)\n',

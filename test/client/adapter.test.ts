@@ -24,13 +24,13 @@ function fixture(engine: Engine, client: LockClient, end: () => unknown = () => 
 
 /** Returns a plain object with `eval` and `evalsha`, which hides the engine as a custom client would. */
 function evalObject(engine: Engine) {
-  const split = (count: number, words: readonly string[]) =>
-    [words.slice(0, count), words.slice(count)] as const;
+  const split = (count: number, args: readonly string[]) =>
+    [args.slice(0, count), args.slice(count)] as const;
   return {
-    evalsha: async (sha: string, count: number, ...words: string[]) =>
-      engine.evalsha(sha, ...split(count, words)),
-    eval: async (source: string, count: number, ...words: string[]) =>
-      engine.eval(source, ...split(count, words)),
+    evalsha: async (sha: string, count: number, ...args: string[]) =>
+      engine.evalsha(sha, ...split(count, args)),
+    eval: async (source: string, count: number, ...args: string[]) =>
+      engine.eval(source, ...split(count, args)),
   };
 }
 

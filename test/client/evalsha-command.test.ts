@@ -25,9 +25,9 @@ describe.each([
 
   it('are encoded exactly as the client would encode them', () => {
     const evalsha = evalshaFactoryFor(Class as never);
-    const words = fc.array(fc.string({ unit: codePoint, maxLength: 12 }), { maxLength: 6 });
+    const argv = fc.array(fc.string({ unit: codePoint, maxLength: 12 }), { maxLength: 6 });
     fc.assert(
-      fc.property(words, words, (keys, args) => {
+      fc.property(argv, argv, (keys, args) => {
         const ours = evalsha(SHA1, keys, args) as Sent;
         const theirs = new Class('evalsha', [SHA1, String(keys.length), ...keys, ...args]) as Sent;
         expect(ours.toWritable({})).toBe(theirs.toWritable({}));

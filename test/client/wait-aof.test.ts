@@ -41,9 +41,9 @@ describe('running a script with WAITAOF', () => {
         sent.push(name);
         return ['granted', 1];
       },
-      send: async (words) => {
-        sent.push(words.join(' '));
-        return words[0] === 'INFO' ? REDIS_8 : [1, 0];
+      send: async (args) => {
+        sent.push(args.join(' '));
+        return args[0] === 'INFO' ? REDIS_8 : [1, 0];
       },
     });
     expect(await onDisk(inspect, [], [], WAIT)).toEqual(['granted', 1]);

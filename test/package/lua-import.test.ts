@@ -199,8 +199,8 @@ it('TypeScript checks imported scripts and standalone modules', async () => {
     'from-ts.ts': `import { buy, refill } from './typed.js'; ${use}`,
     'from-js.ts': `import { buy, refill } from './plain.mjs'; ${use}`,
   });
-  const bundle = (...words: readonly string[]) =>
-    node(directory, tool('tidelock/dist/cli.js'), 'bundle', 'src', ...words);
+  const bundle = (...args: readonly string[]) =>
+    node(directory, tool('tidelock/dist/cli.js'), 'bundle', 'src', ...args);
   await Promise.all([
     bundle('--declarations'),
     bundle('--standalone', '-o', 'typed.ts'),

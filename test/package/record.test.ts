@@ -36,8 +36,8 @@ const HARMLESS: readonly RegExp[] = [
 const read = (release: string, name: string): string => readFileSync(join(RECORDS, release, name), 'utf8');
 const releasesWithFile = (name: string): readonly string[] =>
   RELEASES.filter((release) => existsSync(join(RECORDS, release, name)));
-const tidelock = (directory: string, ...words: readonly string[]) =>
-  run(directory, process.execPath, CLI, ...words);
+const tidelock = (directory: string, ...args: readonly string[]) =>
+  run(directory, process.execPath, CLI, ...args);
 
 describe('the public types', () => {
   let types: PublicTypes;
@@ -96,7 +96,7 @@ describe.each(['snapshot', 'aof'])("a data directory's %s", (kind) => {
     cpSync(join(RECORDS, release, kind), dir, { recursive: true });
     await using opened = await Engine.open({ dir });
     await using expected = new Engine();
-    for (const [command, ...words] of WRITES) expected.call(command, ...words);
+    for (const [command, ...args] of WRITES) expected.call(command, ...args);
     const stateOf = (engine: Tidelock.Engine) => [
       engine.call('SELECT', 0),
       engine.call('DEBUG', 'DIGEST'),

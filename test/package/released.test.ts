@@ -11,7 +11,7 @@ import { APP, run, runTool } from './run.ts';
 const PROGRAMS = fileURLToPath(new URL('released', import.meta.url));
 const TYPESCRIPT_7 = fileURLToPath(new URL('../../node_modules/typescript7/bin/tsc', import.meta.url));
 const names = readdirSync(PROGRAMS).filter((name) => name.endsWith('.mts'));
-const node = (...words: readonly string[]) => run(APP, process.execPath, ...words);
+const node = (...args: readonly string[]) => run(APP, process.execPath, ...args);
 
 describe('a program written for a released version', () => {
   beforeAll(async () => {

@@ -29,7 +29,7 @@ describe('the installed Lua linter', () => {
 
 describe('tidelock bundle', () => {
   const writeBare = (name: string, text: string): void => writeFileSync(join(BARE, name), text);
-  const node = (...words: readonly string[]) => run(BARE, process.execPath, ...words);
+  const node = (...args: readonly string[]) => run(BARE, process.execPath, ...args);
   const bundle = (out: string): Promise<string> => {
     writeBare(
       'take.lua',

@@ -34,8 +34,8 @@ export async function computeRunHashes(
   { flags, env, backwards }: Conditions,
   { levels, first, count }: Seeds,
 ): Promise<ReadonlyMap<string, string>> {
-  const words = [levels.join(), String(first), String(count), backwards ? 'backwards' : 'forwards'];
-  const child = spawn(process.execPath, [...flags, ...RUN_FROM_SOURCE_FLAGS, CHILD_SCRIPT_PATH, ...words], {
+  const args = [levels.join(), String(first), String(count), backwards ? 'backwards' : 'forwards'];
+  const child = spawn(process.execPath, [...flags, ...RUN_FROM_SOURCE_FLAGS, CHILD_SCRIPT_PATH, ...args], {
     env: { ...process.env, NODE_OPTIONS: '', ...env },
     stdio: ['ignore', 'pipe', 'inherit'],
   });

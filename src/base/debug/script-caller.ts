@@ -43,18 +43,18 @@ const testRunnerGlobals = globalThis as TestRunnerGlobals;
 /** Whether this process runs under `tidelock debug` or `tidelock play`. */
 export const isDebugged = (): boolean => Boolean(process.env.TIDELOCK_DEBUG);
 
-/** Under the debugger, makes a client's method note each script call. `wordsOf` gets the method's first argument. */
+/** Under the debugger, makes a client's method note each script call. `argumentsOf` gets the method's first argument. */
 export function recordScriptCalls<Command>(
   prototype: object,
   method: string,
-  wordsOf: (command: Command) => readonly unknown[],
+  argumentsOf: (command: Command) => readonly unknown[],
 ): void {
   const send: unknown = Reflect.get(prototype, method);
   if (!isDebugged() || typeof send !== 'function') return;
   Reflect.set(prototype, method, function (this: object, command: Command, ...rest: readonly unknown[]) {
-    const [name, , , ...words] = wordsOf(command);
+    const [name, , , ...args] = argumentsOf(command);
     if (/^(?:eval|fcall)/i.test(String(name))) {
-      const bytes = words.map((word) => (Buffer.isBuffer(word) ? fromBuffer(word) : fromText(String(word))));
+      const bytes = args.map((arg) => (Buffer.isBuffer(arg) ? fromBuffer(arg) : fromText(String(arg))));
       testRunnerGlobals[RECORDED_CALLS_KEY] = [
         ...(testRunnerGlobals[RECORDED_CALLS_KEY] ?? []),
         { ...currentCaller(), words: JSON.stringify(bytes) },
@@ -65,8 +65,8 @@ export function recordScriptCalls<Command>(
 }
 
 /** Returns the caller of the script that is about to run with these keys and arguments. */
-export function takeRecordedCaller(words: readonly string[]): ScriptCaller {
-  const wanted = JSON.stringify(words);
+export function takeRecordedCaller(args: readonly string[]): ScriptCaller {
+  const wanted = JSON.stringify(args);
   const notes = testRunnerGlobals[RECORDED_CALLS_KEY] ?? [];
   testRunnerGlobals[RECORDED_CALLS_KEY] = notes.filter((note) => note.words !== wanted);
   const matching = notes.filter((note) => note.words === wanted);

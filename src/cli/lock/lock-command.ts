@@ -20,10 +20,10 @@ export class LockCommand extends Command {
     const isOwn = (arg: string) =>
       arg === '--' ||
       this.options.some(({ long, short }) => arg.split('=')[0] === long || arg.slice(0, 2) === short);
-    const word = args.find(isOwn);
-    if (word !== undefined)
+    const argument = args.find(isOwn);
+    if (argument !== undefined)
       this.error(
-        `error: '${word.split('=')[0]}' could be meant for tidelock or for ${command}. Put tidelock's options first, then --, then the command.`,
+        `error: '${argument.split('=')[0]}' could be meant for tidelock or for ${command}. Put tidelock's options first, then --, then the command.`,
       );
   }
 }

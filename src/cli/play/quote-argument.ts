@@ -5,5 +5,5 @@ import { quoteArgument } from '../../base/split-arguments.ts';
 const UNQUOTED_ARGUMENT_PATTERN = /^[^\s"'\\\x00-\x1f\x7f-\xff]+$/;
 
 export function formatArguments(args: readonly ByteString[]): string {
-  return args.map((word) => (UNQUOTED_ARGUMENT_PATTERN.test(word) ? word : quoteArgument(word))).join(' ');
+  return args.map((arg) => (UNQUOTED_ARGUMENT_PATTERN.test(arg) ? arg : quoteArgument(arg))).join(' ');
 }

@@ -67,8 +67,8 @@ function scriptSucceeds(
   }: InputGuess & { readonly keys: readonly string[]; readonly functionName: string },
 ): boolean {
   const scratch = new ScratchEngine(undefined, 1);
-  const words = { keys: keys.map(fromText), args: args.map(fromText) };
-  const call = { source, ...words, data: [], nowMs: Date.now(), random: new Random().state };
+  const argv = { keys: keys.map(fromText), args: args.map(fromText) };
+  const call = { source, ...argv, data: [], nowMs: Date.now(), random: new Random().state };
   const named = functionName === '' ? call : { ...call, functionName: fromText(functionName) };
   scratch.load(named);
   for (const key of numericKeys) scratch.send('SET', key, SAMPLE_NUMBER);

@@ -79,7 +79,7 @@ async function profileShellCommand(args: readonly string[]): Promise<ProfileResu
 }
 
 async function profileScript(
-  [file = '', ...words]: readonly string[],
+  [file = '', ...args]: readonly string[],
   options: ProfileOptions,
 ): Promise<ProfileResult> {
   const whole = await readNamedScript(file);
@@ -88,7 +88,7 @@ async function profileScript(
     core.scripts.factory = () => createProfilingRunner(core, profiler);
   });
   try {
-    const request = prepareRequest(engine, whole.text, { file, words });
+    const request = prepareRequest(engine, whole.text, { file, args });
     profiler.reset();
     runRepeatedly(engine, request, { profiler, seconds: options.seconds });
     const locateLine = (_text: string, line: number): FileLine => {
@@ -104,7 +104,7 @@ async function profileScript(
   }
 }
 
-type Request = readonly [name: string, ...words: Buffer[]];
+type Request = readonly [name: string, ...args: Buffer[]];
 
 const bufferOf = (arg: ByteString): Buffer => Buffer.from(arg, 'latin1');
 
@@ -112,14 +112,14 @@ const bufferOf = (arg: ByteString): Buffer => Buffer.from(arg, 'latin1');
 function prepareRequest(
   engine: Engine,
   source: ByteString,
-  { file, words }: { readonly file: string; readonly words: readonly string[] },
+  { file, args: argv }: { readonly file: string; readonly args: readonly string[] },
 ): Request {
   const form = (others: readonly string[]): Buffer[] => {
     const { keys, args } = splitKeysAndArguments(others);
     return [Buffer.from(`${keys.length}`), ...[...keys, ...args].map(bufferOf)];
   };
-  if (!isLibrary(source)) return ['EVAL', bufferOf(source), ...form(words)];
-  const [name, ...others] = words;
+  if (!isLibrary(source)) return ['EVAL', bufferOf(source), ...form(argv)];
+  const [name, ...others] = argv;
   if (name === undefined)
     throw new Error(
       `${file} is a function library: add the name of the function, as in tidelock profile ${file} my_function key1 , arg1`,

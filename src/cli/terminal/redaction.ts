@@ -17,10 +17,10 @@ const MIN_SUBSTRING_SECRET_LENGTH = 4;
 
 /** Returns all passwords that appear in the command-line arguments. */
 export function secretsIn(args: readonly string[]): readonly string[] {
-  const found = args.flatMap((word, i) => {
-    const [, option, value] = PASSWORD_OPTION_PATTERN.exec(word) ?? [];
+  const found = args.flatMap((arg, i) => {
+    const [, option, value] = PASSWORD_OPTION_PATTERN.exec(arg) ?? [];
     if (option !== undefined) return [value ?? args[i + 1] ?? ''];
-    const userInfo = URL_CREDENTIALS_PATTERN.exec(word)?.[1] ?? '';
+    const userInfo = URL_CREDENTIALS_PATTERN.exec(arg)?.[1] ?? '';
     const password = userInfo.slice(userInfo.indexOf(':') + 1);
     return [password, tryDecodeUri(password)];
   });

@@ -57,9 +57,9 @@ export function parseShebang(
   if (!hasShebang(source)) return { body: source, flags: NO_FLAGS, lacksShebang: true };
   const head = splitFirstLine(source);
   if (head === undefined) throw INVALID_SHEBANG;
-  const words = splitArguments(head.line, { continuesAfterQuote: joinsQuotedWords === true });
-  if (words === undefined) throw INVALID_ENGINE;
-  const [engine = EMPTY, ...options] = words;
+  const args = splitArguments(head.line, { continuesAfterQuote: joinsQuotedWords === true });
+  if (args === undefined) throw INVALID_ENGINE;
+  const [engine = EMPTY, ...options] = args;
   const isLua = product === 'valkey' ? /^#!lua$/i.test(engine) : engine === '#!lua';
   // Valkey parses the options before it checks the engine name, so an invalid option is reported first.
   const readFlags = (option: string) =>

@@ -47,7 +47,7 @@ function addLuaCoverage({ config, logger }: Vitest, environment: Record<string, 
 
 /** Earlier versions of Vitest would leave the Lua out without a word, because they never call our hooks. */
 function warnIfTooOld(root: string, isEnabled = false): void {
-  if (!isEnabled && !process.argv.some((word) => word.startsWith('--coverage'))) return;
+  if (!isEnabled && !process.argv.some((arg) => arg.startsWith('--coverage'))) return;
   const version = findVitestVersion(root);
   if (/^(?:[012]|3\.[01])\./.test(version))
     process.emitWarning(

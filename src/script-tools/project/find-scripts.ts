@@ -25,18 +25,18 @@ export type FileSelection = 'lua' | 'all';
  * @throws Error if a named file doesn't exist, or if nothing is found at all
  */
 export async function findScripts(
-  words: readonly string[],
+  args: readonly string[],
   selection: FileSelection = 'lua',
   onEmpty?: (message: string) => void,
 ): Promise<readonly FoundFile[]> {
   const found = new Map<string, FoundFile>();
   const empty: string[] = [];
-  for (const word of words) {
-    const paths = await expandPathArgument(word, selection);
+  for (const arg of args) {
+    const paths = await expandPathArgument(arg, selection);
     if (paths.length === 0)
-      empty.push(`no Lua files${selection === 'all' ? ' or source files' : ''} found in ${word}`);
+      empty.push(`no Lua files${selection === 'all' ? ' or source files' : ''} found in ${arg}`);
     for (const path of paths) {
-      const isNamedExplicitly = paths.length === 1 && path === withForwardSlashes(word);
+      const isNamedExplicitly = paths.length === 1 && path === withForwardSlashes(arg);
       if (isNamedExplicitly || !found.has(path)) found.set(path, { path, isNamedExplicitly });
     }
   }
@@ -47,18 +47,18 @@ export async function findScripts(
   return [...found.values()];
 }
 
-async function expandPathArgument(word: string, selection: FileSelection): Promise<readonly string[]> {
-  if (word === '-') return [word];
-  const found = await stat(word).catch(() => undefined);
+async function expandPathArgument(arg: string, selection: FileSelection): Promise<readonly string[]> {
+  if (arg === '-') return [arg];
+  const found = await stat(arg).catch(() => undefined);
   if (found?.isDirectory()) {
-    await access(word, constants.R_OK).catch((error: unknown) => {
-      throw new Error(`cannot read ${word}: ${describeSystemError(error)}`);
+    await access(arg, constants.R_OK).catch((error: unknown) => {
+      throw new Error(`cannot read ${arg}: ${describeSystemError(error)}`);
     });
-    return selection === 'all' ? findScriptFilesUnder(word) : findFilesUnder(word, ['**/*.lua']);
+    return selection === 'all' ? findScriptFilesUnder(arg) : findFilesUnder(arg, ['**/*.lua']);
   }
-  const path = withForwardSlashes(word);
+  const path = withForwardSlashes(arg);
   if (found !== undefined) return [path];
-  if (!isDynamicPattern(path)) throw new Error(`no such file or directory: ${word}`);
+  if (!isDynamicPattern(path)) throw new Error(`no such file or directory: ${arg}`);
   // Search from the pattern's literal prefix, so that a directory the user names is searched even if it is normally
   // skipped.
   const parts = path.split('/');

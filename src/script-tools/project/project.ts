@@ -203,9 +203,9 @@ function matchEmbeddedScripts(text: string, patterns: readonly ScriptPattern[]):
  *
  * @throws Error with a one-line message if the script can't be found or read
  */
-export async function readNamedScript(word: string): Promise<ExpandedScript> {
-  const { file = word, name } = parseScriptSelector(word) ?? {};
-  if (!isSourceFile(file)) return readScript(word);
+export async function readNamedScript(arg: string): Promise<ExpandedScript> {
+  const { file = arg, name } = parseScriptSelector(arg) ?? {};
+  if (!isSourceFile(file)) return readScript(arg);
   const script = assertNoDynamicFragments(await findEmbeddedScript(file, name));
   const [guess] = isJavaScriptFile(file) ? script.evaluateExactly().dynamicFragments : [];
   if (guess !== undefined)

@@ -73,9 +73,9 @@ function nodeRedis4WithBufferReplies(client: ClientSpecificMembers): object {
   const run =
     (name: string) =>
     (script: string, { keys, arguments: args }: EvalOptions) => {
-      const words = [name, script, String(keys.length), ...keys, ...args];
+      const argv = [name, script, String(keys.length), ...keys, ...args];
       const place = isCluster ? [keys[0], false] : [];
-      return commands.sendCommand?.(...place, words, { returnBuffers: true });
+      return commands.sendCommand?.(...place, argv, { returnBuffers: true });
     };
   return { evalSha: run('EVALSHA'), eval: run('EVAL') };
 }

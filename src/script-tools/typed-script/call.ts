@@ -48,15 +48,15 @@ export function buffersToStrings(args: KeysAndArguments['keys']): string[] {
 export async function runScript(
   client: ScriptClient,
   script: Script,
-  words: KeysAndArguments,
+  argv: KeysAndArguments,
 ): Promise<unknown> {
-  const keys = castToStrings(words.keys);
-  const args = castToStrings(words.args);
+  const keys = castToStrings(argv.keys);
+  const args = castToStrings(argv.args);
   const { source, sha1 } = script;
   if (isUpstash(client))
-    return evaluateOnUpstash(client, script, [buffersToStrings(words.keys), buffersToStrings(words.args)]);
+    return evaluateOnUpstash(client, script, [buffersToStrings(argv.keys), buffersToStrings(argv.args)]);
   if (isNodeRedis(client)) return evaluatorOf(client)(script, keys, args);
-  if (isEngine(client)) return bigintsToNumbers(evaluateInEngine(client, script, words.keys, words.args));
+  if (isEngine(client)) return bigintsToNumbers(evaluateInEngine(client, script, argv.keys, argv.args));
   if (!hasMethod(client, 'evalsha'))
     throw new TypeError(
       'the first argument must be a client: ioredis, node-redis (4 or later), @upstash/redis or an Engine',
@@ -77,12 +77,12 @@ export function bigintsToNumbers(reply: unknown): unknown {
 }
 
 /** Queues a script in a pipeline or transaction. */
-export function queueScript(pipeline: ScriptPipeline, source: string, words: KeysAndArguments): void {
-  const keys = castToStrings(words.keys);
-  const args = castToStrings(words.args);
+export function queueScript(pipeline: ScriptPipeline, source: string, argv: KeysAndArguments): void {
+  const keys = castToStrings(argv.keys);
+  const args = castToStrings(argv.args);
   if (isUpstash(pipeline))
-    void pipeline.eval(source, buffersToStrings(words.keys), buffersToStrings(words.args));
-  else if (isNodeRedis4Multi(pipeline)) queueInNodeRedis4(pipeline, ['EVAL', source], words);
+    void pipeline.eval(source, buffersToStrings(argv.keys), buffersToStrings(argv.args));
+  else if (isNodeRedis4Multi(pipeline)) queueInNodeRedis4(pipeline, ['EVAL', source], argv);
   else if ('evalSha' in pipeline) pipeline.eval(source, { keys, arguments: args });
   else (pipeline as Pick<EvalClient, 'eval'>).eval(source, keys.length, ...keys, ...args);
 }

@@ -146,12 +146,12 @@ function createLibraryFunction<Args extends readonly unknown[], Reply>(
   const expected = { ...definition, name: stripVersionSuffix(name) ?? name };
   checkKeyCount(expected);
   const send = async (client: ScriptClient, args: Args, wantsBuffers: boolean): Promise<unknown> => {
-    const words = splitKeysAndArguments(expected, args);
+    const argv = splitKeysAndArguments(expected, args);
     const sender = createFunctionClient(client);
     let loadError: unknown;
     for (let loads = 0; ; loads++) {
       try {
-        return await sender.call(name, words, wantsBuffers);
+        return await sender.call(name, argv, wantsBuffers);
       } catch (error) {
         if (!isMissingFunction(error)) throw withSourcePositions(error, files);
         if (loads === MAX_LOAD_ATTEMPTS) throw loadError ?? error;

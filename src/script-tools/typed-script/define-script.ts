@@ -129,9 +129,9 @@ export function defineScript<Args extends readonly unknown[] = readonly CommandA
     },
   };
   const send = async (client: ScriptClient, args: Args): Promise<unknown> => {
-    const words = splitKeysAndArguments(definition, args);
+    const argv = splitKeysAndArguments(definition, args);
     try {
-      return await runScript(client, sent, words);
+      return await runScript(client, sent, argv);
     } catch (error) {
       throw withSourcePositions(error, files);
     }

@@ -64,7 +64,7 @@ export function writeInitialData(engine: Engine, data: InitialData, { db, keyPre
   }
 }
 
-type Request = readonly [command: string, ...words: CommandArgument[]];
+type Request = readonly [command: string, ...args: CommandArgument[]];
 
 // `instanceof` would miss the collections of a Jest sandbox.
 const isSet = (value: unknown): value is ReadonlySet<ScalarValue> => types.isSet(value);

@@ -6,7 +6,7 @@ afterEach(() => void vi.unstubAllEnvs());
 it('the debugger finds the application line that called a script, unless two lines made the same call', () => {
   vi.stubEnv('TIDELOCK_DEBUG', 'yes');
   const client = { send: (_: readonly unknown[]) => {} };
-  recordScriptCalls(client, 'send', (words: readonly unknown[]) => words);
+  recordScriptCalls(client, 'send', (args: readonly unknown[]) => args);
   client.send(['evalsha', 'sha', 1, Buffer.from('a'), 5]);
   client.send(['FCALL', 'f', 1, 'b']);
   client.send(['FCALL', 'f', 1, 'b']);

@@ -58,8 +58,8 @@ describe('converting request arguments to bytes', () => {
     [2n ** 63n, '9223372036854775808'],
     [Buffer.from([0, 255]), '\x00\xff'],
     [new Uint8Array([1, 2]), '\x01\x02'],
-  ])('encodes the argument %s as the expected bytes', (word, expected) => {
-    expect(encodeArgument(word)).toBe(expected);
+  ])('encodes the argument %s as the expected bytes', (arg, expected) => {
+    expect(encodeArgument(arg)).toBe(expected);
   });
 
   it('throws a TypeError for undefined and plain objects', () => {

@@ -27,7 +27,7 @@ async function write(files: Readonly<Record<string, string | Buffer>>): Promise<
 }
 
 /** Runs the command in this process, because starting Node would take most of each test's time. */
-async function run(...words: readonly string[]): Promise<ProcessResult> {
+async function run(...args: readonly string[]): Promise<ProcessResult> {
   const [before, output] = [process.cwd(), { stdout: '', stderr: '' }];
   const spies = [
     vi.spyOn(console, 'error').mockImplementation((line) => {
@@ -42,7 +42,7 @@ async function run(...words: readonly string[]): Promise<ProcessResult> {
   addBundleCommand(program);
   try {
     process.chdir(directory);
-    await program.parseAsync(['bundle', ...words], { from: 'user' });
+    await program.parseAsync(['bundle', ...args], { from: 'user' });
     return { code: Number(process.exitCode ?? 0), ...output };
   } finally {
     process.exitCode = undefined;
@@ -244,8 +244,8 @@ it.each(['out.mjs', 'out.cjs'])(
   async (out) => {
     await write({ ...SCRIPTS, 'lua/lib.lua': LIBRARY });
     // Only the built package contains the runtime that a standalone module embeds.
-    const runBuilt = (...words: readonly string[]) =>
-      tidelock.run(['bundle', 'lua', '--out', out, ...words], '', {}, directory);
+    const runBuilt = (...args: readonly string[]) =>
+      tidelock.run(['bundle', 'lua', '--out', out, ...args], '', {}, directory);
     await runBuilt('--standalone');
     const module = await import(pathToFileURL(join(directory, out)).href);
     const engine = new Engine();
@@ -348,9 +348,9 @@ it.each<[title: string, files: Record<string, string | Buffer>, words: readonly 
     ['--out', 'x.ts'],
     'lua/a.lua is not valid UTF-8: convert the file to UTF-8',
   ],
-])('tidelock bundle exits with code 1 and an error message for %s', async (_title, files, words, message) => {
+])('tidelock bundle exits with code 1 and an error message for %s', async (_title, files, args, message) => {
   await write(files);
-  const { code, stderr } = await run('lua', ...words);
+  const { code, stderr } = await run('lua', ...args);
   expect(code).toBe(1);
   expect(stderr.trim().split('\n').at(-1)).toBe(message);
 });

@@ -68,8 +68,8 @@ it.each([
   ],
 ])(
   'tidelock coverage exits with code 1 before running anything if it is given %s',
-  async (_title, words, reason) => {
-    expect(await tidelock.run(['coverage', ...words])).toEqual({
+  async (_title, args, reason) => {
+    expect(await tidelock.run(['coverage', ...args])).toEqual({
       code: 1,
       stdout: '',
       stderr: expect.stringContaining(reason),

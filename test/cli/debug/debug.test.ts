@@ -12,7 +12,7 @@ it.each([
   ['a command together with --dap', ['npm', 'test'], { dap: true }, '--dap does not take a command'],
 ] as const)(
   'tidelock debug fails with an explanatory error when given %s',
-  async (_, words, options, message) => {
-    await expect(debug(words, options)).rejects.toThrow(message);
+  async (_, args, options, message) => {
+    await expect(debug(args, options)).rejects.toThrow(message);
   },
 );

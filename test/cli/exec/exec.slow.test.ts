@@ -84,8 +84,8 @@ it.each([
   ['--replicas 1 -- true', '--replicas requires --cluster or --sentinel'],
   ['--cluster --databases 2 -- true', '--databases only applies to independent servers'],
   ['--config maxmemroy=1 -- true', "no setting 'maxmemroy'"],
-])('tidelock exec exits with code 1 and an error message for the arguments %s', async (words, message) => {
-  const ended = await cli.run(['exec', ...words.split(' ')]);
+])('tidelock exec exits with code 1 and an error message for the arguments %s', async (args, message) => {
+  const ended = await cli.run(['exec', ...args.split(' ')]);
   expect(ended).toMatchObject({ code: 1, stderr: expect.stringContaining(message) });
 });
 

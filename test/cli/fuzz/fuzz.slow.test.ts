@@ -21,8 +21,8 @@ beforeAll(async () => {
 });
 afterAll(() => rmSync(cwd, { recursive: true }));
 
-const evaluating = (...words: readonly string[]) => ['--', process.execPath, tidelock.path, 'eval', ...words];
-const fuzz = (...words: readonly string[]) => tidelock.run(['fuzz', ...words], '', {}, cwd);
+const evaluating = (...args: readonly string[]) => ['--', process.execPath, tidelock.path, 'eval', ...args];
+const fuzz = (...args: readonly string[]) => tidelock.run(['fuzz', ...args], '', {}, cwd);
 
 it('reports a runtime error at its line in an included Lua file, and --debug replays that call in the debugger', async () => {
   const ended = await fuzz(...evaluating('--before', 'SET price 5', 'lua/sell.lua', 'sold', 'price'));

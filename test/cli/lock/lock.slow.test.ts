@@ -20,7 +20,7 @@ beforeEach(() => {
 afterAll(() => engine.close());
 
 const node = (code: string) => ['--', process.execPath, '-e', code];
-const lock = (...words: string[]) => ['lock', 'job', '--url', url, ...words];
+const lock = (...args: string[]) => ['lock', 'job', '--url', url, ...args];
 const FOREVER = 'console.log("started"); setInterval(() => {}, 1000)';
 
 it('tidelock lock prints who holds the lock, gives the command its fencing token, returns its exit code, and unlocks', async () => {
@@ -72,7 +72,7 @@ it('survives a lost connection, and stops the command and its children when the 
 
 it('prints a clear error for invalid input or an outage, and leaves no lock', async () => {
   const dead = `redis://127.0.0.1:${await freePort()}`;
-  for (const [words, code, message] of [
+  for (const [args, code, message] of [
     [lock('--', 'no-such-command'), 127, 'cannot run no-such-command'],
     [lock('--', './package.json'), 126, 'cannot run ./package.json: permission denied'],
     [lock('rsync', '-n', 'a', 'b'), 1, "'-n' could be meant for tidelock or for rsync"],
@@ -83,7 +83,7 @@ it('prints a clear error for invalid input or an outage, and leaves no lock', as
     [['lock', 'job', '--url', dead, '-n', '--', 'true'], 69, 'cannot connect to 127.0.0.1'],
     [['locks', '--url', dead], 1, 'cannot connect to 127.0.0.1'],
   ] as const)
-    expect(await cli.run(words)).toMatchObject({ code, stderr: expect.stringContaining(message) });
+    expect(await cli.run(args)).toMatchObject({ code, stderr: expect.stringContaining(message) });
   expect(await locks.inspect('job')).toBeUndefined();
 });
 

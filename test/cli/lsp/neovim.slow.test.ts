@@ -33,8 +33,8 @@ describe.skipIf(!hasNeovim())('in Neovim (needs nvim)', () => {
   const run = promisify(execFile);
   const send = (keys: string) => run('nvim', ['--server', join(directory, 'socket'), '--remote-send', keys]);
   const ask = async (expression: string): Promise<unknown> => {
-    const words = ['--server', join(directory, 'socket'), '--remote-expr', `json_encode(${expression})`];
-    const { stdout, stderr } = await run('nvim', words); // Older versions of Neovim answer on one output stream, and newer ones on the other.
+    const args = ['--server', join(directory, 'socket'), '--remote-expr', `json_encode(${expression})`];
+    const { stdout, stderr } = await run('nvim', args); // Older versions of Neovim answer on one output stream, and newer ones on the other.
     return JSON.parse(stdout.trim() || stderr);
   };
   /** Waits until a window or a menu shows this text. */
@@ -50,8 +50,8 @@ describe.skipIf(!hasNeovim())('in Neovim (needs nvim)', () => {
     directory = mkdtempSync(join(tmpdir(), 'tidelock-neovim-'));
     writeFileSync(join(directory, 'init.lua'), configuration(command));
     writeFileSync(join(directory, 'a.lua'), "local stock = redis.call('GETT', KEYS[1])\nreturn stock\n");
-    const words = ['--headless', '--clean', '-u', 'init.lua', '--listen', join(directory, 'socket'), 'a.lua'];
-    neovim = spawn('nvim', words, { cwd: directory, stdio: 'ignore' });
+    const args = ['--headless', '--clean', '-u', 'init.lua', '--listen', join(directory, 'socket'), 'a.lua'];
+    neovim = spawn('nvim', args, { cwd: directory, stdio: 'ignore' });
     await until('Neovim listens', () => ask('1').then(Boolean, () => false));
   });
   afterAll(async () => {

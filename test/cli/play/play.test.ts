@@ -23,8 +23,8 @@ beforeAll(() => {
 afterAll(() => rmSync(directory, { recursive: true }));
 
 /** Returns the project that the page receives for these command-line arguments. */
-async function projectFor(words: readonly string[], options: Partial<PlayOptions> = {}): Promise<Project> {
-  const answer = await createRequestHandler(words, options);
+async function projectFor(args: readonly string[], options: Partial<PlayOptions> = {}): Promise<Project> {
+  const answer = await createRequestHandler(args, options);
   const asked = {
     path: 'project',
     query: new URLSearchParams(),
@@ -90,7 +90,7 @@ describe('tidelock play', () => {
     ['a directory followed by keys', ['.', 'key'], {}, /is a directory: to pass keys and arguments/],
     ['a missing script', ['none.lua'], {}, /no such file/],
     ['a command together with --data', ['npm', 'test'], { data: 'dump.rdb' }, /has its own data/],
-  ])('fails with an explanatory error when given %s', async (_title, words, options, message) => {
-    await expect(createRequestHandler(words, options)).rejects.toThrow(message);
+  ])('fails with an explanatory error when given %s', async (_title, args, options, message) => {
+    await expect(createRequestHandler(args, options)).rejects.toThrow(message);
   });
 });

@@ -15,7 +15,7 @@ const watch = (port: number, user = '') =>
 
 async function expectAllSeen(port: number, supportsScriptShow: boolean): Promise<void> {
   const client = await RawConnection.connect(port);
-  const call = (...words: readonly string[]) => client.call(...words);
+  const call = (...args: readonly string[]) => client.call(...args);
   const shaOf = async (script: string) =>
     (await call('SCRIPT', 'LOAD', script)).replace(/^\$40\r\n|\r\n$/g, '');
   const [known, unknown] = [await shaOf(KNOWN.trim()), await shaOf(UNKNOWN)];

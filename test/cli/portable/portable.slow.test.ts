@@ -22,11 +22,11 @@ afterAll(() => {
   rmSync(directory, { recursive: true });
 });
 
-const running = (file: string, ...words: readonly string[]): readonly string[] => [
+const running = (file: string, ...args: readonly string[]): readonly string[] => [
   ...[process.execPath, tidelock.path, 'eval', join(directory, file)],
-  ...words,
+  ...args,
 ];
-const portable = (...words: readonly string[]) => tidelock.run(['portable', '--root', directory, ...words]);
+const portable = (...args: readonly string[]) => tidelock.run(['portable', '--root', directory, ...args]);
 
 it('runs a command, and exits with code 1 if a script would fail on the target', async () => {
   const ended = await portable('--target', 'cluster', ...running('lua/copy.lua', 'user:1'));
@@ -46,8 +46,8 @@ it('names a script with includes after its main file', async () => {
     join(project, 'whole.lua'),
     '--- @include "touch"\ntouch(KEYS[1])\ntouch(KEYS[2])\nlocal a = 1\nlocal b = 2\nreturn a + b\n',
   );
-  const words = ['portable', '--root', project, ...running('parts/whole.lua', 'a', 'b')];
-  const { stdout } = await tidelock.run(words);
+  const args = ['portable', '--root', project, ...running('parts/whole.lua', 'a', 'b')];
+  const { stdout } = await tidelock.run(args);
   expect(stdout).toContain('whole.lua:2  the keys in KEYS are in different hash slots: a, b\n');
   expect(stdout).toContain('touch.lua:2:14  TOUCH ax: the key is not in KEYS');
   expect(stdout).toContain('script     cluster\nwhole.lua  fails\n');
@@ -57,8 +57,8 @@ it('monitors a server with --url, whichever client sends the scripts', async () 
   const engine = new Engine();
   const { port } = await engine.listen({ port: 0 });
   const url = ['--url', `redis://127.0.0.1:${port}`];
-  const words = [process.execPath, tidelock.path, 'eval', ...url, join(directory, 'lua/copy.lua'), 'user:1'];
-  const ended = await portable(...url, ...words);
+  const args = [process.execPath, tidelock.path, 'eval', ...url, join(directory, 'lua/copy.lua'), 'user:1'];
+  const ended = await portable(...url, ...args);
   expect(ended).toMatchObject({ code: 1, stderr: '' });
   expect(ended.stdout).toContain('lua/copy.lua:2:19  GET user:1:copy: the key is not in KEYS');
   expect(await portable(...url, process.execPath, '-e', '0')).toEqual({
@@ -97,8 +97,8 @@ it.each([
     'cannot write /no/such/folder/report: no such file or directory',
   ],
   [['no-such-command'], 'cannot run no-such-command'],
-])('tidelock portable exits with code 1 and an error message for the arguments %j', async (words, reason) => {
-  expect(await tidelock.run(['portable', ...words], '', {}, directory)).toEqual({
+])('tidelock portable exits with code 1 and an error message for the arguments %j', async (args, reason) => {
+  expect(await tidelock.run(['portable', ...args], '', {}, directory)).toEqual({
     code: 1,
     stdout: '',
     stderr: expect.stringContaining(reason),

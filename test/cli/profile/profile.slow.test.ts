@@ -24,8 +24,8 @@ afterAll(() => {
 
 it('runs a script repeatedly on the same data, and prints its hottest lines', async () => {
   const output = join(directory, 'new/out.cpuprofile');
-  const words = ['-s', '1', '-b', 'SET n 5', '-o', output, count, 'n', ',', '7'];
-  const { code, stdout, stderr } = await tidelock.run(['profile', ...words]);
+  const args = ['-s', '1', '-b', 'SET n 5', '-o', output, count, 'n', ',', '7'];
+  const { code, stdout, stderr } = await tidelock.run(['profile', ...args]);
   expect({ code, stderr }).toEqual({ code: 0, stderr: '' });
   expect(stdout).toMatch(/^\d+ runs in .* each; \d+ samples/);
   expect(stdout).toContain(`${count}:3  for i = 1, 1e5 do`);
@@ -64,12 +64,12 @@ it('profiles the scripts of a command, and exits with its code', async () => {
 
 it("exits with code 1 and an explanation for a script that it can't profile", async () => {
   const library = file('l.lua', "#!lua name=l\nredis.register_function('f', function() end)");
-  for (const [words, reason] of [
+  for (const [args, reason] of [
     [[count, 'n'], 'changed: 1'],
     [[library], 'add the name of the function'],
     [[join(directory, 'none.lua')], 'no such file or directory'],
   ] as const)
-    expect(await tidelock.run(['profile', ...words])).toMatchObject({
+    expect(await tidelock.run(['profile', ...args])).toMatchObject({
       code: 1,
       stderr: expect.stringContaining(reason),
     });

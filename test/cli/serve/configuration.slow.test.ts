@@ -295,7 +295,7 @@ describe('a TLS port', () => {
       socket.destroy();
       return subject.CN;
     };
-    const set = (...words: readonly string[]): Promise<string> => client.call('CONFIG', 'SET', ...words);
+    const set = (...args: readonly string[]): Promise<string> => client.call('CONFIG', 'SET', ...args);
     expect(await servedName()).toBe('localhost');
     const refusal = (name: string): string =>
       `-ERR CONFIG SET failed (possibly related to argument '${name}') - Unable to update TLS configuration. Check server logs.\r\n`;

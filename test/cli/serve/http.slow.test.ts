@@ -32,8 +32,8 @@ it.each([
   [['--http-port', '0', '--requirepass', 'password'], 'needs a token'],
 ])(
   'tidelock serve exits with code 1 for the HTTP options %j, without printing the token',
-  async (words, message) => {
-    const { code, stderr } = await (await buildCommandLine()).run(['serve', '-p', '0', ...words]);
+  async (args, message) => {
+    const { code, stderr } = await (await buildCommandLine()).run(['serve', '-p', '0', ...args]);
     expect([code, stderr]).toEqual([1, expect.stringContaining(message)]);
     expect(stderr).not.toContain(TOKEN);
   },

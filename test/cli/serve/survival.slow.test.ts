@@ -20,8 +20,8 @@ afterAll(() => rmSync(home, { recursive: true, force: true }));
 /** Starts a server with a data directory, after a shell command such as `ulimit`. */
 async function start(nodeArgs: readonly string[], before = ':') {
   const dir = mkdtempSync(join(home, 'data-'));
-  const words = [process.execPath, ...nodeArgs, 'serve', '--port', '0', '--dir', dir];
-  const server = spawn('sh', ['-c', `${before}; exec "$@"`, 'sh', ...words]);
+  const args = [process.execPath, ...nodeArgs, 'serve', '--port', '0', '--dir', dir];
+  const server = spawn('sh', ['-c', `${before}; exec "$@"`, 'sh', ...args]);
   onTestFinished(() => void server.kill('SIGKILL'));
   let log = '';
   server.stdout.on('data', (chunk) => (log += chunk));

@@ -8,8 +8,8 @@ import { quoteForWindows } from '../../../src/cli/terminal/windows-command.ts';
 it('runCommand passes arguments and environment variables unchanged', async () => {
   const program =
     "process.exit(process.argv[1] === 'a \"b\" $c' && process.env.TIDELOCK_TEST === 'x' ? 7 : 1)";
-  const words = [process.execPath, '-e', program, 'a "b" $c'];
-  expect(await runCommand(words, { TIDELOCK_TEST: 'x' })).toBe(7);
+  const args = [process.execPath, '-e', program, 'a "b" $c'];
+  expect(await runCommand(args, { TIDELOCK_TEST: 'x' })).toBe(7);
 });
 
 it("runCommand rejects with the name of a command that doesn't exist", async () => {
@@ -29,8 +29,8 @@ it.each([
   ['say "hi"', '"say ""hi"""'],
   ['C:\\my folder\\', '"C:\\my folder\\\\"'],
   ['a\\"b', '"a\\\\""b"'],
-])('quotes %j as %j for the Windows shell', (word, quoted) => {
-  expect(quoteForWindows(word)).toBe(quoted);
+])('quotes %j as %j for the Windows shell', (arg, quoted) => {
+  expect(quoteForWindows(arg)).toBe(quoted);
 });
 
 // This simulates Windows with a shell script in place of taskkill.

@@ -14,8 +14,8 @@ function requests(text: string): readonly ClusterRequest[] {
   return lines.filter((line) => line !== '').map((line) => [0, ...line.split(' ').map(withoutQuotes)]);
 }
 
-function withoutQuotes(word: string): string {
-  return word === "''" ? '' : word;
+function withoutQuotes(arg: string): string {
+  return arg === "''" ? '' : arg;
 }
 
 const STEPS: readonly (readonly [title: string, text: string])[] = [

@@ -54,11 +54,9 @@ describe.skipIf(!oracleAvailable)('MIGRATE (needs redis-server)', () => {
     await there.call('FLUSHALL');
     const here = await RawConnection.connect(port);
     const replies: string[] = [];
-    for (const words of REQUESTS) {
-      const argv = words.flatMap((word) => (word === 'HERE' ? ['127.0.0.1', String(target.port)] : [word]));
-      replies.push(
-        `${words.join(' ')} → ${await here.call(...argv.map((word) => (word === "''" ? '' : word)))}`,
-      );
+    for (const args of REQUESTS) {
+      const argv = args.flatMap((arg) => (arg === 'HERE' ? ['127.0.0.1', String(target.port)] : [arg]));
+      replies.push(`${args.join(' ')} → ${await here.call(...argv.map((arg) => (arg === "''" ? '' : arg)))}`);
     }
     replies.push(await there.call('MGET', 'a', 'b', 'c', 'd'), await there.call('TTL', 'b'));
     here.close();

@@ -118,11 +118,11 @@ describe('sets', () => {
       close: () => {},
       describe: () => ({ addr: '', laddr: '', fd: 1, inputBytes: 0, outputBytes: 0 }),
     });
-    const run = (...words: string[]) =>
+    const run = (...args: string[]) =>
       engine.core.executor.execute(
         session,
-        engine.core.commands.get((words[0] as string).toLowerCase()),
-        words.map(bytes),
+        engine.core.commands.get((args[0] as string).toLowerCase()),
+        args.map(bytes),
       );
     run('MULTI');
     for (const request of ['SMEMBERS s', 'SRANDMEMBER s 9', 'SINTER s', 'SREM s a', 'SADD s d'])

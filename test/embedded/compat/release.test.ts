@@ -73,9 +73,9 @@ describe('an engine with the compat option', () => {
     const engine = new Engine(compat === undefined ? {} : { compat });
     engine.call('ZADD', 'z', 1, 'm');
     const found = REQUESTS.filter((request) => {
-      const [name = '', ...words] = request.split(' ');
+      const [name = '', ...args] = request.split(' ');
       try {
-        engine.call(name, ...words);
+        engine.call(name, ...args);
         return false;
       } catch (error) {
         return /unknown command|syntax error/.test((error as Error).message);

@@ -62,7 +62,7 @@ export async function fuzzCommands(options: CommandFuzzOptions): Promise<Command
 
 function report(details: fc.RunDetails<[FuzzRequest[], 2 | 3]>): string {
   const [sequence, resp] = details.counterexample ?? [[], 2];
-  const lines = sequence.map(({ argv }) => `  ${argv.map((word) => JSON.stringify(word)).join(' ')}`);
+  const lines = sequence.map(({ argv }) => `  ${argv.map((arg) => JSON.stringify(arg)).join(' ')}`);
   const problem =
     details.errorInstance instanceof Error ? details.errorInstance.message : String(details.errorInstance);
   return `seed ${details.seed}, path ${details.counterexamplePath}, RESP${resp}\n${lines.join('\n')}\n${problem}`;
@@ -107,7 +107,7 @@ async function runSequence(
  */
 function isNondeterministic(ours: EngineConnection, { argv }: FuzzRequest): boolean {
   if (argv[0] === 'SLOWLOG' && (argv[1] === 'GET' || argv[1] === 'LEN') && argv.length === 2) return true;
-  if (!argv.some((word) => /^Z?(?:REM|REV)?(?:RANGE)?(?:BYLEX|LEXCOUNT)$/.test(word))) return false;
+  if (!argv.some((arg) => /^Z?(?:REM|REV)?(?:RANGE)?(?:BYLEX|LEXCOUNT)$/.test(arg))) return false;
   return argv.slice(1, 3).some((key) => {
     if (!ours.call(['OBJECT', 'ENCODING', key]).includes('skiplist')) return false;
     const [lowest, highest] = ['0', '-1'].map((rank) => ours.call(['ZRANGE', key, rank, rank, 'WITHSCORES']));
@@ -127,7 +127,7 @@ const EXPIRY_TOLERANCE_MS = 5000;
  */
 function withClockTolerance(ours: EngineConnection, request: FuzzRequest): FuzzRequest {
   const [name = '', key = '', time, ...conditions] = request.argv;
-  if (!/^P?EXPIRE$/.test(name) || !conditions.some((word) => word === 'GT' || word === 'LT')) return request;
+  if (!/^P?EXPIRE$/.test(name) || !conditions.some((arg) => arg === 'GT' || arg === 'LT')) return request;
   const wantedMs = Number(time) * (name === 'EXPIRE' ? 1000 : 1);
   const leftMs = Number(ours.call(['PTTL', key]).slice(1));
   return Math.abs(wantedMs - leftMs) < EXPIRY_TOLERANCE_MS ? { ...request, order: 'any' } : request;

@@ -113,7 +113,7 @@ const FROM_COMMAND_TABLE: readonly Rule[] = [...commandTable.values()]
     const own = ARGUMENTS_BY_COMMAND.find(([names]) => names.test(name))?.[1];
     // The last digit of a stored distance may differ from C's.
     const requests = requestsOf(command, { ...SAMPLE_ARGUMENTS, ...own }).filter(
-      (words) => !words.includes('STOREDIST'),
+      (args) => !args.includes('STOREDIST'),
     );
     return [FILLS.test(name) ? 5 : 1, ORDERS[name] ?? 'exact', requests];
   });
@@ -242,9 +242,9 @@ const MAY_TAKE_MORE = /^Z(?:REV)?RANK$/;
 export const fuzzRequest: fc.Arbitrary<FuzzRequest> = fc
   .tuple(
     fc.oneof(
-      ...RULES.map(([weight, order, words]) => ({
+      ...RULES.map(([weight, order, args]) => ({
         weight,
-        arbitrary: words.map((argv) => ({ argv, order })),
+        arbitrary: args.map((argv) => ({ argv, order })),
       })),
     ),
     fc.integer({ min: 0, max: 39 }),

@@ -2,7 +2,7 @@
 import fc from 'fast-check';
 import type { Command } from '../../../src/embedded/core/command/command.ts';
 import { type Argument, parseSyntax } from '../../../src/embedded/core/command/syntax.ts';
-import { lit, opt, pick, seq, some, type Words } from './combinators.ts';
+import { type Arguments, lit, opt, pick, seq, some } from './combinators.ts';
 
 /** Sample values for arguments, by name or type. */
 export type Vocabulary = Readonly<Record<string, readonly string[]>>;
@@ -16,13 +16,13 @@ const USUAL: Vocabulary = {
   string: ['a', '-', '+'],
 };
 
-export function requestsOf(command: Command, vocabulary: Vocabulary): Words {
+export function requestsOf(command: Command, vocabulary: Vocabulary): Arguments {
   const words = { ...USUAL, ...vocabulary };
-  return seq(...command.fullName.toUpperCase().split('|'), wordsOf(parseSyntax(command), words));
+  return seq(...command.fullName.toUpperCase().split('|'), argumentsOf(parseSyntax(command), words));
 }
 
-function wordsOf(args: readonly Argument[], vocabulary: Vocabulary): Words {
-  const parts: Words[] = [];
+function argumentsOf(args: readonly Argument[], vocabulary: Vocabulary): Arguments {
+  const parts: Arguments[] = [];
   for (let i = 0; i < args.length; i++) {
     const each = args[i] as Argument;
     const next = args[i + 1];
@@ -35,14 +35,14 @@ function wordsOf(args: readonly Argument[], vocabulary: Vocabulary): Words {
   return seq(...parts);
 }
 
-function counted(item: Argument, vocabulary: Vocabulary): Words {
+function counted(item: Argument, vocabulary: Vocabulary): Arguments {
   return fc
     .array(wordsOfOne(item, vocabulary), { minLength: 1, maxLength: 3 })
     .map((items) => [String(items.length), ...items.flat()]);
 }
 
-function wordsOfOne({ flags = [], token, ...argument }: Argument, vocabulary: Vocabulary): Words {
-  const value = valueWords(argument, vocabulary);
+function wordsOfOne({ flags = [], token, ...argument }: Argument, vocabulary: Vocabulary): Arguments {
+  const value = valueArguments(argument, vocabulary);
   const ahead = token === undefined ? lit() : lit(token);
   let words = seq(ahead, value);
   if (flags.includes('multiple_token')) words = some(words, 1, 2);
@@ -50,7 +50,7 @@ function wordsOfOne({ flags = [], token, ...argument }: Argument, vocabulary: Vo
   return flags.includes('optional') ? opt(words) : words;
 }
 
-function valueWords({ name, type, taken, parts }: Argument, vocabulary: Vocabulary): Words {
+function valueArguments({ name, type, taken, parts }: Argument, vocabulary: Vocabulary): Arguments {
   if (type === 'pure-token') return lit();
   if (parts === undefined)
     return fc
@@ -58,5 +58,5 @@ function valueWords({ name, type, taken, parts }: Argument, vocabulary: Vocabula
       .map((word) => [word]);
   return type === 'oneof'
     ? pick(...parts.map((part) => wordsOfOne(part, vocabulary)))
-    : wordsOf(parts, vocabulary);
+    : argumentsOf(parts, vocabulary);
 }

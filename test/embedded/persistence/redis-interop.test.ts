@@ -23,7 +23,7 @@ const commands: readonly (readonly string[])[] = [
   ['FUNCTION', 'LOAD', LIBRARY],
   ...everyValue.flatMap(({ requests }, at) => [
     ['SELECT', String(at % 4)],
-    ...requests.map((request) => request.map((word) => (word === 'k' ? `key:${at}` : word))),
+    ...requests.map((request) => request.map((arg) => (arg === 'k' ? `key:${at}` : arg))),
     ...(at % 3 === 0 ? [['PEXPIREAT', `key:${at}`, String(LATER_MS + at)]] : []),
   ]),
   ['SELECT', '0'],

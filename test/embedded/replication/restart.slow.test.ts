@@ -74,10 +74,10 @@ class Member {
     this.#end = async () => {};
   }
 
-  async call(...words: string[]): Promise<string> {
+  async call(...args: string[]): Promise<string> {
     const connection = await RawConnection.connect(this.port);
     try {
-      return await connection.call(...words);
+      return await connection.call(...args);
     } finally {
       connection.close();
     }

@@ -33,7 +33,7 @@ const SYNTAX = [
   '],[',
 ];
 const text = fc.array(fc.constantFrom(...SYNTAX, 'é', '😀', 'a')).map((parts) => parts.join(''));
-const word = fc.oneof(
+const arg = fc.oneof(
   { weight: 6, arbitrary: text },
   { weight: 2, arbitrary: fc.integer() },
   { weight: 1, arbitrary: fc.constantFrom<unknown>(null, true, 1.5, [], ['a', ['b']], { a: [1], b: 2 }) },
@@ -41,9 +41,9 @@ const word = fc.oneof(
 const command = fc
   .tuple(
     fc.constantFrom('ECHO', 'SET', 'GET', 'RPUSH', 'SCAN', 'BLPOP', 'nothing'),
-    fc.array(word, { maxLength: 3 }),
+    fc.array(arg, { maxLength: 3 }),
   )
-  .map(([name, words]) => [name, ...words]);
+  .map(([name, args]) => [name, ...args]);
 const edit = fc.record({ at: fc.nat(), removes: fc.nat(2), inserts: fc.constantFrom('', ...SYNTAX) });
 const body = fc
   .tuple(fc.oneof(fc.array(command, { maxLength: 6 }), command), fc.array(edit, { maxLength: 2 }))

@@ -73,8 +73,8 @@ it.each([
 });
 
 it('tidelock exec rejects a cluster size that would fill the heap', async () => {
-  const words = ['exec', '--masters', '1000', '--replicas', '1000', '--', process.execPath, '-v'];
-  expect(await tidelock.run(words, '', SMALL_HEAP)).toMatchObject({
+  const args = ['exec', '--masters', '1000', '--replicas', '1000', '--', process.execPath, '-v'];
+  expect(await tidelock.run(args, '', SMALL_HEAP)).toMatchObject({
     code: 1,
     stderr: expect.stringContaining('a cluster of 1001000 nodes'),
   });

@@ -10,11 +10,11 @@ const set = (db: number, only?: Destination) => ({
 
 /** Returns the command names that were written to the stream. */
 function namesIn(stream: CommandStream): string {
-  const words =
+  const args =
     Buffer.from(stream.writer.view())
       .toString()
       .match(/MULTI|EXEC|SELECT\r\n\$1\r\n\d|SET/g) ?? [];
-  return words.map((word) => word.replace(/\r\n\$1\r\n/, ' ')).join(', ');
+  return args.map((arg) => arg.replace(/\r\n\$1\r\n/, ' ')).join(', ');
 }
 
 it('the replication stream sends SELECT before MULTI, and later SELECTs inside the transaction', () => {

@@ -120,23 +120,23 @@ function multibulk(pick: Pick): string {
   const count = pick(20) === 0 ? pick(150) : pick(6);
   let text = `*${count}\r\n`;
   for (let i = 0; i < count; i++) {
-    const word =
+    const arg =
       pick(400) === 0
         ? 'x'.repeat(pick(BIG_ARGUMENT_BYTES))
         : pick(5) === 0
           ? 'y'.repeat(pick(300))
           : oneOf(WORDS, pick);
-    text += `$${word.length}\r\n${word}\r\n`;
+    text += `$${arg.length}\r\n${arg}\r\n`;
   }
   return text;
 }
 
 function inline(pick: Pick): string {
-  const words = Array.from(
+  const args = Array.from(
     { length: pick(4) },
     () => ['GET', 'key', '"a b"', "'c\\'d'", '"\\x41"', ''][pick(6)],
   );
-  return `${words.join(' ')}${pick(2) === 0 ? '\r\n' : '\n'}`;
+  return `${args.join(' ')}${pick(2) === 0 ? '\r\n' : '\n'}`;
 }
 
 function corrupt(stream: string, pick: Pick): string {

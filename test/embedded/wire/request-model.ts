@@ -38,9 +38,9 @@ export function decodeModel(stream: string, ends: readonly number[] = [stream.le
     if (stream.charAt(at) !== '*') {
       const text = line('\n', 1);
       if (text === undefined) return unfinished('inline request');
-      const words = splitArguments(text.replace(/\r$/, ''));
-      if (words === undefined) return stopped('unbalanced quotes in request');
-      if (words.length > 0) requests.push(words);
+      const args = splitArguments(text.replace(/\r$/, ''));
+      if (args === undefined) return stopped('unbalanced quotes in request');
+      if (args.length > 0) requests.push(args);
       continue;
     }
     const head = line('\r', 2);

@@ -141,10 +141,10 @@ class Recorder implements Observer {
   }
 
   onServer(run: Run, client: number, server: number, request: Request, reply: string | number): void {
-    const words = request.kind === 'script' ? [request.script.name, ...request.call.args] : [request.kind];
+    const args = request.kind === 'script' ? [request.script.name, ...request.call.args] : [request.kind];
     const to = `i${server + 1}${run.link(client, server).to === 'old' ? ' (old master)' : ''}`;
     this.messages.push(
-      `${run.state.nowMs} c${client + 1} → ${to}: ${words.map((word) => word.slice(0, 40)).join(' ')} ⇒ ${reply}`,
+      `${run.state.nowMs} c${client + 1} → ${to}: ${args.map((arg) => arg.slice(0, 40)).join(' ')} ⇒ ${reply}`,
     );
     this.#noteKeys(run, server);
   }
@@ -262,11 +262,11 @@ class Recorder implements Observer {
     const { master } = state.servers[server] as Run['state']['servers'][number];
     const gone = new Set([...this.#keys.keys()].filter((name) => name.startsWith(instance)));
     const changes = entriesOf(setting, master, state.nowMs).flatMap((entry) =>
-      holdersIn(entry).map((word) => {
+      holdersIn(entry).map((arg) => {
         const key = {
           instance,
           key: resourceOf(entry.key.replace('}', '').slice(-1)),
-          owner: this.#ownerOf(word),
+          owner: this.#ownerOf(arg),
         };
         const name = Object.values(key).join();
         gone.delete(name);

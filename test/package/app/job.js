@@ -1,6 +1,6 @@
 /**
- * The main job of the package, for whoever has loaded its entries, each in their own way: an engine, a script, ioredis
- * with no socket, locks with one who waits, a fence, and the lab. Stands in the temporary folder as job.mjs and job.cjs.
+ * Uses the package's main features, however the caller has loaded them: an engine, a script, ioredis without a socket,
+ * a lock with a waiter, a fence and the lab. install.ts copies this file into the projects as job.mjs and job.cjs.
  */
 import assert from 'node:assert';
 

@@ -3,8 +3,8 @@ import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 
 /** Returns one line for each command: its name, a colon, and its options. */
-export async function listCommands(cli: string, words: readonly string[] = []): Promise<readonly string[]> {
-  const { stdout } = await promisify(execFile)(process.execPath, [cli, ...words, '--help']);
+export async function listCommands(cli: string, args: readonly string[] = []): Promise<readonly string[]> {
+  const { stdout } = await promisify(execFile)(process.execPath, [cli, ...args, '--help']);
   const sections = stdout
     .split(/\n(?=\S)/)
     .filter((section) => !/^(Usage|Arguments|Examples?):/.test(section));
@@ -17,7 +17,7 @@ export async function listCommands(cli: string, words: readonly string[] = []): 
   const hasCommands = /^Usage: tidelock(?: lab)? (?:\[options\] \[command\]|<command>)/m.test(stdout);
   const names = hasCommands ? terms.flatMap((term) => /^[a-z]+(?= [[<]|$)/.exec(term) ?? []) : [];
   const below = await Promise.all(
-    names.filter((name) => name !== 'help').map((name) => listCommands(cli, [...words, name])),
+    names.filter((name) => name !== 'help').map((name) => listCommands(cli, [...args, name])),
   );
-  return [`${['tidelock', ...words].join(' ')}: ${options.join(' ')}`, ...below.flat()];
+  return [`${['tidelock', ...args].join(' ')}: ${options.join(' ')}`, ...below.flat()];
 }

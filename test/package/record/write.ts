@@ -30,7 +30,7 @@ for (const name of 'open' in Engine ? ['snapshot', 'aof'] : []) {
     dir: join(out, name),
     ...(name === 'aof' && { appendonly: true, save: '' }),
   });
-  for (const [command, ...words] of WRITES) engine.call(command, ...words);
+  for (const [command, ...args] of WRITES) engine.call(command, ...args);
   await engine.close();
 }
 

@@ -21,12 +21,12 @@ function fuzz(
   call: string,
   options: Options = {},
 ): Promise<readonly FuzzFinding[]> {
-  const words = call.split(' ');
-  const script = defineScript<readonly string[]>({ name: 'a.lua', source, keys: words.indexOf(',') });
+  const argv = call.split(' ');
+  const script = defineScript<readonly string[]>({ name: 'a.lua', source, keys: argv.indexOf(',') });
   const fill = (redis: Engine) => setup.map((line) => redis.call(...(line.split(' ') as [string])));
   return fuzzScript(script, {
     setup: fill,
-    args: words.filter((word) => word !== ','),
+    args: argv.filter((arg) => arg !== ','),
     runs: 0,
     ...options,
   }).catch((error: Error & { findings?: readonly FuzzFinding[] }) => error.findings ?? Promise.reject(error));

@@ -16,7 +16,7 @@ const UNRELATED_RULES = new Set(['undeclared-key', 'not-in-script', 'whole-colle
 function check(argv: readonly string[]): { readonly findings: readonly string[]; readonly reply: Value } {
   const findings: string[] = [];
   const reply = checkRequest(
-    { args: argv.map((word) => toCallArgument(constantValue(word), 0)), mayHaveMore: false },
+    { args: argv.map((arg) => toCallArgument(constantValue(arg), 0)), mayHaveMore: false },
     0,
     {
       report: (rule, _at, message) => {

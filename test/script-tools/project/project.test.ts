@@ -202,7 +202,7 @@ describe('selecting a script with FILE:NAME', () => {
       `${file}:give`,
       ':4: the script depends on a, which is only known at run time',
     ],
-  ])('rejects with an explanatory error for %s', async (_title, word, message) => {
-    await expect(readNamedScript(word)).rejects.toThrow(message);
+  ])('rejects with an explanatory error for %s', async (_title, arg, message) => {
+    await expect(readNamedScript(arg)).rejects.toThrow(message);
   });
 });

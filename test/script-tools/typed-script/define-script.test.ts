@@ -138,7 +138,7 @@ it.each<[title: string, call: () => Promise<unknown>, message: string]>([
   ],
   [
     'a call without its key',
-    () => (take as (...words: never[]) => Promise<unknown>)(engine as never),
+    () => (take as (...args: never[]) => Promise<unknown>)(engine as never),
     'take.lua: expected 1 key after the client, but got 0',
   ],
   [

@@ -58,7 +58,7 @@ export async function buildCommandLine(): Promise<CommandLine> {
   const path = join(await buildPromise, PACKAGE, 'dist/cli.js');
   const start: CommandLine['start'] = (args, stdin, env, cwd) =>
     captureOutput(spawn(process.execPath, [path, ...args], { env: { ...process.env, ...env }, cwd }), stdin);
-  return { path, start, run: (...words) => start(...words).waitForExit() };
+  return { path, start, run: (...args) => start(...args).waitForExit() };
 }
 
 /** The inputs of the build. */

@@ -33,10 +33,10 @@ export class ClusterConnections {
   }
 
   /** Returns the raw reply, with ids and ports normalised. */
-  async call([node, ...words]: ClusterRequest): Promise<string> {
+  async call([node, ...args]: ClusterRequest): Promise<string> {
     const connection = this.#connections[node];
     if (connection === undefined) throw new Error(`there is no node ${node}`);
-    return this.maskIdsAndPorts(await connection.call(...words.map((word) => this.#fillPlaceholders(word))));
+    return this.maskIdsAndPorts(await connection.call(...args.map((arg) => this.#fillPlaceholders(arg))));
   }
 
   /** Opens another connection to a node. */
@@ -48,8 +48,8 @@ export class ClusterConnections {
     for (const connection of this.#connections) connection.close();
   }
 
-  #fillPlaceholders(word: string): string {
-    return word
+  #fillPlaceholders(arg: string): string {
+    return arg
       .replace(/<id (\d+)>/g, (_, index) => this.#identities.ids[Number(index)] ?? '')
       .replace(/<port (\d+)>/g, (_, index) => String(this.#identities.ports[Number(index)]));
   }

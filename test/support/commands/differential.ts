@@ -54,7 +54,7 @@ export function splitRequests(text: string): readonly string[] {
 }
 
 function words(request: string): string[] {
-  return request.split(' ').map((word) => (word === "''" ? '' : word));
+  return request.split(' ').map((arg) => (arg === "''" ? '' : arg));
 }
 
 /** The default pair: the reference server for all differential tests, and the matching `compat` setting. */
@@ -166,9 +166,9 @@ export class EngineConnection {
 
   /** Runs a request and returns the raw reply, or '' if it blocks. */
   call(argv: readonly string[]): string {
-    const words = argv.map(bytes) as ByteString[];
-    const found = this.#engine.core.commands.get((words[0] as string).toLowerCase());
-    const reply = this.#engine.core.executor.execute(this.session, found, words);
+    const args = argv.map(bytes) as ByteString[];
+    const found = this.#engine.core.commands.get((args[0] as string).toLowerCase());
+    const reply = this.#engine.core.executor.execute(this.session, found, args);
     return reply === undefined ? '' : this.#encode(reply);
   }
 

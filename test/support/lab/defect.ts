@@ -251,7 +251,7 @@ export interface FoundDefect {
 
 const pool = new EnginePool();
 const compiled: CompiledFiles = new Map();
-const packages = { folder: import.meta.dirname, compiled };
+const packages = { directory: import.meta.dirname, compiled };
 const MS_PER_S = 1_000;
 
 /** Tries seeds until the bug is found. @returns undefined if it isn't */

@@ -3,7 +3,7 @@ import type { ClientAdapter, LockLibrary } from '../../../src/test-tools/lab/ada
 
 interface Redis {
   set(key: string, value: string, ...options: readonly (string | number)[]): Promise<string | null>;
-  eval(script: string, keys: number, ...words: readonly string[]): Promise<unknown>;
+  eval(script: string, keys: number, ...args: readonly string[]): Promise<unknown>;
 }
 interface HeldLock {
   readonly key: string;

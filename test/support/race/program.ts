@@ -54,6 +54,6 @@ export const asCaller = (start: Program) => async (redis: Redis) => {
 /** Returns the last reply. */
 async function send(redis: Redis, requests: readonly Request[]): Promise<unknown> {
   if (requests.length === 1) return redis.call(...(requests[0] as [string]));
-  const replies = await redis.multi(requests.map((words) => ['call', ...words])).exec();
+  const replies = await redis.multi(requests.map((args) => ['call', ...args])).exec();
   return replies?.at(-1)?.[1] ?? null;
 }

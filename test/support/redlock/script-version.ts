@@ -10,13 +10,13 @@ export type ScriptArguments = readonly (string | number)[];
 /** A server that runs scripts from their source. */
 export interface RawServer {
   eval(source: string, keys: readonly string[], args: ScriptArguments): Promise<unknown>;
-  call(...words: string[]): Promise<unknown>;
+  call(...args: string[]): Promise<unknown>;
 }
 
 /** A server that runs the scripts of one version by their names. */
 export interface ScriptServer {
   eval(name: ScriptName, keys: readonly string[], args: ScriptArguments): Promise<unknown>;
-  call(...words: string[]): Promise<unknown>;
+  call(...args: string[]): Promise<unknown>;
 }
 
 export const VERSIONS = ['frozen', 'current'] as const;
@@ -31,7 +31,7 @@ export function frozenSource(name: string): string {
 }
 
 export function serverOf(version: Version, raw: RawServer): ScriptServer {
-  const call: RawServer['call'] = (...words) => raw.call(...words);
+  const call: RawServer['call'] = (...args) => raw.call(...args);
   if (version === 'frozen')
     return { call, eval: (name, keys, args) => raw.eval(frozenSource(name), keys, args) };
   return {

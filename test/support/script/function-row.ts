@@ -7,9 +7,9 @@ export function library(body: string, name = 'mylib'): Step {
 }
 
 /** Loads a library with one function `f`, and calls it. */
-export function loadAndCall(body: string, ...words: readonly (string | number)[]): readonly Step[] {
+export function loadAndCall(body: string, ...args: readonly (string | number)[]): readonly Step[] {
   const load = library(`redis.register_function('f', function(keys, args) ${body} end)`);
-  return [load, exact('FCALL', 'f', ...(words.length > 0 ? words : [0]))];
+  return [load, exact('FCALL', 'f', ...(args.length > 0 ? args : [0]))];
 }
 
 /** A scenario that begins without libraries. */

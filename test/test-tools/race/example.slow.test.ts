@@ -183,7 +183,7 @@ const EXAMPLES: Readonly<Record<string, ExploreOptions>> = {
   '11-bull.ts': twice(async (redis) => (await new Bull('mail', { createClient: () => redis }).add({})).id),
   '12-express-rate-limit.ts': twice(async (redis) => {
     const store = new RedisStore({
-      sendCommand: (name: string, ...words: string[]) => redis.call(name, ...words) as Promise<never>,
+      sendCommand: (name: string, ...args: string[]) => redis.call(name, ...args) as Promise<never>,
     });
     store.init({ windowMs: 60_000 } as never);
     return (await store.increment('203.0.113.9')).totalHits;

@@ -149,9 +149,9 @@ describe('a simulated process', () => {
     writeFileSync(join(home, 'lua/take.lua'), 'return 1');
     writeFileSync(
       join(home, 'index.js'),
-      `const fs = require('fs'); const folder = __dirname + '/lua';
-exports.all = fs.readdirSync(folder).map((name) => fs.readFileSync(folder + '/' + name, 'utf8'));
-exports.later = fs.promises.readFile(folder + '/take.lua', 'utf8');
+      `const fs = require('fs'); const directory = __dirname + '/lua';
+exports.all = fs.readdirSync(directory).map((name) => fs.readFileSync(directory + '/' + name, 'utf8'));
+exports.later = fs.promises.readFile(directory + '/take.lua', 'utf8');
 exports.other = () => fs.readFileSync('/etc/hostname');`,
     );
     const world = new ManualWorld();

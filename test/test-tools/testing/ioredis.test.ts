@@ -101,7 +101,7 @@ describe.each(MAJORS)('%s connected to an embedded server', (_name, real) => {
   it('supports defineCommand, with Buffer variants and a dynamic number of keys', async () => {
     const redis = keep(new Redis({ scripts: { twice: { lua: 'return ARGV[1] * 2', numberOfKeys: 0 } } }));
     redis.defineCommand('multiply', { lua: "return redis.call('GET', KEYS[1]) * ARGV[1]" });
-    const scripted = redis as unknown as Record<string, (...words: unknown[]) => Promise<unknown>>;
+    const scripted = redis as unknown as Record<string, (...args: unknown[]) => Promise<unknown>>;
     await redis.set('k1', 5);
     expect(await scripted.multiply?.(1, 'k1', 10)).toBe(50);
     expect(await scripted.multiplyBuffer?.(1, 'k1', 10)).toBe(50);

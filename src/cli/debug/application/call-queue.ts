@@ -78,9 +78,9 @@ export class CallQueue {
     for (const name of readdirSync(this.#directory)) {
       const path = join(this.#directory, name.replace(/\.call$/, ''));
       if (!name.endsWith('.call') || this.#waitingCallsByPath.has(path)) continue;
-      const { words, data } = callFilePaths(path);
+      const { request, data } = callFilePaths(path);
       this.#waitingCallsByPath.set(path, {
-        ...(JSON.parse(readFileSync(words, 'utf8')) as ForwardedCall),
+        ...(JSON.parse(readFileSync(request, 'utf8')) as ForwardedCall),
         snapshotPath: data,
       });
     }
@@ -93,7 +93,7 @@ export class CallQueue {
     const files = callFilePaths(path);
     writeFileSync(`${path}.new`, JSON.stringify(outcome ?? null));
     retryWhileBusy(() => renameSync(`${path}.new`, files.outcome));
-    for (const file of [files.words, files.data]) retryWhileBusy(() => rmSync(file));
+    for (const file of [files.request, files.data]) retryWhileBusy(() => rmSync(file));
     this.#waitingCallsByPath.delete(path);
   }
 

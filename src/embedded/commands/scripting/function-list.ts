@@ -43,12 +43,12 @@ interface ListOptions {
 function readListOptions(args: readonly ByteString[]): ListOptions {
   const options: ListOptions = { withCode: false };
   for (let i = 0; i < args.length; i++) {
-    const word = arg(args, i);
-    if (!options.withCode && isKeyword(word, 'WITHCODE')) options.withCode = true;
-    else if (options.pattern === undefined && isKeyword(word, 'LIBRARYNAME')) {
+    const argument = arg(args, i);
+    if (!options.withCode && isKeyword(argument, 'WITHCODE')) options.withCode = true;
+    else if (options.pattern === undefined && isKeyword(argument, 'LIBRARYNAME')) {
       if (i === args.length - 1) throw MISSING_LIBRARY_NAME;
       options.pattern = arg(args, ++i);
-    } else throw errorReply(`Unknown argument ${untilNul(word)}`);
+    } else throw errorReply(`Unknown argument ${untilNul(argument)}`);
   }
   return options;
 }

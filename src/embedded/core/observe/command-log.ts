@@ -88,8 +88,8 @@ export class CommandLog {
 
 /** Truncates a request to the configured number of arguments and bytes, to keep the log small. */
 function truncateRequest(argv: readonly ByteString[], config: Config): readonly ByteString[] {
-  const maxWords = config['slowlog-entry-max-argc'];
-  const kept = argv.length <= maxWords ? argv : argv.slice(0, maxWords - 1);
+  const maxArguments = config['slowlog-entry-max-argc'];
+  const kept = argv.length <= maxArguments ? argv : argv.slice(0, maxArguments - 1);
   const shown = kept.map((arg) => truncateArgument(arg, config['slowlog-entry-max-string-len']));
   return kept === argv ? shown : [...shown, bytes(`... (${argv.length - shown.length} more arguments)`)];
 }

@@ -121,11 +121,11 @@ export class CommandObserver {
       calls < INITIAL_TIMED_CALL_COUNT
         ? calls
         : Math.ceil(calls / TIMING_SAMPLE_INTERVAL) * TIMING_SAMPLE_INTERVAL;
-    const shortWords =
+    const shortArguments =
       config['slowlog-log-slower-than'] < 0 ? Number.POSITIVE_INFINITY : maxFastArgumentCount(command);
     stats.nextSampleCallById[id] = next;
-    stats.maxUntimedArguments[id] = shortWords;
-    return calls === next || argv.length > shortWords;
+    stats.maxUntimedArguments[id] = shortArguments;
+    return calls === next || argv.length > shortArguments;
   }
 
   /**

@@ -35,9 +35,9 @@ export function openDebugger(
   { source, keys, args, functionName, callContext, random }: DebuggedScript,
   print: (text: string) => void,
 ): ScriptDebugger {
-  const words = { argv: [...keys, ...args], firstKeyIndex: 0, firstArgIndex: keys.length };
+  const commandArgs = { argv: [...keys, ...args], firstKeyIndex: 0, firstArgIndex: keys.length };
   const flags = declaredFlags(source, functionName);
-  const called = { source, args: words, ...(random !== undefined && { random }) };
+  const called = { source, args: commandArgs, ...(random !== undefined && { random }) };
   const program =
     functionName === undefined ? createScriptProgram(called) : createFunctionProgram(called, functionName);
   const mode = {

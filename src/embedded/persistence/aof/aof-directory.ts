@@ -196,9 +196,9 @@ function resolveStoredName(directory: string, name: string, end = ''): string {
 }
 
 /** Quotes a word for a shell, if it needs that. */
-function shellQuote(word: string): string {
-  if (/^[\w./:=@+-]+$/.test(word)) return word;
-  return process.platform === 'win32' ? `"${word}"` : `'${word.replaceAll("'", `'\\''`)}'`;
+function shellQuote(arg: string): string {
+  if (/^[\w./:=@+-]+$/.test(arg)) return arg;
+  return process.platform === 'win32' ? `"${arg}"` : `'${arg.replaceAll("'", `'\\''`)}'`;
 }
 
 function isDirectory(path: string): boolean {

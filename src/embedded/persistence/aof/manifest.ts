@@ -82,13 +82,13 @@ export function parseManifest(text: string): Manifest | string {
 
 function parseLine(line: string): (AofPart & { readonly type: string }) | undefined {
   const [, unquoted] = UNQUOTED_LINE_PATTERN.exec(line) ?? [];
-  const words = splitArguments(
+  const args = splitArguments(
     unquoted === undefined ? line : line.replace(unquoted, () => quoteArgument(bytes(unquoted))),
   );
-  if (words === undefined || words.length < 6 || words.length % 2 !== 0) return undefined;
+  if (args === undefined || args.length < 6 || args.length % 2 !== 0) return undefined;
   const pairs = new Map<string, string>();
-  for (let i = 0; i < words.length; i += 2)
-    pairs.set((words[i] as string).toLowerCase(), words[i + 1] as string);
+  for (let i = 0; i < args.length; i += 2)
+    pairs.set((args[i] as string).toLowerCase(), args[i + 1] as string);
   const name = toText(bytes(pairs.get('file') ?? ''));
   const type = pairs.get('type') ?? '';
   const sequence = Number(pairs.get('seq'));

@@ -15,11 +15,11 @@ import { RealWorld } from '../../../base/world.ts';
 export const PID_FILE = 'debugger.pid';
 
 /**
- * The files that belong to one script call: its arguments (`words`), a snapshot of the data, and the result. `words` is
+ * The files that belong to one script call: its arguments (`request`), a snapshot of the data, and the result. `words` is
  * written last, so the debugger can start once that file exists.
  */
-export const callFilePaths = (path: string): { words: string; data: string; outcome: string } => ({
-  words: `${path}.call`,
+export const callFilePaths = (path: string): { request: string; data: string; outcome: string } => ({
+  request: `${path}.call`,
   data: `${path}.rdb`,
   outcome: `${path}.outcome`,
 });
@@ -59,7 +59,7 @@ export class CallDirectory {
     try {
       writeFileSync(files.data, data);
       writeFileSync(`${path}.new`, JSON.stringify(args));
-      retryWhileBusy(() => renameSync(`${path}.new`, files.words));
+      retryWhileBusy(() => renameSync(`${path}.new`, files.request));
     } catch (error) {
       if (this.#hasDebugger)
         process.emitWarning(`tidelock couldn't send a script call to the debugger: ${error}`);

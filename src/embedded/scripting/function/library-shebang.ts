@@ -38,9 +38,9 @@ export function parseLibraryShebang(
 ): LibraryShebang {
   if (!hasShebang(source)) throw MISSING_METADATA;
   const head = splitFirstLine(source);
-  const words = head && splitArguments(head.line, { continuesAfterQuote: joinsQuotedWords });
-  if (head === undefined || words === undefined) throw INVALID_METADATA;
-  const [shebang = EMPTY, ...options] = words;
+  const args = head && splitArguments(head.line, { continuesAfterQuote: joinsQuotedWords });
+  if (head === undefined || args === undefined) throw INVALID_METADATA;
+  const [shebang = EMPTY, ...options] = args;
   const name = readName(options);
   if (!isValidName(name)) throw INVALID_NAME;
   const engine = shebang.slice('#!'.length);

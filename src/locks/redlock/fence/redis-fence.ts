@@ -114,12 +114,12 @@ export class RedisFence {
         "keys and arguments must be arrays: fence.eval(lock, script, ['key'], ['argument'])",
       );
     const { resources, token } = fenced;
-    const words = [String(resources.length), String(token), ...args.map(String)];
+    const argv = [String(resources.length), String(token), ...args.map(String)];
     try {
       return await this.#instance.evaluate(
         this.#guardedScriptOf(source),
         this.#scriptKeysOf(fenced, keys),
-        words,
+        argv,
         signal,
       );
     } catch (error) {

@@ -112,12 +112,12 @@ export function parseKeysAndArguments(
 ): { readonly function?: string; readonly keys: readonly string[]; readonly args: readonly string[] } {
   const all: readonly string[] = splitArguments(line.replace(/([^\s'"]),(?=\s|$)/, '$1 ,')) ?? [];
   const [name, ...others] = isOfFunctions ? all : [undefined, ...all];
-  const words = others as readonly string[];
-  const comma = words.indexOf(',');
-  const keys = comma < 0 ? words : words.slice(0, comma);
+  const argv = others as readonly string[];
+  const comma = argv.indexOf(',');
+  const keys = comma < 0 ? argv : argv.slice(0, comma);
   return {
     ...(name !== undefined && { function: name }),
     keys,
-    args: comma < 0 ? [] : words.slice(comma + 1),
+    args: comma < 0 ? [] : argv.slice(comma + 1),
   };
 }

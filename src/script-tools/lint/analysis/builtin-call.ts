@@ -82,11 +82,11 @@ function checkCommandCall(
     if (!mayHaveMore) reportNoCommand(at, report);
     return UNKNOWN;
   }
-  const words = values.map((value, i) => toCallArgument(value, offsets[i] ?? at, args[i]));
+  const argv = values.map((value, i) => toCallArgument(value, offsets[i] ?? at, args[i]));
   const onWrite = (name: string): void => {
     frame.firstWriteCommand ??= name;
   };
-  const reply = checkRequest({ args: words, mayHaveMore, maybeEmptyUnpackAt }, at, {
+  const reply = checkRequest({ args: argv, mayHaveMore, maybeEmptyUnpackAt }, at, {
     report,
     target,
     portability,

@@ -197,7 +197,7 @@ export class ExpressionAnalyzer {
 
   /** Notes that KEYS or ARGV is used as a whole table, so any of its elements may be used. */
   #markUsedAsTable(value: Value): Value {
-    if (value.table?.kind === 'words') value.table.usage.isUsedDynamically = true;
+    if (value.table?.kind === 'arguments') value.table.usage.isUsedDynamically = true;
     return value;
   }
 
@@ -238,7 +238,7 @@ export class ExpressionAnalyzer {
   /** Evaluates an element of KEYS, ARGV or an array reply. */
   #evaluateElement(e: Index, list: Value, { constant: position, types }: Value): Value {
     const { report } = this.#settings;
-    const usage = list.table?.kind === 'words' ? list.table.usage : undefined;
+    const usage = list.table?.kind === 'arguments' ? list.table.usage : undefined;
     const shown = usage?.name ?? 'this reply';
     if (typeof position === 'number') {
       if (position < 1) reportPositionZero(shown, e, report);

@@ -66,6 +66,6 @@ export function createUsage(source: ArgumentUsage['source'], name: string): Argu
   return { source, name, firstUseOffsetByIndex: new Map(), isUsedDynamically: false };
 }
 
-export function argumentTableValue(words: ArgumentUsage): Value {
-  return ofType(TYPE.table, { table: { kind: 'words', usage: words }, sourceBits: SOURCE[words.source] });
+export function argumentTableValue(usage: ArgumentUsage): Value {
+  return ofType(TYPE.table, { table: { kind: 'arguments', usage }, sourceBits: SOURCE[usage.source] });
 }

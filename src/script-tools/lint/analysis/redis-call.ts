@@ -44,7 +44,7 @@ const REDIS_CALL_ARGUMENT_TYPES = TYPE.string | TYPE.number;
 
 /** Reports problems with a command call, and returns the inferred reply. */
 export function checkRequest(request: CallArguments, at: number, context: CommandContext): Value {
-  for (const word of request.args) checkArgumentType(word, context.report);
+  for (const arg of request.args) checkArgumentType(arg, context.report);
   const [name] = request.args;
   if (name?.text === undefined) return UNKNOWN;
   const command = findCommand(request, context);
@@ -106,5 +106,5 @@ function keysIn({ keys }: Command, { args, mayHaveMore }: CallArguments): readon
   const argv = args.map(({ text }) => text ?? UNKNOWN_ARGUMENT);
   return (keyPositions(keys, argv) ?? [])
     .map((position) => args[position])
-    .filter((word) => word !== undefined);
+    .filter((arg) => arg !== undefined);
 }

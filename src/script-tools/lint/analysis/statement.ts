@@ -392,9 +392,9 @@ export class StatementAnalyzer {
     (['keys', 'args'] as const).forEach((source, i) => {
       const parameter = parameters[i];
       if (parameter === undefined) return;
-      const words = createUsage(source, parameter.name);
-      this.argumentUsages.push(words);
-      this.#setVariable(parameter, argumentTableValue(words));
+      const usage = createUsage(source, parameter.name);
+      this.argumentUsages.push(usage);
+      this.#setVariable(parameter, argumentTableValue(usage));
     });
   }
 }

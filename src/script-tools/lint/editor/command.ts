@@ -18,12 +18,12 @@ export function scriptCommands(): readonly Command[] {
 }
 
 /** Returns what may follow these arguments: commands, subcommands or option names. */
-export function completionsAfter(words: ConstantArguments): readonly (Command | string)[] {
-  if (words.length === 0) return scriptCommands();
-  const command = commandOf(words);
+export function completionsAfter(args: ConstantArguments): readonly (Command | string)[] {
+  if (args.length === 0) return scriptCommands();
+  const command = commandOf(args);
   if (command === undefined) return [];
-  if (words.length === 1 && command.subcommands !== undefined) return command.subcommands;
-  return optionsAfter(parseSyntax(command), words.slice(nameWordCount(command)).map(bytesOf));
+  if (args.length === 1 && command.subcommands !== undefined) return command.subcommands;
+  return optionsAfter(parseSyntax(command), args.slice(nameArgumentCount(command)).map(bytesOf));
 }
 
 export function isAllowedInScripts({ mask, isInternal }: Command): boolean {
@@ -35,14 +35,14 @@ export function commandOf([name, second]: ConstantArguments): Command | undefine
   const command = name === undefined ? undefined : commandTable.get(name.toLowerCase());
   return (
     command &&
-    resolveSubcommand(command, [name, second].map((word) => bytes(word ?? '')).slice(0, second ? 2 : 1))
+    resolveSubcommand(command, [name, second].map((arg) => bytes(arg ?? '')).slice(0, second ? 2 : 1))
   );
 }
 
 /** Returns the Lua type of the command's reply, for display. */
-export function replyTypeText(command: Command, words: ConstantArguments): string {
+export function replyTypeText(command: Command, argv: ConstantArguments): string {
   const request = {
-    args: words.map((text) => ({ text: bytesOf(text), value: UNKNOWN, at: 0, expression: undefined })),
+    args: argv.map((text) => ({ text: bytesOf(text), value: UNKNOWN, at: 0, expression: undefined })),
     mayHaveMore: false,
   };
   const reply = scanReplyOf(command.fullName) ?? inferReply(command, request);
@@ -54,7 +54,7 @@ function bytesOf(text: string | undefined): ByteString | undefined {
 }
 
 /** The number of words in a command's name: 2 for a subcommand, otherwise 1. */
-function nameWordCount({ fullName }: Command): number {
+function nameArgumentCount({ fullName }: Command): number {
   return fullName.includes('|') ? 2 : 1;
 }
 
@@ -64,23 +64,23 @@ function nameWordCount({ fullName }: Command): number {
  */
 export function parameterIndexAt(
   command: Command,
-  words: ConstantArguments,
+  argv: ConstantArguments,
   index: number,
 ): number | undefined {
   const args = parseSyntax(command);
-  const at = index - nameWordCount(command);
+  const at = index - nameArgumentCount(command);
   if (at < 0 || args.length === 0) return undefined;
   const firstOption = args.findIndex(isOptional);
   const fixed = firstOption < 0 ? args.length : firstOption;
   if (at < fixed) return at;
-  for (let i = index; i >= fixed + nameWordCount(command); i--) {
-    const word = words[i]?.toUpperCase();
-    const found = word === undefined ? -1 : args.findIndex((argument) => hasToken(argument, word));
+  for (let i = index; i >= fixed + nameArgumentCount(command); i--) {
+    const arg = argv[i]?.toUpperCase();
+    const found = arg === undefined ? -1 : args.findIndex((argument) => hasToken(argument, arg));
     if (found >= 0) return found;
   }
   return Math.min(fixed, args.length - 1);
 }
 
-function hasToken({ token, parts = [] }: Argument, word: string): boolean {
-  return token === word || parts.some((part) => hasToken(part, word));
+function hasToken({ token, parts = [] }: Argument, arg: string): boolean {
+  return token === arg || parts.some((part) => hasToken(part, arg));
 }

@@ -82,7 +82,7 @@ function opensRedisCall(tokens: readonly Token[], open: number): boolean {
 
 /** Reads the arguments of a call, up to its closing bracket or the start of the next statement. */
 function readArguments(source: string, tokens: readonly Token[], first: number): readonly DraftArgument[] {
-  const words: DraftArgument[] = [];
+  const args: DraftArgument[] = [];
   let from = first;
   let depth = 0;
   for (let i = first; i < tokens.length; i++) {
@@ -90,14 +90,14 @@ function readArguments(source: string, tokens: readonly Token[], first: number):
     const isEnd =
       kind === TOKEN.EOS || STATEMENT_KEYWORDS.has(kind) || (depth === 0 && CLOSING_BRACKETS.has(kind));
     if (isEnd || (depth === 0 && kind === SYMBOL.COMMA)) {
-      words.push(toArgument(source, tokens, { from, to: i }));
+      args.push(toArgument(source, tokens, { from, to: i }));
       from = i + 1;
     }
     if (isEnd) break;
     if (OPENING_BRACKETS.has(kind)) depth++;
     else if (CLOSING_BRACKETS.has(kind)) depth--;
   }
-  return words;
+  return args;
 }
 
 function toArgument(

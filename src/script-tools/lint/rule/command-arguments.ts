@@ -28,18 +28,18 @@ export function checkCommandArguments(
   at: number,
   around: Pick<AnalysisSettings, 'report' | 'target' | 'validRequests'>,
 ): boolean {
-  const { args: words, mayHaveMore } = request;
-  const isTooMany = command.arity > 0 && words.length > command.arity;
-  const isCountRight = mayHaveMore ? !isTooMany : fitsArity(command.arity, words.length);
+  const { args: argv, mayHaveMore } = request;
+  const isTooMany = command.arity > 0 && argv.length > command.arity;
+  const isCountRight = mayHaveMore ? !isTooMany : fitsArity(command.arity, argv.length);
   if (!isCountRight) {
-    const few = words.length < Math.abs(command.arity) ? 'few' : 'many';
+    const few = argv.length < Math.abs(command.arity) ? 'few' : 'many';
     around.report('command-arguments', at, `too ${few} arguments; expected ${usageOf(command)}`);
     return false;
   }
   if (request.maybeEmptyUnpackAt !== undefined)
-    checkArityIfEmpty(command, { at: request.maybeEmptyUnpackAt, count: words.length }, around.report);
+    checkArityIfEmpty(command, { at: request.maybeEmptyUnpackAt, count: argv.length }, around.report);
   if (command.syntax === '') return true;
-  const args = words.slice(command.fullName.includes('|') ? 2 : 1);
+  const args = argv.slice(command.fullName.includes('|') ? 2 : 1);
   const syntax = parseSyntax(command);
   const matching = { mayHaveMore, target: around.target };
   const texts = args.map(({ text }) => text);

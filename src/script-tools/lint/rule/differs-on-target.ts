@@ -66,7 +66,7 @@ export class ValuesInKeysCheck {
 
   checkCommand({ fullName }: Command, request: CallArguments, keys: readonly CallArgument[]): void {
     for (const { value } of keys) this.#usedKeyPositions.add(positionInKeys(value));
-    const others = request.args.filter((word) => !keys.includes(word));
+    const others = request.args.filter((arg) => !keys.includes(arg));
     if (NUMERIC_ARGUMENT_COMMAND_PATTERN.test(fullName))
       for (const { value, at } of others) this.checkUsedAsNumber(value, at);
     if (HASH_FIELD_COMMAND_PATTERN.test(fullName)) this.#hashFieldArguments.push(...others);

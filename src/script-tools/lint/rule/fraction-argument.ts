@@ -31,17 +31,17 @@ export function checkFractionArgument(
   const samples = args.map(({ text, value }) => text ?? (value.fractionLikelihood && SAMPLE_FRACTION));
   const mismatch = findMismatch(parseSyntax(command), samples, matching);
   const isWhole = mismatch?.expected.type === 'integer' || mismatch?.expected.type === 'positive';
-  const word = isWhole ? args[mismatch.index] : undefined;
-  if (word === undefined) return;
+  const arg = isWhole ? args[mismatch.index] : undefined;
+  if (arg === undefined) return;
   const advice = 'round it with math.floor(...) or math.ceil(...)';
   report(
     'fraction-argument',
-    word.at,
+    arg.at,
     `${displayName(command.fullName)} requires an integer, but this value may have a fractional part; ${advice}`,
     {
       fix:
-        word.expression &&
-        createWrapFix('Round down with math.floor', spanOf(word.expression), ['math.floor(', ')']),
+        arg.expression &&
+        createWrapFix('Round down with math.floor', spanOf(arg.expression), ['math.floor(', ')']),
     },
   );
 }

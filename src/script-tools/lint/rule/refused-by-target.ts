@@ -144,7 +144,7 @@ function portabilityRulesOf(
   const known = keys.flatMap(({ text }) => (text === undefined ? [] : [text]));
   // If a SORT pattern has a hash tag and the key isn't a constant, the two may well share that tag, so don't report the
   // pattern.
-  const isUnsure = known.length === 0 && argv.some((word) => word.includes('{'));
+  const isUnsure = known.length === 0 && argv.some((arg) => arg.includes('{'));
   return rulesTriggeredByCommand({ declared: [] }, { argv, keys: known })
     .filter(({ key, rule }) => key === undefined && !(isUnsure && rule === 'sort-pattern'))
     .map(({ rule }) => rule);

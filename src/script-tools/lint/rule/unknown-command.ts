@@ -31,10 +31,10 @@ const FIRST_UNKNOWN_RELEASES: Readonly<Record<string, IntroducedIn>> = {
  * have it.
  */
 export function reportUnknownCommand(
-  word: CallArgument,
+  arg: CallArgument,
   { report, target }: Pick<AnalysisSettings, 'report' | 'target'>,
 ): void {
-  const { at, text: name = '' } = word;
+  const { at, text: name = '' } = arg;
   const unsupported = findUnsupportedCommand(name);
   if (unsupported !== undefined) {
     const origin = { since: `${unsupported.since}.0`, fullName: name };
@@ -55,7 +55,7 @@ export function reportUnknownCommand(
       at,
       `${text}: it is not in Redis 8.12 or Valkey 9.1; if it comes from a module or a newer server, silence this warning`,
     );
-  else report('unknown-command', at, text, { fix: spellingFix(word, isSlip ? nearest : undefined) });
+  else report('unknown-command', at, text, { fix: spellingFix(arg, isSlip ? nearest : undefined) });
 }
 
 /** Warns about a command or option that Redis has but tidelock lacks. */
@@ -84,13 +84,13 @@ export function checkJsonModule(
 
 export function reportUnknownSubcommand(
   { fullName, subcommands = [] }: Command,
-  word: CallArgument,
+  arg: CallArgument,
   report: Report,
 ): void {
   const known = subcommands.map((each) => each.name.toUpperCase());
-  const wrong = `${displayName(fullName)} has no subcommand '${word.text}'`;
-  const nearest = nearestName(word.text ?? '', known);
-  report('unknown-command', word.at, withSuggestion(wrong, nearest), { fix: spellingFix(word, nearest) });
+  const wrong = `${displayName(fullName)} has no subcommand '${arg.text}'`;
+  const nearest = nearestName(arg.text ?? '', known);
+  report('unknown-command', arg.at, withSuggestion(wrong, nearest), { fix: spellingFix(arg, nearest) });
 }
 
 /**

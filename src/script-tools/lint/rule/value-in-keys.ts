@@ -42,9 +42,8 @@ function isValueAt(request: Request, position: number): boolean {
   // SORT's patterns name keys, although no key spec can say which.
   if (command.keys?.some(({ begin }) => begin.kind === 'unknown')) return false;
   if (!GROUPS_STORING_KEY_NAMES.has(command.group)) return true;
-  const fits = (words: ArgumentValues): boolean =>
-    findMismatch(parseSyntax(command), words.slice(1), { mayHaveMore: true, target: undefined }) ===
-    undefined;
+  const fits = (args: ArgumentValues): boolean =>
+    findMismatch(parseSyntax(command), args.slice(1), { mayHaveMore: true, target: undefined }) === undefined;
   return fits(constantValues) && !fits(constantValues.with(position, UNKNOWN_ARGUMENT));
 }
 

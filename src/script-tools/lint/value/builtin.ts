@@ -50,7 +50,7 @@ function sourceBitsOfArguments({ values, mayHaveMore }: Arguments): number {
  */
 export function sourceBitsOfValue({ sourceBits, table, types, isComputed }: Value): number {
   if (isComputed === true) return sourceBits;
-  if (table?.kind === 'words') return SOURCE[table.usage.source];
+  if (table?.kind === 'arguments') return SOURCE[table.usage.source];
   return sourceBits | ((types & TYPE.table) === 0 || table !== undefined ? 0 : SOURCE.unknown);
 }
 
@@ -166,7 +166,7 @@ export function inferResult(name: string, args: Arguments): Value {
 export function loopValuesOf(name: string | undefined, value: Value | undefined): readonly Value[] {
   if ((name !== 'ipairs' && name !== 'pairs') || value === undefined) return [];
   if (value.table === undefined) return [UNKNOWN, memberOf(value)];
-  return value.table?.kind === 'words' || value.table?.kind === 'list' ? [NUMBER, elementOf(value)] : [];
+  return value.table?.kind === 'arguments' || value.table?.kind === 'list' ? [NUMBER, elementOf(value)] : [];
 }
 
 /** Returns a member of a table whose contents are unknown. The member inherits the table's origin. */
@@ -178,7 +178,9 @@ export function memberOf(table: Value): Value {
 /** Returns an element of KEYS, ARGV or an array reply, assuming that it exists. */
 export function elementOf({ table }: Value): Value {
   if (table?.kind === 'list') return table.element;
-  return table?.kind === 'words' ? withFacts(STRING, { sourceBits: SOURCE[table.usage.source] }) : UNKNOWN;
+  return table?.kind === 'arguments'
+    ? withFacts(STRING, { sourceBits: SOURCE[table.usage.source] })
+    : UNKNOWN;
 }
 
 /** Roughly the current Unix time in seconds, used to estimate the magnitude of the TIME reply. */
@@ -196,9 +198,9 @@ export function elementAt(value: Value, position?: number): Value {
   const element = elementOf(value);
   const isThere = value.table?.kind === 'list' && value.table.lengthKind === 'given';
   if (isThere || element === UNKNOWN) return element;
-  const isWord = value.table?.kind === 'words' && position !== undefined;
+  const isArgument = value.table?.kind === 'arguments' && position !== undefined;
   return withFacts(element, {
     types: element.types | TYPE.nil,
-    scriptArgument: isWord ? { position, isNumber: false } : undefined,
+    scriptArgument: isArgument ? { position, isNumber: false } : undefined,
   });
 }

@@ -38,7 +38,7 @@ export function formatUnionType(values: readonly Value[]): string {
 }
 
 function formatTableType(table: TableFacts | undefined): string {
-  if (table?.kind === 'words') return 'string[]';
+  if (table?.kind === 'arguments') return 'string[]';
   if (table?.kind === 'status') return '{ ok: string }';
   if (table?.kind !== 'list') return 'table';
   const { items, element } = table;

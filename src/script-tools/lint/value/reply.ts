@@ -144,14 +144,14 @@ interface CallOptions {
   readonly hasOption: (name: string) => boolean;
 }
 
-function optionsOf(command: Command, { args: words, mayHaveMore }: CallArguments): CallOptions {
+function optionsOf(command: Command, { args: argv, mayHaveMore }: CallArguments): CallOptions {
   const { arity, fullName } = command;
-  if (!mayHaveMore && words.length === Math.abs(arity))
+  if (!mayHaveMore && argv.length === Math.abs(arity))
     return { areOptionsConstant: true, hasOption: () => false };
   const args = parseSyntax(command);
   const first = args.findIndex(isOptional);
   const taking = new Set(tokensWithValue(args));
-  const found = words
+  const found = argv
     .slice(first + (fullName.includes('|') ? 2 : 1))
     .map(({ text }) => text?.toUpperCase())
     .filter((_, i, all) => !taking.has(all[i - 1] ?? ''));

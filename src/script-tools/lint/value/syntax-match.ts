@@ -126,13 +126,13 @@ export function findOptionConflict(
 ): { readonly index: number; readonly first: string } | undefined {
   if (syntax.every(({ taken }) => taken !== 'one')) return undefined;
   const start = syntax.findIndex(isOptional);
-  const words = texts.map((text, i) => (i < start ? undefined : text?.toUpperCase()));
+  const args = texts.map((text, i) => (i < start ? undefined : text?.toUpperCase()));
   for (const { taken, parts = [] } of syntax) {
     if (taken !== 'one') continue;
     const tokens = parts.map(({ token }) => token);
-    const places = words.flatMap((word, i) => (word !== undefined && tokens.includes(word) ? [i] : []));
-    const [first = ''] = places.map((i) => words[i] as string);
-    const index = places.find((i) => words[i] !== first);
+    const places = args.flatMap((arg, i) => (arg !== undefined && tokens.includes(arg) ? [i] : []));
+    const [first = ''] = places.map((i) => args[i] as string);
+    const index = places.find((i) => args[i] !== first);
     if (index !== undefined) return { index, first };
   }
   return undefined;
@@ -301,8 +301,8 @@ export function isOptional({ flags = [], taken }: Argument): boolean {
   return flags.includes('optional') || taken === 'nothing';
 }
 
-function withoutItem<Each>(list: readonly Each[] | undefined, word: Each): readonly Each[] {
-  return (list ?? []).filter((each) => each !== word);
+function withoutItem<Each>(list: readonly Each[] | undefined, arg: Each): readonly Each[] {
+  return (list ?? []).filter((each) => each !== arg);
 }
 
 /** Counts the consecutive arguments from `start` that begin with a keyword. Those may appear in any order. */

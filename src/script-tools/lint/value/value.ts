@@ -104,7 +104,7 @@ export type TableFacts =
   /** A library table of the sandbox, such as `string`. */
   | { readonly kind: 'library'; readonly name: string; readonly members: LuaTable }
   /** KEYS or ARGV, or the corresponding parameter of a registered function. */
-  | { readonly kind: 'words'; readonly usage: ArgumentUsage }
+  | { readonly kind: 'arguments'; readonly usage: ArgumentUsage }
   /**
    * An array reply, which has no named fields. Its length is fixed by the command's arguments (`given`), grows with the
    * data (`unbounded`), or is not known (`any`).

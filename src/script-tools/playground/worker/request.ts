@@ -13,10 +13,10 @@ export function buildRequests({
 }: Input): readonly (readonly ByteString[])[] {
   const source = fromText(script);
   const [names = [], others = []] = [keys, args].map((text) => splitArguments(fromText(text)) ?? []);
-  const words = [fromText(`${names.length}`), ...names, ...others];
-  if (!isLibrary(source)) return [[bytes('EVAL'), source, ...words]];
+  const argv = [fromText(`${names.length}`), ...names, ...others];
+  if (!isLibrary(source)) return [[bytes('EVAL'), source, ...argv]];
   return [
     ['FUNCTION', 'LOAD', 'REPLACE', source].map(bytes),
-    [bytes('FCALL'), fromText(functionName), ...words],
+    [bytes('FCALL'), fromText(functionName), ...argv],
   ];
 }

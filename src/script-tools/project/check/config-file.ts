@@ -113,7 +113,7 @@ function readConfigFile(file: string): Configuration {
     for (const [directory, settings] of Object.entries(configuration.folders ?? {})) {
       if (directory.includes('*'))
         throw new Error(`${directory} is a glob pattern, but "folders" only accepts directories and files`);
-      checkOptions(settings, SETTING_NAMES, { ownerName: `the folder ${directory}` });
+      checkOptions(settings, SETTING_NAMES, { ownerName: `the directory ${directory}` });
       checkSettingTypes(settings);
     }
     return configuration;

@@ -65,7 +65,7 @@ function typesWithoutImpossibleNil(value: Value, { isRequiredParameter }: ReplyF
 
 function inferTableTypes(value: Value, facts: ReplyFacts): readonly string[] {
   const { table } = value;
-  if (table?.kind === 'words') return ['string[]'];
+  if (table?.kind === 'arguments') return ['string[]'];
   if (table?.kind === 'list')
     return [arrayTypeOf(unionOf(typesOf({ expression: undefined, value: table.element }, facts)))];
   const form = replyFormOf(value);

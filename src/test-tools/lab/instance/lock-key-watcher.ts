@@ -270,8 +270,8 @@ function readerMapKey(key: string, reader: string): string {
 function parseExpiryMs(argv: readonly string[], before: TrackedKey | undefined): number {
   // Fast path for the form that the engine propagates. Commands from clients may be spelled differently.
   if (argv[SET_FIRST_OPTION_INDEX] === 'PXAT') return Number(argv[SET_FIRST_OPTION_INDEX + 1]);
-  const words = argv.slice(SET_FIRST_OPTION_INDEX).map((word) => word.toUpperCase());
-  if (words.includes('KEEPTTL')) return before?.expiresAtMs ?? Number.NaN;
-  const place = words.indexOf('PXAT');
-  return place < 0 ? Number.NaN : Number(words[place + 1]);
+  const args = argv.slice(SET_FIRST_OPTION_INDEX).map((arg) => arg.toUpperCase());
+  if (args.includes('KEEPTTL')) return before?.expiresAtMs ?? Number.NaN;
+  const place = args.indexOf('PXAT');
+  return place < 0 ? Number.NaN : Number(args[place + 1]);
 }

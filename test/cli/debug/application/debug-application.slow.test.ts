@@ -90,9 +90,9 @@ afterAll(() => {
 
 const VITEST = ['node_modules/.bin/vitest', 'run', '--reporter', 'tap', '--config', 'none.mjs'];
 
-function debug(words: readonly string[], typed: readonly string[]): RunningProcess {
+function debug(args: readonly string[], typed: readonly string[]): RunningProcess {
   write('none.mjs', 'export default {};');
-  return tidelock.start(['debug', ...words], typed.join('\n'), {}, directory);
+  return tidelock.start(['debug', ...args], typed.join('\n'), {}, directory);
 }
 
 it('stops when a test calls a script, and shows its source file and its caller', async () => {
@@ -241,8 +241,8 @@ await queue.close();
 await engine.close();
 `,
   );
-  const words = ['--script', 'addStandardJob', process.execPath, 'queue.mjs'];
-  const { code, stdout, stderr } = await debug(words, ['continue', 'continue']).waitForExit();
+  const args = ['--script', 'addStandardJob', process.execPath, 'queue.mjs'];
+  const { code, stdout, stderr } = await debug(args, ['continue', 'continue']).waitForExit();
   expect([code, stderr]).toEqual([0, '']);
   expect(stdout.match(/Your program called this script/g)).toHaveLength(1);
   expect(stdout).toContain('The script returned: "1"');

@@ -35,9 +35,9 @@ it.skipIf(!isInstalled('valkey-server'))(
       (await theirs.call('CLUSTER', 'INFO')).includes('cluster_state:ok'),
     );
     for (const request of REQUESTS) {
-      const words = request.split(' ');
-      const [actual, expected] = [ours.call(words), await theirs.call(...words)];
-      if (words[0] !== 'HELLO') expect(actual, request).toBe(expected);
+      const args = request.split(' ');
+      const [actual, expected] = [ours.call(args), await theirs.call(...args)];
+      if (args[0] !== 'HELLO') expect(actual, request).toBe(expected);
     }
     theirs.close();
   },

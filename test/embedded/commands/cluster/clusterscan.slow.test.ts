@@ -55,7 +55,7 @@ it.skipIf(!isInstalled(VALKEY_9))('replies like Valkey (needs valkey-server 9.1)
   }
   const inOrder = (reply: string): string => reply.split('\r\n').toSorted().join(' ');
   for (const request of REQUESTS) {
-    const words = ['CLUSTERSCAN', ...request.split(' ')];
-    expect(inOrder(ours.call(words)), request).toBe(inOrder(await theirs.call(...words)));
+    const args = ['CLUSTERSCAN', ...request.split(' ')];
+    expect(inOrder(ours.call(args)), request).toBe(inOrder(await theirs.call(...args)));
   }
 });

@@ -17,9 +17,9 @@ function replies(engine: Engine, requests: string): readonly unknown[] {
     .split(/\s*(?: \| |\n)\s*/)
     .filter((request) => request !== '')
     .map((request) => {
-      const [name = '', ...words] = request.split(' ');
+      const [name = '', ...args] = request.split(' ');
       try {
-        return engine.call(name, ...words);
+        return engine.call(name, ...args);
       } catch (error) {
         return (error as Error).message;
       }

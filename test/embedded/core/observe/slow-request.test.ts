@@ -32,7 +32,7 @@ afterEach(() => {
 /** Returns the arguments and duration (µs) of each slow log entry, oldest first. */
 function slowLogEntries(): readonly (readonly [string, number])[] {
   const entries = engine.call('SLOWLOG', 'GET', -1) as readonly [number, number, number, readonly string[]][];
-  return entries.map(([, , micros, words]): [string, number] => [words.join(' '), micros]).reverse();
+  return entries.map(([, , micros, args]): [string, number] => [args.join(' '), micros]).reverse();
 }
 
 function runFastCommands(count: number): void {
@@ -48,11 +48,11 @@ it.each([
   (request, expected) => {
     runFastCommands(1000);
     world.isSlow = true;
-    const [name = '', ...words] = splitArguments(request) ?? [];
-    engine.call(name, ...words);
+    const [name = '', ...args] = splitArguments(request) ?? [];
+    engine.call(name, ...args);
     world.isSlow = false;
     runFastCommands(1000);
-    expect(slowLogEntries().map(([words]) => words)).toEqual(expected);
+    expect(slowLogEntries().map(([args]) => args)).toEqual(expected);
     for (const [, micros] of slowLogEntries()) expect(micros).toBeGreaterThanOrEqual(20_000);
   },
 );
@@ -86,7 +86,7 @@ describe('the slow log records a slow command from a network client', () => {
     world.isSlow = true;
     await client.pipeline(requests);
     world.isSlow = false;
-    expect(slowLogEntries().map(([words]) => words)).toEqual(expected);
+    expect(slowLogEntries().map(([args]) => args)).toEqual(expected);
     for (const [, micros] of slowLogEntries()) expect(micros).toBeGreaterThanOrEqual(20_000);
   });
 });

@@ -203,9 +203,9 @@ it.each([
   ['SETBIT', 'big', 2 ** 32 - 1, 1],
   ['BITFIELD', 'big', 'SET', 'u8', 2 ** 32 - 196, 1],
   ['SETRANGE', 'big', 2 ** 29 - 24, 'x'],
-] as const)('%s rejects a string that would be too large to read or save', (name, ...words) => {
+] as const)('%s rejects a string that would be too large to read or save', (name, ...args) => {
   const engine = new Engine();
-  expect(() => engine.call(name, ...words)).toThrow(
+  expect(() => engine.call(name, ...args)).toThrow(
     'ERR string exceeds maximum allowed size (536870888 bytes)',
   );
   expect(engine.call('EXISTS', 'big')).toBe(0);

@@ -20,8 +20,8 @@ it.skipIf(!oracleAvailable).each<AccessLevel>(['yes', 'no', 'local'])(
     const ours = new EngineConnection(engine);
     const requests = `CONFIG SET dbfilename other.rdb | CONFIG SET dbfilename a/b | CONFIG GET dbfilename | SAVE |
       CONFIG SET enable-protected-configs no | CONFIG GET enable-protected-configs`;
-    for (const words of requests.split('|').map((request) => request.trim().split(' ')))
-      expect(ours.call(words)).toBe(await theirs.call(...words));
+    for (const args of requests.split('|').map((request) => request.trim().split(' ')))
+      expect(ours.call(args)).toBe(await theirs.call(...args));
     expect(existsSync(join(dir, 'other.rdb'))).toBe(allowance !== 'no');
     theirs.close();
     await Promise.all([oracle.stop(), engine.close()]);

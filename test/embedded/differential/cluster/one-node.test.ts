@@ -82,7 +82,7 @@ for (const [compat, server] of SERVERS)
       it.each(Object.entries(REQUESTS))('gives the same replies for %s', async (_title, requests) => {
         await compareClusters(
           { ours, theirs },
-          requests.map((words) => [0, ...words]),
+          requests.map((args) => [0, ...args]),
         );
       });
     },

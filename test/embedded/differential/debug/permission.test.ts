@@ -24,8 +24,8 @@ describe.skipIf(!oracleAvailable)('DEBUG from a local client (needs redis-server
       const oracle = await requireOracle(['--enable-debug-command', permission]);
       const theirs = await RawConnection.connect(oracle.port);
       const ours = new EngineConnection(engineThatAllows(permission));
-      for (const words of [['DEBUG', 'SLEEP', '0'], ['DEBUG', 'NOSUCH'], ['DEBUG']])
-        expect(ours.call(words)).toBe(await theirs.call(...words));
+      for (const args of [['DEBUG', 'SLEEP', '0'], ['DEBUG', 'NOSUCH'], ['DEBUG']])
+        expect(ours.call(args)).toBe(await theirs.call(...args));
       theirs.close();
       await oracle.stop();
     },

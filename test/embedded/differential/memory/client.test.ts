@@ -52,9 +52,9 @@ describe.skipIf(!oracleAvailable)(
 
     it.each(Object.keys(ACTIVITIES))('with %s', async (activity) => {
       const act = async (client: RawConnection): Promise<void> => {
-        for (const words of ACTIVITIES[activity] ?? []) {
-          if (words[0] === 'BLPOP') client.send(`${words.join(' ')}\r\n`);
-          else await client.call(...words);
+        for (const args of ACTIVITIES[activity] ?? []) {
+          if (args[0] === 'BLPOP') client.send(`${args.join(' ')}\r\n`);
+          else await client.call(...args);
         }
       };
       const theirs = await growth(oracle.port, act);

@@ -39,7 +39,7 @@ describe.skipIf(!oracleAvailable)('LOLWUT (needs redis-server)', () => {
     ...['VERSION 5 x', 'VERSION 5 3 x', 'VERSION 5 3 1 x', 'VERSION 5 2000 200 1'],
     ...['VERSION 6', 'VERSION 6 20 10', 'VERSION 6 0 0', 'VERSION 6 -3 -4', 'VERSION 6 x', 'VERSION 6 1 x'],
   ])('matches redis-server in picture size and errors for the arguments "%s"', async (options) => {
-    const request = ['LOLWUT', ...options.split(' ').filter((word) => word !== '')];
+    const request = ['LOLWUT', ...options.split(' ').filter((arg) => arg !== '')];
     expect(shapeOf(ours.call(request))).toEqual(shapeOf(await theirs.call(...request)));
   });
 });

@@ -55,8 +55,8 @@ function entriesIn(raw: string): unknown {
   const root = parseFrame(raw);
   const entries = root.kind === 'aggregate' ? root.items : [];
   return entries.map((entry) => {
-    const [, , , words, addr, name] = entry.kind === 'aggregate' ? entry.items : [];
-    const argv = words?.kind === 'aggregate' ? words.items.map(text) : [];
+    const [, , , args, addr, name] = entry.kind === 'aggregate' ? entry.items : [];
+    const argv = args?.kind === 'aggregate' ? args.items.map(text) : [];
     return { argv, addr: text(addr).replace(/^127.*/, 'client'), name: text(name) };
   });
 }

@@ -4,8 +4,8 @@ import { REFERENCE_COMPAT, SENDS_LINE_BREAKS_IN_ERRORS } from '../../../support/
 import { library, withoutLibraries } from '../../../support/script/function-row.ts';
 
 /** FUNCTION LIST returns libraries and functions in unspecified order. */
-const list = (...words: readonly string[]): Step => ({
-  argv: ['FUNCTION', 'LIST', ...words],
+const list = (...args: readonly string[]): Step => ({
+  argv: ['FUNCTION', 'LIST', ...args],
   unordered: 'deep',
 });
 

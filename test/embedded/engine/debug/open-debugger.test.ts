@@ -44,8 +44,8 @@ const line = (
   script.move(move, direction);
   return script.line;
 };
-const run = (script: ScriptDebugger, ...words: string[]): string =>
-  script.runCommand(words.map((word) => bytes(word)));
+const run = (script: ScriptDebugger, ...args: string[]): string =>
+  script.runCommand(args.map((arg) => bytes(arg)));
 
 describe('stepping through a script', () => {
   it('steps into, over and out of functions', () => {

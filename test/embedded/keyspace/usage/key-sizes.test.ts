@@ -15,8 +15,7 @@ function sizes(engine: Engine): { readonly kept: number; readonly measured: numb
   return { kept, measured: core.limits.eviction?.dataBytes ?? Number.NaN };
 }
 
-const run = (engine: Engine, [name = '', ...words]: readonly string[]): unknown =>
-  engine.call(name, ...words);
+const run = (engine: Engine, [name = '', ...args]: readonly string[]): unknown => engine.call(name, ...args);
 
 const text = fc.integer({ min: 1, max: 300 }).map((length) => 'x'.repeat(length));
 const few = fc.integer({ min: 0, max: 12 }).map(String);

@@ -147,8 +147,8 @@ describe('a data directory with an AOF', () => {
   });
 
   it('upgrades the single-file AOF of earlier Redis versions', async () => {
-    const command = (...words: string[]): string =>
-      `*${words.length}\r\n${words.map((word) => `$${word.length}\r\n${word}\r\n`).join('')}`;
+    const command = (...args: string[]): string =>
+      `*${args.length}\r\n${args.map((arg) => `$${arg.length}\r\n${arg}\r\n`).join('')}`;
     writeFileSync(
       join(dir, 'appendonly.aof'),
       command('SELECT', '0') + command('SET', 'a', '1') + command('SET', 'b', '2').slice(0, -3),

@@ -25,7 +25,7 @@ function requestsOf(round: string): readonly (readonly string[])[] {
     ['FUNCTION', 'LOAD', 'REPLACE', LIBRARY],
     ...everyValue.flatMap(({ requests }, at) => [
       ['SELECT', String(at % 4)],
-      ...requests.map((request) => request.map((word) => (word === 'k' ? `${round}:${at}` : word))),
+      ...requests.map((request) => request.map((arg) => (arg === 'k' ? `${round}:${at}` : arg))),
       ...(at % 3 === 0 ? [['PEXPIREAT', `${round}:${at}`, String(LATER_MS + at)]] : []),
     ]),
     ['SELECT', '0'],

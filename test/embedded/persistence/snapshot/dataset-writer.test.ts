@@ -114,7 +114,7 @@ describe('a snapshot', () => {
     for (const [at, { requests }] of everyValue.entries()) {
       for (const [name, , ...rest] of requests) {
         if (name === 'XGROUP' || name === 'XREADGROUP') continue;
-        engine.callBuffer(name as string, `k${at}`, ...rest.map((word) => Buffer.from(word, 'latin1')));
+        engine.callBuffer(name as string, `k${at}`, ...rest.map((arg) => Buffer.from(arg, 'latin1')));
       }
       if (at % 3 === 0) engine.call('PEXPIREAT', `k${at}`, 1_800_000_000_000 + at);
       if (at % 20 === 0) engine.call('SELECT', at / 20);

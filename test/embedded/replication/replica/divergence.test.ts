@@ -20,11 +20,11 @@ async function follow(stream: string, { snapshot = EMPTY, skips = false } = {}) 
     sockets.push(socket.on('error', () => {}));
     socket.on('data', (data) => {
       for (const request of data.toString().split(/(?=\*\d+\r\n)/)) {
-        const words = request.split('\r\n').filter((word) => !/^([*$]\d+)?$/.test(word));
-        received.push(words.join(' '));
-        if (words[0] === 'PSYNC')
+        const args = request.split('\r\n').filter((arg) => !/^([*$]\d+)?$/.test(arg));
+        received.push(args.join(' '));
+        if (args[0] === 'PSYNC')
           socket.write(`+FULLRESYNC ${ID} 0\r\n$${snapshot.length}\r\n${snapshot}${stream}`, 'latin1');
-        else if (words[1] !== 'ACK') socket.write(words[0] === 'PING' ? '+PONG\r\n' : '+OK\r\n');
+        else if (args[1] !== 'ACK') socket.write(args[0] === 'PING' ? '+PONG\r\n' : '+OK\r\n');
       }
     });
   });

@@ -67,7 +67,7 @@ function debug(source: string, keys: readonly string[] = []): Debuggee {
       counter.total = 0;
     },
   };
-  const argv = ['EVAL', ...keys].map((word) => bytes(word));
+  const argv = ['EVAL', ...keys].map((arg) => bytes(arg));
   const args = { argv, firstKeyIndex: 1, firstArgIndex: argv.length };
   const program = createScriptProgram({ source: bytes(source), args, random: new Random().state });
   return new Debuggee(program, data, witness, 1000);

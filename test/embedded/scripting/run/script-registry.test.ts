@@ -22,8 +22,8 @@ const silentHost: ScriptHost = {
 };
 
 function run(scripts: ScriptRegistry, source: string): Reply {
-  const words = { argv: [], firstKeyIndex: 0, firstArgIndex: 0 };
-  return scripts.run(scripts.getOrCompile(bytes(source)), words, { maySuspend: false }) as Reply;
+  const args = { argv: [], firstKeyIndex: 0, firstArgIndex: 0 };
+  return scripts.run(scripts.getOrCompile(bytes(source)), args, { maySuspend: false }) as Reply;
 }
 
 describe('Scripts', () => {

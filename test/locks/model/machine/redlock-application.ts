@@ -37,8 +37,8 @@ export function createRedlock5(instances: readonly Instance[], world: World): Re
     (callback: () => void, delayMs: number) => world.setTimer(callback, delayMs),
   );
   const clients = instances.map((instance) => ({
-    evalsha: (sha1: string, count: number, words: readonly unknown[]) => {
-      const all = words.map(String);
+    evalsha: (sha1: string, count: number, args: readonly unknown[]) => {
+      const all = args.map(String);
       return instance.evaluate(scriptOf(sha1), all.slice(0, count), all.slice(count), NEVER);
     },
   }));

@@ -37,7 +37,7 @@ const CASES = COUNTERS.flatMap((counter) =>
 
 function outcomeOf(setup: readonly Command[], request: Request, proposed: number) {
   const engine = createCachingEngine({ clock: 'manual' });
-  for (const [name, ...words] of setup) engine.call(name, ...words);
+  for (const [name, ...argv] of setup) engine.call(name, ...argv);
   const { keys, args } = buildCallArguments(request, HEAD, RECORD);
   const [answer] =
     parseAnswers(engine.eval(loadScripts()[request.script].source, keys, args), [proposed]) ?? [];

@@ -24,7 +24,7 @@ function embedded(): RawServer {
   const engine = createCachingEngine();
   return {
     eval: async (source, keys, args) => engine.eval(source, keys, args),
-    call: async (name, ...words) => engine.call(name as string, ...words),
+    call: async (name, ...args) => engine.call(name as string, ...args),
   };
 }
 
@@ -87,7 +87,7 @@ class LockScripts {
     const proposed = name === 'acquire' ? Number(args.at(-1)) : 1;
     const [answer] = parseAnswers(reply, [proposed]) ?? [];
     if (typeof answer === 'number') return [name === 'acquire' ? 'granted' : 'released', answer];
-    return answer?.map((word) => (/^-?\d+$/.test(word) ? Number(word) : word));
+    return answer?.map((arg) => (/^-?\d+$/.test(arg) ? Number(arg) : arg));
   }
 }
 
@@ -409,7 +409,7 @@ describe.skipIf(!oracleAvailable)('the lock scripts on redis-server (needs redis
     await redis.flushall();
     return {
       eval: (source, keys, args) => redis.eval(source, keys.length, ...keys, ...args),
-      call: async (name, ...words) => redis.call(name as string, ...words),
+      call: async (name, ...args) => redis.call(name as string, ...args),
     };
   });
 });

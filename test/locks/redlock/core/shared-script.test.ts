@@ -19,8 +19,8 @@ const COUNTER = 'lock:token:{a}';
 const DAY = '86400000';
 
 /** Converts the numeric fields of an answer to numbers. */
-function parseNumbers(words: readonly string[] = []): readonly (string | number)[] {
-  return words.map((word) => (/^-?\d+$/.test(word) ? Number(word) : word));
+function parseNumbers(args: readonly string[] = []): readonly (string | number)[] {
+  return args.map((arg) => (/^-?\d+$/.test(arg) ? Number(arg) : arg));
 }
 
 /** Matches within five seconds, because the clock is real and the machine may be busy. */
@@ -30,7 +30,7 @@ function embedded(): RawServer {
   const engine = new Engine();
   return {
     eval: async (source, keys, args) => engine.eval(source, keys, args),
-    call: async (name, ...words) => engine.call(name as string, ...words),
+    call: async (name, ...args) => engine.call(name as string, ...args),
   };
 }
 
@@ -185,7 +185,7 @@ function defineTests(version: Version, open: () => Promise<RawServer>): void {
       await server.eval('look', ['held', 'free', 'endless', 'free'], [3, 1]),
       [0, 0],
     );
-    expect(answers?.map((words) => parseNumbers(words as readonly string[]))).toEqual([
+    expect(answers?.map((args) => parseNumbers(args as readonly string[]))).toEqual([
       ['seen', near(60_000), 0, -1],
       ['seen', 0],
     ]);
@@ -211,7 +211,7 @@ describe.runIf(oracleAvailable)('on redis-server', () => {
     await redis.flushall();
     return {
       eval: (source, keys, args) => redis.eval(source, keys.length, ...keys, ...args),
-      call: (name, ...words) => redis.call(name as string, ...words),
+      call: (name, ...args) => redis.call(name as string, ...args),
     };
   });
 });

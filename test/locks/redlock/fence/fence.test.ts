@@ -258,7 +258,7 @@ describe('SqlFence', async () => {
     ],
   ] as const)('writes SQL placeholders in the %s style', async (placeholder, third, sql) => {
     const ran: unknown[] = [];
-    const fence = new SqlFence((...words) => ran.push(...words), { placeholder });
+    const fence = new SqlFence((...args) => ran.push(...args), { placeholder });
     await fence.enter({ token: 7 }, { table: 's.t', key: { id: 1, k: 'x' } });
     expect(ran).toEqual([sql, [7, 1, 'x', 7]]);
     expect(fence.predicate({ token: 7 }, 3)).toEqual({ sql: `fence = ${third}`, params: [7] });

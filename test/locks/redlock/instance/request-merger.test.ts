@@ -10,8 +10,8 @@ const part = (name: string, script: Request['script'] = 'acquire') => ({
 
 describe('the keys and arguments of a batched script call', () => {
   it("list the server's lock metadata key, the common arguments, and then each request", () => {
-    const words = buildCallArguments(new RequestMerger().merge([part('a'), part('b')]), HEAD, 'record');
-    expect(words).toEqual({ callPrefix: HEAD, keys: ['record', 'a', 'b'], args: ['head', 'to a', 'to b'] });
+    const argv = buildCallArguments(new RequestMerger().merge([part('a'), part('b')]), HEAD, 'record');
+    expect(argv).toEqual({ callPrefix: HEAD, keys: ['record', 'a', 'b'], args: ['head', 'to a', 'to b'] });
     expect(buildCallArguments(part('a').request, { args: [] }, 'record').keys).toEqual(['a']);
     const { keys } = buildCallArguments(part('a').request, { keys: 'witness', args: [] }, 'record');
     expect(keys).toEqual(['record', 'record:memory', 'a']);

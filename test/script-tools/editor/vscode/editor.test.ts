@@ -187,8 +187,8 @@ describe('debugging with F5', () => {
     ['a, 1', false, { keys: ['a'], args: ['1'] }],
     ['', false, { keys: [], args: [] }],
     ['take a , 1', true, { function: 'take', keys: ['a'], args: ['1'] }],
-  ])('parses the prompt input %j into keys and arguments', (line, isLibrary, words) => {
-    expect(parseKeysAndArguments(line, isLibrary)).toEqual(words);
+  ])('parses the prompt input %j into keys and arguments', (line, isLibrary, args) => {
+    expect(parseKeysAndArguments(line, isLibrary)).toEqual(args);
   });
 });
 

@@ -52,11 +52,11 @@ export const unwrapped = (s: ParsedScript, call: Call): Replacement => [call, s.
 export function replaceArguments(
   s: ParsedScript,
   { args }: Call,
-  words: readonly (string | undefined)[],
+  argv: readonly (string | undefined)[],
 ): Replacement {
   return [
     { start: s.span(args[0] as Expression).start, end: s.span(args.at(-1) as Expression).end },
-    words.join(', '),
+    argv.join(', '),
   ];
 }
 
@@ -93,14 +93,14 @@ export function removeExistenceCheck(s: ParsedScript, e: Expression): readonly R
 }
 
 /** Introduces a typo: two letters swapped, one omitted, or one doubled. `at` selects which. */
-export function misspelt(word: string, at: number): string {
-  const i = word.length > 2 ? 1 + (at % (word.length - 2)) : 0;
-  const [a = '', b = ''] = word.slice(i);
-  return word.slice(0, i) + [a === b ? a : b + a, b, a + a + b][at % 3] + word.slice(i + 2);
+export function misspelt(arg: string, at: number): string {
+  const i = arg.length > 2 ? 1 + (at % (arg.length - 2)) : 0;
+  const [a = '', b = ''] = arg.slice(i);
+  return arg.slice(0, i) + [a === b ? a : b + a, b, a + a + b][at % 3] + arg.slice(i + 2);
 }
 
 export const isStatement = (s: ParsedScript, call: Call): boolean => 'call' in (s.uses.parentOf(call) ?? {});
 
 /** Returns the index of an option among a call's arguments, or -1. */
-export const indexOfOption = (words: readonly string[], option: RegExp): number =>
-  words.findIndex((word, i) => i > 1 && /^['"]/.test(word) && option.test(word.slice(1, -1).toUpperCase()));
+export const indexOfOption = (args: readonly string[], option: RegExp): number =>
+  args.findIndex((arg, i) => i > 1 && /^['"]/.test(arg) && option.test(arg.slice(1, -1).toUpperCase()));

@@ -83,16 +83,16 @@ export const EXPIRY_MISTAKES: readonly MistakeKind[] = [
     rules: ['no-expiry'],
     changes: (s) =>
       s.requests(/^(?:set|p?setex)$/).map((request) => {
-        const { call, name, words } = request;
+        const { call, name, words: args } = request;
         const [time, callee] = [ttlArgument(request), s.of(call.callee)];
-        const expire = name === 'psetex' || indexOfOption(words, /^PX$/) > 0 ? 'PEXPIRE' : 'EXPIRE';
+        const expire = name === 'psetex' || indexOfOption(args, /^PX$/) > 0 ? 'PEXPIRE' : 'EXPIRE';
         const both = [
-          `${callee}('SETNX', ${words[0]}, ${words[name === 'set' ? 1 : 2]})`,
-          `${callee}('${expire}', ${words[0]}, ${s.of(time)})`,
+          `${callee}('SETNX', ${args[0]}, ${args[name === 'set' ? 1 : 2]})`,
+          `${callee}('${expire}', ${args[0]}, ${s.of(time)})`,
         ];
-        if (time === undefined || indexOfOption(words, /AT$|^XX$/) > 0) return false;
+        if (time === undefined || indexOfOption(args, /AT$|^XX$/) > 0) return false;
         if (isStatement(s, call)) return change(s, [[call, both.join(' ')]]);
-        return indexOfOption(words, /^NX$/) > 0 && change(s, [[call, `(${both.join(' == 1 and ')} == 1)`]]);
+        return indexOfOption(args, /^NX$/) > 0 && change(s, [[call, `(${both.join(' == 1 and ')} == 1)`]]);
       }),
   },
   {
@@ -116,9 +116,9 @@ export const EXPIRY_MISTAKES: readonly MistakeKind[] = [
 ];
 
 /** Returns the TTL argument of a Redis call. */
-function ttlArgument({ name, args, words }: Request): Expression | undefined {
+function ttlArgument({ name, args, words: argv }: Request): Expression | undefined {
   if (name !== 'set') return EXPIRES.test(name) || name.endsWith('setex') ? args[1] : undefined;
-  return args[indexOfOption(words, /^[EP]X(?:AT)?$/) + 1 || -1];
+  return args[indexOfOption(argv, /^[EP]X(?:AT)?$/) + 1 || -1];
 }
 
 /** Returns the terms that a number is computed from, stopping where it is rounded. */
@@ -133,7 +133,7 @@ function terms(s: ParsedScript, value: Expression): readonly Expression[] {
 function isCompared(s: ParsedScript, { words: [key] }: Request): boolean {
   const counts = s
     .requests(/^(?:incr|incrby|get)$/)
-    .filter(({ words }) => words[0] === key)
+    .filter(({ words: args }) => args[0] === key)
     .map(({ call }): Expression => call);
   return s.operations.some(
     ({ left, operator, right }) =>
@@ -168,7 +168,7 @@ function withoutExpire(s: ParsedScript, request: Request): Change | false {
       !isIn(s.span(request.call), s.spanAt(statement.at));
     return [isAll ? s.spanAt(statement.at) : call, ''];
   });
-  const writes = s.requests(/^(?:incr|decr|set)/).filter(({ words }) => words[0] === request.words[0]);
+  const writes = s.requests(/^(?:incr|decr|set)/).filter(({ words: args }) => args[0] === request.words[0]);
   return (
     ends.every(({ call, name }) => EXPIRES.test(name) && isStatement(s, call)) &&
     change(
@@ -181,12 +181,11 @@ function withoutExpire(s: ParsedScript, request: Request): Change | false {
 
 /** Removes the TTL from a SET. This is not a mistake if a later statement in the same block sets one. */
 function withoutTtl(s: ParsedScript, request: Request): Change | false {
-  const { call, name, words } = request;
+  const { call, name, words: args } = request;
   const blockOf = (part: Call): unknown =>
     [...s.uses.ancestorsOf(part)].find((around) => 'statements' in around);
-  const option = indexOfOption(words, /^[EP]X(?:AT)?$/);
-  const left =
-    name === 'set' ? words.filter((_, i) => i !== option && i !== option + 1) : [words[0], words[2]];
+  const option = indexOfOption(args, /^[EP]X(?:AT)?$/);
+  const left = name === 'set' ? args.filter((_, i) => i !== option && i !== option + 1) : [args[0], args[2]];
   const isRenewed = otherTtlSetters(s, request).some(
     (end) => end.call.at > call.at && blockOf(end.call) === blockOf(call),
   );

@@ -61,15 +61,17 @@ export const PRODUCTION_MISTAKES: readonly MistakeKind[] = [
     changes: (s) =>
       s
         .requests(LISTS)
-        .map(({ call, words }) => change(s, [replaceArguments(s, call, ["'KEYS'", `${words[0]} .. ':*'`])])),
+        .map(({ call, words: args }) =>
+          change(s, [replaceArguments(s, call, ["'KEYS'", `${args[0]} .. ':*'`])]),
+        ),
   },
   {
     name: 'collection',
     title: 'a whole collection, or no LIMIT',
     rules: ['whole-collection'],
     changes: (s) =>
-      s.requests(/^[lz](?:rev)?range/).map(({ call, name, words }) => {
-        const [all, limit] = [[s.of(call.args[0]), ...words], indexOfOption(words, /^LIMIT$/) + 1];
+      s.requests(/^[lz](?:rev)?range/).map(({ call, name, words: args }) => {
+        const [all, limit] = [[s.of(call.args[0]), ...args], indexOfOption(args, /^LIMIT$/) + 1];
         if (limit > 0)
           return change(s, [
             replaceArguments(
@@ -80,9 +82,9 @@ export const PRODUCTION_MISTAKES: readonly MistakeKind[] = [
           ]);
         const isPart =
           name.endsWith('range') &&
-          words.length >= 3 &&
-          indexOfOption(words, /^BY/) < 0 &&
-          !/^\W?0\W+-1\W?$/.test(words.slice(1, 3).join());
+          args.length >= 3 &&
+          indexOfOption(args, /^BY/) < 0 &&
+          !/^\W?0\W+-1\W?$/.test(args.slice(1, 3).join());
         return (
           isPart && change(s, [replaceArguments(s, call, [...all.slice(0, 2), '0', '-1', ...all.slice(4)])])
         );

@@ -99,11 +99,11 @@ export const TYPOS: readonly MistakeKind[] = [
     changes: (s) =>
       s
         .requests()
-        .flatMap(({ call, name, args, words }) => [
+        .flatMap(({ call, name, args, words: argv }) => [
           args.length > 0 &&
             Math.abs(commandTable.get(name)?.arity ?? 0) === args.length + 1 &&
             args.at(-2)?.kind !== 'call' &&
-            change(s, [replaceArguments(s, call, [s.of(call.args[0]), ...words.slice(0, -1)])], [call]),
+            change(s, [replaceArguments(s, call, [s.of(call.args[0]), ...argv.slice(0, -1)])], [call]),
           ...(/^(?:set|z\w*range\w*|[hsz]?scan)$/.test(name) ? args.slice(2) : []).map(
             (arg) =>
               arg.kind === 'string' &&
@@ -210,11 +210,11 @@ export const TYPOS: readonly MistakeKind[] = [
     title: 'a field of a flat list',
     rules: ['flat-list'],
     changes: (s) =>
-      s.requests(/^hm?get$/).flatMap(({ call, name, args, words }) => {
+      s.requests(/^hm?get$/).flatMap(({ call, name, args, words: argv }) => {
         if (name === 'hget')
           return (
             args[1]?.kind === 'string' &&
-            change(s, [[call, `${s.of(call.callee)}('HGETALL', ${words[0]})[${words[1]}]`]])
+            change(s, [[call, `${s.of(call.callee)}('HGETALL', ${argv[0]})[${argv[1]}]`]])
           );
         return s.usesOf(call).map((use) => {
           const element = s.uses.parentOf(use);

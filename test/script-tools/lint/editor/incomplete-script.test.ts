@@ -41,10 +41,10 @@ it.each<[marked: string, index: number | undefined, ...words: (string | undefine
   ["pcall(function() return redis.call('DEL', ¦) end)", 1, 'DEL', undefined],
   ["redis.call('GET', KEYS[1])¦", undefined],
   ["call('GET', ¦)", undefined],
-])('in %j, the index of the Redis call argument under the cursor is %s', (marked, index, ...words) => {
+])('in %j, the index of the Redis call argument under the cursor is %s', (marked, index, ...args) => {
   const found = requestAt(marked.replace('¦', ''), marked.indexOf('¦'));
   expect(found?.activeIndex).toBe(index);
-  expect(found?.args.map(({ text }) => text) ?? []).toEqual(words);
+  expect(found?.args.map(({ text }) => text) ?? []).toEqual(args);
 });
 
 describe('a quick fix removes its diagnostic', () => {

@@ -62,7 +62,7 @@ it.each([
   [
     'a misspelled per-directory setting',
     '{ "folders": { "a": { "taget": "redis7" } } }',
-    "the folder a has no option 'taget'",
+    "the directory a has no option 'taget'",
   ],
   ['an unknown rule', '{ "rules": { "unused": "off" } }', "unknown rule 'unused'"],
   ['an array of targets', '{ "target": ["cluster"] }', "'target' must be a string"],

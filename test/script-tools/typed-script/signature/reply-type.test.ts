@@ -181,8 +181,8 @@ it('infers a type that matches the real reply of a random script', () => {
       const { reply = '', args = [] } = read(fromText(source)) ?? {};
       const given = args.filter(({ isOptional }) => isLong || !isOptional);
       for (const request of DATA) engine.call(...request);
-      const words = given.map(({ isNumber }) => (isNumber ? '5' : text));
-      const value = resultOf(() => engine.eval(source, ['k'], words));
+      const argv = given.map(({ isNumber }) => (isNumber ? '5' : text));
+      const value = resultOf(() => engine.eval(source, ['k'], argv));
       expect(value === FAILED || matchesType(value, reply), `${JSON.stringify(value)} is ${reply}`).toBe(
         true,
       );
@@ -216,12 +216,12 @@ it('infers a type that matches every real reply of the playground, example and L
       0,
       keys.length,
     );
-    for (const word of ['1', '1', '1000']) {
+    for (const arg of ['1', '1', '1000']) {
       const value = resultOf(() =>
         engine.eval(
           script,
           names,
-          args.map(() => word),
+          args.map(() => arg),
           { maxSteps: 100_000 },
         ),
       );

@@ -14,13 +14,13 @@ import { run } from '../../../../src/test-tools/lab/run/run.ts';
 import type { CompiledFiles } from '../../../../src/test-tools/simulation/module-graph.ts';
 
 const LEVELS: readonly Level[] = ['port', 'socket'];
-const folder = import.meta.dirname;
+const directory = import.meta.dirname;
 const compiled: CompiledFiles = new Map();
 const pool = new EnginePool();
 
 function runLibrary(name: string, level: Level, plan: Plan): Promise<History> {
   const adapter = libraryOf(name).open();
-  const packages = { folder, compiled };
+  const packages = { directory, compiled };
   const sockets = { client: 'ioredis', ...packages } as const;
   return run({ seed: 3, plan, pool, adapter, packages, ...(level === 'socket' && { sockets }) });
 }
@@ -64,7 +64,7 @@ describe('looking up a lock library by name', () => {
 
   it('rejects the run if the library is not installed', async () => {
     const adapter = libraryOf('redlock@5').open();
-    const packages = { folder: '/nowhere' };
+    const packages = { directory: '/nowhere' };
     await expect(run({ seed: 1, plan: planOf({ clients: 1 }), adapter, packages })).rejects.toThrow(
       "redlock@5 failed to start: Cannot find module 'redlock'",
     );

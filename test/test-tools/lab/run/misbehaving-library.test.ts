@@ -62,7 +62,7 @@ async function runAndCollectProblems(
     workload: { rounds: 2 },
     promises: { settleUs: 2_000_000 },
   });
-  const sockets = { client: 'ioredis', compiled, folder: import.meta.dirname } as const;
+  const sockets = { client: 'ioredis', compiled, directory: import.meta.dirname } as const;
   const request = { seed: 1, plan, adapter: createLibrary(body, ending), pool, limitMs };
   const history = await run({
     ...request,

@@ -16,7 +16,7 @@ import { plainLock } from '../../../support/lab/plain-lock.ts';
 
 const pool = new EnginePool();
 const compiled: CompiledFiles = new Map();
-const packages = { folder: import.meta.dirname, compiled };
+const packages = { directory: import.meta.dirname, compiled };
 
 /** Two clients work for most of a lock's TTL, and the master fails and loses its recent writes. */
 const plan = (changes: PlanChanges) =>

@@ -12,7 +12,7 @@ import { type Fault, type PlanChanges, planOf } from '../../../../src/test-tools
 import { run } from '../../../../src/test-tools/lab/run/run.ts';
 
 const pool = new EnginePool();
-const packages = { folder: import.meta.dirname };
+const packages = { directory: import.meta.dirname };
 const USES: PlanChanges = { workload: { uses: 1, ttlMs: 1_000, rounds: 6 } };
 /** Partitions that put a quorum out of reach for longer than a lock's TTL. */
 const CUT_OFF: readonly Fault[] = ['i1', 'i2'].map((instance) => ({

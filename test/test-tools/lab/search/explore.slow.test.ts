@@ -14,7 +14,7 @@ import { readToken } from '../../../../src/test-tools/lab/search/replay-token.ts
 import { repeat } from '../../../../src/test-tools/lab/search/search.ts';
 import { IS_SOAK, quickOrFull } from '../../../support/effort.ts';
 
-const folder = import.meta.dirname;
+const directory = import.meta.dirname;
 
 describe("the lab's explore()", () => {
   it("tries every run with one delayed message, and finds no violation in tidelock's locks", async () => {
@@ -38,7 +38,7 @@ describe("the lab's explore()", () => {
       adapter: libraryOf('redlock@4').open(),
       delaysMs,
       plan,
-      folder,
+      directory,
     });
     const atLeast = (messages * (messages - 1)) / 2;
     expect(runs).toBeGreaterThanOrEqual(1 + messages + messages + atLeast);
@@ -60,7 +60,7 @@ describe("the lab's explore()", () => {
         late: 1,
         delaysMs: [60],
         plan: { topology: 'sentinel', instances },
-        folder,
+        directory,
       });
       return findings.find(({ promise }) => promise === 'failover')?.late.length;
     };
@@ -71,10 +71,10 @@ describe("the lab's explore()", () => {
 
   it('finds a lock that is granted after its deadline, and returns a replay token that reproduces it', async () => {
     const adapter = libraryOf('redlock@5').open();
-    const { findings } = await explore({ adapter, late: 1, folder });
+    const { findings } = await explore({ adapter, late: 1, directory });
     const [finding] = findings;
     expect(finding).toMatchObject({ promise: 'deadline', verdict: 'inside', late: [{ byMs: 120 }] });
-    const again = await repeat(adapter, readToken(finding?.token ?? ''), { folder });
+    const again = await repeat(adapter, readToken(finding?.token ?? ''), { directory });
     expect(hashHistory(again)).toBe(finding && hashHistory(finding.history));
   });
 

@@ -16,7 +16,7 @@ describe("the lab's page in the manual", () => {
     expect(shown).toContain('two holders');
     const replay = readToken(token);
     expect(replay.plan.faults).toHaveLength(1);
-    const history = await repeat(libraryOf('redlock@5').open(), replay, { folder: import.meta.dirname });
+    const history = await repeat(libraryOf('redlock@5').open(), replay, { directory: import.meta.dirname });
     const drawn = writeTimeline(history, judge(history));
     expect(drawn.startsWith(shown)).toBe(true);
   });

@@ -23,8 +23,8 @@ function bruteForceOutcomes(programs: readonly Program[]): ReadonlySet<string> {
   const engine = new Engine();
   const { executor, commands } = engine.core;
   /** Runs a request on the caller's own session, so that it can WATCH keys. */
-  const call = (session: Session, words: Request): unknown => {
-    const argv = words.map(bytes);
+  const call = (session: Session, args: Request): unknown => {
+    const argv = args.map(bytes);
     const reply = executor.execute(session, commands.find(argv[0] as ByteString), argv) as Reply;
     return toPlainText(reply);
   };
@@ -39,10 +39,10 @@ function bruteForceOutcomes(programs: readonly Program[]): ReadonlySet<string> {
       const caller = callers[index] as (typeof callers)[number];
       const requests = requestsOf(caller.at.value as Request);
       const [first = []] = requests;
-      const send = (words: Request) => call(caller.session, words);
+      const send = (args: Request) => call(caller.session, args);
       if (requests.length === 1) caller.at = caller.own.next(send(first));
       else {
-        for (const words of [['MULTI'], ...requests]) send(words);
+        for (const args of [['MULTI'], ...requests]) send(args);
         const replies = send(['EXEC']) as readonly unknown[] | null;
         caller.at = caller.own.next(replies?.at(-1) ?? null);
       }

@@ -111,12 +111,15 @@ function parseOptions(argv: Argv, start: number, nowMs: number): Options {
     lastId: MIN_STREAM_ID,
   };
   for (let at = start; at < argv.length; at++) {
-    const word = arg(argv, at);
-    if (isKeyword(word, 'FORCE')) options.force = true;
-    else if (isKeyword(word, 'JUSTID')) options.justId = true;
-    else if (at + 1 < argv.length && readOptionWithValue(options, { word, value: arg(argv, at + 1), nowMs }))
+    const argument = arg(argv, at);
+    if (isKeyword(argument, 'FORCE')) options.force = true;
+    else if (isKeyword(argument, 'JUSTID')) options.justId = true;
+    else if (
+      at + 1 < argv.length &&
+      readOptionWithValue(options, { option: argument, value: arg(argv, at + 1), nowMs })
+    )
       at++;
-    else throw new ErrorReply(replaceLineBreaks(`ERR Unrecognized XCLAIM option '${word}'`));
+    else throw new ErrorReply(replaceLineBreaks(`ERR Unrecognized XCLAIM option '${argument}'`));
   }
   return options;
 }
@@ -124,14 +127,14 @@ function parseOptions(argv: Argv, start: number, nowMs: number): Options {
 /** Parses an option that takes a value. Returns false if `word` is not such an option. */
 function readOptionWithValue(
   options: Options,
-  { word, value, nowMs }: { word: ByteString; value: ByteString; nowMs: number },
+  { option: arg, value, nowMs }: { option: ByteString; value: ByteString; nowMs: number },
 ): boolean {
-  if (isKeyword(word, 'IDLE')) options.deliveredAtMs = nowMs - integerArg(value, INVALID_IDLE);
-  else if (isKeyword(word, 'TIME')) options.deliveredAtMs = integerArg(value, INVALID_TIME);
-  else if (isKeyword(word, 'RETRYCOUNT')) {
+  if (isKeyword(arg, 'IDLE')) options.deliveredAtMs = nowMs - integerArg(value, INVALID_IDLE);
+  else if (isKeyword(arg, 'TIME')) options.deliveredAtMs = integerArg(value, INVALID_TIME);
+  else if (isKeyword(arg, 'RETRYCOUNT')) {
     const count = int64Arg(value, INVALID_RETRYCOUNT);
     options.deliveryCount = count < 0 ? undefined : count;
-  } else if (isKeyword(word, 'LASTID')) options.lastId = idArg(value);
+  } else if (isKeyword(arg, 'LASTID')) options.lastId = idArg(value);
   else return false;
   return true;
 }

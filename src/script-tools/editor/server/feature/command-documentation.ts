@@ -7,17 +7,14 @@ import { usageOf } from '../../../lint/diagnostic/usage.ts';
 import { replyTypeText } from '../../../lint/editor/command.ts';
 
 /**
- * Returns a command's documentation as Markdown. It needs the call's arguments (`words`), because options such as GET
+ * Returns a command's documentation as Markdown. It needs the call's arguments (`args`), because options such as GET
  * can change the return type.
  */
-export function commandDocumentation(
-  command: Command,
-  words: readonly (string | undefined)[],
-): MarkupContent {
+export function commandDocumentation(command: Command, args: readonly (string | undefined)[]): MarkupContent {
   const { summary, complexity, since, valkeySince, deprecated } = command;
   const origin = since === '' ? `Valkey ${valkeySince}` : `Redis ${since}`;
   const facts = [
-    `Returns in Lua: \`${replyTypeText(command, words)}\``,
+    `Returns in Lua: \`${replyTypeText(command, args)}\``,
     ...(complexity === '' ? [] : [`Time complexity: ${complexity}`]),
     `Since ${origin}${deprecated === undefined ? '' : `, deprecated since ${deprecated[0]}: ${deprecated[1]}`}`,
   ];

@@ -45,9 +45,9 @@ function variableHoverAt(script: Script, offset: number, { sandboxes }: Project)
  */
 function commandHoverAt(script: Script, offset: number): MarkdownHover | undefined {
   const request = requestAt(script.text, offset);
-  const word = request?.args[request.activeIndex];
-  if (request === undefined || word?.text === undefined) return undefined;
-  const words = request.args.map(({ text }) => text);
-  const command = commandOf(words);
-  return command && { contents: commandDocumentation(command, words), range: rangeOf(spanOf(script, word)) };
+  const arg = request?.args[request.activeIndex];
+  if (request === undefined || arg?.text === undefined) return undefined;
+  const args = request.args.map(({ text }) => text);
+  const command = commandOf(args);
+  return command && { contents: commandDocumentation(command, args), range: rangeOf(spanOf(script, arg)) };
 }

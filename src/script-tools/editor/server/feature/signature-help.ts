@@ -10,8 +10,8 @@ export async function signatureHelp(place: FilePlace, project: Project): Promise
   const found = await project.scriptAt(place);
   const request = found && requestAt(found.script.text, found.offset);
   if (request === undefined) return undefined;
-  const words = request.args.map(({ text }) => text);
-  const command = commandOf(words);
+  const args = request.args.map(({ text }) => text);
+  const command = commandOf(args);
   if (command === undefined) return undefined;
   const parts = usageParts(command);
   let at = (parts[0] as string).length + 1;
@@ -20,7 +20,7 @@ export async function signatureHelp(place: FilePlace, project: Project): Promise
     at = label[1] + 1;
     return { label };
   });
-  const activeParameter = parameterIndexAt(command, words, request.activeIndex) ?? parameters.length;
+  const activeParameter = parameterIndexAt(command, args, request.activeIndex) ?? parameters.length;
   const signature = { label: parts.join(' '), documentation: command.summary, parameters, activeParameter };
   return { signatures: [signature], activeSignature: 0, activeParameter };
 }

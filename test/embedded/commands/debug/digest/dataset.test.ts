@@ -44,8 +44,8 @@ describe('DEBUG DIGEST', () => {
     const fill = (requests: readonly string[]): unknown => {
       const engine = new Engine();
       for (const request of requests) {
-        const [name = '', ...words] = request.split(' ');
-        engine.call(name, ...words);
+        const [name = '', ...args] = request.split(' ');
+        engine.call(name, ...args);
       }
       return engine.call('DEBUG', 'DIGEST');
     };

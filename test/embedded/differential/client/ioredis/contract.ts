@@ -27,7 +27,7 @@ export function ioredisContract(version: string, Client: IoredisClass, options: 
       client.on('error', () => {});
       return {
         client: form(client),
-        send: ([name = '', ...words]) => client.call(name, ...words),
+        send: ([name = '', ...args]) => client.call(name, ...args),
         end: () => client.disconnect(),
       };
     };

@@ -288,8 +288,8 @@ async function echoSeen(monitor: Redis, r: Redis): Promise<unknown> {
   let seen: unknown;
   // Lines that arrive after the disconnection.
   monitor.on('error', () => {});
-  monitor.on('monitor', (_time, words: string[]) => {
-    if (words[0] === 'echo') seen ??= words;
+  monitor.on('monitor', (_time, args: string[]) => {
+    if (args[0] === 'echo') seen ??= args;
   });
   while (seen === undefined) await r.echo('é');
   monitor.disconnect();

@@ -75,9 +75,9 @@ const modules: CallsByMethod<Client> = {
     }),
   ],
   'accepts callbacks in legacy mode': (c) => {
-    const legacy = c.legacy() as unknown as Record<string, (...words: unknown[]) => void>;
-    const call = (name: string, ...words: string[]) =>
-      new Promise((resolve) => legacy[name]?.(...words, (...heard: unknown[]) => resolve(heard)));
+    const legacy = c.legacy() as unknown as Record<string, (...args: unknown[]) => void>;
+    const call = (name: string, ...args: string[]) =>
+      new Promise((resolve) => legacy[name]?.(...args, (...heard: unknown[]) => resolve(heard)));
     return [
       call('set', 'text', '1'),
       call('get', 'text'),

@@ -46,7 +46,7 @@ function withoutChecksums(groups = GROUPS): Buffer {
 }
 
 function request(argv: readonly string[]): string {
-  return `*${argv.length}\r\n${argv.map((word) => `$${word.length}\r\n${word}\r\n`).join('')}`;
+  return `*${argv.length}\r\n${argv.map((arg) => `$${arg.length}\r\n${arg}\r\n`).join('')}`;
 }
 
 /** redis-server truncates an AOF after the last complete command outside an open transaction. */
@@ -67,8 +67,8 @@ async function read(content: Buffer): Promise<{ found: string[]; state: string; 
   writeFileSync(path, content);
   const found: string[] = [];
   const visit = (group: CommandGroup): void => {
-    const words = group.filter(([name]) => name !== ('SELECT' as ByteString));
-    if (words.length > 0) found.push(JSON.stringify(words));
+    const args = group.filter(([name]) => name !== ('SELECT' as ByteString));
+    if (args.length > 0) found.push(JSON.stringify(args));
   };
   const { state, intactBytes } = runProcedureSync(readAofFile(path, visit));
   return { found, state, intactBytes };
