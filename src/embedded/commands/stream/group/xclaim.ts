@@ -127,14 +127,14 @@ function parseOptions(argv: Argv, start: number, nowMs: number): Options {
 /** Parses an option that takes a value. Returns false if `word` is not such an option. */
 function readOptionWithValue(
   options: Options,
-  { option: arg, value, nowMs }: { option: ByteString; value: ByteString; nowMs: number },
+  { option, value, nowMs }: { option: ByteString; value: ByteString; nowMs: number },
 ): boolean {
-  if (isKeyword(arg, 'IDLE')) options.deliveredAtMs = nowMs - integerArg(value, INVALID_IDLE);
-  else if (isKeyword(arg, 'TIME')) options.deliveredAtMs = integerArg(value, INVALID_TIME);
-  else if (isKeyword(arg, 'RETRYCOUNT')) {
+  if (isKeyword(option, 'IDLE')) options.deliveredAtMs = nowMs - integerArg(value, INVALID_IDLE);
+  else if (isKeyword(option, 'TIME')) options.deliveredAtMs = integerArg(value, INVALID_TIME);
+  else if (isKeyword(option, 'RETRYCOUNT')) {
     const count = int64Arg(value, INVALID_RETRYCOUNT);
     options.deliveryCount = count < 0 ? undefined : count;
-  } else if (isKeyword(arg, 'LASTID')) options.lastId = idArg(value);
+  } else if (isKeyword(option, 'LASTID')) options.lastId = idArg(value);
   else return false;
   return true;
 }
