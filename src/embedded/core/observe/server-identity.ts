@@ -22,6 +22,11 @@ export class ServerIdentity {
     this.runId = this.#newRunId();
   }
 
+  /** Makes `initialReplicationId` generate a new ID on its next use. */
+  forgetReplicationId(): void {
+    this.#replicationId = undefined;
+  }
+
   /** The initial replication ID, which identifies the dataset's history to replicas. Generated on first use. */
   get initialReplicationId(): string {
     return (this.#replicationId ??= this.#world.randomName(20));

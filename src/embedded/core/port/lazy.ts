@@ -9,8 +9,8 @@ export class Lazy<Part> {
     return (this.#instance ??= this.factory?.());
   }
 
-  /** Uses the given part instead of creating one. */
-  set(part: Part): void {
+  /** Uses the given part instead of creating one. After `set(undefined)`, the next `get` creates a new one. */
+  set(part: Part | undefined): void {
     this.#instance = part;
   }
 

@@ -184,8 +184,9 @@ export class EnginePool {
     if (replication !== undefined) replication.onPromoted = () => {};
     replication?.promote({ loseLastMs: Number.POSITIVE_INFINITY });
     replication?.close();
-    replication?.dataReplaced();
-    replication?.onConfigured();
+    // A new engine has no replication ID yet, and draws one from the run's random numbers when it needs it.
+    core.replication.set(undefined);
+    core.identity.forgetReplicationId();
     core.cluster = undefined;
     Object.assign(core.config, new Config(), { databases: core.keyspace.databases.length });
     engine.call('FLUSHALL');

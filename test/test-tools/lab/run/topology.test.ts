@@ -1,6 +1,7 @@
 /**
  * Instances that are Sentinel groups or clusters: the master fails, a lagging replica takes over, and clients continue.
  */
+import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { LabAdapter } from '../../../../src/test-tools/lab/adapter/adapter.ts';
 import { libraryOf } from '../../../../src/test-tools/lab/adapter/library.ts';
@@ -11,6 +12,7 @@ import { type History, hashHistory } from '../../../../src/test-tools/lab/histor
 import { EnginePool } from '../../../../src/test-tools/lab/instance/engine-pool.ts';
 import { type PlanChanges, planOf } from '../../../../src/test-tools/lab/run/plan.ts';
 import { run } from '../../../../src/test-tools/lab/run/run.ts';
+import { planner } from '../../../../src/test-tools/lab/search/plan-arbitrary.ts';
 import type { CompiledFiles } from '../../../../src/test-tools/simulation/module-graph.ts';
 import { plainLock } from '../../../support/lab/plain-lock.ts';
 
@@ -65,6 +67,13 @@ describe('a failover to a replica that is missing the latest writes', () => {
       await runAtPortLevel(plainLock(), { topology: 'sentinel' }),
     ];
     expect(hashHistory(second)).toBe(hashHistory(first));
+  });
+
+  it('produces the same history on new and on reused engines, even if the replica never synced', async () => {
+    const planFor = planner(fc, { rounds: 6, topologies: ['sentinel'] });
+    const shared = { adapter: tidelockAdapter(), pool: new EnginePool(), messages: true };
+    const hashOfRun = async () => hashHistory(await run({ ...shared, seed: 4, plan: planFor(4) }));
+    expect(await hashOfRun()).toBe(await hashOfRun());
   });
 
   it('counts as a bug on a single server only if the plan requires locks to survive failovers', async () => {
