@@ -1,0 +1,82 @@
+/** Tests that a cancelled save, a refused reload or a refused start loses no data. */
+import { mkdtempSync, readFileSync, rmSync, statSync, truncateSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterEach, beforeEach, expect, it } from 'vitest';
+import { Engine } from '../../../src/embedded/engine/engine.ts';
+import { EngineConnection } from '../../support/commands/differential.ts';
+
+let dir = '';
+beforeEach(() => {
+  dir = mkdtempSync(join(tmpdir(), 'tidelock-refused-'));
+});
+afterEach(() => rmSync(dir, { recursive: true, force: true }));
+
+const snapshotPath = (): string => join(dir, 'dump.rdb');
+
+/** Opens an engine whose key `k` is `old` in the snapshot, and `new` in memory. */
+async function openWithUnsavedChange(): Promise<Engine> {
+  const engine = await Engine.open({ dir, compat: 'valkey-8.1', appendonly: false, save: '3600 1' });
+  engine.call('SET', 'k', 'old');
+  engine.call('SAVE');
+  engine.call('SET', 'k', 'new');
+  return engine;
+}
+
+async function readSavedValue(): Promise<unknown> {
+  await using engine = await Engine.load(readFileSync(snapshotPath()));
+  return engine.call('GET', 'k');
+}
+
+it('BGSAVE CANCEL keeps the old snapshot, and close() still saves the change', async () => {
+  const engine = await openWithUnsavedChange();
+  engine.call('BGSAVE');
+  expect(engine.call('BGSAVE', 'CANCEL')).toBe('Background saving cancelled');
+  expect(await readSavedValue()).toBe('old');
+  await engine.close();
+  expect(await readSavedValue()).toBe('new');
+});
+
+it('BGSAVE CANCEL fails if no save is running or scheduled', async () => {
+  await using engine = await openWithUnsavedChange();
+  expect(() => engine.call('BGSAVE', 'CANCEL')).toThrow('currently not in progress or scheduled');
+});
+
+it('DEBUG RELOAD NOSAVE keeps the data in memory if the snapshot is damaged', async () => {
+  await using engine = await openWithUnsavedChange();
+  writeFileSync(snapshotPath(), readFileSync(snapshotPath()).subarray(0, -12));
+  expect(() => engine.call('DEBUG', 'RELOAD', 'NOSAVE')).toThrow('Error trying to load the RDB dump');
+  expect(engine.call('GET', 'k')).toBe('new');
+});
+
+it('DEBUG RELOAD NOFLUSH without MERGE refuses to overwrite a key', async () => {
+  await using engine = await openWithUnsavedChange();
+  expect(() => engine.call('DEBUG', 'RELOAD', 'NOSAVE', 'NOFLUSH')).toThrow(
+    'Error trying to load the RDB dump',
+  );
+  expect(engine.call('GET', 'k')).toBe('new');
+});
+
+it.each([
+  { savePoints: '3600 1', expected: 'new' },
+  { savePoints: '', expected: 'old' },
+])(
+  'SHUTDOWN with the save points $savePoints leaves the $expected value on disk',
+  async ({ savePoints, expected }) => {
+    await using engine = await openWithUnsavedChange();
+    engine.call('CONFIG', 'SET', 'save', savePoints);
+    new EngineConnection(engine).call(['SHUTDOWN']);
+    expect(await readSavedValue()).toBe(expected);
+  },
+);
+
+it('an AOF whose unreadable tail is too long for one crash is refused, not truncated', async () => {
+  const engine = await Engine.open({ dir, appendonly: true });
+  engine.call('SET', 'k', 'v');
+  await engine.close();
+  const path = join(dir, 'appendonlydir', 'appendonly.aof.1.incr.aof');
+  const size = statSync(path).size + 2 ** 28 + 1;
+  truncateSync(path, size);
+  await expect(Engine.open({ dir, appendonly: true })).rejects.toThrow('tidelock check');
+  expect(statSync(path).size).toBe(size);
+});
