@@ -1,6 +1,15 @@
 /** The package's V8 code cache is shared between processes if the program opts in, and never breaks one. */
 import { execFileSync } from 'node:child_process';
-import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, utimesSync, writeFileSync } from 'node:fs';
+import {
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  statSync,
+  utimesSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
@@ -24,6 +33,12 @@ afterEach(() => rmSync(directory, { recursive: true }));
 function run(program = PROGRAM, env: NodeJS.ProcessEnv = { NODE_COMPILE_CACHE: directory }): string {
   const options = { cwd: APP, encoding: 'utf8', env: { ...process.env, ...env } } as const;
   return execFileSync(process.execPath, ['-e', program], options).trim();
+}
+
+/** Replaces the file atomically, because other test files run the same installation at the same time. */
+function replaceEngine(text: string): void {
+  writeFileSync(`${ENGINE}.new`, text);
+  renameSync(`${ENGINE}.new`, ENGINE);
 }
 
 /** Returns all cache files that the package has written. */
@@ -152,10 +167,10 @@ it('the V8 code cache is ignored after the package is patched, even if the file 
   const before = run(program);
   const whole = readFileSync(ENGINE, 'utf8');
   try {
-    writeFileSync(ENGINE, whole.replace('databases must be at least 1', 'databases must be at LEAST 1'));
+    replaceEngine(whole.replace('databases must be at least 1', 'databases must be at LEAST 1'));
     expect(run(program)).toBe(before.replace('least', 'LEAST'));
   } finally {
-    writeFileSync(ENGINE, whole);
+    replaceEngine(whole);
   }
 });
 
