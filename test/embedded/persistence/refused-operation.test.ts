@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { Engine } from '../../../src/embedded/engine/engine.ts';
 import { EngineConnection } from '../../support/commands/differential.ts';
+import { readSnapshot } from './aof/simulated-engine.ts';
 
 let dir = '';
 beforeEach(() => {
@@ -23,10 +24,7 @@ async function openWithUnsavedChange(): Promise<Engine> {
   return engine;
 }
 
-async function readSavedValue(): Promise<unknown> {
-  await using engine = await Engine.load(readFileSync(snapshotPath()));
-  return engine.call('GET', 'k');
-}
+const readSavedValue = (): Promise<unknown> => readSnapshot(readFileSync(snapshotPath()));
 
 it('BGSAVE CANCEL keeps the old snapshot, and close() still saves the change', async () => {
   const engine = await openWithUnsavedChange();
