@@ -235,6 +235,7 @@ export const LAZY_PARTS: LazyParts = {
     'embedded/persistence/aof/outdated-aof.ts': [SNAPSHOTS_FILE],
     'embedded/persistence/error-replies.ts': [SNAPSHOTS_FILE],
     'embedded/persistence/snapshot/dataset-writer.ts': [SNAPSHOTS_FILE, SNAPSHOT_WRITER_FILE],
+    'embedded/persistence/disk/path-exists.ts': [SNAPSHOTS_FILE],
     'embedded/persistence/disk/save-file.ts': [SNAPSHOT_WRITER_FILE],
     'embedded/persistence/value/rdb-version.ts': [
       SNAPSHOTS_FILE,

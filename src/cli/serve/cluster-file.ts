@@ -2,10 +2,11 @@
  * Implements `cluster-enabled yes`: runs the server as a single-node cluster. With a data directory, its slots are
  * saved in `cluster-config-file`.
  */
-import { existsSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { bytes } from '../../base/bytes.ts';
 import { describeSystemError } from '../../base/system-error.ts';
 import type { Core } from '../../embedded/core/core.ts';
+import { pathExists } from '../../embedded/persistence/disk/path-exists.ts';
 import { isSingleNodeConfig, startSingleNodeCluster } from '../../embedded/topology/single-node-cluster.ts';
 import { replaceFile } from './replace-file.ts';
 import { pathOf } from './server-files.ts';
@@ -14,7 +15,7 @@ import { pathOf } from './server-files.ts';
 export function startClusterNode(core: Core, name: string): void {
   const { config, log } = core;
   const path = config.dir === '' ? undefined : pathOf(name, config);
-  const found = path !== undefined && existsSync(path) ? readFileSync(path, 'latin1') : undefined;
+  const found = path !== undefined && pathExists(path) ? readFileSync(path, 'latin1') : undefined;
   const isOurs = found === undefined || isSingleNodeConfig(found);
   if (!isOurs)
     log.write(

@@ -24,6 +24,10 @@ export const SNAPSHOT_FAILED_AOF_STAYS_ON = new ErrorReply(
   'ERR The snapshot could not be saved, so the AOF stays on',
 );
 
+export function aofNotDeletedError({ message }: Error): ErrorReply {
+  return new ErrorReply(`ERR The AOF could not be deleted, so it stays on: ${message}`);
+}
+
 export function misconfError({ compat }: Core): ErrorReply {
   return rewordForProduct(compat, MISCONF);
 }

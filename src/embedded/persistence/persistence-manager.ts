@@ -23,9 +23,11 @@ import { AOF_OFF_INFO } from './aof/aof-info.ts';
 import { AppendOnlyFile } from './aof/append-only-file.ts';
 import { findOutdatedAof } from './aof/outdated-aof.ts';
 import type { Disk } from './disk/disk.ts';
+import { pathExists } from './disk/path-exists.ts';
 import {
   AOF_NOT_LOADED,
   AOF_REWRITE_IN_PROGRESS,
+  aofNotDeletedError,
   DIRECTORY_LOCK_LOST,
   ENGINE_CLOSED,
   misconfError,
@@ -35,7 +37,7 @@ import {
   SAVE_IN_PROGRESS,
   SNAPSHOT_FAILED_AOF_STAYS_ON,
 } from './error-replies.ts';
-import { DatasetLoader, type LoadReport } from './load/dataset-loader.ts';
+import { DatasetLoader } from './load/dataset-loader.ts';
 import { describeDroppedData } from './load/dropped-data.ts';
 import { deliverReport, type LoadOptions, loadOwnSnapshot } from './load/load.ts';
 import { LoadProgressLogger } from './load/load-progress-logger.ts';
@@ -107,7 +109,7 @@ export class PersistenceManager implements Persistence {
   /** The path of the snapshot file, or undefined for an in-memory engine. */
   get path(): string | undefined {
     const { directory } = this.#options;
-    return directory === undefined ? undefined : join(directory, toText(bytes(this.#core.config.dbfilename)));
+    return directory === undefined ? undefined : this.#snapshotPathIn(directory);
   }
 
   /**
@@ -120,14 +122,15 @@ export class PersistenceManager implements Persistence {
     onLoading: () => void | Promise<void>,
   ): Promise<void> {
     const core = this.#core;
-    const log = this.#aof;
-    const { lock } = this.#options;
+    const aof = this.#aof;
+    const { directory, disk, lock } = this.#options;
+    if (aof === undefined || directory === undefined) throw new Error('only a data directory can be loaded');
     core.keyspace.isLoading = true;
     core.executor.setRejectionSource('loading', true);
     try {
       await onLoading();
-      for (const path of [this.path, log?.manifestPath])
-        if (path !== undefined) await lock?.prepareToRead(path);
+      const path = this.#snapshotPathIn(directory);
+      for (const file of [path, aof.manifestPath]) await lock?.prepareToRead(file);
       const loadProgress = new LoadProgressLogger(core.world, this.#log);
       const reading = {
         ...options,
@@ -136,9 +139,9 @@ export class PersistenceManager implements Persistence {
           options.onProgress?.(progress);
         },
       };
-      const outdated = await findOutdatedAof(this.#options, this.path, core.config);
-      const report = outdated === undefined ? await log?.load(reading) : undefined;
-      const loaded = report ?? (await this.#loadSnapshot(reading));
+      const outdated = await findOutdatedAof({ directory, disk, log: this.#log }, path, core.config);
+      const report = outdated === undefined ? await aof.load(reading) : undefined;
+      const loaded = report ?? (pathExists(path) ? await loadOwnSnapshot(core, path, reading) : undefined);
       loadProgress.logFinished(report === undefined ? 'disk' : 'append only file');
       if (loaded !== undefined) {
         this.lastLoadCounts = loaded;
@@ -147,8 +150,8 @@ export class PersistenceManager implements Persistence {
       }
       await outdated?.renameAsOutdated();
       core.config.appendonly = appendonly ?? (outdated ?? report) !== undefined;
-      if (core.config.appendonly) await log?.start(report, { isTakeover: lock?.isTakeover });
-      else if (report !== undefined) this.#turnOffAof();
+      if (core.config.appendonly) await aof.start(report, { isTakeover: lock?.isTakeover });
+      else if (report !== undefined) this.#turnOffAof(aof);
       await lock?.finishTakeover();
     } catch (error) {
       throw error instanceof ErrorReply ? new Error(error.text) : error;
@@ -195,11 +198,11 @@ export class PersistenceManager implements Persistence {
   }
 
   setAofEnabled(isOn: boolean): void {
-    const log = this.#aof;
-    if (log === undefined && isOn) throw NO_DATA_DIRECTORY;
-    if (log === undefined || isOn === log.isOn) return;
-    if (isOn) log.turnOn();
-    else this.#turnOffAof();
+    const aof = this.#aof;
+    if (aof === undefined && isOn) throw NO_DATA_DIRECTORY;
+    if (aof === undefined || isOn === aof.isOn) return;
+    if (isOn) aof.turnOn();
+    else this.#turnOffAof(aof);
   }
 
   dataReplaced(): void {
@@ -343,13 +346,13 @@ export class PersistenceManager implements Persistence {
   async close(): Promise<void> {
     this.#isClosing = this.path !== undefined;
     this.#updateRejectionSource();
-    const log = this.#aof;
+    const aof = this.#aof;
     if (this.#hasLostDirectoryLock) return this.#closeAfterLockLoss();
     try {
-      await log?.abortRewrite();
+      await aof?.abortRewrite();
       if (!this.#isClosed) await this.#saveFinalSnapshot();
       this.#writer.abort();
-      await log?.close();
+      await aof?.close();
     } catch (error) {
       const problem = `the last changes are not saved in ${this.#options.directory}: ${(error as Error).message}`;
       if (!this.#isClosed)
@@ -358,7 +361,7 @@ export class PersistenceManager implements Persistence {
           { cause: error },
         );
       this.#log(problem, 'warning');
-      log?.abandon();
+      aof?.abandon();
     }
     this.#isClosed = true;
   }
@@ -390,22 +393,21 @@ export class PersistenceManager implements Persistence {
     const { keyspace, executor } = this.#core;
     if (this.#isClosed || keyspace.isLoading || path === undefined) return undefined;
     if (this.#hasLostDirectoryLock && !this.#hasUnsavedWrites) return undefined;
-    const log = this.#aof?.containsAllData === true ? this.#aof : undefined;
+    const aof = this.#aof?.containsAllData === true ? this.#aof : undefined;
     const isKept =
-      log === undefined ? !this.#hasChangedSinceSnapshot || !this.#savesAtShutdown : log.retryPendingWrites();
+      aof === undefined ? !this.#hasChangedSinceSnapshot || !this.#savesAtShutdown : aof.retryPendingWrites();
     if (isKept) return undefined;
     const { isActive } = executor.busyScripts;
-    if (log === undefined && !isActive && (this.#writer.saveSync(path) || this.#isDirectoryGone()))
+    if (aof === undefined && !isActive && (this.#writer.saveSync(path) || this.#isDirectoryGone()))
       return undefined;
     const reason =
-      log?.writeError?.text ??
+      aof?.writeError?.text ??
       (isActive ? 'a script was running' : (this.#writer.lastError as Error).message);
     return `the last changes are not saved in ${this.#options.directory}: ${reason}`;
   }
 
-  async #loadSnapshot(options: LoadOptions): Promise<LoadReport | undefined> {
-    const { path } = this;
-    return path !== undefined && existsSync(path) ? loadOwnSnapshot(this.#core, path, options) : undefined;
+  #snapshotPathIn(directory: string): string {
+    return join(directory, toText(bytes(this.#core.config.dbfilename)));
   }
 
   #startSave(path: string): RunningSnapshot {
@@ -437,8 +439,8 @@ export class PersistenceManager implements Persistence {
    * yet.
    */
   get #savesAtShutdown(): boolean {
-    const log = this.#aof;
-    return this.#savePoints().length > 0 || (log?.isOn === true && !log.containsAllData);
+    const aof = this.#aof;
+    return this.#savePoints().length > 0 || (aof?.isOn === true && !aof.containsAllData);
   }
 
   async #saveFinalSnapshot(): Promise<void> {
@@ -461,8 +463,12 @@ export class PersistenceManager implements Persistence {
    */
   #isDirectoryGone(): boolean {
     const { directory = '' } = this.#options;
-    const isGone =
-      !existsSync(directory) || (this.#hasLostDirectoryLock && readdirSync(directory).length === 0);
+    let isGone: boolean;
+    try {
+      isGone = readdirSync(directory).length === 0 && this.#hasLostDirectoryLock;
+    } catch (error) {
+      isGone = ['ENOENT', 'ENOTDIR'].includes((error as NodeJS.ErrnoException).code ?? '');
+    }
     if (isGone)
       this.#log(
         `${this.#options.directory} no longer exists, so the unsaved changes were discarded`,
@@ -473,11 +479,11 @@ export class PersistenceManager implements Persistence {
 
   /** Writes and syncs the AOF. Returns false on failure. */
   #flushAof(): boolean {
-    const log = this.#aof;
-    if (log?.containsAllData !== true) return true;
+    const aof = this.#aof;
+    if (aof?.containsAllData !== true) return true;
     this.#log('Calling fsync() on the AOF file.');
     try {
-      log.flush();
+      aof.flush();
       return true;
     } catch (error) {
       this.#log(`Fail to fsync the AOF file: ${(error as Error).message}`, 'warning');
@@ -491,14 +497,16 @@ export class PersistenceManager implements Persistence {
 
   /**
    * Turns the AOF off. It writes a snapshot first, so that the directory contains the current data at every moment.
-   * @throws ErrorReply if a rewrite is running, or the snapshot can't be written
+   * @throws ErrorReply if a rewrite is running, or the disk fails
    */
-  #turnOffAof(): void {
-    const log = this.#aof;
-    if (log === undefined || this.path === undefined) return;
-    log.assertNotRewriting();
-    if (!this.#writer.saveSync(this.path)) throw SNAPSHOT_FAILED_AOF_STAYS_ON;
-    log.turnOff();
+  #turnOffAof(aof: AppendOnlyFile): void {
+    aof.assertNotRewriting();
+    if (!this.#writer.saveSync(this.path as string)) throw SNAPSHOT_FAILED_AOF_STAYS_ON;
+    try {
+      aof.turnOff();
+    } catch (error) {
+      throw aofNotDeletedError(error as Error);
+    }
   }
 
   #updateRejectionSource(): void {

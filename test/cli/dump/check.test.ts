@@ -131,6 +131,22 @@ it('a repair that cannot write the manifest leaves no gap in the AOF, and can be
   expect(await readList(dir)).toEqual(['base', 'kept']);
 });
 
+it('a repair that cannot back up a later file keeps that file in the manifest', async () => {
+  const files = { ...createAofFiles(), [FIRST]: DAMAGED };
+  const dir = createDataDirectory(files);
+  mkdirSync(join(dir, `${SECOND}.damaged`));
+  await expect(checkPath(dir, { fixes: true })).rejects.toThrow('copyfile');
+  for (const [name, content] of Object.entries(files))
+    expect(readFileSync(join(dir, name), 'latin1')).toBe(content);
+});
+
+it('a repair keeps the recorded length of an earlier file, whose former owner wrote past it', async () => {
+  const files = { ...createAofFiles(` sealed ${push('first').length}`), [SECOND]: DAMAGED };
+  const dir = createDataDirectory({ ...files, [FIRST]: push('first') + push('late') });
+  await checkPath(dir, { fixes: true });
+  expect(await readList(dir)).toEqual(['base', 'first', 'kept']);
+});
+
 it('a repair that cannot write the backup does not truncate the file', async () => {
   const dir = createDataDirectory({ 'appendonly.aof': DAMAGED });
   mkdirSync(join(dir, 'appendonly.aof.damaged'));

@@ -111,6 +111,48 @@ describe('an AOF that cannot be written', () => {
     expect(snapshots.saveAtExit()).toBeUndefined();
     expect(await readAof(disk)).toBe('new');
   });
+
+  it('is reported when the process exits after a failed fsync, even if the disk works again', async () => {
+    const { engine, disk, snapshots } = await startWithSnapshot({ appendonly: true, appendfsync: 'always' });
+    disk.failsToSync = true;
+    expect(() => engine.call('SET', 'k', 'new')).toThrow('MISCONF');
+    disk.failsToSync = false;
+    expect(snapshots.saveAtExit()).toMatch(/the last changes are not saved in .*Input\/output error/);
+  });
+
+  it('is not rewritten until its pending write has succeeded, so that the write is applied once', async () => {
+    const { engine, disk } = await startWithSnapshot({ appendonly: true, appendfsync: 'always' });
+    disk.roomForGrowth = 0;
+    expect(() => engine.call('APPEND', 'k', '+')).toThrow('MISCONF');
+    engine.call('BGREWRITEAOF');
+    await nextTurn();
+    expect(info(engine, 'aof_last_bgrewrite_status')).toBe('err');
+    disk.roomForGrowth = Number.POSITIVE_INFINITY;
+    await engine.close();
+    expect(await readAof(disk)).toBe('old+');
+  });
+
+  it.each([0, 10])('still closes if it has only %i bytes left for its final annotation', async (room) => {
+    const { engine, disk } = await startWithSnapshot({ appendonly: true, appendfsync: 'always' });
+    const path = join('/data', 'appendonlydir', 'appendonly.aof.1.incr.aof');
+    const before = disk.read(path);
+    disk.roomForGrowth = room;
+    await engine.close();
+    expect(disk.read(path)).toEqual(before);
+  });
+});
+
+it('a failed snapshot is reported when the process exits', async () => {
+  const disk = new SimulatedDisk();
+  const engine = new Engine({ clock: 'manual' });
+  const snapshots = new PersistenceManager(engine.core, { directory: tmpdir(), disk });
+  engine.core.persistence.set(snapshots);
+  engine.call('CONFIG', 'SET', 'save', '3600 1');
+  engine.call('SET', 'k', 'new');
+  failNextOperation(disk);
+  expect(snapshots.saveAtExit()).toMatch(/the last changes are not saved in .*ENOSPC/);
+  expect(snapshots.saveAtExit()).toBeUndefined();
+  expect(await readSavedValue(disk, join(tmpdir(), 'dump.rdb'))).toBe('new');
 });
 
 describe('a background snapshot', () => {
@@ -127,6 +169,22 @@ describe('a background snapshot', () => {
     engine.clock.advance(2000);
     await nextTurn();
     expect(await readSavedValue(disk)).toBe('new');
+  });
+
+  it('finishes before the snapshot for a replica begins', async () => {
+    const { engine, disk, snapshots } = await startWithSnapshot();
+    engine.call('SET', 'k', 'new');
+    disk.takesTime = true;
+    engine.call('BGSAVE');
+    const chunks: Buffer[] = [];
+    let savesAtBegin: string | undefined;
+    await snapshots.streamSnapshot({
+      onBegin: () => void (savesAtBegin = info(engine, 'rdb_saves')),
+      onChunk: async (chunk) => void chunks.push(Buffer.from(chunk)),
+      valkeyVersion: undefined,
+    });
+    const values = [await readSavedValue(disk), await readSnapshot(Buffer.concat(chunks))];
+    expect([savesAtBegin, values]).toEqual(['2', ['new', 'new']]);
   });
 
   it('is followed by another in close() if it lacks the last write', async () => {

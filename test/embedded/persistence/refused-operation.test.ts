@@ -1,5 +1,13 @@
 /** Tests that a cancelled save, a refused reload or a refused start loses no data. */
-import { mkdtempSync, readFileSync, rmSync, statSync, truncateSync, writeFileSync } from 'node:fs';
+import {
+  appendFileSync,
+  mkdtempSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  truncateSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
@@ -35,6 +43,16 @@ it('BGSAVE CANCEL keeps the old snapshot, and close() still saves the change', a
   expect(await readSavedValue()).toBe('new');
 });
 
+it('BGSAVE CANCEL of a scheduled save leaves the change for close() to save', async () => {
+  const engine = await openWithUnsavedChange();
+  engine.call('MULTI');
+  engine.call('BGSAVE');
+  engine.call('EXEC');
+  expect(engine.call('BGSAVE', 'CANCEL')).toBe('Scheduled background saving cancelled');
+  await engine.close();
+  expect(await readSavedValue()).toBe('new');
+});
+
 it('BGSAVE CANCEL fails if no save is running or scheduled', async () => {
   await using engine = await openWithUnsavedChange();
   expect(() => engine.call('BGSAVE', 'CANCEL')).toThrow('currently not in progress or scheduled');
@@ -55,6 +73,24 @@ it('DEBUG RELOAD NOFLUSH without MERGE refuses to overwrite a key', async () => 
   expect(engine.call('GET', 'k')).toBe('new');
 });
 
+it('DEBUG RELOAD NOFLUSH adds the keys of the snapshot, with their TTLs, to those in memory', async () => {
+  await using engine = await openWithUnsavedChange();
+  engine.call('EXPIRE', 'k', 3600);
+  engine.call('SAVE');
+  engine.call('RENAME', 'k', 'other');
+  engine.call('DEBUG', 'RELOAD', 'NOSAVE', 'NOFLUSH');
+  expect(engine.call('MGET', 'k', 'other')).toEqual(['new', 'new']);
+  expect(engine.call('TTL', 'k')).toBeGreaterThan(0);
+});
+
+it('SHUTDOWN without unsaved changes writes the snapshot again if it was deleted', async () => {
+  await using engine = await openWithUnsavedChange();
+  engine.call('SAVE');
+  rmSync(snapshotPath());
+  new EngineConnection(engine).call(['SHUTDOWN']);
+  expect(await readSavedValue()).toBe('new');
+});
+
 it.each([
   { savePoints: '3600 1', expected: 'new' },
   { savePoints: '', expected: 'old' },
@@ -68,13 +104,20 @@ it.each([
   },
 );
 
-it('an AOF whose unreadable tail is too long for one crash is refused, not truncated', async () => {
-  const engine = await Engine.open({ dir, appendonly: true });
-  engine.call('SET', 'k', 'v');
-  await engine.close();
-  const path = join(dir, 'appendonlydir', 'appendonly.aof.1.incr.aof');
-  const size = statSync(path).size + 2 ** 28 + 1;
-  truncateSync(path, size);
-  await expect(Engine.open({ dir, appendonly: true })).rejects.toThrow('tidelock check');
-  expect(statSync(path).size).toBe(size);
-});
+it.each([
+  ['zeros', ''],
+  ['a batch that claims to be longer', '#SUM:7fffffff:00000000\r\n'],
+])(
+  'an AOF whose unreadable tail is too long for one crash is refused, not truncated: %s',
+  async (_, start) => {
+    const engine = await Engine.open({ dir, appendonly: true });
+    engine.call('SET', 'k', 'v');
+    await engine.close();
+    const path = join(dir, 'appendonlydir', 'appendonly.aof.1.incr.aof');
+    appendFileSync(path, start);
+    const size = statSync(path).size + 2 ** 28 + 1;
+    truncateSync(path, size);
+    await expect(Engine.open({ dir, appendonly: true })).rejects.toThrow('tidelock check');
+    expect(statSync(path).size).toBe(size);
+  },
+);

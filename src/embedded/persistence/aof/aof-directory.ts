@@ -1,10 +1,12 @@
 /** Locates an AOF's files: a directory laid out as in Redis 7.0, or the single file of earlier versions. */
-import { existsSync, readdirSync, statSync } from 'node:fs';
+import { readdirSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { basename, dirname, join, resolve } from 'node:path';
 import { retryWhileBusyAsync } from '../../../base/busy-file.ts';
 import { bytes, fromText, toText } from '../../../base/bytes.ts';
 import type { Disk } from '../disk/disk.ts';
+import { type DiskProcedure, yieldOperation } from '../disk/disk-operation.ts';
+import { isDirectory, pathExists } from '../disk/path-exists.ts';
 import { TEMPORARY_FILE_PATTERN } from '../disk/save-file.ts';
 import { AofFileError } from './file/aof-file-error.ts';
 import type { AofFiles } from './load-aof.ts';
@@ -126,7 +128,7 @@ export class AofDirectory {
         this.path,
         `it contains an AOF named ${other}, but appendfilename is ${appendfilename}: set appendfilename to ${other}, or move that AOF elsewhere`,
       );
-    if (!existsSync(this.manifestPath)) {
+    if (!pathExists(this.manifestPath)) {
       const orphan = isDirectory(this.path)
         ? readdirSync(this.path).find((name) => /\.(aof|rdb)$/.test(name) && !name.startsWith('temp-'))
         : undefined;
@@ -144,7 +146,7 @@ export class AofDirectory {
     const base = manifest.base === undefined ? undefined : stored(manifest.base);
     const found = { ...manifest, base, incrementalFiles: manifest.incrementalFiles.map(stored) };
     for (const { name } of partsOf(found))
-      if (!existsSync(this.pathOf(name)))
+      if (!pathExists(this.pathOf(name)))
         throw new AofFileError(this.pathOf(name), 'the manifest lists this file, but it is missing');
     return found;
   }
@@ -159,13 +161,22 @@ export class AofDirectory {
    * exists, the name is rebuilt from its suffix.
    */
   #resolvePartName(name: string): string {
-    const [end = ''] = /\.\d+\.\w+\.\w+$/.exec(name) ?? [];
-    return existsSync(this.pathOf(name)) || end === '' ? name : `${this.#filePrefix}${end}`;
+    const [suffix] = PART_SUFFIX_PATTERN.exec(name) ?? [];
+    return suffix === undefined || pathExists(this.pathOf(name)) ? name : this.#filePrefix + suffix;
   }
 
   /** Whether there is a single-file AOF from before Redis 7.0. */
   get hasLegacyFile(): boolean {
-    return existsSync(this.legacyFilePath) && !isDirectory(this.legacyFilePath);
+    return pathExists(this.legacyFilePath) && !isDirectory(this.legacyFilePath);
+  }
+
+  /** Renames the AOF's directory or its single file, so that it is kept but no longer loaded. Returns the new path. */
+  *setAside(path: string, disk: Disk): DiskProcedure<string> {
+    let kept = `${path}.outdated`;
+    for (let count = 2; pathExists(kept); count++) kept = `${path}.outdated.${count}`;
+    yield* yieldOperation(disk.rename(path, kept));
+    yield* yieldOperation(disk.syncDirectory(this.dataDirectory));
+    return kept;
   }
 
   /** Removes what an interrupted rewrite leaves behind: temporary files, and parts that the manifest doesn't list. */
@@ -191,7 +202,7 @@ export class AofDirectory {
 function resolveStoredName(directory: string, name: string, end = ''): string {
   const text = toText(bytes(name));
   const isOld =
-    text !== name && !existsSync(join(directory, text + end)) && existsSync(join(directory, name + end));
+    text !== name && !pathExists(join(directory, text + end)) && pathExists(join(directory, name + end));
   return isOld ? name : text;
 }
 
@@ -199,10 +210,6 @@ function resolveStoredName(directory: string, name: string, end = ''): string {
 function shellQuote(arg: string): string {
   if (/^[\w./:=@+-]+$/.test(arg)) return arg;
   return process.platform === 'win32' ? `"${arg}"` : `'${arg.replaceAll("'", `'\\''`)}'`;
-}
-
-function isDirectory(path: string): boolean {
-  return statSync(path, { throwIfNoEntry: false })?.isDirectory() === true;
 }
 
 /** Returns the names of the AOFs that have a manifest in this directory. */

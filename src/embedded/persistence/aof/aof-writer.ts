@@ -302,13 +302,14 @@ export class AofWriter {
     if (file === undefined || size === this.#syncedBytes) return;
     const over = (error?: Error): void => {
       this.#runningFsync = undefined;
-      if (this.#file !== file) return;
-      if (error !== undefined) this.#fail(error, true);
-      else {
+      if (this.#file === undefined) return;
+      // A rewrite may have switched files meanwhile. The AOF needs the old one until that rewrite has finished.
+      if (error !== undefined) return void this.#fail(error, true);
+      if (this.#file === file) {
         this.#syncedBytes = Math.max(size, this.#syncedBytes);
         this.#core.replication.ifCreated?.onAofSynced();
-        if (this.#size > this.#syncedBytes) this.#scheduleFsync();
       }
+      if (this.#size > this.#syncedBytes) this.#scheduleFsync();
     };
     this.#runningFsync = file
       .sync()

@@ -12,6 +12,7 @@ import type { LogLevel } from '../../core/parameter/log.ts';
 import type { PersistenceInfo } from '../../core/port/persistence.ts';
 import { type Disk, isDiskFull } from '../disk/disk.ts';
 import { type DiskProcedure, runProcedureAsync, runProcedureSync } from '../disk/disk-operation.ts';
+import { pathExists } from '../disk/path-exists.ts';
 import { saveFile } from '../disk/save-file.ts';
 import type { ReadOptions } from '../load/rdb-input.ts';
 import { stashDataset } from '../load/stash-dataset.ts';
@@ -182,7 +183,6 @@ export class AppendOnlyFile {
    * AOF valid.
    */
   turnOn(): void {
-    if (this.isOn) return;
     this.#subscribeToEffects();
     this.#beginRewrite();
   }
@@ -193,26 +193,36 @@ export class AppendOnlyFile {
   }
 
   /**
-   * Turns the AOF off and deletes it. The caller must have saved the data elsewhere. The manifest is invalidated first,
-   * so that a crash can't leave a partial AOF that looks valid.
+   * Turns the AOF off and deletes it. The caller must have saved the data elsewhere. The AOF is first made invalid in one
+   * step, and only then stops receiving writes. Otherwise the next start could load an AOF that is partial or outdated.
+   * @throws Error if the disk fails before that step, in which case the AOF stays on
    */
   turnOff(): void {
+    const { disk, log } = this.#options;
+    const directory = this.#directory;
+    if (this.#isLegacySingleFile) disk.remove(directory.legacyFilePath).runSync();
+    else if (directory.hasLegacyFile) {
+      // It is ignored only as long as there is a manifest.
+      const kept = runProcedureSync(directory.setAside(directory.legacyFilePath, disk));
+      log(`The unused AOF ${directory.legacyFilePath} was moved to ${kept}`);
+    }
+    this.#isLegacySingleFile = false;
+    const manifest = this.#manifest;
+    // A first rewrite that failed at its last step has left a valid manifest too.
+    let isValid = manifest !== undefined || pathExists(directory.manifestPath);
+    try {
+      if (isValid) runProcedureSync(this.#writeManifestText(UNFINISHED_MANIFEST, () => (isValid = false)));
+    } catch (error) {
+      if (isValid) throw error;
+    }
+    this.#manifest = undefined;
     this.abandon();
     this.#options.onWriteErrorChange();
-    const { disk, directory } = this.#options;
-    const manifest = this.#manifest;
-    if (manifest !== undefined) runProcedureSync(this.#writeManifestText(UNFINISHED_MANIFEST));
-    this.#manifest = undefined;
     try {
-      disk.removeDirectory(this.#directory.path).runSync();
+      this.#deleteFiles(manifest);
     } catch (error) {
-      // Windows can't move a directory while a file in it is open, as ours is during a background fsync.
-      if (!isBusy(error) || manifest === undefined) throw error;
-      for (const { name } of partsOf(manifest)) disk.remove(this.#directory.pathOf(name)).runSync();
+      log(`The AOF is off, but its files could not be removed: ${(error as Error).message}`, 'warning');
     }
-    if (this.#isLegacySingleFile) disk.remove(this.#directory.legacyFilePath).runSync();
-    this.#isLegacySingleFile = false;
-    disk.syncDirectory(directory).runSync();
   }
 
   /**
@@ -255,7 +265,7 @@ export class AppendOnlyFile {
 
   /** Writes and syncs everything. @throws Error if the disk fails */
   flush(): void {
-    if (this.isOn) this.#writer.flush();
+    this.#writer.flush();
   }
 
   /** Aborts a running rewrite. The existing AOF stays valid. */
@@ -351,20 +361,20 @@ export class AppendOnlyFile {
       ...part,
       sealedBytes: loadedBytes.get(this.#directory.pathOf(part.name)),
     }));
+    let isSealed = false;
     try {
       // The former owner may not have synced its last writes, and a power cut must not leave a gap before the new file.
       for (const { name, sealedBytes } of sealed)
         if (sealedBytes) await this.#truncate(this.#directory.pathOf(name), sealedBytes);
       await this.#truncate(this.#directory.pathOf(next.name), 0);
       await this.#options.disk.syncDirectory(this.#directory.path).runAsync();
-      await this.#saveManifest({
-        base: manifest.base,
-        incrementalFiles: [...sealed.filter((part) => part.sealedBytes !== 0), next],
-        history: [...manifest.history, ...sealed.filter((part) => part.sealedBytes === 0)],
-      });
+      const incrementalFiles = [...sealed.filter((part) => part.sealedBytes !== 0), next];
+      const history = [...manifest.history, ...sealed.filter((part) => part.sealedBytes === 0)];
+      await this.#saveManifest({ base: manifest.base, incrementalFiles, history }, () => (isSealed = true));
     } catch (error) {
-      // A full disk is a common reason for the crash, and must not keep the data from being read.
-      if (!isDiskFull(error)) throw error;
+      // A full disk is a common reason for the crash, and must not keep the data from being read. But writes to a
+      // sealed file would never be loaded.
+      if (isSealed || !isDiskFull(error)) throw error;
       this.#options.log(
         'The disk is full, so the AOF continues in the file that its previous owner had open',
         'warning',
@@ -388,7 +398,7 @@ export class AppendOnlyFile {
     this.#writer.markBaseWritten();
     this.#earlierFilesBytes = partsOf(manifest).reduce((sum, each) => sum + sizeOf(each), 0) - size;
     this.#autoRewritePolicy.sizeAfterRewrite = manifest.base === undefined ? 0 : sizeOf(manifest.base);
-    await this.#deleteObsoleteFiles(this.#manifest ?? manifest);
+    await this.#deleteObsoleteFiles();
   }
 
   #beginRewrite(): void {
@@ -482,15 +492,16 @@ export class AppendOnlyFile {
       this.#needsRewrite = false;
       this.#writer.resumeAfterFailure();
     }
-    if (this.#manifest !== undefined) await this.#deleteObsoleteFiles(this.#manifest);
+    await this.#deleteObsoleteFiles();
     if (this.#isLegacySingleFile) await disk.remove(this.#directory.legacyFilePath).runAsync();
     this.#isLegacySingleFile = false;
     await this.#directory.removeLeftovers(this.#manifest, this.#options.disk).catch(() => {}); // A failed cleanup is retried at the next startup.
   }
 
   /** Deletes obsolete files. Any that can't be deleted now are deleted at the next start. */
-  async #deleteObsoleteFiles(manifest: Manifest): Promise<void> {
-    if (manifest.history.length === 0 || this.#core.config['aof-disable-auto-gc']) return;
+  async #deleteObsoleteFiles(): Promise<void> {
+    const manifest = this.#manifest;
+    if (!manifest?.history.length || this.#core.config['aof-disable-auto-gc']) return;
     const { disk, log } = this.#options;
     try {
       for (const { name } of manifest.history) await disk.remove(this.#directory.pathOf(name)).runAsync();
@@ -500,15 +511,28 @@ export class AppendOnlyFile {
     }
   }
 
-  async #saveManifest(manifest: Manifest): Promise<void> {
-    await runProcedureAsync(this.#writeManifestText(formatManifest(manifest)));
+  #deleteFiles(manifest: Manifest | undefined): void {
+    const { disk, directory } = this.#options;
+    try {
+      disk.removeDirectory(this.#directory.path).runSync();
+    } catch (error) {
+      // Windows can't move a directory while a file in it is open, as ours is during a background fsync.
+      if (!isBusy(error) || manifest === undefined) throw error;
+      for (const { name } of partsOf(manifest)) disk.remove(this.#directory.pathOf(name)).runSync();
+    }
+    disk.syncDirectory(directory).runSync();
+  }
+
+  async #saveManifest(manifest: Manifest, afterRename?: () => void): Promise<void> {
+    await runProcedureAsync(this.#writeManifestText(formatManifest(manifest), afterRename));
     this.#manifest = manifest;
   }
 
   /** Replaces the manifest atomically. */
-  #writeManifestText(text: string): DiskProcedure<number> {
+  #writeManifestText(text: string, afterRename = (): void => {}): DiskProcedure<number> {
     const chunks = [Buffer.from(text, 'latin1')];
-    return saveFile({ next: () => chunks.shift() }, this.#saveTargetFor(this.#directory.manifestPath));
+    const target = { ...this.#saveTargetFor(this.#directory.manifestPath), afterRename };
+    return saveFile({ next: () => chunks.shift() }, target);
   }
 
   #saveTargetFor(path: string) {

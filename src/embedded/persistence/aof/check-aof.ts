@@ -50,11 +50,16 @@ function findUnusedBackupPath(path: string): string {
 
 /** Backs up a file and truncates it to its intact part. Returns the path of the backup. */
 export async function repairFile({ path, intactBytes }: CheckedFile, disk: Disk): Promise<string> {
+  const backup = await backUp(path, disk);
+  await truncateAndSync(path, intactBytes, disk);
+  return backup;
+}
+
+/** Returns the path of the copy. It is synced, or a power failure could lose both it and the original. */
+async function backUp(path: string, disk: Disk): Promise<string> {
   const backup = findUnusedBackupPath(path);
   await copyFile(path, backup);
-  // The backup must be on disk first, or a power failure could lose both copies.
   await truncateAndSync(backup, (await stat(backup)).size, disk);
-  await truncateAndSync(path, intactBytes, disk);
   return backup;
 }
 
@@ -68,7 +73,7 @@ async function truncateAndSync(path: string, size: number, disk: Disk): Promise<
 }
 
 /**
- * Truncates the AOF at the damage in `broken`. Later files are removed from the manifest and renamed. Returns the paths
+ * Truncates the AOF at the damage in `broken`. Later files are backed up, and removed from the AOF. Returns the paths
  * of the backups.
  * @throws AofFileError, or an Error if the disk fails
  */
@@ -80,7 +85,10 @@ export async function repairAof(
   const manifest = await directory.readManifest();
   if (manifest === undefined) return [await repairFile(broken, disk)];
   const last = manifest.incrementalFiles.findIndex((part) => directory.pathOf(part.name) === broken.path);
-  const later = manifest.incrementalFiles.slice(last + 1);
+  const later = manifest.incrementalFiles.slice(last + 1).map((part) => directory.pathOf(part.name));
+  // Back up first, because the next start deletes the files that the manifest doesn't list.
+  const kept: string[] = [];
+  for (const path of later) if ((await stat(path)).size > 0) kept.push(await backUp(path, disk));
   // The repaired file is written to again, so its seal would cut off later writes.
   const lasting = manifest.incrementalFiles
     .slice(0, last + 1)
@@ -89,13 +97,7 @@ export async function repairAof(
   await runProcedureAsync(
     saveFile({ next: () => chunks.shift() }, { disk, path: directory.manifestPath, tempFileId: name }),
   );
-  const kept: string[] = [];
-  for (const part of later) {
-    const path = directory.pathOf(part.name);
-    const backup = findUnusedBackupPath(path);
-    if ((await stat(path)).size > 0) kept.push(backup);
-    await disk.rename(path, backup).runAsync();
-  }
+  for (const path of later) await disk.remove(path).runAsync();
   // Truncate last: while the manifest lists the later files, only the damage keeps the AOF from loading with a gap.
   return [await repairFile(broken, disk), ...kept];
 }

@@ -3,13 +3,15 @@
  * when `appendonly` is turned off, because it keeps writing snapshots without deleting the AOF. tidelock never leaves
  * one behind, so a snapshot that tidelock wrote never marks an AOF as outdated.
  */
-import { existsSync, statSync } from 'node:fs';
+import { statSync } from 'node:fs';
 import { open } from 'node:fs/promises';
 import { retryWhileBusyAsync } from '../../../base/busy-file.ts';
 import { toText } from '../../../base/bytes.ts';
 import { RdbParser } from '../../rdb/file/file-parser.ts';
 import { WRITER_MARK_AUX_FIELD } from '../../rdb/rdb-format.ts';
 import type { Disk } from '../disk/disk.ts';
+import { runProcedureAsync } from '../disk/disk-operation.ts';
+import { pathExists } from '../disk/path-exists.ts';
 import { AofDirectory, type AofNames } from './aof-directory.ts';
 
 /** How much of a snapshot to read for its auxiliary fields, which come before the data. */
@@ -21,7 +23,7 @@ const ZIP_TIME_RESOLUTION_SECONDS = 2;
 
 /** Whether the snapshot was started after the last write to the AOF. @throws AofFileError */
 export async function isAofOlderThanSnapshot(aof: AofDirectory, snapshot: string): Promise<boolean> {
-  if (!existsSync(snapshot)) return false;
+  if (!pathExists(snapshot)) return false;
   const paths = await aof.readFilePaths();
   if (paths.length === 0) return false;
   const auxFields = await readAuxFields(snapshot);
@@ -67,28 +69,19 @@ export interface OutdatedAof {
  * @throws AofFileError
  */
 export async function findOutdatedAof(
-  { directory, disk, log: aof }: { directory?: string; disk: Disk; log?: (message: string) => void },
-  snapshot: string | undefined,
-  names?: AofNames,
+  { directory, disk, log }: { directory: string; disk: Disk; log: (message: string) => void },
+  snapshot: string,
+  names: AofNames,
 ): Promise<OutdatedAof | undefined> {
-  if (directory === undefined || snapshot === undefined) return undefined;
   const files = new AofDirectory(directory, names);
   if (!(await isAofOlderThanSnapshot(files, snapshot))) return undefined;
   return {
     renameAsOutdated: async () => {
-      const path = existsSync(files.manifestPath) ? files.path : files.legacyFilePath;
-      const kept = findUnusedName(`${path}.outdated`);
-      await disk.rename(path, kept).runAsync();
-      await disk.syncDirectory(directory).runAsync();
-      aof?.(`The AOF is older than the snapshot, which was loaded instead. The AOF was moved to ${kept}`);
+      const path = pathExists(files.manifestPath) ? files.path : files.legacyFilePath;
+      const kept = await runProcedureAsync(files.setAside(path, disk));
+      log(`The AOF is older than the snapshot, which was loaded instead. The AOF was moved to ${kept}`);
     },
   };
-}
-
-function findUnusedName(path: string): string {
-  let name = path;
-  for (let count = 2; existsSync(name); count++) name = `${path}.${count}`;
-  return name;
 }
 
 /** Reads an RDB file's auxiliary fields. Parse errors are ignored here, because loading the file reports them. */

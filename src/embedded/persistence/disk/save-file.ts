@@ -27,12 +27,17 @@ export interface SaveTarget {
   readonly tempFileId: string;
   /** Called when the new file is on disk. It can throw to keep the old file. */
   readonly beforeRename?: (tempFilePath: string) => void;
+  /** Called when the new file has replaced the old one. A power loss can undo that until the procedure has returned. */
+  readonly afterRename?: () => void;
 }
 
-/** Returns the size of the new file. @throws Error if the disk fails, leaving the old file unchanged */
+/**
+ * Returns the size of the new file.
+ * @throws Error if the disk fails. The old file is then unchanged, unless `afterRename` has been called
+ */
 export function* saveFile(
   chunks: ChunkReader,
-  { disk, path, tempFileId, beforeRename }: SaveTarget,
+  { disk, path, tempFileId, beforeRename, afterRename }: SaveTarget,
 ): DiskProcedure<number> {
   const directory = dirname(path);
   const temporary = temporaryPath(directory, tempFileId);
@@ -50,6 +55,7 @@ export function* saveFile(
     yield* yieldOperation(disk.remove(temporary));
     throw error;
   }
+  afterRename?.();
   yield* yieldOperation(disk.syncDirectory(directory));
   return bytes;
 }

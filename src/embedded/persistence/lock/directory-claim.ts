@@ -3,6 +3,7 @@ import { randomBytes } from 'node:crypto';
 import { closeSync, existsSync, fstatSync, openSync, utimesSync, writeSync } from 'node:fs';
 import type { Timer, World } from '../../../base/world.ts';
 import { realDisk } from '../disk/disk.ts';
+import { pathExists } from '../disk/path-exists.ts';
 import { type LivenessSocket, openLivenessSocket } from './liveness-socket.ts';
 import { entryPath, listClaimIds, lockFileIdentity, RENEW_INTERVAL_MS } from './lock-files.ts';
 
@@ -120,7 +121,7 @@ export class DirectoryClaim {
   #isUncontested(): boolean {
     return (
       listClaimIds(this.directory, 'lock').every((id) => id === this.id) &&
-      !existsSync(entryPath(this.directory, this.id, 'evicted')) &&
+      !pathExists(entryPath(this.directory, this.id, 'evicted')) &&
       this.isDataUnchanged()
     );
   }

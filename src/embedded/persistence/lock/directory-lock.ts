@@ -13,11 +13,12 @@
  *
  * A missing lock file alone isn't an eviction. The owner replaces it if no other process has used the directory.
  */
-import { readdirSync, statSync } from 'node:fs';
+import { readdirSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { RealWorld, type World } from '../../../base/world.ts';
 import { DirectoryInUse } from '../disk/directory-in-use.ts';
 import { type Disk, realDisk } from '../disk/disk.ts';
+import { isDirectory } from '../disk/path-exists.ts';
 import { TEMPORARY_FILE_PATTERN } from '../disk/save-file.ts';
 import { DirectoryClaim } from './directory-claim.ts';
 import { hasLegacyOwner } from './liveness-socket.ts';
@@ -125,7 +126,7 @@ async function evictOwner(id: string, state: OtherOwnerState, claim: DirectoryCl
 }
 
 function listTemporaryEntries(directory: string): readonly string[] {
-  if (statSync(directory, { throwIfNoEntry: false })?.isDirectory() !== true) return [];
+  if (!isDirectory(directory)) return [];
   return readdirSync(directory).flatMap((name) =>
     TEMPORARY_FILE_PATTERN.test(name) ? [join(directory, name)] : [],
   );

@@ -4,14 +4,15 @@
  * checks the claim, and then renames into or out of that entry. A successor deletes all temporary entries before it
  * reads, so a late rename fails.
  *
- * Paths outside the directory aren't affected, so an evicted owner can still save its data elsewhere.
+ * Snapshots outside the directory aren't affected, so an evicted owner can still save its data elsewhere.
  */
 import { randomBytes } from 'node:crypto';
-import { existsSync, lstatSync, mkdirSync, statSync } from 'node:fs';
+import { lstatSync, mkdirSync } from 'node:fs';
 import { basename, dirname, join, sep } from 'node:path';
 import { isBusy } from '../../../base/busy-file.ts';
 import { type AppendableFile, type Disk, isDiskFull, RealAppendableFile, realDisk } from '../disk/disk.ts';
 import type { DiskOperation } from '../disk/disk-operation.ts';
+import { statIfExists } from '../disk/path-exists.ts';
 import { TEMPORARY_FILE_PATTERN, temporaryPath } from '../disk/save-file.ts';
 import type { DirectoryClaim } from './directory-claim.ts';
 
@@ -44,7 +45,6 @@ export class LockGuardedDisk implements Disk {
   }
 
   openForAppend(path: string, size: number): DiskOperation<AppendableFile> {
-    if (!this.#isInDataDirectory(path)) return realDisk.openForAppend(path, size);
     const open = (): AppendableFile => {
       this.#assertClaimHeld();
       const file = this.#guardWrites(new RealAppendableFile(path));
@@ -167,6 +167,6 @@ export class LockGuardedDisk implements Disk {
 
 /** Identifies a file's contents in a way that survives renaming. Returns undefined if there is no such file. */
 function readFileFingerprint(path: string): string | undefined {
-  const file = existsSync(path) ? statSync(path, { throwIfNoEntry: false, bigint: true }) : undefined;
+  const file = statIfExists(path);
   return file === undefined ? undefined : `${file.ino} ${file.size} ${file.mtimeNs}`;
 }

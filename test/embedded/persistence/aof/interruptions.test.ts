@@ -1,6 +1,8 @@
 /** Saves and rewrites that overlap with writes, with each other, with a shutdown or with a disk failure lose no data. */
+import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import type { Engine } from '../../../../src/embedded/engine/engine.ts';
+import { Engine } from '../../../../src/embedded/engine/engine.ts';
+import { PersistenceManager } from '../../../../src/embedded/persistence/persistence-manager.ts';
 import { until } from '../../../support/until.ts';
 import { SimulatedDisk } from '../snapshot/simulated-disk.ts';
 import { engineOn, info, reopen } from './simulated-engine.ts';
@@ -159,4 +161,77 @@ it('DEBUG RELOAD keeps the data if the snapshot cannot be written', async () => 
   disk.failsAt = disk.operations + 1;
   expect(() => engine.call('DEBUG', 'RELOAD')).toThrow('ERR');
   expect(engine.call('GET', 'key')).toBe('value');
+});
+
+it('until the first base file is written, WAITAOF confirms nothing and DEBUG LOADAOF keeps the data', async () => {
+  const disk = new SimulatedDisk();
+  const engine = new Engine({ clock: 'manual', compat: 'redis-8.0' });
+  engine.core.persistence.set(new PersistenceManager(engine.core, { directory: join('/data'), disk }));
+  disk.takesTime = true;
+  engine.call('CONFIG', 'SET', 'appendfsync', 'always', 'appendonly', 'yes');
+  const isDurable = () => [...disk.durableFiles.values()].some((file) => file.includes('base.rdb seq'));
+  let count = 0;
+  for (; !isDurable(); await nextTurn()) {
+    expect(engine.call('INCR', 'n')).toBe(++count);
+    expect(engine.call('WAITAOF', 1, 0, 0)).toEqual([0, 0]);
+    expect(() => engine.call('DEBUG', 'LOADAOF')).toThrow('in progress');
+  }
+  await until('the rewrite', () => !isRewriting(engine));
+  expect(engine.call('WAITAOF', 1, 0, 0)).toEqual([1, 0]);
+  expect(await reopen(disk, (again) => again.call('GET', 'n'))).toBe(String(count));
+});
+
+describe('a background fsync that is still running when a rewrite switches files', () => {
+  async function rewriteDuringFsync() {
+    const disk = new SimulatedDisk();
+    const { engine } = await engineOn(disk, 'everysec');
+    engine.call('SET', 'k', 'old'.repeat(100));
+    const releaseFsync = disk.holdNextAsyncOperation();
+    engine.clock.advance(1_000);
+    engine.call('BGREWRITEAOF');
+    await until('the rewrite', () => !isRewriting(engine));
+    engine.call('SET', 'k', 'new');
+    const finishFsync = (): Promise<unknown> => {
+      releaseFsync();
+      return nextTurn();
+    };
+    return { disk, engine, finishFsync };
+  }
+
+  it('is followed by an fsync of the new file', async () => {
+    const { disk, engine, finishFsync } = await rewriteDuringFsync();
+    await finishFsync();
+    engine.clock.advance(1_000);
+    await nextTurn();
+    expect(await reopen(disk, (again) => again.call('GET', 'k'))).toBe('new');
+  });
+
+  it('stops writes if it fails, until another rewrite has succeeded', async () => {
+    const { disk, engine, finishFsync } = await rewriteDuringFsync();
+    disk.failsToSync = true;
+    await finishFsync();
+    expect(() => engine.call('SET', 'k', 'refused')).toThrow('MISCONF');
+    disk.failsToSync = false;
+    engine.clock.advance(1_000);
+    await until('the rewrite', () => info(engine, 'aof_last_write_status') === 'ok');
+    expect(await reopen(disk, (again) => again.call('GET', 'k'))).toBe('new');
+  });
+});
+
+it('a write that is too large to wait for the end of its command is kept', async () => {
+  const disk = new SimulatedDisk();
+  const { engine } = await engineOn(disk);
+  engine.call('SET', 'large', 'x'.repeat(5 * 2 ** 20));
+  expect(await reopen(disk, (again) => again.call('STRLEN', 'large'))).toBe(5 * 2 ** 20);
+});
+
+it('the AOF keeps the functions that restore() brings back', async () => {
+  const disk = new SimulatedDisk();
+  const { engine } = await engineOn(disk);
+  engine.call('FUNCTION', 'LOAD', "#!lua name=lib\nredis.register_function('f', function() return 1 end)");
+  const snapshot = engine.snapshot();
+  engine.call('FUNCTION', 'FLUSH');
+  engine.restore(snapshot);
+  engine.call('SET', 'k', 'v');
+  expect(await reopen(disk, (again) => again.call('FCALL', 'f', 0))).toBe(1);
 });

@@ -15,6 +15,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { resolveDataPath } from '../../../../src/cli/data/data-path.ts';
 import { Engine } from '../../../../src/embedded/engine/engine.ts';
 import { oracleAvailable, RawConnection, requireOracle } from '../../../support/redis/oracle.ts';
+import { encodeCommands } from '../../../support/wire/encode-commands.ts';
 
 const AOF_DIRECTORY = 'appendonlydir';
 /** The modification time of files in npm packages. */
@@ -75,6 +76,18 @@ describe.skipIf(!oracleAvailable)(
           await again.close();
         }),
     );
+
+    it('also sets aside an outdated single-file AOF', () =>
+      withDirectory(async (dir) => {
+        rmSync(join(dir, AOF_DIRECTORY), { recursive: true });
+        const old = encodeCommands('SET key old');
+        writeFileSync(join(dir, 'appendonly.aof'), old);
+        const savedAt = statSync(join(dir, 'dump.rdb')).mtime;
+        utimesSync(join(dir, 'appendonly.aof'), savedAt, savedAt);
+        await using engine = await Engine.open({ dir });
+        expect(engine.call('GET', 'key')).toBe('new');
+        expect(readFileSync(join(dir, 'appendonly.aof.outdated'), 'latin1')).toBe(old);
+      }));
 
     it('leaves an outdated AOF in place if the snapshot cannot be loaded', () =>
       withDirectory(async (dir) => {

@@ -17,11 +17,12 @@ import {
 import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
-import { RealWorld, type Timer, type TimerOptions } from '../../../../src/base/world.ts';
+import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { ManualWorld, RealWorld, type Timer, type TimerOptions } from '../../../../src/base/world.ts';
 import { Engine } from '../../../../src/embedded/engine/engine.ts';
 import { DirectoryInUse } from '../../../../src/embedded/persistence/disk/directory-in-use.ts';
 import { lockDirectory } from '../../../../src/embedded/persistence/lock/directory-lock.ts';
+import type { PersistenceManager } from '../../../../src/embedded/persistence/persistence-manager.ts';
 import { runProgram } from '../../../support/program.ts';
 import { until } from '../../../support/until.ts';
 
@@ -51,6 +52,7 @@ function foreignLockFile(id = '0000000000000000'): string {
 
 /** A world in which each poll advances the monotonic clock by a second, but takes almost no real time. */
 class FastForwardWorld extends RealWorld {
+  onPoll = (): void => {};
   #ms = 0;
 
   override monotonicMs(): number {
@@ -60,6 +62,7 @@ class FastForwardWorld extends RealWorld {
   override setTimer(callback: () => void, delayMs: number, options?: TimerOptions): Timer {
     if (options?.keepsAlive !== true) return super.setTimer(callback, delayMs, options);
     this.#ms += 1000;
+    this.onPoll();
     return super.setTimer(callback, 0, options);
   }
 }
@@ -165,6 +168,28 @@ describe('the lock of a data directory', () => {
       expect(lock.isTakeover).toBe(mayBePaused);
     },
   );
+
+  it('stays with an owner that has no socket, because it renews its lock file', async () => {
+    const ownerWorld = new ManualWorld();
+    vi.stubEnv('TMPDIR', join(dir, 'missing'));
+    const lock = await lockDirectory(dir, ownerWorld).finally(() => vi.unstubAllEnvs());
+    onTestFinished(() => lock.release());
+    const rivalWorld = new FastForwardWorld();
+    rivalWorld.onPoll = () => ownerWorld.advance(1000);
+    await expect(lockDirectory(dir, rivalWorld)).rejects.toThrow(DirectoryInUse);
+    expect(lock.isLost()).toBe(false);
+  });
+
+  it('tells an idle owner about its eviction at the next renewal', async () => {
+    const world = new ManualWorld();
+    const lock = await lockDirectory(dir, world);
+    onTestFinished(() => lock.release());
+    const onLost = vi.fn();
+    lock.setLostListener(onLost);
+    renameSync(ownLockFile(), ownLockFile().replace(/lock$/, 'evicted'));
+    world.advance(3000);
+    expect([onLost.mock.calls.length, ownLockFile()]).toEqual([1, join(dir, 'missing')]);
+  });
 
   it('is lost if its lock file is deleted while the data is still loading', async () => {
     const lock = await lockDirectory(dir);
@@ -300,6 +325,21 @@ describe('an engine that has lost its directory lock', () => {
     engine.call('SHUTDOWN', 'NOSAVE');
     await engine.close();
     expect(dataFiles()).toEqual([]);
+  });
+
+  it.each([
+    ['reports its unsaved changes', false, expect.stringContaining('no longer owns')],
+    ['is quiet if everything is saved', true, undefined],
+  ])('%s when the process exits', async (_title, isSaved, message) => {
+    const engine = await Engine.open({ dir });
+    engine.call('SET', 'k', 'v');
+    if (isSaved) engine.call('SAVE');
+    await evict();
+    writeFileSync(join(dir, 'dump.rdb'), "the new owner's");
+    expect((engine.core.persistence.get() as PersistenceManager).saveAtExit()).toEqual(message);
+    engine.call('SHUTDOWN', 'NOSAVE');
+    await engine.close();
+    expect(readFileSync(join(dir, 'dump.rdb'), 'utf8')).toBe("the new owner's");
   });
 
   it('accepts SHUTDOWN if everything is saved, and leaves the snapshot alone', async () => {

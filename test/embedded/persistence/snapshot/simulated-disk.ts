@@ -24,6 +24,14 @@ export class SimulatedDisk implements Disk {
   failsToTruncate = false;
   /** Whether asynchronous operations yield to the event loop first. */
   takesTime = false;
+  #hold: Promise<void> | undefined;
+
+  /** Makes the next asynchronous operation wait until the returned function is called. */
+  holdNextAsyncOperation(): () => void {
+    let release = (): void => {};
+    this.#hold = new Promise((resolve) => (release = resolve));
+    return release;
+  }
 
   /** Returns the contents of a file after a power loss. */
   afterPowerLoss(path: string): Buffer | undefined {
@@ -120,6 +128,9 @@ export class SimulatedDisk implements Disk {
       return act();
     };
     const runAsync = async (): Promise<Result> => {
+      const hold = this.#hold;
+      this.#hold = undefined;
+      if (hold !== undefined) await hold;
       if (this.takesTime) await new Promise((resolve) => setImmediate(resolve));
       return runSync();
     };

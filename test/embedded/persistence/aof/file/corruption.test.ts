@@ -1,6 +1,6 @@
 /** Tests that a truncated AOF yields a prefix of whole groups, and that a corrupt one is rejected. */
 import assert from 'node:assert/strict';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
@@ -8,6 +8,7 @@ import { type ByteString, bytes } from '../../../../../src/base/bytes.ts';
 import type { Effect } from '../../../../../src/embedded/core/command/effect.ts';
 import { type CommandGroup, readAofFile } from '../../../../../src/embedded/persistence/aof/file/aof-file.ts';
 import { Batch, CHECKSUM_LINE_LENGTH } from '../../../../../src/embedded/persistence/aof/file/batch.ts';
+import { checksumOf } from '../../../../../src/embedded/persistence/aof/file/checksum.ts';
 import { CommandReader } from '../../../../../src/embedded/persistence/aof/file/command-reader.ts';
 import { runProcedureSync } from '../../../../../src/embedded/persistence/disk/disk-operation.ts';
 
@@ -166,6 +167,44 @@ describe('reading an AOF', () => {
     expect(await read(holed(first.length))).toMatchObject({ state: 'damaged' });
   });
 
+  it('treats a zeroed sector in the last batch as truncation, but other damage before more writes as corruption', async () => {
+    const content = Buffer.concat([
+      withChecksums([[effect('SET', 'k', 'v'.repeat(2000))]]),
+      withChecksums(GROUPS.slice(0, 1)).subarray(0, -1),
+    ]);
+    expect(await read(Buffer.from(content).fill(0, 512, 1024))).toMatchObject({ found: [], state: 'cut' });
+    expect(await read(Buffer.from(content).fill(0, 513, 1024))).toMatchObject({
+      found: [],
+      state: 'damaged',
+    });
+  });
+
+  it('reports corruption if a batch has a correct checksum, but ends inside a command or transaction', async () => {
+    for (const text of [
+      request(['SET', 'k', 'v']).slice(0, -3),
+      request(['MULTI']) + request(['DEL', 'k']),
+    ]) {
+      const [length, sum] = [text.length, checksumOf(Buffer.from(text))].map((n) =>
+        n.toString(16).padStart(8, '0'),
+      );
+      const content = Buffer.concat([Buffer.from(`#SUM:${length}:${sum}\r\n${text}`), withChecksums()]);
+      expect(await read(content)).toMatchObject({ found: [], state: 'damaged' });
+    }
+  });
+
+  it('yields the batches that tidelock appended after redis-server had truncated one between two commands', async () => {
+    const batch = new Batch();
+    for (const group of GROUPS) batch.add(group);
+    const cut = batch.seal().subarray(0, withChecksums(GROUPS.slice(0, 1)).length);
+    const { found, state } = await read(Buffer.concat([cut, withChecksums(GROUPS.slice(1))]));
+    expect([found, state]).toEqual([EXPECTED, 'whole']);
+  });
+
+  it('fails if another process truncates the file while it is being read', () => {
+    writeFileSync(path, withChecksums(Array(3).fill([effect('SET', 'k', 'v'.repeat(2 ** 20))])));
+    expect(() => runProcedureSync(readAofFile(path, () => truncateSync(path, 0)))).toThrow('truncated while');
+  });
+
   it.each([
     ['garbage', 'hello'],
     ['a wrong length', '*1\r\n$3\r\nDELETE\r\n'],
@@ -173,6 +212,7 @@ describe('reading an AOF', () => {
       'a length that swallows what follows',
       `*2\r\n$3\r\nDEL\r\n$90000\r\na\r\n${withoutChecksums().latin1Slice()}`,
     ],
+    ['a line without an end', `*${'1'.repeat(70_000)}`],
     ['an array of length 0', '*0\r\n'],
     ['an oversized array length', '*99999999999999\r\n'],
   ])('reports corruption if it contains %s', async (_what, text) => {
