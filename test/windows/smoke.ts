@@ -61,12 +61,14 @@ for (const [page, steps] of Object.entries(quickStarts))
 
 test('tidelock serve rejects a second server on its directory, and keeps every write after it is killed and restarted', async () => {
   const workspace = new Workspace();
-  const options = ['--dir', 'my data', '--appendonly', 'yes'];
+  // The path is longer than MAX_PATH, which is 260.
+  const dir = join('my data', 'a'.repeat(150), 'b'.repeat(150));
+  const options = ['--dir', dir, '--appendonly', 'yes'];
   const first = await serve(workspace, ...options);
   const writer = new Redis(first.url);
   await writer.pipeline().rpush('list', 'saved').save().bgrewriteaof().rpush('list', 'logged').exec();
   writer.disconnect();
-  const rival = workspace.tidelock('serve', '--port', '0', '--dir', join(workspace.path, 'MY DATA'));
+  const rival = workspace.tidelock('serve', '--port', '0', '--dir', join(workspace.path, dir.toUpperCase()));
   match(await rival.finish(1), /is in use by another/);
   await first.server.kill();
 
@@ -75,7 +77,7 @@ test('tidelock serve rejects a second server on its directory, and keeps every w
   deepEqual(await reader.lrange('list', 0, -1), ['saved', 'logged']);
   void reader.shutdown().catch(() => {}); // The server closes the connection without a reply.
   await second.server.finish();
-  deepEqual(readdirSync(join(workspace.path, 'my data')).sort(), ['appendonlydir', 'dump.rdb']);
+  deepEqual(readdirSync(join(workspace.path, dir)).sort(), ['appendonlydir', 'dump.rdb']);
   rmSync(join(workspace.path, 'my data'), { recursive: true });
 });
 

@@ -3,7 +3,8 @@
  * file. Any other path is rejected, and `@include` can't leave the directory.
  */
 import { createHash } from 'node:crypto';
-import { realpath, stat, writeFile } from 'node:fs/promises';
+import { realpathSync } from 'node:fs';
+import { stat, writeFile } from 'node:fs/promises';
 import { dirname, isAbsolute, relative, sep } from 'node:path';
 import { fromText, toText } from '../../base/bytes.ts';
 import { readExpanded } from '../../embedded/scripting/include/expand.ts';
@@ -81,8 +82,9 @@ export class ProjectFiles {
   async #mayInclude(file: string): Promise<boolean> {
     const named = await stat(this.#pathOrGlob).catch(() => undefined);
     if (named === undefined) return (await this.paths()).includes(file);
-    const root = await realpath(named.isDirectory() ? this.#pathOrGlob : dirname(this.#pathOrGlob));
-    const path = relative(root, await realpath(file));
+    // In early releases of Node 20, `fs.promises.realpath` fails for long paths on Windows.
+    const root = realpathSync.native(named.isDirectory() ? this.#pathOrGlob : dirname(this.#pathOrGlob));
+    const path = relative(root, realpathSync.native(file));
     return !path.startsWith(`..${sep}`) && !isAbsolute(path);
   }
 

@@ -47,20 +47,26 @@ it("snapshots and AOFs are still written if the file system can't fsync director
   ]);
 });
 
-it('data survives restarts under Windows file locking while a virus scanner or backup tool holds files open', async () => {
-  const home = mkdtempSync(join(tmpdir(), 'tidelock-windows-'));
-  onTestFinished(() => rmSync(home, { recursive: true }));
-  const output = await runProgram(`
+it.each([
+  ['a short path', 'data'],
+  ['a path of over 260 characters', join(...Array<string>(3).fill('long name '.repeat(9).trim()))],
+])(
+  'data in %s survives restarts on Windows, while a virus scanner or backup tool holds files open',
+  async (_, dir) => {
+    const home = mkdtempSync(join(tmpdir(), 'tidelock-windows-'));
+    onTestFinished(() => rmSync(home, { recursive: true }));
+    const output = await runProgram(`
     import { readdirSync } from 'node:fs';
     import { resolve } from 'node:path';
     import { holdOpen } from '${new URL('windows-rules.mjs', import.meta.url)}';
     // On other systems, the named pipe is a file in the working directory.
     process.chdir(${JSON.stringify(home)});
     const { Engine } = await import('tidelock');
+    const dir = ${JSON.stringify(dir)};
     let engine;
     const restart = async (step) => {
       await engine?.close();
-      engine = await Engine.open({ dir: 'data', save: '' });
+      engine = await Engine.open({ dir, save: '' });
       console.log(step, engine.call('INCR', 'n'));
     };
     const rewritten = async () => {
@@ -69,12 +75,13 @@ it('data survives restarts under Windows file locking while a virus scanner or b
     };
 
     await restart('new');
+    await Engine.open({ dir }).catch((error) => console.log(/in use/.exec(error.message)[0]));
     engine.call('SAVE');
     await engine.save();
     await restart('saved');
 
-    let close = holdOpen(resolve('data/dump.rdb'));
-    try { engine.call('SAVE'); } catch { console.log('cannot save', readdirSync('data').length); }
+    let close = holdOpen(resolve(dir, 'dump.rdb'));
+    try { engine.call('SAVE'); } catch { console.log('cannot save', readdirSync(dir).length); }
     close();
     engine.call('CONFIG', 'SET', 'appendonly', 'yes');
     await rewritten();
@@ -83,22 +90,24 @@ it('data survives restarts under Windows file locking while a virus scanner or b
     await rewritten();
     await restart('rewritten');
 
-    close = holdOpen(resolve('data/appendonlydir/appendonly.aof.2.incr.aof'));
+    close = holdOpen(resolve(dir, 'appendonlydir/appendonly.aof.2.incr.aof'));
     engine.call('CONFIG', 'SET', 'appendonly', 'no');
     close();
     await restart('turned off');
     await engine.close();
-    console.log(readdirSync('data', { recursive: true }).filter((name) => /\\.(aof|lock)$|temp/.test(name)));`);
-  expect(output.trim().split('\n')).toEqual([
-    'new 1',
-    'saved 2',
-    // The old snapshot and the lock file.
-    'cannot save 2',
-    'aof_last_bgrewrite_status:ok',
-    'logged 3',
-    'aof_last_bgrewrite_status:ok',
-    'rewritten 4',
-    'turned off 5',
-    '[]',
-  ]);
-});
+    console.log(readdirSync(dir, { recursive: true }).filter((name) => /\\.(aof|lock)$|temp/.test(name)));`);
+    expect(output.trim().split('\n')).toEqual([
+      'new 1',
+      'in use',
+      'saved 2',
+      // The old snapshot and the lock file.
+      'cannot save 2',
+      'aof_last_bgrewrite_status:ok',
+      'logged 3',
+      'aof_last_bgrewrite_status:ok',
+      'rewritten 4',
+      'turned off 5',
+      '[]',
+    ]);
+  },
+);

@@ -5,6 +5,7 @@ import {
   mkdtempSync,
   readdirSync,
   readFileSync,
+  realpathSync,
   renameSync,
   rmSync,
   writeFileSync,
@@ -15,6 +16,7 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import { expect, it, onTestFinished } from 'vitest';
 import { Engine } from '../../../../src/embedded/engine/engine.ts';
 import { quickOrFull } from '../../../support/effort.ts';
+import { IS_WINDOWS } from '../../../support/platform.ts';
 import { SEED } from '../../../support/seed.ts';
 import { encodeCommands } from '../../../support/wire/encode-commands.ts';
 import { info } from '../aof/simulated-engine.ts';
@@ -201,4 +203,33 @@ it.each([TAKEOVER, 'rewrites the AOF'] as const)(
         },
       };
     }),
+);
+
+// Windows allows 32,767 characters. disk.test.ts simulates its limit of 260 for some calls.
+it.skipIf(IS_WINDOWS)(
+  "an engine loses no write if some of its paths exceed the system's length limit",
+  async () => {
+    const maxLength = process.platform === 'darwin' ? 1023 : 4095;
+    const home = realpathSync(mkdtempSync(join(tmpdir(), 'tidelock-long-')));
+    onTestFinished(() => rmSync(home, { recursive: true }));
+    const scenario = SCENARIOS['turns the AOF off and on'];
+    const parent = join(
+      home,
+      ...Array<string>(Math.floor((maxLength - home.length - 120) / 100)).fill('d'.repeat(99)),
+    );
+    mkdirSync(parent, { recursive: true });
+    const writeCounts = new Set<number>();
+    for (let room = 0; room < 100; room += STRIDE) {
+      const [short, long] = [join(home, `data-${room}`), `${parent}/`.padEnd(maxLength - room, 'd')];
+      await scenario.prepare(short);
+      const acknowledged = ['old'];
+      renameSync(short, long);
+      await run(long, scenario, (value, write) => write() && acknowledged.push(value));
+      renameSync(long, short);
+      expect([room, await readList(short)]).toEqual([room, acknowledged]);
+      writeCounts.add(acknowledged.length - 1);
+    }
+    // The longest paths were refused, and the shortest worked.
+    expect([...writeCounts]).toEqual(expect.arrayContaining([0, 3]));
+  },
 );

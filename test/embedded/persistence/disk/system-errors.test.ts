@@ -65,6 +65,16 @@ it("close() doesn't take an inaccessible directory for a deleted one, and can be
   expect(await readValue()).toBe('old');
 });
 
+it("close() reports unsaved changes if the snapshot's name is longer than the file system allows", async () => {
+  const engine = await Engine.open({ dir, dbfilename: `${'n'.repeat(256)}.rdb` });
+  engine.call('SET', 'k', 'old');
+  await expect(engine.close()).rejects.toThrow('the last changes are not saved');
+  await engine.save(join(dir, 'dump.rdb'));
+  engine.call('SHUTDOWN', 'NOSAVE');
+  await engine.close();
+  expect(await readValue()).toBe('old');
+});
+
 describe('CONFIG SET appendonly no', () => {
   const turnOff = (engine: Engine) => engine.call('CONFIG', 'SET', 'appendonly', 'no');
 

@@ -4,10 +4,13 @@
  * - A virus scanner makes the first attempt of each rename and deletion fail, and of opening an existing data file.
  * - An open file can't be replaced, and a directory can't be renamed or deleted while a file in it is open.
  * - A file that is open for appending can't be truncated, and a directory can't be synced.
+ * - A path of 260 characters or more only works with the prefix `\\?\`. Node adds that, except in `mkdtemp`, `chdir` and,
+ *   in early releases of Node 20, `fs.promises.realpath` (nodejs/node#51031). A pipe's name has at most 256 characters.
  */
 import fs from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';
-import { sep } from 'node:path';
+import { Server } from 'node:net';
+import { resolve, sep } from 'node:path';
 
 Object.defineProperty(process, 'platform', { value: 'win32' });
 // Synchronous retries don't need to wait here.
@@ -58,6 +61,23 @@ fs.ftruncateSync = (fd, size) => {
   real.ftruncateSync(fd, size);
 };
 fs.fsyncSync = (fd) => (fs.fstatSync(fd).isDirectory() ? refuse('EPERM', fd) : real.fsyncSync(fd));
+
+function limitPathLength(object, name, maxLength, pathOf) {
+  const original = object[name];
+  const check = (first) => pathOf(first).length > maxLength && refuse('ENOENT', pathOf(first));
+  object[name] = function (first, ...rest) {
+    if (object === fs.promises) return (async () => check(first) || original(first, ...rest))();
+    return check(first) || original.call(this, first, ...rest);
+  };
+}
+for (const [object, name] of [
+  [fs, 'mkdtempSync'],
+  [fs.promises, 'mkdtemp'],
+  [fs.promises, 'realpath'],
+  [process, 'chdir'],
+])
+  limitPathLength(object, name, 259, resolve);
+limitPathLength(Server.prototype, 'listen', 256, (options) => options?.path ?? '');
 syncBuiltinESMExports();
 
 /** Opens a file as another program would. Returns a function that closes it. */
