@@ -2,9 +2,13 @@
  * Tests data that fills the heap. Each scenario runs in a process with little memory, which would crash if tidelock did
  * not reject writes.
  */
-import { describe, expect, it } from 'vitest';
+import { mkdtempSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { describe, expect, it, onTestFinished } from 'vitest';
 import { sampleCases } from '../../support/effort.ts';
 import { runProgram } from '../../support/program.ts';
+import { encodeCommands } from '../../support/wire/encode-commands.ts';
 
 const HEAP = ['--max-old-space-size=100'];
 const OOM = "OOM command not allowed when used memory > 'maxmemory'.";
@@ -100,4 +104,23 @@ describe('with a full heap, the process survives, data stays intact, and writes 
     const said = await runProgram(PRELUDE + source, HEAP);
     expect(said).toMatch(/^(true[ \n])+$/);
   });
+});
+
+it("an AOF that doesn't fit into the heap is refused, and left unchanged", async () => {
+  const dir = mkdtempSync(join(tmpdir(), 'tidelock-heap-'));
+  onTestFinished(() => rmSync(dir, { recursive: true }));
+  const path = join(dir, 'appendonly.aof');
+  const value = 'v'.repeat(1_000);
+  writeFileSync(
+    path,
+    Array.from({ length: 60_000 }, (_, i) => encodeCommands(`SET key${i} ${value}`)).join(''),
+  );
+  const { size } = statSync(path);
+  const said = await runProgram(
+    `import { Engine } from 'tidelock';
+    await Engine.open({ dir: ${JSON.stringify(dir)} }).catch((error) => console.log(error.message));`,
+    ['--max-old-space-size=48'],
+  );
+  expect(said).toContain('does not fit into the Node.js heap');
+  expect([readdirSync(dir), statSync(path).size]).toEqual([['appendonly.aof'], size]);
 });

@@ -1,7 +1,9 @@
 /** The drop-in when Redis is slow, restarts or is behind a proxy, on engines with a manual clock. */
 import { createHash } from 'node:crypto';
-import { describe, expect, it } from 'vitest';
+import { Cluster, Redis } from 'ioredis';
+import { describe, expect, it, onTestFinished } from 'vitest';
 import type { Instance } from '../../../src/client/instance.ts';
+import { Engine } from '../../../src/embedded/engine/engine.ts';
 import Redlock, { ExecutionError, Lock } from '../../../src/node-redlock.ts';
 import { dropInFixture } from '../../support/redlock/drop-in.ts';
 import {
@@ -193,4 +195,37 @@ describe.each([1, 3])('a first attempt that %i servers grant too late for its TT
   it('is reported as too late, not as held by another client, if its release request is lost', async () => {
     expect(await acquireWith({ fault: 'request-lost' })).toContain('the answers came too late for its TTL');
   });
+});
+
+it("redlock 4's extend and unlock report a lost lock to their callbacks", async () => {
+  const { pod, everywhere } = dropInFixture();
+  const lock = await pod().lock('a', 60_000);
+  everywhere('SET', 'a', 'another holder');
+  const errors = [
+    await new Promise((resolve) => lock.extend(60_000, resolve)),
+    await new Promise((resolve) => lock.unlock(resolve)),
+  ];
+  expect(errors).toMatchObject([{ name: 'LockError' }, { name: 'LockError' }]);
+  expect(everywhere('GET', 'a')).toEqual(['another holder']);
+});
+
+it('a client with only callbacks, such as node-redis 3, grants no lock if it reports an error', async () => {
+  const fail = (_: unknown, callback: (error: Error, reply: unknown) => void) =>
+    callback(new Error('READONLY'), null);
+  const client = { internal_send_command() {}, eval: fail, evalsha: fail };
+  await expect(new Redlock([client], { retryCount: 0 }).acquire(['a'], 1_000)).rejects.toThrow(
+    ExecutionError,
+  );
+});
+
+it('clients with different key prefixes each keep their own, unless one of them is a Cluster', async () => {
+  const engines = [new Engine(), new Engine()];
+  const clients = engines.map((engine, index) => new Redis({ ...engine.ioredis(), keyPrefix: `${index}:` }));
+  onTestFinished(() => clients.forEach((client) => void client.disconnect()));
+  const lock = await new Redlock(clients).acquire(['a'], 60_000);
+  expect(engines.map((engine, index) => engine.call('GET', `${index}:a`))).toEqual([lock.value, lock.value]);
+  const cluster = new Cluster([], { keyPrefix: 'other:', lazyConnect: true });
+  await expect(new Redlock([...clients, cluster]).acquire(['a'], 60_000)).rejects.toThrow(
+    'the same keyPrefix',
+  );
 });

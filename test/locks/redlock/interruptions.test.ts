@@ -3,7 +3,7 @@ import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import type { Instance } from '../../../src/client/instance.ts';
 import { Lock as DropInLock, ExecutionError } from '../../../src/node-redlock.ts';
-import { LOCK_CHANNELS, LockUnavailable } from '../../../src/redlock.ts';
+import { LOCK_CHANNELS, LockLost, LockUnavailable } from '../../../src/redlock.ts';
 import { dropInFixture } from '../../support/redlock/drop-in.ts';
 import {
   advanceTime,
@@ -88,4 +88,118 @@ it('with waitForDisk, a replica that rejects WAITAOF is reported as a replica, a
   const locks = pod({ waitForDisk: true }, (instance) => ({ ...instance, evaluateOnDisk, leaveReplica }));
   await expect(locks.tryAcquire('job')).rejects.toThrow('The client is connected to a replica');
   expect(leaveReplica).toHaveBeenCalled();
+});
+
+it('elect() never makes the caller the leader if it resigns just as the lock is granted', async () => {
+  const { node, pod } = serviceFixture();
+  const lead = vi.fn();
+  // Resigns after each number of microtasks in turn, to reach every point between the grant and the callback.
+  for (let delay = 0; delay < 12; delay++) {
+    const controller = new AbortController();
+    const resign = async () => {
+      for (let tick = 0; tick < delay; tick++) await undefined;
+      controller.abort();
+    };
+    subscribe(LOCK_CHANNELS.grant, resign);
+    await using _election = pod().elect('leader', () => lead(controller.signal.aborted), {
+      signal: controller.signal,
+    });
+    await flushPending();
+    unsubscribe(LOCK_CHANNELS.grant, resign);
+    expect(node.holder('leader')).toBeNull();
+  }
+  expect(lead).not.toHaveBeenCalledWith(true);
+  expect(lead.mock.calls.length).toSatisfy((count: number) => count > 0 && count < 12);
+});
+
+it.each([1, 2])(
+  "runOnce doesn't run the job if the reply to request %i about its schedule is unreadable",
+  async (nth) => {
+    const { trueClock, pod } = serviceFixture();
+    let count = 0;
+    const locks = pod({}, (instance) => ({
+      ...instance,
+      evaluate: (script, keys, ...call) =>
+        keys.some((key) => key.includes('due:')) && ++count >= nth
+          ? 'nonsense'
+          : instance.evaluate(script, keys, ...call),
+    }));
+    const job = vi.fn();
+    const { value } = await advanceUntilSettled(
+      trueClock,
+      locks.runOnce('report', { periodMs: 60_000 }, job),
+      50,
+    );
+    expect([value instanceof LockUnavailable, job.mock.calls]).toEqual([true, []]);
+  },
+);
+
+it('a callback that is still running keeps its lock if close() is called during a renewal', async () => {
+  const { trueClock, node, pod } = serviceFixture();
+  const locks = pod();
+  let closed: Promise<void> | undefined;
+  const work = locks.using('job', { ttlMs: 1_000 }, async (lock) => {
+    node.linkBehaviour = () => ({ replyDelayMs: 20 });
+    const extended = lock.extend();
+    await flushPending();
+    closed = locks.close();
+    await extended;
+    return lock.isHeld;
+  });
+  expect((await advanceUntilSettled(trueClock, work, 10)).value).toBe(true);
+  await advanceUntilSettled(trueClock, closed as Promise<void>, 10);
+  expect(node.holder('job')).toBeNull();
+});
+
+it('a lost lock is reported at the end of the chain of causes of the error that its callback throws', async () => {
+  const { node, pod } = serviceFixture();
+  const inner = new Error('inner');
+  const work = pod().using('job', async (lock) => {
+    node.engine.call('DEL', 'lock:{job}');
+    await lock.extend().catch(() => {});
+    throw new Error('outer', { cause: inner });
+  });
+  await expect(work).rejects.toThrow('outer');
+  expect(inner.cause).toBeInstanceOf(LockLost);
+});
+
+it("the redlock-compatible using() aborts its signal at once if a subclass's acquire returns an expired lock", async () => {
+  const { trueClock, pod } = dropInFixture();
+  const redlock = pod();
+  const acquire = redlock.acquire.bind(redlock) as (...args: unknown[]) => Promise<DropInLock>;
+  Object.assign(redlock, {
+    acquire: (...args: unknown[]) => acquire(...args).finally(() => trueClock.advance(2_000)),
+  });
+  let wasAborted = false;
+  const work = redlock.using(['a'], 1_000, async (signal) => void (wasAborted = signal.aborted));
+  expect((await advanceUntilSettled(trueClock, work, 10)).value).toBeInstanceOf(Error);
+  expect(wasAborted).toBe(true);
+});
+
+it("the redlock-compatible using() aborts its signal if a subclass's own lock expires before it is extended", async () => {
+  const redlock = dropInFixture().pod();
+  const acquire = redlock.acquire.bind(redlock) as (...args: unknown[]) => Promise<DropInLock>;
+  const rebuild = ({ resources, value, attempts }: DropInLock) =>
+    new DropInLock(redlock, resources, value, attempts, 0);
+  Object.assign(redlock, { acquire: (...args: unknown[]) => acquire(...args).then(rebuild) });
+  const work = redlock.using(['a'], 1_000, async (signal) => {
+    await new Promise((resolve) => signal.addEventListener('abort', resolve));
+    return signal.error;
+  });
+  await expect(work).resolves.toBeInstanceOf(ExecutionError);
+});
+
+it('a restart check that keeps asking for fresh server info finally goes without', async () => {
+  const { pod } = serviceFixture();
+  const syncedRun = vi.fn(async () => 'an earlier process');
+  const locks = pod({}, (instance) => ({
+    ...instance,
+    syncedRun,
+    evaluate: (script, keys, args, signal) =>
+      script.name === 'check' && syncedRun.mock.calls.length === 0
+        ? 'needs-facts - - -'
+        : instance.evaluate(script, keys, args, signal),
+  }));
+  await using lock = await locks.acquire('job', { waitMs: 0 });
+  expect([lock.isHeld, syncedRun.mock.calls.length]).toEqual([true, 2]);
 });

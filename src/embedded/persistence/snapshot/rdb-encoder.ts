@@ -38,7 +38,7 @@ export interface RdbEncoderOptions {
 }
 
 export class RdbEncoder implements DatasetEncoder {
-  readonly checksum: Crc64 | undefined;
+  readonly checksum = new Crc64();
   readonly #core: Core;
   readonly #isAofBase: boolean;
   readonly #dialect: RdbDialect;
@@ -56,7 +56,6 @@ export class RdbEncoder implements DatasetEncoder {
     this.#dialect = dialect;
     this.#contents = contents;
     this.#isAofBase = isAofBase;
-    this.checksum = core.config.rdbchecksum ? new Crc64() : undefined;
     this.#writesAccessData = /-l[rf]u$/.test(core.config['maxmemory-policy']);
     const writer = new RdbWriter({ compresses: core.config.rdbcompression });
     this.#valueWriter = new ValueWriter(writer, core.config, dialect);
@@ -141,8 +140,7 @@ export class RdbEncoder implements DatasetEncoder {
   end(): void {
     const { writer } = this.#valueWriter;
     writer.writeByte(OPCODE.end);
-    const sum = this.checksum?.update(writer.view()).digest();
-    writer.writeRaw(sum ?? new Uint8Array(8));
+    writer.writeRaw(this.checksum.update(writer.view()).digest());
   }
 
   #accessDataOf(mark: number): IdleAndFrequency | undefined {

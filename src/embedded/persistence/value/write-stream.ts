@@ -79,7 +79,7 @@ function writeEntry(
     listpack.writeInteger(fields.length / 2);
     for (const word of fields) listpack.writeString(word);
   }
-  listpack.writeInteger(isSame ? names.length + 3 : (fields?.length ?? 0) + 4);
+  listpack.writeInteger(isSame ? names.length + 3 : fields.length + 4);
 }
 
 function hasSameFieldNames(fields: readonly string[], names: readonly string[]): boolean {

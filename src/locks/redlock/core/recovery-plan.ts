@@ -46,7 +46,7 @@ export type RecoveryStep = { readonly instance: number } & (
 export interface RecoveryInputs {
   readonly quorum: Quorum;
   /** The states from the previous read. */
-  readonly earlier?: readonly RecordState[];
+  readonly earlier: readonly RecordState[];
   readonly quarantineMs: number;
   /**
    * Returns the time at which an instance's grace period ended, provided that the client knew this before it read the
@@ -57,7 +57,7 @@ export interface RecoveryInputs {
 
 /** Decides the recovery steps from the states of all instances. */
 export function planRecovery(states: readonly RecordState[], view: RecoveryInputs): readonly RecoveryStep[] {
-  if (states.every(hasNoRecord)) return planBootstrap(states, view.earlier ?? []);
+  if (states.every(hasNoRecord)) return planBootstrap(states, view.earlier);
   const hasRecord = states.some(({ kind }) => kind !== 'amnesiac' && kind !== 'silent');
   return states.flatMap((state, instance): readonly RecoveryStep[] => {
     if (state.kind === 'amnesiac') {

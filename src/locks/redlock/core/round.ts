@@ -144,8 +144,7 @@ export function isHeldByOther(state: InstanceState): boolean {
 }
 
 function applyVote(round: Round, instance: number, vote: Vote, elapsedMs: number): RoundTransition {
-  const state = round.instanceStates[instance];
-  if (state === undefined) return [round, NO_EFFECTS];
+  const state = round.instanceStates[instance] as InstanceState;
   // If a request was sent twice, the second reply may be a grant that needs releasing.
   if (!isAwaitingVote(state))
     return [

@@ -194,8 +194,7 @@ export class Recovery {
     args: readonly string[],
   ): Promise<unknown> {
     const { batchers, settings } = this.#context;
-    const batcher = batchers[instance];
-    if (batcher === undefined) return Promise.resolve(undefined);
+    const batcher = batchers[instance] as RequestBatcher;
     const request: Request = { script, keys: [], args, firstKey: batcher.restartRecordKeyFor(key) };
     return new Promise((resolve) => {
       const isDown = batcher.instance.connectionError?.() !== undefined;

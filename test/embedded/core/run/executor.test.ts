@@ -1,3 +1,4 @@
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import { describe, expect, it } from 'vitest';
 import { Engine } from '../../../../src/embedded/engine/engine.ts';
 import { EngineConnection } from '../../../support/commands/differential.ts';
@@ -152,4 +153,80 @@ describe('CLIENT PAUSE', () => {
     await nextTurn();
     expect(client.received).toEqual([':0\r\n']);
   });
+});
+
+describe('a blocked client', () => {
+  it('stays blocked if another consumer of its group got the new entry, which is delivered once', () => {
+    const engine = new Engine({ compat: 'redis-8.0' });
+    engine.call('XGROUP', 'CREATE', 's', 'g', '$', 'MKSTREAM');
+    const clients = ['first', 'second'].map((name) => {
+      const client = new EngineConnection(engine);
+      client.call(`XREADGROUP GROUP g ${name} BLOCK 0 STREAMS s >`.split(' '));
+      return client;
+    });
+    const deliveries = () => clients.map(({ received }) => received.join().match(/\d-0/g));
+    engine.call('XADD', 's', '1-0', 'f', 'v');
+    expect(deliveries()).toEqual([['1-0'], null]);
+    engine.call('XADD', 's', '2-0', 'f', 'v');
+    expect(deliveries()).toEqual([['1-0'], ['2-0']]);
+  });
+
+  it('gets its element even if CLIENT PAUSE had postponed its command', async () => {
+    const engine = new Engine({ clock: 'manual' });
+    const client = new EngineConnection(engine);
+    engine.call('CLIENT', 'PAUSE', 100, 'WRITE');
+    client.call(['BLPOP', 'list', '0']);
+    engine.clock.advance(200);
+    await nextTurn();
+    engine.call('RPUSH', 'list', 'job');
+    expect(client.received).toEqual(['*2\r\n$4\r\nlist\r\n$3\r\njob\r\n']);
+  });
+
+  it('gets the element that a slow script has pushed, and no second reply, if it timed out meanwhile', async () => {
+    const engine = new Engine({ clock: 'manual' });
+    const client = new EngineConnection(engine);
+    client.call(['BLPOP', 'list', '1']);
+    await runDuringSlowScript(engine, "redis.call('RPUSH', 'list', 'job')", () =>
+      engine.clock.advance(2_000),
+    );
+    expect(client.received).toEqual(['*2\r\n$4\r\nlist\r\n$3\r\njob\r\n']);
+  });
+});
+
+/** Runs `during` after a script has become slow, and before it runs the code `end`. */
+async function runDuringSlowScript(engine: Engine, end: string, during: () => void): Promise<string> {
+  const { busyScripts } = engine.core.executor;
+  engine.call('CONFIG', 'SET', 'busy-reply-threshold', 1);
+  const loop = "local start = redis.call('TIME')[1] while redis.call('TIME')[1] == start do end";
+  const reply = new EngineConnection(engine).callAndAwaitReply(['EVAL', `${loop} ${end}`, '0']);
+  expect(busyScripts.isActive).toBe(true);
+  during();
+  return reply;
+}
+
+it("a request during a slow script doesn't evict the keys that the script may still use", async () => {
+  const engine = new Engine({ clock: 'manual', config: { 'maxmemory-policy': 'allkeys-lru' } });
+  engine.call('SET', 'k', 'v');
+  const reply = await runDuringSlowScript(engine, "return redis.call('GET', 'k')", () => {
+    engine.core.config.maxmemory = 1;
+    new EngineConnection(engine).call(['MULTI']);
+    engine.clock.advance(2_000);
+  });
+  expect(reply).toBe('$1\r\nv\r\n');
+});
+
+it("a listener can't run a command in the middle of another one", () => {
+  const engine = new Engine();
+  const errors: string[] = [];
+  engine.on('log', () => {
+    try {
+      engine.call('DEL', 'k');
+    } catch (error) {
+      errors.push(String(error));
+    }
+  });
+  const script =
+    "redis.call('SET', 'k', 'v') redis.log(redis.LOG_WARNING, 'now') return redis.call('GET', 'k')";
+  expect(engine.eval(script)).toBe('v');
+  expect(errors).toEqual([expect.stringContaining('while it is running')]);
 });

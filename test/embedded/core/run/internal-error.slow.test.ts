@@ -153,6 +153,15 @@ it('by default, a replica stops after an internal error in a replicated write, a
   expect(() => replica.call('REPLICAOF', 'NO', 'ONE')).toThrow("lacks some of its master's writes");
 });
 
+it('after an internal error in EXEC, its writes reach the replica once, and so do later ones', () => {
+  const { master, replica } = startPair();
+  sabotage(master, 'exec');
+  master.call('MULTI');
+  master.call('INCR', 'n');
+  expect(() => master.call('EXEC')).toThrow("internal error in 'exec'");
+  expect([master.call('INCR', 'n'), replica.call('GET', 'n')]).toEqual([2, '2']);
+});
+
 it('an internal error in a read command becomes an error reply and propagates nothing', () => {
   const engine = new Engine();
   sabotage(engine, 'get');

@@ -166,6 +166,19 @@ describe('an AOF base file without an RDB preamble', () => {
     expect(new EngineConnection(await open()).call(words('DEBUG DIGEST'))).toBe(before);
   });
 
+  it('restores the data with aof-timestamp-enabled, and a stream whose idempotent entry was deleted', async () => {
+    const options = { compat: 'redis-8.8', config: { 'aof-timestamp-enabled': 'yes' } } as const;
+    const add = (engine: Engine, id: string) =>
+      engine.call('XADD', 's', 'IDMP', 'producer', id, '*', 'f', 'v');
+    const engine = await open(options);
+    const [deleted, kept] = [add(engine, 'deleted'), add(engine, 'kept')];
+    engine.call('XDEL', 's', String(deleted));
+    await rewrite(engine);
+    await engine.close();
+    const again = await open(options);
+    expect([add(again, 'kept'), again.call('XLEN', 's')]).toEqual([kept, 1]);
+  });
+
   it('is rejected if it is truncated or corrupt, even with no writes after it', async () => {
     const engine = await open();
     for (let i = 0; i < 9; i++) engine.call('SET', `key${i}`, 'value');

@@ -37,6 +37,7 @@ describe("parsing a lock script's answer as a vote", () => {
     [['held', 1]],
     [['held', 'soon', 1]],
     [['quarantined']],
+    [['unrecovered', 'soon']],
     [['maybe', 1]],
     [[['granted', 1]]],
     [{ granted: 1 }],
@@ -63,6 +64,8 @@ describe("parsing a lock script's answer as a vote", () => {
     [['granted', 7], 'granted with token 7'],
     [['held', 120, 6], 'held for 120 ms more'],
     [['held', -1, 6], 'held without a TTL'],
+    [['released'], 'already released'],
+    [['unrecovered', 5], 'is recovering its fencing counters'],
     [['amnesiac'], "is new or has lost its data, and hasn't joined the quorum yet"],
     [['quarantined', 40, 'moved'], 'has taken over this hash slot, and its grace period lasts 40 ms more'],
   ])('describes the answer %o in plain words for error messages', (answer, words) => {

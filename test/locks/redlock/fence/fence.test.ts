@@ -318,3 +318,10 @@ it("a Redis fence doesn't let a holder enter if the server's reply is unexpected
   const fence = redisFence({ name: 'server', evaluate: async () => 'OK' });
   await expect(fence.enter({ resources: ['job'], token: 1 })).rejects.toThrow('unexpected reply');
 });
+
+it.each([
+  [{ idleMs: -1 }, 'idleMs must be a non-negative integer'],
+  [{ prefix: '{app}' }, 'prefix must be a string without braces'],
+])('redisFence rejects the options %j', (options, message) => {
+  expect(() => redisFence(new Engine(), options)).toThrow(message);
+});
