@@ -6,7 +6,7 @@ import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import type { Redis } from 'ioredis';
-import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+import { afterEach, beforeEach, expect, it, onTestFinished, vi } from 'vitest';
 import { explore } from '../../../../src/race.ts';
 import { warningOf } from '../../../support/race/warning.ts';
 
@@ -76,6 +76,8 @@ it('explore() warns about an unsupported database driver only if the callers use
 });
 
 it("explore() warns about sql.js queries only if they aren't made through an object in the `steps` option", async () => {
+  // While sql.js is loaded, every exploration tries a few more schedules, which other tests count.
+  onTestFinished(() => void delete require.cache[require.resolve('sql.js')]);
   const db = new (await require('sql.js')()).Database();
   const statement = db.prepare('SELECT 1');
   const store = { count: async () => db.exec('SELECT 1') };
