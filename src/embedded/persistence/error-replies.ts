@@ -7,6 +7,7 @@ export const NO_DATA_DIRECTORY = new ErrorReply(
   'ERR This engine has no data directory: use Engine.open({ dir }) or tidelock serve --dir',
 );
 export const ENGINE_CLOSED = new ErrorReply('ERR The engine is closed: a write would not be saved');
+export const STILL_LOADING = new ErrorReply('LOADING Redis is loading the dataset in memory');
 export const SAVE_IN_PROGRESS = new ErrorReply('ERR Background save already in progress');
 export const SAVE_FAILED = new ErrorReply('ERR');
 export const RDB_NOT_LOADED = new ErrorReply('ERR Error trying to load the RDB dump, check server logs.');
@@ -25,7 +26,9 @@ export const SNAPSHOT_FAILED_AOF_STAYS_ON = new ErrorReply(
 );
 
 export function aofNotDeletedError({ message }: Error): ErrorReply {
-  return new ErrorReply(`ERR The AOF could not be deleted, so it stays on: ${message}`);
+  return new ErrorReply(
+    `ERR The AOF could not be turned off (${message}). Fix the disk error, and try again`,
+  );
 }
 
 export function misconfError({ compat }: Core): ErrorReply {

@@ -36,6 +36,7 @@ import {
   SAVE_FAILED,
   SAVE_IN_PROGRESS,
   SNAPSHOT_FAILED_AOF_STAYS_ON,
+  STILL_LOADING,
 } from './error-replies.ts';
 import { DatasetLoader } from './load/dataset-loader.ts';
 import { describeDroppedData } from './load/dropped-data.ts';
@@ -66,6 +67,11 @@ export class PersistenceManager implements Persistence {
   readonly #options: PersistenceManagerOptions;
   readonly #writer: SnapshotWriter;
   #isSaveScheduled = false;
+  /**
+   * Set while the directory is being loaded. Nothing may write to it then, because the data in memory is incomplete. A
+   * change of `appendonly` is kept here until afterwards.
+   */
+  #startup: { appendonly?: boolean } | undefined;
   /** Set once `close` has begun the final save. */
   #isClosing = false;
   #isClosed = false;
@@ -86,6 +92,7 @@ export class PersistenceManager implements Persistence {
       log: this.#log,
       isOwnSnapshotPath: (path) => path === this.path,
       onFinished: () => this.#updateRejectionSource(),
+      onIdle: () => this.#scheduleTick(),
     });
     const { directory, lock } = options;
     if (directory === undefined) return;
@@ -125,6 +132,8 @@ export class PersistenceManager implements Persistence {
     const aof = this.#aof;
     const { directory, disk, lock } = this.#options;
     if (aof === undefined || directory === undefined) throw new Error('only a data directory can be loaded');
+    const startup: { appendonly?: boolean } = {};
+    this.#startup = startup;
     core.keyspace.isLoading = true;
     core.executor.setRejectionSource('loading', true);
     try {
@@ -153,6 +162,10 @@ export class PersistenceManager implements Persistence {
       if (core.config.appendonly) await aof.start(report, { isTakeover: lock?.isTakeover });
       else if (report !== undefined) this.#turnOffAof(aof);
       await lock?.finishTakeover();
+      this.#startup = undefined;
+      core.config.appendonly = startup.appendonly ?? core.config.appendonly;
+      this.setAofEnabled(core.config.appendonly);
+      this.#scheduleTick();
     } catch (error) {
       throw error instanceof ErrorReply ? new Error(error.text) : error;
     } finally {
@@ -198,6 +211,7 @@ export class PersistenceManager implements Persistence {
   }
 
   setAofEnabled(isOn: boolean): void {
+    if (this.#startup !== undefined) return void (this.#startup.appendonly = isOn);
     const aof = this.#aof;
     if (aof === undefined && isOn) throw NO_DATA_DIRECTORY;
     if (aof === undefined || isOn === aof.isOn) return;
@@ -212,11 +226,13 @@ export class PersistenceManager implements Persistence {
     // The scheduled snapshot may fail or be cancelled, so the new data counts as a change until one has succeeded.
     if (this.path !== undefined) this.#core.stats.unsavedChanges++;
     this.#isSaveScheduled ||= this.#savePoints().length > 0;
-    this.#core.cron.isAsleep = true;
+    this.#scheduleTick();
   }
 
   /** Writes a snapshot to any path in the background. @throws Error if the disk fails */
   async saveTo(path: string): Promise<void> {
+    if (this.#startup !== undefined)
+      throw new Error('the data is still loading: call save() after Engine.open() has resolved');
     while (this.#isBackgroundWriteRunning) await this.#waitForBackgroundWrite();
     const running = this.#startSave(path);
     if (!(await running.done))
@@ -246,6 +262,7 @@ export class PersistenceManager implements Persistence {
   }
 
   reload(options: ReloadOptions): void {
+    if (this.#startup !== undefined) throw STILL_LOADING;
     this.#writer.abort();
     const { path } = this;
     const loader = new DatasetLoader(this.#core);
@@ -271,6 +288,7 @@ export class PersistenceManager implements Persistence {
   }
 
   reloadAof(): void {
+    if (this.#startup !== undefined) throw STILL_LOADING;
     if (this.#aof === undefined) throw NO_DATA_DIRECTORY;
     this.#writer.abort();
     try {
@@ -285,6 +303,7 @@ export class PersistenceManager implements Persistence {
   }
 
   saveAtShutdown(wanted: 'save' | 'nosave' | undefined): boolean {
+    if (this.#startup !== undefined) return true;
     const { path } = this;
     this.#writer.abort();
     const isLogged = this.#flushAof();
@@ -304,7 +323,8 @@ export class PersistenceManager implements Persistence {
   }
 
   tick(): number | undefined {
-    if (this.path === undefined || this.#isClosed || this.#hasLostDirectoryLock) return undefined;
+    if (this.path === undefined || this.#startup !== undefined || this.#isClosed) return undefined;
+    if (this.#hasLostDirectoryLock) return undefined;
     this.#aof?.tick();
     if (this.#isBackgroundWriteRunning) return undefined;
     const nowMs = this.#core.world.nowMs();
@@ -445,7 +465,7 @@ export class PersistenceManager implements Persistence {
 
   async #saveFinalSnapshot(): Promise<void> {
     const { path } = this;
-    if (path === undefined || !this.#savesAtShutdown) return;
+    if (path === undefined || this.#startup !== undefined || !this.#savesAtShutdown) return;
     while (this.#writer.runningSnapshot !== undefined) await this.#writer.runningSnapshot.done;
     if (!this.#hasChangedSinceSnapshot) return;
     const running = this.#startSave(path);
@@ -501,12 +521,19 @@ export class PersistenceManager implements Persistence {
    */
   #turnOffAof(aof: AppendOnlyFile): void {
     aof.assertNotRewriting();
-    if (!this.#writer.saveSync(this.path as string)) throw SNAPSHOT_FAILED_AOF_STAYS_ON;
+    const path = this.path as string;
+    if (!this.#writer.saveSync(path)) throw SNAPSHOT_FAILED_AOF_STAYS_ON;
     try {
-      aof.turnOff();
+      aof.turnOff(path);
     } catch (error) {
       throw aofNotDeletedError(error as Error);
     }
+  }
+
+  /** Makes sure that work which is due starts even if no command follows. */
+  #scheduleTick(): void {
+    if (this.path === undefined) this.#core.cron.isAsleep = true;
+    else this.#core.cron.wake();
   }
 
   #updateRejectionSource(): void {

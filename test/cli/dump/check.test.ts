@@ -131,10 +131,10 @@ it('a repair that cannot write the manifest leaves no gap in the AOF, and can be
   expect(await readList(dir)).toEqual(['base', 'kept']);
 });
 
-it('a repair that cannot back up a later file keeps that file in the manifest', async () => {
+it.each([FIRST, SECOND])('a repair that cannot back up %s changes nothing', async (blocked) => {
   const files = { ...createAofFiles(), [FIRST]: DAMAGED };
   const dir = createDataDirectory(files);
-  mkdirSync(join(dir, `${SECOND}.damaged`));
+  mkdirSync(join(dir, `${blocked}.damaged`));
   await expect(checkPath(dir, { fixes: true })).rejects.toThrow('copyfile');
   for (const [name, content] of Object.entries(files))
     expect(readFileSync(join(dir, name), 'latin1')).toBe(content);

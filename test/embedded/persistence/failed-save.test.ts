@@ -187,6 +187,20 @@ describe('a background snapshot', () => {
     expect([savesAtBegin, values]).toEqual(['2', ['new', 'new']]);
   });
 
+  it('is followed by another at the next save point if it lacks the last write, although no command follows', async () => {
+    const { engine, disk } = await startWithSnapshot();
+    engine.call('CONFIG', 'SET', 'save', '1 1');
+    const resumeSnapshot = disk.holdNextAsyncOperation();
+    engine.call('BGSAVE');
+    engine.call('SET', 'k', 'new');
+    engine.clock.advance(500);
+    resumeSnapshot();
+    await nextTurn();
+    engine.clock.advance(2000);
+    await nextTurn();
+    expect(await readSavedValue(disk)).toBe('new');
+  });
+
   it('is followed by another in close() if it lacks the last write', async () => {
     const { engine, disk } = await startWithSnapshot();
     disk.takesTime = true;

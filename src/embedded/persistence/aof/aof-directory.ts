@@ -18,6 +18,11 @@ export interface AofNames {
   readonly appendfilename: string;
 }
 
+export interface SetAsideOptions {
+  readonly disk: Disk;
+  readonly log: (message: string) => void;
+}
+
 const DEFAULT_NAMES: AofNames = { appenddirname: 'appendonlydir', appendfilename: 'appendonly.aof' };
 const MANIFEST_EXTENSION = '.manifest';
 const PART_SUFFIX_PATTERN = /\.(\d+)\.(base\.(?:rdb|aof)|incr\.aof)$/;
@@ -170,13 +175,19 @@ export class AofDirectory {
     return pathExists(this.legacyFilePath) && !isDirectory(this.legacyFilePath);
   }
 
-  /** Renames the AOF's directory or its single file, so that it is kept but no longer loaded. Returns the new path. */
-  *setAside(path: string, disk: Disk): DiskProcedure<string> {
+  /** Renames the single file, which the next start would load if there were no manifest, unless it is the snapshot. */
+  *setAsideLegacyFile(snapshotPath: string, options: SetAsideOptions): DiskProcedure<void> {
+    if (this.hasLegacyFile && this.legacyFilePath !== snapshotPath)
+      yield* this.setAside(this.legacyFilePath, options);
+  }
+
+  /** Renames the AOF's directory or its single file, so that it is kept but no longer loaded. */
+  *setAside(path: string, { disk, log }: SetAsideOptions): DiskProcedure<void> {
     let kept = `${path}.outdated`;
     for (let count = 2; pathExists(kept); count++) kept = `${path}.outdated.${count}`;
     yield* yieldOperation(disk.rename(path, kept));
     yield* yieldOperation(disk.syncDirectory(this.dataDirectory));
-    return kept;
+    log(`The AOF is older than the snapshot, so it was moved to ${kept}`);
   }
 
   /** Removes what an interrupted rewrite leaves behind: temporary files, and parts that the manifest doesn't list. */

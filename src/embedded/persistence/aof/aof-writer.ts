@@ -114,6 +114,12 @@ export class AofWriter {
     if (this.commit() === undefined) this.#callbacks.onRecovery();
   }
 
+  /** Rejects writes until the AOF has been rewritten. Replies may be waiting for the pending batch, so it is written first. */
+  failUntilRewritten(error: Error): void {
+    this.commit();
+    this.#fail(error, true);
+  }
+
   /** Syncs the current file, then switches to a new one. @throws Error if the disk fails */
   switchToFile(file: AppendableFile): void {
     this.flush();
@@ -265,6 +271,8 @@ export class AofWriter {
   }
 
   #fail(error: Error, isLost: boolean): ErrorReply {
+    // The retry of an earlier failed write must not accept writes again before the rewrite.
+    this.#retryTimer?.cancel();
     if (isLost) this.#isBaseWritten = false;
     if (this.#hasPartialBatch) this.#truncatePartialBatch();
     this.writeError = new ErrorReply(`MISCONF Errors writing to the AOF file: ${formatStrerror(error)}`);
@@ -304,12 +312,12 @@ export class AofWriter {
       this.#runningFsync = undefined;
       if (this.#file === undefined) return;
       // A rewrite may have switched files meanwhile. The AOF needs the old one until that rewrite has finished.
-      if (error !== undefined) return void this.#fail(error, true);
-      if (this.#file === file) {
+      if (error !== undefined) this.failUntilRewritten(error);
+      else if (this.#file === file) {
         this.#syncedBytes = Math.max(size, this.#syncedBytes);
         this.#core.replication.ifCreated?.onAofSynced();
       }
-      if (this.#size > this.#syncedBytes) this.#scheduleFsync();
+      if (error === undefined && this.#size > this.#syncedBytes) this.#scheduleFsync();
     };
     this.#runningFsync = file
       .sync()

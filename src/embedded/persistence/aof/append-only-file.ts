@@ -12,7 +12,6 @@ import type { LogLevel } from '../../core/parameter/log.ts';
 import type { PersistenceInfo } from '../../core/port/persistence.ts';
 import { type Disk, isDiskFull } from '../disk/disk.ts';
 import { type DiskProcedure, runProcedureAsync, runProcedureSync } from '../disk/disk-operation.ts';
-import { pathExists } from '../disk/path-exists.ts';
 import { saveFile } from '../disk/save-file.ts';
 import type { ReadOptions } from '../load/rdb-input.ts';
 import { stashDataset } from '../load/stash-dataset.ts';
@@ -57,7 +56,10 @@ export class AppendOnlyFile {
   readonly #options: AppendOnlyFileOptions;
   readonly #directory: AofDirectory;
   readonly #writer: AofWriter;
+  /** The last manifest that is known to survive a power loss. */
   #manifest: Manifest | undefined;
+  /** The manifest that the next start would read. It differs if its directory couldn't be synced. */
+  #manifestOnDisk: Manifest | undefined;
   #unsubscribeFromEffects: (() => void) | undefined;
   #rewrite: RunningRewrite | undefined;
   #isRewriteScheduled = false;
@@ -126,7 +128,7 @@ export class AppendOnlyFile {
     const manifest = await this.#directory.readManifest();
     if (manifest === undefined && !this.#directory.hasLegacyFile) return undefined;
     const report = await runProcedureAsync(loadAof(this.#core, this.#directory.filesOf(manifest), options));
-    this.#manifest = manifest;
+    this.#manifest = this.#manifestOnDisk = manifest;
     this.#isLegacySingleFile = manifest === undefined;
     if (report.truncation !== undefined) this.#options.log(describeTruncation(report.truncation), 'warning');
     return report;
@@ -197,23 +199,18 @@ export class AppendOnlyFile {
    * step, and only then stops receiving writes. Otherwise the next start could load an AOF that is partial or outdated.
    * @throws Error if the disk fails before that step, in which case the AOF stays on
    */
-  turnOff(): void {
+  turnOff(snapshotPath: string): void {
     const { disk, log } = this.#options;
-    const directory = this.#directory;
-    if (this.#isLegacySingleFile) disk.remove(directory.legacyFilePath).runSync();
-    else if (directory.hasLegacyFile) {
-      // It is ignored only as long as there is a manifest.
-      const kept = runProcedureSync(directory.setAside(directory.legacyFilePath, disk));
-      log(`The unused AOF ${directory.legacyFilePath} was moved to ${kept}`);
-    }
+    const { legacyFilePath } = this.#directory;
+    if (this.#isLegacySingleFile && legacyFilePath !== snapshotPath) disk.remove(legacyFilePath).runSync();
+    else runProcedureSync(this.#directory.setAsideLegacyFile(snapshotPath, this.#options));
     this.#isLegacySingleFile = false;
-    const manifest = this.#manifest;
-    // A first rewrite that failed at its last step has left a valid manifest too.
-    let isValid = manifest !== undefined || pathExists(directory.manifestPath);
+    const manifest = this.#manifestOnDisk;
     try {
-      if (isValid) runProcedureSync(this.#writeManifestText(UNFINISHED_MANIFEST, () => (isValid = false)));
+      if (manifest !== undefined) runProcedureSync(this.#writeManifest(undefined));
     } catch (error) {
-      if (isValid) throw error;
+      if (this.#manifestOnDisk !== undefined) throw error;
+      log(`The AOF is off, but its directory could not be synced: ${(error as Error).message}`, 'warning');
     }
     this.#manifest = undefined;
     this.abandon();
@@ -259,7 +256,7 @@ export class AppendOnlyFile {
       this.#writer.appendEffects(datasetAsEffects(this.#core));
     } catch (error) {
       // A value is too large for one command. Force a rewrite, which writes values in chunks.
-      this.#onWriteFailure(error as Error, true);
+      this.#writer.failUntilRewritten(error as Error);
     }
   }
 
@@ -286,7 +283,7 @@ export class AppendOnlyFile {
     await this.abortRewrite();
     await this.#writer.runningFsync;
     if (!this.isOn) return;
-    if (this.containsAllData) {
+    if (this.#manifestOnDisk !== undefined) {
       if (this.#needsRewrite) this.#beginRewrite();
       await this.rewriteDone;
       this.retryPendingWrites();
@@ -361,7 +358,6 @@ export class AppendOnlyFile {
       ...part,
       sealedBytes: loadedBytes.get(this.#directory.pathOf(part.name)),
     }));
-    let isSealed = false;
     try {
       // The former owner may not have synced its last writes, and a power cut must not leave a gap before the new file.
       for (const { name, sealedBytes } of sealed)
@@ -370,11 +366,11 @@ export class AppendOnlyFile {
       await this.#options.disk.syncDirectory(this.#directory.path).runAsync();
       const incrementalFiles = [...sealed.filter((part) => part.sealedBytes !== 0), next];
       const history = [...manifest.history, ...sealed.filter((part) => part.sealedBytes === 0)];
-      await this.#saveManifest({ base: manifest.base, incrementalFiles, history }, () => (isSealed = true));
+      await this.#saveManifest({ base: manifest.base, incrementalFiles, history });
     } catch (error) {
       // A full disk is a common reason for the crash, and must not keep the data from being read. But writes to a
       // sealed file would never be loaded.
-      if (isSealed || !isDiskFull(error)) throw error;
+      if (this.#manifestOnDisk !== manifest || !isDiskFull(error)) throw error;
       this.#options.log(
         'The disk is full, so the AOF continues in the file that its previous owner had open',
         'warning',
@@ -449,7 +445,7 @@ export class AppendOnlyFile {
     if (old === undefined) {
       await disk.createDirectory(this.#directory.path).runAsync();
       await disk.syncDirectory(directory).runAsync();
-      await runProcedureAsync(this.#writeManifestText(UNFINISHED_MANIFEST));
+      await runProcedureAsync(this.#writeManifest(undefined));
     }
     const file = await disk.openForAppend(this.#directory.pathOf(increment.name), 0).runAsync();
     await disk.syncDirectory(this.#directory.path).runAsync();
@@ -523,14 +519,17 @@ export class AppendOnlyFile {
     disk.syncDirectory(directory).runSync();
   }
 
-  async #saveManifest(manifest: Manifest, afterRename?: () => void): Promise<void> {
-    await runProcedureAsync(this.#writeManifestText(formatManifest(manifest), afterRename));
+  async #saveManifest(manifest: Manifest): Promise<void> {
+    await runProcedureAsync(this.#writeManifest(manifest));
     this.#manifest = manifest;
   }
 
-  /** Replaces the manifest atomically. */
-  #writeManifestText(text: string, afterRename = (): void => {}): DiskProcedure<number> {
-    const chunks = [Buffer.from(text, 'latin1')];
+  /** Replaces the manifest atomically. Without one, it writes the placeholder that makes the AOF invalid. */
+  #writeManifest(manifest: Manifest | undefined): DiskProcedure<number> {
+    const chunks = [
+      Buffer.from(manifest === undefined ? UNFINISHED_MANIFEST : formatManifest(manifest), 'latin1'),
+    ];
+    const afterRename = (): void => void (this.#manifestOnDisk = manifest);
     const target = { ...this.#saveTargetFor(this.#directory.manifestPath), afterRename };
     return saveFile({ next: () => chunks.shift() }, target);
   }

@@ -87,7 +87,7 @@ export async function repairAof(
   const last = manifest.incrementalFiles.findIndex((part) => directory.pathOf(part.name) === broken.path);
   const later = manifest.incrementalFiles.slice(last + 1).map((part) => directory.pathOf(part.name));
   // Back up first, because the next start deletes the files that the manifest doesn't list.
-  const kept: string[] = [];
+  const kept = [await backUp(broken.path, disk)];
   for (const path of later) if ((await stat(path)).size > 0) kept.push(await backUp(path, disk));
   // The repaired file is written to again, so its seal would cut off later writes.
   const lasting = manifest.incrementalFiles
@@ -99,5 +99,6 @@ export async function repairAof(
   );
   for (const path of later) await disk.remove(path).runAsync();
   // Truncate last: while the manifest lists the later files, only the damage keeps the AOF from loading with a gap.
-  return [await repairFile(broken, disk), ...kept];
+  await truncateAndSync(broken.path, broken.intactBytes, disk);
+  return kept;
 }

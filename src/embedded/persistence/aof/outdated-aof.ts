@@ -9,10 +9,9 @@ import { retryWhileBusyAsync } from '../../../base/busy-file.ts';
 import { toText } from '../../../base/bytes.ts';
 import { RdbParser } from '../../rdb/file/file-parser.ts';
 import { WRITER_MARK_AUX_FIELD } from '../../rdb/rdb-format.ts';
-import type { Disk } from '../disk/disk.ts';
 import { runProcedureAsync } from '../disk/disk-operation.ts';
 import { pathExists } from '../disk/path-exists.ts';
-import { AofDirectory, type AofNames } from './aof-directory.ts';
+import { AofDirectory, type AofNames, type SetAsideOptions } from './aof-directory.ts';
 
 /** How much of a snapshot to read for its auxiliary fields, which come before the data. */
 const AUX_FIELDS_READ_BYTES = 4096;
@@ -69,7 +68,7 @@ export interface OutdatedAof {
  * @throws AofFileError
  */
 export async function findOutdatedAof(
-  { directory, disk, log }: { directory: string; disk: Disk; log: (message: string) => void },
+  { directory, ...options }: SetAsideOptions & { readonly directory: string },
   snapshot: string,
   names: AofNames,
 ): Promise<OutdatedAof | undefined> {
@@ -77,9 +76,8 @@ export async function findOutdatedAof(
   if (!(await isAofOlderThanSnapshot(files, snapshot))) return undefined;
   return {
     renameAsOutdated: async () => {
-      const path = pathExists(files.manifestPath) ? files.path : files.legacyFilePath;
-      const kept = await runProcedureAsync(files.setAside(path, disk));
-      log(`The AOF is older than the snapshot, which was loaded instead. The AOF was moved to ${kept}`);
+      await runProcedureAsync(files.setAsideLegacyFile(snapshot, options));
+      if (pathExists(files.manifestPath)) await runProcedureAsync(files.setAside(files.path, options));
     },
   };
 }

@@ -28,6 +28,8 @@ export interface SnapshotWriterOptions {
   readonly isOwnSnapshotPath: (path: string) => boolean;
   /** Called when a snapshot has succeeded or failed. */
   readonly onFinished: () => void;
+  /** Called when a snapshot has ended in any way, so that the next snapshot or AOF rewrite can start. */
+  readonly onIdle: () => void;
 }
 
 export class SnapshotWriter {
@@ -109,7 +111,7 @@ export class SnapshotWriter {
     running.writer.end();
     this.#lastSaveDurationSeconds = Math.floor((this.#core.world.nowMs() - running.startedAtMs) / 1000);
     if (this.runningSnapshot === running) this.runningSnapshot = undefined;
-    this.#core.cron.isAsleep = true;
+    this.#options.onIdle();
   }
 
   /** Aborts the running snapshot, so that it can't replace a file that is written from now on. */

@@ -77,17 +77,20 @@ describe.skipIf(!oracleAvailable)(
         }),
     );
 
-    it('also sets aside an outdated single-file AOF', () =>
-      withDirectory(async (dir) => {
-        rmSync(join(dir, AOF_DIRECTORY), { recursive: true });
-        const old = encodeCommands('SET key old');
-        writeFileSync(join(dir, 'appendonly.aof'), old);
-        const savedAt = statSync(join(dir, 'dump.rdb')).mtime;
-        utimesSync(join(dir, 'appendonly.aof'), savedAt, savedAt);
-        await using engine = await Engine.open({ dir });
-        expect(engine.call('GET', 'key')).toBe('new');
-        expect(readFileSync(join(dir, 'appendonly.aof.outdated'), 'latin1')).toBe(old);
-      }));
+    it.each(['alone', "beside the AOF's directory"])(
+      'also sets aside an outdated single-file AOF, %s',
+      (where) =>
+        withDirectory(async (dir) => {
+          if (where === 'alone') rmSync(join(dir, AOF_DIRECTORY), { recursive: true });
+          const old = encodeCommands('SET key old');
+          writeFileSync(join(dir, 'appendonly.aof'), old);
+          const savedAt = statSync(join(dir, 'dump.rdb')).mtime;
+          utimesSync(join(dir, 'appendonly.aof'), savedAt, savedAt);
+          await using engine = await Engine.open({ dir, appendonly: false });
+          expect(engine.call('GET', 'key')).toBe('new');
+          expect(readFileSync(join(dir, 'appendonly.aof.outdated'), 'latin1')).toBe(old);
+        }),
+    );
 
     it('leaves an outdated AOF in place if the snapshot cannot be loaded', () =>
       withDirectory(async (dir) => {

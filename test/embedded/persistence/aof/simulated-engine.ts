@@ -47,7 +47,10 @@ export async function readSnapshot(content: Buffer | undefined): Promise<unknown
 }
 
 /** Opens what a disk has kept, as the next start finds it. */
-export async function reopen<Result>(disk: SimulatedDisk, look: (engine: Engine) => Result): Promise<Result> {
+export async function reopen<Result>(
+  disk: Pick<SimulatedDisk, 'durableFiles'>,
+  look: (engine: Engine) => Result,
+): Promise<Result> {
   const dir = mkdtempSync(join(tmpdir(), 'tidelock-power-'));
   for (const [path, content] of disk.durableFiles) {
     const place = join(dir, path.slice('/data/'.length));

@@ -88,7 +88,7 @@ describe('CONFIG SET appendonly no', () => {
     const engine = await openWithOldValue(true);
     {
       using _ = failCalls('ENOSPC', ({ name, path }) => name === 'open' && path.includes('appendonlydir'));
-      expect(() => turnOff(engine)).toThrow('The AOF could not be deleted, so it stays on: ENOSPC');
+      expect(() => turnOff(engine)).toThrow('The AOF could not be turned off (ENOSPC');
     }
     expect(info(engine, 'aof_enabled')).toBe('1');
     await expectLaterWriteToSurvive(engine);
@@ -120,9 +120,24 @@ describe('CONFIG SET appendonly no', () => {
     ]);
   });
 
-  it('works after the first rewrite has failed', async () => {
+  it('keeps a snapshot that has the name of a single-file AOF', async () => {
+    const options = { dir, dbfilename: 'appendonly.aof' };
+    await (await openWithOldValue(true)).close();
+    const engine = await Engine.open(options);
+    turnOff(engine);
+    await engine.close();
+    await (await Engine.open({ ...options, appendonly: false })).close();
+    await using reopened = await Engine.open(options);
+    expect(reopened.call('GET', 'k')).toBe('old');
+  });
+
+  it("works if the AOF's own volume became full before the first rewrite had finished", async () => {
     const engine = await openWithOldValue(false);
-    writeFileSync(join(dir, 'appendonlydir'), '');
+    let isFull = false;
+    using _ = failCalls('ENOSPC', ({ name, path }) => {
+      isFull ||= path.endsWith('.incr.aof');
+      return isFull && name === 'open' && path.includes('appendonlydir');
+    });
     engine.call('CONFIG', 'SET', 'appendonly', 'yes');
     await expect.poll(() => info(engine, 'aof_last_bgrewrite_status')).toBe('err');
     turnOff(engine);

@@ -169,16 +169,21 @@ describe('the lock of a data directory', () => {
     },
   );
 
-  it('stays with an owner that has no socket, because it renews its lock file', async () => {
-    const ownerWorld = new ManualWorld();
-    vi.stubEnv('TMPDIR', join(dir, 'missing'));
-    const lock = await lockDirectory(dir, ownerWorld).finally(() => vi.unstubAllEnvs());
-    onTestFinished(() => lock.release());
-    const rivalWorld = new FastForwardWorld();
-    rivalWorld.onPoll = () => ownerWorld.advance(1000);
-    await expect(lockDirectory(dir, rivalWorld)).rejects.toThrow(DirectoryInUse);
-    expect(lock.isLost()).toBe(false);
-  });
+  // A named pipe on Windows needs no directory.
+  it.skipIf(process.platform === 'win32')(
+    'stays with an owner that has no socket, because it renews its lock file',
+    async () => {
+      const ownerWorld = new ManualWorld();
+      vi.stubEnv('TMPDIR', '/missing');
+      const lock = await lockDirectory(dir, ownerWorld).finally(() => vi.unstubAllEnvs());
+      onTestFinished(() => lock.release());
+      expect(readFileSync(ownLockFile(), 'utf8').split('\n')[1]).toBe('');
+      const rivalWorld = new FastForwardWorld();
+      rivalWorld.onPoll = () => ownerWorld.advance(1000);
+      await expect(lockDirectory(dir, rivalWorld)).rejects.toThrow(DirectoryInUse);
+      expect(lock.isLost()).toBe(false);
+    },
+  );
 
   it('tells an idle owner about its eviction at the next renewal', async () => {
     const world = new ManualWorld();

@@ -22,6 +22,7 @@ export class SimulatedDisk implements Disk {
   roomForGrowth = Number.POSITIVE_INFINITY;
   failsToSync = false;
   failsToTruncate = false;
+  failsToCreate = false;
   /** Whether asynchronous operations yield to the event loop first. */
   takesTime = false;
   #hold: Promise<void> | undefined;
@@ -48,6 +49,7 @@ export class SimulatedDisk implements Disk {
 
   create(path: string): DiskOperation<OpenFile> {
     return this.#operation(() => {
+      if (this.failsToCreate) throw noSpace();
       const content: Content = { written: Buffer.alloc(0), synced: Buffer.alloc(0) };
       this.#names.set(path, content);
       return {
@@ -61,6 +63,7 @@ export class SimulatedDisk implements Disk {
 
   openForAppend(path: string, size: number): DiskOperation<AppendableFile> {
     return this.#operation(() => {
+      if (this.failsToCreate && !this.#names.has(path)) throw noSpace();
       const content = this.#names.get(path) ?? { written: Buffer.alloc(0), synced: Buffer.alloc(0) };
       this.#names.set(path, content);
       content.written = content.written.subarray(0, size);
@@ -94,6 +97,11 @@ export class SimulatedDisk implements Disk {
     return this.#operation(() => {
       for (const name of this.#names.keys()) if (name.startsWith(path + sep)) this.#names.delete(name);
     });
+  }
+
+  /** Files as they are after the process was killed, by path. */
+  get visibleFiles(): ReadonlyMap<string, Buffer> {
+    return new Map([...this.#names].map(([path, { written }]) => [path, written]));
   }
 
   /** Files as they are after a power loss, by path. */

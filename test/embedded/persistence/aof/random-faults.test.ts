@@ -1,0 +1,159 @@
+/**
+ * Runs random requests while the disk fails in random ways, for random lengths of time. If the process is killed at any
+ * point, the AOF must contain every acknowledged write, once.
+ */
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import fc from 'fast-check';
+import { describe, expect, it } from 'vitest';
+import type { Engine } from '../../../../src/embedded/engine/engine.ts';
+import { EngineConnection } from '../../../support/commands/differential.ts';
+import { quickOrFull } from '../../../support/effort.ts';
+import { SimulatedDisk } from '../snapshot/simulated-disk.ts';
+import { engineOn, info, reopen } from './simulated-engine.ts';
+
+const UNLIMITED = Number.POSITIVE_INFINITY;
+
+interface Subject {
+  readonly engine: Engine;
+  readonly disk: SimulatedDisk;
+  /** Sends a write over a connection whose reply is only sent at the next `flushReplies`. */
+  write(): void;
+  flushReplies(): void;
+}
+
+async function turns(count: number): Promise<void> {
+  for (let turn = 0; turn < count; turn++) await nextTurn();
+}
+
+const send =
+  (request: string) =>
+  ({ engine }: Subject) =>
+    new EngineConnection(engine).call(request.split(' '));
+
+const STEPS = {
+  write: (subject) => {
+    subject.write();
+    subject.flushReplies();
+  },
+  'write while an fsync completes': async (subject) => {
+    const finishFsync = subject.disk.holdNextAsyncOperation();
+    subject.engine.clock.advance(1_000);
+    subject.disk.takesTime = false;
+    subject.write();
+    finishFsync();
+    for (let tick = 0; tick < 10; tick++) await undefined;
+    subject.flushReplies();
+    subject.disk.takesTime = true;
+  },
+  rewrite: send('BGREWRITEAOF'),
+  snapshot: send('BGSAVE'),
+  'wait a turn': () => turns(1),
+  'wait for the disk': () => turns(30),
+  'wait half a second': ({ engine }) => {
+    engine.clock.advance(500);
+    return turns(3);
+  },
+  'fill the disk': ({ disk }) => (disk.roomForGrowth = 5),
+  'fail fsyncs': ({ disk }) => (disk.failsToSync = true),
+  'fail new files': ({ disk }) => (disk.failsToCreate = true),
+  'fail the next operation': ({ disk }) => (disk.failsAt = disk.operations + 1),
+  'allow appends': ({ disk }) => Object.assign(disk, { roomForGrowth: UNLIMITED, failsToSync: false }),
+  'allow new files': ({ disk }) => (disk.failsToCreate = false),
+} satisfies Record<string, (subject: Subject) => unknown>;
+
+/** While the AOF is off, only `close()` has to keep the writes. */
+const STEPS_WITH_TOGGLES = {
+  ...STEPS,
+  'turn the AOF off': send('CONFIG SET appendonly no'),
+  'turn the AOF on': send('CONFIG SET appendonly yes'),
+  restore: ({ engine }: Subject) => engine.restore(engine.snapshot()),
+};
+
+type StepName = keyof typeof STEPS_WITH_TOGGLES;
+
+async function play(appendfsync: string, steps: readonly StepName[]) {
+  const disk = new SimulatedDisk();
+  const { engine } = await engineOn(disk, appendfsync);
+  engine.call('CONFIG', 'SET', 'save', '3600 1', 'stop-writes-on-bgsave-error', 'no');
+  disk.takesTime = true;
+  const acknowledged: string[] = [];
+  let pending: string[] = [];
+  let count = 0;
+  const client = new EngineConnection(engine);
+  client.session.peer.discardRepliesAndClose = () => void (pending = []);
+  const subject: Subject = {
+    engine,
+    disk,
+    write() {
+      if (client.call(['RPUSH', 'list', `${++count}`]).startsWith(':')) pending.push(`${count}`);
+    },
+    flushReplies() {
+      engine.core.logSync.beforeReplies?.();
+      acknowledged.push(...pending.splice(0));
+    },
+  };
+  for (const step of steps) await STEPS_WITH_TOGGLES[step](subject);
+  return {
+    ...subject,
+    repairDisk: () =>
+      Object.assign(disk, { roomForGrowth: UNLIMITED, failsToSync: false, failsToCreate: false, failsAt: 0 }),
+    async expectAcknowledgedIn(durableFiles: ReadonlyMap<string, Buffer>): Promise<void> {
+      const list = await reopen({ durableFiles }, (again) => again.call('LRANGE', 'list', 0, -1) as string[]);
+      expect(list.filter((value) => acknowledged.includes(value))).toEqual(acknowledged);
+    },
+  };
+}
+
+async function checkCrashAndRecovery(appendfsync: string, steps: readonly StepName[]): Promise<void> {
+  const subject = await play(appendfsync, steps);
+  const { engine, disk } = subject;
+  await subject.expectAcknowledgedIn(appendfsync === 'always' ? disk.durableFiles : disk.visibleFiles);
+
+  // Once the disk works again, writes resume, and become durable.
+  subject.repairDisk();
+  const waitASecond = async (): Promise<void> => {
+    engine.clock.advance(1_000);
+    await turns(40);
+  };
+  for (let seconds = 0; seconds < 3; seconds++) await waitASecond();
+  expect(info(engine, 'aof_last_write_status')).toBe('ok');
+  STEPS.write(subject);
+  await waitASecond();
+  await subject.expectAcknowledgedIn(disk.durableFiles);
+}
+
+it('no acknowledged write is lost if the retry of a failed write comes after a failed fsync', () => {
+  const wait = 'wait half a second';
+  const faults = ['fill the disk', 'fail fsyncs', 'fail new files'] as const;
+  const recovery = ['allow appends', wait, wait, 'allow new files', wait, wait] as const;
+  return checkCrashAndRecovery('everysec', ['write', wait, ...faults, 'write', wait, ...recovery, 'write']);
+});
+
+it('no acknowledged write is lost if an fsync fails while a reply is waiting', () =>
+  checkCrashAndRecovery('everysec', ['write', 'fail fsyncs', 'write while an fsync completes']));
+
+function forRandomSteps(
+  available: object,
+  check: (steps: readonly StepName[]) => Promise<void>,
+): Promise<void> {
+  const step = fc.constantFrom<StepName>(
+    ...(Object.keys(available) as StepName[]),
+    'write',
+    'wait half a second',
+  );
+  const steps = fc.array(step, { maxLength: 40, size: 'max' });
+  return fc.assert(fc.asyncProperty(steps, check), { numRuns: quickOrFull(10, 1_000) });
+}
+
+describe.each(['everysec', 'always'])('under random disk faults, with appendfsync %s,', (policy) => {
+  it('a crash loses no acknowledged write, and writes resume when the disk works again', () =>
+    forRandomSteps(STEPS, (steps) => checkCrashAndRecovery(policy, steps)));
+
+  it('close() keeps every acknowledged write once the disk works again, even if the AOF was turned off and on', () =>
+    forRandomSteps(STEPS_WITH_TOGGLES, async (steps) => {
+      const { engine, disk, repairDisk, expectAcknowledgedIn } = await play(policy, steps);
+      repairDisk();
+      await engine.close();
+      await expectAcknowledgedIn(disk.visibleFiles);
+    }));
+});

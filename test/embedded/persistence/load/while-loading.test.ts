@@ -1,0 +1,67 @@
+/** Some commands are accepted while the data is loading. None of them may replace the files with the partial data. */
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { Engine } from '../../../../src/embedded/engine/engine.ts';
+import { EngineConnection } from '../../../support/commands/differential.ts';
+import { until } from '../../../support/until.ts';
+import { info } from '../aof/simulated-engine.ts';
+
+let dir = '';
+beforeEach(() => {
+  dir = mkdtempSync(join(tmpdir(), 'tidelock-loading-'));
+});
+afterEach(() => rmSync(dir, { recursive: true, force: true }));
+
+const send = (request: string) => (engine: Engine) => new EngineConnection(engine).call(request.split(' '));
+
+const ACTIONS: Readonly<Record<string, (engine: Engine) => unknown>> = {
+  ...Object.fromEntries(
+    [
+      ...['CONFIG SET appendonly yes', 'CONFIG SET appendonly no', 'SHUTDOWN', 'SHUTDOWN SAVE'],
+      ...['DEBUG RELOAD', 'DEBUG LOADAOF', 'SAVE', 'BGSAVE', 'BGREWRITEAOF', 'FLUSHALL'],
+    ].map((request) => [request, send(request)]),
+  ),
+  'save()': (engine) => engine.save().catch(() => {}),
+  'close()': (engine) => engine.close(),
+  'a save point that needs no changes': (engine) => {
+    engine.call('CONFIG', 'SET', 'save', '1 0');
+    engine.clock.advance(2_000);
+  },
+};
+
+async function waitForBackgroundWrites(engine: Engine): Promise<void> {
+  await nextTurn();
+  await until(
+    'the files',
+    () => !/(bgsave|rewrite)_in_progress:1/.test(String(engine.call('INFO', 'persistence'))),
+  );
+}
+
+describe.each([true, false])('while a directory with appendonly %s is loading', (appendonly) => {
+  beforeEach(async () => {
+    await using engine = await Engine.open({ dir, appendonly });
+    engine.call('RPUSH', 'list', 'kept');
+  });
+
+  it.each(Object.entries(ACTIONS))('%s loses no data', async (_, action) => {
+    const onLoading = async (engine: Engine): Promise<void> => {
+      await action(engine);
+      await waitForBackgroundWrites(engine);
+    };
+    // An engine that was shut down doesn't finish opening.
+    const engine = await Engine.open({ dir, clock: 'manual', onLoading }).catch(() => undefined);
+    await engine?.close();
+    await using reopened = await Engine.open({ dir });
+    expect(reopened.call('LRANGE', 'list', 0, -1)).toEqual(['kept']);
+  });
+
+  it.each(['yes', 'no'])('CONFIG SET appendonly %s takes effect afterwards', async (setting) => {
+    const onLoading = (engine: Engine) => void engine.call('CONFIG', 'SET', 'appendonly', setting);
+    await using engine = await Engine.open({ dir, onLoading });
+    expect(engine.call('CONFIG', 'GET', 'appendonly')).toEqual({ appendonly: setting });
+    expect(info(engine, 'aof_enabled')).toBe(setting === 'yes' ? '1' : '0');
+  });
+});
