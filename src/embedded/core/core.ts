@@ -35,6 +35,12 @@ import type { ServerFiles } from './port/server-files.ts';
 import { Cron, type CronTask } from './run/cron.ts';
 import { Executor, type ExecutorHost } from './run/executor.ts';
 
+/** The settings that decide where data is stored, and which writes are durable. */
+const STORAGE_SETTINGS: readonly (keyof Config)[] = [
+  ...(['dir', 'dbfilename', 'save', 'stop-writes-on-bgsave-error'] as const),
+  ...(['appendonly', 'appenddirname', 'appendfilename', 'appendfsync', 'no-appendfsync-on-rewrite'] as const),
+];
+
 export class Core implements ExecutorHost {
   readonly world: World;
   readonly config: Config;
@@ -144,8 +150,14 @@ export class Core implements ExecutorHost {
   copyFrom(other: Core): void {
     this.copyDataFrom(other);
     this.replication.ifCreated?.dataReplaced();
-    const { appendonly } = this.config;
-    Object.assign(this.config, other.config, { appendonly });
+    // With the other engine's settings, this one would stop saving its data, or save it in other files.
+    const isFromElsewhere = this.config.dir !== '' && this.config.dir !== other.config.dir;
+    const kept = isFromElsewhere ? STORAGE_SETTINGS : (['appendonly'] as const);
+    Object.assign(
+      this.config,
+      other.config,
+      Object.fromEntries(kept.map((name) => [name, this.config[name]])),
+    );
     this.limits.applyConfig();
     this.users.copyFrom(other.users);
     for (const session of this.clients.sessions.values()) session.refreshGuardFlags();

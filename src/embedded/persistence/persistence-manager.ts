@@ -165,8 +165,12 @@ export class PersistenceManager implements Persistence {
       this.#startup = undefined;
       core.config.appendonly = startup.appendonly ?? core.config.appendonly;
       this.setAofEnabled(core.config.appendonly);
+      // The AOF has missed any `restore()` or DEBUG POPULATE during the load.
+      if (core.stats.unsavedChanges > 0) this.dataReplaced();
       this.#scheduleTick();
     } catch (error) {
+      if (core.isClosed)
+        throw new Error('the engine was closed while its data was loading', { cause: error });
       throw error instanceof ErrorReply ? new Error(error.text) : error;
     } finally {
       core.keyspace.isLoading = false;
@@ -532,8 +536,8 @@ export class PersistenceManager implements Persistence {
 
   /** Makes sure that work which is due starts even if no command follows. */
   #scheduleTick(): void {
-    if (this.path === undefined) this.#core.cron.isAsleep = true;
-    else this.#core.cron.wake();
+    const { cron } = this.#core;
+    if (cron.isAsleep && this.path !== undefined) cron.wake();
   }
 
   #updateRejectionSource(): void {

@@ -201,6 +201,17 @@ describe('a background snapshot', () => {
     expect(await readSavedValue(disk)).toBe('new');
   });
 
+  it("to another path doesn't postpone the save points, however often it is repeated", async () => {
+    const { engine, disk } = await startWithSnapshot();
+    engine.call('CONFIG', 'SET', 'save', '1 1');
+    engine.call('SET', 'k', 'new');
+    for (let ms = 0; ms < 2_000; ms += 40) {
+      await engine.save(join('/backup', 'copy.rdb'));
+      engine.clock.advance(40);
+    }
+    expect(await readSavedValue(disk)).toBe('new');
+  });
+
   it('is followed by another in close() if it lacks the last write', async () => {
     const { engine, disk } = await startWithSnapshot();
     disk.takesTime = true;

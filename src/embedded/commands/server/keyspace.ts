@@ -69,6 +69,8 @@ export const flushall = command(
   { ...flushSpec, name: 'flushall', summary: 'Deletes all keys in all databases.', reply: 'OK' },
   (ctx, argv) => {
     const reply = flush(ctx, argv, ctx.keyspace.databases);
+    // The rest of the AOF is still to come, so an empty snapshot would replace a better one.
+    if (ctx.keyspace.isLoading) return reply;
     const { persistence, stats, config } = ctx.server;
     persistence.ifCreated?.onFlushAll();
     // If save points are configured, FLUSHALL in Redis saves the empty dataset, so the deletions don't count as unsaved

@@ -175,7 +175,7 @@ export class AofDirectory {
     return pathExists(this.legacyFilePath) && !isDirectory(this.legacyFilePath);
   }
 
-  /** Renames the single file, which the next start would load if there were no manifest, unless it is the snapshot. */
+  /** Renames a pre-7.0 `appendonly.aof`, so that the next start doesn't load it. Does nothing if that is the snapshot. */
   *setAsideLegacyFile(snapshotPath: string, options: SetAsideOptions): DiskProcedure<void> {
     if (this.hasLegacyFile && this.legacyFilePath !== snapshotPath)
       yield* this.setAside(this.legacyFilePath, options);
@@ -187,7 +187,7 @@ export class AofDirectory {
     for (let count = 2; pathExists(kept); count++) kept = `${path}.outdated.${count}`;
     yield* yieldOperation(disk.rename(path, kept));
     yield* yieldOperation(disk.syncDirectory(this.dataDirectory));
-    log(`The AOF is older than the snapshot, so it was moved to ${kept}`);
+    log(`${path} is older than the snapshot, so it was moved to ${kept}`);
   }
 
   /** Removes what an interrupted rewrite leaves behind: temporary files, and parts that the manifest doesn't list. */

@@ -181,10 +181,15 @@ export class AofWriter {
     const batch = this.#batch;
     const wasEmpty = batch.isEmpty;
     const { config, world } = this.#core;
-    batch.add(group, {
-      timestampSeconds: config['aof-timestamp-enabled'] ? Math.floor(world.nowMs() / 1000) : undefined,
-      syncedBytes: this.#syncedBytes,
-    });
+    try {
+      batch.add(group, {
+        timestampSeconds: config['aof-timestamp-enabled'] ? Math.floor(world.nowMs() / 1000) : undefined,
+        syncedBytes: this.#syncedBytes,
+      });
+    } catch (error) {
+      this.failUntilRewritten(error as Error);
+      throw error;
+    }
     if (batch.length > LARGE_BATCH_BYTES) this.#commitMidCommand();
     else if (wasEmpty && !batch.isEmpty && this.writeError === undefined) this.#scheduleCommit();
   };

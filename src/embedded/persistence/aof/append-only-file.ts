@@ -58,7 +58,7 @@ export class AppendOnlyFile {
   readonly #writer: AofWriter;
   /** The last manifest that is known to survive a power loss. */
   #manifest: Manifest | undefined;
-  /** The manifest that the next start would read. It differs if its directory couldn't be synced. */
+  /** The manifest that the next start would read. It differs from `#manifest` if the fsync after its rename failed. */
   #manifestOnDisk: Manifest | undefined;
   #unsubscribeFromEffects: (() => void) | undefined;
   #rewrite: RunningRewrite | undefined;
@@ -438,7 +438,9 @@ export class AppendOnlyFile {
     const { disk, directory } = this.#options;
     const core = this.#core;
     const old = this.#manifest;
-    if (this.writeError !== undefined && !this.#needsRewrite) throw new Error('the AOF cannot be written');
+    // The current file has to be completed first, unless no manifest lists it.
+    if (old !== undefined && this.writeError !== undefined && !this.#needsRewrite)
+      throw new Error('the AOF cannot be written');
     const increment = this.#directory.nextPart(old, 'incr.aof');
     const hasPreamble = core.config['aof-use-rdb-preamble'];
     const base = this.#directory.nextPart(old, hasPreamble ? 'base.rdb' : 'base.aof');
@@ -481,11 +483,11 @@ export class AppendOnlyFile {
     }
     const history = old === undefined ? [] : [...old.history, ...partsOf(old)];
     await this.#saveManifest({ base, incrementalFiles: [increment], history });
-    this.#writer.markBaseWritten();
     this.#earlierFilesBytes = bytes;
     this.#autoRewritePolicy.sizeAfterRewrite = this.#size;
     if (losses === this.#lostWriteCount) {
       this.#needsRewrite = false;
+      this.#writer.markBaseWritten();
       this.#writer.resumeAfterFailure();
     }
     await this.#deleteObsoleteFiles();
@@ -524,7 +526,7 @@ export class AppendOnlyFile {
     this.#manifest = manifest;
   }
 
-  /** Replaces the manifest atomically. Without one, it writes the placeholder that makes the AOF invalid. */
+  /** Replaces the manifest atomically. If `manifest` is undefined, it writes a placeholder that invalidates the AOF. */
   #writeManifest(manifest: Manifest | undefined): DiskProcedure<number> {
     const chunks = [
       Buffer.from(manifest === undefined ? UNFINISHED_MANIFEST : formatManifest(manifest), 'latin1'),

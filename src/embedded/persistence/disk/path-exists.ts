@@ -1,6 +1,6 @@
 /**
- * Checks whether a file exists. `existsSync` also returns false for an I/O error or a denied access, and an engine that
- * believed it would start empty and later overwrite its data.
+ * Checks whether a file exists. Unlike `existsSync`, this throws on I/O and permission errors, so that an engine
+ * doesn't start empty and later overwrite its data.
  */
 import { type BigIntStats, statSync } from 'node:fs';
 import { retryWhileBusy } from '../../../base/busy-file.ts';

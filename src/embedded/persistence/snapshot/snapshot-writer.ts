@@ -28,7 +28,7 @@ export interface SnapshotWriterOptions {
   readonly isOwnSnapshotPath: (path: string) => boolean;
   /** Called when a snapshot has succeeded or failed. */
   readonly onFinished: () => void;
-  /** Called when a snapshot has ended in any way, so that the next snapshot or AOF rewrite can start. */
+  /** Called when a snapshot has succeeded, failed or been aborted, so that the next snapshot or AOF rewrite can start. */
   readonly onIdle: () => void;
 }
 

@@ -235,3 +235,19 @@ it('the AOF keeps the functions that restore() brings back', async () => {
   engine.call('SET', 'k', 'v');
   expect(await reopen(disk, (again) => again.call('FCALL', 'f', 0))).toBe(1);
 });
+
+it('a transaction that is too large to encode stops writes until a rewrite, and leaves the AOF readable', async () => {
+  const disk = new SimulatedDisk();
+  const { engine } = await engineOn(disk);
+  const { effects, executor } = engine.core;
+  engine.call('SET', 'k', 'old');
+  const recordTransaction = (): void => {
+    effects.record(0, ['SET', 'k', 'partial'] as never);
+    effects.record(0, ['SET', 'huge', { length: 2 ** 60 }] as never);
+  };
+  expect(() => executor.runInternalWork(recordTransaction)).toThrow(RangeError);
+  expect(() => engine.call('SET', 'k', 'new')).toThrow('MISCONF');
+  expect(await reopen(disk, (again) => again.call('GET', 'k'))).toBe('old');
+  engine.clock.advance(1_000);
+  await until('the rewrite', () => info(engine, 'aof_last_write_status') === 'ok');
+});

@@ -174,6 +174,16 @@ describe('a data directory with an AOF', () => {
     expect(again.call('PTTL', 'a')).toBeGreaterThan(0);
   });
 
+  it("keeps its own persistence settings when it restores an in-memory engine's snapshot", async () => {
+    const engine = await open({ appendonly: true });
+    engine.call('CONFIG', 'SET', 'appendfsync', 'always', 'save', '60 1');
+    const readSettings = () => engine.call('CONFIG', 'GET', 'dir', 'save', 'append*');
+    const before = readSettings();
+    await using seed = new Engine({ config: { hz: '20' } });
+    engine.restore(seed.snapshot());
+    expect([readSettings(), engine.call('CONFIG', 'GET', 'hz')]).toEqual([before, { hz: '20' }]);
+  });
+
   it('replays writes to a key that has since expired without reviving it', async () => {
     // The clock stands still in the past, so the key expires only after the restart.
     const engine = await open({ appendonly: true, world: new ManualWorld({ startMs: 1_000_000 }) });

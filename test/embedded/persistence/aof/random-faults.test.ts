@@ -48,6 +48,7 @@ const STEPS = {
   rewrite: send('BGREWRITEAOF'),
   snapshot: send('BGSAVE'),
   'wait a turn': () => turns(1),
+  'wait until the base file is due': () => turns(9),
   'wait for the disk': () => turns(30),
   'wait half a second': ({ engine }) => {
     engine.clock.advance(500);
@@ -104,21 +105,24 @@ async function play(appendfsync: string, steps: readonly StepName[]) {
   };
 }
 
-async function checkCrashAndRecovery(appendfsync: string, steps: readonly StepName[]): Promise<void> {
-  const subject = await play(appendfsync, steps);
-  const { engine, disk } = subject;
-  await subject.expectAcknowledgedIn(appendfsync === 'always' ? disk.durableFiles : disk.visibleFiles);
-
-  // Once the disk works again, writes resume, and become durable.
+async function expectWritesToResume(subject: Awaited<ReturnType<typeof play>>): Promise<void> {
   subject.repairDisk();
   const waitASecond = async (): Promise<void> => {
-    engine.clock.advance(1_000);
+    subject.engine.clock.advance(1_000);
     await turns(40);
   };
   for (let seconds = 0; seconds < 3; seconds++) await waitASecond();
-  expect(info(engine, 'aof_last_write_status')).toBe('ok');
+  expect(info(subject.engine, 'aof_last_write_status')).toBe('ok');
   STEPS.write(subject);
   await waitASecond();
+}
+
+async function checkCrashAndRecovery(appendfsync: string, steps: readonly StepName[]): Promise<void> {
+  const subject = await play(appendfsync, steps);
+  const { disk } = subject;
+  await subject.expectAcknowledgedIn(appendfsync === 'always' ? disk.durableFiles : disk.visibleFiles);
+
+  await expectWritesToResume(subject);
   await subject.expectAcknowledgedIn(disk.durableFiles);
 }
 
@@ -131,6 +135,20 @@ it('no acknowledged write is lost if the retry of a failed write comes after a f
 
 it('no acknowledged write is lost if an fsync fails while a reply is waiting', () =>
   checkCrashAndRecovery('everysec', ['write', 'fail fsyncs', 'write while an fsync completes']));
+
+it('writes resume if one failed while the first rewrite was being retried', async () => {
+  const failRewrite = [
+    'turn the AOF on',
+    'wait until the base file is due',
+    'fail new files',
+    'wait for the disk',
+  ] as const;
+  const retry = ['allow new files', 'wait half a second', 'fill the disk', 'write'] as const;
+  const failAgain = ['wait until the base file is due', 'fail new files', 'wait for the disk'] as const;
+  await expectWritesToResume(
+    await play('everysec', ['turn the AOF off', ...failRewrite, ...retry, ...failAgain]),
+  );
+});
 
 function forRandomSteps(
   available: object,
@@ -156,4 +174,7 @@ describe.each(['everysec', 'always'])('under random disk faults, with appendfsyn
       await engine.close();
       await expectAcknowledgedIn(disk.visibleFiles);
     }));
+
+  it('writes resume when the disk works again, even if the AOF was turned off and on', () =>
+    forRandomSteps(STEPS_WITH_TOGGLES, async (steps) => expectWritesToResume(await play(policy, steps))));
 });

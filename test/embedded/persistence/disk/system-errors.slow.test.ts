@@ -176,7 +176,7 @@ it.each([
 );
 
 it.each([TAKEOVER, 'rewrites the AOF'] as const)(
-  'an engine that %s stops writing and keeps the manifest, before whichever call it is evicted',
+  'an engine that %s rejects writes and leaves the manifest unchanged after an eviction at any point',
   (title) =>
     forEachCall(SCENARIOS[title], (dir) => {
       const aofDirectory = join(dir, 'appendonlydir');

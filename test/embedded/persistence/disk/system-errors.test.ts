@@ -32,7 +32,7 @@ function isSyncAfterManifest(): (call: FsCall) => boolean {
 }
 
 async function openWithOldValue(appendonly: boolean): Promise<Engine> {
-  const engine = await Engine.open({ dir, appendonly });
+  const engine = await Engine.open({ dir, appendonly, clock: 'manual' });
   engine.call('SET', 'k', 'old');
   return engine;
 }

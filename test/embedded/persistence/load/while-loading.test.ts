@@ -1,5 +1,5 @@
 /** Some commands are accepted while the data is loading. None of them may replace the files with the partial data. */
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setImmediate as nextTurn } from 'node:timers/promises';
@@ -7,7 +7,7 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { Engine } from '../../../../src/embedded/engine/engine.ts';
 import { EngineConnection } from '../../../support/commands/differential.ts';
 import { until } from '../../../support/until.ts';
-import { info } from '../aof/simulated-engine.ts';
+import { info, readSnapshot } from '../aof/simulated-engine.ts';
 
 let dir = '';
 beforeEach(() => {
@@ -46,16 +46,27 @@ describe.each([true, false])('while a directory with appendonly %s is loading', 
     engine.call('RPUSH', 'list', 'kept');
   });
 
-  it.each(Object.entries(ACTIONS))('%s loses no data', async (_, action) => {
+  it.each(Object.entries(ACTIONS))('%s loses no data', async (title, action) => {
     const onLoading = async (engine: Engine): Promise<void> => {
       await action(engine);
       await waitForBackgroundWrites(engine);
     };
-    // An engine that was shut down doesn't finish opening.
-    const engine = await Engine.open({ dir, clock: 'manual', onLoading }).catch(() => undefined);
-    await engine?.close();
+    const opening = Engine.open({ dir, clock: 'manual', onLoading });
+    if (/SHUTDOWN|close/.test(title))
+      await expect(opening).rejects.toThrow('closed while its data was loading');
+    else await (await opening).close();
     await using reopened = await Engine.open({ dir });
     expect(reopened.call('LRANGE', 'list', 0, -1)).toEqual(['kept']);
+  });
+
+  it('the data of restore() is saved', async () => {
+    await using seed = new Engine();
+    seed.call('RPUSH', 'list', 'restored');
+    let loading: Engine | undefined;
+    const onLoading = (engine: Engine) => void (loading = engine);
+    await (await Engine.open({ dir, onLoading, onLoaded: () => loading?.restore(seed.snapshot()) })).close();
+    await using reopened = await Engine.open({ dir });
+    expect(reopened.call('LRANGE', 'list', 0, -1)).toEqual(['restored']);
   });
 
   it.each(['yes', 'no'])('CONFIG SET appendonly %s takes effect afterwards', async (setting) => {
@@ -64,4 +75,13 @@ describe.each([true, false])('while a directory with appendonly %s is loading', 
     expect(engine.call('CONFIG', 'GET', 'appendonly')).toEqual({ appendonly: setting });
     expect(info(engine, 'aof_enabled')).toBe(setting === 'yes' ? '1' : '0');
   });
+});
+
+it('replaying a FLUSHALL from the AOF leaves the snapshot alone', async () => {
+  const engine = await Engine.open({ dir, appendonly: true });
+  for (const request of ['SET k old', 'FLUSHALL', 'SET k new']) send(request)(engine);
+  await engine.close();
+  await using reopened = await Engine.open({ dir });
+  expect(info(reopened, 'rdb_changes_since_last_save')).toBe('0');
+  expect(await readSnapshot(readFileSync(join(dir, 'dump.rdb')))).toBe('new');
 });

@@ -54,7 +54,15 @@ export class Batch {
     if (syncedBytes !== undefined) this.annotateSyncedBytes(syncedBytes);
     if (timestampSeconds === undefined) this.#lastAnnotatedAtSeconds = 0;
     else if (timestampSeconds !== this.#lastAnnotatedAtSeconds) this.annotateTimestamp(timestampSeconds);
-    this.#commands.addCommands(group, count);
+    const { length } = this.#writer;
+    try {
+      this.#commands.addCommands(group, count);
+    } catch (error) {
+      // The buffer couldn't grow. An unfinished transaction would make the file unreadable.
+      this.#writer.length = length;
+      this.resetSelectedDatabase();
+      throw error;
+    }
   }
 
   /** Writes a timestamp annotation for the following commands, in seconds since the epoch. */
