@@ -10,7 +10,7 @@ import { ErrorReply } from '../../../base/reply.ts';
 import type { Core } from '../../core/core.ts';
 import type { LogLevel } from '../../core/parameter/log.ts';
 import type { PersistenceInfo } from '../../core/port/persistence.ts';
-import { type Disk, isDiskFull } from '../disk/disk.ts';
+import { type AppendableFile, type Disk, isDiskFull } from '../disk/disk.ts';
 import { type DiskProcedure, runProcedureAsync, runProcedureSync } from '../disk/disk-operation.ts';
 import { saveFile } from '../disk/save-file.ts';
 import type { ReadOptions } from '../load/rdb-input.ts';
@@ -450,37 +450,21 @@ export class AppendOnlyFile {
       await runProcedureAsync(this.#writeManifest(undefined));
     }
     const file = await disk.openForAppend(this.#directory.pathOf(increment.name), 0).runAsync();
-    await disk.syncDirectory(this.#directory.path).runAsync();
-    const continues = old !== undefined && !this.#needsRewrite;
-    const losses = this.#lostWriteCount;
-    if (continues)
-      await this.#saveManifest({ ...old, incrementalFiles: [...old.incrementalFiles, increment] });
-    while (core.executor.busyScripts.isActive)
-      await new Promise<void>((resolve) => core.executor.busyScripts.runWhenIdle(resolve));
-    if (continues) {
-      const { size } = this.#writer;
-      this.#writer.switchToFile(file);
-      this.#earlierFilesBytes += size;
-    } else {
-      this.#writer.startFile(file, 0);
-      // If an earlier rewrite failed, writes may have gone to a file with this name until now. Discard them, because
-      // the new base includes them.
-      file.truncate(0);
-    }
-    const encoder = hasPreamble ? new RdbEncoder(core, { isAofBase: true }) : new CommandEncoder(core);
-    const chunks = new DatasetWriter(core, { encoder });
-    const next = (): Buffer | undefined => {
-      if (rewrite.isAborted) throw new Error('the rewrite was aborted');
-      return chunks.next();
-    };
-    let bytes: number;
+    let losses: number;
     try {
-      bytes = await runProcedureAsync(
-        saveFile({ next }, this.#saveTargetFor(this.#directory.pathOf(base.name))),
-      );
-    } finally {
-      chunks.end();
+      await disk.syncDirectory(this.#directory.path).runAsync();
+      const continues = old !== undefined && !this.#needsRewrite;
+      losses = this.#lostWriteCount;
+      if (continues)
+        await this.#saveManifest({ ...old, incrementalFiles: [...old.incrementalFiles, increment] });
+      while (core.executor.busyScripts.isActive)
+        await new Promise<void>((resolve) => core.executor.busyScripts.runWhenIdle(resolve));
+      this.#switchToFile(file, continues);
+    } catch (error) {
+      file.close();
+      throw error;
     }
+    const bytes = await this.#writeDataset(rewrite, base, hasPreamble);
     const history = old === undefined ? [] : [...old.history, ...partsOf(old)];
     await this.#saveManifest({ base, incrementalFiles: [increment], history });
     this.#earlierFilesBytes = bytes;
@@ -494,6 +478,36 @@ export class AppendOnlyFile {
     if (this.#isLegacySingleFile) await disk.remove(this.#directory.legacyFilePath).runAsync();
     this.#isLegacySingleFile = false;
     await this.#directory.removeLeftovers(this.#manifest, this.#options.disk).catch(() => {}); // A failed cleanup is retried at the next startup.
+  }
+
+  /** Sends all further writes to a new file. If it throws, the writer hasn't taken the file. */
+  #switchToFile(file: AppendableFile, continues: boolean): void {
+    if (continues) {
+      const { size } = this.#writer;
+      this.#writer.switchToFile(file);
+      this.#earlierFilesBytes += size;
+      return;
+    }
+    // If an earlier rewrite failed, writes may have gone to a file with this name until now. Discard them, because the
+    // new base includes them.
+    file.truncate(0);
+    this.#writer.startFile(file, 0);
+  }
+
+  /** Writes the data as it is at the moment of the call. Returns the size of the file. */
+  async #writeDataset(rewrite: RunningRewrite, { name }: AofPart, hasPreamble: boolean): Promise<number> {
+    const core = this.#core;
+    const encoder = hasPreamble ? new RdbEncoder(core, { isAofBase: true }) : new CommandEncoder(core);
+    const chunks = new DatasetWriter(core, { encoder });
+    const next = (): Buffer | undefined => {
+      if (rewrite.isAborted) throw new Error('the rewrite was aborted');
+      return chunks.next();
+    };
+    try {
+      return await runProcedureAsync(saveFile({ next }, this.#saveTargetFor(this.#directory.pathOf(name))));
+    } finally {
+      chunks.end();
+    }
   }
 
   /** Deletes obsolete files. Any that can't be deleted now are deleted at the next start. */

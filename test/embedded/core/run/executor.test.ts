@@ -205,10 +205,14 @@ async function runDuringSlowScript(engine: Engine, end: string, during: () => vo
 }
 
 it("a request during a slow script doesn't evict the keys that the script may still use", async () => {
-  const engine = new Engine({ clock: 'manual', config: { 'maxmemory-policy': 'allkeys-lru' } });
+  const engine = new Engine({
+    clock: 'manual',
+    config: { 'maxmemory-policy': 'allkeys-lru', maxmemory: '1gb' },
+  });
   engine.call('SET', 'k', 'v');
   const reply = await runDuringSlowScript(engine, "return redis.call('GET', 'k')", () => {
     engine.core.config.maxmemory = 1;
+    expect(engine.core.limits.eviction?.isOverLimit()).toBe(true);
     new EngineConnection(engine).call(['MULTI']);
     engine.clock.advance(2_000);
   });

@@ -179,6 +179,16 @@ describe('an AOF base file without an RDB preamble', () => {
     expect([add(again, 'kept'), again.call('XLEN', 's')]).toEqual([kept, 1]);
   });
 
+  it('restores a large hash that is stored as a listpack', async () => {
+    const options = { config: { 'hash-max-listpack-entries': '2000' } };
+    const engine = await open(options);
+    engine.call('HSET', 'h', ...many(1500, (i) => [`f${i}`, `v${i}`]));
+    const digest = engine.call('DEBUG', 'DIGEST');
+    await rewrite(engine);
+    await engine.close();
+    expect((await open(options)).call('DEBUG', 'DIGEST')).toBe(digest);
+  });
+
   it('is rejected if it is truncated or corrupt, even with no writes after it', async () => {
     const engine = await open();
     for (let i = 0; i < 9; i++) engine.call('SET', `key${i}`, 'value');

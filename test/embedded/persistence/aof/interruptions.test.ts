@@ -206,6 +206,14 @@ describe('a background fsync that is still running when a rewrite switches files
     expect(await reopen(disk, (again) => again.call('GET', 'k'))).toBe('new');
   });
 
+  it("doesn't stop writes if it fails after the AOF was turned off", async () => {
+    const { disk, engine, finishFsync } = await rewriteDuringFsync();
+    engine.call('CONFIG', 'SET', 'appendonly', 'no');
+    disk.failsToSync = true;
+    await finishFsync();
+    expect(engine.call('SET', 'k', 'later')).toBe('OK');
+  });
+
   it('stops writes if it fails, until another rewrite has succeeded', async () => {
     const { disk, engine, finishFsync } = await rewriteDuringFsync();
     disk.failsToSync = true;

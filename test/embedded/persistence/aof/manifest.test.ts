@@ -50,6 +50,7 @@ describe('an AOF manifest', () => {
     ['', 'line 1 is not a valid manifest entry'],
     ['file a seq 1 type b\n\nfile b seq 1 type i\n', 'line 2 is not a valid manifest entry'],
     ['file ../a seq 1 type b\n', 'line 1 is not a valid manifest entry'],
+    ['file a seq 1 type i sealed x\n', 'line 1 is not a valid manifest entry'],
     ['file a seq x type b\n', 'line 1 is not a valid manifest entry'],
     ['file a seq 1 type z\n', 'line 1 is not a valid manifest entry'],
     ['file a seq 1 type b\nfile b seq 2 type b\n', 'it lists two base files'],

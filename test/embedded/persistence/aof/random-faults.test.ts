@@ -172,6 +172,8 @@ describe.each(['everysec', 'always'])('under random disk faults, with appendfsyn
       const { engine, disk, repairDisk, expectAcknowledgedIn } = await play(policy, steps);
       repairDisk();
       await engine.close();
+      await turns(3);
+      expect(disk.appendableFileCount).toBe(0);
       await expectAcknowledgedIn(disk.visibleFiles);
     }));
 

@@ -75,6 +75,19 @@ it("close() reports unsaved changes if the snapshot's name is longer than the fi
   expect(await readValue()).toBe('old');
 });
 
+it('a failed background fsync stops writes until the AOF has been rewritten', async () => {
+  let isFailing = false;
+  using _ = failCalls('EIO', ({ name }) => isFailing && name === 'fdatasync');
+  const engine = await openWithOldValue(true);
+  isFailing = true;
+  engine.clock.advance(1_000);
+  await expect.poll(() => info(engine, 'aof_last_write_status')).toBe('err');
+  isFailing = false;
+  expect(() => engine.call('SET', 'k', 'new')).toThrow('Input/output error');
+  await engine.close();
+  expect(await readValue()).toBe('old');
+});
+
 describe('CONFIG SET appendonly no', () => {
   const turnOff = (engine: Engine) => engine.call('CONFIG', 'SET', 'appendonly', 'no');
 

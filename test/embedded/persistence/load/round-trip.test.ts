@@ -47,6 +47,13 @@ describe('a snapshot keeps', () => {
     expect(engine.call('OBJECT', subcommand, 'k')).toBe(before);
   });
 
+  it('the other keys if all fields of a hash have expired since', async () => {
+    const engine = createEngine(['HSET h f v', 'HPEXPIRE h 1000 FIELDS 1 f', 'SET k v']);
+    const startMs = engine.core.world.nowMs() + 2_000;
+    await using loaded = await Engine.load(writeRdbSync(engine.core), { compat, clock: 'manual', startMs });
+    expect(loaded.call('KEYS', '*')).toEqual(['k']);
+  });
+
   it('large streams that were changed after an earlier snapshot was aborted halfway', async () => {
     const entries = (key: string) =>
       times(1_500, (index) => `XADD ${key} ${index + 1}-0 f ${'x'.repeat(400)}`);

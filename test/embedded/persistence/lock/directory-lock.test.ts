@@ -380,6 +380,15 @@ describe('an engine that has lost its directory lock', () => {
     expect(() => lock.disk.create(join(dir.toUpperCase(), 'dump.rdb')).runSync()).toThrow('no longer owns');
   });
 
+  it('closes quietly if a test has emptied the directory', async () => {
+    const engine = await Engine.open({ dir });
+    engine.call('SET', 'k', 'v');
+    await evict();
+    expect(() => engine.call('PING')).toThrow('MISCONF');
+    for (const name of readdirSync(dir)) rmSync(join(dir, name));
+    await expect(engine.close()).resolves.toBeUndefined();
+  });
+
   it('closes quietly if a test has deleted the directory', async () => {
     const engine = await Engine.open({ dir });
     engine.call('SET', 'k', 'v');

@@ -20,6 +20,8 @@ export class SimulatedDisk implements Disk {
   stopsAfter = Number.POSITIVE_INFINITY;
   /** The number of free bytes left for appending to a file. */
   roomForGrowth = Number.POSITIVE_INFINITY;
+  /** How many files are open for appending. */
+  appendableFileCount = 0;
   failsToSync = false;
   failsToTruncate = false;
   failsToCreate = false;
@@ -67,6 +69,7 @@ export class SimulatedDisk implements Disk {
       const content = this.#names.get(path) ?? { written: Buffer.alloc(0), synced: Buffer.alloc(0) };
       this.#names.set(path, content);
       content.written = content.written.subarray(0, size);
+      this.appendableFileCount++;
       return {
         write: (bytes) => {
           const room = this.roomForGrowth;
@@ -84,7 +87,7 @@ export class SimulatedDisk implements Disk {
               throw Object.assign(new Error('EIO: i/o error, fdatasync'), { code: 'EIO' });
             content.synced = content.written;
           }),
-        close: () => {},
+        close: () => void this.appendableFileCount--,
       };
     });
   }

@@ -212,7 +212,7 @@ describe('reading an AOF', () => {
       'a length that swallows what follows',
       `*2\r\n$3\r\nDEL\r\n$90000\r\na\r\n${withoutChecksums().latin1Slice()}`,
     ],
-    ['an unterminated line', `*${'1'.repeat(70_000)}`],
+    ['an unterminated annotation', `#${'1'.repeat(70_000)}`],
     ['an array of length 0', '*0\r\n'],
     ['an oversized array length', '*99999999999999\r\n'],
   ])('reports corruption if it contains %s', async (_what, text) => {
