@@ -184,7 +184,8 @@ async function idOf(node: RedisProcess): Promise<string> {
 export async function prepareLoss(setup: Setup, { struck }: Deployment): Promise<void> {
   for (const { master, replica } of struck) {
     if (setup.event === 'restart' && setup.deployment !== 'Kvrocks') await master.call('SAVE');
-    if (setup.event !== 'failover' || replica === undefined) continue;
+    if (!setup.event.includes('failover') || replica === undefined) continue;
+    // A master can take a second to start streaming to a new replica. Promoting it sooner would lose all data.
     await master.call('SET', `${AFFECTED_TAG}replicated`, '1');
     await until('the replica to have all writes', async () => {
       const [ours, theirs] = await Promise.all(
@@ -194,6 +195,7 @@ export async function prepareLoss(setup: Setup, { struck }: Deployment): Promise
         /master_repl_offset:(\d+)/.exec(ours ?? '')?.[1] === /slave_repl_offset:(\d+)/.exec(theirs ?? '')?.[1]
       );
     });
+    if (setup.event === 'planned failover') continue;
     if (setup.deployment === 'Kvrocks') await replica.call('SLAVEOF', 'NO', 'ONE');
     else {
       await replica.call('CONFIG', 'SET', 'masterauth', 'wrong');
