@@ -62,16 +62,19 @@ export interface PersistenceManagerOptions {
   readonly log?: (message: string, level?: LogLevel) => void;
 }
 
+interface Startup {
+  isDataComplete: boolean;
+  /** The last value of a CONFIG SET, which is applied afterwards. */
+  appendonly?: boolean;
+}
+
 export class PersistenceManager implements Persistence {
   readonly #core: Core;
   readonly #options: PersistenceManagerOptions;
   readonly #writer: SnapshotWriter;
   #isSaveScheduled = false;
-  /**
-   * Set while the directory is being loaded. Nothing may write to it then, because the data in memory is incomplete. A
-   * change of `appendonly` is kept here until afterwards.
-   */
-  #startup: { appendonly?: boolean } | undefined;
+  /** Set until `load` has finished. Commands must not write to the directory before that. */
+  #startup: Startup | undefined;
   /** Set once `close` has begun the final save. */
   #isClosing = false;
   #isClosed = false;
@@ -132,7 +135,7 @@ export class PersistenceManager implements Persistence {
     const aof = this.#aof;
     const { directory, disk, lock } = this.#options;
     if (aof === undefined || directory === undefined) throw new Error('only a data directory can be loaded');
-    const startup: { appendonly?: boolean } = {};
+    const startup: Startup = { isDataComplete: false };
     this.#startup = startup;
     core.keyspace.isLoading = true;
     core.executor.setRejectionSource('loading', true);
@@ -151,6 +154,7 @@ export class PersistenceManager implements Persistence {
       const outdated = await findOutdatedAof({ directory, disk, log: this.#log }, path, core.config);
       const report = outdated === undefined ? await aof.load(reading) : undefined;
       const loaded = report ?? (pathExists(path) ? await loadOwnSnapshot(core, path, reading) : undefined);
+      startup.isDataComplete = true;
       loadProgress.logFinished(report === undefined ? 'disk' : 'append only file');
       if (loaded !== undefined) {
         this.lastLoadCounts = loaded;
@@ -235,7 +239,7 @@ export class PersistenceManager implements Persistence {
 
   /** Writes a snapshot to any path in the background. @throws Error if the disk fails */
   async saveTo(path: string): Promise<void> {
-    if (this.#startup !== undefined)
+    if (this.#startup?.isDataComplete === false)
       throw new Error('the data is still loading: call save() after Engine.open() has resolved');
     while (this.#isBackgroundWriteRunning) await this.#waitForBackgroundWrite();
     const running = this.#startSave(path);

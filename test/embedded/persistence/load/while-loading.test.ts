@@ -59,6 +59,17 @@ describe.each([true, false])('while a directory with appendonly %s is loading', 
     expect(reopened.call('LRANGE', 'list', 0, -1)).toEqual(['kept']);
   });
 
+  it('save(path) works in onLoaded', async () => {
+    const path = join(dir, 'backup.rdb');
+    let loading: Engine | undefined;
+    let saved: Promise<void> | undefined;
+    const onLoading = (engine: Engine) => void (loading = engine);
+    await using _ = await Engine.open({ dir, onLoading, onLoaded: () => void (saved = loading?.save(path)) });
+    await saved;
+    await using backup = await Engine.load(path);
+    expect(backup.call('LRANGE', 'list', 0, -1)).toEqual(['kept']);
+  });
+
   it('the data of restore() is saved', async () => {
     await using seed = new Engine();
     seed.call('RPUSH', 'list', 'restored');
