@@ -3,8 +3,9 @@ import { Engine } from '../../../../src/embedded/engine/engine.ts';
 import { createProfilingRunner } from '../../../../src/embedded/engine/script/profiling-runner.ts';
 import { ScriptProfiler } from '../../../../src/embedded/scripting/profile/script-profiler.ts';
 
-/** The number of samples to collect, and the maximum number of attempts, because the machine may be busy. */
-const [WANTED, MAX_TRIES] = [200, 2_000];
+const SAMPLES_PER_BATCH = 200;
+const MAX_RUNS_PER_BATCH = 2_000;
+const BATCH_COUNT = 9;
 
 function profiled(): { engine: Engine; profiler: ScriptProfiler } {
   const engine = new Engine();
@@ -13,18 +14,29 @@ function profiled(): { engine: Engine; profiler: ScriptProfiler } {
   return { engine, profiler };
 }
 
-/** Returns the share of a script's time that each line or command takes, keyed by `line command`. */
-function sharesOf(profiler: ScriptProfiler, run: () => void): ReadonlyMap<string, number> {
-  let shares = new Map<string, number>();
-  for (let tries = 0, all = 0; all < WANTED && tries < MAX_TRIES; tries++) {
-    run();
-    const places = profiler.profile.scripts.flatMap((script) => script.places);
-    all = places.reduce((sum, { samples }) => sum + samples, 0);
-    shares = new Map(
-      places.map(({ line, command = '', samples }) => [`${line} ${command}`.trim(), samples / all]),
-    );
-  }
-  return shares;
+/**
+ * Returns the share of a script's time that these places take, each written as `line command`. It is the median of
+ * several batches, because one pause of the process can add a batch's worth of samples to any line.
+ */
+function measureShare(profiler: ScriptProfiler, names: readonly string[], run: () => void): number {
+  const countSamples = () => {
+    const counts = { chosen: 0, all: 0 };
+    for (const { line, command = '', samples } of profiler.profile.scripts.flatMap(({ places }) => places)) {
+      counts.all += samples;
+      if (names.includes(`${line} ${command}`.trim())) counts.chosen += samples;
+    }
+    return counts;
+  };
+  const shares = Array.from({ length: BATCH_COUNT }, () => {
+    const before = countSamples();
+    let after = before;
+    for (let runs = 0; after.all - before.all < SAMPLES_PER_BATCH && runs < MAX_RUNS_PER_BATCH; runs++) {
+      run();
+      after = countSamples();
+    }
+    return (after.chosen - before.chosen) / (after.all - before.all);
+  });
+  return shares.sort((a, b) => a - b)[BATCH_COUNT >> 1] as number;
 }
 
 describe('the script profiler', () => {
@@ -37,8 +49,7 @@ describe('the script profiler', () => {
     ['a loop inside a function', 'local function f(n)\nfor i = 1, 2e5 do n = n + i % 7 end end\nreturn f(0)'],
   ])('attributes the time to the hot line: %s', (_title, source) => {
     const { engine, profiler } = profiled();
-    const shares = sharesOf(profiler, () => engine.eval(source));
-    expect(shares.get('2')).toBeGreaterThan(0.8);
+    expect(measureShare(profiler, ['2'], () => engine.eval(source))).toBeGreaterThan(0.8);
   });
 
   it('attributes time to commands separately from their lines, even if they fail', () => {
@@ -49,8 +60,8 @@ describe('the script profiler', () => {
 redis.pcall('INCR', KEYS[1])
 local t = redis.pcall('sort', KEYS[1], 'ALPHA', 'LIMIT', 0, 100)
 return #t`;
-    const shares = sharesOf(profiler, () => engine.eval(source, ['list']));
-    expect((shares.get('1 LPOS') ?? 0) + (shares.get('3 SORT') ?? 0)).toBeGreaterThan(0.5);
+    const share = measureShare(profiler, ['1 LPOS', '3 SORT'], () => engine.eval(source, ['list']));
+    expect(share).toBeGreaterThan(0.5);
   });
 
   it('profiles functions and time-sliced scripts, and excludes idle time', async () => {
