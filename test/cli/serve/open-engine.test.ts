@@ -1,5 +1,5 @@
 /** `tidelock serve` with a data directory: the data survives a restart. */
-import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
@@ -33,6 +33,18 @@ it('persists its data in the --dir directory', async () => {
   expect(await serveOnce(['SET', 'greeting', 'hello'])).toBe('+OK\r\n');
   expect(readdirSync(dir)).toEqual(['dump.rdb']);
   expect(await serveOnce(['GET', 'greeting'])).toBe('$5\r\nhello\r\n');
+});
+
+it('writes a snapshot without a checksum if --rdbchecksum is no, and loads it again', async () => {
+  const directory = join(dir, 'unchecked');
+  for (const count of [1, 2]) {
+    const server = tidelock.start(['serve', '--port', '0', '--dir', directory, '--rdbchecksum', 'no']);
+    const [, port] = await server.waitForOutput(/Ready to accept connections on \S+:(\d+)\n/);
+    const client = await RawConnection.connect(Number(port));
+    expect(await client.call('INCR', 'n')).toBe(`:${count}\r\n`);
+    await shutDown(server, client);
+    expect(readFileSync(join(directory, 'dump.rdb')).subarray(-8)).toEqual(Buffer.alloc(8));
+  }
 });
 
 it('imitates the server named by --compat, and logs which one', async () => {

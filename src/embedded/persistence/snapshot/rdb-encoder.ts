@@ -38,7 +38,7 @@ export interface RdbEncoderOptions {
 }
 
 export class RdbEncoder implements DatasetEncoder {
-  readonly checksum = new Crc64();
+  readonly checksum: Crc64 | undefined;
   readonly #core: Core;
   readonly #isAofBase: boolean;
   readonly #dialect: RdbDialect;
@@ -56,6 +56,7 @@ export class RdbEncoder implements DatasetEncoder {
     this.#dialect = dialect;
     this.#contents = contents;
     this.#isAofBase = isAofBase;
+    this.checksum = core.config.rdbchecksum ? new Crc64() : undefined;
     this.#writesAccessData = /-l[rf]u$/.test(core.config['maxmemory-policy']);
     const writer = new RdbWriter({ compresses: core.config.rdbcompression });
     this.#valueWriter = new ValueWriter(writer, core.config, dialect);
@@ -140,7 +141,8 @@ export class RdbEncoder implements DatasetEncoder {
   end(): void {
     const { writer } = this.#valueWriter;
     writer.writeByte(OPCODE.end);
-    writer.writeRaw(this.checksum.update(writer.view()).digest());
+    const sum = this.checksum?.update(writer.view()).digest();
+    writer.writeRaw(sum ?? new Uint8Array(8));
   }
 
   #accessDataOf(mark: number): IdleAndFrequency | undefined {
