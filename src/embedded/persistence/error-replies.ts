@@ -7,7 +7,6 @@ export const NO_DATA_DIRECTORY = new ErrorReply(
   'ERR This engine has no data directory: use Engine.open({ dir }) or tidelock serve --dir',
 );
 export const ENGINE_CLOSED = new ErrorReply('ERR The engine is closed: a write would not be saved');
-export const STILL_LOADING = new ErrorReply('LOADING Redis is loading the dataset in memory');
 export const SAVE_IN_PROGRESS = new ErrorReply('ERR Background save already in progress');
 export const SAVE_FAILED = new ErrorReply('ERR');
 export const RDB_NOT_LOADED = new ErrorReply('ERR Error trying to load the RDB dump, check server logs.');

@@ -19,11 +19,12 @@ import type {
   ReloadOptions,
   SnapshotTransfer,
 } from '../core/port/persistence.ts';
+import { loadingError } from '../core/run/request-check.ts';
 import { AOF_OFF_INFO } from './aof/aof-info.ts';
 import { AppendOnlyFile } from './aof/append-only-file.ts';
 import { findOutdatedAof } from './aof/outdated-aof.ts';
 import type { Disk } from './disk/disk.ts';
-import { pathExists } from './disk/path-exists.ts';
+import { isMissingFileError, pathExists } from './disk/path-exists.ts';
 import {
   AOF_NOT_LOADED,
   AOF_REWRITE_IN_PROGRESS,
@@ -36,7 +37,6 @@ import {
   SAVE_FAILED,
   SAVE_IN_PROGRESS,
   SNAPSHOT_FAILED_AOF_STAYS_ON,
-  STILL_LOADING,
 } from './error-replies.ts';
 import { DatasetLoader } from './load/dataset-loader.ts';
 import { describeDroppedData } from './load/dropped-data.ts';
@@ -270,7 +270,7 @@ export class PersistenceManager implements Persistence {
   }
 
   reload(options: ReloadOptions): void {
-    if (this.#startup !== undefined) throw STILL_LOADING;
+    if (this.#startup !== undefined) throw loadingError(this.#core);
     this.#writer.abort();
     const { path } = this;
     const loader = new DatasetLoader(this.#core);
@@ -296,7 +296,7 @@ export class PersistenceManager implements Persistence {
   }
 
   reloadAof(): void {
-    if (this.#startup !== undefined) throw STILL_LOADING;
+    if (this.#startup !== undefined) throw loadingError(this.#core);
     if (this.#aof === undefined) throw NO_DATA_DIRECTORY;
     this.#writer.abort();
     try {
@@ -495,7 +495,7 @@ export class PersistenceManager implements Persistence {
     try {
       isGone = readdirSync(directory).length === 0 && this.#hasLostDirectoryLock;
     } catch (error) {
-      isGone = ['ENOENT', 'ENOTDIR'].includes((error as NodeJS.ErrnoException).code ?? '');
+      isGone = isMissingFileError(error);
     }
     if (isGone)
       this.#log(

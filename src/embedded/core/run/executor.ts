@@ -350,8 +350,7 @@ export class Executor implements CommandRunner {
 
   /** Evicts keys, unless data is loading or a slow script is running, which must not see keys disappear. */
   #evict(eviction: Eviction): void {
-    if (!this.busyScripts.isActive && !this.#engine.keyspace.isLoading)
-      this.runInternalWork(() => eviction.run());
+    if (!this.#engine.keyspace.isLoading) this.runInternalWork(() => eviction.run());
   }
 
   #runExecutionUnit(session: Session, command: Command, argv: Argv): Reply | undefined {

@@ -116,9 +116,11 @@ function checkServerState(server: Server, command: Command, session: Session): E
   }
   const ofRole = server.replication.ifCreated?.checkCommandAllowed(mask, session);
   if (ofRole !== undefined) return ofRole;
-  return server.keyspace.isLoading && (mask & FLAGS.loading) === 0
-    ? rewordForProduct(server.compat, LOADING)
-    : undefined;
+  return server.keyspace.isLoading && (mask & FLAGS.loading) === 0 ? loadingError(server) : undefined;
+}
+
+export function loadingError({ compat }: Pick<Server, 'compat'>): ErrorReply {
+  return rewordForProduct(compat, LOADING);
 }
 
 function notInTransactionError({ compat }: Server, { fullName }: Command): ErrorReply {

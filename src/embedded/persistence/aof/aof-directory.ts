@@ -6,7 +6,7 @@ import { retryWhileBusyAsync } from '../../../base/busy-file.ts';
 import { bytes, fromText, toText } from '../../../base/bytes.ts';
 import type { Disk } from '../disk/disk.ts';
 import { type DiskProcedure, yieldOperation } from '../disk/disk-operation.ts';
-import { isDirectory, pathExists } from '../disk/path-exists.ts';
+import { isDirectory, pathExists, statIfExists } from '../disk/path-exists.ts';
 import { TEMPORARY_FILE_PATTERN } from '../disk/save-file.ts';
 import { AofFileError } from './file/aof-file-error.ts';
 import type { AofFiles } from './load-aof.ts';
@@ -172,7 +172,7 @@ export class AofDirectory {
 
   /** Whether there is a single-file AOF from before Redis 7.0. */
   get hasLegacyFile(): boolean {
-    return pathExists(this.legacyFilePath) && !isDirectory(this.legacyFilePath);
+    return statIfExists(this.legacyFilePath)?.isDirectory() === false;
   }
 
   /** Renames a pre-7.0 `appendonly.aof`, so that the next start doesn't load it. Does nothing if that is the snapshot. */

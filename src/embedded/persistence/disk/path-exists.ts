@@ -7,12 +7,16 @@ import { retryWhileBusy } from '../../../base/busy-file.ts';
 
 const MISSING_CODES = ['ENOENT', 'ENOTDIR', 'ENAMETOOLONG'];
 
+export function isMissingFileError(error: unknown): boolean {
+  return MISSING_CODES.includes((error as NodeJS.ErrnoException).code ?? '');
+}
+
 /** Returns undefined if there is no such file. @throws Error if the file system can't tell */
 export function statIfExists(path: string): BigIntStats | undefined {
   try {
     return retryWhileBusy(() => statSync(path, { throwIfNoEntry: false, bigint: true }));
   } catch (error) {
-    if (MISSING_CODES.includes((error as NodeJS.ErrnoException).code ?? '')) return undefined;
+    if (isMissingFileError(error)) return undefined;
     throw error;
   }
 }
