@@ -175,24 +175,29 @@ export class AofWriter {
     this.writeError = undefined;
   }
 
-  /** Adds the effects of one command, script or transaction to the batch. */
+  /** Like `addToBatch`, but a failure also rejects writes until the AOF has been rewritten. */
   readonly appendEffects = (group: EffectGroup): void => {
-    if (this.#file === undefined) return;
-    const batch = this.#batch;
-    const wasEmpty = batch.isEmpty;
-    const { config, world } = this.#core;
     try {
-      batch.add(group, {
-        timestampSeconds: config['aof-timestamp-enabled'] ? Math.floor(world.nowMs() / 1000) : undefined,
-        syncedBytes: this.#syncedBytes,
-      });
+      this.addToBatch(group);
     } catch (error) {
       this.failUntilRewritten(error as Error);
       throw error;
     }
+  };
+
+  /** Adds the effects of one command, script or transaction. @throws Error if they are too large to encode */
+  addToBatch(group: EffectGroup): void {
+    if (this.#file === undefined) return;
+    const batch = this.#batch;
+    const wasEmpty = batch.isEmpty;
+    const { config, world } = this.#core;
+    batch.add(group, {
+      timestampSeconds: config['aof-timestamp-enabled'] ? Math.floor(world.nowMs() / 1000) : undefined,
+      syncedBytes: this.#syncedBytes,
+    });
     if (batch.length > LARGE_BATCH_BYTES) this.#commitMidCommand();
     else if (wasEmpty && !batch.isEmpty && this.writeError === undefined) this.#scheduleCommit();
-  };
+  }
 
   /** Writes the pending batch. Returns the error reply if that fails. */
   readonly commit = (): ErrorReply | undefined => {

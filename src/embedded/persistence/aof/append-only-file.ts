@@ -253,7 +253,7 @@ export class AppendOnlyFile {
   onDataReplaced(): void {
     if (!this.isOn) return;
     try {
-      this.#writer.appendEffects(datasetAsEffects(this.#core));
+      this.#writer.addToBatch(datasetAsEffects(this.#core));
     } catch (error) {
       // A value is too large for one command. Force a rewrite, which writes values in chunks.
       this.#writer.failUntilRewritten(error as Error);
