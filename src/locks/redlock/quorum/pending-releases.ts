@@ -53,24 +53,29 @@ export class PendingReleases {
     this.#sentAtMs[instance] = this.#context.settings.world.monotonicMs();
     this.#context.batchers[instance]?.send(request, (answer) => {
       this.#sentAtMs[instance] = undefined;
-      if (this.#retryTimeouts[instance] !== undefined) this.#retryIfFailed(instance, answer);
-      // The request to acquire the lock was sent twice, and the duplicate may still arrive and take the lock again. To
-      // block it, release once more: a release that doesn't find the lock leaves a tombstone, but this one found the
-      // lock and left none.
-      else if (this.wasAcquireResent && (countReleased(answer) ?? 0) > 0) this.releaseUnusedGrant(instance);
+      const hasLateGrant = this.#cancelRetryTimeout(instance);
+      if (this.#needsAnotherRelease(answer, hasLateGrant)) this.releaseUnusedGrant(instance);
       if (this.#onQuorumAnswered !== undefined && this.isAnsweredByQuorum) this.#onQuorumAnswered();
       listener?.(answer, instance);
     });
   }
 
-  /**
-   * Handles the reply to a release that was still in flight when a late grant arrived from the same instance. If that
-   * release failed, sends another one.
-   */
-  #retryIfFailed(instance: number, answer: unknown): void {
-    this.#context.sharedTimer.delete(this.#retryTimeouts[instance] as TimedOperation);
+  /** Returns whether there was a timeout, which means that a late grant arrived while the release was in flight. */
+  #cancelRetryTimeout(instance: number): boolean {
+    const timeout = this.#retryTimeouts[instance];
+    if (timeout === undefined) return false;
+    this.#context.sharedTimer.delete(timeout);
     this.#retryTimeouts[instance] = undefined;
-    if (countReleased(answer) === undefined) this.releaseUnusedGrant(instance);
+    return true;
+  }
+
+  #needsAnotherRelease(answer: unknown, hasLateGrant: boolean): boolean {
+    if (!hasLateGrant && !this.wasAcquireResent) return false;
+    const released = countReleased(answer);
+    if (released === undefined) return hasLateGrant;
+    // A duplicate of the acquire request may still arrive and take the lock again. Only a release that doesn't find the
+    // lock leaves a tombstone, which blocks it.
+    return this.wasAcquireResent && released > 0;
   }
 
   /**

@@ -1,0 +1,75 @@
+/** A grant that arrives too late to be used must be released, or it would block the lock until it expires. */
+import { describe, expect, it, vi } from 'vitest';
+import { ManualWorld } from '../../../../src/base/world.ts';
+import { keysOf } from '../../../../src/locks/redlock/core/key.ts';
+import type { RequestBatcher } from '../../../../src/locks/redlock/instance/request-batcher.ts';
+import { PendingReleases } from '../../../../src/locks/redlock/quorum/pending-releases.ts';
+import { buildContext } from '../../../../src/locks/redlock/quorum/quorum-context.ts';
+
+const INSTANCE_TIMEOUT_MS = 100;
+
+/** Sends a release to the only instance, whose replies the test delivers. */
+function startRelease({ wasAcquireResent = false } = {}) {
+  const world = new ManualWorld();
+  const context = buildContext(
+    [{ name: 'instance', evaluate: () => new Promise(() => {}) }],
+    { world, instanceTimeoutMs: INSTANCE_TIMEOUT_MS },
+    {},
+    { layout: { naming: 'prefixed' }, onReconnect: () => {}, onGracePeriod: () => {} },
+  );
+  const send = vi.spyOn(context.batchers[0] as RequestBatcher, 'send').mockImplementation(() => {});
+  const releases = new PendingReleases(context, { resources: [keysOf('lock:', 'a')], value: 'me' }, 10_000);
+  releases.wasAcquireResent = wasAcquireResent;
+  releases.releaseUnusedGrant(0);
+  return {
+    world,
+    releases,
+    reply: (answer: unknown) => send.mock.lastCall?.[1](answer, 0),
+    sentCount: () => send.mock.calls.length,
+  };
+}
+
+describe('a late grant while a release is in flight', () => {
+  it.each([
+    { title: 'needs no second release if the first one succeeds', answer: 1, count: 1 },
+    { title: 'is released again if the connection fails', answer: new Error('ECONNRESET'), count: 2 },
+    { title: 'is released again if the script fails', answer: ['error', 'MISCONF'], count: 2 },
+  ])('$title', ({ answer, count }) => {
+    const { world, releases, reply, sentCount } = startRelease();
+    releases.releaseLateGrant(0);
+    expect(sentCount()).toBe(1);
+    reply(answer);
+    expect(sentCount()).toBe(count);
+    world.advance(INSTANCE_TIMEOUT_MS * 10);
+    expect(sentCount()).toBe(count);
+  });
+
+  it('is released again, once, if the first release times out', () => {
+    const { world, releases, sentCount } = startRelease();
+    releases.releaseLateGrant(0);
+    releases.releaseLateGrant(0);
+    world.advance(INSTANCE_TIMEOUT_MS - 1);
+    expect(sentCount()).toBe(1);
+    world.advance(INSTANCE_TIMEOUT_MS * 10);
+    expect(sentCount()).toBe(2);
+  });
+});
+
+it('a late grant is released at once if no release is in flight', () => {
+  const { releases, reply, sentCount } = startRelease();
+  reply(0);
+  releases.releaseLateGrant(0);
+  expect(sentCount()).toBe(2);
+});
+
+it.each([false, true])(
+  'a resent acquire request is blocked by a release that finds no lock (late grant: %s)',
+  (hasLateGrant) => {
+    const { releases, reply, sentCount } = startRelease({ wasAcquireResent: true });
+    if (hasLateGrant) releases.releaseLateGrant(0);
+    reply(1);
+    expect(sentCount()).toBe(2);
+    reply(0);
+    expect(sentCount()).toBe(2);
+  },
+);
