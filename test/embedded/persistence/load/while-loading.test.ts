@@ -26,8 +26,9 @@ const ACTIONS: Readonly<Record<string, (engine: Engine) => unknown>> = {
   ),
   'save()': (engine) => engine.save().catch(() => {}),
   'close()': (engine) => engine.close(),
-  'a save point that needs no changes': (engine) => {
-    engine.call('CONFIG', 'SET', 'save', '1 0');
+  'a save point that DEBUG POPULATE reaches': (engine) => {
+    engine.call('CONFIG', 'SET', 'save', '1 1');
+    engine.call('DEBUG', 'POPULATE', 10);
     engine.clock.advance(2_000);
   },
 };

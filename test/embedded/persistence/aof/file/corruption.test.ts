@@ -7,7 +7,11 @@ import { afterAll, describe, expect, it } from 'vitest';
 import { type ByteString, bytes } from '../../../../../src/base/bytes.ts';
 import type { Effect } from '../../../../../src/embedded/core/command/effect.ts';
 import { type CommandGroup, readAofFile } from '../../../../../src/embedded/persistence/aof/file/aof-file.ts';
-import { Batch, CHECKSUM_LINE_LENGTH } from '../../../../../src/embedded/persistence/aof/file/batch.ts';
+import {
+  Batch,
+  CHECKSUM_LINE_LENGTH,
+  formatChecksumLine,
+} from '../../../../../src/embedded/persistence/aof/file/batch.ts';
 import { checksumOf } from '../../../../../src/embedded/persistence/aof/file/checksum.ts';
 import { CommandReader } from '../../../../../src/embedded/persistence/aof/file/command-reader.ts';
 import { runProcedureSync } from '../../../../../src/embedded/persistence/disk/disk-operation.ts';
@@ -184,10 +188,8 @@ describe('reading an AOF', () => {
       request(['SET', 'k', 'v']).slice(0, -3),
       request(['MULTI']) + request(['DEL', 'k']),
     ]) {
-      const [length, sum] = [text.length, checksumOf(Buffer.from(text))].map((n) =>
-        n.toString(16).padStart(8, '0'),
-      );
-      const content = Buffer.concat([Buffer.from(`#SUM:${length}:${sum}\r\n${text}`), withChecksums()]);
+      const checksumLine = formatChecksumLine(text.length, checksumOf(Buffer.from(text)));
+      const content = Buffer.concat([Buffer.from(checksumLine + text), withChecksums()]);
       expect(await read(content)).toMatchObject({ found: [], state: 'damaged' });
     }
   });
