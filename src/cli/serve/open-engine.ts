@@ -1,6 +1,7 @@
 /** Creates the engine for `tidelock serve`: in memory, or with a data directory if the settings ask for persistence. */
 import type { CompatServer } from '../../embedded/compat/compat.ts';
 import { Engine } from '../../embedded/engine/engine.ts';
+import { ClosedWhileLoadingError } from '../../embedded/persistence/load/load.ts';
 import { type Setting, settingText } from './setting.ts';
 
 /** Settings that are passed to the engine when it is created, and so don't need to be applied again. */
@@ -23,13 +24,13 @@ export interface OpenEngineOptions {
 
 /**
  * Data is persisted if `dir`, `dbfilename`, a save point or `appendonly yes` is set. `dir` defaults to the working
- * directory.
+ * directory. Returns undefined if a client sent SHUTDOWN while the data was loading.
  * @param prepare is called before the data is loaded
  */
 export async function openEngine(
   { settings, compat, skipModules = false }: OpenEngineOptions,
   prepare: (engine: Engine) => Promise<void>,
-): Promise<Engine> {
+): Promise<Engine | undefined> {
   const text = (name: string): string | undefined => settingText(settings, name);
   const own = {
     databases: Number(text('databases') ?? DEFAULT_DATABASE_COUNT),
@@ -55,5 +56,8 @@ export async function openEngine(
     ...((appendonly === 'yes' || appendonly === 'no') && { appendonly: appendonly === 'yes' }),
     ...(dbfilename !== undefined && { dbfilename }),
     ...(save !== undefined && { save }),
+  }).catch((error: unknown) => {
+    if (error instanceof ClosedWhileLoadingError) return undefined;
+    throw error;
   });
 }

@@ -77,6 +77,7 @@ export async function serve(request: ServeRequest): Promise<void> {
     capMaxClients(core);
     if ((await measureDataBytes(core)) > MAX_BYTES_BEFORE_LISTEN) servers = await listen(opened, settings);
   });
+  if (engine === undefined) return;
   const giveUp = async (error: unknown): Promise<never> => {
     await engine.close();
     throw error;

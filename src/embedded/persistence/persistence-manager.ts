@@ -40,7 +40,7 @@ import {
 } from './error-replies.ts';
 import { DatasetLoader } from './load/dataset-loader.ts';
 import { describeDroppedData } from './load/dropped-data.ts';
-import { deliverReport, type LoadOptions, loadOwnSnapshot } from './load/load.ts';
+import { ClosedWhileLoadingError, deliverReport, type LoadOptions, loadOwnSnapshot } from './load/load.ts';
 import { LoadProgressLogger } from './load/load-progress-logger.ts';
 import { readRdbBytesSync, readRdbFileSync } from './load/rdb-input.ts';
 import type { DirectoryLock } from './lock/directory-lock.ts';
@@ -173,8 +173,7 @@ export class PersistenceManager implements Persistence {
       if (core.stats.unsavedChanges > 0) this.dataReplaced();
       this.#scheduleTick();
     } catch (error) {
-      if (core.isClosed)
-        throw new Error('the engine was closed while its data was loading', { cause: error });
+      if (core.isClosed) throw new ClosedWhileLoadingError(error);
       throw error instanceof ErrorReply ? new Error(error.text) : error;
     } finally {
       core.keyspace.isLoading = false;

@@ -3,6 +3,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
+import { Engine } from '../../../src/embedded/engine/engine.ts';
 import { buildCommandLine, type CommandLine } from '../../support/cli/command-line.ts';
 import { shutDown } from '../../support/cli/shut-down.ts';
 import { freePort } from '../../support/redis/guarded-server.ts';
@@ -39,4 +40,20 @@ it('a server with a small AOF answers a client that connects immediately, and lo
       expected === ':2\r\n',
     );
   }
+});
+
+it('SHUTDOWN while a large AOF is loading exits with code 0, and keeps the data', async () => {
+  const directory = join(dir, 'large');
+  const keyCount = 100_000;
+  const writer = await Engine.open({ dir: directory, appendonly: true, save: '' });
+  for (let index = 0; index < keyCount; index++) writer.call('SET', `key${index}`, 'value');
+  await writer.close();
+  const port = await freePort();
+  const server = tidelock.start(['serve', '--port', `${port}`, '--dir', directory]);
+  const client = await connectEarly(port);
+  client.send('SHUTDOWN\r\n');
+  expect(await server.waitForExit()).toMatchObject({ code: 0, stderr: '' });
+  client.close();
+  await using reopened = await Engine.open({ dir: directory });
+  expect(reopened.call('DBSIZE')).toBe(keyCount);
 });

@@ -13,6 +13,12 @@ export interface LoadOptions extends ReadOptions {
   readonly onLoaded?: (report: LoadReport) => void;
 }
 
+export class ClosedWhileLoadingError extends Error {
+  constructor(cause: unknown) {
+    super('the engine was closed while its data was loading', { cause });
+  }
+}
+
 /** Loads the engine's own snapshot file, and resumes replication from the offset that it records. */
 export async function loadOwnSnapshot(core: Core, path: string, options: ReadOptions): Promise<LoadReport> {
   // A replica keeps expired keys, because only its master decides what has expired.
