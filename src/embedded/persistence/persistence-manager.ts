@@ -169,7 +169,7 @@ export class PersistenceManager implements Persistence {
       this.#startup = undefined;
       core.config.appendonly = startup.appendonly ?? core.config.appendonly;
       this.setAofEnabled(core.config.appendonly);
-      // The AOF has missed any `restore()` or DEBUG POPULATE during the load.
+      // The AOF has missed any `restore()` during the load.
       if (core.stats.unsavedChanges > 0) this.dataReplaced();
       this.#scheduleTick();
     } catch (error) {

@@ -26,9 +26,8 @@ const ACTIONS: Readonly<Record<string, (engine: Engine) => unknown>> = {
   ),
   'save()': (engine) => engine.save().catch(() => {}),
   'close()': (engine) => engine.close(),
-  'a save point that DEBUG POPULATE reaches': (engine) => {
-    engine.call('CONFIG', 'SET', 'save', '1 1');
-    engine.call('DEBUG', 'POPULATE', 10);
+  'the snapshot that restore() schedules': (engine) => {
+    engine.restore(new Engine().snapshot());
     engine.clock.advance(2_000);
   },
 };
