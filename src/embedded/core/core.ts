@@ -51,6 +51,8 @@ export class Core implements ExecutorHost {
   commands: CommandTable;
   readonly executor: Executor;
   readonly cron: Cron;
+  /** Identifies an engine together with its snapshots. Another engine that opens the same directory has its own. */
+  origin = Symbol();
 
   readonly keyspace: Keyspace;
   readonly fieldExpiry: FieldExpiry = new FieldExpiry(this);
@@ -151,7 +153,7 @@ export class Core implements ExecutorHost {
     this.copyDataFrom(other);
     this.replication.ifCreated?.dataReplaced();
     // With the other engine's settings, this one would stop saving its data, or save it in other files.
-    const isFromElsewhere = this.config.dir !== '' && this.config.dir !== other.config.dir;
+    const isFromElsewhere = this.config.dir !== '' && this.origin !== other.origin;
     const kept = isFromElsewhere ? STORAGE_SETTINGS : (['appendonly'] as const);
     Object.assign(
       this.config,

@@ -25,6 +25,7 @@ class CoreSnapshot implements Snapshot {
 export function snapshotOf(original: Core): Snapshot {
   const { world, compat, commands } = original;
   const core = new Core(world, commands, Object.assign(new Config(), original.config), compat);
+  core.origin = original.origin;
   core.compileCache = original.compileCache;
   core.scripts.factory = () => luaScriptRunner(core);
   copyInto(core, original);
