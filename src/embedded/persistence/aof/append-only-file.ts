@@ -7,12 +7,14 @@
 
 import { isBusy } from '../../../base/busy-file.ts';
 import { ErrorReply } from '../../../base/reply.ts';
+import type { Timer } from '../../../base/world.ts';
 import type { Core } from '../../core/core.ts';
 import type { LogLevel } from '../../core/parameter/log.ts';
 import type { PersistenceInfo } from '../../core/port/persistence.ts';
 import { type AppendableFile, type Disk, isDiskFull } from '../disk/disk.ts';
 import { type DiskProcedure, runProcedureAsync, runProcedureSync } from '../disk/disk-operation.ts';
 import { saveFile } from '../disk/save-file.ts';
+import { DatasetLoader } from '../load/dataset-loader.ts';
 import type { ReadOptions } from '../load/rdb-input.ts';
 import { stashDataset } from '../load/stash-dataset.ts';
 import { DatasetWriter } from '../snapshot/dataset-writer.ts';
@@ -63,6 +65,7 @@ export class AppendOnlyFile {
   #unsubscribeFromEffects: (() => void) | undefined;
   #rewrite: RunningRewrite | undefined;
   #isRewriteScheduled = false;
+  #retryTimer: Timer | undefined;
   /**
    * Set when it is unknown which writes reached the disk, as after a failed fsync. Only a rewrite can recover from
    * that.
@@ -127,6 +130,8 @@ export class AppendOnlyFile {
   async load(options: ReadOptions): Promise<AofReport | undefined> {
     const manifest = await this.#directory.readManifest();
     if (manifest === undefined && !this.#directory.hasLegacyFile) return undefined;
+    // An AOF without an RDB preamble would be replayed on top of anything that `onLoading` has restored.
+    new DatasetLoader(this.#core).finish();
     const report = await runProcedureAsync(loadAof(this.#core, this.#directory.filesOf(manifest), options));
     this.#manifest = this.#manifestOnDisk = manifest;
     this.#isLegacySingleFile = manifest === undefined;
@@ -181,12 +186,12 @@ export class AppendOnlyFile {
   }
 
   /**
-   * Turns the AOF on. Its base file is written in the background, with retries until that succeeds. Only then is the
-   * AOF valid.
+   * Turns the AOF on. Its base file is written in the background, after any running snapshot and with retries until
+   * that succeeds. Only then is the AOF valid.
    */
   turnOn(): void {
     this.#subscribeToEffects();
-    this.#beginRewrite();
+    this.rewriteInBackground({ schedules: false });
   }
 
   /** @throws ErrorReply if a rewrite is in progress */
@@ -213,6 +218,7 @@ export class AppendOnlyFile {
       log(`The AOF is off, but its directory could not be synced: ${(error as Error).message}`, 'warning');
     }
     this.#manifest = undefined;
+    this.#isRewriteScheduled = false;
     this.abandon();
     this.#options.onWriteErrorChange();
     try {
@@ -240,8 +246,8 @@ export class AppendOnlyFile {
 
   /** Starts a rewrite if one is due. */
   tick(): void {
-    if (!this.isOn || this.isRewriting || this.#options.isSaving() || this.#options.hasLostDirectoryLock())
-      return;
+    if (!this.isOn || this.isRewriting || this.#retryTimer !== undefined) return;
+    if (this.#options.isSaving() || this.#options.hasLostDirectoryLock()) return;
     const isWanted = this.#isRewriteScheduled || this.#manifest === undefined || this.#needsRewrite;
     if (isWanted || this.#autoRewritePolicy.needsRewrite(this.#size)) this.#beginRewrite();
   }
@@ -417,8 +423,6 @@ export class AppendOnlyFile {
     this.#lastRewriteSeconds = this.#secondsSince(rewrite.startedAtMs);
     this.#core.cron.wake();
     if (rewrite.isAborted) return false;
-    const isUrgent = this.#manifest === undefined || this.#needsRewrite;
-    if (isUrgent) this.#core.world.setTimer(() => this.tick(), REWRITE_RETRY_DELAY_MS);
     if (error === undefined) {
       this.#rewriteCount++;
       this.#autoRewritePolicy.consecutiveFailures = 0;
@@ -426,8 +430,18 @@ export class AppendOnlyFile {
       return true;
     }
     this.#autoRewritePolicy.recordFailure();
+    if (this.#manifest === undefined || this.#needsRewrite) this.#retryRewriteLater();
     log(`Background AOF rewrite terminated with error: ${error.message}`, 'warning');
     return false;
+  }
+
+  /** Waits before the next attempt, which gives the save points a chance to write a snapshot. */
+  #retryRewriteLater(): void {
+    this.#retryTimer?.cancel();
+    this.#retryTimer = this.#core.world.setTimer(() => {
+      this.#retryTimer = undefined;
+      this.tick();
+    }, REWRITE_RETRY_DELAY_MS);
   }
 
   /**

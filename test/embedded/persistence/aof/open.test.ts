@@ -184,6 +184,41 @@ describe('a data directory with an AOF', () => {
     expect([readSettings(), engine.call('CONFIG', 'GET', 'hz')]).toEqual([before, { hz: '20' }]);
   });
 
+  it('keeps its own persistence settings when it restores a snapshot of an earlier engine in its directory', async () => {
+    const earlier = await open({ save: '', dbfilename: 'earlier.rdb' });
+    const snapshot = earlier.snapshot();
+    await earlier.close();
+    const engine = await open({ save: '60 1' });
+    for (let count = 0; count < 2; count++) engine.restore(snapshot);
+    expect(engine.call('CONFIG', 'GET', 'save', 'dbfilename')).toEqual({
+      save: '60 1',
+      dbfilename: 'dump.rdb',
+    });
+  });
+
+  it('takes the persistence settings from a snapshot of its own', async () => {
+    const engine = await open({ save: '60 1' });
+    const snapshot = engine.snapshot();
+    engine.call('CONFIG', 'SET', 'save', '');
+    engine.restore(snapshot);
+    expect(engine.call('CONFIG', 'GET', 'save')).toEqual({ save: '60 1' });
+  });
+
+  it('keeps writing snapshots while the AOF cannot be created, and retries that once a second', async () => {
+    const engine = await open({ appendonly: false, save: '1 1', clock: 'manual' });
+    writeFileSync(join(dir, 'appendonlydir'), '');
+    engine.call('CONFIG', 'SET', 'appendonly', 'yes');
+    engine.call('SET', 'k', 'v');
+    for (let elapsedMs = 0; elapsedMs < 2_500; elapsedMs += 100) {
+      await until('the files', () => !/(bgsave|rewrite)_in_progress:1/.test(String(engine.call('INFO'))));
+      engine.clock.advance(100);
+    }
+    expect([info(engine, 'rdb_saves'), info(engine, 'aof_rewrites_consecutive_failures')]).toEqual([
+      '1',
+      '3',
+    ]);
+  });
+
   it('replays writes to a key that has since expired without reviving it', async () => {
     // The clock stands still in the past, so the key expires only after the restart.
     const engine = await open({ appendonly: true, world: new ManualWorld({ startMs: 1_000_000 }) });

@@ -93,7 +93,11 @@ async function play(appendfsync: string, steps: readonly StepName[]) {
       acknowledged.push(...pending.splice(0));
     },
   };
-  for (const step of steps) await STEPS_WITH_TOGGLES[step](subject);
+  for (const step of steps) {
+    await STEPS_WITH_TOGGLES[step](subject);
+    // Both walk over the keys, which only one can do at a time.
+    expect([info(engine, 'rdb_bgsave_in_progress'), info(engine, 'aof_rewrite_in_progress')]).toContain('0');
+  }
   return {
     ...subject,
     repairDisk: () =>
@@ -148,6 +152,15 @@ it('writes resume if one failed while the first rewrite was being retried', asyn
   await expectWritesToResume(
     await play('everysec', ['turn the AOF off', ...failRewrite, ...retry, ...failAgain]),
   );
+});
+
+it('an AOF that is turned on during a snapshot is written afterwards', async () => {
+  const steps = ['turn the AOF off', 'write', 'snapshot', 'turn the AOF on', 'write'] as const;
+  const subject = await play('always', steps);
+  expect(info(subject.engine, 'aof_rewrite_scheduled')).toBe('1');
+  await expectWritesToResume(subject);
+  expect(info(subject.engine, 'aof_rewrites')).toBe('1');
+  await subject.expectAcknowledgedIn(subject.disk.durableFiles);
 });
 
 function forRandomSteps(
