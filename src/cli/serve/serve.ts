@@ -83,13 +83,13 @@ export async function serve(request: ServeRequest): Promise<void> {
     throw error;
   };
   if (servers.length === 0) servers = await listen(engine, settings).catch(giveUp);
-  const http = request.http && (await listenHttp(engine, settings, request.http).catch(giveUp));
   const { config, log } = engine.core;
   if (config['cluster-enabled']) {
     const { startClusterNode } = await import('./cluster-file.ts');
     startClusterNode(engine.core, text('cluster-config-file') || 'nodes.conf');
   }
   if (master !== undefined) engine.core.replication.get()?.replicaOf(master);
+  const http = request.http && (await listenHttp(engine, settings, request.http).catch(giveUp));
   const address = servers[0]?.address ?? '';
   // Replace the process title, as redis-server does, so that the process list no longer shows a password.
   process.title = `tidelock ${address}`;

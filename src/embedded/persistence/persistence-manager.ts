@@ -22,9 +22,8 @@ import type {
 import { loadingError } from '../core/run/request-check.ts';
 import { AOF_OFF_INFO } from './aof/aof-info.ts';
 import { AppendOnlyFile } from './aof/append-only-file.ts';
-import { findOutdatedAof } from './aof/outdated-aof.ts';
 import type { Disk } from './disk/disk.ts';
-import { isMissingFileError, pathExists } from './disk/path-exists.ts';
+import { isMissingFileError } from './disk/path-exists.ts';
 import {
   AOF_NOT_LOADED,
   AOF_REWRITE_IN_PROGRESS,
@@ -39,9 +38,8 @@ import {
   SNAPSHOT_FAILED_AOF_STAYS_ON,
 } from './error-replies.ts';
 import { DatasetLoader } from './load/dataset-loader.ts';
-import { describeDroppedData } from './load/dropped-data.ts';
-import { ClosedWhileLoadingError, deliverReport, type LoadOptions, loadOwnSnapshot } from './load/load.ts';
-import { LoadProgressLogger } from './load/load-progress-logger.ts';
+import { ClosedWhileLoadingError, deliverReport, type LoadOptions } from './load/load.ts';
+import { loadDirectory } from './load/load-directory.ts';
 import { readRdbBytesSync, readRdbFileSync } from './load/rdb-input.ts';
 import type { DirectoryLock } from './lock/directory-lock.ts';
 import { describeLockLoss } from './lock/lock-guarded-disk.ts';
@@ -62,8 +60,11 @@ export interface PersistenceManagerOptions {
   readonly log?: (message: string, level?: LogLevel) => void;
 }
 
+type StartupOptions = LoadOptions & { readonly appendonly?: boolean | undefined };
+
 interface Startup {
   isDataComplete: boolean;
+  finished?: Promise<void>;
   /** The last value of a CONFIG SET, which is applied afterwards. */
   appendonly?: boolean;
 }
@@ -127,59 +128,11 @@ export class PersistenceManager implements Persistence {
    * on or off; if it is undefined, the AOF stays as it was.
    * @throws RdbFileError or AofFileError
    */
-  async load(
-    { appendonly, ...options }: LoadOptions & { readonly appendonly?: boolean | undefined },
-    onLoading: () => void | Promise<void>,
-  ): Promise<void> {
-    const core = this.#core;
-    const aof = this.#aof;
-    const { directory, disk, lock } = this.#options;
-    if (aof === undefined || directory === undefined) throw new Error('only a data directory can be loaded');
+  load(options: StartupOptions, onLoading: () => void | Promise<void>): Promise<void> {
     const startup: Startup = { isDataComplete: false };
     this.#startup = startup;
-    core.keyspace.isLoading = true;
-    core.executor.setRejectionSource('loading', true);
-    try {
-      await onLoading();
-      const path = this.#snapshotPathIn(directory);
-      for (const file of [path, aof.manifestPath]) await lock?.prepareToRead(file);
-      const loadProgress = new LoadProgressLogger(core.world, this.#log);
-      const reading = {
-        ...options,
-        onProgress: (progress: Parameters<LoadProgressLogger['logProgress']>[0]) => {
-          loadProgress.logProgress(progress);
-          options.onProgress?.(progress);
-        },
-      };
-      const outdated = await findOutdatedAof({ directory, disk, log: this.#log }, path, core.config);
-      const report = outdated === undefined ? await aof.load(reading) : undefined;
-      const loaded = report ?? (pathExists(path) ? await loadOwnSnapshot(core, path, reading) : undefined);
-      startup.isDataComplete = true;
-      loadProgress.logFinished(report === undefined ? 'disk' : 'append only file');
-      if (loaded !== undefined) {
-        this.lastLoadCounts = loaded;
-        for (const loss of describeDroppedData(loaded)) this.#log(loss, 'warning');
-        deliverReport(core, loaded, options);
-      }
-      await outdated?.renameAsOutdated();
-      core.config.appendonly = appendonly ?? (outdated ?? report) !== undefined;
-      if (core.config.appendonly) await aof.start(report, { isTakeover: lock?.isTakeover });
-      else if (report !== undefined) this.#turnOffAof(aof);
-      await lock?.finishTakeover();
-      this.#startup = undefined;
-      core.config.appendonly = startup.appendonly ?? core.config.appendonly;
-      this.setAofEnabled(core.config.appendonly);
-      // The AOF has missed any `restore()` during the load.
-      if (core.stats.unsavedChanges > 0) this.dataReplaced();
-      this.#scheduleTick();
-    } catch (error) {
-      if (core.isClosed) throw new ClosedWhileLoadingError(error);
-      throw error instanceof ErrorReply ? new Error(error.text) : error;
-    } finally {
-      core.keyspace.isLoading = false;
-      core.executor.setRejectionSource('loading', false);
-      this.#updateRejectionSource();
-    }
+    startup.finished = this.#load(startup, options, onLoading);
+    return startup.finished;
   }
 
   save(): void {
@@ -240,6 +193,8 @@ export class PersistenceManager implements Persistence {
   async saveTo(path: string): Promise<void> {
     if (this.#startup?.isDataComplete === false)
       throw new Error('the data is still loading: call save() after Engine.open() has resolved');
+    // The rest of the startup may write a snapshot or an AOF base of its own.
+    if (this.#startup !== undefined) await this.#startup.finished;
     while (this.#isBackgroundWriteRunning) await this.#waitForBackgroundWrite();
     const running = this.#startSave(path);
     if (!(await running.done))
@@ -431,6 +386,57 @@ export class PersistenceManager implements Persistence {
       aof?.writeError?.text ??
       (isActive ? 'a script was running' : (this.#writer.lastError as Error).message);
     return `the last changes are not saved in ${this.#options.directory}: ${reason}`;
+  }
+
+  async #load(
+    startup: Startup,
+    options: StartupOptions,
+    onLoading: () => void | Promise<void>,
+  ): Promise<void> {
+    const core = this.#core;
+    const aof = this.#aof;
+    const { directory, disk, lock } = this.#options;
+    if (aof === undefined || directory === undefined) throw new Error('only a data directory can be loaded');
+    // CONFIG GET and CONFIG REWRITE work during the load.
+    core.config.appendonly = options.appendonly ?? false;
+    core.keyspace.isLoading = true;
+    core.executor.setRejectionSource('loading', true);
+    const isClosed = (): boolean => this.#isClosing || this.#isClosed;
+    try {
+      await onLoading();
+      const files = {
+        directory,
+        disk,
+        lock,
+        aof,
+        log: this.#log,
+        snapshotPath: this.#snapshotPathIn(directory),
+      };
+      const { report, aofReport, outdatedAof } = await loadDirectory(core, files, options);
+      startup.isDataComplete = true;
+      if (report !== undefined) {
+        this.lastLoadCounts = report;
+        deliverReport(core, report, options);
+      }
+      await outdatedAof?.renameAsOutdated();
+      core.config.appendonly = options.appendonly ?? (outdatedAof ?? aofReport) !== undefined;
+      if (core.config.appendonly) await aof.start(aofReport, { isTakeover: lock?.isTakeover });
+      else if (aofReport !== undefined) this.#turnOffAof(aof);
+      await lock?.finishTakeover();
+      if (isClosed()) throw ENGINE_CLOSED;
+      this.#startup = undefined;
+      core.config.appendonly = startup.appendonly ?? core.config.appendonly;
+      this.setAofEnabled(core.config.appendonly);
+      // The AOF has missed any `restore()` during the load.
+      if (core.stats.unsavedChanges > 0) this.dataReplaced();
+    } catch (error) {
+      if (isClosed()) throw new ClosedWhileLoadingError(error);
+      throw error instanceof ErrorReply ? new Error(error.text) : error;
+    } finally {
+      core.keyspace.isLoading = false;
+      core.executor.setRejectionSource('loading', false);
+      this.#updateRejectionSource();
+    }
   }
 
   #snapshotPathIn(directory: string): string {

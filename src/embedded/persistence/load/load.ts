@@ -19,16 +19,6 @@ export class ClosedWhileLoadingError extends Error {
   }
 }
 
-/** Loads the engine's own snapshot file, and resumes replication from the offset that it records. */
-export async function loadOwnSnapshot(core: Core, path: string, options: ReadOptions): Promise<LoadReport> {
-  // A replica keeps expired keys, because only its master decides what has expired.
-  const loader = new DatasetLoader(core, { keepsExpired: core.config.replicaof !== '' });
-  await readRdbFile(path, loader, options);
-  const report = loader.finish();
-  loader.resumeReplication();
-  return report;
-}
-
 /** Replaces the engine's data with the file's contents. @throws RdbFileError, leaving the data unchanged */
 export async function loadInto(
   core: Core,

@@ -59,15 +59,35 @@ describe.each([true, false])('while a directory with appendonly %s is loading', 
     expect(reopened.call('LRANGE', 'list', 0, -1)).toEqual(['kept']);
   });
 
-  it('save(path) works in onLoaded', async () => {
-    const path = join(dir, 'backup.rdb');
+  it.each([true, false])(
+    'save(path) works in onLoaded, with the option appendonly: %s',
+    async (isAofWanted) => {
+      const path = join(dir, 'backup.rdb');
+      let loading: Engine | undefined;
+      let saved: Promise<unknown> | undefined;
+      const onLoading = (engine: Engine) => void (loading = engine);
+      const onLoaded = () => void (saved = Promise.all([loading?.save(path), loading?.save()]));
+      await using _ = await Engine.open({ dir, appendonly: isAofWanted, onLoading, onLoaded });
+      await saved;
+      await using backup = await Engine.load(path);
+      expect(backup.call('LRANGE', 'list', 0, -1)).toEqual(['kept']);
+    },
+  );
+
+  it('SHUTDOWN after the last read makes Engine.open reject', async () => {
     let loading: Engine | undefined;
-    let saved: Promise<void> | undefined;
     const onLoading = (engine: Engine) => void (loading = engine);
-    await using _ = await Engine.open({ dir, onLoading, onLoaded: () => void (saved = loading?.save(path)) });
-    await saved;
-    await using backup = await Engine.load(path);
-    expect(backup.call('LRANGE', 'list', 0, -1)).toEqual(['kept']);
+    const onLoaded = () => void send('SHUTDOWN')(loading as Engine);
+    await expect(Engine.open({ dir, onLoading, onLoaded })).rejects.toThrow(
+      'closed while its data was loading',
+    );
+  });
+
+  it('CONFIG GET, which CONFIG REWRITE would store, returns the appendonly option', async () => {
+    let setting: unknown;
+    const onLoading = (engine: Engine) => void (setting = engine.call('CONFIG', 'GET', 'appendonly'));
+    await using _ = await Engine.open({ dir, appendonly, onLoading });
+    expect(setting).toEqual({ appendonly: appendonly ? 'yes' : 'no' });
   });
 
   it('the data of restore() is saved', async () => {
@@ -86,6 +106,15 @@ describe.each([true, false])('while a directory with appendonly %s is loading', 
     expect(engine.call('CONFIG', 'GET', 'appendonly')).toEqual({ appendonly: setting });
     expect(info(engine, 'aof_enabled')).toBe(setting === 'yes' ? '1' : '0');
   });
+});
+
+it('an AOF without an RDB preamble replaces the data that onLoading has restored', async () => {
+  const engine = await Engine.open({ dir, appendonly: true, config: { 'aof-use-rdb-preamble': 'no' } });
+  engine.call('RPUSH', 'list', 'once');
+  const snapshot = engine.snapshot();
+  await engine.close();
+  await using reopened = await Engine.open({ dir, onLoading: (loading) => loading.restore(snapshot) });
+  expect(reopened.call('LRANGE', 'list', 0, -1)).toEqual(['once']);
 });
 
 it('replaying a FLUSHALL from the AOF leaves the snapshot alone', async () => {
