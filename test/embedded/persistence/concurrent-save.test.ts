@@ -1,8 +1,10 @@
 /** Tests saves that overlap with each other, with a long script, with `close()` or with the end of the process. */
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { describe, expect, it } from 'vitest';
-import type { Engine } from '../../../src/embedded/engine/engine.ts';
+import { describe, expect, it, onTestFinished } from 'vitest';
+import { Engine } from '../../../src/embedded/engine/engine.ts';
 import { EngineConnection } from '../../support/commands/differential.ts';
 import { until } from '../../support/until.ts';
 import { info, readSnapshot, reopen, startWithSnapshot } from './aof/simulated-engine.ts';
@@ -162,3 +164,23 @@ function withResolvers(): { promise: Promise<void>; resolve: () => void } {
   const promise = new Promise<void>((settle) => (resolve = settle));
   return { promise, resolve };
 }
+
+it('SHUTDOWN leaves a snapshot alone that is up to date', async () => {
+  const dir = mkdtempSync(join(tmpdir(), 'tidelock-shutdown-'));
+  onTestFinished(() => rmSync(dir, { recursive: true }));
+  const log: string[] = [];
+  const engine = await Engine.open({ dir, onLog: (message) => log.push(message) });
+  for (const request of ['SET k old', 'SAVE', 'SHUTDOWN'])
+    new EngineConnection(engine).call(request.split(' '));
+  await engine.close();
+  expect(log.join('\n')).not.toContain('final RDB snapshot');
+  expect(await readSnapshot(readFileSync(join(dir, 'dump.rdb')))).toBe('old');
+});
+
+it('the exit handler saves nothing after SHUTDOWN NOSAVE', async () => {
+  const { engine, disk, snapshots } = await startWithSnapshot();
+  for (const request of ['SET k new', 'SHUTDOWN NOSAVE'])
+    new EngineConnection(engine).call(request.split(' '));
+  expect(snapshots.saveAtExit()).toBeUndefined();
+  expect(await readSnapshot(disk.afterPowerLoss(PATH))).toBe('old');
+});

@@ -1,5 +1,5 @@
 /** The drop-in for `redlock`, on engines with a manual clock. */
-import { describe, expect, it, vi } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import type { Lock4 } from '../../../src/locks/node-redlock/lock.ts';
 import Redlock, { ExecutionError, Lock, LockError, ResourceLockedError } from '../../../src/node-redlock.ts';
 import { LockUnavailable } from '../../../src/redlock.ts';
@@ -197,6 +197,18 @@ describe('using', () => {
     });
     expect((await advanceUntilSettled(trueClock, running, 4)).value).toEqual(new Error('mine'));
     expect(seen).toEqual([true, 1]);
+  });
+
+  it("tries a failed extension again while the lock is valid, and doesn't abort the signal", async () => {
+    const { trueClock, pod, sleep } = dropInFixture();
+    const extend = vi.spyOn(Redlock.prototype, 'extend').mockRejectedValueOnce(new Error('unreachable'));
+    onTestFinished(() => extend.mockRestore());
+    const running = pod().using(['a'], 1_000, async (signal, context) => {
+      await sleep(900);
+      return [signal.aborted, context.extensions];
+    });
+    await advanceTime(trueClock, 910, 2);
+    expect([await running, extend.mock.calls.length]).toEqual([[false, 1], 2]);
   });
 
   it('rejects if the lock was lost before the callback returned', async () => {

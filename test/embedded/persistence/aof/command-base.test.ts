@@ -108,6 +108,24 @@ describe('an AOF base file without an RDB preamble', () => {
     expect(STATE_QUERIES.map((question) => again.call(question))).toEqual(before);
   });
 
+  it('contains large collections that still have a compact encoding', async () => {
+    const config = {
+      'set-max-intset-entries': 5000,
+      'hash-max-listpack-entries': 5000,
+      'zset-max-listpack-entries': 5000,
+    };
+    const engine = await open({ config });
+    engine.call('SADD', 'set', ...many(1500, (i) => [`${i}`]));
+    engine.call('HSET', 'hash', ...many(1500, (i) => [`f${i}`, `v${i}`]));
+    engine.call('ZADD', 'zset', ...many(1500, (i) => [`${i}`, `m${i}`]));
+    const encodings = ['set', 'hash', 'zset'].map((key) => engine.call('OBJECT', 'ENCODING', key));
+    expect(encodings).toEqual(['intset', 'listpack', 'listpack']);
+    await rewrite(engine);
+    const digest = engine.call('DEBUG', 'DIGEST');
+    await engine.close();
+    expect((await open()).call('DEBUG', 'DIGEST')).toBe(digest);
+  });
+
   it.skipIf(!oracleAvailable)('can be exchanged with redis-server in both directions', async () => {
     const engine = await open({ compat: REFERENCE_COMPAT });
     const ours = new EngineConnection(engine);

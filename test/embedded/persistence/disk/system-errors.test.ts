@@ -214,3 +214,14 @@ describe('an engine whose lock file was deleted', () => {
     },
   );
 });
+
+it('close() only warns if the directory is deleted during the final snapshot', async () => {
+  const log: string[] = [];
+  const engine = await Engine.open({ dir, onLog: (message) => log.push(message) });
+  engine.call('SET', 'k', 'old');
+  using _ = interceptFs(dir, ({ name, path }) => {
+    if (name === 'open' && basename(path).startsWith('temp-')) rmSync(dir, { recursive: true, force: true });
+  });
+  await engine.close();
+  expect(log.join('\n')).toContain('no longer exists, so the unsaved changes were discarded');
+});

@@ -3,7 +3,7 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { Engine } from '../../../../src/embedded/engine/engine.ts';
 import { EngineConnection } from '../../../support/commands/differential.ts';
 import { until } from '../../../support/until.ts';
@@ -124,4 +124,31 @@ it('replaying a FLUSHALL from the AOF leaves the snapshot alone', async () => {
   await using reopened = await Engine.open({ dir });
   expect(info(reopened, 'rdb_changes_since_last_save')).toBe('0');
   expect(await readSnapshot(readFileSync(join(dir, 'dump.rdb')))).toBe('new');
+});
+
+describe('an AOF that holds more than the memory allows', () => {
+  const KEY_COUNT = 100;
+  beforeEach(async () => {
+    await using engine = await Engine.open({ dir, appendonly: true });
+    for (let index = 0; index < KEY_COUNT; index++) engine.call('SET', `key${index}`, 'value');
+  });
+
+  it('loses no keys to eviction if a request arrives while it is loading', async () => {
+    let loading: Engine | undefined;
+    const onLoaded = (): void => {
+      for (const request of ['CONFIG SET maxmemory 1', 'INFO', 'CONFIG SET maxmemory 0'])
+        send(request)(loading as Engine);
+    };
+    const config = { 'maxmemory-policy': 'allkeys-random' };
+    await using engine = await Engine.open({ dir, config, onLoading: (e) => void (loading = e), onLoaded });
+    expect(engine.call('DBSIZE')).toBe(KEY_COUNT);
+  });
+
+  it('is rejected, and left intact, if the heap is full', async () => {
+    const onLoading = ({ core }: Engine) =>
+      void vi.spyOn(core.memory, 'tryReserveForRequest').mockReturnValue(false);
+    await expect(Engine.open({ dir, onLoading })).rejects.toThrow(/memory|heap/);
+    await using reopened = await Engine.open({ dir });
+    expect(reopened.call('DBSIZE')).toBe(KEY_COUNT);
+  });
 });

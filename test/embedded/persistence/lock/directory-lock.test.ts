@@ -25,6 +25,7 @@ import { lockDirectory } from '../../../../src/embedded/persistence/lock/directo
 import type { PersistenceManager } from '../../../../src/embedded/persistence/persistence-manager.ts';
 import { runProgram } from '../../../support/program.ts';
 import { until } from '../../../support/until.ts';
+import { interceptFs, systemError } from '../disk/intercept-fs.ts';
 
 const LOCK_MODULE = new URL('../../../../src/embedded/persistence/lock/directory-lock.ts', import.meta.url)
   .href;
@@ -126,6 +127,20 @@ describe('the lock of a data directory', () => {
     await lock.release();
     expect(readdirSync(dir)).toEqual([]);
   });
+
+  it.each(['stat', 'rename'])(
+    "isn't taken over if the %s of its owner's lock file fails",
+    async (failing) => {
+      const path = foreignLockFile();
+      {
+        using _ = interceptFs(path, (call) => {
+          if (call.name === failing) throw systemError('EIO', call);
+        });
+        await expect(lockDirectory(dir, new FastForwardWorld())).rejects.toThrow('EIO');
+      }
+      expect(readdirSync(dir)).toEqual([basename(path)]);
+    },
+  );
 
   it('stays with an owner whose event loop is blocked, however often others try to lock', async () => {
     const code = `const { lockDirectory } = await import('${LOCK_MODULE}');

@@ -160,6 +160,22 @@ describe('reading an AOF', () => {
     }
   });
 
+  it('reports corruption if a damaged length makes a value swallow the batches after it', async () => {
+    const damaged = withChecksums([[effect('SET', 'k', 'v'.repeat(100))]])
+      .latin1Slice()
+      .replace('$100', '$900');
+    const content = Buffer.concat([Buffer.from(damaged, 'latin1'), withChecksums()]);
+    expect(await read(content)).toMatchObject({ found: [], state: 'damaged' });
+  });
+
+  it('reports corruption if two batches in a row are damaged, and an intact one follows', async () => {
+    const damaged = withChecksums([[effect('SET', 'k', 'old')]])
+      .latin1Slice()
+      .replace('old', 'new');
+    const content = Buffer.concat([Buffer.from(damaged.repeat(2), 'latin1'), withChecksums()]);
+    expect(await read(content)).toMatchObject({ found: [], state: 'damaged' });
+  });
+
   it('treats a zeroed sector as truncation, or as corruption if it had already been synced', async () => {
     const first = withChecksums(Array.from({ length: 40 }, (_, i) => [effect('SET', `key${i}`, 'value')]));
     const holed = (syncedBytes: number): Buffer => {
