@@ -228,7 +228,7 @@ export const LAZY_PARTS: LazyParts = {
     'embedded/persistence/lock/lock-guarded-disk.ts': [SNAPSHOTS_FILE],
     'embedded/persistence/load/dataset-loader.ts': [SNAPSHOTS_FILE, RDB_INPUT_FILE],
     'embedded/persistence/load/load.ts': [ENVIRONMENT_FILE, SNAPSHOTS_FILE],
-    'embedded/persistence/load/load-directory.ts': [SNAPSHOTS_FILE],
+    'embedded/persistence/load-directory.ts': [SNAPSHOTS_FILE],
     'embedded/persistence/load/rdb-input.ts': [SNAPSHOTS_FILE],
     'embedded/persistence/aof/append-only-file.ts': [SNAPSHOTS_FILE],
     'embedded/persistence/error-replies.ts': [SNAPSHOTS_FILE],

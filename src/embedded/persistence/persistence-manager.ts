@@ -39,8 +39,8 @@ import {
 } from './error-replies.ts';
 import { DatasetLoader } from './load/dataset-loader.ts';
 import { ClosedWhileLoadingError, deliverReport, type LoadOptions } from './load/load.ts';
-import { loadDirectory } from './load/load-directory.ts';
 import { readRdbBytesSync, readRdbFileSync } from './load/rdb-input.ts';
+import { loadDirectory } from './load-directory.ts';
 import type { DirectoryLock } from './lock/directory-lock.ts';
 import { describeLockLoss } from './lock/lock-guarded-disk.ts';
 import { writeRdbSync } from './snapshot/dataset-writer.ts';

@@ -1,15 +1,15 @@
 /** Loads a data directory at startup: the AOF, or the snapshot if there is no AOF or the snapshot is newer. */
-import type { Core } from '../../core/core.ts';
-import type { LogLevel } from '../../core/parameter/log.ts';
-import type { AppendOnlyFile } from '../aof/append-only-file.ts';
-import { findOutdatedAof } from '../aof/outdated-aof.ts';
-import type { Disk } from '../disk/disk.ts';
-import { pathExists } from '../disk/path-exists.ts';
-import type { DirectoryLock } from '../lock/directory-lock.ts';
-import { DatasetLoader, type LoadReport } from './dataset-loader.ts';
-import { describeDroppedData } from './dropped-data.ts';
-import { LoadProgressLogger } from './load-progress-logger.ts';
-import { type ReadOptions, readRdbFile } from './rdb-input.ts';
+import type { Core } from '../core/core.ts';
+import type { LogLevel } from '../core/parameter/log.ts';
+import type { AppendOnlyFile } from './aof/append-only-file.ts';
+import { findOutdatedAof } from './aof/outdated-aof.ts';
+import type { Disk } from './disk/disk.ts';
+import { pathExists } from './disk/path-exists.ts';
+import { DatasetLoader, type LoadReport } from './load/dataset-loader.ts';
+import { describeDroppedData } from './load/dropped-data.ts';
+import { LoadProgressLogger } from './load/load-progress-logger.ts';
+import { type ReadOptions, readRdbFile } from './load/rdb-input.ts';
+import type { DirectoryLock } from './lock/directory-lock.ts';
 
 interface DataFiles {
   readonly directory: string;
