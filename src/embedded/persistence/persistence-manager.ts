@@ -96,7 +96,7 @@ export class PersistenceManager implements Persistence {
       log: this.#log,
       isOwnSnapshotPath: (path) => path === this.path,
       onFinished: () => this.#updateRejectionSource(),
-      onIdle: () => this.#scheduleTick(),
+      onIdle: () => this.#startWaitingWork(),
     });
     const { directory, lock } = options;
     if (directory === undefined) return;
@@ -429,6 +429,8 @@ export class PersistenceManager implements Persistence {
       this.setAofEnabled(core.config.appendonly);
       // The AOF has missed any `restore()` during the load.
       if (core.stats.unsavedChanges > 0) this.dataReplaced();
+      // Start expiring the loaded keys, unless that is about to be up to a master.
+      if (core.config.replicaof === '') this.#scheduleTick();
     } catch (error) {
       if (isClosed()) throw new ClosedWhileLoadingError(error);
       throw error instanceof ErrorReply ? new Error(error.text) : error;
@@ -541,6 +543,12 @@ export class PersistenceManager implements Persistence {
     } catch (error) {
       throw aofNotDeletedError(error as Error);
     }
+  }
+
+  /** Starts an AOF rewrite that was waiting for a snapshot at once, because the next snapshot could delay it again. */
+  #startWaitingWork(): void {
+    if (!this.#isClosing && !this.#isClosed) this.#aof?.tick();
+    this.#scheduleTick();
   }
 
   /** Makes sure that work which is due starts even if no command follows. */

@@ -219,6 +219,16 @@ describe('a data directory with an AOF', () => {
     ]);
   });
 
+  it('expires loaded keys without waiting for a command', async () => {
+    const world = new ManualWorld();
+    const first = await open({ appendonly: true, world });
+    first.call('SET', 'k', 'v', 'PX', 400);
+    await first.close();
+    const engine = await open({ world });
+    world.advance(1_000);
+    expect(engine.call('DBSIZE')).toBe(0);
+  });
+
   it('replays writes to a key that has since expired without reviving it', async () => {
     // The clock stands still in the past, so the key expires only after the restart.
     const engine = await open({ appendonly: true, world: new ManualWorld({ startMs: 1_000_000 }) });

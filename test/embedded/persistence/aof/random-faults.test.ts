@@ -8,6 +8,7 @@ import { describe, expect, it } from 'vitest';
 import type { Engine } from '../../../../src/embedded/engine/engine.ts';
 import { EngineConnection } from '../../../support/commands/differential.ts';
 import { quickOrFull } from '../../../support/effort.ts';
+import { until } from '../../../support/until.ts';
 import { SimulatedDisk } from '../snapshot/simulated-disk.ts';
 import { engineOn, info, reopen } from './simulated-engine.ts';
 
@@ -158,8 +159,9 @@ it('an AOF that is turned on during a snapshot is written afterwards', async () 
   const steps = ['turn the AOF off', 'write', 'snapshot', 'turn the AOF on', 'write'] as const;
   const subject = await play('always', steps);
   expect(info(subject.engine, 'aof_rewrite_scheduled')).toBe('1');
-  await expectWritesToResume(subject);
-  expect(info(subject.engine, 'aof_rewrites')).toBe('1');
+  // The clock stands still, so the rewrite must start without a timer.
+  await until('the rewrite', () => info(subject.engine, 'aof_rewrites') === '1');
+  STEPS.write(subject);
   await subject.expectAcknowledgedIn(subject.disk.durableFiles);
 });
 
