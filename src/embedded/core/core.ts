@@ -153,7 +153,7 @@ export class Core implements ExecutorHost {
     this.copyDataFrom(other);
     this.replication.ifCreated?.dataReplaced();
     // With the other engine's settings, this one would stop saving its data, or save it in other files.
-    const isFromElsewhere = this.config.dir !== '' && this.origin !== other.origin;
+    const isFromElsewhere = this.persistence.ifCreated?.path !== undefined && this.origin !== other.origin;
     const kept = isFromElsewhere ? STORAGE_SETTINGS : (['appendonly'] as const);
     Object.assign(
       this.config,

@@ -117,7 +117,6 @@ export class PersistenceManager implements Persistence {
     return Math.floor(this.#writer.lastSaveAtMs / 1000);
   }
 
-  /** The path of the snapshot file, or undefined for an in-memory engine. */
   get path(): string | undefined {
     const { directory } = this.#options;
     return directory === undefined ? undefined : this.#snapshotPathIn(directory);

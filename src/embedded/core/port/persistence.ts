@@ -6,6 +6,8 @@ import type { Command } from '../command/command.ts';
 export type PersistenceInfo = Readonly<Record<string, string | number>>;
 
 export interface Persistence {
+  /** The path of the snapshot file, or undefined for an in-memory engine. */
+  readonly path: string | undefined;
   /** The Unix time in seconds of the last successful snapshot, or of the engine's start if there hasn't been one. */
   readonly lastSaveAtSeconds: number;
   /** Writes a snapshot, blocking all other commands (SAVE). @throws ErrorReply */

@@ -196,12 +196,15 @@ describe('a data directory with an AOF', () => {
     });
   });
 
-  it('takes the persistence settings from a snapshot of its own', async () => {
+  it('takes the persistence settings from a snapshot of its own, and so does its fork', async () => {
     const engine = await open({ save: '60 1' });
     const snapshot = engine.snapshot();
-    engine.call('CONFIG', 'SET', 'save', '');
-    engine.restore(snapshot);
-    expect(engine.call('CONFIG', 'GET', 'save')).toEqual({ save: '60 1' });
+    await using fork = engine.fork();
+    for (const each of [engine, fork]) {
+      each.call('CONFIG', 'SET', 'save', '');
+      each.restore(snapshot);
+      expect(each.call('CONFIG', 'GET', 'save')).toEqual({ save: '60 1' });
+    }
   });
 
   it('keeps writing snapshots while the AOF cannot be created, and retries that once a second', async () => {
