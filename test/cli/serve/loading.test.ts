@@ -3,9 +3,13 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
+import { fromText } from '../../../src/base/bytes.ts';
+import { openEngine } from '../../../src/cli/serve/open-engine.ts';
+import { settingsOf } from '../../../src/cli/serve/setting.ts';
 import { Engine } from '../../../src/embedded/engine/engine.ts';
 import { buildCommandLine, type CommandLine } from '../../support/cli/command-line.ts';
 import { shutDown } from '../../support/cli/shut-down.ts';
+import { EngineConnection } from '../../support/commands/differential.ts';
 import { freePort } from '../../support/redis/guarded-server.ts';
 import { RawConnection } from '../../support/wire/raw-connection.ts';
 
@@ -42,7 +46,15 @@ it('a server with a small AOF answers a client that connects immediately, and lo
   }
 });
 
-it('SHUTDOWN while a large AOF is loading exits with code 0, and keeps the data', async () => {
+it('SHUTDOWN before the data has loaded leaves no engine to serve, and is not an error', async () => {
+  const settings = settingsOf([
+    { name: 'dir', args: [fromText(join(dir, 'early'))], location: 'redis.conf:1' },
+  ]);
+  const prepare = async (engine: Engine) => void new EngineConnection(engine).call(['SHUTDOWN']);
+  expect(await openEngine({ settings }, prepare)).toBeUndefined();
+});
+
+it('SHUTDOWN from the first client of a server with a large AOF exits with code 0, and keeps the data', async () => {
   const directory = join(dir, 'large');
   const keyCount = 100_000;
   const writer = await Engine.open({ dir: directory, appendonly: true, save: '' });
