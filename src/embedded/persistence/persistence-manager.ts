@@ -396,7 +396,7 @@ export class PersistenceManager implements Persistence {
     const aof = this.#aof;
     const { directory, disk, lock } = this.#options;
     if (aof === undefined || directory === undefined) throw new Error('only a data directory can be loaded');
-    // CONFIG GET and CONFIG REWRITE work during the load.
+    // Otherwise, a CONFIG REWRITE during the load would turn the AOF off in the configuration file.
     core.config.appendonly = options.appendonly ?? false;
     core.keyspace.isLoading = true;
     core.executor.setRejectionSource('loading', true);
@@ -428,7 +428,7 @@ export class PersistenceManager implements Persistence {
       this.setAofEnabled(core.config.appendonly);
       // The AOF has missed any `restore()` during the load.
       if (core.stats.unsavedChanges > 0) this.dataReplaced();
-      // Start expiring the loaded keys, unless that is about to be up to a master.
+      // Start expiring the loaded keys. A replica leaves that to its master.
       if (core.config.replicaof === '') this.#scheduleTick();
     } catch (error) {
       if (isClosed()) throw new ClosedWhileLoadingError(error);
@@ -544,7 +544,7 @@ export class PersistenceManager implements Persistence {
     }
   }
 
-  /** Starts an AOF rewrite that was waiting for a snapshot at once, because the next snapshot could delay it again. */
+  /** Called when a snapshot ends. A waiting AOF rewrite starts at once, before another snapshot can delay it. */
   #startWaitingWork(): void {
     if (!this.#isClosing && !this.#isClosed) this.#aof?.tick();
     this.#scheduleTick();
