@@ -431,8 +431,10 @@ export class PersistenceManager implements Persistence {
       // Start expiring the loaded keys. A replica leaves that to its master.
       if (core.config.replicaof === '') this.#scheduleTick();
     } catch (error) {
-      if (isClosed()) throw new ClosedWhileLoadingError(error);
-      throw error instanceof ErrorReply ? new Error(error.text) : error;
+      if (!isClosed()) throw error instanceof ErrorReply ? new Error(error.text) : error;
+      // `close` may have finished before the AOF was opened.
+      aof.abandon();
+      throw new ClosedWhileLoadingError(error);
     } finally {
       core.keyspace.isLoading = false;
       core.executor.setRejectionSource('loading', false);
