@@ -58,7 +58,7 @@ it('SHUTDOWN from the first client of a server with a large AOF exits with code 
   const directory = join(dir, 'large');
   const keyCount = 100_000;
   const writer = await Engine.open({ dir: directory, appendonly: true, save: '' });
-  for (let index = 0; index < keyCount; index++) writer.call('SET', `key${index}`, 'value');
+  for (let batch = 0; batch < 100; batch++) writer.call('DEBUG', 'POPULATE', keyCount / 100, `key${batch}`);
   await writer.close();
   const port = await freePort();
   const server = tidelock.start(['serve', '--port', `${port}`, '--dir', directory]);
