@@ -74,13 +74,14 @@ describe.each([true, false])('while a directory with appendonly %s is loading', 
     },
   );
 
-  it('SHUTDOWN after the last read makes Engine.open reject', async () => {
+  it('SHUTDOWN after the last read makes Engine.open reject, and leaves the AOF closed', async () => {
     let loading: Engine | undefined;
     const onLoading = (engine: Engine) => void (loading = engine);
     const onLoaded = () => void send('SHUTDOWN')(loading as Engine);
     await expect(Engine.open({ dir, onLoading, onLoaded })).rejects.toThrow(
       'closed while its data was loading',
     );
+    expect(info(loading as Engine, 'aof_enabled')).toBe('0');
   });
 
   it('CONFIG GET, which CONFIG REWRITE would store, returns the appendonly option', async () => {
