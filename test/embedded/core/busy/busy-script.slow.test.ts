@@ -12,6 +12,16 @@ import { INFINITE_LOOPS } from '../../../vm/infinite-loops.ts';
 
 const BUSY = '-BUSY Redis is busy running a script. You can only call SCRIPT KILL or SHUTDOWN NOSAVE.\r\n';
 
+/**
+ * Lua code that loops until another client's ECHO has been rejected with BUSY. A loop with a fixed count could finish
+ * before the test's requests arrive.
+ */
+const WAIT_FOR_ECHO = `
+  local function echoStats() return redis.call('INFO', 'commandstats'):match('cmdstat_echo:%S+') end
+  local before = echoStats()
+  repeat for i = 1, 1e5 do end until echoStats() ~= before
+`;
+
 describe('SCRIPT KILL from a new connection stops an infinite loop anywhere in a script', () => {
   let target: Target;
   let stop: () => Promise<void>;
@@ -41,7 +51,7 @@ local turns = 0
 redis.register_function('counting', function() while true do turns = turns + 1 end end)
 redis.register_function('endless', function() while true do end end)
 redis.register_function('writing', function()
-  redis.call('SET', 'a', 1) for i = 1, 3e7 do local x = i % 7 end return redis.call('INCR', 'a')
+  redis.call('SET', 'a', 1) ${WAIT_FOR_ECHO} return redis.call('INCR', 'a')
 end)`;
 
 /** The requests that new connections send, in order, while a script is running. The last request ends the script. */
@@ -107,7 +117,7 @@ const CONVERSATIONS: readonly Conversation[] = [
   {
     title: 'a function that has written cannot be killed',
     script: ['FCALL', 'writing', '0'],
-    asked: ['FUNCTION KILL', 'SCRIPT KILL'],
+    asked: ['FUNCTION KILL', 'SCRIPT KILL', 'ECHO finish'],
   },
   {
     title: 'FUNCTION KILL and FUNCTION STATS are rejected while an EVAL script runs',
@@ -159,14 +169,14 @@ describe.skipIf(!oracleAvailable)(
     });
 
     it('SCRIPT KILL replies UNKILLABLE for a script that has written, and the script continues', async () => {
-      const source =
-        "redis.call('SET', 'a', 1) for i = 1, 3e7 do local x = i % 7 end return redis.call('INCR', 'a')";
-      const script = ['EVAL', source, '0'];
-      const [ours, theirs] = await Promise.all([
-        converse(target, script, ['GET a', 'SCRIPT KILL']),
-        converse(oracle.port, script, ['GET a', 'SCRIPT KILL']),
-      ]);
-      expect(ours).toEqual(theirs);
+      const script = [
+        'EVAL',
+        `redis.call('SET', 'a', 1) ${WAIT_FOR_ECHO} return redis.call('INCR', 'a')`,
+        '0',
+      ];
+      const asked = ['GET a', 'SCRIPT KILL', 'ECHO finish'];
+      const ours = await converse(target, script, asked);
+      expect(ours).toEqual(await converse(oracle.port, script, asked));
       expect(ours[1]).toMatch(/UNKILLABLE/);
     });
 
@@ -231,13 +241,11 @@ describe('before busy-reply-threshold is reached', () => {
 describe('when a client disconnects during its script', () => {
   it('the script runs to completion and its reply is discarded', async () => {
     const { target, stop } = await startBusyEngineServer();
-    const source = "for i = 1, 1e8 do end redis.call('SET', 'done', 'yes')";
+    const source = `${WAIT_FOR_ECHO} redis.call('SET', 'done', 'yes')`;
     const client = await startScript(target, 'EVAL', source, '0');
     expect(await callOnNewConnection(target, 'PING')).toBe(BUSY);
     client.close();
-    const after = await startScript(target, 'PING');
-    await after.read();
-    after.close();
+    expect(await callOnNewConnection(target, 'ECHO', 'finish')).toBe(BUSY);
     const waiter = await startScript(target, 'PING');
     let done = await waiter.read();
     while (!done.includes('yes')) done = await waiter.call('GET', 'done');
