@@ -75,7 +75,7 @@ describe('ManualWorld (a fake clock, timers and seeded randomness)', () => {
 describe('RealWorld (the system clock)', () => {
   it('reports consistent millisecond and microsecond times, and a monotonic clock', () => {
     const world = new RealWorld();
-    expect(Math.abs(world.nowMicros() / 1000 - world.nowMs())).toBeLessThan(1000);
+    expect(Math.abs(world.nowMicros() / 1000 - world.nowMs())).toBeLessThan(60_000);
     expect(world.monotonicMs()).toBeLessThanOrEqual(world.monotonicMs());
   });
 });

@@ -216,7 +216,7 @@ describe('the waitForDisk option', () => {
     });
     const locks = new Redlock(clients, { waitForDisk: true });
     const lock = await locks.acquire('a', { ttlMs: 10_000 });
-    expect(await lock.extend()).toBeGreaterThan(9_000);
+    expect(await lock.extend({ ttlMs: 30_000 })).toBeGreaterThan(10_000);
     expect((await lock.release()).wasHeld).toBe(true);
     expect(new Set(waited)).toEqual(new Set(['acquire-v2 2000', 'extend-v2 2000', 'join-v2 2000']));
     const alone = new Redlock(clients.slice(2), { waitForDisk: true, restart: 'nothing', waitMs: 0 });

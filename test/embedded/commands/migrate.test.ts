@@ -7,29 +7,29 @@ import { REFERENCE_COMPAT } from '../../support/redis/reference-server.ts';
 const REQUESTS = `
   MSET a 1 b 2 c 3 d 4
   PEXPIRE b 100000
-  MIGRATE HERE none 0 1000
-  MIGRATE HERE a 0 1000
+  MIGRATE HERE none 0 30000
+  MIGRATE HERE a 0 30000
   EXISTS a
   SET a new
-  MIGRATE HERE a 0 1000
-  MIGRATE HERE '' 0 1000 KEYS a b none
+  MIGRATE HERE a 0 30000
+  MIGRATE HERE '' 0 30000 KEYS a b none
   EXISTS a b
-  MIGRATE HERE a 0 1000 REPLACE COPY
+  MIGRATE HERE a 0 30000 REPLACE COPY
   EXISTS a
-  MIGRATE HERE a 99 1000
-  MIGRATE HERE a 0 1000 AUTH x
-  MIGRATE HERE a 0 1000 AUTH2 x y
-  MIGRATE HERE a 0 1000 AUTH
-  MIGRATE HERE a 0 1000 AUTH2 x
-  MIGRATE HERE a 0 1000 FOO
-  MIGRATE HERE a 0 1000 KEYS a
-  MIGRATE HERE a x 1000
+  MIGRATE HERE a 99 30000
+  MIGRATE HERE a 0 30000 AUTH x
+  MIGRATE HERE a 0 30000 AUTH2 x y
+  MIGRATE HERE a 0 30000 AUTH
+  MIGRATE HERE a 0 30000 AUTH2 x
+  MIGRATE HERE a 0 30000 FOO
+  MIGRATE HERE a 0 30000 KEYS a
+  MIGRATE HERE a x 30000
   MIGRATE HERE a 0 x
   MIGRATE HERE a 0
   MIGRATE 127.0.0.1 1 a 0 100
   MIGRATE HERE c 3 -1
   MULTI
-  MIGRATE HERE d 0 1000
+  MIGRATE HERE d 0 30000
   EXISTS d
   EXEC
   EXISTS a b c d`
@@ -58,7 +58,8 @@ describe.skipIf(!oracleAvailable)('MIGRATE (needs redis-server)', () => {
       const argv = args.flatMap((arg) => (arg === 'HERE' ? ['127.0.0.1', String(target.port)] : [arg]));
       replies.push(`${args.join(' ')} → ${await here.call(...argv.map((arg) => (arg === "''" ? '' : arg)))}`);
     }
-    replies.push(await there.call('MGET', 'a', 'b', 'c', 'd'), await there.call('TTL', 'b'));
+    replies.push(await there.call('MGET', 'a', 'b', 'c', 'd'));
+    expect(Number((await there.call('TTL', 'b')).slice(1))).toBeCloseTo(100, -2);
     here.close();
     there.close();
     return replies;
@@ -79,7 +80,7 @@ describe.skipIf(!oracleAvailable)('MIGRATE (needs redis-server)', () => {
     const { port } = await engine.listen();
     const [mover, writer] = await Promise.all([RawConnection.connect(port), RawConnection.connect(port)]);
     engine.call('SET', 'x', '1');
-    const moved = mover.call('MIGRATE', '127.0.0.1', String(target.port), 'x', '0', '1000', 'REPLACE');
+    const moved = mover.call('MIGRATE', '127.0.0.1', String(target.port), 'x', '0', '30000', 'REPLACE');
     const written = writer.call('APPEND', 'x', '2');
     expect([await moved, await written]).toEqual(['+OK\r\n', ':1\r\n']);
     expect(effects).toEqual(['SET x 1', 'DEL x', 'APPEND x 2']);

@@ -21,7 +21,7 @@ describe('SET and DELEX', () => {
   it('SET with IFEQ or IFNE writes only if the current value meets the condition', () => {
     expect(
       replies(
-        new Engine(),
+        new Engine({ clock: 'manual' }),
         `SET k a IFEQ a | GET k | SET k a IFNE b | SET k b IFEQ x | GET k | SET k b IFEQ a GET | SET k c IFNE b GET
          SET k c IFEQ b EX 100 | TTL k | SET k d IFEQ c KEEPTTL | TTL k | SET k e IFNE c | TTL k | SET k x NX IFEQ e
          SET k x IFEQ | RPUSH l a | SET l x IFEQ a`,

@@ -109,7 +109,9 @@ async function waitUntilSynced(master: Member, replica: Member): Promise<void> {
     const [theirs, ours] = [await replica.info(), await master.info()];
     return theirs.master_link_status === 'up' && theirs.master_repl_offset === ours.master_repl_offset;
   });
-  expect(await keysOf(replica)).toEqual(await keysOf(master));
+  // A key may expire between two of these reads.
+  const [before, copied, after] = [await keysOf(master), await keysOf(replica), await keysOf(master)];
+  expect([before, after]).toContainEqual(copied);
 }
 
 describe.skipIf(!oracleAvailable)('after a restart (needs redis-server)', () => {
@@ -158,6 +160,8 @@ describe.skipIf(!oracleAvailable)('after a restart (needs redis-server)', () => 
     await write(master, 'SET early 1', 'SET short 1 PX 300');
     await waitUntilSynced(master, replica);
     const id = (await master.info()).master_replid;
+    // Suspends expiry, because a DEL after the snapshot would move the replica past it.
+    await master.call('CLIENT', 'PAUSE', '60000', 'WRITE');
     await master.stop();
     await new Promise((resolve) => setTimeout(resolve, 300));
     await master.start(after);

@@ -10,10 +10,10 @@ it('a Redlock across three clusters survives a failover that loses the lock in o
   const lock = await locks.acquire('orders:42', { ttlMs: 10_000 });
   const [first] = clusters;
   await first?.failover(first.masterOf('{orders:42}'), { loseLastMs: 10_000 });
-  expect(await locks.tryAcquire('orders:42', { ttlMs: 1000 })).toBeUndefined();
+  expect(await locks.tryAcquire('orders:42', { ttlMs: 10_000 })).toBeUndefined();
   await lock.extend({ ttlMs: 5000 });
   await lock.release();
-  const next = await locks.acquire('orders:42', { ttlMs: 1000 });
+  const next = await locks.acquire('orders:42', { ttlMs: 10_000 });
   expect(next.token).toBeGreaterThan(lock.token);
   await next.release();
   await locks.close();

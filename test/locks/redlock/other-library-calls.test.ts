@@ -14,7 +14,7 @@ function expectNearly(found: number, ms: number): void {
 
 describe('a number in place of the options', () => {
   it('is the TTL, in acquire, tryAcquire, extend and using', async () => {
-    const locks = new Redlock(engines());
+    const locks = new Redlock([1, 2, 3].map(() => new Engine({ clock: 'manual' })));
     expectNearly((await locks.acquire(['a'], 60_000)).remainingMs, 60_000);
     expectNearly((await locks.tryAcquire('b', 50_000))?.remainingMs ?? 0, 50_000);
     expectNearly(await (await locks.acquire('c')).extend(40_000), 40_000);

@@ -56,3 +56,8 @@ function shape(value: unknown): unknown {
 export async function namesIn(call: Promise<unknown>): Promise<unknown> {
   return String(await call).match(/(?<=^|\s)[\w-]+(?=[:=])/gm);
 }
+
+/** Rounds a TTL in seconds up to a multiple of ten, so that servers agree on it even if one was asked a little later. */
+export function roundTtl(seconds: number): number {
+  return seconds > 0 ? Math.ceil(seconds / 10) * 10 : seconds;
+}

@@ -4,6 +4,7 @@
  */
 import { expect } from 'vitest';
 import { Engine } from '../../../src/embedded/engine/engine.ts';
+import { roundTtl } from '../client/reply.ts';
 import { type Oracle, RawConnection } from '../redis/oracle.ts';
 import { REFERENCE_COMPAT } from '../redis/reference-server.ts';
 import { encodeCall } from '../wire/resp-frame.ts';
@@ -56,8 +57,9 @@ export async function expectSameOnBothServers(
   }
 }
 
-/** Connection ids and idle times differ between servers, so only the type of these replies is compared. */
+/** Rounds TTLs, and keeps only the type of replies with connection ids or idle times, which differ between servers. */
 function normalizeReply(reply: string, request: string): string {
+  if (request.startsWith('TTL ')) return reply.replace(/(?<=^:)\d+/, (ttl) => `${roundTtl(Number(ttl))}`);
   return /^(HELLO|OBJECT IDLETIME)/.test(request) ? reply.slice(0, 1) : reply;
 }
 

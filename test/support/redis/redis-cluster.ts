@@ -32,6 +32,8 @@ export async function startCluster(): Promise<RedisCluster> {
       const info = await server.call('CLUSTER', 'INFO');
       return info.includes('cluster_state:ok') && info.includes(`cluster_known_nodes:${NODES}`);
     });
+  // A short timeout helps the cluster to form quickly, but it would let a slow node pass for a failed one.
+  for (const server of servers) await server.call('CONFIG', 'SET', 'cluster-node-timeout', '15000');
   return {
     servers,
     nodes: servers.map(({ port }) => ({ host: '127.0.0.1', port })),

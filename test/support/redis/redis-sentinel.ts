@@ -55,7 +55,8 @@ export async function startSentinelSetup(): Promise<SentinelSetup> {
   };
 }
 
-export async function startSentinel(masterPort: number, downAfterMs = 500): Promise<Sentinel> {
+/** By default, it waits so long that it never mistakes a slow master for a failed one. */
+export async function startSentinel(masterPort: number, downAfterMs = 60_000): Promise<Sentinel> {
   const port = await freePort();
   const dir = mkdtempSync(join(tmpdir(), 'tidelock-sentinel-'));
   const config = join(dir, 'sentinel.conf');

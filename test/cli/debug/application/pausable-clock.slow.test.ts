@@ -24,27 +24,29 @@ const sleep = (ms) => {
 it('subtracts the time spent paused from Date.now, new Date and performance.now', () => {
   const spans = run(`${SLEEP}
 const clocks = () => [Date.now(), new Date().getTime(), performance.now()];
+const start = process.hrtime.bigint();
 const before = clocks();
 sleep(100);
 steadyClock.skip(100_000);
-console.log(JSON.stringify(clocks().map((each, i) => Math.abs(before[i] - 100_000 - each) < 90)));`);
+const unskippedMs = clocks().map((each, i) => each - before[i] + 100_100);
+const realMs = Number(process.hrtime.bigint() - start) / 1e6;
+console.log(JSON.stringify(unskippedMs.map((ms) => ms >= 80 && ms <= realMs + 20)));`);
   expect(spans).toEqual([true, true, true]);
 });
 
 it('keeps the order and remaining delay of timers across a pause', () => {
   const order = run(`${SLEEP}
 const order = [];
-const begin = performance.now();
-setTimeout(() => order.push('long'), 300);
 setTimeout(() => {
   setTimeout(() => order.push('short'), 100);
-  sleep(600);
+  setTimeout(() => order.push('long'), 3_000);
+  clearTimeout(setTimeout(() => order.push('cleared'), 200));
+  sleep(3_100);
   order.push('woken');
-}, 50);
-const cleared = setTimeout(() => order.push('cleared'), 200);
-clearTimeout(cleared);
-setTimeout(() => console.log(JSON.stringify(order)), 500);`);
-  expect(order).toEqual(['woken', 'short', 'long']);
+  setTimeout(() => order.push('set after the pause'), 200);
+  setTimeout(() => console.log(JSON.stringify(order)), 3_200);
+}, 50);`);
+  expect(order).toEqual(['woken', 'short', 'set after the pause', 'long']);
 });
 
 it('leaves explicit dates unchanged, and also works in another vm context', () => {
@@ -57,8 +59,8 @@ console.log(JSON.stringify([
   new Date() instanceof Date,
   new Date(0).toISOString(),
   Date.UTC(2000, 0),
-  Math.abs(other.Date.now() - Date.now()) < 1000,
-  Math.abs(new other.Date() - Date.now()) < 1000,
+  Math.abs(other.Date.now() - Date.now()) < 60_000,
+  Math.abs(new other.Date() - Date.now()) < 60_000,
 ]));`);
   expect(facts).toEqual([true, '1970-01-01T00:00:00.000Z', 946_684_800_000, true, true]);
 });

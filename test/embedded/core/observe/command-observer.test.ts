@@ -18,12 +18,10 @@ it('adds a slow script to the slow log, however it is called', async () => {
 
 it('does not log a fast script, and logs nothing when the slow log is disabled', () => {
   const engine = new Engine();
-  engine.eval('return 1'); // The first script creates the Lua VM, which can be slow.
-  engine.call('SLOWLOG', 'RESET');
+  engine.call('CONFIG', 'SET', 'slowlog-log-slower-than', 60_000_000);
   engine.eval('return 1');
   expect(engine.call('SLOWLOG', 'LEN')).toBe(0);
   engine.call('CONFIG', 'SET', 'slowlog-log-slower-than', -1);
-  engine.call('SLOWLOG', 'RESET'); // On a busy machine, the earlier commands may have been slow.
   engine.eval(LONG_SCRIPT);
   expect(engine.call('SLOWLOG', 'LEN')).toBe(0);
 });

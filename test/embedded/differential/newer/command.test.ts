@@ -61,7 +61,7 @@ const SCENARIOS: readonly Scenario[] = [
        MSETEX 2 c 1 d 2 NX PX 5000
        MSETEX 2 c 1 d 2 PX 5000 XX
        MSETEX 2 c 1 d 2 PX 5000 XX NX
-       MSETEX 2 c 1 d 2 PX 5000 PX 300
+       MSETEX 2 c 1 d 2 PX 5000 PX 30000
        MSETEX 2 c 1 d 2 XX XX
        MSETEX 2 c 1 d 2 PX
        MSETEX 2 c 1 d 2 PX 0
@@ -211,7 +211,9 @@ const SCENARIOS: readonly Scenario[] = [
   [
     'COMMANDLOG subcommands',
     ...splitRequests(
-      `COMMANDLOG
+      `CONFIG SET slowlog-log-slower-than -1
+       SLOWLOG RESET
+       COMMANDLOG
        COMMANDLOG NOSUCH
        COMMANDLOG GET 1
        COMMANDLOG GET 10 slow
@@ -227,7 +229,8 @@ const SCENARIOS: readonly Scenario[] = [
        CONFIG GET commandlog-reply-larger-than
        CONFIG SET commandlog-reply-larger-than -2
        CONFIG SET slowlog-max-len 0
-       CONFIG SET slowlog-max-len 128`,
+       CONFIG SET slowlog-max-len 128
+       CONFIG SET slowlog-log-slower-than 10000`,
     ),
   ],
   [

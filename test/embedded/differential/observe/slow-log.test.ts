@@ -159,7 +159,7 @@ describe.skipIf(!oracleAvailable)(
       const [nowSeconds = 0] = [...(await theirs.call('TIME')).matchAll(/\r\n(\d{10})/g)].map(([, digits]) =>
         Number(digits),
       );
-      const drawn = [nowSeconds, nowSeconds - 1].map((now) =>
+      const drawn = Array.from({ length: 30 }, (_, age) => nowSeconds - age).map((now) =>
         drawLatencyGraph('command', { samples, maxMs }, now),
       );
       expect(drawn).toContain(graph.replace(/^\$\d+\r\n/, '').replace(/\r\n$/, ''));

@@ -125,6 +125,7 @@ describe.skipIf(!clusterAvailable)('a cluster of six nodes (needs redis-server a
     for (const resource of RESOURCES)
       if ((await cluster.masterOf(slotOf(`lock:{${resource}}`))) !== failedMaster) spared.push(resource);
     await Promise.all(spared.map(async (resource) => (await locks.acquire(resource)).release()));
+    for (const server of cluster.servers) await server.call('CONFIG', 'SET', 'cluster-node-timeout', '600');
     await failedMaster.kill();
     const held = await Promise.all(spared.map((resource) => locks.acquire(resource)));
     expect(held).toHaveLength(spared.length);

@@ -218,10 +218,10 @@ describe.skipIf(!oracleAvailable)('five redis-servers (needs redis-server)', () 
       const locks = world.client();
       const rival = world.client();
       let rounds = 0;
-      await locks.using('a', { ttlMs: 1_500 }, async (lock) => {
+      await locks.using('a', { ttlMs: 3_000 }, async (lock) => {
         servers[0]?.stall();
         await servers[1]?.kill();
-        const endAtMs = performance.now() + 6_000;
+        const endAtMs = performance.now() + 9_000;
         await until('the time to be over', async () => {
           rounds++;
           lock.ensureValid();

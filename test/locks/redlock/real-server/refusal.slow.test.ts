@@ -196,7 +196,7 @@ describe.skipIf(!oracleAvailable)("servers that can't grant locks (needs redis-s
       const lock = await locks.acquire('a');
       expect(lock.verdicts.slice(1).map(({ kind }) => kind)).toEqual(['granted', 'granted']);
       await until('the verdict', () => lock.verdicts[0]?.kind === 'down');
-      expect(await lock.extend()).toBeGreaterThan(9_000);
+      expect(await lock.extend({ ttlMs: 30_000 })).toBeGreaterThan(10_000);
       const { wasHeld } = await lock.release();
       expect(wasHeld).toBe(true);
     },

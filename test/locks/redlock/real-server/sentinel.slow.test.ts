@@ -4,6 +4,7 @@ import { describe, expect, it } from 'vitest';
 import { type Lock, LockUnavailable, Redlock, type RedlockOptions } from '../../../../src/redlock.ts';
 import { oracleAvailable } from '../../../support/redis/oracle.ts';
 import {
+  askSentinel,
   MASTER_NAME,
   type SentinelSetup,
   startSentinelSetup,
@@ -35,6 +36,8 @@ function itBehindSentinels(title: string, body: (fixture: SentinelFixture) => Pr
     };
     const failOver = async () => {
       await setup.master.kill();
+      for (const { port } of setup.sentinels)
+        await askSentinel(port, 'SENTINEL', 'SET', MASTER_NAME, 'down-after-milliseconds', '500');
       await until('the replica to be the master', async () => {
         if ((await setup.masterPort()) !== setup.replica.port) return false;
         return (await setup.replica.call('ROLE')).includes('master');

@@ -99,7 +99,7 @@ async function deployShard(setup: Setup, defer: Defer): Promise<Shard & { readon
 async function deploySentinel(setup: Setup, defer: Defer): Promise<Deployment> {
   const [master, replica] = await startPair(setup, defer);
   // The sentinel only fails over when it is told to, so that a restart stays a restart.
-  const { port, server } = await startSentinel(master.port, 60_000);
+  const { port, server } = await startSentinel(master.port);
   defer(() => server.stop());
   await until('the sentinel to know the replica', async () => {
     const known = await askSentinel(port, 'SENTINEL', 'REPLICAS', MASTER_NAME);

@@ -1,6 +1,7 @@
 /** ioredis calls for commands newer than redis-server 7.0, with the replies of newer servers. */
 import type { Redis } from 'ioredis6';
 import type { NewerCommandCalls } from '../../../../support/client/call-row.ts';
+import { roundTtl } from '../../../../support/client/reply.ts';
 
 const LATER_S = 4_000_000_000;
 
@@ -21,7 +22,10 @@ export const newerRows: NewerCommandCalls<Redis> = {
   ],
   hgetdel: [(r) => [r.hgetdel('hash', 'FIELDS', 2, 'f', 'x'), r.hlen('hash')], [['v', null], 1]],
   hgetex: [
-    (r) => [r.hgetex('hash', 'EX', 60, 'FIELDS', 1, 'f'), r.httl('hash', 'FIELDS', 1, 'f')],
+    (r) => [
+      r.hgetex('hash', 'EX', 60, 'FIELDS', 1, 'f'),
+      r.httl('hash', 'FIELDS', 1, 'f').then((ttls) => ttls.map(roundTtl)),
+    ],
     [['v'], [60]],
   ],
   hpersist: [

@@ -1,5 +1,6 @@
 /** node-redis calls for commands newer than redis-server 7.0, with the replies of newer servers. */
 import type { NewerCommandCalls } from '../../../../support/client/call-row.ts';
+import { roundTtl } from '../../../../support/client/reply.ts';
 import type { Client } from './client.ts';
 import { all } from './server-rows.ts';
 
@@ -23,7 +24,10 @@ export const newerRows: NewerCommandCalls<Client> = {
   ],
   hGetDel: [(c) => [c.hGetDel('hash', ['f', 'x']), c.hLen('hash')], [['v', null], 1]],
   hGetEx: [
-    (c) => [c.hGetEx('hash', 'f', { expiration: { type: 'EX', value: 60 } }), c.hTTL('hash', 'f')],
+    (c) => [
+      c.hGetEx('hash', 'f', { expiration: { type: 'EX', value: 60 } }),
+      c.hTTL('hash', 'f').then((ttls) => ttls?.map(roundTtl)),
+    ],
     [['v'], [60]],
   ],
   hPersist: [(c) => [c.hExpire('hash', 'f', 60), c.hPersist('hash', ['f', 'n'])], [[1], [1, -1]]],
