@@ -1,5 +1,6 @@
 /** Repeatedly kills a server under load with SIGKILL, and checks that every acknowledged write survives. */
 import type { CommandLine } from '../../../support/cli/command-line.ts';
+import { until } from '../../../support/until.ts';
 import { RawConnection } from '../../../support/wire/raw-connection.ts';
 
 const CLIENTS = 4;
@@ -31,7 +32,11 @@ export async function runCrashLoop(plan: CrashPlan): Promise<number> {
     ]);
     const [, port] = await server.waitForOutput(/Ready to accept connections on \S+:(\d+)\n/);
     for (const [client, account] of accounts.entries()) await audit(Number(port), client, account);
+    const audited = accounts.map(({ confirmed }) => confirmed);
     const clients = accounts.map((account, client) => load(Number(port), client, account));
+    await until('an acknowledged write of each client', () =>
+      accounts.every(({ confirmed }, client) => confirmed > (audited[client] as number)),
+    );
     await new Promise((resolve) => setTimeout(resolve, 20 + 150 * plan.random()));
     if (plan.random() < 0.3) {
       const other = await RawConnection.connect(Number(port));
