@@ -1,24 +1,25 @@
--- Internal. Requests exclusive locks: each request gets all of its resources or none. A refusal writes nothing.
+-- Requests exclusive locks. Each request gets all of its resources or none, and a refusal writes nothing (spec: acquire).
+-- "spec" here and in the other scripts names a function in test/locks/spec, which says what the script must do.
 -- KEYS[1..2], ARGV[1..5]   as in part/record.lua
--- KEYS[3..]   three for each resource, requests one after another: the lock, its counter, the tombstone of the value
--- ARGV[6..]   four for each request: number of resources, value (the holder), TTL in ms, and the smallest allowed token
--- Returns     the number of requests if each is granted with its smallest allowed token; otherwise a line for each:
---   token                    the lock is granted, or was granted before to this value
---   held ttl_ms counter      another client holds a resource, for at most ttl_ms (-1: without a TTL); followed by the word
---                            `readers` if readers share it (share-v2.lua)
---   released                 this value was released before, so the request comes too late
---   amnesiac                 this server is new or has lost its data, and hasn't joined the quorum yet (admit-v2.lua)
---   quarantined left_ms why  it is in a grace period (check.lua)
---   unrecovered until_ms     that period ended at until_ms, but its counters are not recovered yet (admit-v2.lua)
+-- KEYS[3..]   three for each resource, one request after another: the lock, its counter, and the value's tombstone
+-- ARGV[6..]   four for each request: number of resources; value, which identifies the holder; TTL, ms; smallest token
+-- Returns     the number of requests if each is granted with its smallest token; otherwise a line for each:
+--   token                    the lock is granted
+--   held ttl_ms counter      another client holds a resource, for at most ttl_ms (-1: without a TTL). The word `readers`
+--                            follows if it is a shared lock
+--   released                 the value has a tombstone, so the request comes too late
+--   amnesiac                 the server is new or has lost its data, and hasn't joined the quorum yet
+--   quarantined left_ms why  the server is in a grace period
+--   unrecovered until_ms     that period ended at until_ms, but admit.lua hasn't recovered the counters yet
 --   broken message           a key contains something that is not a lock
 --- @include "part/record"
 if not is_checked then
   return 'unchecked'
 end
 
--- The usual case: requests for one free resource each. It comes before the functions below are created, which would take
--- half of the time, and writes the proposed token as it was received, because formatting a number costs as much as
--- reading a key. It writes nothing for other requests; the code below handles them.
+-- The fast path grants requests for one free resource, and leaves the others to `grant` below. It runs before any function
+-- is created, which would double its time. It also writes the proposed token as it was received, because formatting a
+-- number costs as much as reading a key.
 local answers, requests, granted, proposed = {}, (#ARGV - 5) / 4, 0, 0
 local is_usual = high_before and not until_ms and #KEYS == 2 + 3 * requests
 for i = 1, is_usual and requests or 0 do

@@ -1,11 +1,11 @@
--- Internal. Applies one step of core/recovery-plan.ts to a record, if the record is still in the state that was read:
---   bootstrap    from missing to voting. The server must still have one of the given marks (inspect-v2.lua), so a delayed
---                request can't start a server that has voted and lost its data in the meantime
---   quarantine   from missing to a grace period of the given length
---   recover      from the grace period that ends at the given time to voting, so an old request can't end a newer one
+-- Applies one step of core/recovery-plan.ts, if the record is still in the state that the client has read (spec: admit).
+--   bootstrap    starts a new server. It must still have one of the given marks (inspect.lua), so that a delayed request
+--                can't start a server that has granted locks and lost them in the meantime
+--   quarantine   starts a grace period of the given length on a server without a record
+--   recover      ends the grace period that expired at the given time, so that a delayed request can't end a later one
 -- KEYS[1], ARGV[1..2]   as in part/head.lua
--- ARGV[3..6]  `run-id` if the server's run id counts; the step; the least value for `high`; and the marks, length or time
--- Returns     admitted, or unchanged
+-- ARGV[3..6]  `run-id` if marks contain the run ID; the step; the smallest value for `high`; and the marks, length or time
+-- Returns     `admitted` or `unchanged`
 --- @include "part/head"
 --- @include "part/clock"
 --- @include "part/server-id"
@@ -16,7 +16,7 @@ local run_now = info_field(server, 'run_id') or ''
 
 local function write(...)
   redis.call('HDEL', KEYS[1], 'mark', 'until')
-  -- Clients of version 0.1 notice a restart by an empty script cache, unless this tells them that scripts survive one.
+  -- Clients of version 0.1 detect a restart by an empty script cache. This value tells them that the cache survives one.
   if string.find(server, 'redis_version:[0-6]%.') or string.find(server, 'dragonfly') then
     redis.call('HSET', KEYS[1], 'until', 'each')
   end

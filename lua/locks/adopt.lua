@@ -1,12 +1,11 @@
--- Internal. Gives transferred locks to their new holders, with a new token. The old value is gone afterwards, so only one
--- client can adopt a lock. Its tombstone expires when the ticket would have. That keeps late requests of the sender from
--- bringing the old value back, and lets an undo restore the ticket's TTL.
+-- Gives transferred locks to their new holders, with new tokens (spec: adopt). The sender's value is replaced, so only one
+-- client can adopt a lock. The sender gets a tombstone that expires when its ticket would have, and that holds the new
+-- `value|token`. It blocks the sender's delayed requests, and lets an undo restore the ticket with its TTL.
 -- KEYS[1..2], ARGV[1..5]   as in part/record.lua
--- KEYS[3..]   for each request: three keys for each resource, as in acquire-v2.lua; then the tombstone of the old value for
---             each resource
--- ARGV[6..]   six for each request: number of resources, new value, TTL in ms (0: undo an adoption that got no quorum), old
---             value, old token, and how long an undo keeps its tombstone in ms (0 writes none)
--- Returns     a line for each request: as acquire-v2.lua, or `lost` if the old value doesn't hold all resources
+-- KEYS[3..]   for each request: three keys for each resource, as in acquire.lua; then the sender's tombstone for each
+-- ARGV[6..]   six for each request: number of resources; new value; TTL in ms, or 0 to undo an adoption that got no
+--             quorum; the sender's value; the sender's token; and the TTL of an undo's tombstone in ms, or 0 for none
+-- Returns     a line for each request: as acquire.lua, or `lost` if the sender doesn't hold all resources
 --- @include "part/record"
 if not is_checked then
   return 'unchecked'

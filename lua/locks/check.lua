@@ -1,16 +1,13 @@
--- Internal. Decides whether this server may have lost locks, and starts a grace period if so (as in NFSv4): until it
--- ends, the server grants nothing new, and holders can reclaim their locks. Clients run this script when they first use a
--- record, after a reconnect, and whenever another script answers `unchecked` (part/record.lua).
---
--- It reads facts, tests every reason for a grace period independently, and waits for the longest. An option can only add a
--- reason, except for `trusts_disk`. docs/locks/lock-internals.md lists the reasons, with the invariants that they maintain.
--- KEYS[1], ARGV[1..2]   as in part/head.lua. The record is a hash (see `stored`)
--- KEYS[2]      the witness (part/witness.lua)
--- ARGV[3..11]  what the client knows (see `client`)
--- Returns      these words, with `-` for an empty one: `checked`; the signs of a restart that scripts can see (witness, id,
---              both or none); the server's id; `since`; whether a grace period has just begun (0 or 1); the time left in the
---              grace period; the server's term; its policy if it evicts keys; and the cluster's epoch.
---              The first word is `needs-facts` instead if the request must be sent again with that flag.
+-- Decides whether this server may have lost locks, and starts a grace period if so (spec: check). Until that ends, the
+-- server grants nothing new, and holders can reclaim their locks, as in NFSv4. The script gathers facts, tests each reason
+-- for a grace period independently, and writes the longest.
+-- KEYS[1], ARGV[1..2]   as in part/head.lua
+-- KEYS[2]      the client's witness key (part/witness.lua)
+-- ARGV[3..11]  the client's options and memory: see `client`
+-- Returns      `needs-facts - id since` if the client must look up facts and ask again. Otherwise these words, with `-` for
+--              an empty one: `checked`; how scripts can detect a restart (witness, id, both or none); the server's ID;
+--              `since`; 1 if a grace period has just begun, or else 0; the time left in it; the node and its term; the
+--              eviction policy; and the cluster's epoch
 --- @include "part/head"
 --- @include "part/clock"
 --- @include "part/server-id"
@@ -25,39 +22,42 @@ local client = {
   grace_ms = tonumber(ARGV[3]),
   -- How long a replaced master may go on accepting writes.
   overlap_ms = tonumber(ARGV[4]),
-  -- The server's id and the record's `since` when the client last checked this record. The id is `?` if it saw none and
-  -- has reconnected since.
+  -- The server's ID and the record's `since` at the client's last check. The ID is `?` if the server had none, and the
+  -- client has reconnected since.
   last_id = ARGV[6],
   last_since_ms = tonumber(ARGV[9]),
   -- The reply to the client's own INFO, for services that refuse INFO in scripts.
   info = ARGV[7],
-  -- The server's run id if it has `appendfsync always`.
+  -- The server's run ID if it has `appendfsync always`.
   synced_id = ARGV[8],
-  -- On a cluster, words of the form `term=ms`: the client has known for that long that this node may have lost slots
-  -- without a trace. `ms` is -1 for a node that it trusts. After a reconnect, `*=epoch` gives the cluster's epoch
-  -- before it.
-  suspicions = ' ' .. ARGV[10],
-  -- How long the client has been using this instance.
+  -- The cluster nodes that the client has checked, as words `node:term=ms`. `ms` is the time since it first saw that term in
+  -- a grace period, or -1. The word `*=epoch` gives the cluster's epoch before the client's first reconnect.
+  nodes = ' ' .. ARGV[10],
+  -- How long the client has been using this server.
   age_ms = tonumber(ARGV[11]),
 }
--- is_alone         the quorum has no other server
--- trusts_disk      stored data is never out of date
--- distrusts_new    a server without a record may have lost it, and may have been unreachable since it started
--- is_first         report the eviction policy
--- is_sweep         the client doesn't use this record, so only a grace period is worth writing
--- has_reconnected  the client has just reconnected
--- has_facts        `info` and `synced_id` have been looked up
+-- is_alone          the quorum has no other server
+-- skips_grace       the option restart: 'nothing'
+-- trusts_disk       the option restart: 'disk'
+-- distrusts_new     the option quarantineNewServers
+-- is_first          report the eviction policy
+-- is_sweep          the client doesn't use this record, so only a grace period is worth writing
+-- has_reconnected   the client has reconnected within the last grace period
+-- has_lost_a_node   the client has reconnected since it first checked a cluster node
+-- has_facts         `info` and `synced_id` have been looked up
 for flag in string.gmatch(ARGV[5], '%S+') do
   client[flag] = true
 end
 
--- high, floor   bounds for fencing tokens (part/counter.lua); there is no `high` before the first lock
--- since         when the current grace period began, or would have begun; `until` is its end, and `why` its cause
--- grace         the longest grace period that a client has asked for, ms
--- id, term      the process that this data was last checked on, and its time as a master; `node` is its cluster node
--- run, synced   the run id for clients of version 0.1, and the process whose every write was in the AOF
-local FIELDS = { 'high', 'floor', 'since', 'until', 'why', 'grace', 'id', 'term', 'node', 'run', 'synced' }
-local stored = {}
+-- high, floor            bounds for fencing tokens (part/counter.lua). A server without `high` hasn't joined the quorum
+-- since, until, why      the start, the end and the cause of the last grace period
+-- grace                  the longest grace period that a client has asked for, ms
+-- id, term, node         the process on which the data was last checked, its period as a master, and its cluster node
+-- token-id, token-term   the same for clients that trust the data, and only protect their tokens
+-- run                    the run ID, for clients of version 0.1
+-- synced                 the process that has synced every write to its AOF
+local FIELDS = { 'high', 'floor', 'since', 'until', 'why', 'grace', 'id', 'term', 'node', 'token-id', 'token-term', 'run', 'synced' }
+local stored, changes = {}, {}
 for i, value in ipairs(redis.call('HMGET', record, unpack(FIELDS))) do
   stored[FIELDS[i]] = value or ''
 end
@@ -70,33 +70,82 @@ local function fact(section, name)
   return info_field(own_id and info(section) or client.info, name)
 end
 local id = own_id or fact('server', 'run_id') or ''
--- Every promotion sets a new second replication id. Zeros say nothing, because Redis also clears that id.
+-- Every promotion sets a new second replication ID. Zeros say nothing, because Redis also clears that ID.
 local second_id = string.match(fact('replication', 'master_replid2') or '', '^0*(.*)')
 local term = id .. '/' .. second_id
-local uptime_ms = 1000 * math.max(0, (own_id and tonumber(fact('server', 'uptime_in_seconds')) or 0) - 1)
-local second_offset = fact('replication', 'second_repl_offset')
 local encoding = redis.pcall('OBJECT', 'ENCODING', witness)
 local has_witness = encoding == 'raw'
-local needs_witness = not client.trusts_disk and type(encoding) ~= 'table' and not has_witness
-local is_synced = client.synced_id == own_id
+local was_reloaded = type(encoding) == 'string' and not has_witness
+local needs_witness = type(encoding) ~= 'table' and not has_witness
 
+local function set(field, value)
+  value = type(value) == 'number' and string.format('%.0f', value) or value
+  if value ~= stored[field] then
+    changes[#changes + 1] = field
+    changes[#changes + 1] = value
+  end
+end
+
+local function save()
+  if changes[1] then
+    redis.call('HSET', record, unpack(changes))
+  end
+end
+
+local function advance_tokens()
+  set('high', math.max(high or 0, token_at(now)))
+  set('floor', math.max(high or 0, token_at(now)))
+end
+
+local function signs()
+  return has_witness and (own_id and 'both' or 'witness') or own_id and 'id' or 'none'
+end
+
+-- A client that trusts the data still needs increasing tokens (spec: protectTokens). It has its own witness key and fields,
+-- so that it doesn't hide a restart from other clients.
+local function protect_tokens()
+  local is_same_data = not was_reloaded and id ~= '' and term == stored['token-term']
+  if (high and not is_same_data) or (not high and client.skips_grace) then
+    advance_tokens()
+  end
+  set('token-id', id)
+  set('token-term', term)
+  -- The first ID lets other clients recognise a snapshot from before their own first check.
+  set('id', previous_id == '' and id or stored.id)
+end
+
+if client.skips_grace then
+  protect_tokens()
+  save()
+  has_witness = needs_witness and write_witness(witness) or has_witness
+  return 'checked ' .. signs() .. ' - - 0 0 - - -'
+end
+
+local is_synced = client.synced_id == own_id
 local may_be_synced = stored.synced ~= '' or (needs_witness and fact('persistence', 'aof_enabled') == '1')
 local has_old_facts = own_id and client.synced_id ~= '' and not is_synced
-if has_old_facts or (not client.has_facts and (may_be_synced or not own_id)) then
+if has_old_facts or (not client.has_facts and (not own_id or (may_be_synced and not client.trusts_disk))) then
   return 'needs-facts - ' .. (own_id or '-') .. ' ' .. (since_ms and stored.since or '-')
 end
 
--- A master that restarts from a snapshot also has a second replication id, but its backlog begins exactly there, and it
+local uptime_ms = 1000 * math.max(0, (own_id and tonumber(fact('server', 'uptime_in_seconds')) or 0) - 1)
+local node = redis.pcall('CLUSTER', 'MYID')
+node = type(node) == 'string' and node or ''
+local cluster = node ~= '' and redis.pcall('CLUSTER', 'INFO')
+cluster = type(cluster) == 'string' and cluster or ''
+
+-- A master that restarts from a snapshot also has a second replication ID, but its backlog begins exactly there, and it
 -- has never received a replication stream. A server that doesn't say counts as promoted.
+local second_offset = fact('replication', 'second_repl_offset')
 local function was_promoted()
   return (tonumber(fact('stats', 'total_net_repl_input_bytes')) or 0) > 0
     or not second_offset
     or (second_offset ~= '-1' and second_offset ~= fact('replication', 'repl_backlog_first_byte_offset'))
 end
 
--- Whether the data was last checked on another process, or has been loaded or copied since.
+-- Whether the data has been loaded or copied since its last check.
 local function is_replaced()
-  if type(encoding) == 'string' and not has_witness then
+  if was_reloaded then
     return true
   elseif id == '' then
     return not has_witness and client.last_id == '?'
@@ -121,25 +170,28 @@ local function has_whole_aof()
   return is_synced and redis.pcall('GET', witness) == previous_id and not was_promoted()
 end
 
-local node = redis.pcall('CLUSTER', 'MYID')
-node = type(node) == 'string' and node or ''
-local cluster = node ~= '' and redis.pcall('CLUSTER', 'INFO')
-cluster = type(cluster) == 'string' and cluster or ''
-
--- How long the client has known that this node may have lost slots without a trace, and why; nil if it has no reason.
--- A node that it hasn't used is suspected if it has started or been promoted since, which gives it a new epoch.
-local function suspected_ms()
-  local _, last = string.find(client.suspicions, ' ' .. term .. '=', 1, true)
-  local ms = last and tonumber(string.match(client.suspicions, '^%S+', last + 1))
-  if ms then
-    return ms >= 0 and ms or nil, 'emptied'
-  end
-  local known_epoch = id ~= '' and tonumber(string.match(client.suspicions, ' %*=(%S+)'))
-  local epoch = tonumber(info_field(cluster, 'cluster_my_epoch')) or math.huge
-  return known_epoch and (was_promoted() and epoch > known_epoch or uptime_ms < client.age_ms) and 0 or nil, 'unsure'
+local function knows(prefix)
+  return select(2, string.find(client.nodes, ' ' .. prefix, 1, true))
 end
 
--- 2. Reasons. Each gives the last moment at which a previous server can have granted a lock.
+-- Returns how long the client has known that this node may have lost whole slots, and why; or nil (spec: suspicionOf).
+local function suspected_ms()
+  local last = knows(node .. ':' .. term .. '=')
+  if last then
+    local ms = tonumber(string.match(client.nodes, '^%S+', last + 1))
+    return ms >= 0 and ms or nil, 'emptied'
+  end
+  local known_epoch = tonumber(string.match(client.nodes, ' %*=(%S+)'))
+  if id == '' or not known_epoch then
+    return nil
+  end
+  local epoch = tonumber(info_field(cluster, 'cluster_my_epoch')) or (client.has_lost_a_node and math.huge or 0)
+  local has_restarted = node ~= '' and knows(node .. ':') and not knows(node .. ':' .. id .. '/')
+  local is_young = client.has_lost_a_node and uptime_ms < client.age_ms
+  return (has_restarted or is_young or (was_promoted() and epoch > known_epoch)) and 0 or nil, 'unsure'
+end
+
+-- 2. Reasons (spec: reasonsFor). Each gives the last moment at which a previous server can have granted a lock.
 
 local begins_ms, why
 local function wait(reason, ms)
@@ -162,17 +214,20 @@ local function load_ms()
   return keys and math.min(1000 * keys + math.floor(bytes / 1000), MAX_DELAY_MS) or MAX_DELAY_MS
 end
 
--- For a loss that was noticed `ago_ms` ago. If another client has already created the record again, it was before that.
+-- Dates a loss that the client noticed `ago_ms` ago. If another client has created the record again, it happened before that.
 local function since_noticed(ago_ms)
   return since_ms or now - ago_ms + (was_promoted() and client.overlap_ms or 0)
 end
 
-local may_be_old = high and not client.trusts_disk
+-- A record without `high` can be out of date too: the server may have joined the quorum after the snapshot.
+local may_be_old = (high or since_ms) and not client.trusts_disk
 local has_other_data = may_be_old and is_replaced()
 local has_lost_writes = has_other_data and not has_whole_aof()
-if (has_lost_writes and was_promoted()) or (may_be_old and not has_other_data and has_failed_back()) then
-  has_other_data = true
+if has_lost_writes and was_promoted() then
   wait('promoted', now + client.overlap_ms)
+elseif may_be_old and not has_other_data and has_failed_back() then
+  has_other_data = true
+  wait('failback', now + client.overlap_ms)
 end
 if has_lost_writes then
   local has_moved = node ~= '' and node ~= stored.node
@@ -188,13 +243,13 @@ local suspected, suspicion = suspected_ms()
 if suspected then
   wait(was_promoted() and 'promoted' or suspicion, since_noticed(suspected))
 end
--- This includes a record that a client without the option has created, and that has never had a grace period.
+-- A record also counts as new if a client without the option has created it, and it has never had a grace period.
 local is_new = stored.why == '' and (since_ms or not high)
 if client.distrusts_new and is_new and (since_ms or now) < started_ms + MAX_DELAY_MS then
   wait('emptied', since_noticed(0))
 end
 
--- 3. The record. Without a reason, a new one gets a `since` too, in case another client knows of a loss.
+-- 3. The record. A new one gets a `since` even without a reason, in case another client knows of a loss.
 
 local is_missing, was_waiting = not high and not since_ms, until_ms > now
 begins_ms = begins_ms or (is_missing and since_noticed(0)) or since_ms or 0
@@ -202,15 +257,6 @@ begins_ms = begins_ms or (is_missing and since_noticed(0)) or since_ms or 0
 local is_lengthened = (why or was_waiting) and begins_ms + grace_ms > math.max(now, until_ms)
 if client.is_sweep and not is_lengthened and not has_other_data then
   return 'checked - - - 0 0 - - -'
-end
-
-local changes = {}
-local function set(field, value)
-  value = type(value) == 'number' and string.format('%.0f', value) or value
-  if value ~= stored[field] then
-    changes[#changes + 1] = field
-    changes[#changes + 1] = value
-  end
 end
 
 if is_lengthened then
@@ -221,27 +267,30 @@ if is_lengthened and why then
   set('why', (second_offset or why == 'emptied') and why or 'unsure')
 end
 if why and (is_lengthened or has_other_data) then
-  -- The counters may be old, so tokens continue from the clock.
-  set('high', math.max(high or 0, token_at(now)))
-  set('floor', math.max(high or 0, token_at(now)))
+  advance_tokens()
 elseif not high and client.is_alone then
   set('high', token_at(now))
 end
--- If another client asked for a longer grace period, it applies to this restart and is then forgotten. A client that
--- still needs it asks again with its next lock.
+-- Another client's longer grace period applies to this restart, and is then forgotten. A client that still needs it asks
+-- for it again with its next lock.
 set('grace', has_other_data and client.grace_ms or grace_ms)
 set('since', begins_ms)
 set('node', node)
-if not client.trusts_disk and (id ~= '' or has_other_data) then
+local renews_witness = needs_witness or (has_witness and client.has_facts and own_id and not client.trusts_disk)
+local synced_id = is_synced and not client.trusts_disk and own_id
+if client.trusts_disk then
+  protect_tokens()
+elseif id ~= '' or has_other_data then
   set('id', id)
   set('term', term)
   set('run', own_id and fact('server', 'run_id') or stored.run)
 end
-if changes[1] then
-  redis.call('HSET', record, unpack(changes))
+if renews_witness and not client.trusts_disk then
+  set('synced', synced_id or '')
 end
-if needs_witness or (has_witness and client.has_facts and own_id and not client.trusts_disk) then
-  has_witness = write_witness(record, witness, is_synced and own_id)
+save()
+if renews_witness then
+  has_witness = write_witness(witness, synced_id)
 end
 -- A sweep creates a record in every unused slot. Unless a client uses it, it expires once its absence would no longer start
 -- another grace period.
@@ -257,12 +306,12 @@ end
 local policy = client.is_first and fact('memory', 'maxmemory') ~= '0' and fact('memory', 'maxmemory_policy')
 return table.concat({
   'checked',
-  has_witness and (own_id and 'both' or 'witness') or own_id and 'id' or 'none',
+  signs(),
   id == '' and '-' or id,
   string.format('%.0f', begins_ms),
   is_lengthened and not was_waiting and 1 or 0,
   string.format('%.0f', math.max(0, until_ms - now)),
-  term,
+  node .. ':' .. term,
   policy ~= 'noeviction' and policy or '-',
   info_field(cluster, 'cluster_current_epoch') or '-',
 }, ' ')

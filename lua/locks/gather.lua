@@ -1,12 +1,11 @@
--- Internal. Requests exclusive locks on several resources each, for callers that have waited too long for all of them to
--- be free at once. A request that is refused reserves its resources in order, up to the first that is taken, and joins the
--- queue of that one, whose release reserves it too (part/hand-over.lua). The order keeps two such callers from blocking
--- each other. A reservation is stored like a lock, with the token 0.
+-- Requests exclusive locks on several resources, for callers that have waited too long for all of them to be free at once
+-- (spec: gather). A refused request reserves its resources in order, up to the first that is taken, and joins the queue of
+-- that one. The fixed order keeps two such callers from blocking each other.
 -- KEYS[1..2], ARGV[1..5]   as in part/record.lua
--- KEYS[3..]   for each request: three keys for each resource, as in acquire-v2.lua; then the queue of each resource
--- ARGV[6..]   six for each request: number of resources, value, TTL in ms (0: only leave the queues), smallest allowed
---             token, ticket, and the value of the reservations
--- Returns     a line for each request, as acquire-v2.lua
+-- KEYS[3..]   for each request: three keys for each resource, as in acquire.lua; then the queue of each resource
+-- ARGV[6..]   six for each request: number of resources; value; TTL in ms, or 0 to leave the queues; smallest token;
+--             ticket; and the value of the reservations
+-- Returns     a line for each request, as acquire.lua
 --- @include "part/record"
 if not is_checked then
   return 'unchecked'

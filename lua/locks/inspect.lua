@@ -1,12 +1,15 @@
--- Internal. Reads a record for core/recovery-plan.ts: whether this server votes, and the highest token that it has granted.
+-- Reads a record for core/recovery-plan.ts (spec: inspect).
 --
--- A server without a record gets a mark, which is lost with its other data. So a client that finds the mark again knows that
--- the server has neither lost data nor joined the quorum in between. The mark contains the time and the run id, so it does
--- not come back if a request arrives twice or the disk has older data.
+-- A server without a record gets a mark, which is lost with its other data. A client that finds the same mark again knows
+-- that the server has neither lost data nor joined the quorum in between. The mark contains the run ID and the time, so
+-- neither a repeated request nor a restart from older data can bring it back.
 -- KEYS[1], ARGV[1..2]   as in part/head.lua
--- ARGV[3..4]  `run-id` if the server's run id counts; and a unique name for this read
--- Returns     voting high, and the marks of all servers that it started with; amnesiac now_ms mark; quarantined left_ms
---             high; or unrecovered until_ms high
+-- ARGV[3..4]  `run-id` if marks contain the run ID; and a unique name for this read
+-- Returns     one of:
+--   voting high marks          the marks are those of all servers with which this one started
+--   amnesiac now_ms mark
+--   quarantined left_ms high
+--   unrecovered until_ms high
 --- @include "part/head"
 --- @include "part/clock"
 --- @include "part/server-id"

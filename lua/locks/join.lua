@@ -1,24 +1,25 @@
--- Internal. Copies exclusive locks that a quorum has already granted to this server, with their tokens. The answers are not
--- counted as votes.
+-- Copies exclusive locks that a quorum has already granted to this server, with their tokens (spec: copy).
 -- KEYS[1..2], ARGV[1..5]   as in part/record.lua
--- KEYS[3..]   three for each resource, as in acquire-v2.lua
--- ARGV[6..]   four for each request: number of resources, value, TTL in ms, token
--- Returns     a line for each request, as acquire-v2.lua
+-- KEYS[3..]   three for each resource, as in acquire.lua
+-- ARGV[6..]   four for each request: number of resources; value; TTL, ms; token
+-- Returns     a line for each request, as acquire.lua. The client doesn't count it as a vote
 --- @include "part/record"
+if not is_checked then
+  return 'unchecked'
+end
 --- @include "part/refusal"
 --- @include "part/grant"
 
 local function join(first, last, value, ttl_ms, token)
-  local refused, _, mine = objection(first, last, value, 0)
+  local refused, _, own = objection(first, last, value, 0)
   if refused then
     return refused
   end
   for i = first, last, 3 do
-    if not mine or redis.call('PTTL', KEYS[i]) < tonumber(ttl_ms) then
-      redis.call('SET', KEYS[i], value .. '|' .. token, 'PX', ttl_ms)
-    end
+    store(KEYS[i], value .. '|' .. token, ttl_ms, own[i])
     raise_counter(KEYS[i + 1], token)
   end
+  raise_high(tonumber(token), false)
   return token
 end
 

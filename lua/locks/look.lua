@@ -1,8 +1,8 @@
--- Internal. Reads how long locks are still held, without requesting them.
+-- Reads how long locks are still held (spec: look).
 -- KEYS[1], ARGV[1..2]   as in part/head.lua
--- KEYS[2..]   locks, requests one after another
--- ARGV[3..]   one for each request: number of locks
--- Returns     a line for each request: seen, and for each lock the remaining ms (0: free, -1: without a TTL)
+-- KEYS[2..]   the locks, one request after another
+-- ARGV[3..]   the number of locks in each request
+-- Returns     a line for each request: `seen`, and each lock's remaining time in ms (0: free, -1: without a TTL)
 --- @include "part/head"
 
 local answers, key = {}, 2

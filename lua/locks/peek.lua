@@ -1,8 +1,10 @@
--- Internal. Reads who holds locks. Writes nothing.
+-- Reads who holds locks (spec: peek).
 -- KEYS[1..2], ARGV[1..5]   as in part/record.lua
--- KEYS[3..]   two for each request: the lock, its counter
--- Returns     a line for each request: `holder value token left_ms readers` (for a shared lock, the reader that stays longest
---             and the latest token), `free`, or, during a grace period, `quarantined left_ms why`
+-- KEYS[3..]   two for each request: the lock and its counter
+-- Returns     a line for each request:
+--   holder value token left_ms readers   for a shared lock, the reader that stays longest and the latest token
+--   free
+--   quarantined left_ms why              the lock is missing, but its holder may still reclaim it
 --- @include "part/record"
 if not is_checked then
   return 'unchecked'

@@ -1,15 +1,12 @@
--- Internal. Adds clients to the queues of fair locks, and returns their positions. The queues only decide the order; the
--- locks themselves make it safe.
+-- Keeps the queues of fair locks (spec: line). They only decide the order; the locks themselves ensure exclusion.
+-- As in Lamport's bakery algorithm, a client keeps the largest ticket that a quorum has given it. A later client meets it
+-- on one of those servers, and gets a larger one.
 -- KEYS[1], ARGV[1..2]   as in part/head.lua
--- KEYS[2..]   two for each resource, requests one after another: its queue (a sorted set of clients by ticket), and until
---             when each client is known to be alive (a sorted set by deadline)
--- ARGV[3]     how waiting clients are notified: PUBLISH, or SPUBLISH on a cluster
--- ARGV[4..]   four for each request: number of resources, client, ticket (0: a new one, -1: leave the queues, -2: leave them
---             without a lock, and notify the other clients on the queue's channel), and how long the client keeps its place
---             without another request, ms
--- Returns     a line for each request: place, the most clients in front of it in any of the queues, and its ticket
--- Tickets are compared across instances, as in Lamport's bakery algorithm: a client takes the largest ticket that a
--- quorum gave it, so a later client meets it at one of these instances and gets a larger one.
+-- KEYS[2..]   two sorted sets for each resource: its clients by ticket, and the same clients by deadline
+-- ARGV[3]     the command that notifies waiting clients: PUBLISH, or SPUBLISH on a cluster
+-- ARGV[4..]   four for each request: number of resources; client; ticket; and how long the client keeps its place, ms.
+--             The ticket 0 asks for a new one, -1 leaves the queues, and -2 also notifies the other clients
+-- Returns     a line for each request: `place`, the largest number of clients ahead in any queue, and the ticket
 --- @include "part/head"
 --- @include "part/clock"
 

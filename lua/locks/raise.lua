@@ -1,9 +1,9 @@
--- Internal. Raises the fencing counters of locks to the token that their round has chosen. The value must still hold all
--- of its resources, because otherwise the next holder could already have the same token.
+-- Raises the fencing counters of locks to the token that their round has chosen (spec: raise). The value must still hold
+-- all of its resources, because otherwise the next holder could already have the same token.
 -- KEYS[1..2], ARGV[1..5]   as in part/record.lua
--- KEYS[3..]   two for each resource, requests one after another: the lock, its counter
--- ARGV[6..]   three for each request: number of resources, value, token
--- Returns     a line for each request: the token, lost, or broken message
+-- KEYS[3..]   two for each resource, one request after another: the lock and its counter
+-- ARGV[6..]   three for each request: number of resources; value; token
+-- Returns     a line for each request: the token, `lost`, or `broken message`
 --- @include "part/record"
 --- @include "part/counter"
 --- @include "part/held"
@@ -21,6 +21,7 @@ local function raise(first, last, value, token)
     end
     raise_counter(KEYS[i + 1], token)
   end
+  raise_high(tonumber(token), false)
   return token
 end
 

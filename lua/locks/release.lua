@@ -1,26 +1,42 @@
--- Internal. Releases locks, and grants each to the first waiter in its queue (wait.lua). Without one, the release is
--- published on the lock's channel. If a lock is not found, the request for it may still be on its way: a
--- tombstone then refuses a late request with the same value. A tombstone also keeps the value from reclaiming the lock.
+-- Releases locks (spec: release). Each is handed over to the first waiter in its queue, or else its release is published.
+-- A tombstone blocks later requests with the same value: one that is still on its way, or a reclaim.
 -- KEYS[1..2], ARGV[1..5]   as in part/record.lua
--- KEYS[3..]   four for each resource, requests one after another: the lock, its counter, the tombstone of the value, the
---             queue
--- ARGV[6]     how long a tombstone is kept, ms; 0 writes none
--- ARGV[7]     PUBLISH, or SPUBLISH on a cluster. There PUBLISH is used too, for clients without sharded subscriptions
+-- KEYS[3..]   four for each resource, one request after another: the lock, its counter, the value's tombstone, its queue
+-- ARGV[6]     the TTL of a tombstone in ms, or 0 for none
+-- ARGV[7]     the command that notifies waiting clients: PUBLISH, or SPUBLISH on a cluster
 -- ARGV[8..]   four for each request: number of resources; value; 1 to notify waiters, or 0 for a grant that got no quorum;
---             and, if someone other than the holder releases the lock, how long the holder may still rely on it, ms
---             (otherwise 0)
--- Returns     a line for each request: released, how many resources the value still held, and how many subscribers of
---             their channels were told, if any; or broken message
+--             and for a forced release, how long the holder may still rely on the lock in ms, or else 0
+-- Returns     a line for each request: `broken message`; or `released`, the number of resources that the value still held,
+--             and the number of subscribers that were told, if there were any
 local publish = ARGV[7]
 --- @include "part/record"
 --- @include "part/tell"
 --- @include "part/holder"
+--- @include "part/counter"
 --- @include "part/hand-over"
 
 local tombstone_ms = tonumber(ARGV[6])
+-- A waiter can die just before its turn, so one that wants a longer TTL has to ask for the lock itself.
+local MAX_HANDED_TTL_MS = 10000
+-- A waiter can't tell whether a message comes from a server that has restarted, so this script must be able to.
+local may_grant = is_checked and high and not until_ms and sign ~= 'record'
 
--- A shared lock is a sorted set of values by their deadlines (share-v2.lua). Removes this reader, and returns whether it
--- was there and whether it was the last. The mark of a waiting writer (`!`) remains.
+-- Returns the `grant_to` function of `hand_over` for one resource.
+local function granter(lock, counter)
+  return function(value, ttl_ms)
+    if may_grant and tonumber(ttl_ms) <= MAX_HANDED_TTL_MS then
+      local stored = redis.call('MGET', counter)[1]
+      local token = counter_value(stored) + 1
+      local shown = string.format('%.0f', token)
+      redis.call('SET', lock, value .. '|' .. shown, 'PX', ttl_ms)
+      redis.call('SET', counter, shown, 'PX', idle_ms)
+      raise_high(token, stored)
+      return shown
+    end
+  end
+end
+
+-- Removes a reader, and returns whether it was there and whether it was the last. A waiting writer (`!`) remains.
 local function leave(lock, value)
   redis.call('ZREMRANGEBYSCORE', lock, '-inf', now_ms())
   if redis.call('ZREM', lock, value) == 0 then
@@ -39,14 +55,14 @@ local function release(first, last, value, notifies, revoked_ms)
     if type(holder) ~= 'table' then
       local token = token_of(holder, value)
       was_held = token and redis.call('DEL', KEYS[i])
-      is_free = token and not (notifies and hand_over(KEYS[i], KEYS[i + 1], KEYS[i + 3], token))
+      is_free = token and not (notifies and hand_over(KEYS[i], KEYS[i + 3], token, granter(KEYS[i], KEYS[i + 1])))
     elseif is_shared(KEYS[i]) then
       was_held, is_free = leave(KEYS[i], value)
     else
       return 'broken ' .. holder.err
     end
     count = was_held and count + 1 or count
-    -- After a restart, a confirmation of the lock may be repeated after its release.
+    -- A request for a missing lock may still be on its way. After a restart, so may a reclaim.
     if not was_held or not is_checked or until_ms then
       keep_ms = math.max(keep_ms, tombstone_ms)
     end

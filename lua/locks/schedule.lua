@@ -1,13 +1,13 @@
--- Internal. Keeps the time at which a periodic job is next due, by this server's clock. Callers hold the job's lock.
+-- Keeps the time at which a periodic job is next due, by this server's clock (spec: schedule). Callers hold the job's lock.
 -- This is the generic cell rate algorithm (GCRA): calls may be a quarter of a period early or late, so runs are at least
 -- half a period apart, and one per period on average.
 --
--- A read computes the next due time, and a second call stores it. That call carries an absolute time, so it does no harm
+-- One call computes the next due time, and a second call stores it. The second carries an absolute time, so it does no harm
 -- if it arrives late or twice.
 -- KEYS[1]     the schedule
 -- ARGV[1]     the period, ms
--- ARGV[2]     `read`, or the next due time from the answer to a read
--- Returns     to a read: `due next_due_ms` or `early`. Otherwise `stored`
+-- ARGV[2]     `read`, or the due time to store
+-- Returns     `due next_due_ms` or `early` for a read, and otherwise `stored`
 --- @include "part/clock"
 
 local key, period_ms, next_ms = KEYS[1], tonumber(ARGV[1]), tonumber(ARGV[2])

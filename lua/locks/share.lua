@@ -1,12 +1,11 @@
--- Internal. Requests locks that readers share at this instance: each request gets all of its resources or none. A shared lock
--- is a sorted set of the readers' values by their deadlines, with the same key as the string of an exclusive lock, so
--- the two kinds exclude each other. The member `!` is a waiting writer (want-v2.lua).
+-- Requests shared locks. Each request gets all of its resources or none (spec: share). A shared lock has the same key as
+-- an exclusive one, so the two exclude each other. A reader's token is larger than those of all earlier writers, and
+-- smaller than those of all later ones.
 -- KEYS[1..2], ARGV[1..5]   as in part/record.lua
--- KEYS[3..]   three for each resource, as in acquire-v2.lua
--- ARGV[6..]   five for each request: number of resources, value (the reader), TTL in ms, highest known counter, token (0: a
---             new one; otherwise the lock was already acquired with it, and is being copied to this instance)
--- Returns     a line for each request, as acquire-v2.lua; if a writer waits, held ttl_ms counter waiting-writer
--- A reader's token is larger than those of all earlier writers, and smaller than those of all later ones.
+-- KEYS[3..]   three for each resource, as in acquire.lua
+-- ARGV[6..]   five for each request: number of resources; value; TTL, ms; the largest counter that the client knows; and 0
+--             for a new token, or the token of a lock that a quorum has already granted
+-- Returns     a line for each request: `granted token`, `held ttl_ms counter waiting-writer`, or a refusal of acquire.lua
 --- @include "part/record"
 if not is_checked then
   return 'unchecked'
@@ -43,7 +42,7 @@ local function share(first, last, value, ttl_ms, hint, fixed)
     elseif redis.call('EXISTS', KEYS[i + 2]) == 1 then
       return 'released'
     end
-    counters[i] = math.max(tonumber(counter) or high, floor)
+    counters[i] = counter_value(counter)
     token = math.max(token, counters[i])
     local ms, who = closed(KEYS[i], value)
     if type(ms) == 'string' then
@@ -68,7 +67,7 @@ local function share(first, last, value, ttl_ms, hint, fixed)
       redis.call('SET', KEYS[i + 1], shown, 'PX', idle_ms)
     end
   end
-  raise_high(token, true)
+  raise_high(token, false)
   return 'granted ' .. shown
 end
 

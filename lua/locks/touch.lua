@@ -1,10 +1,10 @@
--- Internal. Extends or releases a lock without naming any other key. While a hash slot migrates, Redis only runs a script
--- whose keys all exist on one node, which rules out the other scripts. This one never reclaims a lock, leaves no tombstone
--- and notifies nobody.
--- KEYS[1], ARGV[1..2]   as in part/head.lua, but KEYS[1] only chooses the server, and can be the lock itself
+-- Extends or releases a lock without naming any other key (spec: touch). While a hash slot migrates, Redis only runs a
+-- script whose keys all exist on one node, which rules out the other scripts. This one never reclaims a lock, leaves no
+-- tombstone and notifies nobody.
+-- KEYS[1], ARGV[1..2]   as in part/head.lua, but KEYS[1] only routes the call, and can be the lock itself
 -- KEYS[2..]   the lock of each resource
--- ARGV[3..4]  the value, and the new TTL in ms or 0 to release the lock
--- Returns     extended, or lost (the value doesn't hold all resources); released count; or broken message
+-- ARGV[3..4]  the value; and the new TTL in ms, or 0 to release the lock
+-- Returns     `extended`, `lost` if the value doesn't hold all resources, `released count`, or `broken message`
 --- @include "part/head"
 --- @include "part/held"
 

@@ -1,10 +1,11 @@
--- Internal. The fast path of release-v2.lua, with half the keys: one resource, which the value holds and nobody is
--- queued for. Other requests change nothing, and the client repeats them with release-v2.lua.
+-- The fast path of release.lua for one resource, with half the keys (spec: unlock). It can't grant the lock to a waiter,
+-- so it reserves it instead.
 -- KEYS[1], ARGV[1..2]   as in part/head.lua
--- KEYS[2..]   two for each request: the lock, its queue
--- ARGV[3]     as ARGV[7] of release-v2.lua
+-- KEYS[2..]   two for each request: the lock and its queue
+-- ARGV[3]     as ARGV[7] of release.lua
 -- ARGV[4..]   the value of each request
--- Returns     as release-v2.lua, with the line `again` for a request that must be repeated
+-- Returns     as release.lua, or `again` if the value doesn't hold the lock. The client then sends release.lua, which
+--             leaves a tombstone
 local publish = ARGV[3]
 --- @include "part/head"
 --- @include "part/tell"
@@ -18,8 +19,7 @@ local holders, has_queues = redis.call('MGET', unpack(locks)), redis.call('EXIST
 local answers, freed, is_usual = {}, {}, true
 for i = 1, requests do
   local holder, value = holders[i], ARGV[3 + i]
-  local is_held = holder and string.sub(holder, 1, #value + 1) == value .. '|'
-  if is_held and not (has_queues and redis.call('EXISTS', queues[i]) == 1) then
+  if holder and string.sub(holder, 1, #value + 1) == value .. '|' then
     freed[#freed + 1] = locks[i]
     answers[i] = 'released 1'
   else
@@ -29,8 +29,14 @@ end
 if freed[1] then
   redis.call('DEL', unpack(freed))
 end
+
 for i = 1, requests do
-  local heard = answers[i] ~= 'again' and tell(channel_of(locks[i], queues[i]), ARGV[3 + i]) or 0
+  local is_free, value = answers[i] ~= 'again', ARGV[3 + i]
+  if is_free and has_queues then
+--- @include "part/hand-over"
+    is_free = not hand_over(locks[i], queues[i], tonumber(string.sub(holders[i], #value + 2)))
+  end
+  local heard = is_free and tell(channel_of(locks[i], queues[i]), value) or 0
   if heard > 0 then
     answers[i], is_usual = 'released 1 ' .. heard, false
   end

@@ -1,11 +1,11 @@
--- Internal. Requests exclusive locks on one resource each. A request that is refused stays in the lock's queue, so that
--- the release can grant it (release-v2.lua).
+-- Requests exclusive locks on one resource each. A refused request joins the lock's queue, so that a release can hand the
+-- lock over to it (spec: wait).
 -- KEYS[1..2], ARGV[1..5]   as in part/record.lua
--- KEYS[3..]   four for each request: the lock, its counter, the tombstone of the value, the queue
--- ARGV[6..]   six for each request: value, TTL in ms (0: only leave the queue), smallest allowed token, ticket, client, and
---             the value of the client's previous request. This request takes over its place, or its lock if it got one
--- Returns     a line for each request, as acquire-v2.lua. `held` ends in `unqueued` if the holder runs version 0.1, whose
---             release ignores the queue
+-- KEYS[3..]   four for each request: the lock, its counter, the value's tombstone, and its queue
+-- ARGV[6..]   six for each request: value; TTL in ms, or 0 to leave the queue; smallest token; ticket; client; and the
+--             value of the client's previous request, whose place or lock this one takes over
+-- Returns     a line for each request, as acquire.lua. `held` ends in `unqueued` if the holder is tidelock 0.1 or the
+--             redlock package, whose releases ignore the queue
 --- @include "part/record"
 if not is_checked then
   return 'unchecked'
@@ -27,6 +27,7 @@ local function wait(key, value, ttl_ms, least, ticket, client, previous)
     return answer
   end
   enqueue(queue, ticket, client, ttl_ms, value)
+  -- Only the values of later versions have a label, which follows the `@`.
   local holder = redis.pcall('GET', KEYS[key])
   return type(holder) == 'string' and not string.find(holder, '@', 1, true) and answer .. ' unqueued' or answer
 end

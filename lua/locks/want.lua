@@ -1,9 +1,9 @@
--- Internal. Marks a shared lock as wanted by a writer, so that no new readers are admitted for a while. Otherwise a steady
--- stream of readers would starve the writer. Current readers keep the lock, and may extend it.
+-- Marks shared locks as wanted by a writer, so that they admit no new readers for a while (spec: want). Otherwise a steady
+-- stream of readers would starve the writer. The mark is the member `!`. Current readers can still extend their locks.
 -- KEYS[1], ARGV[1..2]   as in part/head.lua
--- KEYS[2..]   the lock of each resource, requests one after another
--- ARGV[3..]   two for each request: number of resources, duration in ms (0: the writer no longer waits)
--- Returns     a line for each request: wanted, and how many of its resources have readers
+-- KEYS[2..]   the lock of each resource, one request after another
+-- ARGV[3..]   two for each request: number of resources; and the duration in ms, or 0 to remove the mark
+-- Returns     a line for each request: `wanted`, and the number of its resources that are shared locks
 --- @include "part/head"
 --- @include "part/held"
 

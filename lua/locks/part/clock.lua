@@ -1,4 +1,4 @@
--- The time of this server, ms.
+-- Returns the server's time, ms.
 local function now_ms()
   local time = redis.call('TIME')
   return time[1] * 1000 + math.floor(time[2] / 1000)

@@ -1,19 +1,23 @@
--- Fencing counters never decrease, and `high` is never below any of them. A counter that has expired counts as `high`.
--- After data loss a counter may be older than the last grant, so it counts as at least `floor`, the value of `high` when
--- the grace period ended. A busy counter raises `high` in steps of 64, so that few grants have to write the record. Only
--- every 64th token starts a step: tokens must grow more slowly than `token_at`, from which they continue after data loss.
-local function raise_high(token, is_fresh)
+-- Fencing counters (spec: counterOf, advanceCounter).
+
+-- Returns the value that a counter stands for: a missing one counts as `high`, and none as less than `floor`.
+local function counter_value(stored)
+  return math.max(tonumber(stored) or high, floor)
+end
+
+-- Keeps `high` at or above every token. For a counter that is in use, every 64th token reserves the next 63, so that few
+-- grants have to write the record. Reserving more often would let tokens outrun the token clock.
+local function raise_high(token, is_in_use)
   if token > high then
-    high = not is_fresh and token % 64 == 0 and token + 63 or token
+    high = is_in_use and token % 64 == 0 and token + 63 or token
   end
 end
 
--- Raises a counter to a token that was granted elsewhere or earlier. The token is a string.
+-- Raises a counter to a token that has already been chosen. The token is a string. The caller raises `high` afterwards.
 local function raise_counter(counter, token) -- tidelock: ignore unused-local
-  if tonumber(token) > (tonumber(redis.call('MGET', counter)[1]) or 0) then
+  if tonumber(token) > counter_value(redis.call('MGET', counter)[1]) then
     redis.call('SET', counter, token, 'PX', idle_ms)
   end
-  raise_high(tonumber(token), true)
 end
 
 local function save_high()

@@ -1,14 +1,14 @@
--- In both functions, KEYS[first..last] has three keys for each resource: the lock, its counter, and the value's tombstone.
+-- Exclusive locks. KEYS[first..last] has three keys for each resource: the lock, its counter, and the value's tombstone.
 --- @include "counter"
 --- @include "holder"
 
--- The answer for a key that does not contain a string.
+-- Returns an error answer if a key exists and isn't a string.
 local function broken(key)
   local found = redis.pcall('GET', key)
   return type(found) == 'table' and 'broken ' .. found.err
 end
 
--- The remaining time of a shared lock's last reader. The member `!` is a waiting writer, which holds nothing.
+-- Returns the remaining time of a shared lock's last reader. The member `!` is a waiting writer, which holds nothing.
 local function readers_left_ms(lock)
   local left_ms, now = 0, now_ms()
   local last = redis.call('ZREVRANGE', lock, 0, 1, 'WITHSCORES')
@@ -20,29 +20,26 @@ local function readers_left_ms(lock)
   return left_ms
 end
 
--- Returns the answer that refuses an exclusive lock (acquire-v2.lua). If there is none, it returns nil, the largest counter
--- (at least `token`), the token with which the value holds the lock already, and whether a counter is missing. A lock that
--- `replaced` holds, or that is reserved for this value, counts as free. MGET returns nil for a key that is not a string, so
--- those are checked again.
+-- Returns the answer that refuses the lock (spec: objection). If there is none, returns nil; the largest counter, or
+-- `token` if that is larger; the token with which the value already holds each lock, by key index; and whether all
+-- counters exist. MGET returns false for a key of another type, so a key that seems to be missing is read again.
 local function objection(first, last, value, token, replaced)
-  local held_ms, readers_ms, mine, is_fresh = nil, 0, nil, false
+  local held_ms, readers_ms, own, is_in_use = nil, 0, {}, true
   for i = first, last, 3 do
     local found = redis.call('MGET', KEYS[i], KEYS[i + 1], KEYS[i + 2])
-    local holder, counter = found[1], tonumber(found[2])
+    local holder = found[1]
     if found[3] then
       return 'released'
-    elseif not counter then
+    elseif not tonumber(found[2]) then
       local refused = broken(KEYS[i + 1])
       if refused then
         return refused
       end
-      is_fresh = true
+      is_in_use = false
     end
-    token = math.max(token, counter or high, floor)
-    local own_token = token_of(holder, value)
-    if own_token and own_token > 0 then
-      mine = own_token
-    elseif holder and not own_token and not (replaced and token_of(holder, replaced)) then
+    token = math.max(token, counter_value(found[2]))
+    own[i] = token_of(holder, value)
+    if holder and not own[i] and not (replaced and token_of(holder, replaced)) then
       local left_ms = redis.call('PTTL', KEYS[i])
       held_ms = (left_ms < 0 or held_ms == -1) and -1 or math.max(held_ms or 0, left_ms)
     elseif not holder and redis.call('EXISTS', KEYS[i]) == 1 then
@@ -57,21 +54,38 @@ local function objection(first, last, value, token, replaced)
   elseif readers_ms > 0 then
     return string.format('held %.0f %.0f readers', readers_ms, token)
   end
-  return nil, token, mine, is_fresh
+  return nil, token, own, is_in_use
 end
 
--- Grants an exclusive lock on all resources or none, with a token of at least `least`, and returns the answer.
+-- Stores a lock. If the value already holds it, its TTL is never shortened. A reservation (token 0) doesn't count.
+local function store(lock, stored, ttl_ms, own_token)
+  local left_ms = (own_token or 0) > 0 and redis.call('PTTL', lock) or 0
+  if left_ms < tonumber(ttl_ms) then
+    redis.call('SET', lock, stored, 'PX', ttl_ms)
+  else
+    redis.call('SET', lock, stored, 'KEEPTTL')
+  end
+end
+
+-- Grants the lock on all resources or none, with a token of at least `least`, and returns the answer (spec: grant).
 local function grant(first, last, value, ttl_ms, least, replaced) -- tidelock: ignore unused-local
-  local refused, token, mine, is_fresh = objection(first, last, value, least - 1, replaced)
-  if refused or mine then
-    -- A request that arrives twice gets the same answer, and the TTL is not renewed.
-    return refused or string.format('%.0f', mine)
+  local refused, token, own, is_in_use = objection(first, last, value, least - 1, replaced)
+  if refused then
+    return refused
+  end
+  -- A repeated request gets the same token, unless data was lost since: that token may have been granted again.
+  local is_repeated = (own[first] or 0) > floor
+  for i = first + 3, last, 3 do
+    is_repeated = is_repeated and own[i] == own[first]
+  end
+  if is_repeated then
+    return string.format('%.0f', own[first])
   end
   local shown = string.format('%.0f', token + 1)
   for i = first, last, 3 do
-    redis.call('SET', KEYS[i], value .. '|' .. shown, 'PX', ttl_ms)
+    store(KEYS[i], value .. '|' .. shown, ttl_ms, own[i])
     redis.call('SET', KEYS[i + 1], shown, 'PX', idle_ms)
   end
-  raise_high(token + 1, is_fresh)
+  raise_high(token + 1, is_in_use)
   return shown
 end

@@ -1,14 +1,13 @@
--- Grants a lock that has just been released to the first waiter in its queue (wait.lua), and tells only that waiter, on
--- the channel `<channel>:to:<client>`. The message is `value token waited_ms` for a grant, `try` for an invitation to ask,
--- and `later` for an invitation to ask after other waiters have had their chance.
---- @include "counter"
+-- Passes a lock that has just been released to the first waiter in its queue (spec: handOver). Only that waiter is told,
+-- on the channel `<channel>:to:<client>`:
+--   value token waited_ms   the lock is granted
+--   try                     ask for the lock now
+--   later                   ask for it after other waiters have had their chance
+--- @include "clock"
 
--- Waiters repeat their requests every second; one that has stopped doing so is frozen or cut off.
+-- Waiters repeat their requests every second, so one that has been silent for this long is frozen or cut off.
 local STALE_MS = 3000
--- A waiter can die just before its turn, so one that wants a longer TTL has to ask for the lock itself. The lock is
--- reserved for it meanwhile, under its value and the token 0. The same is done where scripts can't see a restart, because
--- only the answer to a request is checked against the client's reconnects.
-local MAX_TTL_MS, RESERVED_MS = 10000, 1000
+local RESERVED_MS = 1000
 local MAX_SKIPPED = 128
 
 -- Returns the subscriber counts of two channels, or nil if this user may not call PUBSUB.
@@ -20,13 +19,15 @@ local function subscribers(one, other)
   end
 end
 
+-- Keeps others out until the waiter has asked for the lock. A reservation is a lock with the token 0.
 local function reserve(lock, queue, entry, value)
   redis.call('ZREM', queue, entry)
   redis.call('SET', lock, value .. '|0', 'PX', RESERVED_MS)
 end
 
--- Returns whether a waiter has been told that the lock is its own.
-local function hand_over(lock, counter, queue, last_token)
+-- Returns whether a waiter has been told that the lock is its own. `grant_to(value, ttl_ms)` may store the lock and return
+-- its token. If it doesn't, the lock is reserved.
+local function hand_over(lock, queue, last_token, grant_to)
   local broadcast = channel_of(lock, queue)
   for _ = 1, MAX_SKIPPED do
     local entry = redis.call('ZRANGE', queue, 0, 0)[1]
@@ -41,29 +42,23 @@ local function hand_over(lock, counter, queue, last_token)
       reserve(lock, queue, entry, value)
       return false
     elseif listening ~= 0 and waited_ms < STALE_MS then
-      -- Readers, callers that want several resources and clients of version 0.1 listen on the lock's own channel and are
-      -- not in the queue. While there are any, they go first at every second release.
-      if listening and unqueued > 0 and last_token % 2 == 1 then
-        tell(channel, 'later')
+      -- Readers, callers that want several resources and clients of version 0.1 aren't in the queue, but listen on the
+      -- lock's own channel. While there are any, they go first at every second release.
+      if not listening or (unqueued > 0 and last_token % 2 == 1) then
+        tell(channel, listening and 'later' or 'try')
         return false
-      elseif not listening or not is_checked or not high or until_ms then
-        tell(channel, 'try')
-        return false
-      elseif tonumber(ttl_ms) > MAX_TTL_MS or sign == 'record' then
+      end
+      local token = grant_to and grant_to(value, ttl_ms)
+      if token then
+        redis.call('ZREM', queue, entry)
+        tell(channel, string.format('%s %s %.0f', value, token, waited_ms))
+      else
         reserve(lock, queue, entry, value)
         tell(channel, 'try')
-        return true
       end
-      local token = math.max(tonumber(redis.call('MGET', counter)[1]) or high, floor, last_token) + 1
-      local shown = string.format('%.0f', token)
-      redis.call('ZREM', queue, entry)
-      redis.call('SET', lock, value .. '|' .. shown, 'PX', ttl_ms)
-      redis.call('SET', counter, shown, 'PX', idle_ms)
-      raise_high(token, false)
-      tell(channel, string.format('%s %s %.0f', value, shown, waited_ms))
       return true
     end
-    -- Behind a proxy, the server may not see a subscriber that exists.
+    -- This waiter loses its place. It is still told, because a server behind a proxy may not see a subscriber that exists.
     tell(channel, 'try')
     redis.call('ZREM', queue, entry)
   end

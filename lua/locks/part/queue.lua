@@ -1,5 +1,5 @@
--- A lock's queue is a sorted set of `client ttl_ms queued_at_ms value` by ticket. Clients choose their tickets, so that
--- all servers of a quorum agree on the order. Waiters repeat their requests every second.
+-- A lock's queue is a sorted set of `client ttl_ms queued_at_ms value`, scored by ticket. Clients choose their tickets,
+-- so that all servers of a quorum agree on the order. Waiters repeat their requests every second.
 --- @include "clock"
 local QUEUE_TTL_MS = 3000
 

@@ -1,6 +1,6 @@
 --- @include "clock"
 
--- The answer to every request for a new lock while this server must not grant any; nil if it may.
+-- Returns the answer to every request for a new lock while the server must not grant any, or else nil (spec: refusal).
 local function refusal()
   if not high then
     return 'amnesiac'

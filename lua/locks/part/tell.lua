@@ -3,7 +3,8 @@ local function channel_of(lock, queue)
   return is_plain and queue or lock
 end
 
--- Publishes with the command in `publish`, and returns the number of subscribers.
+-- Publishes with the command in `publish`, and returns the number of subscribers. On a cluster it also uses PUBLISH, for
+-- clients without sharded subscriptions.
 -- A user without permission to publish still releases the lock; waiting clients then poll.
 local function tell(channel, message)
   local count = redis.pcall(publish, channel, message)

@@ -1,16 +1,15 @@
--- The witness shows, without INFO and for the price of one OBJECT ENCODING, that data hasn't left the process that
--- checked it. It is the number 1, overwritten in place by a command that is sent to neither replicas nor the AOF. So it
--- is encoded as `raw` in this process, and as `int` after a restart, on a replica, and after a slot migration.
+-- The witness key shows that the data is still in the process that checked it, for the price of one OBJECT ENCODING. It
+-- holds the number 1, overwritten in place by a command that reaches neither replicas nor the AOF. So its encoding is `raw`
+-- in this process, and `int` after a restart, on a replica, and after a slot migration.
 --
--- If every write is on disk before it is answered, the AOF (and only the AOF) sets the witness to the run id. A process
--- that finds its predecessor's id there has loaded every lock. An AOF rewrite drops this, so clients repeat it.
+-- With `synced_id`, the copy in the AOF holds that run ID instead. A process that finds its predecessor's ID there has
+-- loaded an AOF in which every write was synced. An AOF rewrite loses the ID, so clients write it again from time to time.
 
--- Returns false on a server where the method doesn't work.
-local function write_witness(record, witness, synced_id)
+-- Returns false on a server where this doesn't work.
+local function write_witness(witness, synced_id)
   if not pcall(redis.set_repl, redis.REPL_ALL) then
     return false
   end
-  redis.call('HSET', record, 'synced', synced_id or '')
   redis.call('SET', witness, 1)
   if synced_id then
     redis.set_repl(redis.REPL_AOF)
@@ -19,7 +18,7 @@ local function write_witness(record, witness, synced_id)
   redis.set_repl(redis.REPL_NONE)
   redis.call('SET', witness, 1)
   local is_compact = redis.call('OBJECT', 'ENCODING', witness) ~= 'raw'
-  redis.call('SETRANGE', witness, 0, 1)
+  redis.pcall('SETRANGE', witness, 0, 1) -- tidelock: ignore lost-error
   redis.set_repl(redis.REPL_ALL)
   if is_compact and redis.call('OBJECT', 'ENCODING', witness) == 'raw' then
     return true

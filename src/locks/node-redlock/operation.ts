@@ -4,6 +4,7 @@
  */
 import type { World } from '../../base/world.ts';
 import { driftAllowanceMs } from '../redlock/core/ballot.ts';
+import { Deadline } from '../redlock/core/deadline.ts';
 import { recoveryReadCountOf } from '../redlock/core/quorum.ts';
 import { LockLost, LockUnavailable } from '../redlock/failure/error.ts';
 import type { HeldLock } from '../redlock/hold/held-lock.ts';
@@ -67,8 +68,7 @@ export class Operation implements RetryPolicy {
 
   async acquire(duration: number, given: Settings | undefined): Promise<Lock> {
     checkDuration(duration);
-    if (this.#sortedResources.length === 0)
-      return this.#createRebuiltLock('', this.#world.nowMs(), duration, given);
+    if (this.#sortedResources.length === 0) return this.#createEmptyLock('', duration, given);
     if (this.#quorum.isCrossSlot(this.#sortedResources))
       throw createNoQuorumError(
         [],
@@ -212,14 +212,14 @@ export class Operation implements RetryPolicy {
       await held.extendWithCheckedTtl(duration);
       return this.#createLock(held, lock.settings);
     }
-    const replacement = this.#createRebuiltLock(lock.value, this.#world.nowMs(), duration, lock.settings);
-    if (this.#sortedResources.length === 0) return replacement;
-    const { isWon, verdicts } = await this.#quorum.extendRebuilt(
+    if (this.#sortedResources.length === 0) return this.#createEmptyLock(lock.value, duration, lock.settings);
+    const { isWon, ballot, verdicts } = await this.#quorum.extendRebuilt(
       this.#sortedResources,
       parseLockValue(lock.value).value,
       duration,
     );
-    if (isWon) return replacement;
+    const expiration = Math.floor(new Deadline(this.#world, ballot).expiresAtMs);
+    if (isWon) return new Lock(this.#redlock, this.#resources, lock.value, [], expiration, lock.settings);
     const [resources, { quorum }] = [this.#sortedResources, this.#quorum.locks];
     if (verdicts.filter(({ kind }) => kind === 'lost').length >= recoveryReadCountOf(quorum))
       throw new LockLost({ resources, reason: 'lost', atMs: this.#world.nowMs(), verdicts });
@@ -262,10 +262,10 @@ export class Operation implements RetryPolicy {
     );
   }
 
-  #createRebuiltLock(value: string, startMs: number, duration: number, settings: Settings | undefined): Lock {
-    const expiration = Math.floor(
-      startMs + duration - driftAllowanceMs(this.#quorum.locks.context, duration),
-    );
+  /** Creates a lock on no resources, which redlock allows. It excludes nobody, so no server is asked. */
+  #createEmptyLock(value: string, duration: number, settings: Settings | undefined): Lock {
+    const validMs = duration - driftAllowanceMs(this.#quorum.locks.context, duration);
+    const expiration = Math.floor(this.#world.nowMs() + validMs);
     return new Lock(this.#redlock, this.#resources, value, [], expiration, settings);
   }
 

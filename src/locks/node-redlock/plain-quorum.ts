@@ -119,13 +119,8 @@ export class PlainQuorum {
 
   /** Extends a lock that this process hasn't acquired, and that it therefore never reclaims. */
   extendRebuilt(resources: readonly string[], value: string, ttlMs: number): Promise<RoundRunner> {
-    const claim = this.#claimOf(resources, value);
-    return RoundRunner.runConfirmation(
-      this.locks.context,
-      claim,
-      lockKeyOnlyExtendRequest(claim, ttlMs),
-      ttlMs,
-    );
+    const request = lockKeyOnlyExtendRequest(this.#claimOf(resources, value), ttlMs);
+    return RoundRunner.runConfirmation(this.locks.context, request);
   }
 
   /**

@@ -50,14 +50,12 @@ export class ShardCheck {
       { length: isLast ? PROBE_KEY_COUNT : 0 },
       () => settings.prefix + settings.world.randomName(8),
     );
-    // A lock is never shortened, so extending it to 1 ms only reads it.
-    const requests = [name, ...random].map((firstKey) => ({
-      ...lockKeyOnlyExtendRequest(claim, 1),
-      firstKey,
-    }));
-    const { ttlMs } = held.winningRound.lease;
+    // Extending a lock to its remaining time only reads it.
+    const request = lockKeyOnlyExtendRequest(claim, Math.max(1, held.holder.deadline.keyTtlMs));
     const rounds = await Promise.all(
-      requests.map((request) => RoundRunner.runConfirmation(this.#context, claim, request, ttlMs)),
+      [name, ...random].map((firstKey) =>
+        RoundRunner.runConfirmation(this.#context, { ...request, firstKey }),
+      ),
     );
     if (isLast) this.#isProbing = false;
     const verdicts = rounds.find(({ isWon }) => !isWon)?.verdicts;

@@ -7,13 +7,14 @@
  *    step 2 until `waitMs` has passed.
  */
 
+import type { LockValues, NewValue } from './core/lock-value.ts';
 import { buildAdvice, graceLeftMs } from './failure/advice.ts';
 import { isContended, LockUnavailable, type UnavailableReason, type Verdict } from './failure/error.ts';
 import type { LockKind } from './kind/lock-kind.ts';
 import type { Cancellation } from './quorum/cancellation.ts';
 import { type ResolvedLockOptions, replyTimeoutMs } from './quorum/option.ts';
 import type { Recovery } from './quorum/recovery.ts';
-import { RoundRunner } from './quorum/round-runner.ts';
+import { type RoundParams, RoundRunner } from './quorum/round-runner.ts';
 import { type LocalQueue, NO_TURN, type Turn } from './wait/local-queue.ts';
 import { retryDelayMs } from './wait/retry.ts';
 import { sleep, wakerOf } from './wait/sleep.ts';
@@ -40,8 +41,7 @@ const MAX_GRACE_WAIT_MS = 30_000;
 export interface SharedServices extends WaiterServices {
   readonly recovery: Recovery;
   readonly localQueue: LocalQueue;
-  /** Returns a new unique lock value for a holder with this label. */
-  readonly createLockValue: (label: string) => string;
+  readonly values: LockValues;
   /** The end of the latest grace period that blocked a caller, on the monotonic clock. */
   graceEndsAtMs: number;
 }
@@ -220,37 +220,27 @@ export class Acquisition {
 
   /** Runs one round, and resolves when it is won or lost. */
   async #runRound(): Promise<RoundRunner> {
-    const { context, createLockValue } = this.#services;
-    const { ttlMs, minValidityMs, label, awaitsSlowReplies } = this.#options;
-    const { lockKind, resources } = this.#params;
-    this.#cancellation.throwIfCancelled();
-    this.#waiter.clearWakeFlag();
-    const ask = lockKind.buildRequest(createLockValue(label));
-    const maxReplyWaitMs = replyTimeoutMs(
-      context.settings,
-      awaitsSlowReplies ? undefined : this.#remainingWaitMs(),
-    );
-    const { claim, request, undoRequest: undo } = ask;
-    const { queueEntry } = this.#waiter;
-    const instancesToAsk =
-      ask.instancesToAsk ??
-      (queueEntry === undefined ? context.instanceSelector.selectFor(claim.resources[0]?.lock ?? '') : []);
+    const { context, values } = this.#services;
+    const { minValidityMs, label, awaitsSlowReplies } = this.#options;
+    const { resources } = this.#params;
     const cancellation = this.#cancellation;
-    const terms = {
-      claim,
-      request,
-      ttlMs,
-      minValidityMs,
-      isAcquisition: true,
-      cancellation,
-      instancesToAsk,
-      maxReplyWaitMs,
-      undo,
-    };
-    const runner = queueEntry?.createRound(terms) ?? new RoundRunner(context, terms);
+    cancellation.throwIfCancelled();
+    this.#waiter.clearWakeFlag();
+    const waitMs = awaitsSlowReplies ? undefined : this.#remainingWaitMs();
+    const terms = { minValidityMs, cancellation, maxReplyWaitMs: replyTimeoutMs(context.settings, waitMs) };
+    const value = values.next(label);
+    const runner = this.#waiter.queueEntry?.createRound(value, terms) ?? this.#createRound(value, terms);
     const describe = () => ({ outcome: runner.round.phase, attempt: this.attempts + 1, token: runner.token });
     await context.reporter.span({ operation: 'round', resources, describe }, () => runner.run());
     return runner;
+  }
+
+  #createRound(value: NewValue, terms: Omit<RoundParams, 'request' | 'instancesToAsk'>): RoundRunner {
+    const { context } = this.#services;
+    const { request, undoRequest: undo, ...chosen } = this.#params.lockKind.buildRequest(value);
+    const { instancesToAsk = context.instanceSelector.selectFor(request.claim.resources[0]?.lock ?? '') } =
+      chosen;
+    return new RoundRunner(context, { ...terms, request, undo, instancesToAsk });
   }
 
   #onRoundDecided(runner: RoundRunner): RoundRunner {

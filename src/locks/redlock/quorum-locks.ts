@@ -10,8 +10,10 @@ import {
   type SharedServices,
 } from './acquisition.ts';
 import type { KeyLayout, ResourceKeys } from './core/key.ts';
+import { LockValues } from './core/lock-value.ts';
 import type { Quorum } from './core/quorum.ts';
-import { acquireRequest, type Claim, releaseRequest } from './core/request.ts';
+import { acquireRequest, releaseRequest } from './core/request.ts';
+import { parseHandOver } from './core/vote.ts';
 import { LockUnavailable } from './failure/error.ts';
 import { HeldLock, type HeldLockOwner } from './hold/held-lock.ts';
 import { ReentrantLocks } from './hold/reentrant.ts';
@@ -29,11 +31,10 @@ import { RoundRunner } from './quorum/round-runner.ts';
 import type { LockCounters } from './telemetry/event-reporter.ts';
 import { type LockCallback, runWhileHeld, startRenewal, withLockScope } from './using.ts';
 import { LocalQueue, NO_TURN, type Turn } from './wait/local-queue.ts';
-import { inboxChannelOf, parseHandOver } from './wait/queue-entry.ts';
+import { inboxChannelOf } from './wait/queue-entry.ts';
 import { ReleaseFeed } from './wait/release-feed.ts';
 import { sleep, wakerOf } from './wait/sleep.ts';
 
-const CLIENT_ID_BYTES = 12;
 /** How long `close` waits for running callbacks by default. */
 const CLOSE_TIMEOUT_MS = 10_000;
 
@@ -74,7 +75,6 @@ export class QuorumLocks {
   #closing: Promise<void> | undefined;
   /** Resolves when the locks without a callback that `close` waits for have ended. */
   #nonCallbackLocksEnded: Promise<unknown> | undefined;
-  #claimCount = 0;
 
   /** @param without safety measures to turn off, which only this package's tests do */
   constructor(
@@ -90,15 +90,15 @@ export class QuorumLocks {
       },
       onGracePeriod: (record, leftMs) => this.#services.recovery.rejoinAfter(record, leftMs),
     });
-    const clientId = context.settings.world.randomName(CLIENT_ID_BYTES);
+    const values = new LockValues(context.settings.world);
     this.context = context;
     this.#services = {
       context,
-      clientId,
+      values,
+      clientId: values.clientId,
       recovery: new Recovery(context),
       releaseFeed: new ReleaseFeed(context),
       localQueue: new LocalQueue(),
-      createLockValue: (label) => `${clientId}-${++this.#claimCount}@${label}`,
       onOrphanedGrant: (keys, message, instance) => this.#releaseOrphanedGrant(keys, message, instance),
       graceEndsAtMs: Number.NEGATIVE_INFINITY,
     };
@@ -257,13 +257,10 @@ export class QuorumLocks {
   #createFirstRound({ resources, keys, options }: LockRequest): RoundRunner {
     const { ttlMs, minValidityMs, signal, label, waitMs, awaitsSlowReplies } = options;
     const { tokenHints, cancellations, instanceSelector, settings } = this.context;
-    const claim: Claim = { resources: keys, value: this.#services.createLockValue(label) };
+    const claim = { resources: keys, value: this.#services.values.next(label) };
     return new RoundRunner(this.context, {
-      claim,
       request: acquireRequest(claim, ttlMs, tokenHints.hintFor(resources)),
-      ttlMs,
       minValidityMs,
-      isAcquisition: true,
       cancellation: signal === undefined ? undefined : cancellations.forSignal(signal),
       instancesToAsk: instanceSelector.selectFor((keys[0] as ResourceKeys).lock),
       maxReplyWaitMs: replyTimeoutMs(settings, awaitsSlowReplies ? undefined : waitMs),
@@ -307,7 +304,7 @@ export class QuorumLocks {
   }
 
   #createLockKind(request: LockRequest): LockKind {
-    return createLockKind(this.context, request, () => `${this.#services.clientId}-${++this.#claimCount}`);
+    return createLockKind(this.context, request, () => this.#services.values.nextName());
   }
 
   /**

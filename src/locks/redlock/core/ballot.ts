@@ -7,6 +7,7 @@
  */
 import type { World } from '../../../base/world.ts';
 import type { Quorum } from './quorum.ts';
+import type { Claim, LeaseRequest } from './request.ts';
 import {
   askedInstances,
   createRound,
@@ -26,7 +27,7 @@ import {
   MIN_VALIDITY_MS,
   readClocks,
 } from './validity.ts';
-import type { Vote } from './vote.ts';
+import type { HandOver, Vote } from './vote.ts';
 
 /** The safety measures of a round. Tests turn them off one by one to show that each is needed. */
 export interface RoundSafeguards {
@@ -48,19 +49,10 @@ export interface BallotRules {
 }
 
 export interface BallotParams {
-  readonly ttlMs: number;
+  readonly request: LeaseRequest;
   readonly minValidityMs: number;
-  /** True when acquiring a lock, whose grants are released if the round is lost. False when extending one. */
-  readonly isAcquisition: boolean;
   /** The instances to ask first. The others are asked later, if they are still needed. */
   readonly instancesToAsk: readonly number[];
-}
-
-/** A grant that a release has handed over to a waiter (see part/hand-over.lua). */
-export interface HandOver {
-  readonly token: number;
-  /** The time from the request's arrival to the grant, on the instance's clock. */
-  readonly waitedMs: number;
 }
 
 /** Returns the allowance for clock drift that is subtracted from a TTL. */
@@ -84,7 +76,8 @@ export class Ballot {
 
   /** Starts the lease, so create the ballot before the first request is sent. */
   constructor(rules: BallotRules, terms: BallotParams) {
-    const { ttlMs, minValidityMs, isAcquisition } = terms;
+    const { request, minValidityMs } = terms;
+    const { ttlMs, isAcquisition } = request;
     const { validity, protectedTtlMs } = rules.safeguards;
     this.#rules = rules;
     this.#params = terms;
@@ -95,6 +88,10 @@ export class Ballot {
     const budgetMs =
       isAcquisition && ttlMs > protectedTtlMs ? Math.min(validMs, protectedTtlMs / 2) : validMs;
     this.budgetMs = validity ? budgetMs : Number.POSITIVE_INFINITY;
+  }
+
+  get claim(): Claim {
+    return this.#params.request.claim;
   }
 
   /** The lease that the caller gets if the round is won. */
@@ -173,17 +170,15 @@ export class Ballot {
 
   /**
    * Counts grants that were handed over to this round's request while it waited in the queue. Returns a won ballot if a
-   * quorum of them has the same token. Every instance must have refused the request, because otherwise a release of its
-   * value could be in flight.
+   * quorum of them names its value and has the same token. Every instance must have refused the request, because otherwise
+   * a release of its value could be in flight.
    */
   acceptHandOver(grants: ReadonlyMap<number, HandOver>): Ballot | undefined {
     const { instanceStates } = this.round;
-    const [first] = grants.values();
-    const same = [...grants].filter(([, { token }]) => token === first?.token);
+    const own = [...grants].filter(([, { value }]) => value === this.claim.value);
+    const same = own.filter(([, { token }]) => token === own[0]?.[1].token);
     if (!instanceStates.every((state) => state.kind === 'spare' || isHeldByOther(state))) return undefined;
-    const { ttlMs, minValidityMs } = this.#params;
-    const instancesToAsk = askedInstances(this.round);
-    const ballot = new Ballot(this.#rules, { ttlMs, minValidityMs, isAcquisition: true, instancesToAsk });
+    const ballot = new Ballot(this.#rules, { ...this.#params, instancesToAsk: askedInstances(this.round) });
     const { lease } = ballot;
     const waitedMs = Math.min(...same.map(([, grant]) => grant.waitedMs));
     const since = earliestGrantTime(
@@ -192,7 +187,7 @@ export class Ballot {
       lease.since,
       this.#rules.settings.clockRateBound,
     );
-    ballot.#lease = { since, ttlMs, driftMs: lease.driftMs };
+    ballot.#lease = { ...lease, since };
     for (const [instance, { token }] of same) ballot.countVote(instance, { kind: 'granted', token });
     if (ballot.phase !== 'won') return undefined;
     for (const [instance, state] of instanceStates.entries())
@@ -205,7 +200,7 @@ export class Ballot {
     const { safeguards, quorum } = this.#rules;
     const { instances, votes } = quorum;
     const releases = safeguards.releaseOnAll ? 'all' : 'granted';
-    const releaseOnLoss = this.#params.isAcquisition ? releases : 'nothing';
+    const releaseOnLoss = this.#params.request.isAcquisition ? releases : 'nothing';
     let round = createRound(
       { instances, votes, budgetMs: this.budgetMs, releaseOnLoss },
       this.#spareInstances(),

@@ -4,15 +4,17 @@
  */
 import { type KeyLayout, witnessKey } from './key.ts';
 import type { CallArguments, Request } from './request.ts';
-import type { RestartDetection, RestartPolicy } from './restart-check.ts';
+import { type RestartDetection, type RestartPolicy, trustsData } from './restart-check.ts';
 
 /** The keys and arguments that begin every call of a script, and how to treat its reply. */
 export interface CallPrefix {
   /**
-   * The keys before those of the requests: the record, the record and its witness, or none. `any` is for a script that
-   * doesn't read its first key, so that a cluster needn't find the record.
+   * The first key, before those of the requests. `any` is for a script that doesn't read it, so that a cluster needn't
+   * find the record.
    */
-  readonly keys?: 'record' | 'witness' | 'any';
+  readonly firstKey?: 'record' | 'any';
+  /** Returns the witness key, if that follows the record. */
+  readonly witnessOf?: (record: string) => string;
   readonly args: readonly string[];
   /** Whether the script votes on a lock, so that its reply shows that a suspected instance is working again. */
   readonly isVote?: boolean;
@@ -49,13 +51,16 @@ export function createCallPrefixes(options: CallPrefixOptions, publish: string):
   const layout = layoutArgsOf(options.layout);
   const usesRunId = restartPolicy.mode === 'record' || restartPolicy.mode === 'run-id';
   const recovery: CallPrefix = {
-    keys: 'record',
+    firstKey: 'record',
     args: [...layout, usesRunId ? 'run-id' : ''],
     isUnbatched: true,
   };
+  const witnessOf = (record: string) => witnessKey(record, trustsData(restartPolicy));
+  const graceMs = restartPolicy.mode === 'nothing' ? 0 : restartPolicy.graceMs;
   const build = (sign: RestartDetection): CallPrefixes => {
-    const args = [...layout, sign, String(restartPolicy.graceMs), String(options.counterIdleMs)];
-    const followUp = { keys: 'witness', args, isVote: true, onDiskWithinMs } as const;
+    const args = [...layout, sign, String(graceMs), String(options.counterIdleMs)];
+    const withRecord = { firstKey: 'record', witnessOf, args } as const;
+    const followUp = { ...withRecord, isVote: true, onDiskWithinMs };
     const vote = { ...followUp, needsCheck: true };
     return {
       acquire: vote,
@@ -64,17 +69,17 @@ export function createCallPrefixes(options: CallPrefixOptions, publish: string):
       gather: vote,
       adopt: vote,
       extend: { ...vote, isVote: false },
-      join: followUp,
+      join: vote,
       raise: followUp,
-      touch: { keys: 'any', args: layout, isUnbatched: true },
-      release: { keys: 'witness', args: [...args, String(options.tombstoneMs), publish] },
-      unlock: { keys: 'record', args: [...layout, publish] },
+      touch: { firstKey: 'any', args: layout, isUnbatched: true },
+      release: { ...withRecord, args: [...args, String(options.tombstoneMs), publish] },
+      unlock: { firstKey: 'record', args: [...layout, publish] },
       inspect: recovery,
       admit: recovery,
-      peek: { keys: 'witness', args, needsCheck: true },
-      want: { keys: 'record', args: layout },
-      look: { keys: 'record', args: layout },
-      queue: { keys: 'record', args: [...layout, publish] },
+      peek: { ...withRecord, needsCheck: true },
+      want: { firstKey: 'record', args: layout },
+      look: { firstKey: 'record', args: layout },
+      queue: { firstKey: 'record', args: [...layout, publish] },
       // Behind a proxy, a schedule is stored on the shard of its own key.
       schedule: { args: [], onDiskWithinMs, isUnbatched: true },
     };
@@ -85,8 +90,8 @@ export function createCallPrefixes(options: CallPrefixOptions, publish: string):
 
 /** Builds the keys and arguments of a call. @param first the first key, if the head has one */
 export function buildCallArguments(request: Request, callPrefix: CallPrefix, first: string): CallArguments {
-  const keys =
-    callPrefix.keys === 'witness' ? [first, witnessKey(first)] : callPrefix.keys ? [first] : NO_KEYS;
+  const { firstKey, witnessOf } = callPrefix;
+  const keys = witnessOf ? [first, witnessOf(first)] : firstKey ? [first] : NO_KEYS;
   return { callPrefix, keys: concat(keys, request.keys), args: concat(callPrefix.args, request.args) };
 }
 

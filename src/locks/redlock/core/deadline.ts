@@ -5,14 +5,17 @@
  */
 import type { World } from '../../../base/world.ts';
 import type { Ballot } from './ballot.ts';
-import { type Lease, MIN_VALIDITY_MS, readClocks, remainingMs } from './validity.ts';
+import type { Claim } from './request.ts';
+import { elapsedMs, type Lease, MIN_VALIDITY_MS, readClocks, remainingMs } from './validity.ts';
 
 export class Deadline {
+  readonly claim: Claim;
   readonly #world: World;
   #lease: Lease;
   #hasExpired: boolean;
 
   constructor(world: World, won: Ballot) {
+    this.claim = won.claim;
     this.#world = world;
     this.#lease = won.lease;
     this.#hasExpired = won.phase !== 'won';
@@ -30,12 +33,23 @@ export class Deadline {
     return this.#hasExpired ? 0 : leftMs;
   }
 
+  /** When the current lease runs out, by the wall clock as it was when the lease began. */
+  get expiresAtMs(): number {
+    const { since, ttlMs, driftMs } = this.#lease;
+    return since.wallMs + ttlMs - driftMs;
+  }
+
+  /** The TTL with which a server that stores the lock now would keep it until the deadline. */
+  get keyTtlMs(): number {
+    return Math.floor(this.#lease.ttlMs - elapsedMs(this.#lease.since, readClocks(this.#world)));
+  }
+
   /**
    * Applies an extension, and returns whether it counts. It doesn't if the lock has expired meanwhile, because a restarted
    * instance may have granted it by recreating the lock. The longer lease wins, because extensions can finish out of order.
    */
   extend(ballot: Ballot): boolean {
-    if (this.remainingMs === 0 || ballot.phase !== 'won') return false;
+    if (this.remainingMs === 0 || ballot.phase !== 'won' || ballot.claim !== this.claim) return false;
     const now = readClocks(this.#world);
     if (remainingMs(ballot.lease, now) > remainingMs(this.#lease, now)) this.#lease = ballot.lease;
     return true;

@@ -44,6 +44,14 @@ export function keysOf(prefix: string, resource: string): ResourceKeys {
   };
 }
 
+/**
+ * Returns the key of the largest token that a holder has confirmed in the current grace period (see extend.lua). It
+ * acts as a tombstone for all older holders.
+ */
+export function confirmedTokenKey({ tombstonePrefix }: ResourceKeys): string {
+  return `${tombstonePrefix}older`;
+}
+
 /** Extracts the resource name, and a semaphore's permit, from a lock key. Returns undefined for any other key. */
 export function parseLockKey(prefix: string, key: string): { name: string; slot?: number } | undefined {
   const [, slot, rest = ''] = /^(?:permit:(\d+):)?(.*)$/s.exec(key.slice(prefix.length)) ?? [];
@@ -62,9 +70,12 @@ export function restartRecordKey(prefix: string, tag?: string): string {
   return tag === undefined ? `${prefix}record` : `${prefix}record:{${tag}}`;
 }
 
-/** Returns the witness key, which reveals whether the data has been reloaded or copied (see part/witness.lua). */
-export function witnessKey(record: string): string {
-  return `${record}:memory`;
+/**
+ * Returns the witness key, which reveals whether the data has been reloaded or copied (see part/witness.lua). Clients
+ * that trust the data have their own, so that they don't hide a restart from the others.
+ */
+export function witnessKey(record: string, trustsData: boolean): string {
+  return `${record}:${trustsData ? 'tokens' : 'memory'}`;
 }
 
 /**

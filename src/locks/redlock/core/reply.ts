@@ -3,7 +3,7 @@
  * (`held 500 1795706613003`).
  *
  * A flat string costs the server half as much time as nested arrays, for which it allocates 16 KiB blocks. In the
- * common case, where every request gets exactly the result that it expected (see `Request.usual`), the reply is just
+ * common case, where every request gets exactly the result that it expected (see `Request.expectedAnswer`), the reply is just
  * the number of requests. That saves the buffer that clients allocate for each string reply.
  */
 import { textOf } from '../../../client/normalise-reply.ts';
@@ -28,6 +28,11 @@ export function parseAnswers(
   if (text === String(expected.length)) return expected;
   const lines = text?.split('\n');
   return lines?.length === expected.length ? lines.map(parseAnswer) : undefined;
+}
+
+/** Whether an answer begins with this keyword. */
+export function hasKeyword(answer: unknown, keyword: string): answer is readonly string[] {
+  return Array.isArray(answer) && answer[0] === keyword;
 }
 
 function parseAnswer(line: string): ScriptAnswer {

@@ -6,7 +6,9 @@
  * locks, `for…of` is several times slower.
  */
 import { isSlotMigrationError } from '../../../client/normalise-reply.ts';
-import type { ResourceKeys } from './key.ts';
+import { confirmedTokenKey, type ResourceKeys } from './key.ts';
+import { type NewValue, nameOf } from './lock-value.ts';
+import { hasKeyword } from './reply.ts';
 import type { ScriptName } from './script.ts';
 
 export interface Request {
@@ -31,6 +33,14 @@ export interface Request {
   readonly firstKey?: string;
 }
 
+/** A request for a lease. A Ballot takes the TTL from it, so a holder can't count on another TTL than it asked for. */
+export interface LeaseRequest extends Request {
+  readonly claim: Claim;
+  readonly ttlMs: number;
+  /** True for a new lock, whose grants are released if the round is lost. False for an extension. */
+  readonly isAcquisition: boolean;
+}
+
 /** All keys and arguments of one call. */
 export interface CallArguments {
   /**
@@ -53,27 +63,36 @@ export interface Claim {
   readonly slot?: number;
 }
 
+/** The claim of an attempt to acquire a lock. */
+export interface NewClaim extends Claim {
+  readonly value: NewValue;
+}
+
 /**
  * Requests an exclusive lock.
  * @param hint the highest known fencing counter. The token will exceed it, so that all instances usually grant the same
  * token
  */
-export function acquireRequest(claim: Claim, ttlMs: number, hint: number): Request {
+export function acquireRequest(claim: NewClaim, ttlMs: number, hint: number): LeaseRequest {
   return {
     script: 'acquire',
     keys: scriptKeysOf(claim),
     args: [String(claim.resources.length), claim.value, String(ttlMs), String(hint + 1)],
     expectedAnswer: hint + 1,
     cachedUnbatchedCall: undefined,
+    claim,
+    ttlMs,
+    isAcquisition: true,
   };
 }
 
-/**
- * Requests a read lock.
- * @param token 0 to get a new token, or the lock's existing token when copying the lock to an instance that doesn't
- * have it yet
- */
-export function readLockRequest(claim: Claim, ttlMs: number, hint: number, token = 0): Request {
+/** Requests a read lock. */
+export function readLockRequest(claim: NewClaim, ttlMs: number, hint: number): LeaseRequest {
+  return { ...shareRequest(claim, ttlMs, hint, 0), claim, ttlMs, isAcquisition: true };
+}
+
+/** @param token the lock's token if it is being copied, or 0 to get a new one */
+function shareRequest(claim: Claim, ttlMs: number, hint: number, token: number): Request {
   return {
     script: 'share',
     keys: scriptKeysOf(claim),
@@ -115,7 +134,7 @@ export function queueRequest(
 }
 
 export function copyLockRequest(claim: Claim, ttlMs: number, token: number): Request {
-  if (claim.mode === 'shared') return readLockRequest(claim, ttlMs, token, token);
+  if (claim.mode === 'shared') return shareRequest(claim, ttlMs, token, token);
   return {
     script: 'join',
     keys: scriptKeysOf(claim),
@@ -131,39 +150,31 @@ export function raiseTokenRequest(claim: Claim, token: number): Request {
   };
 }
 
-/**
- * Builds the request that extends a lock. With the action `assert`, it only confirms that the lock is still held, and
- * `ttlMs` is the lock's remaining time.
- */
-export function extendRequest(
-  claim: Claim,
-  {
-    ttlMs,
-    token,
-    action,
-  }: { readonly ttlMs: number; readonly token: number; readonly action: 'extend' | 'assert' },
-): Request {
+export interface Extension {
+  /** With the action `assert`, this is the lock's remaining time. */
+  readonly ttlMs: number;
+  readonly token: number;
+  /** `assert` only confirms that the lock is still held. */
+  readonly action: 'extend' | 'assert';
+  /** The grace period in which the server has answered `contested`, if the holder insists on its lock. */
+  readonly insistsOn?: string;
+}
+
+/** Extends or confirms a lock, and reclaims it during a grace period. */
+export function extendRequest(claim: Claim, { ttlMs, token, action, insistsOn = '-' }: Extension): Request {
+  const { mode = 'exclusive' } = claim;
   return {
     script: 'extend',
-    keys: scriptKeysOf(claim),
-    args: [...resourceCountAndValue(claim), String(ttlMs), String(token), claim.mode ?? 'exclusive', action],
+    keys: scriptKeysOf(claim, confirmedTokenKey),
+    args: [...resourceCountAndValue(claim), String(ttlMs), String(token), mode, action, insistsOn],
   };
 }
 
 /** Extends a lock, or releases it if `ttlMs` is 0, without naming any key but the lock's own. */
-export function lockKeyOnlyExtendRequest({ resources, value }: Claim, ttlMs: number): Request {
-  const keys = resources.map(({ lock }) => lock);
-  return { script: 'touch', keys, args: [value, String(ttlMs)], expectedAnswer: keys.length };
-}
-
-/**
- * Extends a lock on a cluster, which also works while its hash slot migrates. If a key is missing, the lock may have to be
- * reclaimed, which needs `extendRequest`.
- */
-export function clusterExtendRequest(claim: Claim, ttlMs: number, token: number): Request {
-  const fallback = (answer: unknown) =>
-    hasKeyword(answer, 'lost') ? extendRequest(claim, { ttlMs, token, action: 'extend' }) : undefined;
-  return { ...lockKeyOnlyExtendRequest(claim, ttlMs), fallback };
+export function lockKeyOnlyExtendRequest(claim: Claim, ttlMs: number): LeaseRequest {
+  const keys = claim.resources.map(({ lock }) => lock);
+  const args = [claim.value, String(ttlMs)];
+  return { script: 'touch', keys, args, expectedAnswer: keys.length, claim, ttlMs, isAcquisition: false };
 }
 
 /** A client's place in the queue of a lock. */
@@ -175,38 +186,59 @@ export interface QueuePosition {
   readonly previousValue: string;
 }
 
-/**
- * Like `acquireRequest` for one resource, but if the lock isn't granted, the client waits in the lock's queue. Pass a
- * TTL of 0 to remove the client from the queue.
- */
-export function waitRequest(claim: Claim, ttlMs: number, hint: number, place: QueuePosition): Request {
+/** Like `acquireRequest` for one resource, but if the lock isn't granted, the client waits in the lock's queue. */
+export function waitRequest(
+  claim: NewClaim,
+  ttlMs: number,
+  hint: number,
+  place: QueuePosition,
+): LeaseRequest {
+  const args = [claim.value, String(ttlMs), String(hint + 1), ...placeArgsOf(place)];
+  return { script: 'wait', keys: scriptKeysOf(claim, queueOf), args, claim, ttlMs, isAcquisition: true };
+}
+
+export function leaveQueueRequest(claim: Claim, place: QueuePosition): Request {
   return {
     script: 'wait',
-    keys: scriptKeysOf(claim, true),
-    args: [
-      claim.value,
-      String(ttlMs),
-      String(hint + 1),
-      String(place.ticket),
-      place.client,
-      place.previousValue,
-    ],
+    keys: scriptKeysOf(claim, queueOf),
+    args: [claim.value, '0', '1', ...placeArgsOf(place)],
   };
 }
 
-/**
- * Like `acquireRequest`, but if the lock isn't granted, the caller reserves its resources one after another. Pass a TTL
- * of 0 to remove the caller from the queues.
- */
+function placeArgsOf({ ticket, client, previousValue }: QueuePosition): readonly string[] {
+  return [String(ticket), client, previousValue];
+}
+
+/** The place of a caller that reserves several resources, and the value of its reservations. */
+export interface Reservation {
+  readonly ticket: number;
+  readonly reservation: string;
+}
+
+/** Like `acquireRequest`, but if the lock isn't granted, the caller reserves its resources one after another. */
 export function acquireOrReserveRequest(
+  claim: NewClaim,
+  ttlMs: number,
+  hint: number,
+  place: Reservation,
+): LeaseRequest {
+  return { ...gatherRequest(claim, ttlMs, hint, place), claim, ttlMs, isAcquisition: true };
+}
+
+/** Removes a caller from the queues of its reservations. */
+export function stopReservingRequest(reservation: Claim, ticket: number): Request {
+  return gatherRequest(reservation, 0, 0, { ticket, reservation: reservation.value });
+}
+
+function gatherRequest(
   claim: Claim,
   ttlMs: number,
   hint: number,
-  { ticket, reservation }: { readonly ticket: number; readonly reservation: string },
+  { ticket, reservation }: Reservation,
 ): Request {
   return {
     script: 'gather',
-    keys: [...scriptKeysOf(claim), ...claim.resources.map(({ queue }) => queue)],
+    keys: [...scriptKeysOf(claim), ...claim.resources.map(queueOf)],
     args: [...resourceCountAndValue(claim), String(ttlMs), String(hint + 1), String(ticket), reservation],
   };
 }
@@ -216,15 +248,15 @@ export function acquireOrReserveRequest(
  * takeover.
  */
 export function adoptRequest(
-  claim: Claim,
+  claim: NewClaim,
   { ttlMs, tombstoneMs }: { readonly ttlMs: number; readonly tombstoneMs: number },
   sender: { readonly value: string; readonly token: number },
-): Request {
+): LeaseRequest {
   return {
     script: 'adopt',
     keys: [
       ...scriptKeysOf(claim),
-      ...claim.resources.map(({ tombstonePrefix }) => tombstonePrefix + lockValueWithoutLabel(sender.value)),
+      ...claim.resources.map(({ tombstonePrefix }) => tombstonePrefix + nameOf(sender.value)),
     ],
     args: [
       ...resourceCountAndValue(claim),
@@ -233,6 +265,9 @@ export function adoptRequest(
       String(sender.token),
       String(tombstoneMs),
     ],
+    claim,
+    ttlMs,
+    isAcquisition: true,
   };
 }
 
@@ -263,7 +298,7 @@ export function releaseRequest(
 ): Request {
   return {
     script: 'release',
-    keys: scriptKeysOf(claim, true),
+    keys: scriptKeysOf(claim, queueOf),
     args: [
       String(claim.resources.length),
       claim.value,
@@ -279,7 +314,7 @@ export function releaseRequest(
   };
 }
 
-/** A cheaper `releaseRequest` for an exclusive lock on one resource that probably has no waiters. */
+/** A cheaper `releaseRequest` for an exclusive lock on one resource. */
 export function uncontendedReleaseRequest(claim: Claim, ttlMs: number): Request {
   const { lock, queue } = claim.resources[0] as ResourceKeys;
   return {
@@ -296,25 +331,23 @@ export function uncontendedReleaseRequest(claim: Claim, ttlMs: number): Request 
   };
 }
 
-function hasKeyword(answer: unknown, keyword: string): boolean {
-  return Array.isArray(answer) && answer[0] === keyword;
-}
-
-function scriptKeysOf({ resources, value }: Claim, hasQueue = false): readonly string[] {
-  const name = lockValueWithoutLabel(value);
+/** Returns each resource's lock, counter and tombstone, followed by `fourthKeyOf` it. */
+function scriptKeysOf(
+  { resources, value }: Claim,
+  fourthKeyOf?: (resource: ResourceKeys) => string,
+): readonly string[] {
+  const name = nameOf(value);
   const keys: string[] = [];
   for (let i = 0; i < resources.length; i++) {
-    const { lock, tokenCounter, tombstonePrefix, queue } = resources[i] as ResourceKeys;
-    keys.push(lock, tokenCounter, tombstonePrefix + name);
-    if (hasQueue) keys.push(queue);
+    const resource = resources[i] as ResourceKeys;
+    keys.push(resource.lock, resource.tokenCounter, resource.tombstonePrefix + name);
+    if (fourthKeyOf !== undefined) keys.push(fourthKeyOf(resource));
   }
   return keys;
 }
 
-/** Returns a lock value without its label. */
-function lockValueWithoutLabel(value: string): string {
-  const labelAt = value.indexOf('@');
-  return labelAt < 0 ? value : value.slice(0, labelAt);
+function queueOf({ queue }: ResourceKeys): string {
+  return queue;
 }
 
 function resourceCountAndValue({ resources, value }: Claim): readonly [string, string] {

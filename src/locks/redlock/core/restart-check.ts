@@ -14,7 +14,7 @@ import { driftMs } from './validity.ts';
 import { unexpectedReplyError } from './vote.ts';
 
 /** How the lock scripts detect that the server has restarted or changed since the last check (see part/record.lua). */
-export type RestartDetection = 'witness' | 'id' | 'record' | 'nothing';
+export type RestartDetection = 'witness' | 'id' | 'token-id' | 'record';
 
 /** The lock options that control how server restarts are handled. */
 export interface RestartPolicy {
@@ -47,6 +47,11 @@ export function restartPolicyOf(
   const graceMs = Math.ceil(protectedTtlMs + driftMs(protectedTtlMs, clockRateBound));
   const mode = restart === 'nothing' && quarantinesNewServers ? 'disk' : restart;
   return { mode, graceMs, overlapMs, isOnlyInstance: isAlone, quarantinesNewServers };
+}
+
+/** Whether the client relies on the data after a restart, and only detects one to keep its fencing tokens increasing. */
+export function trustsData({ mode }: RestartPolicy): boolean {
+  return mode === 'disk' || mode === 'nothing';
 }
 
 export interface RestartCheckContext {
@@ -118,12 +123,6 @@ const MAX_PROBED_RECORDS = 64;
 const CALLS_PER_CONFIG_REREAD = 4_096;
 const SLOT_CHECK_CONCURRENCY = 64;
 const MIN_SWEEP_INTERVAL_MS = 30_000;
-const INITIAL_DETECTION_BY_MODE = {
-  record: 'witness',
-  'run-id': 'id',
-  disk: 'record',
-  nothing: 'nothing',
-} as const;
 
 export class RestartCheck {
   detection: RestartDetection;
@@ -147,7 +146,7 @@ export class RestartCheck {
     this.#instance = instance;
     this.#context = tools;
     this.#suspectNodes = new SuspectNodeTracker(tools.world);
-    this.detection = INITIAL_DETECTION_BY_MODE[tools.restartPolicy.mode];
+    this.detection = tools.restartPolicy.mode === 'run-id' ? 'id' : 'witness';
   }
 
   /**
@@ -157,7 +156,7 @@ export class RestartCheck {
   beforeCall(record: string): void {
     if (this.#isFsyncAlways && ++this.#callCount % CALLS_PER_CONFIG_REREAD === 0)
       void this.check(record, true);
-    if (this.#checkStartedRecords.has(record) || this.detection === 'nothing') return;
+    if (this.#checkStartedRecords.has(record)) return;
     this.#checkStartedRecords.add(record);
     this.#firstUsedAtMs ??= this.#context.world.monotonicMs();
     void this.check(record);
@@ -170,10 +169,7 @@ export class RestartCheck {
   isTrustedReply(record: string, reply: unknown): boolean {
     if (reply === 'unchecked' || (typeof reply === 'object' && textOf(reply) === 'unchecked')) return false;
     const seen = this.#lastChecks.get(record);
-    return (
-      this.detection === 'nothing' ||
-      (seen?.isComplete === true && seen.reconnectCount === this.#reconnectCount)
-    );
+    return seen?.isComplete === true && seen.reconnectCount === this.#reconnectCount;
   }
 
   /**
@@ -184,7 +180,7 @@ export class RestartCheck {
     this.#reconnectCount++;
     this.#suspectNodes.onReconnect();
     this.#reconnectedAtMs = this.#context.world.monotonicMs();
-    if (this.detection !== 'nothing') for (const record of records) void this.check(record);
+    for (const record of records) void this.check(record);
   }
 
   /**
@@ -238,7 +234,7 @@ export class RestartCheck {
     if (needsServerInfo && this.#lastChecks.has(record)) return;
     this.#lastChecks.set(record, { id, since, reconnectCount, isComplete: !needsServerInfo });
     if (!needsServerInfo && id !== '') this.#instance.lastSeenRestartRecords?.set(record, { id, since });
-    if (!needsServerInfo && this.#context.allRecordKeys() !== undefined)
+    if (nodeTerm !== '' && this.#context.allRecordKeys() !== undefined)
       this.#suspectNodes.recordCheck(nodeTerm, graceLeftMs > 0, clusterEpoch);
   }
 
@@ -248,11 +244,13 @@ export class RestartCheck {
   }
 
   #chooseDetection(signs: string): Error | undefined {
-    const { mode } = this.#context.restartPolicy;
-    if (mode === 'run-id' && signs !== 'both' && signs !== 'id')
-      return new Error("restart: 'run-id' needs INFO, but this user may not call INFO in scripts");
-    if (mode !== 'record') return undefined;
-    this.detection = signs === 'none' ? 'record' : signs === 'id' ? 'id' : 'witness';
+    const { restartPolicy } = this.#context;
+    if (restartPolicy.mode === 'run-id')
+      return signs === 'both' || signs === 'id'
+        ? undefined
+        : new Error("restart: 'run-id' needs INFO, but this user may not call INFO in scripts");
+    const byId = trustsData(restartPolicy) ? 'token-id' : 'id';
+    this.detection = signs === 'none' ? 'record' : signs === 'id' ? byId : 'witness';
     return undefined;
   }
 
@@ -278,11 +276,13 @@ export class RestartCheck {
       seen?.isComplete === true ? seen : (this.#instance.lastSeenRestartRecords?.get(record) ?? seen);
     const flags = [
       restartPolicy.isOnlyInstance && 'is_alone',
+      restartPolicy.mode === 'nothing' && 'skips_grace',
       restartPolicy.mode === 'disk' && 'trusts_disk',
       restartPolicy.quarantinesNewServers && 'distrusts_new',
       !this.#knowsEvictionPolicy && 'is_first',
       onResult === undefined && seen === undefined && 'is_sweep',
       this.#hasJustReconnected() && 'has_reconnected',
+      this.#suspectNodes.hasLostANode && 'has_lost_a_node',
       facts !== undefined && 'has_facts',
     ];
     const args = [
@@ -296,7 +296,7 @@ export class RestartCheck {
       this.#suspectNodes.toScriptArgument(),
       String(Math.ceil(world.monotonicMs() - (this.#firstUsedAtMs ?? world.monotonicMs()))),
     ];
-    const call = { script, keys: [record, witnessKey(record)], args, signal };
+    const call = { script, keys: [record, witnessKey(record, trustsData(restartPolicy))], args, signal };
     return new Promise((resolve) =>
       evalScript(this.#instance, call, (reply) => {
         const result = parseCheckResult(reply);

@@ -87,6 +87,7 @@ export function parseVote(answer: unknown): Vote {
     case 'released':
       return { kind: 'released' };
     case 'lost':
+    case 'contested':
       return { kind: 'lost' };
     case 'amnesiac':
       return { kind: 'amnesiac' };
@@ -99,6 +100,28 @@ export function parseVote(answer: unknown): Vote {
     default:
       return malformedVote(answer);
   }
+}
+
+/** A grant that a release has handed over to a waiter (see part/hand-over.lua). */
+export interface HandOver {
+  /** The value of the waiter's request. */
+  readonly value: string;
+  readonly token: number;
+  /** The time from the request's arrival to the grant, on the instance's clock. */
+  readonly waitedMs: number;
+}
+
+/** Parses a message to a waiter. Returns undefined for one that only invites the caller to retry. */
+export function parseHandOver(message: string): HandOver | undefined {
+  const [value = '', token, waitedMs] = message.split(' ');
+  const handOver = { value, token: Number(token), waitedMs: Number(waitedMs) };
+  return Number.isSafeInteger(handOver.token) && handOver.waitedMs >= 0 ? handOver : undefined;
+}
+
+/** Returns the end of the grace period that an answer of extend.lua names, or an empty string. */
+export function graceEndIn(answer: unknown): string {
+  const [word, untilMs = ''] = Array.isArray(answer) ? answer : [];
+  return word === 'extended' || word === 'lost' || word === 'contested' ? untilMs : '';
 }
 
 /** Whether the instance is unreachable or has lost data, neither of which is likely to change in the next moment. */
@@ -118,7 +141,8 @@ function parseHeldVote(answer: readonly unknown[], pttlMs: number): Vote {
 
 function parseQuarantineVote(answer: readonly unknown[], leftMs: number): Vote {
   if (!(leftMs >= 0)) return malformedVote(answer);
-  const why = textOf(answer[2]) ?? '';
+  const cause = textOf(answer[2]) ?? '';
+  const why = cause === 'failback' ? 'promoted' : cause;
   if (!QUARANTINE_REASONS.includes(why)) return { kind: 'quarantined', leftMs };
   return { kind: 'quarantined', leftMs, why: why as QuarantineReason };
 }

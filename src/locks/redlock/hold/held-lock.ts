@@ -4,15 +4,10 @@
  */
 import type { Timer, World } from '../../../base/world.ts';
 import { driftAllowanceMs } from '../core/ballot.ts';
-import { Deadline } from '../core/deadline.ts';
+import type { Deadline } from '../core/deadline.ts';
+import { Holder } from '../core/holder.ts';
 import { recoveryReadCountOf } from '../core/quorum.ts';
-import {
-  type Claim,
-  clusterExtendRequest,
-  extendRequest,
-  releaseRequest,
-  uncontendedReleaseRequest,
-} from '../core/request.ts';
+import type { Claim } from '../core/request.ts';
 import { instancesWithoutLock } from '../core/round.ts';
 import { type ClockReading, elapsedMs, readClocks } from '../core/validity.ts';
 import { type LockLost, LockUnavailable, type LossReason, type Verdict } from '../failure/error.ts';
@@ -71,6 +66,8 @@ export class HeldLock implements TimedOperation {
   /** The round that acquired the lock. */
   readonly winningRound: RoundRunner;
   readonly claim: Claim;
+  /** Builds the lock's requests. */
+  readonly holder: Holder;
   /**
    * The time at which the shared timer calls `onDue` to start this lock's deadline timer and background work. Most
    * locks are released before then.
@@ -92,13 +89,15 @@ export class HeldLock implements TimedOperation {
   /** The timer that checks the deadline. */
   #timer: Timer | undefined;
   #hasCopiedToSpares = false;
+  #isReleasing = false;
   #releasePromise: Promise<Release> | undefined;
 
   constructor(context: QuorumContext, won: RoundRunner, terms: HeldLockParams) {
     this.#context = context;
     this.winningRound = won;
     this.#latestRound = won;
-    this.#deadline = new Deadline(context.settings.world, won.ballot);
+    this.holder = new Holder(context, won.ballot);
+    this.#deadline = this.holder.deadline;
     this.params = terms;
     this.claim = won.claim;
     this.resources = terms.resources;
@@ -128,7 +127,7 @@ export class HeldLock implements TimedOperation {
    */
   get remainingMs(): number {
     const leftMs = this.#deadline.remainingMs;
-    if (leftMs === 0 && this.#lossRecord === undefined) this.#end('expired');
+    if (leftMs === 0 && this.#lossRecord === undefined) this.#end(this.#isReleasing ? 'released' : 'expired');
     return leftMs;
   }
 
@@ -144,8 +143,7 @@ export class HeldLock implements TimedOperation {
 
   /** When the current lease runs out, by the wall clock as it was when the lease began. */
   get expiresAtMs(): number {
-    const { since, ttlMs, driftMs } = this.#deadline.lease;
-    return since.wallMs + ttlMs - driftMs;
+    return this.#deadline.expiresAtMs;
   }
 
   get world(): World {
@@ -254,7 +252,7 @@ export class HeldLock implements TimedOperation {
     cancellation.throwIfCancelled();
     this.#copyToSpares();
     for (let tries = 1; ; tries++) {
-      const runner = this.#createExtensionRound({ ttlMs, minValidityMs, cancellation });
+      const runner = this.#createExtensionRound(ttlMs, { minValidityMs, cancellation });
       await this.#runExtension(runner);
       const { round } = runner;
       if (this.#deadline.extend(runner.ballot)) {
@@ -273,16 +271,14 @@ export class HeldLock implements TimedOperation {
     }
   }
 
-  #createExtensionRound(terms: Pick<RoundParams, 'ttlMs' | 'minValidityMs' | 'cancellation'>): RoundRunner {
-    const { claim, token } = this;
+  #createExtensionRound(
+    ttlMs: number,
+    terms: Pick<RoundParams, 'minValidityMs' | 'cancellation'>,
+  ): RoundRunner {
     return new RoundRunner(this.#context, {
       ...terms,
-      claim,
-      request: this.#context.hasCluster
-        ? clusterExtendRequest(claim, terms.ttlMs, token)
-        : extendRequest(claim, { ttlMs: terms.ttlMs, token, action: 'extend' }),
+      request: this.holder.extension(ttlMs, this.#context.hasCluster),
       maxReplyWaitMs: Math.min(replyTimeoutMs(this.#context.settings), this.#deadline.remainingMs),
-      isAcquisition: false,
       instancesToAsk: this.#context.allInstances,
       // A late extension can reclaim a lock that has been released meanwhile.
       onGrant: (instance) => this.onStoredAtInstance(instance),
@@ -310,6 +306,7 @@ export class HeldLock implements TimedOperation {
   release(): Promise<Release> {
     if (this.#releasePromise === undefined) {
       const at = readClocks(this.#context.settings.world);
+      this.#isReleasing = true;
       // Send the release requests before updating the local state, so that the instances can process them in the
       // meantime.
       const { releases } = this.#context.reporter;
@@ -330,14 +327,11 @@ export class HeldLock implements TimedOperation {
   }
 
   #releaseClaim({ monotonicMs }: ClockReading): Promise<Release> {
-    const { claim, winningRound } = this;
+    const { winningRound } = this;
     const { ttlMs } = this.#deadline.lease;
     const hasAskedAll = this.#maintainer !== undefined;
-    const isUncontended = this.params.wasUncontended && !this.#hasCopiedToSpares;
     return releaseClaim(this.#context, {
-      request: isUncontended
-        ? uncontendedReleaseRequest(claim, ttlMs)
-        : releaseRequest(claim, 'waiters', ttlMs),
+      request: this.holder.release(this.params.wasUncontended && !this.#hasCopiedToSpares),
       ttlMs,
       askedInstances: hasAskedAll ? this.#context.allInstances : winningRound.askedInstances,
       nowMs: monotonicMs,
@@ -370,12 +364,6 @@ export class HeldLock implements TimedOperation {
   onStoredAtInstance(instance: number): void {
     if (this.#releasePromise !== undefined && !this.isTransferred)
       this.winningRound.pendingReleases.releaseLateGrant(instance);
-  }
-
-  /** The time until the lock's keys may expire on the instances. */
-  get keyTtlLeftMs(): number {
-    const { since, ttlMs } = this.#deadline.lease;
-    return Math.floor(ttlMs - elapsedMs(since, readClocks(this.#context.settings.world)));
   }
 
   #ensureMaintainer(): LockMaintainer {

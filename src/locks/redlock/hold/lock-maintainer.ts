@@ -6,7 +6,7 @@
  * period survives data loss. The replies also tell a holder if its lock was removed. Without replies, it relies on the TTL.
  */
 import type { Timer } from '../../../base/world.ts';
-import { type Claim, copyLockRequest, extendRequest } from '../core/request.ts';
+import type { Holder } from '../core/holder.ts';
 import { isUnavailableVote, parseExtensionVote, parseVote } from '../core/vote.ts';
 import type { Verdict } from '../failure/error.ts';
 import type { QuorumContext } from '../quorum/quorum-context.ts';
@@ -19,11 +19,8 @@ const MAX_UNANSWERED_CONFIRMATIONS = 8;
 
 /** The lock to keep. */
 export interface MaintainedLock {
-  readonly claim: Claim;
-  readonly token: number;
+  readonly holder: Holder;
   readonly isHeld: boolean;
-  /** The time until the lock's keys may expire on the instances. */
-  readonly keyTtlLeftMs: number;
   /** Called when an instance has stored the lock, or confirms that it has it. */
   onStoredAtInstance(instance: number): void;
   markLost(verdicts: readonly Verdict[]): void;
@@ -42,10 +39,10 @@ export class LockMaintainer {
 
   /** Copies the lock to these instances, so that more than a bare quorum holds it. */
   copyToInstances(missing: readonly number[]): void {
-    const { claim, token, isHeld, keyTtlLeftMs } = this.#lock;
-    if (!isHeld || keyTtlLeftMs <= 0) return;
+    const request = missing.length > 0 ? this.#lock.holder.copy() : undefined;
+    if (request === undefined) return;
     for (const index of missing)
-      this.#context.batchers[index]?.send(copyLockRequest(claim, keyTtlLeftMs, token), (answer) => {
+      this.#context.batchers[index]?.send(request, (answer) => {
         const vote = parseVote(answer);
         if (isUnavailableVote(vote)) this.#context.batchers[index]?.markSuspected();
         if (vote.kind === 'granted') this.#lock.onStoredAtInstance(index);
@@ -70,9 +67,8 @@ export class LockMaintainer {
   /** Asks the instances to confirm that they still have the lock, and schedules the next confirmation. */
   confirmLockHeld(maxUnanswered = Number.POSITIVE_INFINITY): void {
     const { batchers, quorum, safeguards } = this.#context;
-    const { claim, token, isHeld, keyTtlLeftMs: ttlMs } = this.#lock;
-    if (!isHeld || !safeguards.reasserts) return;
-    const request = extendRequest(claim, { ttlMs, token, action: 'assert' });
+    const request = this.#lock.isHeld && safeguards.reasserts ? this.#lock.holder.confirmation() : undefined;
+    if (request === undefined) return;
     const verdicts = batchers.map(
       ({ instance }): Verdict => ({ instance: instance.name, kind: 'unanswered' }),
     );

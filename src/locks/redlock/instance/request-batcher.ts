@@ -203,7 +203,7 @@ export class RequestBatcher {
     this.#suspectedDownAtMs = this.#options.world.monotonicMs();
   }
 
-  /** Whether it is time to probe a suspected instance. Returns true at most once per PROBE_EVERY_MS. */
+  /** Whether it is time to probe a suspected instance. Returns true at most once per SUSPECT_PROBE_INTERVAL_MS. */
   tryStartProbe(): boolean {
     const nowMs = this.#options.world.monotonicMs();
     if (nowMs - this.#suspectedDownAtMs < SUSPECT_PROBE_INTERVAL_MS) return false;
@@ -290,7 +290,7 @@ export class RequestBatcher {
   #firstKeyOf({ firstKey, keys }: Request, head: CallPrefix): string {
     if (this.#slotRecords === undefined) return firstKey ?? this.#restartRecordKey;
     const key = keys[0] ?? '';
-    return head.keys === 'any' ? key : (firstKey ?? this.#slotRecords.recordKeyInSlotOf(key));
+    return head.firstKey === 'any' ? key : (firstKey ?? this.#slotRecords.recordKeyInSlotOf(key));
   }
 
   /** The arrays are cached on the request and shared by all instances, unless the first key depends on the hash slot. */

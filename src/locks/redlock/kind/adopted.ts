@@ -5,8 +5,9 @@
  */
 
 import type { ResourceKeys } from '../core/key.ts';
+import type { NewValue } from '../core/lock-value.ts';
 import { recoveryReadCountOf } from '../core/quorum.ts';
-import { adoptRequest, type Claim } from '../core/request.ts';
+import { adoptRequest } from '../core/request.ts';
 import { LockLost, type Verdict } from '../failure/error.ts';
 import type { TransferTicket } from '../hold/ticket.ts';
 import type { ResolvedLockOptions } from '../quorum/option.ts';
@@ -48,12 +49,11 @@ export class AdoptedKind implements LockKind {
     this.channels = this.#keys.map(({ lock }) => lock);
   }
 
-  buildRequest(value: string): RoundRequest {
+  buildRequest(value: NewValue): RoundRequest {
     const { slot } = this.#transferTicket;
     const { tombstoneMs } = this.#context.settings;
-    const claim: Claim = { resources: this.#keys, value, ...(slot !== undefined && { slot }) };
+    const claim = { resources: this.#keys, value, ...(slot !== undefined && { slot }) };
     return {
-      claim,
       request: adoptRequest(claim, { ttlMs: this.#ttlMs, tombstoneMs }, this.#transferTicket),
       undoRequest: {
         ...adoptRequest(claim, { ttlMs: 0, tombstoneMs }, this.#transferTicket),

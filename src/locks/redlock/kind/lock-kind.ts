@@ -5,13 +5,13 @@
  */
 
 import type { ResourceKeys } from '../core/key.ts';
-import { acquireRequest, type Claim, type Request, readLockRequest } from '../core/request.ts';
+import type { NewValue } from '../core/lock-value.ts';
+import { acquireRequest, type LeaseRequest, type Request, readLockRequest } from '../core/request.ts';
 import type { Verdict } from '../failure/error.ts';
 
 /** The request of one round. */
 export interface RoundRequest {
-  readonly claim: Claim;
-  readonly request: Request;
+  readonly request: LeaseRequest;
   /** The request that undoes an instance's grant if the round is lost. By default, a release request is sent. */
   readonly undoRequest?: Request;
   /** The instances to ask at once. By default, a quorum is asked first. */
@@ -41,7 +41,7 @@ export interface LockKind {
    */
   mayRequest?(): Promise<boolean>;
   /** Builds the request for the next round. @param value identifies the holder */
-  buildRequest(value: string): RoundRequest;
+  buildRequest(value: NewValue): RoundRequest;
   /**
    * Called after a round has failed to acquire the lock. Return true to retry immediately. An implementation must limit
    * how many times in a row it returns true.
@@ -92,10 +92,9 @@ export class ExclusiveKind implements LockKind {
     return MAX_POLL_INTERVAL_MS;
   }
 
-  buildRequest(value: string): RoundRequest {
+  buildRequest(value: NewValue): RoundRequest {
     const { keys, ttlMs, tokenHint } = this.params;
-    const claim: Claim = { resources: keys, value };
-    return { claim, request: acquireRequest(claim, ttlMs, tokenHint()) };
+    return { request: acquireRequest({ resources: keys, value }, ttlMs, tokenHint()) };
   }
 
   /** Asks the instances to admit no new readers, which could otherwise starve the writer. */
@@ -129,9 +128,8 @@ const READER_BLOCK_MARGIN_MS = 100;
 export class ReadLockKind extends ExclusiveKind {
   override readonly keepsTurnWhileHeld = false;
 
-  override buildRequest(value: string): RoundRequest {
+  override buildRequest(value: NewValue): RoundRequest {
     const { keys, ttlMs, tokenHint } = this.params;
-    const claim: Claim = { resources: keys, value, mode: 'shared' };
-    return { claim, request: readLockRequest(claim, ttlMs, tokenHint()) };
+    return { request: readLockRequest({ resources: keys, value, mode: 'shared' }, ttlMs, tokenHint()) };
   }
 }

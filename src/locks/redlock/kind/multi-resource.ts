@@ -5,7 +5,13 @@
  * A holder of a later resource may itself be waiting for a reserved one. To resolve that deadlock, the caller gives up
  * its reservations from time to time, and keeps the next ones twice as long.
  */
-import { acquireOrReserveRequest, type Claim, releaseRequest } from '../core/request.ts';
+import type { NewValue } from '../core/lock-value.ts';
+import {
+  acquireOrReserveRequest,
+  type Claim,
+  releaseRequest,
+  stopReservingRequest,
+} from '../core/request.ts';
 import type { QuorumContext } from '../quorum/quorum-context.ts';
 import { ExclusiveKind, type LockKindParams, type RoundRequest } from './lock-kind.ts';
 
@@ -26,7 +32,7 @@ export class MultiResourceKind extends ExclusiveKind {
     this.#reservedUntilMs = world.monotonicMs() + BASE_RESERVATION_MS;
   }
 
-  override buildRequest(value: string): RoundRequest {
+  override buildRequest(value: NewValue): RoundRequest {
     const { keys, ttlMs, tokenHint } = this.params;
     const nowMs = this.#context.settings.world.monotonicMs();
     if (nowMs >= this.#reservedUntilMs) {
@@ -38,9 +44,8 @@ export class MultiResourceKind extends ExclusiveKind {
       this.#reservedUntilMs = nowMs + this.#reservationMs;
     }
     if (this.#reservation === undefined) return super.buildRequest(value);
-    const claim: Claim = { resources: keys, value };
     const place = { ticket: this.#queueTicket, reservation: this.#reservation.value };
-    return { claim, request: acquireOrReserveRequest(claim, ttlMs, tokenHint(), place) };
+    return { request: acquireOrReserveRequest({ resources: keys, value }, ttlMs, tokenHint(), place) };
   }
 
   override onFinished(isAcquired: boolean): void {
@@ -52,10 +57,7 @@ export class MultiResourceKind extends ExclusiveKind {
   #giveUpReservations(): void {
     const claim = this.#reservation;
     if (claim === undefined) return;
-    const leave = acquireOrReserveRequest(claim, 0, 0, {
-      ticket: this.#queueTicket,
-      reservation: claim.value,
-    });
+    const leave = stopReservingRequest(claim, this.#queueTicket);
     const release = releaseRequest(claim, 'waiters', this.params.ttlMs);
     for (const batcher of this.#context.batchers)
       for (const request of [leave, release]) batcher.send(request, () => {});

@@ -9,7 +9,8 @@
 import type { World } from '../../../base/world.ts';
 import { textOf, toNumber } from '../../../client/normalise-reply.ts';
 import { keysOf, type ResourceKeys } from '../core/key.ts';
-import { acquireRequest, type Claim, remainingTtlRequest } from '../core/request.ts';
+import type { NewValue } from '../core/lock-value.ts';
+import { acquireRequest, remainingTtlRequest } from '../core/request.ts';
 import { askAll } from '../quorum/ask-all.ts';
 import type { QuorumContext } from '../quorum/quorum-context.ts';
 import { type LockKind, type LockKindParams, MAX_POLL_INTERVAL_MS, type RoundRequest } from './lock-kind.ts';
@@ -50,11 +51,11 @@ export class SemaphoreKind implements LockKind {
     return this.#nextFreeInMs;
   }
 
-  buildRequest(value: string): RoundRequest {
+  buildRequest(value: NewValue): RoundRequest {
     const { keys, ttlMs, tokenHint } = this.#params;
     const slot = keys[this.#permitIndex];
-    const claim: Claim = { resources: slot === undefined ? [] : [slot], value, slot: this.#permitIndex };
-    return { claim, request: acquireRequest(claim, ttlMs, tokenHint()) };
+    const claim = { resources: slot === undefined ? [] : [slot], value, slot: this.#permitIndex };
+    return { request: acquireRequest(claim, ttlMs, tokenHint()) };
   }
 
   async onRefused(): Promise<boolean> {

@@ -8,9 +8,9 @@
  * `maxReplyWaitMs` has passed or the lease expires.
  */
 import type { Instance } from '../../../client/instance.ts';
-import { Ballot, type BallotParams, type HandOver } from '../core/ballot.ts';
+import { Ballot, type BallotParams } from '../core/ballot.ts';
 import type { ResourceKeys } from '../core/key.ts';
-import { type Claim, type Request, raiseTokenRequest } from '../core/request.ts';
+import { type Claim, type LeaseRequest, type Request, raiseTokenRequest } from '../core/request.ts';
 import {
   askedInstances,
   type InstanceState,
@@ -19,7 +19,7 @@ import {
   type RoundEffect,
 } from '../core/round.ts';
 import type { Lease } from '../core/validity.ts';
-import { isUnavailableVote, parseExtensionVote, parseVote, type Vote } from '../core/vote.ts';
+import { type HandOver, isUnavailableVote, parseExtensionVote, parseVote, type Vote } from '../core/vote.ts';
 import type { Verdict } from '../failure/error.ts';
 import { TIMER_RESOLUTION_MS, type TimedOperation } from '../instance/shared-timer.ts';
 import type { Cancellation } from './cancellation.ts';
@@ -29,8 +29,6 @@ import { isReplyWorthAwaiting, type QuorumContext } from './quorum-context.ts';
 
 /** The parameters of one round. */
 export interface RoundParams extends BallotParams {
-  readonly claim: Claim;
-  readonly request: Request;
   /** Cancels the round when the caller's signal aborts. Without it, only `close` cancels the round. */
   readonly cancellation: Cancellation | undefined;
   /** How long to wait for replies that are still needed for a quorum, in milliseconds. */
@@ -70,33 +68,26 @@ export class RoundRunner implements TimedOperation {
   readonly #onAnswer = (answer: unknown, instance: number) =>
     this.#countVote(
       instance,
-      this.#params.isAcquisition ? parseVote(answer) : parseExtensionVote(answer),
+      this.#params.request.isAcquisition ? parseVote(answer) : parseExtensionVote(answer),
       false,
     );
 
   constructor(context: QuorumContext, terms: RoundParams, ballot = new Ballot(context, terms)) {
     this.#context = context;
     this.#params = terms;
-    this.claim = terms.claim;
+    this.claim = terms.request.claim;
     this.ballot = ballot;
   }
 
   /** Runs a round that extends or confirms a lock on all instances, and resolves when it is decided. */
-  static async runConfirmation(
-    context: QuorumContext,
-    claim: Claim,
-    request: Request,
-    ttlMs: number,
-  ): Promise<RoundRunner> {
-    const maxReplyWaitMs = replyTimeoutMs(context.settings);
-    const terms = {
-      ttlMs,
+  static async runConfirmation(context: QuorumContext, request: LeaseRequest): Promise<RoundRunner> {
+    const runner = new RoundRunner(context, {
+      request,
       minValidityMs: 0,
-      isAcquisition: false,
       instancesToAsk: context.allInstances,
       cancellation: undefined,
-    };
-    const runner = new RoundRunner(context, { ...terms, claim, request, maxReplyWaitMs });
+      maxReplyWaitMs: replyTimeoutMs(context.settings),
+    });
     await runner.run();
     return runner;
   }
@@ -138,7 +129,7 @@ export class RoundRunner implements TimedOperation {
     this.#pendingReleases ??= new PendingReleases(
       this.#context,
       this.claim,
-      this.#params.ttlMs,
+      this.#params.request.ttlMs,
       this.#params.undo,
     );
     return this.#pendingReleases;
@@ -192,7 +183,7 @@ export class RoundRunner implements TimedOperation {
    * callbacks that are still running must keep their locks.
    */
   cancel(): void {
-    if (this.#params.isAcquisition) this.#cancel();
+    if (this.#params.request.isAcquisition) this.#cancel();
   }
 
   #cancel(): void {
@@ -365,7 +356,7 @@ export class RoundRunner implements TimedOperation {
   }
 
   #instanceTimeoutMs(): number {
-    return instanceTimeoutOf(this.#context.settings, this.#params.ttlMs);
+    return instanceTimeoutOf(this.#context.settings, this.#params.request.ttlMs);
   }
 }
 

@@ -3,14 +3,15 @@
  * directly to the first waiter and notifies only that waiter (see part/hand-over.lua). This takes two network hops
  * instead of four.
  *
- * The caller treats these hand-over messages as votes on its last request (see `Ballot.handOver`). If they aren't enough,
+ * The caller treats these hand-over messages as votes on its last request (see `Ballot.acceptHandOver`). If they aren't enough,
  * for example because a message was lost or instances chose different waiters, the caller sends a new request with a new
  * lock value. That request takes over any grants that were made to the previous value.
  */
 import type { Timer } from '../../../base/world.ts';
-import type { HandOver } from '../core/ballot.ts';
 import type { ResourceKeys } from '../core/key.ts';
-import { type Claim, type Request, releaseRequest, waitRequest } from '../core/request.ts';
+import type { NewValue } from '../core/lock-value.ts';
+import { leaveQueueRequest, type QueuePosition, releaseRequest, waitRequest } from '../core/request.ts';
+import { type HandOver, parseHandOver } from '../core/vote.ts';
 import type { QuorumContext } from '../quorum/quorum-context.ts';
 import { type RoundParams, RoundRunner } from '../quorum/round-runner.ts';
 
@@ -25,13 +26,6 @@ const HAND_OVER_QUORUM_TIMEOUT_MS = 20;
  * queue, such as readers, go first.
  */
 const YIELD_DELAY_MS = 5;
-
-/** Parses a hand-over message. Returns undefined for a message that only invites the caller to retry. */
-export function parseHandOver(message: string): (HandOver & { readonly value: string }) | undefined {
-  const [value = '', token, waitedMs] = message.split(' ');
-  const handOver = { value, token: Number(token), waitedMs: Number(waitedMs) };
-  return Number.isSafeInteger(handOver.token) && handOver.waitedMs >= 0 ? handOver : undefined;
-}
 
 /** Returns a client's *inbox*: the channel on which instances send it messages about one lock. */
 export function inboxChannelOf({ channel }: ResourceKeys, client: string): string {
@@ -67,10 +61,10 @@ export class QueueEntry {
   }
 
   /**
-   * Creates a round like `terms`, but whose request takes or renews the caller's place in the queue. The instances that it asks
+   * Creates a round whose request takes or renews the caller's place in the queue. The instances that it asks
    * include all those where the previous request is queued.
    */
-  createRound(terms: RoundParams): RoundRunner {
+  createRound(value: NewValue, terms: Omit<RoundParams, 'request' | 'instancesToAsk'>): RoundRunner {
     const { instanceSelector, tokenHints } = this.#context;
     const { keys, ttlMs } = this.#params;
     const instancesToAsk = [
@@ -83,7 +77,8 @@ export class QueueEntry {
     this.#releasePreviousValue();
     this.#previousLockValue = this.#lastRound?.claim.value ?? '-';
     this.#forgetGrants();
-    const request = this.#buildRequest(terms.claim, ttlMs, tokenHints.hintFor([keys.resource]));
+    const hint = tokenHints.hintFor([keys.resource]);
+    const request = waitRequest({ resources: [keys], value }, ttlMs, hint, this.#position());
     this.#askedInstances = instancesToAsk;
     this.#lastRound = new RoundRunner(this.#context, { ...terms, request, instancesToAsk });
     return this.#lastRound;
@@ -124,7 +119,7 @@ export class QueueEntry {
     this.#releasePreviousValue();
     for (const instance of instances) {
       const batcher = this.#context.batchers[instance];
-      batcher?.send(this.#buildRequest(runner.claim, 0, 0), () => {});
+      batcher?.send(leaveQueueRequest(runner.claim, this.#position()), () => {});
       if (!isAcquired) batcher?.send(releaseRequest(runner.claim, 'waiters', this.#params.ttlMs), () => {});
     }
   }
@@ -173,11 +168,7 @@ export class QueueEntry {
     );
   }
 
-  #buildRequest(claim: Claim, ttlMs: number, hint: number): Request {
-    return waitRequest(claim, ttlMs, hint, {
-      ticket: this.#ticket,
-      client: this.#params.clientId,
-      previousValue: this.#previousLockValue,
-    });
+  #position(): QueuePosition {
+    return { ticket: this.#ticket, client: this.#params.clientId, previousValue: this.#previousLockValue };
   }
 }

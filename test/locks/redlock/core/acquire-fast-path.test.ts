@@ -3,6 +3,7 @@
 import { describe, expect, it } from 'vitest';
 import { buildCallArguments } from '../../../../src/locks/redlock/core/call-prefix.ts';
 import { keysOf } from '../../../../src/locks/redlock/core/key.ts';
+import type { NewValue } from '../../../../src/locks/redlock/core/lock-value.ts';
 import { parseAnswers } from '../../../../src/locks/redlock/core/reply.ts';
 import { acquireRequest, type Request, waitRequest } from '../../../../src/locks/redlock/core/request.ts';
 import { loadScripts } from '../../../../src/locks/redlock/core/script.ts';
@@ -10,8 +11,12 @@ import { createCachingEngine } from '../../../support/compile-cache.ts';
 
 const RECORD = 'lock:record';
 const KEYS = keysOf('lock:', 'job');
-const CLAIM = { resources: [KEYS], value: 'me@test' };
-const HEAD = { keys: 'witness', args: ['', 'prefixed', 'record', '10000', '300000'] } as const;
+const CLAIM = { resources: [KEYS], value: 'me@test' as NewValue };
+const HEAD = {
+  firstKey: 'record',
+  witnessOf: () => `${RECORD}:memory`,
+  args: ['', 'prefixed', 'record', '10000', '300000'],
+} as const;
 const PLACE = { ticket: 1, client: 'me', previousValue: '-' };
 const HIGH = 127;
 

@@ -11,8 +11,8 @@ const scripts = loadScripts();
 const NAMES = Object.keys(scripts) as (keyof CallPrefixes)[];
 const heads: CallPrefixes = {
   ...NAMES.reduce((all, name) => Object.assign(all, { [name]: NONE }), {} as CallPrefixes),
-  acquire: { keys: 'record', args: ['head'] },
-  share: { keys: 'witness', args: [], needsCheck: true },
+  acquire: { firstKey: 'record', args: ['head'] },
+  share: { firstKey: 'record', witnessOf: (record) => `${record}:memory`, args: [], needsCheck: true },
   release: { args: ['0'] },
 };
 const policy = {
@@ -128,7 +128,10 @@ describe('RequestBatcher', () => {
       isChecked ||= name === 'check';
       return name === 'check' ? 'checked both abc 0 0 -' : isChecked ? 'quarantined 5' : 'unchecked';
     };
-    const votes: CallPrefixes = { ...heads, acquire: { keys: 'witness', args: [], needsCheck: true } };
+    const votes: CallPrefixes = {
+      ...heads,
+      acquire: { firstKey: 'record', witnessOf: (record) => `${record}:memory`, args: [], needsCheck: true },
+    };
     const batcher = new RequestBatcher(
       { name: 'one', evaluate },
       { ...options, restartPolicy: { ...policy, mode: 'record' }, callPrefixes: () => votes },

@@ -3,7 +3,7 @@ import { buildCallArguments } from '../../../../src/locks/redlock/core/call-pref
 import type { Request } from '../../../../src/locks/redlock/core/request.ts';
 import { RequestMerger } from '../../../../src/locks/redlock/instance/request-merger.ts';
 
-const HEAD = { keys: 'record', args: ['head'] } as const;
+const HEAD = { firstKey: 'record', args: ['head'] } as const;
 const part = (name: string, script: Request['script'] = 'acquire') => ({
   request: { script, keys: [name], args: [`to ${name}`] },
 });
@@ -13,7 +13,11 @@ describe('the keys and arguments of a batched script call', () => {
     const argv = buildCallArguments(new RequestMerger().merge([part('a'), part('b')]), HEAD, 'record');
     expect(argv).toEqual({ callPrefix: HEAD, keys: ['record', 'a', 'b'], args: ['head', 'to a', 'to b'] });
     expect(buildCallArguments(part('a').request, { args: [] }, 'record').keys).toEqual(['a']);
-    const { keys } = buildCallArguments(part('a').request, { keys: 'witness', args: [] }, 'record');
+    const { keys } = buildCallArguments(
+      part('a').request,
+      { firstKey: 'record', witnessOf: (record) => `${record}:memory`, args: [] },
+      'record',
+    );
     expect(keys).toEqual(['record', 'record:memory', 'a']);
   });
 

@@ -3,6 +3,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { ManualWorld } from '../../../../src/base/world.ts';
 import { keysOf } from '../../../../src/locks/redlock/core/key.ts';
+import type { NewValue } from '../../../../src/locks/redlock/core/lock-value.ts';
 import { acquireRequest } from '../../../../src/locks/redlock/core/request.ts';
 import {
   createRound,
@@ -35,13 +36,10 @@ async function openRunner(instancesToAsk: readonly number[]) {
     {},
     { layout: { naming: 'prefixed' }, onReconnect: () => {}, onGracePeriod: () => {} },
   );
-  const claim = { resources: [keysOf('lock:', 'a')], value: 'me' };
+  const claim = { resources: [keysOf('lock:', 'a')], value: 'me' as NewValue };
   const runner = new RoundRunner(context, {
-    claim,
     request: acquireRequest(claim, TTL_MS, 0),
-    ttlMs: TTL_MS,
     minValidityMs: 0,
-    isAcquisition: true,
     cancellation: context.cancellations.forSignal(undefined),
     instancesToAsk,
     maxReplyWaitMs: TTL_MS,

@@ -1,0 +1,79 @@
+/**
+ * Builds the requests of a lock that has been won. They carry its token and its remaining time, and the request that
+ * releases it ends its deadline first.
+ */
+import type { Ballot, BallotRules } from './ballot.ts';
+import { Deadline } from './deadline.ts';
+import { hasKeyword } from './reply.ts';
+import {
+  copyLockRequest,
+  type Extension,
+  extendRequest,
+  type LeaseRequest,
+  lockKeyOnlyExtendRequest,
+  type Request,
+  releaseRequest,
+  uncontendedReleaseRequest,
+} from './request.ts';
+
+export class Holder {
+  readonly deadline: Deadline;
+  readonly token: number;
+  readonly #isOnlyInstance: boolean;
+
+  constructor({ settings, quorum }: BallotRules, won: Ballot) {
+    this.deadline = new Deadline(settings.world, won);
+    this.token = won.token;
+    this.#isOnlyInstance = quorum.instances === 1;
+  }
+
+  /**
+   * Extends the lock. On a cluster it first names only the lock's own keys, which works while their hash slot
+   * migrates, but can't reclaim them.
+   */
+  extension(ttlMs: number, hasCluster: boolean): LeaseRequest {
+    const { claim } = this.deadline;
+    const reclaiming = this.#reclaiming({ ttlMs, token: this.token, action: 'extend' });
+    if (!hasCluster) return { ...reclaiming, claim, ttlMs, isAcquisition: false };
+    const fallback = (answer: unknown) => (hasKeyword(answer, 'lost') ? reclaiming : undefined);
+    return { ...lockKeyOnlyExtendRequest(claim, ttlMs), fallback };
+  }
+
+  /** Asks whether a server still has the lock, and reclaims it during a grace period. Undefined once it has expired. */
+  confirmation(): Request | undefined {
+    const { keyTtlMs: ttlMs, remainingMs } = this.deadline;
+    return remainingMs > 0 ? this.#reclaiming({ ttlMs, token: this.token, action: 'assert' }) : undefined;
+  }
+
+  /** Copies the lock to a server that doesn't have it. Undefined once it has expired. */
+  copy(): Request | undefined {
+    const { claim, keyTtlMs, remainingMs } = this.deadline;
+    return remainingMs > 0 ? copyLockRequest(claim, keyTtlMs, this.token) : undefined;
+  }
+
+  /** @param isUncontended whether this is a mutex on one resource for which no other request is in flight */
+  release(isUncontended: boolean): Request {
+    const { claim, lease } = this.deadline;
+    this.deadline.expire();
+    return isUncontended
+      ? uncontendedReleaseRequest(claim, lease.ttlMs)
+      : releaseRequest(claim, 'waiters', lease.ttlMs);
+  }
+
+  /**
+   * A server answers `contested` if it has granted a larger token. If the lock is still held after that answer, the
+   * grant was to an attempt that failed, so the holder insists. A delayed request of a former holder never does.
+   *
+   * On a single server, every grant that a client accepts is a lock. So there a larger token means that an assumption
+   * has failed, and the holder must be told. The exception is a failback, which scripts can't see before the check.
+   */
+  #reclaiming(extension: Extension): Request {
+    const fallback = (answer: unknown) => {
+      if (!hasKeyword(answer, 'contested') || this.deadline.remainingMs === 0) return undefined;
+      const [, insistsOn = '', why] = answer;
+      const mayInsist = insistsOn !== extension.insistsOn && (!this.#isOnlyInstance || why === 'failback');
+      return mayInsist ? this.#reclaiming({ ...extension, insistsOn }) : undefined;
+    };
+    return { ...extendRequest(this.deadline.claim, extension), fallback };
+  }
+}
