@@ -60,6 +60,7 @@ const RUNS: Readonly<Record<string, Readonly<Record<string, readonly [file: stri
   lab: {
     ours: ['lab-main.ts', "tidelock's locks, within their assumptions"],
     model: ['../locks/model/main.ts', 'an exhaustive search of the lock protocol, within bounds'],
+    swarm: ['../locks/model/swarm/main.ts', 'long random walks through the same model'],
     'script-mutants': [
       '../locks/model/mutation/script-main.ts',
       'mechanical mutants of the lock scripts, against the model checker',

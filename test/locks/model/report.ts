@@ -1,4 +1,5 @@
 /** Converts a counterexample to a lab history, so that it is described and drawn like any lab run. */
+import { inspect, isDeepStrictEqual } from 'node:util';
 import type { CheckedViolation, Verdict } from '../../../src/test-tools/lab/check/check-run.ts';
 import type { GuaranteeName } from '../../../src/test-tools/lab/check/guarantee/violation.ts';
 import type { LabEvent } from '../../../src/test-tools/lab/history/event.ts';
@@ -9,11 +10,13 @@ import { replaceIdsWithNames } from '../../../src/test-tools/lab/story/display-n
 import { formatStory, tellStory } from '../../../src/test-tools/lab/story/story.ts';
 import { writeTimeline } from '../../../src/test-tools/lab/story/text-timeline.ts';
 import type { Hold, Input, Request } from './machine/protocol.ts';
+import { DEFAULT_DEPLOYMENT } from './scenario.ts';
 import { type Counterexample, replay, type Scenario, type SearchOptions } from './search.ts';
 import { GRACE_MS } from './world/assumption.ts';
 import { entriesOf, holdersIn, timeAfter } from './world/host.ts';
 import type { Property } from './world/property.ts';
 import type { Observer, Run } from './world/run.ts';
+import type { Deployment } from './world/setting.ts';
 
 export interface Explanation {
   /** The moves, the story and the timeline. */
@@ -64,6 +67,7 @@ export async function explain(
   const steps = [...moves, ...(found.goal !== undefined ? ['all faults end'] : [])];
   const text = [
     `${scenario.name}: "${found.property}" is violated.`,
+    `Deployment: ${describeDeployment(scenario.deployment)}`,
     ...run.setting.switchedOff.map((name) => `This search doesn't assume ${name}.`),
     ...(scenario.setup.length > 0 ? [`Setup: ${replaceIdsWithNames(scenario.setup.join('; '))}`] : []),
     ...steps.map((step, index) => `  ${index + 1}. ${replaceIdsWithNames(step)}`),
@@ -72,6 +76,18 @@ export async function explain(
     writeTimeline(history, verdict),
   ].join('\n');
   return { text, messages: recorder.messages.join('\n'), page: renderPage(history, verdict) };
+}
+
+/** Lists the ways in which a deployment differs from the default one. */
+function describeDeployment(deployment: Deployment): string {
+  const differences = Object.entries(deployment).filter(
+    ([name, value]) => !isDeepStrictEqual(value, DEFAULT_DEPLOYMENT[name as keyof Deployment]),
+  );
+  return inspect(Object.fromEntries(differences), {
+    depth: null,
+    breakLength: Number.POSITIVE_INFINITY,
+    compact: true,
+  });
 }
 
 interface Holder {

@@ -14,7 +14,7 @@ import type { Deployment } from './world/setting.ts';
 
 export type Size = 'quick' | 'small' | 'large';
 
-const DEFAULTS: Deployment = {
+export const DEFAULT_DEPLOYMENT: Deployment = {
   ...{
     servers: 1,
     clients: 2,
@@ -29,7 +29,7 @@ const DEFAULTS: Deployment = {
     clocksMs: [0, -3_000],
     isSynced: false,
     options: {},
-    firstOptions: {},
+    clientOptions: [],
     periodMs: 60_000,
   },
 };
@@ -95,5 +95,5 @@ function build(name: string, outline: Outline, size: Size): Scenario {
   const { setup, moves, goals = [], despite, small, quick = small, large, ...deployment } = outline;
   const [calls, faults, delays, waits] = { quick, small, large }[size];
   const bounds = { calls, faults, delays, waits, saves: 1 };
-  return { name, deployment: { ...DEFAULTS, ...deployment }, setup, moves, bounds, goals, despite };
+  return { name, deployment: { ...DEFAULT_DEPLOYMENT, ...deployment }, setup, moves, bounds, goals, despite };
 }

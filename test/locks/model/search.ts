@@ -16,7 +16,14 @@ import { type Goal, PROBES } from './world/liveness.ts';
 import { MOVES, type Move, type MoveKind, movesOf } from './world/move.ts';
 import type { Property, Violation } from './world/property.ts';
 import { type Observer, Run, type Step } from './world/run.ts';
-import { type Deployment, rateOf, type Setting, type Subject } from './world/setting.ts';
+import {
+  allRulesOf,
+  type Deployment,
+  optionsOf,
+  rateOf,
+  type Setting,
+  type Subject,
+} from './world/setting.ts';
 import { type Budget, keyOf, type State } from './world/state.ts';
 
 export interface Scenario {
@@ -28,6 +35,8 @@ export interface Scenario {
   readonly bounds: Budget;
   /** The liveness properties that are checked from every state. */
   readonly goals: readonly Goal[];
+  /** Set for a random walk, which follows only one run. */
+  readonly isLinear?: boolean;
   /** Set if the scenario checks that one property holds even without some assumptions. */
   readonly despite?: Pick<SearchOptions, 'switchedOff' | 'only'> | undefined;
 }
@@ -103,13 +112,23 @@ export function replay(
   return outsideMicrotasks(
     (function* () {
       yield;
-      const run = start(scenario, optionsFor(scenario, options), observer);
-      for (const choice of found.choices) follow(run, scenario.moves, choice);
-      if (found.goal !== undefined) PROBES[found.goal](run);
-      run.setting.tree.stopAll();
-      return run;
+      return repeat(scenario, found, optionsFor(scenario, options), observer);
     })(),
   );
+}
+
+/** Like `replay`, for callers that run outside of a microtask. */
+export function repeat(
+  scenario: Scenario,
+  { choices, goal }: Pick<Counterexample, 'choices' | 'goal'>,
+  options: SearchOptions,
+  observer?: Observer,
+): Run {
+  const run = start(scenario, options, observer);
+  for (const choice of choices) if (!run.isOver) follow(run, scenario.moves, choice);
+  if (goal !== undefined && !run.isOver) PROBES[goal](run);
+  run.setting.tree.stopAll();
+  return run;
 }
 
 function* explore(scenario: Scenario, options: SearchOptions): Generator<void, SearchResult> {
@@ -198,7 +217,7 @@ function* deliver(run: Run, choice: Choice, count: number): Iterable<readonly [R
   if (!run.isExcluded) yield [run, choice];
 }
 
-function delay(run: Run, { kind, client, server }: Step): void {
+export function delay(run: Run, { kind, client, server }: Step): void {
   run.stall(client, server, kind === 'reply' ? 'replies' : 'requests');
 }
 
@@ -206,7 +225,7 @@ function follow(run: Run, kinds: readonly MoveKind[], { label, delays }: Choice)
   const move: Move | undefined = movesOf(run, kinds).find((each) => each.label === label);
   if (move === undefined) {
     // A mutant can make the setup impossible.
-    run.violates({ property: 'a free lock is granted', text: `The move "${label}" is not possible.` });
+    run.violates({ property: 'every move is possible', text: `The move "${label}" is not possible.` });
     return;
   }
   move.make(run);
@@ -216,7 +235,11 @@ function follow(run: Run, kinds: readonly MoveKind[], { label, delays }: Choice)
   run.settle();
 }
 
-function start({ deployment, setup, bounds }: Scenario, options: SearchOptions, observer?: Observer): Run {
+export function start(
+  { deployment, setup, bounds, isLinear = false }: Scenario,
+  options: SearchOptions,
+  observer?: Observer,
+): Run {
   const { scripts = {}, safeguards = {}, switchedOff = [], caches = newCaches() } = options;
   const replacements = new Map(
     Object.entries<Script>(scripts).map(([name, script]) => [loadScripts()[name as ScriptName].sha1, script]),
@@ -226,6 +249,8 @@ function start({ deployment, setup, bounds }: Scenario, options: SearchOptions, 
     ...deployment,
     ...caches,
     replacements,
+    rules: allRulesOf(deployment),
+    isLinear,
     checksInvariants: options.only === undefined,
     switchedOff,
     delays: bounds.delays,
@@ -249,6 +274,8 @@ function start({ deployment, setup, bounds }: Scenario, options: SearchOptions, 
       hasLoss: false,
       hasLostRequest: false,
       restored: [],
+      loss: 'none',
+      trusted: [],
     },
     servers: each(servers, (index) => ({
       master: {
@@ -270,6 +297,9 @@ function start({ deployment, setup, bounds }: Scenario, options: SearchOptions, 
         old: undefined,
         oldStopsAtMs: undefined,
         strangers: 0,
+        unsynced: [],
+        owed: [],
+        checked: [],
       },
     })),
     clients: each(deployment.clients, (index) => ({
@@ -280,7 +310,7 @@ function start({ deployment, setup, bounds }: Scenario, options: SearchOptions, 
         servers,
         isCluster,
         rate,
-        options: { ...deployment.options, ...(index === 0 && deployment.firstOptions) },
+        options: optionsOf(deployment, index),
         safeguards,
       }),
       ...{ status: 'running', isWriting: false, calledAtMs: 0 },
@@ -310,7 +340,7 @@ function choicesOf(path: Path | undefined): readonly Choice[] {
 }
 
 /** Runs a generator in turns of the event loop, because a client process can't be settled from within a microtask. */
-function outsideMicrotasks<T>(work: Generator<void, T>): Promise<T> {
+export function outsideMicrotasks<T>(work: Generator<void, T>): Promise<T> {
   return new Promise((resolve, reject) => {
     const turn = () => {
       // Clients create many errors, and capturing their stacks would take a fifth of the time.

@@ -76,6 +76,14 @@ export class Clients {
     return state.awake !== undefined && state.awake.atMs <= untilMs ? state.awake : undefined;
   }
 
+  /** Returns the time up to which a state's process can run without passing a timer. */
+  nextTimerAtMs(state: ClientState, nowMs: number): number {
+    const running = this.#resume(state, nowMs);
+    running.runUntil(Math.min(nowMs, state.silentUntilMs));
+    this.#keep(state, running);
+    return running.nextTimerAtMs;
+  }
+
   /** Discards the running processes. The known states remain. */
   stopAll(): void {
     for (const state of this.#running.keys()) this.#stop(state);

@@ -6,8 +6,10 @@ import type { Timer, World } from '../../../../src/base/world.ts';
 import { slotOf } from '../../../../src/client/hash-slot.ts';
 import type { Instance } from '../../../../src/client/instance.ts';
 import { createEvaluateOnDisk, withSingleConnection } from '../../../../src/client/wait-aof.ts';
+import { FAILOVER_OVERLAP_MS } from '../../../../src/locks/redlock/core/restart-check.ts';
 import type { Safeguards } from '../../../../src/locks/redlock/quorum/quorum-context.ts';
 import type { RedlockOptions } from '../../../../src/redlock.ts';
+import { ClientMonitor } from '../../invariant/client.ts';
 import type { Application, Clock } from './application.ts';
 import type { Input, Output, Request } from './protocol.ts';
 import { createDropIn, createRedlock5, RedlockApplication } from './redlock-application.ts';
@@ -62,11 +64,12 @@ export class RunningProcess {
     readonly [resolve: (value: unknown) => void, reject: (error: Error) => void]
   >();
   readonly #subscriptions = new Map<string, (message: string) => void>();
-  readonly #onReconnect: (() => void)[] = [];
+  readonly #onReconnect: (readonly [server: number, listener: () => void])[] = [];
   readonly #onDisconnect: (() => void)[] = [];
   readonly #isDisconnected: boolean[] = [];
   /** The time that each clock has failed to show. */
   readonly #hiddenMs = { wall: 0, monotonic: 0 };
+  #monitor: ClientMonitor | undefined;
   #pausedAtMs: number | undefined;
   /** No timer runs before this time. */
   #timersAtMs = 0;
@@ -105,6 +108,11 @@ export class RunningProcess {
     return undefined;
   }
 
+  /** The true time at which the next timer runs, whether or not it has a visible effect. */
+  get nextTimerAtMs(): number {
+    return this.#pausedAtMs === undefined ? this.#trueTimeOf(this.#nextTimer()) : Number.POSITIVE_INFINITY;
+  }
+
   /** Call it before the process is discarded. */
   stop(): void {
     this.#application.stop();
@@ -115,13 +123,19 @@ export class RunningProcess {
     const instances = Array.from({ length: servers }, (_, server) => this.#instance(server));
     const world = this.#world();
     const clock: Clock = { trueMs: () => this.nowMs, endOf: (ms) => Math.floor(this.nowMs + ms / rate) };
+    const report = (text: string) => this.#application.reports.push({ kind: 'unjustified', text });
+    const monitor = () => {
+      const { overlapMs = FAILOVER_OVERLAP_MS } = safeguards;
+      this.#monitor = new ClientMonitor(instances, { world, options, overlapMs, report });
+      return this.#monitor.instances;
+    };
     if (library === 'drop-in')
-      return new RedlockApplication(createDropIn(instances, world, options), world, clock);
+      return new RedlockApplication(createDropIn(monitor(), world, options), world, clock);
     if (library === 'redlock 5')
       return new RedlockApplication(createRedlock5(instances, world), world, clock);
     const changes = { ...safeguards, ...(isCluster && { slots: SLOTS }) };
-    const locks = createLocks(instances, { ...options, label: `c${index + 1}`, world }, changes);
-    return new TidelockApplication(locks, clock);
+    const create = () => createLocks(monitor(), { ...options, label: `c${index + 1}`, world }, changes);
+    return new TidelockApplication(create, clock);
   }
 
   #handle(input: Input): void {
@@ -142,7 +156,8 @@ export class RunningProcess {
       case 'disconnect':
       case 'reconnect':
         this.#isDisconnected[input.server] = input.kind === 'disconnect';
-        (input.kind === 'reconnect' ? this.#onReconnect : this.#onDisconnect)[input.server]?.();
+        if (input.kind === 'disconnect') this.#onDisconnect[input.server]?.();
+        else for (const [server, listener] of this.#onReconnect) if (server === input.server) listener();
         break;
       case 'pause':
         this.#pausedAtMs = this.nowMs;
@@ -171,6 +186,8 @@ export class RunningProcess {
   #output(): Output {
     const { reports, pending } = this.#application;
     const hold = this.#application.observe();
+    if (hold?.token !== undefined)
+      this.#monitor?.checkLock({ ...hold, value: hold.value.split('|')[0] ?? '', token: hold.token });
     // Reading the lock can end it, which starts work of its own.
     this.#settle();
     return { requests: this.#requests.splice(0), reports: reports.splice(0), hold, pending: [...pending] };
@@ -234,9 +251,8 @@ export class RunningProcess {
         this.#subscriptions.set(`${server} ${channel}`, onMessage);
         return () => void this.#send({ kind: 'unsubscribe', server, channel }).catch(() => {});
       },
-      onReconnect: (listener) => {
-        this.#onReconnect[server] = listener;
-      },
+      onReconnect: (listener) => void this.#onReconnect.push([server, listener]),
+      lastSeenRestartRecords: new Map(),
       connectionError: () => (this.#isDisconnected[server] === true ? DISCONNECTED : undefined),
     };
   }

@@ -18,6 +18,8 @@ export type Operation =
   | Acquisition
   | { readonly kind: 'elect'; readonly name: string; readonly ttlMs: number }
   | { readonly kind: 'extend' | 'release' }
+  /** Replaces the process's `Redlock` with a new one on the same connections. */
+  | { readonly kind: 'recreate' }
   /** `ifWaiting` spares a single attempt, which must end by itself. */
   | { readonly kind: 'cancel'; readonly ifWaiting?: true }
   | { readonly kind: 'transfer'; readonly ttlMs: number }
@@ -65,6 +67,8 @@ export interface Hold {
   readonly ttlMs: number;
   /** The true time until which `lock.isHeld` stays true, unless the holder learns of a loss. */
   readonly untilMs: number;
+  /** The same on the holder's clocks, at the moment of this view. */
+  readonly remainingMs: number;
 }
 
 /** An event that the application sees. */
@@ -72,12 +76,14 @@ export type Report =
   | { readonly kind: 'granted' | 'adopted' | 'ran' | 'lost' | 'extended'; readonly hold: Hold }
   /** `using` has thrown, although its callback returned while it held the lock. */
   | { readonly kind: 'threw'; readonly hold: Hold; readonly error: string }
-  | { readonly kind: 'transferred'; readonly ticket: string; readonly ttlMs: number }
+  | { readonly kind: 'transferred'; readonly ticket: string; readonly ttlMs: number; readonly value: string }
   | { readonly kind: 'revoked'; readonly token: number }
   /** The call has ended without a result: `skipped` if the lock was taken or the job wasn't due. */
   | { readonly kind: 'skipped' | 'done' }
   /** `crashed` is an error that the API doesn't document. */
-  | { readonly kind: 'failed' | 'crashed'; readonly error: string };
+  | { readonly kind: 'failed' | 'crashed'; readonly error: string }
+  /** The client has broken one of its invariants. */
+  | { readonly kind: 'unjustified'; readonly text: string };
 
 export interface Output {
   readonly requests: readonly Request[];

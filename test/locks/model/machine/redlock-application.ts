@@ -111,6 +111,7 @@ export class RedlockApplication extends Application {
           isRenewed,
           ttlMs,
           untilMs,
+          remainingMs: leftMs - 1,
         };
       },
       extend: async () => {

@@ -30,6 +30,7 @@ export interface Host {
   /** The reply to INFO; false if scripts may not call it. */
   readonly info: string | false;
   readonly allowsObject: boolean;
+  readonly allowsPubsub: boolean;
   /** The reply to CLUSTER MYID; false outside a cluster. */
   readonly node: string | false;
   /** The reply to CLUSTER INFO. */
@@ -45,12 +46,14 @@ export interface ScriptCall {
   readonly args: readonly string[];
 }
 
-export interface ScriptResult {
-  readonly data: Dataset;
+export interface ScriptOutcome {
+  readonly entries: readonly Entry[];
   readonly reply: string | number;
   readonly isError: boolean;
   readonly published: readonly (readonly [channel: string, message: string])[];
 }
+
+export type ScriptResult = Omit<ScriptOutcome, 'entries'> & { readonly data: Dataset };
 
 /** The suffix of the key in which the prelude keeps the witness as the AOF has it. */
 const IN_AOF = ':aof';
@@ -68,6 +71,7 @@ local function via(call)
     if name == 'INFO' then return host.info or { err = 'NOPERM' }
     elseif name == 'CLUSTER' then return host.node and (first == 'INFO' and host.cluster or host.node) or { err = 'ERR cluster support disabled' }
     elseif name == 'OBJECT' and not host.allowsObject then return { err = 'NOPERM' }
+    elseif name == 'PUBSUB' and not host.allowsPubsub then return { err = 'NOPERM' }
     elseif name == 'PUBSUB' then
       local counts = (first == 'SHARDNUMSUB') == (host.node ~= false)
       return { second, counts and subscribers(second) or 0, third, counts and subscribers(third) or 0 }
@@ -86,7 +90,11 @@ local redis = {
 }
 local function script()
 `;
-const POSTLUDE = '\nend\nreturn { script() or false, published }';
+
+/** Wraps a script so that it takes a Host as its last argument, and also returns what it has published. */
+export function withHostPrelude(source: string): string {
+  return `${PRELUDE}${source}\nend\nreturn { script() or false, published }`;
+}
 
 export class ScriptRunner {
   readonly empty: Dataset;
@@ -97,6 +105,8 @@ export class ScriptRunner {
     { readonly sha1: string; readonly byCall: Map<string, ScriptResult> }
   >();
   readonly #engine: Engine;
+  /** The keys that the last call has left in the engine. */
+  #keys: readonly string[] = [];
   #nowMs = 0;
 
   constructor() {
@@ -115,11 +125,12 @@ export class ScriptRunner {
 
   /** @param hostKey identifies `host`, which is only created if the result isn't known yet */
   run(script: Script, data: Dataset, call: ScriptCall, hostKey: string, host: () => Host): ScriptResult {
-    const { sha1, byCall } = this.#resultsOf(script);
+    const { byCall } = this.#resultsOf(script);
     const key = `${data.id} ${call.id} ${hostKey}`;
     let result = byCall.get(key);
     if (result === undefined) {
-      result = this.#evaluate(sha1, data, call, host());
+      const { entries, ...outcome } = this.evaluate(script, data.entries, call, host());
+      result = { ...outcome, data: this.intern(entries) };
       byCall.set(key, result);
     }
     return result;
@@ -128,6 +139,14 @@ export class ScriptRunner {
   /** Drops the results of a script that won't run again. */
   forget({ sha1 }: Script): void {
     this.#results.delete(sha1);
+  }
+
+  /** Drops all results and data sets, but keeps the compiled scripts. Call IDs may then be used again. */
+  reset(): this {
+    for (const { byCall } of this.#results.values()) byCall.clear();
+    this.#datasets.clear();
+    this.#datasets.set('', this.empty);
+    return this;
   }
 
   intern(entries: readonly Entry[]): Dataset {
@@ -156,32 +175,42 @@ export class ScriptRunner {
   #resultsOf(script: Script) {
     let results = this.#results.get(script.sha1);
     if (results === undefined) {
-      const sha1 = String(this.#engine.call('SCRIPT', 'LOAD', PRELUDE + script.source + POSTLUDE));
+      const sha1 = String(this.#engine.call('SCRIPT', 'LOAD', withHostPrelude(script.source)));
       results = { sha1, byCall: new Map() };
       this.#results.set(script.sha1, results);
     }
     return results;
   }
 
-  #evaluate(sha1: string, before: Dataset, { keys, args }: ScriptCall, host: Host): ScriptResult {
+  /** Runs a script without caching its result. */
+  evaluate(
+    script: Script,
+    before: readonly Entry[],
+    { keys, args }: Omit<ScriptCall, 'id'>,
+    host: Host,
+  ): ScriptOutcome {
+    const { sha1 } = this.#resultsOf(script);
+    // Only the keys that the call names are loaded, which is much faster. A fault names none, and may use any.
+    const isNamed = ({ key }: Entry) => keys.length === 0 || keys.includes(key.replace(IN_AOF, ''));
+    const live = before.filter(({ expiresAtMs }) => expiresAtMs < 0 || expiresAtMs >= host.nowMs);
+    const dump = () => this.#dump(live.filter((entry) => !isNamed(entry)));
     this.#nowMs = host.nowMs;
-    this.#load(before);
+    this.#load(live.filter(isNamed));
     try {
       const result = this.#engine.evalsha(sha1, keys, [...args, JSON.stringify(host)]);
       const [reply, published] = result as unknown as [string | number | null, ScriptResult['published']];
-      return { data: this.#dump(), reply: reply ?? '', isError: false, published };
+      return { entries: dump(), reply: reply ?? '', isError: false, published };
     } catch (error) {
       // The message names the script's SHA1 and line, which would make equal failures of two mutants look different.
       const reply = String((error as Error).message).replace(/ script: .*/, '');
-      return { data: this.#dump(), reply, isError: true, published: [] };
+      return { entries: dump(), reply, isError: true, published: [] };
     }
   }
 
-  #load({ entries }: Dataset): void {
+  #load(entries: readonly Entry[]): void {
     const engine = this.#engine;
-    engine.call('FLUSHDB');
+    if (this.#keys.length > 0) engine.call('DEL', ...this.#keys);
     for (const { key, type, words, expiresAtMs } of entries) {
-      if (expiresAtMs >= 0 && expiresAtMs < this.#nowMs) continue;
       engine.call(type === 'hash' ? 'HSET' : type === 'zset' ? 'ZADD' : 'SET', key, ...words);
       if (type === 'raw') engine.call('SETRANGE', key, 0, words[0] ?? '');
       // PEXPIREAT deletes a key in its last millisecond, whereas an existing key survives it.
@@ -195,9 +224,10 @@ export class ScriptRunner {
     this.#nowMs++;
   }
 
-  #dump(): Dataset {
-    const keys = (this.#engine.call('KEYS', '*') as string[]).sort();
-    return this.intern(keys.map((key) => this.#entryOf(key)));
+  #dump(others: readonly Entry[]): readonly Entry[] {
+    this.#keys = this.#engine.call('KEYS', '*') as string[];
+    const entries = [...others, ...this.#keys.map((key) => this.#entryOf(key))];
+    return entries.sort((a, b) => (a.key < b.key ? -1 : 1));
   }
 
   #entryOf(key: string): Entry {

@@ -41,13 +41,15 @@ export function createLocks(
 }
 
 export class TidelockApplication extends Application<TidelockHandle> {
-  readonly #locks: Locks;
+  readonly #createLocks: () => Locks;
+  #locks: Locks;
   readonly #clock: Clock;
   #election: Election | undefined;
 
-  constructor(locks: Locks, clock: Clock) {
+  constructor(create: () => Locks, clock: Clock) {
     super(clock);
-    this.#locks = locks;
+    this.#createLocks = create;
+    this.#locks = create();
     this.#clock = clock;
   }
 
@@ -83,10 +85,11 @@ export class TidelockApplication extends Application<TidelockHandle> {
       }
       case 'transfer': {
         const { ttlMs } = operation;
+        const value = this.held?.view()?.value ?? '';
         const ticket = await this.held?.transfer?.({ ttlMs });
         if (ticket === undefined) return DONE;
         this.forget();
-        return { kind: 'transferred', ticket, ttlMs };
+        return { kind: 'transferred', ticket, ttlMs, value };
       }
       case 'runOnce': {
         const { name, periodMs, ttlMs } = operation;
@@ -97,6 +100,9 @@ export class TidelockApplication extends Application<TidelockHandle> {
         const { name, token } = operation;
         return (await locks.forceRelease(name, { token })) ? { kind: 'revoked', token } : SKIPPED;
       }
+      case 'recreate':
+        this.#locks = this.#createLocks();
+        return DONE;
       case 'elect':
         return this.#elect(operation.name, operation.ttlMs);
       default:
@@ -140,6 +146,6 @@ export class TidelockApplication extends Application<TidelockHandle> {
   #holdOf({ resources, value, token, slot, remainingMs, held }: Lock, ttlMs: number): Hold {
     const isShared = held.claim.mode === 'shared';
     const untilMs = this.#clock.endOf(remainingMs);
-    return { names: resources, value, token, slot, isShared, isRenewed: false, ttlMs, untilMs };
+    return { names: resources, value, token, slot, isShared, isRenewed: false, ttlMs, untilMs, remainingMs };
   }
 }

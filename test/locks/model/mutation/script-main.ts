@@ -1,22 +1,25 @@
 /**
  * Mutation testing of the core's Lua, without example tests:
  *   npm run lab -- script-mutants [--count 60] [--seed 1] [--only ID,ID…] [--size small] [--scenarios PATTERN]
- * Each mutant of a random sample is searched by the model checker, and then tested with fast-check: batches, and plans for the lab.
+ * Each mutant of a random sample is compared with the specification, searched by the model checker, and run in the lab.
  * README.md explains the survivors.
  */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import fc from 'fast-check';
 import { loadScripts, type ScriptName, type Scripts } from '../../../../src/locks/redlock/core/script.ts';
 import { checkHistory } from '../../../../src/test-tools/lab/check/check-run.ts';
 import { EnginePool } from '../../../../src/test-tools/lab/instance/engine-pool.ts';
 import { run } from '../../../../src/test-tools/lab/run/run.ts';
 import { type LockUnderTest, listLocksUnderTest } from '../../../support/lab/subject.ts';
-import { checkBatches } from '../batch.ts';
+import { conformance } from '../../spec/conformance/property.ts';
 import { allMutants } from '../mutant.ts';
 import { newCaches, search } from '../search.ts';
 import { listCore, ROOT } from './core.ts';
 import { drawSample, IS_REPEAT, ONLY_LISTS, SCENARIOS } from './sample.ts';
 
+/** As many as `npm test` and the slow tests run together. */
+const SEQUENCES = 1_400;
 const LAB_SEEDS = 30;
 /** The cache of client states is dropped when it grows beyond this. */
 const MAX_CLIENT_STATES = 2_000_000;
@@ -37,8 +40,13 @@ async function inModel(scripts: Scripts): Promise<string | undefined> {
   return undefined;
 }
 
+async function inSpecification(scripts: Scripts): Promise<string | undefined> {
+  const property = conformance({ scripts, evaluate: (...call) => caches.runner.evaluate(...call) });
+  const { failed, numRuns } = await fc.check(property, { seed: 1, numRuns: SEQUENCES, endOnFailure: true });
+  return failed ? `the specification (sequence ${numRuns})` : undefined;
+}
+
 async function inLab(scripts: Scripts): Promise<string | undefined> {
-  if (checkBatches(scripts, { seed: 1, runner: caches.runner }).failed) return 'the property of batches';
   const subjects = listLocksUnderTest(20, { scripts });
   for (let seed = 1; seed <= LAB_SEEDS; seed++) {
     const { adapter, planOf } = subjects[seed % subjects.length] as LockUnderTest;
@@ -50,7 +58,9 @@ async function inLab(scripts: Scripts): Promise<string | undefined> {
 }
 
 async function test(scripts: Scripts): Promise<string | undefined> {
-  return ONLY_LISTS ? undefined : ((await inModel(scripts)) ?? (await inLab(scripts)));
+  return ONLY_LISTS
+    ? undefined
+    : ((await inSpecification(scripts)) ?? (await inModel(scripts)) ?? (await inLab(scripts)));
 }
 
 const original = loadScripts();

@@ -129,7 +129,7 @@ export const LOCKS = {
     large: [2, 2, 0, 2],
   },
   'one server, one client with maxTtlMs': {
-    firstOptions: { maxTtlMs: 60_000 },
+    clientOptions: [{ maxTtlMs: 60_000 }],
     setup: [...acquireAndRelease('c2'), ...HALF_WARM],
     moves: ['try', 'restart', 'restart older', 'wait for a deadline'],
     goals: ['lock'],
@@ -352,6 +352,14 @@ export const LOCKS = {
     quick: [1, 0, 1, 1],
     small: [2, 0, 1, 1],
     large: [2, 1, 1, 1],
+  },
+  'three servers, partitions': {
+    ...THREE,
+    setup: WARM_THREE,
+    moves: ['try', 'partition', 'restart', 'wait a moment'],
+    quick: [2, 1, 1, 0],
+    small: [2, 1, 1, 1],
+    large: [2, 1, 2, 1],
   },
   'three servers, long locks': {
     ...THREE,

@@ -34,7 +34,7 @@ export const OPTIONS = {
     large: [2, 2, 1, 1],
   },
   'waitForDisk, only on one client': {
-    firstOptions: { waitForDisk: true },
+    clientOptions: [{ waitForDisk: true }],
     setup: WARM,
     moves: ['try', 'restart older', 'pause'],
     small: [2, 2, 0, 0],

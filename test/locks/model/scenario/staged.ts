@@ -35,10 +35,7 @@ export const STAGED = {
     small: [1, 0, 1, 1],
     large: [1, 0, 2, 2],
   },
-  // In this scenario and the next, a request that is resent ahead of the restart check can keep the holder from
-  // reclaiming its lock. docs/locks/lock-safety.md names that exception.
   'staged, a failback that only a new client sees': {
-    despite: { only: 'one holder' },
     clients: 3,
     setup: [...WARM, 'i1 fails over', '40000 ms pass', 'c2 is killed', HELD, 'c1 is paused'],
     moves: ['try', 'failback'],
@@ -46,7 +43,6 @@ export const STAGED = {
     large: [2, 1, 1, 0],
   },
   "staged, a cluster loses a slot's first lock": {
-    despite: { only: 'one holder' },
     isCluster: true,
     setup: [...WARM, '2500 ms pass', 'c1 tries to acquire the other name', 'c1 is paused'],
     moves: ['try other', 'failover', 'restart older'],

@@ -1,8 +1,10 @@
 /** The faults of servers: crashes, restarts, failovers, and changes to clocks and data. */
 import { createHash } from 'node:crypto';
-import type { Dataset } from '../machine/server.ts';
+import { tokenAt } from '../../invariant/rules.ts';
+import { type Dataset, fieldOf } from '../machine/server.ts';
 import { GRACE_MS, LOADED_KEYS, MAX_START_MS, OLD_MASTER_MS } from './assumption.ts';
-import { holdersIn, hostKeyOf, hostOf } from './host.ts';
+import { clockOf, holdersIn, hostKeyOf, hostOf } from './host.ts';
+import { noteOwedLocks } from './invariant.ts';
 import type { Run } from './run.ts';
 import type { ServerProcess } from './state.ts';
 
@@ -33,7 +35,9 @@ export function restart(run: Run, index: number, memory: Memory, isSlow = false)
   const startedAtMs = isSlow ? (server.downAtMs ?? 0) : state.nowMs;
   const loadedKeys = memory === 'none' ? 0 : LOADED_KEYS;
   const allowedMs =
-    loadedKeys === 0 || setting.options.quarantineNewServers ? MAX_START_MS : 1_000 * loadedKeys;
+    loadedKeys === 0 || setting.rules.every((rules) => rules.quarantinesNewServers)
+      ? MAX_START_MS
+      : 1_000 * loadedKeys;
   if (state.nowMs - startedAtMs > allowedMs) run.breaks('load-time');
   if (server.oldStopsAtMs !== undefined) run.breaks('old-master-stops');
   if (setting.isSynced && memory === 'older') run.breaks('aof-intact');
@@ -119,8 +123,9 @@ function replace(run: Run, index: number, next: ServerProcess, afterMs = 0): voi
   const [before, after] = [keysOf(server.master.data), keysOf(next.data)];
   if (afterMs > 0 || JSON.stringify(before) !== JSON.stringify(after)) {
     server.hasLostData = true;
-    noteLoss(run, next.data);
+    noteLoss(run, next);
   }
+  noteOwedLocks(run, server, server.master);
   if (next.clockMs < server.master.clockMs - GRACE_MS) run.breaks('clock-after-loss');
   const hasRecord = (key: string) => after.some((entry) => entry.key === key);
   // A lock that the old master grants can be the first of its slot.
@@ -128,14 +133,29 @@ function replace(run: Run, index: number, next: ServerProcess, afterMs = 0): voi
   if (mayLackRecord || before.some(({ key }) => key.includes('lock:record') && !hasRecord(key)))
     for (const [client, row] of state.links.entries())
       if (row[index]?.hasAnswered !== true) server.strangers |= 1 << client;
-  Object.assign(server, { master: next, downAtMs: undefined, saved: next.data, onDisk: next.data });
+  Object.assign(server, {
+    master: next,
+    downAtMs: undefined,
+    saved: next.data,
+    onDisk: next.data,
+    checked: [],
+    unsynced: [],
+  });
   for (const client of state.clients.keys())
     if (run.hasStarted(client)) run.link(client, index).awayAtMs = state.nowMs + afterMs;
     else run.link(client, index).to = 'master';
 }
 
-function noteLoss(run: Run, data: Dataset): void {
-  const { ledger, clients } = run.state;
+function noteLoss(run: Run, next: ServerProcess): void {
+  const { data } = next;
+  const { ledger, clients, servers, nowMs } = run.state;
+  // Without a grace period, nothing gives the clock time to catch up with the tokens.
+  const highs = servers.flatMap(({ master }) =>
+    master.data.entries.map((entry) => Number(fieldOf(entry, 'high') ?? 0)),
+  );
+  const skipsGrace = run.setting.rules.some(({ restart }) => restart === 'nothing' || restart === 'disk');
+  if (skipsGrace && tokenAt(clockOf(run.setting, next, nowMs)) < Math.max(...highs))
+    run.breaks('clock-after-loss');
   const isPending = (kind: string) =>
     clients.some(({ state }) => state.output.pending.some((each) => each === kind));
   const hasSchedule = ledger.jobAtMs !== undefined;
@@ -143,5 +163,6 @@ function noteLoss(run: Run, data: Dataset): void {
     run.breaks('records-survive');
   if (run.setting.libraries.includes('redlock 5')) run.breaks('no-loss-with-redlock');
   const restored = [...new Set([...ledger.restored, ...data.entries.flatMap(holdersIn)])];
-  run.state.ledger = { ...ledger, hasLoss: true, restored };
+  const loss = data.entries.length === 0 && ledger.loss !== 'stale' ? 'empty' : 'stale';
+  run.state.ledger = { ...ledger, hasLoss: true, restored, loss };
 }

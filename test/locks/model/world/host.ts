@@ -33,6 +33,12 @@ export function holdersIn(entry: Entry): readonly string[] {
   return isLockKey(entry) ? entry.words.flatMap((word) => VALUE.exec(word)?.[0] ?? []) : [];
 }
 
+/** Returns the key of the record for a lock. On a cluster, the model's names are their own slots' hash tags. */
+export function recordKeyOf({ libraries, isCluster }: Deployment, lockKey: string): string {
+  const prefix = libraries.length > 0 ? 'tidelock:' : 'lock:';
+  return isCluster ? `${prefix}record:{${lockKey.replace('}', '').slice(-1)}}` : `${prefix}record`;
+}
+
 export function runIdOf({ run }: ServerProcess): string {
   return `a${run}`;
 }
@@ -72,6 +78,7 @@ export function hostOf(
     nowMs: clockOf(deployment, process, nowMs),
     info: (identity === 'all' || identity === 'info') && infoOf(deployment, process, nowMs),
     allowsObject: identity !== 'info' && identity !== 'none',
+    allowsPubsub: true,
     node: isCluster && `node${process.machine}`,
     cluster: `cluster_state:ok\r\ncluster_current_epoch:${process.epoch}\r\ncluster_my_epoch:${process.epoch}\r\n`,
     channels,

@@ -1,58 +1,196 @@
 /**
- * The invariants from which exclusion and increasing tokens follow. Unlike the properties, they look at the servers'
- * keys. So they expose a mistake at once, even if no scenario is large enough for a second client to exploit it.
+ * The invariants that connect holders with servers. Unlike the properties, they look at the servers' keys. So they
+ * expose a mistake at the step where it is made, even if no second client ever exploits it. test/locks/invariant has
+ * the invariants of a single server and of a single client.
  */
-import { quorumOf } from '../../../../src/redlock.ts';
-import type { Hold } from '../machine/protocol.ts';
+import { sourceNameOf } from '../../invariant/call.ts';
+import type { Rules } from '../../invariant/rules.ts';
+import { findServerViolation } from '../../invariant/server.ts';
+import type { Hold, Request } from '../machine/protocol.ts';
 import { type Entry, fieldOf } from '../machine/server.ts';
-import { entriesOf, isLockKey, timeAfter } from './host.ts';
-import { holdOf } from './property.ts';
+import { GRACE_MS, RETURN_WITHIN_MS } from './assumption.ts';
+import { clockOf, entriesOf, holdersIn, recordKeyOf, timeAfter } from './host.ts';
+import { holdOf, isUnprotected } from './property.ts';
 import type { Run } from './run.ts';
-import type { Server } from './state.ts';
+import { optionsOf } from './setting.ts';
+import type { OwedLock, Server, ServerProcess } from './state.ts';
 
-/** Checks that a quorum stores every held lock. A server that has lost data must protect it in another way. */
-export function checkInvariants(run: Run): void {
-  const { state, setting } = run;
+interface ScriptStep {
+  readonly role: 'master' | 'old';
+  readonly before: ServerProcess;
+  readonly reply: string;
+}
+
+/** Checks the step that a script call has just made, and notes what the other invariants must remember of it. */
+export function checkScriptCall(
+  run: Run,
+  client: number,
+  { script, call, server: index }: Extract<Request, { kind: 'script' }>,
+  { role, before, reply }: ScriptStep,
+): void {
+  const { setting, state } = run;
+  const [server, name] = [run.server(index), sourceNameOf(script)];
+  const after = server[role] ?? server.master;
+  const [record = ''] = call.keys;
+  const waits = ['record', 'run-id'].includes(setting.rules[client]?.restart ?? '');
+  if (role === 'old') noteOwedLocks(run, server, after);
+  else if (reply.startsWith('checked') && waits && !call.args[4]?.includes('is_sweep'))
+    if (server.hasLostData) server.checked = [...new Set([...server.checked, record])].sort();
   if (!setting.checksInvariants) return;
-  for (let client = 0; client < state.clients.length; client++) {
+  const hold = holdOf(run, client);
+  const graceEndsAtMs = Number(
+    fieldOf(
+      after.data.entries.find(({ key }) => key === record),
+      'until',
+    ),
+  );
+  const isReclaim = name === 'extend' && graceEndsAtMs > clockOf(setting, after, state.nowMs);
+  const isHolder = hold !== undefined && call.args.includes(plainValueOf(hold)) && !isUnprotected(run, hold);
+  if (isReclaim && isHolder && waits && reply.startsWith('lost'))
+    run.violates({
+      property: 'a server protects the locks that it has lost',
+      text: `i${index + 1} doesn't let c${client + 1} reclaim its lock.`,
+      clients: [client],
+    });
+  if (after.data === before.data) return;
+  const text = findServerViolation({
+    ...call,
+    script: name,
+    before: entriesOf(setting, before, state.nowMs),
+    after: entriesOf(setting, after, state.nowMs),
+    nowMs: clockOf(setting, before, state.nowMs),
+  });
+  if (text !== undefined)
+    run.violates({
+      property: 'scripts keep their invariants',
+      text: `${name}.lua ${text} on i${index + 1}.`,
+    });
+}
+
+/** Remembers the locks of a process that is no longer the master. */
+export function noteOwedLocks(run: Run, server: Server, process: ServerProcess): void {
+  const stored = storedLocksOf(run, process);
+  const isSuperseded = (old: OwedLock) =>
+    stored.some(
+      ({ key, value, untilMs }) => key === old.key && value === old.value && untilMs >= old.untilMs,
+    );
+  server.owed = [...server.owed.filter((old) => !isSuperseded(old)), ...stored];
+}
+
+export function isOwedTo({ owed }: Server, client: number): boolean {
+  return owed.some(({ value }) => value.startsWith(String(client + 1)));
+}
+
+export function checkInvariants(run: Run): void {
+  if (!run.setting.checksInvariants) return;
+  for (let client = 0; client < run.state.clients.length; client++) {
     const hold = holdOf(run, client);
-    if (hold === undefined) continue;
-    const { votes } = quorumOf(setting.servers, setting.options.tolerate, setting.options.quorum);
-    const storing = state.servers.filter((server) => server.hasLostData || storesLock(run, server, hold));
-    if (storing.length < votes)
-      run.violates({
-        property: 'a quorum stores each lock',
-        text: `c${client + 1} relies on a lock that no quorum stores until its deadline.`,
-        clients: [client],
-      });
-    else if (storing.filter((server) => server.hasLostData || storesToken(server, hold)).length < votes)
+    if (hold !== undefined && !isUnprotected(run, hold)) checkLock(run, client, hold);
+  }
+  checkTokens(run);
+}
+
+/** A quorum must store the lock until its deadline, or have done so before it lost data, and protect it since. */
+function checkLock(run: Run, client: number, hold: Hold): void {
+  const { state, setting } = run;
+  const { votes, restart } = setting.rules[client] as Rules;
+  const lastsOn = (locks: readonly OwedLock[]) =>
+    keysOf(locks, hold).filter(({ untilMs }) => untilMs >= hold.untilMs).length >= hold.names.length;
+  const isStored = (server: Server) => {
+    const { master, onDisk, owed } = server;
+    const needsDisk = optionsOf(setting, client).waitForDisk === true;
+    return lastsOn(owed) || lastsOn(storedLocksOf(run, needsDisk ? { ...master, data: onDisk } : master));
+  };
+  const violate = (property: Parameters<Run['violates']>[0]['property'], text: string) =>
+    run.violates({ property, text, clients: [client] });
+  if (state.servers.filter(isStored).length < votes)
+    violate(
+      'a quorum stores each lock',
+      `c${client + 1} relies on a lock that no quorum stores until its deadline.`,
+    );
+  const exposed =
+    restart === 'nothing' ? -1 : state.servers.findIndex((_, index) => !protects(run, client, index));
+  if (exposed >= 0)
+    violate(
+      'a server protects the locks that it has lost',
+      `i${exposed + 1} has lost c${client + 1}'s lock, and could grant it again before its deadline.`,
+    );
+}
+
+/**
+ * Whether a server can't grant a lock for as long as one of its earlier masters would have stored it. It must store
+ * the lock again, still await its check, or be in a grace period that outlasts the lock or the holder's absence.
+ */
+function protects(run: Run, client: number, index: number): boolean {
+  const { state, setting } = run;
+  const [server, hold] = [run.server(index), holdOf(run, client) as Hold];
+  const { awayAtMs } = run.link(client, index);
+  const returnsAtMs =
+    hold.ttlMs > GRACE_MS && awayAtMs !== undefined ? awayAtMs + RETURN_WITHIN_MS : hold.untilMs;
+  const stored = keysOf(storedLocksOf(run, server.master), hold);
+  return keysOf(server.owed, hold).every(({ key, untilMs }) => {
+    const neededUntilMs = Math.min(untilMs, hold.untilMs, returnsAtMs);
+    const record = recordOf(run, server, key);
+    if (neededUntilMs <= state.nowMs || server.downAtMs !== undefined) return true;
+    if (!server.checked.includes(recordKeyOf(setting, key)) || fieldOf(record, 'high') === undefined)
+      return true;
+    const graceEndsAtMs = timeAfter(setting, server.master, Number(fieldOf(record, 'until') ?? 0) - 1);
+    return (
+      graceEndsAtMs >= neededUntilMs ||
+      stored.some((lock) => lock.key === key && lock.untilMs >= neededUntilMs)
+    );
+  });
+}
+
+/** A majority must have counted up to the last token of each name, or be unable to grant a lock yet. */
+function checkTokens(run: Run): void {
+  const { state, setting } = run;
+  if (state.ledger.trusted.length > 0 && state.ledger.loss !== 'none') return;
+  for (const [name, { any: token }] of Object.entries(state.ledger.tokens)) {
+    const counterKey = name.replace(/^(permit:\d:)?(\d)$/, '$1token:{$2}');
+    const hasCounted = (server: Server) => {
+      const record = recordOf(run, server, name);
+      const [high, floor, untilMs] = ['high', 'floor', 'until'].map((field) => fieldOf(record, field));
+      const counter = entriesOf(setting, server.master, state.nowMs).find(({ key }) =>
+        key.endsWith(`lock:${counterKey}`),
+      );
+      if (Math.max(Number(counter?.words[0] ?? high), Number(floor ?? 0)) >= token) return true;
+      const isChecked = server.checked.includes(recordKeyOf(setting, name));
+      return server.hasLostData && (high === undefined || untilMs !== undefined || !isChecked);
+    };
+    if (2 * state.servers.filter(hasCounted).length <= state.servers.length)
       run.violates({
         property: 'a quorum stores each token',
-        text: `c${client + 1} uses a fencing token that no quorum has counted up to.`,
-        clients: [client],
+        text: 'A client has used a fencing token that no quorum has counted up to.',
       });
   }
 }
 
-function storesLock({ state, setting }: Run, { master }: Server, hold: Hold): boolean {
-  const [value = ''] = hold.value.split('|');
-  const keys = entriesOf(setting, master, state.nowMs).filter((entry) => {
-    const index = isLockKey(entry) ? entry.words.findIndex((word) => word.split('|')[0] === value) : -1;
-    // Each reader has its own deadline, as its score.
-    const scoreMs = entry.type === 'zset' ? Number(entry.words[index - 1]) : entry.expiresAtMs;
-    return index >= 0 && timeAfter(setting, master, Math.min(scoreMs, entry.expiresAtMs)) >= hold.untilMs;
-  });
-  return keys.length >= hold.names.length;
+function recordOf({ setting }: Run, { master }: Server, lockKey: string): Entry | undefined {
+  const recordKey = recordKeyOf(setting, lockKey);
+  return master.data.entries.find(({ key }) => key === recordKey);
 }
 
-/** Each name has a counter, and the record has a bound that outlives the counters. */
-function storesToken({ master }: Server, { names, token }: Hold): boolean {
-  const reaches = (read: (entry: Entry) => string | undefined) =>
-    token === undefined || master.data.entries.some((entry) => Number(read(entry)) >= token);
-  return (
-    reaches((entry) => (entry.type === 'hash' ? fieldOf(entry, 'high') : undefined)) &&
-    names.every((name) =>
-      reaches(({ key, words }) => (key.endsWith(`token:{${name}}`) ? words[0] : undefined)),
-    )
+function keysOf(locks: readonly OwedLock[], hold: Hold): readonly OwedLock[] {
+  return locks.filter(({ value }) => value === plainValueOf(hold));
+}
+
+/** The drop-in's values include the token. */
+function plainValueOf({ value }: Hold): string {
+  return value.split('|')[0] ?? '';
+}
+
+function storedLocksOf({ setting, state }: Run, process: ServerProcess): readonly OwedLock[] {
+  return entriesOf(setting, process, state.nowMs).flatMap((entry) =>
+    holdersIn(entry).map((value) => {
+      // Each reader has its own deadline, as its score.
+      const scoreMs =
+        entry.type === 'zset' ? Number(entry.words[entry.words.indexOf(value) - 1]) - 1 : entry.expiresAtMs;
+      return {
+        key: entry.key,
+        value,
+        untilMs: timeAfter(setting, process, Math.min(scoreMs, entry.expiresAtMs)),
+      };
+    }),
   );
 }

@@ -10,6 +10,7 @@ import { crash, restart } from './fault.ts';
 import { entriesOf, holdersIn, isLockKey, timeAfter } from './host.ts';
 import { holdOf, type Property } from './property.ts';
 import { Run } from './run.ts';
+import { optionsOf } from './setting.ts';
 
 export type Goal =
   | 'cleanup'
@@ -84,7 +85,7 @@ export const PROBES: Readonly<Record<Goal, (run: Run) => void>> = {
     const hold = holder === undefined ? undefined : holdOf(run, holder);
     if (holder === undefined || hold === undefined || hold.untilMs < run.state.nowMs + RENEW_WITHIN_MS)
       return;
-    const { maxHoldMs } = run.setting.options;
+    const { maxHoldMs } = optionsOf(run.setting, holder);
     endFaults(run);
     run.pass(run.state.nowMs + (maxHoldMs ?? 1.5 * hold.ttlMs) * 1.01);
     const isHeld = holdOf(run, holder)?.value === hold.value;
@@ -211,7 +212,7 @@ function acquireAfterFaults(run: Run): number | undefined {
   if (client === undefined) return undefined;
   run.pass(Math.max(freeAtMs(run), graceOverAtMs(run)));
   // An instance that has lost everything is only quarantined once a client asks for a lock.
-  const waitMs = needsGrace(run) ? (run.setting.options.maxTtlMs ?? GRACE_MS) + SLACK_MS : SLACK_MS;
+  const waitMs = needsGrace(run) ? longestGraceMs(run) + SLACK_MS : SLACK_MS;
   expect(
     run,
     client,
@@ -273,7 +274,8 @@ function endFaults(run: Run): readonly number[] {
     ({ master }) => !master.data.entries.some((entry) => fieldOf(entry, 'high') !== undefined),
   );
   // A new quorum needs all its servers.
-  if (2 * down.length >= servers.length || isNew) for (const server of down) restart(run, server, 'all');
+  if (run.setting.rules.some(({ votes }) => servers.length - down.length < votes) || isNew)
+    for (const server of down) restart(run, server, 'all');
   for (const [client, { status }] of clients.entries()) {
     for (const server of servers.keys())
       if (run.link(client, server).stalled !== undefined) run.stall(client, server, undefined);
@@ -384,19 +386,19 @@ function graceOverAtMs(run: Run): number {
   const { state, setting } = run;
   if (!needsGrace(run)) return state.nowMs;
   const hasFailedOver = state.servers.some(({ master }) => master.term > 0) || setting.identity === 'witness';
-  return (
-    state.nowMs +
-    1.02 * (setting.firstOptions.maxTtlMs ?? setting.options.maxTtlMs ?? GRACE_MS) +
-    SLACK_MS +
-    (hasFailedOver ? 2 * OLD_MASTER_MS : 0)
-  );
+  return state.nowMs + 1.02 * longestGraceMs(run) + SLACK_MS + (hasFailedOver ? 2 * OLD_MASTER_MS : 0);
+}
+
+function longestGraceMs({ setting }: Run): number {
+  return Math.max(...setting.rules.map(({ protectedTtlMs }) => protectedTtlMs));
 }
 
 /** Whether a server has been replaced in a way that can justify a grace period. */
 function needsGrace({ state, setting }: Run): boolean {
-  const { restart, quarantineNewServers } = setting.options;
-  if (quarantineNewServers === true || restart === 'nothing') return quarantineNewServers === true;
-  const isDurable = setting.isSynced || restart === 'disk';
+  const { rules } = setting;
+  if (rules.some(({ quarantinesNewServers }) => quarantinesNewServers)) return true;
+  if (rules.every(({ restart }) => restart === 'nothing')) return false;
+  const isDurable = setting.isSynced || rules.every(({ restart }) => restart === 'disk');
   const isReloaded = isDurable && !state.ledger.hasLoss && state.ids === setting.servers + 1;
   return (
     state.ids > setting.servers && !(isReloaded && state.servers.every(({ master }) => master.term === 0))

@@ -1,4 +1,5 @@
 /** The moves of the model. A scenario chooses kinds of moves, and the search tries each move that is possible. */
+import type { Rules } from '../../invariant/rules.ts';
 import type { ClientState } from '../machine/client.ts';
 import { NAMES } from '../machine/process.ts';
 import type { Acquisition, Operation } from '../machine/protocol.ts';
@@ -33,7 +34,7 @@ function call(text: string, operationOf: (client: Client, run: Run) => Operation
   return (run) =>
     run.state.clients.flatMap((client, index): readonly Move[] => {
       const operation = client.status === 'running' && operationOf(client, run);
-      return operation
+      return operation && isSupported(client, operation, run)
         ? [
             {
               label: `c${index + 1} ${text}`,
@@ -43,6 +44,18 @@ function call(text: string, operationOf: (client: Client, run: Run) => Operation
           ]
         : [];
     });
+}
+
+function isSupported({ state }: Client, operation: Operation, { setting }: Run): boolean {
+  const { library } = state.setup;
+  if (setting.isCluster && 'name' in operation && operation.name.includes(' ')) return false;
+  if (library === 'tidelock') return true;
+  if (['shared', 'fair', 'permits'].some((option) => option in operation)) return false;
+  // A call of this API can't be cancelled, so it only retries briefly.
+  if ('waitMs' in operation && operation.waitMs > RETRY_MS) return false;
+  // The callback of redlock 5's `using` can outlive its lock unawares, which is one of that package's known bugs.
+  const own = library === 'drop-in' ? ['using', 'forceRelease'] : [];
+  return ['acquire', 'extend', 'release', 'cancel', ...own].includes(operation.kind);
 }
 
 function makeCall(run: Run, client: number, operation: Operation): void {
@@ -56,6 +69,14 @@ function makeCall(run: Run, client: number, operation: Operation): void {
       ...state.ledger,
       line: [...state.ledger.line.filter((other) => other !== client), client],
     };
+  const { restart } = run.setting.rules[client] as Rules;
+  if ('name' in operation || operation.kind === 'adopt') {
+    const losses =
+      restart === 'nothing' ? (['empty', 'stale'] as const) : restart === 'disk' ? (['stale'] as const) : [];
+    const names = 'name' in operation ? operation.name.split(' ') : NAMES;
+    const trusted = losses.flatMap((loss) => names.map((name) => `${loss} ${name}` as const));
+    state.ledger = { ...state.ledger, trusted: [...new Set([...state.ledger.trusted, ...trusted])].sort() };
+  }
   // Only these two are timed, and other calls would keep equal states apart.
   if (operation.kind === 'runOnce' || operation.kind === 'transfer')
     run.client(client).calledAtMs = state.nowMs;
@@ -72,13 +93,10 @@ const isWaiting = (client: Client, run: Run) =>
   !holds(client, run) && client.state.output.pending.some((kind) => kind === 'acquire' || kind === 'elect');
 
 function acquire(text: string, terms: Partial<Acquisition>): Moves {
-  // The callback of redlock 5's `using` can outlive its lock unawares, which is one of that package's known bugs.
-  const isSupported = ({ state }: Client) => terms.kind !== 'using' || state.setup.library !== 'redlock 5';
   return call(
     text,
     (client, run) =>
-      isIdle(client, run) &&
-      isSupported(client) && { kind: 'acquire', name: NAME, ttlMs: GRACE_MS, waitMs: 0, ...terms },
+      isIdle(client, run) && { kind: 'acquire', name: NAME, ttlMs: GRACE_MS, waitMs: 0, ...terms },
   );
 }
 
@@ -237,6 +255,13 @@ const CALLS = {
   'read long': acquire('tries to read for a minute', { shared: true, ttlMs: LONG_TTL_MS }),
   extend: call('extends', (client, run) => holdsQuietly(client, run) && { kind: 'extend' }),
   release: call('releases', (client, run) => holds(client, run) && { kind: 'release' }),
+  recreate: call(
+    'replaces its Redlock',
+    (client, run) =>
+      isIdle(client, run) &&
+      client.state.output.hold === undefined &&
+      client.state.parent !== undefined && { kind: 'recreate' },
+  ),
   cancel: call(
     'cancels',
     ({ state }) =>
@@ -248,6 +273,7 @@ const CALLS = {
     'transfers',
     (client, run) =>
       holdsQuietly(client, run) &&
+      client.state.output.hold?.isShared === false &&
       run.state.ledger.ticket === undefined && { kind: 'transfer', ttlMs: LONG_TTL_MS },
   ),
   adopt: call(
@@ -269,8 +295,8 @@ const CALLS = {
   ),
   force: call("releases another's lock", (client, run) => {
     const [hold] = run.state.clients.flatMap((_, other) => holdOf(run, other) ?? []);
-    if (!isIdle(client, run) || hold?.token === undefined || client.state.setup.library === 'redlock 5')
-      return;
+    if (!isIdle(client, run) || hold?.token === undefined) return;
+    if (hold.isShared || hold.slot !== undefined || !hold.names.includes(NAME)) return;
     return { kind: 'forceRelease', name: NAME, value: hold.value, token: hold.token };
   }),
   /** A release while nothing is wrong, after which a waiter must get the lock at once. */
@@ -316,6 +342,16 @@ const FAULTS = {
   crash: serverFault('crashes', crash),
   restart: restarts('restarts with all its data', 'all'),
   'restart older': restarts('restarts with older data', 'older'),
+  'roll back': (run) =>
+    [1, 2, 3, 5, 8].flatMap((writes) => {
+      const make = (next: Run, index: number) => {
+        const server = next.server(index);
+        server.onDisk = server.unsynced.at(-writes) ?? server.onDisk;
+        restart(next, index, 'older');
+      };
+      const isPossible = ({ unsynced }: Server) => unsynced.length >= writes;
+      return serverFault(`restarts without its last ${writes} writes`, make, isPossible, 'restart')(run);
+    }),
   'restart empty': restarts('restarts with no data', 'none'),
   'load slowly': restarts('finishes loading older data', 'older', true),
   'start slowly': restarts('becomes reachable, long after it restarted with no data', 'none', true),
@@ -371,6 +407,18 @@ const FAULTS = {
     ({ stalled, hasAnswered }) => stalled === undefined && hasAnswered,
     (run, client, server) => run.stall(client, server, 'requests'),
   ),
+  partition: (run) =>
+    run.state.links.flatMap((row, client) =>
+      row.flatMap((_, server): readonly Move[] => {
+        const make = (next: Run) => {
+          for (const other of row.keys()) if (other !== server) next.stall(client, other, 'requests');
+        };
+        const isPossible = row.length > 1 && row.every(({ stalled }) => stalled === undefined);
+        return isPossible
+          ? [{ label: `c${client + 1} can only reach i${server + 1}`, cost: 'delays', make }]
+          : [];
+      }),
+    ),
   reset: linkFault(
     'is reset',
     'faults',
@@ -387,7 +435,7 @@ export const MOVES = {
     'saves a snapshot, or its replica catches up',
     (run, index) => {
       const server = run.server(index);
-      Object.assign(server, { saved: server.master.data, onDisk: server.master.data });
+      Object.assign(server, { saved: server.master.data, onDisk: server.master.data, unsynced: [] });
     },
     (server, run) => isUp(server, run) && isAhead(server),
     'saves',
@@ -395,6 +443,8 @@ export const MOVES = {
 } satisfies Record<string, Moves>;
 
 export type MoveKind = keyof typeof MOVES;
+export const CALL_KINDS = Object.keys(CALLS) as readonly MoveKind[];
+export const WAIT_KINDS = Object.keys(WAITS) as readonly MoveKind[];
 export const FAULT_KINDS = Object.keys(FAULTS) as readonly MoveKind[];
 
 /** The moves that end a fault, which every scenario has. */

@@ -1,8 +1,9 @@
 /** The safety properties. They are checked after every step, and only use what the applications are told. */
 import type { Hold, Report } from '../machine/protocol.ts';
 import { PERMITS } from './assumption.ts';
-import { entriesOf, isLockKey } from './host.ts';
+import { entriesOf } from './host.ts';
 import type { Run } from './run.ts';
+import { optionsOf } from './setting.ts';
 import type { Ledger } from './state.ts';
 
 export type Property =
@@ -19,6 +20,11 @@ export type Property =
   // The invariants (invariant.ts).
   | 'a quorum stores each lock'
   | 'a quorum stores each token'
+  | 'a server protects the locks that it has lost'
+  | 'scripts keep their invariants'
+  | 'clients keep their invariants'
+  // A mutant can make the setup of a scenario impossible.
+  | 'every move is possible'
   // The liveness properties (liveness.ts).
   | 'a free lock is granted'
   | 'locks pause only once'
@@ -51,7 +57,7 @@ export function checkHolders(run: Run): void {
   const { clients } = run.state;
   for (let one = 0; one < clients.length; one++) {
     const hold = holdOf(run, one);
-    if (hold === undefined) continue;
+    if (hold === undefined || isUnprotected(run, hold)) continue;
     checkAlone(run, one, hold);
     const { token = Number.POSITIVE_INFINITY } = hold;
     if (lockNamesOf(hold).some((name) => token < (run.state.ledger.tokens[name]?.writer ?? 0)))
@@ -75,15 +81,27 @@ function isTargeted({ targeted }: Ledger, { token }: Hold): boolean {
   return token !== undefined && targeted.includes(token);
 }
 
+/**
+ * Whether a loss of data may have cost this lock its exclusion, because some caller of the same name has turned the
+ * grace period off. `tolerate` covers as many servers as it says.
+ */
+export function isUnprotected({ state, setting }: Run, { names }: Pick<Hold, 'names'>): boolean {
+  const { loss, trusted } = state.ledger;
+  if (loss === 'none' || !names.some((name) => trusted.includes(`${loss} ${name}`))) return false;
+  const lossy = state.servers.filter(({ hasLostData }) => hasLostData).length;
+  return lossy > (setting.options.tolerate?.dataLoss ?? 0);
+}
+
 /** Each permit of a semaphore is a lock of its own, with its own fencing tokens. */
-function lockNamesOf({ names, slot }: Hold): readonly string[] {
-  return slot === undefined ? names : [`permit ${slot}`];
+export function lockNamesOf({ names, slot }: Hold): readonly string[] {
+  return slot === undefined ? names : [`permit:${slot}:${names[0]}`];
 }
 
 function checkAlone(run: Run, client: number, hold: Hold): void {
+  if (isUnprotected(run, hold)) return;
   for (let other = 0; other < run.state.clients.length; other++) {
     const rival = other === client ? undefined : holdOf(run, other);
-    if (rival === undefined || (rival.isShared && hold.isShared)) continue;
+    if (rival === undefined || isUnprotected(run, rival) || (rival.isShared && hold.isShared)) continue;
     if (!lockNamesOf(rival).some((name) => lockNamesOf(hold).includes(name))) continue;
     const text = `c${client + 1} and c${other + 1} both hold the lock.`;
     run.violates({ property: 'one holder', text, clients: [client, other] });
@@ -93,14 +111,17 @@ function checkAlone(run: Run, client: number, hold: Hold): void {
 export function checkReport(run: Run, client: number, report: Report): void {
   if (report.kind === 'granted' || report.kind === 'adopted' || report.kind === 'ran')
     checkAlone(run, client, report.hold);
-  const [property, text] = faultIn(run, report) ?? [];
+  const [property, text] = faultIn(run, client, report) ?? [];
   if (property !== undefined) run.violates({ property, text: `c${client + 1} ${text}.`, clients: [client] });
   run.state.ledger = { ...run.state.ledger, ...changesBy(run, client, report) };
 }
 
-function faultIn({ state, setting }: Run, report: Report): readonly [Property, string] | undefined {
+function faultIn(run: Run, client: number, report: Report): readonly [Property, string] | undefined {
+  const { state, setting } = run;
   const { ticket, runs, hasLoss } = state.ledger;
   if (report.kind === 'crashed') return ['no unexpected error', `gets the error "${report.error}"`];
+  if (report.kind === 'unjustified')
+    return setting.checksInvariants ? ['clients keep their invariants', report.text] : undefined;
   if (!('hold' in report)) return undefined;
   if (report.kind === 'threw')
     // Like redlock 5, the drop-in throws if its release only reaches the server after the lock has expired.
@@ -109,14 +130,14 @@ function faultIn({ state, setting }: Run, report: Report): readonly [Property, s
       (setting.libraries.length > 0 && state.nowMs >= report.hold.untilMs)
       ? undefined
       : ['using returns the result of its callback', `gets the error "${report.error}" from using`];
-  const { minValidityMs = 0 } = setting.options;
+  const { minValidityMs = 0 } = optionsOf(setting, client);
   if (report.kind !== 'lost' && report.hold.untilMs - state.nowMs < minValidityMs * DRIFT)
     return ['locks keep to their options', 'gets a lock with less than minValidityMs left'];
   if ((report.hold.slot ?? 0) >= PERMITS)
     return ['one holder', "gets a permit that the semaphore doesn't have"];
   if (report.kind === 'extended') return undefined;
   if (report.kind === 'lost')
-    return isTargeted(state.ledger, report.hold)
+    return isTargeted(state.ledger, report.hold) || isUnprotected(run, report.hold)
       ? undefined
       : ['holders keep their locks', 'loses its lock before its deadline'];
   if (report.kind === 'adopted' && ticket?.isAdopted === true)
@@ -127,7 +148,11 @@ function faultIn({ state, setting }: Run, report: Report): readonly [Property, s
     state.nowMs - atMs < periodsAfter(index) * setting.periodMs * DRIFT;
   if (report.kind === 'ran' && runs.some(isEarly))
     return ['one run per period', 'runs the job again too early'];
-  return isIncreasing(state.ledger, report.hold)
+  // Without a grace period, a grant from before a loss can arrive after later ones.
+  const isOvertaken =
+    isUnprotected(run, report.hold) &&
+    state.servers.some(({ owed }) => owed.some(({ value }) => value === report.hold.value.split('|')[0]));
+  return isOvertaken || isIncreasing(state.ledger, report.hold)
     ? undefined
     : ['increasing tokens', 'gets a fencing token that is not larger than an earlier one'];
 }
@@ -148,6 +173,8 @@ function changesBy(run: Run, client: number, report: Report): Partial<Ledger> {
     case 'transferred':
       return {
         ticket: { text: report.ticket, untilMs: calledAtMs + report.ttlMs * DRIFT, isAdopted: false },
+        // An adoption that fails can bring the ticket back on a server that the real adopter has missed.
+        restored: [...ledger.restored, report.value],
       };
     case 'failed':
       return { jobAtMs: ledger.jobAtMs === undefined ? undefined : nowMs };
@@ -164,7 +191,7 @@ export function checkRevoked(run: Run): void {
   for (const token of state.ledger.revoked) {
     const storing = state.servers.filter(({ master }) =>
       entriesOf(setting, master, state.nowMs).some(
-        (entry) => isLockKey(entry) && entry.words[0]?.endsWith(`|${token}`),
+        (entry) => /^(lock:\{0\}|0)$/.test(entry.key) && entry.words[0]?.endsWith(`|${token}`),
       ),
     );
     if (2 * storing.length > state.servers.length)
@@ -189,7 +216,7 @@ function tokensAfter({ tokens }: Ledger, hold: Hold): Ledger['tokens'] {
   if (token === undefined) return tokens;
   const after = lockNamesOf(hold).map((name) => {
     const { any = 0, writer = 0 } = tokens[name] ?? {};
-    return [name, { any: Math.max(any, token), writer: isShared ? writer : token }];
+    return [name, { any: Math.max(any, token), writer: isShared ? writer : Math.max(writer, token) }];
   });
   return { ...tokens, ...Object.fromEntries(after) };
 }

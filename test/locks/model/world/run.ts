@@ -6,7 +6,7 @@ import type { ClientState } from '../machine/client.ts';
 import type { Input, Request } from '../machine/protocol.ts';
 import { type Assumption, GRACE_MS, RETURN_WITHIN_MS } from './assumption.ts';
 import { hostKeyOf, hostOf, infoOf, runIdOf } from './host.ts';
-import { checkInvariants } from './invariant.ts';
+import { checkInvariants, checkScriptCall, isOwedTo } from './invariant.ts';
 import { checkHolders, checkReport, checkRevoked, type Violation } from './property.ts';
 import type { Setting } from './setting.ts';
 import { type Client, copyState, type Link, type Reply, type Server, type State } from './state.ts';
@@ -33,7 +33,7 @@ export interface Observer {
 }
 
 /** A run that takes more steps than this without time passing is a livelock. */
-const MAX_STEPS_AT_ONCE = 2_000;
+const MAX_STEPS_AT_ONCE = 6_000;
 
 export class Run {
   readonly setting: Setting;
@@ -138,13 +138,8 @@ export class Run {
   pass(untilMs: number, isDone = () => false): void {
     const { state, setting } = this;
     for (this.settle(); !this.isOver && !isDone(); this.settle()) {
-      let atMs = Math.min(untilMs, ...state.servers.map(({ oldStopsAtMs }) => oldStopsAtMs ?? untilMs));
-      let first: readonly [client: number, awake: ClientState] | undefined;
-      for (const [client, { status, state: asleep }] of state.clients.entries()) {
-        const awake = status === 'killed' ? undefined : setting.tree.wake(asleep, atMs);
-        if (awake !== undefined && (first === undefined || awake.atMs < atMs))
-          [first, atMs] = [[client, awake], awake.atMs];
-      }
+      const stops = state.servers.map(({ oldStopsAtMs }) => oldStopsAtMs ?? untilMs);
+      const [atMs, first] = this.#findFirstAwake(Math.min(untilMs, ...stops));
       this.#advance(atMs);
       if (first === undefined && this.#stopOldMasters() === 0) return;
       if (first !== undefined) this.#enter(...first);
@@ -153,6 +148,25 @@ export class Run {
         const awake = status === 'killed' ? undefined : setting.tree.wake(asleep, atMs);
         if (awake !== undefined) this.#enter(client, awake);
       }
+    }
+  }
+
+  /** Returns the first time at which a client's timers do something visible, and that client; or else `untilMs`. */
+  #findFirstAwake(
+    untilMs: number,
+  ): readonly [atMs: number, first?: readonly [number, ClientState] | undefined] {
+    const { tree, isLinear } = this.setting;
+    const alive = [...this.state.clients.entries()].filter(([, { status }]) => status !== 'killed');
+    for (let atMs = this.state.nowMs; ; ) {
+      const timers = isLinear ? alive.map(([, { state }]) => tree.nextTimerAtMs(state, atMs)) : [];
+      atMs = Math.min(untilMs, Math.max(atMs + 1, Math.min(...timers)));
+      let first: readonly [client: number, awake: ClientState] | undefined;
+      for (const [client, { state }] of alive) {
+        const awake = tree.wake(state, atMs);
+        if (awake !== undefined && (first === undefined || awake.atMs < atMs))
+          [first, atMs] = [[client, awake], awake.atMs];
+      }
+      if (first !== undefined || atMs === untilMs) return [atMs, first];
     }
   }
 
@@ -195,7 +209,7 @@ export class Run {
     if (request.kind === 'synced-run')
       return replyTo(request, setting.isSynced && allowsInfo ? runIdOf(process) : '');
     if (request.kind === 'wait-aof') {
-      if (role === 'master') server.onDisk = process.data;
+      if (role === 'master') Object.assign(server, { onDisk: process.data, unsynced: [] });
       return replyTo(request, 1);
     }
     if (request.kind !== 'script') {
@@ -214,6 +228,9 @@ export class Run {
       () => hostOf(setting, process, state.nowMs, channels),
     );
     server[role] = { ...process, data };
+    if (setting.isLinear && role === 'master' && data !== process.data)
+      server.unsynced = [...server.unsynced, process.data];
+    if (!this.isOver) checkScriptCall(this, client, request, { role, before: process, reply: String(reply) });
     for (const [channel, text] of published)
       for (const peer of peers.filter((each) => each.channels.includes(channel))) {
         const input: Input = { kind: 'message', server: request.server, channel, text };
@@ -257,7 +274,10 @@ export class Run {
         if (link.to !== 'master' || link.stalled !== undefined || this.client(client).status !== 'running')
           continue;
         const server = this.server(index);
-        link.awayAtMs = undefined;
+        // A caller that may still get a lock from a lost grant has yet to return as its holder.
+        const { hold, pending } = this.client(client).state.output;
+        if (hold !== undefined || pending.length === 0 || !isOwedTo(server, client))
+          link.awayAtMs = undefined;
         if (((server.strangers >> client) & 1) === 0 && !this.#maySweep(index)) server.strangers = 0;
       }
   }

@@ -1,6 +1,7 @@
 /** The fixed circumstances of a search: the deployment, the clocks, and the code under test. */
 import type { Script } from '../../../../src/client/instance.ts';
 import type { Scripts } from '../../../../src/locks/redlock/core/script.ts';
+import { type Rules, rulesOf } from '../../invariant/rules.ts';
 import type { Clients } from '../machine/client.ts';
 import type { Library, ProcessSetup } from '../machine/process.ts';
 import type { ScriptRunner } from '../machine/server.ts';
@@ -27,8 +28,8 @@ export interface Deployment {
   /** Whether the servers have `appendfsync always`. */
   readonly isSynced: boolean;
   readonly options: ProcessSetup['options'];
-  /** Further options of the first client. */
-  readonly firstOptions: ProcessSetup['options'];
+  /** Further options of each client. */
+  readonly clientOptions: readonly ProcessSetup['options'][];
   /** The period of the job. */
   readonly periodMs: number;
 }
@@ -42,6 +43,9 @@ export interface Subject {
 export interface Setting extends Deployment {
   /** The scripts that run in place of shipped ones, by the SHA1 of those. */
   readonly replacements: ReadonlyMap<string, Script>;
+  readonly rules: readonly Rules[];
+  /** Whether only one run is followed, so that no client may run ahead of the others to fill the cache. */
+  readonly isLinear: boolean;
   /** The number of delays that a run starts with. */
   readonly delays: number;
   /** False in a search for one property, because a broken invariant would end the run before it is violated. */
@@ -59,6 +63,17 @@ export function rateOf({ fast, options }: Deployment, side: Deployment['fast']):
   return fast === side ? 1 + bound : 1 - bound;
 }
 
-export function hasAof({ isSynced, options, firstOptions }: Deployment): boolean {
-  return isSynced || (options.waitForDisk ?? firstOptions.waitForDisk ?? false);
+export function optionsOf({ options, clientOptions }: Deployment, client: number): ProcessSetup['options'] {
+  return { ...options, ...clientOptions[client] };
+}
+
+/** Returns the rules that follow from each client's options. */
+export function allRulesOf(deployment: Deployment): readonly Rules[] {
+  return Array.from({ length: deployment.clients }, (_, client) =>
+    rulesOf(deployment.servers, { options: optionsOf(deployment, client) }),
+  );
+}
+
+export function hasAof({ isSynced, options, clientOptions }: Deployment): boolean {
+  return isSynced || [options, ...clientOptions].some(({ waitForDisk }) => waitForDisk === true);
 }

@@ -30,6 +30,8 @@ export interface Server {
   saved: Dataset;
   /** The data that survives a crash: that snapshot, or what a later WAITAOF has confirmed. */
   onDisk: Dataset;
+  /** In a random walk, the data before each write that isn't known to be on disk. */
+  unsynced: readonly Dataset[];
   hasLostData: boolean;
   /** The master that the last failover replaced. */
   old: ServerProcess | undefined;
@@ -37,6 +39,17 @@ export interface Server {
   oldStopsAtMs: number | undefined;
   /** The clients that haven't used the server, as a bit set, while none of the others has seen that it lost its record. */
   strangers: number;
+  /** The locks that earlier masters stored, which this one must protect. */
+  owed: readonly OwedLock[];
+  /** The records that a client with grace periods has checked on this master. */
+  checked: readonly string[];
+}
+
+export interface OwedLock {
+  readonly key: string;
+  readonly value: string;
+  /** The true time at which it would have expired. */
+  readonly untilMs: number;
 }
 
 export interface Reply {
@@ -91,6 +104,10 @@ export interface Ledger {
   readonly hasLostRequest: boolean;
   /** The values of the locks that older data has brought back. */
   readonly restored: readonly string[];
+  /** The worst data loss so far: a server has come back empty, or with data that is out of date. */
+  readonly loss: 'none' | 'empty' | 'stale';
+  /** The kinds of loss that a caller has chosen not to wait for, each with the name that it asked for. */
+  readonly trusted: readonly `${'empty' | 'stale'} ${string}`[];
 }
 
 /** How many more moves of each kind a run may make. */
@@ -130,7 +147,18 @@ export function copyState({ nowMs, servers, clients, links, ledger, left, ids }:
 /** Returns a string that is equal for two states only if they have the same futures, whatever their budgets. */
 export function keyOf({ nowMs, servers, clients, links, ledger, ids }: State): string {
   const parts: unknown[] = [nowMs, ids, JSON.stringify(ledger)];
-  for (const { master, downAtMs, saved, onDisk, hasLostData, old, oldStopsAtMs, strangers } of servers)
+  for (const {
+    master,
+    downAtMs,
+    saved,
+    onDisk,
+    hasLostData,
+    old,
+    oldStopsAtMs,
+    strangers,
+    owed,
+    checked,
+  } of servers)
     parts.push(
       processKey(master),
       downAtMs,
@@ -140,6 +168,8 @@ export function keyOf({ nowMs, servers, clients, links, ledger, ids }: State): s
       old && processKey(old),
       oldStopsAtMs,
       strangers,
+      JSON.stringify(owed),
+      checked,
     );
   for (const { state, status, isWriting, calledAtMs } of clients)
     parts.push(status === 'killed' ? status : [state.id, status, isWriting, calledAtMs]);

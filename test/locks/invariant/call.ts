@@ -1,0 +1,73 @@
+/** Splits a call of a lock script, and its reply, into requests. The invariants read calls only through this file. */
+
+/** The parts of a request that the invariants look at. */
+export interface DecodedRequest {
+  readonly value: string;
+  /** 0 for a request that stores nothing, or releases. */
+  readonly ttlMs: number;
+  /** The token that the request carries. For a new lock, it is the token that the client proposes. */
+  readonly token: number;
+  /** Another value whose lock the request may replace. */
+  readonly replaced: string | undefined;
+  readonly args: readonly string[];
+}
+
+interface Layout {
+  /** The number of arguments before the first request, and in each request. */
+  readonly sizes: readonly [head: number, each: number];
+  readonly value: number;
+  readonly ttl?: number;
+  readonly token?: number;
+  readonly replaced?: number;
+}
+
+const LAYOUTS: Readonly<Record<string, Layout>> = {
+  acquire: { sizes: [5, 4], value: 1, ttl: 2, token: 3 },
+  share: { sizes: [5, 5], value: 1, ttl: 2, token: 4 },
+  wait: { sizes: [5, 6], value: 0, ttl: 1, token: 2, replaced: 5 },
+  gather: { sizes: [5, 6], value: 1, ttl: 2, token: 3, replaced: 5 },
+  adopt: { sizes: [5, 6], value: 1, ttl: 2, replaced: 3 },
+  join: { sizes: [5, 4], value: 1, ttl: 2, token: 3 },
+  raise: { sizes: [5, 3], value: 1, token: 2 },
+  extend: { sizes: [5, 7], value: 1, ttl: 2, token: 3 },
+  touch: { sizes: [2, 2], value: 0, ttl: 1 },
+  release: { sizes: [7, 4], value: 1 },
+  unlock: { sizes: [3, 1], value: 0 },
+};
+
+/** The scripts that can grant a new lock when they are asked for one. */
+export const ACQUIRING_SCRIPTS: readonly string[] = ['acquire', 'share', 'wait', 'gather', 'adopt'];
+
+/** Returns the name of a script's file in lua/locks. */
+export function sourceNameOf({ name }: { readonly name: string }): string {
+  return name.replace(/-v2$/, '');
+}
+
+/** Returns no requests for a script that doesn't concern a particular holder. */
+export function decodeRequests(script: string, all: readonly string[]): readonly DecodedRequest[] {
+  const layout = LAYOUTS[script];
+  if (layout === undefined) return [];
+  const [head, each] = layout.sizes;
+  return Array.from({ length: (all.length - head) / each }, (_, index) => {
+    const args = all.slice(head + index * each, head + (index + 1) * each);
+    return {
+      value: args[layout.value] ?? '',
+      ttlMs: Number(args[layout.ttl ?? -1] ?? 0),
+      token: Number(args[layout.token ?? -1] ?? 0),
+      replaced: args[layout.replaced ?? -1],
+      args,
+    };
+  });
+}
+
+/** Returns the words of each request's answer. A grant is `granted` and its token. */
+export function decodeAnswers(
+  requests: readonly DecodedRequest[],
+  reply: unknown,
+): readonly (readonly string[])[] {
+  const lines = String(reply).split('\n');
+  return requests.map(({ token }, index) => {
+    const line = String(reply) === String(requests.length) ? String(token) : (lines[index] ?? '');
+    return /^\d+$/.test(line) ? ['granted', line] : line.split(' ');
+  });
+}

@@ -1,0 +1,224 @@
+/**
+ * The invariants of a lock client (docs/locks/lock-internals.md), checked by a monitor between the client and its
+ * servers. The monitor shares no code with the client: it works out from the messages alone which lease the client
+ * may rely on. The model checker and the lab both use it.
+ */
+import type { World } from '../../../src/base/world.ts';
+import type { Instance, Script } from '../../../src/client/instance.ts';
+import type { RedlockOptions } from '../../../src/redlock.ts';
+import {
+  ACQUIRING_SCRIPTS,
+  type DecodedRequest,
+  decodeAnswers,
+  decodeRequests,
+  sourceNameOf,
+} from './call.ts';
+import { RecoveryMonitor } from './recovery.ts';
+import { RestartMonitor } from './restart.ts';
+import { type Rules, rulesOf } from './rules.ts';
+
+export interface MonitorSetup {
+  readonly world: World;
+  readonly options: RedlockOptions;
+  readonly overlapMs: number;
+  /** Receives a sentence about each broken invariant. */
+  readonly report: (text: string) => void;
+}
+
+/** A lock as the application sees it. */
+export interface TrustedLock {
+  readonly value: string;
+  readonly token: number;
+  readonly isShared: boolean;
+  readonly remainingMs: number;
+}
+
+interface Instant {
+  readonly wallMs: number;
+  readonly monotonicMs: number;
+}
+
+/** What one server has promised for one value. */
+interface Promises {
+  /** The first request for the value. A repeated one doesn't renew the TTL. */
+  asked?: { readonly at: Instant; readonly ttlMs: number };
+  granted?: number;
+  raised?: number;
+  readonly leases: { readonly since: Instant; readonly ttlMs: number }[];
+}
+
+interface Claim {
+  /** The arguments with which the value was first requested. */
+  readonly identity: string;
+  readonly since: Instant;
+  readonly ttlMs: number;
+  readonly servers: readonly Promises[];
+  /** Set once the application has seen the lock. */
+  lock?: TrustedLock;
+  isHandedOver?: true;
+  isReleased?: true;
+}
+
+interface Call {
+  readonly server: number;
+  readonly script: string;
+  readonly record: string;
+  readonly at: Instant;
+  readonly isDurable: boolean;
+}
+
+/** The drop-in rounds a deadline up to a whole millisecond. */
+const ROUNDING_MS = 1.001;
+
+export class ClientMonitor {
+  /** Pass these to the lock client. */
+  readonly instances: readonly Instance[];
+  readonly #setup: MonitorSetup;
+  readonly #rules: Rules;
+  readonly #claims = new Map<string, Claim>();
+  readonly #restarts: readonly RestartMonitor[];
+  readonly #recovery: RecoveryMonitor;
+
+  constructor(instances: readonly Instance[], setup: MonitorSetup) {
+    this.#setup = setup;
+    this.#rules = rulesOf(instances.length, setup);
+    this.#restarts = instances.map((instance) => new RestartMonitor(instance, this.#rules, setup));
+    this.#recovery = new RecoveryMonitor(this.#rules, setup.report);
+    this.instances = instances.map((instance, server) => this.#watch(instance, server));
+  }
+
+  /** Checks that a quorum's replies justify a lock on which the application relies now. */
+  checkLock(lock: TrustedLock): void {
+    const { votes, protectedTtlMs } = this.#rules;
+    const { report } = this.#setup;
+    const claim = this.#claims.get(lock.value);
+    const count = (holds: (promises: Promises) => boolean) => claim?.servers.filter(holds).length ?? 0;
+    const hasToken = ({ granted = Number.POSITIVE_INFINITY, raised }: Promises) =>
+      granted === lock.token || (granted < lock.token && raised === lock.token);
+    if (claim === undefined || !this.#isPromised(claim, lock.remainingMs))
+      report('relies on a lock for longer than a quorum has promised');
+    else if (count(hasToken) < votes) report('uses a fencing token that no quorum has confirmed');
+    else if (claim.isReleased) report('relies on a lock that it has released');
+    else if (claim.lock === undefined && claim.ttlMs > protectedTtlMs && !claim.isHandedOver)
+      if (this.#elapsedMs(claim.since) > protectedTtlMs / 2)
+        report('accepts a long lock too late to reclaim it within a grace period');
+    if (claim !== undefined) claim.lock = lock;
+  }
+
+  /** Whether a quorum has promised to store the lock for this much longer. */
+  #isPromised({ servers }: Claim, remainingMs: number): boolean {
+    const lasts = ({ since, ttlMs }: Promises['leases'][number]) =>
+      this.#validMs(ttlMs) - this.#elapsedMs(since) + ROUNDING_MS >= remainingMs;
+    return servers.filter(({ leases }) => leases.some(lasts)).length >= this.#rules.votes;
+  }
+
+  #watch(instance: Instance, server: number): Instance {
+    const { evaluateOnDisk, subscribe } = instance;
+    const restart = this.#restarts[server] as RestartMonitor;
+    return {
+      ...restart.instance,
+      evaluate: (...call) => this.#observe(server, false, call, instance.evaluate(...call)),
+      ...(evaluateOnDisk && {
+        evaluateOnDisk: (...call) => this.#observe(server, true, call, evaluateOnDisk.apply(instance, call)),
+      }),
+      ...(subscribe && {
+        subscribe: (channel, onMessage, onLost) => {
+          const observed = (message: string) => {
+            this.#onMessage(server, message);
+            onMessage(message);
+          };
+          return subscribe.call(instance, channel, observed, onLost);
+        },
+      }),
+    };
+  }
+
+  #observe(
+    server: number,
+    isDurable: boolean,
+    [script, keys, args]: readonly [Script, readonly string[], readonly string[], unknown],
+    reply: unknown,
+  ): Promise<unknown> {
+    const call = { server, script: sourceNameOf(script), record: keys[0] ?? '', at: this.#now(), isDurable };
+    const requests = decodeRequests(call.script, args);
+    const listeners = [
+      this.#restarts[server]?.onCall(call.script, keys, args),
+      this.#recovery.onCall(server, call.script, args),
+    ];
+    for (const request of requests) this.#onRequest(call, request);
+    // The client's own handler runs right after this one, so the monitor delays nothing.
+    const onReply = (result: unknown) => {
+      for (const listener of listeners) listener?.(String(result));
+      for (const [index, answer] of decodeAnswers(requests, result).entries())
+        this.#onAnswer(call, requests[index] as DecodedRequest, answer);
+    };
+    (reply as Promise<unknown>).then(onReply, () => {});
+    return reply as Promise<unknown>;
+  }
+
+  #onRequest({ server, script, at }: Call, { value, ttlMs, token, args }: DecodedRequest): void {
+    const { report } = this.#setup;
+    const isCopy = script === 'join' || (script === 'share' && token > 0);
+    if (ACQUIRING_SCRIPTS.includes(script) && ttlMs > 0 && !isCopy) {
+      const servers = this.#restarts.map((): Promises => ({ leases: [] }));
+      const claim = this.#claims.get(value) ?? { identity: String(args), since: at, ttlMs, servers };
+      if (claim.identity !== String(args)) report('uses one value for two requests');
+      this.#claims.set(value, claim);
+      (claim.servers[server] as Promises).asked ??= { at, ttlMs };
+      return;
+    }
+    const claim = this.#claims.get(value);
+    if (claim === undefined) return;
+    if (ttlMs === 0 && ['release', 'unlock', 'touch', 'adopt'].includes(script)) claim.isReleased = true;
+    if (claim.lock === undefined || !(isCopy || script === 'extend')) return;
+    const isShared = script === 'share' || args[4] === 'shared';
+    if (token !== claim.lock.token || isShared !== claim.lock.isShared)
+      report('copies or confirms a lock with another token or mode than it holds');
+  }
+
+  #onAnswer(call: Call, request: DecodedRequest, [word, token]: readonly string[]): void {
+    const { server, script, record, at, isDurable } = call;
+    const promises = this.#claims.get(request.value)?.servers[server];
+    if (promises === undefined || (this.#setup.options.waitForDisk === true && !isDurable)) return;
+    if (script === 'raise' && word === 'granted') promises.raised = Number(token);
+    if (script !== 'touch' && this.#restarts[server]?.isChecked(record) !== true) return;
+    if (word === 'extended' && request.args[5] !== 'assert')
+      promises.leases.push({ since: at, ttlMs: request.ttlMs });
+    const isCopy = script === 'share' && request.token > 0;
+    if (word !== 'granted' || !ACQUIRING_SCRIPTS.includes(script) || isCopy || !promises.asked) return;
+    promises.granted ??= Number(token);
+    promises.leases.push({ since: promises.asked.at, ttlMs: promises.asked.ttlMs });
+  }
+
+  /** A release has handed the lock over, at least `waitedMs` after the request arrived. */
+  #onMessage(server: number, message: string): void {
+    const [value = '', token, waitedMs] = message.split(' ');
+    const claim = this.#claims.get(value);
+    const promises = claim?.servers[server];
+    if (!claim || !promises?.asked || waitedMs === undefined || this.#setup.options.waitForDisk) return;
+    const { at, ttlMs } = promises.asked;
+    const [now, laterMs] = [this.#now(), Math.max(0, this.#validMs(Number(waitedMs)))];
+    const since = {
+      wallMs: Math.min(at.wallMs + laterMs, now.wallMs),
+      monotonicMs: Math.min(at.monotonicMs + laterMs, now.monotonicMs),
+    };
+    claim.isHandedOver = true;
+    promises.granted = Number(token);
+    promises.leases.push({ since, ttlMs });
+  }
+
+  /** Returns the time that certainly passes on the client's clock while `ms` pass on a server's. */
+  #validMs(ms: number): number {
+    return ms * (1 - 2 * this.#rules.rateBound) - 2;
+  }
+
+  #elapsedMs({ wallMs, monotonicMs }: Instant): number {
+    const now = this.#now();
+    return Math.max(now.wallMs - wallMs, now.monotonicMs - monotonicMs);
+  }
+
+  #now(): Instant {
+    const { world } = this.#setup;
+    return { wallMs: world.nowMs(), monotonicMs: world.monotonicMs() };
+  }
+}

@@ -1,0 +1,126 @@
+/**
+ * Monitors what a client tells one server about restarts. check.lua can only be right if its arguments are true, so
+ * they are compared with the client's options and with the replies that it has received.
+ */
+import type { World } from '../../../src/base/world.ts';
+import type { Instance } from '../../../src/client/instance.ts';
+import { ACQUIRING_SCRIPTS } from './call.ts';
+import type { Rules } from './rules.ts';
+
+interface LastCheck {
+  readonly id: string;
+  readonly since: string;
+  readonly signs: string;
+  /** The number of the connection on which the check was sent. */
+  readonly connection: number;
+}
+
+/** The scripts whose third argument is the sign of a restart, and whose fourth is the grace period. */
+const CHECKED_SCRIPTS = ['acquire', 'share', 'wait', 'gather', 'adopt', 'extend', 'join', 'release', 'peek'];
+
+export class RestartMonitor {
+  /** The instance, with its reconnects observed. */
+  readonly instance: Instance;
+  readonly #rules: Rules;
+  readonly #world: World;
+  readonly #report: (text: string) => void;
+  readonly #lastChecks = new Map<string, LastCheck>();
+  /** For each term of a cluster node, when it was first seen in a grace period. */
+  readonly #graceSeenAtMs = new Map<string, number>();
+  #connection = 0;
+  #reconnectedAtMs = Number.NEGATIVE_INFINITY;
+  #firstUsedAtMs: number | undefined;
+  /** The run ID for which the server has said that it syncs every write. */
+  readonly #syncedRuns = new Set(['']);
+
+  constructor(instance: Instance, rules: Rules, setup: { world: World; report: (text: string) => void }) {
+    this.#rules = rules;
+    this.#world = setup.world;
+    this.#report = setup.report;
+    const methods = (['info', 'connectionError', 'close'] as const).flatMap((name) =>
+      instance[name] === undefined ? [] : [[name, instance[name].bind(instance)]],
+    );
+    this.instance = { ...instance, ...Object.fromEntries(methods) };
+    this.instance.onReconnect = (listener) =>
+      instance.onReconnect?.(() => {
+        this.#connection++;
+        this.#reconnectedAtMs = this.#world.monotonicMs();
+        listener();
+      });
+    if (instance.syncedRun !== undefined) this.instance.syncedRun = () => this.#askSyncedRun(instance);
+  }
+
+  /** Whether the client has checked a record on its current connection. */
+  isChecked(record: string): boolean {
+    return this.#lastChecks.get(record)?.connection === this.#connection;
+  }
+
+  /** Returns a listener for the reply, if that matters. */
+  onCall(script: string, [record = '', witness]: readonly string[], args: readonly string[]) {
+    const problem = script === 'check' ? this.#faultInCheck(record, args) : this.#faultInHead(script, args);
+    if (witness?.includes('record') === true && witness.endsWith(':tokens') !== this.#trustsData)
+      this.#report(`sends ${script}.lua the witness key of other clients`);
+    if (problem !== undefined) this.#report(`sends ${script}.lua ${problem}`);
+    if (ACQUIRING_SCRIPTS.includes(script)) this.#firstUsedAtMs ??= this.#world.monotonicMs();
+    if (script !== 'check' || args[4]?.includes('is_sweep')) return undefined;
+    const connection = this.#connection;
+    return (reply: string) => {
+      const [kind, signs = '', id = '', since = '', , leftMs, term = ''] = reply.split(' ');
+      if (kind !== 'checked') return;
+      this.#lastChecks.set(record, { id, since, signs, connection });
+      if (Number(leftMs) > 0 && this.instance.isCluster === true && !this.#graceSeenAtMs.has(term))
+        this.#graceSeenAtMs.set(term, this.#world.monotonicMs());
+    };
+  }
+
+  #askSyncedRun(instance: Instance): Promise<string | undefined> {
+    const asked = instance.syncedRun?.() as Promise<string | undefined>;
+    asked.then(
+      (id) => this.#syncedRuns.add(id ?? ''),
+      () => {},
+    );
+    return asked;
+  }
+
+  #faultInHead(script: string, [, , sign, graceMs]: readonly string[]): string | undefined {
+    const { restart } = this.#rules;
+    if (!CHECKED_SCRIPTS.includes(script)) return undefined;
+    if (restart !== 'nothing' && Number(graceMs) < this.#rules.graceMs) return 'too short a grace period';
+    const offered = [...this.#lastChecks.values()].map(({ signs }) => signs);
+    const isEnough =
+      sign === (this.#trustsData ? 'token-id' : 'id') ||
+      (restart !== 'run-id' && (sign === 'witness' || offered.includes('none')));
+    return isEnough ? undefined : `the sign "${sign}", which misses restarts`;
+  }
+
+  get #trustsData(): boolean {
+    return this.#rules.restart === 'disk' || this.#rules.restart === 'nothing';
+  }
+
+  #faultInCheck(record: string, args: readonly string[]): string | undefined {
+    const [, , graceMs, overlapMs, flags = '', lastId, , syncedRun = '', lastSince, suspicions = '', ageMs] =
+      args;
+    const { restart, servers, quarantinesNewServers } = this.#rules;
+    const [last, nowMs] = [this.#lastChecks.get(record), this.#world.monotonicMs()];
+    const has = (flag: string) => flags.split(' ').includes(flag);
+    if (has('is_alone') !== (servers === 1) || has('distrusts_new') !== quarantinesNewServers)
+      return 'flags that contradict its options';
+    if (has('trusts_disk') !== (restart === 'disk') || has('skips_grace') !== (restart === 'nothing'))
+      return 'flags that contradict its options';
+    if (restart === 'nothing') return undefined;
+    if (Number(graceMs) < this.#rules.graceMs || Number(overlapMs) < this.#rules.overlapMs)
+      return 'too short a grace period';
+    if (!has('has_reconnected') && nowMs - this.#reconnectedAtMs < this.#rules.protectedTtlMs)
+      return 'no word of a recent reconnect';
+    if (!this.#syncedRuns.has(syncedRun)) return 'a run ID that is not known to be synced';
+    if (Number(ageMs) < nowMs - (this.#firstUsedAtMs ?? nowMs)) return 'too small an age';
+    for (const [term, atMs] of this.#graceSeenAtMs)
+      if (!suspicions.split(' ').includes(`${term}=${Math.floor(nowMs - atMs)}`))
+        return 'no word of a node that it has seen in a grace period';
+    if (last === undefined) return undefined;
+    const id = last.id !== '-' ? last.id : last.connection < this.#connection ? '?' : lastId;
+    return has('is_sweep') || lastId !== id || lastSince !== last.since
+      ? 'something other than the result of its last check'
+      : undefined;
+  }
+}

@@ -1,0 +1,33 @@
+/** Compares the lock scripts with their specification, on the embedded engine. */
+import fc from 'fast-check';
+import { expect, it } from 'vitest';
+import { loadScripts } from '../../../src/locks/redlock/core/script.ts';
+import { quickOrFull } from '../../support/effort.ts';
+import { SEED } from '../../support/seed.ts';
+import { ScriptRunner } from '../model/machine/server.ts';
+import { conformance } from './conformance/property.ts';
+
+const REPLIES = {
+  acquire: 'granted held released amnesiac quarantined unrecovered unchecked',
+  adopt: 'granted lost released quarantined',
+  extend: 'extended lost contested unchecked',
+  check: 'checked needs-facts',
+  inspect: 'voting amnesiac quarantined unrecovered',
+  admit: 'admitted unchanged',
+};
+
+it('the lock scripts do what their specification says, in every step of random sequences', async () => {
+  const runner = new ScriptRunner();
+  const seen = new Set<string>();
+  const property = conformance({ scripts: loadScripts(), evaluate: runner.evaluate.bind(runner) }, seen);
+  await fc.assert(property, {
+    seed: Number(SEED),
+    numRuns: quickOrFull(400, 6_000),
+    includeErrorInReport: true,
+  });
+  const expected = Object.entries(REPLIES).flatMap(([script, words]) =>
+    words.split(' ').map((word) => `${script} ${word}`),
+  );
+  expect(expected.filter((reply) => !seen.has(reply))).toEqual([]);
+  expect(new Set([...seen].map((reply) => reply.split(' ')[0]))).toEqual(new Set(Object.keys(loadScripts())));
+});

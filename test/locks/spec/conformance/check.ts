@@ -1,0 +1,77 @@
+/** Draws what a client knows when it checks a server, and encodes that as the arguments of check.lua. */
+import type { Knowledge } from '../restart.ts';
+import type { Client, Host } from '../state.ts';
+import type { Draw } from './draw.ts';
+import { encodeInfo } from './encode.ts';
+
+/** A client that knows nothing that would start a grace period. */
+export const NEW_CLIENT: Knowledge = {
+  ...{ isAlone: true, quarantinesNewServers: false, overlapMs: 15_000, isFirstCheck: false, isSweep: false },
+  ...{ hasJustReconnected: false, last: undefined, facts: { hasInfo: true, syncedId: undefined } },
+  ...{ nodes: [], epoch: 0, hasLostANode: false, ageMs: 0 },
+};
+
+export function drawKnowledge(draw: Draw, host: Host): Knowledge {
+  const { record, nowMs } = draw.state;
+  const since = draw.pick([record.since, record.since, undefined, draw.near([record.since, nowMs])]);
+  const drawNode = () => ({
+    node: draw.pick([host.cluster?.node ?? '', 'n1', 'n12']),
+    id: draw.pick([host.id, draw.id(), '']),
+    secondId: draw.pick([host.secondId, host.secondId, 'r1']),
+    graceSeenMs: draw.pick([undefined, 0, 4_000, 30_000]),
+  });
+  const hasNodes = draw.chance(host.cluster === undefined ? 0.1 : 0.7);
+  return {
+    isAlone: draw.chance(0.5),
+    quarantinesNewServers: draw.chance(0.25),
+    overlapMs: draw.pick([15_000, 15_000, 300]),
+    isFirstCheck: draw.chance(0.3),
+    isSweep: draw.chance(0.15),
+    hasJustReconnected: draw.chance(0.4),
+    last: draw.chance(0.5) ? { id: draw.pick([host.id, draw.id(), '?']), since } : undefined,
+    facts: draw.chance(0.7)
+      ? { hasInfo: draw.chance(0.7), syncedId: draw.pick([undefined, host.id, host.id, draw.id()]) }
+      : undefined,
+    nodes: hasNodes ? Array.from({ length: draw.pick([1, 2]) }, drawNode) : [],
+    epoch: draw.pick([0, 1, 2]),
+    hasLostANode: draw.chance(0.4),
+    ageMs: Math.max(0, draw.near([0, 1_000 * (host.uptimeS - 1), 100_000])),
+  };
+}
+
+/** Returns the arguments after those of part/head.lua. */
+export function encodeKnowledge(
+  knowledge: Knowledge,
+  client: Client,
+  host: Host,
+  variant: number,
+): readonly string[] {
+  const { last, facts, nodes } = knowledge;
+  const flags = {
+    is_alone: knowledge.isAlone,
+    skips_grace: client.restart === 'nothing',
+    trusts_disk: client.restart === 'disk',
+    distrusts_new: knowledge.quarantinesNewServers,
+    is_first: knowledge.isFirstCheck,
+    is_sweep: knowledge.isSweep,
+    has_reconnected: knowledge.hasJustReconnected,
+    has_lost_a_node: knowledge.hasLostANode,
+    has_facts: facts !== undefined,
+  };
+  const terms = nodes.map(
+    ({ node, id, secondId, graceSeenMs = -1 }) => `${node}:${id}/${secondId}=${graceSeenMs}`,
+  );
+  return [
+    client.graceMs,
+    knowledge.overlapMs,
+    Object.entries(flags)
+      .flatMap(([name, isSet]) => (isSet ? name : []))
+      .join(' '),
+    last?.id ?? '',
+    facts?.hasInfo === true ? encodeInfo(host, variant) : '',
+    facts?.syncedId ?? '',
+    last?.since ?? '',
+    terms.length > 0 ? `${terms.join(' ')} *=${knowledge.epoch}` : '',
+    knowledge.ageMs,
+  ].map(String);
+}

@@ -1,0 +1,158 @@
+/**
+ * The property that the scripts conform to their specification: a random sequence of requests from clients with
+ * different options, of passing time, and of restarts from older data. Each sequence uses a random subset of the steps.
+ */
+import fc from 'fast-check';
+import { type Client, isChecked, pass, type State } from '../state.ts';
+import { drawKnowledge, NEW_CLIENT } from './check.ts';
+import { Draw } from './draw.ts';
+import { admission, type DrawnRequest, REQUESTS } from './request.ts';
+import { type Implementation, Session } from './session.ts';
+
+const EVENTS = ['time', 'check', 'restart', 'reload', 'failback', 'other version'] as const;
+type Kind = keyof typeof REQUESTS | (typeof EVENTS)[number];
+const KINDS = [...Object.keys(REQUESTS), ...EVENTS] as readonly Kind[];
+
+/** Steps that only reach their corners together. */
+const THEMES: readonly (readonly Kind[])[] = [
+  ['acquire', 'acquire', 'release', 'unlock', 'raise', 'copy', 'time'],
+  ['acquire', 'wait', 'wait', 'gather', 'release', 'release', 'unlock', 'time'],
+  ['acquire', 'share', 'share', 'want', 'extend', 'release', 'touch', 'peek', 'time'],
+  ['acquire', 'adopt', 'adopt', 'undo', 'undo', 'release', 'time'],
+  ['acquire', 'share', 'extend', 'extend', 'extend', 'extend', 'release', 'restart', 'time'],
+  ['check', 'check', 'check', 'restart', 'reload', 'failback', 'time'],
+  ['check', 'check', 'check', 'restart', 'inspect', 'admit', 'admit', 'acquire', 'other version', 'time'],
+];
+
+const OFFERS = [
+  { info: true, runId: true, witness: true },
+  { info: true, runId: true, witness: true },
+  { info: true, runId: true, witness: false },
+  { info: true, runId: false, witness: false },
+  { info: false, runId: true, witness: true },
+  { info: false, runId: true, witness: false },
+];
+
+const EMPTY: State = {
+  nowMs: 1_800_000_000_000,
+  record: {},
+  witnesses: {},
+  resources: ['p', 'q', 'r'].map((name) => ({ name, tombstones: new Map() })),
+};
+
+const seeds = fc.noShrink(fc.noBias(fc.nat()));
+const sequences = fc.record({
+  setup: seeds,
+  steps: fc.noBias(fc.array(seeds, { minLength: 1, maxLength: 80, size: 'max' })),
+});
+
+/** @param seen collects the kinds of replies, to show that the sequences reach all of them */
+export function conformance(implementation: Implementation, seen = new Set<string>()) {
+  return fc.asyncProperty(sequences, async ({ setup, steps }) => {
+    const walk = new Walk(implementation, new Draw(setup, EMPTY));
+    for (const seed of steps) await walk.step(seed);
+    for (const reply of walk.session.seen) seen.add(reply);
+  });
+}
+
+class Walk {
+  readonly session: Session;
+  readonly #kinds: readonly Kind[];
+  readonly #usualClient: Client;
+  /** How often a request is preceded by the steps that end a grace period. */
+  readonly #recoveryShare: number;
+  readonly #history: State[] = [EMPTY];
+
+  constructor(implementation: Implementation, draw: Draw) {
+    const cluster = draw.chance(0.35) ? { node: 'n1', nodeEpoch: 0, epoch: 0 } : undefined;
+    const host = draw.process({ offers: draw.pick(OFFERS), cluster, listeners: draw.listeners() });
+    this.session = new Session(implementation, EMPTY, host, draw.chance(0.15));
+    this.#kinds = [...draw.pick(THEMES), ...KINDS.filter(() => draw.chance(0.15))];
+    this.#usualClient = draw.client(host);
+    this.#recoveryShare = this.#kinds.includes('restart') ? draw.pick([0.05, 0.3]) : 0.8;
+  }
+
+  async step(seed: number): Promise<void> {
+    const { session } = this;
+    const draw = new Draw(seed, session.state);
+    const kind = draw.pick(this.#kinds);
+    const client = draw.chance(0.75) ? this.#usualClient : draw.client(session.host);
+    if (draw.chance(0.2)) session.host = { ...session.host, listeners: draw.listeners() };
+    if (kind === 'check') await session.check(client, drawKnowledge(draw, session.host));
+    else if (kind === 'time') this.#pass(draw.waitMs());
+    else if (kind === 'restart' || kind === 'reload') this.#restart(draw, kind === 'reload');
+    else if (kind === 'failback') session.host = { ...draw.process(session.host), id: session.host.id };
+    else if (kind === 'other version') this.#writeAsOtherVersion(draw);
+    else {
+      if (kind !== 'inspect' && kind !== 'admit') await this.#prepare(draw, client);
+      await this.#send(new Draw(seed + 1, session.state), client, kind);
+    }
+    this.#history.push(session.state);
+  }
+
+  /** Usually does what a client would do before its request, which would otherwise just be refused. */
+  async #prepare(draw: Draw, client: Client): Promise<void> {
+    const { session } = this;
+    if (!isChecked({ ...session.state, host: session.host, client, messages: [] }) && draw.chance(0.8))
+      await session.check(client, { ...NEW_CLIENT, isAlone: draw.chance(0.9) });
+    const { until: untilMs, high = 0 } = session.state.record;
+    if (untilMs === undefined || !draw.chance(this.#recoveryShare)) return;
+    this.#pass(Math.max(0, untilMs - session.state.nowMs));
+    if (draw.chance(0.8))
+      await session.send(client, [admission({ step: 'recover', initialCounter: high, untilMs })]);
+  }
+
+  async #send(draw: Draw, client: Client, kind: keyof typeof REQUESTS): Promise<void> {
+    const batch = new Map<string, DrawnRequest>();
+    for (let count = draw.pick([1, 1, 1, 2, 3]); count > 0; count--) {
+      const drawn = REQUESTS[kind](draw, this.session.isPlain);
+      const [first = drawn] = batch.values();
+      if (drawn !== undefined && drawn.request.script === first?.request.script)
+        batch.set(drawn.value, drawn);
+    }
+    if (batch.size > 0) await this.session.send(client, [...batch.values()]);
+  }
+
+  #pass(ms: number): void {
+    const { session } = this;
+    session.state = pass(session.state, ms);
+    session.host = { ...session.host, uptimeS: session.host.uptimeS + Math.floor(ms / 1_000) };
+  }
+
+  /** Loads the current data, an older copy or nothing, from an AOF or a snapshot, in a new process or in the same one. */
+  #restart(draw: Draw, isSameProcess: boolean): void {
+    const { session } = this;
+    const { nowMs } = session.state;
+    const data = draw.pick([
+      session.state,
+      draw.pick(this.#history.slice(-6)),
+      draw.pick(this.#history),
+      EMPTY,
+    ]);
+    const isAof = draw.chance(0.6);
+    const witnesses = Object.entries(data.witnesses).map(([name, witness]) => [
+      name,
+      witness && { ...witness, isFresh: false, aofId: isAof ? witness.aofId : undefined },
+    ]);
+    session.state = pass(
+      { ...data, witnesses: Object.fromEntries(witnesses) },
+      nowMs - data.nowMs + draw.pick([0, 50]),
+    );
+    if (!isSameProcess) session.host = draw.process(session.host);
+  }
+
+  /** The `redlock` package stores a lock without a token, and tidelock 0.1 notes the run ID in its own field. */
+  #writeAsOtherVersion(draw: Draw): void {
+    const state = structuredClone(this.session.state);
+    const resource = draw.pick(state.resources);
+    if (draw.chance(0.5) && state.record.high !== undefined) state.record.run = this.session.host.id;
+    else
+      resource.lock ??= {
+        kind: 'exclusive',
+        value: 'c1',
+        token: undefined,
+        expiresAtMs: state.nowMs + 5_000,
+      };
+    this.session.state = state;
+  }
+}

@@ -1,0 +1,239 @@
+/** Draws a request of each kind, both for the specification and, through the client's own builders, for the scripts. */
+import type { NewValue } from '../../../../src/locks/redlock/core/lock-value.ts';
+import { admitArgsOf } from '../../../../src/locks/redlock/core/recovery-plan.ts';
+import * as build from '../../../../src/locks/redlock/core/request.ts';
+import * as spec from '../lock.ts';
+import { line, schedule } from '../queue.ts';
+import { type Admission, admit, inspect } from '../restart.ts';
+import type { Reply, Resource, Server } from '../state.ts';
+import { type Draw, WAITERS } from './draw.ts';
+import { keysOf, lineKeysOf, scheduleKeyOf } from './encode.ts';
+
+export interface DrawnRequest {
+  readonly value: string;
+  readonly request: build.Request;
+  readonly apply: (server: Server) => Reply;
+}
+
+/** Draws a claim. `on` gives it for the specification, whose resources are those of the copy that it changes. */
+function drawClaim(draw: Draw, isPlain: boolean, knownShare: number, maxCount?: number) {
+  const indexes = draw.indexes(maxCount);
+  const resourcesIn = ({ resources }: { resources: Resource[] }) =>
+    indexes.map((index) => resources[index] as Resource);
+  const resources = resourcesIn(draw.state);
+  const value = draw.value(resources, knownShare) as NewValue;
+  const [ttlMs, token] = [draw.ttlMs(resources), draw.token(resources)];
+  const isReader = resources.some(({ lock }) => lock?.kind === 'shared' && lock.deadlines.has(value));
+  const isWriter = resources.some(({ lock }) => lock?.kind === 'exclusive' && lock.value === value);
+  return {
+    ...{ resources, value, ttlMs, token, isReader, isWriter },
+    claim: { value, resources: resources.map(({ name }) => keysOf(name, isPlain)) },
+    on: (server: Server, changes?: Partial<spec.Claim>) => ({
+      resources: resourcesIn(server),
+      value,
+      ttlMs,
+      token,
+      ...changes,
+    }),
+  };
+}
+
+type DrawnClaim = ReturnType<typeof drawClaim>;
+type Drawer = (draw: Draw, isPlain: boolean) => DrawnRequest | undefined;
+type Pair = readonly [build.Request, DrawnRequest['apply']];
+
+/** @param knownShare how often the request's value is one that the server stores */
+function kind(
+  knownShare: number,
+  create: (c: DrawnClaim, draw: Draw, isPlain: boolean) => Pair | false,
+  maxCount?: number,
+): Drawer {
+  return (draw, isPlain) => {
+    const claim = drawClaim(draw, isPlain, knownShare, maxCount);
+    const pair = create(claim, draw, isPlain);
+    return pair ? { value: claim.value, request: pair[0], apply: pair[1] } : undefined;
+  };
+}
+
+function drawExtension(c: DrawnClaim, draw: Draw, isPlain: boolean): Pair | false {
+  const { claim, ttlMs, token } = c;
+  const { until } = draw.state.record;
+  const isReader = c.isReader || (!c.isWriter && !isPlain && draw.chance(0.3));
+  const isConfirmation = draw.chance(0.5);
+  const insistsOn = until !== undefined && draw.chance(0.4) ? draw.near([until]) : undefined;
+  const terms = { ttlMs, token, action: isConfirmation ? 'assert' : 'extend' } as const;
+  const request = build.extendRequest(
+    { ...claim, ...(isReader && { mode: 'shared' }) },
+    { ...terms, ...(insistsOn !== undefined && { insistsOn: String(insistsOn) }) },
+  );
+  // No client uses one value in both modes.
+  return (
+    !(isReader && c.isWriter) && [
+      request,
+      (server) => spec.extend(server, { ...c.on(server), isReader, isConfirmation, insistsOn }),
+    ]
+  );
+}
+
+function drawAdoption(c: DrawnClaim, draw: Draw, isUndo: boolean): Pair | false {
+  const spent = c.resources.flatMap(({ tombstones }) =>
+    [...tombstones].flatMap(([value, { adopter }]) => (adopter ? value : [])),
+  );
+  const sender =
+    spent.length > 0 && draw.chance(isUndo ? 0.9 : 0.2) ? draw.pick(spent) : draw.value(c.resources, 0.9);
+  const tombstoneMs = draw.pick([0, 500]);
+  const request = build.adoptRequest(
+    c.claim,
+    { ttlMs: isUndo ? 0 : c.ttlMs, tombstoneMs },
+    { value: sender, token: c.token },
+  );
+  const undo = (server: Server) =>
+    spec.undoAdoption({ ...server, client: { ...server.client, tombstoneMs } }, c.on(server), sender);
+  return (
+    sender !== c.value && [request, isUndo ? undo : (server) => spec.adopt(server, c.on(server), sender)]
+  );
+}
+
+function drawWait(c: DrawnClaim, draw: Draw): Pair {
+  const client = draw.pick(WAITERS);
+  // A client keeps its ticket, but two clients can have the same.
+  const place = {
+    client,
+    ticket: client === 'w2' ? 3 : 5,
+    previousValue: draw.pick(['-', '-', draw.value(c.resources, 0.5)]),
+  };
+  const ttlMs = draw.chance(0.1) ? 0 : c.ttlMs;
+  const request =
+    ttlMs === 0
+      ? build.leaveQueueRequest(c.claim, place)
+      : build.waitRequest(c.claim, ttlMs, c.token - 1, place);
+  return [
+    request,
+    (server) => spec.wait(server, c.on(server, { ttlMs }), client, place.ticket, place.previousValue),
+  ];
+}
+
+function drawGather(c: DrawnClaim, draw: Draw): Pair {
+  const [reservation, ticket] = draw.pick([
+    ['ra@x', 4],
+    ['rb@y', 5],
+  ]);
+  if (draw.chance(0.15)) {
+    const request = build.stopReservingRequest({ ...c.claim, value: reservation }, ticket);
+    return [request, (server) => spec.gather(server, c.on(server, { ttlMs: 0 }), ticket, reservation)];
+  }
+  const request = build.acquireOrReserveRequest(c.claim, c.ttlMs, c.token - 1, { ticket, reservation });
+  return [request, (server) => spec.gather(server, c.on(server), ticket, reservation)];
+}
+
+function drawAdmission(draw: Draw): Admission {
+  const { record, nowMs } = draw.state;
+  const { high = 0, until = nowMs, mark = '|x' } = record;
+  const initialCounter = Math.max(0, draw.near([1, high, high + 70, nowMs]));
+  const markers = draw.pick([[mark], ['p1|y', mark, 'z'], [`${mark}1`, `1${mark}`]]);
+  return draw.pick<Admission>([
+    { step: 'bootstrap', initialCounter, markers },
+    { step: 'quarantine', durationMs: 10_102 },
+    { step: 'recover', initialCounter, untilMs: draw.near([until]) },
+  ]);
+}
+
+export function admission(step: Admission): DrawnRequest {
+  const request = { script: 'admit', keys: [], args: admitArgsOf({ ...step, instance: 0 }) } as const;
+  return { value: '', request, apply: (server) => admit(server, step) };
+}
+
+export const REQUESTS = {
+  acquire: kind(0.2, (c) => [
+    build.acquireRequest(c.claim, c.ttlMs, c.token - 1),
+    (server) => spec.acquire(server, c.on(server)),
+  ]),
+  copy: kind(0.3, (c) => [
+    build.copyLockRequest(c.claim, c.ttlMs, c.token),
+    (server) => spec.copy(server, c.on(server)),
+  ]),
+  share: kind(0.2, (c, draw, isPlain) => {
+    const [isCopy, claim] = [draw.chance(0.3), { ...c.claim, mode: 'shared' } as const];
+    const request = isCopy
+      ? build.copyLockRequest(claim, c.ttlMs, c.token)
+      : build.readLockRequest(claim, c.ttlMs, c.token - 1);
+    return !isPlain && [request, (server) => spec.share(server, c.on(server), isCopy)];
+  }),
+  want: kind(0, (c, draw) => {
+    const ttlMs = draw.pick([0, c.ttlMs, c.ttlMs]);
+    return [
+      build.writerWaitingRequest(c.claim.resources, ttlMs),
+      (server) => spec.want(server, c.on(server, { ttlMs })),
+    ];
+  }),
+  raise: kind(0.8, (c) => [
+    build.raiseTokenRequest(c.claim, c.token),
+    (server) => spec.raise(server, c.on(server)),
+  ]),
+  wait: kind(0.1, drawWait, 1),
+  gather: kind(0.1, drawGather),
+  adopt: kind(0.15, (c, draw) => drawAdoption(c, draw, false)),
+  undo: kind(0.9, (c, draw) => drawAdoption(c, draw, true)),
+  extend: kind(0.5, drawExtension),
+  touch: kind(0.8, (c, draw) => {
+    const ttlMs = draw.pick([0, c.ttlMs, c.ttlMs]);
+    return [
+      build.lockKeyOnlyExtendRequest(c.claim, ttlMs),
+      (server) => spec.touch(server, c.on(server, { ttlMs })),
+    ];
+  }),
+  release: kind(0.85, (c, draw) => {
+    const [notifies, revokedMs] = [draw.chance(0.8), draw.chance(0.2) ? c.ttlMs : 0];
+    const request = build.releaseRequest(c.claim, notifies ? 'waiters' : 'nobody', 1, revokedMs);
+    return [request, (server) => spec.release(server, c.on(server), notifies, revokedMs)];
+  }),
+  unlock: kind(
+    0.85,
+    (c) => [build.uncontendedReleaseRequest(c.claim, 1), (server) => spec.unlock(server, c.on(server))],
+    1,
+  ),
+  look: kind(0, (c) => [
+    build.remainingTtlRequest(c.claim.resources),
+    (server) => spec.look(server, c.on(server)),
+  ]),
+  peek: kind(
+    0,
+    (c, _, isPlain) => [
+      build.holderQueryRequest(keysOf(c.resources[0]?.name ?? '', isPlain)),
+      (server) => spec.peek(server, c.on(server)),
+    ],
+    1,
+  ),
+  line: kind(0, (c, draw) => {
+    const [client, ticket, lifeMs] = [
+      draw.pick(WAITERS),
+      draw.pick([0, 0, 0, 2, 3, -1, -2]),
+      draw.pick([500, 2_000]),
+    ];
+    const request = build.queueRequest(
+      c.resources.map(({ name }) => lineKeysOf(name)),
+      client,
+      ticket,
+      lifeMs,
+    );
+    return [request, (server) => line(server, c.on(server).resources, client, ticket, lifeMs)];
+  }),
+  schedule: kind(
+    0,
+    (c, draw) => {
+      const [{ name, schedule: stored }, { nowMs }] = [c.resources[0] as Resource, draw.state];
+      const periodMs = draw.pick([60_000, 60_000, 4_000]);
+      const nextMs = draw.chance(0.5)
+        ? undefined
+        : draw.near([stored?.dueAtMs, nowMs - 70_000, nowMs + 6_000, nowMs + 45_000]);
+      const request = build.jobScheduleRequest(scheduleKeyOf(name), periodMs, nextMs?.toString());
+      return [request, (server) => schedule(server, c.on(server).resources[0] as Resource, periodMs, nextMs)];
+    },
+    1,
+  ),
+  inspect: kind(0, ({ value }) => [
+    { script: 'inspect', keys: [], args: [value] },
+    (server) => inspect(server, value),
+  ]),
+  admit: (draw) => admission(drawAdmission(draw)),
+} satisfies Record<string, Drawer>;

@@ -1,0 +1,171 @@
+/** Runs the same steps on the specification and on the scripts, and compares the replies, messages and keys after each. */
+import assert from 'node:assert';
+import { isDeepStrictEqual } from 'node:util';
+import type { Script } from '../../../../src/client/instance.ts';
+import { buildCallArguments, createCallPrefixes } from '../../../../src/locks/redlock/core/call-prefix.ts';
+import { parseAnswers } from '../../../../src/locks/redlock/core/reply.ts';
+import type { Scripts } from '../../../../src/locks/redlock/core/script.ts';
+import { RequestMerger } from '../../../../src/locks/redlock/instance/request-merger.ts';
+import type { Entry, Host as ScriptHost, ScriptOutcome } from '../../model/machine/server.ts';
+import { check, type Knowledge } from '../restart.ts';
+import { type Client, type Host, type Reply, run, type State } from '../state.ts';
+import { encodeKnowledge } from './check.ts';
+import { encodeHost, encodeState, keysOf, lineKeysOf, RECORD, withoutEmptyFields } from './encode.ts';
+import type { DrawnRequest } from './request.ts';
+
+export interface Call {
+  readonly keys: readonly string[];
+  readonly args: readonly string[];
+}
+
+/** The scripts under test, and a server that runs one on given keys. */
+export interface Implementation {
+  readonly scripts: Scripts;
+  evaluate(
+    script: Script,
+    entries: readonly Entry[],
+    call: Call,
+    host: ScriptHost,
+  ): ScriptOutcome | Promise<ScriptOutcome>;
+}
+
+type Apply = DrawnRequest['apply'];
+
+export class Session {
+  state: State;
+  host: Host;
+  readonly isPlain: boolean;
+  /** The first word of each reply so far, after the name of its script. */
+  readonly seen = new Set<string>();
+  readonly #implementation: Implementation;
+  #variant = 0;
+
+  constructor(implementation: Implementation, state: State, host: Host, isPlain: boolean) {
+    this.#implementation = implementation;
+    this.state = state;
+    this.host = host;
+    this.isPlain = isPlain;
+  }
+
+  async check(client: Client, knowledge: Knowledge): Promise<void> {
+    const keys = [RECORD, `${RECORD}:${client.restart === 'record' ? 'memory' : 'tokens'}`];
+    const args = ['', 'prefixed', ...encodeKnowledge(knowledge, client, this.host, ++this.#variant)];
+    const parse = (reply: unknown) => [String(reply).split(' ')];
+    await this.#compare('check', client, { keys, args }, [(server) => check(server, knowledge)], parse);
+  }
+
+  /** Sends requests for one script as a batch, which must have the effect of running them one at a time in some order. */
+  async send(client: Client, batch: readonly DrawnRequest[]): Promise<void> {
+    const { restart: mode, graceMs, sign } = client;
+    const restartPolicy = { mode, graceMs, overlapMs: 0, isOnlyInstance: true, quarantinesNewServers: false };
+    const layout = { naming: this.isPlain ? 'plain' : 'prefixed' } as const;
+    const publish = this.host.cluster === undefined ? 'PUBLISH' : 'SPUBLISH';
+    const heads = createCallPrefixes({ ...client, restartPolicy, layout, diskTimeoutMs: undefined }, publish);
+    const request = new RequestMerger().merge(batch);
+    const head = heads(sign === 'id' && mode !== 'record' ? 'token-id' : sign)[request.script];
+    if (head.isUnbatched === true && batch.length > 1) return this.send(client, batch.slice(0, 1));
+    const word = request.script === 'unlock' ? 'released' : 'granted';
+    const parse = (reply: unknown) =>
+      reply === 'unchecked'
+        ? [[reply]]
+        : parseAnswers(
+            reply,
+            batch.map((each) => each.request.expectedAnswer ?? 1),
+          )?.map((answer) => (typeof answer === 'number' ? [word, String(answer)] : answer));
+    await this.#compare(
+      request.script,
+      client,
+      buildCallArguments(request, head, RECORD),
+      batch.map(({ apply }) => apply),
+      parse,
+    );
+  }
+
+  async #compare(
+    name: keyof Scripts,
+    client: Client,
+    call: Call,
+    applies: readonly Apply[],
+    parse: (reply: unknown) => unknown,
+  ) {
+    const { state, host, isPlain } = this;
+    const implementation = this.#implementation;
+    const before = encodeState(state, isPlain);
+    const scriptHost = encodeHost(host, state, isPlain, this.#variant);
+    const { reply, published, entries } = await implementation.evaluate(
+      implementation.scripts[name],
+      before,
+      call,
+      scriptHost,
+    );
+    const actual = {
+      replies: parse(reply) ?? reply,
+      published,
+      keys: entries.filter(({ key }) => !key.endsWith(':aof')).map(withoutEmptyFields),
+      inAof:
+        entries.find(({ key }) => key.endsWith(':aof'))?.words[0] ?? state.witnesses.memory?.aofId ?? '1',
+    };
+    // Only acquire.lua reorders a batch.
+    const orders = name === 'acquire' ? permutationsOf([...applies.keys()]) : [[...applies.keys()]];
+    let first: unknown;
+    for (const order of orders) {
+      const [next, expected] = this.#expect(client, applies, order, name === 'acquire' ? actual.keys : []);
+      first ??= expected;
+      if (!isDeepStrictEqual(actual, expected)) continue;
+      for (const [word] of expected.replies) this.seen.add(`${name} ${word}`);
+      this.state = next;
+      return;
+    }
+    const details = JSON.stringify({ ...call, client, host, nowMs: state.nowMs, before });
+    try {
+      assert.deepStrictEqual(actual, first);
+    } catch (error) {
+      throw new Error(
+        `${name}.lua (actual) differs from the specification (expected).\n${(error as Error).message}\n${details}`,
+      );
+    }
+  }
+
+  #expect(client: Client, applies: readonly Apply[], order: readonly number[], actualKeys: readonly Entry[]) {
+    let { state } = this;
+    let replies: Reply[] = [];
+    const published: (readonly string[])[] = [];
+    for (const index of order) {
+      const result = run(state, this.host, client, applies[index] as Apply);
+      this.#keepCounterTtls(state, result.state, actualKeys);
+      state = result.state;
+      replies[index] = result.reply;
+      for (const { resource, to, text } of result.messages)
+        published.push([this.#channelOf(resource, to), text]);
+      if (result.reply[0] !== 'unchecked') continue;
+      replies = [result.reply];
+      break;
+    }
+    const keys = encodeState(state, this.isPlain);
+    const inAof = state.witnesses.memory?.aofId ?? '1';
+    return [state, { replies: replies.map((words) => words.map(String)), published, keys, inAof }] as const;
+  }
+
+  /** The one freedom that the scripts have: a counter that advances by one, up to `high`, may keep its old TTL. */
+  #keepCounterTtls(before: State, after: State, actualKeys: readonly Entry[]): void {
+    for (const [index, { name, counter }] of after.resources.entries()) {
+      const old = before.resources[index]?.counter;
+      const actual = actualKeys.find(({ key }) => key === keysOf(name, this.isPlain).tokenCounter);
+      if (old === undefined || counter?.token !== old.token + 1 || counter.token > (before.record.high ?? 0))
+        continue;
+      if (actual?.expiresAtMs === old.expiresAtMs) counter.expiresAtMs = old.expiresAtMs;
+    }
+  }
+
+  #channelOf(resource: string, to: string | undefined): string {
+    const { channel } = keysOf(resource, this.isPlain);
+    return to === 'line' ? lineKeysOf(resource).queueKey : to === undefined ? channel : `${channel}:to:${to}`;
+  }
+}
+
+function permutationsOf(items: readonly number[]): readonly (readonly number[])[] {
+  if (items.length < 2) return [items];
+  return items.flatMap((item, index) =>
+    permutationsOf(items.toSpliced(index, 1)).map((rest) => [item, ...rest]),
+  );
+}

@@ -1,0 +1,128 @@
+/**
+ * The specification of the lock scripts, part 4 of 4: waiters, fair locks and schedules. Only the grant in `handOver`
+ * matters for exclusion.
+ */
+import { nextToken, type Reply, type Resource, type Server, type Waiter } from './state.ts';
+
+/** A waiter repeats its request every second, and loses its place after this much silence. */
+const SILENCE_MS = 3_000;
+const RESERVED_MS = 1_000;
+const MAX_HANDED_TTL_MS = 10_000;
+
+/** Publishes a message to one client or to all, and returns the number of listeners. */
+export function publish(
+  { messages, host }: Server,
+  { name }: Resource,
+  to: string | undefined,
+  text: string,
+): number {
+  messages.push({ resource: name, to, text });
+  return to === undefined ? host.listeners.others : Number(host.listeners.clients.includes(to));
+}
+
+export function enqueue({ nowMs }: Server, resource: Resource, waiter: Omit<Waiter, 'queuedAtMs'>): void {
+  const isSame = ({ client, value, ttlMs, queuedAtMs }: Waiter) =>
+    client === waiter.client && value === waiter.value && ttlMs === waiter.ttlMs && queuedAtMs === nowMs;
+  const waiters = [
+    ...(resource.queue?.waiters ?? []).filter((each) => !isSame(each)),
+    { ...waiter, queuedAtMs: nowMs },
+  ];
+  waiters.sort((a, b) => a.ticket - b.ticket || (a.client < b.client ? -1 : 1));
+  resource.queue = { waiters, expiresAtMs: nowMs + SILENCE_MS };
+}
+
+export function leave({ queue }: Resource, client: string, ticket: number): void {
+  if (queue !== undefined)
+    queue.waiters = queue.waiters.filter((each) => each.client !== client || each.ticket !== ticket);
+}
+
+/** Passes a free lock to the first waiter that is alive. Returns false if everybody must be told of the release. */
+export function handOver(server: Server, resource: Resource, lastToken: number, mayGrant: boolean): boolean {
+  const { nowMs, host } = server;
+  const { clients, others, areVisible } = host.listeners;
+  const waiters = resource.queue?.waiters ?? [];
+  const store = (value: string, token: number, ttlMs: number) => {
+    waiters.shift();
+    resource.lock = { kind: 'exclusive', value, token, expiresAtMs: nowMs + ttlMs };
+  };
+  for (const { client, value, ttlMs, queuedAtMs } of [...waiters]) {
+    const waitedMs = Math.max(0, nowMs - queuedAtMs);
+    const isGathering = client.startsWith('*');
+    const tell = (text: string) => void publish(server, resource, client, text);
+    if (waitedMs >= SILENCE_MS || (!isGathering && areVisible && !clients.includes(client))) {
+      waiters.shift();
+      tell('try');
+      continue;
+    }
+    if (isGathering) store(value, 0, RESERVED_MS);
+    // Callers that aren't in the queue go first at every second release.
+    else if (!areVisible || (others > 0 && lastToken % 2 === 1)) tell(areVisible ? 'later' : 'try');
+    else {
+      const token = mayGrant && ttlMs <= MAX_HANDED_TTL_MS ? nextToken(server, [resource], 0) : 0;
+      store(value, token, token > 0 ? ttlMs : RESERVED_MS);
+      tell(token > 0 ? `${value} ${token} ${waitedMs}` : 'try');
+      return true;
+    }
+    break;
+  }
+  return false;
+}
+
+/** Takes or renews a place in the queues of a fair lock. The ticket 0 asks for a new one, and a negative one leaves. */
+export function line(
+  server: Server,
+  resources: readonly Resource[],
+  client: string,
+  given: number,
+  lifeMs: number,
+): Reply {
+  const { nowMs } = server;
+  if (given < 0) {
+    for (const resource of resources) {
+      resource.line?.places.delete(client);
+      if (given === -2 && resource.line?.places.size) publish(server, resource, 'line', client);
+    }
+    return ['place', 0, 0];
+  }
+  const lines = resources.map((resource) => {
+    const places = new Map(
+      [...(resource.line?.places ?? [])].filter(([, { aliveUntilMs }]) => aliveUntilMs > nowMs),
+    );
+    const keptUntilMs = places.size > 0 ? (resource.line?.expiresAtMs ?? 0) : 0;
+    resource.line = { places, expiresAtMs: Math.max(keptUntilMs, nowMs + lifeMs) };
+    return places;
+  });
+  const offered = lines.map(
+    (places) =>
+      places.get(client)?.ticket ?? Math.max(0, ...[...places.values()].map((each) => each.ticket)) + 1,
+  );
+  const ticket = given > 0 ? given : Math.max(...offered);
+  for (const places of lines) places.set(client, { ticket, aliveUntilMs: nowMs + lifeMs });
+  const ahead = lines.map((places) =>
+    [...places].filter(
+      ([other, place]) => place.ticket < ticket || (place.ticket === ticket && other < client),
+    ),
+  );
+  return ['place', Math.max(...ahead.map(({ length }) => length)), ticket];
+}
+
+/** Reads whether a job is due, or stores its next due time. A call may be a quarter of a period early or late. */
+export function schedule(
+  { nowMs }: Server,
+  resource: Resource,
+  periodMs: number,
+  nextMs: number | undefined,
+): Reply {
+  const [dueAtMs, slackMs] = [resource.schedule?.dueAtMs ?? 0, periodMs / 4];
+  const store = (atMs: number) => {
+    resource.schedule = { dueAtMs: atMs, expiresAtMs: Math.max(nowMs + 1, atMs + periodMs) };
+  };
+  if (nextMs !== undefined) {
+    if (nextMs > dueAtMs) store(nextMs);
+    return ['stored'];
+  }
+  if (nowMs >= dueAtMs - slackMs) return ['due', Math.max(dueAtMs, nowMs - slackMs) + periodMs];
+  // No run with this period can have set such a late time, so the period has been shortened.
+  if (dueAtMs > nowMs + periodMs + 2 * slackMs) store(nowMs + periodMs - slackMs);
+  return ['early'];
+}

@@ -1,0 +1,301 @@
+/** The specification of the lock scripts, part 3 of 4: how a grace period begins and ends. */
+import { type Reply, type Server, witnessNameOf } from './state.ts';
+
+/** A server is assumed to be reachable within this time of its start. */
+const MAX_START_MS = 900_000;
+
+/** What the client of a check knows. */
+export interface Knowledge {
+  isAlone: boolean;
+  quarantinesNewServers: boolean;
+  /** How long a replaced master may go on granting locks. */
+  overlapMs: number;
+  isFirstCheck: boolean;
+  /** A sweep checks a record that the client doesn't use. */
+  isSweep: boolean;
+  hasJustReconnected: boolean;
+  /** The result of its last check of this record. The ID is `?` if there was none, and it has reconnected since. */
+  last: { id: string; since: number | undefined } | undefined;
+  /** What it has looked up outside of scripts: whether it got INFO, and which process syncs every write. */
+  facts: { hasInfo: boolean; syncedId: string | undefined } | undefined;
+  /** The cluster nodes that it has checked, and how long ago it first saw each in a grace period. */
+  nodes: readonly { node: string; id: string; secondId: string; graceSeenMs: number | undefined }[];
+  /** The cluster's epoch before its first reconnect. */
+  epoch: number;
+  hasLostANode: boolean;
+  ageMs: number;
+}
+
+/** Returns a token that is larger than all that can have been granted before this time. */
+function tokenAt(ms: number): number {
+  return ms + 99 * Math.max(0, ms - 1_700_000_000_000);
+}
+
+function advanceTokens({ record, nowMs }: Server): void {
+  record.floor = record.high = Math.max(record.high ?? 0, tokenAt(nowMs));
+}
+
+/** Returns what a check can see of the server. A server that doesn't say otherwise may be a promoted replica. */
+function observe(server: Server, { facts }: Knowledge) {
+  const { host, nowMs } = server;
+  const seen = host.offers.info || facts?.hasInfo === true ? host : undefined;
+  const witness = host.offers.witness ? server.witnesses[witnessNameOf(server)] : undefined;
+  const [id, secondId] = [seen?.id ?? '', seen?.secondId ?? ''];
+  return {
+    ...{ seen, witness, id, secondId, term: `${id}/${secondId}`, node: host.cluster?.node ?? '' },
+    wasPromoted: seen?.wasPromoted ?? true,
+    // The uptime is rounded to seconds, so the start is the latest that is possible.
+    startedAtMs: nowMs - (host.offers.info ? 1_000 * Math.max(0, host.uptimeS - 1) : 0),
+    isSynced: host.offers.info && facts?.syncedId === host.id,
+    needsWitness: host.offers.witness && witness?.isFresh !== true,
+  };
+}
+
+type Observation = ReturnType<typeof observe>;
+
+/** Returns how the data has changed since its last check. */
+function changeOf({ record, host }: Server, now: Observation, { last }: Knowledge) {
+  const previousId = record.id || record.run;
+  const isFresh = now.witness?.isFresh;
+  const hasOtherId = Boolean(previousId) && now.id !== previousId && now.id !== record.run;
+  // An ID that the client has looked up may be a proxy's, so it yields to a fresh witness.
+  const isReplaced =
+    now.id === '' ? !isFresh && last?.id === '?' : hasOtherId && (host.offers.info || !isFresh);
+  if (isFresh === false || isReplaced) {
+    const hasEveryWrite =
+      now.isSynced && !now.wasPromoted && previousId !== undefined && now.witness?.aofId === previousId;
+    return hasEveryWrite ? 'reloaded' : 'replaced';
+  }
+  const wasPromotedAgain =
+    record.term?.startsWith(`${now.id}/`) && now.secondId !== '' && now.term !== record.term;
+  const knowsLaterRecord =
+    last !== undefined &&
+    last.id !== now.id &&
+    Boolean(record.since) &&
+    (last.since ?? 0) > (record.since ?? 0);
+  return wasPromotedAgain || knowsLaterRecord ? 'failback' : 'none';
+}
+
+/** Returns how long the client has known that this node may have lost whole slots, and why. */
+function suspicionOf(
+  { host, nowMs }: Server,
+  now: Observation,
+  knowledge: Knowledge,
+): [number, string] | undefined {
+  const { nodes, epoch, hasLostANode, ageMs } = knowledge;
+  const earlier = nodes.filter(({ node }) => node === now.node);
+  const known = earlier.find(({ id, secondId }) => id === now.id && secondId === now.secondId);
+  if (known !== undefined)
+    return known.graceSeenMs === undefined ? undefined : [known.graceSeenMs, 'emptied'];
+  const nodeEpoch = host.cluster?.nodeEpoch ?? (hasLostANode ? Number.POSITIVE_INFINITY : 0);
+  const hasRestarted = now.node !== '' && earlier.length > 0 && earlier.every(({ id }) => id !== now.id);
+  const isSuspected =
+    hasRestarted ||
+    (now.wasPromoted && nodeEpoch > epoch) ||
+    (hasLostANode && nowMs - now.startedAtMs < ageMs);
+  return isSuspected && now.id !== '' && nodes.length > 0 ? [0, 'unsure'] : undefined;
+}
+
+/** Dates a loss that was noticed `agoMs` ago. If the record has been created again, the loss was before that. */
+function sinceNoticed(
+  { record, nowMs }: Server,
+  now: Observation,
+  { overlapMs }: Knowledge,
+  agoMs = 0,
+): number {
+  return record.since ?? nowMs - agoMs + (now.wasPromoted ? overlapMs : 0);
+}
+
+/** Lists the reasons for a grace period, each with the last moment at which an earlier server can have granted a lock. */
+function reasonsFor(
+  server: Server,
+  now: Observation,
+  knowledge: Knowledge,
+  change: string,
+): [string, number][] {
+  const { record, nowMs, client } = server;
+  const { last, overlapMs, hasJustReconnected, quarantinesNewServers } = knowledge;
+  // Holders need half a grace period from the moment at which the server became reachable.
+  const sinceReady = (startMs: number) => {
+    const readyAtMs = hasJustReconnected ? nowMs : Math.min(nowMs, now.startedAtMs + startMs);
+    return Math.max(now.startedAtMs, readyAtMs - Math.floor(Math.max(client.graceMs, record.grace ?? 0) / 2));
+  };
+  const isReplaced = change === 'replaced';
+  const hasMoved = now.node !== '' && now.node !== record.node;
+  const [suspectedMs, suspicion = ''] = suspicionOf(server, now, knowledge) ?? [];
+  const isNew =
+    !record.why &&
+    (record.since !== undefined || record.high === undefined) &&
+    (record.since ?? nowMs) < now.startedAtMs + MAX_START_MS;
+  const reasons: [applies: boolean, why: string, sinceMs: number][] = [
+    [isReplaced && now.wasPromoted, 'promoted', nowMs + overlapMs],
+    [change === 'failback', 'failback', nowMs + overlapMs],
+    [
+      isReplaced,
+      hasMoved ? 'moved' : 'restarted',
+      sinceReady(Math.min(now.seen?.loadMs ?? MAX_START_MS, MAX_START_MS)),
+    ],
+    [isReplaced && quarantinesNewServers, 'restarted', sinceReady(MAX_START_MS)],
+    [
+      last !== undefined && last.id !== now.id && last.since !== record.since,
+      'emptied',
+      sinceNoticed(server, now, knowledge),
+    ],
+    [
+      suspectedMs !== undefined,
+      now.wasPromoted ? 'promoted' : suspicion,
+      sinceNoticed(server, now, knowledge, suspectedMs),
+    ],
+    [quarantinesNewServers && isNew, 'emptied', sinceNoticed(server, now, knowledge)],
+  ];
+  return reasons.flatMap(([applies, why, sinceMs]) => (applies ? [[why, sinceMs]] : []));
+}
+
+/** For a client that trusts the data: tokens continue from the clock unless this is certainly the same data. */
+function protectTokens(server: Server, now: Observation, mayJoin: boolean): void {
+  const { record } = server;
+  const isSameData = now.witness?.isFresh !== false && now.id !== '' && now.term === record.tokenTerm;
+  if (mayJoin ? !isSameData || record.high === undefined : !isSameData) advanceTokens(server);
+}
+
+/** Starts a grace period if the server may have lost locks. */
+export function check(server: Server, knowledge: Knowledge): Reply {
+  const { record, nowMs, client, host } = server;
+  const { facts, isSweep } = knowledge;
+  const now = observe(server, knowledge);
+  const [hadJoined, isMissing] = [
+    record.high !== undefined,
+    record.high === undefined && record.since === undefined,
+  ];
+  if (client.restart === 'nothing') {
+    protectTokens(server, now, true);
+    return ['checked', remember(server, now, false), '-', '-', 0, 0, '-', '-', '-'];
+  }
+  const maySkipGrace =
+    client.restart === 'record' && (Boolean(record.synced) || (now.needsWitness && now.seen?.hasAof));
+  const needsFacts =
+    facts === undefined
+      ? !host.offers.info || maySkipGrace
+      : host.offers.info && facts.syncedId && !now.isSynced;
+  if (needsFacts) return ['needs-facts', '-', host.offers.info ? host.id : '-', record.since ?? '-'];
+
+  const change = isMissing || client.restart === 'disk' ? 'none' : changeOf(server, now, knowledge);
+  const [why, reasonMs] = reasonsFor(server, now, knowledge, change).sort(([, a], [, b]) => b - a)[0] ?? [];
+  // A new record is dated too, in case another client knows of a loss.
+  const sinceMs = reasonMs ?? (isMissing ? sinceNoticed(server, now, knowledge) : (record.since ?? 0));
+  const graceMs = Math.max(client.graceMs, record.grace ?? 0);
+  const wasWaiting = (record.until ?? 0) > nowMs;
+  const isLengthened =
+    (why !== undefined || wasWaiting) && sinceMs + graceMs > Math.max(nowMs, record.until ?? 0);
+  if (isSweep && !isLengthened && change === 'none') return ['checked', '-', '-', '-', 0, 0, '-', '-', '-'];
+
+  if (isLengthened) record.until = sinceMs + graceMs;
+  if (isLengthened && why !== undefined)
+    record.why = now.seen?.wasPromoted !== undefined || why === 'emptied' ? why : 'unsure';
+  if (why !== undefined && (isLengthened || change !== 'none')) advanceTokens(server);
+  else if (knowledge.isAlone) record.high ??= tokenAt(nowMs);
+  if (client.restart === 'disk' && hadJoined) protectTokens(server, now, false);
+  Object.assign(record, {
+    since: sinceMs,
+    node: now.node,
+    grace: change === 'none' ? graceMs : client.graceMs,
+  });
+  if (client.restart === 'record' && (now.id !== '' || change !== 'none'))
+    Object.assign(record, {
+      id: now.id,
+      term: now.term,
+      run: host.offers.info && host.offers.runId ? now.id : record.run,
+    });
+  const signs = remember(server, now, facts !== undefined && host.offers.info);
+
+  // A record that only sweeps have written expires once its absence would start no other grace period.
+  const neededUntilMs = Math.max(
+    nowMs,
+    record.until ?? 0,
+    knowledge.quarantinesNewServers ? now.startedAtMs + MAX_START_MS : 0,
+  );
+  for (const key of [record, server.witnesses[witnessNameOf(server)] ?? {}])
+    if (!isSweep) delete key.expiresAtMs;
+    else if (isMissing || (key.expiresAtMs ?? 0) > nowMs) key.expiresAtMs = neededUntilMs + graceMs;
+  const policy = knowledge.isFirstCheck ? now.seen?.evictionPolicy : undefined;
+  const leftMs = Math.max(0, (record.until ?? 0) - nowMs);
+  const [hasBegun, epoch] = [Number(isLengthened && !wasWaiting), host.cluster?.epoch ?? '-'];
+  return [
+    'checked',
+    signs,
+    now.id || '-',
+    sinceMs,
+    hasBegun,
+    leftMs,
+    `${now.node}:${now.term}`,
+    policy ?? '-',
+    epoch,
+  ];
+}
+
+/** Writes the signs by which later requests recognise this process, and returns which they are. */
+function remember(server: Server, now: Observation, knowsSyncing: boolean): string {
+  const { record, host, client } = server;
+  const trustsData = client.restart !== 'record';
+  if (trustsData)
+    Object.assign(record, {
+      tokenId: now.id,
+      tokenTerm: now.term,
+      id: record.id || record.run ? record.id : now.id,
+    });
+  if (now.needsWitness || (host.offers.witness && knowsSyncing && !trustsData)) {
+    const aofId = now.isSynced && !trustsData ? now.id : undefined;
+    server.witnesses[witnessNameOf(server)] = { isFresh: true, aofId };
+    if (!trustsData) record.synced = aofId;
+  }
+  if (host.offers.witness) return host.offers.info ? 'both' : 'witness';
+  return host.offers.info ? 'id' : 'none';
+}
+
+function runIdOf({ host, client }: Server): string {
+  return host.offers.info && host.offers.runId && client.restart === 'record' ? host.id : '';
+}
+
+/** Reads the record. A server that hasn't joined the quorum gets a mark, which lasts as long as its process and its data. */
+export function inspect(server: Server, name: string): Reply {
+  const { record, nowMs } = server;
+  const { high, until, run, begun } = record;
+  const runId = runIdOf(server);
+  if (high === undefined) {
+    if (!record.mark?.startsWith(`${runId}|`))
+      record.mark = `${runId}|${Math.floor(nowMs / 1_000)}.${(nowMs % 1_000) * 1_000}|${name}`;
+    return ['amnesiac', nowMs, record.mark];
+  }
+  if (runId && run && run !== runId) return ['quarantined', 0, high];
+  if (until === undefined) return ['voting', high, ...(begun?.split(' ') ?? [])];
+  return until > nowMs ? ['quarantined', until - nowMs, high] : ['unrecovered', until, high];
+}
+
+export type Admission =
+  | { step: 'bootstrap'; initialCounter: number; markers: readonly string[] }
+  | { step: 'quarantine'; durationMs: number }
+  | { step: 'recover'; initialCounter: number; untilMs: number };
+
+/** Lets a server join the quorum, if its record is still as the client has read it. */
+export function admit(server: Server, admission: Admission): Reply {
+  const { record, nowMs } = server;
+  const { high, mark = '', until } = record;
+  const run = runIdOf(server);
+  if (admission.step === 'recover') {
+    if (until !== admission.untilMs || nowMs < until) return ['unchanged'];
+    record.floor = record.high = Math.max(high ?? 0, admission.initialCounter, nowMs);
+    record.until = undefined;
+  } else if (high !== undefined) return ['unchanged'];
+  else if (admission.step === 'quarantine')
+    Object.assign(record, { high: 0, run, until: nowMs + admission.durationMs });
+  else if (!admission.markers.includes(mark) || !mark.startsWith(`${run}|`)) return ['unchanged'];
+  else
+    Object.assign(record, {
+      high: admission.initialCounter || nowMs,
+      run,
+      until: undefined,
+      begun: admission.markers.join(' '),
+    });
+  record.mark = undefined;
+  return ['admitted'];
+}

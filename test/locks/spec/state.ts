@@ -1,0 +1,199 @@
+/**
+ * The specification of the lock scripts, part 1 of 4: what a server stores. Read lock.ts next, then restart.ts and
+ * queue.ts. docs/locks/lock-internals.md gives the reasons, and conformance.test.ts compares the scripts with it.
+ *
+ * A request is a function that changes a `Server` and returns a reply. `run` applies one to a copy of the state.
+ */
+
+/** A key exists until the end of its last millisecond. */
+export interface Expiring {
+  expiresAtMs: number;
+}
+
+export type Lock = Expiring &
+  /** The token of a reservation is 0. A lock of the `redlock` package has none. */
+  (
+    | { kind: 'exclusive'; value: string; token: number | undefined }
+    /** Each reader holds the lock before its deadline. `WRITER` is no reader, but a writer that is waiting. */
+    | { kind: 'shared'; deadlines: Map<string, number> }
+  );
+
+export const WRITER = '!';
+
+export interface Resource {
+  name: string;
+  lock?: Lock | undefined;
+  counter?: (Expiring & { token: number }) | undefined;
+  /** The largest token that a holder has confirmed in this grace period. */
+  confirmed?: (Expiring & { token: number }) | undefined;
+  /** By value. The tombstone of an adopted ticket names the adopter. */
+  tombstones: Map<string, Expiring & { adopter?: { value: string; token: number } }>;
+  queue?: (Expiring & { waiters: Waiter[] }) | undefined;
+  /** The queue of a fair lock, by client. */
+  line?: (Expiring & { places: Map<string, { ticket: number; aliveUntilMs: number }> }) | undefined;
+  schedule?: (Expiring & { dueAtMs: number }) | undefined;
+}
+
+export interface Waiter {
+  client: string;
+  ticket: number;
+  value: string;
+  ttlMs: number;
+  queuedAtMs: number;
+}
+
+/** The record. A server that has no `high` hasn't joined the quorum, and one that has `until` is in a grace period. */
+export type RecordFields = Partial<Expiring> & {
+  [Field in 'high' | 'floor' | 'since' | 'until' | 'grace']?: number | undefined;
+} & {
+  [Field in 'why' | 'id' | 'term' | 'node' | 'tokenId' | 'tokenTerm' | 'run' | 'synced' | 'mark' | 'begun']?:
+    | string
+    | undefined;
+};
+
+/** A witness is fresh in the process that wrote it. After a restart, it holds what was written to the AOF. */
+export type Witness = Partial<Expiring> & { isFresh: boolean; aofId: string | undefined };
+
+export interface State {
+  nowMs: number;
+  record: RecordFields;
+  /** Clients that trust the data have their own witness. */
+  witnesses: { memory?: Witness | undefined; tokens?: Witness | undefined };
+  resources: Resource[];
+}
+
+/** What a script can find out about the process that it runs in. */
+export interface Host {
+  id: string;
+  /** Whether scripts can read INFO, whether that has a run ID, and whether witnesses work. */
+  offers: { info: boolean; runId: boolean; witness: boolean };
+  uptimeS: number;
+  /** The replication ID before the last promotion, or an empty string. */
+  secondId: string;
+  /** Whether it has been a replica, if it says so. */
+  wasPromoted: boolean | undefined;
+  /** An upper bound on the time that it took to load its data, if it says how much that was. */
+  loadMs: number | undefined;
+  hasAof: boolean;
+  evictionPolicy: string | undefined;
+  cluster: { node: string; nodeEpoch: number | undefined; epoch: number } | undefined;
+  /** The clients that listen for their turn, and the number that listen for any release. Unknown without PUBSUB. */
+  listeners: { clients: readonly string[]; others: number; areVisible: boolean };
+}
+
+/** The options of the client that sends a request. */
+export interface Client {
+  restart: 'record' | 'disk' | 'nothing';
+  /** How its requests detect a restart. With `record`, they can't. */
+  sign: 'witness' | 'id' | 'record';
+  graceMs: number;
+  counterIdleMs: number;
+  tombstoneMs: number;
+}
+
+export interface Server extends State {
+  readonly host: Host;
+  readonly client: Client;
+  /** The messages that the request has published, each for one client or for all. */
+  readonly messages: { resource: string; to: string | undefined; text: string }[];
+}
+
+export type Reply = readonly (string | number)[];
+
+/** Applies a request to a copy of the state. */
+export function run(state: State, host: Host, client: Client, request: (server: Server) => Reply) {
+  const server: Server = { ...structuredClone(state), host, client, messages: [] };
+  const reply = request(server);
+  return { state: pass(server, 0), reply, messages: server.messages };
+}
+
+/** Lets time pass, and removes what has expired or is empty. */
+export function pass({ nowMs: before, record, witnesses, resources }: State, ms: number): State {
+  const nowMs = before + ms;
+  const live = <T extends Partial<Expiring>>(key: T | undefined, size = 1) =>
+    size > 0 && (key?.expiresAtMs ?? nowMs) >= nowMs ? key : undefined;
+  return {
+    nowMs,
+    record: live(record) ?? {},
+    witnesses: { memory: live(witnesses.memory), tokens: live(witnesses.tokens) },
+    resources: resources.map(({ name, lock, counter, confirmed, tombstones, queue, line, schedule }) => ({
+      name,
+      lock: live(lock, lock?.kind === 'shared' ? lock.deadlines.size : 1),
+      counter: live(counter),
+      confirmed: live(confirmed),
+      tombstones: new Map([...tombstones].filter(([, tombstone]) => live(tombstone))),
+      queue: live(queue, queue?.waiters.length),
+      line: live(line, line?.places.size),
+      schedule: live(schedule),
+    })),
+  };
+}
+
+/** Returns the end of the grace period. It stays set until the counters are recovered. */
+export function graceEndOf({ record, client }: Server): number | undefined {
+  return client.restart === 'nothing' ? undefined : record.until;
+}
+
+export function witnessNameOf({ client }: Server): keyof State['witnesses'] {
+  return client.restart === 'record' ? 'memory' : 'tokens';
+}
+
+/** Whether the data is still the data that a check has seen, for a client with these options. */
+export function isChecked(server: Server): boolean {
+  const { record, host, client } = server;
+  const witness = host.offers.witness ? server.witnesses[witnessNameOf(server)] : undefined;
+  const checkedId = client.restart === 'record' ? record.id : record.tokenId;
+  const isSameData = {
+    witness: witness?.isFresh === true,
+    id: host.offers.info && host.id === checkedId && witness?.isFresh !== false,
+    record: true,
+  }[client.sign];
+  return (
+    isSameData &&
+    (client.restart === 'nothing' ? record.high !== undefined : (record.grace ?? 0) >= client.graceMs)
+  );
+}
+
+/** Returns the reply to every request for a new lock while the server must not grant any. */
+export function refusal(server: Server): Reply | undefined {
+  const { record, nowMs } = server;
+  const untilMs = graceEndOf(server);
+  if (!isChecked(server)) return ['unchecked'];
+  if (record.high === undefined) return ['amnesiac'];
+  if (untilMs === undefined) return undefined;
+  if (untilMs <= nowMs) return ['unrecovered', untilMs];
+  return ['quarantined', untilMs - nowMs, record.why ?? (record.high === 0 ? 'emptied' : 'restarted')];
+}
+
+/** Returns the largest token that a resource may have had. */
+export function counterOf({ record }: Server, { counter }: Resource): number {
+  return Math.max(counter?.token ?? record.high ?? 0, record.floor ?? 0);
+}
+
+/** Keeps `high` at or above a token. With `reserves`, every 64th token reserves the next 63. */
+export function raiseHigh({ record }: Server, token: number, reserves = false): void {
+  if (token > (record.high ?? 0)) record.high = reserves && token % 64 === 0 ? token + 63 : token;
+}
+
+export function setCounter({ nowMs, client }: Server, resource: Resource, token: number): void {
+  resource.counter = { token, expiresAtMs: nowMs + client.counterIdleMs };
+}
+
+/** Raises counters to a token that has already been chosen. */
+export function raiseCounters(server: Server, resources: readonly Resource[], token: number): void {
+  for (const resource of resources)
+    if (token > counterOf(server, resource)) setCounter(server, resource, token);
+  raiseHigh(server, token);
+}
+
+/** Draws the next token for resources that are locked together. */
+export function nextToken(server: Server, resources: readonly Resource[], least: number): number {
+  const token = Math.max(least, ...resources.map((resource) => counterOf(server, resource) + 1));
+  raiseHigh(
+    server,
+    token,
+    resources.every(({ counter }) => counter !== undefined),
+  );
+  for (const resource of resources) setCounter(server, resource, token);
+  return token;
+}
