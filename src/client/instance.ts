@@ -104,6 +104,12 @@ export interface Instance {
    */
   leaveReplica?(nowMs: number): void;
   /**
+   * Returns how long the client keeps a command waiting while it is disconnected, if the user has configured it to fail
+   * fast: 0 without an offline queue. Returns `undefined` for a client with default options.
+   * @internal
+   */
+  maxQueueMs?(): number | undefined;
+  /**
    * The result of the last check of each restart record, by any Redlock on this client. A new Redlock needs it to tell
    * a server that has lost its data from a new one.
    * @internal

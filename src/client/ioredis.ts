@@ -21,6 +21,7 @@ import { createEvaluateOnDisk, withSingleConnection } from './wait-aof.ts';
 
 /** The client's address may still lead to the replica, so it reconnects no more often than this. */
 const REPLICA_RECONNECT_INTERVAL_MS = 5_000;
+const DEFAULT_MAX_RETRIES_PER_REQUEST = 20;
 
 /** A client with the `eval` and `evalsha` methods of ioredis, such as ioredis itself or iovalkey. */
 export interface EvalClient {
@@ -48,6 +49,10 @@ interface IoredisOptions {
   readonly Connector?: unknown;
   readonly enableOfflineQueue?: boolean;
   readonly retryStrategy?: ((attempt: number) => unknown) | null;
+  readonly maxRetriesPerRequest?: number | null;
+  readonly commandTimeout?: number;
+  /** A cluster's options for its nodes. */
+  readonly redisOptions?: IoredisOptions;
   readonly enableAutoPipelining?: boolean;
   readonly showFriendlyErrorStack?: boolean;
 }
@@ -79,6 +84,7 @@ export function ioredisInstance(client: EvalClient, name: string): Instance {
   return {
     ...instance,
     isCluster,
+    maxQueueMs: createMaxQueueMs(client.options),
     ...subscriptionMethodsOf(
       client,
       isCluster ? clusterSubscriptionSource(asCluster(client)) : singleSubscriptionSource(client),
@@ -90,6 +96,36 @@ export function ioredisInstance(client: EvalClient, name: string): Instance {
           leaveReplica: (nowMs) => reconnectFromReplica(client, nowMs),
         }),
   };
+}
+
+/** The result is computed once, on first use, because the user's `retryStrategy` may log each call. */
+function createMaxQueueMs(options: IoredisOptions = {}): NonNullable<Instance['maxQueueMs']> {
+  let limitMs: number | undefined;
+  return () => {
+    const { commandTimeout } = options.redisOptions ?? options;
+    limitMs ??=
+      options.enableOfflineQueue === false
+        ? 0
+        : Math.min(commandTimeout ?? Infinity, sumRetryDelaysMs(options));
+    return limitMs < Infinity ? limitMs : undefined;
+  };
+}
+
+/** Returns how long it takes to use up `maxRetriesPerRequest`, or Infinity unless the user has lowered it. */
+function sumRetryDelaysMs({ maxRetriesPerRequest: retries, retryStrategy }: IoredisOptions): number {
+  if (typeof retries !== 'number' || retries < 0 || retries >= DEFAULT_MAX_RETRIES_PER_REQUEST)
+    return Infinity;
+  let sumMs = 0;
+  try {
+    for (let attempt = 1; attempt <= retries; attempt++) {
+      const delayMs = retryStrategy?.(attempt);
+      if (typeof delayMs !== 'number') break;
+      sumMs += delayMs;
+    }
+  } catch {
+    // Some strategies give up by throwing.
+  }
+  return sumMs;
 }
 
 /**

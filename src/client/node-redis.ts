@@ -72,17 +72,45 @@ interface Cluster extends NodeRedisClient, ClientCluster {
   sendCommand(firstKey: string | undefined, isReadonly: boolean, args: string[]): Promise<unknown>;
 }
 
+interface QueueOptions {
+  readonly disableOfflineQueue?: boolean;
+  readonly commandOptions?: { readonly timeout?: number };
+  /** A cluster's options for its nodes. */
+  readonly defaults?: QueueOptions;
+}
+
+/** The places in which each kind of client keeps its options. Pools and Sentinel clients hide `disableOfflineQueue`. */
+interface QueueingClient extends Pick<QueueOptions, 'commandOptions'> {
+  readonly options?: QueueOptions;
+  readonly _options?: QueueOptions;
+  readonly _commandOptions?: QueueOptions['commandOptions'];
+}
+
 const DEFAULT_PORT = 6379;
+/** The command timeout that version 6 applies unless the user sets one. */
+const DEFAULT_TIMEOUT_MS = 5_000;
 
 /** @throws TypeError for `legacy()` clients, which only support callbacks */
 export function nodeRedisInstance(client: NodeRedisClient, name: string): Instance {
   if (isLegacyCallbackApi(client))
     throw new TypeError(`${name} is the callback API from node-redis's legacy(): pass the client itself`);
+  return { ...instanceOfKind(client, name), maxQueueMs: () => maxQueueMsOf(client as QueueingClient) };
+}
+
+function instanceOfKind(client: NodeRedisClient, name: string): Instance {
   if (isCluster(client)) return clusterInstance(client, name);
   if (hasMethod(client, 'getMasterNode')) return sentinelInstance(client as Sentinel, name);
   if (hasMethod(client, 'execute')) return poolInstance(client as Pool, name);
   if (hasMethod(client, 'duplicate')) return plainInstance(client as PlainClient, name);
   return { name, evaluate: createEvaluate(client) };
+}
+
+function maxQueueMsOf(client: QueueingClient): number | undefined {
+  const options = client.options ?? client._options;
+  if ((options?.defaults ?? options)?.disableOfflineQueue === true) return 0;
+  const timeoutMs = (client._commandOptions ?? client.commandOptions)?.timeout;
+  // A timeout of 0 means none.
+  return (timeoutMs === DEFAULT_TIMEOUT_MS ? options?.commandOptions?.timeout : timeoutMs) || undefined;
 }
 
 function plainInstance(client: PlainClient, name: string): Instance {
