@@ -92,6 +92,8 @@ export default defineConfig([
     format: 'esm',
     entry: { ...ENTRIES, ...CALLED },
     outDir: 'dist/bundle',
+    // Deno and Cloudflare Workers only know Node's modules by their `node:` names.
+    removeNodeProtocol: false,
     // What is built in: the parser, and the protocol of language servers.
     onSuccess: async () => {
       // `require('tidelock/node-redlock')` must return the class, also in a bundle. The `module` condition may only name

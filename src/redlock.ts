@@ -1,7 +1,9 @@
 /** Distributed locks on one Redis server or on a quorum of several: the Redlock algorithm with fencing tokens. */
+
 export type { EmbeddedEngine } from './client/engine.ts';
 export type { Instance, Script, Unsubscribe } from './client/instance.ts';
 export type { EvalClient } from './client/ioredis.ts';
+export type { BunClient, GlideClient } from './client/native-client.ts';
 export type { NodeRedisClient } from './client/node-redis.ts';
 export type { EvaluateFunction, LockClient } from './client/to-instance.ts';
 export { type FaultBudget, type Quorum, quorumOf } from './locks/redlock/core/quorum.ts';

@@ -1,4 +1,4 @@
-/** `tidelock/scripts`: call your Lua scripts as typed functions, with ioredis, node-redis, Upstash or an `Engine`. */
+/** `tidelock/scripts`: call your Lua scripts as typed functions, with ioredis, node-redis, Bun, GLIDE, Upstash or an `Engine`. */
 
 export type { CommandArgument, Word } from './base/plain/plain-reply.ts';
 export type { FuzzFinding, FuzzRule } from './script-tools/fuzzer/finding.ts';

@@ -108,6 +108,9 @@ const SHARED_STATE: Readonly<Record<string, string>> = {
     'the times of the process, which have no effect on engines',
   'client/evalsha-command.ts factoriesByCommandClass':
     'a cache with the same result for all clients of a class',
+  'client/bun.ts connectionsByClient': "one entry for each of the user's clients, shared by all locks",
+  'client/native-client.ts digestsByClient': "one entry for each of the user's clients, held weakly",
+  'client/glide.ts identitiesByClient': "one entry for each of the user's clients, held weakly",
   'client/direct-command.ts probesByClient': "one entry for each of the user's clients, held weakly",
   'client/subscriber.ts subscribersByClient': "one entry for each of the user's clients, shared by all locks",
   'locks/redlock/hold/scope.ts lockScopes':

@@ -18,6 +18,9 @@ export interface Emitter {
 const DISCONNECT_EVENTS = ['close', 'reconnecting', '-node', 'node-reconnecting', 'client-error'];
 const RECONNECT_EVENTS = ['ready', '+node', 'refresh', 'node-ready', 'topology-change'];
 
+/** The client's address may still lead to the replica, so it reconnects no more often than this. */
+const REPLICA_RECONNECT_INTERVAL_MS = 5_000;
+
 /** Listeners that don't keep their owners alive, because a client often outlives the Redlock objects that use it. */
 class WeakListeners {
   readonly #listeners = new Set<WeakRef<() => unknown>>();
@@ -42,11 +45,17 @@ class ConnectionWatch {
   readonly reconnectListeners = new WeakListeners();
   readonly endListeners = new WeakListeners();
   readonly lastSeenRestartRecords: NonNullable<Instance['lastSeenRestartRecords']> = new Map();
-  /** When the locks last made the client reconnect because it was on a replica. */
-  replicaReconnectAtMs = Number.NEGATIVE_INFINITY;
+  #replicaReconnectAtMs = Number.NEGATIVE_INFINITY;
   #isDisconnected = false;
 
-  constructor(client: Emitter) {
+  /** Whether the locks may reconnect now because they are on a replica. Returns true at most once in five seconds. */
+  tryStartReplicaReconnect(nowMs: number): boolean {
+    if (Math.abs(nowMs - this.#replicaReconnectAtMs) < REPLICA_RECONNECT_INTERVAL_MS) return false;
+    this.#replicaReconnectAtMs = nowMs;
+    return true;
+  }
+
+  listenTo(client: Emitter): void {
     // `errorMonitor` doesn't count as a listener, so unhandled errors still crash the process or get logged as usual.
     client.on(errorMonitor, (error) => {
       this.lastError = isError(error) ? ensureErrorMessage(error) : new Error(String(error));
@@ -77,8 +86,12 @@ class ConnectionWatch {
 /** One watch per client, however many Redlock objects use it, because Node warns of a leak above ten listeners. */
 const watchesByClient = new WeakMap<object, ConnectionWatch>();
 
-export function connectionWatchOf(client: Emitter): ConnectionWatch {
-  const watch = watchesByClient.get(client) ?? new ConnectionWatch(client);
+/** If the client has no events, its adapter updates the watch. */
+export function connectionWatchOf(client: object): ConnectionWatch {
+  let watch = watchesByClient.get(client);
+  if (watch !== undefined) return watch;
+  watch = new ConnectionWatch();
+  if (typeof (client as Partial<Emitter>).on === 'function') watch.listenTo(client as Emitter);
   watchesByClient.set(client, watch);
   return watch;
 }

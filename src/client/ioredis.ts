@@ -19,8 +19,6 @@ import { isNoScriptError } from './normalise-reply.ts';
 import { subscriptionMethodsOf } from './subscriber.ts';
 import { createEvaluateOnDisk, withSingleConnection } from './wait-aof.ts';
 
-/** The client's address may still lead to the replica, so it reconnects no more often than this. */
-const REPLICA_RECONNECT_INTERVAL_MS = 5_000;
 const DEFAULT_MAX_RETRIES_PER_REQUEST = 20;
 
 /** A client with the `eval` and `evalsha` methods of ioredis, such as ioredis itself or iovalkey. */
@@ -133,13 +131,7 @@ function sumRetryDelaysMs({ maxRetriesPerRequest: retries, retryStrategy }: Iore
  * client would otherwise stay there. A client is left alone if it wouldn't reconnect, or would reject commands meanwhile.
  */
 function reconnectFromReplica(client: IoredisClient, nowMs: number): void {
-  const watch = connectionWatchOf(client);
-  if (
-    client.status !== 'ready' ||
-    Math.abs(nowMs - watch.replicaReconnectAtMs) < REPLICA_RECONNECT_INTERVAL_MS
-  )
-    return;
-  watch.replicaReconnectAtMs = nowMs;
+  if (client.status !== 'ready' || !connectionWatchOf(client).tryStartReplicaReconnect(nowMs)) return;
   const { enableOfflineQueue, retryStrategy } = client.options ?? {};
   if (enableOfflineQueue !== false && typeof retryStrategy?.(1) === 'number') client.disconnect(true);
 }

@@ -5,6 +5,7 @@
 
 import { createServerQueries, fetchRunIdIfFsyncAlways } from './appendfsync.ts';
 import { guardDirectCommands, type Send } from './direct-command.ts';
+import { evaluateWith } from './eval-command.ts';
 import type { Instance, Script } from './instance.ts';
 import {
   type ClientCluster,
@@ -208,15 +209,8 @@ function createEvaluate(client: NodeRedisClient): Evaluate {
 
 /** The cluster clients of node-redis 4 send `eval` and `evalSha` to a random node, so pass the first key for routing. */
 function createRoutedEvaluate(cluster: Cluster): Evaluate {
-  return async ({ sha1, source }, keys, args) => {
-    const argv = [String(keys.length), ...keys, ...args];
-    try {
-      return await cluster.sendCommand(keys[0], false, ['EVALSHA', sha1, ...argv]);
-    } catch (error) {
-      if (!isNoScriptError(error)) throw error;
-      return cluster.sendCommand(keys[0], false, ['EVAL', source, ...argv]);
-    }
-  };
+  return (script, keys, args) =>
+    evaluateWith((command) => cluster.sendCommand(keys[0], false, [...command]), script, keys, args);
 }
 
 function evaluateOnDiskOf(client: PlainClient): EvaluateOnDisk {

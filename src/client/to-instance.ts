@@ -2,10 +2,21 @@
  * Adapts any supported client to `Instance`. Clients are recognised by their methods, so that no client library has to
  * be imported.
  */
-import { connectionWatchOf, type Emitter } from './connection-watch.ts';
+import { bunInstance } from './bun.ts';
+import { connectionWatchOf } from './connection-watch.ts';
 import { type EmbeddedEngine, engineInstance } from './engine.ts';
+import { evaluateWith } from './eval-command.ts';
+import { glideInstance } from './glide.ts';
 import type { Instance } from './instance.ts';
 import { type EvalClient, ioredisInstance, sentinelGroupOf } from './ioredis.ts';
+import {
+  type BunClient,
+  bunSenderOf,
+  evaluateOnGlide,
+  type GlideClient,
+  isBunClient,
+  isGlideClient,
+} from './native-client.ts';
 import { type NodeRedisClient, nodeRedisInstance } from './node-redis.ts';
 import { isUpstash, type UpstashClient, upstashInstance } from './upstash.ts';
 
@@ -24,6 +35,7 @@ export type EvaluateFunction = Instance['evaluate'];
  * A client that `Redlock` accepts:
  *
  * - ioredis, iovalkey or node-redis, including their Sentinel and Cluster clients
+ * - Bun's built-in `RedisClient`, or Valkey GLIDE's `GlideClient` and `GlideClusterClient`
  * - `@upstash/redis`
  * - any object with the `eval` and `evalsha` methods of ioredis
  * - an {@link EvaluateFunction} or an {@link Instance} of your own
@@ -34,6 +46,8 @@ export type LockClient =
   | EmbeddedEngine
   | EvalClient
   | NodeRedisClient
+  | BunClient
+  | GlideClient
   | UpstashClient
   | EvaluateFunction;
 
@@ -47,13 +61,28 @@ export function toInstance(client: LockClient, name: string): Instance {
   if (hasMethod(client, 'evaluate')) return client as Instance;
   if (hasMethod(client, 'ioredis')) return engineInstance(client as EmbeddedEngine, name);
   if (isUpstash(client)) return upstashInstance(client, name);
+  if (isBunClient(client)) return withConnectionWatch(client, bunInstance(client, name));
+  if (isGlideClient(client)) return withConnectionWatch(client, glideInstance(client, name));
   if (hasMethod(client, 'evalSha') && hasMethod(client, 'eval'))
-    return withConnectionWatch(client, nodeRedisInstance(client as NodeRedisClient, name));
+    return withEvents(client, nodeRedisInstance(client as NodeRedisClient, name));
   if (hasMethod(client, 'evalsha') && hasMethod(client, 'eval'))
-    return withConnectionWatch(client, ioredisInstance(client as EvalClient, name));
+    return withEvents(client, ioredisInstance(client as EvalClient, name));
   throw new TypeError(
-    `${name} is not a supported Redis client: pass an ioredis, node-redis or Upstash client, an Engine, or a function that runs a script`,
+    `${name} is not a supported Redis client: pass an ioredis, node-redis, Bun, GLIDE or Upstash client, an Engine, or a function that runs a script`,
   );
+}
+
+/**
+ * Adapts a client for a fence. Its scripts are the application's own writes, so they run unchanged, on the application's
+ * own connection.
+ * @throws TypeError if the client isn't supported
+ */
+export function toFenceInstance(client: LockClient, name: string): Instance {
+  if (isBunClient(client))
+    return { name, evaluate: (script, keys, args) => evaluateWith(bunSenderOf(client), script, keys, args) };
+  const instance = toInstance(client, name);
+  if (!isGlideClient(client)) return instance;
+  return { ...instance, evaluate: (script, keys, args) => evaluateOnGlide(client, script, [keys, args]) };
 }
 
 /**
@@ -91,9 +120,12 @@ function createFailingEvaluate(): Instance['evaluate'] {
   };
 }
 
+function withEvents(client: object, instance: Instance): Instance {
+  return hasMethod(client, 'on') ? withConnectionWatch(client, instance) : instance;
+}
+
 function withConnectionWatch(client: object, instance: Instance): Instance {
-  if (!hasMethod(client, 'on')) return instance;
-  const watch = connectionWatchOf(client as Emitter);
+  const watch = connectionWatchOf(client);
   // Close the subscriber connection when the user's client quits, or it would keep the process alive.
   if (instance.close !== undefined) watch.endListeners.add(instance.close);
   return {

@@ -2,8 +2,9 @@
  * Adapts a client of @upstash/redis or @vercel/kv to `Instance`. Scripts go straight to the client's HTTP layer,
  * because its `eval` parses replies as JSON, which would turn the string '101' into a number.
  */
+
+import { evaluateWith } from './eval-command.ts';
 import type { Instance, Script } from './instance.ts';
-import { isNoScriptError } from './normalise-reply.ts';
 
 /** A client of @upstash/redis or @vercel/kv. */
 export interface UpstashClient {
@@ -41,22 +42,18 @@ export function upstashInstance(client: UpstashClient, name: string): Instance {
   return {
     name: URL.canParse(baseUrl) ? new URL(baseUrl).host : name,
     evaluate: (script, keys, args) => evaluateOnUpstash(client, script, [keys, args]),
+    // On Cloudflare Workers, this is all that one call remembers of the previous ones.
+    lastSeenRestartRecords: new Map(),
   };
 }
 
 /** Runs a script by its digest, and sends its source if the server doesn't have it. */
-export async function evaluateOnUpstash(
+export function evaluateOnUpstash(
   client: UpstashClient,
-  { sha1, source }: Script,
+  script: Script,
   [keys, args]: readonly [keys: readonly string[], args: readonly string[]],
 ): Promise<unknown> {
-  const argv = [String(keys.length), ...keys, ...args];
-  try {
-    return await send(client, ['EVALSHA', sha1, ...argv]);
-  } catch (error) {
-    if (!isNoScriptError(error)) throw error;
-    return send(client, ['EVAL', source, ...argv]);
-  }
+  return evaluateWith((command) => send(client, command), script, keys, args);
 }
 
 /** Sends one command, and returns its reply without parsing it as JSON. */

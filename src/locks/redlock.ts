@@ -1,5 +1,6 @@
 /** The public `Redlock` class, which checks its arguments and connects the locks to the client libraries. */
-import { type LockClient, toInstance, toInstances } from '../client/to-instance.ts';
+import { isCloudflareWorker } from '../base/platform/runtime.ts';
+import { type LockClient, toFenceInstance, toInstances } from '../client/to-instance.ts';
 import type { Quorum } from './redlock/core/quorum.ts';
 import { worldOfClients } from './redlock/engine-synced-clock.ts';
 import { RedisFence, type RedisFenceOptions } from './redlock/fence/redis-fence.ts';
@@ -14,6 +15,7 @@ import {
 import { type RunOnceOptions, runOnce } from './redlock/job/run-once.ts';
 import type { Lock } from './redlock/lock.ts';
 import { assertKnownOptionNames, checkRedlockOptions, normalizeLockOptions } from './redlock/option-check.ts';
+import { PerCallLocks } from './redlock/per-call-locks.ts';
 import {
   checkInteger,
   type LockOptions,
@@ -70,7 +72,7 @@ const HOLD_OPTION_NAMES = ['ttlMs', 'label', 'maxHoldMs', 'signal'] as const;
  * ```
  */
 export class Redlock {
-  readonly #locks: QuorumLocks;
+  readonly #locks: QuorumLocks | PerCallLocks;
 
   /**
    * @param clients One client for each independent Redis server. With several, a lock needs a majority of them. You can
@@ -90,10 +92,13 @@ export class Redlock {
     if (new Set(clients).size < clients.length)
       throw new RangeError('the same client is listed twice: pass one client for each Redis server');
     const world = checkRedlockOptions(options).world ?? worldOfClients(clients);
-    this.#locks = new QuorumLocks(
-      toInstances(clients),
-      world === undefined ? options : { ...options, world },
-    );
+    const instances = toInstances(clients);
+    const create = () => new QuorumLocks(instances, world === undefined ? options : { ...options, world });
+    this.#locks = isCloudflareWorker() ? new PerCallLocks(create) : create();
+  }
+
+  #run<T>(call: (locks: QuorumLocks) => T): T {
+    return this.#locks instanceof PerCallLocks ? this.#locks.run(call) : call(this.#locks);
   }
 
   /** The number of servers, how many of them must grant a lock, and how many may fail. */
@@ -143,7 +148,7 @@ export class Redlock {
     // This method isn't `async`, to avoid the cost of a second promise, so synchronous errors are turned into
     // rejections by hand.
     try {
-      return this.#locks.acquire(resources, normalizeLockOptions(options, more));
+      return this.#run((locks) => locks.acquire(resources, normalizeLockOptions(options, more)));
     } catch (error) {
       return Promise.reject(error);
     }
@@ -171,7 +176,7 @@ export class Redlock {
     resources: string | readonly string[],
     options?: TryOptions | number,
   ): Promise<Lock | undefined> {
-    return this.#locks.tryAcquire(resources, normalizeLockOptions(options));
+    return this.#run((locks) => locks.tryAcquire(resources, normalizeLockOptions(options)));
   }
 
   /**
@@ -211,7 +216,7 @@ export class Redlock {
   ): Promise<T> {
     const [options, more] = rest.slice(0, -1) as [(LockOptions | number)?, LockOptions?];
     const callback = checkCallback<T>('using', rest.at(-1));
-    return this.#locks.using(resources, normalizeLockOptions(options, more), callback);
+    return this.#run((locks) => locks.using(resources, normalizeLockOptions(options, more), callback));
   }
 
   /**
@@ -238,7 +243,7 @@ export class Redlock {
   ): Promise<Outcome<T>> {
     const [options] = rest.slice(0, -1) as [(TryOptions | number)?];
     const callback = checkCallback<T>('tryUsing', rest.at(-1));
-    return this.#locks.tryUsing(resources, normalizeLockOptions(options), callback);
+    return this.#run((locks) => locks.tryUsing(resources, normalizeLockOptions(options), callback));
   }
 
   /**
@@ -265,7 +270,9 @@ export class Redlock {
     if (typeof options !== 'object' || options === null)
       throw new TypeError('runOnce needs { periodMs } as its second argument');
     assertKnownOptionNames(options, ['periodMs', 'waitMs', ...HOLD_OPTION_NAMES], 'runOnce');
-    return runOnce(this.#locks, checkName(name), options, checkCallback<T>('runOnce', callback));
+    return this.#run((locks) =>
+      runOnce(locks, checkName(name), options, checkCallback<T>('runOnce', callback)),
+    );
   }
 
   /**
@@ -286,7 +293,9 @@ export class Redlock {
    */
   elect(name: string, callback: LockCallback<unknown>, options: ElectOptions = {}): Election {
     assertKnownOptionNames(options, ['onError', ...HOLD_OPTION_NAMES], 'elect');
-    return new Election(this.#locks, checkName(name), checkCallback('elect', callback), options);
+    return this.#run(
+      (locks) => new Election(locks, checkName(name), checkCallback('elect', callback), options),
+    );
   }
 
   /**
@@ -319,8 +328,8 @@ export class Redlock {
         ? {}
         : assertKnownOptionNames(first, ['waitMs', ...HOLD_OPTION_NAMES], 'adopt');
     const callback = typeof first === 'function' ? first : second;
-    if (callback === undefined) return this.#locks.adopt(ticket, options);
-    return this.#locks.usingAdopted(ticket, options, checkCallback<T>('adopt', callback));
+    if (callback === undefined) return this.#run((locks) => locks.adopt(ticket, options));
+    return this.#run((locks) => locks.usingAdopted(ticket, options, checkCallback<T>('adopt', callback)));
   }
 
   /**
@@ -337,7 +346,9 @@ export class Redlock {
    * ```
    */
   async inspect(name: string, options: InspectOptions = {}): Promise<LockHolder | undefined> {
-    return inspect(this.#locks, checkName(name), assertKnownOptionNames(options, ['slot'], 'inspect'));
+    return this.#run((locks) =>
+      inspect(locks, checkName(name), assertKnownOptionNames(options, ['slot'], 'inspect')),
+    );
   }
 
   /**
@@ -359,10 +370,12 @@ export class Redlock {
       throw new TypeError(
         'forceRelease needs { token }, the fencing token of the holder to remove: inspect() reports it',
       );
-    return forceRelease(
-      this.#locks,
-      checkName(name),
-      assertKnownOptionNames(options, ['token', 'slot'], 'forceRelease'),
+    return this.#run((locks) =>
+      forceRelease(
+        locks,
+        checkName(name),
+        assertKnownOptionNames(options, ['token', 'slot'], 'forceRelease'),
+      ),
     );
   }
 
@@ -416,7 +429,7 @@ export class Redlock {
  * ```
  */
 export function redisFence(client: LockClient, options: RedisFenceOptions = {}): RedisFence {
-  return new RedisFence(toInstance(client, 'guarded'), options);
+  return new RedisFence(toFenceInstance(client, 'guarded'), options);
 }
 
 /** @throws TypeError if `callback` isn't a function */

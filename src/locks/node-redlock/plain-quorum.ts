@@ -2,6 +2,8 @@
  * Runs tidelock's locks on the keys that the `redlock` package uses: a lock's key is its resource's name. Fencing
  * counters, queues and restart records are stored under `tidelock:`, in the same hash slot.
  */
+
+import { isCloudflareWorker } from '../../base/platform/runtime.ts';
 import type { Instance, Script } from '../../client/instance.ts';
 import { isNoScriptError } from '../../client/normalise-reply.ts';
 import { type LockClient, toInstances } from '../../client/to-instance.ts';
@@ -191,6 +193,8 @@ export function getSharedQuorum(
   settings: FullSettings,
   tuning?: LabOverrides,
 ): PlainQuorum {
+  // Requests can't share timers or promises there: see redlock/per-call-locks.ts.
+  if (isCloudflareWorker()) return new PlainQuorum([...clients], settings, tuning ?? {});
   let node = quorumCache;
   for (const client of clients) node = node.next.get(client) ?? addQuorumCacheNode(node, client);
   const { driftFactor, db, restart, quarantineNewServers } = settings;

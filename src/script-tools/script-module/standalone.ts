@@ -10,7 +10,7 @@ const CALL_SIGNATURES =
 /** Simplified copies of the types in `tidelock/scripts`. test/package checks them against real clients. */
 const STANDALONE_TYPES: readonly (readonly [name: string, parameters: readonly string[], type: string])[] = [
   ['Word', [], 'string | number | bigint | Uint8Array'],
-  ['ScriptClient', [], '{ eval: Function }'],
+  ['ScriptClient', [], '{ eval: Function } | { send: Function } | { customCommand: Function }'],
   [
     'BufferReply',
     ['Reply'],

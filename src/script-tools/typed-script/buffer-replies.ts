@@ -3,6 +3,7 @@
  * decoding them as UTF-8 loses data. Each client library has its own way to request Buffers.
  */
 import type { CommandArgument, Plain } from '../../base/plain/plain-reply.ts';
+import { type GlideClient, glideSenderOf, isGlideClient } from '../../client/native-client.ts';
 import type { ScriptClient } from './call.ts';
 
 /** The client-specific members that `ScriptClient` doesn't declare. */
@@ -32,8 +33,12 @@ interface EvalOptions {
  */
 const [BULK, STATUS] = [36, 43];
 
+export const BUFFERS_UNSUPPORTED =
+  'buffer() requires an ioredis, node-redis (4 or later) or GLIDE client, or an Engine';
+
 /** @throws TypeError if the client can't return Buffers */
 export function withBufferReplies(client: ScriptClient): ScriptClient {
+  if (isGlideClient(client)) return glideWithBufferReplies(client);
   const views = (client ?? {}) as ClientSpecificMembers;
   if (views.ioredis !== undefined && views.callBuffer !== undefined)
     return engineWithBufferReplies(client, views.callBuffer.bind(client));
@@ -41,9 +46,23 @@ export function withBufferReplies(client: ScriptClient): ScriptClient {
   if ('evalSha' in views && views.sendCommand !== undefined)
     return nodeRedis4WithBufferReplies(views) as ScriptClient;
   const { evalshaBuffer, evalBuffer } = views;
-  if (evalshaBuffer === undefined || evalBuffer === undefined)
-    throw new TypeError('buffer() requires an ioredis or node-redis (4 or later) client, or an Engine');
+  if (evalshaBuffer === undefined || evalBuffer === undefined) throw new TypeError(BUFFERS_UNSUPPORTED);
   return { evalsha: evalshaBuffer.bind(client), eval: evalBuffer.bind(client) };
+}
+
+function glideWithBufferReplies(client: GlideClient): ScriptClient {
+  const run =
+    (name: string) =>
+    (script: string, keyCount: number, ...args: string[]) =>
+      sendToGlideForBuffers(client, [name, script, String(keyCount), ...args]);
+  return { evalsha: run('EVALSHA'), eval: run('EVAL') };
+}
+
+export async function sendToGlideForBuffers(
+  client: GlideClient,
+  command: readonly string[],
+): Promise<unknown> {
+  return asBuffers((await glideSenderOf(client, { decoder: 0 })(command)) as Plain<Buffer>);
 }
 
 function engineWithBufferReplies(
@@ -61,7 +80,7 @@ function engineWithBufferReplies(
   } as unknown as ScriptClient;
 }
 
-/** Converts status replies to Buffers, because an Engine returns them as strings even from `callBuffer`. */
+/** Converts status replies to Buffers, which an Engine and GLIDE return as strings even when asked for Buffers. */
 export function asBuffers(reply: Plain<Buffer>): Plain<Buffer> {
   if (typeof reply === 'string') return Buffer.from(reply);
   return Array.isArray(reply) ? reply.map(asBuffers) : reply;

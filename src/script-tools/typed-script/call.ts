@@ -1,10 +1,20 @@
 /**
  * Sends a script through any supported client: ioredis, iovalkey or node-redis (standalone, Sentinel or cluster),
- * Upstash, or an embedded Engine.
+ * Bun, Valkey GLIDE, Upstash, or an embedded Engine.
  */
+
 import { type EmbeddedEngine, evaluateInEngine } from '../../client/engine.ts';
+import { evaluateWith } from '../../client/eval-command.ts';
 import type { Script } from '../../client/instance.ts';
 import { type EvalClient, rejectCallbackClient } from '../../client/ioredis.ts';
+import {
+  type BunClient,
+  bunSenderOf,
+  evaluateOnGlide,
+  type GlideClient,
+  isBunClient,
+  isGlideClient,
+} from '../../client/native-client.ts';
 import { evaluatorOf, type NodeRedisClient } from '../../client/node-redis.ts';
 import { isNoScriptError } from '../../client/normalise-reply.ts';
 import { evaluateOnUpstash, isUpstash, type UpstashClient } from '../../client/upstash.ts';
@@ -12,18 +22,33 @@ import type { KeysAndArguments } from './argument.ts';
 
 /**
  * A client that can run a script: ioredis, iovalkey or node-redis 4 and later (standalone, cluster or Sentinel),
- * `@upstash/redis`, or an `Engine`.
+ * Bun's `RedisClient`, Valkey GLIDE, `@upstash/redis`, or an `Engine`.
  */
-export type ScriptClient = EvalClient | NodeRedisClient | UpstashClient | EmbeddedEngine;
+export type ScriptClient =
+  | EvalClient
+  | NodeRedisClient
+  | BunClient
+  | GlideClient
+  | UpstashClient
+  | EmbeddedEngine;
 
-/** A pipeline or transaction, as returned by a client's `pipeline()` or `multi()`. */
+/** A pipeline or transaction, as returned by a client's `pipeline()` or `multi()`, or a batch of Valkey GLIDE. */
 export type ScriptPipeline =
+  | GlideBatch
   | { eval(source: string, numberOfKeys: number, ...args: string[]): unknown }
   | { eval(source: string, keys: string[], args: string[]): unknown }
   | {
       evalSha: unknown;
       eval(source: string, options: { readonly keys: string[]; readonly arguments: string[] }): unknown;
     };
+
+interface GlideBatch {
+  customCommand(args: string[]): unknown;
+}
+
+export function isGlideBatch(pipeline: object): pipeline is GlideBatch {
+  return hasMethod(pipeline, 'customCommand') && !isGlideClient(pipeline);
+}
 
 /** Casts to `string[]`. The clients also accept Buffers, but each declares that differently in its types. */
 export const castToStrings = (args: KeysAndArguments['keys']): string[] => args as unknown as string[];
@@ -55,11 +80,13 @@ export async function runScript(
   const { source, sha1 } = script;
   if (isUpstash(client))
     return evaluateOnUpstash(client, script, [buffersToStrings(argv.keys), buffersToStrings(argv.args)]);
+  if (isBunClient(client)) return evaluateWith(bunSenderOf(client), script, keys, args);
+  if (isGlideClient(client)) return evaluateOnGlide(client, script, [keys, args]);
   if (isNodeRedis(client)) return evaluatorOf(client)(script, keys, args);
   if (isEngine(client)) return bigintsToNumbers(evaluateInEngine(client, script, argv.keys, argv.args));
   if (!hasMethod(client, 'evalsha'))
     throw new TypeError(
-      'the first argument must be a client: ioredis, node-redis (4 or later), @upstash/redis or an Engine',
+      'the first argument must be a client: ioredis, node-redis (4 or later), Bun, GLIDE, @upstash/redis or an Engine',
     );
   rejectCallbackClient(client, 'the first argument', 'scripts');
   try {
@@ -80,7 +107,8 @@ export function bigintsToNumbers(reply: unknown): unknown {
 export function queueScript(pipeline: ScriptPipeline, source: string, argv: KeysAndArguments): void {
   const keys = castToStrings(argv.keys);
   const args = castToStrings(argv.args);
-  if (isUpstash(pipeline))
+  if (isGlideBatch(pipeline)) pipeline.customCommand(['EVAL', source, String(keys.length), ...keys, ...args]);
+  else if (isUpstash(pipeline))
     void pipeline.eval(source, buffersToStrings(argv.keys), buffersToStrings(argv.args));
   else if (isNodeRedis4Multi(pipeline)) queueInNodeRedis4(pipeline, ['EVAL', source], argv);
   else if ('evalSha' in pipeline) pipeline.eval(source, { keys, arguments: args });

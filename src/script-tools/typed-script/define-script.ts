@@ -67,7 +67,7 @@ export interface ClientScript<Args extends readonly unknown[] = readonly Command
    * Runs the script, and returns every string in the reply as a `Buffer`. Use it for binary replies, which decoding as
    * UTF-8 would corrupt.
    *
-   * @throws TypeError if the client can't return Buffers, which is the case for `@upstash/redis`.
+   * @throws TypeError if the client can't return Buffers, which is the case for Bun's client and `@upstash/redis`.
    *
    * @example
    * ```ts

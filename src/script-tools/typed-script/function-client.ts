@@ -2,15 +2,30 @@
 
 import type { Plain } from '../../base/plain/plain-reply.ts';
 import { rejectCallbackClient } from '../../client/ioredis.ts';
-import { isUpstash, send as sendToUpstash, type UpstashClient } from '../../client/upstash.ts';
+import {
+  bunSenderOf,
+  flattenMaps,
+  type GlideClient,
+  glideSenderOf,
+  isBunClient,
+  isGlideClient,
+  isGlideCluster,
+} from '../../client/native-client.ts';
+import { isUpstash, send as sendToUpstash } from '../../client/upstash.ts';
 import type { KeysAndArguments } from './argument.ts';
-import { asBuffers, withBufferReplies } from './buffer-replies.ts';
+import {
+  asBuffers,
+  BUFFERS_UNSUPPORTED,
+  sendToGlideForBuffers,
+  withBufferReplies,
+} from './buffer-replies.ts';
 import {
   bigintsToNumbers,
   buffersToStrings,
   castToStrings,
   hasMethod,
   isEngine,
+  isGlideBatch,
   isNodeRedis,
   isNodeRedis4Multi,
   queueInNodeRedis4,
@@ -29,12 +44,14 @@ export interface FunctionClient {
 
 /** @throws TypeError if `client` is not a supported client */
 export function createFunctionClient(client: ScriptClient): FunctionClient {
-  if (isUpstash(client)) return fromUpstash(client);
+  if (isUpstash(client)) return fromSender((args) => sendToUpstash(client, args), buffersToStrings);
+  if (isBunClient(client)) return fromSender(bunSenderOf(client), castToStrings);
+  if (isGlideClient(client)) return fromGlide(client);
   if (isNodeRedis(client)) return fromNodeRedis(client as unknown as NodeRedis);
   if (isEngine(client)) return fromEngine(client as unknown as Engine);
   if (!hasMethod(client, 'fcall'))
     throw new TypeError(
-      'the first argument must be a client: ioredis (5 or later), node-redis (4 or later), @upstash/redis or an Engine',
+      'the first argument must be a client: ioredis (5 or later), node-redis (4 or later), Bun, GLIDE, @upstash/redis or an Engine',
     );
   rejectCallbackClient(client, 'the first argument', 'functions');
   return fromIoredis(client as unknown as Ioredis);
@@ -46,14 +63,31 @@ const withKeyCount = ({ keys, args }: KeysAndArguments): KeysAndArguments['keys'
   ...args,
 ];
 
-function fromUpstash(client: UpstashClient): FunctionClient {
+/** For a client that has one server, and decodes every reply as text. */
+function fromSender(send: CommandSender, encode: typeof castToStrings): FunctionClient {
   return {
     call: async (name, args, wantsBuffers) => {
-      if (wantsBuffers)
-        throw new TypeError('buffer() requires an ioredis or node-redis (4 or later) client, or an Engine');
-      return sendToUpstash(client, ['FCALL', name, ...buffersToStrings(withKeyCount(args))]);
+      if (wantsBuffers) throw new TypeError(BUFFERS_UNSUPPORTED);
+      return send(['FCALL', name, ...encode(withKeyCount(args))]);
     },
-    masters: () => [(args) => sendToUpstash(client, args)],
+    masters: () => [send],
+  };
+}
+
+/** GLIDE itself sends FUNCTION LOAD and DELETE to every master of a cluster, but LIST to just one. */
+function fromGlide(client: GlideClient): FunctionClient {
+  const send = glideSenderOf(client);
+  const sendToMasters: CommandSender = async (args) => {
+    if (args[1] !== 'LIST' || !isGlideCluster(client)) return flattenMaps(await send(args));
+    const byAddress = await glideSenderOf(client, { route: 'allPrimaries' })(args);
+    return (byAddress as { readonly value: unknown }[]).flatMap(({ value }) => flattenMaps(value));
+  };
+  return {
+    call: (name, args, wantsBuffers) => {
+      const command = ['FCALL', name, ...castToStrings(withKeyCount(args))];
+      return wantsBuffers ? sendToGlideForBuffers(client, command) : send(command);
+    },
+    masters: () => [sendToMasters],
   };
 }
 
@@ -132,9 +166,10 @@ function fromNodeRedis(given: NodeRedis): FunctionClient {
   };
 }
 
-/** Queues FCALL in a pipeline or transaction of ioredis or node-redis. */
+/** Queues FCALL in a pipeline or transaction of ioredis, node-redis or GLIDE. */
 export function queueFunctionCall(pipeline: object, name: string, args: KeysAndArguments): void {
-  if (isNodeRedis4Multi(pipeline)) queueInNodeRedis4(pipeline, ['FCALL', name], args);
+  if (isGlideBatch(pipeline)) pipeline.customCommand(['FCALL', name, ...castToStrings(withKeyCount(args))]);
+  else if (isNodeRedis4Multi(pipeline)) queueInNodeRedis4(pipeline, ['FCALL', name], args);
   else if (hasMethod(pipeline, 'fCall'))
     void (pipeline as NodeRedis).fCall(name, {
       keys: castToStrings(args.keys),
@@ -144,6 +179,6 @@ export function queueFunctionCall(pipeline: object, name: string, args: KeysAndA
     void (pipeline as Ioredis).fcall(name, ...withKeyCount(args));
   else
     throw new TypeError(
-      'addTo() requires a pipeline or transaction of ioredis (5 or later) or node-redis (4 or later)',
+      'addTo() requires a pipeline or transaction of ioredis (5 or later), node-redis (4 or later) or GLIDE',
     );
 }

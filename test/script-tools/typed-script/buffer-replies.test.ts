@@ -39,6 +39,6 @@ it('buffer() returns Buffers with every supported client', async () => {
 it('buffer() rejects an unsupported client, and lists the supported ones', async () => {
   const client = { eval: async () => 0, evalsha: async () => 0 };
   await expect(pack.buffer(client, 'a')).rejects.toThrow(
-    new TypeError('buffer() requires an ioredis or node-redis (4 or later) client, or an Engine'),
+    new TypeError('buffer() requires an ioredis, node-redis (4 or later) or GLIDE client, or an Engine'),
   );
 });

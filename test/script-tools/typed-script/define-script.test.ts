@@ -144,7 +144,7 @@ it.each<[title: string, call: () => Promise<unknown>, message: string]>([
   [
     'a URL instead of a client',
     () => take('redis://127.0.0.1' as never, 'k', 1),
-    'the first argument must be a client: ioredis, node-redis (4 or later), @upstash/redis or an Engine',
+    'the first argument must be a client: ioredis, node-redis (4 or later), Bun, GLIDE, @upstash/redis or an Engine',
   ],
   [
     'a node-redis 3 client, without sending anything',

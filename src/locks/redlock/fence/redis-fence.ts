@@ -68,7 +68,7 @@ export class RedisFence {
    *
    * @throws {@link StaleToken} if a resource has already seen a larger token.
    */
-  async enter(fenced: Fenced, signal: AbortSignal = NEVER_ABORTED_SIGNAL): Promise<void> {
+  async enter(fenced: Fenced, signal: AbortSignal = new AbortController().signal): Promise<void> {
     assertFenced(fenced);
     const { resources, token } = fenced;
     const args = [String(token), String(this.#tokenIdleMs)];
@@ -105,7 +105,7 @@ export class RedisFence {
     source: string,
     keys: readonly string[],
     args: readonly (string | number)[] = [],
-    signal: AbortSignal = NEVER_ABORTED_SIGNAL,
+    signal: AbortSignal = new AbortController().signal,
   ): Promise<unknown> {
     assertFenced(fenced);
     // Require arrays, because a string would be spread into one key or argument per character.
@@ -160,8 +160,6 @@ export class RedisFence {
     return script;
   }
 }
-
-const NEVER_ABORTED_SIGNAL = new AbortController().signal;
 
 function createStaleTokenError(
   fenced: Fenced,

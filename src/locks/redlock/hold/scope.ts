@@ -3,6 +3,7 @@
  * and `close` and `resign` find the callbacks that they must not wait for.
  */
 import { AsyncLocalStorage } from 'node:async_hooks';
+import { isCloudflareWorker } from '../../../base/platform/runtime.ts';
 import type { HeldLock } from './held-lock.ts';
 
 /** One running callback, and the callbacks around it. */
@@ -28,8 +29,8 @@ class LockScopes {
       return await this.#storage.run(scope, callback);
     } finally {
       scope.isOpen = false;
-      // Before Node 24, an enabled AsyncLocalStorage slows down every promise in the process.
-      if (--this.#openCount === 0) this.#storage.disable();
+      // Before Node 24, an enabled AsyncLocalStorage slows down every promise in the process. Workers can't disable it.
+      if (--this.#openCount === 0 && !isCloudflareWorker()) this.#storage.disable();
     }
   }
 

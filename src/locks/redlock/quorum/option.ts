@@ -1,7 +1,8 @@
 /**
  * The options of the locks, with their defaults and validation. It is long because it documents every public option.
  */
-import { hostname } from 'node:os';
+
+import { readHostName } from '../../../base/platform/runtime.ts';
 import { RealWorld, type World } from '../../../base/world.ts';
 import type { FaultBudget } from '../core/quorum.ts';
 import { driftMs } from '../core/validity.ts';
@@ -311,7 +312,7 @@ export function resolveSettings(options: RedlockOptions): Settings {
     maxTtlMs,
     protectedTtlMs: options.maxTtlMs ?? DEFAULT_TTL_MS,
     waitsOutGrace: options.waitMs === undefined,
-    label: encodeLabel(options.label ?? `${hostname()}:${process.pid}`.slice(-MAX_LABEL_LENGTH)),
+    label: encodeLabel(options.label ?? `${readHostName()}:${process.pid}`.slice(-MAX_LABEL_LENGTH)),
     maxHoldMs: options.maxHoldMs === undefined ? Number.POSITIVE_INFINITY : checkMaxHold(options.maxHoldMs),
     tombstoneMs: checkInteger('tombstoneMs', options.tombstoneMs ?? 10_000, 0, MAX_DURATION_MS),
     counterIdleMs: checkInteger('counterIdleMs', options.counterIdleMs ?? 300_000, 1_000, MAX_DURATION_MS),

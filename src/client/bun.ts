@@ -1,0 +1,158 @@
+/**
+ * Adapts Bun's built-in `RedisClient` to `Instance`.
+ *
+ * When Bun 1.3 reconnects, it neither resends nor rejects the commands that were in flight. They receive the replies to
+ * later commands instead, so a request for a lock could be handed another request's grant. The locks therefore use
+ * duplicates of the user's client, and discard each one when it reconnects. That also leaves the client's only
+ * `onconnect` callback to the user.
+ */
+import { realSetImmediate } from '../base/event-loop.ts';
+import { createServerQueries } from './appendfsync.ts';
+import { connectionWatchOf } from './connection-watch.ts';
+import type { Send } from './direct-command.ts';
+import { evaluateWith } from './eval-command.ts';
+import type { Instance } from './instance.ts';
+import { type BunClient, bunSenderOf } from './native-client.ts';
+import { closeOnAbort, type SubscriptionSource, subscriptionMethodsOf } from './subscriber.ts';
+import { createEvaluateOnDisk, withSingleConnection } from './wait-aof.ts';
+
+interface Duplicate extends BunClient {
+  onconnect: () => void;
+  onclose: () => void;
+  connect(): Promise<unknown>;
+  close(): void;
+  subscribe(channel: string, listener: (message: string) => void): Promise<unknown>;
+  unsubscribe(channel?: string): Promise<unknown>;
+}
+
+const CONNECTION_LOST = 'the connection was lost';
+
+/** One for each of the user's clients, however many Redlock objects use it. */
+const connectionsByClient = new WeakMap<BunClient, LockConnection>();
+
+export function bunInstance(client: BunClient, name: string): Instance {
+  const connection = connectionsByClient.get(client) ?? new LockConnection(client);
+  connectionsByClient.set(client, connection);
+  const { subscribe, close } = subscriptionMethodsOf(client, subscriptionSourceOf(client));
+  let isUser = false;
+  const send: Send = (command) => {
+    if (!isUser) connection.userCount++;
+    isUser = true;
+    return connection.send(command);
+  };
+  const evaluate: Instance['evaluate'] = (script, keys, args) => evaluateWith(send, script, keys, args);
+  return {
+    name,
+    evaluate,
+    evaluateOnDisk: createEvaluateOnDisk({
+      withConnection: withSingleConnection({ evaluate, send }),
+      onLost: (callback) => connection.lossListeners.push(callback),
+    }),
+    ...createServerQueries(send),
+    subscribe,
+    close: () => {
+      if (isUser && --connection.userCount === 0) connection.discard();
+      isUser = false;
+      return close();
+    },
+    leaveReplica: (nowMs) => {
+      if (connectionWatchOf(client).tryStartReplicaReconnect(nowMs)) connection.discard();
+    },
+  };
+}
+
+/** The connection for lock scripts. It opens on demand, and doesn't keep the process alive while it is idle. */
+class LockConnection {
+  userCount = 0;
+  readonly lossListeners: (() => void)[] = [];
+  readonly #client: BunClient;
+  #openCount = 0;
+  #opening: Promise<Duplicate> | undefined;
+  #current: Duplicate | undefined;
+
+  constructor(client: BunClient) {
+    this.#client = client;
+  }
+
+  async send(command: readonly string[]): Promise<unknown> {
+    if (this.#current?.connected === false) {
+      this.discard();
+      connectionWatchOf(this.#client).lastError = new Error(CONNECTION_LOST);
+    }
+    const duplicate = await this.#open();
+    const reply = await bunSenderOf(duplicate)(command);
+    if (duplicate !== this.#current) throw new Error(CONNECTION_LOST);
+    return reply;
+  }
+
+  discard(): void {
+    const duplicate = this.#current;
+    if (duplicate === undefined) return;
+    this.#current = this.#opening = undefined;
+    for (const listener of this.lossListeners) listener();
+    duplicate.close();
+  }
+
+  #open(): Promise<Duplicate> {
+    this.#opening ??= this.#connect();
+    return this.#opening;
+  }
+
+  async #connect(): Promise<Duplicate> {
+    const watch = connectionWatchOf(this.#client);
+    const duplicate = await openDuplicate(this.#client, (hasReconnected) => {
+      if (duplicate !== this.#current) return;
+      this.discard();
+      // The server is back, so let holders reclaim their locks now.
+      if (hasReconnected) this.#open().catch(() => {});
+    }).catch((error: Error) => {
+      this.#opening = undefined;
+      watch.lastError = error;
+      throw error;
+    });
+    this.#current = duplicate;
+    watch.lastError = undefined;
+    if (this.userCount === 0) this.discard();
+    else if (this.#openCount++ > 0) watch.reconnectListeners.callAll();
+    return duplicate;
+  }
+}
+
+/**
+ * Opens a duplicate that closes instead of reconnecting, which rejects its unanswered commands. Bun calls `onconnect`
+ * before it handles any other reply, and reports a lost connection no sooner, unless it gives up.
+ */
+async function openDuplicate(
+  client: BunClient,
+  onLost: (hasReconnected: boolean) => void,
+): Promise<Duplicate> {
+  const duplicate = (await client.duplicate()) as Duplicate;
+  await duplicate.connect();
+  // Let the first connection's own `onconnect` pass.
+  await new Promise((resolve) => realSetImmediate(resolve));
+  duplicate.onconnect = () => {
+    onLost(true);
+    // Bun ignores `close` while it waits to reconnect, so this may be a duplicate that was closed before.
+    duplicate.close();
+  };
+  duplicate.onclose = () => onLost(false);
+  return duplicate;
+}
+
+function subscriptionSourceOf(client: BunClient): SubscriptionSource {
+  return {
+    resolveChannelName: async (channel) => channel,
+    serverOfChannel: () => '',
+    open: async (_, { signal, onLost, onMessage }) => {
+      const duplicate = await openDuplicate(client, () => onLost());
+      // Even a closed client keeps the process alive while it has subscriptions.
+      closeOnAbort(signal, () => duplicate.unsubscribe());
+      closeOnAbort(signal, () => duplicate.close());
+      if (signal.aborted) duplicate.close();
+      return {
+        subscribe: (channel) => duplicate.subscribe(channel, (message) => onMessage(channel, message)),
+        unsubscribe: (channel) => duplicate.unsubscribe(channel),
+      };
+    },
+  };
+}

@@ -1,0 +1,95 @@
+/**
+ * Adapts Valkey GLIDE, standalone or cluster, to `Instance`.
+ *
+ * GLIDE reconnects in native code, and never reports it. But the locks must know that the server may have changed before
+ * they count its reply. So each lock script also returns the identity of the server that ran it, and a new identity is
+ * reported as a reconnect. A standalone client doesn't resend commands, and a cluster client does so like ioredis's.
+ */
+import { createHash } from 'node:crypto';
+import { createServerQueries } from './appendfsync.ts';
+import { connectionWatchOf } from './connection-watch.ts';
+import type { Instance, Script } from './instance.ts';
+import {
+  evaluateOnGlide,
+  flattenMaps,
+  forgetSentScripts,
+  type GlideClient,
+  glideSenderOf,
+  isGlideCluster,
+} from './native-client.ts';
+
+/** GLIDE declares this member as private. */
+interface GlideInternals {
+  readonly config?: {
+    readonly addresses: readonly { readonly host: string; readonly port?: number }[];
+    readonly requestTimeout?: number;
+  };
+}
+
+/** Defines `id`. A restart changes the run ID, and a promotion the replication ID. It is empty if INFO is forbidden. */
+const IDENTIFY_LUA =
+  "local function id(s,f) return tostring(redis.pcall('INFO',s)):match(f..':(%w+)') or '' end";
+/** Forgetting an identity only costs one more restart check. */
+const MAX_IDENTITIES = 1_024;
+
+/** The servers that have answered each of the user's clients: the last one, or all nodes of a cluster. */
+const identitiesByClient = new WeakMap<GlideClient, Set<string>>();
+
+/** The adapter has no `subscribe`, so waiting callers poll. */
+export function glideInstance(client: GlideClient, name: string): Instance {
+  const { addresses = [], requestTimeout } = (client as GlideClient & GlideInternals).config ?? {};
+  const isCluster = isGlideCluster(client);
+  // With several addresses, a direct command may be answered by a replica.
+  const address = isCluster || addresses.length > 1 ? undefined : addresses[0];
+  const identifying = new WeakMap<Script, Script>();
+  return {
+    name: address === undefined ? name : `${address.host}:${address.port ?? 6379}`,
+    isCluster,
+    evaluate: async (script, keys, args) => {
+      const wrapped = identifying.get(script) ?? withIdentity(script);
+      identifying.set(script, wrapped);
+      const [identity, reply = null] = (await evaluateOnGlide(client, wrapped, [keys, args])) as [
+        string,
+        unknown,
+      ];
+      recordIdentity(client, identity || (await identifyConnection(client, keys[0])));
+      return reply;
+    },
+    maxQueueMs: () => requestTimeout,
+    ...(address && createServerQueries((command) => glideSenderOf(client)(command).then(flattenMaps))),
+  };
+}
+
+/** Makes a script return `{ identity, reply }`, and keeps its line numbers. */
+function withIdentity({ name, source }: Script): Script {
+  const wrapped = `${source.replace(/^(#!.*\n)?/, '$1local reply=(function() ')}
+end)() ${IDENTIFY_LUA} return {id('server','run_id')..id('replication','master_replid'),reply}`;
+  return { name, source: wrapped, sha1: createHash('sha1').update(wrapped).digest('hex') };
+}
+
+/** Identifies the connection instead, for a server that scripts can't identify. It is at least as new as the script's. */
+async function identifyConnection(client: GlideClient, key: string | undefined): Promise<string> {
+  const send = glideSenderOf(
+    client,
+    isGlideCluster(client) ? { route: { type: 'primarySlotKey', key } } : {},
+  );
+  const info = await send(['CLIENT', 'INFO']).catch((cause: Error) => {
+    throw new Error(`with GLIDE, locks need INFO or CLIENT INFO to detect restarts: ${cause.message}`, {
+      cause,
+    });
+  });
+  return String(info).split(' ', 2).join();
+}
+
+function recordIdentity(client: GlideClient, identity: string): void {
+  const identities = identitiesByClient.get(client) ?? new Set();
+  identitiesByClient.set(client, identities);
+  if (identities.has(identity)) return;
+  const isFirst = identities.size === 0;
+  // One address can lead back to an earlier server, which must then be checked again.
+  if (!isGlideCluster(client) || identities.size >= MAX_IDENTITIES) identities.clear();
+  identities.add(identity);
+  if (isFirst) return;
+  forgetSentScripts(client);
+  connectionWatchOf(client).reconnectListeners.callAll();
+}

@@ -1,0 +1,82 @@
+/**
+ * Gives each call of a Redlock its own QuorumLocks, for Cloudflare Workers. There, timers, promises and AbortControllers
+ * belong to the request that created them and stop with it, so calls must not share any. Nor may they be created while
+ * the Worker starts. Calls then compete through Redis, as those of different processes do.
+ */
+import { AsyncLocalStorage } from 'node:async_hooks';
+import type { QuorumLocks } from './quorum-locks.ts';
+import type { LockCounters } from './telemetry/event-reporter.ts';
+
+/**
+ * Calls are only remembered for `counters` and `close`. One whose request has ended may seem to run, or to hold its lock,
+ * forever, so the oldest are forgotten regardless.
+ */
+const MAX_REMEMBERED_CALLS = 256;
+
+export class PerCallLocks {
+  readonly #create: () => QuorumLocks;
+  /** A call inside a callback belongs to the same request, and may have to re-enter the callback's lock. */
+  readonly #enclosing = new AsyncLocalStorage<QuorumLocks>();
+  /** Whether each call is still running. A finished call is remembered while it holds a lock. */
+  readonly #calls = new Map<QuorumLocks, boolean>();
+  readonly #forgottenTotals = {
+    rounds: 0,
+    grants: 0,
+    refusals: 0,
+    extensions: 0,
+    losses: 0,
+    releases: 0,
+    held: 0,
+  };
+  #isClosed = false;
+
+  constructor(create: () => QuorumLocks) {
+    this.#create = create;
+  }
+
+  get quorum(): QuorumLocks['quorum'] {
+    return this.#create().quorum;
+  }
+
+  get instances(): readonly string[] {
+    return this.#create().instances;
+  }
+
+  get counters(): LockCounters {
+    const totals = { ...this.#forgottenTotals };
+    for (const { counters } of this.#calls.keys()) addTo(totals, counters);
+    return totals;
+  }
+
+  run<T>(call: (locks: QuorumLocks) => T): T {
+    const enclosing = this.#enclosing.getStore();
+    if (enclosing !== undefined) return call(enclosing);
+    this.#forgetFinishedCalls();
+    const locks = this.#create();
+    if (this.#isClosed) void locks.close();
+    const result = this.#enclosing.run(locks, call, locks);
+    this.#calls.set(locks, true);
+    // An election isn't a promise, and runs until it is closed.
+    if (!(result instanceof Promise)) return result;
+    return result.finally(() => this.#calls.has(locks) && this.#calls.set(locks, false)) as T;
+  }
+
+  async close(...options: Parameters<QuorumLocks['close']>): Promise<void> {
+    this.#isClosed = true;
+    this.#forgetFinishedCalls();
+    await Promise.all([...this.#calls.keys()].map((locks) => locks.close(...options)));
+  }
+
+  #forgetFinishedCalls(): void {
+    for (const [locks, isRunning] of this.#calls) {
+      const { counters } = locks;
+      if ((isRunning || counters.held > 0) && this.#calls.size < MAX_REMEMBERED_CALLS) continue;
+      this.#calls.delete(locks);
+      addTo(this.#forgottenTotals, { ...counters, held: 0 });
+    }
+  }
+}
+
+function addTo(totals: Record<keyof LockCounters, number>, counters: LockCounters): void {
+  for (const name of Object.keys(totals) as (keyof LockCounters)[]) totals[name] += counters[name];
+}
