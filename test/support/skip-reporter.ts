@@ -6,6 +6,7 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Reporter, TestModule } from 'vitest/node';
 import { chromiumPath, findOnPath, findServer, POSTGRES_BIN, TEST_DATABASES_DIRECTORY } from './installed.ts';
+import { isInstalled } from './runtimes.ts';
 
 declare module 'vitest' {
   interface TaskMeta {
@@ -28,6 +29,7 @@ function findMissingPrograms(): readonly string[] {
     ...(existsSync(join(TEST_DATABASES_DIRECTORY, 'node_modules/better-sqlite3'))
       ? []
       : ['the database drivers']),
+    ...(['bun', 'deno', 'glide', 'wrangler'] as const).filter((name) => !isInstalled(name)),
   ];
 }
 

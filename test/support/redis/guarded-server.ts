@@ -112,8 +112,9 @@ function readyOutput(
  */
 function setRef(guard: ChildProcessWithoutNullStreams, how: 'ref' | 'unref'): void {
   guard[how]();
+  // In Bun, not every stream has these methods.
   for (const stream of [guard.stdin, guard.stdout, guard.stderr])
-    (stream as unknown as Record<typeof how, () => void>)[how]();
+    (stream as unknown as Partial<Record<typeof how, () => void>>)[how]?.();
 }
 
 /** Below the ephemeral port range, where an outgoing connection could take the port before the server binds it. */

@@ -6,6 +6,7 @@ import Redlock5 from 'redlock';
 import DropIn from '../../../../src/node-redlock.ts';
 import { type LockClient, Redlock } from '../../../../src/redlock.ts';
 import { MASTER_NAME } from '../../../support/redis/redis-sentinel.ts';
+import { loadGlide } from '../../../support/runtimes.ts';
 import type { Defer, Deployment } from './deployment.ts';
 import { optionOf, type Setup } from './table.ts';
 
@@ -39,12 +40,22 @@ export interface ApplicationOptions {
 
 type Client = LockClient & { get(key: string): Promise<unknown> };
 
+const OPENERS: Record<Setup['api'], typeof openIoredis> = {
+  ioredis: openIoredis,
+  'node-redis 4.7': openNodeRedis,
+  'node-redis 6': openNodeRedis,
+  Bun: openBun,
+  GLIDE: openGlide,
+  Deno: openIoredis,
+  'drop-in': openIoredis,
+};
+
 export async function startApplication(
   setup: Setup,
   { ports }: Deployment,
   { reconnectMs, isRedlock5, defer }: ApplicationOptions & { readonly defer: Defer },
 ): Promise<Application> {
-  const open = setup.api.startsWith('node-redis') ? openNodeRedis : openIoredis;
+  const open = OPENERS[setup.api];
   const clients = await Promise.all(ports.map((port) => open(setup, port, { reconnectMs, defer })));
   const get = (key: string) => Promise.all(clients.map((client) => client.get(key)));
   const { options = {} } = optionOf(setup);
@@ -122,4 +133,29 @@ async function openNodeRedis(
   defer(() => (client.destroy ?? client.disconnect).call(client));
   await client.connect();
   return client as Client;
+}
+
+/** Bun has no option for the delay before it reconnects. */
+async function openBun(_: Setup, port: number, { defer }: Opening): Promise<Client> {
+  const { Bun } = globalThis as unknown as {
+    Bun: { RedisClient: new (url: string) => Client & { close(): void } };
+  };
+  const client = new Bun.RedisClient(`redis://${HOST}:${port}`);
+  defer(() => client.close());
+  return client;
+}
+
+async function openGlide(
+  { deployment }: Setup,
+  port: number,
+  { reconnectMs, defer }: Opening,
+): Promise<Client> {
+  const { GlideClient, GlideClusterClient } = loadGlide();
+  const client = await (deployment === 'Cluster' ? GlideClusterClient : GlideClient).createClient({
+    addresses: [{ host: HOST, port }],
+    connectionBackoff: { numberOfRetries: 1, factor: reconnectMs, exponentBase: 1 },
+    advancedConfiguration: { connectionTimeout: 20_000 },
+  });
+  defer(() => client.close());
+  return client;
 }

@@ -5,7 +5,8 @@
 import { parseArgs } from 'node:util';
 import { ManualWorld } from '../../../../src/base/world.ts';
 import { SEED } from '../../../support/seed.ts';
-import { missingPrograms, runSetup } from './run.ts';
+import { runSetupInItsRuntime } from './other-runtime.ts';
+import { missingPrograms } from './run.ts';
 import { allSetups, pairwiseSetups, titleOf } from './table.ts';
 
 const { values, positionals } = parseArgs({
@@ -28,7 +29,7 @@ console.log(`${total} combinations with seed ${values.seed}`);
 async function work(): Promise<void> {
   for (let setup = setups.shift(); setup !== undefined; setup = setups.shift())
     try {
-      console.log(`ok    ${titleOf(setup)}: ${await runSetup(setup)}`);
+      console.log(`ok    ${titleOf(setup)}: ${await runSetupInItsRuntime(setup)}`);
     } catch (error) {
       failures++;
       console.log(`FAIL  ${titleOf(setup)}: ${(error as Error).message}`);

@@ -8,6 +8,7 @@ import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { LockUnavailable, Redlock } from '../../../../src/redlock.ts';
 import { findOnPath } from '../../../support/installed.ts';
+import { isInstalled } from '../../../support/runtimes.ts';
 import { type Application, type ApplicationOptions, type Holding, startApplication } from './application.ts';
 import {
   AFFECTED_TAG,
@@ -39,6 +40,12 @@ const RUN_LIMIT_MS = 150_000;
 /** The events that lose nothing and are over before a lock with a TTL of 8 s must be renewed. */
 const HARMLESS: readonly Setup['event'][] = ['CLIENT KILL', 'slow replies'];
 
+const RUNTIMES: Partial<Record<Setup['api'], 'bun' | 'deno' | 'glide'>> = {
+  Bun: 'bun',
+  Deno: 'deno',
+  GLIDE: 'glide',
+};
+
 const OLD_MASTER = /connected to a replica|ECONNREFUSED/;
 
 /** Returns the messages of an error and its causes. The drop-in's errors contain whole clients, which take long to print. */
@@ -54,7 +61,11 @@ export function missingPrograms(setup: Setup): readonly string[] {
     'redis-server',
     ...(setup.deployment.includes('twemproxy') ? ['nutcracker'] : []),
   ];
-  return programs.filter((program) => findOnPath(program) === undefined);
+  const runtime = RUNTIMES[setup.api];
+  return [
+    ...programs.filter((program) => findOnPath(program) === undefined),
+    ...(runtime === undefined || isInstalled(runtime) ? [] : [runtime]),
+  ];
 }
 
 /** Resolves to a description of what was seen. @throws if a guarantee is violated */

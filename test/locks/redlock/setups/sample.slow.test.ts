@@ -2,16 +2,23 @@
 import { describe, it } from 'vitest';
 import { ManualWorld } from '../../../../src/base/world.ts';
 import { SEED } from '../../../support/seed.ts';
-import { missingPrograms, runSetup } from './run.ts';
-import { DEPLOYMENTS, pairwiseSetups, refusalOf, titleOf } from './table.ts';
+import { runSetupInItsRuntime } from './other-runtime.ts';
+import { missingPrograms } from './run.ts';
+import { DEPLOYMENTS, pairwiseSetups, refusalOf, type Setup, titleOf } from './table.ts';
 
 const world = new ManualWorld({ seed: Number(SEED) });
 const all = pairwiseSetups(() => world.random());
-/** One of each deployment. They run side by side, because they spend most of their time in grace periods. */
-const sample = Object.keys(DEPLOYMENTS).flatMap((name) => {
+/**
+ * One of each deployment, each with a different API if possible. They run side by side, because they spend most of their
+ * time in grace periods.
+ */
+const sample: Setup[] = [];
+for (const name of Object.keys(DEPLOYMENTS)) {
   const working = all.filter((setup) => setup.deployment === name && refusalOf(setup) === undefined);
-  return working[Math.floor(world.random() * working.length)] ?? [];
-});
+  const withNewApi = working.filter((setup) => sample.every(({ api }) => api !== setup.api));
+  const choices = withNewApi.length > 0 ? withNewApi : working;
+  sample.push(choices[Math.floor(world.random() * choices.length)] as Setup);
+}
 
 describe(`the locks keep their guarantees in a sample of option and server combinations (seed ${SEED})`, {
   concurrent: true,
@@ -22,7 +29,7 @@ describe(`the locks keep their guarantees in a sample of option and server combi
     it.skipIf(missing.length > 0)(
       titleOf(setup) + missing.map((name) => ` (needs ${name})`).join(''),
       async () => {
-        await runSetup(setup);
+        await runSetupInItsRuntime(setup);
       },
     );
   }

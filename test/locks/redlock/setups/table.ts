@@ -8,6 +8,9 @@ export const APIS = {
   ioredis: '`Redlock` on ioredis',
   'node-redis 4.7': '`Redlock` on node-redis 4.7',
   'node-redis 6': '`Redlock` on node-redis 6',
+  Bun: "`Redlock` on Bun's built-in client",
+  GLIDE: '`Redlock` on Valkey GLIDE',
+  Deno: '`Redlock` on ioredis, in Deno',
   'drop-in': '`tidelock/node-redlock` on ioredis, beside redlock 5',
 } as const;
 
@@ -82,6 +85,11 @@ function allBut<Column extends keyof Setup>(column: Column, ...values: Setup[Col
 export const IMPOSSIBLE: readonly (readonly [Pattern, why: string])[] = [
   [{ api: ['node-redis 4.7'], deployment: ['Sentinel'] }, 'node-redis 4 has no Sentinel client'],
   [
+    { api: ['Bun'], deployment: ['Sentinel', 'Cluster', ...PROXIES] },
+    "Bun's client supports neither Sentinel, Cluster nor twemproxy",
+  ],
+  [{ api: ['GLIDE'], deployment: ['Sentinel', ...PROXIES] }, 'GLIDE supports neither Sentinel nor twemproxy'],
+  [
     { api: ['drop-in'], option: ['maxTtlMs', 'waitForDisk', 'tolerate'] },
     'the drop-in has no `maxTtlMs`, `waitForDisk` or `tolerate`',
   ],
@@ -102,6 +110,11 @@ export const REFUSED: readonly { when: Pattern; error: RegExp; why: string }[] =
     when: { api: ['drop-in'], deployment: ['sharded twemproxy'] },
     error: /a proxy in front of several shards/,
     why: 'redlock and the drop-in would store a lock on different shards. If no process uses redlock, set `allowShardingProxy: true`. Up to eight names can succeed before the error, if both would store them on the same shard',
+  },
+  {
+    when: { api: ['GLIDE'], option: ['waitForDisk'] },
+    error: /does not support waitForDisk/,
+    why: "GLIDE doesn't report whether it has reconnected between a script and its `WAITAOF`",
   },
   {
     when: { option: ['waitForDisk'], deployment: ['Cluster'] },
@@ -135,7 +148,11 @@ export const UNPROTECTED: readonly Pattern[] = [
 export const STRANDED: readonly Pattern[] = [
   { event: ['failover'], api: ['node-redis 4.7'], deployment: ['Cluster'] },
   { event: ['planned failover'], deployment: PROXIES },
-  { event: ['planned failover'], api: NODE_REDIS, deployment: allBut('deployment', 'Sentinel', 'Cluster') },
+  {
+    event: ['planned failover'],
+    api: [...NODE_REDIS, 'GLIDE'],
+    deployment: allBut('deployment', 'Sentinel', 'Cluster'),
+  },
 ];
 
 /** The combinations in which only a process that used the server before the event is safe (`witnessed-loss`). */
@@ -225,10 +242,12 @@ export function pairwiseSetups(random: () => number): readonly Setup[] {
     for (const pair of pairs) uncovered.delete(pair);
     chosen.push(setup);
   }
-  const refused = REFUSED.flatMap(({ when }) =>
-    (when.deployment ?? []).flatMap(
+  const refused = REFUSED.flatMap(({ when, error }) =>
+    (when.deployment ?? ['one server' as const]).flatMap(
       (deployment) =>
-        shuffled.find(({ setup }) => matches(setup, { ...when, deployment: [deployment] }))?.setup ?? [],
+        shuffled.find(
+          ({ setup }) => matches(setup, { ...when, deployment: [deployment] }) && refusalOf(setup) === error,
+        )?.setup ?? [],
     ),
   );
   return [...chosen, ...refused];
