@@ -30,7 +30,7 @@ import type { LockCallback } from './redlock/using.ts';
 export type TryOptions = Omit<LockOptions, 'waitMs' | 'retry'>;
 
 /** Options for `adopt`. Here, `ttlMs` defaults to the TTL with which the sender acquired the lock. */
-export type AdoptOptions = Pick<LockOptions, 'ttlMs' | 'waitMs' | 'label' | 'maxHoldMs' | 'signal'>;
+export type AdoptOptions = Pick<LockOptions, 'ttlMs' | 'waitMs' | 'label' | 'maxHoldMs' | 'signal' | 'renew'>;
 
 /** Options for `close`. */
 export interface CloseOptions {
@@ -326,7 +326,7 @@ export class Redlock {
     const options =
       typeof first === 'function'
         ? {}
-        : assertKnownOptionNames(first, ['waitMs', ...HOLD_OPTION_NAMES], 'adopt');
+        : assertKnownOptionNames(first, ['waitMs', 'renew', ...HOLD_OPTION_NAMES], 'adopt');
     const callback = typeof first === 'function' ? first : second;
     if (callback === undefined) return this.#run((locks) => locks.adopt(ticket, options));
     return this.#run((locks) => locks.usingAdopted(ticket, options, checkCallback<T>('adopt', callback)));

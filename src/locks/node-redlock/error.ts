@@ -1,6 +1,7 @@
 /** The errors and statistics of the `redlock` package, built from the replies that tidelock's locks report. */
 import type { Cluster, Redis } from 'ioredis';
 import { enableCrossCopyInstanceof } from '../../base/error.ts';
+import { SKIP_GRACE_ADVICE } from '../redlock/failure/advice.ts';
 import { describeVote } from '../redlock/failure/describe-vote.ts';
 import type { Verdict } from '../redlock/failure/error.ts';
 import type { ReleaseVerdict } from '../redlock/failure/release-vote.ts';
@@ -88,12 +89,25 @@ export class UnconfirmedReleaseError extends Error {
   }
 }
 
-export function createNoQuorumError(attempts: readonly ExecutionStats[], cause?: unknown): ExecutionError {
+/** @param graceMs the time left in a grace period, if that is why the operation has failed */
+export function createNoQuorumError(
+  attempts: readonly ExecutionStats[],
+  cause?: unknown,
+  graceMs = 0,
+): ExecutionError {
   return new ExecutionError(
-    'The operation was unable to achieve a quorum during its retry window.',
+    NO_QUORUM_MESSAGE + describeGrace(graceMs),
     attempts.map((stats) => Promise.resolve(stats)),
     cause === undefined ? undefined : { cause },
   );
+}
+
+export const NO_QUORUM_MESSAGE = 'The operation was unable to achieve a quorum during its retry window.';
+
+function describeGrace(leftMs: number): string {
+  if (leftMs === 0) return '';
+  const seconds = Math.ceil(leftMs / 1_000);
+  return ` Redis has restarted or failed over, and grants no locks during a grace period, for ${seconds} s more. ${SKIP_GRACE_ADVICE}.`;
 }
 
 export function createAlreadyExpiredError(cause?: unknown): ExecutionError {

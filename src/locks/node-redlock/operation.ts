@@ -6,7 +6,8 @@ import type { World } from '../../base/world.ts';
 import { driftAllowanceMs } from '../redlock/core/ballot.ts';
 import { Deadline } from '../redlock/core/deadline.ts';
 import { recoveryReadCountOf } from '../redlock/core/quorum.ts';
-import { LockLost, LockUnavailable } from '../redlock/failure/error.ts';
+import { graceLeftMs } from '../redlock/failure/advice.ts';
+import { LockLost, LockUnavailable, type Verdict } from '../redlock/failure/error.ts';
 import type { HeldLock } from '../redlock/hold/held-lock.ts';
 import type { Release } from '../redlock/hold/release.ts';
 import { LinkedList } from '../redlock/instance/linked-list.ts';
@@ -24,6 +25,7 @@ import {
   statsOf,
   UnconfirmedReleaseError,
 } from './error.ts';
+import { GraceWait, pauseLeftMs } from './grace-wait.ts';
 import { ACQUIRED_STATE_KEY, type AcquiredLockState, Lock, type LockOwner, parseLockValue } from './lock.ts';
 import type { PlainQuorum } from './plain-quorum.ts';
 import {
@@ -54,7 +56,9 @@ export class Operation implements RetryPolicy {
   readonly #failedAttempts: ExecutionStats[] = [];
   #latestStats: ExecutionStats | undefined;
   #refusalCount = 0;
+  #outageCount = 0;
   #startMs = 0;
+  #graceWait: GraceWait | undefined;
 
   constructor(redlock: LockOwner, quorum: PlainQuorum, settings: FullSettings, resources: string[]) {
     this.#redlock = redlock;
@@ -78,7 +82,7 @@ export class Operation implements RetryPolicy {
     this.#startMs = this.#world.monotonicMs();
     // The call waits in the queue for as long as its retries would take. Its last attempt doesn't wait for anybody.
     const firstWaitMs = retries * this.meanDelayMs;
-    for (let waitMs = firstWaitMs; ; waitMs = 0) {
+    for (let waitMs = firstWaitMs; ; ) {
       try {
         const { held } = await this.#quorum.acquire(this.#sortedResources, duration, waitMs, this);
         // Let the next caller in this process queue in Redis, because any process can release a rebuilt lock.
@@ -92,13 +96,47 @@ export class Operation implements RetryPolicy {
         return this.#createLock(held, given);
       } catch (error) {
         if (!(error instanceof LockUnavailable)) throw error;
-        if (waitMs > 0 && (error.isContention || this.#refusalCount <= retries)) continue;
-        this.#padFailedAttemptsTo(retries + 1);
-        if (error.isContention && this.#quorum.clients.length > 1)
-          await this.#quorum.awaitPendingReleases(this.#sortedResources, duration);
-        throw this.#createNoQuorumError(error);
+        const nextWaitMs = await this.#prepareRetry(error, waitMs, firstWaitMs);
+        if (nextWaitMs === undefined) throw await this.#giveUp(error, duration);
+        waitMs = nextWaitMs;
       }
     }
+  }
+
+  /** Resolves to how long the next try may wait for the lock, or to undefined if the retries are used up. */
+  async #prepareRetry(
+    error: LockUnavailable,
+    waitMs: number,
+    firstWaitMs: number,
+  ): Promise<number | undefined> {
+    if (this.#waitsOut(error.verdicts)) {
+      await this.#graceWait?.untilNextAttempt(error.verdicts);
+      this.#startMs = this.#world.monotonicMs();
+      return firstWaitMs;
+    }
+    // The time for retries begins again after a grace period.
+    const leftMs = this.#startMs + firstWaitMs - this.#world.monotonicMs();
+    if (error.isContention) return waitMs === 0 ? undefined : this.#graceWait ? Math.max(0, leftMs) : 0;
+    // During an outage, each attempt can take as long as the client queues it.
+    const retries = maxRetriesOf(this.#settings);
+    if (this.#refusalCount > retries || ++this.#outageCount > retries) return undefined;
+    if (waitMs === 0) await sleep(this.#world, this.delayMs());
+    return 0;
+  }
+
+  async #giveUp(error: LockUnavailable, duration: number): Promise<ExecutionError> {
+    this.#padFailedAttemptsTo(maxRetriesOf(this.#settings) + 1);
+    if (error.isContention && this.#quorum.clients.length > 1)
+      await this.#quorum.awaitPendingReleases(this.#sortedResources, duration);
+    const graceMs = graceLeftMs(error.verdicts, this.#quorum.locks.quorum);
+    return createNoQuorumError(this.#failedAttempts, error, graceMs);
+  }
+
+  #waitsOut(verdicts: readonly Verdict[]): boolean {
+    const { context } = this.#quorum.locks;
+    if (pauseLeftMs(context, verdicts) === 0) return false;
+    this.#graceWait ??= new GraceWait(context, maxRetriesOf(this.#settings) + 1);
+    return this.#graceWait.covers(verdicts);
   }
 
   get meanDelayMs(): number {
@@ -109,7 +147,11 @@ export class Operation implements RetryPolicy {
     return retryDelayMsOf(this.#settings, this.#world.random());
   }
 
-  onRefusal(replies: readonly ServerVerdict[]): void {
+  onRefusal(replies: readonly Verdict[]): void {
+    if (this.#waitsOut(replies)) {
+      this.#startMs = this.#world.monotonicMs();
+      return;
+    }
     this.#refusalCount++;
     this.#latestStats = this.#emitVoteErrors(replies);
     this.#padFailedAttemptsTo(Math.min(this.#countStartedRetryDelays(), maxRetriesOf(this.#settings)));
@@ -139,7 +181,9 @@ export class Operation implements RetryPolicy {
     for (let attempt = 0; ; attempt++) {
       if (lock.expiration < this.#world.nowMs()) throw createAlreadyExpiredError(held?.lossError);
       try {
-        const replacement = await this.#extendOnce(lock, held, duration);
+        const extending = this.#extendOnce(lock, held, duration);
+        this.#quorum.flush();
+        const replacement = await extending;
         lock.expiration = 0;
         return replacement;
       } catch (error) {
@@ -160,6 +204,7 @@ export class Operation implements RetryPolicy {
     const expiration = isOwn ? held.expiresAtMs : lock.expiration;
     lock.expiration = 0;
     const releasing = isOwn ? held.release() : this.#releaseRebuilt(lock);
+    this.#quorum.flush();
     const link = pending.add(releasing);
     let released: Release;
     try {

@@ -1,6 +1,6 @@
 /**
  * Runs tidelock's locks on the keys that the `redlock` package uses: a lock's key is its resource's name. Fencing
- * counters, queues and restart records are stored under `tidelock:`, in the same hash slot.
+ * counters, queues and restart records are stored under `tidelock:` or `tidelockPrefix`, in the same hash slot.
  */
 
 import { isCloudflareWorker } from '../../base/platform/runtime.ts';
@@ -28,7 +28,7 @@ import { parseLockValue } from './lock.ts';
 import type { FullSettings } from './settings.ts';
 import { ShardCheck } from './shard-check.ts';
 
-const BOOKKEEPING_KEY_PREFIX = 'tidelock:';
+const DEFAULT_PREFIX = 'tidelock:';
 const MAX_CLOCK_RATE_BOUND = 0.25;
 
 /** Overrides with which the lock-safety lab matches the grace period to its short TTLs. */
@@ -51,7 +51,7 @@ export class PlainQuorum {
     settings: FullSettings,
     { options, safeguardOverrides }: LabOverrides,
   ) {
-    const { driftFactor, db, restart, quarantineNewServers } = settings;
+    const { driftFactor, db, restart, quarantineNewServers, tidelockPrefix = DEFAULT_PREFIX } = settings;
     const world = worldOfClients(clients);
     const instances = toInstances(clients.map(lockClientOf));
     this.clients = clients;
@@ -61,7 +61,7 @@ export class PlainQuorum {
     this.locks = new QuorumLocks(
       withDatabaseVotes(instances, databases),
       {
-        prefix: BOOKKEEPING_KEY_PREFIX,
+        prefix: tidelockPrefix,
         // redlock asks all servers at once, and old clients would split the votes with a quorum that is asked first.
         spareAfterMs: 0,
         clockRateBound: Math.min(Math.max(driftFactor / 2, 0), MAX_CLOCK_RATE_BOUND),
@@ -84,7 +84,7 @@ export class PlainQuorum {
   /**
    * Acquires a lock.
    * @param resources sorted, and without duplicates
-   * @param waitMs how long to wait for a release. A grace period doesn't extend it, because the call can't be cancelled
+   * @param waitMs how long to wait for a release. The caller waits for a grace period itself
    * @throws LockUnavailable
    */
   acquire(
@@ -111,6 +111,11 @@ export class PlainQuorum {
     );
     await askAll(context, { request, ttlMs, parse: () => true, isEnough: () => false });
     await context.endOfTurn.whenDrained();
+  }
+
+  /** Passes the batched requests to the clients, so that a command that the caller sends next can't overtake them. */
+  flush(): void {
+    for (const batcher of this.locks.context.batchers) batcher.flush();
   }
 
   /** Whether a cluster would reject a script with all these keys. */
@@ -150,28 +155,34 @@ export class PlainQuorum {
   }
 
   #keysOf(resource: string): ResourceKeys {
+    const { prefix } = this.locks.context.settings;
     const key = this.#keyPrefix + resource;
-    let keys = keysOf(BOOKKEEPING_KEY_PREFIX, key);
+    let keys = keysOf(prefix, key);
     if (key === '' || key.includes('{') || key.includes('}')) {
       // A name with stray braces can't be its own hash tag, so use a number from the same slot.
       const slots = this.#slotRecords();
       const slot = slots.slotOf(resource);
       if (slots.slotOf(keys.tokenCounter) !== slot)
-        keys = keysOf(`${BOOKKEEPING_KEY_PREFIX}slot:`, `{${slots.tagOf(slot)}}${key}`);
+        keys = keysOf(`${prefix}slot:`, `{${slots.tagOf(slot)}}${key}`);
     }
     const { tokenCounter, queue, tombstonePrefix } = keys;
     return { resource, lock: resource, tokenCounter, queue, tombstonePrefix, channel: queue };
   }
 
   #slotRecords(): SlotRecordKeys {
-    this.#cachedSlotRecords ??= new SlotRecordKeys(BOOKKEEPING_KEY_PREFIX, this.#keyPrefix);
+    this.#cachedSlotRecords ??= new SlotRecordKeys(this.locks.context.settings.prefix, this.#keyPrefix);
     return this.#cachedSlotRecords;
   }
 }
 
 /** The settings that a quorum depends on. The others can differ from call to call. */
 type QuorumSettings = {
-  readonly [Name in 'driftFactor' | 'db' | 'restart' | 'quarantineNewServers']: FullSettings[Name];
+  readonly [Name in
+    | 'driftFactor'
+    | 'db'
+    | 'restart'
+    | 'quarantineNewServers'
+    | 'tidelockPrefix']: FullSettings[Name];
 };
 
 /** A trie with one level for each client, so that an entry is collected with any of its clients. */
@@ -192,14 +203,19 @@ export function getSharedQuorum(
   if (isCloudflareWorker()) return new PlainQuorum([...clients], settings, tuning ?? {});
   let node = quorumCache;
   for (const client of clients) node = node.next.get(client) ?? addQuorumCacheNode(node, client);
-  const { driftFactor, db, restart, quarantineNewServers } = settings;
+  const { driftFactor, db, restart, quarantineNewServers, tidelockPrefix } = settings;
   for (let i = 0; i < node.quorums.length; i++) {
     const entry = node.quorums[i] as QuorumCacheNode['quorums'][number];
     const isSame = entry.driftFactor === driftFactor && entry.db === db && entry.restart === restart;
-    if (isSame && entry.quarantineNewServers === quarantineNewServers) return entry.quorum;
+    if (
+      isSame &&
+      entry.quarantineNewServers === quarantineNewServers &&
+      entry.tidelockPrefix === tidelockPrefix
+    )
+      return entry.quorum;
   }
   const quorum = new PlainQuorum([...clients], settings, tuning ?? {});
-  node.quorums.push({ driftFactor, db, restart, quarantineNewServers, quorum });
+  node.quorums.push({ driftFactor, db, restart, quarantineNewServers, tidelockPrefix, quorum });
   return quorum;
 }
 

@@ -184,7 +184,7 @@ export class Redlock extends EventEmitter {
   /** Finishes any releases, and quits all clients. Locks that you still hold stay in Redis until they expire. */
   quit(callback?: locks.Callback<void>): Promise<void> {
     const quitAll = async (): Promise<unknown> => {
-      // Requests are batched, so QUIT could overtake a release that the caller hasn't awaited.
+      // A release that the caller hasn't awaited may need a second request, such as after NOSCRIPT.
       if (this[UNFINISHED_RELEASES_KEY].size > 0)
         await Promise.allSettled(this[UNFINISHED_RELEASES_KEY].toArray());
       // redlock 4 resolves to the replies, although the types of all versions say `void`.

@@ -1,5 +1,5 @@
 /** The settings of the drop-in for `redlock`, with that package's defaults. */
-import type { RedlockOptions } from '../redlock/quorum/option.ts';
+import { checkPrefix, type RedlockOptions } from '../redlock/quorum/option.ts';
 
 /** Settings for a `Redlock`, or for one call. */
 export interface Settings extends Pick<RedlockOptions, 'restart' | 'quarantineNewServers'> {
@@ -40,6 +40,12 @@ export interface Settings extends Pick<RedlockOptions, 'restart' | 'quarantineNe
    * @defaultValue `false`
    */
   readonly allowShardingProxy?: boolean | undefined;
+  /**
+   * The prefix of tidelock's own keys and channels, such as fencing counters. The locks themselves keep your names. All
+   * processes must use the same value, without braces. Only the constructor reads it.
+   * @defaultValue `'tidelock:'`
+   */
+  readonly tidelockPrefix?: string | undefined;
 }
 
 /** Settings in which the defaults have been filled in. */
@@ -61,7 +67,12 @@ const DEFAULT_SETTINGS: FullSettings = Object.freeze({
 
 /** Returns the settings of a new `Redlock`. */
 export function initialSettings(given: Settings | undefined): FullSettings {
-  const settings = { ...withSettings(DEFAULT_SETTINGS, given) };
+  const { tidelockPrefix } = given ?? {};
+  if (tidelockPrefix !== undefined) checkPrefix('tidelockPrefix', tidelockPrefix);
+  const settings = {
+    ...withSettings(DEFAULT_SETTINGS, given),
+    ...(tidelockPrefix !== undefined && { tidelockPrefix }),
+  };
   const db = given?.db;
   if (db === undefined) return settings;
   return { ...settings, db: Number.isInteger(db) && db >= 0 && db <= 15 ? db : 0 };
@@ -82,6 +93,7 @@ export function withSettings(base: FullSettings, given: Settings | undefined): F
       base.automaticExtensionThreshold,
     ),
     ...(base.db !== undefined && { db: base.db }),
+    ...(base.tidelockPrefix !== undefined && { tidelockPrefix: base.tidelockPrefix }),
     ...((given.allowShardingProxy ?? base.allowShardingProxy) === true && { allowShardingProxy: true }),
     ...(restart !== undefined && { restart }),
     ...(quarantineNewServers !== undefined && { quarantineNewServers }),

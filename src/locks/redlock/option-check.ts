@@ -25,6 +25,7 @@ const LOCK_OPTION_NAMES: OptionNames<LockOptions> = {
   permits: true,
   reentrant: true,
   fair: true,
+  renew: true,
 };
 const REDLOCK_OPTION_NAMES: OptionNames<RedlockOptions> = {
   ...COMMON_OPTION_NAMES,
@@ -63,6 +64,7 @@ const OPTION_ALIASES: Readonly<Record<string, string>> = {
   retryInterval: 'retry',
   driftFactor: 'clockRateBound',
   clockDriftFactor: 'clockRateBound',
+  refreshInterval: 'renew',
   limit: 'permits',
   keyPrefix: 'prefix',
   automaticExtensionThreshold:

@@ -14,8 +14,9 @@ import { LockValues } from './core/lock-value.ts';
 import type { Quorum } from './core/quorum.ts';
 import { acquireRequest, releaseRequest } from './core/request.ts';
 import { parseHandOver } from './core/vote.ts';
-import { LockUnavailable } from './failure/error.ts';
+import { LockUnavailable, type LossReason } from './failure/error.ts';
 import { HeldLock, type HeldLockOwner } from './hold/held-lock.ts';
+import { LockWatcher } from './hold/lock-watcher.ts';
 import { ReentrantLocks } from './hold/reentrant.ts';
 import { lockScopes } from './hold/scope.ts';
 import { parseTicket } from './hold/ticket.ts';
@@ -55,22 +56,8 @@ export class QuorumLocks {
   readonly #services: SharedServices;
   readonly #heldLocks = new LinkedList<HeldLock>();
   readonly #runningCallbacks = new Set<RunningCallback>();
-  readonly #heldLockOwner: HeldLockOwner = {
-    onEnd: (held, reason) => {
-      const { turn } = held.params;
-      if (held.ownerLink !== undefined) this.#heldLocks.remove(held.ownerLink);
-      // Check once more whether any instance needs recovery. The instances that were too slow to be part of the quorum
-      // have replied by now.
-      this.#startInstanceRecovery(held.winningRound);
-      // Let the next caller in this process proceed. If waiters in other processes must go first, `onReleasePublished` ends the
-      // turn later instead.
-      if (reason !== 'released' || !turn.yieldsToOthers()) turn.leave();
-    },
-    onReleasePublished: ({ params, claim }, listeners) => {
-      this.#services.releaseFeed.recordLocalRelease(params.channels, claim.resources, listeners);
-      params.turn.leave();
-    },
-  };
+  readonly #heldLockOwner: HeldLockOwner;
+  #reconnectedAtMs = Number.NEGATIVE_INFINITY;
   #reentrantLocks: ReentrantLocks | undefined;
   #closing: Promise<void> | undefined;
   /** Resolves when the locks without a callback that `close` waits for have ended. */
@@ -85,9 +72,7 @@ export class QuorumLocks {
   ) {
     const context = buildContext(instances, options, without, {
       layout,
-      onReconnect: () => {
-        for (const held of this.#heldLocks.toArray()) held.confirmNow();
-      },
+      onReconnect: (instance) => this.#onReconnect(instance),
       onGracePeriod: (record, leftMs) => this.#services.recovery.rejoinAfter(record, leftMs),
     });
     const values = new LockValues(context.settings.world);
@@ -101,6 +86,14 @@ export class QuorumLocks {
       localQueue: new LocalQueue(),
       onOrphanedGrant: (keys, message, instance) => this.#releaseOrphanedGrant(keys, message, instance),
       graceEndsAtMs: Number.NEGATIVE_INFINITY,
+    };
+    this.#heldLockOwner = {
+      watcher: new LockWatcher(context),
+      onEnd: (held, reason) => this.#onLockEnded(held, reason),
+      onReleasePublished: ({ params, claim }, listeners) => {
+        this.#services.releaseFeed.recordLocalRelease(params.channels, claim.resources, listeners);
+        params.turn.leave();
+      },
     };
   }
 
@@ -178,7 +171,11 @@ export class QuorumLocks {
 
   /** Adopts a lock, and then runs a callback under it as `using` does. */
   async usingAdopted<T>(text: string, options: LockOptions, callback: LockCallback<T>): Promise<T> {
-    return this.#runWithLock(await this.adopt(text, options), {}, withLockScope(callback));
+    return this.#runWithLock(
+      await this.adopt(text, { ...options, renew: false }),
+      {},
+      withLockScope(callback),
+    );
   }
 
   /**
@@ -333,6 +330,9 @@ export class QuorumLocks {
       return { kind: 'grant', resources, value, token, attempts, waitedMs, validityMs: remainingMs };
     });
     this.#startInstanceRecovery(winningRound);
+    // A server that has restarted during the round may have lost its grant.
+    if (this.#reconnectedAtMs >= held.askedAtMs) held.maintainer.confirm();
+    if (options.renews) held.onEnd(startRenewal(held, held.world));
     if (!cancellations.isClosed) return new Lock(held);
     return held.release().then(() => Promise.reject(cancellations.closedError));
   }
@@ -367,16 +367,31 @@ export class QuorumLocks {
     const finishedOrClosing = new Promise<void>((resolve) => (markFinishedOrClosing = resolve));
     const call = { held, finished, finishedOrClosing, markFinishedOrClosing };
     this.#runningCallbacks.add(call);
-    const stop = startRenewal(held, world);
+    const stop = options.renew === true && !lock.isNested ? undefined : startRenewal(held, world);
     try {
       return await runWhileHeld(lock, world, callback);
     } finally {
-      stop();
+      stop?.();
       await lock.release();
       this.#runningCallbacks.delete(call);
       finish();
       markFinishedOrClosing();
     }
+  }
+
+  #onLockEnded(held: HeldLock, reason: LossReason): void {
+    const { turn } = held.params;
+    if (held.ownerLink !== undefined) this.#heldLocks.remove(held.ownerLink);
+    // The instances that were too slow to be part of the quorum have replied by now, and may need recovery.
+    this.#startInstanceRecovery(held.winningRound);
+    // If waiters in other processes must go first, `onReleasePublished` ends the turn instead.
+    if (reason !== 'released' || !turn.yieldsToOthers()) turn.leave();
+  }
+
+  #onReconnect(instance: number): void {
+    this.#reconnectedAtMs = this.context.settings.world.monotonicMs();
+    const locks = this.#heldLocks.toArray().map(({ maintainer }) => maintainer);
+    this.#heldLockOwner.watcher.onReconnect(instance, locks);
   }
 
   /** Releases a lock that an instance has handed over to a caller that is no longer waiting. */

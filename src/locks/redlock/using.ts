@@ -53,7 +53,7 @@ export async function runWhileHeld<T>(
   world: World,
   callback: (lock: Lock) => Promise<T>,
 ): Promise<T> {
-  const { held, signal } = lock;
+  const { held } = lock;
   let timer: Timer | undefined;
   let isGivenUp = false;
   let forgetEnd = () => {};
@@ -69,7 +69,7 @@ export async function runWhileHeld<T>(
   const running = callback(lock);
   running.catch((error: unknown) => {
     if (isGivenUp && held.lossError !== undefined) held.lossError.cause ??= error;
-    else if (signal.aborted && !held.isTransferred) addCause(error, signal.reason);
+    else if (held.signal.aborted && !held.isTransferred) addCause(error, held.signal.reason);
   });
   try {
     const result = await Promise.race([running, loss]);

@@ -1,10 +1,10 @@
 /** Imports a `.lua` file as a string, as the build does. */
 import type { LoadHook } from 'node:module';
 import { fileURLToPath } from 'node:url';
-import { readLuaWithIncludes } from '../../../build/lua-text.ts';
+import { readShippedFragments } from '../../../build/lua-text.ts';
 
 export const load: LoadHook = async (url, context, next) => {
   if (!url.endsWith('.lua')) return next(url, context);
-  const source = `export default ${JSON.stringify(await readLuaWithIncludes(fileURLToPath(url)))}`;
+  const source = `export default ${JSON.stringify((await readShippedFragments(fileURLToPath(url))).join('\n'))}`;
   return { format: 'module', source, shortCircuit: true };
 };

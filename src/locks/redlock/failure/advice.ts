@@ -12,6 +12,10 @@ import type { Verdict } from './error.ts';
  * options, even the grace period after a failover is shorter than this.
  */
 const LONG_GRACE_MS = 30_000;
+const LONG_GRACE_ADVICE =
+  'The grace period is this long because a client has set maxTtlMs, or runs tidelock 0.1';
+export const SKIP_GRACE_ADVICE =
+  "If two holders would only waste work, restart: 'nothing' turns the grace period off";
 const READ_ONLY_ADVICE =
   'The client is connected to a replica, perhaps a master that was demoted. Connect it to the current master';
 const MIGRATING_ADVICE =
@@ -38,6 +42,5 @@ export function buildAdvice(verdicts: readonly Verdict[], quorum: Quorum): reado
   if (errors.some(isSlotMigrationError)) return [MIGRATING_ADVICE];
   if (leftMs === 0) return [];
   const advice = `Redis may have lost locks that are still held, so it grants new ones again in ${Math.ceil(leftMs / 1_000)} s`;
-  if (leftMs <= LONG_GRACE_MS) return [advice];
-  return [advice, 'The grace period is this long because a client has set maxTtlMs, or runs tidelock 0.1'];
+  return [advice, ...(leftMs > LONG_GRACE_MS ? [LONG_GRACE_ADVICE] : []), SKIP_GRACE_ADVICE];
 }

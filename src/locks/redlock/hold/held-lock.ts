@@ -21,11 +21,13 @@ import type { ExtendOptions } from './extend-options.ts';
 import { reportExtension, reportLoss, reportRelease } from './lock-event.ts';
 import { createLossController, LossRecord } from './lock-loss.ts';
 import { LockMaintainer } from './lock-maintainer.ts';
+import type { LockWatcher } from './lock-watcher.ts';
 import { type Release, releaseClaim } from './release.ts';
 import { formatTicket } from './ticket.ts';
 
-/** The deadline is checked at least this often, because a timer does not notice when the wall clock jumps. */
+/** The deadline of a watched lock is checked this often, because a timer does not notice when the wall clock jumps. */
 const DEADLINE_CHECK_INTERVAL_MS = 1_000;
+const IDLE_DEADLINE_CHECK_INTERVAL_MS = 60_000;
 /** After this delay, a lock is copied to the instances that weren't needed to win it. Most are released by then. */
 const COPY_TO_SPARES_AFTER_MS = 10;
 /**
@@ -51,6 +53,7 @@ export interface HeldLockParams {
 
 /** The callbacks through which a HeldLock notifies the object that created it. */
 export interface HeldLockOwner {
+  readonly watcher: LockWatcher;
   /** Called once when the lock is no longer held. */
   onEnd(heldLock: HeldLock, reason: LossReason): void;
   /** Called once the release has been published, with the number of subscribers, or 0 if that is unknown. */
@@ -115,8 +118,9 @@ export class HeldLock implements TimedOperation {
   get signal(): AbortSignal {
     this.#checkDeadline();
     if (this.#abortController === undefined) {
-      if (this.#lossRecord === undefined && this.#timer === undefined) this.#scheduleDeadlineCheck();
       this.#abortController = createLossController(this.#lossRecord, () => this.#checkDeadline());
+      if (this.#lossRecord === undefined) this.#scheduleDeadlineCheck();
+      this.#maintainer?.schedulePoll();
     }
     return this.#abortController.signal;
   }
@@ -134,6 +138,25 @@ export class HeldLock implements TimedOperation {
   /** Whether the lock is held now, according to the clocks of this process. */
   get isHeld(): boolean {
     return this.remainingMs > 0;
+  }
+
+  /**
+   * Whether somebody is waiting to hear of the lock's loss: through its signal, or by renewing it. Renewals find a loss
+   * by themselves, so with `restart: 'nothing'` they don't count.
+   */
+  get isWatched(): boolean {
+    const isRenewed = this.#endListeners !== undefined && this.#context.restartPolicy.mode !== 'nothing';
+    return isRenewed || this.#abortController !== undefined;
+  }
+
+  get askedAtMs(): number {
+    return this.winningRound.lease.since.monotonicMs;
+  }
+
+  /** Confirms the lock with the servers, and reclaims it on any that has lost it in a restart. */
+  get maintainer(): LockMaintainer {
+    this.#maintainer ??= new LockMaintainer(this.#context, this.params.owner.watcher, this);
+    return this.#maintainer;
   }
 
   /** The current wall-clock time. */
@@ -202,11 +225,6 @@ export class HeldLock implements TimedOperation {
     );
   }
 
-  /** Confirms the lock with the servers now, and reclaims it on any that has lost it in a restart. */
-  confirmNow(): void {
-    this.#ensureMaintainer().confirmLockHeld();
-  }
-
   /** Extends the lock, then gives it up locally while leaving it on the servers. Resolves to the ticket for `adopt`. */
   async transfer(options: ExtendOptions): Promise<string> {
     if (this.claim.mode === 'shared') throw new RangeError("a shared lock can't be transferred");
@@ -258,7 +276,7 @@ export class HeldLock implements TimedOperation {
       if (this.#deadline.extend(runner.ballot)) {
         this.#latestRound = runner;
         this.#scheduleDeadlineCheck();
-        this.#ensureMaintainer().copyToInstances(instancesWithoutLock(round));
+        this.maintainer.copyToInstances(instancesWithoutLock(round));
         reportExtension(this.#context, this, { runner, outcome: 'extended' });
         return this.remainingMs;
       }
@@ -267,7 +285,7 @@ export class HeldLock implements TimedOperation {
       const failure = this.#createExtensionError(runner, round.hasExceededBudget);
       const wasMissing = runner.verdicts.some(({ kind }) => kind === 'lost');
       if (this.#lossRecord !== undefined || !wasMissing || tries === MAX_EXTENSION_TRIES) throw failure;
-      this.#ensureMaintainer().copyToInstances(instancesWithoutLock(round));
+      this.maintainer.copyToInstances(instancesWithoutLock(round));
     }
   }
 
@@ -366,11 +384,6 @@ export class HeldLock implements TimedOperation {
       this.winningRound.pendingReleases.releaseLateGrant(instance);
   }
 
-  #ensureMaintainer(): LockMaintainer {
-    this.#maintainer ??= new LockMaintainer(this.#context, this);
-    return this.#maintainer;
-  }
-
   /**
    * Called once the lock has been held for longer than most locks are. Copies the lock to all instances, starts the
    * deadline timer, and schedules checks that the instances still have the lock.
@@ -378,12 +391,14 @@ export class HeldLock implements TimedOperation {
   onDue(): void {
     this.#copyToSpares();
     if (this.#timer === undefined) this.#onTimer();
-    this.#ensureMaintainer().scheduleConfirmation();
+    this.maintainer.schedulePoll();
   }
 
   #scheduleDeadlineCheck(): void {
     this.#timer?.cancel();
-    const delayMs = Math.min(this.#deadline.remainingMs, DEADLINE_CHECK_INTERVAL_MS);
+    const hasListeners = this.#abortController !== undefined || this.#endListeners !== undefined;
+    const intervalMs = hasListeners ? DEADLINE_CHECK_INTERVAL_MS : IDLE_DEADLINE_CHECK_INTERVAL_MS;
+    const delayMs = Math.min(this.#deadline.remainingMs, intervalMs);
     this.#timer = this.#context.settings.world.setTimer(() => this.#onTimer(), delayMs);
   }
 
@@ -395,7 +410,8 @@ export class HeldLock implements TimedOperation {
   #copyToSpares(): void {
     if (this.#hasCopiedToSpares) return;
     this.#hasCopiedToSpares = true;
-    this.#ensureMaintainer().copyToInstances(instancesWithoutLock(this.winningRound.round));
+    const isEverywhere = this.#context.batchers.length === 1;
+    this.maintainer.copyToInstances(isEverywhere ? [] : instancesWithoutLock(this.winningRound.round));
   }
 
   /** Ends the lock if its deadline has passed. Returns whether the lock has ended, for any reason. */

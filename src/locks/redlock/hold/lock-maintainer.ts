@@ -1,39 +1,51 @@
 /**
  * Keeps a held lock on all instances, without extending it or keeping the process alive.
  *
- * It copies the lock to the instances that weren't needed to win it, and periodically asks all of them to confirm it. On a
- * server that is in its grace period, that request reclaims the lock, which is how a lock whose TTL exceeds the grace
- * period survives data loss. The replies also tell a holder if its lock was removed. Without replies, it relies on the TTL.
+ * It copies the lock to the instances that weren't needed to win it, and asks all of them to confirm it, either
+ * periodically or when the LockWatcher says so. On a server that is in its grace period, that request reclaims the lock,
+ * which is how a lock whose TTL exceeds the grace period survives data loss. The replies also tell a holder if its lock was
+ * removed. Without replies, it relies on the TTL.
  */
 import type { Timer } from '../../../base/world.ts';
 import type { Holder } from '../core/holder.ts';
-import { isUnavailableVote, parseExtensionVote, parseVote } from '../core/vote.ts';
+import { graceEndIn, isUnavailableVote, parseExtensionVote, parseVote } from '../core/vote.ts';
 import type { Verdict } from '../failure/error.ts';
+import type { Link } from '../instance/linked-list.ts';
 import type { QuorumContext } from '../quorum/quorum-context.ts';
+import type { LockWatcher, RecordWatch, WatchedLock } from './lock-watcher.ts';
 
 const MAX_CONFIRMATION_INTERVAL_MS = 2_000;
 /** A holder confirms its lock at least this many times within one grace period. */
 const CONFIRMATIONS_PER_GRACE_PERIOD = 4;
-/** An instance that has left this many requests unanswered is skipped, so that they don't pile up in its client. */
-const MAX_UNANSWERED_CONFIRMATIONS = 8;
+/** A poll skips an instance that has left this many requests unanswered, so that they don't pile up in its client. */
+const MAX_UNANSWERED_POLLS = 8;
 
 /** The lock to keep. */
 export interface MaintainedLock {
   readonly holder: Holder;
   readonly isHeld: boolean;
+  /** When the lock was requested, on the monotonic clock. */
+  readonly askedAtMs: number;
+  /** Whether somebody is waiting to hear of the lock's loss. */
+  readonly isWatched: boolean;
   /** Called when an instance has stored the lock, or confirms that it has it. */
   onStoredAtInstance(instance: number): void;
   markLost(verdicts: readonly Verdict[]): void;
 }
 
-export class LockMaintainer {
+export class LockMaintainer implements WatchedLock {
   readonly #context: QuorumContext;
+  readonly #watcher: LockWatcher;
   readonly #lock: MaintainedLock;
-  readonly #unansweredCountByInstance: number[] = [];
+  #unansweredCounts: number[] | undefined;
   #timer: Timer | undefined;
+  /** Set from the first poll on. The lock is then either polling or resting. */
+  #watch: RecordWatch | undefined;
+  #restingLink: Link<WatchedLock> | undefined;
 
-  constructor(context: QuorumContext, lock: MaintainedLock) {
+  constructor(context: QuorumContext, watcher: LockWatcher, lock: MaintainedLock) {
     this.#context = context;
+    this.#watcher = watcher;
     this.#lock = lock;
   }
 
@@ -49,47 +61,92 @@ export class LockMaintainer {
       });
   }
 
-  /** Schedules the next confirmation. */
-  scheduleConfirmation(): void {
-    const { settings, restartPolicy, safeguards } = this.#context;
-    this.#timer?.cancel();
-    if (!this.#lock.isHeld || !safeguards.reasserts) return;
+  /** Schedules the next poll, unless there is one. Call it again when the lock becomes watched. */
+  schedulePoll(): void {
+    const { settings, restartPolicy } = this.#context;
+    if (this.#timer !== undefined || !this.#needsConfirmations()) return;
     const intervalMs = Math.min(
       MAX_CONFIRMATION_INTERVAL_MS,
       restartPolicy.graceMs / CONFIRMATIONS_PER_GRACE_PERIOD,
     );
-    this.#timer = settings.world.setTimer(
-      () => this.confirmLockHeld(MAX_UNANSWERED_CONFIRMATIONS),
-      intervalMs,
-    );
+    this.#timer = settings.world.setTimer(() => this.#onPollDue(), intervalMs);
   }
 
-  /** Asks the instances to confirm that they still have the lock, and schedules the next confirmation. */
-  confirmLockHeld(maxUnanswered = Number.POSITIVE_INFINITY): void {
-    const { batchers, quorum, safeguards } = this.#context;
-    const request = this.#lock.isHeld && safeguards.reasserts ? this.#lock.holder.confirmation() : undefined;
-    if (request === undefined) return;
+  startPolling(): void {
+    const watch = this.#watch as RecordWatch;
+    this.#leaveResting();
+    this.#watcher.addPoller(watch);
+    this.#poll();
+  }
+
+  confirm(onAnswer?: (instance: number) => void, maxUnanswered = Number.POSITIVE_INFINITY): boolean {
+    const { batchers, quorum } = this.#context;
+    const request = this.#needsConfirmations() ? this.#lock.holder.confirmation() : undefined;
+    if (request === undefined) return false;
     const verdicts = batchers.map(
       ({ instance }): Verdict => ({ instance: instance.name, kind: 'unanswered' }),
     );
-    this.scheduleConfirmation();
+    const unanswered = (this.#unansweredCounts ??= batchers.map(() => 0));
     batchers.forEach((batcher, index) => {
-      const unanswered = this.#unansweredCountByInstance[index] ?? 0;
-      if (unanswered >= maxUnanswered) return;
-      this.#unansweredCountByInstance[index] = unanswered + 1;
+      if ((unanswered[index] as number) >= maxUnanswered) return;
+      (unanswered[index] as number)++;
       batcher.send(request, (answer) => {
         const vote = parseExtensionVote(answer);
-        this.#unansweredCountByInstance[index] = 0;
+        unanswered[index] = 0;
         verdicts[index] = { instance: batcher.instance.name, ...vote };
+        if (this.#watch)
+          this.#watcher.onAnswer(this.#watch, index, vote.kind === 'down' ? undefined : graceEndIn(answer));
         if (vote.kind === 'granted') this.#lock.onStoredAtInstance(index);
         // Until a quorum of instances reports that they no longer have the lock, no other client can acquire it.
         if (verdicts.filter(({ kind }) => kind === 'lost').length >= quorum.votes)
           this.#lock.markLost(verdicts);
+        onAnswer?.(index);
       });
     });
+    return true;
   }
 
   stop(): void {
+    const watch = this.#watch;
     this.#timer?.cancel();
+    if (this.#restingLink !== undefined) this.#leaveResting();
+    else if (watch !== undefined) this.#watcher.removePoller(watch);
+    this.#watch = undefined;
+  }
+
+  /** With `restart: 'nothing'` there is nothing to reclaim, so only a holder that is listening needs to ask. */
+  #needsConfirmations(): boolean {
+    const { safeguards, restartPolicy } = this.#context;
+    const { isHeld, isWatched } = this.#lock;
+    return isHeld && safeguards.reasserts && (isWatched || restartPolicy.mode !== 'nothing');
+  }
+
+  #onPollDue(): void {
+    this.#timer = undefined;
+    if (!this.#lock.isHeld) return;
+    if (this.#watch !== undefined && this.#restingLink === undefined) this.#poll();
+    else this.#pollOrRest();
+  }
+
+  #pollOrRest(): void {
+    const { holder, isWatched, askedAtMs } = this.#lock;
+    const watch = (this.#watch ??= this.#watcher.watchOf(holder.deadline.claim));
+    if (isWatched || this.#watcher.needsPoller(watch)) {
+      this.startPolling();
+      return;
+    }
+    this.#restingLink ??= watch.resting.add(this);
+    // A grace period that was found before this lock began to rest may still concern it.
+    if (watch.graceFoundAtMs >= askedAtMs) this.confirm();
+  }
+
+  #poll(): void {
+    this.schedulePoll();
+    this.confirm(undefined, MAX_UNANSWERED_POLLS);
+  }
+
+  #leaveResting(): void {
+    if (this.#restingLink !== undefined) this.#watch?.resting.remove(this.#restingLink);
+    this.#restingLink = undefined;
   }
 }

@@ -14,6 +14,11 @@ export class LinkedList<Value> {
   size = 0;
   #last: Link<Value> | undefined;
 
+  /** The value that was added last. */
+  get last(): Value | undefined {
+    return this.#last?.value;
+  }
+
   /** Appends a value, and returns the link with which to remove it. */
   add(value: Value): Link<Value> {
     const previous = this.#last;

@@ -22,6 +22,7 @@ import { type CheckResult, RestartCheck, type RestartPolicy } from '../core/rest
 import type { Scripts } from '../core/script.ts';
 import { Backlog, type BacklogEntry } from './backlog.ts';
 import { EndOfTickQueue } from './end-of-tick-queue.ts';
+import { nameMissingPermission } from './permission.ts';
 import { ReleaseRetries } from './release-retries.ts';
 import { RequestMerger } from './request-merger.ts';
 import { warnOfEviction, warnOfUnknownServer } from './warning.ts';
@@ -45,8 +46,8 @@ export interface BatcherOptions {
   readonly layout: KeyLayout;
   readonly callPrefixes: CallPrefixLookup;
   readonly restartPolicy: RestartPolicy;
-  /** Called after the client has reconnected. */
-  readonly onReconnect?: () => void;
+  /** Called with the instance's index after its client has reconnected. */
+  readonly onReconnect?: (instance: number) => void;
   /** Called when a record is found to be in its grace period. */
   readonly onGracePeriod?: (record: string, leftMs: number) => void;
   readonly prefix: string;
@@ -109,13 +110,7 @@ export class RequestBatcher {
   readonly #endOfTick: EndOfTickQueue;
   readonly #endOfTurn: EndOfTickQueue;
   readonly #merger: RequestMerger;
-  readonly #flush = () => {
-    const batch = this.#queuedRequests;
-    this.#queuedRequests = [];
-    this.#expectsBatch = batch.length > 1;
-    if (!this.#expectsBatch) this.#sendBatch(batch);
-    else this.#sendGroups(batch);
-  };
+  readonly #onFlushDue = () => this.#flush(false);
   #queuedRequests: QueuedRequest[] = [];
   /** Whether the last batch had several requests, in which case more are expected. */
   #expectsBatch = false;
@@ -128,7 +123,7 @@ export class RequestBatcher {
     this.#backlog.reset();
     this.#restartCheck.onReconnect(this.#slotRecords === undefined ? [this.#restartRecordKey] : undefined);
     this.#releaseRetries.flush();
-    this.#options.onReconnect?.();
+    this.#options.onReconnect?.(this.#instanceIndex);
   };
   #suspectedDownAtMs = 0;
 
@@ -170,8 +165,22 @@ export class RequestBatcher {
       return;
     }
     if (this.#queuedRequests.length === 0)
-      (isBusy && this.#repliesAsynchronously ? this.#endOfTurn : this.#endOfTick).add(this.#flush);
+      (isBusy && this.#repliesAsynchronously ? this.#endOfTurn : this.#endOfTick).add(this.#onFlushDue);
     this.#queuedRequests.push({ request, listener });
+  }
+
+  /** Passes the batched requests to the client now, so that its next command can't overtake them. */
+  flush(): void {
+    this.#flush(true);
+  }
+
+  #flush(isInsideSendCall: boolean): void {
+    const batch = this.#queuedRequests;
+    if (batch.length === 0) return;
+    this.#queuedRequests = [];
+    this.#expectsBatch = batch.length > 1;
+    if (!this.#expectsBatch) this.#sendBatch(batch, isInsideSendCall);
+    else this.#sendGroups(batch, isInsideSendCall);
   }
 
   /** Whether the instance is a cluster, or a proxy that rejects keys in different hash slots. */
@@ -242,13 +251,14 @@ export class RequestBatcher {
     return this.#options.callPrefixes(this.#restartCheck.detection)[script];
   }
 
-  #sendGroups(batch: readonly QueuedRequest[]): void {
+  #sendGroups(batch: readonly QueuedRequest[], isInsideSendCall = false): void {
     for (const group of groupByScriptAndSlot(batch, this.#slotRecords)) {
       const size =
         this.#callPrefixOf((group[0] as QueuedRequest).request).isUnbatched === true
           ? 1
           : MAX_REQUESTS_IN_CALL;
-      for (let from = 0; from < group.length; from += size) this.#sendBatch(group.slice(from, from + size));
+      for (let from = 0; from < group.length; from += size)
+        this.#sendBatch(group.slice(from, from + size), isInsideSendCall);
     }
   }
 
@@ -256,7 +266,10 @@ export class RequestBatcher {
     const backlogEntry = this.#backlog.add(batch);
     if (backlogEntry !== undefined)
       this.#evalScript({ batch, backlogEntry, isInsideSendCall, restartCheckRetries: 0 });
-    else this.#deliver(batch, new Error('stalled: too many requests are waiting for a reply'));
+    else
+      realQueueMicrotask(() =>
+        this.#deliver(batch, new Error('stalled: too many requests are waiting for a reply')),
+      );
   }
 
   /** Sends a batch as one script call. */
@@ -308,6 +321,7 @@ export class RequestBatcher {
   #onReply(flight: InFlightCall, record: string, reply: unknown): void {
     const head = this.#callPrefixOf((flight.batch[0] as QueuedRequest).request);
     if (isError(reply)) {
+      nameMissingPermission(reply, Object.values(this.#options.scripts), this.#options.prefix);
       if (isReadOnlyError(reply)) this.instance.leaveReplica?.(this.#options.world.monotonicMs());
       if (record === this.#restartRecordKey && CROSS_SLOT_PATTERN.test(reply.message))
         this.#resendBySlot(flight);

@@ -14,8 +14,10 @@ import type { LockTelemetry } from '../telemetry/event-reporter.ts';
  * - `'record'` detects restarts, failovers and slot migrations, at almost no cost.
  * - `'run-id'` also compares the server's run ID in every call, which costs the server about 16 µs.
  * - `'disk'` only detects the loss of all data. Use it for servers that never lose a write.
- * - `'nothing'` never starts a grace period. Use it if losing a lock is harmless, or together with
- *   `tolerate: { dataLoss }`.
+ * - `'nothing'` never pauses, and sends nothing in the background. Use it if two holders would only waste work, or
+ *   together with `tolerate: { dataLoss }`.
+ *
+ * Fencing tokens keep increasing with each of them.
  */
 export type RestartSign = 'record' | 'run-id' | 'disk' | 'nothing';
 
@@ -102,6 +104,12 @@ export interface LockOptions {
    */
   readonly fair?: boolean;
   /**
+   * Renews the lock until you release it, as `using` does for its callback. If you forget to release it, it is held for
+   * as long as your process runs, or until `maxHoldMs`. Renewing doesn't keep the process alive.
+   * @defaultValue `false`
+   */
+  readonly renew?: boolean;
+  /**
    * Names the holder in `inspect` and `tidelock locks`. It can have up to 200 characters.
    * @defaultValue `hostname:pid`
    */
@@ -116,7 +124,7 @@ export interface LockOptions {
 
 /** Options for `new Redlock`: settings for the quorum, and defaults for every lock. */
 export interface RedlockOptions
-  extends Omit<LockOptions, 'signal' | 'shared' | 'permits' | 'reentrant' | 'fair'> {
+  extends Omit<LockOptions, 'signal' | 'shared' | 'permits' | 'reentrant' | 'fair' | 'renew'> {
   /**
    * Enlarges the quorum so that locks stay safe when some servers lose their data, even without a grace period. For
    * example, `{ dataLoss: 1 }` requires four of five servers.
@@ -251,6 +259,7 @@ export interface ResolvedLockOptions {
   readonly permits: number;
   readonly reentrant: boolean;
   readonly isFair: boolean;
+  readonly renews: boolean;
   /** Whether the caller waits beyond `waitMs` while a restarted server is in its grace period. */
   readonly waitsOutGrace: boolean;
   /** The label, percent-encoded as it is stored in Redis. */
@@ -316,7 +325,7 @@ export function resolveSettings(options: RedlockOptions): Settings {
     maxHoldMs: options.maxHoldMs === undefined ? Number.POSITIVE_INFINITY : checkMaxHold(options.maxHoldMs),
     tombstoneMs: checkInteger('tombstoneMs', options.tombstoneMs ?? 10_000, 0, MAX_DURATION_MS),
     counterIdleMs: checkInteger('counterIdleMs', options.counterIdleMs ?? 300_000, 1_000, MAX_DURATION_MS),
-    prefix: checkString('prefix', options.prefix ?? 'lock:'),
+    prefix: checkPrefix('prefix', options.prefix ?? 'lock:'),
     telemetry: options.telemetry,
     world: options.world ?? new RealWorld(),
   };
@@ -344,6 +353,7 @@ export function resolveLockOptions(settings: Settings, options: LockOptions): Re
     permits: kind.permits,
     reentrant: kind.reentrant,
     isFair: kind.isFair,
+    renews: options.renew !== undefined && checkBoolean('renew', options.renew),
     waitsOutGrace: settings.waitsOutGrace && options.waitMs === undefined,
     label: options.label === undefined ? settings.label : encodeLabel(options.label),
     maxHoldMs,
@@ -484,7 +494,8 @@ function checkBoolean(name: string, value: boolean): boolean {
   return value;
 }
 
-function checkString(name: string, value: string): string {
+/** @throws TypeError for a key prefix that would change the hash slot of its keys */
+export function checkPrefix(name: string, value: string): string {
   if (typeof value !== 'string' || /[{}]/.test(value))
     throw new TypeError(`${name} must be a string without braces, which Redis would treat as a hash tag`);
   return value;

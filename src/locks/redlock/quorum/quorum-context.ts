@@ -131,7 +131,7 @@ function assertSupportsWaitForDisk(instances: readonly Instance[]): void {
   for (const { name, evaluateOnDisk } of instances)
     if (evaluateOnDisk === undefined)
       throw new TypeError(
-        `${name} does not support waitForDisk, which requires an Engine or a non-cluster ioredis or node-redis client`,
+        `${name} does not support waitForDisk, which requires an Engine or a non-cluster ioredis, node-redis or Bun client`,
       );
 }
 

@@ -1,0 +1,130 @@
+/**
+ * Decides which held locks poll their servers, so that thousands of idle locks cost no more than a few.
+ *
+ * A lock polls if somebody is waiting to hear of its loss, or if only a few others do. The rest are *resting*. Each
+ * record keeps at least one lock that polls, and when that finds a grace period, the resting ones are reclaimed too.
+ */
+import type { Claim } from '../core/request.ts';
+import { LinkedList } from '../instance/linked-list.ts';
+import type { QuorumContext } from '../quorum/quorum-context.ts';
+
+/** Up to this many locks poll even if they are idle, so that `isHeld` reflects a forced release. */
+const MAX_IDLE_POLLERS = 16;
+/** The most confirmations that wait for one server after its restart. This stays well below the limit of its Backlog. */
+const MAX_IN_FLIGHT = 512;
+
+export interface WatchedLock {
+  /** Confirms the lock on all servers. Returns false if it is no longer held, and sends nothing. */
+  confirm(onAnswer?: (instance: number) => void): boolean;
+  /** Called when the lock must stop resting. */
+  startPolling(): void;
+}
+
+/** The locks that share a record, which on a cluster are those of one hash slot. */
+export interface RecordWatch {
+  readonly key: string;
+  pollerCount: number;
+  readonly resting: LinkedList<WatchedLock>;
+  /** For each server, the end of the last grace period in which the resting locks were reclaimed. */
+  readonly graceEnds: (string | undefined)[];
+  /** When a poll last found a new grace period, on the monotonic clock. */
+  graceFoundAtMs: number;
+}
+
+export class LockWatcher {
+  readonly #context: QuorumContext;
+  readonly #records = new Map<string, RecordWatch>();
+  readonly #queues: ConfirmationQueue[] = [];
+  #pollerCount = 0;
+
+  constructor(context: QuorumContext) {
+    this.#context = context;
+  }
+
+  /** Returns the watch of a lock's record. The lock must then poll or rest there. */
+  watchOf({ resources }: Claim): RecordWatch {
+    const lock = resources[0]?.lock ?? '';
+    const key = this.#context.batchers.map((batcher) => batcher.restartRecordKeyFor(lock)).join(' ');
+    const watch = this.#records.get(key) ?? {
+      ...{ key, pollerCount: 0, resting: new LinkedList<WatchedLock>() },
+      ...{ graceEnds: [], graceFoundAtMs: Number.NEGATIVE_INFINITY },
+    };
+    this.#records.set(key, watch);
+    return watch;
+  }
+
+  /** Whether an idle lock should poll. */
+  needsPoller(watch: RecordWatch): boolean {
+    return watch.pollerCount === 0 || this.#pollerCount < MAX_IDLE_POLLERS;
+  }
+
+  addPoller(watch: RecordWatch): void {
+    watch.pollerCount++;
+    this.#pollerCount++;
+  }
+
+  /** The newest resting lock takes over, because it is likely to be held for longest. */
+  removePoller(watch: RecordWatch): void {
+    watch.pollerCount--;
+    this.#pollerCount--;
+    const next = watch.resting.last;
+    if (next !== undefined && this.needsPoller(watch)) next.startPolling();
+    else if (watch.pollerCount === 0) this.#records.delete(watch.key);
+  }
+
+  /**
+   * Handles a server's answer to a confirmation.
+   * @param graceEnd the end of its grace period, or an empty string. After an error it is undefined, and the resting
+   * locks are reclaimed again if the server turns out to be in a grace period
+   */
+  onAnswer(watch: RecordWatch, instance: number, graceEnd: string | undefined): void {
+    if (graceEnd === '' || graceEnd === watch.graceEnds[instance]) return;
+    watch.graceEnds[instance] = graceEnd;
+    if (graceEnd === undefined) return;
+    watch.graceFoundAtMs = this.#context.settings.world.monotonicMs();
+    this.#queueOf(instance).add(watch.resting.toArray());
+  }
+
+  /** Confirms locks after a reconnect. Confirmations that were in flight may never be answered. */
+  onReconnect(instance: number, locks: readonly WatchedLock[]): void {
+    this.#queues[instance]?.abandon();
+    this.#queues[instance] = new ConfirmationQueue(instance);
+    this.#queueOf(instance).add(locks);
+  }
+
+  #queueOf(instance: number): ConfirmationQueue {
+    this.#queues[instance] ??= new ConfirmationQueue(instance);
+    return this.#queues[instance];
+  }
+}
+
+/** Confirms many locks, as fast as one server answers. */
+class ConfirmationQueue {
+  readonly #instance: number;
+  readonly #waiting = new Set<WatchedLock>();
+  #inFlightCount = 0;
+  readonly #onAnswer = (instance: number) => {
+    if (instance === this.#instance && --this.#inFlightCount <= MAX_IN_FLIGHT / 2) this.#send();
+  };
+
+  constructor(instance: number) {
+    this.#instance = instance;
+  }
+
+  add(locks: readonly WatchedLock[]): void {
+    for (const lock of locks) this.#waiting.add(lock);
+    this.#send();
+  }
+
+  abandon(): void {
+    this.#waiting.clear();
+  }
+
+  #send(): void {
+    for (const lock of this.#waiting) {
+      if (this.#inFlightCount >= MAX_IN_FLIGHT) return;
+      this.#waiting.delete(lock);
+      if (lock.confirm(this.#onAnswer)) this.#inFlightCount++;
+    }
+  }
+}
