@@ -1,12 +1,11 @@
 /**
  * Runs tidelock's locks in the lab, within their assumptions, until time runs out: `npm run lab -- ours [seconds]
- * [first seed] [acquisitions]`. If a guarantee is violated within the assumptions, it prints the seed and the first
+ * [first seed] [acquisitions]`. If an invariant is broken, or a guarantee within the assumptions, it prints the seed and the first
  * violation, and fails. Two faults that are each allowed can together leave a client without a correct clock;
  * violations in that case are outside the assumptions, and are only counted.
  */
 import { judge } from '../../src/test-tools/lab/check/check-run.ts';
-import { EnginePool } from '../../src/test-tools/lab/instance/engine-pool.ts';
-import { run } from '../../src/test-tools/lab/run/run.ts';
+import { InvariantLab } from '../locks/invariant/lab.ts';
 import { dropInLockUnderTest, type LockUnderTest, listLocksUnderTest } from '../support/lab/subject.ts';
 import { SEED } from '../support/seed.ts';
 
@@ -19,7 +18,7 @@ const [seconds = SECONDS, firstSeed = Number(SEED), max = Number.POSITIVE_INFINI
   .map(Number);
 
 async function main(): Promise<number> {
-  const pool = new EnginePool();
+  const lab = new InvariantLab();
   const beganAtMs = performance.now();
   const spentMs = () => performance.now() - beganAtMs;
   let acquisitions = 0;
@@ -33,7 +32,11 @@ async function main(): Promise<number> {
     );
   for (; spentMs() < seconds * 1000 && acquisitions < max; seed++) {
     const { adapter, planOf } = LOCKS_UNDER_TEST[seed % LOCKS_UNDER_TEST.length] as LockUnderTest;
-    const history = await run({ seed, plan: planOf(seed), adapter, pool });
+    const { history, broken } = await lab.run(seed, planOf(seed), adapter);
+    if (broken.length > 0) {
+      console.log(`${adapter.name}, seed ${seed}: an invariant is broken: ${broken[0]}`);
+      return 1;
+    }
     for (const { kind } of history.events) {
       if (kind === 'acquire') acquisitions++;
       else if (kind === 'granted') granted++;

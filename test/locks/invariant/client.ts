@@ -44,18 +44,18 @@ interface Promises {
   asked?: { readonly at: Instant; readonly ttlMs: number };
   granted?: number;
   raised?: number;
+  /** The time from the first request to the grant's reply. */
+  tookMs?: number;
   readonly leases: { readonly since: Instant; readonly ttlMs: number }[];
 }
 
 interface Claim {
   /** The arguments with which the value was first requested. */
   readonly identity: string;
-  readonly since: Instant;
   readonly ttlMs: number;
   readonly servers: readonly Promises[];
   /** Set once the application has seen the lock. */
   lock?: TrustedLock;
-  isHandedOver?: true;
   isReleased?: true;
 }
 
@@ -95,13 +95,14 @@ export class ClientMonitor {
     const count = (holds: (promises: Promises) => boolean) => claim?.servers.filter(holds).length ?? 0;
     const hasToken = ({ granted = Number.POSITIVE_INFINITY, raised }: Promises) =>
       granted === lock.token || (granted < lock.token && raised === lock.token);
+    const isPrompt = (promises: Promises) =>
+      hasToken(promises) && (promises.tookMs ?? 0) <= protectedTtlMs / 2;
     if (claim === undefined || !this.#isPromised(claim, lock.remainingMs))
       report('relies on a lock for longer than a quorum has promised');
     else if (count(hasToken) < votes) report('uses a fencing token that no quorum has confirmed');
     else if (claim.isReleased) report('relies on a lock that it has released');
-    else if (claim.lock === undefined && claim.ttlMs > protectedTtlMs && !claim.isHandedOver)
-      if (this.#elapsedMs(claim.since) > protectedTtlMs / 2)
-        report('accepts a long lock too late to reclaim it within a grace period');
+    else if (claim.ttlMs > protectedTtlMs && count(isPrompt) < votes)
+      report('accepts a long lock too late to reclaim it within a grace period');
     if (claim !== undefined) claim.lock = lock;
   }
 
@@ -161,7 +162,7 @@ export class ClientMonitor {
     const isCopy = script === 'join' || (script === 'share' && token > 0);
     if (ACQUIRING_SCRIPTS.includes(script) && ttlMs > 0 && !isCopy) {
       const servers = this.#restarts.map((): Promises => ({ leases: [] }));
-      const claim = this.#claims.get(value) ?? { identity: String(args), since: at, ttlMs, servers };
+      const claim = this.#claims.get(value) ?? { identity: String(args), ttlMs, servers };
       if (claim.identity !== String(args)) report('uses one value for two requests');
       this.#claims.set(value, claim);
       (claim.servers[server] as Promises).asked ??= { at, ttlMs };
@@ -171,6 +172,8 @@ export class ClientMonitor {
     if (claim === undefined) return;
     if (ttlMs === 0 && ['release', 'unlock', 'touch', 'adopt'].includes(script)) claim.isReleased = true;
     if (claim.lock === undefined || !(isCopy || script === 'extend')) return;
+    if (script === 'extend' && args[6] !== '-' && (claim.isReleased || !this.#isPromised(claim, 0)))
+      report('insists on a lock that it no longer holds');
     const isShared = script === 'share' || args[4] === 'shared';
     if (token !== claim.lock.token || isShared !== claim.lock.isShared)
       report('copies or confirms a lock with another token or mode than it holds');
@@ -187,6 +190,7 @@ export class ClientMonitor {
     const isCopy = script === 'share' && request.token > 0;
     if (word !== 'granted' || !ACQUIRING_SCRIPTS.includes(script) || isCopy || !promises.asked) return;
     promises.granted ??= Number(token);
+    promises.tookMs ??= this.#elapsedMs(promises.asked.at);
     promises.leases.push({ since: promises.asked.at, ttlMs: promises.asked.ttlMs });
   }
 
@@ -202,7 +206,6 @@ export class ClientMonitor {
       wallMs: Math.min(at.wallMs + laterMs, now.wallMs),
       monotonicMs: Math.min(at.monotonicMs + laterMs, now.monotonicMs),
     };
-    claim.isHandedOver = true;
     promises.granted = Number(token);
     promises.leases.push({ since, ttlMs });
   }

@@ -15,7 +15,7 @@ it.each(scenariosOf('quick'))(
   async (scenario) => {
     const { counterexample, states } = await search(scenario, { caches });
     if (counterexample !== undefined) expect.fail((await explain(scenario, counterexample)).text);
-    expect(states).toBeGreaterThan(/^(assumption|staged)/.test(scenario.name) ? 1 : 5);
+    expect(states).toBeGreaterThan(scenario.name.startsWith('assumption') ? 1 : 5);
   },
 );
 

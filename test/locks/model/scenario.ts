@@ -5,9 +5,9 @@ import { DROP_IN } from './scenario/drop-in.ts';
 import { LOCKS } from './scenario/lock.ts';
 import { OPTIONS } from './scenario/option.ts';
 import type { Outline } from './scenario/outline.ts';
+import { QUORUMS } from './scenario/quorum.ts';
 import { RENEWALS } from './scenario/renewal.ts';
 import { SEMAPHORES } from './scenario/semaphore.ts';
-import { STAGED } from './scenario/staged.ts';
 import type { Scenario } from './search.ts';
 import { ASSUMPTIONS, type Assumption } from './world/assumption.ts';
 import type { Deployment } from './world/setting.ts';
@@ -34,7 +34,7 @@ export const DEFAULT_DEPLOYMENT: Deployment = {
   },
 };
 
-const OUTLINES = { ...LOCKS, ...RENEWALS, ...SEMAPHORES, ...OPTIONS, ...DROP_IN, ...STAGED };
+const OUTLINES = { ...LOCKS, ...QUORUMS, ...RENEWALS, ...SEMAPHORES, ...OPTIONS, ...DROP_IN };
 
 export type ScenarioName = keyof typeof OUTLINES;
 

@@ -11,9 +11,10 @@ import { loadScripts, type ScriptName } from '../../../src/locks/redlock/core/sc
 import { Clients } from './machine/client.ts';
 import { ScriptRunner } from './machine/server.ts';
 import { type Assumption, LOADED_KEYS } from './world/assumption.ts';
+import type { Move } from './world/call.ts';
 import { UPTIME_MS } from './world/fault.ts';
 import { type Goal, PROBES } from './world/liveness.ts';
-import { MOVES, type Move, type MoveKind, movesOf } from './world/move.ts';
+import { MOVES, type MoveKind, movesOf } from './world/move.ts';
 import type { Property, Violation } from './world/property.ts';
 import { type Observer, Run, type Step } from './world/run.ts';
 import {

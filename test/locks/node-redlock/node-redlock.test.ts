@@ -2,9 +2,8 @@
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import type { Lock4 } from '../../../src/locks/node-redlock/lock.ts';
 import Redlock, { ExecutionError, Lock, LockError, ResourceLockedError } from '../../../src/node-redlock.ts';
-import { LockUnavailable } from '../../../src/redlock.ts';
 import { dropInFixture } from '../../support/redlock/drop-in.ts';
-import { advanceTime, advanceUntilSettled, flushPending } from '../../support/redlock/quorum.ts';
+import { advanceTime, advanceUntilSettled } from '../../support/redlock/quorum.ts';
 
 const NO_QUORUM = 'The operation was unable to achieve a quorum during its retry window.';
 
@@ -87,50 +86,6 @@ describe.each([1, 3])('the drop-in replacement for the redlock package, on %i se
       expect((await advanceUntilSettled(trueClock, api.acquire(['a'], 1_000))).tookMs).toBe(0);
     },
   );
-});
-
-describe('after a restart without data', () => {
-  async function restarted() {
-    const all = dropInFixture();
-    const [holder, rival] = [all.pod(), all.pod()];
-    await (await rival.acquire(['warm'], 1_000)).release();
-    const lock = await holder.acquire(['a'], 60_000);
-    await advanceTime(all.trueClock, 100, 20);
-    all.node.restartEmpty();
-    all.node.reconnect();
-    await flushPending();
-    return { ...all, lock, rival };
-  }
-
-  it("the holder's key is restored, and another acquire with retryCount: 0 fails at once because of the grace period", async () => {
-    const { trueClock, node, lock, rival } = await restarted();
-    const outages = vi.fn();
-    rival.on('clientError', outages);
-    const { value, tookMs } = await advanceUntilSettled(
-      trueClock,
-      rival.acquire(['b'], 1_000, { retryCount: 0 }),
-    );
-    expect([node.engine.call('GET', 'a'), tookMs]).toEqual([lock.value, 0]);
-    expect((value as ExecutionError).cause).toBeInstanceOf(LockUnavailable);
-    expect(outages.mock.calls).toMatchObject([[{ message: expect.stringContaining('grace period') }]]);
-  });
-
-  it('acquire rejects when its retries are used up, and leaves no lock behind', async () => {
-    const { trueClock, node, rival } = await restarted();
-    const { value, tookMs } = await advanceUntilSettled(trueClock, rival.acquire(['b'], 30_000), 50);
-    expect([value instanceof ExecutionError, tookMs < 2_500]).toEqual([true, true]);
-    await advanceTime(trueClock, 12_000, 500);
-    expect(node.engine.call('EXISTS', 'b')).toBe(0);
-  });
-
-  it('callers with enough retries get the lock after the grace period', async () => {
-    const { trueClock, rival, sleep } = await restarted();
-    const calls = Array.from({ length: 4 }, () =>
-      rival.using(['b'], 1_000, { retryCount: 60 }, () => sleep(300).then(() => 1)),
-    );
-    const { value, tookMs } = await advanceUntilSettled(trueClock, Promise.all(calls), 50);
-    expect([value, tookMs > 10_000]).toEqual([[1, 1, 1, 1], true]);
-  });
 });
 
 it("keeps a waiter's queue position across its retries, and polls rarely", async () => {

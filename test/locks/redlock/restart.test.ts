@@ -5,13 +5,14 @@ import type { Instance } from '../../../src/client/instance.ts';
 import type { CompatServer } from '../../../src/embedded/compat/compat.ts';
 import { Engine } from '../../../src/embedded/engine/engine.ts';
 import type { QuorumLocks } from '../../../src/locks/redlock/quorum-locks.ts';
-import { type Lock, Redlock } from '../../../src/redlock.ts';
+import { type Lock, Redlock, type RedlockOptions } from '../../../src/redlock.ts';
 import {
   advanceTime,
   advanceUntilSettled,
   flushPending,
   type Node,
   quorumFixture,
+  serviceFixture,
 } from '../../support/redlock/quorum.ts';
 
 const SHORT = { ttlMs: 1_000, maxTtlMs: 2_000 };
@@ -111,7 +112,7 @@ describe('an instance that restarts from an older snapshot', () => {
     snapshotOf(nodes[0])();
     const refused = await locks.acquire('a', { waitMs: 0 }).catch((error: Error) => error.message);
     expect(refused).toBe(
-      'could not acquire the lock on a (node-1: has restarted, and its grace period lasts 2022 ms more). Redis may have lost locks that are still held, so it grants new ones again in 3 s',
+      "could not acquire the lock on a (node-1: has restarted, and its grace period lasts 2022 ms more). Redis may have lost locks that are still held, so it grants new ones again in 3 s. If two holders would only waste work, restart: 'nothing' turns the grace period off",
     );
     // The manual's command to end the grace period.
     nodes[0]?.engine.call('HSET', 'lock:record', 'run', '', 'until', '1');
@@ -172,4 +173,38 @@ it('the error names the instances that a new quorum is waiting for, and why', as
   await expect(begun.acquire('order', { waitMs: 0 })).rejects.not.toThrow('new quorum');
   await lock.release();
   await Promise.all([locks.close(), begun.close()]);
+});
+
+describe.each<[string, RedlockOptions]>([
+  ["restart: 'nothing'", { restart: 'nothing' }],
+  ["restart: 'disk'", { restart: 'disk' }],
+  ["restart: 'nothing' and quarantineNewServers", { restart: 'nothing', quarantineNewServers: true }],
+])('with %s, after a restart from an older snapshot', (_, options) => {
+  async function restarted() {
+    const all = serviceFixture();
+    const [careful, trusting] = [all.pod(), all.pod(options)];
+    await careful.using('other', () => {});
+    await advanceUntilSettled(
+      all.trueClock,
+      trusting.using('job', () => {}),
+      500,
+    );
+    const snapshot = all.node.engine.fork();
+    const tokens: number[] = [];
+    for (let count = 0; count < 5; count++) tokens.push(await trusting.using('job', ({ token }) => token));
+    await advanceTime(all.trueClock, 10);
+    all.node.restartWith(snapshot);
+    return { ...all, careful, lastToken: Math.max(...tokens) };
+  }
+
+  it('a new client gets a larger fencing token at once', async () => {
+    const { pod, lastToken } = await restarted();
+    expect((await pod(options).tryAcquire('job'))?.token).toBeGreaterThan(lastToken);
+  });
+
+  it('clients with default options still get their grace period', async () => {
+    const { pod, careful } = await restarted();
+    await pod(options).tryAcquire('job');
+    await expect(careful.tryAcquire('other')).rejects.toThrow('has restarted');
+  });
 });

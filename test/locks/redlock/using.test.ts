@@ -7,6 +7,7 @@ import {
   advanceUntilSettled,
   flushPending,
   quorumFixture,
+  serviceFixture,
 } from '../../support/redlock/quorum.ts';
 
 const TTL = { ttlMs: 1_000 } as const;
@@ -110,5 +111,38 @@ describe('using', () => {
     const { value, tookMs } = await advanceUntilSettled(trueClock, work, 4);
     expect(value).toMatchObject({ reason: 'lost' });
     expect(tookMs).toBeLessThanOrEqual(500);
+  });
+});
+
+describe('a lock that is acquired with renew: true', () => {
+  it('is renewed until it is released', async () => {
+    const { trueClock, node, pod } = serviceFixture();
+    const lock = await pod().acquire('job', { ttlMs: 1_000, renew: true });
+    await advanceTime(trueClock, 5_000, 50);
+    expect([lock.isHeld, node.holder('job')]).toEqual([true, `${lock.value}|${lock.token}`]);
+    await lock.release();
+    node.receivedScriptNames.length = 0;
+    await advanceTime(trueClock, 5_000, 50);
+    expect([node.holder('job'), node.receivedScriptNames]).toEqual([null, []]);
+  });
+
+  it('expires at its maxHoldMs', async () => {
+    const { trueClock, pod } = serviceFixture();
+    const lock = await pod().tryAcquire('job', { ttlMs: 1_000, maxHoldMs: 3_000, renew: true });
+    await advanceTime(trueClock, 2_900, 50);
+    expect(lock?.isHeld).toBe(true);
+    await advanceTime(trueClock, 100, 50);
+    expect(lock?.signal.reason).toMatchObject({ reason: 'expired' });
+  });
+
+  it('is renewed no more often in using than without the option', async () => {
+    const countExtensions = async (renew: boolean) => {
+      const { trueClock, pod } = serviceFixture();
+      const locks = pod();
+      void locks.using('job', { ttlMs: 1_000, renew }, () => new Promise(() => {}));
+      await advanceTime(trueClock, 3_000, 50);
+      return locks.counters.extensions;
+    };
+    expect([await countExtensions(true), await countExtensions(false)]).toEqual([6, 6]);
   });
 });

@@ -1,6 +1,6 @@
 /** Every kind of tidelock lock, each with the plans that exercise it in the lab. */
 import fc from 'fast-check';
-import type { LabAdapter } from '../../../src/test-tools/lab/adapter/adapter.ts';
+import type { PortAdapter } from '../../../src/test-tools/lab/adapter/adapter.ts';
 import { type TidelockOptions, tidelockAdapter } from '../../../src/test-tools/lab/adapter/tidelock.ts';
 import type { Plan } from '../../../src/test-tools/lab/run/plan.ts';
 import { planner } from '../../../src/test-tools/lab/search/plan-arbitrary.ts';
@@ -9,7 +9,7 @@ import { SPACE, type SpaceChanges } from '../../../src/test-tools/lab/search/spa
 import { dropInAdapter } from './drop-in.ts';
 
 export interface LockUnderTest {
-  readonly adapter: LabAdapter;
+  readonly adapter: PortAdapter;
   readonly planOf: (seed: number) => Plan;
 }
 

@@ -226,26 +226,26 @@ export class ScriptRunner {
 
   #dump(others: readonly Entry[]): readonly Entry[] {
     this.#keys = this.#engine.call('KEYS', '*') as string[];
-    const entries = [...others, ...this.#keys.map((key) => this.#entryOf(key))];
+    const entries = [...others, ...this.#keys.map((key) => readEntry(this.#engine, key))];
     return entries.sort((a, b) => (a.key < b.key ? -1 : 1));
   }
+}
 
-  #entryOf(key: string): Entry {
-    const engine = this.#engine;
-    const expiresAtMs = Number(engine.call('PEXPIRETIME', key));
-    const type = engine.call('TYPE', key);
-    if (type === 'hash') {
-      const fields = Object.entries(engine.call('HGETALL', key) as Record<string, string>);
-      return { key, type, words: fields.sort().flat(), expiresAtMs };
-    }
-    if (type === 'zset') {
-      const members = engine.call('ZRANGE', key, 0, -1, 'WITHSCORES') as [string, number][];
-      return { key, type, words: members.flatMap(([member, score]) => [String(score), member]), expiresAtMs };
-    }
-    const value = String(engine.call('GET', key));
-    const isRaw = value === '1' && engine.call('OBJECT', 'ENCODING', key) === 'raw';
-    return { key, type: isRaw ? 'raw' : 'string', words: [value], expiresAtMs };
+/** Reads a key that exists. */
+export function readEntry(engine: Engine, key: string): Entry {
+  const expiresAtMs = Number(engine.call('PEXPIRETIME', key));
+  const type = engine.call('TYPE', key);
+  if (type === 'hash') {
+    const fields = Object.entries(engine.call('HGETALL', key) as Record<string, string>);
+    return { key, type, words: fields.sort().flat(), expiresAtMs };
   }
+  if (type === 'zset') {
+    const members = engine.call('ZRANGE', key, 0, -1, 'WITHSCORES') as [string, number][];
+    return { key, type, words: members.flatMap(([member, score]) => [String(score), member]), expiresAtMs };
+  }
+  const value = String(engine.call('GET', key));
+  const isRaw = value === '1' && engine.call('OBJECT', 'ENCODING', key) === 'raw';
+  return { key, type: isRaw ? 'raw' : 'string', words: [value], expiresAtMs };
 }
 
 /** Returns a field of a hash. */

@@ -18,6 +18,7 @@ const FAULTS: Partial<Record<MoveKind, Partial<Outline>>> = {
   failback: { setup: [...WARM, 'i1 fails over', '40000 ms pass', HELD] },
   burst: {},
   pause: {},
+  'resume with replies': PAUSED,
   suspend: PAUSED,
   'set back': PAUSED,
   kill: {},

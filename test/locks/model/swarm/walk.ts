@@ -14,8 +14,9 @@ import {
   type SearchOptions,
   start,
 } from '../search.ts';
+import type { Move } from '../world/call.ts';
 import { PROBES } from '../world/liveness.ts';
-import { type Move, movesOf } from '../world/move.ts';
+import { movesOf } from '../world/move.ts';
 import { Run } from '../world/run.ts';
 import { drawScenario, pick } from './draw.ts';
 import { shrink } from './shrink.ts';

@@ -294,11 +294,20 @@ function heal(run: Run): number | undefined {
   for (const client of alive)
     if (outputOf(client).pending.length > 0)
       run.input(client, { kind: 'call', operation: { kind: 'cancel', ifWaiting: true } });
+  // redlock 5 has no timeout of its own.
+  const mayHang = (client: number) => run.setting.libraries[client] === 'redlock 5';
   const asking = () =>
-    alive.find((client) => outputOf(client).pending.some((kind) => ACQUIRING_CALLS.includes(kind)));
-  // A call may wait for the vote of a server that is still down.
-  const isAllUp = run.state.servers.every(({ downAtMs }) => downAtMs === undefined);
-  run.pass(run.state.nowMs + (isAllUp ? RETRY_MS + SLACK_MS : 2 * GRACE_MS), () => asking() === undefined);
+    alive.find(
+      (client) => !mayHang(client) && outputOf(client).pending.some((kind) => ACQUIRING_CALLS.includes(kind)),
+    );
+  // A call may wait for the vote of a server that is still down, or that has never received its request.
+  const isAllUp =
+    !run.state.ledger.hasLostRequest && run.state.servers.every(({ downAtMs }) => downAtMs === undefined);
+  // A call of the drop-in can't be cancelled. It waits out a grace period, and then has all its retries.
+  const isDropIn = run.setting.libraries.length > 0;
+  const fromMs = isDropIn ? graceOverAtMs(run) : run.state.nowMs;
+  const outageMs = isDropIn ? 6 * GRACE_MS : 2 * GRACE_MS;
+  run.pass(fromMs + (isAllUp ? RETRY_MS + SLACK_MS : outageMs), () => asking() === undefined);
   const late = asking();
   if (late !== undefined)
     run.violates({
@@ -318,7 +327,9 @@ function heal(run: Run): number | undefined {
       text: `c${owner + 1} has given up or released its lock, but a server still holds the lock for it.`,
       clients: [owner],
     });
-  return run.isOver ? undefined : alive.at(-1);
+  return run.isOver
+    ? undefined
+    : alive.findLast((client) => !mayHang(client) || outputOf(client).pending.length === 0);
 }
 
 const ACQUIRING_CALLS: readonly Operation['kind'][] = ['acquire', 'using', 'adopt', 'elect'];

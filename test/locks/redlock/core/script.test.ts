@@ -253,14 +253,10 @@ function defineTests(version: Version, open: () => Promise<RawServer>): void {
     expect(await locks.release('a', 'me')).toEqual(['released', 0]);
   });
 
-  it("grants nothing if the server's lock metadata key is missing, unless restart detection is off", async () => {
+  it("grants nothing if the server's lock metadata key is missing", async () => {
     await call('DEL', RECORD);
     expect(await locks.acquire('a', 'me')).toEqual(['amnesiac']);
     expect(await locks.join('a', 'me', 10, 1)).toEqual(['amnesiac']);
-    locks.sign = 'nothing';
-    const [kind, token] = (await locks.acquire('a', 'me')) as [string, number];
-    expect(kind).toBe('granted');
-    expect(token).toBeGreaterThan(1_600_000_000_000);
   });
 
   it('inspect.lua tags an empty server with a unique marker once, and returns the same marker afterwards', async () => {
@@ -340,6 +336,14 @@ function defineTests(version: Version, open: () => Promise<RawServer>): void {
 
   // In the current version, check.lua does the rest.
   if (version !== 'frozen') return;
+
+  it('grants a lock without the metadata key if restart detection is off', async () => {
+    await call('DEL', RECORD);
+    locks.sign = 'nothing';
+    const [kind, token] = (await locks.acquire('a', 'me')) as [string, number];
+    expect(kind).toBe('granted');
+    expect(token).toBeGreaterThan(1_600_000_000_000);
+  });
 
   it("starts a grace period automatically if the server's run_id has changed", async () => {
     locks.sign = 'run-id';

@@ -251,8 +251,9 @@ describe('an instance that has lost its data', () => {
     const { nodes, client } = quorumFixture(3);
     const locks = client({ ...SHORT, restart: 'nothing' });
     await (await locks.acquire('a')).release();
-    nodes[0]?.restartEmpty();
-    expect((await locks.acquire('a')).verdicts[0]?.kind).toBe('granted');
+    for (const node of nodes) node.restartEmpty();
+    const { verdicts } = await locks.acquire('a', { waitMs: 0 });
+    expect(verdicts[0]?.kind).toBe('granted');
   });
 
   it('is detected by its run ID when it restarts from an older snapshot', async () => {

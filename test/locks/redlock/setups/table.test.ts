@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { renderLockSetups } from '../../../../docs/generator/lock-setups.ts';
 import { ManualWorld } from '../../../../src/base/world.ts';
-import { ROOT, readProjectFile } from '../../../support/project-files.ts';
+import { ROOT, readProjectFile, withSlashes } from '../../../support/project-files.ts';
 import { SEED } from '../../../support/seed.ts';
 import { allSetups, pairsOf, pairwiseSetups, REFUSED, refusalOf } from './table.ts';
 
@@ -19,6 +19,12 @@ it(`the sampled lock setups cover every pair of option values and every unsuppor
 
 it('docs/locks/lock-setups.md is up to date', () => {
   expect(readProjectFile('docs/locks/lock-setups.md'), 'run: npm run docs').toBe(renderLockSetups());
+});
+
+it('docs/locks/lock-internals.md lists every lock script', () => {
+  const page = readProjectFile('docs/locks/lock-internals.md').split('## Audit the code')[1];
+  const files = readdirSync(join(ROOT, 'lua/locks'), { recursive: true, encoding: 'utf8' }).map(withSlashes);
+  expect(files.filter((name) => name.endsWith('.lua') && !page?.includes(`\`${name}\``))).toEqual([]);
 });
 
 it('docs/locks/lock-internals.md lists every file in src/locks/redlock/core, and none imports other lock code', () => {

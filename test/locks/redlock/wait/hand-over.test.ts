@@ -124,5 +124,6 @@ it("a server that has reloaded its data doesn't pass a released lock directly to
   node.engine.call('DEBUG', 'RELOAD');
   await lock.release();
   await flushPending();
-  expect([isGranted, node.holder('job')]).toEqual([false, null]);
+  // The token 0 is a reservation, which the waiter can't use without asking.
+  expect([isGranted, node.holder('job')]).toEqual([false, expect.stringMatching(/\|0$/)]);
 });

@@ -1,0 +1,65 @@
+/** Writes docs/reference/lock-permissions.md from the commands that the lock scripts call. */
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { fileURLToPath } from 'node:url';
+import { code, fence, generatedNotice, joinBlocks, table } from './markdown.ts';
+
+const SCRIPTS = new URL('../../lua/locks/', import.meta.url);
+
+/** The permissions that locks can do without, each with the consequence. Some are for the client's own commands. */
+const OPTIONAL: readonly (readonly [permissions: string, without: string])[] = [
+  ['info', 'Every restart is treated as a failover.'],
+  [
+    'object setrange',
+    'Every script calls `INFO`, which is slower. Without `+info` too, restarts can go unnoticed.',
+  ],
+  ['config|get', 'A server with `appendfsync always` has a grace period after a restart.'],
+  ['cluster', 'On a cluster, a lost or moved hash slot is noticed less reliably.'],
+  [
+    'publish spublish subscribe ssubscribe unsubscribe sunsubscribe',
+    'Waiters poll instead of being woken by a release.',
+  ],
+  ['pubsub', 'A release wakes the next waiter, but does not hand the lock over to it.'],
+  ['select', "The drop-in's setting `db` has no effect."],
+  ['waitaof', 'The option `waitForDisk` fails.'],
+];
+
+/** Returns the commands without which some lock call fails, and the others. */
+export function listLockCommands(): {
+  readonly required: readonly string[];
+  readonly optional: readonly string[];
+} {
+  const files = readdirSync(SCRIPTS, { recursive: true, encoding: 'utf8' }).filter((file) =>
+    file.endsWith('.lua'),
+  );
+  const source = files
+    .map((file) => readFileSync(new URL(file.replaceAll('\\', '/'), SCRIPTS), 'utf8'))
+    .join('\n');
+  const called = [...source.matchAll(/redis\.p?call\('(\w+)'/g)].map(([, name = '']) => name.toLowerCase());
+  const optional = OPTIONAL.flatMap(([permissions]) => permissions.split(' '));
+  return {
+    required: [...new Set(['eval', 'evalsha', ...called])].filter((name) => !optional.includes(name)).sort(),
+    optional,
+  };
+}
+
+export function renderLockPermissions(): string {
+  const { required, optional } = listLockCommands();
+  const grants = (names: readonly string[]) => names.map((name) => `+${name}`).join(' ');
+  return joinBlocks([
+    generatedNotice('lua/locks'),
+    '# Redis permissions for locks',
+    'A restricted Redis user needs these permissions for all lock calls:',
+    fence('', `ACL SETUSER app on >secret ~lock:* &lock:* ${grants(required)}`),
+    'Replace `lock:` with your `prefix`. For [the drop-in](../migration/redlock.md), use `tidelock:` or your `tidelockPrefix`, and also allow the names that you lock. Your client may need more for its own connection, such as `+ping` or `+quit`.',
+    'Locks work without the following permissions, but we recommend them:',
+    fence('', `ACL SETUSER app ${grants(optional)}`),
+    table(
+      ['Permission', 'Without it'],
+      OPTIONAL.map(([names, without]) => [code(grants(names.split(' '))), without]),
+    ),
+    'If a required permission is missing, the error names it.',
+  ]);
+}
+
+if (process.argv[1] === fileURLToPath(import.meta.url))
+  writeFileSync(new URL('../reference/lock-permissions.md', import.meta.url), renderLockPermissions());

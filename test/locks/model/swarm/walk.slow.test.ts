@@ -1,0 +1,20 @@
+/** Longer swarm testing of the locks, and the shrinking of a walk that fails. */
+import { expect, it } from 'vitest';
+import { quickOrFull } from '../../../support/effort.ts';
+import { editScripts } from '../../../support/lab/edited-script.ts';
+import { SEED } from '../../../support/seed.ts';
+import { expectWalksToPass } from './check.ts';
+import { swarm } from './walk.ts';
+
+it(
+  `random walks through the model break no invariant and no guarantee (seed ${SEED})`,
+  { timeout: 900_000 },
+  () => expectWalksToPass(Number(SEED) + 1_000, quickOrFull(250, 2_000)),
+);
+
+it('a walk that fails is shrunk to a few moves', async () => {
+  const scripts = editScripts(['until_ms = begins_ms + grace_ms', 'until_ms = begins_ms + grace_ms / 4']);
+  const { failure } = await swarm(new Array(200).keys(), { scripts });
+  expect(failure?.counterexample.property).toBe('a server protects the locks that it has lost');
+  expect(failure?.counterexample.choices.length).toBeLessThanOrEqual(5);
+});

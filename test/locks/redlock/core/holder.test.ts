@@ -1,0 +1,91 @@
+/** The requests of a lock that has been won. */
+import { describe, expect, it } from 'vitest';
+import { ManualWorld } from '../../../../src/base/world.ts';
+import { Ballot, type BallotRules } from '../../../../src/locks/redlock/core/ballot.ts';
+import { Holder } from '../../../../src/locks/redlock/core/holder.ts';
+import { keysOf } from '../../../../src/locks/redlock/core/key.ts';
+import { LockValues } from '../../../../src/locks/redlock/core/lock-value.ts';
+import { quorumOf } from '../../../../src/locks/redlock/core/quorum.ts';
+import { acquireRequest, type LeaseRequest } from '../../../../src/locks/redlock/core/request.ts';
+
+function fixture(servers: number) {
+  const world = new ManualWorld();
+  const rules: BallotRules = {
+    settings: { world, clockRateBound: 0.005 },
+    quorum: quorumOf(servers),
+    safeguards: { validity: true, drift: true, releaseOnAll: true, protectedTtlMs: 10_000 },
+  };
+  const values = new LockValues(world);
+  const instancesToAsk = [...new Array(servers).keys()];
+  const open = (request: LeaseRequest) => new Ballot(rules, { request, minValidityMs: 0, instancesToAsk });
+  const win = (request: LeaseRequest) => {
+    const ballot = open(request);
+    for (const instance of instancesToAsk) ballot.countVote(instance, { kind: 'granted', token: 7 });
+    return ballot;
+  };
+  const ask = () => acquireRequest({ resources: [keysOf('lock:', 'a')], value: values.next('x') }, 1_000, 0);
+  return { world, open, win, ask, holder: new Holder(rules, win(ask())) };
+}
+
+const ENDS = [
+  ['has expired', ({ world }: ReturnType<typeof fixture>) => world.advance(988)],
+  ['is being released', ({ holder }: ReturnType<typeof fixture>) => holder.release(true)],
+] as const;
+
+describe.each(ENDS)('a lock that %s', (_, end) => {
+  it('has no time left, and can be neither confirmed, copied nor extended', () => {
+    const all = fixture(3);
+    const { holder } = all;
+    const extension = all.win(holder.extension(5_000, false));
+    expect([holder.confirmation()?.script, holder.copy()?.script]).toEqual(['extend', 'join']);
+    end(all);
+    expect([holder.confirmation(), holder.copy(), holder.deadline.extend(extension)]).toEqual([
+      undefined,
+      undefined,
+      false,
+    ]);
+    expect(holder.deadline.remainingMs).toBe(0);
+  });
+
+  it("doesn't insist when its delayed confirmation is contested", () => {
+    const all = fixture(3);
+    const confirmation = all.holder.confirmation();
+    end(all);
+    expect(confirmation?.fallback?.(['contested', '900', 'restarted'])).toBeUndefined();
+  });
+});
+
+it.each([
+  [3, 'restarted', '900'],
+  [1, 'failback', '900'],
+  [1, 'emptied', undefined],
+  [1, 'promoted', undefined],
+])(
+  'on %i servers, a holder that is contested after "%s" insists on the grace period %s',
+  (servers, why, insistsOn) => {
+    const answer = ['contested', '900', why];
+    const { holder } = fixture(servers);
+    for (const request of [
+      holder.confirmation(),
+      holder.extension(1_000, false),
+      holder.extension(1_000, true).fallback?.(['lost']),
+    ]) {
+      const repeated = request?.fallback?.(answer);
+      expect([repeated?.args.at(-1), repeated?.fallback?.(answer)]).toEqual([insistsOn, undefined]);
+    }
+  },
+);
+
+it("another lock's ballot doesn't extend a deadline", () => {
+  const { world, holder, win, ask } = fixture(1);
+  world.advance(500);
+  expect([holder.deadline.extend(win(ask())), holder.deadline.remainingMs]).toEqual([false, 488]);
+});
+
+it('a hand-over only counts for the request whose value it names', () => {
+  const { open, ask } = fixture(1);
+  const ballot = open(ask());
+  ballot.countVote(0, { kind: 'held', pttlMs: 100, token: 7 });
+  const handOver = (value: string) => ballot.acceptHandOver(new Map([[0, { value, token: 8, waitedMs: 0 }]]));
+  expect([handOver(ask().claim.value), handOver(ballot.claim.value)?.token]).toEqual([undefined, 8]);
+});

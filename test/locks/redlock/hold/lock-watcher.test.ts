@@ -1,0 +1,97 @@
+/** Idle locks cost nothing, and still survive a restart. */
+import { describe, expect, it } from 'vitest';
+import type { RedlockOptions } from '../../../../src/redlock.ts';
+import { advanceTime, flushPending, type Node, serviceFixture } from '../../../support/redlock/quorum.ts';
+
+const HOUR_MS = 3_600_000;
+const NAMES = Array.from({ length: 1_200 }, (_, index) => `message:${index}`);
+
+async function holdMany(servers: number, options: RedlockOptions = {}) {
+  const fixture = serviceFixture(servers);
+  const confirmations = { count: 0 };
+  const locks = fixture.pod(options, (instance) => ({
+    ...instance,
+    evaluate: (script, keys, args, signal) => {
+      if (instance === fixture.node.instance)
+        confirmations.count += args.filter((arg) => arg === 'assert').length;
+      return instance.evaluate(script, keys, args, signal);
+    },
+  }));
+  await locks.using('warm', () => {});
+  const held = await Promise.all(NAMES.map((name) => locks.acquire(name, HOUR_MS)));
+  await advanceTime(fixture.trueClock, 3_000, 500);
+  const countPolls = async (ms: number) => {
+    confirmations.count = 0;
+    await advanceTime(fixture.trueClock, ms, 500);
+    return confirmations.count;
+  };
+  return { ...fixture, held, countPolls };
+}
+
+const countStored = (node: Node) => NAMES.filter((name) => node.holder(name) !== null).length;
+
+describe.each([1, 3])('1,200 idle locks on %i servers', (servers) => {
+  it('send 16 confirmations every two seconds, also after the first locks are released', async () => {
+    const { held, countPolls } = await holdMany(servers);
+    expect(await countPolls(10_000)).toBe(5 * 16);
+    await Promise.all(held.slice(0, 600).map((lock) => lock.release()));
+    expect(await countPolls(10_000)).toBe(5 * 16);
+  });
+
+  it.each([
+    ['a reconnect', (node: Node) => node.reconnect(), 0],
+    ['the next poll, if a proxy hides the reconnect', () => {}, 2_000],
+  ])('are all reclaimed after a restart, at %s', async (_, notify, ms) => {
+    const { trueClock, node, held, countPolls } = await holdMany(servers);
+    node.restartEmpty();
+    notify(node);
+    await advanceTime(trueClock, ms, 500);
+    await expect.poll(() => countStored(node)).toBe(NAMES.length);
+    expect(held.every(({ isHeld }) => isHeld)).toBe(true);
+    await countPolls(4_000);
+    expect(await countPolls(4_000)).toBe(2 * 16);
+  });
+});
+
+it('reclaims that fail are repeated while the grace period lasts', async () => {
+  const { trueClock, node } = await holdMany(1);
+  let calls = 0;
+  node.linkBehaviour = (script) => (script === 'extend' && ++calls === 5 ? { fault: 'refused' } : {});
+  node.restartEmpty();
+  await advanceTime(trueClock, 4_500, 500);
+  await expect.poll(() => countStored(node)).toBe(NAMES.length);
+  expect(calls).toBeGreaterThan(5);
+});
+
+it("a lock that hasn't polled yet is reclaimed if another has found the grace period first", async () => {
+  const { trueClock, node, pod } = serviceFixture();
+  const locks = pod();
+  await Promise.all(NAMES.slice(0, 16).map((name) => locks.acquire(name, HOUR_MS)));
+  await advanceTime(trueClock, 3_000, 500);
+  await locks.acquire('young', HOUR_MS);
+  node.restartEmpty();
+  await advanceTime(trueClock, 3_000, 500);
+  expect(node.holder('young')).not.toBeNull();
+});
+
+it.each(['record', 'nothing'] as const)(
+  'with restart: %s, an idle lock notices its loss once its signal is used',
+  async (restart) => {
+    const { trueClock, node, held } = await holdMany(1, { restart });
+    const { signal } = held[700] as (typeof held)[number];
+    node.engine.call('DEL', `lock:{${NAMES[700]}}`);
+    await advanceTime(trueClock, 2_000, 500);
+    expect(signal.reason).toMatchObject({ reason: 'lost' });
+  },
+);
+
+it("with restart: 'nothing', neither idle nor renewed locks poll", async () => {
+  const { countPolls, node, pod, trueClock } = await holdMany(1, { restart: 'nothing' });
+  node.reconnect();
+  expect(await countPolls(10_000)).toBe(0);
+  node.receivedScriptNames.length = 0;
+  void pod({ restart: 'nothing' }).using('job', 20_000, () => new Promise(() => {}));
+  await flushPending();
+  await advanceTime(trueClock, 11_000, 500);
+  expect(node.receivedScriptNames).toEqual(['check', 'acquire', 'extend']);
+});
