@@ -28,7 +28,7 @@ function sidebar(): DefaultTheme.SidebarItem[] {
 export default defineConfig({
   title: 'tidelock',
   description:
-    'Redis inside your Node process: test without Docker, catch race conditions, debug Lua scripts, and take safe distributed locks.',
+    'Redis Lua scripting and distributed locks for Node, with the server in the box.',
   srcDir: '.vitepress/stage',
   outDir: '../site',
   // With relative links, the site works at any path of any static host.

@@ -70,7 +70,7 @@ const SUBCOMMANDS_BY_HEADING: Readonly<Record<string, Subcommands>> = {
 export function createProgram(called = ''): Command {
   const program = new Command('tidelock')
     .description(
-      'Redis inside your Node process: test without Docker, catch race conditions, debug Lua scripts, and take safe distributed locks.',
+      'Redis Lua scripting and distributed locks for Node, with the server in the box.',
     )
     .usage('<command> [options]')
     .version(VERSION, '-V, --version', 'print the version')
