@@ -17,6 +17,7 @@ local run_now = info_field(server, 'run_id') or ''
 local function write(...)
   redis.call('HDEL', KEYS[1], 'mark', 'until')
   -- Clients of version 0.1 detect a restart by an empty script cache. This value tells them that the cache survives one.
+  -- Newer scripts ignore it, because it isn't a number.
   if string.find(server, 'redis_version:[0-6]%.') or string.find(server, 'dragonfly') then
     redis.call('HSET', KEYS[1], 'until', 'each')
   end

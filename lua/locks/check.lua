@@ -70,7 +70,7 @@ local function fact(section, name)
   return info_field(own_id and info(section) or client.info, name)
 end
 local id = own_id or fact('server', 'run_id') or ''
--- Every promotion sets a new second replication ID. Zeros say nothing, because Redis also clears that ID.
+-- Every promotion sets a new second replication ID. Zeros say nothing: Redis clears that ID when it frees its backlog.
 local second_id = string.match(fact('replication', 'master_replid2') or '', '^0*(.*)')
 local term = id .. '/' .. second_id
 local encoding = redis.pcall('OBJECT', 'ENCODING', witness)
@@ -214,7 +214,7 @@ local function load_ms()
   return keys and math.min(1000 * keys + math.floor(bytes / 1000), MAX_DELAY_MS) or MAX_DELAY_MS
 end
 
--- Dates a loss that the client noticed `ago_ms` ago. If another client has created the record again, it happened before that.
+-- Dates a loss that the client noticed `ago_ms` ago. If the record has a `since`, the loss happened before that.
 local function since_noticed(ago_ms)
   return since_ms or now - ago_ms + (was_promoted() and client.overlap_ms or 0)
 end

@@ -4,7 +4,8 @@
 -- KEYS[3..]   four for each resource: the lock, its counter, the value's tombstone, and its confirmed token
 -- ARGV[6..]   seven for each request: number of resources; value; TTL, ms; token; `exclusive` or `shared`; `extend`, or
 --             `assert` to write only during a grace period; and `-`, or the `until_ms` of a `contested` answer to insist
--- Returns     a line for each request. `until_ms` is the end of the grace period, and is left out if there is none:
+-- Returns     a line for each request. `until_ms` is the end of the grace period. It is left out once the server has
+--             recovered, which comes after that end. Until then, reclaims and `assert` still write:
 --   extended until_ms
 --   lost until_ms            the value no longer holds all resources
 --   contested until_ms why   the server has granted a larger token, which may have been to an attempt that failed
@@ -17,8 +18,8 @@ local grace = until_ms and string.format(' %.0f', until_ms) or ''
 local grace_left_ms = until_ms and until_ms - now_ms() or 0
 
 -- Returns `lost` if there is certainly a later holder, `contested` if there may be one, and otherwise nil (spec: rivalOf).
--- Only a holder confirms a lock, so a larger confirmed token is proof. Readers don't exclude each other, so for a reader it
--- must be the token of a stored exclusive lock.
+-- Proof of a later holder is a tombstone, a stored value without a token, or a larger confirmed token, because only holders
+-- confirm. Readers don't exclude each other, so a confirmed token only beats a reader if a stored exclusive lock carries it.
 local function rival(key, token, is_reader)
   local found = redis.call('MGET', KEYS[key], KEYS[key + 1], KEYS[key + 2], KEYS[key + 3])
   local stored = found[1] and (tonumber(string.match(found[1], '|(%d+)$')) or math.huge) or 0

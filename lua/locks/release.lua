@@ -5,7 +5,7 @@
 -- ARGV[6]     the TTL of a tombstone in ms, or 0 for none
 -- ARGV[7]     the command that notifies waiting clients: PUBLISH, or SPUBLISH on a cluster
 -- ARGV[8..]   four for each request: number of resources; value; 1 to notify waiters, or 0 for a grant that got no quorum;
---             and for a forced release, how long the holder may still rely on the lock in ms, or else 0
+--             and 0, or for a forced release the least TTL of its tombstone in ms. That tombstone also outlives the lock
 -- Returns     a line for each request: `broken message`; or `released`, the number of resources that the value still held,
 --             and the number of subscribers that were told, if there were any
 local publish = ARGV[7]
@@ -18,7 +18,8 @@ local publish = ARGV[7]
 local tombstone_ms = tonumber(ARGV[6])
 -- A waiter can die just before its turn, so one that wants a longer TTL has to ask for the lock itself.
 local MAX_HANDED_TTL_MS = 10000
--- A waiter can't tell whether a message comes from a server that has restarted, so this script must be able to.
+-- A waiter can't tell whether a message comes from a server that has restarted. So grant only if this script can detect a
+-- restart by itself, which it can't if `sign` is `record`.
 local may_grant = is_checked and high and not until_ms and sign ~= 'record'
 
 -- Returns the `grant_to` function of `hand_over` for one resource.

@@ -6,7 +6,8 @@ local function counter_value(stored)
 end
 
 -- Keeps `high` at or above every token. For a counter that is in use, every 64th token reserves the next 63, so that few
--- grants have to write the record. Reserving more often would let tokens outrun the token clock.
+-- grants have to write the record. New counters start from `high`, so a reservation can skip tokens. Reserving more often
+-- would let tokens outrun the token clock.
 local function raise_high(token, is_in_use)
   if token > high then
     high = is_in_use and token % 64 == 0 and token + 63 or token

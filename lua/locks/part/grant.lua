@@ -57,7 +57,7 @@ local function objection(first, last, value, token, replaced)
   return nil, token, own, is_in_use
 end
 
--- Stores a lock. If the value already holds it, its TTL is never shortened. A reservation (token 0) doesn't count.
+-- Stores a lock. If the value already holds it, its TTL is never shortened, unless it is only a reservation (token 0).
 local function store(lock, stored, ttl_ms, own_token)
   local left_ms = (own_token or 0) > 0 and redis.call('PTTL', lock) or 0
   if left_ms < tonumber(ttl_ms) then

@@ -20,6 +20,8 @@ export class GraceWait {
   readonly #world: World;
   /** When the call must stop waiting, on the monotonic clock. */
   readonly #endsAtMs: number;
+  /** Doubles while the recovery isn't done, because it can't finish as long as another server is down. */
+  #minDelayMs = RECOVERY_MS;
 
   /** @param attempts how many commands the `redlock` package would send before it gives up */
   constructor(context: QuorumContext, attempts: number) {
@@ -39,7 +41,9 @@ export class GraceWait {
 
   untilNextAttempt(verdicts: readonly Verdict[]): Promise<void> {
     const leftMs = pauseLeftMs(this.#context, verdicts);
-    return sleep(this.#world, Math.min(leftMs, POLL_INTERVAL_MS) + RECOVERY_MS * this.#world.random());
+    const delayMs = Math.min(Math.max(leftMs, this.#minDelayMs), POLL_INTERVAL_MS);
+    if (leftMs <= RECOVERY_MS) this.#minDelayMs *= 2;
+    return sleep(this.#world, delayMs + RECOVERY_MS * this.#world.random());
   }
 }
 

@@ -24,6 +24,7 @@ export interface WatchedLock {
 export interface RecordWatch {
   readonly key: string;
   pollerCount: number;
+  isReplacingPoller: boolean;
   readonly resting: LinkedList<WatchedLock>;
   /** For each server, the end of the last grace period in which the resting locks were reclaimed. */
   readonly graceEnds: (string | undefined)[];
@@ -46,7 +47,7 @@ export class LockWatcher {
     const lock = resources[0]?.lock ?? '';
     const key = this.#context.batchers.map((batcher) => batcher.restartRecordKeyFor(lock)).join(' ');
     const watch = this.#records.get(key) ?? {
-      ...{ key, pollerCount: 0, resting: new LinkedList<WatchedLock>() },
+      ...{ key, pollerCount: 0, isReplacingPoller: false, resting: new LinkedList<WatchedLock>() },
       ...{ graceEnds: [], graceFoundAtMs: Number.NEGATIVE_INFINITY },
     };
     this.#records.set(key, watch);
@@ -67,9 +68,12 @@ export class LockWatcher {
   removePoller(watch: RecordWatch): void {
     watch.pollerCount--;
     this.#pollerCount--;
-    const next = watch.resting.last;
-    if (next !== undefined && this.needsPoller(watch)) next.startPolling();
-    else if (watch.pollerCount === 0) this.#records.delete(watch.key);
+    // A lock that has expired ends as soon as it polls, which calls this method again. Loop instead of recursing.
+    if (watch.isReplacingPoller) return;
+    watch.isReplacingPoller = true;
+    while (watch.resting.last !== undefined && this.needsPoller(watch)) watch.resting.last.startPolling();
+    watch.isReplacingPoller = false;
+    if (watch.pollerCount === 0) this.#records.delete(watch.key);
   }
 
   /**

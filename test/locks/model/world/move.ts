@@ -119,7 +119,10 @@ function deadlinesOf({ state, setting }: Run): readonly number[] {
   );
 }
 
-/** Stands for the locks that other clients take in one second. Each lock can use two tokens (part/counter.lua). */
+/**
+ * Stands for the locks that other clients take in one second. Each lock can use two tokens (part/counter.lua). They only
+ * get locks from a server that has been checked since it started, and isn't in a grace period.
+ */
 function burst(text: string, locks: number): Moves {
   return serverFault(text, (run, server) => {
     if (locks > LOCKS_PER_SECOND) run.breaks('token-rate');
@@ -127,7 +130,10 @@ function burst(text: string, locks: number): Moves {
     tamper(
       run,
       server,
-      `if redis.call('HEXISTS', 'lock:record', 'high') == 1 and redis.call('HEXISTS', 'lock:record', 'until') == 0 then
+      `local record, info = redis.call('HMGET', 'lock:record', 'high', 'until', 'id'), redis.pcall('INFO')
+      local is_checked = redis.pcall('OBJECT', 'ENCODING', 'lock:record:memory') == 'raw'
+        or (record[3] and type(info) == 'string' and string.find(info, 'run_id:' .. record[3], 1, true))
+      if is_checked and record[1] and not record[2] then
       redis.call('SET', 'lock:token:{${NAME}}', string.format('%.0f', redis.call('HINCRBY', 'lock:record', 'high', ${2 * locks})), 'PX', 300000) end`,
     );
   });

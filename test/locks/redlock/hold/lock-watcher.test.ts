@@ -1,7 +1,13 @@
 /** Idle locks cost nothing, and still survive a restart. */
 import { describe, expect, it } from 'vitest';
 import type { RedlockOptions } from '../../../../src/redlock.ts';
-import { advanceTime, flushPending, type Node, serviceFixture } from '../../../support/redlock/quorum.ts';
+import {
+  advanceTime,
+  DriftingWorld,
+  flushPending,
+  type Node,
+  serviceFixture,
+} from '../../../support/redlock/quorum.ts';
 
 const HOUR_MS = 3_600_000;
 const NAMES = Array.from({ length: 1_200 }, (_, index) => `message:${index}`);
@@ -94,4 +100,17 @@ it("with restart: 'nothing', neither idle nor renewed locks poll", async () => {
   await flushPending();
   await advanceTime(trueClock, 11_000, 500);
   expect(node.receivedScriptNames).toEqual(['check', 'acquire', 'extend']);
+});
+
+it('thousands of idle locks all end if the process wakes up after their deadlines', async () => {
+  const { trueClock, pod } = serviceFixture();
+  const world = new DriftingWorld(trueClock);
+  const locks = pod({ world });
+  const held = await Promise.all(
+    Array.from({ length: 5_000 }, (_, index) => locks.acquire(`${index}`, HOUR_MS)),
+  );
+  await advanceTime(trueClock, 3_000, 500);
+  world.step(2 * HOUR_MS);
+  await advanceTime(trueClock, 2_000, 500);
+  expect(held.filter(({ signal }) => !signal.aborted)).toEqual([]);
 });

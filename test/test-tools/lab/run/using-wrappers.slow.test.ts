@@ -77,7 +77,7 @@ it.each([
   { kind: 'failback', node: 'i1', atMs: 300, lagMs: 200 },
   { kind: 'slow-start', node: 'i1', atMs: 300, forMs: 30, agoMs: 200 },
 ] as const)(
-  'the $kind fault causes a duplicate fencing token only if restart detection is disabled',
+  "the $kind fault causes a duplicate fencing token only if the scripts don't protect tokens",
   async (fault) => {
     const plan = planOf({
       instances: 1,
@@ -85,10 +85,15 @@ it.each([
       workload: { workMs: 300, rounds: 5 },
       assumptions: { dataLoss: 1 },
     });
-    const unguarded = tidelockAdapter({ locks: { restart: 'nothing' } });
+    const cheap = tidelockAdapter({ locks: { restart: 'nothing' } });
+    const unguarded = tidelockAdapter({
+      locks: { restart: 'nothing' },
+      without: { scripts: editScripts(['(high and not is_same_data) or ', '']) },
+    });
     const found = new Set<string>();
     for (const seed of seedsUpTo(3)) {
       expect((await bugsIn(tidelockAdapter(), plan, seed)).bugs).toEqual([]);
+      expect((await bugsIn(cheap, plan, seed)).bugs.map(({ promise }) => promise)).not.toContain('tokens');
       for (const { promise } of (await bugsIn(unguarded, plan, seed)).bugs) found.add(promise);
     }
     expect(found).toContain('tokens');
