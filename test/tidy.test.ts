@@ -4,6 +4,7 @@
  */
 import { basename, dirname, join, relative } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { findStaleNames } from './support/comment-names.ts';
 import { filesBelow, ROOT, readProjectFile, withSlashes } from './support/project-files.ts';
 import {
   componentOf,
@@ -241,6 +242,12 @@ describe('source files', () => {
 
   it('start with a header comment', () => {
     expect(pathsOf(sources.filter(({ text }) => !/^(#!.*\n)?\/\*\*/.test(text)))).toEqual([]);
+  });
+
+  it("have no comment that cites a name which doesn't exist", () => {
+    const scripts = filesBelow(join(ROOT, 'lua/locks'), /\.lua$/).map((path) => readProjectFile(path));
+    const advice = "use the current name, or add another project's name to OTHER_NAMES in comment-names.ts";
+    expect(findStaleNames(sources, scripts), advice).toEqual([]);
   });
 
   it('have a doc comment for every public export', () => {

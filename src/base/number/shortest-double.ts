@@ -69,7 +69,7 @@ const WORD_MASK = (1n << 64n) - 1n;
 /** Bounds for the binary exponent after scaling by a power of ten (alpha and gamma in the paper). */
 const MIN_SCALED_EXPONENT = -60;
 const MAX_SCALED_EXPONENT = -32;
-/** The table of powers of ten starts at 10^MIN_POWER, and its exponents increase by this step. */
+/** The table of powers of ten starts at 10^MIN_CACHED_POWER, and its exponents increase by this step. */
 const CACHED_POWER_STEP = 8;
 const MIN_CACHED_POWER = -348;
 

@@ -40,7 +40,7 @@ export class ReplyBody {
     if (this.#format !== 'resp2') this.#append(text);
   }
 
-  /** Appends a reply, or TOO_LARGE in its place. Returns the one that was appended. */
+  /** Appends a reply, or RESPONSE_TOO_LARGE in its place. Returns the one that was appended. */
   add(reply: Reply): Reply {
     const size = minEncodedBytes(reply);
     if (size <= SMALL_REPLY_BYTES) this.#write(reply);

@@ -26,7 +26,7 @@ const INITIAL_CAPACITY = 1024;
 
 /**
  * When the writer is reset, a buffer larger than this is freed if less than a quarter of it was used. A buffer larger
- * than RETAINED_CAPACITY is always freed.
+ * than MAX_RETAINED_CAPACITY is always freed.
  */
 const MAX_UNDERUSED_CAPACITY = 64 * 1024;
 const MAX_RETAINED_CAPACITY = 1024 * 1024;

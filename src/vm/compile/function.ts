@@ -262,7 +262,7 @@ export function writeOsrEntry(proto: Proto, shared: CompilationContext, start: n
   return `(function(${upvalueNames(proto)}){return ${body}})`;
 }
 
-/** Generates a function's factory. `unit` is the JS name of the `Unit` that can create its generator form. */
+/** Generates a function's factory. `unit` is the JS name of the object that can create its generator form. */
 export function writeFunction(proto: Proto, shared: CompilationContext, unit: string): string {
   const writer = new CodeWriter(proto, shared);
   const params: string[] = [];

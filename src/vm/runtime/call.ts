@@ -100,7 +100,7 @@ export class CallDispatcher {
       typeof callee === 'function'
         ? this.beginFunctionCall(callee, [state, control])
         : this.beginFunctionCall(this.#iteratorOf(callee, site), [callee, state, control]);
-    // Undo `deepen`. A builtin iterator has already finished, and for a Lua iterator `#driveWithoutYield` increments the depth
+    // Undo `enterCCall`. A builtin iterator has already finished, and for a Lua iterator `#driveWithoutYield` increments the depth
     // again while it runs.
     this.#state.depth--;
     return begun instanceof GeneratorClass || begun instanceof TailCall

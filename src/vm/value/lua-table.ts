@@ -73,7 +73,7 @@ export class LuaTable<Value> {
   array = EMPTY_ARRAY as (Value | undefined)[];
   /** The part of a long array beyond SEGMENT_SIZE. */
   #tail: SegmentedArrayTail<Value> | undefined = undefined;
-  /** The hash part's nodes, in one flat array (see `STRIDE`). Public, because compiled code uses it directly. */
+  /** The hash part's nodes, in one flat array (see `NODE_STRIDE`). Public, because compiled code uses it directly. */
   nodes = EMPTY_NODES;
   /** The number of hash nodes minus 1. The node count is always a power of two, so this value works as a bit mask. */
   mask = 0;

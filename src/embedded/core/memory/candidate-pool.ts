@@ -9,7 +9,7 @@
 import type { AccessClock, KeyAccessStamps } from '../../keyspace/usage/key-access-stamps.ts';
 
 /**
- * The pool size: twice the number of evictions per sampling round (DRAWN_FOR in eviction.ts). A smaller pool would lose
+ * The pool size: twice the number of evictions per sampling round (EVICTIONS_PER_SAMPLE in eviction.ts). A smaller pool would lose
  * good candidates from earlier rounds.
  */
 const EVICTION_POOL_CAPACITY = 32;

@@ -21,7 +21,7 @@ import type { Stats } from './stats.ts';
 
 /** The number of initial calls of each command that are always timed. */
 const INITIAL_TIMED_CALL_COUNT = 16;
-/** After ALWAYS_TIMED_CALLS, one in this many calls is timed. Must be a power of two. */
+/** After INITIAL_TIMED_CALL_COUNT, one in this many calls is timed. Must be a power of two. */
 const TIMING_SAMPLE_INTERVAL = 128;
 /** If `slowlog-log-slower-than` is below this many microseconds, every command is timed. */
 const MIN_SAMPLED_SLOWLOG_MICROS = 1000;

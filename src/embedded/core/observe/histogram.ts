@@ -7,7 +7,7 @@
 const PRECISION_BITS = 8;
 const MAX_RECORDED_NANOS = 1e9;
 /**
- * `cumulativeCounts` groups durations into power-of-two ranges. The first range ends at 2^FIRST_STEP_POWER ns (about 1 µs), and
+ * `cumulativeCounts` groups durations into power-of-two ranges. The first range ends at 2^FIRST_RANGE_LOG2_NANOS ns (about 1 µs), and
  * each later range ends at twice the previous limit.
  */
 const FIRST_RANGE_LOG2_NANOS = 10;

@@ -8,7 +8,7 @@ export interface LatencySample {
 }
 
 export interface LatencySeries {
-  /** Up to MAX_SAMPLES samples, oldest first. */
+  /** Up to MAX_LATENCY_SAMPLES samples, oldest first. */
   readonly samples: readonly LatencySample[];
   /** The all-time maximum latency. */
   readonly maxMs: number;

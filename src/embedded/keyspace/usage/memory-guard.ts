@@ -28,7 +28,7 @@ export class MemoryGuard {
   cachedProcessMemory: ProcessMemory | undefined;
   #budget: Pick<MemoryBudget, 'tryReserve'> = processMemoryBudget;
   /**
-   * Bytes left from the last reservation of RESERVATION_BYTES, or negative if the next write must reserve more. Counting down
+   * Bytes left from the last reservation of RESERVATION_BATCH_BYTES, or negative if the next write must reserve more. Counting down
    * locally keeps the check on each write to 3 ns.
    */
   #reservedBytesLeft = 0;

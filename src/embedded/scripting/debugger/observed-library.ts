@@ -22,7 +22,7 @@ export interface LibraryListener {
 
 /**
  * Returns working versions of `redis.breakpoint` and `redis.debug`. Outside the debugger, these two functions do
- * nothing. The result is used in place of `SCRIPT_ONLY_MEMBERS`, and lists its members in the same order.
+ * nothing. The result is used in place of `EVAL_ONLY_REDIS_MEMBERS`, and lists its members in the same order.
  */
 export function createDebugMembers(listener: LibraryListener): Library {
   return {

@@ -29,7 +29,7 @@ const LOAD_TIMEOUT_MS = 500;
 const LOAD_FUEL_PER_CHECK = 100_000;
 /** If the clock doesn't advance, as with a manual clock, loading a library times out after this many clock checks. */
 const MAX_CHECKS_WITH_FROZEN_CLOCK = 100;
-/** The only limit for a stored library. It is far more work than any machine does within LOAD_LIMIT_MS. */
+/** The only limit for a stored library. It is far more work than any machine does within LOAD_TIMEOUT_MS. */
 const MAX_CHECKS_FOR_STORED_LIBRARY = 200_000;
 
 export interface LibraryLoadOptions {

@@ -37,7 +37,7 @@ const CHECK_BY_BUILTIN: Readonly<Record<string, BuiltinCheck>> = {
 };
 
 /**
- * Reports problems with a call. Returns the inferred result, or undefined if the function's usual result (`resultOf`)
+ * Reports problems with a call. Returns the inferred result, or undefined if the function's usual result (`inferResult`)
  * applies.
  */
 export function checkBuiltinCall(

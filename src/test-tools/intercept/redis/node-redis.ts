@@ -1,5 +1,5 @@
 /**
- * Hooks for node-redis 4 to 6. node-redis always opens a socket, so a client gets a `ROUTE` entry in its socket
+ * Hooks for node-redis 4 to 6. node-redis always opens a socket, so a client gets a `ROUTE_OPTION_KEY` entry in its socket
  * options, which tells socket-hook.ts where to connect instead. The URL, host and port are left unchanged.
  */
 

@@ -8,7 +8,7 @@ export const SWATCH_HEIGHT = 14;
 
 export interface LegendEntry {
   readonly text: string;
-  /** The SVG elements of the entry's sample drawing, which must fit into SAMPLE_WIDTH by SAMPLE_HEIGHT. */
+  /** The SVG elements of the entry's sample drawing, which must fit into SWATCH_WIDTH by SWATCH_HEIGHT. */
   readonly swatchSvg: string;
   /** A shorter text for small screens. Only the most important entries have one. */
   readonly shortText?: string;

@@ -18,7 +18,7 @@ const MAX_DOWNTIME_MS = 500;
 const MAX_QUICK_RESTART_MS = 30;
 /**
  * Controls how far a fault goes beyond an assumption that the search breaks on purpose. Clock drift exceeds the assumed
- * bound by a factor of up to about MAX_EXCESS_FACTOR. A duration exceeds its assumed bound by at least MIN_EXCESS_MS.
+ * bound by a factor of up to about MAX_OVER_LIMIT_FACTOR. A duration exceeds its assumed bound by at least MIN_OVER_LIMIT_MS.
  */
 const MAX_OVER_LIMIT_FACTOR = 10;
 const MIN_OVER_LIMIT_MS = 100;

@@ -40,7 +40,7 @@ export class TokenError extends Error {
 /** The prefix of every token. It includes the format version, so tokens of other versions are rejected. */
 const TOKEN_PREFIX = 'tl1-';
 const CHECKSUM_BYTES = 4;
-/** The maximum length of a token. MAX_BYTES limits its decompressed size. */
+/** The maximum length of a token. MAX_DECOMPRESSED_BYTES limits its decompressed size. */
 export const MAX_TOKEN_LENGTH = 64 * 1024;
 const MAX_DECOMPRESSED_BYTES = 1024 * 1024;
 const MAX_NAME_LENGTH = 200;

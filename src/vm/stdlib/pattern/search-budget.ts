@@ -1,6 +1,6 @@
 /**
  * Bounds the time that searches with one pattern take. A RegExp can't be interrupted, so it is only allowed when its
- * worst case is small. Our own matcher counts its steps, and gets a `Memo` once a search has taken many. Both are
+ * worst case is small. Our own matcher counts its steps, and gets a `FailureMemo` once a search has taken many. Both are
  * charged to the VM's fuel.
  */
 import { raise } from '../../error/error.ts';

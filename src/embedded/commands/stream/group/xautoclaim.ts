@@ -31,7 +31,7 @@ const DEFAULT_COUNT = 100;
 /** The scan examines at most COUNT times this many entries. */
 const SCAN_LIMIT_FACTOR = 10;
 /**
- * The largest valid COUNT. Redis multiplies it by 16 (the size of an ID in bytes, which exceeds ATTEMPTS_PER_COUNT), and
+ * The largest valid COUNT. Redis multiplies it by 16 (the size of an ID in bytes, which exceeds SCAN_LIMIT_FACTOR), and
  * the product must fit in a signed 64-bit integer.
  */
 const MAX_COUNT = (2n ** 63n - 1n) / 16n;
