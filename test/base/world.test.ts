@@ -75,7 +75,9 @@ describe('ManualWorld (a fake clock, timers and seeded randomness)', () => {
 describe('RealWorld (the system clock)', () => {
   it('reports consistent millisecond and microsecond times, and a monotonic clock', () => {
     const world = new RealWorld();
-    expect(Math.abs(world.nowMicros() / 1000 - world.nowMs())).toBeLessThan(60_000);
+    const [beforeMs, micros, afterMs] = [world.nowMs(), world.nowMicros(), world.nowMs()];
+    expect(micros / 1_000).toBeGreaterThanOrEqual(beforeMs - 1);
+    expect(micros / 1_000).toBeLessThanOrEqual(afterMs + 2);
     expect(world.monotonicMs()).toBeLessThanOrEqual(world.monotonicMs());
   });
 });

@@ -190,7 +190,7 @@ describe('the waitForDisk option', () => {
     ['an object with eval', () => ({ eval: async () => {}, evalsha: async () => {} })],
   ])("rejects %s as a client, because it can't send WAITAOF", (_, client) => {
     expect(() => new Redlock([client() as Engine], { waitForDisk: true })).toThrow(
-      'instance-1 does not support waitForDisk, which requires an Engine or a non-cluster ioredis or node-redis client',
+      'instance-1 does not support waitForDisk, which requires an Engine or a non-cluster ioredis, node-redis or Bun client',
     );
   });
 
@@ -216,7 +216,10 @@ describe('the waitForDisk option', () => {
     });
     const locks = new Redlock(clients, { waitForDisk: true });
     const lock = await locks.acquire('a', { ttlMs: 10_000 });
-    expect(await lock.extend({ ttlMs: 30_000 })).toBeGreaterThan(10_000);
+    const startMs = performance.now();
+    const remainingMs = await lock.extend();
+    expect(remainingMs).toBeLessThan(10_000);
+    expect(remainingMs + (performance.now() - startMs)).toBeGreaterThan(9_800);
     expect((await lock.release()).wasHeld).toBe(true);
     expect(new Set(waited)).toEqual(new Set(['acquire-v2 2000', 'extend-v2 2000', 'join-v2 2000']));
     const alone = new Redlock(clients.slice(2), { waitForDisk: true, restart: 'nothing', waitMs: 0 });

@@ -1,5 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { Engine } from '../../../src/embedded/engine/engine.ts';
+import { withoutDelay } from '../../support/client/reply.ts';
 import { type Oracle, oracleAvailable, RawConnection, requireOracle } from '../../support/redis/oracle.ts';
 import { REFERENCE_COMPAT } from '../../support/redis/reference-server.ts';
 
@@ -54,12 +55,13 @@ describe.skipIf(!oracleAvailable)('MIGRATE (needs redis-server)', () => {
     await there.call('FLUSHALL');
     const here = await RawConnection.connect(port);
     const replies: string[] = [];
+    const ttlAsSet = withoutDelay(100);
     for (const args of REQUESTS) {
       const argv = args.flatMap((arg) => (arg === 'HERE' ? ['127.0.0.1', String(target.port)] : [arg]));
       replies.push(`${args.join(' ')} → ${await here.call(...argv.map((arg) => (arg === "''" ? '' : arg)))}`);
     }
     replies.push(await there.call('MGET', 'a', 'b', 'c', 'd'));
-    expect(Number((await there.call('TTL', 'b')).slice(1))).toBeCloseTo(100, -2);
+    expect(ttlAsSet(Number((await there.call('TTL', 'b')).slice(1)))).toBe(100);
     here.close();
     there.close();
     return replies;

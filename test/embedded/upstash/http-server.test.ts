@@ -1,10 +1,12 @@
 /** Upstash's REST protocol on the wire: forms of requests, encodings, streams, and bad input. */
+
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { request } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 import { Engine } from '../../../src/embedded/engine/engine.ts';
+import { withoutDelay } from '../../support/client/reply.ts';
 import { until } from '../../support/until.ts';
 
 const TOKEN = 'a-secret-token';
@@ -63,13 +65,11 @@ describe('commands over the REST API', () => {
 
   it('reads a binary value from the body, and options and the token from the query string', async () => {
     const value = Buffer.from([0, 255]);
+    const ttlAsSet = withoutDelay(100);
     expect(await send(`/set/k?EX=100&NX&_token=${TOKEN}`, value, { authorization: '' })).toBe(
       '200 {"result":"OK"}',
     );
-    expect([engine.callBuffer('GET', 'k'), engine.call('TTL', 'k')]).toEqual([
-      value,
-      expect.closeTo(100, -2),
-    ]);
+    expect([engine.callBuffer('GET', 'k'), ttlAsSet(Number(engine.call('TTL', 'k')))]).toEqual([value, 100]);
     expect(await send('/strlen/k', '', { method: 'GET' })).toBe('200 {"result":2}');
   });
 

@@ -57,7 +57,22 @@ export async function namesIn(call: Promise<unknown>): Promise<unknown> {
   return String(await call).match(/(?<=^|\s)[\w-]+(?=[:=])/gm);
 }
 
-/** Rounds a TTL in seconds up to a multiple of ten, so that servers agree on it even if one was asked a little later. */
-export function roundTtl(seconds: number): number {
-  return seconds > 0 ? Math.ceil(seconds / 10) * 10 : seconds;
+/**
+ * Returns a function that maps a TTL to `setSeconds` if only the time since this call explains their difference. Call it
+ * in the same turn of the event loop in which the TTL is set.
+ */
+export function withoutDelay(setSeconds: number): (seconds: number) => number {
+  const startMs = performance.now();
+  return (seconds) => {
+    const maxLostSeconds = Math.floor((performance.now() - startMs + 500) / 1_000);
+    return seconds <= setSeconds && seconds >= setSeconds - maxLostSeconds ? setSeconds : seconds;
+  };
+}
+
+/** Like `withoutDelay`, for the TTLs of hash fields. */
+export function eachWithoutDelay(
+  setSeconds: number,
+): (ttls: readonly number[] | null) => number[] | undefined {
+  const asSet = withoutDelay(setSeconds);
+  return (ttls) => ttls?.map(asSet);
 }

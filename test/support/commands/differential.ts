@@ -118,7 +118,11 @@ async function compareAll(
 }
 
 /** Both servers use the real clock, so replies in whole seconds can differ by the time that the scenario has taken. */
-function differsOnlyByTime(argv: readonly string[], replies: readonly string[], elapsedMs: number): boolean {
+export function differsOnlyByTime(
+  argv: readonly string[],
+  replies: readonly string[],
+  elapsedMs: number,
+): boolean {
   const request = argv.join(' ').toUpperCase();
   // An idle time counts ticks of the clock. A TTL is rounded, so it first changes after half a second.
   const headStartMs = request.startsWith('OBJECT IDLETIME ')

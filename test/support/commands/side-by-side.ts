@@ -4,11 +4,10 @@
  */
 import { expect } from 'vitest';
 import { Engine } from '../../../src/embedded/engine/engine.ts';
-import { roundTtl } from '../client/reply.ts';
 import { type Oracle, RawConnection } from '../redis/oracle.ts';
 import { REFERENCE_COMPAT } from '../redis/reference-server.ts';
 import { encodeCall } from '../wire/resp-frame.ts';
-import { EngineConnection } from './differential.ts';
+import { differsOnlyByTime, EngineConnection } from './differential.ts';
 
 /** The name of a connection (opened on first use), and its request, which is split at spaces. */
 export type ConnectionRequest = readonly [connection: string, request: string];
@@ -33,6 +32,7 @@ export async function expectSameOnBothServers(
 ): Promise<void> {
   const engine = new Engine({ compat: REFERENCE_COMPAT });
   const pairs = new Map<string, ConnectionPair>();
+  const startMs = performance.now();
   try {
     for (const [name, request] of [['', 'FLUSHALL'] as const, ...moves]) {
       const mover = pairs.get(name) ?? (await connect(engine, oracle, pairs, name));
@@ -41,10 +41,11 @@ export async function expectSameOnBothServers(
       mover.waits = reply === '';
       const received = [...pairs].flatMap(([other, pair]) => takeReceived(other, pair));
       if (mover.waits) mover.redisConnection.send(encodeCall(argv));
-      else
-        expect(normalizeReply(reply, request), request).toBe(
-          normalizeReply(await mover.redisConnection.call(...argv), request),
-        );
+      else {
+        const expected = await mover.redisConnection.call(...argv);
+        if (!differsOnlyByTime(argv, [reply, expected], performance.now() - startMs))
+          expect(normalizeReply(reply, request), request).toBe(normalizeReply(expected, request));
+      }
       for (const { pair, other, frame } of received)
         expect(`${other}: ${frame}`, `after ${request}`).toBe(
           `${other}: ${await pair.redisConnection.read(request)}`,
@@ -57,9 +58,8 @@ export async function expectSameOnBothServers(
   }
 }
 
-/** Rounds TTLs, and keeps only the type of replies with connection ids or idle times, which differ between servers. */
+/** Keeps only the type of replies with connection ids or idle times, which differ between servers. */
 function normalizeReply(reply: string, request: string): string {
-  if (request.startsWith('TTL ')) return reply.replace(/(?<=^:)\d+/, (ttl) => `${roundTtl(Number(ttl))}`);
   return /^(HELLO|OBJECT IDLETIME)/.test(request) ? reply.slice(0, 1) : reply;
 }
 

@@ -196,7 +196,10 @@ describe.skipIf(!oracleAvailable)("servers that can't grant locks (needs redis-s
       const lock = await locks.acquire('a');
       expect(lock.verdicts.slice(1).map(({ kind }) => kind)).toEqual(['granted', 'granted']);
       await until('the verdict', () => lock.verdicts[0]?.kind === 'down');
-      expect(await lock.extend({ ttlMs: 30_000 })).toBeGreaterThan(10_000);
+      const startMs = performance.now();
+      const remainingMs = await lock.extend();
+      expect(remainingMs).toBeLessThan(10_000);
+      expect(remainingMs + (performance.now() - startMs)).toBeGreaterThan(9_800);
       const { wasHeld } = await lock.release();
       expect(wasHeld).toBe(true);
     },

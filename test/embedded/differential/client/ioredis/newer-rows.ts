@@ -1,7 +1,7 @@
 /** ioredis calls for commands newer than redis-server 7.0, with the replies of newer servers. */
 import type { Redis } from 'ioredis6';
 import type { NewerCommandCalls } from '../../../../support/client/call-row.ts';
-import { roundTtl } from '../../../../support/client/reply.ts';
+import { eachWithoutDelay } from '../../../../support/client/reply.ts';
 
 const LATER_S = 4_000_000_000;
 
@@ -24,7 +24,7 @@ export const newerRows: NewerCommandCalls<Redis> = {
   hgetex: [
     (r) => [
       r.hgetex('hash', 'EX', 60, 'FIELDS', 1, 'f'),
-      r.httl('hash', 'FIELDS', 1, 'f').then((ttls) => ttls.map(roundTtl)),
+      r.httl('hash', 'FIELDS', 1, 'f').then(eachWithoutDelay(60)),
     ],
     [['v'], [60]],
   ],

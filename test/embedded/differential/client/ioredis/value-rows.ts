@@ -1,7 +1,7 @@
 /** ioredis calls for strings, lists, sets, hashes, sorted sets, geo data and streams. */
 import type { Redis } from 'ioredis6';
 import type { CallsByMethod } from '../../../../support/client/call-row.ts';
-import { roundTtl, shapeOf, sorted } from '../../../../support/client/reply.ts';
+import { shapeOf, sorted, withoutDelay } from '../../../../support/client/reply.ts';
 
 const strings: CallsByMethod<Redis> = {
   append: (r) => [r.append('text', '!'), r.append('new', Buffer.from([255, 0])), r.append('list', 'x')],
@@ -26,7 +26,7 @@ const strings: CallsByMethod<Redis> = {
   getdel: (r) => [r.getdel('text'), r.getdel('text')],
   getex: (r) => [
     r.getex('text', 'EX', 60),
-    r.ttl('text').then(roundTtl),
+    r.ttl('text').then(withoutDelay(60)),
     r.getex('text', 'PERSIST'),
     r.ttl('text'),
   ],
@@ -57,7 +57,7 @@ const strings: CallsByMethod<Redis> = {
     r.get('text'),
   ],
   setbit: (r) => [r.setbit('text', 7, 1), r.setbit('text', 7, 0), r.get('text')],
-  setex: (r) => [r.setex('text', 100, 'v'), r.ttl('text').then(roundTtl), r.setex('text', -1, 'v')],
+  setex: (r) => [r.setex('text', 100, 'v'), r.ttl('text').then(withoutDelay(100)), r.setex('text', -1, 'v')],
   setnx: (r) => [r.setnx('text', 'v'), r.setnx('none', 'v')],
   setrange: (r) => [r.setrange('text', 7, 'x'), r.get('text'), r.setrange('text', -1, 'x')],
   strlen: (r) => [r.strlen('text'), r.strlen('none'), r.strlen('set')],

@@ -1,6 +1,6 @@
 /** node-redis calls for commands newer than redis-server 7.0, with the replies of newer servers. */
 import type { NewerCommandCalls } from '../../../../support/client/call-row.ts';
-import { roundTtl } from '../../../../support/client/reply.ts';
+import { eachWithoutDelay } from '../../../../support/client/reply.ts';
 import type { Client } from './client.ts';
 import { all } from './server-rows.ts';
 
@@ -26,7 +26,7 @@ export const newerRows: NewerCommandCalls<Client> = {
   hGetEx: [
     (c) => [
       c.hGetEx('hash', 'f', { expiration: { type: 'EX', value: 60 } }),
-      c.hTTL('hash', 'f').then((ttls) => ttls?.map(roundTtl)),
+      c.hTTL('hash', 'f').then(eachWithoutDelay(60)),
     ],
     [['v'], [60]],
   ],

@@ -1,6 +1,6 @@
 /** node-redis calls for strings, lists, sets and hashes. */
 import type { CallsByMethod } from '../../../../support/client/call-row.ts';
-import { roundTtl, shapeOf, sorted } from '../../../../support/client/reply.ts';
+import { shapeOf, sorted, withoutDelay } from '../../../../support/client/reply.ts';
 import type { Client } from './client.ts';
 
 const strings: CallsByMethod<Client> = {
@@ -28,7 +28,7 @@ const strings: CallsByMethod<Client> = {
   getDel: (c) => [c.getDel('text'), c.getDel('text')],
   getEx: (c) => [
     c.getEx('text', { type: 'EX', value: 60 }),
-    c.ttl('text').then(roundTtl),
+    c.ttl('text').then(withoutDelay(60)),
     c.getEx('text', { type: 'PERSIST' }),
     c.ttl('text'),
   ],
