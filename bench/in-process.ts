@@ -1,6 +1,6 @@
 /**
  * Claim: after a switch from ioredis-mock, scripts run many times as fast. Plain commands are slower, because they go through
- * the real ioredis (see ioredis.ts). Both sides run the same awaited calls. The synchronous API is listed separately.
+ * the real ioredis. Both sides run the same awaited calls. The synchronous API is listed separately.
  * Run: npx tsx bench/in-process.ts
  */
 import { createRequire } from 'node:module';

@@ -4,7 +4,7 @@
  */
 import { spawnSync } from 'node:child_process';
 
-for (const part of ['single', 'cold-start', 'throughput', 'contention', 'outage', 'restart', 'embedded']) {
+for (const part of ['single', 'throughput', 'contention', 'outage', 'restart']) {
   const { status } = spawnSync(process.execPath, [...process.execArgv, `bench/lock/${part}.ts`], {
     stdio: 'inherit',
   });

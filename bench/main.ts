@@ -1,6 +1,7 @@
 /**
  * Runs all benchmarks, or the named ones, on the current build. Each gets its own process, so that none warms up or
  * slows down the next. Run: npm run bench -- locks
+ * `npm run bench -- page` measures the figures of docs/performance.md.
  */
 import { spawnSync } from 'node:child_process';
 
@@ -11,28 +12,22 @@ const BENCHMARKS = [
   'operations',
   'everyday',
   'lua',
-  'ioredis',
   'server',
-  'upstash',
   'memory',
   'collection-size',
-  'json',
   'persistence',
   'aof',
   'start',
   'test-suite',
-  'cluster',
-  'lock-key',
   'locks',
   'structs',
   'wire',
   'lab',
   'race',
-  'editor',
   'tools',
 ];
 const selectedNames = process.argv.slice(2);
-const unknownNames = selectedNames.filter((name) => !BENCHMARKS.includes(name));
+const unknownNames = selectedNames.filter((name) => name !== 'page' && !BENCHMARKS.includes(name));
 
 if (unknownNames.length > 0) {
   console.error(`there is no benchmark ${unknownNames.join(', ')}: they are ${BENCHMARKS.join(', ')}`);

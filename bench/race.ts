@@ -3,6 +3,7 @@
  * Run: npm run bench -- race
  */
 import { Redis } from 'ioredis';
+import { printGrid } from './part/table.ts';
 
 const builtRaceUrl = new URL('../dist/race.js', import.meta.url).href;
 const { explore } = (await import(builtRaceUrl)) as typeof import('tidelock/race');
@@ -22,6 +23,7 @@ const CASES: Readonly<Record<string, (redis: Redis) => Promise<unknown>>> = {
   'a mock in `steps`': () => store.add(),
 };
 
+const rows = [['The steps use', 'CPU time per schedule']];
 for (const [name, step] of Object.entries(CASES)) {
   const caller = () =>
     step.length > 0
@@ -39,8 +41,9 @@ for (const [name, step] of Object.entries(CASES)) {
     const { user, system } = process.cpuUsage(before);
     bestMs = Math.min(bestMs, (user + system) / 1000 / tried);
   }
-  console.log(`${name.padEnd(40)} ${bestMs.toFixed(2)} ms of CPU time per schedule`);
+  rows.push([name, `${bestMs.toFixed(2)} ms`]);
 }
+printGrid('A schedule of ten steps', rows);
 
 // With shared variables, the same two callers on one client have 924 more schedules.
 const createCounterScenario = () => () => runFiveTimes(() => sharedClient.incr('total'));

@@ -1,6 +1,6 @@
 /**
  * Compares the time of a whole test suite on redis-server, with `tidelock/register`, under `tidelock exec` and on
- * js-redis-server, in Jest and Vitest. Prints a Markdown table, and throws if any test fails. Needs Linux, the built
+ * js-redis-server, in Jest and Vitest. Throws if any test fails. Needs Linux, the built
  * package and the npm registry. js-redis-server needs Node 22 or later, and is left out otherwise.
  *
  * Run: npx tsx bench/test-suite.ts [--files 40] [--rounds 3] [--workers 2] [--tarball another-build.tgz]
@@ -17,7 +17,7 @@ import {
   startRedis,
   startServerProcess,
 } from './part/server-process.ts';
-import { median } from './part/table.ts';
+import { type Grid, median, printGrid } from './part/table.ts';
 import {
   configFile,
   install,
@@ -142,7 +142,7 @@ function readReport(path: string): { readonly passed: number; readonly failures:
 }
 
 /** Returns the table's rows for one runner. */
-async function measure(runner: Runner): Promise<readonly string[]> {
+async function measure(runner: Runner): Promise<Grid> {
   writeTests(directory, runner, files);
   const setups = REDIS_SETUPS.filter(({ config }) => config in runner.configs);
   // Warm up the caches of tidelock and the file system. Jest only caches the other files in the first round.
@@ -163,17 +163,16 @@ async function measure(runner: Runner): Promise<readonly string[]> {
       `${medianOf(runs, time).toFixed(1)} s`,
       (medianOf(runs, time) / medianOf(results[0]?.runs ?? [], time)).toFixed(2),
     ]);
-    return `| ${[runner.name, setup.name, ...cells].join(' | ')} |`;
+    return [runner.name, setup.name, ...cells];
   });
 }
 
 install(directory, options.tarball && resolve(options.tarball));
-const rows: string[] = [];
+const rows: (readonly string[])[] = [];
 for (const runner of RUNNERS) rows.push(...(await measure(runner)));
 
-console.log(
-  `\n${files} files, ${workers} workers, Node ${process.versions.node}, median of ${rounds} rounds\n`,
-);
-console.log('| Runner | Server | Wall time | Ratio | CPU time | Ratio |\n|---|---|---|---|---|---|');
-console.log(rows.join('\n'));
+printGrid(`${files} files, ${workers} workers, Node ${process.versions.node}, median of ${rounds} rounds`, [
+  ['Runner', 'Server', 'Wall time', 'Ratio', 'CPU time', 'Ratio'],
+  ...rows,
+]);
 if (!runsJsRedisServer) console.log('\njs-redis-server was left out, because it needs Node 22 or later.');

@@ -8,6 +8,7 @@ import { Mutex, RedlockMutex } from 'redis-semaphore';
 import Redlock5 from 'redlock';
 import { createRedlock, IoredisAdapter } from 'redlock-universal';
 import Redlock4 from 'redlock4';
+import type { RedlockOptions } from 'tidelock/redlock';
 
 /**
  * Uses the build, because the benchmark runner would wrap every closure to name it, an overhead that the other
@@ -37,16 +38,18 @@ const UNLIMITED_RETRY_COUNT = 1_000_000;
 /** Between 5 and 10 ms, where a library has jitter. */
 const POLL_MS = 5;
 
-const tidelock: Contender = {
-  name: 'tidelock',
-  createAcquire: (clients) => {
-    const locks = new Redlock(clients);
-    return async (resource) => {
-      const lock = await locks.acquire(resource, { ttlMs: TTL_MS, waitMs: Number.POSITIVE_INFINITY });
-      return () => lock.release();
-    };
-  },
-};
+function createTidelockContender(name: string, options: RedlockOptions): Contender {
+  return {
+    name,
+    createAcquire: (clients) => {
+      const locks = new Redlock(clients, options);
+      return async (resource) => {
+        const lock = await locks.acquire(resource, { ttlMs: TTL_MS, waitMs: Number.POSITIVE_INFINITY });
+        return () => lock.release();
+      };
+    },
+  };
+}
 
 const RETRY_FOREVER = { retryCount: UNLIMITED_RETRY_COUNT, retryDelay: POLL_MS, retryJitter: POLL_MS };
 
@@ -119,7 +122,8 @@ function withAutoPipelining(contender: Contender): Contender {
   return { ...contender, name: `${contender.name}, auto-pipelining`, clientOptions };
 }
 
-export const TIDELOCK_CONTENDER = tidelock;
+export const TIDELOCK_CONTENDER = createTidelockContender('tidelock', {});
+const CHEAP_LOCK = createTidelockContender("tidelock, `restart: 'nothing'`", { restart: 'nothing' });
 export const DROP_IN = createRedlock5Contender('tidelock/node-redlock', DropIn);
 export const PEERS: readonly Contender[] = [
   redlock4,
@@ -130,4 +134,4 @@ export const PEERS: readonly Contender[] = [
   universal,
   semaphore,
 ];
-export const ALL_CONTENDERS: readonly Contender[] = [TIDELOCK_CONTENDER, DROP_IN, ...PEERS];
+export const ALL_CONTENDERS: readonly Contender[] = [TIDELOCK_CONTENDER, CHEAP_LOCK, DROP_IN, ...PEERS];

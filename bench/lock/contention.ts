@@ -2,11 +2,12 @@
  * 16 workers contend for one lock and hold it for a millisecond. Reports locks per second, the worst run, the ratio
  * between the luckiest and the unluckiest worker, and commands per instance for each lock. The workers run once with
  * one shared client, and once with a client and connections each. With irregular arrivals, each worker pauses for a
- * random time after releasing, so that demand roughly matches capacity. --one-server skips the runs on several servers.
+ * random time after releasing, so that demand roughly matches capacity. `--one-server [PATTERN]` only runs
+ * workers with a client each on one server, for the libraries whose names match.
  */
 import { execFileSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
-import { median } from '../part/table.ts';
+import { median, printGrid } from '../part/table.ts';
 import { ALL_CONTENDERS, type Contender } from './contender.ts';
 import { type ConnectedLibrary, connectLibrary, startServers } from './setup.ts';
 
@@ -86,11 +87,11 @@ async function measureInChildProcess(
   return found;
 }
 
-async function compare(instances: number, setting: ClientSetup): Promise<void> {
+async function compare(instances: number, setting: ClientSetup, pattern = /./): Promise<void> {
   const servers = await startServers(instances);
   const ports = servers.map(({ port }) => String(port));
   const runs = new Map<string, Run[]>();
-  for (const { name } of ALL_CONTENDERS) {
+  for (const { name } of ALL_CONTENDERS.filter((each) => pattern.test(each.name))) {
     const args = [...process.execArgv, THIS_FILE, name, setting, ...ports];
     runs.set(name, JSON.parse(execFileSync(process.execPath, args, { encoding: 'utf8' })));
   }
@@ -102,33 +103,27 @@ function print(instances: number, setting: ClientSetup, runs: ReadonlyMap<string
   const whose = { shared: 'of one client', each: 'with a client each', irregular: 'that arrive irregularly' }[
     setting
   ];
-  console.log(`\n16 workers ${whose} on one resource held 1 ms, ${instances} instances`);
-  console.log(
-    `${'library'.padEnd(40)}locks/s   worst of ${RUNS}   luckiest/unluckiest   commands per instance`,
-  );
-  for (const [name, found] of runs) {
+  const rows = [...runs].map(([name, found]) => {
     const rates = found.map(({ rate }) => rate);
-    const cells = [
-      median(rates).toFixed(0).padEnd(10),
-      Math.min(...rates)
-        .toFixed(0)
-        .padEnd(13),
-      median(found.map(({ unfairnessRatio }) => unfairnessRatio))
-        .toFixed(2)
-        .padEnd(22),
-      median(found.map(({ commands }) => commands)).toFixed(2),
+    return [
+      name,
+      median(rates).toFixed(0),
+      Math.min(...rates).toFixed(0),
+      median(found.map(({ unfairnessRatio }) => unfairnessRatio)).toFixed(2),
+      median(found.map(({ commands }) => commands)).toFixed(1),
     ];
-    console.log(name.padEnd(40) + cells.join(''));
-  }
+  });
+  const head = ['library', 'locks/s', `worst of ${RUNS}`, 'luckiest/unluckiest', 'commands per instance'];
+  printGrid(`16 workers ${whose} on one resource held 1 ms, ${instances} instances`, [head, ...rows]);
 }
 
 const [name, setting, ...ports] = process.argv.slice(2);
-if (setting !== undefined) {
-  process.stdout.write(
-    JSON.stringify(await measureInChildProcess(name as string, setting as ClientSetup, ports)),
-  );
+if (name === '--one-server') await compare(1, 'each', new RegExp(setting ?? ''));
+else if (name !== undefined) {
+  process.stdout.write(JSON.stringify(await measureInChildProcess(name, setting as ClientSetup, ports)));
   process.exit();
+} else {
+  await compare(3, 'shared');
+  for (const instances of [1, 5])
+    for (const each of ['each', 'irregular'] as const) await compare(instances, each);
 }
-if (name !== '--one-server') await compare(3, 'shared');
-for (const instances of name === '--one-server' ? [1] : [1, 5])
-  for (const each of ['each', 'irregular'] as const) await compare(instances, each);

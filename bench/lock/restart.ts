@@ -1,6 +1,6 @@
 /**
  * How long a service with one Redis has no locks after a restart or a failover, with default options, and whether a callback
- * that was running finishes. Both libraries use the same servers at the same time.
+ * that was running finishes. All libraries use the same servers at the same time.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Cluster, Redis } from 'ioredis';
@@ -9,6 +9,7 @@ import { slotOf } from '../../src/client/hash-slot.ts';
 import { startCluster } from '../../test/support/redis/redis-cluster.ts';
 import { RedisProcess } from '../../test/support/redis/redis-process.ts';
 import { askSentinel, MASTER_NAME, startSentinelSetup } from '../../test/support/redis/redis-sentinel.ts';
+import { printGrid } from '../part/table.ts';
 import { Redlock, TTL_MS } from './contender.ts';
 
 type Client = Redis | Cluster;
@@ -30,6 +31,10 @@ const HASH_TAG = '{bench}';
 const LIBRARIES: Readonly<Record<string, (client: Client) => Using>> = {
   tidelock: (client) => {
     const locks = new Redlock([client]);
+    return (name, callback) => locks.using(name, callback);
+  },
+  "`restart: 'nothing'`": (client) => {
+    const locks = new Redlock([client], { restart: 'nothing', prefix: 'cheap:' });
     return (name, callback) => locks.using(name, callback);
   },
   'redlock 5': (client) => {
@@ -116,21 +121,20 @@ async function observeOutage(
   return `${(longestMs / 1_000).toFixed(1)} s, the job ${outcome}`;
 }
 
-async function runScenario([name, open]: readonly [string, () => Promise<Scenario>]): Promise<string> {
+async function runScenario([name, open]: readonly [string, () => Promise<Scenario>]): Promise<string[]> {
   const scenario = await open();
   const faultInjected = sleep(3_000).then(() => scenario.injectFault());
   const cells = await Promise.all(
     Object.keys(LIBRARIES).map((library) => observeOutage(library, scenario, faultInjected)),
   );
   await scenario.stop();
-  return [name, ...cells].map((cell) => cell.padEnd(28)).join('');
+  return [name, ...cells];
 }
 
 // redlock 5 throws from its timers when an extension fails.
 process.on('unhandledRejection', () => {});
 // One for each server.
 process.setMaxListeners(0);
-console.log('\nTime without locks on one Redis, default options');
-console.log(['', ...Object.keys(LIBRARIES)].map((cell) => cell.padEnd(28)).join(''));
-for (const line of await Promise.all(Object.entries(SCENARIOS).map(runScenario))) console.log(line);
+const rows = await Promise.all(Object.entries(SCENARIOS).map(runScenario));
+printGrid('Time without locks on one Redis', [['', ...Object.keys(LIBRARIES)], ...rows]);
 process.exit(0);

@@ -1,14 +1,14 @@
 /**
- * Locks on one redis-server: 4,000 one at a time and 4,000 on 64 names at once from a process that has just started, and
- * then one at a time after a warm-up, over loopback and with a round trip of about 0.5 ms. Every measurement gets a new
- * process, the libraries take turns, and each figure is the median of the rounds.
- * Options: the number of rounds, and then parts of the names of the libraries to run.
+ * Locks on one redis-server: one at a time in a warm process, with a round trip of about 0.5 ms and over loopback, and then
+ * one at a time and on 64 names at once in a process that has just started. Every measurement gets a new process, the
+ * libraries take turns, and each figure is the median of the rounds.
+ * Options: the number of rounds, and a pattern for the names of the libraries to run.
  */
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { fileURLToPath } from 'node:url';
 import { Redis } from 'ioredis';
-import { median } from '../part/table.ts';
+import { median, printGrid } from '../part/table.ts';
 import { ALL_CONTENDERS } from './contender.ts';
 import {
   connectLibrary,
@@ -20,15 +20,10 @@ import {
 } from './setup.ts';
 
 const WORKLOADS = {
+  distant: { title: 'a warm process, through a delay', names: 1, warmUps: 2_500, locks: 1_000 },
+  warm: { title: 'a warm process, one lock at a time', names: 1, warmUps: 10_000, locks: 5_000 },
   alone: { title: 'a new process, one lock at a time', names: 1, warmUps: 0, locks: 4_000 },
   together: { title: 'a new process, 64 names at once', names: 64, warmUps: 0, locks: 4_000 },
-  warm: { title: 'a warm process, one lock at a time', names: 1, warmUps: 10_000, locks: 5_000 },
-  distant: {
-    title: 'a new process, one lock at a time, through a delay',
-    names: 1,
-    warmUps: 0,
-    locks: 2_000,
-  },
 } as const;
 type Workload = keyof typeof WORKLOADS;
 /** The proxy's own hops and the imprecision of its sleep add the rest of the 0.5 ms. */
@@ -99,10 +94,10 @@ async function startDelayProxy(port: string): Promise<string> {
   return String(delayed);
 }
 
-async function compare(rounds: number, filters: readonly string[]): Promise<void> {
+async function compare(rounds: number, pattern: RegExp): Promise<void> {
   const [server] = await startServers(1);
   const names = [...ALL_CONTENDERS.map(({ name }) => name), SCRIPT_BASELINE_NAME, RAW_BASELINE_NAME].filter(
-    (name) => filters.length === 0 || filters.some((part) => name.includes(part)),
+    (name) => pattern.test(name),
   );
   for (const work of Object.keys(WORKLOADS) as Workload[]) {
     const port = work === 'distant' ? await startDelayProxy(String(server?.port)) : String(server?.port);
@@ -112,17 +107,13 @@ async function compare(rounds: number, filters: readonly string[]): Promise<void
         const args = [...process.execArgv, fileURLToPath(import.meta.url), '--measure', name, work, port];
         all.push(JSON.parse(execFileSync(process.execPath, args, { encoding: 'utf8' })));
       }
-    console.log(`\nOne server, ${WORKLOADS[work].title}`);
-    console.log(`${'library'.padEnd(42)}locks/s   p99 ms    client µs server µs`);
-    for (const [name, all] of found) {
-      const cell = (field: keyof Measurement, digits = 0) =>
-        median(all.map((each) => each[field]))
-          .toFixed(digits)
-          .padEnd(10);
-      console.log(
-        name.padEnd(42) + cell('rate') + cell('p99Ms', 2) + cell('clientMicros') + cell('serverMicros'),
-      );
-    }
+    const rows = [...found].map(([name, all]) => {
+      const cell = (field: keyof Measurement, maximumFractionDigits = 0) =>
+        median(all.map((each) => each[field])).toLocaleString('en', { maximumFractionDigits });
+      return [name, cell('rate'), cell('p99Ms', 2), cell('clientMicros'), cell('serverMicros')];
+    });
+    const head = ['library', 'locks/s', 'p99 ms', 'client µs', 'server µs'];
+    printGrid(`One server, ${WORKLOADS[work].title}`, [head, ...rows]);
   }
   server?.stop();
 }
@@ -130,5 +121,5 @@ async function compare(rounds: number, filters: readonly string[]): Promise<void
 const [first = '5', ...rest] = process.argv.slice(2);
 if (first === '--measure')
   console.log(JSON.stringify(await measure(rest[0] ?? '', rest[1] as Workload, Number(rest[2]))));
-else await compare(Number(first), rest);
+else await compare(Number(first), new RegExp(rest[0] ?? ''));
 process.exit(0);

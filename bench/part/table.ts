@@ -1,4 +1,8 @@
 /** Prints tables that compare our measurements with a peer's, and computes medians. */
+import { appendFileSync } from 'node:fs';
+
+/** A table's cells. The first row is its head. */
+export type Grid = readonly (readonly string[])[];
 
 export interface Row {
   readonly label: string;
@@ -30,13 +34,15 @@ export function printTable(title: string, rows: readonly Row[]): void {
     ];
   });
   const head = ['what', 'tidelock', 'peer', 'unit', 'against', 'ratio', 'reach', 'reached'];
-  const widths = head.map((label, i) =>
-    Math.max(label.length, ...cells.map((row) => (row[i] as string).length)),
-  );
-  const line = (row: readonly string[]): string =>
-    row.map((cell, i) => cell.padEnd(widths[i] as number)).join('  ');
-  console.log(`\n${title}\n${line(head)}\n${widths.map((width) => '-'.repeat(width)).join('  ')}`);
-  for (const row of cells) console.log(line(row));
+  printGrid(title, [head, ...cells]);
+}
+
+/** Prints a table, and passes it to page.ts if that has started the benchmark. */
+export function printGrid(title: string, grid: Grid): void {
+  const widthOf = (column: number) => Math.max(...grid.map((row) => row[column]?.length ?? 0));
+  console.log(`\n${title}`);
+  for (const row of grid) console.log(row.map((cell, column) => cell.padEnd(widthOf(column))).join('  '));
+  if (process.env.BENCH_GRIDS) appendFileSync(process.env.BENCH_GRIDS, `${JSON.stringify(grid)}\n`);
 }
 
 /** Prints the rows in which we are slowest relative to the peer, and the mean of all rows. */
@@ -50,7 +56,7 @@ export function printWorst(title: string, rows: readonly Row[], max: number): vo
 function formatFigure(value: number): string {
   if (value >= 1e6) return `${(value / 1e6).toFixed(2)} M`;
   if (value >= 1e4) return `${(value / 1e3).toFixed(0)} k`;
-  return value >= 100 ? value.toFixed(0) : value.toPrecision(3);
+  return value >= 100 ? Math.round(value).toLocaleString('en') : value.toPrecision(3);
 }
 
 export function median(values: readonly number[]): number {

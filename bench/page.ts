@@ -1,0 +1,116 @@
+/**
+ * Measures everything in docs/performance.md, and rewrites its tables. Run it on an idle machine, with `npm run bench -- page`.
+ * To repeat some tables only, pass their names: `npx tsx bench/page.ts locks restart`.
+ */
+import { execFileSync } from 'node:child_process';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import type { Grid } from './part/table.ts';
+
+const PAGE = 'docs/performance.md';
+const LOCK_LIBRARIES = '^(tidelock($|,|/)|redlock 5|redis-semaphore)';
+
+interface Table {
+  /** A file in bench/, and its arguments. */
+  readonly command: readonly string[];
+  /** Builds the table from the grids that the benchmark has printed. By default, it is the last one. */
+  readonly build?: (grids: readonly Grid[]) => Grid;
+}
+
+const TABLES: Readonly<Record<string, Table>> = {
+  locks: {
+    command: ['lock/single.ts', '5', LOCK_LIBRARIES],
+    build: columns(
+      ['Warm, with a round trip', 0, 1],
+      ['Warm, on loopback', 1, 1],
+      ['99th percentile there, ms', 1, 2],
+      ['New process', 2, 1],
+      ['New process, 64 names at once', 3, 1],
+    ),
+  },
+  contention: {
+    command: ['lock/contention.ts', '--one-server', LOCK_LIBRARIES],
+    build: columns(['Locks per second', 0, 1], ['Unfairness', 0, 3], ['Commands per lock', 0, 4]),
+  },
+  restart: { command: ['lock/restart.ts'] },
+  suite: { command: ['test-suite.ts'] },
+  scripts: {
+    command: ['everyday.ts', '--only', 'one line|bucket|BullMQ|JSON|struct'],
+    build: columns(
+      ['Warm, tidelock', 1, 1],
+      ['Warm, redis-server', 1, 2],
+      ['First run, tidelock', 0, 1],
+      ['First run, redis-server', 0, 2],
+    ),
+  },
+  mock: { command: ['in-process.ts'], build: comparison(/bucket|GET|SET/) },
+  server: {
+    command: ['server.ts', '--only', '[16] SET$|LRANGE|ZPOPMIN|small|bucket'],
+    build: comparison(/(?<!CPU)$/),
+  },
+  memory: { command: ['memory.ts'], build: comparison(/./) },
+  start: { command: ['start.ts'], build: comparison(/ioredis-mock/) },
+  race: { command: ['race.ts'] },
+};
+
+/** Joins columns of grids that have the same rows. */
+function columns(...wanted: readonly (readonly [title: string, grid: number, column: number])[]) {
+  return (grids: readonly Grid[]): Grid => [
+    ['', ...wanted.map(([title]) => title)],
+    ...grids[0]!
+      .slice(1)
+      .map(([label], row) => [label!, ...wanted.map(([, grid, column]) => grids[grid]![row + 1]![column]!)]),
+  ];
+}
+
+/** Selects the rows of `printTable` whose label or peer matches. */
+function comparison(pattern: RegExp) {
+  return (grids: readonly Grid[]): Grid => {
+    const rows = grids.at(-1)!.slice(1);
+    const wanted = rows.filter(([label, , , , peer]) => pattern.test(`${peer} ${label}`));
+    return [
+      ['', 'tidelock', wanted[0]![4]!, 'Ratio'],
+      ...wanted.map(([label, ours, peer, unit, , ratio]) => [
+        label!,
+        `${ours} ${unit}`,
+        `${peer} ${unit}`,
+        ratio!,
+      ]),
+    ];
+  };
+}
+
+function measure({ command: [file, ...args], build = (grids) => grids.at(-1)! }: Table): Grid {
+  const directory = mkdtempSync(join(tmpdir(), 'tidelock-bench-'));
+  const env = { ...process.env, BENCH_GRIDS: join(directory, 'grids.jsonl') };
+  try {
+    execFileSync(process.execPath, [...process.execArgv, `bench/${file}`, ...args], {
+      env,
+      stdio: 'inherit',
+    });
+    const lines = readFileSync(env.BENCH_GRIDS, 'utf8').trimEnd().split('\n');
+    return build(lines.map((line) => JSON.parse(line)));
+  } finally {
+    rmSync(directory, { recursive: true });
+  }
+}
+
+function writeTable(name: string, [head = [], ...rows]: Grid): void {
+  const lines = [head, head.map(() => '---'), ...rows].map((row) => `| ${row.join(' | ')} |\n`);
+  const place = new RegExp(`(<!-- table: ${name} -->\\n\\n)(\\|.*\\n)+`);
+  const page = readFileSync(PAGE, 'utf8');
+  if (!place.test(page)) throw new Error(`${PAGE} has no table named ${name}`);
+  writeFileSync(
+    PAGE,
+    page.replace(place, (_, marker) => marker + lines.join('')),
+  );
+}
+
+const names = process.argv.length > 2 ? process.argv.slice(2) : Object.keys(TABLES);
+for (const name of names) {
+  const table = TABLES[name];
+  if (table === undefined)
+    throw new Error(`There is no table ${name}. Use ${Object.keys(TABLES).join(', ')}.`);
+  writeTable(name, measure(table));
+}
