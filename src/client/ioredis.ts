@@ -75,7 +75,7 @@ export function rejectCallbackClient(client: object, name: string, who: string):
 /** @throws TypeError for a client that only supports callbacks */
 export function ioredisInstance(client: EvalClient, name: string): Instance {
   rejectCallbackClient(client, name, 'locks');
-  const evaluate = createEvaluate(client);
+  const evaluate = withFirstEval(client, createEvaluate(client));
   const instance = { name: addressOf(client) ?? name, evaluate };
   if (!isIoredis(client)) return instance;
   const isCluster = client.isCluster === true;
@@ -179,6 +179,16 @@ function createEvaluate(client: EvalClient): Instance['evaluate'] {
     sender
       .sendCommand(evalsha(script.sha1, keys, args))
       .catch((error: unknown) => evalInstead(script, keys, args, error));
+}
+
+/** Sends the source in the first call of a script that asks for it. */
+function withFirstEval(client: EvalClient, evaluate: Instance['evaluate']): Instance['evaluate'] {
+  const sent = new Set<Script>();
+  return (script, keys, args, signal) => {
+    if (script.startsWithEval === undefined || sent.has(script)) return evaluate(script, keys, args, signal);
+    sent.add(script);
+    return client.eval(script.source, keys.length, ...keys, ...args);
+  };
 }
 
 /** @throws TypeError if the client returned nothing, which means that it only supports callbacks */

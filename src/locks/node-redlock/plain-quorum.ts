@@ -9,6 +9,7 @@ import { isNoScriptError } from '../../client/normalise-reply.ts';
 import { type LockClient, toInstances } from '../../client/to-instance.ts';
 import { keysOf, type ResourceKeys, SlotRecordKeys } from '../redlock/core/key.ts';
 import { type Claim, lockKeyOnlyExtendRequest, releaseRequest } from '../redlock/core/request.ts';
+import { loadScripts, type Scripts } from '../redlock/core/script.ts';
 import { worldOfClients } from '../redlock/engine-synced-clock.ts';
 import { type Release, releaseClaim } from '../redlock/hold/release.ts';
 import { warnOfDatabase } from '../redlock/instance/warning.ts';
@@ -70,7 +71,12 @@ export class PlainQuorum {
         ...(world !== undefined && { world }),
         ...options,
       },
-      { failsFast: false, keyPrefix: this.#keyPrefix, ...safeguardOverrides },
+      {
+        failsFast: false,
+        keyPrefix: this.#keyPrefix,
+        scripts: withUrgentReleases(loadScripts()),
+        ...safeguardOverrides,
+      },
       { naming: 'plain', database: db },
     );
     this.shardCheck = new ShardCheck(this.locks.context);
@@ -237,6 +243,16 @@ function withDatabaseVotes(instances: readonly Instance[], databases: readonly n
     const { subscribe: _, ...polling } = instance;
     return { ...polling, name: `${instance.name}/${databases[index]}` };
   });
+}
+
+/** A process may quit its client straight after a release, even if that is the first to need its script. */
+function withUrgentReleases(scripts: Scripts): Scripts {
+  const { release, unlock } = scripts;
+  return {
+    ...scripts,
+    release: { ...release, startsWithEval: true },
+    unlock: { ...unlock, startsWithEval: true },
+  };
 }
 
 function databaseOf({ options }: Client): number {

@@ -107,6 +107,18 @@ describe.skipIf(!clusterAvailable)('on real servers (needs redis-server and redi
     expect(await single().exists(names)).toBe(0);
   });
 
+  it.each([0, 50])(
+    "isn't overtaken by the client's quit() in a first release after %i ms",
+    async (heldMs) => {
+      const client = single();
+      await client.script('FLUSH');
+      const lock = await new Redlock([client]).acquire(['a'], 60_000);
+      if (heldMs > 0) await sleep(heldMs);
+      await Promise.all([lock.release(), client.quit()]);
+      expect(await single().exists('a')).toBe(0);
+    },
+  );
+
   it('counts each database of one server as a separate vote, as redlock does', async () => {
     const warned = vi.spyOn(process, 'emitWarning').mockImplementation(() => {});
     const connect = () => [4, 5, 6].map((db) => own(new Redis(servers[1]?.port as number, { db })));
