@@ -167,6 +167,8 @@ export const NEEDS_WITNESS: readonly Pattern[] = [
  */
 export const PAUSES: readonly (readonly [Pattern, 'none' | 'grace' | 'failover'])[] = [
   [{ option: ['restart: nothing', 'tolerate'] }, 'none'],
+  // For a node's first 15 minutes, each slot that no lock has used counts as new, whatever the event.
+  [{ option: ['quarantineNewServers'], deployment: ['Cluster'] }, 'failover'],
   // On a cluster, a slot that a client hasn't used can't show that its node has kept its data.
   [{ option: ['restart: disk'], deployment: ['Cluster'], event: FAILOVERS }, 'failover'],
   [{ option: ['restart: disk'], deployment: ['Cluster'], event: ['restart'] }, 'grace'],
