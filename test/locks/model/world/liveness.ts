@@ -396,7 +396,8 @@ function freeAtMs({ state, setting }: Run): number {
 function graceOverAtMs(run: Run): number {
   const { state, setting } = run;
   if (!needsGrace(run)) return state.nowMs;
-  const hasFailedOver = state.servers.some(({ master }) => master.term > 0) || setting.identity === 'witness';
+  const hasFailedOver =
+    state.servers.some(({ master }) => master.epoch > 0) || setting.identity === 'witness';
   return state.nowMs + 1.02 * longestGraceMs(run) + SLACK_MS + (hasFailedOver ? 2 * OLD_MASTER_MS : 0);
 }
 

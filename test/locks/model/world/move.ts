@@ -60,7 +60,10 @@ function pause(run: Run, client: number): void {
 
 function resumes(text: string, hides: readonly ('wall' | 'monotonic')[], repliesFirst = false): Moves {
   return clientFault(text, 'paused', (run, client) => {
-    if (hides.length > 1) run.breaks('one-working-clock');
+    // redlock 5 only reads the wall clock.
+    const clocks =
+      run.setting.libraries[client] === 'redlock 5' ? (['wall'] as const) : (['wall', 'monotonic'] as const);
+    if (clocks.every((clock) => hides.includes(clock))) run.breaks('one-working-clock');
     Object.assign(run.client(client), { status: 'running', isWriting: false });
     run.input(client, { kind: 'resume', hides, repliesFirst });
   });

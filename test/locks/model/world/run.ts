@@ -117,7 +117,9 @@ export class Run {
     } else if (kind === 'request') {
       const [request, ...later] = link.requests;
       link.requests = later;
-      link.replies = [...link.replies, this.serve(client, request as Request)];
+      // Serving it may publish a message to this very link.
+      const reply = this.serve(client, request as Request);
+      link.replies = [...link.replies, reply];
     } else {
       const [reply, ...later] = link.replies;
       link.replies = later;
