@@ -280,7 +280,7 @@ export class RestartCheck {
       restartPolicy.mode === 'disk' && 'trusts_disk',
       restartPolicy.quarantinesNewServers && 'distrusts_new',
       !this.#knowsEvictionPolicy && 'is_first',
-      onResult === undefined && seen === undefined && 'is_sweep',
+      onResult === undefined && 'is_sweep',
       this.#hasJustReconnected() && 'has_reconnected',
       this.#suspectNodes.hasLostANode && 'has_lost_a_node',
       facts !== undefined && 'has_facts',
@@ -322,7 +322,10 @@ export class RestartCheck {
         if (next.done === true) return;
         // An engine in this process replies at once, so the sweep would block the event loop for seconds.
         if (!isFirst) await new Promise<void>((resolve) => this.#context.world.defer(resolve));
-        if (this.#context.signal.aborted || isError(await this.#sendCheckScript(next.value, NO_SERVER_INFO)))
+        if (this.#context.signal.aborted) return;
+        const record = next.value;
+        const isUsed = this.#lastChecks.has(record);
+        if (isError(await (isUsed ? this.check(record) : this.#sendCheckScript(record, NO_SERVER_INFO))))
           return;
       }
     };

@@ -277,6 +277,8 @@ export class HeldLock implements TimedOperation {
         this.#latestRound = runner;
         this.#scheduleDeadlineCheck();
         this.maintainer.copyToInstances(instancesWithoutLock(round));
+        // A server that has restarted since its vote was only asked to reclaim the previous lease.
+        this.maintainer.schedulePoll();
         reportExtension(this.#context, this, { runner, outcome: 'extended' });
         return this.remainingMs;
       }

@@ -135,9 +135,11 @@ function protects(run: Run, client: number, index: number): boolean {
     if (!server.checked.includes(recordKeyOf(setting, key)) || fieldOf(record, 'high') === undefined)
       return true;
     const graceEndsAtMs = timeAfter(setting, server.master, Number(fieldOf(record, 'until') ?? 0) - 1);
+    // A lock that is extended after its reclaim gets its new TTL with the next poll.
+    const hasPollLeft = graceEndsAtMs >= state.nowMs + GRACE_MS / 4;
     return (
       graceEndsAtMs >= neededUntilMs ||
-      stored.some((lock) => lock.key === key && lock.untilMs >= neededUntilMs)
+      stored.some((lock) => lock.key === key && (lock.untilMs >= neededUntilMs || hasPollLeft))
     );
   });
 }

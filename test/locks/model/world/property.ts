@@ -185,7 +185,7 @@ function changesBy(run: Run, client: number, report: Report): Partial<Ledger> {
   }
 }
 
-/** Checks that no quorum stores a lock that was released by force, unless its holder is releasing it too. */
+/** Checks that no quorum stores a lock that was released by force, for as long as its holder may rely on it. */
 export function checkRevoked(run: Run): void {
   const { state, setting } = run;
   for (const token of state.ledger.revoked) {
@@ -194,7 +194,10 @@ export function checkRevoked(run: Run): void {
         (entry) => /^(lock:\{0\}|0)$/.test(entry.key) && entry.words[0]?.endsWith(`|${token}`),
       ),
     );
-    if (2 * storing.length > state.servers.length)
+    const isTrusted = state.clients.some(
+      ({ state: { output } }) => output.hold?.token === token && output.hold.untilMs > state.nowMs,
+    );
+    if (isTrusted && 2 * storing.length > state.servers.length)
       run.violates({
         property: 'a forced release is final',
         text: 'The lock is back after forceRelease returned true.',

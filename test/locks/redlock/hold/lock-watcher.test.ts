@@ -114,3 +114,16 @@ it('thousands of idle locks all end if the process wakes up after their deadline
   await advanceTime(trueClock, 2_000, 500);
   expect(held.filter(({ signal }) => !signal.aborted)).toEqual([]);
 });
+
+it('an idle lock is reclaimed with its new TTL if a server restarts after its vote for an extension', async () => {
+  const { trueClock, nodes, node, held } = await holdMany(3);
+  for (const slow of nodes.slice(1)) slow.linkBehaviour = () => ({ replyDelayMs: 20 });
+  const extending = held[700]!.extend({ ttlMs: 5 * HOUR_MS });
+  await flushPending();
+  node.restartEmpty();
+  node.reconnect();
+  await expect.poll(() => countStored(node)).toBe(NAMES.length);
+  await advanceTime(trueClock, 2_500, 10);
+  await extending;
+  expect(node.engine.call('PTTL', `lock:{${NAMES[700]}}`)).toBeGreaterThan(4 * HOUR_MS);
+});
