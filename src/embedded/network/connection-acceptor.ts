@@ -6,7 +6,7 @@ import type { CommandsByName } from '../core/command/command-table.ts';
 import type { Core } from '../core/core.ts';
 import type { NameTable } from '../wire/name-table.ts';
 import { getNameTable } from './command-names.ts';
-import { Connection, type Transport } from './connection.ts';
+import { Connection, type ConnectionAddresses, type Transport } from './connection.ts';
 import type { Flushable } from './group-commit.ts';
 import { isDeniedByProtectedMode, PROTECTED_MODE_MESSAGE } from './protected-mode.ts';
 import { attachSharedReadBuffer } from './read-buffer.ts';
@@ -31,8 +31,11 @@ export class ConnectionAcceptor {
     this.#commandNames = getNameTable(commands);
   }
 
-  /** Accepts a client; `path` is the unix socket that it has connected to, if any. */
-  accept(accepted: Socket, path: string | undefined): void {
+  /**
+   * @param path the unix socket that the client has connected to, if any
+   * @param addresses the addresses to report in place of the socket's own
+   */
+  accept(accepted: Socket, path: string | undefined, addresses?: ConnectionAddresses): void {
     const refusal = this.#checkAdmission(accepted, path);
     if (refusal !== undefined) {
       this.#core.stats.rejectedConnections++;
@@ -41,7 +44,7 @@ export class ConnectionAcceptor {
       return;
     }
     this.#replyFlushQueue.recordAcceptedClient();
-    this.#openConnection(accepted, path);
+    this.#openConnection(accepted, path, addresses);
   }
 
   closeAll(): void {
@@ -56,13 +59,14 @@ export class ConnectionAcceptor {
       : undefined;
   }
 
-  #openConnection(accepted: Socket, path: string | undefined): void {
+  #openConnection(accepted: Socket, path: string | undefined, addresses?: ConnectionAddresses): void {
     const { config, log } = this.#core;
     let connection: Connection | undefined;
     const socket = attachSharedReadBuffer(accepted, this.#buffer, (chunk, start, end) =>
       connection?.receive(chunk, start, end),
     );
-    const transport = new SocketTransport(socket, this.#replyFlushQueue, path);
+    const ofPath = path === undefined ? undefined : { addr: `${path}:0`, laddr: `${path}:0` };
+    const transport = new SocketTransport(socket, this.#replyFlushQueue, addresses ?? ofPath);
     const opened = new Connection(this.#core, this.#commandNames, transport);
     connection = opened;
     this.#connections.add(opened);
@@ -95,13 +99,12 @@ class SocketTransport implements Transport {
   readonly #socket: Socket;
   readonly #replyFlushQueue: ReplyFlushQueue;
 
-  /** `path` is the unix socket that the client has connected to, if any. */
-  constructor(socket: Socket, writes: ReplyFlushQueue, path: string | undefined) {
+  constructor(socket: Socket, writes: ReplyFlushQueue, addresses: ConnectionAddresses | undefined) {
     this.#socket = socket;
     this.#replyFlushQueue = writes;
     const { addr, laddr, fd } = readSocketInfo(socket);
-    this.addr = path === undefined ? addr : `${path}:0`;
-    this.laddr = path === undefined ? laddr : `${path}:0`;
+    this.addr = addresses?.addr ?? addr;
+    this.laddr = addresses?.laddr ?? laddr;
     this.fd = fd;
   }
 

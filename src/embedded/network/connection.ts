@@ -56,6 +56,9 @@ export interface Transport {
   readonly fd: number;
 }
 
+/** The client's and the server's end of a connection, as `CLIENT LIST` shows them. */
+export type ConnectionAddresses = Pick<Transport, 'addr' | 'laddr'>;
+
 /** Once this many reply bytes are buffered, they are sent without waiting for the end of the event loop turn. */
 const FLUSH_THRESHOLD_BYTES = 256 * 1024;
 /**

@@ -9,7 +9,7 @@ import type { CommandsByName } from '../core/command/command-table.ts';
 import type { Core } from '../core/core.ts';
 import type { NameTable } from '../wire/name-table.ts';
 import { getNameTable } from './command-names.ts';
-import { Connection } from './connection.ts';
+import { Connection, type ConnectionAddresses } from './connection.ts';
 import { OrderedWriteQueue } from './ordered-write-queue.ts';
 import { connectionRefusedError, type RefusedAddress } from './refused-connection.ts';
 import { type Runnable, TurnQueue } from './turn-queue.ts';
@@ -58,9 +58,12 @@ export interface SocketlessSettings {
    * By default, a reply may come in the next tick.
    */
   readonly imitatesLoopback?: boolean;
+  /** Returns the addresses of a new connection. By default, both are `in-process`. */
+  readonly nextAddresses?: () => ConnectionAddresses;
 }
 
-interface StreamSettings extends Pick<SocketlessSettings, 'keepsAlive' | 'imitatesLoopback'> {
+interface StreamSettings
+  extends Pick<SocketlessSettings, 'keepsAlive' | 'imitatesLoopback' | 'nextAddresses'> {
   /** If set, the connection is refused with an error for this address. */
   readonly refusedAt?: RefusedAddress | undefined;
 }
@@ -98,6 +101,11 @@ export function createSocketlessOptions(
   };
 }
 
+function splitAddress(address: string): [host: string, port: number] {
+  const [host = '', port = 0] = address.split(':');
+  return [host, Number(port)];
+}
+
 /**
  * The stream that ioredis writes to. It emits nothing during `write`, because ioredis queues a command only after
  * writing it.
@@ -108,8 +116,10 @@ export class SocketlessStream extends EventEmitter implements Runnable {
    * which fake timers may have frozen.
    */
   connecting = true;
-  readonly remoteAddress = 'in-process';
-  readonly remotePort = 0;
+  readonly remoteAddress: string;
+  readonly remotePort: number;
+  readonly localAddress: string;
+  readonly localPort: number;
   writable = true;
   destroyed = false;
   readonly #core: Core;
@@ -133,6 +143,9 @@ export class SocketlessStream extends EventEmitter implements Runnable {
     this.#mayKeepProcessAlive = keepsAlive;
     this.#imitatesLoopback = imitatesLoopback;
     this.#core = core;
+    const { addr, laddr } = settings.nextAddresses?.() ?? { addr: 'in-process', laddr: 'in-process' };
+    [this.localAddress, this.localPort] = splitAddress(addr);
+    [this.remoteAddress, this.remotePort] = splitAddress(laddr);
     const shared = queuesByCore.get(core) ?? { turns: new TurnQueue(), writes: new OrderedWriteQueue() };
     queuesByCore.set(core, shared);
     this.#queue = shared.turns;
@@ -146,8 +159,8 @@ export class SocketlessStream extends EventEmitter implements Runnable {
       resume: () => {},
       end: () => this.#endSoon(),
       destroy: () => this.#endSoon(),
-      addr: 'in-process',
-      laddr: 'in-process',
+      addr,
+      laddr,
       fd: -1,
     });
     if (refusedAt === undefined) this.#connectAfterTurns(imitatesLoopback ? CONNECT_DELAY_TURNS : 1);

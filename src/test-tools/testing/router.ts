@@ -4,6 +4,7 @@ import type { CommandsByName } from '../../embedded/core/command/command-table.t
 import type { Core } from '../../embedded/core/core.ts';
 import type { Engine } from '../../embedded/engine/engine.ts';
 import { getNameTable } from '../../embedded/network/command-names.ts';
+import type { ConnectionAddresses } from '../../embedded/network/connection.ts';
 import { InProcessSocket } from '../../embedded/network/in-process-socket.ts';
 import {
   createSocketlessOptions,
@@ -25,6 +26,10 @@ import type { ParentThreadLink } from './worker-thread.ts';
  * connections are redirected to the engine's local socket anyway.
  */
 const PLACEHOLDER_NODE_ADDRESS: NodeAddress = { host: 'localhost', port: 6379 };
+
+/** The ports of redirected clients. They are below every system's ephemeral ports, which real TCP clients use. */
+const FIRST_CLIENT_PORT = 10_000;
+const CLIENT_PORT_COUNT = 22_000;
 
 /** The command table for each kind of client that connects over a socket. */
 const COMMANDS_BY_CLIENT_KIND = {
@@ -51,6 +56,7 @@ export class LocalRouter implements AddressRouter {
    */
   readonly #commandsByEngine = new Map<Engine, CommandsByName>();
   #refusingSocketPath: string | undefined;
+  #connectionCount = 0;
   /** Each engine's socket path, by kind of client. */
   readonly #socketPathsByKind = {
     single: new Map<Engine, string>(),
@@ -91,12 +97,15 @@ export class LocalRouter implements AddressRouter {
 
   connect(address: Address, via: readonly Address[] = [address]): SocketlessOptions {
     const engine = this.#registry.at(address);
-    return this.#createSocketlessOptions(engine, this.#commandsOf(engine), via);
+    return this.#createSocketlessOptions(engine, this.#commandsOf(engine), { via, address });
   }
 
   connectToCluster(addresses: readonly Address[], node: NodeAddress): SocketlessOptions {
     const engine = this.#registry.join(addresses);
-    return this.#createSocketlessOptions(engine, createClusterCommands(engine.core, node), addresses);
+    return this.#createSocketlessOptions(engine, createClusterCommands(engine.core, node), {
+      via: addresses,
+      address: node,
+    });
   }
 
   openSocket(options: ConnectOptions): InProcessSocket | ConnectOptions {
@@ -106,24 +115,25 @@ export class LocalRouter implements AddressRouter {
     const stream = new SocketlessStream(engine.core, getNameTable(this.#commandsOf(engine)), {
       ...this.#socketOptions,
       refusedAt,
+      nextAddresses: () => this.#nextAddresses(address),
     });
     return new InProcessSocket(stream, options.signal);
   }
 
   pathTo(address: Address, via: readonly Address[] = [address]): string {
     return this.isReachable(via)
-      ? this.#getOrOpenSocketPath(this.#registry.at(address), 'single')
+      ? this.#getOrOpenSocketPath(this.#registry.at(address), 'single', address)
       : this.refusedPath;
   }
 
   pathToCluster(addresses: readonly Address[]): string {
     if (!this.isReachable(addresses)) return this.refusedPath;
-    return this.#getOrOpenSocketPath(this.#registry.join(addresses), 'cluster');
+    return this.#getOrOpenSocketPath(this.#registry.join(addresses), 'cluster', PLACEHOLDER_NODE_ADDRESS);
   }
 
   pathToSentinel(name: string, sentinels: readonly Address[] = [{ host: name }]): string {
     if (!this.isReachable(sentinels)) return this.refusedPath;
-    return this.#getOrOpenSocketPath(this.#registry.at({ host: name }), 'sentinel');
+    return this.#getOrOpenSocketPath(this.#registry.at({ host: name }), 'sentinel', PLACEHOLDER_NODE_ADDRESS);
   }
 
   findClusterNode(seeds: readonly Address[], address: Address): NodeAddress | undefined {
@@ -165,20 +175,30 @@ export class LocalRouter implements AddressRouter {
   #createSocketlessOptions(
     engine: Engine,
     commands: CommandsByName,
-    via: readonly Address[],
+    { via, address }: { readonly via: readonly Address[]; readonly address: Address },
   ): SocketlessOptions {
     return createSocketlessOptions(engine.core, {
       commands,
       ...this.#socketOptions,
+      nextAddresses: () => this.#nextAddresses(address),
       isOpen: () => !this.#registry.isStopped(engine) && this.isReachable(via),
     });
   }
 
+  /** Gives a connection its own address, as if the client had connected over loopback. */
+  #nextAddresses(server: Address): ConnectionAddresses {
+    const count = this.#connectionCount++;
+    const host = `127.0.0.${1 + (Math.floor(count / CLIENT_PORT_COUNT) % 254)}`;
+    const port = /:(\d+)$/.exec(normalizeAddress(server))?.[1] ?? PLACEHOLDER_NODE_ADDRESS.port;
+    return { addr: `${host}:${FIRST_CLIENT_PORT + (count % CLIENT_PORT_COUNT)}`, laddr: `127.0.0.1:${port}` };
+  }
+
   /** Returns the path of the engine's socket for this kind of client, and opens the socket on first use. */
-  #getOrOpenSocketPath(engine: Engine, kind: keyof typeof COMMANDS_BY_CLIENT_KIND): string {
+  #getOrOpenSocketPath(engine: Engine, kind: keyof typeof COMMANDS_BY_CLIENT_KIND, address: Address): string {
     const known = this.#socketPathsByKind[kind].get(engine);
     if (known !== undefined) return known;
-    const socket = createLocalSocketListener(engine.core, COMMANDS_BY_CLIENT_KIND[kind](engine.core));
+    const commands = COMMANDS_BY_CLIENT_KIND[kind](engine.core);
+    const socket = createLocalSocketListener(engine.core, commands, () => this.#nextAddresses(address));
     this.#socketPathsByKind[kind].set(engine, socket.path);
     void this.#registry.addEntrance(engine, socket);
     return socket.path;

@@ -8,6 +8,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { CommandsByName } from '../../embedded/core/command/command-table.ts';
 import type { Core } from '../../embedded/core/core.ts';
+import type { ConnectionAddresses } from '../../embedded/network/connection.ts';
 import { ConnectionAcceptor } from '../../embedded/network/connection-acceptor.ts';
 import { closeServer, createListeningServer } from '../../embedded/network/listener.ts';
 import { mainGlobal, oncePerProcess } from '../intercept/base/realm.ts';
@@ -16,7 +17,7 @@ import { mainGlobal, oncePerProcess } from '../intercept/base/realm.ts';
  * The server shares a thread with its clients, so it can't accept any until they have all called `connect`, and a Unix
  * socket fails with EAGAIN once its backlog is full. The operating system lowers this number to its own limit.
  */
-const LISTEN_BACKLOG = 65_535;
+export const LISTEN_BACKLOG = 65_535;
 
 /** A listener of a server, such as a port or a Unix socket, that can be closed and reopened at the same address. */
 export interface ReopenableListener {
@@ -30,9 +31,9 @@ export interface ReopenableListener {
 export function createLocalSocketListener(
   core: Core,
   commands: CommandsByName,
-  platform: NodeJS.Platform = process.platform,
+  nextAddresses: () => ConnectionAddresses,
 ): ReopenableListener & { readonly path: string } {
-  const path = createSocketPath(core.world.randomName(8), platform);
+  const path = createSocketPath(core.world.randomName(8));
   const acceptor = new ConnectionAcceptor(core, commands);
   let opening: Promise<Server> | undefined;
   return {
@@ -41,7 +42,7 @@ export function createLocalSocketListener(
       // `createListeningServer` binds the socket synchronously, so clients can connect before its promise resolves.
       opening = createListeningServer(
         { path },
-        { accept: (socket) => acceptor.accept(socket, path), backlog: LISTEN_BACKLOG },
+        { accept: (socket) => acceptor.accept(socket, path, nextAddresses()), backlog: LISTEN_BACKLOG },
       );
       (await opening).unref();
     },

@@ -85,3 +85,31 @@ describe.each([
     expect((client as unknown as { connector: { stream: unknown } }).connector.stream).toBe(client.stream);
   });
 });
+
+it('each redirected client has its own address, by which it can be killed', async () => {
+  hookSockets();
+  const { router } = new Servers();
+  const { Redis } = createRoutedIoredis(ioredis5, router);
+  const { createClient, createCluster } = createRoutedNodeRedis(redis, router);
+  const [admin, victim] = [new Redis(6380), new Redis(6380, { retryStrategy: () => null })];
+  const single = await createClient({ url: 'redis://localhost:6380' }).connect();
+  const cluster = await createCluster({ rootNodes: [{ url: 'redis://localhost:6380' }] }).connect();
+  onTestFinished(() => {
+    admin.disconnect();
+    single.destroy();
+    cluster.destroy();
+  });
+  const listAddresses = async () => String(await admin.client('LIST')).match(/(?<= addr=)\S+/g) ?? [];
+  await victim.ping();
+  const addresses = await listAddresses();
+  expect(new Set(addresses.filter((each) => /^127\.0\.0\.1:\d{5}$/.test(each))).size).toBe(4);
+
+  const own = `${victim.stream.localAddress}:${victim.stream.localPort}`;
+  expect(await victim.client('INFO')).toContain(`addr=${own} laddr=127.0.0.1:6380 `);
+  const monitor = await admin.monitor();
+  const [[, , source]] = await Promise.all([once(monitor, 'monitor'), victim.get('key')]);
+  monitor.disconnect();
+  expect(source).toBe(own);
+  expect(await admin.client('KILL', 'ADDR', own)).toBe(1);
+  expect(await listAddresses()).toEqual(addresses.filter((each) => each !== own));
+});
