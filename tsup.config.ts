@@ -35,8 +35,11 @@ export const JEST_FILES = {
   'jest-setup': 'src/test-tools/testing/jest-setup.ts',
   'jest-worker': 'src/test-tools/testing/jest-worker.ts',
 };
-/** Not exported, and not for bundles: `tidelock/lua-loader` gives Node its path. */
-export const HOOK_FILES = { 'lua-loader-hooks': 'src/script-tools/script-module/lua-loader-hooks.ts' };
+/** Not exported, and not for bundles: `tidelock/lua-loader` and `--redirect` give Node their paths. */
+export const HOOK_FILES = {
+  'lua-loader-hooks': 'src/script-tools/script-module/lua-loader-hooks.ts',
+  preload: 'src/test-tools/testing/runner/preload.ts',
+};
 /** Only ES modules, and not for bundles. */
 export const PROGRAMS = { vitest: 'src/vitest.ts', cli: 'src/cli/main.ts' };
 

@@ -10,3 +10,6 @@ delete process.env.NODE_EXTRA_CA_CERTS;
 
 // Many tests make a race search incomplete on purpose, and `explore` would report each of them to the CI system.
 delete process.env.GITHUB_ACTIONS;
+
+// Commands such as `tidelock exec` look for a server on port 6379, which belongs to the developer.
+process.env.TIDELOCK_LOCAL_PORT = '0';

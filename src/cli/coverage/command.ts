@@ -1,6 +1,7 @@
 /** The `coverage` subcommand. Its options have the same names as in c8 and nyc. */
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import { DEFAULT_EXCLUDED_GLOBS, JAVASCRIPT_FILES } from '../../script-tools/project/file/find-files.ts';
+import { addTestServerOptions } from '../exec/test-run.ts';
 import { runWithCoverage } from './coverage.ts';
 
 const DEFAULT_INCLUDE = ['**/*.lua', JAVASCRIPT_FILES];
@@ -34,7 +35,7 @@ const createPatternsOption = (flags: string, description: string, defaults: read
   new Option(flags, description).argParser(createListParser(defaults));
 
 export function addCoverageCommand(program: Command): void {
-  program
+  const command = program
     .command('coverage')
     .summary('Report which lines of your scripts the tests ran')
     .description(
@@ -69,7 +70,8 @@ export function addCoverageCommand(program: Command): void {
     .option('--functions <percent>', 'fail if function coverage is below this', parsePercent)
     .option('--branches <percent>', 'fail if branch coverage is below this', parsePercent)
     .option('--check-coverage', 'same as --lines 90')
-    .option('--per-file', 'apply the thresholds to each file instead of the total')
+    .option('--per-file', 'apply the thresholds to each file instead of the total');
+  addTestServerOptions(command)
     .passThroughOptions()
     .addHelpText(
       'after',

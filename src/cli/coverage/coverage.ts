@@ -26,11 +26,11 @@ import {
   type ProjectFileOptions,
 } from '../../script-tools/project/project.ts';
 import { findStaleModules } from '../../script-tools/script-module/generated-module.ts';
-import { NOTHING_RAN_MESSAGE, runAndCollectFiles } from '../terminal/run-command.ts';
+import { NOTHING_RAN_MESSAGE, runAndCollectFiles, type TestServerOptions } from '../exec/test-run.ts';
 import { formatLcov } from './lcov.ts';
 import { formatTable } from './table.ts';
 
-interface CoverageOptions extends ProjectFileOptions {
+interface CoverageOptions extends ProjectFileOptions, TestServerOptions {
   readonly reporter: readonly string[];
   readonly reportsDir: string;
   /** A JavaScript coverage report in Istanbul's JSON format, which the `json` report then includes. */
@@ -70,11 +70,14 @@ export async function runWithCoverage(command: readonly string[], options: Cover
       `${command[0]} is a script, not a command: pass a command that runs it, such as npm test. If it came from a glob, put the glob in quotes`,
     );
   if (!existsSync(options.root)) throw new Error(`the --root directory ${options.root} does not exist`);
-  const running = runAndCollectFiles<ScriptCoverage>(command, COVERAGE_ENV_NAME);
   // Reading a large project takes seconds, so do it while the command runs.
   const project = createProjectReader(options);
-  project();
-  const { written: scripts, code } = await running;
+  const run = { servers: options, onStart: project };
+  const { written: scripts, code } = await runAndCollectFiles<ScriptCoverage>(
+    command,
+    COVERAGE_ENV_NAME,
+    run,
+  );
   process.exitCode = code;
   if (scripts.length === 0) console.error(NOTHING_RAN_MESSAGE);
   // The command failed before it ran any script, so a report would be meaningless.

@@ -1,12 +1,13 @@
 /** The `debug` subcommand and its options. */
 import type { Command } from 'commander';
+import { addTestServerOptions } from '../exec/test-run.ts';
 import { createCompatOption } from '../terminal/compat-option.ts';
 import { createBeforeOption, createDataOption } from '../terminal/data-option.ts';
 import { parsePort } from '../terminal/port.ts';
 import { debug } from './debug.ts';
 
 export function addDebugCommand(program: Command): void {
-  program
+  const command = program
     .command('debug')
     .summary('Step through a script, forwards and backwards')
     .description(
@@ -27,7 +28,8 @@ export function addDebugCommand(program: Command): void {
       '--dap [port]',
       'run as a Debug Adapter Protocol server for an editor, on this port or on standard input and output',
       parsePort,
-    )
+    );
+  addTestServerOptions(command)
     .passThroughOptions() // Parse options only before the script, so that `-5` after it is an argument.
     .addHelpText(
       'after',

@@ -4,6 +4,7 @@ import { ErrorReply } from '../../base/reply.ts';
 import { isLibrary } from '../../embedded/scripting/shebang.ts';
 import { readNamedScript } from '../../script-tools/project/project.ts';
 import type { DataOptions } from '../data/source.ts';
+import type { TestServerOptions } from '../exec/test-run.ts';
 import { splitKeysAndArguments } from '../terminal/script-arguments.ts';
 import { debugProgram, type ProgramOptions } from './application/debug-application.ts';
 import { serveDebugAdapter } from './dap/transport.ts';
@@ -13,14 +14,14 @@ import { LineReader } from './terminal/line-reader.ts';
 import { PromptSession } from './terminal/prompt-loop.ts';
 import { View } from './terminal/view.ts';
 
-interface DebugOptions extends DataOptions, ProgramOptions {
+interface DebugOptions extends DataOptions, Pick<ProgramOptions, 'script'>, TestServerOptions {
   /** The port for the Debug Adapter Protocol, or true for standard input and output. */
   readonly dap?: number | true;
 }
 
 export async function debug(
   args: readonly string[],
-  { dap, script, ...options }: DebugOptions,
+  { dap, script, port, redirect, ...options }: DebugOptions,
 ): Promise<void> {
   const [first] = args;
   if (dap !== undefined && first !== undefined && !isScript(first))
@@ -37,7 +38,7 @@ export async function debug(
       'cannot read the script from standard input, which is used for debugger commands: pass a file instead',
     );
   else if (isScript(first)) await debugScript(first, args.slice(1), options);
-  else await debugProgram(args, { script });
+  else await debugProgram(args, { script, servers: { port, redirect } });
 }
 
 async function debugScript(file: string, args: readonly string[], options: DataOptions): Promise<void> {

@@ -3,6 +3,7 @@ import { type Command, InvalidArgumentError } from 'commander';
 import { createCompatOption } from '../terminal/compat-option.ts';
 import { parsePort } from '../terminal/port.ts';
 import { exec } from './exec.ts';
+import { parsePorts, REDIRECT_DESCRIPTION } from './test-run.ts';
 
 const MAX_COUNT_OPTION_VALUE = 1_000;
 
@@ -21,8 +22,11 @@ Examples:
   # Use a free port, which the tests read from REDIS_URL
   npx tidelock exec -- npm test
 
-  # Use a fixed port
+  # For tests that connect to Redis's default port
   npx tidelock exec --port 6379 -- npm test
+
+  # The same, while your own Redis is running there
+  npx tidelock exec --redirect -- npm test
 
   # Start a six-node cluster on ports 7000 to 7005
   npx tidelock exec --cluster-port 7000 --replicas 1 -- npm test`;
@@ -49,6 +53,7 @@ export function addServerOptions(command: Command): Command {
       'start a server on each of these comma-separated ports (default: one free port)',
       parsePorts,
     )
+    .option('--redirect', REDIRECT_DESCRIPTION)
     .option('--servers <count>', 'start this many independent servers on free ports', createCountParser(1))
     .option('-a, --requirepass <password>', 'password that clients must send (default: none)')
     .option(
@@ -80,10 +85,6 @@ export function addServerOptions(command: Command): Command {
       'number of replicas per master (default: 0 in a cluster, 1 with sentinels)',
       createCountParser(0),
     );
-}
-
-function parsePorts(text: string, previous: readonly number[] = []): readonly number[] {
-  return [...previous, ...text.split(',').map((each) => parsePort(each.trim() === '' ? 'none' : each))];
 }
 
 function createCountParser(min: number): (text: string) => number {

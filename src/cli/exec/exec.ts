@@ -2,11 +2,12 @@
 import { usesUpstash } from '../../embedded/upstash/environment.ts';
 import { warmUp } from '../serve/warm-up.ts';
 import { reportFatalError } from '../terminal/output.ts';
-import { type CommandOptions, runCommand } from '../terminal/run-command.ts';
+import type { CommandOptions } from '../terminal/run-command.ts';
 import { CommandNotStarted } from '../terminal/start-command.ts';
 import { checkPortsAreFree } from './free-port.ts';
 import { type ExecOptions, listRequestedPorts, planServices } from './plan.ts';
 import { type RunningService, startCluster, startSentinels, startServers, startUpstash } from './service.ts';
+import { runTestsWithAdvice } from './test-run.ts';
 
 export async function exec(
   args: readonly string[],
@@ -14,7 +15,8 @@ export async function exec(
   child?: CommandOptions,
 ): Promise<void> {
   const plan = planServices(options);
-  await checkPortsAreFree(listRequestedPorts(plan));
+  const ports = listRequestedPorts(plan);
+  await checkPortsAreFree(ports);
   const services: RunningService[] = [];
   try {
     // Start standalone servers last. Later services override the variables of earlier ones, so REDIS_URL then points to
@@ -25,7 +27,8 @@ export async function exec(
     else if (usesUpstash(process.env)) services.push(await startUpstash(plan.settings));
     const environment = Object.fromEntries(services.flatMap((each) => Object.entries(each.environment)));
     warmUp();
-    process.exitCode = await runCommand(args, environment, child);
+    const servers = { port: ports, redirect: options.redirect };
+    process.exitCode = await runTestsWithAdvice(args, environment, { ...child, servers });
   } catch (error) {
     if (!(error instanceof CommandNotStarted)) throw error;
     reportFatalError(error);

@@ -15,12 +15,16 @@ export async function checkPortsAreFree(ports: readonly number[]): Promise<void>
     if (port > MAX_PORT) throw new Error(`Port ${port} is out of range. Choose a lower first port.`);
     if (ports.indexOf(port) < index)
       throw new Error(`Two servers would use port ${port}. Choose other ports.`);
-    const answers = await Promise.all(LOOPBACK_HOSTS.map((host) => acceptsConnections(host, port)));
-    if (answers.includes(true))
+    if (await isPortInUse(port))
       throw new Error(
-        `Port ${port} is already in use, so the command was not run. Stop the server that listens there, or choose another port.`,
+        `Port ${port} is already in use, so the command was not run. Stop the server that listens there, or choose another port. If your tests run on Node, --redirect works without that port.`,
       );
   }
+}
+
+export async function isPortInUse(port: number): Promise<boolean> {
+  const answers = await Promise.all(LOOPBACK_HOSTS.map((host) => acceptsConnections(host, port)));
+  return answers.includes(true);
 }
 
 function acceptsConnections(host: string, port: number): Promise<boolean> {

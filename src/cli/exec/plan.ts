@@ -6,6 +6,7 @@ import type { GroupOptions } from '../../embedded/topology/option.ts';
 
 export interface ExecOptions {
   readonly port?: readonly number[];
+  readonly redirect?: boolean;
   readonly servers?: number;
   readonly cluster?: boolean;
   readonly clusterPort?: number;
@@ -28,6 +29,7 @@ export type ServerSettings = Pick<GroupOptions, 'password' | 'config' | 'compat'
 export interface ServersPlan {
   readonly ports: readonly number[];
   readonly databases: number | undefined;
+  readonly redirect?: true;
 }
 
 export interface ClusterPlan {
@@ -58,16 +60,25 @@ export function planServices(options: ExecOptions): Plan {
   const hasGroup = cluster !== undefined || sentinel !== undefined;
   if (options.replicas !== undefined && !hasGroup)
     throw new Error('--replicas requires --cluster or --sentinel.');
+  if (options.redirect && hasGroup)
+    throw new Error(
+      "--redirect can't be combined with --cluster or --sentinel. By itself, it gives cluster and Sentinel clients a single node.",
+    );
   const { requirepass: password, config, compat = optionsFromEnvironment().compat } = options;
   const settings = { ...(password && { password }), ...(config && { config }), ...(compat && { compat }) };
   return { servers: planServers(options, hasGroup), cluster, sentinel, settings };
 }
 
-function planServers({ port, servers, databases }: ExecOptions, hasGroup: boolean): ServersPlan | undefined {
+function planServers(options: ExecOptions, hasGroup: boolean): ServersPlan | undefined {
+  const { port, servers, databases, redirect } = options;
   if (port !== undefined && servers !== undefined)
     throw new Error('Use either --port or --servers. For several fixed ports, write --port 6379,6380.');
   if (port !== undefined || servers !== undefined || !hasGroup)
-    return { ports: port ?? new Array<number>(servers ?? 1).fill(0), databases };
+    return {
+      ports: port ?? new Array<number>(servers ?? 1).fill(0),
+      databases,
+      ...(redirect && { redirect }),
+    };
   if (databases !== undefined)
     throw new Error('--databases only applies to independent servers. Add --port or --servers.');
   return undefined;

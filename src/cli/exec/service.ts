@@ -6,6 +6,7 @@ import { Cluster } from '../../embedded/topology/cluster.ts';
 import { ReplicaSet } from '../../embedded/topology/replica-set.ts';
 import { upstashVariables, usesUpstash } from '../../embedded/upstash/environment.ts';
 import type { ClusterPlan, SentinelPlan, ServerSettings, ServersPlan } from './plan.ts';
+import { startRedirect } from './redirect.ts';
 
 const HOST = '127.0.0.1';
 /**
@@ -31,30 +32,32 @@ export interface RunningService {
  * protocol.
  */
 export async function startServers(
-  { ports, databases }: ServersPlan,
+  { ports, databases, redirect }: ServersPlan,
   settings: ServerSettings,
 ): Promise<RunningService> {
+  const options = { ...settings, ...(databases && { databases }) };
   const engines: Engine[] = [];
-  const close = () => Promise.all(engines.map((engine) => engine.close()));
-  const opened: number[] = [];
+  const enginesByPort = new Map<number, Engine>();
+  let redirection: ReturnType<typeof startRedirect> | undefined;
+  const close = () => Promise.all([redirection?.close(), ...engines.map((engine) => engine.close())]);
   let upstash: Environment = {};
   try {
     for (const port of ports) {
-      const engine = new Engine({
-        ...optionsFromEnvironment(),
-        ...settings,
-        ...(databases && { databases }),
-      });
+      const engine = new Engine({ ...optionsFromEnvironment(), ...options });
       engines.push(engine);
-      opened.push((await engine.listen({ port, host: port === 0 ? HOST : FIXED_PORT_HOSTS })).port);
+      const server = await engine.listen({ port, host: port === 0 ? HOST : FIXED_PORT_HOSTS });
+      enginesByPort.set(server.port, engine);
       if (engines.length === 1 && usesUpstash(process.env)) upstash = await listenForUpstash(engine);
     }
+    if (redirect) redirection = startRedirect(enginesByPort, options);
   } catch (error) {
     await close();
     throw error;
   }
+  const opened = [...enginesByPort.keys()];
   const REDIS_URLS = opened.map((port) => urlOf(port, settings)).join();
-  return { environment: { ...serverEnvironmentOf(opened[0] ?? 0, settings), REDIS_URLS, ...upstash }, close };
+  const first = serverEnvironmentOf(opened[0] ?? 0, settings);
+  return { environment: { ...first, REDIS_URLS, ...upstash, ...redirection?.environment }, close };
 }
 
 /** Starts a separate server for Upstash's SDK, which can use neither a cluster nor sentinels. */

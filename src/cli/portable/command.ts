@@ -2,6 +2,7 @@
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import { findTarget, TARGET_NAMES, unknownTargetMessage } from '../../embedded/portable/target/target.ts';
 import type { Target } from '../../embedded/portable/target/target-types.ts';
+import { addTestServerOptions } from '../exec/test-run.ts';
 import { addTlsOptions } from '../terminal/tls-option.ts';
 import { checkPortability } from './portable.ts';
 import { FORMATS } from './report.ts';
@@ -39,7 +40,7 @@ export function addPortableCommand(program: Command): void {
       '-u, --url <url>',
       'also record scripts on this server, using MONITOR: redis://[[user:]password@]host[:port], rediss://… for TLS, or unix:///path',
     );
-  addTlsOptions(command)
+  addTlsOptions(addTestServerOptions(command))
     .passThroughOptions()
     .addHelpText(
       'after',

@@ -17,13 +17,13 @@ import { DEFAULT_EXCLUDED_GLOBS, JAVASCRIPT_FILES } from '../../script-tools/pro
 import { createProjectReader, type Project } from '../../script-tools/project/project.ts';
 import type { TlsOptions } from '../data/connection.ts';
 import { parseServerOption } from '../data/server-url.ts';
-import { NOTHING_RAN_MESSAGE, runAndCollectFiles } from '../terminal/run-command.ts';
+import { NOTHING_RAN_MESSAGE, runAndCollectFiles, type TestServerOptions } from '../exec/test-run.ts';
 import { checkScripts, findingsOf, resultsOf, type ScriptLocation, type ScriptLocator } from './finding.ts';
 import { findScriptPackages } from './installed-package.ts';
 import { watchServer } from './monitor.ts';
 import { type FormatName, formatReport, type UnrunScript } from './report.ts';
 
-interface PortableOptions extends TlsOptions {
+interface PortableOptions extends TlsOptions, TestServerOptions {
   readonly target: readonly Target[];
   readonly format: FormatName;
   readonly output?: string;
@@ -59,12 +59,13 @@ export async function checkPortability(command: readonly string[], options: Port
   const url =
     options.url === undefined ? undefined : parseServerOption(options.url, { ...options, option: '--url' });
   const endWatching = url && (await watchServer(url, options, () => scriptSourcesOf(project())));
+  // Reading a large project takes seconds, so do it while the command runs.
+  const run = { servers: options, usesRealServer: url !== undefined, onStart: project };
   const running =
     command.length === 0
       ? waitForInterrupt()
-      : runAndCollectFiles<RecordedScript>(command, PORTABLE_ENV_NAME);
-  // Reading a large project takes seconds, so do it while the command runs.
-  project();
+      : runAndCollectFiles<RecordedScript>(command, PORTABLE_ENV_NAME, run);
+  if (command.length === 0) project();
   let watched: readonly RecordedScript[] = [];
   const { written, code } = await running.finally(async () => {
     watched = (await endWatching?.()) ?? [];

@@ -1,5 +1,6 @@
 /** The `profile` subcommand and its options. */
 import { type Command, InvalidArgumentError } from 'commander';
+import { addTestServerOptions } from '../exec/test-run.ts';
 import { createCompatOption } from '../terminal/compat-option.ts';
 import { createBeforeOption, createDataOption } from '../terminal/data-option.ts';
 import { profile } from './profile.ts';
@@ -12,7 +13,7 @@ function parsePositive(text: string): number {
 }
 
 export function addProfileCommand(program: Command): void {
-  program
+  const command = program
     .command('profile')
     .summary('Find the slow lines in a script')
     .description(
@@ -27,7 +28,8 @@ export function addProfileCommand(program: Command): void {
     .addOption(createBeforeOption())
     .addOption(createCompatOption())
     .option('-t, --top <n>', 'number of lines to show', parsePositive, 20)
-    .option('-o, --output <file>', 'also write a .cpuprofile file for VS Code or Chrome DevTools')
+    .option('-o, --output <file>', 'also write a .cpuprofile file for VS Code or Chrome DevTools');
+  addTestServerOptions(command)
     .passThroughOptions()
     .addHelpText(
       'after',

@@ -17,12 +17,12 @@ import { readNamedScript, readProject } from '../../script-tools/project/project
 import type { DataOptions } from '../data/source.ts';
 import { isScript } from '../debug/target/script-argument.ts';
 import { openEngine } from '../debug/target/target.ts';
-import { NOTHING_RAN_MESSAGE, runAndCollectFiles } from '../terminal/run-command.ts';
+import { NOTHING_RAN_MESSAGE, runAndCollectFiles, type TestServerOptions } from '../exec/test-run.ts';
 import { splitKeysAndArguments } from '../terminal/script-arguments.ts';
 import { collectHotLines, type FileLine, type LineLocator } from './hot-line.ts';
 import { buildCpuProfile, formatProfileTables } from './report.ts';
 
-interface ProfileOptions extends DataOptions {
+interface ProfileOptions extends DataOptions, TestServerOptions {
   readonly seconds: number;
   readonly top: number;
   readonly output?: string;
@@ -34,7 +34,9 @@ const MIN_RELIABLE_SAMPLES = 200;
 export async function profile(args: readonly string[], options: ProfileOptions): Promise<void> {
   const [what = ''] = args;
   const { profiles, locateLine } =
-    what === '-' || isScript(what) ? await profileScript(args, options) : await profileShellCommand(args);
+    what === '-' || isScript(what)
+      ? await profileScript(args, options)
+      : await profileShellCommand(args, options);
   const lines = collectHotLines(profiles, locateLine);
   const runs = profiles.reduce((sum, each) => sum + each.runs, 0);
   const ms = profiles.reduce((sum, each) => sum + each.ms, 0);
@@ -62,8 +64,13 @@ interface ProfileResult {
   readonly locateLine: LineLocator;
 }
 
-async function profileShellCommand(args: readonly string[]): Promise<ProfileResult> {
-  const { written: profiles, code } = await runAndCollectFiles<ScriptProfile>(args, PROFILE_DIRECTORY_ENV);
+async function profileShellCommand(
+  args: readonly string[],
+  servers: TestServerOptions,
+): Promise<ProfileResult> {
+  const { written: profiles, code } = await runAndCollectFiles<ScriptProfile>(args, PROFILE_DIRECTORY_ENV, {
+    servers,
+  });
   process.exitCode = code;
   const texts = new Set(profiles.flatMap(({ scripts }) => scripts.map(({ source }) => source)));
   const places = new Map<string, FileLine>();

@@ -1,9 +1,5 @@
 /** Runs a child command with extra environment variables, passes signals on to it, and returns its exit code. */
 import type { StdioOptions } from 'node:child_process';
-import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { retryWhileBusy } from '../../base/busy-file.ts';
 import { forwardSignals, sendSignal } from './signal.ts';
 import { startCommand } from './start-command.ts';
 
@@ -46,28 +42,5 @@ export async function runCommand(
   } finally {
     stopForwarding();
     signal?.removeEventListener('abort', end);
-  }
-}
-
-export const NOTHING_RAN_MESSAGE =
-  'No script ran on tidelock. Scripts that run on a real Redis server are not visible: see docs/test-tools/testing.md to run your tests on tidelock.';
-
-/**
- * Runs a command with `variable` set to a temporary directory, to which its engines write JSON files such as coverage
- * data. Returns the parsed files and the command's exit code.
- */
-export async function runAndCollectFiles<Content>(
-  args: readonly string[],
-  variable: string,
-): Promise<{ readonly written: readonly Content[]; readonly code: number }> {
-  const directory = mkdtempSync(join(tmpdir(), 'tidelock-'));
-  try {
-    const code = await runCommand(args, { [variable]: directory });
-    const names = readdirSync(directory).filter((name) => name.endsWith('.json'));
-    const read = (name: string): Content =>
-      JSON.parse(readFileSync(join(directory, name), 'utf8')) as Content;
-    return { written: names.map(read), code };
-  } finally {
-    retryWhileBusy(() => rmSync(directory, { recursive: true, force: true }));
   }
 }

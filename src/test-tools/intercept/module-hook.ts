@@ -13,7 +13,7 @@ import { findJest, type JestModules } from './base/jest-modules.ts';
 import type { Exports, Library, LibraryModule } from './base/library.ts';
 import type { Patches } from './base/patches.ts';
 import { oncePerProcess } from './base/realm.ts';
-import type { AddressRouter } from './base/router.ts';
+import type { AddressRouter, FindRouter } from './base/router.ts';
 import { CLIENT_LIBRARIES } from './redis/libraries.ts';
 
 /** A CommonJS module; `_compile` runs its code, also when an ES module imports it. */
@@ -44,11 +44,11 @@ function findModule<Router>(
  * Redirects a file's clients once. A module that is still loading, as in a circular import, is skipped now and patched
  * when it has finished.
  */
-function redirectOnce(file: string, exported: () => Exports, router: AddressRouter): void {
+function redirectOnce(file: string, exported: () => Exports, findRouter: FindRouter): void {
   const redirect = findModule(CLIENT_LIBRARIES, file)?.redirect;
   if (redirect === undefined || exported().default === undefined || PATCHED_MARKER_KEY in exported()) return;
   Object.defineProperty(exported(), PATCHED_MARKER_KEY, { value: true });
-  redirect(exported() as { default: object }, router);
+  redirect(exported() as { default: object }, findRouter);
 }
 
 /** Returns a file of a client library that Node has already loaded, if there is one. */
@@ -60,12 +60,12 @@ export function findLoadedLibrary(): string | undefined {
 }
 
 /** Patches the client libraries that Node loads from now on. */
-export function redirectLibraries(router: AddressRouter): void {
+export function redirectLibraries(findRouter: FindRouter): void {
   const prototype = Module.prototype as unknown as NodeModule;
   const compile = prototype._compile;
   prototype._compile = function (code, file, ...others) {
     const result = compile.call(this, code, file, ...others);
-    redirectOnce(file, () => this.exports, router);
+    redirectOnce(file, () => this.exports, findRouter);
     return result;
   };
 }
@@ -79,7 +79,11 @@ export function redirectLibrariesInJest(router: AddressRouter, jest: JestModules
   for (const file of files)
     jest.mock(file, () => {
       const exported = jest.requireActual(file) as Exports;
-      redirectOnce(file, () => exported, router);
+      redirectOnce(
+        file,
+        () => exported,
+        () => router,
+      );
       return exported;
     });
 }

@@ -12,8 +12,8 @@ import tls from 'node:tls';
 import { connectionRefusedError } from '../../embedded/network/refused-connection.ts';
 import { type Address, type ConnectOptions, normalizeAddress, toAddress } from './base/address.ts';
 import { mainGlobal, oncePerProcess } from './base/realm.ts';
-import { findExclusiveRouter, findRegistration } from './base/registration.ts';
-import { type AddressRouter, ROUTE_OPTION_KEY, type Route } from './base/router.ts';
+import { findExclusiveRouter, findRegistration, type Registration } from './base/registration.ts';
+import { ROUTE_OPTION_KEY, type Route } from './base/router.ts';
 import { identifyCaller } from './connect-caller.ts';
 
 type Connect = (...args: unknown[]) => Socket;
@@ -22,7 +22,10 @@ type Chunks = readonly { readonly chunk: string | Uint8Array; readonly encoding:
 type WriteCallback = (error?: Error | null) => void;
 
 /** The sockets of unrecognised clients under `tidelock/register`, until their protocol is known. */
-type UnidentifiedSockets = WeakMap<Socket, { readonly address: Address; readonly router: AddressRouter }>;
+type UnidentifiedSockets = WeakMap<
+  Socket,
+  { readonly address: Address; readonly registration: Registration }
+>;
 
 const REDIS_PORT = 6379;
 /** The start of a command in RESP: an array of bulk strings. Some clients write the array's header by itself. */
@@ -67,13 +70,14 @@ function interceptConnect(original: Connect, connectPlain: Connect, watched: Uni
       }
     }
     if (options[ROUTE_OPTION_KEY] !== undefined) return redirect(options, options[ROUTE_OPTION_KEY], args);
-    const router = findRegistration(args[0])?.router;
-    if (router === undefined) return original(...args);
+    const registration = findRegistration(args[0]);
+    if (registration === undefined) return original(...args);
+    const { router } = registration;
     const [caller, address] = [identifyCaller(connect), toAddress(options)];
     if (caller === 'redis-client' && !router.isReal(address))
       return redirect(options, (given) => router.openSocket(given), args);
     const socket = original(...args);
-    if (caller === 'unknown') watched.set(socket, { address, router });
+    if (caller === 'unknown') watched.set(socket, { address, registration });
     return socket;
   };
 }
@@ -137,10 +141,11 @@ function findBlockedWriteError(
   const head = readFirstBytes(chunks);
   if (RESP_PING_PATTERN.test(head)) return undefined;
   watched.delete(socket);
-  const { address, router } = watch;
+  const { address } = watch;
+  const { router, describeBlocked = describeBlockedConnection } = watch.registration;
   if (!RESP_COMMAND_START_PATTERN.test(head)) return undefined;
   const isAllowed = router.isReal(address) || router.listensAt(address) || isServedByThisProcess(address);
-  return isAllowed ? undefined : new Error(describeBlockedConnection(normalizeAddress(address)));
+  return isAllowed ? undefined : new Error(describeBlocked(normalizeAddress(address)));
 }
 
 function readFirstBytes(chunks: Chunks): string {

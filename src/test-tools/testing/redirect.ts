@@ -1,12 +1,15 @@
 /** Turns on the hooks that connect every Redis client in the current realm to the embedded servers. */
 
+import { AsyncLocalStorage } from 'node:async_hooks';
 import { usesUpstash } from '../../embedded/upstash/environment.ts';
+import { oncePerProcess } from '../intercept/base/realm.ts';
 import {
   findRegistration,
   type Registration,
   registerRealm,
   registerRunner,
 } from '../intercept/base/registration.ts';
+import type { FindRouter } from '../intercept/base/router.ts';
 import { redirectLibraries, redirectLibrariesInJest } from '../intercept/module-hook.ts';
 import { hookSockets } from '../intercept/socket-hook.ts';
 import { servers } from './global-servers.ts';
@@ -15,6 +18,9 @@ import { registerUpstash } from './upstash.ts';
 
 const REDIRECTED_FLAG_KEY = Symbol.for('tidelock.redirected');
 
+/** Marks the code in a test runner's process that keeps its real servers. */
+const exemption = oncePerProcess('runner exemption', () => new AsyncLocalStorage<true>());
+
 /** Whether clients have been redirected in this realm. */
 export function isRedirected(): boolean {
   return REDIRECTED_FLAG_KEY in servers;
@@ -22,28 +28,42 @@ export function isRedirected(): boolean {
 
 /** @param prepareThread prepares for a new worker thread, and returns the file that it must preload */
 export function redirectClients(environment: NodeJS.ProcessEnv, prepareThread: () => string): void {
-  registerRealm({ ...hookClients(environment), prepareThread });
+  registerRealm({ ...hookClients(environment, () => servers.router), prepareThread });
 }
 
 /**
  * Redirects the clients in a test runner's own process, where `globalSetup` runs. Test files that run in the same
  * process are only redirected if their project loads `tidelock/register`.
+ * @returns the variables that it has added to `environment`
  */
-export function redirectRunner(environment: NodeJS.ProcessEnv): void {
-  if (isRedirected()) return;
+export function redirectRunner(environment: NodeJS.ProcessEnv): Readonly<Record<string, string>> {
+  if (isRedirected()) return {};
+  const before = { ...environment };
   // Jest's sandboxes inherit this realm's `fetch`, even those of a project that doesn't use tidelock.
-  const covers = (init: unknown): boolean => findRegistration(init) !== undefined;
-  registerRunner({ ...hookClients(environment, covers), prepareThread: undefined });
+  const covers = (init: unknown): boolean => findRegistration(init)?.router === servers.router;
+  const hooks = hookClients(environment, () => findRegistration(undefined)?.router, covers);
+  registerRunner({ ...hooks, hasEnded: () => exemption.getStore() === true, prepareThread: undefined });
+  return Object.fromEntries(
+    Object.entries(environment).flatMap(([name, value = '']) =>
+      before[name] === value ? [] : [[name, value]],
+    ),
+  );
+}
+
+/** Runs a callback whose clients {@link redirectRunner} leaves alone, including those that it creates later. */
+export function withoutRunnerRedirect<Result>(run: () => Result): Result {
+  return exemption.run(true, run);
 }
 
 function hookClients(
   environment: NodeJS.ProcessEnv,
+  findRouter: FindRouter,
   coversFetch?: (init: unknown) => boolean,
 ): Omit<Registration, 'prepareThread'> {
   const { router } = servers;
   const realm = currentRealm();
   if (realm.jest !== undefined) redirectLibrariesInJest(router, realm.jest);
-  else if (!isRedirected()) redirectLibraries(router);
+  else if (!isRedirected()) redirectLibraries(findRouter);
   Object.defineProperty(servers, REDIRECTED_FLAG_KEY, { value: true });
   hookSockets();
   if (usesUpstash(environment)) registerUpstash(router, environment, coversFetch);

@@ -4,7 +4,7 @@
  * thread, each file keeps its own servers.
  */
 import { createRequire, syncBuiltinESMExports } from 'node:module';
-import { connect, createServer, type Socket } from 'node:net';
+import { connect, createServer, type Server, type Socket } from 'node:net';
 import threads, {
   getEnvironmentData,
   setEnvironmentData,
@@ -17,7 +17,7 @@ import type { SocketlessOptions } from '../../embedded/network/ioredis-connector
 import type { Address } from '../intercept/base/address.ts';
 import { mainGlobal, oncePerProcess } from '../intercept/base/realm.ts';
 import { findRegistration } from '../intercept/base/registration.ts';
-import { createSocketPath } from './unix-socket.ts';
+import { createSocketPath, LISTEN_BACKLOG } from './unix-socket.ts';
 
 /** The methods of `Servers` that return socket paths. */
 export interface SocketPathProvider {
@@ -65,14 +65,19 @@ function prepareWorkerListener(paths: SocketPathProvider): () => void {
   const open = (): void => {
     if (isOpen) return;
     isOpen = true;
-    createServer((client) => handleWorkerConnection(client, paths))
-      .listen(path)
-      .unref();
+    openGate(path, paths);
   };
   // Also open the socket for code that imported `Worker` before it was patched. Skip this in test sandboxes, where it
   // would add a listener for each test file.
   if (globalThis === mainGlobal) process.once('worker', open);
   return open;
+}
+
+/** Opens the socket through which other threads, or with `--redirect` other processes, reach the servers. */
+export function openGate(path: string, paths: SocketPathProvider): Server {
+  return createServer((client) => handleWorkerConnection(client, paths))
+    .listen({ path, backlog: LISTEN_BACKLOG })
+    .unref();
 }
 
 /**
@@ -113,6 +118,8 @@ function withPreload(thread: typeof Worker): typeof Worker {
  * Handles a connection from a worker. Its first line says which server it wants, and the rest is piped to that server.
  */
 function handleWorkerConnection(client: Socket, paths: SocketPathProvider): void {
+  // A process may be killed before it has sent its request.
+  client.on('error', () => {});
   client.unref().once('data', (first) => {
     const end = first.indexOf(REQUEST_TERMINATOR);
     const [name, ...args] = JSON.parse(first.toString('utf8', 0, end)) as SocketRequest;
@@ -163,8 +170,10 @@ export class ParentThreadLink {
         }
 
         connect(): Promise<Socket> {
-          this.#socket = open();
-          return Promise.resolve(this.#socket);
+          const socket = open();
+          this.#socket = socket;
+          // ioredis waits for this event instead of `connect` if the client has options for TLS.
+          return Promise.resolve(socket.once('connect', () => socket.emit('secureConnect')));
         }
 
         disconnect(): void {
@@ -183,8 +192,9 @@ export class ParentThreadLink {
     const known = this.#proxyPathByRequest.get(key);
     if (known !== undefined) return known;
     const path = createSocketPath(new RealWorld().randomName(8));
-    createServer((client) => pipeBothWays(client, this.#connectToParent(request)))
-      .listen(path)
+    // Only the client's own socket decides whether the process stays alive.
+    createServer((client) => pipeBothWays(client.unref(), this.#connectToParent(request).unref()))
+      .listen({ path, backlog: LISTEN_BACKLOG })
       .unref();
     this.#proxyPathByRequest.set(key, path);
     return path;

@@ -27,7 +27,7 @@ it.each(MODULES.filter(({ redirect }) => redirect !== undefined))(
   ({ redirect }) => {
     expect(() => {
       const exported = { default: class extends Unknown {} };
-      redirect?.(exported, new Servers().router);
+      redirect?.(exported, () => new Servers().router);
       Reflect.construct(exported.default, [[]]);
     }).toThrow(MESSAGE);
   },

@@ -2,26 +2,26 @@
  * `tidelock debug npm test`: runs a command, and debugs its script calls one at a time. The command is paused during
  * each session, and then resumes with the reply and the writes from that session.
  */
-import { type CommandOptions, NOTHING_RAN_MESSAGE, runCommand } from '../../terminal/run-command.ts';
+import { NOTHING_RAN_MESSAGE, runTests, type TestRunOptions } from '../../exec/test-run.ts';
 import { LineReader } from '../terminal/line-reader.ts';
 import { BufferedOutput } from './buffered-output.ts';
 import { CallQueue } from './call-queue.ts';
 import { CallSessions, type DebuggerFrontEnd } from './call-sessions.ts';
 import { TerminalFrontEnd } from './terminal-front-end.ts';
 
-export interface ProgramOptions {
+export interface ProgramOptions extends Pick<TestRunOptions, 'servers'> {
   /** Selects which scripts to debug, by file, function name or text. */
   readonly script?: string | undefined;
 }
 
-export async function debugProgram(command: readonly string[], { script }: ProgramOptions): Promise<void> {
+export async function debugProgram(command: readonly string[], options: ProgramOptions): Promise<void> {
   const output = new BufferedOutput();
   const lines = new LineReader(process.stdin, process.stdout);
   lines.releaseTerminal();
   const isColoured = process.stdout.isTTY === true && !process.env.NO_COLOR;
   try {
     const { code, explanation } = await runDebugged(command, new TerminalFrontEnd(lines, output), {
-      script,
+      ...options,
       environment: isColoured ? { FORCE_COLOR: '1' } : {},
       onOutput: output.write,
     });
@@ -32,7 +32,7 @@ export async function debugProgram(command: readonly string[], { script }: Progr
   }
 }
 
-interface RunOptions extends ProgramOptions, CommandOptions {
+interface RunOptions extends ProgramOptions, TestRunOptions {
   readonly environment?: Readonly<Record<string, string>>;
 }
 
@@ -56,7 +56,7 @@ export async function runDebugged(
   const sessions = new CallSessions({ queue, frontEnd, script, root: cwd });
   const signals = AbortSignal.any([ending.signal, ...(signal === undefined ? [] : [signal])]);
   const all = { ...queue.environment, ...environment };
-  const ended = runCommand(command, all, { ...options, cwd, signal: signals });
+  const ended = runTests(command, all, { ...options, cwd, signal: signals });
   const closed = ended.finally(() => queue.close());
   const over = closed.catch(() => undefined); // `await closed` below rethrows the error.
   try {

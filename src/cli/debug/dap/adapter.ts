@@ -17,7 +17,7 @@ import { mapErrorLines } from '../../../embedded/scripting/include/expanded-scri
 import { isLibrary } from '../../../embedded/scripting/shebang.ts';
 import { formatReply } from '../../../embedded/wire/format-reply.ts';
 import { readNamedScript } from '../../../script-tools/project/project.ts';
-import { runCommand } from '../../terminal/run-command.ts';
+import { runTests } from '../../exec/test-run.ts';
 import type { DebuggerFrontEnd } from '../application/call-sessions.ts';
 import { runDebugged } from '../application/debug-application.ts';
 import { Breakpoints, type ScriptWithSource } from '../target/breakpoints.ts';
@@ -317,7 +317,7 @@ export class Adapter {
     };
     const run =
       noDebug === true
-        ? runCommand(argv, {}, options).then((code) => ({ code, explanation: undefined }))
+        ? runTests(argv, {}, options).then((code) => ({ code, explanation: undefined }))
         : runDebugged(argv, this.#frontEnd, { ...options, script });
     program.exited = run
       .then(({ code, explanation }) => {

@@ -1,6 +1,6 @@
 /** Describes a package that tidelock hooks into. Only the file that describes a package knows its internals. */
 import type { Method, Patches } from './patches.ts';
-import type { AddressRouter, CommandRouter } from './router.ts';
+import type { CommandRouter, FindRouter } from './router.ts';
 
 /** The exports of a module. */
 export type Exports = Record<string, unknown>;
@@ -18,7 +18,7 @@ export interface LibraryModule<Router> {
   /** Whether the file is an ES module, which `require.cache` doesn't list. */
   readonly isEsModule?: boolean;
   /** Patches the file as it loads, so that its clients connect to the router's servers. */
-  redirect?(exported: { default: object }, router: AddressRouter): void;
+  redirect?(exported: { default: object }, findRouter: FindRouter): void;
   /** Patches the loaded file, so that its commands or queries wait for the router. */
   intercept?(module: LoadedModule, router: Router, patches: Patches): void;
 }

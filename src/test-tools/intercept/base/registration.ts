@@ -5,10 +5,12 @@ import type { AddressRouter, ExclusiveRouter } from './router.ts';
 /** A realm that has loaded `tidelock/register`. */
 export interface Registration {
   readonly router: AddressRouter;
-  /** Whether the test file has finished. */
+  /** Whether it no longer applies, for example because the test file has finished. */
   hasEnded(): boolean;
   /** Prepares for a new worker thread, and returns the file that it must preload. */
   readonly prepareThread: (() => string) | undefined;
+  /** Replaces the message for a client that can't be redirected. */
+  readonly describeBlocked?: (address: string) => string;
 }
 
 interface Registrations {
@@ -17,6 +19,8 @@ interface Registrations {
   latest?: Registration;
   /** The registration for a test runner's own code, such as `globalSetup`. It doesn't apply to test sandboxes. */
   runner?: Registration;
+  /** The registration of `--redirect`, which applies wherever no other does. */
+  fallback?: Registration;
   exclusive?: ExclusiveRouter | undefined;
 }
 
@@ -42,20 +46,27 @@ export function registerRunner(registration: Registration): void {
   processRegistrations.runner = registration;
 }
 
+export function registerFallback(registration: Registration): void {
+  processRegistrations.fallback = registration;
+}
+
 /**
  * Finds the registration for the realm in which `argument` was created. A client that outlives its test file therefore
  * keeps using that file's servers, and a test file that hasn't loaded `tidelock/register` isn't redirected.
  */
 export function findRegistration(argument: unknown): Registration | undefined {
+  return findOwnRegistration(argument) ?? processRegistrations.fallback;
+}
+
+function findOwnRegistration(argument: unknown): Registration | undefined {
   const mainRealm = mainGlobal.Object.prototype;
   const realm = findRootPrototype(argument) ?? mainRealm;
   const found = processRegistrations.byRealm.get(realm) ?? processRegistrations.byRealm.get(mainRealm);
   if (found !== undefined || realm !== mainRealm) return found;
   // The argument is a primitive or comes from the main realm, so it doesn't identify a test sandbox. Fall back to the
   // test file that registered most recently, unless that file has finished.
-  return processRegistrations.latest?.hasEnded() === false
-    ? processRegistrations.latest
-    : processRegistrations.runner;
+  const { latest, runner } = processRegistrations;
+  return [latest, runner].find((each) => each?.hasEnded() === false);
 }
 
 function findRootPrototype(value: unknown): object | undefined {

@@ -48,6 +48,9 @@ export interface AddressRouter {
   pathToSentinel(name: string, sentinels?: readonly Address[]): string;
 }
 
+/** Returns the router for a client that is being created, or undefined if the client keeps its real server. */
+export type FindRouter = () => AddressRouter | undefined;
+
 /**
  * Takes all Redis traffic of the process for a while, including that on connections which are already open. The socket
  * hook that calls it may belong to another version of tidelock, so don't rename its members.

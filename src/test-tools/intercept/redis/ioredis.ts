@@ -10,7 +10,7 @@ import { type Address, toAddress } from '../base/address.ts';
 import { clientClassOf } from '../base/installed-client.ts';
 import { expectMembers, findPrototype, type LoadedModule, type RedisLibrary } from '../base/library.ts';
 import type { Patches } from '../base/patches.ts';
-import type { AddressRouter, ClientControl, CommandRouter } from '../base/router.ts';
+import type { AddressRouter, ClientControl, CommandRouter, FindRouter } from '../base/router.ts';
 
 const SUPPORTED_VERSIONS = 'ioredis 4 to 6, and iovalkey 0.2 to 0.4';
 
@@ -33,8 +33,8 @@ export const IOREDIS: RedisLibrary = {
     },
     {
       file: 'built/cluster/index.js',
-      redirect(exported, router) {
-        exported.default = createRoutedCluster(exported.default as typeof ioredis.Cluster, router);
+      redirect(exported, findRouter) {
+        exported.default = createRoutedCluster(exported.default as typeof ioredis.Cluster, findRouter);
       },
     },
   ],
@@ -66,7 +66,7 @@ export function createRoutedIoredis(
   own: object = {},
 ): RoutedIoredis {
   recordScriptCalls(clientClassOf(real).prototype, 'sendCommand', toArgumentList);
-  const Cluster = createRoutedCluster(real.Cluster, router);
+  const Cluster = createRoutedCluster(real.Cluster, () => router);
   const properties: Record<string | symbol, unknown> = { ...own, Cluster };
   const Redis = new Proxy(clientClassOf(real), {
     construct: (target, given, newTarget) =>
@@ -81,7 +81,7 @@ export function createRoutedIoredis(
 }
 
 /** Makes every client of the real class connect to the router's servers, whichever form of the constructor creates it. */
-function redirectClients(exported: { default: object }, router: AddressRouter): void {
+function redirectClients(exported: { default: object }, findRouter: FindRouter): void {
   const prototype = expectMembers(SUPPORTED_VERSIONS, findPrototype(exported, 'default'), [
     'parseOptions',
   ]) as {
@@ -93,7 +93,13 @@ function redirectClients(exported: { default: object }, router: AddressRouter): 
   prototype.parseOptions = function (...args) {
     parseOptions.apply(this, args);
     const { options } = this;
-    if (options.Connector || (!options.sentinels && router.isReal(toAddress(options)))) return;
+    const router = findRouter();
+    if (
+      router === undefined ||
+      options.Connector ||
+      (!options.sentinels && router.isReal(toAddress(options)))
+    )
+      return;
     const group = buildReplicaSetOptions(options, router);
     if (group !== undefined) Object.assign(options, group);
     // Make `Connector` non-enumerable, so that tests can still compare `client.options` with the options they passed.
@@ -172,16 +178,17 @@ function sentinelAddresses({ sentinels }: Options): readonly Address[] {
 }
 
 /** Returns a subclass of `Cluster` that connects to the router's servers. */
-function createRoutedCluster(real: typeof ioredis.Cluster, router: AddressRouter): typeof ioredis.Cluster {
+function createRoutedCluster(real: typeof ioredis.Cluster, findRouter: FindRouter): typeof ioredis.Cluster {
   return class Cluster extends real {
     readonly #startupNodes: ioredis.ClusterNode[];
 
     constructor(startupNodes: ioredis.ClusterNode[], options?: ioredis.ClusterOptions) {
-      const own = buildClusterOptions(startupNodes as readonly Address[], router);
+      const router = findRouter();
+      const own = router && buildClusterOptions(startupNodes as readonly Address[], router);
       const redisOptions = { ...options?.redisOptions, ...own, tls: undefined };
-      super(startupNodes, { dnsLookup: skipDnsLookup, ...options, redisOptions });
+      super(startupNodes, own ? { dnsLookup: skipDnsLookup, ...options, redisOptions } : options);
       this.#startupNodes = startupNodes;
-      keepSubscriberInProcess(this, own.Connector);
+      if (own) keepSubscriberInProcess(this, own.Connector);
     }
 
     override duplicate(

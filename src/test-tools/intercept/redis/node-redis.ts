@@ -20,6 +20,7 @@ import {
   type AddressRouter,
   type ClientControl,
   type CommandRouter,
+  type FindRouter,
   ROUTE_OPTION_KEY,
   type Route,
 } from '../base/router.ts';
@@ -58,12 +59,15 @@ function recordScriptCallers(exported: { default: object }): void {
 
 /** Returns a patch that passes the options of a class's static `create` method through `embed`. */
 function patchCreateMethod<Options>(embed: (options: Options, router: AddressRouter) => Options) {
-  return (exported: { default: object }, router: AddressRouter): void => {
+  return (exported: { default: object }, findRouter: FindRouter): void => {
     const owner = expectMembers(SUPPORTED_VERSIONS, exported.default, ['create']) as {
       create(options: Options): unknown;
     };
     const { create } = owner;
-    owner.create = (options) => create.call(owner, embed(options, router));
+    owner.create = (options) => {
+      const router = findRouter();
+      return create.call(owner, router === undefined ? options : embed(options, router));
+    };
   };
 }
 

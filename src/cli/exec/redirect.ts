@@ -1,0 +1,79 @@
+/**
+ * `--redirect`: makes every Node process of the command load a hook (test-tools/testing/runner/preload.ts) that
+ * connects its Redis clients to servers in this process. As with `tidelock/register`, each address has its own server.
+ */
+import { randomUUID } from 'node:crypto';
+import { mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { delimiter, dirname, join } from 'node:path';
+import { retryWhileBusy } from '../../base/busy-file.ts';
+import type { Engine } from '../../embedded/engine/engine.ts';
+import type { PreloadOptions } from '../../test-tools/testing/runner/preload.ts';
+import { Servers } from '../../test-tools/testing/servers.ts';
+import { createSocketPath } from '../../test-tools/testing/unix-socket.ts';
+import { openGate } from '../../test-tools/testing/worker-thread.ts';
+import type { ServerSettings } from './plan.ts';
+
+/**
+ * @param engines the servers that `exec` has started, by port. The first one also serves `localhost:6379`, so that
+ * clients with and without `REDIS_URL` see the same data.
+ */
+export function startRedirect(
+  engines: ReadonlyMap<number, Engine>,
+  { compat, ...settings }: ServerSettings & { readonly databases?: number },
+): { readonly environment: Readonly<Record<string, string>>; close(): void } {
+  // `Servers` has no option for this.
+  if (typeof compat === 'string') process.env.TIDELOCK_COMPAT = compat;
+  const servers = new Servers();
+  servers.configure(settings);
+  for (const first of [...engines.values()].slice(0, 1)) servers.addListeningAddress(first, {});
+  for (const [port, engine] of engines) servers.addListeningAddress(engine, { port });
+  const directory = mkdtempSync(join(tmpdir(), 'tidelock-'));
+  const options: PreloadOptions = {
+    path: createSocketPath(randomUUID().slice(0, 8)),
+    ports: [...engines.keys()],
+  };
+  const gate = openGate(options.path, servers);
+  const flag = writePreload(directory, options);
+  const { NODE_OPTIONS = '', PATH = '' } = process.env;
+  return {
+    environment: {
+      NODE_OPTIONS: `${flag} ${NODE_OPTIONS}`.trim(),
+      ...(process.platform !== 'win32' && {
+        PATH: `${writeNodeWrapper(directory, flag)}${delimiter}${PATH}`,
+      }),
+    },
+    close() {
+      gate.close();
+      retryWhileBusy(() => rmSync(directory, { recursive: true, force: true }));
+    },
+  };
+}
+
+/**
+ * Writes the file that Node preloads, and returns the flag that loads it. The options are in the file, because task
+ * runners such as Turborepo drop environment variables that they don't know.
+ */
+function writePreload(directory: string, options: PreloadOptions): string {
+  const hook = join(dirname(realpathSync(process.argv[1] ?? '')), 'preload.cjs');
+  const file = join(directory, 'redirect.cjs');
+  writeFileSync(file, `require(${JSON.stringify(hook)}).redirectProcess(${JSON.stringify(options)});\n`);
+  return `--require ${JSON.stringify(file)}`;
+}
+
+/**
+ * Writes a `node` command that restores the flag, and returns its directory. Scripts such as
+ * `NODE_OPTIONS=--experimental-vm-modules jest` overwrite the variable, and would otherwise reach the real server.
+ */
+function writeNodeWrapper(directory: string, flag: string): string {
+  const quote = (text: string): string => `'${text.replaceAll("'", `'\\''`)}'`;
+  const script = `#!/bin/sh
+flag=${quote(flag)}
+case "$NODE_OPTIONS" in *"$flag"*) ;; *) export NODE_OPTIONS="$flag $NODE_OPTIONS" ;; esac
+node=$(PATH=\${PATH#*${quote(directory)}:}; command -v node) || node=${quote(process.execPath)}
+[ "$node" = "$0" ] && node=${quote(process.execPath)}
+exec "$node" "$@"
+`;
+  writeFileSync(join(directory, 'node'), script, { mode: 0o755 });
+  return directory;
+}

@@ -1,0 +1,145 @@
+/**
+ * Runs a user's tests for every command that wraps them, such as `exec`, `fuzz`, `coverage` and `debug`.
+ *
+ * Many test suites connect to port 6379 whatever the environment says. tidelock never takes that port unasked, because
+ * the tests may start their own Redis there. So it tells the user when the tests may have missed tidelock.
+ */
+import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import type { Command } from 'commander';
+import { retryWhileBusy } from '../../base/busy-file.ts';
+import { parsePort } from '../terminal/port.ts';
+import { type CommandOptions, runCommand } from '../terminal/run-command.ts';
+import { isPortInUse } from './free-port.ts';
+
+const DEFAULT_REDIS_PORT = 6379;
+/** Overrides the port that is checked. 0 turns the check off. */
+const LOCAL_PORT_ENV = 'TIDELOCK_LOCAL_PORT';
+/** Higher exit codes mean that the command couldn't be started, or was stopped by a signal. */
+const MAX_TEST_FAILURE_CODE = 125;
+
+export const REDIRECT_DESCRIPTION =
+  'connect the Redis clients of Node programs to tidelock, whatever address they use';
+
+export const NOTHING_RAN_MESSAGE =
+  'No script ran on tidelock. Scripts that run on a real Redis server are not visible: see docs/test-tools/testing.md to run your tests on tidelock.';
+
+type Environment = Readonly<Record<string, string>>;
+
+/** The command-line options that decide how the tests reach tidelock. */
+export interface TestServerOptions {
+  readonly port?: readonly number[] | undefined;
+  readonly redirect?: boolean | undefined;
+}
+
+export interface TestRunOptions extends CommandOptions {
+  /**
+   * The options that the user chose. Leave it out if the command has no such options; the advice then refers to
+   * `tidelock exec`.
+   */
+  readonly servers?: TestServerOptions | undefined;
+  /** Whether the tests are meant to use a real server, so that no advice applies. */
+  readonly usesRealServer?: boolean;
+  /** Called once the command has started, for work that can overlap with it. */
+  readonly onStart?: () => unknown;
+}
+
+/** Adds `--port` and `--redirect` to a command that starts no server by default. */
+export function addTestServerOptions(command: Command): Command {
+  return command
+    .option(
+      '--port <ports>',
+      'start a server for the tests on each of these comma-separated ports',
+      parsePorts,
+    )
+    .option('--redirect', REDIRECT_DESCRIPTION);
+}
+
+export function parsePorts(text: string, previous: readonly number[] = []): readonly number[] {
+  return [...previous, ...text.split(',').map((each) => parsePort(each.trim() === '' ? 'none' : each))];
+}
+
+/**
+ * Runs the tests, and resolves to their exit code. If the user asked for servers, they run under `tidelock exec`, whose
+ * engines then see `environment` like those of the tests themselves.
+ * @throws CommandNotStarted
+ */
+export function runTests(
+  args: readonly string[],
+  environment: Environment,
+  options: TestRunOptions = {},
+): Promise<number> {
+  const { port, redirect } = options.servers ?? {};
+  const flags = [...(port ? ['--port', port.join()] : []), ...(redirect ? ['--redirect'] : [])];
+  if (flags.length === 0) return runTestsWithAdvice(args, environment, options);
+  const exec = [process.execPath, ...process.execArgv, process.argv[1] ?? '', 'exec', ...flags, '--'];
+  return start([...exec, ...args], environment, options);
+}
+
+/**
+ * Like {@link runTests}, once any servers have been started. Warns beforehand if the tests could reach another server,
+ * and suggests `--port` if they fail while nothing listens on the default port.
+ */
+export async function runTestsWithAdvice(
+  args: readonly string[],
+  environment: Environment,
+  options: TestRunOptions,
+): Promise<number> {
+  const { servers, usesRealServer, onOutput } = options;
+  const port = readLocalPort();
+  const needsAdvice = port !== 0 && !usesRealServer && !servers?.redirect && !servers?.port?.includes(port);
+  const isInUse = needsAdvice && (await isPortInUse(port));
+  const print = (line: string): void =>
+    onOutput === undefined ? console.error(line) : onOutput('stderr', Buffer.from(`${line}\n`));
+  const use = (flag: string): string =>
+    servers === undefined ? `put "npx tidelock exec ${flag} --" before the command` : `add ${flag}`;
+  if (isInUse)
+    print(
+      `Warning: another server is listening on port ${port}. Tests that connect to it bypass tidelock, and can delete its data. To keep Node's Redis clients away from it, ${use('--redirect')}.`,
+    );
+  // A tidelock command inside this one must not repeat the advice.
+  const code = await start(args, { ...environment, ...(needsAdvice && { [LOCAL_PORT_ENV]: '0' }) }, options);
+  const hasFailed = code > 0 && code <= MAX_TEST_FAILURE_CODE && !options.signal?.aborted;
+  if (needsAdvice && !isInUse && hasFailed)
+    print(`If the tests failed because nothing listens on port ${port}, ${use(`--port ${port}`)}.`);
+  return code;
+}
+
+/**
+ * Runs the tests with `variable` set to a temporary directory, to which their engines write JSON files such as coverage
+ * data. Returns the parsed files and the exit code.
+ */
+export async function runAndCollectFiles<Content>(
+  args: readonly string[],
+  variable: string,
+  options: TestRunOptions,
+): Promise<{ readonly written: readonly Content[]; readonly code: number }> {
+  const directory = mkdtempSync(join(tmpdir(), 'tidelock-'));
+  try {
+    const code = await runTests(args, { [variable]: directory }, options);
+    const names = readdirSync(directory).filter((name) => name.endsWith('.json'));
+    const read = (name: string): Content =>
+      JSON.parse(readFileSync(join(directory, name), 'utf8')) as Content;
+    return { written: names.map(read), code };
+  } finally {
+    retryWhileBusy(() => rmSync(directory, { recursive: true, force: true }));
+  }
+}
+
+function start(args: readonly string[], environment: Environment, options: TestRunOptions): Promise<number> {
+  const exited = runCommand(args, environment, options);
+  options.onStart?.();
+  return exited;
+}
+
+function readLocalPort(): number {
+  const text = process.env[LOCAL_PORT_ENV];
+  try {
+    return text ? parsePort(text) : DEFAULT_REDIS_PORT;
+  } catch (cause) {
+    throw new Error(`${LOCAL_PORT_ENV} must be a port, or 0 to turn the check off, not "${text}".`, {
+      cause,
+    });
+  }
+}

@@ -1,0 +1,114 @@
+/** Every command that wraps a test run keeps it away from the developer's own Redis, or says that it can't. */
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, afterEach, describe, expect, it } from 'vitest';
+import { Engine } from '../../../src/index.ts';
+import { buildCommandLine } from '../../support/cli/command-line.ts';
+import { IS_WINDOWS } from '../../support/platform.ts';
+import { ROOT } from '../../support/project-files.ts';
+
+const cli = await buildCommandLine();
+const directory = mkdtempSync(join(tmpdir(), 'tidelock-test-run-'));
+/** Plays the developer's Redis, on a port of its own. */
+const local = new Engine();
+const { port } = await local.listen();
+afterEach(() => expect(local.call('KEYS', '*')).toEqual([]));
+afterAll(async () => {
+  await local.close();
+  rmSync(directory, { recursive: true });
+});
+
+async function findFreePort(): Promise<number> {
+  const engine = new Engine();
+  const server = await engine.listen();
+  await engine.close();
+  return server.port;
+}
+
+const program = (body: string): string =>
+  `const Redis = require('ioredis'), redis = require('redis'), { env } = process; (async () => { ${body}; process.exit(); })()`;
+const node = (body: string): string[] => [process.execPath, '-e', program(body)];
+const runScript = (at: number): string[] =>
+  node(`console.log('reply', await new Redis(${at}).eval("return redis.call('INCR', KEYS[1])", 1, 'n'))`);
+const run = (args: readonly string[], localPort = port) =>
+  cli.run(
+    args,
+    '',
+    { TIDELOCK_LOCAL_PORT: `${localPort}`, NODE_PATH: join(ROOT, 'node_modules') },
+    directory,
+  );
+
+describe.concurrent.each(['exec', 'fuzz', 'coverage', 'profile', 'portable', 'debug'])('%s', (command) => {
+  it('warns before the tests start if another server has the default port', async () => {
+    const { stdout, stderr } = await run([command, ...node("console.error('started')")]);
+    expect(stderr + stdout).toMatch(
+      new RegExp(`^Warning: another server is listening on port ${port}.*--redirect\\.\\nstarted`),
+    );
+  });
+
+  it('suggests --port if the tests fail while nothing listens there', async () => {
+    const free = await findFreePort();
+    expect((await run([command, ...node('process.exit(1)')], free)).stderr).toContain(`add --port ${free}.`);
+  });
+
+  it('runs the scripts of a client with a fixed address on tidelock, with --redirect', async () => {
+    const { stdout, stderr } = await run([command, '--redirect', ...runScript(port)]);
+    expect(stdout).toContain('reply 1');
+    expect(stderr).not.toMatch(/Warning|No script ran/);
+  });
+});
+
+it('starts a server for coverage with --port, and refuses a port that is in use', async () => {
+  const free = await findFreePort();
+  const { stdout, stderr } = await run(['coverage', '--port', `${free}`, ...runScript(free)], free);
+  expect(stdout).toContain('reply 1');
+  expect(stderr).toContain('1 other script ran');
+  const refused = await run(['coverage', '--port', `${port}`, ...runScript(port)]);
+  expect(refused).toMatchObject({ code: 1, stdout: '', stderr: expect.stringContaining('already in use') });
+});
+
+it('says nothing if the tests pass, and leaves the default port to tests that start their own server', async () => {
+  const free = await findFreePort();
+  const listen = node(
+    `await new Promise((done) => require('net').createServer().listen(${free}, '127.0.0.1', done))`,
+  );
+  expect(await run(['exec', ...listen], free)).toEqual({ code: 0, stdout: '', stderr: '' });
+});
+
+describe('--redirect', () => {
+  it('gives each address a server that all processes share, whatever the client', async () => {
+    const child = JSON.stringify(program(`await new Redis(${port}).set('key', 'from the child')`));
+    const body = `
+      require('child_process').execFileSync(process.execPath, ['-e', ${child}]);
+      const nodeRedis = await redis.createClient({ url: 'redis://localhost:${port}' }).connect();
+      const tls = new Redis('rediss://user:secret@localhost:${port}');
+      const cluster = new Redis.Cluster([{ host: '127.0.0.1', port: ${port} }]);
+      const other = new Redis(env.REDIS_URL);
+      for (const client of [nodeRedis, tls, cluster, other]) console.log(await client.get('key'));
+      console.log(/\\baddr=127.0.0.1:\\d+ /.test(await tls.client('INFO')))`;
+    const { stdout } = await run(['exec', '--redirect', ...node(body)]);
+    expect(stdout).toBe(`${'from the child\n'.repeat(3)}null\ntrue\n`);
+  });
+
+  it.skipIf(IS_WINDOWS)('survives a script that overwrites NODE_OPTIONS', async () => {
+    const script = 'NODE_OPTIONS=--no-warnings node -e "$0"';
+    const body = program(`console.log(await new Redis(${port}).set('key', 1))`);
+    expect((await run(['exec', '--redirect', 'sh', '-c', script, body])).stdout).toBe('OK\n');
+  });
+
+  it('blocks a client that it cannot redirect', async () => {
+    const body = `await new Promise((done) => require('net').connect(${port}, '127.0.0.1')
+      .on('error', (error) => done(console.log(error.message))).write('*3\\r\\n$3\\r\\nSET\\r\\n$1\\r\\nk\\r\\n$1\\r\\nv\\r\\n'))`;
+    expect((await run(['exec', '--redirect', ...node(body)])).stdout).toContain(
+      '--redirect blocked a Redis command',
+    );
+  });
+
+  it('leaves tests that load tidelock/register their own servers', async () => {
+    const register = JSON.stringify(join(cli.path, '../register.cjs'));
+    const body = `await new Redis(${port}).set('key', 'own'); console.log(servers.at(${port}).call('GET', 'key'))`;
+    const source = `const { servers } = require(${register}); ${program(body)}`;
+    expect((await run(['exec', '--redirect', process.execPath, '-e', source])).stdout).toBe('own\n');
+  });
+});
