@@ -205,6 +205,8 @@ mkdirSync(join(OUT_DIRECTORY, 'part'), { recursive: true });
 writeChunks();
 if (CUSTOM_OUT_DIRECTORY === undefined) await writeLockScripts();
 for (const name of Object.keys({ ...ENTRIES, ...CALLED, ...JEST_FILES, ...HOOK_FILES })) writeEntry(name);
+// The Vitest plugin's setup file has its own name, so that the plugin can remove it without touching the user's.
+writeFileSync(join(OUT_DIRECTORY, 'vitest-register.js'), 'import"./register.js";\n');
 /**
  * Turns off inlining for `tidelock lint`, which saves a sixth of its time on two cores: it finishes before optimised
  * code pays off, and V8's compiler threads compete with it. The flag must be set first, because the code cache's

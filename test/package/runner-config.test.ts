@@ -45,6 +45,51 @@ it.each([
   },
 );
 
+const PLUGINS = { none: '[]', on: '[tidelock()]', off: '[tidelock({ redirect: false })]' };
+
+it.each([
+  ['a sibling of a project with the plugin', { root: 'none', unit: 'on', real: 'none', inherits: false }],
+  ['a project that opts out', { root: 'on', unit: 'none', real: 'off', inherits: false }],
+  [
+    'a project that inherits the plugin and opts out',
+    { root: 'on', unit: 'none', real: 'off', inherits: true },
+  ],
+] as const)('%s keeps its real server, also in its global setup and teardown', async (title, layout) => {
+  const root = `vitest-${title.replaceAll(' ', '-')}`;
+  mkdirSync(join(APP, root), { recursive: true });
+  const project = (name: 'unit' | 'real'): string => {
+    const set = (key: string) => WRITE.replace("set('written'", `set('${name} ${key}'`);
+    write(`${root}/${name}.test.js`, `test('writes', ${set('test')});`);
+    write(
+      `${root}/${name}.cjs`,
+      `const loaded = (${set('import')})(); module.exports = async () => { await loaded; await (${set('setup')})(); return ${set('teardown')}; };`,
+    );
+    const test = { name, globals: true, include: [`${name}.test.js`], globalSetup: `${name}.cjs` };
+    return `{ ${layout.inherits ? 'extends: true,' : ''} plugins: ${PLUGINS[layout[name]]}, test: ${JSON.stringify(test)} }`;
+  };
+  write(
+    `${root}/vitest.config.mjs`,
+    `import { tidelock } from 'tidelock/vitest';
+     export default { plugins: ${PLUGINS[layout.root]}, test: { projects: [${project('unit')}, ${project('real')}] } };`,
+  );
+  await run(join(APP, root), process.execPath, tool('vitest/vitest.mjs'), 'run');
+  const keys = (real.call('KEYS', '*') as string[]).sort();
+  real.call('FLUSHALL');
+  expect(keys).toEqual(['real import', 'real setup', 'real teardown', 'real test']);
+});
+
+it("the plugin leaves a custom pool alone, and keeps the user's setup files", async () => {
+  const file = write(
+    'custom-pool.cjs',
+    `const { setup, tidelock } = require('tidelock/vitest');
+     const vite = { config: { plugins: tidelock() } };
+     const projects = ['forks', 'cloudflare-pool'].map((pool) => ({ config: { pool, setupFiles: ['own.ts'] }, vite }));
+     setup({ vitest: { projects, vite } });
+     for (const { config } of projects) console.log(config.setupFiles.map((each) => require('path').basename(each)).join());`,
+  );
+  expect(await run(APP, process.execPath, file)).toBe('vitest-register.js,own.ts\nown.ts\n');
+});
+
 function runJest(root: string, config: object): Promise<string> {
   write(
     `${root}/jest.config.js`,

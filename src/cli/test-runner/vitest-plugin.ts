@@ -2,7 +2,7 @@
 import { coveragePlugin } from '../../script-tools/coverage/vitest-coverage.ts';
 import { createIncludeTrackingPlugin, lua } from '../../script-tools/script-module/bundler-plugin.ts';
 import type { LuaTestOptions } from '../../script-tools/script-module/lua-options.ts';
-import { redirectPlugin } from '../../test-tools/testing/runner/vitest-redirect.ts';
+import { optOutPlugin, redirectPlugin } from '../../test-tools/testing/runner/vitest-redirect.ts';
 
 /** @internal */
 export { setup } from '../../test-tools/testing/runner/vitest-redirect.ts';
@@ -10,7 +10,8 @@ export { setup } from '../../test-tools/testing/runner/vitest-redirect.ts';
 /** Options of the {@link tidelock} plugin. */
 export interface PluginOptions extends LuaTestOptions {
   /**
-   * Whether Redis clients connect to embedded servers instead of real ones.
+   * Whether Redis clients connect to embedded servers instead of real ones. Set it to `false` in a project that needs a
+   * real server, although the root configuration has the plugin.
    *
    * @defaultValue `true`
    */
@@ -24,7 +25,7 @@ export interface VitePlugin {
 
 /**
  * Returns the Vitest plugin that connects every Redis client to embedded servers, as `tidelock/register` does. Unlike
- * a setup file, it also covers all `projects` and `globalSetup`. It also lets you import `.lua` files as typed functions,
+ * a setup file, it also covers `globalSetup`, and in the root configuration all `projects`. It also lets you import `.lua` files as typed functions,
  * and adds your scripts to `--coverage`. In `vite dev` and `vite build`, it only handles those imports.
  *
  * @example
@@ -42,7 +43,7 @@ export function tidelock({
   ...importOptions
 }: PluginOptions = {}): VitePlugin[] {
   return [
-    ...(redirect ? [redirectPlugin()] : []),
+    redirect ? redirectPlugin() : optOutPlugin(),
     lua(importOptions),
     createIncludeTrackingPlugin(),
     ...(luaCoverage ? [coveragePlugin(process.env)] : []),

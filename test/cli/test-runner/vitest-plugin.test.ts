@@ -4,8 +4,8 @@ import { type PluginOptions, tidelock } from '../../../src/cli/test-runner/vites
 
 const namesOf = (options: PluginOptions) => tidelock(options).map(({ name }) => name);
 
-it('the redirect option adds only the plugin that redirects clients', () => {
+it('the redirect option changes only the plugin that redirects clients', () => {
   const [, ...others] = namesOf({ redirect: true, luaCoverage: false });
   expect(others).not.toEqual([]);
-  expect(namesOf({ redirect: false, luaCoverage: false })).toEqual(others);
+  expect(namesOf({ redirect: false, luaCoverage: false })).toEqual(['tidelock:no-redirect', ...others]);
 });

@@ -1,39 +1,106 @@
-/** The Vite plugin and the global setup that add `tidelock/register` to every Vitest project. */
-import { redirectRunner } from '../redirect.ts';
+/**
+ * The Vite plugins and the global setup that add `tidelock/register` to Vitest's projects. The plugin covers the
+ * configuration that lists it, and the root configuration covers every project that doesn't opt out.
+ */
+import { redirectRunner, withoutRunnerRedirect } from '../redirect.ts';
 import { hasVitestWorkspace, prependFile, resolveTidelockFile } from '../runner-config.ts';
+
+const REDIRECT_PLUGIN = 'tidelock:redirect';
+const OPT_OUT_PLUGIN = 'tidelock:no-redirect';
+/** Vitest's own pools, past and present. A custom pool, such as Cloudflare's, may run tests outside Node. */
+const NODE_POOLS = ['forks', 'threads', 'vmForks', 'vmThreads', 'child_process', 'experimentalVmThreads'];
+/** Private methods of a project in Vitest 3.1 and 4. Without them, its global setup stays redirected. */
+const GLOBAL_SETUP_METHODS = ['_initializeGlobalSetup', '_teardownGlobalSetup'];
+
+type Plugin = { readonly name: string } & Record<string, unknown>;
 
 interface TestConfig {
   setupFiles?: string | string[];
   globalSetup?: string | string[];
+  readonly pool?: unknown;
   readonly browser?: { readonly enabled?: boolean };
 }
 
-export function redirectPlugin(): { readonly name: string } & Record<string, unknown> {
+interface Project {
+  readonly config: TestConfig;
+  readonly vite: { readonly config: { readonly plugins: readonly { readonly name: string }[] } };
+}
+
+interface Vitest extends Pick<Project, 'vite'> {
+  readonly projects: readonly Project[];
+  /** Private. `getRootProject` throws while the plugins are being configured. */
+  _ensureRootProject?(): Project;
+}
+
+export function redirectPlugin(): Plugin {
+  let variables: Readonly<Record<string, string>> = {};
   return {
-    name: 'tidelock:redirect',
+    name: REDIRECT_PLUGIN,
     enforce: 'pre',
     config(config: { test?: TestConfig }): void {
       if (process.env.VITEST === undefined) return;
       const test = (config.test ??= {});
-      addSetupFile(test);
+      updateSetupFiles(test, true);
       test.globalSetup = prependFile(resolveTidelockFile('vitest-plugin.js'), test.globalSetup);
       // Global setup files run in this process.
-      redirectRunner(process.env);
+      variables = { ...variables, ...redirectRunner(process.env) };
     },
+    configureVitest: ({ vitest }: { readonly vitest: Vitest }) => isolateGlobalSetups(vitest, variables),
   };
 }
 
-function addSetupFile(config: TestConfig): void {
-  if (!config.browser?.enabled)
-    config.setupFiles = prependFile(resolveTidelockFile('register.js'), config.setupFiles);
+/** Marks a project that keeps its real servers, even if the root configuration has the plugin. */
+export function optOutPlugin(): Plugin {
+  return { name: OPT_OUT_PLUGIN };
+}
+
+function isCovered(project: Project, vitest: Vitest): boolean {
+  const lists = ({ vite }: Project | Vitest, name: string) =>
+    vite.config.plugins.some((each) => each.name === name);
+  if (lists(project, OPT_OUT_PLUGIN)) return false;
+  return lists(project, REDIRECT_PLUGIN) || lists(vitest, REDIRECT_PLUGIN);
+}
+
+/** Adds or removes the plugin's own setup file. A `tidelock/register` that the user has listed stays. */
+function updateSetupFiles(config: TestConfig, isRedirected: boolean): void {
+  const file = resolveTidelockFile('vitest-register.js');
+  const { pool = 'forks', browser } = config;
+  const files = prependFile(file, config.setupFiles);
+  const runsInNode = !browser?.enabled && NODE_POOLS.some((name) => name === pool);
+  config.setupFiles = isRedirected && runsInNode ? files : files.slice(1);
+}
+
+/**
+ * All global setups run in this process, and all workers inherit its environment. So exempt the global setups of the
+ * projects that aren't covered, and set Upstash's placeholder variables only while the other ones run.
+ */
+function isolateGlobalSetups(vitest: Vitest, variables: Readonly<Record<string, string>>): void {
+  const projects = [...new Set([vitest._ensureRootProject?.() ?? [], vitest.projects].flat())];
+  if (projects.every((project) => isCovered(project, vitest))) return;
+  const unset = (): void => {
+    for (const [name, value] of Object.entries(variables))
+      if (process.env[name] === value) delete process.env[name];
+  };
+  const withVariables = (run: () => Promise<unknown>): Promise<unknown> => {
+    for (const [name, value] of Object.entries(variables)) process.env[name] ||= value;
+    return run().finally(unset);
+  };
+  unset();
+  for (const project of projects)
+    for (const name of GLOBAL_SETUP_METHODS) {
+      const method: unknown = Reflect.get(project, name);
+      const wrap = isCovered(project, vitest) ? withVariables : withoutRunnerRedirect;
+      if (typeof method === 'function') Reflect.set(project, name, () => wrap(() => method.call(project)));
+    }
 }
 
 /**
  * The global setup that the plugin adds. Projects inherit neither plugins nor setup files from the root configuration,
- * but its global setup always runs, and can reach them all. @internal
+ * but its global setup always runs, and can reach them all. By then, other plugins have chosen their pools. @internal
  */
 export function setup({ vitest, config: root }: SetupContext = {}): void {
-  for (const { config } of vitest?.projects ?? []) addSetupFile(config);
+  for (const project of vitest?.projects ?? [])
+    updateSetupFiles(project.config, vitest !== undefined && isCovered(project, vitest));
   if (vitest === undefined && hasVitestWorkspace(root))
     process.emitWarning(
       'tidelock needs Vitest 3 or later to redirect the projects of a workspace. ' +
@@ -43,6 +110,6 @@ export function setup({ vitest, config: root }: SetupContext = {}): void {
 
 /** The argument of a global setup. Vitest 1 and 2 only pass `config`, and earlier versions nothing. */
 interface SetupContext {
-  readonly vitest?: { readonly projects: readonly { config: TestConfig }[] };
+  readonly vitest?: Vitest;
   readonly config?: { readonly root?: string; readonly workspace?: unknown };
 }
