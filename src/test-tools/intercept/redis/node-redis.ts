@@ -250,28 +250,37 @@ function interceptCommands(
     },
   });
   patches.wrap(socketPrototype, 'connect', wrapConnect(router));
+  // node-redis 4.0 queues a pipeline or transaction without that check.
+  patches.wrap(
+    findPrototype(getSiblingExports('index.js'), 'default') ?? {},
+    'multiExecutor',
+    (execute) =>
+      function (this: { readonly isOpen: boolean }, ...args: unknown[]) {
+        void this.isOpen;
+        return execute.apply(this, args);
+      },
+  );
+  const hold = (args: readonly unknown[], add: () => unknown) =>
+    socket && holdCommand(router, socket, { args, add });
   patches.wrap(
     queuePrototype,
     'addCommand',
     (addCommand) =>
       function (this: object, args: readonly unknown[], ...rest: unknown[]) {
         const add = () => addCommand.call(this, args, ...rest);
-        if (socket === undefined) return add();
-        let resolve: (reply: unknown) => void = ignore;
-        const own = socket;
-        const send = (defer?: (settle: () => void) => void) => {
-          const reply = add() as Promise<unknown>;
-          resolve(defer === undefined ? reply : reply.finally(() => new Promise<void>(defer)));
-          // `drain` makes the client flush its queue. Emit it one event loop turn later, so that the rest of a
-          // transaction can be queued first.
-          realSetImmediate(() => own.emit('drain'));
-        };
-        const isHeld = router.intercept(createNodeRedisControl(socket), {
-          name: args[0],
-          argv: () => args,
-          send,
+        return hold(args, add) ?? add();
+      },
+  );
+  // Since node-redis 6.4, pipelines and transactions are queued as a batch.
+  patches.wrap(
+    queuePrototype,
+    'addBatch',
+    (addBatch) =>
+      function (this: object, commands: readonly { readonly args: readonly unknown[] }[], options: object) {
+        return commands.map((command) => {
+          const add = () => (addBatch.call(this, [command], options) as readonly unknown[])[0];
+          return hold(command.args, add) ?? add();
         });
-        return isHeld ? new Promise((settle) => (resolve = settle)) : add();
       },
   );
   patches.wrap(
@@ -283,6 +292,27 @@ function interceptCommands(
         return subscribe.apply(this, args);
       },
   );
+}
+
+/**
+ * Returns a promise of the reply if the router holds the command, or else undefined.
+ * @param add puts the command into the client's queue
+ */
+function holdCommand(
+  router: CommandRouter,
+  socket: RedisSocket,
+  { args, add }: { readonly args: readonly unknown[]; readonly add: () => unknown },
+): Promise<unknown> | undefined {
+  let resolve: (reply: unknown) => void = ignore;
+  const send = (defer?: (settle: () => void) => void) => {
+    const reply = add() as Promise<unknown>;
+    resolve(defer === undefined ? reply : reply.finally(() => new Promise<void>(defer)));
+    // `drain` makes the client flush its queue. Emit it one event loop turn later, so that the rest of a transaction can
+    // be queued first.
+    realSetImmediate(() => socket.emit('drain'));
+  };
+  const isHeld = router.intercept(createNodeRedisControl(socket), { name: args[0], argv: () => args, send });
+  return isHeld ? new Promise((settle) => (resolve = settle)) : undefined;
 }
 
 interface RedisSocket extends EventEmitter {
