@@ -1,13 +1,18 @@
-/** Compares the race explorer with brute force: `npm run soak -- races [--programs 10000] [--requests 4] [--seed 1]`. */
+/**
+ * Compares the race explorer with brute force: `npm run soak -- races [--programs 10000] [--requests 4] [--seed 1]`.
+ * With `--timers`, the programs sleep and poll.
+ */
 import { parseArgs } from 'node:util';
 import fc from 'fast-check';
 import { compareWithBruteForce, createConnections, programs } from '../support/race/brute-force.ts';
+import { compareTimersWithBruteForce, timerPrograms } from '../support/race/brute-force-timers.ts';
 
 const { values } = parseArgs({
   options: {
     programs: { type: 'string', default: '10000' },
     requests: { type: 'string', default: '4' },
     schedules: { type: 'string', default: '2000' },
+    timers: { type: 'boolean' },
     seed: { type: 'string', default: '1' },
   },
 });
@@ -16,12 +21,17 @@ const counts: Record<string, number> = {};
 let total = 0;
 // Many programs share nothing or are too large, and `explore` warns about each.
 console.warn = () => {};
-await fc.assert(
-  fc.asyncProperty(programs(Number(values.requests)), async (program) => {
-    const verdict = await compareWithBruteForce(program, connections, Number(values.schedules));
-    counts[verdict] = (counts[verdict] ?? 0) + 1;
-    if (++total % 1_000 === 0) console.log(total, JSON.stringify(counts));
-  }),
-  { numRuns: Number(values.programs), seed: Number(values.seed) },
-);
+const [requests, schedules] = [Number(values.requests), Number(values.schedules)];
+const record = (verdict: string): void => {
+  counts[verdict] = (counts[verdict] ?? 0) + 1;
+  if (++total % 1_000 === 0) console.log(total, JSON.stringify(counts));
+};
+const property = values.timers
+  ? fc.asyncProperty(timerPrograms(2 * requests), (program) =>
+      compareTimersWithBruteForce(program, schedules).then(record),
+    )
+  : fc.asyncProperty(programs(requests), (program) =>
+      compareWithBruteForce(program, connections, schedules).then(record),
+    );
+await fc.assert<unknown>(property, { numRuns: Number(values.programs), seed: Number(values.seed) });
 console.log(`${total} programs with seed ${values.seed}, no disagreement:`, JSON.stringify(counts));

@@ -3,6 +3,7 @@
  * connects clients to them.
  */
 
+import type { ByteString } from '../../base/bytes.ts';
 import { RealWorld } from '../../base/world.ts';
 import { Engine } from '../../embedded/engine/engine.ts';
 import { applyConfig } from '../../embedded/engine/option/config-option.ts';
@@ -266,6 +267,13 @@ export class Servers {
         !(engine && this.#stoppedEngines.has(engine))
       );
     });
+  }
+
+  /** Returns the source of a script that any server has cached. @internal */
+  findScript(sha: ByteString): ByteString | undefined {
+    return [...this.#engines.values()].flatMap(
+      ({ core }) => core.scripts.ifCreated?.sources().get(sha) ?? [],
+    )[0];
   }
 
   /** @internal */

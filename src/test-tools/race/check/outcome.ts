@@ -1,8 +1,9 @@
 /** The observable result of a schedule, which the default check compares with that of serial executions. */
 import type { RowChange } from '../database/row-changes.ts';
 import { type FinalData, type KeySnapshot, readFinalData } from '../redis/final-data.ts';
-import type { Actor, Write } from '../runtime/actor.ts';
+import type { Actor, Step, Write } from '../runtime/actor.ts';
 import type { Execution } from '../schedule/execution.ts';
+import type { Move } from '../schedule/move.ts';
 import type { Sandbox } from '../schedule/sandbox.ts';
 import {
   type CallResult,
@@ -31,8 +32,16 @@ export interface Outcome {
   readonly expiredKey: string | undefined;
   /** Whether a call began while an earlier one still had a timer pending. */
   readonly startedDuringPendingTimer: boolean;
+  readonly hasOverlappingJobs: boolean;
   /** The times at which the virtual clock has stood, in milliseconds since the start. */
   readonly clockTimesMs: readonly number[];
+  /** How long each caller that has returned took, on the virtual clock. */
+  readonly callDurationsMs: readonly number[];
+  /** The IDs that job queues have given to each caller's jobs. */
+  readonly jobIds: readonly (readonly string[])[];
+  /** The schedule that led to this outcome, and the names of its steps. */
+  readonly moves: readonly Move[];
+  readonly stepNames: readonly string[];
   /** Returns everything that `setup` (-1) and each caller sent, to work out who generated a random ID. */
   readonly listSentTexts: () => readonly (readonly [caller: number, text: string])[];
 }
@@ -50,6 +59,8 @@ export async function captureOutcome(
     .flatMap((actor) => actor.writes)
     .filter(({ kind }) => kind !== 'query' || !databases.rowsReflectAllWrites);
   const { seeded } = runtime;
+  const addsJob = ({ footprint }: Step) =>
+    [...host.server.queues.keys()].some((name) => footprint.writes.has(`${name}id`));
   return {
     results: actors.map(formatActorResult),
     resultDetails: actors.map(readResultDetails),
@@ -58,17 +69,42 @@ export async function captureOutcome(
     ),
     data: readFinalData(host.server),
     rowChanges,
-    writes: [...calls, ...host.server.publishedMessages],
+    writes: [...calls, ...host.server.applicationMessages],
     hasCrash: actors.some(({ hasCrashed }) => hasCrashed),
     expiredKey: events.find((event) => event.kind === 'expiry')?.key,
     startedDuringPendingTimer: execution.startedDuringPendingTimer,
+    hasOverlappingJobs: execution.hasOverlappingJobs,
     clockTimesMs: [...execution.clockTimesMs],
+    callDurationsMs: actors.flatMap((each) =>
+      formatActorResult(each) ? each.endedAtMs - each.startedAtMs : [],
+    ),
+    jobIds: actors.map((actor) =>
+      steps.flatMap((step) => (step.actor === actor && addsJob(step) && step.describeReply?.()) || []),
+    ),
+    moves: [...execution.moves],
+    stepNames: steps.map(({ operations }) => operations.map(({ name }) => name).join()),
     listSentTexts: () => [
       ...seeded.map((describe) => [-1, describe()] as const),
       ...steps.flatMap(({ actor, operations }) =>
         operations.map((each) => [actor.index, each.describe({ isVerbatim: true })] as const),
       ),
     ],
+  };
+}
+
+/** Hides the ID in a result if a queue has given it to one of the caller's own jobs, also at the end of a URL. */
+export function maskJobIds(outcome: Outcome): Outcome {
+  const mask = (text: string, caller: number) =>
+    text.replace(/(?<=["/])\d+(?="|$)/g, (id) => {
+      const at = outcome.jobIds[caller]?.indexOf(id) ?? -1;
+      return at < 0 ? id : `<job ${at + 1}>`;
+    });
+  return {
+    ...outcome,
+    results: outcome.results.map((text, caller) => text && mask(text, caller)),
+    resultDetails: outcome.resultDetails.map((details, caller) =>
+      Object.fromEntries(Object.entries(details).map(([name, text]) => [name, mask(text, caller)])),
+    ),
   };
 }
 

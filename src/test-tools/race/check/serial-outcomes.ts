@@ -8,7 +8,7 @@
  * test from failing, but makes the search incomplete.
  */
 import { compareEffects, type Difference, hasTtl } from './difference.ts';
-import type { Outcome } from './outcome.ts';
+import { maskJobIds, type Outcome } from './outcome.ts';
 import { maskDelayedTimestamps } from './timestamps.ts';
 
 export type ToleratedDifference =
@@ -24,7 +24,9 @@ export type ToleratedDifference =
   /** A key with a TTL may be a cache entry, and a write may have been harmless. */
   | { readonly kind: 'effect'; readonly difference: Difference }
   /** It may be fine that a call begins before the timer of the previous one has fired. */
-  | { readonly kind: 'timer' };
+  | { readonly kind: 'timer' }
+  /** The jobs may be correct, although they never ran one at a time. */
+  | { readonly kind: 'jobs' };
 
 /** The comparison of an outcome with a serial one that has the same results. */
 export interface SerialMatch {
@@ -53,6 +55,18 @@ export class SerialOutcomes {
     this.#isCacheKey = isCacheKey;
   }
 
+  /** Callers that run one at a time may still leave jobs that overlap. Such an outcome is only a last resort. */
+  get outcomes(): readonly Outcome[] {
+    const proper = this.#outcomes.filter(({ hasOverlappingJobs }) => !hasOverlappingJobs);
+    if (proper.length === this.#outcomes.length) return proper;
+    const callCounts = new Set(proper.map(countCalls));
+    return this.#outcomes.filter((each) => !each.hasOverlappingJobs || !callCounts.has(countCalls(each)));
+  }
+
+  createEmpty(): SerialOutcomes {
+    return new SerialOutcomes(this.#interchangeableCallers, this.#isCacheKey);
+  }
+
   add(outcome: Outcome): void {
     this.#outcomes.push(outcome);
   }
@@ -60,7 +74,7 @@ export class SerialOutcomes {
   /** The serial executions with the largest number of callers. */
   get outcomesWithMostCallers(): readonly Outcome[] {
     const most = this.#outcomes.reduce((max, outcome) => Math.max(max, countCalls(outcome)), 0);
-    return this.#outcomes.filter((outcome) => countCalls(outcome) === most);
+    return this.outcomes.filter((outcome) => countCalls(outcome) === most);
   }
 
   /**
@@ -69,11 +83,14 @@ export class SerialOutcomes {
    */
   match(actual: Outcome): SerialMatch | undefined {
     const matches: SerialMatch[] = [];
-    for (const serial of this.#outcomes) {
-      const match = this.#compare(...maskDelayedTimestamps(actual, serial));
-      if (match?.differences.length === 0 && match.toleratedDifferences.length === 0) return match;
-      if (match !== undefined) matches.push(match);
-    }
+    // A result may equal a job's ID by chance, so the outcomes are compared both with and without the IDs.
+    const views = [(outcome: Outcome) => outcome, ...(actual.jobIds.flat().length > 0 ? [maskJobIds] : [])];
+    for (const view of views)
+      for (const serial of this.outcomes) {
+        const match = this.#compare(...maskDelayedTimestamps(view(actual), view(serial)));
+        if (match?.differences.length === 0 && match.toleratedDifferences.length === 0) return match;
+        if (match !== undefined) matches.push(match);
+      }
     const excused = matches.filter(({ differences }) => differences.length === 0);
     if (excused.length > 0)
       return excused.sort((a, b) => a.toleratedDifferences.length - b.toleratedDifferences.length)[0];
@@ -88,6 +105,7 @@ export class SerialOutcomes {
     const toleratedDifferences: ToleratedDifference[] = serialOutcome.startedDuringPendingTimer
       ? [{ kind: 'timer' }]
       : [];
+    if (serialOutcome.hasOverlappingJobs) toleratedDifferences.push({ kind: 'jobs' });
     for (const group of this.#interchangeableCallers) {
       const own = this.#compareResults(actual, serialOutcome, group);
       if (own === undefined) return undefined;

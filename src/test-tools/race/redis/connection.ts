@@ -37,6 +37,8 @@ export interface ConnectionHost {
   takePickedStep(name: string): Step | undefined;
   createOperation(actor: Actor, argv: Argv, own: OperationParts): Operation;
   markSharedConnectionQueue(): void;
+  /** The first command that a hooked client has sent for a caller without asking the scheduler. */
+  escapedCommand: string | undefined;
 }
 
 interface QueuedRequest {
@@ -105,6 +107,16 @@ export class Connection implements ClientConnection {
       return;
     }
     const actor = released?.actor ?? stage.scheduledActor;
+    const isHooked =
+      this.#peer.isShared && (this.openingActor.role === 'hook' || this.openingActor.hasRunEnded);
+    if (
+      isHooked &&
+      released === undefined &&
+      actor !== undefined &&
+      isAboutData &&
+      !name.endsWith('subscribe')
+    )
+      this.#host.escapedCommand ??= name;
     if (actor === undefined) stage.seeded.push(() => request.argv.join(' '));
     if (actor === undefined || !isAboutData) {
       this.#queue.push({ request, context: stage.context });

@@ -1,28 +1,52 @@
 /**
- * Reads the data that is in Redis at the end of a schedule, and normalises it so that schedules can be compared. The
- * element order of sets and hashes is ignored, because no client may rely on it.
+ * Reads the data that is in Redis at the end of a schedule, as values that can be compared between schedules. Whatever no
+ * client may rely on is left out: the order within sets, hashes and JSON objects, encodings, and the bookkeeping of locks
+ * and job queues.
  */
-import type { ByteString } from '../../../base/bytes.ts';
-import { MapReply, type Reply, SetReply, type Status } from '../../../base/reply.ts';
+import { createHash } from 'node:crypto';
+import { type ByteString, toText } from '../../../base/bytes.ts';
+import { ErrorReply, MapReply, type Reply, SetReply, type Status } from '../../../base/reply.ts';
+import {
+  estimateCardinality,
+  registersOf,
+  sketchBytes,
+} from '../../../embedded/commands/hyperloglog/sketch.ts';
+import type { TypeName } from '../../../embedded/keyspace/value/value.ts';
 import { formatFullReply } from './format-reply.ts';
+import { readQueue } from './job-queues.ts';
 import { type KeyLocation, type RedisServer, resourceName } from './server.ts';
 
 /** A key's value, formatted as a string. `text` is undefined if the key doesn't exist. */
 export interface KeySnapshot {
   readonly text: string | undefined;
-  /** The members of a set or sorted set, or the fields of a hash. */
+  /** The members of a set or sorted set, the fields of a hash, or the jobs of a queue. */
   readonly members?: readonly string[] | undefined;
+  /** What a member is called, if members have no names of their own. */
+  readonly memberNoun?: 'member' | 'job';
   /** When the key expires, in milliseconds since the start of the schedule. Undefined if it has no TTL. */
   readonly expiresAtMs: number | undefined;
 }
 
-const READ_COMMAND_BY_TYPE: Readonly<Record<string, (key: ByteString) => readonly string[]>> = {
-  string: (key) => ['GET', key],
-  list: (key) => ['LRANGE', key, '0', '-1'],
-  set: (key) => ['SMEMBERS', key],
-  hash: (key) => ['HGETALL', key],
-  zset: (key) => ['ZRANGE', key, '0', '-1', 'WITHSCORES'],
-  stream: (key) => ['XRANGE', key, '-', '+'],
+type Value = Omit<KeySnapshot, 'expiresAtMs'>;
+/** Runs a command that takes the key as its first argument. */
+type Read = (name: string, ...args: readonly string[]) => Reply;
+
+const READER_BY_TYPE: Readonly<Record<TypeName, (read: Read) => Value>> = {
+  string: (read) => ({ text: formatString(read('GET') as ByteString) }),
+  list: (read) => ({ text: formatFullReply(read('LRANGE', '0', '-1')) }),
+  set: (read) => ({ ...toCollection(listMembers(read('SMEMBERS'))), memberNoun: 'member' }),
+  hash: (read) => toCollection(listMembers(read('HGETALL'))),
+  zset: (read) => {
+    const pairs = read('ZRANGE', '0', '-1', 'WITHSCORES') as readonly (readonly Reply[])[];
+    return toCollection(pairs.map((pair) => pair.map(formatFullReply).join(': ')));
+  },
+  stream: (read) => ({ text: formatFullReply(read('XRANGE', '-', '+')) }),
+  'ReJSON-RL': (read) => ({ text: sortJsonKeys(toText(read('JSON.GET') as ByteString)) }),
+  vectorset: (read) => {
+    const describe = (name: ByteString) =>
+      `${formatFullReply(name)}: ${formatFullReply([read('VEMB', name), read('VGETATTR', name)])}`;
+    return toCollection((read('VRANDMEMBER', String(read('VCARD'))) as readonly ByteString[]).map(describe));
+  },
 };
 
 /** The value of each key, indexed by `resourceName` (database number and key). */
@@ -36,23 +60,70 @@ const INTERNAL_LOCK_KEY_PATTERN = /^lock:(permit:\d+:)?(record(:|$)|gone:|token:
 
 export function readFinalData(server: RedisServer): FinalData {
   const places = server.keys.filter(({ key }) => !INTERNAL_LOCK_KEY_PATTERN.test(key));
-  return new Map(places.map((place) => [resourceName(place), readValue(server, place)]));
+  const data = new Map<string, KeySnapshot>();
+  const replaced = new Set<string>();
+  for (const queue of server.queues.values()) {
+    const { db, prefix } = queue;
+    const { jobs, keys } = readQueue(queue, server.callerFor(queue), {
+      keys: places.filter((place) => place.db === db).map(({ key }) => key),
+      events: server.publishedMessages.flatMap(({ channel, message }) =>
+        channel === `${prefix}events` ? toText(message) : [],
+      ),
+    });
+    for (const key of keys) replaced.add(`${db} ${key}`);
+    if (jobs.length > 0)
+      data.set(`${db} ${prefix}*`, { ...toCollection(jobs), memberNoun: 'job', expiresAtMs: undefined });
+  }
+  for (const place of places)
+    if (!replaced.has(resourceName(place))) data.set(resourceName(place), readValue(server, place));
+  return data;
 }
 
 function readValue(server: RedisServer, { db, key }: KeyLocation): KeySnapshot {
-  const type = (server.runInternalCommand(db, 'TYPE', key) as Status).text;
+  const read: Read = (name, ...args) => server.runInternalCommand(db, name, key, ...args);
+  const type = (read('TYPE') as Status).text as string as TypeName | 'none';
   if (type === 'none') return { text: undefined, expiresAtMs: undefined };
-  const reply = server.runInternalCommand(db, ...(READ_COMMAND_BY_TYPE[type]?.(key) ?? ['DUMP', key]));
-  const ttlMs = server.runInternalCommand(db, 'PTTL', key) as number;
-  const members =
-    type === 'zset' ? (reply as readonly Reply[]).map(formatFullReply) : listMembers(reply)?.sort();
-  const text = members === undefined || type === 'zset' ? formatFullReply(reply) : `{${members.join(', ')}}`;
-  return { text, members, expiresAtMs: ttlMs < 0 ? undefined : server.elapsedMs + ttlMs };
+  const ttlMs = read('PTTL') as number;
+  return { ...READER_BY_TYPE[type](read), expiresAtMs: ttlMs < 0 ? undefined : server.elapsedMs + ttlMs };
 }
 
-function listMembers(reply: Reply): string[] | undefined {
+function toCollection(members: readonly string[]): Value {
+  const sorted = members.toSorted();
+  return { text: `{${sorted.join(', ')}}`, members: sorted };
+}
+
+function listMembers(reply: Reply): readonly string[] {
   if (reply instanceof SetReply) return reply.items.map(formatFullReply);
-  if (!(reply instanceof MapReply)) return undefined;
-  const texts = reply.flat.map(formatFullReply);
+  const texts = reply instanceof MapReply ? reply.flat.map(formatFullReply) : [];
   return texts.flatMap((field, at) => (at % 2 === 0 ? [`${field}: ${texts[at + 1]}`] : []));
+}
+
+/** A HyperLogLog is a string too. Its header caches the last count, so only its registers are compared. */
+function formatString(value: ByteString): string {
+  if (!value.startsWith('HYLL')) return formatFullReply(value);
+  try {
+    const sketch = sketchBytes(value);
+    const digest = createHash('sha1').update(registersOf(sketch)).digest('hex').slice(0, 8);
+    return `a HyperLogLog of ${estimateCardinality(sketch)} (#${digest})`;
+  } catch (error) {
+    if (error instanceof ErrorReply) return formatFullReply(value);
+    throw error;
+  }
+}
+
+/** Matches a JSON string or number. */
+const JSON_SCALAR_PATTERN = /"(?:[^"\\]|\\.)*"|-?\d[\d.eE+-]*/g;
+
+/** Numbers keep their digits, which JavaScript would round beyond 2^53. */
+function sortJsonKeys(json: string): string {
+  const quoted = json.replace(JSON_SCALAR_PATTERN, (scalar) => JSON.stringify(scalar));
+  const format = (value: unknown): string => {
+    if (typeof value !== 'object' || value === null) return String(value);
+    if (Array.isArray(value)) return `[${value.map(format).join()}]`;
+    return `{${Object.entries(value)
+      .map(([name, item]) => `${name}:${format(item)}`)
+      .sort()
+      .join()}}`;
+  };
+  return format(JSON.parse(quoted));
 }

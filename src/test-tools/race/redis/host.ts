@@ -43,6 +43,7 @@ export class RedisHost implements ExclusiveRouter {
   readonly connectSteps: ConnectStepTracker;
   /** Whether several callers have queued commands on the same connection. The explorer can't reorder such commands. */
   hasSharedConnectionQueue = false;
+  escapedCommand: string | undefined;
   /** Counts the connections that clients have opened. */
   openedConnectionCount = 0;
   /** Called before a socket connects, so that a client library that has just been loaded can be hooked. */
@@ -131,6 +132,7 @@ export class RedisHost implements ExclusiveRouter {
       predictAccess: () =>
         this.isSharedConnection(own.queueOwner) ? undefined : (access ??= this.server.predictAccess(argv)),
       stack: at < 0 ? this.stage.captureStack() : this.#pendingCallStacks.splice(at, 1)[0]?.stack,
+      queueRole: () => (actor.role === 'background' ? this.server.findQueueRole(argv) : undefined),
       allowsFault: (fault) => fault === 'lost reply' || (this.server.isReplicaBehind && isRead()),
       describe: (options) => this.requestFormatter.format(argv, isTracing && !options?.isVerbatim),
     };

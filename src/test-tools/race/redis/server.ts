@@ -13,9 +13,12 @@ import { getNameTable } from '../../../embedded/network/command-names.ts';
 import type { NameTable } from '../../../embedded/wire/name-table.ts';
 import { createStandaloneCommands } from '../../testing/client-commands.ts';
 import { createClusterCommand } from '../../testing/cluster.ts';
+import type { Servers } from '../../testing/servers.ts';
+import { SERVERS_KEY } from '../../testing/test-realm.ts';
 import { type Access, Footprint, type Write } from '../runtime/actor.ts';
 import type { RaceRuntime } from '../runtime/race-runtime.ts';
 import { formatArgument } from './format-reply.ts';
+import { countActiveJobs, isHousekeeping, type Queue, recogniseQueue } from './job-queues.ts';
 import { runsLockScript } from './lock-scripts.ts';
 
 /** The address that clients appear to be connected to, whatever address they were given. */
@@ -28,6 +31,9 @@ export const SERVER_ADDRESS = { host: '127.0.0.1', port: 6379 };
 export const ALL_KEYS_RESOURCE = 'all keys';
 const PUBSUB_RESOURCE = 'pub/sub channels';
 const REPLICATION_RESOURCE = 'replication';
+
+/** A search starts again when it meets a new queue, unless the queues' names seem to be random. */
+const MAX_QUEUE_RESTARTS = 10;
 
 export type Argv = readonly ByteString[];
 
@@ -46,11 +52,15 @@ export class RedisServer {
   /** Counts the commands, scripts and transactions that have changed data. */
   writeCount = 0;
   /** The messages that the callers have published in this schedule, except those of tidelock's locks. */
-  publishedMessages: Write[] = [];
+  publishedMessages: (Write & { readonly channel: string; readonly message: ByteString })[] = [];
+  /** The job queues that any schedule has used. */
+  readonly queues = new Map<string, Queue>();
   readonly #runtime: RaceRuntime;
   readonly #inspectorSession: Session;
   /** For the `lag` fault: a replica that always lacks the last write. */
   readonly #replica: RedisServer | undefined;
+  /** Every new client sends INFO, which takes longer than the rest of a typical schedule's commands. */
+  #readyCheckReply: Reply | undefined;
   #unreplicatedWrite: EffectGroup | undefined;
   /** The scheduled request that is running, and its footprint. */
   #runningRequest: { readonly request: Request; readonly footprint: Footprint } | undefined;
@@ -70,6 +80,7 @@ export class RedisServer {
     // scripts.
     const invoke = core.executor.invoke.bind(core.executor);
     core.executor.invoke = (command, argv) => {
+      if (command.name === 'eval' || command.name === 'evalsha') this.#recordQueue(argv);
       if (this.#runningRequest !== undefined) {
         addKeysToFootprint(this.#runningRequest.footprint, core.executor.ctx.db.index, { command, argv });
         if (/^s?publish$/.test(command.name))
@@ -84,6 +95,50 @@ export class RedisServer {
     });
   }
 
+  #recordQueue(argv: Argv): void {
+    const queue = recogniseQueue(this.engine.core.executor.ctx.db.index, argv.slice(3, 3 + Number(argv[2])));
+    if (queue === undefined || this.queues.has(`${queue.db} ${queue.prefix}`)) return;
+    this.queues.set(`${queue.db} ${queue.prefix}`, queue);
+    this.#runtime.needsRestart ||= this.queues.size <= MAX_QUEUE_RESTARTS;
+  }
+
+  findQueueRole(argv: Argv): 'housekeeping' | 'job' | undefined {
+    const keys = this.queues.size === 0 ? [] : this.listKeys(argv);
+    const queue = [...this.queues.values()].find(({ prefix }) => keys[0]?.startsWith(prefix));
+    return queue && (isHousekeeping(queue, this.callerFor(queue), keys) ? 'housekeeping' : 'job');
+  }
+
+  /** Whether a resource is the key in which a queue stores its settings, once, when it connects. */
+  isQueueMetadata(resource: string): boolean {
+    return resource.endsWith(':meta') && this.queues.has(resource.slice(0, -'meta'.length));
+  }
+
+  get hasSeveralActiveJobs(): boolean {
+    return [...this.queues.values()].some((queue) => countActiveJobs(queue, this.callerFor(queue)) > 1);
+  }
+
+  /** Whether a step has run outside every job queue while one of them had several active jobs. */
+  overlapsAnotherJob({ reads, writes }: Footprint): boolean {
+    const isOfQueue = (name: string) => [...this.queues.keys()].some((prefix) => name.startsWith(prefix));
+    return (
+      reads.size + writes.size > 0 && ![...reads, ...writes].some(isOfQueue) && this.hasSeveralActiveJobs
+    );
+  }
+
+  callerFor({ db }: Queue): (...args: readonly string[]) => Reply {
+    return (...args) => this.runInternalCommand(db, ...args);
+  }
+
+  listKeys(argv: Argv): readonly ByteString[] {
+    return keyPositions(this.findCommand(argv)?.keys ?? [], argv)?.map((at) => argv[at] as ByteString) ?? [];
+  }
+
+  /** The published messages, without those by which the clients of a job queue keep each other informed. */
+  get applicationMessages(): readonly Write[] {
+    const prefixes = [...this.queues.values()].map(({ prefix }) => prefix);
+    return this.publishedMessages.filter(({ channel }) => !prefixes.some((each) => channel.startsWith(each)));
+  }
+
   #recordPublishedMessage([, ...args]: Argv, { command, argv }: Request): void {
     // Libraries publish from their scripts to wake a waiting client, which only happens if calls overlap.
     const mayBeHarmless = command?.group === 'scripting';
@@ -92,6 +147,8 @@ export class RedisServer {
       kind: 'message',
       text: `PUBLISH ${args.map(formatArgument).join(' ')}`,
       mayBeHarmless,
+      channel: args[0] ?? '',
+      message: args[1] ?? bytes(''),
     });
   }
 
@@ -123,7 +180,7 @@ export class RedisServer {
     if (command === undefined) return { store: 'redis' };
     // Other callers' steps cause the replies to these commands, at any time.
     if (command.mask & FLAGS.blocking || /^[ps]?subscribe$/.test(command.name)) return { store: 'memory' };
-    const keys = keyPositions(command.keys ?? [], argv)?.map((at) => argv[at] as ByteString) ?? [];
+    const keys = this.listKeys(argv);
     if (keys.length === 0 || hasUndeclaredKeys(command)) return { store: 'redis' };
     return { store: 'redis', keys, isRead: (command.mask & FLAGS.readonly) !== 0 };
   }
@@ -131,7 +188,12 @@ export class RedisServer {
   /** Runs a command and adds its keys to `footprint`. Returns undefined if the command blocks. */
   execute(session: Session, request: Request, footprint?: Footprint): Reply | undefined {
     const { executor } = this.engine.core;
-    if (footprint === undefined) return executor.execute(session, request.command, request.argv);
+    if (request.command?.name === 'evalsha') this.#copyScript(request.argv[1] as ByteString);
+    if (footprint === undefined) {
+      const run = () => executor.execute(session, request.command, request.argv);
+      const isReadyCheck = request.command?.name === 'info' && request.argv.length === 1;
+      return isReadyCheck && this.#runtime.scheduledActor ? (this.#readyCheckReply ??= run()) : run();
+    }
     const { writeCount } = this;
     const own = new Footprint();
     this.#runningRequest = { request, footprint: own };
@@ -146,6 +208,15 @@ export class RedisServer {
     }
     footprint.conflictsWithAll ||= own.conflictsWithAll;
     return reply;
+  }
+
+  /** An application may have loaded a script on import, into a server of `tidelock/register`, and never load it again. */
+  #copyScript(sha: ByteString): void {
+    const scripts = this.engine.core.scripts.get();
+    if (scripts === undefined || scripts.exists(sha)) return;
+    const servers: Partial<Pick<Servers, 'findScript'>> | undefined = Reflect.get(globalThis, SERVERS_KEY);
+    const source = servers?.findScript?.(sha);
+    if (source !== undefined) scripts.load(source);
   }
 
   get isReplicaBehind(): boolean {

@@ -18,9 +18,13 @@ export interface SearchCaveats {
   readonly warnings: readonly string[];
 }
 
-/** @throws Error if the test checked nothing, so that it couldn't have found a race */
+/** @throws Error if the test checked nothing, so that it couldn't have found a race, or if a client's hooks missed a command */
 export function findSearchCaveats(runner: Runner, coverage: SearchCoverage): SearchCaveats {
   const { io, host, databases, timerPolicy, unhookedDrivers } = runner.sandbox;
+  if (host.hasSharedConnectionQueue && host.escapedCommand !== undefined)
+    throw new Error(
+      `Your Redis client sent ${host.escapedCommand.toUpperCase()} in a way that the explorer can't hold back, so races around that command weren't checked. Update tidelock, or give each caller its own client`,
+    );
   const leaks = formatTruncatedList([...databases.leakedTablesAndColumns]);
   const opaque = [...runner.opaqueResultByCaller].map(([caller, part]) => ({
     isFunction: part === 'a function',

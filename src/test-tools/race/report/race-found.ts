@@ -1,16 +1,10 @@
 /** Defines `RaceFound`, the error that reports a failing schedule, and builds the first sentence of its message. */
 import { enableCrossCopyInstanceof, isError } from '../../../base/error.ts';
-import { ERROR_MESSAGE_KEY } from '../check/call-result.ts';
-import { type Difference, hasTtl } from '../check/difference.ts';
-import type { Outcome } from '../check/outcome.ts';
-import { isHttpHeaderPartOfResult, type SerialOutcomes } from '../check/serial-outcomes.ts';
 import { callerLetter } from '../runtime/actor.ts';
 import { callerOfMove, isFault } from '../schedule/move.ts';
 import type { Problem, Run } from '../search/runner.ts';
-import { excerpt } from './excerpt.ts';
+import { describeMismatch, formatList } from './mismatch.ts';
 
-/** The maximum number of alternatives or differences that a headline lists. */
-const MAX_LISTED_ITEMS = 4;
 const UNPROVEN_RACE_NOTE =
   '\nThere were too many serial executions to try them all. If the order within a `Promise.all` explains this outcome, check the callers with `finally` instead.';
 
@@ -105,87 +99,4 @@ function describeProblem(problem: Problem): string {
 function describeInvariantFailure(error: unknown): string {
   if (error === undefined) return 'returned false';
   return `failed: ${isError(error) ? error.message.trim().replace(/\.$/, '') : String(error)}`;
-}
-
-function describeMismatch(actual: Outcome, serial: SerialOutcomes): string {
-  const match = serial.match(actual);
-  if (match === undefined) return describeResults(actual, serial);
-  const nearest = match.serialOutcome;
-  const differences = match.differences.map((each) => describeDifference(each, match.differences));
-  const [found, expected] = [0, 1].map((side) => formatList(differences.map((pair) => pair[side] as string)));
-  const refused = actual.results.findIndex(
-    (result, at) => result !== undefined && nearest.results[at] === undefined,
-  );
-  if (refused < 0) return `${found}, but if the calls run one at a time, ${expected}`;
-  const result = actual.results[refused] as string;
-  const verb = result.startsWith('throws') ? 'threw' : `returned ${excerpt(result, [])}`;
-  return `caller ${callerLetter(refused)} ${verb} as if it had done nothing, but ${found}. Without that call, ${expected}`;
-}
-
-/** Lists the callers' results, with the message of each error and the headers that are part of an answer. */
-function listResults({ results, resultDetails }: Outcome): readonly string[] {
-  return results.flatMap((result, caller) => {
-    const { [ERROR_MESSAGE_KEY]: error, ...headers } = resultDetails[caller] ?? {};
-    const shown = Object.entries(headers).flatMap(([name, text]) =>
-      isHttpHeaderPartOfResult(name) ? ` (${name}: ${text})` : [],
-    );
-    return result === undefined ? [] : error === undefined ? result + shown.join('') : `throws ${error}`;
-  });
-}
-
-export function describeResults(actual: Outcome, serial: SerialOutcomes): string {
-  const [own, others] = [listResults(actual), serial.outcomesWithMostCallers.map(listResults)];
-  const all = [...new Set([...own, ...others.flat()])];
-  const show = (results: readonly string[]) => `[${results.map((each) => excerpt(each, all)).join(', ')}]`;
-  return `the calls returned ${show(own)}, but one at a time they return ${formatList([...new Set(others.map(show))], 'or')}`;
-}
-
-/** Returns two phrases: what happened in this schedule, and what happens in a serial execution. */
-export function describeDifference(
-  difference: Difference,
-  all: readonly Difference[],
-): readonly [string, string] {
-  if (difference.kind === 'write') {
-    const call = excerpt(
-      difference.call,
-      all.map((each) => (each.kind === 'write' ? each.call : '')),
-    );
-    return [
-      `${call} ${describeRunCount(difference.actual)}`,
-      `${all.length > 1 ? call : 'it'} ${describeRunCount(difference.expected)}`,
-    ];
-  }
-  if (difference.kind === 'rows') {
-    const { table, actual, expected } = difference;
-    const show = (rows: readonly string[]) =>
-      formatList(rows.map((row) => excerpt(row, [...actual, ...expected])));
-    const subject = all.length > 1 ? table : 'it';
-    if (expected.length === 0) return [`${table} has an extra row ${show(actual)}`, `${subject} doesn't`];
-    return [
-      actual.length === 0 ? `${table} lacks a row` : `${table} has ${show(actual)}`,
-      `${subject} has ${show(expected)}`,
-    ];
-  }
-  const { name: key, actual, expected } = difference;
-  const subject = all.length > 1 ? key : 'it';
-  if (actual.text === expected.text)
-    return hasTtl(actual)
-      ? [`${key} has a TTL`, `${subject} has none`]
-      : [`${key} has no TTL`, `${subject} has one`];
-  const texts = [actual.text ?? 'missing', expected.text ?? 'missing'] as const;
-  return [`${key} is ${excerpt(texts[0], texts)}`, `${subject} is ${excerpt(texts[1], texts)}`];
-}
-
-function describeRunCount(count: number): string {
-  return ['never runs', 'runs once', 'runs twice'][count] ?? `runs ${count} times`;
-}
-
-function formatList(all: readonly string[], conjunction = 'and'): string {
-  const items =
-    all.length > MAX_LISTED_ITEMS
-      ? [...all.slice(0, MAX_LISTED_ITEMS), `${all.length - MAX_LISTED_ITEMS} more`]
-      : all;
-  return items.length < 2
-    ? items.join('')
-    : `${items.slice(0, -1).join(', ')} ${conjunction} ${items.at(-1)}`;
 }

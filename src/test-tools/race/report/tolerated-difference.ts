@@ -4,7 +4,7 @@ import { ERROR_MESSAGE_KEY } from '../check/call-result.ts';
 import type { ToleratedDifference } from '../check/serial-outcomes.ts';
 import { callerLetter } from '../runtime/actor.ts';
 import type { ToleratedRun } from '../search/runner.ts';
-import { describeDifference, describeResults } from './race-found.ts';
+import { describeDifference, describeResults } from './mismatch.ts';
 
 const USE_FINALLY_ADVICE = 'check the outcome yourself in `finally`';
 
@@ -26,9 +26,14 @@ function explainToleratedDifference(
       'the outcome changes if a call begins before the timer that an earlier one has left behind fires',
       `you mean to batch or debounce the calls. In that case, ${USE_FINALLY_ADVICE}`,
     ];
+  if (guess.kind === 'jobs')
+    return [
+      'the workers always run several jobs at once, so their outcome may differ from that of one job at a time',
+      `the jobs don't affect each other. To find out, add each job in a caller of its own, or ${USE_FINALLY_ADVICE}`,
+    ];
   if (guess.kind === 'effect') {
     const { difference } = guess;
-    const [found, expected] = describeDifference(difference, [difference]);
+    const [found, expected] = describeDifference(difference);
     const isMissing = difference.kind === 'key' && difference.actual.text === undefined;
     return [
       `${found}, but if the calls run one at a time, ${expected}`,

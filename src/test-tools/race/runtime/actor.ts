@@ -47,6 +47,8 @@ export interface Operation {
   readonly stack: CallStack | undefined;
   /** Returns false while the operation's connection is blocked or reconnecting. */
   isReady(): boolean;
+  /** Set for a worker's command on its job queue. The timing of `housekeeping` can't matter to the application. */
+  queueRole?(): 'housekeeping' | 'job' | undefined;
   /** Whether this fault can be injected into the operation. */
   allowsFault(fault: OperationFault): boolean;
   /** Formats the operation with its arguments. For a report it may shorten them, unless `isVerbatim` is set. */
@@ -217,6 +219,13 @@ export class Actor {
     );
     const others = this.pendingOperations.filter((each) => each.isUnordered && !oldest.includes(each));
     return [...oldest, ...others].filter((each) => each.isReady());
+  }
+
+  /** Whether the actor is waiting for no operation and no message. It may be sleeping. */
+  get isIdle(): boolean {
+    return (
+      this.pendingOperations.length + this.openCalls.size + this.blockedSteps.size === 0 && !this.isSubscribed
+    );
   }
 
   /** Whether the actor has crashed, or has returned and has no operations left to run. */

@@ -8,8 +8,9 @@ const MIN_DELAY_MS = 1;
 export class VirtualTimer implements Timer {
   readonly owner: Actor;
   readonly dueAtMs: number;
+  readonly delayMs: number;
   readonly callback: () => void;
-  /** The scheduler never advances time just to fire an unreferenced timer. */
+  /** The scheduler only advances time for an unreferenced timer if its owner has nothing else to wait for. */
   isReferenced = true;
   /**
    * Whether the timer belongs to an `AbortSignal.timeout`. Such a timer is unreferenced, but it can still fire to wake
@@ -18,10 +19,15 @@ export class VirtualTimer implements Timer {
   isAbortTimeout = false;
   readonly #timers: Set<VirtualTimer>;
 
-  constructor(timers: Set<VirtualTimer>, owner: Actor, due: { atMs: number; callback: () => void }) {
+  constructor(
+    timers: Set<VirtualTimer>,
+    owner: Actor,
+    due: { atMs: number; delayMs: number; callback: () => void },
+  ) {
     this.#timers = timers.add(this);
     this.owner = owner;
     this.dueAtMs = due.atMs;
+    this.delayMs = due.delayMs;
     this.callback = due.callback;
   }
 
@@ -41,33 +47,52 @@ export class VirtualTimer implements Timer {
 export class VirtualClock {
   /** Milliseconds since the start of the schedule. */
   elapsedMs = 0;
+  /** Whether callers have been seen to sleep on unreferenced timers. Until then, one that waits may be doing I/O. */
+  hasUnreferencedSleeps = false;
   readonly #startMs: number;
   readonly #isFrozen: boolean;
   readonly #timers = new Set<VirtualTimer>();
 
-  /** @param isFrozen whether the wall clock stays at `startMs`. Timers still fire */
+  /** @param isFrozen whether the clocks that the application reads stand still. Timers still fire */
   constructor(startMs: number, isFrozen = false) {
     this.#startMs = startMs;
     this.#isFrozen = isFrozen;
   }
 
   get nowMs(): number {
-    return this.#isFrozen ? this.#startMs : this.#startMs + this.elapsedMs;
+    return this.#startMs + this.monotonicMs;
+  }
+
+  get monotonicMs(): number {
+    return this.#isFrozen ? 0 : this.elapsedMs;
   }
 
   setTimer(owner: Actor, callback: () => void, delayMs: number): VirtualTimer {
     const atMs = this.elapsedMs + Math.max(MIN_DELAY_MS, Math.trunc(delayMs));
-    return new VirtualTimer(this.#timers, owner, { atMs, callback });
+    return new VirtualTimer(this.#timers, owner, { atMs, delayMs, callback });
   }
 
   /** Returns the time at which a timer will next wake the actor, or Infinity if no timer will. */
   wakesAtMs(actor: Actor): number {
+    return this.findWakingTimer(actor)?.dueAtMs ?? Number.POSITIVE_INFINITY;
+  }
+
+  findWakingTimer(actor: Actor): VirtualTimer | undefined {
     const waitsForRedis = actor.blockedSteps.size > 0 || actor.isSubscribed;
-    let atMs = Number.POSITIVE_INFINITY;
+    const maySleep = actor.role === 'background' || (this.hasUnreferencedSleeps && !actor.callOutcome);
+    if (maySleep && actor.isIdle) return this.findNextTimer(actor);
+    return this.findNextTimer(
+      actor,
+      (timer) => timer.isReferenced || (timer.isAbortTimeout && waitsForRedis),
+    );
+  }
+
+  findNextTimer(actor: Actor, accepts?: (timer: VirtualTimer) => boolean): VirtualTimer | undefined {
+    let first: VirtualTimer | undefined;
     for (const timer of this.#timers)
-      if (timer.owner === actor && (timer.isReferenced || (timer.isAbortTimeout && waitsForRedis)))
-        atMs = Math.min(atMs, timer.dueAtMs);
-    return atMs;
+      if (timer.owner === actor && !(first && first.dueAtMs <= timer.dueAtMs) && (accepts?.(timer) ?? true))
+        first = timer;
+    return first;
   }
 
   /** The time at which the next timer of any actor fires. Timers that were `unref`ed are ignored. */

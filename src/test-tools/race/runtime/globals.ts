@@ -87,7 +87,7 @@ export function patchTime(stage: RaceRuntime, world: World, patches: Patches): v
     setImmediate: realSetImmediate,
     clearImmediate: (immediate?: NodeJS.Immediate) => immediate?.[Symbol.dispose]?.(),
   };
-  const bigint = (): bigint => BigInt(Math.round(stage.clock.elapsedMs * NS_PER_MS));
+  const bigint = (): bigint => BigInt(Math.round(stage.clock.monotonicMs * NS_PER_MS));
   const hrtime = ([seconds, nanos]: readonly [number, number] = [0, 0]): [number, number] => {
     const elapsed = bigint() - BigInt(seconds) * NS_PER_S - BigInt(nanos);
     return [Number(elapsed / NS_PER_S), Number(elapsed % NS_PER_S)];
@@ -103,7 +103,7 @@ export function patchTime(stage: RaceRuntime, world: World, patches: Patches): v
   });
   patches.assign(timers, own);
   patches.assign(timersPromises, { setTimeout: promises.setTimeout, setInterval: promises.setInterval });
-  patches.assign(performance, { now: world.monotonicMs });
+  patches.assign(performance, { now: () => stage.clock.monotonicMs });
   patches.assign(process, { hrtime: Object.assign(hrtime, { bigint }), nextTick });
   patches.assign(AbortSignal, { timeout: Signal.timeout });
 }
@@ -142,7 +142,10 @@ export function patchRandom(world: World, patches: Patches): void {
   patches.assign(Math, { random: world.random });
   patches.assign(crypto, { randomBytes, pseudoRandomBytes, randomFill, randomInt, randomUUID });
   patches.wrap(crypto, 'randomFillSync', exceptPools);
-  // `getRandomValues` in node:crypto delegates to the global `crypto`, so this covers both.
-  patches.wrap(globalThis.crypto, 'getRandomValues', exceptPools);
-  patches.assign(globalThis.crypto, { randomUUID });
+  // `getRandomValues` in node:crypto delegates to `webcrypto`. The global is the same object, except that Jest 27 has
+  // none and jsdom has its own.
+  for (const web of new Set([crypto.webcrypto, globalThis.crypto ?? crypto.webcrypto])) {
+    patches.wrap(web, 'getRandomValues', exceptPools);
+    patches.assign(web, { randomUUID });
+  }
 }

@@ -17,6 +17,8 @@ import type { RealIo } from './real-io.ts';
  * could be blocking it.
  */
 export const HANG_TIMEOUT_MS = 5_000;
+/** How long a caller may be silent before its unreferenced timer is taken for a sleep. */
+const UNREFERENCED_SLEEP_WAIT_MS = 700;
 /** The shortest wait before a query to another process counts as blocked. */
 const MIN_BLOCKED_WAIT_MS = 15;
 /**
@@ -91,9 +93,11 @@ export class Quiescence {
         for (const resolve of this.#quietCallbacks.splice(0)) resolve();
         continue;
       }
-      if (isAlone) this.#slowestWaitMs = Math.max(this.#slowestWaitMs, waitedMs);
       const silent = actors.filter((actor) => this.isWaitingExternally(actor));
+      // A wait that is still going on may turn out to be a sleep, and then says nothing about slow operations.
+      if (isAlone && silent.length === 0) this.#slowestWaitMs = Math.max(this.#slowestWaitMs, waitedMs);
       isAlone = silent.length > 0 && !this.mayBeBlockedByOtherCaller(silent, actors);
+      if (waitedMs >= UNREFERENCED_SLEEP_WAIT_MS && this.#detectUnreferencedSleep(silent)) return;
       const undecided = silent.filter(
         (actor) => mayUnblock || this.#activityWhenBlocked.get(actor) !== actor.activityCount,
       );
@@ -120,6 +124,16 @@ export class Quiescence {
     }
   }
 
+  /** Returns whether a silent actor may be asleep. From then on, the scheduler fires such timers like any other. */
+  #detectUnreferencedSleep(silent: readonly Actor[]): boolean {
+    const { clock } = this.#runtime;
+    if (clock.hasUnreferencedSleeps || this.#io.socketsAwaitingReply.length > 0) return false;
+    if (!silent.some((actor) => actor.isIdle && clock.findNextTimer(actor) !== undefined)) return false;
+    clock.hasUnreferencedSleeps = true;
+    this.#runtime.needsRestart = true;
+    return true;
+  }
+
   async #queryLockWaits(actors: readonly Actor[], waitedMs: number): Promise<LockWaitStatus> {
     const progressCount = countProgress(actors);
     const calls = actors.reduce((sum, { openCalls }) => sum + openCalls.size, 0);
@@ -143,8 +157,10 @@ export class Quiescence {
   async awaitProgress(actors: readonly Actor[], limitMs: number): Promise<boolean> {
     const progress = () => countProgress(actors);
     const before = progress();
+    const silent = actors.filter((actor) => this.isWaitingExternally(actor));
     for (let waitedMs = 0; waitedMs < limitMs && progress() === before; waitedMs++)
-      await this.#runtime.waitBriefly();
+      if (waitedMs === UNREFERENCED_SLEEP_WAIT_MS && this.#detectUnreferencedSleep(silent)) return true;
+      else await this.#runtime.waitBriefly();
     return progress() !== before;
   }
 

@@ -28,7 +28,7 @@ export class RaceRuntime {
    * that the test has prepared. It is rounded up to a second, so that a short sleep never changes a time in seconds.
    */
   startMs: number;
-  /** Whether the wall clock stays at `startMs` throughout a schedule. */
+  /** Whether the clocks stand still throughout a schedule. */
   freezesClock = false;
   clock: VirtualClock;
   hasReadDate = false;
@@ -120,7 +120,8 @@ export class RaceRuntime {
   }
 
   beginSchedule(isTracing: boolean): void {
-    this.clock = new VirtualClock(this.startMs, this.freezesClock);
+    const { hasUnreferencedSleeps } = this.clock;
+    this.clock = Object.assign(new VirtualClock(this.startMs, this.freezesClock), { hasUnreferencedSleeps });
     this.seeded = [];
     this.isTracing = isTracing;
     this.needsRestart = false;

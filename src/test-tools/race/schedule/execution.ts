@@ -1,10 +1,14 @@
-/** One real run of the callers: lists the moves that are possible, and makes the one that is chosen. */
+/**
+ * One real run of the callers: lists the moves that are possible, and makes the one that is chosen. It is long because
+ * both depend on the same record of what has happened in the run.
+ */
 import { toText } from '../../../base/bytes.ts';
 import { resourceName } from '../redis/server.ts';
 import { Actor, callerLetter, Footprint, type Operation, Step } from '../runtime/actor.ts';
 import { STEPS_RESOURCE } from '../step/scheduled-call.ts';
 import { releaseResources } from './clean-up.ts';
-import { callerOfMove, type Fault, isFault, isLatency, type Move } from './move.ts';
+import { Latency } from './latency.ts';
+import { callerOfMove, type Fault, isFault, isLatency, type Move, pickDefaultMove } from './move.ts';
 import type { Sandbox } from './sandbox.ts';
 import { type MemoryModel, StepChoices, type StepMove } from './step-choices.ts';
 
@@ -59,10 +63,13 @@ export class Execution {
   startedDuringPendingTimer = false;
   /** Whether time has passed while no caller was running. */
   hasWaitedBetweenCalls = false;
+  /** Whether a worker has worked on a job while another job of the same queue was active. */
+  hasOverlappingJobs = false;
   readonly #sandbox: Sandbox;
   readonly #options: ExecutionOptions;
   readonly #executionModel: ExecutionModel;
   readonly #choices: StepChoices;
+  readonly #latency: Latency;
   #hasFault = false;
   /** Whether every caller has started after the earlier ones had finished. */
   #isSerial = true;
@@ -84,6 +91,7 @@ export class Execution {
       ({ role }, index) => new Actor(index, role, assumptions.reseedWithDelaysMs?.[index]),
     );
     this.#choices = new StepChoices(this.actors, sandbox.runtime.lateReplies, assumptions.memoryModel);
+    this.#latency = new Latency(sandbox, this.actors);
     this.clockTimesMs = [this.nowMs];
     this.#writeCountAtLastWait = this.#writeCount;
     this.#lastClientRunAtMs = this.nowMs;
@@ -91,6 +99,15 @@ export class Execution {
 
   get nowMs(): number {
     return this.#sandbox.runtime.clock.elapsedMs;
+  }
+
+  get hasSeveralActiveJobs(): boolean {
+    return this.#sandbox.host.server.hasSeveralActiveJobs;
+  }
+
+  /** Whether a key has only expired because an operation was slow. Such a schedule isn't checked. */
+  get isDiscarded(): boolean {
+    return this.#latency.hasExpiredKey;
   }
 
   get #writeCount(): number {
@@ -136,15 +153,30 @@ export class Execution {
 
   /** Returns the possible moves. Only callers that `startable` accepts may be started. */
   possibleMoves(startable: (caller: number) => boolean): readonly Move[] {
+    const moves = this.#listMoves(startable);
+    if (!this.#latency.isRedundant) return moves;
+    const move = pickDefaultMove(moves, undefined);
+    return move === undefined ? [] : [move];
+  }
+
+  #listMoves(startable: (caller: number) => boolean): readonly Move[] {
     const { forcedNextCaller } = this;
     if (forcedNextCaller !== undefined) return this.#stepsOf(this.#actorAt(forcedNextCaller));
+    const housekeeping = this.#choices.findHousekeepingStep();
+    if (housekeeping !== undefined && this.#actorAt(housekeeping.caller) !== this.#spinningActor)
+      return [housekeeping];
     const starts = this.actors
       .filter(({ hasStarted, hasCrashed, index }) => !hasStarted && !hasCrashed && startable(index))
       .map(({ index }) => ({ kind: 'start' as const, caller: index }));
     const steps = this.actors.flatMap((actor) => (actor === this.#spinningActor ? [] : this.#stepsOf(actor)));
     const series = this.#choices.continueLateSeries(steps);
     if (series.length > 0) return series;
+    const latencies = steps.length > 0 ? this.#latency.listMoves() : [];
+    // Unless callers share memory, a sleeper that doesn't act right away might as well have woken later.
+    const woken = steps.filter(({ caller }) => this.#latency.hasJustWoken(caller));
+    if (woken.length > 0 && this.#executionModel.memoryModel !== 'shared') return [...woken, ...latencies];
     const wait = steps.length > 0 ? undefined : this.#findWaitMove(starts.length > 0);
+    if (wait !== undefined && this.#isWorkerStartUp(wait.ms)) return [wait];
     // While a caller is polling, don't offer to start another caller, because starting it has the same result in every
     // iteration of the polling loop.
     const isPolling = this.#idlePollCount > 0 && this.#writeCountAtLastWait === this.#writeCount;
@@ -152,11 +184,19 @@ export class Execution {
       this.#sandbox.timerPolicy.listAlignedStarts(caller, this.#sleepingActors, wait?.ms ?? 0);
     const moves =
       wait === undefined
-        ? [...steps, ...starts, ...(steps.length > 0 ? this.#listLatencyMoves() : [])]
+        ? [...steps, ...starts, ...latencies]
         : [wait, ...(isPolling ? [] : [...starts, ...starts.flatMap(align)])];
     if (moves.length === 0 && this.#spinningActor !== undefined)
       moves.push(...this.#stepsOf(this.#spinningActor));
     return moves.length === 0 ? moves : [...moves, ...this.#listCrashAndExpiryMoves()];
+  }
+
+  /** A BullMQ worker sets a timer of 1 ms when it starts. Letting callers start before it would triple the search. */
+  #isWorkerStartUp(waitMs: number): boolean {
+    const isWaiting = ({ role, hasStarted, isIdle }: Actor) => (role === 'client' ? !hasStarted : !isIdle);
+    return (
+      this.nowMs + waitMs === 1 && this.#sandbox.host.server.queues.size > 0 && this.actors.every(isWaiting)
+    );
   }
 
   #stepsOf(actor: Actor): readonly StepMove[] {
@@ -189,29 +229,6 @@ export class Execution {
     );
   }
 
-  #listLatencyMoves(): readonly Move[] {
-    const { timerPolicy, host } = this.#sandbox;
-    const ms = timerPolicy.findLatencyMs(this.actors);
-    if (ms === undefined || this.moves.some(isLatency) || host.nextTimeoutAtMs <= this.nowMs + ms) return [];
-    // A caller that sleeps after a failed write only tries again, as it would if it had started later.
-    const isRetrying = (actor: Actor) => {
-      const { footprint } =
-        this.events.findLast((event): event is Step => event.kind === 'step' && event.actor === actor) ?? {};
-      return footprint !== undefined && footprint.potentialWrites.size > 0 && footprint.writes.size === 0;
-    };
-    if (
-      this.#sleepingActors
-        .filter((actor) => timerPolicy.wakesAtMs(actor) === this.nowMs + ms)
-        .every(isRetrying)
-    )
-      return [];
-    const { server } = host;
-    const expires = server.keysWithTtl.some(
-      ({ db, key }) => (server.runInternalCommand(db, 'PTTL', key) as number) <= ms,
-    );
-    return expires ? [] : [{ kind: 'wait', ms, isLatency: true }];
-  }
-
   /** Whether this fault can still be injected. A schedule has at most one. */
   #allowsFault(fault: Fault): boolean {
     return !this.#hasFault && this.#options.faults.includes(fault);
@@ -230,7 +247,7 @@ export class Execution {
 
   /** Returns the move that advances time to the next timer or timeout, unless waiting can't lead to progress. */
   #findWaitMove(canStart: boolean): (Move & { kind: 'wait' }) | undefined {
-    const { runtime, host, timerPolicy } = this.#sandbox;
+    const { host, timerPolicy } = this.#sandbox;
     let atMs = Math.min(host.nextTimeoutAtMs, ...this.actors.map((actor) => timerPolicy.wakesAtMs(actor)));
     const isIdle = this.#idlePollCount >= MAX_IDLE_POLLS;
     if (!this.runningActors.some(({ role }) => role === 'client')) {
@@ -240,8 +257,18 @@ export class Execution {
     } else if (canStart) {
       if ((isIdle && host.server.keysWithTtl.length === 0) || this.moves.length > MAX_MOVES / 2)
         return undefined;
-    } else if (!Number.isFinite(atMs)) atMs = runtime.clock.nextTimerAtMs;
+    } else if (!Number.isFinite(atMs)) atMs = this.#findLastResortTimerMs();
     return Number.isFinite(atMs) ? { kind: 'wait', ms: atMs - this.nowMs } : undefined;
+  }
+
+  /** Returns when a timer next fires that wakes nobody as a rule, such as an unreferenced one beside a subscription. */
+  #findLastResortTimerMs(): number {
+    const { clock } = this.#sandbox.runtime;
+    const isTicking = this.moves.slice(-MAX_IDLE_POLLS).every(({ kind }) => kind === 'wait');
+    const own = isTicking
+      ? []
+      : this.runningActors.flatMap((actor) => clock.findNextTimer(actor)?.dueAtMs ?? []);
+    return Number.isFinite(clock.nextTimerAtMs) ? clock.nextTimerAtMs : Math.min(...own);
   }
 
   /** Makes a move, waits for quiescence, and returns the resources that the move touched. */
@@ -251,8 +278,10 @@ export class Execution {
     this.moves.push(move);
     this.#choices.trackLateSteps(move);
     this.#hasFault ||= isFault(move);
+    this.#latency.beginMove(move);
     const footprint = await this.#dispatch(move);
     await this.#awaitBlockedCallers();
+    this.#latency.endMove(move, this.#lastStep);
     const mover = 'caller' in move ? this.#actorAt(move.caller) : undefined;
     // A crashed caller's last query may finish at any time, but can't affect its code any more.
     footprint.conflictsWithAll ||= this.actors.some(
@@ -285,6 +314,7 @@ export class Execution {
         (actor) => timerPolicy.wakesAtMs(actor) === this.nowMs + move.ms,
       );
       await this.#advanceTime(move.ms);
+      this.#isSerial &&= !isLatency(move);
       if (woken !== undefined && this.#isSerial && !this.#hasFault) timerPolicy.recordWakeUp(woken);
     } else if (move.kind === 'crash') await this.#crashCaller(move.caller);
     else {
@@ -339,6 +369,8 @@ export class Execution {
           ? undefined
           : actor.readyOperations.find((each) => each.queueOwner === queueOwner);
     }
+    this.hasOverlappingJobs ||=
+      actor.role === 'background' && this.#sandbox.host.server.overlapsAnotherJob(step.footprint);
     step.wasBlocked ||= step.describeReply === undefined;
     return step.footprint;
   }

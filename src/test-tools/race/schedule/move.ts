@@ -28,9 +28,16 @@ export type Move =
       readonly isReplyLate?: boolean;
       /** See `Step.isDeferred`. No search offers such a move. */
       readonly isReplyDeferred?: boolean;
+      /** Whether the step runs as soon as it can, without interrupting anybody. See `Operation.queueRole`. */
+      readonly isHousekeeping?: boolean;
     }
   /** Time passes. With `isLatency`, it does so although a caller has an operation that could run. */
-  | { readonly kind: 'wait'; readonly ms: number; readonly isLatency?: boolean }
+  | {
+      readonly kind: 'wait';
+      readonly ms: number;
+      readonly isLatency?: boolean /** See `PollingRounds.identifyPoll`. */;
+      readonly polls?: readonly (string | undefined)[];
+    }
   | { readonly kind: 'crash'; readonly caller: number }
   | ({ readonly kind: 'expiry' } & KeyLocation);
 

@@ -43,6 +43,21 @@ export class StepChoices {
     });
   }
 
+  findHousekeepingStep(): StepMove | undefined {
+    for (const { index: caller, readyOperations } of this.#actors.filter(
+      ({ role }) => role === 'background',
+    )) {
+      const operationIndex = readyOperations.findIndex(
+        (each) =>
+          each.queueRole?.() === 'housekeeping' &&
+          !each.sharedQueuePosition &&
+          !this.#replies.isBehindLateReply(each),
+      );
+      if (operationIndex >= 0) return { kind: 'step', caller, operationIndex, isHousekeeping: true };
+    }
+    return undefined;
+  }
+
   /** Call this before each move. */
   trackLateSteps(move: Move): void {
     const access =
@@ -67,14 +82,18 @@ export class StepChoices {
 
   #mayBeLate(actor: Actor, operation: Operation): boolean {
     const access = this.#memoryModel === 'ignored' ? undefined : operation.predictAccess();
-    if (access === undefined) return false;
+    // A job that reaches its worker late might as well have been fetched later.
+    if (access === undefined || (operation.queueRole?.() && !this.#replies.isBehindLateReply(operation)))
+      return false;
     const isElsewhere = (other: Operation) => connectionOf(other) !== connectionOf(operation);
     // Without shared memory, a reply can only be overtaken by that of a request which the caller has sent with it.
     if (this.#memoryModel === 'separate')
       return (
         this.#replies.isBehindLateReply(operation) ||
         (!isBlockingOrSubscribe(operation) &&
-          actor.pendingOperations.some((other) => isElsewhere(other) && !isBlockingOrSubscribe(other)))
+          actor.pendingOperations.some(
+            (other) => isElsewhere(other) && !isBlockingOrSubscribe(other) && !other.queueRole?.(),
+          ))
       );
     const isBusy =
       actor.pendingOperations.some(isElsewhere) || actor.blockedSteps.size + actor.openCalls.size > 0;

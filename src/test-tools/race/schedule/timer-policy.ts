@@ -1,16 +1,14 @@
 /**
  * Decides which passages of time are worth exploring, from what earlier schedules have shown about the callers' timers.
  *
- * Commands take no time, so that no timeout fires and no lock expires just because a caller was slow. Sleeping callers
- * still overlap, because a request can arrive at any moment: a caller may start so that it wakes together with another.
- * The only exception is one short latency in each schedule.
+ * A sleeping caller may wake at any step of another, whose operation then has that much latency. But no timeout fires and
+ * no lock expires just because an operation was slow. A caller may also start so that it wakes together with another.
  */
 import { type Actor, callerLetter } from '../runtime/actor.ts';
+import type { VirtualTimer } from '../runtime/clock.ts';
 import type { RaceRuntime } from '../runtime/race-runtime.ts';
 import type { Move } from './move.ts';
 
-/** How long an operation that is ready may wait for another caller's timer. */
-const MAX_LATENCY_MS = 20;
 /** How many of each caller's sleeps are lined up with those of the others. */
 const MAX_ALIGNED_WAKE_UPS = 3;
 
@@ -23,6 +21,8 @@ export class TimerPolicy {
   /** How long after it has returned a caller may still send something, as a debounced write does. */
   #trailingWorkMs = 0;
   #includesTrailingWork = false;
+  readonly #timeoutDelaysMs = new Set<number>();
+  readonly #knownPolls = new Set<string | undefined>();
 
   constructor(stage: RaceRuntime) {
     this.#runtime = stage;
@@ -106,16 +106,40 @@ export class TimerPolicy {
       .map((afterMs) => ({ kind: 'start', caller, afterMs }));
   }
 
-  /** Returns how long the operations that are ready must wait for a sleeping caller to wake, if that is plausible. */
-  findLatencyMs(actors: readonly Actor[]): number | undefined {
-    const atMs = Math.min(...actors.map((actor) => this.wakesAtMs(actor)));
-    const ms = atMs - this.#runtime.clock.elapsedMs;
-    if (ms > MAX_LATENCY_MS) return undefined;
-    // The timer of a caller that waits for something else too is a timeout.
-    const onlySleeps = ({ role, pendingOperations, openCalls, blockedSteps, isSubscribed }: Actor) =>
-      role === 'client' &&
-      pendingOperations.length + openCalls.size + blockedSteps.size === 0 &&
-      !isSubscribed;
-    return actors.every((actor) => this.wakesAtMs(actor) > atMs || onlySleeps(actor)) ? ms : undefined;
+  /** Returns the timer on which an actor sleeps. The timer of one that waits for something else too is a timeout. */
+  findSleep(actor: Actor): VirtualTimer | undefined {
+    if (!actor.isIdle || !Number.isFinite(this.wakesAtMs(actor))) return undefined;
+    const timer = this.#runtime.clock.findWakingTimer(actor);
+    return timer && this.#timeoutDelaysMs.has(timer.delayMs) ? undefined : timer;
+  }
+
+  /** Records that a caller in this position only repeats one command when it wakes, unless the data has changed. */
+  recordPoll(poll: string): void {
+    this.#knownPolls.add(poll);
+  }
+
+  isKnownPoll(poll: string | undefined): boolean {
+    return this.#knownPolls.has(poll);
+  }
+
+  /** Records that another caller has ended what looked like a sleep, for example by releasing a mutex. */
+  recordTimeout({ delayMs }: VirtualTimer): void {
+    this.#timeoutDelaysMs.add(delayMs);
+    this.#runtime.needsRestart = true;
+  }
+
+  /**
+   * Returns how long the operations that are ready must wait for the first of `sleepers` to wake, unless the timeout
+   * of one of `actors` would fire meanwhile.
+   */
+  findLatencyMs(sleepers: readonly Actor[], actors: readonly Actor[]): number | undefined {
+    const { clock } = this.#runtime;
+    const atMs = Math.min(...sleepers.map((actor) => this.wakesAtMs(actor)));
+    const timesOut = (actor: Actor) => {
+      if (actor.hasCrashed || (actor.role === 'client' && actor.isFinished)) return false;
+      const isTimeout = this.findSleep(actor) && (({ isAbortTimeout }: VirtualTimer) => isAbortTimeout);
+      return (clock.findNextTimer(actor, isTimeout)?.dueAtMs ?? Number.POSITIVE_INFINITY) <= atMs;
+    };
+    return Number.isFinite(atMs) && !actors.some(timesOut) ? atMs - clock.elapsedMs : undefined;
   }
 }

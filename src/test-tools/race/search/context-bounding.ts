@@ -12,6 +12,8 @@
  *   inferred.
  * - A caller is not preempted around steps that no other caller conflicts with.
  * - Callers that are the same function start in order, except in serial schedules.
+ *
+ * It is long because the reductions and the default check all work on that one graph.
  */
 import { type SerialMatch, SerialOutcomes } from '../check/serial-outcomes.ts';
 import type { Footprint } from '../runtime/actor.ts';
@@ -20,6 +22,7 @@ import { callerOfMove, isFault, isLatency, type Move, moveId, pickDefaultMove } 
 import { breaksSerialExecution, findLastCaller, preemptionCost, type SchedulingPoint } from './preemption.ts';
 import type { Run, Runner, RunScope, Strategy } from './runner.ts';
 import { HistoryInterner, StateKey } from './state-key.ts';
+import { WaitingTimeCheck } from './waiting-time.ts';
 
 /** With more callers than this, even the serial schedules skip permutations of identical callers. */
 const MAX_PERMUTED_CALLERS = 4;
@@ -33,6 +36,7 @@ const UNLIMITED = Number.POSITIVE_INFINITY;
 interface State extends SchedulingPoint {
   readonly edges: Map<string, Edge>;
   readonly incoming: Edge[];
+  readonly hasSeveralActiveJobs: boolean;
   /**
    * The search contexts (last caller, and `isSymmetricDuplicate`) for which this state's moves have already been queued. A state
    * can be expanded more than once, because a move's cost depends on which caller ran last.
@@ -101,13 +105,15 @@ export class ContextBoundedSearch {
   #deferredBranches: Branch[] = [];
   /** Whether a caller has had several operations that could run. */
   #hasSeenConcurrentOperations = false;
-  /** Serial runs in which calls overlapped a timer. They are checked once all other serial outcomes are known. */
-  readonly #timerOverlapRuns: Run[] = [];
+  /** Serial runs in which calls overlapped a timer, or jobs each other. They are checked once all other serial outcomes are known. */
+  readonly #overlappingRuns: Run[] = [];
+  readonly #waitingTime: WaitingTimeCheck;
   #serialSearch: ContextBoundedSearch | undefined;
 
   constructor(runner: Runner, scope: RunScope, options: SearchOptions) {
     this.#runner = runner;
     this.#scope = scope;
+    this.#waitingTime = new WaitingTimeCheck(runner, scope);
     this.#options = {
       ...options,
       usesPartialOrderReduction: options.usesPartialOrderReduction && scope.memoryModel !== 'shared',
@@ -178,7 +184,7 @@ export class ContextBoundedSearch {
         (this.#exploredCountByPreemptions[branch.preemptionCount] ?? 0) + 1;
       if (queue.length === 0) this.#requeueDeferredBranches();
     }
-    for (const run of this.#timerOverlapRuns.splice(0)) {
+    for (const run of this.#overlappingRuns.splice(0)) {
       const checked = await this.check(run);
       if (checked.problem !== undefined) return checked;
     }
@@ -201,6 +207,9 @@ export class ContextBoundedSearch {
       (match.toleratedDifferences.length === 0 || toleratedRun !== undefined);
     let match = serialOutcomes.match(outcome);
     if (isSettled(match)) return run;
+    let timeless = await this.#waitingTime.compare(outcome, serialOutcomes);
+    if (isSettled(timeless?.match)) return run;
+    const serialCount = serialOutcomes.outcomes.length;
     const reorderings = moves.filter(
       (move) => move.kind === 'step' && (move.isReplyLate || move.operationIndex > 0),
     ).length;
@@ -221,14 +230,16 @@ export class ContextBoundedSearch {
       match = serialOutcomes.match(outcome);
       if (isSettled(match)) return run;
     }
+    if (serialOutcomes.outcomes.length > serialCount)
+      timeless = await this.#waitingTime.compare(outcome, serialOutcomes);
+    if (timeless?.match?.differences.length === 0) ({ match } = timeless);
+    if (isSettled(match)) return run;
     if (match?.differences.length === 0) {
       this.#runner.toleratedRun = { run, match, serialOutcomes };
       return run;
     }
-    return {
-      ...run,
-      problem: { kind: 'not serializable', outcome, serialOutcomes, isProven: !isUnfinished() },
-    };
+    const compared = timeless ?? { outcome, serialOutcomes };
+    return { ...run, problem: { kind: 'not serializable', ...compared, isProven: !isUnfinished() } };
   }
 
   #createSerialSearch(): ContextBoundedSearch {
@@ -251,7 +262,8 @@ export class ContextBoundedSearch {
     state.expandedContexts.add(context);
     const isSerialOnly = this.#options.serialOutcomesToExtend !== undefined;
     for (const move of state.moves) {
-      if (isSerialOnly && breaksSerialExecution(state, move, lastCaller)) continue;
+      if (isSerialOnly && (state.hasSeveralActiveJobs || breaksSerialExecution(state, move, lastCaller)))
+        continue;
       const branch = {
         parent,
         from: state,
@@ -288,7 +300,13 @@ export class ContextBoundedSearch {
     // If the user passed an `always` invariant, no branch can be skipped, because the invariant may read keys that only
     // one caller uses.
     if (!this.#options.usesPartialOrderReduction || this.#runner.scenario.always !== undefined) return false;
-    if (preempted === undefined || preempted === lastCaller || isFault(move)) return false;
+    if (
+      move.kind === 'wait' &&
+      move.polls?.every((each) => this.#runner.sandbox.timerPolicy.isKnownPoll(each))
+    )
+      return true;
+    if (preempted === undefined || (preempted === lastCaller && !isLatency(move)) || isFault(move))
+      return false;
     const isPrivate = (state: State, step: Move) => {
       const edge = state.edges.get(moveId(step));
       return edge !== undefined && this.#runner.contention.isUncontended(preempted, edge.footprint);
@@ -296,6 +314,7 @@ export class ContextBoundedSearch {
     const own = from.moves.filter((each) => callerOfMove(each) === preempted && !isFault(each));
     if (own.length !== 1) return false;
     if (isPrivate(from, own[0] as Move)) return true;
+    if (isLatency(move)) return false;
     for (let at = parent; at !== undefined && callerOfMove(at.move) === preempted; at = at.parent) {
       if (!isPrivate(at.from, at.move) || isFault(at.move)) return false;
       if (at.move.kind === 'start') return true;
@@ -358,8 +377,8 @@ export class ContextBoundedSearch {
     for (const outcome of run.outcomesByMoveCount.values()) this.serialOutcomes.add(outcome);
     if (!walk.isSerial) this.interleavingCount++;
     else if (run.outcome !== undefined) this.serialOutcomes.add(run.outcome);
-    if (walk.isSerial && run.outcome?.startedDuringPendingTimer && !this.#options.serialOutcomesToExtend)
-      this.#timerOverlapRuns.push(run);
+    const overlaps = run.outcome?.startedDuringPendingTimer || run.outcome?.hasOverlappingJobs;
+    if (walk.isSerial && overlaps && !this.#options.serialOutcomesToExtend) this.#overlappingRuns.push(run);
     return walk.isSerial || this.#options.serialOutcomesToExtend !== undefined ? run : this.check(run);
   }
 
@@ -421,6 +440,7 @@ export class ContextBoundedSearch {
           : previous !== undefined && isLatency(previous),
       edges: new Map(),
       incoming: [],
+      hasSeveralActiveJobs: execution.hasSeveralActiveJobs,
       expandedContexts: new Set<string>(),
     };
     this.#states.set(name, state);

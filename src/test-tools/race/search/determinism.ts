@@ -4,6 +4,7 @@ import { compareEffects } from '../check/difference.ts';
 import type { Outcome } from '../check/outcome.ts';
 import type { Databases } from '../database/databases.ts';
 import { callerLetter, type Step } from '../runtime/actor.ts';
+import type { Sandbox } from '../schedule/sandbox.ts';
 import type { Run } from './runner.ts';
 
 const MAX_QUOTED_LENGTH = 200;
@@ -72,11 +73,11 @@ export function checkRowsAreReset(first: Run, later: Run, { leakedTablesAndColum
 }
 
 /** Reports an operation that only the very first run sent, for example because that run filled an in-memory cache. */
-export function findSkippedWork(first: Run, later: Run, databases: Databases): string | undefined {
+export function findSkippedWork(first: Run, later: Run, { databases, host }: Sandbox): string | undefined {
   const usesData = ({ footprint, usesDatabase, operations }: Step) =>
     usesDatabase
       ? operations.some((each) => databases.mentionsAppTable(each.describe()))
-      : footprint.reads.size + footprint.writes.size > 0;
+      : [...footprint.reads, ...footprint.writes].some((name) => !host.server.isQueueMetadata(name));
   const operations = ({ events }: Run) =>
     events.flatMap((event) => (event.kind === 'step' && usesData(event) ? event.operations : []));
   const skipped = findFirstMissing(operations(first), operations(later), (each) =>

@@ -186,7 +186,7 @@ export class Explorer {
     // The very first run didn't wait for the timers of callers that had returned.
     const later = timerPolicy.exploresTrailingWork ? await this.#repeatRun(first) : again;
     checkRowsAreReset(first, later, databases);
-    runner.skippedWorkWarning ??= findSkippedWork(first, later, databases);
+    runner.skippedWorkWarning ??= findSkippedWork(first, later, runner.sandbox);
     // The very first run may differ from all others because it initialises things.
     if (run.moves === first.moves && findDifference(run, again, 'values') !== undefined)
       throw new RestartSearch();

@@ -9,12 +9,15 @@ export interface SchedulingPoint {
   readonly isAfterLateStep: boolean;
 }
 
+const isHousekeeping = (move: Move): boolean => move.kind === 'step' && move.isHousekeeping === true;
+
 /** Returns the caller that ran last after a move. Once time has passed between calls, any caller may be next. */
 export function findLastCaller(
   { runningCallers }: SchedulingPoint,
   move: Move,
   last: number | undefined,
 ): number | undefined {
+  if (isHousekeeping(move)) return last;
   return move.kind === 'wait' && runningCallers.length === 0 ? undefined : (callerOfMove(move) ?? last);
 }
 
@@ -24,7 +27,7 @@ function preempts(
   move: Move,
   last: number | undefined,
 ): boolean {
-  if (last === undefined || (callerOfMove(move) ?? last) === last) return false;
+  if (last === undefined || isHousekeeping(move) || (callerOfMove(move) ?? last) === last) return false;
   const couldGoOn = moves.some(
     (each) =>
       callerOfMove(each) === last ||

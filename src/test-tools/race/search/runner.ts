@@ -286,7 +286,7 @@ export class Runner {
     while (problem === undefined) {
       const possible = moves.length < MAX_MOVES ? possibleMoves(execution, scope) : [];
       const move = strategy.choose(possible, execution);
-      problem = this.#checkAlwaysInvariant();
+      problem = execution.isDiscarded ? undefined : this.#checkAlwaysInvariant();
       if (move === undefined || problem !== undefined) break;
       if (strategy.wantsOutcome?.(execution))
         outcomesByMoveCount.set(moves.length, await this.#captureOutcome(execution));
@@ -317,7 +317,8 @@ export class Runner {
     const timerDelaysMs = actors.map((actor) => actor.timerDelaysMs);
     const calls = { callOutcomes, initialOperationsByCaller, hasWaitedBetweenCalls, timerDelaysMs };
     const run = { ...trace, ...calls, outcomesByMoveCount, outcome: undefined, problem };
-    return problem === undefined ? { ...run, ...(await this.#checkFinalState(execution, run)) } : run;
+    if (problem !== undefined || execution.isDiscarded) return run;
+    return { ...run, ...(await this.#checkFinalState(execution, run)) };
   }
 
   #checkAlwaysInvariant(): Problem | undefined {

@@ -62,15 +62,25 @@ it('reports the actual and expected data if the return values are correct', asyn
   );
 });
 
-it('shows only the part of a long value that differs', async () => {
+it('names the field in which a long value differs', async () => {
   const padding = 'x'.repeat(400);
   const add = async (redis: Redis) => {
     const { count } = JSON.parse((await redis.get('cart')) ?? '{"count":0}');
     await redis.set('cart', JSON.stringify({ padding, count: count + 1, more: padding }));
   };
   const [headline] = (await messageOf(explore({ clients: [add, add] }))).split('\n');
-  expect(headline).toMatch(/"count":1,.*"count":2,/);
-  expect(headline?.length).toBeLessThan(400);
+  expect(headline).toBe('Race condition: count in cart is 1, but if the calls run one at a time, it is 2.');
+});
+
+it('names the field in which long results differ', async () => {
+  const bill = async (redis: Redis) => {
+    const number = Number(await redis.get('invoices')) + 1;
+    await redis.set('invoices', number);
+    return Response.json({ note: 'a, "b": {c}'.repeat(40), invoice: { currency: 'EUR', number } });
+  };
+  expect((await messageOf(explore({ clients: [bill, bill] }))).split('\n')[0]).toBe(
+    'Race condition: the calls returned body.invoice.number [1, 1], but one at a time they return [1, 2] or [2, 1].',
+  );
 });
 
 it('collapses the repeated steps of a polling loop', async () => {

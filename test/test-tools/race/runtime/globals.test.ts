@@ -34,8 +34,8 @@ it('gives callers virtual time and random numbers that repeat in every schedule'
   const times = new Set<string>();
   const names = new Set<string>();
   const look = async (redis: Redis) => {
-    const start = Date.now();
     await redis.incr('looks');
+    const start = Date.now();
     await sleep(60_000);
     times.add(`${Date.now() - start}`);
     names.add(`${crypto.randomUUID()} ${Math.random()}`);

@@ -13,6 +13,10 @@ const after =
     for (const ms of pauses) await sleep(ms);
     await count(redis);
   };
+function createDeferred() {
+  let resolve = (): void => {};
+  return { promise: new Promise<void>((done) => (resolve = done)), resolve };
+}
 const withJitter = (redis: Redis) => after(Math.random() * 5_000)(redis);
 
 it.each([
@@ -50,6 +54,76 @@ it('never lets a timeout fire or a lock expire because a command is slow', async
   expect(await explore({ clients: [locked, locked], sharesMemory: false })).toMatchObject({
     isComplete: true,
   });
+});
+
+describe('a caller that polls', () => {
+  const getReport =
+    (pause: () => Promise<unknown>, workMs: number, isFixed: boolean) => async (redis: Redis) => {
+      if (await redis.set('busy', 1, 'PX', 30_000, 'NX')) {
+        if (workMs > 0) await sleep(workMs);
+        await redis.set('report', 'ready');
+        await redis.del('busy');
+        return 'ready';
+      }
+      for (;;) {
+        await pause();
+        const report = await redis.get('report');
+        if (report) return report;
+        if (!(await redis.exists('busy'))) return isFixed ? redis.get('report') : 'gave up';
+      }
+    };
+
+  it.each([
+    [10, 0],
+    [1_000, 0],
+    [100, 250],
+  ])('every %i ms may wake at any step of one that works for %i ms', async (pollMs, workMs) => {
+    const [racy, fixed] = [false, true].map((isFixed) =>
+      Array(2).fill(getReport(() => sleep(pollMs), workMs, isFixed)),
+    );
+    const found: RaceFound = await explore({ clients: racy ?? [] }).catch((error) => error);
+    expect(found.message).toContain('"gave up"');
+    await expect(explore({ clients: racy ?? [], schedule: found.schedule })).rejects.toBeInstanceOf(
+      RaceFound,
+    );
+    expect(await explore({ clients: fixed ?? [], sharesMemory: false })).toMatchObject({ isComplete: true });
+  });
+
+  it('wakes from a sleep that it has unrefed', async () => {
+    const racy = getReport(() => new Promise((resolve) => setTimeout(resolve, 100).unref()), 0, false);
+    expect(await messageOf(explore({ clients: [racy, racy] }))).toContain('"gave up"');
+  });
+
+  it.each([
+    ['gives up after three attempts', { attempts: 3, ttlMs: 5_000, workMs: 1 }],
+    ['leaves its holder little time to spare', { attempts: 9, ttlMs: 200, workMs: 150 }],
+  ])('passes with a lock that %s', async (_, { attempts, ttlMs, workMs }) => {
+    const locked = async (redis: Redis) => {
+      for (let left = attempts; !(await redis.set('lock', 1, 'PX', ttlMs, 'NX')); await sleep(100))
+        if (--left === 0) throw new Error('busy');
+      const total = Number(await redis.get('n'));
+      await sleep(workMs);
+      await redis.set('n', total + 1);
+      await redis.del('lock');
+    };
+    expect(await explore({ clients: [locked, locked] })).toMatchObject({ isComplete: true });
+  });
+});
+
+it("doesn't take the timeout of a caller that waits for another one's promise for a sleep", async () => {
+  let queue: Promise<unknown> = Promise.resolve();
+  const inTurn = async (redis: Redis) => {
+    const [previous, { promise, resolve }] = [queue, createDeferred()];
+    queue = promise;
+    await new Promise((done, reject) => {
+      const timer = setTimeout(() => reject(new RangeError('timeout')), 5_000);
+      void previous.then(() => done(clearTimeout(timer)));
+    })
+      .then(() => count(redis))
+      .finally(resolve);
+  };
+  const setup = () => void (queue = Promise.resolve());
+  expect(await explore({ setup, clients: [inTurn, inTurn] })).toMatchObject({ isComplete: true });
 });
 
 describe('a timer that fires after its caller has returned', () => {

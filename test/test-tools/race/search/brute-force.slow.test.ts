@@ -8,6 +8,7 @@ import {
   programs,
   type Verdict,
 } from '../../../support/race/brute-force.ts';
+import { compareTimersWithBruteForce, timerPrograms } from '../../../support/race/brute-force-timers.ts';
 
 const get = (variableAction: 'nothing' | 'add') => [
   [{ verb: 'get', location: 'x', variableAction } as const],
@@ -36,4 +37,17 @@ it('explore() reaches the same verdict on random programs as running every inter
     { numRuns: 20, seed: fc.readConfigureGlobal().seed ?? 1, examples: [[HIDDEN_BY_A_THIRD]] },
   );
   expect(verdicts.filter((each) => each === 'complete').length).toBeGreaterThan(0);
+});
+
+it('explore() sees the same outcomes as brute force on random programs that sleep and poll', async () => {
+  vi.spyOn(console, 'warn').mockImplementation(() => {});
+  const verdicts: string[] = [];
+  await fc.assert(
+    fc.asyncProperty(
+      timerPrograms(8),
+      async (program) => void verdicts.push(await compareTimersWithBruteForce(program, 200)),
+    ),
+    { numRuns: 12, seed: fc.readConfigureGlobal().seed ?? 1 },
+  );
+  expect(verdicts).toContain('complete');
 });

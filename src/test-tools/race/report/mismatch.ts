@@ -1,0 +1,136 @@
+/** Says in one line how an outcome differs from the serial ones, by naming a single field. The table shows the rest. */
+import { ERROR_MESSAGE_KEY } from '../check/call-result.ts';
+import { type Difference, hasTtl } from '../check/difference.ts';
+import type { Outcome } from '../check/outcome.ts';
+import { isHttpHeaderPartOfResult, type SerialOutcomes } from '../check/serial-outcomes.ts';
+import { callerLetter } from '../runtime/actor.ts';
+import { excerpt } from './excerpt.ts';
+import { type FieldPath, formatFieldPath, listDifferingFields, readField } from './field.ts';
+
+const MAX_VALUE_LENGTH = 48;
+/** The length beyond which a list of the callers' results is reduced to one field, or to one alternative. */
+const MAX_RESULTS_LENGTH = 60;
+const MAX_LISTED_ITEMS = 4;
+
+/** What happened in this schedule, and what happens in a serial execution. */
+type Contrast = readonly [found: string, expected: string];
+
+export function describeMismatch(actual: Outcome, serial: SerialOutcomes): string {
+  const match = serial.match(actual);
+  if (match === undefined) return describeResults(actual, serial);
+  const [found, expected] = describeDifference(pickDifference(match.differences));
+  const refused = actual.results.findIndex(
+    (result, at) => result !== undefined && match.serialOutcome.results[at] === undefined,
+  );
+  if (refused < 0) return `${found}, but if the calls run one at a time, ${expected}`;
+  const result = actual.results[refused] as string;
+  const verb = result.startsWith('throws') ? 'threw' : `returned ${shorten(result)}`;
+  return `caller ${callerLetter(refused)} ${verb} as if it had done nothing, but ${found}. Without that call, ${expected}`;
+}
+
+/** Prefers a call that ran too often, such as a second payment, to the data that went with it. */
+function pickDifference(all: readonly Difference[]): Difference {
+  const isRepeated = (each: Difference) =>
+    each.kind === 'write' && each.actual > 1 && each.actual > each.expected;
+  return all.find(isRepeated) ?? (all[0] as Difference);
+}
+
+/** Lists the callers' results, with the message of each error and the headers that are part of an answer. */
+function listResults({ results, resultDetails }: Outcome, path: FieldPath = []): readonly string[] {
+  return results.flatMap((result, caller) => {
+    if (result === undefined) return [];
+    const { [ERROR_MESSAGE_KEY]: error, ...headers } = resultDetails[caller] ?? {};
+    if (error !== undefined) return `throws ${error}`;
+    if (path.length > 0) return readField(result, path) ?? 'none';
+    const shown = Object.entries(headers).filter(([name]) => isHttpHeaderPartOfResult(name));
+    return result + shown.map(([name, text]) => ` (${name}: ${text})`).join('');
+  });
+}
+
+export function describeResults(actual: Outcome, serial: SerialOutcomes): string {
+  const { outcomesWithMostCallers: outcomes } = serial;
+  const paths = outcomes.flatMap(({ results }) =>
+    results.flatMap((result, caller) => listDifferingFields(actual.results[caller], result)),
+  );
+  const isTelling = (path: FieldPath) =>
+    path.length > 0 &&
+    outcomes.every((each) => `${listResults(each, path)}` !== `${listResults(actual, path)}`);
+  const path = (`${listResults(actual)}`.length > MAX_RESULTS_LENGTH / 2 && paths.find(isTelling)) || [];
+  const [own, others] = [listResults(actual, path), outcomes.map((each) => listResults(each, path))];
+  const all = [...new Set([...own, ...others.flat()])];
+  const show = (results: readonly string[]) => `[${results.map((each) => shorten(each, all)).join(', ')}]`;
+  const alternatives = [...new Set(others.map(show))];
+  const listed = formatList(alternatives, 'or');
+  const expected =
+    listed.length > MAX_RESULTS_LENGTH && alternatives.length > 1
+      ? `${alternatives[0]}, for example`
+      : listed;
+  const field = path.length > 0 ? `${formatFieldPath(path)} ` : '';
+  return `the calls returned ${field}${show(own)}, but one at a time they return ${expected}`;
+}
+
+export function describeDifference(difference: Difference): Contrast {
+  if (difference.kind === 'write')
+    return [
+      `${excerpt(difference.call, [], 2 * MAX_VALUE_LENGTH)} ${describeRunCount(difference.actual)}`,
+      `it ${describeRunCount(difference.expected)}`,
+    ];
+  if (difference.kind === 'rows') return contrastItems(difference.table, 'row', difference);
+  const { name, actual, expected } = difference;
+  if (actual.text === expected.text)
+    return hasTtl(actual) ? [`${name} has a TTL`, 'it has none'] : [`${name} has no TTL`, 'it has one'];
+  const noun = actual.memberNoun ?? expected.memberNoun;
+  if (noun === undefined || (noun === 'member' && !(actual.members && expected.members)))
+    return contrastValues(name, actual.text, expected.text);
+  return contrastItems(name, noun, {
+    actual: subtract(actual.members, expected.members),
+    expected: subtract(expected.members, actual.members),
+  });
+}
+
+function contrastValues(name: string, actual: string | undefined, expected: string | undefined): Contrast {
+  const [path = []] = listDifferingFields(actual, expected);
+  const texts = [actual, expected].map((text) => readField(text, path) ?? 'missing');
+  const [found, wanted] = texts.map((text) => shorten(text, texts));
+  return [`${path.length > 0 ? `${formatFieldPath(path)} in ` : ''}${name} is ${found}`, `it is ${wanted}`];
+}
+
+/** Contrasts the rows, jobs or members that only this outcome has with those that only the serial one has. */
+function contrastItems(
+  name: string,
+  noun: string,
+  { actual, expected }: { readonly actual: readonly string[]; readonly expected: readonly string[] },
+): Contrast {
+  const show = (item = '') => excerpt(item, [], 1.5 * MAX_VALUE_LENGTH);
+  if (actual.length > expected.length)
+    return [`${name} has an extra ${noun} ${show(actual[0])}`, "it doesn't"];
+  if (actual.length < expected.length) return [`${name} lacks the ${noun} ${show(expected[0])}`, 'it has it'];
+  const distance = (item: string) => listDifferingFields(actual[0], item).length;
+  const [nearest] = expected.toSorted((one, other) => distance(one) - distance(other));
+  return contrastValues(`a ${noun} of ${name}`, actual[0], nearest);
+}
+
+/** Returns the difference of two multisets. */
+function subtract(items: readonly string[] = [], others: readonly string[] = []): readonly string[] {
+  const left = [...others];
+  return items.filter((item) => left.splice(left.indexOf(item) >>> 0, 1).length === 0);
+}
+
+function shorten(text: string, others: readonly string[] = []): string {
+  const toLine = (each: string) => each.replace(/\s*\n\s*/g, ' ');
+  return excerpt(toLine(text), others.map(toLine), MAX_VALUE_LENGTH);
+}
+
+function describeRunCount(count: number): string {
+  return ['never runs', 'runs once', 'runs twice'][count] ?? `runs ${count} times`;
+}
+
+export function formatList(all: readonly string[], conjunction = 'and'): string {
+  const items =
+    all.length > MAX_LISTED_ITEMS
+      ? [...all.slice(0, MAX_LISTED_ITEMS), `${all.length - MAX_LISTED_ITEMS} more`]
+      : all;
+  return items.length < 2
+    ? items.join('')
+    : `${items.slice(0, -1).join(', ')} ${conjunction} ${items.at(-1)}`;
+}

@@ -1,0 +1,77 @@
+/**
+ * Tells a duration from a race. A caller that waits for a lock reports a longer duration, or a shorter TTL, than in any
+ * serial execution. No pattern can tell such a number from a balance, so the schedules run again while the clocks stand
+ * still. A number that only depended on the time is then the same in all of them.
+ */
+import { compareEffects } from '../check/difference.ts';
+import { listOutcomeValues, type Outcome } from '../check/outcome.ts';
+import type { SerialMatch, SerialOutcomes } from '../check/serial-outcomes.ts';
+import { maskDelayedTimestamps } from '../check/timestamps.ts';
+import type { Execution } from '../schedule/execution.ts';
+import type { Runner, RunScope } from './runner.ts';
+
+const NUMBER_PATTERN = /-?\d+(\.\d+)?/g;
+
+/** An outcome and the serial ones, as they are if no time passes. */
+export interface TimelessComparison {
+  readonly outcome: Outcome;
+  readonly serialOutcomes: SerialOutcomes;
+  readonly match: SerialMatch | undefined;
+}
+
+export class WaitingTimeCheck {
+  readonly #runner: Runner;
+  readonly #scope: RunScope;
+  readonly #timelessBySerialOutcome = new Map<Outcome, Outcome>();
+
+  constructor(runner: Runner, scope: RunScope) {
+    this.#runner = runner;
+    this.#scope = scope;
+  }
+
+  /** Returns undefined if time can't explain why an outcome differs from the serial ones. */
+  async compare(actual: Outcome, serial: SerialOutcomes): Promise<TimelessComparison | undefined> {
+    if ([actual, ...serial.outcomes].every(({ clockTimesMs }) => clockTimesMs.length === 1)) return undefined;
+    const outcome = await this.#removeTime(actual);
+    const originals = new Map<Outcome['moves'], Outcome>();
+    const serialOutcomes = serial.createEmpty();
+    for (const each of serial.outcomes) {
+      const timeless = this.#timelessBySerialOutcome.get(each) ?? (await this.#removeTime(each));
+      this.#timelessBySerialOutcome.set(each, timeless);
+      originals.set(timeless.moves, each);
+      serialOutcomes.add(timeless);
+    }
+    const match = serialOutcomes.match(outcome);
+    const original = match?.differences.length === 0 ? originals.get(match.serialOutcome.moves) : undefined;
+    // Stored numbers may add up times, as billing does. If no call took longer, they differ for another reason.
+    const storesOtherTimes =
+      original !== undefined &&
+      `${actual.callDurationsMs.toSorted()}` === `${original.callDurationsMs.toSorted()}` &&
+      compareEffects(...maskDelayedTimestamps(actual, original)).some(({ kind }) => kind !== 'write');
+    return storesOtherTimes ? undefined : { outcome, serialOutcomes, match };
+  }
+
+  /** Returns the outcome itself if stopping the clocks changes more than its numbers. */
+  async #removeTime(outcome: Outcome): Promise<Outcome> {
+    const { runtime } = this.#runner.sandbox;
+    const { freezesClock } = runtime;
+    if (outcome.clockTimesMs.length === 1 || freezesClock) return outcome;
+    const choose = (_: unknown, { moves, actors }: Execution) => {
+      const move = outcome.moves[moves.length];
+      const isPossible = move?.kind !== 'step' || actors[move.caller]?.readyOperations[move.operationIndex];
+      return isPossible ? move : undefined;
+    };
+    runtime.freezesClock = true;
+    const run = await this.#runner.run(this.#scope, { choose }).finally(() => (runtime.freezesClock = false));
+    const isSame = run.outcome !== undefined && describeShape(run.outcome) === describeShape(outcome);
+    return run.outcome !== undefined && isSame ? run.outcome : outcome;
+  }
+}
+
+/** Describes what the callers did, and the outcome without its numbers. The names of keys keep theirs. */
+function describeShape(outcome: Outcome): string {
+  const values = listOutcomeValues(outcome).map(([text, place]) =>
+    place === 'key' ? text : text.replace(NUMBER_PATTERN, '0'),
+  );
+  return [...outcome.stepNames, ...values.sort()].join();
+}
