@@ -49,6 +49,7 @@ const PLUGINS = { none: '[]', on: '[tidelock()]', off: '[tidelock({ redirect: fa
 
 it.each([
   ['a sibling of a project with the plugin', { root: 'none', unit: 'on', real: 'none', inherits: false }],
+  ['a project that runs alone', { root: 'none', unit: 'on', real: 'none', inherits: false }],
   ['a project that opts out', { root: 'on', unit: 'none', real: 'off', inherits: false }],
   [
     'a project that inherits the plugin and opts out',
@@ -72,7 +73,8 @@ it.each([
     `import { tidelock } from 'tidelock/vitest';
      export default { plugins: ${PLUGINS[layout.root]}, test: { projects: [${project('unit')}, ${project('real')}] } };`,
   );
-  await run(join(APP, root), process.execPath, tool('vitest/vitest.mjs'), 'run');
+  const filter = title.endsWith('alone') ? ['--project', 'real'] : [];
+  await run(join(APP, root), process.execPath, tool('vitest/vitest.mjs'), 'run', ...filter);
   const keys = (real.call('KEYS', '*') as string[]).sort();
   real.call('FLUSHALL');
   expect(keys).toEqual(['real import', 'real setup', 'real teardown', 'real test']);
@@ -88,6 +90,23 @@ it("the plugin leaves a custom pool alone, and keeps the user's setup files", as
      for (const { config } of projects) console.log(config.setupFiles.map((each) => require('path').basename(each)).join());`,
   );
   expect(await run(APP, process.execPath, file)).toBe('vitest-register.js,own.ts\nown.ts\n');
+});
+
+it('under Vitest, a race report has the right lines, whether a file is imported or loaded', async () => {
+  mkdirSync(join(APP, 'vitest-lines'), { recursive: true });
+  const code = "export async function add(redis: any) {\n  const n = await redis.get('n');\n  await redis.set('n', n + 1);\n}";
+  write('vitest-lines/add.ts', `interface Unused {\n}\n${code}${'\nconsole.assert(true);'.repeat(60)}`);
+  write(
+    'vitest-lines/add.test.ts',
+    `import { explore } from 'tidelock/race';
+     import { add } from './add.ts';
+     const clients = [(_, redis) => add(redis), (loaded, redis) => loaded.add(redis)];
+     test('races', () => explore({ load: './add.ts', clients }).catch(({ message }) => console.log(message)));`,
+  );
+  const vitest = [tool('vitest/vitest.mjs'), 'run', '--globals', '--testTimeout=60000', '--root=.'];
+  write('vitest-lines/vitest.config.mjs', 'export default {};');
+  const output = await run(join(APP, 'vitest-lines'), process.execPath, ...vitest);
+  expect(output.match(/(?<=add\.ts:)\d+/g)).toEqual(['4', '4', '5', '5']);
 });
 
 function runJest(root: string, config: object): Promise<string> {

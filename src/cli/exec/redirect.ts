@@ -38,7 +38,7 @@ export function startRedirect(
   const { NODE_OPTIONS = '', PATH = '' } = process.env;
   return {
     environment: {
-      NODE_OPTIONS: `${flag} ${NODE_OPTIONS}`.trim(),
+      NODE_OPTIONS: `${NODE_OPTIONS} ${flag}`.trim(),
       ...(process.platform !== 'win32' && {
         PATH: `${writeNodeWrapper(directory, flag)}${delimiter}${PATH}`,
       }),
@@ -69,7 +69,7 @@ function writeNodeWrapper(directory: string, flag: string): string {
   const quote = (text: string): string => `'${text.replaceAll("'", `'\\''`)}'`;
   const script = `#!/bin/sh
 flag=${quote(flag)}
-case "$NODE_OPTIONS" in *"$flag"*) ;; *) export NODE_OPTIONS="$flag $NODE_OPTIONS" ;; esac
+case "$NODE_OPTIONS" in *"$flag"*) ;; *) export NODE_OPTIONS="$NODE_OPTIONS $flag" ;; esac
 node=$(PATH=\${PATH#*${quote(directory)}:}; command -v node) || node=${quote(process.execPath)}
 [ "$node" = "$0" ] && node=${quote(process.execPath)}
 exec "$node" "$@"

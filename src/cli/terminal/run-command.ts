@@ -37,6 +37,7 @@ export async function runCommand(
   const stopForwarding = forwardSignals(child, send, !isGroup);
   const end = (): void => send('SIGTERM');
   signal?.addEventListener('abort', end);
+  if (signal?.aborted) end();
   try {
     return await exited;
   } finally {

@@ -40,9 +40,10 @@ export function redirectRunner(environment: NodeJS.ProcessEnv): Readonly<Record<
   if (isRedirected()) return {};
   const before = { ...environment };
   // Jest's sandboxes inherit this realm's `fetch`, even those of a project that doesn't use tidelock.
-  const covers = (init: unknown): boolean => findRegistration(init)?.router === servers.router;
-  const hooks = hookClients(environment, () => findRegistration(undefined)?.router, covers);
-  registerRunner({ ...hooks, hasEnded: () => exemption.getStore() === true, prepareThread: undefined });
+  const covers = (init: unknown): boolean => findRegistration(init) !== undefined;
+  const isExempt = (): boolean => exemption.getStore() === true;
+  const hooks = hookClients(environment, () => (isExempt() ? undefined : servers.router), covers);
+  registerRunner({ ...hooks, hasEnded: isExempt, prepareThread: undefined });
   return Object.fromEntries(
     Object.entries(environment).flatMap(([name, value = '']) =>
       before[name] === value ? [] : [[name, value]],

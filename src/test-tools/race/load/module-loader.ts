@@ -12,7 +12,7 @@ import { type LoadMethod, resolveModule } from '../../simulation/es-module/resol
 import { detectFileKind } from '../../simulation/es-module/translate.ts';
 import { type CompiledFiles, ModuleGraph } from '../../simulation/module-graph.ts';
 import { type Network, NO_NETWORK } from '../../simulation/network.ts';
-import type { Frame } from '../runtime/call-site.ts';
+import { type Frame, LOADED_COPY_SUFFIX } from '../runtime/call-site.ts';
 import { findMock } from './module-mocks.ts';
 import { Transpiler } from './transpiler.ts';
 
@@ -67,15 +67,14 @@ export class ModuleLoader {
       resolve: (name, from, loadMethod) => this.#resolve(name, from, loadMethod),
       translate: (source, loader, file) => this.#transpiler.translate(source, loader, file),
       hasTopLevelAwait: (file) => this.#transpiler.hasTopLevelAwait(file),
-      // Under Jest, change the name so that Jest doesn't apply the source map from its own transform of the file.
-      scriptName: (file) => (this.#env.JEST_WORKER_ID === undefined ? file : `${file}?load`),
+      scriptName: (file) => file + LOADED_COPY_SUFFIX,
     });
     for (const file of this.#asyncModules) await graph.evaluate(file);
     return graph.evaluate(this.#entryFile);
   }
 
   mapToSource(frame: Frame): Frame | undefined {
-    return this.#transpiler.mapToSource(frame);
+    return frame.isLoadedCopy ? this.#transpiler.mapToSource(frame) : undefined;
   }
 
   #findSharedModule(name: string): unknown {

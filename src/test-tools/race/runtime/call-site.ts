@@ -5,7 +5,7 @@ import { fileURLToPath } from 'node:url';
 import type { CallStack } from './actor.ts';
 
 const STACK_FRAME_PATTERN =
-  /^\s*at (?:async )?(?:.*? \()?((?:file:\/\/|[A-Za-z]:)?[\\/].*?)(?:\?[^:]*)?:(\d+):(\d+)\)?$/;
+  /^\s*at (?:async )?(?:.*? \()?((?:file:\/\/|[A-Za-z]:)?[\\/].*?)(\?[^:]*)?:(\d+):(\d+)\)?$/;
 const NODE_MODULES_PREFIX_PATTERN = /^.*[\\/]node_modules[\\/]/;
 /**
  * Matches database drivers, Redis clients and mocking libraries, whose stack frames say nothing about the application.
@@ -22,7 +22,14 @@ const CALLER_BOUNDARY_PATTERN = /\bat async |\bexploreInSandbox\b/;
 
 const MAX_EARLIER_STACKS = 500;
 
+/**
+ * Ends the script name of each file that `load` runs. The test runner may have its own transform of the same file, and
+ * neither may be mapped with the other's source map.
+ */
+export const LOADED_COPY_SUFFIX = '?load';
+
 export interface Frame {
+  readonly isLoadedCopy?: boolean;
   readonly file: string;
   readonly line: number;
   readonly column: number;
@@ -34,12 +41,12 @@ export type SourceMapper = (frame: Frame) => Frame | undefined;
 /** The frames of a stack, innermost first, without those of Node and tidelock. */
 export function parseFrames(stack: string): readonly Frame[] {
   return stack.split('\n').flatMap((text) => {
-    const [, path, line, column] = STACK_FRAME_PATTERN.exec(text) ?? [];
+    const [, path, query, line, column] = STACK_FRAME_PATTERN.exec(text) ?? [];
     if (path === undefined) return [];
     const file = toPath(path);
     return TIDELOCK_DIRECTORY !== undefined && file.startsWith(TIDELOCK_DIRECTORY)
       ? []
-      : [{ file, line: Number(line), column: Number(column) }];
+      : [{ file, line: Number(line), column: Number(column), isLoadedCopy: query === LOADED_COPY_SUFFIX }];
   });
 }
 

@@ -42,8 +42,10 @@ export function redirectPlugin(): Plugin {
       const test = (config.test ??= {});
       updateSetupFiles(test, true);
       test.globalSetup = prependFile(resolveTidelockFile('vitest-plugin.js'), test.globalSetup);
-      // Global setup files run in this process.
-      variables = { ...variables, ...redirectRunner(process.env) };
+    },
+    // Global setup files run in this process. A project that `--project` filters out doesn't get as far as this hook.
+    configResolved(): void {
+      if (process.env.VITEST !== undefined) variables = { ...variables, ...redirectRunner(process.env) };
     },
     configureVitest: ({ vitest }: { readonly vitest: Vitest }) => isolateGlobalSetups(vitest, variables),
   };

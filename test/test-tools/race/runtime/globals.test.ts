@@ -146,3 +146,10 @@ it('gives a database driver timers that it can still clear after explore() retur
   for (const timer of timers) clearTimeout(timer);
   expect(before - countTimers()).toBeGreaterThan(4);
 });
+
+it('works without a global `crypto`, as in Jest 27', async () => {
+  vi.stubGlobal('crypto', undefined);
+  const clients = [reserve('alice'), reserve('bob')];
+  const message = await messageOf(explore({ setup, clients })).finally(() => vi.unstubAllGlobals());
+  expect(message).toMatch(/^Race condition/);
+});
