@@ -95,10 +95,7 @@ export async function captureOutcome(
 /** Hides the ID in a result if a queue has given it to one of the caller's own jobs, also at the end of a URL. */
 export function maskJobIds(outcome: Outcome): Outcome {
   const mask = (text: string, caller: number) =>
-    text.replace(/(?<=["/])\d+(?="|$)/g, (id) => {
-      const at = outcome.jobIds[caller]?.indexOf(id) ?? -1;
-      return at < 0 ? id : `<job ${at + 1}>`;
-    });
+    text.replace(/(?<=["/])\d+(?="|$)/g, (id) => (outcome.jobIds[caller]?.includes(id) ? '<job ID>' : id));
   return {
     ...outcome,
     results: outcome.results.map((text, caller) => text && mask(text, caller)),

@@ -103,7 +103,10 @@ export class RedisServer {
   }
 
   findQueueRole(argv: Argv): 'housekeeping' | 'job' | undefined {
-    const keys = this.queues.size === 0 ? [] : this.listKeys(argv);
+    if (this.queues.size === 0) return undefined;
+    // Bee-Queue checks each of its scripts when it connects.
+    if (/^script,exists$/i.test(`${argv.slice(0, 2)}`)) return 'housekeeping';
+    const keys = this.listKeys(argv);
     const queue = [...this.queues.values()].find(({ prefix }) => keys[0]?.startsWith(prefix));
     return queue && (isHousekeeping(queue, this.callerFor(queue), keys) ? 'housekeeping' : 'job');
   }

@@ -66,6 +66,7 @@ interface Branch {
   readonly preemptionCount: number;
   /** Whether the branch starts identical callers out of order, and so mirrors another branch. */
   readonly isSymmetricDuplicate: boolean;
+  readonly hasLatency: boolean;
 }
 
 export interface SearchOptions {
@@ -270,6 +271,7 @@ export class ContextBoundedSearch {
         move,
         lastCaller: findLastCaller(state, move, lastCaller),
         preemptionCount: preemptionCount + preemptionCost(state, move, lastCaller),
+        hasLatency: parent?.hasLatency === true || isLatency(move),
         isSymmetricDuplicate: isSymmetricDuplicate || this.#startsOutOfOrder(state, move),
       };
       if (
@@ -277,7 +279,10 @@ export class ContextBoundedSearch {
         ((branch.preemptionCount > 0 && !isSerialOnly) || !this.#permutesIdenticalCallers)
       )
         continue;
-      (this.#branchesByPreemptions[branch.preemptionCount] ??= []).push(branch);
+      // Latency comes last, because a race that needs no slow command is easier to understand.
+      const queue = (this.#branchesByPreemptions[branch.preemptionCount] ??= []);
+      const at = branch.hasLatency ? queue.length : queue.findLastIndex((each) => !each.hasLatency) + 1;
+      queue.splice(at, 0, branch);
     }
   }
 

@@ -87,8 +87,8 @@ it('warns if the jobs never run one at a time, so that there is nothing to compa
   const { add, work } = LIBRARIES.Bull as Library;
   const addTwo = async (client: Redis) =>
     void [await add(client, { amount: 1 }), await add(client, { amount: 2 })];
-  const worker = () => work(({ data }) => redis.incrby('wallet', data.amount).then(() => {}), 2);
+  const worker = () => work(({ data }) => redis.incrby('wallet', data.amount).then(() => {}), 1);
   expect(
-    await warningOf({ clients: [addTwo], background: [worker], sharesMemory: false, schedules: 30 }),
+    await warningOf({ clients: [addTwo], background: [worker, worker], sharesMemory: false, schedules: 30 }),
   ).toContain('always run several jobs at once');
 });
