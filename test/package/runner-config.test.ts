@@ -94,7 +94,8 @@ it("the plugin leaves a custom pool alone, and keeps the user's setup files", as
 
 it('under Vitest, a race report has the right lines, whether a file is imported or loaded', async () => {
   mkdirSync(join(APP, 'vitest-lines'), { recursive: true });
-  const code = "export async function add(redis: any) {\n  const n = await redis.get('n');\n  await redis.set('n', n + 1);\n}";
+  const code =
+    "export async function add(redis: any) {\n  const n = await redis.get('n');\n  await redis.set('n', n + 1);\n}";
   write('vitest-lines/add.ts', `interface Unused {\n}\n${code}${'\nconsole.assert(true);'.repeat(60)}`);
   write(
     'vitest-lines/add.test.ts',

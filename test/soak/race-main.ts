@@ -28,7 +28,7 @@ const record = (verdict: string): void => {
 };
 const property = values.timers
   ? fc.asyncProperty(timerPrograms(2 * requests), (program) =>
-      compareTimersWithBruteForce(program, schedules).then(record),
+      compareTimersWithBruteForce(program, connections, schedules).then(record),
     )
   : fc.asyncProperty(programs(requests), (program) =>
       compareWithBruteForce(program, connections, schedules).then(record),

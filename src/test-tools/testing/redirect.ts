@@ -21,6 +21,9 @@ const REDIRECTED_FLAG_KEY = Symbol.for('tidelock.redirected');
 /** Marks the code in a test runner's process that keeps its real servers. */
 const exemption = oncePerProcess('runner exemption', () => new AsyncLocalStorage<true>());
 
+/** The environment variables that {@link redirectRunner} has filled in. */
+export const runnerVariables = oncePerProcess('runner variables', () => new Map<string, string>());
+
 /** Whether clients have been redirected in this realm. */
 export function isRedirected(): boolean {
   return REDIRECTED_FLAG_KEY in servers;
@@ -34,21 +37,17 @@ export function redirectClients(environment: NodeJS.ProcessEnv, prepareThread: (
 /**
  * Redirects the clients in a test runner's own process, where `globalSetup` runs. Test files that run in the same
  * process are only redirected if their project loads `tidelock/register`.
- * @returns the variables that it has added to `environment`
  */
-export function redirectRunner(environment: NodeJS.ProcessEnv): Readonly<Record<string, string>> {
-  if (isRedirected()) return {};
+export function redirectRunner(environment: NodeJS.ProcessEnv): void {
+  if (isRedirected()) return;
   const before = { ...environment };
   // Jest's sandboxes inherit this realm's `fetch`, even those of a project that doesn't use tidelock.
   const covers = (init: unknown): boolean => findRegistration(init) !== undefined;
   const isExempt = (): boolean => exemption.getStore() === true;
   const hooks = hookClients(environment, () => (isExempt() ? undefined : servers.router), covers);
   registerRunner({ ...hooks, hasEnded: isExempt, prepareThread: undefined });
-  return Object.fromEntries(
-    Object.entries(environment).flatMap(([name, value = '']) =>
-      before[name] === value ? [] : [[name, value]],
-    ),
-  );
+  for (const [name, value = ''] of Object.entries(environment))
+    if ((before[name] ?? '') !== value) runnerVariables.set(name, value);
 }
 
 /** Runs a callback whose clients {@link redirectRunner} leaves alone, including those that it creates later. */

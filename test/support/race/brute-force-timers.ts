@@ -133,12 +133,16 @@ function resemblesLoop(program: TimerProgram): boolean {
 }
 
 /** A complete search must see exactly the outcomes of the model, and an incomplete one only those. */
-export async function compareTimersWithBruteForce(program: TimerProgram, schedules: number) {
+export async function compareTimersWithBruteForce(
+  program: TimerProgram,
+  connections: readonly Redis[],
+  schedules: number,
+) {
   const seen = new Set<string>();
   const { isComplete } = await explore({
     schedules,
     sharesMemory: false,
-    clients: program.map(toCaller),
+    clients: program.map((own, index) => () => toCaller(own, index)(connections[index] as Redis)),
     finally: async (redis, results) =>
       void seen.add(JSON.stringify([results, ...(await redis.mget('x', 'y')).map(Number)])),
   });

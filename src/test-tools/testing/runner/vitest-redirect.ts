@@ -2,7 +2,7 @@
  * The Vite plugins and the global setup that add `tidelock/register` to Vitest's projects. The plugin covers the
  * configuration that lists it, and the root configuration covers every project that doesn't opt out.
  */
-import { redirectRunner, withoutRunnerRedirect } from '../redirect.ts';
+import { redirectRunner, runnerVariables, withoutRunnerRedirect } from '../redirect.ts';
 import { hasVitestWorkspace, prependFile, resolveTidelockFile } from '../runner-config.ts';
 
 const REDIRECT_PLUGIN = 'tidelock:redirect';
@@ -33,7 +33,6 @@ interface Vitest extends Pick<Project, 'vite'> {
 }
 
 export function redirectPlugin(): Plugin {
-  let variables: Readonly<Record<string, string>> = {};
   return {
     name: REDIRECT_PLUGIN,
     enforce: 'pre',
@@ -45,15 +44,16 @@ export function redirectPlugin(): Plugin {
     },
     // Global setup files run in this process. A project that `--project` filters out doesn't get as far as this hook.
     configResolved(): void {
-      if (process.env.VITEST !== undefined) variables = { ...variables, ...redirectRunner(process.env) };
+      if (process.env.VITEST !== undefined) redirectRunner(process.env);
     },
-    configureVitest: ({ vitest }: { readonly vitest: Vitest }) => isolateGlobalSetups(vitest, variables),
+    configureVitest: isolateGlobalSetups,
   };
 }
 
 /** Marks a project that keeps its real servers, even if the root configuration has the plugin. */
 export function optOutPlugin(): Plugin {
-  return { name: OPT_OUT_PLUGIN };
+  // Vitest doesn't call this hook for the plugins of a root configuration that has projects.
+  return { name: OPT_OUT_PLUGIN, configureVitest: isolateGlobalSetups };
 }
 
 function isCovered(project: Project, vitest: Vitest): boolean {
@@ -76,15 +76,14 @@ function updateSetupFiles(config: TestConfig, isRedirected: boolean): void {
  * All global setups run in this process, and all workers inherit its environment. So exempt the global setups of the
  * projects that aren't covered, and set Upstash's placeholder variables only while the other ones run.
  */
-function isolateGlobalSetups(vitest: Vitest, variables: Readonly<Record<string, string>>): void {
+function isolateGlobalSetups({ vitest }: { readonly vitest: Vitest }): void {
   const projects = [...new Set([vitest._ensureRootProject?.() ?? [], vitest.projects].flat())];
   if (projects.every((project) => isCovered(project, vitest))) return;
   const unset = (): void => {
-    for (const [name, value] of Object.entries(variables))
-      if (process.env[name] === value) delete process.env[name];
+    for (const [name, value] of runnerVariables) if (process.env[name] === value) delete process.env[name];
   };
   const withVariables = (run: () => Promise<unknown>): Promise<unknown> => {
-    for (const [name, value] of Object.entries(variables)) process.env[name] ||= value;
+    for (const [name, value] of runnerVariables) process.env[name] ||= value;
     return run().finally(unset);
   };
   unset();

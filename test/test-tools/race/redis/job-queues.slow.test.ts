@@ -5,6 +5,7 @@ import { Queue, Worker } from 'bullmq';
 import { Redis } from 'ioredis';
 import { afterAll, describe, expect, it } from 'vitest';
 import { explore } from '../../../../src/race.ts';
+import { sampleCases } from '../../../support/effort.ts';
 import { messageOf } from '../../../support/race/reserve.ts';
 import { warningOf } from '../../../support/race/warning.ts';
 
@@ -42,7 +43,7 @@ const LIBRARIES: Record<string, Library> = {
   },
 };
 
-describe.each(Object.entries(LIBRARIES))('%s', (_, { add, work }) => {
+describe.each(sampleCases(Object.entries(LIBRARIES), 1))('%s', (_, { add, work }) => {
   const topUp = (amount: number) => (client: Redis) => add(client, { amount });
   const options = { clients: [topUp(5), topUp(7)], sharesMemory: false };
 

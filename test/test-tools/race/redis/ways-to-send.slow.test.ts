@@ -7,6 +7,7 @@ import { promisify } from 'node:util';
 import { afterAll, afterEach, describe, expect, it, onTestFinished } from 'vitest';
 import { Cluster, Engine } from '../../../../src/index.ts';
 import { explore } from '../../../../src/race.ts';
+import { sampleCases } from '../../../support/effort.ts';
 import { messageOf } from '../../../support/race/reserve.ts';
 
 // biome-ignore lint/suspicious/noExplicitAny: the table spans the incompatible types of twelve versions.
@@ -141,7 +142,15 @@ const WAYS_BY_PACKAGE: Record<string, Record<string, Way>> = {
   redis: NODE_REDIS_5_WAYS,
 };
 
-describe.each(Object.entries(WAYS_BY_PACKAGE))('%s', (name, ways) => {
+/** The versions that users install today always run, and the others take turns. */
+const isCurrent = ([name]: readonly [string, unknown]) => name === 'ioredis' || name === 'redis';
+const packages = Object.entries(WAYS_BY_PACKAGE);
+const older = sampleCases(
+  packages.filter((each) => !isCurrent(each)),
+  4,
+);
+
+describe.each([...packages.filter(isCurrent), ...older])('%s', (name, ways) => {
   it.each(Object.entries(ways))('%s: a lost update is found, and its fix is complete', async (_, way) => {
     const send = await way(require(name));
     const add = async () => void (await send(['SET', 'n', `${Number(await send(['GET', 'n'])) + 1}`]));

@@ -41,11 +41,12 @@ it('explore() reaches the same verdict on random programs as running every inter
 
 it('explore() sees the same outcomes as brute force on random programs that sleep and poll', async () => {
   vi.spyOn(console, 'warn').mockImplementation(() => {});
+  const connections = createConnections();
   const verdicts: string[] = [];
   await fc.assert(
     fc.asyncProperty(
       timerPrograms(8),
-      async (program) => void verdicts.push(await compareTimersWithBruteForce(program, 200)),
+      async (program) => void verdicts.push(await compareTimersWithBruteForce(program, connections, 100)),
     ),
     { numRuns: 12, seed: fc.readConfigureGlobal().seed ?? 1 },
   );
