@@ -250,16 +250,7 @@ function interceptCommands(
     },
   });
   patches.wrap(socketPrototype, 'connect', wrapConnect(router));
-  // node-redis 4.0 queues a pipeline or transaction without that check.
-  patches.wrap(
-    findPrototype(getSiblingExports('index.js'), 'default') ?? {},
-    'multiExecutor',
-    (execute) =>
-      function (this: { readonly isOpen: boolean }, ...args: unknown[]) {
-        void this.isOpen;
-        return execute.apply(this, args);
-      },
-  );
+  readIsOpenBeforeBatch(findPrototype(getSiblingExports('index.js'), 'default') ?? {}, patches);
   const hold = (args: readonly unknown[], add: () => unknown) =>
     socket && holdCommand(router, socket, { args, add });
   patches.wrap(
@@ -290,6 +281,19 @@ function interceptCommands(
       function (this: object, ...args: unknown[]) {
         if (socket?.isOpen) router.ensureConnected(createNodeRedisControl(socket));
         return subscribe.apply(this, args);
+      },
+  );
+}
+
+/** node-redis 4.0 queues a pipeline or transaction without reading `isOpen`, which reveals its socket. */
+function readIsOpenBeforeBatch(clientPrototype: object, patches: Patches): void {
+  patches.wrap(
+    clientPrototype,
+    'multiExecutor',
+    (execute) =>
+      function (this: { readonly isOpen: boolean }, ...args: unknown[]) {
+        void this.isOpen;
+        return execute.apply(this, args);
       },
   );
 }

@@ -1,7 +1,4 @@
-/**
- * One real run of the callers: lists the moves that are possible, and makes the one that is chosen.
- * It is long because both depend on the same record of what has happened in the run.
- */
+/** One real run of the callers: lists the moves that are possible, and makes the one that is chosen. */
 import { toText } from '../../../base/bytes.ts';
 import { resourceName } from '../redis/server.ts';
 import { Actor, callerLetter, Footprint, type Operation, Step } from '../runtime/actor.ts';
