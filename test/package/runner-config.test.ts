@@ -59,13 +59,14 @@ it.each([
   const root = `vitest-${title.replaceAll(' ', '-')}`;
   mkdirSync(join(APP, root), { recursive: true });
   const project = (name: 'unit' | 'real'): string => {
-    const set = (key: string) => WRITE.replace("set('written'", `set('${name} ${key}'`);
+    const set = (key: string) => WRITE.replaceAll('written', `${name} ${key}`);
     write(`${root}/${name}.test.js`, `test('writes', ${set('test')});`);
     write(
       `${root}/${name}.cjs`,
       `const loaded = (${set('import')})(); module.exports = async () => { await loaded; await (${set('setup')})(); return ${set('teardown')}; };`,
     );
-    const test = { name, globals: true, include: [`${name}.test.js`], globalSetup: `${name}.cjs` };
+    const files = { include: [`${name}.test.js`], globalSetup: `${name}.cjs` };
+    const test = { name, globals: true, testTimeout: 120_000, ...files };
     return `{ ${layout.inherits ? 'extends: true,' : ''} plugins: ${PLUGINS[layout[name]]}, test: ${JSON.stringify(test)} }`;
   };
   write(
