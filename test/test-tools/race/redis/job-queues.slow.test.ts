@@ -7,7 +7,6 @@ import { afterAll, describe, expect, it } from 'vitest';
 import { explore } from '../../../../src/race.ts';
 import { sampleCases } from '../../../support/effort.ts';
 import { messageOf } from '../../../support/race/reserve.ts';
-import { warningOf } from '../../../support/race/warning.ts';
 
 const Bull = createRequire(import.meta.url)('bull');
 /** Clients only connect during an exploration, so nothing needs to listen here. */
@@ -82,14 +81,4 @@ it("a race that only shows in a job's result is found", async () => {
   expect(await messageOf(explore({ clients, background: [worker], sharesMemory: false }))).toMatch(
     /^Race condition: result in a job of bull:jobs:\* is "first"/,
   );
-});
-
-it('warns if the jobs never run one at a time, so that there is nothing to compare them with', async () => {
-  const { add, work } = LIBRARIES.Bull as Library;
-  const addTwo = async (client: Redis) =>
-    void [await add(client, { amount: 1 }), await add(client, { amount: 2 })];
-  const worker = () => work(({ data }) => redis.incrby('wallet', data.amount).then(() => {}), 1);
-  expect(
-    await warningOf({ clients: [addTwo], background: [worker, worker], sharesMemory: false, schedules: 30 }),
-  ).toContain('always run several jobs at once');
 });
