@@ -79,12 +79,17 @@ export class VirtualClock {
 
   findWakingTimer(actor: Actor): VirtualTimer | undefined {
     const waitsForRedis = actor.blockedSteps.size > 0 || actor.isSubscribed;
-    const maySleep = actor.role === 'background' || (this.hasUnreferencedSleeps && !actor.callOutcome);
-    if (maySleep && actor.isIdle) return this.findNextTimer(actor);
+    if (this.hasUnreferencedSleeps && !actor.callOutcome && actor.isIdle)
+      return this.findPossibleSleep(actor);
     return this.findNextTimer(
       actor,
       (timer) => timer.isReferenced || (timer.isAbortTimeout && waitsForRedis),
     );
+  }
+
+  /** Returns the next timer, referenced or not. An `AbortSignal.timeout` limits other work, so it is never a sleep. */
+  findPossibleSleep(actor: Actor): VirtualTimer | undefined {
+    return this.findNextTimer(actor, (timer) => !timer.isAbortTimeout);
   }
 
   findNextTimer(actor: Actor, accepts?: (timer: VirtualTimer) => boolean): VirtualTimer | undefined {

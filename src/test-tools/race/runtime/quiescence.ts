@@ -128,7 +128,7 @@ export class Quiescence {
   #detectUnreferencedSleep(silent: readonly Actor[]): boolean {
     const { clock } = this.#runtime;
     if (clock.hasUnreferencedSleeps || this.#io.socketsAwaitingReply.length > 0) return false;
-    if (!silent.some((actor) => actor.isIdle && clock.findNextTimer(actor) !== undefined)) return false;
+    if (!silent.some((actor) => actor.isIdle && clock.findPossibleSleep(actor) !== undefined)) return false;
     clock.hasUnreferencedSleeps = true;
     this.#runtime.needsRestart = true;
     return true;

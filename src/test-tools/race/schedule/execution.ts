@@ -262,9 +262,10 @@ export class Execution {
   #findLastResortTimerMs(): number {
     const { clock } = this.#sandbox.runtime;
     const isTicking = this.moves.slice(-MAX_IDLE_POLLS).every(({ kind }) => kind === 'wait');
-    const own = isTicking
-      ? []
-      : this.runningActors.flatMap((actor) => clock.findNextTimer(actor)?.dueAtMs ?? []);
+    const owners = this.actors.filter(
+      (each) => !each.hasCrashed && (each.role === 'background' || !each.isFinished),
+    );
+    const own = isTicking ? [] : owners.flatMap((actor) => clock.findNextTimer(actor)?.dueAtMs ?? []);
     return Number.isFinite(clock.nextTimerAtMs) ? clock.nextTimerAtMs : Math.min(...own);
   }
 

@@ -1,4 +1,6 @@
 /** Races that only occur after sleeps and timers. */
+import { execFile } from 'node:child_process';
+import { promisify } from 'node:util';
 import type { Redis } from 'ioredis';
 import { describe, expect, it } from 'vitest';
 import { explore, RaceFound } from '../../../../src/race.ts';
@@ -124,6 +126,38 @@ it("doesn't take the timeout of a caller that waits for another one's promise fo
   };
   const setup = () => void (queue = Promise.resolve());
   expect(await explore({ setup, clients: [inTurn, inTurn] })).toMatchObject({ isComplete: true });
+});
+
+describe('an unreferenced timer', () => {
+  const increment = (redis: Redis) => redis.incr('n');
+
+  it("in the background doesn't fire while the callers can finish without it", async () => {
+    const heartbeat = (redis: Redis) => void setInterval(() => redis.incr('beats'), 1_000).unref();
+    expect(await explore({ clients: [increment, increment], background: [heartbeat] })).toMatchObject({
+      isComplete: true,
+    });
+  });
+
+  it('in the background fires if nothing else can run', async () => {
+    const produce = (redis: Redis) => void setTimeout(() => redis.rpush('jobs', 1, 2), 1_000).unref();
+    const consume = (redis: Redis) => redis.blpop('jobs', 0);
+    expect(await explore({ clients: [consume, consume], background: [produce] })).toMatchObject({
+      isComplete: true,
+    });
+  });
+
+  it("of an AbortSignal doesn't fire because a child process is slow", async () => {
+    let delayMs = 1_500;
+    const convert = async (redis: Redis) => {
+      const signal = AbortSignal.timeout(60_000);
+      if (delayMs > 0)
+        await promisify(execFile)(process.execPath, ['-e', `setTimeout(() => {}, ${delayMs})`]);
+      delayMs = 0;
+      signal.throwIfAborted();
+      return increment(redis);
+    };
+    expect(await explore({ clients: [convert, increment] })).toMatchObject({ isComplete: true });
+  });
 });
 
 describe('a timer that fires after its caller has returned', () => {
