@@ -45,6 +45,72 @@ it.each([
   },
 );
 
+const PLUGINS = { none: '[]', on: '[tidelock()]', off: '[tidelock({ redirect: false })]' };
+
+it.each([
+  ['a sibling of a project with the plugin', { root: 'none', unit: 'on', real: 'none', inherits: false }],
+  ['a project that runs alone', { root: 'none', unit: 'on', real: 'none', inherits: false }],
+  ['a project that opts out', { root: 'on', unit: 'none', real: 'off', inherits: false }],
+  [
+    'a project that inherits the plugin and opts out',
+    { root: 'on', unit: 'none', real: 'off', inherits: true },
+  ],
+] as const)('%s keeps its real server, also in its global setup and teardown', async (title, layout) => {
+  const root = `vitest-${title.replaceAll(' ', '-')}`;
+  mkdirSync(join(APP, root), { recursive: true });
+  const project = (name: 'unit' | 'real'): string => {
+    const set = (key: string) => WRITE.replaceAll('written', `${name} ${key}`);
+    write(`${root}/${name}.test.js`, `test('writes', ${set('test')});`);
+    write(
+      `${root}/${name}.cjs`,
+      `const loaded = (${set('import')})(); module.exports = async () => { await loaded; await (${set('setup')})(); return ${set('teardown')}; };`,
+    );
+    const files = { include: [`${name}.test.js`], globalSetup: `${name}.cjs` };
+    const test = { name, globals: true, testTimeout: 120_000, ...files };
+    return `{ ${layout.inherits ? 'extends: true,' : ''} plugins: ${PLUGINS[layout[name]]}, test: ${JSON.stringify(test)} }`;
+  };
+  write(
+    `${root}/vitest.config.mjs`,
+    `import { tidelock } from 'tidelock/vitest';
+     export default { plugins: ${PLUGINS[layout.root]}, test: { projects: [${project('unit')}, ${project('real')}] } };`,
+  );
+  const filter = title.endsWith('alone') ? ['--project', 'real'] : [];
+  await run(join(APP, root), process.execPath, tool('vitest/vitest.mjs'), 'run', ...filter);
+  const keys = (real.call('KEYS', '*') as string[]).sort();
+  real.call('FLUSHALL');
+  expect(keys).toEqual(['real import', 'real setup', 'real teardown', 'real test']);
+});
+
+it("the plugin leaves a custom pool alone, and keeps the user's setup files", async () => {
+  const file = write(
+    'custom-pool.cjs',
+    `const { setup, tidelock } = require('tidelock/vitest');
+     const vite = { config: { plugins: tidelock() } };
+     const projects = ['forks', 'cloudflare-pool'].map((pool) => ({ config: { pool, setupFiles: ['own.ts'] }, vite }));
+     setup({ vitest: { projects, vite } });
+     for (const { config } of projects) console.log(config.setupFiles.map((each) => require('path').basename(each)).join());`,
+  );
+  expect(await run(APP, process.execPath, file)).toBe('vitest-register.js,own.ts\nown.ts\n');
+});
+
+it('under Vitest, a race report has the right lines, whether a file is imported or loaded', async () => {
+  mkdirSync(join(APP, 'vitest-lines'), { recursive: true });
+  const code =
+    "export async function add(redis: any) {\n  const n = await redis.get('n');\n  await redis.set('n', n + 1);\n}";
+  write('vitest-lines/add.ts', `interface Unused {\n}\n${code}${'\nconsole.assert(true);'.repeat(60)}`);
+  write(
+    'vitest-lines/add.test.ts',
+    `import { explore } from 'tidelock/race';
+     import { add } from './add.ts';
+     const clients = [(_, redis) => add(redis), (loaded, redis) => loaded.add(redis)];
+     test('races', () => explore({ load: './add.ts', clients }).catch(({ message }) => console.log(message)));`,
+  );
+  const vitest = [tool('vitest/vitest.mjs'), 'run', '--globals', '--testTimeout=60000', '--root=.'];
+  write('vitest-lines/vitest.config.mjs', 'export default {};');
+  const output = await run(join(APP, 'vitest-lines'), process.execPath, ...vitest);
+  expect(output.match(/(?<=add\.ts:)\d+/g)).toEqual(['4', '4', '5', '5']);
+});
+
 function runJest(root: string, config: object): Promise<string> {
   write(
     `${root}/jest.config.js`,

@@ -20,6 +20,7 @@ import {
   type AddressRouter,
   type ClientControl,
   type CommandRouter,
+  type FindRouter,
   ROUTE_OPTION_KEY,
   type Route,
 } from '../base/router.ts';
@@ -58,12 +59,15 @@ function recordScriptCallers(exported: { default: object }): void {
 
 /** Returns a patch that passes the options of a class's static `create` method through `embed`. */
 function patchCreateMethod<Options>(embed: (options: Options, router: AddressRouter) => Options) {
-  return (exported: { default: object }, router: AddressRouter): void => {
+  return (exported: { default: object }, findRouter: FindRouter): void => {
     const owner = expectMembers(SUPPORTED_VERSIONS, exported.default, ['create']) as {
       create(options: Options): unknown;
     };
     const { create } = owner;
-    owner.create = (options) => create.call(owner, embed(options, router));
+    owner.create = (options) => {
+      const router = findRouter();
+      return create.call(owner, router === undefined ? options : embed(options, router));
+    };
   };
 }
 
@@ -246,28 +250,28 @@ function interceptCommands(
     },
   });
   patches.wrap(socketPrototype, 'connect', wrapConnect(router));
+  readIsOpenBeforeBatch(findPrototype(getSiblingExports('index.js'), 'default') ?? {}, patches);
+  const hold = (args: readonly unknown[], add: () => unknown) =>
+    socket && holdCommand(router, socket, { args, add });
   patches.wrap(
     queuePrototype,
     'addCommand',
     (addCommand) =>
       function (this: object, args: readonly unknown[], ...rest: unknown[]) {
         const add = () => addCommand.call(this, args, ...rest);
-        if (socket === undefined) return add();
-        let resolve: (reply: unknown) => void = ignore;
-        const own = socket;
-        const send = (defer?: (settle: () => void) => void) => {
-          const reply = add() as Promise<unknown>;
-          resolve(defer === undefined ? reply : reply.finally(() => new Promise<void>(defer)));
-          // `drain` makes the client flush its queue. Emit it one event loop turn later, so that the rest of a
-          // transaction can be queued first.
-          realSetImmediate(() => own.emit('drain'));
-        };
-        const isHeld = router.intercept(createNodeRedisControl(socket), {
-          name: args[0],
-          argv: () => args,
-          send,
+        return hold(args, add) ?? add();
+      },
+  );
+  // Since node-redis 6.4, pipelines and transactions are queued as a batch.
+  patches.wrap(
+    queuePrototype,
+    'addBatch',
+    (addBatch) =>
+      function (this: object, commands: readonly { readonly args: readonly unknown[] }[], options: object) {
+        return commands.map((command) => {
+          const add = () => (addBatch.call(this, [command], options) as readonly unknown[])[0];
+          return hold(command.args, add) ?? add();
         });
-        return isHeld ? new Promise((settle) => (resolve = settle)) : add();
       },
   );
   patches.wrap(
@@ -279,6 +283,40 @@ function interceptCommands(
         return subscribe.apply(this, args);
       },
   );
+}
+
+/** node-redis 4.0 queues a pipeline or transaction without reading `isOpen`, which reveals its socket. */
+function readIsOpenBeforeBatch(clientPrototype: object, patches: Patches): void {
+  patches.wrap(
+    clientPrototype,
+    'multiExecutor',
+    (execute) =>
+      function (this: { readonly isOpen: boolean }, ...args: unknown[]) {
+        void this.isOpen;
+        return execute.apply(this, args);
+      },
+  );
+}
+
+/**
+ * Returns a promise of the reply if the router holds the command, or else undefined.
+ * @param add puts the command into the client's queue
+ */
+function holdCommand(
+  router: CommandRouter,
+  socket: RedisSocket,
+  { args, add }: { readonly args: readonly unknown[]; readonly add: () => unknown },
+): Promise<unknown> | undefined {
+  let resolve: (reply: unknown) => void = ignore;
+  const send = (defer?: (settle: () => void) => void) => {
+    const reply = add() as Promise<unknown>;
+    resolve(defer === undefined ? reply : reply.finally(() => new Promise<void>(defer)));
+    // `drain` makes the client flush its queue. Emit it one event loop turn later, so that the rest of a transaction can
+    // be queued first.
+    realSetImmediate(() => socket.emit('drain'));
+  };
+  const isHeld = router.intercept(createNodeRedisControl(socket), { name: args[0], argv: () => args, send });
+  return isHeld ? new Promise((settle) => (resolve = settle)) : undefined;
 }
 
 interface RedisSocket extends EventEmitter {

@@ -34,8 +34,8 @@ it('gives callers virtual time and random numbers that repeat in every schedule'
   const times = new Set<string>();
   const names = new Set<string>();
   const look = async (redis: Redis) => {
-    const start = Date.now();
     await redis.incr('looks');
+    const start = Date.now();
     await sleep(60_000);
     times.add(`${Date.now() - start}`);
     names.add(`${crypto.randomUUID()} ${Math.random()}`);
@@ -145,4 +145,11 @@ it('gives a database driver timers that it can still clear after explore() retur
   const before = countTimers();
   for (const timer of timers) clearTimeout(timer);
   expect(before - countTimers()).toBeGreaterThan(4);
+});
+
+it('works without a global `crypto`, as in Jest 27', async () => {
+  vi.stubGlobal('crypto', undefined);
+  const clients = [reserve('alice'), reserve('bob')];
+  const message = await messageOf(explore({ setup, clients })).finally(() => vi.unstubAllGlobals());
+  expect(message).toMatch(/^Race condition/);
 });
