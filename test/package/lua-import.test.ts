@@ -215,9 +215,10 @@ it('ESLint reports mistakes in Lua files and in strings, with suggestions, besid
   writeLuaProject(directory, {
     ...MODULE,
     'eslint.config.js':
-      "import tidelock from 'tidelock/eslint'; export default [{ rules: { 'no-debugger': 'error', 'eol-last': 'error' } }, ...tidelock.configs.recommended];",
+      "import tidelock from 'tidelock/eslint'; export default [{ rules: { 'no-debugger': 'error', 'eol-last': 'error' } }, ...tidelock.configs.recommended, ...tidelock.configs.typescript];",
     'src/wrong.lua': mistake,
     'src/wrong.js': `export const GET = "${mistake}";\ndebugger;\n`,
+    'src/wrong.ts': `export const GET: string = "${mistake}";\n`,
   });
   await node(directory, tool('eslint/bin/eslint.js'), 'src', '-f', 'json', '-o', 'report.json').catch(
     failure,
@@ -235,5 +236,6 @@ it('ESLint reports mistakes in Lua files and in strings, with suggestions, besid
     { ...unknown, column: 39, suggestions: [{ fix: { range: [39, 43], text: 'GET' } }] },
     { ruleId: 'no-debugger' },
     { ...unknown, column: 19, suggestions: [{ fix: { range: [19, 23], text: 'GET' } }] },
+    { ...unknown, column: 47 },
   ]);
 });

@@ -11,8 +11,13 @@ import { FileLinter, type Problem } from './file-linter.ts';
 export interface EslintPlugin {
   /** The plugin's name and version, which ESLint's cache uses. */
   readonly meta: { readonly name: string; readonly version: string };
-  /** `recommended` turns on both rules, and makes ESLint check `.lua` files. Spread it into your configuration. */
-  readonly configs: { readonly recommended: { readonly name: string }[] };
+  /** Spread these into your configuration. */
+  readonly configs: {
+    /** Turns on both rules, and makes ESLint check `.lua` files. */
+    readonly recommended: { readonly name: string }[];
+    /** Also checks the strings in TypeScript files, which ESLint skips unless you use typescript-eslint. */
+    readonly typescript: { readonly name: string }[];
+  };
 }
 
 interface RuleContext {
@@ -39,8 +44,13 @@ function createPlugin(): EslintPlugin {
       [RULE_NAME_BY_SEVERITY.error]: createRule('error', problemsIn),
       [RULE_NAME_BY_SEVERITY.warning]: createRule('warning', problemsIn),
     },
-    processors: { lua: createLuaProcessor(linter) },
-    configs: { recommended },
+    processors: { lua: createProcessor('lua', linter), typescript: createProcessor('typescript', linter) },
+    configs: {
+      recommended,
+      typescript: [
+        { name: 'tidelock/typescript', files: ['**/*.{ts,cts,mts,tsx}'], processor: 'tidelock/typescript' },
+      ],
+    },
   };
   recommended.push(
     {
@@ -79,18 +89,26 @@ function createRule(severity: Severity, problemsIn: (context: RuleContext) => re
 /**
  * Lints `.lua` files in a processor that gives ESLint no code to parse. With a parser instead, every JavaScript rule
  * that isn't limited to certain files would run on the Lua, and type-aware rules would throw.
+ *
+ * TypeScript is passed on, so that typescript-eslint keeps working, and our rules then report its scripts. The processor
+ * only reports them itself if ESLint can't parse the file.
  */
-function createLuaProcessor(linter: FileLinter): object {
+function createProcessor(language: 'lua' | 'typescript', linter: FileLinter): object {
   const texts = new Map<string, string>();
   return {
-    meta: { name: 'tidelock/lua', version: VERSION },
+    meta: { name: `tidelock/${language}`, version: VERSION },
+    supportsAutofix: language === 'typescript',
     preprocess(text: string, filename: string): readonly string[] {
       texts.set(filename, text.replace(/^\uFEFF/, ''));
-      return [];
+      return language === 'lua' ? [] : [text];
     },
-    postprocess(_: unknown, filename: string): readonly object[] {
+    postprocess(
+      [messages]: readonly (readonly { readonly fatal?: boolean }[])[],
+      filename: string,
+    ): readonly object[] {
       const text = texts.get(filename) ?? '';
       texts.delete(filename);
+      if (messages !== undefined && !messages.some(({ fatal }) => fatal)) return messages;
       return linter.lint(filename, text).map(({ severity, ...problem }) => ({
         ...problem,
         endLine: problem.line,
