@@ -44,6 +44,7 @@ const SUBCOMMANDS = [
   'dump',
   'eval',
   'exec',
+  'explain',
   'fuzz',
   'lock',
   'lab',
@@ -70,6 +71,7 @@ export const LAZY_PARTS: LazyParts = {
   'cli-coverage-action': { 'cli/coverage/coverage.ts': ['cli/coverage/command.ts'] },
   'cli-coverage-report': {
     'script-tools/project/project.ts': ['cli/coverage/coverage.ts'],
+    'script-tools/project/origin/saved-scripts.ts': ['cli/coverage/coverage.ts'],
     'script-tools/script-module/generated-module.ts': ['cli/coverage/coverage.ts'],
   },
   'cli-coverage-unrun': {
@@ -102,6 +104,7 @@ export const LAZY_PARTS: LazyParts = {
   'cli-lock-launcher': { 'cli/lock/job/launcher.ts': ['cli/main.ts'] },
   'cli-locks-action': { 'cli/lock/list.ts': ['cli/lock/command.ts'] },
   'cli-exec-action': { 'cli/exec/exec.ts': ['cli/exec/command.ts'] },
+  'cli-explain-action': { 'cli/explain/explain.ts': ['cli/explain/command.ts'] },
   'cli-fuzz-action': { 'cli/fuzz/fuzz.ts': ['cli/fuzz/command.ts'] },
   'cli-fuzz-open': { 'cli/fuzz/open-finding.ts': ['cli/fuzz/command.ts'] },
   'cli-lsp-action': { 'cli/lsp/serve.ts': ['cli/lsp/command.ts'] },

@@ -46,14 +46,15 @@ ${await section('error')}
 ## Warnings
 
 A warning marks code that fails only on some data, or that probably doesn't do what you intended. To turn on a rule that is off by
-default, give it a severity in [\`tidelock.lint.json\`](../script-tools/lint.md#configuration).
+default, give it a severity in [\`tidelock.lint.json\`](../script-tools/lint.md#configuration). Style remarks are warnings that the
+command line only lists with \`--all\`.
 
 ${await section('warning')}`;
 }
 
 function defaultOf(name: RuleName): string {
-  const { severity, isOptional } = RULES[name];
-  return isOptional ? 'off' : severity;
+  const { severity, isOptional, isStyle } = RULES[name];
+  return isOptional ? 'off' : isStyle ? 'style remark' : severity;
 }
 
 async function renderRule(name: RuleName): Promise<string> {

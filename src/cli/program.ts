@@ -9,6 +9,7 @@ import { addDefinitionsCommand } from './definitions/command.ts';
 import { addCheckCommand, addDumpCommand } from './dump/command.ts';
 import { addEvalCommand } from './eval/command.ts';
 import { addExecCommand } from './exec/command.ts';
+import { addExplainCommand } from './explain/command.ts';
 import { addFuzzCommand } from './fuzz/command.ts';
 import { addLabCommand } from './lab/command.ts';
 import { addLintCommand } from './lint/command.ts';
@@ -43,6 +44,7 @@ const SUBCOMMANDS_BY_HEADING: Readonly<Record<string, Subcommands>> = {
   'Write and debug Lua scripts:': {
     eval: (program) => addEvalCommand(program),
     debug: (program) => addDebugCommand(program),
+    explain: (program) => addExplainCommand(program),
     play: (program) => addPlayCommand(program),
     bundle: (program) => addBundleCommand(program),
   },

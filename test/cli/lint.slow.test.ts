@@ -48,7 +48,7 @@ describe('tidelock lint', () => {
     const file = join(mkdtempSync(join(tmpdir(), 'tidelock-lint-long-')), 'long.lua');
     onTestFinished(() => rmSync(dirname(file), { recursive: true }));
     writeFileSync(file, 'redis.call("GET", ARGV[1] > 5)\n'.repeat(2000));
-    const command = '"$0" "$1" lint "$2" 2>&1';
+    const command = '"$0" "$1" lint --all "$2" 2>&1';
     const { stdout } = await captureOutput(
       spawn('sh', ['-c', command, process.execPath, tidelock.path, file]),
     ).waitForExit();
@@ -56,8 +56,8 @@ describe('tidelock lint', () => {
     expect(stdout.trimEnd().split('\n').at(-1)).toMatch(/^1 file: \d+ errors, \d+ warnings?$/);
   });
 
-  it.concurrent('prints one line per diagnostic, and exits with code 1 if any is an error', async () => {
-    expect(await tidelock.run(['lint', at('bad.lua'), at('good.lua')])).toEqual({
+  it.concurrent('prints one line per diagnostic with --all, and exits with code 1 if any is an error', async () => {
+    expect(await tidelock.run(['lint', '--all', at('bad.lua'), at('good.lua')])).toEqual({
       code: 1,
       stdout: `${at('bad.lua')}:1:7 warning the variable 'a' is never used; remove it, or start its name with _ (unused-local)
 ${at('bad.lua')}:2:16 error ${comparison} (type-error)
@@ -66,8 +66,21 @@ ${at('bad.lua')}:2:16 error ${comparison} (type-error)
     });
   });
 
+  it.concurrent('only counts style remarks by default, but lists them and fails with --strict', async () => {
+    expect(await tidelock.run(['lint', at('deep')])).toEqual({
+      code: 0,
+      stdout: '',
+      stderr:
+        'Not listed: 1 style remark (unused-local). Add --all to see them.\n1 file: 0 errors, 0 warnings\n',
+    });
+    expect(await tidelock.run(['lint', '--strict', at('deep')])).toMatchObject({
+      code: 1,
+      stdout: expect.stringContaining('(unused-local)'),
+    });
+  });
+
   it.concurrent('searches directories for Redis scripts, but skips node_modules', async () => {
-    const { code, stdout, stderr } = await tidelock.run(['lint', at('deep')]);
+    const { code, stdout, stderr } = await tidelock.run(['lint', '--all', at('deep')]);
     expect([code, stderr]).toEqual([0, '1 file: 0 errors, 1 warning\n']);
     expect(stdout).toContain(`${at('deep/warn.lua')}:1:7 warning`);
   });
@@ -76,7 +89,7 @@ ${at('bad.lua')}:2:16 error ${comparison} (type-error)
     ['nested directories', '**/{warn,good}.lua', '2 files: 0 errors, 1 warning\n'],
     ['single characters', 'deep/w[a-c]r?.lua', '1 file: 0 errors, 1 warning\n'],
   ])('expands a glob with wildcards for %s', async (_title, pattern, stderr) => {
-    expect((await tidelock.run(['lint', at(pattern)])).stderr).toBe(stderr);
+    expect((await tidelock.run(['lint', '--all', at(pattern)])).stderr).toBe(stderr);
   });
 
   it.concurrent("reads UTF-16 files with a warning, but doesn't warn about a BOM on standard input", async () => {
@@ -99,7 +112,7 @@ ${at('bad.lua')}:2:16 error ${comparison} (type-error)
   });
 
   it.concurrent('checks a script together with its includes', async () => {
-    const { stdout, stderr } = await tidelock.run(['lint', at('parts')]);
+    const { stdout, stderr } = await tidelock.run(['lint', '--all', at('parts')]);
     expect(
       stdout,
     ).toBe(`${at('parts/part/size.lua')}:3:10 error unknown global 'call'; did you mean pcall? (unknown-global)

@@ -4,6 +4,7 @@
  */
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
+import { fromText } from '../../base/bytes.ts';
 import { describeSystemError } from '../../base/system-error.ts';
 import type { COVERAGE_DIRECTORY_ENV } from '../../embedded/engine/option/coverage-option.ts';
 import type { ScriptCoverage } from '../../embedded/scripting/coverage/script-coverage.ts';
@@ -20,6 +21,7 @@ import {
   findFiles,
   JAVASCRIPT_FILES,
 } from '../../script-tools/project/file/find-files.ts';
+import { saveScripts } from '../../script-tools/project/origin/saved-scripts.ts';
 import {
   createProjectReader,
   type Project,
@@ -83,6 +85,11 @@ export async function runWithCoverage(command: readonly string[], options: Cover
   // The command failed before it ran any script, so a report would be meaningless.
   if (scripts.length === 0 && code !== 0) return;
   const root = resolve(options.root);
+  saveScripts(
+    scripts.map(({ source }) => fromText(source)),
+    root,
+    console.error,
+  );
   const { files, strangers: unmatchedScripts } = coverageOfFiles(scripts, project(), console.error);
   if (files.length === 0) console.error(NO_FILES_MESSAGE);
   writeReports(files, project(), options);

@@ -1,5 +1,6 @@
 /** The `fuzz` subcommand and its options. */
 import { type Command, InvalidArgumentError, Option } from 'commander';
+import { RULES } from '../../script-tools/lint/rule-table.ts';
 import { addServerOptions } from '../exec/command.ts';
 import { fuzz } from './fuzz.ts';
 import { debugFinding, openFindingInPlayground } from './open-finding.ts';
@@ -8,8 +9,8 @@ const FUZZ_RULES = ['runtime-error', 'lost-expiry', 'bad-number', 'lost-in-reply
 
 function parseRules(list: string, previous: readonly string[] = []): readonly string[] {
   const rules = list.split(',').map((name) => name.trim());
-  if (rules.some((name) => !FUZZ_RULES.includes(name)))
-    throw new InvalidArgumentError(`The rules are ${FUZZ_RULES.join(', ')}.`);
+  if (rules.some((name) => !FUZZ_RULES.includes(name) && !Object.hasOwn(RULES, name)))
+    throw new InvalidArgumentError(`The rules are ${FUZZ_RULES.join(', ')}, and those of tidelock lint.`);
   return [...previous, ...rules];
 }
 
@@ -23,11 +24,16 @@ export function addFuzzCommand(program: Command): void {
     .command('fuzz')
     .summary('Find bugs in scripts by replaying the calls of your tests')
     .description(
-      "Run a command with a temporary Redis server, as exec does, and record its script calls. Then replay each call with one thing changed that production will change: a missing key, a large collection, a later time, a retry or an unusual argument.\n\nExits with code 1 if there are errors, with 2 if nothing was replayed, and otherwise with the command's code.",
+      "Run a command with a temporary Redis server, as exec does, and record its script calls. Report the scripts that crashed, and lint each script as it was sent. Then replay each call with one thing changed that production will change: a missing key, a large collection, a later time, a retry or an unusual argument.\n\nExits with code 1 if there are errors, with 2 if nothing was replayed, and otherwise with the command's code.",
     )
     .argument('[command...]', 'the command to run, such as npm test')
-    .option('--strict', 'also fail on warnings, which take an unusual argument')
-    .option('--ignore <rules>', `comma-separated rules to skip: ${FUZZ_RULES.join(', ')}`, parseRules)
+    .option('--all', 'also list failures on unlikely values, and style remarks')
+    .option('--strict', 'list everything, as --all does, and also fail on warnings')
+    .option(
+      '--ignore <rules>',
+      `comma-separated rules to skip: ${FUZZ_RULES.join(', ')}, or a lint rule`,
+      parseRules,
+    )
     .option('--packages', 'also fuzz the scripts of installed packages')
     .option('--seconds <count>', 'stop replaying after this time', parseCount, 45)
     .option('--seed <number>', 'seed for the choice of calls, and for commands such as SPOP', parseCount, 1)

@@ -1,6 +1,7 @@
 /** Chooses the recorded calls to replay. Several test processes may have recorded the same path through a script. */
 import { ManualWorld } from '../../base/world.ts';
 import type { RecordedCall } from '../../embedded/engine/script/call-recorder.ts';
+import { sha1Hex } from '../../embedded/scripting/redis-library.ts';
 import { scriptIdOf } from '../../script-tools/fuzzer/fuzzer.ts';
 
 const MAX_CALLS_PER_SCRIPT = 60;
@@ -11,20 +12,47 @@ export function rankCallsPerScript(
   seed: number,
 ): readonly (readonly RecordedCall[])[] {
   const scripts = new Map<string, Map<string, RecordedCall>>();
-  // The order of the files is arbitrary, so sort before shuffling.
-  const sorted = calls
-    .map((call) => [`${call.path} ${call.data.length} ${call.keys}`, call] as const)
-    .sort(([a], [b]) => (a < b ? -1 : 1));
-  const world = new ManualWorld({ seed });
-  for (const [, call] of sorted
-    .map(([, call]) => [world.random(), call] as const)
-    .sort(([a], [b]) => a - b)) {
+  for (const call of shuffle(calls, seed)) {
     const script = scriptIdOf(call);
     const paths = scripts.get(script) ?? new Map<string, RecordedCall>();
     const hasData = call.data.some(({ name }) => call.keys.includes(name));
-    scripts.set(script, paths.set(`${call.path} ${hasData}`, call));
+    scripts.set(script, paths.set(`${call.path} ${hasData} ${call.errorLine}`, call));
   }
-  return [...scripts.values()].map((paths) => orderByCoverage([...paths.values()]));
+  return [...scripts.values()].map((paths) => {
+    const all = [...paths.values()];
+    const failuresByLine = new Map(
+      all.filter(({ errorLine }) => errorLine).map((call) => [call.errorLine, call]),
+    );
+    return [...new Set([...orderByCoverage(all), ...failuresByLine.values()])];
+  });
+}
+
+/** Returns each call together with the calls that led to it, oldest first. Calls of other scripts are left out. */
+export function listSequences(
+  calls: readonly RecordedCall[],
+  seed: number,
+): readonly (readonly RecordedCall[])[] {
+  const sources = new Map(
+    [...new Set(calls.map(({ source }) => source))].map((source) => [sha1Hex(source), source]),
+  );
+  return shuffle(calls, seed).map((call) => [
+    ...(call.earlierCalls ?? []).flatMap((earlier) => {
+      const source = sources.get(earlier.sourceSha1);
+      return source === undefined ? [] : [{ ...earlier, source, path: [] }];
+    }),
+    call,
+  ]);
+}
+
+function shuffle(calls: readonly RecordedCall[], seed: number): readonly RecordedCall[] {
+  const world = new ManualWorld({ seed });
+  // The order of the files is arbitrary, so sort before shuffling.
+  return calls
+    .map((call) => [`${call.path} ${call.data.length} ${call.keys}`, call] as const)
+    .sort(([a], [b]) => (a < b ? -1 : 1))
+    .map(([, call]) => [world.random(), call] as const)
+    .sort(([a], [b]) => a - b)
+    .map(([, call]) => call);
 }
 
 function orderByCoverage(calls: RecordedCall[]): readonly RecordedCall[] {

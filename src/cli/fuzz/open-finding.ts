@@ -48,7 +48,7 @@ export async function debugFinding(id: string): Promise<void> {
 }
 
 export async function openFindingInPlayground(id: string): Promise<void> {
-  const { call, finding, scratch, summary } = openFinding(id);
+  const { call, finding, scriptLine, scratch, summary } = openFinding(id);
   const input = {
     script: toText(call.source),
     functionName: call.functionName ?? '',
@@ -67,5 +67,5 @@ export async function openFindingInPlayground(id: string): Promise<void> {
     keys: keys.map((key) => (expiring.has(key.name) ? { ...key, ttlMs: key.ttlMs || 1 } : key)),
   };
   scratch.close();
-  await playCall({ files: [], input, dataset, name: finding.file, caller: summary });
+  await playCall({ files: [], input, dataset, name: finding.file, caller: summary, line: scriptLine });
 }

@@ -1,8 +1,23 @@
 /** Formats the result of `tidelock fuzz`. */
 import { type FuzzFinding, formatFinding } from '../../script-tools/fuzzer/finding.ts';
+import type { SentDiagnostic } from '../../script-tools/project/check/check-sent-script.ts';
+
+export interface ReportedFinding extends FuzzFinding {
+  readonly id: number;
+  /** Whether it takes a value that nothing suggests the application would use. */
+  readonly isUnlikely: boolean;
+  /** The ID of an earlier finding that the same change causes. */
+  readonly sameCauseAs?: number;
+}
+
+export interface ReportedDiagnostic extends SentDiagnostic {
+  readonly isRemark: boolean;
+}
 
 export interface Report {
-  readonly findings: readonly FuzzFinding[];
+  readonly findings: readonly ReportedFinding[];
+  /** The linter's diagnostics for the scripts that ran. */
+  readonly diagnostics: readonly ReportedDiagnostic[];
   readonly seed: number;
   readonly scripts: number;
   readonly calls: number;
@@ -17,8 +32,10 @@ function pluralise(count: number, noun: string): string {
 
 interface SkippedSummary {
   readonly packageScriptCount: number;
-  readonly failedCallCount: number;
+  readonly unreplayableCallCount: number;
   readonly unrunScripts: readonly string[];
+  /** The number of scripts that ran but are in no file. One of them may be an "unrun" script in another form. */
+  readonly unlocatedScriptCount: number;
   readonly unrecordedKeyReplayCount: number;
   readonly untriedReplayCount: number;
 }
@@ -27,44 +44,86 @@ const MAX_LISTED_NAMES = 3;
 
 export function describeSkipped({
   packageScriptCount,
-  failedCallCount,
+  unreplayableCallCount,
   unrunScripts,
+  unlocatedScriptCount,
   unrecordedKeyReplayCount,
   untriedReplayCount,
 }: SkippedSummary): readonly string[] {
   const others =
     unrunScripts.length > MAX_LISTED_NAMES ? ` and ${unrunScripts.length - MAX_LISTED_NAMES} more` : '';
+  const unrun = `${unrunScripts.slice(0, MAX_LISTED_NAMES).join(', ')}${others}`;
   return [
     packageScriptCount > 0 &&
       `Skipped ${pluralise(packageScriptCount, 'script')} of installed packages. Add --packages to include them.`,
-    failedCallCount > 0 && `Skipped ${pluralise(failedCallCount, 'call')} that failed without any change.`,
+    unreplayableCallCount > 0 &&
+      `Skipped ${pluralise(unreplayableCallCount, 'call')} that ended differently when replayed, or didn't end.`,
     unrecordedKeyReplayCount > 0 &&
       `Skipped ${pluralise(unrecordedKeyReplayCount, 'replay')} that used an unrecorded key, because the database was too large to record. Test with fewer keys.`,
-    unrunScripts.length > 0 && `No test ran ${unrunScripts.slice(0, MAX_LISTED_NAMES).join(', ')}${others}.`,
+    unrunScripts.length > 0 &&
+      (unlocatedScriptCount === 0
+        ? `No test ran ${unrun}.`
+        : `No script that ran matches ${unrun}, and no file matches ${pluralise(unlocatedScriptCount, 'script')} that ran.`),
     untriedReplayCount > 0 &&
       `Ran out of time with ${pluralise(untriedReplayCount, 'replay')} left. Raise --seconds to run them.`,
   ].filter((text) => text !== false);
 }
 
-const formatDebugCommand = (index: number): string => `npx tidelock fuzz --debug ${index + 1}`;
+const formatDebugCommand = ({ id }: ReportedFinding): string => `npx tidelock fuzz --debug ${id}`;
 
-export function formatReport(format: 'text' | 'json', report: Report): string {
+export function formatJsonReport(report: Report): string {
+  const findings = report.findings.map((each) => ({ ...each, reproduce: formatDebugCommand(each) }));
+  return `${JSON.stringify({ ...report, findings }, undefined, 2)}\n`;
+}
+
+/** @param listsAll whether to list unlikely findings and style remarks, rather than count them */
+export function formatTextReport(report: Report, listsAll: boolean): string {
   const { findings, scripts, calls, replays, skipped, seed } = report;
-  if (format === 'json') {
-    const numbered = findings.map((each, i) => ({ id: i + 1, ...each, reproduce: formatDebugCommand(i) }));
-    return `${JSON.stringify({ ...report, findings: numbered }, undefined, 2)}\n`;
-  }
-  const errors = findings.filter(({ severity }) => severity === 'error').length;
-  const warnings = findings.length - errors;
+  const causes = findings.filter(({ sameCauseAs }) => sameCauseAs === undefined);
+  const shown = causes.filter(({ isUnlikely }) => listsAll || !isUnlikely);
+  const isListed = ({ id, sameCauseAs = id }: ReportedFinding) =>
+    shown.some((each) => each.id === sameCauseAs);
+  // A finding on the same line demonstrates the bug that the linter suspects.
+  const diagnostics = report.diagnostics.filter(
+    ({ file, line, severity }) =>
+      listsAll ||
+      !findings.some(
+        (each) => each.file === file && each.line === line && isListed(each) && each.severity <= severity,
+      ),
+  );
+  const shownDiagnostics = diagnostics.filter(({ isRemark }) => listsAll || !isRemark);
+  const errors = [...shown, ...shownDiagnostics].filter(({ severity }) => severity === 'error').length;
+  const warnings = shown.length + shownDiagnostics.length - errors;
   return [
     '',
-    ...findings.map((each, i) =>
-      each.severity === 'error'
-        ? `${formatFinding(each)}\n  To reproduce: ${formatDebugCommand(i)}\n`
-        : `${formatFinding(each)} #${i + 1}`,
+    ...shown.map((finding) => formatWithSameCause(finding, findings)),
+    ...shownDiagnostics.map(
+      ({ file, line, severity, message, rule }) => `${file}:${line}  ${severity}  ${message} (${rule})`,
     ),
-    ...(warnings > 0 ? ['', 'To reproduce a warning, pass its number to npx tidelock fuzz --debug.'] : []),
+    ...(shownDiagnostics.length > 0 ? [''] : []),
+    ...describeUnlisted(causes.length - shown.length, diagnostics.length - shownDiagnostics.length),
     ...skipped,
     `${pluralise(errors, 'error')} and ${pluralise(warnings, 'warning')} in ${pluralise(scripts, 'script')} (${pluralise(calls, 'call')}, ${pluralise(replays, 'replay')}, seed ${seed})\n`,
   ].join('\n');
+}
+
+function formatWithSameCause(finding: ReportedFinding, all: readonly ReportedFinding[]): string {
+  const others = all.filter(({ sameCauseAs }) => sameCauseAs === finding.id);
+  return [
+    formatFinding(finding),
+    ...others.map(
+      ({ file, line, message, id }) => `  Same cause: ${file}:${line}, ${message} (--debug ${id})`,
+    ),
+    `  To reproduce: ${formatDebugCommand(finding)}\n`,
+  ].join('\n');
+}
+
+function describeUnlisted(findingCount: number, remarkCount: number): readonly string[] {
+  const parts = [
+    ...(findingCount > 0
+      ? [`${pluralise(findingCount, 'failure')} on an unlikely value, such as a negative or huge number`]
+      : []),
+    ...(remarkCount > 0 ? [pluralise(remarkCount, 'style remark')] : []),
+  ];
+  return parts.length === 0 ? [] : [`Not listed: ${parts.join(', and ')}. Add --all to see them.`];
 }

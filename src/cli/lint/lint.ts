@@ -1,8 +1,15 @@
 /** `tidelock lint`: checks files, prints the diagnostics, and sets the exit code. */
 
 import type { RuleName } from '../../script-tools/lint/diagnostic/rule.ts';
-import { type LintProjectOptions, lintProject } from '../../script-tools/project/check/check-project.ts';
+import {
+  checkProject,
+  describeSkippedFiles,
+  type LintProjectOptions,
+} from '../../script-tools/project/check/check-project.ts';
+import { Linters } from '../../script-tools/project/check/config-file.ts';
+import type { FileDiagnostic } from '../../script-tools/project/check/file-diagnostic.ts';
 import { reportFatalError } from '../terminal/output.ts';
+import { condense } from './condense.ts';
 import { type FormatName, formatDiagnostics } from './format.ts';
 
 export interface LintFlags {
@@ -11,6 +18,8 @@ export interface LintFlags {
   readonly language?: string;
   readonly ignore?: readonly string[];
   readonly globals?: readonly string[];
+  readonly all?: boolean;
+  readonly strict?: boolean;
   readonly quiet?: boolean;
   readonly maxWarnings?: number;
 }
@@ -18,25 +27,43 @@ export interface LintFlags {
 /** The exit code for invalid arguments, or for files that couldn't be read. */
 const EXIT_INCOMPLETE = 2;
 
+const isError = ({ severity }: FileDiagnostic): boolean => severity === 'error';
+
 export async function lint(paths: readonly string[], flags: LintFlags): Promise<void> {
   try {
-    const { diagnostics, fileCount, failures, notices } = await lintProject(
-      paths.length === 0 ? ['.'] : paths,
-      optionsOf(flags),
-    );
-    for (const notice of notices) console.error(`Warning: ${notice}`);
-    const errors = diagnostics.filter(({ severity }) => severity === 'error');
-    const warnings = diagnostics.length - errors.length;
-    const skipped = diagnostics.filter(({ rule }) => rule === 'not-checked').length;
-    const report = formatDiagnostics(flags.format, flags.quiet === true ? errors : diagnostics);
+    const { language, ...settings } = optionsOf(flags);
+    const {
+      diagnostics,
+      fileCount,
+      failures,
+      notices,
+      skipped: skippedFiles,
+    } = await checkProject(paths.length === 0 ? ['.'] : paths, {
+      ...settings,
+      ...(language !== undefined && { language }),
+    });
+    const errors = diagnostics.filter(isError);
+    const maxWarnings = flags.maxWarnings ?? (flags.strict === true ? 0 : Number.POSITIVE_INFINITY);
+    const hasTooManyWarnings = diagnostics.length - errors.length > maxWarnings;
+    // A run that fails because of its warnings has to show them all.
+    const listsAll = flags.format !== 'text' || flags.all || flags.strict || hasTooManyWarnings;
+    const { listed, notes } = listsAll
+      ? { listed: diagnostics, notes: [] }
+      : condense(diagnostics, skippedFiles, new Linters(settings, '.'));
+    for (const notice of [...notices, ...(listsAll ? describeSkippedFiles(skippedFiles) : [])])
+      console.error(`Warning: ${notice}`);
+    const errorCount = listed.filter(isError).length;
+    const skipped = listed.filter(({ rule }) => rule === 'not-checked').length;
+    const report = formatDiagnostics(flags.format, flags.quiet === true ? listed.filter(isError) : listed);
     // Wait until the report is flushed. If stdout and stderr share a pipe, as in CI, the summary would otherwise appear
     // in the middle of a long report.
     await new Promise((resolve) => process.stdout.write(report, resolve));
     for (const failure of failures) reportFatalError(failure);
-    const summary = `${pluralise(fileCount, 'file')}: ${pluralise(errors.length, 'error')}, ${pluralise(warnings, 'warning')}`;
+    for (const note of notes) console.error(note);
+    const summary = `${pluralise(fileCount, 'file')}: ${pluralise(errorCount, 'error')}, ${pluralise(listed.length - errorCount, 'warning')}`;
     if (skipped > 0) console.error(`${summary} (${pluralise(skipped, 'script')} not fully checked)`);
     else if (flags.format === 'text') console.error(summary);
-    if (errors.length > 0 || warnings > (flags.maxWarnings ?? Number.POSITIVE_INFINITY)) process.exitCode = 1;
+    if (errors.length > 0 || hasTooManyWarnings) process.exitCode = 1;
     if (failures.length > 0) process.exitCode = EXIT_INCOMPLETE;
   } catch (error) {
     reportFatalError(error);

@@ -12,14 +12,18 @@ import type { RecordedScript } from '../../embedded/portable/record/usage-record
 import type { Target } from '../../embedded/portable/target/target-types.ts';
 import { REDIS_CALL_PATTERN } from '../../script-tools/project/check/redis-lua.ts';
 import type { EmbeddedScript } from '../../script-tools/project/embedded/embedded-script.ts';
+import { toCompactText } from '../../script-tools/project/embedded/match-script.ts';
 import { isSourceFile } from '../../script-tools/project/embedded/read-source-files.ts';
 import { DEFAULT_EXCLUDED_GLOBS, JAVASCRIPT_FILES } from '../../script-tools/project/file/find-files.ts';
+import {
+  findScriptPackages,
+  readPackageNameAndVersion,
+} from '../../script-tools/project/origin/installed-package.ts';
 import { createProjectReader, type Project } from '../../script-tools/project/project.ts';
 import type { TlsOptions } from '../data/connection.ts';
 import { parseServerOption } from '../data/server-url.ts';
 import { NOTHING_RAN_MESSAGE, runAndCollectFiles, type TestServerOptions } from '../exec/test-run.ts';
 import { checkScripts, findingsOf, resultsOf, type ScriptLocation, type ScriptLocator } from './finding.ts';
-import { findScriptPackages } from './installed-package.ts';
 import { watchServer } from './monitor.ts';
 import { type FormatName, formatReport, type UnrunScript } from './report.ts';
 
@@ -81,7 +85,7 @@ export async function checkPortability(command: readonly string[], options: Port
   const judged = checkScripts(scripts, targets);
   const findings = findingsOf(judged, placesFor);
   const results = resultsOf(judged, placesFor, targets);
-  const report = { targets, findings, results, notRun: findUnrunScripts(project(), places) };
+  const report = { targets, findings, results, notRun: findUnrunScripts(project(), [...places.keys()]) };
   const text = formatReport(format, report);
   if (output === undefined) process.stdout.write(text);
   else writeReport(output, text);
@@ -110,7 +114,7 @@ export function writeReport(file: string, text: string): void {
 }
 
 /** Locates each script's source: in the project's files, in a package, or in neither. */
-export function locateScripts(
+function locateScripts(
   scripts: readonly Pick<RecordedScript, 'source'>[],
   project: Project,
   root: string,
@@ -145,7 +149,8 @@ export function locateScripts(
   const strangers = [...places].filter(([, files]) => files.length === 0).map(([source]) => source);
   const packages = findScriptPackages(strangers, root);
   for (const source of strangers) {
-    const name = packages.get(source);
+    const directory = packages.get(source);
+    const name = directory && readPackageNameAndVersion(directory);
     const kind = name === undefined ? 'elsewhere' : 'package';
     const textOf = (line: number): string => source.split('\n')[line - 1] ?? '';
     places.set(source, [
@@ -164,7 +169,7 @@ export function locateScripts(
 const MAX_SCRIPT_PREVIEW_LENGTH = 40;
 
 /** Uses a script's first line of code as its name. This is for scripts that weren't found in any file. */
-export function previewScript(source: string): string {
+function previewScript(source: string): string {
   const code = source.split('\n').find((line) => /^\s*[a-z_]/i.test(line)) ?? '';
   return `'${code.trim().slice(0, MAX_SCRIPT_PREVIEW_LENGTH)}…'`;
 }
@@ -194,19 +199,24 @@ const firstLineNumberOf = ({ file, origins }: EmbeddedScript): number =>
 
 /**
  * Finds the project's scripts that never ran.
- * @param places the locations of the scripts that did run
+ * @param sources the text of the scripts that did run
  */
-export function findUnrunScripts(
-  project: Project,
-  places: ReadonlyMap<string, readonly ScriptLocation[]>,
-): readonly UnrunScript[] {
-  const ranFiles = new Set([...places.values()].flat().map(({ name }) => name));
-  const ranScripts = new Set([...places.keys()].flatMap((source) => findBestMatches(source, project)));
+export function findUnrunScripts(project: Project, sources: readonly string[]): readonly UnrunScript[] {
+  const ranFiles = new Set(
+    sources.flatMap((source) => project.findSourceFiles(source)).map(({ path }) => path),
+  );
+  const ranScripts = new Set(sources.flatMap((source) => findBestMatches(source, project)));
+  const ranCode = sources.map((source) => toCompactText(source).text);
+  // A string that isn't sent by itself has run if a script contains it, even if the map credits another copy of it.
+  const ranAsPiece = ({ isSentToRedis, fragments }: EmbeddedScript): boolean => {
+    const parts = fragments.flatMap((each) => (each.kind === 'known' ? toCompactText(each.value).text : []));
+    return !isSentToRedis && ranCode.some((code) => parts.every((part) => code.includes(part)));
+  };
   const files = project.luaFiles
     .filter(({ path, source }) => !ranFiles.has(path) && REDIS_CALL_PATTERN.test(source))
     .map(({ path }) => ({ name: path, file: path, line: 1 }));
   const embedded = project.scripts
-    .filter((script) => script.isCertainlyLua && !ranScripts.has(script))
+    .filter((script) => script.isCertainlyLua && !ranScripts.has(script) && !ranAsPiece(script))
     .map((script) => ({
       name: formatScriptName(script, project),
       file: script.file,

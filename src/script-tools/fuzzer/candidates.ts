@@ -10,6 +10,7 @@ import {
   timestampUnitMsOf,
   typeOfKey,
 } from './change.ts';
+import { stringsIn } from './oracle.ts';
 import type { ExecutedCommand, Run, ScratchEngine } from './scratch-engine.ts';
 
 /** A change, and a name for it that is the same for the equivalent change of another call of the script. */
@@ -21,16 +22,29 @@ const CALL_REPEAT_COUNT = 100;
 /** A call may have thousands of keys, fields or arguments. The first few stand for the rest. */
 const MAX_CANDIDATE_KEYS = 20;
 const MAX_CANDIDATE_FIELDS = 12;
-const MAX_CANDIDATE_ARGS = 16;
+const MAX_CANDIDATE_ARGS = 48;
+const MAX_CANDIDATE_VALUES = 4;
 
-/** The last of these has 16 digits. A double holds it exactly, but `tostring` and `cjson` only print 14. */
-const EDGE_CASE_NUMBERS = ['0', '-1', String(LARGE_COLLECTION_SIZE), '1000000000000001'];
+/** A number of 16 digits. A double holds it exactly, but `tostring` and `cjson` only print 14. */
+const HUGE_NUMBER = '1000000000000001';
+const EDGE_CASE_NUMBERS = ['0', '-1', String(LARGE_COLLECTION_SIZE), HUGE_NUMBER];
 const EDGE_CASE_STRINGS = ['', fromText('é😀')];
+/** For `null` and `undefined`, ioredis sends an empty string. `String()` and template literals produce the others. */
+const NULL_ARGUMENTS = ['', 'null', 'undefined'];
+
+/** Matches the tokens of JSON that matter here: a string, and the integer that is its value if it names a property. */
+const JSON_PROPERTY_PATTERN = /"((?:[^"\\]|\\.)*)"(?:(\s*:\s*)\d+(?![\d.eE]))?/g;
 
 /** Commands whose reply grows with a collection, although it is a number. */
 const COUNTING_COMMANDS = /^(?:llen|[sz]card|[hx]len|zcount)$/;
 /** Commands whose reply is an array that doesn't grow with the collection. */
 const FIXED_SIZE_COMMANDS = /^(?:hmget|smismember|zmscore)$/;
+
+const MEMBER_LOOKUP_COMMANDS: Readonly<Record<string, string>> = {
+  list: 'LPOS',
+  set: 'SISMEMBER',
+  zset: 'ZSCORE',
+};
 
 /** Lists the changes of the situation. `scratch` must hold the call's data. */
 export function* stateChanges(
@@ -65,7 +79,10 @@ export function* stateChanges(
     // A hash with fields that the script names is a record, which doesn't grow.
     if (whole !== undefined && canGrow && !fields.some((field) => appearsInSource(field, call.source)))
       yield [`large ${role} ${whole.line}`, { kind: 'large', key, size: LARGE_COLLECTION_SIZE }];
+    for (const [site, change] of storedNumberChanges(key, { call, reads, scratch }))
+      yield [`${site} ${role}`, change];
   }
+  yield* missingGroupChanges(call, run, scratch);
   const readsClock =
     run.commands.some(({ name }) => name === 'time') ||
     call.args.some((argument) => timestampUnitMsOf(argument, call.nowMs) !== undefined);
@@ -73,6 +90,89 @@ export function* stateChanges(
   if (run.commands.some(({ isWrite }) => isWrite))
     for (const repeatCount of [1, CALL_REPEAT_COUNT])
       yield [`repeated ${repeatCount}`, { kind: 'repeated', repeatCount }];
+}
+
+/**
+ * Removes several keys of one kind, as eviction or a cleanup job does. Keys are of one kind if they have the same type,
+ * and either the same line first uses them or their names differ only in numbers.
+ */
+function* missingGroupChanges(
+  call: ReplayableCall,
+  { commands }: Run,
+  scratch: ScratchEngine,
+): Iterable<Candidate> {
+  const existing = new Set(call.data.map(({ name }) => name));
+  const groups = new Map<string, { readonly line: number; readonly keys: ByteString[] }>();
+  for (const { line, keys } of commands)
+    for (const key of keys.filter((each) => existing.delete(each)))
+      for (const kind of [`line ${line}`, `name ${key.replace(/\d+/g, '0')}`]) {
+        const id = `${typeOfKey(scratch, key)} ${kind}`;
+        const group = groups.get(id) ?? { line, keys: [] };
+        groups.set(id, group);
+        group.keys.push(key);
+      }
+  // A script may handle the case that all are missing, so also leave one.
+  for (const { line, keys: all } of new Map(
+    [...groups.values()].map((each) => [each.keys.join(), each]),
+  ).values())
+    for (const [i, keys] of [all, all.slice(1), all.slice(0, -1)].entries())
+      if (keys.length > 1) yield [`missing group ${line} ${i}`, { kind: 'missing-keys', keys }];
+}
+
+interface KeyUse {
+  readonly call: ReplayableCall;
+  /** The commands that the call ran on the key. */
+  readonly reads: readonly ExecutedCommand[];
+  readonly scratch: ScratchEngine;
+}
+
+/** Enlarges an integer that the script reads: a whole value, or a property in JSON. */
+function* storedNumberChanges(key: ByteString, { call, reads, scratch }: KeyUse): Iterable<Candidate> {
+  const type = typeOfKey(scratch, key);
+  for (const { field, from } of valuesRead(key, { call, reads, scratch })) {
+    const change = { kind: 'stored-number', key, from, ...(field !== undefined && { field }) } as const;
+    const site = `number ${field !== undefined && appearsInSource(field, call.source) ? field : ''}`;
+    // An integer in a collection is the ID of something else, and a timestamp is never huge.
+    const isCounter =
+      (type === 'string' || type === 'hash') && timestampUnitMsOf(from, call.nowMs) === undefined;
+    if (isCounter && /^\d+$/.test(from))
+      yield [site, { ...change, to: bytes(HUGE_NUMBER), isUserData: false }];
+    const properties = /^[[{]/.test(from) ? [...from.matchAll(JSON_PROPERTY_PATTERN)] : [];
+    const integers = properties.filter(({ 2: colon }) => colon !== undefined).slice(0, MAX_CANDIDATE_VALUES);
+    for (const { index, 0: text, 1: name = '', 2: colon } of integers) {
+      const to = bytes(
+        `${from.slice(0, index)}"${name}"${colon}${HUGE_NUMBER}${from.slice(index + text.length)}`,
+      );
+      const isUserData = !call.source.includes(`.${name}`) && !appearsInSource(bytes(name), call.source);
+      yield [`${site} ${isUserData || name}`, { ...change, to, isUserData }];
+    }
+  }
+}
+
+/** Returns the stored values of a key that a call has read or incremented. */
+function valuesRead(
+  key: ByteString,
+  { reads, scratch }: KeyUse,
+): readonly { readonly field?: ByteString; readonly from: ByteString }[] {
+  const type = typeOfKey(scratch, key);
+  if (type === 'string') return [{ from: scratch.send('GET', key) as ByteString }];
+  if (type === 'hash') {
+    const fields = fieldsOf(key, scratch);
+    const incremented = fields.filter((field) =>
+      reads.some(({ name, argv }) => name === 'hincrby' && argv[2] === field),
+    );
+    return [...new Set([...fieldsRead(reads, fields).keys(), ...incremented])]
+      .slice(0, MAX_CANDIDATE_FIELDS)
+      .map((field) => ({ field, from: scratch.send('HGET', key, field) as ByteString }));
+  }
+  const find = MEMBER_LOOKUP_COMMANDS[type];
+  if (find === undefined) return [];
+  const replies = reads.flatMap(({ reply }) => stringsIn(reply)).slice(0, MAX_CANDIDATE_VALUES);
+  const isMember = (member: string): boolean => {
+    const reply = scratch.send(find, key, member);
+    return type === 'set' ? reply === 1 : reply !== null;
+  };
+  return replies.filter(isMember).map((member) => ({ from: bytes(member) }));
 }
 
 /** Returns the hash fields and sorted set members that a script has read, each with the line that did so. */
@@ -112,5 +212,27 @@ export function* argumentChanges({ args, nowMs }: ReplayableCall): Iterable<Cand
     for (const [i, value] of values.entries())
       if (value !== argument)
         yield [`argument ${index} ${i}`, { kind: 'argument', index, value: bytes(value) }];
+    for (const value of NULL_ARGUMENTS)
+      if (value !== argument && argument !== '' && !values.includes(value))
+        yield [
+          `argument ${index} null ${value}`,
+          { kind: 'argument', index, value: bytes(value), isNull: true },
+        ];
   }
+}
+
+/** Lists the changes that a script may survive while it stores something that breaks a later call. */
+export function* changesToFollow(call: ReplayableCall): Iterable<Candidate> {
+  for (const [site, change] of argumentChanges(call))
+    if (
+      change.kind === 'argument' &&
+      isNumeric(call.args[change.index] ?? '') &&
+      /^0?$|\.5$/.test(change.value)
+    )
+      yield [site, change];
+  for (const [i, { name: key }] of call.data.slice(0, MAX_CANDIDATE_KEYS).entries())
+    yield [
+      `missing ${call.keys.includes(key) ? call.keys.indexOf(key) : `other ${i}`}`,
+      { kind: 'missing-key', key },
+    ];
 }

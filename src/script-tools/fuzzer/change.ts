@@ -3,11 +3,14 @@ import { type ByteString, bytes } from '../../base/bytes.ts';
 import { isArrayReply, MapReply, type Reply, SetReply, type Status } from '../../base/reply.ts';
 import type { ReplayableCall } from '../../embedded/engine/script/call-recorder.ts';
 import type { ScratchEngine } from './scratch-engine.ts';
-import { formatDuration, quote } from './text.ts';
+import { formatDuration, listValues, quote } from './text.ts';
 
 export type Change =
   | { readonly kind: 'none' }
+  /** No change either: the call already failed in the test. */
+  | { readonly kind: 'recorded' }
   | { readonly kind: 'missing-key'; readonly key: ByteString }
+  | { readonly kind: 'missing-keys'; readonly keys: readonly ByteString[] }
   | { readonly kind: 'missing-field'; readonly key: ByteString; readonly field: ByteString }
   /** The clock moves to the key's last millisecond, or to the one after it. */
   | { readonly kind: 'expiring' | 'expired'; readonly key: ByteString; readonly ms: number }
@@ -15,7 +18,27 @@ export type Change =
   | { readonly kind: 'large'; readonly key: ByteString; readonly size: number }
   /** The call has already run `repeatCount` times. */
   | { readonly kind: 'repeated'; readonly repeatCount: number }
-  | { readonly kind: 'argument'; readonly index: number; readonly value: ByteString };
+  | {
+      readonly kind: 'argument';
+      readonly index: number;
+      readonly value: ByteString;
+      readonly isNull?: boolean;
+    }
+  | StoredNumberChange
+  /** The change was made to an earlier call, and its effect is already in this call's data. */
+  | { readonly kind: 'earlier'; readonly call: ReplayableCall; readonly change: Change };
+
+/** Replaces a string, a hash value or a member with one that contains a large number. */
+interface StoredNumberChange {
+  readonly kind: 'stored-number';
+  readonly key: ByteString;
+  /** The field, if the key is a hash. */
+  readonly field?: ByteString;
+  readonly from: ByteString;
+  readonly to: ByteString;
+  /** Whether the number is a JSON property that the script doesn't mention, and so merely carries along. */
+  readonly isUserData: boolean;
+}
 
 export const DAY_MS = 86_400_000;
 
@@ -29,17 +52,27 @@ export function stepLimit({ kind }: Change, { data }: ReplayableCall): number {
   return data.reduce((steps, { payload }) => steps + STEPS_PER_BYTE * payload.length, MAX_STEPS);
 }
 
-/** @param argNames the names that the script gives its arguments */
-export function describeChange(
-  change: Change,
-  { args }: ReplayableCall,
-  argNames: readonly string[],
-): string {
+export interface ScriptNames {
+  /** Returns the names that a script gives its arguments. */
+  argumentsOf(call: ReplayableCall): readonly string[];
+  fileOf(call: ReplayableCall): string;
+}
+
+export function describeChange(change: Change, call: ReplayableCall, names: ScriptNames): string {
+  const { keys, args } = call;
   switch (change.kind) {
     case 'none':
       return 'the call is replayed unchanged';
+    case 'recorded':
+      return `your tests call it with KEYS [${listValues(keys.map(quote))}] and ARGV [${listValues(args.map(quote))}]`;
     case 'missing-key':
       return `${quote(change.key)} is missing`;
+    case 'missing-keys':
+      return `the keys ${listValues(change.keys.map(quote))} are all missing`;
+    case 'stored-number':
+      return `${change.field === undefined ? '' : `${quote(change.field)} in `}${quote(change.key)} contains ${quote(change.to)} instead of ${quote(change.from)}`;
+    case 'earlier':
+      return `${describeChange(change.change, change.call, names)} in an earlier call of ${names.fileOf(change.call)}`;
     case 'missing-field':
       return `${quote(change.field)} is missing from ${quote(change.key)}`;
     case 'expiring':
@@ -56,10 +89,28 @@ export function describeChange(
         : `the call is repeated ${change.repeatCount} times`;
     case 'argument': {
       const { index, value } = change;
-      const name = /^(?:arg\d*)?$/.test(argNames[index] ?? '') ? '' : ` (${argNames[index]})`;
-      return `ARGV[${index + 1}]${name} is ${quote(value)} instead of ${quote(args[index] ?? '')}`;
+      const name = names.argumentsOf(call)[index] ?? '';
+      const label = name === '' ? describePosition(index, args) : ` (${name})`;
+      const origin = change.isNull === true && value === '' ? ' (null or undefined)' : '';
+      return `ARGV[${index + 1}]${label} is ${quote(value)}${origin} instead of ${quote(args[index] ?? '')}`;
     }
   }
+}
+
+/** In a longer list, an argument is hard to find by its position. */
+const MAX_COUNTABLE_ARGUMENTS = 6;
+
+/** In a list of names and values, the previous argument says what this one is. */
+function describePosition(index: number, args: readonly ByteString[]): string {
+  const previous = args[index - 1] ?? '';
+  return args.length > MAX_COUNTABLE_ARGUMENTS && /^[a-z][a-z_]+$/i.test(previous)
+    ? ` (after ${quote(previous)})`
+    : '';
+}
+
+/** Returns the keys that a change is about. */
+export function changedKeys(change: Change): readonly ByteString[] {
+  return 'keys' in change ? change.keys : 'key' in change ? [change.key] : [];
 }
 
 /** Loads a call's data into the engine and applies a change. Returns the call to run. */
@@ -72,7 +123,11 @@ export function applyChange(
   scratch.load(call);
   switch (change.kind) {
     case 'missing-key':
-      scratch.send('DEL', change.key);
+    case 'missing-keys':
+      scratch.send('DEL', ...changedKeys(change));
+      break;
+    case 'stored-number':
+      replaceValue(scratch, change);
       break;
     case 'missing-field':
       scratch.send(typeOfKey(scratch, change.key) === 'hash' ? 'HDEL' : 'ZREM', change.key, change.field);
@@ -88,6 +143,20 @@ export function applyChange(
       return { ...call, args: call.args.with(change.index, change.value) };
   }
   return call;
+}
+
+function replaceValue(scratch: ScratchEngine, { key, from, to, field = from }: StoredNumberChange): void {
+  const type = typeOfKey(scratch, key);
+  if (type === 'string') scratch.send('SET', key, to, 'KEEPTTL');
+  if (type === 'list') scratch.send('LSET', key, scratch.send('LPOS', key, from) as number, to);
+  if (type === 'hash') scratch.send('HSET', key, field, to);
+  if (type === 'set' && scratch.send('SADD', key, to) === 1) scratch.send('SREM', key, from);
+  if (type === 'zset' && scratch.send('ZADD', key, scoreOf(scratch, key, from), to) === 1)
+    scratch.send('ZREM', key, from);
+}
+
+function scoreOf(scratch: ScratchEngine, key: ByteString, member: string): string {
+  return String((scratch.send('ZSCORE', key, member) as { value: number }).value);
 }
 
 /** The units in which clients pass the time, in milliseconds: seconds, milliseconds and microseconds. */
@@ -173,8 +242,7 @@ function growCollection(scratch: ScratchEngine, key: ByteString, size: number): 
     type
   ] as CollectionCommands;
   const [member = '', value = ''] = elementsIn(scratch.send(...readCommand(key))) as readonly string[];
-  const second =
-    type === 'zset' ? String((scratch.send('ZSCORE', key, member) as { value: number }).value) : value;
+  const second = type === 'zset' ? scoreOf(scratch, key, member) : value;
   const [, head = `${member}:`, tail = ''] =
     /^(.*?)\d+(\D*)$/s.exec(member.length > 1000 ? '' : member) ?? [];
   for (let i = scratch.send(countCommand, key) as number; i < size; i += GROWTH_BATCH_SIZE) {

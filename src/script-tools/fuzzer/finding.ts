@@ -20,23 +20,24 @@ export type FuzzRule =
 
 /** A bug that the fuzzer has found. */
 export interface FuzzFinding {
-  /** The file that contains the line. For a script that isn't in the project, this is its package or its first words. */
+  /** The file that contains the line. For a line that is in no file, this is a saved copy of the script. */
   readonly file: string;
   /** The line in that file, starting at 1. */
   readonly line: number;
   /** The kind of bug. */
   readonly rule: FuzzRule;
-  /** `warning` if it takes an unusual argument, which callers can check, and otherwise `error`. */
+  /** `warning` if it takes an unusual argument or stored value, which your code can check, and otherwise `error`. */
   readonly severity: 'error' | 'warning';
   /** A description of the bug. */
   readonly message: string;
   /** The one change that causes the bug, such as `"stock" is missing`. */
   readonly change: string;
+  /** If `message` names no command: the command whose reply most likely led to the bug, such as `GET "stock" returned nil`. */
+  readonly after?: string;
   /** The keys that the script had changed when it ended or failed, one description for each. */
   readonly leftBehind: readonly string[];
 }
 
-/** Formats a finding. A warning takes one line. */
 export function formatFinding({
   file,
   line,
@@ -44,15 +45,14 @@ export function formatFinding({
   severity,
   message,
   change,
+  after,
   leftBehind,
 }: FuzzFinding): string {
-  const isPartial = rule === 'runtime-error' && leftBehind.length > 0;
-  if (severity === 'warning')
-    return `${file}:${line}  warning  if ${change}${isPartial ? ', after a write' : ''}: ${message} (${rule})`;
-  const label = isPartial ? 'Not rolled back' : 'Left behind';
+  const label = rule === 'runtime-error' ? 'Not rolled back' : 'Left behind';
   return [
-    `${file}:${line}  error  ${message} (${rule})`,
+    `${file}:${line}  ${severity}  ${message} (${rule})`,
     `  When ${change}.`,
+    ...(after === undefined ? [] : [`  After ${after}.`]),
     ...leftBehind.map((text) => `  ${label}: ${text}`),
   ].join('\n');
 }

@@ -8,13 +8,14 @@ import { RealWorld } from '../../base/world.ts';
 import { Engine } from '../../embedded/engine/engine.ts';
 import { CallRecorder, type RecordedCall } from '../../embedded/engine/script/call-recorder.ts';
 import { Linters } from '../project/check/config-file.ts';
+import { isIgnoredInText } from '../project/check/source-comment.ts';
 import { bigintsToNumbers, type ScriptClient } from '../typed-script/call.ts';
 import { type FilePart, locateLine } from '../typed-script/error-location.ts';
 import { isNumeric, isPlainText } from './candidates.ts';
 import { type Change, DAY_MS, timestampUnitMsOf } from './change.ts';
 import { type FuzzFinding, formatFinding } from './finding.ts';
 import { Fuzzer, type FuzzerOptions, type Seed } from './fuzzer.ts';
-import { isIgnored, toFinding } from './locate.ts';
+import { toFinding } from './locate.ts';
 import type { FuzzScriptOptions } from './option.ts';
 
 type Script<Args extends readonly unknown[]> = ((client: ScriptClient, ...args: Args) => Promise<unknown>) & {
@@ -53,13 +54,13 @@ export async function fuzzInTest<Args extends readonly unknown[], Reply>(
       throw new Error(
         'fuzzScript could not replay the call: pass a typed script, and a call of it that succeeds',
       );
-    for (const trial of fuzzer.planTrials()) fuzzer.runTrial(trial);
+    for (const trial of fuzzer.planTrials()) if (appliesToTypedCall(trial.change)) fuzzer.runTrial(trial);
     if (fast !== undefined)
       for (const each of fuzzer.seeds) searchRandomly(fuzzer, each, { fast, runs, seed });
     const findings = fuzzer.failingCases
       .filter(
         ({ seed, fault: { rule, line } }) =>
-          !ignore.includes(rule) && !isIgnored(toText(seed.call.source), rule, line),
+          !ignore.includes(rule) && !isIgnoredInText(toText(seed.call.source), rule, line),
       )
       .map((found) => toFinding(fuzzer.shrink(found), locateLine(found.fault.line, script.files ?? [])))
       .filter(({ file, rule }) => !settings.isRuleOff(file, rule));
@@ -71,6 +72,11 @@ export async function fuzzInTest<Args extends readonly unknown[], Reply>(
   } finally {
     fuzzer.close();
   }
+}
+
+/** A typed function never sends `null` for a number, and a made-up stored value would break any invariant. */
+function appliesToTypedCall(change: Change): boolean {
+  return change.kind !== 'stored-number' && !(change.kind === 'argument' && change.isNull === true);
 }
 
 async function recordCall<Args extends readonly unknown[]>(

@@ -1,22 +1,18 @@
 /**
  * Replays recorded calls, each with one change. It first replays them unchanged to learn what is normal, so a fault
- * only counts if the change causes it. It keeps one case for each line and rule, and shrinks that.
+ * only counts if the change causes it, or if the script crashed in the test.
+ * It keeps one case for each line and rule, and shrinks that.
  */
 import type { ByteString } from '../../base/bytes.ts';
 import type { RecordedCall, ReplayableCall, StoredKey } from '../../embedded/engine/script/call-recorder.ts';
 import { Baseline, keyRoleOf, writtenKeys } from './baseline.ts';
-import { argumentChanges, type Candidate, stateChanges } from './candidates.ts';
-import {
-  applyChange,
-  type Change,
-  COMMANDS_BY_COLLECTION_TYPE,
-  elementsIn,
-  stepLimit,
-  typeOfKey,
-} from './change.ts';
-import { type Expectations, type Fault, findFaults } from './oracle.ts';
+import { argumentChanges, type Candidate, changesToFollow, stateChanges } from './candidates.ts';
+import { applyChange, type Change, COMMANDS_BY_COLLECTION_TYPE, stepLimit, typeOfKey } from './change.ts';
+import { describeKey, describeLastUse } from './describe-run.ts';
+import { IMPORTANCES, type Importance, rateImportance } from './importance.ts';
+import { type Expectations, type Fault, faultIdOf, findFaults } from './oracle.ts';
 import { type Run, ScratchEngine } from './scratch-engine.ts';
-import { formatDuration, quote } from './text.ts';
+import { SequenceReplayer } from './sequence.ts';
 
 /** Identifies the script of a call. Each function of a library is a script of its own. */
 export function scriptIdOf({ functionName, source }: ReplayableCall): string {
@@ -38,8 +34,15 @@ export interface Trial {
   readonly change: Change;
 }
 
+/** A change to the first of some consecutive calls. */
+export interface SequenceTrial {
+  readonly calls: readonly RecordedCall[];
+  readonly change: Change;
+}
+
 export interface FailingCase extends Trial {
   readonly fault: Fault;
+  readonly importance: Importance;
 }
 
 /** A shrunk case. */
@@ -47,6 +50,8 @@ export interface Reproduction extends FailingCase {
   /** The call that shows the fault, with the change applied. */
   readonly changedCall: ReplayableCall;
   readonly leftBehind: readonly string[];
+  /** The command whose reply most likely led to the fault, unless the fault names a command itself. */
+  readonly after: string | undefined;
 }
 
 export interface FuzzerOptions {
@@ -62,38 +67,56 @@ const TRIALS_PER_SLOW_CHANGE = 2;
 const SMALL_COLLECTION_SIZE = 20;
 const MAX_LEFT_BEHIND_KEYS = 5;
 
-const faultIdOf = ({ rule, line }: Fault): string => `${rule} ${rule === 'endless-loop' ? '' : line}`;
+/** Of the changes that cause the same fault, these are the easiest to understand, in this order. Others come between. */
+const SIMPLICITY: Partial<Record<Change['kind'], number>> = {
+  recorded: -1,
+  'missing-keys': 1,
+  'stored-number': 2,
+  earlier: 3,
+};
 
-export const isWarning = ({ change, fault }: FailingCase): boolean =>
-  change.kind === 'argument' && fault.rule !== 'invariant';
+/** Sorts the case that is best to report first. */
+export function compareCases(a: FailingCase, b: FailingCase): number {
+  return (
+    IMPORTANCES.indexOf(a.importance) - IMPORTANCES.indexOf(b.importance) ||
+    (SIMPLICITY[a.change.kind] ?? 0) - (SIMPLICITY[b.change.kind] ?? 0)
+  );
+}
 
 export class Fuzzer {
   readonly #options: FuzzerOptions;
   readonly #engines = new Map<ReplayableCall['compat'], ScratchEngine>();
   readonly #baseline = new Baseline();
   readonly #failingCases = new Map<string, FailingCase>();
+  readonly #sequenceReplayer = new SequenceReplayer();
   readonly seeds: Seed[] = [];
 
   constructor(options: FuzzerOptions) {
     this.#options = options;
   }
 
-  /** Replays a call unchanged. Returns false if it fails even so, as in a test of error handling. */
+  /** Replays a call unchanged. Returns false if it doesn't end, or ends differently from the recorded call. */
   addSeed(call: RecordedCall): boolean {
     const scratch = this.#scratchFor(call);
     const script = scriptIdOf(call);
     scratch.load(call);
     const run = scratch.run(call, stepLimit({ kind: 'none' }, call));
-    if (run.outcome.kind !== 'returned' && run.outcome.kind !== 'raised') return false;
+    const { kind } = run.outcome;
+    const errorLine = kind === 'returned' ? undefined : run.line;
+    if (kind === 'stopped' || kind === 'refused' || errorLine !== call.errorLine) return false;
     const faults = this.#findFaults(call, run, { mustExpire: () => false, mayRoundIntegers: false });
     const minimalCall = { ...call, data: usedKeys(call.data, run, scratch) };
     const seed = { script, call, minimalCall, run, faults };
+    if (kind === 'failed') {
+      this.#recordCase({ seed, change: { kind: 'recorded' } }, faults[0] as Fault, run);
+      return true;
+    }
     this.seeds.push(seed);
     this.#baseline.addRun(script, call, run, scratch);
     // A test sees its own reply, but rarely notices a spoiled number.
     for (const fault of faults)
       if (fault.rule === 'bad-number' || fault.rule === 'invariant')
-        this.#recordCase({ seed, change: { kind: 'none' }, fault });
+        this.#recordCase({ seed, change: { kind: 'none' } }, fault, run);
     // Learn which fields the script gives a hash that it creates, even if no test has made it create one.
     for (const key of [...writtenKeys(run).keys()]
       .filter((key) => typeOfKey(scratch, key) === 'hash')
@@ -134,6 +157,38 @@ export class Fuzzer {
     return ranked.sort(([a], [b]) => a - b).map(([, trial]) => trial);
   }
 
+  /** Lists the trials that follow a change through consecutive calls. Each is tried on a few sequences for each pair of scripts. */
+  planSequenceTrials(sequences: readonly (readonly RecordedCall[])[]): readonly SequenceTrial[] {
+    const numbers = new Map<string, number>();
+    const numberOf = (call: RecordedCall): number => {
+      const script = scriptIdOf(call);
+      if (!numbers.has(script)) numbers.set(script, numbers.size);
+      return numbers.get(script) as number;
+    };
+    const counts = new Map<string, number>();
+    const ranked: (readonly [rank: number, trial: SequenceTrial])[] = [];
+    for (const sequence of sequences)
+      for (const [i, first] of sequence.slice(0, -1).entries()) {
+        const pair = `${numberOf(first)} ${numberOf(sequence.at(-1) as RecordedCall)}`;
+        for (const [site, change] of changesToFollow(first)) {
+          const rank = counts.get(`${pair} ${site}`) ?? 0;
+          counts.set(`${pair} ${site}`, rank + 1);
+          if (rank < TRIALS_PER_SLOW_CHANGE) ranked.push([rank, { calls: sequence.slice(i), change }]);
+        }
+      }
+    return ranked.sort(([a], [b]) => a - b).map(([, trial]) => trial);
+  }
+
+  runSequenceTrial({ calls, change }: SequenceTrial): void {
+    const first = calls[0] as RecordedCall;
+    const failure = this.#sequenceReplayer.follow(this.#scratchFor(first), calls, change);
+    if (failure === undefined) return;
+    const { call, run, faults } = failure;
+    const seed = { script: scriptIdOf(call), call, minimalCall: call, run, faults: [] };
+    for (const fault of faults)
+      this.#recordCase({ seed, change: { kind: 'earlier', call: first, change } }, fault, run);
+  }
+
   /** If tests only call a script on missing keys, there is nothing to change. So also start from what it leaves behind. */
   #createFollowUpSeeds(): readonly Seed[] {
     const done = new Set(
@@ -163,8 +218,9 @@ export class Fuzzer {
   /** Runs a trial, and keeps the cases that it finds. Returns false if it had to be skipped. */
   runTrial(trial: Trial): boolean {
     const { seed, change } = trial;
-    const faults = this.faultsOf(trial);
-    if (faults === undefined) return false;
+    const replayed = this.#replay(trial);
+    if (replayed === undefined) return false;
+    const { faults, run } = replayed;
     if (faults.length === 0) return true;
     const excused =
       change.kind === 'large'
@@ -174,13 +230,16 @@ export class Fuzzer {
           })
         : [];
     for (const fault of faults)
-      if (!excused?.some((each) => faultIdOf(each) === faultIdOf(fault)))
-        this.#recordCase({ seed, change, fault });
+      if (!excused?.some((each) => faultIdOf(each) === faultIdOf(fault))) this.#recordCase(trial, fault, run);
     return true;
   }
 
   /** Returns the faults that a change causes, or undefined if the changed call uses a key that wasn't recorded. */
-  faultsOf({ seed, change }: Trial): readonly Fault[] | undefined {
+  faultsOf(trial: Trial): readonly Fault[] | undefined {
+    return this.#replay(trial)?.faults;
+  }
+
+  #replay({ seed, change }: Trial): { readonly run: Run; readonly faults: readonly Fault[] } | undefined {
     const scratch = this.#scratchFor(seed.call);
     let call = applyChange(scratch, seed.minimalCall, change);
     let run = scratch.run(call, stepLimit(change, call));
@@ -198,9 +257,11 @@ export class Fuzzer {
       return undefined;
     const mustExpire = (key: ByteString): boolean =>
       this.#baseline.alwaysExpires(seed.script, key, keyRoleOf(key, call, run));
-    return this.#findFaults(call, run, { mustExpire, mayRoundIntegers: change.kind === 'argument' }).filter(
+    const mayRoundIntegers = change.kind === 'argument' || change.kind === 'stored-number';
+    const faults = this.#findFaults(call, run, { mustExpire, mayRoundIntegers }).filter(
       (fault) => !seed.faults.some((known) => faultIdOf(known) === faultIdOf(fault)),
     );
+    return { run, faults };
   }
 
   get failingCases(): readonly FailingCase[] {
@@ -227,7 +288,8 @@ export class Fuzzer {
     const leftBehind = left.slice(0, MAX_LEFT_BEHIND_KEYS).map((key) => describeKey(key, scratch));
     if (left.length > MAX_LEFT_BEHIND_KEYS) leftBehind.push(`and ${left.length - MAX_LEFT_BEHIND_KEYS} more`);
     const data = usedKeys(before, run, scratch);
-    return { seed, change, fault, leftBehind, changedCall: { ...call, data } };
+    const after = fault.namesCommand === true ? undefined : describeLastUse(run, change);
+    return { ...found, change, fault, leftBehind, after, changedCall: { ...call, data } };
   }
 
   close(): void {
@@ -241,11 +303,14 @@ export class Fuzzer {
     return own === undefined ? faults : [...faults, own];
   }
 
-  /** Keeps the first case for a line and rule, unless a later one is an error and the first only a warning. */
-  #recordCase(found: FailingCase): void {
-    const id = `${faultIdOf(found.fault)} ${found.seed.script}`;
+  /** Keeps the best case for a line and rule. */
+  #recordCase({ seed, change }: Trial, fault: Fault, run: Run): void {
+    const recordedCalls = this.seeds.map(({ call }) => call);
+    const importance = rateImportance(change, fault, { call: seed.call, run, recordedCalls });
+    const found = { seed, change, fault, importance };
+    const id = `${faultIdOf(fault)} ${seed.script}`;
     const known = this.#failingCases.get(id);
-    if (known === undefined || (isWarning(known) && !isWarning(found))) this.#failingCases.set(id, found);
+    if (known === undefined || compareCases(found, known) < 0) this.#failingCases.set(id, found);
   }
 
   #sizeOf(call: ReplayableCall, key: ByteString): number {
@@ -274,7 +339,7 @@ function usedKeys(
   return searches ? data : data.filter(({ name }) => touchedKeys.has(name));
 }
 
-/** Bisects the count or duration of a change, or its size in thousands. */
+/** Bisects the count, duration or number of keys of a change, or its size in thousands. */
 function shrinkChange(change: Change, fails: (change: Change) => boolean): Change {
   const bisect = (max: number, make: (amount: number) => Change): Change => {
     let [passing, failing] = [0, max];
@@ -289,25 +354,12 @@ function shrinkChange(change: Change, fails: (change: Change) => boolean): Chang
     return bisect(change.size / 1000, (thousands) => ({ ...change, size: thousands * 1000 }));
   if (change.kind === 'repeated')
     return bisect(change.repeatCount, (repeatCount) => ({ ...change, repeatCount }));
+  if (change.kind === 'missing-keys')
+    return bisect(change.keys.length, (count) =>
+      count === 1
+        ? { kind: 'missing-key', key: change.keys[0] as ByteString }
+        : { ...change, keys: change.keys.slice(0, count) },
+    );
   if (change.kind !== 'clock') return change;
   return bisect(Math.abs(change.ms), (ms) => ({ ...change, ms: ms * Math.sign(change.ms) }));
-}
-
-function describeKey(key: ByteString, scratch: ScratchEngine): string {
-  const type = typeOfKey(scratch, key);
-  if (type === 'none') return `${quote(key)} is deleted`;
-  const ttlMs = Number(scratch.send('PTTL', key));
-  return `${quote(key)} is ${describeValue(key, type, scratch)}, ${ttlMs < 0 ? 'without a TTL' : `with a TTL of ${formatDuration(ttlMs)}`}`;
-}
-
-function describeValue(key: ByteString, type: string, scratch: ScratchEngine): string {
-  if (type === 'string') return quote(scratch.send('GET', key) as ByteString);
-  const size = scratch.send(COMMANDS_BY_COLLECTION_TYPE[type]?.countCommand ?? 'XLEN', key);
-  if (type !== 'hash' || (size as number) > 4)
-    return typeof size === 'number' ? `a ${type} of ${size.toLocaleString('en')}` : `a ${type}`;
-  const args = elementsIn(scratch.send('HGETALL', key)) as readonly ByteString[];
-  return `{ ${args
-    .map((arg, i) => `${quote(arg)}${i % 2 === 0 ? ':' : ','}`)
-    .join(' ')
-    .slice(0, -1)} }`;
 }

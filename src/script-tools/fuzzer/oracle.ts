@@ -6,15 +6,26 @@ import { LuaTable, type LuaValue } from '../../vm/index.ts';
 import { writtenKeys } from './baseline.ts';
 import { elementsIn } from './change.ts';
 import type { FuzzRule } from './finding.ts';
-import type { ExecutedCommand, Run, ScratchEngine } from './scratch-engine.ts';
-import { quote } from './text.ts';
+import {
+  type ExecutedCommand,
+  isCommandArgument,
+  type Run,
+  type RunOutcome,
+  type ScratchEngine,
+} from './scratch-engine.ts';
+import { formatCommand, quote } from './text.ts';
 
 export interface Fault {
   readonly rule: FuzzRule;
   /** The line in the script that the server received. */
   readonly line: number;
   readonly message: string;
+  /** Whether the message names the command that went wrong. */
+  readonly namesCommand?: boolean;
 }
+
+/** Identifies a fault among those of one script. An endless loop is stopped at any of its lines. */
+export const faultIdOf = ({ rule, line }: Fault): string => `${rule} ${rule === 'endless-loop' ? '' : line}`;
 
 const MAX_CHECKED_KEYS = 200;
 
@@ -35,11 +46,14 @@ export function findFaults(
   if (outcome.kind === 'refused') return [];
   if (outcome.kind === 'stopped') return [{ rule: 'endless-loop', line, message: "the script doesn't end" }];
   if (outcome.kind === 'failed')
-    return [{ rule: 'runtime-error', line, message: describeRuntimeError(run, outcome.error.value) }];
+    return [{ rule: 'runtime-error', line, ...describeRuntimeError(run, outcome) }];
   const faults: Fault[] = [];
   for (const [key, line] of [...writtenKeys(run)].slice(0, MAX_CHECKED_KEYS))
-    if (scratch.send('PTTL', key) === -1 && mustExpire(key))
-      faults.push({ rule: 'lost-expiry', line, message: `${quote(key)} is left without a TTL` });
+    if (scratch.send('PTTL', key) === -1 && mustExpire(key)) {
+      const name = run.commands.findLast(({ isWrite, keys }) => isWrite && keys.includes(key))?.name;
+      const message = `${quote(key)} is left without a TTL after ${name?.toUpperCase()}`;
+      faults.push({ rule: 'lost-expiry', line, message, namesCommand: true });
+    }
   const numbers = new BadNumberFinder(call, run, mayRoundIntegers);
   for (const step of run.commands) {
     const number = step.isWrite ? numbers.findIn(storedArguments(step)) : undefined;
@@ -47,7 +61,8 @@ export function findFaults(
       faults.push({
         rule: 'bad-number',
         line: step.line,
-        message: `${step.name.toUpperCase()} stores ${number}`,
+        message: `${formatCommand(step.argv.slice(0, 2).map(quote))} stores ${number}`,
+        namesCommand: true,
       });
   }
   if (outcome.kind === 'returned' && !(run.reply instanceof ErrorReply))
@@ -55,13 +70,35 @@ export function findFaults(
   return faults;
 }
 
-function describeRuntimeError({ commands }: Run, value: LuaValue): string {
+function describeRuntimeError(
+  { commands }: Run,
+  { error: { value }, invalidCommand }: Extract<RunOutcome, { readonly error: unknown }>,
+): Pick<Fault, 'message' | 'namesCommand'> {
+  if (invalidCommand !== undefined) {
+    const words = invalidCommand.map(describeLuaValue);
+    const at = invalidCommand.findIndex((each) => !isCommandArgument(each));
+    const problem = `${at === 0 ? "the command's name" : `argument ${at}`} is ${words[at]}`;
+    return {
+      message: `${formatCommand(words)}: ${problem}, but arguments must be strings or integers`,
+      namesCommand: true,
+    };
+  }
   const text = String(value instanceof LuaTable ? value.get('err') : value);
   const message = toText(bytes(text)).replace(/^user_\w+:\d+: /, '');
   const last = commands.at(-1);
-  if (!(last?.reply instanceof ErrorReply) || last.reply.text !== text) return message.replace(/^ERR /, '');
-  const [name = '', ...args] = last.argv;
-  return `${[name.toUpperCase(), ...args.slice(0, 6).map(quote), ...(args.length > 6 ? ['…'] : [])].join(' ')}: ${message}`;
+  if (!(last?.reply instanceof ErrorReply) || last.reply.text !== text)
+    return { message: message.replace(/^ERR /, '') };
+  return { message: `${formatCommand(last.argv.map(quote))}: ${message}`, namesCommand: true };
+}
+
+function describeLuaValue(value: LuaValue): string {
+  if (isCommandArgument(value)) return quote(String(value));
+  if (value === undefined || typeof value === 'boolean') return String(value ?? 'nil');
+  return value instanceof LuaTable
+    ? '(a table)'
+    : typeof value === 'function'
+      ? '(a function)'
+      : '(userdata)';
 }
 
 /** Returns the arguments that a write command stores as text. Scores, ranges and increments may have any form. */
@@ -101,7 +138,7 @@ class BadNumberFinder {
   }
 }
 
-function stringsIn(reply: Reply): readonly string[] {
+export function stringsIn(reply: Reply): readonly string[] {
   if (typeof reply === 'string' || typeof reply === 'bigint') return [String(reply)];
   if (typeof reply === 'object' && reply !== null && 'kind' in reply && reply.kind === 'double')
     return [

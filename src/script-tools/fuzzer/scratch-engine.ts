@@ -17,7 +17,7 @@ import { keysOf } from '../../embedded/portable/triggered-rules.ts';
 import { withCallOverride } from '../../embedded/scripting/host.ts';
 import type { Probe, ProbePoint } from '../../vm/code/probe.ts';
 import { OP, opOf } from '../../vm/code/proto.ts';
-import { LuaError, type LuaFunction, type LuaValue, type LuaVm } from '../../vm/index.ts';
+import { LuaError, type LuaFunction, type LuaTable, type LuaValue, type LuaVm } from '../../vm/index.ts';
 
 /** A command that a script ran. */
 export interface ExecutedCommand {
@@ -33,7 +33,12 @@ export interface ExecutedCommand {
 export type RunOutcome =
   | { readonly kind: 'returned'; readonly value: LuaValue }
   /** `raised` is an error from `error()` or `assert()`, and `failed` any other. */
-  | { readonly kind: 'raised' | 'failed'; readonly error: LuaError }
+  | {
+      readonly kind: 'raised' | 'failed';
+      readonly error: LuaError;
+      /** The arguments of `redis.call`, if it failed because one is neither a string nor a number. */
+      readonly invalidCommand: readonly LuaValue[] | undefined;
+    }
   /** The script exceeded its limit of steps. */
   | { readonly kind: 'stopped' }
   /** The script didn't start, for example because it doesn't compile. */
@@ -46,6 +51,9 @@ export interface Run {
   readonly line: number;
   readonly reply: Reply;
 }
+
+export const isCommandArgument = (value: LuaValue): boolean =>
+  typeof value === 'string' || typeof value === 'number';
 
 /** Only this many commands of a run are kept, because an endless loop may send millions. */
 const MAX_KEPT_COMMANDS = 50_000;
@@ -96,6 +104,7 @@ export class ScratchEngine {
   readonly #seed: number;
   /** The errors that scripts have raised on purpose. */
   readonly #raisedErrors = new WeakSet<object>();
+  readonly #invalidCommands = new WeakMap<object, readonly LuaValue[]>();
   #loadedLibrarySource: ByteString | undefined;
   #call: ReplayableCall | undefined;
   #commands: ExecutedCommand[] = [];
@@ -124,8 +133,10 @@ export class ScratchEngine {
         onEnd: (outcome, isStopped) => {
           if (!(outcome instanceof LuaError)) this.#outcome = { kind: 'returned', value: outcome };
           else if (isStopped) this.#outcome = { kind: 'stopped' };
-          else
-            this.#outcome = { kind: this.#raisedErrors.has(outcome) ? 'raised' : 'failed', error: outcome };
+          else {
+            const kind = this.#raisedErrors.has(outcome) ? 'raised' : 'failed';
+            this.#outcome = { kind, error: outcome, invalidCommand: this.#invalidCommands.get(outcome) };
+          }
         },
       });
   }
@@ -200,6 +211,18 @@ export class ScratchEngine {
       };
       vm.registerGlobals({ [name]: marking });
     }
+    // Redis's error for a nil argument names neither the command nor the argument.
+    const redis = vm.globals.get(bytes('redis')) as LuaTable;
+    const call = redis.get(bytes('call')) as LuaFunction;
+    redis.set(bytes('call'), (...args: LuaValue[]) => {
+      try {
+        return call(...args);
+      } catch (error) {
+        if (error instanceof LuaError && !args.every(isCommandArgument))
+          this.#invalidCommands.set(error, args);
+        throw error;
+      }
+    });
   }
 
   #recordCommand(command: Command | undefined, argv: readonly ByteString[], reply: Reply): void {

@@ -14,6 +14,22 @@ export function quote(arg: ByteString | string): string {
   );
 }
 
+const MAX_LISTED_VALUES = 6;
+
+/** Lists the first few values, separated by spaces. */
+export function listValues(values: readonly string[]): string {
+  return [...values.slice(0, MAX_LISTED_VALUES), ...(values.length > MAX_LISTED_VALUES ? ['…'] : [])].join(
+    ' ',
+  );
+}
+
+/** Formats a command, given its quoted arguments. */
+export function formatCommand([name = '', ...args]: readonly string[]): string {
+  return [/^"[\w.]+"$/.test(name) ? name.slice(1, -1).toUpperCase() : name, listValues(args)]
+    .join(' ')
+    .trimEnd();
+}
+
 const DURATION_UNITS = [
   ['d', 86_400_000],
   ['h', 3_600_000],

@@ -37,6 +37,8 @@ export interface Project {
   /** For a call that was recorded in a test: the script's file, and a sentence that says where it was called. */
   readonly name?: string;
   readonly caller?: string;
+  /** The line of the script to scroll to, such as that of a finding. */
+  readonly line?: number | undefined;
 }
 
 /** A Redis command that the script called. */

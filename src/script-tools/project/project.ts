@@ -4,7 +4,7 @@
  *
  * ```ts
  * const project = readProject({ root: '.', include: ['lua', 'src'], exclude: [] });
- * project.sent(text); // locates a script that the server received: [{ path: 'src/limit.ts', lines: Map { 1 => 12 } }]
+ * project.findSourceFiles(text); // locates a script that the server received: [{ path: 'src/limit.ts', lineMap }]
  *
  * const script = await readNamedScript('src/limit.ts:TAKE'); // or lua/take.lua; returns a ExpandedScript to run
  * originOf(script, 2); // { file: 'src/limit.ts', line: 13 }
@@ -16,29 +16,35 @@ import { readFileSync, statSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { LINE_BREAK, toText } from '../../base/bytes.ts';
 import { describeSystemError } from '../../base/system-error.ts';
-import { listIncludedFiles } from '../../embedded/scripting/include/expand.ts';
 import type { ExpandedScript } from '../../embedded/scripting/include/expanded-script.ts';
 import {
   coversAllCode,
   type IndexedLines,
   indexLines,
-  type LineMap,
   locateFile,
-  locateFiles,
+  matchFileLines,
 } from '../../embedded/scripting/include/locate-source.ts';
 import { isJavaScriptFile, parseScriptSelector } from '../../embedded/scripting/script-selector.ts';
 import type { EmbeddedScript } from './embedded/embedded-script.ts';
 import {
+  buildLuaFilePattern,
+  buildPiecePattern,
+  listLiterals,
+  PieceMatcher,
+} from './embedded/match-piece.ts';
+import {
   buildScriptPattern,
   matchReceivedScript,
+  type OriginsByLine,
   type ScriptPattern,
   toCompactText,
 } from './embedded/match-script.ts';
 import { isGenerated, isSourceFile, readEmbeddedScripts } from './embedded/read-source-files.ts';
 import { findAllStrings } from './embedded/script-candidate.ts';
-import { SourceModules } from './embedded/source-file.ts';
-import type { DynamicFragment } from './embedded/text.ts';
+import { type SourceModule, SourceModules } from './embedded/source-file.ts';
+import type { DynamicFragment, Fragment } from './embedded/text.ts';
 import { findFiles } from './file/find-files.ts';
+import { type MatchedFile, matchFiles } from './file/match-files.ts';
 import { readScript } from './file/read-script.ts';
 import { decodeToString, readText } from './file/read-text.ts';
 
@@ -55,14 +61,10 @@ export interface LuaFile {
   readonly source: string;
 }
 
-/**
- * A source file that contains lines of a script that the server received, with the mapping from script lines to file
- * lines.
- */
-export interface MatchedFile {
-  readonly path: string;
-  readonly lineMap: LineMap;
-}
+/** A script counts as the project's if this share of its code consists of the project's strings and files. */
+const MIN_MATCHED_SHARE = 2 / 3;
+/** Each search for the strings in a gap reads every source file, so a script gets only this many. */
+const MAX_GAP_SEARCHES = 20;
 
 export function readProject(options: ProjectFileOptions): Project {
   return createProjectReader(options)();
@@ -101,20 +103,18 @@ export class Project {
   /** The scripts embedded in source files. */
   readonly scripts: readonly EmbeddedScript[];
   readonly #linesByFile: ReadonlyMap<string, IndexedLines>;
-  /** Maps each Lua file to the files that it includes directly. */
-  readonly #includes: ReadonlyMap<string, readonly string[]>;
   readonly #scriptPatterns: readonly ScriptPattern[];
   readonly #sourceModules: SourceModules;
   readonly #sources: ReadonlyMap<string, string>;
+  readonly #filesByScript = new Map<string, readonly MatchedFile[]>();
+  readonly #stringsByFile = new Map<string, readonly (readonly Fragment[])[]>();
+  #piecePatterns: readonly ScriptPattern[] | undefined;
 
   /** @param files the contents of each file, keyed by its path relative to the root */
   constructor(files: ReadonlyMap<string, string>, root: string) {
     const ofKind = (isWanted: (path: string) => boolean) => [...files].filter(([path]) => isWanted(path));
     this.luaFiles = ofKind((path) => !isSourceFile(path)).map(([path, source]) => ({ path, source }));
     this.#linesByFile = new Map(this.luaFiles.map(({ path, source }) => [path, indexLines(source)]));
-    this.#includes = new Map(
-      this.luaFiles.map(({ path, source }) => [path, listIncludedFiles(path, source)]),
-    );
     this.#sources = new Map(ofKind(isSourceFile));
     this.#sourceModules = new SourceModules(root);
     this.scripts = readEmbeddedScripts(this.#sources, this.#sourceModules);
@@ -126,18 +126,9 @@ export class Project {
    * isn't part of this project.
    */
   findSourceFiles(text: string): readonly MatchedFile[] {
-    const lines = indexLines(text);
-    const inLua = [...this.#linesByFile].flatMap(([path, own]) => {
-      const map = locateFile(own, lines);
-      return map === undefined ? [] : [{ path, lineMap: map }];
-    });
-    const maps = inLua.map((file) => file.lineMap);
-    if (maps.length > 0 && coversAllCode(maps, lines)) return inLua;
-    // Some of the script's lines haven't been matched to a file yet. They may come from an included file that is too
-    // short to recognise on its own, or from a string in the application that interpolates the Lua files.
-    const rest = this.#matchWithIncludes(lines) ?? matchEmbeddedScripts(text, this.#scriptPatterns);
-    const all = [...inLua, ...rest.filter(({ path }) => !inLua.some((file) => file.path === path))];
-    return all.length > 0 ? all : matchEmbeddedScripts(text, this.#buildFallbackPatterns(text));
+    const files = this.#filesByScript.get(text) ?? this.#matchScript(text);
+    this.#filesByScript.set(text, files);
+    return files;
   }
 
   /** Returns the embedded scripts that match a script received by the server. */
@@ -148,20 +139,9 @@ export class Project {
     );
   }
 
-  /** Finds a Lua file that, together with its includes, makes up the script. */
-  #matchWithIncludes(script: IndexedLines): readonly MatchedFile[] | undefined {
-    for (const [main, included] of this.#includes) {
-      if (included.length === 0) continue;
-      const all = new Set([main]);
-      for (const path of all) for (const part of this.#includes.get(path) ?? []) all.add(part);
-      const files = [...this.#linesByFile].filter(([path]) => all.has(path));
-      const maps = locateFiles(
-        files.map(([, lines]) => lines),
-        script,
-      );
-      if (maps !== undefined) return files.map(([path], i) => ({ path, lineMap: maps[i] as LineMap }));
-    }
-    return undefined;
+  /** Returns one of the project's source files, parsed. */
+  sourceModuleAt(path: string): SourceModule | undefined {
+    return this.#sourceModules.get(path);
   }
 
   /** Returns the text of a line (1-based) in one of the project's files. */
@@ -170,30 +150,82 @@ export class Project {
     return source?.split(LINE_BREAK)[line - 1] ?? '';
   }
 
-  /**
-   * The last resort for locating a script: builds patterns for every string, even those that don't look like Lua, in
-   * the source files that contain part of the script's text.
-   */
-  #buildFallbackPatterns(text: string): readonly ScriptPattern[] {
-    const longest = text.split(/[\n\r\\'"`]/).sort((a, b) => b.length - a.length)[0] ?? '';
-    return [...this.#sources].flatMap(([path, source]) => {
-      if (isGenerated(source) || !source.includes(longest.trim())) return [];
-      const program = this.#sourceModules.add(path, source);
-      return findAllStrings(program, this.#sourceModules).map(({ fragments }) =>
-        buildScriptPattern(fragments),
+  /** Tries the surest explanation first: Lua files, then a string, then pieces that were joined at run time. */
+  #matchScript(text: string): readonly MatchedFile[] {
+    const lines = indexLines(text);
+    const isComplete = (files: readonly MatchedFile[]): boolean =>
+      files.length > 0 &&
+      coversAllCode(
+        files.map(({ lineMap }) => lineMap),
+        lines,
       );
+    const inLua = matchFiles(this.#linesByFile, lines, locateFile);
+    if (isComplete(inLua)) return inLua;
+    // Files too short to recognise on their own are no coincidence if they complete the script.
+    const withShortFiles = matchFiles(this.#linesByFile, lines, matchFileLines);
+    if (isComplete(withShortFiles)) return withShortFiles;
+    const inScripts = matchEmbeddedScripts(text, this.#scriptPatterns);
+    const found = [...inLua, ...inScripts.filter(({ path }) => !inLua.some((file) => file.path === path))];
+    const known =
+      found.length > 0
+        ? found
+        : matchEmbeddedScripts(text, this.#findStringsLike(text).map(buildScriptPattern));
+    return isComplete(known) ? known : this.#addPieces(text, known);
+  }
+
+  #addPieces(text: string, known: readonly MatchedFile[]): readonly MatchedFile[] {
+    const matcher = new PieceMatcher(text, (line) => known.some(({ lineMap }) => lineMap.has(line)));
+    this.#piecePatterns ??= [
+      ...this.luaFiles.map(({ path, source }) => buildLuaFilePattern(path, source)),
+      ...this.scripts.map(({ fragments }) => buildPiecePattern(fragments)),
+    ];
+    matcher.match(this.#piecePatterns);
+    const searched = new Set<string>();
+    while (searched.size < MAX_GAP_SEARCHES) {
+      const gap = matcher.gaps.find((each) => !searched.has(each));
+      if (gap === undefined) break;
+      searched.add(gap);
+      matcher.match(this.#findStringsLike(gap).map(buildPiecePattern));
+    }
+    if (known.length === 0 && matcher.matchedShare < MIN_MATCHED_SHARE) return [];
+    return groupByFile([matcher.originsByLine], known);
+  }
+
+  /**
+   * Returns every string, even those that don't look like Lua, in the source files that contain the longest part of a
+   * text that needs no escaping.
+   */
+  #findStringsLike(text: string): readonly (readonly Fragment[])[] {
+    const parts = text.split(/[\n\r\\'"`]/).map((part) => part.trim());
+    const longest = parts.sort((a, b) => b.length - a.length)[0] ?? '';
+    return [...this.#sources].flatMap(([path, source]) => {
+      if (isGenerated(source) || !source.includes(longest)) return [];
+      return this.#stringsByFile.get(path) ?? this.#readStrings(path, source);
     });
+  }
+
+  #readStrings(path: string, source: string): readonly (readonly Fragment[])[] {
+    const module = this.#sourceModules.add(path, source);
+    const evaluated = findAllStrings(module, this.#sourceModules).map(({ fragments }) => fragments);
+    const strings = [...evaluated, ...listLiterals(module.file, module.tokens)];
+    this.#stringsByFile.set(path, strings);
+    return strings;
   }
 }
 
 function matchEmbeddedScripts(text: string, patterns: readonly ScriptPattern[]): readonly MatchedFile[] {
   const sent = toCompactText(text);
-  const files = new Map<string, Map<number, number>>();
-  for (const pattern of patterns)
-    for (const [line, { file, line: own }] of matchReceivedScript(pattern, text, sent) ?? []) {
-      const lines = files.get(file) ?? new Map<number, number>();
-      files.set(file, lines.set(line, own));
-    }
+  return groupByFile(patterns.flatMap((pattern) => matchReceivedScript(pattern, text, sent) ?? []));
+}
+
+function groupByFile(
+  matches: readonly OriginsByLine[],
+  known: readonly MatchedFile[] = [],
+): readonly MatchedFile[] {
+  const files = new Map(known.map(({ path, lineMap }) => [path, new Map(lineMap)]));
+  for (const origins of matches)
+    for (const [line, { file, line: own }] of origins)
+      files.set(file, (files.get(file) ?? new Map<number, number>()).set(line, own));
   return [...files].map(([path, lineMap]) => ({ path, lineMap }));
 }
 

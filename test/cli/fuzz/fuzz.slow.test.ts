@@ -31,6 +31,7 @@ it('reports a runtime error at its line in an included Lua file, and --debug rep
     ended.stdout,
   ).toContain(`lua/lib/price.lua:2  error  attempt to perform arithmetic on a boolean value (runtime-error)
   When "price" is missing.
+  After GET "price" returned nil.
   Not rolled back: "sold" is 1, without a TTL
   To reproduce: npx tidelock fuzz --debug 1`);
   expect(ended.stdout).toContain('No test ran lua/add.lua, lua/old.lua.');
@@ -48,6 +49,14 @@ it("exits with code 1 for a warning only with --strict, and keeps the command's 
 
 it('skips a rule that tidelock.lint.json turns off', async () => {
   expect(await fuzz(...evaluating('--before', 'SET n 1', 'lua/old.lua', 'n'))).toMatchObject({ code: 0 });
+});
+
+it('explain reads a log from standard input', async () => {
+  const failed = await tidelock.run(['eval', 'lua/old.lua', 'n'], '', {}, cwd);
+  expect(await tidelock.run(['explain'], failed.stdout + failed.stderr, {}, cwd)).toMatchObject({
+    code: 0,
+    stdout: expect.stringContaining('lua/old.lua:1  attempt to perform arithmetic'),
+  });
 });
 
 it('exits with code 2 if no script ran', async () => {

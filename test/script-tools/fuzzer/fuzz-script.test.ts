@@ -75,6 +75,7 @@ it('reports the failing line, the change to the data that caused it, and the wri
       severity: 'error',
       message: 'attempt to perform arithmetic on a boolean value',
       change: '"price" is missing',
+      after: 'GET "price" returned nil',
       leftBehind: ['"sold" is 1, without a TTL'],
     },
   ]);
@@ -117,6 +118,24 @@ it.each<[rule: string, change: RegExp, source: string, ...setup: string[]]>([
     ]);
   },
 );
+
+it.each([
+  ["redis.call('GET', 'k')", 'HSET "h" "f" false: argument 3 is false'],
+  ["tonumber(redis.call('GET', 'k'))", 'HSET "h" "f" nil: argument 3 is nil'],
+  ["redis.call('GET', 'k') or {}", 'HSET "h" "f" (a table): argument 3 is (a table)'],
+])('names the command and the argument if a script passes %s for a missing key', async (value, message) => {
+  expect(await fuzz(`redis.call('HSET', 'h', 'f', ${value})`, ['SET k 1'], ',')).toMatchObject([
+    { message: expect.stringContaining(message) },
+  ]);
+});
+
+it('removes several keys of one kind, and reports the fewest that cause the bug', async () => {
+  const source = `local a, b = unpack(redis.call('MGET', KEYS[1], KEYS[2], KEYS[3]))
+    return (a or b) + 1`;
+  expect(await fuzz(source, ['MSET a 1 b 2 c 3'], 'a b c ,')).toMatchObject([
+    { line: 2, severity: 'error', change: 'the keys "a" "b" are all missing' },
+  ]);
+});
 
 it('when the fuzzer moves the clock forward, it also advances arguments that are timestamps', async () => {
   const source =

@@ -157,6 +157,68 @@ describe('a script that the server received is mapped to lines in several source
   });
 });
 
+describe('a script that was joined at run time is mapped to its pieces', () => {
+  const HEAD = 'local key = KEYS[1]\nlocal cost = tonumber(ARGV[1])';
+  const SPEND = "redis.call('DECRBY', key, cost)\nreturn read(key)";
+  const READ = "local function read(name)\n  return redis.call('GET', name)\nend";
+  const LUA_FILES = {
+    'head.lua': HEAD,
+    'spend.lua': SPEND,
+    'peek.lua': 'return read(key)',
+    'read.lua': READ,
+  };
+
+  it.each<[string, Record<string, string>, string, readonly string[]]>([
+    [
+      'if they are short files, but not to a file that only repeats a line of another',
+      LUA_FILES,
+      [HEAD, READ, '', SPEND].join('\n'),
+      ['head.lua 1:1 2:2', 'spend.lua 7:1 8:2', 'read.lua 3:1 4:2 5:3'],
+    ],
+    [
+      'if the loader strips their comments',
+      { 'a.lua': `--[[\n  Reads.\n]]\n${READ.replace('\n', ' -- a key\n')}\n-- Now.\nreturn read(KEYS[1])` },
+      `${READ}\nreturn read(KEYS[1])`,
+      ['a.lua 1:4 2:5 3:6 4:8'],
+    ],
+    [
+      'if the loader fills in placeholders',
+      { 'a.lua': "local key = '{{prefix}}:' .. KEYS[1]\nreturn redis.call('EXPIRE', key, <%= ttl %>)" },
+      "local key = 'shop:' .. KEYS[1]\nreturn redis.call('EXPIRE', key, 60)",
+      ['a.lua 1:1 2:2'],
+    ],
+    [
+      "if they are strings, even one that doesn't look like a script",
+      {
+        'head.js': "exports.name = `\nlocal name = 'a rather long name'`;",
+        'body.js': "\nexports.body = `return redis.call('SET', name, ${ttl})`;",
+      },
+      "local name = 'a rather long name'\nreturn redis.call('SET', name, 5)",
+      ['head.js 1:2', 'body.js 2:2'],
+    ],
+    [
+      'if a condition chooses between them',
+      {
+        'a.js':
+          "const trim = (up) => `local size = redis.call('ZCARD', KEYS[1])\n${up\n? `return redis.call('ZPOPMIN', KEYS[1])`\n: `return redis.call('ZPOPMAX', KEYS[1])`}`;",
+      },
+      "local size = redis.call('ZCARD', KEYS[1])\nreturn redis.call('ZPOPMAX', KEYS[1])",
+      ['a.js 1:1 2:4'],
+    ],
+    [
+      "but not if it is someone else's script that contains one of the project's",
+      { 'a.js': `const DEL = "return redis.call('DEL', KEYS[1])";` },
+      "if redis.call('GET', KEYS[1]) == ARGV[1] then return redis.call('DEL', KEYS[1]) end",
+      [],
+    ],
+  ])('%s', (_title, files, text, expected) => {
+    const found = new Project(new Map(Object.entries(files)), '.').findSourceFiles(text);
+    expect(
+      found.map(({ path, lineMap }) => `${path} ${[...lineMap].map((pair) => pair.join(':')).join(' ')}`),
+    ).toEqual(expected);
+  });
+});
+
 describe('selecting a script with FILE:NAME', () => {
   const directory = mkdtempSync(join(tmpdir(), 'tidelock-project-'));
   afterAll(() => rmSync(directory, { recursive: true }));

@@ -5,9 +5,10 @@
 import { join } from 'node:path';
 import { toText } from '../../../base/bytes.ts';
 import type { ForwardedCall } from '../../../embedded/engine/script/forwarded-call.ts';
-import type { ExpandedScript, LineOrigin } from '../../../embedded/scripting/include/expanded-script.ts';
+import type { ExpandedScript } from '../../../embedded/scripting/include/expanded-script.ts';
 import { JAVASCRIPT_FILES } from '../../../script-tools/project/file/find-files.ts';
-import { type MatchedFile, type Project, readProject } from '../../../script-tools/project/project.ts';
+import { fillLineOrigins } from '../../../script-tools/project/file/match-files.ts';
+import { type Project, readProject } from '../../../script-tools/project/project.ts';
 import { createPackageScriptMatcher } from './package-script.ts';
 
 /** Skips build output and type declarations. Test files are searched, because their scripts can be debugged too. */
@@ -57,7 +58,7 @@ export class CallSources {
     const unknown = kind === 'script' ? `script-${name.slice(0, 8)}` : `library-of-${name}`;
     const scripts = this.#project.findMatchingScripts(text);
     const isOutsideProject = files.length === 0;
-    const origins = isOutsideProject ? createLineOrigins(unknown, count) : fillLineOrigins(files, count);
+    const origins = fillLineOrigins(files, count, unknown);
     // Included files come before a Lua file's own code, so the last line belongs to the main file.
     const own = scripts[0] === undefined ? origins.at(-1)?.file : join(this.#root, scripts[0].file);
     return {
@@ -78,27 +79,6 @@ export class CallSources {
     this.#matchesScriptFilter ??= createPackageScriptMatcher(this.#scriptFilter, this.#root);
     return this.#matchesScriptFilter(text) ? [this.#scriptFilter] : [];
   }
-}
-
-function createLineOrigins(file: string, count: number): readonly LineOrigin[] {
-  return Array.from({ length: count }, (_, i) => ({ file, line: i + 1 }));
-}
-
-/**
- * Returns the source file and line for every line of the script. Blank lines and comments may have no mapping, so their
- * position is calculated from the nearest mapped line before them, or from the first mapped line if there is none
- * before.
- */
-function fillLineOrigins(files: readonly MatchedFile[], count: number): readonly LineOrigin[] {
-  const places = new Map<number, LineOrigin>();
-  for (const { path: file, lineMap } of files)
-    for (const [own, line] of lineMap) if (!places.has(own)) places.set(own, { file, line });
-  let near = Math.min(...places.keys());
-  return Array.from({ length: count }, (_, i) => {
-    if (places.has(i + 1)) near = i + 1;
-    const { file, line } = places.get(near) as LineOrigin;
-    return { file, line: Math.max(1, line + i + 1 - near) };
-  });
 }
 
 /**

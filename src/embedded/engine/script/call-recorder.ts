@@ -1,8 +1,12 @@
 /**
  * Records script calls with the data that they started from, so that `tidelock fuzz` can replay them. Like a
- * coverage-guided fuzzer, it only keeps a call that takes a new path through its script.
+ * coverage-guided fuzzer, it only keeps a call that shows something new: a path through its script, a line that fails, or
+ * a script whose keys it uses.
  */
 import type { ByteString } from '../../../base/bytes.ts';
+import { ErrorReply } from '../../../base/reply.ts';
+import { LuaError } from '../../../vm/index.ts';
+import { Random } from '../../../vm/stdlib/random.ts';
 import type { CompatServer } from '../../compat/compat.ts';
 import { type Command, FLAGS } from '../../core/command/command.ts';
 import { resolveSubcommand } from '../../core/command/request.ts';
@@ -14,8 +18,10 @@ import { keysOf } from '../../portable/triggered-rules.ts';
 import { PathProbe } from '../../scripting/coverage/path-probe.ts';
 import { memoizeByDirectory } from '../../scripting/coverage/result-directory.ts';
 import { withCallOverride } from '../../scripting/host.ts';
+import { sha1Hex } from '../../scripting/redis-library.ts';
 import { createCallResolver } from './called-script.ts';
 import { type CalledScript, luaScriptRunner, type RunnerOptions } from './lua-script-runner.ts';
+import { RecentCalls } from './recent-calls.ts';
 
 /** A key with its DUMP payload. */
 export interface StoredKey {
@@ -42,6 +48,16 @@ export interface RecordedCall extends ReplayableCall {
   readonly path: readonly number[];
   /** Set if the database was too large to record. `data` is then only complete for these keys. */
   readonly completelyRecordedKeys?: readonly ByteString[] | undefined;
+  /** The line of the error that ended the call, whether or not it was raised on purpose. 0 if the script doesn't compile. */
+  readonly errorLine?: number | undefined;
+  /** The calls before this one that used its keys, oldest first. */
+  readonly earlierCalls?: readonly EarlierCall[];
+}
+
+/** A call with only the keys that it used. Its source is in the script's first `RecordedCall`. */
+export interface EarlierCall extends Omit<ReplayableCall, 'source'> {
+  readonly sourceSha1: ByteString;
+  readonly completelyRecordedKeys: readonly ByteString[];
 }
 
 const MAX_CALLS_PER_SCRIPT = 100;
@@ -49,11 +65,16 @@ const MAX_CALLS_PER_SCRIPT = 100;
 const MAX_UNTOUCHED_KEYS = 200;
 /** Copying a larger value for every call would slow the tests down, so only a script's first calls may touch one. */
 const MAX_RECORDED_ELEMENTS = 500;
+const MAX_RECORDED_STRING_LENGTH = 100_000;
 const LARGE_VALUE_CALL_LIMIT = 3;
 
 interface ScriptCallHistory {
+  readonly sourceSha1: ByteString;
   callCount: number;
   readonly seenCoveragePaths: Set<string>;
+  readonly seenErrorLines: Set<number>;
+  /** The scripts and functions whose keys a recorded call has used. */
+  readonly seenEarlierScripts: Set<string>;
 }
 
 /** A call that is running. */
@@ -64,6 +85,14 @@ interface CallCapture {
   readonly touchedKeys: Set<ByteString>;
   /** The former state of each key that the script writes, or undefined if it didn't exist. */
   readonly keysBeforeWrite: Map<ByteString, StoredKey | undefined>;
+  /** Whether it wrote to a value that was too large to copy. */
+  isIncomplete: boolean;
+}
+
+interface CallEnd {
+  readonly path: readonly number[];
+  readonly errorLine: number | undefined;
+  readonly recent: RecentCalls<EarlierCall>;
 }
 
 /** Returns the recorder that all engines in this process share, which writes to the given directory. */
@@ -74,6 +103,7 @@ export const callRecorderFor = memoizeByDirectory((directory) => {
 
 export class CallRecorder {
   readonly #callHistoryByScript = new Map<string, ScriptCallHistory>();
+  readonly #rejectedSources = new Set<ByteString>();
   readonly #onCall: (call: RecordedCall) => void;
   readonly #maxUntouchedKeys: number;
 
@@ -85,8 +115,9 @@ export class CallRecorder {
   scriptRunner(core: Core, options: RunnerOptions = {}): ScriptRunner {
     const read = createCallResolver(core, (source, flags) => ({ source, flags }));
     const probe = new PathProbe();
+    const recentByDb = new Map<Database, RecentCalls<EarlierCall>>();
     let capture: CallCapture | undefined;
-    return luaScriptRunner(core, {
+    const runner = luaScriptRunner(core, {
       ...options,
       onVmCreated: (vm) => {
         options.onVmCreated?.(vm);
@@ -101,27 +132,63 @@ export class CallRecorder {
       wrapHost: (inner) => {
         const host = options.wrapHost?.(inner) ?? inner;
         return withCallOverride(host, (argv, resp, known) => {
-          if (capture !== undefined && !captureCommandKeys(core, capture, argv)) capture = undefined;
+          if (capture !== undefined) captureCommandKeys(core, capture, argv);
           return host.call(argv, resp, known);
         });
       },
-      onEnd: () => {
-        if (capture !== undefined) this.#endCapture(core, capture, probe.coveredBlocks());
+      onEnd: (outcome) => {
+        if (capture === undefined) return;
+        const recent = recentByDb.get(capture.db) ?? new RecentCalls();
+        recentByDb.set(capture.db, recent);
+        const errorLine = outcome instanceof LuaError ? outcome.position?.line : undefined;
+        this.#endCapture(core, capture, { path: probe.coveredBlocks(), errorLine, recent });
         capture = undefined;
       },
     });
+    return {
+      ...runner,
+      eval: (source, args, mode) => this.#watchCompilation(source, () => runner.eval(source, args, mode)),
+      load: (source) => this.#watchCompilation(source, () => runner.load(source)),
+    };
+  }
+
+  /** Records a script that doesn't compile, which the runner rejects by throwing before any hook sees it. */
+  #watchCompilation<Result>(source: ByteString, compile: () => Result): Result {
+    try {
+      return compile();
+    } catch (thrown) {
+      if (thrown instanceof ErrorReply && !this.#rejectedSources.has(source)) {
+        this.#rejectedSources.add(source);
+        this.#onCall({
+          source,
+          keys: [],
+          args: [],
+          data: [],
+          nowMs: 0,
+          random: new Random().state,
+          path: [],
+          errorLine: 0,
+        });
+      }
+      throw thrown;
+    }
   }
 
   #beginCapture(
     core: Core,
     { kind, name, scriptArgs, random }: CalledScript,
     source: ByteString,
-  ): CallCapture | undefined {
+  ): CallCapture {
     const id = kind === 'script' ? name : `${name} ${source}`;
-    const history = this.#callHistoryByScript.get(id) ?? { callCount: 0, seenCoveragePaths: new Set() };
+    const history = this.#callHistoryByScript.get(id) ?? {
+      sourceSha1: sha1Hex(source),
+      callCount: 0,
+      seenCoveragePaths: new Set(),
+      seenErrorLines: new Set(),
+      seenEarlierScripts: new Set(),
+    };
     this.#callHistoryByScript.set(id, history);
     history.callCount++;
-    if (history.seenCoveragePaths.size >= MAX_CALLS_PER_SCRIPT) return undefined;
     const keys = scriptArgs.argv.slice(scriptArgs.firstKeyIndex, scriptArgs.firstArgIndex);
     const call = {
       source,
@@ -132,51 +199,73 @@ export class CallRecorder {
       random: random.state,
       compat: core.compat.release === undefined ? undefined : core.compat.server,
     };
-    return { call, history, db: core.executor.ctx.db, touchedKeys: new Set(), keysBeforeWrite: new Map() };
+    const { db } = core.executor.ctx;
+    return { call, history, db, touchedKeys: new Set(), keysBeforeWrite: new Map(), isIncomplete: false };
   }
 
-  #endCapture(
-    core: Core,
-    { call, history, db, touchedKeys, keysBeforeWrite }: CallCapture,
-    path: readonly number[],
-  ): void {
-    const existed = (key: ByteString): boolean =>
-      (keysBeforeWrite.has(key) ? keysBeforeWrite.get(key) : db.peekWithoutDeleting(key)) !== undefined;
-    // A script may take the same path whether its keys exist or not.
-    const id = `${path} ${[...touchedKeys].some(existed)}`;
-    if (history.seenCoveragePaths.has(id)) return;
-    history.seenCoveragePaths.add(id);
-    const isWhole = db.size <= this.#maxUntouchedKeys;
-    const known = new Set([...touchedKeys, ...call.keys]);
-    const names = isWhole ? new Set([...known, ...db.keys(() => true)]) : known;
-    const data = [...names].flatMap(
-      (key) => (keysBeforeWrite.has(key) ? keysBeforeWrite.get(key) : dumpKey(core, db, key)) ?? [],
+  #endCapture(core: Core, capture: CallCapture, { path, errorLine, recent }: CallEnd): void {
+    const { call, history, db, touchedKeys, keysBeforeWrite, isIncomplete } = capture;
+    const copyKeys = (keys: Iterable<ByteString>): readonly StoredKey[] =>
+      [...keys].flatMap(
+        (key) => (keysBeforeWrite.has(key) ? keysBeforeWrite.get(key) : dumpKey(core, db, key)) ?? [],
+      );
+    const existing = [...touchedKeys].filter(
+      (key) =>
+        (keysBeforeWrite.has(key) ? keysBeforeWrite.get(key) : db.peekWithoutDeleting(key)) !== undefined,
     );
-    this.#onCall({ ...call, data, path, completelyRecordedKeys: isWhole ? undefined : [...known] });
+    const earlierCalls = recent.leadingTo(existing);
+    const news = [
+      // A failure is kept even if its data is inexact, because it is the surest sign of a bug.
+      errorLine !== undefined && addIfNew(history.seenErrorLines, errorLine),
+      // A script may take the same path whether its keys exist or not.
+      !isIncomplete && addIfNew(history.seenCoveragePaths, `${path} ${existing.length > 0} ${errorLine}`),
+      ...(isIncomplete ? [] : earlierCalls).map(({ sourceSha1, functionName }) =>
+        addIfNew(history.seenEarlierScripts, `${sourceSha1} ${functionName}`),
+      ),
+    ];
+    if (news.includes(true)) {
+      const isWhole = db.size <= this.#maxUntouchedKeys;
+      const known = new Set([...touchedKeys, ...call.keys]);
+      const data = copyKeys(isWhole ? new Set([...known, ...db.keys(() => true)]) : known);
+      const completelyRecordedKeys = isWhole ? undefined : [...known];
+      this.#onCall({ ...call, data, path, completelyRecordedKeys, errorLine, earlierCalls });
+    }
+    if (isIncomplete || touchedKeys.size > MAX_UNTOUCHED_KEYS || existing.some((key) => isLarge(db, key)))
+      return;
+    const { source: _, ...rest } = call;
+    recent.add({
+      ...rest,
+      sourceSha1: history.sourceSha1,
+      data: copyKeys(existing),
+      completelyRecordedKeys: [...touchedKeys],
+    });
   }
 }
 
-/** Saves the keys that a command is about to change. Returns false if the call can't be recorded. */
-function captureCommandKeys(
-  core: Core,
-  { history, db, touchedKeys, keysBeforeWrite }: CallCapture,
-  argv: readonly ByteString[],
-): boolean {
+/** Adds an item to a set of limited size, and returns whether it was added. */
+function addIfNew<Item>(seen: Set<Item>, item: Item): boolean {
+  if (seen.has(item) || seen.size >= MAX_CALLS_PER_SCRIPT) return false;
+  seen.add(item);
+  return true;
+}
+
+function isLarge(db: Database, key: ByteString): boolean {
+  const value = db.peekWithoutDeleting(key);
+  if (typeof value === 'string') return value.length > MAX_RECORDED_STRING_LENGTH;
+  return typeof value === 'object' && elementCount(value) > MAX_RECORDED_ELEMENTS;
+}
+
+/** Saves the keys that a command is about to change. */
+function captureCommandKeys(core: Core, capture: CallCapture, argv: readonly ByteString[]): void {
+  const { history, db, touchedKeys, keysBeforeWrite } = capture;
   const command = core.commands.find(argv[0] as ByteString);
   const isWrite = isWriteCommand(command, argv);
   for (const key of keysOf(command, argv)) {
     touchedKeys.add(key);
     if (!isWrite || keysBeforeWrite.has(key)) continue;
-    const value = db.peekWithoutDeleting(key);
-    if (
-      history.callCount > LARGE_VALUE_CALL_LIMIT &&
-      typeof value === 'object' &&
-      elementCount(value) > MAX_RECORDED_ELEMENTS
-    )
-      return false;
-    keysBeforeWrite.set(key, dumpKey(core, db, key));
+    if (history.callCount > LARGE_VALUE_CALL_LIMIT && isLarge(db, key)) capture.isIncomplete = true;
+    else keysBeforeWrite.set(key, dumpKey(core, db, key));
   }
-  return true;
 }
 
 export function isWriteCommand(command: Command | undefined, argv: readonly ByteString[]): boolean {

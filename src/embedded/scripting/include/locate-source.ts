@@ -64,24 +64,13 @@ export function locateFile(file: IndexedLines, script: IndexedLines): LineMap | 
   return isSure || coversAllCode([map], script) ? map : undefined;
 }
 
-/**
- * Locates several files that together make up the whole script. Short files are accepted here, because a match that
- * covers the whole script can't be a coincidence.
- */
-export function locateFiles(
-  files: readonly IndexedLines[],
-  script: IndexedLines,
-): readonly LineMap[] | undefined {
-  const maps = files.flatMap((file) => matchFileLines(file, script) ?? []);
-  return maps.length === files.length && coversAllCode(maps, script) ? maps : undefined;
-}
-
 /** Whether every line of code in the script is mapped to a file. */
 export function coversAllCode(maps: readonly LineMap[], script: IndexedLines): boolean {
   return script.lines.every((line, i) => !isCode(line) || maps.some((map) => map.has(i + 1)));
 }
 
-function matchFileLines(file: IndexedLines, script: IndexedLines): LineMap | undefined {
+/** Like `locateFile`, but also accepts a file so short that the match may be a coincidence. */
+export function matchFileLines(file: IndexedLines, script: IndexedLines): LineMap | undefined {
   const exact = findFragments(file, script);
   if (exact !== undefined || script.lines.slice(1, -1).includes('')) return exact;
   // BullMQ's script loader removes blank lines.

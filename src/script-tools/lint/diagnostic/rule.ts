@@ -19,10 +19,13 @@ export interface Rule {
   readonly summary: string;
   /** Set if the rule is off until you turn it on with the `rules` option. */
   readonly isOptional?: true;
+  /** Set if the rule reports style remarks, which the command line only lists with `--all`. */
+  readonly isStyle?: true;
 }
 
 export const errorRule = (summary: string): Rule => ({ severity: 'error', summary });
 export const warningRule = (summary: string): Rule => ({ severity: 'warning', summary });
+export const styleRule = (summary: string): Rule => ({ ...warningRule(summary), isStyle: true });
 export const optionalRule = (summary: string): Rule => ({ ...warningRule(summary), isOptional: true });
 
 /** The name of a lint rule, as used in the `rules` option and in `-- tidelock: ignore` comments. */

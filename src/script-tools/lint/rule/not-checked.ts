@@ -24,6 +24,6 @@ export const NOT_CHECKED_MESSAGES = {
   foreignNames: (names: readonly string[]): string => {
     const more = names.length > MAX_NAMES ? ` and ${names.length - MAX_NAMES} more` : '';
     const shown = names.slice(0, MAX_NAMES).join(', ') + more;
-    return `partly checked: this seems to be a fragment that gets ${shown} from other code. If so, list such names under "globals"`;
+    return `partly checked: this seems to be a fragment that gets ${shown} from other code. To check the joined script, run tidelock fuzz`;
   },
 } as const;

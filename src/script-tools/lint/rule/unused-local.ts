@@ -1,9 +1,9 @@
 /** Finds local variables and functions that a script does not use. */
 
-import { type Report, warningRule } from '../diagnostic/rule.ts';
+import { type Report, styleRule } from '../diagnostic/rule.ts';
 import type { Chunk } from '../syntax/tree.ts';
 
-export const UNUSED_LOCAL = warningRule('a local variable or function that is never used');
+export const UNUSED_LOCAL = styleRule('a local variable or function that is never used');
 
 export function checkUnusedLocal(chunk: Chunk, report: Report): void {
   if (isFragment(chunk)) return;

@@ -1,8 +1,8 @@
 /** Finds gaps in the indexes of KEYS or ARGV that a script uses. */
-import { type Report, warningRule } from '../diagnostic/rule.ts';
+import { type Report, styleRule } from '../diagnostic/rule.ts';
 import type { ArgumentUsage } from '../value/value.ts';
 
-export const UNUSED_POSITION = warningRule(
+export const UNUSED_POSITION = styleRule(
   'an element of KEYS or ARGV that is skipped while later ones are used',
 );
 

@@ -1,14 +1,14 @@
 /** Finds elements of KEYS that are never used as keys. A cluster hashes them anyway, and rejects the call with CROSSSLOT. */
 import type { Group } from '../../../embedded/core/command/command.ts';
 import { parseSyntax } from '../../../embedded/core/command/syntax.ts';
-import { type Report, warningRule } from '../diagnostic/rule.ts';
+import { type Report, styleRule } from '../diagnostic/rule.ts';
 import { findArgumentRoles, UNKNOWN_ARGUMENT } from '../syntax/argument-role.ts';
 import { type Request, resolveVariable } from '../syntax/request.ts';
 import type { Expression } from '../syntax/tree.ts';
 import type { TreeIndex } from '../syntax/tree-index.ts';
 import { type ArgumentValues, findMismatch } from '../value/syntax-match.ts';
 
-export const VALUE_IN_KEYS = warningRule(
+export const VALUE_IN_KEYS = styleRule(
   'an element of KEYS that is never used as a key, but as a hash field, a number, a group name or another value',
 );
 

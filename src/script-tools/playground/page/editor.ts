@@ -28,6 +28,8 @@ export interface Editor {
   /** Shows each line's share of the run time, until the script is edited. */
   showLineTimes(lines: ProfileResult['lines']): void;
   applyEdits(edits: Edits): void;
+  /** Selects a line, and scrolls it to the middle of the editor. */
+  selectLine(line: number): void;
   /** Moves the cursor to a position, and focuses the editor. */
   moveCursor(line: number, column: number): void;
 }
@@ -72,6 +74,15 @@ function createEditorExtensions({ onEdit, queryWorker, seekLine }: EditorCallbac
   ];
 }
 
+function selectLine(view: EditorView, line: number): void {
+  const { from, to } = view.state.doc.line(Math.min(line, view.state.doc.lines));
+  view.dispatch({
+    selection: { anchor: to, head: from },
+    effects: EditorView.scrollIntoView(from, { y: 'center' }),
+  });
+  view.focus();
+}
+
 /**
  * Creates the editor inside a shadow root, where CodeMirror's styles need no exception in the page's
  * Content-Security-Policy.
@@ -114,6 +125,7 @@ export function makeEditor(container: HTMLElement, callbacks: EditorCallbacks): 
       }),
     showLineTimes: (lines) => view.dispatch({ effects: setLineTimes.of(lines) }),
     applyEdits: (edits) => applyEdits(view, edits),
+    selectLine: (line) => selectLine(view, line),
     moveCursor(line, column) {
       view.dispatch({ selection: { anchor: offsetOf(view.state, line, column) }, scrollIntoView: true });
       view.focus();

@@ -53,6 +53,10 @@ export class InputForm {
   }
 
   /** Highlights the line that will run next. */
+  selectLine(line: number): void {
+    this.#editor.selectLine(line);
+  }
+
   highlightLine(line: number | undefined): void {
     this.#editor.highlightLine(line);
   }

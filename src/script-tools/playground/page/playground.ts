@@ -101,7 +101,14 @@ export class Playground {
 
   /** Opens the project that `tidelock play` serves: Lua files, a dataset, or a script call recorded in a test. */
   async #openProject(): Promise<void> {
-    const { files, dataset, input, name, caller = '' } = (await (await fetch('project')).json()) as Project;
+    const {
+      files,
+      dataset,
+      input,
+      name,
+      caller = '',
+      line,
+    } = (await (await fetch('project')).json()) as Project;
     if (dataset !== undefined) this.#engineClient.loadDataset(dataset);
     const { state } = await decodeLink(location.hash, this.#form.servers);
     this.#linkedStep = state?.step;
@@ -112,6 +119,7 @@ export class Playground {
     if (files.length === 0) {
       onOpened({ ...input, ...state });
       this.#showNotice(caller);
+      if (line !== undefined) this.#form.selectLine(line);
       return this.#menu.saveDraft(this.#form.input, name);
     }
     const user = {

@@ -28,7 +28,6 @@ import { type FileDiagnostic, toFileDiagnostic } from './file-diagnostic.ts';
 import {
   createNotCheckedDiagnostic,
   FragmentAnalyzer,
-  type LuaText,
   type LuaUsage,
   listTopLevelDeclarations,
   mayBeExplainedByOtherCode,
@@ -268,16 +267,12 @@ function analyzeProject(
   const included = new Set(
     [...luaFiles.values()].flatMap((each) => [...each.includedFiles].map((path) => resolve(path))),
   );
-  const own = [...luaFiles].filter(([, { text }]) => isPlainLua(text));
-  const loose = own.filter(([file]) => !run.has(resolve(file)) && !included.has(resolve(file)));
-  const textsOf = (lua: typeof own): readonly LuaText[] => [
-    ...lua.map(([file, { text }]) => ({ file, text })),
-    ...embeddedScripts,
-  ];
+  const loose = [...luaFiles].filter(
+    ([file, { text }]) => isPlainLua(text) && !run.has(resolve(file)) && !included.has(resolve(file)),
+  );
   const mayBePreprocessed = (file: string): boolean => enclosingProject?.hasLoaderFor(file) ?? true;
   const fragmentAnalyzer = new FragmentAnalyzer({
-    luaTexts: textsOf(own),
-    prependableTexts: textsOf(loose),
+    prependableTexts: [...loose.map(([file, { text }]) => ({ file, text })), ...embeddedScripts],
     applicationSources: [...sources.values()],
     isDeclaredByOtherHeader: isDeclaredElsewhere ?? (() => false),
     mayBePreprocessed,

@@ -5,7 +5,7 @@ import type { LintOptions } from '../../lint/lint.ts';
 import { LANGUAGES } from '../embedded/host-language.ts';
 import { readText } from '../file/read-text.ts';
 import { findScripts } from '../find-scripts.ts';
-import { checkFiles } from './check-files.ts';
+import { type CheckResult, checkFiles } from './check-files.ts';
 import { Linters } from './config-file.ts';
 import { findEnclosingProject } from './enclosing-project.ts';
 import type { FileDiagnostic } from './file-diagnostic.ts';
@@ -80,6 +80,26 @@ export async function lintProject(
   paths: readonly string[] = ['.'],
   options: LintProjectOptions = {},
 ): Promise<LintProjectResult> {
+  const { skipped, notices, ...checked } = await checkProject(paths, options);
+  return { ...checked, notices: [...notices, ...describeSkippedFiles(skipped)] };
+}
+
+/** @internal */
+export function describeSkippedFiles(skipped: readonly string[]): readonly string[] {
+  const others = skipped.length > 1 ? ` and ${skipped.length - 1} more` : '';
+  return skipped.length === 0
+    ? []
+    : [`skipped Lua that doesn't mention Redis: ${skipped[0]}${others}. Name a file to check it.`];
+}
+
+/**
+ * Like `lintProject`, but returns the skipped files as paths.
+ * @internal
+ */
+export async function checkProject(
+  paths: readonly string[],
+  options: LintProjectOptions,
+): Promise<CheckResult & Pick<LintProjectResult, 'notices'>> {
   if (!Array.isArray(paths)) throw new TypeError("lintProject takes an array of paths, such as ['src']");
   checkOptions(options, OPTION_NAMES, { ownerName: 'lintProject' });
   const { language, contents = {}, ...settings } = options;
@@ -101,16 +121,12 @@ export async function lintProject(
   const stdin = onDisk.some(({ path }) => path === '-') ? await readText('-', 'the script') : undefined;
   const files = [...inMemory, ...onDisk];
   const enclosingProject = findEnclosingProject(files.map(({ path }) => path).filter((path) => path !== '-'));
-  const { skipped, ...checked } = checkFiles(files, {
+  const checked = checkFiles(files, {
     linters,
     language,
     readEditorText,
     stdin,
     enclosingProject,
   });
-  if (skipped.length > 0) {
-    const others = skipped.length > 1 ? ` and ${skipped.length - 1} more` : '';
-    notices.push(`skipped Lua that doesn't mention Redis: ${skipped[0]}${others}. Name a file to check it.`);
-  }
   return { ...checked, notices: [...notices, ...linters.warnings()] };
 }

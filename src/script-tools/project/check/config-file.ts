@@ -6,7 +6,10 @@ import { dirname, join, posix, relative, resolve } from 'node:path';
 import { checkOptions } from '../../../base/option-name.ts';
 import { describeSystemError } from '../../../base/system-error.ts';
 import { FUZZ_RULES } from '../../lint/comment.ts';
+import type { RuleName } from '../../lint/diagnostic/rule.ts';
+import { parseTargets } from '../../lint/diagnostic/target.ts';
 import { createScriptLinter, type LintOptions, type ScriptLinter } from '../../lint/lint.ts';
+import { RULES } from '../../lint/rule-table.ts';
 
 export const CONFIG_FILE_NAME = 'tidelock.lint.json';
 
@@ -70,6 +73,19 @@ export class Linters {
     return Object.entries(this.#optionsFor(path).rules ?? {}).some(
       ([name, severity]) => name === rule && severity === 'off',
     );
+  }
+
+  /** Whether a diagnostic is only a style remark. Giving its rule a severity in the configuration makes it a warning. */
+  isRemark({ file, rule }: { readonly file: string; readonly rule: RuleName }): boolean {
+    const { target } = this.#optionsFor(file);
+    // A value in KEYS is harmless on a single server, but fails on a cluster.
+    const mayFail =
+      rule === 'value-in-keys' && target !== undefined && parseTargets(target).services.length > 0;
+    return RULES[rule].isStyle === true && !mayFail && !this.isConfigured(file, rule);
+  }
+
+  isConfigured(path: string, rule: RuleName): boolean {
+    return this.#optionsFor(path).rules?.[rule] !== undefined;
   }
 
   #optionsFor(path: string): LintOptions {

@@ -1,11 +1,11 @@
 /**
- * Recognises fragments: pieces of Lua that an application joins into a script in a way the linter can't follow.
- * Fragments are still linted, but names that they get from other fragments are reported as `not-checked` instead of as
- * errors.
+ * Recognises fragments: pieces of Lua that an application joins into a script in a way the linter can't follow. Only a
+ * test run shows the finished text (check-sent-script.ts), so the names that a fragment lacks are `not-checked`, never
+ * errors. Its other code is still linted.
  *
- * A "header" is Lua that only contains declarations. Lua is a fragment if it is visibly concatenated with other code.
- * Other signs (a name from a header, placeholders, several undeclared names, or being a header) only count if the project
- * has code that could complete this very file, and isn't known to run it unchanged.
+ * Lua is a fragment if it is visibly concatenated with other code. Other signs (a name that other Lua declares,
+ * placeholders, several undeclared names, or ending with a declaration) only count if the project has code that could
+ * complete this very file, and isn't known to run it unchanged.
  */
 
 import type { LineAndColumn } from '../../lint/diagnostic/position.ts';
@@ -16,7 +16,7 @@ import { NOT_CHECKED_MESSAGES } from '../../lint/rule/not-checked.ts';
 import { blankCommentsAndStrings } from '../../lint/syntax/code-only.ts';
 import { parseIncompleteChunk } from '../../lint/syntax/parser.ts';
 import type { Block, Expression, Statement } from '../../lint/syntax/tree.ts';
-import { calledName, memberName } from '../../lint/syntax/tree-index.ts';
+import { memberName } from '../../lint/syntax/tree-index.ts';
 
 /** Template syntax, as in ERB and Jinja. */
 const TEMPLATE_SYNTAX_PATTERN = /<%|\{%|\{\{\s*[\w.]+\s*\}\}/;
@@ -44,14 +44,9 @@ const NON_LUA_CHARACTER = /^[@$]/;
  * declares them.
  */
 const MIN_UNDECLARED_FOR_FRAGMENT = 3;
-/** Setup calls that are allowed in a header (Lua that otherwise only contains declarations). */
-const HEADER_SETUP_CALL_PATTERN =
-  /^(?:table\.\w+|setmetatable|(?:redis|server)\.(?:replicate_commands|setresp)|cjson\.\w+)$/;
 
 /** A comment in the application's source: a block that starts a line, or the rest of a line after `//` or `# `. */
 const SOURCE_COMMENT_PATTERN = /^[ \t]*\/\*[\s\S]*?\*\/|(?<!\S)(?:\/\/|# ).*/gm;
-
-const REDIS_CALL_PATTERN = /^(?:redis|server)\.p?call$/;
 
 /** The rules about names that another fragment may declare. */
 const UNDECLARED_NAME_RULES: ReadonlySet<RuleName> = new Set([
@@ -60,7 +55,7 @@ const UNDECLARED_NAME_RULES: ReadonlySet<RuleName> = new Set([
   'global-write',
 ]);
 /** These rules are dropped for a fragment, because the rest of the script may use what the fragment doesn't. */
-const UNUSED_RULES: ReadonlySet<RuleName> = new Set(['unused-local', 'unused-position']);
+export const UNUSED_RULES: ReadonlySet<RuleName> = new Set(['unused-local', 'unused-position']);
 
 /** Whether other code in the project could explain a diagnostic. */
 export function mayBeExplainedByOtherCode({ rule, isFatal }: Diagnostic): boolean {
@@ -71,13 +66,24 @@ export function createNotCheckedDiagnostic({ line, column }: LineAndColumn, mess
   return { line, column, severity: 'warning', rule: 'not-checked', message };
 }
 
-/**
- * Returns the names that a header (Lua that only contains declarations) declares. The result is empty if the code also
- * runs other statements, and so isn't a header.
- */
+/** Whether Lua may be a header, which other code follows. A script ends with its reply, so nothing can follow that. */
+export function mayBeHeader(text: string): boolean {
+  const { block } = parseIncompleteChunk(readDraftTokens(text));
+  const last = block.statements.at(-1);
+  return last?.kind !== 'return' || isModuleTable(last.values[0], block);
+}
+
+/** Returns the names that Lua declares if it ends with a declaration, which only makes sense if other code follows. */
 export function listHeaderDeclarations(text: string): readonly string[] {
   const { block } = parseIncompleteChunk(readDraftTokens(text));
-  return hasSideEffects(block, block) ? [] : block.statements.flatMap(listDeclaredNames);
+  const last = block.statements.at(-1);
+  const isHeader =
+    last?.kind === 'return'
+      ? isModuleTable(last.values[0], block)
+      : last?.kind === 'local' ||
+        last?.kind === 'function' ||
+        (last?.kind === 'assignment' && last.values[0]?.kind === 'function');
+  return isHeader ? block.statements.flatMap(listDeclaredNames) : [];
 }
 
 /** Returns the top-level names that other code could use. The locals of a module are private, except the one it returns. */
@@ -95,26 +101,7 @@ export function listTopLevelDeclarations(text: string): readonly string[] {
 
 /** Whether the text is a header that declares this name for other code. */
 export function isSharedPreludeDeclaring(text: string, name: string): boolean {
-  return (
-    text.includes(name) &&
-    listHeaderDeclarations(text).length > 0 &&
-    listTopLevelDeclarations(text).includes(name)
-  );
-}
-
-function hasSideEffects({ statements }: Block, top: Block): boolean {
-  return statements.some((statement) => {
-    if (statement.kind === 'call') return !HEADER_SETUP_CALL_PATTERN.test(calledName(statement.call) ?? '');
-    if (statement.kind === 'assignment')
-      return statement.values.some((value) => REDIS_CALL_PATTERN.test(calledName(value) ?? ''));
-    if (statement.kind === 'if')
-      return (
-        statement.clauses.some(({ block }) => hasSideEffects(block, top)) ||
-        hasSideEffects(statement.elseBlock ?? { statements: [] }, top)
-      );
-    if (statement.kind === 'return') return !isModuleTable(statement.values[0], top);
-    return 'block' in statement && hasSideEffects(statement.block, top);
-  });
+  return text.includes(name) && mayBeHeader(text) && listTopLevelDeclarations(text).includes(name);
 }
 
 /**
@@ -157,13 +144,11 @@ export interface LuaText {
 }
 
 export interface ProjectFacts {
-  /** All the project's Lua strings and files. */
-  readonly luaTexts: readonly LuaText[];
   /** The texts that may be prepended to any script, because nothing shows how the project uses them. */
   readonly prependableTexts: readonly LuaText[];
   /** The application's source files, which may contain code that generates Lua functions. */
   readonly applicationSources: readonly string[];
-  /** Whether a header outside `luaTexts` declares a name. */
+  /** Whether a header outside `prependableTexts` declares a name. */
   isDeclaredByOtherHeader(name: string): boolean;
   /** Whether the project contains code that could change this Lua file before Redis gets it. */
   mayBePreprocessed(file: string): boolean;
@@ -173,7 +158,6 @@ export interface ProjectFacts {
 
 export class FragmentAnalyzer {
   readonly #project: ProjectFacts;
-  readonly #declaredNamesByText = new Map<string, readonly string[]>();
 
   constructor(project: ProjectFacts) {
     this.#project = project;
@@ -205,81 +189,53 @@ export class FragmentAnalyzer {
     const template = this.checkTemplate(text, found, usage, file);
     if (template !== undefined) return [template];
     if (usage === 'whole') return found;
-    const missing = found
-      .filter(({ rule, name }) => UNDECLARED_NAME_RULES.has(rule) && name !== undefined)
-      // Assigning to a global fails in every script, so only visible concatenation excuses it. An editor sees one file
-      // and no concatenation, so it has to trust the project's headers.
-      .filter(
-        ({ rule, name = '' }) =>
-          rule !== 'global-write' || usage === 'joined' || this.#project.isDeclaredByOtherHeader(name),
-      );
-    const foreign = this.#findDeclaredElsewhere({ file, text }, missing, usage);
-    const [first] = foreign;
-    if (first === undefined && usage !== 'joined')
-      return found.filter((each) => !this.#mayBeUsedElsewhere(each, text));
+    const missing = found.filter(({ rule, name }) => UNDECLARED_NAME_RULES.has(rule) && name !== undefined);
+    if (usage !== 'joined' && !this.#isFragment({ file, text }, missing, usage))
+      return found.filter((each) => !mayBeUsedElsewhere(each, text));
+    // No piece can add what Redis lacks, such as `os` or `table.unpack`, unless we see it do so.
+    const foreign = missing.filter(
+      (each) =>
+        !(each.isKnownMissingFeature || each.rule === 'unknown-function') ||
+        this.#isProvided(each, { file, text }),
+    );
     const rest = found.filter((each) => !foreign.includes(each) && !UNUSED_RULES.has(each.rule));
+    const [first] = foreign;
     const names = [...new Set(foreign.map(({ name }) => name ?? ''))];
     return first === undefined
       ? rest
       : [createNotCheckedDiagnostic(first, NOT_CHECKED_MESSAGES.foreignNames(names)), ...rest];
   }
 
-  /**
-   * Whether something reported as unused may be used by other code. A file of declarations exists for other scripts to
-   * use, and Lua without a `return` may be just one part of a longer script.
-   */
-  #mayBeUsedElsewhere({ rule, name = '' }: Diagnostic, text: string): boolean {
-    if (rule === 'unused-local') return this.#getDeclaredNames(text).includes(name);
-    return rule === 'unused-position' && !/\breturn\b/.test(blankCommentsAndStrings(text));
+  #isFragment(lua: LuaText, missing: readonly Diagnostic[], usage: LuaUsage): boolean {
+    if (missing.length === 0 || !this.#mayBeChangedBeforeRun(usage, lua.file)) return false;
+    if (missing.some((each) => this.#isProvided(each, lua))) return true;
+    const read = missing.filter(
+      ({ rule, isKnownMissingFeature }) => rule === 'unknown-global' && !isKnownMissingFeature,
+    );
+    const names = new Set(read.filter(({ fix }) => fix === undefined).map(({ name }) => name));
+    return (
+      names.size >= MIN_UNDECLARED_FOR_FRAGMENT ||
+      (read.length > 0 && listHeaderDeclarations(lua.text).length > 0)
+    );
   }
 
-  /** Returns the diagnostics about names that other code probably declares. */
-  #findDeclaredElsewhere(
-    { file, text }: LuaText,
-    missing: readonly Diagnostic[],
-    usage: LuaUsage,
-  ): readonly Diagnostic[] {
-    if (missing.length === 0 || !this.#mayBeChangedBeforeRun(usage, file)) return [];
-    const mayServe = (other: LuaText, name: string): boolean =>
-      other.text !== text && other.text.includes(name) && this.#project.mayBeJoinedTo(other.file, file);
-    const isProvided = ({ name = '' }: Diagnostic): boolean =>
+  /** Whether code that may precede this Lua declares a name that it lacks. */
+  #isProvided({ name = '' }: Diagnostic, { file, text }: LuaText): boolean {
+    return (
       this.#project.prependableTexts.some(
-        (other) => mayServe(other, name) && isSharedPreludeDeclaring(other.text, name),
+        (other) =>
+          other.text !== text &&
+          this.#project.mayBeJoinedTo(other.file, file) &&
+          isSharedPreludeDeclaring(other.text, name),
       ) ||
       this.#project.isDeclaredByOtherHeader(name) ||
-      this.#mayBeGeneratedFunction(name, text);
-    const unexplained = missing.filter((each) => each.rule !== 'unknown-function' && !isProvided(each));
-    const read = unexplained.filter(
-      ({ rule, isKnownMissingFeature, fix }) =>
-        rule === 'unknown-global' && !isKnownMissingFeature && fix === undefined,
-    );
-    const isHeader = this.#getDeclaredNames(text).length > 0;
-    const hasManyNames = new Set(read.map(({ name }) => name)).size >= MIN_UNDECLARED_FOR_FRAGMENT;
-    const isOpen = usage === 'joined' || isHeader || hasManyNames;
-    const isFragment = isOpen || missing.some(isProvided);
-    // A fragment may be joined with any other script, not just with a header.
-    const isJoined = ({ name = '' }: Diagnostic): boolean =>
-      isFragment &&
-      this.#project.luaTexts.some(
-        (other) => mayServe(other, name) && listTopLevelDeclarations(other.text).includes(name),
-      );
-    return missing.filter(
-      (each) =>
-        isProvided(each) ||
-        isJoined(each) ||
-        (unexplained.includes(each) && isOpen && !each.isKnownMissingFeature),
+      this.#mayBeGeneratedFunction(name, text)
     );
   }
 
   /** Whether code that we can't follow may add to the Lua, or fill in its placeholders. */
   #mayBeChangedBeforeRun(usage: LuaUsage, file: string): boolean {
     return usage === 'file' ? this.#project.mayBePreprocessed(file) : usage !== 'run';
-  }
-
-  #getDeclaredNames(text: string): readonly string[] {
-    const names = this.#declaredNamesByText.get(text) ?? listHeaderDeclarations(text);
-    this.#declaredNamesByText.set(text, names);
-    return names;
   }
 
   /**
@@ -294,6 +250,12 @@ export class FragmentAnalyzer {
       (source) => source.includes(name) && named.test(source.replace(SOURCE_COMMENT_PATTERN, '')),
     );
   }
+}
+
+/** Whether something reported as unused may be used by code that follows this Lua. */
+function mayBeUsedElsewhere({ rule, name = '' }: Diagnostic, text: string): boolean {
+  if (rule === 'unused-local') return listHeaderDeclarations(text).includes(name);
+  return rule === 'unused-position' && !/\breturn\b/.test(blankCommentsAndStrings(text));
 }
 
 /** If the text is a template, returns the diagnostic that its placeholder caused. */

@@ -3,13 +3,19 @@
  * text or SHA1. A comment on the line where a string starts covers that whole string. A comment before concatenated
  * strings or an array of lines covers all of them.
  */
-import { bytes } from '../../../base/bytes.ts';
+import { bytes, fromText } from '../../../base/bytes.ts';
 import { type Directives, readDirectives } from '../../lint/comment.ts';
 import { LineIndex } from '../../lint/diagnostic/position.ts';
-import type { RuleName } from '../../lint/diagnostic/rule.ts';
 import { textOf } from '../embedded/declaration.ts';
 import type { SourceModule } from '../embedded/source-file.ts';
 import { type ConstantFragment, findLastAtOrBefore } from '../embedded/text.ts';
+
+/** Whether a `tidelock: ignore` comment in a script or a source file covers a line. The text needn't compile. */
+export function isIgnoredInText(text: string, rule: string, line: number): boolean {
+  if (!text.includes('tidelock:')) return false;
+  const source = fromText(text);
+  return readDirectives([{ text: source, start: 0 }], new LineIndex(source)).isIgnored(rule, line);
+}
 
 export class SourceComments {
   readonly #directives: Directives;
@@ -32,7 +38,7 @@ export class SourceComments {
   }
 
   /** Whether a rule is silenced on this line, or for the whole string that contains this piece of the script. */
-  isIgnored(rule: RuleName, line: number, piece: ConstantFragment): boolean {
+  isIgnored(rule: string, line: number, piece: ConstantFragment): boolean {
     const lines = [line, ...this.#startLinesOf(piece), ...this.#expressionStartLine(piece)];
     return lines.some((each) => this.#directives.isIgnored(rule, each));
   }

@@ -33,11 +33,13 @@ export function toCompactText(text: string): CompactText {
   return { text: characters.join(''), originalIndexes };
 }
 
+/** The piece that a character comes from, and its index in that piece. */
+export type CharacterOrigin = readonly [ConstantFragment, number];
+
 /** A run of constant characters. */
 interface ConstantSegment {
   readonly text: string;
-  /** For each character, the piece that it comes from and its index in that piece. */
-  readonly characterOrigins: readonly (readonly [ConstantFragment, number])[];
+  readonly characterOrigins: readonly CharacterOrigin[];
 }
 
 export interface ScriptPattern {
@@ -88,10 +90,18 @@ function compactFragment(text: string): CompactText {
 export function matchReceivedScript(
   pattern: ScriptPattern,
   sent: string,
-  { text, originalIndexes }: CompactText,
+  compact: CompactText,
 ): OriginsByLine | undefined {
-  const found = matchCharacters(pattern, text);
-  if (found === undefined) return undefined;
+  const found = matchCharacters(pattern, compact.text);
+  return found && toOriginsByLine(found, sent, compact);
+}
+
+/** Gives each line of a script the origin of its first character that has one. */
+export function toOriginsByLine(
+  found: readonly (CharacterOrigin | undefined)[],
+  sent: string,
+  { text, originalIndexes }: CompactText,
+): OriginsByLine {
   const lines = new Map<number, { file: string; line: number }>();
   let [line, next] = [1, 0];
   for (let i = 0; i < text.length; i++) {
@@ -106,16 +116,16 @@ export function matchReceivedScript(
 }
 
 /** Returns the origin of each character of a compacted text, or undefined if the text doesn't match the pattern. */
-function matchCharacters(
+export function matchCharacters(
   { constantSegments, startsWithWildcard, endsWithWildcard }: ScriptPattern,
   text: string,
-): readonly (readonly [ConstantFragment, number] | undefined)[] | undefined {
+): readonly (CharacterOrigin | undefined)[] | undefined {
   const isWhole = constantSegments.length === 1 && !startsWithWildcard && !endsWithWildcard;
   const [first] = constantSegments;
   if (first === undefined) return undefined;
   if (isWhole) return first.text === text ? first.characterOrigins : undefined;
   if (constantSegments.reduce((sum, run) => sum + run.text.length, 0) < MIN_CONSTANT_LENGTH) return undefined;
-  const places: (readonly [ConstantFragment, number] | undefined)[] = new Array(text.length);
+  const places: (CharacterOrigin | undefined)[] = new Array(text.length);
   let from = 0;
   for (const [i, run] of constantSegments.entries()) {
     const isLast = i === constantSegments.length - 1 && !endsWithWildcard;

@@ -72,7 +72,7 @@ function isUtf8(text: ByteString): boolean {
   return isAscii(text) || fromText(toText(text)) === text;
 }
 
-async function readStandardInput(): Promise<Buffer> {
+export async function readStandardInput(): Promise<Buffer> {
   const chunks: Buffer[] = [];
   for await (const chunk of process.stdin) chunks.push(chunk as Buffer);
   return Buffer.concat(chunks);

@@ -91,7 +91,7 @@ it.each<[string, string, Readonly<Record<string, string>>, string]>([
     'a global write to a name from a header',
     "n = redis.call('INCR', KEYS[1])",
     { 'h.lua': 'local n = 0', ...LOADER },
-    'global-write',
+    'not-checked',
   ],
   [
     'undeclared names beside code that loads other files',

@@ -40,9 +40,9 @@ it.each<[string, Files, readonly string[]]>([
     ['b.lua:1 unknown-global'],
   ],
   [
-    'a forgotten local is an error although the other script has no return',
+    'a header may run commands',
     { 'a.lua': `${HEADER}\nredis.call('EXPIRE', KEYS[1], ttl)`, 'b.lua': TOUCH },
-    ['b.lua:1 unknown-global'],
+    ['b.lua:1 not-checked'],
   ],
   [
     'a forgotten local is an error if a header only declares it inside a function',
@@ -55,9 +55,19 @@ it.each<[string, Files, readonly string[]]>([
     ['b.lua:1 not-checked'],
   ],
   [
-    'the rest of a fragment is still checked',
+    'no undeclared name in a fragment is an error, but its commands are still checked',
     { 'a.lua': HEADER, 'b.lua': `redis.call('GETT', typo)\n${TOUCH}` },
-    ['b.lua:1 unknown-command', 'b.lua:1 unknown-global', 'b.lua:2 not-checked'],
+    ['b.lua:1 unknown-command', 'b.lua:1 not-checked'],
+  ],
+  [
+    "a fragment may assign to a header's local",
+    { 'a.lua': HEADER, 'b.lua': `ttl = math.max(ttl, 1)\n${TOUCH}` },
+    ['b.lua:1 not-checked'],
+  ],
+  [
+    'a fragment may not use what Redis lacks',
+    { 'a.lua': HEADER, 'b.lua': `print(table.unpack(KEYS))\n${TOUCH}` },
+    ['b.lua:1 unknown-global', 'b.lua:1 unknown-function', 'b.lua:2 not-checked'],
   ],
   [
     'a header may use the names of its includers',

@@ -13,7 +13,6 @@ function lint(source: string): { readonly found: readonly string[]; readonly unj
   const programs = new SourceModules('.');
   const scripts = readEmbeddedScripts(new Map([['a.ts', source]]), programs);
   const fragments = new FragmentAnalyzer({
-    luaTexts: scripts,
     prependableTexts: scripts,
     applicationSources: [],
     isDeclaredByOtherHeader: () => false,

@@ -1,6 +1,10 @@
 /** Finds the installed package that a script comes from, by searching for fragments of its text. */
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
+import { findFiles } from '../file/find-files.ts';
+
+/** The files of a package that may contain scripts. */
+export const PACKAGE_FILES = ['**/*.{lua,js,cjs,mjs}'];
 
 /**
  * Matches characters that may be escaped in JavaScript source, such as quotes and newlines, with any surrounding
@@ -14,7 +18,7 @@ const ESCAPED_TEXT_WILDCARD = '[^]{0,40}?';
  */
 const [MAX_FRAGMENTS, MIN_CHARACTERS] = [12, 24];
 
-/** Maps each script that is found in a package to that package's name and version. */
+/** Maps each script that is found in a package to that package's directory. */
 export function findScriptPackages(texts: readonly string[], root: string): ReadonlyMap<string, string> {
   const found = new Map<string, string>();
   const missing = new Map(texts.flatMap((text) => createSearchPattern(text) ?? []));
@@ -24,7 +28,7 @@ export function findScriptPackages(texts: readonly string[], root: string): Read
       const content = readFileSync(file, 'utf8');
       for (const [text, pattern] of missing) {
         if (!pattern.test(content)) continue;
-        found.set(text, readPackageNameAndVersion(directory));
+        found.set(text, directory);
         missing.delete(text);
       }
     }
@@ -42,17 +46,19 @@ function createSearchPattern(text: string): readonly [readonly [string, RegExp]]
 }
 
 /** Yields the installed packages whose package.json mentions Redis or Valkey, in this directory and its ancestors. */
-function* findRedisPackages(root: string): Iterable<string> {
-  const installed = join(root, 'node_modules');
-  const names = existsSync(installed) ? readdirSync(installed) : [];
-  for (const name of names) {
-    const inScope = name.startsWith('@') ? readdirSync(join(installed, name)) : ['.'];
-    for (const each of inScope) {
-      const directory = join(installed, name, each);
-      if (/redis|valkey/i.test(readManifest(directory))) yield directory;
-    }
-  }
+export function* findRedisPackages(root: string): Iterable<string> {
+  // pnpm keeps indirect dependencies in the second directory.
+  for (const installed of [join(root, 'node_modules'), join(root, 'node_modules/.pnpm/node_modules')])
+    for (const name of listDirectory(installed))
+      for (const each of name.startsWith('@') ? listDirectory(join(installed, name)) : ['.']) {
+        const directory = join(installed, name, each);
+        if (/redis|valkey/i.test(readManifest(directory))) yield directory;
+      }
   if (dirname(root) !== root) yield* findRedisPackages(dirname(root));
+}
+
+function listDirectory(path: string): readonly string[] {
+  return existsSync(path) ? readdirSync(path) : [];
 }
 
 function readManifest(directory: string): string {
@@ -61,12 +67,10 @@ function readManifest(directory: string): string {
 }
 
 function sourceFilesIn(directory: string): readonly string[] {
-  return readdirSync(directory, { recursive: true, encoding: 'utf8' })
-    .filter((name) => /\.([cm]?js|lua)$/.test(name) && !/(^|[\\/])node_modules[\\/]/.test(name))
-    .map((name) => join(directory, name));
+  return findFiles(PACKAGE_FILES, { root: directory }).map((name) => join(directory, name));
 }
 
-function readPackageNameAndVersion(directory: string): string {
+export function readPackageNameAndVersion(directory: string): string {
   const { name, version } = JSON.parse(readManifest(directory)) as { name?: string; version?: string };
   return `${name} ${version}`;
 }

@@ -2,7 +2,10 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { findScriptPackages } from '../../../src/cli/portable/installed-package.ts';
+import {
+  findScriptPackages,
+  readPackageNameAndVersion,
+} from '../../../../src/script-tools/project/origin/installed-package.ts';
 
 let root: string;
 beforeEach(() => {
@@ -23,7 +26,8 @@ it('finds the package that contains a script, however its string literals are es
   install('other', 'module.exports = "local count = redis.call(1)"');
   install('@scope/limiter', `module.exports = ${JSON.stringify(script)}`);
   const elsewhere = "return redis.call('get', 'what no package has')";
-  expect([...findScriptPackages([script, elsewhere, 'return 1'], join(root))]).toEqual([
+  const found = [...findScriptPackages([script, elsewhere, 'return 1'], join(root))];
+  expect(found.map(([text, directory]) => [text, readPackageNameAndVersion(directory)])).toEqual([
     [script, '@scope/limiter 1.2.3'],
   ]);
 });

@@ -1,0 +1,260 @@
+/** `tidelock explain`: prints the code behind each script that a log mentions. */
+import { existsSync, statSync } from 'node:fs';
+import { join } from 'node:path';
+import { type ByteString, bytes, fromText, LINE_BREAK, toText } from '../../base/bytes.ts';
+import { stripVersionSuffix } from '../../base/library-version.ts';
+import { makeSandboxes } from '../../script-tools/lint/sandbox/globals.ts';
+import { readAndDecodeQuietly, readStandardInput } from '../../script-tools/project/file/read-text.ts';
+import { savedScriptPath, saveScripts } from '../../script-tools/project/origin/saved-scripts.ts';
+import type { LocatedScript } from '../../script-tools/project/origin/script-locator.ts';
+import { readSignature } from '../../script-tools/typed-script/signature/signature.ts';
+import { reportFatalError } from '../terminal/output.ts';
+import { findMeaning, mayRaise } from './meaning.ts';
+import { type CountedMention, type Mention, parseLog } from './parse-log.ts';
+import { type Candidate, ScriptSearch } from './script-search.ts';
+
+/** A script that a mention may refer to, and the line to show. */
+interface Match extends Candidate {
+  readonly script: LocatedScript;
+  readonly line: number;
+}
+
+const EXIT_NOT_IDENTIFIED = 1;
+const EXIT_BAD_INPUT = 2;
+const CONTEXT_LINES = 3;
+const MAX_LISTED_MATCHES = 8;
+const MAX_CODE_LENGTH = 160;
+const WRAPPED_LINE_PATTERN = /\S.{0,100}(?= |$)/g;
+
+export async function explain(args: readonly string[], { root }: { readonly root: string }): Promise<void> {
+  let mentions: readonly CountedMention[];
+  try {
+    if (!existsSync(root)) throw new Error(`the --root directory ${root} does not exist`);
+    mentions = await readMentions(args);
+  } catch (error) {
+    reportFatalError(error);
+    process.exitCode = EXIT_BAD_INPUT;
+    return;
+  }
+  const search = new ScriptSearch(root, mentions);
+  const results = mentions.map((mention) => ({ mention, matches: findMatches(mention, search) }));
+  const sections = results.map(({ mention, matches }) => formatResult(mention, matches, root));
+  if (results.some(({ matches }) => matches.length === 0))
+    sections.push([
+      'Looked in:',
+      ...search.describePlaces().map((place) => `  - ${place}`),
+      'Any edit changes the SHA1, so check out the commit that is deployed, and install its dependencies.',
+      'If your code assembles the script at run time, record it first: npx tidelock fuzz -- npm test',
+    ]);
+  // A log may contain anything, so keep its control characters away from the terminal.
+  console.log(
+    sections
+      .map((lines) => lines.join('\n'))
+      .join('\n\n')
+      .replace(/(?![\n\t])\p{Cc}/gu, '?'),
+  );
+  if (results.some(({ mention, matches }) => matches.length !== 1 || isAnonymous(mention)))
+    process.exitCode = EXIT_NOT_IDENTIFIED;
+}
+
+async function readMentions(args: readonly string[]): Promise<readonly CountedMention[]> {
+  const text = args.join(' ');
+  if (text === '' && process.stdin.isTTY)
+    throw new Error('nothing to explain: pass an error message or a SHA1, or pipe in a log');
+  const content = text === '' || text === '-' ? await readStandardInput() : undefined;
+  const isFile = content !== undefined || (existsSync(text) && !statSync(text).isDirectory());
+  const log = isFile
+    ? readAndDecodeQuietly(text, 'the log', content && (() => content)).text
+    : fromText(text);
+  const mentions = parseLog(log);
+  if (mentions.length > 0) return mentions;
+  // In a log, 40 hexadecimal digits are more often a Git commit, so they only count on a line of their own.
+  const sha1s =
+    log.match(isFile ? /(?<=^\s*(?:f_)?)[\da-f]{40}(?=\s*$)/gim : /(?<![\da-f])[\da-f]{40}\b/gi) ?? [];
+  if (sha1s.length > 0) return [...new Set(sha1s)].map((sha1) => ({ sha1: sha1.toLowerCase(), count: 1 }));
+  throw new Error(
+    'the input mentions no script: expected an error with "user_script", an EVAL, EVALSHA or FCALL command, or a SHA1',
+  );
+}
+
+const isAnonymous = ({ sha1, functionName, prefix }: Mention): boolean =>
+  (sha1 ?? functionName ?? prefix) === undefined;
+
+const linesOf = (source: ByteString): readonly string[] => toText(source).split(LINE_BREAK);
+
+/** Returns the places that a mention may refer to, each once. */
+function findMatches(mention: Mention, search: ScriptSearch): readonly Match[] {
+  const { line, file, message = '' } = mention;
+  const matches = search
+    .find(mention)
+    .filter(
+      ({ source }) =>
+        !isAnonymous(mention) ||
+        (file === undefined && mayRaise(linesOf(source)[(line ?? 0) - 1] ?? '', message)),
+    )
+    .map((candidate) => {
+      const script = search.locate(candidate);
+      return { ...candidate, script, line: chooseLine(mention, script) };
+    });
+  const ids = matches.map(
+    ({ script, line }) => `${linesOf(script.source)[line - 1]} ${Object.values(script.originOf(line))}`,
+  );
+  return matches.filter((_, i) => ids.indexOf(ids[i] as string) === i);
+}
+
+/** Returns the line of the error, or else the line that registers the function, or the main file's first line of code. */
+function chooseLine({ line, file, functionName }: Mention, script: LocatedScript): number {
+  if (line !== undefined && file === undefined) return line;
+  const lines = linesOf(script.source);
+  const name = functionName && (stripVersionSuffix(functionName) ?? functionName);
+  const main = script.origins.at(-1)?.file;
+  const index = lines.findIndex((code, i) => {
+    const origin = script.originOf(i + 1);
+    if (file !== undefined)
+      return origin.line === line && (origin.file.endsWith(file) || file.endsWith(origin.file));
+    return name === undefined ? origin.file === main && code.trim() !== '' : i > 0 && code.includes(name);
+  });
+  return Math.max(index, 0) + 1;
+}
+
+function formatResult(mention: CountedMention, matches: readonly Match[], root: string): readonly string[] {
+  const { sha1, functionName, prefix, line, message = '', count } = mention;
+  const [match] = matches;
+  const name =
+    sha1 !== undefined
+      ? `script ${sha1}`
+      : functionName !== undefined
+        ? `function ${functionName}`
+        : undefined;
+  const subject =
+    name ??
+    (prefix === undefined
+      ? 'the script'
+      : `the script that starts with ${JSON.stringify(toText(bytes(prefix)).slice(0, 60))}`);
+  const details = [name, match?.owner, count > 1 ? `${count} times` : undefined].filter(
+    (each) => each !== undefined,
+  );
+  const meaning = findMeaning(message);
+  const advice =
+    meaning === undefined ? [] : (meaning.match(WRAPPED_LINE_PATTERN) ?? []).map((each) => `  ${each}`);
+  const error = toText(bytes(message));
+  if (match === undefined)
+    return [
+      `Could not find ${subject}${error === '' ? '' : `, which failed on line ${line}: ${error}`}`,
+      ...advice,
+    ];
+  const placeOf = ({ script, line }: Match): string => {
+    const origin = script.originOf(line);
+    return `${toDisplayPath(root, origin.file)}:${origin.line}`;
+  };
+  saveScripts(
+    matches
+      .slice(0, MAX_LISTED_MATCHES)
+      .filter(needsSavedCopy)
+      .map(({ source }) => source),
+    root,
+    console.error,
+  );
+  if (matches.length > 1)
+    return [
+      `${error === '' ? 'Several scripts match' : error}${count > 1 ? ` (${count} times)` : ''}`,
+      `  The log has no SHA1, and ${matches.length} scripts fit what it says:`,
+      ...matches
+        .slice(0, MAX_LISTED_MATCHES)
+        .map((each) => `    ${placeOf(each)}  ${shorten(linesOf(each.source)[each.line - 1]?.trim() ?? '')}`),
+      ...(matches.length > MAX_LISTED_MATCHES ? [`    and ${matches.length - MAX_LISTED_MATCHES} more`] : []),
+      ...advice,
+    ];
+  return [
+    `${placeOf(match)}  ${error}`.trimEnd(),
+    ...(details.length > 0 ? [`  ${details.join(', ')}`] : []),
+    ...(sha1 === undefined ? [`  ${describeDoubt(mention)}`] : []),
+    '',
+    ...formatExcerpt(match),
+    '',
+    ...advice,
+    `  To step through it: npx tidelock debug ${formatDebugArguments(mention, match, root)}`,
+  ];
+}
+
+function describeDoubt({ functionName, prefix, line }: Mention): string {
+  if (functionName !== undefined)
+    return 'Found by name: the server may have another version of this library.';
+  if (prefix !== undefined) return 'Found by its first lines, because the log has no SHA1.';
+  return `This is a guess: the log has no SHA1, and no other script has a line ${line} that could fail this way.`;
+}
+
+function needsSavedCopy({ target, script, line }: Match): boolean {
+  return target === undefined || script.originOf(line).file === savedScriptPath(script.source);
+}
+
+const toDisplayPath = (root: string, path: string): string => join(root, path).replaceAll('\\', '/');
+
+const shorten = (code: string): string =>
+  code.length > MAX_CODE_LENGTH ? `${code.slice(0, MAX_CODE_LENGTH)}…` : code;
+
+/** Shows the script's own text, which is easier to read than an escaped string, with the line numbers of its file. */
+function formatExcerpt({ script, line }: Match): readonly string[] {
+  const { file } = script.originOf(line);
+  const { origins } = script;
+  const isSaved = file === savedScriptPath(script.source);
+  const near = linesOf(script.source)
+    .map((code, i) => ({ code, scriptLine: i + 1, ...(isSaved ? { file, line: i + 1 } : origins[i]) }))
+    .slice(Math.max(0, line - 1 - CONTEXT_LINES), line + CONTEXT_LINES)
+    .filter((row) => row.file === file);
+  // Comments after the file's last line of code may belong to the next file.
+  const end = near.findLastIndex(
+    ({ code, scriptLine }) => code !== '' && script.originOf(scriptLine).file === file,
+  );
+  const rows = near.slice(0, end + 1).map((row) => ({ ...row, isMarked: row.scriptLine === line }));
+  const width = String(rows.at(-1)?.line).length;
+  return rows.map(({ code, isMarked, line }) =>
+    `  ${isMarked ? '>' : ' '} ${String(line).padStart(width)} | ${shorten(code)}`.trimEnd(),
+  );
+}
+
+/** Uses the keys and arguments from the log if it has them, and otherwise the names that the script gives them. */
+function formatDebugArguments(
+  { functionName, operands }: Mention,
+  { target, source }: Match,
+  root: string,
+): string {
+  const isUsable = operands?.every(
+    (word) => !/[\x00-\x1f]/.test(word) && fromText(toText(bytes(word))) === word && word !== ',',
+  );
+  const [keyCount, ...words] = (isUsable ? operands : undefined)?.map((word) => toText(bytes(word))) ?? [];
+  const [keys, args] =
+    keyCount === undefined
+      ? listParameterNames(source, functionName)
+      : [words.slice(0, Number(keyCount)), words.slice(Number(keyCount))];
+  const name =
+    functionName === undefined
+      ? []
+      : [source.includes(functionName) ? functionName : (stripVersionSuffix(functionName) ?? '')];
+  return [
+    toDisplayPath(root, target ?? savedScriptPath(source)),
+    ...name,
+    ...keys,
+    ...(args.length > 0 ? [',', ...args] : []),
+  ]
+    .map((word) => (/^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`))
+    .join(' ');
+}
+
+function listParameterNames(
+  source: ByteString,
+  functionName: string | undefined,
+): readonly [readonly string[], readonly string[]] {
+  const toPlaceholder = (name: string): string => name.replace(/(?<=[a-z])(?=[A-Z])/g, '_').toUpperCase();
+  try {
+    const signature = functionName === undefined ? readSignature(source, makeSandboxes()) : undefined;
+    if (signature !== undefined)
+      return [
+        signature.keys.map(({ name }) => toPlaceholder(name)),
+        signature.args.map(({ name }) => toPlaceholder(name)),
+      ];
+  } catch {
+    // An invalid `tidelock: returns` comment only costs the names.
+  }
+  return [['KEY'], ['ARG']];
+}

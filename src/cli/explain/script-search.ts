@@ -1,0 +1,188 @@
+/** Searches every place that may contain a script, starting with those that are quickest to read. */
+import { dirname, join, relative, resolve } from 'node:path';
+import { type ByteString, bytes, fromText } from '../../base/bytes.ts';
+import { stripVersionSuffix } from '../../base/library-version.ts';
+import { readExpandedSync } from '../../embedded/scripting/include/expand.ts';
+import { sha1Hex } from '../../embedded/scripting/redis-library.ts';
+import { isJavaScriptFile } from '../../embedded/scripting/script-selector.ts';
+import { isLibrary } from '../../embedded/scripting/shebang.ts';
+import { loadScripts } from '../../locks/redlock/core/script.ts';
+import { readAndDecodeQuietly } from '../../script-tools/project/file/read-text.ts';
+import {
+  findRedisPackages,
+  readPackageNameAndVersion,
+} from '../../script-tools/project/origin/installed-package.ts';
+import {
+  readSavedScripts,
+  SAVED_SCRIPTS_DIRECTORY,
+} from '../../script-tools/project/origin/saved-scripts.ts';
+import { type LocatedScript, ScriptLocator } from '../../script-tools/project/origin/script-locator.ts';
+import type { Project } from '../../script-tools/project/project.ts';
+import { findJoinedScripts } from './joined-script.ts';
+import type { Mention } from './parse-log.ts';
+
+export interface Candidate {
+  readonly source: ByteString;
+  /** The argument with which `tidelock debug` opens it, relative to the root. */
+  readonly target?: string | undefined;
+  readonly packageDirectory?: string | undefined;
+  /** What to call it, if it isn't the user's. */
+  readonly owner?: string | undefined;
+}
+
+/** The ways in which editors, Git and loaders change a script's text, and so its SHA1. */
+const REWRITES: readonly ((text: string) => string)[] = [
+  (text) => text,
+  (text) => text.trim(),
+  (text) => text.trimEnd(),
+  (text) => dedent(text).trim(),
+  // Bull and BullMQ remove include directives and blank lines.
+  (text) => text.replace(/^--+[ \t]*@include\b.*$/gm, '').replace(/^\s*[\r\n]/gm, ''),
+];
+
+function dedent(text: string): string {
+  const indent = Math.min(...(text.match(/^[ \t]*(?=\S)/gm) ?? ['']).map(({ length }) => length));
+  return text.replace(new RegExp(`^[ \\t]{0,${indent}}`, 'gm'), '');
+}
+
+function listVariants(source: ByteString): readonly ByteString[] {
+  const unix = source.replaceAll('\r\n', '\n');
+  const texts = [source, unix, unix.replaceAll('\n', '\r\n')];
+  return [...new Set(texts.flatMap((text) => REWRITES.map((rewrite) => bytes(rewrite(text)))))];
+}
+
+export class ScriptSearch {
+  readonly #root: string;
+  readonly #locator: ScriptLocator;
+  readonly #wantedSha1s: ReadonlySet<string>;
+  readonly #packages: readonly string[];
+  /** The places to search. Each is replaced by its scripts once it has been read. */
+  readonly #places: (readonly Candidate[] | (() => readonly Candidate[]))[];
+  readonly #variants = new Map<Candidate, ReadonlyMap<string, ByteString>>();
+
+  constructor(root: string, mentions: readonly Mention[]) {
+    this.#root = root;
+    this.#locator = new ScriptLocator(root);
+    this.#wantedSha1s = new Set(mentions.flatMap(({ sha1 }) => sha1 ?? []));
+    this.#packages = [...findRedisPackages(resolve(root))];
+    this.#places = [
+      () => this.#listScripts(this.#locator.project),
+      Object.values(loadScripts()).map(({ name, source }) => ({
+        source: fromText(source),
+        owner: `tidelock's lock script ${name}`,
+      })),
+      () => this.#listScripts(this.#locator.wholeProject),
+      () => readSavedScripts(root).map((source) => ({ source })),
+      ...this.#packages.map((each) => () => this.#listScripts(this.#locator.readPackage(each), each)),
+      () => this.#joinScripts(this.#locator.project),
+      ...this.#packages.map((each) => () => this.#joinScripts(this.#locator.readPackage(each), each)),
+    ];
+  }
+
+  /** Returns the script with the mention's SHA1, or else every script that fits what the mention says about it. */
+  find({ sha1, functionName, prefix }: Mention): readonly Candidate[] {
+    if (sha1 !== undefined) {
+      for (const candidate of this.#candidates()) {
+        const source = this.#variantsOf(candidate).get(sha1);
+        if (source !== undefined) return [{ ...candidate, source }];
+      }
+      return [];
+    }
+    const all = [...this.#candidates()];
+    if (functionName !== undefined) {
+      const name = new RegExp(
+        `(["'])${(stripVersionSuffix(functionName) ?? functionName).replace(/\W/g, '.')}\\1`,
+      );
+      return all.filter(
+        ({ source }) => isLibrary(source) && (name.test(source) || source.includes(functionName)),
+      );
+    }
+    if (prefix === undefined) return all;
+    return all.flatMap((candidate) => {
+      const source = [...this.#variantsOf(candidate).values()].find((each) => each.startsWith(prefix));
+      return source === undefined ? [] : [{ ...candidate, source }];
+    });
+  }
+
+  locate({ source, packageDirectory }: Candidate): LocatedScript {
+    return this.#locator.locate(source, packageDirectory ?? this.#locator.findPackages([source]).get(source));
+  }
+
+  describePlaces(): readonly string[] {
+    const { luaFiles, scripts } = this.#locator.wholeProject;
+    const dynamic = scripts.filter(({ dynamicFragments }) => dynamicFragments.length > 0).length;
+    const withScripts = this.#packages.filter((directory) => {
+      const found = this.#locator.readPackage(directory);
+      return found.luaFiles.length + found.scripts.length > 0;
+    });
+    const unknown = dynamic > 0 ? `, strings that are only complete at run time: ${dynamic}` : '';
+    return [
+      `${resolve(this.#root)} (Lua files: ${luaFiles.length}, scripts in strings: ${scripts.length - dynamic}${unknown})`,
+      `the scripts that your tests ran (${readSavedScripts(this.#root).length} in ${SAVED_SCRIPTS_DIRECTORY})`,
+      `the installed packages that mention Redis and contain scripts (${withScripts.map(readPackageNameAndVersion).join(', ') || 'none'})`,
+      "tidelock's own lock scripts",
+    ];
+  }
+
+  *#candidates(): Iterable<Candidate> {
+    for (const [i, place] of this.#places.entries())
+      yield* (this.#places[i] = typeof place === 'function' ? place() : place);
+  }
+
+  #variantsOf(candidate: Candidate): ReadonlyMap<string, ByteString> {
+    const variants =
+      this.#variants.get(candidate) ??
+      new Map(listVariants(candidate.source).map((each) => [sha1Hex(each), each]));
+    this.#variants.set(candidate, variants);
+    return variants;
+  }
+
+  #listScripts({ luaFiles, scripts }: Project, packageDirectory?: string): readonly Candidate[] {
+    const directory = packageDirectory ?? this.#root;
+    const origin = describeOrigin(packageDirectory);
+    const pathOf = (path: string): string => relative(this.#root, join(directory, path));
+    const files = luaFiles.flatMap(({ path, source }) => {
+      const { text } = readExpandedSync(
+        join(directory, path),
+        (file) => readAndDecodeQuietly(file, 'the script').text,
+      );
+      return [...new Set([text, fromText(source)])].map((each) => ({
+        ...origin,
+        source: each,
+        target: pathOf(path),
+      }));
+    });
+    const strings = scripts
+      .filter(({ dynamicFragments }) => dynamicFragments.length === 0)
+      .map(({ text, file, name, origins }) => {
+        const isUnique = scripts.filter((other) => other.file === file && other.name === name).length === 1;
+        const selector = name === '' ? origins[0]?.line : isUnique ? name : undefined;
+        return {
+          ...origin,
+          source: text,
+          target:
+            selector === undefined || !isJavaScriptFile(file) ? undefined : `${pathOf(file)}:${selector}`,
+        };
+      });
+    return [...files, ...strings];
+  }
+
+  #joinScripts({ luaFiles }: Project, packageDirectory?: string): readonly Candidate[] {
+    if (this.#wantedSha1s.size === 0) return [];
+    // A directory with include directives says how its files are joined.
+    const loose = luaFiles.some(({ source }) => source.includes('@include')) ? [] : luaFiles;
+    return [...new Set(loose.map(({ path }) => dirname(path)))].flatMap((directory) => {
+      const texts = loose
+        .filter(({ path }) => dirname(path) === directory)
+        .map(({ source }) => fromText(source));
+      return findJoinedScripts(texts, this.#wantedSha1s).map((source) => ({
+        ...describeOrigin(packageDirectory),
+        source,
+      }));
+    });
+  }
+}
+
+function describeOrigin(packageDirectory: string | undefined): Omit<Candidate, 'source'> {
+  return { packageDirectory, owner: packageDirectory && readPackageNameAndVersion(packageDirectory) };
+}

@@ -1,0 +1,75 @@
+/** Turns the fuzzer's cases and the linter's diagnostics into findings in the user's files. */
+import { resolve } from 'node:path';
+import type { ByteString } from '../../base/bytes.ts';
+import type { ReplayableCall } from '../../embedded/engine/script/call-recorder.ts';
+import { compareCases, type Fuzzer } from '../../script-tools/fuzzer/fuzzer.ts';
+import { IMPORTANCES } from '../../script-tools/fuzzer/importance.ts';
+import { causeOf, toFinding } from '../../script-tools/fuzzer/locate.ts';
+import {
+  checkSentScript,
+  isSilenced,
+  type SentScriptContext,
+} from '../../script-tools/project/check/check-sent-script.ts';
+import type { LocatedScript } from '../../script-tools/project/origin/script-locator.ts';
+import type { ReportedDiagnostic, ReportedFinding } from './report.ts';
+import type { SavedFinding } from './saved-finding.ts';
+
+export interface FindingContext extends SentScriptContext {
+  locate(source: ByteString): LocatedScript;
+  /** The rules that `--ignore` names. */
+  readonly ignore: readonly string[];
+}
+
+/** Shrinks one case for each line and rule, because several scripts may contain the same line. Errors come first. */
+export function collectFindings(
+  fuzzer: Fuzzer,
+  context: FindingContext,
+): readonly (SavedFinding & { readonly finding: ReportedFinding })[] {
+  const { locate, ignore } = context;
+  const fileOf = ({ source }: ReplayableCall): string => locate(source).origins.at(-1)?.file ?? '';
+  const seen = new Set<string>();
+  const cases = fuzzer.failingCases.toSorted(compareCases).flatMap((found) => {
+    const script = locate(found.seed.call.source);
+    const origin = script.originOf(found.fault.line);
+    const id = `${origin.file}:${origin.line} ${found.fault.rule}`;
+    if (seen.has(id) || ignore.includes(found.fault.rule) || isSilenced(script, found.fault, context))
+      return [];
+    seen.add(id);
+    return [{ ...origin, script, shrunk: fuzzer.shrink(found) }];
+  });
+  cases.sort(
+    (a, b) =>
+      IMPORTANCES.indexOf(a.shrunk.importance) - IMPORTANCES.indexOf(b.shrunk.importance) ||
+      a.file.localeCompare(b.file, 'en') ||
+      a.line - b.line,
+  );
+  const causes = cases.map(({ shrunk }) => `${shrunk.importance} ${causeOf(shrunk)}`);
+  return cases.map(({ file, line, script, shrunk }, i) => {
+    const first = causes.indexOf(causes[i] as string);
+    const finding = {
+      id: i + 1,
+      ...toFinding(shrunk, { file, line }, fileOf),
+      isUnlikely: shrunk.importance === 'unlikely',
+      ...(first < i && { sameCauseAs: first + 1 }),
+    };
+    return { finding, call: shrunk.changedCall, scriptLine: shrunk.fault.line, origins: script.origins };
+  });
+}
+
+/** Lints the project's scripts as the tests sent them. A line that several scripts contain is reported once. */
+export function collectDiagnostics(
+  sources: readonly ByteString[],
+  context: FindingContext,
+): readonly ReportedDiagnostic[] {
+  const all = sources
+    .flatMap((source) => checkSentScript(context.locate(source), context))
+    .filter(({ rule }) => !context.ignore.includes(rule));
+  return [...new Map(all.map((each) => [`${each.file}:${each.line} ${each.rule}`, each])).values()]
+    .map((each) => ({
+      ...each,
+      isRemark: context.linters.isRemark({ ...each, file: resolve(context.root, each.file) }),
+    }))
+    .sort(
+      (a, b) => a.severity.localeCompare(b.severity) || a.file.localeCompare(b.file, 'en') || a.line - b.line,
+    );
+}

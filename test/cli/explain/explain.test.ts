@@ -1,0 +1,176 @@
+import { createHash } from 'node:crypto';
+import { readFileSync } from 'node:fs';
+import { expect, it, onTestFinished, vi } from 'vitest';
+import { fromText } from '../../../src/base/bytes.ts';
+import { explain } from '../../../src/cli/explain/explain.ts';
+import { findMeaning, mayRaise } from '../../../src/cli/explain/meaning.ts';
+import { Engine } from '../../../src/index.ts';
+import { loadScripts } from '../../../src/locks/redlock/core/script.ts';
+import { saveScripts } from '../../../src/script-tools/project/origin/saved-scripts.ts';
+import { readNamedScript } from '../../../src/script-tools/project/project.ts';
+import { enterProject, type ProjectFiles } from '../../support/temporary-project.ts';
+
+async function run(...args: readonly string[]) {
+  const printed: string[] = [];
+  for (const method of ['log', 'error'] as const) {
+    const spy = vi.spyOn(console, method).mockImplementation((text) => void printed.push(text));
+    onTestFinished(() => spy.mockRestore());
+  }
+  await explain(args, { root: '.' });
+  const code = process.exitCode ?? 0;
+  process.exitCode = undefined;
+  return { code, text: printed.join('\n') };
+}
+
+/** Returns the error with which a server answers a script. */
+function errorOf(source: string, compat: 'redis-7.0' | 'valkey-9.1' = 'redis-7.0'): string {
+  const engine = new Engine({ compat });
+  onTestFinished(() => engine.close());
+  try {
+    return `no error: ${engine.call('EVAL', source, 1, 'stock', 2)}`;
+  } catch (error) {
+    return (error as Error).message;
+  }
+}
+
+const sha1Of = (source: string): string => createHash('sha1').update(source).digest('hex');
+
+const HEAD = 'local key = KEYS[1]\nlocal count = tonumber(ARGV[1])\n';
+const BODY = "local stock = redis.call('GET', key)\n\nreturn stock - count\n";
+const BUY = HEAD + BODY;
+const packageOf = (files: ProjectFiles): ProjectFiles =>
+  Object.fromEntries(
+    Object.entries({
+      'package.json': '{"name":"shop","version":"1.2.3","keywords":["redis"]}',
+      ...files,
+    }).map(([name, text]) => [`node_modules/shop/${name}`, text]),
+  );
+
+it('prints the line with its code, what the error means, and how to debug it', async () => {
+  enterProject({ 'lua/buy.lua': BUY });
+  expect(await run(errorOf(BUY))).toEqual({
+    code: 0,
+    text: `lua/buy.lua:5  attempt to perform arithmetic on local 'stock' (a boolean value)
+  script ${sha1Of(BUY)}
+
+    2 | local count = tonumber(ARGV[1])
+    3 | local stock = redis.call('GET', key)
+    4 |
+  > 5 | return stock - count
+
+  A value here is missing. redis.call returns false for a missing key or field, tonumber() returns nil
+  for that or for an empty string, and an argument that was not passed is nil. Give it a default, as in
+  (value or 0).
+  To step through it: npx tidelock debug lua/buy.lua KEY , COUNT`,
+  });
+});
+
+const INCLUDING = { 'head.lua': HEAD, 'buy.lua': `--- @include "head"\n${BODY}` };
+const PIECES = { 'lua/head.lua': HEAD, 'lua/check.lua': 'assert(key)\n', 'lua/buy.lua': BODY };
+const JOINED = [HEAD, PIECES['lua/check.lua'], '', BODY].join('\n');
+
+it.each<[string, ProjectFiles, sent: string, place: string]>([
+  ['a file that is trimmed', { 'a.lua': `\n\n${BUY}` }, BUY.trim(), 'a.lua:7'],
+  ['a file with CRLF', { 'a.lua': BUY.replaceAll('\n', '\r\n') }, BUY, 'a.lua:5'],
+  ['a file that was deployed with CRLF', { 'a.lua': BUY }, BUY.replaceAll('\n', '\r\n'), 'a.lua:5'],
+  ['a UTF-16 file', { 'a.lua': Buffer.from(`\uFEFF-- é\n${BUY}`, 'utf16le') }, `-- é\n${BUY}`, 'a.lua:6'],
+  ['a file with a shebang', { 'a.lua': `#!lua\n${BUY}` }, `#!lua\n${BUY}`, 'a.lua:6'],
+  ['a file with an include', INCLUDING, `--- @include "head"\n${BUY}`, 'buy.lua:4'],
+  ["a file that BullMQ's loader has expanded", INCLUDING, BUY.replace('\n\n', '\n'), 'buy.lua:4'],
+  ['a string', { 'a.ts': `\nconst HEAD = \`${HEAD}\`;\nconst BUY = HEAD + \`${BODY}\`;` }, BUY, 'a.ts:7'],
+  ['a Python string', { 'a.py': `\nBUY = """${BUY}"""` }, BUY, 'a.py:6'],
+  ['files that are joined at run time', PIECES, JOINED, 'lua/buy.lua:3'],
+  [
+    "a package's string",
+    packageOf({ 'dist/a.js': `exports.a = \`${BUY}\`` }),
+    BUY,
+    'node_modules/shop/dist/a.js:5',
+  ],
+  ["a package's joined files", packageOf(PIECES), JOINED, 'node_modules/shop/lua/buy.lua:3'],
+])(
+  'finds the line in %s, and names a script that the debugger can open',
+  async (_title, files, sent, place) => {
+    enterProject(files);
+    const { code, text } = await run(errorOf(sent));
+    expect([code, text.split(' ')[0]]).toEqual([0, place]);
+    expect(text).toMatch(/> \d+ \| return stock - count/);
+    const target = /tidelock debug (\S+)/.exec(text)?.[1] ?? '';
+    expect((await readNamedScript(target)).text).toMatch(/ARGV\[1\].*stock - count/s);
+  },
+);
+
+it('finds a script with an interpolated value once the tests have run it', async () => {
+  const sent = BUY.replace('KEYS[1]', "'shop:' .. KEYS[1]");
+  enterProject({ 'a.js': `\nredis.eval(\`${sent.replace('shop', () => `$\{prefix}`)}\`)` });
+  const before = await run(errorOf(sent));
+  expect(before).toEqual({
+    code: 1,
+    text: expect.stringMatching(/^Could not find.*Looked in:.*run time: 1.*tidelock fuzz/s),
+  });
+  saveScripts([fromText(sent)], '.', expect.unreachable);
+  expect(await run(errorOf(sent))).toEqual({ code: 0, text: expect.stringMatching(/^a\.js:6 /) });
+});
+
+it("finds tidelock's lock scripts by the text that the package sends", async () => {
+  enterProject({});
+  const { name, sha1, source } = loadScripts().release;
+  const { code, text } = await run(`ERR oops script: ${sha1}, on @user_script:3.`);
+  expect([code, text]).toEqual([0, expect.stringContaining(`tidelock's lock script ${name}`)]);
+  expect(readFileSync(text.split(':')[0] ?? '', 'utf8')).toBe(source);
+});
+
+it('finds a function of a typed library by its name', async () => {
+  enterProject({
+    'shop.lua': "#!lua name=shop\nredis.register_function('price', function()\nreturn nil + 1 end)",
+  });
+  const { text } = await run('ERR oops script: price__0123456789ab, on @user_function:3.');
+  expect(text).toMatch(/^shop\.lua:3 .*another version.*debug shop\.lua price KEY/s);
+});
+
+it('says that it guesses if the error has no SHA1, and lists the scripts if several fit', async () => {
+  const error = errorOf(BUY, 'valkey-9.1');
+  enterProject({ 'a.lua': BUY, 'b.lua': BUY.replace('stock - count', 'stock') });
+  expect(await run(error)).toEqual({ code: 1, text: expect.stringMatching(/^a\.lua:5 .*This is a guess/s) });
+  enterProject({ 'a.lua': BUY, 'b.lua': BUY.replace('- count', '+ count') });
+  expect(await run(error)).toEqual({
+    code: 1,
+    text: expect.stringMatching(/2 scripts fit.*a\.lua:5.*b\.lua:5/s),
+  });
+});
+
+it('takes a bare SHA1, and a log file whose arguments it quotes for the shell', async () => {
+  enterProject({ 'a.lua': BUY, 'slow.log': `"evalsha" "${sha1Of(BUY)}" "1" "it's $(a)" "é"\n` });
+  expect(await run(sha1Of(BUY).toUpperCase())).toEqual({
+    code: 0,
+    text: expect.stringMatching(/^a\.lua:1\n/),
+  });
+  expect((await run('slow.log')).text).toContain(`debug a.lua 'it'\\''s $(a)' , 'é'`);
+});
+
+it('exits with code 2 if the input mentions no script', async () => {
+  expect(await run('ERR unknown command')).toEqual({
+    code: 2,
+    text: expect.stringContaining('mentions no script'),
+  });
+});
+
+it.each([
+  ["redis.call('SET', 'a', nil)", 'nil, false or a table'],
+  ["return 'a' + 1", 'not a number'],
+  ["return 'a' .. redis.call('GET', 'a')", 'next to ".."'],
+  ['return ARGV[1] > 1', 'tonumber()'],
+  ['return tonumber(ARGV[2]) > 1', 'comparison is missing'],
+  ['return ARGV[2].id', 'not a table'],
+  ['return table.unpack({})', 'Lua 5.1'],
+  ['return unpack({}, 1, 9000)', 'batches'],
+  ["return cjson.decode('')", 'not JSON'],
+  ['return missing', 'misspelled'],
+  ['count = 1', '"local"'],
+  ["redis.call('EXPIRE', 'a', 1.5)", 'needs an integer'],
+  ["redis.call('SET', 'a', 1, 'PX', 0)", 'TTL is zero'],
+  ["redis.call('DEL', unpack({}))", 'too few'],
+  ["redis.call('GETT')", 'too old'],
+])('explains the error of %s on Redis and Valkey', (source, meaning) => {
+  for (const error of [errorOf(source), errorOf(source, 'valkey-9.1')])
+    expect([findMeaning(error), mayRaise(source, error)]).toEqual([expect.stringContaining(meaning), true]);
+});

@@ -1,0 +1,106 @@
+/** The messages are those of redis-server 6.2.6, 7.0.15 and 8.8.0, and of valkey-server 8.1.1 and 9.1.0. */
+import { inspect } from 'node:util';
+import { expect, it } from 'vitest';
+import { fromText } from '../../../src/base/bytes.ts';
+import { parseLog } from '../../../src/cli/explain/parse-log.ts';
+
+const sha1 = '2b96b6685213929b7aa9fb12e366041714eb4f07';
+const message = 'attempt to perform arithmetic on a boolean value';
+const ERROR = `ERR user_script:2: ${message} script: ${sha1}, on @user_script:2.`;
+const VALKEY_9_ERROR = `ERR user_script:2: ${message} script: on @user_script:2.`;
+const REDIS_6 = `ERR Error running script (call to f_${sha1}): `;
+const FAILURE = { sha1, line: 2, message };
+const CALL = { sha1, operands: ['1', 'a', 'b c'] };
+const START = "local a = redis.call('GET', KEYS[1])\n".repeat(4).slice(0, 128);
+
+it.each<[string, string, object]>([
+  ['Redis 7 and 8, and Valkey 8', ERROR, FAILURE],
+  ['Redis 6', `${REDIS_6}@user_script:2: user_script:2: ${message}`, FAILURE],
+  [
+    'Redis 6 for a bad argument',
+    `${REDIS_6}@user_script:1: @user_script: 1: Lua redis() command arguments must be strings or integers`,
+    { sha1, line: 1, message: 'Lua redis() command arguments must be strings or integers' },
+  ],
+  [
+    'Redis 6 for a global',
+    `${REDIS_6}@enable_strict_lua:8: user_script:1: Script attempted to create global variable 'x'`,
+    { sha1, line: 1, message: "Script attempted to create global variable 'x'" },
+  ],
+  ['Valkey 9', VALKEY_9_ERROR, { line: 2, message }],
+  [
+    'a function',
+    `ERR user_function:2: ${message} script: buy, on @user_function:2.`,
+    { functionName: 'buy', line: 2, message },
+  ],
+  [
+    'a typed function',
+    ERROR.replaceAll('user_script', 'lua/buy.lua'),
+    { sha1, file: 'lua/buy.lua', line: 2 },
+  ],
+  ['a coloured log', `\x1b[31m12:00:01 ERROR\x1b[0m ReplyError: ${ERROR}\r\n    at parseError`, FAILURE],
+  [
+    'a JSON log',
+    JSON.stringify({ level: 50, err: { message: ERROR, stack: `ReplyError: ${ERROR}\n at` } }),
+    FAILURE,
+  ],
+  [
+    'a JSON log of Redis 6',
+    JSON.stringify({ error: `${REDIS_6}@user_script:2: ${message}`, pid: 1 }),
+    FAILURE,
+  ],
+  [
+    'an error of ioredis, which has the SHA1 that Valkey 9 leaves out',
+    inspect(
+      Object.assign(new Error(VALKEY_9_ERROR), {
+        command: { name: 'evalsha', args: [sha1, '1', 'a', 'b c'] },
+      }),
+    ),
+    { ...FAILURE, ...CALL },
+  ],
+  [
+    "the server's log",
+    `1:M 29 Dec # Slow script detected: still in execution. Script name is: ${sha1}.`,
+    { sha1 },
+  ],
+  [
+    'the slow log in a terminal',
+    `1) 1) (integer) 17\n   4) 1) "evalsha"\n      2) "${sha1}"\n      3) "1"\n      4) "a"\n      5) "b c"\n   5) "127.0.0.1:5000"\n   6) ""`,
+    CALL,
+  ],
+  ['the slow log in a pipe', `17\n1798560612\n23\nevalsha\n${sha1}\n1\na\nb c\n127.0.0.1:5000\n\n16\n`, CALL],
+  [
+    'the slow log of a cloud service',
+    `{"Command":"EVALSHA ${sha1} 1 a (2 more arguments)","Id":1}`,
+    { sha1, operands: undefined },
+  ],
+  [
+    'the slow log for a long EVAL',
+    `23\neval\n${START}... (20 more bytes)\n1\na\n127.0.0.1:5000\n`,
+    { prefix: START },
+  ],
+  [
+    'MONITOR',
+    `1798560612.1 [0 127.0.0.1:5000] "EVAL" "return 1" "1" "a"\n1798560612.2 [0 lua] "GET" "a"`,
+    { sha1: 'e0e1f9fabfc9d4800c877a703b823ac0578ff8db', operands: ['1', 'a'] },
+  ],
+])('reads the format of %s', (_title, log, expected) => {
+  expect(parseLog(fromText(log))).toMatchObject([{ ...expected, count: 1 }]);
+});
+
+it('counts repeated errors, and keeps different lines apart', () => {
+  const log = [ERROR, ERROR.replaceAll(':2', ':3'), ERROR].join('\n');
+  expect(parseLog(fromText(log))).toMatchObject([
+    { line: 2, count: 2 },
+    { line: 3, count: 1 },
+  ]);
+});
+
+it("doesn't give an error the script of a command that merely follows it", () => {
+  const mentions = parseLog(fromText(`${VALKEY_9_ERROR}\n"evalsha" "${sha1}" "0"`));
+  expect(mentions.map((each) => each.sha1)).toEqual([undefined, sha1]);
+});
+
+it('ignores prose, stack traces and Git commits', () => {
+  const log = `deployed ${sha1}\n    at eval (eval at run)\neval failed 3 times\nevalsha is slow\nunsafe-eval' 'self'`;
+  expect(parseLog(fromText(log))).toEqual([]);
+});

@@ -1,0 +1,224 @@
+/** Tests what `tidelock fuzz` reports for the commands that a test suite sends. */
+import { readFileSync } from 'node:fs';
+import { describe, expect, it } from 'vitest';
+import { fuzz } from '../../../src/cli/fuzz/fuzz.ts';
+import type { Report } from '../../../src/cli/fuzz/report.ts';
+import { enterProject, type ProjectFiles } from '../../support/temporary-project.ts';
+
+/** Sends each argument as a command. In `a.lua+b.lua 1 k`, the files are joined and run with EVAL. */
+const CLIENT = `const { port, hostname } = new URL(process.env.REDIS_URL);
+  const read = (file) => require('node:fs').readFileSync(file, 'latin1');
+  const encode = (line) => {
+    const [first, ...rest] = line.split(' ');
+    const words = first.includes('.') ? ['EVAL', first.split('+').map(read).join('\\n'), ...rest] : [first, ...rest];
+    return '*' + words.length + '\\r\\n' + words.map((word) => '$' + word.length + '\\r\\n' + word + '\\r\\n').join('');
+  };
+  require('node:net').connect(port, hostname).resume().write([...process.argv.slice(1), 'QUIT'].map(encode).join(''));`;
+
+async function run(commands: readonly string[], flags: object = {}) {
+  const options = { root: '.', output: 'report.txt', seconds: 1000, seed: 1, format: 'text', ...flags };
+  await fuzz([process.execPath, '-e', CLIENT, ...commands], options as Parameters<typeof fuzz>[1]);
+  const code = process.exitCode ?? 0;
+  process.exitCode = undefined;
+  return { code, text: readFileSync('report.txt', 'utf8') };
+}
+
+async function report(files: ProjectFiles, commands: readonly string[], flags: object = {}) {
+  enterProject(files);
+  const { code, text } = await run(commands, { ...flags, format: 'json' });
+  const json: Report = JSON.parse(text);
+  return { code, ...json, likely: json.findings.filter(({ isUnlikely }) => !isUnlikely) };
+}
+
+describe('a script that fails in a passing test', () => {
+  it('is an error, even if a successful call took the same path', async () => {
+    const files = { 'add.lua': 'return ARGV[1] + 1' };
+    expect(await report(files, ['add.lua 0 1', 'add.lua 0 one'])).toMatchObject({
+      code: 1,
+      skipped: [],
+      likely: [{ file: 'add.lua', line: 1, change: 'your tests call it with KEYS [] and ARGV ["one"]' }],
+    });
+  });
+
+  it('is an error even if it writes to a collection that is too large to record', async () => {
+    const files = { 'push.lua': "redis.call('RPUSH', KEYS[1], 1)\nreturn ARGV[1] + 1" };
+    const calls = [`RPUSH q ${'x '.repeat(600)}x`, ...Array(4).fill('push.lua 1 q 1'), 'push.lua 1 q one'];
+    expect((await report(files, calls)).likely).toMatchObject([
+      { line: 2, change: expect.stringContaining('"one"') },
+    ]);
+  });
+
+  it("is an error if it doesn't compile", async () => {
+    const files = {
+      'head.lua': 'local key = KEYS[1]\nif key then',
+      'get.lua': "return redis.call('GET', key)",
+    };
+    expect(await report(files, ['head.lua+get.lua 1 k'])).toMatchObject({
+      code: 1,
+      diagnostics: [{ file: 'get.lua', rule: 'syntax', message: expect.stringContaining('head.lua:2') }],
+    });
+  });
+
+  it('is not reported if it raises or returns the error on purpose', async () => {
+    const source = "if ARGV[1] == 'a' then error('no') end\nreturn redis.error_reply('ERR no')";
+    expect(await report({ 'a.lua': source }, ['a.lua 0 a', 'a.lua 0 b'])).toMatchObject({
+      code: 0,
+      findings: [],
+      skipped: [],
+    });
+  });
+});
+
+describe('a change in an earlier call', () => {
+  const FILES = {
+    'configure.lua': "return redis.call('HSET', KEYS[1], 'gap', ARGV[1])",
+    'copy.lua': "redis.call('SET', KEYS[2], redis.call('HGET', KEYS[1], 'gap') or 100)",
+    'take.lua':
+      "local gap = math.max(tonumber(redis.call('GET', KEYS[1])) or 1, 1)\nreturn redis.call('SET', KEYS[2], 1, 'PX', gap)",
+  };
+  const [CONFIGURE, COPY, TAKE] = [
+    'configure.lua 1 settings 5000',
+    'copy.lua 2 settings gap',
+    'take.lua 2 gap slot',
+  ];
+
+  it('is followed through other scripts, even if each has taken the same path in another test', async () => {
+    const otherTests = ['SET gap 5', TAKE, 'FLUSHALL', CONFIGURE, 'FLUSHALL'];
+    expect((await report(FILES, [...otherTests, CONFIGURE, COPY, TAKE])).likely).toMatchObject([
+      {
+        file: 'take.lua',
+        line: 2,
+        change: 'ARGV[1] is 5000.5 instead of 5000 in an earlier call of configure.lua',
+      },
+    ]);
+  });
+
+  it('is not followed past a value that the test has replaced', async () => {
+    expect((await report(FILES, [CONFIGURE, 'HSET settings gap 7', COPY, TAKE])).likely).toEqual([]);
+  });
+
+  it('is an error if a script recreates part of a missing key', async () => {
+    const files = {
+      'touch.lua': "redis.call('HSET', KEYS[1], 'seen', 1)",
+      'retry.lua': `if redis.call('EXISTS', KEYS[1]) == 0 then return 0 end
+        redis.call('HSET', KEYS[1], 'tries', redis.call('HGET', KEYS[1], 'tries') + 1)`,
+    };
+    expect(
+      (await report(files, ['HSET job tries 0', 'touch.lua 1 job', 'retry.lua 1 job'])).likely,
+    ).toMatchObject([
+      { file: 'retry.lua', severity: 'error', change: '"job" is missing in an earlier call of touch.lua' },
+    ]);
+  });
+});
+
+describe('an unusual value', () => {
+  it('is one summary line by default, and one finding for all its lines with --all or --strict', async () => {
+    enterProject({
+      'due.lua':
+        "local due = 1 + (tonumber(ARGV[1]) or 0)\nredis.call('SET', KEYS[1], tostring(due))\nreturn 'at ' .. due",
+    });
+    const call = ['due.lua 1 job 30000'];
+    const brief = await run(call);
+    expect(brief).toEqual({
+      code: 0,
+      text: expect.stringMatching(/^\nNot listed: 1 failure .* --all .*\n0 errors and 0 warnings/),
+    });
+    const all = await run(call, { all: true });
+    expect(all).toEqual({
+      code: 0,
+      text: expect.stringMatching(/due\.lua:2 {2}warning.*Same cause: due\.lua:3,.*and 1 warning/s),
+    });
+    expect(await run(call, { strict: true })).toEqual({ ...all, code: 1 });
+  });
+
+  it('is tried for null, and is likely if the tests pass it in another call', async () => {
+    const files = {
+      'a.lua': "local n = tonumber(ARGV[2])\nif ARGV[1] == 'add' then return math.min(n, 1) end",
+    };
+    const change = 'ARGV[2] (n) is "" (null or undefined) instead of 5';
+    expect(await report(files, ['a.lua 0 add 5'])).toMatchObject({ findings: [{ change }], likely: [] });
+    expect(await report(files, ['a.lua 0 add 5', 'a.lua 0 skip '])).toMatchObject({ likely: [{ change }] });
+  });
+
+  it('is likely in stored JSON that the script only carries along', async () => {
+    const source = `local job = cjson.decode(redis.call('LPOP', KEYS[1]) or '{"tries":0}')
+      job.tries = job.tries + 1
+      redis.call('RPUSH', KEYS[2], cjson.encode(job))`;
+    expect(
+      (await report({ 'a.lua': source }, ['RPUSH q {"tries":1,"userId":7}', 'a.lua 2 q done'])).likely,
+    ).toMatchObject([
+      {
+        line: 3,
+        rule: 'bad-number',
+        severity: 'warning',
+        change: expect.stringContaining('1000000000000001'),
+      },
+    ]);
+  });
+
+  it('is unlikely in a stored counter', async () => {
+    const files = { 'a.lua': "return 'job:' .. redis.call('INCR', KEYS[1])" };
+    expect(await report(files, ['SET id 7', 'a.lua 1 id'])).toMatchObject({
+      findings: [{ change: '"id" contains 1000000000000001 instead of 7', isUnlikely: true }],
+    });
+  });
+});
+
+describe('a script that is joined at run time', () => {
+  const FILES = {
+    'head.lua': 'local key = KEYS[1]\nlocal other = KEYS[2]',
+    'get.lua': "if not key then return kye end\nreturn redis.call('EXISTS', key)",
+    'exists.lua': "return redis.call('EXISTS', key)",
+  };
+
+  it('is linted as it was sent, and only the pieces that it lacks count as not run', async () => {
+    expect(await report(FILES, ['head.lua+get.lua 1 k'])).toMatchObject({
+      code: 1,
+      diagnostics: [{ file: 'get.lua', line: 1, rule: 'unknown-global' }],
+      skipped: ['No test ran exists.lua.'],
+    });
+  });
+
+  it.each<[string, ProjectFiles, object]>([
+    ['--ignore', {}, { ignore: ['unknown-global'] }],
+    [
+      'the settings of its file',
+      { 'tidelock.lint.json': '{"folders":{"get.lua":{"rules":{"unknown-global":"off"}}}}' },
+      {},
+    ],
+    ['a comment', { 'get.lua': `-- tidelock: ignore\n${FILES['get.lua']}` }, {}],
+  ])('has a diagnostic silenced by %s', async (_title, files, flags) => {
+    expect(await report({ ...FILES, ...files }, ['head.lua+get.lua 1 k 5'], flags)).toMatchObject({
+      code: 0,
+      diagnostics: [],
+    });
+  });
+});
+
+describe('the file of a finding', () => {
+  const CRASH = "local count = redis.call('GET', KEYS[1])\nreturn count + 1";
+  const PACKAGE = {
+    'node_modules/counter/package.json': '{"name":"counter","version":"1.0.0","keywords":["redis"]}',
+    'node_modules/counter/index.js': `\nmodule.exports = \`${CRASH}\`;`,
+  };
+
+  it.each<[string, ProjectFiles, RegExp, number]>([
+    ['a test', { 'test/a.js': `\n\nredis.eval(\`${CRASH}\`)` }, /^test\/a\.js$/, 4],
+    ['a Python program', { 'a.py': `\nCOUNT = """${CRASH}"""` }, /^a\.py$/, 3],
+    ['a package', PACKAGE, /^node_modules\/counter\/index\.js$/, 3],
+    ['a saved copy if no file contains the script', {}, /^node_modules\/\.cache\/.*\.lua$/, 2],
+  ])('may be %s', async (_title, files, file, line) => {
+    const { likely } = await report({ ...files, 'sent.txt': CRASH }, ['sent.txt 1 k'], { packages: true });
+    expect(likely).toMatchObject([{ file: expect.stringMatching(file), line }]);
+    expect(readFileSync(likely[0]?.file ?? '', 'utf8').split('\n')[line - 1]).toContain('count + 1');
+  });
+
+  it('can silence it with a comment above the string', async () => {
+    const files = { 'a.js': `// tidelock: ignore\nconst COUNT = \`${CRASH}\`;`, 'sent.txt': CRASH };
+    expect(await report(files, ['SET k 1', 'sent.txt 1 k'])).toMatchObject({
+      code: 0,
+      findings: [],
+      diagnostics: [],
+    });
+  });
+});
