@@ -14,7 +14,6 @@ export function addExplainCommand(program: Command): void {
       'an error message, a slow log entry, a SHA1 or a log file (default: standard input)',
     )
     .option('--root <directory>', 'project directory to search for scripts', '.')
-    .passThroughOptions()
     .addHelpText(
       'after',
       `

@@ -70,10 +70,10 @@ async function readMentions(args: readonly string[]): Promise<readonly CountedMe
   if (mentions.length > 0) return mentions;
   // In a log, 40 hexadecimal digits are more often a Git commit, so they only count on a line of their own.
   const sha1s =
-    log.match(isFile ? /(?<=^\s*(?:f_)?)[\da-f]{40}(?=\s*$)/gim : /(?<![\da-f])[\da-f]{40}\b/gi) ?? [];
+    log.match(isFile ? /(?<=^[ \t]*(?:f_)?)[\da-f]{40}(?=[ \t]*$)/gim : /(?<![\da-f])[\da-f]{40}\b/gi) ?? [];
   if (sha1s.length > 0) return [...new Set(sha1s)].map((sha1) => ({ sha1: sha1.toLowerCase(), count: 1 }));
   throw new Error(
-    'the input mentions no script: expected an error with "user_script", an EVAL, EVALSHA or FCALL command, or a SHA1',
+    'the input mentions no script: expected an error with "user_script", an EVAL, EVALSHA or FCALL command, a SHA1, or the name of a log file',
   );
 }
 
@@ -118,7 +118,7 @@ function chooseLine({ line, file, functionName }: Mention, script: LocatedScript
 }
 
 function formatResult(mention: CountedMention, matches: readonly Match[], root: string): readonly string[] {
-  const { sha1, functionName, prefix, line, message = '', count } = mention;
+  const { sha1, functionName, prefix, message = '', count } = mention;
   const [match] = matches;
   const name =
     sha1 !== undefined
@@ -139,10 +139,7 @@ function formatResult(mention: CountedMention, matches: readonly Match[], root: 
     meaning === undefined ? [] : (meaning.match(WRAPPED_LINE_PATTERN) ?? []).map((each) => `  ${each}`);
   const error = toText(bytes(message));
   if (match === undefined)
-    return [
-      `Could not find ${subject}${error === '' ? '' : `, which failed on line ${line}: ${error}`}`,
-      ...advice,
-    ];
+    return [`Could not find ${subject}${error === '' ? '' : `, which failed with: ${error}`}`, ...advice];
   const placeOf = ({ script, line }: Match): string => {
     const origin = script.originOf(line);
     return `${toDisplayPath(root, origin.file)}:${origin.line}`;

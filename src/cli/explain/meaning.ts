@@ -121,5 +121,5 @@ export function findMeaning(message: string): string | undefined {
 /** Whether a line of Lua could raise an error. */
 export function mayRaise(code: string, message: string): boolean {
   const name = /\b(?:local|global|field|upvalue|variable|to) '(\w+)'/.exec(message)?.[1] ?? '';
-  return !/^\s*(?:--|$)/.test(code) && code.includes(name) && (findRow(message)?.[1] ?? /\(/).test(code);
+  return !/^\s*(?:--|$)/.test(code) && code.includes(name) && (findRow(message)?.[1] ?? /\S/).test(code);
 }

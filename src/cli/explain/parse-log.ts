@@ -116,8 +116,10 @@ function parseCall(command: string, after: string): Mention | undefined {
   const end = rest.findIndex((word, i) => i > Number(rest[0]) && ADDRESS_PATTERN.test(word));
   const words = end < 0 ? rest : rest.slice(0, end);
   const hasKeyCount = /^\d+$/.test(words[0] ?? '');
+  // With one word on each line, only the address shows where the command ends.
+  const hasEnd = end >= 0 || !after.startsWith('\n');
   const isComplete =
-    hasKeyCount && words.length > Number(words[0]) && !TRUNCATION_PATTERN.test(words.join(' '));
+    hasEnd && hasKeyCount && words.length > Number(words[0]) && !TRUNCATION_PATTERN.test(words.join(' '));
   const operands = isComplete ? words : undefined;
   if (command === 'evalsha') return SHA1_PATTERN.test(name) ? { ...identify(name), operands } : undefined;
   if (command === 'fcall') return hasKeyCount ? { functionName: name, operands } : undefined;
@@ -135,7 +137,7 @@ function parseCall(command: string, after: string): Mention | undefined {
 /** Splits the text after a command's name into words: quoted, one on each line, or separated by spaces. */
 function splitWords(after: string): readonly string[] {
   if (after.startsWith('\n')) return after.trim().split('\n');
-  if (after.startsWith(' ')) return (after.split(/\n|"[,}]/)[0] ?? '').trim().split(/ +/);
+  if (after.startsWith(' ')) return (after.split(/\n|"[,}]/, 1)[0] ?? '').trim().split(/ +/);
   const words: string[] = [];
   for (const { 1: plus, 3: quoted, 4: number = '' } of after.slice(1).matchAll(QUOTED_WORD_PATTERN)) {
     const word = quoted ?? number;

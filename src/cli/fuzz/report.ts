@@ -81,15 +81,8 @@ export function formatTextReport(report: Report, listsAll: boolean): string {
   const { findings, scripts, calls, replays, skipped, seed } = report;
   const causes = findings.filter(({ sameCauseAs }) => sameCauseAs === undefined);
   const shown = causes.filter(({ isUnlikely }) => listsAll || !isUnlikely);
-  const isListed = ({ id, sameCauseAs = id }: ReportedFinding) =>
-    shown.some((each) => each.id === sameCauseAs);
-  // A finding on the same line demonstrates the bug that the linter suspects.
   const diagnostics = report.diagnostics.filter(
-    ({ file, line, severity }) =>
-      listsAll ||
-      !findings.some(
-        (each) => each.file === file && each.line === line && isListed(each) && each.severity <= severity,
-      ),
+    (diagnostic) => listsAll || !findings.some((finding) => supersedes(finding, diagnostic)),
   );
   const shownDiagnostics = diagnostics.filter(({ isRemark }) => listsAll || !isRemark);
   const errors = [...shown, ...shownDiagnostics].filter(({ severity }) => severity === 'error').length;
@@ -105,6 +98,13 @@ export function formatTextReport(report: Report, listsAll: boolean): string {
     ...skipped,
     `${pluralise(errors, 'error')} and ${pluralise(warnings, 'warning')} in ${pluralise(scripts, 'script')} (${pluralise(calls, 'call')}, ${pluralise(replays, 'replay')}, seed ${seed})\n`,
   ].join('\n');
+}
+
+/** Whether a finding demonstrates what the linter suspects, or shows that only an unlikely value empties an array. */
+function supersedes(finding: ReportedFinding, { file, line, severity, rule }: ReportedDiagnostic): boolean {
+  if (finding.file !== file || finding.line !== line) return false;
+  if (severity === 'error') return finding.severity === 'error';
+  return !finding.isUnlikely || rule === 'empty-list';
 }
 
 function formatWithSameCause(finding: ReportedFinding, all: readonly ReportedFinding[]): string {

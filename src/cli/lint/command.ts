@@ -42,7 +42,7 @@ export function addLintCommand(program: Command): void {
       'comma-separated global variables that your code adds to scripts before sending them',
       parseList,
     )
-    .option('-a, --all', 'also list style remarks, repeated diagnostics, and why scripts were not checked')
+    .option('--all', 'also list style remarks, repeated diagnostics, and why scripts were not checked')
     .option('--strict', 'same as --all --max-warnings 0')
     .option('-q, --quiet', 'report errors only')
     .option('--max-warnings <count>', 'exit with code 1 if there are more warnings than this', parseCount)

@@ -31,17 +31,9 @@ const isError = ({ severity }: FileDiagnostic): boolean => severity === 'error';
 
 export async function lint(paths: readonly string[], flags: LintFlags): Promise<void> {
   try {
-    const { language, ...settings } = optionsOf(flags);
-    const {
-      diagnostics,
-      fileCount,
-      failures,
-      notices,
-      skipped: skippedFiles,
-    } = await checkProject(paths.length === 0 ? ['.'] : paths, {
-      ...settings,
-      ...(language !== undefined && { language }),
-    });
+    const options = optionsOf(flags);
+    const result = await checkProject(paths.length === 0 ? ['.'] : paths, options);
+    const { diagnostics, fileCount, failures, notices, skipped: skippedFiles } = result;
     const errors = diagnostics.filter(isError);
     const maxWarnings = flags.maxWarnings ?? (flags.strict === true ? 0 : Number.POSITIVE_INFINITY);
     const hasTooManyWarnings = diagnostics.length - errors.length > maxWarnings;
@@ -49,7 +41,7 @@ export async function lint(paths: readonly string[], flags: LintFlags): Promise<
     const listsAll = flags.format !== 'text' || flags.all || flags.strict || hasTooManyWarnings;
     const { listed, notes } = listsAll
       ? { listed: diagnostics, notes: [] }
-      : condense(diagnostics, skippedFiles, new Linters(settings, '.'));
+      : condense(diagnostics, skippedFiles, new Linters(options, '.'));
     for (const notice of [...notices, ...(listsAll ? describeSkippedFiles(skippedFiles) : [])])
       console.error(`Warning: ${notice}`);
     const errorCount = listed.filter(isError).length;

@@ -1,7 +1,7 @@
 /**
  * Replays recorded calls, each with one change. It first replays them unchanged to learn what is normal, so a fault
- * only counts if the change causes it, or if the script crashed in the test.
- * It keeps one case for each line and rule, and shrinks that.
+ * only counts if the change causes it, or if the script crashed in the test. It keeps one case for each line and rule,
+ * and shrinks that.
  */
 import type { ByteString } from '../../base/bytes.ts';
 import type { RecordedCall, ReplayableCall, StoredKey } from '../../embedded/engine/script/call-recorder.ts';
@@ -74,6 +74,13 @@ const SIMPLICITY: Partial<Record<Change['kind'], number>> = {
   'stored-number': 2,
   earlier: 3,
 };
+
+function trialLimitOf(change: Change): number {
+  const isSlow = change.kind === 'large' || (change.kind === 'repeated' && change.repeatCount > 1);
+  // The words "null" and "undefined" rarely do anything that an empty string doesn't.
+  const isRedundant = change.kind === 'argument' && change.isNull === true && change.value !== '';
+  return isSlow || isRedundant ? TRIALS_PER_SLOW_CHANGE : TRIALS_PER_CHANGE;
+}
 
 /** Sorts the case that is best to report first. */
 export function compareCases(a: FailingCase, b: FailingCase): number {
@@ -149,9 +156,7 @@ export class Fuzzer {
       for (const [site, change] of candidates) {
         const rank = counts.get(site) ?? 0;
         counts.set(site, rank + 1);
-        const isSlow = change.kind === 'large' || (change.kind === 'repeated' && change.repeatCount > 1);
-        if (rank < (isSlow ? TRIALS_PER_SLOW_CHANGE : TRIALS_PER_CHANGE))
-          ranked.push([rank, { seed, change }]);
+        if (rank < trialLimitOf(change)) ranked.push([rank, { seed, change }]);
       }
     }
     return ranked.sort(([a], [b]) => a - b).map(([, trial]) => trial);

@@ -131,6 +131,15 @@ describe('an unusual value', () => {
     expect(await run(call, { strict: true })).toEqual({ ...all, code: 1 });
   });
 
+  it("hides the linter's warning about an array that only it can empty", async () => {
+    enterProject({
+      'a.lua':
+        "local ids = {}\nfor i = 1, tonumber(ARGV[1]) do ids[#ids + 1] = i end\nreturn redis.call('SADD', KEYS[1], unpack(ids))",
+    });
+    expect((await run(['a.lua 1 k 2'], { all: true })).text).toContain('(empty-list)');
+    expect((await run(['a.lua 1 k 2'])).text).not.toContain('(empty-list)');
+  });
+
   it('is tried for null, and is likely if the tests pass it in another call', async () => {
     const files = {
       'a.lua': "local n = tonumber(ARGV[2])\nif ARGV[1] == 'add' then return math.min(n, 1) end",

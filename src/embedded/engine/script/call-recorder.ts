@@ -67,6 +67,8 @@ const MAX_UNTOUCHED_KEYS = 200;
 const MAX_RECORDED_ELEMENTS = 500;
 const MAX_RECORDED_STRING_LENGTH = 100_000;
 const LARGE_VALUE_CALL_LIMIT = 3;
+/** Remembering a call as an earlier one copies the keys that it reads, so a load test only pays for its first calls. */
+const MAX_REMEMBERED_CALLS = 1000;
 
 interface ScriptCallHistory {
   readonly sourceSha1: ByteString;
@@ -230,8 +232,8 @@ export class CallRecorder {
       const completelyRecordedKeys = isWhole ? undefined : [...known];
       this.#onCall({ ...call, data, path, completelyRecordedKeys, errorLine, earlierCalls });
     }
-    if (isIncomplete || touchedKeys.size > MAX_UNTOUCHED_KEYS || existing.some((key) => isLarge(db, key)))
-      return;
+    const isCheap = history.callCount <= MAX_REMEMBERED_CALLS && touchedKeys.size <= MAX_UNTOUCHED_KEYS;
+    if (isIncomplete || !isCheap || existing.some((key) => isLarge(db, key))) return;
     const { source: _, ...rest } = call;
     recent.add({
       ...rest,

@@ -34,6 +34,8 @@ export function saveScripts(
   try {
     if (listSavedFiles(directory).length > MAX_SAVED_SCRIPTS) rmSync(directory, { recursive: true });
     mkdirSync(directory, { recursive: true });
+    // A project in another language doesn't ignore node_modules.
+    writeFileSync(join(directory, '.gitignore'), '*\n');
     for (const source of new Set(sources))
       writeFileSync(join(root, savedScriptPath(source)), toBuffer(source));
   } catch (error) {
