@@ -28,7 +28,7 @@ export function addFuzzCommand(program: Command): void {
     )
     .argument('[command...]', 'the command to run, such as npm test')
     .option('--all', 'also list failures on unlikely values, and style remarks')
-    .option('--strict', 'list everything, as --all does, and also fail on warnings')
+    .option('--strict', "list everything, as --all does, and also fail on the fuzzer's warnings")
     .option(
       '--ignore <rules>',
       `comma-separated rules to skip: ${FUZZ_RULES.join(', ')}, or a lint rule`,

@@ -47,7 +47,7 @@ export async function fuzz(command: readonly string[], options: FuzzOptions): Pr
   else writeReport(output, text);
   const problems = [...report.findings, ...report.diagnostics];
   const hasErrors = problems.some(({ severity }) => severity === 'error');
-  if (hasErrors || (strict && problems.length > 0)) process.exitCode = 1;
+  if (hasErrors || (strict && report.findings.length > 0)) process.exitCode = 1;
   if (report.replays > 0 || hasErrors) return;
   console.error(
     calls.length > 0

@@ -173,6 +173,16 @@ describe('an unusual value', () => {
   });
 });
 
+describe('the linter', () => {
+  it("has its warnings listed by --strict, but they don't fail the run", async () => {
+    enterProject({ 'a.lua': "return redis.call('SET', KEYS[1], KEYS[2])" });
+    expect(await run(['a.lua 2 k v'], { strict: true })).toEqual({
+      code: 0,
+      text: expect.stringContaining('(value-in-keys)'),
+    });
+  });
+});
+
 describe('a script that is joined at run time', () => {
   const FILES = {
     'head.lua': 'local key = KEYS[1]\nlocal other = KEYS[2]',
