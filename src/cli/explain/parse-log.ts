@@ -3,6 +3,7 @@ import { stripVTControlCharacters } from 'node:util';
 import { type ByteString, bytes } from '../../base/bytes.ts';
 import { sha1Hex } from '../../embedded/scripting/redis-library.ts';
 import { decodeStringLiteral, SourceFile } from '../../script-tools/project/embedded/text.ts';
+import { findMeaning } from './meaning.ts';
 
 /** One script, or one line of it. Valkey 9.1 doesn't say which script failed, so a mention may have only a line. */
 export interface Mention {
@@ -37,7 +38,7 @@ const TRUNCATION_PATTERN = /(?:\.\.\. ?)?\(\d+ more (?:bytes|arguments)\)/;
 const MAX_MESSAGE_LENGTH = 400;
 const MAX_COMMAND_LENGTH = 20_000;
 
-/** Returns each script and line once, in the order in which they first appear. */
+/** Returns each script, line and kind of error once, in the order in which they first appear. */
 export function parseLog(log: ByteString): readonly CountedMention[] {
   const text = stripVTControlCharacters(log).replaceAll('\r\n', '\n');
   const found: Mention[] = [];
@@ -61,7 +62,9 @@ export function parseLog(log: ByteString): readonly CountedMention[] {
   }
   const counted = new Map<string, CountedMention>();
   for (const each of found) {
-    const id = `${each.sha1 ?? each.functionName ?? each.prefix ?? each.message} ${each.file} ${each.line}`;
+    const script = each.sha1 ?? each.functionName ?? each.prefix ?? each.message;
+    // One line can fail in several ways. Their messages may also contain values, so compare what they mean.
+    const id = `${script} ${each.file} ${each.line} ${findMeaning(each.message ?? '')}`;
     const known = counted.get(id);
     counted.set(id, { ...(known?.operands === undefined ? each : known), count: (known?.count ?? 0) + 1 });
   }

@@ -95,6 +95,12 @@ it('counts repeated errors, and keeps different lines apart', () => {
   ]);
 });
 
+it('keeps different errors on the same line apart', () => {
+  const messages = ['WRONGTYPE Operation against a key', 'OOM command not allowed'];
+  const log = messages.map((message) => `${message} script: ${sha1}, on @user_script:2.`).join('\n');
+  expect(parseLog(fromText(log))).toMatchObject(messages.map((message) => ({ message, count: 1 })));
+});
+
 it("doesn't give an error the script of a command that merely follows it", () => {
   const mentions = parseLog(fromText(`${VALKEY_9_ERROR}\n"evalsha" "${sha1}" "0"`));
   expect(mentions.map((each) => each.sha1)).toEqual([undefined, sha1]);
