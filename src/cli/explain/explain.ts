@@ -87,6 +87,8 @@ function findMatches(mention: Mention, search: ScriptSearch): readonly Match[] {
   const { line, file, message = '' } = mention;
   const matches = search
     .find(mention)
+    // A library that doesn't have the line is another version than the one that failed.
+    .filter(({ source }) => line === undefined || file !== undefined || line <= linesOf(source).length)
     .filter(
       ({ source }) =>
         !isAnonymous(mention) ||

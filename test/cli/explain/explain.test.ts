@@ -127,6 +127,14 @@ it('finds a function of a typed library by its name', async () => {
   expect(text).toMatch(/^shop\.lua:3 .*another version.*debug shop\.lua price KEY/s);
 });
 
+it("doesn't take a library that is too short to contain the line", async () => {
+  enterProject({ 'shop.lua': "#!lua name=shop\nredis.register_function('price', function() return 1 end)" });
+  expect(await run('ERR user_function:40: boom script: price, on @user_function:40.')).toEqual({
+    code: 1,
+    text: expect.stringMatching(/^Could not find function price.*the commit that is deployed/s),
+  });
+});
+
 it('says that it guesses if the error has no SHA1, and lists the scripts if several fit', async () => {
   const error = errorOf(BUY, 'valkey-9.1');
   enterProject({ 'a.lua': BUY, 'b.lua': BUY.replace('stock - count', 'stock') });
