@@ -15,7 +15,7 @@ import type { Diagnostic } from '../../lint/lint.ts';
 import { NOT_CHECKED_MESSAGES } from '../../lint/rule/not-checked.ts';
 import { blankCommentsAndStrings } from '../../lint/syntax/code-only.ts';
 import { parseIncompleteChunk } from '../../lint/syntax/parser.ts';
-import type { Block, Expression, Statement } from '../../lint/syntax/tree.ts';
+import { type Block, type Expression, type Statement, spanOf } from '../../lint/syntax/tree.ts';
 import { memberName } from '../../lint/syntax/tree-index.ts';
 
 /** Template syntax, as in ERB and Jinja. */
@@ -208,7 +208,7 @@ export class FragmentAnalyzer {
 
   #isFragment(lua: LuaText, missing: readonly Diagnostic[], usage: LuaUsage): boolean {
     if (missing.length === 0 || !this.#mayBeChangedBeforeRun(usage, lua.file)) return false;
-    if (missing.some((each) => this.#isProvided(each, lua))) return true;
+    if (missing.some((each) => this.#isProvided(each, lua) && !isForgottenLocal(each, lua.text))) return true;
     const read = missing.filter(
       ({ rule, isKnownMissingFeature }) => rule === 'unknown-global' && !isKnownMissingFeature,
     );
@@ -250,6 +250,18 @@ export class FragmentAnalyzer {
       (source) => source.includes(name) && named.test(source.replace(SOURCE_COMMENT_PATTERN, '')),
     );
   }
+}
+
+/** Whether a script sets a name before it uses it, and then returns. It needs `local`, not a header's value. */
+function isForgottenLocal({ rule, name }: Diagnostic, text: string): boolean {
+  if (rule !== 'global-write' || mayBeHeader(text)) return false;
+  const { block } = parseIncompleteChunk(readDraftTokens(text));
+  const assignment = block.statements
+    .filter((each) => each.kind === 'assignment')
+    .find(({ targets }) => targets.some((each) => each.kind === 'name' && each.name === name));
+  const value = assignment?.values.at(-1);
+  const code = value === undefined ? '' : blankCommentsAndStrings(text).slice(0, spanOf(value).end);
+  return code.split(/[^\w.]+|\.\./).filter((word) => word.split('.')[0] === name).length === 1;
 }
 
 /** Whether something reported as unused may be used by code that follows this Lua. */

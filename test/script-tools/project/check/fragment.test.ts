@@ -65,6 +65,16 @@ it.each<[string, Files, readonly string[]]>([
     ['b.lua:1 not-checked'],
   ],
   [
+    'an assignment without local is an error if the script needs nothing from the file that declares the name',
+    { 'a.lua': `${HEADER}\nredis.call('EXPIRE', KEYS[1], ttl)`, 'b.lua': `ttl = ARGV[1]\n${TOUCH}` },
+    ['b.lua:1 global-write'],
+  ],
+  [
+    "a fragment may replace a header's local if it uses another name of that header",
+    { 'a.lua': `${HEADER}\nlocal limit = 5`, 'b.lua': `ttl = limit\n${TOUCH}` },
+    ['b.lua:1 not-checked'],
+  ],
+  [
     'a fragment may not use what Redis lacks',
     { 'a.lua': HEADER, 'b.lua': `print(table.unpack(KEYS))\n${TOUCH}` },
     ['b.lua:1 unknown-global', 'b.lua:1 unknown-function', 'b.lua:2 not-checked'],
