@@ -58,11 +58,13 @@ export function collectFindings(
 
 /** Lints the project's scripts as the tests sent them. A line that several scripts contain is reported once. */
 export function collectDiagnostics(
-  sources: readonly ByteString[],
+  calls: readonly ReplayableCall[],
   context: FindingContext,
 ): readonly ReportedDiagnostic[] {
-  const all = sources
-    .flatMap((source) => checkSentScript(context.locate(source), context))
+  // A call that was rejected before it ran doesn't name its server.
+  const servers = new Map(calls.filter(({ compat }) => compat).map(({ source, compat }) => [source, compat]));
+  const all = [...new Set(calls.map(({ source }) => source))]
+    .flatMap((source) => checkSentScript(context.locate(source), context, servers.get(source)))
     .filter(({ rule }) => !context.ignore.includes(rule));
   return [...new Map(all.map((each) => [`${each.file}:${each.line} ${each.rule}`, each])).values()]
     .map((each) => ({

@@ -69,8 +69,9 @@ function checkCalls(calls: readonly RecordedCall[], linters: Linters, options: F
   const located = new Map(
     wantedSources.map((source) => [source, locator.locate(source, packages.get(source))]),
   );
+  const linted = calls.filter(({ source }) => located.has(source));
   // The linter reports a script that doesn't compile.
-  const wanted = calls.filter(({ source, errorLine }) => located.has(source) && errorLine !== 0);
+  const wanted = linted.filter(({ errorLine }) => errorLine !== 0);
   const scripts = rankCallsPerScript(wanted, seed);
   const fuzzer = new Fuzzer({ seed });
   const unreplayableCallCount = scripts.flat().filter((call) => !fuzzer.addSeed(call)).length;
@@ -91,7 +92,7 @@ function checkCalls(calls: readonly RecordedCall[], linters: Linters, options: F
   });
   return {
     findings: saved.map(({ finding }) => finding),
-    diagnostics: collectDiagnostics(wantedSources, context),
+    diagnostics: collectDiagnostics(linted, context),
     seed,
     scripts: scripts.length,
     calls: scripts.flat().length - unreplayableCallCount,

@@ -134,7 +134,7 @@ describe('an unusual value', () => {
   it("hides the linter's warning about an array that only it can empty", async () => {
     enterProject({
       'a.lua':
-        "local ids = {}\nfor i = 1, tonumber(ARGV[1]) do ids[#ids + 1] = i end\nreturn redis.call('SADD', KEYS[1], unpack(ids))",
+        "local ids = {}\nfor i = 1, math.min(tonumber(ARGV[1]), 5) do ids[#ids + 1] = i end\nreturn redis.call('SADD', KEYS[1], unpack(ids))",
     });
     expect((await run(['a.lua 1 k 2'], { all: true })).text).toContain('(empty-list)');
     expect((await run(['a.lua 1 k 2'])).text).not.toContain('(empty-list)');
@@ -180,6 +180,15 @@ describe('the linter', () => {
       code: 0,
       text: expect.stringContaining('(value-in-keys)'),
     });
+  });
+
+  it('accepts what the imitated server provides, unless the project targets an older one', async () => {
+    const files = { 'a.lua': "return redis.call('SET', KEYS[1], os.clock())" };
+    const flags = { compat: 'redis-8.0' };
+    expect(await report(files, ['a.lua 1 k'], flags)).toMatchObject({ code: 0, diagnostics: [] });
+    expect(
+      await report({ ...files, 'tidelock.lint.json': '{"target":"redis7.2"}' }, ['a.lua 1 k'], flags),
+    ).toMatchObject({ code: 1, diagnostics: [{ rule: 'unknown-global' }] });
   });
 });
 

@@ -1,6 +1,7 @@
 /** Lints the text of a script that the server received, so that nothing about it has to be guessed. */
 import { resolve } from 'node:path';
 import { toText } from '../../../base/bytes.ts';
+import type { CompatServer } from '../../../embedded/compat/compat.ts';
 import type { LineOrigin } from '../../../embedded/scripting/include/expanded-script.ts';
 import type { Finding } from '../../lint/lint.ts';
 import { rewriteOpeningLineNumber } from '../../lint/rule/syntax.ts';
@@ -21,15 +22,19 @@ export interface SentScriptContext {
   readonly linters: Linters;
 }
 
+/** @param server the server that tidelock imitated when it received the script, which may allow more, such as `os.clock` */
 export function checkSentScript(
   script: LocatedScript,
   context: SentScriptContext,
+  server: CompatServer | undefined,
 ): readonly SentDiagnostic[] {
   // The main file comes last, after the files that it includes.
   const main = resolve(context.root, (script.origins.at(-1) as LineOrigin).file);
   const describeLine = (line: number): string => Object.values(script.originOf(line)).join(':');
+  const onServer = server && context.linters.linterFor(main, server)(script.source);
   return context.linters
     .linterFor(main)(script.source)
+    .filter(({ rule, line }) => onServer?.some((each) => each.rule === rule && each.line === line) ?? true)
     .filter(({ rule, line }) => !UNUSED_RULES.has(rule) && !isSilenced(script, { rule, line }, context))
     .map(({ line, severity, rule, message, isFatal }) => ({
       ...script.originOf(line),

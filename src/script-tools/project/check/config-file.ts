@@ -64,8 +64,9 @@ export class Linters {
       );
   }
 
-  linterFor(path: string): ScriptLinter {
-    return this.#linterWith(this.#optionsFor(path));
+  /** @param defaultTarget the target to use if the settings name none */
+  linterFor(path: string, defaultTarget?: string): ScriptLinter {
+    return this.#linterWith({ ...(defaultTarget && { target: defaultTarget }), ...this.#optionsFor(path) });
   }
 
   /** Whether a rule of the linter or the fuzzer is turned off for a file. */
