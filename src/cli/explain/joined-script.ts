@@ -23,6 +23,7 @@ interface Start {
 
 const MAX_PIECES = 7;
 const MAX_HASHES = 400_000;
+export const JOINED_SCRIPTS_DESCRIPTION = `scripts joined from up to ${MAX_PIECES} Lua files of one directory (the search stops after ${MAX_HASHES.toLocaleString('en')} combinations)`;
 /** Loaders put an empty string in the place of an optional piece. */
 const EMPTY_PIECE: Piece = { text: '', declared: [], needed: [], isHeader: true };
 

@@ -18,7 +18,7 @@ import {
 } from '../../script-tools/project/origin/saved-scripts.ts';
 import { type LocatedScript, ScriptLocator } from '../../script-tools/project/origin/script-locator.ts';
 import type { Project } from '../../script-tools/project/project.ts';
-import { findJoinedScripts } from './joined-script.ts';
+import { findJoinedScripts, JOINED_SCRIPTS_DESCRIPTION } from './joined-script.ts';
 import type { Mention } from './parse-log.ts';
 
 export interface Candidate {
@@ -121,6 +121,7 @@ export class ScriptSearch {
       `the scripts that your tests ran (${readSavedScripts(this.#root).length} in ${SAVED_SCRIPTS_DIRECTORY})`,
       `the installed packages that mention Redis and contain scripts (${withScripts.map(readPackageNameAndVersion).join(', ') || 'none'})`,
       "tidelock's own lock scripts",
+      JOINED_SCRIPTS_DESCRIPTION,
     ];
   }
 

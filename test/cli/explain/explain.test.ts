@@ -135,6 +135,11 @@ it("doesn't take a library that is too short to contain the line", async () => {
   });
 });
 
+it('states the limits of its search for joined scripts', async () => {
+  enterProject(PIECES);
+  expect((await run(sha1Of('return 1'))).text).toMatch(/joined from up to 7 .*stops after 400,000/);
+});
+
 it('says that it guesses if the error has no SHA1, and lists the scripts if several fit', async () => {
   const error = errorOf(BUY, 'valkey-9.1');
   enterProject({ 'a.lua': BUY, 'b.lua': BUY.replace('stock - count', 'stock') });
