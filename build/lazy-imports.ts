@@ -22,7 +22,6 @@ export type LazyParts = Readonly<Record<string, Readonly<Record<string, readonly
 const ENGINE_FILE = 'embedded/engine/engine.ts';
 const ENVIRONMENT_FILE = 'embedded/engine/node-environment.ts';
 const SNAPSHOTS_FILE = 'embedded/persistence/persistence-manager.ts';
-const SNAPSHOT_WRITER_FILE = 'embedded/persistence/snapshot/snapshot-writer.ts';
 const RDB_INPUT_FILE = 'embedded/persistence/load/rdb-input.ts';
 const PAYLOAD_FILE = 'embedded/persistence/value/payload.ts';
 const REPLICATION_FILE = 'embedded/replication/replication-node.ts';
@@ -226,15 +225,17 @@ export const LAZY_PARTS: LazyParts = {
     'embedded/engine/option/open-option.ts': [ENGINE_FILE],
     'embedded/persistence/lock/data-directory.ts': [ENVIRONMENT_FILE],
     'embedded/persistence/lock/lock-guarded-disk.ts': [SNAPSHOTS_FILE],
-    'embedded/persistence/load/dataset-loader.ts': [SNAPSHOTS_FILE, RDB_INPUT_FILE],
+    'embedded/persistence/load/dataset-loader.ts': [SNAPSHOTS_FILE],
     'embedded/persistence/load/load.ts': [ENVIRONMENT_FILE, SNAPSHOTS_FILE],
-    'embedded/persistence/load-directory.ts': [SNAPSHOTS_FILE],
-    'embedded/persistence/load/rdb-input.ts': [SNAPSHOTS_FILE],
+    'embedded/persistence/open/open-directory.ts': [SNAPSHOTS_FILE],
     'embedded/persistence/aof/append-only-file.ts': [SNAPSHOTS_FILE],
     'embedded/persistence/error-replies.ts': [SNAPSHOTS_FILE],
-    'embedded/persistence/snapshot/dataset-writer.ts': [SNAPSHOTS_FILE, SNAPSHOT_WRITER_FILE],
-    'embedded/persistence/disk/path-exists.ts': [SNAPSHOTS_FILE],
-    'embedded/persistence/disk/save-file.ts': [SNAPSHOT_WRITER_FILE],
+    'embedded/persistence/final-save.ts': [SNAPSHOTS_FILE],
+    'embedded/persistence/reload.ts': [SNAPSHOTS_FILE],
+    'embedded/persistence/snapshot/dataset-writer.ts': [SNAPSHOTS_FILE],
+    'embedded/persistence/snapshot/snapshot-file.ts': [SNAPSHOTS_FILE],
+    'embedded/persistence/disk/disk-operation.ts': [SNAPSHOTS_FILE],
+    'embedded/persistence/disk/file-replacer.ts': [SNAPSHOTS_FILE],
     'embedded/persistence/value/rdb-version.ts': [
       SNAPSHOTS_FILE,
       PAYLOAD_FILE,

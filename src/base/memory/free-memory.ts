@@ -44,7 +44,7 @@ const PROCESS_GAUGE: MemoryGauge = {
  * Returns the container's memory limit, or else the machine's memory. Without a container limit, Node reports 0 or more
  * than the machine has.
  */
-function memoryLimitBytes(): number {
+export function memoryLimitBytes(): number {
   const constrained = process.constrainedMemory?.() ?? 0;
   return constrained > 0 ? Math.min(constrained, os.totalmem()) : os.totalmem();
 }
@@ -56,6 +56,8 @@ export class MemoryBudget {
    * Whether the last `tryReserve` failed for lack of memory. While this is true, callers must report freed data with `reportFreed`.
    */
   isLowOnMemory = false;
+  /** While this is set, it answers the reservations that exceed the allowance. Loads have a budget of their own. */
+  delegate: Pick<MemoryBudget, 'tryReserve'> | undefined;
 
   /** @param allowance bytes that can be taken before memory is first measured */
   constructor(gauge: MemoryGauge = PROCESS_GAUGE, allowance = 0) {
@@ -75,6 +77,10 @@ export class MemoryBudget {
   }
 
   #refillAllowance(bytes: number): boolean {
+    if (this.delegate !== undefined) {
+      this.#allowanceBytes = -1;
+      return this.delegate.tryReserve(bytes);
+    }
     const needed = bytes + MIN_FREE_BYTES;
     const room = Math.min(this.#gauge.freeHeapBytes(needed), this.#gauge.freeMachineBytes()) - needed;
     // Keep the allowance an integer, which V8 stores without allocating. -1 makes the next call query V8 again.

@@ -33,7 +33,7 @@ const YOUNG_GENERATION_BYTES = 48 * 2 ** 20;
  * `--max-old-space-size`, that would exceed the reserve, so the limit is capped at what it is in Node 20.
  */
 const MAX_HEAP_LIMIT_BYTES = OLD_SPACE_BYTES + YOUNG_GENERATION_BYTES;
-const YOUNG_SPACES = new Set(['new_space', 'new_large_object_space']);
+export const YOUNG_SPACES = new Set(['new_space', 'new_large_object_space']);
 
 /** Returns the value of `--max-old-space-size`, which V8 has no function for, or Infinity if it isn't set. */
 function oldSpaceBytes(): number {
@@ -68,9 +68,13 @@ function heapRoomBytesWithoutGc(marginBytes: number): number {
   }
   // The margin is sized for the whole heap, and would take up much of a small old generation.
   const pageMargin = pages < limit * PAGE_CHECK_HEAP_FRACTION ? 0 : marginBytes;
-  const oldLimit = Number.isFinite(OLD_SPACE_BYTES) ? OLD_SPACE_BYTES : limit - YOUNG_GENERATION_BYTES;
-  const pageRoom = oldLimit * (1 - RESERVED_PAGE_FRACTION) - oldPages - pageMargin;
+  const pageRoom = oldSpaceLimitBytes(limit) * (1 - RESERVED_PAGE_FRACTION) - oldPages - pageMargin;
   return Math.min(room, pageRoom, OLD_SPACE_BYTES * USABLE_OLD_SPACE_FRACTION - oldUsed);
+}
+
+/** Returns the maximum size of the old generation, which holds all long-lived data. */
+export function oldSpaceLimitBytes(heapLimit = heapLimitBytes()): number {
+  return Number.isFinite(OLD_SPACE_BYTES) ? OLD_SPACE_BYTES : heapLimit - YOUNG_GENERATION_BYTES;
 }
 
 /** Returns the maximum size of the heap. */

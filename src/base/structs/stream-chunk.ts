@@ -54,7 +54,9 @@ export class StreamChunk {
     const chunk = new StreamChunk();
     chunk.#entries = ms.map((half, at) => ({ id: { ms: half, seq: seq[at] as Uint64 }, fields: fields[at] }));
     chunk.liveCount = fields.reduce((count, each) => (each === undefined ? count : count + 1), 0);
-    chunk.#masterFields = masterFields.flatMap((name) => [name, EMPTY]);
+    const names = masterFields.flatMap((name) => [name, EMPTY]);
+    // Share the first entry's array if possible, as `append` does.
+    chunk.#masterFields = fields[0] !== undefined && haveSameFieldNames(fields[0], names) ? fields[0] : names;
     chunk.listpackBytes = listpackBytes;
     return chunk;
   }

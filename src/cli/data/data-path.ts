@@ -2,21 +2,35 @@
 import { existsSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { AofDirectory } from '../../embedded/persistence/aof/aof-directory.ts';
-import { isAofOlderThanSnapshot } from '../../embedded/persistence/aof/outdated-aof.ts';
+import { realDisk } from '../../embedded/persistence/disk/disk.ts';
+import { relateSnapshot } from '../../embedded/persistence/open/choose-file.ts';
+import { stampOf } from '../../embedded/persistence/snapshot/snapshot-stamp.ts';
 
 const SNAPSHOT_FILE_NAME = 'dump.rdb';
 
 /**
- * Returns the path to read data from. That is `path` itself if it is a file, or a directory with an up-to-date AOF. If
- * the directory's AOF is missing or outdated, it is the path of the RDB snapshot in that directory.
+ * Returns the path to read data from. That is `path` itself if it is a file, or a directory with an AOF. Otherwise it is
+ * the path of the RDB snapshot in that directory. Prints a warning if the user may have meant the snapshot.
  * @throws Error if there is no data at the path
  */
 export async function resolveDataPath(path: string): Promise<string> {
   if (!existsSync(path)) throw new Error(`cannot read ${path}: no such file or directory`);
   if (!statSync(path).isDirectory()) return path;
-  const snapshot = join(path, SNAPSHOT_FILE_NAME);
-  const log = AofDirectory.findIn(path);
-  if ((await log.readFilePaths()).length > 0 && !(await isAofOlderThanSnapshot(log, snapshot))) return path;
-  if (existsSync(snapshot)) return snapshot;
-  throw new Error(`${path} contains neither ${SNAPSHOT_FILE_NAME} nor an AOF`);
+  const snapshotPath = join(path, SNAPSHOT_FILE_NAME);
+  const snapshot = realDisk.peek(snapshotPath);
+  const aof = AofDirectory.findIn(path);
+  const manifest = await aof.readManifest();
+  const { paths } = aof.filesOf(manifest);
+  if (paths.length === 0) {
+    if (snapshot !== undefined) return snapshotPath;
+    throw new Error(`${path} contains neither ${SNAPSHOT_FILE_NAME} nor an AOF`);
+  }
+  if (
+    snapshot !== undefined &&
+    relateSnapshot(stampOf(snapshot), { manifest, paths }, realDisk) === 'unrelated'
+  )
+    console.error(
+      `Warning: reading the AOF in ${path}. The snapshot beside it may contain other data: to read that, pass ${snapshotPath}`,
+    );
+  return path;
 }

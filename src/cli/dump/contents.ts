@@ -102,7 +102,7 @@ function sizeOf(value: RdbValue): Pick<KeySummary, 'type' | 'length' | 'bytes'> 
     case 'json':
       return { type: 'ReJSON-RL', length: 1, bytes: value.content.length };
     case 'vectorset': {
-      const { elements } = value;
+      const elements = [...value.elements];
       const bytes = elements.reduce((sum, each) => sum + each.vector.length, 0);
       const texts = elements.flatMap(({ element, attributes }) => [element, attributes]);
       return { type: 'vectorset', length: elements.length, bytes: bytes + totalBytesOf(texts) };

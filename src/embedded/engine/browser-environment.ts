@@ -47,6 +47,9 @@ export class PersistenceManager implements Persistence {
     return {};
   }
   dataReplaced(): void {}
+  readonly dropData = (): boolean => false;
+  readonly recoverData = (): boolean => false;
+  endLoading(): void {}
   onFlushAll(): void {}
   skipFinalSave(): void {}
   async close(): Promise<void> {}

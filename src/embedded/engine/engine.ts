@@ -190,8 +190,8 @@ export class Engine {
    * without being killed. To keep writes across a crash, set `appendonly: true`.
    *
    * @throws {@link DirectoryInUse} if another engine or server is using the directory.
-   * @throws {@link RdbFileError} or {@link AofFileError} if the existing data can't be read. The files are left
-   * unchanged.
+   * @throws {@link RdbFileError} or {@link AofFileError} if the existing data can't be read or doesn't fit into the
+   * heap, or if you have to choose between a snapshot and an AOF with `appendonly`. The files are left unchanged.
    * @example
    * ```ts
    * const engine = await Engine.open({ dir: 'data', appendonly: true });
@@ -226,6 +226,7 @@ export class Engine {
           core.log.write(level, message);
           onLog?.(message);
         },
+        isLogRead: () => onLog !== undefined || core.log.hasListener('warning'),
       });
       core.persistence.set(snapshots);
       await snapshots.load({ ...options, appendonly }, () => onLoading?.(engine));

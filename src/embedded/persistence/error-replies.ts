@@ -8,6 +8,10 @@ export const NO_DATA_DIRECTORY = new ErrorReply(
 );
 export const ENGINE_CLOSED = new ErrorReply('ERR The engine is closed: a write would not be saved');
 export const SAVE_IN_PROGRESS = new ErrorReply('ERR Background save already in progress');
+export const REWRITE_IN_PROGRESS = new ErrorReply(
+  'ERR Background append only file rewriting already in progress',
+);
+export const AOF_IS_OFF = new ErrorReply('ERR The AOF is off: turn it on with CONFIG SET appendonly yes');
 export const SAVE_FAILED = new ErrorReply('ERR');
 export const RDB_NOT_LOADED = new ErrorReply('ERR Error trying to load the RDB dump, check server logs.');
 export const AOF_NOT_LOADED = new ErrorReply('ERR Error trying to load the AOF files, check server logs.');

@@ -1,13 +1,12 @@
 /**
- * Coordinates an engine's persistence: loads the data at startup, and writes snapshots at save points, on command and
- * at shutdown, one at a time. An engine without a data directory persists nothing, but still supports DEBUG RELOAD.
+ * An engine's persistence, as commands and the engine see it. It turns each request into a job or a change of phase
+ * (see state-machine.ts). An engine without a data directory can still export its data, and send it to replicas.
  *
- * It is long because snapshots, the AOF and shutdown exclude each other, which needs one place that knows all three.
+ * It is long because it implements every command that concerns persistence.
  */
 
-import { existsSync, readdirSync } from 'node:fs';
-import { join } from 'node:path';
-import { bytes, toText } from '../../base/bytes.ts';
+import { readdirSync, realpathSync } from 'node:fs';
+import { basename, dirname, join, resolve } from 'node:path';
 import { ErrorReply } from '../../base/reply.ts';
 import { type Command, FLAGS } from '../core/command/command.ts';
 import type { Core } from '../core/core.ts';
@@ -20,11 +19,13 @@ import type {
   SnapshotTransfer,
 } from '../core/port/persistence.ts';
 import { loadingError } from '../core/run/request-check.ts';
-import { AOF_OFF_INFO } from './aof/aof-info.ts';
 import { AppendOnlyFile } from './aof/append-only-file.ts';
 import type { Disk } from './disk/disk.ts';
+import { type DiskProcedure, runProcedureAsync, runProcedureSync } from './disk/disk-operation.ts';
+import { FileReplacer } from './disk/file-replacer.ts';
 import { isMissingFileError } from './disk/path-exists.ts';
 import {
+  AOF_IS_OFF,
   AOF_NOT_LOADED,
   AOF_REWRITE_IN_PROGRESS,
   aofNotDeletedError,
@@ -33,22 +34,30 @@ import {
   misconfError,
   NO_DATA_DIRECTORY,
   RDB_NOT_LOADED,
+  REWRITE_IN_PROGRESS,
   SAVE_FAILED,
   SAVE_IN_PROGRESS,
   SNAPSHOT_FAILED_AOF_STAYS_ON,
 } from './error-replies.ts';
-import { DatasetLoader } from './load/dataset-loader.ts';
+import { FinalSave, type StopReason } from './final-save.ts';
+import { JobQueue } from './job/job-queue.ts';
+import {
+  type Circumstances,
+  isSaving,
+  type JobKind,
+  listJobs,
+  nextDispatchAtMs,
+} from './job/state-machine.ts';
+import { DatasetLoader, type LoadReport } from './load/dataset-loader.ts';
 import { ClosedWhileLoadingError, deliverReport, type LoadOptions } from './load/load.ts';
-import { readRdbBytesSync, readRdbFileSync } from './load/rdb-input.ts';
-import { loadDirectory } from './load-directory.ts';
 import type { DirectoryLock } from './lock/directory-lock.ts';
 import { describeLockLoss } from './lock/lock-guarded-disk.ts';
-import { writeRdbSync } from './snapshot/dataset-writer.ts';
-import { type RunningSnapshot, SnapshotWriter } from './snapshot/snapshot-writer.ts';
+import { type DataFiles, loadDirectory, prepareFiles } from './open/open-directory.ts';
+import { buildPersistenceInfo } from './persistence-info.ts';
+import { reloadAof, reloadSnapshot } from './reload.ts';
+import { DatasetWriter, type DatasetWriterOptions, writeRdbSync } from './snapshot/dataset-writer.ts';
+import { SnapshotFile } from './snapshot/snapshot-file.ts';
 import { dialectForReplica } from './value/rdb-version.ts';
-
-/** After a failed snapshot, save points wait this long before retrying. */
-const SAVE_RETRY_SECONDS = 5;
 
 /** The data directory, which is undefined for an in-memory engine, with the disk and the logger to use. */
 export interface PersistenceManagerOptions {
@@ -58,439 +67,496 @@ export interface PersistenceManagerOptions {
   readonly lock?: DirectoryLock;
   /** Receives the messages that redis-server would log. */
   readonly log?: (message: string, level?: LogLevel) => void;
-}
-
-type StartupOptions = LoadOptions & { readonly appendonly?: boolean | undefined };
-
-interface Startup {
-  isDataComplete: boolean;
-  finished?: Promise<void>;
-  /** The last value of a CONFIG SET, which is applied afterwards. */
-  appendonly?: boolean;
+  /** Whether anybody receives the log. If not, a renamed file causes a process warning. Default true. */
+  readonly isLogRead?: () => boolean;
 }
 
 export class PersistenceManager implements Persistence {
   readonly #core: Core;
   readonly #options: PersistenceManagerOptions;
-  readonly #writer: SnapshotWriter;
-  #isSaveScheduled = false;
-  /** Set until `load` has finished. Commands must not write to the directory before that. */
-  #startup: Startup | undefined;
-  /** Set once `close` has begun the final save. */
-  #isClosing = false;
-  #isClosed = false;
+  readonly #log: (message: string, level?: LogLevel) => void;
+  readonly #jobs: JobQueue;
+  /** Undefined for an in-memory engine. */
+  readonly #files: DataFiles | undefined;
+  /** The value of a CONFIG SET appendonly during loading, which is applied afterwards. */
+  #deferredAofSetting: boolean | undefined;
   /** Set once `close` has reported that the last changes can never be saved in the directory. */
   #hasReportedLockLoss = false;
-  readonly #log: (message: string, level?: LogLevel) => void;
-  /** The AOF, which may be on or off. Undefined for an in-memory engine. */
-  readonly #aof: AppendOnlyFile | undefined;
-  /** The key counts of the last load, for INFO. */
-  lastLoadCounts = { keysLoaded: 0, keysExpired: 0 };
+  /** The latest background walk and the latest load, for INFO. */
+  #progress: DatasetWriter | undefined;
+  #lastLoad = { keysLoaded: 0, keysExpired: 0 };
 
   constructor(core: Core, options: PersistenceManagerOptions) {
     this.#core = core;
     this.#options = options;
     this.#log = options.log ?? (() => {});
-    this.#writer = new SnapshotWriter(core, {
-      disk: options.disk,
-      log: this.#log,
-      isOwnSnapshotPath: (path) => path === this.path,
-      onFinished: () => this.#updateRejectionSource(),
-      onIdle: () => this.#startWaitingWork(),
+    this.#jobs = new JobQueue({
+      world: core.world,
+      readCircumstances: () => this.#readCircumstances(),
+      runDefaultWork: (kind, signal) => this.#runInBackground(kind, signal),
+      onChange: () => this.#onStateChange(),
     });
-    const { directory, lock } = options;
-    if (directory === undefined) return;
-    lock?.setLostListener(() =>
-      this.#log(`Writes are rejected from now on, because ${describeLockLoss(directory)}`, 'warning'),
-    );
-    this.#aof = new AppendOnlyFile(core, {
-      directory,
-      hasLostDirectoryLock: () => this.#hasLostDirectoryLock,
-      disk: options.disk,
-      log: this.#log,
-      isSaving: () => this.#writer.runningSnapshot !== undefined,
-      onWriteErrorChange: () => this.#updateRejectionSource(),
-    });
+    if (options.directory !== undefined) this.#files = this.#createFiles(options.directory);
   }
 
   get lastSaveAtSeconds(): number {
-    return Math.floor(this.#writer.lastSaveAtMs / 1000);
+    return Math.floor((this.#files?.snapshot.lastSaveAtMs ?? this.#core.identity.startedAtMs) / 1000);
   }
 
   get path(): string | undefined {
-    const { directory } = this.#options;
-    return directory === undefined ? undefined : this.#snapshotPathIn(directory);
+    return this.#files?.snapshot.path;
   }
 
   /**
-   * Calls `onLoading`, then loads the AOF, or the snapshot if there is no AOF. Afterwards, `appendonly` turns the AOF
-   * on or off; if it is undefined, the AOF stays as it was.
+   * Calls `onLoading`, then loads the AOF or the snapshot (see open/choose-file.ts). Afterwards, `appendonly` turns the
+   * AOF on or off; if it is undefined, the AOF stays as it was.
    * @throws RdbFileError or AofFileError
    */
-  load(options: StartupOptions, onLoading: () => void | Promise<void>): Promise<void> {
-    const startup: Startup = { isDataComplete: false };
-    this.#startup = startup;
-    startup.finished = this.#load(startup, options, onLoading);
-    return startup.finished;
+  async load(
+    options: LoadOptions & { readonly appendonly?: boolean | undefined },
+    onLoading: () => void | Promise<void>,
+  ): Promise<void> {
+    const core = this.#core;
+    const files = this.#requireFiles();
+    const throwIfClosed = (): void => {
+      if (this.#isStopping) throw ENGINE_CLOSED;
+    };
+    // Otherwise, a CONFIG REWRITE during the load would turn the AOF off in the configuration file.
+    core.config.appendonly = options.appendonly ?? false;
+    this.#beginLoading();
+    try {
+      await onLoading();
+      const loaded = await loadDirectory(core, files, options);
+      this.#jobs.enter('loading', { hasData: true });
+      if (loaded.report !== undefined) deliverReport(core, (this.#lastLoad = loaded.report), options);
+      throwIfClosed();
+      core.config.appendonly = options.appendonly ?? loaded.aofReport !== undefined;
+      await runProcedureAsync(prepareFiles(core, files, loaded));
+      await files.lock?.finishTakeover();
+      throwIfClosed();
+      this.endLoading();
+      // The files have missed any `restore()` during the load.
+      if (core.stats.unsavedChanges > 0) this.dataReplaced();
+      this.#jobs.dispatch();
+      // Start expiring the loaded keys. A replica leaves that to its master.
+      if (core.config.replicaof === '') this.#scheduleTick();
+    } catch (error) {
+      // `close` may have finished before the AOF was opened.
+      files.aof.abandon();
+      const wasClosed = this.#isStopping;
+      this.#jobs.enter('closed');
+      if (wasClosed) throw new ClosedWhileLoadingError(error);
+      throw error instanceof ErrorReply ? new Error(error.text) : error;
+    } finally {
+      this.#setLoading(false);
+    }
+  }
+
+  dropData(): boolean {
+    if (this.#jobs.state.phase !== 'running') return false;
+    this.#core.effects.flush();
+    this.#beginLoading();
+    try {
+      if (this.#files?.aof.status === 'complete') this.#files.aof.flush();
+    } catch (error) {
+      // The pending writes must not be appended after `recoverData` has loaded the AOF without them.
+      this.#files?.aof.writer.failUntilRewritten(error as Error);
+    }
+    new DatasetLoader(this.#core).finish();
+    return true;
+  }
+
+  endLoading(): void {
+    if (this.#jobs.state.phase !== 'loading') return;
+    this.#jobs.enter('running', { hasData: true });
+    this.#setLoading(false);
+    const { config } = this.#core;
+    const isOn = this.#deferredAofSetting ?? config.appendonly;
+    this.#deferredAofSetting = undefined;
+    try {
+      this.setAofEnabled(isOn);
+    } catch (error) {
+      this.#log(`CONFIG SET appendonly has failed: ${(error as ErrorReply).text}`, 'warning');
+    }
+    config.appendonly = this.#isAofOn;
+  }
+
+  recoverData(): boolean {
+    const core = this.#core;
+    const { snapshot, aof } = this.#files ?? {};
+    if (this.#jobs.state.phase !== 'loading') return false;
+    const isComplete =
+      aof?.status === 'complete' || (aof?.files === undefined && core.stats.unsavedChanges === 0);
+    let report: LoadReport | undefined;
+    try {
+      new DatasetLoader(core).finish();
+      if (aof?.files !== undefined) report = reloadAof(core, aof.files);
+      else if (snapshot?.readStamp() !== undefined) report = reloadSnapshot(core, snapshot.path, {});
+    } catch (error) {
+      this.#log(
+        `The data is unavailable, and the files are left as they are: ${(error as Error).message}`,
+        'warning',
+      );
+      this.#setLoading(true);
+      return false;
+    }
+    this.endLoading();
+    return isComplete && report !== undefined;
   }
 
   save(): void {
-    if (this.path === undefined) throw NO_DATA_DIRECTORY;
-    if (this.#writer.runningSnapshot !== undefined) throw SAVE_IN_PROGRESS;
-    if (!this.#writer.saveSync(this.path)) throw SAVE_FAILED;
+    this.#requireFiles();
+    if (isSaving(this.#jobs.state)) throw SAVE_IN_PROGRESS;
+    if (!this.#saveSync()) throw SAVE_FAILED;
   }
 
   saveInBackground({
     schedules,
-    isPatient = false,
+    isPatient,
   }: Parameters<Persistence['saveInBackground']>[0]): 'started' | 'scheduled' {
-    if (this.path === undefined) throw NO_DATA_DIRECTORY;
-    if (this.#writer.runningSnapshot !== undefined) throw SAVE_IN_PROGRESS;
-    const isRewriting = this.#aof?.isRewriting === true;
-    if (isRewriting && !isPatient && !schedules) throw AOF_REWRITE_IN_PROGRESS;
-    if (schedules || isRewriting) {
-      this.#isSaveScheduled = true;
-      this.#core.cron.isAsleep = true;
-      return 'scheduled';
-    }
-    this.#startSave(this.path);
-    return 'started';
+    this.#requireFiles();
+    const { state } = this.#jobs;
+    if (state.phase === 'closed') throw ENGINE_CLOSED;
+    if (isSaving(state)) throw SAVE_IN_PROGRESS;
+    if (state.running !== undefined && !isPatient && !schedules) throw AOF_REWRITE_IN_PROGRESS;
+    return this.#startOrSchedule('snapshot', schedules);
   }
 
   cancelSave(): ReturnType<Persistence['cancelSave']> {
-    const isRunning = this.#writer.runningSnapshot !== undefined;
-    if (!isRunning && !this.#isSaveScheduled) return undefined;
-    if (isRunning) this.#writer.abort();
-    else this.#isSaveScheduled = false;
-    return isRunning ? 'ended' : 'unscheduled';
+    const { state } = this.#jobs;
+    const job = isSaving(state) ? state.running : this.#jobs.findWaiting('snapshot');
+    this.#jobs.cancel([job]);
+    return job && (job === state.running ? 'ended' : 'unscheduled');
   }
 
-  rewriteAof(options: { readonly schedules: boolean }): 'started' | 'scheduled' {
-    return this.#aof?.rewriteInBackground(options) ?? 'started';
+  /** If the AOF is off, this does nothing, unlike redis-server, which writes a base file that it never reads. */
+  rewriteAof({ schedules }: { readonly schedules: boolean }): 'started' | 'scheduled' {
+    if (this.#isRewriting) throw REWRITE_IN_PROGRESS;
+    return this.#isAofOn ? this.#startOrSchedule('base', schedules) : 'started';
   }
 
   setAofEnabled(isOn: boolean): void {
-    if (this.#startup !== undefined) return void (this.#startup.appendonly = isOn);
-    const aof = this.#aof;
-    if (aof === undefined && isOn) throw NO_DATA_DIRECTORY;
-    if (aof === undefined || isOn === aof.isOn) return;
-    if (isOn) aof.turnOn();
-    else this.#turnOffAof(aof);
+    if (this.#jobs.state.phase === 'loading') return void (this.#deferredAofSetting = isOn);
+    if (isOn === this.#isAofOn) return;
+    const { aof } = this.#requireFiles();
+    if (this.#jobs.state.phase === 'closed') throw ENGINE_CLOSED;
+    if (isOn) {
+      aof.turnOn();
+      this.#startOrSchedule('base', false);
+      return;
+    }
+    if (this.#isRewriting) throw REWRITE_IN_PROGRESS;
+    // The snapshot comes first, so that the directory contains the current data at every moment.
+    if (!this.#saveSync()) throw SNAPSHOT_FAILED_AOF_STAYS_ON;
+    try {
+      aof.turnOff();
+    } catch (error) {
+      throw aofNotDeletedError(error as Error);
+    }
+    this.#cancelRewrites();
   }
 
   dataReplaced(): void {
     // The new data supersedes the earlier writes of a running transaction, so the AOF must get those first.
     this.#core.effects.flush();
-    this.#aof?.onDataReplaced();
+    if (this.#files === undefined) return;
     // The scheduled snapshot may fail or be cancelled, so the new data counts as a change until one has succeeded.
-    if (this.path !== undefined) this.#core.stats.unsavedChanges++;
-    this.#isSaveScheduled ||= this.#savePoints().length > 0;
+    this.#core.stats.unsavedChanges++;
+    const { phase } = this.#jobs.state;
+    if (phase === 'loading' || phase === 'closed') return;
+    const { aof } = this.#files;
+    this.#cancelRewrites();
+    // The next write is acknowledged as durable, and belongs to the new data, so this can't wait in the queue.
+    if (aof.mayBeOnDisk)
+      this.#jobs.report(
+        'base',
+        this.#attempt(() => aof.replaceBase(), 'rewrite the AOF'),
+      );
+    if (aof.status === 'complete') aof.rewriteCount++;
+    if (this.#savePoints().length > 0) void this.#jobs.request('snapshot');
     this.#scheduleTick();
   }
 
   /** Writes a snapshot to any path in the background. @throws Error if the disk fails */
-  async saveTo(path: string): Promise<void> {
-    if (this.#startup?.isDataComplete === false)
-      throw new Error('the data is still loading: call save() after Engine.open() has resolved');
-    // The rest of the startup may write a snapshot or an AOF base of its own.
-    if (this.#startup !== undefined) await this.#startup.finished;
-    while (this.#isBackgroundWriteRunning) await this.#waitForBackgroundWrite();
-    const running = this.#startSave(path);
-    if (!(await running.done))
-      throw running.isAborted ? new Error('the snapshot was aborted') : this.#writer.lastError;
+  saveTo(path: string): Promise<void> {
+    if (this.path !== undefined && isSameFile(path, this.path)) return this.#jobs.run('snapshot');
+    const replacer = new FileReplacer(this.#options.disk, this.#core.world);
+    return this.#jobs.run('export', (signal) =>
+      this.#withWriter({ signal }, (writer) => runProcedureAsync(replacer.replace(path, writer, { signal }))),
+    );
   }
 
-  async streamSnapshot({ onBegin, onChunk, valkeyVersion }: SnapshotTransfer): Promise<void> {
-    const { busyScripts } = this.#core.executor;
-    while (this.#isBackgroundWriteRunning || busyScripts.isActive)
-      await (busyScripts.isActive
-        ? new Promise<void>((resolve) => busyScripts.runWhenIdle(resolve))
-        : this.#waitForBackgroundWrite());
-    onBegin();
-    const running = this.#writer.beginSnapshot({ dialect: dialectForReplica(this.#core, valkeyVersion) });
-    const handOut = async (): Promise<void> => {
-      for (let chunk = running.writer.next(); chunk !== undefined; chunk = running.writer.next()) {
-        await onChunk(chunk);
-        if (running.isAborted) throw new Error('the snapshot was aborted');
-      }
-    };
-    const end = handOut().finally(() => this.#writer.endSnapshot(running));
-    running.done = end.then(
-      () => true,
-      () => false,
-    );
-    await end;
+  streamSnapshot({ onBegin, onChunk, valkeyVersion }: SnapshotTransfer): Promise<void> {
+    return this.#jobs.run('transfer', (signal) => {
+      onBegin();
+      return this.#withWriter(
+        { signal, dialect: dialectForReplica(this.#core, valkeyVersion) },
+        async (writer) => {
+          for (let chunk = writer.next(); chunk !== undefined; chunk = writer.next()) await onChunk(chunk);
+        },
+      );
+    });
   }
 
   reload(options: ReloadOptions): void {
-    if (this.#startup !== undefined) throw loadingError(this.#core);
-    this.#writer.abort();
+    this.#prepareReload();
     const { path } = this;
-    const loader = new DatasetLoader(this.#core);
-    if (path === undefined) {
-      if (options.skipsSave) throw RDB_NOT_LOADED;
-      readRdbBytesSync(writeRdbSync(this.#core), loader);
-    } else {
-      if (!options.skipsSave && !this.#writer.saveSync(path)) throw SAVE_FAILED;
-      try {
-        readRdbFileSync(path, loader);
-      } catch (error) {
-        this.#log((error as Error).message, 'warning');
-        throw RDB_NOT_LOADED;
-      }
-    }
-    if (options.keepsExistingKeys && !options.replacesExistingKeys && loader.hasKeyConflicts)
-      throw RDB_NOT_LOADED;
-    this.lastLoadCounts = loader.finish({ keepsData: options.keepsExistingKeys });
+    if (path === undefined && options.skipsSave) throw RDB_NOT_LOADED;
+    if (path !== undefined && !options.skipsSave && !this.#saveSync()) throw SAVE_FAILED;
+    const source = path ?? writeRdbSync(this.#core);
+    const dropData = (): void => void this.dropData();
+    this.#reloadWith(() => reloadSnapshot(this.#core, source, { ...options, dropData }), RDB_NOT_LOADED);
     // Expired keys were left out without a DEL, so the AOF and the replicas would still have them.
-    if (!options.skipsSave && this.lastLoadCounts.keysExpired === 0) return;
+    if (!options.skipsSave && this.#lastLoad.keysExpired === 0) return;
     this.dataReplaced();
     this.#core.replication.ifCreated?.dataReplaced();
   }
 
   reloadAof(): void {
-    if (this.#startup !== undefined) throw loadingError(this.#core);
-    if (this.#aof === undefined) throw NO_DATA_DIRECTORY;
-    this.#writer.abort();
-    try {
-      this.lastLoadCounts = this.#aof.reload();
-    } catch (error) {
-      if (error instanceof ErrorReply) throw error;
-      this.#log((error as Error).message, 'warning');
-      throw AOF_NOT_LOADED;
-    }
+    this.#prepareReload();
+    const { aof } = this.#requireFiles();
+    const { files } = aof;
+    if (files === undefined) throw this.#isAofOn ? REWRITE_IN_PROGRESS : AOF_IS_OFF;
+    this.#reloadWith(() => {
+      this.#core.effects.flush();
+      aof.writer.flush();
+      return reloadAof(this.#core, { ...files, isComplete: true }, () => this.#beginLoading());
+    }, AOF_NOT_LOADED);
     this.#core.stats.unsavedChanges = 0;
     this.#core.replication.ifCreated?.dataReplaced();
   }
 
   saveAtShutdown(wanted: 'save' | 'nosave' | undefined): boolean {
-    if (this.#startup !== undefined) return true;
-    const { path } = this;
-    this.#writer.abort();
-    const isLogged = this.#flushAof();
-    if (path === undefined) return wanted !== 'save';
-    if (wanted === 'nosave') return true;
-    if (wanted === undefined && this.#hasLostDirectoryLock && !this.#hasUnsavedWrites) return true;
-    if (!isLogged) return false;
-    if (wanted === undefined && !this.#savesAtShutdown) return true;
-    if (wanted === undefined && !this.#hasChangedSinceSnapshot && existsSync(path)) return true;
-    this.#log('Saving the final RDB snapshot before exiting.');
-    return this.#writer.saveSync(path);
+    if (this.#files === undefined) return wanted !== 'save';
+    if (wanted !== 'nosave')
+      return this.#saveFinalSync(wanted === 'save' ? 'shutdown-save' : 'shutdown') === undefined;
+    const { aof } = this.#files;
+    if (aof.status === 'complete') this.#attempt(() => aof.flush(), 'fsync the AOF file');
+    return true;
   }
 
-  onFlushAll(): void {
-    this.#writer.abort();
-    if (this.path !== undefined && this.#savePoints().length > 0) this.#writer.saveSync(this.path);
-  }
-
-  tick(): number | undefined {
-    if (this.path === undefined || this.#startup !== undefined || this.#isClosed) return undefined;
-    if (this.#hasLostDirectoryLock) return undefined;
-    this.#aof?.tick();
-    if (this.#isBackgroundWriteRunning) return undefined;
-    const nowMs = this.#core.world.nowMs();
-    const nextMs = this.#isSaveScheduled ? nowMs : this.#nextSaveAtMs();
-    if (nextMs === undefined || nextMs > nowMs) return nextMs;
-    this.#log(`${this.#core.stats.unsavedChanges} changes since the last save. Saving...`);
-    this.#startSave(this.path);
-    return undefined;
-  }
-
-  checkCommand(command: Command): ErrorReply | undefined {
-    const isWrite = (command.mask & FLAGS.write) !== 0;
-    if (!isWrite && command.name !== 'ping') return undefined;
-    if (this.#isClosing) return isWrite ? ENGINE_CLOSED : undefined;
-    if (this.#hasLostDirectoryLock) return DIRECTORY_LOCK_LOST;
-    const isStopped = this.#writer.hasLastSaveFailed && this.#core.config['stop-writes-on-bgsave-error'];
-    return isStopped && this.#savePoints().length > 0 ? misconfError(this.#core) : this.#aof?.writeError;
-  }
-
-  getInfo(): PersistenceInfo {
-    return {
-      loading: this.#core.keyspace.isLoading ? 1 : 0,
-      async_loading: 0,
-      current_cow_peak: 0,
-      current_cow_size: 0,
-      current_cow_size_age: 0,
-      ...this.#writer.infoFields(),
-      rdb_last_cow_size: 0,
-      rdb_last_load_keys_expired: this.lastLoadCounts.keysExpired,
-      rdb_last_load_keys_loaded: this.lastLoadCounts.keysLoaded,
-      ...(this.#aof?.infoFields() ?? AOF_OFF_INFO),
-    };
-  }
-
-  /**
-   * Saves any unsaved changes if there are save points, and closes the AOF. Writes are rejected from then on.
-   * @throws Error if the data couldn't be saved, after which it can be called again
-   */
-  async close(): Promise<void> {
-    this.#isClosing = this.path !== undefined;
-    this.#updateRejectionSource();
-    const aof = this.#aof;
-    if (this.#hasLostDirectoryLock) return this.#closeAfterLockLoss();
-    try {
-      await aof?.abortRewrite();
-      if (!this.#isClosed) await this.#saveFinalSnapshot();
-      this.#writer.abort();
-      await aof?.close();
-    } catch (error) {
-      const problem = `the last changes are not saved in ${this.#options.directory}: ${(error as Error).message}`;
-      if (!this.#isClosed)
-        throw new Error(
-          `${problem}. They are still in memory: call close() to try again, or save(path) to write the data elsewhere`,
-          { cause: error },
-        );
-      this.#log(problem, 'warning');
-      aof?.abandon();
-    }
-    this.#isClosed = true;
-  }
-
-  /** Closes without touching the directory. @throws Error the first time, if that loses acknowledged writes */
-  async #closeAfterLockLoss(): Promise<void> {
-    const { directory = '' } = this.#options;
-    const isLoss =
-      !this.#isClosed && !this.#hasReportedLockLoss && this.#hasUnsavedWrites && !this.#isDirectoryGone();
-    this.#hasReportedLockLoss = true;
-    if (isLoss)
-      throw new Error(
-        `the last changes are not saved, because ${describeLockLoss(directory)}. They are still in memory: call save(path) to write the data elsewhere, and close() again to discard it`,
-      );
-    this.#writer.abort();
-    await this.#aof?.abortRewrite();
-    this.#aof?.abandon();
-    this.#isClosed = true;
+  /** Saves synchronously when the process exits without `close`. Returns a message if changes are lost. */
+  saveAtExit(): string | undefined {
+    const error = this.#saveFinalSync('exit');
+    if (error === undefined || this.#isDirectoryGone()) return undefined;
+    return `the last changes are not saved in ${this.#options.directory}: ${error.message}`;
   }
 
   /** Marks the final save as unnecessary, because SHUTDOWN has done it or was told to skip it. */
   skipFinalSave(): void {
-    this.#isClosed = true;
+    this.#jobs.enter('closed');
   }
 
-  /** Saves unsaved changes synchronously when the process exits without `close`. Returns a message if they are lost. */
-  saveAtExit(): string | undefined {
-    const { path } = this;
-    const { keyspace, executor } = this.#core;
-    if (this.#isClosed || keyspace.isLoading || path === undefined) return undefined;
-    if (this.#hasLostDirectoryLock && !this.#hasUnsavedWrites) return undefined;
-    const aof = this.#aof?.containsAllData === true ? this.#aof : undefined;
-    const isKept =
-      aof === undefined ? !this.#hasChangedSinceSnapshot || !this.#savesAtShutdown : aof.retryPendingWrites();
-    if (isKept) return undefined;
-    const { isActive } = executor.busyScripts;
-    if (aof === undefined && !isActive && (this.#writer.saveSync(path) || this.#isDirectoryGone()))
-      return undefined;
-    const reason =
-      aof?.writeError?.text ??
-      (isActive ? 'a script was running' : (this.#writer.lastError as Error).message);
-    return `the last changes are not saved in ${this.#options.directory}: ${reason}`;
-  }
-
-  async #load(
-    startup: Startup,
-    options: StartupOptions,
-    onLoading: () => void | Promise<void>,
-  ): Promise<void> {
-    const core = this.#core;
-    const aof = this.#aof;
-    const { directory, disk, lock } = this.#options;
-    if (aof === undefined || directory === undefined) throw new Error('only a data directory can be loaded');
-    // Otherwise, a CONFIG REWRITE during the load would turn the AOF off in the configuration file.
-    core.config.appendonly = options.appendonly ?? false;
-    core.keyspace.isLoading = true;
-    core.executor.setRejectionSource('loading', true);
-    const isClosed = (): boolean => this.#isClosing || this.#isClosed;
+  /**
+   * Finishes the snapshots that were asked for, does the final save, and closes the AOF. Writes are rejected from then on.
+   * @throws Error if the data couldn't be saved, after which it can be called again
+   */
+  async close(): Promise<void> {
+    const jobs = this.#jobs;
+    const files = this.#files;
+    jobs.enter('closing');
+    if (files !== undefined && jobs.state.phase === 'closing')
+      await jobs
+        .run('final', (signal) => runProcedureAsync(new FinalSave(this.#core, files, 'close').run(signal)))
+        .catch((error: Error) => this.#throwIfUnsaved(error));
+    jobs.enter('closed');
+    // The script is about to be abandoned half-way, so an export that is waiting for its end would wait forever.
+    if (this.#core.executor.busyScripts.isActive) jobs.cancel(jobs.state.queue);
+    if (files === undefined) return;
+    await Promise.all([jobs.waitForCleanups(), files.aof.writer.runningFsync]);
     try {
-      await onLoading();
-      const files = {
-        directory,
-        disk,
-        lock,
-        aof,
-        log: this.#log,
-        snapshotPath: this.#snapshotPathIn(directory),
-      };
-      const { report, aofReport, outdatedAof } = await loadDirectory(core, files, options);
-      startup.isDataComplete = true;
-      if (report !== undefined) {
-        this.lastLoadCounts = report;
-        deliverReport(core, report, options);
-      }
-      await outdatedAof?.renameAsOutdated();
-      core.config.appendonly = options.appendonly ?? (outdatedAof ?? aofReport) !== undefined;
-      if (core.config.appendonly) await aof.start(aofReport, { isTakeover: lock?.isTakeover });
-      else if (aofReport !== undefined) this.#turnOffAof(aof);
-      await lock?.finishTakeover();
-      if (isClosed()) throw ENGINE_CLOSED;
-      this.#startup = undefined;
-      core.config.appendonly = startup.appendonly ?? core.config.appendonly;
-      this.setAofEnabled(core.config.appendonly);
-      // The AOF has missed any `restore()` during the load.
-      if (core.stats.unsavedChanges > 0) this.dataReplaced();
-      // Start expiring the loaded keys. A replica leaves that to its master.
-      if (core.config.replicaof === '') this.#scheduleTick();
+      if (files.aof.mayBeOnDisk && !this.#hasLostDirectoryLock) files.aof.writer.close();
     } catch (error) {
-      if (!isClosed()) throw error instanceof ErrorReply ? new Error(error.text) : error;
-      // `close` may have finished before the AOF was opened.
-      aof.abandon();
-      throw new ClosedWhileLoadingError(error);
-    } finally {
-      core.keyspace.isLoading = false;
-      core.executor.setRejectionSource('loading', false);
-      this.#updateRejectionSource();
+      this.#log(
+        `the last changes are not saved in ${this.#options.directory}: ${(error as Error).message}`,
+        'warning',
+      );
     }
+    files.aof.abandon();
   }
 
-  #snapshotPathIn(directory: string): string {
-    return join(directory, toText(bytes(this.#core.config.dbfilename)));
+  onFlushAll(): void {
+    this.#abortSave();
+    if (this.#files !== undefined && this.#savePoints().length > 0) this.#saveSync();
   }
 
-  #startSave(path: string): RunningSnapshot {
-    this.#isSaveScheduled = false;
-    return this.#writer.saveInBackground(path);
+  tick(): number | undefined {
+    this.#jobs.dispatch();
+    const atMs = nextDispatchAtMs(this.#jobs.state, this.#readCircumstances());
+    // The cron runs a task one millisecond after the time that it returns.
+    return atMs && atMs - 1;
   }
 
-  /** Whether a background snapshot or AOF rewrite is running. Only one can run at a time. */
-  get #isBackgroundWriteRunning(): boolean {
-    return this.#writer.runningSnapshot !== undefined || this.#aof?.isRewriting === true;
+  checkCommand(command: Command): ErrorReply | undefined {
+    const isWrite = (command.mask & FLAGS.write) !== 0;
+    if ((!isWrite && command.name !== 'ping') || this.#files === undefined) return undefined;
+    if (this.#isStopping) return isWrite ? ENGINE_CLOSED : undefined;
+    if (this.#hasLostDirectoryLock) return DIRECTORY_LOCK_LOST;
+    const isStopped =
+      this.#jobs.state.snapshotFailedAtMs !== undefined && this.#core.config['stop-writes-on-bgsave-error'];
+    return isStopped && this.#savePoints().length > 0
+      ? misconfError(this.#core)
+      : this.#files.aof.writer.writeError;
+  }
+
+  getInfo(): PersistenceInfo {
+    return buildPersistenceInfo(this.#core, {
+      jobs: this.#jobs,
+      files: this.#files,
+      progress: this.#progress,
+      lastLoad: this.#lastLoad,
+      lastSaveAtSeconds: this.lastSaveAtSeconds,
+    });
+  }
+
+  get #isStopping(): boolean {
+    const { phase } = this.#jobs.state;
+    return phase === 'closing' || phase === 'closed';
+  }
+
+  get #isAofOn(): boolean {
+    return (this.#files?.aof.status ?? 'off') !== 'off';
+  }
+
+  get #isRewriting(): boolean {
+    return this.#jobs.state.running?.kind === 'base';
   }
 
   get #hasLostDirectoryLock(): boolean {
     return this.#options.lock?.isLost() === true;
   }
 
-  /** Whether the directory lacks acknowledged writes that a shutdown would have saved. */
-  get #hasUnsavedWrites(): boolean {
-    return this.#aof?.containsAllData !== true && this.#hasChangedSinceSnapshot && this.#savesAtShutdown;
+  #createFiles(directory: string): DataFiles {
+    const { disk, lock, isLogRead } = this.#options;
+    const log = this.#log;
+    const startWriter = (options: DatasetWriterOptions): DatasetWriter => this.#startWriter(options);
+    const snapshot = new SnapshotFile(this.#core, { directory, disk, startWriter });
+    const aof = new AppendOnlyFile(this.#core, {
+      ...{ directory, disk, snapshot, log, startWriter },
+      isDiskBusy: () => this.#jobs.state.running !== undefined,
+      hasLostDirectoryLock: () => this.#hasLostDirectoryLock,
+      onWriteErrorChange: (isLost) => {
+        // A running rewrite depends on the incremental file that has just failed.
+        if (isLost) this.#cancelRewrites();
+        this.#onStateChange();
+      },
+    });
+    const warn = (message: string): void => {
+      log(message, 'warning');
+      if (isLogRead?.() === false)
+        process.emitWarning(message, { type: 'TidelockWarning', code: 'TIDELOCK_FILE_KEPT' });
+    };
+    lock?.setLostListener(() =>
+      log(`Writes are rejected from now on, because ${describeLockLoss(directory)}`, 'warning'),
+    );
+    return { snapshot, aof, disk, lock, log, warn };
   }
 
-  /** Whether there are changes since the last snapshot. */
-  get #hasChangedSinceSnapshot(): boolean {
-    return this.#core.stats.unsavedChanges > 0 || this.#isSaveScheduled;
+  #requireFiles(): DataFiles {
+    if (this.#files === undefined) throw NO_DATA_DIRECTORY;
+    return this.#files;
   }
 
-  /**
-   * Whether to write a snapshot at shutdown: if there are save points, or if the AOF was just turned on and has no base
-   * yet.
-   */
-  get #savesAtShutdown(): boolean {
-    const aof = this.#aof;
-    return this.#savePoints().length > 0 || (aof?.isOn === true && !aof.containsAllData);
+  #readCircumstances(): Circumstances {
+    const { world, executor, stats } = this.#core;
+    const { snapshot, aof } = this.#files ?? {};
+    const { unsavedChanges } = stats;
+    return {
+      nowMs: world.nowMs(),
+      isScriptRunning: executor.busyScripts.isActive,
+      ownsDirectory: snapshot !== undefined && !this.#hasLostDirectoryLock,
+      savePointAtMs:
+        snapshot && nextSaveDueMs(this.#savePoints(), { lastSaveMs: snapshot.lastSaveAtMs, unsavedChanges }),
+      aof: aof?.status ?? 'off',
+      hasAofGrown: aof?.hasGrown === true,
+    };
   }
 
-  async #saveFinalSnapshot(): Promise<void> {
-    const { path } = this;
-    if (path === undefined || this.#startup !== undefined || !this.#savesAtShutdown) return;
-    while (this.#writer.runningSnapshot !== undefined) await this.#writer.runningSnapshot.done;
-    if (!this.#hasChangedSinceSnapshot) return;
-    const running = this.#startSave(path);
-    if ((await running.done) || this.#aof?.containsAllData === true) return;
-    // The command that aborted the snapshot may have written its own, or may be SHUTDOWN NOSAVE.
-    if (running.isAborted && (this.#isClosed || !this.#hasChangedSinceSnapshot)) return;
-    if (this.#isDirectoryGone()) return;
-    this.#isSaveScheduled = true;
-    throw running.isAborted ? new Error('the snapshot was aborted') : this.#writer.lastError;
+  #onStateChange(): void {
+    const { executor } = this.#core;
+    const { running, queue, snapshotFailedAtMs } = this.#jobs.state;
+    if (running === undefined && queue.length > 0 && executor.busyScripts.isActive)
+      executor.busyScripts.runWhenIdle(() => this.#jobs.dispatch());
+    if (this.#files === undefined) return;
+    const { aof, lock } = this.#files;
+    const isObstructed =
+      this.#isStopping || snapshotFailedAtMs !== undefined || aof.writer.writeError !== undefined;
+    // An owner can be evicted at any time, so all of its requests are checked.
+    executor.setRejectionSource('persistence', isObstructed || lock !== undefined);
+    if (running === undefined && !this.#isStopping && !this.#core.keyspace.isLoading) this.#scheduleTick();
+  }
+
+  /** Makes sure that work which is due starts even if no command follows. */
+  #scheduleTick(): void {
+    if (this.#core.cron.isAsleep) this.#core.cron.wake();
+  }
+
+  #startOrSchedule(kind: JobKind, schedules: boolean): 'started' | 'scheduled' {
+    const isStarted = !schedules && this.#jobs.state.running === undefined;
+    if (isStarted) this.#jobs.startNow(kind);
+    else void this.#jobs.request(kind);
+    return isStarted ? 'started' : 'scheduled';
+  }
+
+  /** Does the work of a `snapshot` or `base` job, and logs how it ends. */
+  async #runInBackground(kind: JobKind, signal: AbortSignal): Promise<void> {
+    const { aof } = this.#requireFiles();
+    const isBase = kind === 'base';
+    try {
+      await runProcedureAsync(isBase ? aof.writeBase(signal) : this.#writeSnapshot(signal));
+    } catch (error) {
+      const what = isBase ? 'Background AOF rewrite terminated with error' : 'Background saving error';
+      if (!signal.aborted) this.#log(`${what}: ${(error as Error).message}`, 'warning');
+      throw error;
+    }
+    if (isBase) aof.rewriteCount++;
+    this.#log(
+      isBase ? 'Background AOF rewrite finished successfully' : 'Background saving terminated with success',
+    );
+  }
+
+  *#writeSnapshot(signal?: AbortSignal): DiskProcedure<void> {
+    const { snapshot, aof } = this.#requireFiles();
+    yield* snapshot.write(signal);
+    if (!this.#isRewriting) yield* aof.recordSnapshot(signal);
+  }
+
+  /** Writes the directory's snapshot synchronously. Returns false on failure. */
+  #saveSync(): boolean {
+    const { running, phase, hasData } = this.#jobs.state;
+    if (phase === 'closed' || !hasData) return false;
+    // A running snapshot contains older data.
+    if (running?.kind === 'snapshot' || running?.kind === 'final') this.#abortSave();
+    const isSaved = this.#attempt(() => runProcedureSync(this.#writeSnapshot()), 'save the DB');
+    // As in redis-server, only a failure in the background stops writes.
+    if (isSaved) this.#jobs.report('snapshot', true);
+    return isSaved;
+  }
+
+  /** Returns the error if the directory lacks acknowledged writes. */
+  #saveFinalSync(reason: StopReason): Error | undefined {
+    const { phase, running } = this.#jobs.state;
+    if (this.#files === undefined || phase === 'loading' || phase === 'closed') return undefined;
+    this.#jobs.cancel([running]);
+    try {
+      runProcedureSync(new FinalSave(this.#core, this.#files, reason).run());
+      return undefined;
+    } catch (error) {
+      return error as Error;
+    }
+  }
+
+  /** Handles a failure of the final save in `close`. */
+  #throwIfUnsaved(cause: Error): void {
+    if (this.#jobs.state.phase === 'closed' || this.#hasReportedLockLoss || this.#isDirectoryGone()) return;
+    const { directory = '' } = this.#options;
+    this.#hasReportedLockLoss = this.#hasLostDirectoryLock;
+    throw new Error(
+      this.#hasReportedLockLoss
+        ? `the last changes are not saved, because ${describeLockLoss(directory)}. They are still in memory: call save(path) to write the data elsewhere, and close() again to discard it`
+        : `the last changes are not saved in ${directory}: ${cause.message}. They are still in memory: call close() to try again, or save(path) to write the data elsewhere`,
+      { cause },
+    );
   }
 
   /**
@@ -498,84 +564,89 @@ export class PersistenceManager implements Persistence {
    * clean up before they close the engine.
    */
   #isDirectoryGone(): boolean {
-    const { directory = '' } = this.#options;
+    const { directory = '', lock } = this.#options;
     let isGone: boolean;
     try {
-      isGone = readdirSync(directory).length === 0 && this.#hasLostDirectoryLock;
+      isGone = lock !== undefined && readdirSync(directory).length === 0 && lock.isLost();
     } catch (error) {
       isGone = isMissingFileError(error);
     }
-    if (isGone)
-      this.#log(
-        `${this.#options.directory} no longer exists, so the unsaved changes were discarded`,
-        'warning',
-      );
+    if (isGone) this.#log(`${directory} no longer exists, so the unsaved changes were discarded`, 'warning');
     return isGone;
   }
 
-  /** Writes and syncs the AOF. Returns false on failure. */
-  #flushAof(): boolean {
-    const aof = this.#aof;
-    if (aof?.containsAllData !== true) return true;
-    this.#log('Calling fsync() on the AOF file.');
+  #abortSave(): void {
+    if (isSaving(this.#jobs.state)) this.#jobs.cancel([this.#jobs.state.running]);
+  }
+
+  #cancelRewrites(): void {
+    this.#jobs.cancel(listJobs(this.#jobs.state).filter(({ kind }) => kind === 'base'));
+  }
+
+  #beginLoading(): void {
+    this.#jobs.enter('loading', { hasData: false });
+    this.#setLoading(true);
+  }
+
+  #setLoading(isLoading: boolean): void {
+    this.#core.keyspace.isLoading = isLoading;
+    this.#core.executor.setRejectionSource('loading', isLoading);
+  }
+
+  #prepareReload(): void {
+    if (this.#jobs.state.phase === 'loading') throw loadingError(this.#core);
+    this.#abortSave();
+  }
+
+  #reloadWith(load: () => LoadReport, failure: ErrorReply): void {
     try {
-      aof.flush();
+      this.#lastLoad = load();
+    } catch (error) {
+      if (!(error instanceof ErrorReply)) this.#log((error as Error).message, 'warning');
+      this.recoverData();
+      throw failure;
+    }
+    this.endLoading();
+  }
+
+  #startWriter(options: DatasetWriterOptions): DatasetWriter {
+    const writer = new DatasetWriter(this.#core, options);
+    if (options.signal !== undefined) this.#progress = writer;
+    return writer;
+  }
+
+  async #withWriter(
+    options: DatasetWriterOptions,
+    use: (writer: DatasetWriter) => Promise<unknown>,
+  ): Promise<void> {
+    const writer = this.#startWriter(options);
+    await use(writer).finally(() => writer.end());
+  }
+
+  /** Runs a synchronous step, and logs its error. Returns whether it succeeded. */
+  #attempt(step: () => void, what: string): boolean {
+    try {
+      step();
       return true;
     } catch (error) {
-      this.#log(`Fail to fsync the AOF file: ${(error as Error).message}`, 'warning');
+      this.#log(`Error trying to ${what}: ${(error as Error).message}`, 'warning');
       return false;
     }
-  }
-
-  async #waitForBackgroundWrite(): Promise<void> {
-    await Promise.all([this.#writer.runningSnapshot?.done, this.#aof?.rewriteDone]);
-  }
-
-  /**
-   * Turns the AOF off. It writes a snapshot first, so that the directory contains the current data at every moment.
-   * @throws ErrorReply if a rewrite is running, or the disk fails
-   */
-  #turnOffAof(aof: AppendOnlyFile): void {
-    aof.assertNotRewriting();
-    const path = this.path as string;
-    if (!this.#writer.saveSync(path)) throw SNAPSHOT_FAILED_AOF_STAYS_ON;
-    try {
-      aof.turnOff(path);
-    } catch (error) {
-      throw aofNotDeletedError(error as Error);
-    }
-  }
-
-  /** Called when a snapshot ends. A waiting AOF rewrite starts at once, before another snapshot can delay it. */
-  #startWaitingWork(): void {
-    if (!this.#isClosing && !this.#isClosed) this.#aof?.tick();
-    this.#scheduleTick();
-  }
-
-  /** Makes sure that work which is due starts even if no command follows. */
-  #scheduleTick(): void {
-    const { cron } = this.#core;
-    if (cron.isAsleep && this.path !== undefined) cron.wake();
-  }
-
-  #updateRejectionSource(): void {
-    const isObstructed =
-      this.#isClosing || this.#writer.hasLastSaveFailed || this.#aof?.writeError !== undefined;
-    // An owner can be evicted at any time, so all of its requests are checked.
-    this.#core.executor.setRejectionSource('persistence', isObstructed || this.#options.lock !== undefined);
   }
 
   #savePoints(): readonly SavePoint[] {
     return parseSavePoints(this.#core.config.save) ?? [];
   }
+}
 
-  #nextSaveAtMs(): number | undefined {
-    const { unsavedChanges } = this.#core.stats;
-    const firstMs = nextSaveDueMs(this.#savePoints(), {
-      lastSaveMs: this.#writer.lastSaveAtMs,
-      unsavedChanges,
-    });
-    if (firstMs === undefined || !this.#writer.hasLastSaveFailed) return firstMs;
-    return Math.max(firstMs, this.#writer.lastAttemptAtMs + SAVE_RETRY_SECONDS * 1000);
-  }
+/** Whether two paths name the same directory entry, even if they are relative or go through symbolic links. */
+function isSameFile(one: string, other: string): boolean {
+  const canonical = (path: string): string => {
+    try {
+      return join(realpathSync(dirname(path)), basename(path));
+    } catch {
+      return resolve(path);
+    }
+  };
+  return canonical(one) === canonical(other);
 }

@@ -51,6 +51,8 @@ export const OPCODE = {
 
 /** The name of the auxiliary field that marks a file as written by tidelock. Other readers ignore it. */
 export const WRITER_MARK_AUX_FIELD = 'tidelock';
+/** The auxiliary field that identifies a data directory's snapshot (see persistence/snapshot/snapshot-stamp.ts). */
+export const STAMP_AUX_FIELD = 'tidelock-stamp';
 
 /** The type bytes of values. Each identifies a data type and its encoding. */
 export const RDB_TYPE = {

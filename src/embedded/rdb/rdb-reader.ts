@@ -15,7 +15,14 @@ import { LENGTH_32_MARKER, LENGTH_64_MARKER, LENGTH_KIND, STRING_ENCODING } from
  */
 const SPECIAL_ENCODING_BASE = -1;
 
+/** Shorter strings are covered by the estimate for each element of a value. */
+const MIN_METERED_STRING_BYTES = 128;
+/** Node stores longer strings outside the heap. */
+const MAX_HEAP_STRING_BYTES = 0xfbee9;
+
 export class RdbReader {
+  /** Called before a string is allocated on the heap. It can throw if there is no room. */
+  reserveHeap: ((bytes: number) => void) | undefined;
   #bytes: Buffer;
   #position = 0;
   #end: number;
@@ -76,7 +83,11 @@ export class RdbReader {
    * @throws RdbCorruptionError if it isn't, or Shortage if more chunks may follow
    */
   readCount(min = 1): number {
-    const count = this.readLength();
+    return this.checkCount(this.readLength(), min);
+  }
+
+  /** Like `readCount`, for a count that has already been read. */
+  checkCount(count: number, min = 1): number {
     if (count * min > this.remainingBytes) this.#throwIncomplete(count * min - this.remainingBytes);
     return count;
   }
@@ -95,11 +106,31 @@ export class RdbReader {
     const value = this.#readLengthOrEncoding();
     if (value >= 0) {
       const start = this.#advance(value);
+      if (value >= MIN_METERED_STRING_BYTES) this.#reserveString(value);
       return readLatin1(this.#bytes, start, value);
     }
     const encoding = SPECIAL_ENCODING_BASE - value;
-    if (encoding === STRING_ENCODING.lzf) return bytes(this.#readCompressed().latin1Slice());
-    return bytes(String(this.#readEncodedInteger(encoding)));
+    if (encoding !== STRING_ENCODING.lzf) return bytes(String(this.#readEncodedInteger(encoding)));
+    const plain = this.#readCompressed();
+    this.#reserveString(plain.length);
+    return bytes(plain.latin1Slice());
+  }
+
+  /**
+   * Checks `count` items without keeping them. Returns a copy of their bytes, and the offset of each item in it.
+   * @throws RdbCorruptionError
+   */
+  scanItems(
+    count: number,
+    readItem: (reader: RdbReader) => unknown,
+  ): { content: Buffer; offsets: Uint32Array } {
+    const start = this.#position;
+    const offsets = new Uint32Array(this.checkCount(count));
+    for (let index = 0; index < count; index++) {
+      offsets[index] = this.#position - start;
+      readItem(this);
+    }
+    return { content: Buffer.from(this.#bytes.subarray(start, this.#position)), offsets };
   }
 
   /**
@@ -139,12 +170,19 @@ export class RdbReader {
   readStreamIdPart(): number | bigint {
     const start = this.#advance(8);
     const high = this.#bytes.readUInt32BE(start);
-    if (high < 2 ** 21) return high * 2 ** 32 + this.#bytes.readUInt32BE(start + 4);
+    const low = this.#bytes.readInt32BE(start + 4);
+    // V8 stores the result of floating-point arithmetic on the heap, even if it is a small integer.
+    if (high === 0 && low >= 0) return low;
+    if (high < 2 ** 21) return high * 2 ** 32 + (low >>> 0);
     return this.#bytes.readBigUInt64BE(start);
   }
 
   corruptionError(what: string): RdbCorruptionError {
     return new RdbCorruptionError(what, this.fileOffset);
+  }
+
+  #reserveString(length: number): void {
+    if (length < MAX_HEAP_STRING_BYTES) this.reserveHeap?.(length);
   }
 
   #readEncodedInteger(encoding: number): number {

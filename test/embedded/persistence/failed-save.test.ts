@@ -30,7 +30,8 @@ async function runBackgroundSaveUntil(
   disk: SimulatedDisk,
 ): Promise<void> {
   const before = disk.operations;
-  await engine.save();
+  // An export takes the same steps, but isn't followed by an update of the AOF's manifest.
+  await engine.save(join('/backup', 'copy.rdb'));
   const operationsPerSave = disk.operations - before;
   engine.call('SET', 'k', 'old');
   const remaining = LAST_OPERATIONS.length - LAST_OPERATIONS.indexOf(operation);
@@ -112,12 +113,15 @@ describe('an AOF that cannot be written', () => {
     expect(await readAof(disk)).toBe('new');
   });
 
-  it('is reported when the process exits after a failed fsync, even if the disk works again', async () => {
+  it('is reported when the process exits after a failed fsync, unless a new base file can be written', async () => {
     const { engine, disk, snapshots } = await startWithSnapshot({ appendonly: true, appendfsync: 'always' });
     disk.failsToSync = true;
     expect(() => engine.call('SET', 'k', 'new')).toThrow('MISCONF');
-    disk.failsToSync = false;
-    expect(snapshots.saveAtExit()).toMatch(/the last changes are not saved in .*Input\/output error/);
+    Object.assign(disk, { failsToSync: false, failsToCreate: true });
+    expect(snapshots.saveAtExit()).toMatch(/the last changes are not saved in .*ENOSPC/);
+    disk.failsToCreate = false;
+    expect(snapshots.saveAtExit()).toBeUndefined();
+    expect(await readAof(disk)).toBe('new');
   });
 
   it('is not rewritten until its pending write has succeeded, so that the write is applied once', async () => {

@@ -30,6 +30,15 @@ export interface Persistence {
   /** Call this after the dataset was replaced without recording effects, for example by loading a snapshot. */
   dataReplaced(): void;
   /**
+   * Empties the engine to make room for a dataset that is being loaded. Until `endLoading` or `recoverData`, commands
+   * get a LOADING error, and the files keep the old data. Returns false, and does nothing, unless the engine is running.
+   */
+  dropData(): boolean;
+  /** Call this after `dropData`, once the new dataset is in place. */
+  endLoading(): void;
+  /** Call this after `dropData` if the load has failed. It loads the files, and returns whether they had all the data. */
+  recoverData(): boolean;
+  /**
    * Streams the dataset as an RDB, in chunks, while commands keep running. The RDB reflects the data at the time
    * `onBegin` is called.
    * @throws any error thrown by `onChunk`
@@ -44,7 +53,7 @@ export interface Persistence {
   /** Called after FLUSHALL. */
   onFlushAll(): void;
   /**
-   * Starts a snapshot if one is due. Returns the Unix time in ms at which to call this again, or undefined for never.
+   * Starts a snapshot or an AOF rewrite if one is due. Returns the Unix time in ms at which to call this again, or undefined for never.
    */
   tick(): number | undefined;
   /** Returns an error if the command must be rejected because saving has failed, otherwise undefined. */

@@ -16,7 +16,8 @@ export interface StorageOptions {
   readonly save?: string;
   /**
    * Also writes every change to an append-only file (AOF). `config: { appendfsync }` controls how often it is synced to
-   * disk. If an AOF exists and you pass `false`, its data is saved to a snapshot, and the AOF is no longer used.
+   * disk. If you pass `false` for a directory that used an AOF, its data moves to the snapshot. If the directory has both
+   * an AOF and a snapshot from elsewhere, such as a restored backup, `true` loads the AOF and `false` the snapshot.
    * @defaultValue `true` if the directory contains an AOF, otherwise `false`
    */
   readonly appendonly?: boolean;

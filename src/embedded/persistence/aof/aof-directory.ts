@@ -18,11 +18,6 @@ export interface AofNames {
   readonly appendfilename: string;
 }
 
-export interface SetAsideOptions {
-  readonly disk: Disk;
-  readonly log: (message: string) => void;
-}
-
 const DEFAULT_NAMES: AofNames = { appenddirname: 'appendonlydir', appendfilename: 'appendonly.aof' };
 const MANIFEST_EXTENSION = '.manifest';
 const PART_SUFFIX_PATTERN = /\.(\d+)\.(base\.(?:rdb|aof)|incr\.aof)$/;
@@ -42,7 +37,7 @@ export function findLaterPart(path: string): string | undefined {
   });
 }
 
-/** The directory of one AOF. It must not contain another AOF, because it is deleted when the AOF is turned off. */
+/** The directory of one AOF. It must not contain another AOF, but may contain any other files. */
 export class AofDirectory {
   /** The data directory that contains the AOF's directory. */
   readonly dataDirectory: string;
@@ -96,10 +91,10 @@ export class AofDirectory {
     return join(this.path, name);
   }
 
-  /** Names the AOF's next file: a base in RDB or command format, or an incremental file. */
-  nextPart(manifest: Manifest | undefined, kind: 'base.rdb' | 'base.aof' | 'incr.aof'): AofPart {
+  /** Names the AOF's next file: a base in RDB or command format, or an incremental file. Its number exceeds `above`. */
+  nextPart(manifest: Manifest | undefined, kind: 'base.rdb' | 'base.aof' | 'incr.aof', above = 0): AofPart {
     const used = manifest === undefined ? [] : [...partsOf(manifest), ...manifest.history];
-    const sequence = Math.max(0, ...used.map((part) => part.sequence)) + 1;
+    const sequence = Math.max(above, ...used.map((part) => part.sequence)) + 1;
     return { name: `${this.#filePrefix}.${sequence}.${kind}`, sequence };
   }
 
@@ -135,7 +130,7 @@ export class AofDirectory {
       );
     if (!pathExists(this.manifestPath)) {
       const orphan = isDirectory(this.path)
-        ? readdirSync(this.path).find((name) => /\.(aof|rdb)$/.test(name) && !name.startsWith('temp-'))
+        ? readdirSync(this.path).find((name) => this.#isNamedLikePart(name))
         : undefined;
       if (orphan === undefined) return undefined;
       throw new AofFileError(
@@ -175,34 +170,49 @@ export class AofDirectory {
     return statIfExists(this.legacyFilePath)?.isDirectory() === false;
   }
 
-  /** Renames a pre-7.0 `appendonly.aof`, so that the next start doesn't load it. Does nothing if that is the snapshot. */
-  *setAsideLegacyFile(snapshotPath: string, options: SetAsideOptions): DiskProcedure<void> {
-    if (this.hasLegacyFile && this.legacyFilePath !== snapshotPath)
-      yield* this.setAside(this.legacyFilePath, options);
-  }
-
-  /** Renames the AOF's directory or its single file, so that it is kept but no longer loaded. */
-  *setAside(path: string, { disk, log }: SetAsideOptions): DiskProcedure<void> {
-    let kept = `${path}.outdated`;
-    for (let count = 2; pathExists(kept); count++) kept = `${path}.outdated.${count}`;
-    yield* yieldOperation(disk.rename(path, kept));
-    yield* yieldOperation(disk.syncDirectory(this.dataDirectory));
-    log(`${path} is older than the snapshot, so it was moved to ${kept}`);
-  }
-
-  /** Removes what an interrupted rewrite leaves behind: temporary files, and parts that the manifest doesn't list. */
-  async removeLeftovers(manifest: Manifest | undefined, disk: Disk): Promise<void> {
-    if (!isDirectory(this.path)) return;
+  /** Returns the files that are named like parts of this AOF, but that the manifest doesn't list. */
+  findUnlistedParts(manifest: Manifest | undefined, disk: Disk): readonly AofPart[] {
     const parts = manifest === undefined ? [] : [...partsOf(manifest), ...manifest.history];
     // Compare the files by their suffix only, because some file systems change the case or the Unicode form of names.
     const listed = new Set(parts.map(({ name }) => PART_SUFFIX_PATTERN.exec(name)?.[0]));
-    const isLeftover = (name: string): boolean => {
-      const [suffix] = PART_SUFFIX_PATTERN.exec(name) ?? [];
-      if (suffix !== undefined) return name === this.#filePrefix + suffix && !listed.has(suffix);
-      return TEMPORARY_FILE_PATTERN.test(name) || name === `temp-${this.#filePrefix}${MANIFEST_EXTENSION}`;
-    };
-    for (const name of readdirSync(this.path).filter(isLeftover))
-      await disk.remove(this.pathOf(name)).runAsync();
+    return disk.list(this.path).flatMap((name) => {
+      const [suffix, sequence] = PART_SUFFIX_PATTERN.exec(name) ?? [];
+      const isUnlisted = suffix !== undefined && name === this.#filePrefix + suffix && !listed.has(suffix);
+      return isUnlisted ? [{ name, sequence: Number(sequence) }] : [];
+    });
+  }
+
+  /** Removes what an interrupted rewrite leaves behind: temporary files, and parts that the manifest doesn't list. */
+  *removeLeftovers(manifest: Manifest | undefined, disk: Disk, signal?: AbortSignal): DiskProcedure<void> {
+    const isTemporary = (name: string): boolean =>
+      TEMPORARY_FILE_PATTERN.test(name) || name === `temp-${this.#filePrefix}${MANIFEST_EXTENSION}`;
+    const unlisted = this.findUnlistedParts(manifest, disk).map(({ name }) => name);
+    for (const name of [...disk.list(this.path).filter(isTemporary), ...unlisted]) {
+      signal?.throwIfAborted();
+      yield* yieldOperation(disk.remove(this.pathOf(name)));
+    }
+  }
+
+  /**
+   * Deletes the files of an AOF whose manifest has been replaced with the placeholder, and then its directory unless
+   * that contains anything else.
+   */
+  *removeFiles(manifest: Manifest | undefined, disk: Disk): DiskProcedure<void> {
+    // A power loss must leave neither the old manifest without its files, nor files without a manifest.
+    yield* yieldOperation(disk.syncDirectory(this.path));
+    for (const { name } of manifest === undefined ? [] : [...partsOf(manifest), ...manifest.history])
+      yield* yieldOperation(disk.remove(this.pathOf(name)));
+    yield* this.removeLeftovers(undefined, disk);
+    yield* yieldOperation(disk.syncDirectory(this.path));
+    // Without the placeholder, a copy that is named like a part of an AOF would keep the engine from starting.
+    if (disk.list(this.path).some((name) => this.#isNamedLikePart(name))) return;
+    yield* yieldOperation(disk.remove(this.manifestPath));
+    if (disk.list(this.path).length === 0) yield* yieldOperation(disk.removeEmptyDirectory(this.path));
+  }
+
+  /** Redis keeps the name of a single-file AOF when it makes that file the base. */
+  #isNamedLikePart(name: string): boolean {
+    return PART_SUFFIX_PATTERN.test(name) || name === this.#filePrefix;
   }
 }
 

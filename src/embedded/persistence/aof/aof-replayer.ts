@@ -3,7 +3,7 @@
  * acknowledged write. The AOF is then refused, unless `skip-unsupported-data` is set.
  */
 import { type ByteString, toText } from '../../../base/bytes.ts';
-import { NO_SUCH_KEY, WRONG_TYPE } from '../../../base/error-reply.ts';
+import { NO_SUCH_KEY, OUT_OF_MEMORY, WRONG_TYPE } from '../../../base/error-reply.ts';
 import { ErrorReply } from '../../../base/reply.ts';
 import { Session, SILENT_PEER } from '../../core/client/session.ts';
 import { type Argv, FLAGS, fitsArity } from '../../core/command/command.ts';
@@ -12,12 +12,10 @@ import { keysWrittenBy } from '../../core/command/written-key.ts';
 import type { Core } from '../../core/core.ts';
 import { STRING_TOO_LONG } from '../../keyspace/value/string-buffer.ts';
 import type { DroppedTally } from '../load/dropped-data.ts';
+import { DOES_NOT_FIT } from '../load/load-budget.ts';
 import type { GroupVisitor } from './file/aof-file.ts';
 import { AofFileError } from './file/aof-file-error.ts';
 import { isSelect } from './file/corruption.ts';
-
-const OUT_OF_MEMORY_REASON =
-  'its data does not fit into the Node.js heap (raise the limit with node --max-old-space-size)';
 
 export class AofReplayer {
   readonly #core: Core;
@@ -65,8 +63,9 @@ export class AofReplayer {
     const command = found === undefined ? undefined : resolveSubcommand(found, argv);
     if (command?.handler === undefined || !fitsArity(command.arity, argv.length)) return 'unknown';
     if ((command.mask & FLAGS.denyoom) !== 0 && !memory.tryReserveForRequest(argv))
-      throw new AofFileError(path, OUT_OF_MEMORY_REASON);
+      throw new AofFileError(path, DOES_NOT_FIT);
     const outcome = executor.replay(this.#session, command, argv as Argv);
+    if (outcome === OUT_OF_MEMORY) throw new AofFileError(path, DOES_NOT_FIT);
     return outcome instanceof ErrorReply ? outcome : undefined;
   }
 

@@ -11,6 +11,7 @@ import { type DiskProcedure, yieldOperation } from '../disk/disk-operation.ts';
 import { InputFile } from '../disk/input-file.ts';
 import { DatasetLoader, type LoadReport } from '../load/dataset-loader.ts';
 import { DroppedTally } from '../load/dropped-data.ts';
+import { LoadBudget } from '../load/load-budget.ts';
 import { type ReadOptions, toRdbFileError } from '../load/rdb-input.ts';
 import { AofReplayer } from './aof-replayer.ts';
 import { readAofFile } from './file/aof-file.ts';
@@ -42,7 +43,11 @@ export interface AofReport extends LoadReport {
 }
 
 /** @throws AofFileError or RdbFileError, leaving the files unchanged */
-export function* loadAof(core: Core, files: AofFiles, options: ReadOptions = {}): DiskProcedure<AofReport> {
+export function* loadAof(
+  core: Core,
+  files: AofFiles,
+  { budget = new LoadBudget(), ...options }: ReadOptions & { readonly budget?: LoadBudget } = {},
+): DiskProcedure<AofReport> {
   const sizes = files.paths.map((path, index) =>
     Math.min(statSync(path).size, files.sealedBytes?.[index] ?? Infinity),
   );
@@ -57,12 +62,13 @@ export function* loadAof(core: Core, files: AofFiles, options: ReadOptions = {})
     const onRead = (bytes: number): void => options.onProgress?.({ bytes: before + bytes, totalBytes });
     let start = 0;
     if (index === 0 && beginsWithRdb(path)) {
-      const loader = new DatasetLoader(core, { keepsExpired: true, dropped });
+      const loader = new DatasetLoader(core, { keepsExpired: true, dropped, budget });
       start = yield* readPreamble(path, loader, { ...options, onProgress: ({ bytes }) => onRead(bytes) });
       report = loader.finish();
     }
     const isBase = index === 0 && files.paths.length > 1;
-    const end = yield* readAofFile(path, replay.visitorFor(path), {
+    const visit = replay.visitorFor(path);
+    const end = yield* readAofFile(path, (group, offset) => budget.apply(() => visit(group, offset)), {
       start,
       end: sizes[index],
       isBase,

@@ -19,7 +19,12 @@ export interface Manifest {
   readonly incrementalFiles: readonly AofPart[];
   /** Files that are no longer needed. */
   readonly history: readonly AofPart[];
+  /** The stamp of the last snapshot that this AOF supersedes. Redis and tidelock 0.3 don't record one. */
+  readonly superseded?: string | undefined;
 }
+
+/** Precedes `Manifest.superseded`. The line is a comment to redis-server, which drops it when it rewrites the AOF. */
+const SUPERSEDED_PREFIX = '# tidelock: supersedes snapshot ';
 
 /**
  * The only line of the manifest while the AOF's first base file is being written. It means that there is no valid AOF
@@ -33,11 +38,12 @@ export function isUnfinishedManifest(text: string): boolean {
   return text.trim() === UNFINISHED_MARKER;
 }
 
-export function formatManifest({ base, incrementalFiles, history }: Manifest): string {
+export function formatManifest({ base, incrementalFiles, history, superseded }: Manifest): string {
   const line = (type: string) => (part: AofPart) =>
     `file ${quoteFileName(part.name)} seq ${part.sequence} type ${type}${part.sealedBytes === undefined ? '' : ` sealed ${part.sealedBytes}`}\n`;
   const bases = base === undefined ? [] : [base];
-  return [...bases.map(line('b')), ...history.map(line('h')), ...incrementalFiles.map(line('i'))].join('');
+  const lines = [...bases.map(line('b')), ...history.map(line('h')), ...incrementalFiles.map(line('i'))];
+  return lines.join('') + (superseded === undefined ? '' : `${SUPERSEDED_PREFIX}${superseded}\n`);
 }
 
 /**
@@ -62,9 +68,11 @@ const UNQUOTED_LINE_PATTERN = /^file ([^"].*\.\d+\.(?:base\.(?:rdb|aof)|incr\.ao
 /** @returns the manifest, or a string that says what is wrong with it */
 export function parseManifest(text: string): Manifest | string {
   let base: AofPart | undefined;
+  let superseded: string | undefined;
   const incrementalFiles: AofPart[] = [];
   const history: AofPart[] = [];
   for (const [index, line] of text.replace(/\n$/, '').split('\n').entries()) {
+    if (line.startsWith(SUPERSEDED_PREFIX)) superseded = line.slice(SUPERSEDED_PREFIX.length).trim();
     if (line.startsWith('#')) continue;
     const found = parseLine(line);
     if (found === undefined) return `line ${index + 1} is not a valid manifest entry`;
@@ -77,7 +85,7 @@ export function parseManifest(text: string): Manifest | string {
     else return 'it lists two base files';
   }
   if (base === undefined && incrementalFiles.length === 0) return 'it lists no files';
-  return { base, incrementalFiles, history };
+  return { base, incrementalFiles, history, ...(superseded !== undefined && { superseded }) };
 }
 
 function parseLine(line: string): (AofPart & { readonly type: string }) | undefined {

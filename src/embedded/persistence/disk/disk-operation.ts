@@ -50,3 +50,11 @@ export async function runProcedureAsync<Result>(procedure: DiskProcedure<Result>
   }
   return step.value;
 }
+
+/** Pauses a procedure until `start` calls back. A procedure that runs synchronously can't wait, and goes on at once. */
+export function waitFor(start: (resume: () => void) => void): DiskProcedure<void> {
+  return yieldOperation({
+    runSync: () => {},
+    runAsync: () => new Promise<void>((resolve) => start(() => resolve())),
+  });
+}

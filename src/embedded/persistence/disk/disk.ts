@@ -12,7 +12,10 @@ import {
   ftruncateSync,
   mkdirSync,
   openSync,
+  readdirSync,
+  readSync,
   renameSync,
+  rmdirSync,
   rmSync,
   statSync,
   writeSync,
@@ -20,6 +23,7 @@ import {
 import * as files from 'node:fs/promises';
 import { retryWhileBusy, retryWhileBusyAsync } from '../../../base/busy-file.ts';
 import type { DiskOperation } from './disk-operation.ts';
+import { isDirectory, statIfExists } from './path-exists.ts';
 
 /** A file that is open for writing. */
 export interface OpenFile {
@@ -41,13 +45,25 @@ export interface AppendableFile {
   close(): void;
 }
 
+/** A file's size, and enough of its first bytes to contain an RDB header or a short manifest. */
+export interface FileStart {
+  readonly size: number;
+  readonly start: Buffer;
+}
+
+const FILE_START_BYTES = 4096;
+
 export interface Disk {
+  /** Reads the start of a file. Returns undefined if there is no such file. @throws Error if it can't be read */
+  peek(path: string): FileStart | undefined;
+  /** Returns the names in a directory, or none if it doesn't exist. */
+  list(path: string): readonly string[];
   /** Opens a file for appending after truncating it to `size` bytes. Creates the file if necessary. */
   openForAppend(path: string, size: number): DiskOperation<AppendableFile>;
   /** Creates a directory unless it exists. */
   createDirectory(path: string): DiskOperation<void>;
-  /** Removes a directory and its contents, if it exists. */
-  removeDirectory(path: string): DiskOperation<void>;
+  /** Removes a directory. It fails unless the directory is empty. */
+  removeEmptyDirectory(path: string): DiskOperation<void>;
   /** Creates a file, replacing any existing one. */
   create(path: string): DiskOperation<OpenFile>;
   /** Renames a file atomically, replacing any existing file with the new name. */
@@ -181,15 +197,34 @@ function withBusyRetry({ runSync, runAsync }: DiskOperation<void>): DiskOperatio
   return { runSync: () => retryWhileBusy(runSync), runAsync: () => retryWhileBusyAsync(runAsync) };
 }
 
+function peekFile(path: string): FileStart | undefined {
+  const found = statIfExists(path);
+  if (found === undefined) return undefined;
+  if (!found.isFile()) return { size: 0, start: Buffer.alloc(0) };
+  const file = retryWhileBusy(() => openSync(path, 'r'));
+  try {
+    const start = Buffer.alloc(FILE_START_BYTES);
+    return { size: Number(found.size), start: start.subarray(0, readSync(file, start)) };
+  } finally {
+    closeSync(file);
+  }
+}
+
+/** Removes a file, or a directory and its contents. It is only for the lock's own temporary entries. */
+export function removeRecursively(path: string): DiskOperation<void> {
+  return withBusyRetry({
+    runSync: () => rmSync(path, { recursive: true, force: true }),
+    runAsync: () => files.rm(path, { recursive: true, force: true }),
+  });
+}
+
 /** The disk of this machine. */
 export const realDisk: Disk = {
+  peek: peekFile,
+  list: (path) => (isDirectory(path) ? readdirSync(path) : []),
   openForAppend: (path, size) => createSyncOperation(() => openForAppendSync(path, size)),
   createDirectory: (path) => createSyncOperation(() => createDirectorySync(path)),
-  removeDirectory: (path) =>
-    withBusyRetry({
-      runSync: () => rmSync(path, { recursive: true, force: true }),
-      runAsync: () => files.rm(path, { recursive: true, force: true }),
-    }),
+  removeEmptyDirectory: (path) => createSyncOperation(() => rmdirSync(path)),
   create: (path) => ({
     runSync: () => new RealFile(openSync(path, 'w')),
     runAsync: async () => new RealFile(await files.open(path, 'w')),

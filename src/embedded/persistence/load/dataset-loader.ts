@@ -14,9 +14,11 @@ import { type AccessStampContext, encodeAccessStamp } from '../../keyspace/usage
 import type { Value } from '../../keyspace/value/value.ts';
 import type { KeyMetadata, RdbVisitor } from '../../rdb/file/file-parser.ts';
 import { writeLibraries } from '../../rdb/file/function-payload.ts';
-import type { RdbValue } from '../../rdb/value/rdb-value.ts';
-import { type ValueContext, valueFromRdb } from '../value/from-rdb.ts';
+import type { RdbCollection, RdbValue } from '../../rdb/value/rdb-value.ts';
+import { addPart, type ValueContext, valueFromRdb } from '../value/from-rdb.ts';
 import { type DroppedData, DroppedTally } from './dropped-data.ts';
+import { DOES_NOT_FIT, LoadBudget } from './load-budget.ts';
+import { UnloadableContentError } from './unloadable-content-error.ts';
 
 /** A summary of a loaded file, passed to `onLoaded`. */
 export interface LoadReport {
@@ -32,17 +34,15 @@ export interface LoadReport {
   readonly persistedFields: number;
 }
 
-/** Thrown when a file is valid, but this engine can't load its contents. */
-export class UnloadableContentError extends Error {
-  /** Existing programs may check this name. */
-  override readonly name = 'UnfitContent';
-}
-
 /** How many keys are stored at a time. */
 const BATCH_SIZE = 256;
+/** The estimated heap size of a key with a short string. */
+const KEY_HEAP_BYTES = 150;
 
 export class DatasetLoader implements RdbVisitor {
+  readonly reserveHeap: (bytes: number) => void;
   readonly #core: Core;
+  readonly #budget: LoadBudget;
   readonly #host: DatabaseHost<Database>;
   readonly #accessStampContext: AccessStampContext;
   readonly #databases: readonly Database[];
@@ -53,6 +53,8 @@ export class DatasetLoader implements RdbVisitor {
   #database: Database;
   /** Keys waiting to be inserted into the database. */
   #batch = new KeyBatch();
+  /** The last collection, to which more parts may be added. It has no value yet if all of its fields have expired so far. */
+  #collection: { readonly key: ByteString; readonly metadata: KeyMetadata; value?: Value } | undefined;
   #keysLoaded = 0;
   #keysExpired = 0;
   /** Hashes with fields that expire. */
@@ -75,14 +77,26 @@ export class DatasetLoader implements RdbVisitor {
 
   constructor(
     core: Core,
-    options: { readonly keepsExpired?: boolean; readonly dropped?: DroppedTally } = {},
+    options: {
+      readonly keepsExpired?: boolean;
+      readonly dropped?: DroppedTally;
+      readonly budget?: LoadBudget;
+    } = {},
   ) {
     this.#core = core;
+    this.#budget = options.budget ?? new LoadBudget();
+    this.reserveHeap = this.#budget.reserve;
     this.#droppedTally = options.dropped ?? new DroppedTally();
     this.#keepsExpiredKeys = options.keepsExpired ?? false;
     const { config, stats, keyspace } = core;
     const nowMs = this.#keepsExpiredKeys ? () => 0 : () => keyspace.nowMs();
-    this.#valueContext = { config, stats, fieldNames: keyspace.fieldNames, nowMs };
+    this.#valueContext = {
+      config,
+      stats,
+      fieldNames: keyspace.fieldNames,
+      nowMs,
+      reserveHeap: this.reserveHeap,
+    };
     this.#nowMs = core.world.nowMs();
     this.#host = createLoadingHost(core, this.#nowMs);
     this.#accessStampContext = {
@@ -131,6 +145,8 @@ export class DatasetLoader implements RdbVisitor {
 
   key(key: ByteString, rdb: RdbValue, metadata: KeyMetadata): void {
     const { expiresAtMs } = metadata;
+    this.#collection = undefined;
+    this.reserveHeap(KEY_HEAP_BYTES);
     if (expiresAtMs !== undefined && expiresAtMs < this.#nowMs && !this.#keepsExpiredKeys) {
       this.#keysExpired++;
       if (this.replicationPosition !== undefined)
@@ -139,15 +155,28 @@ export class DatasetLoader implements RdbVisitor {
     }
     if (typeof rdb === 'string') this.#addKey(key, rdb, metadata);
     else {
-      const result = valueFromRdb(rdb, this.#valueContext);
-      if (result === 'empty') return;
-      if ('problem' in result)
-        throw new UnloadableContentError(`${result.problem}, at the key ${JSON.stringify(key)}`);
-      if (rdb.kind === 'hash' && rdb.fieldExpiresAtMs !== undefined)
-        this.#expiringHashes.push({ index: this.#database.index, key });
-      this.#addKey(key, result.value, metadata);
+      this.#collection = { key, metadata };
+      this.onNextPart(rdb);
     }
-    this.#keysLoaded++;
+  }
+
+  onNextPart(part: Exclude<RdbValue, ByteString>): void {
+    const collection = this.#collection;
+    if (collection === undefined) return;
+    const { key, metadata, value } = collection;
+    let problem: string | undefined;
+    if (value === undefined) {
+      const result = this.#budget.apply(() => valueFromRdb(part, this.#valueContext));
+      if (result === 'empty') return;
+      if ('problem' in result) problem = result.problem;
+      else this.#addKey(key, (collection.value = result.value), metadata);
+    } else problem = addPart(value, part as RdbCollection, this.#valueContext);
+    if (problem !== undefined)
+      throw new UnloadableContentError(
+        this.#budget.isExhausted ? DOES_NOT_FIT : `${problem}, at the key ${JSON.stringify(key)}`,
+      );
+    if (part.kind === 'hash' && part.fieldExpiresAtMs !== undefined)
+      this.#expiringHashes.push({ index: this.#database.index, key });
   }
 
   /** The replication ID and offset of the data, or undefined if the file doesn't record them. */
@@ -212,6 +241,7 @@ export class DatasetLoader implements RdbVisitor {
   }
 
   #addKey(key: ByteString, value: Value, metadata: KeyMetadata): void {
+    this.#keysLoaded++;
     this.#batch.add(key, value, metadata.expiresAtMs, encodeAccessStamp(this.#accessStampContext, metadata));
     if (this.#batch.size === BATCH_SIZE) this.#flushBatch();
   }

@@ -13,7 +13,7 @@ import { RdbParser, type RdbParserOptions, type RdbVisitor } from '../../rdb/fil
 import { isGzip } from '../../rdb/file/non-rdb-file.ts';
 import { RdbFileError } from '../../rdb/file/rdb-file-error.ts';
 import { RdbCorruptionError } from '../../rdb/rdb-corruption-error.ts';
-import { UnloadableContentError } from './dataset-loader.ts';
+import { UnloadableContentError } from './unloadable-content-error.ts';
 
 /** The chunk size. Parsing one chunk takes a few milliseconds. */
 const CHUNK_BYTES = 256 * 1024;

@@ -17,7 +17,7 @@ import { readdirSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { RealWorld, type World } from '../../../base/world.ts';
 import { DirectoryInUse } from '../disk/directory-in-use.ts';
-import { type Disk, realDisk } from '../disk/disk.ts';
+import { type Disk, realDisk, removeRecursively } from '../disk/disk.ts';
 import { isDirectory } from '../disk/path-exists.ts';
 import { TEMPORARY_FILE_PATTERN } from '../disk/save-file.ts';
 import { DirectoryClaim } from './directory-claim.ts';
@@ -61,7 +61,7 @@ export async function lockDirectory(path: string, world: World = new RealWorld()
     evicted = listClaimIds(directory, 'evicted');
     const fences = listClaimIds(directory, 'fence');
     if (!claim.isHeld()) throw new DirectoryInUse(directory);
-    for (const id of fences) await realDisk.removeDirectory(entryPath(directory, id, 'fence')).runAsync();
+    for (const id of fences) await removeRecursively(entryPath(directory, id, 'fence')).runAsync();
   } catch (error) {
     await claim.release();
     throw error;

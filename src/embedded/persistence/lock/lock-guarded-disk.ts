@@ -10,7 +10,14 @@ import { randomBytes } from 'node:crypto';
 import { lstatSync, mkdirSync } from 'node:fs';
 import { basename, dirname, join, sep } from 'node:path';
 import { isBusy } from '../../../base/busy-file.ts';
-import { type AppendableFile, type Disk, isDiskFull, RealAppendableFile, realDisk } from '../disk/disk.ts';
+import {
+  type AppendableFile,
+  type Disk,
+  isDiskFull,
+  RealAppendableFile,
+  realDisk,
+  removeRecursively,
+} from '../disk/disk.ts';
 import type { DiskOperation } from '../disk/disk-operation.ts';
 import { statIfExists } from '../disk/path-exists.ts';
 import { TEMPORARY_FILE_PATTERN, temporaryPath } from '../disk/save-file.ts';
@@ -21,6 +28,8 @@ export function describeLockLoss(directory: string): string {
 }
 
 export class LockGuardedDisk implements Disk {
+  readonly peek = realDisk.peek;
+  readonly list = realDisk.list;
   readonly #claim: DirectoryClaim;
   /** The versions of each file that this process has read or written: the last one, and one that is replacing it. */
   readonly #fingerprintsByPath = new Map<string, readonly (string | undefined)[]>();
@@ -78,11 +87,11 @@ export class LockGuardedDisk implements Disk {
 
   remove(path: string): DiskOperation<void> {
     if (!this.#isInDataDirectory(path) || TEMPORARY_FILE_PATTERN.test(basename(path)))
-      return realDisk.removeDirectory(path);
+      return removeRecursively(path);
     this.#fingerprintsByPath.delete(path);
     return this.#withClaimCheck(path, () => {
       const trash = this.#moveToTrash(path);
-      const removal = realDisk.removeDirectory(trash);
+      const removal = removeRecursively(trash);
       // Windows may keep a file while it is open. Its name is free already, and the next owner empties the trash.
       const unlessInTrash = (error: unknown): void => {
         if (trash === path || !isBusy(error)) throw error;
@@ -98,8 +107,8 @@ export class LockGuardedDisk implements Disk {
     });
   }
 
-  removeDirectory(path: string): DiskOperation<void> {
-    return this.remove(path);
+  removeEmptyDirectory(path: string): DiskOperation<void> {
+    return this.#withClaimCheck(path, () => realDisk.removeEmptyDirectory(path));
   }
 
   syncDirectory(path: string): DiskOperation<void> {
@@ -116,7 +125,7 @@ export class LockGuardedDisk implements Disk {
       realDisk.rename(path, join(trash, basename(path))).runSync();
       return trash;
     } catch (error) {
-      realDisk.removeDirectory(trash).runSync();
+      removeRecursively(trash).runSync();
       this.#assertClaimHeld();
       // The disk is full, or a clean-up job has removed the empty directory. Deleting must still work.
       if (isDiskFull(error) || (error as NodeJS.ErrnoException).code === 'ENOENT') return path;

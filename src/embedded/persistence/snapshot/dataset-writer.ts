@@ -23,12 +23,15 @@ export interface DatasetWriterOptions {
   readonly encoder?: DatasetEncoder;
   /** The RDB version to write. By default, it is that of the server that the engine emulates. */
   readonly dialect?: RdbDialect;
+  /** Ends the walk at once, after which `next` throws. */
+  readonly signal?: AbortSignal | undefined;
 }
 
 export class DatasetWriter {
   readonly #isSynchronous: boolean;
   readonly #encoder: DatasetEncoder;
-  readonly #walks: readonly KeyWalk[];
+  readonly #signal: AbortSignal | undefined;
+  #walks: readonly KeyWalk[];
   readonly #isFull = (): boolean => this.#encoder.isFull();
   /** Large values waiting to be written, because the walk has reached them or a command was about to change them. */
   readonly #queuedLargeValues: LargeValueWriter[] = [];
@@ -43,9 +46,11 @@ export class DatasetWriter {
   readonly initialKeyCount: number;
   keysWritten = 0;
 
-  constructor(core: Core, { isSynchronous = false, dialect, encoder }: DatasetWriterOptions = {}) {
+  constructor(core: Core, { isSynchronous = false, dialect, encoder, signal }: DatasetWriterOptions = {}) {
     core.replication.ifCreated?.applyReceivedWrites();
     this.#isSynchronous = isSynchronous;
+    this.#signal = signal;
+    signal?.addEventListener('abort', () => this.end());
     this.#encoder = encoder ?? new RdbEncoder(core, { dialect });
     this.initialKeyCount = core.keyspace.databases.reduce((sum, db) => sum + db.size, 0);
     this.#encoder.begin();
@@ -61,6 +66,7 @@ export class DatasetWriter {
 
   /** Returns the next chunk, or undefined after the last one. The chunk is never overwritten. */
   next(): Buffer | undefined {
+    this.#signal?.throwIfAborted();
     while (this.#readyOutput === undefined) {
       if (this.#isFinished) return undefined;
       this.#writeStep();
@@ -75,12 +81,14 @@ export class DatasetWriter {
     return chunk;
   }
 
-  /** Stops tracking changes to the data. It must be called at the end, even after a failure. */
+  /** Stops tracking changes to the data, and lets go of it. It must be called at the end, even after a failure. */
   end(): void {
     this.#isFinished = true;
     this.#currentLargeValue?.end();
-    for (const large of this.#queuedLargeValues) large.end();
+    this.#currentLargeValue = undefined;
+    for (const large of this.#queuedLargeValues.splice(0)) large.end();
     for (const walk of this.#walks) walk.end();
+    this.#walks = [];
   }
 
   #writeStep(): void {

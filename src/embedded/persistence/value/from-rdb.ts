@@ -13,7 +13,8 @@ import { ListValue } from '../../keyspace/value/list.ts';
 import { SetValue } from '../../keyspace/value/set.ts';
 import type { Value } from '../../keyspace/value/value.ts';
 import { ZSetValue } from '../../keyspace/value/zset.ts';
-import type { RdbHash, RdbSet, RdbValue, RdbZSet } from '../../rdb/value/rdb-value.ts';
+import { MEMBER_ADDED } from '../../keyspace/value/zset-entry.ts';
+import type { RdbCollection, RdbHash, RdbSet, RdbValue, RdbZSet } from '../../rdb/value/rdb-value.ts';
 import { jsonFromRdb } from './json-value.ts';
 import { streamFromRdb } from './stream-from-rdb.ts';
 import type { ValueResult } from './value-result.ts';
@@ -25,9 +26,16 @@ export interface ValueContext {
   readonly fieldNames: StringPool;
   readonly stats: Pick<Stats, 'moduleValueCount'>;
   nowMs(): number;
+  /** Called before memory is allocated. It throws if there is no room. */
+  readonly reserveHeap?: (bytes: number) => void;
 }
 
+/** Estimated heap sizes. They only decide how soon the heap is measured again. */
+const VALUE_HEAP_BYTES = 200;
+const ELEMENT_HEAP_BYTES = 48;
+
 export function valueFromRdb(rdb: Exclude<RdbValue, ByteString>, context: ValueContext): ValueResult {
+  context.reserveHeap?.(VALUE_HEAP_BYTES + ELEMENT_HEAP_BYTES * countElements(rdb));
   switch (rdb.kind) {
     case 'list':
       return rdb.elements.length === 0 ? 'empty' : { value: ListValue.from(rdb.elements) };
@@ -44,12 +52,46 @@ export function valueFromRdb(rdb: Exclude<RdbValue, ByteString>, context: ValueC
     case 'hash':
       return hashFromRdb(rdb, context);
     case 'stream':
-      return streamFromRdb(rdb, context.config);
+      return streamFromRdb(rdb, context.config, context.reserveHeap);
     case 'json':
       return jsonFromRdb(rdb);
     case 'vectorset':
-      return vectorSetFromRdb(rdb, context.stats.moduleValueCount++);
+      return vectorSetFromRdb(rdb, context.stats.moduleValueCount++, context.reserveHeap);
   }
+}
+
+/** Adds the next part of a large collection to the value that was built from its first. Returns any problem with it. */
+export function addPart(value: Value, part: RdbCollection, context: ValueContext): string | undefined {
+  const { config } = context;
+  context.reserveHeap?.(ELEMENT_HEAP_BYTES * countElements(part));
+  switch (part.kind) {
+    case 'list':
+      for (const element of part.elements) (value as ListValue).push('right', element);
+      return undefined;
+    case 'set':
+      return part.members.every((member) => (value as SetValue).add(member, config))
+        ? undefined
+        : 'a set has a member twice';
+    case 'zset': {
+      const add = (member: ByteString, at: number): boolean =>
+        (value as ZSetValue).add(part.scores[at] as number, member, config) === MEMBER_ADDED;
+      return part.members.every(add) ? undefined : 'a sorted set has a member twice';
+    }
+    case 'hash': {
+      const pairs = unexpiredPairs(part, context.nowMs());
+      if ((value as HashValue).setPairs(pairs, 0, context) * 2 < pairs.length)
+        return 'a hash has a field twice';
+      setExpiries(value as HashValue, part);
+      return undefined;
+    }
+  }
+}
+
+/** Counts the strings of a collection. The other types reserve memory while they are being built. */
+export function countElements(rdb: Exclude<RdbValue, ByteString>): number {
+  if (rdb.kind === 'list') return rdb.elements.length;
+  if (rdb.kind === 'hash') return rdb.pairs.length;
+  return 'members' in rdb ? rdb.members.length : 0;
 }
 
 function valueOrDuplicateError(value: Value | undefined, problem: string): ValueResult {

@@ -1,6 +1,6 @@
 /** Builds a vector set from its parsed RDB form. Links that aren't mutual are dropped. */
 
-import type { RdbVectorSet } from '../../rdb/value/rdb-value.ts';
+import type { RdbVectorElement, RdbVectorSet } from '../../rdb/value/rdb-value.ts';
 import { type Quantization, rowBytes } from '../../vector/search/rows.ts';
 import { VectorSet } from '../../vector/vector-set.ts';
 import type { ValueResult } from './value-result.ts';
@@ -8,21 +8,27 @@ import type { ValueResult } from './value-result.ts';
 /** Sanity limits. No server writes larger values, and accepting them would allocate too much memory. */
 const MAX_LINKS_PER_ELEMENT = 4096;
 const MAX_HNSW_LAYERS = 64;
+/** The estimated heap size of an element, without its strings. */
+const ELEMENT_HEAP_BYTES = 150;
 
 /** Builds the vector set, or reports why its data is invalid. `id` is the new set's unique number within its engine. */
-export function vectorSetFromRdb(rdb: RdbVectorSet, id: number): ValueResult {
+export function vectorSetFromRdb(
+  rdb: RdbVectorSet,
+  id: number,
+  reserveHeap?: (bytes: number) => void,
+): ValueResult {
   const problem = findValidationError(rdb);
   if (problem !== undefined) return { problem };
   if (rdb.elements.length === 0) return 'empty';
   try {
-    return buildVectorSet(rdb, id);
+    return buildVectorSet(rdb, id, reserveHeap);
   } catch (error) {
     if (error instanceof RangeError) return { problem: 'there is not enough memory for a vector set' };
     throw error;
   }
 }
 
-function buildVectorSet(rdb: RdbVectorSet, id: number): ValueResult {
+function buildVectorSet(rdb: RdbVectorSet, id: number, reserveHeap?: (bytes: number) => void): ValueResult {
   const { dimension, precision, linksPerElement: links, projection, elements } = rdb;
   const form = {
     dimension,
@@ -32,7 +38,13 @@ function buildVectorSet(rdb: RdbVectorSet, id: number): ValueResult {
   };
   const set = new VectorSet(form, id);
   const indexes = new Map<number, number>();
-  for (const each of elements.toReversed()) {
+  for (let at = elements.length - 1; at >= 0; at--) {
+    const each = elements.at(at) as RdbVectorElement;
+    reserveHeap?.(ELEMENT_HEAP_BYTES + each.element.length + each.attributes.length);
+    if (each.vector.length !== rowBytes(precision satisfies Quantization, dimension))
+      return { problem: 'a vector has the wrong size' };
+    if (each.links.length === 0 || each.links.length > MAX_HNSW_LAYERS)
+      return { problem: 'an element of a vector set has the wrong number of layers' };
     if (set.indexOf(each.element) >= 0) return { problem: 'a vector set has an element twice' };
     if (indexes.has(each.sequenceNumber))
       return { problem: 'a vector set has two elements with the same ID' };
@@ -51,22 +63,12 @@ function buildVectorSet(rdb: RdbVectorSet, id: number): ValueResult {
   return { value: set };
 }
 
-function findValidationError({
-  dimension,
-  precision,
-  linksPerElement,
-  projection,
-  elements,
-}: RdbVectorSet): string | undefined {
+function findValidationError({ dimension, linksPerElement, projection }: RdbVectorSet): string | undefined {
   if (dimension === 0) return 'a vector set has no dimensions';
   if (linksPerElement < 2 || linksPerElement > MAX_LINKS_PER_ELEMENT)
     return 'a vector set has the wrong number of links';
   if (projection !== undefined && projection.matrix.length !== projection.inputs * dimension * 4)
     return 'the projection of a vector set has the wrong size';
-  const bytes = rowBytes(precision satisfies Quantization, dimension);
-  if (elements.some(({ vector }) => vector.length !== bytes)) return 'a vector has the wrong size';
-  if (elements.some((each) => each.links.length === 0 || each.links.length > MAX_HNSW_LAYERS))
-    return 'an element of a vector set has the wrong number of layers';
   return undefined;
 }
 

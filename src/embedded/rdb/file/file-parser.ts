@@ -15,9 +15,9 @@ import {
 import { RdbReader } from '../rdb-reader.ts';
 import { readPreGaLibrary } from '../value/library.ts';
 import { readModuleName, skipModuleItems } from '../value/module.ts';
-import type { RdbValue } from '../value/rdb-value.ts';
-import { type HashTemplates, readHashTemplate } from '../value/read-hash.ts';
-import { isValueType, readValue, SkippedValue } from '../value/read-value.ts';
+import type { RdbCollection, RdbValue } from '../value/rdb-value.ts';
+import { type HashTemplates, type OpenCollection, readHashTemplate } from '../value/read-hash.ts';
+import { isValueType, openCollection, readValue, SkippedValue } from '../value/read-value.ts';
 import { describeNonRdbFile } from './non-rdb-file.ts';
 
 const CHECKSUM_LENGTH = 8;
@@ -25,6 +25,7 @@ const CHECKSUM_LENGTH = 8;
 const MIN_KEY_BYTES = 3;
 /** If the file's size is unknown, its declared key count is trusted only up to this limit. */
 const MAX_TRUSTED_KEY_COUNT = 2 ** 20;
+const ELEMENTS_PER_PART = 2 ** 14;
 const EMPTY_BUFFER: Buffer = Buffer.alloc(0);
 
 /** The metadata that an RDB file stores with a key. */
@@ -40,6 +41,13 @@ export interface KeyMetadata {
 /** Callbacks that receive the contents of an RDB file. */
 export interface RdbVisitor {
   key(key: ByteString, value: RdbValue, metadata: KeyMetadata): void;
+  /**
+   * Receives the rest of a large collection, a part at a time, after `key` has received its first part. Without this
+   * callback, `key` receives all of it, which takes more memory.
+   */
+  onNextPart?(part: RdbCollection): void;
+  /** Called with an estimate before the parser allocates on the heap. It can throw to stop the parser. */
+  readonly reserveHeap?: (bytes: number) => void;
   /** Called when the file switches databases. The keys that follow belong to the database with this index. */
   onSelectDb?(index: number): void;
   /**
@@ -104,10 +112,13 @@ export class RdbParser {
   #isValkey = false;
   #isComplete = false;
   #metadata = NO_METADATA;
+  /** The collection that is being read in parts, with the number of its items that are left. */
+  #unfinished: OpenCollection | undefined;
 
   constructor(visitor: RdbVisitor, options: RdbParserOptions = {}) {
     this.#visitor = visitor;
     this.#options = options;
+    this.#reader.reserveHeap = visitor.reserveHeap;
   }
 
   /** Whether the file is complete. Bytes after its end are in `trailingBytes`. */
@@ -161,7 +172,8 @@ export class RdbParser {
       if (this.#version === 0) this.#readHeader();
       while (!this.#isComplete) {
         start = reader.position;
-        this.#readEntry(reader.readByte());
+        if (this.#unfinished === undefined) this.#readEntry(reader.readByte());
+        else this.#visitor.onNextPart?.(this.#readPart(this.#unfinished));
       }
     } catch (shortage) {
       if (!(shortage instanceof NeedMoreBytes)) throw shortage;
@@ -337,11 +349,10 @@ export class RdbParser {
     const reader = this.#reader;
     const key = reader.readString();
     const droppedParts = this.#droppedKeyParts;
-    const value = readValue(reader, type, {
-      isValkey: this.#isValkey,
-      templates: this.#templates,
-      droppedParts,
-    });
+    const collection = this.#visitor.onNextPart && openCollection(reader, type, this.#isValkey);
+    const value = collection
+      ? this.#readPart(collection)
+      : readValue(reader, type, { isValkey: this.#isValkey, templates: this.#templates, droppedParts });
     this.#lastKey = key;
     const metadata = this.#metadata;
     this.#metadata = NO_METADATA;
@@ -350,6 +361,13 @@ export class RdbParser {
     if (droppedParts.size === 0) return;
     for (const what of droppedParts) this.#visitor.onDroppedData?.(what, key);
     droppedParts.clear();
+  }
+
+  #readPart(collection: OpenCollection): RdbCollection {
+    const { count, partSize = ELEMENTS_PER_PART } = collection;
+    const part = collection.read(this.#reader, Math.min(count, partSize));
+    this.#unfinished = count > partSize ? { ...collection, count: count - partSize } : undefined;
+    return part;
   }
 
   #readModuleAux(): void {

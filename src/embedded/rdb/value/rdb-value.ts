@@ -3,6 +3,7 @@
  * src/embedded/persistence converts these to the engine's values.
  */
 import type { ByteString } from '../../../base/bytes.ts';
+import type { LazyList } from './lazy-list.ts';
 
 export type RdbValue =
   | ByteString
@@ -14,6 +15,9 @@ export type RdbValue =
   | RdbStream
   | RdbVectorSet
   | RdbJson;
+
+/** The values that can be read in parts. */
+export type RdbCollection = RdbList | RdbSet | RdbZSet | RdbHash;
 
 export interface RdbList {
   readonly kind: 'list';
@@ -89,7 +93,7 @@ export interface RdbConsumer {
   readonly seenAtMs: number;
   /** When the consumer last received an entry. Undefined if it never has. */
   readonly activeAtMs: number | undefined;
-  readonly pending: readonly RdbPendingEntry[];
+  readonly pending: LazyList<RdbPendingEntry>;
 }
 
 export interface RdbGroup {
@@ -99,7 +103,7 @@ export interface RdbGroup {
   readonly entriesRead: Uint64 | undefined;
   readonly consumers: readonly RdbConsumer[];
   /** The pending entries without a consumer, in the order of their release by XNACK. */
-  readonly unassignedEntries: readonly RdbPendingEntry[];
+  readonly unassignedEntries: LazyList<RdbPendingEntry>;
 }
 
 /** A stream's state for `XADD IDMP`. */
@@ -145,7 +149,7 @@ export interface RdbVectorSet {
   readonly linksPerElement: number;
   readonly projection: { readonly inputs: number; readonly matrix: Buffer } | undefined;
   /** The elements, newest first. */
-  readonly elements: readonly RdbVectorElement[];
+  readonly elements: LazyList<RdbVectorElement>;
 }
 
 export interface RdbJson {

@@ -7,29 +7,40 @@ import { parseInt64 } from '../../../base/number/number.ts';
 import { readListpack } from '../packed/listpack.ts';
 import { RDB_TYPE } from '../rdb-format.ts';
 import type { RdbReader } from '../rdb-reader.ts';
-import type { RdbHash } from './rdb-value.ts';
+import type { RdbCollection, RdbHash } from './rdb-value.ts';
+
+/** A collection whose header has been read. Its items can be read all at once, or a part at a time. */
+export interface OpenCollection {
+  readonly count: number;
+  /** How many items make one part, if they are nodes that contain many elements each. */
+  readonly partSize?: number;
+  read(reader: RdbReader, count: number): RdbCollection;
+}
 
 /** The field names of each hash template in a file, by template ID. */
 export type HashTemplates = Map<number, readonly ByteString[]>;
 
-/** Reads a hash that stores an expiry time with each field. */
-export function readExpiringHash(reader: RdbReader, type: number, isValkey: boolean): RdbHash {
-  if (isValkey) return readValkeyHash(reader);
+/** Reads the header of a hash that stores an expiry time with each field. */
+export function openExpiringHash(reader: RdbReader, type: number, isValkey: boolean): OpenCollection {
+  if (isValkey) return { count: reader.readLength(), read: readValkeyFields };
   const earliestMs = type === RDB_TYPE.hashExpiring ? reader.readInt64() : 0;
-  const pairs: ByteString[] = [];
-  const expiresAtMs: number[] = [];
-  for (let left = reader.readCount(3); left > 0; left--) {
-    const ttl = reader.readLength();
-    expiresAtMs.push(ttl === 0 || type !== RDB_TYPE.hashExpiring ? ttl : ttl + earliestMs - 1);
-    pairs.push(reader.readString(), reader.readString());
-  }
-  return buildExpiringHash(pairs, expiresAtMs, false);
+  const read = (from: RdbReader, count: number): RdbHash => {
+    const pairs: ByteString[] = [];
+    const expiresAtMs: number[] = [];
+    for (let left = count; left > 0; left--) {
+      const ttl = from.readLength();
+      expiresAtMs.push(ttl === 0 || type !== RDB_TYPE.hashExpiring ? ttl : ttl + earliestMs - 1);
+      pairs.push(from.readString(), from.readString());
+    }
+    return buildExpiringHash(pairs, expiresAtMs, false);
+  };
+  return { count: reader.readLength(), read };
 }
 
-function readValkeyHash(reader: RdbReader): RdbHash {
+function readValkeyFields(reader: RdbReader, count: number): RdbHash {
   const pairs: ByteString[] = [];
   const expiresAtMs: number[] = [];
-  for (let left = reader.readCount(10); left > 0; left--) {
+  for (let left = count; left > 0; left--) {
     pairs.push(reader.readString(), reader.readString());
     expiresAtMs.push(Math.max(0, reader.readInt64()));
   }

@@ -1,27 +1,26 @@
 /** Reads streams, in the five formats that Redis has used since 5.0. */
 import type { ByteString } from '../../../base/bytes.ts';
-import { checkHeapRoom } from '../../../base/memory/heap.ts';
 import { ListpackReader } from '../packed/listpack.ts';
 import { RDB_TYPE } from '../rdb-format.ts';
 import type { RdbReader } from '../rdb-reader.ts';
 import type {
   RdbConsumer,
   RdbGroup,
-  RdbPendingEntry,
   RdbProducers,
   RdbStream,
   RdbStreamId,
   RdbStreamNode,
 } from './rdb-value.ts';
+import { PendingEntries, STREAM_ID_BYTES } from './read-pending.ts';
 
 type Uint64 = number | bigint;
 
 const FLAG_DELETED = 1;
 const FLAG_SAME_FIELDS = 2;
 const UINT64_RANGE = 2n ** 64n;
-const ID_BYTES = 16;
-/** The heap size of a decoded pending entry. */
-const PENDING_ENTRY_HEAP_BYTES = 250;
+/** The estimated heap sizes of a decoded consumer, and of a node that is still encoded. */
+const CONSUMER_HEAP_BYTES = 500;
+const ENCODED_NODE_HEAP_BYTES = 250;
 /** A decoded node is about ten times as large as a stored one, so a long stream isn't kept in that form. */
 const MAX_NODES_KEPT_DECODED = 100;
 
@@ -72,9 +71,10 @@ function readRawId(reader: RdbReader): RdbStreamId {
 
 /** Checks a node. Unless `isKept`, only its bytes are kept, outside the heap, and it is decoded again on demand. */
 function readNode(reader: RdbReader, isKept: boolean): () => RdbStreamNode {
-  if (reader.readLength() !== ID_BYTES) throw reader.corruptionError('a stream node has no ID');
+  if (reader.readLength() !== STREAM_ID_BYTES) throw reader.corruptionError('a stream node has no ID');
   const first = readRawId(reader);
   const content = reader.readStringAsBuffer();
+  reader.reserveHeap?.(isKept ? content.length : ENCODED_NODE_HEAP_BYTES);
   const node = decodeNode(reader, first, content);
   return isKept ? () => node : decodeNode.bind(undefined, reader, first, Buffer.from(content));
 }
@@ -105,7 +105,8 @@ function readEntry(items: ListpackReader, first: RdbStreamId, node: RdbStreamNod
     for (let left = Number(items.readInteger()); left > 0; left--)
       fields.push(items.readString(), items.readString());
   items.readInteger(); // Skip the entry's item count, which Redis uses to iterate in reverse.
-  node.fields.push((flags & FLAG_DELETED) === 0 ? fields : undefined);
+  // An array that has grown by `push` has spare capacity, which the stream would keep.
+  node.fields.push((flags & FLAG_DELETED) === 0 ? fields.slice() : undefined);
 }
 
 /** Adds two 64-bit integers, wrapping around on overflow. */
@@ -120,57 +121,21 @@ function readGroup(reader: RdbReader, layout: StreamFormat): RdbGroup {
   const name = reader.readString();
   const lastId = readId(reader);
   const entriesRead = layout.hasCounters ? reader.readUint64() : undefined;
-  const pending = new Map<string, RdbPendingEntry>();
-  const pendingCount = reader.readCount(ID_BYTES + 9);
-  checkHeapRoom(pendingCount * PENDING_ENTRY_HEAP_BYTES);
-  for (let left = pendingCount; left > 0; left--) {
-    const id = readRawId(reader);
-    pending.set(streamIdKey(id), {
-      id,
-      deliveredAtMs: reader.readInt64(),
-      deliveryCount: reader.readUint64(),
-    });
-  }
+  const pending = new PendingEntries(reader);
   const consumers: RdbConsumer[] = [];
   for (let left = reader.readCount(10); left > 0; left--)
     consumers.push(readConsumer(reader, layout, pending));
-  const unassignedEntries = layout.hasReleasedEntries ? takePendingEntries(reader, pending) : [];
-  if (pending.size > 0) throw reader.corruptionError('a pending entry has no consumer');
+  const unassignedEntries = layout.hasReleasedEntries ? pending.take() : [];
+  if (!pending.areAllTaken) throw reader.corruptionError('a pending entry has no consumer');
   return { name, lastId, entriesRead, consumers, unassignedEntries };
 }
 
-/** Reads a consumer. Its pending entries are removed from `ofGroup`, because each entry has only one consumer. */
-function readConsumer(
-  reader: RdbReader,
-  layout: StreamFormat,
-  ofGroup: Map<string, RdbPendingEntry>,
-): RdbConsumer {
+function readConsumer(reader: RdbReader, layout: StreamFormat, ofGroup: PendingEntries): RdbConsumer {
+  reader.reserveHeap?.(CONSUMER_HEAP_BYTES);
   const name = reader.readString();
   const seenAtMs = reader.readInt64();
   const activeAtMs = layout.hasActiveTime ? reader.readInt64() : seenAtMs;
-  const pending = takePendingEntries(reader, ofGroup);
-  return { name, seenAtMs, activeAtMs: activeAtMs < 0 ? undefined : activeAtMs, pending };
-}
-
-/** Reads a list of IDs, and moves their pending entries from `ofGroup` to the result. */
-function takePendingEntries(
-  reader: RdbReader,
-  ofGroup: Map<string, RdbPendingEntry>,
-): readonly RdbPendingEntry[] {
-  const pending: RdbPendingEntry[] = [];
-  for (let left = reader.readCount(ID_BYTES); left > 0; left--) {
-    const key = streamIdKey(readRawId(reader));
-    const entry = ofGroup.get(key);
-    if (entry === undefined)
-      throw reader.corruptionError("a consumer's pending entry is missing from its group");
-    ofGroup.delete(key);
-    pending.push(entry);
-  }
-  return pending;
-}
-
-function streamIdKey({ ms, seq }: RdbStreamId): string {
-  return `${ms}-${seq}`;
+  return { name, seenAtMs, activeAtMs: activeAtMs < 0 ? undefined : activeAtMs, pending: ofGroup.take() };
 }
 
 function readProducers(reader: RdbReader): RdbProducers {

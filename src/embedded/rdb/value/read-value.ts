@@ -10,7 +10,13 @@ import type { RdbReader } from '../rdb-reader.ts';
 import { skipArray } from './array.ts';
 import { readModuleId, skipModuleItems } from './module.ts';
 import type { RdbHash, RdbList, RdbValue, RdbZSet } from './rdb-value.ts';
-import { type HashTemplates, readExpiringHash, readExpiringListpack, readTemplateHash } from './read-hash.ts';
+import {
+  type HashTemplates,
+  type OpenCollection,
+  openExpiringHash,
+  readExpiringListpack,
+  readTemplateHash,
+} from './read-hash.ts';
 import { JSON_ENCODING_BY_VERSION, JSON_MODULE_NAME, readJson } from './read-json.ts';
 import { readStream } from './read-stream.ts';
 import { readVectorSet } from './read-vectors.ts';
@@ -41,22 +47,49 @@ export class SkippedValue {
 type Unpack = (content: Buffer, offset: number) => ByteString[];
 type ValueReader = (reader: RdbReader, type: number, context: ValueContext) => RdbValue | SkippedValue;
 
-function readPlainHash(reader: RdbReader): RdbValue {
-  return { kind: 'hash', pairs: readStrings(reader, 2 * reader.readCount(2)), isPacked: false };
+type CollectionOpener = (reader: RdbReader, type: number, isValkey: boolean) => OpenCollection;
+
+/** A node of a quicklist has up to a few thousand elements. */
+const NODES_PER_PART = 16;
+/** A larger listpack consists of a long string, which is stored outside the heap. */
+const MAX_METERED_PACKED_BYTES = 2 ** 20;
+
+function opener(read: OpenCollection['read'], partSize?: number): CollectionOpener {
+  return (reader) => ({ count: reader.readLength(), read, ...(partSize && { partSize }) });
 }
+
+const openPlainHash = opener((reader, count) => ({
+  kind: 'hash',
+  pairs: readStrings(reader, 2 * count),
+  isPacked: false,
+}));
+
+/** The types that are stored as a count, followed by that many items. */
+const OPENER_BY_TYPE: Readonly<Record<number, CollectionOpener>> = {
+  [RDB_TYPE.list]: opener((reader, count) => ({ kind: 'list', elements: readStrings(reader, count) })),
+  [RDB_TYPE.set]: opener((reader, count) => ({
+    kind: 'set',
+    members: readStrings(reader, count),
+    isPacked: false,
+  })),
+  [RDB_TYPE.zsetOfText]: opener((reader, count) => readZSet(reader, count, readTextScore)),
+  [RDB_TYPE.zset]: opener((reader, count) => readZSet(reader, count, () => reader.readDouble())),
+  [RDB_TYPE.hash]: openPlainHash,
+  [RDB_TYPE.hashTemplateDump]: openPlainHash,
+  [RDB_TYPE.listOfZiplists]: opener(
+    (reader, count) => readQuicklist(count, () => readPacked(reader, readZiplist)),
+    NODES_PER_PART,
+  ),
+  [RDB_TYPE.listOfListpacks]: opener(
+    (reader, count) => readQuicklist(count, () => readQuicklistNode(reader)),
+    NODES_PER_PART,
+  ),
+  [RDB_TYPE.hashExpiringPreGa]: openExpiringHash,
+  [RDB_TYPE.hashExpiring]: (reader, type) => openExpiringHash(reader, type, false),
+};
 
 const READER_BY_TYPE: Readonly<Record<number, ValueReader>> = {
   [RDB_TYPE.string]: (reader) => reader.readString(),
-  [RDB_TYPE.list]: (reader) => ({ kind: 'list', elements: readStrings(reader, reader.readCount()) }),
-  [RDB_TYPE.set]: (reader) => ({
-    kind: 'set',
-    members: readStrings(reader, reader.readCount()),
-    isPacked: false,
-  }),
-  [RDB_TYPE.zsetOfText]: (reader) => readZSet(reader, readTextScore),
-  [RDB_TYPE.zset]: (reader) => readZSet(reader, () => reader.readDouble()),
-  [RDB_TYPE.hash]: readPlainHash,
-  [RDB_TYPE.hashTemplateDump]: readPlainHash,
   [RDB_TYPE.module]: readModule,
   [RDB_TYPE.hashZipmap]: (reader) => ({
     kind: 'hash',
@@ -73,15 +106,11 @@ const READER_BY_TYPE: Readonly<Record<number, ValueReader>> = {
   [RDB_TYPE.hashZiplist]: (reader) => readPackedHash(reader, readZiplist),
   [RDB_TYPE.hashListpack]: (reader) => readPackedHash(reader, readListpack),
   [RDB_TYPE.hashTemplateListpackDump]: (reader) => readPackedHash(reader, readListpack),
-  [RDB_TYPE.listOfZiplists]: (reader) => readQuicklist(reader, () => readPacked(reader, readZiplist)),
-  [RDB_TYPE.listOfListpacks]: (reader) => readQuicklist(reader, () => readQuicklistNode(reader)),
   [RDB_TYPE.setListpack]: (reader) => ({
     kind: 'set',
     members: readPacked(reader, readListpack),
     isPacked: true,
   }),
-  [RDB_TYPE.hashExpiringPreGa]: (reader, type, { isValkey }) => readExpiringHash(reader, type, isValkey),
-  [RDB_TYPE.hashExpiring]: (reader, type) => readExpiringHash(reader, type, false),
   [RDB_TYPE.hashListpackExpiringOfCandidate]: readExpiringListpack,
   [RDB_TYPE.hashListpackExpiring]: readExpiringListpack,
   [RDB_TYPE.hashTemplateListpack]: (reader, type, { templates }) => readTemplateHash(reader, type, templates),
@@ -100,7 +129,7 @@ const UNSUPPORTED_TYPE_ERRORS: Readonly<Record<number, string>> = {
 };
 
 const IS_VALUE_TYPE = Uint8Array.from({ length: 256 }, (_, type) =>
-  type in READER_BY_TYPE || type in UNSUPPORTED_TYPE_ERRORS ? 1 : 0,
+  type in OPENER_BY_TYPE || type in READER_BY_TYPE || type in UNSUPPORTED_TYPE_ERRORS ? 1 : 0,
 );
 
 /** Whether a byte is a value type that we recognise, including those that we can't load. */
@@ -108,9 +137,20 @@ export function isValueType(type: number, isValkey: boolean): boolean {
   return IS_VALUE_TYPE[type] === 1 && (!isValkey || type <= LAST_TYPE_SHARED_WITH_VALKEY);
 }
 
+/** Reads the header of a collection. Returns undefined, without reading anything, if the type can't be read in parts. */
+export function openCollection(
+  reader: RdbReader,
+  type: number,
+  isValkey: boolean,
+): OpenCollection | undefined {
+  return isValueType(type, isValkey) ? OPENER_BY_TYPE[type]?.(reader, type, isValkey) : undefined;
+}
+
 /** Reads a value with the given type byte. @throws RdbCorruptionError if it is corrupt or unsupported */
 export function readValue(reader: RdbReader, type: number, context: ValueContext): RdbValue | SkippedValue {
   if (type === RDB_TYPE.string) return reader.readString();
+  const collection = openCollection(reader, type, context.isValkey);
+  if (collection !== undefined) return collection.read(reader, reader.checkCount(collection.count));
   const read = isValueType(type, context.isValkey) ? READER_BY_TYPE[type] : undefined;
   if (read !== undefined) return read(reader, type, context);
   throw reader.corruptionError(UNSUPPORTED_TYPE_ERRORS[type] ?? `unknown value type ${type}`);
@@ -124,6 +164,7 @@ function readStrings(reader: RdbReader, count: number): ByteString[] {
 
 function readPacked(reader: RdbReader, unpack: Unpack): ByteString[] {
   const content = reader.readStringAsBuffer();
+  reader.reserveHeap?.(Math.min(content.length, MAX_METERED_PACKED_BYTES));
   return unpack(content, reader.fileOffset - content.length);
 }
 
@@ -145,10 +186,10 @@ function readPackedZSet(reader: RdbReader, unpack: Unpack): RdbZSet {
   return { kind: 'zset', members, scores, isPacked: true };
 }
 
-function readZSet(reader: RdbReader, readScore: (reader: RdbReader) => number): RdbZSet {
+function readZSet(reader: RdbReader, count: number, readScore: (reader: RdbReader) => number): RdbZSet {
   const members: ByteString[] = [];
   const scores: number[] = [];
-  for (let left = reader.readCount(2); left > 0; left--) {
+  for (let left = count; left > 0; left--) {
     members.push(reader.readString());
     const score = readScore(reader);
     if (Number.isNaN(score)) throw reader.corruptionError('a sorted set has a score that is not a number');
@@ -178,15 +219,15 @@ function parseScore(text: ByteString, reader: RdbReader): number {
   return score;
 }
 
-function readQuicklist(reader: RdbReader, read: () => readonly ByteString[]): RdbList {
+function readQuicklist(count: number, read: () => readonly ByteString[]): RdbList {
   const elements: ByteString[] = [];
-  for (let left = reader.readCount(2); left > 0; left--) for (const element of read()) elements.push(element);
+  for (let left = count; left > 0; left--) for (const element of read()) elements.push(element);
   return { kind: 'list', elements };
 }
 
 function readQuicklistNode(reader: RdbReader): readonly ByteString[] {
   const container = reader.readLength();
-  if (container === QUICKLIST_CONTAINER.plain) return [bytes(reader.readStringAsBuffer().latin1Slice())];
+  if (container === QUICKLIST_CONTAINER.plain) return [reader.readString()];
   if (container !== QUICKLIST_CONTAINER.packed)
     throw reader.corruptionError(`unknown list node type ${container}`);
   return readPacked(reader, readListpack);

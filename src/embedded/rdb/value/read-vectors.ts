@@ -1,6 +1,7 @@
 /** Reads a vector set. */
 import { type ByteString, EMPTY } from '../../../base/bytes.ts';
-import type { RdbReader } from '../rdb-reader.ts';
+import { RdbReader } from '../rdb-reader.ts';
+import { createLazyList } from './lazy-list.ts';
 import type { RdbVectorElement, RdbVectorSet } from './rdb-value.ts';
 import {
   ELEMENT_VERSION_FLAG,
@@ -23,9 +24,13 @@ export function readVectorSet(reader: RdbReader): RdbVectorSet {
     (flags & VECTOR_SET_FLAG.projection) === 0
       ? undefined
       : { inputs: items.readSafeInteger(), matrix: items.readBuffer() };
-  const elements: RdbVectorElement[] = [];
-  for (let left = size; left > 0; left--)
-    elements.push(readElement(items, (flags & VECTOR_SET_FLAG.attributes) !== 0));
+  const hasAttributes = (flags & VECTOR_SET_FLAG.attributes) !== 0;
+  const { content, offsets } = reader.scanItems(size, () => readElement(items, hasAttributes));
+  const stored = new RdbReader(content);
+  const elements = createLazyList(size, (index) => {
+    stored.position = offsets[index] as number;
+    return readElement(new ModuleItemReader(stored), hasAttributes);
+  });
   items.expectEnd();
   return {
     kind: 'vectorset',

@@ -30,7 +30,7 @@ export class FullSync {
           if (replica.keylessSnapshotContents !== undefined)
             await this.#sendWithoutKeys(replica, replica.keylessSnapshotContents);
         const [next] = this.#getWaitingReplicas();
-        if (next !== undefined) await this.#sendSnapshot(next.valkeyVersion);
+        if (next !== undefined && !(await this.#sendSnapshot(next.valkeyVersion))) return;
       }
     } finally {
       this.#isRunning = false;
@@ -45,11 +45,13 @@ export class FullSync {
     replica.endSnapshot();
   }
 
-  /** Sends one snapshot to all waiting replicas that need this RDB version. */
-  async #sendSnapshot(valkeyVersion: number | undefined): Promise<void> {
+  /** Sends one snapshot to all waiting replicas that need this RDB version. Returns false if none can be sent now. */
+  async #sendSnapshot(valkeyVersion: number | undefined): Promise<boolean> {
     const { core, stream } = this.#source;
     let replicas: readonly RemoteReplica[] = [];
+    let hasBegun = false;
     const onBegin = (): void => {
+      hasBegun = true;
       stream.feed.markReplicaStart();
       replicas = this.#getWaitingReplicas().filter((replica) => replica.valkeyVersion === valkeyVersion);
       const mark = core.world.randomName(20);
@@ -62,7 +64,9 @@ export class FullSync {
       for (const replica of replicas) replica.endSnapshot();
     } catch (error) {
       core.log.write('warning', `Synchronization with replicas has failed: ${(error as Error).message}`);
-      for (const { session } of replicas) session.peer.close({ flush: false });
+      for (const { session } of hasBegun ? replicas : this.#getWaitingReplicas())
+        session.peer.close({ flush: false });
     }
+    return hasBegun;
   }
 }

@@ -19,6 +19,7 @@ export class Follower {
   syncError: string | undefined;
   readonly #stream: ReplicationStream;
   readonly #applier: ReplicationApplier;
+  #hasDroppedData = false;
   /** Makes this engine's own replicas resync. */
   readonly #disconnectReplicas: () => void;
 
@@ -89,8 +90,29 @@ export class Follower {
   adoptPosition(point: ResyncPosition): void {
     this.clearErrors();
     this.#stream.adoptPosition(point);
+    if (this.#hasDroppedData) this.core.persistence.get()?.endLoading();
+    this.#hasDroppedData = false;
     this.core.persistence.get()?.dataReplaced();
     this.#disconnectReplicas();
+  }
+
+  /** Makes room for the master's data during a full sync. Follow it with `adoptPosition` or `recoverDroppedData`. */
+  dropData(): void {
+    const { keyspace, persistence, log } = this.core;
+    if (keyspace.databases.every((db) => db.size === 0) || persistence.get()?.dropData() !== true) return;
+    this.#hasDroppedData = true;
+    this.#stream.startNewHistory();
+    this.#disconnectReplicas();
+    log.write('notice', 'MASTER <-> REPLICA sync: Flushing old data, because the heap has no room for both');
+  }
+
+  /** Goes back to the data in the engine's files, if a full sync has failed after `dropData`. */
+  recoverDroppedData(): void {
+    if (!this.#hasDroppedData) return;
+    if (this.core.persistence.get()?.recoverData() === false)
+      this.applyError = 'it dropped its data for a full sync that then failed';
+    // If the files can't be loaded either, the engine waits for the next full sync.
+    this.#hasDroppedData = this.core.keyspace.isLoading;
   }
 
   clearErrors(): void {

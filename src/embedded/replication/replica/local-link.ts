@@ -7,6 +7,7 @@ import type { Timer } from '../../../base/world.ts';
 import { SILENT_PEER } from '../../core/client/session.ts';
 import type { Core } from '../../core/core.ts';
 import type { ReplicaLink, ServerAddress } from '../../core/port/replication.ts';
+import { LoadBudget } from '../../persistence/load/load-budget.ts';
 import type { LinkState, MasterLink } from '../state/master-link.ts';
 import type { LocalReplica, StreamUnit } from '../stream/replication-feed.ts';
 import type { ReplicationStream, ResyncPosition } from '../stream/replication-stream.ts';
@@ -217,7 +218,7 @@ export class LocalLink implements ReplicaLink<Core>, MasterLink, LocalReplica {
     const from = replica.resyncPosition;
     const missing = master.replicas.backlogSince(from);
     if (missing === undefined) {
-      replica.core.copyDataFrom(master.core);
+      this.#copyData();
       replica.adoptPosition(master.stream.history);
     } else {
       const { id } = master.stream.history;
@@ -231,6 +232,17 @@ export class LocalLink implements ReplicaLink<Core>, MasterLink, LocalReplica {
     master.replicas.addLink(this);
     const kind = missing === undefined ? 'all data' : `${missing.length} bytes`;
     replica.core.log.write('notice', `MASTER <-> REPLICA sync: Finished with success, got ${kind}`);
+  }
+
+  /** @throws ErrorReply OOM if the master's data doesn't fit, even in place of the replica's */
+  #copyData(): void {
+    const { replica } = this;
+    try {
+      new LoadBudget(() => replica.dropData()).apply(() => replica.core.copyDataFrom(this.master.core));
+    } catch (error) {
+      replica.recoverDroppedData();
+      throw error;
+    }
   }
 
   /**

@@ -102,12 +102,15 @@ export class RemoteMaster implements MasterLink {
     socket.once(openEvent, () => {
       this.state = 'handshake';
       this.#recordContact();
-      this.#synchronize(socket, input).catch((error: Error) => {
-        if (!this.#isClosed) log.write('warning', `MASTER <-> REPLICA sync: ${error.message}`);
-        if (isSnapshotContentError(error)) this.#follower.syncError = error.message;
-        this.#reportFirstSync(false);
-        socket.destroy();
-      });
+      void this.#synchronize(socket, input)
+        .catch((error: Error) => {
+          if (!this.#isClosed) log.write('warning', `MASTER <-> REPLICA sync: ${error.message}`);
+          if (isSnapshotContentError(error)) this.#follower.syncError = error.message;
+          this.#reportFirstSync(false);
+          socket.destroy();
+        })
+        // By now, nothing refers to the part of the new data that has arrived.
+        .then(() => this.#follower.recoverDroppedData());
     });
     this.#heartbeat();
   }
@@ -126,7 +129,7 @@ export class RemoteMaster implements MasterLink {
     if (answer.kind === 'continue') this.#continuePartialResync(answer);
     else {
       this.state = 'sync';
-      const replace = await receiveSnapshot(follower.core, input, (progress) => {
+      const replace = await receiveSnapshot(follower, input, (progress) => {
         this.transfer = progress;
         socket.on('data', () => this.#recordContact());
       });

@@ -1,20 +1,26 @@
-/** Receives the snapshot of a full sync. The replica's data is unchanged until the snapshot is complete. */
-import type { Core } from '../../core/core.ts';
-import { DatasetLoader, UnloadableContentError } from '../../persistence/load/dataset-loader.ts';
+/**
+ * Receives the snapshot of a full sync. The replica keeps serving its old data until the snapshot is complete, unless the
+ * heap has no room for both.
+ */
+import { DatasetLoader } from '../../persistence/load/dataset-loader.ts';
 import { describeDroppedData } from '../../persistence/load/dropped-data.ts';
+import { LoadBudget } from '../../persistence/load/load-budget.ts';
+import { UnloadableContentError } from '../../persistence/load/unloadable-content-error.ts';
 import { RdbParser } from '../../rdb/file/file-parser.ts';
 import { RdbCorruptionError } from '../../rdb/rdb-corruption-error.ts';
 import type { TransferProgress } from '../state/master-link.ts';
+import type { Follower } from './follower.ts';
 import type { SocketInput } from './socket-input.ts';
 
 const EOF_MARK_LENGTH = 40;
 
 /** Returns a function that replaces the replica's data with the snapshot. @throws RdbCorruptionError or UnloadableContentError */
 export async function receiveSnapshot(
-  core: Core,
+  follower: Follower,
   input: SocketInput,
   onBegin: (progress: TransferProgress) => void,
 ): Promise<() => void> {
+  const { core } = follower;
   const header = await input.readLine();
   const [, length, mark] = /^\$(?:(\d+)|EOF:(.{40}))$/.exec(header) ?? [];
   if (length === undefined && mark === undefined)
@@ -24,7 +30,8 @@ export async function receiveSnapshot(
     readBytes: 0,
   };
   onBegin(progress);
-  const loader = new DatasetLoader(core, { keepsExpired: true });
+  const budget = new LoadBudget(() => follower.dropData());
+  const loader = new DatasetLoader(core, { keepsExpired: true, budget });
   const parser = new RdbParser(loader, {
     skipModules: core.config['skip-unsupported-data'],
     skipModulesHint: 'set skip-unsupported-data to yes',
@@ -32,6 +39,9 @@ export async function receiveSnapshot(
   });
   while (!parser.isComplete) {
     const chunk = await input.readChunk();
+    // The data can't be dropped under a script that is paused between two time slices.
+    while (core.executor.busyScripts.isActive)
+      await new Promise<void>((resolve) => core.executor.busyScripts.runWhenIdle(resolve));
     const missing = (progress.totalBytes ?? Number.POSITIVE_INFINITY) - progress.readBytes;
     const part = chunk.subarray(0, missing);
     input.unread(chunk.subarray(part.length));

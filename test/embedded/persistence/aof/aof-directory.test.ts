@@ -117,14 +117,24 @@ it('removes the files of an interrupted rewrite at the next start, and no others
   const directory = join(dir, 'appendonlydir');
   writeFileSync(join(directory, 'backup.aof.2.base.rdb'), '');
   const kept = readdirSync(directory);
-  const leftovers = [
-    'appendonly.aof.2.base.rdb',
-    'appendonly.aof.2.incr.aof',
-    'temp-appendonly.aof.manifest',
-  ];
-  for (const name of [...leftovers, 'temp-tidelock-01.rdb']) writeFileSync(join(directory, name), 'x');
+  const leftovers = ['appendonly.aof.1.base.aof', 'temp-appendonly.aof.manifest', 'temp-tidelock-01.rdb'];
+  for (const name of leftovers) writeFileSync(join(directory, name), 'x');
+  writeFileSync(join(directory, 'appendonly.aof.2.incr.aof'), '');
   await write({});
   expect(readdirSync(directory)).toEqual(kept);
+});
+
+it('keeps the files of a newer AOF, if an older one was copied over it', async () => {
+  await write({});
+  const directory = join(dir, 'appendonlydir');
+  const newer = ['appendonly.aof.2.base.rdb', 'appendonly.aof.2.incr.aof'];
+  for (const name of newer) writeFileSync(join(directory, name), 'x');
+  const log: string[] = [];
+  await (await Engine.open({ dir, onLog: (message) => log.push(message) })).close();
+  for (const name of newer) {
+    expect(readdirSync(directory)).toContain(`${name}.outdated`);
+    expect(log).toContainEqual(expect.stringContaining(`${name}.outdated`));
+  }
 });
 
 it('logs a truncated AOF as a warning', async () => {

@@ -5,9 +5,10 @@ import { basename, join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { Engine } from '../../../../src/embedded/engine/engine.ts';
 import { AofDirectory } from '../../../../src/embedded/persistence/aof/aof-directory.ts';
-import { AppendOnlyFile } from '../../../../src/embedded/persistence/aof/append-only-file.ts';
 import { checkAof, repairAof } from '../../../../src/embedded/persistence/aof/check-aof.ts';
 import { type Disk, realDisk } from '../../../../src/embedded/persistence/disk/disk.ts';
+import { lockDirectory } from '../../../../src/embedded/persistence/lock/directory-lock.ts';
+import { PersistenceManager } from '../../../../src/embedded/persistence/persistence-manager.ts';
 import { encodeCommands } from '../../../support/wire/encode-commands.ts';
 
 const MANIFEST = 'appendonly.aof.manifest';
@@ -47,17 +48,15 @@ it('an engine that takes over a data directory fsyncs the old AOF file before ad
     },
   };
   await using engine = new Engine();
-  const never = () => false;
-  const log = new AppendOnlyFile(engine.core, {
+  const lock = await lockDirectory(directory);
+  const persistence = new PersistenceManager(engine.core, {
     directory,
     disk,
-    log() {},
-    onWriteErrorChange() {},
-    isSaving: never,
-    hasLostDirectoryLock: never,
+    lock: { ...lock, isTakeover: true },
   });
-  await log.start(await log.load({}), { isTakeover: true });
-  await log.close();
+  await persistence.load({}, () => {});
+  await persistence.close();
+  await lock.release();
   expect(syncedBeforeManifest).toEqual([FIRST, SECOND]);
 });
 

@@ -50,6 +50,7 @@ export async function readSnapshot(content: Buffer | undefined): Promise<unknown
 export async function reopen<Result>(
   disk: Pick<SimulatedDisk, 'durableFiles'>,
   look: (engine: Engine) => Result,
+  options: { readonly appendonly?: boolean } = { appendonly: true },
 ): Promise<Result> {
   const dir = mkdtempSync(join(tmpdir(), 'tidelock-power-'));
   for (const [path, content] of disk.durableFiles) {
@@ -57,7 +58,7 @@ export async function reopen<Result>(
     mkdirSync(dirname(place), { recursive: true });
     writeFileSync(place, content);
   }
-  const engine = await Engine.open({ dir, save: '', appendonly: true });
+  const engine = await Engine.open({ dir, save: '', onLog() {}, ...options });
   try {
     return look(engine);
   } finally {

@@ -8,10 +8,8 @@ import { pathToFileURL } from 'node:url';
 import { parseArgs } from 'node:util';
 import { ManualWorld } from '../../../../src/base/world.ts';
 import { Engine } from '../../../../src/embedded/engine/engine.ts';
-import {
-  DatasetLoader,
-  UnloadableContentError,
-} from '../../../../src/embedded/persistence/load/dataset-loader.ts';
+import { DatasetLoader } from '../../../../src/embedded/persistence/load/dataset-loader.ts';
+import { UnloadableContentError } from '../../../../src/embedded/persistence/load/unloadable-content-error.ts';
 import { RdbParser } from '../../../../src/embedded/rdb/file/file-parser.ts';
 import { RdbCorruptionError } from '../../../../src/embedded/rdb/rdb-corruption-error.ts';
 import { EngineConnection } from '../../../support/commands/differential.ts';

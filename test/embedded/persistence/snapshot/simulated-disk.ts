@@ -1,6 +1,11 @@
 /** A simulated disk with fault injection. A power loss discards everything that was not synced. */
-import { dirname, sep } from 'node:path';
-import type { AppendableFile, Disk, OpenFile } from '../../../../src/embedded/persistence/disk/disk.ts';
+import { basename, dirname } from 'node:path';
+import type {
+  AppendableFile,
+  Disk,
+  FileStart,
+  OpenFile,
+} from '../../../../src/embedded/persistence/disk/disk.ts';
 import type { DiskOperation } from '../../../../src/embedded/persistence/disk/disk-operation.ts';
 
 interface Content {
@@ -96,10 +101,17 @@ export class SimulatedDisk implements Disk {
     return this.#operation(() => {});
   }
 
-  removeDirectory(path: string): DiskOperation<void> {
-    return this.#operation(() => {
-      for (const name of this.#names.keys()) if (name.startsWith(path + sep)) this.#names.delete(name);
-    });
+  removeEmptyDirectory(): DiskOperation<void> {
+    return this.#operation(() => {});
+  }
+
+  peek(path: string): FileStart | undefined {
+    const content = this.read(path);
+    return content && { size: content.length, start: content.subarray(0, 4096) };
+  }
+
+  list(path: string): readonly string[] {
+    return this.files.filter((name) => dirname(name) === path).map((name) => basename(name));
   }
 
   /** Files as they are after the process was killed, by path. */

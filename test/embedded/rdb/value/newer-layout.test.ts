@@ -122,9 +122,12 @@ describe('RDB layouts of Redis 8.6 to 8.10', () => {
       ['f', 'w'],
     ]);
     expect(
-      stream.groups[0]?.consumers.map(({ name, pending }) => [name, pending.map((entry) => entry.id.ms)]),
+      stream.groups[0]?.consumers.map(({ name, pending }) => [
+        name,
+        [...pending].map((entry) => entry.id.ms),
+      ]),
     ).toEqual([['c', [2]]]);
-    expect(stream.groups[0]?.unassignedEntries.map(({ id }) => id.ms)).toEqual([1]);
+    expect([...(stream.groups[0]?.unassignedEntries ?? [])].map(({ id }) => id.ms)).toEqual([1]);
     expect(stream.producers).toMatchObject({ maxSize: 10, messages: [['producer', 'message', { ms: 2 }]] });
     expect(keys.get(bytes('after'))).toBe('it');
   });

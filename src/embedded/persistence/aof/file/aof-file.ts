@@ -18,6 +18,8 @@ const MAX_TRUNCATED_TAIL_BYTES = 256 * 1024 * 1024;
  * batch.
  */
 const MAX_COMMAND_BYTES = 16 * 1024 * 1024;
+/** The commands of a larger transaction aren't held in memory together. */
+const MAX_GROUP_BYTES = 256 * 1024;
 const ANNOTATION_PREFIX_BYTE = 35;
 
 /** A single command, or the commands of one transaction. */
@@ -183,7 +185,8 @@ function* readWithoutChecksums(view: FileWindow, start: number, visit: GroupVisi
 function readCompleteGroups(content: Buffer, offset: number, visit: GroupVisitor): number {
   const reader = new CommandReader(content);
   let whole = 0;
-  let open: (readonly ByteString[])[] | undefined;
+  /** The commands of the open transaction, or `large` once it is too large to keep them. */
+  let open: (readonly ByteString[])[] | 'large' | undefined;
   for (;;) {
     if (
       content[reader.offset] === ANNOTATION_PREFIX_BYTE &&
@@ -196,12 +199,25 @@ function readCompleteGroups(content: Buffer, offset: number, visit: GroupVisitor
     if (found === 'command') {
       const name = (reader.argv[0] as string).toLowerCase();
       if (name === 'multi') open = [];
-      else if (name === 'exec' && open !== undefined) {
-        visit(open, offset + whole);
+      else if (open === undefined) visit([reader.argv], offset + whole);
+      else if (name === 'exec') {
+        if (open === 'large') visitEachCommand(content.subarray(whole, reader.offset), offset + whole, visit);
+        else visit(open, offset + whole);
         open = undefined;
-      } else if (open !== undefined) open.push(reader.argv);
-      else visit([reader.argv], offset + whole);
+      } else if (open === 'large' || reader.offset - whole > MAX_GROUP_BYTES) open = 'large';
+      else open.push(reader.argv);
     }
     if (open === undefined) whole = reader.offset;
   }
+}
+
+/**
+ * Passes on the commands of a complete transaction one at a time. tidelock 0.3 wrote the whole dataset as one
+ * transaction after a full sync, and the heap may have no room for both those commands and the data.
+ */
+function visitEachCommand(transaction: Buffer, offset: number, visit: GroupVisitor): void {
+  const reader = new CommandReader(transaction);
+  for (let start = 0, found = reader.next(); found !== 'end'; start = reader.offset, found = reader.next())
+    if (found === 'command' && !/^(multi|exec)$/i.test(reader.argv[0] as string))
+      visit([reader.argv], offset + start);
 }

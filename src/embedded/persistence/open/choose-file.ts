@@ -1,0 +1,88 @@
+/**
+ * Decides which file of a data directory to load, from the `appendonly` setting and the files' contents. The manual's
+ * page on persistence has the table.
+ */
+import { closeSync, openSync, readSync } from 'node:fs';
+import { WRITER_MARK_AUX_FIELD } from '../../rdb/rdb-format.ts';
+import { CHECKSUM_LINE_LENGTH, CHECKSUM_PREFIX } from '../aof/file/batch.ts';
+import type { Manifest } from '../aof/manifest.ts';
+import type { Disk } from '../disk/disk.ts';
+import { compareStamps, parseStamp, readAuxFields, type SnapshotStamp } from '../snapshot/snapshot-stamp.ts';
+
+/**
+ * What is known about a snapshot that is beside an AOF.
+ *
+ * - `superseded`: the manifest names this snapshot, so the AOF continues its data.
+ * - `unrecorded`: tidelock wrote the AOF, but didn't note which snapshot it supersedes. It was an earlier version, or
+ *   it crashed right after the snapshot. That process would have gone on with the AOF.
+ * - `unrelated`: somebody has put this snapshot there, or redis-server wrote the AOF. Either file may be the right one.
+ */
+export type SnapshotRelation = 'superseded' | 'unrecorded' | 'unrelated';
+
+export interface DirectoryContents {
+  readonly hasAof: boolean;
+  /** Undefined if there is no snapshot. Without an AOF, a snapshot is `unrelated`. */
+  readonly snapshot: SnapshotRelation | undefined;
+}
+
+export interface FileChoice {
+  readonly load: 'aof' | 'snapshot' | 'nothing';
+  /**
+   * What happens to the other file, if it has different data. With `leave`, the next snapshot replaces it as usual.
+   */
+  readonly other: 'leave' | 'keep' | 'refuse';
+}
+
+export function chooseFile(
+  { hasAof, snapshot }: DirectoryContents,
+  appendonly: boolean | undefined,
+): FileChoice {
+  if (!hasAof) return { load: snapshot === undefined ? 'nothing' : 'snapshot', other: 'leave' };
+  if (snapshot === undefined) return { load: 'aof', other: 'leave' };
+  if (snapshot === 'unrelated' && appendonly === false) return { load: 'snapshot', other: 'keep' };
+  if (snapshot === 'unrelated') return { load: 'aof', other: appendonly ? 'keep' : 'refuse' };
+  // With `appendonly no`, the user may have meant the snapshot after all, and tidelock is about to replace it.
+  return { load: 'aof', other: snapshot === 'superseded' && appendonly !== false ? 'leave' : 'keep' };
+}
+
+export interface FoundAof {
+  /** Undefined for a single-file AOF. */
+  readonly manifest: Manifest | undefined;
+  readonly paths: readonly string[];
+}
+
+/** @throws Error if the AOF's files can't be read */
+export function relateSnapshot(snapshot: SnapshotStamp, aof: FoundAof, disk: Disk): SnapshotRelation {
+  const recorded = parseStamp(aof.manifest?.superseded);
+  if (recorded === undefined) return isWrittenByTidelock(aof, disk) ? 'unrecorded' : 'unrelated';
+  return ({ same: 'superseded', later: 'unrecorded', other: 'unrelated' } as const)[
+    compareStamps(snapshot, recorded)
+  ];
+}
+
+/** Whether tidelock created the AOF or has appended to it. @throws Error if its files can't be read */
+export function isWrittenByTidelock({ manifest, paths }: FoundAof, disk: Disk): boolean {
+  if (manifest === undefined) return false;
+  if (manifest.superseded !== undefined) return true;
+  const base = disk.peek(paths[0] as string);
+  if (base !== undefined && readAuxFields(base.start).has(WRITER_MARK_AUX_FIELD)) return true;
+  return paths.some((path) => !path.endsWith('.rdb') && containsBatchHeader(path));
+}
+
+const SCAN_CHUNK_BYTES = 2 ** 20;
+
+/** Only tidelock writes batch headers. They may come after any number of commands from redis-server. */
+function containsBatchHeader(path: string): boolean {
+  const file = openSync(path, 'r');
+  try {
+    const buffer = Buffer.allocUnsafe(SCAN_CHUNK_BYTES + CHECKSUM_LINE_LENGTH);
+    for (let position = 0; ; position += SCAN_CHUNK_BYTES) {
+      const chunk = buffer.subarray(0, readSync(file, buffer, 0, buffer.length, position));
+      if (chunk.length === 0) return false;
+      if (chunk.includes(`\n${CHECKSUM_PREFIX}`) || (position === 0 && chunk.indexOf(CHECKSUM_PREFIX) === 0))
+        return true;
+    }
+  } finally {
+    closeSync(file);
+  }
+}
