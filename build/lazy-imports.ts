@@ -230,7 +230,7 @@ export const LAZY_PARTS: LazyParts = {
     'embedded/persistence/open/open-directory.ts': [SNAPSHOTS_FILE],
     'embedded/persistence/aof/append-only-file.ts': [SNAPSHOTS_FILE],
     'embedded/persistence/error-replies.ts': [SNAPSHOTS_FILE],
-    'embedded/persistence/final-save.ts': [SNAPSHOTS_FILE],
+    'embedded/persistence/shutdown.ts': [SNAPSHOTS_FILE],
     'embedded/persistence/reload.ts': [SNAPSHOTS_FILE],
     'embedded/persistence/snapshot/dataset-writer.ts': [SNAPSHOTS_FILE],
     'embedded/persistence/snapshot/snapshot-file.ts': [SNAPSHOTS_FILE],

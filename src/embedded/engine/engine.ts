@@ -222,11 +222,7 @@ export class Engine {
         directory: directory.path,
         disk: directory.lock.disk,
         lock: directory.lock,
-        log: (message, level = 'notice') => {
-          core.log.write(level, message);
-          onLog?.(message);
-        },
-        isLogRead: () => onLog !== undefined || core.log.hasListener('warning'),
+        log: onLog,
       });
       core.persistence.set(snapshots);
       await snapshots.load({ ...options, appendonly }, () => onLoading?.(engine));

@@ -4,7 +4,6 @@
  */
 import type { Core } from '../core/core.ts';
 import { type DiskProcedure, waitFor } from './disk/disk-operation.ts';
-import { setAside } from './disk/set-aside.ts';
 import { describeLockLoss } from './lock/lock-guarded-disk.ts';
 import type { DataFiles } from './open/open-directory.ts';
 import { NO_SNAPSHOT } from './snapshot/snapshot-stamp.ts';
@@ -12,7 +11,7 @@ import { NO_SNAPSHOT } from './snapshot/snapshot-stamp.ts';
 /** `shutdown` is the command or a signal, and `shutdown-save` is SHUTDOWN SAVE. */
 export type StopReason = 'close' | 'exit' | 'shutdown' | 'shutdown-save';
 
-export interface FinalSaveFacts {
+interface FinalSaveFacts {
   readonly reason: StopReason;
   readonly hasSavePoints: boolean;
   /** Whether the AOF is on, and whether the next start may load it. */
@@ -20,11 +19,7 @@ export interface FinalSaveFacts {
 }
 
 /** Whether the engine writes a snapshot when it stops, unless the file is up to date, and whether it may fail. */
-export function planFinalSnapshot({
-  reason,
-  hasSavePoints,
-  aof,
-}: FinalSaveFacts): 'none' | 'optional' | 'required' {
+function planFinalSnapshot({ reason, hasSavePoints, aof }: FinalSaveFacts): 'none' | 'optional' | 'required' {
   if (reason === 'shutdown-save' || aof === 'not-on-disk') return 'required';
   if (!hasSavePoints) return 'none';
   // Like redis-server, SHUTDOWN fails even if the AOF has the data.
@@ -43,7 +38,7 @@ export class FinalSave {
   }
 
   /** Whether there are acknowledged writes that only a snapshot would keep. */
-  get hasUnsavedWrites(): boolean {
+  get #hasUnsavedWrites(): boolean {
     return (
       !this.#files.aof.mayBeOnDisk && this.#core.stats.unsavedChanges > 0 && this.#snapshotPlan !== 'none'
     );
@@ -63,7 +58,7 @@ export class FinalSave {
       if (!signal?.aborted) log(`Error trying to save the DB: ${(error as Error).message}`, 'warning');
     }
     // The command that aborted the snapshot may have written its own.
-    const isExcused = signal?.aborted ? !this.hasUnsavedWrites : this.#snapshotPlan === 'optional';
+    const isExcused = signal?.aborted ? !this.#hasUnsavedWrites : this.#snapshotPlan === 'optional';
     const { runningFsync } = aof.writer;
     if (signal !== undefined && runningFsync !== undefined)
       yield* waitFor((resume) => void runningFsync.then(resume));
@@ -73,7 +68,7 @@ export class FinalSave {
     } catch (error) {
       if (lock?.isLost() !== true) throw error;
     }
-    if (lock?.isLost() && (this.hasUnsavedWrites || this.#reason === 'shutdown-save'))
+    if (lock?.isLost() && (this.#hasUnsavedWrites || this.#reason === 'shutdown-save'))
       throw new Error(describeLockLoss(aof.directory.dataDirectory));
   }
 
@@ -88,21 +83,13 @@ export class FinalSave {
 
   *#saveSnapshot(signal: AbortSignal | undefined): DiskProcedure<void> {
     if (this.#snapshotPlan === 'none') return;
-    const { snapshot, aof, disk, log, warn } = this.#files;
-    const file = snapshot.inspect();
+    const { snapshot, aof, log } = this.#files;
     // An engine that never had anything to save only creates a snapshot where redis-server would.
     const isUnused = snapshot.stamp.id === NO_SNAPSHOT && !this.#reason.startsWith('shutdown');
-    const isUpToDate = this.#core.stats.unsavedChanges <= 0 && (file === 'current' || isUnused);
+    const isUpToDate = this.#core.stats.unsavedChanges <= 0 && (isUnused || snapshot.inspect() === 'current');
     if (isUpToDate && this.#reason !== 'shutdown-save') return;
     this.#throwIfScriptWasInterrupted();
     log('Saving the final RDB snapshot before exiting.');
-    if (file === 'foreign') {
-      const kept = yield* setAside(disk, snapshot.path);
-      warn(
-        `${snapshot.path} was replaced while the engine was running, so it was renamed to ${kept}. To load it, rename it back after the engine has stopped`,
-      );
-    }
-    signal?.throwIfAborted();
     yield* snapshot.write(signal);
     yield* aof.recordSnapshot(signal);
   }

@@ -5,7 +5,7 @@
  * It is long because it implements every command that concerns persistence.
  */
 
-import { readdirSync, realpathSync } from 'node:fs';
+import { realpathSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { ErrorReply } from '../../base/reply.ts';
 import { type Command, FLAGS } from '../core/command/command.ts';
@@ -23,7 +23,6 @@ import { AppendOnlyFile } from './aof/append-only-file.ts';
 import type { Disk } from './disk/disk.ts';
 import { type DiskProcedure, runProcedureAsync, runProcedureSync } from './disk/disk-operation.ts';
 import { FileReplacer } from './disk/file-replacer.ts';
-import { isMissingFileError } from './disk/path-exists.ts';
 import {
   AOF_IS_OFF,
   AOF_NOT_LOADED,
@@ -39,7 +38,6 @@ import {
   SAVE_IN_PROGRESS,
   SNAPSHOT_FAILED_AOF_STAYS_ON,
 } from './error-replies.ts';
-import { FinalSave, type StopReason } from './final-save.ts';
 import { JobQueue } from './job/job-queue.ts';
 import {
   type Circumstances,
@@ -55,6 +53,7 @@ import { describeLockLoss } from './lock/lock-guarded-disk.ts';
 import { type DataFiles, loadDirectory, prepareFiles } from './open/open-directory.ts';
 import { buildPersistenceInfo } from './persistence-info.ts';
 import { reloadAof, reloadSnapshot } from './reload.ts';
+import { Shutdown } from './shutdown.ts';
 import { DatasetWriter, type DatasetWriterOptions, writeRdbSync } from './snapshot/dataset-writer.ts';
 import { SnapshotFile } from './snapshot/snapshot-file.ts';
 import { dialectForReplica } from './value/rdb-version.ts';
@@ -65,10 +64,8 @@ export interface PersistenceManagerOptions {
   readonly disk: Disk;
   /** The directory's lock, whose disk `disk` must be. */
   readonly lock?: DirectoryLock;
-  /** Receives the messages that redis-server would log. */
-  readonly log?: (message: string, level?: LogLevel) => void;
-  /** Whether anybody receives the log. If not, a renamed file causes a process warning. Default true. */
-  readonly isLogRead?: () => boolean;
+  /** Receives the messages that redis-server would log, whatever their level. They also go to the engine's log. */
+  readonly log?: ((message: string) => void) | undefined;
 }
 
 export class PersistenceManager implements Persistence {
@@ -78,25 +75,29 @@ export class PersistenceManager implements Persistence {
   readonly #jobs: JobQueue;
   /** Undefined for an in-memory engine. */
   readonly #files: DataFiles | undefined;
+  readonly #shutdown: Shutdown | undefined;
   /** The value of a CONFIG SET appendonly during loading, which is applied afterwards. */
   #deferredAofSetting: boolean | undefined;
-  /** Set once `close` has reported that the last changes can never be saved in the directory. */
-  #hasReportedLockLoss = false;
-  /** The latest background walk and the latest load, for INFO. */
+  /** The running job's walk over the dataset, and the latest load, for INFO. */
   #progress: DatasetWriter | undefined;
   #lastLoad = { keysLoaded: 0, keysExpired: 0 };
 
   constructor(core: Core, options: PersistenceManagerOptions) {
     this.#core = core;
     this.#options = options;
-    this.#log = options.log ?? (() => {});
+    this.#log = (message, level = 'notice') => {
+      core.log.write(level, message);
+      options.log?.(message);
+    };
     this.#jobs = new JobQueue({
       world: core.world,
       readCircumstances: () => this.#readCircumstances(),
       runDefaultWork: (kind, signal) => this.#runInBackground(kind, signal),
       onChange: () => this.#onStateChange(),
     });
-    if (options.directory !== undefined) this.#files = this.#createFiles(options.directory);
+    if (options.directory === undefined) return;
+    this.#files = this.#createFiles(options.directory);
+    this.#shutdown = new Shutdown(core, this.#files, this.#jobs);
   }
 
   get lastSaveAtSeconds(): number {
@@ -191,7 +192,8 @@ export class PersistenceManager implements Persistence {
     try {
       new DatasetLoader(core).finish();
       if (aof?.files !== undefined) report = reloadAof(core, aof.files);
-      else if (snapshot?.readStamp() !== undefined) report = reloadSnapshot(core, snapshot.path, {});
+      else if (snapshot?.readStamp() !== undefined)
+        report = reloadSnapshot(core, snapshot.path, { keepsExpired: true });
     } catch (error) {
       this.#log(
         `The data is unavailable, and the files are left as they are: ${(error as Error).message}`,
@@ -304,8 +306,10 @@ export class PersistenceManager implements Persistence {
     if (path === undefined && options.skipsSave) throw RDB_NOT_LOADED;
     if (path !== undefined && !options.skipsSave && !this.#saveSync()) throw SAVE_FAILED;
     const source = path ?? writeRdbSync(this.#core);
-    const dropData = (): void => void this.dropData();
+    // Only data that has just been saved can be dropped without loss.
+    const dropData = options.skipsSave || options.keepsExistingKeys ? undefined : () => void this.dropData();
     this.#reloadWith(() => reloadSnapshot(this.#core, source, { ...options, dropData }), RDB_NOT_LOADED);
+    if (options.skipsSave) this.#files?.snapshot.acceptFile();
     // Expired keys were left out without a DEL, so the AOF and the replicas would still have them.
     if (!options.skipsSave && this.#lastLoad.keysExpired === 0) return;
     this.dataReplaced();
@@ -317,6 +321,7 @@ export class PersistenceManager implements Persistence {
     const { aof } = this.#requireFiles();
     const { files } = aof;
     if (files === undefined) throw this.#isAofOn ? REWRITE_IN_PROGRESS : AOF_IS_OFF;
+    if (this.#isStopping) throw ENGINE_CLOSED;
     this.#reloadWith(() => {
       this.#core.effects.flush();
       aof.writer.flush();
@@ -327,19 +332,12 @@ export class PersistenceManager implements Persistence {
   }
 
   saveAtShutdown(wanted: 'save' | 'nosave' | undefined): boolean {
-    if (this.#files === undefined) return wanted !== 'save';
-    if (wanted !== 'nosave')
-      return this.#saveFinalSync(wanted === 'save' ? 'shutdown-save' : 'shutdown') === undefined;
-    const { aof } = this.#files;
-    if (aof.status === 'complete') this.#attempt(() => aof.flush(), 'fsync the AOF file');
-    return true;
+    return this.#shutdown?.saveForCommand(wanted) ?? wanted !== 'save';
   }
 
   /** Saves synchronously when the process exits without `close`. Returns a message if changes are lost. */
   saveAtExit(): string | undefined {
-    const error = this.#saveFinalSync('exit');
-    if (error === undefined || this.#isDirectoryGone()) return undefined;
-    return `the last changes are not saved in ${this.#options.directory}: ${error.message}`;
+    return this.#shutdown?.saveAtExit();
   }
 
   /** Marks the final save as unnecessary, because SHUTDOWN has done it or was told to skip it. */
@@ -353,26 +351,13 @@ export class PersistenceManager implements Persistence {
    */
   async close(): Promise<void> {
     const jobs = this.#jobs;
-    const files = this.#files;
     jobs.enter('closing');
-    if (files !== undefined && jobs.state.phase === 'closing')
-      await jobs
-        .run('final', (signal) => runProcedureAsync(new FinalSave(this.#core, files, 'close').run(signal)))
-        .catch((error: Error) => this.#throwIfUnsaved(error));
+    if (this.#shutdown !== undefined && jobs.state.phase === 'closing')
+      await this.#shutdown.saveInBackground();
     jobs.enter('closed');
     // The script is about to be abandoned half-way, so an export that is waiting for its end would wait forever.
     if (this.#core.executor.busyScripts.isActive) jobs.cancel(jobs.state.queue);
-    if (files === undefined) return;
-    await Promise.all([jobs.waitForCleanups(), files.aof.writer.runningFsync]);
-    try {
-      if (files.aof.mayBeOnDisk && !this.#hasLostDirectoryLock) files.aof.writer.close();
-    } catch (error) {
-      this.#log(
-        `the last changes are not saved in ${this.#options.directory}: ${(error as Error).message}`,
-        'warning',
-      );
-    }
-    files.aof.abandon();
+    await this.#shutdown?.closeFiles();
   }
 
   onFlushAll(): void {
@@ -427,12 +412,17 @@ export class PersistenceManager implements Persistence {
   }
 
   #createFiles(directory: string): DataFiles {
-    const { disk, lock, isLogRead } = this.#options;
+    const { disk, lock } = this.#options;
     const log = this.#log;
+    const warn = (message: string): void => {
+      log(message, 'warning');
+      if (this.#options.log === undefined && !this.#core.log.hasListener('warning'))
+        process.emitWarning(message, { type: 'TidelockWarning', code: 'TIDELOCK_FILE_KEPT' });
+    };
     const startWriter = (options: DatasetWriterOptions): DatasetWriter => this.#startWriter(options);
-    const snapshot = new SnapshotFile(this.#core, { directory, disk, startWriter });
+    const snapshot = new SnapshotFile(this.#core, { directory, disk, warn, startWriter });
     const aof = new AppendOnlyFile(this.#core, {
-      ...{ directory, disk, snapshot, log, startWriter },
+      ...{ directory, disk, snapshot, log, warn, startWriter },
       isDiskBusy: () => this.#jobs.state.running !== undefined,
       hasLostDirectoryLock: () => this.#hasLostDirectoryLock,
       onWriteErrorChange: (isLost) => {
@@ -441,11 +431,6 @@ export class PersistenceManager implements Persistence {
         this.#onStateChange();
       },
     });
-    const warn = (message: string): void => {
-      log(message, 'warning');
-      if (isLogRead?.() === false)
-        process.emitWarning(message, { type: 'TidelockWarning', code: 'TIDELOCK_FILE_KEPT' });
-    };
     lock?.setLostListener(() =>
       log(`Writes are rejected from now on, because ${describeLockLoss(directory)}`, 'warning'),
     );
@@ -475,6 +460,7 @@ export class PersistenceManager implements Persistence {
   #onStateChange(): void {
     const { executor } = this.#core;
     const { running, queue, snapshotFailedAtMs } = this.#jobs.state;
+    if (running === undefined) this.#progress = undefined;
     if (running === undefined && queue.length > 0 && executor.busyScripts.isActive)
       executor.busyScripts.runWhenIdle(() => this.#jobs.dispatch());
     if (this.#files === undefined) return;
@@ -502,6 +488,7 @@ export class PersistenceManager implements Persistence {
   async #runInBackground(kind: JobKind, signal: AbortSignal): Promise<void> {
     const { aof } = this.#requireFiles();
     const isBase = kind === 'base';
+    if (!isBase) this.#log(`${this.#core.stats.unsavedChanges} changes since the last save. Saving...`);
     try {
       await runProcedureAsync(isBase ? aof.writeBase(signal) : this.#writeSnapshot(signal));
     } catch (error) {
@@ -531,48 +518,6 @@ export class PersistenceManager implements Persistence {
     // As in redis-server, only a failure in the background stops writes.
     if (isSaved) this.#jobs.report('snapshot', true);
     return isSaved;
-  }
-
-  /** Returns the error if the directory lacks acknowledged writes. */
-  #saveFinalSync(reason: StopReason): Error | undefined {
-    const { phase, running } = this.#jobs.state;
-    if (this.#files === undefined || phase === 'loading' || phase === 'closed') return undefined;
-    this.#jobs.cancel([running]);
-    try {
-      runProcedureSync(new FinalSave(this.#core, this.#files, reason).run());
-      return undefined;
-    } catch (error) {
-      return error as Error;
-    }
-  }
-
-  /** Handles a failure of the final save in `close`. */
-  #throwIfUnsaved(cause: Error): void {
-    if (this.#jobs.state.phase === 'closed' || this.#hasReportedLockLoss || this.#isDirectoryGone()) return;
-    const { directory = '' } = this.#options;
-    this.#hasReportedLockLoss = this.#hasLostDirectoryLock;
-    throw new Error(
-      this.#hasReportedLockLoss
-        ? `the last changes are not saved, because ${describeLockLoss(directory)}. They are still in memory: call save(path) to write the data elsewhere, and close() again to discard it`
-        : `the last changes are not saved in ${directory}: ${cause.message}. They are still in memory: call close() to try again, or save(path) to write the data elsewhere`,
-      { cause },
-    );
-  }
-
-  /**
-   * Whether the data directory was deleted or emptied. Unsaved changes then only cause a warning, because tests often
-   * clean up before they close the engine.
-   */
-  #isDirectoryGone(): boolean {
-    const { directory = '', lock } = this.#options;
-    let isGone: boolean;
-    try {
-      isGone = lock !== undefined && readdirSync(directory).length === 0 && lock.isLost();
-    } catch (error) {
-      isGone = isMissingFileError(error);
-    }
-    if (isGone) this.#log(`${directory} no longer exists, so the unsaved changes were discarded`, 'warning');
-    return isGone;
   }
 
   #abortSave(): void {

@@ -11,19 +11,20 @@ import { DatasetLoader, type LoadReport } from './load/dataset-loader.ts';
 import { LoadBudget } from './load/load-budget.ts';
 import { readRdbBytesSync, readRdbFileSync } from './load/rdb-input.ts';
 
-/**
- * Loads a snapshot from a path or a buffer.
- * @param dropData called if the old data has to make room
- * @throws RdbFileError or ErrorReply
- */
+export interface ReloadSnapshotOptions extends Partial<ReloadOptions> {
+  /** Called if the old data has to make room. Without it, the load fails instead. */
+  readonly dropData?: (() => void) | undefined;
+  readonly keepsExpired?: boolean;
+}
+
+/** Loads a snapshot from a path or a buffer. @throws RdbFileError or ErrorReply */
 export function reloadSnapshot(
   core: Core,
   source: string | Buffer,
-  { dropData, ...options }: Partial<ReloadOptions> & { readonly dropData?: () => void },
+  options: ReloadSnapshotOptions,
 ): LoadReport {
-  // Only data that has just been saved can be dropped without loss.
-  const budget = new LoadBudget(options.skipsSave || options.keepsExistingKeys ? undefined : dropData);
-  const loader = new DatasetLoader(core, { budget, keepsExpired: dropData === undefined });
+  const { dropData, keepsExpired = false } = options;
+  const loader = new DatasetLoader(core, { budget: new LoadBudget(dropData), keepsExpired });
   if (typeof source === 'string') readRdbFileSync(source, loader);
   else readRdbBytesSync(source, loader);
   if (options.keepsExistingKeys && !options.replacesExistingKeys && loader.hasKeyConflicts)

@@ -72,7 +72,7 @@ export class ReplicationNode implements InProcessReplication<Core>, ReplicaOwner
   }
 
   get lastApplyError(): string | undefined {
-    return this.#follower?.applyError;
+    return this.#follower?.missingWritesReason;
   }
 
   get offset(): number {

@@ -1,12 +1,20 @@
 /** Every way to stop an engine leaves its data in the directory, whatever has happened to the files meanwhile. */
-import { mkdtempSync, readdirSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
+import {
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  truncateSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, relative } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { Engine } from '../../../src/embedded/engine/engine.ts';
 import type { PersistenceManager } from '../../../src/embedded/persistence/persistence-manager.ts';
 import { EngineConnection } from '../../support/commands/differential.ts';
-import { info } from './aof/simulated-engine.ts';
+import { info, readSnapshot } from './aof/simulated-engine.ts';
 
 let dir = '';
 beforeEach(() => void (dir = mkdtempSync(join(tmpdir(), 'tidelock-final-'))));
@@ -67,4 +75,20 @@ it("save(path) counts as the directory's snapshot, however its path is spelled",
   expect(info(engine, 'rdb_changes_since_last_save')).toBe('0');
   await engine.close();
   expect(readdirSync(dir)).toEqual(['appendonlydir', 'dump.rdb']);
+});
+
+it.each([
+  ['SAVE', true],
+  ['FLUSHALL', true],
+  ['DEBUG RELOAD NOSAVE', false],
+])('a backup that was copied over the snapshot is not lost to %s', async (request, isRenamed) => {
+  await using engine = await Engine.open({ dir, onLog() {} });
+  engine.call('SET', 'k', 'backup');
+  await engine.save(join(dir, 'backup.rdb'));
+  engine.call('SAVE');
+  renameSync(join(dir, 'backup.rdb'), join(dir, 'dump.rdb'));
+  for (const each of [request, 'SAVE']) new EngineConnection(engine).call(each.split(' '));
+  const path = join(dir, isRenamed ? 'dump.rdb.outdated' : 'dump.rdb');
+  expect(await readSnapshot(readFileSync(path))).toBe('backup');
+  expect(readdirSync(dir).filter((name) => name.includes('outdated'))).toHaveLength(isRenamed ? 1 : 0);
 });

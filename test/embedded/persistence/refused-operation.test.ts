@@ -25,7 +25,13 @@ const snapshotPath = (): string => join(dir, 'dump.rdb');
 
 /** Opens an engine whose key `k` is `old` in the snapshot, and `new` in memory. */
 async function openWithUnsavedChange(): Promise<Engine> {
-  const engine = await Engine.open({ dir, compat: 'valkey-8.1', appendonly: false, save: '3600 1' });
+  const engine = await Engine.open({
+    dir,
+    compat: 'valkey-8.1',
+    appendonly: false,
+    save: '3600 1',
+    onLog() {},
+  });
   engine.call('SET', 'k', 'old');
   engine.call('SAVE');
   engine.call('SET', 'k', 'new');

@@ -36,6 +36,8 @@ export interface AppendOnlyFileOptions {
   readonly snapshot: Pick<SnapshotFile, 'path' | 'stamp'>;
   /** Receives the messages that redis-server would log. */
   readonly log: (message: string, level?: LogLevel) => void;
+  /** Tells the user about a file that was renamed. */
+  readonly warn: (message: string) => void;
   /** Starts a walk over the dataset. */
   readonly startWriter: (options: DatasetWriterOptions) => DatasetWriter;
   /** Whether a job is keeping the disk busy. */
@@ -168,7 +170,7 @@ export class AppendOnlyFile {
   turnOff(): void {
     const { disk, log } = this.#options;
     const manifest = this.#manifest;
-    runProcedureSync(this.setAsideLegacyFile());
+    runProcedureSync(this.#setAsideLegacyFile());
     try {
       if (this.#mayBeOnDisk) runProcedureSync(this.#invalidateManifest());
     } catch (error) {
@@ -198,13 +200,6 @@ export class AppendOnlyFile {
   flush(): void {
     if (this.#status === 'complete') this.writer.resumeAfterFailure();
     this.writer.flush();
-  }
-
-  /** Renames a pre-7.0 `appendonly.aof`, which tidelock didn't write, so that the next start doesn't load it. */
-  *setAsideLegacyFile(): DiskProcedure<void> {
-    const { hasLegacyFile, legacyFilePath } = this.directory;
-    if (hasLegacyFile && legacyFilePath !== this.#options.snapshot.path)
-      yield* this.#setAside(legacyFilePath);
   }
 
   /**
@@ -368,7 +363,7 @@ export class AppendOnlyFile {
     const { disk, log } = this.#options;
     try {
       yield* this.directory.removeLeftovers(manifest, disk, signal);
-      yield* this.setAsideLegacyFile();
+      yield* this.#setAsideLegacyFile();
       if (manifest.history.length === 0 || this.#core.config['aof-disable-auto-gc']) return;
       for (const { name } of manifest.history) {
         signal?.throwIfAborted();
@@ -381,9 +376,18 @@ export class AppendOnlyFile {
     }
   }
 
+  /** Renames a pre-7.0 `appendonly.aof`, which tidelock didn't write, so that the next start doesn't load it. */
+  *#setAsideLegacyFile(): DiskProcedure<void> {
+    const { hasLegacyFile, legacyFilePath } = this.directory;
+    const inUse = [this.#options.snapshot.path, ...(this.files?.paths ?? [])];
+    if (hasLegacyFile && !inUse.includes(legacyFilePath)) yield* this.#setAside(legacyFilePath);
+  }
+
   *#setAside(path: string): DiskProcedure<void> {
     const kept = yield* setAside(this.#options.disk, path);
-    this.#options.log(`${path} is no longer used, so it was renamed to ${kept}`, 'warning');
+    this.#options.warn(
+      `${path} was renamed to ${kept}, because a new AOF has replaced it. Delete it if you don't need its data`,
+    );
   }
 
   #readManifestKind(): 'none' | 'placeholder' | 'real' {

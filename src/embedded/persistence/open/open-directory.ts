@@ -109,6 +109,7 @@ export function* prepareFiles(core: Core, files: DataFiles, loaded: LoadedDirect
 function* convertToSnapshot(files: DataFiles, found: FoundAof, report: AofReport): DiskProcedure<void> {
   const { snapshot, aof, disk } = files;
   const isDisposable = describeDroppedData(report).length === 0 && isWrittenByTidelock(found, disk);
+  if (found.paths.includes(snapshot.path)) snapshot.acceptFile();
   yield* snapshot.write(new AbortController().signal);
   if (found.manifest === undefined || !isDisposable) return yield* keepAof(files, found);
   aof.adopt(found.manifest);
@@ -138,13 +139,14 @@ function* keepUnlistedParts(files: DataFiles, manifest: Manifest): DiskProcedure
 }
 
 function* keepUnloaded(
-  { disk, warn }: DataFiles,
+  { disk, snapshot, warn }: DataFiles,
   path: string,
   loadedInstead: string | undefined,
 ): DiskProcedure<void> {
   const kept = yield* setAside(disk, path);
   const reason = loadedInstead === undefined ? 'the AOF is off' : `tidelock loaded ${loadedInstead} instead`;
-  warn(`${path} was renamed to ${kept}, because ${reason}. Delete it if you don't need its data`);
+  const advice = path === snapshot.path ? ', or stop the engine and restore it as a backup' : '';
+  warn(`${path} was renamed to ${kept}, because ${reason}. Delete it if you don't need its data${advice}`);
 }
 
 /** Continues the series of the loaded AOF. Otherwise a new one begins, so that no backup can pass for a later snapshot. */

@@ -4,8 +4,9 @@ import { join } from 'node:path';
 import { bytes, toText } from '../../../base/bytes.ts';
 import type { Core } from '../../core/core.ts';
 import type { Disk } from '../disk/disk.ts';
-import type { DiskProcedure } from '../disk/disk-operation.ts';
+import { type DiskProcedure, runProcedureSync } from '../disk/disk-operation.ts';
 import { FileReplacer } from '../disk/file-replacer.ts';
+import { setAside } from '../disk/set-aside.ts';
 import type { DatasetWriter, DatasetWriterOptions } from './dataset-writer.ts';
 import { RdbEncoder } from './rdb-encoder.ts';
 import {
@@ -20,6 +21,7 @@ import {
 export interface SnapshotFileOptions {
   readonly directory: string;
   readonly disk: Disk;
+  readonly warn: (message: string) => void;
   /** Starts a walk over the dataset. */
   readonly startWriter: (options: DatasetWriterOptions) => DatasetWriter;
 }
@@ -28,8 +30,8 @@ export class SnapshotFile {
   readonly #core: Core;
   readonly #options: SnapshotFileOptions;
   readonly #replacer: FileReplacer;
-  /** The stamp of the last snapshot that the engine has loaded or written, or that its AOF supersedes. */
-  stamp: SnapshotStamp = { series: createRandomId(), count: 0, id: NO_SNAPSHOT };
+  #stampedPath: string;
+  #stamp: SnapshotStamp = { series: createRandomId(), count: 0, id: NO_SNAPSHOT };
   lastSaveAtMs: number;
   saveCount = 0;
 
@@ -38,6 +40,17 @@ export class SnapshotFile {
     this.#options = options;
     this.#replacer = new FileReplacer(options.disk, core.world);
     this.lastSaveAtMs = core.identity.startedAtMs;
+    this.#stampedPath = this.path;
+  }
+
+  /** The stamp of the last snapshot that the engine has loaded or written, or that its AOF supersedes. */
+  get stamp(): SnapshotStamp {
+    return this.#stamp;
+  }
+
+  set stamp(stamp: SnapshotStamp) {
+    this.#stamp = stamp;
+    this.#stampedPath = this.path;
   }
 
   get path(): string {
@@ -50,14 +63,23 @@ export class SnapshotFile {
     return found && stampOf(found);
   }
 
+  /** Accounts for the file that is there now, once its data has been loaded. @throws Error if it can't be read */
+  acceptFile(): void {
+    this.stamp = { ...this.stamp, id: this.readStamp()?.id ?? NO_SNAPSHOT };
+  }
+
   /**
-   * Looks at the file. It is `stale` if the engine has written it, but that snapshot was aborted or couldn't be synced.
+   * Looks at the file. It is `foreign` if somebody else has put it there, and `stale` if it is missing, or the engine
+   * has written it in a snapshot that was aborted or couldn't be synced.
    * @throws Error if it can't be read
    */
-  inspect(): 'current' | 'stale' | 'foreign' | 'missing' {
-    const found = this.readStamp();
-    if (found === undefined) return 'missing';
-    return ({ same: 'current', later: 'stale', other: 'foreign' } as const)[compareStamps(found, this.stamp)];
+  inspect(): 'current' | 'stale' | 'foreign' {
+    const found = this.#options.disk.peek(this.path);
+    // After CONFIG SET dbfilename, the user expects the file with the new name to be replaced.
+    if (found === undefined || found.size === 0 || this.path !== this.#stampedPath) return 'stale';
+    return ({ same: 'current', later: 'stale', other: 'foreign' } as const)[
+      compareStamps(stampOf(found), this.stamp)
+    ];
   }
 
   /** Replaces the file. Without a `signal`, the procedure must be run synchronously. @throws Error if the disk fails */
@@ -68,14 +90,26 @@ export class SnapshotFile {
     const stamp = { series: this.stamp.series, count: this.stamp.count + 1, id: createRandomId() };
     const encoder = new RdbEncoder(core, { stamp: formatStamp(stamp) });
     const writer = this.#options.startWriter({ encoder, signal, isSynchronous: signal === undefined });
+    const { path } = this;
+    const beforeRename = (): void => this.#keepForeignFile(path);
     try {
-      this.stamp = addSize(stamp, yield* this.#replacer.replace(this.path, writer, { signal }));
+      this.#stamp = addSize(stamp, yield* this.#replacer.replace(path, writer, { signal, beforeRename }));
+      this.#stampedPath = path;
     } finally {
       writer.end();
     }
     core.stats.unsavedChanges -= changeCount;
     this.lastSaveAtMs = core.world.nowMs();
     this.saveCount++;
+  }
+
+  /** Keeps a backup that was copied over the snapshot while the engine was running. */
+  #keepForeignFile(path: string): void {
+    if (path !== this.path || this.inspect() !== 'foreign') return;
+    const kept = runProcedureSync(setAside(this.#options.disk, path));
+    this.#options.warn(
+      `${path} was replaced while the engine was running, so it was renamed to ${kept}. To load it, stop the engine and restore it as a backup`,
+    );
   }
 }
 

@@ -27,7 +27,7 @@ export interface ValueContext {
   readonly stats: Pick<Stats, 'moduleValueCount'>;
   nowMs(): number;
   /** Called before memory is allocated. It throws if there is no room. */
-  readonly reserveHeap?: (bytes: number) => void;
+  readonly reserveHeap?: ((bytes: number) => void) | undefined;
 }
 
 /** Estimated heap sizes. They only decide how soon the heap is measured again. */

@@ -1,5 +1,8 @@
 /** Serialises single values for DUMP and RESTORE, in redis-server's payload format. */
 
+import { OUT_OF_MEMORY } from '../../../base/error-reply.ts';
+import { processMemoryBudget } from '../../../base/memory/free-memory.ts';
+import { MAX_UNCHECKED_BYTES } from '../../../base/memory/heap.ts';
 import type { Core } from '../../core/core.ts';
 import type { Serializer } from '../../core/port/serializer.ts';
 import { HashValue } from '../../keyspace/value/hash.ts';
@@ -48,8 +51,14 @@ export function createSerializer(core: Core): Serializer {
   };
 }
 
+/** @throws ErrorReply OOM */
+function reserveHeap(bytes: number): void {
+  if (!processMemoryBudget.tryReserve(bytes)) throw OUT_OF_MEMORY;
+}
+
 function readPayload(core: Core, { content, isValkey }: VerifiedPayload): ReturnType<Serializer['restore']> {
   const reader = new RdbReader(content.subarray(0, content.length - FOOTER_LENGTH));
+  if (content.length > MAX_UNCHECKED_BYTES) reader.reserveHeap = reserveHeap;
   const type = reader.readByte();
   const read = readValue(reader, type, { isValkey, templates: new Map() });
   if (read instanceof SkippedValue) return 'damaged';
@@ -58,7 +67,7 @@ function readPayload(core: Core, { content, isValkey }: VerifiedPayload): Return
   const { fieldNames } = keyspace;
   // The AOF and the master delete expired hash fields with commands of their own, and may extend their TTLs first.
   const nowMs = (): number => (keyspace.expiredKeyPolicy === 'kept' ? 0 : keyspace.nowMs());
-  const made = valueFromRdb(read, { config, stats, fieldNames, nowMs });
+  const made = valueFromRdb(read, { config, stats, fieldNames, nowMs, reserveHeap: reader.reserveHeap });
   if (made === 'empty' || 'problem' in made) return 'damaged';
   const { value } = made;
   if (read.kind !== 'hash' || read.fieldExpiresAtMs === undefined || !(value instanceof HashValue))

@@ -39,6 +39,11 @@ export class Follower {
     return this.#stream.currentPosition;
   }
 
+  /** Why this replica must not be promoted, if it lacks writes that it has received. */
+  get missingWritesReason(): string | undefined {
+    return this.applyError ?? (this.#hasDroppedData ? 'it has dropped its data for a full sync' : undefined);
+  }
+
   /** The database that the stream has selected. */
   get database(): number {
     return this.#applier.database;

@@ -129,9 +129,15 @@ export class RemoteMaster implements MasterLink {
     if (answer.kind === 'continue') this.#continuePartialResync(answer);
     else {
       this.state = 'sync';
-      const replace = await receiveSnapshot(follower, input, (progress) => {
-        this.transfer = progress;
-        socket.on('data', () => this.#recordContact());
+      const replace = await receiveSnapshot(follower.core, input, {
+        onBegin: (progress) => {
+          this.transfer = progress;
+          socket.on('data', () => this.#recordContact());
+        },
+        dropOldData: () => {
+          // The engine may have been promoted while the last chunks were waiting.
+          if (!this.#isClosed) follower.dropData();
+        },
       });
       await this.#whenNotBusy();
       if (this.#isClosed) return;

@@ -2,6 +2,8 @@
  * Receives the snapshot of a full sync. The replica keeps serving its old data until the snapshot is complete, unless the
  * heap has no room for both.
  */
+
+import type { Core } from '../../core/core.ts';
 import { DatasetLoader } from '../../persistence/load/dataset-loader.ts';
 import { describeDroppedData } from '../../persistence/load/dropped-data.ts';
 import { LoadBudget } from '../../persistence/load/load-budget.ts';
@@ -9,18 +11,22 @@ import { UnloadableContentError } from '../../persistence/load/unloadable-conten
 import { RdbParser } from '../../rdb/file/file-parser.ts';
 import { RdbCorruptionError } from '../../rdb/rdb-corruption-error.ts';
 import type { TransferProgress } from '../state/master-link.ts';
-import type { Follower } from './follower.ts';
 import type { SocketInput } from './socket-input.ts';
 
 const EOF_MARK_LENGTH = 40;
 
+export interface TransferCallbacks {
+  readonly onBegin: (progress: TransferProgress) => void;
+  /** Called if the heap has no room for both the old and the new data. */
+  readonly dropOldData: () => void;
+}
+
 /** Returns a function that replaces the replica's data with the snapshot. @throws RdbCorruptionError or UnloadableContentError */
 export async function receiveSnapshot(
-  follower: Follower,
+  core: Core,
   input: SocketInput,
-  onBegin: (progress: TransferProgress) => void,
+  { onBegin, dropOldData }: TransferCallbacks,
 ): Promise<() => void> {
-  const { core } = follower;
   const header = await input.readLine();
   const [, length, mark] = /^\$(?:(\d+)|EOF:(.{40}))$/.exec(header) ?? [];
   if (length === undefined && mark === undefined)
@@ -30,7 +36,7 @@ export async function receiveSnapshot(
     readBytes: 0,
   };
   onBegin(progress);
-  const budget = new LoadBudget(() => follower.dropData());
+  const budget = new LoadBudget(dropOldData);
   const loader = new DatasetLoader(core, { keepsExpired: true, budget });
   const parser = new RdbParser(loader, {
     skipModules: core.config['skip-unsupported-data'],

@@ -124,7 +124,7 @@ describe('a data directory with an AOF', () => {
     await until('the first base', () => info(after, 'aof_rewrite_in_progress') === '0');
     after.call('SET', 'newest', 3);
     await after.close();
-    const last = await open({ appendonly: false });
+    const last = await open({ appendonly: false, onLog() {} });
     expect(last.call('MGET', 'old', 'new', 'newest')).toEqual(['1', '2', '3']);
     expect(existsSync(aofPath(''))).toBe(false);
     await last.close();
@@ -153,7 +153,7 @@ describe('a data directory with an AOF', () => {
       join(dir, 'appendonly.aof'),
       command('SELECT', '0') + command('SET', 'a', '1') + command('SET', 'b', '2').slice(0, -3),
     );
-    const engine = await open();
+    const engine = await open({ onLog() {} });
     expect(engine.call('KEYS', '*')).toEqual(['a']);
     expect(existsSync(join(dir, 'appendonly.aof'))).toBe(false);
     await engine.close();

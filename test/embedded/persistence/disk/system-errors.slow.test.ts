@@ -91,7 +91,12 @@ const isIdle = (engine: Engine): boolean =>
 
 /** Writes before and after each request. Any step may fail, as long as it says so. */
 async function run(dir: string, { appendonly, requests }: Scenario, onWrite: OnWrite): Promise<void> {
-  const options = { dir, clock: 'manual', ...(appendonly !== undefined && { appendonly }) } as const;
+  const options = {
+    dir,
+    clock: 'manual',
+    onLog() {},
+    ...(appendonly !== undefined && { appendonly }),
+  } as const;
   const engine = await Engine.open(options).catch(() => undefined);
   if (engine === undefined) return;
   const attempt = (request: Request): boolean => {
@@ -149,7 +154,7 @@ const listLockFiles = (dir: string): string[] =>
 async function readList(dir: string): Promise<string[]> {
   // If an engine failed to remove its lock file, the next one would wait for ten seconds.
   for (const path of listLockFiles(dir)) rmSync(path);
-  await using engine = await Engine.open({ dir, save: '' });
+  await using engine = await Engine.open({ dir, save: '', onLog() {} });
   return engine.call('LRANGE', 'list', 0, -1) as string[];
 }
 

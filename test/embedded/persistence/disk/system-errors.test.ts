@@ -32,13 +32,13 @@ function isSyncAfterManifest(): (call: FsCall) => boolean {
 }
 
 async function openWithOldValue(appendonly: boolean): Promise<Engine> {
-  const engine = await Engine.open({ dir, appendonly, clock: 'manual' });
+  const engine = await Engine.open({ dir, appendonly, clock: 'manual', onLog() {} });
   engine.call('SET', 'k', 'old');
   return engine;
 }
 
 async function readValue(): Promise<unknown> {
-  await using engine = await Engine.open({ dir });
+  await using engine = await Engine.open({ dir, onLog() {} });
   return engine.call('GET', 'k');
 }
 

@@ -2,6 +2,8 @@
  * The table of every case in which a data directory can be opened: which files exist, who wrote them, and each
  * `appendonly` setting. redis-server opens a copy of each directory too. The manual has the short version.
  */
+
+import { execFileSync } from 'node:child_process';
 import {
   cpSync,
   existsSync,
@@ -20,6 +22,8 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { resolveDataPath } from '../../../../src/cli/data/data-path.ts';
 import { Engine, type OpenOptions } from '../../../../src/embedded/engine/engine.ts';
+import { IS_WINDOWS } from '../../../support/platform.ts';
+import { ROOT, readProjectFile } from '../../../support/project-files.ts';
 import { oracleAvailable, RawConnection, requireOracle } from '../../../support/redis/oracle.ts';
 import { encodeCommands } from '../../../support/wire/encode-commands.ts';
 
@@ -327,6 +331,22 @@ describe('a restored backup', () => {
       [expect.stringContaining('dump.rdb.outdated'), { type: 'TidelockWarning', code: 'TIDELOCK_FILE_KEPT' }],
     ]);
   });
+
+  it.skipIf(IS_WINDOWS).each([undefined, true, false])(
+    "is loaded after the manual's recipe, with appendonly %s",
+    async (appendonly) => {
+      const cwd = mkdtempSync(join(home, 'recipe-'));
+      const dir = join(cwd, 'data');
+      await tidelock(dir, true, DIVERGE);
+      cpSync(join(dir, SNAPSHOT), join(cwd, 'backup.rdb'));
+      const page = readProjectFile(join(ROOT, 'docs/embedded/persistence.md'));
+      execFileSync('sh', ['-ec', /## Restore a backup.*?```sh\n(.*?)```/s.exec(page)?.[1] ?? 'false'], {
+        cwd,
+      });
+      expect(await readValue({ dir, ...(appendonly !== undefined && { appendonly }) })).toBe('snapshot');
+      expect(await readValue({ dir: join(dir, 'before-restore') })).toBe('aof');
+    },
+  );
 
   it('is loaded even if the AOF is damaged', async () => {
     const dir = await restoreBackup();
