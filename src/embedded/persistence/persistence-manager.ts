@@ -357,6 +357,7 @@ export class PersistenceManager implements Persistence {
     jobs.enter('closed');
     // The script is about to be abandoned half-way, so an export that is waiting for its end would wait forever.
     if (this.#core.executor.busyScripts.isActive) jobs.cancel(jobs.state.queue);
+    else jobs.dispatch();
     await this.#shutdown?.closeFiles();
   }
 

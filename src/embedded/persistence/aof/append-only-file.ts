@@ -283,11 +283,10 @@ export class AppendOnlyFile {
           { ...continued, incrementalFiles: [...continued.incrementalFiles, part] },
           { signal },
         );
+      let resumeAfterScript = (): void => {};
+      signal?.addEventListener('abort', () => resumeAfterScript());
       while (signal?.aborted === false && executor.busyScripts.isActive)
-        yield* waitFor((resume) => {
-          executor.busyScripts.runWhenIdle(resume);
-          signal.addEventListener('abort', resume);
-        });
+        yield* waitFor((resume) => executor.busyScripts.runWhenIdle((resumeAfterScript = resume)));
       // If the snapshot applied these, they would be both in the base and in the new file.
       replication.ifCreated?.applyReceivedWrites();
       signal?.throwIfAborted();

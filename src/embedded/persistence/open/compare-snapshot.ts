@@ -109,7 +109,11 @@ class Comparison implements RdbVisitor {
       nowMs: () => 0,
     };
     const built = valueFromRdb(rdb, { ...context, reserveHeap: this.reserveHeap });
-    return built !== 'empty' && 'value' in built && dump(built.value) === dump(stored);
+    try {
+      return built !== 'empty' && 'value' in built && dump(built.value) === dump(stored);
+    } catch {
+      return false; // The value is too large for a DUMP payload.
+    }
   }
 }
 

@@ -18,7 +18,7 @@ import { LoadProgressLogger } from '../load/load-progress-logger.ts';
 import { type ReadOptions, readRdbFile } from '../load/rdb-input.ts';
 import type { DirectoryLock } from '../lock/directory-lock.ts';
 import type { SnapshotFile } from '../snapshot/snapshot-file.ts';
-import { NO_SNAPSHOT, parseStamp, type SnapshotStamp } from '../snapshot/snapshot-stamp.ts';
+import { NO_SNAPSHOT, parseStamp, type SnapshotStamp, stampOf } from '../snapshot/snapshot-stamp.ts';
 import { chooseFile, type FoundAof, isWrittenByTidelock, relateSnapshot } from './choose-file.ts';
 import { compareSnapshot } from './compare-snapshot.ts';
 
@@ -55,7 +55,10 @@ export async function loadDirectory(
   const manifest = await aof.directory.readManifest();
   const aofFiles = aof.directory.filesOf(manifest);
   const foundAof = aofFiles.paths.length === 0 ? undefined : { manifest, paths: aofFiles.paths };
-  const foundSnapshot = aofFiles.paths.includes(snapshot.path) ? undefined : snapshot.readStamp();
+  const start = disk.peek(snapshot.path);
+  // An empty file is no alternative to the AOF, and neither is a single-file AOF that has the snapshot's name.
+  const isIgnored = foundAof !== undefined && (start?.size === 0 || foundAof.paths.includes(snapshot.path));
+  const foundSnapshot = start === undefined || isIgnored ? undefined : stampOf(start);
   const relation = foundSnapshot && (foundAof ? relateSnapshot(foundSnapshot, foundAof, disk) : 'unrelated');
   const { load, other } = chooseFile(
     { hasAof: foundAof !== undefined, snapshot: relation },

@@ -196,3 +196,16 @@ it('replays a BITFIELD that only created its key, because its write overflowed',
   await using second = await Engine.open({ dir });
   expect(second.call('STRLEN', 'bits')).toBe(3);
 });
+
+it.each([
+  ['all of', 'EXEC', 3],
+  ['none of', 'PING', 0],
+])(
+  'replays %s a transaction that is too large to hold in memory, if it ends with %s',
+  async (_, last, length) => {
+    const push = `RPUSH list ${'x'.repeat(200_000)}`;
+    writeFileSync(file, encodeCommands('MULTI', push, push, push, last));
+    await using engine = await Engine.open({ dir, save: '' });
+    expect(engine.call('LLEN', 'list')).toBe(length);
+  },
+);

@@ -85,9 +85,8 @@ it('any sequence of commands, at any stage of the running jobs, leaves files tha
       // A crash may lose writes if the AOF is off, but the next start must not have to ask which file to load.
       const crashed = [new Map(disk.visibleFiles), new Map(disk.durableFiles)];
       const isDurable =
-        engine.core.logSync.progress()?.syncedBytes !== -1 &&
-        /aof_enabled:1.*last_write_status:ok/s.test(String(engine.call('INFO'))) &&
-        engine.core.logSync.progress() !== undefined;
+        (engine.core.logSync.progress()?.syncedBytes ?? -1) >= 0 &&
+        info(engine, 'aof_last_write_status') === 'ok';
       const expected = readValue(engine);
       disk.failsAt = 0;
       const stopping = STOPS[way](subject);

@@ -100,3 +100,36 @@ it.each([
     await expect(Engine.load(damaged, { compat, checksum: false })).rejects.toThrow(problem);
   },
 );
+
+describe('a collection that is loaded in several parts', () => {
+  const NAMES = Array.from({ length: 40_000 }, (_, index) => `name${index}`);
+  const withEach = (value: (index: number) => number) => NAMES.flatMap((name, index) => [value(index), name]);
+
+  it.each([
+    ['list', (engine: Engine) => engine.call('RPUSH', 'k', ...NAMES)],
+    ['set', (engine: Engine) => engine.call('SADD', 'k', ...NAMES)],
+    ['sorted set', (engine: Engine) => engine.call('ZADD', 'k', ...withEach((index) => index % 7))],
+    ['hash', (engine: Engine) => engine.call('HSET', 'k', ...withEach((index) => index))],
+  ])('is unchanged if it is a %s', (_type, fill) => {
+    const engine = new Engine();
+    fill(engine);
+    engine.call('SET', 'next', 'key');
+    const describeData = () => [engine.call('DEBUG', 'DIGEST'), engine.call('OBJECT', 'ENCODING', 'k')];
+    const before = describeData();
+    engine.call('DEBUG', 'RELOAD');
+    expect(describeData()).toEqual(before);
+  });
+
+  it('keeps the TTLs of hash fields, even if all fields of a part have expired', () => {
+    const engine = new Engine({ clock: 'manual' });
+    engine.call('DEBUG', 'SET-ACTIVE-EXPIRE', 0);
+    engine.call('HSETEX', 'k', 'PX', 1, 'FIELDS', NAMES.length, ...NAMES.flatMap((name) => [name, 'value']));
+    engine.call('HPEXPIRE', 'k', 100, 'FIELDS', 1, 'name20000');
+    engine.clock.advance(10);
+    engine.call('DEBUG', 'RELOAD');
+    expect([engine.call('HLEN', 'k'), engine.call('HPTTL', 'k', 'FIELDS', 1, 'name20000')]).toEqual([
+      1,
+      [90],
+    ]);
+  });
+});

@@ -180,6 +180,12 @@ const ROWS: readonly Row[] = [
     ...TRUSTS_AOF,
   },
   {
+    title: "tidelock's AOF, and an empty snapshot file",
+    prepare: (dir) => tidelock(dir, true, DIVERGE).then(() => truncateSync(join(dir, SNAPSHOT))),
+    ours: ['aof', 'aof', 'aof'],
+    theirs: ['aof', 'refuses'],
+  },
+  {
     title: "tidelock's AOF, and a truncated snapshot",
     prepare: (dir) => tidelock(dir, true, DIVERGE).then(() => truncateSync(join(dir, SNAPSHOT), 150)),
     ours: [KEEPS_SNAPSHOT, KEEPS_SNAPSHOT, 'refuses'],
