@@ -216,7 +216,6 @@ export const LAZY_PARTS: LazyParts = {
   'remote-call': { 'embedded/network/remote-call.ts': [ENVIRONMENT_FILE] },
   // INFO needs these modules, and every ioredis client sends INFO when it connects.
   snapshots: {
-    'embedded/core/parameter/save-point.ts': [ENGINE_FILE],
     [SNAPSHOTS_FILE]: [ENVIRONMENT_FILE],
     'embedded/persistence/disk/disk.ts': [ENVIRONMENT_FILE],
   },

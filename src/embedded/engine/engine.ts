@@ -23,7 +23,6 @@ import type { EffectGroup } from '../core/command/effect.ts';
 import { Core } from '../core/core.ts';
 import { Config } from '../core/parameter/config.ts';
 import type { LogLine } from '../core/parameter/log.ts';
-import { DEFAULT_SAVE } from '../core/parameter/save-point.ts';
 import { configDefaultsForVersion } from '../core/parameter/version-default.ts';
 import type { SocketlessOptions } from '../network/ioredis-connector.ts';
 import type { ListenOptions, Server } from '../network/server.ts';
@@ -56,7 +55,7 @@ import {
   resolveCompatOption,
 } from './option/engine-option.ts';
 import { readListenOptions } from './option/listen-option.ts';
-import { checkOpenOptions, type StorageOptions } from './option/open-option.ts';
+import { readOpenOptions, type StorageOptions } from './option/open-option.ts';
 import { PendingCalls } from './pending-calls.ts';
 import type { CallReply, CommandName } from './reply-type.ts';
 import { parseScriptLimits, readScriptOptions, type ScriptOptions } from './script-options.ts';
@@ -200,32 +199,22 @@ export class Engine {
    * ```
    */
   static async open(options: OpenOptions): Promise<Engine> {
-    checkOpenOptions(options);
-    const {
-      dir,
-      save = DEFAULT_SAVE,
-      dbfilename = 'dump.rdb',
-      onLog,
-      onLoading,
-      appendonly,
-      ...others
-    } = options;
-    const { skipModules, checksum, onProgress, onLoaded, ...engineOptions } = others;
+    const { engineOptions, settings } = readOpenOptions(options);
     const engine = new Engine(engineOptions);
     const core = engine.#core;
     try {
-      const directory = await openDataDirectory(dir);
+      const directory = await openDataDirectory(options.dir);
       retainPackageFiles();
       engine.#directoryLock = directory.lock;
-      setParameters(core, { save, dbfilename, dir: directory.path });
+      setParameters(core, { ...settings, dir: directory.path });
       const snapshots = new PersistenceManager(core, {
         directory: directory.path,
         disk: directory.lock.disk,
         lock: directory.lock,
-        log: onLog,
+        log: options.onLog,
       });
       core.persistence.set(snapshots);
-      await snapshots.load({ ...options, appendonly }, () => onLoading?.(engine));
+      await snapshots.load(options, () => options.onLoading?.(engine));
       engine.#removeExitHandler = atExit(() => {
         const problem = snapshots.saveAtExit();
         void directory.lock.release();

@@ -1,8 +1,9 @@
 /** The persistence options of `Engine.open`, and their validation. */
 import { checkOptions, optionNames } from '../../../base/option-name.ts';
+import { DEFAULT_SAVE } from '../../core/parameter/save-point.ts';
 import type { LoadOptions } from '../../persistence/load/load.ts';
 import { buildSettingHints } from './config-option.ts';
-import { ENGINE_OPTIONS } from './engine-option.ts';
+import { ENGINE_OPTIONS, type EngineOptions } from './engine-option.ts';
 
 /** Where and how an engine persists its data. */
 export interface StorageOptions {
@@ -45,8 +46,26 @@ const OPEN_OPTION_NAMES = [
 
 const EXPECTED_SAVE_FORMAT = "'' or pairs of seconds and changes, such as '3600 1 300 100'";
 
+/** Returns the options for the engine itself, and the storage settings with their defaults. @throws TypeError */
+export function readOpenOptions(
+  options: EngineOptions & LoadOptions & StorageOptions & { readonly onLoading?: unknown },
+) {
+  checkOpenOptions(options);
+  const {
+    dir,
+    save = DEFAULT_SAVE,
+    dbfilename = 'dump.rdb',
+    onLog,
+    onLoading,
+    appendonly,
+    ...others
+  } = options;
+  const { skipModules, checksum, onProgress, onLoaded, ...engineOptions } = others;
+  return { engineOptions, settings: { save, dbfilename } };
+}
+
 /** Validates option names and types. @throws TypeError with a message that says what was expected */
-export function checkOpenOptions(options: StorageOptions): void {
+function checkOpenOptions(options: StorageOptions): void {
   const ownerName = 'Engine.open';
   if (options === undefined || typeof options === 'string')
     throw new TypeError(

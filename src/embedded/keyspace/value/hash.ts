@@ -132,7 +132,10 @@ export class HashValue implements ObjectValue {
   setExpiry(field: ByteString, atMs: number): void {
     this.#fieldExpiries ??= new KeyExpiryIndex();
     this.#hasHadTtl = true;
-    this.#fieldExpiries.set(field, atMs);
+    // Share the hash's own string, so that HSET followed by HPEXPIREAT, as in an AOF, takes no more memory than HSETEX.
+    const body = this.#storage;
+    const slot = Array.isArray(body) ? -1 : body.slotOf(field);
+    this.#fieldExpiries.set(slot < 0 ? field : this.fieldAt(slot), atMs);
   }
 
   /** Removes a field's TTL. Returns false if it had none. */

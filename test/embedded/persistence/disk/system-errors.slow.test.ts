@@ -128,7 +128,15 @@ async function forEachCall(scenario: Scenario, createTrial: (dir: string) => Tri
   onTestFinished(() => rmSync(home, { recursive: true }));
   await scenario.prepare(join(home, 'original'));
   const calls: FsCall[] = [];
-  for (let chosen = Number(SEED) % STRIDE; chosen <= Math.max(calls.length, MIN_CALLS); chosen += STRIDE) {
+  const undisturbed = join(home, 'undisturbed');
+  cpSync(join(home, 'original'), undisturbed, { recursive: true });
+  {
+    using _ = interceptFs(undisturbed, (call) => calls.push(call));
+    await run(undisturbed, scenario, (_value, write) => write());
+  }
+  const callCount = calls.length;
+  expect(callCount).toBeGreaterThan(MIN_CALLS);
+  for (let chosen = Number(SEED) % STRIDE; chosen <= callCount; chosen += STRIDE) {
     const dir = join(home, `data-${chosen}`);
     cpSync(join(home, 'original'), dir, { recursive: true });
     const trial = createTrial(dir);
@@ -145,7 +153,6 @@ async function forEachCall(scenario: Scenario, createTrial: (dir: string) => Tri
       throw new Error(`at call ${chosen} (SEED=${SEED}), ${JSON.stringify(calls[chosen])}`, { cause });
     }
   }
-  expect(calls.length).toBeGreaterThan(MIN_CALLS);
 }
 
 const listLockFiles = (dir: string): string[] =>

@@ -10,7 +10,7 @@ import { Engine } from '../../../../src/embedded/engine/engine.ts';
 import { sampleCases } from '../../../support/effort.ts';
 import { runProgram } from '../../../support/program.ts';
 
-const HEAP_MB = Number(process.env.TEST_HEAP_MB ?? 64);
+const HEAP_MB = Number(process.env.TEST_HEAP_MB ?? 48);
 const FILLED_FRACTION = 0.7;
 const DOES_NOT_FIT = 'does not fit into the Node.js heap';
 
@@ -43,7 +43,7 @@ const SHAPES: readonly (readonly [title: string, write: string, count: string])[
     'HLEN k',
   ],
   ['one sorted set', "call('ZADD', 'k', i / 3, 'member:' + i)", 'ZCARD k'],
-  ['one stream', "call('XADD', 'k', '*', 'field', text(i, 100))", 'XLEN k'],
+  ['one stream', "call('XADD', 'k', '*', 'field', text(i, 500))", 'XLEN k'],
   [
     'one stream with pending entries',
     `if (i === 0) call('XGROUP', 'CREATE', 'k', 'g', 0, 'MKSTREAM');
@@ -80,10 +80,15 @@ const fill = (write: string): string => `
   try {
     for (let i = 0, end = 200, used = startBytes; used < fullBytes; used = usedBytes()) {
       if (i > 0) end += Math.ceil(Math.min(4, 0.01 + 0.8 * (fullBytes - used) / Math.max(1, used - startBytes)) * i);
-      for (; i < end; i++) { ${write} }
+      while (i < end) {
+        call('MULTI');
+        for (const last = Math.min(end, i + 200); i < last; i++) { ${write} }
+        call('EXEC');
+      }
     }
   } catch (error) {
-    if (!error.message.startsWith('OOM')) throw error;
+    if (!error.message.includes('OOM')) throw error;
+    try { call('DISCARD'); } catch {}
   }
   const filledFraction = usedBytes() / 2 ** 20 / ${HEAP_MB};
 `;
