@@ -43,6 +43,7 @@ export async function receiveSnapshot(
     skipModulesHint: 'set skip-unsupported-data to yes',
     ...(length !== undefined && { size: Number(length) }),
   });
+  const containsMark = mark === undefined ? undefined : createMarkDetector(mark);
   while (!parser.isComplete) {
     const chunk = await input.readChunk();
     // The data can't be dropped under a script that is paused between two time slices.
@@ -53,7 +54,8 @@ export async function receiveSnapshot(
     input.unread(chunk.subarray(part.length));
     progress.readBytes += part.length;
     parser.push(part);
-    if (progress.readBytes === progress.totalBytes) parser.end();
+    // The parser waits for plenty of bytes before it retries an incomplete value, so it must be told that no more follow.
+    if (progress.readBytes === progress.totalBytes || containsMark?.(part)) parser.end();
   }
   if (mark !== undefined) {
     input.unread(Buffer.from(parser.trailingBytes));
@@ -63,6 +65,16 @@ export async function receiveSnapshot(
   return () => {
     for (const loss of describeDroppedData(loader.finish()))
       core.log.write('warning', `MASTER <-> REPLICA sync: ${loss}`);
+  };
+}
+
+/** Returns a function that tells whether the EOF marker ends in the next chunk. It may have begun in an earlier one. */
+function createMarkDetector(mark: string): (chunk: Buffer) => boolean {
+  let tail = '';
+  return (chunk) => {
+    const seam = tail + chunk.subarray(0, EOF_MARK_LENGTH).toString('latin1');
+    tail = (tail + chunk.subarray(-EOF_MARK_LENGTH).toString('latin1')).slice(-EOF_MARK_LENGTH);
+    return seam.includes(mark) || chunk.includes(mark, 0, 'latin1');
   };
 }
 
