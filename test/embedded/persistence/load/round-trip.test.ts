@@ -123,7 +123,7 @@ describe('a collection that is loaded in several parts', () => {
   it('keeps the TTLs of hash fields, even if all fields of a part have expired', () => {
     const engine = new Engine({ clock: 'manual' });
     engine.call('DEBUG', 'SET-ACTIVE-EXPIRE', 0);
-    engine.call('HSETEX', 'k', 'PX', 1, 'FIELDS', NAMES.length, ...NAMES.flatMap((name) => [name, 'value']));
+    for (const name of NAMES) engine.call('HSETEX', 'k', 'PX', 1, 'FIELDS', 1, name, 'value');
     engine.call('HPEXPIRE', 'k', 100, 'FIELDS', 1, 'name20000');
     engine.clock.advance(10);
     engine.call('DEBUG', 'RELOAD');

@@ -14,7 +14,11 @@ it.each([1, 30, 100])(
     await using replica = new Engine();
     master.call('SADD', 'k', ...Array.from({ length: 1_000 }, (_, index) => `member${index}`));
     const sent = Buffer.concat([writeRdbSync(master.core), Buffer.from(MARK)]);
-    const chunks = [sent.subarray(0, -200), sent.subarray(-200, -lastBytes), sent.subarray(-lastBytes)];
+    const chunks: Buffer[] = [
+      sent.subarray(0, -200),
+      sent.subarray(-200, -lastBytes),
+      sent.subarray(-lastBytes),
+    ];
     const input = {
       readLine: async () => `$EOF:${MARK}`,
       readChunk: async () => chunks.shift() ?? expect.unreachable('the master has sent everything'),
