@@ -145,7 +145,7 @@ function runOperations(ctx: Context, argv: Argv, operations: readonly Operation[
   });
   if (changes > 0) ctx.recordWrite('$', 'setbit', key, changes);
   // Every write overflowed, but the string was created or extended. Unlike Redis, propagate that.
-  else if (hasGrown) ctx.propagateAs(...argv);
+  else if (hasGrown) ctx.propagateArgv(argv);
   return replies;
 }
 

@@ -50,7 +50,7 @@ export const geoadd = command(
     const zadd = ctx.server.commands.get('zadd')?.handler as Handler;
     const before = ctx.dirty;
     const reply = zadd(ctx, zaddArgv as unknown as Argv);
-    if (ctx.dirty !== before) ctx.propagateAs(...zaddArgv);
+    if (ctx.dirty !== before) ctx.propagateArgv(zaddArgv);
     return reply;
   },
 );

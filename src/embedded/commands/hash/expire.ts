@@ -163,11 +163,11 @@ export function notifyAndPropagateExpiries(
   ctx.propagateAs();
   if (updated.length > 0) {
     ctx.server.fieldExpiry.trackHash(ctx.db, key, hash);
-    ctx.propagateAs('HPEXPIREAT', key, String(atMs), 'FIELDS', String(updated.length), ...updated);
+    ctx.propagateArgv(['HPEXPIREAT', key, String(atMs), 'FIELDS', String(updated.length), ...updated]);
     ctx.recordFieldWrite('hexpire', key, updated);
   }
   if (deleted.length === 0) return;
-  ctx.propagateAs('HDEL', key, ...deleted);
+  ctx.propagateArgv(['HDEL', key, ...deleted]);
   ctx.recordFieldWrite(ctx.compat.treatsFieldsAsValkey ? 'hexpired' : 'hdel', key, deleted);
   if (hash.size === 0) ctx.deleteEmptiedKey(key);
 }

@@ -32,7 +32,7 @@ export const hgetdel = command(
     });
     const deleted = fields.filter((_, i) => values[i] !== null);
     if (deleted.length === 0) return values;
-    ctx.propagateAs('HDEL', argv[1], ...(ctx.compat.propagatesFieldWritesAsGiven ? fields : deleted));
+    ctx.propagateArgv(['HDEL', argv[1], ...(ctx.compat.propagatesFieldWritesAsGiven ? fields : deleted)]);
     ctx.recordFieldWrite('hdel', argv[1], deleted);
     if (hash.size === 0) ctx.deleteEmptiedKey(argv[1]);
     return values;

@@ -70,7 +70,7 @@ function expireFields(
 function persistFields(ctx: Context, key: ByteString, hash: HashValue, fields: readonly ByteString[]): void {
   const persisted = fields.filter((field) => hash.clearExpiry(field));
   if (persisted.length === 0) return;
-  ctx.propagateAs('HPERSIST', key, 'FIELDS', String(persisted.length), ...persisted);
+  ctx.propagateArgv(['HPERSIST', key, 'FIELDS', String(persisted.length), ...persisted]);
   ctx.recordFieldWrite('hpersist', key, persisted);
 }
 
@@ -112,8 +112,8 @@ export const hsetex = command(
     if (ttlFlag === undefined) for (const field of fields) hash.clearExpiry(field);
     // Propagate as HSET plus a separate expire command, because Redis 7.4 doesn't know HSETEX. KEEPTTL can't be
     // expressed that way, so it still uses HSETEX.
-    if (ttlFlag === undefined) ctx.propagateAs('HSET', key, ...fieldArgs);
-    else ctx.propagateAs('HSETEX', key, ttlFlag, 'FIELDS', String(fields.length), ...fieldArgs);
+    if (ttlFlag === undefined) ctx.propagateArgv(['HSET', key, ...fieldArgs]);
+    else ctx.propagateArgv(['HSETEX', key, ttlFlag, 'FIELDS', String(fields.length), ...fieldArgs]);
     ctx.recordFieldWrite('hset', key, fields);
     if (atMs !== undefined) {
       if (atMs <= ctx.nowMs() && ctx.compat.treatsFieldsAsValkey) ctx.notify('h', 'hexpire', key);

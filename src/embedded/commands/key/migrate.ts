@@ -128,7 +128,7 @@ function finishMigration(ctx: Context, { keys, isCopy }: MigrateOptions, replies
       ctx.db.delete(key);
       ctx.recordWrite('g', 'del', key);
     }
-    ctx.propagateAs('DEL', ...moved);
+    ctx.propagateArgv(['DEL', ...moved]);
   }
   if (problem === undefined) return OK;
   return new ErrorReply(`ERR Target instance replied with error: ${(problem as ErrorReply).text}`);

@@ -136,7 +136,7 @@ function replyToDuplicate(
 ): Reply {
   const text = formatStreamId(original);
   ctx.dirty++;
-  ctx.propagateAs(argv[0], argv[1], ...(idempotency?.args ?? []), text, ...argv.slice(idPosition + 1));
+  ctx.propagateArgv([argv[0], argv[1], ...(idempotency?.args ?? []), text, ...argv.slice(idPosition + 1)]);
   return text;
 }
 
@@ -192,9 +192,9 @@ function append(ctx: Context, argv: Argv<-5>, { request, stream, id }: AppendPla
   if (trimOptions?.strategy?.approximate === true) {
     const mayCreate = request.mayCreateStream ? [] : ['NOMKSTREAM'];
     const args = [...(idempotency?.args ?? []), ...trimOptions.exactTrimArgs(argv, stream)];
-    ctx.propagateAs(argv[0], key, ...mayCreate, ...args, text, ...argv.slice(idPosition + 1));
+    ctx.propagateArgv([argv[0], key, ...mayCreate, ...args, text, ...argv.slice(idPosition + 1)]);
   } else if (request.id?.seq === undefined) {
-    ctx.propagateAs(...argv.slice(0, idPosition), text, ...argv.slice(idPosition + 1));
+    ctx.propagateArgv([...argv.slice(0, idPosition), text, ...argv.slice(idPosition + 1)]);
   }
   return text;
 }

@@ -110,6 +110,11 @@ export class Context {
    * called several times. With no arguments, it suppresses propagation of the request.
    */
   propagateAs(...argv: readonly string[]): void {
+    this.propagateArgv(argv);
+  }
+
+  /** Like `propagateAs`, for a command that may have too many arguments to pass on the stack. */
+  propagateArgv(argv: readonly string[]): void {
     this.isPropagationReplaced = true;
     if (argv.length > 0) this.server.effects.record(this.db.index, argv as readonly ByteString[]);
   }

@@ -73,7 +73,7 @@ function propagateKeyValues(ctx: Context, { command, argv }: Call): boolean {
     const keys = keysWrittenBy(ctx.server.commands, argv);
     if (keys === 'any' || keys.length === 0 || CROSS_DATABASE_COMMANDS.has(command.name)) return false;
     for (const key of new Set(keys)) {
-      ctx.propagateAs(...buildRecreateCommand(ctx.server, ctx.db, key));
+      ctx.propagateArgv(buildRecreateCommand(ctx.server, ctx.db, key));
       ctx.markModified(key);
     }
     return true;

@@ -110,7 +110,7 @@ export const arrpop = command(
     );
     // Replicas and the AOF use RESP2, which has no FORMAT.
     if (format !== undefined && popped.some((removed) => removed !== null))
-      ctx.propagateAs(argv[0], argv[1], ...rest);
+      ctx.propagateArgv([argv[0], argv[1], ...rest]);
     const replies = popped.map((removed) => {
       if (removed === null) return null;
       const value = removed[0] as Json;
