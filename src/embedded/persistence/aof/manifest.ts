@@ -19,7 +19,7 @@ export interface Manifest {
   readonly incrementalFiles: readonly AofPart[];
   /** Files that are no longer needed. */
   readonly history: readonly AofPart[];
-  /** The stamp of the last snapshot that this AOF supersedes. Redis and tidelock 0.3 don't record one. */
+  /** The stamp of the last snapshot that this AOF supersedes. Redis and tidelock 0.4.0 don't record one. */
   readonly superseded?: string | undefined;
 }
 

@@ -43,7 +43,7 @@ const tidelock: Server = async (dir, appendonly, requests) => {
   for (const request of split(requests)) engine.call(...request);
 };
 
-/** Like tidelock 0.3, which didn't mention the snapshot in the manifest. */
+/** Like tidelock 0.4.0, which didn't mention the snapshot in the manifest. */
 const earlierTidelock: Server = async (dir, appendonly, requests) => {
   await tidelock(dir, appendonly, requests);
   writeFileSync(join(dir, MANIFEST), readFileSync(join(dir, MANIFEST), 'utf8').replace(/^#.*\n/m, ''));

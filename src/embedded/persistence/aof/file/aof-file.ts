@@ -212,7 +212,7 @@ function readCompleteGroups(content: Buffer, offset: number, visit: GroupVisitor
 }
 
 /**
- * Passes on the commands of a complete transaction one at a time. tidelock 0.3 wrote the whole dataset as one
+ * Passes on the commands of a complete transaction one at a time. tidelock 0.4.0 wrote the whole dataset as one
  * transaction after a full sync, and the heap may have no room for both those commands and the data.
  */
 function visitEachCommand(transaction: Buffer, offset: number, visit: GroupVisitor): void {
