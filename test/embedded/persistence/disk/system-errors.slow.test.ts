@@ -91,7 +91,12 @@ const isIdle = (engine: Engine): boolean =>
 
 /** Writes before and after each request. Any step may fail, as long as it says so. */
 async function run(dir: string, { appendonly, requests }: Scenario, onWrite: OnWrite): Promise<void> {
-  const options = { dir, clock: 'manual', ...(appendonly !== undefined && { appendonly }) } as const;
+  const options = {
+    dir,
+    clock: 'manual',
+    onLog() {},
+    ...(appendonly !== undefined && { appendonly }),
+  } as const;
   const engine = await Engine.open(options).catch(() => undefined);
   if (engine === undefined) return;
   const attempt = (request: Request): boolean => {
@@ -123,7 +128,15 @@ async function forEachCall(scenario: Scenario, createTrial: (dir: string) => Tri
   onTestFinished(() => rmSync(home, { recursive: true }));
   await scenario.prepare(join(home, 'original'));
   const calls: FsCall[] = [];
-  for (let chosen = Number(SEED) % STRIDE; chosen <= Math.max(calls.length, MIN_CALLS); chosen += STRIDE) {
+  const undisturbed = join(home, 'undisturbed');
+  cpSync(join(home, 'original'), undisturbed, { recursive: true });
+  {
+    using _ = interceptFs(undisturbed, (call) => calls.push(call));
+    await run(undisturbed, scenario, (_value, write) => write());
+  }
+  const callCount = calls.length;
+  expect(callCount).toBeGreaterThan(MIN_CALLS);
+  for (let chosen = Number(SEED) % STRIDE; chosen <= callCount; chosen += STRIDE) {
     const dir = join(home, `data-${chosen}`);
     cpSync(join(home, 'original'), dir, { recursive: true });
     const trial = createTrial(dir);
@@ -140,7 +153,6 @@ async function forEachCall(scenario: Scenario, createTrial: (dir: string) => Tri
       throw new Error(`at call ${chosen} (SEED=${SEED}), ${JSON.stringify(calls[chosen])}`, { cause });
     }
   }
-  expect(calls.length).toBeGreaterThan(MIN_CALLS);
 }
 
 const listLockFiles = (dir: string): string[] =>
@@ -149,7 +161,7 @@ const listLockFiles = (dir: string): string[] =>
 async function readList(dir: string): Promise<string[]> {
   // If an engine failed to remove its lock file, the next one would wait for ten seconds.
   for (const path of listLockFiles(dir)) rmSync(path);
-  await using engine = await Engine.open({ dir, save: '' });
+  await using engine = await Engine.open({ dir, save: '', onLog() {} });
   return engine.call('LRANGE', 'list', 0, -1) as string[];
 }
 
