@@ -74,7 +74,7 @@ function checkCalls(calls: readonly RecordedCall[], linters: Linters, options: F
   const wanted = linted.filter(({ errorLine }) => errorLine !== 0);
   const scripts = rankCallsPerScript(wanted, seed);
   const fuzzer = new Fuzzer({ seed });
-  const unreplayableCallCount = scripts.flat().filter((call) => !fuzzer.addSeed(call)).length;
+  const unreplayable = scripts.flat().filter((call) => !fuzzer.addSeed(call));
   const trials = [...fuzzer.planTrials(), ...fuzzer.planSequenceTrials(listSequences(wanted, seed))];
   const { replays, unrecorded } = runTrials(fuzzer, trials, options.seconds);
   const locate = (source: ByteString) => located.get(source) as LocatedScript;
@@ -84,7 +84,10 @@ function checkCalls(calls: readonly RecordedCall[], linters: Linters, options: F
   saveFindings(saved);
   const skipped = describeSkipped({
     packageScriptCount: sources.length - wantedSources.length,
-    unreplayableCallCount,
+    unreplayableCallCount: unreplayable.length,
+    unreplayableErrors: unreplayable
+      .flatMap(({ source, errorLine }) => (errorLine === undefined ? [] : locate(source).originOf(errorLine)))
+      .map(({ file, line }) => `${file}:${line}`),
     unrunScripts: findUnrunScripts(locator.project, sources.map(toText)).map(({ name }) => name),
     unlocatedScriptCount: [...located.values()].filter(({ files }) => files.length === 0).length,
     unrecordedKeyReplayCount: unrecorded,
@@ -95,7 +98,7 @@ function checkCalls(calls: readonly RecordedCall[], linters: Linters, options: F
     diagnostics: collectDiagnostics(linted, context),
     seed,
     scripts: scripts.length,
-    calls: scripts.flat().length - unreplayableCallCount,
+    calls: scripts.flat().length - unreplayable.length,
     replays,
     skipped,
   };

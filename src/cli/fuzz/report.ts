@@ -33,6 +33,8 @@ function pluralise(count: number, noun: string): string {
 interface SkippedSummary {
   readonly packageScriptCount: number;
   readonly unreplayableCallCount: number;
+  /** The files and lines at which those calls failed in the tests. */
+  readonly unreplayableErrors: readonly string[];
   readonly unrunScripts: readonly string[];
   /** The number of scripts that ran but are in no file. One of them may be an "unrun" script in another form. */
   readonly unlocatedScriptCount: number;
@@ -45,6 +47,7 @@ const MAX_LISTED_NAMES = 3;
 export function describeSkipped({
   packageScriptCount,
   unreplayableCallCount,
+  unreplayableErrors,
   unrunScripts,
   unlocatedScriptCount,
   unrecordedKeyReplayCount,
@@ -58,6 +61,8 @@ export function describeSkipped({
       `Skipped ${pluralise(packageScriptCount, 'script')} of installed packages. Add --packages to include them.`,
     unreplayableCallCount > 0 &&
       `Skipped ${pluralise(unreplayableCallCount, 'call')} that ended differently when replayed, or didn't end.`,
+    unreplayableErrors.length > 0 &&
+      `Could not reproduce an error from your tests at ${[...new Set(unreplayableErrors)].join(', ')}. Check whether it is a crash.`,
     unrecordedKeyReplayCount > 0 &&
       `Skipped ${pluralise(unrecordedKeyReplayCount, 'replay')} that used an unrecorded key, because the database was too large to record. Test with fewer keys.`,
     unrunScripts.length > 0 &&

@@ -48,6 +48,24 @@ describe('a script that fails in a passing test', () => {
     ]);
   });
 
+  const DRAIN =
+    "local n = redis.call('LLEN', KEYS[1])\nredis.call('DEL', KEYS[1])\nif n > 600 then return n + nil end";
+  const fill = (count: number): string => `RPUSH q${' x'.repeat(count)}`;
+
+  it('is an error if it deletes a large collection after several calls on small ones', async () => {
+    const calls = [...Array(4).fill('drain.lua 1 q'), fill(601), 'drain.lua 1 q'];
+    expect((await report({ 'drain.lua': DRAIN }, calls)).likely).toMatchObject([
+      { line: 3, change: expect.stringContaining('your tests call it') },
+    ]);
+  });
+
+  it("is named with its line if it can't be replayed", async () => {
+    const calls = [600, 600, 600, 601].flatMap((count) => [fill(count), 'drain.lua 1 q']);
+    expect((await report({ 'drain.lua': DRAIN }, calls)).skipped).toContainEqual(
+      expect.stringContaining('an error from your tests at drain.lua:3'),
+    );
+  });
+
   it("is an error if it doesn't compile", async () => {
     const files = {
       'head.lua': 'local key = KEYS[1]\nif key then',

@@ -63,7 +63,7 @@ export interface EarlierCall extends Omit<ReplayableCall, 'source'> {
 const MAX_CALLS_PER_SCRIPT = 100;
 /** Keys that a call doesn't touch are recorded up to this number, because a changed call may touch them. */
 const MAX_UNTOUCHED_KEYS = 200;
-/** Copying a larger value for every call would slow the tests down, so only a script's first calls may touch one. */
+/** Copying a larger value for every call would slow the tests down, so only the first calls that write to one do so. */
 const MAX_RECORDED_ELEMENTS = 500;
 const MAX_RECORDED_STRING_LENGTH = 100_000;
 const LARGE_VALUE_CALL_LIMIT = 3;
@@ -73,6 +73,8 @@ const MAX_REMEMBERED_CALLS = 1000;
 interface ScriptCallHistory {
   readonly sourceSha1: ByteString;
   callCount: number;
+  /** The numbers of the calls that have copied a large value. */
+  readonly largeValueCalls: Set<number>;
   readonly seenCoveragePaths: Set<string>;
   readonly seenErrorLines: Set<number>;
   /** The scripts and functions whose keys a recorded call has used. */
@@ -185,6 +187,7 @@ export class CallRecorder {
     const history = this.#callHistoryByScript.get(id) ?? {
       sourceSha1: sha1Hex(source),
       callCount: 0,
+      largeValueCalls: new Set(),
       seenCoveragePaths: new Set(),
       seenErrorLines: new Set(),
       seenEarlierScripts: new Set(),
@@ -265,7 +268,10 @@ function captureCommandKeys(core: Core, capture: CallCapture, argv: readonly Byt
   for (const key of keysOf(command, argv)) {
     touchedKeys.add(key);
     if (!isWrite || keysBeforeWrite.has(key)) continue;
-    if (history.callCount > LARGE_VALUE_CALL_LIMIT && isLarge(db, key)) capture.isIncomplete = true;
+    const { callCount, largeValueCalls } = history;
+    const isLargeValue = isLarge(db, key);
+    if (isLargeValue && largeValueCalls.size < LARGE_VALUE_CALL_LIMIT) largeValueCalls.add(callCount);
+    if (isLargeValue && !largeValueCalls.has(callCount)) capture.isIncomplete = true;
     else keysBeforeWrite.set(key, dumpKey(core, db, key));
   }
 }
