@@ -71,9 +71,7 @@ const SUBCOMMANDS_BY_HEADING: Readonly<Record<string, Subcommands>> = {
  */
 export function createProgram(called = ''): Command {
   const program = new Command('tidelock')
-    .description(
-      'Redis Lua scripting and distributed locks for Node, with the server in the box.',
-    )
+    .description('Redis Lua scripting and distributed locks for Node, with the server in the box.')
     .usage('<command> [options]')
     .version(VERSION, '-V, --version', 'print the version')
     .helpOption('-h, --help', 'show this help')
