@@ -47,6 +47,13 @@ describe.each(ENDS)('a lock that %s', (_, end) => {
     expect(holder.deadline.remainingMs).toBe(0);
   });
 
+  it("isn't revived by an extension that is handled before anything has read the clock", () => {
+    const all = fixture(3);
+    const extension = all.win(all.holder.extension(5_000, false));
+    end(all);
+    expect(all.holder.deadline.extend(extension)).toBe(false);
+  });
+
   it("doesn't insist when its delayed confirmation is contested", () => {
     const all = fixture(3);
     const confirmation = all.holder.confirmation();

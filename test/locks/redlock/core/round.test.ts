@@ -81,6 +81,11 @@ describe('a voting round (one attempt to get a lock from a quorum of instances)'
     expect(applyEvents(ruleOf(3), events).at(-1)).toBe('lost 9: decide release0 release1 release2');
   });
 
+  it.each([DOWN, HELD])('counts no other answer to a raise as a confirmation, such as $kind', (answer) => {
+    const events = [vote(2, DOWN), vote(0, granted(8)), vote(1, granted(9)), raised(0, answer)];
+    expect(applyEvents(ruleOf(3), events).at(-1)).toMatch(/^lost /);
+  });
+
   it('is lost as soon as a quorum is impossible, and releases the lock on every instance', () => {
     expect(applyEvents(ruleOf(3), [vote(0, HELD), vote(1, HELD)])).toEqual([
       'voting 0:',
