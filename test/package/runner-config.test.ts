@@ -55,6 +55,10 @@ it.each([
     'a project that inherits the plugin and opts out',
     { root: 'on', unit: 'none', real: 'off', inherits: true },
   ],
+  [
+    'a project that inherits the opt-out that its sibling overrides',
+    { root: 'off', unit: 'on', real: 'none', inherits: true },
+  ],
 ] as const)('%s keeps its real server, also in its global setup and teardown', async (title, layout) => {
   const root = `vitest-${title.replaceAll(' ', '-')}`;
   mkdirSync(join(APP, root), { recursive: true });

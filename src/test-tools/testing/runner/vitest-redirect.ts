@@ -53,14 +53,13 @@ export function redirectPlugin(): Plugin {
 /** Marks a project that keeps its real servers, even if the root configuration has the plugin. */
 export function optOutPlugin(): Plugin {
   // Vitest doesn't call this hook for the plugins of a root configuration that has projects.
-  return { name: OPT_OUT_PLUGIN, configureVitest: isolateGlobalSetups };
+  return { name: OPT_OUT_PLUGIN, enforce: 'pre', configureVitest: isolateGlobalSetups };
 }
 
+/** The last plugin decides, so that a configuration overrides the one that it extends. Both plugins are `pre` for that. */
 function isCovered(project: Project, vitest: Vitest): boolean {
-  const lists = ({ vite }: Project | Vitest, name: string) =>
-    vite.config.plugins.some((each) => each.name === name);
-  if (lists(project, OPT_OUT_PLUGIN)) return false;
-  return lists(project, REDIRECT_PLUGIN) || lists(vitest, REDIRECT_PLUGIN);
+  const names = [vitest, project].flatMap(({ vite }) => vite.config.plugins.map(({ name }) => name));
+  return names.findLast((name) => name === REDIRECT_PLUGIN || name === OPT_OUT_PLUGIN) === REDIRECT_PLUGIN;
 }
 
 /** Adds or removes the plugin's own setup file. A `tidelock/register` that the user has listed stays. */
