@@ -24,12 +24,15 @@ export async function replay(runner: Runner, { moves, omitsOtherCallers }: Repla
   );
   for (let plan = moves; ; ) {
     const strategy = new ReplayStrategy(runner, plan);
+    const isFirstRun = runner.firstRun === undefined;
     const run = await runner.run(
       { callers, runsOtherCallersLast: false, memoryModel: 'shared', mayReorderSharedConnection: true },
       strategy,
       'report',
     );
     if (strategy.mismatchReason === undefined) return run;
+    // A shared client that a caller connects on first use is only known to be shared from the second run on.
+    if (isFirstRun) continue;
     if (strategy.lateSleepingCaller === undefined) throw new ScheduleMismatch(strategy.mismatchReason);
     // In replay codes from tidelock 0.1, a caller that begins by sleeping is started implicitly at time 0.
     plan = [{ kind: 'start', caller: strategy.lateSleepingCaller }, ...plan];

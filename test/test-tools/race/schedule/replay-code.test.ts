@@ -1,6 +1,6 @@
 /** A replay code runs the schedule that was found, with the same result. */
 import fc from 'fast-check';
-import type { Redis } from 'ioredis';
+import { Redis } from 'ioredis';
 import { expect, it } from 'vitest';
 import { explore, RaceFound } from '../../../../src/race.ts';
 import { messageOf, reserve, oneSeat as setup } from '../../../support/race/reserve.ts';
@@ -84,4 +84,12 @@ it("interleaves a pipeline's commands if the replayed schedule requires it, even
   const log = (name: string) => (redis: Redis) =>
     redis.pipeline().rpush('log', name).rpush('log', name).exec();
   await expect(explore({ clients: [log('a'), log('b')], order: 'abba' })).rejects.toBeInstanceOf(RaceFound);
+});
+
+it('replays a schedule in which a caller is the first to use a shared client', async () => {
+  const redis = new Redis({ host: 'shared.invalid', port: 1, lazyConnect: true });
+  const count = async () => void (await redis.set('n', Number(await redis.get('n')) + 1));
+  const message = await messageOf(explore({ clients: [count, count], order: 'abba' }));
+  redis.disconnect();
+  expect(message).toMatch(/^Race condition: n is 1/);
 });
