@@ -7,6 +7,8 @@ import { afterAll, describe, expect, it } from 'vitest';
 import { explore } from '../../../../src/race.ts';
 import { sampleCases } from '../../../support/effort.ts';
 import { messageOf } from '../../../support/race/reserve.ts';
+import { warningOf } from '../../../support/race/warning.ts';
+import { sleep } from '../applications/application.ts';
 
 const Bull = createRequire(import.meta.url)('bull');
 /** Clients only connect during an exploration, so nothing needs to listen here. */
@@ -81,4 +83,20 @@ it("a race that only shows in a job's result is found", async () => {
   expect(await messageOf(explore({ clients, background: [worker], sharesMemory: false }))).toMatch(
     /^Race condition: result in a job of bull:jobs:\* is "first"/,
   );
+});
+
+it('warns if the jobs never run one at a time, so that there is nothing to compare them with', async () => {
+  const { add, work } = LIBRARIES['Bee-Queue'] as Library;
+  // The worker always takes the second job while the first one sleeps.
+  const job = async () => {
+    await redis.incr('started');
+    await sleep(100);
+  };
+  const warning = await warningOf({
+    setup: async (client) => void [await add(client, {}), await add(client, {})],
+    clients: [async (client) => void (await client.get('started'))],
+    background: [() => work(job, 2)],
+    sharesMemory: false,
+  });
+  expect(warning).toContain('the workers always run several jobs at once');
 });
