@@ -143,6 +143,8 @@ export const CALLS = {
     (client, run) =>
       holdsQuietly(client, run) &&
       client.state.output.hold?.isShared === false &&
+      // The ledger has room for one ticket.
+      run.state.clients.every(({ state }) => !state.output.pending.includes('transfer')) &&
       run.state.ledger.ticket === undefined && { kind: 'transfer', ttlMs: LONG_TTL_MS },
   ),
   adopt: call(

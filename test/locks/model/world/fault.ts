@@ -1,12 +1,12 @@
 /** The faults of servers: crashes, restarts, failovers, and changes to clocks and data. */
 import { createHash } from 'node:crypto';
 import { tokenAt } from '../../invariant/rules.ts';
-import { type Dataset, fieldOf } from '../machine/server.ts';
+import { type Dataset, type Entry, fieldOf } from '../machine/server.ts';
 import { GRACE_MS, LOADED_KEYS, MAX_START_MS, OLD_MASTER_MS } from './assumption.ts';
 import { clockOf, holdersIn, hostKeyOf, hostOf } from './host.ts';
 import { noteOwedLocks } from './invariant.ts';
 import type { Run } from './run.ts';
-import type { ServerProcess } from './state.ts';
+import { dependsOnRecords, type ServerProcess } from './state.ts';
 
 /** The data with which a server comes back: everything, that of its last snapshot, or nothing. */
 export type Memory = 'all' | 'older' | 'none';
@@ -127,10 +127,16 @@ function replace(run: Run, index: number, next: ServerProcess, afterMs = 0): voi
   }
   noteOwedLocks(run, server, server.master);
   if (next.clockMs < server.master.clockMs - GRACE_MS) run.breaks('clock-after-loss');
-  const hasRecord = (key: string) => after.some((entry) => entry.key === key);
+  // Without INFO, only a check leaves a trace in the record.
+  const isTraceable = (record: Entry) =>
+    setting.identity !== 'witness' || fieldOf(record, 'since') !== undefined;
+  const hasRecord = (key: string) => after.some((entry) => entry.key === key && isTraceable(entry));
   // A lock that the old master grants can be the first of its slot.
   const mayLackRecord = (afterMs > 0 && setting.isCluster) || after.length === 0;
-  if (mayLackRecord || before.some(({ key }) => key.includes('lock:record') && !hasRecord(key)))
+  if (
+    mayLackRecord ||
+    before.some((entry) => entry.key.includes('lock:record') && isTraceable(entry) && !hasRecord(entry.key))
+  )
     for (const [client, row] of state.links.entries())
       if (row[index]?.hasAnswered !== true) server.strangers |= 1 << client;
   Object.assign(server, {
@@ -148,7 +154,7 @@ function replace(run: Run, index: number, next: ServerProcess, afterMs = 0): voi
 
 function noteLoss(run: Run, next: ServerProcess): void {
   const { data } = next;
-  const { ledger, clients, servers, nowMs } = run.state;
+  const { ledger, servers, nowMs } = run.state;
   // Without a grace period, nothing gives the clock time to catch up with the tokens.
   const highs = servers.flatMap(({ master }) =>
     master.data.entries.map((entry) => Number(fieldOf(entry, 'high') ?? 0)),
@@ -156,11 +162,7 @@ function noteLoss(run: Run, next: ServerProcess): void {
   const skipsGrace = run.setting.rules.some(({ restart }) => restart === 'nothing' || restart === 'disk');
   if (skipsGrace && tokenAt(clockOf(run.setting, next, nowMs)) < Math.max(...highs))
     run.breaks('clock-after-loss');
-  const isPending = (kind: string) =>
-    clients.some(({ state }) => state.output.pending.some((each) => each === kind));
-  const hasSchedule = ledger.jobAtMs !== undefined;
-  if (hasSchedule || ledger.ticket?.isAdopted === true || isPending('adopt') || ledger.targeted.length > 0)
-    run.breaks('records-survive');
+  if (dependsOnRecords(run.state)) run.breaks('records-survive');
   if (run.setting.libraries.includes('redlock 5')) run.breaks('no-loss-with-redlock');
   const restored = [...new Set([...ledger.restored, ...data.entries.flatMap(holdersIn)])];
   const loss = data.entries.length === 0 && ledger.loss !== 'stale' ? 'empty' : 'stale';

@@ -9,7 +9,15 @@ import { hostKeyOf, hostOf, infoOf, runIdOf } from './host.ts';
 import { checkInvariants, checkScriptCall, isOwedTo } from './invariant.ts';
 import { checkHolders, checkReport, checkRevoked, type Violation } from './property.ts';
 import type { Setting } from './setting.ts';
-import { type Client, copyState, type Link, type Reply, type Server, type State } from './state.ts';
+import {
+  type Client,
+  copyState,
+  dependsOnRecords,
+  type Link,
+  type Reply,
+  type Server,
+  type State,
+} from './state.ts';
 
 /** The next thing that can happen on a connection. */
 export interface Step {
@@ -256,6 +264,7 @@ export class Run {
     const hasMoved = ({ state, status }: Client, other: number) =>
       status !== 'killed' && state.output.hold !== undefined && this.link(other, server).to !== 'old';
     if (this.state.clients.some(hasMoved)) this.breaks('holders-stay');
+    if (dependsOnRecords(this.state)) this.breaks('records-survive');
   }
 
   #enter(client: number, next: ClientState): void {

@@ -206,3 +206,14 @@ function requestKey(request: Request): string {
     ? `${request.number} ${request.script.name} ${request.call.id}`
     : JSON.stringify(request);
 }
+
+/** Whether a schedule, an adoption or a forced release has left a record that no holder would write again. */
+export function dependsOnRecords({ ledger, clients }: State): boolean {
+  const isAdopting = clients.some(({ state }) => state.output.pending.includes('adopt'));
+  return (
+    ledger.jobAtMs !== undefined ||
+    ledger.ticket?.isAdopted === true ||
+    isAdopting ||
+    ledger.targeted.length > 0
+  );
+}
