@@ -46,8 +46,13 @@ export class Latency {
       (each) => timerPolicy.findSleep(each) && !this.#rounds.isLooping(each),
     );
     const ms = timerPolicy.findLatencyMs(sleepers, this.#actors);
-    if (ms === undefined || host.nextTimeoutAtMs <= runtime.clock.elapsedMs + ms) return [];
-    if (this.#listTtls().some(({ ttlMs }) => ttlMs <= ms)) return [];
+    const isPossible =
+      ms !== undefined &&
+      host.nextTimeoutAtMs > runtime.clock.elapsedMs + ms &&
+      this.#listTtls().every(({ ttlMs }) => ttlMs > ms);
+    for (const each of sleepers)
+      if (each.role === 'client' && !each.isFinished) timerPolicy.recordEarlyWakeUp(each, isPossible);
+    if (!isPossible) return [];
     return [
       { kind: 'wait', ms, isLatency: true, polls: sleepers.map((each) => this.#rounds.identifyPoll(each)) },
     ];

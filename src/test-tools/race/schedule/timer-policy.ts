@@ -23,6 +23,8 @@ export class TimerPolicy {
   #includesTrailingWork = false;
   readonly #timeoutDelaysMs = new Set<number>();
   readonly #knownPolls = new Set<string | undefined>();
+  /** For each caller that has slept while another had a step to take, whether it could ever be woken first. */
+  readonly #couldWakeEarly = new Map<number, boolean>();
 
   constructor(stage: RaceRuntime) {
     this.#runtime = stage;
@@ -104,6 +106,18 @@ export class TimerPolicy {
     return [...new Set(delays)]
       .filter((afterMs) => afterMs > 0 && afterMs < waitMs)
       .map((afterMs) => ({ kind: 'start', caller, afterMs }));
+  }
+
+  recordEarlyWakeUp({ index }: Actor, isPossible: boolean): void {
+    if (this.#couldWakeEarly.get(index) !== true) this.#couldWakeEarly.set(index, isPossible);
+  }
+
+  /** Explains why a sleeper never woke between the steps of another caller. */
+  get missedWakeUpWarning(): string | undefined {
+    const [index] = [...this.#couldWakeEarly].find(([, couldWake]) => !couldWake) ?? [];
+    return index === undefined
+      ? undefined
+      : `caller ${callerLetter(index)} was never woken between the steps of another caller, because its sleep outlasts a TTL or a pending timer. Shorten the sleep in this test`;
   }
 
   /** Returns the timer on which an actor sleeps. The timer of one that waits for something else too is a timeout. */

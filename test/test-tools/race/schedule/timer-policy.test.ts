@@ -47,15 +47,15 @@ it("finds a race in which a command takes longer than another caller's short sle
   expect(await messageOf(explore(options))).toMatch(/^Race condition: copy is 10/);
 });
 
-it('never lets a timeout fire or a lock expire because a command is slow', async () => {
+it('never lets a timeout fire or a lock expire because a command is slow, and says what that leaves out', async () => {
   const locked = async (redis: Redis) => {
     while (!(await redis.set('lock', 1, 'PX', 5, 'NX'))) await sleep(10);
     await Promise.race([count(redis), sleep(3).then(() => Promise.reject(new RangeError('timeout')))]);
     await redis.del('lock');
   };
-  expect(await explore({ clients: [locked, locked], sharesMemory: false })).toMatchObject({
-    isComplete: true,
-  });
+  expect(await warningOf({ clients: [locked, locked], sharesMemory: false })).toContain(
+    'its sleep outlasts a TTL',
+  );
 });
 
 describe('a caller that polls', () => {
@@ -89,6 +89,17 @@ describe('a caller that polls', () => {
       RaceFound,
     );
     expect(await explore({ clients: fixed ?? [], sharesMemory: false })).toMatchObject({ isComplete: true });
+  });
+
+  it.each<[string, (redis: Redis) => unknown]>([
+    ['an unrelated key', (redis) => redis.set('seen', 1, 'EX', 1)],
+    ['an unused timeout', () => AbortSignal.timeout(500)],
+  ])("isn't reported as completely checked if its sleep outlasts %s", async (_, begin) => {
+    const racy = async (redis: Redis) => {
+      await begin(redis);
+      return getReport(() => sleep(1_000), 0, false)(redis);
+    };
+    expect(await warningOf({ clients: [racy, racy], sharesMemory: false })).toContain('was never woken');
   });
 
   it('wakes from a sleep that it has unrefed', async () => {
