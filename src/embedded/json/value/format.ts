@@ -38,7 +38,11 @@ class JsonFormatter {
   readonly #layout: JsonLayout;
   readonly #isCompact: boolean;
   readonly #checksHeap: boolean;
+  /** The finished part of a reply. */
   #output = '';
+  /** The finished part of any other text. It stays outside the heap, because a snapshot can't fail for lack of room. */
+  readonly #buffers: Buffer[] = [];
+  #finishedLength = 0;
   #chunk = '';
 
   constructor(layout: JsonLayout, checksRoom: boolean) {
@@ -49,7 +53,9 @@ class JsonFormatter {
 
   format(value: Json): ByteString {
     this.#writeValue(value, 0);
-    return bytes(this.#output + this.#chunk);
+    if (this.#buffers.length === 0) return bytes(this.#output + this.#chunk);
+    // Node stores a string of more than a megabyte outside the heap, too.
+    return bytes(Buffer.concat([...this.#buffers, Buffer.from(this.#chunk, 'latin1')]).latin1Slice());
   }
 
   #writeValue(value: Json, depth: number): void {
@@ -79,11 +85,14 @@ class JsonFormatter {
   }
 
   #write(text: string): void {
-    if (this.#output.length + this.#chunk.length + text.length > MAX_STRING_BYTES) throw REPLY_TOO_LARGE;
+    if (this.#finishedLength + this.#chunk.length + text.length > MAX_STRING_BYTES) throw REPLY_TOO_LARGE;
     this.#chunk += text;
     if (this.#chunk.length < CHUNK_LENGTH) return;
     if (this.#checksHeap && !processMemoryBudget.tryReserve(2 * this.#chunk.length)) throw REPLY_TOO_LARGE;
-    this.#output += Buffer.from(this.#chunk, 'latin1').latin1Slice();
+    const finished = Buffer.from(this.#chunk, 'latin1');
+    if (this.#checksHeap) this.#output += finished.latin1Slice();
+    else this.#buffers.push(finished);
+    this.#finishedLength += finished.length;
     this.#chunk = '';
   }
 }
