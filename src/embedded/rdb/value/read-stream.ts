@@ -18,9 +18,9 @@ type Uint64 = number | bigint;
 const FLAG_DELETED = 1;
 const FLAG_SAME_FIELDS = 2;
 const UINT64_RANGE = 2n ** 64n;
-/** The estimated heap sizes of a decoded consumer, and of a node that is still encoded. */
+/** The estimated heap sizes of a decoded consumer, and of a decoded entry without its strings. */
 const CONSUMER_HEAP_BYTES = 500;
-const ENCODED_NODE_HEAP_BYTES = 250;
+const DECODED_ENTRY_HEAP_BYTES = 250;
 /** A decoded node is about ten times as large as a stored one, so a long stream isn't kept in that form. */
 const MAX_NODES_KEPT_DECODED = 100;
 
@@ -74,8 +74,9 @@ function readNode(reader: RdbReader, isKept: boolean): () => RdbStreamNode {
   if (reader.readLength() !== STREAM_ID_BYTES) throw reader.corruptionError('a stream node has no ID');
   const first = readRawId(reader);
   const content = reader.readStringAsBuffer();
-  reader.reserveHeap?.(isKept ? content.length : ENCODED_NODE_HEAP_BYTES);
   const node = decodeNode(reader, first, content);
+  // A node that isn't kept counts too, because V8 may not collect it before a small heap is full.
+  reader.reserveHeap?.(content.length + node.fields.length * DECODED_ENTRY_HEAP_BYTES);
   return isKept ? () => node : decodeNode.bind(undefined, reader, first, Buffer.from(content));
 }
 
