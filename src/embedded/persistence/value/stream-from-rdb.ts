@@ -4,7 +4,6 @@ import { StreamChunk } from '../../../base/structs/stream-chunk.ts';
 import { compareStreamIds, MIN_STREAM_ID, type StreamId } from '../../../base/structs/stream-id.ts';
 import type { Config } from '../../core/parameter/config.ts';
 import { ConsumerGroup } from '../../keyspace/value/stream/group.ts';
-import type { Nack } from '../../keyspace/value/stream/pending-list.ts';
 import { Stream } from '../../keyspace/value/stream/stream.ts';
 import type { RdbGroup, RdbProducers, RdbStream } from '../../rdb/value/rdb-value.ts';
 import type { ValueResult } from './value-result.ts';
@@ -72,13 +71,9 @@ function groupFromRdb(
     if (group.consumers.get(consumerName) !== undefined) return undefined;
     const consumer = group.addConsumer(consumerName, seenAtMs);
     consumer.activeAtMs = activeAtMs;
-    let last: Nack | undefined;
     for (const { id, deliveredAtMs, deliveryCount } of pending) {
       reserveHeap?.(PENDING_ENTRY_HEAP_BYTES);
-      // V8 allocates each timestamp on the heap. Entries that were added or delivered together can share theirs.
-      const ms = last?.ms === id.ms ? last.ms : id.ms;
-      const atMs = last?.deliveredAtMs === deliveredAtMs ? last.deliveredAtMs : deliveredAtMs;
-      last = group.addPending({ ms, seq: id.seq }, consumer, atMs, deliveryCount);
+      group.addPending(id, consumer, deliveredAtMs, deliveryCount);
     }
   }
   for (const { id, deliveryCount } of unassignedEntries) {

@@ -153,7 +153,7 @@ function claimAll(ctx: Context, claim: ClaimRequest, ids: readonly StreamId[]): 
     if (existing === undefined ? !options.force : !existing.isIdle(claim.minIdleMs, ctx.nowMs())) continue;
     consumer ??= touchConsumer(ctx, claim, claim.consumerName);
     const nack = existing ?? group.addPending(id, consumer, claim.deliveredAtMs);
-    group.assign(nack, consumer, claim.deliveredAtMs);
+    if (existing !== undefined) group.assign(nack, consumer, claim.deliveredAtMs);
     consumer.activeAtMs = ctx.nowMs();
     if (options.deliveryCount !== undefined) nack.deliveryCount = options.deliveryCount;
     else if (!options.justId) nack.incrementDeliveryCount();

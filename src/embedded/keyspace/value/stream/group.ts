@@ -65,10 +65,15 @@ export class ConsumerGroup {
 
   /** Adds an entry to the pending lists. It must not already be pending. */
   addPending(id: StreamId, consumer: Consumer, deliveredAtMs: number, deliveryCount: Uint64 = 1): Nack {
-    const nack = new Nack(id, consumer, deliveredAtMs, deliveryCount);
+    // V8 allocates each timestamp on the heap. Entries that were added or delivered together share theirs, so that they
+    // take no more memory after they have been loaded from a snapshot or an AOF.
+    const last = consumer.pending.last();
+    const ms = last?.ms === id.ms ? last.ms : id.ms;
+    const atMs = last?.deliveredAtMs === deliveredAtMs ? last.deliveredAtMs : deliveredAtMs;
+    const nack = new Nack({ ms, seq: id.seq }, consumer, atMs, deliveryCount);
     this.pending.add(nack);
     consumer.pending.add(nack);
-    this.#setDeliveryTime(nack, deliveredAtMs);
+    this.#setDeliveryTime(nack, atMs);
     return nack;
   }
 

@@ -103,8 +103,11 @@ export class PendingList {
     }
     const index = this.#leafIndexOf(nack);
     const leaf = this.#leaves[index] as Nack[];
-    leaf.splice(lowerBound(leaf, nack), 0, nack);
-    if (leaf.length > MAX_LEAF_LENGTH) this.#leaves.splice(index + 1, 0, leaf.splice(leaf.length >>> 1));
+    // Copies have no spare capacity. That matters for a snapshot, which adds the entries one consumer at a time.
+    const grown = leaf.toSpliced(lowerBound(leaf, nack), 0, nack);
+    const half = grown.length >>> 1;
+    if (grown.length <= MAX_LEAF_LENGTH) this.#leaves[index] = grown;
+    else this.#leaves.splice(index, 1, grown.slice(0, half), grown.slice(half));
   }
 
   /** Removes and returns the entry with this ID, or returns undefined if there is none. */
