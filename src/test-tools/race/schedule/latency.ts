@@ -51,7 +51,8 @@ export class Latency {
       host.nextTimeoutAtMs > runtime.clock.elapsedMs + ms &&
       this.#listTtls().every(({ ttlMs }) => ttlMs > ms);
     for (const each of sleepers)
-      if (each.role === 'client' && !each.isFinished) timerPolicy.recordEarlyWakeUp(each, isPossible);
+      if (each.role === 'client' && !each.isFinished && this.#rounds.mayBeWaiting(each))
+        timerPolicy.recordEarlyWakeUp(each, isPossible);
     if (!isPossible) return [];
     return [
       { kind: 'wait', ms, isLatency: true, polls: sleepers.map((each) => this.#rounds.identifyPoll(each)) },

@@ -74,6 +74,15 @@ export class PollingRounds {
     return `${actor.index} ${texts.filter((text, index) => text !== texts[index - 1])}`;
   }
 
+  /** Whether a sleeper may be waiting for another: its last step changed nothing, and no script has given it a lock. */
+  mayBeWaiting(actor: Actor): boolean {
+    const own = this.#steps.filter((step) => step.actor === actor);
+    const runsScript = ({ operations }: Step) => operations.some(({ name }) => name?.startsWith('eval'));
+    return (
+      own.length > 0 && !own.some((step) => writesToRedis(step) && (step === own.at(-1) || runsScript(step)))
+    );
+  }
+
   /** Whether an actor has taken exactly one step since it last woke. */
   hasTakenOneStep(actor: Actor): boolean {
     return this.#findRepetition(actor)?.steps.length === 1;
