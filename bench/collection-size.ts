@@ -56,7 +56,7 @@ console.log(
   ['', ...SIZES.map((size) => size.toLocaleString('en'))].map((cell) => cell.padStart(12)).join(''),
 );
 for (const [row, name] of ['SCAN', 'RANDOMKEY', 'SRANDMEMBER', 'SPOP', 'HRANDFIELD'].entries()) {
-  const figures = columns.map((column) => (column[row] as number).toFixed(2));
+  const figures = columns.map((column) => column[row]!.toFixed(2));
   console.log([name, ...figures].map((cell) => cell.padStart(12)).join(''));
 }
 process.exit(0);

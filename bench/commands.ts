@@ -77,8 +77,7 @@ async function measureRedisMicros(requests: readonly Request[], runs: number): P
   for (const [, command, usec] of (await client.info('commandstats')).matchAll(
     /cmdstat_([^:]+):.*?usec=(\d+)/g,
   ))
-    if (names.has(String(command).split('|')[0] as string) && command !== 'config|resetstat')
-      micros += Number(usec);
+    if (names.has(String(command).split('|')[0]!) && command !== 'config|resetstat') micros += Number(usec);
   return micros / runs;
 }
 

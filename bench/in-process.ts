@@ -69,8 +69,8 @@ const keys = engine.call('KEYS', 'user:*') as string[];
 const tokenBucketSha = String(engine.call('SCRIPT', 'LOAD', TOKEN_BUCKET));
 console.log('\nThe synchronous API, which has no counterpart in ioredis-mock, per second');
 for (const [what, call] of Object.entries<(index: number) => unknown>({
-  GET: (index) => engine.call('GET', keys[index % keys.length] as string),
-  SET: (index) => engine.call('SET', keys[index % keys.length] as string, VALUE),
+  GET: (index) => engine.call('GET', keys[index % keys.length]!),
+  SET: (index) => engine.call('SET', keys[index % keys.length]!, VALUE),
   'EVALSHA token bucket': (index) => engine.evalsha(tokenBucketSha, ['bucket'], [100, 10, index, 1]),
 })) {
   const perSecond = measureRate(500_000, (count) => {

@@ -96,11 +96,9 @@ const headers = [
   ...ENGINES.map((name) => `${name} ×`),
   '≤ 1 (mean ≤ 0.4)',
 ];
-const widths = headers.map((label, i) =>
-  Math.max(label.length, ...rows.map((row) => (row[i] as string).length)),
-);
+const widths = headers.map((label, i) => Math.max(label.length, ...rows.map((row) => row[i]!.length)));
 const formatRow = (row: readonly string[]): string =>
-  row.map((text, i) => text.padEnd(widths[i] as number)).join('  ');
+  row.map((text, i) => text.padEnd(widths[i]!)).join('  ');
 console.log(`\nLua programs, time relative to Lua 5.1 (lower is better)\n${formatRow(headers)}`);
 console.log(widths.map((width) => '-'.repeat(width)).join('  '));
 for (const row of rows) console.log(formatRow(row));

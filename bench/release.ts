@@ -120,14 +120,7 @@ async function measureAll([first, second]: Pair<string>): Promise<Pair<number>[]
 }
 
 function measureInChildProcess(directories: Pair<string>): Pair<number>[] {
-  const args = [
-    ...process.execArgv,
-    process.argv[1] as string,
-    '--child',
-    '--only',
-    values.only,
-    ...directories,
-  ];
+  const args = [...process.execArgv, process.argv[1]!, '--child', '--only', values.only, ...directories];
   return JSON.parse(execFileSync(process.execPath, args, { encoding: 'utf8' }));
 }
 
@@ -138,7 +131,7 @@ function measureInChildProcess(directories: Pair<string>): Pair<number>[] {
 function measureInBothOrders([ours, other]: Pair<string>): Pair<number>[] {
   const swapped = measureInChildProcess([other, ours]);
   return measureInChildProcess([ours, other]).map(([oursFirst, otherSecond], i) => {
-    const [otherFirst, oursSecond] = swapped[i] as Pair<number>;
+    const [otherFirst, oursSecond] = swapped[i]!;
     return [Math.sqrt(oursFirst * oursSecond), Math.sqrt(otherFirst * otherSecond)];
   });
 }
@@ -151,7 +144,7 @@ function compare(released: string): void {
     writeFileSync(join(other, 'package.json'), '{ "type": "module" }');
     const runs = Array.from({ length: Number(values.runs) }, () => measureInBothOrders(['dist', other]));
     const rows = names.map((label, i): Row => {
-      const [ours, peer] = medianPair(runs.map((run) => run[i] as Pair<number>));
+      const [ours, peer] = medianPair(runs.map((run) => run[i]!));
       return { label, ours, peer, unit: 'µs', peerName: 'other build', better: 'lower', targetRatio: 1.03 };
     });
     printWorst(`Both builds in each of ${2 * runs.length} processes: the worst`, rows, Number(values.worst));

@@ -163,7 +163,7 @@ printTable('Compiling', [
 
 /** The duration of the n-th call of a new script, in microseconds. This is the cost that a test suite sees. */
 function measureNthCallMicros(n: number): number {
-  const { keys, args } = CALLS['token bucket'] as Call;
+  const { keys, args } = CALLS['token bucket']!;
   return median(
     Array.from({ length: 40 }, (_, i) => {
       const script = makeUnique(TOKEN_BUCKET, 1e6 * n + i);

@@ -34,7 +34,7 @@ const REQUESTS_BY_PIPELINE_DEPTH: Readonly<Record<number, number>> = { 1: 60_000
 const KEY_COUNT = 100_000;
 
 function benchmark({ port }: ServerProcess, pipeline: number, argv: readonly string[]): string {
-  const requests = REQUESTS_BY_PIPELINE_DEPTH[pipeline] as number;
+  const requests = REQUESTS_BY_PIPELINE_DEPTH[pipeline]!;
   const numbers = { '-p': port, '-c': 50, '-n': requests, '-P': pipeline, '-r': KEY_COUNT };
   const args = [...Object.entries(numbers).flat().map(String), '--csv', ...argv];
   return execFileSync('redis-benchmark', args, { encoding: 'utf8', stdio: ['ignore', 'pipe', 'ignore'] });
@@ -45,7 +45,7 @@ function measureRequests(server: ServerProcess, pipeline: number, args: readonly
   const last = benchmark(server, pipeline, args).trim().split('\n').at(-1) as string;
   const perSecond = Number(/","([\d.]+)"/.exec(last)?.[1]);
   const cpuSeconds = readProcessUsage(server.pid).cpuSeconds - before;
-  return { perSecond, cpuMicros: (cpuSeconds * 1e6) / (REQUESTS_BY_PIPELINE_DEPTH[pipeline] as number) };
+  return { perSecond, cpuMicros: (cpuSeconds * 1e6) / REQUESTS_BY_PIPELINE_DEPTH[pipeline]! };
 }
 
 function loadScript(server: ServerProcess, script: string): string {
@@ -142,7 +142,7 @@ if (DATA_TYPE_COMMANDS.some(([name]) => /POP|LRANGE/.test(name) && ROW_FILTER.te
       'EVAL',
       FILL_SCRIPT,
       '0',
-      String((RUNS + 2) * (REQUESTS_BY_PIPELINE_DEPTH[16] as number)),
+      String((RUNS + 2) * REQUESTS_BY_PIPELINE_DEPTH[16]!),
     ]);
 for (const [name, argv] of DATA_TYPE_COMMANDS) compare(`-P 16 ${name}`, 16, argv, 1, 1.1);
 compare('-P 16 EVALSHA return 1', 16, ['EVALSHA', scriptShas[0], '0'], 1);

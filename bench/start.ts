@@ -80,7 +80,7 @@ for (let run = 0; run < RUNS; run++) {
 }
 rmSync(directory, { recursive: true });
 
-const shortestMs = (name: string): number => Math.min(...(timesMsByProgram[name] as number[]));
+const shortestMs = (name: string): number => Math.min(...timesMsByProgram[name]!);
 const nodeStartMs = shortestMs('node');
 const firstReplyMs = Math.min(...serverTimings.map((each) => each.firstReplyMs)) - nodeStartMs;
 const scriptMs = Math.min(...serverTimings.map((each) => each.scriptMs));

@@ -25,8 +25,8 @@ function permutation(size: number): Int32Array {
   for (let i = size - 1; i > 0; i--) {
     state = (Math.imul(state, 1103515245) + 12345) & 0x7fffffff;
     const j = state % (i + 1);
-    const kept = order[i] as number;
-    order[i] = order[j] as number;
+    const kept = order[i]!;
+    order[i] = order[j]!;
     order[j] = kept;
   }
   return order;
@@ -64,7 +64,7 @@ function benchKeyspace(): void {
   const keys = Array.from({ length: MILLION }, (_, i) => keyOf(i));
   const again = Array.from({ length: MILLION }, (_, i) => keyOf(i));
   const order = permutation(MILLION);
-  const cold = Array.from(order, (i) => again[i] as ByteString);
+  const cold = Array.from(order, (i) => again[i]!);
   const run = (table: Dict<ByteString> | Map<ByteString, ByteString>): number[] => [
     measureNanos(MILLION, () => {
       for (const key of keys) table.set(key, key);
@@ -101,7 +101,7 @@ function benchKeyspace(): void {
   print(
     'keyspace of 1 M',
     'Map',
-    names.map((name, i) => ({ name, ours: dict[i] as number, peer: map[i] as number })),
+    names.map((name, i) => ({ name, ours: dict[i]!, peer: map[i]! })),
   );
 }
 
@@ -174,8 +174,8 @@ function benchRanked(): void {
   const rows: Row[] = [];
   const row = (name: string, count: number, run: () => void): void =>
     void rows.push({ name, ours: measureNanos(count, run) });
-  const memberOf = (i: number): ByteString => members[i] as ByteString;
-  const scoreOf = (i: number): number => order[i] as number;
+  const memberOf = (i: number): ByteString => members[i]!;
+  const scoreOf = (i: number): number => order[i]!;
   row('insert, scores at random', MILLION, () => {
     for (let i = 0; i < MILLION; i++) tree.insert(scoreOf(i), memberOf(i));
   });
@@ -231,7 +231,7 @@ function benchRing(): void {
   const half = MILLION / 2;
   const item = keyOf(1);
   const places = permutation(MILLION);
-  const at = (i: number): number => places[i] as number;
+  const at = (i: number): number => places[i]!;
   const rows: readonly StepRow[] = [
     ['pushBack', half, () => ring.pushBack(item), () => array.push(item)],
     ['pushFront', half, () => ring.pushFront(item), () => array.unshift(item), 300],
@@ -263,13 +263,13 @@ function benchHeap(): void {
   const row = (name: string, run: () => void): void =>
     void rows.push({ name, ours: measureNanos(MILLION, run) });
   row('set', () => {
-    for (let i = 0; i < MILLION; i++) heap.set(i, order[i] as number);
+    for (let i = 0; i < MILLION; i++) heap.set(i, order[i]!);
   });
   row('renew at random to the end', () => {
-    for (let i = 0; i < MILLION; i++) heap.set(order[i] as number, MILLION + i);
+    for (let i = 0; i < MILLION; i++) heap.set(order[i]!, MILLION + i);
   });
   row('get at random', () => {
-    for (let i = 0; i < MILLION; i++) keepResult(heap.get(order[i] as number));
+    for (let i = 0; i < MILLION; i++) keepResult(heap.get(order[i]!));
   });
   row('set and remove a short-lived one', () => {
     for (let i = 0; i < MILLION; i++) {
@@ -294,7 +294,7 @@ function benchStream(): void {
     for (let i = 0; i < MILLION; i++) log.append(streamId(1_700_000_000_000 + i, 0), fields);
   });
   row('get at random', 200_000, () => {
-    for (let i = 0; i < 200_000; i++) log.get(streamId(1_700_000_000_000 + (order[i] as number), 0));
+    for (let i = 0; i < 200_000; i++) log.get(streamId(1_700_000_000_000 + order[i]!, 0));
   });
   row('append and trim ~ to 1 M', MILLION, () => {
     for (let i = 0; i < MILLION; i++) {

@@ -103,10 +103,7 @@ function typeScriptSources(root: string): Source[] {
  */
 function createProjectWithSources(sources: readonly Source[], count: number): string {
   const project = newProject();
-  const drawn = Array.from(
-    { length: count },
-    (_, i) => sources[Math.floor((i * sources.length) / count)] as Source,
-  );
+  const drawn = Array.from({ length: count }, (_, i) => sources[Math.floor((i * sources.length) / count)]!);
   for (const [i, source] of drawn.entries()) {
     const to = join(project, `${basename(source.root)}-${i - drawn.indexOf(source)}`);
     for (const path of source.paths) cpSync(join(source.root, path), join(to, path));
@@ -146,7 +143,7 @@ function buildRows(
   const kind = { unit: 's', better: 'lower', ...goal } as const;
   return [
     { label, ours: median(ours.slice(1)), peer: median(peer.slice(1)), ...kind },
-    { label: '  its first run', ours: ours[0] as number, peer: peer[0] as number, ...kind },
+    { label: '  its first run', ours: ours[0]!, peer: peer[0]!, ...kind },
   ];
 }
 

@@ -79,6 +79,6 @@ export function createFaults(ms: number, { clients, instances }: { clients: numb
       { kind: 'pause', node: on.client, atMs, forMs: 20 },
       { kind: 'loss', ...on, atMs, forMs: 50, share: 0.1 },
     ] as const;
-    return row[index % row.length] as (typeof row)[number];
+    return row[index % row.length]!;
   });
 }

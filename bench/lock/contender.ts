@@ -108,7 +108,7 @@ const semaphore: Contender = {
       // On one server, its plain mutex is faster.
       const mutex =
         clients.length === 1
-          ? new Mutex(clients[0] as Redis, resource, terms)
+          ? new Mutex(clients[0]!, resource, terms)
           : new RedlockMutex([...clients], resource, terms);
       await mutex.acquire();
       return () => mutex.release();

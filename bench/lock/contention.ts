@@ -45,7 +45,7 @@ async function measureRun(
   const endMs = performance.now() + RUN_MS;
   const work = async (index: number) => {
     while (performance.now() < endMs) {
-      const letGo = await (players[index] as ConnectedLibrary).acquire(resource).catch(() => undefined);
+      const letGo = await players[index]!.acquire(resource).catch(() => undefined);
       if (letGo === undefined) continue;
       if (performance.now() > endMs + GRACE_MS) return void letGo().catch(() => {});
       counts[index] = (counts[index] ?? 0) + 1;

@@ -61,7 +61,7 @@ function formatFigure(value: number): string {
 
 export function median(values: readonly number[]): number {
   const sorted = [...values].sort((a, b) => a - b);
-  return sorted[Math.floor(sorted.length / 2)] as number;
+  return sorted[Math.floor(sorted.length / 2)]!;
 }
 
 /** Returns the operations per second of a synchronous loop: the median of `runs` after one warm-up. */

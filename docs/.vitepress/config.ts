@@ -27,8 +27,7 @@ function sidebar(): DefaultTheme.SidebarItem[] {
 
 export default defineConfig({
   title: 'tidelock',
-  description:
-    'Redis Lua scripting and distributed locks for Node, with the server in the box.',
+  description: 'Redis Lua scripting and distributed locks for Node, with the server in the box.',
   srcDir: '.vitepress/stage',
   outDir: '../site',
   // With relative links, the site works at any path of any static host.

@@ -82,7 +82,7 @@ function tokenize(text: string, field?: string): string[] {
 
 /** Returns the plain text of one field of a section. */
 function extractField(section: Record<string, string>, field: string): string {
-  if (field === 'id' || field === 'title' || field === 'titles') return section[field] as string;
+  if (field === 'id' || field === 'title' || field === 'titles') return section[field]!;
   const patterns: Record<string, RegExp> = {
     summary: /<header>[\s\S]*?<\/header>/g,
     names: /<tr>\s*<td[^>]*>[\s\S]*?<\/td>/g,

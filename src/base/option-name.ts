@@ -58,7 +58,7 @@ function suggestOptionName(
   const meant = isAlias ? name : nearestName(name, [...known, ...Object.keys(aliases)]);
   if (meant === undefined)
     return known.length === 0 ? 'it accepts no options' : `valid options are ${known.join(', ')}`;
-  const ours = known.includes(meant) ? meant : (aliases[meant] as string);
+  const ours = known.includes(meant) ? meant : aliases[meant]!;
   return known.includes(ours) ? `did you mean '${ours}'?` : ours;
 }
 
@@ -120,5 +120,5 @@ function editDistance(from: string, to: string): number {
 }
 
 function at(row: readonly number[], index: number): number {
-  return row[index] as number;
+  return row[index]!;
 }

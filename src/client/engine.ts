@@ -71,7 +71,7 @@ async function withSession<T>(core: Core, use: (connection: AofConnection) => Pr
   const session = core.clients.open({ ...IN_PROCESS_PEER, answer: (reply) => answer(reply) });
   const send: Send = async (args) => {
     const argv = args.map(fromText);
-    const reply = core.executor.execute(session, core.commands.find(argv[0] as ByteString), argv);
+    const reply = core.executor.execute(session, core.commands.find(argv[0]!), argv);
     const problem = core.logSync.beforeReplies?.();
     return toPlainText(problem ?? reply ?? (await new Promise<Reply>((resolve) => (answer = resolve))));
   };

@@ -111,8 +111,8 @@ function encodeRequest(sha1: string, keys: readonly string[], scriptArgs: readon
   const commandArgs = new Array<string>(2 + keys.length + scriptArgs.length);
   commandArgs[0] = sha1;
   commandArgs[1] = String(keys.length);
-  for (let i = 0; i < keys.length; i++) commandArgs[2 + i] = keys[i] as string;
-  for (let i = 0; i < scriptArgs.length; i++) commandArgs[2 + keys.length + i] = scriptArgs[i] as string;
+  for (let i = 0; i < keys.length; i++) commandArgs[2 + i] = keys[i]!;
+  for (let i = 0; i < scriptArgs.length; i++) commandArgs[2 + keys.length + i] = scriptArgs[i]!;
   let resp = encodeArguments(commandArgs, false);
   // RESP lengths are in bytes. Nearly all requests are ASCII, so use the string lengths first, and only encode again
   // with byte lengths if the result contains other characters.
@@ -132,12 +132,10 @@ function encodeArguments(args: readonly string[], countsBytes: boolean): string 
   const parts = new Array<string>(2 * args.length + 2);
   parts[0] = `*${args.length + 1}${ENCODED_COMMAND_NAME}`;
   for (let i = 0; i < args.length; i++) {
-    const arg = args[i] as string;
+    const arg = args[i]!;
     const length = countsBytes ? Buffer.byteLength(arg) : arg.length;
     parts[2 * i + 1] =
-      length < BULK_HEADER_BY_LENGTH.length
-        ? (BULK_HEADER_BY_LENGTH[length] as string)
-        : encodeBulkHeader(length);
+      length < BULK_HEADER_BY_LENGTH.length ? BULK_HEADER_BY_LENGTH[length]! : encodeBulkHeader(length);
     parts[2 * i + 2] = arg;
   }
   parts[2 * args.length + 1] = '\r\n';

@@ -68,7 +68,7 @@ it("the build puts each bundle chunk's dependencies in the same output file, or 
   );
   fc.assert(
     fc.property(arbitrary, fc.subarray(names), (rows, ofServer) => {
-      const drawn = rows.map(({ needs, bytes }, i) => [names[i] as string, chunk(needs, bytes)] as const);
+      const drawn = rows.map(({ needs, bytes }, i) => [names[i]!, chunk(needs, bytes)] as const);
       const chunks = new Map<string, Chunk>([
         ...Object.entries(PARTS),
         ['shared-core', chunk()],

@@ -43,7 +43,7 @@ export class JobProcesses {
     while (performance.now() < endMs) {
       await pause(Math.min(random.random() * MAX_MS_BETWEEN_KILLS, endMs - performance.now()));
       const index = Math.floor(random.random() * PROCESSES);
-      await this.#kill(children[index] as ChildProcess);
+      await this.#kill(children[index]!);
       children[index] = this.#start(PROCESSES + this.#kills++);
     }
     await Promise.all(children.map((child) => this.#kill(child)));

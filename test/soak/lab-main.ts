@@ -31,7 +31,7 @@ async function main(): Promise<number> {
         `${Math.round((acquisitions / spentMs()) * 1000)} per second, no violation within the assumptions, ${outside} runs with one outside them`,
     );
   for (; spentMs() < seconds * 1000 && acquisitions < max; seed++) {
-    const { adapter, planOf } = LOCKS_UNDER_TEST[seed % LOCKS_UNDER_TEST.length] as LockUnderTest;
+    const { adapter, planOf } = LOCKS_UNDER_TEST[seed % LOCKS_UNDER_TEST.length]!;
     const { history, broken } = await lab.run(seed, planOf(seed), adapter);
     if (broken.length > 0) {
       console.log(`${adapter.name}, seed ${seed}: an invariant is broken: ${broken[0]}`);

@@ -17,5 +17,5 @@ export function sampleCases<T>(cases: readonly T[], count: number): readonly T[]
   if (IS_SOAK) return cases;
   const ranks = cases.map((_, index) => createHash('sha1').update(`${SEED} ${index}`).digest('hex'));
   const chosen = new Set(ranks.toSorted().slice(0, count));
-  return cases.filter((_, index) => chosen.has(ranks[index] as string));
+  return cases.filter((_, index) => chosen.has(ranks[index]!));
 }

@@ -28,7 +28,7 @@ export function onlyReExports({ tree }: Source): boolean {
 
 /** The part of src that contains a file, such as `embedded`. An entry point is its own part. */
 export function topLevelDirectoryOf(path: string): string {
-  return path.split('/')[0] as string;
+  return path.split('/')[0]!;
 }
 
 /** The first directory inside a file's part, such as `embedded/core`, or the part if the file is directly in it. */

@@ -63,9 +63,9 @@ describe('programs interleaved on separate VMs', () => {
     const turns: SlicedProgram[] = [];
     while (waiting.length + turns.length > 0) {
       while (turns.length < CONCURRENCY && waiting.length > 0)
-        turns.push(new SlicedProgram(waiting.splice(draw(waiting.length), 1)[0] as Program));
+        turns.push(new SlicedProgram(waiting.splice(draw(waiting.length), 1)[0]!));
       const at = draw(turns.length);
-      const turn = turns[at] as SlicedProgram;
+      const turn = turns[at]!;
       if (!turn.step(draw(MAX_FUEL))) continue;
       turns.splice(at, 1);
       expect(turn.printed, turn.program.name).toBe(turn.program.expected);

@@ -19,7 +19,7 @@ export function hashSlotOf(key: ByteString): number {
   const hashed = hashTagOf(key) ?? key;
   let crc = 0;
   for (let i = 0; i < hashed.length; i++)
-    crc = ((crc << 8) & 0xffff) ^ (CRC16_TABLE[(crc >> 8) ^ hashed.charCodeAt(i)] as number);
+    crc = ((crc << 8) & 0xffff) ^ CRC16_TABLE[(crc >> 8) ^ hashed.charCodeAt(i)]!;
   return crc & (SLOT_COUNT - 1);
 }
 

@@ -32,12 +32,12 @@ export function formatGFast(value: number, precision: number): string | undefine
   if (digits === undefined) return undefined;
   const sign = value < 0 ? '-' : '';
   if (exponent < -4 || exponent >= precision) {
-    const unit = POWERS_OF_TEN[precision - 1] as number;
+    const unit = POWERS_OF_TEN[precision - 1]!;
     const first = Math.floor(digits / unit);
     return `${sign}${first}${formatFraction(digits - first * unit, precision - 1)}${formatExponent(exponent)}`;
   }
   if (exponent < 0) return `${sign}0${formatFraction(digits, places)}`;
-  const unit = POWERS_OF_TEN[places] as number;
+  const unit = POWERS_OF_TEN[places]!;
   const whole = Math.floor(digits / unit);
   return `${sign}${whole}${formatFraction(digits - whole * unit, places)}`;
 }
@@ -54,15 +54,13 @@ export function fitsFastPath(size: number, precision: number): boolean {
 
 /** Returns the significant digits as an integer, or undefined if rounding errors could have changed them. */
 export function roundedDigits(size: number, places: number, precision: number): number | undefined {
-  const scaled =
-    places >= 0 ? size * (POWERS_OF_TEN[places] as number) : size / (POWERS_OF_TEN[-places] as number);
+  const scaled = places >= 0 ? size * POWERS_OF_TEN[places]! : size / POWERS_OF_TEN[-places]!;
   const below = Math.floor(scaled);
   const rest = scaled - below;
   if (rest > 0.49 && rest < 0.51) return undefined;
   const digits = rest < 0.5 ? below : below + 1;
   // The logarithm is rounded too, so near a power of ten there may be one digit too many or too few.
-  const isRight =
-    digits >= (POWERS_OF_TEN[precision - 1] as number) && digits < (POWERS_OF_TEN[precision] as number);
+  const isRight = digits >= POWERS_OF_TEN[precision - 1]! && digits < POWERS_OF_TEN[precision]!;
   return isRight ? digits : undefined;
 }
 

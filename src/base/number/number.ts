@@ -71,7 +71,7 @@ function parseShortDecimal(text: ByteString): number | undefined {
     else return undefined;
   }
   if (digits === 0 || digits > MAX_SAFE_INTEGER_DIGITS || value > Number.MAX_SAFE_INTEGER) return undefined;
-  if (whole >= 0) value /= POWERS_OF_TEN[digits - whole] as number;
+  if (whole >= 0) value /= POWERS_OF_TEN[digits - whole]!;
   return sign === 45 ? -value : value;
 }
 

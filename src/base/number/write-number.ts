@@ -34,7 +34,7 @@ export function writeGFast(
   if (digits === undefined) return undefined;
   let end = start;
   if (value < 0) out[end++] = MINUS_CHAR_CODE;
-  const unit = POWERS_OF_TEN[places] as number;
+  const unit = POWERS_OF_TEN[places]!;
   const whole = Math.floor(digits / unit);
   end = writeSmallInteger(out, end, whole);
   const rest = digits - whole * unit;

@@ -76,8 +76,8 @@ function countBitsInBytes(bytes: Uint8Array, start: number, end: number): number
 function countBitsInWords(words: Int32Array): number {
   let [fours, twos, single, at] = [0, 0, 0, 0];
   for (const last = words.length - 4; at <= last; at += 4) {
-    const [a, b] = [words[at] as number, words[at + 1] as number];
-    const [c, d] = [words[at + 2] as number, words[at + 3] as number];
+    const [a, b] = [words[at]!, words[at + 1]!];
+    const [c, d] = [words[at + 2]!, words[at + 3]!];
     const carried = bitwiseMajority(single, a, b);
     single ^= a ^ b;
     const alsoCarried = bitwiseMajority(single, c, d);
@@ -86,7 +86,7 @@ function countBitsInWords(words: Int32Array): number {
     twos ^= carried ^ alsoCarried;
   }
   let count = 4 * fours + 2 * popCount(twos) + popCount(single);
-  for (; at < words.length; at++) count += popCount(words[at] as number);
+  for (; at < words.length; at++) count += popCount(words[at]!);
   return count;
 }
 
@@ -111,12 +111,7 @@ function skipBytes(bytes: Uint8Array, filler: number, start: number, end: number
 
 /** Returns the bits in which any of the four words starting at `at` differs from `full`. */
 function differingBits(words: Int32Array, at: number, full: number): number {
-  return (
-    ((words[at] as number) ^ full) |
-    ((words[at + 1] as number) ^ full) |
-    ((words[at + 2] as number) ^ full) |
-    ((words[at + 3] as number) ^ full)
-  );
+  return (words[at]! ^ full) | (words[at + 1]! ^ full) | (words[at + 2]! ^ full) | (words[at + 3]! ^ full);
 }
 
 function isAligned(bytes: Uint8Array, position: number): boolean {

@@ -27,7 +27,7 @@ export class ExpiryHeap {
   /** Returns a slot's time, or undefined if it has none. */
   get(slot: number): number | undefined {
     if (slot >= this.#positions.length) return undefined;
-    const position = this.#positions[slot] as number;
+    const position = this.#positions[slot]!;
     return position === 0 ? undefined : this.#expiriesAtMs[position - 1];
   }
 
@@ -38,7 +38,7 @@ export class ExpiryHeap {
   /** Sets or changes the expiry time of a slot. */
   set(slot: number, atMs: number): void {
     if (slot >= this.#positions.length) this.#growPositions(slot);
-    const position = this.#positions[slot] as number;
+    const position = this.#positions[slot]!;
     if (position === 0) {
       if (this.size === this.#slots.length) this.#resize(Math.max(MIN_CAPACITY, this.size * 2));
       this.#siftUp(this.size++, slot, atMs);
@@ -48,12 +48,12 @@ export class ExpiryHeap {
   /** Removes a slot's time. Returns false if it had none. */
   remove(slot: number): boolean {
     if (slot >= this.#positions.length) return false;
-    const position = this.#positions[slot] as number;
+    const position = this.#positions[slot]!;
     if (position === 0) return false;
     this.#positions[slot] = 0;
     const last = --this.size;
     if (position - 1 !== last)
-      this.#insertAndSift(position - 1, this.#slots[last] as number, this.#expiriesAtMs[last] as number);
+      this.#insertAndSift(position - 1, this.#slots[last]!, this.#expiriesAtMs[last]!);
     if (last * 4 < this.#slots.length && this.#slots.length > MIN_CAPACITY)
       this.#resize(this.#slots.length >>> 1);
     return true;
@@ -62,7 +62,7 @@ export class ExpiryHeap {
   /** Call this when a key moves from slot `from` to slot `to`. Slot `to` must not have a time. */
   moveSlot(from: number, to: number): void {
     if (from >= this.#positions.length) return;
-    const position = this.#positions[from] as number;
+    const position = this.#positions[from]!;
     if (position === 0) return;
     this.#positions[from] = 0;
     if (to >= this.#positions.length) this.#growPositions(to);
@@ -72,25 +72,24 @@ export class ExpiryHeap {
 
   /** Returns the slot with the earliest time, or -1 if the heap is empty. */
   peekSlot(): number {
-    return this.size === 0 ? -1 : (this.#slots[0] as number);
+    return this.size === 0 ? -1 : this.#slots[0]!;
   }
 
   /** Returns the slot at a heap position from 0 to size - 1. The positions aren't sorted; this is for random picks. */
   slotAt(position: number): number {
-    return this.#slots[position] as number;
+    return this.#slots[position]!;
   }
 
   /** Returns the earliest time, or Infinity if the heap is empty. */
   peekAtMs(): number {
-    return this.size === 0 ? Number.POSITIVE_INFINITY : (this.#expiriesAtMs[0] as number);
+    return this.size === 0 ? Number.POSITIVE_INFINITY : this.#expiriesAtMs[0]!;
   }
 
   /** Estimates the average time from up to `samples` entries. Returns 0 if the heap is empty. */
   averageExpiryAtMs(samples: number): number {
     const looked = Math.min(samples, this.size);
     let sum = 0;
-    for (let i = 0; i < looked; i++)
-      sum += this.#expiriesAtMs[Math.floor((i * this.size) / looked)] as number;
+    for (let i = 0; i < looked; i++) sum += this.#expiriesAtMs[Math.floor((i * this.size) / looked)]!;
     return looked === 0 ? 0 : sum / looked;
   }
 
@@ -113,8 +112,7 @@ export class ExpiryHeap {
 
   /** Stores an entry at a free position, then moves it up or down to restore the heap order. */
   #insertAndSift(position: number, slot: number, atMs: number): void {
-    if (position > 0 && atMs < (this.#expiriesAtMs[(position - 1) >> 2] as number))
-      this.#siftUp(position, slot, atMs);
+    if (position > 0 && atMs < this.#expiriesAtMs[(position - 1) >> 2]!) this.#siftUp(position, slot, atMs);
     else this.#siftDown(position, slot, atMs);
   }
 
@@ -125,9 +123,9 @@ export class ExpiryHeap {
     let position = from;
     while (position > 0) {
       const parent = (position - 1) >> 2;
-      const parentMs = times[parent] as number;
+      const parentMs = times[parent]!;
       if (parentMs <= atMs) break;
-      const moved = slots[parent] as number;
+      const moved = slots[parent]!;
       times[position] = parentMs;
       slots[position] = moved;
       places[moved] = position + 1;
@@ -146,16 +144,16 @@ export class ExpiryHeap {
     let position = from;
     for (let child = position * 4 + 1; child < size; child = position * 4 + 1) {
       let min = child;
-      let minMs = times[child] as number;
+      let minMs = times[child]!;
       const end = Math.min(child + 4, size);
       for (let other = child + 1; other < end; other++) {
-        const otherMs = times[other] as number;
+        const otherMs = times[other]!;
         if (otherMs >= minMs) continue;
         min = other;
         minMs = otherMs;
       }
       if (minMs >= atMs) break;
-      const moved = slots[min] as number;
+      const moved = slots[min]!;
       times[position] = minMs;
       slots[position] = moved;
       places[moved] = position + 1;

@@ -30,9 +30,9 @@ type Part = LiteralPart | ClassPart;
 export function compileGlob(pattern: ByteString, options: GlobOptions = {}): GlobMatcher {
   if (pattern === '*') return () => true;
   const parts = parse(pattern, options.nocase ?? false);
-  const first = parts[0] as Part;
+  const first = parts[0]!;
   if (parts.length === 1) return (value) => value.length === first.length && first.matchesAt(value, 0);
-  const last = parts[parts.length - 1] as Part;
+  const last = parts[parts.length - 1]!;
   const middle = parts.slice(1, -1);
   const min = Math.max(
     1,
@@ -87,7 +87,7 @@ class ClassPart {
   matchesAt(value: ByteString, at: number): boolean {
     const classes = this.#classes;
     for (let i = 0; i < classes.length; i++) {
-      if ((classes[i] as ByteClass)[value.charCodeAt(at + i)] !== 1) return false;
+      if (classes[i]![value.charCodeAt(at + i)] !== 1) return false;
     }
     return true;
   }
@@ -162,7 +162,7 @@ function parseCharacterClass(pattern: ByteString, start: number, nocase: boolean
       at += 1;
     }
   }
-  if (negated) for (let code = 0; code < 256; code++) byteClass[code] = 1 - (byteClass[code] as number);
+  if (negated) for (let code = 0; code < 256; code++) byteClass[code] = 1 - byteClass[code]!;
   return { byteClass, end: Math.min(at + 1, pattern.length) };
 }
 

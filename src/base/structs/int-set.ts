@@ -99,7 +99,7 @@ export class IntSet {
     let high = values.length;
     while (low < high) {
       const middle = (low + high) >>> 1;
-      if ((values[middle] as WideInt) < wanted) low = middle + 1;
+      if (values[middle]! < wanted) low = middle + 1;
       else high = middle;
     }
     return low;

@@ -80,7 +80,7 @@ export class KeyTable {
 
   /** The key at a slot from 0 to size - 1. */
   keyAt(slot: number): ByteString {
-    return this.#keys[slot] as ByteString;
+    return this.#keys[slot]!;
   }
 
   /** Sizes an empty table for `count` keys, so that it doesn't have to grow while they are added. */
@@ -105,7 +105,7 @@ export class KeyTable {
     const ahead = this.#prefetched;
     if (ahead === undefined) return -1;
     const insertEntry = ahead.indexIfCurrent(key);
-    return insertEntry < 0 ? -1 : (ahead.slots[insertEntry] as number);
+    return insertEntry < 0 ? -1 : ahead.slots[insertEntry]!;
   }
 
   /**
@@ -120,8 +120,7 @@ export class KeyTable {
     const ahead = (this.#prefetched ??= new PrefetchedSlots());
     ahead.beginBatch(keys);
     if (this.#cells.length !== 0) this.#findMany(keys, ahead);
-    else
-      for (let at = 0; at < keys.length; at++) ahead.slots[at] = this.#linearSearch(keys[at] as ByteString);
+    else for (let at = 0; at < keys.length; at++) ahead.slots[at] = this.#linearSearch(keys[at]!);
     return ahead;
   }
 
@@ -131,19 +130,19 @@ export class KeyTable {
    */
   prefetchForRemoval(keys: readonly ByteString[]): PrefetchedSlots {
     let read = 0;
-    for (let at = 0; at < keys.length; at++) read |= (keys[at] as ByteString).charCodeAt(0);
+    for (let at = 0; at < keys.length; at++) read |= keys[at]!.charCodeAt(0);
     const ahead = this.prefetch(keys);
     const cells = this.#cells;
     const hashes = this.#hashes;
     const mask = cells.length - 1;
     const max = Math.min(keys.length, cells.length === 0 ? 0 : this.size);
     // Prefetch the last keys, which will move into the freed slots, and then the cells that follow the removed entries.
-    for (let at = 1; at <= max; at++) read |= cells[(hashes[this.size - at] as number) & mask] as number;
+    for (let at = 1; at <= max; at++) read |= cells[hashes[this.size - at]! & mask]!;
     for (let at = 0; at < max; at++) {
-      const slot = ahead.slots[at] as number;
-      const follower = ((cells[((ahead.hashes[at] as number) + 1) & mask] as number) & mask) - 1;
-      if (slot >= 0) read |= hashes[slot] as number;
-      if (follower >= 0) read |= hashes[follower] as number;
+      const slot = ahead.slots[at]!;
+      const follower = (cells[(ahead.hashes[at]! + 1) & mask]! & mask) - 1;
+      if (slot >= 0) read |= hashes[slot]!;
+      if (follower >= 0) read |= hashes[follower]!;
     }
     ahead.consumeReadResult(read);
     return ahead;
@@ -193,11 +192,11 @@ export class KeyTable {
     const mask = cells.length - 1;
     const seed = this.#seed as HashSeed;
     let used = 0;
-    for (let i = 0; i < added.length; i++) hashes[first + i] = hashKey(added[i] as ByteString, seed);
-    for (let slot = first; slot < end; slot++) used |= cells[(hashes[slot] as number) & mask] as number;
+    for (let i = 0; i < added.length; i++) hashes[first + i] = hashKey(added[i]!, seed);
+    for (let slot = first; slot < end; slot++) used |= cells[hashes[slot]! & mask]!;
     for (let slot = first; slot < end; slot++) {
-      const key = added[slot - first] as ByteString;
-      const hash = hashes[slot] as number;
+      const key = added[slot - first]!;
+      const hash = hashes[slot]!;
       const isHere = (used !== 0 || slot > first) && probe(cells, keys, key, hash) >= 0;
       if (isHere) return slot - first;
       keys.push(key);
@@ -231,7 +230,7 @@ export class KeyTable {
       this.#migrate(keys.length);
       removeEntry(cells, slot, this.#hashes);
       for (let at = 0; at < cells.length; at++) {
-        const cell = cells[at] as number;
+        const cell = cells[at]!;
         if ((cell & (cells.length - 1)) > slot + 1) cells[at] = cell - 1;
       }
       this.#hashes.copyWithin(slot, slot + 1, last + 1);
@@ -287,7 +286,7 @@ export class KeyTable {
       return;
     }
     const grown = new Array<ByteString>(slot + 1);
-    for (let at = 0; at < slot; at++) grown[at] = keys[at] as ByteString;
+    for (let at = 0; at < slot; at++) grown[at] = keys[at]!;
     grown[slot] = key;
     this.#keys = grown;
   }
@@ -310,20 +309,20 @@ export class KeyTable {
     const insertEntry = ahead === undefined ? -1 : ahead.indexIfCurrent(key);
     return ahead === undefined || insertEntry < 0
       ? hashKey(key, this.#seed as HashSeed)
-      : (ahead.hashes[insertEntry] as number);
+      : ahead.hashes[insertEntry]!;
   }
 
   #findMany(keys: readonly ByteString[], { hashes, slots }: PrefetchedSlots): void {
     const cells = this.#cells;
     const mask = cells.length - 1;
     const seed = this.#seed as HashSeed;
-    for (let i = 0; i < keys.length; i++) hashes[i] = hashKey(keys[i] as ByteString, seed);
+    for (let i = 0; i < keys.length; i++) hashes[i] = hashKey(keys[i]!, seed);
     let used = 0;
-    for (let i = 0; i < keys.length; i++) used |= cells[(hashes[i] as number) & mask] as number;
+    for (let i = 0; i < keys.length; i++) used |= cells[hashes[i]! & mask]!;
     if (used === 0) slots.fill(-1);
-    else for (let i = 0; i < keys.length; i++) slots[i] = firstSlotWithHash(cells, hashes[i] as number);
+    else for (let i = 0; i < keys.length; i++) slots[i] = firstSlotWithHash(cells, hashes[i]!);
     for (let i = 0; i < keys.length; i++) {
-      const slot = slots[i] as number;
+      const slot = slots[i]!;
       if (slot >= 0 && this.#keys[slot] !== keys[i]) slots[i] = -1;
     }
   }
@@ -354,7 +353,7 @@ export class KeyTable {
     const cells = this.#cellsOf(slot);
     removeEntry(cells, slot, this.#hashes);
     if (slot !== last) {
-      const hash = this.#hashes[last] as number;
+      const hash = this.#hashes[last]!;
       const cellsOfLast = this.#cellsOf(last);
       if (cells === cellsOfLast) renumberEntry(cells, last, hash, slot);
       else {
@@ -399,7 +398,7 @@ export class KeyTable {
     const all = Math.min(this.#migrationEndSlot, size);
     const end = Math.min(this.#migratedSlotCount + count, all);
     for (let slot = this.#migratedSlotCount; slot < end; slot++)
-      insertEntry(this.#cells, slot, this.#hashes[slot] as number);
+      insertEntry(this.#cells, slot, this.#hashes[slot]!);
     this.#migratedSlotCount = end;
     if (end >= all) this.#oldCells = undefined;
   }
@@ -412,7 +411,7 @@ export class KeyTable {
     this.#cells = new Int32Array(cellCount);
     this.#hashes = new Int32Array(slotCapacityOf(cellCount));
     for (let slot = 0; slot < keys.length; slot++) {
-      const hash = hashKey(keys[slot] as ByteString, seed);
+      const hash = hashKey(keys[slot]!, seed);
       this.#hashes[slot] = hash;
       insertEntry(this.#cells, slot, hash);
     }

@@ -63,8 +63,8 @@ export class PackedEntries {
     const packed = new PackedEntries(first, entries.length, names, Buffer.allocUnsafeSlow(total));
     let start = 0;
     for (let i = 0; i < entries.length; i++) {
-      packed.#write(entries[i] as StreamEntry, start, sizes[i] as number);
-      start += sizes[i] as number;
+      packed.#write(entries[i]!, start, sizes[i]!);
+      start += sizes[i]!;
     }
     return packed;
   }
@@ -112,8 +112,7 @@ export class PackedEntries {
       starts.push(start);
       start += this.#sizeAt(start);
     }
-    for (let i = starts.length - 1; i >= 0; i--)
-      if (!this.#visitAt(starts[i] as number, visitor)) return false;
+    for (let i = starts.length - 1; i >= 0; i--) if (!this.#visitAt(starts[i]!, visitor)) return false;
     return true;
   }
 
@@ -150,7 +149,7 @@ export class PackedEntries {
   }
 
   #sizeAt(start: number): number {
-    return (this.#bytes[start] as number) | ((this.#bytes[start + 1] as number) << 8);
+    return this.#bytes[start]! | (this.#bytes[start + 1]! << 8);
   }
 
   #idAt(start: number): StreamId {
@@ -169,7 +168,7 @@ export class PackedEntries {
     const count = isSame ? this.#sharedFieldNames.length : this.#readVarint();
     const fields: ByteString[] = [];
     for (let i = 0; i < count; i++)
-      fields.push(isSame && i % 2 === 0 ? (this.#sharedFieldNames[i] as ByteString) : this.#readString());
+      fields.push(isSame && i % 2 === 0 ? this.#sharedFieldNames[i]! : this.#readString());
     return fields;
   }
 
@@ -193,7 +192,7 @@ export class PackedEntries {
     if (fields === undefined) return;
     if (!isSame) this.#writeVarint(fields.length);
     for (let i = isSame ? 1 : 0; i < fields.length; i += isSame ? 2 : 1) {
-      const word = fields[i] as ByteString;
+      const word = fields[i]!;
       this.#writeVarint(word.length);
       writeLatin1(content, word, this.#offset);
       this.#offset += word.length;
@@ -208,11 +207,11 @@ export class PackedEntries {
 
   #readVarint(): number {
     const content = this.#bytes;
-    let value = content[this.#offset++] as number;
+    let value = content[this.#offset++]!;
     if (value < 0x80) return value;
     value -= 0x80;
     for (let unit = 0x80; ; unit *= 0x80) {
-      const byte = content[this.#offset++] as number;
+      const byte = content[this.#offset++]!;
       if (byte < 0x80) return value + byte * unit;
       value += (byte - 0x80) * unit;
     }

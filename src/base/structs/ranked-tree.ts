@@ -90,7 +90,7 @@ export class RankedTree {
     for (let height = this.#height; height > 0; height--) {
       const at = childIndexFor(node, score, member);
       rank += prefixSum(node.childEntryCounts, at);
-      node = node.children[at] as RankedNode;
+      node = node.children[at]!;
     }
     this.#foundLeaf = node;
     this.#foundIndex = lowerBound(node, score, member);
@@ -100,7 +100,7 @@ export class RankedTree {
   /** Counts the entries whose score is less than `score`, or also equal to it if `inclusive` is set. */
   countLess(score: number, inclusive = false): number {
     return this.#countWhile((node, at) => {
-      const there = node.scores[at] as number;
+      const there = node.scores[at]!;
       return there < score || (inclusive && there === score);
     });
   }
@@ -108,7 +108,7 @@ export class RankedTree {
   /** Counts the members less than `member`, or also equal to it if `inclusive` is set. All scores must be equal. */
   countMembersLess(member: ByteString, inclusive = false): number {
     return this.#countWhile((node, at) => {
-      const there = node.members[at] as ByteString;
+      const there = node.members[at]!;
       return there < member || (inclusive && there === member);
     });
   }
@@ -146,7 +146,7 @@ export class RankedTree {
       const { scores, members } = leaf;
       for (; at < members.length; at++) {
         if (left-- === 0) return;
-        if (visit(scores[at] as number, members[at] as ByteString) === false) return;
+        if (visit(scores[at]!, members[at]!) === false) return;
       }
       at = 0;
     }
@@ -163,7 +163,7 @@ export class RankedTree {
       const { scores, members } = leaf;
       for (; at >= 0; at--) {
         if (left-- === 0) return;
-        if (visit(scores[at] as number, members[at] as ByteString) === false) return;
+        if (visit(scores[at]!, members[at]!) === false) return;
       }
       leaf = leaf.previous;
       at = leaf === undefined ? 0 : leaf.members.length - 1;
@@ -243,11 +243,11 @@ export class RankedTree {
     for (let height = this.#height; height > 0; height--) {
       const { childEntryCounts } = node;
       let at = 0;
-      for (let count = childEntryCounts[0] as number; left >= count; count = childEntryCounts[at] as number) {
+      for (let count = childEntryCounts[0]!; left >= count; count = childEntryCounts[at]!) {
         left -= count;
         at++;
       }
-      node = node.children[at] as RankedNode;
+      node = node.children[at]!;
     }
     this.#foundLeaf = node;
     this.#foundIndex = left;
@@ -264,7 +264,7 @@ export class RankedTree {
     for (let height = this.#height; height > 0; height--) {
       const at = partitionPoint(node, 1, isBefore) - 1;
       rank += prefixSum(node.childEntryCounts, at);
-      node = node.children[at] as RankedNode;
+      node = node.children[at]!;
     }
     return rank + partitionPoint(node, 0, isBefore);
   }
@@ -279,9 +279,9 @@ export class RankedTree {
       return split(node, 0, splitIndexFor(node, at));
     }
     const at = childIndexFor(node, score, member);
-    const child = node.children[at] as RankedNode;
+    const child = node.children[at]!;
     const upper = this.#insert(child, height - 1, score, member);
-    node.childEntryCounts[at] = (node.childEntryCounts[at] as number) + 1;
+    node.childEntryCounts[at] = node.childEntryCounts[at]! + 1;
     if (upper === undefined) return undefined;
     node.childEntryCounts[at] = countEntries(child, height - 1);
     this.#insertChild(node, at + 1, upper, height - 1);
@@ -292,8 +292,8 @@ export class RankedTree {
 
   /** Inserts `child`, whose height is `height`, into `parent` at index `at`. */
   #insertChild(parent: RankedNode, at: number, child: RankedNode, height: number): void {
-    insertScore(parent.scores, at, child.scores[0] as number);
-    insertInto(parent.members, at, child.members[0] as ByteString);
+    insertScore(parent.scores, at, child.scores[0]!);
+    insertInto(parent.members, at, child.members[0]!);
     insertInto(parent.childEntryCounts, at, countEntries(child, height));
     insertInto(parent.children, at, child);
   }
@@ -307,8 +307,8 @@ export class RankedTree {
       return true;
     }
     const at = childIndexFor(node, score, member);
-    if (!this.#delete(node.children[at] as RankedNode, height - 1, score, member)) return false;
-    node.childEntryCounts[at] = (node.childEntryCounts[at] as number) - 1;
+    if (!this.#delete(node.children[at]!, height - 1, score, member)) return false;
+    node.childEntryCounts[at] = node.childEntryCounts[at]! - 1;
     rebalance(node, at, height);
     return true;
   }
@@ -319,7 +319,7 @@ export class RankedTree {
    */
   #deleteAt(node: RankedNode, height: number, rank: number, visit: RankedVisitor | undefined): void {
     if (height === 0) {
-      if (visit !== undefined) visit(node.scores[rank] as number, node.members[rank] as ByteString);
+      if (visit !== undefined) visit(node.scores[rank]!, node.members[rank]!);
       removeScore(node.scores, rank);
       removeFrom(node.members, rank);
       return;
@@ -327,12 +327,12 @@ export class RankedTree {
     const { childEntryCounts } = node;
     let at = 0;
     let below = rank;
-    for (let count = childEntryCounts[0] as number; below >= count; count = childEntryCounts[at] as number) {
+    for (let count = childEntryCounts[0]!; below >= count; count = childEntryCounts[at]!) {
       below -= count;
       at++;
     }
-    this.#deleteAt(node.children[at] as RankedNode, height - 1, below, visit);
-    childEntryCounts[at] = (childEntryCounts[at] as number) - 1;
+    this.#deleteAt(node.children[at]!, height - 1, below, visit);
+    childEntryCounts[at] = childEntryCounts[at]! - 1;
     rebalance(node, at, height);
   }
 
@@ -351,13 +351,13 @@ export class RankedTree {
     let wholes = 0;
     let firstTouched = -1;
     for (let at = 0; at < node.children.length && passed < to; at++) {
-      const count = node.childEntryCounts[at] as number;
+      const count = node.childEntryCounts[at]!;
       const start = Math.max(from - passed, 0);
       const stop = Math.min(to - passed, count);
       passed += count;
       if (start >= stop) continue;
       if (firstTouched < 0) firstTouched = at;
-      const child = node.children[at] as RankedNode;
+      const child = node.children[at]!;
       if (stop - start === count) {
         unlinkAll(child, height - 1);
         if (wholes++ === 0) firstWhole = at;
@@ -417,7 +417,7 @@ function splitIndexFor(node: RankedNode, grewAt: number): number {
 
 function prefixSum(counts: readonly number[], end: number): number {
   let sum = 0;
-  for (let at = 0; at < end; at++) sum += counts[at] as number;
+  for (let at = 0; at < end; at++) sum += counts[at]!;
   return sum;
 }
 

@@ -52,7 +52,7 @@ export class StreamChunk {
   /** Creates a chunk from an RDB file or a DUMP payload. Deleted entries have undefined `fields`. */
   static from({ ms, seq, fields, masterFields, listpackBytes }: ChunkParts): StreamChunk {
     const chunk = new StreamChunk();
-    chunk.#entries = ms.map((half, at) => ({ id: { ms: half, seq: seq[at] as Uint64 }, fields: fields[at] }));
+    chunk.#entries = ms.map((half, at) => ({ id: { ms: half, seq: seq[at]! }, fields: fields[at] }));
     chunk.liveCount = fields.reduce((count, each) => (each === undefined ? count : count + 1), 0);
     const names = masterFields.flatMap((name) => [name, EMPTY]);
     // Share the first entry's array if possible, as `append` does.
@@ -81,7 +81,7 @@ export class StreamChunk {
   }
 
   idAt(at: number): StreamId {
-    return this.#packed === undefined ? (this.#entries[at] as StreamEntry).id : this.#packed.idAt(at);
+    return this.#packed === undefined ? this.#entries[at]!.id : this.#packed.idAt(at);
   }
 
   /** Returns the fields of an entry, or undefined if it was deleted. */
@@ -91,7 +91,7 @@ export class StreamChunk {
 
   /** Whether this chunk starts after `id`. */
   startsAfter(id: StreamId): boolean {
-    return compareStreamIds(this.#packed?.firstId ?? (this.#entries[0] as StreamEntry).id, id) > 0;
+    return compareStreamIds(this.#packed?.firstId ?? this.#entries[0]!.id, id) > 0;
   }
 
   /** Adds an entry whose id is after all others. */
@@ -133,7 +133,7 @@ export class StreamChunk {
     let high = this.#entries.length;
     while (low < high) {
       const middle = (low + high) >>> 1;
-      if (compareStreamIds((this.#entries[middle] as StreamEntry).id, id) < 0) low = middle + 1;
+      if (compareStreamIds(this.#entries[middle]!.id, id) < 0) low = middle + 1;
       else high = middle;
     }
     return low;
@@ -191,14 +191,14 @@ export class StreamChunk {
 
   #removeAt(at: number): boolean {
     if (this.#packed !== undefined) return this.#packed.remove(at);
-    const entry = this.#entries[at] as StreamEntry;
+    const entry = this.#entries[at]!;
     if (entry.fields === undefined) return false;
     this.#entries[at] = { id: entry.id, fields: undefined };
     return true;
   }
 
   #visitAt(at: number, visitor: StreamVisitor): boolean {
-    const entry = this.#entries[at] as StreamEntry;
+    const entry = this.#entries[at]!;
     return entry.fields === undefined || visitor(entry.id, entry.fields) !== false;
   }
 
@@ -209,14 +209,14 @@ export class StreamChunk {
   #entrySize(id: StreamId, fields: readonly ByteString[]): number {
     const pairs = fields.length / 2;
     const isSame = haveSameFieldNames(fields, this.#masterFields);
-    const first = (this.#entries[0] as StreamEntry).id;
+    const first = this.#entries[0]!.id;
     let size =
       listpackIntegerBytes(0) +
       listpackIntegerBytes(signedDifference(id.ms, first.ms)) +
       listpackIntegerBytes(signedDifference(id.seq, first.seq));
-    for (let at = 1; at < fields.length; at += 2) size += listpackStringBytes(fields[at] as ByteString);
+    for (let at = 1; at < fields.length; at += 2) size += listpackStringBytes(fields[at]!);
     if (isSame) return size + listpackIntegerBytes(pairs + 3);
-    for (let at = 0; at < fields.length; at += 2) size += listpackStringBytes(fields[at] as ByteString);
+    for (let at = 0; at < fields.length; at += 2) size += listpackStringBytes(fields[at]!);
     return size + listpackIntegerBytes(pairs) + listpackIntegerBytes(2 * pairs + 4);
   }
 }
@@ -225,7 +225,7 @@ export class StreamChunk {
 function listpackOverheadBytes(fields: readonly ByteString[]): number {
   let size =
     6 + 1 + listpackIntegerBytes(0) * 2 + listpackIntegerBytes(fields.length / 2) + listpackIntegerBytes(0);
-  for (let at = 0; at < fields.length; at += 2) size += listpackStringBytes(fields[at] as ByteString);
+  for (let at = 0; at < fields.length; at += 2) size += listpackStringBytes(fields[at]!);
   return size;
 }
 

@@ -27,9 +27,7 @@ export function formatTable(
   const rule = widths.map((width) => '-'.repeat(width + 1)).join('|-');
   const line = (cells: readonly string[]): string =>
     cells
-      .map((cell, i) =>
-        i === 0 || i === 4 ? cell.padEnd(widths[i] as number) : cell.padStart(widths[i] as number),
-      )
+      .map((cell, i) => (i === 0 || i === 4 ? cell.padEnd(widths[i]!) : cell.padStart(widths[i]!)))
       .join(' | ');
   const coloured = (cells: readonly string[]): string => {
     const text = line(cells);

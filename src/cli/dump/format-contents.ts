@@ -9,14 +9,10 @@ const COLUMN_HEADERS = ['db', 'type', 'length', 'bytes', 'expires', 'key'] as co
 export function formatContents(contents: Contents, keys: readonly KeySummary[]): string {
   if (keys.length === 0) return formatSummary(contents);
   const rows = [COLUMN_HEADERS, ...keys.map(formatKeyRow)];
-  const widths = COLUMN_HEADERS.map((_, column) =>
-    Math.max(...rows.map((row) => (row[column] as string).length)),
-  );
+  const widths = COLUMN_HEADERS.map((_, column) => Math.max(...rows.map((row) => row[column]!.length)));
   const lines = rows.map((row) =>
     row
-      .map((cell, column) =>
-        column === COLUMN_HEADERS.length - 1 ? cell : cell.padEnd(widths[column] as number),
-      )
+      .map((cell, column) => (column === COLUMN_HEADERS.length - 1 ? cell : cell.padEnd(widths[column]!)))
       .join('  '),
   );
   const isPart = keys.length < contents.keys.length;

@@ -101,7 +101,7 @@ function findMatches(mention: Mention, search: ScriptSearch): readonly Match[] {
   const ids = matches.map(
     ({ script, line }) => `${linesOf(script.source)[line - 1]} ${Object.values(script.originOf(line))}`,
   );
-  return matches.filter((_, i) => ids.indexOf(ids[i] as string) === i);
+  return matches.filter((_, i) => ids.indexOf(ids[i]!) === i);
 }
 
 /** Returns the line of the error, or else the line that registers the function, or the main file's first line of code. */

@@ -45,7 +45,7 @@ export function collectFindings(
   );
   const causes = cases.map(({ shrunk }) => `${shrunk.importance} ${causeOf(shrunk)}`);
   return cases.map(({ file, line, script, shrunk }, i) => {
-    const first = causes.indexOf(causes[i] as string);
+    const first = causes.indexOf(causes[i]!);
     const finding = {
       id: i + 1,
       ...toFinding(shrunk, { file, line }, fileOf),

@@ -15,9 +15,7 @@ function formatTable(rows: readonly (readonly string[])[]): string {
   return rows
     .map((row) =>
       row
-        .map((cell, i) =>
-          i < 2 && i < last ? cell.padStart(widths[i] as number) : cell.padEnd(widths[i] as number),
-        )
+        .map((cell, i) => (i < 2 && i < last ? cell.padStart(widths[i]!) : cell.padEnd(widths[i]!)))
         .join('  ')
         .trimEnd(),
     )

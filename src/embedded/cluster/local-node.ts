@@ -65,7 +65,7 @@ export class LocalNode implements ClusterMembership, BusNode {
     this.state = state;
     this.#bus = bus;
     this.#links = bus.attach(this);
-    this.slotKeys = new SlotKeyIndex(core.keyspace.databases[0] as Database, core.world);
+    this.slotKeys = new SlotKeyIndex(core.keyspace.databases[0]!, core.world);
     this.migrations = new SlotMigrations(this, bus);
     const role = new ReplicationRole(core, bus, state.myself.address);
     this.role = role;
@@ -158,7 +158,7 @@ export class LocalNode implements ClusterMembership, BusNode {
     if (handler === undefined) return setRoutingMode(session.routing, name);
     const args = argv.slice(2);
     if (args.length > (MAX_ARGUMENTS_BY_SUBCOMMAND.get(name) ?? Number.POSITIVE_INFINITY))
-      return subcommandSyntaxError('cluster', argv[1] as ByteString);
+      return subcommandSyntaxError('cluster', argv[1]!);
     const { core, migrations, slotKeys } = this;
     const isConnected = (address: NodeAddress): boolean => this.#links.isConnected(address);
     const outcome = this.runStep((step) =>
@@ -255,7 +255,7 @@ export class LocalNode implements ClusterMembership, BusNode {
   }
 
   #database(): Database {
-    return this.core.keyspace.databases[0] as Database;
+    return this.core.keyspace.databases[0]!;
   }
 
   /**

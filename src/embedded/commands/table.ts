@@ -81,7 +81,7 @@ const PREBUILT_FAMILY_SUMMARIES: readonly FamilySummary[] =
   typeof __COMMAND_FAMILIES__ === 'undefined' ? summarizeFamilies() : JSON.parse(__COMMAND_FAMILIES__);
 
 export const commandTable = new CommandTable(
-  FAMILY_LOADERS.map((load, i) => ({ ...(PREBUILT_FAMILY_SUMMARIES[i] as FamilySummary), load })),
+  FAMILY_LOADERS.map((load, i) => ({ ...PREBUILT_FAMILY_SUMMARIES[i]!, load })),
 );
 
 /** Lists the contents of each family. The build stores the result in `__COMMAND_FAMILIES__`. */

@@ -162,7 +162,7 @@ function runQueue(ctx: Context, queue: readonly QueuedCommand[], replies: Reply[
     // A SCRIPT DEBUG session closes the connection when it ends, so the replies to commands queued after a debugged
     // script are not sent.
     const isSent = !ctx.session.closesAfterReply;
-    const outcome = runQueuedCommand(ctx, queue[replies.length] as QueuedCommand);
+    const outcome = runQueuedCommand(ctx, queue[replies.length]!);
     if (outcome instanceof UnfinishedCommand)
       return outcome.andThen((late) => {
         replies.push(isSent ? (late as Reply) : NO_REPLY);

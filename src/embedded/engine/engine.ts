@@ -598,9 +598,9 @@ export class Engine {
     // request's text.
     const known = typeof request[0] === 'string' ? core.commands.findByExactName(request[0]) : undefined;
     for (let i = known === undefined ? ready : ready || 1; i < request.length; i++)
-      request[i] = encodeArgument(request[i] as CommandArgument);
+      request[i] = encodeArgument(request[i]!);
     const argv = request as ByteString[];
-    const found = known ?? core.commands.find(argv[0] as ByteString);
+    const found = known ?? core.commands.find(argv[0]!);
     const reply = core.executor.execute(this.#session, found, argv) as Reply;
     return core.logSync.beforeReplies === undefined ? reply : (core.logSync.beforeReplies() ?? reply);
   }

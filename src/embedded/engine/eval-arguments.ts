@@ -33,8 +33,8 @@ export function buildEvalArgv(
   argv[0] = name;
   argv[1] = script;
   argv[2] = `${keys.length}`;
-  for (let i = 0; i < keys.length; i++) argv[3 + i] = keys[i] as CommandArgument;
-  for (let i = 0; i < args.length; i++) argv[3 + keys.length + i] = args[i] as CommandArgument;
+  for (let i = 0; i < keys.length; i++) argv[3 + i] = keys[i]!;
+  for (let i = 0; i < args.length; i++) argv[3 + keys.length + i] = args[i]!;
   return argv;
 }
 

@@ -60,20 +60,14 @@ class PendingCall {
       this.fail = reject;
     });
     const peer = { ...SYNCHRONOUS_PEER, answer: (reply: Reply) => this.#settle(reply) };
-    this.#session = new Session(
-      0,
-      peer,
-      core.keyspace.databases[0] as Database,
-      core.identity.startedAtMs,
-      true,
-    );
+    this.#session = new Session(0, peer, core.keyspace.databases[0]!, core.identity.startedAtMs, true);
     this.#session.resp = 3;
     this.#session.scriptRunOptions = { maySuspend: true, limits };
   }
 
   start(argv: readonly ByteString[]): Promise<Reply> {
     const { commands, executor } = this.#core;
-    const reply = executor.execute(this.#session, commands.find(argv[0] as ByteString), argv);
+    const reply = executor.execute(this.#session, commands.find(argv[0]!), argv);
     if (reply !== undefined) this.#settle(reply);
     return this.#replyPromise;
   }

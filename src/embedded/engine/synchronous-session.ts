@@ -11,7 +11,7 @@ export function createSynchronousSession(core: Core): Session {
   const session = new Session(
     0,
     SYNCHRONOUS_PEER,
-    core.keyspace.databases[0] as Session['db'],
+    core.keyspace.databases[0]!,
     core.identity.startedAtMs,
     true,
   );

@@ -144,7 +144,7 @@ export class Database {
     const count = this.#table.addMany(keys);
     for (let i = 0; i < count; i++) {
       const slot = first + i;
-      this.#initialiseSlot(keys[i] as ByteString, slot, values[i] as Value);
+      this.#initialiseSlot(keys[i]!, slot, values[i]!);
       const expiresAtMs = expiriesMs[i];
       if (expiresAtMs !== undefined) this.#expiryHeap.set(slot, expiresAtMs);
       const mark = accessStamps[i];
@@ -169,7 +169,7 @@ export class Database {
     if (slot < 0) this.#insert(key, value);
     else {
       if (this.#host.eventMask !== 0)
-        this.#host.keyOverwritten(this, key, typeOf(this.#values[slot] as Value) !== typeOf(value));
+        this.#host.keyOverwritten(this, key, typeOf(this.#values[slot]!) !== typeOf(value));
       this.#overwrite(slot, value);
       this.#accessStamps.touch(slot, this.#host);
       if (this.#expiryHeap.size > 0 && !keepsTtl) this.#expiryHeap.remove(slot);
@@ -274,7 +274,7 @@ export class Database {
     const stop = Math.max(0, slot - count);
     while (slot > stop) {
       slot--;
-      if (this.#slotUnlessExpired(slot) >= 0) visit(this.#table.keyAt(slot), this.#values[slot] as Value);
+      if (this.#slotUnlessExpired(slot) >= 0) visit(this.#table.keyAt(slot), this.#values[slot]!);
     }
     return Math.min(stop, this.size);
   }
@@ -295,7 +295,7 @@ export class Database {
   *entries(): IterableIterator<[ByteString, Value]> {
     for (let slot = this.size - 1; slot >= 0; slot--) {
       if (this.#isExpired(slot)) continue;
-      yield [this.#table.keyAt(slot), this.#values[slot] as Value];
+      yield [this.#table.keyAt(slot), this.#values[slot]!];
     }
   }
 
@@ -385,7 +385,7 @@ export class Database {
   keyInSlot(slot: number): WalkedKey {
     return {
       key: this.#table.keyAt(slot),
-      value: this.#values[slot] as Value,
+      value: this.#values[slot]!,
       expiresAtMs: this.#expiryHeap.size === 0 ? undefined : this.#expiryHeap.get(slot),
       accessStamp: this.#accessStamps.stampOf(slot),
     };
@@ -476,7 +476,7 @@ export class Database {
 
   #removeAt(slot: number): void {
     if (processMemoryBudget.isLowOnMemory)
-      processMemoryBudget.reportFreed(estimateFreedBytes(this.#values[slot] as Value));
+      processMemoryBudget.reportFreed(estimateFreedBytes(this.#values[slot]!));
     if (this.#host.hasBlockedClients && isStream(this.#values[slot]))
       this.#host.streamRemoved(this, this.#table.keyAt(slot));
     if (this.#snapshotWalk !== undefined) this.#snapshotWalk.slotWalk.beforeSlotChange(slot);

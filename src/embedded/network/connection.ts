@@ -203,7 +203,7 @@ export class Connection implements Peer {
     replyBytes,
   }: Pick<MeasuredCall, 'reply' | 'transaction' | 'replyBytes'>): void {
     const { argv } = this.#decoder;
-    const found = this.#core.commands.find(argv[0] as ByteString);
+    const found = this.#core.commands.find(argv[0]!);
     const command = found?.subcommandNamed?.get(argv[1]?.toLowerCase() ?? '') ?? found;
     if (command === undefined) return;
     const requestBytes = requestSizeBytes(argv);
@@ -300,7 +300,7 @@ export class Connection implements Peer {
       if (!decoder.hasLookahead) this.#prefetcher.prefetch(session.db, decoder.lookAhead());
       if (!decoder.next()) break;
       const { command, argv } = decoder;
-      if (command === undefined && HTTP_REQUEST_MARKERS.has((argv[0] as ByteString).toLowerCase())) {
+      if (command === undefined && HTTP_REQUEST_MARKERS.has(argv[0]!.toLowerCase())) {
         this.close({ flush: false });
         return;
       }

@@ -46,7 +46,7 @@ export class GroupCommit {
     const { beforeReplies } = logSync;
     if (logSync.lastFsyncDurationMs < FAST_FSYNC_THRESHOLD_MS) return false;
     for (; this.#checkedWaitingCount < waiting.length; this.#checkedWaitingCount++)
-      this.#expectedClients.delete(waiting[this.#checkedWaitingCount] as Flushable);
+      this.#expectedClients.delete(waiting[this.#checkedWaitingCount]!);
     if (beforeReplies === undefined || this.#remainingWaitsToSkip > 0) return false;
     if (this.#expectedClients.size <= this.#previousGroupSize * MAX_MISSING_CLIENT_FRACTION) return false;
     const nowMs = world.monotonicMs();

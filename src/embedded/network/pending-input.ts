@@ -35,7 +35,7 @@ export class PendingInput {
   take(): Buffer {
     this.#encodeText();
     const buffers = this.#buffers.splice(0);
-    return buffers.length === 1 ? (buffers[0] as Buffer) : Buffer.concat(buffers);
+    return buffers.length === 1 ? buffers[0]! : Buffer.concat(buffers);
   }
 
   /** Passes all input to the receiver in one piece. */

@@ -42,7 +42,7 @@ function prefetchInCollection(
   key: ByteString,
   requests: readonly Request[],
 ): PrefetchCursor | undefined {
-  const slot = db.prefetch([key]).slots[0] as number;
+  const slot = db.prefetch([key]).slots[0]!;
   const value = slot < 0 ? undefined : db.keyInSlot(slot).value;
   return typeof value === 'object' && elementCount(value) >= MIN_PREFETCH_TABLE_SIZE
     ? value.prefetchElements?.(requests)

@@ -71,7 +71,7 @@ export class TurnQueue {
       while (done < ready.length) ready[done++]?.run();
     } finally {
       // A listener that throws must not stall the other connections.
-      while (done < ready.length) this.add(ready[done++] as Runnable);
+      while (done < ready.length) this.add(ready[done++]!);
     }
   }
 }

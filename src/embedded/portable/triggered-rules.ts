@@ -38,7 +38,7 @@ export interface CommandUse {
 /** Returns the keys in a command's arguments. An unknown command has none. */
 export function keysOf(command: Command | undefined, argv: readonly ByteString[]): readonly ByteString[] {
   const specs = command && resolveSubcommand(command, argv)?.keys;
-  return specs === undefined ? [] : (keyPositions(specs, argv) ?? []).map((at) => argv[at] as ByteString);
+  return specs === undefined ? [] : (keyPositions(specs, argv) ?? []).map((at) => argv[at]!);
 }
 
 /** Whether a command always has exactly one key, as its first argument. */

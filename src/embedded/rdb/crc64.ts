@@ -39,9 +39,9 @@ function createCrcTables(): CrcTables {
   }
   for (let at = 256; at < 256 * SLICE_BYTES; at++) {
     const before = at - 256;
-    const byte = (low[before] as number) & 0xff;
-    low[at] = (((low[before] as number) >>> 8) | ((high[before] as number) << 24)) ^ (low[byte] as number);
-    high[at] = ((high[before] as number) >>> 8) ^ (high[byte] as number);
+    const byte = low[before]! & 0xff;
+    low[at] = ((low[before]! >>> 8) | (high[before]! << 24)) ^ low[byte]!;
+    high[at] = (high[before]! >>> 8) ^ high[byte]!;
   }
   return { high, low };
 }
@@ -58,26 +58,17 @@ export class Crc64 {
     let low = this.#low;
     let at = 0;
     for (; at < whole; at += SLICE_BYTES) {
-      const first = (low ^ (bytes[at] as number)) & 0xff;
-      const second = ((low >>> 8) ^ (bytes[at + 1] as number)) & 0xff;
-      const third = ((low >>> 16) ^ (bytes[at + 2] as number)) & 0xff;
-      const fourth = (low >>> 24) ^ (bytes[at + 3] as number);
-      low =
-        high ^
-        (addLow[768 + first] as number) ^
-        (addLow[512 + second] as number) ^
-        (addLow[256 + third] as number) ^
-        (addLow[fourth] as number);
-      high =
-        (addHigh[768 + first] as number) ^
-        (addHigh[512 + second] as number) ^
-        (addHigh[256 + third] as number) ^
-        (addHigh[fourth] as number);
+      const first = (low ^ bytes[at]!) & 0xff;
+      const second = ((low >>> 8) ^ bytes[at + 1]!) & 0xff;
+      const third = ((low >>> 16) ^ bytes[at + 2]!) & 0xff;
+      const fourth = (low >>> 24) ^ bytes[at + 3]!;
+      low = high ^ addLow[768 + first]! ^ addLow[512 + second]! ^ addLow[256 + third]! ^ addLow[fourth]!;
+      high = addHigh[768 + first]! ^ addHigh[512 + second]! ^ addHigh[256 + third]! ^ addHigh[fourth]!;
     }
     for (; at < bytes.length; at++) {
-      const index = (low ^ (bytes[at] as number)) & 0xff;
-      low = ((low >>> 8) | (high << 24)) ^ (addLow[index] as number);
-      high = (high >>> 8) ^ (addHigh[index] as number);
+      const index = (low ^ bytes[at]!) & 0xff;
+      low = ((low >>> 8) | (high << 24)) ^ addLow[index]!;
+      high = (high >>> 8) ^ addHigh[index]!;
     }
     this.#high = high;
     this.#low = low;

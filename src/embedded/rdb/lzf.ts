@@ -104,12 +104,12 @@ function compressInto(
   let at = 0;
   while (at < last) {
     const slot = hashTableSlotAt(input, at);
-    const candidate = (table[slot] as number) - 1 - inputStartPosition;
+    const candidate = table[slot]! - 1 - inputStartPosition;
     table[slot] = inputStartPosition + at + 1;
     const length = candidate > 0 ? matchLength(input, candidate, at) : 0;
     if (length === 0) {
       if (to >= limit) return 0;
-      output[to++] = input[at++] as number;
+      output[to++] = input[at++]!;
       if (to - run <= MAX_LITERALS) continue;
       run = endLiteralRun(output, run, to);
       to = run + 1;
@@ -126,7 +126,7 @@ function compressInto(
   }
   if (to + 3 > limit) return 0;
   for (; at < input.length; at++) {
-    output[to++] = input[at] as number;
+    output[to++] = input[at]!;
     if (to - run <= MAX_LITERALS) continue;
     run = endLiteralRun(output, run, to);
     to = run + 1;
@@ -136,7 +136,7 @@ function compressInto(
 
 /** Hashes the three bytes at a position to a table slot. */
 function hashTableSlotAt(input: Uint8Array, at: number): number {
-  const three = ((input[at] as number) << 16) | ((input[at + 1] as number) << 8) | (input[at + 2] as number);
+  const three = (input[at]! << 16) | (input[at + 1]! << 8) | input[at + 2]!;
   return ((three >> (24 - TABLE_BITS)) - three * 5) & TABLE_MASK;
 }
 
@@ -192,20 +192,20 @@ export function decompressLzf(input: Uint8Array, length: number): Uint8Array | u
   let at = 0;
   let to = 0;
   while (at < input.length) {
-    const control = input[at++] as number;
+    const control = input[at++]!;
     if (control < MAX_LITERALS) {
       const end = at + control + 1;
       if (end > input.length || to + control + 1 > length) return undefined;
-      while (at < end) output[to++] = input[at++] as number;
+      while (at < end) output[to++] = input[at++]!;
       continue;
     }
     const code = control >> 5;
     const isLong = code === EXTENDED_LENGTH_THRESHOLD;
     if (at + (isLong ? 2 : 1) > input.length) return undefined;
-    const count = code + 2 + (isLong ? (input[at++] as number) : 0);
-    const from = to - ((control & 0x1f) << 8) - 1 - (input[at++] as number);
+    const count = code + 2 + (isLong ? input[at++]! : 0);
+    const from = to - ((control & 0x1f) << 8) - 1 - input[at++]!;
     if (from < 0 || to + count > length) return undefined;
-    for (let i = 0; i < count; i++) output[to + i] = output[from + i] as number;
+    for (let i = 0; i < count; i++) output[to + i] = output[from + i]!;
     to += count;
   }
   return to === length ? output : undefined;

@@ -67,7 +67,7 @@ export class RdbReader {
 
   readByte(): number {
     if (this.#position >= this.#end) this.#throwIncomplete(1);
-    return this.#bytes[this.#position++] as number;
+    return this.#bytes[this.#position++]!;
   }
 
   /** Reads a length-encoded integer. @throws RdbCorruptionError if it is invalid */

@@ -102,9 +102,7 @@ export class Cluster {
       }),
     );
     const states = createInitialStates(planned, parts.world.nowMs());
-    const nodes = states.map(
-      (state, index) => new ClusterNode(engines[index] as ListeningEngine, state, parts),
-    );
+    const nodes = states.map((state, index) => new ClusterNode(engines[index]!, state, parts));
     for (const { local } of nodes) local?.updateRole();
     return new Cluster(nodes, parts);
   }

@@ -73,7 +73,7 @@ function splitIntoSections(body: Buffer, sectionBytes: number): readonly ArraySe
   let valueCount = 0;
   let depth = 0;
   for (let at = 0; at < body.length; at++) {
-    const byte = body[at] as number;
+    const byte = body[at]!;
     if (byte === QUOTE) at = endOfString(body, at + 1);
     else if ((byte | BRACKET_TO_BRACE_BIT) === CLOSE_BRACE) depth--;
     else if ((byte | BRACKET_TO_BRACE_BIT) === OPEN_BRACE) {
@@ -127,7 +127,7 @@ function quoteNumbers(json: Buffer): string {
   let copied = 0;
   for (let at = 0; at < json.length; at++) {
     if (json[at] === QUOTE) at = endOfString(json, at + 1);
-    else if (NUMBER_START_BYTES.includes(json[at] as number)) {
+    else if (NUMBER_START_BYTES.includes(json[at]!)) {
       const start = at;
       while (NUMBER_PART_BYTES.includes(json[at + 1] ?? 0)) at++;
       fragments.push(json.utf8Slice(copied, start), json.latin1Slice(start, at + 1));

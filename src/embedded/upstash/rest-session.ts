@@ -29,7 +29,7 @@ export class RestSession {
   constructor(core: Core) {
     this.#core = core;
     const peer = { ...SILENT_PEER, answer: (reply: Reply) => this.#resolveReply(reply) };
-    const db = core.keyspace.databases[0] as Database;
+    const db = core.keyspace.databases[0]!;
     this.#session = new Session(0, peer, db, core.identity.startedAtMs, true);
     this.#session.isUpstash = true;
   }
@@ -135,5 +135,5 @@ function executeCommand(
   session: Session,
   argv: readonly ByteString[],
 ): Reply | undefined {
-  return executor.execute(session, commands.find(argv[0] as ByteString), argv);
+  return executor.execute(session, commands.find(argv[0]!), argv);
 }

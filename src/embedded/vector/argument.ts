@@ -60,7 +60,7 @@ export function vectorArg(argv: readonly ByteString[], at: number): ParsedVector
   const count = positiveIntegerArg(content, INVALID_VECTOR, argv.length - first);
   const vector = new Float32Array(count);
   for (let i = 0; i < count; i++) {
-    const value = parseDouble(argv[first + i] as ByteString);
+    const value = parseDouble(argv[first + i]!);
     if (value === undefined) throw INVALID_VECTOR;
     vector[i] = value;
   }

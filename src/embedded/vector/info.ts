@@ -87,7 +87,7 @@ export const vlinks = command(
       const elements = linked.map((other) => set.elementAt(other));
       if (!withScores) return elements;
       const distances = set.distancesFrom(index, linked);
-      return new MapReply(elements.flatMap((element, at) => [element, scoreReply(distances[at] as number)]));
+      return new MapReply(elements.flatMap((element, at) => [element, scoreReply(distances[at]!)]));
     });
   },
 );

@@ -143,8 +143,8 @@ function resultsReply(set: VectorSet, { rows, distances }: NearestRows, options:
   const { count, epsilon, withScores, withAttributes, resp } = options;
   const flat: Reply[] = [];
   for (let at = 0; at < Math.min(count, rows.length); at++) {
-    const index = rows[at] as number;
-    const distance = distances[at] as number;
+    const index = rows[at]!;
+    const distance = distances[at]!;
     // As in Redis, EPSILON never excludes a NaN distance, which is stored here as Infinity.
     if (Number.isFinite(distance) && distance / 2 > epsilon) continue;
     flat.push(set.elementAt(index));

@@ -121,11 +121,11 @@ export class VectorSet implements ModuleValue<'vectorset'> {
   }
 
   attributesAt(index: number): ByteString {
-    return this.#attributes[index] as ByteString;
+    return this.#attributes[index]!;
   }
 
   sequenceNumberAt(index: number): number {
-    return this.#sequenceNumbers[index] as number;
+    return this.#sequenceNumbers[index]!;
   }
 
   /** Returns the index of every element, ordered from the oldest element to the newest. */
@@ -140,8 +140,8 @@ export class VectorSet implements ModuleValue<'vectorset'> {
       element: this.elementAt(index),
       raw: this.#vectors.rawBytesOf(index),
       range: this.#vectors.quantizationRangeOf(index),
-      norm: this.#norms[index] as number,
-      sequenceNumber: this.#sequenceNumbers[index] as number,
+      norm: this.#norms[index]!,
+      sequenceNumber: this.#sequenceNumbers[index]!,
       attributes: this.attributesAt(index),
     };
   }
@@ -176,9 +176,8 @@ export class VectorSet implements ModuleValue<'vectorset'> {
   removeAt(index: number): void {
     if (this.attributesAt(index) !== EMPTY) this.#attributeCount--;
     const last = this.#elements.removeAt(index);
-    for (const column of [this.#norms, this.#sequenceNumbers] as number[][])
-      column[index] = column[last] as number;
-    this.#attributes[index] = this.#attributes[last] as ByteString;
+    for (const column of [this.#norms, this.#sequenceNumbers] as number[][]) column[index] = column[last]!;
+    this.#attributes[index] = this.#attributes[last]!;
     for (const column of [this.#norms, this.#sequenceNumbers, this.#attributes]) column.pop();
     this.#graph.remove(index);
   }
@@ -194,7 +193,7 @@ export class VectorSet implements ModuleValue<'vectorset'> {
    */
   vectorAt(index: number): Float32Array {
     const components = this.#vectors.dequantize(index);
-    const length = this.#norms[index] as number;
+    const length = this.#norms[index]!;
     return this.settings.quantization === 'bit'
       ? components
       : components.map((component) => component * length);
@@ -206,7 +205,7 @@ export class VectorSet implements ModuleValue<'vectorset'> {
   search(vector: Float32Array, options: SearchOptions & { readonly isExact: boolean }): NearestRows {
     this.#vectors.setQuery(normalise(this.#project(vector)).components);
     if (options.isExact || this.size <= MAX_LINEAR_SCAN_SIZE)
-      return scanRows(this.#vectors, options, (index) => this.#sequenceNumbers[index] as number);
+      return scanRows(this.#vectors, options, (index) => this.#sequenceNumbers[index]!);
     return this.#graph.search(options);
   }
 

@@ -86,7 +86,7 @@ export class RequestDecoder<C> {
 
   /** The current request's command name and arguments. Never empty after `next` has returned true. */
   get argv(): ByteString[] {
-    return this.#requests[this.#returnedRequestCount - 1] as ByteString[];
+    return this.#requests[this.#returnedRequestCount - 1]!;
   }
 
   /** The command named by `argv[0]`, or undefined if it is unknown. */
@@ -146,7 +146,7 @@ export class RequestDecoder<C> {
   next(): boolean {
     if (this.isUnauthenticated) this.#dropLookahead();
     else if (this.hasLookahead || this.#decodeAhead()) {
-      this.#offset = this.#endOffsets[this.#returnedRequestCount++] as number;
+      this.#offset = this.#endOffsets[this.#returnedRequestCount++]!;
       return true;
     }
     try {
@@ -182,7 +182,7 @@ export class RequestDecoder<C> {
     while (requests.length < MAX_LOOKAHEAD_REQUESTS) {
       const argv = this.#decodeCompleteAt(at, requests.length, before);
       if (argv === undefined) break;
-      at = this.#endOffsets[requests.length] as number;
+      at = this.#endOffsets[requests.length]!;
       requests.push(argv);
       before = argv;
     }
@@ -213,11 +213,11 @@ export class RequestDecoder<C> {
     const end = this.#end;
     let at = start;
     if (at + MIN_REQUEST_BYTES > end || chunk[at] !== STAR) return undefined;
-    let count = (chunk[at + 1] as number) - ZERO;
+    let count = chunk[at + 1]! - ZERO;
     at += 4;
     if (chunk[at - 2] !== CR) {
       if (chunk[at - 1] !== CR) return undefined;
-      const units = (chunk[at - 2] as number) - ZERO;
+      const units = chunk[at - 2]! - ZERO;
       if (units < 0 || units > 9) return undefined;
       count = count * 10 + units;
       at++;
@@ -227,11 +227,11 @@ export class RequestDecoder<C> {
     let command: C | undefined;
     for (let i = 0; i < count; i++) {
       if (at + 4 > end || chunk[at] !== DOLLAR) return undefined;
-      let length = (chunk[at + 1] as number) - ZERO;
+      let length = chunk[at + 1]! - ZERO;
       if (length < 0 || length > 9) return undefined;
       at += 2;
       while (chunk[at] !== CR) {
-        const digit = (chunk[at] as number) - ZERO;
+        const digit = chunk[at]! - ZERO;
         if (digit < 0 || digit > 9 || length === 0) return undefined;
         length = length * 10 + digit;
         if (++at >= end || length > MAX_FAST_ARGUMENT_BYTES) return undefined;
@@ -240,8 +240,8 @@ export class RequestDecoder<C> {
       if (at + length + 2 > end) return undefined;
       if (i > 0)
         argv[i] =
-          i < before.length && matchesAt(before[i] as ByteString, chunk, at, length)
-            ? (before[i] as ByteString)
+          i < before.length && matchesAt(before[i]!, chunk, at, length)
+            ? before[i]!
             : readLatin1(chunk, at, length);
       else {
         const entry = length === 0 ? undefined : this.#commandNames.findInBuffer(chunk, at, length);
@@ -320,7 +320,7 @@ export class RequestDecoder<C> {
 
   #setCurrentRequest(argv: ByteString[]): boolean {
     this.#requests = [argv];
-    this.#commands[0] = this.#commandNames.find(argv[0] as ByteString);
+    this.#commands[0] = this.#commandNames.find(argv[0]!);
     this.#returnedRequestCount = 1;
     return true;
   }

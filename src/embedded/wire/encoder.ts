@@ -102,7 +102,7 @@ export class ReplyWriter {
     const source = this.#buffer;
     const copy = Buffer.allocUnsafe(length);
     if (length > MAX_LOOP_COPY_BYTES) source.copy(copy, 0, 0, length);
-    else for (let i = 0; i < length; i++) copy[i] = source[i] as number;
+    else for (let i = 0; i < length; i++) copy[i] = source[i]!;
     return copy;
   }
 

@@ -39,9 +39,9 @@ export class NameTable<C> {
    * least 1.
    */
   findInBuffer(buffer: Buffer, at: number, length: number): NameEntry<C> | undefined {
-    const first = buffer[at] as number;
-    const middle = buffer[at + (length >> 1)] as number;
-    const last = buffer[at + length - 1] as number;
+    const first = buffer[at]!;
+    const middle = buffer[at + (length >> 1)]!;
+    const last = buffer[at + length - 1]!;
     let entry = this.#buckets[bucketOf(length, first, middle, last)];
     while (entry !== undefined && !matchesAt(entry.charCodes, buffer, at, length)) entry = entry.next;
     return entry;

@@ -105,7 +105,7 @@ export class ReplyDecoder {
         throw new ReplyFormatError(`the reply has a line longer than ${MAX_LINE_BYTES} bytes`);
       return undefined;
     }
-    const type = String.fromCharCode(buffer[this.#offset] as number);
+    const type = String.fromCharCode(buffer[this.#offset]!);
     const line = readLatin1(buffer, this.#offset + 1, lineEnd - this.#offset - 1);
     if ('$=!'.includes(type)) return this.#readBulk(type, parseCount(type, line), lineEnd + 2);
     this.#offset = lineEnd + 2;

@@ -36,12 +36,12 @@ export class RequestWriter {
   writeCommand(argv: readonly ByteString[]): void {
     const count = argv.length;
     let wanted = MAX_HEADER_BYTES;
-    for (let i = 0; i < count; i++) wanted += MAX_HEADER_BYTES + (argv[i] as ByteString).length;
+    for (let i = 0; i < count; i++) wanted += MAX_HEADER_BYTES + argv[i]!.length;
     this.#reserve(wanted);
     const buffer = this.#buffer;
     let at = writeHeader(buffer, this.length, STAR, count);
     for (let i = 0; i < count; i++) {
-      const arg = argv[i] as ByteString;
+      const arg = argv[i]!;
       const { length } = arg;
       at = writeHeader(buffer, at, DOLLAR, length);
       if (length > SHORT_ARGUMENT_LENGTH) buffer.latin1Write(arg, at, length);

@@ -130,8 +130,8 @@ export function statsOf(
   const votesFor = new Set<Client>();
   const votesAgainst = new Map<Client, Error>();
   for (let index = 0; index < replies.length; index++) {
-    const reply = replies[index] as ServerVerdict;
-    const client = clients[index] as Client;
+    const reply = replies[index]!;
+    const client = clients[index]!;
     const error = errorOfVote(reply, resources);
     if (error !== undefined) votesAgainst.set(client, error);
     else if (reply.kind === 'granted' || reply.kind === 'released') votesFor.add(client);

@@ -111,7 +111,7 @@ const ATTEMPTS_DESCRIPTOR: PropertyDescriptor = {
   enumerable: true,
   configurable: true,
   get(this: Lock) {
-    const grant = this[ACQUIRED_STATE_KEY] as AcquiredLockState;
+    const grant = this[ACQUIRED_STATE_KEY]!;
     grant.attempts ??= grant.computeAttempts();
     return grant.attempts;
   },
@@ -122,14 +122,14 @@ const EXPIRATION_DESCRIPTOR: PropertyDescriptor = {
   enumerable: true,
   configurable: true,
   get(this: Lock) {
-    const grant = this[ACQUIRED_STATE_KEY] as AcquiredLockState;
+    const grant = this[ACQUIRED_STATE_KEY]!;
     const { remainingMs, nowMs } = grant.heldLock;
     if (remainingMs > 0) return Math.min(grant.expiration, Math.ceil(nowMs + remainingMs) + 1);
     grant.expiration = Math.min(grant.expiration, nowMs - 1);
     return grant.expiration;
   },
   set(this: Lock, expiration: number) {
-    (this[ACQUIRED_STATE_KEY] as AcquiredLockState).expiration = expiration;
+    this[ACQUIRED_STATE_KEY]!.expiration = expiration;
   },
 };
 

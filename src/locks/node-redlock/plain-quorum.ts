@@ -211,7 +211,7 @@ export function getSharedQuorum(
   for (const client of clients) node = node.next.get(client) ?? addQuorumCacheNode(node, client);
   const { driftFactor, db, restart, quarantineNewServers, tidelockPrefix } = settings;
   for (let i = 0; i < node.quorums.length; i++) {
-    const entry = node.quorums[i] as QuorumCacheNode['quorums'][number];
+    const entry = node.quorums[i]!;
     const isSame = entry.driftFactor === driftFactor && entry.db === db && entry.restart === restart;
     if (
       isSame &&

@@ -214,7 +214,7 @@ export class QuorumLocks {
     round.start(() => {
       if (round.isWon) {
         round.reportRound(request.resources, 1);
-        const channels = [(request.keys[0] as ResourceKeys).channel];
+        const channels = [request.keys[0]!.channel];
         resolve(
           this.#createHeldLock(
             request,
@@ -241,7 +241,7 @@ export class QuorumLocks {
     if (reporter.rounds.hasListeners || reporter.grants.hasListeners) return undefined;
     if (request.options.waitMs === 0) return NO_TURN;
     if (releaseFeed.isActive) {
-      const keys = request.keys[0] as ResourceKeys;
+      const keys = request.keys[0]!;
       if (
         releaseFeed.isOpen(inboxChannelOf(keys, clientId)) ||
         releaseFeed.remainingYieldMs([keys.channel]) > 0
@@ -259,7 +259,7 @@ export class QuorumLocks {
       request: acquireRequest(claim, ttlMs, tokenHints.hintFor(resources)),
       minValidityMs,
       cancellation: signal === undefined ? undefined : cancellations.forSignal(signal),
-      instancesToAsk: instanceSelector.selectFor((keys[0] as ResourceKeys).lock),
+      instancesToAsk: instanceSelector.selectFor(keys[0]!.lock),
       maxReplyWaitMs: replyTimeoutMs(settings, awaitsSlowReplies ? undefined : waitMs),
     });
   }

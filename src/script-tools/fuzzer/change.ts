@@ -238,9 +238,7 @@ function growCollection(scratch: ScratchEngine, key: ByteString, size: number): 
       scratch.send('XADD', key, '*', ...fields);
     return;
   }
-  const { countCommand, readCommand, addCommand, entryArgs } = COMMANDS_BY_COLLECTION_TYPE[
-    type
-  ] as CollectionCommands;
+  const { countCommand, readCommand, addCommand, entryArgs } = COMMANDS_BY_COLLECTION_TYPE[type]!;
   const [member = '', value = ''] = elementsIn(scratch.send(...readCommand(key))) as readonly string[];
   const second = type === 'zset' ? scoreOf(scratch, key, member) : value;
   const [, head = `${member}:`, tail = ''] =

@@ -115,7 +115,7 @@ export class Fuzzer {
     const minimalCall = { ...call, data: usedKeys(call.data, run, scratch) };
     const seed = { script, call, minimalCall, run, faults };
     if (kind === 'failed') {
-      this.#recordCase({ seed, change: { kind: 'recorded' } }, faults[0] as Fault, run);
+      this.#recordCase({ seed, change: { kind: 'recorded' } }, faults[0]!, run);
       return true;
     }
     this.seeds.push(seed);
@@ -185,7 +185,7 @@ export class Fuzzer {
   }
 
   runSequenceTrial({ calls, change }: SequenceTrial): void {
-    const first = calls[0] as RecordedCall;
+    const first = calls[0]!;
     const failure = this.#sequenceReplayer.follow(this.#scratchFor(first), calls, change);
     if (failure === undefined) return;
     const { call, run, faults } = failure;
@@ -362,7 +362,7 @@ function shrinkChange(change: Change, fails: (change: Change) => boolean): Chang
   if (change.kind === 'missing-keys')
     return bisect(change.keys.length, (count) =>
       count === 1
-        ? { kind: 'missing-key', key: change.keys[0] as ByteString }
+        ? { kind: 'missing-key', key: change.keys[0]! }
         : { ...change, keys: change.keys.slice(0, count) },
     );
   if (change.kind !== 'clock') return change;

@@ -86,7 +86,7 @@ class LineProbe implements Probe {
   readonly currentLine = new Int32Array(1);
 
   before({ proto: { chunk, lines, code }, pc, startsLineOrBlock, bindValue }: ProbePoint): string {
-    const op = opOf(code[pc] as number);
+    const op = opOf(code[pc]!);
     const isMarked = startsLineOrBlock || op === OP.CALL || op === OP.TAILCALL || op === OP.RETURN;
     return isMarked && chunk.name.startsWith('@user_')
       ? `${bindValue(this.currentLine)}[0]=${lines[pc]};`
@@ -127,7 +127,7 @@ export class ScratchEngine {
         wrapHost: (host) =>
           withCallOverride(host, (argv, resp, known) => {
             const reply = host.call(argv, resp, known);
-            this.#recordCommand(core.commands.find(argv[0] as ByteString), argv, reply);
+            this.#recordCommand(core.commands.find(argv[0]!), argv, reply);
             return reply;
           }),
         onEnd: (outcome, isStopped) => {
@@ -142,13 +142,13 @@ export class ScratchEngine {
   }
 
   get #db(): Database {
-    return this.engine.core.keyspace.databases[0] as Database;
+    return this.engine.core.keyspace.databases[0]!;
   }
 
   send(...args: readonly (string | number)[]): Reply {
     const { core } = this.engine;
     const argv = args.map((arg) => bytes(String(arg)));
-    return core.executor.execute(this.#session, core.commands.find(argv[0] as ByteString), argv) as Reply;
+    return core.executor.execute(this.#session, core.commands.find(argv[0]!), argv) as Reply;
   }
 
   /** Replaces the data and the time with those of a call. */
@@ -179,8 +179,7 @@ export class ScratchEngine {
     const reply = this.send(...head, keys.length, ...keys, ...args);
     const outcome = this.#outcome as RunOutcome;
     const line =
-      ('error' in outcome ? outcome.error.position?.line : undefined) ??
-      (this.#probe.currentLine[0] as number);
+      ('error' in outcome ? outcome.error.position?.line : undefined) ?? this.#probe.currentLine[0]!;
     return { commands: this.#commands, outcome, line, reply };
   }
 
@@ -230,7 +229,7 @@ export class ScratchEngine {
     for (const key of keys) this.touchedKeys.add(key);
     if (this.#commands.length >= MAX_KEPT_COMMANDS) return;
     const isWrite = isWriteCommand(command, argv) && !(reply instanceof ErrorReply);
-    const line = this.#probe.currentLine[0] as number;
+    const line = this.#probe.currentLine[0]!;
     this.#commands.push({ line, name: command?.name ?? '', argv, keys, isWrite, reply });
   }
 }

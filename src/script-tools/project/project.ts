@@ -135,7 +135,7 @@ export class Project {
   findMatchingScripts(text: string): readonly EmbeddedScript[] {
     const sent = toCompactText(text);
     return this.scripts.filter(
-      (_, i) => matchReceivedScript(this.#scriptPatterns[i] as ScriptPattern, text, sent) !== undefined,
+      (_, i) => matchReceivedScript(this.#scriptPatterns[i]!, text, sent) !== undefined,
     );
   }
 

@@ -87,7 +87,7 @@ function generateImport(all: readonly LuaModule[], kind: ModuleKind): string {
 }
 
 function generateScript(script: LuaModule, format: ModuleFormat): string {
-  const each = script.exports[0] as ExportedFunction;
+  const each = script.exports[0]!;
   const fields = [
     `name: ${toStringLiteral(script.file)},`,
     ...generateParameterFields(each.signature),

@@ -106,7 +106,7 @@ function wrapExec(exec: Command, discard: Command | undefined): Command {
 
 function slotsOf({ keys = [], mask }: Command, argv: readonly ByteString[]): readonly number[] {
   if ((mask & FLAGS.pubsub) !== 0) return [];
-  return keyPositions(keys, argv)?.map((position) => hashSlotOf(argv[position] as ByteString)) ?? [];
+  return keyPositions(keys, argv)?.map((position) => hashSlotOf(argv[position]!)) ?? [];
 }
 
 function isCrossSlot(slots: readonly number[]): boolean {

@@ -88,8 +88,7 @@ TOKEN_BY_KEYWORD.delete('goto');
 /** A token type's text for error messages, without quotes. */
 export function tokenText(token: number): string {
   if (token >= LUA_53_TOKEN_OFFSET) return String.fromCharCode(token - LUA_53_TOKEN_OFFSET);
-  if (token >= FIRST_RESERVED)
-    return TEXT_BY_TOKEN.get(token) ?? (KEYWORDS[token - FIRST_RESERVED] as string);
+  if (token >= FIRST_RESERVED) return TEXT_BY_TOKEN.get(token) ?? KEYWORDS[token - FIRST_RESERVED]!;
   return token < 32 || token === 127 ? `char(${token})` : String.fromCharCode(token);
 }
 
@@ -104,5 +103,5 @@ export const BLOCK_END_TOKENS = new Set<number>([
 
 /** Maps the character code after a backslash to the character that the escape stands for. */
 export const ESCAPED_CHAR_BY_CODE = new Map(
-  [...'abfnrtv'].map((letter, i) => [letter.charCodeAt(0), '\x07\b\f\n\r\t\v'[i] as string]),
+  [...'abfnrtv'].map((letter, i) => [letter.charCodeAt(0), '\x07\b\f\n\r\t\v'[i]!]),
 );

@@ -18,11 +18,11 @@ export interface ArgumentsCode {
 }
 
 export function multiValueStart(writer: CodeWriter): number {
-  return argA(writer.proto.code[writer.pc - 1] as number);
+  return argA(writer.proto.code[writer.pc - 1]!);
 }
 
 export function endsWithVarargs(writer: CodeWriter): boolean {
-  return opOf(writer.proto.code[writer.pc - 1] as number) === OP.VARARG;
+  return opOf(writer.proto.code[writer.pc - 1]!) === OP.VARARG;
 }
 
 export function registerExpressions(writer: CodeWriter, from: number, to: number): string[] {

@@ -194,7 +194,7 @@ export function compileChunk(
     body,
   }) as Factory<LuaFunction>[];
   protos.forEach((proto, i) => {
-    factories.set(proto, compiled[i] as Factory<LuaFunction>);
+    factories.set(proto, compiled[i]!);
   });
   return new CompiledChunk(units, factories);
 }

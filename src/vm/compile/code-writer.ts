@@ -47,7 +47,7 @@ function findCapturedRegisters(proto: Proto): ReadonlySet<number> {
   const captured = new Set<number>();
   for (const word of proto.code) {
     if (opOf(word) !== OP.CLOSURE) continue;
-    for (const { name, inStack, index } of (proto.children[argBx(word)] as Proto).upvalues) {
+    for (const { name, inStack, index } of proto.children[argBx(word)]!.upvalues) {
       if (inStack && name !== ENVIRONMENT_NAME) captured.add(index);
     }
   }

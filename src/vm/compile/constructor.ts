@@ -22,7 +22,7 @@ function findFieldStores(writer: CodeWriter, table: number, count: number): Map<
   const names = new Set<string>();
   const { code } = writer.proto;
   for (let pc = writer.pc + 1; pc < code.length && stores.size < count; pc++) {
-    const instruction = code[pc] as number;
+    const instruction = code[pc]!;
     if (opOf(instruction) !== OP.SETTABLE || argA(instruction) !== table) continue;
     const name = writer.constantStringOf(argB(instruction));
     if (name === undefined || names.has(name)) return undefined;
@@ -50,7 +50,7 @@ export function writeNewTable(writer: CodeWriter, instruction: number): void {
     writer.constructorFieldsByPc.set(pc, {
       fieldNames,
       index,
-      valueIndex: valueIndexes[index] as number,
+      valueIndex: valueIndexes[index]!,
       isCollisionFree,
     });
   });

@@ -33,7 +33,7 @@ function writeTerminator(
 ): void {
   const { terminator } = block;
   const jumpTo = (index: number, jumpPc: number | undefined): void =>
-    writeJump(writer, { from: block, to: blocks[index] as Block, jumpPc });
+    writeJump(writer, { from: block, to: blocks[index]!, jumpPc });
   if (terminator.kind === 'return') return;
   if (terminator.kind === 'go') {
     jumpTo(terminator.to, terminator.jumpPc);

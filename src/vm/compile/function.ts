@@ -95,13 +95,12 @@ function writeNil(writer: CodeWriter, instruction: number): void {
 }
 
 function writeSetListInstruction(writer: CodeWriter, instruction: number): void {
-  const batch =
-    argC(instruction) === 0 ? argAx(writer.proto.code[writer.pc + 1] as number) : argC(instruction);
+  const batch = argC(instruction) === 0 ? argAx(writer.proto.code[writer.pc + 1]!) : argC(instruction);
   writeSetList(writer, instruction, batch);
 }
 
 function writeClosure(writer: CodeWriter, instruction: number): void {
-  const child = writer.proto.children[argBx(instruction)] as Proto;
+  const child = writer.proto.children[argBx(instruction)]!;
   const upvalues = child.upvalues
     .filter(({ name }) => name !== ENVIRONMENT_NAME)
     .map(({ inStack, index }) => (inStack ? `r${index}` : `u${index}`));
@@ -130,8 +129,8 @@ function writeForPreparation(writer: CodeWriter, instruction: number): void {
  * as `x or 2` compiles to such a jump.
  */
 function constantLoopStep(proto: Proto, pc: number): number | undefined {
-  const a = argA(proto.code[pc] as number);
-  const body = pc + 1 + ((proto.code[pc] as number) >>> 14) - 0x1ffff;
+  const a = argA(proto.code[pc]!);
+  const body = pc + 1 + (proto.code[pc]! >>> 14) - 0x1ffff;
   const load = proto.code[body - 2];
   if (load === undefined || opOf(load) !== OP.LOADK || argA(load) !== a + 2) return undefined;
   const before = proto.code[body - 3];
@@ -141,9 +140,8 @@ function constantLoopStep(proto: Proto, pc: number): number | undefined {
 }
 
 function loopCondition(writer: CodeWriter, pc: number): string {
-  const a = argA(writer.proto.code[pc] as number);
-  if (opOf(writer.proto.code[pc] as number) === OP.TFORLOOP)
-    return `${writer.readRegister(a + 1)}!==undefined`;
+  const a = argA(writer.proto.code[pc]!);
+  if (opOf(writer.proto.code[pc]!) === OP.TFORLOOP) return `${writer.readRegister(a + 1)}!==undefined`;
   const [index, limit, stride] = [0, 1, 2].map((i) => writer.readRegister(a + i)) as [string, string, string];
   writer.emit(`${index}=${index}+${stride};`);
   const step = constantLoopStep(writer.proto, pc);
@@ -152,7 +150,7 @@ function loopCondition(writer: CodeWriter, pc: number): string {
 }
 
 function writeTakenBranch(writer: CodeWriter, ending: Terminator & { kind: 'test' | 'loop' }): void {
-  const instruction = writer.proto.code[ending.pc] as number;
+  const instruction = writer.proto.code[ending.pc]!;
   const a = argA(instruction);
   switch (opOf(instruction)) {
     case OP.TESTSET:
@@ -189,7 +187,7 @@ function createStructureHooks(writer: CodeWriter, registers: RegisterFlow | unde
       writer.blockStart = block.start;
       for (writer.pc = block.start; writer.pc < block.end; writer.pc++) {
         if (isProbed) writer.emitProbe(writer.pc);
-        const instruction = code[writer.pc] as number;
+        const instruction = code[writer.pc]!;
         const write = WRITER_BY_OPCODE.get(opOf(instruction));
         if (write === undefined) throw new Error(`no such instruction: ${opOf(instruction)}`);
         write(writer, instruction);
@@ -200,7 +198,7 @@ function createStructureHooks(writer: CodeWriter, registers: RegisterFlow | unde
     writeCondition: (ending) => {
       writer.pc = ending.pc;
       if (ending.kind === 'loop') return loopCondition(writer, ending.pc);
-      return writer.wrapConditionInProbe(testCondition(writer, code[ending.pc] as number));
+      return writer.wrapConditionInProbe(testCondition(writer, code[ending.pc]!));
     },
     writeTakenBranch: (ending) => writeTakenBranch(writer, ending),
   };

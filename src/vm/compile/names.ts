@@ -41,7 +41,7 @@ export class GeneratedNames {
     if (numbers === undefined)
       this.#siteNumbersByProto.set(proto, (numbers = new Int32Array(proto.code.length)));
     if (numbers[pc] === 0) numbers[pc] = this.sites.push(new Site(proto, pc));
-    return siteOrConstantExpression('s', (numbers[pc] as number) - 1);
+    return siteOrConstantExpression('s', numbers[pc]! - 1);
   }
 
   /** Whether the instruction already has a call site. */

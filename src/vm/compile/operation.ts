@@ -84,7 +84,7 @@ export function writeConcat(writer: CodeWriter, instruction: number): void {
   for (let register = argB(instruction); register <= argC(instruction); register++) registers.push(register);
   const texts = registers.map((register) => writer.readRegister(register));
   const guard = texts
-    .filter((_, i) => !writer.isString(registers[i] as number))
+    .filter((_, i) => !writer.isString(registers[i]!))
     .map((text) => `typeof ${text}==='string'`)
     .join('&&');
   const slow = writer.wrapMetamethodCall(

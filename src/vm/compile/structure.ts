@@ -30,7 +30,7 @@ function buildTree(flow: ControlFlow, loopMembers: (header: number) => ReadonlyS
   const outerMerges: number[][] = flow.blocks.map(() => []);
   for (const { index } of flow.blocks) {
     if (!flow.isMerge[index]) continue;
-    const parent = flow.dominators[index] as number;
+    const parent = flow.dominators[index]!;
     const isOutside = flow.isLoopHeader[parent] && !loopMembers(parent).has(index);
     (isOutside ? outerMerges : innerMerges)[parent]?.push(index);
   }
@@ -60,8 +60,8 @@ class StructureWriter {
   writeSubtree(start: number): void {
     for (let index: number | undefined = start; index !== undefined; ) {
       const after: number[] = this.#tree.isLoopHeader[index]
-        ? (this.#tree.outerMerges[index] as number[])
-        : (this.#tree.innerMerges[index] as number[]);
+        ? this.#tree.outerMerges[index]!
+        : this.#tree.innerMerges[index]!;
       index = this.#writeWithinMerges(index, after);
     }
   }
@@ -76,14 +76,14 @@ class StructureWriter {
     else this.#writeNode(index);
     for (let i = 0; i < merges.length; i++) {
       this.#writer.emit('}');
-      if (i < merges.length - 1) this.writeSubtree(merges[i] as number);
+      if (i < merges.length - 1) this.writeSubtree(merges[i]!);
     }
     return merges.at(-1);
   }
 
   #writeLoop(index: number): void {
     this.#writer.emit(`l${index}:for(;;){`);
-    const merges = this.#tree.innerMerges[index] as number[];
+    const merges = this.#tree.innerMerges[index]!;
     for (let i = merges.length - 1; i >= 0; i--) this.#writer.emit(`b${merges[i]}:{`);
     this.#writeNode(index);
     for (const merge of merges) {
@@ -94,7 +94,7 @@ class StructureWriter {
   }
 
   #writeNode(index: number): void {
-    const block = this.#tree.blocks[index] as Block;
+    const block = this.#tree.blocks[index]!;
     this.#hooks.writeBody(block);
     const { terminator } = block;
     if (terminator.kind === 'return') return;
@@ -118,9 +118,9 @@ class StructureWriter {
   }
 
   #writeBranch(from: number, to: number, jump: number | undefined): void {
-    const target = this.#tree.blocks[to] as Block;
+    const target = this.#tree.blocks[to]!;
     writeClose(this.#writer, jump);
-    if (target.reversePostorderIndex <= (this.#tree.blocks[from] as Block).reversePostorderIndex)
+    if (target.reversePostorderIndex <= this.#tree.blocks[from]!.reversePostorderIndex)
       this.#writer.spendFuel(this.#writer.pc - target.start);
     if (to <= from) this.#writer.emit(`continue l${to};`);
     else if (this.#tree.isMerge[to]) this.#writer.emit(`break b${to};`);

@@ -93,7 +93,7 @@ export function setResults(code: FunctionCode, e: Expression, count: number): vo
 
 /** Makes a call or `...` return one value. */
 export function setOneResult(code: FunctionCode, e: Expression): void {
-  if (e.kind === 'call') e.setKind('register', argA(code.instructions[e.info] as number));
+  if (e.kind === 'call') e.setKind('register', argA(code.instructions[e.info]!));
   else if (e.kind === 'varargs') {
     code.setB(e.info, 2);
     e.kind = 'movable';

@@ -110,15 +110,15 @@ export class FunctionCode {
 
   /** `setA`, `setB` and `setC` patch one operand of the instruction at `at`. */
   setA(at: number, a: number): void {
-    this.instructions[at] = withA(this.instructions[at] as number, a);
+    this.instructions[at] = withA(this.instructions[at]!, a);
   }
 
   setB(at: number, b: number): void {
-    this.instructions[at] = withB(this.instructions[at] as number, b);
+    this.instructions[at] = withB(this.instructions[at]!, b);
   }
 
   setC(at: number, c: number): void {
-    this.instructions[at] = withC(this.instructions[at] as number, c);
+    this.instructions[at] = withC(this.instructions[at]!, c);
   }
 
   /** Changes the line of the last instruction. */
@@ -145,7 +145,7 @@ export class FunctionCode {
   }
 
   #mergeLoadNil(from: number, to: number): boolean {
-    const previous = this.instructions[this.nextPc - 1] as number;
+    const previous = this.instructions[this.nextPc - 1]!;
     if (opOf(previous) !== OPCODE.LOADNIL) return false;
     const end = argB(previous);
     if (from < argA(previous) || from > end + 1) return false;
@@ -192,12 +192,12 @@ export class FunctionCode {
 
   /** The next jump in a jump list. */
   #nextJump(jump: number): JumpList {
-    const offset = argSBx(this.instructions[jump] as number);
+    const offset = argSBx(this.instructions[jump]!);
     return offset === END_OF_LIST ? NO_JUMPS : jump + 1 + offset;
   }
 
   #setTarget(jump: number, target: number): void {
-    this.instructions[jump] = withOffset(this.instructions[jump] as number, target - (jump + 1));
+    this.instructions[jump] = withOffset(this.instructions[jump]!, target - (jump + 1));
   }
 
   /** Concatenates two jump lists (luaK_concat). */
@@ -249,13 +249,13 @@ export class FunctionCode {
 
   /** The pc of the test that controls a jump, or of the jump itself if it is unconditional (getjumpcontrol). */
   jumpControlPc(jump: number): number {
-    return jump >= 1 && isTest(this.instructions[jump - 1] as number) ? jump - 1 : jump;
+    return jump >= 1 && isTest(this.instructions[jump - 1]!) ? jump - 1 : jump;
   }
 
   /** Whether any jump in the list doesn't store a value, so that a boolean must be loaded (need_value). */
   needsValue(jumps: JumpList): boolean {
     for (let jump = jumps; jump !== NO_JUMPS; jump = this.#nextJump(jump))
-      if (opOf(this.instructions[this.jumpControlPc(jump)] as number) !== OPCODE.TESTSET) return true;
+      if (opOf(this.instructions[this.jumpControlPc(jump)]!) !== OPCODE.TESTSET) return true;
     return false;
   }
 
@@ -271,7 +271,7 @@ export class FunctionCode {
    */
   setTestRegister(jump: number, register: number): boolean {
     const at = this.jumpControlPc(jump);
-    const test = this.instructions[at] as number;
+    const test = this.instructions[at]!;
     if (opOf(test) !== OPCODE.TESTSET) return false;
     const isMoved = register !== NO_REGISTER && register !== argB(test);
     this.instructions[at] = isMoved

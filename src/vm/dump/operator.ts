@@ -96,7 +96,7 @@ function emitTestAndJump(code: FunctionCode, test: number): JumpList {
 /** Emits a jump that is taken if the value's truthiness equals `truth` (jumponcond). */
 function jumpOnCondition(code: FunctionCode, e: Expression, truth: 0 | 1): JumpList {
   if (e.kind === 'movable') {
-    const instruction = code.instructions[e.info] as number;
+    const instruction = code.instructions[e.info]!;
     if (opOf(instruction) === OPCODE.NOT) {
       code.removeLastInstruction();
       return emitTestAndJump(code, encodeABC(OPCODE.TEST, argB(instruction), 0, 1 - truth));
@@ -109,7 +109,7 @@ function jumpOnCondition(code: FunctionCode, e: Expression, truth: 0 | 1): JumpL
 
 function invertJump(code: FunctionCode, comparison: Expression): void {
   const test = code.jumpControlPc(comparison.info);
-  code.setA(test, 1 - argA(code.instructions[test] as number));
+  code.setA(test, 1 - argA(code.instructions[test]!));
 }
 
 /** Emits code that falls through if the expression is true, and jumps if it is false (luaK_goiftrue). */
@@ -193,7 +193,7 @@ function emitComparison(
 /** Merges `a .. b .. c` into a single CONCAT. */
 function emitConcat(code: FunctionCode, a: Expression, b: Expression): void {
   toValue(code, b);
-  if (b.kind === 'movable' && opOf(code.instructions[b.info] as number) === OPCODE.CONCAT) {
+  if (b.kind === 'movable' && opOf(code.instructions[b.info]!) === OPCODE.CONCAT) {
     freeExpression(code, a);
     code.setB(b.info, a.info);
     a.setKind('movable', b.info);

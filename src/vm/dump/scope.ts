@@ -37,7 +37,7 @@ export class Scope {
   activateLocals(count: number): void {
     const { locals, nextPc, activeLocals } = this.code;
     for (let i = 0; i < count; i++) {
-      const local = locals[this.#activatedCount++] as Local;
+      const local = locals[this.#activatedCount++]!;
       local.start = nextPc;
       activeLocals.push(local);
     }

@@ -300,7 +300,7 @@ class StatementReader {
     if (last.hasMultipleResults) {
       setResults(code, last, ALL_RESULTS);
       if (last.kind === 'call' && count === 1)
-        code.instructions[last.info] = withOpcode(code.instructions[last.info] as number, OPCODE.TAILCALL);
+        code.instructions[last.info] = withOpcode(code.instructions[last.info]!, OPCODE.TAILCALL);
       code.emitABC(OPCODE.RETURN, code.activeLocals.length, 0, 0);
     } else if (count === 1) code.emitABC(OPCODE.RETURN, toAnyRegister(code, last), 2, 0);
     else {

@@ -171,7 +171,7 @@ class LevelCollector<Site extends CallLocation> {
   ): 'over' | 'more' {
     for (let i = 0; i < frames.length; i++) {
       if (this.levels.length >= max) return 'more';
-      const frame = frames[i] as NodeJS.CallSite;
+      const frame = frames[i]!;
       const name = frame.getFunctionName() ?? '';
       if (HANDLER_FRAME_NAMES.has(name)) {
         const failed = handled?.stack;
@@ -224,7 +224,7 @@ class LevelCollector<Site extends CallLocation> {
    * because C Lua would have discarded its frame.
    */
   #addLuaLevel(site: Site): void {
-    const isLost = this.#lastLevelKind === 'lua' && opOf(site.proto.code[site.pc] as number) === OP.TAILCALL;
+    const isLost = this.#lastLevelKind === 'lua' && opOf(site.proto.code[site.pc]!) === OP.TAILCALL;
     this.levels.push(isLost ? undefined : site);
     this.#lastLevelKind = 'lua';
   }

@@ -109,7 +109,7 @@ export class Frame implements InterpretedCall {
 
   /** Executes the JMP at `at`, which is the current instruction or the one after the current test. */
   executeJumpAt(at: number): void {
-    const word = this.proto.code[at] as number;
+    const word = this.proto.code[at]!;
     if (argA(word) !== 0) this.#closeUpvalues(argA(word) - 1);
     this.goTo(at + 1 + argSBx(word));
   }
@@ -119,7 +119,7 @@ export class Frame implements InterpretedCall {
    * instruction at the end, so a forward jump can start an iteration too.
    */
   goTo(target: number): void {
-    const op = opOf(this.proto.code[target] as number);
+    const op = opOf(this.proto.code[target]!);
     const isTurn =
       target <= this.pc ||
       op === OP.FORLOOP ||
@@ -137,7 +137,7 @@ export class Frame implements InterpretedCall {
 
   /** The first instruction of the body of a generic `for`. */
   #loopBodyStart(call: number): number {
-    return call + 2 + argSBx(this.proto.code[call + 1] as number);
+    return call + 2 + argSBx(this.proto.code[call + 1]!);
   }
 
   /**

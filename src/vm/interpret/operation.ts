@@ -39,10 +39,7 @@ export const OPERATIONS: readonly Operation[] = indexByOpcode([
   [OP.LOADK, (frame, instruction) => frame.set(argA(instruction), frame.proto.constants[argBx(instruction)])],
   [OP.LOADBOOL, loadBoolean],
   [OP.LOADNIL, loadNil],
-  [
-    OP.GETUPVAL,
-    (frame, instruction) => frame.set(argA(instruction), (frame.upvalues[argB(instruction)] as Box).v),
-  ],
+  [OP.GETUPVAL, (frame, instruction) => frame.set(argA(instruction), frame.upvalues[argB(instruction)]!.v)],
   [OP.SETUPVAL, setUpvalue],
   [
     OP.GETTABUP,
@@ -110,7 +107,7 @@ function indexByOpcode(operations: readonly (readonly [number, Operation])[]): r
 
 /** Returns the next instruction, an EXTRAARG that holds an operand of the current instruction. */
 function readExtraArg({ proto, pc }: Frame): number {
-  return proto.code[pc + 1] as number;
+  return proto.code[pc + 1]!;
 }
 
 function loadBoolean(frame: Frame, instruction: number): void {
@@ -123,7 +120,7 @@ function loadNil(frame: Frame, instruction: number): void {
 }
 
 function setUpvalue(frame: Frame, instruction: number): void {
-  (frame.upvalues[argB(instruction)] as Box).v = frame.get(argA(instruction));
+  frame.upvalues[argB(instruction)]!.v = frame.get(argA(instruction));
 }
 
 function readIndexed(frame: Frame, object: LuaValue, operand: number): LuaValue {
@@ -354,10 +351,10 @@ function setListOperation(frame: Frame, instruction: number): void {
 }
 
 function makeClosure(frame: Frame, instruction: number): void {
-  const child = frame.proto.children[argBx(instruction)] as Proto;
+  const child = frame.proto.children[argBx(instruction)]!;
   const captured = child.upvalues
     .filter(({ name }) => name !== ENVIRONMENT_NAME)
-    .map(({ inStack, index }) => (inStack ? frame.box(index) : (frame.upvalues[index] as Box)));
+    .map(({ inStack, index }) => (inStack ? frame.box(index) : frame.upvalues[index]!));
   frame.set(argA(instruction), frame.loadedFunction.closure(child, captured));
 }
 
@@ -379,8 +376,8 @@ export function interpret(frame: Frame): LuaResult {
   recorder.interpretedCallDepth++;
   try {
     while (!frame.isFinished) {
-      const instruction = code[++frame.pc] as number;
-      (OPERATIONS[opOf(instruction)] as Operation)(frame, instruction);
+      const instruction = code[++frame.pc]!;
+      OPERATIONS[opOf(instruction)]!(frame, instruction);
     }
   } finally {
     recorder.innermostInterpretedCall = frame.outerCall;

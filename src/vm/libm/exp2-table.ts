@@ -70,7 +70,7 @@ const powersOfTwo = new Float64Array(2 * EXPONENT_BIAS);
 
 /** x × 2^exponent, rounded once (C's ldexp). The exponent must be within ±2000. */
 export function scaleByPowerOfTwo(x: number, exponent: number): number {
-  const known = powersOfTwo[exponent + EXPONENT_BIAS] as number;
+  const known = powersOfTwo[exponent + EXPONENT_BIAS]!;
   if (known > 0) return x * known;
   if (exponent > -EXPONENT_BIAS && exponent < EXPONENT_BIAS)
     powersOfTwo[exponent + EXPONENT_BIAS] = 2 ** exponent;
@@ -88,5 +88,5 @@ const HIGH_MANTISSA_BITS = 20;
 export function exponentOf(x: number): number {
   if (x < MIN_NORMAL) return exponentOf(x * 2 ** 52) - 52;
   scratchDouble[0] = x;
-  return ((scratchWords[HIGH_WORD_INDEX] as number) >> HIGH_MANTISSA_BITS) - EXPONENT_BIAS;
+  return (scratchWords[HIGH_WORD_INDEX]! >> HIGH_MANTISSA_BITS) - EXPONENT_BIAS;
 }

@@ -30,10 +30,10 @@ export function expOfDoubleDouble(x: number, rest: number): number {
   const { powers, relativeErrors } = getExp2Table();
   const steps = Math.round(x * STEPS_PER_UNIT);
   const index = steps & (EXP2_TABLE_SIZE - 1);
-  const power = powers[index] as number;
+  const power = powers[index]!;
   const r = x - steps * LN2_STEP_HIGH - steps * LN2_STEP_LOW + rest;
   const series = r * r * (1 / 2 + r * (1 / 6 + r * (1 / 24 + r * (1 / 120 + r / 720))));
-  const more = r + ((relativeErrors[index] as number) + series);
+  const more = r + (relativeErrors[index]! + series);
   const product = power * more;
   const sum = power + product;
   const sumRest = power - sum + product + productError(power, more, product);

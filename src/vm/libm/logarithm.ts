@@ -27,11 +27,11 @@ export function logAsDoubleDouble(x: number): DoubleDouble {
   const { powers, relativeErrors } = getExp2Table();
   const steps = Math.round(Math.log(x) * STEPS_PER_UNIT);
   const index = -steps & (EXP2_TABLE_SIZE - 1);
-  const power = powers[index] as number;
+  const power = powers[index]!;
   const scaled = scaleByPowerOfTwo(x, -steps >> EXP2_TABLE_BITS);
   const ratio = scaled * power;
   const r = ratio - 1;
-  const rRest = productError(scaled, power, ratio) + ratio * (relativeErrors[index] as number);
+  const rRest = productError(scaled, power, ratio) + ratio * relativeErrors[index]!;
   const square = r * r;
   const cubes = square * r * (1 / 3 - r * (1 / 4 - r * (1 / 5 - r * (1 / 6 - r * (1 / 7 - r / 8)))));
   const small = steps * LN2_STEP_LOW + rRest - r * rRest - productError(r, r, square) / 2 + cubes;

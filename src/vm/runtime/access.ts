@@ -205,7 +205,7 @@ export function setPrecomputedField(
   place: number,
   value: LuaValue,
 ): void {
-  const name = names[index] as string;
+  const name = names[index]!;
   const { nodes } = table;
   if (value === undefined && nodes[place - 1] === name) {
     const before = names.slice(0, index).map((earlier) => table.get(earlier));

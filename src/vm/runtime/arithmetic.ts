@@ -75,7 +75,7 @@ export class Arithmetic {
   }
 
   concat(a: LuaValue, b: LuaValue, site: Site): LuaValue {
-    return this.concatRegisters(a, b, site, argB(site.proto.code[site.pc] as number));
+    return this.concatRegisters(a, b, site, argB(site.proto.code[site.pc]!));
   }
 
   concatAll(values: readonly LuaValue[], site: Site): LuaValue {
@@ -154,7 +154,7 @@ export class Arithmetic {
 
 /** The register of the first value of a CONCAT. */
 export function firstConcatRegister(values: readonly LuaValue[], site: Site): number {
-  return argC(site.proto.code[site.pc] as number) - values.length + 1;
+  return argC(site.proto.code[site.pc]!) - values.length + 1;
 }
 
 /** The "attempt to compare" error (luaG_ordererror). It has no position if a builtin made the comparison. */

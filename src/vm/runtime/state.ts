@@ -32,7 +32,7 @@ export class Site {
   }
 
   get position(): LuaPosition {
-    this.#position ??= { source: this.proto.displayName, line: this.proto.lines[this.pc] as number };
+    this.#position ??= { source: this.proto.displayName, line: this.proto.lines[this.pc]! };
     return this.#position;
   }
 

@@ -60,7 +60,7 @@ function writesRegister(instruction: number, register: number): boolean {
 function findLastWrite(proto: Proto, end: number, register: number): number {
   let last = -1;
   for (let pc = 0; pc < end; pc++) {
-    const instruction = proto.code[pc] as number;
+    const instruction = proto.code[pc]!;
     if (opOf(instruction) === OP.JMP) {
       const target = pc + 1 + argSBx(instruction);
       if (pc < target && target <= end) pc = target - 1;
@@ -79,9 +79,9 @@ function constantName(proto: Proto, operand: number): string {
  * too large for the operand, and is taken from the preceding LOADK instead.
  */
 function globalName(proto: Proto, pc: number): string {
-  const operand = argC(proto.code[pc] as number);
+  const operand = argC(proto.code[pc]!);
   if ((operand & CONSTANT_BIT) !== 0) return constantName(proto, operand);
-  return String(proto.constants[argBx(proto.code[pc - 1] as number)]);
+  return String(proto.constants[argBx(proto.code[pc - 1]!)]);
 }
 
 /** The name of the value in a register just before `pc`. */
@@ -90,7 +90,7 @@ export function registerName(proto: Proto, pc: number, register: number): ValueN
   if (local !== undefined) return { kind: 'local', name: local };
   const at = findLastWrite(proto, pc, register);
   if (at < 0) return undefined;
-  const instruction = proto.code[at] as number;
+  const instruction = proto.code[at]!;
   switch (opOf(instruction)) {
     case OP.MOVE:
       return argB(instruction) < argA(instruction) ? registerName(proto, at, argB(instruction)) : undefined;
@@ -111,7 +111,7 @@ export function registerName(proto: Proto, pc: number, register: number): ValueN
 
 /** The name of the function called at `pc`. Undefined if the instruction isn't a call, or the function has no name. */
 export function calleeName(proto: Proto, pc: number): ValueName | undefined {
-  const instruction = proto.code[pc] as number;
+  const instruction = proto.code[pc]!;
   const op = opOf(instruction);
   if (op !== OP.CALL && op !== OP.TAILCALL && op !== OP.TFORCALL) return undefined;
   return registerName(proto, pc, argA(instruction));
@@ -122,12 +122,12 @@ export function calleeName(proto: Proto, pc: number): ValueName | undefined {
  * first loop variable's register before the iterator was copied there.
  */
 export function iteratorName(proto: Proto, pc: number): ValueName | undefined {
-  return registerName(proto, pc, argA(proto.code[pc] as number) + 3);
+  return registerName(proto, pc, argA(proto.code[pc]!) + 3);
 }
 
 /** The name of the value that an instruction indexes. */
 export function indexedName(proto: Proto, pc: number): ValueName | undefined {
-  const instruction = proto.code[pc] as number;
+  const instruction = proto.code[pc]!;
   switch (opOf(instruction)) {
     case OP.GETTABLE:
     case OP.SELF:
@@ -141,7 +141,7 @@ export function indexedName(proto: Proto, pc: number): ValueName | undefined {
 
 /** The name of the left or right operand of an arithmetic instruction. Constants have none. */
 export function operandName(proto: Proto, pc: number, side: 'left' | 'right'): ValueName | undefined {
-  const instruction = proto.code[pc] as number;
+  const instruction = proto.code[pc]!;
   const operand = side === 'left' ? argB(instruction) : argC(instruction);
   return (operand & CONSTANT_BIT) === 0 ? registerName(proto, pc, operand) : undefined;
 }

@@ -140,7 +140,7 @@ function parseInBase(text: string, base: number): LuaValue {
     text,
   );
   if (match === null) return undefined;
-  const digits = match[2] !== undefined && base !== 16 ? `${match[2]}${match[3]}` : (match[3] as string);
+  const digits = match[2] !== undefined && base !== 16 ? `${match[2]}${match[3]}` : match[3]!;
   let value = 0n;
   for (const digit of digits) {
     const number = Number.parseInt(digit, 36);

@@ -130,6 +130,6 @@ const MAX_LOOP_REVERSE_LENGTH = 32;
 function reverse(text: string): string {
   if (text.length > MAX_LOOP_REVERSE_LENGTH) return Buffer.from(text, 'latin1').reverse().latin1Slice();
   let reversed = '';
-  for (let i = text.length - 1; i >= 0; i--) reversed += text[i] as string;
+  for (let i = text.length - 1; i >= 0; i--) reversed += text[i]!;
   return reversed;
 }

@@ -49,7 +49,7 @@ export class ActiveCall implements InterpretedCall {
 
   /** The current line. For a caller's frame, this is the line of the call. */
   get line(): number {
-    return this.proto.lines[Math.max(0, this.frame.pc)] as number;
+    return this.proto.lines[Math.max(0, this.frame.pc)]!;
   }
 
   /** The name that the function was called by, or undefined if a builtin or the host called it. */
@@ -60,8 +60,7 @@ export class ActiveCall implements InterpretedCall {
   /** Whether this frame replaced its caller through a tail call. In C Lua, such a frame has no name. */
   get isTailCall(): boolean {
     return (
-      this.#callSite !== undefined &&
-      opOf(this.#callSite.proto.code[this.#callSite.pc] as number) === OP.TAILCALL
+      this.#callSite !== undefined && opOf(this.#callSite.proto.code[this.#callSite.pc]!) === OP.TAILCALL
     );
   }
 
@@ -89,7 +88,7 @@ export class ActiveCall implements InterpretedCall {
   get upvalues(): readonly Variable[] {
     const { upvalues } = this.frame;
     return this.proto.upvalues.flatMap(({ name }, i) =>
-      name === ENVIRONMENT_NAME ? [] : [new Upvalue(name, upvalues[i] as Box)],
+      name === ENVIRONMENT_NAME ? [] : [new Upvalue(name, upvalues[i]!)],
     );
   }
 

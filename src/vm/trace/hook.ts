@@ -119,7 +119,7 @@ class Tracer {
     try {
       if (this.#hook.enter !== undefined) this.#callHook(() => this.#hook.enter?.(call));
       while (!frame.isFinished) {
-        const instruction = code[++frame.pc] as number;
+        const instruction = code[++frame.pc]!;
         const op = opOf(instruction);
         if (!isContinuationOpcode(op) && this.#callLineHook(call) && this.#hook.shouldPause !== undefined)
           while (this.#shouldPause(call)) {
@@ -127,7 +127,7 @@ class Tracer {
             state.wake(frame.site);
           }
         const step = SPLIT_INSTRUCTIONS[op];
-        if (step === undefined) (OPERATIONS[op] as Operation)(frame, instruction);
+        if (step === undefined) OPERATIONS[op]!(frame, instruction);
         else {
           let result = step.begin(frame, instruction);
           if (result instanceof GeneratorClass || result instanceof TailCall)
@@ -194,7 +194,7 @@ class Tracer {
     if (this.#isInHook) return false;
     const { pc, proto } = call.frame;
     const { lastHookedPc } = call;
-    const line = proto.lines[pc] as number;
+    const line = proto.lines[pc]!;
     call.lastHookedPc = pc;
     const isNew = pc === 0 || pc <= lastHookedPc || line !== proto.lines[lastHookedPc];
     if (isNew && this.#hook.line !== undefined) this.#callHook(() => this.#hook.line?.(call, line));

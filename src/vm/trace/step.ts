@@ -33,7 +33,7 @@ export const SPLIT_INSTRUCTIONS: readonly (SplitInstruction | undefined)[] = ind
   ),
   ...[OP.SETTABUP, OP.SETTABLE].map((op): [number, SplitInstruction] => [
     op,
-    { begin: OPERATIONS[op] as Operation, end: () => undefined },
+    { begin: OPERATIONS[op]!, end: () => undefined },
   ]),
   [OP.EQ, splitComparison(equals)],
   [OP.LT, splitComparison((frame, instruction) => areOperandsOrdered(frame, instruction, 'less'))],
@@ -61,7 +61,7 @@ function indexByOpcode(
 }
 
 function splitRegisterInstruction(op: number): [number, SplitInstruction] {
-  const operation = OPERATIONS[op] as Operation;
+  const operation = OPERATIONS[op]!;
   const begin = (frame: Frame, instruction: number): unknown => {
     operation(frame, instruction);
     return frame.get(argA(instruction));

@@ -11,7 +11,7 @@ export type KeyCounts = { readonly countsByLog2: number[]; integerKeyCount: numb
 export function countKey(key: unknown, keyCounts: KeyCounts): void {
   if (typeof key !== 'number' || key < 1 || key > 1 << MAX_ARRAY_BITS || (key | 0) !== key) return;
   const bucket = ceilLog2(key);
-  keyCounts.countsByLog2[bucket] = (keyCounts.countsByLog2[bucket] as number) + 1;
+  keyCounts.countsByLog2[bucket] = keyCounts.countsByLog2[bucket]! + 1;
   keyCounts.integerKeyCount++;
 }
 
@@ -21,7 +21,7 @@ export function chooseArraySize(keyCounts: KeyCounts): { size: number; used: num
   let size = 0;
   let used = 0;
   for (let i = 0, power = 1; power / 2 < keyCounts.integerKeyCount; i++, power *= 2) {
-    const count = keyCounts.countsByLog2[i] as number;
+    const count = keyCounts.countsByLog2[i]!;
     if (count > 0) {
       sum += count;
       if (sum > power / 2) {

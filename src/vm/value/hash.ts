@@ -102,5 +102,5 @@ const scratchWords = new Uint32Array(scratchDouble.buffer);
 export function hashNumber(value: number): number {
   if (value === 0) return 0;
   scratchDouble[0] = value;
-  return ((scratchWords[0] as number) + (scratchWords[1] as number)) | 0;
+  return (scratchWords[0]! + scratchWords[1]!) | 0;
 }

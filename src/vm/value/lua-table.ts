@@ -477,7 +477,7 @@ export class LuaTable<Value> {
       let count = 0;
       for (; i <= limit && i < array.length; i++) if (array[i] !== undefined) count++;
       for (; i <= limit; i++) if (this.#tail?.get(i) !== undefined) count++;
-      keyCounts.countsByLog2[bucket] = (keyCounts.countsByLog2[bucket] as number) + count;
+      keyCounts.countsByLog2[bucket] = keyCounts.countsByLog2[bucket]! + count;
       keyCounts.integerKeyCount += count;
       keyCounts.totalKeyCount += count;
     }

@@ -47,7 +47,7 @@ function parseShortDecimal(text: string): number | undefined {
     else return undefined;
   }
   if (digits === 0 || digits > MAX_EXACT_DIGITS) return undefined;
-  if (point >= 0) value /= POWERS_OF_TEN[digits - point] as number;
+  if (point >= 0) value /= POWERS_OF_TEN[digits - point]!;
   return isNegative ? -value : value;
 }
 
@@ -61,7 +61,7 @@ function parseAnyNumber(text: string): number | undefined {
   const sign = special[1] === '-' ? -1 : 1;
   if (special[6] !== undefined) return sign * Infinity;
   if (special[7] !== undefined) return Number.NaN;
-  const whole = special[3] as string;
+  const whole = special[3]!;
   const fraction = (special[4] ?? '').slice(1);
   if (whole === '' && fraction === '') return undefined;
   return sign * hexValue(whole, fraction) * 2 ** Number(special[5] ?? 0);

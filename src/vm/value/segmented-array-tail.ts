@@ -61,7 +61,7 @@ export class SegmentedArrayTail<Value> {
 
   set(key: number, value: Value | undefined): void {
     const at = key - 1;
-    (this.#segments[(at >> SEGMENT_BITS) - 1] as (Value | undefined)[])[(at & SEGMENT_MASK) + 1] = value;
+    this.#segments[(at >> SEGMENT_BITS) - 1]![(at & SEGMENT_MASK) + 1] = value;
   }
 }
 

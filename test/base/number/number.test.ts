@@ -82,7 +82,7 @@ describe.skipIf(!oracleAvailable)("parseDouble and redis-server's score parser (
           ['ZSCORE', 'z', 'm'],
         ]),
       );
-      const theirs = DOUBLES.map((text, i) => [text, score(replies[i * 3 + 2] as string)]);
+      const theirs = DOUBLES.map((text, i) => [text, score(replies[i * 3 + 2]!)]);
       const ours = DOUBLES.map((text) => {
         const value = parseDouble(bytes(text));
         return [text, value === undefined ? undefined : formatG(value === 0 ? 0 : value, 17)];

@@ -135,10 +135,7 @@ describe.skipIf(!oracleAvailable)('compileGlob and KEYS (needs redis-server)', (
   it('match the same keys for the patterns in the table', async () => {
     const replies = await connection.pipeline(ROWS.map(([pattern]) => ['KEYS', pattern]));
     for (const [i, [pattern]] of ROWS.entries()) {
-      expect([pattern, canonicalizeReply(replies[i] as string, 'unordered')]).toEqual([
-        pattern,
-        expected(pattern),
-      ]);
+      expect([pattern, canonicalizeReply(replies[i]!, 'unordered')]).toEqual([pattern, expected(pattern)]);
     }
   });
 
@@ -152,7 +149,7 @@ describe.skipIf(!oracleAvailable)('compileGlob and KEYS (needs redis-server)', (
       fc.asyncProperty(patterns, async (some) => {
         const replies = await connection.pipeline(some.map((pattern) => ['KEYS', pattern]));
         for (const [i, pattern] of some.entries()) {
-          expect([pattern, canonicalizeReply(replies[i] as string, 'unordered')]).toEqual([
+          expect([pattern, canonicalizeReply(replies[i]!, 'unordered')]).toEqual([
             pattern,
             expected(pattern),
           ]);

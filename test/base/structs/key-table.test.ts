@@ -34,7 +34,7 @@ describe('KeyTable', () => {
         const table = new KeyTable(seed);
         const model = new Model();
         for (const [pick, adds] of steps) {
-          const key = universe[pick] as ByteString;
+          const key = universe[pick]!;
           const slot = model.keys.indexOf(key);
           if (adds) {
             assert.equal(table.findOrAdd(key), slot < 0 ? ~model.keys.length : slot);
@@ -121,9 +121,9 @@ describe('KeyTable', () => {
           if (count < 0) count = batch.length;
           expect(table.addMany([...batch, ...batch.slice(0, 1)])).toBe(count);
           for (const key of batch.slice(0, count)) there.set(key, there.size);
-          const slot = there.get(universe[removed] as ByteString);
+          const slot = there.get(universe[removed]!);
           if (slot === undefined) continue;
-          there.delete(universe[removed] as ByteString);
+          there.delete(universe[removed]!);
           if (table.removeAt(slot) !== slot) there.set(table.keyAt(slot), slot);
         }
         expect(universe.map((key) => table.find(key))).toEqual(universe.map((key) => there.get(key) ?? -1));

@@ -48,7 +48,7 @@ it('packed stream entries can be read back, found by ID, iterated in both direct
       packed.visit(from, to, (id, found) => up?.push({ id, fields: found }));
       packed.visitBack(from, to, (id, found) => back?.push({ id, fields: found }));
       expect([up, back?.reverse()]).toEqual([live, live]);
-      const one = given[from] as StreamEntry;
+      const one = given[from]!;
       const ms = one.id.ms as number;
       for (const id of [one.id, { ms, seq: 0 }, { ms: ms + 1, seq: 0 }])
         expect(packed.lowerBound(id)).toBe(given.filter((each) => compareStreamIds(each.id, id) < 0).length);

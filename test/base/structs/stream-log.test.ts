@@ -130,7 +130,7 @@ describe('StreamLog', () => {
     for (const id of wide) log.append(id, FIELDS);
     expect(entriesOf(log).map(([id]) => id)).toEqual(wide);
     expect(log.has(streamId(2n ** 53n + 1n, 1))).toBe(false);
-    expect(log.delete(wide[1] as StreamId)).toBe(true);
+    expect(log.delete(wide[1]!)).toBe(true);
   });
 
   it('applies changed chunk limits to the next append', () => {

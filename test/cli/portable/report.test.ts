@@ -36,7 +36,7 @@ function report(
       source,
       {
         ...{ name, kind, toFileLine: (line) => line, firstLine: 1 },
-        lineTextAt: (line) => source.split('\n')[line - 1] as string,
+        lineTextAt: (line) => source.split('\n')[line - 1]!,
       },
     ]),
   );

@@ -149,7 +149,7 @@ describe('hashes', () => {
     let rounds = 0;
     do {
       const [next, found] = engine.call('HSCAN', 'h', cursor, 'COUNT', '7') as [string, string[]];
-      for (let i = 0; i < found.length; i += 2) seen.set(found[i] as string, found[i + 1] as string);
+      for (let i = 0; i < found.length; i += 2) seen.set(found[i]!, found[i + 1]!);
       engine.call('HSET', 'h', `new${rounds}`, 'x', `newer${rounds}`, 'x');
       engine.call('HDEL', 'h', `new${rounds - 1}`);
       cursor = next;

@@ -73,7 +73,7 @@ describe('random set commands', () => {
     const counts = countPicks((engine) => {
       const picked = engine.call('SRANDMEMBER', 's', '4') as string[];
       assert.equal(new Set(picked).size, 4);
-      firsts.push(picked[0] as string);
+      firsts.push(picked[0]!);
       return picked;
     });
     for (const count of counts.values())
@@ -121,7 +121,7 @@ describe('sets', () => {
     const run = (...args: string[]) =>
       engine.core.executor.execute(
         session,
-        engine.core.commands.get((args[0] as string).toLowerCase()),
+        engine.core.commands.get(args[0]!.toLowerCase()),
         args.map(bytes),
       );
     run('MULTI');

@@ -131,5 +131,5 @@ describe.each(SERVERS)('an engine with the compat option behaves like %s (needs 
 const CHANGED_BY_PATCHES = new Set(['xread', 'xreadgroup', 'georadius', 'georadiusbymember']);
 
 function compatOf(compats: Readonly<Record<number, CompatServer>>, version: string): CompatServer {
-  return compats[Number(version.charAt(0))] as CompatServer;
+  return compats[Number(version.charAt(0))]!;
 }

@@ -53,7 +53,7 @@ describe('several engines with interleaved calls', () => {
     fc.assert(
       fc.property(turns, (calls) => {
         const together = [make(), make(), make()];
-        const answers = calls.map(([which, call]) => answer(together[which] as Engine, call));
+        const answers = calls.map(([which, call]) => answer(together[which]!, call));
         for (const alone of [0, 1, 2]) {
           const engine = make();
           calls.forEach(([which, call], i) => {

@@ -92,7 +92,7 @@ async function runSequence(
       answered.push([withClockTolerance(ours, request), ours.call(request.argv)]);
   const expected = await theirs.pipeline([...opening, ...answered.map(([{ argv }]) => argv)]);
   answered.forEach(([request, actual], i) => {
-    const wanted = expected[opening.length + i] as string;
+    const wanted = expected[opening.length + i]!;
     if (!agree(actual, wanted, request))
       throw new Error(
         `${request.argv.join(' ')}\n  redis-server ${JSON.stringify(wanted)}\n  tidelock     ${JSON.stringify(actual)}`,

@@ -24,7 +24,7 @@ export function requestsOf(command: Command, vocabulary: Vocabulary): Arguments 
 function argumentsOf(args: readonly Argument[], vocabulary: Vocabulary): Arguments {
   const parts: Arguments[] = [];
   for (let i = 0; i < args.length; i++) {
-    const each = args[i] as Argument;
+    const each = args[i]!;
     const next = args[i + 1];
     const isCount = /^num(keys|fields|ids)$/.test(each.name) && next?.flags?.includes('multiple');
     if (isCount) {

@@ -203,7 +203,7 @@ describe('Database', () => {
         const seen = new Set<string>();
         let cursor = 0;
         for (let call = 0; call === 0 || cursor !== 0; call++) {
-          const [count, changes] = calls[call % calls.length] as (typeof calls)[number];
+          const [count, changes] = calls[call % calls.length]!;
           const before = pair.db.size;
           let visits = 0;
           cursor = pair.db.scan(cursor, count, (k, v) => {

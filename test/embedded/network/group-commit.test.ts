@@ -40,7 +40,7 @@ describe('AOF group commit', () => {
     const { core, answers } = makeGroup();
     let waits = 0;
     for (let i = 0; i < 200; i++) {
-      const waiting = [clients[i % 2] as (typeof clients)[0]];
+      const waiting = [clients[i % 2]!];
       if (answers(waiting)) continue;
       waits++;
       core.world.advance(3);

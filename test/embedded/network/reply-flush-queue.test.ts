@@ -12,9 +12,9 @@ it('when many clients connect at once, the first cannot starve the last', async 
       const socket = connect(port, '127.0.0.1', () => socket.write('PING\r\n'));
       sockets.push(socket);
       socket.on('data', () => {
-        replies[client] = (replies[client] as number) + 1;
+        replies[client] = replies[client]! + 1;
         if (replies.includes(0)) socket.write('PING\r\n');
-        else resolve(replies[0] as number);
+        else resolve(replies[0]!);
       });
     }
   });

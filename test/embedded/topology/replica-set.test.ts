@@ -132,7 +132,7 @@ describe('ReplicaSet', () => {
   it('keeps its master when only one sentinel cannot reach it', async () => {
     const group = await startManual();
     const { master, sentinels } = group;
-    group.cut(master, sentinels[0] as (typeof sentinels)[0]);
+    group.cut(master, sentinels[0]!);
     group.advance(20_000);
     expect(group.master).toBe(master);
   });

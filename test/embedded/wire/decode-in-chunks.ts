@@ -37,7 +37,7 @@ function drain(
 ): string | undefined {
   try {
     while (decoder.next()) {
-      const name = decoder.argv[0] as ByteString;
+      const name = decoder.argv[0]!;
       if (decoder.command !== NAMES.find(name)) throw new Error(`${name} resolved to ${decoder.command}`);
       into.push(decoder.argv);
       // Looking ahead must not affect the result.

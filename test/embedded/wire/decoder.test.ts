@@ -278,7 +278,7 @@ describe('decoder memory use', () => {
     expect(decoder.next()).toBe(false);
     decoder.feed(Buffer.from('\r\n'), 0, 2);
     expect(decoder.next()).toBe(true);
-    expect((decoder.argv[1] as ByteString).length).toBe(size);
+    expect(decoder.argv[1]!.length).toBe(size);
     expect(decoder.pendingBytes).toBe(0);
   });
 });

@@ -16,11 +16,8 @@ type Handler = (argv: readonly string[]) => Reply;
 
 const HANDLERS = new NameTable<Handler>(
   new Map<string, Handler>([
-    [
-      'ping',
-      (argv) => (argv.length > 2 ? wrongArity('ping') : argv.length > 1 ? bytes(argv[1] as string) : PONG),
-    ],
-    ['echo', (argv) => (argv.length === 2 ? bytes(argv[1] as string) : wrongArity('echo'))],
+    ['ping', (argv) => (argv.length > 2 ? wrongArity('ping') : argv.length > 1 ? bytes(argv[1]!) : PONG)],
+    ['echo', (argv) => (argv.length === 2 ? bytes(argv[1]!) : wrongArity('echo'))],
   ]),
 );
 

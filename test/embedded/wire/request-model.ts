@@ -22,7 +22,7 @@ export function decodeModel(stream: string, ends: readonly number[] = [stream.le
   const requests: string[][] = [];
   let at = 0;
   const line = (end: string, width: number): string | undefined => {
-    const visible = stream.slice(at).split('\0', 1)[0] as string;
+    const visible = stream.slice(at).split('\0', 1)[0]!;
     const stop = visible.indexOf(end);
     const next = at + stop + width;
     if (stop < 0 || next > stream.length) return undefined;

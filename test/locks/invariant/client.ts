@@ -115,7 +115,7 @@ export class ClientMonitor {
 
   #watch(instance: Instance, server: number): Instance {
     const { evaluateOnDisk, subscribe } = instance;
-    const restart = this.#restarts[server] as RestartMonitor;
+    const restart = this.#restarts[server]!;
     return {
       ...restart.instance,
       evaluate: (...call) => this.#observe(server, false, call, instance.evaluate(...call)),
@@ -151,7 +151,7 @@ export class ClientMonitor {
     const onReply = (result: unknown) => {
       for (const listener of listeners) listener?.(String(result));
       for (const [index, answer] of decodeAnswers(requests, result).entries())
-        this.#onAnswer(call, requests[index] as DecodedRequest, answer);
+        this.#onAnswer(call, requests[index]!, answer);
     };
     (reply as Promise<unknown>).then(onReply, () => {});
     return reply as Promise<unknown>;
@@ -165,7 +165,7 @@ export class ClientMonitor {
       const claim = this.#claims.get(value) ?? { identity: String(args), ttlMs, servers };
       if (claim.identity !== String(args)) report('uses one value for two requests');
       this.#claims.set(value, claim);
-      (claim.servers[server] as Promises).asked ??= { at, ttlMs };
+      claim.servers[server]!.asked ??= { at, ttlMs };
       return;
     }
     const claim = this.#claims.get(value);

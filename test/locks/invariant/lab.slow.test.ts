@@ -31,7 +31,7 @@ it.each([
     'acquire.lua leaves a counter above high',
   ],
 ])('%s breaks an invariant in the first run', async (_, without, text) => {
-  const { adapter, planOf } = listLocksUnderTest(4, without)[0] as LockUnderTest;
+  const { adapter, planOf } = listLocksUnderTest(4, without)[0]!;
   const { broken } = await new InvariantLab('scripts' in without ? without.scripts : undefined).run(
     1,
     planOf(1),

@@ -275,7 +275,7 @@ class Recorder implements Observer {
   /** Records the changes to the lock keys of a server's master. */
   #noteKeys({ state, setting }: Run, server: number): void {
     const instance = `i${server + 1}`;
-    const { master } = state.servers[server] as Run['state']['servers'][number];
+    const { master } = state.servers[server]!;
     const gone = new Set([...this.#keys.keys()].filter((name) => name.startsWith(instance)));
     const changes = entriesOf(setting, master, state.nowMs).flatMap((entry) =>
       holdersIn(entry).map((arg) => {

@@ -66,7 +66,7 @@ describe('acquire', () => {
     await (await client().acquire('begin')).release();
     const faults = [REFUSED, SILENT, SILENT];
     nodes.slice(0, 3).forEach((node, index) => {
-      node.linkBehaviour = () => faults[index] as LinkBehaviour;
+      node.linkBehaviour = () => faults[index]!;
     });
     const { value, tookMs } = await advanceUntilSettled(
       trueClock,
@@ -282,13 +282,13 @@ describe('acquire', () => {
     await (await locks.acquire('begin')).release();
     const before = nodes.map(({ receivedScriptNames }) => receivedScriptNames.length);
     const held = await Promise.all(Array.from({ length: 64 }, (_, i) => locks.acquire(`r${i}`)));
-    expect(
-      nodes.map(({ receivedScriptNames }, i) => receivedScriptNames.length - (before[i] as number)),
-    ).toEqual([1, 1, 1, 1, 1]);
+    expect(nodes.map(({ receivedScriptNames }, i) => receivedScriptNames.length - before[i]!)).toEqual([
+      1, 1, 1, 1, 1,
+    ]);
     await Promise.all(held.map((lock) => lock.release()));
-    expect(
-      nodes.map(({ receivedScriptNames }, i) => receivedScriptNames.length - (before[i] as number)),
-    ).toEqual([2, 2, 2, 2, 2]);
+    expect(nodes.map(({ receivedScriptNames }, i) => receivedScriptNames.length - before[i]!)).toEqual([
+      2, 2, 2, 2, 2,
+    ]);
   });
 
   it('serves the callers of one process in call order', async () => {

@@ -206,7 +206,7 @@ export class PublicTypes {
   }
 
   #parameter(signature: ts.Signature, index: number): ts.Type {
-    const symbol = signature.parameters[index] as ts.Symbol;
+    const symbol = signature.parameters[index]!;
     const type = signature.getTypeParameterAtPosition(index);
     const isRest =
       (symbol.valueDeclaration as ts.ParameterDeclaration | undefined)?.dotDotDotToken !== undefined;

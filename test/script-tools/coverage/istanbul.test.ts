@@ -31,9 +31,7 @@ function lineHits(statementLines: readonly number[]): Record<number, number> {
     b: {},
   };
   const { files } = coverageOfFiles(engine.coverage, project, expect.unreachable);
-  const merged = mergeLuaCoverage({ '/a.js': own }, files, { root: '/', scripts: project.scripts })[
-    '/a.js'
-  ] as IstanbulFile;
+  const merged = mergeLuaCoverage({ '/a.js': own }, files, { root: '/', scripts: project.scripts })['/a.js']!;
   const hits: Record<number, number> = {};
   for (const [key, { start }] of Object.entries(merged.statementMap))
     hits[start.line] = Math.max(hits[start.line] ?? 0, merged.s[key] ?? 0);

@@ -57,7 +57,7 @@ async function run(library: LibraryName, seconds: number, seed: number): Promise
     const chaos = new Chaos({ targets, holders, longestLockMs: TTL_MS }, new ManualWorld({ seed }));
     const [counts, ...reports] = await Promise.all([
       chaos.runUntil(performance.now() + seconds * 1_000),
-      ...holders.map((holder, index) => runWorkerPlan(holder, plans[index] as WorkerPlan)),
+      ...holders.map((holder, index) => runWorkerPlan(holder, plans[index]!)),
     ]);
     await recordAcceptedWrites(guarded, file);
     const sum = (of: (report: WorkerReport) => number) =>

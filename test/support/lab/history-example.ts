@@ -163,7 +163,7 @@ export function createTwoHoldersHistory({
 export function createLongHistory(count: number): History {
   const events: LabEvent[] = [];
   for (let turn = 0; events.length < count; turn++) {
-    const client = ['a', 'b', 'c'][turn % 3] as string;
+    const client = ['a', 'b', 'c'][turn % 3]!;
     const op = turn * 2;
     const at = turn * 10_000;
     const lock = { client, lock: op };

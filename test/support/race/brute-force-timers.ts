@@ -98,7 +98,7 @@ function findAllOutcomes(program: TimerProgram): ReadonlySet<string> {
     for (const [index, instruction] of next.entries()) {
       if (instruction === undefined) continue;
       const state: typeof start = JSON.parse(text);
-      const thread = state.threads[index] as Thread;
+      const thread = state.threads[index]!;
       const reply =
         'verb' in instruction ? applyCommand(state.data, instruction, valueToWrite(thread, index)) : 0;
       advance(thread, instruction, reply);
@@ -142,7 +142,7 @@ export async function compareTimersWithBruteForce(
   const { isComplete } = await explore({
     schedules,
     sharesMemory: false,
-    clients: program.map((own, index) => () => toCaller(own, index)(connections[index] as Redis)),
+    clients: program.map((own, index) => () => toCaller(own, index)(connections[index]!)),
     finally: async (redis, results) =>
       void seen.add(JSON.stringify([results, ...(await redis.mget('x', 'y')).map(Number)])),
   });

@@ -88,11 +88,11 @@ function runVariableAction(
   code: VariableAction,
   reply?: number,
 ): void {
-  const [seen, slot] = [memory.seenValuesByCaller[index] as number[], program.sharesMemory ? 0 : index];
+  const [seen, slot] = [memory.seenValuesByCaller[index]!, program.sharesMemory ? 0 : index];
   if (reply !== undefined) seen.push(reply);
-  if (code === 'load') seen.push(memory.variables[slot] as number);
+  if (code === 'load') seen.push(memory.variables[slot]!);
   if (code === 'store') memory.variables[slot] = valueToWrite(memory, index);
-  if (code === 'add') memory.variables[slot] = (memory.variables[slot] as number) + 1;
+  if (code === 'add') memory.variables[slot] = memory.variables[slot]! + 1;
 }
 
 interface InFlight extends Request {
@@ -131,7 +131,7 @@ function listEvents(
 ): readonly (readonly [index: number, apply: (next: State) => void])[] {
   const continueCaller = (next: State, index: number) => {
     if ([...next.waiting, ...next.answered].some((each) => each.index === index)) return;
-    const sent = Math.max(0, next.sentCountByCaller[index] as number);
+    const sent = Math.max(0, next.sentCountByCaller[index]!);
     const value = valueToWrite(next.memory, index);
     next.waiting.push(
       ...(program.callers[index]?.statements[sent] ?? []).map((each) => ({ ...each, index, value })),
@@ -218,7 +218,7 @@ function toOptions(program: Program, connections: readonly Redis[], outcomes: Se
   };
   const [first] = connections as [Redis];
   const send = async (index: number, { verb, location, variableAction }: Request, value: number) => {
-    const redis = connections[program.hasOneConnection ? 0 : index] as Redis;
+    const redis = connections[program.hasOneConnection ? 0 : index]!;
     const args = (verb === 'set' ? [value] : []) as [number];
     const reply = await (location === 'row' ? table[verb](...args) : redis.call(verb, location, ...args));
     runVariableAction(program, memory, index, variableAction, Number(reply) || 0);

@@ -14,5 +14,5 @@ export function dropInFixture(count = 1) {
   const everywhere = (...command: [string, ...string[]]) =>
     nodes.map(({ engine }) => engine.call(...command));
   const sleep = (ms: number) => new Promise<void>((resolve) => trueClock.setTimer(resolve, ms));
-  return { trueClock, nodes, node: nodes[0] as Node, pod, everywhere, sleep };
+  return { trueClock, nodes, node: nodes[0]!, pod, everywhere, sleep };
 }

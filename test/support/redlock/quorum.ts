@@ -192,7 +192,7 @@ export function serviceFixture(instances = 1) {
       nodes.map(({ instance }) => wrap(instance)),
       { world: trueClock, ...options },
     );
-  return { trueClock, nodes, node: nodes[0] as Node, pod };
+  return { trueClock, nodes, node: nodes[0]!, pod };
 }
 
 /** Wraps an instance so that its pub/sub messages arrive late. */

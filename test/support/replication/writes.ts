@@ -45,7 +45,7 @@ export function createSeededRandom(): RandomSource {
 /** Generates the next request. */
 export function generateWrite(random: RandomSource): readonly (string | number)[] {
   const pick = (count: number): number => Math.floor(random() * count);
-  const write = WRITES[pick(WRITES.length)] as Write;
+  const write = WRITES[pick(WRITES.length)]!;
   return write(String(pick(20)), String(pick(50)), random);
 }
 

@@ -30,7 +30,7 @@ function compile(source: string): string {
 
 const firstResults = new Map<string, string>();
 for (let i = 0; i < 3000; i++) {
-  const source = random() < 0.1 ? VARARGS : (sources[Math.floor(random() * sources.length)] as string);
+  const source = random() < 0.1 ? VARARGS : sources[Math.floor(random() * sources.length)]!;
   const result = compile(source);
   if ((firstResults.get(source) ?? result) !== result) console.log(source);
   firstResults.set(source, result);

@@ -261,7 +261,7 @@ async function explain(theirs: ReferenceServer, found: Difference): Promise<stri
   const head = `seed ${seed}, program ${different}`;
   if (details.failed)
     return `${head}\n${details.errorInstance instanceof Error ? details.errorInstance.message : ''}`;
-  const program = found.batch[different] as LuaProgram;
+  const program = found.batch[different]!;
   return `${head}, only after those before it\n${describe(program, found.actual[different], found.expected[different])}`;
 }
 

@@ -81,7 +81,7 @@ const CALLS = 20_000;
 function numberGenerator(world: ManualWorld): (size: number) => number {
   const units = [2 ** -40, 0.001, 0.5];
   return (size) => {
-    const unit = units[Math.floor(world.random() * units.length)] as number;
+    const unit = units[Math.floor(world.random() * units.length)]!;
     const value = (2 * world.random() - 1) * size + world.random() * 2 ** -33;
     return unit < 0.001 ? value : Math.round(value / unit) * unit;
   };

@@ -20,7 +20,7 @@ export function slotCapacityOf(cellCount: number): number {
 export function probe<K>(cells: Int32Array, keys: readonly K[], key: K, hash: number): number {
   const mask = cells.length - 1;
   for (let at = hash & mask; ; at = (at + 1) & mask) {
-    const cell = cells[at] as number;
+    const cell = cells[at]!;
     if (cell === 0) return -1;
     if (((cell ^ hash) & ~mask) !== 0) continue;
     const slot = (cell & mask) - 1;
@@ -32,7 +32,7 @@ export function probe<K>(cells: Int32Array, keys: readonly K[], key: K, hash: nu
 export function firstSlotWithHash(cells: Int32Array, hash: number): number {
   const mask = cells.length - 1;
   for (let at = hash & mask; ; at = (at + 1) & mask) {
-    const cell = cells[at] as number;
+    const cell = cells[at]!;
     if (cell === 0) return -1;
     if (((cell ^ hash) & ~mask) === 0) return (cell & mask) - 1;
   }
@@ -57,11 +57,11 @@ export function renumberEntry(cells: Int32Array, slot: number, hash: number, new
  */
 export function removeEntry(cells: Int32Array, slot: number, hashes: Int32Array): void {
   const mask = cells.length - 1;
-  let gap = cellPositionOf(cells, slot, hashes[slot] as number);
+  let gap = cellPositionOf(cells, slot, hashes[slot]!);
   for (let at = (gap + 1) & mask; ; at = (at + 1) & mask) {
-    const cell = cells[at] as number;
+    const cell = cells[at]!;
     if (cell === 0) break;
-    const home = (hashes[(cell & mask) - 1] as number) & mask;
+    const home = hashes[(cell & mask) - 1]! & mask;
     if (((at - home) & mask) < ((at - gap) & mask)) continue;
     cells[gap] = cell;
     gap = at;
@@ -72,6 +72,6 @@ export function removeEntry(cells: Int32Array, slot: number, hashes: Int32Array)
 function cellPositionOf(cells: Int32Array, slot: number, hash: number): number {
   const mask = cells.length - 1;
   let at = hash & mask;
-  while (((cells[at] as number) & mask) !== slot + 1) at = (at + 1) & mask;
+  while ((cells[at]! & mask) !== slot + 1) at = (at + 1) & mask;
   return at;
 }

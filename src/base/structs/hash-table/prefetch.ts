@@ -47,11 +47,11 @@ export class PrefetchedSlots {
     const { length } = this.#keys;
     let found = 0;
     for (let at = 0; at < length; at++) {
-      const slot = slots[at] as number;
+      const slot = slots[at]!;
       if (slot >= 0 && values[slot] !== undefined) found++;
     }
     for (let at = 0; at < length; at++) {
-      const slot = slots[at] as number;
+      const slot = slots[at]!;
       if (slot >= 0 && typeof values[slot] === 'object') found++;
     }
     this.consumeReadResult(found);

@@ -38,7 +38,7 @@ export class SlotWalk implements IncrementalWalk {
   /** Call this after a slot was removed and the last slot was moved into its place. */
   onSlotRemoved(slot: number, last: number): void {
     if (slot < this.#remainingSlotCount)
-      this.#skipFlags[slot] = last >= this.#remainingSlotCount ? 1 : (this.#skipFlags[last] as number);
+      this.#skipFlags[slot] = last >= this.#remainingSlotCount ? 1 : this.#skipFlags[last]!;
   }
 
   /** Call this after a slot was appended. */

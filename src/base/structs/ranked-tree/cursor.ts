@@ -13,11 +13,11 @@ export class RankedCursor {
   }
 
   get score(): number {
-    return this.#leaf.scores[this.#indexInLeaf] as number;
+    return this.#leaf.scores[this.#indexInLeaf]!;
   }
 
   get member(): ByteString {
-    return this.#leaf.members[this.#indexInLeaf] as ByteString;
+    return this.#leaf.members[this.#indexInLeaf]!;
   }
 
   /** Moves to the next entry; returns false at the last one. */

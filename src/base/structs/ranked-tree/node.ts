@@ -48,8 +48,8 @@ export function lowerBound(node: RankedNode, score: number, member: ByteString):
   let high = members.length;
   while (low < high) {
     const middle = (low + high) >>> 1;
-    const there = scores[middle] as number;
-    if (there < score || (there === score && (members[middle] as ByteString) < member)) low = middle + 1;
+    const there = scores[middle]!;
+    if (there < score || (there === score && members[middle]! < member)) low = middle + 1;
     else high = middle;
   }
   return low;
@@ -65,8 +65,8 @@ export function childIndexFor(node: RankedNode, score: number, member: ByteStrin
   let high = members.length;
   while (low < high) {
     const middle = (low + high) >>> 1;
-    const there = scores[middle] as number;
-    if (there < score || (there === score && (members[middle] as ByteString) <= member)) low = middle + 1;
+    const there = scores[middle]!;
+    if (there < score || (there === score && members[middle]! <= member)) low = middle + 1;
     else high = middle;
   }
   return low - 1;
@@ -105,8 +105,8 @@ export function insertScore(scores: number[], at: number, score: number): void {
     scores.push(score);
     return;
   }
-  scores.push(scores[last] as number);
-  for (let i = last; i > at; i--) scores[i] = scores[i - 1] as number;
+  scores.push(scores[last]!);
+  for (let i = last; i > at; i--) scores[i] = scores[i - 1]!;
   scores[at] = score;
 }
 
@@ -117,7 +117,7 @@ export function removeScore(scores: number[], at: number): void {
     return;
   }
   const last = scores.length - 1;
-  for (let i = at; i < last; i++) scores[i] = scores[i + 1] as number;
+  for (let i = at; i < last; i++) scores[i] = scores[i + 1]!;
   scores.pop();
 }
 
@@ -175,7 +175,7 @@ export function rebalance(node: RankedNode, at: number, height: number): void {
 }
 
 function childSizeAt(node: RankedNode, at: number): number {
-  return (node.children[at] as RankedNode).members.length;
+  return node.children[at]!.members.length;
 }
 
 /**
@@ -184,11 +184,11 @@ function childSizeAt(node: RankedNode, at: number): number {
  * that node.
  */
 function mergeChildren(node: RankedNode, at: number, height: number): void {
-  const left = node.children[at] as RankedNode;
-  const right = node.children[at + 1] as RankedNode;
+  const left = node.children[at]!;
+  const right = node.children[at + 1]!;
   if (height > 1) {
-    right.scores[0] = node.scores[at + 1] as number;
-    right.members[0] = node.members[at + 1] as ByteString;
+    right.scores[0] = node.scores[at + 1]!;
+    right.members[0] = node.members[at + 1]!;
   }
   append(left.scores, right.scores);
   append(left.members, right.members);
@@ -197,8 +197,7 @@ function mergeChildren(node: RankedNode, at: number, height: number): void {
     append(left.childEntryCounts, right.childEntryCounts);
     append(left.children, right.children);
   }
-  node.childEntryCounts[at] =
-    (node.childEntryCounts[at] as number) + (node.childEntryCounts[at + 1] as number);
+  node.childEntryCounts[at] = node.childEntryCounts[at]! + node.childEntryCounts[at + 1]!;
   dropChildren(node, at + 1, at + 2);
 }
 
@@ -210,7 +209,7 @@ function append<T>(to: T[], from: readonly T[]): void {
 export function verifyTree(root: RankedNode, height: number, size: number): void {
   const leaves: RankedNode[] = [];
   const walk = (node: RankedNode, level: number, from: Entry | undefined, to: Entry | undefined): void => {
-    const entries = node.members.map((member, at): Entry => [node.scores[at] as number, member]);
+    const entries = node.members.map((member, at): Entry => [node.scores[at]!, member]);
     const isBounded = level === 0 || node.children.length === node.childEntryCounts.length;
     if (!isBounded || node.members.length > MAX_NODE_SIZE || (level > 0 && entries.length === 0))
       throw new Error('a node has too many or too few entries');
@@ -219,7 +218,7 @@ export function verifyTree(root: RankedNode, height: number, size: number): void
       if (entries.some((entry) => isBefore(entry, from) || (to !== undefined && !isBefore(entry, to)))) {
         throw new Error('an entry is outside its bounds');
       }
-      if (entries.some((entry, at) => at > 0 && !isBefore(entries[at - 1] as Entry, entry)))
+      if (entries.some((entry, at) => at > 0 && !isBefore(entries[at - 1]!, entry)))
         throw new Error('entries are not in order');
       return;
     }

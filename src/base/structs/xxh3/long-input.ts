@@ -99,9 +99,9 @@ function addToAccumulator(
   addLow: number,
   addHigh: number,
 ): void {
-  const sum = (low[i] as number) + addLow;
+  const sum = low[i]! + addLow;
   low[i] = sum;
-  high[i] = (high[i] as number) + addHigh + (sum >= TWO_POW_32 ? 1 : 0);
+  high[i] = high[i]! + addHigh + (sum >= TWO_POW_32 ? 1 : 0);
 }
 
 /** Returns the high 32 bits of a 32 x 32-bit product. No intermediate value exceeds 2^53. */
@@ -117,12 +117,8 @@ function multiplyHigh32(a: number, b: number): number {
 function scramble({ low, high }: Accumulators): void {
   for (let i = 0; i < 8; i++) {
     const mixedLow =
-      ((low[i] as number) ^
-        ((high[i] as number) >>> 15) ^
-        SECRET.getUint32(SECRET_SCRAMBLE_OFFSET + i * 8, true)) >>>
-      0;
-    const mixedHigh =
-      ((high[i] as number) ^ SECRET.getUint32(SECRET_SCRAMBLE_OFFSET + i * 8 + 4, true)) >>> 0;
+      (low[i]! ^ (high[i]! >>> 15) ^ SECRET.getUint32(SECRET_SCRAMBLE_OFFSET + i * 8, true)) >>> 0;
+    const mixedHigh = (high[i]! ^ SECRET.getUint32(SECRET_SCRAMBLE_OFFSET + i * 8 + 4, true)) >>> 0;
     low[i] = Math.imul(mixedLow, SCRAMBLE_PRIME);
     high[i] = multiplyHigh32(mixedLow, SCRAMBLE_PRIME) + (Math.imul(mixedHigh, SCRAMBLE_PRIME) >>> 0);
   }
@@ -130,8 +126,7 @@ function scramble({ low, high }: Accumulators): void {
 
 function mergeAccumulators({ low, high }: Accumulators, secretAt: number, start: bigint): bigint {
   const mixed = (i: number): bigint =>
-    (BigInt(low[i] as number) | (BigInt(high[i] as number) << 32n)) ^
-    SECRET.getBigUint64(secretAt + i * 8, true);
+    (BigInt(low[i]!) | (BigInt(high[i]!) << 32n)) ^ SECRET.getBigUint64(secretAt + i * 8, true);
   let result = start;
   for (let i = 0; i < 8; i += 2) result += foldedProduct(mixed(i), mixed(i + 1));
   return avalanche(result);

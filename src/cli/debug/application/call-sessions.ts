@@ -129,7 +129,7 @@ export class CallSessions {
         return {
           kind: 'breakpoint',
           text: fromText(
-            `breakpoint ${formatLocation(this.#frontEnd.breakpoints.all[i] as Breakpoint)}: ${placed.mistake}`,
+            `breakpoint ${formatLocation(this.#frontEnd.breakpoints.all[i]!)}: ${placed.mistake}`,
           ),
         };
     return undefined;

@@ -28,7 +28,7 @@ function installPausableClock(load: (module: string) => unknown): void {
   let room = 1000;
   const active = (): WeakRef<StartedTimer>[] => started.filter((each) => each.deref()?._destroyed === false);
   for (const name of ['setTimeout', 'setInterval']) {
-    const original = timers[name] as StartTimer;
+    const original = timers[name]!;
     const start: StartTimer = (...args) => {
       const timer = original(...args);
       if (started.push(new WeakRef(timer)) > room) room = 2 * (started = active()).length + 1000;

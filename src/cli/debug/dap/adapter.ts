@@ -267,7 +267,7 @@ export class Adapter {
   /** Applies all breakpoints to the script, and returns them as DAP `Breakpoint` objects. */
   #applyBreakpoints(session: Session): readonly object[] {
     const shown = this.#breakpoints.applyTo(session).map((placed, i) => {
-      const wanted = this.#breakpoints.all[i] as EditorBreakpoint;
+      const wanted = this.#breakpoints.all[i]!;
       const isLater = this.#program !== undefined && 'cause' in placed && placed.cause === 'elsewhere';
       return isLater
         ? describePendingBreakpoint(wanted)

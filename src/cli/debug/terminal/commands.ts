@@ -249,7 +249,7 @@ function changeBreakpoints(session: Session, text: string): void {
     if (mistake !== undefined) view.error(fromText(mistake));
   }
   for (const [i, placed] of breakpoints.applyTo(session).entries()) {
-    const { file, line, condition } = breakpoints.all[i] as Breakpoint;
+    const { file, line, condition } = breakpoints.all[i]!;
     if ('line' in placed) view.printBreakpoint(placed.line, condition);
     else
       view.print(

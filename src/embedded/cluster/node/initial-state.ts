@@ -23,11 +23,11 @@ export function createInitialStates(nodes: readonly PlannedNode[], nowMs: number
     const members = nodes.map((node) => createKnownMember(node, nowMs));
     for (const [index, { master }] of nodes.entries()) {
       if (master === undefined) continue;
-      const [replica, leader] = [members[index] as Member, members[master] as Member];
+      const [replica, leader] = [members[index]!, members[master]!];
       replica.master = leader;
       replica.shardId = leader.shardId;
     }
-    const state = new ClusterState(members[own] as Member, nowMs);
+    const state = new ClusterState(members[own]!, nowMs);
     for (const member of members) state.members.set(member.id, member);
     const view = { state, members };
     if (first === undefined) distributeSlots(view);
@@ -70,7 +70,7 @@ function distributeSlots({ state, members }: NodeView): void {
 function copySlots(from: NodeView, { state, members }: NodeView): void {
   state.slotOwners.copyFrom(from.state.slotOwners, from.members, members);
   for (const [index, member] of members.entries()) {
-    const { slots, configEpoch } = from.members[index] as Member;
+    const { slots, configEpoch } = from.members[index]!;
     member.slots.copyFrom(slots);
     member.configEpoch = configEpoch;
   }

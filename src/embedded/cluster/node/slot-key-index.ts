@@ -47,7 +47,7 @@ export class SlotKeyIndex {
     const found = new Set<ByteString>();
     let at = index;
     for (; at < all.length && found.size < count; at++) {
-      const key = all[at] as ByteString;
+      const key = all[at]!;
       if (this.#db.peek(key) !== undefined) found.add(key);
     }
     return at < all.length ? { keys: [...found], next: at } : { keys: [...found] };
@@ -72,7 +72,7 @@ export class SlotKeyIndex {
     const keys = this.#entriesWithoutStaleTail(slot);
     const found = new Set<ByteString>();
     for (let i = keys.length - 1; i >= 0 && found.size < count; i--) {
-      const key = keys[i] as ByteString;
+      const key = keys[i]!;
       if (this.#db.peek(key) !== undefined) found.add(key);
     }
     return [...found];

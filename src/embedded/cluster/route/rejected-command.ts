@@ -76,17 +76,17 @@ function checkSortPatterns(
   { sortsWithinSlot }: RejectionCompat,
 ): ErrorReply | undefined {
   const isHere = (pattern: ByteString): boolean =>
-    sortsWithinSlot && slotOfPattern(pattern) === hashSlotOf(argv[1] as ByteString);
+    sortsWithinSlot && slotOfPattern(pattern) === hashSlotOf(argv[1]!);
   for (let i = 2; i < argv.length - 1; i++) {
-    const arg = argv[i] as ByteString;
+    const arg = argv[i]!;
     if (isKeyword(arg, 'LIMIT')) i += 2;
     else if (isKeyword(arg, 'STORE')) i++;
     else if (isKeyword(arg, 'GET')) {
-      const pattern = argv[++i] as ByteString;
+      const pattern = argv[++i]!;
       if (!sortsWithinSlot) return SORT_GET_DENIED;
       if (pattern !== '#' && !isHere(pattern)) return SORT_GET_CROSS_SLOT;
     } else if (isKeyword(arg, 'BY')) {
-      const pattern = argv[++i] as ByteString;
+      const pattern = argv[++i]!;
       if (pattern.includes('*') && !isHere(pattern))
         return sortsWithinSlot ? SORT_BY_CROSS_SLOT : SORT_BY_DENIED;
     }
@@ -95,6 +95,6 @@ function checkSortPatterns(
 }
 
 function valueAfterKeyword(arg: string, argv: readonly ByteString[], from: number): ByteString | undefined {
-  for (let i = from; i < argv.length; i++) if (isKeyword(argv[i] as ByteString, arg)) return argv[i + 1];
+  for (let i = from; i < argv.length; i++) if (isKeyword(argv[i]!, arg)) return argv[i + 1];
   return undefined;
 }

@@ -14,7 +14,7 @@ export class SlotOwners {
   #membersByNumber: (Member | undefined)[] = [undefined];
 
   ownerOf(slot: number): Member | undefined {
-    return this.#membersByNumber[this.#memberNumberBySlot[slot] as number];
+    return this.#membersByNumber[this.#memberNumberBySlot[slot]!];
   }
 
   set(slot: number, owner: Member | undefined): void {

@@ -50,19 +50,19 @@ export class SlotSet {
     if (this.#isShared) this.#bits = this.#bits.slice();
     this.#isShared = false;
     const index = slot >> 3;
-    this.#bits[index] = (this.#bits[index] as number) ^ (1 << (slot & 7));
+    this.#bits[index] = this.#bits[index]! ^ (1 << (slot & 7));
     this.#size += change;
   }
 }
 
 export function isClaimed(claim: SlotClaim, slot: number): boolean {
-  return ((claim[slot >> 3] as number) & (1 << (slot & 7))) !== 0;
+  return (claim[slot >> 3]! & (1 << (slot & 7))) !== 0;
 }
 
 /** The slots of a claim, in order. */
 export function* claimedSlots(claim: SlotClaim): Iterable<number> {
   for (let index = 0; index < claim.length; index++) {
-    const byte = claim[index] as number;
+    const byte = claim[index]!;
     if (byte === 0) continue;
     for (let bit = 0; bit < BITS_PER_BYTE; bit++)
       if ((byte & (1 << bit)) !== 0) yield index * BITS_PER_BYTE + bit;

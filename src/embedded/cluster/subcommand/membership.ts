@@ -141,7 +141,7 @@ function resetHard(step: ClusterStep): void {
 
 export const setConfigEpoch: ClusterHandler = ({ step, args }) => {
   const { state } = step;
-  const epoch = integerArg(args[0] as ByteString);
+  const epoch = integerArg(args[0]!);
   if (epoch < 0) throw errorReply(`Invalid config epoch specified: ${epoch}`);
   if (state.members.size > 1) throw KNOWS_OTHER_NODES;
   if (state.myself.configEpoch !== 0) throw EPOCH_ALREADY_SET;

@@ -52,7 +52,7 @@ function readGroups(state: ClusterState, args: readonly ByteString[]): readonly 
     if (!isKeyword(truncateAtNul(args[at++]), 'SLOTSRANGE')) throw SYNTAX_ERROR;
     const ranges: Range[] = [];
     for (; at < args.length && !isKeyword(args[at], 'NODE'); at += 2) {
-      const range = readRange(args[at] as ByteString, args[at + 1]);
+      const range = readRange(args[at]!, args[at + 1]);
       const other = before.find(([first, last]) => first <= range[1] && range[0] <= last);
       if (other !== undefined)
         throw errorReply(`Slot range ${range.join('-')} overlaps with previous range ${other.join('-')}.`);
@@ -61,7 +61,7 @@ function readGroups(state: ClusterState, args: readonly ByteString[]): readonly 
     }
     if (at + 1 >= args.length) throw SYNTAX_ERROR;
     if (ranges.length === 0) throw NO_RANGES;
-    groups.push({ ranges, target: requireTargetNode(state, args[at + 1] as ByteString) });
+    groups.push({ ranges, target: requireTargetNode(state, args[at + 1]!) });
     at += 2;
   }
   return groups;

@@ -52,7 +52,7 @@ function parseOrderBy(args: readonly ByteString[]): {
   for (let i = 1; i < args.length; i++) {
     if (isKeyword(args[i], 'ASC') || isKeyword(args[i], 'DESC')) isAscending = isKeyword(args[i], 'ASC');
     else if (isKeyword(args[i], 'LIMIT') && i + 1 < args.length) {
-      limit = Number(parseInt64(args[++i] as ByteString) ?? 0);
+      limit = Number(parseInt64(args[++i]!) ?? 0);
       if (limit < 1 || limit > SLOT_COUNT) throw BAD_LIMIT;
     } else throw SYNTAX_ERROR;
   }

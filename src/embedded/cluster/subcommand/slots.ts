@@ -89,7 +89,7 @@ export const setSlot: ClusterHandler = (request) => {
   const { step, args } = request;
   const { state } = step;
   if (!isMaster(state.myself)) throw ONLY_MASTERS;
-  const slot = slotArg(args[0] as ByteString);
+  const slot = slotArg(args[0]!);
   const action = args[1]?.toLowerCase() ?? '';
   if (action === 'stable' && args.length === 2) {
     state.migrationTargetBySlot.delete(slot);
@@ -98,7 +98,7 @@ export const setSlot: ClusterHandler = (request) => {
   }
   const act = args.length === 3 ? SETSLOT_ACTIONS.get(action) : undefined;
   if (act === undefined) throw UNKNOWN_ACTION;
-  act(request, slot, args[2] as ByteString);
+  act(request, slot, args[2]!);
   return OK;
 };
 

@@ -17,14 +17,14 @@ const INVALID_SLOT = new ErrorReply('ERR Invalid slot');
 const INVALID_COUNT = new ErrorReply('ERR Invalid slot or number of keys');
 
 const countKeysInSlot: ClusterHandler = ({ step, args }) => {
-  const slot = integerArg(args[0] as ByteString);
+  const slot = integerArg(args[0]!);
   if (slot < 0 || slot >= SLOT_COUNT) throw INVALID_SLOT;
   return step.data.countKeys(slot);
 };
 
 const getKeysInSlot: ClusterHandler = ({ step, args }) => {
-  const slot = integerArg(args[0] as ByteString);
-  const count = integerArg(args[1] as ByteString);
+  const slot = integerArg(args[0]!);
+  const count = integerArg(args[1]!);
   if (slot < 0 || slot >= SLOT_COUNT || count < 0) throw INVALID_COUNT;
   return step.data.newestKeys(slot, count);
 };
@@ -52,7 +52,7 @@ export const CLUSTER_HANDLERS: ReadonlyMap<string, ClusterHandler> = new Map<str
   ['getslotmigrations', getSlotMigrations],
   ['help', () => helpText('CLUSTER', HELP_LINES)],
   ['info', describe.info],
-  ['keyslot', ({ args }) => hashSlotOf(args[0] as ByteString)],
+  ['keyslot', ({ args }) => hashSlotOf(args[0]!)],
   ['links', describe.links],
   ['meet', membership.meet],
   ['migrateslots', migrateSlots],

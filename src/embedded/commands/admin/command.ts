@@ -111,7 +111,7 @@ function filterCommands({ commands }: Server, argv: Argv): readonly Command[] {
 /** Returns the keys in a request, each with the flags of the key spec that found it. */
 function requestKeys(server: Server, argv: Argv): readonly { key: ByteString; flags: string }[] {
   const request = argv.slice(2);
-  let found = server.commands.find(request[0] as ByteString);
+  let found = server.commands.find(request[0]!);
   if (found?.subcommandNamed !== undefined && request.length > 1)
     found = found.subcommandNamed.get((request[1] ?? '').toLowerCase());
   if (found === undefined) throw INVALID_COMMAND;
@@ -125,7 +125,7 @@ function requestKeys(server: Server, argv: Argv): readonly { key: ByteString; fl
     const isMiscounted = positions === undefined || (positions.length === 0 && spec.find.kind === 'keynum');
     if (isMiscounted && !allowsNoKeys(found)) throw INVALID_ARGUMENTS;
     const flags = loose === undefined ? (spec.flagsOf?.(request, server.compat) ?? spec.flags) : '';
-    for (const position of positions ?? []) keys.push({ key: request[position] as ByteString, flags });
+    for (const position of positions ?? []) keys.push({ key: request[position]!, flags });
   }
   if (keys.length === 0 && !allowsNoKeys(found)) throw INVALID_ARGUMENTS;
   return keys;

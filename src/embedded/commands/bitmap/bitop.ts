@@ -19,13 +19,13 @@ type Combine = (result: Int32Array, source: Int32Array) => void;
 
 const OPERATIONS: Readonly<Record<'AND' | 'OR' | 'XOR', Combine>> = {
   AND: (result, source) => {
-    for (let i = 0; i < source.length; i++) result[i] = (result[i] as number) & (source[i] as number);
+    for (let i = 0; i < source.length; i++) result[i] = result[i]! & source[i]!;
   },
   OR: (result, source) => {
-    for (let i = 0; i < source.length; i++) result[i] = (result[i] as number) | (source[i] as number);
+    for (let i = 0; i < source.length; i++) result[i] = result[i]! | source[i]!;
   },
   XOR: (result, source) => {
-    for (let i = 0; i < source.length; i++) result[i] = (result[i] as number) ^ (source[i] as number);
+    for (let i = 0; i < source.length; i++) result[i] = result[i]! ^ source[i]!;
   },
 };
 
@@ -89,7 +89,7 @@ function computeBitop(operation: Operation, sources: readonly StringValue[], len
   const words = wordsOf(result, 0, result.length);
   const first = paddedWords(sources[0] ?? EMPTY, length);
   const combine = FIRST_VS_UNION_OPERATIONS[operation];
-  for (let i = 0; i < words.length; i++) words[i] = combine(first[i] as number, words[i] as number);
+  for (let i = 0; i < words.length; i++) words[i] = combine(first[i]!, words[i]!);
   return result;
 }
 
@@ -100,8 +100,8 @@ function bitsSetInExactlyOne(sources: readonly StringValue[], length: number): B
   const seen = new Int32Array(once.length);
   for (const source of sources)
     paddedWords(source, length).forEach((word, i) => {
-      once[i] = ((once[i] as number) & ~word) | (word & ~(seen[i] as number));
-      seen[i] = (seen[i] as number) | word;
+      once[i] = (once[i]! & ~word) | (word & ~seen[i]!);
+      seen[i] = seen[i]! | word;
     });
   return result;
 }
@@ -124,12 +124,12 @@ function combineAll(sources: readonly StringValue[], length: number, combine: Co
   else result.latin1Write(textOf(first), 0, size);
   result.fill(0, stringLength(first));
   if (combine === undefined) invert(wordsOf(result, 0, size));
-  else for (let i = 1; i < sources.length; i++) combineWith(result, sources[i] as StringValue, combine);
+  else for (let i = 1; i < sources.length; i++) combineWith(result, sources[i]!, combine);
   return result;
 }
 
 function invert(words: Int32Array): void {
-  for (let i = 0; i < words.length; i++) words[i] = ~(words[i] as number);
+  for (let i = 0; i < words.length; i++) words[i] = ~words[i]!;
 }
 
 /** Combines another source into the result. A shorter source is treated as zero-padded. */

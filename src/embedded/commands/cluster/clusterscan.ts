@@ -94,7 +94,7 @@ function extractSlotOption(args: readonly ByteString[]): {
     const pair = args.slice(i, i + 2);
     if (pair.length < 2 || !isKeyword(pair[0], 'SLOT')) rest.push(...pair);
     else if (slot !== undefined) throw DUPLICATE_SLOT_OPTION;
-    else slot = slotArg(pair[1] as ByteString);
+    else slot = slotArg(pair[1]!);
   }
   return { slot, rest };
 }

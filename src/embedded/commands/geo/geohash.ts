@@ -104,7 +104,7 @@ export function geohashString(score: number): string {
   let bits = BigInt(interleaveCell(cellAt(decodeScore(score), MAX_GRID_STEP, GLOBE_EXTENT))) >> 2n;
   let text = '0';
   for (let i = 0; i < 10; i++) {
-    text = (GEOHASH_ALPHABET[Number(bits & 31n)] as string) + text;
+    text = GEOHASH_ALPHABET[Number(bits & 31n)]! + text;
     bits >>= 5n;
   }
   return text;

@@ -15,8 +15,7 @@ export function mergeDense(registers: Uint8Array, dense: Uint8Array): void {
     at < DENSE_REGISTERS_BYTES;
     register += REGISTERS_PER_GROUP, at += REGISTER_GROUP_BYTES
   ) {
-    const group =
-      (dense[at] as number) | ((dense[at + 1] as number) << 8) | ((dense[at + 2] as number) << 16);
+    const group = dense[at]! | (dense[at + 1]! << 8) | (dense[at + 2]! << 16);
     if (group === 0) continue;
     raiseRegister(registers, register, group & 63);
     raiseRegister(registers, register + 1, (group >> 6) & 63);
@@ -26,7 +25,7 @@ export function mergeDense(registers: Uint8Array, dense: Uint8Array): void {
 }
 
 function raiseRegister(registers: Uint8Array, register: number, value: number): void {
-  if (value > (registers[register] as number)) registers[register] = value;
+  if (value > registers[register]!) registers[register] = value;
 }
 
 /** Writes registers in the dense encoding. */
@@ -37,10 +36,10 @@ export function writeDense(dense: Uint8Array, registers: Uint8Array): void {
     register += REGISTERS_PER_GROUP, at += REGISTER_GROUP_BYTES
   ) {
     const group =
-      (registers[register] as number) |
-      ((registers[register + 1] as number) << 6) |
-      ((registers[register + 2] as number) << 12) |
-      ((registers[register + 3] as number) << 18);
+      registers[register]! |
+      (registers[register + 1]! << 6) |
+      (registers[register + 2]! << 12) |
+      (registers[register + 3]! << 18);
     dense[at] = group & 0xff;
     dense[at + 1] = (group >> 8) & 0xff;
     dense[at + 2] = group >> 16;

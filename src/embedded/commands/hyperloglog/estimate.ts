@@ -21,15 +21,15 @@ function buildRegisterHistogram(registers: Uint8Array): Int32Array {
   const words = new Int32Array(registers.buffer, registers.byteOffset, registers.length / 4);
   let zeros = 0;
   for (let i = 0; i < words.length; i++) {
-    const word = words[i] as number;
+    const word = words[i]!;
     if (word === 0) zeros += 4;
     else
       for (let shift = 0; shift < 32; shift += 8) {
         const value = (word >> shift) & 63;
-        counts[value] = (counts[value] as number) + 1;
+        counts[value] = counts[value]! + 1;
       }
   }
-  counts[0] = (counts[0] as number) + zeros;
+  counts[0] = counts[0]! + zeros;
   return counts;
 }
 

@@ -129,7 +129,7 @@ export class Sketch {
   /** Sets all registers. None may be lower than its current value. @throws ErrorReply if the sketch is corrupt */
   raiseRegisters(registers: Uint8Array, maxSparseBytes: number): void {
     for (let register = 0; register < REGISTER_COUNT && this.isSparse; register++) {
-      const value = registers[register] as number;
+      const value = registers[register]!;
       if (value > 0) this.raiseRegister(register, value, maxSparseBytes);
     }
     if (this.isSparse) return;
@@ -251,7 +251,7 @@ export function raiseDense(content: Buffer, register: number, value: number): bo
   const bit = register * 6;
   const at = HEADER_BYTES + (bit >> 3);
   const shift = bit & 7;
-  const pair = (content[at] as number) | ((content[at + 1] ?? 0) << 8);
+  const pair = content[at]! | ((content[at + 1] ?? 0) << 8);
   if (((pair >> shift) & 63) >= value) return false;
   const changed = (pair & ~(63 << shift)) | (value << shift);
   content[at] = changed & 0xff;
@@ -279,8 +279,7 @@ export function mergeSketch(registers: Uint8Array, content: Buffer): void {
     if (end > REGISTER_COUNT) throw CORRUPTED;
     const value = runValueAt(content, at);
     if (value === 0) register = end;
-    for (; register < end; register++)
-      if (value > (registers[register] as number)) registers[register] = value;
+    for (; register < end; register++) if (value > registers[register]!) registers[register] = value;
   }
   if (register !== REGISTER_COUNT) throw CORRUPTED;
 }
@@ -296,7 +295,7 @@ export function estimateCardinality(content: Buffer): number {
 
 /** Returns the cached cardinality, or undefined if it is stale. */
 export function cachedCardinality(content: Buffer): number | undefined {
-  if ((content[STALE_FLAG_OFFSET] as number) & 0x80) return undefined;
+  if (content[STALE_FLAG_OFFSET]! & 0x80) return undefined;
   return Number(content.readBigUInt64LE(CARDINALITY_OFFSET));
 }
 
@@ -305,7 +304,7 @@ export function writeCardinality(content: Buffer, cardinality: number): void {
 }
 
 export function invalidateCardinality(content: Buffer): void {
-  content[STALE_FLAG_OFFSET] = (content[STALE_FLAG_OFFSET] as number) | 0x80;
+  content[STALE_FLAG_OFFSET] = content[STALE_FLAG_OFFSET]! | 0x80;
 }
 
 /**

@@ -13,19 +13,19 @@ const MAX_ZERO_OPCODE_RUN = 64;
 
 /** Returns the size in bytes of the sparse-encoding opcode at an offset. */
 export function opcodeBytesAt(bytes: Uint8Array, at: number): number {
-  return isXzeroOpcode(bytes[at] as number) ? 2 : 1;
+  return isXzeroOpcode(bytes[at]!) ? 2 : 1;
 }
 
 /** Returns the number of registers in the run at a position. */
 export function runLengthAt(bytes: Uint8Array, at: number): number {
-  const first = bytes[at] as number;
+  const first = bytes[at]!;
   if (isValOpcode(first)) return (first & 3) + 1;
   return isXzeroOpcode(first) ? (((first & 0x3f) << 8) | (bytes[at + 1] ?? 0)) + 1 : (first & 0x3f) + 1;
 }
 
 /** Returns the value of the registers in the run at a position. */
 export function runValueAt(bytes: Uint8Array, at: number): number {
-  const first = bytes[at] as number;
+  const first = bytes[at]!;
   return isValOpcode(first) ? ((first >> 2) & 0x1f) + 1 : 0;
 }
 

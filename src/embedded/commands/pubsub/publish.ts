@@ -136,7 +136,7 @@ export const pubsub = containerCommand({
 });
 
 function filterByPattern(names: readonly ByteString[], argv: readonly ByteString[]): Reply {
-  if (argv.length > 3) throw subcommandSyntaxError('pubsub', argv[1] as ByteString);
+  if (argv.length > 3) throw subcommandSyntaxError('pubsub', argv[1]!);
   const pattern = argv[2];
   return pattern === undefined ? names : names.filter(compileGlob(pattern));
 }

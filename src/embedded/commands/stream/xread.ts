@@ -46,7 +46,7 @@ export const xread = command(
     if (request.timeoutMs === undefined) return NULL_ARRAY;
     const block = new Block(request.keys, request.timeoutMs, NULL_ARRAY, (key) => {
       const stream = ctx.db.lookUpForRead(key);
-      const from = after[request.keys.indexOf(key)] as StreamId;
+      const from = after[request.keys.indexOf(key)]!;
       if (!(stream instanceof Stream) || compareStreamIds(stream.lastId, from) <= 0) return undefined;
       return perStreamReply([key, entriesAfter(stream, from, request.count)], ctx.resp);
     });
@@ -61,7 +61,7 @@ export const xread = command(
  */
 function startingIds(ctx: Context, { keys, ids }: ReadRequest): readonly StreamId[] {
   return ids.map((id, i) => {
-    const stream = lookUpStreamForRead(ctx, keys[i] as (typeof keys)[number]);
+    const stream = lookUpStreamForRead(ctx, keys[i]!);
     if (id === '$') return stream?.lastId ?? MIN_STREAM_ID;
     if (id === '>') throw NEW_ONLY_IN_GROUPS;
     if (id === '+' && ctx.compat.readsLastEntry) return idBeforeLastEntry(ctx, stream);
@@ -88,7 +88,7 @@ function readAvailableEntries(
   for (const [i, key] of keys.entries()) {
     const stream = ctx.db.peek(key);
     if (!(stream instanceof Stream)) continue;
-    const from = after[i] as StreamId;
+    const from = after[i]!;
     const top = stream.log.lastId();
     if (top !== undefined && compareStreamIds(top, from) > 0)
       flat.push(key, entriesAfter(stream, from, count));

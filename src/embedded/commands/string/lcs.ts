@@ -92,8 +92,8 @@ function buildLengthTable(a: ByteString, b: ByteString): Uint32Array {
     const byte = a.charCodeAt(i - 1);
     const row = i * width;
     for (let j = 1; j < width; j++) {
-      if (byte === b.charCodeAt(j - 1)) table[row + j] = (table[row - width + j - 1] as number) + 1;
-      else table[row + j] = Math.max(table[row - width + j] as number, table[row + j - 1] as number);
+      if (byte === b.charCodeAt(j - 1)) table[row + j] = table[row - width + j - 1]! + 1;
+      else table[row + j] = Math.max(table[row - width + j]!, table[row + j - 1]!);
     }
   }
   return table;
@@ -106,12 +106,12 @@ function computeLcsLength(a: ByteString, b: ByteString): number {
     const byte = a.charCodeAt(i);
     let diagonal = 0;
     for (let j = 1; j < row.length; j++) {
-      const above = row[j] as number;
-      row[j] = byte === b.charCodeAt(j - 1) ? diagonal + 1 : Math.max(above, row[j - 1] as number);
+      const above = row[j]!;
+      row[j] = byte === b.charCodeAt(j - 1) ? diagonal + 1 : Math.max(above, row[j - 1]!);
       diagonal = above;
     }
   }
-  return row[b.length] as number;
+  return row[b.length]!;
 }
 
 /** A run of bytes that both strings share: where it starts in each, and its length. */
@@ -147,7 +147,7 @@ function backtrack(a: ByteString, b: ByteString, table: Uint32Array): LcsResult 
       run = 0;
     }
     if (i === 0 || j === 0) break;
-    if ((table[(i - 1) * width + j] as number) > (table[i * width + j - 1] as number)) i--;
+    if (table[(i - 1) * width + j]! > table[i * width + j - 1]!) i--;
     else j--;
   }
   return { subsequence: bytes(text), matches };

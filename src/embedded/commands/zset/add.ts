@@ -127,7 +127,7 @@ function addSeveral(ctx: Context, argv: Argv<-4>, first: number, options: number
   let updated = 0;
   for (let i = 0; i < scores.length; i++) {
     const member = arg(argv, first + 2 * i + 1);
-    let score: number | undefined = scores[i] as number;
+    let score: number | undefined = scores[i]!;
     if ((options & SCORE_DEPENDENT_OPTIONS) !== 0)
       score = resolveScore(zset.entries.scoreOf(member), score, options);
     if (score === undefined) continue;

@@ -120,13 +120,13 @@ function sortEntries(scores: readonly number[], members: readonly ByteString[]):
   allocationMeter.reserveOrThrow(members.length * ESTIMATED_BYTES.object);
   const indexes = members.map((_, index) => index);
   indexes.sort((a, b) => {
-    const one = scores[a] as number;
-    const other = scores[b] as number;
+    const one = scores[a]!;
+    const other = scores[b]!;
     if (one !== other) return one < other ? -1 : 1;
-    return compareBytes(members[a] as ByteString, members[b] as ByteString);
+    return compareBytes(members[a]!, members[b]!);
   });
   return {
-    scores: indexes.map((index) => scores[index] as number),
-    members: indexes.map((index) => members[index] as ByteString),
+    scores: indexes.map((index) => scores[index]!),
+    members: indexes.map((index) => members[index]!),
   };
 }

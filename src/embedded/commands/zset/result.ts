@@ -88,7 +88,7 @@ export function resultReply({ scores, members }: SortedEntries, withScores: bool
   allocationMeter.reserveOrThrow(members.length * estimateScoredEntryBytes(resp === 3));
   const reply: Reply[] = [];
   const visit = createReplyCollector(reply, withScores, resp);
-  for (let at = 0; at < members.length; at++) visit(scores[at] as number, members[at] as ByteString);
+  for (let at = 0; at < members.length; at++) visit(scores[at]!, members[at]!);
   return reply;
 }
 

@@ -96,7 +96,7 @@ function checkKeyAccess(
       write: /INSERT|DELETE|UPDATE/.test(flags),
     };
     for (const argIndex of keyPositions([spec], argv) ?? [])
-      if (!selector.mayUseKey(argv[argIndex] as ByteString, use)) return { reason: 'key', argIndex };
+      if (!selector.mayUseKey(argv[argIndex]!, use)) return { reason: 'key', argIndex };
   }
   return undefined;
 }
@@ -110,7 +110,6 @@ function checkChannelAccess(
   if (where === undefined) return undefined;
   const end = where.all ? argv.length : 2;
   for (let argIndex = 1; argIndex < end; argIndex++)
-    if (!selector.mayUseChannel(argv[argIndex] as ByteString, where.arePatterns))
-      return { reason: 'channel', argIndex };
+    if (!selector.mayUseChannel(argv[argIndex]!, where.arePatterns)) return { reason: 'channel', argIndex };
   return undefined;
 }

@@ -24,7 +24,7 @@ export function checkAcl(
   if (user === undefined || user.isUnrestricted) return undefined;
   const denial = findDenial(user, command, { argv, db });
   if (denial === undefined) return undefined;
-  const object = denial.argIndex === 0 ? bytes(command.fullName) : (argv[denial.argIndex] as ByteString);
+  const object = denial.argIndex === 0 ? bytes(command.fullName) : argv[denial.argIndex]!;
   recordDenial(engine, session, { reason: denial.reason, context, object, username: session.userName });
   return denial.reason;
 }

@@ -62,7 +62,7 @@ export class Clients {
 
   open(peer: Peer): Session {
     const { world, keyspace, users, cluster, stats } = this.#host;
-    const db = keyspace.databases[0] as Database;
+    const db = keyspace.databases[0]!;
     const session = new Session(this.newId(), peer, db, world.nowMs(), users.default.allowsPasswordlessLogin);
     session.user = users.default;
     if (cluster !== undefined) session.routing = newRoutingMode();

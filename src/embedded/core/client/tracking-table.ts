@@ -157,7 +157,7 @@ export class TrackingTable {
       return;
     if (tracking.mode !== 'default' && tracking.hasCachingOverride !== (tracking.mode === 'optin')) return;
     for (const position of keyPositions(command.keys ?? [], argv) ?? [])
-      this.#addReader(argv[position] as ByteString, session.id);
+      this.#addReader(argv[position]!, session.id);
     this.enforceMaxKeys();
   }
 

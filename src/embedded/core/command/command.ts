@@ -27,7 +27,7 @@ export type Argv<Arity extends number = -1> = number extends Arity
 
 /** The argument at a position that is known to exist. */
 export function arg(argv: readonly ByteString[], position: number): ByteString {
-  return argv[position] as ByteString;
+  return argv[position]!;
 }
 
 /** Redis's command flags as bits, in the order in which COMMAND INFO lists them. */

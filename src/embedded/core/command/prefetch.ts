@@ -37,7 +37,7 @@ export function prefetchKeys(db: Database, argv: Argv, step = 1): PrefetchedKeys
       return;
     }
     const keys: ByteString[] = [];
-    for (; at < argv.length && keys.length < MAX_PREFETCH_KEYS; at += step) keys.push(argv[at] as ByteString);
+    for (; at < argv.length && keys.length < MAX_PREFETCH_KEYS; at += step) keys.push(argv[at]!);
     left = keys.length;
     if (left > 0) found = db.prefetch(keys);
   };

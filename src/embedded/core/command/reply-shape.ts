@@ -49,8 +49,8 @@ function parseReplyShape(text: string): ReplyShape {
   if (list !== null)
     return {
       kind: 'list',
-      element: parseReplyShape(list[1] as string),
-      length: LIST_LENGTH_BY_SUFFIX[list[2] as string] as ListLengthKind,
+      element: parseReplyShape(list[1]!),
+      length: LIST_LENGTH_BY_SUFFIX[list[2]!]!,
     };
   if (text.startsWith('['))
     return { kind: 'tuple', shapes: text.slice(1, -1).split(' ').map(parseReplyShape) };

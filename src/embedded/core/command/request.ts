@@ -7,7 +7,7 @@ import { type Command, FLAGS } from './command.ts';
  */
 export function resolveSubcommand(command: Command, argv: readonly ByteString[]): Command | undefined {
   if (command.subcommandNamed === undefined || argv.length < 2) return command;
-  return command.subcommandNamed.get((argv[1] as ByteString).toLowerCase());
+  return command.subcommandNamed.get(argv[1]!.toLowerCase());
 }
 
 /** Whether a command writes, or is otherwise propagated to replicas, like PUBLISH. */

@@ -21,8 +21,8 @@ export function parseSlotList(args: readonly ByteString[]): readonly number[] {
 export function parseSlotRanges(args: readonly ByteString[]): readonly number[] {
   const slots: number[] = [];
   for (let i = 0; i < args.length; i += 2) {
-    const first = slotArg(args[i] as ByteString);
-    const last = slotArg(args[i + 1] as ByteString);
+    const first = slotArg(args[i]!);
+    const last = slotArg(args[i + 1]!);
     if (first > last)
       throw new ErrorReply(`ERR start slot number ${first} is greater than end slot number ${last}`);
     for (let slot = first; slot <= last; slot++) slots.push(slot);

@@ -16,9 +16,9 @@ export function keysWrittenBy(
   commands: CommandTable,
   argv: readonly ByteString[],
 ): readonly ByteString[] | 'any' {
-  const found = commands.find(argv[0] as ByteString);
+  const found = commands.find(argv[0]!);
   const command = found && resolveSubcommand(found, argv);
   if (command === undefined || (command.mask & FLAGS.write) === 0) return [];
   const positions = keyPositions(command.keys ?? [], argv) ?? [];
-  return positions.length === 0 ? 'any' : positions.map((position) => argv[position] as ByteString);
+  return positions.length === 0 ? 'any' : positions.map((position) => argv[position]!);
 }

@@ -49,7 +49,7 @@ export class FieldExpiry {
   expireDue(limit: number): void {
     const before = this.expiredFields;
     for (const [index, keys] of this.#hashKeysByDb.entries()) {
-      const db = this.#engine.keyspace.databases[index] as Database;
+      const db = this.#engine.keyspace.databases[index]!;
       for (let left = limit; left > 0 && keys.earliestAtMs < this.#engine.keyspace.nowMs(); left--) {
         const key = keys.earliestKey as ByteString;
         const value = db.peek(key);
@@ -89,6 +89,6 @@ export class FieldExpiry {
 
   #hashKeysOfDb(index: number): KeyExpiryIndex {
     while (this.#hashKeysByDb.length <= index) this.#hashKeysByDb.push(new KeyExpiryIndex());
-    return this.#hashKeysByDb[index] as KeyExpiryIndex;
+    return this.#hashKeysByDb[index]!;
   }
 }

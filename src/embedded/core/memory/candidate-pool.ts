@@ -46,13 +46,13 @@ export class CandidatePool<Database extends SampledDatabase> {
     const candidates = this.#candidates;
     const isFull = candidates.length === EVICTION_POOL_CAPACITY;
     const evictionScore = db.accessStamps.evictionScoreOf(slot, this.#clock);
-    if (isFull && evictionScore <= (candidates[0] as Candidate<Database>).evictionScore) return;
+    if (isFull && evictionScore <= candidates[0]!.evictionScore) return;
     const accessStamp = db.accessStamps.stampOf(slot);
     for (const other of candidates)
       if (other.slot === slot && other.accessStamp === accessStamp && other.db === db) return;
     if (isFull) candidates.shift();
     let index = candidates.length;
-    while (index > 0 && (candidates[index - 1] as Candidate<Database>).evictionScore > evictionScore) index--;
+    while (index > 0 && candidates[index - 1]!.evictionScore > evictionScore) index--;
     candidates.splice(index, 0, { db, slot, accessStamp, evictionScore });
   }
 

@@ -175,7 +175,7 @@ class EvictionPolicy {
     const { world } = this.#host;
     const { databases } = this.#keyspace;
     for (let i = 0; i < databases.length; i++) {
-      const db = databases[this.#nextDatabaseIndex++ % databases.length] as Database;
+      const db = databases[this.#nextDatabaseIndex++ % databases.length]!;
       const size = hasExpiry ? db.volatileSize : db.size;
       if (size > 0) return { db, slot: slotAt(db, Math.floor(world.random() * size), hasExpiry) };
     }

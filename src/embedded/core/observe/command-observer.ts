@@ -116,7 +116,7 @@ export class CommandObserver {
     if (this.#timesAllCalls) return true;
     const { id } = command;
     const { stats, config } = this.#engine;
-    const calls = stats.callCountsByCommandId[id] as number;
+    const calls = stats.callCountsByCommandId[id]!;
     const next =
       calls < INITIAL_TIMED_CALL_COUNT
         ? calls
@@ -178,7 +178,7 @@ export class CommandObserver {
    * call is already being timed like any other command.
    */
   recordScriptDuration(ctx: CallContext, argv: readonly ByteString[], sinceMs: number): void {
-    const command = this.#engine.commands.find(argv[0] as ByteString);
+    const command = this.#engine.commands.find(argv[0]!);
     if (command !== undefined && !this.#isTimingScript) this.recordSlowCall(ctx, { command, argv }, sinceMs);
   }
 

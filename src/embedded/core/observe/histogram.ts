@@ -36,7 +36,7 @@ export class Histogram {
     this.#totalCount += times;
     const step = powerOfTwoIndexOf(highest);
     while (this.#countsByPowerOfTwo.length <= step) this.#countsByPowerOfTwo.push(0);
-    this.#countsByPowerOfTwo[step] = (this.#countsByPowerOfTwo[step] as number) + times;
+    this.#countsByPowerOfTwo[step] = this.#countsByPowerOfTwo[step]! + times;
   }
 
   /** Returns the given percentile in µs. Percentile 0 is the minimum. */

@@ -24,7 +24,7 @@ export function guessSlowestRequest(
   { requests, ms }: { readonly requests: readonly (readonly ByteString[])[]; readonly ms: number },
 ): SlowRequest | undefined {
   const calls = requests.flatMap((argv) => {
-    const found = commands.find(argv[0] as ByteString);
+    const found = commands.find(argv[0]!);
     const command = found && resolveSubcommand(found, argv);
     return command === undefined || (command.mask & FLAGS.skip_slowlog) !== 0
       ? []
@@ -46,5 +46,5 @@ function requestAndValueSize(db: Database, argv: readonly ByteString[]): number 
 }
 
 function averageCallMs(stats: Stats, command: Command): number {
-  return stats.totalMicrosOf(command) / 1000 / Math.max(1, stats.callCountsByCommandId[command.id] as number);
+  return stats.totalMicrosOf(command) / 1000 / Math.max(1, stats.callCountsByCommandId[command.id]!);
 }

@@ -93,14 +93,14 @@ export class Stats {
   /** Counts a finished call. */
   countCall({ id }: Command): void {
     this.commandsProcessed++;
-    this.callCountsByCommandId[id] = (this.callCountsByCommandId[id] as number) + 1;
+    this.callCountsByCommandId[id] = this.callCountsByCommandId[id]! + 1;
   }
 
   /** Fast check: true if the observer definitely won't time a call with this many arguments. */
   canSkipTiming({ id }: Command, argCount: number): boolean {
     return (
-      (this.callCountsByCommandId[id] as number) < (this.nextSampleCallById[id] as number) &&
-      argCount <= (this.maxUntimedArguments[id] as number)
+      this.callCountsByCommandId[id]! < this.nextSampleCallById[id]! &&
+      argCount <= this.maxUntimedArguments[id]!
     );
   }
 
@@ -108,7 +108,7 @@ export class Stats {
   addDurationSample(command: Command, micros: number): void {
     const { id } = command;
     this.#lastMicrosById[id] = micros;
-    const untimed = (this.callCountsByCommandId[id] as number) - (this.#timedCallsById[id] as number);
+    const untimed = this.callCountsByCommandId[id]! - this.#timedCallsById[id]!;
     this.#recordDuration(command, micros, Math.max(1, untimed));
   }
 
@@ -118,8 +118,8 @@ export class Stats {
   }
 
   #recordDuration({ id }: Command, micros: number, calls: number): void {
-    this.#timedCallsById[id] = (this.#timedCallsById[id] as number) + calls;
-    this.#totalMicrosById[id] = (this.#totalMicrosById[id] as number) + micros * calls;
+    this.#timedCallsById[id] = this.#timedCallsById[id]! + calls;
+    this.#totalMicrosById[id] = this.#totalMicrosById[id]! + micros * calls;
     if (!this.#config['latency-tracking']) return;
     this.#latencyHistogramsById[id] ??= new Histogram();
     this.#latencyHistogramsById[id].add(Math.floor(micros) * 1000, calls);
@@ -127,20 +127,17 @@ export class Stats {
 
   /** Returns the estimated total duration of all calls to a command, in µs. */
   totalMicrosOf({ id }: Command): number {
-    const untimed = Math.max(
-      0,
-      (this.callCountsByCommandId[id] as number) - (this.#timedCallsById[id] as number),
-    );
-    return (this.#totalMicrosById[id] as number) + untimed * (this.#lastMicrosById[id] as number);
+    const untimed = Math.max(0, this.callCountsByCommandId[id]! - this.#timedCallsById[id]!);
+    return this.#totalMicrosById[id]! + untimed * this.#lastMicrosById[id]!;
   }
 
   /** Returns a command's latency histogram, or undefined if no call was timed or `latency-tracking` is off. */
   histogramOf(command: Command): Histogram | undefined {
     const { id } = command;
     const histogram = this.#latencyHistogramsById[id];
-    const untimed = (this.callCountsByCommandId[id] as number) - (this.#timedCallsById[id] as number);
+    const untimed = this.callCountsByCommandId[id]! - this.#timedCallsById[id]!;
     if (histogram !== undefined && untimed > 0)
-      this.#recordDuration(command, this.#lastMicrosById[id] as number, untimed);
+      this.#recordDuration(command, this.#lastMicrosById[id]!, untimed);
     return histogram;
   }
 

@@ -61,7 +61,7 @@ export class Executor implements CommandRunner {
 
   constructor(engine: ExecutorHost) {
     this.#engine = engine;
-    const idle = new Session(0, SILENT_PEER, engine.keyspace.databases[0] as Session['db'], 0, true);
+    const idle = new Session(0, SILENT_PEER, engine.keyspace.databases[0]!, 0, true);
     this.ctx = new Context(engine, idle);
     this.#busyContext = new Context(engine, idle);
     this.busyScripts = new BusyScriptRunner(engine);
@@ -90,11 +90,7 @@ export class Executor implements CommandRunner {
     if (found === undefined) return this.#reject(session, { argv }, unknownCommandError(engine.compat, argv));
     const command = found.subcommandNamed === undefined ? found : resolveSubcommand(found, argv);
     if (command === undefined)
-      return this.#reject(
-        session,
-        { argv },
-        unknownSubcommandError(engine.compat, found.name, argv[1] as ByteString),
-      );
+      return this.#reject(session, { argv }, unknownSubcommandError(engine.compat, found.name, argv[1]!));
     if (!fitsArity(command.arity, argv.length))
       return this.#reject(session, { command, argv }, wrongArity(command.fullName));
     if (

@@ -11,7 +11,7 @@ export function queueRequest(session: Session, command: Command, argv: readonly 
   if (transaction !== undefined) {
     transaction.queue.push({ command, argv: argv as Argv });
     for (let i = 0; i < argv.length; i++)
-      transaction.queuedBytes += (argv[i] as ByteString).length + ARGUMENT_OVERHEAD_BYTES;
+      transaction.queuedBytes += argv[i]!.length + ARGUMENT_OVERHEAD_BYTES;
   }
   return QUEUED;
 }

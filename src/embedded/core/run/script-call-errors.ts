@@ -44,7 +44,7 @@ export function unknownCommandInScriptError(
   argv: readonly ByteString[],
 ): ErrorReply {
   return compat.namesSubcommandInScripts && found !== undefined
-    ? unknownSubcommand(found.name, argv[1] as ByteString)
+    ? unknownSubcommand(found.name, argv[1]!)
     : scriptCallErrorsFor(compat).unknownCommand;
 }
 
@@ -88,7 +88,7 @@ export function checkKeyLocking(
   // Skip shard channels, which have key specs (flagged `not_key`) although they aren't keys.
   const specs = keys.filter(({ flags }) => !/not_key/i.test(flags));
   const key = keyPositions(specs, argv)
-    ?.map((position) => argv[position] as ByteString)
+    ?.map((position) => argv[position]!)
     .find((each) => !lockedKeys.includes(each));
   if (key === undefined) return undefined;
   return new ErrorReply(

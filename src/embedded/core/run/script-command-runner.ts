@@ -71,13 +71,7 @@ export class ScriptCommandRunner {
     this.#server = server;
     this.ctx = ctx;
     const { keyspace, identity } = server;
-    this.#scriptSession = new Session(
-      0,
-      SILENT_PEER,
-      keyspace.databases[0] as Database,
-      identity.startedAtMs,
-      true,
-    );
+    this.#scriptSession = new Session(0, SILENT_PEER, keyspace.databases[0]!, identity.startedAtMs, true);
     this.#scriptSession.mayBlock = false;
   }
 
@@ -127,7 +121,7 @@ export class ScriptCommandRunner {
   /** Runs one command for the script. @param known the result of `findCommand`, if the caller already has it */
   call(argv: readonly ByteString[], resp: 2 | 3, known?: Command): Reply {
     const server = this.#server;
-    const found = known ?? server.commands.find(argv[0] as ByteString);
+    const found = known ?? server.commands.find(argv[0]!);
     const command = found?.subcommandNamed === undefined ? found : resolveSubcommand(found, argv);
     if (command === undefined) return this.#rejectCall(unknownCommandInScriptError(this.compat, found, argv));
     if (!fitsArity(command.arity, argv.length) || command.handler === undefined)
@@ -151,7 +145,7 @@ export class ScriptCommandRunner {
    * Implements redis.acl_check_cmd: whether the user may run this command. Returns undefined for an unknown command.
    */
   checkAcl(argv: readonly ByteString[]): boolean | 'miscounted' | undefined {
-    const found = this.#server.commands.find(argv[0] as ByteString);
+    const found = this.#server.commands.find(argv[0]!);
     const command = found?.subcommandNamed === undefined ? found : resolveSubcommand(found, argv);
     if (command === undefined) return undefined;
     if (this.#server.compat.checksArityInScripts && !fitsArity(command.arity, argv.length))

@@ -263,7 +263,7 @@ function isLarge(db: Database, key: ByteString): boolean {
 /** Saves the keys that a command is about to change. */
 function captureCommandKeys(core: Core, capture: CallCapture, argv: readonly ByteString[]): void {
   const { history, db, touchedKeys, keysBeforeWrite } = capture;
-  const command = core.commands.find(argv[0] as ByteString);
+  const command = core.commands.find(argv[0]!);
   const isWrite = isWriteCommand(command, argv);
   for (const key of keysOf(command, argv)) {
     touchedKeys.add(key);

@@ -48,7 +48,7 @@ export function runnerOptionsForTarget(name: string, core: Core, options?: VmOpt
     },
     wrapHost: (host) =>
       withCallOverride(host, (argv, resp, known) => {
-        const command = argv[0] as ByteString;
+        const command = argv[0]!;
         const keys = keysOf(core.commands.find(command), argv);
         const touched = rulesTriggeredByCommand(call, { argv, keys });
         const reply =

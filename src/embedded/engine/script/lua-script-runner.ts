@@ -105,7 +105,7 @@ export function luaScriptRunner(core: Core, given?: RunnerOptions): ScriptRunner
         return { source: script.source, args: called, random: scripts.random.state };
       });
     },
-    declaresWrites: ({ name }, argv) => declaresWrites({ scripts, functions }, name, argv[1] as ByteString),
+    declaresWrites: ({ name }, argv) => declaresWrites({ scripts, functions }, name, argv[1]!),
     load: (source) => scripts.load(source).sha(),
     exists: (sha) => scripts.has(sha),
     flush: () => scripts.flush(),

@@ -32,8 +32,7 @@ export function createRecordingRunner(
     wrapHost: (inner) => {
       const host = options?.wrapHost?.(inner) ?? inner;
       return withCallOverride(host, (argv, resp, known) => {
-        if (called !== undefined)
-          recorder.addCommand(called, argv, core.commands.find(argv[0] as ByteString));
+        if (called !== undefined) recorder.addCommand(called, argv, core.commands.find(argv[0]!));
         return host.call(argv, resp, known);
       });
     },

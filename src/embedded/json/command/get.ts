@@ -60,9 +60,7 @@ export const get = command(
           : [],
       );
     return formatJsonReply(
-      paths.length === 1
-        ? evaluatePath(ctx, document, paths[0] as Path)
-        : resultsByPath(ctx, document, paths),
+      paths.length === 1 ? evaluatePath(ctx, document, paths[0]!) : resultsByPath(ctx, document, paths),
       layout,
     );
   },

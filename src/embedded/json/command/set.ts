@@ -144,7 +144,7 @@ function findTargets(document: JsonDocument, { steps }: Path, condition?: string
   if (last?.kind !== 'names') throw OUT_OF_RANGE;
   const [object] = selectMatches(document, steps.slice(0, -1));
   return object?.value instanceof JsonMembers
-    ? { existing, newMember: { object, name: last.names[0] as ByteString } }
+    ? { existing, newMember: { object, name: last.names[0]! } }
     : NO_TARGETS;
 }
 

@@ -39,7 +39,7 @@ export class KeyAccessStamps {
   touch(slot: number, clock: AccessClock): void {
     const rule = clock.stampPolicy;
     this.#stamps[slot] =
-      rule === undefined ? clock.lruClockSeconds : rule.stampAfterAccess(this.#stamps[slot] as number);
+      rule === undefined ? clock.lruClockSeconds : rule.stampAfterAccess(this.#stamps[slot]!);
   }
 
   /**
@@ -59,11 +59,11 @@ export class KeyAccessStamps {
 
   /** Call this when a key moves from slot `from` to slot `to`. */
   move(from: number, to: number): void {
-    this.#stamps[to] = this.#stamps[from] as number;
+    this.#stamps[to] = this.#stamps[from]!;
   }
 
   stampOf(slot: number): number {
-    return this.#stamps[slot] as number;
+    return this.#stamps[slot]!;
   }
 
   setStamp(slot: number, accessStamp: number): void {
@@ -72,7 +72,7 @@ export class KeyAccessStamps {
 
   /** Returns the eviction score of the key in `slot`. Keys with higher scores are evicted first. */
   evictionScoreOf(slot: number, clock: AccessClock): number {
-    const accessStamp = this.#stamps[slot] as number;
+    const accessStamp = this.#stamps[slot]!;
     return clock.stampPolicy === undefined
       ? clock.lruClockSeconds - accessStamp
       : clock.stampPolicy.evictionScoreOf(accessStamp);

@@ -83,7 +83,7 @@ export class KeySizes {
       this.#setSlotBytes(slot, fixed + primitiveHeapBytes(value));
       return;
     }
-    const before = (this.#bytesBySlot[slot] as number) - fixed;
+    const before = this.#bytesBySlot[slot]! - fixed;
     this.#setSlotBytes(
       slot,
       Math.round(fixed + this.#estimateChangedValueBytes(slot, value, { argv, before })),
@@ -99,7 +99,7 @@ export class KeySizes {
   onKeyRemoved(slot: number, last: number): void {
     if (last >= this.#bytesBySlot.length) this.#grow(last);
     this.#setSlotBytes(slot, 0);
-    this.#bytesBySlot[slot] = this.#bytesBySlot[last] as number;
+    this.#bytesBySlot[slot] = this.#bytesBySlot[last]!;
     this.#bytesBySlot[last] = 0;
     if (this.#largeCollectionsBySlot.size > 0) this.#moveLargeCollection(last, slot);
   }
@@ -119,7 +119,7 @@ export class KeySizes {
   }
 
   #setSlotBytes(slot: number, bytes: number): void {
-    const grown = bytes - (this.#bytesBySlot[slot] as number);
+    const grown = bytes - this.#bytesBySlot[slot]!;
     this.#bytesBySlot[slot] = bytes;
     this.#databaseBytes += grown;
     this.#totals.bytes += grown;
@@ -195,8 +195,8 @@ function estimateAddedElementBytes(
   let sum = 0;
   let elements = 0;
   for (let i = argv.length - 1; i >= from; i -= width) {
-    sum += stringHeapBytes(argv[i] as ByteString);
-    if (type === 'hash' && i > from) sum += stringHeapBytes(argv[i - 1] as ByteString);
+    sum += stringHeapBytes(argv[i]!);
+    if (type === 'hash' && i > from) sum += stringHeapBytes(argv[i - 1]!);
     elements++;
   }
   return (ELEMENT_BYTES_BY_TYPE[type] ?? 0) + (elements === 0 ? 0 : sum / elements);

@@ -65,7 +65,7 @@ export class MemoryGuard {
   /** Whether there is enough memory to store a request's arguments. If so, that memory is reserved. */
   tryReserveForRequest(argv: readonly ByteString[]): boolean {
     let size = 0;
-    for (let i = 1; i < argv.length; i++) size += ARGUMENT_OVERHEAD_BYTES + (argv[i] as ByteString).length;
+    for (let i = 1; i < argv.length; i++) size += ARGUMENT_OVERHEAD_BYTES + argv[i]!.length;
     this.#reservedBytesLeft -= size;
     return this.#reservedBytesLeft >= 0 || this.#tryReserveFromBudget(argv, size);
   }

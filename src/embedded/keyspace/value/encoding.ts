@@ -59,9 +59,7 @@ const LISTPACK_OVERHEAD_BYTES = 7;
 /** @param limit `list-max-listpack-size`: a maximum element count, or if negative, a byte limit from LIMITS */
 function fitsListpack({ items, length }: ListValue, limit: number): boolean {
   const maxBytes =
-    limit < 0
-      ? (LISTPACK_SIZE_LIMITS[Math.min(-limit, LISTPACK_SIZE_LIMITS.length) - 1] as number)
-      : SIZE_SAFETY_LIMIT;
+    limit < 0 ? LISTPACK_SIZE_LIMITS[Math.min(-limit, LISTPACK_SIZE_LIMITS.length) - 1]! : SIZE_SAFETY_LIMIT;
   if (length > (limit < 0 ? maxBytes : Math.max(limit, 1))) return false;
   let size = LISTPACK_OVERHEAD_BYTES;
   for (let at = 0; at < length && size <= maxBytes; at++)

@@ -321,7 +321,7 @@ export class HashValue implements ObjectValue {
 }
 
 function elementAt(args: readonly ByteString[], position: number): ByteString {
-  return args[position] as ByteString;
+  return args[position]!;
 }
 
 function positionOf(pairs: readonly ByteString[], field: ByteString, length = pairs.length): number {

@@ -67,7 +67,7 @@ export class ZSetList implements ZSetEntries {
       return MEMBER_ADDED;
     }
     if (this.#scores[at] === score) return MEMBER_UNCHANGED;
-    const kept = this.#members[at] as ByteString;
+    const kept = this.#members[at]!;
     this.#removeAt(at);
     this.insert(score, kept);
     return SCORE_UPDATED;
@@ -81,10 +81,10 @@ export class ZSetList implements ZSetEntries {
     scores.push(score + 0);
     members.push(member);
     for (; at > 0; at--) {
-      const before = scores[at - 1] as number;
-      if (before < score || (before === score && (members[at - 1] as ByteString) < member)) break;
+      const before = scores[at - 1]!;
+      if (before < score || (before === score && members[at - 1]! < member)) break;
       scores[at] = before;
-      members[at] = members[at - 1] as ByteString;
+      members[at] = members[at - 1]!;
     }
     scores[at] = score + 0;
     members[at] = member;
@@ -107,7 +107,7 @@ export class ZSetList implements ZSetEntries {
     let high = scores.length;
     while (low < high) {
       const middle = (low + high) >>> 1;
-      const there = scores[middle] as number;
+      const there = scores[middle]!;
       if (there < score || (inclusive && there === score)) low = middle + 1;
       else high = middle;
     }
@@ -124,29 +124,28 @@ export class ZSetList implements ZSetEntries {
     const { length } = members;
     if (reverse) {
       let stop = length;
-      while (stop > 0 && !satisfiesMax(members[stop - 1] as ByteString, max)) stop--;
-      if (stop === 0 || !satisfiesMin(members[stop - 1] as ByteString, min)) return EMPTY_RANK_RANGE;
+      while (stop > 0 && !satisfiesMax(members[stop - 1]!, max)) stop--;
+      if (stop === 0 || !satisfiesMin(members[stop - 1]!, min)) return EMPTY_RANK_RANGE;
       stop -= skipCount;
       let start = stop;
-      while (start > 0 && satisfiesMin(members[start - 1] as ByteString, min)) start--;
+      while (start > 0 && satisfiesMin(members[start - 1]!, min)) start--;
       return { start, stop };
     }
     let start = 0;
-    while (start < length && !satisfiesMin(members[start] as ByteString, min)) start++;
-    if (start === length || !satisfiesMax(members[start] as ByteString, max)) return EMPTY_RANK_RANGE;
+    while (start < length && !satisfiesMin(members[start]!, min)) start++;
+    if (start === length || !satisfiesMax(members[start]!, max)) return EMPTY_RANK_RANGE;
     start += skipCount;
     let stop = start;
-    while (stop < length && satisfiesMax(members[stop] as ByteString, max)) stop++;
+    while (stop < length && satisfiesMax(members[stop]!, max)) stop++;
     return { start, stop };
   }
 
   range(start: number, stop: number, visit: EntryVisitor): void {
-    for (let at = start; at < stop; at++) visit(this.#scores[at] as number, this.#members[at] as ByteString);
+    for (let at = start; at < stop; at++) visit(this.#scores[at]!, this.#members[at]!);
   }
 
   rangeReverse(start: number, stop: number, visit: EntryVisitor): void {
-    for (let at = stop - 1; at >= start; at--)
-      visit(this.#scores[at] as number, this.#members[at] as ByteString);
+    for (let at = stop - 1; at >= start; at--) visit(this.#scores[at]!, this.#members[at]!);
   }
 
   deleteRange(start: number, stop: number, visit?: EntryVisitor): number {
@@ -156,11 +155,11 @@ export class ZSetList implements ZSetEntries {
   }
 
   memberAt(index: number): ByteString {
-    return this.#members[index] as ByteString;
+    return this.#members[index]!;
   }
 
   scoreAt(index: number): number {
-    return this.#scores[index] as number;
+    return this.#scores[index]!;
   }
 
   clone(): ZSetList {
@@ -172,8 +171,8 @@ export class ZSetList implements ZSetEntries {
     const members = this.#members;
     const last = members.length - 1;
     for (let i = at; i < last; i++) {
-      scores[i] = scores[i + 1] as number;
-      members[i] = members[i + 1] as ByteString;
+      scores[i] = scores[i + 1]!;
+      members[i] = members[i + 1]!;
     }
     scores.pop();
     members.pop();

@@ -29,8 +29,7 @@ export class ZSetTree implements ZSetEntries {
   static fromSorted(scores: readonly number[], members: readonly ByteString[]): ZSetTree {
     const created = new ZSetTree();
     created.#tree = RankedTree.fromSorted(scores, members);
-    for (let at = 0; at < members.length; at++)
-      created.#scores.set(members[at] as ByteString, scores[at] as number);
+    for (let at = 0; at < members.length; at++) created.#scores.set(members[at]!, scores[at]!);
     return created;
   }
 

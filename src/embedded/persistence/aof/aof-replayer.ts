@@ -28,7 +28,7 @@ export class AofReplayer {
     this.#errorAdvice = `Nothing was changed. To keep every write, load the AOF in the server that wrote it, and save a snapshot for tidelock. To load the rest without such commands, run \`${startCommand} --skip-unsupported-data yes\`, or set skip-unsupported-data in the engine's config`;
     this.#core = core;
     this.#droppedTally = dropped;
-    const db = core.keyspace.databases[0] as Session['db'];
+    const db = core.keyspace.databases[0]!;
     this.#session = new Session(0, SILENT_PEER, db, core.identity.startedAtMs, true);
     this.#session.mayBlock = false;
     this.#session.scriptRunOptions = { maySuspend: false };
@@ -93,7 +93,7 @@ export class AofReplayer {
       this.#droppedTally.add('writes beyond the maximum length of a string', argv[1]);
     else if (failure === NO_SUCH_KEY && /^rename(nx)?$/i.test(commandNameOf(argv))) {
       // Redis and tidelock 0.3 don't log the keys of DEBUG POPULATE. The renamed key replaced its destination all the same.
-      this.#session.db.delete(argv[2] as ByteString);
+      this.#session.db.delete(argv[2]!);
       this.#droppedTally.add('renamed keys whose values were never in the AOF', argv[2]);
     } else if (config['skip-unsupported-data'])
       this.#droppedTally.add(`${commandNameOf(argv)} commands that could not be applied`);
@@ -103,5 +103,5 @@ export class AofReplayer {
 }
 
 function commandNameOf(argv: readonly ByteString[]): string {
-  return toText(argv[0] as ByteString);
+  return toText(argv[0]!);
 }

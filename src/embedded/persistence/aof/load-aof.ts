@@ -83,7 +83,7 @@ export function* loadAof(
         throw truncationError(path, end.intactBytes, files.repairCommand);
       truncation = { path, intactBytes: end.intactBytes, size: end.size };
     }
-    before += sizes[index] as number;
+    before += sizes[index]!;
   }
   const keysLoaded = core.keyspace.databases.reduce((sum, db) => sum + db.size, 0);
   return { ...report, keysLoaded, ...dropped.reportFields, loadedBytes, truncation };

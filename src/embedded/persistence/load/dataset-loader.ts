@@ -106,7 +106,7 @@ export class DatasetLoader implements RdbVisitor {
     this.#databases = core.keyspace.databases.map(
       ({ index }) => new Database(index, this.#host, new KeyTable()),
     );
-    this.#database = this.#databases[0] as Database;
+    this.#database = this.#databases[0]!;
   }
 
   onSelectDb(index: number): void {
@@ -208,7 +208,7 @@ export class DatasetLoader implements RdbVisitor {
   /** Whether any loaded key already exists in the engine. */
   get hasKeyConflicts(): boolean {
     return this.#databases.some((db) => {
-      const there = this.#core.keyspace.databases[db.index] as Database;
+      const there = this.#core.keyspace.databases[db.index]!;
       for (const [key] of db.entries()) if (there.has(key)) return true;
       return false;
     });
@@ -219,14 +219,14 @@ export class DatasetLoader implements RdbVisitor {
     const core = this.#core;
     this.#loadLibraries(options.keepsData ? 'replace' : 'flush');
     for (const db of core.keyspace.databases) {
-      const loaded = this.#databases[db.index] as Database;
+      const loaded = this.#databases[db.index]!;
       core.watches.touchAll(db, loaded);
       if (options.keepsData) mergeDatabase(db, loaded);
       else db.swapWith(loaded);
       core.waiting.markAllReady(db);
     }
     for (const { index, key } of this.#expiringHashes) {
-      const db = core.keyspace.databases[index] as Database;
+      const db = core.keyspace.databases[index]!;
       core.fieldExpiry.trackHash(db, key, db.peek(key) ?? 0);
     }
     if (!options.keepsData) core.tracking.invalidateAll();

@@ -64,7 +64,7 @@ export function relateSnapshot(snapshot: SnapshotStamp, aof: FoundAof, disk: Dis
 export function isWrittenByTidelock({ manifest, paths }: FoundAof, disk: Disk): boolean {
   if (manifest === undefined) return false;
   if (manifest.superseded !== undefined) return true;
-  const base = disk.peek(paths[0] as string);
+  const base = disk.peek(paths[0]!);
   if (base !== undefined && readAuxFields(base.start).has(WRITER_MARK_AUX_FIELD)) return true;
   return paths.some((path) => !path.endsWith('.rdb') && containsBatchHeader(path));
 }

@@ -101,7 +101,7 @@ export class DatasetWriter {
       this.#takeOutput(form);
       this.#currentLargeValue = this.#queuedLargeValues.shift();
     } else if (this.#currentWalkIndex < this.#walks.length) {
-      if (!(this.#walks[this.#currentWalkIndex] as KeyWalk).step(this.#isFull)) this.#currentWalkIndex++;
+      if (!this.#walks[this.#currentWalkIndex]!.step(this.#isFull)) this.#currentWalkIndex++;
       if (this.#isFull()) this.#takeOutput(form);
     } else {
       form.end();

@@ -212,7 +212,7 @@ function writeStreamContent(
   return {
     step: (isFull) => {
       for (; at < chunks.length && !isFull(); at++) {
-        const chunk = chunks[at] as (typeof chunks)[number];
+        const chunk = chunks[at]!;
         writeChunk(writer, listpack, chunk);
         chunk.isFrozen = false;
       }
@@ -221,7 +221,7 @@ function writeStreamContent(
       return false;
     },
     end: () => {
-      for (; at < chunks.length; at++) (chunks[at] as (typeof chunks)[number]).isFrozen = false;
+      for (; at < chunks.length; at++) chunks[at]!.isFrozen = false;
     },
   };
 }

@@ -74,7 +74,7 @@ export function addPart(value: Value, part: RdbCollection, context: ValueContext
         : 'a set has a member twice';
     case 'zset': {
       const add = (member: ByteString, at: number): boolean =>
-        (value as ZSetValue).add(part.scores[at] as number, member, config) === MEMBER_ADDED;
+        (value as ZSetValue).add(part.scores[at]!, member, config) === MEMBER_ADDED;
       return part.members.every(add) ? undefined : 'a sorted set has a member twice';
     }
     case 'hash': {
@@ -134,8 +134,8 @@ function sortEntries(members: readonly ByteString[], scores: readonly number[]):
   const indexes = reversed.members.map((_, at) => at);
   indexes.sort((a, b) => compareEntries(reversed, a, b));
   return {
-    members: indexes.map((at) => reversed.members[at] as ByteString),
-    scores: indexes.map((at) => reversed.scores[at] as number),
+    members: indexes.map((at) => reversed.members[at]!),
+    scores: indexes.map((at) => reversed.scores[at]!),
   };
 }
 
@@ -146,9 +146,9 @@ function isAscending(members: readonly ByteString[], scores: readonly number[]):
 }
 
 function compareEntries({ members, scores }: ScoredMembers, a: number, b: number): number {
-  const difference = (scores[a] as number) - (scores[b] as number);
+  const difference = scores[a]! - scores[b]!;
   if (difference !== 0 && !Number.isNaN(difference)) return difference;
-  return (members[a] as ByteString) < (members[b] as ByteString) ? -1 : 1;
+  return members[a]! < members[b]! ? -1 : 1;
 }
 
 function hashFromRdb(rdb: RdbHash, context: ValueContext): ValueResult {
@@ -165,7 +165,7 @@ function hashFromRdb(rdb: RdbHash, context: ValueContext): ValueResult {
 
 function setExpiries(hash: HashValue, { pairs, fieldExpiresAtMs = [] }: RdbHash): void {
   for (const [at, atMs] of fieldExpiresAtMs.entries()) {
-    const field = pairs[at * 2] as ByteString;
+    const field = pairs[at * 2]!;
     if (atMs !== 0 && hash.has(field)) hash.setExpiry(field, atMs);
   }
 }
@@ -174,7 +174,7 @@ function setExpiries(hash: HashValue, { pairs, fieldExpiresAtMs = [] }: RdbHash)
 function unexpiredPairs({ pairs, fieldExpiresAtMs }: RdbHash, nowMs: number): ByteString[] {
   if (fieldExpiresAtMs === undefined) return pairs as ByteString[];
   return pairs.filter((_, at) => {
-    const atMs = fieldExpiresAtMs[at >> 1] as number;
+    const atMs = fieldExpiresAtMs[at >> 1]!;
     return atMs === 0 || atMs >= nowMs;
   });
 }

@@ -58,7 +58,5 @@ export function writeList(
 }
 
 function maxNodeBytes(fill: number): number {
-  return fill < 0
-    ? (NODE_SIZE_LIMITS[Math.min(-fill, NODE_SIZE_LIMITS.length) - 1] as number)
-    : NODE_SAFETY_LIMIT_BYTES;
+  return fill < 0 ? NODE_SIZE_LIMITS[Math.min(-fill, NODE_SIZE_LIMITS.length) - 1]! : NODE_SAFETY_LIMIT_BYTES;
 }

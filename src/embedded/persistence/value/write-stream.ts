@@ -74,7 +74,7 @@ function writeEntry(
   listpack.writeInteger(signedDifference(ms, first.ms));
   listpack.writeInteger(signedDifference(seq, first.seq));
   if (fields === undefined) for (let i = 0; i < names.length; i++) listpack.writeString(EMPTY);
-  else if (isSame) for (let i = 1; i < fields.length; i += 2) listpack.writeString(fields[i] as typeof EMPTY);
+  else if (isSame) for (let i = 1; i < fields.length; i += 2) listpack.writeString(fields[i]!);
   else {
     listpack.writeInteger(fields.length / 2);
     for (const word of fields) listpack.writeString(word);

@@ -66,7 +66,7 @@ export class VectorSetWriter {
     this.#writeUnsigned(layers.length - 1);
     for (const [level, linked] of links.entries()) {
       this.#writeUnsigned(linked.length);
-      this.#writeUnsigned((layers[level] as (typeof layers)[number]).maxLinksPerRow);
+      this.#writeUnsigned(layers[level]!.maxLinksPerRow);
       for (const other of linked) this.#writeUnsigned(set.sequenceNumberAt(other));
     }
     this.#writeUnsigned(joinUint32s(floatToBits(range), floatToBits(norm)));
@@ -80,7 +80,7 @@ export class VectorSetWriter {
 
 /** Reinterprets the bits of a 32-bit float as an integer. */
 function floatToBits(value: number): number {
-  return new Uint32Array(new Float32Array([value]).buffer)[0] as number;
+  return new Uint32Array(new Float32Array([value]).buffer)[0]!;
 }
 
 function joinUint32s(high: number, low: number): number | bigint {

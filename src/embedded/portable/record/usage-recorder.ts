@@ -79,7 +79,7 @@ export class UsageRecorder implements Probe {
     const isUsers = chunk.name === '@user_script' || chunk.name === '@user_function';
     // Record the line number again before each call, because a Lua function that computed one of the call's arguments
     // may have overwritten the recorded number.
-    const op = opOf(code[pc] as number);
+    const op = opOf(code[pc]!);
     const isCall = op === OP.CALL || op === OP.TAILCALL;
     return (startsLineOrBlock || isCall) && isUsers
       ? `${bindValue(this.#currentLineCell)}[0]=${lines[pc]};`
@@ -126,10 +126,10 @@ export class UsageRecorder implements Probe {
     { script, call }: RunningCall,
     argv: readonly ByteString[],
     command: Command | undefined,
-    line: number = this.#currentLineCell[0] as number,
+    line: number = this.#currentLineCell[0]!,
   ): void {
-    const name = argv[0] as ByteString;
-    const isPlain = hasOnlyFirstArgKey(command) && call.declared.includes(argv[1] as ByteString);
+    const name = argv[0]!;
+    const isPlain = hasOnlyFirstArgKey(command) && call.declared.includes(argv[1]!);
     const seen = isPlain ? (script.seenPlainCommandsByLine[line] ??= []) : undefined;
     if (seen?.includes(name)) return;
     seen?.push(name);

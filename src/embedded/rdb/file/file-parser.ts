@@ -186,7 +186,7 @@ export class RdbParser {
     const unread = this.#currentBuffer.subarray(this.#reader.position);
     const joined =
       unread.length === 0 && this.#pendingChunks.length === 1
-        ? (this.#pendingChunks[0] as Buffer)
+        ? this.#pendingChunks[0]!
         : Buffer.concat([unread, ...this.#pendingChunks]);
     this.#pendingChunks = [];
     this.#pendingChunkBytes = 0;

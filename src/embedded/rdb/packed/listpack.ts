@@ -53,7 +53,7 @@ export class ListpackReader {
   /** Reads the next item. @throws RdbCorruptionError if it is corrupt or there are no more items */
   readItem(): PackedItem {
     const start = this.#position;
-    const first = this.#bytes[start] as number;
+    const first = this.#bytes[start]!;
     if (start >= this.#bytes.length - 1) throw this.#corruptionError('a listpack is truncated');
     let item: PackedItem;
     if (first < 0x80) {
@@ -94,7 +94,7 @@ export class ListpackReader {
   }
 
   #byteAt(at: number): number {
-    return this.#bytes[at] as number;
+    return this.#bytes[at]!;
   }
 
   #corruptionError(what: string): RdbCorruptionError {

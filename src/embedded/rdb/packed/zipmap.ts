@@ -16,9 +16,9 @@ export function readZipmap(content: Buffer, offset: number): ByteString[] {
   const item = (): ByteString => {
     const isLong = content[at] === LONG_LENGTH_MARKER;
     if (at + (isLong ? 5 : 1) > end) throw new RdbCorruptionError('a zipmap is truncated', offset + at);
-    const length = isLong ? content.readUInt32LE(at + 1) : (content[at] as number);
+    const length = isLong ? content.readUInt32LE(at + 1) : content[at]!;
     at += isLong ? 5 : 1;
-    const free = pairs.length % 2 === 0 ? 0 : (content[at++] as number);
+    const free = pairs.length % 2 === 0 ? 0 : content[at++]!;
     if (at + length + free > end)
       throw new RdbCorruptionError('a zipmap has an item that extends past its end', offset + at);
     const text = bytes(content.latin1Slice(at, at + length));

@@ -56,8 +56,8 @@ export function readExpiringListpack(reader: RdbReader, type: number): RdbHash {
   const pairs: ByteString[] = [];
   const expiresAtMs: number[] = [];
   for (let at = 0; at < items.length; at += 3) {
-    pairs.push(items[at] as ByteString, items[at + 1] as ByteString);
-    expiresAtMs.push(Number(parseInt64(items[at + 2] as ByteString) ?? 0));
+    pairs.push(items[at]!, items[at + 1]!);
+    expiresAtMs.push(Number(parseInt64(items[at + 2]!) ?? 0));
   }
   return buildExpiringHash(pairs, expiresAtMs, true);
 }
@@ -85,7 +85,7 @@ export function readTemplateHash(reader: RdbReader, type: number, templates: Has
   const values = isPacked ? packed : readStrings(reader, names.length);
   if (names.length !== values.length)
     throw reader.corruptionError('a hash has the wrong number of values for its template');
-  const pairs = names.flatMap((name, at) => [name, values[at] as ByteString]);
+  const pairs = names.flatMap((name, at) => [name, values[at]!]);
   return { kind: 'hash', pairs, isPacked };
 }
 

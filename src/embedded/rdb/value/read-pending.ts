@@ -18,9 +18,7 @@ export class PendingEntries {
     const count = reader.readCount(STREAM_ID_BYTES + 9);
     const { content, offsets } = reader.scanItems(count, readEntry);
     const compare = (a: number, b: number): number => compareIds(content, a, content, b);
-    const isSorted = offsets.every(
-      (offset, at) => at === 0 || compare(offsets[at - 1] as number, offset) < 0,
-    );
+    const isSorted = offsets.every((offset, at) => at === 0 || compare(offsets[at - 1]!, offset) < 0);
     this.#content = content;
     this.#offsets = isSorted ? offsets : offsets.sort(compare);
     this.#isTaken = new Uint8Array(count);
@@ -40,11 +38,11 @@ export class PendingEntries {
       if (this.#isTaken[index] !== 0)
         throw reader.corruptionError("a consumer's pending entry is missing from its group");
       this.#isTaken[index] = 1;
-      return this.#offsets[index] as number;
+      return this.#offsets[index]!;
     });
     const entries = new RdbReader(this.#content);
     return createLazyList(count, (at) => {
-      entries.position = taken[at] as number;
+      entries.position = taken[at]!;
       return readEntry(entries);
     });
   }
@@ -54,7 +52,7 @@ export class PendingEntries {
     let [low, high] = [0, this.#offsets.length - 1];
     while (low <= high) {
       const middle = (low + high) >>> 1;
-      const order = compareIds(this.#content, this.#offsets[middle] as number, ids, position);
+      const order = compareIds(this.#content, this.#offsets[middle]!, ids, position);
       if (order === 0) return middle;
       if (order < 0) low = middle + 1;
       else high = middle - 1;
@@ -71,7 +69,7 @@ function readEntry(reader: RdbReader): RdbPendingEntry {
 /** IDs are stored big-endian, so they sort like their bytes. `Buffer.compare` is slower for so few. */
 function compareIds(one: Buffer, oneAt: number, other: Buffer, otherAt: number): number {
   for (let at = 0; at < STREAM_ID_BYTES; at++) {
-    const difference = (one[oneAt + at] as number) - (other[otherAt + at] as number);
+    const difference = one[oneAt + at]! - other[otherAt + at]!;
     if (difference !== 0) return difference;
   }
   return 0;

@@ -180,8 +180,8 @@ function readPackedZSet(reader: RdbReader, unpack: Unpack): RdbZSet {
   const members: ByteString[] = [];
   const scores: number[] = [];
   for (let at = 0; at < items.length; at += 2) {
-    members.push(items[at] as ByteString);
-    scores.push(parseScore(items[at + 1] as ByteString, reader));
+    members.push(items[at]!);
+    scores.push(parseScore(items[at + 1]!, reader));
   }
   return { kind: 'zset', members, scores, isPacked: true };
 }

@@ -28,7 +28,7 @@ export function readVectorSet(reader: RdbReader): RdbVectorSet {
   const { content, offsets } = reader.scanItems(size, () => readElement(items, hasAttributes));
   const stored = new RdbReader(content);
   const elements = createLazyList(size, (index) => {
-    stored.position = offsets[index] as number;
+    stored.position = offsets[index]!;
     return readElement(new ModuleItemReader(stored), hasAttributes);
   });
   items.expectEnd();

@@ -216,12 +216,12 @@ export class ConnectedReplicas implements Replicas {
   handleReplconf(session: Session, args: readonly ByteString[]): Reply {
     if (args.length % 2 !== 0) throw SYNTAX_ERROR;
     for (let i = 0; i < args.length; i += 2) {
-      const name = toLower(args[i] as ByteString);
-      const value = args[i + 1] as ByteString;
+      const name = toLower(args[i]!);
+      const value = args[i + 1]!;
       if (name === 'getack') this.#owner.acknowledge();
       if (name === 'ack') {
         const hasDisk = isKeyword(args[i + 2], 'FACK') && i + 3 < args.length;
-        const diskOffset = hasDisk ? integerArg(args[i + 3] as ByteString) : -1;
+        const diskOffset = hasDisk ? integerArg(args[i + 3]!) : -1;
         this.#remotes.get(session)?.acknowledge(integerArg(value), diskOffset);
         this.onAcknowledged();
       }

@@ -25,7 +25,7 @@ export class ReplicationApplier {
 
   constructor(core: Core) {
     this.#core = core;
-    this.#session = this.#newSession(0, SILENT_PEER, core.keyspace.databases[0] as Database);
+    this.#session = this.#newSession(0, SILENT_PEER, core.keyspace.databases[0]!);
   }
 
   get session(): Session {

@@ -54,7 +54,7 @@ export class StreamReader {
    * true if the unit is now complete. A SELECT is treated as part of the unit that comes after it.
    */
   #addToUnit(argv: readonly ByteString[]): boolean {
-    const name = toUpper(argv[0] as ByteString);
+    const name = toUpper(argv[0]!);
     if (name === 'SELECT') {
       this.#database = Number(argv[1]);
       return false;

@@ -24,14 +24,14 @@ export function branchesOf({ code, lines }: Proto, outcomes: BranchCounts): Bran
   const found: BranchHits[] = [];
   code.forEach((instruction, pc) => {
     if (!isTestOpcode(opOf(instruction))) return;
-    const offset = argSBx(code[pc + 1] as number);
+    const offset = argSBx(code[pc + 1]!);
     // Skip tests that aren't real branches: those whose two outcomes lead to the same instruction, and those that only
     // turn a comparison into a boolean value.
-    const next = code[pc + 2] as number;
+    const next = code[pc + 2]!;
     if (offset === 0 || (offset === 1 && opOf(next) === OP.LOADBOOL && argC(next) !== 0)) return;
     found.push({
-      line: lines[pc] as number,
-      hits: [outcomes[2 * pc] as number, outcomes[2 * pc + 1] as number],
+      line: lines[pc]!,
+      hits: [outcomes[2 * pc]!, outcomes[2 * pc + 1]!],
     });
   });
   return found;

@@ -8,7 +8,7 @@ export class PathProbe implements Probe {
 
   before({ proto, pc, startsLineOrBlock, bindValue }: ProbePoint): string {
     return startsLineOrBlock
-      ? `${bindValue(this.#hits)}[${((proto.lines[pc] as number) * 61 + pc) % BLOCK_SLOT_COUNT}]=1;`
+      ? `${bindValue(this.#hits)}[${(proto.lines[pc]! * 61 + pc) % BLOCK_SLOT_COUNT}]=1;`
       : '';
   }
 

@@ -124,7 +124,7 @@ function countCoveredBlocksAndBranches(tally: FunctionCounters | undefined): num
  */
 function countNonZero(hits: Float64Array): number {
   let count = 0;
-  for (let i = 0; i < hits.length; i++) if ((hits[i] as number) > 0) count++;
+  for (let i = 0; i < hits.length; i++) if (hits[i]! > 0) count++;
   return count;
 }
 

@@ -79,7 +79,7 @@ export function coverageOf(
     branches.push(...branchesOf(proto, tally.branchCounts));
     proto.code.forEach((instruction, pc) => {
       if (opOf(instruction) !== OP.CLOSURE) return;
-      const child = proto.children[argBx(instruction)] as Proto;
+      const child = proto.children[argBx(instruction)]!;
       const hits = tallyOf(child)?.blockCounts[0] ?? 0;
       functions.push({ name: inferFunctionName(proto, pc) ?? '(anonymous)', line: child.lineDefined, hits });
       add(child);
@@ -106,8 +106,8 @@ function addLineCounts(proto: Proto, tally: FunctionCounters, lines: Map<number,
   const executed = computeExecutionCounts(proto, tally);
   const own = new Map<number, number>();
   proto.code.forEach((_, pc) => {
-    const line = proto.lines[pc] as number;
-    if (countsTowardsCoverage(proto, pc)) own.set(line, own.get(line) || (executed[pc] as number));
+    const line = proto.lines[pc]!;
+    if (countsTowardsCoverage(proto, pc)) own.set(line, own.get(line) || executed[pc]!);
   });
   for (const [line, hits] of own) lines.set(line, Math.max(hits, lines.get(line) ?? 0));
 }
@@ -121,7 +121,7 @@ function computeExecutionCounts(proto: Proto, { blockCounts }: FunctionCounters)
   for (const block of findBlocks(proto.code)) {
     let hits = 0;
     for (let pc = block.start; pc <= lastPcOf(block); pc++) {
-      if (startsLineOrBlock(proto, pc, block.start)) hits = blockCounts[pc] as number;
+      if (startsLineOrBlock(proto, pc, block.start)) hits = blockCounts[pc]!;
       executed[pc] = hits;
     }
   }
@@ -136,10 +136,10 @@ const STORE_OPCODES = new Set<number>([OP.MOVE, OP.SETTABUP, OP.SETTABLE, OP.SET
  * execute: the jump after a test, the final RETURN, and the RETURN after a tail call.
  */
 function countsTowardsCoverage({ code }: Proto, pc: number): boolean {
-  const op = opOf(code[pc] as number);
+  const op = opOf(code[pc]!);
   if (pc === code.length - 1 || op === OP.CLOSURE || op === OP.EXTRAARG || op === OP.TFORLOOP) return false;
   if (pc === 0) return true;
-  const before = opOf(code[pc - 1] as number);
+  const before = opOf(code[pc - 1]!);
   if (isTestOpcode(before) || before === OP.TAILCALL) return false;
   return !STORE_OPCODES.has(op) || before !== OP.CLOSURE;
 }
@@ -149,24 +149,24 @@ function countsTowardsCoverage({ code }: Proto, pc: number): boolean {
  * `register_function`.
  */
 function inferFunctionName({ code, constants, locals, upvalues }: Proto, pc: number): string | undefined {
-  const register = argA(code[pc] as number);
+  const register = argA(code[pc]!);
   let next = pc + 1;
   const text = (operand: number): string | undefined => {
     const constant = (operand & CONSTANT_BIT) === 0 ? undefined : constants[operand & ~CONSTANT_BIT];
     return typeof constant === 'string' ? constant : undefined;
   };
-  const instruction = code[next] as number;
+  const instruction = code[next]!;
   const op = opOf(instruction);
   if ((op === OP.SETTABUP || op === OP.SETTABLE) && argC(instruction) === register)
     return text(argB(instruction));
   if (op === OP.SETUPVAL && argA(instruction) === register) return upvalues[argB(instruction)]?.name;
-  const before = pc === 0 ? 0 : (code[pc - 1] as number);
+  const before = pc === 0 ? 0 : code[pc - 1]!;
   // For `redis.register_function('name', function …)`, use the string argument as the name.
   if (op === OP.CALL && opOf(before) === OP.LOADK && argA(before) === register - 1)
     return text(CONSTANT_BIT | argBx(before));
   // In `local f, g = function …, function …`, both variables come into scope after the last value.
   const begins = (at: number): boolean => locals.some(({ start }) => start === at);
-  while (!begins(next) && loadsValueForLaterLocal(code[next] as number, register)) next++;
+  while (!begins(next) && loadsValueForLaterLocal(code[next]!, register)) next++;
   // If the function is defined in the last statement of a block, the block's variables are already out of scope at
   // `next`. So compare their end with `pc` instead.
   const active = locals.filter(({ start, end }) => start <= next && pc < end);

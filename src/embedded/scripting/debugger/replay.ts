@@ -131,7 +131,7 @@ export class CallRecorder implements ScriptHost {
       this.#appliedCallCount = 0;
     }
     while (this.#appliedCallCount < count) {
-      const { argv, resp } = this.#calls[this.#appliedCallCount++] as RecordedCall;
+      const { argv, resp } = this.#calls[this.#appliedCallCount++]!;
       this.#dataset.host.call(argv, resp);
     }
   }

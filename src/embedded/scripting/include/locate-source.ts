@@ -46,7 +46,7 @@ const isCode = (line: string): boolean => line !== '' && !line.startsWith('--');
 function splitIntoFragments({ lines: all }: Pick<IndexedLines, 'lines'>): readonly Fragment[] {
   const parts: Fragment[] = [];
   for (let start = 0, end = 0; start <= all.length; start = end + 1) {
-    for (end = start; end < all.length && !INCLUDE_PATTERN.test(all[end] as string); ) end++;
+    for (end = start; end < all.length && !INCLUDE_PATTERN.test(all[end]!); ) end++;
     const lines = all.slice(start, end);
     const first = lines.findIndex(isCode);
     if (first >= 0)
@@ -76,7 +76,7 @@ export function matchFileLines(file: IndexedLines, script: IndexedLines): LineMa
   // BullMQ's script loader removes blank lines.
   const numbers = file.lines.flatMap((line, i) => (line === '' ? [] : [i + 1]));
   const map = findFragments({ lines: file.lines.filter((line) => line !== '') }, script);
-  return map && new Map([...map].map(([line, own]) => [line, numbers[own - 1] as number]));
+  return map && new Map([...map].map(([line, own]) => [line, numbers[own - 1]!]));
 }
 
 function findFragments(file: Pick<IndexedLines, 'lines'>, script: IndexedLines): LineMap | undefined {

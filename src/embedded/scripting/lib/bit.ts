@@ -45,7 +45,7 @@ function checkInt32(position: number, value: LuaValue, count: number): number {
   const number = toNumber(value);
   if (number === undefined) return badType(position, 'number', value, count);
   scratchDouble[0] = number + INT32_CONVERSION_BIAS;
-  return scratchWords[LOW_WORD_INDEX] as number;
+  return scratchWords[LOW_WORD_INDEX]!;
 }
 
 function makeUnaryOp(compute: (bits: number) => number): Builtin {

@@ -190,7 +190,7 @@ class Decoder {
       this.#tokenType = 'T_END';
       return;
     }
-    const single = SINGLE_CHARACTER_TOKENS[text[this.#offset] as string];
+    const single = SINGLE_CHARACTER_TOKENS[text[this.#offset]!];
     if (single !== undefined) {
       this.#tokenType = single;
       if (single !== 'T_END') this.#offset++;

@@ -199,7 +199,7 @@ export class JsonEncoder {
  * code.
  */
 function shortOutputToString(buffer: Buffer): string {
-  const at = (index: number): number => buffer[index] as number;
+  const at = (index: number): number => buffer[index]!;
   // biome-ignore format: one argument per line would fill a page
   return String.fromCharCode(
     at(0), at(1), at(2), at(3), at(4), at(5), at(6), at(7), at(8), at(9), at(10), at(11),
@@ -256,7 +256,7 @@ function writeEscaped(out: Buffer, start: number, text: string): number {
     // A local is faster to read in this loop than the module's variable.
     const escapes = ESCAPE_LETTER_BY_BYTE;
     for (let i = copy; i < copy + length; i++) {
-      const code = out[i] as number;
+      const code = out[i]!;
       if (escapes[code] === 0) out[end++] = code;
       else end = writeByte(out, end, code);
     }
@@ -265,7 +265,7 @@ function writeEscaped(out: Buffer, start: number, text: string): number {
 }
 
 function writeByte(out: Buffer, at: number, code: number): number {
-  const letter = ESCAPE_LETTER_BY_BYTE[code] as number;
+  const letter = ESCAPE_LETTER_BY_BYTE[code]!;
   if (letter === 0) {
     out[at] = code;
     return at + 1;

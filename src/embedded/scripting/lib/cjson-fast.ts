@@ -107,7 +107,7 @@ export class FastJsonDecoder {
   /** Skips whitespace and returns the next byte, or NUL at the end. */
   #skipSpace(): number {
     for (;;) {
-      const code = this.#bytes[this.#offset] as number;
+      const code = this.#bytes[this.#offset]!;
       if (code !== 32 && code !== 10 && code !== 13 && code !== 9) return code;
       this.#offset++;
     }
@@ -132,13 +132,13 @@ export class FastJsonDecoder {
     const input = this.#bytes;
     let end = firstEscape;
     for (let at = firstEscape; ; at++) {
-      let code = input[at] as number;
+      let code = input[at]!;
       if (code === QUOTE) {
         this.#offset = at + 1;
         return readLatin1(input, start, end - start);
       }
       if (code === BACKSLASH) {
-        const letter = input[++at] as number;
+        const letter = input[++at]!;
         if (letter === LETTER_U) {
           const point = codePointAt(input, at + 1);
           if (point < 0) return NEEDS_FALLBACK;
@@ -146,7 +146,7 @@ export class FastJsonDecoder {
           at += point > 0xffff ? 10 : 4;
           continue;
         }
-        code = SIMPLE_ESCAPES[letter] as number;
+        code = SIMPLE_ESCAPES[letter]!;
       }
       if (code === NUL) return NEEDS_FALLBACK;
       input[end++] = code;
@@ -252,15 +252,14 @@ export class FastJsonDecoder {
   #parseNumber(first: number): number | typeof NEEDS_FALLBACK {
     const input = this.#bytes;
     let at = this.#offset;
-    let code = first === MINUS ? (input[++at] as number) : first;
+    let code = first === MINUS ? input[++at]! : first;
     const start = at;
     let digits = 0;
-    for (; code >= DIGIT_ZERO && code <= 57; code = input[++at] as number)
-      digits = digits * 10 + code - DIGIT_ZERO;
+    for (; code >= DIGIT_ZERO && code <= 57; code = input[++at]!) digits = digits * 10 + code - DIGIT_ZERO;
     const whole = at - start;
     let decimals = 0;
     if (code === DECIMAL_POINT) {
-      for (code = input[++at] as number; code >= DIGIT_ZERO && code <= 57; code = input[++at] as number) {
+      for (code = input[++at]!; code >= DIGIT_ZERO && code <= 57; code = input[++at]!) {
         digits = digits * 10 + code - DIGIT_ZERO;
         decimals++;
       }
@@ -269,12 +268,12 @@ export class FastJsonDecoder {
     const isCanonical = whole === 1 || (whole > 0 && input[start] !== DIGIT_ZERO);
     if (isCanonical && whole + decimals <= SAFE_DIGITS && isDelimiter(code)) {
       this.#offset = at;
-      const size = decimals === 0 ? digits : digits / (POWERS_OF_TEN[decimals] as number);
+      const size = decimals === 0 ? digits : digits / POWERS_OF_TEN[decimals]!;
       return first === MINUS ? -size : size;
     }
     NUMBER_PATTERN.lastIndex = this.#offset;
     const match = NUMBER_PATTERN.exec(this.#text);
-    if (match === null || !isDelimiter(input[NUMBER_PATTERN.lastIndex] as number)) return NEEDS_FALLBACK;
+    if (match === null || !isDelimiter(input[NUMBER_PATTERN.lastIndex]!)) return NEEDS_FALLBACK;
     this.#offset = NUMBER_PATTERN.lastIndex;
     return Number(match[0]);
   }
@@ -289,7 +288,7 @@ function buildArrayTable(values: readonly LuaValue[]): LuaTable {
 function codeUnitAt(input: Uint8Array, at: number): number {
   let unit = 0;
   for (let i = at; i < at + 4; i++) {
-    const digit = HEX_VALUE_BY_BYTE[input[i] as number] as number;
+    const digit = HEX_VALUE_BY_BYTE[input[i]!]!;
     if (digit < 0) return -1;
     unit = (unit << 4) | digit;
   }

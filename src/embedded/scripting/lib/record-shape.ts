@@ -40,7 +40,7 @@ export class RecordShape {
     }
     const { nodes, valueIndexes, lastFree } = this.#layout;
     const filled = nodes.slice();
-    for (let i = 0; i < values.length; i++) filled[valueIndexes[i] as number] = values[i];
+    for (let i = 0; i < values.length; i++) filled[valueIndexes[i]!] = values[i];
     return table.withNodes(filled, lastFree);
   }
 }

@@ -50,14 +50,14 @@ export class ScriptProfiler implements Probe {
   }
 
   before({ proto, pc, startsLineOrBlock, bindValue }: ProbePoint): string {
-    const isBack = pc > 0 && opOf(proto.code[pc - 1] as number) === OP.CALL;
+    const isBack = pc > 0 && opOf(proto.code[pc - 1]!) === OP.CALL;
     return startsLineOrBlock || isBack
       ? `${bindValue(this.#sampler.sharedCells)}[0]=${this.#positionIdOf(proto, pc)};`
       : '';
   }
 
   #positionIdOf({ chunk: { text }, lineDefined: functionLine, lines }: Proto, pc: number): number {
-    const line = lines[pc] as number;
+    const line = lines[pc]!;
     const key = `${functionLine}:${line}`;
     let numbers = this.#positionIds.get(text);
     if (numbers === undefined) this.#positionIds.set(text, (numbers = new Map()));
@@ -71,8 +71,8 @@ export class ScriptProfiler implements Probe {
   wrapHost(host: ScriptHost): ScriptHost {
     const { sharedCells } = this.#sampler;
     return withCallOverride(host, (argv, resp, known) => {
-      const line = sharedCells[0] as number;
-      sharedCells[0] = this.#commandPositionIdOf(line, argv[0] as ByteString);
+      const line = sharedCells[0]!;
+      sharedCells[0] = this.#commandPositionIdOf(line, argv[0]!);
       try {
         return host.call(argv, resp, known);
       } finally {

@@ -55,7 +55,7 @@ export class FilterTokenizer {
 
   constructor(expression: ByteString) {
     this.#source = expression;
-    this.#sourceBeforeNul = expression.split('\0', 1)[0] as string;
+    this.#sourceBeforeNul = expression.split('\0', 1)[0]!;
   }
 
   /** Returns the next token, or undefined at the end. @throws ErrorReply on a syntax error */
@@ -77,11 +77,11 @@ export class FilterTokenizer {
   }
 
   #readValue(): Token | undefined {
-    const character = this.#sourceBeforeNul[this.#offset] as string;
+    const character = this.#sourceBeforeNul[this.#offset]!;
     if (character === '.') {
       const selector = this.#match(SELECTOR_PATTERN);
       if (selector === undefined) throw this.syntaxError(this.#offset);
-      return { kind: 'selector', field: selector[1] as string };
+      return { kind: 'selector', field: selector[1]! };
     }
     if (character === '[') return { kind: 'value', value: this.#readTuple() };
     if (

@@ -69,9 +69,9 @@ export class HnswGraph {
   add(row: number, effort: number, random: number): void {
     const height = Math.min(MAX_LAYERS, 1 + Math.floor(-Math.log(1 - random) / Math.log(this.linksPerRow)));
     let level = this.#layers.length - 1;
-    let starts = [(this.#layers[level] as Layer).anyRowExcept(row)];
+    let starts = [this.#layers[level]!.anyRowExcept(row)];
     this.addUnlinked(row, height);
-    if ((starts[0] as number) < 0) return;
+    if (starts[0]! < 0) return;
     for (; level >= 0; level--) {
       this.vectors.setQueryRow(row);
       const found = this.#searchLayer(level, starts, { ef: level < height ? effort : 1 });
@@ -83,7 +83,7 @@ export class HnswGraph {
   /** Adds a row to the lowest `height` layers, without any links. */
   addUnlinked(row: number, height: number): void {
     while (this.#layers.length < height) this.#layers.push(new Layer(this.linksPerRow, { hasAll: false }));
-    for (let level = 0; level < height; level++) (this.#layers[level] as Layer).add(row);
+    for (let level = 0; level < height; level++) this.#layers[level]!.add(row);
   }
 
   /** Finishes loading a graph after `setLinks`: drops one-way links, and connects rows that have no links. */
@@ -110,7 +110,7 @@ export class HnswGraph {
 
   /** Connects a row to its nearest neighbours if it has no links in the lowest layer. */
   relinkIfIsolated(row: number): void {
-    const bottom = this.#layers[0] as Layer;
+    const bottom = this.#layers[0]!;
     const start = bottom.anyRowExcept(row);
     if (start < 0 || bottom.linkCountOf(row) > 0) return;
     this.vectors.setQueryRow(row);
@@ -121,9 +121,9 @@ export class HnswGraph {
   /** Finds the rows nearest to the query that was set with `vectors.setQuery`. */
   search(options: SearchOptions): NearestRows {
     let level = this.#layers.length - 1;
-    let start = (this.#layers[level] as Layer).anyRowExcept(-1);
+    let start = this.#layers[level]!.anyRowExcept(-1);
     if (start < 0) return { rows: [], distances: [] };
-    for (; level > 0; level--) start = this.#searchLayer(level, [start], { ef: 1 }).rows[0] as number;
+    for (; level > 0; level--) start = this.#searchLayer(level, [start], { ef: 1 }).rows[0]!;
     return this.#searchLayer(0, [start], options);
   }
 
@@ -135,13 +135,13 @@ export class HnswGraph {
   }
 
   #linkedLayerAt(level: number) {
-    return { layer: this.#layers[level] as Layer, vectors: this.vectors };
+    return { layer: this.#layers[level]!, vectors: this.vectors };
   }
 
   #searchLayer(level: number, starts: readonly number[], options: SearchOptions): NearestRows {
     const { ef, acceptsRow, maxVisited = Number.POSITIVE_INFINITY } = options;
     const { vectors } = this;
-    const layer = this.#layers[level] as Layer;
+    const layer = this.#layers[level]!;
     const seen = this.#nextVisitMark();
     const next = new DistanceHeap();
     /** The best rows so far. Distances are negated, so the farthest is on top. */
@@ -149,9 +149,9 @@ export class HnswGraph {
     const look = (count: number): void => {
       vectors.computeDistances(count);
       for (let i = 0; i < count; i++) {
-        const distance = vectors.distances[i] as number;
+        const distance = vectors.distances[i]!;
         if (best.size >= ef && distance >= -best.topDistance) continue;
-        const row = vectors.rowsToCompare[i] as number;
+        const row = vectors.rowsToCompare[i]!;
         next.push(distance, row);
         if (acceptsRow !== undefined && !acceptsRow(row)) continue;
         best.push(-distance, row);

@@ -31,10 +31,9 @@ export function computeInt8DotProducts({
 }: KernelArgs): void {
   const bytes = new Int8Array(buffer);
   for (let i = 0; i < count; i++) {
-    const row = rowsOffset + (ids[i] as number) * stride;
+    const row = rowsOffset + ids[i]! * stride;
     let sum = 0;
-    for (let at = 0; at < length; at++)
-      sum = (sum + imul(bytes[queryOffset + at] as number, bytes[row + at] as number)) | 0;
+    for (let at = 0; at < length; at++) sum = (sum + imul(bytes[queryOffset + at]!, bytes[row + at]!)) | 0;
     results[i] = sum;
   }
 }
@@ -57,7 +56,7 @@ export function computeFloatDotProducts({
   const dimension = length / 4;
   const even = dimension & ~7;
   for (let i = 0; i < count; i++) {
-    const pair = { floats, query: queryOffset / 4, row: (rowsOffset + (ids[i] as number) * stride) / 4 };
+    const pair = { floats, query: queryOffset / 4, row: (rowsOffset + ids[i]! * stride) / 4 };
     let [first, second] = [0, 0];
     for (let at = 0; at < even; at += 8) {
       first = fround(first + sumFourProducts(pair, at));
@@ -75,7 +74,7 @@ interface VectorPair {
 }
 
 function componentProductAt({ floats, query, row }: VectorPair, at: number): number {
-  return fround((floats[query + at] as number) * (floats[row + at] as number));
+  return fround(floats[query + at]! * floats[row + at]!);
 }
 
 function sumFourProducts(pair: VectorPair, at: number): number {
@@ -99,10 +98,10 @@ export function computeHammingDistances({
 }: KernelArgs): void {
   const words = new Int32Array(buffer);
   for (let i = 0; i < count; i++) {
-    const row = rowsOffset + (ids[i] as number) * stride;
+    const row = rowsOffset + ids[i]! * stride;
     let differing = 0;
     for (let at = 0; at < length; at += 4)
-      differing += popCount((words[(queryOffset + at) >> 2] as number) ^ (words[(row + at) >> 2] as number));
+      differing += popCount(words[(queryOffset + at) >> 2]! ^ words[(row + at) >> 2]!);
     results[i] = differing;
   }
 }

@@ -34,7 +34,7 @@ export class Layer {
   /** Returns any row in this layer except `other`, or -1 if there is none. */
   anyRowExcept(other: number): number {
     for (let index = 0; index < Math.min(2, this.#size); index++) {
-      const row = this.#indexByRow === undefined ? index : (this.#rows[index] as number);
+      const row = this.#indexByRow === undefined ? index : this.#rows[index]!;
       if (row !== other) return row;
     }
     return -1;
@@ -64,7 +64,7 @@ export class Layer {
   }
 
   linkCountOf(row: number): number {
-    return this.#linkCounts[this.#indexOf(row)] as number;
+    return this.#linkCounts[this.#indexOf(row)]!;
   }
 
   isFull(row: number): boolean {
@@ -87,10 +87,10 @@ export class Layer {
     const links = this.#links;
     const index = this.#indexOf(row);
     const start = index * this.maxLinksPerRow;
-    const end = start + (this.#linkCounts[index] as number);
+    const end = start + this.#linkCounts[index]!;
     let taken = 0;
     for (let at = start; at < end; at++) {
-      const linked = links[at] as number;
+      const linked = links[at]!;
       if (marks[linked] === mark) continue;
       marks[linked] = mark;
       into[taken++] = linked;
@@ -122,7 +122,7 @@ export class Layer {
   /** Removes all one-way links. */
   removeOneWayLinks(): void {
     for (let index = 0; index < this.#size; index++) {
-      const row = this.#indexByRow === undefined ? index : (this.#rows[index] as number);
+      const row = this.#indexByRow === undefined ? index : this.#rows[index]!;
       for (const other of this.linksOf(row).slice())
         if (!this.isLinked(other, row)) this.#removeOneWayLink(row, other);
     }
@@ -152,7 +152,7 @@ export class Layer {
 
   #addOneWayLink(row: number, other: number): void {
     const index = this.#indexOf(row);
-    const count = this.#linkCounts[index] as number;
+    const count = this.#linkCounts[index]!;
     this.#links[index * this.maxLinksPerRow + count] = other;
     this.#linkCounts[index] = count + 1;
   }
@@ -160,7 +160,7 @@ export class Layer {
   #removeOneWayLink(row: number, other: number): void {
     const links = this.linksOf(row);
     const at = links.indexOf(other);
-    links[at] = links[links.length - 1] as number;
+    links[at] = links[links.length - 1]!;
     this.#linkCounts[this.#indexOf(row)] = links.length - 1;
   }
 
@@ -168,7 +168,7 @@ export class Layer {
   #removeAt(index: number, row: number): void {
     const last = --this.#size;
     const from = last * this.maxLinksPerRow;
-    this.#linkCounts[index] = this.#linkCounts[last] as number;
+    this.#linkCounts[index] = this.#linkCounts[last]!;
     this.#links.copyWithin(index * this.maxLinksPerRow, from, from + this.maxLinksPerRow);
     if (this.#indexByRow === undefined) return;
     const moved = this.#rows.pop() as number;

@@ -28,12 +28,12 @@ export function linkNearest(linkedLayer: LinkedLayer, row: number, found: Neares
   const rest: number[] = [];
   const considered = Math.min(found.rows.length, max * CANDIDATES_PER_LINK);
   for (let at = 0; at < considered && chosen.length < max; at++) {
-    const other = found.rows[at] as number;
+    const other = found.rows[at]!;
     if (other === row) continue;
     const isBehind = isNearAny(linkedLayer.vectors, {
       row: other,
       otherRows: chosen,
-      maxDistance: found.distances[at] as number,
+      maxDistance: found.distances[at]!,
     });
     (isBehind ? rest : chosen).push(other);
   }
@@ -52,8 +52,7 @@ interface ProximityQuery {
 function isNearAny(vectors: VectorRows, { row, otherRows, maxDistance }: ProximityQuery): boolean {
   if (otherRows.length === 0) return false;
   computeDistances(vectors, row, otherRows);
-  for (let at = 0; at < otherRows.length; at++)
-    if ((vectors.distances[at] as number) < maxDistance) return true;
+  for (let at = 0; at < otherRows.length; at++) if (vectors.distances[at]! < maxDistance) return true;
   return false;
 }
 
@@ -79,10 +78,9 @@ function linkWithEviction({ layer, vectors }: LinkedLayer, row: number, other: n
     let farthest = -1;
     let greatest = 0;
     for (const [at, linked] of links.entries()) {
-      const distance = vectors.distances[at] as number;
+      const distance = vectors.distances[at]!;
       const isLeft =
-        (fromRow[at] as number) < distance &&
-        layer.linkCountOf(linked) * MIN_LINKS_DIVISOR > layer.maxLinksPerRow;
+        fromRow[at]! < distance && layer.linkCountOf(linked) * MIN_LINKS_DIVISOR > layer.maxLinksPerRow;
       if (!isLeft || distance <= greatest) continue;
       greatest = distance;
       farthest = linked;
@@ -117,18 +115,18 @@ export function relink(linkedLayer: LinkedLayer, rows: readonly number[]): void 
   /** For each row in `rest`, the nearest row that is already in the tree, and the distance to it. */
   const nearest = rest.map(() => -1);
   const distances = rest.map(() => Number.POSITIVE_INFINITY);
-  for (let added = rows[0] as number; rest.length > 0; ) {
+  for (let added = rows[0]!; rest.length > 0; ) {
     if (!layer.isFull(added)) {
       computeDistances(vectors, added, rest);
       for (let at = 0; at < rest.length; at++) {
-        if ((vectors.distances[at] as number) >= (distances[at] as number)) continue;
-        distances[at] = vectors.distances[at] as number;
+        if (vectors.distances[at]! >= distances[at]!) continue;
+        distances[at] = vectors.distances[at]!;
         nearest[at] = added;
       }
     }
     const next = distances.indexOf(Math.min(...distances));
-    const to = nearest[next] as number;
-    added = rest[next] as number;
+    const to = nearest[next]!;
+    added = rest[next]!;
     for (const column of [rest, nearest, distances]) column.splice(next, 1);
     if (to >= 0 && !layer.isLinked(added, to)) linkWithEviction(linkedLayer, added, to);
   }

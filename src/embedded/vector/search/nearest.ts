@@ -18,9 +18,9 @@ export class DistanceHeap {
     let at = rows.length;
     while (at > 0) {
       const above = (at - 1) >> 1;
-      if ((distances[above] as number) <= distance) break;
-      distances[at] = distances[above] as number;
-      rows[at] = rows[above] as number;
+      if (distances[above]! <= distance) break;
+      distances[at] = distances[above]!;
+      rows[at] = rows[above]!;
       at = above;
     }
     distances[at] = distance;
@@ -31,17 +31,17 @@ export class DistanceHeap {
   pop(): number {
     const distances = this.#distances;
     const rows = this.#rows;
-    const top = rows[0] as number;
+    const top = rows[0]!;
     const distance = distances.pop() as number;
     const row = rows.pop() as number;
     const size = rows.length;
     if (size === 0) return top;
     let at = 0;
     for (let below = 1; below < size; below = 2 * at + 1) {
-      if (below + 1 < size && (distances[below + 1] as number) < (distances[below] as number)) below++;
-      if ((distances[below] as number) >= distance) break;
-      distances[at] = distances[below] as number;
-      rows[at] = rows[below] as number;
+      if (below + 1 < size && distances[below + 1]! < distances[below]!) below++;
+      if (distances[below]! >= distance) break;
+      distances[at] = distances[below]!;
+      rows[at] = rows[below]!;
       at = below;
     }
     distances[at] = distance;

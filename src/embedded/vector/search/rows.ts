@@ -118,7 +118,7 @@ export class VectorRows {
     const last = --this.#count;
     const from = this.#rowOffset(last);
     this.#bytes.copyWithin(this.#rowOffset(row), from, from + this.#stride);
-    this.#quantizationRanges[row] = this.#quantizationRanges[last] as number;
+    this.#quantizationRanges[row] = this.#quantizationRanges[last]!;
   }
 
   /** Returns a row's stored bytes, as a view that is only valid until the rows change. */
@@ -129,7 +129,7 @@ export class VectorRows {
 
   /** Returns a row's largest absolute component, or 0 for binary quantization. */
   quantizationRangeOf(row: number): number {
-    return this.#quantizationRanges[row] as number;
+    return this.#quantizationRanges[row]!;
   }
 
   /** Returns a row as floats. For quantized rows, the result is an approximation of the original. */
@@ -141,8 +141,8 @@ export class VectorRows {
     const range = this.quantizationRangeOf(row);
     const signed = new Int8Array(buffer, at, this.#stride);
     for (let i = 0; i < components.length; i++)
-      if (this.quantization === 'bit') components[i] = (((signed[i >> 3] as number) >> (i & 7)) & 1) * 2 - 1;
-      else components[i] = fround((signed[i] as number) * range) / INT8_MAX;
+      if (this.quantization === 'bit') components[i] = ((signed[i >> 3]! >> (i & 7)) & 1) * 2 - 1;
+      else components[i] = fround(signed[i]! * range) / INT8_MAX;
     return components;
   }
 
@@ -200,17 +200,15 @@ export class VectorRows {
 
   #compareFloats(count: number): void {
     this.#runKernel('dotFloats', computeFloatDotProducts, count);
-    for (let i = 0; i < count; i++) this.distances[i] = cosineToDistance(this.#floatResults[i] as number);
+    for (let i = 0; i < count; i++) this.distances[i] = cosineToDistance(this.#floatResults[i]!);
   }
 
   #compareBytes(count: number): void {
     this.#runKernel('dotBytes', computeInt8DotProducts, count);
     const scale = fround(this.#queryQuantizationRange / INT8_MAX);
     for (let i = 0; i < count; i++) {
-      const range = fround((this.#quantizationRanges[this.rowsToCompare[i] as number] as number) / INT8_MAX);
-      const found = cosineToDistance(
-        fround(fround(this.#integerResults[i] as number) * fround(scale * range)),
-      );
+      const range = fround(this.#quantizationRanges[this.rowsToCompare[i]!]! / INT8_MAX);
+      const found = cosineToDistance(fround(fround(this.#integerResults[i]!) * fround(scale * range)));
       this.distances[i] = Math.max(found, 0);
     }
   }
@@ -218,7 +216,7 @@ export class VectorRows {
   #compareBits(count: number): void {
     this.#runKernel('differingBits', computeHammingDistances, count);
     for (let i = 0; i < count; i++)
-      this.distances[i] = fround(((this.#integerResults[i] as number) * 2) / this.dimension);
+      this.distances[i] = fround((this.#integerResults[i]! * 2) / this.dimension);
   }
 
   #kernelArgs(count: number) {
@@ -239,19 +237,16 @@ export class VectorRows {
     const { buffer } = this.#bytes;
     if (this.quantization === 'bit') {
       this.#bytes.fill(0, at, at + this.#stride);
-      for (let i = 0; i < unit.length; i++)
-        if ((unit[i] as number) > 0) (this.#bytes[at + (i >> 3)] as number) |= 1 << (i & 7);
+      for (let i = 0; i < unit.length; i++) if (unit[i]! > 0) this.#bytes[at + (i >> 3)]! |= 1 << (i & 7);
       return 0;
     }
     let range = 0;
-    for (let i = 0; i < unit.length; i++)
-      if (Math.abs(unit[i] as number) > range) range = Math.abs(unit[i] as number);
+    for (let i = 0; i < unit.length; i++) if (Math.abs(unit[i]!) > range) range = Math.abs(unit[i]!);
     if (this.quantization === 'float') new Float32Array(buffer, at, unit.length).set(unit);
     else {
       const scale = range === 0 ? 0 : fround(INT8_MAX / range);
       const row = new Int8Array(buffer, at, unit.length);
-      for (let i = 0; i < unit.length; i++)
-        row[i] = roundHalfAwayFromZero(fround((unit[i] as number) * scale));
+      for (let i = 0; i < unit.length; i++) row[i] = roundHalfAwayFromZero(fround(unit[i]! * scale));
     }
     return range;
   }

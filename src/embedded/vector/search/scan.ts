@@ -18,7 +18,7 @@ export function scanRows(
     for (let i = 0; i < count; i++) vectors.rowsToCompare[i] = start + i;
     vectors.computeDistances(count);
     for (let i = 0; i < count; i++) {
-      const distance = vectors.distances[i] as number;
+      const distance = vectors.distances[i]!;
       if (best.size >= ef && distance > -best.topDistance) continue;
       if (acceptsRow !== undefined && !acceptsRow(start + i)) continue;
       distances[start + i] = distance;
@@ -29,9 +29,9 @@ export function scanRows(
   const farthest = -best.topDistance;
   const rows: number[] = [];
   for (const [row, distance] of distances.entries()) if (distance <= farthest) rows.push(row);
-  rows.sort((a, b) => compare(distances[a] as number, distances[b] as number) || orderOf(a) - orderOf(b));
+  rows.sort((a, b) => compare(distances[a]!, distances[b]!) || orderOf(a) - orderOf(b));
   rows.length = Math.min(rows.length, ef);
-  return { rows, distances: rows.map((row) => distances[row] as number) };
+  return { rows, distances: rows.map((row) => distances[row]!) };
 }
 
 /** Compares without subtracting, because Infinity minus Infinity is NaN. */

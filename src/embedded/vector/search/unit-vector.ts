@@ -31,7 +31,7 @@ function sumOfSquares(vector: Float32Array): number {
 }
 
 function squareAt(vector: Float32Array, at: number): number {
-  const component = vector[at] as number;
+  const component = vector[at]!;
   return fround(component * component);
 }
 
@@ -67,7 +67,7 @@ export function project({ inputDimension, matrix }: Projection, vector: Float32A
   return new Float32Array(matrix.length / inputDimension).map((_, row) => {
     let sum = 0;
     for (let column = 0, at = row * inputDimension; column < inputDimension; column++, at++)
-      sum = fround(sum + fround((matrix[at] as number) * (vector[column] as number)));
+      sum = fround(sum + fround(matrix[at]! * vector[column]!));
     return sum;
   });
 }

@@ -100,7 +100,7 @@ const NO_KEYS: readonly string[] = [];
 /** Faster for short arrays than spreading or `Array.prototype.concat`, which calls into V8's runtime. */
 function concat(first: readonly string[], second: readonly string[]): readonly string[] {
   const all = new Array<string>(first.length + second.length);
-  for (let i = 0; i < first.length; i++) all[i] = first[i] as string;
-  for (let i = 0; i < second.length; i++) all[first.length + i] = second[i] as string;
+  for (let i = 0; i < first.length; i++) all[i] = first[i]!;
+  for (let i = 0; i < second.length; i++) all[first.length + i] = second[i]!;
   return all;
 }

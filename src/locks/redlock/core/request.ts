@@ -316,7 +316,7 @@ export function releaseRequest(
 
 /** A cheaper `releaseRequest` for an exclusive lock on one resource. */
 export function uncontendedReleaseRequest(claim: Claim, ttlMs: number): Request {
-  const { lock, queue } = claim.resources[0] as ResourceKeys;
+  const { lock, queue } = claim.resources[0]!;
   return {
     script: 'unlock',
     keys: [lock, queue],
@@ -339,7 +339,7 @@ function scriptKeysOf(
   const name = nameOf(value);
   const keys: string[] = [];
   for (let i = 0; i < resources.length; i++) {
-    const resource = resources[i] as ResourceKeys;
+    const resource = resources[i]!;
     keys.push(resource.lock, resource.tokenCounter, resource.tombstonePrefix + name);
     if (fourthKeyOf !== undefined) keys.push(fourthKeyOf(resource));
   }

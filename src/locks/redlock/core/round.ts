@@ -144,7 +144,7 @@ export function isHeldByOther(state: InstanceState): boolean {
 }
 
 function applyVote(round: Round, instance: number, vote: Vote, elapsedMs: number): RoundTransition {
-  const state = round.instanceStates[instance] as InstanceState;
+  const state = round.instanceStates[instance]!;
   // If a request was sent twice, the second reply may be a grant that needs releasing.
   if (!isAwaitingVote(state))
     return [
@@ -225,7 +225,7 @@ function chooseToken(round: Round, token: number): RoundTransition {
   const instanceStates = round.instanceStates.slice();
   const raises: RoundEffect[] = [];
   for (let instance = 0; instance < instanceStates.length; instance++) {
-    const state = instanceStates[instance] as InstanceState;
+    const state = instanceStates[instance]!;
     if (state.kind !== 'granted') continue;
     instanceStates[instance] = state.token === token ? CONFIRMED_STATE : RAISING_TOKEN_STATE;
     if (state.token < token) raises.push({ kind: 'raise', instance, token });
@@ -306,7 +306,7 @@ function indexesOf(
   holds: (state: InstanceState) => boolean,
 ): readonly number[] {
   const indexes: number[] = [];
-  for (let i = 0; i < states.length; i++) if (holds(states[i] as InstanceState)) indexes.push(i);
+  for (let i = 0; i < states.length; i++) if (holds(states[i]!)) indexes.push(i);
   return indexes;
 }
 

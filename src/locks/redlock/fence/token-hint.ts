@@ -37,7 +37,7 @@ export class TokenHints {
     if (this.#highestToken === 0) this.#highestToken = this.#world.nowMs() - CLOCK_ERROR_MARGIN_MS;
     let hint = 0;
     for (let i = 0; i < resources.length; i++) {
-      const token = this.#hintsByResource.get(resources[i] as string)?.token ?? this.#highestToken;
+      const token = this.#hintsByResource.get(resources[i]!)?.token ?? this.#highestToken;
       if (token > hint) hint = token;
     }
     return hint;

@@ -88,8 +88,8 @@ export class LockMaintainer implements WatchedLock {
     );
     const unanswered = (this.#unansweredCounts ??= batchers.map(() => 0));
     batchers.forEach((batcher, index) => {
-      if ((unanswered[index] as number) >= maxUnanswered) return;
-      (unanswered[index] as number)++;
+      if (unanswered[index]! >= maxUnanswered) return;
+      unanswered[index]!++;
       batcher.send(request, (answer) => {
         const vote = parseExtensionVote(answer);
         unanswered[index] = 0;

@@ -71,8 +71,8 @@ class ClaimRelease implements TimedOperation {
     const { request, askedInstances, pendingReleases } = this.#params;
     const hear = (answer: unknown, index: number) => this.#onAnswer(answer, index);
     for (let i = 0; i < askedInstances.length; i++)
-      if (pendingReleases !== undefined) pendingReleases.send(askedInstances[i] as number, request, hear);
-      else this.#context.batchers[askedInstances[i] as number]?.send(request, hear);
+      if (pendingReleases !== undefined) pendingReleases.send(askedInstances[i]!, request, hear);
+      else this.#context.batchers[askedInstances[i]!]?.send(request, hear);
     this.#context.sharedTimer.add(this);
   }
 
@@ -111,7 +111,7 @@ class ClaimRelease implements TimedOperation {
     const verdicts: ReleaseVerdict[] = [];
     let listeners = 0;
     for (let index = 0; index < batchers.length; index++) {
-      const { name } = (batchers[index] as RequestBatcher).instance;
+      const { name } = batchers[index]!.instance;
       const answer = this.#answers[index];
       listeners = Math.max(listeners, countSubscribers(answer));
       if (answer !== undefined) verdicts.push(parseReleaseVerdict(name, answer, request.expectedAnswer ?? 1));

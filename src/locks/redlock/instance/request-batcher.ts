@@ -253,10 +253,7 @@ export class RequestBatcher {
 
   #sendGroups(batch: readonly QueuedRequest[], isInsideSendCall = false): void {
     for (const group of groupByScriptAndSlot(batch, this.#slotRecords)) {
-      const size =
-        this.#callPrefixOf((group[0] as QueuedRequest).request).isUnbatched === true
-          ? 1
-          : MAX_REQUESTS_IN_CALL;
+      const size = this.#callPrefixOf(group[0]!.request).isUnbatched === true ? 1 : MAX_REQUESTS_IN_CALL;
       for (let from = 0; from < group.length; from += size)
         this.#sendBatch(group.slice(from, from + size), isInsideSendCall);
     }
@@ -275,7 +272,7 @@ export class RequestBatcher {
   /** Sends a batch as one script call. */
   #evalScript(flight: InFlightCall): void {
     const { batch } = flight;
-    const { request } = batch[0] as QueuedRequest;
+    const { request } = batch[0]!;
     const head = this.#callPrefixOf(request);
     const first = this.#firstKeyOf(request, head);
     if (head.needsCheck === true) this.#restartCheck.beforeCall(first);
@@ -319,7 +316,7 @@ export class RequestBatcher {
    * or after running the restart check.
    */
   #onReply(flight: InFlightCall, record: string, reply: unknown): void {
-    const head = this.#callPrefixOf((flight.batch[0] as QueuedRequest).request);
+    const head = this.#callPrefixOf(flight.batch[0]!.request);
     if (isError(reply)) {
       nameMissingPermission(reply, Object.values(this.#options.scripts), this.#options.prefix);
       if (isReadOnlyError(reply)) this.instance.leaveReplica?.(this.#options.world.monotonicMs());
@@ -365,7 +362,7 @@ export class RequestBatcher {
   #deliver(batch: readonly QueuedRequest[], reply: unknown): void {
     if (reply === batch.length) {
       for (let i = 0; i < batch.length; i++) {
-        const queued = batch[i] as QueuedRequest;
+        const queued = batch[i]!;
         queued.listener(expectedAnswerOf(queued), this.#instanceIndex);
       }
       return;

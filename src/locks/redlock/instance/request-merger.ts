@@ -11,15 +11,15 @@ export class RequestMerger {
 
   /** Merges several requests for one script into a single request. */
   merge(parts: readonly BatchEntry[]): Request {
-    const { script } = (parts[0] as BatchEntry).request;
+    const { script } = parts[0]!.request;
     const last = this.#lastMergeByScript.get(script);
     if (last !== undefined && isSameBatch(parts, last[0])) return last[1];
     const keys: string[] = [];
     const args: string[] = [];
     for (let i = 0; i < parts.length; i++) {
-      const { request } = parts[i] as BatchEntry;
-      for (let j = 0; j < request.keys.length; j++) keys.push(request.keys[j] as string);
-      for (let j = 0; j < request.args.length; j++) args.push(request.args[j] as string);
+      const { request } = parts[i]!;
+      for (let j = 0; j < request.keys.length; j++) keys.push(request.keys[j]!);
+      for (let j = 0; j < request.args.length; j++) args.push(request.args[j]!);
     }
     const whole: Request = { script, keys, args, cachedUnbatchedCall: undefined };
     this.#lastMergeByScript.set(script, [parts, whole]);

@@ -75,7 +75,7 @@ export class Recovery {
       lastStates.every((state) => hasNoRecord(state) || state.kind === 'silent');
     const silent = lastStates.flatMap((state, index) => {
       if (state.kind !== 'silent') return [];
-      const { instance } = batchers[index] as RequestBatcher;
+      const { instance } = batchers[index]!;
       return [`${instance.name}: ${instance.connectionError?.()?.message ?? state.error ?? silence}`];
     });
     return isNew ? silent : [];
@@ -194,7 +194,7 @@ export class Recovery {
     args: readonly string[],
   ): Promise<unknown> {
     const { batchers, settings } = this.#context;
-    const batcher = batchers[instance] as RequestBatcher;
+    const batcher = batchers[instance]!;
     const request: Request = { script, keys: [], args, firstKey: batcher.restartRecordKeyFor(key) };
     return new Promise((resolve) => {
       const isDown = batcher.instance.connectionError?.() !== undefined;

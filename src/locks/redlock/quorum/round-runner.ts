@@ -161,7 +161,7 @@ export class RoundRunner implements TimedOperation {
     const { batchers, quorum } = this.#context;
     this.#onDecided = onDecided;
     for (let i = 0; i < instancesToAsk.length; i++)
-      batchers[instancesToAsk[i] as number]?.send(request, this.#onAnswer);
+      batchers[instancesToAsk[i]!]?.send(request, this.#onAnswer);
     this.#removeCancelListener = cancellation?.onCancel(() => this.#cancel());
     this.#scheduleReplyTimeout(this.lease.since.monotonicMs, instancesToAsk.length < quorum.instances);
   }
@@ -288,14 +288,14 @@ export class RoundRunner implements TimedOperation {
     if (token === this.#lastTokenHint) return;
     this.#lastTokenHint = token;
     for (let i = 0; i < resources.length; i++)
-      this.#context.tokenHints.recordToken((resources[i] as ResourceKeys).resource, token);
+      this.#context.tokenHints.recordToken(resources[i]!.resource, token);
   }
 
   /** @param before the round's phase before the event that had these effects */
   #runEffects(before: Round['phase'], effects: readonly RoundEffect[]): void {
     const { batchers, sharedTimer, settings } = this.#context;
     for (let i = 0; i < effects.length; i++) {
-      const effect = effects[i] as RoundEffect;
+      const effect = effects[i]!;
       if (effect.kind === 'decide') {
         sharedTimer.delete(this);
         this.#removeCancelListener?.();

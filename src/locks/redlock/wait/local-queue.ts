@@ -74,7 +74,7 @@ export class LocalQueue {
    * undefined if that isn't decided yet
    */
   #takeTurn(resources: readonly string[], handovers: number | undefined): Turn {
-    for (let i = 0; i < resources.length; i++) this.#takenResources.add(resources[i] as string);
+    for (let i = 0; i < resources.length; i++) this.#takenResources.add(resources[i]!);
     return new TakenTurn(this, resources, handovers);
   }
 
@@ -83,7 +83,7 @@ export class LocalQueue {
    * @param handovers how many more local callers may get a turn before this process lets other processes go first
    */
   endTurn(resources: readonly string[], handovers: number): void {
-    for (let i = 0; i < resources.length; i++) this.#takenResources.delete(resources[i] as string);
+    for (let i = 0; i < resources.length; i++) this.#takenResources.delete(resources[i]!);
     if (this.#callersByResource.size === 0) return;
     for (const resource of resources)
       this.#grantNextTurn(resource, handovers < 1 ? undefined : handovers - 1);
@@ -110,8 +110,7 @@ export class LocalQueue {
   }
 
   #isFree(resources: readonly string[]): boolean {
-    for (let i = 0; i < resources.length; i++)
-      if (this.#takenResources.has(resources[i] as string)) return false;
+    for (let i = 0; i < resources.length; i++) if (this.#takenResources.has(resources[i]!)) return false;
     return true;
   }
 

@@ -56,7 +56,7 @@ export class HelperCallAnalyzer implements HelperCalls {
       const parameters = this.#parametersOf(body);
       const environment = this.#environmentByFunction.get(body) as Environment;
       const matters = (value: Value, i: number): boolean => {
-        const parameter = body.parameters[i] as Variable;
+        const parameter = body.parameters[i]!;
         return mayYieldNewDiagnostics(
           value,
           this.#stringOrNumberUses.get(parameter)?.size === parameter.readCount,

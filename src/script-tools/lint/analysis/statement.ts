@@ -185,8 +185,8 @@ export class StatementAnalyzer {
   #analyzeAssignment({ targets, values }: Assignment): boolean {
     const spread = this.#evaluateAssignedValues(values, targets);
     targets.forEach((target, i) => {
-      if (target.kind === 'name') this.#assignName(target, spread[i] as Value);
-      else if (target.kind === 'index') this.#assignField(target, spread[i] as Value);
+      if (target.kind === 'name') this.#assignName(target, spread[i]!);
+      else if (target.kind === 'index') this.#assignField(target, spread[i]!);
     });
     return true;
   }

@@ -26,7 +26,7 @@ export class LineIndex {
 
   positionOf(offset: number): LineAndColumn {
     const line = this.#lineAt(offset);
-    const start = this.#lineStarts[line] as number;
+    const start = this.#lineStarts[line]!;
     return { line: line + 1, column: toText(bytes(this.#source.slice(start, offset))).length + 1 };
   }
 
@@ -47,7 +47,7 @@ export class LineIndex {
     let high = this.#lineStarts.length;
     while (high - low > 1) {
       const middle = (low + high) >> 1;
-      if ((this.#lineStarts[middle] as number) <= offset) low = middle;
+      if (this.#lineStarts[middle]! <= offset) low = middle;
       else high = middle;
     }
     return low;

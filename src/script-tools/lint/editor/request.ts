@@ -86,7 +86,7 @@ function readArguments(source: string, tokens: readonly Token[], first: number):
   let from = first;
   let depth = 0;
   for (let i = first; i < tokens.length; i++) {
-    const { kind } = tokens[i] as Token;
+    const { kind } = tokens[i]!;
     const isEnd =
       kind === TOKEN.EOS || STATEMENT_KEYWORDS.has(kind) || (depth === 0 && CLOSING_BRACKETS.has(kind));
     if (isEnd || (depth === 0 && kind === SYMBOL.COMMA)) {
@@ -105,8 +105,8 @@ function toArgument(
   tokens: readonly Token[],
   { from, to }: { readonly from: number; readonly to: number },
 ): DraftArgument {
-  const first = tokens[from] as Token;
-  const before = (tokens[from - 1] as Token).end;
+  const first = tokens[from]!;
+  const before = tokens[from - 1]!.end;
   // The lexer stops at an unterminated string, so read such a string directly from the source.
   const isOpen = from === to && first.kind === TOKEN.EOS && /^['"]/.test(source.slice(first.start));
   if (isOpen) {
@@ -116,5 +116,5 @@ function toArgument(
   if (from === to) return { text: undefined, start: before, end: before };
   const isConstant = to === from + 1 && (first.kind === TOKEN.STRING || first.kind === TOKEN.NUMBER);
   const text = first.kind === TOKEN.STRING ? first.text : source.slice(first.start, first.end);
-  return { text: isConstant ? text : undefined, start: first.start, end: (tokens[to - 1] as Token).end };
+  return { text: isConstant ? text : undefined, start: first.start, end: tokens[to - 1]!.end };
 }

@@ -53,7 +53,7 @@ export function adviceForUnknownName(name: string, known: readonly string[], spa
   });
   if (Object.hasOwn(REPLACEMENT_BY_NAME, name))
     return advise(`use ${REPLACEMENT_BY_NAME[name]} instead`, REPLACEMENT_BY_NAME[name]);
-  if (Object.hasOwn(ADVICE_BY_NAME, name)) return advise(ADVICE_BY_NAME[name] as string);
+  if (Object.hasOwn(ADVICE_BY_NAME, name)) return advise(ADVICE_BY_NAME[name]!);
   // Don't suggest internal names such as `_NAME`.
   const nearest = nearestName(
     name,

@@ -75,7 +75,7 @@ export class TokenReader {
   }
 
   get current(): Token {
-    return this.#tokens[this.#index] as Token;
+    return this.#tokens[this.#index]!;
   }
 
   get kind(): number {

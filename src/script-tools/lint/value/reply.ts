@@ -34,8 +34,7 @@ const STRING_REPLY = withFacts(STRING, { sourceBits: reply });
 export function inferReply(command: Command, request: CallArguments): Value {
   const cases = parseReplyNotation(command.reply ?? 'other');
   const values = cases.map(({ shape }) => valueOfReplyShape(shape, request));
-  const value =
-    cases.length === 1 ? (values[0] as Value) : selectReply(values, cases, optionsOf(command, request));
+  const value = cases.length === 1 ? values[0]! : selectReply(values, cases, optionsOf(command, request));
   const unboundedCommand = isUnboundedReply(command.fullName, value, request) ? command.fullName : undefined;
   if (value === UNKNOWN)
     return unboundedCommand === undefined ? value : withFacts(value, { unboundedCommand });
@@ -76,7 +75,7 @@ function selectReply(
   if (!areOptionsConstant) return mergeReplies(values);
   return values[
     cases.findLastIndex(({ triggerOptions }) => triggerOptions.length === 0 || triggerOptions.some(hasOption))
-  ] as Value;
+  ]!;
 }
 
 /** Returns every reply that a command can have, with any options. */

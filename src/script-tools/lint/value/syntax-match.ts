@@ -131,7 +131,7 @@ export function findOptionConflict(
     if (taken !== 'one') continue;
     const tokens = parts.map(({ token }) => token);
     const places = args.flatMap((arg, i) => (arg !== undefined && tokens.includes(arg) ? [i] : []));
-    const [first = ''] = places.map((i) => args[i] as string);
+    const [first = ''] = places.map((i) => args[i]!);
     const index = places.find((i) => args[i] !== first);
     if (index !== undefined) return { index, first };
   }
@@ -204,8 +204,8 @@ class SyntaxMatcher {
         const counted = COUNT_ARGUMENT_PATTERN.test(parts[i]?.name ?? '') ? parts[i + 1] : undefined;
         positions =
           counted?.flags?.includes('multiple') === true
-            ? this.#matchCountedArguments(parts[i] as Argument, counted, positions)
-            : this.#matchArgument(parts[i] as Argument, positions);
+            ? this.#matchCountedArguments(parts[i]!, counted, positions)
+            : this.#matchArgument(parts[i]!, positions);
         i += counted === undefined ? 1 : 2;
       }
     }
@@ -308,14 +308,14 @@ function withoutItem<Each>(list: readonly Each[] | undefined, arg: Each): readon
 /** Counts the consecutive arguments from `start` that begin with a keyword. Those may appear in any order. */
 function countOptionsFrom(parts: readonly Argument[], start: number): number {
   let count = 0;
-  while (start + count < parts.length && beginsWithToken(parts[start + count] as Argument)) count++;
+  while (start + count < parts.length && beginsWithToken(parts[start + count]!)) count++;
   return count;
 }
 
 function beginsWithToken({ token, type, parts }: Argument): boolean {
   if (token !== undefined) return true;
   if (parts === undefined) return false;
-  return type === 'oneof' ? parts.every(beginsWithToken) : beginsWithToken(parts[0] as Argument);
+  return type === 'oneof' ? parts.every(beginsWithToken) : beginsWithToken(parts[0]!);
 }
 
 function mergeArgumentIndexes(all: readonly ArgumentIndexes[]): ArgumentIndexes {

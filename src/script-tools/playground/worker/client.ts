@@ -69,7 +69,7 @@ export class ConsoleClients {
     this.#advanceClock();
     const session = this.#sessionOf(client);
     try {
-      const reply = core.executor.execute(session, core.commands.find(argv[0] as ByteString), argv);
+      const reply = core.executor.execute(session, core.commands.find(argv[0]!), argv);
       this.#onReply(client, reply === undefined ? '' : formatCliReply(reply), reply === undefined);
     } catch (error) {
       // A command throws if it needs something that browsers lack, such as a socket.

@@ -97,7 +97,7 @@ function readUnknownType(): ReturnType<ValueReader> {
 function pairsToRows(args: readonly ByteString[]): readonly SnapshotRow[] {
   const parts: SnapshotRow[] = [];
   for (let i = 0; i + 1 < args.length; i += 2)
-    parts.push({ name: quoteValue(args[i] as ByteString), text: quoteValue(args[i + 1] as ByteString) });
+    parts.push({ name: quoteValue(args[i]!), text: quoteValue(args[i + 1]!) });
   return parts;
 }
 

@@ -281,7 +281,7 @@ function listConsoleKeys(
 function createSender({ core }: Engine): (argv: readonly ByteString[]) => void {
   const session = core.clients.open(SYNCHRONOUS_PEER);
   session.scriptRunOptions = { maySuspend: false };
-  return (argv) => void core.executor.execute(session, core.commands.find(argv[0] as ByteString), argv);
+  return (argv) => void core.executor.execute(session, core.commands.find(argv[0]!), argv);
 }
 
 function restoreDataset(engine: Engine, { keys, functions }: Dataset): void {

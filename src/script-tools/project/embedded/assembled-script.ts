@@ -38,16 +38,16 @@ export function assembleScript(pieces: readonly Fragment[], fill: PlaceholderFil
       0,
       findLastAtOrBefore(starts, offset, (start) => start),
     );
-  const fragmentAt = (offset: number): Fragment => pieces[indexAt(offset)] as Fragment;
+  const fragmentAt = (offset: number): Fragment => pieces[indexAt(offset)]!;
   const positionOf = (offset: number): FilePlace => {
     const piece = fragmentAt(offset);
-    const at = offset - (starts[indexAt(offset)] as number);
+    const at = offset - starts[indexAt(offset)]!;
     return piece.file.positionOf(piece.kind === 'known' ? indexToFileOffset(piece, at) : piece.offset);
   };
   const offsetAt = (place: FilePlace): number | undefined => {
     for (const [i, piece] of pieces.entries()) {
       const index = piece.kind === 'known' ? filePositionToIndex(piece, place) : undefined;
-      if (index !== undefined) return (starts[i] as number) + index;
+      if (index !== undefined) return starts[i]! + index;
     }
     return undefined;
   };

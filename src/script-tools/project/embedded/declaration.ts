@@ -123,7 +123,7 @@ class DeclarationReader implements Declarations {
 
   read(): void {
     for (let i = 0; i < this.#tokens.length; i++) {
-      const token = this.#tokens[i] as Token;
+      const token = this.#tokens[i]!;
       if (token.kind === 'mark') this.#trackBracket(token.text, token.start);
       if (token.kind !== 'word') continue;
       if (token.text === 'import') this.#readImport(i);

@@ -129,7 +129,7 @@ function shadowsDeclaration(
   declaration: Declaration | undefined,
   offset: number,
 ): boolean {
-  const { start } = tokens[index] as Token;
+  const { start } = tokens[index]!;
   if (start > offset || (declaration !== undefined && start < declaration.block.start)) return false;
   const list = findParameterList(tokens, index);
   if (list >= 0 || textOf(tokens[index + 1]) === '=>')
@@ -140,20 +140,20 @@ function shadowsDeclaration(
     (textOf(tokens[block]) !== '{' || DECLARATION_KEYWORDS.test(textOf(tokens[block - 1]) ?? ''))
   )
     block = findEnclosingBracket(tokens, block);
-  return block < 0 || offset < (tokens[indexAfterClosingBracket(tokens, block) - 1] as Token).end;
+  return block < 0 || offset < tokens[indexAfterClosingBracket(tokens, block) - 1]!.end;
 }
 
 /** Returns an upper bound for the offset where a function ends, given the token index after its parameters. */
 function findFunctionEnd(tokens: readonly Token[], after: number): number {
   for (let i = after; i < tokens.length; i++) {
-    const token = tokens[i] as Token;
+    const token = tokens[i]!;
     const text = textOf(token) ?? '';
     if (/^[;)\]}]$/.test(text)) return token.start;
     if (!/^[([{]$/.test(text)) continue;
     // A brace after one of these characters is part of the return type, not the function body.
     const isBody = text === '{' && !/^[:<|&,?]$/.test(textOf(tokens[i - 1]) ?? '');
     i = indexAfterClosingBracket(tokens, i) - 1;
-    if (isBody) return (tokens[i] as Token).end;
+    if (isBody) return tokens[i]!.end;
   }
   return Number.POSITIVE_INFINITY;
 }

@@ -115,7 +115,7 @@ const PUNCTUATION_PATTERN = /:=|=>|->|::|&&|\|\||\+\+|--|[-+*/%&|^=!<>]=+|[\s\S]
 const JAVASCRIPT_EQUIVALENTS: Readonly<Record<string, string>> = { ':=': '=', '->': '.', '::': '.' };
 
 export function readHostLanguageTokens(source: string, name: string): readonly Token[] {
-  return new HostLanguageTokenizer(source, LANGUAGES[name] as Language).tokenize();
+  return new HostLanguageTokenizer(source, LANGUAGES[name]!).tokenize();
 }
 
 class HostLanguageTokenizer {

@@ -28,7 +28,7 @@ export function toCompactText(text: string): CompactText {
     const code = text.charCodeAt(i);
     if (code <= 32 || code === 0xfeff) continue;
     originalIndexes.push(i);
-    characters.push(text[i] as string);
+    characters.push(text[i]!);
   }
   return { text: characters.join(''), originalIndexes };
 }
@@ -105,7 +105,7 @@ export function toOriginsByLine(
   const lines = new Map<number, { file: string; line: number }>();
   let [line, next] = [1, 0];
   for (let i = 0; i < text.length; i++) {
-    for (; next < (originalIndexes[i] as number); next++) if (sent[next] === '\n') line++;
+    for (; next < originalIndexes[i]!; next++) if (sent[next] === '\n') line++;
     const place = found[i];
     if (place === undefined || lines.has(line)) continue;
     const [piece, index] = place;

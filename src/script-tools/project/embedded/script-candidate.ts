@@ -111,7 +111,7 @@ function evaluateStrings(
       const isOpen = near !== all && first !== undefined && mayResolveFurther(first.script);
       const text = isOpen ? evaluateStringAt(program, position, all) : first;
       if (text === undefined) {
-        const token = tokens[i++] as Token;
+        const token = tokens[i++]!;
         if (token.kind === 'string') for (const part of interpolationsOf(token)) search(part);
         continue;
       }
@@ -256,7 +256,7 @@ function isSentToRedis({ file: { source } }: SourceModule, tokens: readonly Toke
   const callee = textOf(tokens[open]) === '(' ? (textOf(tokens[open - 1]) ?? '') : '';
   if ((before === '(' ? SCRIPT_FUNCTION_NAME_PATTERN : EVAL_METHOD_PATTERN).test(callee)) return true;
   for (let i = index - 1; i >= Math.max(0, index - LOOKBEHIND_TOKENS); i--) {
-    const token = tokens[i] as Token;
+    const token = tokens[i]!;
     if (token.kind !== 'string' && token.text !== ',' && token.text !== '[') return false;
     if (token.kind === 'string' && SCRIPT_COMMAND_PATTERN.test(source.slice(token.start + 1, token.end - 1)))
       return true;

@@ -31,7 +31,7 @@ export class SourceFile {
       0,
       findLastAtOrBefore(lines, offset, (start) => start),
     );
-    return { file: this.path, line: index + 1, column: offset - (lines[index] as number) + 1 };
+    return { file: this.path, line: index + 1, column: offset - lines[index]! + 1 };
   }
 
   offsetOf({ line, column }: Pick<FilePlace, 'line' | 'column'>): number {
@@ -118,7 +118,7 @@ export function decodeStringLiteral(
   for (let at = start; at < end; ) {
     const text = decodeCharacterAt(file.source, at, isRaw);
     for (let i = 0; i < text.value.length; i++) {
-      value.push(text.value[i] as string);
+      value.push(text.value[i]!);
       offsets.push(at);
     }
     at += text.length;
@@ -169,7 +169,7 @@ function decodeCharacterAt(
   if (source.startsWith('\r\n', at)) return { value: '\n', length: 2 };
   ESCAPE_PATTERN.lastIndex = at;
   const found = !isRaw && source[at] === '\\' ? ESCAPE_PATTERN.exec(source) : null;
-  if (found === null) return { value: source[at] as string, length: 1 };
+  if (found === null) return { value: source[at]!, length: 1 };
   const [{ length }, byte, unit, point, lineEnd, octal, letter = ''] = found;
   if (lineEnd !== undefined) return { value: '', length };
   const code = byte ?? unit ?? point;

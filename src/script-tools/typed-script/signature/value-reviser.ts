@@ -133,9 +133,7 @@ export class ValueReviser {
         : withFacts(value, { types: value.types | TYPE.number });
     }
     const given =
-      name === 'tonumber' && e.args.length === 1
-        ? this.#valueByExpression.get(e.args[0] as Expression)
-        : undefined;
+      name === 'tonumber' && e.args.length === 1 ? this.#valueByExpression.get(e.args[0]!) : undefined;
     const isNumeric =
       given?.types === TYPE.number ||
       (given?.types === TYPE.string && NUMERIC_REPLY_COMMANDS.test(given.command ?? ''));

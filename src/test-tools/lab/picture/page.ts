@@ -112,9 +112,9 @@ function renderTableOfContents(sections: readonly RunSection[]): string {
     return [...promises.values()].map((found) => ({ found, history, suffix, place }));
   });
   const items = lines
-    .sort((one, other) => bySeverity(one.found[0] as CheckedViolation, other.found[0] as CheckedViolation))
+    .sort((one, other) => bySeverity(one.found[0]!, other.found[0]!))
     .map(({ found, history, suffix, place }) => {
-      const first = found[0] as CheckedViolation;
+      const first = found[0]!;
       const { promise, verdict } = first;
       const cause = verdict === 'inside' ? 'a bug' : 'an assumption was broken first';
       const more = found.length > 1 ? ` (and ${formatCount(found.length - 1, 'similar violation')})` : '';

@@ -94,7 +94,7 @@ export class CriticalSection {
   writeResources(): void {
     const { acquireCallNumber: lock, resources, token } = this.#lockInfo;
     for (const [place, read] of this.#initialResourceValues.entries()) {
-      const resource = resources[place] as string;
+      const resource = resources[place]!;
       const { value, accepted } = this.#context.store.write(resource, token);
       this.#context.recordEvent(
         token === undefined

@@ -121,8 +121,7 @@ function mergeLines(lines: readonly StoryLine[], marks: readonly StoryLine[]): r
   const merged: StoryLine[] = [];
   let next = 0;
   for (const line of lines) {
-    for (; (marks[next]?.atUs ?? Number.POSITIVE_INFINITY) < line.atUs; next++)
-      merged.push(marks[next] as StoryLine);
+    for (; (marks[next]?.atUs ?? Number.POSITIVE_INFINITY) < line.atUs; next++) merged.push(marks[next]!);
     merged.push(line);
   }
   return [...merged, ...marks.slice(next)];

@@ -149,7 +149,7 @@ export class SerialOutcomes {
       if (closest !== undefined) {
         unmatched.delete(closest.other);
         guesses.push(...closest.details);
-      } else if (!this.#isRefusal(actual, caller, group[0] as number)) return undefined;
+      } else if (!this.#isRefusal(actual, caller, group[0]!)) return undefined;
       else if (actual.refusalKinds[caller] === 'guessed') guesses.push({ kind: 'refusal', caller });
     }
     return unmatched.size <= crashes ? guesses : undefined;

@@ -148,9 +148,7 @@ export function readQueue(
 function readHash(call: Call, key: string): Readonly<Record<string, string | undefined>> {
   if ((call('TYPE', key) as Status).text !== 'hash') return {};
   const flat = (call('HGETALL', key) as MapReply).flat as readonly ByteString[];
-  return Object.fromEntries(
-    flat.flatMap((field, at) => (at % 2 ? [] : [[field, toText(flat[at + 1] as ByteString)]])),
-  );
+  return Object.fromEntries(flat.flatMap((field, at) => (at % 2 ? [] : [[field, toText(flat[at + 1]!)]])));
 }
 
 function listItems(call: Call, key: string): readonly string[] {

@@ -133,7 +133,7 @@ export class RedisServer {
   }
 
   listKeys(argv: Argv): readonly ByteString[] {
-    return keyPositions(this.findCommand(argv)?.keys ?? [], argv)?.map((at) => argv[at] as ByteString) ?? [];
+    return keyPositions(this.findCommand(argv)?.keys ?? [], argv)?.map((at) => argv[at]!) ?? [];
   }
 
   /** The published messages, without those by which the clients of a job queue keep each other informed. */
@@ -174,7 +174,7 @@ export class RedisServer {
   }
 
   findCommand(argv: Argv): Command | undefined {
-    return this.engine.core.commands.find(argv[0] as ByteString);
+    return this.engine.core.commands.find(argv[0]!);
   }
 
   /** Returns the most that a command can touch. */
@@ -191,7 +191,7 @@ export class RedisServer {
   /** Runs a command and adds its keys to `footprint`. Returns undefined if the command blocks. */
   execute(session: Session, request: Request, footprint?: Footprint): Reply | undefined {
     const { executor } = this.engine.core;
-    if (request.command?.name === 'evalsha') this.#copyScript(request.argv[1] as ByteString);
+    if (request.command?.name === 'evalsha') this.#copyScript(request.argv[1]!);
     if (footprint === undefined) {
       const run = () => executor.execute(session, request.command, request.argv);
       const isReadyCheck = request.command?.name === 'info' && request.argv.length === 1;
@@ -324,7 +324,7 @@ function addKeysToFootprint(
     if (flags.includes('not_key')) continue;
     for (const at of keyPositions([spec], argv) ?? []) {
       footprint[flags.startsWith('RO') ? 'reads' : 'potentialWrites'].add(
-        resourceName({ db, key: argv[at] as ByteString }),
+        resourceName({ db, key: argv[at]! }),
       );
       count++;
     }

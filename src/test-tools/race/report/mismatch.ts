@@ -23,7 +23,7 @@ export function describeMismatch(actual: Outcome, serial: SerialOutcomes): strin
     (result, at) => result !== undefined && match.serialOutcome.results[at] === undefined,
   );
   if (refused < 0) return `${found}, but if the calls run one at a time, ${expected}`;
-  const result = actual.results[refused] as string;
+  const result = actual.results[refused]!;
   const verb = result.startsWith('throws') ? 'threw' : `returned ${shorten(result)}`;
   return `caller ${callerLetter(refused)} ${verb} as if it had done nothing, but ${found}. Without that call, ${expected}`;
 }
@@ -32,7 +32,7 @@ export function describeMismatch(actual: Outcome, serial: SerialOutcomes): strin
 function pickDifference(all: readonly Difference[]): Difference {
   const isRepeated = (each: Difference) =>
     each.kind === 'write' && each.actual > 1 && each.actual > each.expected;
-  return all.find(isRepeated) ?? (all[0] as Difference);
+  return all.find(isRepeated) ?? all[0]!;
 }
 
 /** Lists the callers' results, with the message of each error and the headers that are part of an answer. */

@@ -103,7 +103,7 @@ function findStepLocations(
       sites.some((other) => other.userLocation === userLocation && other.libraryLocation !== libraryLocation);
     return isAmbiguous ? `${userLocation} via ${libraryLocation}` : userLocation;
   };
-  return new Map(steps.map((step, at) => [step, describe(sites[at] as CallSite)]));
+  return new Map(steps.map((step, at) => [step, describe(sites[at]!)]));
 }
 
 /**

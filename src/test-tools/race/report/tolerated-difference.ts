@@ -9,10 +9,7 @@ import { describeDifference, describeResults } from './mismatch.ts';
 const USE_FINALLY_ADVICE = 'check the outcome yourself in `finally`';
 
 export function describeToleratedRun(excused: ToleratedRun): string {
-  const [difference, condition] = explainToleratedDifference(
-    excused.match.toleratedDifferences[0] as ToleratedDifference,
-    excused,
-  );
+  const [difference, condition] = explainToleratedDifference(excused.match.toleratedDifferences[0]!, excused);
   return `${difference}. That is a race condition, unless ${condition}`;
 }
 

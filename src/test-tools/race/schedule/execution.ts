@@ -325,7 +325,7 @@ export class Execution {
   }
 
   async #startActor(actor: Actor): Promise<void> {
-    this.#sandbox.start(actor, (this.#options.callers[actor.index] as Caller).run);
+    this.#sandbox.start(actor, this.#options.callers[actor.index]!.run);
     await this.#settle();
   }
 
@@ -436,6 +436,6 @@ export class Execution {
   }
 
   #actorAt(index: number): Actor {
-    return this.actors[index] as Actor;
+    return this.actors[index]!;
   }
 }

@@ -99,7 +99,7 @@ export class PollingRounds {
     const earlier = listSteps(previous.firstStepIndex, round.firstStepIndex);
     const before = previous === FIRST_ROUND && own.length > 0 ? earlier.slice(-own.length) : earlier;
     if (before.map(describeShape).join() !== own.map(describeShape).join()) return undefined;
-    return { round, steps: own.map((step, at) => [before[at] as Step, step]) };
+    return { round, steps: own.map((step, at) => [before[at]!, step]) };
   }
 }
 

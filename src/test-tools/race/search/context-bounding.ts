@@ -169,8 +169,8 @@ export class ContextBoundedSearch {
       this.#expand(this.#states.values().next().value as State, undefined);
     }
     while (this.preemptionBound < maxPreemptions) {
-      const queue = this.#branchesByPreemptions[this.preemptionBound + 1] as Branch[];
-      const branch = queue[0] as Branch;
+      const queue = this.#branchesByPreemptions[this.preemptionBound + 1]!;
+      const branch = queue[0]!;
       if (this.#isRedundant(branch)) this.#deferredBranches.push(branch);
       else {
         if (this.#findEdge(branch) === undefined) {
@@ -318,7 +318,7 @@ export class ContextBoundedSearch {
     };
     const own = from.moves.filter((each) => callerOfMove(each) === preempted && !isFault(each));
     if (own.length !== 1) return false;
-    if (isPrivate(from, own[0] as Move)) return true;
+    if (isPrivate(from, own[0]!)) return true;
     if (isLatency(move)) return false;
     for (let at = parent; at !== undefined && callerOfMove(at.move) === preempted; at = at.parent) {
       if (!isPrivate(at.from, at.move) || isFault(at.move)) return false;

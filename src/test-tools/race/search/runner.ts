@@ -412,7 +412,7 @@ export function followPlan(plan: readonly Move[]): Strategy {
   return {
     choose(moves, execution) {
       for (; at < plan.length; at++) {
-        const planned = plan[at] as Move;
+        const planned = plan[at]!;
         const start = moves.find((move) => move.kind === 'start' && move.caller === callerOfMove(planned));
         if (start !== undefined && planned.kind === 'step') return start;
         const move = moves.find((each) => moveId(each) === moveId(planned));

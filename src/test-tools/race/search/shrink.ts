@@ -58,7 +58,7 @@ export async function removeContextSwitches(
  * consecutive steps that start there are merged with the same caller's later steps.
  */
 function listSimplerPlans(moves: readonly Move[], at: number): readonly (readonly Move[])[] {
-  const move = moves[at] as Move;
+  const move = moves[at]!;
   if (isFault(move)) return [moves.toSpliced(at, 1)];
   const isOwn = (each: Move | undefined): boolean => callerOfMove(each) === callerOfMove(move);
   if (at > 0 && isOwn(moves[at - 1])) return [];

@@ -66,7 +66,7 @@ export class StateKey {
       this.#lastGlobalMoveId = this.#histories.intern(`${this.value} ${moveId(move)} ${reaction}`);
       return reaction;
     }
-    const reaction = describeActor(actors[move.caller] as Actor, this.#usesValues);
+    const reaction = describeActor(actors[move.caller]!, this.#usesValues);
     const seen = [...footprint.reads, ...footprint.writes].map(
       (name) => this.#lastWriteHistoryIdByResource.get(name) ?? 0,
     );

@@ -53,7 +53,7 @@ function isTest(op: number): boolean {
 }
 
 function jumpTarget(code: Int32Array, pc: number): number {
-  return pc + 1 + argSBx(code[pc] as number);
+  return pc + 1 + argSBx(code[pc]!);
 }
 
 /**
@@ -66,7 +66,7 @@ function scanBlock(
   start: number,
 ): { end: number; terminator: Terminator } {
   for (let pc = start; ; pc++) {
-    const word = code[pc] as number;
+    const word = code[pc]!;
     const op = opOf(word);
     if (op === OP.RETURN || op === OP.TAILCALL) return { end: pc + 1, terminator: { kind: 'return' } };
     if (op === OP.JMP) return { end: pc, terminator: { kind: 'go', to: jumpTarget(code, pc), jumpPc: pc } };
@@ -104,7 +104,7 @@ function successorsOf(ending: Terminator): readonly number[] {
 function findLeaders(code: Int32Array): Set<number> {
   const leaders = new Set<number>([0]);
   for (let pc = 0; pc < code.length; pc++) {
-    const word = code[pc] as number;
+    const word = code[pc]!;
     const op = opOf(word);
     if (op === OP.JMP || op === OP.FORPREP || op === OP.FORLOOP || op === OP.TFORLOOP) {
       leaders.add(jumpTarget(code, pc)).add(pc + 1);
@@ -178,8 +178,7 @@ export function findBlocks(code: Int32Array, first = 0): readonly Block[] {
     };
   });
   for (const block of blocks) {
-    for (const target of successorsOf(block.terminator))
-      (blocks[target] as Block).predecessors.push(block.index);
+    for (const target of successorsOf(block.terminator)) blocks[target]!.predecessors.push(block.index);
   }
   return blocks;
 }
@@ -213,8 +212,8 @@ function commonDominator(parent: readonly number[], a: number, b: number): numbe
   let left = a;
   let right = b;
   while (left !== right) {
-    while (left > right) left = parent[left] as number;
-    while (right > left) right = parent[right] as number;
+    while (left > right) left = parent[left]!;
+    while (right > left) right = parent[right]!;
   }
   return left;
 }
@@ -251,7 +250,7 @@ function loopBodies(blocks: readonly Block[], isHeader: boolean[]): Set<number>[
     for (let at = work.pop(); at !== undefined; at = work.pop()) {
       if (body.has(at)) continue;
       body.add(at);
-      work.push(...(blocks[at] as Block).predecessors);
+      work.push(...blocks[at]!.predecessors);
     }
     bodies[index] = body;
   }
@@ -270,7 +269,7 @@ function hoistLoopExits(
 ): void {
   for (const { index } of blocks) {
     if (index === ENTRY_BLOCK) continue;
-    const dominator = parent[index] as number;
+    const dominator = parent[index]!;
     const header = bodies.findIndex((body) => body?.has(dominator) && !body.has(index));
     if (header < 0) continue;
     parent[index] = header;
@@ -281,7 +280,7 @@ function hoistLoopExits(
 /** The lowest register whose upvalues the JMP at `pc` closes, or undefined if it closes none. */
 export function firstClosedRegister(code: Int32Array, pc: number | undefined): number | undefined {
   if (pc === undefined) return undefined;
-  const a = argA(code[pc] as number);
+  const a = argA(code[pc]!);
   return a === 0 ? undefined : a - 1;
 }
 

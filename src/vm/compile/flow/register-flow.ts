@@ -177,7 +177,7 @@ export function constantStringBefore(
   register: number,
 ): string | undefined {
   for (let before = pc - 1; before >= start; before--) {
-    const instruction = code[before] as number;
+    const instruction = code[before]!;
     if (register < argA(instruction) || register > highestWrittenRegister(instruction)) continue;
     const constant = opOf(instruction) === OP.LOADK ? constants[argBx(instruction)] : undefined;
     return typeof constant === 'string' ? constant : undefined;
@@ -186,7 +186,7 @@ export function constantStringBefore(
 }
 
 function transfer(context: FlowContext, facts: Map<number, RegisterFact>, pc: number): void {
-  const instruction = context.proto.code[pc] as number;
+  const instruction = context.proto.code[pc]!;
   const a = argA(instruction);
   const learn = (register: number, fact: RegisterFact): void => {
     if (!context.capturedRegisters.has(register)) facts.set(register, fact);

@@ -51,7 +51,7 @@ const SINGLE_BYTE_SETS: readonly CharSet[] = Array.from({ length: 256 }, (_, cod
 
 /** The class that matches exactly one byte. */
 export function singleByteSet(code: number): CharSet {
-  return SINGLE_BYTE_SETS[code] as CharSet;
+  return SINGLE_BYTE_SETS[code]!;
 }
 
 /** The class for `%x`: a predefined class if the letter names one, otherwise the character itself. */

@@ -41,7 +41,7 @@ export function buildMatcher(items: readonly Item[], state: MatchState): MatchSt
     step =
       run.length > 1
         ? unquantifiedRunStep(run, state, step)
-        : buildStep({ item: items[i] as Item, itemIndex: i, state, next: step });
+        : buildStep({ item: items[i]!, itemIndex: i, state, next: step });
     i -= Math.max(0, run.length - 1);
     if (++nested > MAX_PATTERN_ITEMS) return () => raise('pattern too complex');
   }
@@ -67,7 +67,7 @@ function unquantifiedRunStep(run: readonly SetItem[], state: MatchState, next: M
   return (at) => {
     const { subject } = state;
     if (at + length > subject.length) return -1;
-    for (let i = 0; i < length; i++) if ((run[i] as SetItem).set[subject.charCodeAt(at + i)] !== 1) return -1;
+    for (let i = 0; i < length; i++) if (run[i]!.set[subject.charCodeAt(at + i)] !== 1) return -1;
     return next(at + length);
   };
 }

@@ -82,7 +82,7 @@ function toCostItems(items: readonly Item[]): readonly CostItem[] {
   // The number of repetitions that the rest of the pattern enters before it fails on its first byte.
   let leadingRepetitions = 0;
   for (let i = items.length - 1; i >= 0; i--) {
-    const item = items[i] as Item;
+    const item = items[i]!;
     if (item.kind !== 'set') {
       parts.push({ kind: item.kind === 'back' ? 'run' : 'one', set: ANY, rejectionSteps: 0 });
       canFail ||= item.kind !== 'open' && item.kind !== 'close';
@@ -101,7 +101,7 @@ function toCostItems(items: readonly Item[]): readonly CostItem[] {
 /** Whether a match of the items from index `from` onwards can never start with a byte in `set`. */
 function cannotStartWith(set: CharSet, items: readonly Item[], from: number): boolean {
   for (let i = from; i < items.length; i++) {
-    const item = items[i] as Item;
+    const item = items[i]!;
     if (item.kind === 'end') return true;
     if (item.kind === 'open' || item.kind === 'close') continue;
     if (item.kind !== 'set' || setsOverlap(set, item.set)) return false;

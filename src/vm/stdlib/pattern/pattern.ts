@@ -129,11 +129,11 @@ export class Pattern {
       return this.matchedText();
     }
     const found = this.#regExpMatch;
-    if (found !== undefined) return detachSubstring(found[index + 1] as string, found.input.length);
+    if (found !== undefined) return detachSubstring(found[index + 1]!, found.input.length);
     const { subject, starts, ends } = this.#state;
     if (kind === 'text') return detachSubstring(subject.slice(starts[index], ends[index]), subject.length);
     if (kind === 'unfinished') raise('unfinished capture');
-    return (starts[index] as number) + 1;
+    return starts[index]! + 1;
   }
 
   /** The text of the whole match. */

@@ -114,7 +114,7 @@ function parseFormat(text: string): ParsedFormat {
 }
 
 function directiveOf(precedingText: string, parts: RegExpExecArray, conversion: string): Directive {
-  const flags = parts[1] as string;
+  const flags = parts[1]!;
   return {
     precedingText,
     leftAlign: flags.includes('-'),

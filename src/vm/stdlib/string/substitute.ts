@@ -259,7 +259,7 @@ function parseTemplate(text: string): (string | number)[] {
   const pieces: (string | number)[] = [];
   let plain = '';
   for (let i = 0; i < text.length; i++) {
-    const char = text[i] as string;
+    const char = text[i]!;
     if (char !== '%') {
       plain += char;
       continue;

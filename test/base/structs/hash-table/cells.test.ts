@@ -46,7 +46,7 @@ describe('the open-addressing hash index', () => {
     for (let home = 0; home < 8; home++) {
       const hashes = Int32Array.from([6, 14, 7, 1, home + 64]);
       const cells = new Int32Array(8);
-      for (let slot = 0; slot < 4; slot++) insertEntry(cells, slot, hashes[slot] as number);
+      for (let slot = 0; slot < 4; slot++) insertEntry(cells, slot, hashes[slot]!);
       const before = cells.slice();
       insertEntry(cells, 4, home + 64);
       removeEntry(cells, 4, hashes);

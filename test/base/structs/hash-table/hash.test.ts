@@ -27,7 +27,7 @@ describe('hashKey', () => {
       const cells = new Uint16Array(1 << 14);
       for (const name of names) {
         const cell = (hashKey(name, seedFrom(4)) >>> shift) & (count - 1);
-        cells[cell] = (cells[cell] as number) + 1;
+        cells[cell] = cells[cell]! + 1;
       }
       // With as many balls as bins, about 1/e of the bins stay empty and no bin gets many.
       const empty = cells.filter((balls) => balls === 0).length / count;

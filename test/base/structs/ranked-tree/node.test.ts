@@ -24,7 +24,7 @@ function leafOf(from: number, to: number): RankedNode {
 function parentOf(leaves: readonly RankedNode[]): RankedNode {
   const parent = new RankedNode();
   for (const [at, leaf] of leaves.entries()) {
-    parent.scores.push(leaf.scores[0] as number);
+    parent.scores.push(leaf.scores[0]!);
     parent.members.push(bytes('m'));
     parent.childEntryCounts.push(leaf.members.length);
     parent.children.push(leaf);
@@ -87,8 +87,8 @@ describe('RankedNode', () => {
     const breakages: ((node: RankedNode) => void)[] = [
       (node) => void (node.childEntryCounts[1] = 21),
       (node) => void (node.scores[1] = 21),
-      (node) => void ((node.children[0] as RankedNode).next = undefined),
-      (node) => void ((node.children[0] as RankedNode).scores[3] = 2),
+      (node) => void (node.children[0]!.next = undefined),
+      (node) => void (node.children[0]!.scores[3] = 2),
     ];
     for (const damage of breakages) {
       const node = whole();

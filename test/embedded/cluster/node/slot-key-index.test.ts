@@ -15,7 +15,7 @@ describe('SlotKeyIndex (index of keys by hash slot)', () => {
     fc.assert(
       fc.property(fc.array(step), (steps) => {
         const engine = new Engine();
-        const index = new SlotKeyIndex(engine.core.keyspace.databases[0] as Database, engine.core.world);
+        const index = new SlotKeyIndex(engine.core.keyspace.databases[0]!, engine.core.world);
         index.slotsInUse();
         let model: string[] = [];
         for (const { name, isAdded, isAsked } of steps) {
@@ -37,7 +37,7 @@ describe('SlotKeyIndex (index of keys by hash slot)', () => {
 
   it('preserves key order when deleted keys are compacted away', () => {
     const engine = new Engine();
-    const index = new SlotKeyIndex(engine.core.keyspace.databases[0] as Database, engine.core.world);
+    const index = new SlotKeyIndex(engine.core.keyspace.databases[0]!, engine.core.world);
     const add = (name: string): void => {
       engine.call('SET', name, '1');
       index.onKeyAdded(bytes(name));
@@ -60,7 +60,7 @@ describe('SlotKeyIndex (index of keys by hash slot)', () => {
     const engine = new Engine();
     for (const name of ['b', '{a}1', '{a}2', '{a}3']) engine.call('SET', name, '1');
     engine.call('DEL', 'b');
-    const index = new SlotKeyIndex(engine.core.keyspace.databases[0] as Database, engine.core.world);
+    const index = new SlotKeyIndex(engine.core.keyspace.databases[0]!, engine.core.world);
     expect(new Set(index.newestKeys(SLOT, 10))).toEqual(new Set(['{a}1', '{a}2', '{a}3']));
   });
 });

@@ -28,7 +28,7 @@ it.skipIf(!isInstalled('valkey-server'))(
     onTestFinished(() => oracle.stop());
     const cluster = await Cluster.start({ masters: 1, replicas: 0, compat: valkey?.compat ?? 'valkey-9.1' });
     onTestFinished(() => cluster.close());
-    const ours = new EngineConnection((cluster.nodes[0] as (typeof cluster.nodes)[number]).engine);
+    const ours = new EngineConnection(cluster.nodes[0]!.engine);
     const theirs = await RawConnection.connect(oracle.port);
     await theirs.call('CLUSTER', 'ADDSLOTSRANGE', '0', '16383');
     await until('the cluster', async () =>

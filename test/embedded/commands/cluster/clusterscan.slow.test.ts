@@ -48,7 +48,7 @@ it.skipIf(!isInstalled(VALKEY_9))('replies like Valkey (needs valkey-server 9.1)
   onTestFinished(() => theirs.close());
   await theirs.call('CLUSTER', 'ADDSLOTSRANGE', '0', '16383');
   await until('the cluster', async () => (await theirs.call('CLUSTER', 'INFO')).includes('cluster_state:ok'));
-  const ours = new EngineConnection(((await start(1)).nodes[0] as Cluster['nodes'][number]).engine);
+  const ours = new EngineConnection((await start(1)).nodes[0]!.engine);
   for (const key of ['a', 'b', ...[0, 1, 2, 3, 4].map((i) => `{a}${i}`)]) {
     ours.call(['SET', key, '1']);
     await theirs.call('SET', key, '1');

@@ -28,8 +28,7 @@ function matchesType(form: ReplyShape, node: RespNode): boolean {
       return type === '%' && items.every(({ kind }) => kind === 'bulk');
     case 'tuple':
       return (
-        items.length === form.shapes.length &&
-        items.every((item, i) => matchesType(form.shapes[i] as ReplyShape, item))
+        items.length === form.shapes.length && items.every((item, i) => matchesType(form.shapes[i]!, item))
       );
     case 'choice':
       return form.shapes.some((each) => matchesType(each, node));

@@ -27,7 +27,7 @@ function flattenDocs(raw: string): readonly string[] {
   return fields.flatMap((name, i) => {
     if (i % 2 === 1 || name.kind !== 'bulk' || name.body === 'subcommands') return [];
     if (AS_IN_7_0.has(name.body)) return [];
-    const value = fields[i + 1] as RespNode;
+    const value = fields[i + 1]!;
     if (PROSE.has(name.body)) return [name.body];
     if (name.body === 'history') return [`history ${versionsIn(value)}`];
     return [`${name.body} ${serialiseFrame(value).replaceAll('\r\n', ' ')}`];
@@ -36,7 +36,7 @@ function flattenDocs(raw: string): readonly string[] {
 
 /** The history text is also worded differently, so only its versions are compared, each once. */
 function versionsIn(history: RespNode): string {
-  const versions = itemsOf(history).map((change) => serialiseFrame(itemsOf(change)[0] as RespNode));
+  const versions = itemsOf(history).map((change) => serialiseFrame(itemsOf(change)[0]!));
   return `${[...new Set(versions)].toSorted()}`;
 }
 

@@ -31,7 +31,7 @@ const COUNTS: Readonly<Record<string, number>> = {
 };
 
 it.each(packages)('$packageName: every script compiles', ({ packageName, scripts }) => {
-  expect(scripts.length).toBeGreaterThanOrEqual(COUNTS[packageName] as number);
+  expect(scripts.length).toBeGreaterThanOrEqual(COUNTS[packageName]!);
   const engine = new Engine({ compat: REFERENCE_COMPAT });
   for (const { source } of scripts) expect(engine.call('SCRIPT', 'LOAD', source)).toMatch(/^[0-9a-f]{40}$/);
 });
@@ -93,7 +93,7 @@ describe.skipIf(!oracleAvailable)(
     it.each(Object.keys(WORKLOADS))(
       'the recorded traffic of %s produces the same replies and keys',
       async (packageName) => {
-        const trace = await recordCommands(WORKLOADS[packageName] as (typeof WORKLOADS)[string]);
+        const trace = await recordCommands(WORKLOADS[packageName]!);
         expect(trace.filter(([name = '']) => /^eval/i.test(name)).length).toBeGreaterThan(1);
         await sameOnBoth(trace);
       },

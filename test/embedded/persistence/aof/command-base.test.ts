@@ -176,8 +176,7 @@ describe('an AOF base file without an RDB preamble', () => {
     const path = join(dir, 'appendonly.aof');
     for (let piece = writer.next(); piece !== undefined; piece = writer.next()) {
       appendFileSync(path, piece);
-      for (let i = pick(40); i > 0; i--)
-        ours.call((changes[pick(changes.length)] as () => readonly string[])());
+      for (let i = pick(40); i > 0; i--) ours.call(changes[pick(changes.length)]!());
     }
     writer.end();
     await engine.close();

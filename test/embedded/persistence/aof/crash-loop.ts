@@ -35,7 +35,7 @@ export async function runCrashLoop(plan: CrashPlan): Promise<number> {
     const audited = accounts.map(({ confirmed }) => confirmed);
     const clients = accounts.map((account, client) => load(Number(port), client, account));
     await until('an acknowledged write of each client', () =>
-      accounts.every(({ confirmed }, client) => confirmed > (audited[client] as number)),
+      accounts.every(({ confirmed }, client) => confirmed > audited[client]!),
     );
     await new Promise((resolve) => setTimeout(resolve, 20 + 150 * plan.random()));
     if (plan.random() < 0.3) {

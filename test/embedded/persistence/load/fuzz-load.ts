@@ -67,7 +67,7 @@ export function fuzzLoading({ seed, files, seconds }: FuzzBudget): FuzzResult {
   const untilMs = performance.now() + seconds * 1000;
   const result = { files: 0, loaded: 0, refused: 0 };
   while (result.files < files && performance.now() < untilMs) {
-    const file = mutate(good[pick(good.length)] as Buffer, pick);
+    const file = mutate(good[pick(good.length)]!, pick);
     try {
       if (load(file, 1 + pick(100))) result.loaded++;
       else result.refused++;
@@ -83,7 +83,7 @@ function mutate(file: Buffer, pick: (count: number) => number): Buffer {
   let content = Buffer.from(file);
   for (let left = pick(MAX_MUTATIONS + 1); left > 0; left--) {
     const at = 9 + pick(content.length - 9);
-    const byte = pick(2) === 0 ? (SIGNIFICANT_BYTES[pick(SIGNIFICANT_BYTES.length)] as number) : pick(256);
+    const byte = pick(2) === 0 ? SIGNIFICANT_BYTES[pick(SIGNIFICANT_BYTES.length)]! : pick(256);
     const how = pick(8);
     if (how === 0) content = Buffer.concat([content.subarray(0, at), content.subarray(at + 1 + pick(4))]);
     else if (how === 1)

@@ -42,7 +42,7 @@ function randomCommand(random: () => number): readonly (string | number)[] {
     () => ['MOVE', `s${pick(30)}`, 1],
     () => ['COPY', 'zset', 'zset2', 'REPLACE'],
   ];
-  return (commands[pick(commands.length)] as (typeof commands)[number])();
+  return commands[pick(commands.length)]!();
 }
 
 function filled(): Engine {

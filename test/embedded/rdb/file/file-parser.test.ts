@@ -75,7 +75,7 @@ describe('the RDB parser', () => {
     const file = fileOf(KEYS);
     for (let at = 0; at < file.length; at++) {
       const changed = Buffer.from(file);
-      changed[at] = (changed[at] as number) ^ 0x10;
+      changed[at] = changed[at]! ^ 0x10;
       expect(() => read(changed), `at ${at}`).toThrow(RdbCorruptionError);
     }
   });

@@ -290,7 +290,7 @@ describe('WAIT', () => {
       describe: () => ({ addr: '', laddr: '', fd: -1, inputBytes: 0, outputBytes: 0 }),
     });
     const call = (...argv: string[]): unknown =>
-      core.executor.execute(session, core.commands.find(argv[0] as string), argv as never);
+      core.executor.execute(session, core.commands.find(argv[0]!), argv as never);
     call('SET', 'k', 'v');
     expect(call('WAIT', '1', '0')).toBe(1);
     link.setLag(100);

@@ -86,10 +86,7 @@ describe.skipIf(!oracleAvailable)('an engine as the replica of a redis-server (n
     await redis.call('SET', 'k', 'v');
     const { engine } = await startEngine();
     const names = files.filter((_, i) => i % 2 === 0).map((name) => name.slice(2));
-    setParameters(
-      engine.core,
-      Object.fromEntries(names.map((name, i) => [name, files[2 * i + 1] as string])),
-    );
+    setParameters(engine.core, Object.fromEntries(names.map((name, i) => [name, files[2 * i + 1]!])));
     engine.call('CONFIG', 'SET', 'tls-replication', 'yes');
     engine.call('REPLICAOF', '127.0.0.1', tlsPort);
     await until('the engine to follow', async () => infoOf(engine).master_link_status === 'up');

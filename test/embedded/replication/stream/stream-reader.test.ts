@@ -28,7 +28,7 @@ it('parses the same commands and transactions however the stream is chunked', ()
       const read: unknown[] = [];
       const passed: Buffer[] = [];
       for (let at = 0, piece = 0; at < whole.length; piece++) {
-        const length = lengths[piece % lengths.length] as number;
+        const length = lengths[piece % lengths.length]!;
         for (const { group, bytes: raw } of reader.read(Buffer.from(whole.subarray(at, at + length)), 0)) {
           read.push(group);
           passed.push(raw);

@@ -57,7 +57,7 @@ describe('cjson', () => {
     const first = texts.map((text) => toJs(new FastJsonDecoder(host).decode(text, 9) as LuaValue));
     expect(first[0]).not.toEqual(first[1]);
     for (let i = 0; i < 20; i++)
-      expect(toJs(fast.decode(texts[i % 2] as string, 9) as LuaValue)).toEqual(first[i % 2]);
+      expect(toJs(fast.decode(texts[i % 2]!, 9) as LuaValue)).toEqual(first[i % 2]);
   });
 
   it('decodes escape sequences at any position in a long string', () => {

@@ -36,7 +36,7 @@ function measureShare(profiler: ScriptProfiler, names: readonly string[], run: (
     }
     return (after.chosen - before.chosen) / (after.all - before.all);
   });
-  return shares.sort((a, b) => a - b)[BATCH_COUNT >> 1] as number;
+  return shares.sort((a, b) => a - b)[BATCH_COUNT >> 1]!;
 }
 
 describe('the script profiler', () => {

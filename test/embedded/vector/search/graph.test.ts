@@ -22,9 +22,9 @@ function vectorSource(random: () => number): () => Float32Array {
   const any = (): Float32Array => Float32Array.from({ length: DIMENSION }, () => random() - 0.5);
   const centres = Array.from({ length: CLUSTERS }, any);
   return () => {
-    const centre = centres[Math.floor(random() * CLUSTERS)] as Float32Array;
+    const centre = centres[Math.floor(random() * CLUSTERS)]!;
     const noise = any();
-    return normalise(centre.map((component, at) => component + 0.6 * (noise[at] as number))).components;
+    return normalise(centre.map((component, at) => component + 0.6 * noise[at]!)).components;
   };
 }
 

@@ -27,7 +27,7 @@ describe.each<Quantization>(['float', 'byte', 'bit'])(
         );
         const many = new VectorRows(precision, dimension);
         for (const vector of vectors) many.add(vector);
-        const query = vectors[0] as Float32Array;
+        const query = vectors[0]!;
         for (let start = 0; start < COUNT; start += 10) {
           const few = new VectorRows(precision, dimension);
           for (const vector of vectors.slice(start, start + 10)) few.add(vector);

@@ -49,7 +49,7 @@ async function inSpecification(scripts: Scripts): Promise<string | undefined> {
 async function inLab(scripts: Scripts): Promise<string | undefined> {
   const subjects = listLocksUnderTest(20, { scripts });
   for (let seed = 1; seed <= LAB_SEEDS; seed++) {
-    const { adapter, planOf } = subjects[seed % subjects.length] as LockUnderTest;
+    const { adapter, planOf } = subjects[seed % subjects.length]!;
     const { violations } = checkHistory(await run({ seed, plan: planOf(seed), adapter, pool }));
     const bug = violations.find(({ verdict }) => verdict === 'inside');
     if (bug !== undefined) return `the lab (seed ${seed}: ${bug.promise})`;

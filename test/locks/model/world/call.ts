@@ -65,7 +65,7 @@ function makeCall(run: Run, client: number, operation: Operation): void {
       ...state.ledger,
       line: [...state.ledger.line.filter((other) => other !== client), client],
     };
-  const { restart } = run.setting.rules[client] as Rules;
+  const { restart } = run.setting.rules[client]!;
   if ('name' in operation || operation.kind === 'adopt') {
     const losses =
       restart === 'nothing' ? (['empty', 'stale'] as const) : restart === 'disk' ? (['stale'] as const) : [];

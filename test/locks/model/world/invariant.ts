@@ -93,7 +93,7 @@ export function checkInvariants(run: Run): void {
 /** A quorum must store the lock until its deadline, or have done so before it lost data, and protect it since. */
 function checkLock(run: Run, client: number, hold: Hold): void {
   const { state, setting } = run;
-  const { votes, restart } = setting.rules[client] as Rules;
+  const { votes, restart } = setting.rules[client]!;
   const lastsOn = (locks: readonly OwedLock[]) =>
     keysOf(locks, hold).filter(({ untilMs }) => untilMs >= hold.untilMs).length >= hold.names.length;
   const isStored = (server: Server) => {

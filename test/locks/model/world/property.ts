@@ -71,7 +71,7 @@ export function checkHolders(run: Run): void {
 
 /** Returns the lock that a client relies on now. A paused client does, because it can resume at any time. */
 export function holdOf({ state }: Run, client: number): Hold | undefined {
-  const { status, isWriting, state: process } = state.clients[client] as (typeof state.clients)[number];
+  const { status, isWriting, state: process } = state.clients[client]!;
   const { hold } = process.output;
   if (hold === undefined || status === 'killed' || isTargeted(state.ledger, hold)) return undefined;
   return isWriting || hold.untilMs > state.nowMs ? hold : undefined;

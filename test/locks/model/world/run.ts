@@ -73,11 +73,11 @@ export class Run {
   }
 
   client(client: number): Client {
-    return this.state.clients[client] as Client;
+    return this.state.clients[client]!;
   }
 
   server(server: number): Server {
-    return this.state.servers[server] as Server;
+    return this.state.servers[server]!;
   }
 
   link(client: number, server: number): Link {

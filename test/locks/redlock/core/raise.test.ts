@@ -27,7 +27,7 @@ async function raiseAfterLoss(raise: typeof UNCHECKED_RAISE): Promise<readonly (
   const { nodes, trueClock, client } = quorumFixture(3);
   nodes.forEach(({ engine }, index) => {
     engine.call('HSET', 'lock:record', 'high', 1, 'run', engine.core.identity.runId);
-    engine.call('SET', 'lock:token:{a}', SEVEN - ([2, 1, 1][index] as number));
+    engine.call('SET', 'lock:token:{a}', SEVEN - [2, 1, 1][index]!);
   });
   const [first, , third] = nodes;
   if (first === undefined || third === undefined) throw new Error('three nodes');

@@ -84,7 +84,7 @@ it.each(['record', 'nothing'] as const)(
   'with restart: %s, an idle lock notices its loss once its signal is used',
   async (restart) => {
     const { trueClock, node, held } = await holdMany(1, { restart });
-    const { signal } = held[700] as (typeof held)[number];
+    const { signal } = held[700]!;
     node.engine.call('DEL', `lock:{${NAMES[700]}}`);
     await advanceTime(trueClock, 2_000, 500);
     expect(signal.reason).toMatchObject({ reason: 'lost' });

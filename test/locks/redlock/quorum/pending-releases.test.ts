@@ -17,7 +17,7 @@ function startRelease({ wasAcquireResent = false } = {}) {
     {},
     { layout: { naming: 'prefixed' }, onReconnect: () => {}, onGracePeriod: () => {} },
   );
-  const send = vi.spyOn(context.batchers[0] as RequestBatcher, 'send').mockImplementation(() => {});
+  const send = vi.spyOn(context.batchers[0]!, 'send').mockImplementation(() => {});
   const releases = new PendingReleases(context, { resources: [keysOf('lock:', 'a')], value: 'me' }, 10_000);
   releases.wasAcquireResent = wasAcquireResent;
   releases.releaseUnusedGrant(0);

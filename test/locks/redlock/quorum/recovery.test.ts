@@ -176,7 +176,7 @@ describe('a new quorum', () => {
 
   it("is fully initialised by another client if the first one didn't reach every instance", async () => {
     const { nodes, trueClock, client } = quorumFixture(3);
-    const third = nodes[2] as Node;
+    const third = nodes[2]!;
     third.linkBehaviour = (script) => (script === 'admit' ? { fault: 'request-lost' } : {});
     await advanceUntilSettled(trueClock, client().acquire('a'), 10);
     third.linkBehaviour = () => ({});

@@ -213,7 +213,7 @@ export async function triggerEvent(
   const each = (act: (master: RedisProcess, shard: Shard) => unknown) =>
     Promise.all(struck.map((shard) => act(shard.master, shard)));
   const { event } = setup;
-  if (event === 'slot migration') return migrate((struck[0] as Shard).master, other as RedisProcess, onBegun);
+  if (event === 'slot migration') return migrate(struck[0]!.master, other as RedisProcess, onBegun);
   if (event === 'slow replies') await each((master) => master.stall());
   else if (event === 'CLIENT KILL') await each(killClients);
   else if (event === 'planned failover') await each((_, shard) => shard.promote(true));

@@ -17,7 +17,7 @@ for (const name of Object.keys(DEPLOYMENTS)) {
   const working = all.filter((setup) => setup.deployment === name && refusalOf(setup) === undefined);
   const withNewApi = working.filter((setup) => sample.every(({ api }) => api !== setup.api));
   const choices = withNewApi.length > 0 ? withNewApi : working;
-  sample.push(choices[Math.floor(world.random() * choices.length)] as Setup);
+  sample.push(choices[Math.floor(world.random() * choices.length)]!);
 }
 
 describe(`the locks keep their guarantees in a sample of option and server combinations (seed ${SEED})`, {

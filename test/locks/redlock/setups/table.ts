@@ -240,7 +240,7 @@ export function pairwiseSetups(random: () => number): readonly Setup[] {
   const chosen: Setup[] = [];
   while (uncovered.size > 0) {
     const gains = working.map(({ pairs }) => pairs.filter((pair) => uncovered.has(pair)).length);
-    const { setup, pairs } = working[gains.indexOf(Math.max(...gains))] as (typeof working)[number];
+    const { setup, pairs } = working[gains.indexOf(Math.max(...gains))]!;
     for (const pair of pairs) uncovered.delete(pair);
     chosen.push(setup);
   }

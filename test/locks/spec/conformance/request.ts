@@ -18,8 +18,7 @@ export interface DrawnRequest {
 /** Draws a claim. `on` gives it for the specification, whose resources are those of the copy that it changes. */
 function drawClaim(draw: Draw, isPlain: boolean, knownShare: number, maxCount?: number) {
   const indexes = draw.indexes(maxCount);
-  const resourcesIn = ({ resources }: { resources: Resource[] }) =>
-    indexes.map((index) => resources[index] as Resource);
+  const resourcesIn = ({ resources }: { resources: Resource[] }) => indexes.map((index) => resources[index]!);
   const resources = resourcesIn(draw.state);
   const value = draw.value(resources, knownShare) as NewValue;
   const [ttlMs, token] = [draw.ttlMs(resources), draw.token(resources)];
@@ -221,13 +220,13 @@ export const REQUESTS = {
   schedule: kind(
     0,
     (c, draw) => {
-      const [{ name, schedule: stored }, { nowMs }] = [c.resources[0] as Resource, draw.state];
+      const [{ name, schedule: stored }, { nowMs }] = [c.resources[0]!, draw.state];
       const periodMs = draw.pick([60_000, 60_000, 4_000]);
       const nextMs = draw.chance(0.5)
         ? undefined
         : draw.near([stored?.dueAtMs, nowMs - 70_000, nowMs + 6_000, nowMs + 45_000]);
       const request = build.jobScheduleRequest(scheduleKeyOf(name), periodMs, nextMs?.toString());
-      return [request, (server) => schedule(server, c.on(server).resources[0] as Resource, periodMs, nextMs)];
+      return [request, (server) => schedule(server, c.on(server).resources[0]!, periodMs, nextMs)];
     },
     1,
   ),

@@ -131,7 +131,7 @@ export class Session {
     let replies: Reply[] = [];
     const published: (readonly string[])[] = [];
     for (const index of order) {
-      const result = run(state, this.host, client, applies[index] as Apply);
+      const result = run(state, this.host, client, applies[index]!);
       this.#keepCounterTtls(state, result.state, actualKeys);
       state = result.state;
       replies[index] = result.reply;

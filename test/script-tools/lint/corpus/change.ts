@@ -54,10 +54,7 @@ export function replaceArguments(
   { args }: Call,
   argv: readonly (string | undefined)[],
 ): Replacement {
-  return [
-    { start: s.span(args[0] as Expression).start, end: s.span(args.at(-1) as Expression).end },
-    argv.join(', '),
-  ];
+  return [{ start: s.span(args[0]!).start, end: s.span(args.at(-1) as Expression).end }, argv.join(', ')];
 }
 
 /** Returns the operator that has this expression as an operand. */

@@ -127,7 +127,7 @@ export class MistakeInjector {
       const [taken, firstForm] = [new Set<string>(), own.nextInt(0, STRINGS.length - 1)];
       for (const { script, change } of places) {
         if (taken.size === this.#maxOfAKind) break;
-        const { start, end } = change.edits[0] as Edit;
+        const { start, end } = change.edits[0]!;
         const context = script.text.slice(Math.max(0, start - CONTEXT_LENGTH), end + CONTEXT_LENGTH);
         if (
           taken.has(context) ||

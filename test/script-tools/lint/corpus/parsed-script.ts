@@ -74,9 +74,7 @@ export class ParsedScript {
   }
 
   span(part: Part): Span {
-    return 'start' in part
-      ? part
-      : { start: startOf(part), end: (this.tokens[this.#last(part)] as Token).end };
+    return 'start' in part ? part : { start: startOf(part), end: this.tokens[this.#last(part)]!.end };
   }
 
   /**
@@ -84,7 +82,7 @@ export class ParsedScript {
    * token.
    */
   spanAt(start: number): Span {
-    return { start, end: (this.tokens[this.#closed(this.#indices.get(start) ?? 0)] as Token).end };
+    return { start, end: this.tokens[this.#closed(this.#indices.get(start) ?? 0)]!.end };
   }
 
   requests(names = /./): readonly Request[] {

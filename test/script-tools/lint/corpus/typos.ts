@@ -85,9 +85,7 @@ export const TYPOS: readonly MistakeKind[] = [
       s.requests().map(({ call, name }) => {
         const wrong = misspelt(name, call.at);
         return (
-          !!commandTable.get(name) &&
-          !commandTable.get(wrong) &&
-          change(s, [[call.args[0] as Expression, `'${wrong}'`]])
+          !!commandTable.get(name) && !commandTable.get(wrong) && change(s, [[call.args[0]!, `'${wrong}'`]])
         );
       }),
   },

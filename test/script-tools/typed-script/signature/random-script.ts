@@ -110,8 +110,8 @@ const LISTS: Readonly<Record<string, readonly string[]>> = {
 function expandTemplate(template: string, next: () => number, depth = 0): string {
   return template.replace(/\b[VRES]\b/g, (letter) => {
     if (depth > DEPTH && (letter === 'E' || letter === 'S')) return letter === 'E' ? '1' : '';
-    const list = LISTS[letter] as readonly string[];
-    return expandTemplate(list[next() % list.length] as string, next, depth + 1);
+    const list = LISTS[letter]!;
+    return expandTemplate(list[next() % list.length]!, next, depth + 1);
   });
 }
 

@@ -31,7 +31,7 @@ function matchesType(value: unknown, type: string): boolean {
     Array.isArray(value) &&
     value.length >= min &&
     value.length <= elements.length &&
-    value.every((each, i) => matchesType(each, (elements[i] as string).replace(/\?$/, '')))
+    value.every((each, i) => matchesType(each, elements[i]!.replace(/\?$/, '')))
   );
 }
 

@@ -41,7 +41,7 @@ const lockArbitrary = fc.record({
 type GeneratedLock = typeof lockArbitrary extends fc.Arbitrary<infer T> ? T : never;
 
 function eventsOf(drawn: GeneratedLock, index: number, limit: number): readonly LabEvent[] {
-  const client = 'abcdef'[index] as string;
+  const client = 'abcdef'[index]!;
   const one = lockEventBuilders(client, index);
   const grantedAt = drawn.askedAt + drawn.calling;
   const { mode } = drawn;
@@ -67,7 +67,7 @@ function eventsOf(drawn: GeneratedLock, index: number, limit: number): readonly 
   if (over?.how === 'killed') events.push(kill(client, overAt));
   const keys = drawn.keys.flatMap(({ instance, from, lives }) => {
     const at = Math.max(0, grantedAt + from);
-    return one.keys(at, at + lives, [INSTANCES[instance] as string]);
+    return one.keys(at, at + lives, [INSTANCES[instance]!]);
   });
   return [...events, ...keys];
 }

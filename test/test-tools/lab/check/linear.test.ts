@@ -86,7 +86,7 @@ const stepsArbitrary = fc
   .map((drawn) =>
     steps(
       ...drawn.map(({ askedUs, calling, claimed, token, again }, index): readonly LabEvent[] => {
-        const one = lockEventBuilders('abcd'[index] as string, index);
+        const one = lockEventBuilders('abcd'[index]!, index);
         const grantedAt = askedUs + calling;
         const untilUs = grantedAt + 1 + claimed;
         const events: LabEvent[] = [one.acquire(askedUs), one.granted(grantedAt, untilUs, token)];

@@ -86,7 +86,7 @@ it("a race that only shows in a job's result is found", async () => {
 });
 
 it('warns if the jobs never run one at a time, so that there is nothing to compare them with', async () => {
-  const { add, work } = LIBRARIES['Bee-Queue'] as Library;
+  const { add, work } = LIBRARIES['Bee-Queue']!;
   // The worker always takes the second job while the first one sleeps.
   const job = async () => {
     await redis.incr('started');

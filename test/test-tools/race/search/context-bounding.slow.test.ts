@@ -25,7 +25,7 @@ function bruteForceOutcomes(programs: readonly Program[]): ReadonlySet<string> {
   /** Runs a request on the caller's own session, so that it can WATCH keys. */
   const call = (session: Session, args: Request): unknown => {
     const argv = args.map(bytes);
-    const reply = executor.execute(session, commands.find(argv[0] as ByteString), argv) as Reply;
+    const reply = executor.execute(session, commands.find(argv[0]!), argv) as Reply;
     return toPlainText(reply);
   };
   const ends = new Set<string>();
@@ -36,7 +36,7 @@ function bruteForceOutcomes(programs: readonly Program[]): ReadonlySet<string> {
       return { own, at: own.next(), session: createSynchronousSession(engine.core) };
     });
     for (const index of order) {
-      const caller = callers[index] as (typeof callers)[number];
+      const caller = callers[index]!;
       const requests = requestsOf(caller.at.value as Request);
       const [first = []] = requests;
       const send = (args: Request) => call(caller.session, args);

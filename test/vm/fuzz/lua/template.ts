@@ -72,10 +72,10 @@ export class Writer {
     const count = depth <= 0 || draw.isExhausted ? rule.leaves : rule.templates.length;
     const start = draw.below(count);
     for (let i = 0; i < count; i++) {
-      const template = rule.templates[(start + i) % count] as string;
+      const template = rule.templates[(start + i) % count]!;
       if (this.#isPossible(template)) return this.#expand(template, depth);
     }
-    return this.#expand(rule.templates[0] as string, depth);
+    return this.#expand(rule.templates[0]!, depth);
   }
 
   #isPossible(template: string): boolean {

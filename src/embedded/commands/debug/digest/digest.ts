@@ -27,7 +27,7 @@ export class Digest {
 
   addBytes(content: Buffer): void {
     const hash = sha1(content, 'binary');
-    for (let i = 0; i < DIGEST_BYTES; i++) this.#state[i] = (this.#state[i] as number) ^ hash.charCodeAt(i);
+    for (let i = 0; i < DIGEST_BYTES; i++) this.#state[i] = this.#state[i]! ^ hash.charCodeAt(i);
   }
 
   hex(): ByteString {

@@ -28,10 +28,8 @@ export class DotCanvas {
     )
       return;
     const at = Math.floor(down / DOTS_PER_CHAR_Y) * this.columns + Math.floor(across / DOTS_PER_CHAR_X);
-    const bit = BRAILLE_DOT_BITS[
-      (down % DOTS_PER_CHAR_Y) * DOTS_PER_CHAR_X + (across % DOTS_PER_CHAR_X)
-    ] as number;
-    this.#characters[at] = (this.#characters[at] as number) | bit;
+    const bit = BRAILLE_DOT_BITS[(down % DOTS_PER_CHAR_Y) * DOTS_PER_CHAR_X + (across % DOTS_PER_CHAR_X)]!;
+    this.#characters[at] = this.#characters[at]! | bit;
   }
 
   render(): string {

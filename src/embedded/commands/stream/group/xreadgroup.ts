@@ -84,8 +84,8 @@ export const xreadgroup = command(
 );
 
 function resolveSource(ctx: Context, request: ReadRequest, at: number): StreamSource {
-  const key = request.keys[at] as ByteString;
-  const id = request.ids[at] as ByteString;
+  const key = request.keys[at]!;
+  const id = request.ids[at]!;
   const stream = lookUpStreamForRead(ctx, key);
   const found = requireGroup(stream, { key, name: request.group, more: ' in XREADGROUP with GROUP option' });
   if (id === '$') throw DOLLAR_ID_NOT_ALLOWED;

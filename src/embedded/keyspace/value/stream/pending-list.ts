@@ -102,7 +102,7 @@ export class PendingList {
       return;
     }
     const index = this.#leafIndexOf(nack);
-    const leaf = this.#leaves[index] as Nack[];
+    const leaf = this.#leaves[index]!;
     // Copies have no spare capacity. That matters for a snapshot, which adds the entries one consumer at a time.
     const grown = leaf.toSpliced(lowerBound(leaf, nack), 0, nack);
     const half = grown.length >>> 1;
@@ -162,7 +162,7 @@ function lowerBound(leaf: readonly Nack[], id: StreamId): number {
   let high = leaf.length;
   while (low < high) {
     const middle = (low + high) >>> 1;
-    if (compareStreamIds(leaf[middle] as Nack, id) < 0) low = middle + 1;
+    if (compareStreamIds(leaf[middle]!, id) < 0) low = middle + 1;
     else high = middle;
   }
   return low;

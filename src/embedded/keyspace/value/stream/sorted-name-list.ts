@@ -41,7 +41,7 @@ export class SortedNameList<T extends Named> {
     let high = this.#items.length;
     while (low < high) {
       const middle = (low + high) >>> 1;
-      if ((this.#items[middle] as T).name < name) low = middle + 1;
+      if (this.#items[middle]!.name < name) low = middle + 1;
       else high = middle;
     }
     return low;

@@ -220,9 +220,7 @@ export function lookUpStreamForWrite(keys: DatabaseContext, key: ByteString): St
 
 /** Returns the heap size of an entry's fields: the array plus its strings. */
 function fieldsHeapBytes(fields: readonly ByteString[]): number {
-  return (
-    48 + 8 * fields.length + sampledStringBytes(fields.length, (index) => fields[index] as ByteString, 0)
-  );
+  return 48 + 8 * fields.length + sampledStringBytes(fields.length, (index) => fields[index]!, 0);
 }
 
 function isZeroId(id: StreamId): boolean {

@@ -66,7 +66,7 @@ export class CommandEncoder implements DatasetEncoder {
   }
 
   writeKey(index: number, { key, value, expiresAtMs }: WalkedKey): void {
-    const write = this.#writersByDatabase[index] as WriteCommand;
+    const write = this.#writersByDatabase[index]!;
     const form = chooseRepresentation(value);
     if (form.kind === 'string') write([bytes('SET'), key, form.text]);
     else if (form.kind === 'stream') writeStream(write, key, form.value, this.#core.config);
@@ -78,7 +78,7 @@ export class CommandEncoder implements DatasetEncoder {
   beginLargeValue(index: number, { key, value, expiresAtMs }: WalkedKey): LargeValueWriter | undefined {
     const form = chooseRepresentation(value);
     if (form.kind === 'payload') return undefined;
-    const write = this.#writersByDatabase[index] as WriteCommand;
+    const write = this.#writersByDatabase[index]!;
     const expiry = expiresAtMs === undefined ? undefined : expiryCommand(key, expiresAtMs);
     if (form.kind === 'string')
       return new LongStringWriter(form.text, { database: index, key, expiryCommand: expiry });
@@ -192,16 +192,16 @@ function walkStream(
   return {
     step: (isFull) => {
       for (; at < chunks.length && !isFull(); at++) {
-        const chunk = chunks[at] as (typeof chunks)[number];
+        const chunk = chunks[at]!;
         writeEntries(write, key, chunk);
         chunk.isFrozen = false;
       }
       if (at < chunks.length) return true;
-      for (; written < rest.length && !isFull(); written++) write(rest[written] as readonly ByteString[]);
+      for (; written < rest.length && !isFull(); written++) write(rest[written]!);
       return written < rest.length;
     },
     end: () => {
-      for (; at < chunks.length; at++) (chunks[at] as (typeof chunks)[number]).isFrozen = false;
+      for (; at < chunks.length; at++) chunks[at]!.isFrozen = false;
     },
   };
 }

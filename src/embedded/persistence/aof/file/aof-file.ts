@@ -146,12 +146,12 @@ function* readGroups(
       continue;
     }
     brokenUntil = 0;
-    const length = Number.parseInt(sum[1] as string, 16);
+    const length = Number.parseInt(sum[1]!, 16);
     const begin = at + CHECKSUM_LINE_LENGTH;
     if (begin + length > view.size && view.size - begin > MAX_TRUNCATED_TAIL_BYTES) break;
     if (view.bufferedBytesFrom(begin) < length) yield* view.ensureBuffered(at, CHECKSUM_LINE_LENGTH + length);
     const content = view.bytesFrom(begin, length);
-    if (content.length === length && matchesChecksum(content, Number.parseInt(sum[2] as string, 16))) {
+    if (content.length === length && matchesChecksum(content, Number.parseInt(sum[2]!, 16))) {
       if (readCompleteGroups(content, begin, visit) !== length) break;
       at = begin + length;
       continue;

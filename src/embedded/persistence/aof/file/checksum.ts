@@ -22,8 +22,7 @@ export function createCrc32Fallback(): (content: Uint8Array) => number {
   });
   return (content) => {
     let sum = -1;
-    for (let at = 0; at < content.length; at++)
-      sum = (sum >>> 8) ^ (table[(sum ^ (content[at] as number)) & 0xff] as number);
+    for (let at = 0; at < content.length; at++) sum = (sum >>> 8) ^ table[(sum ^ content[at]!) & 0xff]!;
     return ~sum >>> 0;
   };
 }

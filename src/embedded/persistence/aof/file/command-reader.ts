@@ -71,7 +71,7 @@ export class CommandReader {
     let value = 0;
     const first = at;
     for (; at < content.length; at++) {
-      const digit = (content[at] as number) - 48;
+      const digit = content[at]! - 48;
       if (digit < 0 || digit > 9) break;
       value = value * 10 + digit;
     }

@@ -42,7 +42,7 @@ export function isTruncatedWrite(rest: Buffer, offset: number): boolean {
     return containsZeroedSector(rest.subarray(0, next), offset) && !wasSyncedPast(rest, next, offset);
   const sum = CHECKSUM_LINE_PATTERN.exec(rest.subarray(0, CHECKSUM_LINE_LENGTH).latin1Slice());
   if (sum === null) return isTruncatedCommand(content);
-  const end = CHECKSUM_LINE_LENGTH + Number.parseInt(sum[1] as string, 16);
+  const end = CHECKSUM_LINE_LENGTH + Number.parseInt(sum[1]!, 16);
   return end >= content.length || containsZeroedSector(rest, offset);
 }
 

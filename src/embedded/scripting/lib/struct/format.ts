@@ -117,7 +117,7 @@ function* parseOptions(host: LuaHost, whole: string): Generator<FormatOption> {
 
   for (let read = 1; at < text.length; read++) {
     if (read % OPTIONS_PER_FUEL_CHARGE === 0) host.chargeFuel(OPTIONS_PER_FUEL_CHARGE);
-    const letter = text[at++] as string;
+    const letter = text[at++]!;
     if (letter === '>' || letter === '<') isBigEndian = letter === '>';
     else if (letter === '!') {
       align = readNumber(MAX_ALIGN);

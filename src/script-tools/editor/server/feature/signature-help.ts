@@ -14,7 +14,7 @@ export async function signatureHelp(place: FilePlace, project: Project): Promise
   const command = commandOf(args);
   if (command === undefined) return undefined;
   const parts = usageParts(command);
-  let at = (parts[0] as string).length + 1;
+  let at = parts[0]!.length + 1;
   const parameters = parts.slice(1).map((part) => {
     const label: [number, number] = [at, at + part.length];
     at = label[1] + 1;

@@ -27,11 +27,11 @@ export function fromLuaFiles(whole: ExpandedScript): Script {
     text,
     positionOf: (offset) => {
       const line = starts.findLastIndex((start) => start <= offset);
-      return { ...originOf(whole, line + 1), column: offset - (starts[line] as number) + 1 };
+      return { ...originOf(whole, line + 1), column: offset - starts[line]! + 1 };
     },
     offsetAt: (place) => {
       const line = lineOf(whole, place);
-      return line === undefined ? undefined : (starts[line - 1] as number) + place.column - 1;
+      return line === undefined ? undefined : starts[line - 1]! + place.column - 1;
     },
   };
 }

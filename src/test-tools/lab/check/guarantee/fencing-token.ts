@@ -51,7 +51,7 @@ function* findDecreasingTokens(holds: readonly GrantedLock[]): Iterable<Violatio
   let next = 0;
   for (const hold of asking) {
     for (; (holds[next]?.grantEvent.at ?? Number.POSITIVE_INFINITY) < hold.acquireEvent.at; next++) {
-      const earlier = holds[next] as GrantedLock;
+      const earlier = holds[next]!;
       if (tokenOf(earlier) > tokenOf(largest[earlier.acquireEvent.mode]))
         largest[earlier.acquireEvent.mode] = earlier;
     }

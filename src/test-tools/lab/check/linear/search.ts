@@ -41,7 +41,7 @@ export function linearize(steps: readonly MutexOperation[], maxStates = MAX_STAT
   let configs: readonly SearchState[] = [{ mutexState: INITIAL_STATE, appliedOperationIndexes: [] }];
   for (const operation of steps) {
     for (; (calls[called]?.requestedAtUs ?? Number.POSITIVE_INFINITY) <= operation.fromUs; called++)
-      pendingOperations.push(calls[called] as MutexOperation);
+      pendingOperations.push(calls[called]!);
     const next = findStatesAfterReturn(configs, { operation, pendingOperations, maxStates });
     if (next === undefined) return { kind: 'unknown' };
     if (next.length === 0) return { kind: 'illegal', operation, pendingOperations };

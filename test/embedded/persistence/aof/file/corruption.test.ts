@@ -151,7 +151,7 @@ describe('reading an AOF', () => {
     const lastAt = withChecksums(GROUPS.slice(0, -1)).length;
     for (let at = 0; at < content.length; at++) {
       const changed = Buffer.from(content);
-      changed[at] = (changed[at] as number) ^ 0x15;
+      changed[at] = changed[at]! ^ 0x15;
       const { found, state } = await read(changed);
       expect(found).toEqual(EXPECTED.slice(0, found.length));
       // A changed name turns the checksum line into an ordinary annotation, and the commands are unchanged.
