@@ -5,7 +5,7 @@
  * same reason, its `core` is typed as `object`: the ESM and CommonJS typings each declare their own `Core`, and an
  * application may use both. Released versions use the same members of `core`, so those must keep their names.
  */
-import { type ByteString, fromText, toText } from '../base/bytes.ts';
+import { fromText, toText } from '../base/bytes.ts';
 import { type CommandArgument, type Plain, toPlainText } from '../base/plain/plain-reply.ts';
 import type { Push, Reply } from '../base/reply.ts';
 import type { Peer } from '../embedded/core/client/session.ts';

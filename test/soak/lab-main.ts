@@ -6,7 +6,7 @@
  */
 import { judge } from '../../src/test-tools/lab/check/check-run.ts';
 import { InvariantLab } from '../locks/invariant/lab.ts';
-import { dropInLockUnderTest, type LockUnderTest, listLocksUnderTest } from '../support/lab/subject.ts';
+import { dropInLockUnderTest, listLocksUnderTest } from '../support/lab/subject.ts';
 import { SEED } from '../support/seed.ts';
 
 const LOCKS_UNDER_TEST = [...listLocksUnderTest(100), dropInLockUnderTest(100)];

@@ -4,7 +4,6 @@ import { ErrorReply, type Reply } from '../../base/reply.ts';
 import type { ScriptLimits } from '../../base/script-call.ts';
 import { Session, SYNCHRONOUS_PEER } from '../core/client/session.ts';
 import type { Core } from '../core/core.ts';
-import type { Database } from '../keyspace/database.ts';
 
 const STOPPED_MESSAGE = 'Script stopped by its caller...';
 

@@ -4,7 +4,6 @@ import { ErrorReply, type Reply } from '../../base/reply.ts';
 import { type Peer, Session, SILENT_PEER } from '../core/client/session.ts';
 import type { Core } from '../core/core.ts';
 import { reportInternalError } from '../core/run/internal-error.ts';
-import type { Database } from '../keyspace/database.ts';
 import { type SendCommands, translateCommand } from './dialect.ts';
 import { RestError } from './limit.ts';
 import { minEncodedBytes } from './reply-body.ts';

@@ -14,11 +14,10 @@ import {
   ENVIRONMENT_NAME,
   OP,
   opOf,
-  type Proto,
 } from '../code/proto.ts';
 import { setList } from '../runtime/access.ts';
 import { prepareFor } from '../runtime/arithmetic.ts';
-import type { Box, TailCall } from '../runtime/state.ts';
+import type { TailCall } from '../runtime/state.ts';
 import { hashString } from '../value/hash.ts';
 import {
   firstResult,

@@ -5,7 +5,7 @@
  */
 import { type Chunk, ENVIRONMENT_NAME, OP, opOf, type Proto } from '../code/proto.ts';
 import { Frame, type FrameFunction } from '../interpret/frame.ts';
-import { OPERATIONS, type Operation } from '../interpret/operation.ts';
+import { OPERATIONS } from '../interpret/operation.ts';
 import { TableAccess } from '../runtime/access.ts';
 import { Arithmetic } from '../runtime/arithmetic.ts';
 import { GeneratorClass } from '../runtime/call.ts';

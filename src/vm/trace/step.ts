@@ -10,7 +10,6 @@ import {
   branch,
   equals,
   OPERATIONS,
-  type Operation,
   storeResults,
   valuesFrom,
 } from '../interpret/operation.ts';

@@ -2,7 +2,7 @@
 import { expect, it } from 'vitest';
 import { quickOrFull } from '../../support/effort.ts';
 import { editScripts } from '../../support/lab/edited-script.ts';
-import { dropInLockUnderTest, type LockUnderTest, listLocksUnderTest } from '../../support/lab/subject.ts';
+import { dropInLockUnderTest, listLocksUnderTest } from '../../support/lab/subject.ts';
 import { SEED } from '../../support/seed.ts';
 import { InvariantLab } from './lab.ts';
 

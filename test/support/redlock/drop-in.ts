@@ -1,7 +1,7 @@
 /** Processes that use tidelock/node-redlock, on engines with a manual clock. */
 import type { Settings } from '../../../src/locks/node-redlock/settings.ts';
 import Redlock from '../../../src/node-redlock.ts';
-import { type Node, quorumFixture } from './quorum.ts';
+import { quorumFixture } from './quorum.ts';
 
 export function dropInFixture(count = 1) {
   const { trueClock, nodes } = quorumFixture(count);

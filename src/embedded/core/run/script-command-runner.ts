@@ -7,7 +7,6 @@ import { type ByteString, toText } from '../../../base/bytes.ts';
 import { OUT_OF_MEMORY } from '../../../base/error-reply.ts';
 import { ErrorReply, type Reply } from '../../../base/reply.ts';
 import type { ServerBehaviour } from '../../compat/compat.ts';
-import type { Database } from '../../keyspace/database.ts';
 import { findDenial } from '../acl/access.ts';
 import { checkAcl } from '../client/acl-check.ts';
 import type { RoutingMode } from '../client/routing-mode.ts';

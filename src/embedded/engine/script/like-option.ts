@@ -2,7 +2,7 @@
  * Implements the `like` option: scripts get the errors that a managed service or another server would return. Anything
  * that fails on only some of that service's nodes always fails here.
  */
-import { type ByteString, bytes } from '../../../base/bytes.ts';
+import { bytes } from '../../../base/bytes.ts';
 import { ErrorReply, type Reply, Verbatim } from '../../../base/reply.ts';
 import type { Core } from '../../core/core.ts';
 import { describeRuleProblem } from '../../portable/explanation.ts';

@@ -9,7 +9,6 @@ import {
   parseReleaseVerdict,
   type ReleaseVerdict,
 } from '../failure/release-vote.ts';
-import type { RequestBatcher } from '../instance/request-batcher.ts';
 import type { TimedOperation } from '../instance/shared-timer.ts';
 import { instanceTimeoutOf, replyTimeoutMs } from '../quorum/option.ts';
 import type { PendingReleases } from '../quorum/pending-releases.ts';

@@ -10,7 +10,6 @@ import {
 } from '../core/recovery-plan.ts';
 import type { Request } from '../core/request.ts';
 import type { Verdict } from '../failure/error.ts';
-import type { RequestBatcher } from '../instance/request-batcher.ts';
 import { instanceTimeoutOf, replyTimeoutMs } from './option.ts';
 import type { QuorumContext } from './quorum-context.ts';
 

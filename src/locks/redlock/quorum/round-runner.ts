@@ -9,7 +9,6 @@
  */
 import type { Instance } from '../../../client/instance.ts';
 import { Ballot, type BallotParams } from '../core/ballot.ts';
-import type { ResourceKeys } from '../core/key.ts';
 import { type Claim, type LeaseRequest, type Request, raiseTokenRequest } from '../core/request.ts';
 import {
   askedInstances,

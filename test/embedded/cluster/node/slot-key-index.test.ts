@@ -4,7 +4,6 @@ import { bytes } from '../../../../src/base/bytes.ts';
 import { hashSlotOf } from '../../../../src/base/cluster/hash-slot.ts';
 import { SlotKeyIndex } from '../../../../src/embedded/cluster/node/slot-key-index.ts';
 import { Engine } from '../../../../src/embedded/engine/engine.ts';
-import type { Database } from '../../../../src/embedded/keyspace/database.ts';
 
 const SLOT = hashSlotOf(bytes('a'));
 

@@ -11,7 +11,7 @@ import { loadScripts, type ScriptName, type Scripts } from '../../../../src/lock
 import { checkHistory } from '../../../../src/test-tools/lab/check/check-run.ts';
 import { EnginePool } from '../../../../src/test-tools/lab/instance/engine-pool.ts';
 import { run } from '../../../../src/test-tools/lab/run/run.ts';
-import { type LockUnderTest, listLocksUnderTest } from '../../../support/lab/subject.ts';
+import { listLocksUnderTest } from '../../../support/lab/subject.ts';
 import { conformance } from '../../spec/conformance/property.ts';
 import { allMutants } from '../mutant.ts';
 import { newCaches, search } from '../search.ts';

@@ -1,5 +1,3 @@
-/** The moves in which a client calls the lock API. */
-import type { Rules } from '../../invariant/rules.ts';
 import type { ClientState } from '../machine/client.ts';
 import { NAMES } from '../machine/process.ts';
 import type { Acquisition, Operation } from '../machine/protocol.ts';

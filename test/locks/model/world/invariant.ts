@@ -4,7 +4,6 @@
  * the invariants of a single server and of a single client.
  */
 import { sourceNameOf } from '../../invariant/call.ts';
-import type { Rules } from '../../invariant/rules.ts';
 import { findServerViolation } from '../../invariant/server.ts';
 import type { Hold, Request } from '../machine/protocol.ts';
 import { type Entry, fieldOf } from '../machine/server.ts';

@@ -2,7 +2,6 @@
 import { describe, expect, it, vi } from 'vitest';
 import { ManualWorld } from '../../../../src/base/world.ts';
 import { keysOf } from '../../../../src/locks/redlock/core/key.ts';
-import type { RequestBatcher } from '../../../../src/locks/redlock/instance/request-batcher.ts';
 import { PendingReleases } from '../../../../src/locks/redlock/quorum/pending-releases.ts';
 import { buildContext } from '../../../../src/locks/redlock/quorum/quorum-context.ts';
 

@@ -2,7 +2,7 @@
 import fc from 'fast-check';
 import type { Redis } from 'ioredis';
 import { expect, it } from 'vitest';
-import { type ByteString, bytes } from '../../../../src/base/bytes.ts';
+import { bytes } from '../../../../src/base/bytes.ts';
 import { toPlainText } from '../../../../src/base/plain/plain-reply.ts';
 import type { Reply } from '../../../../src/base/reply.ts';
 import type { Session } from '../../../../src/embedded/core/client/session.ts';
