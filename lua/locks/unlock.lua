@@ -34,7 +34,7 @@ for i = 1, requests do
   local is_free, value = answers[i] ~= 'again', ARGV[3 + i]
   if is_free and has_queues then
 --- @include "part/hand-over"
-    is_free = not hand_over(locks[i], queues[i], tonumber(string.sub(holders[i], #value + 2)))
+    is_free = not hand_over(locks[i], queues[i], tonumber(string.sub(holders[i], #value + 2))) -- tidelock: ignore missing-key
   end
   local heard = is_free and tell(channel_of(locks[i], queues[i]), value) or 0
   if heard > 0 then

@@ -22,7 +22,7 @@ const scripts = loadScripts();
 const signal = new AbortController().signal;
 const KEYS = ['lock:{a}', 'lock:token:{a}', 'lock:gone:{a}:me'] as const;
 const [LOCK] = KEYS;
-const ACQUIRE = ['', 'prefixed', 'nothing', '0', '86400000', '1', 'me', '10000', '41'];
+const ACQUIRE = ['', 'prefixed', 'record', '0', '86400000', '1', 'me', '10000', '41'];
 
 export function instanceContract(
   title: string,
@@ -43,7 +43,10 @@ export function instanceContract(
       instance.evaluate(createScript('inspect', source), keys, args, signal);
     const record = () =>
       ['', ':memory'].map((end) => `lock:record${instance.isCluster === true ? ':{a}' : ''}${end}`);
-    const acquire = async () => instance.evaluate(scripts.acquire, [...record(), ...KEYS], ACQUIRE, signal);
+    const acquire = async () => {
+      await run("return redis.call('HSETNX', KEYS[1], 'high', 0)", record().slice(0, 1));
+      return instance.evaluate(scripts.acquire, [...record(), ...KEYS], ACQUIRE, signal);
+    };
     const release = async () => {
       const publish = instance.isCluster === true ? 'SPUBLISH' : 'PUBLISH';
       const args = [...ACQUIRE.slice(0, 5), '0', publish, '1', 'me', '1', '0'];

@@ -1,3 +1,4 @@
+/** A ScriptRunner that reports every script call and its commands to a UsageRecorder. */
 import type { Core } from '../../core/core.ts';
 import type { ScriptRunner } from '../../core/port/script-runner.ts';
 import type { UsageRecorder } from '../../portable/record/usage-recorder.ts';

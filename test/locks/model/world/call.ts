@@ -1,3 +1,4 @@
+/** The moves in which a client calls the lock API. */
 import type { ClientState } from '../machine/client.ts';
 import { NAMES } from '../machine/process.ts';
 import type { Acquisition, Operation } from '../machine/protocol.ts';
