@@ -17,7 +17,7 @@ const PARTS = {
   lua: chunk(),
 };
 
-it('the build copies a small shared bundle chunk into each output file that imports it', () => {
+it('the build puts each shared chunk into one output file, however small it is', () => {
   const files = new OutputFiles(
     new Map(
       Object.entries({
@@ -36,9 +36,10 @@ it('the build copies a small shared bundle chunk into each output file that impo
     ['string-commands', 'string-commands'],
     ['server', 'server'],
     ['lua', 'lua'],
-    ['hash-commands', 'hash-commands', 'shared-small'],
-    ['zset-commands', 'zset-commands', 'shared-small'],
+    ['hash-commands', 'hash-commands'],
+    ['zset-commands', 'zset-commands'],
     ['base', 'shared-core'],
+    ['shared-small', 'shared-small'],
     ['shared-large', 'shared-large'],
   ]);
 });
@@ -51,9 +52,7 @@ it('the build gives a dynamically imported bundle chunk its own output file, how
     'shared-small': chunk(),
   };
   const files = new OutputFiles(new Map(Object.entries(chunks)));
-  expect(files.chunksByFile.get(files.fileOf('shared-late'))).toEqual(
-    new Set(['shared-late', 'shared-small']),
-  );
+  expect(files.chunksByFile.get(files.fileOf('shared-late'))).toEqual(new Set(['shared-late']));
 });
 
 it("the build puts each bundle chunk's dependencies in the same output file, or in the one that fileOf() names", () => {
