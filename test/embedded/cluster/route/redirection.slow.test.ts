@@ -287,6 +287,11 @@ describe.skipIf(!clusterAvailable)(
         await until('the node to know the name', async () =>
           (await side.call([OTHER, 'CLUSTER', 'NODES'])).includes('source.example'),
         );
+        // Redis leaves a replica out until it has heard of its replication offset.
+        await until(
+          'the node to list all six',
+          async () => (await side.call([OTHER, 'CLUSTER', 'SLOTS'])).match(/^\$40/gm)?.length === 6,
+        );
       }
       await compareClusters({ ours, theirs }, [asked, [OTHER, 'CLUSTER', 'SLOTS'], prefer('ip'), asked]);
     });
