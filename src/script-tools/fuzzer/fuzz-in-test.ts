@@ -1,10 +1,12 @@
 /** Fuzzes one call of a typed script: first with the fixed changes, and then with random ones from fast-check. */
+
 import { bytes, fromText, toText } from '../../base/bytes.ts';
 import { checkOptions, optionNames } from '../../base/option-name.ts';
 import { type FastCheck, loadFastCheck } from '../../base/peer/fast-check.ts';
 import { toPlainText } from '../../base/plain/plain-reply.ts';
 import { ErrorReply } from '../../base/reply.ts';
 import { RealWorld } from '../../base/world.ts';
+import type { BunClient, GlideClient } from '../../client/native-client.ts';
 import { Engine } from '../../embedded/engine/engine.ts';
 import { CallRecorder, type RecordedCall } from '../../embedded/engine/script/call-recorder.ts';
 import { Linters } from '../project/check/config-file.ts';
@@ -18,7 +20,10 @@ import { Fuzzer, type FuzzerOptions, type Seed } from './fuzzer.ts';
 import { toFinding } from './locate.ts';
 import type { FuzzScriptOptions } from './option.ts';
 
-type Script<Args extends readonly unknown[]> = ((client: ScriptClient, ...args: Args) => Promise<unknown>) & {
+type Script<Args extends readonly unknown[]> = ((
+  client: Exclude<ScriptClient, BunClient | GlideClient>,
+  ...args: Args
+) => Promise<unknown>) & {
   readonly files?: readonly FilePart[];
 };
 

@@ -1,4 +1,5 @@
 /** The public face of the fuzzer. The work is in fuzz-in-test.ts, which applications never load. */
+import type { BunClient, GlideClient } from '../../client/native-client.ts';
 import type { ScriptClient } from '../typed-script/call.ts';
 import type { FuzzFinding } from './finding.ts';
 import { fuzzInTest } from './fuzz-in-test.ts';
@@ -21,7 +22,7 @@ import type { FuzzScriptOptions } from './option.ts';
  * ```
  */
 export function fuzzScript<Args extends readonly unknown[], Reply>(
-  script: (client: ScriptClient, ...args: Args) => Promise<Reply>,
+  script: (client: Exclude<ScriptClient, BunClient | GlideClient>, ...args: Args) => Promise<Reply>,
   options: FuzzScriptOptions<Args, Reply>,
 ): Promise<readonly FuzzFinding[]> {
   return fuzzInTest(script, options);
