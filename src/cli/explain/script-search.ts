@@ -26,7 +26,7 @@ export interface Candidate {
   /** The argument with which `tidelock debug` opens it, relative to the root. */
   readonly target?: string | undefined;
   readonly packageDirectory?: string | undefined;
-  /** What to call it, if it isn't the user's. */
+  /** The name to show for a script that isn't the user's. */
   readonly owner?: string | undefined;
 }
 

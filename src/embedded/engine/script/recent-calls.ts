@@ -7,7 +7,7 @@ const MAX_EARLIER_CALLS = 6;
 interface KeyUser {
   /** The keys that the call used. */
   readonly completelyRecordedKeys: readonly ByteString[];
-  /** Those of them that existed before it. */
+  /** The used keys that existed before the call. */
   readonly data: readonly { readonly name: ByteString }[];
 }
 

@@ -21,7 +21,7 @@ export interface KeySnapshot {
   readonly text: string | undefined;
   /** The members of a set or sorted set, the fields of a hash, or the jobs of a queue. */
   readonly members?: readonly string[] | undefined;
-  /** What a member is called, if members have no names of their own. */
+  /** The noun for a member in messages, if members have no names of their own. */
   readonly memberNoun?: 'member' | 'job';
   /** When the key expires, in milliseconds since the start of the schedule. Undefined if it has no TTL. */
   readonly expiresAtMs: number | undefined;

@@ -12,7 +12,7 @@ const MAX_VALUE_LENGTH = 48;
 const MAX_RESULTS_LENGTH = 60;
 const MAX_LISTED_ITEMS = 4;
 
-/** What happened in this schedule, and what happens in a serial execution. */
+/** The outcome of this schedule, and that of a serial execution. */
 type Contrast = readonly [found: string, expected: string];
 
 export function describeMismatch(actual: Outcome, serial: SerialOutcomes): string {
