@@ -105,8 +105,9 @@ export class Session {
       inAof:
         entries.find(({ key }) => key.endsWith(':aof'))?.words[0] ?? state.witnesses.memory?.aofId ?? '1',
     };
-    // Only acquire.lua reorders a batch.
-    const orders = name === 'acquire' ? permutationsOf([...applies.keys()]) : [[...applies.keys()]];
+    // These two scripts read the locks of a whole batch before they change any, which reorders it.
+    const mayReorder = name === 'acquire' || name === 'unlock';
+    const orders = mayReorder ? permutationsOf([...applies.keys()]) : [[...applies.keys()]];
     let first: unknown;
     for (const order of orders) {
       const [next, expected] = this.#expect(client, applies, order, name === 'acquire' ? actual.keys : []);
