@@ -315,8 +315,9 @@ export class AppendOnlyFile {
       return;
     }
     // If an earlier rewrite failed, writes may have gone to a file with this name until now. Discard them, because the
-    // new base includes them.
+    // new base includes them. Without the sync, a power loss could bring them back, and they would be applied twice.
     file.truncate(0);
+    file.sync().runSync();
     this.writer.startFile(file, 0);
   }
 

@@ -101,7 +101,12 @@ it('any sequence of commands, at any stage of the running jobs, leaves files tha
       assert.equal(disk.appendableFileCount, 0);
     },
   );
-  return fc.assert(property, { numRuns: quickOrFull(25, 3_000) });
+  // The first rewrite fails at its last step, and the next one reuses its incremental file.
+  const failedRewrite = [{ action: 'CONFIG SET appendonly yes', turns: 21, failsIn: 21 }];
+  return fc.assert(property, {
+    numRuns: quickOrFull(25, 3_000),
+    examples: [[false, failedRewrite, 'close']],
+  });
 }, 600_000);
 
 it("a failed export doesn't affect the save status", async () => {
