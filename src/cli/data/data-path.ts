@@ -27,7 +27,7 @@ export async function resolveDataPath(path: string): Promise<string> {
   }
   if (
     snapshot !== undefined &&
-    relateSnapshot(stampOf(snapshot), { manifest, paths }, realDisk) === 'unrelated'
+    relateSnapshot(snapshotPath, stampOf(snapshot), { manifest, paths }, realDisk) === 'unrelated'
   )
     console.error(
       `Warning: reading the AOF in ${path}. The snapshot beside it may contain other data: to read that, pass ${snapshotPath}`,

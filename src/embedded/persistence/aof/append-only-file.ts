@@ -15,7 +15,7 @@ import type { AofStatus } from '../job/state-machine.ts';
 import type { DatasetWriter, DatasetWriterOptions } from '../snapshot/dataset-writer.ts';
 import { RdbEncoder } from '../snapshot/rdb-encoder.ts';
 import type { SnapshotFile } from '../snapshot/snapshot-file.ts';
-import { formatStamp } from '../snapshot/snapshot-stamp.ts';
+import { formatRecord } from '../snapshot/snapshot-stamp.ts';
 import { AofDirectory } from './aof-directory.ts';
 import { AofWriter } from './aof-writer.ts';
 import { CommandEncoder } from './base/command-encoder.ts';
@@ -33,7 +33,7 @@ export interface AppendOnlyFileOptions {
   /** The data directory. The AOF lives in a subdirectory. */
   readonly directory: string;
   readonly disk: Disk;
-  readonly snapshot: Pick<SnapshotFile, 'path' | 'stamp'>;
+  readonly snapshot: Pick<SnapshotFile, 'path' | 'record'>;
   /** Receives the messages that redis-server would log. */
   readonly log: (message: string, level?: LogLevel) => void;
   /** Tells the user about a file that was renamed. */
@@ -210,7 +210,7 @@ export class AppendOnlyFile {
     const manifest = this.#manifest;
     const { snapshot, log } = this.#options;
     if (this.#status !== 'complete' || manifest === undefined) return;
-    if (manifest.superseded === formatStamp(snapshot.stamp)) return;
+    if (String(manifest.superseded) === String(formatRecord(snapshot.record))) return;
     try {
       yield* this.#saveManifest(manifest, { signal });
     } catch (error) {
@@ -397,7 +397,7 @@ export class AppendOnlyFile {
   }
 
   *#saveManifest(parts: Manifest, options: ReplaceOptions = {}): DiskProcedure<void> {
-    const manifest = { ...parts, superseded: formatStamp(this.#options.snapshot.stamp) };
+    const manifest = { ...parts, superseded: formatRecord(this.#options.snapshot.record) };
     const beforeRename = (): void => void (this.#mayBeOnDisk = true);
     yield* this.#writeManifest(formatManifest(manifest), { ...options, beforeRename });
     this.#manifest = manifest;

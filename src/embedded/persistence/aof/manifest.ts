@@ -19,11 +19,11 @@ export interface Manifest {
   readonly incrementalFiles: readonly AofPart[];
   /** Files that are no longer needed. */
   readonly history: readonly AofPart[];
-  /** The stamp of the last snapshot that this AOF supersedes. Redis and tidelock 0.4.0 don't record one. */
-  readonly superseded?: string | undefined;
+  /** The snapshots that this AOF supersedes (see snapshot-stamp.ts). Redis and tidelock 0.4.0 don't record any. */
+  readonly superseded?: readonly string[] | undefined;
 }
 
-/** Precedes `Manifest.superseded`. The line is a comment to redis-server, which drops it when it rewrites the AOF. */
+/** Precedes each entry of `Manifest.superseded`. The line is a comment to redis-server, which drops it when it rewrites the AOF. */
 const SUPERSEDED_PREFIX = '# tidelock: supersedes snapshot ';
 
 /**
@@ -38,12 +38,12 @@ export function isUnfinishedManifest(text: string): boolean {
   return text.trim() === UNFINISHED_MARKER;
 }
 
-export function formatManifest({ base, incrementalFiles, history, superseded }: Manifest): string {
+export function formatManifest({ base, incrementalFiles, history, superseded = [] }: Manifest): string {
   const line = (type: string) => (part: AofPart) =>
     `file ${quoteFileName(part.name)} seq ${part.sequence} type ${type}${part.sealedBytes === undefined ? '' : ` sealed ${part.sealedBytes}`}\n`;
   const bases = base === undefined ? [] : [base];
   const lines = [...bases.map(line('b')), ...history.map(line('h')), ...incrementalFiles.map(line('i'))];
-  return lines.join('') + (superseded === undefined ? '' : `${SUPERSEDED_PREFIX}${superseded}\n`);
+  return [...lines, ...superseded.map((entry) => `${SUPERSEDED_PREFIX}${entry}\n`)].join('');
 }
 
 /**
@@ -68,11 +68,11 @@ const UNQUOTED_LINE_PATTERN = /^file ([^"].*\.\d+\.(?:base\.(?:rdb|aof)|incr\.ao
 /** @returns the manifest, or a string that says what is wrong with it */
 export function parseManifest(text: string): Manifest | string {
   let base: AofPart | undefined;
-  let superseded: string | undefined;
+  const superseded: string[] = [];
   const incrementalFiles: AofPart[] = [];
   const history: AofPart[] = [];
   for (const [index, line] of text.replace(/\n$/, '').split('\n').entries()) {
-    if (line.startsWith(SUPERSEDED_PREFIX)) superseded = line.slice(SUPERSEDED_PREFIX.length).trim();
+    if (line.startsWith(SUPERSEDED_PREFIX)) superseded.push(line.slice(SUPERSEDED_PREFIX.length).trim());
     if (line.startsWith('#')) continue;
     const found = parseLine(line);
     if (found === undefined) return `line ${index + 1} is not a valid manifest entry`;
@@ -85,7 +85,7 @@ export function parseManifest(text: string): Manifest | string {
     else return 'it lists two base files';
   }
   if (base === undefined && incrementalFiles.length === 0) return 'it lists no files';
-  return { base, incrementalFiles, history, ...(superseded !== undefined && { superseded }) };
+  return { base, incrementalFiles, history, ...(superseded.length > 0 && { superseded }) };
 }
 
 function parseLine(line: string): (AofPart & { readonly type: string }) | undefined {

@@ -7,7 +7,13 @@ import { WRITER_MARK_AUX_FIELD } from '../../rdb/rdb-format.ts';
 import { CHECKSUM_LINE_LENGTH, CHECKSUM_PREFIX } from '../aof/file/batch.ts';
 import type { Manifest } from '../aof/manifest.ts';
 import type { Disk } from '../disk/disk.ts';
-import { compareStamps, parseStamp, readAuxFields, type SnapshotStamp } from '../snapshot/snapshot-stamp.ts';
+import {
+  compareStamps,
+  findStamp,
+  parseRecord,
+  readAuxFields,
+  type SnapshotStamp,
+} from '../snapshot/snapshot-stamp.ts';
 
 /**
  * What is known about a snapshot that is beside an AOF.
@@ -52,11 +58,16 @@ export interface FoundAof {
 }
 
 /** @throws Error if the AOF's files can't be read */
-export function relateSnapshot(snapshot: SnapshotStamp, aof: FoundAof, disk: Disk): SnapshotRelation {
-  const recorded = parseStamp(aof.manifest?.superseded);
+export function relateSnapshot(
+  path: string,
+  stamp: SnapshotStamp,
+  aof: FoundAof,
+  disk: Disk,
+): SnapshotRelation {
+  const recorded = findStamp(parseRecord(aof.manifest?.superseded), path);
   if (recorded === undefined) return isWrittenByTidelock(aof, disk) ? 'unrecorded' : 'unrelated';
   return ({ same: 'superseded', later: 'unrecorded', other: 'unrelated' } as const)[
-    compareStamps(snapshot, recorded)
+    compareStamps(stamp, recorded)
   ];
 }
 

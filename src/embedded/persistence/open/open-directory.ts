@@ -18,7 +18,13 @@ import { LoadProgressLogger } from '../load/load-progress-logger.ts';
 import { type ReadOptions, readRdbFile } from '../load/rdb-input.ts';
 import type { DirectoryLock } from '../lock/directory-lock.ts';
 import type { SnapshotFile } from '../snapshot/snapshot-file.ts';
-import { NO_SNAPSHOT, parseStamp, type SnapshotStamp, stampOf } from '../snapshot/snapshot-stamp.ts';
+import {
+  findStamp,
+  NO_SNAPSHOT,
+  parseRecord,
+  type SnapshotStamp,
+  stampOf,
+} from '../snapshot/snapshot-stamp.ts';
 import { chooseFile, type FoundAof, isWrittenByTidelock, relateSnapshot } from './choose-file.ts';
 import { compareSnapshot } from './compare-snapshot.ts';
 
@@ -59,7 +65,8 @@ export async function loadDirectory(
   // An empty file is no alternative to the AOF, and neither is a single-file AOF that has the snapshot's name.
   const isIgnored = foundAof !== undefined && (start?.size === 0 || foundAof.paths.includes(snapshot.path));
   const foundSnapshot = start === undefined || isIgnored ? undefined : stampOf(start);
-  const relation = foundSnapshot && (foundAof ? relateSnapshot(foundSnapshot, foundAof, disk) : 'unrelated');
+  const relation =
+    foundSnapshot && (foundAof ? relateSnapshot(snapshot.path, foundSnapshot, foundAof, disk) : 'unrelated');
   const { load, other } = chooseFile(
     { hasAof: foundAof !== undefined, snapshot: relation },
     options.appendonly,
@@ -93,10 +100,11 @@ export async function loadDirectory(
 export function* prepareFiles(core: Core, files: DataFiles, loaded: LoadedDirectory): DiskProcedure<void> {
   const { snapshot, aof, lock } = files;
   const { aofReport, foundAof, unloaded } = loaded;
-  snapshot.stamp = resumeStamp(snapshot.stamp, loaded);
+  const manifest = aofReport && foundAof?.manifest;
+  snapshot.record = parseRecord(manifest?.superseded);
+  snapshot.stamp = resumeStamp(snapshot, loaded);
   if (unloaded === 'snapshot') yield* keepUnloaded(files, snapshot.path, 'the AOF');
   if (unloaded === 'aof') yield* keepAof(files, foundAof as FoundAof, snapshot.path);
-  const manifest = aofReport && foundAof?.manifest;
   if (manifest !== undefined) yield* keepUnlistedParts(files, manifest);
 
   if (core.config.appendonly && aofReport !== undefined && manifest !== undefined) {
@@ -153,9 +161,8 @@ function* keepUnloaded(
 }
 
 /** Continues the series of the loaded AOF. Otherwise a new one begins, so that no backup can pass for a later snapshot. */
-function resumeStamp(fresh: SnapshotStamp, loaded: LoadedDirectory): SnapshotStamp {
-  const { aofReport, foundAof, foundSnapshot, unloaded } = loaded;
-  const { series, count } = (aofReport && parseStamp(foundAof?.manifest?.superseded)) ?? fresh;
+function resumeStamp(snapshot: SnapshotFile, { foundSnapshot, unloaded }: LoadedDirectory): SnapshotStamp {
+  const { series, count } = findStamp(snapshot.record, snapshot.path) ?? snapshot.stamp;
   return {
     series,
     count: foundSnapshot?.series === series ? Math.max(count, foundSnapshot.count) : count,

@@ -14,6 +14,8 @@ import {
   compareStamps,
   formatStamp,
   NO_SNAPSHOT,
+  recordedName,
+  type SnapshotRecord,
   type SnapshotStamp,
   stampOf,
 } from './snapshot-stamp.ts';
@@ -26,12 +28,17 @@ export interface SnapshotFileOptions {
   readonly startWriter: (options: DatasetWriterOptions) => DatasetWriter;
 }
 
+/** Limits the manifest's size if every backup gets a new `dbfilename`. */
+const MAX_RECORDED_FILES = 32;
+
 export class SnapshotFile {
   readonly #core: Core;
   readonly #options: SnapshotFileOptions;
   readonly #replacer: FileReplacer;
   #stampedPath: string;
   #stamp: SnapshotStamp = { series: createRandomId(), count: 0, id: NO_SNAPSHOT };
+  /** The stamp of the snapshot under each `dbfilename` that the directory has had. */
+  record: SnapshotRecord = new Map();
   lastSaveAtMs: number;
   saveCount = 0;
 
@@ -49,8 +56,7 @@ export class SnapshotFile {
   }
 
   set stamp(stamp: SnapshotStamp) {
-    this.#stamp = stamp;
-    this.#stampedPath = this.path;
+    this.#accountFor(this.path, stamp);
   }
 
   get path(): string {
@@ -93,14 +99,22 @@ export class SnapshotFile {
     const { path } = this;
     const beforeRename = (): void => this.#keepForeignFile(path);
     try {
-      this.#stamp = addSize(stamp, yield* this.#replacer.replace(path, writer, { signal, beforeRename }));
-      this.#stampedPath = path;
+      const size = yield* this.#replacer.replace(path, writer, { signal, beforeRename });
+      this.#accountFor(path, addSize(stamp, size));
     } finally {
       writer.end();
     }
     core.stats.unsavedChanges -= changeCount;
     this.lastSaveAtMs = core.world.nowMs();
     this.saveCount++;
+  }
+
+  #accountFor(path: string, stamp: SnapshotStamp): void {
+    const name = recordedName(path);
+    const others = [...this.record].filter(([other]) => other !== name).slice(1 - MAX_RECORDED_FILES);
+    this.record = new Map([...others, [name, stamp]]);
+    this.#stamp = stamp;
+    this.#stampedPath = path;
   }
 
   /** Keeps a backup that was copied over the snapshot while the engine was running. */

@@ -1,9 +1,10 @@
 /**
  * A stamp identifies a data directory's snapshot by its contents. The snapshot carries it in an auxiliary field, and
- * the AOF's manifest repeats the stamp of the last snapshot that it supersedes. So a snapshot that somebody has put
- * there is recognised, without trusting any file's time. redis-server ignores the stamp in both places.
+ * the AOF's manifest lists the stamps of the snapshots that it supersedes, one for each `dbfilename`. So a snapshot that
+ * somebody has put there is recognised, without trusting any file's time. redis-server ignores the stamps in both places.
  */
 import { createHash } from 'node:crypto';
+import { basename } from 'node:path';
 import { toText } from '../../../base/bytes.ts';
 import { RdbParser } from '../../rdb/file/file-parser.ts';
 import { STAMP_AUX_FIELD } from '../../rdb/rdb-format.ts';
@@ -23,9 +24,37 @@ export function formatStamp({ series, count, id }: SnapshotStamp): string {
   return `${series} ${count} ${id}`;
 }
 
-export function parseStamp(text: string | undefined): SnapshotStamp | undefined {
+function parseStamp(text: string | undefined): SnapshotStamp | undefined {
   const [, series, count, id] = /^(\w+) (\d{1,15}) ([\w-]+)$/.exec(text ?? '') ?? [];
   return series === undefined || id === undefined ? undefined : { series, count: Number(count), id };
+}
+
+/** The stamps of a directory's snapshots, by `recordedName`. The last one is the latest. */
+export type SnapshotRecord = ReadonlyMap<string, SnapshotStamp>;
+
+/** Returns a file's name in printable ASCII, so that it fits into one line of the manifest. */
+export function recordedName(path: string): string {
+  return basename(path).replace(/[^!-~]/g, '?');
+}
+
+export function formatRecord(record: SnapshotRecord): readonly string[] {
+  return [...record].map(([name, stamp]) => `${name} ${formatStamp(stamp)}`);
+}
+
+export function parseRecord(lines: readonly string[] = []): SnapshotRecord {
+  return new Map(
+    lines.flatMap((line) => {
+      const [name = '', ...words] = line.split(' ');
+      const stamp = parseStamp(words.join(' '));
+      return stamp === undefined ? [] : [[name, stamp]];
+    }),
+  );
+}
+
+/** Returns the ID that is recorded for a file, with the series and the count of the latest snapshot. */
+export function findStamp(record: SnapshotRecord, path: string): SnapshotStamp | undefined {
+  const latest = [...record.values()].at(-1);
+  return latest && { ...latest, id: record.get(recordedName(path))?.id ?? NO_SNAPSHOT };
 }
 
 /** Adds the file's size to the stamp inside it, so that a truncated copy doesn't pass for the original. */

@@ -40,6 +40,7 @@ const split = (requests: string) =>
 
 const tidelock: Server = async (dir, appendonly, requests) => {
   await using engine = await Engine.open({ dir, appendonly, save: '', onLog() {} });
+  engine.core.config['enable-protected-configs'] = 'yes';
   for (const request of split(requests)) engine.call(...request);
 };
 
@@ -141,6 +142,32 @@ const ROWS: readonly Row[] = [
     prepare: (dir) => redis(dir, false, 'SET k snapshot; SAVE').then(() => tidelock(dir, true, 'SET k aof')),
     ours: ['aof', 'aof', KEEPS_SNAPSHOT],
     theirs: ['aof', 'snapshot'],
+  },
+  ...['SAVE', 'PING'].map(
+    (request): Row => ({
+      title: `tidelock's AOF, and its snapshot from before a ${request} with another dbfilename`,
+      async prepare(dir) {
+        await tidelock(dir, true, DIVERGE);
+        await using engine = await Engine.open({ dir, dbfilename: 'other.rdb', save: '' });
+        engine.call(request);
+      },
+      ours: ['aof', 'aof', KEEPS_SNAPSHOT],
+      theirs: ['aof', 'snapshot'],
+    }),
+  ),
+  {
+    title: "tidelock's AOF, and its snapshot from before CONFIG SET dbfilename",
+    prepare: (dir) => tidelock(dir, true, `${DIVERGE}; CONFIG SET dbfilename other.rdb; SAVE; BGREWRITEAOF`),
+    ours: ['aof', 'aof', KEEPS_SNAPSHOT],
+    theirs: ['aof', 'snapshot'],
+  },
+  {
+    title: "tidelock's AOF, and a restored backup that was saved under another dbfilename",
+    async prepare(dir) {
+      await tidelock(dir, true, 'SAVE; SET k snapshot; CONFIG SET dbfilename backup.rdb; SAVE; SET k aof');
+      cpSync(join(dir, 'backup.rdb'), join(dir, SNAPSHOT));
+    },
+    ...ASKS,
   },
   {
     title: "tidelock's AOF, and a restored backup of its snapshot",
