@@ -1,6 +1,7 @@
 /**
  * Checks the race explorer against brute force on programs that sleep, poll and retry a lock. The model has no clock: a
- * sleep may end at any step of another caller, and a loop may run any number of times.
+ * sleep may end at any step of another caller, and a loop may run any number of times. So timeouts and TTLs that no
+ * caller looks at must make no difference.
  */
 import assert from 'node:assert';
 import fc from 'fast-check';
@@ -12,6 +13,7 @@ type Verb = 'get' | 'set' | 'incr' | 'del' | 'setnx';
 
 type Instruction =
   | { readonly sleepMs: number }
+  | { readonly unusedTimeoutMs: number }
   | {
       readonly verb: Verb;
       readonly key: Key;
@@ -49,8 +51,11 @@ const locked = fc
 
 /** Generates programs with two or three callers, and up to `maxLength` instructions in all. */
 export function timerPrograms(maxLength: number): fc.Arbitrary<TimerProgram> {
+  const timeout = fc.array(fc.record({ unusedTimeoutMs: fc.constantFrom(5, 50, 300) }), { maxLength: 1 });
   const caller = (...blocks: readonly fc.Arbitrary<readonly Instruction[]>[]) =>
-    fc.array(fc.oneof(...blocks), { minLength: 1, maxLength: 3 }).map((all) => all.flat());
+    fc
+      .tuple(timeout, fc.array(fc.oneof(...blocks), { minLength: 1, maxLength: 3 }))
+      .map(([first, all]): Instruction[] => [...first, ...all.flat()]);
   const first = caller(plain, plain, locked).map((own): Instruction[] => [
     ...own,
     { verb: 'incr', key: 'done' },
@@ -58,7 +63,7 @@ export function timerPrograms(maxLength: number): fc.Arbitrary<TimerProgram> {
   const other = caller(plain, poll, locked);
   return fc
     .oneof(fc.tuple(first, other), fc.tuple(first, other, other))
-    .filter((callers) => callers.flat().length <= maxLength);
+    .filter((callers) => callers.flat().filter((each) => !('unusedTimeoutMs' in each)).length <= maxLength);
 }
 
 interface Thread {
@@ -108,15 +113,22 @@ function findAllOutcomes(program: TimerProgram): ReadonlySet<string> {
   return outcomes;
 }
 
+function runInstruction(redis: Redis, own: Instruction, thread: Thread, index: number): Promise<unknown> {
+  if ('sleepMs' in own) return new Promise((resolve) => setTimeout(resolve, own.sleepMs));
+  if ('verb' in own)
+    return redis.call(
+      own.verb,
+      own.key,
+      ...(own.verb.startsWith('set') ? [valueToWrite(thread, index)] : []),
+    );
+  AbortSignal.timeout(own.unusedTimeoutMs);
+  return redis.set(`unused ${index}`, 1, 'PX', own.unusedTimeoutMs);
+}
+
 const toCaller = (instructions: readonly Instruction[], index: number) => async (redis: Redis) => {
   const thread: Thread = { at: 0, seen: [] };
   for (let next = instructions[0]; next !== undefined; next = instructions[thread.at]) {
-    const own = next;
-    const args = 'verb' in own && own.verb.startsWith('set') ? [valueToWrite(thread, index)] : [];
-    const reply = await ('verb' in own
-      ? redis.call(own.verb, own.key, ...args)
-      : new Promise((resolve) => setTimeout(resolve, own.sleepMs)));
-    advance(thread, own, Number(reply) || 0);
+    advance(thread, next, Number(await runInstruction(redis, next, thread, index)) || 0);
   }
   return thread.seen;
 };

@@ -154,8 +154,6 @@ function stampede(): PublishedRace {
   return {
     racy: [each, each, each],
     corrected: [oneOf, oneOf, oneOf],
-    // Two callers can poll at once, and each may wake at any step.
-    schedules: 6_000,
     holds: async (redis: Redis) => (await redis.get('computed')) === '1',
   };
 }

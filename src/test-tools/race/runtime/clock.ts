@@ -7,7 +7,7 @@ const MIN_DELAY_MS = 1;
 
 export class VirtualTimer implements Timer {
   readonly owner: Actor;
-  readonly dueAtMs: number;
+  dueAtMs: number;
   readonly delayMs: number;
   readonly callback: () => void;
   /** The scheduler only advances time for an unreferenced timer if its owner has nothing else to wait for. */
@@ -106,8 +106,8 @@ export class VirtualClock {
     return Math.min(...timers.map(({ dueAtMs }) => dueAtMs));
   }
 
-  hasTimerDueBy(untilMs: number): boolean {
-    return [...this.#timers].some(({ dueAtMs, owner }) => dueAtMs <= untilMs && !owner.hasCrashed);
+  listTimersDueBy(untilMs: number): readonly VirtualTimer[] {
+    return [...this.#timers].filter(({ dueAtMs, owner }) => dueAtMs <= untilMs && !owner.hasCrashed);
   }
 
   /**

@@ -1,5 +1,5 @@
 /** Wakes sleeping callers while the operations of others are ready, in one run. timer-policy.ts explains the model. */
-import { resourceName } from '../redis/server.ts';
+import { ALL_KEYS_RESOURCE, type KeyLocation, resourceName } from '../redis/server.ts';
 import type { Actor, Step } from '../runtime/actor.ts';
 import type { VirtualTimer } from '../runtime/clock.ts';
 import { isLatency, type Move } from './move.ts';
@@ -13,13 +13,17 @@ interface Sleeper {
 }
 
 export class Latency {
-  /** Whether a key has expired that would still exist if no operation had been slow. */
+  /** Whether the schedule depends on a key that only expires because an operation was slow. */
   hasExpiredKey = false;
   readonly #sandbox: Sandbox;
   readonly #actors: readonly Actor[];
   readonly #rounds = new PollingRounds();
   /** How much of each key's TTL has been spent on latency. */
   readonly #latencyMsByKey = new Map<string, number>();
+  /** The keys that only exist because their TTL was paused. The schedule is possible as long as nobody uses them. */
+  readonly #pausedKeys = new Set<string>();
+  /** The polling callers for whom they were paused. */
+  readonly #pollersWithPause = new Set<Actor>();
   #hasPolledInVain = false;
   /** The callers that latency has woken since the last move of another kind. */
   #wokenCallers: readonly number[] = [];
@@ -45,18 +49,20 @@ export class Latency {
     const sleepers = this.#actors.filter(
       (each) => timerPolicy.findSleep(each) && !this.#rounds.isLooping(each),
     );
-    const ms = timerPolicy.findLatencyMs(sleepers, this.#actors);
+    const atMs = Math.min(...sleepers.map((actor) => timerPolicy.wakesAtMs(actor)));
+    if (!Number.isFinite(atMs)) return [];
+    const ms = atMs - runtime.clock.elapsedMs;
+    const timeouts = this.#listTimeouts(ms);
+    const pausesTimeouts = timeouts.length > 0 || this.#listTtls().some(({ ttlMs }) => ttlMs <= ms);
     const isPossible =
-      ms !== undefined &&
-      host.nextTimeoutAtMs > runtime.clock.elapsedMs + ms &&
-      this.#listTtls().every(({ ttlMs }) => ttlMs > ms);
-    for (const each of sleepers)
-      if (each.role === 'client' && !each.isFinished && this.#rounds.mayBeWaiting(each))
-        timerPolicy.recordEarlyWakeUp(each, isPossible);
+      host.nextTimeoutAtMs > atMs &&
+      timeouts.every(canPause) &&
+      (!pausesTimeouts || sleepers.some(isRunningClient));
+    if (!isPossible || !pausesTimeouts)
+      for (const each of this.#listPollers(sleepers)) timerPolicy.recordEarlyWakeUp(each, isPossible);
     if (!isPossible) return [];
-    return [
-      { kind: 'wait', ms, isLatency: true, polls: sleepers.map((each) => this.#rounds.identifyPoll(each)) },
-    ];
+    const polls = sleepers.map((each) => this.#rounds.describePoll(each));
+    return [{ kind: 'wait', ms, isLatency: true, pausesTimeouts, polls }];
   }
 
   beginMove(move: Move): void {
@@ -65,10 +71,14 @@ export class Latency {
       return timer === undefined ? [] : [{ actor, timer, activityCount: actor.activityCount }];
     });
     if (move.kind !== 'wait' || !(isLatency(move) || this.#latencyMsByKey.size > 0)) return;
-    for (const { name, ttlMs } of this.#listTtls()) {
-      const lostMs = this.#latencyMsByKey.get(name) ?? 0;
-      if (isLatency(move)) this.#latencyMsByKey.set(name, lostMs + move.ms);
-      else this.hasExpiredKey ||= ttlMs <= move.ms && ttlMs + lostMs > move.ms;
+    if (move.pausesTimeouts) this.#pauseTimeouts(move.ms);
+    for (const { name, ttlMs, place } of this.#listTtls()) {
+      const lostMs = (this.#latencyMsByKey.get(name) ?? 0) + (isLatency(move) ? move.ms : 0);
+      const isPaused = ttlMs <= move.ms && ttlMs + lostMs > move.ms;
+      this.#latencyMsByKey.set(name, isPaused ? 0 : lostMs);
+      if (!isPaused) continue;
+      this.#sandbox.host.server.postponeExpiry(place, lostMs);
+      this.#pausedKeys.add(name).add(ALL_KEYS_RESOURCE);
     }
   }
 
@@ -82,21 +92,52 @@ export class Latency {
       : [];
     if (move.kind !== 'step' || step === undefined) return;
     this.#rounds.recordStep(step);
-    if (timerPolicy.findSleep(step.actor) && this.#rounds.hasPolledInVain(step.actor)) {
-      this.#hasPolledInVain = true;
-      // A longer round must still be tried at every step, because the data may change in the middle of it.
-      const poll = this.#rounds.hasTakenOneStep(step.actor) && this.#rounds.identifyPoll(step.actor);
-      if (poll) timerPolicy.recordPoll(poll);
+    const round = timerPolicy.findSleep(step.actor) && this.#rounds.findIdleRound(step.actor);
+    this.#hasPolledInVain ||= round !== undefined;
+    if (round !== undefined) timerPolicy.recordIdleRound(round);
+    const used = [...step.footprint.reads, ...step.footprint.writes];
+    if (used.some((name) => this.#pausedKeys.has(name))) {
+      this.hasExpiredKey = true;
+      for (const each of this.#pollersWithPause) timerPolicy.recordEarlyWakeUp(each, false);
     }
     for (const { actor, timer, activityCount } of this.#sleepersBeforeMove)
       if (actor.activityCount !== activityCount && actor.role === 'client') timerPolicy.recordTimeout(timer);
   }
 
-  #listTtls(): readonly { readonly name: string; readonly ttlMs: number }[] {
+  #listPollers(sleepers: readonly Actor[]): readonly Actor[] {
+    return sleepers.filter((each) => isRunningClient(each) && this.#rounds.mayBeWaiting(each));
+  }
+
+  #pauseTimeouts(ms: number): void {
+    for (const timer of this.#listTimeouts(ms).filter(canPause)) timer.dueAtMs += ms;
+    for (const each of this.#listPollers(this.#sleepersBeforeMove.map(({ actor }) => actor)))
+      this.#pollersWithPause.add(each);
+  }
+
+  /** Returns the timers that fire within `ms`, but end no sleep. */
+  #listTimeouts(ms: number): readonly VirtualTimer[] {
+    const { timerPolicy, runtime } = this.#sandbox;
+    return runtime.clock
+      .listTimersDueBy(runtime.clock.elapsedMs + ms)
+      .filter(({ owner }) => this.#actors.includes(owner) && !(owner.role === 'client' && owner.isFinished))
+      .filter(({ owner, isAbortTimeout }) => isAbortTimeout || timerPolicy.findSleep(owner) === undefined);
+  }
+
+  #listTtls(): readonly { readonly name: string; readonly ttlMs: number; readonly place: KeyLocation }[] {
     const { server } = this.#sandbox.host;
     return server.keysWithTtl.map((place) => ({
       name: resourceName(place),
       ttlMs: server.runInternalCommand(place.db, 'PTTL', place.key) as number,
+      place,
     }));
   }
+}
+
+function isRunningClient({ role, isFinished }: Actor): boolean {
+  return role === 'client' && !isFinished;
+}
+
+/** Only a search can learn that an idle caller's timer is a timeout, so a replay couldn't pause that one. */
+function canPause({ owner, isAbortTimeout }: VirtualTimer): boolean {
+  return isAbortTimeout || !owner.isIdle;
 }

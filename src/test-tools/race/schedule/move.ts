@@ -15,6 +15,14 @@ export type Fault = 'crash' | 'expiry' | 'lost reply' | 'lag' | 'split pipeline'
 
 export const FAULT_KINDS: readonly Fault[] = ['crash', 'expiry', 'lost reply', 'lag', 'split pipeline'];
 
+/** The state of a sleeper that may be polling. */
+export interface Poll {
+  /** Names its position in its code, by the steps that it has taken. */
+  readonly position: string;
+  /** The resources that other callers have written since it last used them. */
+  readonly changedResources: readonly string[];
+}
+
 export type Move =
   /** A caller runs up to its first operation, after `afterMs` have passed. */
   | { readonly kind: 'start'; readonly caller: number; readonly afterMs?: number }
@@ -31,12 +39,16 @@ export type Move =
       /** Whether the step runs as soon as it can, without interrupting anybody. See `Operation.queueRole`. */
       readonly isHousekeeping?: boolean;
     }
-  /** Time passes. With `isLatency`, it does so although a caller has an operation that could run. */
+  /** Time passes. */
   | {
       readonly kind: 'wait';
       readonly ms: number;
-      readonly isLatency?: boolean /** See `PollingRounds.identifyPoll`. */;
-      readonly polls?: readonly (string | undefined)[];
+      /** Whether it does so although a caller has an operation that could run. */
+      readonly isLatency?: boolean;
+      /** Whether the TTLs and timeouts that would run out meanwhile are paused. Only set with `isLatency`. */
+      readonly pausesTimeouts?: boolean;
+      /** Where each of the sleepers is in its polling loop. */
+      readonly polls?: readonly Poll[];
     }
   | { readonly kind: 'crash'; readonly caller: number }
   | ({ readonly kind: 'expiry' } & KeyLocation);

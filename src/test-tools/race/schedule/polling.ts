@@ -5,7 +5,9 @@
  * A round is what a caller does from one sleep to the next. A loop that counts its rounds and then gives up is a timeout,
  * and timeouts never fire just because a command is slow.
  */
+import { ALL_KEYS_RESOURCE } from '../redis/server.ts';
 import type { Actor, Footprint, Step } from '../runtime/actor.ts';
+import type { Poll } from './move.ts';
 
 interface Round {
   /** The number of steps that all callers had taken when the round began. */
@@ -14,6 +16,14 @@ interface Round {
   readonly writeCount: number;
   /** Whether the caller woke while another one's operation was ready. */
   readonly isEarly: boolean;
+}
+
+/** A round that changes nothing and only leads back to the sleep, as long as nobody writes to its resources. */
+export interface IdleRound {
+  /** The `Poll.position` at which it begins. */
+  readonly position: string;
+  readonly resources: readonly string[];
+  readonly stepCount: number;
 }
 
 const FIRST_ROUND: Round = { firstStepIndex: 0, writeCount: 0, isEarly: false };
@@ -42,10 +52,10 @@ export class PollingRounds {
   }
 
   /**
-   * Whether a sleeper has been woken early, changed nothing, and learned nothing new. The rest of the schedule is then
-   * the same as if it had slept on.
+   * Returns a sleeper's last round if it was woken early, changed nothing, and learned nothing new. The rest of the
+   * schedule is then the same as if it had slept on.
    */
-  hasPolledInVain(actor: Actor): boolean {
+  findIdleRound(actor: Actor): IdleRound | undefined {
     const { round, steps = [] } = this.#findRepetition(actor) ?? {};
     const isUnchanged = (before: Step, step: Step) =>
       before.describeReply?.() === step.describeReply?.() ||
@@ -53,25 +63,27 @@ export class PollingRounds {
       !this.#steps
         .slice(this.#steps.indexOf(before), this.#steps.indexOf(step))
         .some((other) => sharesWrite(step, other));
-    return (
+    const isIdle =
       steps.length > 0 &&
       round?.writeCount === actor.writes.length &&
-      steps.every(([before, step]) => !writesToRedis(step) && isUnchanged(before, step))
-    );
+      steps.every(([before, step]) => !writesToRedis(step) && isUnchanged(before, step));
+    if (!isIdle) return undefined;
+    return {
+      position: describePosition(actor, this.#steps.slice(0, round.firstStepIndex)),
+      resources: steps.flatMap(([, { footprint }]) => listResources(footprint)),
+      stepCount: steps.length,
+    };
   }
 
-  /**
-   * Names a sleeper's position in its code, by the steps that it has taken. Returns undefined if the data that its last
-   * step used has changed since.
-   */
-  identifyPoll(actor: Actor): string | undefined {
-    const at = this.#steps.findLastIndex((step) => step.actor === actor);
-    const [last, ...later] = at < 0 ? [] : this.#steps.slice(at);
-    if (last === undefined || later.some((other) => sharesWrite(last, other))) return undefined;
-    const texts = this.#steps
-      .filter((step) => step.actor === actor)
-      .map((step) => `${describeShape(step)} ${step.describeReply?.()}`);
-    return `${actor.index} ${texts.filter((text, index) => text !== texts[index - 1])}`;
+  describePoll(actor: Actor): Poll {
+    const isChangedByResource = new Map<string, boolean>();
+    for (const { actor: mover, footprint } of this.#steps)
+      if (mover === actor) for (const name of listResources(footprint)) isChangedByResource.set(name, false);
+      else
+        for (const name of isChangedByResource.keys())
+          if (writesTo(footprint, name)) isChangedByResource.set(name, true);
+    const changedResources = [...isChangedByResource].flatMap(([name, isChanged]) => (isChanged ? name : []));
+    return { position: describePosition(actor, this.#steps), changedResources };
   }
 
   /** Whether a sleeper may be waiting for another: its last step changed nothing, and no script has given it a lock. */
@@ -81,11 +93,6 @@ export class PollingRounds {
     return (
       own.length > 0 && !own.some((step) => writesToRedis(step) && (step === own.at(-1) || runsScript(step)))
     );
-  }
-
-  /** Whether an actor has taken exactly one step since it last woke. */
-  hasTakenOneStep(actor: Actor): boolean {
-    return this.#findRepetition(actor)?.steps.length === 1;
   }
 
   /** If an early round has sent the same commands for the same keys as the one before, returns their steps in pairs. */
@@ -107,6 +114,13 @@ function listResources({ reads, writes }: Footprint): readonly string[] {
   return [...new Set([...reads, ...writes])].sort();
 }
 
+function describePosition(actor: Actor, steps: readonly Step[]): string {
+  const texts = steps
+    .filter((step) => step.actor === actor)
+    .map((step) => `${describeShape(step)} ${step.describeReply?.()}`);
+  return `${actor.index} ${texts.filter((text, index) => text !== texts[index - 1])}`;
+}
+
 /** Leaves out the arguments of a Redis command, which may contain a new token or time in every round. */
 function describeShape({ operations, footprint }: Step): string {
   const names = operations.map((each) => (each.kind === 'command' ? each.name : each.describe()));
@@ -117,8 +131,14 @@ function writesToRedis({ operations, footprint }: Step): boolean {
   return operations[0]?.kind === 'command' && footprint.writes.size > 0;
 }
 
+export function writesTo({ writes }: Footprint, resource: string): boolean {
+  return resource === ALL_KEYS_RESOURCE
+    ? writes.size > 0
+    : writes.has(resource) || writes.has(ALL_KEYS_RESOURCE);
+}
+
 function sharesWrite({ footprint: one }: Step, { footprint: other }: Step): boolean {
   const meets = (writer: Footprint, user: Footprint) =>
-    listResources(user).some((name) => writer.writes.has(name));
+    listResources(user).some((name) => writesTo(writer, name));
   return meets(one, other) || meets(other, one);
 }

@@ -2,12 +2,13 @@
  * Decides which passages of time are worth exploring, from what earlier schedules have shown about the callers' timers.
  *
  * A sleeping caller may wake at any step of another, whose operation then has that much latency. But no timeout fires and
- * no lock expires just because an operation was slow. A caller may also start so that it wakes together with another.
+ * no key expires just because an operation was slow: those that would are paused. A caller may also start so that it wakes together with another.
  */
 import { type Actor, callerLetter } from '../runtime/actor.ts';
 import type { VirtualTimer } from '../runtime/clock.ts';
 import type { RaceRuntime } from '../runtime/race-runtime.ts';
-import type { Move } from './move.ts';
+import type { Move, Poll } from './move.ts';
+import type { IdleRound } from './polling.ts';
 
 /** How many of each caller's sleeps are lined up with those of the others. */
 const MAX_ALIGNED_WAKE_UPS = 3;
@@ -22,7 +23,7 @@ export class TimerPolicy {
   #trailingWorkMs = 0;
   #includesTrailingWork = false;
   readonly #timeoutDelaysMs = new Set<number>();
-  readonly #knownPolls = new Set<string | undefined>();
+  readonly #idleRoundByPosition = new Map<string, IdleRound>();
   /** For each caller that has slept while another had a step to take, whether it could ever be woken first. */
   readonly #couldWakeEarly = new Map<number, boolean>();
 
@@ -117,7 +118,7 @@ export class TimerPolicy {
     const [index] = [...this.#couldWakeEarly].find(([, couldWake]) => !couldWake) ?? [];
     return index === undefined
       ? undefined
-      : `caller ${callerLetter(index)} was never woken between the steps of another caller, because its sleep outlasts a TTL or a pending timer. Shorten the sleep in this test`;
+      : `caller ${callerLetter(index)} was never woken between the steps of another caller, because its sleep outlasts a TTL or a timeout. Shorten the sleep in this test`;
   }
 
   /** Returns the timer on which an actor sleeps. The timer of one that waits for something else too is a timeout. */
@@ -127,33 +128,19 @@ export class TimerPolicy {
     return timer && this.#timeoutDelaysMs.has(timer.delayMs) ? undefined : timer;
   }
 
-  /** Records that a caller in this position only repeats one command when it wakes, unless the data has changed. */
-  recordPoll(poll: string): void {
-    this.#knownPolls.add(poll);
+  recordIdleRound(round: IdleRound): void {
+    this.#idleRoundByPosition.set(round.position, round);
   }
 
-  isKnownPoll(poll: string | undefined): boolean {
-    return this.#knownPolls.has(poll);
+  /** Returns what a sleeper does if it wakes now, if that is known to change nothing. */
+  findIdleRound({ position, changedResources }: Poll): IdleRound | undefined {
+    const round = this.#idleRoundByPosition.get(position);
+    return round?.resources.some((name) => changedResources.includes(name)) ? undefined : round;
   }
 
   /** Records that another caller has ended what looked like a sleep, for example by releasing a mutex. */
   recordTimeout({ delayMs }: VirtualTimer): void {
     this.#timeoutDelaysMs.add(delayMs);
     this.#runtime.needsRestart = true;
-  }
-
-  /**
-   * Returns how long the operations that are ready must wait for the first of `sleepers` to wake, unless the timeout
-   * of one of `actors` would fire meanwhile.
-   */
-  findLatencyMs(sleepers: readonly Actor[], actors: readonly Actor[]): number | undefined {
-    const { clock } = this.#runtime;
-    const atMs = Math.min(...sleepers.map((actor) => this.wakesAtMs(actor)));
-    const timesOut = (actor: Actor) => {
-      if (actor.hasCrashed || (actor.role === 'client' && actor.isFinished)) return false;
-      const isTimeout = this.findSleep(actor) && (({ isAbortTimeout }: VirtualTimer) => isAbortTimeout);
-      return (clock.findNextTimer(actor, isTimeout)?.dueAtMs ?? Number.POSITIVE_INFINITY) <= atMs;
-    };
-    return Number.isFinite(atMs) && !actors.some(timesOut) ? atMs - clock.elapsedMs : undefined;
   }
 }

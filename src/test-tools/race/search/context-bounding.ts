@@ -18,7 +18,16 @@
 import { type SerialMatch, SerialOutcomes } from '../check/serial-outcomes.ts';
 import type { Footprint } from '../runtime/actor.ts';
 import type { Execution } from '../schedule/execution.ts';
-import { callerOfMove, isFault, isLatency, type Move, moveId, pickDefaultMove } from '../schedule/move.ts';
+import {
+  callerOfMove,
+  isFault,
+  isLatency,
+  type Move,
+  moveId,
+  type Poll,
+  pickDefaultMove,
+} from '../schedule/move.ts';
+import { writesTo } from '../schedule/polling.ts';
 import { breaksSerialExecution, findLastCaller, preemptionCost, type SchedulingPoint } from './preemption.ts';
 import type { Run, Runner, RunScope, Strategy } from './runner.ts';
 import { HistoryInterner, StateKey } from './state-key.ts';
@@ -305,11 +314,7 @@ export class ContextBoundedSearch {
     // If the user passed an `always` invariant, no branch can be skipped, because the invariant may read keys that only
     // one caller uses.
     if (!this.#options.usesPartialOrderReduction || this.#runner.scenario.always !== undefined) return false;
-    if (
-      move.kind === 'wait' &&
-      move.polls?.every((each) => this.#runner.sandbox.timerPolicy.isKnownPoll(each))
-    )
-      return true;
+    if (move.kind === 'wait' && move.polls?.every((poll) => this.#canWakeLater(poll, from))) return true;
     if (preempted === undefined || (preempted === lastCaller && !isLatency(move)) || isFault(move))
       return false;
     const isPrivate = (state: State, step: Move) => {
@@ -325,6 +330,25 @@ export class ContextBoundedSearch {
       if (at.move.kind === 'start') return true;
     }
     return false;
+  }
+
+  /**
+   * Whether waking a poller in this state shows nothing that waking it later wouldn't. A round of several steps must
+   * still begin right before each write to its data, because that write may come in the middle of it.
+   */
+  #canWakeLater(poll: Poll, state: State): boolean {
+    const round = this.#runner.sandbox.timerPolicy.findIdleRound(poll);
+    if (round === undefined) return false;
+    const leavesDataAlone = ({ moves, edges }: State): boolean =>
+      moves.every((move) => {
+        if (isLatency(move)) return true;
+        const edge = edges.get(moveId(move));
+        if (edge === undefined || edge.footprint.conflictsWithAll) return false;
+        // A caller that has just started takes its first step before anybody can wake.
+        if (move.kind === 'start') return leavesDataAlone(edge.to);
+        return !round.resources.some((name) => writesTo(edge.footprint, name));
+      });
+    return round.stepCount === 1 || leavesDataAlone(state);
   }
 
   #requeueDeferredBranches(): void {

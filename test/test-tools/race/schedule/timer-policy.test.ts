@@ -94,12 +94,37 @@ describe('a caller that polls', () => {
   it.each<[string, (redis: Redis) => unknown]>([
     ['an unrelated key', (redis) => redis.set('seen', 1, 'EX', 1)],
     ['an unused timeout', () => AbortSignal.timeout(500)],
-  ])("isn't reported as completely checked if its sleep outlasts %s", async (_, begin) => {
-    const racy = async (redis: Redis) => {
-      await begin(redis);
-      return getReport(() => sleep(1_000), 0, false)(redis);
+  ])('also wakes early if its sleep outlasts %s', async (_, begin) => {
+    const [racy = [], fixed = []] = [false, true].map((isFixed) =>
+      Array(2).fill(async (redis: Redis) => {
+        await begin(redis);
+        return getReport(() => sleep(1_000), 0, isFixed)(redis);
+      }),
+    );
+    const found: RaceFound = await explore({ clients: racy }).catch((error) => error);
+    expect([found.message, found.schedule]).toEqual([
+      expect.stringContaining('"gave up"'),
+      expect.stringContaining('+1000~'),
+    ]);
+    expect(await messageOf(explore({ clients: racy, schedule: found.schedule }))).toContain('"gave up"');
+    expect(await explore({ clients: fixed })).toMatchObject({ isComplete: true });
+  });
+
+  it('wakes between the writes that it lists with KEYS', async () => {
+    const write = async (redis: Redis) => {
+      await sleep(250);
+      for (const part of ['part:1', 'part:2']) await redis.set(part, 1);
     };
-    expect(await warningOf({ clients: [racy, racy], sharesMemory: false })).toContain('was never woken');
+    const read = async (redis: Redis) => {
+      for (; ; await sleep(100)) {
+        const { length } = await redis.keys('part:*');
+        if (length > 0) return length;
+      }
+    };
+    const options = { clients: [write, read], sharesMemory: false };
+    await expect(explore({ ...options, finally: (_, [, length]) => length === 2 })).rejects.toThrow(
+      RaceFound,
+    );
   });
 
   it('wakes from a sleep that it has unrefed', async () => {
@@ -121,6 +146,23 @@ describe('a caller that polls', () => {
     };
     expect(await explore({ clients: [locked, locked] })).toMatchObject({ isComplete: true });
   });
+});
+
+it("finds a race behind a sleep that outlasts the other caller's command timeout", async () => {
+  const fill = async (redis: Redis) => {
+    const timer = setTimeout(() => redis.set('timed out', 1), 100);
+    await redis.set('copy', String(await redis.get('price')));
+    clearTimeout(timer);
+  };
+  const update = async (redis: Redis) => {
+    await redis.set('price', 12);
+    await sleep(500);
+    await redis.del('copy');
+  };
+  const setup = (redis: Redis) => redis.set('price', 10);
+  expect(await messageOf(explore({ setup, clients: [fill, update], cacheKeys: ['copy'] }))).toMatch(
+    /^Race condition: copy is 10/,
+  );
 });
 
 it("doesn't take the timeout of a caller that waits for another one's promise for a sleep", async () => {
