@@ -2,7 +2,7 @@
  * Lists the imports that are loaded lazily. Most applications need only a small part of the package, and every line
  * that a process loads costs startup time. So these imports aren't followed when a file is loaded, but when one of
  * their names is first used. node.ts implements this. The sources use ordinary imports, and users' bundles aren't
- * affected.
+ * affected. A kilobyte takes about 0.05 ms to load, so only list an import that defers at least two.
  */
 import { readdirSync } from 'node:fs';
 
@@ -22,7 +22,6 @@ export type LazyParts = Readonly<Record<string, Readonly<Record<string, readonly
 const ENGINE_FILE = 'embedded/engine/engine.ts';
 const ENVIRONMENT_FILE = 'embedded/engine/node-environment.ts';
 const SNAPSHOTS_FILE = 'embedded/persistence/persistence-manager.ts';
-const RDB_INPUT_FILE = 'embedded/persistence/load/rdb-input.ts';
 const PAYLOAD_FILE = 'embedded/persistence/value/payload.ts';
 const REPLICATION_FILE = 'embedded/replication/replication-node.ts';
 const CLUSTER_FILE = 'embedded/topology/cluster.ts';
@@ -80,7 +79,6 @@ export const LAZY_PARTS: LazyParts = {
   // Every test file loads `tidelock/jest` or `tidelock/vitest`, but only the configuration needs these.
   'jest-config': {
     'script-tools/script-module/jest-config.ts': ['cli/test-runner/jest.ts'],
-    'script-tools/coverage/jest-coverage.ts': ['cli/test-runner/jest.ts'],
   },
   'lua-import': {
     'script-tools/script-module/lua-import.ts': [
@@ -163,7 +161,6 @@ export const LAZY_PARTS: LazyParts = {
   },
   functions: {
     'embedded/rdb/file/function-payload.ts': ['embedded/engine/script/lua-script-runner.ts'],
-    'embedded/scripting/function/library-shebang.ts': ['embedded/scripting/function/function-registry.ts'],
     'embedded/scripting/function/library-vm.ts': ['embedded/scripting/function/function-registry.ts'],
   },
   coverage: {
@@ -171,7 +168,6 @@ export const LAZY_PARTS: LazyParts = {
     'embedded/scripting/coverage/script-counter.ts': [ENGINE_FILE],
   },
   profile: {
-    'embedded/engine/script/profiling-runner.ts': ['embedded/engine/script/instrumented-runner.ts'],
     'embedded/scripting/profile/profile-directory.ts': ['embedded/engine/script/instrumented-runner.ts'],
   },
   uses: {
@@ -203,7 +199,6 @@ export const LAZY_PARTS: LazyParts = {
   server: {
     'embedded/network/server.ts': [ENVIRONMENT_FILE, 'embedded/engine/server-host.ts'],
     'embedded/network/ioredis-connector.ts': [ENVIRONMENT_FILE],
-    'embedded/engine/in-flight-requests.ts': [ENGINE_FILE],
   },
   // Under `withTidelock`, a test file's servers come from code that the Jest worker has already loaded.
   'test-servers': {
@@ -223,7 +218,6 @@ export const LAZY_PARTS: LazyParts = {
     'embedded/persistence/disk/disk.ts': [ENVIRONMENT_FILE],
   },
   storage: {
-    'embedded/keyspace/key-walk.ts': ['embedded/keyspace/database.ts'],
     'embedded/engine/option/open-option.ts': [ENGINE_FILE],
     'embedded/persistence/lock/data-directory.ts': [ENVIRONMENT_FILE],
     'embedded/persistence/lock/lock-guarded-disk.ts': [SNAPSHOTS_FILE],
@@ -231,12 +225,10 @@ export const LAZY_PARTS: LazyParts = {
     'embedded/persistence/load/load.ts': [ENVIRONMENT_FILE, SNAPSHOTS_FILE],
     'embedded/persistence/open/open-directory.ts': [SNAPSHOTS_FILE],
     'embedded/persistence/aof/append-only-file.ts': [SNAPSHOTS_FILE],
-    'embedded/persistence/error-replies.ts': [SNAPSHOTS_FILE],
     'embedded/persistence/shutdown.ts': [SNAPSHOTS_FILE],
     'embedded/persistence/reload.ts': [SNAPSHOTS_FILE],
     'embedded/persistence/snapshot/dataset-writer.ts': [SNAPSHOTS_FILE],
     'embedded/persistence/snapshot/snapshot-file.ts': [SNAPSHOTS_FILE],
-    'embedded/persistence/disk/disk-operation.ts': [SNAPSHOTS_FILE],
     'embedded/persistence/disk/file-replacer.ts': [SNAPSHOTS_FILE],
     'embedded/persistence/value/rdb-version.ts': [
       SNAPSHOTS_FILE,
@@ -246,12 +238,10 @@ export const LAZY_PARTS: LazyParts = {
     'embedded/persistence/value/from-rdb.ts': [PAYLOAD_FILE],
     'embedded/persistence/value/value-writer.ts': [PAYLOAD_FILE],
     'embedded/rdb/dump-payload.ts': [PAYLOAD_FILE],
-    'embedded/rdb/file/file-parser.ts': [RDB_INPUT_FILE],
     'embedded/rdb/rdb-reader.ts': [PAYLOAD_FILE],
     'embedded/rdb/rdb-writer.ts': [PAYLOAD_FILE],
     'embedded/rdb/value/read-value.ts': [PAYLOAD_FILE],
   },
-  names: { 'base/plain/field-name.ts': ['base/plain/plain-reply.ts'] },
   vectors: {
     'embedded/persistence/value/vectors-from-rdb.ts': ['embedded/persistence/value/from-rdb.ts'],
     'embedded/persistence/value/write-vectors.ts': [
@@ -264,16 +254,6 @@ export const LAZY_PARTS: LazyParts = {
       'embedded/persistence/value/from-rdb.ts',
       'embedded/persistence/value/value-writer.ts',
     ],
-  },
-  'key-expiry-index': {
-    'embedded/keyspace/value/key-expiry-index.ts': [
-      'embedded/core/key/field-expiry.ts',
-      'embedded/core/key/active-expiry.ts',
-    ],
-  },
-  hashes: {
-    'embedded/keyspace/value/hash.ts': ['embedded/core/key/field-expiry.ts'],
-    'embedded/core/key/expired-fields.ts': ['embedded/core/key/field-expiry.ts'],
   },
   numbers: {
     'base/number/binary-float.ts': ['base/number/number.ts', 'embedded/core/command/argument.ts'],
@@ -288,17 +268,6 @@ export const LAZY_PARTS: LazyParts = {
     ],
   },
   'g-format': { 'base/number/g-format.ts': ['base/number/number.ts'] },
-  'expire-condition': {
-    'embedded/core/key/expire-condition.ts': [
-      'embedded/commands/key/expire.ts',
-      'embedded/commands/hash/expire.ts',
-    ],
-  },
-  'delete-expired-key': {
-    'embedded/core/run/delete-expired-key.ts': ['string/set', 'string/delete', 'key/expire'].map(
-      (name) => `embedded/commands/${name}.ts`,
-    ),
-  },
   // Needed for MONITOR, inline commands, and scripts with a shebang such as `#!lua flags=no-writes`.
   words: {
     'base/split-arguments.ts': [
@@ -319,27 +288,14 @@ export const LAZY_PARTS: LazyParts = {
       'embedded/core/acl/selector.ts',
     ],
   },
-  sizes: {
-    'embedded/network/message-size.ts': ['embedded/network/connection.ts'],
-    'embedded/keyspace/usage/key-sizes.ts': ['embedded/keyspace/database.ts'],
-    'embedded/core/memory/reply-heap-guard.ts': ['embedded/commands/string/read.ts'],
-    'embedded/core/observe/slow-request.ts': ['embedded/core/observe/command-observer.ts'],
-  },
+  sizes: { 'embedded/keyspace/usage/key-sizes.ts': ['embedded/keyspace/database.ts'] },
   rights: {
     'embedded/core/acl/access.ts': ['request-check', 'script-command-runner', 'script-call-errors'].map(
       (name) => `embedded/core/run/${name}.ts`,
     ),
-    'embedded/core/acl/rule-error.ts': ['command-set', 'selector', 'user'].map(
-      (name) => `embedded/core/acl/${name}.ts`,
-    ),
     'embedded/core/client/acl-check.ts': [
       'embedded/core/run/request-check.ts',
       'embedded/core/run/script-command-runner.ts',
-    ],
-    'embedded/compat/valkey-messages.ts': [
-      'embedded/core/run/request-check.ts',
-      'embedded/core/busy/busy-script.ts',
-      'embedded/persistence/error-replies.ts',
     ],
   },
   events: { 'embedded/core/parameter/keyspace-event.ts': ['embedded/core/key/keyspace.ts'] },
@@ -350,12 +306,7 @@ export const LAZY_PARTS: LazyParts = {
       'embedded/network/connection.ts',
     ],
   },
-  waits: {
-    'embedded/core/run/blocking.ts': ['embedded/core/run/executor.ts'],
-    'embedded/core/run/queued-request.ts': ['embedded/core/run/executor.ts'],
-  },
   'newer-servers': {
-    'embedded/core/parameter/version-default.ts': [ENGINE_FILE],
     'embedded/compat/difference.ts': ['embedded/compat/compat.ts'],
     'embedded/commands/server/newer-info.ts': ['embedded/commands/server/info.ts'],
     'embedded/core/command/version-difference.ts': ['embedded/core/command/command-table.ts'],
@@ -363,37 +314,25 @@ export const LAZY_PARTS: LazyParts = {
   configuration: {
     'embedded/engine/option/config-option.ts': [ENGINE_FILE, 'embedded/engine/option/engine-option.ts'],
     'embedded/core/parameter/parameter-table.ts': ['embedded/commands/admin/config.ts'],
-    'embedded/core/parameter/other-server-settings.ts': ['embedded/core/parameter/parameter-table.ts'],
     'embedded/core/client/client-memory.ts': ['embedded/core/memory/memory-limits.ts'],
-    'embedded/keyspace/usage/lfu.ts': ['embedded/core/key/keyspace.ts', 'embedded/core/run/executor.ts'],
     'embedded/core/memory/eviction.ts': ['embedded/core/memory/memory-limits.ts'],
   },
-  'race-report': { 'test-tools/race/redis/lock-scripts.ts': ['test-tools/race/redis/request-formatter.ts'] },
   // Only explorations that use `load` need the module graph, and the Node built-ins that it imports.
   'race-modules': { 'test-tools/race/load/module-loader.ts': ['test-tools/race/explore.ts'] },
   replication: { [REPLICATION_FILE]: [ENVIRONMENT_FILE] },
   replica: {
-    'embedded/replication/state/info.ts': [
-      REPLICATION_FILE,
-      'embedded/replication/master/connected-replicas.ts',
-    ],
     'embedded/replication/master/remote-replica.ts': ['embedded/replication/master/connected-replicas.ts'],
     'embedded/replication/replica/follower.ts': [REPLICATION_FILE],
     'embedded/replication/replica/local-link.ts': [REPLICATION_FILE],
     'embedded/replication/replica/remote-master.ts': [REPLICATION_FILE],
   },
   cluster: {
-    'embedded/topology/cluster-option.ts': [CLUSTER_FILE],
-    'embedded/topology/ioredis-connector.ts': [CLUSTER_FILE, 'test-tools/intercept/redis/ioredis.ts'],
     'embedded/cluster/gossip/tick.ts': [CLUSTER_FILE],
     'embedded/cluster/node/bus.ts': [CLUSTER_FILE],
     'embedded/cluster/node/initial-state.ts': [CLUSTER_FILE],
     'embedded/cluster/local-node.ts': ['embedded/topology/cluster-node.ts'],
     'embedded/cluster/state/member.ts': ['embedded/topology/cluster-node.ts'],
-    'embedded/topology/server.ts': ['embedded/topology/cluster-node.ts', REPLICA_SET_FILE],
-    'embedded/sentinel/network.ts': [REPLICA_SET_FILE],
     'embedded/topology/replica-set-node.ts': [REPLICA_SET_FILE],
-    'embedded/topology/replica-set-option.ts': [REPLICA_SET_FILE],
     'embedded/topology/sentinel-node.ts': [REPLICA_SET_FILE],
   },
 };

@@ -23,7 +23,7 @@ const SRC = join(ROOT, 'src');
 const [, , CUSTOM_OUT_DIRECTORY] = process.argv;
 const OUT_DIRECTORY = CUSTOM_OUT_DIRECTORY ?? join(ROOT, 'dist');
 /** Size budget for engine.cjs, which every process that uses an engine has to load in full. */
-const MAX_ENGINE_BYTES = 211_000;
+const MAX_ENGINE_BYTES = 232_000;
 
 /** Marks the imports listed in lazy-imports.ts as lazy, and creates an esbuild entry point for each part. */
 const lazyImportsPlugin: Plugin = {
