@@ -8,23 +8,16 @@ import { spawnSync } from 'node:child_process';
 const BENCHMARKS = [
   'in-process',
   'commands',
-  'script',
   'operations',
   'everyday',
   'lua',
   'server',
   'memory',
-  'collection-size',
   'persistence',
   'aof',
   'start',
   'test-suite',
   'locks',
-  'structs',
-  'wire',
-  'lab',
-  'race',
-  'tools',
 ];
 const selectedNames = process.argv.slice(2);
 const unknownNames = selectedNames.filter((name) => name !== 'page' && !BENCHMARKS.includes(name));

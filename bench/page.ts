@@ -51,7 +51,6 @@ const TABLES: Readonly<Record<string, Table>> = {
   },
   memory: { command: ['memory.ts'], build: comparison(/./) },
   start: { command: ['start.ts'], build: comparison(/ioredis-mock/) },
-  race: { command: ['race.ts'] },
 };
 
 /** Joins columns of grids that have the same rows. */

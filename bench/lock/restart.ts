@@ -25,6 +25,8 @@ interface Scenario {
 /** Longer than any of the outages, including the 11 s for which an old master keeps running. */
 const JOB_MS = 42_000;
 const PROBE_EVERY_MS = 100;
+/** How long a master must be silent before it counts as failed. */
+const FAILURE_TIMEOUT_MS = '2000';
 /** One hash slot, so that the failover concerns all locks. */
 const HASH_TAG = '{bench}';
 
@@ -56,6 +58,8 @@ async function createSingleServerScenario(
 
 async function createSentinelScenario(isPlanned: boolean): Promise<Scenario> {
   const { sentinels, master, stop } = await startSentinelSetup();
+  for (const { port } of sentinels)
+    await askSentinel(port, 'SENTINEL', 'SET', MASTER_NAME, 'down-after-milliseconds', FAILURE_TIMEOUT_MS);
   return {
     connect: () => new Redis({ sentinels: [...sentinels], name: MASTER_NAME }),
     injectFault: () =>
@@ -76,7 +80,9 @@ const SCENARIOS: Readonly<Record<string, () => Promise<Scenario>>> = {
   'Sentinel, master killed': () => createSentinelScenario(false),
   'SENTINEL FAILOVER': () => createSentinelScenario(true),
   'cluster, master killed': async () => {
-    const { nodes, masterOf, stop } = await startCluster();
+    const { servers, nodes, masterOf, stop } = await startCluster();
+    for (const server of servers)
+      await server.call('CONFIG', 'SET', 'cluster-node-timeout', FAILURE_TIMEOUT_MS);
     return {
       connect: () => new Cluster([...nodes]),
       injectFault: async () => (await masterOf(slotOf(HASH_TAG))).kill(),
