@@ -27,20 +27,6 @@ type Subcommands = Readonly<Record<string, (program: Command) => void>>;
 
 /** The subcommands by help heading. The arrow functions let the build load each module on first use. */
 const SUBCOMMANDS_BY_HEADING: Readonly<Record<string, Subcommands>> = {
-  'Run Redis:': {
-    exec: (program) => addExecCommand(program),
-    serve: (program) => addServeCommand(program),
-    cluster: (program) => addClusterCommand(program),
-    sentinel: (program) => addSentinelCommand(program),
-  },
-  'Use distributed locks:': {
-    lock: (program) => addLockCommand(program),
-    locks: (program) => addLocksCommand(program),
-  },
-  'Find concurrency bugs:': {
-    race: (program) => addRaceCommand(program),
-    lab: (program) => addLabCommand(program),
-  },
   'Write and debug Lua scripts:': {
     eval: (program) => addEvalCommand(program),
     debug: (program) => addDebugCommand(program),
@@ -54,6 +40,20 @@ const SUBCOMMANDS_BY_HEADING: Readonly<Record<string, Subcommands>> = {
     coverage: (program) => addCoverageCommand(program),
     portable: (program) => addPortableCommand(program),
     profile: (program) => addProfileCommand(program),
+  },
+  'Use distributed locks:': {
+    lock: (program) => addLockCommand(program),
+    locks: (program) => addLocksCommand(program),
+  },
+  'Run Redis:': {
+    exec: (program) => addExecCommand(program),
+    serve: (program) => addServeCommand(program),
+    cluster: (program) => addClusterCommand(program),
+    sentinel: (program) => addSentinelCommand(program),
+  },
+  'Find concurrency bugs:': {
+    race: (program) => addRaceCommand(program),
+    lab: (program) => addLabCommand(program),
   },
   'Set up your editor:': {
     lsp: (program) => addLspCommand(program),
@@ -83,9 +83,9 @@ export function createProgram(called = ''): Command {
       'after',
       `
 Examples:
-  npx tidelock exec -- npm test
-  npx tidelock serve --port 7000
-  npx tidelock lint`,
+  npx tidelock lint
+  npx tidelock lock nightly-report -- node report.js
+  npx tidelock exec --redirect -- npm test`,
     );
   const isKnown = Object.values(SUBCOMMANDS_BY_HEADING).some((group) => Object.hasOwn(group, called));
   for (const [heading, group] of Object.entries(SUBCOMMANDS_BY_HEADING)) {

@@ -16,7 +16,7 @@ describe('tidelock', () => {
     [
       '--help groups the commands by task',
       ['--help'],
-      /Run Redis:\n {2}exec .*Lua scripts:\n {2}eval .*Examples:/s,
+      /Lua scripts:\n {2}eval .*Run Redis:\n {2}exec .*Examples:/s,
     ],
     [
       'serve --help describes its options',

@@ -41,6 +41,7 @@ export async function fuzz(command: readonly string[], options: FuzzOptions): Pr
   if (output !== undefined) writeReport(output, '');
   const linters = new Linters({}, root);
   const calls = await recordCalls(command, options);
+  const mayHaveMissedServer = !process.exitCode && !options.redirect;
   const report = checkCalls(calls, linters, options);
   const text = format === 'json' ? formatJsonReport(report) : formatTextReport(report, all || strict);
   if (output === undefined) process.stdout.write(text);
@@ -52,7 +53,7 @@ export async function fuzz(command: readonly string[], options: FuzzOptions): Pr
   console.error(
     calls.length > 0
       ? 'No call could be fuzzed: nothing was replayed with a change.'
-      : 'No script ran on tidelock. Connect your tests to REDIS_URL, or pass the port that they use with --port.',
+      : `No script ran on tidelock. ${mayHaveMissedServer ? 'Connect your tests to REDIS_URL, or use --redirect or --port.' : "Check the command's output above."}`,
   );
   // Keep the codes that say that the command couldn't be started.
   if (process.exitCode !== 126 && process.exitCode !== 127) process.exitCode = EXIT_NOTHING_FUZZED;

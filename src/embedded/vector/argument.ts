@@ -24,7 +24,7 @@ export const INVALID_EF = new ErrorReply('ERR invalid EF');
 
 /** @throws ErrorReply "wrong number of arguments", with the command's name in upper case as Redis's module has it */
 export function checkArity(argv: readonly ByteString[], min: number, max = min): void {
-  if (argv.length < min || argv.length > max) throw wrongArity((argv[0] as string).toUpperCase());
+  if (argv.length < min || argv.length > max) throw wrongArity(argv[0]!.toUpperCase());
 }
 
 /** Parses an integer from 1 to `max`. @throws ErrorReply `error` for anything else */

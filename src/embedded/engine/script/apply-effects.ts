@@ -9,7 +9,7 @@ import type { Core } from '../../core/core.ts';
 export function applyEffects(core: Core, effects: readonly Effect[]): ErrorReply | undefined {
   const { ctx } = core.executor;
   for (const { db, argv } of effects) {
-    const found = core.commands.findByOriginalName(argv[0] as string);
+    const found = core.commands.findByOriginalName(argv[0]!);
     const command = found?.subcommandNamed === undefined ? found : resolveSubcommand(found, argv);
     ctx.db = core.keyspace.databases[db] ?? ctx.db;
     const outcome = core.executor.invoke(command as Command, argv as Argv);

@@ -59,7 +59,7 @@ export class AofReplayer {
 
   #replayCommand(argv: readonly ByteString[], path: string): ErrorReply | 'unknown' | undefined {
     const { commands, executor, memory } = this.#core;
-    const found = commands.findByOriginalName(argv[0] as string);
+    const found = commands.findByOriginalName(argv[0]!);
     const command = found === undefined ? undefined : resolveSubcommand(found, argv);
     if (command?.handler === undefined || !fitsArity(command.arity, argv.length)) return 'unknown';
     if ((command.mask & FLAGS.denyoom) !== 0 && !memory.tryReserveForRequest(argv))

@@ -95,8 +95,7 @@ function parseLine(line: string): (AofPart & { readonly type: string }) | undefi
   );
   if (args === undefined || args.length < 6 || args.length % 2 !== 0) return undefined;
   const pairs = new Map<string, string>();
-  for (let i = 0; i < args.length; i += 2)
-    pairs.set((args[i] as string).toLowerCase(), args[i + 1] as string);
+  for (let i = 0; i < args.length; i += 2) pairs.set(args[i]!.toLowerCase(), args[i + 1]!);
   const name = toText(bytes(pairs.get('file') ?? ''));
   const type = pairs.get('type') ?? '';
   const sequence = Number(pairs.get('seq'));

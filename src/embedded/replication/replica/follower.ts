@@ -141,6 +141,6 @@ export class Follower {
     if (waiting.size > 0 || this.#stream.feed.hasReplicas) return true;
     if (observer.monitors.size > 0 || tracking.hasClients) return true;
     if (!pubsub.hasSubscribers) return false;
-    return eventMask !== 0 || group.some(({ argv }) => /^s?publish$/i.test(argv[0] as string));
+    return eventMask !== 0 || group.some(({ argv }) => /^s?publish$/i.test(argv[0]!));
   }
 }

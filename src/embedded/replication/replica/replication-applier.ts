@@ -71,7 +71,7 @@ export class ReplicationApplier {
         throw new DivergenceError(`the master wrote to database ${db} (increase the databases setting)`);
       if (db !== selected && db !== ANY_DATABASE) unit.push(this.#buildCommand('SELECT', String(db)));
       if (db !== ANY_DATABASE) selected = db;
-      const found = this.#core.commands.findByOriginalName(argv[0] as string);
+      const found = this.#core.commands.findByOriginalName(argv[0]!);
       const command = found?.subcommandNamed === undefined ? found : resolveSubcommand(found, argv);
       if (command?.handler === undefined || !fitsArity(command.arity, argv.length))
         this.#warn(`the master sent the command '${argv[0]}', which tidelock does not support`);

@@ -197,7 +197,7 @@ function readCompleteGroups(content: Buffer, offset: number, visit: GroupVisitor
     const found = reader.next();
     if (found !== 'command' && found !== 'note') return whole;
     if (found === 'command') {
-      const name = (reader.argv[0] as string).toLowerCase();
+      const name = reader.argv[0]!.toLowerCase();
       if (name === 'multi') open = [];
       else if (open === undefined) visit([reader.argv], offset + whole);
       else if (name === 'exec') {
@@ -218,6 +218,5 @@ function readCompleteGroups(content: Buffer, offset: number, visit: GroupVisitor
 function visitEachCommand(transaction: Buffer, offset: number, visit: GroupVisitor): void {
   const reader = new CommandReader(transaction);
   for (let start = 0, found = reader.next(); found !== 'end'; start = reader.offset, found = reader.next())
-    if (found === 'command' && !/^(multi|exec)$/i.test(reader.argv[0] as string))
-      visit([reader.argv], offset + start);
+    if (found === 'command' && !/^(multi|exec)$/i.test(reader.argv[0]!)) visit([reader.argv], offset + start);
 }

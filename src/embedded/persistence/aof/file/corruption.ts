@@ -82,7 +82,7 @@ export function wasAppendedAfterCrash({ content, length, selectedDatabase }: Bro
 }
 
 export function isSelect(argv: readonly ByteString[]): boolean {
-  return argv.length === 2 && (argv[0] as string).toUpperCase() === 'SELECT';
+  return argv.length === 2 && argv[0]!.toUpperCase() === 'SELECT';
 }
 
 /**
