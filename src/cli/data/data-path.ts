@@ -3,7 +3,7 @@ import { existsSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { AofDirectory } from '../../embedded/persistence/aof/aof-directory.ts';
 import { realDisk } from '../../embedded/persistence/disk/disk.ts';
-import { relateSnapshot } from '../../embedded/persistence/open/choose-file.ts';
+import { mayBeBackup, relateSnapshot } from '../../embedded/persistence/open/choose-file.ts';
 import { stampOf } from '../../embedded/persistence/snapshot/snapshot-stamp.ts';
 
 const SNAPSHOT_FILE_NAME = 'dump.rdb';
@@ -27,7 +27,7 @@ export async function resolveDataPath(path: string): Promise<string> {
   }
   if (
     snapshot !== undefined &&
-    relateSnapshot(snapshotPath, stampOf(snapshot), { manifest, paths }, realDisk) === 'unrelated'
+    mayBeBackup(relateSnapshot(snapshotPath, stampOf(snapshot), { manifest, paths }, realDisk))
   )
     console.error(
       `Warning: reading the AOF in ${path}. The snapshot beside it may contain other data: to read that, pass ${snapshotPath}`,

@@ -9,9 +9,9 @@ import type { Manifest } from '../aof/manifest.ts';
 import type { Disk } from '../disk/disk.ts';
 import {
   compareStamps,
-  findStamp,
   parseRecord,
   readAuxFields,
+  recordedName,
   type SnapshotStamp,
 } from '../snapshot/snapshot-stamp.ts';
 
@@ -21,9 +21,14 @@ import {
  * - `superseded`: the manifest names this snapshot, so the AOF continues its data.
  * - `unrecorded`: tidelock wrote the AOF, but didn't note which snapshot it supersedes. It was an earlier version, or
  *   it crashed right after the snapshot. That process would have gone on with the AOF.
+ * - `unlisted`: the AOF has never been used with this `dbfilename`. The file may be a backup, or left over from earlier.
  * - `unrelated`: somebody has put this snapshot there, or redis-server wrote the AOF. Either file may be the right one.
  */
-export type SnapshotRelation = 'superseded' | 'unrecorded' | 'unrelated';
+export type SnapshotRelation = 'superseded' | 'unrecorded' | 'unlisted' | 'unrelated';
+
+export function mayBeBackup(relation: SnapshotRelation): boolean {
+  return relation === 'unrelated' || relation === 'unlisted';
+}
 
 export interface DirectoryContents {
   readonly hasAof: boolean;
@@ -45,7 +50,7 @@ export function chooseFile(
 ): FileChoice {
   if (!hasAof) return { load: snapshot === undefined ? 'nothing' : 'snapshot', other: 'leave' };
   if (snapshot === undefined) return { load: 'aof', other: 'leave' };
-  if (snapshot === 'unrelated' && appendonly === false) return { load: 'snapshot', other: 'keep' };
+  if (mayBeBackup(snapshot) && appendonly === false) return { load: 'snapshot', other: 'keep' };
   if (snapshot === 'unrelated') return { load: 'aof', other: appendonly ? 'keep' : 'refuse' };
   // With `appendonly no`, the user may have meant the snapshot after all, and tidelock is about to replace it.
   return { load: 'aof', other: snapshot === 'superseded' && appendonly !== false ? 'leave' : 'keep' };
@@ -64,11 +69,15 @@ export function relateSnapshot(
   aof: FoundAof,
   disk: Disk,
 ): SnapshotRelation {
-  const recorded = findStamp(parseRecord(aof.manifest?.superseded), path);
-  if (recorded === undefined) return isWrittenByTidelock(aof, disk) ? 'unrecorded' : 'unrelated';
-  return ({ same: 'superseded', later: 'unrecorded', other: 'unrelated' } as const)[
-    compareStamps(stamp, recorded)
-  ];
+  const record = parseRecord(aof.manifest?.superseded);
+  if (record.size === 0) return isWrittenByTidelock(aof, disk) ? 'unrecorded' : 'unrelated';
+  const recorded = record.get(recordedName(path));
+  const isRecorded = [...record.values()].some(({ id }) => id === stamp.id);
+  // A recorded snapshot under a new name has been renamed. Under the name of another one, it has been restored.
+  if (recorded === undefined) return isRecorded ? 'superseded' : 'unlisted';
+  const comparison = compareStamps(stamp, recorded);
+  if (comparison === 'same') return 'superseded';
+  return comparison === 'later' && !isRecorded ? 'unrecorded' : 'unrelated';
 }
 
 /** Whether tidelock created the AOF or has appended to it. @throws Error if its files can't be read */

@@ -18,13 +18,7 @@ import { LoadProgressLogger } from '../load/load-progress-logger.ts';
 import { type ReadOptions, readRdbFile } from '../load/rdb-input.ts';
 import type { DirectoryLock } from '../lock/directory-lock.ts';
 import type { SnapshotFile } from '../snapshot/snapshot-file.ts';
-import {
-  findStamp,
-  NO_SNAPSHOT,
-  parseRecord,
-  type SnapshotStamp,
-  stampOf,
-} from '../snapshot/snapshot-stamp.ts';
+import { NO_SNAPSHOT, parseRecord, type SnapshotStamp, stampOf } from '../snapshot/snapshot-stamp.ts';
 import { chooseFile, type FoundAof, isWrittenByTidelock, relateSnapshot } from './choose-file.ts';
 import { compareSnapshot } from './compare-snapshot.ts';
 
@@ -162,7 +156,7 @@ function* keepUnloaded(
 
 /** Continues the series of the loaded AOF. Otherwise a new one begins, so that no backup can pass for a later snapshot. */
 function resumeStamp(snapshot: SnapshotFile, { foundSnapshot, unloaded }: LoadedDirectory): SnapshotStamp {
-  const { series, count } = findStamp(snapshot.record, snapshot.path) ?? snapshot.stamp;
+  const { series, count } = [...snapshot.record.values()].at(-1) ?? snapshot.stamp;
   return {
     series,
     count: foundSnapshot?.series === series ? Math.max(count, foundSnapshot.count) : count,

@@ -111,7 +111,9 @@ export class SnapshotFile {
 
   #accountFor(path: string, stamp: SnapshotStamp): void {
     const name = recordedName(path);
-    const others = [...this.record].filter(([other]) => other !== name).slice(1 - MAX_RECORDED_FILES);
+    const others = [...this.record]
+      .filter(([other, { id }]) => other !== name && id !== NO_SNAPSHOT)
+      .slice(1 - MAX_RECORDED_FILES);
     this.record = new Map([...others, [name, stamp]]);
     this.#stamp = stamp;
     this.#stampedPath = path;

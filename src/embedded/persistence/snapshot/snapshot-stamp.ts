@@ -34,7 +34,7 @@ export type SnapshotRecord = ReadonlyMap<string, SnapshotStamp>;
 
 /** Returns a file's name in printable ASCII, so that it fits into one line of the manifest. */
 export function recordedName(path: string): string {
-  return basename(path).replace(/[^!-~]/g, '?');
+  return basename(path).replace(/[^!-$&-~]/g, (char) => `%${char.charCodeAt(0).toString(16)}`);
 }
 
 export function formatRecord(record: SnapshotRecord): readonly string[] {
@@ -49,12 +49,6 @@ export function parseRecord(lines: readonly string[] = []): SnapshotRecord {
       return stamp === undefined ? [] : [[name, stamp]];
     }),
   );
-}
-
-/** Returns the ID that is recorded for a file, with the series and the count of the latest snapshot. */
-export function findStamp(record: SnapshotRecord, path: string): SnapshotStamp | undefined {
-  const latest = [...record.values()].at(-1);
-  return latest && { ...latest, id: record.get(recordedName(path))?.id ?? NO_SNAPSHOT };
 }
 
 /** Adds the file's size to the stamp inside it, so that a truncated copy doesn't pass for the original. */
