@@ -261,12 +261,6 @@ export class RedisServer {
     return this.keys.filter(({ db, key }) => (this.runInternalCommand(db, 'PTTL', key) as number) >= 0);
   }
 
-  /** Extends a key's TTL without a command, which would count as a write. */
-  postponeExpiry({ db, key }: KeyLocation, ms: number): void {
-    const database = this.engine.core.keyspace.databases[db]!;
-    database.setExpiry(key, database.expiryOf(key)! + ms);
-  }
-
   /** Copies the data and functions, and returns a function that adds them again after `reset`. */
   snapshotData(): () => void {
     const functions = this.runInternalCommand(0, 'FUNCTION', 'DUMP') as ByteString;

@@ -44,7 +44,6 @@ export function findSearchCaveats(runner: Runner, coverage: SearchCoverage): Sea
     runner.skippedWorkWarning,
     host.connectSteps.incompleteReason,
     timerPolicy.coverageWarning,
-    timerPolicy.missedWakeUpWarning,
     runner.callerFailures.coverageWarning,
     !databases.isEmpty && !databases.hasSeenRowChange && !runner.hasWritten && NO_WRITES_WARNING,
     ...databases.incompleteReasons,

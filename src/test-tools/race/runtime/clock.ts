@@ -106,8 +106,8 @@ export class VirtualClock {
     return Math.min(...timers.map(({ dueAtMs }) => dueAtMs));
   }
 
-  listTimersDueBy(untilMs: number): readonly VirtualTimer[] {
-    return [...this.#timers].filter(({ dueAtMs, owner }) => dueAtMs <= untilMs && !owner.hasCrashed);
+  hasTimerDueBy(untilMs: number): boolean {
+    return [...this.#timers].some(({ dueAtMs, owner }) => dueAtMs <= untilMs && !owner.hasCrashed);
   }
 
   /**

@@ -98,7 +98,7 @@ async function fireNextTimer(
 async function flushShortTimers(sandbox: Sandbox, actors: readonly Actor[]): Promise<void> {
   const { clock } = sandbox.runtime;
   const untilMs = clock.elapsedMs + MAX_BATCH_TIMER_DELAY_MS;
-  if (clock.listTimersDueBy(untilMs).length === 0) return;
+  if (!clock.hasTimerDueBy(untilMs)) return;
   for (const actor of actors) actor.isScheduled = false;
   await sandbox.advanceTime(untilMs);
   await sandbox.quiescence.settle([]);

@@ -39,6 +39,8 @@ export interface ExecutionModel {
   readonly mayReorderSharedConnection: boolean;
   /** If set, the callers get other random numbers, but sleep for these times, which they had in an earlier run. */
   readonly reseedWithDelaysMs?: readonly (readonly number[])[];
+  /** Whether latency advances the clock, instead of shortening sleeps (see latency.ts). */
+  readonly hasRealLatency?: boolean;
 }
 
 /** An entry in the report of a schedule. */
@@ -100,11 +102,6 @@ export class Execution {
 
   get hasSeveralActiveJobs(): boolean {
     return this.#sandbox.host.server.hasSeveralActiveJobs;
-  }
-
-  /** Whether a key has only expired because an operation was slow. Such a schedule isn't checked. */
-  get isDiscarded(): boolean {
-    return this.#latency.hasExpiredKey;
   }
 
   get #writeCount(): number {
@@ -276,7 +273,7 @@ export class Execution {
     this.moves.push(move);
     this.#choices.trackLateSteps(move);
     this.#hasFault ||= isFault(move);
-    this.#latency.beginMove(move);
+    this.#latency.beginMove();
     const footprint = await this.#dispatch(move);
     await this.#awaitBlockedCallers();
     this.#latency.endMove(move, this.#lastStep);
@@ -311,7 +308,7 @@ export class Execution {
       const woken = this.#sleepingActors.find(
         (actor) => timerPolicy.wakesAtMs(actor) === this.nowMs + move.ms,
       );
-      await this.#advanceTime(move.ms);
+      await this.#advanceTime(move.ms, isLatency(move) && !this.#executionModel.hasRealLatency);
       this.#isSerial &&= !isLatency(move);
       if (woken !== undefined && this.#isSerial && !this.#hasFault) timerPolicy.recordWakeUp(woken);
     } else if (move.kind === 'crash') await this.#crashCaller(move.caller);
@@ -384,7 +381,7 @@ export class Execution {
     return queue.slice(0, Math.max(1, size));
   }
 
-  async #advanceTime(ms: number): Promise<void> {
+  async #advanceTime(ms: number, isOnlyForSleepers = false): Promise<void> {
     const writes = this.#writeCount;
     this.#idlePollCount =
       this.#hasSteppedSinceWait && writes === this.#writeCountAtLastWait ? this.#idlePollCount + 1 : 0;
@@ -392,7 +389,8 @@ export class Execution {
     this.#hasSteppedSinceWait = false;
     this.hasWaitedBetweenCalls ||= this.runningActors.length === 0;
     this.events.push({ kind: 'wait', ms });
-    await this.#sandbox.advanceTime(this.nowMs + ms);
+    if (isOnlyForSleepers) this.#latency.shortenSleeps(ms);
+    await this.#sandbox.advanceTime(this.nowMs + (isOnlyForSleepers ? 0 : ms));
     this.clockTimesMs.push(this.nowMs);
   }
 

@@ -43,11 +43,9 @@ export type Move =
   | {
       readonly kind: 'wait';
       readonly ms: number;
-      /** Whether it does so although a caller has an operation that could run. */
+      /** Whether it does so although a caller has an operation that could run (see latency.ts). */
       readonly isLatency?: boolean;
-      /** Whether the TTLs and timeouts that would run out meanwhile are paused. Only set with `isLatency`. */
-      readonly pausesTimeouts?: boolean;
-      /** Where each of the sleepers is in its polling loop. */
+      /** The state of each sleeper. */
       readonly polls?: readonly Poll[];
     }
   | { readonly kind: 'crash'; readonly caller: number }

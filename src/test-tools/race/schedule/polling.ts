@@ -86,15 +86,6 @@ export class PollingRounds {
     return { position: describePosition(actor, this.#steps), changedResources };
   }
 
-  /** Whether a sleeper may be waiting for another: its last step changed nothing, and no script has given it a lock. */
-  mayBeWaiting(actor: Actor): boolean {
-    const own = this.#steps.filter((step) => step.actor === actor);
-    const runsScript = ({ operations }: Step) => operations.some(({ name }) => name?.startsWith('eval'));
-    return (
-      own.length > 0 && !own.some((step) => writesToRedis(step) && (step === own.at(-1) || runsScript(step)))
-    );
-  }
-
   /** If an early round has sent the same commands for the same keys as the one before, returns their steps in pairs. */
   #findRepetition(actor: Actor): { round: Round; steps: readonly (readonly [Step, Step])[] } | undefined {
     const [previous, round] = this.#roundsByActor.get(actor) ?? [];

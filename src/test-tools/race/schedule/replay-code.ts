@@ -5,7 +5,7 @@
  * - After a letter, `!` crashes the caller, `?` loses the reply, and `~` reads from a lagging replica.
  * - After a letter, `^` delays the reply. Delivering it is another step of that caller.
  * - After a letter, a number from 2 up picks another of the caller's connections, and `0` only starts the caller.
- * - `+50` lets 50 ms pass. `+50~` pauses the TTLs and timeouts that would run out meanwhile. `-key` expires a key.
+ * - `+50` lets 50 ms pass. `+50~` only lets them pass for sleeping callers. `-key` expires a key.
  * - A final `.` leaves out the callers whose letter doesn't appear.
  * - At the start, `@1800000000000` sets the clock, and then `*` makes connecting a step.
  *
@@ -32,7 +32,7 @@ const SUFFIX_BY_FAULT = { 'lost reply': '?', lag: '~' } as const;
 /** Matches a suffix that consists of at least ten repetitions of one pattern. */
 const REPEATED_SUFFIX_PATTERN = /(.{1,40}?)\1{9,}$/;
 const MOVE_PATTERN =
-  /(?<letter>[a-z])(?<line>\d*)(?<mark>[!?~^]?)|\+(?<ms>\d+(?:\.\d+)?)(?<pause>~?)|-(?:"(?<quoted>[^"]*)"|(?<key>\S+))|(?<stop>\.$)|\s+/y;
+  /(?<letter>[a-z])(?<line>\d*)(?<mark>[!?~^]?)|\+(?<ms>\d+(?:\.\d+)?)(?<latency>~?)|-(?:"(?<quoted>[^"]*)"|(?<key>\S+))|(?<stop>\.$)|\s+/y;
 
 const PREFIX_PATTERN = /^(?:@(?<start>\d+))?(?<connects>\*)?/;
 
@@ -57,7 +57,7 @@ function formatMove(move: Move, next: Move | undefined): string {
     case 'crash':
       return `${callerLetter(move.caller)}!`;
     case 'wait':
-      return `+${move.ms}${move.pausesTimeouts ? '~' : ''}`;
+      return `+${move.ms}${move.isLatency ? '~' : ''}`;
     case 'expiry': {
       const key = toText(move.key);
       return `-${/\s/.test(key) ? `"${key}"` : key} `;
@@ -97,12 +97,11 @@ function parseMove({
   line,
   mark,
   ms,
-  pause,
+  latency,
   quoted,
   key = quoted,
 }: Record<string, string | undefined>): ReplayMove | undefined {
-  if (ms !== undefined)
-    return { kind: 'wait', ms: Number(ms), ...(pause && { isLatency: true, pausesTimeouts: true }) };
+  if (ms !== undefined) return { kind: 'wait', ms: Number(ms), ...(latency && { isLatency: true }) };
   if (key !== undefined) return { kind: 'expiry', key };
   if (letter === undefined) return undefined;
   const caller = callerIndex(letter);

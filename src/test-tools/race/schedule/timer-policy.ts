@@ -1,8 +1,8 @@
 /**
  * Decides which passages of time are worth exploring, from what earlier schedules have shown about the callers' timers.
  *
- * A sleeping caller may wake at any step of another, whose operation then has that much latency. But no timeout fires and
- * no key expires just because an operation was slow: those that would are paused. A caller may also start so that it wakes together with another.
+ * A sleeping caller may wake at any step of another (see latency.ts). A caller may also start so that it wakes together
+ * with another.
  */
 import { type Actor, callerLetter } from '../runtime/actor.ts';
 import type { VirtualTimer } from '../runtime/clock.ts';
@@ -24,8 +24,6 @@ export class TimerPolicy {
   #includesTrailingWork = false;
   readonly #timeoutDelaysMs = new Set<number>();
   readonly #idleRoundByPosition = new Map<string, IdleRound>();
-  /** For each caller that has slept while another had a step to take, whether it could ever be woken first. */
-  readonly #couldWakeEarly = new Map<number, boolean>();
 
   constructor(stage: RaceRuntime) {
     this.#runtime = stage;
@@ -107,18 +105,6 @@ export class TimerPolicy {
     return [...new Set(delays)]
       .filter((afterMs) => afterMs > 0 && afterMs < waitMs)
       .map((afterMs) => ({ kind: 'start', caller, afterMs }));
-  }
-
-  recordEarlyWakeUp({ index }: Actor, isPossible: boolean): void {
-    if (this.#couldWakeEarly.get(index) !== true) this.#couldWakeEarly.set(index, isPossible);
-  }
-
-  /** Explains why a sleeper never woke between the steps of another caller. */
-  get missedWakeUpWarning(): string | undefined {
-    const [index] = [...this.#couldWakeEarly].find(([, couldWake]) => !couldWake) ?? [];
-    return index === undefined
-      ? undefined
-      : `caller ${callerLetter(index)} was never woken between the steps of another caller, because its sleep outlasts a TTL or a timeout. Shorten the sleep in this test`;
   }
 
   /** Returns the timer on which an actor sleeps. The timer of one that waits for something else too is a timeout. */

@@ -29,7 +29,7 @@ import {
 } from '../schedule/move.ts';
 import { writesTo } from '../schedule/polling.ts';
 import { breaksSerialExecution, findLastCaller, preemptionCost, type SchedulingPoint } from './preemption.ts';
-import type { Run, Runner, RunScope, Strategy } from './runner.ts';
+import { hasInstantLatency, type Run, type Runner, type RunScope, type Strategy } from './runner.ts';
 import { HistoryInterner, StateKey } from './state-key.ts';
 import { WaitingTimeCheck } from './waiting-time.ts';
 
@@ -201,24 +201,39 @@ export class ContextBoundedSearch {
     return undefined;
   }
 
+  /** Applies the default check to a run with the callers of this search. With latency, the milder verdict counts. */
+  async check(run: Run): Promise<Run> {
+    const runner = this.#runner;
+    let verdict = await this.#judge(run);
+    if (verdict !== undefined && hasInstantLatency(verdict.run) && verdict.run.moves === run.moves) {
+      const real = await runner.repeatWithRealLatency(run);
+      const second = real.problem === undefined ? await this.#judge(real) : { run: real };
+      if (second === undefined || (second.match !== undefined && verdict.match === undefined))
+        verdict = second;
+    }
+    if (verdict?.match === undefined) return verdict?.run ?? run;
+    runner.toleratedRun = { run: verdict.run, match: verdict.match, serialOutcomes: this.serialOutcomes };
+    return run;
+  }
+
   /**
-   * Applies the default check to a run with the callers of this search. The schedules without a preemption aren't all
+   * Returns nothing if a run is serializable, a match if that is only a guess, and otherwise a failed run. The schedules without a preemption aren't all
    * the serial ones: a caller's own operations may run in another order, and the reductions may have merged states
    * whose variables differ. So the others are run on demand, until one of them explains the outcome.
    */
-  async check(run: Run): Promise<Run> {
+  async #judge(run: Run): Promise<{ readonly run: Run; readonly match?: SerialMatch } | undefined> {
     const { outcome, moves } = run;
     const { serialOutcomes } = this;
-    if (outcome === undefined) return run;
+    if (outcome === undefined) return undefined;
     const { budget, sharesMemory, toleratedRun } = this.#runner;
     // One guess is enough to make the search incomplete, so don't spend runs on replacing a second one.
     const isSettled = (match?: SerialMatch) =>
       match?.differences.length === 0 &&
       (match.toleratedDifferences.length === 0 || toleratedRun !== undefined);
     let match = serialOutcomes.match(outcome);
-    if (isSettled(match)) return run;
+    if (isSettled(match)) return undefined;
     let timeless = await this.#waitingTime.compare(outcome, serialOutcomes);
-    if (isSettled(timeless?.match)) return run;
+    if (isSettled(timeless?.match)) return undefined;
     const serialCount = serialOutcomes.outcomes.length;
     const reorderings = moves.filter(
       (move) => move.kind === 'step' && (move.isReplyLate || move.operationIndex > 0),
@@ -236,20 +251,17 @@ export class ContextBoundedSearch {
       )
         break;
       const failure = await search.explore(goal, UNLIMITED, 1);
-      if (failure !== undefined) return failure;
+      if (failure !== undefined) return { run: failure };
       match = serialOutcomes.match(outcome);
-      if (isSettled(match)) return run;
+      if (isSettled(match)) return undefined;
     }
     if (serialOutcomes.outcomes.length > serialCount)
       timeless = await this.#waitingTime.compare(outcome, serialOutcomes);
     if (timeless?.match?.differences.length === 0) ({ match } = timeless);
-    if (isSettled(match)) return run;
-    if (match?.differences.length === 0) {
-      this.#runner.toleratedRun = { run, match, serialOutcomes };
-      return run;
-    }
+    if (isSettled(match)) return undefined;
+    if (match?.differences.length === 0) return { run, match };
     const compared = timeless ?? { outcome, serialOutcomes };
-    return { ...run, problem: { kind: 'not serializable', ...compared, isProven: !isUnfinished() } };
+    return { run: { ...run, problem: { kind: 'not serializable', ...compared, isProven: !isUnfinished() } } };
   }
 
   #createSerialSearch(): ContextBoundedSearch {

@@ -14,7 +14,7 @@ import {
   MAX_MOVES,
   type TraceEvent,
 } from '../schedule/execution.ts';
-import { callerOfMove, type Move, moveId, pickDefaultMove } from '../schedule/move.ts';
+import { callerOfMove, isLatency, type Move, moveId, pickDefaultMove } from '../schedule/move.ts';
 import type { Sandbox } from '../schedule/sandbox.ts';
 import type { Budget } from './budget.ts';
 import { CallerFailures } from './caller-failures.ts';
@@ -211,6 +211,8 @@ export class Runner {
   async run(scope: RunScope, strategy: Strategy, detail: RecordingLevel = 'none'): Promise<Run> {
     const { randomIdMasker } = this;
     const run = await this.#runOnce(scope, strategy, detail);
+    if (run.problem !== undefined && hasInstantLatency(run))
+      return (await this.repeatWithRealLatency(run)).problem ? run : { ...run, problem: undefined };
     const { hasUsedRandom } = this.sandbox.runtime;
     const hasNewWords = () => randomIdMasker.hasUnclassifiedWords(listOutcomes(run));
     if (hasUsedRandom && hasNewWords()) await this.#detectRandomIds(run, { isReseeded: true });
@@ -220,6 +222,10 @@ export class Runner {
       [...run.outcomesByMoveCount].map(([at, each]) => [at, randomIdMasker.mask(each)]),
     );
     return { ...run, outcomesByMoveCount, outcome: run.outcome && randomIdMasker.mask(run.outcome) };
+  }
+
+  repeatWithRealLatency({ scope, moves }: Run): Promise<Run> {
+    return this.run({ ...scope, hasRealLatency: true }, followPlan(moves));
   }
 
   async #detectRandomIds(run: Run, { isReseeded }: { readonly isReseeded: boolean }): Promise<void> {
@@ -283,11 +289,13 @@ export class Runner {
     const { writeCount: writesBefore } = server;
     await execution.startBackgroundCallers();
     let problem: Problem | undefined;
-    while (problem === undefined) {
+    for (;;) {
       const possible = moves.length < MAX_MOVES ? possibleMoves(execution, scope) : [];
       const move = strategy.choose(possible, execution);
-      problem = execution.isDiscarded ? undefined : this.#checkAlwaysInvariant();
-      if (move === undefined || problem !== undefined) break;
+      problem ??= this.#checkAlwaysInvariant();
+      // The search needs the rest of the schedule if the failure turns out to be impossible.
+      const isFinal = problem !== undefined && (detail !== 'none' || !hasInstantLatency({ scope, moves }));
+      if (move === undefined || isFinal) break;
       if (strategy.wantsOutcome?.(execution))
         outcomesByMoveCount.set(moves.length, await this.#captureOutcome(execution));
       const footprint = await execution.makeMove(move);
@@ -317,7 +325,7 @@ export class Runner {
     const timerDelaysMs = actors.map((actor) => actor.timerDelaysMs);
     const calls = { callOutcomes, initialOperationsByCaller, hasWaitedBetweenCalls, timerDelaysMs };
     const run = { ...trace, ...calls, outcomesByMoveCount, outcome: undefined, problem };
-    if (problem !== undefined || execution.isDiscarded) return run;
+    if (problem !== undefined) return run;
     return { ...run, ...(await this.#checkFinalState(execution, run)) };
   }
 
@@ -366,6 +374,11 @@ export class Runner {
       },
     };
   }
+}
+
+/** Whether a run may be impossible, because a caller has woken before the time had passed (see latency.ts). */
+export function hasInstantLatency({ scope, moves }: Pick<Run, 'scope' | 'moves'>): boolean {
+  return scope.hasRealLatency !== true && moves.some(isLatency);
 }
 
 function listOutcomes({ outcomesByMoveCount, outcome }: Run): readonly Outcome[] {

@@ -47,15 +47,60 @@ it("finds a race in which a command takes longer than another caller's short sle
   expect(await messageOf(explore(options))).toMatch(/^Race condition: copy is 10/);
 });
 
-it('never lets a timeout fire or a lock expire because a command is slow, and says what that leaves out', async () => {
-  const locked = async (redis: Redis) => {
-    while (!(await redis.set('lock', 1, 'PX', 5, 'NX'))) await sleep(10);
-    await Promise.race([count(redis), sleep(3).then(() => Promise.reject(new RangeError('timeout')))]);
-    await redis.del('lock');
+describe('a slow command', () => {
+  const withTimeout = <T>(work: Promise<T>, ms: number) =>
+    Promise.race([work, sleep(ms).then(() => Promise.reject(new RangeError('timeout')))]);
+  const withLock =
+    (ttlMs: number, retryMs: number, work: (redis: Redis) => Promise<unknown>) => async (redis: Redis) => {
+      while (!(await redis.set('lock', 1, 'PX', ttlMs, 'NX'))) await sleep(retryMs);
+      await work(redis);
+      await redis.del('lock');
+    };
+  const checkLease = async (redis: Redis) => {
+    const endMs = Date.now() + 500;
+    await count(redis);
+    if (Date.now() >= endMs) throw new RangeError('the lease has expired');
   };
-  expect(await warningOf({ clients: [locked, locked], sharesMemory: false })).toContain(
-    'its sleep outlasts a TTL',
-  );
+  const countSlowly = (redis: Redis) => count(redis).then(() => sleep(100));
+
+  it.each([
+    ['expires a lock', withLock(5, 10, count)],
+    ['fires a timeout', withLock(5_000, 10, (redis) => withTimeout(count(redis), 3))],
+    ['uses up part of a timeout', withLock(5_000, 450, (redis) => withTimeout(countSlowly(redis), 500))],
+    ['lets a deadline pass', withLock(5_000, 1_000, checkLease)],
+  ])('never %s', async (_, locked) => {
+    expect(await explore({ clients: [locked, locked] })).toMatchObject({ isComplete: true });
+  });
+
+  it.each<[string, (failures: () => number) => object]>([
+    ['the default check', () => ({})],
+    ['`finally`', (failures) => ({ finally: () => failures() === 0 })],
+    ['`always`', (failures) => ({ always: () => failures() === 0 })],
+  ])('never keeps a key alive through a sleep as long as its TTL, with %s', async (_, check) => {
+    let failures = 0;
+    const waitForExpiry = async (redis: Redis) => {
+      await redis.set('cooldown', 1, 'PX', 100);
+      await sleep(101);
+      const isLeft = await redis.exists('cooldown');
+      failures += isLeft;
+      await redis.incrby('n', 1 + isLeft);
+    };
+    const options = { setup: () => void (failures = 0), ...check(() => failures) };
+    const clients = [waitForExpiry, (redis: Redis) => redis.incr('n').then(() => {})];
+    expect(await explore({ ...options, clients })).toMatchObject({ isComplete: true });
+  });
+
+  it('causes a race even if a key that the callers use would expire meanwhile', async () => {
+    const backOff = async (redis: Redis) => {
+      if ((await redis.incr('active')) > 1) await sleep(1_000);
+      await count(redis);
+      await redis.multi().del('cache').decr('active').exec();
+    };
+    const setup = (redis: Redis) => redis.set('cache', 1, 'PX', 500);
+    expect(await messageOf(explore({ setup, clients: [backOff, backOff] }))).toMatch(
+      /^Race condition: n is 1/,
+    );
+  });
 });
 
 describe('a caller that polls', () => {
