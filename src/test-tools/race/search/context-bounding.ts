@@ -205,7 +205,7 @@ export class ContextBoundedSearch {
   async check(run: Run): Promise<Run> {
     const runner = this.#runner;
     let verdict = await this.#judge(run);
-    if (verdict !== undefined && hasInstantLatency(verdict.run) && verdict.run.moves === run.moves) {
+    if (verdict !== undefined && hasInstantLatency(verdict.run)) {
       const real = await runner.repeatWithRealLatency(run);
       const second = real.problem === undefined ? await this.#judge(real) : { run: real };
       if (second === undefined || (second.match !== undefined && verdict.match === undefined))
@@ -217,9 +217,11 @@ export class ContextBoundedSearch {
   }
 
   /**
-   * Returns nothing if a run is serializable, a match if that is only a guess, and otherwise a failed run. The schedules without a preemption aren't all
-   * the serial ones: a caller's own operations may run in another order, and the reductions may have merged states
-   * whose variables differ. So the others are run on demand, until one of them explains the outcome.
+   * Returns nothing if a run is serializable, a match if that is only a guess, and otherwise a failed run.
+   *
+   * The schedules without a preemption aren't all the serial ones: a caller's own operations may run in another order,
+   * and the reductions may have merged states whose variables differ. So the others are run on demand, until one of
+   * them explains the outcome.
    */
   async #judge(run: Run): Promise<{ readonly run: Run; readonly match?: SerialMatch } | undefined> {
     const { outcome, moves } = run;
