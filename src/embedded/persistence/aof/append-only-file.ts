@@ -275,7 +275,8 @@ export class AppendOnlyFile {
     // The current file has to be completed first, because the manifest keeps listing it until the base is written.
     else if (this.writer.writeError !== undefined) throw new Error('the AOF cannot be written');
     signal?.throwIfAborted();
-    const file = yield* yieldOperation(disk.openForAppend(this.directory.pathOf(part.name), 0));
+    // In the background, an aborted rewrite could create this file after the AOF has been turned off and deleted.
+    const file = disk.openForAppend(this.directory.pathOf(part.name), 0).runSync();
     try {
       yield* yieldOperation(disk.syncDirectory(this.directory.path));
       if (continued !== undefined)

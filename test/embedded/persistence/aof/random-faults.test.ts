@@ -49,7 +49,7 @@ const STEPS = {
   rewrite: send('BGREWRITEAOF'),
   snapshot: send('BGSAVE'),
   'wait a turn': () => turns(1),
-  'wait until the base file is due': () => turns(9),
+  'wait until the base file is due': () => turns(8),
   'wait for the disk': () => turns(30),
   'wait half a second': ({ engine }) => {
     engine.clock.advance(500);
@@ -131,6 +131,18 @@ async function checkCrashAndRecovery(appendfsync: string, steps: readonly StepNa
   await subject.expectAcknowledgedIn(disk.durableFiles);
 }
 
+async function checkClose(appendfsync: string, steps: readonly StepName[]): Promise<void> {
+  const { engine, disk, repairDisk, expectAcknowledgedIn } = await play(appendfsync, steps);
+  repairDisk();
+  await engine.close();
+  await turns(3);
+  expect(disk.appendableFileCount).toBe(0);
+  await expectAcknowledgedIn(disk.visibleFiles);
+}
+
+it('an aborted rewrite leaves no file behind if the AOF is turned off at once', () =>
+  checkClose('everysec', ['rewrite', 'restore', 'turn the AOF off']));
+
 it('no acknowledged write is lost if the retry of a failed write comes after a failed fsync', () => {
   const wait = 'wait half a second';
   const faults = ['fill the disk', 'fail fsyncs', 'fail new files'] as const;
@@ -183,14 +195,7 @@ describe.each(['everysec', 'always'])('under random disk faults, with appendfsyn
     forRandomSteps(STEPS, (steps) => checkCrashAndRecovery(policy, steps)));
 
   it('close() keeps every acknowledged write once the disk works again, even if the AOF was turned off and on', () =>
-    forRandomSteps(STEPS_WITH_TOGGLES, async (steps) => {
-      const { engine, disk, repairDisk, expectAcknowledgedIn } = await play(policy, steps);
-      repairDisk();
-      await engine.close();
-      await turns(3);
-      expect(disk.appendableFileCount).toBe(0);
-      await expectAcknowledgedIn(disk.visibleFiles);
-    }));
+    forRandomSteps(STEPS_WITH_TOGGLES, (steps) => checkClose(policy, steps)));
 
   it('writes resume when the disk works again, even if the AOF was turned off and on', () =>
     forRandomSteps(STEPS_WITH_TOGGLES, async (steps) => expectWritesToResume(await play(policy, steps))));

@@ -58,6 +58,8 @@ const STOPS = {
   exit: ({ snapshots }) => assert.equal(snapshots.saveAtExit(), undefined),
 } satisfies Record<string, (subject: Subject) => unknown>;
 
+type Step = { action: string; turns: number; failsIn: number | null };
+
 const readValue = (engine: Engine): unknown => engine.call('GET', 'k');
 
 it('any sequence of commands, at any stage of the running jobs, leaves files that open with the right data', () => {
@@ -101,12 +103,13 @@ it('any sequence of commands, at any stage of the running jobs, leaves files tha
       assert.equal(disk.appendableFileCount, 0);
     },
   );
-  // The first rewrite fails at its last step, and the next one reuses its incremental file.
-  const failedRewrite = [{ action: 'CONFIG SET appendonly yes', turns: 21, failsIn: 21 }];
-  return fc.assert(property, {
-    numRuns: quickOrFull(25, 3_000),
-    examples: [[false, failedRewrite, 'close']],
-  });
+  // The first rewrite fails at one of its last steps, and the next one reuses its incremental file.
+  const examples = [18, 20, 22].map((failsIn): [boolean, Step[], 'close'] => [
+    false,
+    [{ action: 'CONFIG SET appendonly yes', turns: 25, failsIn }],
+    'close',
+  ]);
+  return fc.assert(property, { numRuns: quickOrFull(25, 3_000), examples });
 }, 600_000);
 
 it("a failed export doesn't affect the save status", async () => {
