@@ -275,8 +275,11 @@ export class AppendOnlyFile {
     // The current file has to be completed first, because the manifest keeps listing it until the base is written.
     else if (this.writer.writeError !== undefined) throw new Error('the AOF cannot be written');
     signal?.throwIfAborted();
+    const path = this.directory.pathOf(part.name);
+    // A former owner of the directory may still have a file of this name open, and be about to truncate it.
+    if (this.#manifest === undefined) disk.remove(path).runSync();
     // In the background, an aborted rewrite could create this file after the AOF has been turned off and deleted.
-    const file = disk.openForAppend(this.directory.pathOf(part.name), 0).runSync();
+    const file = disk.openForAppend(path, 0).runSync();
     try {
       yield* yieldOperation(disk.syncDirectory(this.directory.path));
       if (continued !== undefined)
