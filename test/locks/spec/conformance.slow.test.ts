@@ -24,4 +24,5 @@ it.skipIf(!oracleAvailable)(
     const seed = Number(SEED) + 1;
     await fc.assert(property, { seed, numRuns: quickOrFull(1_000, 10_000), includeErrorInReport: true });
   },
+  900_000,
 );

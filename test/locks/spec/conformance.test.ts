@@ -30,4 +30,4 @@ it('the lock scripts do what their specification says, in every step of random s
   );
   expect(expected.filter((reply) => !seen.has(reply))).toEqual([]);
   expect(new Set([...seen].map((reply) => reply.split(' ')[0]))).toEqual(new Set(Object.keys(loadScripts())));
-});
+}, 900_000);

@@ -73,7 +73,9 @@ function walk(scenario: Scenario, random: SeededRandom, options: SearchOptions) 
   let run = start(scenario, options);
   for (let tries = 0; tries < MAX_MOVES && run.violation === undefined; tries++) {
     if (run.setting.tree.size > MAX_CLIENT_STEPS) break;
-    const { label, make } = drawMove(random, movesOf(run, scenario.moves), weights);
+    const moves = movesOf(run, scenario.moves);
+    if (moves.length === 0) break;
+    const { label, make } = drawMove(random, moves, weights);
     const next = new Run(run.setting, run.state);
     make(next);
     const delays = deliver(next, () => random.chance(delayShare));
