@@ -1,7 +1,7 @@
 /** `tidelock locks`: lists the locks that a quorum of servers agrees on, and the schedules of `runOnce`. */
 import { parseLockKey } from '../../locks/redlock/core/key.ts';
 import type { Quorum } from '../../locks/redlock/core/quorum.ts';
-import { holderOf, type LockHolder } from '../../locks/redlock/job/inspect.ts';
+import { type LockHolder, listPossibleHolders } from '../../locks/redlock/job/inspect.ts';
 import { QuorumLocks } from '../../locks/redlock/quorum-locks.ts';
 import { hideSecrets } from '../terminal/output.ts';
 import { describeHolder, escapeControlCharacters, formatTable } from './format.ts';
@@ -57,7 +57,7 @@ async function readFromQuorum(
 function locksIn(contents: readonly ServerContents[], prefix: string, quorum: Quorum): readonly LockRow[] {
   return sortedKeys(contents.map(({ locks }) => locks)).flatMap((key) => {
     const lock = parseLockKey(prefix, key);
-    const holder = holderOf(
+    const [holder] = listPossibleHolders(
       contents.map(({ locks }) => locks.get(key) ?? 'free'),
       quorum,
     );

@@ -49,7 +49,7 @@ export async function inspect(
   name: string,
   options: InspectOptions = {},
 ): Promise<LockHolder | undefined> {
-  const holder = await findHolder(locks, resourceKeysOf(locks, name, options));
+  const [holder] = await findPossibleHolders(locks, resourceKeysOf(locks, name, options));
   if (holder === undefined) return undefined;
   const { label, token, remainingMs, readers } = holder;
   return { label, token, remainingMs, readers };
@@ -64,22 +64,23 @@ export async function forceRelease(
   const { context } = locks;
   const token = checkInteger('token', options.token, 0, MAX_TOKEN);
   const keys = resourceKeysOf(locks, name, options);
-  const holder = await findHolder(locks, keys);
-  if (holder?.token !== token) return false;
-  if (holder.readers > 0)
+  // A failed attempt can have the holder's token. If an instance doesn't reply, either of them may be the holder.
+  const holders = (await findPossibleHolders(locks, keys)).filter((holder) => holder.token === token);
+  if (holders.some(({ readers }) => readers > 0))
     throw new RangeError(
       `${name} is held by readers, and forceRelease can't remove readers: wait for them to finish or expire`,
     );
-  locks.findHeld(holder.value)?.markLost();
-  const { remainingMs, value } = holder;
-  const revokedMs = Math.ceil(Math.min(remainingMs, MAX_DURATION_MS)) + context.restartPolicy.graceMs;
-  const counts = await askQuorum(context, {
-    resource: name,
-    action: 'release',
-    request: releaseRequest({ resources: [keys], value }, 'waiters', 0, revokedMs),
-    parse: countReleased,
+  const releases = holders.map(({ remainingMs, value }) => {
+    locks.findHeld(value)?.markLost();
+    const revokedMs = Math.ceil(Math.min(remainingMs, MAX_DURATION_MS)) + context.restartPolicy.graceMs;
+    return askQuorum(context, {
+      resource: name,
+      action: 'release',
+      request: releaseRequest({ resources: [keys], value }, 'waiters', 0, revokedMs),
+      parse: countReleased,
+    });
   });
-  return counts.includes(1);
+  return (await Promise.all(releases)).flat().includes(1);
 }
 
 /** Extracts and decodes the label from a lock value. */
@@ -99,32 +100,35 @@ function resourceKeysOf({ context }: QuorumLocks, name: string, { slot }: Inspec
   return permitKeysOf(prefix, resource, checkInteger('slot', slot, 0, MAX_PERMITS - 1));
 }
 
-async function findHolder(
+async function findPossibleHolders(
   { context }: QuorumLocks,
   keys: ResourceKeys,
-): Promise<Exclude<HolderReport, 'free'> | undefined> {
+): Promise<readonly Exclude<HolderReport, 'free'>[]> {
   const sightings = await askQuorum(context, {
     resource: keys.resource,
     action: 'inspect',
     request: holderQueryRequest(keys),
     parse: parseHolderReport,
   });
-  return holderOf(sightings, context.quorum);
+  return listPossibleHolders(sightings, context.quorum);
 }
 
-/** Finds the holder that has a quorum, or could have one counting the instances that didn't reply. */
-export function holderOf(
+/** Returns the holders that have a quorum, or could have one with the instances that didn't reply, the likeliest first. */
+export function listPossibleHolders(
   sightings: readonly HolderReport[],
   { instances, votes }: Quorum,
-): Exclude<HolderReport, 'free'> | undefined {
+): readonly Exclude<HolderReport, 'free'>[] {
   const holders = sightings.filter((sighting) => sighting !== 'free');
-  const groups = holders.map((one) =>
-    holders.filter((other) => (one.readers > 0 ? other.readers > 0 : other.value === one.value)),
-  );
-  const [largest = []] = groups.sort((a, b) => b.length - a.length);
-  const [latest] = [...largest].sort((a, b) => b.token - a.token);
-  if (latest === undefined || largest.length + instances - sightings.length < votes) return undefined;
-  return { ...latest, remainingMs: Math.min(...largest.map(({ remainingMs }) => remainingMs)) };
+  return holders
+    .map((one) =>
+      holders.filter((other) => (one.readers > 0 ? other.readers > 0 : other.value === one.value)),
+    )
+    .filter((group, at) => group[0] === holders[at] && group.length + instances - sightings.length >= votes)
+    .sort((a, b) => b.length - a.length)
+    .map((group) => ({
+      ...[...group].sort((a, b) => b.token - a.token)[0]!,
+      remainingMs: Math.min(...group.map(({ remainingMs }) => remainingMs)),
+    }));
 }
 
 function parseHolderReport(answer: unknown): HolderReport | undefined {

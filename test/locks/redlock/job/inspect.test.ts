@@ -1,7 +1,12 @@
 import { hostname } from 'node:os';
 import { describe, expect, it } from 'vitest';
 import { type Lock, LockLost } from '../../../../src/redlock.ts';
-import { advanceTime, advanceUntilSettled, serviceFixture } from '../../../support/redlock/quorum.ts';
+import {
+  advanceTime,
+  advanceUntilSettled,
+  type Node,
+  serviceFixture,
+} from '../../../support/redlock/quorum.ts';
 
 describe.each([1, 3])('on %i servers', (count) => {
   it('inspect reports the host and pid, the token and the time left', async () => {
@@ -49,6 +54,27 @@ describe.each([1, 3])('on %i servers', (count) => {
     await advanceTime(trueClock, 2_000, 100);
     expect([lock.error, next.isHeld]).toEqual([expect.any(LockLost), true]);
   });
+});
+
+it("forceRelease removes the holder even if a failed attempt has the same token, and a server doesn't reply", async () => {
+  const { trueClock, nodes, pod } = serviceFixture(3);
+  await (await pod().acquire('job')).release();
+  const [first, second, third] = nodes as [Node, Node, Node];
+  const cut = (...lost: readonly Node[]) => {
+    for (const node of nodes)
+      node.linkBehaviour = () => (lost.includes(node) ? { fault: 'request-lost' } : {});
+  };
+  cut(second, third);
+  void pod()
+    .tryAcquire('job')
+    .catch(() => {});
+  await advanceTime(trueClock, 10);
+  cut();
+  const { token } = (await advanceUntilSettled(trueClock, pod().acquire('job'))).value as Lock;
+  expect(first.holder('job')).not.toBe(second.holder('job'));
+  cut(third);
+  const { value } = await advanceUntilSettled(trueClock, pod().forceRelease('job', { token }));
+  expect([value, second.holder('job')]).toEqual([true, null]);
 });
 
 it('forceRelease rejects without a token', async () => {
