@@ -33,6 +33,7 @@ export interface ValueContext {
 /** Estimated heap sizes. They only decide how soon the heap is measured again. */
 const VALUE_HEAP_BYTES = 200;
 const ELEMENT_HEAP_BYTES = 48;
+const POINTER_BYTES = 8;
 
 export function valueFromRdb(rdb: Exclude<RdbValue, ByteString>, context: ValueContext): ValueResult {
   context.reserveHeap?.(VALUE_HEAP_BYTES + ELEMENT_HEAP_BYTES * countElements(rdb));
@@ -65,9 +66,14 @@ export function addPart(value: Value, part: RdbCollection, context: ValueContext
   const { config } = context;
   context.reserveHeap?.(ELEMENT_HEAP_BYTES * countElements(part));
   switch (part.kind) {
-    case 'list':
-      for (const element of part.elements) (value as ListValue).push('right', element);
+    case 'list': {
+      const { items } = value as ListValue;
+      // A full list moves into a buffer of twice the size.
+      if (items.length + part.elements.length > items.capacity)
+        context.reserveHeap?.(2 * POINTER_BYTES * items.capacity);
+      for (const element of part.elements) items.pushBack(element);
       return undefined;
+    }
     case 'set':
       return part.members.every((member) => (value as SetValue).add(member, config))
         ? undefined
