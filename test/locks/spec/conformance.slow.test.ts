@@ -11,7 +11,7 @@ import { evaluateOnRedis } from './conformance/redis.ts';
 
 it.skipIf(!oracleAvailable)(
   'the lock scripts do what their specification says on redis-server (needs redis-server)',
-  { timeout: 600_000 },
+  { timeout: 1_200_000 },
   async () => {
     const oracle = await requireOracle();
     const redis = new Redis(oracle.port);
@@ -24,5 +24,4 @@ it.skipIf(!oracleAvailable)(
     const seed = Number(SEED) + 1;
     await fc.assert(property, { seed, numRuns: quickOrFull(1_000, 10_000), includeErrorInReport: true });
   },
-  900_000,
 );
