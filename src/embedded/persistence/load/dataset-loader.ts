@@ -11,7 +11,7 @@ import type { StreamPosition } from '../../core/port/replication.ts';
 import { Database } from '../../keyspace/database.ts';
 import type { DatabaseHost, KeysToAdd } from '../../keyspace/database-host.ts';
 import { type AccessStampContext, encodeAccessStamp } from '../../keyspace/usage/idle-and-frequency.ts';
-import type { Value } from '../../keyspace/value/value.ts';
+import { elementCount, type ObjectValue, type Value } from '../../keyspace/value/value.ts';
 import type { KeyMetadata, RdbVisitor } from '../../rdb/file/file-parser.ts';
 import { writeLibraries } from '../../rdb/file/function-payload.ts';
 import type { RdbCollection, RdbValue } from '../../rdb/value/rdb-value.ts';
@@ -38,6 +38,8 @@ export interface LoadReport {
 const BATCH_SIZE = 256;
 /** The estimated heap size of a key with a short string. */
 const KEY_HEAP_BYTES = 150;
+/** V8 enlarges a full array by half. A hash table has one of keys, and usually one of values. Lists reserve their own. */
+const GROWTH_BYTES_PER_ENTRY = { database: 8, hash: 8, zset: 8, set: 4, list: 0 };
 
 export class DatasetLoader implements RdbVisitor {
   readonly reserveHeap: (bytes: number) => void;
@@ -170,7 +172,11 @@ export class DatasetLoader implements RdbVisitor {
       if (result === 'empty') return;
       if ('problem' in result) problem = result.problem;
       else this.#addKey(key, (collection.value = result.value), metadata);
-    } else problem = addPart(value, part as RdbCollection, this.#valueContext);
+    } else {
+      const { kind } = part as RdbCollection;
+      this.#budget.growthBytes = GROWTH_BYTES_PER_ENTRY[kind] * elementCount(value as ObjectValue);
+      problem = addPart(value, part as RdbCollection, this.#valueContext);
+    }
     if (problem !== undefined)
       throw new UnloadableContentError(
         this.#budget.isExhausted ? DOES_NOT_FIT : `${problem}, at the key ${JSON.stringify(key)}`,
@@ -250,6 +256,7 @@ export class DatasetLoader implements RdbVisitor {
     const batch = this.#batch;
     if (batch.size === 0) return;
     this.#batch = new KeyBatch();
+    this.#budget.growthBytes = GROWTH_BYTES_PER_ENTRY.database * this.#database.size;
     const count = this.#database.addMany(batch);
     if (count === batch.size) return;
     const twice = JSON.stringify(batch.keys[count]);

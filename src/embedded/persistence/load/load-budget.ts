@@ -29,21 +29,25 @@ const MAX_LIVE_FRACTION = 0.8;
 const MAX_USED_FRACTION = 0.88;
 const MAX_PAGE_FRACTION = 0.96;
 
-const LOADING_GAUGE: MemoryGauge = {
-  freeHeapBytes(neededBytes) {
-    const { roomBytes } = measureHeap();
-    if (roomBytes > neededBytes) return roomBytes;
-    collectGarbage();
-    const collected = measureHeap();
-    return collected.usedFraction > MAX_LIVE_FRACTION ? 0 : collected.roomBytes;
-  },
-  freeMachineBytes: () => memoryLimitBytes() - process.memoryUsage.rss(),
-};
+function createLoadingGauge(budget: Pick<LoadBudget, 'growthBytes'>): MemoryGauge {
+  return {
+    freeHeapBytes(neededBytes) {
+      const { roomBytes } = measureHeap(budget.growthBytes);
+      if (roomBytes > neededBytes) return roomBytes;
+      collectGarbage();
+      const collected = measureHeap(budget.growthBytes);
+      return collected.usedFraction > MAX_LIVE_FRACTION ? 0 : collected.roomBytes;
+    },
+    freeMachineBytes: () => memoryLimitBytes() - process.memoryUsage.rss(),
+  };
+}
 
 export class LoadBudget {
+  /** How much to keep free, because V8 may enlarge the arrays that are being filled at any element. */
+  growthBytes = 0;
   /** Applies the limit for writes, while the old data is still there. */
   readonly #budgetBesideOldData = new MemoryBudget(undefined, MAX_UNCHECKED_BYTES);
-  readonly #budget = new MemoryBudget(LOADING_GAUGE, MAX_UNCHECKED_BYTES);
+  readonly #budget = new MemoryBudget(createLoadingGauge(this), MAX_UNCHECKED_BYTES);
   #dropOldData: (() => void) | undefined;
 
   /** @param dropOldData frees the dataset that the load replaces. It is called if both exceed the limit for writes. */
@@ -85,8 +89,8 @@ export class LoadBudget {
   }
 }
 
-function measureHeap(): { readonly usedFraction: number; readonly roomBytes: number } {
-  let [pages, used] = [0, 0];
+function measureHeap(growthBytes: number): { readonly usedFraction: number; readonly roomBytes: number } {
+  let [pages, used] = [growthBytes, 0];
   for (const space of heapSpaces()) {
     pages += YOUNG_SPACES.has(space.name) ? space.used : space.size;
     used += space.used;
