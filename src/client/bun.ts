@@ -66,6 +66,8 @@ class LockConnection {
   userCount = 0;
   readonly lossListeners: (() => void)[] = [];
   readonly #client: BunClient;
+  /** Bun can leave a command unanswered for ever when its client is closed, and a release would then not be retried. */
+  readonly #rejectUnanswered = new Set<(error: Error) => void>();
   #openCount = 0;
   #opening: Promise<Duplicate> | undefined;
   #current: Duplicate | undefined;
@@ -80,9 +82,13 @@ class LockConnection {
       connectionWatchOf(this.#client).lastError = new Error(CONNECTION_LOST);
     }
     const duplicate = await this.#open();
-    const reply = await bunSenderOf(duplicate)(command);
     if (duplicate !== this.#current) throw new Error(CONNECTION_LOST);
-    return reply;
+    return new Promise((resolve, reject) => {
+      this.#rejectUnanswered.add(reject);
+      bunSenderOf(duplicate)(command)
+        .then(resolve, reject)
+        .finally(() => this.#rejectUnanswered.delete(reject));
+    });
   }
 
   discard(): void {
@@ -90,6 +96,8 @@ class LockConnection {
     if (duplicate === undefined) return;
     this.#current = this.#opening = undefined;
     for (const listener of this.lossListeners) listener();
+    for (const reject of this.#rejectUnanswered) reject(new Error(CONNECTION_LOST));
+    this.#rejectUnanswered.clear();
     duplicate.close();
   }
 
