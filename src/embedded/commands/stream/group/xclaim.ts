@@ -82,14 +82,20 @@ export const xclaim = command(
     const claim: ClaimRequest = { ...found, minIdleMs, consumerName: argv[3], deliveredAtMs, options };
     const consumer = resolveClaimingConsumer(ctx, claim, claim.consumerName);
     const before = ctx.dirty;
+    // An entry that XNACK has left without a consumer may be propagated as XACK, which carries no last ID.
+    const hasReleased = moved && ids.some((id) => isReleased(found.group.pending.get(id)));
     const claimed = claimAll(ctx, { ...claim, consumer }, ids);
-    if (moved && ctx.dirty === before) {
+    if (hasReleased || (moved && ctx.dirty === before)) {
       propagateLastId(ctx, found);
       ctx.dirty++;
     }
     return claimed;
   },
 );
+
+function isReleased(nack: Nack | undefined): boolean {
+  return nack !== undefined && nack.consumer === undefined;
+}
 
 /** Parses IDs up to the first argument that is not an ID. */
 function parseIds(argv: Argv): readonly StreamId[] {
