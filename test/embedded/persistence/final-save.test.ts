@@ -14,6 +14,7 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { Engine } from '../../../src/embedded/engine/engine.ts';
 import type { PersistenceManager } from '../../../src/embedded/persistence/persistence-manager.ts';
 import { EngineConnection } from '../../support/commands/differential.ts';
+import { IS_WINDOWS } from '../../support/platform.ts';
 import { info, readSnapshot } from './aof/simulated-engine.ts';
 
 let dir = '';
@@ -37,10 +38,11 @@ async function readValue(): Promise<unknown> {
 }
 
 describe.each(Object.entries(STOPS))('%s', (_way, stop) => {
-  it.each([
+  it.each<readonly [string, boolean, () => void]>([
     ['the snapshot was deleted', false, remove('dump.rdb')],
     ['the snapshot was truncated', false, () => truncateSync(join(dir, 'dump.rdb'), 150)],
-    ["the AOF's directory was deleted", true, remove('appendonlydir')],
+    // Windows can't delete a directory while a file in it is open.
+    ...(IS_WINDOWS ? [] : [["the AOF's directory was deleted", true, remove('appendonlydir')] as const]),
     ["the AOF's manifest was deleted", true, remove('appendonlydir/appendonly.aof.manifest')],
     ["the AOF's base file was deleted", true, remove('appendonlydir/appendonly.aof.1.base.rdb')],
   ])('saves unchanged data again if %s', async (_title, appendonly, damage) => {

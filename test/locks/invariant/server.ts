@@ -57,7 +57,9 @@ function checkLocks(step: ServerStep, before: View, after: View): string | undef
   const requests = decodeRequests(step.script, step.args);
   for (const lock of before.locks.filter(({ token }) => token !== 0)) {
     const kept = after.locks.find(({ key, value }) => key === lock.key && value === lock.value);
-    if (kept !== undefined && kept.untilMs < lock.untilMs) return 'shortens a lock';
+    // Older data can still have the holder in the queue, so its release may hand the lock over to the same value.
+    const isHandedOver = kept?.token !== lock.token && ['release', 'unlock'].includes(step.script);
+    if (kept !== undefined && !isHandedOver && kept.untilMs < lock.untilMs) return 'shortens a lock';
     const confirmedKey = step.keys[step.keys.indexOf(lock.key) + 3];
     const confirmed = Number(step.before.find(({ key }) => key === confirmedKey)?.words[0] ?? 0);
     const mayRemove = requests.some(({ value, replaced, ttlMs, token, args }) => {
@@ -65,7 +67,7 @@ function checkLocks(step: ServerStep, before: View, after: View): string | undef
       const insists = Number(args[6]) === before.untilMs && lock.token !== confirmed;
       return before.untilMs !== undefined && (token > (lock.token ?? 0) || insists);
     });
-    if (kept === undefined && !mayRemove) return "removes another holder's lock";
+    if ((kept === undefined || isHandedOver) && !mayRemove) return "removes another holder's lock";
   }
   return undefined;
 }

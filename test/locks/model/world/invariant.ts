@@ -45,7 +45,10 @@ export function checkScriptCall(
   );
   const isReclaim = name === 'extend' && graceEndsAtMs > clockOf(setting, after, state.nowMs);
   const isHolder = hold !== undefined && call.args.includes(plainValueOf(hold)) && !isUnprotected(run, hold);
-  if (isReclaim && isHolder && waits && reply.startsWith('lost'))
+  // A lock of the `redlock` package has no token to compare, so a reclaim never replaces it.
+  const isRedlockKey = ({ key, words }: Entry) =>
+    call.keys.includes(key) && /^\d+$/.test(key) && !words[0]?.includes('|');
+  if (isReclaim && isHolder && waits && reply.startsWith('lost') && !after.data.entries.some(isRedlockKey))
     run.violates({
       property: 'a server protects the locks that it has lost',
       text: `i${index + 1} doesn't let c${client + 1} reclaim its lock.`,
