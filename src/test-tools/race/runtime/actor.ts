@@ -167,6 +167,8 @@ export class Actor {
   /** The virtual times at which the actor started and at which its function returned. */
   startedAtMs = 0;
   endedAtMs = 0;
+  /** How far the actor's clocks are ahead, because its sleeps were shortened (see latency.ts). */
+  skippedMs = 0;
   hasCrashed = false;
   isSubscribed = false;
   /**

@@ -59,12 +59,17 @@ export class VirtualClock {
     this.#isFrozen = isFrozen;
   }
 
+  /** The time on the server. */
   get nowMs(): number {
-    return this.#startMs + this.monotonicMs;
+    return this.#startMs + (this.#isFrozen ? 0 : this.elapsedMs);
   }
 
-  get monotonicMs(): number {
-    return this.#isFrozen ? 0 : this.elapsedMs;
+  nowMsFor(actor: Actor): number {
+    return this.#startMs + this.monotonicMsFor(actor);
+  }
+
+  monotonicMsFor({ skippedMs }: Actor): number {
+    return this.#isFrozen ? 0 : this.elapsedMs + skippedMs;
   }
 
   setTimer(owner: Actor, callback: () => void, delayMs: number): VirtualTimer {

@@ -29,9 +29,9 @@ const MIN_RANDOM_POOL_BYTES = 128;
 /** Creates a World with the schedule's virtual clock and the random numbers of whichever actor is running. */
 export function createWorld(stage: RaceRuntime): World {
   const world: World = {
-    nowMs: () => stage.clock.nowMs,
-    nowMicros: () => stage.clock.nowMs * 1000,
-    monotonicMs: () => stage.clock.elapsedMs,
+    nowMs: () => stage.clock.nowMsFor(stage.context.actor),
+    nowMicros: () => world.nowMs() * 1000,
+    monotonicMs: () => stage.clock.elapsedMs + stage.context.actor.skippedMs,
     random: () => {
       stage.hasUsedRandom = true;
       return stage.context.actor.random.random();
@@ -87,7 +87,8 @@ export function patchTime(stage: RaceRuntime, world: World, patches: Patches): v
     setImmediate: realSetImmediate,
     clearImmediate: (immediate?: NodeJS.Immediate) => immediate?.[Symbol.dispose]?.(),
   };
-  const bigint = (): bigint => BigInt(Math.round(stage.clock.monotonicMs * NS_PER_MS));
+  const monotonicMs = (): number => stage.clock.monotonicMsFor(stage.context.actor);
+  const bigint = (): bigint => BigInt(Math.round(monotonicMs() * NS_PER_MS));
   const hrtime = ([seconds, nanos]: readonly [number, number] = [0, 0]): [number, number] => {
     const elapsed = bigint() - BigInt(seconds) * NS_PER_S - BigInt(nanos);
     return [Number(elapsed / NS_PER_S), Number(elapsed % NS_PER_S)];
@@ -103,7 +104,7 @@ export function patchTime(stage: RaceRuntime, world: World, patches: Patches): v
   });
   patches.assign(timers, own);
   patches.assign(timersPromises, { setTimeout: promises.setTimeout, setInterval: promises.setInterval });
-  patches.assign(performance, { now: () => stage.clock.monotonicMs });
+  patches.assign(performance, { now: monotonicMs });
   patches.assign(process, { hrtime: Object.assign(hrtime, { bigint }), nextTick });
   patches.assign(AbortSignal, { timeout: Signal.timeout });
 }

@@ -54,7 +54,7 @@ export class Execution {
   readonly actors: readonly Actor[];
   readonly moves: Move[] = [];
   readonly events: TraceEvent[] = [];
-  /** The times at which the clock has stood. */
+  /** The times at which any caller's clock has stood. The last one is the server's. */
   readonly clockTimesMs: number[];
   /** The indexes of the moves after which a caller had an operation waiting that another one then overtook. */
   readonly overtakenMoveIndexes = new Set<number>();
@@ -391,7 +391,8 @@ export class Execution {
     this.events.push({ kind: 'wait', ms });
     if (isOnlyForSleepers) this.#latency.shortenSleeps(ms);
     await this.#sandbox.advanceTime(this.nowMs + (isOnlyForSleepers ? 0 : ms));
-    this.clockTimesMs.push(this.nowMs);
+    const ahead = this.actors.flatMap(({ skippedMs }) => (skippedMs > 0 ? this.nowMs + skippedMs : []));
+    this.clockTimesMs.push(...ahead, this.nowMs);
   }
 
   async #crashCaller(caller: number): Promise<void> {

@@ -1,9 +1,10 @@
 /**
  * Wakes sleeping callers while the operations of others are ready, as if those operations were slow.
  *
- * No timeout may fire, no key expire and no deadline pass just because of such latency. So in a search it takes no
- * time: the sleeps get shorter, and the clock stands still. That can lead to impossible schedules, such as one in which
- * a key outlives a sleep as long as its TTL. So a failure only counts if it also occurs when the time really passes.
+ * No timeout may fire, no key expire and no deadline pass just because of such latency. So in a search, the time only
+ * passes for the sleepers, and stands still for the server and the other callers. That can lead to impossible schedules,
+ * such as one in which a key outlives a sleep as long as its TTL. So a failure only counts if it also occurs when the
+ * time passes for everybody.
  */
 import type { Actor, Step } from '../runtime/actor.ts';
 import type { VirtualTimer } from '../runtime/clock.ts';
@@ -51,7 +52,10 @@ export class Latency {
   }
 
   shortenSleeps(ms: number): void {
-    for (const { timer } of this.#sleepersBeforeMove) timer.dueAtMs -= ms;
+    for (const { actor, timer } of this.#sleepersBeforeMove) {
+      timer.dueAtMs -= ms;
+      actor.skippedMs += ms;
+    }
   }
 
   /** @param step the latest step of the run */
