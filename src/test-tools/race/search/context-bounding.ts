@@ -12,10 +12,8 @@
  *   inferred.
  * - A caller is not preempted around steps that no other caller conflicts with.
  * - Callers that are the same function start in order, except in serial schedules.
- *
- * It is long because the reductions and the default check all work on that one graph.
  */
-import { type SerialMatch, SerialOutcomes } from '../check/serial-outcomes.ts';
+import { SerialOutcomes } from '../check/serial-outcomes.ts';
 import type { Footprint } from '../runtime/actor.ts';
 import type { Execution } from '../schedule/execution.ts';
 import {
@@ -28,18 +26,13 @@ import {
   pickDefaultMove,
 } from '../schedule/move.ts';
 import { writesTo } from '../schedule/polling.ts';
+import { DefaultCheck } from './default-check.ts';
 import { breaksSerialExecution, findLastCaller, preemptionCost, type SchedulingPoint } from './preemption.ts';
-import { hasInstantLatency, type Run, type Runner, type RunScope, type Strategy } from './runner.ts';
+import type { Run, Runner, RunScope, Strategy } from './runner.ts';
 import { HistoryInterner, StateKey } from './state-key.ts';
-import { WaitingTimeCheck } from './waiting-time.ts';
 
 /** With more callers than this, even the serial schedules skip permutations of identical callers. */
 const MAX_PERMUTED_CALLERS = 4;
-/** The limits on serial schedules that may run to explain one outcome. Between them, the budget decides. */
-const MIN_SERIAL_RUNS = 30;
-const MAX_SERIAL_RUNS = 2_000;
-/** The fraction of the budget after which a race is reported although serial schedules remain. */
-const SERIAL_BUDGET_FRACTION = 0.7;
 const UNLIMITED = Number.POSITIVE_INFINITY;
 
 interface State extends SchedulingPoint {
@@ -99,6 +92,7 @@ export class DivergenceError extends Error {
 
 export class ContextBoundedSearch {
   readonly serialOutcomes: SerialOutcomes;
+  readonly defaultCheck: DefaultCheck;
   /** The number of schedules with a preemption that have run. */
   interleavingCount = 0;
   readonly #runner: Runner;
@@ -117,13 +111,10 @@ export class ContextBoundedSearch {
   #hasSeenConcurrentOperations = false;
   /** Serial runs in which calls overlapped a timer, or jobs each other. They are checked once all other serial outcomes are known. */
   readonly #overlappingRuns: Run[] = [];
-  readonly #waitingTime: WaitingTimeCheck;
-  #serialSearch: ContextBoundedSearch | undefined;
 
   constructor(runner: Runner, scope: RunScope, options: SearchOptions) {
     this.#runner = runner;
     this.#scope = scope;
-    this.#waitingTime = new WaitingTimeCheck(runner, scope);
     this.#options = {
       ...options,
       usesPartialOrderReduction: options.usesPartialOrderReduction && scope.memoryModel !== 'shared',
@@ -142,6 +133,13 @@ export class ContextBoundedSearch {
         groups.map((group) => scope.callers.filter((caller) => groupOf(caller) === group)),
         runner.scenario.isCacheKey,
       );
+    this.defaultCheck = new DefaultCheck(runner, scope, {
+      serialOutcomes: this.serialOutcomes,
+      createSerialSearch: () => this.#createSerialSearch(),
+      mayLackSerialOutcomes: () =>
+        this.#hasSeenConcurrentOperations ||
+        (this.#options.usesPartialOrderReduction && runner.sharesMemory && scope.callers.length > 2),
+    });
   }
 
   /**
@@ -195,75 +193,10 @@ export class ContextBoundedSearch {
       if (queue.length === 0) this.#requeueDeferredBranches();
     }
     for (const run of this.#overlappingRuns.splice(0)) {
-      const checked = await this.check(run);
+      const checked = await this.defaultCheck.check(run);
       if (checked.problem !== undefined) return checked;
     }
     return undefined;
-  }
-
-  /** Applies the default check to a run with the callers of this search. With latency, the milder verdict counts. */
-  async check(run: Run): Promise<Run> {
-    const runner = this.#runner;
-    let verdict = await this.#judge(run);
-    if (verdict !== undefined && hasInstantLatency(verdict.run)) {
-      const real = await runner.repeatWithRealLatency(run);
-      const second = real.problem === undefined ? await this.#judge(real) : { run: real };
-      if (second === undefined || (second.match !== undefined && verdict.match === undefined))
-        verdict = second;
-    }
-    if (verdict?.match === undefined) return verdict?.run ?? run;
-    runner.toleratedRun = { run: verdict.run, match: verdict.match, serialOutcomes: this.serialOutcomes };
-    return run;
-  }
-
-  /**
-   * Returns nothing if a run is serializable, a match if that is only a guess, and otherwise a failed run.
-   *
-   * The schedules without a preemption aren't all the serial ones: a caller's own operations may run in another order,
-   * and the reductions may have merged states whose variables differ. So the others are run on demand, until one of
-   * them explains the outcome.
-   */
-  async #judge(run: Run): Promise<{ readonly run: Run; readonly match?: SerialMatch } | undefined> {
-    const { outcome, moves } = run;
-    const { serialOutcomes } = this;
-    if (outcome === undefined) return undefined;
-    const { budget, sharesMemory, toleratedRun } = this.#runner;
-    // One guess is enough to make the search incomplete, so don't spend runs on replacing a second one.
-    const isSettled = (match?: SerialMatch) =>
-      match?.differences.length === 0 &&
-      (match.toleratedDifferences.length === 0 || toleratedRun !== undefined);
-    let match = serialOutcomes.match(outcome);
-    if (isSettled(match)) return undefined;
-    let timeless = await this.#waitingTime.compare(outcome, serialOutcomes);
-    if (isSettled(timeless?.match)) return undefined;
-    const serialCount = serialOutcomes.outcomes.length;
-    const reorderings = moves.filter(
-      (move) => move.kind === 'step' && (move.isReplyLate || move.operationIndex > 0),
-    ).length;
-    const mayHaveMerged =
-      this.#options.usesPartialOrderReduction && sharesMemory && this.#scope.callers.length > 2;
-    const goal = this.#hasSeenConcurrentOperations || mayHaveMerged ? UNLIMITED : reorderings;
-    const search = (this.#serialSearch ??= this.#createSerialSearch());
-    const isUnfinished = () => goal > 0 && search.preemptionBound < goal;
-    for (let runs = 0; runs < MAX_SERIAL_RUNS && isUnfinished(); runs++) {
-      if (
-        runs >= MIN_SERIAL_RUNS &&
-        search.preemptionBound >= reorderings &&
-        budget.isExhausted(SERIAL_BUDGET_FRACTION)
-      )
-        break;
-      const failure = await search.explore(goal, UNLIMITED, 1);
-      if (failure !== undefined) return { run: failure };
-      match = serialOutcomes.match(outcome);
-      if (isSettled(match)) return undefined;
-    }
-    if (serialOutcomes.outcomes.length > serialCount)
-      timeless = await this.#waitingTime.compare(outcome, serialOutcomes);
-    if (timeless?.match?.differences.length === 0) ({ match } = timeless);
-    if (isSettled(match)) return undefined;
-    if (match?.differences.length === 0) return { run, match };
-    const compared = timeless ?? { outcome, serialOutcomes };
-    return { run: { ...run, problem: { kind: 'not serializable', ...compared, isProven: !isUnfinished() } } };
   }
 
   #createSerialSearch(): ContextBoundedSearch {
@@ -422,7 +355,7 @@ export class ContextBoundedSearch {
     else if (run.outcome !== undefined) this.serialOutcomes.add(run.outcome);
     const overlaps = run.outcome?.startedDuringPendingTimer || run.outcome?.hasOverlappingJobs;
     if (walk.isSerial && overlaps && !this.#options.serialOutcomesToExtend) this.#overlappingRuns.push(run);
-    return walk.isSerial || this.#options.serialOutcomesToExtend !== undefined ? run : this.check(run);
+    return walk.isSerial || this.#options.serialOutcomesToExtend ? run : this.defaultCheck.check(run);
   }
 
   #createPrefixStrategy(prefix: readonly Branch[]): Strategy & { hasDiverged: boolean; isSerial: boolean } {

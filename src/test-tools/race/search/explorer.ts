@@ -377,7 +377,7 @@ export class Explorer {
   async #checkRun(run: Run): Promise<Run> {
     if (run.outcome === undefined) return run;
     const search = this.#getOrCreateSearch(run.scope);
-    return (await search.explore(0, UNLIMITED)) ?? search.check(run);
+    return (await search.explore(0, UNLIMITED)) ?? search.defaultCheck.check(run);
   }
 
   readonly #runAndCheckPlan = async (scope: RunScope, plan: readonly Move[]): Promise<Run> =>
