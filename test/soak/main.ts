@@ -1,7 +1,8 @@
 /**
- * The entry point for all long-running tests, each of which prints its seed: `npm run fuzz -- lua --seconds 60`, and
- * likewise `npm run soak` and `npm run lab`. Without a name, it lists the available ones.
+ * The entry point for all long-running tests: `npm run fuzz -- lua --seconds 60`, and likewise `npm run soak` and
+ * `npm run lab`. Without a name, it lists the available ones. Unless SEED is set, each run draws a new seed.
  */
+import { randomInt } from 'node:crypto';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 
 const RUNS: Readonly<Record<string, Readonly<Record<string, readonly [file: string, what: string]>>>> = {
@@ -80,6 +81,8 @@ if (found === undefined) {
     console.error(`npm run ${kind} -- ${each.padEnd(15)} ${what}`);
   process.exit(2);
 }
+process.env.SEED ||= String(randomInt(2 ** 30));
+if (!rest.includes('--seed')) console.log(`SEED=${process.env.SEED}`);
 const url = new URL(found[0], import.meta.url);
 // Each script reads its own arguments, and some only run if they are the main module.
 process.argv.splice(1, process.argv.length, fileURLToPath(url), ...rest);

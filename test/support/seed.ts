@@ -1,11 +1,7 @@
 /**
- * The random seed for tests and fuzzers. It comes from SEED, which CI derives from the source tree, so that the same
- * code is always tested the same way. Without SEED, it comes from the clock. Code that uses the seed must print it.
+ * The random seed for tests and fuzzers. It is fixed, so that every run of a suite tests the same cases, unless you set
+ * SEED. The soak sets it to a new number (test/soak/main.ts).
  */
-const seedFromEnvironment = process.env.SEED;
 
 /** A string, so that it can be the default of a command-line option. */
-export const SEED = seedFromEnvironment ?? String(Date.now() % 2 ** 31);
-
-/** Whether the seed was set explicitly. */
-export const isSeedGiven = seedFromEnvironment !== undefined;
+export const SEED = process.env.SEED || '20261229';

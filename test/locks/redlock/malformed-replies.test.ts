@@ -9,8 +9,6 @@ import { Lock } from '../../../src/locks/redlock/lock.ts';
 import { quickOrFull } from '../../support/effort.ts';
 import { advanceUntilSettled, flushPending, quorumFixture } from '../../support/redlock/quorum.ts';
 
-/** A fixed seed, so that every run is the same. */
-const SEED = 20_260_102;
 const unhandled: unknown[] = [];
 const recordUnhandled = (reason: unknown) => void unhandled.push(reason);
 
@@ -60,7 +58,7 @@ describe('with an instance that replies with arbitrary values', () => {
         expect(release).toMatchObject({ verdicts: [{}, {}, {}] });
         await flushPending();
       }),
-      { seed: SEED, numRuns: quickOrFull(15, 200) },
+      { numRuns: quickOrFull(15, 200) },
     );
     expect(unhandled).toEqual([]);
   });
@@ -78,7 +76,7 @@ describe('with an instance that replies with arbitrary values', () => {
           /^could not acquire the lock on a \(node-1: |is taken by another client/,
         );
       }),
-      { seed: SEED, numRuns: 75 },
+      { numRuns: 75 },
     );
     expect(unhandled).toEqual([]);
   });

@@ -1,10 +1,10 @@
 /** Compares our libm functions with the real ones, called through lua5.1. */
 import { spawnSync } from 'node:child_process';
-import { randomInt } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
 import { ManualWorld } from '../../../src/base/world.ts';
 import { mathLibrary } from '../../../src/vm/stdlib/math.ts';
 import { Random } from '../../../src/vm/stdlib/random.ts';
+import { SEED } from '../../support/seed.ts';
 
 const library = mathLibrary(new Random());
 
@@ -74,7 +74,6 @@ function differences(calls: readonly Call[]): readonly string[] {
   return [...new Set(found)];
 }
 
-const SEED = randomInt(2 ** 31);
 const CALLS = 20_000;
 
 /** Returns a generator of realistic numbers within ±size: full precision, thousandths, halves and integers. */
@@ -115,7 +114,7 @@ describe.skipIf(!hasOracle())(
       ['sqrt', 0, amount],
       ['fmod', 0, (within) => [within(1000), within(10)]],
     ])(`%s differs in at most %i of ${CALLS} random calls`, (name, max, draw) => {
-      const within = numberGenerator(new ManualWorld({ seed: SEED }));
+      const within = numberGenerator(new ManualWorld({ seed: Number(SEED) }));
       const found = differences(Array.from({ length: CALLS }, (): Call => [name, ...draw(within)]));
       expect(found.length, found.slice(0, 5).join('\n')).toBeLessThanOrEqual(max);
     });
