@@ -243,7 +243,6 @@ describe('lock.signal after a pause beyond the deadline, before any timer has ru
     ['aborted is true', ({ aborted }) => expect(aborted).toBe(true)],
     ['reason is a LockLost', ({ reason }) => expect(reason).toBeInstanceOf(LockLost)],
     ['throwIfAborted throws', (signal) => expect(() => signal.throwIfAborted()).toThrow(LockLost)],
-    ['a derived signal is aborted', (signal) => expect(AbortSignal.any([signal]).aborted).toBe(true)],
   ])('%s', async (_, check) => {
     const { trueClock, client } = quorumFixture(1);
     const world = new DriftingWorld(trueClock);
@@ -251,5 +250,27 @@ describe('lock.signal after a pause beyond the deadline, before any timer has ru
     expect([signal.aborted, signal instanceof AbortSignal]).toEqual([false, true]);
     world.step(1_000);
     check(signal);
+  });
+
+  it('a signal that is then derived from lock.signal is aborted', async () => {
+    const { trueClock, client } = quorumFixture(1);
+    const world = new DriftingWorld(trueClock);
+    const lock = await client({ world }).acquire('a', { ttlMs: 1_000 });
+    expect(lock.signal.aborted).toBe(false);
+    world.step(1_000);
+    expect(AbortSignal.any([lock.signal]).reason).toBeInstanceOf(LockLost);
+  });
+
+  it.each<[string, (lock: Lock, trueClock: ManualWorld) => unknown]>([
+    ['the lock is checked', (lock) => lock.isHeld],
+    ['its timer runs', (_, trueClock) => trueClock.advance(1_000)],
+  ])('a signal that was derived earlier aborts once %s', async (_, notice) => {
+    const { trueClock, client } = quorumFixture(1);
+    const world = new DriftingWorld(trueClock);
+    const lock = await client({ world }).acquire('a', { ttlMs: 60_000 });
+    const derived = AbortSignal.any([lock.signal]);
+    world.step(60_000);
+    notice(lock, trueClock);
+    expect(derived.reason).toBeInstanceOf(LockLost);
   });
 });

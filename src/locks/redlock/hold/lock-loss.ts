@@ -44,7 +44,8 @@ export class LossRecord {
  * signal is aborted immediately.
  *
  * After a pause, the holder's code can run before the timer that aborts the signal. So reading the signal's state calls
- * `checkDeadline` first.
+ * `checkDeadline` first. Recent versions of `AbortSignal.any` bypass these getters, and Node has no supported hook for
+ * that, so a derived signal may only abort with the timer. The manual says so.
  */
 export function createLossController(
   lossRecord: LossRecord | undefined,
