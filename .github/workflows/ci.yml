@@ -21,40 +21,19 @@ jobs:
     timeout-minutes: 45
     # Debian 12 ships redis-server 7.0.15, which the differential tests compare with.
     container:
-      image: node:20-bookworm
+      image: node:24-bookworm
       # Reaps the child processes that tests kill.
       options: --init
     steps:
       - uses: actions/checkout@v6
-      # .ci/run derives its random seed from the git tree.
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - uses: mamba-org/setup-micromamba@v2
         with:
           init-shell: none
-      # This includes the comparison with Redis 8.8. A missing server or a skipped test fails it.
+      # This includes Node 20, and the comparison with Redis 8.8. A missing server or a skipped test fails it.
       - run: .ci/run
 
-  newer-node:
-    name: npm test with all servers (Node ${{ matrix.node }})
-    runs-on: ubuntu-latest
-    timeout-minutes: 30
-    strategy:
-      fail-fast: false
-      matrix:
-        node: [22, 24]
-    container:
-      image: node:${{ matrix.node }}-bookworm
-      options: --init
-    steps:
-      - uses: actions/checkout@v6
-      - uses: mamba-org/setup-micromamba@v2
-        with:
-          init-shell: none
-      - run: .ci/install && npm ci
-      - run: source .ci/environment && npm test
-        shell: bash
-
-  # These systems have no redis-server 7.0.15, so the tests that compare with it run only in the jobs above.
+  # These systems have no redis-server 7.0.15, so the tests that compare with it run only in the job above.
   other-systems:
     name: npm test (Node ${{ matrix.node }}, ${{ matrix.os }})
     runs-on: ${{ matrix.os }}

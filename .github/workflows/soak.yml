@@ -17,9 +17,9 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        group: [tests, fuzzers, locks, storage, races, windows]
+        group: [tests, fuzzers, locks, storage, races, node, windows]
     container:
-      image: node:20-bookworm
+      image: node:24-bookworm
       options: --init
     steps:
       - uses: actions/checkout@v6
