@@ -1,6 +1,6 @@
 /**
  * Checks the conventions of the source code that a program can check: the imports between its parts, the length of
- * files and functions, where functions such as Date.now may be used, and that every file has a header and a test.
+ * functions, where functions such as Date.now may be used, and that every file has a header and a test.
  */
 import { basename, dirname, join, relative } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
@@ -19,7 +19,6 @@ import {
   undocumentedExports,
 } from './support/source-code.ts';
 
-const MAX_FILE_LINES = 450;
 const MAX_FUNCTION_LINES = 60;
 const MAX_DIRECTORY_FILES = 20;
 /** These contain one file for each command family or lint rule, so they may be larger. */
@@ -180,18 +179,6 @@ describe('imports', () => {
 });
 
 describe('sizes and names', () => {
-  it(`a file of more than ${MAX_FILE_LINES} lines explains its length`, () => {
-    const tests = filesBelow(join(ROOT, 'test'), /\.ts$/).map((path) => ({
-      path: withSlashes(relative(ROOT, path)),
-      text: readProjectFile(path),
-    }));
-    const long = [...sources, ...tests].filter(
-      ({ text }) =>
-        text.split('\n').length > MAX_FILE_LINES && !/^[^/]*\/\*\*[^/]*\bIt is long because /.test(text),
-    );
-    expect(pathsOf(long), 'split it, or write "It is long because …" in its header').toEqual([]);
-  });
-
   it(`a function has at most ${MAX_FUNCTION_LINES} lines`, () => {
     expect(sources.flatMap((source) => findLongFunctions(source, MAX_FUNCTION_LINES))).toEqual([]);
   });

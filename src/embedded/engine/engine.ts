@@ -1,7 +1,4 @@
-/**
- * Defines `Engine`, the embedded Redis, which wires together the core, the commands, scripts and the server.
- * It is long because it contains the documentation of the public API.
- */
+/** Defines `Engine`, the embedded Redis, which wires together the core, the commands, scripts and the server. */
 
 import { type ByteString, fromText, isAscii } from '../../base/bytes.ts';
 import type { DeprecatedCoreMember } from '../../base/deprecated-member.ts';

@@ -3,7 +3,7 @@
  * by a slot number (unrelated to cluster hash slots). Readers never see an expired key. The host is notified when one
  * is deleted, so that the deletion reaches replicas and the AOF.
  *
- * It is long because the arrays must stay in step: every method that adds, removes or swaps keys touches all of them.
+ * The arrays must stay in step: every method that adds, removes or swaps keys touches all of them.
  * Read-only access by slot goes through `expiries` and `accessStamps`, and snapshot iteration is in KeyWalk.
  */
 import type { ByteString } from '../../base/bytes.ts';

@@ -5,8 +5,7 @@
  * Callers must ensure that keys aren't nil or NaN. They must also enforce the metatable and the read-only flag, which
  * this class only stores.
  *
- * It is long because all operations share the two private arrays, and hot operations are split into short methods that
- * V8 can inline.
+ * Hot operations are split into short methods that V8 can inline.
  */
 import { ceilLog2, chooseArraySize, countKey, type KeyCounts, newKeyCounts } from './array-size.ts';
 import { hashNumber, hashString } from './hash.ts';

@@ -3,7 +3,7 @@
  * and serves the sessions blocked on keys that were written. All of this is synchronous, except for slow scripts (see
  * busy-script.ts).
  *
- * It is long because every step depends on private state about the running unit, which no other file may change.
+ * Every step depends on private state about the running unit, which no other file may change.
  */
 
 import type { ByteString } from '../../../base/bytes.ts';

@@ -1,6 +1,4 @@
-/**
- * The options of the locks, with their defaults and validation. It is long because it documents every public option.
- */
+/** The options of the locks, with their defaults and validation. */
 
 import { readHostName } from '../../../base/platform/runtime.ts';
 import { RealWorld, type World } from '../../../base/world.ts';

@@ -1,6 +1,6 @@
 /**
  * Abstract interpretation of expressions: infers the values that they can have, and reports operations that must be
- * wrong. It is long because each kind of expression needs the same state.
+ * wrong.
  */
 
 import { checkAlwaysTrue } from '../rule/always-true.ts';

@@ -2,7 +2,6 @@
  * Evaluates the constant string expressions in a source file: literals, template literals, `+`, `join`, and functions
  * that return a template. Anything that depends on other values is unknown. The linter and the debugger also accept
  * likely values, such as the first branch of a ternary; the `exact` mode does not.
- * It is long because it is one recursive descent, in which each kind of expression depends on all the others.
  */
 
 import { type Declaration, type TokenPosition, textOf } from './declaration.ts';

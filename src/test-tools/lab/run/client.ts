@@ -2,7 +2,7 @@
  * A simulated client process. Following the plan, it repeatedly sleeps, acquires a lock, works and releases the lock,
  * and records each call and result in the history.
  *
- * It is long because every habit draws from one sequence of random numbers, whose order defines the run of a seed.
+ * Every habit draws from one sequence of random numbers, whose order defines the run of a seed.
  */
 import { isError } from '../../../base/error.ts';
 import type { AcquireRequest, LockLibrary, UsingScope } from '../adapter/adapter.ts';

@@ -1,4 +1,4 @@
-/** Hand-written histories for each guarantee. It is long because it is one table, with a row for each way to keep or violate one. */
+/** Hand-written histories for each guarantee, with a row for each way to keep or violate one. */
 import { describe, expect, it } from 'vitest';
 import { CHECKERS } from '../../../../src/test-tools/lab/check/check-run.ts';
 import { buildRunFacts, IncoherentHistory } from '../../../../src/test-tools/lab/check/facts/run-facts.ts';
