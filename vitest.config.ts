@@ -53,7 +53,6 @@ export default defineConfig(({ mode }) => {
       testTimeout: 120_000,
       hookTimeout: 120_000,
       expect: { poll: { timeout: 30_000 } },
-      maxWorkers,
       maxConcurrency: 8,
       isolate: false,
       execArgv: [...RUN_FROM_SOURCE_FLAGS],

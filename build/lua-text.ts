@@ -4,15 +4,18 @@
  */
 import { createHash } from 'node:crypto';
 import type { Plugin } from 'esbuild';
-import { readExpanded } from '../src/embedded/scripting/include/expand.ts';
-import { readText } from '../src/script-tools/project/file/read-text.ts';
+import { readExpandedSync } from '../src/embedded/scripting/include/expand.ts';
+import { readAndDecode } from '../src/script-tools/project/file/read-text.ts';
 
 const LOCK_SCRIPT = /[\\/]lua[\\/]locks[\\/][\w-]+\.lua$/;
 /** A string, which is kept, or a comment. The lock scripts have no long strings or long comments. */
 const STRING_OR_COMMENT = /('(?:\\.|[^'\\])*'|"(?:\\.|[^"\\])*")|--.*/g;
 
-async function expand(file: string) {
-  const { text, includeErrors, origins } = await readExpanded(file, (each) => readText(each, 'the script'));
+function expand(file: string) {
+  const { text, includeErrors, origins } = readExpandedSync(
+    file,
+    (each) => readAndDecode(each, 'the script').text,
+  );
   if (includeErrors.length > 0) throw new Error(includeErrors.join('\n'));
   // A checkout with CRLF line endings must produce the same SHA-1.
   return { origins, text: text.replaceAll('\r\n', '\n').replace(/^--- @include "(.+)"$/gm, '-- $1.lua') };
@@ -22,16 +25,16 @@ async function expand(file: string) {
  * Reads a script with its includes expanded. Each `--- @include` line becomes a comment that names the file.
  * @throws Error if an included file is missing
  */
-export async function readLuaWithIncludes(file: string): Promise<string> {
-  return (await expand(file)).text;
+export function readLuaWithIncludes(file: string): string {
+  return expand(file).text;
 }
 
 /**
  * Returns the text that the package sends, as fragments to join with newlines. A lock script is split at its includes,
  * and loses its comments and indentation. It keeps every line, so an error's line number is that of the file in lua/redlock.
  */
-export async function readShippedFragments(file: string): Promise<readonly string[]> {
-  const { text, origins } = await expand(file);
+export function readShippedFragments(file: string): readonly string[] {
+  const { text, origins } = expand(file);
   if (!LOCK_SCRIPT.test(file)) return [text];
   const fragments: string[][] = [];
   for (const [index, line] of text.split('\n').entries()) {
@@ -51,8 +54,8 @@ export const luaAsText: Plugin = {
       loader: 'text',
     }));
     // Each fragment is a module that is named by its digest, so a bundle has one copy of an included file.
-    onLoad({ filter: LOCK_SCRIPT }, async ({ path }) => {
-      const fragments = await readShippedFragments(path);
+    onLoad({ filter: LOCK_SCRIPT }, ({ path }) => {
+      const fragments = readShippedFragments(path);
       const imports = fragments.map((text, index) => {
         const name = `lua-fragment:${createHash('sha1').update(text).digest('hex').slice(0, 10)}`;
         texts.set(name, text);
@@ -62,8 +65,8 @@ export const luaAsText: Plugin = {
         contents: `${imports.join('')}export default [${fragments.map((_, index) => `p${index}`)}].join('\\n');`,
       };
     });
-    onLoad({ filter: /\.lua$/ }, async ({ path }) => ({
-      contents: await readLuaWithIncludes(path),
+    onLoad({ filter: /\.lua$/ }, ({ path }) => ({
+      contents: readLuaWithIncludes(path),
       loader: 'text',
     }));
   },

@@ -196,7 +196,7 @@ async function writeLockScripts(): Promise<void> {
   for (const file of readdirSync(from).filter((each) => each.endsWith('.lua')))
     writeFileSync(
       join(to, `${versionedScriptName(basename(file, '.lua'))}.lua`),
-      await readLuaWithIncludes(join(from, file)),
+      readLuaWithIncludes(join(from, file)),
     );
 }
 

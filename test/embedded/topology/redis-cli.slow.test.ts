@@ -5,7 +5,8 @@ import { Cluster } from '../../../src/embedded/topology/cluster.ts';
 import type { ClusterNode } from '../../../src/embedded/topology/cluster-node.ts';
 import { findOnPath } from '../../support/installed.ts';
 
-const TIMEOUT_MS = 60_000;
+/** Only ends a command that hangs. */
+const TIMEOUT_MS = 300_000;
 
 const closing: (() => unknown)[] = [];
 afterEach(async () => {

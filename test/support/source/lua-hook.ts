@@ -3,8 +3,8 @@ import type { LoadHook } from 'node:module';
 import { fileURLToPath } from 'node:url';
 import { readShippedFragments } from '../../../build/lua-text.ts';
 
-export const load: LoadHook = async (url, context, next) => {
+export const load: LoadHook = (url, context, next) => {
   if (!url.endsWith('.lua')) return next(url, context);
-  const source = `export default ${JSON.stringify((await readShippedFragments(fileURLToPath(url))).join('\n'))}`;
+  const source = `export default ${JSON.stringify(readShippedFragments(fileURLToPath(url)).join('\n'))}`;
   return { format: 'module', source, shortCircuit: true };
 };

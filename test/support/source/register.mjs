@@ -1,5 +1,5 @@
 /** Lets Node run the TypeScript sources directly: `node --import ./test/support/source/register.mjs`. */
-import { register } from 'node:module';
+import { addHooks } from './add-hooks.mjs';
 
-register('./typescript-hook.mjs', import.meta.url);
-register('./lua-hook.ts', import.meta.url);
+await addHooks(new URL('./typescript-hook.mjs', import.meta.url).href);
+await addHooks(new URL('./lua-hook.ts', import.meta.url).href);

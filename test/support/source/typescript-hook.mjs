@@ -5,7 +5,9 @@
  */
 import { createHash, randomUUID } from 'node:crypto';
 import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
 
+const require = createRequire(import.meta.url);
 const ROOT = new URL('../../../', import.meta.url).href;
 /**
  * Converting the sources takes most of a process's start-up time, so the result is cached until they change or `npm ci`
@@ -28,21 +30,21 @@ export function resolve(specifier, context, next) {
   return next(isEntry ? `${ROOT}src/${entry}.ts` : specifier, context);
 }
 
-export async function load(url, context, next) {
+export function load(url, context, next) {
   const file = new URL(url);
   if (!/\.m?ts$/.test(file.pathname)) return next(url, context);
-  const source = await (isOurs(url) ? cachedJavaScript : asJavaScript)(readFileSync(file, 'utf8'), url);
+  const source = (isOurs(url) ? cachedJavaScript : asJavaScript)(readFileSync(file, 'utf8'), url);
   return { format: 'module', source, shortCircuit: true };
 }
 
 const digestOf = (text) => createHash('sha1').update(text).digest('hex');
 
-async function cachedJavaScript(text, url) {
+function cachedJavaScript(text, url) {
   const file = new URL(digestOf(url), CACHE_DIRECTORY);
   const head = digestOf(OWN_TEXT + text);
   const kept = existsSync(file) ? readFileSync(file, 'utf8') : '';
   if (kept.startsWith(head)) return kept.slice(head.length);
-  const code = await asJavaScript(text, url);
+  const code = asJavaScript(text, url);
   // Writes atomically, so that other processes see either the old file or the complete new one.
   const unfinished = new URL(randomUUID(), CACHE_DIRECTORY);
   mkdirSync(CACHE_DIRECTORY, { recursive: true });
@@ -56,11 +58,11 @@ async function cachedJavaScript(text, url) {
   return code;
 }
 
-async function asJavaScript(text, url) {
-  const { transformSync } = await import('@swc/wasm-typescript');
+function asJavaScript(text, url) {
+  const { transformSync } = require('@swc/wasm-typescript');
   const { code } = transformSync(text, { mode: 'strip-only', filename: new URL(url).pathname });
   // Node 20 has no `using`.
   if (!/^\s*(await )?using \w+\s*=/m.test(code)) return code;
-  const { transform } = await import('esbuild');
-  return (await transform(code, { target: 'node20', sourcefile: url, sourcemap: 'inline' })).code;
+  return require('esbuild').transformSync(code, { target: 'node20', sourcefile: url, sourcemap: 'inline' })
+    .code;
 }

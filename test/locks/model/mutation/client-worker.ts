@@ -1,8 +1,8 @@
 /** Searches scenarios in a thread of its own: with one edit applied to the client, or to see which code each executes. */
 import { Session } from 'node:inspector/promises';
-import { register } from 'node:module';
 import { pathToFileURL } from 'node:url';
 import { parentPort, workerData } from 'node:worker_threads';
+import { addHooks } from '../../../support/source/add-hooks.mjs';
 import type { Scenario } from '../search.ts';
 import type { Edit } from './client-mutant.ts';
 
@@ -26,7 +26,7 @@ const job = workerData as Job;
 const post = (message: Message) => parentPort?.postMessage(message);
 const session = new Session();
 
-if (job.kind === 'mutant') register('./edit-hook.ts', import.meta.url, { data: job.edit });
+if (job.kind === 'mutant') await addHooks(new URL('./edit-hook.ts', import.meta.url).href, job.edit);
 else {
   session.connect();
   await session.post('Profiler.enable');

@@ -1,0 +1,1 @@
+export function addHooks(url: string, data?: unknown): Promise<void>;
