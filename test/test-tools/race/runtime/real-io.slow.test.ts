@@ -44,7 +44,7 @@ it("waits for a real socket instead of firing the caller's timeout, and warns wi
   expect(isComplete).toBe(false);
   expect(summary).toMatch(`the callers talked to 127.0.0.1:${port}, which the explorer doesn't control`);
   expect(warn.mock.lastCall?.[0]).toMatch(
-    /^explore\(\) at test\/test-tools\/race\/runtime\/real-io\.test\.ts:\d+ found no race, but/,
+    /^explore\(\) at test\/test-tools\/race\/runtime\/real-io\.slow\.test\.ts:\d+ found no race, but/,
   );
 });
 
