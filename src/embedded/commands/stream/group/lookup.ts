@@ -62,24 +62,25 @@ export function createConsumer(
 
 /**
  * Propagates a pending entry's current owner, delivery time and delivery count as an XCLAIM (streamPropagateXCLAIM in
- * Redis).
+ * Redis). Returns whether that command carries the group's last delivered ID.
  */
 export function propagateClaim(
   ctx: Context,
   { key, group }: GroupLookup,
   nack: Nack,
   lastId = group.lastId,
-): void {
-  if (!ctx.server.effects.hasListeners) return;
+): boolean {
   const { consumer, deliveredAtMs, deliveryCount } = nack;
   if (consumer === undefined) {
     // Only the removal of a deleted entry is propagated without a consumer.
     ctx.propagateAs('XACK', key, group.name, formatStreamId(nack));
-    return;
+    return false;
   }
+  if (!ctx.server.effects.hasListeners) return true;
   const owner = [key, group.name, consumer.name, '0', formatStreamId(nack)];
   const state = ['TIME', String(deliveredAtMs), 'RETRYCOUNT', String(deliveryCount)];
   ctx.propagateAs('XCLAIM', ...owner, ...state, 'FORCE', 'JUSTID', 'LASTID', formatStreamId(lastId));
+  return true;
 }
 
 /** Propagates a group's last delivered ID as XGROUP SETID, for cases where no XCLAIM carries it. */

@@ -81,21 +81,14 @@ export const xclaim = command(
     const deliveredAtMs = wantedMs < 0 || wantedMs > nowMs ? nowMs : wantedMs;
     const claim: ClaimRequest = { ...found, minIdleMs, consumerName: argv[3], deliveredAtMs, options };
     const consumer = resolveClaimingConsumer(ctx, claim, claim.consumerName);
-    const before = ctx.dirty;
-    // An entry that XNACK has left without a consumer may be propagated as XACK, which carries no last ID.
-    const hasReleased = moved && ids.some((id) => isReleased(found.group.pending.get(id)));
-    const claimed = claimAll(ctx, { ...claim, consumer }, ids);
-    if (hasReleased || (moved && ctx.dirty === before)) {
+    const { claimed, hasPropagatedLastId } = claimAll(ctx, { ...claim, consumer }, ids);
+    if (moved && !hasPropagatedLastId) {
       propagateLastId(ctx, found);
       ctx.dirty++;
     }
     return claimed;
   },
 );
-
-function isReleased(nack: Nack | undefined): boolean {
-  return nack !== undefined && nack.consumer === undefined;
-}
 
 /** Parses IDs up to the first argument that is not an ID. */
 function parseIds(argv: Argv): readonly StreamId[] {
@@ -145,15 +138,20 @@ function readOptionWithValue(
   return true;
 }
 
-function claimAll(ctx: Context, claim: ClaimRequest, ids: readonly StreamId[]): Reply {
+function claimAll(
+  ctx: Context,
+  claim: ClaimRequest,
+  ids: readonly StreamId[],
+): { readonly claimed: Reply; readonly hasPropagatedLastId: boolean } {
   const { stream, group, options } = claim;
   const claimed: Reply[] = [];
   let { consumer } = claim;
+  let hasPropagatedLastId = false;
   for (const id of ids) {
     const existing = group.pending.get(id);
     const fields = stream.log.get(id);
     if (fields === undefined) {
-      if (existing !== undefined) dropDeletedPendingEntry(ctx, claim, existing);
+      if (existing !== undefined && dropDeletedPendingEntry(ctx, claim, existing)) hasPropagatedLastId = true;
       continue;
     }
     if (existing === undefined ? !options.force : !existing.isIdle(claim.minIdleMs, ctx.nowMs())) continue;
@@ -164,15 +162,19 @@ function claimAll(ctx: Context, claim: ClaimRequest, ids: readonly StreamId[]): 
     if (options.deliveryCount !== undefined) nack.deliveryCount = options.deliveryCount;
     else if (!options.justId) nack.incrementDeliveryCount();
     claimed.push(options.justId ? formatStreamId(id) : entryReply(id, fields));
-    propagateClaim(ctx, claim, nack);
+    if (propagateClaim(ctx, claim, nack)) hasPropagatedLastId = true;
     ctx.dirty++;
   }
-  return claimed;
+  return { claimed, hasPropagatedLastId };
 }
 
-/** Removes a pending entry whose stream entry has been deleted. The propagated XCLAIM does the same on replicas. */
-export function dropDeletedPendingEntry(ctx: Context, found: GroupLookup, nack: Nack): void {
-  propagateClaim(ctx, found, nack);
+/**
+ * Removes a pending entry whose stream entry has been deleted, here and on replicas. Returns whether the propagated
+ * command carries the group's last delivered ID.
+ */
+export function dropDeletedPendingEntry(ctx: Context, found: GroupLookup, nack: Nack): boolean {
+  const hasPropagatedLastId = propagateClaim(ctx, found, nack);
   ctx.dirty++;
   found.group.acknowledge(nack);
+  return hasPropagatedLastId;
 }
