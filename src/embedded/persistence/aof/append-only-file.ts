@@ -318,10 +318,12 @@ export class AppendOnlyFile {
       this.#earlierFilesBytes += size;
       return;
     }
-    // If an earlier rewrite failed, writes may have gone to a file with this name until now. Discard them, because the
-    // new base includes them. Without the sync, a power loss could bring them back, and they would be applied twice.
-    file.truncate(0);
-    file.sync().runSync();
+    // A first rewrite has just created the file. A later one may have reopened that of a failed rewrite, which has been
+    // receiving writes until now. The new base includes them, so a power loss must not bring them back.
+    if (this.#manifest !== undefined) {
+      file.truncate(0);
+      file.sync().runSync();
+    }
     this.writer.startFile(file, 0);
   }
 
