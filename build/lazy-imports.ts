@@ -22,6 +22,7 @@ export type LazyParts = Readonly<Record<string, Readonly<Record<string, readonly
 const ENGINE_FILE = 'embedded/engine/engine.ts';
 const ENVIRONMENT_FILE = 'embedded/engine/node-environment.ts';
 const SNAPSHOTS_FILE = 'embedded/persistence/persistence-manager.ts';
+const LOADING_FILE = 'embedded/persistence/loading.ts';
 const PAYLOAD_FILE = 'embedded/persistence/value/payload.ts';
 const REPLICATION_FILE = 'embedded/replication/replication-node.ts';
 const CLUSTER_FILE = 'embedded/topology/cluster.ts';
@@ -221,13 +222,13 @@ export const LAZY_PARTS: LazyParts = {
     'embedded/engine/option/open-option.ts': [ENGINE_FILE],
     'embedded/persistence/lock/data-directory.ts': [ENVIRONMENT_FILE],
     'embedded/persistence/lock/lock-guarded-disk.ts': [SNAPSHOTS_FILE],
-    'embedded/persistence/load/dataset-loader.ts': [SNAPSHOTS_FILE],
-    'embedded/persistence/load/load.ts': [ENVIRONMENT_FILE, SNAPSHOTS_FILE],
-    'embedded/persistence/open/open-directory.ts': [SNAPSHOTS_FILE],
+    'embedded/persistence/load/dataset-loader.ts': [LOADING_FILE],
+    'embedded/persistence/load/load.ts': [ENVIRONMENT_FILE, LOADING_FILE],
+    'embedded/persistence/open/open-directory.ts': [LOADING_FILE],
     'embedded/persistence/aof/append-only-file.ts': [SNAPSHOTS_FILE],
     'embedded/persistence/shutdown.ts': [SNAPSHOTS_FILE],
-    'embedded/persistence/reload.ts': [SNAPSHOTS_FILE],
-    'embedded/persistence/snapshot/dataset-writer.ts': [SNAPSHOTS_FILE],
+    'embedded/persistence/reload.ts': [LOADING_FILE],
+    'embedded/persistence/snapshot/dataset-writer.ts': [SNAPSHOTS_FILE, LOADING_FILE],
     'embedded/persistence/snapshot/snapshot-file.ts': [SNAPSHOTS_FILE],
     'embedded/persistence/disk/file-replacer.ts': [SNAPSHOTS_FILE],
     'embedded/persistence/value/rdb-version.ts': [

@@ -1,13 +1,14 @@
 /**
  * An engine's persistence, as commands and the engine see it. It turns each request into a job or a change of phase
  * (see state-machine.ts). An engine without a data directory can still export its data, and send it to replicas.
+ * Loading is in loading.ts, and stopping in shutdown.ts.
  *
  * It is long because it implements every command that concerns persistence.
  */
 
 import { realpathSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
-import { ErrorReply } from '../../base/reply.ts';
+import type { ErrorReply } from '../../base/reply.ts';
 import { type Command, FLAGS } from '../core/command/command.ts';
 import type { Core } from '../core/core.ts';
 import type { LogLevel } from '../core/parameter/log.ts';
@@ -18,21 +19,17 @@ import type {
   ReloadOptions,
   SnapshotTransfer,
 } from '../core/port/persistence.ts';
-import { loadingError } from '../core/run/request-check.ts';
 import { AppendOnlyFile } from './aof/append-only-file.ts';
 import type { Disk } from './disk/disk.ts';
 import { type DiskProcedure, runProcedureAsync, runProcedureSync } from './disk/disk-operation.ts';
 import { FileReplacer } from './disk/file-replacer.ts';
 import {
-  AOF_IS_OFF,
-  AOF_NOT_LOADED,
   AOF_REWRITE_IN_PROGRESS,
   aofNotDeletedError,
   DIRECTORY_LOCK_LOST,
   ENGINE_CLOSED,
   misconfError,
   NO_DATA_DIRECTORY,
-  RDB_NOT_LOADED,
   REWRITE_IN_PROGRESS,
   SAVE_FAILED,
   SAVE_IN_PROGRESS,
@@ -42,19 +39,18 @@ import { JobQueue } from './job/job-queue.ts';
 import {
   type Circumstances,
   isSaving,
+  isStopping,
   type JobKind,
   listJobs,
   nextDispatchAtMs,
 } from './job/state-machine.ts';
-import { DatasetLoader, type LoadReport } from './load/dataset-loader.ts';
-import { ClosedWhileLoadingError, deliverReport, type LoadOptions } from './load/load.ts';
+import { Loading, type StartupOptions } from './loading.ts';
 import type { DirectoryLock } from './lock/directory-lock.ts';
 import { describeLockLoss } from './lock/lock-guarded-disk.ts';
-import { type DataFiles, loadDirectory, prepareFiles } from './open/open-directory.ts';
+import type { DataFiles } from './open/open-directory.ts';
 import { buildPersistenceInfo } from './persistence-info.ts';
-import { reloadAof, reloadSnapshot } from './reload.ts';
 import { Shutdown } from './shutdown.ts';
-import { DatasetWriter, type DatasetWriterOptions, writeRdbSync } from './snapshot/dataset-writer.ts';
+import { DatasetWriter, type DatasetWriterOptions } from './snapshot/dataset-writer.ts';
 import { SnapshotFile } from './snapshot/snapshot-file.ts';
 import { dialectForReplica } from './value/rdb-version.ts';
 
@@ -76,11 +72,9 @@ export class PersistenceManager implements Persistence {
   /** Undefined for an in-memory engine. */
   readonly #files: DataFiles | undefined;
   readonly #shutdown: Shutdown | undefined;
-  /** The value of a CONFIG SET appendonly during loading, which is applied afterwards. */
-  #deferredAofSetting: boolean | undefined;
-  /** The running job's walk over the dataset, and the latest load, for INFO. */
+  readonly #loading: Loading;
+  /** The running job's walk over the dataset, for INFO. */
   #progress: DatasetWriter | undefined;
-  #lastLoad = { keysLoaded: 0, keysExpired: 0 };
 
   constructor(core: Core, options: PersistenceManagerOptions) {
     this.#core = core;
@@ -95,9 +89,18 @@ export class PersistenceManager implements Persistence {
       runDefaultWork: (kind, signal) => this.#runInBackground(kind, signal),
       onChange: () => this.#onStateChange(),
     });
-    if (options.directory === undefined) return;
-    this.#files = this.#createFiles(options.directory);
-    this.#shutdown = new Shutdown(core, this.#files, this.#jobs);
+    this.#files = options.directory === undefined ? undefined : this.#createFiles(options.directory);
+    this.#shutdown = this.#files && new Shutdown(core, this.#files, this.#jobs);
+    this.#loading = new Loading(core, {
+      files: this.#files,
+      jobs: this.#jobs,
+      log: this.#log,
+      saveSync: () => this.#saveSync(),
+      abortSave: () => this.#abortSave(),
+      setAofEnabled: (isOn) => this.setAofEnabled(isOn),
+      dataReplaced: () => this.dataReplaced(),
+      scheduleTick: () => this.#scheduleTick(),
+    });
   }
 
   get lastSaveAtSeconds(): number {
@@ -108,102 +111,21 @@ export class PersistenceManager implements Persistence {
     return this.#files?.snapshot.path;
   }
 
-  /**
-   * Calls `onLoading`, then loads the AOF or the snapshot (see open/choose-file.ts). Afterwards, `appendonly` turns the
-   * AOF on or off; if it is undefined, the AOF stays as it was.
-   * @throws RdbFileError or AofFileError
-   */
-  async load(
-    options: LoadOptions & { readonly appendonly?: boolean | undefined },
-    onLoading: () => void | Promise<void>,
-  ): Promise<void> {
-    const core = this.#core;
-    const files = this.#requireFiles();
-    const throwIfClosed = (): void => {
-      if (this.#isStopping) throw ENGINE_CLOSED;
-    };
-    // Otherwise, a CONFIG REWRITE during the load would turn the AOF off in the configuration file.
-    core.config.appendonly = options.appendonly ?? false;
-    this.#beginLoading();
-    try {
-      await onLoading();
-      const loaded = await loadDirectory(core, files, options);
-      this.#jobs.enter('loading', { hasData: true });
-      if (loaded.report !== undefined) deliverReport(core, (this.#lastLoad = loaded.report), options);
-      throwIfClosed();
-      core.config.appendonly = options.appendonly ?? loaded.aofReport !== undefined;
-      await runProcedureAsync(prepareFiles(core, files, loaded));
-      await files.lock?.finishTakeover();
-      throwIfClosed();
-      this.endLoading();
-      // The files have missed any `restore()` during the load.
-      if (core.stats.unsavedChanges > 0) this.dataReplaced();
-      this.#jobs.dispatch();
-      // Start expiring the loaded keys. A replica leaves that to its master.
-      if (core.config.replicaof === '') this.#scheduleTick();
-    } catch (error) {
-      // `close` may have finished before the AOF was opened.
-      files.aof.abandon();
-      const wasClosed = this.#isStopping;
-      this.#jobs.enter('closed');
-      if (wasClosed) throw new ClosedWhileLoadingError(error);
-      throw error instanceof ErrorReply ? new Error(error.text) : error;
-    } finally {
-      this.#setLoading(false);
-    }
+  /** Loads the data directory at startup. @throws RdbFileError or AofFileError */
+  async load(options: StartupOptions, onLoading: () => void | Promise<void>): Promise<void> {
+    await this.#loading.load(this.#requireFiles(), options, onLoading);
   }
 
   dropData(): boolean {
-    if (this.#jobs.state.phase !== 'running') return false;
-    this.#core.effects.flush();
-    this.#beginLoading();
-    try {
-      if (this.#files?.aof.status === 'complete') this.#files.aof.flush();
-    } catch (error) {
-      // The pending writes must not be appended after `recoverData` has loaded the AOF without them.
-      this.#files?.aof.writer.failUntilRewritten(error as Error);
-    }
-    new DatasetLoader(this.#core).finish();
-    return true;
+    return this.#loading.dropData();
   }
 
   endLoading(): void {
-    if (this.#jobs.state.phase !== 'loading') return;
-    this.#jobs.enter('running', { hasData: true });
-    this.#setLoading(false);
-    const { config } = this.#core;
-    const isOn = this.#deferredAofSetting ?? config.appendonly;
-    this.#deferredAofSetting = undefined;
-    try {
-      this.setAofEnabled(isOn);
-    } catch (error) {
-      this.#log(`CONFIG SET appendonly has failed: ${(error as ErrorReply).text}`, 'warning');
-    }
-    config.appendonly = this.#isAofOn;
+    this.#loading.endLoading();
   }
 
   recoverData(): boolean {
-    const core = this.#core;
-    const { snapshot, aof } = this.#files ?? {};
-    if (this.#jobs.state.phase !== 'loading') return false;
-    const isComplete =
-      aof?.status === 'complete' || (aof?.files === undefined && core.stats.unsavedChanges === 0);
-    let report: LoadReport | undefined;
-    try {
-      new DatasetLoader(core).finish();
-      if (aof?.files !== undefined) report = reloadAof(core, aof.files);
-      else if (snapshot?.readStamp() !== undefined)
-        report = reloadSnapshot(core, snapshot.path, { keepsExpired: true });
-    } catch (error) {
-      this.#log(
-        `The data is unavailable, and the files are left as they are: ${(error as Error).message}`,
-        'warning',
-      );
-      this.#setLoading(true);
-      return false;
-    }
-    this.endLoading();
-    return isComplete && report !== undefined;
+    return this.#loading.recoverData();
   }
 
   save(): void {
@@ -238,7 +160,7 @@ export class PersistenceManager implements Persistence {
   }
 
   setAofEnabled(isOn: boolean): void {
-    if (this.#jobs.state.phase === 'loading') return void (this.#deferredAofSetting = isOn);
+    if (this.#jobs.state.phase === 'loading') return void (this.#loading.deferredAofSetting = isOn);
     if (isOn === this.#isAofOn) return;
     const { aof } = this.#requireFiles();
     if (this.#jobs.state.phase === 'closed') throw ENGINE_CLOSED;
@@ -301,34 +223,11 @@ export class PersistenceManager implements Persistence {
   }
 
   reload(options: ReloadOptions): void {
-    this.#prepareReload();
-    const { path } = this;
-    if (path === undefined && options.skipsSave) throw RDB_NOT_LOADED;
-    if (path !== undefined && !options.skipsSave && !this.#saveSync()) throw SAVE_FAILED;
-    const source = path ?? writeRdbSync(this.#core);
-    // Only data that has just been saved can be dropped without loss.
-    const dropData = options.skipsSave || options.keepsExistingKeys ? undefined : () => void this.dropData();
-    this.#reloadWith(() => reloadSnapshot(this.#core, source, { ...options, dropData }), RDB_NOT_LOADED);
-    if (options.skipsSave) this.#files?.snapshot.acceptFile();
-    // Expired keys were left out without a DEL, so the AOF and the replicas would still have them.
-    if (!options.skipsSave && this.#lastLoad.keysExpired === 0) return;
-    this.dataReplaced();
-    this.#core.replication.ifCreated?.dataReplaced();
+    this.#loading.reload(options);
   }
 
   reloadAof(): void {
-    this.#prepareReload();
-    const { aof } = this.#requireFiles();
-    const { files } = aof;
-    if (files === undefined) throw this.#isAofOn ? REWRITE_IN_PROGRESS : AOF_IS_OFF;
-    if (this.#isStopping) throw ENGINE_CLOSED;
-    this.#reloadWith(() => {
-      this.#core.effects.flush();
-      aof.writer.flush();
-      return reloadAof(this.#core, { ...files, isComplete: true }, () => this.#beginLoading());
-    }, AOF_NOT_LOADED);
-    this.#core.stats.unsavedChanges = 0;
-    this.#core.replication.ifCreated?.dataReplaced();
+    this.#loading.reloadAof();
   }
 
   saveAtShutdown(wanted: 'save' | 'nosave' | undefined): boolean {
@@ -376,7 +275,7 @@ export class PersistenceManager implements Persistence {
   checkCommand(command: Command): ErrorReply | undefined {
     const isWrite = (command.mask & FLAGS.write) !== 0;
     if ((!isWrite && command.name !== 'ping') || this.#files === undefined) return undefined;
-    if (this.#isStopping) return isWrite ? ENGINE_CLOSED : undefined;
+    if (isStopping(this.#jobs.state)) return isWrite ? ENGINE_CLOSED : undefined;
     if (this.#hasLostDirectoryLock) return DIRECTORY_LOCK_LOST;
     const isStopped =
       this.#jobs.state.snapshotFailedAtMs !== undefined && this.#core.config['stop-writes-on-bgsave-error'];
@@ -390,14 +289,9 @@ export class PersistenceManager implements Persistence {
       jobs: this.#jobs,
       files: this.#files,
       progress: this.#progress,
-      lastLoad: this.#lastLoad,
+      lastLoad: this.#loading.lastLoad,
       lastSaveAtSeconds: this.lastSaveAtSeconds,
     });
-  }
-
-  get #isStopping(): boolean {
-    const { phase } = this.#jobs.state;
-    return phase === 'closing' || phase === 'closed';
   }
 
   get #isAofOn(): boolean {
@@ -467,10 +361,11 @@ export class PersistenceManager implements Persistence {
     if (this.#files === undefined) return;
     const { aof, lock } = this.#files;
     const isObstructed =
-      this.#isStopping || snapshotFailedAtMs !== undefined || aof.writer.writeError !== undefined;
+      isStopping(this.#jobs.state) || snapshotFailedAtMs !== undefined || aof.writer.writeError !== undefined;
     // An owner can be evicted at any time, so all of its requests are checked.
     executor.setRejectionSource('persistence', isObstructed || lock !== undefined);
-    if (running === undefined && !this.#isStopping && !this.#core.keyspace.isLoading) this.#scheduleTick();
+    if (running === undefined && !isStopping(this.#jobs.state) && !this.#core.keyspace.isLoading)
+      this.#scheduleTick();
   }
 
   /** Makes sure that work which is due starts even if no command follows. */
@@ -527,32 +422,6 @@ export class PersistenceManager implements Persistence {
 
   #cancelRewrites(): void {
     this.#jobs.cancel(listJobs(this.#jobs.state).filter(({ kind }) => kind === 'base'));
-  }
-
-  #beginLoading(): void {
-    this.#jobs.enter('loading', { hasData: false });
-    this.#setLoading(true);
-  }
-
-  #setLoading(isLoading: boolean): void {
-    this.#core.keyspace.isLoading = isLoading;
-    this.#core.executor.setRejectionSource('loading', isLoading);
-  }
-
-  #prepareReload(): void {
-    if (this.#jobs.state.phase === 'loading') throw loadingError(this.#core);
-    this.#abortSave();
-  }
-
-  #reloadWith(load: () => LoadReport, failure: ErrorReply): void {
-    try {
-      this.#lastLoad = load();
-    } catch (error) {
-      if (!(error instanceof ErrorReply)) this.#log((error as Error).message, 'warning');
-      this.recoverData();
-      throw failure;
-    }
-    this.endLoading();
   }
 
   #startWriter(options: DatasetWriterOptions): DatasetWriter {

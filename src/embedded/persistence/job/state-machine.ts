@@ -115,6 +115,10 @@ export function transition(state: PersistenceState, event: PersistenceEvent): Pe
   }
 }
 
+export function isStopping({ phase }: PersistenceState): boolean {
+  return phase === 'closing' || phase === 'closed';
+}
+
 /** Returns the time at which a `dispatch` would start a job, or undefined if only another event can lead to that. */
 export function nextDispatchAtMs(state: PersistenceState, circumstances: Circumstances): number | undefined {
   if (state.running !== undefined || state.phase === 'loading') return undefined;
