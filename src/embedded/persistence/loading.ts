@@ -60,7 +60,7 @@ export class Loading {
   /**
    * Calls `onLoading`, then loads the AOF or the snapshot (see open/choose-file.ts). Afterwards, `appendonly` turns the
    * AOF on or off; if it is undefined, the AOF stays as it was.
-   * @throws RdbFileError or AofFileError
+   * @throws RdbFileError or AofFileError. Clients then keep getting LOADING, because memory may have part of the data
    */
   async load(
     files: DataFiles,
@@ -97,8 +97,6 @@ export class Loading {
       this.#jobs.enter('closed');
       if (wasClosed) throw new ClosedWhileLoadingError(error);
       throw error instanceof ErrorReply ? new Error(error.text) : error;
-    } finally {
-      this.#setLoading(false);
     }
   }
 

@@ -1,5 +1,5 @@
 /** Some commands are accepted while the data is loading. None of them may replace the files with the partial data. */
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { appendFileSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setImmediate as nextTurn } from 'node:timers/promises';
@@ -116,6 +116,23 @@ it('an AOF without an RDB preamble replaces the data that onLoading has restored
   await engine.close();
   await using reopened = await Engine.open({ dir, onLoading: (loading) => loading.restore(snapshot) });
   expect(reopened.call('LRANGE', 'list', 0, -1)).toEqual(['once']);
+});
+
+it('clients get LOADING, and not the data before the damage, until a failed load has closed the engine', async () => {
+  const engine = await Engine.open({ dir, appendonly: true });
+  engine.call('SET', 'k', 'partial');
+  await engine.close();
+  appendFileSync(join(dir, 'appendonlydir', 'appendonly.aof.1.incr.aof'), '*1\r\n$7\r\nUNKNOWN\r\n');
+  let reply = '';
+  const onLoading = (loading: Engine): void => {
+    const close = loading.close.bind(loading);
+    loading.close = () => {
+      reply = send('GET k')(loading);
+      return close();
+    };
+  };
+  await expect(Engine.open({ dir, onLoading })).rejects.toThrow('UNKNOWN');
+  expect(reply).toMatch(/^-LOADING/);
 });
 
 it('replaying a FLUSHALL from the AOF leaves the snapshot alone', async () => {
