@@ -53,6 +53,7 @@ const SUBCOMMANDS = [
   'portable',
   'profile',
   'race',
+  'restore',
   'sentinel',
   'serve',
 ];
@@ -225,6 +226,7 @@ export const LAZY_PARTS: LazyParts = {
     'embedded/persistence/load/dataset-loader.ts': [LOADING_FILE],
     'embedded/persistence/load/load.ts': [ENVIRONMENT_FILE, LOADING_FILE],
     'embedded/persistence/open/open-directory.ts': [LOADING_FILE],
+    'embedded/persistence/restore/restore-backup.ts': [ENVIRONMENT_FILE],
     'embedded/persistence/aof/append-only-file.ts': [SNAPSHOTS_FILE],
     'embedded/persistence/shutdown.ts': [SNAPSHOTS_FILE],
     'embedded/persistence/reload.ts': [LOADING_FILE],

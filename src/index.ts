@@ -6,7 +6,7 @@ export type { ScriptLimits } from './base/script-call.ts';
 export type { Compat, CompatServer } from './embedded/compat/compat.ts';
 export type { Effect } from './embedded/core/command/effect.ts';
 export type { LogLevel, LogLine } from './embedded/core/parameter/log.ts';
-export { type Clock, Engine, type OpenOptions } from './embedded/engine/engine.ts';
+export { type Clock, Engine, type OpenOptions, type RestoreOptions } from './embedded/engine/engine.ts';
 export type { EngineOptions } from './embedded/engine/option/engine-option.ts';
 export type { CallReply, CommandName, Replies } from './embedded/engine/reply-type.ts';
 export type { ScriptOptions } from './embedded/engine/script-options.ts';
@@ -18,6 +18,7 @@ export { DirectoryInUse, FolderInUse } from './embedded/persistence/disk/directo
 export type { LoadReport } from './embedded/persistence/load/dataset-loader.ts';
 export type { DroppedData } from './embedded/persistence/load/dropped-data.ts';
 export type { LoadOptions } from './embedded/persistence/load/load.ts';
+export type { RestoreReport } from './embedded/persistence/restore/restore-backup.ts';
 export type { TargetName } from './embedded/portable/target/target-types.ts';
 export { RdbFileError } from './embedded/rdb/file/rdb-file-error.ts';
 export type { BranchHits } from './embedded/scripting/coverage/branch.ts';

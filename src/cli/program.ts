@@ -19,6 +19,7 @@ import { addPlayCommand } from './play/command.ts';
 import { addPortableCommand } from './portable/command.ts';
 import { addProfileCommand } from './profile/command.ts';
 import { addRaceCommand } from './race/command.ts';
+import { addRestoreCommand } from './restore/command.ts';
 import { addSentinelCommand } from './sentinel/command.ts';
 import { addServeCommand } from './serve/command.ts';
 import { hideSecrets } from './terminal/output.ts';
@@ -59,9 +60,10 @@ const SUBCOMMANDS_BY_HEADING: Readonly<Record<string, Subcommands>> = {
     lsp: (program) => addLspCommand(program),
     definitions: (program) => addDefinitionsCommand(program),
   },
-  'Inspect data files:': {
+  'Inspect and restore data:': {
     dump: (program) => addDumpCommand(program),
     check: (program) => addCheckCommand(program),
+    restore: (program) => addRestoreCommand(program),
   },
 };
 

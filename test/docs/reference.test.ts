@@ -40,6 +40,7 @@ const NOT_VARIABLES = new Set([
   'TIDELOCK_ELECTION',
   'TIDELOCK_DATABASE',
   'TIDELOCK_MOCK',
+  'TIDELOCK_RESTORE',
 ]);
 
 function variablesIn(source: string): readonly string[] {

@@ -30,5 +30,5 @@ const confirmed = await runCrashLoop({
   appendfsync: values.appendfsync as CrashPlan['appendfsync'],
   random: () => world.random(),
 });
-console.log(`${confirmed} transactions were acknowledged, and none was lost`);
+console.log(`${confirmed} transactions were acknowledged and not undone by a restore, and none was lost`);
 rmSync(dir, { recursive: true, force: true });

@@ -56,7 +56,10 @@ const RUNS: Readonly<Record<string, Readonly<Record<string, readonly [file: stri
     ],
     races: ['race-main.ts', 'the race explorer, compared with brute force on generated programs'],
     'race-applications': ['race-applications.ts', 'the race explorer, on 60 racy and fixed applications'],
-    crash: ['crash-main.ts', 'a server with an AOF that is killed repeatedly'],
+    crash: [
+      'crash-main.ts',
+      'a server with an AOF, and restores of its directory, that are killed repeatedly',
+    ],
   },
   lab: {
     ours: ['lab-main.ts', "tidelock's locks, within their assumptions"],

@@ -18,7 +18,7 @@ import { DatasetWriter } from '../../embedded/persistence/snapshot/dataset-write
 import { RdbParser, type RdbVisitor } from '../../embedded/rdb/file/file-parser.ts';
 
 /** An AOF doesn't say how many databases its server had, so replay it with more than any usual configuration has. */
-const REPLAY_DATABASE_COUNT = 1024;
+export const REPLAY_DATABASE_COUNT = 1024;
 
 /** Creates an engine into which any AOF can be replayed. */
 export function createReplayEngine(): Engine {

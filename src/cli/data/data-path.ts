@@ -3,8 +3,8 @@ import { existsSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { AofDirectory } from '../../embedded/persistence/aof/aof-directory.ts';
 import { realDisk } from '../../embedded/persistence/disk/disk.ts';
-import { mayBeBackup, relateSnapshot } from '../../embedded/persistence/open/choose-file.ts';
-import { stampOf } from '../../embedded/persistence/snapshot/snapshot-stamp.ts';
+import { assertNoSwapInProgress } from '../../embedded/persistence/disk/file-swap.ts';
+import { chooseFile } from '../../embedded/persistence/open/choose-file.ts';
 
 const SNAPSHOT_FILE_NAME = 'dump.rdb';
 
@@ -17,18 +17,14 @@ export async function resolveDataPath(path: string): Promise<string> {
   if (!existsSync(path)) throw new Error(`cannot read ${path}: no such file or directory`);
   if (!statSync(path).isDirectory()) return path;
   const snapshotPath = join(path, SNAPSHOT_FILE_NAME);
-  const snapshot = realDisk.peek(snapshotPath);
-  const aof = AofDirectory.findIn(path);
-  const manifest = await aof.readManifest();
-  const { paths } = aof.filesOf(manifest);
-  if (paths.length === 0) {
-    if (snapshot !== undefined) return snapshotPath;
-    throw new Error(`${path} contains neither ${SNAPSHOT_FILE_NAME} nor an AOF`);
-  }
-  if (
-    snapshot !== undefined &&
-    mayBeBackup(relateSnapshot(snapshotPath, stampOf(snapshot), { manifest, paths }, realDisk))
-  )
+  assertNoSwapInProgress(realDisk, path);
+  const { load, unloaded } = await chooseFile(realDisk, {
+    directory: AofDirectory.findIn(path),
+    snapshotPath,
+  });
+  if (load === 'nothing') throw new Error(`${path} contains neither ${SNAPSHOT_FILE_NAME} nor an AOF`);
+  if (load === 'snapshot') return snapshotPath;
+  if (unloaded === 'snapshot')
     console.error(
       `Warning: reading the AOF in ${path}. The snapshot beside it may contain other data: to read that, pass ${snapshotPath}`,
     );

@@ -19,6 +19,7 @@ function createUnavailableStub(what: string): () => never {
 export const realDisk = undefined;
 export const openDataDirectory = createUnavailableStub('files');
 export const loadInto = createUnavailableStub('files');
+export const restoreBackup = createUnavailableStub('files');
 export const listen = createUnavailableStub('sockets');
 export const listenHttp = createUnavailableStub('sockets');
 export const createSocketlessOptions = createUnavailableStub('sockets');

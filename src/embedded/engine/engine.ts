@@ -24,7 +24,9 @@ import { configDefaultsForVersion } from '../core/parameter/version-default.ts';
 import type { SocketlessOptions } from '../network/ioredis-connector.ts';
 import type { ListenOptions, Server } from '../network/server.ts';
 import type { LoadOptions } from '../persistence/load/load.ts';
+import type { ReadOptions } from '../persistence/load/rdb-input.ts';
 import type { DirectoryLock } from '../persistence/lock/directory-lock.ts';
+import type { RestoreReport } from '../persistence/restore/restore-backup.ts';
 import { createSerializer } from '../persistence/value/payload.ts';
 import { ScriptCounter } from '../scripting/coverage/script-counter.ts';
 import type { ScriptCoverage } from '../scripting/coverage/script-coverage.ts';
@@ -41,6 +43,7 @@ import {
   PersistenceManager,
   ReplicationNode,
   realDisk,
+  restoreBackup,
   scriptRunner,
 } from './node-environment.ts';
 import { applyConfig, setParameters } from './option/config-option.ts';
@@ -66,6 +69,18 @@ export interface OpenOptions extends EngineOptions, LoadOptions, StorageOptions 
    * loading has finished.
    */
   readonly onLoading?: (engine: Engine) => void | Promise<void>;
+}
+
+/**
+ * Options for {@link Engine.restoreBackup}. Pass the same ones as to {@link Engine.open}, because they name the files and
+ * decide what can be loaded.
+ */
+export interface RestoreOptions
+  extends EngineOptions,
+    ReadOptions,
+    Pick<StorageOptions, 'dir' | 'dbfilename'> {
+  /** Receives warnings, such as that the backup's last write is incomplete. Without it, they are process warnings. */
+  readonly onLog?: (message: string) => void;
 }
 
 /** An engine's clock, available as `engine.clock`. */
@@ -187,7 +202,7 @@ export class Engine {
    *
    * @throws {@link DirectoryInUse} if another engine or server is using the directory.
    * @throws {@link RdbFileError} or {@link AofFileError} if the existing data can't be read or doesn't fit into the
-   * heap, or if you have to choose between a snapshot and an AOF with `appendonly`. The files are left unchanged.
+   * heap. The files are left unchanged.
    * @example
    * ```ts
    * const engine = await Engine.open({ dir: 'data', appendonly: true });
@@ -222,6 +237,35 @@ export class Engine {
       engine.#persistenceManager.skipFinalSave();
       await engine.close();
       throw error;
+    }
+  }
+
+  /**
+   * Replaces the data in a directory with a backup, which the next {@link Engine.open} loads. It checks the backup first,
+   * and moves the current files into a new directory, even if they are damaged. A crash leaves either the old data or
+   * the new.
+   *
+   * @param backup The path of a snapshot, which can be gzipped, an AOF, or a copy of a data directory.
+   * @throws {@link DirectoryInUse} if an engine or server is using the directory.
+   * @throws {@link RdbFileError} or {@link AofFileError} if the backup can't be loaded. The data is left unchanged.
+   * @example
+   * ```ts
+   * const { previousDir } = await Engine.restoreBackup('backup.rdb', { dir: 'data' });
+   * console.log(`The previous files are in ${previousDir}`);
+   * ```
+   */
+  static async restoreBackup(backup: string, options: RestoreOptions): Promise<RestoreReport> {
+    if (typeof backup !== 'string' || backup === '')
+      throw new TypeError(
+        "Engine.restoreBackup needs a path: Engine.restoreBackup('backup.rdb', { dir: 'data' })",
+      );
+    const { engineOptions, settings } = readOpenOptions(options, 'Engine.restoreBackup');
+    const scratch = new Engine(engineOptions);
+    try {
+      setParameters(scratch.#core, { dbfilename: settings.dbfilename });
+      return await restoreBackup(scratch.#core, backup, options);
+    } finally {
+      await scratch.close();
     }
   }
 

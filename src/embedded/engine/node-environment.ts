@@ -10,6 +10,7 @@ export { realDisk } from '../persistence/disk/disk.ts';
 export { loadInto } from '../persistence/load/load.ts';
 export { openDataDirectory } from '../persistence/lock/data-directory.ts';
 export { PersistenceManager } from '../persistence/persistence-manager.ts';
+export { restoreBackup } from '../persistence/restore/restore-backup.ts';
 export { ReplicationNode } from '../replication/replication-node.ts';
 export { listenHttp } from '../upstash/http-server.ts';
 export { atExit } from './at-exit.ts';

@@ -53,6 +53,7 @@ export class FinalSave {
     let failure: unknown;
     try {
       if (lock?.isLost() !== true) yield* this.#saveSnapshot(signal);
+      if (lock?.isLost() !== true) yield* aof.recordSnapshot(signal);
     } catch (error) {
       failure = error;
       if (!signal?.aborted) log(`Error trying to save the DB: ${(error as Error).message}`, 'warning');
@@ -83,7 +84,7 @@ export class FinalSave {
 
   *#saveSnapshot(signal: AbortSignal | undefined): DiskProcedure<void> {
     if (this.#snapshotPlan === 'none') return;
-    const { snapshot, aof, log } = this.#files;
+    const { snapshot, log } = this.#files;
     // An engine that never had anything to save only creates a snapshot where redis-server would.
     const isUnused = snapshot.stamp.id === NO_SNAPSHOT && !this.#reason.startsWith('shutdown');
     const isUpToDate = this.#core.stats.unsavedChanges <= 0 && (isUnused || snapshot.inspect() === 'current');
@@ -91,7 +92,6 @@ export class FinalSave {
     this.#throwIfScriptWasInterrupted();
     log('Saving the final RDB snapshot before exiting.');
     yield* snapshot.write(signal);
-    yield* aof.recordSnapshot(signal);
   }
 
   /** This step is synchronous, so that nothing can be appended between a new base file and the closing of the AOF. */

@@ -87,6 +87,8 @@ export class Loading {
       this.endLoading();
       // The files have missed any `restore()` during the load.
       if (core.stats.unsavedChanges > 0) this.#host.dataReplaced();
+      // The next save replaces a snapshot that was set aside, even if nothing is written until then.
+      if (loaded.choice.unloaded === 'snapshot') core.stats.unsavedChanges++;
       this.#jobs.dispatch();
       // Start expiring the loaded keys. A replica leaves that to its master.
       if (core.config.replicaof === '') this.#host.scheduleTick();

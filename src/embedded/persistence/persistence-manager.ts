@@ -315,7 +315,15 @@ export class PersistenceManager implements Persistence {
         process.emitWarning(message, { type: 'TidelockWarning', code: 'TIDELOCK_FILE_KEPT' });
     };
     const startWriter = (options: DatasetWriterOptions): DatasetWriter => this.#startWriter(options);
-    const snapshot = new SnapshotFile(this.#core, { directory, disk, warn, startWriter });
+    const formatRestoreCommand = (backup: string): string =>
+      aof.directory.formatRestoreCommand(backup, basename(snapshot.path));
+    const snapshot = new SnapshotFile(this.#core, {
+      directory,
+      disk,
+      warn,
+      startWriter,
+      formatRestoreCommand,
+    });
     const aof = new AppendOnlyFile(this.#core, {
       ...{ directory, disk, snapshot, log, warn, startWriter },
       isDiskBusy: () => this.#jobs.state.running !== undefined,

@@ -17,8 +17,8 @@ export interface StorageOptions {
   readonly save?: string;
   /**
    * Also writes every change to an append-only file (AOF). `config: { appendfsync }` controls how often it is synced to
-   * disk. If you pass `false` for a directory that used an AOF, its data moves to the snapshot. If the directory has both
-   * an AOF and a snapshot from elsewhere, such as a restored backup, `true` loads the AOF and `false` the snapshot.
+   * disk. If you pass `false` for a directory that used an AOF, its data moves to the snapshot. But if the directory also
+   * has a snapshot that the AOF doesn't continue from, `false` loads that snapshot, and keeps the AOF under a new name.
    * @defaultValue `true` if the directory contains an AOF, otherwise `false`
    */
   readonly appendonly?: boolean;
@@ -49,8 +49,9 @@ const EXPECTED_SAVE_FORMAT = "'' or pairs of seconds and changes, such as '3600 
 /** Returns the options for the engine itself, and the storage settings with their defaults. @throws TypeError */
 export function readOpenOptions(
   options: EngineOptions & LoadOptions & StorageOptions & { readonly onLoading?: unknown },
+  ownerName = 'Engine.open',
 ) {
-  checkOpenOptions(options);
+  checkOpenOptions(options, ownerName);
   const {
     dir,
     save = DEFAULT_SAVE,
@@ -65,11 +66,10 @@ export function readOpenOptions(
 }
 
 /** Validates option names and types. @throws TypeError with a message that says what was expected */
-function checkOpenOptions(options: StorageOptions): void {
-  const ownerName = 'Engine.open';
+function checkOpenOptions(options: StorageOptions, ownerName: string): void {
   if (options === undefined || typeof options === 'string')
     throw new TypeError(
-      `${ownerName} takes an object: Engine.open({ dir: ${JSON.stringify(options ?? 'data')} })`,
+      `${ownerName} takes an object: ${ownerName}(${ownerName === 'Engine.open' ? '' : 'backup, '}{ dir: ${JSON.stringify(options ?? 'data')} })`,
     );
   checkOptions(options, OPEN_OPTION_NAMES, {
     ownerName,

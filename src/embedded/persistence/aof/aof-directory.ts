@@ -10,7 +10,14 @@ import { isDirectory, pathExists, statIfExists } from '../disk/path-exists.ts';
 import { TEMPORARY_FILE_PATTERN } from '../disk/save-file.ts';
 import { AofFileError } from './file/aof-file-error.ts';
 import type { AofFiles } from './load-aof.ts';
-import { type AofPart, isUnfinishedManifest, type Manifest, parseManifest, partsOf } from './manifest.ts';
+import {
+  type AofPart,
+  isUnfinishedManifest,
+  listSupersededSnapshots,
+  type Manifest,
+  parseManifest,
+  partsOf,
+} from './manifest.ts';
 
 /** The settings that name the AOF and its directory, as byte strings. */
 export interface AofNames {
@@ -101,10 +108,7 @@ export class AofDirectory {
   /** Returns the files to load. Without a manifest, that is the single file from before Redis 7.0. */
   filesOf(manifest: Manifest | undefined): AofFiles {
     const repairCommand = `tidelock check --fix ${shellQuote(manifest === undefined ? this.legacyFilePath : this.path)}`;
-    const names = (['appenddirname', 'appendfilename'] as const)
-      .filter((name) => this.#names[name] !== DEFAULT_NAMES[name])
-      .map((name) => ` --${name} ${shellQuote(toText(bytes(this.#names[name])))}`);
-    const serveCommand = `tidelock serve --dir ${shellQuote(this.dataDirectory)}${names.join('')}`;
+    const serveCommand = `tidelock serve ${this.#formatLocationFlags()}`;
     if (manifest === undefined)
       return { paths: this.hasLegacyFile ? [this.legacyFilePath] : [], repairCommand, serveCommand };
     const parts = partsOf(manifest);
@@ -116,11 +120,21 @@ export class AofDirectory {
     };
   }
 
-  /**
-   * Reads the manifest. Returns undefined if there is no AOF. @throws AofFileError if it is unclear which files belong
-   * to the AOF
-   */
-  async readManifest(): Promise<Manifest | undefined> {
+  /** Returns the shell command that restores a backup into the data directory. */
+  formatRestoreCommand(backup: string, snapshotName: string): string {
+    const flag = snapshotName === 'dump.rdb' ? '' : ` --dbfilename ${shellQuote(snapshotName)}`;
+    return `tidelock restore ${shellQuote(backup)} ${this.#formatLocationFlags()}${flag}`;
+  }
+
+  #formatLocationFlags(): string {
+    const names = (['appenddirname', 'appendfilename'] as const)
+      .filter((name) => this.#names[name] !== DEFAULT_NAMES[name])
+      .map((name) => ` --${name} ${shellQuote(toText(bytes(this.#names[name])))}`);
+    return `--dir ${shellQuote(this.dataDirectory)}${names.join('')}`;
+  }
+
+  /** @throws AofFileError if the directory contains an AOF with another name */
+  assertNoOtherAof(): void {
     const appendfilename = this.#filePrefix;
     const other = listAofNames(this.path).find((name) => name !== appendfilename);
     if (other !== undefined)
@@ -128,17 +142,35 @@ export class AofDirectory {
         this.path,
         `it contains an AOF named ${other}, but appendfilename is ${appendfilename}: set appendfilename to ${other}, or move that AOF elsewhere`,
       );
-    if (!pathExists(this.manifestPath)) {
+  }
+
+  /** Returns `Manifest.superseded`, even if the rest of the manifest is damaged. @throws AofFileError for another AOF */
+  async readSupersededSnapshots(): Promise<readonly string[]> {
+    return listSupersededSnapshots((await this.#readManifestText()) ?? '');
+  }
+
+  async #readManifestText(): Promise<string | undefined> {
+    this.assertNoOtherAof();
+    if (!pathExists(this.manifestPath)) return undefined;
+    return retryWhileBusyAsync(() => readFile(this.manifestPath, 'latin1'));
+  }
+
+  /**
+   * Reads the manifest. Returns undefined if there is no AOF. @throws AofFileError if it is unclear which files belong
+   * to the AOF
+   */
+  async readManifest(): Promise<Manifest | undefined> {
+    const text = await this.#readManifestText();
+    if (text === undefined) {
       const orphan = isDirectory(this.path)
         ? readdirSync(this.path).find((name) => this.#isNamedLikePart(name))
         : undefined;
       if (orphan === undefined) return undefined;
       throw new AofFileError(
         this.path,
-        `it contains AOF files (${orphan}), but ${appendfilename}${MANIFEST_EXTENSION}, which lists them, is missing: restore the manifest, or move the directory elsewhere to start without them`,
+        `it contains AOF files (${orphan}), but ${this.#filePrefix}${MANIFEST_EXTENSION}, which lists them, is missing: restore the manifest, or move the directory elsewhere to start without them`,
       );
     }
-    const text = await retryWhileBusyAsync(() => readFile(this.manifestPath, 'latin1'));
     if (isUnfinishedManifest(text)) return undefined;
     const manifest = parseManifest(text);
     if (typeof manifest === 'string') throw new AofFileError(this.manifestPath, manifest);

@@ -203,8 +203,8 @@ export class AppendOnlyFile {
   }
 
   /**
-   * Notes in the manifest that the AOF supersedes the current snapshot. If that fails, the next start still recognises
-   * the snapshot as a later one. Don't call it during a rewrite.
+   * Notes in the manifest that the AOF supersedes the current snapshot. If that fails, the final save tries again.
+   * Don't call it during a rewrite.
    */
   *recordSnapshot(signal?: AbortSignal): DiskProcedure<void> {
     const manifest = this.#manifest;

@@ -137,11 +137,16 @@ export function isAofFile(path: string): boolean {
   return AOF_START_PATTERN.test(beginning) || (RDB_START_PATTERN.test(beginning) && /\.aof$/.test(path));
 }
 
-function readFileStart(path: string): string {
+/** Whether the commands of an AOF begin at this offset of a file. */
+export function hasCommandsAt(path: string, offset: number): boolean {
+  return AOF_START_PATTERN.test(readFileStart(path, offset));
+}
+
+function readFileStart(path: string, offset = 0): string {
   const file = retryWhileBusy(() => openSync(path, 'r'));
   try {
     const beginning = Buffer.alloc(MAGIC_LENGTH);
-    return beginning.latin1Slice(0, readSync(file, beginning));
+    return beginning.latin1Slice(0, readSync(file, beginning, 0, MAGIC_LENGTH, offset));
   } finally {
     closeSync(file);
   }

@@ -65,14 +65,18 @@ export function partsOf({ base, incrementalFiles }: Manifest): readonly AofPart[
  */
 const UNQUOTED_LINE_PATTERN = /^file ([^"].*\.\d+\.(?:base\.(?:rdb|aof)|incr\.aof)) seq (\d+) type ([bhi])$/;
 
+export function listSupersededSnapshots(text: string): readonly string[] {
+  const lines = text.split('\n').filter((line) => line.startsWith(SUPERSEDED_PREFIX));
+  return lines.map((line) => line.slice(SUPERSEDED_PREFIX.length).trim());
+}
+
 /** @returns the manifest, or a string that says what is wrong with it */
 export function parseManifest(text: string): Manifest | string {
   let base: AofPart | undefined;
-  const superseded: string[] = [];
+  const superseded = listSupersededSnapshots(text);
   const incrementalFiles: AofPart[] = [];
   const history: AofPart[] = [];
   for (const [index, line] of text.replace(/\n$/, '').split('\n').entries()) {
-    if (line.startsWith(SUPERSEDED_PREFIX)) superseded.push(line.slice(SUPERSEDED_PREFIX.length).trim());
     if (line.startsWith('#')) continue;
     const found = parseLine(line);
     if (found === undefined) return `line ${index + 1} is not a valid manifest entry`;

@@ -30,3 +30,9 @@ export function pathExists(path: string): boolean {
 export function isDirectory(path: string): boolean {
   return statIfExists(path)?.isDirectory() === true;
 }
+
+/** Identifies a file's contents, or a directory, in a way that survives renaming. Returns undefined if there is none. */
+export function readFileFingerprint(path: string): string | undefined {
+  const file = statIfExists(path);
+  return file && (file.isDirectory() ? `${file.ino}` : `${file.ino} ${file.size} ${file.mtimeNs}`);
+}

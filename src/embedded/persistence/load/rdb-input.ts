@@ -152,7 +152,7 @@ async function* slicesOf(content: Uint8Array): AsyncGenerator<Buffer> {
  * Decompresses a stream. If the consumer stops early, the whole pipeline is destroyed. node:zlib is imported lazily,
  * because it is slow to load.
  */
-async function* gunzipped(chunks: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
+export async function* gunzipped(chunks: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
   const { createGunzip } = await import('node:zlib');
   const gunzip = createGunzip();
   pipeline(Readable.from(chunks, { objectMode: false }), gunzip, () => {});

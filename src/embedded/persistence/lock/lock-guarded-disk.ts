@@ -19,7 +19,7 @@ import {
   removeRecursively,
 } from '../disk/disk.ts';
 import type { DiskOperation } from '../disk/disk-operation.ts';
-import { statIfExists } from '../disk/path-exists.ts';
+import { readFileFingerprint } from '../disk/path-exists.ts';
 import { TEMPORARY_FILE_PATTERN, temporaryPath } from '../disk/save-file.ts';
 import type { DirectoryClaim } from './directory-claim.ts';
 
@@ -172,10 +172,4 @@ export class LockGuardedDisk implements Disk {
   #assertClaimHeld(): void {
     if (!this.#claim.isHeld()) throw new Error(describeLockLoss(this.#claim.directory));
   }
-}
-
-/** Identifies a file's contents in a way that survives renaming. Returns undefined if there is no such file. */
-function readFileFingerprint(path: string): string | undefined {
-  const file = statIfExists(path);
-  return file === undefined ? undefined : `${file.ino} ${file.size} ${file.mtimeNs}`;
 }

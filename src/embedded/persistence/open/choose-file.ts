@@ -1,60 +1,21 @@
 /**
- * Decides which file of a data directory to load, from the `appendonly` setting and the files' contents. The manual's
- * page on persistence has the table.
+ * Decides which file of a data directory to load, from the `appendonly` setting and the manifest. The AOF is loaded,
+ * unless `appendonly no` asks for a snapshot that the AOF isn't known to continue from.
  */
 import { closeSync, openSync, readSync } from 'node:fs';
 import { WRITER_MARK_AUX_FIELD } from '../../rdb/rdb-format.ts';
+import type { AofDirectory } from '../aof/aof-directory.ts';
+import { AofFileError } from '../aof/file/aof-file-error.ts';
 import { CHECKSUM_LINE_LENGTH, CHECKSUM_PREFIX } from '../aof/file/batch.ts';
 import type { Manifest } from '../aof/manifest.ts';
 import type { Disk } from '../disk/disk.ts';
 import {
-  compareStamps,
   parseRecord,
   readAuxFields,
   recordedName,
-  type SnapshotStamp,
+  type SnapshotRecord,
+  stampOf,
 } from '../snapshot/snapshot-stamp.ts';
-
-/**
- * What is known about a snapshot that is beside an AOF.
- *
- * - `superseded`: the manifest names this snapshot, so the AOF continues its data.
- * - `unrecorded`: tidelock wrote the AOF, but didn't note which snapshot it supersedes. It was an earlier version, or
- *   it crashed right after the snapshot. That process would have gone on with the AOF.
- * - `unlisted`: the AOF has never been used with this `dbfilename`. The file may be a backup, or left over from earlier.
- * - `unrelated`: somebody has put this snapshot there, or redis-server wrote the AOF. Either file may be the right one.
- */
-export type SnapshotRelation = 'superseded' | 'unrecorded' | 'unlisted' | 'unrelated';
-
-export function mayBeBackup(relation: SnapshotRelation): boolean {
-  return relation === 'unrelated' || relation === 'unlisted';
-}
-
-export interface DirectoryContents {
-  readonly hasAof: boolean;
-  /** Undefined if there is no snapshot. Without an AOF, a snapshot is `unrelated`. */
-  readonly snapshot: SnapshotRelation | undefined;
-}
-
-export interface FileChoice {
-  readonly load: 'aof' | 'snapshot' | 'nothing';
-  /**
-   * What happens to the other file, if it has different data. With `leave`, the next snapshot replaces it as usual.
-   */
-  readonly other: 'leave' | 'keep' | 'refuse';
-}
-
-export function chooseFile(
-  { hasAof, snapshot }: DirectoryContents,
-  appendonly: boolean | undefined,
-): FileChoice {
-  if (!hasAof) return { load: snapshot === undefined ? 'nothing' : 'snapshot', other: 'leave' };
-  if (snapshot === undefined) return { load: 'aof', other: 'leave' };
-  if (mayBeBackup(snapshot) && appendonly === false) return { load: 'snapshot', other: 'keep' };
-  if (snapshot === 'unrelated') return { load: 'aof', other: appendonly ? 'keep' : 'refuse' };
-  // With `appendonly no`, the user may have meant the snapshot after all, and tidelock is about to replace it.
-  return { load: 'aof', other: snapshot === 'superseded' && appendonly !== false ? 'leave' : 'keep' };
-}
 
 export interface FoundAof {
   /** Undefined for a single-file AOF. */
@@ -62,22 +23,55 @@ export interface FoundAof {
   readonly paths: readonly string[];
 }
 
-/** @throws Error if the AOF's files can't be read */
-export function relateSnapshot(
-  path: string,
-  stamp: SnapshotStamp,
-  aof: FoundAof,
+export interface FileChoice {
+  readonly load: 'aof' | 'snapshot' | 'nothing';
+  /** Undefined if there is no AOF, or if it is unloaded and its files can't be listed. */
+  readonly aof: FoundAof | undefined;
+  /** The ID in the snapshot's stamp, or undefined if there is no snapshot. */
+  readonly snapshotId: string | undefined;
+  /** The other file, if it may contain data that the loaded one lacks. */
+  readonly unloaded?: 'aof' | 'snapshot' | undefined;
+}
+
+export interface ChoiceOptions {
+  readonly directory: AofDirectory;
+  readonly snapshotPath: string;
+  readonly appendonly?: boolean | undefined;
+}
+
+/** @throws AofFileError if the AOF is needed, but its manifest or one of its files is missing or invalid */
+export async function chooseFile(
   disk: Disk,
-): SnapshotRelation {
-  const record = parseRecord(aof.manifest?.superseded);
-  if (record.size === 0) return isWrittenByTidelock(aof, disk) ? 'unrecorded' : 'unrelated';
+  { directory, snapshotPath, appendonly }: ChoiceOptions,
+): Promise<FileChoice> {
+  const start = disk.peek(snapshotPath);
+  const snapshotId = start && stampOf(start).id;
+  // An empty file is no alternative to the AOF.
+  const hasSnapshot = snapshotId !== undefined && start?.size !== 0;
+  const record = parseRecord(await directory.readSupersededSnapshots());
+  const isUnnamed = hasSnapshot && !namesSnapshot(record, snapshotPath, snapshotId);
+  const wantsSnapshot = isUnnamed && appendonly === false;
+  let manifest: Manifest | undefined;
+  try {
+    manifest = await directory.readManifest();
+  } catch (error) {
+    if (!(wantsSnapshot && error instanceof AofFileError)) throw error;
+    return { load: 'snapshot', aof: undefined, snapshotId, unloaded: 'aof' };
+  }
+  const aof = { manifest, paths: directory.filesOf(manifest).paths };
+  if (aof.paths.length === 0) return { load: start ? 'snapshot' : 'nothing', aof: undefined, snapshotId };
+  // A single-file AOF may have the snapshot's name.
+  if (!hasSnapshot || aof.paths.includes(snapshotPath)) return { load: 'aof', aof, snapshotId: undefined };
+  // Until 0.5, tidelock named no snapshot in the manifest, and always loaded its own AOF.
+  if (wantsSnapshot && !(record.size === 0 && isWrittenByTidelock(aof, disk)))
+    return { load: 'snapshot', aof, snapshotId, unloaded: 'aof' };
+  return { load: 'aof', aof, snapshotId, unloaded: isUnnamed ? 'snapshot' : undefined };
+}
+
+/** A recorded snapshot under a new name has only been renamed. Under the name of another one, it is a backup. */
+function namesSnapshot(record: SnapshotRecord, path: string, id: string): boolean {
   const recorded = record.get(recordedName(path));
-  const isRecorded = [...record.values()].some(({ id }) => id === stamp.id);
-  // A recorded snapshot under a new name has been renamed. Under the name of another one, it has been restored.
-  if (recorded === undefined) return isRecorded ? 'superseded' : 'unlisted';
-  const comparison = compareStamps(stamp, recorded);
-  if (comparison === 'same') return 'superseded';
-  return comparison === 'later' && !isRecorded ? 'unrecorded' : 'unrelated';
+  return (recorded === undefined ? [...record.values()] : [recorded]).some((stamp) => stamp.id === id);
 }
 
 /** Whether tidelock created the AOF or has appended to it. @throws Error if its files can't be read */

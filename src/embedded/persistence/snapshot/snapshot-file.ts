@@ -1,5 +1,4 @@
 /** The snapshot file of a data directory: writes it, and remembers which version of it the engine has accounted for. */
-import { randomBytes } from 'node:crypto';
 import { join } from 'node:path';
 import { bytes, toText } from '../../../base/bytes.ts';
 import type { Core } from '../../core/core.ts';
@@ -11,19 +10,22 @@ import type { DatasetWriter, DatasetWriterOptions } from './dataset-writer.ts';
 import { RdbEncoder } from './rdb-encoder.ts';
 import {
   addSize,
-  compareStamps,
   formatStamp,
   NO_SNAPSHOT,
+  nextStamp,
   recordedName,
   type SnapshotRecord,
   type SnapshotStamp,
   stampOf,
+  startSeries,
 } from './snapshot-stamp.ts';
 
 export interface SnapshotFileOptions {
   readonly directory: string;
   readonly disk: Disk;
   readonly warn: (message: string) => void;
+  /** Returns the shell command that restores a file. */
+  readonly formatRestoreCommand: (backup: string) => string;
   /** Starts a walk over the dataset. */
   readonly startWriter: (options: DatasetWriterOptions) => DatasetWriter;
 }
@@ -35,10 +37,8 @@ export class SnapshotFile {
   readonly #core: Core;
   readonly #options: SnapshotFileOptions;
   readonly #replacer: FileReplacer;
-  #stampedPath: string;
-  #stamp: SnapshotStamp = { series: createRandomId(), count: 0, id: NO_SNAPSHOT };
-  /** The stamp of the snapshot under each `dbfilename` that the directory has had. */
-  record: SnapshotRecord = new Map();
+  /** Never empty. */
+  #record: SnapshotRecord = new Map();
   lastSaveAtMs: number;
   saveCount = 0;
 
@@ -47,16 +47,23 @@ export class SnapshotFile {
     this.#options = options;
     this.#replacer = new FileReplacer(options.disk, core.world);
     this.lastSaveAtMs = core.identity.startedAtMs;
-    this.#stampedPath = this.path;
+    this.resume(this.#record, NO_SNAPSHOT);
+  }
+
+  /** The stamp of the snapshot under each `dbfilename` that the directory has had. */
+  get record(): SnapshotRecord {
+    return this.#record;
   }
 
   /** The stamp of the last snapshot that the engine has loaded or written, or that its AOF supersedes. */
   get stamp(): SnapshotStamp {
-    return this.#stamp;
+    return [...this.#record.values()].at(-1) as SnapshotStamp;
   }
 
-  set stamp(stamp: SnapshotStamp) {
-    this.#accountFor(this.path, stamp);
+  /** Continues the record of the loaded AOF, with the ID of the snapshot that is there now. */
+  resume(record: SnapshotRecord, id: string): void {
+    this.#record = record;
+    this.#accountFor(this.path, startSeries(id));
   }
 
   get path(): string {
@@ -71,7 +78,7 @@ export class SnapshotFile {
 
   /** Accounts for the file that is there now, once its data has been loaded. @throws Error if it can't be read */
   acceptFile(): void {
-    this.stamp = { ...this.stamp, id: this.readStamp()?.id ?? NO_SNAPSHOT };
+    this.#accountFor(this.path, { ...this.stamp, id: this.readStamp()?.id ?? NO_SNAPSHOT });
   }
 
   /**
@@ -82,10 +89,11 @@ export class SnapshotFile {
   inspect(): 'current' | 'stale' | 'foreign' {
     const found = this.#options.disk.peek(this.path);
     // After CONFIG SET dbfilename, the user expects the file with the new name to be replaced.
-    if (found === undefined || found.size === 0 || this.path !== this.#stampedPath) return 'stale';
-    return ({ same: 'current', later: 'stale', other: 'foreign' } as const)[
-      compareStamps(stampOf(found), this.stamp)
-    ];
+    const isRenamed = recordedName(this.path) !== [...this.#record.keys()].at(-1);
+    if (found === undefined || found.size === 0 || isRenamed) return 'stale';
+    const { series, count, id } = stampOf(found);
+    if (id === this.stamp.id) return 'current';
+    return series === this.stamp.series && count > this.stamp.count ? 'stale' : 'foreign';
   }
 
   /** Replaces the file. Without a `signal`, the procedure must be run synchronously. @throws Error if the disk fails */
@@ -93,7 +101,7 @@ export class SnapshotFile {
     const core = this.#core;
     core.replication.ifCreated?.applyReceivedWrites();
     const changeCount = core.stats.unsavedChanges;
-    const stamp = { series: this.stamp.series, count: this.stamp.count + 1, id: createRandomId() };
+    const stamp = nextStamp(this.stamp);
     const encoder = new RdbEncoder(core, { stamp: formatStamp(stamp) });
     const writer = this.#options.startWriter({ encoder, signal, isSynchronous: signal === undefined });
     const { path } = this;
@@ -111,25 +119,19 @@ export class SnapshotFile {
 
   #accountFor(path: string, stamp: SnapshotStamp): void {
     const name = recordedName(path);
-    const others = [...this.record]
+    const others = [...this.#record]
       .filter(([other, { id }]) => other !== name && id !== NO_SNAPSHOT)
       .slice(1 - MAX_RECORDED_FILES);
-    this.record = new Map([...others, [name, stamp]]);
-    this.#stamp = stamp;
-    this.#stampedPath = path;
+    this.#record = new Map([...others, [name, stamp]]);
   }
 
   /** Keeps a backup that was copied over the snapshot while the engine was running. */
   #keepForeignFile(path: string): void {
     if (path !== this.path || this.inspect() !== 'foreign') return;
     const kept = runProcedureSync(setAside(this.#options.disk, path));
+    const command = this.#options.formatRestoreCommand(kept);
     this.#options.warn(
-      `${path} was replaced while the engine was running, so it was renamed to ${kept}. To load it, stop the engine and restore it as a backup`,
+      `${path} was replaced while the engine was running, so it was renamed to ${kept}. To load it, stop the engine and run \`${command}\``,
     );
   }
-}
-
-/** Doesn't use the engine's `World`, because two runs with the same seed must not share IDs. */
-function createRandomId(): string {
-  return randomBytes(8).toString('hex');
 }

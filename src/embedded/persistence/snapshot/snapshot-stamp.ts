@@ -3,7 +3,7 @@
  * the AOF's manifest lists the stamps of the snapshots that it supersedes, one for each `dbfilename`. So a snapshot that
  * somebody has put there is recognised, without trusting any file's time. redis-server ignores the stamps in both places.
  */
-import { createHash } from 'node:crypto';
+import { createHash, randomBytes } from 'node:crypto';
 import { basename } from 'node:path';
 import { toText } from '../../../base/bytes.ts';
 import { RdbParser } from '../../rdb/file/file-parser.ts';
@@ -11,7 +11,7 @@ import { STAMP_AUX_FIELD } from '../../rdb/rdb-format.ts';
 import type { FileStart } from '../disk/disk.ts';
 
 export interface SnapshotStamp {
-  /** A random name for a run of snapshots. Within it, `count` grows with each snapshot. */
+  /** A random name for the snapshots of one engine. Within it, `count` grows with each snapshot. */
   readonly series: string;
   readonly count: number;
   /** Identifies one file, or is `NO_SNAPSHOT`. */
@@ -19,6 +19,20 @@ export interface SnapshotStamp {
 }
 
 export const NO_SNAPSHOT = 'none';
+
+/** Returns the stamp that an engine starts from, given the ID of the snapshot that is already there. */
+export function startSeries(id: string): SnapshotStamp {
+  return { series: createRandomId(), count: 0, id };
+}
+
+export function nextStamp({ series, count }: SnapshotStamp): SnapshotStamp {
+  return { series, count: count + 1, id: createRandomId() };
+}
+
+/** Doesn't use the engine's `World`, because two runs with the same seed must not share IDs. */
+function createRandomId(): string {
+  return randomBytes(8).toString('hex');
+}
 
 export function formatStamp({ series, count, id }: SnapshotStamp): string {
   return `${series} ${count} ${id}`;
@@ -60,15 +74,6 @@ export function addSize(stamp: SnapshotStamp, size: number): SnapshotStamp {
 export function stampOf({ start, size }: FileStart): SnapshotStamp {
   const own = parseStamp(readAuxFields(start).get(STAMP_AUX_FIELD));
   return addSize(own ?? { series: '', count: 0, id: createHash('sha1').update(start).digest('hex') }, size);
-}
-
-/**
- * Compares a snapshot with a recorded stamp. It is `later` if a crash or a disk error came between writing it and
- * recording it.
- */
-export function compareStamps(found: SnapshotStamp, recorded: SnapshotStamp): 'same' | 'later' | 'other' {
-  if (found.id === recorded.id) return 'same';
-  return found.series === recorded.series && found.count > recorded.count ? 'later' : 'other';
 }
 
 /** Reads the auxiliary fields at the start of an RDB file. */

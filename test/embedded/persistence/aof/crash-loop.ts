@@ -1,4 +1,9 @@
-/** Repeatedly kills a server under load with SIGKILL, and checks that every acknowledged write survives. */
+/**
+ * Repeatedly kills a server under load with SIGKILL, and checks that every acknowledged write survives. In between, it
+ * restores backups, and kills some of the restores too.
+ */
+import { cpSync, readdirSync, rmSync, watch } from 'node:fs';
+import { join } from 'node:path';
 import type { CommandLine } from '../../../support/cli/command-line.ts';
 import { until } from '../../../support/until.ts';
 import { RawConnection } from '../../../support/wire/raw-connection.ts';
@@ -6,6 +11,9 @@ import { RawConnection } from '../../../support/wire/raw-connection.ts';
 const CLIENTS = 4;
 /** The number of transactions that a client pipelines. */
 const PIPELINE = 5;
+/** Of this many rounds, the first ends with a backup, and the third begins by restoring it. */
+const RESTORE_INTERVAL = 3;
+const MAX_RESTORE_KILL_DELAY_MS = 40;
 
 export interface CrashPlan {
   readonly tidelock: CommandLine;
@@ -22,16 +30,21 @@ interface WriteTally {
   confirmed: number;
 }
 
-/** Returns the number of acknowledged transactions. @throws Error that describes the missing or partial writes */
+/** Returns the number of acknowledged transactions that no restore has undone. @throws Error that describes the missing or partial writes */
 export async function runCrashLoop(plan: CrashPlan): Promise<number> {
   const accounts: WriteTally[] = Array.from({ length: CLIENTS }, () => ({ sent: 0, confirmed: 0 }));
+  const backup = `${plan.dir}-backup`;
+  let backedUp: readonly WriteTally[] = [];
   for (let round = 0; round <= plan.kills; round++) {
+    const restore = round % RESTORE_INTERVAL === 2 ? await runRestore(plan, backup) : 'none';
     const server = plan.tidelock.start([
       ...['serve', '--port', '0', '--dir', plan.dir, '--appendonly', 'yes', '--save', ''],
       ...['--appendfsync', plan.appendfsync],
     ]);
     const [, port] = await server.waitForOutput(/Ready to accept connections on \S+:(\d+)\n/);
-    for (const [client, account] of accounts.entries()) await audit(Number(port), client, account);
+    const candidates = { none: [accounts], done: [backedUp], killed: [accounts, backedUp] }[restore];
+    const counts = await audit(Number(port), candidates);
+    for (const [client, count] of counts.entries()) accounts[client] = { sent: count, confirmed: count };
     const audited = accounts.map(({ confirmed }) => confirmed);
     const clients = accounts.map((account, client) => load(Number(port), client, account));
     await until('an acknowledged write of each client', () =>
@@ -46,8 +59,29 @@ export async function runCrashLoop(plan: CrashPlan): Promise<number> {
     server.process.kill('SIGKILL');
     await Promise.all(clients);
     await server.waitForExit();
+    if (round % RESTORE_INTERVAL === 0) {
+      rmSync(backup, { recursive: true, force: true });
+      cpSync(plan.dir, backup, { recursive: true });
+      backedUp = structuredClone(accounts);
+    }
   }
+  rmSync(backup, { recursive: true, force: true });
   return accounts.reduce((sum, { confirmed }) => sum + confirmed, 0);
+}
+
+/** Restores the backup, and kills that process at a random time after it has begun to change the directory. */
+async function runRestore({ tidelock, dir, random }: CrashPlan, backup: string): Promise<'done' | 'killed'> {
+  for (const name of readdirSync(dir))
+    if (name.startsWith('before-restore')) rmSync(join(dir, name), { recursive: true });
+  const restore = tidelock.start(['restore', backup, '--dir', dir]);
+  const delayMs = MAX_RESTORE_KILL_DELAY_MS * random();
+  const watcher = watch(dir, (_event, name) => {
+    if (name?.endsWith('.restore')) setTimeout(() => restore.process.kill('SIGKILL'), delayMs);
+  });
+  await restore.waitForExit().finally(() => watcher.close());
+  if (restore.process.exitCode === 0) return 'done';
+  if (restore.process.killed) return 'killed';
+  throw new Error(`the restore of ${backup} failed with code ${restore.process.exitCode}`);
 }
 
 /** Each transaction increments a counter and stores the same number in a second key. */
@@ -71,14 +105,27 @@ async function load(port: number, client: number, account: WriteTally): Promise<
   }
 }
 
-async function audit(port: number, client: number, account: WriteTally): Promise<void> {
+/** Returns each client's count. @throws Error unless all of them match the same candidate */
+async function audit(
+  port: number,
+  candidates: readonly (readonly WriteTally[])[],
+): Promise<readonly number[]> {
   const connection = await RawConnection.connect(port);
-  const reply = await connection.call('MGET', `count:${client}`, `copy:${client}`);
+  const found: { readonly count: number; readonly copy: number }[] = [];
+  for (let client = 0; client < CLIENTS; client++) {
+    const reply = await connection.call('MGET', `count:${client}`, `copy:${client}`);
+    const [count = 0, copy = 0] = [...reply.matchAll(/\$\d+\r\n(\d+)\r\n/g)].map(([, digits]) =>
+      Number(digits),
+    );
+    found.push({ count, copy });
+  }
   connection.close();
-  const [count = 0, copy = 0] = [...reply.matchAll(/\$\d+\r\n(\d+)\r\n/g)].map(([, digits]) =>
-    Number(digits),
-  );
-  const told = `client ${client}: ${account.confirmed} confirmed, ${account.sent} sent, ${count} found, copy ${copy}`;
-  if (count < account.confirmed || count > account.sent || copy !== count) throw new Error(told);
-  account.sent = account.confirmed = count;
+  const matches = (accounts: readonly WriteTally[]): boolean =>
+    found.every(
+      ({ count, copy }, client) =>
+        copy === count && count >= accounts[client]!.confirmed && count <= accounts[client]!.sent,
+    );
+  if (!candidates.some(matches))
+    throw new Error(`found ${JSON.stringify(found)}, but expected one of ${JSON.stringify(candidates)}`);
+  return found.map(({ count }) => count);
 }

@@ -2,15 +2,16 @@
  * Runs random requests while the disk fails in random ways, for random lengths of time. If the process is killed at any
  * point, the AOF must contain every acknowledged write, once.
  */
+import { join } from 'node:path';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import type { Engine } from '../../../../src/embedded/engine/engine.ts';
+import { Engine } from '../../../../src/embedded/engine/engine.ts';
 import { EngineConnection } from '../../../support/commands/differential.ts';
 import { quickOrFull } from '../../../support/effort.ts';
 import { until } from '../../../support/until.ts';
 import { SimulatedDisk } from '../snapshot/simulated-disk.ts';
-import { engineOn, info, reopen } from './simulated-engine.ts';
+import { engineOn, info, type ReopenOptions, reopen } from './simulated-engine.ts';
 
 const UNLIMITED = Number.POSITIVE_INFINITY;
 
@@ -103,8 +104,15 @@ async function play(appendfsync: string, steps: readonly StepName[]) {
     ...subject,
     repairDisk: () =>
       Object.assign(disk, { roomForGrowth: UNLIMITED, failsToSync: false, failsToCreate: false, failsAt: 0 }),
-    async expectAcknowledgedIn(durableFiles: ReadonlyMap<string, Buffer>): Promise<void> {
-      const list = await reopen({ durableFiles }, (again) => again.call('LRANGE', 'list', 0, -1) as string[]);
+    async expectAcknowledgedIn(
+      durableFiles: ReadonlyMap<string, Buffer>,
+      options?: ReopenOptions,
+    ): Promise<void> {
+      const list = await reopen(
+        { durableFiles },
+        (again) => again.call('LRANGE', 'list', 0, -1) as string[],
+        options,
+      );
       expect(list.filter((value) => acknowledged.includes(value))).toEqual(acknowledged);
     },
   };
@@ -138,6 +146,19 @@ async function checkClose(appendfsync: string, steps: readonly StepName[]): Prom
   await turns(3);
   expect(disk.appendableFileCount).toBe(0);
   await expectAcknowledgedIn(disk.visibleFiles);
+}
+
+/** Restores a backup over whatever a crash has left, and then restores what that has moved away. */
+async function restoreAndUndo(dir: string): Promise<void> {
+  const backup = join(dir, 'backup.rdb');
+  await using source = new Engine();
+  source.call('RPUSH', 'list', 'backup');
+  await source.save(backup);
+  const { previousDir = '' } = await Engine.restoreBackup(backup, { dir });
+  const restored = await Engine.open({ dir });
+  expect(restored.call('LRANGE', 'list', 0, -1)).toEqual(['backup']);
+  await restored.close();
+  await Engine.restoreBackup(previousDir, { dir, onLog() {} });
 }
 
 it('an aborted rewrite leaves no file behind if the AOF is turned off at once', () =>
@@ -180,6 +201,7 @@ it('an AOF that is turned on during a snapshot is written afterwards', async () 
 function forRandomSteps(
   available: object,
   check: (steps: readonly StepName[]) => Promise<void>,
+  quickRuns = 10,
 ): Promise<void> {
   const step = fc.constantFrom<StepName>(
     ...(Object.keys(available) as StepName[]),
@@ -187,12 +209,23 @@ function forRandomSteps(
     'wait half a second',
   );
   const steps = fc.array(step, { maxLength: 40, size: 'max' });
-  return fc.assert(fc.asyncProperty(steps, check), { numRuns: quickOrFull(10, 1_000) });
+  return fc.assert(fc.asyncProperty(steps, check), { numRuns: quickOrFull(quickRuns, 1_000) });
 }
 
 describe.each(['everysec', 'always'])('under random disk faults, with appendfsync %s,', (policy) => {
   it('a crash loses no acknowledged write, and writes resume when the disk works again', () =>
     forRandomSteps(STEPS, (steps) => checkCrashAndRecovery(policy, steps)));
+
+  it('a backup can be restored after a crash, and undoing that loses no acknowledged write', () =>
+    forRandomSteps(
+      STEPS,
+      async (steps) => {
+        const { disk, expectAcknowledgedIn } = await play(policy, steps);
+        const files = policy === 'always' ? disk.durableFiles : disk.visibleFiles;
+        await expectAcknowledgedIn(files, { beforeOpen: restoreAndUndo });
+      },
+      2,
+    ));
 
   it('close() keeps every acknowledged write once the disk works again, even if the AOF was turned off and on', () =>
     forRandomSteps(STEPS_WITH_TOGGLES, (steps) => checkClose(policy, steps)));

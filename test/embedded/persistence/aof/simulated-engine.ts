@@ -46,11 +46,16 @@ export async function readSnapshot(content: Buffer | undefined): Promise<unknown
   return engine.call('GET', 'k');
 }
 
+export interface ReopenOptions {
+  readonly appendonly?: boolean;
+  readonly beforeOpen?: (dir: string) => Promise<void>;
+}
+
 /** Opens what a disk has kept, as the next start finds it. */
 export async function reopen<Result>(
   disk: Pick<SimulatedDisk, 'durableFiles'>,
   look: (engine: Engine) => Result,
-  options: { readonly appendonly?: boolean } = { appendonly: true },
+  { beforeOpen, ...options }: ReopenOptions = { appendonly: true },
 ): Promise<Result> {
   const dir = mkdtempSync(join(tmpdir(), 'tidelock-power-'));
   for (const [path, content] of disk.durableFiles) {
@@ -58,6 +63,7 @@ export async function reopen<Result>(
     mkdirSync(dirname(place), { recursive: true });
     writeFileSync(place, content);
   }
+  await beforeOpen?.(dir);
   const engine = await Engine.open({ dir, save: '', onLog() {}, ...options });
   try {
     return look(engine);

@@ -46,14 +46,20 @@ interface Row {
   readonly theirs: readonly [Outcome, Outcome];
 }
 
+const KEPT_SUFFIX_PATTERN = /\.(outdated|superseded).*/;
 const KEEPS_SNAPSHOT = `aof, keeps ${SNAPSHOT}`;
 const KEEPS_AOF = `snapshot, keeps ${AOF}`;
-const ASKS = { ours: ['refuses', KEEPS_SNAPSHOT, KEEPS_AOF], theirs: ['aof', 'snapshot'] } as const;
+const UNNAMED = { ours: [KEEPS_SNAPSHOT, KEEPS_SNAPSHOT, KEEPS_AOF], theirs: ['aof', 'snapshot'] } as const;
+const NAMED = { ours: ['aof', 'aof', KEEPS_SNAPSHOT], theirs: ['aof', 'snapshot'] } as const;
 const TRUSTS_AOF = {
   ours: [KEEPS_SNAPSHOT, KEEPS_SNAPSHOT, KEEPS_SNAPSHOT],
   theirs: ['aof', 'snapshot'],
 } as const;
-const SAME_DATA = { ours: ['both', 'both', 'both'], theirs: ['both', 'both'] } as const;
+const BOTH_KEEPS_SNAPSHOT = `both, keeps ${SNAPSHOT}`;
+const SAME_DATA_FROM_REDIS = {
+  ours: [BOTH_KEEPS_SNAPSHOT, BOTH_KEEPS_SNAPSHOT, `both, keeps ${AOF}`],
+  theirs: ['both', 'both'],
+} as const;
 
 const ROWS: readonly Row[] = [
   {
@@ -80,7 +86,11 @@ const ROWS: readonly Row[] = [
     {
       title: `the same data in both, from ${name}`,
       prepare: (dir) => server(dir, true, AGREE),
-      ...SAME_DATA,
+      ours:
+        server === tidelock
+          ? ['both', 'both', BOTH_KEEPS_SNAPSHOT]
+          : [BOTH_KEEPS_SNAPSHOT, BOTH_KEEPS_SNAPSHOT, BOTH_KEEPS_SNAPSHOT],
+      theirs: ['both', 'both'],
     },
   ]),
   {
@@ -98,28 +108,24 @@ const ROWS: readonly Row[] = [
   {
     title: "tidelock's AOF, and the snapshot that it supersedes",
     prepare: (dir) => tidelock(dir, true, DIVERGE),
-    ours: ['aof', 'aof', KEEPS_SNAPSHOT],
-    theirs: ['aof', 'snapshot'],
+    ...NAMED,
   },
   {
     title: "tidelock's AOF, which began from a snapshot of redis",
     prepare: (dir) => redis(dir, false, 'SET k snapshot; SAVE').then(() => tidelock(dir, true, 'SET k aof')),
-    ours: ['aof', 'aof', KEEPS_SNAPSHOT],
-    theirs: ['aof', 'snapshot'],
+    ...NAMED,
   },
   ...['SAVE', 'PING'].map(
     (request): Row => ({
       title: `tidelock's AOF, and its snapshot from before a ${request} with another dbfilename`,
       prepare: (dir) => tidelock(dir, true, DIVERGE).then(() => withOtherName(dir, request)),
-      ours: ['aof', 'aof', KEEPS_SNAPSHOT],
-      theirs: ['aof', 'snapshot'],
+      ...NAMED,
     }),
   ),
   {
     title: "tidelock's AOF, and its snapshot from before CONFIG SET dbfilename",
     prepare: (dir) => tidelock(dir, true, `${DIVERGE}; CONFIG SET dbfilename other.rdb; SAVE; BGREWRITEAOF`),
-    ours: ['aof', 'aof', KEEPS_SNAPSHOT],
-    theirs: ['aof', 'snapshot'],
+    ...NAMED,
   },
   {
     title: "tidelock's AOF, and its snapshot, which was renamed to match a new dbfilename",
@@ -127,8 +133,7 @@ const ROWS: readonly Row[] = [
       await withOtherName(dir, DIVERGE);
       renameSync(join(dir, 'other.rdb'), join(dir, SNAPSHOT));
     },
-    ours: ['aof', 'aof', KEEPS_SNAPSHOT],
-    theirs: ['aof', 'snapshot'],
+    ...NAMED,
   },
   {
     title: "tidelock's AOF, and a snapshot that a crash kept out of the manifest before dbfilename changed",
@@ -137,14 +142,13 @@ const ROWS: readonly Row[] = [
       await restoreAfter(join(dir, MANIFEST), () => tidelock(dir, true, DIVERGE));
       await withOtherName(dir, 'SAVE; SAVE');
     },
-    ...TRUSTS_AOF,
+    ...UNNAMED,
   },
   {
     title: "tidelock's AOF, which has only been used with another dbfilename",
     prepare: (dir) =>
       tidelock(dir, false, 'SET k snapshot; SAVE').then(() => withOtherName(dir, 'SET k aof')),
-    ours: [KEEPS_SNAPSHOT, KEEPS_SNAPSHOT, KEEPS_AOF],
-    theirs: ['aof', 'snapshot'],
+    ...UNNAMED,
   },
   {
     title: "tidelock's AOF, and a restored backup that was saved under another dbfilename",
@@ -152,7 +156,7 @@ const ROWS: readonly Row[] = [
       await tidelock(dir, true, 'SAVE; SET k snapshot; CONFIG SET dbfilename backup.rdb; SAVE; SET k aof');
       cpSync(join(dir, 'backup.rdb'), join(dir, SNAPSHOT));
     },
-    ...ASKS,
+    ...UNNAMED,
   },
   {
     title: "tidelock's AOF, and a restored backup of its snapshot",
@@ -160,7 +164,7 @@ const ROWS: readonly Row[] = [
       await tidelock(dir, true, 'SET k snapshot; SAVE');
       await restoreAfter(join(dir, SNAPSHOT), () => tidelock(dir, true, 'SET k aof; SAVE'));
     },
-    ...ASKS,
+    ...UNNAMED,
   },
   {
     title: "tidelock's AOF, and a snapshot from another directory",
@@ -169,19 +173,18 @@ const ROWS: readonly Row[] = [
       await tidelock(join(dir, 'other'), false, 'SET k snapshot; SAVE; SAVE');
       cpSync(join(dir, 'other', SNAPSHOT), join(dir, SNAPSHOT));
     },
-    ...ASKS,
+    ...UNNAMED,
   },
   {
     title: "tidelock's AOF, and a snapshot that redis wrote later",
     prepare: (dir) =>
       tidelock(dir, true, 'SET k aof; SAVE').then(() => redis(dir, false, 'SET k snapshot; SAVE')),
-    ...ASKS,
+    ...UNNAMED,
   },
   {
     title: "tidelock's AOF, which redis has continued and saved",
     prepare: (dir) => tidelock(dir, true, DIVERGE).then(() => redis(dir, true, AGREE)),
-    ours: ['both', 'both', `both, keeps ${AOF}`],
-    theirs: ['both', 'both'],
+    ...SAME_DATA_FROM_REDIS,
   },
   {
     title: "tidelock's AOF, and a snapshot that a crash kept out of the manifest",
@@ -189,7 +192,17 @@ const ROWS: readonly Row[] = [
       await tidelock(dir, true, 'SAVE');
       await restoreAfter(join(dir, MANIFEST), () => tidelock(dir, true, DIVERGE));
     },
-    ...TRUSTS_AOF,
+    ...UNNAMED,
+  },
+  {
+    title: "an older copy of tidelock's AOF, and its latest snapshot",
+    async prepare(dir) {
+      await tidelock(dir, true, 'SET k aof; SAVE');
+      cpSync(dir, `${dir}-later`, { recursive: true });
+      await tidelock(`${dir}-later`, true, 'SET k snapshot; SAVE');
+      cpSync(join(`${dir}-later`, SNAPSHOT), join(dir, SNAPSHOT));
+    },
+    ...UNNAMED,
   },
   {
     title: "tidelock's AOF, and an empty snapshot file",
@@ -210,26 +223,29 @@ const ROWS: readonly Row[] = [
   },
   {
     title: "redis's AOF, which earlierTidelock has continued",
-    prepare: (dir) =>
-      redis(dir, true, 'SET k snapshot; SAVE').then(() => earlierTidelock(dir, true, 'SET k aof')),
+    async prepare(dir) {
+      await redis(dir, true, 'SET k snapshot; SAVE');
+      await earlierTidelock(dir, true, 'SET k aof');
+      // Unlike this version, 0.4 left the snapshot in place.
+      renameSync(join(dir, `${SNAPSHOT}.outdated`), join(dir, SNAPSHOT));
+    },
     ...TRUSTS_AOF,
   },
   {
     title: 'the same data in both, from redis',
     prepare: (dir) => redis(dir, true, AGREE),
-    ours: ['both', 'both', `both, keeps ${AOF}`],
-    theirs: ['both', 'both'],
+    ...SAME_DATA_FROM_REDIS,
   },
-  { title: "redis's AOF, and its older snapshot", prepare: (dir) => redis(dir, true, DIVERGE), ...ASKS },
+  { title: "redis's AOF, and its older snapshot", prepare: (dir) => redis(dir, true, DIVERGE), ...UNNAMED },
   {
     title: "redis's AOF, and its newer snapshot",
     prepare: (dir) => redis(dir, true, 'SET k aof; CONFIG SET appendonly no; SET k snapshot; SAVE'),
-    ...ASKS,
+    ...UNNAMED,
   },
   {
     title: "redis's AOF, and a snapshot from tidelock",
     prepare: (dir) => tidelock(dir, false, 'SET k snapshot; SAVE').then(() => redis(dir, true, 'SET k aof')),
-    ...ASKS,
+    ...UNNAMED,
   },
   {
     title: 'a single-file AOF, and a snapshot',
@@ -237,7 +253,11 @@ const ROWS: readonly Row[] = [
       await redis(dir, false, 'SET k snapshot; SAVE');
       writeFileSync(join(dir, SINGLE_FILE), encodeCommands('SET k aof'));
     },
-    ours: ['refuses', `aof, keeps ${SINGLE_FILE} and ${SNAPSHOT}`, `snapshot, keeps ${SINGLE_FILE}`],
+    ours: [
+      `aof, keeps ${SINGLE_FILE} and ${SNAPSHOT}`,
+      `aof, keeps ${SINGLE_FILE} and ${SNAPSHOT}`,
+      `snapshot, keeps ${SINGLE_FILE}`,
+    ],
     theirs: ['aof', 'snapshot'],
   },
   {
@@ -282,12 +302,13 @@ describe.skipIf(!oracleAvailable).each(ROWS)(
         const log: string[] = [];
         const onLog = (message: string) => log.push(message);
         const value = await readValue({ dir, onLog, ...options }).catch(() => 'refuses');
-        const listKept = () => readdirSync(dir).flatMap((name) => /^(.*)\.outdated/.exec(name)?.[1] ?? []);
+        const listKept = () => readdirSync(dir).filter((name) => KEPT_SUFFIX_PATTERN.test(name));
         const kept = listKept();
-        expect(kept.length === 0 ? value : `${value}, keeps ${kept.join(' and ')}`).toBe(expected);
-        for (const name of kept) {
-          expect(readTree(join(dir, `${name}.outdated`))).toEqual(readTree(join(original, name)));
-          expect(log).toContainEqual(expect.stringContaining(join(dir, `${name}.outdated`)));
+        const names = kept.map((name) => name.replace(KEPT_SUFFIX_PATTERN, ''));
+        expect(kept.length === 0 ? value : `${value}, keeps ${names.join(' and ')}`).toBe(expected);
+        for (const [index, name] of kept.entries()) {
+          expect(readTree(join(dir, name))).toEqual(readTree(join(original, names[index]!)));
+          expect(log).toContainEqual(expect.stringContaining(join(dir, name)));
         }
         if (value === 'refuses') expect(readTree(dir)).toEqual(readTree(original));
         // The choice has been made, so the next start needs no setting, and renames nothing.

@@ -1,8 +1,7 @@
 /** Opening a directory, and turning its AOF on or off, keeps every file whose data wasn't loaded. */
-import { execFileSync } from 'node:child_process';
 import {
+  appendFileSync,
   cpSync,
-  existsSync,
   mkdirSync,
   mkdtempSync,
   readdirSync,
@@ -15,17 +14,14 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { resolveDataPath } from '../../../../src/cli/data/data-path.ts';
 import { Engine } from '../../../../src/embedded/engine/engine.ts';
-import { IS_WINDOWS } from '../../../support/platform.ts';
-import { ROOT, readProjectFile } from '../../../support/project-files.ts';
 import {
-  AGREE,
   AOF,
   DIVERGE,
+  MANIFEST,
   readTree,
   readValue,
   restoreAfter,
   SNAPSHOT,
-  split,
   tidelock,
 } from './directories.ts';
 
@@ -41,16 +37,6 @@ describe('a restored backup', () => {
     return dir;
   }
 
-  it('causes an error that names both files and both ways forward, unless appendonly is set', async () => {
-    const dir = await restoreBackup();
-    const { message } = await Engine.open({ dir }).then(
-      () => new Error('opened'),
-      (error: Error) => error,
-    );
-    for (const part of [join(dir, SNAPSHOT), join(dir, AOF), '--appendonly no', '--appendonly yes'])
-      expect(message).toContain(part);
-  });
-
   it('causes a process warning about the renamed file if nobody reads the log', async () => {
     const emitWarning = vi.spyOn(process, 'emitWarning').mockImplementation(() => {});
     onTestFinished(() => emitWarning.mockRestore());
@@ -60,26 +46,42 @@ describe('a restored backup', () => {
     ]);
   });
 
-  it.skipIf(IS_WINDOWS).each([undefined, true, false])(
-    "is loaded after the manual's recipe, with appendonly %s",
-    async (appendonly) => {
-      const cwd = mkdtempSync(join(home, 'recipe-'));
-      const dir = join(cwd, 'data');
-      await tidelock(dir, true, DIVERGE);
-      cpSync(join(dir, SNAPSHOT), join(cwd, 'backup.rdb'));
-      const page = readProjectFile(join(ROOT, 'docs/embedded/persistence.md'));
-      execFileSync('sh', ['-ec', /## Restore a backup.*?```sh\n(.*?)```/s.exec(page)?.[1] ?? 'false'], {
-        cwd,
-      });
-      expect(await readValue({ dir, ...(appendonly !== undefined && { appendonly }) })).toBe('snapshot');
-      expect(await readValue({ dir: join(dir, 'before-restore') })).toBe('aof');
+  const DAMAGE: readonly (readonly [string, (dir: string) => void])[] = [
+    [
+      'a damaged file',
+      (dir) => writeFileSync(join(dir, AOF, 'appendonly.aof.1.base.rdb'), 'REDIS0010 damaged'),
+    ],
+    ['a missing file', (dir) => rmSync(join(dir, AOF, 'appendonly.aof.1.base.rdb'))],
+    ['a damaged manifest', (dir) => appendFileSync(join(dir, MANIFEST), 'damage\n')],
+  ];
+
+  it.each([...DAMAGE, ['no manifest', (dir: string) => rmSync(join(dir, MANIFEST))] as const])(
+    'is loaded with appendonly no, even if the AOF has %s',
+    async (_title, damage) => {
+      const dir = await restoreBackup();
+      damage(dir);
+      const before = readTree(join(dir, AOF));
+      await expect(Engine.open({ dir })).rejects.toThrow('cannot read');
+      expect(await readValue({ dir, appendonly: false, onLog() {} })).toBe('snapshot');
+      expect(readTree(join(dir, `${AOF}.outdated`))).toEqual(before);
     },
   );
 
-  it('is loaded even if the AOF is damaged', async () => {
+  it.each(DAMAGE)(
+    'differs from the snapshot that the manifest names, which never replaces an AOF with %s',
+    async (_title, damage) => {
+      const dir = mkdtempSync(join(home, 'named-'));
+      await tidelock(dir, true, DIVERGE);
+      damage(dir);
+      await expect(Engine.open({ dir, appendonly: false })).rejects.toThrow('cannot read');
+    },
+  );
+
+  it('is replaced with a current snapshot, even if nothing is written', async () => {
     const dir = await restoreBackup();
-    writeFileSync(join(dir, AOF, 'appendonly.aof.1.base.rdb'), 'REDIS0010 damaged');
-    expect(await readValue({ dir, appendonly: false, onLog() {} })).toBe('snapshot');
+    await readValue({ dir, onLog() {} });
+    await using saved = await Engine.load(join(dir, SNAPSHOT));
+    expect(saved.call('GET', 'k')).toBe('aof');
   });
 
   it('can still be loaded after it was renamed by mistake', async () => {
@@ -110,23 +112,37 @@ describe('a restored backup', () => {
   });
 });
 
-describe('a snapshot counts as different from the AOF', () => {
-  const LIBRARY = "#!lua name=lib\nredis.register_function('f', function() return 1 end)";
-  const MANY = Array.from({ length: 20_000 }, (_, index) => `member${index}`);
-
+describe("files that are set aside don't pile up", () => {
   it.each([
-    ...['SET k other', 'SET new 1', 'DEL k', 'MOVE k 1', 'PERSIST n', 'INCR n', 'SADD set c', 'SREM set a'],
-    ...['HSET hash f 2', 'HEXPIRE hash 9999 FIELDS 1 f', 'ZADD zset 2 a', 'LSET list 0 b', 'RPUSH list b'],
-    ...['XGROUP CREATE stream g 0', 'FUNCTION FLUSH', 'SADD large last', 'SREM large member19999', 'PING'],
-  ])('after %s, unless that changed nothing', async (change) => {
-    const dir = mkdtempSync(join(home, 'compare-'));
-    const engine = await Engine.open({ dir, appendonly: true, save: '' });
-    engine.call('FUNCTION', 'LOAD', LIBRARY);
-    if (/large|PING/.test(change)) engine.call('SADD', 'large', ...MANY);
-    for (const request of split(`XADD stream 1-1 f v; ${AGREE}; ${change}`)) engine.call(...request);
-    await engine.close();
-    await readValue({ dir, appendonly: false, onLog() {} });
-    expect(existsSync(join(dir, `${SNAPSHOT}.outdated`))).toBe(change !== 'PING');
+    [SNAPSHOT, true],
+    [AOF, false],
+  ])('if the same %s is put back before every start', async (name, appendonly) => {
+    const [dir, seed] = [mkdtempSync(join(home, 'pile-')), mkdtempSync(join(home, 'seed-'))];
+    await tidelock(dir, appendonly, 'SET k own; SAVE');
+    await tidelock(seed, true, 'SET k seed; SAVE');
+    for (let start = 0; start < 3; start++) {
+      cpSync(join(seed, name), join(dir, name), { recursive: true });
+      expect(await readValue({ dir, appendonly, onLog() {} })).toBe('own');
+    }
+    expect(readdirSync(dir).filter((each) => each.includes('outdated'))).toEqual([`${name}.outdated`]);
+    expect(readTree(join(dir, `${name}.outdated`))).toEqual(readTree(join(seed, name)));
+  });
+
+  it('but one of the same size with other data is kept too', async () => {
+    const dir = mkdtempSync(join(home, 'pile-'));
+    await tidelock(dir, true, 'SET k own');
+    const contents = ['a', 'b'].map((last) => last.padStart(300_000));
+    for (const content of contents) {
+      writeFileSync(join(dir, SNAPSHOT), content);
+      await tidelock(dir, true, 'PING');
+    }
+    expect(['', '.2'].map((end) => readTree(join(dir, `${SNAPSHOT}.outdated${end}`)))).toEqual(contents);
+  });
+
+  it('if the AOF is turned on and off again and again', async () => {
+    const dir = mkdtempSync(join(home, 'pile-'));
+    for (const appendonly of [true, false, true, false]) await tidelock(dir, appendonly, 'SAVE; INCR k');
+    expect(readdirSync(dir)).toEqual([SNAPSHOT, `${SNAPSHOT}.superseded`]);
   });
 });
 
