@@ -109,7 +109,7 @@ async function settle({ disk, directory, warn }: SwapTarget, work: string): Prom
     await disk.rename(join(source, name), path).runAsync();
   }
   if (pathExists(source)) await syncDirectories(disk, directory, source);
-  // Without `old`, anything left in `new` would count as committed.
+  // On a full disk, removing a directory is not atomic. Without `old`, anything left in `new` would count as committed.
   await disk.remove(fresh).runAsync();
   await syncDirectories(disk, work);
   await disk.remove(work).runAsync();

@@ -209,7 +209,7 @@ function forRandomSteps(
     'wait half a second',
   );
   const steps = fc.array(step, { maxLength: 40, size: 'max' });
-  return fc.assert(fc.asyncProperty(steps, check), { numRuns: quickOrFull(quickRuns, 1_000) });
+  return fc.assert(fc.asyncProperty(steps, check), { numRuns: quickOrFull(quickRuns, 100 * quickRuns) });
 }
 
 describe.each(['everysec', 'always'])('under random disk faults, with appendfsync %s,', (policy) => {
