@@ -28,6 +28,8 @@ const PAGE_CHECK_HEAP_FRACTION = 0.7;
 const OLD_SPACE_BYTES = oldSpaceBytes();
 /** The young generation's share of the heap limit: three times Node 20's default semi-space size. */
 const YOUNG_GENERATION_BYTES = 48 * 2 ** 20;
+/** Node 20's two semi-spaces. Those of later versions are larger, which must not make the heap look fuller. */
+const NEW_SPACE_BYTES = 32 * 2 ** 20;
 /**
  * Node 24 adds 192 MiB for the young generation to the heap limit, which long-lived data can't use. With a small
  * `--max-old-space-size`, that would exceed the reserve, so the limit is capped at what it is in Node 20.
@@ -59,15 +61,16 @@ function heapRoomBytesWithoutGc(marginBytes: number): number {
   const room = limit * (1 - RESERVED_HEAP_FRACTION) - used - marginBytes;
   if (pages < Math.min(limit, OLD_SPACE_BYTES) * PAGE_CHECK_HEAP_FRACTION)
     return Math.min(room, OLD_SPACE_BYTES * USABLE_OLD_SPACE_FRACTION - used);
-  let [oldPages, oldUsed] = [0, 0];
+  let [oldPages, oldUsed, cappedPages] = [0, 0, 0];
   for (const space of heapSpaces()) {
     const isYoung = YOUNG_SPACES.has(space.name);
     // Young objects count as pages of the old generation, because the next collection may promote all of them.
     oldPages += isYoung ? space.used : space.size;
     if (space.name !== 'new_space') oldUsed += space.used;
+    cappedPages += space.name === 'new_space' ? Math.min(space.size, NEW_SPACE_BYTES) : space.size;
   }
   // The margin is sized for the whole heap, and would take up much of a small old generation.
-  const pageMargin = pages < limit * PAGE_CHECK_HEAP_FRACTION ? 0 : marginBytes;
+  const pageMargin = cappedPages < limit * PAGE_CHECK_HEAP_FRACTION ? 0 : marginBytes;
   const pageRoom = oldSpaceLimitBytes(limit) * (1 - RESERVED_PAGE_FRACTION) - oldPages - pageMargin;
   return Math.min(room, pageRoom, OLD_SPACE_BYTES * USABLE_OLD_SPACE_FRACTION - oldUsed);
 }
@@ -111,9 +114,8 @@ class ThrottledGarbageCollector {
   /** Collects garbage unless the last collection was too recent. Returns whether it did. */
   collect(): boolean {
     const startMs = this.#world.monotonicMs();
-    const { heap_size_limit: limit, used_heap_size: used } = v8.getHeapStatistics();
-    const garbage = used - this.#usedBytesAfterGc + this.releasedBytes;
-    if (startMs < this.#nextGcAtMs && garbage < limit * MIN_GARBAGE_FRACTION) return false;
+    const garbage = heapUsedBytes() - this.#usedBytesAfterGc + this.releasedBytes;
+    if (startMs < this.#nextGcAtMs && garbage < heapLimitBytes() * MIN_GARBAGE_FRACTION) return false;
     if (this.#gc === undefined) this.#gc = findGcFunction();
     if (this.#gc === null) return false;
     this.#gc();
