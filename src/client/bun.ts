@@ -50,8 +50,9 @@ export function bunInstance(client: BunClient, name: string): Instance {
     }),
     ...createServerQueries(send),
     subscribe,
+    isClosed: () => connection.isClientClosed,
     close: () => {
-      if (isUser && --connection.userCount === 0) connection.discard();
+      if (isUser && --connection.userCount === 0) connection.close();
       isUser = false;
       return close();
     },
@@ -69,14 +70,29 @@ class LockConnection {
   /** Bun can leave a command unanswered for ever when its client is closed, and a release would then not be retried. */
   readonly #rejectUnanswered = new Set<(error: Error) => void>();
   #openCount = 0;
+  #wasClientClosed = false;
   #opening: Promise<Duplicate> | undefined;
   #current: Duplicate | undefined;
+  /** Stops an attempt to connect, which Bun would keep retrying for half a minute. */
+  #abortOpening = new AbortController();
 
   constructor(client: BunClient) {
     this.#client = client;
+    afterEachClose(client, () => {
+      this.#wasClientClosed = true;
+      this.close();
+      connectionWatchOf(client).endListeners.callAll();
+    });
+  }
+
+  /** Whether the user has closed their client, and hasn't connected it again. */
+  get isClientClosed(): boolean {
+    this.#wasClientClosed &&= !this.#client.connected;
+    return this.#wasClientClosed;
   }
 
   async send(command: readonly string[]): Promise<unknown> {
+    if (this.isClientClosed) throw new Error('the Redis client is closed');
     if (this.#current?.connected === false) {
       this.discard();
       connectionWatchOf(this.#client).lastError = new Error(CONNECTION_LOST);
@@ -89,6 +105,11 @@ class LockConnection {
         .then(resolve, reject)
         .finally(() => this.#rejectUnanswered.delete(reject));
     });
+  }
+
+  close(): void {
+    this.#abortOpening.abort();
+    this.discard();
   }
 
   discard(): void {
@@ -108,7 +129,8 @@ class LockConnection {
 
   async #connect(): Promise<Duplicate> {
     const watch = connectionWatchOf(this.#client);
-    const duplicate = await openDuplicate(this.#client, (hasReconnected) => {
+    this.#abortOpening = new AbortController();
+    const duplicate = await openDuplicate(this.#client, this.#abortOpening.signal, (hasReconnected) => {
       if (duplicate !== this.#current) return;
       this.discard();
       // The server is back, so let holders reclaim their locks now.
@@ -126,16 +148,30 @@ class LockConnection {
   }
 }
 
+/** Wraps the client's `close` method. Its `onclose` callback belongs to the user, and is also called after an outage. */
+function afterEachClose(client: BunClient & { close?(): void }, listener: () => void): void {
+  const { close } = client;
+  const value = () => {
+    close?.call(client);
+    listener();
+  };
+  Reflect.defineProperty(client, 'close', { value, configurable: true, writable: true });
+}
+
 /**
  * Opens a duplicate that closes instead of reconnecting, which rejects its unanswered commands. Bun calls `onconnect`
  * before it handles any other reply, and reports a lost connection no sooner, unless it gives up.
  */
 async function openDuplicate(
   client: BunClient,
+  signal: AbortSignal,
   onLost: (hasReconnected: boolean) => void,
 ): Promise<Duplicate> {
   const duplicate = (await client.duplicate()) as Duplicate;
-  await duplicate.connect();
+  signal.throwIfAborted();
+  const giveUp = () => duplicate.close();
+  signal.addEventListener('abort', giveUp);
+  await duplicate.connect().finally(() => signal.removeEventListener('abort', giveUp));
   // Let the first connection's own `onconnect` pass.
   await new Promise((resolve) => realSetImmediate(resolve));
   duplicate.onconnect = () => {
@@ -152,7 +188,7 @@ function subscriptionSourceOf(client: BunClient): SubscriptionSource {
     resolveChannelName: async (channel) => channel,
     serverOfChannel: () => '',
     open: async (_, { signal, onLost, onMessage }) => {
-      const duplicate = await openDuplicate(client, () => onLost());
+      const duplicate = await openDuplicate(client, signal, () => onLost());
       // Even a closed client keeps the process alive while it has subscriptions.
       closeOnAbort(signal, () => duplicate.unsubscribe());
       closeOnAbort(signal, () => duplicate.close());

@@ -17,6 +17,8 @@ export interface Emitter {
  */
 const DISCONNECT_EVENTS = ['close', 'reconnecting', '-node', 'node-reconnecting', 'client-error'];
 const RECONNECT_EVENTS = ['ready', '+node', 'refresh', 'node-ready', 'topology-change'];
+/** node-redis's clusters emit `disconnect` when they are closed. */
+const END_EVENTS = ['end', 'disconnect'];
 
 /** The client's address may still lead to the replica, so it reconnects no more often than this. */
 const REPLICA_RECONNECT_INTERVAL_MS = 5_000;
@@ -68,7 +70,7 @@ class ConnectionWatch {
     client.on('ready', () => {
       this.lastError = undefined;
     });
-    client.on('end', () => this.endListeners.callAll());
+    for (const event of END_EVENTS) client.on(event, () => this.endListeners.callAll());
     for (const event of DISCONNECT_EVENTS)
       client.on(event, () => {
         this.#isDisconnected = true;

@@ -20,6 +20,7 @@ import {
 
 /** GLIDE declares this member as private. */
 interface GlideInternals {
+  readonly isClosed?: boolean;
   readonly config?: {
     readonly addresses: readonly { readonly host: string; readonly port?: number }[];
     readonly requestTimeout?: number;
@@ -56,6 +57,7 @@ export function glideInstance(client: GlideClient, name: string): Instance {
       return reply;
     },
     maxQueueMs: () => requestTimeout,
+    isClosed: () => (client as GlideClient & GlideInternals).isClosed === true,
     ...(address && createServerQueries((command) => glideSenderOf(client)(command).then(flattenMaps))),
   };
 }

@@ -115,6 +115,17 @@ export interface Instance {
    */
   maxQueueMs?(): number | undefined;
   /**
+   * Whether the client has been closed or has stopped reconnecting, so that no request can succeed until the user
+   * connects it again.
+   * @internal
+   */
+  isClosed?(): boolean;
+  /**
+   * Registers a listener, which is held weakly, for when the client reports that it is closed. Not every client does.
+   * @internal
+   */
+  onClosed?(listener: () => void): void;
+  /**
    * The result of the last check of each restart record, by any Redlock on this client. A new Redlock needs it to tell
    * a server that has lost its data from a new one.
    * @internal

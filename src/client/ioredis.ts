@@ -19,8 +19,6 @@ import { isNoScriptError } from './normalise-reply.ts';
 import { subscriptionMethodsOf } from './subscriber.ts';
 import { createEvaluateOnDisk, withSingleConnection } from './wait-aof.ts';
 
-const DEFAULT_MAX_RETRIES_PER_REQUEST = 20;
-
 /** A client with the `eval` and `evalsha` methods of ioredis, such as ioredis itself or iovalkey. */
 export interface EvalClient {
   evalsha(sha1: string, numberOfKeys: number, ...args: string[]): Promise<unknown>;
@@ -32,6 +30,7 @@ interface IoredisClient extends EvalClient, DuplicableClient {
   readonly isCluster?: boolean;
   readonly options?: IoredisOptions;
   readonly status?: string;
+  readonly manuallyClosing?: boolean;
   disconnect(reconnects: boolean): void;
   call(command: string, ...args: string[]): Promise<unknown>;
   on(event: string | symbol, listener: () => void): unknown;
@@ -47,7 +46,6 @@ interface IoredisOptions {
   readonly Connector?: unknown;
   readonly enableOfflineQueue?: boolean;
   readonly retryStrategy?: ((attempt: number) => unknown) | null;
-  readonly maxRetriesPerRequest?: number | null;
   readonly commandTimeout?: number;
   /** A cluster's options for its nodes. */
   readonly redisOptions?: IoredisOptions;
@@ -82,7 +80,8 @@ export function ioredisInstance(client: EvalClient, name: string): Instance {
   return {
     ...instance,
     isCluster,
-    maxQueueMs: createMaxQueueMs(client.options),
+    maxQueueMs: () => maxQueueMsOf(client.options),
+    isClosed: () => isClosed(client),
     ...subscriptionMethodsOf(
       client,
       isCluster ? clusterSubscriptionSource(asCluster(client)) : singleSubscriptionSource(client),
@@ -96,34 +95,15 @@ export function ioredisInstance(client: EvalClient, name: string): Instance {
   };
 }
 
-/** The result is computed once, on first use, because the user's `retryStrategy` may log each call. */
-function createMaxQueueMs(options: IoredisOptions = {}): NonNullable<Instance['maxQueueMs']> {
-  let limitMs: number | undefined;
-  return () => {
-    const { commandTimeout } = options.redisOptions ?? options;
-    limitMs ??=
-      options.enableOfflineQueue === false
-        ? 0
-        : Math.min(commandTimeout ?? Infinity, sumRetryDelaysMs(options));
-    return limitMs < Infinity ? limitMs : undefined;
-  };
+/** Ignores the limit on retries, which many services lower, because it only applies while Redis is unreachable. */
+function maxQueueMsOf(options: IoredisOptions = {}): number | undefined {
+  return options.enableOfflineQueue === false ? 0 : (options.redisOptions ?? options).commandTimeout;
 }
 
-/** Returns how long it takes to use up `maxRetriesPerRequest`, or Infinity unless the user has lowered it. */
-function sumRetryDelaysMs({ maxRetriesPerRequest: retries, retryStrategy }: IoredisOptions): number {
-  if (typeof retries !== 'number' || retries < 0 || retries >= DEFAULT_MAX_RETRIES_PER_REQUEST)
-    return Infinity;
-  let sumMs = 0;
-  try {
-    for (let attempt = 1; attempt <= retries; attempt++) {
-      const delayMs = retryStrategy?.(attempt);
-      if (typeof delayMs !== 'number') break;
-      sumMs += delayMs;
-    }
-  } catch {
-    // Some strategies give up by throwing.
-  }
-  return sumMs;
+/** A client that is closed while it waits to reconnect never reaches the status `end`, and never rejects its commands. */
+function isClosed({ status, manuallyClosing }: IoredisClient): boolean {
+  if (status === 'end') return true;
+  return manuallyClosing === true && (status === 'reconnecting' || status === 'disconnecting');
 }
 
 /**

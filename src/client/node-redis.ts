@@ -95,7 +95,20 @@ const DEFAULT_TIMEOUT_MS = 5_000;
 export function nodeRedisInstance(client: NodeRedisClient, name: string): Instance {
   if (isLegacyCallbackApi(client))
     throw new TypeError(`${name} is the callback API from node-redis's legacy(): pass the client itself`);
-  return { ...instanceOfKind(client, name), maxQueueMs: () => maxQueueMsOf(client as QueueingClient) };
+  return {
+    ...instanceOfKind(client, name),
+    maxQueueMs: () => maxQueueMsOf(client as QueueingClient),
+    isClosed: createIsClosed(client),
+  };
+}
+
+/** A client also isn't open before its first `connect()`, and calls may wait for that. */
+function createIsClosed(client: NodeRedisClient & { readonly isOpen?: boolean }): () => boolean {
+  let wasOpen = client.isOpen === true;
+  return () => {
+    wasOpen ||= client.isOpen === true;
+    return wasOpen && client.isOpen === false;
+  };
 }
 
 function instanceOfKind(client: NodeRedisClient, name: string): Instance {

@@ -133,6 +133,7 @@ function withConnectionWatch(client: object, instance: Instance): Instance {
     lastSeenRestartRecords: watch.lastSeenRestartRecords,
     connectionError: () => watch.lastError,
     onReconnect: (listener) => watch.reconnectListeners.add(listener),
+    onClosed: (listener) => watch.endListeners.add(listener),
   };
 }
 

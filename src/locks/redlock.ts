@@ -256,8 +256,8 @@ export class Redlock {
    * callback throws or its process dies.
    *
    * @returns `{ ran: true, value }` with the callback's result, or `{ ran: false }`.
-   * @throws {@link LockUnavailable} if Redis is down, rejects the request, or is in its grace period after a restart,
-   * for longer than `waitMs`.
+   * @throws {@link LockUnavailable} if Redis is down or rejects the request for longer than `waitMs`. Unless you set
+   * that option, the call waits out a grace period after a restart.
    * @throws {@link LockLost} if the lock is lost before the callback finishes.
    * @example
    * ```ts

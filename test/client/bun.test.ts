@@ -17,3 +17,21 @@ it('rejects a command that Bun leaves unanswered when its connection is discarde
   instance.leaveReplica?.(0);
   await expect(reply).rejects.toThrow('the connection was lost');
 });
+
+it('stops connecting when the user closes their client, until they connect it again', async () => {
+  let stopConnecting: ((error: Error) => void) | undefined;
+  const duplicate = {
+    connect: () => new Promise((_, reject) => (stopConnecting = reject)),
+    close: () => stopConnecting?.(new Error('Connection closed')),
+  };
+  const client = { connected: false, send: async () => {}, duplicate: async () => duplicate, close() {} };
+  const instance = bunInstance(client, 'bun');
+  const evaluate = () => instance.evaluate(loadScripts().unlock, [], [], new AbortController().signal);
+  const reply = evaluate();
+  await until('the attempt to connect', () => stopConnecting !== undefined);
+  client.close();
+  await expect(reply).rejects.toThrow('Connection closed');
+  await expect(evaluate()).rejects.toThrow('the Redis client is closed');
+  client.connected = true;
+  expect(instance.isClosed?.()).toBe(false);
+});

@@ -12,26 +12,13 @@ const ioredisCluster = (options = {}) => new Cluster([], { lazyConnect: true, ..
 const SENTINEL = { name: 'main', sentinelRootNodes: [] };
 const commandOptions = { timeout: 700 };
 
-function giveUp(attempt: number): number {
-  if (attempt > 1) throw new Error('Redis is down');
-  return 70;
-}
-
 it.each<[string, () => unknown, number | undefined]>([
   ['ioredis with default options', ioredis, undefined],
   ['ioredis 6 with default options', () => new Redis6({ lazyConnect: true }), undefined],
   ['ioredis without an offline queue', () => ioredis({ enableOfflineQueue: false }), 0],
   ['ioredis with a command timeout', () => ioredis({ commandTimeout: 700 }), 700],
-  ['ioredis with three retries', () => ioredis({ maxRetriesPerRequest: 3 }), 50 + 100 + 150],
-  ['ioredis without retries', () => ioredis({ maxRetriesPerRequest: 0 }), 0],
-  ['ioredis with unlimited retries', () => ioredis({ maxRetriesPerRequest: null }), undefined],
-  ['ioredis with more retries than by default', () => ioredis({ maxRetriesPerRequest: 50 }), undefined],
-  ['ioredis with both limits', () => ioredis({ maxRetriesPerRequest: 3, commandTimeout: 200 }), 200],
-  [
-    'ioredis with a strategy that throws',
-    () => ioredis({ maxRetriesPerRequest: 3, retryStrategy: giveUp }),
-    70,
-  ],
+  ['ioredis with three retries', () => ioredis({ maxRetriesPerRequest: 3 }), undefined],
+  ['ioredis with both options', () => ioredis({ maxRetriesPerRequest: 0, commandTimeout: 700 }), 700],
   ['an ioredis cluster with default options', ioredisCluster, undefined],
   ['an ioredis cluster without an offline queue', () => ioredisCluster({ enableOfflineQueue: false }), 0],
   ['an ioredis cluster with a timeout', () => ioredisCluster({ redisOptions: { commandTimeout: 700 } }), 700],

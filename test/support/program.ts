@@ -15,7 +15,7 @@ export async function programArguments(source: string): Promise<string[]> {
   const built = dirname((await buildCommandLine()).path);
   const urlOf = (_: string, entry = 'index'): string =>
     JSON.stringify(pathToFileURL(join(built, `${entry}.js`)));
-  return ['--input-type=module', '-e', source.replace(/'tidelock(?:\/(\w+))?'/g, urlOf)];
+  return ['--input-type=module', '-e', source.replace(/'tidelock(?:\/([\w-]+))?'/g, urlOf)];
 }
 
 /**

@@ -3,17 +3,15 @@
  * the end of an outage, and their clients queue commands during one. So the call waits as long as its client would.
  */
 import type { World } from '../../base/world.ts';
-import { graceLeftMs } from '../redlock/failure/advice.ts';
+import { pauseLeftMs, RECOVERY_MS } from '../redlock/failure/advice.ts';
 import type { Verdict } from '../redlock/failure/error.ts';
 import type { QuorumContext } from '../redlock/quorum/quorum-context.ts';
 import { sleep } from '../redlock/wait/sleep.ts';
 
 /** Covers a failover with default options twice. A longer grace period comes from `maxTtlMs` or from tidelock 0.1. */
 const MAX_WAIT_MS = 60_000;
-/** A waiting call asks this often, so that it notices a client that has quit, or an operator who ends the period. */
+/** A waiting call asks this often, so that it notices an operator who ends the period. */
 const POLL_INTERVAL_MS = 1_000;
-/** The time that recovering the counters may take after a grace period, and the spread of the calls that then retry. */
-const RECOVERY_MS = 20;
 
 export class GraceWait {
   readonly #context: QuorumContext;
@@ -35,23 +33,15 @@ export class GraceWait {
 
   /** Whether these are the replies of a grace period that the call may wait for. */
   covers(verdicts: readonly Verdict[]): boolean {
-    const leftMs = pauseLeftMs(this.#context, verdicts);
+    const leftMs = pauseLeftMs(verdicts, this.#context.quorum);
     return leftMs > 0 && this.#world.monotonicMs() + leftMs <= this.#endsAtMs;
   }
 
   untilNextAttempt(verdicts: readonly Verdict[]): Promise<void> {
-    const leftMs = pauseLeftMs(this.#context, verdicts);
+    const leftMs = pauseLeftMs(verdicts, this.#context.quorum);
     const delayMs = Math.min(Math.max(leftMs, this.#minDelayMs), POLL_INTERVAL_MS);
     if (leftMs <= RECOVERY_MS) this.#minDelayMs *= 2;
-    return sleep(this.#world, delayMs + RECOVERY_MS * this.#world.random());
+    const interruption = this.#context.cancellations.forSignal(undefined);
+    return sleep(this.#world, delayMs + RECOVERY_MS * this.#world.random(), interruption);
   }
-}
-
-/** Returns the time until a quorum can grant locks again, or 0 if grace periods aren't what prevents that. */
-export function pauseLeftMs({ quorum }: QuorumContext, verdicts: readonly Verdict[]): number {
-  const paused = verdicts.map(
-    (each): Verdict =>
-      each.kind === 'unrecovered' ? { ...each, kind: 'quarantined', leftMs: RECOVERY_MS } : each,
-  );
-  return graceLeftMs(paused, quorum);
 }

@@ -6,13 +6,15 @@ import type { World } from '../../base/world.ts';
 import { driftAllowanceMs } from '../redlock/core/ballot.ts';
 import { Deadline } from '../redlock/core/deadline.ts';
 import { recoveryReadCountOf } from '../redlock/core/quorum.ts';
-import { graceLeftMs } from '../redlock/failure/advice.ts';
+import { graceLeftMs, pauseLeftMs } from '../redlock/failure/advice.ts';
 import { LockLost, LockUnavailable, type Verdict } from '../redlock/failure/error.ts';
 import type { HeldLock } from '../redlock/hold/held-lock.ts';
 import type { Release } from '../redlock/hold/release.ts';
 import { LinkedList } from '../redlock/instance/linked-list.ts';
+import { TIMER_RESOLUTION_MS } from '../redlock/instance/shared-timer.ts';
 import type { RetryPolicy } from '../redlock/kind/retrying.ts';
 import { MIN_TTL_MS, replyTimeoutMs } from '../redlock/quorum/option.ts';
+import { areClientsClosed } from '../redlock/quorum/quorum-context.ts';
 import { sleep } from '../redlock/wait/sleep.ts';
 import {
   createAlreadyExpiredError,
@@ -25,7 +27,7 @@ import {
   statsOf,
   UnconfirmedReleaseError,
 } from './error.ts';
-import { GraceWait, pauseLeftMs } from './grace-wait.ts';
+import { GraceWait } from './grace-wait.ts';
 import { ACQUIRED_STATE_KEY, type AcquiredLockState, Lock, type LockOwner, parseLockValue } from './lock.ts';
 import type { PlainQuorum } from './plain-quorum.ts';
 import {
@@ -35,6 +37,9 @@ import {
   retryDelayMsOf,
   type Settings,
 } from './settings.ts';
+
+/** Bounds the attempts that cost no retry, for a server that always replies, but never within the lock's duration. */
+const MAX_STALLS = 10;
 
 /** The releases that `quit` has to wait for. */
 export class UnfinishedReleases extends LinkedList<Promise<unknown>> {}
@@ -57,6 +62,7 @@ export class Operation implements RetryPolicy {
   #latestStats: ExecutionStats | undefined;
   #refusalCount = 0;
   #outageCount = 0;
+  #stallCount = 0;
   #startMs = 0;
   #graceWait: GraceWait | undefined;
 
@@ -109,19 +115,49 @@ export class Operation implements RetryPolicy {
     waitMs: number,
     firstWaitMs: number,
   ): Promise<number | undefined> {
+    if (this.#areClientsClosed) return undefined;
     if (this.#waitsOut(error.verdicts)) {
       await this.#graceWait?.untilNextAttempt(error.verdicts);
       this.#startMs = this.#world.monotonicMs();
       return firstWaitMs;
     }
-    // The time for retries begins again after a grace period.
-    const leftMs = this.#startMs + firstWaitMs - this.#world.monotonicMs();
-    if (error.isContention) return waitMs === 0 ? undefined : this.#graceWait ? Math.max(0, leftMs) : 0;
-    // During an outage, each attempt can take as long as the client queues it.
     const retries = maxRetriesOf(this.#settings);
+    if (error.isContention) {
+      // The time for retries begins again after a grace period or an outage.
+      const leftMs =
+        Math.max(this.#startMs, this.#quorum.stalledAtMs) + firstWaitMs - this.#world.monotonicMs();
+      if (leftMs > TIMER_RESOLUTION_MS && this.#refusalCount <= retries) return leftMs;
+      return waitMs === 0 ? undefined : 0;
+    }
+    if (this.#isStalled(error.verdicts) && this.#stallCount++ < MAX_STALLS) {
+      this.#graceWait = undefined;
+      if (await this.#quorum.awaitReplies(this.#sortedResources)) {
+        this.#startMs = this.#world.monotonicMs();
+        return firstWaitMs;
+      }
+    }
     if (this.#refusalCount > retries || ++this.#outageCount > retries) return undefined;
-    if (waitMs === 0) await sleep(this.#world, this.delayMs());
+    if (waitMs === 0) await this.#sleepUntilRetry();
     return 0;
+  }
+
+  /**
+   * Whether an attempt only failed because tidelock stopped waiting for replies. The `redlock` package would still be
+   * waiting, so such an attempt uses up no retry.
+   */
+  #isStalled(verdicts: readonly ServerVerdict[]): boolean {
+    const count = (...kinds: readonly string[]) => verdicts.filter(({ kind }) => kinds.includes(kind)).length;
+    const silent = count('timed-out', 'unanswered');
+    return silent > 0 && silent + count('granted', 'released') >= this.#quorum.locks.quorum.votes;
+  }
+
+  get #areClientsClosed(): boolean {
+    return areClientsClosed(this.#quorum.locks.context);
+  }
+
+  async #sleepUntilRetry(): Promise<void> {
+    if (this.#areClientsClosed) return;
+    await sleep(this.#world, this.delayMs(), this.#quorum.locks.context.cancellations.forSignal(undefined));
   }
 
   async #giveUp(error: LockUnavailable, duration: number): Promise<ExecutionError> {
@@ -134,7 +170,7 @@ export class Operation implements RetryPolicy {
 
   #waitsOut(verdicts: readonly Verdict[]): boolean {
     const { context } = this.#quorum.locks;
-    if (pauseLeftMs(context, verdicts) === 0) return false;
+    if (pauseLeftMs(verdicts, context.quorum) === 0) return false;
     this.#graceWait ??= new GraceWait(context, maxRetriesOf(this.#settings) + 1);
     return this.#graceWait.covers(verdicts);
   }
@@ -152,7 +188,7 @@ export class Operation implements RetryPolicy {
       this.#startMs = this.#world.monotonicMs();
       return;
     }
-    this.#refusalCount++;
+    if (!this.#isStalled(replies)) this.#refusalCount++;
     this.#latestStats = this.#emitVoteErrors(replies);
     this.#padFailedAttemptsTo(Math.min(this.#countStartedRetryDelays(), maxRetriesOf(this.#settings)));
   }
@@ -178,7 +214,7 @@ export class Operation implements RetryPolicy {
   async extend(lock: Lock, duration: number): Promise<Lock> {
     checkDuration(duration);
     const held = this.#findHeldLock(lock);
-    for (let attempt = 0; ; attempt++) {
+    for (let retries = maxRetriesOf(this.#settings); ; ) {
       if (lock.expiration < this.#world.nowMs()) throw createAlreadyExpiredError(held?.lossError);
       try {
         const extending = this.#extendOnce(lock, held, duration);
@@ -189,9 +225,10 @@ export class Operation implements RetryPolicy {
       } catch (error) {
         if (!(error instanceof LockUnavailable || error instanceof LockLost)) throw error;
         this.#recordFailedAttempt(error.verdicts);
-        if (error instanceof LockLost || attempt >= maxRetriesOf(this.#settings))
+        if (!this.#isStalled(error.verdicts)) retries--;
+        if (error instanceof LockLost || retries < 0 || this.#areClientsClosed)
           throw this.#createNoQuorumError(error);
-        await sleep(this.#world, this.delayMs());
+        await this.#sleepUntilRetry();
       }
     }
   }
@@ -219,18 +256,24 @@ export class Operation implements RetryPolicy {
     const gone = verdicts.filter(({ kind }) => kind === 'gone').length;
     if (!wasValid || gone >= recoveryReadCountOf(this.#quorum.locks.quorum))
       throw this.#createNoQuorumError();
-    return this.#retryRelease(lock, start);
+    return this.#retryRelease(lock, { start, expiration }, verdicts);
   }
 
   /**
    * Retries the release of a lock that was valid. An earlier request may have arrived although its reply didn't, so a server
    * that no longer has the lock counts as having released it.
    */
-  async #retryRelease(lock: Lock, start: number): Promise<ExecutionResult> {
+  async #retryRelease(
+    lock: Lock,
+    { start, expiration }: { readonly start: number; readonly expiration: number },
+    firstReplies: readonly ServerVerdict[],
+  ): Promise<ExecutionResult> {
     const { settings, quorum } = this.#quorum.locks.context;
-    const endMs = start + replyTimeoutMs(settings);
-    for (let retries = maxRetriesOf(this.#settings); retries > 0 && this.#world.nowMs() < endMs; retries--) {
-      await sleep(this.#world, this.delayMs());
+    const endMs = Math.max(start + replyTimeoutMs(settings), expiration);
+    let [retries, lastReplies] = [maxRetriesOf(this.#settings), firstReplies];
+    while (this.#world.nowMs() < endMs && !this.#areClientsClosed) {
+      if (!this.#isStalled(lastReplies) && retries-- <= 0) break;
+      await this.#sleepUntilRetry();
       const { verdicts } = await this.#releaseRebuilt(lock);
       const replies = verdicts.map(
         (each): ServerVerdict => (each.kind === 'gone' ? { ...each, kind: 'released' } : each),
@@ -243,6 +286,7 @@ export class Operation implements RetryPolicy {
           start,
         };
       this.#recordFailedAttempt(replies);
+      lastReplies = replies;
     }
     throw this.#createNoQuorumError(new UnconfirmedReleaseError(this.#sortedResources));
   }

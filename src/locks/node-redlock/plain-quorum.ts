@@ -3,12 +3,18 @@
  * counters, queues and restart records are stored under `tidelock:` or `tidelockPrefix`, in the same hash slot.
  */
 
+import { isError } from '../../base/error.ts';
 import { isCloudflareWorker } from '../../base/platform/runtime.ts';
 import type { Instance, Script } from '../../client/instance.ts';
 import { isNoScriptError } from '../../client/normalise-reply.ts';
 import { type LockClient, toInstances } from '../../client/to-instance.ts';
 import { keysOf, type ResourceKeys, SlotRecordKeys } from '../redlock/core/key.ts';
-import { type Claim, lockKeyOnlyExtendRequest, releaseRequest } from '../redlock/core/request.ts';
+import {
+  type Claim,
+  lockKeyOnlyExtendRequest,
+  type Request,
+  releaseRequest,
+} from '../redlock/core/request.ts';
 import { loadScripts, type Scripts } from '../redlock/core/script.ts';
 import { worldOfClients } from '../redlock/engine-synced-clock.ts';
 import { type Release, releaseClaim } from '../redlock/hold/release.ts';
@@ -21,9 +27,10 @@ import {
   type ResolvedLockOptions,
   resolveLockOptions,
 } from '../redlock/quorum/option.ts';
-import type { Safeguards } from '../redlock/quorum/quorum-context.ts';
+import { areClientsClosed, type Safeguards } from '../redlock/quorum/quorum-context.ts';
 import { RoundRunner } from '../redlock/quorum/round-runner.ts';
 import { QuorumLocks } from '../redlock/quorum-locks.ts';
+import { sleep } from '../redlock/wait/sleep.ts';
 import type { Client } from './error.ts';
 import { parseLockValue } from './lock.ts';
 import type { FullSettings } from './settings.ts';
@@ -31,6 +38,10 @@ import { ShardCheck } from './shard-check.ts';
 
 const DEFAULT_PREFIX = 'tidelock:';
 const MAX_CLOCK_RATE_BOUND = 0.25;
+/** A client that is closed during an outage may not report that. */
+const CLOSED_CHECK_INTERVAL_MS = 250;
+/** Some clients drop a command without settling it, so it is sent again every 15 s. */
+const CHECKS_PER_RESEND = 60;
 
 /** Overrides with which the lock-safety lab matches the grace period to its short TTLs. */
 export interface LabOverrides {
@@ -111,12 +122,43 @@ export class PlainQuorum {
    */
   async awaitPendingReleases(resources: readonly string[], ttlMs: number): Promise<void> {
     const { context } = this.locks;
-    const request = lockKeyOnlyExtendRequest(
-      this.#claimOf(resources, context.settings.world.randomName(16)),
-      0,
-    );
+    const request = this.#createHarmlessRequest(resources);
     await askAll(context, { request, ttlMs, parse: () => true, isEnough: () => false });
     await context.endOfTurn.whenDrained();
+  }
+
+  /**
+   * Waits for as long as the clients keep a command queued, as an attempt of the `redlock` package does. Resolves to true
+   * once a quorum has replied, and to false if the clients reject the command or are closed.
+   */
+  async awaitReplies(resources: readonly string[]): Promise<boolean> {
+    const { context } = this.locks;
+    const { batchers, quorum, settings, cancellations } = context;
+    const request = this.#createHarmlessRequest(resources);
+    const [replied, rejected] = [new Set<number>(), new Set<number>()];
+    const isDecided = () => replied.size >= quorum.votes || rejected.size > quorum.mayBeSilent;
+    let wake = () => {};
+    const waker = {
+      onWake: (callback: () => void) => {
+        wake = callback;
+        return () => {};
+      },
+    };
+    const onAnswer = (answer: unknown, instance: number) => {
+      (isError(answer) ? rejected : replied).add(instance);
+      if (isDecided()) wake();
+    };
+    for (let checks = 0; !isDecided() && !areClientsClosed(context); checks++) {
+      if (checks % CHECKS_PER_RESEND === 0) for (const batcher of batchers) batcher.send(request, onAnswer);
+      await sleep(settings.world, CLOSED_CHECK_INTERVAL_MS, cancellations.forSignal(undefined), waker);
+    }
+    return replied.size >= quorum.votes;
+  }
+
+  /** When a quorum last failed to reply in time, on the monotonic clock. */
+  get stalledAtMs(): number {
+    const { batchers, quorum } = this.locks.context;
+    return batchers.map(({ overdueAtMs }) => overdueAtMs).sort((a, b) => b - a)[quorum.mayBeSilent]!;
   }
 
   /** Passes the batched requests to the clients, so that a command that the caller sends next can't overtake them. */
@@ -154,6 +196,12 @@ export class PlainQuorum {
       nowMs: world.monotonicMs(),
       isLockValid: true,
     });
+  }
+
+  /** Returns a request that goes to the servers of these resources, and changes nothing. */
+  #createHarmlessRequest(resources: readonly string[]): Request {
+    const value = this.locks.context.settings.world.randomName(16);
+    return lockKeyOnlyExtendRequest(this.#claimOf(resources, value), 0);
   }
 
   #claimOf(resources: readonly string[], value: string): Claim {

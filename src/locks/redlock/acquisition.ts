@@ -13,6 +13,7 @@ import { isContended, LockUnavailable, type UnavailableReason, type Verdict } fr
 import type { LockKind } from './kind/lock-kind.ts';
 import type { Cancellation } from './quorum/cancellation.ts';
 import { type ResolvedLockOptions, replyTimeoutMs } from './quorum/option.ts';
+import { areClientsClosed, closedVerdicts } from './quorum/quorum-context.ts';
 import type { Recovery } from './quorum/recovery.ts';
 import { type RoundParams, RoundRunner } from './quorum/round-runner.ts';
 import { type LocalQueue, NO_TURN, type Turn } from './wait/local-queue.ts';
@@ -319,6 +320,7 @@ export class Acquisition {
    * restarted server's grace period to end doesn't count.
    */
   #remainingWaitMs(): number {
+    if (areClientsClosed(this.#services.context)) return 0;
     const { waitMs, waitsOutGrace } = this.#options;
     const graceMs = waitsOutGrace ? this.#services.graceEndsAtMs - this.#startMs : 0;
     return (
@@ -337,9 +339,10 @@ export class Acquisition {
   /** Builds the error from the replies so far. A round may be decided before all instances have replied. */
   #createUnavailableError(): LockUnavailable {
     const { context, recovery } = this.#services;
+    const isClosed = areClientsClosed(context);
     const evidence = {
-      reason: this.#unavailableReason,
-      verdicts: this.#lastRound?.verdicts ?? [],
+      reason: isClosed ? 'refused' : this.#unavailableReason,
+      verdicts: isClosed ? closedVerdicts(context) : (this.#lastRound?.verdicts ?? []),
       quorum: context.quorum.votes,
     };
     const outage = !isContended(evidence) && {

@@ -124,6 +124,7 @@ export class Lock {
 
   /**
    * Extends the lock. Its fencing token stays the same. Inside `using`, tidelock does this for you.
+   * A lock is never shortened: if it has more time left than the new TTL, it keeps that time.
    *
    * @param options Options, or a number, which is the new TTL in milliseconds.
    * @returns The new `remainingMs`.
@@ -166,7 +167,7 @@ export class Lock {
    * expires unless it is adopted.
    *
    * @param options Options, or a number, which is how long the lock waits to be adopted, in milliseconds. By default
-   * that is the lock's TTL, counted from now.
+   * that is the lock's TTL, counted from now. A lock is never shortened, so it waits longer if it has more time left.
    * @returns A ticket to pass to {@link Redlock.adopt}.
    * @throws {@link LockLost} if you no longer hold the lock.
    * @throws {@link LockUnavailable} if too few servers reply in time. You still hold the lock.

@@ -15,6 +15,7 @@ const COMMON_OPTION_NAMES = {
   minValidityMs: true,
   waitMs: true,
   retry: true,
+  renew: true,
   label: true,
   maxHoldMs: true,
 } as const;
@@ -25,7 +26,6 @@ const LOCK_OPTION_NAMES: OptionNames<LockOptions> = {
   permits: true,
   reentrant: true,
   fair: true,
-  renew: true,
 };
 const REDLOCK_OPTION_NAMES: OptionNames<RedlockOptions> = {
   ...COMMON_OPTION_NAMES,

@@ -26,7 +26,12 @@ import type { LockKind } from './kind/lock-kind.ts';
 import { Lock } from './lock.ts';
 import { createLockKind, isPlainMutex, type LockRequest, parseRequest } from './lock-request.ts';
 import { type LockOptions, type RedlockOptions, replyTimeoutMs } from './quorum/option.ts';
-import { buildContext, type QuorumContext, type Safeguards } from './quorum/quorum-context.ts';
+import {
+  areClientsClosed,
+  buildContext,
+  type QuorumContext,
+  type Safeguards,
+} from './quorum/quorum-context.ts';
 import { Recovery } from './quorum/recovery.ts';
 import { RoundRunner } from './quorum/round-runner.ts';
 import type { LockCounters } from './telemetry/event-reporter.ts';
@@ -62,6 +67,10 @@ export class QuorumLocks {
   #closing: Promise<void> | undefined;
   /** Resolves when the locks without a callback that `close` waits for have ended. */
   #nonCallbackLocksEnded: Promise<unknown> | undefined;
+  /** Stored in a field, because the instances only hold this listener weakly. */
+  readonly #onClientClosed = () => {
+    if (areClientsClosed(this.context)) this.context.cancellations.interrupt();
+  };
 
   /** @param without safety measures to turn off, which only this package's tests do */
   constructor(
@@ -77,6 +86,7 @@ export class QuorumLocks {
     });
     const values = new LockValues(context.settings.world);
     this.context = context;
+    for (const instance of instances) instance.onClosed?.(this.#onClientClosed);
     this.#services = {
       context,
       values,
@@ -173,7 +183,7 @@ export class QuorumLocks {
   async usingAdopted<T>(text: string, options: LockOptions, callback: LockCallback<T>): Promise<T> {
     return this.#runWithLock(
       await this.adopt(text, { ...options, renew: false }),
-      {},
+      { renew: false },
       withLockScope(callback),
     );
   }
@@ -352,7 +362,7 @@ export class QuorumLocks {
 
   /** Runs a callback under a lock, renews the lock meanwhile, and releases it afterwards. */
   async #runWithLock<T>(lock: Lock, options: LockOptions, callback: (lock: Lock) => Promise<T>): Promise<T> {
-    const { world } = this.context.settings;
+    const { world, renews } = this.context.settings;
     const { held, resources } = lock;
     if (options.reentrant === true && !lock.isNested) {
       this.#reentrantLocks ??= new ReentrantLocks();
@@ -367,7 +377,7 @@ export class QuorumLocks {
     const finishedOrClosing = new Promise<void>((resolve) => (markFinishedOrClosing = resolve));
     const call = { held, finished, finishedOrClosing, markFinishedOrClosing };
     this.#runningCallbacks.add(call);
-    const stop = options.renew === true && !lock.isNested ? undefined : startRenewal(held, world);
+    const stop = (options.renew ?? renews) && !lock.isNested ? undefined : startRenewal(held, world);
     try {
       return await runWhileHeld(lock, world, callback);
     } finally {

@@ -110,6 +110,49 @@ it('a call outlasts an outage of 30 s, as it does with redlock', async () => {
   expect([value instanceof Lock, tookMs < 31_000]).toEqual([true, true]);
 });
 
+describe('while the client queues its commands during an outage of 90 s', () => {
+  const OUTAGE_MS = 90_000;
+
+  async function beforeOutage(settings: Settings) {
+    const { trueClock, node, pod } = dropInFixture();
+    const redlock = pod(settings);
+    const lock = await redlock.acquire(['held'], 200_000);
+    node.linkBehaviour = () => ({ requestDelayMs: Math.max(0, OUTAGE_MS - trueClock.monotonicMs()) });
+    const settle = async <T>(call: Promise<T>) => (await advanceUntilSettled(trueClock, call, 100)).value;
+    return { trueClock, node, redlock, lock, settle };
+  }
+
+  it('acquire, extend and release succeed without any retries', async () => {
+    const calls = [
+      (redlock: Redlock) => redlock.acquire(['a'], 1_000),
+      (_: Redlock, lock: Lock) => lock.extend(200_000),
+      (_: Redlock, lock: Lock) => lock.release(),
+    ];
+    for (const call of calls) {
+      const { trueClock, redlock, lock, settle } = await beforeOutage({ retryCount: 0 });
+      expect(await settle<unknown>(call(redlock, lock))).not.toBeInstanceOf(Error);
+      expect(trueClock.monotonicMs()).toBeLessThan(OUTAGE_MS + 1_000);
+    }
+  });
+
+  it('callers of one name keep their retries, and take turns afterwards', async () => {
+    const { trueClock, redlock, settle } = await beforeOutage({});
+    const work = () => new Promise<number>((resolve) => trueClock.setTimer(() => resolve(1), 200));
+    await advanceTime(trueClock, OUTAGE_MS - 3_000, 1_000);
+    const calls = Array.from({ length: 4 }, () => redlock.using(['a'], 5_000, work));
+    expect(await settle(Promise.all(calls))).toEqual([1, 1, 1, 1]);
+  });
+
+  it('a call fails once the client has rejected as many commands as redlock would send', async () => {
+    const { trueClock, node, redlock, settle } = await beforeOutage({ retryCount: 2 });
+    const call = redlock.acquire(['a'], 1_000);
+    await advanceTime(trueClock, 5_000, 100);
+    node.linkBehaviour = () => ({ fault: 'refused' });
+    expect(await settle(call)).toBeInstanceOf(ExecutionError);
+    expect(trueClock.monotonicMs()).toBeLessThan(OUTAGE_MS / 3);
+  });
+});
+
 it('releases and extensions reach the client before the call returns, even while it is busy', async () => {
   const { node, pod } = dropInFixture();
   const redlock = pod();

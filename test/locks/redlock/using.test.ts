@@ -126,6 +126,17 @@ describe('a lock that is acquired with renew: true', () => {
     expect([node.holder('job'), node.receivedScriptNames]).toEqual([null, []]);
   });
 
+  it('is the default if you pass it to new Redlock, and a call can turn it off', async () => {
+    const { trueClock, pod } = serviceFixture();
+    const locks = pod({ ttlMs: 1_000, renew: true });
+    const held = [await locks.acquire('a'), await locks.acquire('b', { renew: false })];
+    const ticket = await (await locks.acquire('c')).transfer();
+    await locks.adopt(ticket, async (adopted) => {
+      await advanceTime(trueClock, 3_000, 50);
+      expect([...held, adopted].map(({ isHeld }) => isHeld)).toEqual([true, false, true]);
+    });
+  });
+
   it('expires at its maxHoldMs', async () => {
     const { trueClock, pod } = serviceFixture();
     const lock = await pod().tryAcquire('job', { ttlMs: 1_000, maxHoldMs: 3_000, renew: true });

@@ -34,6 +34,18 @@ export function graceLeftMs(verdicts: readonly Verdict[], quorum: Quorum): numbe
   return Number.isFinite(leftMs) ? leftMs : 0;
 }
 
+/** The time that recovering the counters usually takes after a grace period. */
+export const RECOVERY_MS = 20;
+
+/** Like `graceLeftMs`, but includes the recovery that follows a grace period. */
+export function pauseLeftMs(verdicts: readonly Verdict[], quorum: Quorum): number {
+  const paused = verdicts.map(
+    (each): Verdict =>
+      each.kind === 'unrecovered' ? { ...each, kind: 'quarantined', leftMs: RECOVERY_MS } : each,
+  );
+  return graceLeftMs(paused, quorum);
+}
+
 /** Returns the sentences to append to the error's message. */
 export function buildAdvice(verdicts: readonly Verdict[], quorum: Quorum): readonly string[] {
   const leftMs = graceLeftMs(verdicts, quorum);

@@ -3,7 +3,7 @@
 /** Options for {@link Lock.extend} and {@link Lock.transfer}. */
 export interface ExtendOptions {
   /**
-   * The new TTL, counted from now, in milliseconds.
+   * The new TTL, counted from now, in milliseconds. A lock is never shortened: if it has more time left, it keeps that.
    * @defaultValue The lock's current TTL
    */
   readonly ttlMs?: number;

@@ -126,6 +126,8 @@ export class RequestBatcher {
     this.#options.onReconnect?.(this.#instanceIndex);
   };
   #suspectedDownAtMs = 0;
+  /** When a reply was last found to be overdue, on the monotonic clock. */
+  overdueAtMs = Number.NEGATIVE_INFINITY;
 
   constructor(instance: Instance, options: BatcherOptions) {
     this.instance = instance;
@@ -210,6 +212,12 @@ export class RequestBatcher {
   markSuspected(): void {
     this.isSuspected = true;
     this.#suspectedDownAtMs = this.#options.world.monotonicMs();
+  }
+
+  /** Marks the instance as suspected because it hasn't replied in time. */
+  markOverdue(): void {
+    this.markSuspected();
+    this.overdueAtMs = this.#suspectedDownAtMs;
   }
 
   /** Whether it is time to probe a suspected instance. Returns true at most once per SUSPECT_PROBE_INTERVAL_MS. */

@@ -5,9 +5,10 @@ import { lockScopes } from '../hold/scope.ts';
 import type { Lock } from '../lock.ts';
 import { parseRequest } from '../lock-request.ts';
 import type { LockOptions } from '../quorum/option.ts';
+import { areClientsClosed } from '../quorum/quorum-context.ts';
 import type { QuorumLocks } from '../quorum-locks.ts';
 import { type LockCallback, withLockScope } from '../using.ts';
-import { sleep, wakerOf } from '../wait/sleep.ts';
+import { sleep, wakerOf, withoutKeepAlive } from '../wait/sleep.ts';
 import { inspect, type LockHolder } from './inspect.ts';
 
 /** Options for {@link Redlock.elect}. */
@@ -138,7 +139,10 @@ export class Election {
       } catch (error) {
         emitElectionWarning(error);
       }
-      await sleep(settings.world, PAUSE_AFTER_ERROR_MS, cancellation);
+      // The user may connect a closed client again, but waiting for that must not keep the process alive.
+      if (!areClientsClosed(this.#locks.context))
+        await sleep(settings.world, PAUSE_AFTER_ERROR_MS, cancellation);
+      else await sleep(withoutKeepAlive(settings.world), CAMPAIGN_TIMEOUT_MS, cancellation);
     }
   }
 

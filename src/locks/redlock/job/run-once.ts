@@ -6,6 +6,7 @@
 import { textOf } from '../../../client/normalise-reply.ts';
 import { keysOf } from '../core/key.ts';
 import { jobScheduleRequest } from '../core/request.ts';
+import { pauseLeftMs } from '../failure/advice.ts';
 import { LockUnavailable } from '../failure/error.ts';
 import type { Lock } from '../lock.ts';
 import { askQuorum } from '../quorum/ask-all.ts';
@@ -16,7 +17,7 @@ import {
   MIN_TTL_MS,
   resolveLockOptions,
 } from '../quorum/option.ts';
-import type { QuorumContext } from '../quorum/quorum-context.ts';
+import { areClientsClosed, type QuorumContext } from '../quorum/quorum-context.ts';
 import type { Outcome, QuorumLocks } from '../quorum-locks.ts';
 import type { LockCallback } from '../using.ts';
 import { retryDelayMs } from '../wait/retry.ts';
@@ -28,21 +29,26 @@ export interface RunOnceOptions extends Pick<LockOptions, 'ttlMs' | 'label' | 'm
   readonly periodMs: number;
   /**
    * How long to keep trying while Redis is down or in its grace period, in milliseconds. Set it for a job that runs
-   * rarely, so that a restart doesn't cost a run. The call never waits for another process's run.
-   * @defaultValue `0`
+   * rarely, so that an outage doesn't cost a run. The call never waits for another process's run.
+   * @defaultValue No wait for an outage. A grace period is waited out, for up to a minute or one period if that is longer
    */
   readonly waitMs?: number;
 }
 
+/** Covers the grace periods of default options. */
+const MIN_GRACE_WAIT_MS = 60_000;
+
 export async function runOnce<T>(
   locks: QuorumLocks,
   name: string,
-  { periodMs, waitMs = 0, ...options }: RunOnceOptions,
+  { periodMs, waitMs, ...options }: RunOnceOptions,
   callback: LockCallback<T>,
 ): Promise<Outcome<T>> {
-  const { settings, cancellations } = locks.context;
+  const { settings, cancellations, quorum } = locks.context;
   checkInteger('periodMs', periodMs, MIN_TTL_MS, MAX_DURATION_MS);
-  const untilMs = settings.world.monotonicMs() + resolveLockOptions(settings, { ...options, waitMs }).waitMs;
+  resolveLockOptions(settings, { ...options, waitMs: waitMs ?? 0 });
+  const startMs = settings.world.monotonicMs();
+  let limitMs = waitMs ?? 0;
   let hasHeld = false;
   const runIfDue = async (lock: Lock): Promise<Outcome<T>> => {
     hasHeld = true;
@@ -56,9 +62,12 @@ export async function runOnce<T>(
       const outcome = await locks.tryUsing(name, options, runIfDue);
       return outcome.ran ? outcome.value : outcome;
     } catch (error) {
-      const leftMs = untilMs - settings.world.monotonicMs();
       // Once the lock was held, the schedule may have been advanced, and another attempt would be skipped silently.
-      if (hasHeld || leftMs <= 0 || !(error instanceof LockUnavailable)) throw error;
+      if (hasHeld || !(error instanceof LockUnavailable) || areClientsClosed(locks.context)) throw error;
+      if (waitMs === undefined && pauseLeftMs(error.verdicts, quorum) > 0)
+        limitMs = Math.max(periodMs, MIN_GRACE_WAIT_MS);
+      const leftMs = startMs + limitMs - settings.world.monotonicMs();
+      if (leftMs <= 0) throw error;
       const delayMs = retryDelayMs(settings.retry, attempt, () => settings.world.random());
       await sleep(settings.world, Math.min(delayMs, leftMs), cancellations.forSignal(options.signal));
     }

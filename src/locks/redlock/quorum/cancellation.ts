@@ -35,6 +35,11 @@ export class Cancellations {
   /** Cancels all calls. */
   close(): void {
     this.isClosed = true;
+    this.interrupt();
+  }
+
+  /** Ends the current round or sleep of every call, without cancelling the call. */
+  interrupt(): void {
     const callbacks = [...this.#callbacks];
     this.#callbacks.clear();
     for (const callback of callbacks) callback();

@@ -39,8 +39,8 @@ export interface Backoff {
 }
 
 /**
- * Options for one lock. If you pass `ttlMs`, `minValidityMs`, `waitMs`, `retry`, `label` or `maxHoldMs` to `new
- * Redlock`, they become the defaults for every call.
+ * Options for one lock. If you pass `ttlMs`, `minValidityMs`, `waitMs`, `retry`, `renew`, `label` or `maxHoldMs` to
+ * `new Redlock`, they become the defaults for every call.
  */
 export interface LockOptions {
   /**
@@ -122,7 +122,7 @@ export interface LockOptions {
 
 /** Options for `new Redlock`: settings for the quorum, and defaults for every lock. */
 export interface RedlockOptions
-  extends Omit<LockOptions, 'signal' | 'shared' | 'permits' | 'reentrant' | 'fair' | 'renew'> {
+  extends Omit<LockOptions, 'signal' | 'shared' | 'permits' | 'reentrant' | 'fair'> {
   /**
    * Enlarges the quorum so that locks stay safe when some servers lose their data, even without a grace period. For
    * example, `{ dataLoss: 1 }` requires four of five servers.
@@ -233,6 +233,7 @@ export interface Settings {
    * `waitMs`.
    */
   readonly waitsOutGrace: boolean;
+  readonly renews: boolean;
   /** The label, percent-encoded as it is stored in Redis. */
   readonly label: string;
   readonly maxHoldMs: number;
@@ -319,6 +320,7 @@ export function resolveSettings(options: RedlockOptions): Settings {
     maxTtlMs,
     protectedTtlMs: options.maxTtlMs ?? DEFAULT_TTL_MS,
     waitsOutGrace: options.waitMs === undefined,
+    renews: checkBoolean('renew', options.renew ?? false),
     label: encodeLabel(options.label ?? `${readHostName()}:${process.pid}`.slice(-MAX_LABEL_LENGTH)),
     maxHoldMs: options.maxHoldMs === undefined ? Number.POSITIVE_INFINITY : checkMaxHold(options.maxHoldMs),
     tombstoneMs: checkInteger('tombstoneMs', options.tombstoneMs ?? 10_000, 0, MAX_DURATION_MS),
@@ -351,7 +353,7 @@ export function resolveLockOptions(settings: Settings, options: LockOptions): Re
     permits: kind.permits,
     reentrant: kind.reentrant,
     isFair: kind.isFair,
-    renews: options.renew !== undefined && checkBoolean('renew', options.renew),
+    renews: options.renew === undefined ? settings.renews : checkBoolean('renew', options.renew),
     waitsOutGrace: settings.waitsOutGrace && options.waitMs === undefined,
     label: options.label === undefined ? settings.label : encodeLabel(options.label),
     maxHoldMs,

@@ -7,6 +7,7 @@ import type { KeyLayout } from '../core/key.ts';
 import { type Quorum, quorumOf } from '../core/quorum.ts';
 import { FAILOVER_OVERLAP_MS, type RestartPolicy, restartPolicyOf } from '../core/restart-check.ts';
 import { loadScripts, type Scripts } from '../core/script.ts';
+import type { Verdict } from '../failure/error.ts';
 import { TokenHints } from '../fence/token-hint.ts';
 import { EndOfTickQueue } from '../instance/end-of-tick-queue.ts';
 import { type BatcherOptions, RequestBatcher } from '../instance/request-batcher.ts';
@@ -123,7 +124,24 @@ function safeguardsOf({ protectedTtlMs }: Settings, without: Partial<Safeguards>
 
 /** Whether an instance's outstanding reply is worth waiting for. */
 export function isReplyWorthAwaiting({ batchers, safeguards }: QuorumContext, instance: number): boolean {
-  return !safeguards.failsFast || batchers[instance]?.instance.connectionError?.() === undefined;
+  const client = batchers[instance]?.instance;
+  return (
+    client?.isClosed?.() !== true && (!safeguards.failsFast || client?.connectionError?.() === undefined)
+  );
+}
+
+/** Whether so many clients are closed that no call can succeed. */
+export function areClientsClosed({ batchers, quorum }: QuorumContext): boolean {
+  return batchers.filter(({ instance }) => instance.isClosed?.() === true).length > quorum.mayBeSilent;
+}
+
+/** Returns the verdicts of a call that gives up because its clients are closed. */
+export function closedVerdicts({ batchers }: QuorumContext): readonly Verdict[] {
+  return batchers.map(({ instance }) =>
+    instance.isClosed?.() === true
+      ? { instance: instance.name, kind: 'down', cause: new Error('the Redis client is closed') }
+      : { instance: instance.name, kind: 'unanswered' },
+  );
 }
 
 /** @throws TypeError for an instance that cannot wait for its disk */

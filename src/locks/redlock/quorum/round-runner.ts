@@ -197,7 +197,7 @@ export class RoundRunner implements TimedOperation {
   onDue(): void {
     const { instanceStates, phase } = this.round;
     instanceStates.forEach(({ kind }, index) => {
-      if (kind === 'asked') this.#context.batchers[index]?.markSuspected();
+      if (kind === 'asked') this.#context.batchers[index]?.markOverdue();
     });
     if (phase === 'lost') this.#releaseUnanswered();
     else if (instanceStates.some(({ kind }) => kind === 'spare'))

@@ -2,6 +2,8 @@
 import type { World } from '../../../base/world.ts';
 import type { Cancellation } from '../quorum/cancellation.ts';
 
+type Timers = Pick<World, 'setTimer'>;
+
 /** Ends a wait early. */
 export interface Waker {
   /** Registers `wake` to be called when the wait should end. Returns a function that unregisters it. */
@@ -9,7 +11,7 @@ export interface Waker {
 }
 
 /** Resolves after `ms`, or earlier because of the waker or the cancellation. Never rejects, and leaves no timer. */
-export function sleep(world: World, ms: number, cancellation?: Cancellation, waker?: Waker): Promise<void> {
+export function sleep(world: Timers, ms: number, cancellation?: Cancellation, waker?: Waker): Promise<void> {
   if (cancellation?.isCancelled === true || ms <= 0) return Promise.resolve();
   return new Promise((resolve) => {
     const finish = () => {
@@ -22,6 +24,11 @@ export function sleep(world: World, ms: number, cancellation?: Cancellation, wak
     const stopListening = cancellation?.onCancel(finish);
     const forget = waker?.onWake(finish);
   });
+}
+
+/** Returns timers for a `sleep` that lets the process exit. */
+export function withoutKeepAlive(world: World): Timers {
+  return { setTimer: (callback, delayMs) => world.setTimer(callback, delayMs) };
 }
 
 /** A waker that fires when the promise settles. */

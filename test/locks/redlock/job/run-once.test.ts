@@ -130,3 +130,19 @@ it("with waitMs, runOnce waits out a restart's grace period, and still runs the 
   const { value } = await advanceUntilSettled(trueClock, tick(30_000), 100);
   expect((value as readonly { ran: boolean }[]).filter(({ ran }) => ran)).toHaveLength(1);
 });
+
+it.each([
+  ['at once', 0],
+  ['only with the call itself', 3_600_000],
+])('by default, runOnce waits out a grace period that begins %s', async (_, idleMs) => {
+  const { trueClock, node, pod } = serviceFixture();
+  const pods = [pod(), pod()];
+  for (const locks of pods) await locks.using('warm-up', () => {});
+  node.restartEmpty();
+  if (idleMs === 0) node.reconnect();
+  trueClock.advance(idleMs);
+  const tick = Promise.all(pods.map((locks) => locks.runOnce('job', { periodMs: 5_000 }, () => {})));
+  const { value, tookMs } = await advanceUntilSettled(trueClock, tick, 100);
+  expect((value as readonly { ran: boolean }[]).filter(({ ran }) => ran)).toHaveLength(1);
+  expect(tookMs).toBeGreaterThan(idleMs === 0 ? 10_000 : -1);
+});
