@@ -50,8 +50,8 @@ export default defineConfig(({ mode }) => {
       env: isComparing ? { COMPARE_WITH: mode } : {},
       setupFiles: ['test/support/setup.ts'],
       // These limits only end a test that hangs. None may decide a test on a slow machine.
-      testTimeout: 120_000,
-      hookTimeout: 120_000,
+      testTimeout: IS_SOAK ? 1_800_000 : 300_000,
+      hookTimeout: 300_000,
       expect: { poll: { timeout: 30_000 } },
       maxConcurrency: 8,
       isolate: false,

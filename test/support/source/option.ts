@@ -6,12 +6,12 @@
  */
 const SEMI_SPACE_FLAG = '--max-semi-space-size=64';
 /**
- * Most test code finishes soon after it becomes hot, so optimising it later saves an eighth of the CPU time. V8
- * versions after Node 20 have different flags, and reject these.
+ * Most test code finishes soon after it becomes hot, so optimising it later saves a tenth of the CPU time. The flags for
+ * that changed after Node 20.
  */
 const LATE_OPTIMISATION_FLAGS = process.versions.node.startsWith('20.')
   ? ['--ticks-before-optimization=25', '--max-bytecode-size-for-early-opt=0']
-  : [];
+  : ['--invocation-count-for-turbofan=30000'];
 
 /** For programs that only run for a few seconds. */
 export const SHORT_LIVED_PROCESS_FLAGS: readonly string[] = [SEMI_SPACE_FLAG, ...LATE_OPTIMISATION_FLAGS];

@@ -69,6 +69,8 @@ function keptByRedis(content: Buffer): Buffer {
 }
 
 async function read(content: Buffer): Promise<{ found: string[]; state: string; intactBytes: number }> {
+  // Overwriting a file makes ext4 flush it to disk.
+  rmSync(path, { force: true });
   writeFileSync(path, content);
   const found: string[] = [];
   const visit = (group: CommandGroup): void => {
