@@ -3,6 +3,7 @@ import { copyFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { build, transform } from 'esbuild';
+import { minifySync } from 'rolldown/utils';
 import { THEME_CSS } from '../src/base/markup/theme.ts';
 import { COMPAT_SERVERS } from '../src/embedded/compat/compat.ts';
 import { browserBuildOptions } from './browser.ts';
@@ -40,6 +41,7 @@ export async function buildPlayground(directory: string, home?: string): Promise
       outdir: directory,
     }),
   ]);
+  minifyAgain(join(directory, 'worker.js'));
   writeFileSync(
     join(directory, 'licences.txt'),
     readLicences(built.flatMap(({ metafile }) => Object.keys(metafile?.inputs ?? {}))),
@@ -55,6 +57,13 @@ export async function buildPlayground(directory: string, home?: string): Promise
       .replace('<h1>tidelock', `<h1>${title}`)
       .replace('<!-- servers -->', COMPAT_SERVERS.map(formatServerOption).join('')),
   );
+}
+
+/** Oxc's minifier, which Vite uses, makes esbuild's output another 2.5% smaller after compression. */
+function minifyAgain(path: string): void {
+  const { code, errors } = minifySync(path, readFileSync(path, 'utf8'), { compress: { target: 'es2022' } });
+  if (errors.length > 0) throw new Error(`cannot minify ${path}: ${errors[0]?.message}`);
+  writeFileSync(path, code);
 }
 
 /** Formats a server's name for the menu, such as `Valkey 8.1`. */
