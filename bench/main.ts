@@ -11,6 +11,7 @@ const BENCHMARKS = [
   'operations',
   'everyday',
   'lua',
+  'script-cost',
   'server',
   'memory',
   'persistence',

@@ -169,15 +169,12 @@ export const LAZY_PARTS: LazyParts = {
     'embedded/scripting/coverage/coverage-directory.ts': ['embedded/engine/option/coverage-option.ts'],
     'embedded/scripting/coverage/script-counter.ts': [ENGINE_FILE],
   },
-  profile: {
-    'embedded/scripting/profile/profile-directory.ts': ['embedded/engine/script/instrumented-runner.ts'],
-  },
   uses: {
     'embedded/engine/script/recording-runner.ts': ['embedded/engine/script/instrumented-runner.ts'],
     'embedded/portable/record/usage-directory.ts': ['embedded/engine/script/instrumented-runner.ts'],
   },
   'call-recorder': {
-    'embedded/engine/script/call-recorder.ts': ['embedded/engine/script/instrumented-runner.ts'],
+    'embedded/engine/script/call-directory.ts': ['embedded/engine/script/instrumented-runner.ts'],
   },
   'script-fuzz': { 'script-tools/fuzzer/fuzz-in-test.ts': ['script-tools/fuzzer/fuzz-script.ts'] },
   like: { 'embedded/engine/script/like-option.ts': ['embedded/engine/script/instrumented-runner.ts'] },

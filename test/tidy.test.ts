@@ -104,8 +104,6 @@ const SHARED_STATE: Readonly<Record<string, string>> = {
   'embedded/network/command-names.ts nameTableCache': 'a cache with the same result for all engines',
   'embedded/scripting/coverage/coverage-directory.ts ofProcess':
     'the counts of the process, which have no effect on engines',
-  'embedded/scripting/profile/profile-directory.ts ofProcess':
-    'the times of the process, which have no effect on engines',
   'client/evalsha-command.ts factoriesByCommandClass':
     'a cache with the same result for all clients of a class',
   'client/bun.ts connectionsByClient': "one entry for each of the user's clients, shared by all locks",

@@ -4,7 +4,7 @@ import type { ByteString } from '../../base/bytes.ts';
 import type { ReplayableCall } from '../../embedded/engine/script/call-recorder.ts';
 import { compareCases, type Fuzzer } from '../../script-tools/fuzzer/fuzzer.ts';
 import { IMPORTANCES } from '../../script-tools/fuzzer/importance.ts';
-import { causeOf, toFinding } from '../../script-tools/fuzzer/locate.ts';
+import { causesOf, toFinding, withConfiguredSeverity } from '../../script-tools/fuzzer/locate.ts';
 import {
   checkSentScript,
   isSilenced,
@@ -43,13 +43,19 @@ export function collectFindings(
       a.file.localeCompare(b.file, 'en') ||
       a.line - b.line,
   );
-  const causes = cases.map(({ shrunk }) => `${shrunk.importance} ${causeOf(shrunk)}`);
+  const firstByCause = new Map<string, number>();
   return cases.map(({ file, line, script, shrunk }, i) => {
-    const first = causes.indexOf(causes[i]!);
+    const causes = causesOf(shrunk).map((cause) => `${shrunk.importance} ${cause}`);
+    const first = causes.reduce((min, cause) => Math.min(min, firstByCause.get(cause) ?? i), i);
+    for (const cause of causes) if (!firstByCause.has(cause)) firstByCause.set(cause, first);
+    const isUnlikely = shrunk.importance === 'unlikely';
+    const configured = isUnlikely
+      ? undefined
+      : context.linters.severityOf(resolve(context.root, file), shrunk.fault.rule);
     const finding = {
       id: i + 1,
-      ...toFinding(shrunk, { file, line }, fileOf),
-      isUnlikely: shrunk.importance === 'unlikely',
+      ...withConfiguredSeverity(toFinding(shrunk, { file, line }, fileOf), configured),
+      isUnlikely,
       ...(first < i && { sameCauseAs: first + 1 }),
     };
     return { finding, call: shrunk.changedCall, scriptLine: shrunk.fault.line, origins: script.origins };

@@ -5,7 +5,14 @@ import { addServerOptions } from '../exec/command.ts';
 import { fuzz } from './fuzz.ts';
 import { debugFinding, openFindingInPlayground } from './open-finding.ts';
 
-const FUZZ_RULES = ['runtime-error', 'lost-expiry', 'bad-number', 'lost-in-reply', 'endless-loop'];
+const FUZZ_RULES = [
+  'runtime-error',
+  'lost-expiry',
+  'bad-number',
+  'lost-in-reply',
+  'endless-loop',
+  'slow-at-scale',
+];
 
 function parseRules(list: string, previous: readonly string[] = []): readonly string[] {
   const rules = list.split(',').map((name) => name.trim());
@@ -24,11 +31,14 @@ export function addFuzzCommand(program: Command): void {
     .command('fuzz')
     .summary('Find bugs in scripts by replaying the calls of your tests')
     .description(
-      "Run a command with a temporary Redis server, as exec does, and record its script calls. Report the scripts that crashed, and lint each script as it was sent. Then replay each call with one thing changed that production will change: a missing key, a large collection, a later time, a retry or an unusual argument.\n\nExits with code 1 if there are errors, with 2 if nothing was replayed, and otherwise with the command's code.",
+      "Run a command with a temporary Redis server, as exec does, and record its script calls. Report the scripts that crashed, and lint each script as it was sent. Then replay each call with one thing changed that production will change: a missing key, a large collection, a later time, a retry or an unusual argument. Warn of scripts whose work grows so fast that they would block Redis.\n\nExits with code 1 if there are errors, with 2 if nothing was replayed, and otherwise with the command's code.",
     )
     .argument('[command...]', 'the command to run, such as npm test')
     .option('--all', 'also list failures on unlikely values, and style remarks')
-    .option('--strict', "list everything, as --all does, and also fail on the fuzzer's warnings")
+    .option(
+      '--strict',
+      "list everything, as --all does, and also fail on the fuzzer's warnings, except slow-at-scale",
+    )
     .option(
       '--ignore <rules>',
       `comma-separated rules to skip: ${FUZZ_RULES.join(', ')}, or a lint rule`,

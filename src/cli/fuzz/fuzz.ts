@@ -8,6 +8,8 @@ import { type ByteString, toText } from '../../base/bytes.ts';
 import type { RecordedCall } from '../../embedded/engine/script/call-recorder.ts';
 import { FUZZ_DIRECTORY_ENV } from '../../embedded/engine/script/instrumented-runner.ts';
 import { Fuzzer, type SequenceTrial, type Trial } from '../../script-tools/fuzzer/fuzzer.ts';
+import type { GrowthTrial } from '../../script-tools/fuzzer/growth.ts';
+import { isFailure } from '../../script-tools/fuzzer/locate.ts';
 import { Linters } from '../../script-tools/project/check/config-file.ts';
 import { saveScripts } from '../../script-tools/project/origin/saved-scripts.ts';
 import { type LocatedScript, ScriptLocator } from '../../script-tools/project/origin/script-locator.ts';
@@ -18,6 +20,7 @@ import { collectDiagnostics, collectFindings } from './collect-findings.ts';
 import { listSequences, rankCallsPerScript } from './corpus.ts';
 import { describeSkipped, formatJsonReport, formatTextReport, type Report } from './report.ts';
 import { saveFindings } from './saved-finding.ts';
+import { saveGrowths } from './saved-growth.ts';
 
 interface FuzzOptions extends ExecOptions {
   readonly all?: boolean;
@@ -48,7 +51,7 @@ export async function fuzz(command: readonly string[], options: FuzzOptions): Pr
   else writeReport(output, text);
   const problems = [...report.findings, ...report.diagnostics];
   const hasErrors = problems.some(({ severity }) => severity === 'error');
-  if (hasErrors || (strict && report.findings.length > 0)) process.exitCode = 1;
+  if (hasErrors || report.findings.some((each) => isFailure(each, strict))) process.exitCode = 1;
   if (report.replays > 0 || hasErrors) return;
   console.error(
     calls.length > 0
@@ -76,13 +79,14 @@ function checkCalls(calls: readonly RecordedCall[], linters: Linters, options: F
   const scripts = rankCallsPerScript(wanted, seed);
   const fuzzer = new Fuzzer({ seed });
   const unreplayable = scripts.flat().filter((call) => !fuzzer.addSeed(call));
-  const trials = [...fuzzer.planTrials(), ...fuzzer.planSequenceTrials(listSequences(wanted, seed))];
-  const { replays, unrecorded } = runTrials(fuzzer, trials, options.seconds);
+  const trials = planTrials(fuzzer, wanted, options);
+  const { replays, unrecorded, unmeasured } = runTrials(fuzzer, trials, options.seconds);
   const locate = (source: ByteString) => located.get(source) as LocatedScript;
   const context = { root, project: locator.project, linters, ignore, locate };
   const saved = collectFindings(fuzzer, context);
   fuzzer.close();
   saveFindings(saved);
+  saveGrowths(fuzzer.growths, root);
   const skipped = describeSkipped({
     packageScriptCount: sources.length - wantedSources.length,
     unreplayableCallCount: unreplayable.length,
@@ -92,7 +96,8 @@ function checkCalls(calls: readonly RecordedCall[], linters: Linters, options: F
     unrunScripts: findUnrunScripts(locator.project, sources.map(toText)).map(({ name }) => name),
     unlocatedScriptCount: [...located.values()].filter(({ files }) => files.length === 0).length,
     unrecordedKeyReplayCount: unrecorded,
-    untriedReplayCount: trials.length - replays - unrecorded,
+    unmeasuredGrowthCount: unmeasured,
+    untriedReplayCount: trials.length - replays - unrecorded - unmeasured,
   });
   return {
     findings: saved.map(({ finding }) => finding),
@@ -125,8 +130,23 @@ async function recordCalls(
   }
 }
 
+type AnyTrial = Trial | SequenceTrial | GrowthTrial;
+
+/** Growth comes last, so that it never takes time from the search for errors. */
+function planTrials(
+  fuzzer: Fuzzer,
+  calls: readonly RecordedCall[],
+  { seed, ignore }: FuzzOptions,
+): readonly AnyTrial[] {
+  return [
+    ...fuzzer.planTrials(),
+    ...fuzzer.planSequenceTrials(listSequences(calls, seed)),
+    ...(ignore?.includes('slow-at-scale') ? [] : fuzzer.planGrowthTrials()),
+  ];
+}
+
 /** Runs trials until the time is up, and returns how many ran or were skipped. Only a terminal shows the progress bar. */
-function runTrials(fuzzer: Fuzzer, trials: readonly (Trial | SequenceTrial)[], seconds: number) {
+function runTrials(fuzzer: Fuzzer, trials: readonly AnyTrial[], seconds: number) {
   const format = 'Fuzzing {bar} {percentage}% | {value}/{total} replays';
   const bar = new SingleBar(
     { format, stream: process.stderr, clearOnComplete: true },
@@ -135,13 +155,15 @@ function runTrials(fuzzer: Fuzzer, trials: readonly (Trial | SequenceTrial)[], s
   const endMs = performance.now() + seconds * 1000;
   let count = 0;
   let unrecorded = 0;
+  let unmeasured = 0;
   bar.start(trials.length, 0);
   for (const trial of trials) {
     if (performance.now() >= endMs) break;
     if ('calls' in trial) fuzzer.runSequenceTrial(trial);
+    else if ('site' in trial) unmeasured += fuzzer.runGrowthTrial(trial) ? 0 : 1;
     else if (!fuzzer.runTrial(trial)) unrecorded++;
     bar.update(++count);
   }
   bar.stop();
-  return { replays: count - unrecorded, unrecorded };
+  return { replays: count - unrecorded - unmeasured, unrecorded, unmeasured };
 }

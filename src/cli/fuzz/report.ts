@@ -39,6 +39,7 @@ interface SkippedSummary {
   /** The number of scripts that ran but are in no file. One of them may be an "unrun" script in another form. */
   readonly unlocatedScriptCount: number;
   readonly unrecordedKeyReplayCount: number;
+  readonly unmeasuredGrowthCount: number;
   readonly untriedReplayCount: number;
 }
 
@@ -51,6 +52,7 @@ export function describeSkipped({
   unrunScripts,
   unlocatedScriptCount,
   unrecordedKeyReplayCount,
+  unmeasuredGrowthCount,
   untriedReplayCount,
 }: SkippedSummary): readonly string[] {
   const others =
@@ -65,6 +67,8 @@ export function describeSkipped({
       `Could not reproduce an error from your tests at ${[...new Set(unreplayableErrors)].join(', ')}. Check whether it is a crash.`,
     unrecordedKeyReplayCount > 0 &&
       `Skipped ${pluralise(unrecordedKeyReplayCount, 'replay')} that used an unrecorded key, because the database was too large to record. Test with fewer keys.`,
+    unmeasuredGrowthCount > 0 &&
+      `Could not measure the growth of ${pluralise(unmeasuredGrowthCount, 'collection')}, because the script fails or doesn't end with copies of the members.`,
     unrunScripts.length > 0 &&
       (unlocatedScriptCount === 0
         ? `No test ran ${unrun}.`

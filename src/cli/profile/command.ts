@@ -15,15 +15,15 @@ function parsePositive(text: string): number {
 export function addProfileCommand(program: Command): void {
   const command = program
     .command('profile')
-    .summary('Find the slow lines in a script')
+    .summary('Estimate what scripts cost on Redis, and how that grows')
     .description(
-      'Show which lines of a Lua script take the most time, and how much of that goes to Redis commands. Give it a script to run repeatedly, or a command such as npm test to profile every script that the command runs on tidelock.',
+      'Count the work of Lua scripts, and estimate their time on redis-server: for each line, and with 1,000 to a million members in each collection. Give it one script, or a command such as npm test to profile every script that the command runs on tidelock.',
     )
     .argument(
       '<target...>',
       'a script (a Lua file, or src/limit.ts:TAKE) followed by "keys , arguments", or a command to run',
     )
-    .option('-s, --seconds <n>', 'with a script: how long to keep running it', parsePositive, 2)
+    .option('-s, --seconds <n>', 'stop measuring growth after this time', parsePositive, 45)
     .addOption(createDataOption())
     .addOption(createBeforeOption())
     .addOption(createCompatOption())

@@ -1,26 +1,29 @@
-/**
- * `tidelock profile`: shows where scripts spend their time. It profiles either the scripts of a command, or one script
- * run in a loop.
- */
+/** `tidelock profile`: estimates what scripts cost on redis-server. It profiles the scripts of a command, or one script. */
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
-import { type ByteString, fromText } from '../../base/bytes.ts';
-import { OriginalDataRestorer } from '../../embedded/engine/debug/original-data-restorer.ts';
+import { type ByteString, fromText, toText } from '../../base/bytes.ts';
 import type { Engine } from '../../embedded/engine/engine.ts';
+import {
+  CallRecorder,
+  type RecordedCall,
+  replaceScriptRunner,
+} from '../../embedded/engine/script/call-recorder.ts';
 import { PROFILE_DIRECTORY_ENV } from '../../embedded/engine/script/instrumented-runner.ts';
-import { createProfilingRunner } from '../../embedded/engine/script/profiling-runner.ts';
+import { type ScriptProfile, ScriptProfiler } from '../../embedded/engine/script/script-profiler.ts';
 import { mapErrorLines, originOf } from '../../embedded/scripting/include/expanded-script.ts';
-import { type ScriptProfile, ScriptProfiler } from '../../embedded/scripting/profile/script-profiler.ts';
 import { isLibrary } from '../../embedded/scripting/shebang.ts';
-import { DEFAULT_EXCLUDED_GLOBS, JAVASCRIPT_FILES } from '../../script-tools/project/file/find-files.ts';
-import { readNamedScript, readProject } from '../../script-tools/project/project.ts';
+import { saveScripts } from '../../script-tools/project/origin/saved-scripts.ts';
+import { type LocatedScript, ScriptLocator } from '../../script-tools/project/origin/script-locator.ts';
+import { readNamedScript } from '../../script-tools/project/project.ts';
 import type { DataOptions } from '../data/source.ts';
 import { isScript } from '../debug/target/script-argument.ts';
 import { openEngine } from '../debug/target/target.ts';
 import { NOTHING_RAN_MESSAGE, runAndCollectFiles, type TestServerOptions } from '../exec/test-run.ts';
+import { saveGrowths } from '../fuzz/saved-growth.ts';
 import { splitKeysAndArguments } from '../terminal/script-arguments.ts';
-import { collectHotLines, type FileLine, type LineLocator } from './hot-line.ts';
-import { buildCpuProfile, formatProfileTables } from './report.ts';
+import { buildCpuProfile } from './cpu-profile.ts';
+import { formatProfile, type LocatedCost } from './report.ts';
+import { measureScripts } from './script-cost.ts';
 
 interface ProfileOptions extends DataOptions, TestServerOptions {
   readonly seconds: number;
@@ -28,87 +31,90 @@ interface ProfileOptions extends DataOptions, TestServerOptions {
   readonly output?: string;
 }
 
-/** With fewer samples than this, the report warns that its percentages are imprecise. */
-const MIN_RELIABLE_SAMPLES = 200;
-
 export async function profile(args: readonly string[], options: ProfileOptions): Promise<void> {
   const [what = ''] = args;
-  const { profiles, locateLine } =
+  const costs =
     what === '-' || isScript(what)
       ? await profileScript(args, options)
       : await profileShellCommand(args, options);
-  const lines = collectHotLines(profiles, locateLine);
-  const runs = profiles.reduce((sum, each) => sum + each.runs, 0);
-  const ms = profiles.reduce((sum, each) => sum + each.ms, 0);
-  if (runs === 0) {
+  if (costs.length === 0) {
     console.error(NOTHING_RAN_MESSAGE);
     return;
   }
-  const samples = lines.reduce((sum, line) => [...line.samples.values()].reduce((a, b) => a + b, sum), 0);
-  const head = `${runs} ${runs === 1 ? 'run' : 'runs'} in ${formatDuration(ms)}, ${formatDuration(ms / runs)} each; ${samples} samples`;
-  process.stdout.write(
-    `${head}${samples < MIN_RELIABLE_SAMPLES ? ', too few for accurate percentages' : ''}\n\n`,
-  );
-  if (samples > 0) process.stdout.write(formatProfileTables(lines, options.top));
+  process.stdout.write(formatProfile(costs, options.top));
   if (options.output === undefined) return;
   mkdirSync(dirname(options.output), { recursive: true });
-  writeFileSync(options.output, buildCpuProfile(lines, { root: process.cwd(), ms }));
-}
-
-function formatDuration(ms: number): string {
-  return ms < 1 ? `${(1000 * ms).toFixed(1)} µs` : `${ms.toFixed(ms < 10 ? 1 : 0)} ms`;
-}
-
-interface ProfileResult {
-  readonly profiles: readonly ScriptProfile[];
-  readonly locateLine: LineLocator;
+  writeFileSync(options.output, buildCpuProfile(costs, process.cwd()));
 }
 
 async function profileShellCommand(
   args: readonly string[],
-  servers: TestServerOptions,
-): Promise<ProfileResult> {
-  const { written: profiles, code } = await runAndCollectFiles<ScriptProfile>(args, PROFILE_DIRECTORY_ENV, {
-    servers,
-  });
+  options: ProfileOptions,
+): Promise<readonly LocatedCost[]> {
+  const { written, code } = await runAndCollectFiles<RecordedCall | ScriptProfile[]>(
+    args,
+    PROFILE_DIRECTORY_ENV,
+    {
+      servers: options,
+    },
+  );
   process.exitCode = code;
-  const texts = new Set(profiles.flatMap(({ scripts }) => scripts.map(({ source }) => source)));
-  const places = new Map<string, FileLine>();
-  const project = readProject({
-    root: process.cwd(),
-    include: ['**/*.lua', JAVASCRIPT_FILES],
-    exclude: DEFAULT_EXCLUDED_GLOBS,
+  const profiles = written.flatMap((file) => (Array.isArray(file) ? file : []));
+  const calls = written.flatMap((file) => (Array.isArray(file) ? [] : file));
+  const costs = measureScripts(profiles, calls, options.seconds);
+  const sources = [...new Set(costs.map(({ source }) => source))];
+  saveScripts(sources, '.', console.error);
+  saveGrowths(
+    costs.flatMap(({ growths }) => growths),
+    '.',
+  );
+  const locator = new ScriptLocator('.');
+  const packages = locator.findPackages(sources);
+  return costs.map((cost) => {
+    const script = locator.locate(cost.source, packages.get(cost.source));
+    const name = withFunctionName(nameScript(script), cost);
+    return { ...cost, name, originOf: (line) => script.originOf(line) };
   });
-  for (const text of texts)
-    for (const { path, lineMap } of project.findSourceFiles(text))
-      for (const [line, own] of lineMap) places.set(`${line}:${text}`, { path, line: own });
-  return { profiles, locateLine: (text, line) => places.get(`${line}:${text}`) };
+}
+
+/** Names a script after its main file, which holds its last line. A source file may contain several scripts. */
+function nameScript(script: LocatedScript): string {
+  const { origins } = script;
+  const { file } = origins.at(-1) ?? script.originOf(1);
+  return file.endsWith('.lua') ? file : `${file}:${origins.find((each) => each.file === file)?.line}`;
+}
+
+function withFunctionName(name: string, { functionName }: Pick<ScriptProfile, 'functionName'>): string {
+  return functionName === undefined ? name : `${name} ${toText(functionName)}`;
 }
 
 async function profileScript(
   [file = '', ...args]: readonly string[],
   options: ProfileOptions,
-): Promise<ProfileResult> {
+): Promise<readonly LocatedCost[]> {
   const whole = await readNamedScript(file);
-  const profiler = new ScriptProfiler();
-  const engine = await openEngine(options, ({ core }) => {
-    core.scripts.factory = () => createProfilingRunner(core, profiler);
-  });
+  const calls: RecordedCall[] = [];
+  const engine = await openEngine(options);
+  const profiler = new ScriptProfiler(new CallRecorder((call) => calls.push(call)));
   try {
-    const request = prepareRequest(engine, whole.text, { file, args });
-    profiler.reset();
-    runRepeatedly(engine, request, { profiler, seconds: options.seconds });
-    const locateLine = (_text: string, line: number): FileLine => {
-      const { file: path, line: own } = originOf(whole, line);
-      return { path: path === '-' ? '(standard input)' : path, line: own };
-    };
-    return { profiles: [profiler.profile], locateLine };
+    replaceScriptRunner(engine.core, profiler.scriptRunner(engine.core));
+    const [name, ...operands] = prepareRequest(engine, whole.text, { file, args });
+    engine.callBuffer(name, ...operands);
   } catch (error) {
     const { message } = error as Error;
     throw new Error([message, ...mapErrorLines(message, whole)].join('\n'));
   } finally {
     await engine.close();
   }
+  const rename = (path: string): string => (path === '-' ? '(standard input)' : path);
+  return measureScripts(profiler.profiles, calls, options.seconds).map((cost) => ({
+    ...cost,
+    name: withFunctionName(rename(file), cost),
+    originOf: (line) => {
+      const origin = originOf(whole, line);
+      return { ...origin, file: rename(origin.file) };
+    },
+  }));
 }
 
 type Request = readonly [name: string, ...args: Buffer[]];
@@ -133,26 +139,4 @@ function prepareRequest(
     );
   engine.call('FUNCTION', 'LOAD', 'REPLACE', bufferOf(source));
   return ['FCALL', bufferOf(fromText(name)), ...form(others)];
-}
-
-/** The fraction of the time that is spent warming up V8's JIT compiler. Its samples are discarded. */
-const WARM_UP_FRACTION = 0.2;
-
-/** Runs a script in a loop, restoring the original data after each run. */
-function runRepeatedly(
-  engine: Engine,
-  [name, ...args]: Request,
-  { profiler, seconds }: { readonly profiler: ScriptProfiler; readonly seconds: number },
-): void {
-  const data = new OriginalDataRestorer(engine);
-  const start = performance.now();
-  let isWarm = false;
-  for (let ms = 0; ms < 1000 * seconds; ms = performance.now() - start) {
-    if (!isWarm && ms > 1000 * seconds * WARM_UP_FRACTION) {
-      isWarm = true;
-      profiler.reset();
-    }
-    engine.callBuffer(name, ...args);
-    data.restore();
-  }
 }

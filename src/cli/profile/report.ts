@@ -1,126 +1,178 @@
-/** The profiler's output formats: a table, and V8's .cpuprofile. */
-import { resolve } from 'node:path';
-import { pathToFileURL } from 'node:url';
-import { type HotLine, totalSamplesOf } from './hot-line.ts';
+/** The profiler's tables. */
+import { LINE_BREAK, toText } from '../../base/bytes.ts';
+import { formatEstimate } from '../../embedded/scripting/cost/work.ts';
+import type { LineOrigin } from '../../embedded/scripting/include/expanded-script.ts';
+import type { Growth } from '../../script-tools/fuzzer/growth.ts';
+import {
+  degreeOf,
+  describeDegree,
+  estimateLines,
+  estimateMsAt,
+  LARGEST_SIZE,
+  REFERENCE_SIZE,
+  REPORTED_SIZES,
+} from '../../script-tools/fuzzer/growth-curve.ts';
+import { describeGrowingData } from '../../script-tools/fuzzer/slow-at-scale.ts';
+import type { ScriptCost } from './script-cost.ts';
+
+export interface LocatedCost extends ScriptCost {
+  readonly name: string;
+  readonly originOf: (line: number) => LineOrigin;
+}
 
 const MAX_SOURCE_LINE_LENGTH = 60;
 
-function formatPercent(part: number, all: number): string {
-  return `${((100 * part) / all).toFixed(1)} %`;
+const NOTE_BY_GAP = {
+  'no-data': 'used no collection with members, so there was nothing to enlarge',
+  'no-time': 'not measured completely in time: raise --seconds',
+  'no-replay': "failed or didn't end when a collection was enlarged, so that growth is unknown",
+} as const;
+
+type Column = readonly [title: string, align: 'left' | 'right'];
+
+const formatCount = (count: number): string => count.toLocaleString('en');
+const formatOrigin = ({ file, line }: LineOrigin): string => `${file}:${line}`;
+const sumMs = (lines: readonly { readonly ms: number }[]): number =>
+  lines.reduce((sum, { ms }) => sum + ms, 0);
+
+function formatTable(columns: readonly Column[], body: readonly (readonly string[])[]): string {
+  const rows = [columns.map(([title]) => title), ...body];
+  const widths = columns.map((_, i) => rows.reduce((max, row) => Math.max(max, row[i]?.length ?? 0), 0));
+  const pad = (cell: string, i: number) =>
+    columns[i]![1] === 'left' ? cell.padEnd(widths[i]!) : cell.padStart(widths[i]!);
+  return rows.map((row) => `${row.map(pad).join('  ').trimEnd()}\n`).join('');
 }
 
-function formatTable(rows: readonly (readonly string[])[]): string {
-  const widths = (rows[0] ?? []).map((_, i) => Math.max(...rows.map((row) => (row[i] ?? '').length)));
-  const last = widths.length - 1;
-  return rows
-    .map((row) =>
-      row
-        .map((cell, i) => (i < 2 && i < last ? cell.padStart(widths[i]!) : cell.padEnd(widths[i]!)))
-        .join('  ')
-        .trimEnd(),
-    )
+/** @param lineCount the number of lines and commands to list */
+export function formatProfile(costs: readonly LocatedCost[], lineCount: number): string {
+  const callCount = costs.reduce((sum, each) => sum + each.callCount, 0);
+  const totalMs = sumMs(costs.flatMap(({ lines }) => lines));
+  const head = `${formatCount(callCount)} ${callCount === 1 ? 'call' : 'calls'}, an estimated ${formatEstimate(totalMs)} on redis-server. All times are estimates from counted work.\n`;
+  return [head, formatScripts(costs), formatLines(costs, lineCount), formatCommands(costs, lineCount)]
+    .filter((part) => part !== '')
     .join('\n');
 }
 
-/** Formats tables of the slowest lines and the slowest commands. */
-export function formatProfileTables(lines: readonly HotLine[], max: number): string {
-  const all = lines.reduce((sum, line) => sum + totalSamplesOf(line), 0);
-  const rows = rowsOf(lines)
-    .slice(0, max)
-    .map(({ location, source, totalSamples, commandSamples }) => [
-      formatPercent(totalSamples, all),
-      formatPercent(commandSamples, all),
-      location,
-      source.length > MAX_SOURCE_LINE_LENGTH ? `${source.slice(0, MAX_SOURCE_LINE_LENGTH)}…` : source,
-    ]);
-  const commands = countSamplesByCommand(lines)
-    .slice(0, max)
-    .map(([name, count]) => [formatPercent(count, all), name]);
-  const others = commands.length === 0 ? '' : `\n${formatTable([['time', 'command'], ...commands])}\n`;
-  return `${formatTable([['time', 'in commands', 'line', ''], ...rows])}\n${others}`;
+/** Lists each script with its most expensive growth. A single script is listed with all of them. */
+function formatScripts(costs: readonly LocatedCost[]): string {
+  const msOf = ({ growths: [growth], maxMs }: ScriptCost): number =>
+    growth ? estimateMsAt(growth.curve, LARGEST_SIZE) : maxMs;
+  const sorted = costs.toSorted((a, b) => msOf(b) - msOf(a));
+  const rows = sorted.flatMap((cost) => {
+    const growing = cost.growths.filter(
+      ({ curve }, i) => i === 0 || (costs.length === 1 && degreeOf(curve) > 0),
+    );
+    const head = [cost.name, formatCount(cost.callCount), formatEstimate(cost.maxMs)];
+    if (growing.length > 0) return growing.map((growth) => [...head, ...describeGrowth(growth, cost)]);
+    const growth = cost.gap === 'no-data' ? 'no collection' : 'unknown';
+    return [[...head, growth, ...REPORTED_SIZES.map(() => '-'), sumByOrigin([cost])[0]?.location ?? '']];
+  });
+  const columns: readonly Column[] = [
+    ['script', 'left'],
+    ['calls', 'right'],
+    ['as tested', 'right'],
+    ['growth', 'left'],
+    ...REPORTED_SIZES.map((size) => [formatCount(size), 'right'] as const),
+    ['heaviest line', 'left'],
+  ];
+  const notes = sorted.flatMap(({ name, gap, growths }) => {
+    const failing = growths.find(({ failsAtSize }) => failsAtSize !== undefined);
+    return [
+      ...(gap === undefined || (gap === 'no-data' && costs.length > 1)
+        ? []
+        : [`${name}: ${NOTE_BY_GAP[gap]}.\n`]),
+      ...(failing?.failsAtSize === undefined
+        ? []
+        : [
+            `${name}: fails when ${describeGrowingData(failing)} reaches ${formatCount(failing.failsAtSize)}. tidelock fuzz shows why.\n`,
+          ]),
+    ];
+  });
+  return formatTable(columns, rows) + (notes.length === 0 ? '' : `\n${notes.join('')}`);
 }
 
-interface Row {
+function describeGrowth(growth: Growth, { originOf }: LocatedCost): readonly string[] {
+  const { curve, failsAtSize = Infinity } = growth;
+  const degree = degreeOf(curve);
+  return [
+    degree === 0 ? 'flat' : `${describeDegree(degree)} in ${describeGrowingData(growth)}`,
+    ...REPORTED_SIZES.map((size) =>
+      size >= failsAtSize ? 'fails' : formatEstimate(estimateMsAt(curve, size)),
+    ),
+    formatOrigin(originOf(estimateLines(curve, REFERENCE_SIZE)[0]?.line ?? 1)),
+  ];
+}
+
+interface LineRow {
   readonly location: string;
-  readonly source: string;
-  totalSamples: number;
-  commandSamples: number;
+  readonly code: string;
+  ms: number;
+  commandMs: number;
+  /** The estimate at `REFERENCE_SIZE` for the script's most expensive growth. */
+  largeMs: number;
 }
 
-/** Returns one row per source line, merging the entries of a line that belongs to several functions. */
-function rowsOf(lines: readonly HotLine[]): readonly Row[] {
-  const rows = new Map<string, Row>();
-  for (const line of lines) {
-    const location = `${line.path}:${line.line}`;
-    const row = rows.get(location) ?? { location, source: line.source, totalSamples: 0, commandSamples: 0 };
-    rows.set(location, row);
-    row.totalSamples += totalSamplesOf(line);
-    row.commandSamples += totalSamplesOf(line) - (line.samples.get('') ?? 0);
-  }
-  return [...rows.values()].sort((a, b) => b.totalSamples - a.totalSamples);
-}
-
-function countSamplesByCommand(
-  lines: readonly HotLine[],
-): readonly (readonly [name: string, samples: number])[] {
-  const commands = new Map<string, number>();
-  for (const [name, count] of lines.flatMap(({ samples }) => [...samples]))
-    if (name !== '') commands.set(name, count + (commands.get(name) ?? 0));
-  return [...commands].sort(([, a], [, b]) => b - a);
-}
-
-interface CpuProfileNode {
-  readonly id: number;
-  readonly callFrame: object;
-  hitCount: number;
-  readonly children: number[];
-  readonly positionTicks: { readonly line: number; readonly ticks: number }[];
-}
-
-/**
- * Builds a .cpuprofile with the Lua functions and the Redis commands that they call. The order of its samples is
- * arbitrary.
- */
-export function buildCpuProfile(
-  lines: readonly HotLine[],
-  { root, ms }: { readonly root: string; readonly ms: number },
-): string {
-  const nodes: CpuProfileNode[] = [];
-  const known = new Map<string, CpuProfileNode>();
-  const nodeOf = (
-    key: string,
-    parent: CpuProfileNode | undefined,
-    frame: { name: string; url: string; line: number },
-  ): CpuProfileNode => {
-    const existing = known.get(key);
-    if (existing !== undefined) return existing;
-    const { name: functionName, url, line } = frame;
-    const callFrame = { functionName, scriptId: '0', url, lineNumber: line - 1, columnNumber: 0 };
-    const node: CpuProfileNode = {
-      id: nodes.length + 1,
-      callFrame,
-      hitCount: 0,
-      children: [],
-      positionTicks: [],
+/** Returns a row for each source line, which several scripts or functions may share. The most expensive comes first. */
+function sumByOrigin(costs: readonly LocatedCost[], growth?: Growth): readonly LineRow[] {
+  const rows = new Map<string, LineRow>();
+  for (const { source, lines, originOf } of costs) {
+    const texts = toText(source).split(LINE_BREAK);
+    const rowOf = (line: number): LineRow => {
+      const location = formatOrigin(originOf(line));
+      const row = rows.get(location) ?? {
+        location,
+        code: texts[line - 1]?.trim() ?? '',
+        ms: 0,
+        commandMs: 0,
+        largeMs: 0,
+      };
+      rows.set(location, row);
+      return row;
     };
-    nodes.push(node);
-    known.set(key, node);
-    parent?.children.push(node.id);
-    return node;
-  };
-  const top = nodeOf('', undefined, { name: '(root)', url: '', line: 0 });
-  for (const { path, line, functionStartLine, samples } of lines) {
-    const url = path.startsWith('(') ? path : pathToFileURL(resolve(root, path)).href;
-    const name = functionStartLine === 0 ? path : `${path}:${functionStartLine}`;
-    const own = nodeOf(name, top, { name, url, line: Math.max(1, functionStartLine) });
-    for (const [command, ticks] of samples) {
-      const node = command === '' ? own : nodeOf(`${name} ${command}`, own, { name: command, url, line });
-      node.hitCount += ticks;
-      node.positionTicks.push({ line, ticks });
+    for (const { line, command, ms } of lines) {
+      rowOf(line).ms += ms;
+      if (command !== '') rowOf(line).commandMs += ms;
     }
+    for (const { line, ms } of growth ? estimateLines(growth.curve, REFERENCE_SIZE) : [])
+      rowOf(line).largeMs += ms;
   }
-  const samples = nodes.flatMap(({ id, hitCount }) => new Array<number>(hitCount).fill(id));
-  const endTime = Math.round(1000 * ms);
-  const each = Math.max(1, Math.round(endTime / Math.max(1, samples.length)));
-  return JSON.stringify({ nodes, startTime: 0, endTime, samples, timeDeltas: samples.map(() => each) });
+  return [...rows.values()].sort((a, b) => b.largeMs - a.largeMs || b.ms - a.ms);
+}
+
+function formatLines(costs: readonly LocatedCost[], max: number): string {
+  const growth = costs.length === 1 ? costs[0]?.growths.find(({ curve }) => degreeOf(curve) > 0) : undefined;
+  const format = (ms: number): string => (ms === 0 ? '-' : formatEstimate(ms));
+  const rows = sumByOrigin(costs, growth)
+    .slice(0, max)
+    .map(({ location, code, ms, commandMs, largeMs }) => [
+      format(ms),
+      format(commandMs),
+      ...(growth ? [format(largeMs)] : []),
+      location,
+      code.length > MAX_SOURCE_LINE_LENGTH ? `${code.slice(0, MAX_SOURCE_LINE_LENGTH)}…` : code,
+    ]);
+  const titles = ['total', 'in commands', ...(growth ? [`at ${formatCount(REFERENCE_SIZE)}`] : [])];
+  return formatTable(
+    [...titles.map((title) => [title, 'right'] as const), ['line', 'left'], ['', 'left']],
+    rows,
+  );
+}
+
+function formatCommands(costs: readonly LocatedCost[], max: number): string {
+  const msByName = new Map<string, number>();
+  for (const { command, ms } of costs.flatMap(({ lines }) => lines))
+    if (command !== '') msByName.set(command, ms + (msByName.get(command) ?? 0));
+  const rows = [...msByName]
+    .sort(([, a], [, b]) => b - a)
+    .slice(0, max)
+    .map(([name, ms]) => [formatEstimate(ms), name]);
+  return rows.length === 0
+    ? ''
+    : formatTable(
+        [
+          ['total', 'right'],
+          ['command', 'left'],
+        ],
+        rows,
+      );
 }

@@ -35,6 +35,7 @@ const storeKeySpec: KeySpec = unknownKeySpec({
 const baseSpec = {
   group: 'generic',
   complexity: 'O(N + M*log M) where N is the number of elements and M the number returned.',
+  cost: 'sort',
   arity: -2,
 } as const satisfies Partial<CommandSpec>;
 const sort = command(

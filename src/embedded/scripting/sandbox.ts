@@ -39,6 +39,8 @@ export interface VmOptions extends BudgetOptions {
   readonly compileCache?: CompileCache | undefined;
   /** Called with the value that a script returns or the error that stops it, before that becomes a reply. */
   readonly onEnd?: (outcome: LuaValue | LuaError, isStopped?: boolean) => void;
+  /** Called when a long run starts again in resumable mode. Its Lua code runs again, but its commands don't. */
+  readonly onRestart?: () => void;
   /** Wraps the host that scripts call commands through. */
   readonly wrapHost?: (host: ScriptHost) => ScriptHost;
 }

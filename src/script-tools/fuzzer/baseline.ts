@@ -1,7 +1,7 @@
 /** Learns from all recorded calls what is normal for a project's data, so that the fuzzer doesn't report its design. */
 import type { ByteString } from '../../base/bytes.ts';
 import type { ReplayableCall } from '../../embedded/engine/script/call-recorder.ts';
-import { elementsIn, typeOfKey } from './change.ts';
+import { elementsIn } from '../../embedded/engine/script/command-work.ts';
 import type { Run, ScratchEngine } from './scratch-engine.ts';
 
 /** Returns the keys that a run has written, each with the last line that did so. */
@@ -90,7 +90,7 @@ function addFieldSet(
   key: ByteString,
   scratch: ScratchEngine,
 ): void {
-  const fields = typeOfKey(scratch, key) === 'hash' ? fieldsOf(key, scratch) : [];
+  const fields = scratch.typeOf(key) === 'hash' ? fieldsOf(key, scratch) : [];
   if (fields.length <= MAX_RECORD_FIELDS) shapes.set(fields.toSorted().join('\0'), new Set(fields));
 }
 

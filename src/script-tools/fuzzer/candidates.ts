@@ -1,15 +1,10 @@
 /** Lists the changes that are worth trying on a call, from the commands that it ran. */
 import { type ByteString, bytes, fromText } from '../../base/bytes.ts';
 import type { ReplayableCall } from '../../embedded/engine/script/call-recorder.ts';
+import { elementsIn } from '../../embedded/engine/script/command-work.ts';
 import { appearsInSource, type Baseline, fieldsOf, keyRoleOf } from './baseline.ts';
-import {
-  type Change,
-  COMMANDS_BY_COLLECTION_TYPE,
-  DAY_MS,
-  elementsIn,
-  timestampUnitMsOf,
-  typeOfKey,
-} from './change.ts';
+import { type Change, DAY_MS, timestampUnitMsOf } from './change.ts';
+import { COMMANDS_BY_COLLECTION_TYPE } from './enlarge.ts';
 import { stringsIn } from './oracle.ts';
 import type { ExecutedCommand, Run, ScratchEngine } from './scratch-engine.ts';
 
@@ -57,7 +52,7 @@ export function* stateChanges(
   const present = call.data.filter(({ name }) => touched.has(name)).slice(0, MAX_CANDIDATE_KEYS);
   for (const { name: key, expiresAtMs } of present) {
     const role = keyRoleOf(key, call, run);
-    const type = typeOfKey(scratch, key);
+    const type = scratch.typeOf(key);
     if (type === 'none') continue;
     if (expiresAtMs !== undefined) {
       const ms = expiresAtMs - call.nowMs;
@@ -78,7 +73,10 @@ export function* stateChanges(
       type in COMMANDS_BY_COLLECTION_TYPE || (type === 'stream' && scratch.send('XLEN', key) !== 0);
     // A hash with fields that the script names is a record, which doesn't grow.
     if (whole !== undefined && canGrow && !fields.some((field) => appearsInSource(field, call.source)))
-      yield [`large ${role} ${whole.line}`, { kind: 'large', key, size: LARGE_COLLECTION_SIZE }];
+      yield [
+        `large ${role} ${whole.line}`,
+        { kind: 'large', key, size: LARGE_COLLECTION_SIZE, usedKeys: [...touched], templateCount: 1 },
+      ];
     for (const [site, change] of storedNumberChanges(key, { call, reads, scratch }))
       yield [`${site} ${role}`, change];
   }
@@ -106,7 +104,7 @@ function* missingGroupChanges(
   for (const { line, keys } of commands)
     for (const key of keys.filter((each) => existing.delete(each)))
       for (const kind of [`line ${line}`, `name ${key.replace(/\d+/g, '0')}`]) {
-        const id = `${typeOfKey(scratch, key)} ${kind}`;
+        const id = `${scratch.typeOf(key)} ${kind}`;
         const group = groups.get(id) ?? { line, keys: [] };
         groups.set(id, group);
         group.keys.push(key);
@@ -128,7 +126,7 @@ interface KeyUse {
 
 /** Enlarges an integer that the script reads: a whole value, or a property in JSON. */
 function* storedNumberChanges(key: ByteString, { call, reads, scratch }: KeyUse): Iterable<Candidate> {
-  const type = typeOfKey(scratch, key);
+  const type = scratch.typeOf(key);
   for (const { field, from } of valuesRead(key, { call, reads, scratch })) {
     const change = { kind: 'stored-number', key, from, ...(field !== undefined && { field }) } as const;
     const site = `number ${field !== undefined && appearsInSource(field, call.source) ? field : ''}`;
@@ -144,7 +142,8 @@ function* storedNumberChanges(key: ByteString, { call, reads, scratch }: KeyUse)
         `${from.slice(0, index)}"${name}"${colon}${HUGE_NUMBER}${from.slice(index + text.length)}`,
       );
       const isUserData = !call.source.includes(`.${name}`) && !appearsInSource(bytes(name), call.source);
-      yield [`${site} ${isUserData || name}`, { ...change, to, isUserData }];
+      const property = { name, from: text.slice(`"${name}"${colon}`.length), to: HUGE_NUMBER };
+      yield [`${site} ${isUserData || name}`, { ...change, to, property, isUserData }];
     }
   }
 }
@@ -154,7 +153,7 @@ function valuesRead(
   key: ByteString,
   { reads, scratch }: KeyUse,
 ): readonly { readonly field?: ByteString; readonly from: ByteString }[] {
-  const type = typeOfKey(scratch, key);
+  const type = scratch.typeOf(key);
   if (type === 'string') return [{ from: scratch.send('GET', key) as ByteString }];
   if (type === 'hash') {
     const fields = fieldsOf(key, scratch);

@@ -1,7 +1,7 @@
 /** The changes that production makes to a call: how to describe each, and how to apply it. */
 import { type ByteString, bytes } from '../../base/bytes.ts';
-import { isArrayReply, MapReply, type Reply, SetReply, type Status } from '../../base/reply.ts';
 import type { ReplayableCall } from '../../embedded/engine/script/call-recorder.ts';
+import { type EnlargedCollection, Enlarger, growKeyspace, readValue } from './enlarge.ts';
 import type { ScratchEngine } from './scratch-engine.ts';
 import { formatDuration, listValues, quote } from './text.ts';
 
@@ -15,7 +15,7 @@ export type Change =
   /** The clock moves to the key's last millisecond, or to the one after it. */
   | { readonly kind: 'expiring' | 'expired'; readonly key: ByteString; readonly ms: number }
   | { readonly kind: 'clock'; readonly ms: number }
-  | { readonly kind: 'large'; readonly key: ByteString; readonly size: number }
+  | GrowthChange
   /** The call has already run `repeatCount` times. */
   | { readonly kind: 'repeated'; readonly repeatCount: number }
   | {
@@ -28,6 +28,11 @@ export type Change =
   /** The change was made to an earlier call, and its effect is already in this call's data. */
   | { readonly kind: 'earlier'; readonly call: ReplayableCall; readonly change: Change };
 
+/** Enlarges a collection, or adds unrelated keys to the database. */
+export type GrowthChange =
+  | (EnlargedCollection & { readonly kind: 'large'; readonly size: number })
+  | { readonly kind: 'many-keys'; readonly size: number };
+
 /** Replaces a string, a hash value or a member with one that contains a large number. */
 interface StoredNumberChange {
   readonly kind: 'stored-number';
@@ -36,6 +41,8 @@ interface StoredNumberChange {
   readonly field?: ByteString;
   readonly from: ByteString;
   readonly to: ByteString;
+  /** The JSON property that holds the number, and the number before the change. */
+  readonly property?: { readonly name: string; readonly from: string; readonly to: string };
   /** Whether the number is a JSON property that the script doesn't mention, and so merely carries along. */
   readonly isUserData: boolean;
 }
@@ -48,7 +55,7 @@ const MAX_STEPS_ON_LARGE_DATA = 30_000_000;
 const STEPS_PER_BYTE = 20;
 
 export function stepLimit({ kind }: Change, { data }: ReplayableCall): number {
-  if (kind === 'large') return MAX_STEPS_ON_LARGE_DATA;
+  if (kind === 'large' || kind === 'many-keys') return MAX_STEPS_ON_LARGE_DATA;
   return data.reduce((steps, { payload }) => steps + STEPS_PER_BYTE * payload.length, MAX_STEPS);
 }
 
@@ -70,7 +77,7 @@ export function describeChange(change: Change, call: ReplayableCall, names: Scri
     case 'missing-keys':
       return `the keys ${listValues(change.keys.map(quote))} are all missing`;
     case 'stored-number':
-      return `${change.field === undefined ? '' : `${quote(change.field)} in `}${quote(change.key)} contains ${quote(change.to)} instead of ${quote(change.from)}`;
+      return describeStoredNumber(change);
     case 'earlier':
       return `${describeChange(change.change, change.call, names)} in an earlier call of ${names.fileOf(change.call)}`;
     case 'missing-field':
@@ -83,6 +90,8 @@ export function describeChange(change: Change, call: ReplayableCall, names: Scri
       return `the clock has moved ${formatDuration(Math.abs(change.ms))} ${change.ms < 0 ? 'back' : 'forward'}`;
     case 'large':
       return `${quote(change.key)} has ${change.size.toLocaleString('en')} members`;
+    case 'many-keys':
+      return `the database has ${change.size.toLocaleString('en')} keys`;
     case 'repeated':
       return change.repeatCount === 1
         ? 'the call is repeated'
@@ -95,6 +104,13 @@ export function describeChange(change: Change, call: ReplayableCall, names: Scri
       return `ARGV[${index + 1}]${label} is ${quote(value)}${origin} instead of ${quote(args[index] ?? '')}`;
     }
   }
+}
+
+function describeStoredNumber({ key, field, from, to, property }: StoredNumberChange): string {
+  const place = `${field === undefined ? '' : `${quote(field)} in `}${quote(key)}`;
+  return property === undefined
+    ? `${place} contains ${quote(to)} instead of ${quote(from)}`
+    : `the JSON field ${quote(property.name)} of ${place} is ${property.to} instead of ${property.from}`;
 }
 
 /** In a longer list, an argument is hard to find by its position. */
@@ -130,10 +146,13 @@ export function applyChange(
       replaceValue(scratch, change);
       break;
     case 'missing-field':
-      scratch.send(typeOfKey(scratch, change.key) === 'hash' ? 'HDEL' : 'ZREM', change.key, change.field);
+      scratch.send(scratch.typeOf(change.key) === 'hash' ? 'HDEL' : 'ZREM', change.key, change.field);
       break;
     case 'large':
-      growCollection(scratch, change.key, change.size);
+      new Enlarger(scratch, change).growTo(change.size);
+      break;
+    case 'many-keys':
+      growKeyspace(scratch, change.size);
       break;
     case 'repeated':
       for (let i = 0; i < change.repeatCount; i++)
@@ -146,17 +165,13 @@ export function applyChange(
 }
 
 function replaceValue(scratch: ScratchEngine, { key, from, to, field = from }: StoredNumberChange): void {
-  const type = typeOfKey(scratch, key);
+  const type = scratch.typeOf(key);
   if (type === 'string') scratch.send('SET', key, to, 'KEEPTTL');
   if (type === 'list') scratch.send('LSET', key, scratch.send('LPOS', key, from) as number, to);
   if (type === 'hash') scratch.send('HSET', key, field, to);
   if (type === 'set' && scratch.send('SADD', key, to) === 1) scratch.send('SREM', key, from);
-  if (type === 'zset' && scratch.send('ZADD', key, scoreOf(scratch, key, from), to) === 1)
+  if (type === 'zset' && scratch.send('ZADD', key, readValue(scratch, key, from), to) === 1)
     scratch.send('ZREM', key, from);
-}
-
-function scoreOf(scratch: ScratchEngine, key: ByteString, member: string): string {
-  return String((scratch.send('ZSCORE', key, member) as { value: number }).value);
 }
 
 /** The units in which clients pass the time, in milliseconds: seconds, milliseconds and microseconds. */
@@ -175,79 +190,4 @@ function advanceTime(call: ReplayableCall, ms: number): ReplayableCall {
     return unitMs === undefined ? argument : bytes(String(Number(argument) + Math.round(ms / unitMs)));
   });
   return { ...call, args, nowMs: call.nowMs + ms };
-}
-
-export function typeOfKey(scratch: ScratchEngine, key: ByteString): string {
-  return (scratch.send('TYPE', key) as Status).text;
-}
-
-/** Returns the elements of an array, set or map reply. */
-export function elementsIn(reply: Reply): readonly Reply[] | undefined {
-  if (reply instanceof MapReply) return reply.flat;
-  if (reply instanceof SetReply) return reply.items;
-  return isArrayReply(reply) ? reply : undefined;
-}
-
-interface CollectionCommands {
-  readonly countCommand: string;
-  /** The command that returns a member, followed by its score or value. */
-  readonly readCommand: (key: ByteString) => readonly string[];
-  readonly addCommand: string;
-  readonly entryArgs: (member: string, value: string) => readonly string[];
-}
-
-export const COMMANDS_BY_COLLECTION_TYPE: Readonly<Record<string, CollectionCommands>> = {
-  list: {
-    countCommand: 'LLEN',
-    readCommand: (key) => ['LRANGE', key, '0', '0'],
-    addCommand: 'RPUSH',
-    entryArgs: (member) => [member],
-  },
-  set: {
-    countCommand: 'SCARD',
-    readCommand: (key) => ['SMEMBERS', key],
-    addCommand: 'SADD',
-    entryArgs: (member) => [member],
-  },
-  hash: {
-    countCommand: 'HLEN',
-    readCommand: (key) => ['HGETALL', key],
-    addCommand: 'HSET',
-    entryArgs: (field, value) => [field, value],
-  },
-  zset: {
-    countCommand: 'ZCARD',
-    readCommand: (key) => ['ZRANGE', key, '0', '0'],
-    addCommand: 'ZADD',
-    entryArgs: (member, score) => [score, member],
-  },
-};
-
-/** Added to the number in a member's copy, so that copies don't collide with small IDs. */
-const COPIED_MEMBER_ID_OFFSET = 100_000;
-const GROWTH_BATCH_SIZE = 1000;
-
-/** Fills a collection with copies of its first member. Each copy has its own number, so that JSON stays valid. */
-function growCollection(scratch: ScratchEngine, key: ByteString, size: number): void {
-  const type = typeOfKey(scratch, key);
-  if (type === 'stream') {
-    const [[, fields]] = scratch.send('XRANGE', key, '-', '+', 'COUNT', 1) as unknown as readonly [
-      readonly [string, readonly string[]],
-    ];
-    for (let i = scratch.send('XLEN', key) as number; i < size; i++)
-      scratch.send('XADD', key, '*', ...fields);
-    return;
-  }
-  const { countCommand, readCommand, addCommand, entryArgs } = COMMANDS_BY_COLLECTION_TYPE[type]!;
-  const [member = '', value = ''] = elementsIn(scratch.send(...readCommand(key))) as readonly string[];
-  const second = type === 'zset' ? scoreOf(scratch, key, member) : value;
-  const [, head = `${member}:`, tail = ''] =
-    /^(.*?)\d+(\D*)$/s.exec(member.length > 1000 ? '' : member) ?? [];
-  for (let i = scratch.send(countCommand, key) as number; i < size; i += GROWTH_BATCH_SIZE) {
-    const copies = Array.from(
-      { length: Math.min(GROWTH_BATCH_SIZE, size - i) },
-      (_, j) => `${head}${COPIED_MEMBER_ID_OFFSET + i + j}${tail}`,
-    );
-    scratch.send(addCommand, key, ...copies.flatMap((copy) => entryArgs(copy, second)));
-  }
 }

@@ -1,7 +1,9 @@
 /** Describes what a failing run read, and what it left behind. */
 import type { ByteString } from '../../base/bytes.ts';
 import { ErrorReply, type Reply, Status } from '../../base/reply.ts';
-import { type Change, COMMANDS_BY_COLLECTION_TYPE, changedKeys, elementsIn, typeOfKey } from './change.ts';
+import { elementsIn } from '../../embedded/engine/script/command-work.ts';
+import { type Change, changedKeys } from './change.ts';
+import { COMMANDS_BY_COLLECTION_TYPE } from './enlarge.ts';
 import { stringsIn } from './oracle.ts';
 import type { Run, ScratchEngine } from './scratch-engine.ts';
 import { formatCommand, formatDuration, listValues, quote } from './text.ts';
@@ -40,7 +42,7 @@ function describeReply(reply: Reply): string {
 }
 
 export function describeKey(key: ByteString, scratch: ScratchEngine): string {
-  const type = typeOfKey(scratch, key);
+  const type = scratch.typeOf(key);
   if (type === 'none') return `${quote(key)} is deleted`;
   const ttlMs = Number(scratch.send('PTTL', key));
   return `${quote(key)} is ${describeValue(key, type, scratch)}, ${ttlMs < 0 ? 'without a TTL' : `with a TTL of ${formatDuration(ttlMs)}`}`;

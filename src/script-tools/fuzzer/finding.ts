@@ -1,4 +1,5 @@
 /** The results of fuzzing a script. */
+import { formatEstimate } from '../../embedded/scripting/cost/work.ts';
 
 /**
  * The kinds of bug that the fuzzer reports:
@@ -8,6 +9,7 @@
  * - `bad-number`: a number is stored or returned as `nan`, `inf` or in exponent form, or has lost digits
  * - `lost-in-reply`: Redis cuts the reply off at a `nil`
  * - `endless-loop`: the script doesn't end
+ * - `slow-at-scale`: the script's work grows faster than its data, or grows although its reply and its writes don't
  * - `invariant`: the invariant that you passed to `fuzzScript` doesn't hold
  */
 export type FuzzRule =
@@ -16,7 +18,20 @@ export type FuzzRule =
   | 'bad-number'
   | 'lost-in-reply'
   | 'endless-loop'
+  | 'slow-at-scale'
   | 'invariant';
+
+/** How the work of a `slow-at-scale` finding grows. */
+export interface FuzzScale {
+  /** 1 if the work is linear in the size of the data, 2 if it is quadratic, and so on. */
+  readonly degree: number;
+  /** The estimated time of the call on redis-server, with 100,000 members or keys. */
+  readonly estimatedMs: number;
+  /** The size at which the estimate passes Redis's limit of five seconds, if it ever does. */
+  readonly blockingSize: number | undefined;
+  /** How such a script is usually fixed. */
+  readonly fix: string;
+}
 
 /** A bug that the fuzzer has found. */
 export interface FuzzFinding {
@@ -26,7 +41,7 @@ export interface FuzzFinding {
   readonly line: number;
   /** The kind of bug. */
   readonly rule: FuzzRule;
-  /** `warning` if it takes an unusual argument or stored value, which your code can check, and otherwise `error`. */
+  /** `warning` if it takes an unusual argument or stored value, which your code can check, or if the script is only slow, and otherwise `error`. */
   readonly severity: 'error' | 'warning';
   /** A description of the bug. */
   readonly message: string;
@@ -36,6 +51,8 @@ export interface FuzzFinding {
   readonly after?: string;
   /** The keys that the script had changed when it ended or failed, one description for each. */
   readonly leftBehind: readonly string[];
+  /** For `slow-at-scale`: the growth and the estimate. */
+  readonly scale?: FuzzScale;
 }
 
 export function formatFinding({
@@ -47,6 +64,7 @@ export function formatFinding({
   change,
   after,
   leftBehind,
+  scale,
 }: FuzzFinding): string {
   const label = rule === 'runtime-error' ? 'Not rolled back' : 'Left behind';
   return [
@@ -54,5 +72,14 @@ export function formatFinding({
     `  When ${change}.`,
     ...(after === undefined ? [] : [`  After ${after}.`]),
     ...leftBehind.map((text) => `  ${label}: ${text}`),
+    ...(scale === undefined ? [] : [`  ${describeEstimate(scale)}`, `  Fix: ${scale.fix}`]),
   ].join('\n');
+}
+
+function describeEstimate({ estimatedMs, blockingSize }: FuzzScale): string {
+  const limit =
+    blockingSize === undefined
+      ? ''
+      : ` It passes the 5 s limit at about ${blockingSize.toLocaleString('en')}.`;
+  return `Estimate: the call blocks Redis for ${formatEstimate(estimatedMs)}.${limit}`;
 }

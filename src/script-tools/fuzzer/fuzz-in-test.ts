@@ -8,7 +8,11 @@ import { ErrorReply } from '../../base/reply.ts';
 import { RealWorld } from '../../base/world.ts';
 import type { BunClient, GlideClient } from '../../client/native-client.ts';
 import { Engine } from '../../embedded/engine/engine.ts';
-import { CallRecorder, type RecordedCall } from '../../embedded/engine/script/call-recorder.ts';
+import {
+  CallRecorder,
+  type RecordedCall,
+  replaceScriptRunner,
+} from '../../embedded/engine/script/call-recorder.ts';
 import { Linters } from '../project/check/config-file.ts';
 import { isIgnoredInText } from '../project/check/source-comment.ts';
 import { bigintsToNumbers, type ScriptClient } from '../typed-script/call.ts';
@@ -17,7 +21,7 @@ import { isNumeric, isPlainText } from './candidates.ts';
 import { type Change, DAY_MS, timestampUnitMsOf } from './change.ts';
 import { type FuzzFinding, formatFinding } from './finding.ts';
 import { Fuzzer, type FuzzerOptions, type Seed } from './fuzzer.ts';
-import { toFinding } from './locate.ts';
+import { isFailure, toFinding, withConfiguredSeverity } from './locate.ts';
 import type { FuzzScriptOptions } from './option.ts';
 
 type Script<Args extends readonly unknown[]> = ((
@@ -60,6 +64,8 @@ export async function fuzzInTest<Args extends readonly unknown[], Reply>(
         'fuzzScript could not replay the call: pass a typed script, and a call of it that succeeds',
       );
     for (const trial of fuzzer.planTrials()) if (appliesToTypedCall(trial.change)) fuzzer.runTrial(trial);
+    if (!ignore.includes('slow-at-scale'))
+      for (const trial of fuzzer.planGrowthTrials()) fuzzer.runGrowthTrial(trial);
     if (fast !== undefined)
       for (const each of fuzzer.seeds) searchRandomly(fuzzer, each, { fast, runs, seed });
     const findings = fuzzer.failingCases
@@ -68,8 +74,9 @@ export async function fuzzInTest<Args extends readonly unknown[], Reply>(
           !ignore.includes(rule) && !isIgnoredInText(toText(seed.call.source), rule, line),
       )
       .map((found) => toFinding(fuzzer.shrink(found), locateLine(found.fault.line, script.files ?? [])))
-      .filter(({ file, rule }) => !settings.isRuleOff(file, rule));
-    const failing = findings.filter(({ severity }) => strict || severity === 'error');
+      .filter(({ file, rule }) => !settings.isRuleOff(file, rule))
+      .map((each) => withConfiguredSeverity(each, settings.severityOf(each.file, each.rule)));
+    const failing = findings.filter((each) => isFailure(each, strict));
     if (failing.length === 0) return findings;
     throw Object.assign(new Error(`${failing.map(formatFinding).join('\n\n')}\n\nSeed: ${seed}`), {
       findings,
@@ -95,11 +102,7 @@ async function recordCall<Args extends readonly unknown[]>(
     const engine = prepared.fork();
     // There is only one call, so record the whole database. Then no replay has to be skipped for a lack of data.
     const recorder = new CallRecorder((call) => calls.push(call), Number.POSITIVE_INFINITY);
-    const runner = recorder.scriptRunner(engine.core);
-    // The fork may already have a runner, for the function libraries that it has copied.
-    const { functions } = engine.core.scripts.ifCreated ?? {};
-    if (functions !== undefined) runner.functions.copyFrom(functions);
-    engine.core.scripts.set(runner);
+    replaceScriptRunner(engine.core, recorder.scriptRunner(engine.core));
     await script(engine, ...args).finally(() => engine.close());
     return calls;
   } finally {

@@ -9,7 +9,7 @@ import type { FuzzScriptOptions } from './option.ts';
  * Runs a typed script or function once, and then replays that call with one thing changed at a time, as `tidelock fuzz`
  * does. It also tries random arguments and times, which requires fast-check.
  *
- * @returns The warnings: bugs that take an unusual argument.
+ * @returns The warnings: bugs that take an unusual argument, and work that grows too fast.
  * @throws Error that describes each bug, if there are errors. Its `findings` property contains them.
  *
  * @example

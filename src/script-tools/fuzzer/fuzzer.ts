@@ -7,17 +7,16 @@ import type { ByteString } from '../../base/bytes.ts';
 import type { RecordedCall, ReplayableCall, StoredKey } from '../../embedded/engine/script/call-recorder.ts';
 import { Baseline, keyRoleOf, writtenKeys } from './baseline.ts';
 import { argumentChanges, type Candidate, changesToFollow, stateChanges } from './candidates.ts';
-import { applyChange, type Change, COMMANDS_BY_COLLECTION_TYPE, stepLimit, typeOfKey } from './change.ts';
+import { applyChange, type Change, stepLimit } from './change.ts';
 import { describeKey, describeLastUse } from './describe-run.ts';
+import { sizeOfCollection } from './enlarge.ts';
+import { type Growth, GrowthMeter, type GrowthTrial } from './growth.ts';
+import { estimateMsAt, REFERENCE_SIZE } from './growth-curve.ts';
 import { IMPORTANCES, type Importance, rateImportance } from './importance.ts';
 import { type Expectations, type Fault, faultIdOf, findFaults } from './oracle.ts';
-import { type Run, ScratchEngine } from './scratch-engine.ts';
+import { type Run, ScratchEngine, scriptIdOf } from './scratch-engine.ts';
 import { SequenceReplayer } from './sequence.ts';
-
-/** Identifies the script of a call. Each function of a library is a script of its own. */
-export function scriptIdOf({ functionName, source }: ReplayableCall): string {
-  return `${functionName ?? ''} ${source}`;
-}
+import { findSlowness } from './slow-at-scale.ts';
 
 /** A recorded call, and its run without a change. */
 export interface Seed {
@@ -66,6 +65,8 @@ const TRIALS_PER_SLOW_CHANGE = 2;
 /** A fault that this many added members already cause is due to their made-up contents, not to the collection's size. */
 const SMALL_COLLECTION_SIZE = 20;
 const MAX_LEFT_BEHIND_KEYS = 5;
+/** The step limit on large data is worth at least this much time on redis-server. */
+const STEP_LIMIT_MS = 50;
 
 /** Of the changes that cause the same fault, these are the easiest to understand, in this order. Others come between. */
 const SIMPLICITY: Partial<Record<Change['kind'], number>> = {
@@ -96,10 +97,13 @@ export class Fuzzer {
   readonly #baseline = new Baseline();
   readonly #failingCases = new Map<string, FailingCase>();
   readonly #sequenceReplayer = new SequenceReplayer();
+  readonly #growthMeter: GrowthMeter;
   readonly seeds: Seed[] = [];
+  readonly growths: Growth[] = [];
 
   constructor(options: FuzzerOptions) {
     this.#options = options;
+    this.#growthMeter = new GrowthMeter(options.seed);
   }
 
   /** Replays a call unchanged. Returns false if it doesn't end, or ends differently from the recorded call. */
@@ -126,7 +130,7 @@ export class Fuzzer {
         this.#recordCase({ seed, change: { kind: 'none' } }, fault, run);
     // Learn which fields the script gives a hash that it creates, even if no test has made it create one.
     for (const key of [...writtenKeys(run).keys()]
-      .filter((key) => typeOfKey(scratch, key) === 'hash')
+      .filter((key) => scratch.typeOf(key) === 'hash')
       .slice(0, 2)) {
       if (!call.data.some(({ name }) => name === key)) continue;
       const change = { kind: 'missing-key', key } as const;
@@ -160,6 +164,18 @@ export class Fuzzer {
       }
     }
     return ranked.sort(([a], [b]) => a - b).map(([, trial]) => trial);
+  }
+
+  /** Lists the trials that measure how the work of the added calls grows. */
+  planGrowthTrials(): readonly GrowthTrial[] {
+    return this.#growthMeter.planTrials(this.seeds.map(({ call }) => call));
+  }
+
+  /** Returns false if the growth couldn't be measured. */
+  runGrowthTrial(trial: GrowthTrial): boolean {
+    const growth = this.#growthMeter.measure(trial);
+    if (growth !== undefined) this.growths.push(growth);
+    return growth !== undefined;
   }
 
   /** Lists the trials that follow a change through consecutive calls. Each is tried on a few sequences for each pair of scripts. */
@@ -225,7 +241,8 @@ export class Fuzzer {
     const { seed, change } = trial;
     const replayed = this.#replay(trial);
     if (replayed === undefined) return false;
-    const { faults, run } = replayed;
+    const { run } = replayed;
+    const faults = run.outcome.kind === 'stopped' && this.#isOnlySlow(trial) ? [] : replayed.faults;
     if (faults.length === 0) return true;
     const excused =
       change.kind === 'large'
@@ -239,6 +256,14 @@ export class Fuzzer {
     return true;
   }
 
+  /** Whether the growth at smaller sizes explains why a run on a large collection has reached its step limit. */
+  #isOnlySlow({ seed: { call }, change }: Trial): boolean {
+    if (change.kind !== 'large') return false;
+    const recorded = { ...change, size: this.#sizeOf(call, change.key) };
+    const growth = this.#growthMeter.measure({ call, change: recorded, site: '' });
+    return growth !== undefined && estimateMsAt(growth.curve, change.size) > STEP_LIMIT_MS;
+  }
+
   /** Returns the faults that a change causes, or undefined if the changed call uses a key that wasn't recorded. */
   faultsOf(trial: Trial): readonly Fault[] | undefined {
     return this.#replay(trial)?.faults;
@@ -246,9 +271,11 @@ export class Fuzzer {
 
   #replay({ seed, change }: Trial): { readonly run: Run; readonly faults: readonly Fault[] } | undefined {
     const scratch = this.#scratchFor(seed.call);
-    let call = applyChange(scratch, seed.minimalCall, change);
+    // The members of a collection may have keys that the unchanged call doesn't use.
+    const start = change.kind === 'large' ? seed.call : seed.minimalCall;
+    let call = applyChange(scratch, start, change);
     let run = scratch.run(call, stepLimit(change, call));
-    if (usedKeys(seed.call.data, run, scratch).some((key) => !seed.minimalCall.data.includes(key))) {
+    if (usedKeys(seed.call.data, run, scratch).some((key) => !start.data.includes(key))) {
       call = applyChange(scratch, seed.call, change);
       run = scratch.run(call, stepLimit(change, call));
     }
@@ -270,11 +297,30 @@ export class Fuzzer {
   }
 
   get failingCases(): readonly FailingCase[] {
-    return [...this.#failingCases.values()];
+    return [...this.#failingCases.values(), ...this.#listSlowCases()];
+  }
+
+  /** Returns the most expensive case for each slow line. */
+  #listSlowCases(): readonly FailingCase[] {
+    const limitedSites = new Set(this.growths.filter((each) => each.isSelfLimiting).map(({ site }) => site));
+    const cases = this.growths.flatMap((growth): FailingCase | [] => {
+      const fault = findSlowness(growth);
+      const script = scriptIdOf(growth.call);
+      const recorded = this.seeds.find((each) => each.script === script);
+      if (fault === undefined || recorded === undefined) return [];
+      const seed = { ...recorded, call: { ...recorded.call, ...growth.call } };
+      const { key } = growth;
+      const change = { ...growth.change, size: REFERENCE_SIZE, ...(key !== undefined && { key }) };
+      return { seed, change, fault, importance: limitedSites.has(growth.site) ? 'unlikely' : 'warning' };
+    });
+    const msOf = ({ fault }: FailingCase): number => fault.scale?.estimatedMs ?? 0;
+    cases.sort((a, b) => compareCases(b, a) || msOf(a) - msOf(b));
+    return [...new Map(cases.map((each) => [`${each.fault.line} ${each.seed.script}`, each])).values()];
   }
 
   /** Finds the smallest change of the same kind that causes a fault, and drops the keys that the call doesn't use. */
   shrink(found: FailingCase): Reproduction {
+    if (found.fault.rule === 'slow-at-scale') return this.#reproduceSlowness(found);
     const { seed } = found;
     const faultWith = (change: Change): Fault | undefined =>
       this.faultsOf({ seed, change })?.find((each) => faultIdOf(each) === faultIdOf(found.fault));
@@ -286,9 +332,9 @@ export class Fuzzer {
     const call = applyChange(scratch, seed.call, change);
     const before = scratch.copyAllKeys();
     const run = scratch.run(call, stepLimit(change, call));
+    const beforeByName = new Map(before.map((key) => [key.name, key]));
     const left = [...writtenKeys(run).keys()].filter(
-      (key) =>
-        JSON.stringify(scratch.copyKey(key)) !== JSON.stringify(before.find(({ name }) => name === key)),
+      (key) => JSON.stringify(scratch.copyKey(key)) !== JSON.stringify(beforeByName.get(key)),
     );
     const leftBehind = left.slice(0, MAX_LEFT_BEHIND_KEYS).map((key) => describeKey(key, scratch));
     if (left.length > MAX_LEFT_BEHIND_KEYS) leftBehind.push(`and ${left.length - MAX_LEFT_BEHIND_KEYS} more`);
@@ -297,7 +343,25 @@ export class Fuzzer {
     return { ...found, change, fault, leftBehind, after, changedCall: { ...call, data } };
   }
 
+  /** A few more members are enough to watch a slow loop in the debugger. */
+  #reproduceSlowness(found: FailingCase): Reproduction {
+    const { seed, change } = found;
+    const scratch = this.#scratchFor(seed.call);
+    const call = applyChange(
+      scratch,
+      seed.call,
+      'size' in change ? { ...change, size: SMALL_COLLECTION_SIZE } : change,
+    );
+    return {
+      ...found,
+      leftBehind: [],
+      after: undefined,
+      changedCall: { ...call, data: scratch.copyAllKeys() },
+    };
+  }
+
   close(): void {
+    this.#growthMeter.close();
     for (const scratch of this.#engines.values()) scratch.close();
   }
 
@@ -321,10 +385,7 @@ export class Fuzzer {
   #sizeOf(call: ReplayableCall, key: ByteString): number {
     const scratch = this.#scratchFor(call);
     scratch.load(call);
-    return scratch.send(
-      COMMANDS_BY_COLLECTION_TYPE[typeOfKey(scratch, key)]?.countCommand ?? 'XLEN',
-      key,
-    ) as number;
+    return sizeOfCollection(scratch, key);
   }
 
   #scratchFor({ compat }: ReplayableCall): ScratchEngine {

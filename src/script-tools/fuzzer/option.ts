@@ -30,7 +30,7 @@ export interface FuzzScriptOptions<Args extends readonly unknown[], Reply> {
    */
   readonly invariant?: (outcome: FuzzOutcome<Reply>) => unknown;
   /**
-   * Whether warnings throw too.
+   * Whether warnings throw too, except those of `slow-at-scale`.
    *
    * @defaultValue `false`
    */

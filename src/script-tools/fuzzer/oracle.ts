@@ -2,10 +2,10 @@
 import { type ByteString, bytes, toText } from '../../base/bytes.ts';
 import { ErrorReply, type Reply } from '../../base/reply.ts';
 import type { ReplayableCall } from '../../embedded/engine/script/call-recorder.ts';
+import { elementsIn } from '../../embedded/engine/script/command-work.ts';
 import { LuaTable, type LuaValue } from '../../vm/index.ts';
 import { writtenKeys } from './baseline.ts';
-import { elementsIn } from './change.ts';
-import type { FuzzRule } from './finding.ts';
+import type { FuzzRule, FuzzScale } from './finding.ts';
 import {
   type ExecutedCommand,
   isCommandArgument,
@@ -22,6 +22,7 @@ export interface Fault {
   readonly message: string;
   /** Whether the message names the command that went wrong. */
   readonly namesCommand?: boolean;
+  readonly scale?: FuzzScale;
 }
 
 /** Identifies a fault among those of one script. An endless loop is stopped at any of its lines. */

@@ -1,8 +1,9 @@
 /** Replays script calls on an engine of its own, and observes what they do. */
 import { type ByteString, bytes } from '../../base/bytes.ts';
-import { ErrorReply, type Reply } from '../../base/reply.ts';
+import { ErrorReply, type Reply, type Status } from '../../base/reply.ts';
 import { ManualWorld } from '../../base/world.ts';
 import type { Command } from '../../embedded/core/command/command.ts';
+import { mayWrite } from '../../embedded/core/command/request.ts';
 import { Engine } from '../../embedded/engine/engine.ts';
 import {
   dumpKey,
@@ -10,14 +11,24 @@ import {
   type ReplayableCall,
   type StoredKey,
 } from '../../embedded/engine/script/call-recorder.ts';
-import { luaScriptRunner } from '../../embedded/engine/script/lua-script-runner.ts';
+import { luaScriptRunner, type RunnerOptions } from '../../embedded/engine/script/lua-script-runner.ts';
+import { withWorkCounting } from '../../embedded/engine/script/script-profiler.ts';
 import { createSynchronousSession } from '../../embedded/engine/synchronous-session.ts';
 import type { Database } from '../../embedded/keyspace/database.ts';
 import { keysOf } from '../../embedded/portable/triggered-rules.ts';
+import type { LineWork } from '../../embedded/scripting/cost/work.ts';
 import { withCallOverride } from '../../embedded/scripting/host.ts';
 import type { Probe, ProbePoint } from '../../vm/code/probe.ts';
 import { OP, opOf } from '../../vm/code/proto.ts';
 import { LuaError, type LuaFunction, type LuaTable, type LuaValue, type LuaVm } from '../../vm/index.ts';
+
+/** Identifies the script of a call. Each function of a library is a script of its own. */
+export function scriptIdOf({
+  functionName,
+  source,
+}: Pick<ReplayableCall, 'functionName' | 'source'>): string {
+  return `${functionName ?? ''} ${source}`;
+}
 
 /** A command that a script ran. */
 export interface ExecutedCommand {
@@ -50,6 +61,10 @@ export interface Run {
   /** The line at which the script returned or failed. */
   readonly line: number;
   readonly reply: Reply;
+  /** The total size of the commands that write or publish. */
+  readonly writtenBytes: number;
+  /** Empty unless the engine counts work. */
+  readonly work: readonly LineWork[];
 }
 
 export const isCommandArgument = (value: LuaValue): boolean =>
@@ -109,39 +124,45 @@ export class ScratchEngine {
   #call: ReplayableCall | undefined;
   #commands: ExecutedCommand[] = [];
   #outcome: RunOutcome = { kind: 'refused' };
+  #writtenBytes = 0;
+  #work: readonly LineWork[] = [];
 
   /** @param seed seeds commands such as SPOP */
-  constructor(compat: ReplayableCall['compat'], seed: number) {
+  constructor(compat: ReplayableCall['compat'], seed: number, { countsWork = false } = {}) {
     this.#seed = seed;
     this.engine = new Engine({ world: this.#world, ...(compat !== undefined && { compat }) });
     const { core } = this.engine;
     this.#session = createSynchronousSession(core);
+    const options: RunnerOptions = {
+      acceptsKeyLocking: () => true,
+      onVmCreated: (vm) => this.#instrument(vm),
+      interceptCall: ({ random }) => {
+        if (this.#call !== undefined) random.state = this.#call.random;
+        return undefined;
+      },
+      wrapHost: (host) =>
+        withCallOverride(host, (argv, resp, known) => {
+          const reply = host.call(argv, resp, known);
+          this.#recordCommand(core.commands.find(argv[0]!), argv, reply);
+          return reply;
+        }),
+      onEnd: (outcome, isStopped) => {
+        if (!(outcome instanceof LuaError)) this.#outcome = { kind: 'returned', value: outcome };
+        else if (isStopped) this.#outcome = { kind: 'stopped' };
+        else {
+          const kind = this.#raisedErrors.has(outcome) ? 'raised' : 'failed';
+          this.#outcome = { kind, error: outcome, invalidCommand: this.#invalidCommands.get(outcome) };
+        }
+      },
+    };
+    const keepWork = (lines: readonly LineWork[]): void => {
+      this.#work = lines;
+    };
     core.scripts.factory = () =>
-      luaScriptRunner(core, {
-        acceptsKeyLocking: () => true,
-        onVmCreated: (vm) => this.#instrument(vm),
-        interceptCall: ({ random }) => {
-          if (this.#call !== undefined) random.state = this.#call.random;
-          return undefined;
-        },
-        wrapHost: (host) =>
-          withCallOverride(host, (argv, resp, known) => {
-            const reply = host.call(argv, resp, known);
-            this.#recordCommand(core.commands.find(argv[0]!), argv, reply);
-            return reply;
-          }),
-        onEnd: (outcome, isStopped) => {
-          if (!(outcome instanceof LuaError)) this.#outcome = { kind: 'returned', value: outcome };
-          else if (isStopped) this.#outcome = { kind: 'stopped' };
-          else {
-            const kind = this.#raisedErrors.has(outcome) ? 'raised' : 'failed';
-            this.#outcome = { kind, error: outcome, invalidCommand: this.#invalidCommands.get(outcome) };
-          }
-        },
-      });
+      luaScriptRunner(core, countsWork ? withWorkCounting(core, options, keepWork) : options);
   }
 
-  get #db(): Database {
+  get db(): Database {
     return this.engine.core.keyspace.databases[0]!;
   }
 
@@ -149,6 +170,10 @@ export class ScratchEngine {
     const { core } = this.engine;
     const argv = args.map((arg) => bytes(String(arg)));
     return core.executor.execute(this.#session, core.commands.find(argv[0]!), argv) as Reply;
+  }
+
+  typeOf(key: ByteString): string {
+    return (this.send('TYPE', key) as Status).text;
   }
 
   /** Replaces the data and the time with those of a call. */
@@ -173,6 +198,8 @@ export class ScratchEngine {
     const { source, functionName, keys, args } = call;
     this.#call = call;
     this.#commands = [];
+    this.#writtenBytes = 0;
+    this.#work = [];
     this.#outcome = { kind: 'refused' };
     this.#session.scriptRunOptions = { maySuspend: false, limits: { maxSteps } };
     const head = functionName === undefined ? ['EVAL', source] : ['FCALL', functionName];
@@ -180,17 +207,29 @@ export class ScratchEngine {
     const outcome = this.#outcome as RunOutcome;
     const line =
       ('error' in outcome ? outcome.error.position?.line : undefined) ?? this.#probe.currentLine[0]!;
-    return { commands: this.#commands, outcome, line, reply };
+    return {
+      commands: this.#commands,
+      outcome,
+      line,
+      reply,
+      writtenBytes: this.#writtenBytes,
+      work: this.#work,
+    };
   }
 
   /** Returns a copy of a key, or undefined if it doesn't exist. */
   copyKey(name: ByteString): StoredKey | undefined {
-    return this.send('EXISTS', name) === 1 ? dumpKey(this.engine.core, this.#db, name) : undefined;
+    return this.send('EXISTS', name) === 1 ? dumpKey(this.engine.core, this.db, name) : undefined;
   }
 
   /** Returns a copy of all keys. */
   copyAllKeys(): readonly StoredKey[] {
-    return this.#db.keys(() => true).flatMap((name) => this.copyKey(name) ?? []);
+    return this.db.keys(() => true).flatMap((name) => this.copyKey(name) ?? []);
+  }
+
+  /** Returns a copy of the keys that scripts have used since the last `load`. */
+  copyTouchedKeys(): readonly StoredKey[] {
+    return [...this.touchedKeys].flatMap((name) => this.copyKey(name) ?? []);
   }
 
   close(): void {
@@ -227,6 +266,7 @@ export class ScratchEngine {
   #recordCommand(command: Command | undefined, argv: readonly ByteString[], reply: Reply): void {
     const keys = keysOf(command, argv);
     for (const key of keys) this.touchedKeys.add(key);
+    if (command !== undefined && mayWrite(command)) for (const arg of argv) this.#writtenBytes += arg.length;
     if (this.#commands.length >= MAX_KEPT_COMMANDS) return;
     const isWrite = isWriteCommand(command, argv) && !(reply instanceof ErrorReply);
     const line = this.#probe.currentLine[0]!;

@@ -16,7 +16,7 @@ const DIRECTIVE_PATTERN =
   /(?:--(?:\[=*\[)?|\/\/|\/\*|#)[ \t]*tidelock:[ \t]*(ignore-file|ignore|globals)\b([^\r\n]*)/g;
 
 /** The same comments and settings silence `tidelock fuzz`. These are its rules that the linter doesn't have. */
-export const FUZZ_RULES = ['runtime-error', 'bad-number'];
+export const FUZZ_RULES = ['runtime-error', 'bad-number', 'slow-at-scale'];
 
 export interface Directives {
   readonly globals: readonly string[];

@@ -117,10 +117,25 @@ export interface Run {
   readonly setupErrors: readonly string[];
 }
 
-/** The profiler's result: each line's share of the run time, from 0 to 1. */
+/** The estimated time of a call on redis-server. */
 export interface ProfileResult {
-  readonly runCount: number;
-  readonly lines: readonly { readonly line: number; readonly share: number }[];
+  /** `share` is the line's part of the total, from 0 to 1. */
+  readonly lines: readonly { readonly line: number; readonly share: number; readonly label: string }[];
+  /** A sentence about the call as it is. */
+  readonly summary: string;
+  /** The growth with the most expensive collection. Undefined if the call uses none. */
+  readonly growth: GrowthPlot | undefined;
+}
+
+export interface GrowthPlot {
+  /** A sentence that names the growth and its line. */
+  readonly summary: string;
+  /** The estimates at each power of ten. */
+  readonly points: readonly { readonly size: number; readonly ms: number; readonly label: string }[];
+  /** The time after which Redis answers with BUSY errors. */
+  readonly limitMs: number;
+  /** How to fix the script, if `tidelock fuzz` would report it as slow. */
+  readonly fix: string | undefined;
 }
 
 /** A lint diagnostic. */

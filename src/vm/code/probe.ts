@@ -14,6 +14,8 @@ export interface ProbePoint {
    * next such start, unless one raises an error.
    */
   readonly startsLineOrBlock: boolean;
+  /** Returns the JS expression for a register's value. */
+  readonly readRegister: (register: number) => string;
   /** Makes an object available to the generated code, and returns its variable name there. */
   readonly bindValue: (value: object) => string;
 }

@@ -195,7 +195,9 @@ export class CodeWriter {
   #probePointAt(pc: number): ProbePoint {
     const { proto, context } = this;
     const bindValue = (value: object): string => context.names.constantCode(value as LuaValue);
-    return { proto, pc, startsLineOrBlock: startsLineOrBlock(proto, pc, this.blockStart), bindValue };
+    const readRegister = (register: number): string => this.readRegister(register);
+    const isStart = startsLineOrBlock(proto, pc, this.blockStart);
+    return { proto, pc, startsLineOrBlock: isStart, readRegister, bindValue };
   }
 
   /**

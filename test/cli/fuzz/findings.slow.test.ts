@@ -178,7 +178,7 @@ describe('an unusual value', () => {
         line: 3,
         rule: 'bad-number',
         severity: 'warning',
-        change: expect.stringContaining('1000000000000001'),
+        change: 'the JSON field "userId" of "q" is 1000000000000001 instead of 7',
       },
     ]);
   });
@@ -188,6 +188,54 @@ describe('an unusual value', () => {
     expect(await report(files, ['SET id 7', 'a.lua 1 id'])).toMatchObject({
       findings: [{ change: '"id" contains 1000000000000001 instead of 7', isUnlikely: true }],
     });
+  });
+});
+
+describe('one cause in several scripts', () => {
+  const causesIn = ({ likely }: Awaited<ReturnType<typeof report>>) =>
+    likely.map(({ file, sameCauseAs }) => [file, sameCauseAs]);
+
+  it('is one finding if it is the same JSON field', async () => {
+    const rewrite = (state: string): string =>
+      `local job = cjson.decode(redis.call('GET', KEYS[1]) or '{}')\njob.state = '${state}'\nredis.call('SET', KEYS[1], cjson.encode(job))`;
+    const calls = ['SET new {"userId":7}', 'SET old {"userId":8}', 'a.lua 1 new', 'b.lua 1 old'];
+    expect(causesIn(await report({ 'a.lua': rewrite('a'), 'b.lua': rewrite('b') }, calls))).toEqual([
+      ['a.lua', undefined],
+      ['b.lua', 1],
+    ]);
+  });
+
+  it('is one finding if it is the same kind of missing key', async () => {
+    const files = Object.fromEntries(
+      ['a', 'b', 'c'].map((name, i) => [`${name}.lua`, `return redis.call('GET', KEYS[1]) + ${i}`]),
+    );
+    const calls = ['MSET stock:1 5 stock:2 5 price 5', 'a.lua 1 stock:1', 'b.lua 1 stock:2', 'c.lua 1 price'];
+    expect(causesIn(await report(files, calls))).toEqual([
+      ['a.lua', undefined],
+      ['b.lua', 1],
+      ['c.lua', undefined],
+    ]);
+  });
+});
+
+describe('a script that is slow at scale', () => {
+  const COUNT = "local count = #redis.call('LRANGE', KEYS[1], 0, -1)";
+
+  it("is a warning with an estimate and a fix, which doesn't fail a strict run", async () => {
+    enterProject({ 'a.lua': `${COUNT}\nreturn count` });
+    expect(await run(['RPUSH q x y', 'a.lua 1 q'], { strict: true })).toEqual({
+      code: 0,
+      text: expect.stringMatching(
+        /a\.lua:1 {2}warning .* "q".* \(slow-at-scale\)\n {2}When "q" has 100,000 members\.\n {2}Estimate: .* ms\. It passes the 5 s limit at about [\d,]+\.\n {2}Fix: /,
+      ),
+    });
+  });
+
+  it('is unlikely if the script keeps the collection small itself', async () => {
+    const files = { 'a.lua': `${COUNT}\nif count < 5 then redis.call('RPUSH', KEYS[1], 'z') end` };
+    expect((await report(files, ['RPUSH q x y', 'a.lua 1 q'])).findings).toMatchObject([
+      { rule: 'slow-at-scale', isUnlikely: true },
+    ]);
   });
 });
 

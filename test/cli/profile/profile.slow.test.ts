@@ -22,12 +22,12 @@ afterAll(() => {
   rmSync(directory, { recursive: true });
 });
 
-it('runs a script repeatedly on the same data, and prints its hottest lines', async () => {
+it('runs a script on the given data, and prints its most expensive lines', async () => {
   const output = join(directory, 'new/out.cpuprofile');
   const args = ['-s', '1', '-b', 'SET n 5', '-o', output, count, 'n', ',', '7'];
   const { code, stdout, stderr } = await tidelock.run(['profile', ...args]);
   expect({ code, stderr }).toEqual({ code: 0, stderr: '' });
-  expect(stdout).toMatch(/^\d+ runs in .* each; \d+ samples/);
+  expect(stdout).toMatch(/^1 call, an estimated .* ms on redis-server/);
   expect(stdout).toContain(`${count}:3  for i = 1, 1e5 do`);
   expect(JSON.parse(readFileSync(output, 'utf8')).nodes.length).toBeGreaterThan(1);
 });
@@ -58,8 +58,25 @@ it('profiles the scripts of a command, and exits with its code', async () => {
   const { code, stdout, stderr } = await tidelock.run(['profile', '--', ...evaluation], '', {}, directory);
   expect(code).toBe(1);
   expect(stdout).toContain('changed: 1');
-  expect(stdout).toContain('1 run in ');
+  expect(stdout).toContain('1 call, an estimated ');
   expect(stderr).toBe('');
+});
+
+it('prints a row for each script of a command, with its growth and its heaviest line', async () => {
+  file('size.lua', "local key = KEYS[1]\nreturn #redis.call('LRANGE', key, 0, -1)");
+  file('length.lua', "return redis.call('LLEN', KEYS[1])");
+  const run = (name: string) => `run(['eval', '-b', 'RPUSH jobs a b', '${name}', 'jobs']);`;
+  const tests = `const run = (args) => require('node:child_process').execFileSync(process.execPath, [process.argv[1], ...args]);
+    ${['length.lua', 'size.lua', 'size.lua'].map(run).join('')}`;
+  const { stdout } = await tidelock.run(
+    ['profile', process.execPath, '-e', tests, tidelock.path],
+    '',
+    {},
+    directory,
+  );
+  expect(stdout).toMatch(
+    /^size\.lua +2 .* µs +linear in "jobs" .* µs .* ms .* ms +size\.lua:2\nlength\.lua +1 .* flat /m,
+  );
 });
 
 it("exits with code 1 and an explanation for a script that it can't profile", async () => {

@@ -1,41 +1,46 @@
 import { pathToFileURL } from 'node:url';
 import { expect, it } from 'vitest';
-import { collectHotLines } from '../../../src/cli/profile/hot-line.ts';
-import { buildCpuProfile, formatProfileTables } from '../../../src/cli/profile/report.ts';
+import { bytes } from '../../../src/base/bytes.ts';
+import { buildCpuProfile } from '../../../src/cli/profile/cpu-profile.ts';
+import { formatProfile, type LocatedCost } from '../../../src/cli/profile/report.ts';
 
-const source = `local function read()
-  return redis.call('GET', KEYS[1])
-end
-return read() .. ARGV[1]`;
-const places = [
-  { line: 2, functionLine: 1, samples: 30 },
-  { line: 2, functionLine: 1, command: 'GET', samples: 50 },
-  { line: 4, functionLine: 0, samples: 20 },
-];
-const profile = { runs: 10, ms: 1, scripts: [{ source, places }] };
-const inFile = (_text: string, line: number) => ({ path: 'lua/read.lua', line: line + 1 });
+const COST: LocatedCost = {
+  name: 'lua/read.lua',
+  source: bytes("local function read()\n  return redis.call('GET', KEYS[1])\nend\nreturn read() .. ARGV[1]"),
+  functionName: undefined,
+  callCount: 10,
+  maxMs: 0.02,
+  lines: [
+    { line: 2, functionLine: 1, command: '', ms: 0.03 },
+    { line: 2, functionLine: 1, command: 'GET', ms: 0.05 },
+    { line: 4, functionLine: 0, command: '', ms: 0.02 },
+  ],
+  growths: [],
+  gap: 'no-data',
+  originOf: (line) => ({ file: 'lua/read.lua', line: line + 1 }),
+};
 
-it('the table lists the hottest lines and commands, summed over all processes', () => {
-  expect(formatProfileTables(collectHotLines([profile, profile], inFile), 20)).toBe(`\
-  time  in commands  line
-80.0 %       50.0 %  lua/read.lua:3  return redis.call('GET', KEYS[1])
-20.0 %        0.0 %  lua/read.lua:5  return read() .. ARGV[1]
+it('lists each script, and sums the lines and commands that scripts share', () => {
+  expect(formatProfile([COST, { ...COST, name: 'lua/other.lua', gap: 'no-time' }], 20)).toBe(`\
+20 calls, an estimated 200 µs on redis-server. All times are estimates from counted work.
 
-  time  command
-50.0 %  GET
+script         calls  as tested  growth         1,000  100,000  1,000,000  heaviest line
+lua/read.lua      10      20 µs  no collection      -        -          -  lua/read.lua:3
+lua/other.lua     10      20 µs  unknown            -        -          -  lua/read.lua:3
+
+lua/other.lua: not measured completely in time: raise --seconds.
+
+ total  in commands  line
+160 µs       100 µs  lua/read.lua:3  return redis.call('GET', KEYS[1])
+ 40 µs            -  lua/read.lua:5  return read() .. ARGV[1]
+
+ total  command
+100 µs  GET
 `);
 });
 
-it("a script that isn't in any file is named after its first line", () => {
-  const [line] = collectHotLines([profile], () => undefined);
-  expect(line).toMatchObject({ path: '(local function read()…)', line: 2 });
-});
-
 it('the .cpuprofile nests Redis commands under Lua functions, with sample counts per line', () => {
-  const lines = collectHotLines([profile], inFile);
-  const { nodes, samples, timeDeltas, endTime } = JSON.parse(
-    buildCpuProfile(lines, { root: '/home', ms: 1 }),
-  );
+  const { nodes, samples, timeDeltas, endTime } = JSON.parse(buildCpuProfile([COST], '/home'));
   const url = pathToFileURL('/home/lua/read.lua').href;
   expect(nodes).toMatchObject([
     { id: 1, callFrame: { functionName: '(root)' }, children: [2, 4] },
@@ -49,11 +54,11 @@ it('the .cpuprofile nests Redis commands under Lua functions, with sample counts
     { id: 3, callFrame: { functionName: 'GET', url, lineNumber: 2 }, hitCount: 50 },
     { id: 4, callFrame: { functionName: 'lua/read.lua', url, lineNumber: 0 }, hitCount: 20 },
   ]);
-  expect([samples.length, timeDeltas.length, endTime]).toEqual([100, 100, 1000]);
+  expect([samples.length, timeDeltas.length, endTime]).toEqual([100, 100, 100]);
 });
 
 it('the .cpuprofile keeps the path of a file that was given as an absolute path', () => {
-  const lines = collectHotLines([profile], (_text, line) => ({ path: '/lua/read.lua', line }));
-  const { nodes } = JSON.parse(buildCpuProfile(lines, { root: '/home', ms: 1 }));
+  const cost = { ...COST, originOf: (line: number) => ({ file: '/lua/read.lua', line }) };
+  const { nodes } = JSON.parse(buildCpuProfile([cost], '/home'));
   expect(nodes.at(-1).callFrame.url).toBe(pathToFileURL('/lua/read.lua').href);
 });

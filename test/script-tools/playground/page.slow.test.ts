@@ -160,6 +160,18 @@ describe.skipIf(chromiumPath === undefined)('the playground page', () => {
     await page.getByText('(integer) 42').waitFor();
   });
 
+  it('shows the estimate of each line and a plot of its growth, until the script changes', async () => {
+    await page.fill('#data', 'RPUSH jobs a b');
+    await write("local jobs = redis.call('LRANGE', 'jobs', 0, -1)\nreturn #jobs + 40");
+    await page.getByText('(integer) 42').waitFor();
+    await page.click('#time');
+    await page.getByText('Its work is linear in "jobs", mostly on line 1.').waitFor();
+    expect(await page.locator('.cm-time').first().getAttribute('data-time')).toMatch(/ µs$/);
+    expect(await page.locator('#cost circle').count()).toBe(5);
+    await write('return 1');
+    await page.locator('#cost').waitFor({ state: 'hidden' });
+  });
+
   it('restores the same state from a share link in a fresh browser profile', async () => {
     await page.fill('#data', 'SET n 1');
     await write("local n = redis.call('INCR', 'n')\nreturn n");

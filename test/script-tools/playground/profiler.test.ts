@@ -1,16 +1,28 @@
 import { expect, it } from 'vitest';
 import { Engine } from '../../../src/embedded/engine/engine.ts';
-import { createTimedRunner, LineProfiler } from '../../../src/script-tools/playground/worker/profiler.ts';
+import { profileInput } from '../../../src/script-tools/playground/worker/profiler.ts';
 
-it('attributes to each line the time from its start to the start of the next line', () => {
-  let nowMs = 0;
-  // The clock advances 1 ms per read, so a line's time equals the number of times it runs.
-  const clock = new LineProfiler(() => ++nowMs);
+const INPUT = { functionName: '', keys: 'jobs', args: '', data: '', server: '', nowMs: 0 };
+
+it("estimates each line, plots the growth, and leaves the playground's data alone", () => {
   const engine = new Engine();
-  engine.core.scripts.factory = () => createTimedRunner(engine.core, clock);
-  engine.eval("local n = 0\nfor i = 1, 7 do\n  n = n + redis.call('INCR', 'a')\nend\nreturn n");
-  const shares = new Map(clock.timeShareByLine.map(({ line, share }) => [line, share]));
-  const total = [...shares.values()].reduce((sum, share) => sum + share, 0);
-  expect(total).toBeCloseTo(1);
-  expect((shares.get(3) ?? 0) / (shares.get(1) ?? 1)).toBeCloseTo(7);
+  engine.call('RPUSH', 'jobs', 'a', 'b');
+  const script = "redis.call('LPOP', KEYS[1])\nreturn #redis.call('LRANGE', KEYS[1], 0, -1)";
+  const { lines = [], growth } = profileInput(engine, { ...INPUT, script }) ?? {};
+  expect(lines.map(({ line }) => line)).toEqual([1, 2]);
+  expect(lines.reduce((sum, { share }) => sum + share, 0)).toBeCloseTo(1);
+  expect(growth).toMatchObject({
+    summary: 'Its work is linear in "jobs", mostly on line 2.',
+    fix: expect.stringContaining('Read only what you need'),
+  });
+  expect((growth?.points.at(-1)?.ms ?? 0) / (growth?.points.at(-2)?.ms ?? 1)).toBeCloseTo(10, 1);
+  expect(engine.call('LLEN', 'jobs')).toBe(2);
+});
+
+it('profiles a function, and has no plot without a collection', () => {
+  const script = "#!lua name=l\nredis.register_function('f', function()\nreturn 1 end)";
+  expect(profileInput(new Engine(), { ...INPUT, script, functionName: 'f' })).toMatchObject({
+    lines: [{ line: 3, share: 1 }],
+    growth: undefined,
+  });
 });

@@ -41,18 +41,14 @@ export async function openTarget(target: DebugTarget, print: (text: string) => v
   }
 }
 
-/**
- * Creates an engine with the given data. Its clock is frozen, so that the script always gets the same replies.
- * `prepare` runs before the data is loaded, because the data may contain function libraries.
- */
-export async function openEngine(given: DataOptions, prepare?: (engine: Engine) => void): Promise<Engine> {
+/** Creates an engine with the given data. Its clock is frozen, so that the script always gets the same replies. */
+export async function openEngine(given: DataOptions): Promise<Engine> {
   const { compat } = given;
   const engine = new Engine({
     clock: 'manual',
     startMs: Date.now(),
     ...(compat !== undefined && { compat }),
   });
-  prepare?.(engine);
   await seedEngine(engine, given);
   return engine;
 }

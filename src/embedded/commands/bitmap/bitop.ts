@@ -49,6 +49,7 @@ export const bitop = command(
     summary: 'Stores the bitwise AND, OR, XOR or NOT of strings, and returns the length of the result.',
     since: '2.6.0',
     complexity: 'O(N) where N is the total length of the strings',
+    cost: 'all-inputs',
     arity: -4,
     flags: 'write denyoom',
     acl: 'write bitmap slow',

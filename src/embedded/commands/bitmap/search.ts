@@ -15,6 +15,7 @@ const NOT_BIT = new ErrorReply('ERR The bit argument must be 1 or 0.');
 const baseSpec = {
   group: 'bitmap',
   complexity: 'O(N) where N is the length of the range examined',
+  cost: 'all-inputs',
   flags: 'readonly',
   acl: 'read bitmap slow',
   keys: [keyAt(1, 'RO ACCESS')],

@@ -31,6 +31,7 @@ export const geoadd = command(
     summary: 'Adds members with geographic coordinates to a sorted set.',
     since: '3.2.0',
     complexity: 'O(log N) for each member given, where N is the size of the sorted set.',
+    cost: 'skiplist-members',
     arity: -5,
     flags: 'write denyoom',
     acl: 'write geo slow',

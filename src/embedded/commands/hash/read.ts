@@ -170,6 +170,7 @@ export const hscan = command(
     since: '2.8.0',
     group: 'hash',
     complexity: 'O(1) for each call, O(N) for a full iteration, where N is the size of the hash.',
+    cost: 'cursor',
     arity: -3,
     flags: 'readonly',
     acl: 'read hash slow',

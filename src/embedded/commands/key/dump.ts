@@ -26,6 +26,7 @@ export const dump = command(
     name: 'dump',
     summary: 'Serialises the value of a key for RESTORE.',
     complexity: 'O(n) where n is the size of the value',
+    cost: 'all-inputs',
     arity: 2,
     flags: 'readonly',
     acl: 'keyspace read slow',

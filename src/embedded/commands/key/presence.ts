@@ -34,6 +34,7 @@ export const unlink = command(
   {
     ...baseSpec,
     name: 'unlink',
+    cost: 'relink',
     summary: 'Deletes keys like DEL, and frees their memory later.',
     since: '4.0.0',
     complexity: 'O(N) where N is the number of keys',

@@ -58,6 +58,7 @@ export const dbsize = command(
 const flushSpec = {
   ...baseSpec,
   complexity: 'O(n) where n is the number of keys',
+  cost: 'keyspace',
   arity: -1,
   flags: 'write',
   acl: 'keyspace write slow dangerous',

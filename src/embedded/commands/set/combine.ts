@@ -9,6 +9,7 @@ import { allocationMeter, ESTIMATED_BYTES } from '../../../base/memory/allocatio
 import { parseInt64 } from '../../../base/number/number.ts';
 import { ErrorReply, SetReply } from '../../../base/reply.ts';
 import { boundedArg, isKeyword } from '../../core/command/argument.ts';
+import type { CommandSpec } from '../../core/command/command.ts';
 import { type Argv, arg } from '../../core/command/command.ts';
 import { keyAt, keyRange, keysByNumkeys } from '../../core/command/key-spec.ts';
 import type { Context } from '../../core/run/context.ts';
@@ -25,14 +26,16 @@ type SetOperation = (inputs: InputSets, limits: SetLimits) => SetValue | undefin
 /** Computes the members of the result, for use in a reply. */
 type MemberLister = (inputs: InputSets, limits: SetLimits) => readonly ByteString[];
 
-function createReadCommand(name: string, verb: string, complexity: string, listing: MemberLister) {
+type Complexity = Pick<CommandSpec, 'complexity' | 'cost'>;
+
+function createReadCommand(name: string, verb: string, complexity: Complexity, listing: MemberLister) {
   return command(
     {
       name,
       summary: `Returns ${verb} of several sets.`,
       since: '1.0.0',
       group: 'set',
-      complexity,
+      ...complexity,
       arity: -2,
       flags: 'readonly',
       acl: 'read set slow',
@@ -51,7 +54,7 @@ function createReadCommand(name: string, verb: string, complexity: string, listi
 interface StoreCommandSpec {
   readonly name: string;
   readonly operationName: string;
-  readonly complexity: string;
+  readonly complexity: Complexity;
   /** The key specification flag of the destination key. */
   readonly destinationFlag: 'RW' | 'OW';
 }
@@ -66,7 +69,7 @@ function createStoreCommand(
       summary: `Stores ${operationName} of several sets at a key.`,
       since: '1.0.0',
       group: 'set',
-      complexity,
+      ...complexity,
       arity: -3,
       flags: 'write denyoom',
       acl: 'write set slow',
@@ -89,16 +92,22 @@ function createStoreCommand(
   );
 }
 
-const INTERSECTION_COMPLEXITY =
-  'O(N*M) at worst, where N is the size of the smallest set and M the number of sets.';
-const TOTAL_SIZE_COMPLEXITY = 'O(N) where N is the total number of members in all the sets.';
+const INTERSECTION_COMPLEXITY: Complexity = {
+  complexity: 'O(N*M) at worst, where N is the size of the smallest set and M the number of sets.',
+  cost: 'smallest-input',
+};
+const UNION_COMPLEXITY: Complexity = {
+  complexity: 'O(N) where N is the total number of members in all the sets.',
+  cost: 'all-inputs',
+};
+const DIFFERENCE_COMPLEXITY: Complexity = { ...UNION_COMPLEXITY, cost: 'first-input' };
 
 export const sinter = createReadCommand('sinter', 'the intersection', INTERSECTION_COMPLEXITY, commonMembers);
-export const sunion = createReadCommand('sunion', 'the union', TOTAL_SIZE_COMPLEXITY, toMemberLister(union));
+export const sunion = createReadCommand('sunion', 'the union', UNION_COMPLEXITY, toMemberLister(union));
 export const sdiff = createReadCommand(
   'sdiff',
   'the difference',
-  TOTAL_SIZE_COMPLEXITY,
+  DIFFERENCE_COMPLEXITY,
   toMemberLister(difference),
 );
 
@@ -115,7 +124,7 @@ export const sunionstore = createStoreCommand(
   {
     name: 'sunionstore',
     operationName: 'the union',
-    complexity: TOTAL_SIZE_COMPLEXITY,
+    complexity: UNION_COMPLEXITY,
     destinationFlag: 'OW',
   },
   union,
@@ -124,7 +133,7 @@ export const sdiffstore = createStoreCommand(
   {
     name: 'sdiffstore',
     operationName: 'the difference',
-    complexity: TOTAL_SIZE_COMPLEXITY,
+    complexity: DIFFERENCE_COMPLEXITY,
     destinationFlag: 'OW',
   },
   difference,
@@ -136,7 +145,7 @@ export const sintercard = command(
     summary: 'Returns how many members the intersection of several sets has.',
     since: '7.0.0',
     group: 'set',
-    complexity: INTERSECTION_COMPLEXITY,
+    ...INTERSECTION_COMPLEXITY,
     arity: -3,
     flags: 'readonly movablekeys',
     acl: 'read set slow',

@@ -174,6 +174,7 @@ export const sscan = command(
     since: '2.8.0',
     group: 'set',
     complexity: 'O(1) per call, O(N) for a full iteration, where N is the size of the set.',
+    cost: 'cursor',
     arity: -3,
     flags: 'readonly',
     acl: 'read set slow',

@@ -29,6 +29,7 @@ export const lcs = command(
     since: '7.0.0',
     group: 'string',
     complexity: 'O(N*M) where N and M are the lengths of the strings',
+    cost: 'string-product',
     arity: -3,
     flags: 'readonly',
     acl: 'read string slow',

@@ -7,6 +7,7 @@ import type { ByteString } from '../../../base/bytes.ts';
 import { SYNTAX_ERROR, WRONG_TYPE } from '../../../base/error-reply.ts';
 import { ErrorReply } from '../../../base/reply.ts';
 import { boundedArg, floatArg, integerArg, isKeyword } from '../../core/command/argument.ts';
+import type { CostModel } from '../../core/command/command.ts';
 import { type Argv, arg, type Command } from '../../core/command/command.ts';
 import { keyAt, keysByNumkeys } from '../../core/command/key-spec.ts';
 import type { Context } from '../../core/run/context.ts';
@@ -107,6 +108,7 @@ function aggregateArg(argument: ByteString): Aggregate {
 interface OperationSpec {
   readonly operationName: string;
   readonly complexity: string;
+  readonly cost: CostModel;
   readonly allowsWeights: boolean;
   readonly operation: Operation;
 }
@@ -114,6 +116,7 @@ interface OperationSpec {
 const UNION: OperationSpec = {
   operationName: 'union',
   complexity: 'O(N + M*log M) where N is the total size of the inputs and M the size of the result.',
+  cost: 'all-inputs',
   allowsWeights: true,
   operation: union,
 };
@@ -121,6 +124,7 @@ const INTERSECTION: OperationSpec = {
   operationName: 'intersection',
   complexity:
     'O(N*K + M*log M) where N is the size of the smallest input, K the number of inputs and M the size of the result.',
+  cost: 'smallest-input',
   allowsWeights: true,
   operation: intersection,
 };
@@ -128,6 +132,7 @@ const DIFFERENCE: OperationSpec = {
   operationName: 'difference',
   complexity:
     'O(N*K + M*log M) where N is the size of the first input, K the number of inputs and M the size of the result.',
+  cost: 'first-input',
   allowsWeights: false,
   operation: difference,
 };
@@ -148,6 +153,7 @@ function createReadCommand(name: string, spec: OperationSpec): Command {
       since: '6.2.0',
       group: 'sorted-set',
       complexity: spec.complexity,
+      cost: spec.cost,
       arity: -3,
       flags: 'readonly movablekeys',
       acl: 'read sortedset slow',
@@ -175,6 +181,7 @@ function createStoreCommand(name: string, since: string, spec: OperationSpec): C
       since,
       group: 'sorted-set',
       complexity: spec.complexity,
+      cost: spec.cost,
       arity: -4,
       flags: 'write denyoom movablekeys',
       acl: 'write sortedset slow',
@@ -203,6 +210,7 @@ export const zintercard = command(
     since: '7.0.0',
     group: 'sorted-set',
     complexity: 'O(N*K) where N is the size of the smallest input and K the number of inputs.',
+    cost: 'smallest-input',
     arity: -3,
     flags: 'readonly movablekeys',
     acl: 'read sortedset slow',

@@ -79,6 +79,36 @@ export type Group =
   | 'transactions'
   | 'vector-set';
 
+/**
+ * The work that redis-server does for a command, whatever our own data structures do. Every command is charged for its
+ * arguments, its reply, and the members that it adds or removes. A cost model names the work on top of that:
+ *
+ * - `list-index`: walks to a position in a list. `list-remove`, `list-insert` and `list-find` compare elements up to a match.
+ * - `skiplist-range`: finds one position in a sorted set, and skips the offset of LIMIT. `skiplist-members` finds each member.
+ * - `all-inputs`: reads every member or byte of its keys.
+ * - `first-input` and `smallest-input`: looks up the members of that key in the others.
+ * - `keyspace`: reads every key. `cursor` reads up to COUNT keys or members.
+ * - `sort`: sorts its key. `string-product` compares each byte of one string with each byte of another.
+ * - `relink`: moves or unlinks a value without visiting it, so its members aren't charged.
+ *
+ * engine/script/command-work.ts does the counting.
+ */
+export type CostModel =
+  | 'list-index'
+  | 'list-remove'
+  | 'list-insert'
+  | 'list-find'
+  | 'skiplist-range'
+  | 'skiplist-members'
+  | 'all-inputs'
+  | 'first-input'
+  | 'smallest-input'
+  | 'keyspace'
+  | 'cursor'
+  | 'sort'
+  | 'string-product'
+  | 'relink';
+
 export interface CommandSpec extends IntroducedIn {
   /** The lowercase name. For a subcommand, this excludes the container's name. */
   readonly name: string;
@@ -88,6 +118,8 @@ export interface CommandSpec extends IntroducedIn {
   readonly group: Group;
   /** The time complexity, or an empty string if it isn't documented. */
   readonly complexity: string;
+  /** Set if redis-server visits elements that the command neither returns, adds nor removes. */
+  readonly cost?: CostModel | undefined;
   /** The number of arguments, including the command name. -N means at least N. */
   readonly arity: number;
   /** Command flags, separated by spaces, such as `write denyoom fast`. */
@@ -199,6 +231,7 @@ function buildCommand(spec: CommandSpec, own: Pick<Command, 'fullName' | 'id' | 
     valkeySince: spec.valkeySince,
     group: spec.group,
     complexity: spec.complexity,
+    cost: spec.cost,
     flags: spec.flags,
     acl: spec.acl,
     keys: spec.keys,

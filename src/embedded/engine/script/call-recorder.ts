@@ -16,7 +16,6 @@ import type { Database } from '../../keyspace/database.ts';
 import { elementCount } from '../../keyspace/value/value.ts';
 import { keysOf } from '../../portable/triggered-rules.ts';
 import { PathProbe } from '../../scripting/coverage/path-probe.ts';
-import { memoizeByDirectory } from '../../scripting/coverage/result-directory.ts';
 import { withCallOverride } from '../../scripting/host.ts';
 import { sha1Hex } from '../../scripting/redis-library.ts';
 import { createCallResolver } from './called-script.ts';
@@ -99,12 +98,6 @@ interface CallEnd {
   readonly recent: RecentCalls<EarlierCall>;
 }
 
-/** Returns the recorder that all engines in this process share, which writes to the given directory. */
-export const callRecorderFor = memoizeByDirectory((directory) => {
-  let count = 0;
-  return new CallRecorder((call) => directory.write(count++, call));
-});
-
 export class CallRecorder {
   readonly #callHistoryByScript = new Map<string, ScriptCallHistory>();
   readonly #rejectedSources = new Set<ByteString>();
@@ -140,7 +133,8 @@ export class CallRecorder {
           return host.call(argv, resp, known);
         });
       },
-      onEnd: (outcome) => {
+      onEnd: (outcome, isStopped) => {
+        options.onEnd?.(outcome, isStopped);
         if (capture === undefined) return;
         const recent = recentByDb.get(capture.db) ?? new RecentCalls();
         recentByDb.set(capture.db, recent);
@@ -245,6 +239,13 @@ export class CallRecorder {
       completelyRecordedKeys: [...touchedKeys],
     });
   }
+}
+
+/** Gives an engine a runner with other hooks, and keeps its function libraries. */
+export function replaceScriptRunner({ scripts }: Core, runner: ScriptRunner): void {
+  const { functions } = scripts.ifCreated ?? {};
+  if (functions !== undefined) runner.functions.copyFrom(functions);
+  scripts.set(runner);
 }
 
 /** Adds an item to a set of limited size, and returns whether it was added. */

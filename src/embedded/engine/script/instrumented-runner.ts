@@ -6,14 +6,12 @@ import type { Core } from '../../core/core.ts';
 import type { ScriptRunner } from '../../core/port/script-runner.ts';
 import { getSharedRecorder } from '../../portable/record/usage-directory.ts';
 import type { ScriptCounter } from '../../scripting/coverage/script-counter.ts';
-import { getSharedProfiler } from '../../scripting/profile/profile-directory.ts';
 import { createCoverageVmOptions } from '../option/coverage-option.ts';
 import type { EngineOptions } from '../option/engine-option.ts';
-import { callRecorderFor } from './call-recorder.ts';
+import { callRecorderFor, profilerFor } from './call-directory.ts';
 import { forwardCallsTo } from './forwarded-call.ts';
 import { runnerOptionsForTarget } from './like-option.ts';
 import { luaScriptRunner } from './lua-script-runner.ts';
-import { createProfilingRunner } from './profiling-runner.ts';
 import { createRecordingRunner } from './recording-runner.ts';
 
 /** The environment variable that names the directory for profiles. */
@@ -48,5 +46,5 @@ export function scriptRunner(
   if (uses !== '') return createRecordingRunner(core, getSharedRecorder(uses), options);
   return directory === ''
     ? luaScriptRunner(core, options)
-    : createProfilingRunner(core, getSharedProfiler(directory), options);
+    : profilerFor(directory).scriptRunner(core, options);
 }

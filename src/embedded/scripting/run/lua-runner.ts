@@ -56,6 +56,7 @@ export class LuaRunner<Call> {
   readonly #state: RunState;
   readonly #isValkey: boolean;
   readonly #onEnd: VmOptions['onEnd'];
+  readonly #onRestart: VmOptions['onRestart'];
 
   /** @param state holds the RESP version that the script has selected with `redis.setresp` */
   constructor(
@@ -69,6 +70,7 @@ export class LuaRunner<Call> {
     this.#adapter = form;
     this.#state = state;
     this.#onEnd = options.onEnd;
+    this.#onRestart = options.onRestart;
     this.#isValkey = log.compat.product === 'valkey';
     this.#budget = new RunBudget(
       sandbox.vm,
@@ -129,6 +131,7 @@ export class LuaRunner<Call> {
   }
 
   #restart(body: LuaFunction, call: Call, { maySuspend }: ScriptRunOptions): Reply | SlicedRun {
+    this.#onRestart?.();
     this.#replyLog.startReplay();
     this.#sandbox.restoreCheckpoint();
     try {

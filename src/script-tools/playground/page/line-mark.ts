@@ -1,24 +1,22 @@
 /**
- * Line decorations in the editor: the line that will run next, and the profiler's percentages. Any edit removes them.
+ * Line decorations in the editor: the line that will run next, and the profiler's estimates. Any edit removes them.
  */
 import { StateEffect, StateField } from '@codemirror/state';
 import { Decoration, type DecorationSet, EditorView } from '@codemirror/view';
 import type { ProfileResult } from '../protocol.ts';
 
-/** Shows each line's share of the run time as a bar behind the line. */
+/** Shows each line's estimate beside it, and its share of the total as a bar behind it. */
 export const setLineTimes = StateEffect.define<ProfileResult['lines']>();
 const lineTimesField = StateField.define<DecorationSet>({
   create: () => Decoration.none,
   update(marks, { effects, docChanged, state }) {
     for (const effect of effects) {
       if (!effect.is(setLineTimes)) continue;
-      const shown = effect.value.filter(
-        ({ line, share }) => share >= MIN_TIME_SHARE && line <= state.doc.lines,
-      );
+      const shown = effect.value.filter(({ line }) => line <= state.doc.lines);
       return Decoration.set(
-        shown.map(({ line, share }) => {
+        shown.map(({ line, share, label }) => {
           const percent = `${Math.round(100 * share)}%`;
-          const attributes = { 'data-time': percent, style: `--share: ${percent}` };
+          const attributes = { 'data-time': label, style: `--share: ${percent}` };
           return Decoration.line({ class: 'cm-time', attributes }).range(state.doc.line(line).from);
         }),
         true,
@@ -28,9 +26,6 @@ const lineTimesField = StateField.define<DecorationSet>({
   },
   provide: (field) => EditorView.decorations.from(field),
 });
-
-/** Lines with a smaller share of the run time get no bar. */
-const MIN_TIME_SHARE = 0.01;
 
 /** Highlights the line that will run next. */
 export const setNextLine = StateEffect.define<number | undefined>();

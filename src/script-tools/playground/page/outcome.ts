@@ -1,5 +1,14 @@
 /** Renders the results at one step of a run: the reply or the variables, the commands, and the data. */
-import type { Command, Key, KeyList, Run, StepState, ValueRow } from '../protocol.ts';
+import type {
+  Command,
+  GrowthPlot,
+  Key,
+  KeyList,
+  ProfileResult,
+  Run,
+  StepState,
+  ValueRow,
+} from '../protocol.ts';
 import { element, elementById } from './element.ts';
 
 /** Longer replies are truncated to keep the page responsive. A button copies the full reply. */
@@ -163,4 +172,65 @@ const DURATION_UNITS = [
 function formatDuration(ms: number): string {
   const [size, unit] = DURATION_UNITS.find(([each]) => ms >= each && ms % each === 0) ?? [1, 'ms'];
   return `${(ms / size).toLocaleString('en')} ${unit}`;
+}
+
+const [PLOT_WIDTH, PLOT_HEIGHT] = [420, 150];
+const PLOT_MARGIN = { top: 20, side: 32, bottom: 22 };
+
+/** Shows the profiler's estimate with a log-log plot of its growth, or hides the panel if there is none. */
+export function showCost(result: ProfileResult | undefined): void {
+  const part = elementById('cost-part', HTMLElement);
+  part.hidden = result === undefined;
+  elementById('cost', HTMLElement).replaceChildren();
+  if (result === undefined) return;
+  const { summary, growth } = result;
+  const trend = growth?.summary ?? 'To see how that grows, give it a collection with a few members.';
+  elementById('cost', HTMLElement).append(
+    element('p', {}, `${summary} ${trend}`),
+    ...(growth === undefined || growth.points.length < 2 ? [] : [drawPlot(growth)]),
+    ...(growth?.fix === undefined ? [] : [element('p', {}, growth.fix)]),
+  );
+  part.scrollIntoView({ block: 'nearest' });
+}
+
+function drawPlot({ points, limitMs }: GrowthPlot): SVGElement {
+  const logs = [...points.map(({ ms }) => ms), limitMs].map(Math.log10);
+  const [low, high] = [Math.min(...logs) - 0.5, Math.max(...logs)];
+  const bottom = PLOT_HEIGHT - PLOT_MARGIN.bottom;
+  const xOf = (i: number): number =>
+    PLOT_MARGIN.side + (i * (PLOT_WIDTH - 2 * PLOT_MARGIN.side)) / (points.length - 1);
+  const yOf = (ms: number): number =>
+    bottom - ((Math.log10(ms) - low) / (high - low)) * (bottom - PLOT_MARGIN.top);
+  const description = points.map(({ size, label }) => `${label} at ${size.toLocaleString('en')}`).join(', ');
+  return shape(
+    'svg',
+    {
+      viewBox: `0 0 ${PLOT_WIDTH} ${PLOT_HEIGHT}`,
+      role: 'img',
+      'aria-label': `Estimated time by size: ${description}`,
+    },
+    shape('line', { x1: 0, x2: PLOT_WIDTH, y1: bottom, y2: bottom }),
+    shape('line', { class: 'limit', x1: 0, x2: PLOT_WIDTH, y1: yOf(limitMs), y2: yOf(limitMs) }),
+    shape('text', { class: 'limit', x: 0, y: yOf(limitMs) - 4 }, `Redis's ${limitMs / 1000} s limit`),
+    shape('polyline', {
+      class: 'curve',
+      points: points.map(({ ms }, i) => `${xOf(i)},${yOf(ms)}`).join(' '),
+    }),
+    ...points.flatMap(({ size, ms, label }, i) => [
+      shape('circle', { cx: xOf(i), cy: yOf(ms), r: 3 }),
+      shape('text', { class: 'estimate', x: xOf(i), y: yOf(ms) - 8 }, label),
+      shape('text', { x: xOf(i), y: PLOT_HEIGHT - 6 }, size.toLocaleString('en')),
+    ]),
+  );
+}
+
+function shape(
+  name: string,
+  attributes: Readonly<Record<string, string | number>>,
+  ...children: readonly (Node | string)[]
+): SVGElement {
+  const made = document.createElementNS('http://www.w3.org/2000/svg', name);
+  for (const [attribute, value] of Object.entries(attributes)) made.setAttribute(attribute, `${value}`);
+  made.append(...children);
+  return made;
 }

@@ -11,7 +11,14 @@ import { EngineClient } from './engine-client.ts';
 import { FileBar } from './file-bar.ts';
 import { InputForm } from './input-form.ts';
 import { decodeLink, encodeLink } from './link.ts';
-import { renderCommands, renderCurrentStep, renderData, revealReply, showPreview } from './outcome.ts';
+import {
+  renderCommands,
+  renderCurrentStep,
+  renderData,
+  revealReply,
+  showCost,
+  showPreview,
+} from './outcome.ts';
 import { buildOfflinePage } from './saved-page.ts';
 import { ScriptMenu } from './script-menu.ts';
 import { Timeline } from './timeline.ts';
@@ -182,15 +189,15 @@ export class Playground {
 
   #showTiming(timing: ProfileResult | undefined): void {
     this.#form.showLineTimes(timing?.lines ?? []);
-    this.#showTransientNotice(
-      timing === undefined
-        ? 'Only a script that runs to completion can be profiled.'
-        : `The editor shows each line's share of the run time, measured over ${timing.runCount.toLocaleString('en')} runs.`,
-    );
+    showCost(timing);
+    if (timing === undefined)
+      this.#showTransientNotice('Only a script that runs to completion can be profiled.');
   }
 
   #showRun(run: Run): void {
     this.#lastRun = run;
+    this.#form.showLineTimes([]);
+    showCost(undefined);
     this.#timeline.isRunning = false;
     this.#timeline.show(run);
     this.#form.showFunctionField(run.isLibrary);

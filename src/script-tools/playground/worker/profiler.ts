@@ -1,63 +1,76 @@
-/**
- * A line profiler for the browser. `tidelock profile` samples from another thread, but that needs shared memory, which
- * isn't available here. So this profiler instruments the script to read the clock at the start of each line. Browser
- * clocks are coarse, but the error averages out over many runs.
- */
-import type { Outcome } from '../../../embedded/core/command/outcome.ts';
-import type { Core } from '../../../embedded/core/core.ts';
-import type { ScriptRunner } from '../../../embedded/core/port/script-runner.ts';
-import { luaScriptRunner } from '../../../embedded/engine/script/lua-script-runner.ts';
-import type { Probe, ProbePoint } from '../../../vm/code/probe.ts';
+/** Estimates the cost of the editor's script and its growth, as `tidelock profile` does. */
+import { SYNCHRONOUS_PEER } from '../../../embedded/core/client/session.ts';
+import type { Engine } from '../../../embedded/engine/engine.ts';
+import {
+  CallRecorder,
+  type RecordedCall,
+  replaceScriptRunner,
+} from '../../../embedded/engine/script/call-recorder.ts';
+import { ScriptProfiler } from '../../../embedded/engine/script/script-profiler.ts';
+import { formatEstimate } from '../../../embedded/scripting/cost/work.ts';
+import { type Growth, GrowthMeter, rankGrowths } from '../../fuzzer/growth.ts';
+import {
+  BUSY_THRESHOLD_MS,
+  degreeOf,
+  describeDegree,
+  estimateLines,
+  estimateMsAt,
+  REFERENCE_SIZE,
+} from '../../fuzzer/growth-curve.ts';
+import { describeGrowingData, findSlowness } from '../../fuzzer/slow-at-scale.ts';
+import type { GrowthPlot, Input, ProfileResult } from '../protocol.ts';
+import { buildRequests } from './request.ts';
 
-/** Creates a script runner that reports each line of its scripts and functions to `clock`. */
-export function createTimedRunner(core: Core, clock: LineProfiler): ScriptRunner {
-  const runner = luaScriptRunner(core, { onVmCreated: (vm) => vm.addProbe(clock) });
-  const timed = (outcome: Outcome): Outcome => {
-    clock.end();
-    return outcome;
-  };
-  const { functions } = runner;
+const PLOTTED_SIZES = [100, 1000, 10_000, 100_000, 1_000_000];
+
+/** Runs the input on a copy of `data`. Returns undefined if the script doesn't start. */
+export function profileInput(data: Engine, input: Input): ProfileResult | undefined {
+  const engine = data.fork();
+  const { core } = engine;
+  const calls: RecordedCall[] = [];
+  const profiler = new ScriptProfiler(new CallRecorder((call) => calls.push(call)));
+  replaceScriptRunner(core, profiler.scriptRunner(core));
+  const session = core.clients.open(SYNCHRONOUS_PEER);
+  session.scriptRunOptions = { maySuspend: false };
+  // Replies are ignored, because a failing script is profiled too.
+  for (const argv of buildRequests(input)) core.executor.execute(session, core.commands.find(argv[0]!), argv);
+  void engine.close();
+  const [profile] = profiler.profiles;
+  if (profile === undefined) return undefined;
+  const msByLine = new Map<number, number>();
+  for (const { line, ms } of Object.values(profile.lines)) msByLine.set(line, ms + (msByLine.get(line) ?? 0));
+  const meter = new GrowthMeter();
+  const [growth] = rankGrowths(meter.planTrials(calls).flatMap((trial) => meter.measure(trial) ?? []));
+  meter.close();
   return {
-    ...runner,
-    eval: (...call) => timed(runner.eval(...call)),
-    functions: { ...functions, call: (...call) => timed(functions.call(...call)) },
+    summary: `This call takes about ${formatEstimate(profile.maxMs)}.`,
+    lines: [...msByLine].map(([line, ms]) => ({
+      line,
+      share: ms / profile.maxMs,
+      label: formatEstimate(ms),
+    })),
+    growth: growth && plotGrowth(growth),
   };
 }
 
-export class LineProfiler implements Probe {
-  readonly #readTimeMs: () => number;
-  readonly #msByLine = new Map<number, number>();
-  #line = 0;
-  #lineStartedAtMs = 0;
-
-  constructor(now: () => number) {
-    this.#readTimeMs = now;
-  }
-
-  before({ proto, pc, startsLineOrBlock, bindValue }: ProbePoint): string {
-    return startsLineOrBlock ? `${bindValue(this.#enterLine)}(${proto.lines[pc]});` : '';
-  }
-
-  /** Adds the elapsed time to the previous line. Line 0 means that the script has finished. */
-  readonly #enterLine = (line: number): void => {
-    const nowMs = this.#readTimeMs();
-    if (this.#line !== 0)
-      this.#msByLine.set(this.#line, (this.#msByLine.get(this.#line) ?? 0) + nowMs - this.#lineStartedAtMs);
-    this.#line = line;
-    this.#lineStartedAtMs = nowMs;
+function plotGrowth(growth: Growth): GrowthPlot {
+  const { curve, failsAtSize = Infinity } = growth;
+  const degree = degreeOf(curve);
+  const data = describeGrowingData(growth);
+  const trend =
+    degree === 0
+      ? `Its work doesn't grow with ${data}.`
+      : `Its work is ${describeDegree(degree)} in ${data}, mostly on line ${estimateLines(curve, REFERENCE_SIZE)[0]?.line}.`;
+  return {
+    summary:
+      failsAtSize === Infinity
+        ? trend
+        : `${trend} It fails at a size of ${failsAtSize.toLocaleString('en')}.`,
+    points: PLOTTED_SIZES.filter((size) => size < failsAtSize).map((size) => {
+      const ms = estimateMsAt(curve, size);
+      return { size, ms, label: formatEstimate(ms) };
+    }),
+    limitMs: BUSY_THRESHOLD_MS,
+    fix: growth.isSelfLimiting ? undefined : findSlowness(growth)?.scale?.fix,
   };
-
-  end(): void {
-    this.#enterLine(0);
-  }
-
-  reset(): void {
-    this.#msByLine.clear();
-  }
-
-  /** Each line's share of the total time, from 0 to 1. */
-  get timeShareByLine(): readonly { readonly line: number; readonly share: number }[] {
-    const all = [...this.#msByLine.values()].reduce((sum, ms) => sum + ms, 0);
-    return [...this.#msByLine].map(([line, ms]) => ({ line, share: all === 0 ? 0 : ms / all }));
-  }
 }

@@ -5,14 +5,11 @@
 import { type ByteString, fromText, toBuffer, toText } from '../../../base/bytes.ts';
 import { ErrorReply, type Reply } from '../../../base/reply.ts';
 import { splitArguments } from '../../../base/split-arguments.ts';
-import { RealWorld } from '../../../base/world.ts';
 import type { CompatServer } from '../../../embedded/compat/compat.ts';
-import { SYNCHRONOUS_PEER } from '../../../embedded/core/client/session.ts';
 import type { Effect } from '../../../embedded/core/command/effect.ts';
 import { keysWrittenBy } from '../../../embedded/core/command/written-key.ts';
 import { EngineDebugDataset } from '../../../embedded/engine/debug/engine-debug-dataset.ts';
 import { openDebugger } from '../../../embedded/engine/debug/open-debugger.ts';
-import { OriginalDataRestorer } from '../../../embedded/engine/debug/original-data-restorer.ts';
 import { Engine } from '../../../embedded/engine/engine.ts';
 import { applyEffects } from '../../../embedded/engine/script/apply-effects.ts';
 import { ScriptDebugger } from '../../../embedded/scripting/debugger/script-debugger.ts';
@@ -21,8 +18,7 @@ import { formatReply, toResp2Reply } from '../../../embedded/wire/format-reply.t
 import type { Command, Dataset, Input, Key, KeyList, ProfileResult, Run, StepState } from '../protocol.ts';
 import { compareKey, pickChangedFirst } from './difference.ts';
 import { type KeySnapshot, type ReadOnlyCaller, readKey } from './key-reader.ts';
-import { createTimedRunner, LineProfiler } from './profiler.ts';
-import { buildRequests } from './request.ts';
+import { profileInput } from './profiler.ts';
 
 /** Limits for how much of a run is sent to the page. */
 const MAX_COMMANDS = 1000;
@@ -34,10 +30,6 @@ const MAX_TEXT_LENGTH = 2000;
  * reply.
  */
 const MAX_REPLY_LENGTH = 10_000_000;
-
-/** How long the profiler repeats a script. The first `WARM_UP_FRACTION` of that time warms up the JIT and isn't counted. */
-const PROFILE_DURATION_MS = 500;
-const WARM_UP_FRACTION = 0.2;
 
 /** The data as the setup commands leave it, before the script runs. `snapshotsByKey` caches the keys that have been read. */
 interface InitialData {
@@ -67,7 +59,6 @@ export interface ConsoleData {
 }
 
 export class ScriptWorkbench {
-  readonly #clock = new RealWorld();
   #dataset: Dataset | undefined;
   #initialData: InitialData | undefined;
   #lastRun: RecordedRun | undefined;
@@ -159,30 +150,10 @@ export class ScriptWorkbench {
     return this.goTo(script.reply === undefined ? script.step : stepCount);
   }
 
-  /** Profiles the last run's script by repeating it on the same data. Returns undefined if that run didn't finish. */
+  /** Profiles the last run's script on the same data. Returns undefined if that run didn't finish. */
   profile(input: Input): ProfileResult | undefined {
     if (this.#initialData === undefined || this.#lastRun?.isComplete !== true) return undefined;
-    const engine = this.#initialData.engine.fork();
-    const clock = new LineProfiler(() => this.#clock.monotonicMs());
-    engine.core.scripts.factory = () => createTimedRunner(engine.core, clock);
-    const [call = [], ...loading] = buildRequests(input).toReversed();
-    const send = createSender(engine);
-    for (const request of loading) send(request);
-    const data = new OriginalDataRestorer(engine);
-    const startMs = this.#clock.monotonicMs();
-    let [runCount, isWarm, ms] = [0, false, 0];
-    while (ms < PROFILE_DURATION_MS) {
-      if (!isWarm && ms > PROFILE_DURATION_MS * WARM_UP_FRACTION) {
-        isWarm = true;
-        clock.reset();
-      }
-      send(call);
-      data.restore();
-      runCount++;
-      ms = this.#clock.monotonicMs() - startMs;
-    }
-    void engine.close();
-    return { runCount, lines: clock.timeShareByLine };
+    return profileInput(this.#initialData.engine, input);
   }
 
   /** Copies the data at the current step, for the console. */
@@ -273,15 +244,6 @@ function listConsoleKeys(
     aged(readInitialKey(data, name), elapsedMs),
     aged(readKey(read, name), 0),
   ]);
-}
-
-/**
- * Returns a function that runs commands as one client. Replies are ignored, because a failing script is profiled too.
- */
-function createSender({ core }: Engine): (argv: readonly ByteString[]) => void {
-  const session = core.clients.open(SYNCHRONOUS_PEER);
-  session.scriptRunOptions = { maySuspend: false };
-  return (argv) => void core.executor.execute(session, core.commands.find(argv[0]!), argv);
 }
 
 function restoreDataset(engine: Engine, { keys, functions }: Dataset): void {

@@ -71,9 +71,12 @@ export class Linters {
 
   /** Whether a rule of the linter or the fuzzer is turned off for a file. */
   isRuleOff(path: string, rule: string): boolean {
-    return Object.entries(this.#optionsFor(path).rules ?? {}).some(
-      ([name, severity]) => name === rule && severity === 'off',
-    );
+    return this.severityOf(path, rule) === 'off';
+  }
+
+  /** Returns the severity that the configuration gives a rule of the linter or the fuzzer. */
+  severityOf(path: string, rule: string): string | undefined {
+    return Object.entries(this.#optionsFor(path).rules ?? {}).find(([name]) => name === rule)?.[1];
   }
 
   /** Whether a diagnostic is only a style remark. Giving its rule a severity in the configuration makes it a warning. */
@@ -110,8 +113,11 @@ export class Linters {
 function withoutFuzzRules(options: LintOptions): LintOptions {
   const rules = Object.entries(options.rules ?? {}).filter(([name, severity]) => {
     if (!FUZZ_RULES.includes(name)) return true;
-    if (severity === 'off') return false;
-    throw new Error(`the rule '${name}' belongs to tidelock fuzz, and can only be set to "off"`);
+    const allowed = name === 'slow-at-scale' ? ['error', 'warning', 'off'] : ['off'];
+    if (allowed.includes(severity)) return false;
+    throw new Error(
+      `the rule '${name}' belongs to tidelock fuzz, and can only be set to "${allowed.join('" or "')}"`,
+    );
   });
   return { ...options, rules: Object.fromEntries(rules) };
 }

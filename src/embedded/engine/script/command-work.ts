@@ -1,0 +1,171 @@
+/**
+ * Counts the work that a command makes redis-server do, from its cost model (see core/command/command.ts), the data
+ * before it runs, and its reply. Our own data structures play no part.
+ */
+import type { ByteString } from '../../../base/bytes.ts';
+import { Double, ErrorReply, isArrayReply, MapReply, type Reply, SetReply } from '../../../base/reply.ts';
+import type { Command, CostModel } from '../../core/command/command.ts';
+import type { Database } from '../../keyspace/database.ts';
+import { ListValue } from '../../keyspace/value/list.ts';
+import { BYTES_PER_ELEMENT, elementCount, typeOf, type Value } from '../../keyspace/value/value.ts';
+import { keysOf } from '../../portable/triggered-rules.ts';
+import type { Work } from '../../scripting/cost/work.ts';
+
+interface Request {
+  readonly command: Command;
+  readonly argv: readonly ByteString[];
+  readonly db: Database;
+}
+
+/** A request that is about to run, with the values of its keys. */
+interface Inputs extends Request {
+  readonly values: readonly (Value | undefined)[];
+}
+
+/** The number of short elements in a quicklist node of 8 KB. Redis skips whole nodes to reach an index. */
+const ELEMENTS_PER_LIST_NODE = 500;
+const DEFAULT_SCAN_COUNT = 10;
+
+const isCollection = (value: Value | undefined): boolean => value !== undefined && typeOf(value) !== 'string';
+
+/** Returns the number of members of a collection, or the length of a string. */
+function sizeOf(value: Value | undefined): number {
+  if (typeof value !== 'object') return String(value ?? '').length;
+  return Math.round(elementCount(value) * (value.type === 'string' ? BYTES_PER_ELEMENT : 1));
+}
+
+const treeDepthOf = (value: Value | undefined): number => Math.ceil(Math.log2(sizeOf(value) + 1));
+
+/** Returns the number after an option such as COUNT. Options start at `from`. */
+function optionValue(argv: readonly ByteString[], name: string, from: number): number | undefined {
+  const at = argv.findIndex((arg, i) => i >= from && arg.toUpperCase() === name);
+  return at < 0 ? undefined : Number(argv[at + 1]) || 0;
+}
+
+/** Returns how many elements Redis compares to find `count` matches. A negative count starts at the tail, and 0 finds all. */
+function searchLength(list: Value | undefined, element: ByteString | undefined, count: number): number {
+  if (!(list instanceof ListValue) || element === undefined) return 0;
+  const { items, length } = list;
+  if (!count) return length;
+  let at = count > 0 ? -1 : length;
+  for (let found = 0; found < Math.abs(count); found++) {
+    if (count < 0 && at === 0) return length;
+    at = count > 0 ? items.indexOf(element, at + 1) : items.lastIndexOf(element, at - 1);
+    if (at < 0) return length;
+  }
+  return count > 0 ? at + 1 : length - at;
+}
+
+/** Returns the values that a command reads. One that stores its result names the destination first. */
+const sourcesOf = ({ command, values }: Inputs): Inputs['values'] =>
+  (command.keys?.length ?? 0) > 1 ? values.slice(1) : values;
+
+const CHARGE_BY_COST_MODEL: Readonly<Record<CostModel, (work: Work, inputs: Inputs) => void>> = {
+  'list-index': (work, { argv, values: [list] }) => {
+    const index = Math.abs(Number(argv[2]) || 0);
+    if (index >= sizeOf(list)) return;
+    work.nodes += Math.floor(index / ELEMENTS_PER_LIST_NODE);
+    // Within a node, Redis walks from the nearer end.
+    const offset = index % ELEMENTS_PER_LIST_NODE;
+    work.packedElements += Math.min(offset, ELEMENTS_PER_LIST_NODE - offset);
+  },
+  'list-remove': (work, { argv, values: [list] }) => {
+    work.packedElements += searchLength(list, argv[3], Number(argv[2]));
+  },
+  'list-insert': (work, { argv, values: [list] }) => {
+    work.packedElements += searchLength(list, argv[3], 1);
+  },
+  'list-find': (work, { argv, values: [list] }) => {
+    const [rank = 1, count = 1, maxLength] = ['RANK', 'COUNT', 'MAXLEN'].map((name) =>
+      optionValue(argv, name, 3),
+    );
+    const matches = count === 0 ? 0 : rank + Math.sign(rank) * (count - 1);
+    work.packedElements += Math.min(searchLength(list, argv[2], matches), maxLength || Infinity);
+  },
+  'skiplist-range': (work, inputs) => {
+    const [zset] = sourcesOf(inputs);
+    const offset = Math.max(0, optionValue(inputs.argv, 'LIMIT', 4) ?? 0);
+    work.nodes += treeDepthOf(zset) + Math.min(offset, sizeOf(zset));
+  },
+  'skiplist-members': (work, { command, argv, values: [zset] }) => {
+    // The shortest request, which the arity describes, has one member.
+    const argumentsPerMember = Math.abs(command.arity) - 2;
+    work.nodes += Math.floor((argv.length - 2) / argumentsPerMember) * treeDepthOf(zset);
+  },
+  'all-inputs': (work, inputs) => {
+    for (const value of sourcesOf(inputs)) work[isCollection(value) ? 'entries' : 'bytes'] += sizeOf(value);
+  },
+  'first-input': (work, inputs) => {
+    const sizes = sourcesOf(inputs).map(sizeOf);
+    work.entries += (sizes[0] ?? 0) * sizes.length;
+  },
+  'smallest-input': (work, inputs) => {
+    const sizes = sourcesOf(inputs).map(sizeOf);
+    work.entries += sizes.reduce((a, b) => Math.min(a, b), sizes[0] ?? 0) * sizes.length;
+  },
+  keyspace: (work, { db }) => {
+    work.entries += db.size;
+  },
+  cursor: (work, { argv, db, values }) => {
+    const count = optionValue(argv, 'COUNT', 2 + values.length) ?? DEFAULT_SCAN_COUNT;
+    const read = Math.max(0, Math.min(count, values.length === 0 ? db.size : sizeOf(values[0])));
+    work.entries += read;
+    // Redis copies each name into a list before it applies MATCH.
+    work.allocations += 2 * read;
+  },
+  sort: (work, { values: [value] }) => {
+    work.transferredValues += sizeOf(value);
+    work.calls += sizeOf(value) * treeDepthOf(value);
+  },
+  'string-product': (work, { values: [a, b] }) => {
+    work.instructions += sizeOf(a) * sizeOf(b);
+  },
+  relink: () => undefined,
+};
+
+/** Runs a command with `execute`, and adds its work to `work`. */
+export function countCommand(work: Work, request: Request, execute: () => Reply): Reply {
+  const { command, argv, db } = request;
+  const keys = keysOf(command, argv);
+  const values = keys.map((key) => db.peekWithoutDeleting(key));
+  const sizes = values.map(sizeOf);
+  if (command.cost !== undefined) CHARGE_BY_COST_MODEL[command.cost](work, { command, argv, db, values });
+  const reply = execute();
+  work.commands++;
+  work.allocations += argv.length;
+  for (const arg of argv) work.bytes += arg.length;
+  chargeTransfer(work, reply);
+  if (command.cost === 'relink' || reply instanceof ErrorReply) return reply;
+  for (const [i, key] of keys.entries()) {
+    const [before, after] = [values[i], db.peekWithoutDeleting(key)];
+    if (before === after) chargeMembers(work, after, Math.abs(sizeOf(after) - sizes[i]!));
+    else {
+      chargeMembers(work, before, sizes[i]!);
+      chargeMembers(work, after, sizeOf(after));
+    }
+  }
+  return reply;
+}
+
+/** Charges for adding or removing members. Lists and streams allocate and free whole nodes. */
+function chargeMembers(work: Work, value: Value | undefined, count: number): void {
+  if (typeof value !== 'object' || value.type === 'string') return;
+  if (value.type === 'list' || value.type === 'stream')
+    work.nodes += Math.floor(count / ELEMENTS_PER_LIST_NODE);
+  else work.changedMembers += count;
+}
+
+function chargeTransfer(work: Work, reply: Reply): void {
+  work.transferredValues++;
+  if (typeof reply === 'string') work.bytes += reply.length;
+  else if (reply instanceof Double) work.conversions++;
+  else if (typeof reply === 'object')
+    for (const element of elementsIn(reply) ?? []) chargeTransfer(work, element);
+}
+
+/** Returns the elements of an array, set or map reply. */
+export function elementsIn(reply: Reply): readonly Reply[] | undefined {
+  if (reply instanceof MapReply) return reply.flat;
+  if (reply instanceof SetReply) return reply.items;
+  return isArrayReply(reply) ? reply : undefined;
+}

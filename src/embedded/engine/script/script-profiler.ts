@@ -1,0 +1,112 @@
+/** Counts the work of script calls, for `tidelock profile` and for the fuzzer's measurements of growth. */
+import type { ByteString } from '../../../base/bytes.ts';
+import { LuaError } from '../../../vm/index.ts';
+import type { Core } from '../../core/core.ts';
+import type { ScriptRunner } from '../../core/port/script-runner.ts';
+import { estimateMs, type LineWork } from '../../scripting/cost/work.ts';
+import { WorkCounter } from '../../scripting/cost/work-counter.ts';
+import { withCallOverride } from '../../scripting/host.ts';
+import type { CallRecorder } from './call-recorder.ts';
+import { createCallResolver } from './called-script.ts';
+import { countCommand } from './command-work.ts';
+import type { CalledScript, RunnerOptions } from './lua-script-runner.ts';
+
+/** Adds hooks to a runner's options that pass the work of each call to `onCall`, when the call ends. */
+export function withWorkCounting(
+  core: Core,
+  options: RunnerOptions,
+  onCall: (lines: readonly LineWork[], called: CalledScript) => void,
+): RunnerOptions {
+  const counter = new WorkCounter();
+  let running: CalledScript | undefined;
+  return {
+    ...options,
+    onVmCreated: (vm) => {
+      options.onVmCreated?.(vm);
+      counter.instrument(vm);
+    },
+    interceptCall: (called) => {
+      running = called;
+      counter.beginCall();
+      return options.interceptCall?.(called);
+    },
+    wrapHost: (inner) => {
+      const host = options.wrapHost?.(inner) ?? inner;
+      return withCallOverride(host, (argv, resp, known) => {
+        const command = core.commands.find(argv[0]!);
+        const execute = () => host.call(argv, resp, known);
+        if (command === undefined) return execute();
+        const { db } = core.executor.ctx;
+        return countCommand(counter.workOfCommand(command.name), { command, argv, db }, execute);
+      });
+    },
+    onRestart: () => counter.resetLuaWork(),
+    onEnd: (outcome, isStopped) => {
+      options.onEnd?.(outcome, isStopped);
+      const returned = outcome instanceof LuaError ? undefined : outcome;
+      if (running !== undefined) onCall(counter.endCall(running.scriptArgs.argv.length, returned), running);
+      running = undefined;
+    },
+  };
+}
+
+/** The estimated time of a line's Lua code, or of one command on that line. */
+export interface LineEstimate extends Omit<LineWork, 'work'> {
+  ms: number;
+}
+
+/** The estimates for all calls of a script or function in one process. */
+export interface ScriptProfile {
+  readonly source: ByteString;
+  readonly functionName: ByteString | undefined;
+  callCount: number;
+  /** The estimate for the most expensive call. */
+  maxMs: number;
+  readonly lines: Record<string, LineEstimate>;
+}
+
+/** Sums the estimates of all calls, and has some of them recorded, so that they can be replayed on more data. */
+export class ScriptProfiler {
+  readonly #profiles = new Map<string, ScriptProfile>();
+  readonly #recorder: CallRecorder;
+  readonly #onCall: () => void;
+
+  constructor(recorder: CallRecorder, onCall: () => void = () => undefined) {
+    this.#recorder = recorder;
+    this.#onCall = onCall;
+  }
+
+  get profiles(): readonly ScriptProfile[] {
+    return [...this.#profiles.values()];
+  }
+
+  scriptRunner(core: Core, options: RunnerOptions = {}): ScriptRunner {
+    const resolve = createCallResolver(core, (source, flags) => ({ source, flags }));
+    const add = (lines: readonly LineWork[], called: CalledScript): void => {
+      const source = resolve(called)?.script.source;
+      if (source !== undefined) this.#addCall(this.#profileOf(called, source), lines);
+    };
+    return this.#recorder.scriptRunner(core, withWorkCounting(core, options, add));
+  }
+
+  #profileOf({ kind, name }: CalledScript, source: ByteString): ScriptProfile {
+    const functionName = kind === 'function' ? name : undefined;
+    const id = kind === 'function' ? `${name} ${source}` : name;
+    const profile = this.#profiles.get(id) ?? { source, functionName, callCount: 0, maxMs: 0, lines: {} };
+    this.#profiles.set(id, profile);
+    return profile;
+  }
+
+  #addCall(profile: ScriptProfile, lines: readonly LineWork[]): void {
+    let totalMs = 0;
+    for (const { line, functionLine, command, work } of lines) {
+      const ms = estimateMs(work);
+      (profile.lines[`${functionLine} ${line} ${command}`] ??= { line, functionLine, command, ms: 0 }).ms +=
+        ms;
+      totalMs += ms;
+    }
+    profile.callCount++;
+    profile.maxMs = Math.max(profile.maxMs, totalMs);
+    this.#onCall();
+  }
+}
