@@ -12,6 +12,7 @@ import { reportFatalError } from '../terminal/output.ts';
 import { findMeaning, mayRaise } from './meaning.ts';
 import { type CountedMention, type Mention, parseLog } from './parse-log.ts';
 import { type Candidate, ScriptSearch } from './script-search.ts';
+import { explainSlowCall } from './slow-call.ts';
 
 /** A script that a mention may refer to, and the line to show. */
 interface Match extends Candidate {
@@ -142,10 +143,6 @@ function formatResult(mention: CountedMention, matches: readonly Match[], root: 
   const error = toText(bytes(message));
   if (match === undefined)
     return [`Could not find ${subject}${error === '' ? '' : `, which failed with: ${error}`}`, ...advice];
-  const placeOf = ({ script, line }: Match): string => {
-    const origin = script.originOf(line);
-    return `${toDisplayPath(root, origin.file)}:${origin.line}`;
-  };
   saveScripts(
     matches
       .slice(0, MAX_LISTED_MATCHES)
@@ -160,20 +157,44 @@ function formatResult(mention: CountedMention, matches: readonly Match[], root: 
       `  The log has no SHA1, and ${matches.length} scripts fit what it says:`,
       ...matches
         .slice(0, MAX_LISTED_MATCHES)
-        .map((each) => `    ${placeOf(each)}  ${shorten(linesOf(each.source)[each.line - 1]?.trim() ?? '')}`),
+        .map(
+          (each) =>
+            `    ${formatPlace(each, root)}  ${shorten(linesOf(each.source)[each.line - 1]?.trim() ?? '')}`,
+        ),
       ...(matches.length > MAX_LISTED_MATCHES ? [`    and ${matches.length - MAX_LISTED_MATCHES} more`] : []),
       ...advice,
     ];
+  return formatMatch(mention, match, { root, details, advice });
+}
+
+function formatMatch(
+  mention: CountedMention,
+  match: Match,
+  {
+    root,
+    details,
+    advice,
+  }: { readonly root: string; readonly details: readonly string[]; readonly advice: readonly string[] },
+): readonly string[] {
+  const { sha1, functionName, message = '', durationMs, count } = mention;
+  const slow = durationMs === undefined ? undefined : explainSlowCall(match.source, functionName, root);
+  const took = `took ${count > 1 ? 'up to ' : ''}${durationMs?.toLocaleString('en')} ms`;
+  const marked = { ...match, line: slow?.line ?? match.line };
   return [
-    `${placeOf(match)}  ${error}`.trimEnd(),
+    `${formatPlace(marked, root)}  ${slow ? took : toText(bytes(message))}`.trimEnd(),
     ...(details.length > 0 ? [`  ${details.join(', ')}`] : []),
     ...(sha1 === undefined ? [`  ${describeDoubt(mention)}`] : []),
     '',
-    ...formatExcerpt(match),
-    '',
-    ...advice,
+    // A slow log entry has no line, so only mark one that was measured.
+    ...(slow !== undefined && slow.line === undefined ? [] : [...formatExcerpt(marked), '']),
+    ...(slow?.describe((line) => formatPlace({ ...match, line }, root)) ?? advice),
     `  To step through it: npx tidelock debug ${formatDebugArguments(mention, match, root)}`,
   ];
+}
+
+function formatPlace({ script, line }: Match, root: string): string {
+  const origin = script.originOf(line);
+  return `${toDisplayPath(root, origin.file)}:${origin.line}`;
 }
 
 function describeDoubt({ functionName, prefix, line }: Mention): string {

@@ -17,6 +17,8 @@ export interface Mention {
   readonly message?: string | undefined;
   /** The number of keys, the keys and the arguments, if the log has all of them. */
   readonly operands?: readonly string[] | undefined;
+  /** How long the slowest call took, or had taken when the server logged it. */
+  readonly durationMs?: number | undefined;
 }
 
 export interface CountedMention extends Mention {
@@ -35,6 +37,11 @@ const QUOTED_WORD_PATTERN =
 /** In the slow log, the client's address follows the command. */
 const ADDRESS_PATTERN = /^(?:[\d.]{7,}|\[[\da-f:.]+\]|\/\S+):\d+$/;
 const TRUNCATION_PATTERN = /(?:\.\.\. ?)?\(\d+ more (?:bytes|arguments)\)/;
+/** In a slow log entry, a Unix time and the microseconds precede the command. */
+const DURATION_BEFORE_COMMAND_PATTERN = /\b\d{10}[\s,]+(\d+)[\s,["']+$/;
+/** The same microseconds, as ElastiCache and redis-py name them. */
+const NAMED_DURATION_PATTERN = /(?:"Duration \(us\)"|'start_time': \d+, 'duration'): ?(\d+)/;
+const MAX_ENTRY_HEAD_LENGTH = 200;
 const MAX_MESSAGE_LENGTH = 400;
 const MAX_COMMAND_LENGTH = 20_000;
 
@@ -55,7 +62,7 @@ export function parseLog(log: ByteString): readonly CountedMention[] {
         ? found.at(-1)
         : undefined;
       if (last?.message === undefined || last.operands !== undefined || !mayBeSameScript(last, call))
-        found.push(call);
+        found.push({ ...call, durationMs: parseDurationMs(text, start + index) });
       else found[found.length - 1] = { ...call, ...last, ...(last.sha1 === undefined && call) };
     }
     start += line.length + 1;
@@ -66,9 +73,23 @@ export function parseLog(log: ByteString): readonly CountedMention[] {
     // One line can fail in several ways. Their messages may also contain values, so compare what they mean.
     const id = `${script} ${each.file} ${each.line} ${findMeaning(each.message ?? '')}`;
     const known = counted.get(id);
-    counted.set(id, { ...(known?.operands === undefined ? each : known), count: (known?.count ?? 0) + 1 });
+    const isSlower = (each.durationMs ?? -1) > (known?.durationMs ?? -1);
+    const example = known?.operands === undefined || isSlower ? each : known;
+    const { durationMs } = isSlower ? each : (known ?? each);
+    counted.set(id, { ...example, durationMs, count: (known?.count ?? 0) + 1 });
   }
   return [...counted.values()];
+}
+
+/** Returns the duration of the slow log entry whose command starts at `at`. */
+function parseDurationMs(text: string, at: number): number | undefined {
+  const before = text.slice(Math.max(0, at - MAX_ENTRY_HEAD_LENGTH), at);
+  const record = before.slice(before.search(/[^{\n]*$/));
+  const [, micros] =
+    DURATION_BEFORE_COMMAND_PATTERN.exec(before.replace(/\d+\) |\(integer\)/g, '')) ??
+    NAMED_DURATION_PATTERN.exec(record) ??
+    [];
+  return micros === undefined ? undefined : Number(micros) / 1000;
 }
 
 function mayBeSameScript({ sha1 }: Mention, call: Mention): boolean {
@@ -102,7 +123,10 @@ function parseError(line: string): Mention | undefined {
   if (position !== undefined)
     return { line: Number(position[1]), message: cleanMessage(line.slice(position.index)) };
   const name = SLOW_SCRIPT_PATTERN.exec(line)?.[1];
-  return name === undefined ? undefined : identify(name);
+  const ms = /\bafter (\d+) milliseconds/.exec(name === undefined ? '' : line)?.[1];
+  return name === undefined
+    ? undefined
+    : { ...identify(name), durationMs: ms === undefined ? undefined : Number(ms) };
 }
 
 /** Removes the positions from a message, and what follows it in a JSON record. */

@@ -1,13 +1,17 @@
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { fromText } from '../../../src/base/bytes.ts';
+import { bytes, fromText } from '../../../src/base/bytes.ts';
 import { explain } from '../../../src/cli/explain/explain.ts';
 import { findMeaning, mayRaise } from '../../../src/cli/explain/meaning.ts';
+import { saveGrowths } from '../../../src/cli/fuzz/saved-growth.ts';
 import { Engine } from '../../../src/index.ts';
 import { loadScripts } from '../../../src/locks/redlock/core/script.ts';
+import { GrowthMeter } from '../../../src/script-tools/fuzzer/growth.ts';
+import { ScratchEngine } from '../../../src/script-tools/fuzzer/scratch-engine.ts';
 import { saveScripts } from '../../../src/script-tools/project/origin/saved-scripts.ts';
 import { readNamedScript } from '../../../src/script-tools/project/project.ts';
+import { Random } from '../../../src/vm/stdlib/random.ts';
 import { enterProject, type ProjectFiles } from '../../support/temporary-project.ts';
 
 async function run(...args: readonly string[]) {
@@ -158,6 +162,36 @@ it('takes a bare SHA1, and a log file whose arguments it quotes for the shell', 
     text: expect.stringMatching(/^a\.lua:1\n/),
   });
   expect((await run('slow.log')).text).toContain(`debug a.lua 'it'\\''s $(a)' , 'é'`);
+});
+
+it('shows the duration of a slow log entry, and the lines that grow once they have been measured', async () => {
+  const source = "local key = KEYS[1]\nreturn #redis.call('LRANGE', key, 0, -1)";
+  enterProject({
+    'a.lua': source,
+    'slow.log': `17\n1798560612\n1500000\nevalsha\n${sha1Of(source)}\n1\njobs\n`,
+  });
+  const { text } = await run('slow.log');
+  expect(text).toMatch(/took 1,500 ms\n.*npx tidelock profile npm test/s);
+  expect(text).not.toContain('> 1 |');
+  const scratch = new ScratchEngine(undefined, 1);
+  scratch.send('RPUSH', 'jobs', 'a');
+  const call = {
+    source: bytes(source),
+    keys: [bytes('jobs')],
+    args: [],
+    nowMs: 1,
+    random: new Random().state,
+  };
+  const meter = new GrowthMeter();
+  const trials = meter.planTrials([{ ...call, data: scratch.copyAllKeys() }]);
+  saveScripts([call.source], '.', expect.unreachable);
+  saveGrowths(
+    trials.flatMap((trial) => meter.measure(trial) ?? []),
+    '.',
+  );
+  expect((await run('slow.log')).text).toMatch(
+    /^a\.lua:2 {2}took 1,500 ms\n.*> 2 \|.*a\.lua:2 {2}linear in "jobs", \d+ ms/s,
+  );
 });
 
 it('exits with code 2 if the input mentions no script', async () => {

@@ -87,6 +87,21 @@ it.each<[string, string, object]>([
   expect(parseLog(fromText(log))).toMatchObject([{ ...expected, count: 1 }]);
 });
 
+it.each([
+  [
+    `1) 1) (integer) 17\n   2) (integer) 1798560612\n   3) (integer) 1500300\n   4) 1) "evalsha"\n      2) "${sha1}"\n`,
+    1500.3,
+  ],
+  [`17\n1798560612\n23\nevalsha\n${sha1}\n0\n\n16\n1798560611\n9000\nevalsha\n${sha1}\n0\n`, 9],
+  [`[[17,1798560612,12000,["evalsha","${sha1}","0"]]]`, 12],
+  [`{"Id":1,"Duration (us)":12000,"Command":"EVALSHA ${sha1} 0"}`, 12],
+  [`Slow script detected: still in execution after 5001 milliseconds. Script name is: ${sha1}.`, 5001],
+  [`1798560612.100 [0 127.0.0.1:5000] "EVALSHA" "${sha1}" "0"`, undefined],
+  [`{"time":1798560612,"pid":33,"command":"evalsha ${sha1} 0"}`, undefined],
+])('reads the longest duration in %j', (log, durationMs) => {
+  expect(parseLog(fromText(log))).toMatchObject([{ sha1, durationMs }]);
+});
+
 it('counts repeated errors, and keeps different lines apart', () => {
   const log = [ERROR, ERROR.replaceAll(':2', ':3'), ERROR].join('\n');
   expect(parseLog(fromText(log))).toMatchObject([
