@@ -14,6 +14,8 @@ interface FiveServers {
   readonly servers: readonly RedisProcess[];
   /** Creates the locks of another client process, with its own connections. It asks all servers at once. */
   client(options?: RedlockOptions): Redlock;
+  /** Waits until all clients are connected, because a request doesn't wait for a client that is known not to be. */
+  untilConnected(): Promise<unknown>;
 }
 
 /** Defines a test with five servers and an initialised quorum, and stops everything afterwards. */
@@ -25,10 +27,13 @@ function itWithFiveServers(
   it(title, async () => {
     const servers = await startServers(5, serverArgs);
     const cleanups: (() => Promise<void>)[] = [];
+    const connections: Redis[] = [];
+    const untilConnected = () => Promise.all(connections.map((each) => each.ping()));
     const client = (options: RedlockOptions = {}) => {
       const clients = servers.map(({ port }) =>
-        new Redis({ port, retryStrategy: () => 20 }).on('error', () => {}),
+        new Redis({ port, retryStrategy: () => 20, maxRetriesPerRequest: null }).on('error', () => {}),
       );
+      connections.push(...clients);
       const locks = new Redlock(clients, { spareAfterMs: 0, ...options });
       cleanups.push(async () => {
         await locks.close();
@@ -39,9 +44,9 @@ function itWithFiveServers(
     try {
       // Closed, because it would ask restarted servers for its own grace period.
       const first = client({ maxTtlMs: 1_000 });
-      await first.using('begin', () => {});
+      await (await first.acquire('begin')).release();
       await first.close();
-      await body({ servers, client });
+      await body({ servers, client, untilConnected });
     } finally {
       for (const server of servers) if (server.isStalled) server.resume();
       await Promise.all(cleanups.map((end) => end()));
@@ -93,6 +98,7 @@ describe.skipIf(!oracleAvailable)('five redis-servers (needs redis-server)', () 
     async (world) => {
       const { servers } = world;
       const locks = world.client();
+      await world.untilConnected();
       for (const server of servers.slice(0, 3)) server.stall();
       const refusal = await refusalOf(locks.acquire('a', { waitMs: 300 }));
       expect(kinds(refusal.verdicts)).toEqual([
@@ -152,6 +158,7 @@ describe.skipIf(!oracleAvailable)('five redis-servers (needs redis-server)', () 
       const lock = await trusting.acquire('a', { ttlMs: 60_000 });
       for (const server of servers.slice(0, 3)) await server.kill();
       for (const server of servers.slice(0, 3)) await server.restart();
+      await world.untilConnected();
       const refusal = await refusalOf(trusting.acquire('a', { waitMs: 0 }));
       expect(kinds(refusal.verdicts).filter((kind) => kind === 'held').length).toBeGreaterThanOrEqual(3);
       expect(await lock.extend()).toBeGreaterThan(50_000);
@@ -192,7 +199,7 @@ describe.skipIf(!oracleAvailable)('five redis-servers (needs redis-server)', () 
       const lock = await world.client().acquire('a', { ttlMs: 60_000 });
       await first?.kill();
       await Promise.all([first?.restart(), fourth?.restart(), fifth?.restart()]);
-      const refusal = await refusalOf(world.client().acquire('a', { waitMs: 500 }));
+      const refusal = await refusalOf(world.client().acquire('a', { waitMs: 0 }));
       expect(kinds(refusal.verdicts)).toContain('quarantined');
       expect(lock.isHeld).toBe(true);
     },

@@ -247,15 +247,19 @@ async function migrate(source: RedisProcess, target: RedisProcess, onBegun: () =
   await target.call('CLUSTER', 'SETSLOT', slot, 'IMPORTING', await idOf(source));
   await source.call('CLUSTER', 'SETSLOT', slot, 'MIGRATING', targetId);
   onBegun();
-  const keys = await source.keys(`*${AFFECTED_TAG}*`);
-  const records = await source.keys('*record*');
-  for (const key of [...keys, ...records]) {
-    await sleep(MIGRATION_MS / (keys.length + records.length));
-    if ((await source.call('CLUSTER', 'KEYSLOT', key)) === `:${slot}\r\n`) await move(key);
+  const keys = await listKeys();
+  const isRecord = (key: string) => Number(key.includes('record'));
+  for (const key of keys.toSorted((a, b) => isRecord(a) - isRecord(b))) {
+    await sleep(MIGRATION_MS / keys.length);
+    await move(key);
   }
-  const left = (await source.call('CLUSTER', 'GETKEYSINSLOT', slot, '1000')).split('\r\n');
-  for (const key of left.filter((_, index) => index > 0 && index % 2 === 0)) await move(key);
+  for (const key of await listKeys()) await move(key);
   for (const node of [target, source]) await node.call('CLUSTER', 'SETSLOT', slot, 'NODE', targetId);
+
+  async function listKeys(): Promise<readonly string[]> {
+    const lines = (await source.call('CLUSTER', 'GETKEYSINSLOT', slot, '1000')).split('\r\n');
+    return lines.filter((_, index) => index > 0 && index % 2 === 0);
+  }
 
   function move(key: string): Promise<string> {
     return source.call('MIGRATE', HOST, String(target.port), key, '0', '5000');

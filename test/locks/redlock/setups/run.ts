@@ -273,9 +273,13 @@ class Run {
     });
   }
 
-  /** A call that may wait for 300 ms must not be granted at the end of a grace period, when its caller has gone. */
+  /**
+   * A call that may wait for 300 ms must not be granted at the end of a grace period, when its caller has gone. The
+   * drop-in has no such limit, because it waits out a grace period whatever its retries.
+   */
   async #giveUp(app: Application): Promise<void> {
     const error = await this.#try(app, 'abandoned', 300);
+    if (this.#setup.api === 'drop-in') return;
     if (error === undefined && this.#graceMs > 5_000 && this.stage !== 'the event')
       this.#violations.push('a call with 300 ms of retries waited out the grace period');
   }
