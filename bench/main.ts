@@ -7,15 +7,11 @@ import { spawnSync } from 'node:child_process';
 
 const BENCHMARKS = [
   'in-process',
-  'commands',
   'operations',
   'everyday',
-  'lua',
   'script-cost',
   'server',
   'memory',
-  'persistence',
-  'aof',
   'start',
   'test-suite',
   'locks',

@@ -1,6 +1,0 @@
--- Recursion: the calls of fib(27).
-local function fib(n)
-  if n < 2 then return n end
-  return fib(n - 1) + fib(n - 2)
-end
-return fib(27)
