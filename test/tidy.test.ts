@@ -107,7 +107,7 @@ const SHARED_STATE: Readonly<Record<string, string>> = {
   'client/evalsha-command.ts factoriesByCommandClass':
     'a cache with the same result for all clients of a class',
   'client/bun.ts connectionsByClient': "one entry for each of the user's clients, shared by all locks",
-  'client/native-client.ts digestsByClient': "one entry for each of the user's clients, held weakly",
+  'client/native-client.ts sentScriptsByClient': "one entry for each of the user's clients, held weakly",
   'client/glide.ts identitiesByClient': "one entry for each of the user's clients, held weakly",
   'client/direct-command.ts probesByClient': "one entry for each of the user's clients, held weakly",
   'client/subscriber.ts subscribersByClient': "one entry for each of the user's clients, shared by all locks",

@@ -18,3 +18,24 @@ export async function evaluateWith(
     return send(['EVAL', source, ...argv]);
   }
 }
+
+const MAX_SENT_SCRIPTS = 1_024;
+
+/** The scripts that a client has sent in full, for callers that can't afford NOSCRIPT on a script's first call. */
+export class SentScripts {
+  readonly #digests = new Set<string>();
+
+  /** Calls `sendSource` until that has succeeded for this script, and `sendDigest` from then on. */
+  evaluate<Reply>(
+    { sha1 }: Script,
+    sendSource: () => Promise<unknown>,
+    sendDigest: () => Reply,
+  ): Reply | Promise<unknown> {
+    if (this.#digests.has(sha1)) return sendDigest();
+    if (this.#digests.size >= MAX_SENT_SCRIPTS) this.#digests.clear();
+    return sendSource().then((reply) => {
+      this.#digests.add(sha1);
+      return reply;
+    });
+  }
+}

@@ -6,6 +6,7 @@
 import { createServerQueries } from './appendfsync.ts';
 import { connectionWatchOf } from './connection-watch.ts';
 import { guardDirectCommands, type Send } from './direct-command.ts';
+import { SentScripts } from './eval-command.ts';
 import { type CommandSender, commandClassOf, evalshaFactoryFor } from './evalsha-command.ts';
 import type { Instance, Script } from './instance.ts';
 import {
@@ -163,11 +164,14 @@ function createEvaluate(client: EvalClient): Instance['evaluate'] {
 
 /** Sends the source in the first call of a script that asks for it. */
 function withFirstEval(client: EvalClient, evaluate: Instance['evaluate']): Instance['evaluate'] {
-  const sent = new Set<Script>();
+  const sent = new SentScripts();
   return (script, keys, args, signal) => {
-    if (script.startsWithEval === undefined || sent.has(script)) return evaluate(script, keys, args, signal);
-    sent.add(script);
-    return client.eval(script.source, keys.length, ...keys, ...args);
+    if (script.startsWithEval === undefined) return evaluate(script, keys, args, signal);
+    return sent.evaluate(
+      script,
+      async () => client.eval(script.source, keys.length, ...keys, ...args),
+      () => evaluate(script, keys, args, signal),
+    );
   };
 }
 

@@ -4,7 +4,7 @@
  */
 import { isError } from '../base/error.ts';
 import type { Send } from './direct-command.ts';
-import { evaluateWith } from './eval-command.ts';
+import { evaluateWith, SentScripts } from './eval-command.ts';
 import type { Script } from './instance.ts';
 
 /** Bun's built-in `RedisClient`, from Bun 1.3. */
@@ -39,10 +39,7 @@ const ERROR_CODES: Readonly<Record<string, string>> = {
   BusyLoading: 'LOADING',
 };
 
-const MAX_DIGESTS = 1_024;
-
-/** The digests of the scripts that each GLIDE client has sent in full. */
-const digestsByClient = new WeakMap<GlideClient, Set<string>>();
+const sentScriptsByClient = new WeakMap<GlideClient, SentScripts>();
 
 export function isBunClient(client: unknown): client is BunClient {
   return 'onconnect' in Object(client) && 'send' in Object(client);
@@ -89,17 +86,16 @@ export function evaluateOnGlide(
   [keys, args]: readonly [keys: readonly string[], args: readonly string[]],
 ): Promise<unknown> {
   const send = glideSenderOf(client);
-  const digests = digestsByClient.get(client) ?? new Set();
-  digestsByClient.set(client, digests);
-  if (digests.has(script.sha1)) return evaluateWith(send, script, keys, args);
-  if (digests.size >= MAX_DIGESTS) digests.clear();
-  return send(['EVAL', script.source, String(keys.length), ...keys, ...args]).then((reply) => {
-    digests.add(script.sha1);
-    return reply;
-  });
+  const sent = sentScriptsByClient.get(client) ?? new SentScripts();
+  sentScriptsByClient.set(client, sent);
+  return sent.evaluate(
+    script,
+    () => send(['EVAL', script.source, String(keys.length), ...keys, ...args]),
+    () => evaluateWith(send, script, keys, args),
+  );
 }
 
 /** Call it when the client has reached a new server, whose script cache is empty. */
 export function forgetSentScripts(client: GlideClient): void {
-  digestsByClient.delete(client);
+  sentScriptsByClient.delete(client);
 }
