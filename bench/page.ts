@@ -37,12 +37,13 @@ const TABLES: Readonly<Record<string, Table>> = {
   suite: { command: ['test-suite.ts'] },
   scripts: {
     command: ['everyday.ts', '--only', 'one line|bucket|BullMQ|JSON|struct'],
-    build: columns(
-      ['Warm, tidelock', 1, 1],
-      ['Warm, redis-server', 1, 2],
-      ['First run, tidelock', 0, 1],
-      ['First run, redis-server', 0, 2],
-    ),
+    build: (grids) =>
+      columns(
+        ['Warm, tidelock', 1, 1],
+        ['Warm, redis-server', 1, 2],
+        ['First run, tidelock', 0, 1],
+        ['First run, redis-server', 0, 2],
+      )(grids).map((row, index) => row.map((cell, column) => (index * column === 0 ? cell : asTime(cell)))),
   },
   mock: { command: ['in-process.ts'], build: comparison(/bucket|GET|SET/) },
   server: {
@@ -61,6 +62,13 @@ function columns(...wanted: readonly (readonly [title: string, grid: number, col
       .slice(1)
       .map(([label], row) => [label!, ...wanted.map(([, grid, column]) => grids[grid]![row + 1]![column]!)]),
   ];
+}
+
+/** Gives a printed number of microseconds, such as `54 k`, its own unit. */
+function asTime(figure: string): string {
+  const micros = Number.parseFloat(figure.replace(',', '')) * (figure.endsWith('k') ? 1_000 : 1);
+  const [value, unit] = micros < 1_000 ? [micros, 'µs'] : [micros / 1_000, 'ms'];
+  return `${Number(value.toPrecision(2))} ${unit}`;
 }
 
 /** Selects the rows of `printTable` whose label or peer matches. */
