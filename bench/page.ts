@@ -25,6 +25,7 @@ const TABLES: Readonly<Record<string, Table>> = {
       ['Warm, with a round trip', 0, 1],
       ['Warm, on loopback', 1, 1],
       ['99th percentile there, ms', 1, 2],
+      ['Warm, 64 names at once', 4, 1],
       ['New process', 2, 1],
       ['New process, 64 names at once', 3, 1],
     ),

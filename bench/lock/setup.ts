@@ -84,10 +84,9 @@ export async function connectScriptBaseline(port: number): Promise<ConnectedLibr
   client.disconnect();
   const [acquire = [], release = []] = sent.slice(-2);
   const [holder = ''] = sample.value.split('@');
-  const tokens = new Map<string, number>();
+  let { token } = sample;
   return connectRawBaseline([{ port }], (resource, value) => {
-    const token = (tokens.get(resource) ?? sample.token) + 1;
-    tokens.set(resource, token);
+    token++;
     const fill = (word: string) => word.replace('SAMPLE', resource).replace(holder, value);
     return [[...acquire.slice(0, -1).map(fill), String(token)], release.map(fill)];
   });

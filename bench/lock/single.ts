@@ -1,7 +1,8 @@
 /**
- * Locks on one redis-server: one at a time in a warm process, with a round trip of about 0.5 ms and over loopback, and then
- * one at a time and on 64 names at once in a process that has just started. Every measurement gets a new process, the
- * libraries take turns, and each figure is the median of the rounds.
+ * Locks on one redis-server: one at a time in a warm process, with a round trip of about 0.5 ms and over loopback; one at a
+ * time and 64 at once in a process that has just started; and 64 at once in a warm one. Every lock has a new name, as it
+ * does in a service that locks each order. Every measurement gets a new process, the libraries take turns, and each figure
+ * is the median of the rounds.
  * Options: the number of rounds, and a pattern for the names of the libraries to run.
  */
 import { execFileSync, spawn } from 'node:child_process';
@@ -24,6 +25,7 @@ const WORKLOADS = {
   warm: { title: 'a warm process, one lock at a time', names: 1, warmUps: 10_000, locks: 5_000 },
   alone: { title: 'a new process, one lock at a time', names: 1, warmUps: 0, locks: 4_000 },
   together: { title: 'a new process, 64 names at once', names: 64, warmUps: 0, locks: 4_000 },
+  busy: { title: 'a warm process, 64 names at once', names: 64, warmUps: 32_000, locks: 32_000 },
 } as const;
 type Workload = keyof typeof WORKLOADS;
 /** The proxy's own hops and the imprecision of its sleep add the rest of the 0.5 ms. */
@@ -52,18 +54,20 @@ async function measure(name: string, work: Workload, port: number): Promise<Meas
   };
   const tookMs: number[] = [];
   const { names, warmUps, locks } = WORKLOADS[work];
-  const cycles = async (resource: string, count: number) => {
+  let orders = 0;
+  const cycles = async (count: number) => {
     for (let i = 0; i < count; i++) {
       const startMs = performance.now();
-      const release = await player.acquire(resource);
+      const release = await player.acquire(`order:${process.pid}:${orders++}`);
       tookMs.push(performance.now() - startMs);
       await release();
     }
   };
-  await cycles('order:0', warmUps);
+  const run = (count: number) => Promise.all(Array.from({ length: names }, () => cycles(count / names)));
+  await run(warmUps);
   tookMs.length = 0;
   const [serverBefore, startMs, used] = [await serverMicros(), performance.now(), process.cpuUsage()];
-  await Promise.all(Array.from({ length: names }, (_, i) => cycles(`order:${i}`, locks / names)));
+  await run(locks);
   const [elapsedMs, { user, system }, count] = [
     performance.now() - startMs,
     process.cpuUsage(used),

@@ -28,11 +28,13 @@ const library: ConnectedLibrary =
   contender === undefined ? await connectRawBaseline(servers) : await connectLibrary(contender, servers);
 
 const acquireTimesMs: number[] = [];
+let orders = 0;
 
-async function runCycles(resource: string, count: number): Promise<number> {
+/** Every lock has a new name. */
+async function runCycles(count: number): Promise<number> {
   for (let i = 0; i < count; i++) {
     const startMs = performance.now();
-    const letGo = await library.acquire(resource);
+    const letGo = await library.acquire(`order:${process.pid}:${orders++}`);
     acquireTimesMs.push(performance.now() - startMs);
     await letGo();
   }
@@ -40,8 +42,8 @@ async function runCycles(resource: string, count: number): Promise<number> {
 }
 
 async function runWorkload(work: Workload): Promise<number> {
-  if (work === 'alone') return runCycles('alone', SERIAL_CYCLES);
-  const all = Array.from({ length: RESOURCE_COUNT }, (_, i) => runCycles(`many-${i}`, CYCLES_PER_RESOURCE));
+  if (work === 'alone') return runCycles(SERIAL_CYCLES);
+  const all = Array.from({ length: RESOURCE_COUNT }, () => runCycles(CYCLES_PER_RESOURCE));
   return (await Promise.all(all)).reduce((sum, count) => sum + count);
 }
 

@@ -20,37 +20,37 @@ end
 -- The fast path grants requests for one free resource, and leaves the others to `grant` below. It runs before any function
 -- is created, which would double its time. It also writes the proposed token as it was received, because formatting a
 -- number costs as much as reading a key.
-local answers, requests, granted, proposed = {}, (#ARGV - 5) / 4, 0, 0
-local is_usual = high_before and not until_ms and #KEYS == 2 + 3 * requests
+local answers, requests, granted, proposed, shown_high = {}, (#ARGV - 5) / 4, 0, 0, nil
+local is_usual = has_joined and not until_ms and #KEYS == 2 + 3 * requests
+-- SET NX alone isn't enough, because on Kvrocks it overwrites a key of another type, such as a shared lock.
+local has_no_keys = is_usual and redis.call('EXISTS', unpack(KEYS, 3)) == 0
 for i = 1, is_usual and requests or 0 do
   local lock, counter, tombstone, arg = KEYS[3 * i], KEYS[3 * i + 1], KEYS[3 * i + 2], 4 * i + 3
   -- EXISTS counts a repeated key twice, so 0 and 1 mean that the lock is free, and tell whether it has a counter.
-  -- SET NX alone isn't enough, because on Kvrocks it overwrites a key of another type, such as a shared lock.
-  local found = redis.call('EXISTS', counter, lock, lock, tombstone, tombstone)
-  local counted = found == 1 and redis.pcall('INCR', counter)
-  if found == 0 or type(counted) == 'number' then
-    -- INCR returns 1 if the counter has just expired, on a server whose clock keeps running during a script.
-    local shown, least = ARGV[arg + 2], counted and counted > 1 and counted or high + 1
+  local found = has_no_keys and 0 or redis.call('EXISTS', counter, lock, lock, tombstone, tombstone)
+  local last = found == 0 and high or found == 1 and tonumber(redis.call('MGET', counter)[1])
+  if last then
+    local shown = ARGV[arg + 2]
     local token = tonumber(shown)
-    if token < least or token <= floor then
-      token = math.max(least, floor + 1)
+    if token <= last or token <= floor then
+      token = math.max(last, floor) + 1
       shown = string.format('%.0f', token)
-    end
-    if token ~= counted or token > high then
-      redis.call('SET', counter, shown, 'PX', idle_ms)
-    end
-    if token > high then
-      high = counted and token % 64 == 0 and token + 63 or token
     end
     if redis.call('SET', lock, ARGV[arg] .. '|' .. shown, 'NX', 'PX', ARGV[arg + 1]) then
       answers[i], granted = shown, granted + 1
       proposed = shown == ARGV[arg + 2] and proposed + 1 or proposed
+      if found == 1 then
+        redis.call('SET', counter, shown, 'PX', idle_ms)
+      end
+      if token > high then
+        high, shown_high = token, shown
+      end
     end
   end
 end
 if granted == requests then
-  if high > high_before then
-    redis.call('HSET', record, 'high', string.format('%.0f', high))
+  if shown_high then
+    redis.call('HSET', record, 'high', shown_high)
   end
   return proposed == requests and requests or table.concat(answers, '\n')
 end

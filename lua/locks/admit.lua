@@ -1,17 +1,18 @@
 -- Applies one step of core/recovery-plan.ts, if the record is still in the state that the client has read (spec: admit).
 --   bootstrap    starts a new server. It must still have one of the given marks (inspect.lua), so that a delayed request
 --                can't start a server that has granted locks and lost them in the meantime
---   quarantine   starts a grace period of the given length on a server without a record
+--   quarantine   starts a grace period of the given length on a server that hasn't joined the quorum
 --   recover      ends the grace period that expired at the given time, so that a delayed request can't end a later one
 -- KEYS[1], ARGV[1..2]   as in part/head.lua
--- ARGV[3..6]  `run-id` if marks contain the run ID; the step; the smallest value for `high`; and the marks, length or time
+-- ARGV[3..6]  the flags of inspect.lua; the step; the smallest value for `high`; and the marks, length or time
 -- Returns     `admitted` or `unchanged`
 --- @include "part/head"
 --- @include "part/clock"
 --- @include "part/server-id"
 
 local step, reach, given = ARGV[4], tonumber(ARGV[5]), ARGV[6]
-local server = ARGV[3] == 'run-id' and info('server') or ''
+local server = string.find(ARGV[3], 'run-id', 1, true) and info('server') or ''
+local is_quorum = string.find(ARGV[3], 'quorum')
 local run_now = info_field(server, 'run_id') or ''
 
 local function write(...)
@@ -25,17 +26,22 @@ local function write(...)
   return 'admitted'
 end
 
-local kept = redis.call('HMGET', KEYS[1], 'high', 'until', 'mark')
+local kept = redis.call('HMGET', KEYS[1], 'high', 'until', 'mark', 'begun')
 local high, until_ms, mark = tonumber(kept[1]), tonumber(kept[2]), kept[3]
 local is_marked = mark
   and string.find(' ' .. given .. ' ', ' ' .. mark .. ' ', 1, true)
   and string.sub(mark, 1, #run_now + 1) == run_now .. '|'
-if step == 'bootstrap' and not high and is_marked then
-  return write('high', string.format('%.0f', reach > 0 and reach or now_ms()), 'run', run_now, 'begun', given)
-elseif step == 'quarantine' and not high then
-  return write('high', 0, 'run', run_now, 'until', string.format('%.0f', now_ms() + given))
+local is_outside = not high or (is_quorum and mark and not kept[4] and not until_ms)
+if step == 'bootstrap' and is_outside and is_marked then
+  local first = math.max(high or 0, reach > 0 and reach or now_ms())
+  return write('high', string.format('%.0f', first), 'run', run_now, 'begun', given)
+elseif step == 'quarantine' and is_outside then
+  return write('high', kept[1] or 0, 'run', run_now, 'until', string.format('%.0f', now_ms() + given))
 elseif step == 'recover' and until_ms and until_ms == tonumber(given) and now_ms() >= until_ms then
   local shown = string.format('%.0f', math.max(high, reach, now_ms()))
+  if is_quorum and not kept[4] then
+    redis.call('HSET', KEYS[1], 'begun', 'later')
+  end
   return write('high', shown, 'floor', shown)
 end
 return 'unchanged'

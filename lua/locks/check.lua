@@ -49,14 +49,28 @@ for flag in string.gmatch(ARGV[5], '%S+') do
   client[flag] = true
 end
 
--- high, floor            bounds for fencing tokens (part/counter.lua). A server without `high` hasn't joined the quorum
--- since, until, why      the start, the end and the cause of the last grace period
+-- Clients with the same policy wait for the same reasons, and equally long. core/restart-check.ts builds the same name.
+local policy_field = 'checked:' .. ARGV[3] .. (client.trusts_disk and ':disk' or '')
+  .. (client.distrusts_new and ':new' or '') .. (client.is_alone and '' or ':quorum')
+
+-- Clients with other options and of other versions share the record. What they write can start or lengthen a grace period,
+-- but must never spare this client one.
+-- high, floor            bounds for fencing tokens (part/counter.lua). Any client may write them
+-- since                  the last moment at which a previous server can have granted a lock. Older versions write 0 for unknown
+-- until, why             the end and the cause of the last grace period
 -- grace                  the longest grace period that a client has asked for, ms
+-- checked:<policy>       `since` and `grace` as a client with that policy has last checked them
+-- begun                  present once a client of a quorum has admitted the server (admit.lua)
+-- mark                   present while no client has admitted it (inspect.lua)
 -- id, term, node         the process on which the data was last checked, its period as a master, and its cluster node
 -- token-id, token-term   the same for clients that trust the data, and only protect their tokens
 -- run                    the run ID, for clients of version 0.1
 -- synced                 the process that has synced every write to its AOF
-local FIELDS = { 'high', 'floor', 'since', 'until', 'why', 'grace', 'id', 'term', 'node', 'token-id', 'token-term', 'run', 'synced' }
+-- ready                  the process whose start has been dated by the rule of quarantineNewServers
+local FIELDS = {
+  'high', 'floor', 'since', 'until', 'why', 'grace', policy_field, 'begun', 'mark',
+  'id', 'term', 'node', 'token-id', 'token-term', 'run', 'synced', 'ready',
+}
 local stored, changes = {}, {}
 for i, value in ipairs(redis.call('HMGET', record, unpack(FIELDS))) do
   stored[FIELDS[i]] = value or ''
@@ -101,6 +115,26 @@ local function signs()
   return has_witness and (own_id and 'both' or 'witness') or own_id and 'id' or 'none'
 end
 
+-- A master that restarts from a snapshot also has a second replication ID, but its backlog begins exactly there, and it
+-- has never received a replication stream. A server that doesn't say counts as promoted.
+local second_offset = fact('replication', 'second_repl_offset')
+local function was_promoted()
+  return (tonumber(fact('stats', 'total_net_repl_input_bytes')) or 0) > 0
+    or not second_offset
+    or (second_offset ~= '-1' and second_offset ~= fact('replication', 'repl_backlog_first_byte_offset'))
+end
+
+-- Dates a loss that the client noticed `ago_ms` ago. If the record has a `since`, the loss happened before that.
+local function since_noticed(ago_ms)
+  return since_ms or now - ago_ms + (was_promoted() and client.overlap_ms or 0)
+end
+
+-- Whether only clients with restart: 'nothing' have written the record, or nobody. Then the server hasn't joined a quorum.
+local is_unused = not since_ms and stored.run == '' and stored.begun == ''
+local function mark_as_outside()
+  set('mark', stored.mark == '' and '-' or stored.mark)
+end
+
 -- A client that trusts the data still needs increasing tokens (spec: protectTokens). It has its own witness key and fields,
 -- so that it doesn't hide a restart from other clients.
 local function protect_tokens()
@@ -116,16 +150,30 @@ end
 
 if client.skips_grace then
   protect_tokens()
+  -- Older versions take a record with `high` but no `since` for one that has never lost a lock.
+  if is_unused then
+    set('since', since_noticed(0))
+    mark_as_outside()
+  end
   save()
   has_witness = needs_witness and write_witness(witness) or has_witness
   return 'checked ' .. signs() .. ' - - 0 0 - - -'
+end
+
+-- A snapshot of a record that only clients that trust the data have checked can't be told from the original, so its date
+-- proves nothing to the others.
+local is_missing = not high and not since_ms
+local was_never_checked = stored.term == '' and type(encoding) ~= 'string' and stored.why == ''
+local dated_ms = since_ms
+if since_ms == 0 or (was_never_checked and not client.trusts_disk) then
+  since_ms = nil
 end
 
 local is_synced = client.synced_id == own_id
 local may_be_synced = stored.synced ~= '' or (needs_witness and fact('persistence', 'aof_enabled') == '1')
 local has_old_facts = own_id and client.synced_id ~= '' and not is_synced
 if has_old_facts or (not client.has_facts and (not own_id or (may_be_synced and not client.trusts_disk))) then
-  return 'needs-facts - ' .. (own_id or '-') .. ' ' .. (since_ms and stored.since or '-')
+  return 'needs-facts - ' .. (own_id or '-') .. ' ' .. (dated_ms and stored.since or '-')
 end
 
 local uptime_ms = 1000 * math.max(0, (own_id and tonumber(fact('server', 'uptime_in_seconds')) or 0) - 1)
@@ -133,15 +181,6 @@ local node = redis.pcall('CLUSTER', 'MYID')
 node = type(node) == 'string' and node or ''
 local cluster = node ~= '' and redis.pcall('CLUSTER', 'INFO')
 cluster = type(cluster) == 'string' and cluster or ''
-
--- A master that restarts from a snapshot also has a second replication ID, but its backlog begins exactly there, and it
--- has never received a replication stream. A server that doesn't say counts as promoted.
-local second_offset = fact('replication', 'second_repl_offset')
-local function was_promoted()
-  return (tonumber(fact('stats', 'total_net_repl_input_bytes')) or 0) > 0
-    or not second_offset
-    or (second_offset ~= '-1' and second_offset ~= fact('replication', 'repl_backlog_first_byte_offset'))
-end
 
 -- Whether the data has been loaded or copied since its last check.
 local function is_replaced()
@@ -214,13 +253,8 @@ local function load_ms()
   return keys and math.min(1000 * keys + math.floor(bytes / 1000), MAX_DELAY_MS) or MAX_DELAY_MS
 end
 
--- Dates a loss that the client noticed `ago_ms` ago. If the record has a `since`, the loss happened before that.
-local function since_noticed(ago_ms)
-  return since_ms or now - ago_ms + (was_promoted() and client.overlap_ms or 0)
-end
-
 -- A record without `high` can be out of date too: the server may have joined the quorum after the snapshot.
-local may_be_old = (high or since_ms) and not client.trusts_disk
+local may_be_old = not is_missing and not client.trusts_disk
 local has_other_data = may_be_old and is_replaced()
 local has_lost_writes = has_other_data and not has_whole_aof()
 if has_lost_writes and was_promoted() then
@@ -244,24 +278,46 @@ if suspected then
   wait(was_promoted() and 'promoted' or suspicion, since_noticed(suspected))
 end
 -- A record also counts as new if a client without the option has created it, and it has never had a grace period.
-local is_new = stored.why == '' and (since_ms or not high)
-if client.distrusts_new and is_new and (since_ms or now) < started_ms + MAX_DELAY_MS then
+if client.distrusts_new and stored.why == '' and (since_ms or now) < started_ms + MAX_DELAY_MS then
+  wait('emptied', since_noticed(0))
+end
+-- A client with another policy may have found a loss first, and waited less. If it came too late to wait at all, it has only
+-- changed `since` and advanced the tokens.
+local checked_ms = tonumber(string.match(stored[policy_field], '^%S*'))
+local was_found_by_other = since_ms and checked_ms ~= since_ms and not (checked_ms and client.trusts_disk)
+  and (checked_ms or stored.why ~= '' or (tonumber(stored.floor) or 0) > token_at(since_ms + (tonumber(stored.grace) or 0)))
+if was_found_by_other then
+  wait(stored.why ~= '' and stored.why or 'restarted', since_ms)
+end
+-- That client has also assumed a shorter start. The uptime is rounded to seconds.
+local dates_start = client.distrusts_new and not client.trusts_disk and own_id
+local has_restarted = was_found_by_other and since_ms >= started_ms - 2000 and (checked_ms or stored.why ~= 'emptied')
+if dates_start and has_restarted and stored.ready ~= id and not was_promoted() then
+  wait('restarted', since_ready(MAX_DELAY_MS))
+end
+-- An older version, or a client of this server alone, has used the server, and may have done so straight after a loss.
+local is_outside = not client.is_alone and stored.begun == '' and until_ms == 0
+local is_unproven = is_outside and high and not is_unused and stored.mark == ''
+if is_unproven then
   wait('emptied', since_noticed(0))
 end
 
 -- 3. The record. A new one gets a `since` even without a reason, in case another client knows of a loss.
 
-local is_missing, was_waiting = not high and not since_ms, until_ms > now
-begins_ms = begins_ms or (is_missing and since_noticed(0)) or since_ms or 0
+local was_waiting = until_ms > now
+begins_ms = begins_ms or since_noticed(0)
 -- A client with a longer grace period also lengthens the one that is running.
 local is_lengthened = (why or was_waiting) and begins_ms + grace_ms > math.max(now, until_ms)
 if client.is_sweep and not is_lengthened and not has_other_data then
   return 'checked - - - 0 0 - - -'
 end
 
-if is_lengthened then
+-- Even a period that is already over makes the server rejoin through admit.lua.
+if is_lengthened or is_unproven then
   until_ms = begins_ms + grace_ms
   set('until', until_ms)
+elseif is_outside then
+  mark_as_outside()
 end
 if is_lengthened and why then
   set('why', (second_offset or why == 'emptied') and why or 'unsure')
@@ -273,9 +329,12 @@ elseif not high and client.is_alone then
 end
 -- Another client's longer grace period applies to this restart, and is then forgotten. A client that still needs it asks
 -- for it again with its next lock.
-set('grace', has_other_data and client.grace_ms or grace_ms)
+local kept_grace_ms = has_other_data and client.grace_ms or grace_ms
+set('grace', kept_grace_ms)
 set('since', begins_ms)
+set(policy_field, string.format('%.0f %.0f', begins_ms, kept_grace_ms))
 set('node', node)
+set('ready', dates_start or stored.ready)
 local renews_witness = needs_witness or (has_witness and client.has_facts and own_id and not client.trusts_disk)
 local synced_id = is_synced and not client.trusts_disk and own_id
 if client.trusts_disk then
@@ -284,6 +343,8 @@ elseif id ~= '' or has_other_data then
   set('id', id)
   set('term', term)
   set('run', own_id and fact('server', 'run_id') or stored.run)
+elseif stored.term == '' then
+  set('term', term)
 end
 if renews_witness and not client.trusts_disk then
   set('synced', synced_id or '')

@@ -47,7 +47,7 @@ local function confirm(key, value, ttl_ms, token, is_reader, is_missing)
   if grace_left_ms > 0 and tonumber(token) >= (tonumber(found[2]) or 0) then
     redis.call('SET', KEYS[key + 3], token, 'PX', string.format('%.0f', grace_left_ms))
   end
-  raise_high(tonumber(token), false)
+  raise_high(tonumber(token))
 end
 
 -- Returns the answer, or nil if the record must be checked first.

@@ -19,7 +19,7 @@ local function join(first, last, value, ttl_ms, token)
     store(KEYS[i], value .. '|' .. token, ttl_ms, own[i])
     raise_counter(KEYS[i + 1], token)
   end
-  raise_high(tonumber(token), false)
+  raise_high(tonumber(token))
   return token
 end
 

@@ -21,7 +21,7 @@ local function raise(first, last, value, token)
     end
     raise_counter(KEYS[i + 1], token)
   end
-  raise_high(tonumber(token), false)
+  raise_high(tonumber(token))
   return token
 end
 

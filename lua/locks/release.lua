@@ -20,18 +20,17 @@ local tombstone_ms = tonumber(ARGV[6])
 local MAX_HANDED_TTL_MS = 10000
 -- A waiter can't tell whether a message comes from a server that has restarted. So grant only if this script can detect a
 -- restart by itself, which it can't if `sign` is `record`.
-local may_grant = is_checked and high and not until_ms and sign ~= 'record'
+local may_grant = is_checked and has_joined and not until_ms and sign ~= 'record'
 
 -- Returns the `grant_to` function of `hand_over` for one resource.
 local function granter(lock, counter)
   return function(value, ttl_ms)
     if may_grant and tonumber(ttl_ms) <= MAX_HANDED_TTL_MS then
-      local stored = redis.call('MGET', counter)[1]
-      local token = counter_value(stored) + 1
+      local token = counter_value(redis.call('MGET', counter)[1]) + 1
       local shown = string.format('%.0f', token)
       redis.call('SET', lock, value .. '|' .. shown, 'PX', ttl_ms)
       redis.call('SET', counter, shown, 'PX', idle_ms)
-      raise_high(token, stored)
+      raise_high(token)
       return shown
     end
   end
@@ -59,6 +58,10 @@ local function release(first, last, value, notifies, revoked_ms)
       is_free = token and not (notifies and hand_over(KEYS[i], KEYS[i + 3], token, granter(KEYS[i], KEYS[i + 1])))
     elseif is_shared(KEYS[i]) then
       was_held, is_free = leave(KEYS[i], value)
+      -- Only peek.lua needed the readers' counter. In a grace period, reclaims need it too.
+      if is_free and is_checked and not until_ms then
+        redis.call('DEL', KEYS[i + 1])
+      end
     else
       return 'broken ' .. holder.err
     end

@@ -67,7 +67,7 @@ local function share(first, last, value, ttl_ms, hint, fixed)
       redis.call('SET', KEYS[i + 1], shown, 'PX', idle_ms)
     end
   end
-  raise_high(token, false)
+  raise_high(token)
   return 'granted ' .. shown
 end
 

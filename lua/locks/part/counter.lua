@@ -1,23 +1,20 @@
--- Fencing counters (spec: counterOf, advanceCounter).
+-- Fencing counters (spec: counterOf, raiseCounters). Most resources have none, and take their tokens from the record's
+-- `high`, so that a released lock leaves nothing behind. A contended resource gets its own, because a hand-over needs the
+-- same token from all servers. So does one that is read, adopted or reclaimed, because later requests look at its last token.
 
 -- Returns the value that a counter stands for: a missing one counts as `high`, and none as less than `floor`.
 local function counter_value(stored)
   return math.max(tonumber(stored) or high, floor)
 end
 
--- Keeps `high` at or above every token. For a counter that is in use, every 64th token reserves the next 63, so that few
--- grants have to write the record. New counters start from `high`, so a reservation can skip tokens. Reserving more often
--- would let tokens outrun the token clock.
-local function raise_high(token, is_in_use)
-  if token > high then
-    high = is_in_use and token % 64 == 0 and token + 63 or token
-  end
+local function raise_high(token)
+  high = math.max(high, token)
 end
 
--- Raises a counter to a token that has already been chosen. The token is a string. The caller raises `high` afterwards.
+-- Raises a counter, if it exists, to a token that has already been chosen. The token is a string.
 local function raise_counter(counter, token) -- tidelock: ignore unused-local
   if tonumber(token) > counter_value(redis.call('MGET', counter)[1]) then
-    redis.call('SET', counter, token, 'PX', idle_ms)
+    redis.call('SET', counter, token, 'XX', 'PX', idle_ms)
   end
 end
 

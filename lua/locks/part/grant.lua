@@ -21,10 +21,10 @@ local function readers_left_ms(lock)
 end
 
 -- Returns the answer that refuses the lock (spec: objection). If there is none, returns nil; the largest counter, or
--- `token` if that is larger; the token with which the value already holds each lock, by key index; and whether all
--- counters exist. MGET returns false for a key of another type, so a key that seems to be missing is read again.
+-- `token` if that is larger; and the token with which the value already holds each lock, by key index. MGET returns false
+-- for a key of another type, so a key that seems to be missing is read again.
 local function objection(first, last, value, token, replaced)
-  local held_ms, readers_ms, own, is_in_use = nil, 0, {}, true
+  local held_ms, readers_ms, own = nil, 0, {}
   for i = first, last, 3 do
     local found = redis.call('MGET', KEYS[i], KEYS[i + 1], KEYS[i + 2])
     local holder = found[1]
@@ -35,7 +35,6 @@ local function objection(first, last, value, token, replaced)
       if refused then
         return refused
       end
-      is_in_use = false
     end
     token = math.max(token, counter_value(found[2]))
     own[i] = token_of(holder, value)
@@ -54,7 +53,7 @@ local function objection(first, last, value, token, replaced)
   elseif readers_ms > 0 then
     return string.format('held %.0f %.0f readers', readers_ms, token)
   end
-  return nil, token, own, is_in_use
+  return nil, token, own
 end
 
 -- Stores a lock. If the value already holds it, its TTL is never shortened, unless it is only a reservation (token 0).
@@ -67,9 +66,10 @@ local function store(lock, stored, ttl_ms, own_token)
   end
 end
 
--- Grants the lock on all resources or none, with a token of at least `least`, and returns the answer (spec: grant).
+-- Grants the lock on all resources or none, with a token of at least `least`, and returns the answer (spec: acquire).
+-- A request that names a `replaced` value has waited or adopts, and creates the counters.
 local function grant(first, last, value, ttl_ms, least, replaced) -- tidelock: ignore unused-local
-  local refused, token, own, is_in_use = objection(first, last, value, least - 1, replaced)
+  local refused, token, own = objection(first, last, value, least - 1, replaced)
   if refused then
     return refused
   end
@@ -84,8 +84,10 @@ local function grant(first, last, value, ttl_ms, least, replaced) -- tidelock: i
   local shown = string.format('%.0f', token + 1)
   for i = first, last, 3 do
     store(KEYS[i], value .. '|' .. shown, ttl_ms, own[i])
-    redis.call('SET', KEYS[i + 1], shown, 'PX', idle_ms)
+    if replaced or redis.call('EXISTS', KEYS[i + 1]) == 1 then
+      redis.call('SET', KEYS[i + 1], shown, 'PX', idle_ms)
+    end
   end
-  raise_high(token + 1, is_in_use)
+  raise_high(token + 1)
   return shown
 end

@@ -3,17 +3,23 @@
 -- KEYS[2]   the client's witness key (witness.lua)
 -- ARGV[3]   how to detect a restart: `witness`; `id` or `token-id`, to also compare that field of the record with the
 --           server's ID; or `record` if the server offers neither
--- ARGV[4]   the client's grace period, ms. The record must guarantee at least as much. With 0, grace periods are ignored
+-- ARGV[4]   the client's policy: its grace period in ms, followed by `:disk`, `:new` and `:quorum` if they apply (check.lua).
+--           With 0, grace periods are ignored
 -- ARGV[5]   how long an unused fencing counter is kept, ms
 --- @include "head"
 local record, sign, idle_ms = KEYS[1], ARGV[3], ARGV[5] -- tidelock: ignore unused-local
-local kept = redis.call('HMGET', record, 'high', 'until', 'floor', 'grace')
+local kept = redis.call('HMGET', record, 'high', 'until', 'floor', 'since', 'grace', 'begun', 'checked:' .. ARGV[4])
 local high, until_ms, floor = tonumber(kept[1]), tonumber(kept[2]), tonumber(kept[3]) or 0 -- tidelock: ignore unused-local
-local high_before, is_checked = high, false -- tidelock: ignore unused-local
+local high_before, has_joined, is_checked = high, high ~= nil, false -- tidelock: ignore unused-local
 if ARGV[4] == '0' then
-  is_checked, until_ms = high ~= nil, nil
+  is_checked, until_ms = has_joined, nil
 else
-  is_checked = kept[4] == ARGV[4] or (tonumber(kept[4]) or 0) > tonumber(ARGV[4])
+  -- Only a check with the same policy counts, and only until another client changes the last grace period.
+  is_checked = kept[4] and kept[5] and kept[7] == kept[4] .. ' ' .. kept[5]
+  -- Any client can write `high`, so it doesn't show that the server has joined a quorum.
+  if high and not kept[6] and not until_ms and string.sub(ARGV[4], -7) == ':quorum' then
+    has_joined, is_checked = false, is_checked and redis.call('HGET', record, 'mark')
+  end
 end
 if sign == 'witness' then
   is_checked = is_checked and redis.pcall('OBJECT', 'ENCODING', KEYS[2]) == 'raw'

@@ -2,7 +2,7 @@
 
 -- Returns the answer to every request for a new lock while the server must not grant any, or else nil (spec: refusal).
 local function refusal()
-  if not high then
+  if not has_joined then
     return 'amnesiac'
   elseif not until_ms then
     return nil

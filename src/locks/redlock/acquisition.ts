@@ -10,7 +10,7 @@
 import type { LockValues, NewValue } from './core/lock-value.ts';
 import { buildAdvice, graceLeftMs } from './failure/advice.ts';
 import { isContended, LockUnavailable, type UnavailableReason, type Verdict } from './failure/error.ts';
-import type { LockKind } from './kind/lock-kind.ts';
+import { type LockKind, MAX_POLL_INTERVAL_MS } from './kind/lock-kind.ts';
 import type { Cancellation } from './quorum/cancellation.ts';
 import { type ResolvedLockOptions, replyTimeoutMs } from './quorum/option.ts';
 import { areClientsClosed, closedVerdicts } from './quorum/quorum-context.ts';
@@ -37,6 +37,9 @@ const EXPIRY_WAIT_JITTER_MS = 10;
  * this much time left.
  */
 const MAX_GRACE_WAIT_MS = 30_000;
+
+/** A caller that waits for its turn first doubts the local holder after this time, or half of its `waitMs`. */
+const FIRST_VERIFY_AFTER_MS = 100;
 
 /** The services that all acquisitions of one quorum share. */
 export interface SharedServices extends WaiterServices {
@@ -139,8 +142,18 @@ export class Acquisition {
       new Promise((resolve) => (giveUp = resolve)),
     );
     const waker = wakerOf(entered.then((mine) => (turn = mine)));
-    while (turn === undefined && this.#remainingWaitMs() > 0 && !this.#cancellation.isCancelled)
-      await sleep(context.settings.world, this.#remainingWaitMs(), this.#cancellation, waker);
+    const isWaiting = () =>
+      turn === undefined && this.#remainingWaitMs() > 0 && !this.#cancellation.isCancelled;
+    let pauseMs = Math.min(FIRST_VERIFY_AFTER_MS, this.#remainingWaitMs() / 2);
+    for (; isWaiting(); pauseMs = MAX_POLL_INTERVAL_MS) {
+      await sleep(
+        context.settings.world,
+        Math.min(pauseMs, this.#remainingWaitMs()),
+        this.#cancellation,
+        waker,
+      );
+      if (isWaiting()) localQueue.verifyHolders(this.#params.lockKind.localQueueNames);
+    }
     giveUp();
     turn ??= await entered;
     if (this.#cancellation.isCancelled) turn?.leave();

@@ -66,10 +66,10 @@ export function createLockKind(
   request: LockRequest,
   nextName: () => string,
 ): LockKind {
-  const { keys, options, resources } = request;
+  const { keys, options } = request;
   const { ttlMs, permits, isShared, waitMs } = options;
   const { tokenHints, batchers, settings } = context;
-  const given = { keys, ttlMs, tokenHint: () => tokenHints.hintFor(resources) };
+  const given = { keys, ttlMs, tokenHint: () => tokenHints.highest };
   if (request.retryPolicy !== undefined) return new RetryingKind(given, request.retryPolicy, waitMs > 0);
   if (permits > 0) return new SemaphoreKind(context, given);
   if (isShared) return new ReadLockKind(given);

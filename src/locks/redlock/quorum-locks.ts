@@ -261,12 +261,12 @@ export class QuorumLocks {
     return localQueue.tryTakeTurn(request.resources);
   }
 
-  #createFirstRound({ resources, keys, options }: LockRequest): RoundRunner {
+  #createFirstRound({ keys, options }: LockRequest): RoundRunner {
     const { ttlMs, minValidityMs, signal, label, waitMs, awaitsSlowReplies } = options;
     const { tokenHints, cancellations, instanceSelector, settings } = this.context;
     const claim = { resources: keys, value: this.#services.values.next(label) };
     return new RoundRunner(this.context, {
-      request: acquireRequest(claim, ttlMs, tokenHints.hintFor(resources)),
+      request: acquireRequest(claim, ttlMs, tokenHints.next()),
       minValidityMs,
       cancellation: signal === undefined ? undefined : cancellations.forSignal(signal),
       instancesToAsk: instanceSelector.selectFor(keys[0]!.lock),

@@ -79,10 +79,14 @@ export class ClientMonitor {
   readonly #restarts: readonly RestartMonitor[];
   readonly #recovery: RecoveryMonitor;
 
-  constructor(instances: readonly Instance[], setup: MonitorSetup) {
+  /** @param previous the monitor of an earlier `Redlock` on the same Redis clients */
+  constructor(instances: readonly Instance[], setup: MonitorSetup, previous?: ClientMonitor) {
     this.#setup = setup;
     this.#rules = rulesOf(instances.length, setup);
-    this.#restarts = instances.map((instance) => new RestartMonitor(instance, this.#rules, setup));
+    const earlier = previous === undefined ? [] : previous.#restarts;
+    this.#restarts = instances.map(
+      (instance, server) => new RestartMonitor(instance, this.#rules, setup, earlier[server]),
+    );
     this.#recovery = new RecoveryMonitor(this.#rules, setup.report);
     this.instances = instances.map((instance, server) => this.#watch(instance, server));
   }

@@ -15,7 +15,7 @@ interface LastCheck {
   readonly connection: number;
 }
 
-/** The scripts whose third argument is the sign of a restart, and whose fourth is the grace period. */
+/** The scripts whose third argument is the sign of a restart, and whose fourth is the client's policy. */
 const CHECKED_SCRIPTS = ['acquire', 'share', 'wait', 'gather', 'adopt', 'extend', 'join', 'release', 'peek'];
 
 export class RestartMonitor {
@@ -25,6 +25,8 @@ export class RestartMonitor {
   readonly #world: World;
   readonly #report: (text: string) => void;
   readonly #lastChecks = new Map<string, LastCheck>();
+  /** The last checks through the same Redis client, by any `Redlock`, on servers that have an ID. */
+  readonly #clientChecks: Map<string, Pick<LastCheck, 'id' | 'since'>>;
   /** For each term of a cluster node, when it was first seen in a grace period. */
   readonly #graceSeenAtMs = new Map<string, number>();
   #connection = 0;
@@ -33,7 +35,13 @@ export class RestartMonitor {
   /** The run ID for which the server has said that it syncs every write. */
   readonly #syncedRuns = new Set(['']);
 
-  constructor(instance: Instance, rules: Rules, setup: { world: World; report: (text: string) => void }) {
+  constructor(
+    instance: Instance,
+    rules: Rules,
+    setup: { world: World; report: (text: string) => void },
+    previous?: RestartMonitor,
+  ) {
+    this.#clientChecks = previous === undefined ? new Map() : previous.#clientChecks;
     this.#rules = rules;
     this.#world = setup.world;
     this.#report = setup.report;
@@ -68,6 +76,7 @@ export class RestartMonitor {
       const [kind, signs = '', id = '', since = '', , leftMs, term = ''] = reply.split(' ');
       if (kind !== 'checked') return;
       this.#lastChecks.set(record, { id, since, signs, connection });
+      if (id !== '-') this.#clientChecks.set(record, { id, since });
       if (Number(leftMs) > 0 && this.instance.isCluster === true && !this.#graceSeenAtMs.has(term))
         this.#graceSeenAtMs.set(term, this.#world.monotonicMs());
     };
@@ -82,10 +91,14 @@ export class RestartMonitor {
     return asked;
   }
 
-  #faultInHead(script: string, [, , sign, graceMs]: readonly string[]): string | undefined {
-    const { restart } = this.#rules;
+  #faultInHead(script: string, [, , sign, policy = '']: readonly string[]): string | undefined {
+    const { restart, servers, quarantinesNewServers } = this.#rules;
+    const [graceMs, ...flags] = policy.split(':');
     if (!CHECKED_SCRIPTS.includes(script)) return undefined;
     if (restart !== 'nothing' && Number(graceMs) < this.#rules.graceMs) return 'too short a grace period';
+    const wanted = [restart === 'disk' && 'disk', quarantinesNewServers && 'new', servers > 1 && 'quorum'];
+    if (restart !== 'nothing' && String(flags) !== String(wanted.filter(Boolean)))
+      return 'a policy that contradicts its options';
     const offered = [...this.#lastChecks.values()].map(({ signs }) => signs);
     const isEnough =
       sign === (this.#trustsData ? 'token-id' : 'id') ||
@@ -117,7 +130,11 @@ export class RestartMonitor {
     for (const [term, atMs] of this.#graceSeenAtMs)
       if (!suspicions.split(' ').includes(`${term}=${Math.floor(nowMs - atMs)}`))
         return 'no word of a node that it has seen in a grace period';
-    if (last === undefined) return undefined;
+    if (last === undefined) {
+      const earlier = this.#clientChecks.get(record);
+      const remembers = earlier === undefined || (lastId === earlier.id && lastSince === earlier.since);
+      return remembers ? undefined : 'no word of what its Redis client has seen before';
+    }
     const id = last.id !== '-' ? last.id : last.connection < this.#connection ? '?' : lastId;
     return has('is_sweep') || lastId !== id || lastSince !== last.since
       ? 'something other than the result of its last check'

@@ -3,6 +3,7 @@ import { NEEDS } from './scenario/assumption.ts';
 import { DELAYS } from './scenario/delay.ts';
 import { DROP_IN } from './scenario/drop-in.ts';
 import { LOCKS } from './scenario/lock.ts';
+import { NEIGHBOURS } from './scenario/neighbour.ts';
 import { OPTIONS } from './scenario/option.ts';
 import type { Outline } from './scenario/outline.ts';
 import { QUORUMS } from './scenario/quorum.ts';
@@ -30,6 +31,8 @@ export const DEFAULT_DEPLOYMENT: Deployment = {
     isSynced: false,
     options: {},
     clientOptions: [],
+    neighbours: [],
+    limit: undefined,
     periodMs: 60_000,
   },
 };
@@ -73,6 +76,7 @@ export function scenariosOf(size: Size): readonly Scenario[] {
       ([name, variant, changes]) => [`${name}, ${variant}`, { ...OUTLINES[name], ...changes }] as const,
     ),
     ...Object.entries(DELAYS),
+    ...NEIGHBOURS,
     // A server that can't be identified breaks its assumption from the start.
     ...ASSUMPTIONS.map((name) => [`assumption ${name}`, { ...outlineFor(name), identity: 'all' }] as const),
   ];

@@ -20,10 +20,12 @@ import { type Observer, Run, type Step } from './world/run.ts';
 import {
   allRulesOf,
   type Deployment,
+  libraryOf,
   optionsOf,
   rateOf,
   type Setting,
   type Subject,
+  serverCountOf,
 } from './world/setting.ts';
 import { type Budget, keyOf, type State } from './world/state.ts';
 
@@ -245,7 +247,10 @@ export function start(
   const replacements = new Map(
     Object.entries<Script>(scripts).map(([name, script]) => [loadScripts()[name as ScriptName].sha1, script]),
   );
-  const { servers, isCluster, clocksMs } = deployment;
+  const { servers, isCluster, clocksMs, limit } = deployment;
+  const limits = limit && {
+    limits: { idlePollers: limit, confirmations: limit, requestsInCall: limit, probedRecords: limit },
+  };
   const setting: Setting = {
     ...deployment,
     ...caches,
@@ -277,6 +282,7 @@ export function start(
       restored: [],
       loss: 'none',
       trusted: [],
+      isClockBehind: false,
     },
     servers: each(servers, (index) => ({
       master: {
@@ -305,14 +311,14 @@ export function start(
     })),
     clients: each(deployment.clients, (index) => ({
       state: caches.tree.start({
-        library: deployment.libraries[index] ?? 'tidelock',
+        library: libraryOf(deployment, index),
         replies: deployment.replies,
         index,
-        servers,
+        servers: serverCountOf(deployment, index),
         isCluster,
         rate,
         options: optionsOf(deployment, index),
-        safeguards,
+        safeguards: { ...safeguards, ...limits },
       }),
       ...{ status: 'running', isWriting: false, calledAtMs: 0 },
     })),

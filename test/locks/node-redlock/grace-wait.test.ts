@@ -177,7 +177,7 @@ it('a release needs no second request if a waiter has queued meanwhile', async (
 it("tidelockPrefix moves tidelock's own keys, but not the lock", async () => {
   const { node, pod } = dropInFixture();
   await pod({ tidelockPrefix: 'app:locks:' }).acquire(['a'], 5_000, { retryCount: 0 });
-  const keys = ['a', 'app:locks:record', 'app:locks:record:memory', 'app:locks:token:{a}'];
+  const keys = ['a', 'app:locks:record', 'app:locks:record:memory'];
   expect((node.engine.call('KEYS', '*') as string[]).sort()).toEqual(keys);
   expect(() => new Redlock([node.instance], { tidelockPrefix: '{x}' })).toThrow(
     'tidelockPrefix must be a string without braces',

@@ -83,13 +83,16 @@ function objection(
     : undefined;
 }
 
-/** Grants an exclusive lock. A repeated request gets the same token, unless that is from before a loss of data. */
+/**
+ * Grants an exclusive lock. A repeated request gets the same token, unless that is from before a loss of data. Only a
+ * request that waits or adopts, and so names a `replaced` value, leaves a counter behind.
+ */
 export function acquire(server: Server, claim: Claim, replaced?: string): Reply {
   const refused = refusal(server) ?? objection(server, claim, claim.token - 1, replaced);
   if (refused !== undefined) return refused;
   const [own = 0, ...others] = claim.resources.map((resource) => tokenOf(resource, claim.value));
   if (own > (server.record.floor ?? 0) && others.every((token) => token === own)) return ['granted', own];
-  const token = nextToken(server, claim.resources, claim.token);
+  const token = nextToken(server, claim.resources, claim.token, replaced !== undefined);
   for (const resource of claim.resources) store(server, resource, { ...claim, token });
   return ['granted', token];
 }
@@ -132,7 +135,7 @@ export function share(server: Server, claim: Claim, isCopy: boolean): Reply {
     resource.lock ??= { kind: 'shared', deadlines: new Map(), expiresAtMs: 0 };
     lengthen(server, resource, value, ttlMs);
   }
-  raiseCounters(server, resources, token);
+  raiseCounters(server, resources, token, true);
   return ['granted', token];
 }
 
@@ -306,6 +309,8 @@ export function release(
     if (keepMs > Math.max(0, leftMs(server, resource.tombstones.get(value))))
       resource.tombstones.set(value, { expiresAtMs: server.nowMs + keepMs });
     count += Number(wasHeld);
+    const wasLastReader = wasHeld && token === undefined && readersOf(server, resource).length === 0;
+    if (wasLastReader && !mayReclaim) resource.counter = undefined;
     if (!wasHeld || !notifies || readersOf(server, resource).length > 0) continue;
     const mayGrant = refusal(server) === undefined && server.client.sign !== 'record';
     if (token === undefined || !handOver(server, resource, token, mayGrant))

@@ -58,7 +58,7 @@ export function handOver(server: Server, resource: Resource, lastToken: number, 
     // Callers that aren't in the queue go first at every second release.
     else if (!areVisible || (others > 0 && lastToken % 2 === 1)) tell(areVisible ? 'later' : 'try');
     else {
-      const token = mayGrant && ttlMs <= MAX_HANDED_TTL_MS ? nextToken(server, [resource], 0) : 0;
+      const token = mayGrant && ttlMs <= MAX_HANDED_TTL_MS ? nextToken(server, [resource], 0, true) : 0;
       store(value, token, token > 0 ? ttlMs : RESERVED_MS);
       tell(token > 0 ? `${value} ${token} ${waitedMs}` : 'try');
       return true;

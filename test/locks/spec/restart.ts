@@ -1,13 +1,11 @@
 /** The specification of the lock scripts, part 3 of 4: how a grace period begins and ends. */
-import { type Reply, type Server, witnessNameOf } from './state.ts';
+import { membershipOf, policyFieldOf, type Reply, type Server, witnessNameOf } from './state.ts';
 
 /** A server is assumed to be reachable within this time of its start. */
 const MAX_START_MS = 900_000;
 
 /** What the client of a check knows. */
 export interface Knowledge {
-  isAlone: boolean;
-  quarantinesNewServers: boolean;
   /** How long a replaced master may go on granting locks. */
   overlapMs: number;
   isFirstCheck: boolean;
@@ -106,6 +104,22 @@ function sinceNoticed(
   return record.since ?? nowMs - agoMs + (now.wasPromoted ? overlapMs : 0);
 }
 
+/** Returns the kind of loss that a client with other options has found since the last check with these options. */
+function lossFoundByOther({ record, client }: Server): 'emptied' | 'replaced' | undefined {
+  const { since, why, floor = 0, grace = 0 } = record;
+  const checked = record[policyFieldOf(client)]?.split(' ')[0];
+  if (since === undefined || checked === String(since)) return undefined;
+  if (checked !== undefined) return client.restart === 'disk' ? undefined : 'replaced';
+  if (why) return why === 'emptied' ? 'emptied' : 'replaced';
+  // A client that came too late to start a grace period has only advanced the tokens.
+  return floor > tokenAt(since + grace) ? 'replaced' : undefined;
+}
+
+/** Whether the client allows a server 15 minutes to start, and can see when it did. */
+function datesStart({ client, host }: Server): boolean {
+  return client.quarantinesNewServers && client.restart === 'record' && host.offers.info;
+}
+
 /** Lists the reasons for a grace period, each with the last moment at which an earlier server can have granted a lock. */
 function reasonsFor(
   server: Server,
@@ -114,7 +128,8 @@ function reasonsFor(
   change: string,
 ): [string, number][] {
   const { record, nowMs, client } = server;
-  const { last, overlapMs, hasJustReconnected, quarantinesNewServers } = knowledge;
+  const { last, overlapMs, hasJustReconnected } = knowledge;
+  const { quarantinesNewServers } = client;
   // Holders need half a grace period from the moment at which the server became reachable.
   const sinceReady = (startMs: number) => {
     const readyAtMs = hasJustReconnected ? nowMs : Math.min(nowMs, now.startedAtMs + startMs);
@@ -123,10 +138,10 @@ function reasonsFor(
   const isReplaced = change === 'replaced';
   const hasMoved = now.node !== '' && now.node !== record.node;
   const [suspectedMs, suspicion = ''] = suspicionOf(server, now, knowledge) ?? [];
-  const isNew =
-    !record.why &&
-    (record.since !== undefined || record.high === undefined) &&
-    (record.since ?? nowMs) < now.startedAtMs + MAX_START_MS;
+  const isNew = !record.why && (record.since ?? nowMs) < now.startedAtMs + MAX_START_MS;
+  const other = lossFoundByOther(server);
+  const mustDateStart = datesStart(server) && record.ready !== now.id && !now.wasPromoted;
+  const isOnThisProcess = (record.since ?? 0) >= now.startedAtMs - 2_000;
   const reasons: [applies: boolean, why: string, sinceMs: number][] = [
     [isReplaced && now.wasPromoted, 'promoted', nowMs + overlapMs],
     [change === 'failback', 'failback', nowMs + overlapMs],
@@ -147,6 +162,9 @@ function reasonsFor(
       sinceNoticed(server, now, knowledge, suspectedMs),
     ],
     [quarantinesNewServers && isNew, 'emptied', sinceNoticed(server, now, knowledge)],
+    [other !== undefined, record.why || 'restarted', record.since ?? 0],
+    [other === 'replaced' && mustDateStart && isOnThisProcess, 'restarted', sinceReady(MAX_START_MS)],
+    [membershipOf(server) === 'unproven', 'emptied', sinceNoticed(server, now, knowledge)],
   ];
   return reasons.flatMap(([applies, why, sinceMs]) => (applies ? [[why, sinceMs]] : []));
 }
@@ -160,6 +178,7 @@ function protectTokens(server: Server, now: Observation, mayJoin: boolean): void
 
 /** Starts a grace period if the server may have lost locks. */
 export function check(server: Server, knowledge: Knowledge): Reply {
+  const stored = { ...server.record };
   const { record, nowMs, client, host } = server;
   const { facts, isSweep } = knowledge;
   const now = observe(server, knowledge);
@@ -167,8 +186,11 @@ export function check(server: Server, knowledge: Knowledge): Reply {
     record.high !== undefined,
     record.high === undefined && record.since === undefined,
   ];
+  const isUnused = record.since === undefined && !record.run && record.begun === undefined;
   if (client.restart === 'nothing') {
     protectTokens(server, now, true);
+    if (isUnused)
+      Object.assign(record, { since: sinceNoticed(server, now, knowledge), mark: record.mark ?? '-' });
     return ['checked', remember(server, now, false), '-', '-', 0, 0, '-', '-', '-'];
   }
   const maySkipGrace =
@@ -179,27 +201,40 @@ export function check(server: Server, knowledge: Knowledge): Reply {
       : host.offers.info && facts.syncedId && !now.isSynced;
   if (needsFacts) return ['needs-facts', '-', host.offers.info ? host.id : '-', record.since ?? '-'];
 
+  // Only a client that looks for restarts can vouch for the record's date to another.
+  const wasNeverChecked = !record.term && now.witness === undefined && !record.why;
+  if (record.since === 0 || (wasNeverChecked && client.restart === 'record')) record.since = undefined;
+  const mayBeOutside = !client.isAlone && record.begun === undefined && record.until === undefined;
+  if (mayBeOutside && (isUnused || !hadJoined)) record.mark ??= '-';
+  const isUnproven = membershipOf(server) === 'unproven';
   const change = isMissing || client.restart === 'disk' ? 'none' : changeOf(server, now, knowledge);
   const [why, reasonMs] = reasonsFor(server, now, knowledge, change).sort(([, a], [, b]) => b - a)[0] ?? [];
   // A new record is dated too, in case another client knows of a loss.
-  const sinceMs = reasonMs ?? (isMissing ? sinceNoticed(server, now, knowledge) : (record.since ?? 0));
+  const sinceMs = reasonMs ?? sinceNoticed(server, now, knowledge);
   const graceMs = Math.max(client.graceMs, record.grace ?? 0);
   const wasWaiting = (record.until ?? 0) > nowMs;
   const isLengthened =
     (why !== undefined || wasWaiting) && sinceMs + graceMs > Math.max(nowMs, record.until ?? 0);
-  if (isSweep && !isLengthened && change === 'none') return ['checked', '-', '-', '-', 0, 0, '-', '-', '-'];
+  if (isSweep && !isLengthened && change === 'none') {
+    server.record = stored;
+    return ['checked', '-', '-', '-', 0, 0, '-', '-', '-'];
+  }
 
-  if (isLengthened) record.until = sinceMs + graceMs;
+  if (isLengthened) record.mark = stored.mark;
+  if (isLengthened || isUnproven) record.until = sinceMs + graceMs;
   if (isLengthened && why !== undefined)
     record.why = now.seen?.wasPromoted !== undefined || why === 'emptied' ? why : 'unsure';
   if (why !== undefined && (isLengthened || change !== 'none')) advanceTokens(server);
-  else if (knowledge.isAlone) record.high ??= tokenAt(nowMs);
+  else if (client.isAlone) record.high ??= tokenAt(nowMs);
   if (client.restart === 'disk' && hadJoined) protectTokens(server, now, false);
   Object.assign(record, {
     since: sinceMs,
     node: now.node,
     grace: change === 'none' ? graceMs : client.graceMs,
   });
+  record[policyFieldOf(client)] = `${record.since} ${record.grace}`;
+  if (datesStart(server)) record.ready = now.id;
+  if (client.restart === 'record') record.term ||= now.term;
   if (client.restart === 'record' && (now.id !== '' || change !== 'none'))
     Object.assign(record, {
       id: now.id,
@@ -212,7 +247,7 @@ export function check(server: Server, knowledge: Knowledge): Reply {
   const neededUntilMs = Math.max(
     nowMs,
     record.until ?? 0,
-    knowledge.quarantinesNewServers ? now.startedAtMs + MAX_START_MS : 0,
+    client.quarantinesNewServers ? now.startedAtMs + MAX_START_MS : 0,
   );
   for (const key of [record, server.witnesses[witnessNameOf(server)] ?? {}])
     if (!isSweep) delete key.expiresAtMs;
@@ -261,12 +296,13 @@ export function inspect(server: Server, name: string): Reply {
   const { record, nowMs } = server;
   const { high, until, run, begun } = record;
   const runId = runIdOf(server);
-  if (high === undefined) {
+  const membership = membershipOf(server);
+  if (high === undefined || membership === 'outside') {
     if (!record.mark?.startsWith(`${runId}|`))
       record.mark = `${runId}|${Math.floor(nowMs / 1_000)}.${(nowMs % 1_000) * 1_000}|${name}`;
     return ['amnesiac', nowMs, record.mark];
   }
-  if (runId && run && run !== runId) return ['quarantined', 0, high];
+  if (membership === 'unproven' || (runId && run && run !== runId)) return ['quarantined', 0, high];
   if (until === undefined) return ['voting', high, ...(begun?.split(' ') ?? [])];
   return until > nowMs ? ['quarantined', until - nowMs, high] : ['unrecovered', until, high];
 }
@@ -285,13 +321,14 @@ export function admit(server: Server, admission: Admission): Reply {
     if (until !== admission.untilMs || nowMs < until) return ['unchanged'];
     record.floor = record.high = Math.max(high ?? 0, admission.initialCounter, nowMs);
     record.until = undefined;
-  } else if (high !== undefined) return ['unchanged'];
+    if (!server.client.isAlone) record.begun ??= 'later';
+  } else if (membershipOf(server) !== 'outside') return ['unchanged'];
   else if (admission.step === 'quarantine')
-    Object.assign(record, { high: 0, run, until: nowMs + admission.durationMs });
+    Object.assign(record, { high: high ?? 0, run, until: nowMs + admission.durationMs });
   else if (!admission.markers.includes(mark) || !mark.startsWith(`${run}|`)) return ['unchanged'];
   else
     Object.assign(record, {
-      high: admission.initialCounter || nowMs,
+      high: Math.max(high ?? 0, admission.initialCounter || nowMs),
       run,
       until: undefined,
       begun: admission.markers.join(' '),

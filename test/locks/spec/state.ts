@@ -42,13 +42,23 @@ export interface Waiter {
   queuedAtMs: number;
 }
 
-/** The record. A server that has no `high` hasn't joined the quorum, and one that has `until` is in a grace period. */
+/** The record. A server that has `until` is in a grace period. check.lua explains each field. */
 export type RecordFields = Partial<Expiring> & {
   [Field in 'high' | 'floor' | 'since' | 'until' | 'grace']?: number | undefined;
 } & {
-  [Field in 'why' | 'id' | 'term' | 'node' | 'tokenId' | 'tokenTerm' | 'run' | 'synced' | 'mark' | 'begun']?:
-    | string
-    | undefined;
+  [Field in
+    | 'why'
+    | 'id'
+    | 'term'
+    | 'node'
+    | 'tokenId'
+    | 'tokenTerm'
+    | 'run'
+    | 'synced'
+    | 'mark'
+    | 'begun'
+    | 'ready'
+    | `checked:${string}`]?: string | undefined;
 };
 
 /** A witness is fresh in the process that wrote it. After a restart, it holds what was written to the AOF. */
@@ -87,6 +97,9 @@ export interface Client {
   /** How its requests detect a restart. With `record`, they can't. */
   sign: 'witness' | 'id' | 'record';
   graceMs: number;
+  /** Whether its quorum has no other server. */
+  isAlone: boolean;
+  quarantinesNewServers: boolean;
   counterIdleMs: number;
   tombstoneMs: number;
 }
@@ -138,6 +151,22 @@ export function witnessNameOf({ client }: Server): keyof State['witnesses'] {
   return client.restart === 'record' ? 'memory' : 'tokens';
 }
 
+/** Returns the field in which clients with these options note the `since` and the `grace` that they have checked. */
+export function policyFieldOf({ graceMs, restart, quarantinesNewServers, isAlone }: Client) {
+  const options = `${restart === 'disk' ? ':disk' : ''}${quarantinesNewServers ? ':new' : ''}`;
+  return `checked:${graceMs}${options}${isAlone ? '' : ':quorum'}` as const;
+}
+
+/**
+ * Returns whether the server belongs to the client's quorum, or will after its grace period. Any client can write `high`,
+ * so only `begun` proves that. It is `unproven` if a check has yet to decide.
+ */
+export function membershipOf({ record, client }: Server): 'joined' | 'outside' | 'unproven' {
+  if (record.high === undefined) return 'outside';
+  if (client.isAlone || record.begun !== undefined || record.until !== undefined) return 'joined';
+  return record.mark === undefined ? 'unproven' : 'outside';
+}
+
 /** Whether the data is still the data that a check has seen, for a client with these options. */
 export function isChecked(server: Server): boolean {
   const { record, host, client } = server;
@@ -148,10 +177,9 @@ export function isChecked(server: Server): boolean {
     id: host.offers.info && host.id === checkedId && witness?.isFresh !== false,
     record: true,
   }[client.sign];
-  return (
-    isSameData &&
-    (client.restart === 'nothing' ? record.high !== undefined : (record.grace ?? 0) >= client.graceMs)
-  );
+  if (client.restart === 'nothing') return isSameData && record.high !== undefined;
+  const isCheckedByEqual = record[policyFieldOf(client)] === `${record.since} ${record.grace}`;
+  return isSameData && isCheckedByEqual && membershipOf(server) !== 'unproven';
 }
 
 /** Returns the reply to every request for a new lock while the server must not grant any. */
@@ -159,7 +187,7 @@ export function refusal(server: Server): Reply | undefined {
   const { record, nowMs } = server;
   const untilMs = graceEndOf(server);
   if (!isChecked(server)) return ['unchecked'];
-  if (record.high === undefined) return ['amnesiac'];
+  if (server.client.restart !== 'nothing' && membershipOf(server) === 'outside') return ['amnesiac'];
   if (untilMs === undefined) return undefined;
   if (untilMs <= nowMs) return ['unrecovered', untilMs];
   return ['quarantined', untilMs - nowMs, record.why ?? (record.high === 0 ? 'emptied' : 'restarted')];
@@ -170,30 +198,35 @@ export function counterOf({ record }: Server, { counter }: Resource): number {
   return Math.max(counter?.token ?? record.high ?? 0, record.floor ?? 0);
 }
 
-/** Keeps `high` at or above a token. With `reserves`, every 64th token reserves the next 63. */
-export function raiseHigh({ record }: Server, token: number, reserves = false): void {
-  if (token > (record.high ?? 0)) record.high = reserves && token % 64 === 0 ? token + 63 : token;
+export function raiseHigh({ record }: Server, token: number): void {
+  record.high = Math.max(record.high ?? 0, token);
 }
 
 export function setCounter({ nowMs, client }: Server, resource: Resource, token: number): void {
   resource.counter = { token, expiresAtMs: nowMs + client.counterIdleMs };
 }
 
-/** Raises counters to a token that has already been chosen. */
-export function raiseCounters(server: Server, resources: readonly Resource[], token: number): void {
+/** Raises `high` and the counters to a token. A resource without a counter only gets one with `creates`. */
+export function raiseCounters(
+  server: Server,
+  resources: readonly Resource[],
+  token: number,
+  creates = false,
+): void {
   for (const resource of resources)
-    if (token > counterOf(server, resource)) setCounter(server, resource, token);
+    if (token > counterOf(server, resource) && (creates || resource.counter !== undefined))
+      setCounter(server, resource, token);
   raiseHigh(server, token);
 }
 
 /** Draws the next token for resources that are locked together. */
-export function nextToken(server: Server, resources: readonly Resource[], least: number): number {
+export function nextToken(
+  server: Server,
+  resources: readonly Resource[],
+  least: number,
+  creates: boolean,
+): number {
   const token = Math.max(least, ...resources.map((resource) => counterOf(server, resource) + 1));
-  raiseHigh(
-    server,
-    token,
-    resources.every(({ counter }) => counter !== undefined),
-  );
-  for (const resource of resources) setCounter(server, resource, token);
+  raiseCounters(server, resources, token, creates);
   return token;
 }

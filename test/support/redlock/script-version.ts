@@ -38,7 +38,8 @@ export function serverOf(version: Version, raw: RawServer): ScriptServer {
     call,
     eval: async (name, keys, args) => {
       // Sets the record up as check.lua would leave it.
-      if (name !== 'inspect' && name !== 'admit') await call('HSET', 'lock:record', 'grace', '3600000');
+      if (name !== 'inspect' && name !== 'admit')
+        await call('HSET', 'lock:record', 'since', '1', 'grace', '3600000', 'checked:3600000', '1 3600000');
       const [currentKeys, currentArgs] = await toCurrentArguments(raw, name, keys, args);
       const reply = await raw.eval(scripts[name].source, currentKeys, [...KEY_LAYOUT_ARGS, ...currentArgs]);
       return name === 'join' || name === 'raise' ? String(reply).replace(/^\d+$/, 'granted $&') : reply;

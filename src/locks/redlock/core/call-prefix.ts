@@ -4,7 +4,7 @@
  */
 import { type KeyLayout, witnessKey } from './key.ts';
 import type { CallArguments, Request } from './request.ts';
-import { type RestartDetection, type RestartPolicy, trustsData } from './restart-check.ts';
+import { policyNameOf, type RestartDetection, type RestartPolicy, trustsData } from './restart-check.ts';
 
 /** The keys and arguments that begin every call of a script, and how to treat its reply. */
 export interface CallPrefix {
@@ -52,13 +52,15 @@ export function createCallPrefixes(options: CallPrefixOptions, publish: string):
   const usesRunId = restartPolicy.mode === 'record' || restartPolicy.mode === 'run-id';
   const recovery: CallPrefix = {
     firstKey: 'record',
-    args: [...layout, usesRunId ? 'run-id' : ''],
+    args: [
+      ...layout,
+      [usesRunId && 'run-id', !restartPolicy.isOnlyInstance && 'quorum'].filter(Boolean).join(' '),
+    ],
     isUnbatched: true,
   };
   const witnessOf = (record: string) => witnessKey(record, trustsData(restartPolicy));
-  const graceMs = restartPolicy.mode === 'nothing' ? 0 : restartPolicy.graceMs;
   const build = (sign: RestartDetection): CallPrefixes => {
-    const args = [...layout, sign, String(graceMs), String(options.counterIdleMs)];
+    const args = [...layout, sign, policyNameOf(restartPolicy), String(options.counterIdleMs)];
     const withRecord = { firstKey: 'record', witnessOf, args } as const;
     const followUp = { ...withRecord, isVote: true, onDiskWithinMs };
     const vote = { ...followUp, needsCheck: true };

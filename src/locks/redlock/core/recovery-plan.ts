@@ -1,6 +1,7 @@
 /**
  * Decides when a new quorum starts, and when an instance that has lost its data rejoins an existing one. Each instance stores a
- * restart record, so an instance without one is either new or has lost its data. (check.lua handles what a single
+ * restart record, so an instance without one is either new or has lost its data. A record only counts here once admit.lua
+ * has admitted the instance, because clients that skip this protocol write records too. (check.lua handles what a single
  * instance can decide alone: it starts grace periods, and initialises a quorum of one.) There are four cases:
  *
  * - All instances reply, and none has a record. The quorum is new, and can vote immediately. (A quorum whose instances

@@ -54,6 +54,23 @@ export function trustsData({ mode }: RestartPolicy): boolean {
   return mode === 'disk' || mode === 'nothing';
 }
 
+/** Returns the name under which check.lua notes that a client with this policy has checked a record. */
+export function policyNameOf({
+  mode,
+  graceMs,
+  quarantinesNewServers,
+  isOnlyInstance,
+}: RestartPolicy): string {
+  if (mode === 'nothing') return '0';
+  const parts = [
+    graceMs,
+    mode === 'disk' && 'disk',
+    quarantinesNewServers && 'new',
+    !isOnlyInstance && 'quorum',
+  ];
+  return parts.filter((part) => part !== false).join(':');
+}
+
 export interface RestartCheckContext {
   readonly script: Script;
   /** The arguments of part/head.lua. */
@@ -61,6 +78,8 @@ export interface RestartCheckContext {
   readonly restartPolicy: RestartPolicy;
   readonly world: World;
   readonly signal: AbortSignal;
+  /** How many of a cluster's records are checked right after a reconnect. */
+  readonly maxProbedRecords: number;
   /** Returns the records of all hash slots, or undefined if the instance has a single record. */
   readonly allRecordKeys: () => Iterable<string> | undefined;
   /** Called with the result of each check. */
@@ -114,11 +133,6 @@ const MAX_SERVER_INFO_FETCHES = 3;
  * less than this long ago. An older check may never be answered.
  */
 const MAX_SHARED_CHECK_AGE_MS = 500;
-/**
- * After a reconnect, this many of a cluster's records are checked immediately. The others are checked on their next
- * use.
- */
-const MAX_PROBED_RECORDS = 64;
 /** The settings of a server with `appendfsync always` are read again after this many calls, in case they have changed. */
 const CALLS_PER_CONFIG_REREAD = 4_096;
 const SLOT_CHECK_CONCURRENCY = 64;
@@ -176,7 +190,9 @@ export class RestartCheck {
    * Checks the restart records right after a reconnect. If the server needs a grace period, it then starts now instead
    * of at the next lock request.
    */
-  onReconnect(records: readonly string[] = [...this.#checkStartedRecords].slice(-MAX_PROBED_RECORDS)): void {
+  onReconnect(
+    records: readonly string[] = [...this.#checkStartedRecords].slice(-this.#context.maxProbedRecords),
+  ): void {
     this.#reconnectCount++;
     this.#suspectNodes.onReconnect();
     this.#reconnectedAtMs = this.#context.world.monotonicMs();

@@ -1,5 +1,5 @@
 /**
- * Tracks token hints: the highest fencing counters that this client has seen. Each request carries a hint, and a server
+ * Tracks token hints: the highest fencing counter that this client has seen. Each request carries a hint, and a server
  * always grants a fencing token that is larger than the hint. As a result, instances with different counters usually
  * grant the same token, and a second round trip is rarely needed. Mutual exclusion holds whatever the hint is.
  *
@@ -15,56 +15,39 @@ import type { World } from '../../../base/world.ts';
  * time. A margin of one day covers even a client whose clock is set to the wrong time zone.
  */
 const CLOCK_ERROR_MARGIN_MS = 86_400_000;
-/** How many resources have their own hint. All others use the highest counter seen for any resource. */
-const MAX_HINTS = 1_024;
-
-interface TokenHint {
-  token: number;
-  wasRecentlyUsed: boolean;
-}
+/** Proposals stay this close to the tokens that servers have granted, however many requests go unanswered. */
+const MAX_OPEN_PROPOSALS = 256;
 
 export class TokenHints {
-  readonly #hintsByResource = new Map<string, TokenHint>();
   readonly #world: World;
   #highestToken = 0;
+  /** The token that the last call of `next` has proposed, until a reply has caught up with it. */
+  #proposedToken = 0;
 
   constructor(world: World) {
     this.#world = world;
   }
 
-  /** Returns the hint for a lock on these resources. */
-  hintFor(resources: readonly string[]): number {
+  /** The highest token or counter that this client has seen. */
+  get highest(): number {
     if (this.#highestToken === 0) this.#highestToken = this.#world.nowMs() - CLOCK_ERROR_MARGIN_MS;
-    let hint = 0;
-    for (let i = 0; i < resources.length; i++) {
-      const token = this.#hintsByResource.get(resources[i]!)?.token ?? this.#highestToken;
-      if (token > hint) hint = token;
-    }
+    return this.#highestToken;
+  }
+
+  /**
+   * Returns a hint that also covers the requests that are still in flight. Each grant raises the server's shared counter,
+   * so concurrent requests only get the tokens that they propose if those differ.
+   */
+  next(): number {
+    const { highest } = this;
+    const hint = Math.min(Math.max(highest, this.#proposedToken), highest + MAX_OPEN_PROPOSALS);
+    this.#proposedToken = hint + 1;
     return hint;
   }
 
-  recordToken(resource: string, token: number): void {
+  recordToken(token: number): void {
     if (token > this.#highestToken) this.#highestToken = token;
-    const known = this.#hintsByResource.get(resource);
-    if (known === undefined) this.#remember(resource, token);
-    else if (token > known.token) {
-      known.token = token;
-      known.wasRecentlyUsed = true;
-    }
-  }
-
-  /** Adds a hint. If the table is full, it first evicts one with the CLOCK (second chance) algorithm. */
-  #remember(resource: string, token: number): void {
-    if (this.#hintsByResource.size >= MAX_HINTS) this.#evictOne();
-    this.#hintsByResource.set(resource, { token, wasRecentlyUsed: false });
-  }
-
-  #evictOne(): void {
-    for (const [resource, hint] of this.#hintsByResource) {
-      this.#hintsByResource.delete(resource);
-      if (!hint.wasRecentlyUsed) return;
-      hint.wasRecentlyUsed = false;
-      this.#hintsByResource.set(resource, hint);
-    }
+    // A refusal repeats its hint, which frees the token that it proposed.
+    if (token + 1 >= this.#proposedToken) this.#proposedToken = 0;
   }
 }

@@ -16,7 +16,7 @@ import type { TimedOperation } from '../instance/shared-timer.ts';
 import { checkMinValidity, checkSignal, checkTtl, MIN_TTL_MS, replyTimeoutMs } from '../quorum/option.ts';
 import type { QuorumContext } from '../quorum/quorum-context.ts';
 import { type RoundParams, RoundRunner } from '../quorum/round-runner.ts';
-import type { Turn } from '../wait/local-queue.ts';
+import type { Turn, TurnHolder } from '../wait/local-queue.ts';
 import type { ExtendOptions } from './extend-options.ts';
 import { reportExtension, reportLoss, reportRelease } from './lock-event.ts';
 import { createLossController, LossRecord } from './lock-loss.ts';
@@ -30,6 +30,8 @@ const DEADLINE_CHECK_INTERVAL_MS = 1_000;
 const IDLE_DEADLINE_CHECK_INTERVAL_MS = 60_000;
 /** After this delay, a lock is copied to the instances that weren't needed to win it. Most are released by then. */
 const COPY_TO_SPARES_AFTER_MS = 10;
+/** However many callers in this process wait for a lock, they make it ask the servers at most this often. */
+const MIN_VERIFY_INTERVAL_MS = 50;
 /**
  * The maximum number of rounds for one extension. A retry helps when an instance that is needed for the quorum has only
  * just been sent a copy of the lock.
@@ -60,7 +62,7 @@ export interface HeldLockOwner {
   onReleasePublished(heldLock: HeldLock, listeners: number): void;
 }
 
-export class HeldLock implements TimedOperation {
+export class HeldLock implements TimedOperation, TurnHolder {
   readonly resources: readonly string[];
   /** The value that is stored in the lock's keys, which identifies the holder to the instances. */
   readonly value: string;
@@ -92,6 +94,7 @@ export class HeldLock implements TimedOperation {
   /** The timer that checks the deadline. */
   #timer: Timer | undefined;
   #hasCopiedToSpares = false;
+  #verifiedAtMs: number | undefined;
   #isReleasing = false;
   #releasePromise: Promise<Release> | undefined;
 
@@ -109,6 +112,7 @@ export class HeldLock implements TimedOperation {
     const { since, ttlMs, driftMs } = won.lease;
     this.dueAtMs = since.monotonicMs + Math.min(won.tookMs + COPY_TO_SPARES_AFTER_MS, ttlMs - driftMs);
     context.sharedTimer.add(this);
+    terms.turn.setHolder(this);
   }
 
   /**
@@ -237,6 +241,14 @@ export class HeldLock implements TimedOperation {
     const { resources, value, token, slot } = this;
     const { ttlMs } = this.winningRound.lease;
     return formatTicket({ prefix: this.#context.settings.prefix, resources, value, token, ttlMs, slot });
+  }
+
+  verify(): void {
+    const nowMs = this.world.monotonicMs();
+    if (!this.isHeld || nowMs - (this.#verifiedAtMs ?? this.askedAtMs) < MIN_VERIFY_INTERVAL_MS) return;
+    this.#verifiedAtMs = nowMs;
+    this.#copyToSpares();
+    this.maintainer.verify();
   }
 
   /** Ends the lock because it has been removed from the servers. */

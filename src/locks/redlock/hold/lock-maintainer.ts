@@ -79,9 +79,18 @@ export class LockMaintainer implements WatchedLock {
     this.#poll();
   }
 
-  confirm(onAnswer?: (instance: number) => void, maxUnanswered = Number.POSITIVE_INFINITY): boolean {
+  confirm(onAnswer?: (instance: number) => void): boolean {
+    return this.#needsConfirmations() && this.#sendConfirmation(Number.POSITIVE_INFINITY, onAnswer);
+  }
+
+  /** Confirms the lock even if it needs no polls, because another caller is waiting for it. */
+  verify(): void {
+    if (this.#context.safeguards.reasserts) this.#sendConfirmation(MAX_UNANSWERED_POLLS);
+  }
+
+  #sendConfirmation(maxUnanswered: number, onAnswer?: (instance: number) => void): boolean {
     const { batchers, quorum } = this.#context;
-    const request = this.#needsConfirmations() ? this.#lock.holder.confirmation() : undefined;
+    const request = this.#lock.holder.confirmation();
     if (request === undefined) return false;
     const verdicts = batchers.map(
       ({ instance }): Verdict => ({ instance: instance.name, kind: 'unanswered' }),
@@ -142,7 +151,7 @@ export class LockMaintainer implements WatchedLock {
 
   #poll(): void {
     this.schedulePoll();
-    this.confirm(undefined, MAX_UNANSWERED_POLLS);
+    if (this.#needsConfirmations()) this.verify();
   }
 
   #leaveResting(): void {

@@ -8,11 +8,6 @@ import type { Claim } from '../core/request.ts';
 import { LinkedList } from '../instance/linked-list.ts';
 import type { QuorumContext } from '../quorum/quorum-context.ts';
 
-/** Up to this many locks poll even if they are idle, so that `isHeld` reflects a forced release. */
-const MAX_IDLE_POLLERS = 16;
-/** The most confirmations that wait for one server after its restart. This stays well below the limit of its Backlog. */
-const MAX_IN_FLIGHT = 512;
-
 export interface WatchedLock {
   /** Confirms the lock on all servers. Returns false if it is no longer held, and sends nothing. */
   confirm(onAnswer?: (instance: number) => void): boolean;
@@ -35,7 +30,7 @@ export interface RecordWatch {
 export class LockWatcher {
   readonly #context: QuorumContext;
   readonly #records = new Map<string, RecordWatch>();
-  readonly #queues: ConfirmationQueue[] = [];
+  readonly #queues: (ConfirmationQueue | undefined)[] = [];
   #pollerCount = 0;
 
   constructor(context: QuorumContext) {
@@ -56,7 +51,7 @@ export class LockWatcher {
 
   /** Whether an idle lock should poll. */
   needsPoller(watch: RecordWatch): boolean {
-    return watch.pollerCount === 0 || this.#pollerCount < MAX_IDLE_POLLERS;
+    return watch.pollerCount === 0 || this.#pollerCount < this.#context.safeguards.limits.idlePollers;
   }
 
   addPoller(watch: RecordWatch): void {
@@ -92,12 +87,12 @@ export class LockWatcher {
   /** Confirms locks after a reconnect. Confirmations that were in flight may never be answered. */
   onReconnect(instance: number, locks: readonly WatchedLock[]): void {
     this.#queues[instance]?.abandon();
-    this.#queues[instance] = new ConfirmationQueue(instance);
+    this.#queues[instance] = undefined;
     this.#queueOf(instance).add(locks);
   }
 
   #queueOf(instance: number): ConfirmationQueue {
-    this.#queues[instance] ??= new ConfirmationQueue(instance);
+    this.#queues[instance] ??= new ConfirmationQueue(instance, this.#context.safeguards.limits.confirmations);
     return this.#queues[instance];
   }
 }
@@ -105,13 +100,15 @@ export class LockWatcher {
 /** Confirms many locks, as fast as one server answers. */
 class ConfirmationQueue {
   readonly #instance: number;
+  readonly #maxInFlight: number;
   readonly #waiting = new Set<WatchedLock>();
   #inFlightCount = 0;
   readonly #onAnswer = (instance: number) => {
-    if (instance === this.#instance && --this.#inFlightCount <= MAX_IN_FLIGHT / 2) this.#send();
+    if (instance === this.#instance && --this.#inFlightCount <= this.#maxInFlight / 2) this.#send();
   };
 
-  constructor(instance: number) {
+  constructor(instance: number, maxInFlight: number) {
+    this.#maxInFlight = maxInFlight;
     this.#instance = instance;
   }
 
@@ -126,7 +123,7 @@ class ConfirmationQueue {
 
   #send(): void {
     for (const lock of this.#waiting) {
-      if (this.#inFlightCount >= MAX_IN_FLIGHT) return;
+      if (this.#inFlightCount >= this.#maxInFlight) return;
       this.#waiting.delete(lock);
       if (lock.confirm(this.#onAnswer)) this.#inFlightCount++;
     }

@@ -20,6 +20,7 @@ import { parseAnswers } from '../core/reply.ts';
 import type { CallArguments, Request } from '../core/request.ts';
 import { type CheckResult, RestartCheck, type RestartPolicy } from '../core/restart-check.ts';
 import type { Scripts } from '../core/script.ts';
+import { DEFAULT_LIMITS, type Limits } from '../quorum/limit.ts';
 import { Backlog, type BacklogEntry } from './backlog.ts';
 import { EndOfTickQueue } from './end-of-tick-queue.ts';
 import { nameMissingPermission } from './permission.ts';
@@ -27,8 +28,6 @@ import { ReleaseRetries } from './release-retries.ts';
 import { RequestMerger } from './request-merger.ts';
 import { warnOfEviction, warnOfUnknownServer } from './warning.ts';
 
-/** The maximum number of requests in one script call. Each takes about 10 µs of the server's time. */
-const MAX_REQUESTS_IN_CALL = 128;
 /**
  * How many times a call is retried after a restart check. One retry isn't always enough, because the server may restart
  * again in between.
@@ -39,6 +38,7 @@ const CROSS_SLOT_PATTERN = /CROSSSLOT|(same|several|different) (hash )?slots?/i;
 
 export interface BatcherOptions {
   readonly scripts: Scripts;
+  readonly limits?: Limits;
   /** See `Safeguards.slots`. */
   readonly slots?: readonly number[] | undefined;
   /** See `Safeguards.keyPrefix`. */
@@ -133,7 +133,7 @@ export class RequestBatcher {
     this.instance = instance;
     this.#options = options;
     this.#instanceIndex = options.instanceIndex ?? 0;
-    const { scripts, restartPolicy, world, layout } = options;
+    const { scripts, restartPolicy, world, layout, limits = DEFAULT_LIMITS } = options;
     this.#backlog = new Backlog(world);
     this.#restartCheck = new RestartCheck(instance, {
       script: scripts.check,
@@ -141,6 +141,7 @@ export class RequestBatcher {
       restartPolicy,
       world,
       signal: this.#signal,
+      maxProbedRecords: limits.probedRecords,
       allRecordKeys: () => this.#slotRecords?.allRecordKeys(options.slots),
       onChecked: (record, result) => this.#onChecked(record, result),
     });
@@ -260,8 +261,9 @@ export class RequestBatcher {
   }
 
   #sendGroups(batch: readonly QueuedRequest[], isInsideSendCall = false): void {
+    const { requestsInCall } = this.#options.limits ?? DEFAULT_LIMITS;
     for (const group of groupByScriptAndSlot(batch, this.#slotRecords)) {
-      const size = this.#callPrefixOf(group[0]!.request).isUnbatched === true ? 1 : MAX_REQUESTS_IN_CALL;
+      const size = this.#callPrefixOf(group[0]!.request).isUnbatched === true ? 1 : requestsInCall;
       for (let from = 0; from < group.length; from += size)
         this.#sendBatch(group.slice(from, from + size), isInsideSendCall);
     }

@@ -191,8 +191,8 @@ export interface RedlockOptions
    */
   readonly tombstoneMs?: number;
   /**
-   * How long Redis keeps the fencing counter of an unused resource, in milliseconds. Fencing tokens still increase
-   * after the counter has expired.
+   * How long Redis keeps the fencing counter of a resource that callers have waited for, in milliseconds after its last
+   * use. Other resources share one counter. Fencing tokens still increase after a counter has expired.
    * @defaultValue `300_000`
    */
   readonly counterIdleMs?: number;

@@ -16,6 +16,7 @@ import { SharedTimer } from '../instance/shared-timer.ts';
 import { EventReporter } from '../telemetry/event-reporter.ts';
 import { Cancellations } from './cancellation.ts';
 import { InstanceSelector } from './instance-selector.ts';
+import { DEFAULT_LIMITS, type Limits } from './limit.ts';
 import { instanceTimeoutOf, type RedlockOptions, resolveSettings, type Settings } from './option.ts';
 
 /** Internal settings. Tests turn the safety measures off, or scale them to short TTLs. */
@@ -31,6 +32,7 @@ export interface Safeguards extends RoundSafeguards {
   readonly failsFast: boolean;
   /** The Lua scripts, which tests can replace with broken versions. */
   readonly scripts: Scripts;
+  readonly limits: Limits;
   /** The hash slots that are checked after data loss in a cluster; by default, all. The model checker has two. */
   readonly slots?: readonly number[];
   /** The clients' own key prefix. It decides the hash slot of a key without a hash tag, which only the drop-in has. */
@@ -85,6 +87,7 @@ export function buildContext(
   const batchers = instances.map((instance, instanceIndex) => {
     return new RequestBatcher(instance, {
       scripts: safeguards.scripts,
+      limits: safeguards.limits,
       slots: safeguards.slots,
       keyPrefix: safeguards.keyPrefix,
       restartPolicy,
@@ -119,7 +122,14 @@ export function buildContext(
 
 function safeguardsOf({ protectedTtlMs }: Settings, without: Partial<Safeguards>): Safeguards {
   const switches = { validity: true, drift: true, releaseOnAll: true, reasserts: true, failsFast: true };
-  return { ...switches, overlapMs: FAILOVER_OVERLAP_MS, protectedTtlMs, scripts: loadScripts(), ...without };
+  return {
+    ...switches,
+    overlapMs: FAILOVER_OVERLAP_MS,
+    protectedTtlMs,
+    scripts: loadScripts(),
+    limits: DEFAULT_LIMITS,
+    ...without,
+  };
 }
 
 /** Whether an instance's outstanding reply is worth waiting for. */

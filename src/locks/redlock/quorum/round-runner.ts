@@ -59,8 +59,6 @@ export class RoundRunner implements TimedOperation {
    * release request is postponed, because none is needed if they also refuse.
    */
   #unansweredInstances: Set<number> | undefined;
-  /** The last token that was passed on as a hint for later rounds. */
-  #lastTokenHint = 0;
   #pendingReleases: PendingReleases | undefined;
   #onDecided: (() => void) | undefined;
   #removeCancelListener: (() => void) | undefined;
@@ -270,7 +268,7 @@ export class RoundRunner implements TimedOperation {
 
   #countVote(instance: number, vote: Vote, isRaise: boolean): void {
     const { ballot } = this;
-    if (vote.kind === 'granted' || vote.kind === 'held') this.#updateTokenHints(vote.token);
+    if (vote.kind === 'granted' || vote.kind === 'held') this.#context.tokenHints.recordToken(vote.token);
     else if (isUnavailableVote(vote)) this.#context.batchers[instance]?.markSuspected();
     this.#runEffects(
       ballot.phase,
@@ -280,14 +278,6 @@ export class RoundRunner implements TimedOperation {
     if (this.#unansweredInstances?.delete(instance) !== true) return;
     if (this.#unansweredInstances.size === 0) this.#context.sharedTimer.delete(this);
     if (vote.kind !== 'held' && vote.kind !== 'granted') this.pendingReleases.releaseUnusedGrant(instance);
-  }
-
-  #updateTokenHints(token: number): void {
-    const { resources } = this.claim;
-    if (token === this.#lastTokenHint) return;
-    this.#lastTokenHint = token;
-    for (let i = 0; i < resources.length; i++)
-      this.#context.tokenHints.recordToken(resources[i]!.resource, token);
   }
 
   /** @param before the round's phase before the event that had these effects */

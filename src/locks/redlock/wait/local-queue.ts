@@ -1,7 +1,8 @@
 /**
  * Queues the callers in this process that want the same resource, so that only one at a time asks the instances. This
  * avoids a thundering herd after a release, keeps them from splitting the votes, and serves them in order of arrival.
- * The queue only decides the order; the instances ensure mutual exclusion.
+ * The queue only decides the order. The instances decide who holds a lock, so a waiting caller makes the local holder
+ * confirm its lock, which may have been removed from them.
  *
  * A caller that wants several resources gets its turn for all of them at once, because holding one while waiting for
  * another could deadlock. Callers that want fewer resources may therefore overtake it, as other processes may. After a
@@ -18,8 +19,15 @@
 export interface Turn {
   /** Whether other processes should go first before the next local caller gets its turn. */
   yieldsToOthers(): boolean;
+  /** Names the lock that the caller has got in this turn. */
+  setHolder(holder: TurnHolder): void;
   /** Ends the turn; calling it again has no effect. */
   leave(): void;
+}
+
+export interface TurnHolder {
+  /** Asks the instances whether they still have the lock, and ends it and its turn if they don't. */
+  verify(): void;
 }
 
 interface QueuedCaller {
@@ -31,21 +39,21 @@ interface QueuedCaller {
 const MAX_OVERTAKEN_COUNT = 3;
 
 /** The turn of a caller that isn't in the queue. */
-export const NO_TURN: Turn = { yieldsToOthers: () => false, leave: () => {} };
+export const NO_TURN: Turn = { yieldsToOthers: () => false, setHolder: () => {}, leave: () => {} };
 
 export class LocalQueue {
-  readonly #takenResources = new Set<string>();
+  readonly #turnsByResource = new Map<string, TakenTurn>();
   /** The waiting callers of each resource, in the order in which they came. */
   readonly #callersByResource = new Map<string, Set<QueuedCaller>>();
 
   /** How many resources are taken or waited for. */
   get size(): number {
-    return new Set([...this.#takenResources, ...this.#callersByResource.keys()]).size;
+    return new Set([...this.#turnsByResource.keys(), ...this.#callersByResource.keys()]).size;
   }
 
   /** Takes a turn immediately if all resources are free. Otherwise returns undefined. */
   tryTakeTurn(resources: readonly string[]): Turn | undefined {
-    if (this.#takenResources.size > 0 && !this.#isFree(resources)) return undefined;
+    if (this.#turnsByResource.size > 0 && !this.#isFree(resources)) return undefined;
     if (this.#callersByResource.size > 0) for (const resource of resources) this.#recordOvertake(resource);
     return this.#takeTurn(resources, undefined);
   }
@@ -74,8 +82,14 @@ export class LocalQueue {
    * undefined if that isn't decided yet
    */
   #takeTurn(resources: readonly string[], handovers: number | undefined): Turn {
-    for (let i = 0; i < resources.length; i++) this.#takenResources.add(resources[i]!);
-    return new TakenTurn(this, resources, handovers);
+    const turn = new TakenTurn(this, resources, handovers);
+    for (let i = 0; i < resources.length; i++) this.#turnsByResource.set(resources[i]!, turn);
+    return turn;
+  }
+
+  /** Makes the local holders of these resources check that they still hold them. */
+  verifyHolders(resources: readonly string[]): void {
+    for (const resource of resources) this.#turnsByResource.get(resource)?.holder?.verify();
   }
 
   /**
@@ -83,7 +97,7 @@ export class LocalQueue {
    * @param handovers how many more local callers may get a turn before this process lets other processes go first
    */
   endTurn(resources: readonly string[], handovers: number): void {
-    for (let i = 0; i < resources.length; i++) this.#takenResources.delete(resources[i]!);
+    for (let i = 0; i < resources.length; i++) this.#turnsByResource.delete(resources[i]!);
     if (this.#callersByResource.size === 0) return;
     for (const resource of resources)
       this.#grantNextTurn(resource, handovers < 1 ? undefined : handovers - 1);
@@ -91,7 +105,7 @@ export class LocalQueue {
 
   /** Gives the turn to the first caller that can have all its resources. */
   #grantNextTurn(resource: string, handovers: number | undefined): void {
-    if (this.#takenResources.has(resource)) return;
+    if (this.#turnsByResource.has(resource)) return;
     for (const place of this.#callersByResource.get(resource) ?? []) {
       if (!this.#isFree(place.resources)) continue;
       this.#recordOvertake(resource, place);
@@ -110,7 +124,7 @@ export class LocalQueue {
   }
 
   #isFree(resources: readonly string[]): boolean {
-    for (let i = 0; i < resources.length; i++) if (this.#takenResources.has(resources[i]!)) return false;
+    for (let i = 0; i < resources.length; i++) if (this.#turnsByResource.has(resources[i]!)) return false;
     return true;
   }
 
@@ -132,6 +146,7 @@ export class LocalQueue {
 }
 
 class TakenTurn implements Turn {
+  holder: TurnHolder | undefined;
   readonly #queue: LocalQueue;
   readonly #resources: readonly string[];
   readonly #handoverLimit: number | undefined;
@@ -145,6 +160,10 @@ class TakenTurn implements Turn {
 
   yieldsToOthers(): boolean {
     return !this.#hasLeft && this.#handoversLeft() <= 0;
+  }
+
+  setHolder(holder: TurnHolder): void {
+    this.holder = holder;
   }
 
   leave(): void {

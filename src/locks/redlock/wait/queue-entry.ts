@@ -77,7 +77,7 @@ export class QueueEntry {
     this.#releasePreviousValue();
     this.#previousLockValue = this.#lastRound?.claim.value ?? '-';
     this.#forgetGrants();
-    const hint = tokenHints.hintFor([keys.resource]);
+    const hint = tokenHints.highest;
     const request = waitRequest({ resources: [keys], value }, ttlMs, hint, this.#position());
     this.#askedInstances = instancesToAsk;
     this.#lastRound = new RoundRunner(this.#context, { ...terms, request, instancesToAsk });
@@ -145,8 +145,8 @@ export class QueueEntry {
 
   #addGrant(handOver: HandOver, instance: number): void {
     const { quorum, tokenHints, settings } = this.#context;
-    const { keys, wake } = this.#params;
-    tokenHints.recordToken(keys.resource, handOver.token);
+    const { wake } = this.#params;
+    tokenHints.recordToken(handOver.token);
     this.#grants.set(instance, handOver);
     if (this.#grants.size >= quorum.votes) wake();
     else this.#timer ??= settings.world.setTimer(wake, HAND_OVER_QUORUM_TIMEOUT_MS);

@@ -14,14 +14,14 @@ import type { Application, Clock } from './application.ts';
 import type { Input, Output, Request } from './protocol.ts';
 import { createDropIn, createRedlock5, RedlockApplication } from './redlock-application.ts';
 import type { ScriptCall } from './server.ts';
-import { createLocks, TidelockApplication } from './tidelock-application.ts';
+import { createLocks, RELEASES, type Release, TidelockApplication } from './tidelock-application.ts';
 
 /** The wall clock time at which every run starts. */
 export const EPOCH_MS = 1_800_000_000_000;
 /** The names that the model locks. On a cluster, they are in the two hash slots that exist. */
 export const NAMES = ['0', '1'] as const;
 
-export type Library = 'tidelock' | 'drop-in' | 'redlock 5';
+export type Library = 'tidelock' | 'drop-in' | 'redlock 5' | Release;
 
 export interface ProcessSetup {
   readonly library: Library;
@@ -29,6 +29,7 @@ export interface ProcessSetup {
   readonly replies: 'text' | 'binary';
   /** The process's number, from 0. */
   readonly index: number;
+  /** The process uses this many of the servers, beginning with the first. */
   readonly servers: number;
   readonly isCluster: boolean;
   /** The rate of the process's clocks. */
@@ -126,13 +127,15 @@ export class RunningProcess {
     const report = (text: string) => this.#application.reports.push({ kind: 'unjustified', text });
     const monitor = () => {
       const { overlapMs = FAILOVER_OVERLAP_MS } = safeguards;
-      this.#monitor = new ClientMonitor(instances, { world, options, overlapMs, report });
+      this.#monitor = new ClientMonitor(instances, { world, options, overlapMs, report }, this.#monitor);
       return this.#monitor.instances;
     };
     if (library === 'drop-in')
       return new RedlockApplication(createDropIn(monitor(), world, options), world, clock);
     if (library === 'redlock 5')
       return new RedlockApplication(createRedlock5(instances, world), world, clock);
+    if (library !== 'tidelock')
+      return new TidelockApplication(() => new RELEASES[library](instances, { ...options, world }), clock);
     const changes = { ...safeguards, ...(isCluster && { slots: SLOTS }) };
     const create = () => createLocks(monitor(), { ...options, label: `c${index + 1}`, world }, changes);
     return new TidelockApplication(create, clock);

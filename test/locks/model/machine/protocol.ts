@@ -20,6 +20,8 @@ export type Operation =
   | { readonly kind: 'extend' | 'release' }
   /** Replaces the process's `Redlock` with a new one on the same connections. */
   | { readonly kind: 'recreate' }
+  /** Takes locks on other names, behind which the process's next lock has to wait for its polls and confirmations. */
+  | { readonly kind: 'fill'; readonly ttlMs: number }
   /** `ifWaiting` spares a single attempt, which must end by itself. */
   | { readonly kind: 'cancel'; readonly ifWaiting?: true }
   | { readonly kind: 'transfer'; readonly ttlMs: number }

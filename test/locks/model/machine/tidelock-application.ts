@@ -5,18 +5,22 @@ import { forceRelease } from '../../../../src/locks/redlock/job/inspect.ts';
 import { runOnce } from '../../../../src/locks/redlock/job/run-once.ts';
 import type { Safeguards } from '../../../../src/locks/redlock/quorum/quorum-context.ts';
 import { QuorumLocks } from '../../../../src/locks/redlock/quorum-locks.ts';
-import {
-  type Lock,
-  LockLost,
-  LockUnavailable,
-  Redlock,
-  type RedlockOptions,
-} from '../../../../src/redlock.ts';
+import { type Lock, type LockUnavailable, Redlock, type RedlockOptions } from '../../../../src/redlock.ts';
+import { Redlock as Version3 } from '../../redlock/released/86251ce0.mjs';
+import { Redlock as Version5 } from '../../redlock/released/c7aeedb7.mjs';
+import { Redlock as Version4 } from '../../redlock/released/c9c37eae.mjs';
 import { Application, CANCELLED, type Clock, DONE, type Handle, SKIPPED } from './application.ts';
 import type { Acquisition, Hold, Operation, Report } from './protocol.ts';
 
+/** The released clients that a neighbour can run, with their own scripts. */
+export const RELEASES = { '0.3': Version3, '0.4': Version4, '0.5': Version5 };
+export type Release = keyof typeof RELEASES;
+
 type Locks = Pick<QuorumLocks, 'acquire' | 'using' | 'adopt'> &
   Pick<Redlock, 'runOnce' | 'forceRelease' | 'elect'>;
+
+/** The names of the locks that a process holds without using them. The properties ignore them. */
+const IDLE_NAMES = ['x', 'y'];
 
 interface TidelockHandle extends Handle {
   readonly transfer?: Lock['transfer'];
@@ -103,6 +107,11 @@ export class TidelockApplication extends Application<TidelockHandle> {
       case 'recreate':
         this.#locks = this.#createLocks();
         return DONE;
+      case 'fill':
+        await Promise.all(
+          IDLE_NAMES.map((name) => locks.acquire(name, { ttlMs: operation.ttlMs, waitMs: 0 })),
+        );
+        return DONE;
       case 'elect':
         return this.#elect(operation.name, operation.ttlMs);
       default:
@@ -111,8 +120,8 @@ export class TidelockApplication extends Application<TidelockHandle> {
   }
 
   protected failureOf(error: Error): Report {
-    if (error instanceof LockUnavailable && error.isContention) return SKIPPED;
-    const isDocumented = error instanceof LockUnavailable || error instanceof LockLost || error === CANCELLED;
+    if ((error as LockUnavailable).isContention) return SKIPPED;
+    const isDocumented = ['LockUnavailable', 'LockLost'].includes(error.name) || error === CANCELLED;
     return { kind: isDocumented ? 'failed' : 'crashed', error: error.message };
   }
 
@@ -144,7 +153,7 @@ export class TidelockApplication extends Application<TidelockHandle> {
   }
 
   #holdOf({ resources, value, token, slot, remainingMs, held }: Lock, ttlMs: number): Hold {
-    const isShared = held.claim.mode === 'shared';
+    const isShared = held?.claim?.mode === 'shared';
     const untilMs = this.#clock.endOf(remainingMs);
     return { names: resources, value, token, slot, isShared, isRenewed: false, ttlMs, untilMs, remainingMs };
   }

@@ -9,7 +9,7 @@ import { acquireAndRelease } from '../scenario/outline.ts';
 import { DEFAULT_DEPLOYMENT } from '../scenario.ts';
 import type { Scenario } from '../search.ts';
 import { CALL_KINDS, FAULT_KINDS, type MoveKind, WAIT_KINDS } from '../world/move.ts';
-import { allRulesOf, type Deployment } from '../world/setting.ts';
+import { allRulesOf, type Deployment, type Neighbour } from '../world/setting.ts';
 
 const UNLIMITED = Number.POSITIVE_INFINITY;
 /** These faults always break an assumption. */
@@ -44,6 +44,9 @@ export function drawScenario(random: SeededRandom, name: string): Scenario {
   if (moves.has('transfer')) moves.add(pick(random, ['adopt', 'adopt long']));
   if (moves.has('crash')) moves.add('restart');
   const deployment = drawDeployment(random);
+  if (deployment.neighbours.length > 0)
+    moves.add('try other').add(pick(random, ['restart empty', 'roll back']));
+  if (deployment.limit !== undefined) moves.add('fill').add('try long');
   const isQuarantined = allRulesOf(deployment).some(({ quarantinesNewServers }) => quarantinesNewServers);
   return {
     name,
@@ -81,11 +84,21 @@ function drawDeployment(random: SeededRandom): Deployment {
       ...rarely({ instanceTimeoutMs: 2_000 }, 0.06),
     }),
   });
+  const drawNeighbour = (): Neighbour => {
+    const library = pick(random, ['tidelock', 'tidelock', '0.5', '0.5', '0.4', '0.3']);
+    // A release that starts a grace period on a cluster would check all 16,384 slots.
+    const isCheap = random.chance(0.5) || (isCluster && library !== 'tidelock');
+    const options: RedlockOptions = isCheap ? { restart: 'nothing' } : drawOptions();
+    return { library, options, ...(servers > 1 && rarely({ isAlone: true }, 0.2)) };
+  };
+  const neighbours = Array.from({ length: isDropIn ? 0 : pick(random, [0, 0, 0, 1, 2]) }, drawNeighbour);
   const quorum = servers === 3 && rarely(pick(random, [{ quorum: 3 }, { tolerate: { dataLoss: 1 } }]));
   return {
     ...DEFAULT_DEPLOYMENT,
     servers,
-    clients,
+    clients: Math.min(clients + neighbours.length, 4),
+    neighbours,
+    limit: isDropIn ? undefined : rarely(pick(random, [1, 2]), 0.25),
     isCluster,
     identity,
     libraries: isDropIn ? Array.from({ length: clients }, library) : [],

@@ -39,7 +39,7 @@ function simplifications(failure: Failure): readonly Failure[] {
   const without = (options: object, name: string) =>
     Object.fromEntries(Object.entries(options).filter(([each]) => each !== name));
   const changes: readonly Partial<Deployment>[] = [
-    ...(['replies', 'isCluster', 'fast', 'onLoss', 'identity', 'isSynced'] as const)
+    ...(['replies', 'isCluster', 'fast', 'onLoss', 'identity', 'isSynced', 'limit'] as const)
       .filter((name) => deployment[name] !== DEFAULT_DEPLOYMENT[name])
       .map((name) => ({ [name]: DEFAULT_DEPLOYMENT[name] })),
     ...(deployment.clocksMs.length > 0 ? [{ clocksMs: [] }] : []),

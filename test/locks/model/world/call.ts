@@ -6,6 +6,7 @@ import { GRACE_MS, PERMITS, RETRY_MS } from './assumption.ts';
 import { checkHandOver, isFaultFree } from './liveness.ts';
 import { holdOf } from './property.ts';
 import type { Run } from './run.ts';
+import { neighbourOf } from './setting.ts';
 import type { Budget, Client } from './state.ts';
 
 export interface Move {
@@ -42,7 +43,13 @@ function call(text: string, operationOf: (client: Client, run: Run) => Operation
 }
 
 function isSupported({ state }: Client, operation: Operation, { setting }: Run): boolean {
-  const { library } = state.setup;
+  const { library, index } = state.setup;
+  if (setting.neighbours.length > 0) {
+    const isNeighbour = neighbourOf(setting, index) !== undefined;
+    if ('name' in operation && operation.name !== (isNeighbour ? OTHER_NAME : NAME)) return false;
+    if (isNeighbour) return ['acquire', 'extend', 'release', 'cancel', 'recreate'].includes(operation.kind);
+  }
+  if (setting.isCluster && operation.kind === 'fill') return false;
   if (setting.isCluster && 'name' in operation && operation.name.includes(' ')) return false;
   if (library === 'tidelock') return true;
   if (['shared', 'fair', 'permits'].some((option) => option in operation)) return false;
@@ -65,10 +72,11 @@ function makeCall(run: Run, client: number, operation: Operation): void {
       line: [...state.ledger.line.filter((other) => other !== client), client],
     };
   const { restart } = run.setting.rules[client]!;
-  if ('name' in operation || operation.kind === 'adopt') {
+  if (('name' in operation || operation.kind === 'adopt') && !neighbourOf(run.setting, client)) {
     const losses =
       restart === 'nothing' ? (['empty', 'stale'] as const) : restart === 'disk' ? (['stale'] as const) : [];
-    const names = 'name' in operation ? operation.name.split(' ') : NAMES;
+    const names =
+      'name' in operation ? operation.name.split(' ') : run.setting.neighbours.length > 0 ? [NAME] : NAMES;
     const trusted = losses.flatMap((loss) => names.map((name) => `${loss} ${name}` as const));
     state.ledger = { ...state.ledger, trusted: [...new Set([...state.ledger.trusted, ...trusted])].sort() };
   }
@@ -129,6 +137,10 @@ export const CALLS = {
       isIdle(client, run) &&
       client.state.output.hold === undefined &&
       client.state.parent !== undefined && { kind: 'recreate' },
+  ),
+  fill: call(
+    'takes two idle locks',
+    (client, run) => isIdle(client, run) && { kind: 'fill', ttlMs: LONG_TTL_MS },
   ),
   cancel: call(
     'cancels',

@@ -4,9 +4,10 @@ import { tokenAt } from '../../invariant/rules.ts';
 import { type Dataset, type Entry, fieldOf } from '../machine/server.ts';
 import { GRACE_MS, LOADED_KEYS, MAX_START_MS, OLD_MASTER_MS } from './assumption.ts';
 import { clockOf, holdersIn, hostKeyOf, hostOf } from './host.ts';
-import { noteOwedLocks } from './invariant.ts';
+import { isOutside, noteOwedLocks } from './invariant.ts';
 import type { Run } from './run.ts';
-import { dependsOnRecords, type ServerProcess } from './state.ts';
+import { ownRulesOf } from './setting.ts';
+import { dependsOnRecords, type Server, type ServerProcess } from './state.ts';
 
 /** The data with which a server comes back: everything, that of its last snapshot, or nothing. */
 export type Memory = 'all' | 'older' | 'none';
@@ -35,7 +36,7 @@ export function restart(run: Run, index: number, memory: Memory, isSlow = false)
   const startedAtMs = isSlow ? (server.downAtMs ?? 0) : state.nowMs;
   const loadedKeys = memory === 'none' ? 0 : LOADED_KEYS;
   const allowedMs =
-    loadedKeys === 0 || setting.rules.every((rules) => rules.quarantinesNewServers)
+    loadedKeys === 0 || ownRulesOf(setting).every((rules) => rules.quarantinesNewServers)
       ? MAX_START_MS
       : 1_000 * loadedKeys;
   if (state.nowMs - startedAtMs > allowedMs) run.breaks('load-time');
@@ -127,18 +128,23 @@ function replace(run: Run, index: number, next: ServerProcess, afterMs = 0): voi
   }
   noteOwedLocks(run, server, server.master);
   if (next.clockMs < server.master.clockMs - GRACE_MS) run.breaks('clock-after-loss');
-  // Without INFO, only a check leaves a trace in the record.
+  // A record only reveals a loss if it names an earlier process, or comes with a witness key.
   const isTraceable = (record: Entry) =>
-    setting.identity !== 'witness' || fieldOf(record, 'since') !== undefined;
+    Boolean(fieldOf(record, 'id') || fieldOf(record, 'run')) ||
+    next.data.entries.some(({ key }) => key === `${record.key}:memory`);
   const hasRecord = (key: string) => after.some((entry) => entry.key === key && isTraceable(entry));
   // A lock that the old master grants can be the first of its slot.
   const mayLackRecord = (afterMs > 0 && setting.isCluster) || after.length === 0;
-  if (
-    mayLackRecord ||
-    before.some((entry) => entry.key.includes('lock:record') && isTraceable(entry) && !hasRecord(entry.key))
-  )
+  const isRecord = ({ key, type }: Entry) => key.includes('lock:record') && type === 'hash';
+  const hasLostRecord = mayLackRecord || before.some((entry) => isRecord(entry) && !hasRecord(entry.key));
+  // In a quorum, any other server that has joined it reveals the loss.
+  const hasJoined = (other: Server) =>
+    other !== server && other.master.data.entries.some((entry) => !isOutside(run, entry));
+  if (hasLostRecord && !state.servers.some(hasJoined))
     for (const [client, row] of state.links.entries())
-      if (row[index]?.hasAnswered !== true) server.strangers |= 1 << client;
+      for (const [at, { hasAnswered }] of row.entries())
+        if (!hasAnswered || setting.rules[client]?.restart === 'nothing')
+          run.server(at).strangers |= 1 << client;
   Object.assign(server, {
     master: next,
     downAtMs: undefined,
@@ -155,16 +161,14 @@ function replace(run: Run, index: number, next: ServerProcess, afterMs = 0): voi
 function noteLoss(run: Run, next: ServerProcess): void {
   const { data } = next;
   const { ledger, servers, nowMs } = run.state;
-  // Without a grace period, nothing gives the clock time to catch up with the tokens.
   const highs = servers.flatMap(({ master }) =>
     master.data.entries.map((entry) => Number(fieldOf(entry, 'high') ?? 0)),
   );
-  const skipsGrace = run.setting.rules.some(({ restart }) => restart === 'nothing' || restart === 'disk');
-  if (skipsGrace && tokenAt(clockOf(run.setting, next, nowMs)) < Math.max(...highs))
-    run.breaks('clock-after-loss');
+  const isClockBehind =
+    ledger.isClockBehind || tokenAt(clockOf(run.setting, next, nowMs)) < Math.max(...highs);
   if (dependsOnRecords(run.state)) run.breaks('records-survive');
   if (run.setting.libraries.includes('redlock 5')) run.breaks('no-loss-with-redlock');
   const restored = [...new Set([...ledger.restored, ...data.entries.flatMap(holdersIn)])];
   const loss = data.entries.length === 0 && ledger.loss !== 'stale' ? 'empty' : 'stale';
-  run.state.ledger = { ...ledger, hasLoss: true, restored, loss };
+  run.state.ledger = { ...ledger, hasLoss: true, restored, loss, isClockBehind };
 }

@@ -7,11 +7,12 @@ import { sourceNameOf } from '../../invariant/call.ts';
 import { findServerViolation } from '../../invariant/server.ts';
 import type { Hold, Request } from '../machine/protocol.ts';
 import { type Entry, fieldOf } from '../machine/server.ts';
+import { RELEASES } from '../machine/tidelock-application.ts';
 import { GRACE_MS, RETURN_WITHIN_MS } from './assumption.ts';
 import { clockOf, entriesOf, holdersIn, recordKeyOf, timeAfter } from './host.ts';
-import { holdOf, isUnprotected } from './property.ts';
+import { holdOf, isTrusting, isUnprotected } from './property.ts';
 import type { Run } from './run.ts';
-import { optionsOf } from './setting.ts';
+import { libraryOf, neighbourOf, optionsOf } from './setting.ts';
 import type { OwedLock, Server, ServerProcess } from './state.ts';
 
 interface ScriptStep {
@@ -34,8 +35,9 @@ export function checkScriptCall(
   const waits = ['record', 'run-id'].includes(setting.rules[client]?.restart ?? '');
   if (role === 'old') noteOwedLocks(run, server, after);
   else if (reply.startsWith('checked') && waits && !call.args[4]?.includes('is_sweep'))
-    if (server.hasLostData) server.checked = [...new Set([...server.checked, record])].sort();
-  if (!setting.checksInvariants) return;
+    if (server.hasLostData && mustFindLoss(run, client, index) && !neighbourOf(setting, client))
+      server.checked = [...new Set([...server.checked, `${record} ${client}`])].sort();
+  if (!setting.checksInvariants || libraryOf(setting, client) in RELEASES) return;
   const hold = holdOf(run, client);
   const graceEndsAtMs = Number(
     fieldOf(
@@ -67,6 +69,36 @@ export function checkScriptCall(
       property: 'scripts keep their invariants',
       text: `${name}.lua ${text} on i${index + 1}.`,
     });
+}
+
+/** Whether a client must notice that a server has lost data. A new process is excused by `witnessed-loss`. */
+export function mustFindLoss({ setting, state }: Run, client: number, index: number): boolean {
+  const { strangers, master } = state.servers[index]!;
+  const isQuarantined = setting.rules[client]?.quarantinesNewServers === true && !master.wasReplica;
+  return isQuarantined || ((strangers >> client) & 1) === 0;
+}
+
+/** Whether `holders-return` applies to a lock, because it outlasts the grace period that its holder asks for. */
+export function mustReturn({ setting, state }: Run, client: number, { ttlMs }: Hold): boolean {
+  const isHolder = state.clients[client]?.status !== 'killed' && !neighbourOf(setting, client);
+  return isHolder && ttlMs > setting.rules[client]!.protectedTtlMs;
+}
+
+/** Whether a client has checked a record that waits at least as long as this one would. */
+function isCheckedFor({ setting }: Run, { checked }: Server, record: string, client: number): boolean {
+  const own = setting.rules[client]!;
+  return setting.rules.some(
+    ({ graceMs, quarantinesNewServers }, other) =>
+      checked.includes(`${record} ${other}`) &&
+      graceMs >= own.graceMs &&
+      (quarantinesNewServers || !own.quarantinesNewServers),
+  );
+}
+
+/** Whether a server refuses all locks because it hasn't joined the quorum. */
+export function isOutside({ setting }: Run, record: Entry | undefined): boolean {
+  const [high, untilMs, begun] = ['high', 'until', 'begun'].map((field) => fieldOf(record, field));
+  return high === undefined || (setting.servers > 1 && begun === undefined && untilMs === undefined);
 }
 
 /** Remembers the locks of a process that is no longer the master. */
@@ -128,14 +160,13 @@ function protects(run: Run, client: number, index: number): boolean {
   const [server, hold] = [run.server(index), holdOf(run, client) as Hold];
   const { awayAtMs } = run.link(client, index);
   const returnsAtMs =
-    hold.ttlMs > GRACE_MS && awayAtMs !== undefined ? awayAtMs + RETURN_WITHIN_MS : hold.untilMs;
+    mustReturn(run, client, hold) && awayAtMs !== undefined ? awayAtMs + RETURN_WITHIN_MS : hold.untilMs;
   const stored = keysOf(storedLocksOf(run, server.master), hold);
   return keysOf(server.owed, hold).every(({ key, untilMs }) => {
     const neededUntilMs = Math.min(untilMs, hold.untilMs, returnsAtMs);
     const record = recordOf(run, server, key);
     if (neededUntilMs <= state.nowMs || server.downAtMs !== undefined) return true;
-    if (!server.checked.includes(recordKeyOf(setting, key)) || fieldOf(record, 'high') === undefined)
-      return true;
+    if (!isCheckedFor(run, server, recordKeyOf(setting, key), client) || isOutside(run, record)) return true;
     const graceEndsAtMs = timeAfter(setting, server.master, Number(fieldOf(record, 'until') ?? 0) - 1);
     // A lock that is extended after its reclaim gets its new TTL with the next poll.
     const hasPollLeft = graceEndsAtMs >= state.nowMs + GRACE_MS / 4;
@@ -149,8 +180,8 @@ function protects(run: Run, client: number, index: number): boolean {
 /** A majority must have counted up to the last token of each name, or be unable to grant a lock yet. */
 function checkTokens(run: Run): void {
   const { state, setting } = run;
-  if (state.ledger.trusted.length > 0 && state.ledger.loss !== 'none') return;
   for (const [name, { any: token }] of Object.entries(state.ledger.tokens)) {
+    if (state.ledger.isClockBehind && isTrusting(state.ledger, name)) continue;
     const counterKey = name.replace(/^(permit:\d:)?(\d)$/, '$1token:{$2}');
     const hasCounted = (server: Server) => {
       const record = recordOf(run, server, name);
@@ -159,8 +190,8 @@ function checkTokens(run: Run): void {
         key.endsWith(`lock:${counterKey}`),
       );
       if (Math.max(Number(counter?.words[0] ?? high), Number(floor ?? 0)) >= token) return true;
-      const isChecked = server.checked.includes(recordKeyOf(setting, name));
-      return server.hasLostData && (high === undefined || untilMs !== undefined || !isChecked);
+      const isChecked = server.checked.some((each) => each.startsWith(`${recordKeyOf(setting, name)} `));
+      return server.hasLostData && (isOutside(run, record) || untilMs !== undefined || !isChecked);
     };
     if (2 * state.servers.filter(hasCounted).length <= state.servers.length)
       run.violates({

@@ -10,7 +10,7 @@ import { crash, restart } from './fault.ts';
 import { entriesOf, holdersIn, isLockKey, timeAfter } from './host.ts';
 import { holdOf, type Property } from './property.ts';
 import { Run } from './run.ts';
-import { optionsOf } from './setting.ts';
+import { neighbourOf, optionsOf } from './setting.ts';
 
 export type Goal =
   | 'cleanup'
@@ -263,15 +263,15 @@ function isFlowing({ state }: Run): boolean {
 
 function isIdle(run: Run, client: number): boolean {
   const { status, state } = run.client(client);
-  return status === 'running' && state.output.pending.length === 0;
+  return status === 'running' && state.output.pending.length === 0 && !neighbourOf(run.setting, client);
 }
 
-/** Ends all faults. Returns the clients that are alive. */
+/** Ends all faults. Returns the clients that are alive, other than neighbours. */
 function endFaults(run: Run): readonly number[] {
   const { clients, servers } = run.state;
   const down = [...servers.keys()].filter((server) => run.server(server).downAtMs !== undefined);
   const isNew = servers.every(
-    ({ master }) => !master.data.entries.some((entry) => fieldOf(entry, 'high') !== undefined),
+    ({ master }) => !master.data.entries.some((entry) => fieldOf(entry, 'begun') !== undefined),
   );
   // A new quorum needs all its servers.
   if (run.setting.rules.some(({ votes }) => servers.length - down.length < votes) || isNew)
@@ -284,7 +284,9 @@ function endFaults(run: Run): readonly number[] {
     run.input(client, { kind: 'resume', hides: [] });
   }
   run.settle();
-  return [...clients.keys()].filter((client) => run.client(client).status === 'running');
+  return [...clients.keys()].filter(
+    (client) => run.client(client).status === 'running' && !neighbourOf(run.setting, client),
+  );
 }
 
 /** Ends all faults and calls. Returns the client that makes the next call, which is the last that is alive. */
@@ -346,7 +348,12 @@ function ownerOfLeftover(run: Run): number | undefined {
     .flatMap(holdersIn)
     .filter((value) => !restored.includes(value))
     .map((value) => Number(value[0]) - 1)
-    .find((client) => run.client(client).status !== 'killed' && setting.libraries[client] !== 'redlock 5');
+    .find(
+      (client) =>
+        run.client(client).status !== 'killed' &&
+        !neighbourOf(setting, client) &&
+        setting.libraries[client] !== 'redlock 5',
+    );
 }
 
 function expect(

@@ -123,7 +123,7 @@ function deadlinesOf({ state, setting }: Run): readonly number[] {
 }
 
 /**
- * Stands for the locks that other clients take in one second. Each lock can use two tokens (part/counter.lua). They only
+ * Stands for the locks that other clients take in one second. A lock that first fails can use two tokens. They only
  * get locks from a server that has been checked since it started, and isn't in a grace period.
  */
 function burst(text: string, locks: number): Moves {

@@ -3,7 +3,7 @@ import type { Hold, Report } from '../machine/protocol.ts';
 import { PERMITS } from './assumption.ts';
 import { entriesOf } from './host.ts';
 import type { Run } from './run.ts';
-import { optionsOf } from './setting.ts';
+import { neighbourOf, optionsOf } from './setting.ts';
 import type { Ledger } from './state.ts';
 
 export type Property =
@@ -69,8 +69,12 @@ export function checkHolders(run: Run): void {
   }
 }
 
-/** Returns the lock that a client relies on now. A paused client does, because it can resume at any time. */
-export function holdOf({ state }: Run, client: number): Hold | undefined {
+/**
+ * Returns the lock that a client relies on now. A paused client does, because it can resume at any time. Neighbours are
+ * part of the environment, so their locks are ignored.
+ */
+export function holdOf({ state, setting }: Run, client: number): Hold | undefined {
+  if (neighbourOf(setting, client) !== undefined) return undefined;
   const { status, isWriting, state: process } = state.clients[client]!;
   const { hold } = process.output;
   if (hold === undefined || status === 'killed' || isTargeted(state.ledger, hold)) return undefined;
@@ -92,6 +96,11 @@ export function isUnprotected({ state, setting }: Run, { names }: Pick<Hold, 'na
   return lossy > (setting.options.tolerate?.dataLoss ?? 0);
 }
 
+/** Whether a caller of this name has turned off the grace period for some loss of data. */
+export function isTrusting({ trusted }: Ledger, name: string): boolean {
+  return trusted.includes(`stale ${name.slice(-1)}`);
+}
+
 /** Each permit of a semaphore is a lock of its own, with its own fencing tokens. */
 export function lockNamesOf({ names, slot }: Hold): readonly string[] {
   return slot === undefined ? names : [`permit:${slot}:${names[0]}`];
@@ -109,6 +118,7 @@ function checkAlone(run: Run, client: number, hold: Hold): void {
 }
 
 export function checkReport(run: Run, client: number, report: Report): void {
+  if (neighbourOf(run.setting, client) !== undefined) return;
   if (report.kind === 'granted' || report.kind === 'adopted' || report.kind === 'ran')
     checkAlone(run, client, report.hold);
   const [property, text] = faultIn(run, client, report) ?? [];
@@ -152,6 +162,9 @@ function faultIn(run: Run, client: number, report: Report): readonly [Property, 
   const isOvertaken =
     isUnprotected(run, report.hold) &&
     state.servers.some(({ owed }) => owed.some(({ value }) => value === report.hold.value.split('|')[0]));
+  // `clock-after-loss`: without a grace period, nothing gives the clock time to catch up with the tokens.
+  if (state.ledger.isClockBehind && report.hold.names.some((name) => isTrusting(state.ledger, name)))
+    run.breaks('clock-after-loss');
   return isOvertaken || isIncreasing(state.ledger, report.hold)
     ? undefined
     : ['increasing tokens', 'gets a fencing token that is not larger than an earlier one'];

@@ -4,11 +4,11 @@
  */
 import type { ClientState } from '../machine/client.ts';
 import type { Input, Request } from '../machine/protocol.ts';
-import { type Assumption, GRACE_MS, RETURN_WITHIN_MS } from './assumption.ts';
+import { type Assumption, RETURN_WITHIN_MS } from './assumption.ts';
 import { hostKeyOf, hostOf, infoOf, runIdOf } from './host.ts';
-import { checkInvariants, checkScriptCall, isOwedTo } from './invariant.ts';
+import { checkInvariants, checkScriptCall, isOwedTo, mustFindLoss, mustReturn } from './invariant.ts';
 import { checkHolders, checkReport, checkRevoked, type Violation } from './property.ts';
-import type { Setting } from './setting.ts';
+import { neighbourOf, type Setting } from './setting.ts';
 import {
   type Client,
   copyState,
@@ -227,7 +227,7 @@ export class Run {
       link.channels = request.kind === 'subscribe' ? [...others, request.channel] : others;
       return replyTo(request, 'OK');
     }
-    this.#checkCaller(client, request.server);
+    this.#checkCaller(client, request);
     const peers = state.links.flatMap((row) => row[request.server] ?? []).filter(({ to }) => to === role);
     const channels = peers.flatMap((peer) => peer.channels);
     const { data, reply, isError, published } = setting.runner.run(
@@ -256,13 +256,25 @@ export class Run {
     return replyTo(request, reply, isError);
   }
 
-  #checkCaller(client: number, server: number): void {
+  #checkCaller(client: number, { server, call }: Extract<Request, { kind: 'script' }>): void {
+    if (neighbourOf(this.setting, client) !== undefined) return;
     if (this.link(client, server).to !== 'old') {
-      if ((this.server(server).strangers >> client) & 1) this.breaks('witnessed-loss');
+      const { owed, oldStopsAtMs } = this.server(server);
+      const mayBeHeld =
+        oldStopsAtMs !== undefined ||
+        owed.some(({ key, untilMs }) => call.keys.includes(key) && untilMs > this.state.nowMs);
+      const waits = this.setting.rules[client]?.restart !== 'nothing';
+      if (!waits || mustFindLoss(this, client, server)) return;
+      if (mayBeHeld) this.breaks('witnessed-loss');
+      // Without a grace period, nothing gives the clock time to catch up with the tokens.
+      if (this.state.ledger.isClockBehind) this.breaks('clock-after-loss');
       return;
     }
     const hasMoved = ({ state, status }: Client, other: number) =>
-      status !== 'killed' && state.output.hold !== undefined && this.link(other, server).to !== 'old';
+      status !== 'killed' &&
+      neighbourOf(this.setting, other) === undefined &&
+      state.output.hold !== undefined &&
+      this.link(other, server).to !== 'old';
     if (this.state.clients.some(hasMoved)) this.breaks('holders-stay');
     if (dependsOnRecords(this.state)) this.breaks('records-survive');
   }
@@ -289,7 +301,8 @@ export class Run {
         const { hold, pending } = this.client(client).state.output;
         if (hold !== undefined || pending.length === 0 || !isOwedTo(server, client))
           link.awayAtMs = undefined;
-        if (((server.strangers >> client) & 1) === 0 && !this.#maySweep(index)) server.strangers = 0;
+        const isWitness = ((server.strangers >> client) & 1) === 0 && !neighbourOf(this.setting, client);
+        if (isWitness && !this.#maySweep(index)) server.strangers = 0;
       }
   }
 
@@ -304,7 +317,7 @@ export class Run {
     const { state } = this;
     for (const [client, row] of state.links.entries()) {
       const { hold } = this.client(client).state.output;
-      if (hold === undefined || hold.ttlMs <= GRACE_MS || this.client(client).status === 'killed') continue;
+      if (hold === undefined || !mustReturn(this, client, hold)) continue;
       const isLate = ({ awayAtMs }: Link) =>
         awayAtMs !== undefined && Math.min(toMs, hold.untilMs) > awayAtMs + RETURN_WITHIN_MS;
       if (row.some(isLate)) this.breaks('holders-return');

@@ -5,7 +5,20 @@ import { type Rules, rulesOf } from '../../invariant/rules.ts';
 import type { Clients } from '../machine/client.ts';
 import type { Library, ProcessSetup } from '../machine/process.ts';
 import type { ScriptRunner } from '../machine/server.ts';
+import type { Release } from '../machine/tidelock-application.ts';
 import type { Assumption } from './assumption.ts';
+
+/**
+ * A client that shares the servers and the key prefix, but only locks the second name, while the others only lock the
+ * first. It may have any options and any version, and must not change what is guaranteed for the first name.
+ */
+export interface Neighbour {
+  readonly library: 'tidelock' | Release;
+  /** These replace the deployment's options. */
+  readonly options: ProcessSetup['options'];
+  /** Whether it only uses the first server of a quorum. */
+  readonly isAlone?: boolean;
+}
 
 export interface Deployment {
   readonly servers: number;
@@ -30,6 +43,10 @@ export interface Deployment {
   readonly options: ProcessSetup['options'];
   /** Further options of each client. */
   readonly clientOptions: readonly ProcessSetup['options'][];
+  /** The last clients are neighbours. */
+  readonly neighbours: readonly Neighbour[];
+  /** If set, it replaces each limit on a client's batches, polls and confirmations. */
+  readonly limit: number | undefined;
   /** The period of the job. */
   readonly periodMs: number;
 }
@@ -63,14 +80,35 @@ export function rateOf({ fast, options }: Deployment, side: Deployment['fast']):
   return fast === side ? 1 + bound : 1 - bound;
 }
 
-export function optionsOf({ options, clientOptions }: Deployment, client: number): ProcessSetup['options'] {
-  return { ...options, ...clientOptions[client] };
+export function neighbourOf({ clients, neighbours }: Deployment, client: number): Neighbour | undefined {
+  return neighbours[client - clients + neighbours.length];
+}
+
+export function libraryOf(deployment: Deployment, client: number): Library {
+  return neighbourOf(deployment, client)?.library ?? deployment.libraries[client] ?? 'tidelock';
+}
+
+export function serverCountOf(deployment: Deployment, client: number): number {
+  return neighbourOf(deployment, client)?.isAlone === true ? 1 : deployment.servers;
+}
+
+export function optionsOf(deployment: Deployment, client: number): ProcessSetup['options'] {
+  const { options, clientOptions } = deployment;
+  const neighbour = neighbourOf(deployment, client);
+  // All clients run on the same clocks.
+  const { clockRateBound = RATE_BOUND } = options;
+  return neighbour ? { ...neighbour.options, clockRateBound } : { ...options, ...clientOptions[client] };
+}
+
+/** Returns the rules of the clients other than neighbours. Only their options may decide what is assumed. */
+export function ownRulesOf({ rules, neighbours }: Setting): readonly Rules[] {
+  return rules.slice(0, rules.length - neighbours.length);
 }
 
 /** Returns the rules that follow from each client's options. */
 export function allRulesOf(deployment: Deployment): readonly Rules[] {
   return Array.from({ length: deployment.clients }, (_, client) =>
-    rulesOf(deployment.servers, { options: optionsOf(deployment, client) }),
+    rulesOf(serverCountOf(deployment, client), { options: optionsOf(deployment, client) }),
   );
 }
 

@@ -41,7 +41,7 @@ export interface Server {
   strangers: number;
   /** The locks that earlier masters stored, which this one must protect. */
   owed: readonly OwedLock[];
-  /** The records that a client with grace periods has checked on this master. */
+  /** The records that have been checked on this master by a client that must find its loss, each followed by that client. */
   checked: readonly string[];
 }
 
@@ -108,6 +108,8 @@ export interface Ledger {
   readonly loss: 'none' | 'empty' | 'stale';
   /** The kinds of loss that a caller has chosen not to wait for, each with the name that it asked for. */
   readonly trusted: readonly `${'empty' | 'stale'} ${string}`[];
+  /** Whether a server that lost data came back with a token clock that was behind the tokens. */
+  readonly isClockBehind: boolean;
 }
 
 /** How many more moves of each kind a run may make. */

@@ -1,11 +1,11 @@
-/** Compares the fast path of acquire.lua with part/grant.lua, which wait.lua always uses, on every kind of data. */
+/** Compares the fast path of acquire.lua with part/grant.lua, on every kind of data. */
 
 import { describe, expect, it } from 'vitest';
 import { buildCallArguments } from '../../../../src/locks/redlock/core/call-prefix.ts';
 import { keysOf } from '../../../../src/locks/redlock/core/key.ts';
 import type { NewValue } from '../../../../src/locks/redlock/core/lock-value.ts';
 import { parseAnswers } from '../../../../src/locks/redlock/core/reply.ts';
-import { acquireRequest, type Request, waitRequest } from '../../../../src/locks/redlock/core/request.ts';
+import { acquireRequest, type Request } from '../../../../src/locks/redlock/core/request.ts';
 import { loadScripts } from '../../../../src/locks/redlock/core/script.ts';
 import { createCachingEngine } from '../../../support/compile-cache.ts';
 
@@ -17,7 +17,8 @@ const HEAD = {
   witnessOf: () => `${RECORD}:memory`,
   args: ['', 'prefixed', 'record', '10000', '300000'],
 } as const;
-const PLACE = { ticket: 1, client: 'me', previousValue: '-' };
+const FAST = loadScripts().acquire.source;
+const GENERAL = FAST.replace('local is_usual = ', 'local is_usual = false and ');
 const HIGH = 127;
 
 type Command = readonly [name: string, ...words: (string | number)[]];
@@ -40,12 +41,11 @@ const CASES = COUNTERS.flatMap((counter) =>
   [0, 100, HIGH].flatMap((floor) => [0, 90, 110, 500].map((hint) => ({ counter, floor, hint }))),
 );
 
-function outcomeOf(setup: readonly Command[], request: Request, proposed: number) {
+function outcomeOf(setup: readonly Command[], request: Request, source: string) {
   const engine = createCachingEngine({ clock: 'manual' });
   for (const [name, ...argv] of setup) engine.call(name, ...argv);
   const { keys, args } = buildCallArguments(request, HEAD, RECORD);
-  const [answer] =
-    parseAnswers(engine.eval(loadScripts()[request.script].source, keys, args), [proposed]) ?? [];
+  const [answer] = parseAnswers(engine.eval(source, keys, args), [request.expectedAnswer ?? 0]) ?? [];
   return {
     // The position in the script differs.
     answer: String(answer).replace(/^broken.*/, 'broken'),
@@ -60,15 +60,30 @@ describe('the fast path for acquiring a lock', () => {
   it.each(Object.entries(LOCKS))(
     'in acquire.lua gives the same reply and keys as the general code path if the lock is %s',
     (_, lock) => {
+      expect(GENERAL).not.toBe(FAST);
       for (const { counter, floor, hint } of CASES) {
         const setup = [
-          ['HSET', RECORD, 'high', HIGH, 'floor', floor, 'grace', 10_000] as const,
+          [
+            'HSET',
+            RECORD,
+            'high',
+            HIGH,
+            'floor',
+            floor,
+            'since',
+            1,
+            'grace',
+            10_000,
+            'checked:10000',
+            '1 10000',
+          ] as const,
           ...lock,
           ...counter,
         ];
-        expect(outcomeOf(setup, acquireRequest(CLAIM, 5_000, hint), hint + 1), JSON.stringify(setup)).toEqual(
-          outcomeOf(setup, waitRequest(CLAIM, 5_000, hint, PLACE), hint + 1),
-        );
+        const request = acquireRequest(CLAIM, 5_000, hint);
+        const general = outcomeOf(setup, request, GENERAL);
+        expect(general.answer).not.toBe('unchecked');
+        expect(outcomeOf(setup, request, FAST), JSON.stringify(setup)).toEqual(general);
       }
     },
   );

@@ -152,7 +152,8 @@ function defineTests(version: Version, open: () => Promise<RawServer>): void {
     const args = ['record', 0, DAY, 1, 'x', 1_000, 0, 1, 'y', 1_000, 0, 1, 'z', 1_000, 0];
     expect(parseAnswers(await locks.server.eval('acquire', keys, args), [0, 0, 0])).toEqual([
       101,
-      ['held', expect.stringMatching(/^\d+$/), '101'],
+      // Without a counter of its own, a resource reports the shared one.
+      ['held', expect.stringMatching(/^\d+$/), version === 'frozen' ? '101' : '102'],
       102,
     ]);
   });

@@ -2,53 +2,35 @@ import { describe, expect, it } from 'vitest';
 import { ManualWorld } from '../../../../src/base/world.ts';
 import { TokenHints } from '../../../../src/locks/redlock/fence/token-hint.ts';
 
-/** The number of resources that have their own hint. */
-const TABLE_SIZE = 1_024;
-
 const DAY_MS = 86_400_000;
 
-function learnOthers(hints: TokenHints, from: number, count: number): void {
-  for (let i = from; i < from + count; i++) hints.recordToken(`other-${i}`, 10);
-}
+const createHints = () => new TokenHints(new ManualWorld({ startMs: DAY_MS + 1_800 }));
 
-describe("a client's cached estimates of each resource's fencing counter", () => {
-  it('start at the current time minus one day', () => {
-    const hints = new TokenHints(new ManualWorld({ startMs: DAY_MS + 1_800 }));
-    expect(hints.hintFor(['a'])).toBe(1_800);
-    hints.recordToken('a', 1_801);
-    expect([hints.hintFor(['a']), hints.hintFor(['b'])]).toEqual([1_801, 1_801]);
+describe("a client's estimate of the servers' fencing counter", () => {
+  it('starts at the current time minus one day, and follows the highest token', () => {
+    const hints = createHints();
+    expect(hints.highest).toBe(1_800);
+    hints.recordToken(1_900);
+    hints.recordToken(1_850);
+    expect(hints.highest).toBe(1_900);
   });
 
-  it('return the highest counter seen for the requested resources', () => {
-    const hints = new TokenHints(new ManualWorld({ startMs: 4 }));
-    hints.recordToken('a', 5);
-    hints.recordToken('b', 9);
-    hints.recordToken('a', 3);
-    expect([hints.hintFor(['a']), hints.hintFor(['b']), hints.hintFor(['a', 'b'])]).toEqual([5, 9, 9]);
+  it('differs for requests that are in flight together', () => {
+    const hints = createHints();
+    expect([hints.next(), hints.next(), hints.next(), hints.next()]).toEqual([1_800, 1_801, 1_802, 1_803]);
+    hints.recordToken(1_801);
+    expect(hints.next()).toBe(1_804);
   });
 
-  it('return the highest counter of any resource for an unknown resource', () => {
-    const hints = new TokenHints(new ManualWorld({ startMs: 4 }));
-    hints.recordToken('a', 7);
-    hints.recordToken('b', 7);
-    expect(hints.hintFor(['c'])).toBe(7);
+  it('is not raised by a refused request', () => {
+    const hints = createHints();
+    hints.recordToken(hints.next());
+    expect(hints.next()).toBe(1_800);
   });
 
-  it('evict the oldest resource when the table is full, unless it was updated recently', () => {
-    const hints = new TokenHints(new ManualWorld({ startMs: 4 }));
-    hints.recordToken('busy', 1);
-    hints.recordToken('idle', 1);
-    learnOthers(hints, 0, TABLE_SIZE - 2);
-    hints.recordToken('busy', 2);
-    learnOthers(hints, TABLE_SIZE, 2);
-    expect([hints.hintFor(['busy']), hints.hintFor(['idle'])]).toEqual([2, 10]);
-  });
-
-  it('evict a once frequently updated resource after enough other resources have been added', () => {
-    const hints = new TokenHints(new ManualWorld({ startMs: 4 }));
-    hints.recordToken('busy', 1);
-    hints.recordToken('busy', 2);
-    learnOthers(hints, 0, 2 * TABLE_SIZE);
-    expect(hints.hintFor(['busy'])).toBe(10);
+  it('stays close to the granted tokens if requests get no answer', () => {
+    const hints = createHints();
+    for (let i = 0; i < 10_000; i++) hints.next();
+    expect(hints.next()).toBe(1_800 + 256);
   });
 });

@@ -16,6 +16,7 @@ import { until } from '../../../support/until.ts';
 import { Redlock as Fourth } from './1608f947.mjs';
 import { Redlock as Fifth, DropIn as OldDropIn, DropInLock as OldDropInLock } from './86251ce0.mjs';
 import { Redlock as Third } from './a482097b.mjs';
+import { Redlock as Seventh, DropIn as SeventhDropIn, DropInLock as SeventhDropInLock } from './c7aeedb7.mjs';
 import { Redlock as Sixth, DropIn as SixthDropIn, DropInLock as SixthDropInLock } from './c9c37eae.mjs';
 import { Redlock as First } from './d50ea5b.mjs';
 import { Redlock as Second } from './fecbb361.mjs';
@@ -30,6 +31,7 @@ const RELEASES: readonly (readonly [string, Version])[] = [
   ['1608f947', Fourth],
   ['86251ce0', Fifth],
   ['c9c37eae', Sixth],
+  ['c7aeedb7', Seventh],
 ];
 
 interface TestServer {
@@ -138,6 +140,8 @@ it.each([
   ['this version', DropIn, OldDropIn, OldDropInLock],
   ['c9c37eae', SixthDropIn, DropIn, DropInLock],
   ['this version, beside c9c37eae', DropIn, SixthDropIn, SixthDropInLock],
+  ['c7aeedb7', SeventhDropIn, DropIn, DropInLock],
+  ['this version, beside c7aeedb7', DropIn, SeventhDropIn, SeventhDropInLock],
 ])(
   'with the redlock-compatible API, a lock held by tidelock (%s) blocks another version, which can await or release it',
   async (_, Holder, Rival, Rebuilt) => {

@@ -6,7 +6,7 @@ import { encodeInfo } from './encode.ts';
 
 /** A client that knows nothing that would start a grace period. */
 export const NEW_CLIENT: Knowledge = {
-  ...{ isAlone: true, quarantinesNewServers: false, overlapMs: 15_000, isFirstCheck: false, isSweep: false },
+  ...{ overlapMs: 15_000, isFirstCheck: false, isSweep: false },
   ...{ hasJustReconnected: false, last: undefined, facts: { hasInfo: true, syncedId: undefined } },
   ...{ nodes: [], epoch: 0, hasLostANode: false, ageMs: 0 },
 };
@@ -22,8 +22,6 @@ export function drawKnowledge(draw: Draw, host: Host): Knowledge {
   });
   const hasNodes = draw.chance(host.cluster === undefined ? 0.1 : 0.7);
   return {
-    isAlone: draw.chance(0.5),
-    quarantinesNewServers: draw.chance(0.25),
     overlapMs: draw.pick([15_000, 15_000, 300]),
     isFirstCheck: draw.chance(0.3),
     isSweep: draw.chance(0.15),
@@ -48,10 +46,10 @@ export function encodeKnowledge(
 ): readonly string[] {
   const { last, facts, nodes } = knowledge;
   const flags = {
-    is_alone: knowledge.isAlone,
+    is_alone: client.isAlone,
     skips_grace: client.restart === 'nothing',
     trusts_disk: client.restart === 'disk',
-    distrusts_new: knowledge.quarantinesNewServers,
+    distrusts_new: client.quarantinesNewServers,
     is_first: knowledge.isFirstCheck,
     is_sweep: knowledge.isSweep,
     has_reconnected: knowledge.hasJustReconnected,

@@ -60,12 +60,9 @@ export class Draw {
       counter && counter.token + 1,
       confirmed?.token,
     ]);
-    const rounded = 64 * Math.ceil(high / 64);
     return Math.max(
       1,
-      this.near(
-        stored.some(Boolean) && this.chance(0.6) ? stored : [5, high, high + 1, floor, rounded, rounded - 1],
-      ),
+      this.near(stored.some(Boolean) && this.chance(0.6) ? stored : [5, high, high + 1, floor]),
     );
   }
 
@@ -104,6 +101,8 @@ export class Draw {
       restart: this.pick(['record', 'record', 'record', 'record', 'disk', 'nothing']),
       sign: this.chance(0.85) ? best : this.pick(['witness', 'id', 'record']),
       graceMs: this.pick([10_102, 10_102, 10_102, 60_602, 2_023]),
+      isAlone: this.chance(0.6),
+      quarantinesNewServers: this.chance(0.2),
       counterIdleMs: this.pick([300_000, 300_000, 1_000]),
       tombstoneMs: this.pick([10_000, 10_000, 500, 0]),
     };

@@ -3,7 +3,7 @@
  * different options, of passing time, and of restarts from older data. Each sequence uses a random subset of the steps.
  */
 import fc from 'fast-check';
-import { type Client, isChecked, pass, type State } from '../state.ts';
+import { type Client, isChecked, membershipOf, pass, type Server, type State } from '../state.ts';
 import { drawKnowledge, NEW_CLIENT } from './check.ts';
 import { Draw } from './draw.ts';
 import { admission, type DrawnRequest, REQUESTS } from './request.ts';
@@ -20,7 +20,7 @@ const THEMES: readonly (readonly Kind[])[] = [
   ['acquire', 'share', 'share', 'want', 'extend', 'release', 'touch', 'peek', 'time'],
   ['acquire', 'adopt', 'adopt', 'undo', 'undo', 'release', 'time'],
   ['acquire', 'share', 'extend', 'extend', 'extend', 'extend', 'release', 'restart', 'time'],
-  ['check', 'check', 'check', 'restart', 'reload', 'failback', 'time'],
+  ['check', 'check', 'check', 'restart', 'reload', 'failback', 'other version', 'time'],
   ['check', 'check', 'check', 'restart', 'inspect', 'admit', 'admit', 'acquire', 'other version', 'time'],
 ];
 
@@ -53,6 +53,10 @@ export function conformance(implementation: Implementation, seen = new Set<strin
     for (const seed of steps) await walk.step(seed);
     for (const reply of walk.session.seen) seen.add(reply);
   });
+}
+
+function serverOf({ state, host }: Session, client: Client): Server {
+  return { ...state, host, client, messages: [] };
 }
 
 class Walk {
@@ -93,8 +97,9 @@ class Walk {
   /** Usually does what a client would do before its request, which would otherwise just be refused. */
   async #prepare(draw: Draw, client: Client): Promise<void> {
     const { session } = this;
-    if (!isChecked({ ...session.state, host: session.host, client, messages: [] }) && draw.chance(0.8))
-      await session.check(client, { ...NEW_CLIENT, isAlone: draw.chance(0.9) });
+    if (!isChecked(serverOf(session, client)) && draw.chance(0.8)) await session.check(client, NEW_CLIENT);
+    if (!client.isAlone && membershipOf(serverOf(session, client)) === 'outside' && draw.chance(0.9))
+      await session.send(client, [admission({ step: 'quarantine', durationMs: 0 })]);
     const { until: untilMs, high = 0 } = session.state.record;
     if (untilMs === undefined || !draw.chance(this.#recoveryShare)) return;
     this.#pass(Math.max(0, untilMs - session.state.nowMs));
@@ -141,11 +146,19 @@ class Walk {
     if (!isSameProcess) session.host = draw.process(session.host);
   }
 
-  /** The `redlock` package stores a lock without a token, and tidelock 0.1 notes the run ID in its own field. */
+  /**
+   * The `redlock` package stores a lock without a token, and tidelock 0.1 notes the run ID in its own field. Up to 0.5, a
+   * cheap client writes `high` without dating the record, another then dates it with 0, and a recovery leaves no `begun`.
+   */
   #writeAsOtherVersion(draw: Draw): void {
     const state = structuredClone(this.session.state);
     const resource = draw.pick(state.resources);
-    if (draw.chance(0.5) && state.record.high !== undefined) state.record.run = this.session.host.id;
+    const { record } = state;
+    const field = draw.pick(['since', 'begun', 'run', 'none', 'none']);
+    if (record.high === undefined) record.high = state.nowMs;
+    else if (field === 'since') record.since ??= 0;
+    else if (field === 'begun') Object.assign(record, { begun: undefined, mark: undefined });
+    else if (field === 'run') record.run = this.session.host.id;
     else
       resource.lock ??= {
         kind: 'exclusive',

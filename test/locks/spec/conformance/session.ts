@@ -56,8 +56,8 @@ export class Session {
 
   /** Sends requests for one script as a batch, which must have the effect of running them one at a time in some order. */
   async send(client: Client, batch: readonly DrawnRequest[]): Promise<void> {
-    const { restart: mode, graceMs, sign } = client;
-    const restartPolicy = { mode, graceMs, overlapMs: 0, isOnlyInstance: true, quarantinesNewServers: false };
+    const { restart: mode, graceMs, sign, isAlone, quarantinesNewServers } = client;
+    const restartPolicy = { mode, graceMs, overlapMs: 0, isOnlyInstance: isAlone, quarantinesNewServers };
     const layout = { naming: this.isPlain ? 'plain' : 'prefixed' } as const;
     const publish = this.host.cluster === undefined ? 'PUBLISH' : 'SPUBLISH';
     const heads = createCallPrefixes({ ...client, restartPolicy, layout, diskTimeoutMs: undefined }, publish);
@@ -110,7 +110,7 @@ export class Session {
     const orders = mayReorder ? permutationsOf([...applies.keys()]) : [[...applies.keys()]];
     let first: unknown;
     for (const order of orders) {
-      const [next, expected] = this.#expect(client, applies, order, name === 'acquire' ? actual.keys : []);
+      const [next, expected] = this.#expect(client, applies, order);
       first ??= expected;
       if (!isDeepStrictEqual(actual, expected)) continue;
       for (const [word] of expected.replies) this.seen.add(`${name} ${word}`);
@@ -127,13 +127,12 @@ export class Session {
     }
   }
 
-  #expect(client: Client, applies: readonly Apply[], order: readonly number[], actualKeys: readonly Entry[]) {
+  #expect(client: Client, applies: readonly Apply[], order: readonly number[]) {
     let { state } = this;
     let replies: Reply[] = [];
     const published: (readonly string[])[] = [];
     for (const index of order) {
       const result = run(state, this.host, client, applies[index]!);
-      this.#keepCounterTtls(state, result.state, actualKeys);
       state = result.state;
       replies[index] = result.reply;
       for (const { resource, to, text } of result.messages)
@@ -145,17 +144,6 @@ export class Session {
     const keys = encodeState(state, this.isPlain);
     const inAof = state.witnesses.memory?.aofId ?? '1';
     return [state, { replies: replies.map((words) => words.map(String)), published, keys, inAof }] as const;
-  }
-
-  /** The one freedom that the scripts have: a counter that advances by one, up to `high`, may keep its old TTL. */
-  #keepCounterTtls(before: State, after: State, actualKeys: readonly Entry[]): void {
-    for (const [index, { name, counter }] of after.resources.entries()) {
-      const old = before.resources[index]?.counter;
-      const actual = actualKeys.find(({ key }) => key === keysOf(name, this.isPlain).tokenCounter);
-      if (old === undefined || counter?.token !== old.token + 1 || counter.token > (before.record.high ?? 0))
-        continue;
-      if (actual?.expiresAtMs === old.expiresAtMs) counter.expiresAtMs = old.expiresAtMs;
-    }
   }
 
   #channelOf(resource: string, to: string | undefined): string {

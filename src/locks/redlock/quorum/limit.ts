@@ -1,0 +1,13 @@
+/** The limits on a client's batches and background work. None may affect safety, so the model checker shrinks them all. */
+export const DEFAULT_LIMITS = {
+  /** Up to this many locks poll even if they are idle, so that `isHeld` reflects a forced release. */
+  idlePollers: 16,
+  /** The most confirmations that wait for one server after its restart. This stays well below the limit of its Backlog. */
+  confirmations: 512,
+  /** The most requests in one script call. Each takes about 10 µs of the server's time. */
+  requestsInCall: 128,
+  /** After a reconnect, this many of a cluster's records are checked at once. The others are checked on their next use. */
+  probedRecords: 64,
+};
+
+export type Limits = Readonly<typeof DEFAULT_LIMITS>;
