@@ -15,6 +15,7 @@ export {
   type UnavailableReason,
   type Verdict,
 } from './locks/redlock/failure/error.ts';
+export type { BlockingHolder } from './locks/redlock/failure/holder.ts';
 export type { ReleaseVerdict } from './locks/redlock/failure/release-vote.ts';
 export { type Fenced, type StaleReason, StaleToken } from './locks/redlock/fence/fence.ts';
 export { MemoryFence } from './locks/redlock/fence/memory-fence.ts';

@@ -6,7 +6,7 @@
 -- Returns     the number of requests if each is granted with its smallest token; otherwise a line for each:
 --   token                    the lock is granted
 --   held ttl_ms counter      another client holds a resource, for at most ttl_ms (-1: without a TTL). The word `readers`
---                            follows if it is a shared lock
+--                            follows if it is a shared lock, and then `=` and a holder's value if that has a label
 --   released                 the value has a tombstone, so the request comes too late
 --   amnesiac                 the server is new or has lost its data, and hasn't joined the quorum yet
 --   quarantined left_ms why  the server is in a grace period

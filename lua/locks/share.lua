@@ -12,6 +12,7 @@ if not is_checked then
 end
 --- @include "part/refusal"
 --- @include "part/counter"
+--- @include "part/holder"
 
 local refused = refusal()
 local now = now_ms()
@@ -34,7 +35,7 @@ local function closed(lock, value)
 end
 
 local function share(first, last, value, ttl_ms, hint, fixed)
-  local token, counters, held_ms, by = hint, {}, nil, nil
+  local token, counters, held_ms, by, writer = hint, {}, nil, nil, nil
   for i = first, last, 3 do
     local counter = redis.pcall('GET', KEYS[i + 1])
     if type(counter) == 'table' then
@@ -50,10 +51,11 @@ local function share(first, last, value, ttl_ms, hint, fixed)
     elseif ms then
       held_ms = (ms < 0 or (held_ms or 0) < 0) and -1 or math.max(held_ms or 0, ms)
       by = by or who
+      writer = writer or redis.call('MGET', KEYS[i])[1]
     end
   end
   if held_ms then
-    return string.format('held %.0f %.0f', held_ms, token) .. (by and ' ' .. by or '')
+    return string.format('held %.0f %.0f', held_ms, token) .. (by and ' ' .. by or '') .. named(writer)
   end
   token = fixed > 0 and fixed or token + 1
   local shown = string.format('%.0f', token)

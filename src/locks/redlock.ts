@@ -9,7 +9,7 @@ import {
   type ForceReleaseOptions,
   forceRelease,
   type InspectOptions,
-  inspect,
+  inspectAnyKind,
   type LockHolder,
 } from './redlock/job/inspect.ts';
 import { type RunOnceOptions, runOnce } from './redlock/job/run-once.ts';
@@ -336,7 +336,7 @@ export class Redlock {
    * Reports who holds a lock. Use it for dashboards and debugging, not to decide whether to work: the holder can change
    * at any moment.
    *
-   * @returns The holder, or `undefined` if the lock is free.
+   * @returns The holder, or `undefined` if the lock is free. For a semaphore, `holders` lists everyone who has a permit.
    * @throws {@link LockUnavailable} if Redis is down, or if it is in its grace period and can't tell whether the lock
    * is free.
    * @example
@@ -347,7 +347,7 @@ export class Redlock {
    */
   async inspect(name: string, options: InspectOptions = {}): Promise<LockHolder | undefined> {
     return this.#run((locks) =>
-      inspect(locks, checkName(name), assertKnownOptionNames(options, ['slot'], 'inspect')),
+      inspectAnyKind(locks, checkName(name), assertKnownOptionNames(options, ['slot'], 'inspect')),
     );
   }
 

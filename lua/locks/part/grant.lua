@@ -8,23 +8,18 @@ local function broken(key)
   return type(found) == 'table' and 'broken ' .. found.err
 end
 
--- Returns the remaining time of a shared lock's last reader. The member `!` is a waiting writer, which holds nothing.
+-- Returns the remaining time of a shared lock's last reader, and its value. The member `!` is a waiting writer, which holds nothing.
 local function readers_left_ms(lock)
-  local left_ms, now = 0, now_ms()
   local last = redis.call('ZREVRANGE', lock, 0, 1, 'WITHSCORES')
-  for i = 1, #last, 2 do
-    if last[i] ~= '!' then
-      left_ms = math.max(left_ms, last[i + 1] - now)
-    end
-  end
-  return left_ms
+  local i = last[1] == '!' and 3 or 1
+  return last[i] and last[i + 1] - now_ms() or 0, last[i]
 end
 
 -- Returns the answer that refuses the lock (spec: objection). If there is none, returns nil; the largest counter, or
 -- `token` if that is larger; and the token with which the value already holds each lock, by key index. MGET returns false
 -- for a key of another type, so a key that seems to be missing is read again.
 local function objection(first, last, value, token, replaced)
-  local held_ms, readers_ms, own = nil, 0, {}
+  local held_ms, readers_ms, own, writer, reader = nil, 0, {}, nil, nil
   for i = first, last, 3 do
     local found = redis.call('MGET', KEYS[i], KEYS[i + 1], KEYS[i + 2])
     local holder = found[1]
@@ -41,17 +36,21 @@ local function objection(first, last, value, token, replaced)
     if holder and not own[i] and not (replaced and token_of(holder, replaced)) then
       local left_ms = redis.call('PTTL', KEYS[i])
       held_ms = (left_ms < 0 or held_ms == -1) and -1 or math.max(held_ms or 0, left_ms)
+      writer = writer or holder
     elseif not holder and redis.call('EXISTS', KEYS[i]) == 1 then
       if not is_shared(KEYS[i]) then
         return broken(KEYS[i])
       end
-      readers_ms = math.max(readers_ms, readers_left_ms(KEYS[i]))
+      local left_ms, last_reader = readers_left_ms(KEYS[i])
+      if left_ms > readers_ms then
+        readers_ms, reader = left_ms, last_reader
+      end
     end
   end
   if held_ms then
-    return string.format('held %.0f %.0f', held_ms, token)
+    return string.format('held %.0f %.0f', held_ms, token) .. named(writer)
   elseif readers_ms > 0 then
-    return string.format('held %.0f %.0f readers', readers_ms, token)
+    return string.format('held %.0f %.0f readers', readers_ms, token) .. named(reader .. '|0')
   end
   return nil, token, own
 end

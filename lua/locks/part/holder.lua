@@ -9,6 +9,12 @@ local function token_of(holder, value)
   end
 end
 
+-- Returns the word that names a holder in a `held` answer. A string without a label may be the user's own data.
+local function named(stored) -- tidelock: ignore unused-local
+  local value = string.match(stored or '', '^(%S+@%S*)|%d+$')
+  return value and ' =' .. value or ''
+end
+
 -- Under a plain name, a sorted set is the user's own data.
 local function is_shared(lock) -- tidelock: ignore unused-local
   return not is_plain and redis.call('TYPE', lock).ok == 'zset'

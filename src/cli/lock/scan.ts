@@ -4,7 +4,8 @@
  */
 import { describeSystemError } from '../../base/system-error.ts';
 import { keysOf, parseLockKey } from '../../locks/redlock/core/key.ts';
-import { extractLabel, type HolderReport } from '../../locks/redlock/job/inspect.ts';
+import { extractLabel } from '../../locks/redlock/failure/holder.ts';
+import type { HolderReport } from '../../locks/redlock/job/inspect.ts';
 import { permitKeysOf } from '../../locks/redlock/kind/semaphore.ts';
 import { type LockServer, ServerError } from './server.ts';
 

@@ -90,7 +90,13 @@ export class Operation implements RetryPolicy {
     const firstWaitMs = retries * this.meanDelayMs;
     for (let waitMs = firstWaitMs; ; ) {
       try {
-        const { held } = await this.#quorum.acquire(this.#sortedResources, duration, waitMs, this);
+        const { held } = await this.#quorum.acquire(
+          this.#sortedResources,
+          duration,
+          waitMs,
+          this,
+          this.#settings.label,
+        );
         // Let the next caller in this process queue in Redis, because any process can release a rebuilt lock.
         held.params.turn.leave();
         const first = String(this.#resources[0]);

@@ -23,6 +23,7 @@ import type { RetryPolicy } from '../redlock/kind/retrying.ts';
 import type { Lock } from '../redlock/lock.ts';
 import { askAll } from '../redlock/quorum/ask-all.ts';
 import {
+  encodeLabel,
   type RedlockOptions,
   type ResolvedLockOptions,
   resolveLockOptions,
@@ -109,10 +110,13 @@ export class PlainQuorum {
     ttlMs: number,
     waitMs: number,
     retryPolicy: RetryPolicy,
+    givenLabel: string | undefined,
   ): Promise<Lock> {
+    const label = givenLabel === undefined ? this.locks.context.settings.label : encodeLabel(givenLabel);
     const keys = resources.map((resource) => this.#keysOf(resource));
-    if (this.#lastOptions.ttlMs !== ttlMs || this.#lastOptions.waitMs !== waitMs)
-      this.#lastOptions = { ...this.#lastOptions, ttlMs, waitMs };
+    const last = this.#lastOptions;
+    if (last.ttlMs !== ttlMs || last.waitMs !== waitMs || last.label !== label)
+      this.#lastOptions = { ...last, ttlMs, waitMs, label };
     return this.locks.acquireValidated({ resources, keys, options: this.#lastOptions, retryPolicy });
   }
 

@@ -2,7 +2,7 @@
 import { checkPrefix, type RedlockOptions } from '../redlock/quorum/option.ts';
 
 /** Settings for a `Redlock`, or for one call. */
-export interface Settings extends Pick<RedlockOptions, 'restart' | 'quarantineNewServers'> {
+export interface Settings extends Pick<RedlockOptions, 'restart' | 'quarantineNewServers' | 'label'> {
   /**
    * The fraction of a lock's duration that is subtracted for clock drift.
    * @defaultValue `0.01`
@@ -82,7 +82,11 @@ export function initialSettings(given: Settings | undefined): FullSettings {
 export function withSettings(base: FullSettings, given: Settings | undefined): FullSettings {
   if (given === undefined || given === null || given === base) return base;
   const numberOf = (value: unknown, fallback: number) => (typeof value === 'number' ? value : fallback);
-  const { restart = base.restart, quarantineNewServers = base.quarantineNewServers } = given;
+  const {
+    restart = base.restart,
+    quarantineNewServers = base.quarantineNewServers,
+    label = base.label,
+  } = given;
   return {
     driftFactor: numberOf(given.driftFactor, base.driftFactor),
     retryCount: numberOf(given.retryCount, base.retryCount),
@@ -97,6 +101,7 @@ export function withSettings(base: FullSettings, given: Settings | undefined): F
     ...((given.allowShardingProxy ?? base.allowShardingProxy) === true && { allowShardingProxy: true }),
     ...(restart !== undefined && { restart }),
     ...(quarantineNewServers !== undefined && { quarantineNewServers }),
+    ...(typeof label === 'string' && { label }),
   };
 }
 

@@ -7,16 +7,19 @@
  *    step 2 until `waitMs` has passed.
  */
 
+import type { ResourceKeys } from './core/key.ts';
 import type { LockValues, NewValue } from './core/lock-value.ts';
 import { buildAdvice, graceLeftMs } from './failure/advice.ts';
 import { isContended, LockUnavailable, type UnavailableReason, type Verdict } from './failure/error.ts';
+import { type BlockingHolder, parseHolder } from './failure/holder.ts';
+import { findPossibleHolders } from './job/inspect.ts';
 import { type LockKind, MAX_POLL_INTERVAL_MS } from './kind/lock-kind.ts';
 import type { Cancellation } from './quorum/cancellation.ts';
 import { type ResolvedLockOptions, replyTimeoutMs } from './quorum/option.ts';
 import { areClientsClosed, closedVerdicts } from './quorum/quorum-context.ts';
 import type { Recovery } from './quorum/recovery.ts';
 import { type RoundParams, RoundRunner } from './quorum/round-runner.ts';
-import { type LocalQueue, NO_TURN, type Turn } from './wait/local-queue.ts';
+import { type LocalQueue, NO_TURN, type Turn, type TurnHolder } from './wait/local-queue.ts';
 import { retryDelayMs } from './wait/retry.ts';
 import { sleep, wakerOf } from './wait/sleep.ts';
 import { Waiter, type WaiterServices } from './wait/waiter.ts';
@@ -52,6 +55,7 @@ export interface SharedServices extends WaiterServices {
 
 export interface AcquisitionParams {
   readonly resources: readonly string[];
+  readonly keys: readonly ResourceKeys[];
   readonly options: ResolvedLockOptions;
   readonly lockKind: LockKind;
   /** See `LockRequest.isCampaign`. */
@@ -73,7 +77,7 @@ export interface AcquisitionResult {
   readonly wasUncontended: boolean;
 }
 
-export class Acquisition {
+export class Acquisition implements TurnHolder {
   attempts = 0;
   readonly #services: SharedServices;
   readonly #params: AcquisitionParams;
@@ -115,6 +119,7 @@ export class Acquisition {
     let winningRound: RoundRunner | undefined;
     try {
       turn ??= await this.#awaitTurn();
+      turn.setHolder(this);
       winningRound = await this.#retryUntilWon(fastPathAttempt?.lost);
       return {
         winningRound,
@@ -131,6 +136,10 @@ export class Acquisition {
       if (turn !== undefined) lockKind.onFinished(winningRound !== undefined);
       if (winningRound === undefined || !lockKind.keepsTurnWhileHeld) turn?.leave();
     }
+  }
+
+  describeHolder(): BlockingHolder | undefined {
+    return this.#lastRound?.rival;
   }
 
   async #awaitTurn(): Promise<Turn> {
@@ -158,7 +167,8 @@ export class Acquisition {
     turn ??= await entered;
     if (this.#cancellation.isCancelled) turn?.leave();
     this.#cancellation.throwIfCancelled();
-    if (turn === undefined) throw this.#createUnavailableError();
+    if (turn === undefined)
+      throw this.#createUnavailableError(localQueue.findHolder(this.#params.lockKind.localQueueNames));
     return turn;
   }
 
@@ -188,8 +198,16 @@ export class Acquisition {
       else if (this.#remainingWaitMs() > 0) await this.#awaitRelease();
       const handedOver = this.#waiter.queueEntry?.takeHandedOverLock();
       if (handedOver !== undefined) return this.#onRoundDecided(handedOver);
-      if (!mustRepeat && this.#remainingWaitMs() <= 0) throw this.#createUnavailableError();
+      if (mustRepeat || this.#remainingWaitMs() > 0) continue;
+      const isBehind = this.#unavailableReason === 'behind' && this.#options.waitMs > 0;
+      throw this.#createUnavailableError(isBehind ? await this.#lookUpHolder() : this.describeHolder());
     }
+  }
+
+  /** Asks who holds the lock, for a caller that has waited in a fair lock's queue without ever requesting it. */
+  async #lookUpHolder(): Promise<BlockingHolder | undefined> {
+    const [holder] = await findPossibleHolders(this.#services.context, this.#params.keys[0]!).catch(() => []);
+    return holder && parseHolder(holder.value, holder.remainingMs);
   }
 
   /**
@@ -350,7 +368,7 @@ export class Acquisition {
   }
 
   /** Builds the error from the replies so far. A round may be decided before all instances have replied. */
-  #createUnavailableError(): LockUnavailable {
+  #createUnavailableError(holder: BlockingHolder | undefined): LockUnavailable {
     const { context, recovery } = this.#services;
     const isClosed = areClientsClosed(context);
     const evidence = {
@@ -366,6 +384,7 @@ export class Acquisition {
       ...evidence,
       resources: this.#params.resources,
       attempts: this.attempts,
+      holder,
       ...outage,
     });
   }

@@ -84,7 +84,7 @@ export class QuorumLocks {
       onReconnect: (instance) => this.#onReconnect(instance),
       onGracePeriod: (record, leftMs) => this.#services.recovery.rejoinAfter(record, leftMs),
     });
-    const values = new LockValues(context.settings.world);
+    const values = new LockValues(context.settings.world, context.settings.processLabel);
     this.context = context;
     for (const instance of instances) instance.onClosed?.(this.#onClientClosed);
     this.#services = {
@@ -280,9 +280,10 @@ export class QuorumLocks {
     lockKind: LockKind,
     fastPathAttempt?: AcquisitionParams['fastPathAttempt'],
   ): Promise<Lock> {
-    const { resources, options, isCampaign = false } = request;
+    const { resources, keys, options, isCampaign = false } = request;
     const acquisition = new Acquisition(this.#services, {
       resources,
+      keys,
       options,
       lockKind,
       fastPathAttempt,

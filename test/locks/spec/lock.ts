@@ -57,9 +57,12 @@ function dropExpiredReaders({ nowMs }: Server, resource: Resource): void {
   if (lock.deadlines.size === 0) resource.lock = undefined;
 }
 
+/** Returns the readers, beginning with the one that stays longest. */
 function readersOf({ nowMs }: Server, { lock }: Resource): [value: string, deadlineMs: number][] {
   return lock?.kind === 'shared'
-    ? [...lock.deadlines].filter(([value, ms]) => value !== WRITER && ms > nowMs)
+    ? [...lock.deadlines]
+        .filter(([value, ms]) => value !== WRITER && ms > nowMs)
+        .sort(([a, aMs], [b, bMs]) => bMs - aMs || (a < b ? 1 : -1))
     : [];
 }
 
@@ -75,12 +78,23 @@ function objection(
   const isOthers = (resource: Resource) =>
     resource.lock?.kind === 'exclusive' &&
     (tokenOf(resource, value) ?? tokenOf(resource, replaced)) === undefined;
-  const heldMs = resources.filter(isOthers).map(({ lock }) => leftMs(server, lock));
-  if (heldMs.length > 0) return ['held', Math.max(...heldMs), counter];
-  const deadlines = resources.flatMap((resource) => readersOf(server, resource).map(([, ms]) => ms));
-  return deadlines.length > 0
-    ? ['held', Math.max(...deadlines) - server.nowMs, counter, 'readers']
-    : undefined;
+  const taken = resources.filter(isOthers);
+  const heldMs = taken.map(({ lock }) => leftMs(server, lock));
+  if (heldMs.length > 0) return ['held', Math.max(...heldMs), counter, ...firstWriterOf(taken)];
+  const readers = resources.flatMap((resource) => readersOf(server, resource).slice(0, 1));
+  const [reader, deadlineMs = 0] = readers.sort(([, aMs], [, bMs]) => bMs - aMs)[0] ?? [];
+  if (reader === undefined) return undefined;
+  return ['held', deadlineMs - server.nowMs, counter, 'readers', ...named(reader)];
+}
+
+/** A refusal names a holder whose value has a label. */
+function named(value: string): Reply {
+  return value.includes('@') ? [`=${value}`] : [];
+}
+
+function firstWriterOf(resources: readonly Resource[]): Reply {
+  const [lock] = resources.flatMap(({ lock }) => (lock?.kind === 'exclusive' ? lock : []));
+  return lock?.token === undefined ? [] : named(lock.value);
 }
 
 /**
@@ -129,6 +143,7 @@ export function share(server: Server, claim: Claim, isCopy: boolean): Reply {
       Math.max(...writers, ...waiting) - server.nowMs,
       counter,
       ...waiting.slice(0, 1).map(() => 'waiting-writer'),
+      ...firstWriterOf(resources),
     ];
   const token = isCopy ? claim.token : counter + 1;
   for (const resource of resources) {
@@ -345,7 +360,7 @@ export function peek(server: Server, { resources }: Claim): Reply {
     return lock.token === 0
       ? ['free']
       : ['holder', lock.token === undefined ? '-' : lock.value, lock.token ?? 0, leftMs(server, lock), 0];
-  const readers = readersOf(server, resource).sort(([a, aMs], [b, bMs]) => bMs - aMs || (a < b ? 1 : -1));
+  const readers = readersOf(server, resource);
   const [value, deadlineMs = 0] = readers[0] ?? [];
   if (value !== undefined)
     return ['holder', value, counter?.token ?? 0, deadlineMs - server.nowMs, readers.length];

@@ -8,15 +8,18 @@ const CLIENT_ID_BYTES = 12;
 
 declare const NEW_VALUE: unique symbol;
 
-/** A unique name, `@`, and the holder's label. */
+/** A unique name, `@`, and the holder's label. With a label of the user's own, the name ends in `~hostname:pid`. */
 export type NewValue = string & { readonly [NEW_VALUE]: true };
 
 export class LockValues {
   /** A random name for this client. */
   readonly clientId: string;
+  readonly #processLabel: string;
   #count = 0;
 
-  constructor(world: World) {
+  /** @param processLabel the default label, which names the host and the process */
+  constructor(world: World, processLabel: string) {
+    this.#processLabel = processLabel;
     this.clientId = world.randomName(CLIENT_ID_BYTES);
   }
 
@@ -26,7 +29,8 @@ export class LockValues {
   }
 
   next(label: string): NewValue {
-    return `${this.nextName()}@${label}` as NewValue;
+    const origin = label === this.#processLabel || label === '' ? '' : `~${this.#processLabel}`;
+    return `${this.nextName()}${origin}@${label}` as NewValue;
   }
 }
 

@@ -124,6 +124,12 @@ export function graceEndIn(answer: unknown): string {
   return word === 'extended' || word === 'lost' || word === 'contested' ? untilMs : '';
 }
 
+/** Returns the value of the holder that a `held` answer names, if it names one. */
+export function holderValueIn(answer: unknown): string | undefined {
+  const last: unknown = Array.isArray(answer) && answer[0] === 'held' ? answer.at(-1) : undefined;
+  return typeof last === 'string' && last.startsWith('=') ? last.slice(1) : undefined;
+}
+
 /** Whether the instance is unreachable or has lost data, neither of which is likely to change in the next moment. */
 export function isUnavailableVote({ kind }: Vote): boolean {
   return kind === 'down' || kind === 'amnesiac' || kind === 'quarantined' || kind === 'unrecovered';

@@ -2,6 +2,7 @@
 import { enableCrossCopyInstanceof } from '../../../base/error.ts';
 import type { Vote } from '../core/vote.ts';
 import { describeVote } from './describe-vote.ts';
+import { type BlockingHolder, describeBlockingHolder } from './holder.ts';
 
 /**
  * One server's reply in the last attempt, with the server's name in `instance`. See {@link Vote} for the values of
@@ -55,6 +56,11 @@ export class LockUnavailable extends Error {
   readonly attempts: number;
   /** True if Redis is working, and another caller holds the lock or is ahead in the queue. False for an outage. */
   readonly isContention: boolean;
+  /**
+   * Who held the lock at the last attempt. For a semaphore or a read lock, this is one of the holders. It is undefined in
+   * an outage, and if the holder uses the `redlock` package or tidelock 0.1.
+   */
+  readonly holder: BlockingHolder | undefined;
 
   constructor(evidence: {
     readonly resources: readonly string[];
@@ -62,6 +68,7 @@ export class LockUnavailable extends Error {
     readonly verdicts: readonly Verdict[];
     readonly quorum: number;
     readonly attempts: number;
+    readonly holder?: BlockingHolder | undefined;
     /** Sentences to append to the message, which say what to do. */
     readonly advice?: readonly string[];
     /** The servers that a new quorum is still waiting for, each with its error. */
@@ -76,11 +83,17 @@ export class LockUnavailable extends Error {
     const cause = isContention ? undefined : evidence.verdicts.map(causeOf).find(Boolean);
     const { missing = [], advice = [] } = evidence;
     const waiting = `A new quorum starts when all instances have answered once, and these have not: ${missing.join('; ')}`;
+    const holder = isContention ? evidence.holder : undefined;
     super(
-      [describeRefusal(evidence, isContention), ...(missing.length > 0 ? [waiting] : advice)].join('. '),
+      [
+        describeRefusal(evidence, isContention),
+        ...(holder ? [describeBlockingHolder(holder)] : []),
+        ...(missing.length > 0 ? [waiting] : advice),
+      ].join('. '),
       cause && { cause },
     );
     this.isContention = isContention;
+    this.holder = holder;
     this.name = 'LockUnavailable';
     this.resources = evidence.resources;
     this.reason = evidence.reason;

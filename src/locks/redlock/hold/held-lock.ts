@@ -11,6 +11,7 @@ import type { Claim } from '../core/request.ts';
 import { instancesWithoutLock } from '../core/round.ts';
 import { type ClockReading, elapsedMs, readClocks } from '../core/validity.ts';
 import { type LockLost, LockUnavailable, type LossReason, type Verdict } from '../failure/error.ts';
+import { type BlockingHolder, parseHolder } from '../failure/holder.ts';
 import type { Link } from '../instance/linked-list.ts';
 import type { TimedOperation } from '../instance/shared-timer.ts';
 import { checkMinValidity, checkSignal, checkTtl, MIN_TTL_MS, replyTimeoutMs } from '../quorum/option.ts';
@@ -241,6 +242,10 @@ export class HeldLock implements TimedOperation, TurnHolder {
     const { resources, value, token, slot } = this;
     const { ttlMs } = this.winningRound.lease;
     return formatTicket({ prefix: this.#context.settings.prefix, resources, value, token, ttlMs, slot });
+  }
+
+  describeHolder(): BlockingHolder {
+    return parseHolder(this.value, this.#deadline.remainingMs);
   }
 
   verify(): void {

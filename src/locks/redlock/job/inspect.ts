@@ -2,12 +2,14 @@
 import { textOf, toNumber } from '../../../client/normalise-reply.ts';
 import { keysOf, type ResourceKeys } from '../core/key.ts';
 import type { Quorum } from '../core/quorum.ts';
-import { holderQueryRequest, releaseRequest } from '../core/request.ts';
+import { holderQueryRequest, releaseRequest, remainingTtlRequest } from '../core/request.ts';
 import { MAX_TOKEN } from '../core/vote.ts';
+import { extractLabel } from '../failure/holder.ts';
 import { countReleased } from '../failure/release-vote.ts';
-import { permitKeysOf } from '../kind/semaphore.ts';
+import { allPermitKeysOf, parseRemainingTtls, permitKeysOf } from '../kind/semaphore.ts';
 import { askQuorum } from '../quorum/ask-all.ts';
 import { checkInteger, MAX_DURATION_MS, MAX_PERMITS, normalizeResources } from '../quorum/option.ts';
+import type { QuorumContext } from '../quorum/quorum-context.ts';
 import type { QuorumLocks } from '../quorum-locks.ts';
 
 /** The holder of a lock, as {@link Redlock.inspect} found it. The lock may have changed hands since. */
@@ -23,11 +25,15 @@ export interface LockHolder {
    * lock expires last.
    */
   readonly readers: number;
+  /** For a semaphore that you inspect without `slot`, the number of this holder's permit. */
+  readonly slot?: number;
+  /** For a semaphore that you inspect without `slot`, the holders of all permits that are taken, this one first. */
+  readonly holders?: readonly LockHolder[];
 }
 
 /** Options for {@link Redlock.inspect}. */
 export interface InspectOptions {
-  /** Selects one permit of a semaphore, numbered from 0. Without it, the call applies to the mutex with that name. */
+  /** Selects one permit of a semaphore, numbered from 0. Without it, `forceRelease` applies to the mutex with that name. */
   readonly slot?: number;
 }
 
@@ -49,10 +55,32 @@ export async function inspect(
   name: string,
   options: InspectOptions = {},
 ): Promise<LockHolder | undefined> {
-  const [holder] = await findPossibleHolders(locks, resourceKeysOf(locks, name, options));
+  const [holder] = await findPossibleHolders(locks.context, resourceKeysOf(locks, name, options));
   if (holder === undefined) return undefined;
   const { label, token, remainingMs, readers } = holder;
   return { label, token, remainingMs, readers };
+}
+
+/** Like `inspect`, but if no mutex or read lock with this name is held, it looks at the permits of a semaphore. */
+export async function inspectAnyKind(
+  locks: QuorumLocks,
+  name: string,
+  options: InspectOptions,
+): Promise<LockHolder | undefined> {
+  const holder = await inspect(locks, name, options);
+  if (holder !== undefined || options.slot !== undefined) return holder;
+  const { context } = locks;
+  const { resource } = resourceKeysOf(locks, name, {});
+  // Only a semaphore's callers know how many permits it has.
+  const permits = allPermitKeysOf(context.settings.prefix, resource, MAX_PERMITS);
+  const request = remainingTtlRequest(permits);
+  const ttls = await askQuorum(context, { resource, action: 'inspect', request, parse: parseRemainingTtls });
+  const taken = [...permits.keys()].filter((slot) => ttls.some((each) => each[slot] !== 0));
+  const found = await Promise.all(taken.map((slot) => inspect(locks, name, { slot })));
+  const holders = found.flatMap((each, index) =>
+    each === undefined ? [] : { ...each, slot: taken[index]! },
+  );
+  return holders[0] && { ...holders[0], holders };
 }
 
 /** Resolves to false if the lock is free, or has another holder. @throws LockUnavailable if no quorum answers */
@@ -65,7 +93,7 @@ export async function forceRelease(
   const token = checkInteger('token', options.token, 0, MAX_TOKEN);
   const keys = resourceKeysOf(locks, name, options);
   // A failed attempt can have the holder's token. If an instance doesn't reply, either of them may be the holder.
-  const holders = (await findPossibleHolders(locks, keys)).filter((holder) => holder.token === token);
+  const holders = (await findPossibleHolders(context, keys)).filter((holder) => holder.token === token);
   if (holders.some(({ readers }) => readers > 0))
     throw new RangeError(
       `${name} is held by readers, and forceRelease can't remove readers: wait for them to finish or expire`,
@@ -83,15 +111,6 @@ export async function forceRelease(
   return (await Promise.all(releases)).flat().includes(1);
 }
 
-/** Extracts and decodes the label from a lock value. */
-export function extractLabel(value: string): string {
-  const at = value.indexOf('@');
-  const encoded = at < 0 ? '' : value.slice(at + 1);
-  return encoded.replace(/(%[0-9a-f]{2})+/g, (bytes) =>
-    Buffer.from(bytes.replaceAll('%', ''), 'hex').toString(),
-  );
-}
-
 function resourceKeysOf({ context }: QuorumLocks, name: string, { slot }: InspectOptions): ResourceKeys {
   context.cancellations.throwIfClosed();
   const [resource = ''] = normalizeResources(name);
@@ -100,8 +119,9 @@ function resourceKeysOf({ context }: QuorumLocks, name: string, { slot }: Inspec
   return permitKeysOf(prefix, resource, checkInteger('slot', slot, 0, MAX_PERMITS - 1));
 }
 
-async function findPossibleHolders(
-  { context }: QuorumLocks,
+/** @throws LockUnavailable if no quorum answers */
+export async function findPossibleHolders(
+  context: QuorumContext,
   keys: ResourceKeys,
 ): Promise<readonly Exclude<HolderReport, 'free'>[]> {
   const sightings = await askQuorum(context, {

@@ -110,7 +110,7 @@ function msUntilPermitFree(left: readonly number[], votes: number): number {
   return ends[votes - 1] ?? MAX_POLL_INTERVAL_MS;
 }
 
-function parseRemainingTtls(answer: unknown): readonly number[] | undefined {
+export function parseRemainingTtls(answer: unknown): readonly number[] | undefined {
   if (!Array.isArray(answer) || textOf(answer[0]) !== 'seen') return undefined;
   return answer.slice(1).map(toNumber);
 }

@@ -108,7 +108,8 @@ export interface LockOptions {
    */
   readonly renew?: boolean;
   /**
-   * Names the holder in `inspect` and `tidelock locks`. It can have up to 200 characters.
+   * Names the holder in other callers' errors, in `inspect` and in `tidelock locks`. It can have up to 200 characters.
+   * Redis also stores your host name and process ID with the lock, unless the label is an empty string.
    * @defaultValue `hostname:pid`
    */
   readonly label?: string;
@@ -236,6 +237,8 @@ export interface Settings {
   readonly renews: boolean;
   /** The label, percent-encoded as it is stored in Redis. */
   readonly label: string;
+  /** The default label, `hostname:pid`, encoded in the same way. */
+  readonly processLabel: string;
   readonly maxHoldMs: number;
   readonly tombstoneMs: number;
   readonly counterIdleMs: number;
@@ -300,6 +303,7 @@ const RESTART_MODES: readonly string[] = ['record', 'run-id', 'disk', 'nothing']
 
 /** Validates the Redlock's options and fills in defaults. @throws RangeError or TypeError for an invalid value */
 export function resolveSettings(options: RedlockOptions): Settings {
+  const processLabel = encodeLabel(`${readHostName()}:${process.pid}`.slice(-MAX_LABEL_LENGTH));
   const maxTtlMs = checkInteger('maxTtlMs', options.maxTtlMs ?? MAX_DURATION_MS, MIN_TTL_MS, MAX_DURATION_MS);
   const restart = options.restart ?? 'record';
   if (!RESTART_MODES.includes(restart))
@@ -321,7 +325,8 @@ export function resolveSettings(options: RedlockOptions): Settings {
     protectedTtlMs: options.maxTtlMs ?? DEFAULT_TTL_MS,
     waitsOutGrace: options.waitMs === undefined,
     renews: checkBoolean('renew', options.renew ?? false),
-    label: encodeLabel(options.label ?? `${readHostName()}:${process.pid}`.slice(-MAX_LABEL_LENGTH)),
+    label: options.label === undefined ? processLabel : encodeLabel(options.label),
+    processLabel,
     maxHoldMs: options.maxHoldMs === undefined ? Number.POSITIVE_INFINITY : checkMaxHold(options.maxHoldMs),
     tombstoneMs: checkInteger('tombstoneMs', options.tombstoneMs ?? 10_000, 0, MAX_DURATION_MS),
     counterIdleMs: checkInteger('counterIdleMs', options.counterIdleMs ?? 300_000, 1_000, MAX_DURATION_MS),
@@ -448,7 +453,7 @@ export function instanceTimeoutOf(settings: Settings, ttlMs: number): number {
 }
 
 /** Validates a label, and percent-encodes any characters that the scripts could mistake for a separator. */
-function encodeLabel(label: string): string {
+export function encodeLabel(label: string): string {
   if (typeof label !== 'string') throw new TypeError(`label must be a string, got ${typeof label}`);
   if (label.length > MAX_LABEL_LENGTH)
     throw new RangeError(`label must have at most ${MAX_LABEL_LENGTH} characters, got ${label.length}`);

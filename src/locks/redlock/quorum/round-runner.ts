@@ -18,8 +18,16 @@ import {
   type RoundEffect,
 } from '../core/round.ts';
 import type { Lease } from '../core/validity.ts';
-import { type HandOver, isUnavailableVote, parseExtensionVote, parseVote, type Vote } from '../core/vote.ts';
+import {
+  type HandOver,
+  holderValueIn,
+  isUnavailableVote,
+  parseExtensionVote,
+  parseVote,
+  type Vote,
+} from '../core/vote.ts';
 import type { Verdict } from '../failure/error.ts';
+import { type BlockingHolder, parseHolder } from '../failure/holder.ts';
 import { TIMER_RESOLUTION_MS, type TimedOperation } from '../instance/shared-timer.ts';
 import type { Cancellation } from './cancellation.ts';
 import { instanceTimeoutOf, replyTimeoutMs } from './option.ts';
@@ -62,12 +70,15 @@ export class RoundRunner implements TimedOperation {
   #pendingReleases: PendingReleases | undefined;
   #onDecided: (() => void) | undefined;
   #removeCancelListener: (() => void) | undefined;
-  readonly #onAnswer = (answer: unknown, instance: number) =>
-    this.#countVote(
-      instance,
-      this.#params.request.isAcquisition ? parseVote(answer) : parseExtensionVote(answer),
-      false,
-    );
+  /** The holders that instances have named in their refusals. */
+  #rivals: { readonly value: string; readonly pttlMs: number }[] | undefined;
+  readonly #onAnswer = (answer: unknown, instance: number) => {
+    const vote = this.#params.request.isAcquisition ? parseVote(answer) : parseExtensionVote(answer);
+    const value = holderValueIn(answer);
+    if (vote.kind === 'held' && value !== undefined)
+      (this.#rivals ??= []).push({ value, pttlMs: vote.pttlMs });
+    this.#countVote(instance, vote, false);
+  };
 
   constructor(context: QuorumContext, terms: RoundParams, ballot = new Ballot(context, terms)) {
     this.#context = context;
@@ -135,6 +146,16 @@ export class RoundRunner implements TimedOperation {
   /** Whether any instance has answered anything but a grant. */
   get hasRefusal(): boolean {
     return this.ballot.roundIfStarted?.instanceStates.some(({ kind }) => kind === 'against') ?? false;
+  }
+
+  /** The holder that the most instances have named, with the time that it has left now. */
+  get rival(): BlockingHolder | undefined {
+    const rivals = this.#rivals ?? [];
+    const countOf = (value: string) => rivals.filter((rival) => rival.value === value).length;
+    const [first] = [...rivals].sort((a, b) => countOf(b.value) - countOf(a.value));
+    if (first === undefined) return undefined;
+    const ageMs = this.ballot.elapsedMs - this.tookMs;
+    return parseHolder(first.value, first.pttlMs < 0 ? -1 : Math.max(0, first.pttlMs - ageMs));
   }
 
   /** The answer of each instance so far. */

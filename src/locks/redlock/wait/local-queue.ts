@@ -11,6 +11,7 @@
  * Local callers always react faster than other processes. To avoid starving those, the lock is passed on locally only
  * as many times as there were waiters when this process got it. Then the process yields once.
  */
+import type { BlockingHolder } from '../failure/holder.ts';
 
 /**
  * A caller's turn in the local queue. Until the turn ends, no other caller in this process asks the instances for the
@@ -19,7 +20,7 @@
 export interface Turn {
   /** Whether other processes should go first before the next local caller gets its turn. */
   yieldsToOthers(): boolean;
-  /** Names the lock that the caller has got in this turn. */
+  /** Names the acquisition that uses this turn, and then the lock that it has got. */
   setHolder(holder: TurnHolder): void;
   /** Ends the turn; calling it again has no effect. */
   leave(): void;
@@ -27,7 +28,9 @@ export interface Turn {
 
 export interface TurnHolder {
   /** Asks the instances whether they still have the lock, and ends it and its turn if they don't. */
-  verify(): void;
+  verify?(): void;
+  /** Returns the lock's holder, as far as it is known. */
+  describeHolder(): BlockingHolder | undefined;
 }
 
 interface QueuedCaller {
@@ -89,7 +92,14 @@ export class LocalQueue {
 
   /** Makes the local holders of these resources check that they still hold them. */
   verifyHolders(resources: readonly string[]): void {
-    for (const resource of resources) this.#turnsByResource.get(resource)?.holder?.verify();
+    for (const resource of resources) this.#turnsByResource.get(resource)?.holder?.verify?.();
+  }
+
+  /** Returns who holds one of these resources, as far as the callers whose turn it is know. */
+  findHolder(resources: readonly string[]): BlockingHolder | undefined {
+    return resources
+      .map((resource) => this.#turnsByResource.get(resource)?.holder?.describeHolder())
+      .find(Boolean);
   }
 
   /**

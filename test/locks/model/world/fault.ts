@@ -145,8 +145,10 @@ function replace(run: Run, index: number, next: ServerProcess, afterMs = 0): voi
       for (const [at, { hasAnswered }] of row.entries())
         if (!hasAnswered || setting.rules[client]?.restart === 'nothing')
           run.server(at).strangers |= 1 << client;
+  // A restart takes no time here, but a real server can't date its new record with the same millisecond as the lost one.
+  const isBlank = hasLostRecord && after.every(({ expiresAtMs }) => expiresAtMs < 0);
   Object.assign(server, {
-    master: next,
+    master: isBlank ? { ...next, clockMs: next.clockMs + state.ids } : next,
     downAtMs: undefined,
     saved: next.data,
     onDisk: next.data,

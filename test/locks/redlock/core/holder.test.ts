@@ -15,7 +15,7 @@ function fixture(servers: number) {
     quorum: quorumOf(servers),
     safeguards: { validity: true, drift: true, releaseOnAll: true, protectedTtlMs: 10_000 },
   };
-  const values = new LockValues(world);
+  const values = new LockValues(world, 'test');
   const instancesToAsk = [...new Array(servers).keys()];
   const open = (request: LeaseRequest) => new Ballot(rules, { request, minValidityMs: 0, instancesToAsk });
   const win = (request: LeaseRequest) => {
