@@ -26,7 +26,7 @@ local function write(...)
   return 'admitted'
 end
 
-local kept = redis.call('HMGET', KEYS[1], 'high', 'until', 'mark', 'begun')
+local kept = redis.call('HMGET', KEYS[1], 'high', 'until', 'mark', 'begun', 'since')
 local high, until_ms, mark = tonumber(kept[1]), tonumber(kept[2]), kept[3]
 local is_marked = mark
   and string.find(' ' .. given .. ' ', ' ' .. mark .. ' ', 1, true)
@@ -36,7 +36,9 @@ if step == 'bootstrap' and is_outside and is_marked then
   local first = math.max(high or 0, reach > 0 and reach or now_ms())
   return write('high', string.format('%.0f', first), 'run', run_now, 'begun', given)
 elseif step == 'quarantine' and is_outside then
-  return write('high', kept[1] or 0, 'run', run_now, 'until', string.format('%.0f', now_ms() + given))
+  -- On a promoted replica, `since` is in the future, because the old master may still grant locks.
+  local ends_ms = math.max(now_ms(), tonumber(kept[5]) or 0) + given
+  return write('high', kept[1] or 0, 'run', run_now, 'until', string.format('%.0f', ends_ms))
 elseif step == 'recover' and until_ms and until_ms == tonumber(given) and now_ms() >= until_ms then
   local shown = string.format('%.0f', math.max(high, reach, now_ms()))
   if is_quorum and not kept[4] then

@@ -324,7 +324,11 @@ export function admit(server: Server, admission: Admission): Reply {
     if (!server.client.isAlone) record.begun ??= 'later';
   } else if (membershipOf(server) !== 'outside') return ['unchanged'];
   else if (admission.step === 'quarantine')
-    Object.assign(record, { high: high ?? 0, run, until: nowMs + admission.durationMs });
+    Object.assign(record, {
+      high: high ?? 0,
+      run,
+      until: Math.max(nowMs, record.since ?? 0) + admission.durationMs,
+    });
   else if (!admission.markers.includes(mark) || !mark.startsWith(`${run}|`)) return ['unchanged'];
   else
     Object.assign(record, {
