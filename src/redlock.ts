@@ -31,9 +31,10 @@ export {
 export type { ExtendOptions } from './locks/redlock/hold/extend-options.ts';
 export type { Release } from './locks/redlock/hold/release.ts';
 export type { Election, ElectOptions } from './locks/redlock/job/election.ts';
-export type { ForceReleaseOptions, InspectOptions, LockHolder } from './locks/redlock/job/inspect.ts';
+export type { ForceReleaseOptions, InspectOptions } from './locks/redlock/job/inspect.ts';
 export type { RunOnceOptions } from './locks/redlock/job/run-once.ts';
 export type { Lock } from './locks/redlock/lock.ts';
+export type { LockHolder } from './locks/redlock/quorum/holder-query.ts';
 export type {
   Backoff,
   LockOptions,

@@ -10,12 +10,12 @@ import {
   forceRelease,
   type InspectOptions,
   inspectAnyKind,
-  type LockHolder,
 } from './redlock/job/inspect.ts';
 import { type RunOnceOptions, runOnce } from './redlock/job/run-once.ts';
 import type { Lock } from './redlock/lock.ts';
 import { assertKnownOptionNames, checkRedlockOptions, normalizeLockOptions } from './redlock/option-check.ts';
 import { PerCallLocks } from './redlock/per-call-locks.ts';
+import type { LockHolder } from './redlock/quorum/holder-query.ts';
 import {
   checkInteger,
   type LockOptions,

@@ -1,7 +1,7 @@
 /** `tidelock locks`: lists the locks that a quorum of servers agrees on, and the schedules of `runOnce`. */
 import { parseLockKey } from '../../locks/redlock/core/key.ts';
 import type { Quorum } from '../../locks/redlock/core/quorum.ts';
-import { type LockHolder, listPossibleHolders } from '../../locks/redlock/job/inspect.ts';
+import { type LockHolder, listPossibleHolders } from '../../locks/redlock/quorum/holder-query.ts';
 import { QuorumLocks } from '../../locks/redlock/quorum-locks.ts';
 import { hideSecrets } from '../terminal/output.ts';
 import { describeHolder, escapeControlCharacters, formatTable } from './format.ts';

@@ -5,8 +5,8 @@
 import { describeSystemError } from '../../base/system-error.ts';
 import { keysOf, parseLockKey } from '../../locks/redlock/core/key.ts';
 import { extractLabel } from '../../locks/redlock/failure/holder.ts';
-import type { HolderReport } from '../../locks/redlock/job/inspect.ts';
 import { permitKeysOf } from '../../locks/redlock/kind/semaphore.ts';
+import type { HolderReport } from '../../locks/redlock/quorum/holder-query.ts';
 import { type LockServer, ServerError } from './server.ts';
 
 export interface ServerContents {

@@ -27,8 +27,8 @@ it.each([
   ],
   [
     'a script that forgets to raise `high`',
-    { scripts: editScripts(['if high > high_before then', 'if false then', 'acquire']) },
-    'acquire.lua leaves a counter above high',
+    { scripts: editScripts(['if shown_high then', 'if false then', 'acquire']) },
+    'acquire.lua stores a token that its counter has not reached',
   ],
 ])('%s breaks an invariant in the first run', async (_, without, text) => {
   const { adapter, planOf } = listLocksUnderTest(4, without)[0]!;

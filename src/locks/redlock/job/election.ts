@@ -4,12 +4,13 @@ import { LockLost, LockUnavailable } from '../failure/error.ts';
 import { lockScopes } from '../hold/scope.ts';
 import type { Lock } from '../lock.ts';
 import { parseRequest } from '../lock-request.ts';
+import type { LockHolder } from '../quorum/holder-query.ts';
 import type { LockOptions } from '../quorum/option.ts';
 import { areClientsClosed } from '../quorum/quorum-context.ts';
 import type { QuorumLocks } from '../quorum-locks.ts';
 import { type LockCallback, withLockScope } from '../using.ts';
 import { sleep, wakerOf, withoutKeepAlive } from '../wait/sleep.ts';
-import { inspect, type LockHolder } from './inspect.ts';
+import { inspect } from './inspect.ts';
 
 /** Options for {@link Redlock.elect}. */
 export interface ElectOptions extends Pick<LockOptions, 'ttlMs' | 'label' | 'maxHoldMs'> {

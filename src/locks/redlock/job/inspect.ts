@@ -1,35 +1,13 @@
 /** Implements `inspect` and `forceRelease`, which operate on locks that the caller doesn't hold. */
-import { textOf, toNumber } from '../../../client/normalise-reply.ts';
 import { keysOf, type ResourceKeys } from '../core/key.ts';
-import type { Quorum } from '../core/quorum.ts';
-import { holderQueryRequest, releaseRequest, remainingTtlRequest } from '../core/request.ts';
+import { releaseRequest, remainingTtlRequest } from '../core/request.ts';
 import { MAX_TOKEN } from '../core/vote.ts';
-import { extractLabel } from '../failure/holder.ts';
 import { countReleased } from '../failure/release-vote.ts';
 import { allPermitKeysOf, parseRemainingTtls, permitKeysOf } from '../kind/semaphore.ts';
 import { askQuorum } from '../quorum/ask-all.ts';
+import { findPossibleHolders, type LockHolder } from '../quorum/holder-query.ts';
 import { checkInteger, MAX_DURATION_MS, MAX_PERMITS, normalizeResources } from '../quorum/option.ts';
-import type { QuorumContext } from '../quorum/quorum-context.ts';
 import type { QuorumLocks } from '../quorum-locks.ts';
-
-/** The holder of a lock, as {@link Redlock.inspect} found it. The lock may have changed hands since. */
-export interface LockHolder {
-  /** The holder's `label` option, which is `hostname:pid` by default. It is empty if the holder runs tidelock 0.1. */
-  readonly label: string;
-  /** The holder's fencing token. For a read lock, this is the token of the latest reader. */
-  readonly token: number;
-  /** The time until the lock expires unless it is renewed, in milliseconds. */
-  readonly remainingMs: number;
-  /**
-   * The number of readers that share the lock, or 0 for an exclusive lock. With readers, `label` names the one whose
-   * lock expires last.
-   */
-  readonly readers: number;
-  /** For a semaphore that you inspect without `slot`, the number of this holder's permit. */
-  readonly slot?: number;
-  /** For a semaphore that you inspect without `slot`, the holders of all permits that are taken, this one first. */
-  readonly holders?: readonly LockHolder[];
-}
 
 /** Options for {@link Redlock.inspect}. */
 export interface InspectOptions {
@@ -42,9 +20,6 @@ export interface ForceReleaseOptions extends InspectOptions {
   /** The fencing token of the holder to remove, as reported by `inspect`. */
   readonly token: number;
 }
-
-/** A lock's holder according to one instance, or `'free'`. */
-export type HolderReport = (LockHolder & { readonly value: string }) | 'free';
 
 /**
  * Returns the lock's holder, or undefined if the lock is free.
@@ -117,49 +92,4 @@ function resourceKeysOf({ context }: QuorumLocks, name: string, { slot }: Inspec
   const { prefix } = context.settings;
   if (slot === undefined) return keysOf(prefix, resource);
   return permitKeysOf(prefix, resource, checkInteger('slot', slot, 0, MAX_PERMITS - 1));
-}
-
-/** @throws LockUnavailable if no quorum answers */
-export async function findPossibleHolders(
-  context: QuorumContext,
-  keys: ResourceKeys,
-): Promise<readonly Exclude<HolderReport, 'free'>[]> {
-  const sightings = await askQuorum(context, {
-    resource: keys.resource,
-    action: 'inspect',
-    request: holderQueryRequest(keys),
-    parse: parseHolderReport,
-  });
-  return listPossibleHolders(sightings, context.quorum);
-}
-
-/** Returns the holders that have a quorum, or could have one with the instances that didn't reply, the likeliest first. */
-export function listPossibleHolders(
-  sightings: readonly HolderReport[],
-  { instances, votes }: Quorum,
-): readonly Exclude<HolderReport, 'free'>[] {
-  const holders = sightings.filter((sighting) => sighting !== 'free');
-  return holders
-    .map((one) =>
-      holders.filter((other) => (one.readers > 0 ? other.readers > 0 : other.value === one.value)),
-    )
-    .filter((group, at) => group[0] === holders[at] && group.length + instances - sightings.length >= votes)
-    .sort((a, b) => b.length - a.length)
-    .map((group) => ({
-      ...[...group].sort((a, b) => b.token - a.token)[0]!,
-      remainingMs: Math.min(...group.map(({ remainingMs }) => remainingMs)),
-    }));
-}
-
-function parseHolderReport(answer: unknown): HolderReport | undefined {
-  const [word, value = '', token, leftMs, readers] = Array.isArray(answer) ? answer.map(textOf) : [];
-  if (word !== 'holder') return word === 'free' ? 'free' : undefined;
-  const remainingMs = toNumber(leftMs) < 0 ? Number.POSITIVE_INFINITY : toNumber(leftMs);
-  return {
-    value,
-    label: extractLabel(value),
-    token: toNumber(token),
-    remainingMs,
-    readers: toNumber(readers),
-  };
 }

@@ -10,13 +10,13 @@ import { loadScripts, type Scripts } from '../core/script.ts';
 import type { Verdict } from '../failure/error.ts';
 import { TokenHints } from '../fence/token-hint.ts';
 import { EndOfTickQueue } from '../instance/end-of-tick-queue.ts';
+import { DEFAULT_LIMITS, type Limits } from '../instance/limit.ts';
 import { type BatcherOptions, RequestBatcher } from '../instance/request-batcher.ts';
 import { RequestMerger } from '../instance/request-merger.ts';
 import { SharedTimer } from '../instance/shared-timer.ts';
 import { EventReporter } from '../telemetry/event-reporter.ts';
 import { Cancellations } from './cancellation.ts';
 import { InstanceSelector } from './instance-selector.ts';
-import { DEFAULT_LIMITS, type Limits } from './limit.ts';
 import { instanceTimeoutOf, type RedlockOptions, resolveSettings, type Settings } from './option.ts';
 
 /** Internal settings. Tests turn the safety measures off, or scale them to short TTLs. */

@@ -89,11 +89,14 @@ function isTargeted({ targeted }: Ledger, { token }: Hold): boolean {
  * Whether a loss of data may have cost this lock its exclusion, because some caller of the same name has turned the
  * grace period off. `tolerate` covers as many servers as it says.
  */
-export function isUnprotected({ state, setting }: Run, { names }: Pick<Hold, 'names'>): boolean {
-  const { loss, trusted } = state.ledger;
-  if (loss === 'none' || !names.some((name) => trusted.includes(`${loss} ${name}`))) return false;
+export function isUnprotected({ state, setting }: Run, hold: Pick<Hold, 'names'>): boolean {
+  if (!hasSkippedGrace(state.ledger, hold)) return false;
   const lossy = state.servers.filter(({ hasLostData }) => hasLostData).length;
   return lossy > (setting.options.tolerate?.dataLoss ?? 0);
+}
+
+function hasSkippedGrace({ loss, trusted }: Ledger, { names }: Pick<Hold, 'names'>): boolean {
+  return loss !== 'none' && names.some((name) => trusted.includes(`${loss} ${name}`));
 }
 
 /** Whether a caller of this name has turned off the grace period for some loss of data. */
@@ -147,7 +150,8 @@ function faultIn(run: Run, client: number, report: Report): readonly [Property, 
     return ['one holder', "gets a permit that the semaphore doesn't have"];
   if (report.kind === 'extended') return undefined;
   if (report.kind === 'lost')
-    return isTargeted(state.ledger, report.hold) || isUnprotected(run, report.hold)
+    // `tolerate` keeps others out, but without a grace period the holder can't reclaim its lock.
+    return isTargeted(state.ledger, report.hold) || hasSkippedGrace(state.ledger, report.hold)
       ? undefined
       : ['holders keep their locks', 'loses its lock before its deadline'];
   if (report.kind === 'adopted' && ticket?.isAdopted === true)
