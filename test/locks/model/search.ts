@@ -331,6 +331,7 @@ export function start(
         strays: [],
         channels: [],
         hasAnswered: false,
+        hasChecked: false,
         awayAtMs: undefined,
       })),
     ),

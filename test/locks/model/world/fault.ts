@@ -142,8 +142,8 @@ function replace(run: Run, index: number, next: ServerProcess, afterMs = 0): voi
     other !== server && other.master.data.entries.some((entry) => !isOutside(run, entry));
   if (hasLostRecord && !state.servers.some(hasJoined))
     for (const [client, row] of state.links.entries())
-      for (const [at, { hasAnswered }] of row.entries())
-        if (!hasAnswered || setting.rules[client]?.restart === 'nothing')
+      for (const [at, { hasChecked }] of row.entries())
+        if (!hasChecked || setting.rules[client]?.restart === 'nothing')
           run.server(at).strangers |= 1 << client;
   // A restart takes no time here, but a real server can't date its new record with the same millisecond as the lost one.
   const isBlank = hasLostRecord && after.every(({ expiresAtMs }) => expiresAtMs < 0);

@@ -132,7 +132,9 @@ export class Run {
       const [reply, ...later] = link.replies;
       link.replies = later;
       link.hasAnswered = true;
-      this.input(client, (reply as Reply).input);
+      const { input } = reply as Reply;
+      link.hasChecked ||= input.kind === 'reply' && String(input.value).startsWith('checked');
+      this.input(client, input);
     }
   }
 

@@ -70,6 +70,8 @@ export interface Link {
   strays: readonly Request[];
   channels: readonly string[];
   hasAnswered: boolean;
+  /** Whether the client has received the result of a check, and so would notice a loss. */
+  hasChecked: boolean;
   /** When the server came back after a restart or failover, if the client hasn't reached it since. */
   awayAtMs: number | undefined;
 }
@@ -175,7 +177,17 @@ export function keyOf({ nowMs, servers, clients, links, ledger, ids }: State): s
     );
   for (const { state, status, isWriting, calledAtMs } of clients)
     parts.push(status === 'killed' ? status : [state.id, status, isWriting, calledAtMs]);
-  for (const { to, stalled, requests, replies, strays, channels, hasAnswered, awayAtMs } of links.flat())
+  for (const {
+    to,
+    stalled,
+    requests,
+    replies,
+    strays,
+    channels,
+    hasAnswered,
+    hasChecked,
+    awayAtMs,
+  } of links.flat())
     parts.push(
       to,
       stalled,
@@ -184,6 +196,7 @@ export function keyOf({ nowMs, servers, clients, links, ledger, ids }: State): s
       strays.map(requestKey),
       channels,
       hasAnswered,
+      hasChecked,
       awayAtMs,
     );
   return parts.join(';');
