@@ -21,8 +21,8 @@ it.each(scenariosOf('quick'))(
 
 describe("the model checker's scenarios", () => {
   const scenarios = scenariosOf('large');
-  /** Only random walks keep the history of a server's data, or are long enough for the other two to matter. */
-  const WALKS_ONLY: readonly string[] = ['roll back', 'recreate', 'acquire briefly'];
+  /** Only random walks keep the history of a server's data, or are long enough for the other move to matter. */
+  const WALKS_ONLY: readonly string[] = ['roll back', 'acquire briefly'];
 
   it('together use every kind of state transition', () => {
     const unused = Object.keys(MOVES).filter(

@@ -117,6 +117,19 @@ export const LOCKS = {
     small: [1, 1, 0, 2],
     large: [2, 2, 0, 2],
   },
+  'one server, a new Redlock on the same client': {
+    setup: [...WARM, HELD, 'c1 is paused'],
+    moves: ['recreate', 'try', 'restart empty'],
+    small: [2, 1, 0, 0],
+    large: [3, 1, 1, 0],
+  },
+  'one server, idle locks and the smallest limits': {
+    limit: 1,
+    setup: [...WARM, 'c1 takes two idle locks', 'c1 tries to acquire for a minute', '2500 ms pass'],
+    moves: ['try', 'restart older', 'restart empty', 'wait long'],
+    small: [1, 1, 0, 1],
+    large: [1, 2, 1, 1],
+  },
   'one server, one client with maxTtlMs': {
     clientOptions: [{ maxTtlMs: 60_000 }],
     setup: [...acquireAndRelease('c2'), ...HALF_WARM],

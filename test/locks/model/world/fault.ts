@@ -122,14 +122,12 @@ function replace(run: Run, index: number, next: ServerProcess, afterMs = 0): voi
   const keysOf = (data: Dataset) =>
     setting.runner.copy(data, 'snapshot').entries.filter(({ key }) => !key.includes(':memory'));
   const [before, after] = [keysOf(server.master.data), keysOf(next.data)];
-  if (afterMs > 0 || JSON.stringify(before) !== JSON.stringify(after)) {
-    server.hasLostData = true;
-    noteLoss(run, next);
-  }
   noteOwedLocks(run, server, server.master);
   if (next.clockMs < server.master.clockMs - GRACE_MS) run.breaks('clock-after-loss');
   // A record only reveals a loss if it names an earlier process, or comes with a witness key.
+  // A server that allows neither has already broken `identifiable`.
   const isTraceable = (record: Entry) =>
+    setting.identity === 'none' ||
     Boolean(fieldOf(record, 'id') || fieldOf(record, 'run')) ||
     next.data.entries.some(({ key }) => key === `${record.key}:memory`);
   const hasRecord = (key: string) => after.some((entry) => entry.key === key && isTraceable(entry));
@@ -147,8 +145,13 @@ function replace(run: Run, index: number, next: ServerProcess, afterMs = 0): voi
           run.server(at).strangers |= 1 << client;
   // A restart takes no time here, but a real server can't date its new record with the same millisecond as the lost one.
   const isBlank = hasLostRecord && after.every(({ expiresAtMs }) => expiresAtMs < 0);
+  const master = isBlank ? { ...next, clockMs: next.clockMs + state.ids } : next;
+  if (afterMs > 0 || JSON.stringify(before) !== JSON.stringify(after)) {
+    server.hasLostData = true;
+    noteLoss(run, master);
+  }
   Object.assign(server, {
-    master: isBlank ? { ...next, clockMs: next.clockMs + state.ids } : next,
+    master,
     downAtMs: undefined,
     saved: next.data,
     onDisk: next.data,
