@@ -32,6 +32,7 @@ export interface Safeguards extends RoundSafeguards {
   readonly failsFast: boolean;
   /** The Lua scripts, which tests can replace with broken versions. */
   readonly scripts: Scripts;
+  /** @internal */
   readonly limits: Limits;
   /** The hash slots that are checked after data loss in a cluster; by default, all. The model checker has two. */
   readonly slots?: readonly number[];
