@@ -1,7 +1,9 @@
 /** Every kind of tidelock lock is safe in every interleaving of its callers' commands. */
+
 import { Redis } from 'ioredis';
 import { expect, it } from 'vitest';
 import { Engine } from '../../../src/index.ts';
+import DropIn from '../../../src/node-redlock.ts';
 import { type ExploreOptions, explore } from '../../../src/race.ts';
 import { type LockOptions, Redlock } from '../../../src/redlock.ts';
 
@@ -88,5 +90,10 @@ it('reports no race if `tryUsing` skips its callback because the other caller ho
 
 it("doesn't report the Pub/Sub messages of a Redlock with a custom prefix as a race", async () => {
   const count = (redis: Redis) => new Redlock([redis], { prefix: 'app:' }).using('n', () => redis.incr('n'));
+  expect(await explore({ clients: [count, count], sharesMemory: false })).toMatchObject({ isComplete: true });
+});
+
+it("doesn't report the fencing counter of a contended lock of the drop-in as a race", async () => {
+  const count = (redis: Redis) => new DropIn([redis]).using(['mutex'], 5_000, () => redis.incr('n'));
   expect(await explore({ clients: [count, count], sharesMemory: false })).toMatchObject({ isComplete: true });
 });

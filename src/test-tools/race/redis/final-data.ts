@@ -53,13 +53,29 @@ const READER_BY_TYPE: Readonly<Record<TypeName, (read: Read) => Value>> = {
 export type FinalData = ReadonlyMap<string, KeySnapshot>;
 
 /**
- * Matches the internal keys of tidelock's locks. They are ignored, because their values depend on which caller came
- * first.
+ * Matches the internal keys of tidelock's locks, after their prefix. They are ignored, because they depend on which caller
+ * came first, and on whether one had to wait.
  */
-const INTERNAL_LOCK_KEY_PATTERN = /^lock:(permit:\d+:)?(record(:|$)|gone:|token:\{)/;
+const INTERNAL_LOCK_KEY_PATTERN = /^(permit:\d+:|slot:)?(record(:|$)|gone:|token:[{:;])/;
+
+/** Returns the key prefixes of the locks, each of which has a record. */
+function findLockPrefixes(server: RedisServer): readonly string[] {
+  const found = server.keys.flatMap(({ db, key }) => {
+    const prefix = /^(.*)record(:\{\d+\})?$/s.exec(key)?.[1];
+    const read: Read = (name, ...args) => server.runInternalCommand(db, name, key, ...args);
+    if (prefix === undefined || (read('TYPE') as Status).text !== 'hash') return [];
+    return read('HEXISTS', 'high') === 1 && read('HEXISTS', 'since') === 1 ? [prefix] : [];
+  });
+  return ['lock:', ...found];
+}
 
 export function readFinalData(server: RedisServer): FinalData {
-  const places = server.keys.filter(({ key }) => !INTERNAL_LOCK_KEY_PATTERN.test(key));
+  const prefixes = findLockPrefixes(server);
+  const isInternal = (key: string) =>
+    prefixes.some(
+      (prefix) => key.startsWith(prefix) && INTERNAL_LOCK_KEY_PATTERN.test(key.slice(prefix.length)),
+    );
+  const places = server.keys.filter(({ key }) => !isInternal(key));
   const data = new Map<string, KeySnapshot>();
   const replaced = new Set<string>();
   for (const queue of server.queues.values()) {
