@@ -5,7 +5,6 @@
 import type { Write } from '../runtime/actor.ts';
 import { ERROR_MESSAGE_KEY } from './call-result.ts';
 import type { Outcome } from './outcome.ts';
-import { isHttpHeaderPartOfResult } from './serial-outcomes.ts';
 
 const MESSAGES_LABEL = 'the published messages';
 const describeHeaderOrErrorMessage = (name: string) =>
@@ -15,11 +14,9 @@ const isMessage = ({ kind }: Write) => kind === 'message';
 export class NondeterminismMasker {
   /** The names of the parts. A column is `table.column`, and a table is listed if its number of changed rows differs. */
   readonly #ignoredPartNames = new Set<string>();
-  /** Headers such as a request counter, whose absence from the check isn't worth a warning. */
-  readonly #silentlyIgnoredHeaders = new Set<string>();
 
   get incompleteReason(): string | undefined {
-    const names = [...this.#ignoredPartNames].filter((name) => !this.#silentlyIgnoredHeaders.has(name));
+    const names = [...this.#ignoredPartNames];
     if (names.length === 0) return undefined;
     return `${names.join(', ')} differed between two runs of the same schedule, and couldn't be compared. Set \`restoreDatabase: true\`, reset the state in \`setup\`, or check the outcome in \`finally\``;
   }
@@ -40,13 +37,10 @@ export class NondeterminismMasker {
           changes(outcome).map((row) => `${row.countDelta} ${row.values[column]}`),
         );
     }
-    for (const name of [...first.resultDetails, ...second.resultDetails].flatMap(Object.keys)) {
+    for (const name of [...first.resultDetails, ...second.resultDetails].flatMap(Object.keys))
       compare(describeHeaderOrErrorMessage(name), ({ resultDetails }) =>
         resultDetails.map((own, caller) => `${caller} ${own[name]}`),
       );
-      if (name !== ERROR_MESSAGE_KEY && !isHttpHeaderPartOfResult(name))
-        this.#silentlyIgnoredHeaders.add(describeHeaderOrErrorMessage(name));
-    }
     compare(MESSAGES_LABEL, ({ writes }) => writes.filter(isMessage).map(({ text }) => text));
     return this.#ignoredPartNames.size > size;
   }

@@ -27,6 +27,10 @@ export interface Outcome {
   readonly rowChanges: readonly RowChange[];
   /** The published messages, and the calls to objects in the `steps` option that changed something. */
   readonly writes: readonly Write[];
+  /** Each caller's other calls to `steps`. */
+  readonly presumedReads: readonly (readonly string[])[];
+  /** See `Execution.finishedCountAtTimeout`. */
+  readonly finishedCountAtTimeout: number | undefined;
   readonly hasCrash: boolean;
   /** The key that the `expiry` fault has removed. */
   readonly expiredKey: string | undefined;
@@ -70,6 +74,8 @@ export async function captureOutcome(
     data: readFinalData(host.server),
     rowChanges,
     writes: [...calls, ...host.server.applicationMessages],
+    presumedReads: actors.map(({ presumedReads }) => [...presumedReads]),
+    finishedCountAtTimeout: execution.finishedCountAtTimeout,
     hasCrash: actors.some(({ hasCrashed }) => hasCrashed),
     expiredKey: events.find((event) => event.kind === 'expiry')?.key,
     startedDuringPendingTimer: execution.startedDuringPendingTimer,

@@ -25,6 +25,8 @@ export type ToleratedDifference =
   | { readonly kind: 'effect'; readonly difference: Difference }
   /** It may be fine that a call begins before the timer of the previous one has fired. */
   | { readonly kind: 'timer' }
+  /** A caller that times out after the others have finished may not have been waiting for them. */
+  | { readonly kind: 'timeout' }
   /** The jobs may be correct, although they never ran one at a time. */
   | { readonly kind: 'jobs' };
 
@@ -106,6 +108,9 @@ export class SerialOutcomes {
       ? [{ kind: 'timer' }]
       : [];
     if (serialOutcome.hasOverlappingJobs) toleratedDifferences.push({ kind: 'jobs' });
+    if (this.#timesOutLater(actual, serialOutcome)) toleratedDifferences.push({ kind: 'timeout' });
+    for (const difference of listStampedes(actual, serialOutcome))
+      toleratedDifferences.push({ kind: 'effect', difference });
     for (const group of this.#interchangeableCallers) {
       const own = this.#compareResults(actual, serialOutcome, group);
       if (own === undefined) return undefined;
@@ -118,6 +123,19 @@ export class SerialOutcomes {
       else if (excuse === 'guess') toleratedDifferences.push({ kind: 'effect', difference });
     }
     return { serialOutcome, differences, toleratedDifferences };
+  }
+
+  /**
+   * A caller that waits for another one times out if it runs first. That doesn't explain a timeout after the other one
+   * has finished, which is how a lost wake-up looks.
+   */
+  #timesOutLater({ finishedCountAtTimeout = -1 }: Outcome, serial: Outcome): boolean {
+    const avoidsTimeout = (other: Outcome) =>
+      other.finishedCountAtTimeout === undefined && countCalls(other) >= countCalls(serial);
+    return (
+      finishedCountAtTimeout > (serial.finishedCountAtTimeout ?? Number.NaN) &&
+      this.#outcomes.some(avoidsTimeout)
+    );
   }
 
   /** Returns the guesses under which a group of callers has the same results, or undefined if it doesn't. */
@@ -196,6 +214,21 @@ export class SerialOutcomes {
     if ((hasExpired && hasTtl(expected)) || this.#isCacheKey?.(key)) return 'certain';
     return hasTtl(expected) && this.#isCacheKey === undefined ? 'guess' : undefined;
   }
+}
+
+/** Lists the presumed reads that several callers make, where fewer do in a serial execution. Refused calls don't count. */
+function listStampedes(own: Outcome, serial: Outcome): readonly Difference[] {
+  const count = ({ presumedReads, refusalKinds }: Outcome, call: string) =>
+    presumedReads.filter((calls, caller) => calls.includes(call) && refusalKinds[caller] !== 'declared')
+      .length;
+  return [...new Set(own.presumedReads.flat())]
+    .map((call) => ({
+      kind: 'write' as const,
+      call,
+      actual: count(own, call),
+      expected: count(serial, call),
+    }))
+    .filter(({ actual, expected }) => actual > Math.max(1, expected));
 }
 
 function compareResultDetails(

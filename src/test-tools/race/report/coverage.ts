@@ -20,16 +20,12 @@ export interface SearchCaveats {
 
 /** @throws Error if the test checked nothing, so that it couldn't have found a race, or if a client's hooks missed a command */
 export function findSearchCaveats(runner: Runner, coverage: SearchCoverage): SearchCaveats {
-  const { io, host, databases, timerPolicy, unhookedDrivers } = runner.sandbox;
+  const { io, host, databases, runtime, unhookedDrivers } = runner.sandbox;
   if (host.hasSharedConnectionQueue && host.escapedCommand !== undefined)
     throw new Error(
       `Your Redis client sent ${host.escapedCommand.toUpperCase()} in a way that the explorer can't hold back, so races around that command weren't checked. Update tidelock, or give each caller its own client`,
     );
   const leaks = formatTruncatedList([...databases.leakedTablesAndColumns]);
-  const opaque = [...runner.opaqueResultByCaller].map(([caller, part]) => ({
-    isFunction: part === 'a function',
-    text: `caller ${callerLetter(caller)} returns ${part}, which can't be compared between schedules. Return plain data such as a status or an ID, or check the results in \`finally\``,
-  }));
   const blindSpots = [
     runner.toleratedRun && describeToleratedRun(runner.toleratedRun),
     unhookedDrivers.length > 0 &&
@@ -41,9 +37,8 @@ export function findSearchCaveats(runner: Runner, coverage: SearchCoverage): Sea
       "the explorer can't see the queries of Prisma's own engine. Use a driver adapter, or add the Prisma client to `steps`",
     host.hasSharedConnectionQueue &&
       "the callers share a Redis client whose commands the explorer can't reorder. Give each caller its own client, as `load` does",
-    runner.skippedWorkWarning,
+    ...runtime.setAsideReasons,
     host.connectSteps.incompleteReason,
-    timerPolicy.coverageWarning,
     runner.callerFailures.coverageWarning,
     !databases.isEmpty && !databases.hasSeenRowChange && !runner.hasWritten && NO_WRITES_WARNING,
     ...databases.incompleteReasons,
@@ -51,7 +46,6 @@ export function findSearchCaveats(runner: Runner, coverage: SearchCoverage): Sea
       (leaks !== '' &&
         `the schedules didn't start from the same rows, because \`setup\` doesn't reset ${leaks}. Reset that too, or set \`restoreDatabase: true\``),
     runner.randomIdMasker.incompleteReason,
-    ...opaque.map(({ isFunction, text }) => !isFunction && text),
   ].filter((each) => typeof each === 'string');
   const unshared = describeUnsharedData(runner);
   const reason = explainNothingChecked(runner, coverage) ?? (runner.usesDefaultCheck ? unshared : undefined);
@@ -65,11 +59,9 @@ export function findSearchCaveats(runner: Runner, coverage: SearchCoverage): Sea
       : describeBudgetCaveat(runner, coverage);
   return {
     incompleteReasons: budgetGap === undefined ? blindSpots : [budgetGap, ...blindSpots],
-    warnings: [
-      unshared,
-      runner.restoreSetupData && REUSED_SETUP_WARNING,
-      ...opaque.map(({ isFunction, text }) => isFunction && text),
-    ].filter((each) => typeof each === 'string'),
+    warnings: [unshared, runner.restoreSetupData && REUSED_SETUP_WARNING].filter(
+      (each) => typeof each === 'string',
+    ),
   };
 }
 

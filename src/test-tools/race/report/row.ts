@@ -46,7 +46,7 @@ export function buildTable(
     const reply =
       event.describeReply &&
       `${event.wasBlocked ? 'blocks, then ' : ''}${excerpt(event.describeReply(), replies)}`;
-    const text = `${excerpt(describeRequest(event), requests)} → ${reply ?? 'blocks'}${event.fault ? FAULT_REMARKS[event.fault] : ''}${event.isReplyLate ? ', but the reply is late' : ''}`;
+    const text = `${excerpt(describeRequest(event), requests)} → ${reply ?? 'blocks'}${event.fault ? FAULT_REMARKS[event.fault] : ''}${event.isReplyLate ? ', but the reply is late' : ''}${event.sharesPacket ? ', in one packet with the next reply' : ''}`;
     return { column: callers.indexOf(event.actor.index), text, location: '' };
   };
   const endingTexts = callOutcomes.map((ending) =>

@@ -23,6 +23,11 @@ function explainToleratedDifference(
       'the outcome changes if a call begins before the timer that an earlier one has left behind fires',
       `you mean to batch or debounce the calls. In that case, ${USE_FINALLY_ADVICE}`,
     ];
+  if (guess.kind === 'timeout')
+    return [
+      'a caller times out after another one has finished, but if the calls run one at a time, that only happens when it runs first',
+      `it may miss the message or the write that it waits for. In that case, ${USE_FINALLY_ADVICE}`,
+    ];
   if (guess.kind === 'jobs')
     return [
       'the workers always run several jobs at once, so their outcome may differ from that of one job at a time',

@@ -108,6 +108,8 @@ export class Step {
   isReplyLate = false;
   /** Whether the caller's code is kept from seeing the reply, while the connection goes on (see shared-connection.ts). */
   isReplyDeferred = false;
+  /** Whether the reply arrives together with the next one, so that no promise callback runs between them. */
+  sharesPacket = false;
   /** Whether the step has run a query on a driver that tidelock hooks. */
   usesDatabase = false;
   operations: readonly Operation[] = [];
@@ -146,7 +148,11 @@ export class Actor {
   readonly blockedSteps = new Set<Step>();
   /** The calls to methods in the `steps` option that have started but not yet finished. */
   readonly openCalls = new Set<Step>();
+  /** The calls to `steps` that have slept on the virtual clock and not yet finished. */
+  readonly sleepingCalls = new Set<object>();
   readonly writes: Write[] = [];
+  /** The calls to `steps` that seem to have changed nothing. */
+  readonly presumedReads = new Set<string>();
   /** Whether a database has rejected one of the actor's queries as invalid, as for a missing table. */
   hasInvalidQuery = false;
   /** The error with which a database has aborted one of the actor's queries to end a deadlock. */
@@ -232,7 +238,10 @@ export class Actor {
 
   /** Whether the actor has crashed, or has returned and has no operations left to run. */
   get isFinished(): boolean {
-    return this.hasCrashed || (this.callOutcome !== undefined && this.readyOperations.length === 0);
+    return (
+      this.hasCrashed ||
+      (this.callOutcome !== undefined && this.readyOperations.length + this.sleepingCalls.size === 0)
+    );
   }
 }
 

@@ -9,7 +9,7 @@ export class VirtualTimer implements Timer {
   readonly owner: Actor;
   dueAtMs: number;
   readonly delayMs: number;
-  readonly callback: () => void;
+  callback: () => void;
   /** The scheduler only advances time for an unreferenced timer if its owner has nothing else to wait for. */
   isReferenced = true;
   /**
@@ -49,6 +49,7 @@ export class VirtualClock {
   elapsedMs = 0;
   /** Whether callers have been seen to sleep on unreferenced timers. Until then, one that waits may be doing I/O. */
   hasUnreferencedSleeps = false;
+  lastFiredTimer: VirtualTimer | undefined;
   readonly #startMs: number;
   readonly #isFrozen: boolean;
   readonly #timers = new Set<VirtualTimer>();
@@ -84,7 +85,8 @@ export class VirtualClock {
 
   findWakingTimer(actor: Actor): VirtualTimer | undefined {
     const waitsForRedis = actor.blockedSteps.size > 0 || actor.isSubscribed;
-    if (this.hasUnreferencedSleeps && !actor.callOutcome && actor.isIdle)
+    // A server's process outlives its requests, so `unref` doesn't stop the timers that a request leaves behind.
+    if (actor.callOutcome ? actor.role === 'client' : this.hasUnreferencedSleeps && actor.isIdle)
       return this.findPossibleSleep(actor);
     return this.findNextTimer(
       actor,
@@ -95,6 +97,10 @@ export class VirtualClock {
   /** Returns the next timer, referenced or not. An `AbortSignal.timeout` limits other work, so it is never a sleep. */
   findPossibleSleep(actor: Actor): VirtualTimer | undefined {
     return this.findNextTimer(actor, (timer) => !timer.isAbortTimeout);
+  }
+
+  listTimers(actor: Actor): readonly VirtualTimer[] {
+    return [...this.#timers].filter(({ owner }) => owner === actor);
   }
 
   findNextTimer(actor: Actor, accepts?: (timer: VirtualTimer) => boolean): VirtualTimer | undefined {
@@ -129,6 +135,7 @@ export class VirtualClock {
       )
         if (owners?.includes(timer.owner) ?? true) first = timer;
     first?.cancel();
+    this.lastFiredTimer = first ?? this.lastFiredTimer;
     if (first !== undefined) this.elapsedMs = Math.max(this.elapsedMs, first.dueAtMs);
     return first;
   }

@@ -28,9 +28,11 @@ export function mayConflict(one: Access | undefined, other: Access | undefined):
 
 export class LateReplies {
   #heldReplies: HeldReply[] = [];
+  /** The replies that wait for the next one, and their steps. */
+  readonly #packet: (readonly [Step, send: () => void])[] = [];
 
   get isEmpty(): boolean {
-    return this.#heldReplies.length === 0;
+    return this.#heldReplies.length + this.#packet.length === 0;
   }
 
   /** Returns the oldest reply that is kept from an actor's code although its connection has delivered it. */
@@ -45,26 +47,43 @@ export class LateReplies {
 
   /** Calls `send` now or, if the step is late, when the scheduler picks the reply. */
   deliver(step: Step | undefined, send: () => void): void {
+    if (step?.sharesPacket) {
+      step.actor.blockedSteps.add(step);
+      this.#packet.push([step, send]);
+      return;
+    }
+    this.sendPacket();
     if (step?.isReplyLate) this.hold(step, send);
     else send();
   }
 
+  /** Returns whether any reply was waiting. */
+  sendPacket(): boolean {
+    const packet = this.#packet.splice(0);
+    for (const [step, send] of packet) {
+      step.actor.blockedSteps.delete(step);
+      send();
+    }
+    return packet.length > 0;
+  }
+
   hold(step: Step, send: () => void): void {
+    // A deferred timer has no request.
     const [request] = step.operations;
-    if (request === undefined || !isStillRunning(step.actor)) {
+    if (!isStillRunning(step.actor)) {
       send();
       return;
     }
-    const connection = step.isReplyDeferred ? step : connectionOf(request);
+    const connection = step.isReplyDeferred || request === undefined ? step : connectionOf(request);
     const operation: Operation = {
       kind: 'reply',
       queueOwner: {},
-      name: `reply to ${request.name}`,
-      stack: request.stack,
+      name: `reply to ${request?.name}`,
+      stack: request?.stack,
       predictAccess: () => undefined,
       isReady: () => this.#heldReplies.find((each) => each.connection === connection) === held,
       allowsFault: () => false,
-      describe: () => `late reply to ${request.describe()}`,
+      describe: () => `late reply to ${request?.describe()}`,
       run: (own) => {
         own.describeReply = step.describeReply;
         this.#heldReplies = this.#heldReplies.filter((each) => each !== held);
@@ -78,6 +97,7 @@ export class LateReplies {
 
   /** Delivers all replies, when a schedule is cut short. */
   flush(): void {
+    this.sendPacket();
     for (const { actor, operation, send } of this.#heldReplies.splice(0)) {
       actor.removePending([operation]);
       send();

@@ -124,13 +124,12 @@ export class Quiescence {
     }
   }
 
-  /** Returns whether a silent actor may be asleep. From then on, the scheduler fires such timers like any other. */
+  /** Returns whether a silent actor may be asleep. */
   #detectUnreferencedSleep(silent: readonly Actor[]): boolean {
     const { clock } = this.#runtime;
     if (clock.hasUnreferencedSleeps || this.#io.socketsAwaitingReply.length > 0) return false;
     if (!silent.some((actor) => actor.isIdle && clock.findPossibleSleep(actor) !== undefined)) return false;
-    clock.hasUnreferencedSleeps = true;
-    this.#runtime.needsRestart = true;
+    this.#runtime.learnUnreferencedSleeps();
     return true;
   }
 

@@ -20,6 +20,16 @@ export interface ActorContext {
    */
   readonly isInsideCall?: boolean;
   readonly step?: Step | undefined;
+  readonly sleeps?: CallSleeps | undefined;
+}
+
+/** Lets a call to `steps` sleep on the virtual clock, once its method has been seen to wait for nothing but timers. */
+export interface CallSleeps {
+  /** Ends the call's step. Returns false instead if the timer must stay real, because it may limit real I/O. */
+  begin(): boolean;
+  /** Runs the timer's callback as another step. */
+  end(callback: () => void): void;
+  recordRealSleep(): void;
 }
 
 export class RaceRuntime {
@@ -44,6 +54,13 @@ export class RaceRuntime {
    */
   needsRestart = false;
   hasUsedRandom = false;
+  /** Whether real timers move to the virtual clock (see real-timers.ts). Older replay codes assume that they don't. */
+  adoptsTimers = true;
+  hasAdoptedTimers = false;
+  /** The methods in `steps` that sleep, and whether they have done so in every call. */
+  readonly sleepingMethods = new Map<string, 'always' | 'sometimes'>();
+  socketWriteCount = 0;
+  readonly setAsideReasons = new Set<string>();
   /** Describes the commands and queries of this schedule's `setup`. */
   seeded: (() => string)[] = [];
   /** Whether a caller in this schedule has done anything that could make a query wait for a lock. */
@@ -82,6 +99,14 @@ export class RaceRuntime {
     return this.#storage.getStore()?.actor;
   }
 
+  /**
+   * Makes the search incomplete. Call this wherever a failure, a timer or an order is left out and a race could be lost.
+   * @param reason says what wasn't checked, and what the user can do
+   */
+  setAside(reason: string): void {
+    this.setAsideReasons.add(reason);
+  }
+
   run<Result>(context: ActorContext, work: () => Result): Result {
     return this.#storage.run(context, work);
   }
@@ -117,6 +142,12 @@ export class RaceRuntime {
     if (!this.isTracing || this.#tracedPromiseCount++ > MAX_TRACED_PROMISES) return;
     const actor = this.scheduledActor;
     if (actor !== undefined) actor.lastStack = this.captureStack();
+  }
+
+  /** From now on, the scheduler treats the unreferenced timers of an idle caller like any other. */
+  learnUnreferencedSleeps(): void {
+    this.needsRestart ||= !this.clock.hasUnreferencedSleeps;
+    this.clock.hasUnreferencedSleeps = true;
   }
 
   beginSchedule(isTracing: boolean): void {

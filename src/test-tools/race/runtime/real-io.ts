@@ -9,6 +9,7 @@ import net, { type Server, type Socket } from 'node:net';
 import type { Method, Patches } from '../../intercept/base/patches.ts';
 import type { Actor } from './actor.ts';
 import type { ActorContext, RaceRuntime } from './race-runtime.ts';
+import type { RealTimer } from './real-timers.ts';
 
 /** Matches the names in `getActiveResourcesInfo` of work that the event loop will soon finish by itself. */
 const SHORT_LIVED_RESOURCE_PATTERN = /^(Immediate|FSReq|CloseReq|GetAddrInfo)/;
@@ -38,6 +39,7 @@ export class RealIo {
   hasSockets = false;
   /** Whether a caller has sent a query through Prisma, whose own engine uses no socket of Node's. */
   usesPrisma = false;
+  onTimer = (_timer: RealTimer): void => {};
   readonly #runtime: RaceRuntime;
   readonly #isDiverted: (socket: Socket) => boolean;
   /** Sockets that are connecting, or that have sent something and received nothing since. */
@@ -45,6 +47,7 @@ export class RealIo {
   /** The client ports of connections that a server in this process has accepted. */
   readonly #localPorts = new Set<number | undefined>();
   readonly #ownerByServer = new Map<Server, Actor>();
+  readonly #childProcesses = new WeakMap<Actor, { hasRef(): boolean }>();
   #cryptoJobCount = 0;
 
   /** @param isDiverted whether a socket's writes go to the embedded Redis */
@@ -113,6 +116,11 @@ export class RealIo {
       if (!isInsideCall) this.#onSocketAnswered(socket);
   }
 
+  /** Whether the last child process that an actor has started is still running. */
+  hasChildProcess(actor: Actor): boolean {
+    return this.#childProcesses.get(actor)?.hasRef() === true;
+  }
+
   /** Closes the servers of callers that never finished, such as supertest's. They would keep the process alive. */
   closeAbandonedServers(): void {
     for (const [server, owner] of this.#ownerByServer)
@@ -137,6 +145,7 @@ export class RealIo {
     // Such writes can happen at any time: esbuild, for example, answers a ping every second.
     if (!socket.readable && !socket.destroyed && this.#runtime.originActor?.hasRunEnded !== false) return;
     this.hasSockets = true;
+    this.#runtime.socketWriteCount++;
     this.#unansweredSockets.set(socket, this.#runtime.context);
     this.#bytesReadAtWrite.set(socket, socket.bytesRead);
     this.#runtime.recordActivity();
@@ -181,9 +190,17 @@ export class RealIo {
           if (args[0] === null) io.#unansweredSockets.delete(this);
           else io.#onSocketAnswered(this);
           io.#runtime.recordActivity();
-          return original.apply(this, args);
+          return 'server' in this && this.server
+            ? io.#serve(() => original.apply(this, args))
+            : original.apply(this, args);
         },
     );
+  }
+
+  /** Runs a server's handler as the code of the caller that it serves, so that its delays don't fire that caller's timeout. */
+  #serve(handle: () => unknown): unknown {
+    const actor = this.#runtime.scheduledActor;
+    return actor === undefined || actor.hasRunEnded ? handle() : this.#runtime.run({ actor }, handle);
   }
 
   #watchServers(patches: Patches): void {
@@ -209,6 +226,16 @@ export class RealIo {
           const { actor } = io.#runtime.context;
           if (actor.role !== 'hook') io.#ownerByServer.set(this, actor);
           return original.apply(this, args);
+        },
+    );
+    patches.wrap(
+      net.Server.prototype,
+      'emit',
+      (original) =>
+        function (this: Server, ...args: unknown[]) {
+          return args[0] === 'connection'
+            ? io.#serve(() => original.apply(this, args))
+            : original.apply(this, args);
         },
     );
   }
@@ -249,6 +276,8 @@ export class RealIo {
     const hook = createHook({
       init: (_id, type, _trigger, job: object) => {
         if (type === 'PROMISE') this.#runtime.recordPromiseStack();
+        if (type === 'PROCESSWRAP') this.#childProcesses.set(this.#runtime.context.actor, job as RealTimer);
+        if (type === 'Timeout') this.onTimer(job as RealTimer);
         if (type === 'prisma-client-request') this.usesPrisma ||= this.#runtime.scheduledActor !== undefined;
         if (!type.endsWith('REQUEST')) return;
         const set = (ondone: Method) => {

@@ -1,8 +1,10 @@
 /** Winds down the callers after a schedule, so that the next one starts from the same state. */
-import { type Actor, Step } from '../runtime/actor.ts';
+import { type Actor, callerLetter, Step } from '../runtime/actor.ts';
 import { MAX_BATCH_TIMER_DELAY_MS } from '../runtime/quiescence.ts';
 import type { Sandbox } from './sandbox.ts';
 
+/** How long background callers may keep working, in virtual time, while no other caller is running. */
+export const BACKGROUND_GRACE_MS = 1_000;
 const MAX_CLEANUP_ROUNDS = 20;
 const MAX_CLEANUP_WAIT_MS = 500;
 /** Callers that have returned, and still have timers after this many timers and steps, are assumed never to stop. */
@@ -21,7 +23,10 @@ export async function cleanUp(sandbox: Sandbox, actors: readonly Actor[]): Promi
   }
   const clients = actors.filter(({ role, hasStarted }) => role === 'client' && hasStarted);
   const unfinished = clients.filter((actor) => actor.hasCrashed || !actor.isFinished);
-  for (const actor of actors) if (actor.role === 'background') await stop(actor);
+  for (const actor of actors.filter(({ role }) => role === 'background')) {
+    await checkUnreferencedTimers(sandbox, actor);
+    await stop(actor);
+  }
   for (const actor of unfinished) Object.assign(actor, { isScheduled: false, hasCrashed: false });
   for (
     let round = 0;
@@ -32,7 +37,7 @@ export async function cleanUp(sandbox: Sandbox, actors: readonly Actor[]): Promi
     if (!(await fireNextTimer(sandbox, unfinished)) && !unfinished.some(isBusy)) break;
   }
   for (const actor of unfinished) await stop(actor);
-  if (unfinished.length === 0 && sandbox.timerPolicy.coverageWarning === undefined)
+  if (unfinished.length === 0 && !sandbox.timerPolicy.hasAbandonedTrailingWork)
     await runLeftoverTimers(sandbox, clients);
   await flushShortTimers(sandbox, actors);
   for (const actor of actors) actor.hasRunEnded = true;
@@ -53,6 +58,28 @@ export async function releaseResources({ host, runtime }: Sandbox, actor: Actor)
   for (let waitedMs = 0; !isDone && waitedMs < MAX_CLEANUP_WAIT_MS; waitedMs++) await runtime.waitBriefly();
 }
 
+/** No schedule waits for a worker's unreferenced timers, so this fires them to see whether that has left anything out. */
+async function checkUnreferencedTimers({ runtime, quiescence }: Sandbox, actor: Actor): Promise<void> {
+  const { clock } = runtime;
+  const timers = clock
+    .listTimers(actor)
+    .filter(
+      (each) =>
+        !each.isReferenced && !each.isAbortTimeout && each.dueAtMs <= clock.elapsedMs + BACKGROUND_GRACE_MS,
+    );
+  if (timers.length === 0 || actor.hasCrashed) return;
+  const before = actor.pendingOperations.length;
+  for (const timer of timers) {
+    timer.cancel();
+    timer.callback();
+  }
+  await quiescence.settle([]);
+  if (actor.pendingOperations.slice(before).some((each) => each.queueRole?.() === undefined))
+    runtime.setAside(
+      `background caller ${callerLetter(actor.index)} sends commands from an \`unref\`ed timer, and those weren't checked. Call that work from a caller of its own, or don't \`unref\` the timer in the test`,
+    );
+}
+
 function isBusy({ readyOperations, openCalls }: Actor): boolean {
   return readyOperations.length + openCalls.size > 0;
 }
@@ -63,18 +90,28 @@ function isBusy({ readyOperations, openCalls }: Actor): boolean {
  */
 async function runLeftoverTimers(sandbox: Sandbox, actors: readonly Actor[]): Promise<void> {
   const { runtime, timerPolicy, quiescence } = sandbox;
+  const listTimers = () => actors.flatMap((actor) => runtime.clock.listTimers(actor));
+  const original = listTimers();
   let sender: Actor | undefined;
-  const noteSender = (actor: Actor) => timerPolicy.recordTrailingWork((sender = actor));
+  const noteSender = (actor: Actor) => {
+    sender = actor;
+    const startsUnreferenced = original.every((each) => each.owner !== actor || !each.isReferenced);
+    timerPolicy.recordTrailingWork(actor, startsUnreferenced || !runtime.clock.lastFiredTimer?.isReferenced);
+  };
   runtime.onSynchronousStep = ({ actor }) => noteSender(actor);
-  for (let round = 0; round < MAX_LEFTOVER_TIMER_ROUNDS; round++) {
-    const busy = round === 0 ? undefined : actors.find(isBusy);
-    if (busy !== undefined) {
-      noteSender(busy);
-      await runOperations(sandbox, actors);
-    } else if (await fireNextTimer(sandbox, actors, actors)) await quiescence.settle([]);
-    else return;
+  while (sender === undefined) {
+    // A timer that only ticks must not keep later ones from firing.
+    for (const timer of listTimers()) if (!original.includes(timer)) timer.cancel();
+    for (let round = 0; round < MAX_LEFTOVER_TIMER_ROUNDS; round++) {
+      if (round === MAX_LEFTOVER_TIMER_ROUNDS / 2) sender = undefined;
+      const busy = round === 0 ? undefined : actors.find(isBusy);
+      if (busy !== undefined) {
+        noteSender(busy);
+        await runOperations(sandbox, actors);
+      } else if (await fireNextTimer(sandbox, actors, actors)) await quiescence.settle([]);
+      else return;
+    }
   }
-  if (sender === undefined) return;
   timerPolicy.reportEndlessTrailingWork(sender);
   for (const actor of actors) actor.isScheduled = false;
   await runOperations(sandbox, actors);

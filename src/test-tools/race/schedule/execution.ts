@@ -3,9 +3,17 @@ import { toText } from '../../../base/bytes.ts';
 import { resourceName } from '../redis/server.ts';
 import { Actor, callerLetter, Footprint, type Operation, Step } from '../runtime/actor.ts';
 import { STEPS_RESOURCE } from '../step/scheduled-call.ts';
-import { releaseResources } from './clean-up.ts';
+import { BACKGROUND_GRACE_MS, releaseResources } from './clean-up.ts';
 import { Latency } from './latency.ts';
-import { callerOfMove, type Fault, isFault, isLatency, type Move, pickDefaultMove } from './move.ts';
+import {
+  callerOfMove,
+  delaysReply,
+  type Fault,
+  isFault,
+  isLatency,
+  type Move,
+  pickDefaultMove,
+} from './move.ts';
 import type { Sandbox } from './sandbox.ts';
 import { type MemoryModel, StepChoices, type StepMove } from './step-choices.ts';
 
@@ -16,8 +24,8 @@ export const MAX_MOVES = 3_000;
  * loop would make the schedule endless. The same limit applies to a loop that doesn't sleep.
  */
 const MAX_IDLE_POLLS = 10;
-/** How long background callers may keep working, in virtual time, while no other caller is running. */
-const BACKGROUND_GRACE_MS = 1_000;
+/** A caller that sends the same operation this often, with sleeps in between, is polling. */
+const MIN_POLLS = 3;
 /** How long to wait for deadlocked callers to recover. PostgreSQL detects a deadlock after 1 s. */
 const DEADLOCK_WAIT_MS = 1_500;
 
@@ -64,6 +72,10 @@ export class Execution {
   hasWaitedBetweenCalls = false;
   /** Whether a worker has worked on a job while another job of the same queue was active. */
   hasOverlappingJobs = false;
+  /** How many callers had finished when one last timed out or polled again. Undefined if none has. */
+  finishedCountAtTimeout: number | undefined;
+  /** For each caller, the index of the last move that was its own or woke it. */
+  readonly #lastMoveIndexes: number[] = [];
   readonly #sandbox: Sandbox;
   readonly #options: ExecutionOptions;
   readonly #executionModel: ExecutionModel;
@@ -78,6 +90,9 @@ export class Execution {
   #hasSteppedSinceWait = false;
   /** How often each operation has run since the last write, to detect loops that spin without sleeping. */
   readonly #runCountByOperation = new Map<string, number>();
+  readonly #totalCountByOperation = new Map<string, number>();
+  /** For each caller, whether its last operation was one that it keeps sending. */
+  readonly #isPolling: boolean[] = [];
   #spinningActor: Actor | undefined;
   #lastStep: Step | undefined;
   #lastClientRunAtMs: number;
@@ -156,9 +171,8 @@ export class Execution {
   #listMoves(startable: (caller: number) => boolean): readonly Move[] {
     const { forcedNextCaller } = this;
     if (forcedNextCaller !== undefined) return this.#stepsOf(this.#actorAt(forcedNextCaller));
-    const housekeeping = this.#choices.findHousekeepingStep();
-    if (housekeeping !== undefined && this.#actorAt(housekeeping.caller) !== this.#spinningActor)
-      return [housekeeping];
+    const forced = this.#choices.findForcedStep();
+    if (forced !== undefined && this.#actorAt(forced.caller) !== this.#spinningActor) return [forced];
     const starts = this.actors
       .filter(({ hasStarted, hasCrashed, index }) => !hasStarted && !hasCrashed && startable(index))
       .map(({ index }) => ({ kind: 'start' as const, caller: index }));
@@ -206,7 +220,7 @@ export class Execution {
         move,
         ...faults
           .filter(
-            (fault) => !move.isReplyLate && actor.readyOperations[move.operationIndex]?.allowsFault(fault),
+            (fault) => !delaysReply(move) && actor.readyOperations[move.operationIndex]?.allowsFault(fault),
           )
           .map((fault) => ({ ...move, fault })),
       ]);
@@ -274,7 +288,20 @@ export class Execution {
     this.#choices.trackLateSteps(move);
     this.#hasFault ||= isFault(move);
     this.#latency.beginMove();
+    const waiting = move.kind === 'wait' && !move.isLatency ? this.#listWaitingCallers() : [];
+    const finishedCount = this.actors.filter(
+      ({ role, isFinished }) => role === 'client' && isFinished,
+    ).length;
     const footprint = await this.#dispatch(move);
+    // The rest of a packet is missing if a replay code no longer fits the callers.
+    const hasOpenPacket = delaysReply(move) && this.#choices.findForcedStep() !== undefined;
+    if (!hasOpenPacket && this.#sandbox.runtime.lateReplies.sendPacket()) await this.#settle();
+    for (const actor of this.actors) {
+      const hasWoken = move.kind === 'wait' && actor.activityCount !== before[actor.index];
+      if (hasWoken && waiting.includes(actor)) this.finishedCountAtTimeout = finishedCount;
+      if (hasWoken || callerOfMove(move) === actor.index)
+        this.#lastMoveIndexes[actor.index] = this.moves.length - 1;
+    }
     await this.#awaitBlockedCallers();
     this.#latency.endMove(move, this.#lastStep);
     const mover = 'caller' in move ? this.#actorAt(move.caller) : undefined;
@@ -286,6 +313,14 @@ export class Execution {
       this.#lastClientRunAtMs = this.nowMs;
     this.#detectSpinning(move, writes);
     return footprint;
+  }
+
+  /** Lists the callers that aren't just asleep, but wait for a message, a blocking command or the data that they poll. */
+  #listWaitingCallers(): readonly Actor[] {
+    const { timerPolicy } = this.#sandbox;
+    return this.runningActors.filter(
+      (actor) => actor.role === 'client' && (this.#isPolling[actor.index] || !timerPolicy.findSleep(actor)),
+    );
   }
 
   async #dispatch(move: Move): Promise<Footprint> {
@@ -308,6 +343,7 @@ export class Execution {
       const woken = this.#sleepingActors.find(
         (actor) => timerPolicy.wakesAtMs(actor) === this.nowMs + move.ms,
       );
+      if (move.isReplyDeferred) this.#deferTimers(move.ms);
       await this.#advanceTime(move.ms, isLatency(move) && !this.#executionModel.hasRealLatency);
       this.#isSerial &&= !isLatency(move);
       if (woken !== undefined && this.#isSerial && !this.#hasFault) timerPolicy.recordWakeUp(woken);
@@ -321,6 +357,16 @@ export class Execution {
     return footprint;
   }
 
+  #deferTimers(ms: number): void {
+    const { clock, lateReplies } = this.#sandbox.runtime;
+    for (const actor of this.actors)
+      for (const timer of clock.listTimers(actor).filter(({ dueAtMs }) => dueAtMs <= this.nowMs + ms)) {
+        const { callback } = timer;
+        timer.callback = () =>
+          lateReplies.hold(Object.assign(new Step(actor, 0), { isReplyDeferred: true }), callback);
+      }
+  }
+
   async #startActor(actor: Actor): Promise<void> {
     this.#sandbox.start(actor, this.#options.callers[actor.index]!.run);
     await this.#settle();
@@ -332,6 +378,7 @@ export class Execution {
     fault,
     isReplyLate = false,
     isReplyDeferred = false,
+    sharesPacket = false,
   }: StepMove): Promise<Footprint> {
     const actor = this.#actorAt(caller);
     const step = new Step(actor, operationIndex, fault);
@@ -341,7 +388,8 @@ export class Execution {
     this.#hasSteppedSinceWait = true;
     let next = actor.readyOperations[operationIndex];
     for (const { index } of this.#findOvertakenActors(actor, operationIndex))
-      this.overtakenMoveIndexes.add(this.moves.findLastIndex((move) => callerOfMove(move) === index));
+      this.overtakenMoveIndexes.add(this.#lastMoveIndexes[index] ?? -1);
+    step.sharesPacket = sharesPacket;
     step.isReplyDeferred = isReplyDeferred;
     step.isReplyLate =
       isReplyLate || isReplyDeferred || (next !== undefined && runtime.lateReplies.isBehindLateReply(next));
@@ -366,6 +414,10 @@ export class Execution {
     }
     this.hasOverlappingJobs ||=
       actor.role === 'background' && this.#sandbox.host.server.overlapsAnotherJob(step.footprint);
+    const name = `${caller} ${step.operations[0]?.describe()}`;
+    const count = (this.#totalCountByOperation.get(name) ?? 0) + 1;
+    this.#totalCountByOperation.set(name, count);
+    this.#isPolling[caller] = count >= MIN_POLLS;
     step.wasBlocked ||= step.describeReply === undefined;
     return step.footprint;
   }

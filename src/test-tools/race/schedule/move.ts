@@ -34,7 +34,9 @@ export type Move =
       readonly fault?: OperationFault | undefined;
       /** Whether the reply is held back. Delivering it is another step of the same caller. */
       readonly isReplyLate?: boolean;
-      /** See `Step.isDeferred`. No search offers such a move. */
+      /** See `Step.sharesPacket`. */
+      readonly sharesPacket?: boolean;
+      /** See `Step.isReplyDeferred`. No search offers such a move. */
       readonly isReplyDeferred?: boolean;
       /** Whether the step runs as soon as it can, without interrupting anybody. See `Operation.queueRole`. */
       readonly isHousekeeping?: boolean;
@@ -45,6 +47,8 @@ export type Move =
       readonly ms: number;
       /** Whether it does so although a caller has an operation that could run (see latency.ts). */
       readonly isLatency?: boolean;
+      /** Whether the sleepers only see their timers later (see shared-connection.ts). No search offers such a move. */
+      readonly isReplyDeferred?: boolean;
       /** The state of each sleeper. */
       readonly polls?: readonly Poll[];
     }
@@ -54,7 +58,7 @@ export type Move =
 /** Returns a string key that identifies a move. */
 export function moveId(move: Move): string {
   if (move.kind === 'step')
-    return `${move.caller}.${move.operationIndex}${move.fault ?? ''}${move.isReplyLate ? ' late' : ''}`;
+    return `${move.caller}.${move.operationIndex}${move.fault ?? ''}${move.isReplyLate ? ' late' : ''}${move.sharesPacket ? '&' : ''}`;
   if (move.kind === 'expiry') return `expiry ${move.db} ${move.key}`;
   if (move.kind === 'wait') return move.isLatency ? 'latency' : 'wait';
   return move.kind === 'start' ? `start ${move.caller}+${move.afterMs ?? 0}` : `crash ${move.caller}`;
@@ -62,6 +66,11 @@ export function moveId(move: Move): string {
 
 export function isLatency(move: Move): boolean {
   return move.kind === 'wait' && move.isLatency === true;
+}
+
+/** Whether a move runs an operation whose caller doesn't get the reply at once. */
+export function delaysReply(move: Move): boolean {
+  return move.kind === 'step' && (move.isReplyLate === true || move.sharesPacket === true);
 }
 
 export function isFault(move: Move): boolean {
@@ -80,7 +89,9 @@ export function callerOfMove(move: Move | undefined): number | undefined {
  * ran last (`last`), continues another running caller, advances time, or starts a new caller.
  */
 export function pickDefaultMove(moves: readonly Move[], last: number | undefined): Move | undefined {
-  const steps = moves.filter((move) => move.kind === 'step' && move.fault === undefined && !move.isReplyLate);
+  const steps = moves.filter(
+    (move) => move.kind === 'step' && move.fault === undefined && !delaysReply(move),
+  );
   return (
     steps.find((move) => callerOfMove(move) === last) ??
     steps[0] ??

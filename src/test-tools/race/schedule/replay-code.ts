@@ -4,10 +4,12 @@
  *
  * - After a letter, `!` crashes the caller, `?` loses the reply, and `~` reads from a lagging replica.
  * - After a letter, `^` delays the reply. Delivering it is another step of that caller.
+ * - After a letter, `&` delivers the reply in one packet with that of the next step.
  * - After a letter, a number from 2 up picks another of the caller's connections, and `0` only starts the caller.
  * - `+50` lets 50 ms pass. `+50~` only lets them pass for sleeping callers. `-key` expires a key.
  * - A final `.` leaves out the callers whose letter doesn't appear.
- * - At the start, `@1800000000000` sets the clock, and then `*` makes connecting a step.
+ * - At the start, `@1800000000000` sets the clock, then `*` makes connecting a step, and then `_` puts
+ *   the sleeps of mocks and of saved functions on the virtual clock.
  *
  * Users keep these codes in their tests, so their meaning must never change.
  */
@@ -24,6 +26,7 @@ export interface ReplayCode {
   /** Whether callers that don't appear in the replay code are left out. */
   readonly omitsOtherCallers: boolean;
   readonly hasConnectSteps: boolean;
+  readonly adoptsTimers: boolean;
   /** The time at which the clock starts, if the schedule depends on it. */
   readonly startMs: number | undefined;
 }
@@ -32,18 +35,18 @@ const SUFFIX_BY_FAULT = { 'lost reply': '?', lag: '~' } as const;
 /** Matches a suffix that consists of at least ten repetitions of one pattern. */
 const REPEATED_SUFFIX_PATTERN = /(.{1,40}?)\1{9,}$/;
 const MOVE_PATTERN =
-  /(?<letter>[a-z])(?<line>\d*)(?<mark>[!?~^]?)|\+(?<ms>\d+(?:\.\d+)?)(?<latency>~?)|-(?:"(?<quoted>[^"]*)"|(?<key>\S+))|(?<stop>\.$)|\s+/y;
+  /(?<letter>[a-z])(?<line>\d*)(?<mark>[!?~^&]?)|\+(?<ms>\d+(?:\.\d+)?)(?<latency>~?)|-(?:"(?<quoted>[^"]*)"|(?<key>\S+))|(?<stop>\.$)|\s+/y;
 
-const PREFIX_PATTERN = /^(?:@(?<start>\d+))?(?<connects>\*)?/;
+const PREFIX_PATTERN = /^(?:@(?<start>\d+))?(?<connects>\*)?(?<adopts>_)?/;
 
 export function formatReplayCode(
   moves: readonly Move[],
-  { omitsOthers = false, isEndless = false, hasConnectSteps = false } = {},
+  { omitsOthers = false, isEndless = false, hasConnectSteps = false, adoptsTimers = false } = {},
 ): string {
   const code = moves.map((move, at) => formatMove(move, moves[at + 1])).join('');
   // Shorten an endless polling loop to one iteration. That is enough to reproduce it, because on replay the callers
   // keep running after the replay code ends.
-  return `${hasConnectSteps ? '*' : ''}${isEndless ? code.replace(REPEATED_SUFFIX_PATTERN, '$1') : code}${omitsOthers ? '.' : ''}`.trim();
+  return `${hasConnectSteps ? '*' : ''}${adoptsTimers ? '_' : ''}${isEndless ? code.replace(REPEATED_SUFFIX_PATTERN, '$1') : code}${omitsOthers ? '.' : ''}`.trim();
 }
 
 function formatMove(move: Move, next: Move | undefined): string {
@@ -53,7 +56,7 @@ function formatMove(move: Move, next: Move | undefined): string {
       return `${move.afterMs ? `+${move.afterMs}` : ''}${isImplied ? '' : `${callerLetter(move.caller)}0`}`;
     }
     case 'step':
-      return `${callerLetter(move.caller)}${move.operationIndex > 0 ? move.operationIndex + 1 : ''}${move.fault ? SUFFIX_BY_FAULT[move.fault] : ''}${move.isReplyLate ? '^' : ''}`;
+      return `${callerLetter(move.caller)}${move.operationIndex > 0 ? move.operationIndex + 1 : ''}${move.fault ? SUFFIX_BY_FAULT[move.fault] : ''}${move.isReplyLate ? '^' : ''}${move.sharesPacket ? '&' : ''}`;
     case 'crash':
       return `${callerLetter(move.caller)}!`;
     case 'wait':
@@ -72,7 +75,7 @@ export function parseReplayCode(code: string): ReplayCode {
   const moves: ReplayMove[] = [];
   let omitsOtherCallers = false;
   const prefix = PREFIX_PATTERN.exec(code);
-  const { start, connects } = prefix?.groups ?? {};
+  const { start, connects, adopts } = prefix?.groups ?? {};
   for (MOVE_PATTERN.lastIndex = prefix?.[0].length ?? 0; MOVE_PATTERN.lastIndex < code.length; ) {
     const at = MOVE_PATTERN.lastIndex;
     const groups = MOVE_PATTERN.exec(code)?.groups;
@@ -88,6 +91,7 @@ export function parseReplayCode(code: string): ReplayCode {
     moves,
     omitsOtherCallers,
     hasConnectSteps: connects !== undefined,
+    adoptsTimers: adopts !== undefined,
     startMs: start ? Number(start) : undefined,
   };
 }
@@ -114,5 +118,6 @@ function parseMove({
     operationIndex: line ? Number(line) - 1 : 0,
     fault,
     isReplyLate: mark === '^',
+    ...(mark === '&' && { sharesPacket: true }),
   };
 }

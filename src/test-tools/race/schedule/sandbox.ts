@@ -22,6 +22,7 @@ import { createWorld, patchRandom, patchRealWorld, patchTime } from '../runtime/
 import { HANG_TIMEOUT_MS, Quiescence } from '../runtime/quiescence.ts';
 import { RaceRuntime } from '../runtime/race-runtime.ts';
 import { RealIo } from '../runtime/real-io.ts';
+import { watchRealTimers } from '../runtime/real-timers.ts';
 import { StepInstrumenter } from '../step/instrument.ts';
 import { TimerPolicy } from './timer-policy.ts';
 
@@ -29,6 +30,8 @@ import { TimerPolicy } from './timer-policy.ts';
 const MAX_RECONNECT_MS = 1_000;
 /** A `setup` or `finally` hook that sleeps this many times is assumed never to finish. */
 const MAX_HOOK_SLEEPS = 100_000;
+const CHILD_PROCESS_REASON =
+  "a caller's timer fired while its child process was running, because virtual time doesn't wait for one. Mock that process, or add the object that starts it to `steps`";
 
 interface SandboxOptions extends HostOptions {
   readonly environment: NodeJS.ProcessEnv;
@@ -83,6 +86,7 @@ export class Sandbox {
       restores: options.restoresDatabase,
       compares: options.comparesRows,
     });
+    this.io.onTimer = watchRealTimers(stage, this.world);
     this.io.driverEndpoints = this.databases.endpoints;
     this.#queryRouter = new QueryScheduler(stage, this.databases, this.io);
     this.#driverHooks = new LibraryHooks(DATABASE_DRIVERS, this.#queryRouter, patches);
@@ -173,9 +177,16 @@ export class Sandbox {
     const takeDue = () => runtime.clock.takeDueTimer(untilMs, owners);
     for (let timer = takeDue(); timer !== undefined; timer = takeDue()) {
       if (!timer.owner.hasRunEnded) runtime.activeActor = timer.owner;
-      timer.owner.activityCount++;
+      const { owner } = timer;
+      const activityCount = ++owner.activityCount;
+      const maySleep =
+        owner.role === 'client' && !owner.callOutcome && owner.isIdle && timer.dueAtMs < untilMs;
+      if (timer.isReferenced && owner.isScheduled && !owner.callOutcome && this.io.hasChildProcess(owner))
+        runtime.setAside(CHILD_PROCESS_REASON);
       timer.callback();
-      if (timer.isReferenced) await runtime.nextEventLoopTurn();
+      if (timer.isReferenced || maySleep) await runtime.nextEventLoopTurn();
+      if (maySleep && !timer.isReferenced && !timer.isAbortTimeout && owner.activityCount > activityCount)
+        runtime.learnUnreferencedSleeps();
     }
     runtime.clock.elapsedMs = untilMs;
     this.host.timeOutBlockedCommands();

@@ -5,6 +5,9 @@
  * until just before its reply, unless a conflicting command of another connection runs in between. Every schedule is
  * therefore equivalent to one in which late steps come in an unbroken series that ends with a prompt, conflicting step.
  * Only those schedules are offered.
+ *
+ * Two replies on one connection may also arrive in one packet. The promise callbacks of both then take turns, which only
+ * matters to shared variables.
  */
 import type { Access, Actor, Operation } from '../runtime/actor.ts';
 import { connectionOf, type LateReplies, mayConflict } from '../runtime/late-replies.ts';
@@ -25,6 +28,8 @@ export class StepChoices {
   readonly #memoryModel: MemoryModel;
   /** The operations of the current series of late steps. */
   #lateStepAccesses: (Access | undefined)[] = [];
+  /** The operation whose reply completes a packet. A schedule has at most one such packet. */
+  #packetEnd: Operation | undefined;
 
   constructor(actors: readonly Actor[], replies: LateReplies, memory: MemoryModel) {
     this.#actors = actors;
@@ -39,11 +44,34 @@ export class StepChoices {
       return [
         ...(this.#replies.isBehindLateReply(operation) ? [] : [step]),
         ...(this.#mayBeLate(actor, operation) ? [{ ...step, isReplyLate: true }] : []),
+        ...(this.#memoryModel === 'shared' && !this.#packetEnd && this.#findPacketEnd(operation)
+          ? [{ ...step, sharesPacket: true }]
+          : []),
       ];
     });
   }
 
-  findHousekeepingStep(): StepMove | undefined {
+  /** Returns the command behind this one on its connection, if their replies can arrive together. */
+  #findPacketEnd(first: Operation): Operation | undefined {
+    const lane = (each: Operation) => each.sharedQueuePosition?.connection ?? each.queueOwner;
+    if (first.kind !== 'command' || first.name === 'multi' || this.#replies.isBehindLateReply(first))
+      return undefined;
+    const queue = this.#actors
+      .flatMap((actor) => (actor.hasCrashed ? [] : actor.pendingOperations))
+      .filter((each) => lane(each) === lane(first))
+      .sort((a, b) => (a.sharedQueuePosition?.position ?? 0) - (b.sharedQueuePosition?.position ?? 0));
+    const pair = [first, queue[queue.indexOf(first) + 1]];
+    return pair.every((each) => each && !isBlockingOrSubscribe(each) && !each.queueRole?.())
+      ? pair[1]
+      : undefined;
+  }
+
+  /** Returns the step that must come next, because it completes a packet or is a worker's housekeeping. */
+  findForcedStep(): StepMove | undefined {
+    for (const { index: caller, readyOperations } of this.#packetEnd ? this.#actors : []) {
+      const operationIndex = readyOperations.indexOf(this.#packetEnd as Operation);
+      if (operationIndex >= 0) return { kind: 'step', caller, operationIndex };
+    }
     for (const { index: caller, readyOperations } of this.#actors.filter(
       ({ role }) => role === 'background',
     )) {
@@ -60,6 +88,8 @@ export class StepChoices {
 
   /** Call this before each move. */
   trackLateSteps(move: Move): void {
+    if (move.kind === 'step' && move.sharesPacket)
+      this.#packetEnd = this.#findPacketEnd(this.#operationOf(move));
     const access =
       move.kind === 'step' && move.isReplyLate ? this.#operationOf(move).predictAccess() : undefined;
     const isOnServer = access !== undefined && access.store !== 'memory' && this.#memoryModel === 'shared';

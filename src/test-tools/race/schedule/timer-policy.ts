@@ -14,14 +14,14 @@ import type { IdleRound } from './polling.ts';
 const MAX_ALIGNED_WAKE_UPS = 3;
 
 export class TimerPolicy {
-  /** Explains why the work behind a caller's timer isn't part of the schedules. */
-  coverageWarning: string | undefined;
+  hasAbandonedTrailingWork = false;
   readonly #runtime: RaceRuntime;
   /** For each caller, the times since its start at which it wakes when it runs alone. */
   readonly #wakeUpsByCaller = new Map<number, readonly number[]>();
   /** How long after it has returned a caller may still send something, as a debounced write does. */
   #trailingWorkMs = 0;
   #includesTrailingWork = false;
+  #hasUnreferencedTrailingWork = false;
   readonly #timeoutDelaysMs = new Set<number>();
   readonly #idleRoundByPosition = new Map<string, IdleRound>();
 
@@ -50,7 +50,9 @@ export class TimerPolicy {
 
   /** Returns when a timer next wakes an actor. Timers that outlast its work, such as unused timeouts, are ignored. */
   wakesAtMs(actor: Actor): number {
-    const atMs = actor.hasCrashed ? Number.POSITIVE_INFINITY : this.#runtime.clock.wakesAtMs(actor);
+    const atMs = actor.hasCrashed
+      ? Number.POSITIVE_INFINITY
+      : (this.#findTimer(actor)?.dueAtMs ?? Number.POSITIVE_INFINITY);
     const isOver =
       actor.role === 'client' &&
       actor.isFinished &&
@@ -58,16 +60,29 @@ export class TimerPolicy {
     return isOver ? Number.POSITIVE_INFINITY : atMs;
   }
 
+  /** Schedules only wait for the unreferenced timers that callers leave behind once one of them has sent something. */
+  #findTimer(actor: Actor): VirtualTimer | undefined {
+    const { clock } = this.#runtime;
+    const skipsUnreferenced =
+      actor.role === 'client' && actor.callOutcome && !this.#hasUnreferencedTrailingWork;
+    return skipsUnreferenced
+      ? clock.findNextTimer(actor, (timer) => timer.isReferenced)
+      : clock.findWakingTimer(actor);
+  }
+
   /** Records that a caller has sent something now, although it has returned. */
-  recordTrailingWork(actor: Actor): void {
+  recordTrailingWork(actor: Actor, isUnreferenced: boolean): void {
     const tailMs = this.#runtime.clock.elapsedMs - actor.endedAtMs;
-    this.#runtime.needsRestart ||= this.#includesTrailingWork && tailMs > this.#trailingWorkMs;
+    const isNew = tailMs > this.#trailingWorkMs || (isUnreferenced && !this.#hasUnreferencedTrailingWork);
+    this.#runtime.needsRestart ||= this.#includesTrailingWork && isNew;
+    this.#hasUnreferencedTrailingWork ||= isUnreferenced;
     this.#trailingWorkMs = Math.max(this.#trailingWorkMs, tailMs);
   }
 
   /** Ends all later schedules as soon as the callers have returned. */
-  abandonTrailingWork(gap: string): void {
-    this.coverageWarning = gap;
+  abandonTrailingWork(reason: string): void {
+    this.#runtime.setAside(reason);
+    this.hasAbandonedTrailingWork = true;
     this.#trailingWorkMs = 0;
     this.#runtime.needsRestart = true;
   }
@@ -110,7 +125,7 @@ export class TimerPolicy {
   /** Returns the timer on which an actor sleeps. The timer of one that waits for something else too is a timeout. */
   findSleep(actor: Actor): VirtualTimer | undefined {
     if (!actor.isIdle || !Number.isFinite(this.wakesAtMs(actor))) return undefined;
-    const timer = this.#runtime.clock.findWakingTimer(actor);
+    const timer = this.#findTimer(actor);
     return timer && this.#timeoutDelaysMs.has(timer.delayMs) ? undefined : timer;
   }
 

@@ -18,6 +18,7 @@ import type { Footprint } from '../runtime/actor.ts';
 import type { Execution } from '../schedule/execution.ts';
 import {
   callerOfMove,
+  delaysReply,
   isFault,
   isLatency,
   type Move,
@@ -410,10 +411,7 @@ export class ContextBoundedSearch {
     const state = {
       moves,
       runningCallers,
-      isAfterLateStep:
-        previous?.kind === 'step'
-          ? previous.isReplyLate === true
-          : previous !== undefined && isLatency(previous),
+      isAfterLateStep: previous !== undefined && (delaysReply(previous) || isLatency(previous)),
       edges: new Map(),
       incoming: [],
       hasSeveralActiveJobs: execution.hasSeveralActiveJobs,
@@ -434,5 +432,5 @@ function linkEdge(edge: Edge): Edge {
 }
 
 function isStepWithoutFaultOrDelay(step: Move & { kind: 'step' }): boolean {
-  return step.fault === undefined && !step.isReplyLate;
+  return step.fault === undefined && !delaysReply(step);
 }

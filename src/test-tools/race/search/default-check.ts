@@ -1,5 +1,6 @@
 /** Applies the default check to a run, and runs more serial schedules if none of the known ones explains its outcome. */
 import type { SerialMatch, SerialOutcomes } from '../check/serial-outcomes.ts';
+import { delaysReply } from '../schedule/move.ts';
 import { hasInstantLatency, type Run, type Runner, type RunScope } from './runner.ts';
 import { WaitingTimeCheck } from './waiting-time.ts';
 
@@ -75,7 +76,7 @@ export class DefaultCheck {
     if (isSettled(timeless?.match)) return undefined;
     const serialCount = serialOutcomes.outcomes.length;
     const reorderings = moves.filter(
-      (move) => move.kind === 'step' && (move.isReplyLate || move.operationIndex > 0),
+      (move) => move.kind === 'step' && (delaysReply(move) || move.operationIndex > 0),
     ).length;
     const goal = this.#source.mayLackSerialOutcomes() ? UNLIMITED : reorderings;
     const search = (this.#serialSearch ??= this.#source.createSerialSearch());

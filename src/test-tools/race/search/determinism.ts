@@ -73,7 +73,7 @@ export function checkRowsAreReset(first: Run, later: Run, { leakedTablesAndColum
 }
 
 /** Reports an operation that only the very first run sent, for example because that run filled an in-memory cache. */
-export function findSkippedWork(first: Run, later: Run, { databases, host }: Sandbox): string | undefined {
+export function reportSkippedWork(first: Run, later: Run, { databases, host, runtime }: Sandbox): void {
   const usesData = ({ footprint, usesDatabase, operations }: Step) =>
     usesDatabase
       ? operations.some((each) => databases.mentionsAppTable(each.describe()))
@@ -83,10 +83,10 @@ export function findSkippedWork(first: Run, later: Run, { databases, host }: San
   const skipped = findFirstMissing(operations(first), operations(later), (each) =>
     firstWord(each.describe()),
   );
-  return (
-    skipped &&
-    `only the first schedule sent ${quote(skipped.describe())}, so the application keeps state that \`setup\` doesn't reset`
-  );
+  if (skipped !== undefined)
+    runtime.setAside(
+      `only the first schedule sent ${quote(skipped.describe())}, so the application keeps state that \`setup\` doesn't reset`,
+    );
 }
 
 /** Operations are compared by their verbs, because their values may be random. */

@@ -16,8 +16,8 @@ import {
   createStateLeakError,
   findDifference,
   findOutcomeDifference,
-  findSkippedWork,
   NotRepeatableError,
+  reportSkippedWork,
 } from './determinism.ts';
 import { createRandomStrategy } from './random-schedules.ts';
 import { replay } from './replay.ts';
@@ -52,6 +52,8 @@ const MAX_WAIT_MULTIPLIER = 16;
 const UNLIMITED = Number.POSITIVE_INFINITY;
 const FINALLY_BEFORE_TIMERS_WARNING =
   "a caller leaves a timer that sends commands after it has returned. `finally` fails once that timer has fired, so those commands weren't checked. Assert the state after the timer, or clear it";
+const ONE_CONNECTION_REASON =
+  "the callers rely on sharing both a connection and a variable, so races between two servers weren't checked. If your application runs in one process, set `sharesClient: true`. Otherwise use `load`";
 
 /** How much was covered by a search that found no race. */
 export interface SearchCoverage {
@@ -186,7 +188,7 @@ export class Explorer {
     // The very first run didn't wait for the timers of callers that had returned.
     const later = timerPolicy.exploresTrailingWork ? await this.#repeatRun(first) : again;
     checkRowsAreReset(first, later, databases);
-    runner.skippedWorkWarning ??= findSkippedWork(first, later, runner.sandbox);
+    reportSkippedWork(first, later, runner.sandbox);
     // The very first run may differ from all others because it initialises things.
     if (run.moves === first.moves && findDifference(run, again, 'values') !== undefined)
       throw new RestartSearch();
@@ -397,6 +399,7 @@ export class Explorer {
     // If it doesn't repeat itself either way, it has another cause.
     if (!(await repeats(followPlan(run.moves)))) return;
     runner.needsSharedConnectionOrder = true;
+    if (!runner.scenario.isOneProcess) runner.sandbox.runtime.setAside(ONE_CONNECTION_REASON);
     throw new RestartSearch();
   }
 

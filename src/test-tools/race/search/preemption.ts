@@ -1,5 +1,5 @@
 /** Counts the preemptions that a move costs in a context-bounded search. */
-import { callerOfMove, isFault, isLatency, type Move } from '../schedule/move.ts';
+import { callerOfMove, delaysReply, isFault, isLatency, type Move } from '../schedule/move.ts';
 
 /** A point in a schedule at which one of several moves is chosen. */
 export interface SchedulingPoint {
@@ -50,7 +50,7 @@ export function breaksSerialExecution(state: SchedulingPoint, move: Move, last: 
 export function preemptionCost(state: SchedulingPoint, move: Move, last: number | undefined): number {
   const reorders =
     move.kind === 'step' &&
-    (move.isReplyLate === true ||
+    (delaysReply(move) ||
       state.moves.some(
         (each) =>
           each.kind === 'step' && each.caller === move.caller && each.operationIndex < move.operationIndex,

@@ -139,16 +139,12 @@ export class Runner {
   hasWritten = false;
   /** Whether the application has been seen to rely on the order of a shared connection (see shared-connection.ts). */
   needsSharedConnectionOrder = false;
-  /** A warning, set if later schedules skipped an operation of the first one, for example because of a cache in memory. */
-  skippedWorkWarning: string | undefined;
   /** How long the longest schedule has lasted on the virtual clock. */
   longestScheduleMs = 0;
   /** The total number of caller runs, over all schedules. */
   callerRunCount = 0;
   /** Whether the callers may share variables. It becomes true if they are seen to, whatever the options say. */
   sharesMemory: boolean;
-  /** Describes each caller's result, if the default check couldn't look inside it. */
-  readonly opaqueResultByCaller = new Map<number, string>();
   /** Adds the data that the first call of `setup` has left in Redis. */
   restoreFirstSetupData = (): void => {};
   /** If set, this function provides each schedule's data, and `setup` isn't called any more. */
@@ -168,7 +164,6 @@ export class Runner {
     this.sandbox.runtime.startMs = startMs;
     this.budget.resetSpentWork();
     const runner = new Runner(this.sandbox, this.scenario, this.budget);
-    runner.skippedWorkWarning = this.skippedWorkWarning;
     runner.restoreSetupData = this.restoreSetupData;
     runner.restoreFirstSetupData = this.restoreFirstSetupData;
     return runner;
@@ -191,12 +186,15 @@ export class Runner {
   }
 
   async #captureOutcome(execution: Execution): Promise<Outcome> {
+    const { runtime, databases } = this.sandbox;
     for (const { callOutcome, index } of execution.actors) {
       const part =
         callOutcome?.kind === 'returned' ? (callOutcome.value as CallResult).uncomparablePart : undefined;
-      if (part !== undefined) this.opaqueResultByCaller.set(index, part);
+      if (part !== undefined)
+        runtime.setAside(
+          `caller ${callerLetter(index)} returns ${part}, which can't be compared between schedules. Return plain data such as a status or an ID, or check the results in \`finally\``,
+        );
     }
-    const { runtime, databases } = this.sandbox;
     const outcome = await captureOutcome(execution, this.sandbox, this.scenario.refused);
     return this.nondeterminismMasker.mask(
       databases.isEmpty ? outcome : maskDatabaseTimes(outcome, runtime.startMs),
@@ -431,7 +429,7 @@ export function followPlan(plan: readonly Move[]): Strategy {
         const move = moves.find((each) => moveId(each) === moveId(planned));
         if (move === undefined) continue;
         at++;
-        return move;
+        return 'isReplyDeferred' in planned && planned.isReplyDeferred ? planned : move;
       }
       return pickDefaultMove(moves, lastCallerOf(execution.moves));
     },

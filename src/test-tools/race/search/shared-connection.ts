@@ -5,6 +5,7 @@
  * two processes wouldn't share variables either, so the failure is only real if it doesn't depend on them. To find out,
  * the same commands run again in the same order, while the overtaken caller's code is held back until its turn. If the
  * failure disappears, the application relies on having one connection, and is explored with its commands in order.
+ * Other races between two processes are then left out, so the search is incomplete.
  */
 import { callerOfMove, pickDefaultMove } from '../schedule/move.ts';
 import { lastCallerOf, type Run, type Runner, type Strategy } from './runner.ts';
@@ -19,7 +20,11 @@ export function createLateReplyStrategy(
     choose(moves, { actors, moves: made }) {
       for (; ; at++) {
         const planned = plan[at];
-        for (const actor of actors.filter(({ index }) => index === (callerOfMove(planned) ?? index))) {
+        const due =
+          planned?.kind === 'wait'
+            ? []
+            : actors.filter(({ index }) => index === (callerOfMove(planned) ?? index));
+        for (const actor of due) {
           const reply = sandbox.runtime.lateReplies.findDeferred(actor);
           if (reply !== undefined)
             return {
@@ -35,7 +40,9 @@ export function createLateReplyStrategy(
         )
           continue;
         const isReplyDeferred = overtakenMoveIndexes.has(at++);
-        return planned.kind === 'step' && !planned.isReplyLate ? { ...planned, isReplyDeferred } : planned;
+        return planned.kind === 'wait' || (planned.kind === 'step' && !planned.isReplyLate)
+          ? { ...planned, isReplyDeferred }
+          : planned;
       }
     },
   };

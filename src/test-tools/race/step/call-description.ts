@@ -11,8 +11,8 @@ const SQL_CONTROL_PATTERN = /^(begin|start|commit|end|rollback|savepoint|release
 const SQL_WRITE_PATTERN = /\b(insert into|delete from|merge into|update \S+ set)\b/i;
 const LEADING_COMMENTS_PATTERN = /^(\s*(--.*\n|\/\*[\s\S]*?\*\/))+/;
 /**
- * Matches method names that suggest a read. This guess is only used by the default check of `explore`, which compares
- * outcomes with those of serial executions.
+ * Matches method names that suggest a read. If more callers make such a call than in a serial execution, the default
+ * check warns instead of failing.
  */
 const READ_METHOD_PATTERN =
   /^(get|find|read|list|fetch|select|count|has|exists|is|load|lookup|search|query|aggregate|group|retrieve|check|verify|connect|acquire|transaction)(?![a-z])(?!.*(Or|And)[A-Z])/;

@@ -2,11 +2,13 @@
  * One query, or one call of an async method in `steps`. It begins when the scheduler picks it, and its step lasts until it settles.
  *
  * A call with a callback, such as `db.transaction(async (tx) => …)`, is split: the first step ends when the callback is called,
- * the callback runs as the caller's own code, and a second step lets the call commit or roll back.
+ * the callback runs as the caller's own code, and a second step lets the call commit or roll back. A mock that sleeps is
+ * split at each sleep.
  */
+import { realSetImmediate } from '../../../base/event-loop.ts';
 import type { Access, Actor, CallStack, Step } from '../runtime/actor.ts';
 import { isThenable } from '../runtime/format-value.ts';
-import type { RaceRuntime } from '../runtime/race-runtime.ts';
+import type { CallSleeps, RaceRuntime } from '../runtime/race-runtime.ts';
 import {
   type CallDescription,
   changedNothing,
@@ -53,6 +55,9 @@ export class ScheduledCall {
   #lastStep: Step | undefined;
   #hasReturned = false;
   #returnsPromise = false;
+  #hasFinished = false;
+  #hasSlept = false;
+  #socketWritesAtStart = 0;
 
   constructor(stage: RaceRuntime, actor: Actor, terms: CallOptions) {
     this.#runtime = stage;
@@ -73,7 +78,8 @@ export class ScheduledCall {
       sharedQueuePosition:
         store === 'database' && !isUnordered ? this.#runtime.takeQueuePosition(queueOwner) : undefined,
       name,
-      predictAccess: () => ({ store }),
+      // A step that ends with a sleep has no reply that could be late.
+      predictAccess: () => (this.#runtime.sleepingMethods.get(name) === 'always' ? undefined : { store }),
       stack: this.#stack,
       isReady: () => true,
       allowsFault: (fault) => fault === 'lost reply' && call.isWrite && findCallback(args) === undefined,
@@ -108,12 +114,49 @@ export class ScheduledCall {
     this.#runtime.recordActivity();
   }
 
+  readonly #sleeps: CallSleeps = {
+    recordRealSleep: () => void (this.#hasSlept = true),
+    begin: () => {
+      if (this.#hasFinished || !this.#runtime.sleepingMethods.has(this.#options.name)) return false;
+      this.#hasSlept = true;
+      this.#actor.sleepingCalls.add(this);
+      this.#finishStep(() => 'sleeps');
+      return true;
+    },
+    end: (callback) => {
+      const { name, description } = this.#options;
+      const resume = (step?: Step) =>
+        this.#runtime.run({ actor: this.#actor, isInsideCall: true, step, sleeps: this.#sleeps }, callback);
+      if (this.#hasFinished) return resume();
+      this.#enqueueOperation(`${name} continues`, `${description.text} continues`, (step) => {
+        resume(step);
+        // The call may go on sleeping on another timer that it has already set.
+        realSetImmediate(() => this.#runningStep === step && this.#finishStep(() => 'sleeps'));
+      });
+    },
+  };
+
+  #finishCall(reply: () => string): void {
+    const { sleepingMethods, socketWriteCount } = this.#runtime;
+    const { name } = this.#options;
+    const usesIo = socketWriteCount > this.#socketWritesAtStart || this.#lastStep?.usesDatabase;
+    if (this.#hasSlept ? !usesIo && !sleepingMethods.has(name) : sleepingMethods.get(name) === 'always') {
+      sleepingMethods.set(name, this.#hasSlept ? 'always' : 'sometimes');
+      this.#runtime.needsRestart = true;
+    }
+    this.#hasFinished = true;
+    this.#actor.sleepingCalls.delete(this);
+    this.#finishStep(reply);
+  }
+
   async #invoke(step: Step): Promise<unknown> {
     const { args, description, invoke, onConnection, summarize } = this.#options;
     const callback = findCallback(args);
     const given = callback === undefined ? args : [...args.slice(0, -1), this.#wrapCallback(callback)];
+    const sleeps = this.#options.store === 'memory' ? this.#sleeps : undefined;
+    this.#socketWritesAtStart = this.#runtime.socketWriteCount;
     try {
-      const result = await this.#runtime.run({ actor: this.#actor, isInsideCall: true, step }, () => {
+      const result = await this.#runtime.run({ actor: this.#actor, isInsideCall: true, step, sleeps }, () => {
         const returned = invoke(given);
         this.#hasReturned = true;
         this.#returnsPromise = isThenable(returned);
@@ -127,12 +170,12 @@ export class ScheduledCall {
       if (isConnection(result)) onConnection?.(result);
       const summary = summarize === undefined ? result : summarize(result);
       if (given === args) this.#recordWrite(summary);
-      this.#finishStep(() => describeResult(description, summary));
+      this.#finishCall(() => describeResult(description, summary));
       if (step.fault === 'lost reply')
         throw Object.assign(new Error('read ECONNRESET'), { code: 'ECONNRESET' });
       return result;
     } catch (error) {
-      this.#finishStep(() => describeError(error));
+      this.#finishCall(() => describeError(error));
       throw error;
     } finally {
       // For a transaction, the step that ends the call is the one that commits.
@@ -148,10 +191,12 @@ export class ScheduledCall {
   }
 
   #recordWrite(result: unknown): void {
-    const { text, isWrite } = this.#options.description;
-    if (!isWrite || changedNothing(result)) return;
+    const { text, isWrite, sql } = this.#options.description;
     const kind = this.#lastStep?.usesDatabase ? 'query' : 'call';
-    this.#actor.writes.push({ kind, text, mayBeHarmless: mayHaveChangedNothing(result) });
+    if (isWrite && !changedNothing(result))
+      this.#actor.writes.push({ kind, text, mayBeHarmless: mayHaveChangedNothing(result) });
+    else if (kind === 'call' && sql === undefined && !isConnection(result))
+      this.#actor.presumedReads.add(text);
   }
 
   #wrapCallback(callback: Callback): Callback {
@@ -161,7 +206,7 @@ export class ScheduledCall {
       const [error, result] = args;
       const isNodeStyle = error === undefined || error === null;
       if (isNodeStyle) this.#recordWrite(result);
-      this.#finishStep(() => (isNodeStyle ? describeResult(description, result) : 'begins'));
+      this.#finishCall(() => (isNodeStyle ? describeResult(description, result) : 'begins'));
       // The caller crashed while this transaction was waiting to start. Reject, so that it rolls back and releases its
       // locks.
       if (actor.hasCrashed && this.#returnsPromise) return Promise.reject(new Error(CRASHED_MESSAGE));

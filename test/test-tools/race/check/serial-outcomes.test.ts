@@ -1,7 +1,7 @@
 /** The default check: results and data must be those of some serial execution, with a few exceptions. */
 import nodeCrypto from 'node:crypto';
 import type { Redis } from 'ioredis';
-import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { type ExploreOptions, explore, RaceFound } from '../../../../src/race.ts';
 import { messageOf } from '../../../support/race/reserve.ts';
 import { warningOf } from '../../../support/race/warning.ts';
@@ -185,10 +185,10 @@ describe('a counter that is read with a separate GET after INCR', () => {
     );
   });
 
-  it('is not reported if it is returned in a header whose value differs on every run anyway', async () => {
+  it('causes a warning if it is returned in a header whose value differs on every run', async () => {
     let requests = 0;
     const options = sending((id) => new Response(null, { headers: { 'x-request': `${id}/${requests++}` } }));
-    expect(await explore(options)).toMatchObject({ isComplete: true });
+    expect(await warningOf(options)).toContain('the x-request header differed between two runs');
   });
 });
 
@@ -243,11 +243,10 @@ it.each<readonly [string, () => unknown]>([
   ['a function', () => () => {}],
   ['an instance of Secretive', () => ({ inner: new Secretive() })],
 ])('explore() warns that it cannot compare results if a caller returns %s', async (name, result) => {
-  const warn = vi.spyOn(console, 'warn').mockImplementation(() => {});
-  onTestFinished(() => warn.mockRestore());
   const check = checkThenSet(result, result);
-  expect(await explore({ clients: [check, check] })).toMatchObject({ isComplete: name === 'a function' });
-  expect(warn.mock.lastCall?.[0]).toContain(`caller a returns ${name}, which can't be compared`);
+  expect(await warningOf({ clients: [check, check] })).toContain(
+    `caller a returns ${name}, which can't be compared`,
+  );
 });
 
 it('tells racy from correct callers whose results contain IDs from the real, unseeded random generator', async () => {

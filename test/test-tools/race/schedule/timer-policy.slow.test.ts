@@ -229,11 +229,15 @@ it("doesn't take the timeout of a caller that waits for another one's promise fo
 describe('an unreferenced timer', () => {
   const increment = (redis: Redis) => redis.incr('n');
 
-  it("in the background doesn't fire while the callers can finish without it", async () => {
-    const heartbeat = (redis: Redis) => void setInterval(() => redis.incr('beats'), 1_000).unref();
-    expect(await explore({ clients: [increment, increment], background: [heartbeat] })).toMatchObject({
-      isComplete: true,
+  it('in the background causes a warning if it would send commands while the callers finish without it', async () => {
+    const beating = (ms: number) => ({
+      clients: [increment, increment],
+      background: [(redis: Redis) => void setInterval(() => redis.incr('beats'), ms).unref()],
     });
+    expect(await warningOf(beating(1_000))).toContain(
+      'background caller c sends commands from an `unref`ed timer',
+    );
+    expect(await explore(beating(30_000))).toMatchObject({ isComplete: true });
   });
 
   it('in the background fires if nothing else can run', async () => {
@@ -268,6 +272,13 @@ describe('a timer that fires after its caller has returned', () => {
       /^Race condition: n is 1/,
     );
     expect(await explore({ clients: [increment, increment] })).toMatchObject({ isComplete: true });
+  });
+
+  it('is found beside an interval that sends nothing, whichever fires first', async () => {
+    for (const tickMs of [30, 60_000]) {
+      const ticking = (redis: Redis) => void [setInterval(() => {}, tickMs).unref(), later(count)(redis)];
+      expect(await messageOf(explore({ clients: [ticking, ticking] }))).toMatch(/^Race condition: n is 1/);
+    }
   });
 
   it('is awaited when a schedule is replayed', async () => {

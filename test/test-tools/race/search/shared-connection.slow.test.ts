@@ -1,8 +1,13 @@
 /** Commands on one connection keep their order, so code that relies on that is not reported as a race. */
 import { Redis } from 'ioredis';
 import { createClient } from 'redis';
-import { describe, expect, it } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { type ExploreOptions, explore, RaceFound } from '../../../../src/race.ts';
+
+const ONE_CONNECTION = "races between two servers weren't checked";
+
+beforeEach(() => void vi.spyOn(console, 'warn').mockImplementation(() => {}));
+afterEach(() => void vi.restoreAllMocks());
 
 interface Client {
   get(key: string): Promise<unknown>;
@@ -26,9 +31,13 @@ describe.each([
   ['node-redis', share(() => createClient().connect())],
 ])('callers that share one %s client', (_, run) => {
   it.each([
-    ['one command', (redis: Client) => redis.set('ticket', '100')],
-    ['several commands', (redis: Client) => Promise.all([redis.set('day', '1'), redis.set('ticket', '100')])],
-  ])('have no race if the first caller initialises a key with %s', async (__, seed) => {
+    ['one command', (redis: Client) => redis.set('ticket', '100'), 'all orders'],
+    [
+      'several commands',
+      (redis: Client) => Promise.all([redis.set('day', '1'), redis.set('ticket', '100')]),
+      ONE_CONNECTION,
+    ],
+  ])('have no race if the first caller initialises a key with %s', async (__, seed, summary) => {
     let isSeeded = false;
     const exploration = run((redis) => {
       const next = async () => {
@@ -37,14 +46,34 @@ describe.each([
       };
       return { setup: (own) => [(isSeeded = false), own.get('day')][1], clients: [next, next] };
     });
-    expect(await exploration).toMatchObject({ isComplete: true });
+    expect((await exploration).summary).toContain(summary);
   });
 
-  it('have no race between a variable and a key that they set together, because their commands stay in order', async () => {
+  it.each([false, true])(
+    'have no race between a variable and a key that they set together, with sharesClient: %s',
+    async (sharesClient) => {
+      let theme = '';
+      const exploration = run((redis) => {
+        const choose = (name: string) => async () => {
+          await redis().incr('changes');
+          await redis().set('theme', (theme = name));
+        };
+        return {
+          setup: (own) => own.get('theme'),
+          sharesClient,
+          clients: [choose('dark'), choose('light')],
+          finally: async () => (await redis().get('theme')) === theme,
+        };
+      });
+      expect((await exploration).summary).toContain(sharesClient ? 'all orders' : ONE_CONNECTION);
+    },
+  );
+
+  it('have no race between a variable and a key that they set together after a sleep', async () => {
     let theme = '';
     const exploration = run((redis) => {
       const choose = (name: string) => async () => {
-        await redis().incr('changes');
+        await new Promise((resolve) => setTimeout(resolve, 10));
         await redis().set('theme', (theme = name));
       };
       return {
@@ -53,7 +82,7 @@ describe.each([
         finally: async () => (await redis().get('theme')) === theme,
       };
     });
-    expect(await exploration).toMatchObject({ isComplete: true });
+    expect((await exploration).summary).toContain(ONE_CONNECTION);
   });
 
   it('are still reported for a race that would only occur if they ran in separate processes', async () => {

@@ -51,7 +51,9 @@ it.each<readonly [string, Store]>([
     const add = async () => void (await db.write((await db.read()) + 1));
     const message = await messageOf(explore({ steps: { db }, setup, clients: [add, add] }));
     expect(message).toMatch(/^Race condition: db\.write\(1\) runs twice/);
-    expect(message).toMatch(/db\.read\(\) → 0 +test\/test-tools\/race\/step\/instrument\.test\.ts:\d+\n/);
+    expect(message).toMatch(
+      /db\.read\(\) (continues )?→ 0 +test\/test-tools\/race\/step\/instrument\.test\.ts:\d+\n/,
+    );
     expect(db.read).toBe(before);
     expect(await messageOf(explore({ steps: { db }, setup, clients: [add, add], order: 'abba' }))).toMatch(
       /^Race/,
