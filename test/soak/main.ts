@@ -55,7 +55,7 @@ const RUNS: Readonly<Record<string, Readonly<Record<string, readonly [file: stri
       'two engines on one directory, paused and killed at every step',
     ],
     races: ['race-main.ts', 'the race explorer, compared with brute force on generated programs'],
-    'race-applications': ['race-applications.ts', 'the race explorer, on 60 racy and fixed applications'],
+    'race-applications': ['race-applications.ts', 'the race explorer, on racy and fixed applications'],
     crash: [
       'crash-main.ts',
       'a server with an AOF, and restores of its directory, that are killed repeatedly',

@@ -1,11 +1,12 @@
 /**
  * Compares the race explorer with brute force: `npm run soak -- races [--programs 10000] [--requests 4] [--seed 1]`.
- * With `--timers`, the programs sleep and poll.
+ * With `--timers`, the programs sleep and poll. With `--rewrites`, each one is also checked in every equivalent form.
  */
 import { parseArgs } from 'node:util';
 import fc from 'fast-check';
 import { compareWithBruteForce, createConnections, programs } from '../support/race/brute-force.ts';
 import { compareTimersWithBruteForce, timerPrograms } from '../support/race/brute-force-timers.ts';
+import { FORMS } from '../support/race/rewrites.ts';
 
 const { values } = parseArgs({
   options: {
@@ -13,6 +14,7 @@ const { values } = parseArgs({
     requests: { type: 'string', default: '4' },
     schedules: { type: 'string', default: '2000' },
     timers: { type: 'boolean' },
+    rewrites: { type: 'boolean' },
     seed: { type: 'string', default: '1' },
   },
 });
@@ -26,12 +28,16 @@ const record = (verdict: string): void => {
   counts[verdict] = (counts[verdict] ?? 0) + 1;
   if (++total % 1_000 === 0) console.log(total, JSON.stringify(counts));
 };
+const forms = FORMS.filter((form) =>
+  values.timers ? !form.hasReadNames : !form.sleep && !form.hasOwnClients,
+);
+const variants = [connections, ...(values.rewrites ? forms : [])];
 const property = values.timers
-  ? fc.asyncProperty(timerPrograms(2 * requests), (program) =>
-      compareTimersWithBruteForce(program, connections, schedules).then(record),
-    )
-  : fc.asyncProperty(programs(requests), (program) =>
-      compareWithBruteForce(program, connections, schedules).then(record),
-    );
+  ? fc.asyncProperty(timerPrograms(2 * requests), async (program) => {
+      for (const each of variants) record(await compareTimersWithBruteForce(program, each, schedules));
+    })
+  : fc.asyncProperty(programs(requests), async (program) => {
+      for (const each of variants) record(await compareWithBruteForce(program, each, schedules));
+    });
 await fc.assert<unknown>(property, { numRuns: Number(values.programs), seed: Number(values.seed) });
 console.log(`${total} programs with seed ${values.seed}, no disagreement:`, JSON.stringify(counts));

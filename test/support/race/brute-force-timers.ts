@@ -6,7 +6,9 @@
 import assert from 'node:assert';
 import fc from 'fast-check';
 import type { Redis } from 'ioredis';
-import { explore } from '../../../src/race.ts';
+import type { ExploreOptions } from '../../../src/race.ts';
+import { exploreWith } from './brute-force.ts';
+import { type Form, sleep as sleepInForm } from './rewrites.ts';
 
 type Key = 'x' | 'y' | 'done' | 'lock';
 type Verb = 'get' | 'set' | 'incr' | 'del' | 'setnx';
@@ -114,7 +116,7 @@ function findAllOutcomes(program: TimerProgram): ReadonlySet<string> {
 }
 
 function runInstruction(redis: Redis, own: Instruction, thread: Thread, index: number): Promise<unknown> {
-  if ('sleepMs' in own) return new Promise((resolve) => setTimeout(resolve, own.sleepMs));
+  if ('sleepMs' in own) return sleepInForm(own.sleepMs);
   if ('verb' in own)
     return redis.call(
       own.verb,
@@ -147,17 +149,20 @@ function resemblesLoop(program: TimerProgram): boolean {
 /** A complete search must see exactly the outcomes of the model, and an incomplete one only those. */
 export async function compareTimersWithBruteForce(
   program: TimerProgram,
-  connections: readonly Redis[],
+  clients: readonly Redis[] | Form,
   schedules: number,
 ) {
   const seen = new Set<string>();
-  const { isComplete } = await explore({
-    schedules,
-    sharesMemory: false,
-    clients: program.map((own, index) => () => toCaller(own, index)(connections[index]!)),
-    finally: async (redis, results) =>
-      void seen.add(JSON.stringify([results, ...(await redis.mget('x', 'y')).map(Number)])),
-  });
+  const { isComplete } = await exploreWith(
+    clients,
+    (connections): ExploreOptions => ({
+      schedules,
+      sharesMemory: false,
+      clients: program.map((own, index) => () => toCaller(own, index)(connections[index]!)),
+      finally: async (redis, results) =>
+        void seen.add(JSON.stringify([results, ...(await redis.mget('x', 'y')).map(Number)])),
+    }),
+  );
   const possible = findAllOutcomes(program);
   const missing =
     isComplete && !resemblesLoop(program) ? [...possible].filter((each) => !seen.has(each)) : [];

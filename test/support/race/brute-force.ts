@@ -7,6 +7,7 @@ import fc from 'fast-check';
 import { Redis } from 'ioredis';
 import { Engine } from '../../../src/index.ts';
 import { type ExploreOptions, explore, RaceFound } from '../../../src/race.ts';
+import { type Form, runInForm } from './rewrites.ts';
 
 const VERBS = ['get', 'set', 'incr'] as const;
 const LOCATIONS = ['x', 'y', 'row'] as const;
@@ -249,6 +250,15 @@ export function createConnections(): readonly Redis[] {
   return [0, 1, 2].map(() => new Redis({ ...options, lazyConnect: true }));
 }
 
+/** Explores a program with the given clients, or rewritten in a form that brings its own. */
+export function exploreWith(
+  clients: readonly Redis[] | Form,
+  write: (connections: readonly Redis[]) => ExploreOptions,
+) {
+  if (Array.isArray(clients)) return explore(write(clients));
+  return runInForm(clients as Form, (redis) => write([redis, redis, redis]), explore);
+}
+
 export type Verdict = 'race' | 'complete' | 'incomplete' | 'nothing to check';
 
 /**
@@ -261,12 +271,15 @@ export type Verdict = 'race' | 'complete' | 'incomplete' | 'nothing to check';
  */
 export async function compareWithBruteForce(
   program: Program,
-  connections: readonly Redis[],
+  clients: readonly Redis[] | Form,
   schedules: number,
 ): Promise<Verdict> {
   const seen = new Set<string>();
   let callers = program.callers.map((_, index) => index);
-  const verdict = await explore({ ...toOptions(program, connections, seen), schedules }).then(
+  const write = (connections: readonly Redis[]) => ({ ...toOptions(program, connections, seen), schedules });
+  // The program says whether its callers share a connection.
+  const own = Array.isArray(clients) ? clients : { ...clients, hasOwnClients: !program.hasOneConnection };
+  const verdict = await exploreWith(own, write).then(
     ({ isComplete }): Verdict => (isComplete ? 'complete' : 'incomplete'),
     (error: Error) => {
       if (error.message.startsWith('Nothing was checked')) return 'nothing to check';

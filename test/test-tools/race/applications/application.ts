@@ -1,12 +1,13 @@
 /**
- * The shape of the sample applications, and the helpers that they share. Each application was written from a public bug
- * report or a common tutorial, without looking at the explorer, and uses only `setup`, `clients`, `steps` and `background`.
+ * The shape of the sample applications, and the helpers that they share. Except for those in timing.ts, each was
+ * written from a public bug report or a common tutorial, without looking at the explorer. They use only `setup`, `clients`, `steps` and `background`.
  */
 import { randomUUID } from 'node:crypto';
 import { createRequire } from 'node:module';
 import type { Redis } from 'ioredis';
 import type { Pool, PoolClient } from 'pg';
 import type { ExploreOptions } from '../../../../src/race.ts';
+import { sleep } from '../../../support/race/rewrites.ts';
 
 /** The module-level clients that an application would import. */
 export interface Services {
@@ -32,7 +33,7 @@ export const SCHEMA = `
 
 /** This version of the package takes its bytes from a pool, and has no types. */
 export const uuid: () => string = createRequire(import.meta.url)('uuid').v4;
-export const sleep = (ms: number) => new Promise((resolve) => setTimeout(resolve, ms));
+export { sleep };
 export const twice = (call: () => unknown) => [() => call(), () => call()];
 export const json = (body: unknown, status = 200, headers = {}) => Response.json(body, { status, headers });
 

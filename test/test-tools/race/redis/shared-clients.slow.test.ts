@@ -66,7 +66,9 @@ it.each<readonly [string, () => Client | Promise<Client>]>([
     };
     const message = await messageOf(explore({ clients: [add, add] }));
     expect(message).toMatch(/^Race condition: total is 1, but/);
-    expect(message).toMatch(/GET total → nil +test\/test-tools\/race\/redis\/shared-clients\.slow\.test\.ts:\d+\n/);
+    expect(message).toMatch(
+      /GET total → nil +test\/test-tools\/race\/redis\/shared-clients\.slow\.test\.ts:\d+\n/,
+    );
     expect(message).toContain(`${replayCommandPrefix('abba')} `);
     expect(await messageOf(explore({ clients: [add, add], order: 'abba' }))).toMatch(/^Race condition/);
     const increment = () => client.incr('total');

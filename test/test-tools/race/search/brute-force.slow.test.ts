@@ -9,6 +9,7 @@ import {
   type Verdict,
 } from '../../../support/race/brute-force.ts';
 import { compareTimersWithBruteForce, timerPrograms } from '../../../support/race/brute-force-timers.ts';
+import { FORMS } from '../../../support/race/rewrites.ts';
 
 const get = (variableAction: 'nothing' | 'add') => [
   [{ verb: 'get', location: 'x', variableAction } as const],
@@ -37,6 +38,17 @@ it('explore() reaches the same verdict on random programs as running every inter
     { numRuns: 20, seed: fc.readConfigureGlobal().seed ?? 1, examples: [[HIDDEN_BY_A_THIRD]] },
   );
   expect(verdicts.filter((each) => each === 'complete').length).toBeGreaterThan(0);
+});
+
+it('explore() agrees with brute force on programs that are rewritten in an equivalent form', async () => {
+  vi.spyOn(console, 'warn').mockImplementation(() => {});
+  await fc.assert(
+    fc.asyncProperty(fc.constantFrom(...FORMS), programs(3), timerPrograms(6), async (form, plain, timed) => {
+      if (!form.sleep) await compareWithBruteForce(plain, form, 100);
+      if (!form.hasReadNames) await compareTimersWithBruteForce(timed, form, 60);
+    }),
+    { numRuns: 4, seed: fc.readConfigureGlobal().seed ?? 1 },
+  );
 });
 
 it('explore() sees the same outcomes as brute force on random programs that sleep and poll', async () => {

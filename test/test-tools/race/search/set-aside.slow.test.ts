@@ -1,0 +1,160 @@
+/** Ordinary code that could hide a race. The explorer must find it, or say that the search is incomplete. */
+import { execFile } from 'node:child_process';
+import { once } from 'node:events';
+import { type AddressInfo, connect, createServer } from 'node:net';
+import type { Redis } from 'ioredis';
+import { describe, expect, it, onTestFinished } from 'vitest';
+import { type ExploreOptions, explore, type RaceFound } from '../../../../src/race.ts';
+import { messageOf } from '../../../support/race/reserve.ts';
+import { runInForm, SLEEPS, type Sleep, sleep } from '../../../support/race/rewrites.ts';
+import { warningOf } from '../../../support/race/warning.ts';
+import type { Services } from '../applications/application.ts';
+import { TIMING } from '../applications/timing.ts';
+
+const savedSetTimeout = setTimeout;
+const increment = (redis: Redis) => redis.incr('n');
+
+async function expectReplayableRace(options: ExploreOptions, code: RegExp): Promise<void> {
+  const found: RaceFound = await explore(options).catch((error) => error);
+  expect(found.schedule, found.message).toMatch(code);
+  const [headline] = found.message.split('\n');
+  expect(await messageOf(explore({ ...options, schedule: found.schedule }))).toContain(headline);
+}
+
+describe('a lock that expires during a sleep', () => {
+  const paying = (pause: Sleep): ExploreOptions => {
+    const pay = async (redis: Redis) => {
+      if (!(await redis.set('lock', 1, 'PX', 30, 'NX'))) return 423;
+      if (await redis.get('paid')) return 'paid before';
+      await pause(60);
+      return redis.set('paid', 1);
+    };
+    return { clients: [pay, pay] };
+  };
+
+  it.each(['promisify(setTimeout)', 'setTimeout, required from timers'])('is found with %s', (name) =>
+    expectReplayableRace(paying(SLEEPS[name]!), /^_/),
+  );
+
+  it('is found if a mock sleeps, with a promise or a callback', async () => {
+    const gateway = {
+      check: async (ms: number) => void (await sleep(ms)),
+      verify: (ms: number, done: () => void) => void setTimeout(done, ms),
+    };
+    const withCallback: Sleep = (ms) => new Promise<void>((resolve) => gateway.verify(ms, resolve));
+    for (const pause of [(ms: number) => gateway.check(ms), withCallback])
+      await expectReplayableRace({ ...paying(pause), steps: { gateway } }, /^_/);
+  });
+
+  it('is found if the sleep is unrefed and has a timeout around it', async () => {
+    const pause: Sleep = (ms) => Promise.race([SLEEPS['an unrefed timer']!(ms), sleep(5_000)]);
+    await expectReplayableRace(paying(pause), /\+60/);
+  });
+
+  it('causes a warning if the sleep is an unrefed timer of a saved function, which stays in real time', async () => {
+    const pause: Sleep = (ms) => new Promise((resolve) => savedSetTimeout(resolve, ms).unref());
+    expect(await warningOf({ ...paying(pause), sharesMemory: false })).toContain(
+      'Call the global `setTimeout`',
+    );
+  });
+});
+
+it('replays an older code, in which a call of a mock that sleeps is one step', async () => {
+  const mailer = { send: () => sleep(1) };
+  const notify = async (redis: Redis) => {
+    if (await redis.get('sent')) return;
+    await mailer.send();
+    await redis.set('sent', 1);
+  };
+  const exploration = explore({ steps: { mailer }, clients: [notify, notify], schedule: 'abbbaa' });
+  expect(await messageOf(exploration)).toContain('mailer.send() runs twice');
+});
+
+it("doesn't fire a saved function's timer after it has been cleared", async () => {
+  const guarded = async (redis: Redis) => {
+    const timer = savedSetTimeout(() => redis.set('timed out', 1), 50);
+    await increment(redis);
+    clearTimeout(timer);
+    await sleep(100);
+  };
+  const isClean = async (redis: Redis) => !(await redis.exists('timed out'));
+  expect(await explore({ clients: [guarded, increment], finally: isClean })).toMatchObject({
+    isComplete: true,
+  });
+});
+
+it("doesn't fire a timeout while a server in this process delays its reply", async () => {
+  const server = createServer((socket) =>
+    socket.on('data', () => savedSetTimeout(() => socket.end('price'), 40)),
+  );
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  onTestFinished(() => void server.close());
+  const ask = async (redis: Redis) => {
+    const socket = connect((server.address() as AddressInfo).port, '127.0.0.1');
+    socket.write('ask');
+    const reply = await Promise.race([once(socket, 'data'), sleep(5_000)]);
+    socket.destroy();
+    return reply && increment(redis);
+  };
+  const exploration = explore({ clients: [ask, increment], finally: (_, results) => results.every(Boolean) });
+  expect(await exploration).toMatchObject({ isComplete: true });
+});
+
+it("warns if a timeout fires before a caller's child process has finished", async () => {
+  const convert = async (redis: Redis) => {
+    const child = execFile(process.execPath, ['-e', 'process.stdin.resume()']);
+    await Promise.race([once(child, 'exit'), sleep(5_000)]);
+    child.kill();
+    return increment(redis);
+  };
+  expect(await warningOf({ clients: [convert, increment], sharesMemory: false })).toContain(
+    'while its child process was running',
+  );
+});
+
+describe('a call that is named like a read', () => {
+  const origin = { fetchPage: async () => 'html' };
+
+  it('causes a warning if two callers make it where one would do', async () => {
+    const get = async (redis: Redis) => {
+      if (!(await redis.exists('page'))) await redis.set('page', await origin.fetchPage());
+    };
+    expect(await warningOf({ steps: { origin }, clients: [get, get] })).toContain(
+      'origin.fetchPage() runs twice, but if the calls run one at a time, it runs once',
+    );
+  });
+
+  it('may be repeated by a caller that retries', async () => {
+    const get = async (redis: Redis) => {
+      do await origin.fetchPage();
+      while (!(await redis.set('lock', 1, 'NX')) && (await sleep(10).then(() => true)));
+      await redis.del('lock');
+    };
+    const exploration = explore({ steps: { origin }, clients: [get, get], sharesMemory: false });
+    expect(await exploration).toMatchObject({ isComplete: true });
+  });
+});
+
+it('warns about a caller that polls in vain after the other one has finished', async () => {
+  const wait = async (redis: Redis) => {
+    if (await redis.get('result')) return 'done';
+    await redis.del('signal');
+    for (let attempt = 0; attempt < 4; attempt++, await sleep(10))
+      if (await redis.getdel('signal')) return 'done';
+    return 'timed out';
+  };
+  const finish = async (redis: Redis) => void (await redis.mset('result', 1, 'signal', 1));
+  const options = { clients: [wait, finish], cacheKeys: ['signal'], sharesMemory: false };
+  expect(await warningOf(options)).toContain('times out after another one has finished');
+});
+
+it.each(['ioredis 5, imported', 'node-redis 6, imported'])(
+  'finds a race that needs two replies in one packet, with %s',
+  (library) => {
+    const application = TIMING['a released lock is forgotten after the next holder has stored its own']!;
+    const write = (redis: Redis) => application(false, { redis } as Services);
+    return runInForm({ library }, write, async (options) => {
+      expect(await messageOf(explore(options))).toContain('in one packet with the next reply');
+    });
+  },
+);
