@@ -21,6 +21,7 @@ export function addDebugCommand(program: Command): void {
       '--script <name>',
       'with a command: stop only in scripts that have this file, function or constant name, or contain this text',
     )
+    .option('--percent-encoded', 'read %xx in keys and arguments as a byte, to pass binary data')
     .addOption(createDataOption())
     .addOption(createBeforeOption())
     .addOption(createCompatOption())

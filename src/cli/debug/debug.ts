@@ -5,7 +5,7 @@ import { isLibrary } from '../../embedded/scripting/shebang.ts';
 import { readNamedScript } from '../../script-tools/project/project.ts';
 import type { DataOptions } from '../data/source.ts';
 import type { TestServerOptions } from '../exec/test-run.ts';
-import { splitKeysAndArguments } from '../terminal/script-arguments.ts';
+import { percentDecode, splitKeysAndArguments } from '../terminal/script-arguments.ts';
 import { debugProgram, type ProgramOptions } from './application/debug-application.ts';
 import { serveDebugAdapter } from './dap/transport.ts';
 import { isScript } from './target/script-argument.ts';
@@ -17,6 +17,7 @@ import { View } from './terminal/view.ts';
 interface DebugOptions extends DataOptions, Pick<ProgramOptions, 'script'>, TestServerOptions {
   /** The port for the Debug Adapter Protocol, or true for standard input and output. */
   readonly dap?: number | true;
+  readonly percentEncoded?: true;
 }
 
 export async function debug(
@@ -41,7 +42,11 @@ export async function debug(
   else await debugProgram(args, { script, servers: { port, redirect } });
 }
 
-async function debugScript(file: string, args: readonly string[], options: DataOptions): Promise<void> {
+async function debugScript(
+  file: string,
+  args: readonly string[],
+  { percentEncoded, ...options }: DataOptions & Pick<DebugOptions, 'percentEncoded'>,
+): Promise<void> {
   const expanded = await readNamedScript(file);
   const view = new View(expanded, process.stdout);
   const [name, ...others] = isLibrary(expanded.text) ? args : [undefined, ...args];
@@ -53,7 +58,7 @@ async function debugScript(file: string, args: readonly string[], options: DataO
   const target = {
     expanded,
     functionName,
-    ...splitKeysAndArguments(others as readonly string[]),
+    ...splitKeysAndArguments(others as readonly string[], percentEncoded && percentDecode),
     ...options,
   };
   const { script, close } = await openTarget(target, (text) => view.printScriptOutput(text));

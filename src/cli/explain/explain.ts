@@ -1,16 +1,16 @@
 /** `tidelock explain`: prints the code behind each script that a log mentions. */
-import { existsSync, statSync } from 'node:fs';
+import { createReadStream, existsSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { type ByteString, bytes, fromText, LINE_BREAK, toText } from '../../base/bytes.ts';
 import { stripVersionSuffix } from '../../base/library-version.ts';
-import { makeSandboxes } from '../../script-tools/lint/sandbox/globals.ts';
-import { readAndDecodeQuietly, readStandardInput } from '../../script-tools/project/file/read-text.ts';
+import { decodeStream } from '../../script-tools/project/file/read-text.ts';
 import { savedScriptPath, saveScripts } from '../../script-tools/project/origin/saved-scripts.ts';
 import type { LocatedScript } from '../../script-tools/project/origin/script-locator.ts';
-import { readSignature } from '../../script-tools/typed-script/signature/signature.ts';
 import { reportFatalError } from '../terminal/output.ts';
+import { describeDebugCommand } from './debug-command.ts';
 import { findMeaning, mayRaise } from './meaning.ts';
-import { type CountedMention, type Mention, parseLog } from './parse-log.ts';
+import { type CountedMention, MAX_MENTIONS, type Mention } from './mention.ts';
+import { LogParser } from './parse-log.ts';
 import { type Candidate, ScriptSearch } from './script-search.ts';
 import { explainSlowCall } from './slow-call.ts';
 
@@ -24,20 +24,22 @@ const EXIT_NOT_IDENTIFIED = 1;
 const EXIT_BAD_INPUT = 2;
 const CONTEXT_LINES = 3;
 const MAX_LISTED_MATCHES = 8;
+const MAX_SHA1_LIST_LENGTH = 2 ** 20;
 const MAX_CODE_LENGTH = 160;
 const WRAPPED_LINE_PATTERN = /\S.{0,100}(?= |$)/g;
 
 export async function explain(args: readonly string[], { root }: { readonly root: string }): Promise<void> {
+  const search = new ScriptSearch(root);
   let mentions: readonly CountedMention[];
   try {
     if (!existsSync(root)) throw new Error(`the --root directory ${root} does not exist`);
-    mentions = await readMentions(args);
+    mentions = await readMentions(args, search);
   } catch (error) {
     reportFatalError(error);
     process.exitCode = EXIT_BAD_INPUT;
     return;
   }
-  const search = new ScriptSearch(root, mentions);
+  search.includeJoinedScripts(mentions);
   const results = mentions.map((mention) => ({ mention, matches: findMatches(mention, search) }));
   const sections = results.map(({ mention, matches }) => formatResult(mention, matches, root));
   if (results.some(({ matches }) => matches.length === 0))
@@ -58,20 +60,34 @@ export async function explain(args: readonly string[], { root }: { readonly root
     process.exitCode = EXIT_NOT_IDENTIFIED;
 }
 
-async function readMentions(args: readonly string[]): Promise<readonly CountedMention[]> {
+async function readMentions(
+  args: readonly string[],
+  search: ScriptSearch,
+): Promise<readonly CountedMention[]> {
   const text = args.join(' ');
   if (text === '' && process.stdin.isTTY)
     throw new Error('nothing to explain: pass an error message or a SHA1, or pipe in a log');
-  const content = text === '' || text === '-' ? await readStandardInput() : undefined;
-  const isFile = content !== undefined || (existsSync(text) && !statSync(text).isDirectory());
-  const log = isFile
-    ? readAndDecodeQuietly(text, 'the log', content && (() => content)).text
-    : fromText(text);
-  const mentions = parseLog(log);
+  const isPipe = text === '' || text === '-';
+  const isFile = isPipe || (existsSync(text) && !statSync(text).isDirectory());
+  const parser = new LogParser((sha1) => search.hasScript(sha1));
+  let head = '';
+  for await (const chunk of isFile
+    ? decodeStream(isPipe ? process.stdin : createReadStream(text), 'the log')
+    : [fromText(text)]) {
+    parser.write(chunk);
+    if (head.length < MAX_SHA1_LIST_LENGTH) head += chunk;
+  }
+  const { mentions, droppedCount } = parser.end();
+  if (droppedCount > 0) {
+    console.error(
+      `Only the first ${MAX_MENTIONS} different scripts and errors are explained. ${droppedCount} more entries were left out.`,
+    );
+    process.exitCode = EXIT_NOT_IDENTIFIED;
+  }
   if (mentions.length > 0) return mentions;
   // In a log, 40 hexadecimal digits are more often a Git commit, so they only count on a line of their own.
   const sha1s =
-    log.match(isFile ? /(?<=^[ \t]*(?:f_)?)[\da-f]{40}(?=[ \t]*$)/gim : /(?<![\da-f])[\da-f]{40}\b/gi) ?? [];
+    head.match(isFile ? /(?<=^[ \t]*(?:f_)?)[\da-f]{40}(?=[ \t]*$)/gim : /(?<![\da-f])[\da-f]{40}\b/gi) ?? [];
   if (sha1s.length > 0) return [...new Set(sha1s)].map((sha1) => ({ sha1: sha1.toLowerCase(), count: 1 }));
   throw new Error(
     'the input mentions no script: expected an error with "user_script", an EVAL, EVALSHA or FCALL command, a SHA1, or the name of a log file',
@@ -85,11 +101,13 @@ const linesOf = (source: ByteString): readonly string[] => toText(source).split(
 
 /** Returns the places that a mention may refer to, each once. */
 function findMatches(mention: Mention, search: ScriptSearch): readonly Match[] {
-  const { line, file, message = '' } = mention;
+  const { sha1, line, file, message = '' } = mention;
   const matches = search
     .find(mention)
     // A library that doesn't have the line is another version than the one that failed.
-    .filter(({ source }) => line === undefined || file !== undefined || line <= linesOf(source).length)
+    .filter(
+      ({ source }) => line === undefined || (sha1 ?? file) !== undefined || line <= linesOf(source).length,
+    )
     .filter(
       ({ source }) =>
         !isAnonymous(mention) ||
@@ -106,9 +124,12 @@ function findMatches(mention: Mention, search: ScriptSearch): readonly Match[] {
 }
 
 /** Returns the line of the error, or else the line that registers the function, or the main file's first line of code. */
-function chooseLine({ line, file, functionName }: Mention, script: LocatedScript): number {
-  if (line !== undefined && file === undefined) return line;
+function chooseLine(mention: Mention, script: LocatedScript): number {
+  const { line, file, functionName, mayBeOneLineLate, message = '' } = mention;
   const lines = linesOf(script.source);
+  const fits = (number: number) => mayRaise(lines[number - 1] ?? '', message);
+  if (line !== undefined && file === undefined)
+    return Math.min(mayBeOneLineLate && !fits(line) && fits(line - 1) ? line - 1 : line, lines.length);
   const name = functionName && (stripVersionSuffix(functionName) ?? functionName);
   const main = script.origins.at(-1)?.file;
   const index = lines.findIndex((code, i) => {
@@ -179,16 +200,24 @@ function formatMatch(
   const { sha1, functionName, message = '', durationMs, count } = mention;
   const slow = durationMs === undefined ? undefined : explainSlowCall(match.source, functionName, root);
   const took = `took ${count > 1 ? 'up to ' : ''}${durationMs?.toLocaleString('en')} ms`;
+  const isLineUnknown = message !== '' && mention.line === undefined;
+  const path = toDisplayPath(root, match.target ?? savedScriptPath(match.source));
   const marked = { ...match, line: slow?.line ?? match.line };
   return [
     `${formatPlace(marked, root)}  ${slow ? took : toText(bytes(message))}`.trimEnd(),
     ...(details.length > 0 ? [`  ${details.join(', ')}`] : []),
     ...(sha1 === undefined ? [`  ${describeDoubt(mention)}`] : []),
+    ...(mention.mayBeOneLineLate
+      ? ['  The line may be off by one, because some versions of Dragonfly count an extra line.']
+      : []),
+    ...(isLineUnknown ? ["  The error doesn't say which line failed."] : []),
     '',
     // A slow log entry has no line, so only mark one that was measured.
-    ...(slow !== undefined && slow.line === undefined ? [] : [...formatExcerpt(marked), '']),
+    ...(isLineUnknown || (slow !== undefined && slow.line === undefined)
+      ? []
+      : [...formatExcerpt(marked), '']),
     ...(slow?.describe((line) => formatPlace({ ...match, line }, root)) ?? advice),
-    `  To step through it: npx tidelock debug ${formatDebugArguments(mention, match, root)}`,
+    ...describeDebugCommand(mention, { path, source: match.source }).map((each) => `  ${each}`),
   ];
 }
 
@@ -231,50 +260,4 @@ function formatExcerpt({ script, line }: Match): readonly string[] {
   return rows.map(({ code, isMarked, line }) =>
     `  ${isMarked ? '>' : ' '} ${String(line).padStart(width)} | ${shorten(code)}`.trimEnd(),
   );
-}
-
-/** Uses the keys and arguments from the log if it has them, and otherwise the names that the script gives them. */
-function formatDebugArguments(
-  { functionName, operands }: Mention,
-  { target, source }: Match,
-  root: string,
-): string {
-  const isUsable = operands?.every(
-    (word) => !/[\x00-\x1f]/.test(word) && fromText(toText(bytes(word))) === word && word !== ',',
-  );
-  const [keyCount, ...words] = (isUsable ? operands : undefined)?.map((word) => toText(bytes(word))) ?? [];
-  const [keys, args] =
-    keyCount === undefined
-      ? listParameterNames(source, functionName)
-      : [words.slice(0, Number(keyCount)), words.slice(Number(keyCount))];
-  const name =
-    functionName === undefined
-      ? []
-      : [source.includes(functionName) ? functionName : (stripVersionSuffix(functionName) ?? '')];
-  return [
-    toDisplayPath(root, target ?? savedScriptPath(source)),
-    ...name,
-    ...keys,
-    ...(args.length > 0 ? [',', ...args] : []),
-  ]
-    .map((word) => (/^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`))
-    .join(' ');
-}
-
-function listParameterNames(
-  source: ByteString,
-  functionName: string | undefined,
-): readonly [readonly string[], readonly string[]] {
-  const toPlaceholder = (name: string): string => name.replace(/(?<=[a-z])(?=[A-Z])/g, '_').toUpperCase();
-  try {
-    const signature = functionName === undefined ? readSignature(source, makeSandboxes()) : undefined;
-    if (signature !== undefined)
-      return [
-        signature.keys.map(({ name }) => toPlaceholder(name)),
-        signature.args.map(({ name }) => toPlaceholder(name)),
-      ];
-  } catch {
-    // An invalid `tidelock: returns` comment only costs the names.
-  }
-  return [['KEY'], ['ARG']];
 }

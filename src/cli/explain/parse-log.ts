@@ -1,42 +1,21 @@
-/** Finds the scripts that a log mentions: in the errors of Redis 6 to 8 and Valkey, in slow logs, and in MONITOR output. */
+/**
+ * Finds the scripts that a log mentions: in errors, in slow logs, and in MONITOR output. It takes the log in chunks, and
+ * keeps little more than the current line.
+ */
 import { stripVTControlCharacters } from 'node:util';
-import { type ByteString, bytes } from '../../base/bytes.ts';
-import { sha1Hex } from '../../embedded/scripting/redis-library.ts';
-import { decodeStringLiteral, SourceFile } from '../../script-tools/project/embedded/text.ts';
-import { findMeaning } from './meaning.ts';
+import { bytes, fromText, toText } from '../../base/bytes.ts';
+import { identify, type Mention, MentionCounter } from './mention.ts';
+import { COMMAND_PATTERN, describeCall, parseCall } from './parse-call.ts';
 
-/** One script, or one line of it. Valkey 9.1 doesn't say which script failed, so a mention may have only a line. */
-export interface Mention {
-  readonly sha1?: string | undefined;
-  readonly functionName?: string | undefined;
-  /** The start of the text that was passed to EVAL. The slow log keeps 128 bytes of it. */
-  readonly prefix?: string | undefined;
-  readonly line?: number | undefined;
-  /** Set if a typed function has replaced `user_script` with a file. `line` is then a line of that file. */
-  readonly file?: string | undefined;
-  readonly message?: string | undefined;
-  /** The number of keys, the keys and the arguments, if the log has all of them. */
-  readonly operands?: readonly string[] | undefined;
-  /** How long the slowest call took, or had taken when the server logged it. */
-  readonly durationMs?: number | undefined;
-}
-
-export interface CountedMention extends Mention {
-  readonly count: number;
-}
-
-const SHA1_PATTERN = /^[\da-f]{40}$/i;
-const REDIS_6_ERROR_PATTERN = /\(call to f_([\da-f]{40})\): (.*)/;
+const SHA1_PATTERN = /(?<![\da-f])[\da-f]{40}(?![\da-f])/gi;
+/** Most lines of a log contain none of these. */
+const RELEVANT_PATTERN = /script|user_function|eval|fcall|(?<![\da-f])[\da-f]{40}/i;
+/** Redis 6 has `f_` before the SHA1, and Dragonfly doesn't. */
+const ERROR_PREFIX_PATTERN = /\(call to (f_)?([\da-f]{40})\): (.*)/;
 const ERROR_SUFFIX_PATTERN = / script: (?:(\w+), )?on @(\S+?):(\d+)/;
-const POSITION_PATTERN = /@?\buser_(?:script|function): ?(\d+):? ?/g;
+const POSITION_PATTERN = /(?:@|\[string \\?")?\buser_(?:script|function)(?:\\?"\])?: ?(\d+):? ?/g;
+const OTHER_ERROR_PATTERN = /\bERR\b|[Ee]rror|ERROR|Exception/;
 const SLOW_SCRIPT_PATTERN = /\bScript (?:name|SHA1) is: (\w+)/;
-const COMMAND_PATTERN = /\b(evalsha|eval|fcall)(?:_ro)?(?=["'\s]|$)/gi;
-/** Matches the next word of a command as redis-cli, MONITOR, JSON and Node's `inspect` print it. `+` continues a word. */
-const QUOTED_WORD_PATTERN =
-  /(?:[\s,[]|\d+\) |["']?args["']?:)*(\+\s*)?(?:(["'`])((?:(?!\2)[^\\\n]|\\.)*)\2|(-?[\d.]+)(?=\s*[,\]]))/gy;
-/** In the slow log, the client's address follows the command. */
-const ADDRESS_PATTERN = /^(?:[\d.]{7,}|\[[\da-f:.]+\]|\/\S+):\d+$/;
-const TRUNCATION_PATTERN = /(?:\.\.\. ?)?\(\d+ more (?:bytes|arguments)\)/;
 /** In a slow log entry, a Unix time and the microseconds precede the command. */
 const DURATION_BEFORE_COMMAND_PATTERN = /\b\d{10}[\s,]+(\d+)[\s,["']+$/;
 /** The same microseconds, as ElastiCache and redis-py name them. */
@@ -44,41 +23,153 @@ const NAMED_DURATION_PATTERN = /(?:"Duration \(us\)"|'start_time': \d+, 'duratio
 const MAX_ENTRY_HEAD_LENGTH = 200;
 const MAX_MESSAGE_LENGTH = 400;
 const MAX_COMMAND_LENGTH = 20_000;
+/** A longer line is read as several. */
+const MAX_LINE_LENGTH = 4 * 2 ** 20;
+const MAX_JSON_DEPTH = 12;
 
-/** Returns each script, line and kind of error once, in the order in which they first appear. */
-export function parseLog(log: ByteString): readonly CountedMention[] {
-  const text = stripVTControlCharacters(log).replaceAll('\r\n', '\n');
-  const found: Mention[] = [];
-  let start = 0;
-  for (const line of text.split('\n')) {
-    const error = parseError(line);
-    if (error !== undefined) found.push(error);
+export class LogParser {
+  readonly #counter = new MentionCounter();
+  readonly #isKnown: (sha1: string) => boolean;
+  /** The end of what has been parsed, followed by the rest from `#position`. */
+  #text = '';
+  #position = 0;
+  /** Not counted yet, because the command that it belongs to may follow. */
+  #last: Mention | undefined;
+
+  /** @param isKnown whether a script has this SHA1, which tells it from a Git commit or a request ID */
+  constructor(isKnown: (sha1: string) => boolean) {
+    this.#isKnown = isKnown;
+  }
+
+  write(chunk: string): void {
+    const text = this.#text.slice(this.#position) + chunk;
+    const plain = text.includes('\x1b') ? stripVTControlCharacters(text) : text;
+    const parsed = this.#text.slice(Math.max(0, this.#position - MAX_ENTRY_HEAD_LENGTH), this.#position);
+    [this.#text, this.#position] = [parsed + plain.replaceAll('\r\n', '\n'), parsed.length];
+    this.#parseLines(this.#text.length - MAX_COMMAND_LENGTH);
+  }
+
+  end(): MentionCounter {
+    this.#text += '\n';
+    this.#parseLines(this.#text.length);
+    this.#add(undefined);
+    return this.#counter;
+  }
+
+  #parseLines(limit: number): void {
+    for (;;) {
+      const start = this.#position;
+      const lineBreak = this.#text.indexOf('\n', start);
+      const end = Math.min(lineBreak < 0 ? Number.POSITIVE_INFINITY : lineBreak, start + MAX_LINE_LENGTH);
+      if (end >= limit) return;
+      const line = this.#text.slice(start, end);
+      if (RELEVANT_PATTERN.test(line)) this.#parseLine(line, start);
+      this.#position = end + 1;
+    }
+  }
+
+  #parseLine(line: string, start: number): void {
+    const record = parseJsonRecord(line);
+    const errors = record?.strings.flatMap((each) => each.split('\n'));
+    const error = record === undefined ? parseError(line) : errors?.map(parseError).find(Boolean);
+    if (error !== undefined && record?.call !== undefined && mayBeSameScript(error, record.call))
+      this.#add({ ...error, ...record.call });
+    else if (error !== undefined) this.#add(this.#identify(error, line));
+    else if (record?.call !== undefined)
+      this.#add({ ...this.#parseOtherError(errors ?? [], ''), ...record.call });
+    if (record?.call !== undefined || this.#parseCalls(line, start) || error !== undefined) return;
+    const other = this.#parseOtherError(errors ?? [line], line);
+    if (other?.sha1 !== undefined) this.#add(other);
+  }
+
+  /** Reads an error in a wording that we don't know. It only counts if its record has a script's SHA1. */
+  #parseOtherError(strings: readonly string[], record: string): Mention | undefined {
+    const text = strings.find((each) => OTHER_ERROR_PATTERN.test(each) && each.includes(' '));
+    return text === undefined
+      ? undefined
+      : this.#identify({ message: cleanMessage(dropLogPrefix(text)) }, record);
+  }
+
+  /** Gives an error that names no script the first SHA1 in its record that belongs to one. */
+  #identify(error: Mention, record: string): Mention {
+    if ((error.sha1 ?? error.functionName) !== undefined) return error;
+    const sha1 = record
+      .match(SHA1_PATTERN)
+      ?.map((word) => word.toLowerCase())
+      .find(this.#isKnown);
+    return sha1 === undefined ? error : { ...error, sha1 };
+  }
+
+  /** Returns whether the line begins a command. */
+  #parseCalls(line: string, start: number): boolean {
+    let hasCall = false;
     for (const { index, 0: word, 1: command = '' } of line.matchAll(COMMAND_PATTERN)) {
       const from = start + index + word.length;
-      const call = parseCall(command.toLowerCase(), text.slice(from, from + MAX_COMMAND_LENGTH));
+      const call = parseCall(command.toLowerCase(), this.#text.slice(from, from + MAX_COMMAND_LENGTH));
       if (call === undefined) continue;
+      hasCall = true;
       // ioredis attaches the command to its error, as `command: { name: 'evalsha', args: […] }`.
       const last = /\bname["']?: ?["']$/.test(line.slice(Math.max(0, index - 10), index))
-        ? found.at(-1)
+        ? this.#last
         : undefined;
-      if (last?.message === undefined || last.operands !== undefined || !mayBeSameScript(last, call))
-        found.push({ ...call, durationMs: parseDurationMs(text, start + index) });
-      else found[found.length - 1] = { ...call, ...last, ...(last.sha1 === undefined && call) };
+      if (last?.message === undefined || last.isTruncated !== undefined || !mayBeSameScript(last, call))
+        this.#add({ ...call, durationMs: parseDurationMs(this.#text, start + index) });
+      else this.#last = { ...last, ...call };
     }
-    start += line.length + 1;
+    return hasCall;
   }
-  const counted = new Map<string, CountedMention>();
-  for (const each of found) {
-    const script = each.sha1 ?? each.functionName ?? each.prefix ?? each.message;
-    // One line can fail in several ways. Their messages may also contain values, so compare what they mean.
-    const id = `${script} ${each.file} ${each.line} ${findMeaning(each.message ?? '')}`;
-    const known = counted.get(id);
-    const isSlower = (each.durationMs ?? -1) > (known?.durationMs ?? -1);
-    const example = known?.operands === undefined || isSlower ? each : known;
-    const { durationMs } = isSlower ? each : (known ?? each);
-    counted.set(id, { ...example, durationMs, count: (known?.count ?? 0) + 1 });
+
+  #add(mention: Mention | undefined): void {
+    if (this.#last !== undefined) this.#counter.add(this.#last);
+    this.#last = mention;
   }
-  return [...counted.values()];
+}
+
+interface JsonRecord {
+  readonly strings: string[];
+  /** The command that ioredis attaches to its errors. */
+  call?: Mention | undefined;
+}
+
+/** Parses a line that ends with a JSON object, or returns undefined. */
+function parseJsonRecord(line: string): JsonRecord | undefined {
+  const record: JsonRecord = { strings: [] };
+  const visit = (value: unknown, depth: number): void => {
+    // Docker and log shippers wrap a record in a string of their own.
+    const inner = typeof value === 'string' ? parseObject(value) : value;
+    if (typeof value === 'string' && inner === undefined) record.strings.push(fromText(value));
+    if (typeof inner !== 'object' || inner === null || depth > MAX_JSON_DEPTH) return;
+    const call = describeCommandObject(inner);
+    record.call ??= call;
+    if (call === undefined) for (const each of Object.values(inner)) visit(each, depth + 1);
+  };
+  const parsed = line.includes('{"') ? parseObject(toText(bytes(line))) : undefined;
+  visit(parsed, 0);
+  return parsed && record;
+}
+
+function parseObject(text: string): object | undefined {
+  try {
+    return /\}\s*$/.test(text) ? JSON.parse(text.slice(text.indexOf('{"'))) : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+function describeCommandObject({ name, args }: { name?: unknown; args?: unknown }): Mention | undefined {
+  const command = /^(evalsha|eval|fcall)(?:_ro)?$/i.exec(typeof name === 'string' ? name : '')?.[1];
+  if (command === undefined || !Array.isArray(args)) return undefined;
+  const words = args.flat().map((arg) => {
+    if (typeof arg === 'string' || typeof arg === 'number') return fromText(String(arg));
+    return arg?.type === 'Buffer' && Array.isArray(arg.data)
+      ? Buffer.from(arg.data).latin1Slice()
+      : undefined;
+  });
+  return describeCall(
+    command.toLowerCase(),
+    words.map((word) => word ?? ''),
+    !words.includes(undefined),
+  );
 }
 
 /** Returns the duration of the slow log entry whose command starts at `at`. */
@@ -96,27 +187,21 @@ function mayBeSameScript({ sha1 }: Mention, call: Mention): boolean {
   return sha1 === undefined || call.sha1 === undefined || sha1 === call.sha1;
 }
 
-function identify(name: string | undefined): Mention {
-  if (name === undefined) return {};
-  return SHA1_PATTERN.test(name) ? { sha1: name.toLowerCase() } : { functionName: name };
-}
-
 function parseError(line: string): Mention | undefined {
   const [position] = line.includes('user_') ? line.matchAll(POSITION_PATTERN) : [];
-  const [, sha1, rest] = REDIS_6_ERROR_PATTERN.exec(line) ?? [];
-  if (rest !== undefined) return { sha1, line: position && Number(position[1]), message: cleanMessage(rest) };
+  const [, marker, sha1, rest] = ERROR_PREFIX_PATTERN.exec(line) ?? [];
+  if (rest !== undefined) {
+    const mayBeOneLineLate = marker === undefined || undefined;
+    return { sha1, line: position && Number(position[1]), mayBeOneLineLate, message: cleanMessage(rest) };
+  }
   const suffix = ERROR_SUFFIX_PATTERN.exec(line);
   if (suffix !== null) {
     const [, name, file = '', number] = suffix;
-    // Drop the log's own prefix, such as a time or the start of a JSON record.
     const before = line.slice(Math.max(0, suffix.index - MAX_MESSAGE_LENGTH), suffix.index);
-    const message = cleanMessage(
-      before.replace(/^.*(?:[^\\]": ?"|Error\]?: |\(error\) )|^.*?(?=\bERR )/, ''),
-    );
     return {
       ...identify(name),
       line: Number(number),
-      message,
+      message: cleanMessage(dropLogPrefix(before)),
       file: file.startsWith('user_') ? undefined : file,
     };
   }
@@ -129,47 +214,18 @@ function parseError(line: string): Mention | undefined {
     : { ...identify(name), durationMs: ms === undefined ? undefined : Number(ms) };
 }
 
-/** Removes the positions from a message, and what follows it in a JSON record. */
+/** Drops what the log has put before a message, such as a time, or the start of a JSON record that was cut off. */
+function dropLogPrefix(text: string): string {
+  return text
+    .slice(0, MAX_MESSAGE_LENGTH)
+    .replace(/^.*(?:[^\\]": ?"|Error\]?: |\(error\) )|^.*?(?=\bERR )/, '');
+}
+
+/** Removes the positions from a message, and what follows it in a JSON record that was cut off. */
 function cleanMessage(text: string): string {
   const [message = ''] = text.slice(0, MAX_MESSAGE_LENGTH).split(/\\n|(?<!\\)"[,}]/);
   return message
     .replace(POSITION_PATTERN, '')
     .replace(/^@enable_strict_lua:\d+: |^ERR |^\.$/g, '')
     .trim();
-}
-
-function parseCall(command: string, after: string): Mention | undefined {
-  const [name = '', ...rest] = splitWords(after);
-  const end = rest.findIndex((word, i) => i > Number(rest[0]) && ADDRESS_PATTERN.test(word));
-  const words = end < 0 ? rest : rest.slice(0, end);
-  const hasKeyCount = /^\d+$/.test(words[0] ?? '');
-  // With one word on each line, only the address shows where the command ends.
-  const hasEnd = end >= 0 || !after.startsWith('\n');
-  const isComplete =
-    hasEnd && hasKeyCount && words.length > Number(words[0]) && !TRUNCATION_PATTERN.test(words.join(' '));
-  const operands = isComplete ? words : undefined;
-  if (command === 'evalsha') return SHA1_PATTERN.test(name) ? { ...identify(name), operands } : undefined;
-  if (command === 'fcall') return hasKeyCount ? { functionName: name, operands } : undefined;
-  // Without quotes, the script's own line breaks look like the ends of arguments.
-  const truncated = after.startsWith('\n')
-    ? /^\n([\s\S]{128})\.\.\. \(\d+ more bytes\)/.exec(after)?.[1]
-    : undefined;
-  if (truncated !== undefined) return { prefix: truncated };
-  if (after.startsWith(' ')) return undefined;
-  if (hasKeyCount && !TRUNCATION_PATTERN.test(name)) return { sha1: sha1Hex(bytes(name)), operands };
-  const isScript = hasKeyCount || /\b(?:redis\.|KEYS|ARGV|local )|^(?:--|#!lua)/.test(name);
-  return isScript ? { prefix: name.split(TRUNCATION_PATTERN)[0], operands } : undefined;
-}
-
-/** Splits the text after a command's name into words: quoted, one on each line, or separated by spaces. */
-function splitWords(after: string): readonly string[] {
-  if (after.startsWith('\n')) return after.trim().split('\n');
-  if (after.startsWith(' ')) return (after.split(/\n|"[,}]/, 1)[0] ?? '').trim().split(/ +/);
-  const words: string[] = [];
-  for (const { 1: plus, 3: quoted, 4: number = '' } of after.slice(1).matchAll(QUOTED_WORD_PATTERN)) {
-    const word = quoted ?? number;
-    const { value } = decodeStringLiteral(new SourceFile('', word), { start: 0, end: word.length }, false);
-    words.push(plus === undefined ? value : (words.pop() ?? '') + value);
-  }
-  return words;
 }

@@ -19,7 +19,7 @@ import {
 import { type LocatedScript, ScriptLocator } from '../../script-tools/project/origin/script-locator.ts';
 import type { Project } from '../../script-tools/project/project.ts';
 import { findJoinedScripts, JOINED_SCRIPTS_DESCRIPTION } from './joined-script.ts';
-import type { Mention } from './parse-log.ts';
+import type { Mention } from './mention.ts';
 
 export interface Candidate {
   readonly source: ByteString;
@@ -36,6 +36,10 @@ const REWRITES: readonly ((text: string) => string)[] = [
   (text) => text.trim(),
   (text) => text.trimEnd(),
   (text) => dedent(text).trim(),
+  // rate-limit-redis and NestJS's throttler storage remove indentation, and with it blank lines.
+  (text) => text.replace(/^\s+/gm, '').trim(),
+  (text) => text.replace(/^\s+/gm, ''),
+  (text) => text.replace(/^[ \t]+|[ \t]+$/gm, '').trim(),
   // Bull and BullMQ remove include directives and blank lines.
   (text) => text.replace(/^--+[ \t]*@include\b.*$/gm, '').replace(/^\s*[\r\n]/gm, ''),
 ];
@@ -54,16 +58,16 @@ function listVariants(source: ByteString): readonly ByteString[] {
 export class ScriptSearch {
   readonly #root: string;
   readonly #locator: ScriptLocator;
-  readonly #wantedSha1s: ReadonlySet<string>;
+  #wantedSha1s: ReadonlySet<string> = new Set();
+  #knownSha1s: ReadonlySet<string> | undefined;
   readonly #packages: readonly string[];
   /** The places to search. Each is replaced by its scripts once it has been read. */
   readonly #places: (readonly Candidate[] | (() => readonly Candidate[]))[];
   readonly #variants = new Map<Candidate, ReadonlyMap<string, ByteString>>();
 
-  constructor(root: string, mentions: readonly Mention[]) {
+  constructor(root: string) {
     this.#root = root;
     this.#locator = new ScriptLocator(root);
-    this.#wantedSha1s = new Set(mentions.flatMap(({ sha1 }) => sha1 ?? []));
     this.#packages = [...findRedisPackages(resolve(root))];
     this.#places = [
       () => this.#listScripts(this.#locator.project),
@@ -74,9 +78,24 @@ export class ScriptSearch {
       () => this.#listScripts(this.#locator.wholeProject),
       () => readSavedScripts(root).map((source) => ({ source })),
       ...this.#packages.map((each) => () => this.#listScripts(this.#locator.readPackage(each), each)),
+    ];
+  }
+
+  /** Whether any place contains a script with this SHA1. The first call reads them all. */
+  hasScript(sha1: string): boolean {
+    this.#knownSha1s ??= new Set(
+      [...this.#candidates()].flatMap((each) => [...this.#variantsOf(each).keys()]),
+    );
+    return this.#knownSha1s.has(sha1);
+  }
+
+  /** Adds the scripts that loaders join, which can only be found for given SHA1s. */
+  includeJoinedScripts(mentions: readonly Mention[]): void {
+    this.#wantedSha1s = new Set(mentions.flatMap(({ sha1 }) => sha1 ?? []));
+    this.#places.push(
       () => this.#joinScripts(this.#locator.project),
       ...this.#packages.map((each) => () => this.#joinScripts(this.#locator.readPackage(each), each)),
-    ];
+    );
   }
 
   /** Returns the script with the mention's SHA1, or else every script that fits what the mention says about it. */

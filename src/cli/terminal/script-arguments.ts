@@ -1,5 +1,5 @@
 /** Parses the arguments that follow a script, in the format of redis-cli --eval: keys, a comma, then arguments. */
-import { type ByteString, fromText } from '../../base/bytes.ts';
+import { type ByteString, bytes, fromText } from '../../base/bytes.ts';
 
 export interface ScriptArguments {
   readonly keys: readonly ByteString[];
@@ -7,7 +7,7 @@ export interface ScriptArguments {
 }
 
 /** Splits the arguments at the comma. Warns if the comma seems to be attached to a key, as in `key1, arg1`. */
-export function splitKeysAndArguments(operands: readonly string[]): ScriptArguments {
+export function splitKeysAndArguments(operands: readonly string[], decode = fromText): ScriptArguments {
   const comma = operands.indexOf(',');
   const attached = comma < 0 ? operands.find((arg) => /.,$/.test(arg)) : undefined;
   if (attached !== undefined)
@@ -16,5 +16,12 @@ export function splitKeysAndArguments(operands: readonly string[]): ScriptArgume
     );
   const keys = comma < 0 ? operands : operands.slice(0, comma);
   const args = comma < 0 ? [] : operands.slice(comma + 1);
-  return { keys: keys.map(fromText), args: args.map(fromText) };
+  return { keys: keys.map((key) => decode(key)), args: args.map((arg) => decode(arg)) };
+}
+
+/** Replaces each `%xx` with its byte. */
+export function percentDecode(text: string): ByteString {
+  return bytes(
+    fromText(text).replace(/%([\da-f]{2})/gi, (_, hex) => String.fromCharCode(Number.parseInt(hex, 16))),
+  );
 }

@@ -2,9 +2,11 @@ import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { bytes, fromText } from '../../../src/base/bytes.ts';
+import { describeDebugCommand } from '../../../src/cli/explain/debug-command.ts';
 import { explain } from '../../../src/cli/explain/explain.ts';
 import { findMeaning, mayRaise } from '../../../src/cli/explain/meaning.ts';
 import { saveGrowths } from '../../../src/cli/fuzz/saved-growth.ts';
+import { percentDecode, splitKeysAndArguments } from '../../../src/cli/terminal/script-arguments.ts';
 import { Engine } from '../../../src/index.ts';
 import { loadScripts } from '../../../src/locks/redlock/core/script.ts';
 import { GrowthMeter } from '../../../src/script-tools/fuzzer/growth.ts';
@@ -90,6 +92,24 @@ it.each<[string, ProjectFiles, sent: string, place: string]>([
     BUY,
     'node_modules/shop/dist/a.js:5',
   ],
+  [
+    'a string whose indentation a package removes',
+    packageOf({
+      'a.js': `exports.a = \`\n${BUY.replace(/^(?=.)/gm, '    ')}\`.replace(/^\\s+/gm, '').trim()`,
+    }),
+    BUY.replace('\n\n', '\n').trim(),
+    'node_modules/shop/a.js:6',
+  ],
+  [
+    'an older version of a package',
+    packageOf({
+      'a.lua': HEAD,
+      'node_modules/shop/a.lua': BUY,
+      'node_modules/shop/package.json': '{"a":"redis"}',
+    }),
+    BUY,
+    'node_modules/shop/node_modules/shop/a.lua:5',
+  ],
   ["a package's joined files", packageOf(PIECES), JOINED, 'node_modules/shop/lua/buy.lua:3'],
 ])(
   'finds the line in %s, and names a script that the debugger can open',
@@ -162,6 +182,33 @@ it('takes a bare SHA1, and a log file whose arguments it quotes for the shell', 
     text: expect.stringMatching(/^a\.lua:1\n/),
   });
   expect((await run('slow.log')).text).toContain(`debug a.lua 'it'\\''s $(a)' , 'é'`);
+});
+
+it.each([
+  ['binary data', ['\x91\x00', 'a b'], false, '--percent-encoded a.lua %91%00 , a%20b'],
+  ['a comma as a key', [',', ''], false, "--percent-encoded a.lua %2c , ''"],
+  ["zsh's expansion of commands", ['=ls', '~'], false, "a.lua '=ls' , '~'"],
+  ['special characters on Windows', ['a&b', '"$x"'], true, '--percent-encoded a.lua a%26b , %22%24x%22'],
+])('suggests a debug command that keeps %s in one argument', (_title, words, isWindows, expected) => {
+  const script = { path: 'a.lua', source: bytes(BUY) };
+  const [line = ''] = describeDebugCommand({ operands: ['1', ...words] }, script, isWindows);
+  expect(line).toBe(`To step through it: npx tidelock debug ${expected}`);
+  const passed = expected.replaceAll("'", '').split(' ').slice(-3);
+  expect(splitKeysAndArguments(passed, percentDecode)).toEqual({ keys: [words[0]], args: [words[1]] });
+});
+
+it("says so if the log doesn't have all arguments, and reads a log in UTF-16", async () => {
+  const log = `\uFEFF{"Command":"EVALSHA ${sha1Of(BUY)} 1 a (2 more arguments)"}\r\n`;
+  enterProject({ 'a.lua': BUY, 'slow.log': Buffer.from(log, 'utf16le') });
+  expect((await run('slow.log')).text).toMatch(
+    /debug a\.lua KEY , COUNT\n.*doesn't have all of the call's arguments/,
+  );
+});
+
+it('takes the previous line if Dragonfly names one that cannot have failed', async () => {
+  enterProject({ 'a.lua': BUY });
+  const error = `ERR Error running script (call to ${sha1Of(BUY)}): @user_script:6: attempt to perform arithmetic`;
+  expect((await run(error)).text).toMatch(/^a\.lua:5 .*may be off by one/s);
 });
 
 it('shows the duration of a slow log entry, and the lines that grow once they have been measured', async () => {

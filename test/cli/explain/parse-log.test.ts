@@ -2,7 +2,7 @@
 import { inspect } from 'node:util';
 import { expect, it } from 'vitest';
 import { fromText } from '../../../src/base/bytes.ts';
-import { parseLog } from '../../../src/cli/explain/parse-log.ts';
+import { LogParser } from '../../../src/cli/explain/parse-log.ts';
 
 const sha1 = '2b96b6685213929b7aa9fb12e366041714eb4f07';
 const message = 'attempt to perform arithmetic on a boolean value';
@@ -13,7 +13,48 @@ const FAILURE = { sha1, line: 2, message };
 const CALL = { sha1, operands: ['1', 'a', 'b c'] };
 const START = "local a = redis.call('GET', KEYS[1])\n".repeat(4).slice(0, 128);
 
+function parseLog(log: string, chunkLength = log.length) {
+  const parser = new LogParser((word) => word === sha1);
+  for (let at = 0; at < log.length; at += chunkLength) parser.write(log.slice(at, at + chunkLength));
+  return parser.end().mentions;
+}
+
+const COMMIT = 'f'.repeat(40);
+const withArgs = (...args: readonly unknown[]) =>
+  Object.assign(new Error(ERROR), { command: { args: [sha1, '1', 'a', ...args], name: 'evalsha' } });
+const asJson = (error: Error) => JSON.stringify({ err: { ...error, message: error.message } });
+const inspectCall = (...args: readonly unknown[]) =>
+  inspect(Object.assign(new Error(ERROR), { command: { name: 'evalsha', args: [sha1, '1', 'a', ...args] } }));
+const BINARY = { ...FAILURE, operands: ['1', 'a', '\x91\x00', 'x'] };
+const TRUNCATED = { ...FAILURE, operands: undefined, isTruncated: true };
+
 it.each<[string, string, object]>([
+  [
+    'Dragonfly',
+    `${REDIS_6.replace('f_', '')}@user_script:2: ${message}`,
+    { ...FAILURE, mayBeOneLineLate: true },
+  ],
+  [
+    'an unknown server',
+    `${COMMIT} ERR Lua failed in <${sha1}>`,
+    { sha1, message: `Lua failed in <${sha1}>` },
+  ],
+  [
+    'a record with its own SHA1 field',
+    JSON.stringify({ commit: COMMIT, sha1, error: VALKEY_9_ERROR }),
+    FAILURE,
+  ],
+  ['a record whose command comes first, with a Buffer', asJson(withArgs(Buffer.from([145, 0]), 'x')), BINARY],
+  ["Docker's record", JSON.stringify({ log: `${asJson(withArgs(Buffer.from([145, 0]), 'x'))}\n` }), BINARY],
+  ['a record with an argument that was left out', asJson(withArgs({ redacted: true }, 'x')), TRUNCATED],
+  ['an inspected Buffer', inspectCall(Buffer.from([145, 0]), 'x'), BINARY],
+  ['an inspected Buffer that was shortened', inspectCall(Buffer.alloc(60), 'x'), TRUNCATED],
+  ['an inspected array that was shortened', inspectCall(...Array(200).fill('x')), TRUNCATED],
+  [
+    'an inspected argument that looks like an address',
+    inspectCall('10.0.0.1:80'),
+    { operands: ['1', 'a', '10.0.0.1:80'] },
+  ],
   ['Redis 7 and 8, and Valkey 8', ERROR, FAILURE],
   ['Redis 6', `${REDIS_6}@user_script:2: user_script:2: ${message}`, FAILURE],
   [
@@ -124,4 +165,12 @@ it("doesn't give an error the script of a command that merely follows it", () =>
 it('ignores prose, stack traces and Git commits', () => {
   const log = `deployed ${sha1}\n    at eval (eval at run)\neval failed 3 times\nevalsha is slow\nunsafe-eval' 'self'`;
   expect(parseLog(fromText(log))).toEqual([]);
+});
+
+it.each([1_000, 4_099, 65_536])('finds the same in chunks of %i bytes', (chunkLength) => {
+  const entry = `17\r\n1798560612\r\n23\r\nevalsha\r\n${sha1}\r\n0\r\n127.0.0.1:5000\r\n${inspectCall('b')}\r\n`;
+  expect(parseLog(entry.repeat(150), chunkLength)).toMatchObject([
+    { durationMs: 0.023, operands: ['0'], count: 150 },
+    { ...FAILURE, operands: ['1', 'a', 'b'], count: 150 },
+  ]);
 });

@@ -95,16 +95,40 @@ const BYTE_ORDER_MARKS: readonly (readonly [mark: string, encoding: Encoding])[]
  * @throws Error for UTF-32 or truncated UTF-16
  */
 export function decodeText(content: Buffer): ByteString {
+  const { encoding, body } = detectEncoding(content);
+  if (encoding === 'utf-8') return fromBuffer(body);
+  if (body.length % 2 !== 0) throw new Error('it is UTF-16, but ends in the middle of a character');
+  return fromText((encoding === 'utf-16be' ? Buffer.from(body).swap16() : body).toString('utf16le'));
+}
+
+/** Like `decodeText`, for a file that may not fit into memory. */
+export async function* decodeStream(chunks: AsyncIterable<Buffer>, what: string): AsyncIterable<ByteString> {
+  let decode: ((chunk: Buffer) => ByteString) | undefined;
+  try {
+    for await (const chunk of chunks) {
+      if (decode !== undefined) {
+        yield decode(chunk);
+        continue;
+      }
+      const { encoding, body } = detectEncoding(chunk);
+      const decoder = new TextDecoder(encoding);
+      decode = encoding === 'utf-8' ? fromBuffer : (each) => fromText(decoder.decode(each, { stream: true }));
+      yield decode(body);
+    }
+  } catch (error) {
+    throw new Error(`cannot read ${what}: ${describeSystemError(error)}`);
+  }
+}
+
+/** Returns the encoding, and the content without its byte-order mark. @throws Error for UTF-32 */
+function detectEncoding(content: Buffer): { readonly encoding: Encoding; readonly body: Buffer } {
   const head = fromBuffer(content.subarray(0, 4));
   const [mark, encoding] = BYTE_ORDER_MARKS.find(([each]) => head.startsWith(each)) ?? [
     '',
     detectEncodingWithoutBom(head),
   ];
-  const body = content.subarray(mark.length);
-  if (encoding === 'utf-8') return fromBuffer(body);
   if (encoding === 'utf-32') throw new Error('UTF-32 is not supported; save it as UTF-8');
-  if (body.length % 2 !== 0) throw new Error('it is UTF-16, but ends in the middle of a character');
-  return fromText((encoding === 'utf-16be' ? Buffer.from(body).swap16() : body).toString('utf16le'));
+  return { encoding, body: content.subarray(mark.length) };
 }
 
 /** Decodes a file to a string. Most files are UTF-8 without a byte-order mark, and take the fast path. */

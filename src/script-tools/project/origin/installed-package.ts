@@ -1,5 +1,5 @@
 /** Finds the installed package that a script comes from, by searching for fragments of its text. */
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { findFiles } from '../file/find-files.ts';
 
@@ -45,20 +45,36 @@ function createSearchPattern(text: string): readonly [readonly [string, RegExp]]
   return [[text, new RegExp(escaped.join(ESCAPED_TEXT_WILDCARD))]];
 }
 
-/** Yields the installed packages whose package.json mentions Redis or Valkey, in this directory and its ancestors. */
-export function* findRedisPackages(root: string): Iterable<string> {
-  // pnpm keeps indirect dependencies in the second directory.
-  for (const installed of [join(root, 'node_modules'), join(root, 'node_modules/.pnpm/node_modules')])
-    for (const name of listDirectory(installed))
-      for (const each of name.startsWith('@') ? listDirectory(join(installed, name)) : ['.']) {
-        const directory = join(installed, name, each);
-        if (/redis|valkey/i.test(readManifest(directory))) yield directory;
-      }
-  if (dirname(root) !== root) yield* findRedisPackages(dirname(root));
+/**
+ * Yields the installed packages whose package.json mentions Redis or Valkey, in this directory and its ancestors. That
+ * includes every version of a package, also those nested in other packages or in pnpm's store. The nearest come first.
+ */
+export function* findRedisPackages(root: string, seen = new Set<string>()): Iterable<string> {
+  const store = join(root, 'node_modules/.pnpm');
+  const parents = [root, ...listDirectory(store).map((name) => join(store, name))];
+  // Iterating an array also visits the elements that are added during the loop.
+  for (const parent of parents)
+    for (const directory of listPackages(join(parent, 'node_modules'))) {
+      const manifest = readManifest(directory);
+      const real = manifest && realpathSync.native(directory);
+      if (real === '' || seen.has(real)) continue;
+      seen.add(real);
+      parents.push(directory);
+      if (/redis|valkey/i.test(manifest)) yield directory;
+    }
+  if (dirname(root) !== root) yield* findRedisPackages(dirname(root), seen);
+}
+
+function listPackages(installed: string): readonly string[] {
+  return listDirectory(installed).flatMap((name) =>
+    (name.startsWith('@') ? listDirectory(join(installed, name)) : ['.']).map((each) =>
+      join(installed, name, each),
+    ),
+  );
 }
 
 function listDirectory(path: string): readonly string[] {
-  return existsSync(path) ? readdirSync(path) : [];
+  return existsSync(path) && statSync(path).isDirectory() ? readdirSync(path) : [];
 }
 
 function readManifest(directory: string): string {

@@ -1,0 +1,59 @@
+/** What a log says about a script, and how repeated mentions are counted. */
+import { findMeaning } from './meaning.ts';
+
+/** One script, or one line of it. Valkey 9.1 doesn't say which script failed, so a mention may have only a line. */
+export interface Mention {
+  readonly sha1?: string | undefined;
+  readonly functionName?: string | undefined;
+  /** The start of the text that was passed to EVAL. The slow log keeps 128 bytes of it. */
+  readonly prefix?: string | undefined;
+  readonly line?: number | undefined;
+  /** Set for an error of Dragonfly, some versions of which report the line after the one that failed. */
+  readonly mayBeOneLineLate?: true | undefined;
+  /** Set if a typed function has replaced `user_script` with a file. `line` is then a line of that file. */
+  readonly file?: string | undefined;
+  readonly message?: string | undefined;
+  /** The number of keys, the keys and the arguments, if the log has all of them. */
+  readonly operands?: readonly string[] | undefined;
+  /** Whether the log has the command, but has shortened it or left parts out. */
+  readonly isTruncated?: boolean | undefined;
+  /** How long the slowest call took, or had taken when the server logged it. */
+  readonly durationMs?: number | undefined;
+}
+
+export interface CountedMention extends Mention {
+  readonly count: number;
+}
+
+export const MAX_MENTIONS = 1_000;
+
+/** Counts each script, line and kind of error, in the order in which they first appear. */
+export class MentionCounter {
+  /** How many mentions were left out, because there were already MAX_MENTIONS different ones. */
+  droppedCount = 0;
+  readonly #counted = new Map<string, CountedMention>();
+
+  get mentions(): readonly CountedMention[] {
+    return [...this.#counted.values()];
+  }
+
+  add(each: Mention): void {
+    const script = each.sha1 ?? each.functionName ?? each.prefix ?? each.message;
+    // One line can fail in several ways. Their messages may also contain values, so compare what they mean.
+    const id = `${script} ${each.file} ${each.line} ${findMeaning(each.message ?? '')}`;
+    const known = this.#counted.get(id);
+    if (known === undefined && this.#counted.size >= MAX_MENTIONS) {
+      this.droppedCount++;
+      return;
+    }
+    const isSlower = (each.durationMs ?? -1) > (known?.durationMs ?? -1);
+    const example = known?.operands === undefined || isSlower ? each : known;
+    const { durationMs } = isSlower ? each : (known ?? each);
+    this.#counted.set(id, { ...example, durationMs, count: (known?.count ?? 0) + 1 });
+  }
+}
+
+export function identify(name: string | undefined): Mention {
+  if (name === undefined) return {};
+  return /^[\da-f]{40}$/i.test(name) ? { sha1: name.toLowerCase() } : { functionName: name };
+}
