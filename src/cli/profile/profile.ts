@@ -77,10 +77,11 @@ async function profileShellCommand(
   });
 }
 
-/** Names a script after its main file, which holds its last line. A source file may contain several scripts. */
+/** Names a script after its main file, which holds its last statement. A source file may contain several scripts. */
 function nameScript(script: LocatedScript): string {
-  const { origins } = script;
-  const { file } = origins.at(-1) ?? script.originOf(1);
+  const { origins, source } = script;
+  const lastStatement = source.split('\n').findLastIndex((code) => /^\s*(?!end\b)[a-z_]/i.test(code));
+  const { file } = script.originOf(Math.max(0, lastStatement) + 1);
   return file.endsWith('.lua') ? file : `${file}:${origins.find((each) => each.file === file)?.line}`;
 }
 

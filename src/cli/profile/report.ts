@@ -84,7 +84,7 @@ function formatScripts(costs: readonly LocatedCost[]): string {
       ...(failing?.failsAtSize === undefined
         ? []
         : [
-            `${name}: fails when ${describeGrowingData(failing)} reaches ${formatCount(failing.failsAtSize)}. tidelock fuzz shows why.\n`,
+            `${name}: fails with ${describeGrowingData(failing)} at ${formatCount(failing.failsAtSize)}, and maybe earlier. tidelock fuzz shows why.\n`,
           ]),
     ];
   });

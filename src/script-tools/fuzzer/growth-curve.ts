@@ -59,7 +59,7 @@ export function fitCurve(samples: readonly Sample[]): Curve {
 
 /**
  * Rounds the slope between the last two points of a log-log plot. Linear work that only starts at some size is steep at
- * first too, so a higher degree must also show between the two points before.
+ * first too, so the slope between the two points before must also be more than linear.
  */
 export function fitDegree(sizes: readonly number[], counts: readonly number[]): number {
   const slopeBefore = (i: number): number =>
@@ -68,7 +68,7 @@ export function fitDegree(sizes: readonly number[], counts: readonly number[]): 
   const degree = Math.max(0, slopeBefore(last));
   if (degree <= 1) return degree;
   if (counts[Math.max(0, last - 2)] === 0) return 1;
-  return last === 1 ? degree : Math.max(1, Math.min(degree, slopeBefore(last - 1)));
+  return last === 1 || slopeBefore(last - 1) > 1 ? degree : 1;
 }
 
 export function estimateTermMs({ sizes }: Curve, { counts, degree, unit }: Term, size: number): number {

@@ -69,6 +69,8 @@ const MAX_COLLECTIONS_PER_CALL = 20;
 export class GrowthMeter {
   readonly #engines = new Map<ReplayableCall['compat'], ScratchEngine>();
   readonly #seed: number;
+  /** The heaviest lines of calls whose work was proportional to their output up to the largest size. */
+  readonly #proportionalLines = new Set<string>();
 
   constructor(seed = 1) {
     this.#seed = seed;
@@ -109,16 +111,16 @@ export class GrowthMeter {
       if (kind === 'failed') failsAtSize = size;
       if (kind !== 'returned' && kind !== 'raised') break;
       replays.push(replay);
+      if (this.#repeatsProportionalWork(call, replays)) break;
     }
     const [first, last] = [replays[0], replays.at(-1)];
     if (first === undefined || last === undefined || first === last) return undefined;
     const curve = fitCurve(replays);
-    const outputSizes = replays.map(({ outputSize }) => outputSize);
     return {
       ...trial,
       curve,
       ...findCause(last, curve, collections),
-      outputGrows: fitDegree(curve.sizes, outputSizes) > 0,
+      outputGrows: doesOutputGrow(replays),
       isSelfLimiting: first.addsMembers && !last.addsMembers && last.outputSize < last.size / 2,
       failsAtSize,
     };
@@ -133,6 +135,17 @@ export class GrowthMeter {
 
   close(): void {
     for (const scratch of this.#engines.values()) scratch.close();
+  }
+
+  /** The largest size takes most of the time, so it only confirms once for each line that no batch limit applies. */
+  #repeatsProportionalWork(call: ReplayableCall, replays: readonly Replay[]): boolean {
+    const { size } = replays.at(-1) as Replay;
+    if (replays.length < 3 || size < SIZES[SIZES.length - 2]! || !doesOutputGrow(replays)) return false;
+    const curve = fitCurve(replays);
+    if (degreeOf(curve) !== 1) return false;
+    const id = `${estimateLines(curve, REFERENCE_SIZE)[0]?.line} ${scriptIdOf(call)}`;
+    if (size >= SIZES[SIZES.length - 1]!) this.#proportionalLines.add(id);
+    return this.#proportionalLines.has(id);
   }
 
   /** Leaves the scratch engine as the call leaves it, if there are no trials. */
@@ -197,6 +210,15 @@ function nextSize(replays: readonly Replay[]): number | undefined {
   if (size >= MIN_CONCLUSIVE_SIZE && replays.length > 2 && isCheap) return undefined;
   const affordable = Math.min(next, findSizeAt(curve, MAX_REPLAY_MS) ?? next);
   return affordable >= 2 * size ? affordable : undefined;
+}
+
+function doesOutputGrow(replays: readonly Replay[]): boolean {
+  return (
+    fitDegree(
+      replays.map(({ size }) => size),
+      replays.map(({ outputSize }) => outputSize),
+    ) > 0
+  );
 }
 
 /** A hash with fields that a script names is a record, which doesn't grow. */

@@ -117,6 +117,7 @@ export class ScratchEngine {
   readonly #probe = new LineProbe();
   readonly #session;
   readonly #seed: number;
+  readonly #countsWork: boolean;
   /** The errors that scripts have raised on purpose. */
   readonly #raisedErrors = new WeakSet<object>();
   readonly #invalidCommands = new WeakMap<object, readonly LuaValue[]>();
@@ -130,6 +131,7 @@ export class ScratchEngine {
   /** @param seed seeds commands such as SPOP */
   constructor(compat: ReplayableCall['compat'], seed: number, { countsWork = false } = {}) {
     this.#seed = seed;
+    this.#countsWork = countsWork;
     this.engine = new Engine({ world: this.#world, ...(compat !== undefined && { compat }) });
     const { core } = this.engine;
     this.#session = createSynchronousSession(core);
@@ -264,10 +266,13 @@ export class ScratchEngine {
   }
 
   #recordCommand(command: Command | undefined, argv: readonly ByteString[], reply: Reply): void {
+    if (command !== undefined && mayWrite(command)) for (const arg of argv) this.#writtenBytes += arg.length;
+    const isKept = this.#commands.length < MAX_KEPT_COMMANDS;
+    // Measurements of growth run far more commands than that, and don't need their keys.
+    if (!isKept && this.#countsWork) return;
     const keys = keysOf(command, argv);
     for (const key of keys) this.touchedKeys.add(key);
-    if (command !== undefined && mayWrite(command)) for (const arg of argv) this.#writtenBytes += arg.length;
-    if (this.#commands.length >= MAX_KEPT_COMMANDS) return;
+    if (!isKept) return;
     const isWrite = isWriteCommand(command, argv) && !(reply instanceof ErrorReply);
     const line = this.#probe.currentLine[0]!;
     this.#commands.push({ line, name: command?.name ?? '', argv, keys, isWrite, reply });

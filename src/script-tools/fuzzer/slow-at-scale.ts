@@ -56,6 +56,8 @@ function suggestFix({ unit, command, degree }: Term, { key, readLine }: Growth):
     return readLine === undefined
       ? 'Stop after a fixed number of members, even if they were skipped, and continue in another call.'
       : 'Read only what you need, with LIMIT, a range or a lookup. If you need a total, keep it in a counter.';
+  if (unit === 'nodes')
+    return `${command} steps over everything before its offset or index. Continue from the last member instead.`;
   if (command !== '') return `Call ${command} once before the loop, or on less data.`;
   if (unit === 'shifts')
     return 'Inserting or removing at the front of a table moves every element. Append, or keep an index.';

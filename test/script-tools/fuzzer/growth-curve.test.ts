@@ -5,6 +5,7 @@ import {
   estimateMsAt,
   findSizeAt,
   fitCurve,
+  fitDegree,
 } from '../../../src/script-tools/fuzzer/growth-curve.ts';
 
 const curveOf = (count: (size: number) => number) =>
@@ -31,6 +32,10 @@ it.each<[string, number, (n: number) => number]>([
   const exactMs = (count(1e6) * NS_PER_UNIT.instructions) / 1e6;
   expect(degreeOf(curve)).toBe(degree);
   expect(Math.abs(estimateMsAt(curve, 1e6) / exactMs - 1)).toBeLessThan(0.25);
+});
+
+it('a cubic script is cubic, although it is only measured at small sizes', () => {
+  expect(fitDegree([2, 50, 150], [100, 50 ** 3, 150 ** 3])).toBe(3);
 });
 
 it('finds the size at which an estimate reaches a time, if there is one', () => {

@@ -44,7 +44,9 @@ export function withWorkCounting(
     onEnd: (outcome, isStopped) => {
       options.onEnd?.(outcome, isStopped);
       const returned = outcome instanceof LuaError ? undefined : outcome;
-      if (running !== undefined) onCall(counter.endCall(running.scriptArgs.argv.length, returned), running);
+      if (running === undefined) return;
+      const command = running.kind === 'script' ? 'eval' : 'fcall';
+      onCall(counter.endCall(command, running.scriptArgs.argv.length, returned), running);
       running = undefined;
     },
   };

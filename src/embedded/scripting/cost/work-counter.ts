@@ -74,12 +74,13 @@ export class WorkCounter implements Probe {
     for (const { workByCommand } of this.#lines.values()) if (workByCommand.size > 0) workByCommand.clear();
   }
 
-  /** Returns the work of the call. The last line is charged for EVAL itself, with its arguments and its reply. */
-  endCall(argumentCount: number, returned: LuaValue): readonly LineWork[] {
+  /** Returns the work of the call. The last line is charged for the request, such as EVAL, and for the reply. */
+  endCall(command: string, argumentCount: number, returned: LuaValue): readonly LineWork[] {
     const { work } = this.#state.current;
     work.instructions++;
-    work.commands++;
-    work.transferredValues += argumentCount;
+    const request = this.workOfCommand(command);
+    request.commands++;
+    request.transferredValues += argumentCount;
     forEachValue([returned], (value) => {
       work.transferredValues++;
       if (typeof value === 'string') work.bytes += value.length;

@@ -65,11 +65,13 @@ function plotGrowth(growth: Growth): GrowthPlot {
     summary:
       failsAtSize === Infinity
         ? trend
-        : `${trend} It fails at a size of ${failsAtSize.toLocaleString('en')}.`,
-    points: PLOTTED_SIZES.filter((size) => size < failsAtSize).map((size) => {
-      const ms = estimateMsAt(curve, size);
-      return { size, ms, label: formatEstimate(ms) };
-    }),
+        : `${trend} It fails at a size of ${failsAtSize.toLocaleString('en')}, and maybe earlier.`,
+    points: PLOTTED_SIZES.filter((size) => failsAtSize === Infinity || size <= Math.max(...curve.sizes)).map(
+      (size) => {
+        const ms = estimateMsAt(curve, size);
+        return { size, ms, label: formatEstimate(ms) };
+      },
+    ),
     limitMs: BUSY_THRESHOLD_MS,
     fix: growth.isSelfLimiting ? undefined : findSlowness(growth)?.scale?.fix,
   };
