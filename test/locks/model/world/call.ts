@@ -60,7 +60,7 @@ function isSupported({ state }: Client, operation: Operation, { setting }: Run):
   return ['acquire', 'extend', 'release', 'cancel', ...own].includes(operation.kind);
 }
 
-function makeCall(run: Run, client: number, operation: Operation): void {
+export function makeCall(run: Run, client: number, operation: Operation): void {
   const { state } = run;
   if (operation.kind === 'forceRelease')
     state.ledger = { ...state.ledger, targeted: [...state.ledger.targeted, operation.token] };
