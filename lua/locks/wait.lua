@@ -1,9 +1,12 @@
--- Requests exclusive locks on one resource each. A refused request joins the lock's queue, so that a release can hand the
--- lock over to it (spec: wait).
+-- Requests exclusive locks for callers that wait. A refused request joins a lock's queue (spec: wait, gather).
+--   With one resource, a release can then hand the lock over to the caller.
+--   A caller that has waited too long for several resources to be free at once gathers them. It reserves them in order, up to
+--   the first that is taken, and joins the queue of that one. The fixed order keeps two such callers from blocking each other.
 -- KEYS[1..2], ARGV[1..5]   as in part/record.lua
--- KEYS[3..]   four for each request: the lock, its counter, the value's tombstone, and its queue
--- ARGV[6..]   six for each request: value; TTL in ms, or 0 to leave the queue; smallest token; ticket; client; and the
---             value of the client's previous request, whose place or lock this one takes over
+-- KEYS[3..]   for each request: three keys for each resource, as in acquire.lua; then the queue of each resource
+-- ARGV[6..]   seven for each request: number of resources; value; TTL in ms, or 0 to leave the queues; smallest token; ticket;
+--             client, which begins with `*` if it gathers; and the value whose locks this request takes over, which is that
+--             of the client's previous request, or of its reservations
 -- Returns     a line for each request, as acquire.lua. `held` ends in `unqueued` if the holder is tidelock 0.1 or the
 --             redlock package, whose releases ignore the queue
 --- @include "part/record"
@@ -12,29 +15,62 @@ if not is_checked then
 end
 --- @include "part/refusal"
 --- @include "part/grant"
---- @include "part/queue"
+
+-- A lock's queue is a sorted set of `client ttl_ms queued_at_ms value`, scored by ticket. Clients choose their tickets,
+-- so that all servers of a quorum agree on the order. Waiters repeat their requests every second.
+local QUEUE_TTL_MS = 3000
+
+local function enqueue(queue, ticket, client, ttl_ms, value)
+  redis.call('ZADD', queue, ticket, string.format('%s %s %.0f %s', client, ttl_ms, now_ms(), value))
+  redis.call('PEXPIRE', queue, QUEUE_TTL_MS)
+end
+
+local function leave(queue, ticket, client)
+  for _, entry in ipairs(redis.call('ZRANGEBYSCORE', queue, ticket, ticket)) do
+    if string.sub(entry, 1, #client + 1) == client .. ' ' then
+      redis.call('ZREM', queue, entry)
+    end
+  end
+end
+
+-- Reserves the resources up to the first that is taken, and returns the queue of that one.
+local function reserve(first, count, reservation)
+  for i = 1, count do
+    local lock = KEYS[first + 3 * (i - 1)]
+    if redis.call('EXISTS', lock) == 1 and not token_of(redis.call('MGET', lock)[1], reservation) then
+      return KEYS[first + 3 * count - 1 + i]
+    end
+    redis.call('SET', lock, reservation .. '|0', 'PX', QUEUE_TTL_MS)
+  end
+end
 
 local refused = refusal()
 
-local function wait(key, value, ttl_ms, least, ticket, client, previous)
-  local queue = KEYS[key + 3]
-  leave(queue, ticket, client)
+local function wait(first, count, value, ttl_ms, least, ticket, client, replaced)
+  local last = first + 3 * count - 1
+  for i = 1, count do
+    leave(KEYS[last + i], ticket, client)
+  end
   if ttl_ms == '0' then
     return 'released'
   end
-  local answer = refused or grant(key, key + 2, value, ttl_ms, tonumber(least), previous)
+  local answer = refused or grant(first, last, value, ttl_ms, tonumber(least), replaced)
   if not string.find(answer, '^held') then
     return answer
+  elseif string.sub(client, 1, 1) == '*' then
+    enqueue(reserve(first, count, replaced), ticket, client, ttl_ms, replaced)
+    return answer
   end
-  enqueue(queue, ticket, client, ttl_ms, value)
+  enqueue(KEYS[last + 1], ticket, client, ttl_ms, value)
   -- Only the values of later versions have a label, which follows the `@`.
-  local holder = redis.pcall('GET', KEYS[key])
+  local holder = redis.pcall('GET', KEYS[first])
   return type(holder) == 'string' and not string.find(holder, '@', 1, true) and answer .. ' unqueued' or answer
 end
 
-local answers = {}
-for i = 1, (#ARGV - 5) / 6 do
-  answers[i] = wait(4 * i - 1, unpack(ARGV, 6 * i, 6 * i + 5))
+local answers, key = {}, 3
+for arg = 6, #ARGV, 7 do
+  answers[#answers + 1] = wait(key, tonumber(ARGV[arg]), unpack(ARGV, arg + 1, arg + 6))
+  key = key + 4 * ARGV[arg]
 end
 save_high()
 return table.concat(answers, '\n')

@@ -38,7 +38,7 @@ local function hand_over(lock, queue, last_token, grant_to)
     local channel, waited_ms = broadcast .. ':to:' .. client, math.max(0, now_ms() - queued_ms)
     local listening, unqueued = subscribers(channel, broadcast)
     if string.sub(client, 1, 1) == '*' and waited_ms < STALE_MS then
-      -- A caller that gathers several resources (gather.lua) is woken by the published release.
+      -- A caller that gathers several resources (wait.lua) is woken by the published release.
       reserve(lock, queue, entry, value)
       return false
     elseif listening ~= 0 and waited_ms < STALE_MS then

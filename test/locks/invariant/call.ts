@@ -24,8 +24,7 @@ interface Layout {
 const LAYOUTS: Readonly<Record<string, Layout>> = {
   acquire: { sizes: [5, 4], value: 1, ttl: 2, token: 3 },
   share: { sizes: [5, 5], value: 1, ttl: 2, token: 4 },
-  wait: { sizes: [5, 6], value: 0, ttl: 1, token: 2, replaced: 5 },
-  gather: { sizes: [5, 6], value: 1, ttl: 2, token: 3, replaced: 5 },
+  wait: { sizes: [5, 7], value: 1, ttl: 2, token: 3, replaced: 6 },
   adopt: { sizes: [5, 6], value: 1, ttl: 2, replaced: 3 },
   join: { sizes: [5, 4], value: 1, ttl: 2, token: 3 },
   raise: { sizes: [5, 3], value: 1, token: 2 },
@@ -36,7 +35,7 @@ const LAYOUTS: Readonly<Record<string, Layout>> = {
 };
 
 /** The scripts that can grant a new lock when they are asked for one. */
-export const ACQUIRING_SCRIPTS: readonly string[] = ['acquire', 'share', 'wait', 'gather', 'adopt'];
+export const ACQUIRING_SCRIPTS: readonly string[] = ['acquire', 'share', 'wait', 'adopt'];
 
 /** Returns the name of a script's file in lua/locks. */
 export function sourceNameOf({ name }: { readonly name: string }): string {

@@ -68,7 +68,6 @@ export function createCallPrefixes(options: CallPrefixOptions, publish: string):
       acquire: vote,
       share: vote,
       wait: vote,
-      gather: vote,
       adopt: vote,
       extend: { ...vote, isVote: false },
       join: vote,

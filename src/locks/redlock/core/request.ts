@@ -193,20 +193,25 @@ export function waitRequest(
   hint: number,
   place: QueuePosition,
 ): LeaseRequest {
-  const args = [claim.value, String(ttlMs), String(hint + 1), ...placeArgsOf(place)];
-  return { script: 'wait', keys: scriptKeysOf(claim, queueOf), args, claim, ttlMs, isAcquisition: true };
+  return { ...queueingRequest(claim, ttlMs, hint, place), claim, ttlMs, isAcquisition: true };
 }
 
 export function leaveQueueRequest(claim: Claim, place: QueuePosition): Request {
-  return {
-    script: 'wait',
-    keys: scriptKeysOf(claim, queueOf),
-    args: [claim.value, '0', '1', ...placeArgsOf(place)],
-  };
+  return queueingRequest(claim, 0, 0, place);
 }
 
-function placeArgsOf({ ticket, client, previousValue }: QueuePosition): readonly string[] {
-  return [String(ticket), client, previousValue];
+function queueingRequest(
+  claim: Claim,
+  ttlMs: number,
+  hint: number,
+  { ticket, client, previousValue }: QueuePosition,
+): Request {
+  const terms = [String(ttlMs), String(hint + 1), String(ticket), client, previousValue];
+  return {
+    script: 'wait',
+    keys: [...scriptKeysOf(claim), ...claim.resources.map(queueOf)],
+    args: [...resourceCountAndValue(claim), ...terms],
+  };
 }
 
 /** The place of a caller that reserves several resources, and the value of its reservations. */
@@ -222,25 +227,16 @@ export function acquireOrReserveRequest(
   hint: number,
   place: Reservation,
 ): LeaseRequest {
-  return { ...gatherRequest(claim, ttlMs, hint, place), claim, ttlMs, isAcquisition: true };
+  return waitRequest(claim, ttlMs, hint, positionOf(place));
 }
 
 /** Removes a caller from the queues of its reservations. */
 export function stopReservingRequest(reservation: Claim, ticket: number): Request {
-  return gatherRequest(reservation, 0, 0, { ticket, reservation: reservation.value });
+  return leaveQueueRequest(reservation, positionOf({ ticket, reservation: reservation.value }));
 }
 
-function gatherRequest(
-  claim: Claim,
-  ttlMs: number,
-  hint: number,
-  { ticket, reservation }: Reservation,
-): Request {
-  return {
-    script: 'gather',
-    keys: [...scriptKeysOf(claim), ...claim.resources.map(queueOf)],
-    args: [...resourceCountAndValue(claim), String(ttlMs), String(hint + 1), String(ticket), reservation],
-  };
+function positionOf({ ticket, reservation }: Reservation): QueuePosition {
+  return { ticket, client: `*${reservation}`, previousValue: reservation };
 }
 
 /**

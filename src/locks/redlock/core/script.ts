@@ -5,7 +5,6 @@ import admit from '../../../../lua/locks/admit.lua';
 import adopt from '../../../../lua/locks/adopt.lua';
 import check from '../../../../lua/locks/check.lua';
 import extend from '../../../../lua/locks/extend.lua';
-import gather from '../../../../lua/locks/gather.lua';
 import inspect from '../../../../lua/locks/inspect.lua';
 import join from '../../../../lua/locks/join.lua';
 import look from '../../../../lua/locks/look.lua';
@@ -28,7 +27,6 @@ const LUA_SOURCES = {
   adopt,
   check,
   extend,
-  gather,
   inspect,
   join,
   look,

@@ -1,6 +1,6 @@
 /**
  * A mutex on several resources. It first waits for all of them to be free at once, which may never happen if each is
- * busy. So after a while it gathers them: it reserves one after another as they are released (see gather.lua).
+ * busy. So after a while it gathers them: it reserves one after another as they are released (see wait.lua).
  *
  * A holder of a later resource may itself be waiting for a reserved one. To resolve that deadlock, the caller gives up
  * its reservations from time to time, and keeps the next ones twice as long.

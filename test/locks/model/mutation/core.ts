@@ -6,7 +6,7 @@ const CORE = [
   'src/locks/redlock/core/*.ts',
   'src/locks/node-redlock/shard-check.ts',
   'lua/locks/{acquire,admit,extend,inspect,join,raise,release,share}.lua',
-  'lua/locks/{adopt,check,gather,touch,unlock,wait}.lua',
+  'lua/locks/{adopt,check,touch,unlock,wait}.lua',
   'lua/locks/part/*.lua',
 ];
 
