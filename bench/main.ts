@@ -1,6 +1,6 @@
 /**
  * Runs all benchmarks, or the named ones, on the current build. Each gets its own process, so that none warms up or
- * slows down the next. Run: npm run bench -- locks
+ * slows down the next. Run: npm run bench -- lock/single
  * `npm run bench -- page` measures the figures of docs/performance.md.
  */
 import { spawnSync } from 'node:child_process';
@@ -14,7 +14,9 @@ const BENCHMARKS = [
   'memory',
   'start',
   'test-suite',
-  'locks',
+  'lock/single',
+  'lock/contention',
+  'lock/restart',
 ];
 const selectedNames = process.argv.slice(2);
 const unknownNames = selectedNames.filter((name) => name !== 'page' && !BENCHMARKS.includes(name));

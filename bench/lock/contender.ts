@@ -122,10 +122,10 @@ function withAutoPipelining(contender: Contender): Contender {
   return { ...contender, name: `${contender.name}, auto-pipelining`, clientOptions };
 }
 
-export const TIDELOCK_CONTENDER = createTidelockContender('tidelock', {});
+const TIDELOCK_CONTENDER = createTidelockContender('tidelock', {});
 const CHEAP_LOCK = createTidelockContender("tidelock, `restart: 'nothing'`", { restart: 'nothing' });
-export const DROP_IN = createRedlock5Contender('tidelock/node-redlock', DropIn);
-export const PEERS: readonly Contender[] = [
+const DROP_IN = createRedlock5Contender('tidelock/node-redlock', DropIn);
+const PEERS: readonly Contender[] = [
   redlock4,
   withAutoPipelining(redlock4),
   redlock5,

@@ -11,14 +11,7 @@ import { fileURLToPath } from 'node:url';
 import { Redis } from 'ioredis';
 import { median, printGrid } from '../part/table.ts';
 import { ALL_CONTENDERS } from './contender.ts';
-import {
-  connectLibrary,
-  connectRawBaseline,
-  connectScriptBaseline,
-  RAW_BASELINE_NAME,
-  SCRIPT_BASELINE_NAME,
-  startServers,
-} from './setup.ts';
+import { connectLibrary, startServers } from './setup.ts';
 
 const WORKLOADS = {
   distant: { title: 'a warm process, through a delay', names: 1, warmUps: 2_500, locks: 1_000 },
@@ -40,13 +33,7 @@ interface Measurement {
 }
 
 async function measure(name: string, work: Workload, port: number): Promise<Measurement> {
-  const contender = ALL_CONTENDERS.find((each) => each.name === name);
-  const servers = [{ port }];
-  const player = await (contender
-    ? connectLibrary(contender, servers)
-    : name === RAW_BASELINE_NAME
-      ? connectRawBaseline(servers)
-      : connectScriptBaseline(port));
+  const player = await connectLibrary(ALL_CONTENDERS.find((each) => each.name === name)!, [{ port }]);
   const admin = new Redis(port);
   const serverMicros = async () => {
     const [, system, user] = /used_cpu_sys:(\S+)\s+used_cpu_user:(\S+)/.exec(await admin.info('cpu')) ?? [];
@@ -100,9 +87,7 @@ async function startDelayProxy(port: string): Promise<string> {
 
 async function compare(rounds: number, pattern: RegExp): Promise<void> {
   const [server] = await startServers(1);
-  const names = [...ALL_CONTENDERS.map(({ name }) => name), SCRIPT_BASELINE_NAME, RAW_BASELINE_NAME].filter(
-    (name) => pattern.test(name),
-  );
+  const names = ALL_CONTENDERS.map(({ name }) => name).filter((name) => pattern.test(name));
   for (const work of Object.keys(WORKLOADS) as Workload[]) {
     const port = work === 'distant' ? await startDelayProxy(String(server?.port)) : String(server?.port);
     const found = new Map<string, Measurement[]>(names.map((name) => [name, []]));
