@@ -12,6 +12,11 @@ import { play } from './play.ts';
 
 const DIRECTORY = join(ROOT, 'test/locks/transcript');
 
+it('the manual quotes the first transcript', () => {
+  const [, ...steps] = readProjectFile(join(DIRECTORY, '01-plain-lock.txt')).split('\n\n');
+  expect(readProjectFile(join(ROOT, 'docs/locks/lock-internals.md'))).toContain(steps.join('\n\n'));
+});
+
 it.each(readdirSync(DIRECTORY).filter((name) => name.endsWith('.txt')))(
   'the locks behave as the transcript %s says',
   async (name) => {
