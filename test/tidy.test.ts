@@ -1,6 +1,6 @@
 /**
- * Checks the conventions of the source code that a program can check: the imports between its parts, the length of
- * functions, where functions such as Date.now may be used, and that every file has a header and a test.
+ * Checks the conventions of the source code that Biome has no rule for, above all the imports between its layers. The
+ * others are in biome.json.
  */
 import { basename, dirname, join, relative } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
@@ -9,7 +9,6 @@ import { filesBelow, ROOT, readProjectFile, withSlashes } from './support/projec
 import {
   componentOf,
   findCycle,
-  findLongFunctions,
   findMutableModuleState,
   importsOf,
   onlyReExports,
@@ -19,7 +18,6 @@ import {
   undocumentedExports,
 } from './support/source-code.ts';
 
-const MAX_FUNCTION_LINES = 60;
 const MAX_DIRECTORY_FILES = 20;
 /** These contain one file for each command family or lint rule, so they may be larger. */
 const UNIFORM_DIRECTORIES = new Set(['embedded/commands', 'script-tools/lint/rule']);
@@ -50,32 +48,7 @@ const PACKAGES: readonly (readonly [name: RegExp, importers: RegExp])[] = [
 
 /** Code that only certain files may use, and the alternative for the others. */
 const RESTRICTED: readonly (readonly [code: RegExp, files: RegExp, instead: string])[] = [
-  [
-    /\bDate\.now\b|\bnew Date\b(?!\([^)])|\bperformance\.now\b|\bprocess\.hrtime\b/,
-    /^cli\/|base\/event-loop|testing\/fake-timer|race\/environment|playground\/page\//,
-    'use the clock of a World',
-  ],
-  [/\bMath\.random\b/, /base\/world|testing\/fake-timer/, 'use the random numbers of a World'],
-  [
-    /(?<!\.)\bset(Timeout|Interval)\((?!\))/,
-    /^cli\/|base\/event-loop|testing\/fake-timer|network\/in-process-socket|simulation\/virtual-|playground\/page\//,
-    'use a timer of a World',
-  ],
-  [
-    /\bprocess\.env\b/,
-    /^cli\/|^[^/]+$|^script-tools\/editor\/|^base\/(debug\/|memory\/heap|package-loader\/)|\/environment\.ts$|\/(coverage-option|instrumented-runner|jest-modules)\.ts$|testing\/(runner\/|worker-thread|servers|disk-cache)/,
-    'make it an option: only the command line, test setup and coverage read environment variables',
-  ],
-  [
-    /(?<!\.)\b(setImmediate|queueMicrotask)\((?!\))|\bprocess\.nextTick\(/,
-    /^(cli|base\/(event-loop|platform)|script-tools\/editor|test-tools\/(lab|simulation))\b/,
-    'use src/base/event-loop.ts, whose functions fake timers do not replace',
-  ],
-  [
-    /(?<!\.)\bconsole\.\w+\(/,
-    /^cli\/|^script-tools\/project\/(project|file\/read-\w+)\.|race\/explore\.|engine\/at-exit\./,
-    'return the message or pass it to a callback',
-  ],
+  [/\bnew Date\b(?!\([^)])/, /^cli\/|playground\/page\//, 'use the clock of a World'],
   [/['`]fengari[/'`]/, /^vm\/fengari\/link\.ts$/, 'use src/vm/fengari/parser.ts: only link.ts loads fengari'],
   [
     /(\.\.|vm)\/dump\/[\w-]+\.ts'/,
@@ -137,12 +110,6 @@ describe('imports', () => {
     expect(wrong, 'reverse the dependency, or declare an interface in the lower part').toEqual([]);
   });
 
-  it('form no cycle between files', () => {
-    // The keyspace's types refer to one another.
-    const edges = ownImports().filter((each) => !(each.isTypeOnly && each.from.includes('/keyspace/')));
-    expect(findCycle(edges)).toEqual([]);
-  });
-
   it('form no cycle between the directories of one layer', () => {
     const edges = ownImports().map(({ from, to }) => ({ from: componentOf(from), to: componentOf(to) }));
     expect(findCycle(edges)).toEqual([]);
@@ -177,10 +144,6 @@ describe('imports', () => {
 });
 
 describe('sizes and names', () => {
-  it(`a function has at most ${MAX_FUNCTION_LINES} lines`, () => {
-    expect(sources.flatMap((source) => findLongFunctions(source, MAX_FUNCTION_LINES))).toEqual([]);
-  });
-
   it(`a directory has at most ${MAX_DIRECTORY_FILES} files`, () => {
     const counts = new Map<string, number>();
     for (const { path } of sources) counts.set(dirname(path), (counts.get(dirname(path)) ?? 0) + 1);
@@ -190,12 +153,8 @@ describe('sizes and names', () => {
     expect(full, 'move some files to a subdirectory').toEqual([]);
   });
 
-  it('a file name is specific and in kebab-case', () => {
-    const wrong = sources.filter(({ path }) => {
-      const name = basename(path).replace(/\.(ts|cjs)$/, '');
-      return VAGUE_NAMES.has(name) || !/^[a-z0-9]+(-[a-z0-9]+)*$/.test(name);
-    });
-    expect(pathsOf(wrong)).toEqual([]);
+  it('a file name is specific', () => {
+    expect(pathsOf(sources.filter(({ path }) => VAGUE_NAMES.has(basename(path, '.ts'))))).toEqual([]);
   });
 });
 

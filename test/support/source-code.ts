@@ -153,22 +153,6 @@ export function findCycle(edges: readonly Edge[]): readonly string[] {
   return [...targets.keys()].map((node) => visit(node, [])).find((cycle) => cycle.length > 0) ?? [];
 }
 
-/** The functions with more lines than `maxLines`, as `file:line is … lines long`. */
-export function findLongFunctions({ path, tree }: Source, maxLines: number): readonly string[] {
-  const found: string[] = [];
-  const visit = (node: ts.Node): void => {
-    if (ts.isFunctionLike(node) && 'body' in node && node.body !== undefined) {
-      const first = tree.getLineAndCharacterOfPosition(node.getStart()).line;
-      const lines = tree.getLineAndCharacterOfPosition(node.end).line - first + 1;
-      if (lines > maxLines)
-        found.push(`${path}:${first + 1} is ${lines} lines long, at most ${maxLines} are allowed: split it`);
-    }
-    ts.forEachChild(node, visit);
-  };
-  visit(tree);
-  return found;
-}
-
 /**
  * Variables of a module and static fields that can be assigned again, or that contain a collection which is empty at
  * first.
