@@ -5,9 +5,11 @@
  * With `--rewrites TEXT`, it also explores each one in every equivalent form that matches (`.` for all). With
  * `--trials N`, it also runs each one that often on redis-server, where no complete one may fail.
  */
+
 import { pathToFileURL } from 'node:url';
 import { parseArgs } from 'node:util';
 import { FORMS } from '../support/race/rewrites.ts';
+import { SEED } from '../support/seed.ts';
 import { startOracle } from '../test-tools/race/applications/oracle.ts';
 import {
   APPLICATIONS,
@@ -25,7 +27,7 @@ const { values } = parseArgs({
     explorer: { type: 'string' },
     rewrites: { type: 'string' },
     trials: { type: 'string' },
-    seed: { type: 'string', default: '1' },
+    seed: { type: 'string', default: SEED },
     verbose: { type: 'boolean' },
   },
 });

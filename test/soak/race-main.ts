@@ -2,11 +2,13 @@
  * Compares the race explorer with brute force: `npm run soak -- races [--programs 10000] [--requests 4] [--seed 1]`.
  * With `--timers`, the programs sleep and poll. With `--rewrites`, each one is also checked in every equivalent form.
  */
+
 import { parseArgs } from 'node:util';
 import fc from 'fast-check';
 import { compareWithBruteForce, createConnections, programs } from '../support/race/brute-force.ts';
 import { compareTimersWithBruteForce, timerPrograms } from '../support/race/brute-force-timers.ts';
 import { FORMS } from '../support/race/rewrites.ts';
+import { SEED } from '../support/seed.ts';
 
 const { values } = parseArgs({
   options: {
@@ -15,7 +17,7 @@ const { values } = parseArgs({
     schedules: { type: 'string', default: '2000' },
     timers: { type: 'boolean' },
     rewrites: { type: 'boolean' },
-    seed: { type: 'string', default: '1' },
+    seed: { type: 'string', default: SEED },
   },
 });
 const connections = createConnections();

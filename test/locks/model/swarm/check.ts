@@ -1,15 +1,7 @@
 /** Runs random walks in a test. */
 import { expect } from 'vitest';
-import { IS_SOAK } from '../../../support/effort.ts';
-import { SEED } from '../../../support/seed.ts';
 import { explain } from '../report.ts';
 import { swarm } from './walk.ts';
-
-/**
- * Only the soak takes new walks. A few in a thousand of those fail because the model lacks an assumption, and that must
- * not fail an unrelated change.
- */
-export const FIRST_SEED = IS_SOAK ? Number(SEED) : 20_261_229;
 
 export async function expectWalksToPass(firstSeed: number, count: number): Promise<void> {
   const { walks, moves, failure } = await swarm(

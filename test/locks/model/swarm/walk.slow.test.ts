@@ -2,13 +2,14 @@
 import { expect, it } from 'vitest';
 import { quickOrFull } from '../../../support/effort.ts';
 import { editScripts } from '../../../support/lab/edited-script.ts';
-import { expectWalksToPass, FIRST_SEED } from './check.ts';
+import { SEED } from '../../../support/seed.ts';
+import { expectWalksToPass } from './check.ts';
 import { swarm } from './walk.ts';
 
 it(
-  `random walks through the model break no invariant and no guarantee (seed ${FIRST_SEED})`,
+  `random walks through the model break no invariant and no guarantee (seed ${SEED})`,
   { timeout: 900_000 },
-  () => expectWalksToPass(FIRST_SEED + 1_000, quickOrFull(250, 2_000)),
+  () => expectWalksToPass(Number(SEED) + 1_000, quickOrFull(250, 2_000)),
 );
 
 it('a walk that fails is shrunk to a few moves', async () => {

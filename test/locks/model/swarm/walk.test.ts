@@ -1,6 +1,7 @@
 /** A few seconds of random walks through the model of the locks. */
 import { it } from 'vitest';
-import { expectWalksToPass, FIRST_SEED } from './check.ts';
+import { SEED } from '../../../support/seed.ts';
+import { expectWalksToPass } from './check.ts';
 
-it(`random walks through the model break no invariant and no guarantee (seed ${FIRST_SEED})`, () =>
-  expectWalksToPass(FIRST_SEED, 40));
+it(`random walks through the model break no invariant and no guarantee (seed ${SEED})`, () =>
+  expectWalksToPass(Number(SEED), 40));
