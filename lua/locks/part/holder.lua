@@ -3,7 +3,7 @@
 --- @include "clock"
 
 -- Returns the token if `holder` is an exclusive lock of this value.
-local function token_of(holder, value)
+local function token_of(holder, value) -- tidelock: ignore unused-local
   if holder and string.sub(holder, 1, #value + 1) == value .. '|' then
     return tonumber(string.sub(holder, #value + 2))
   end
