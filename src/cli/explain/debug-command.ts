@@ -10,7 +10,7 @@ const PLAIN_WORD_PATTERN = /^[\w:./-]+$/;
 
 /** Uses the keys and arguments from the log if it has them all, and otherwise the names that the script gives them. */
 export function describeDebugCommand(
-  { functionName, operands, isTruncated }: Mention,
+  { functionName, operands, isTruncated, isUnquoted }: Mention,
   script: { readonly path: string; readonly source: ByteString },
   isWindows = process.platform === 'win32',
 ): readonly string[] {
@@ -40,6 +40,9 @@ export function describeDebugCommand(
     `To step through it: npx tidelock debug ${command.join(' ')}`,
     ...(isTruncated
       ? ["The log doesn't have all of the call's arguments, so replace the words in capitals."]
+      : []),
+    ...(isUnquoted && words.length > 0
+      ? ["The log doesn't quote the call's arguments, so check where each of them begins and ends."]
       : []),
   ];
 }

@@ -17,6 +17,8 @@ export interface Mention {
   readonly operands?: readonly string[] | undefined;
   /** Whether the log has the command, but has shortened it or left parts out. */
   readonly isTruncated?: boolean | undefined;
+  /** Whether the log only separates the operands with spaces, so that their boundaries are a guess. */
+  readonly isUnquoted?: boolean | undefined;
   /** How long the slowest call took, or had taken when the server logged it. */
   readonly durationMs?: number | undefined;
 }

@@ -43,7 +43,7 @@ export class LogParser {
 
   write(chunk: string): void {
     const text = this.#text.slice(this.#position) + chunk;
-    const plain = text.includes('\x1b') ? stripVTControlCharacters(text) : text;
+    const plain = text.includes('\x1b') ? stripColours(text) : text;
     const parsed = this.#text.slice(Math.max(0, this.#position - MAX_ENTRY_HEAD_LENGTH), this.#position);
     [this.#text, this.#position] = [parsed + plain.replaceAll('\r\n', '\n'), parsed.length];
     this.#parseLines(this.#text.length - MAX_COMMAND_LENGTH);
@@ -123,6 +123,11 @@ export class LogParser {
     if (this.#last !== undefined) this.#counter.add(this.#last);
     this.#last = mention;
   }
+}
+
+/** In UTF-8, the byte 0x9B is part of a character, but Node would take it for the start of an escape sequence. */
+function stripColours(text: string): string {
+  return text.split('\x9b').map(stripVTControlCharacters).join('\x9b');
 }
 
 interface JsonRecord {

@@ -205,6 +205,13 @@ it("says so if the log doesn't have all arguments, and reads a log in UTF-16", a
   );
 });
 
+it('says so if it had to guess where the arguments end', async () => {
+  enterProject({ 'a.lua': BUY });
+  const warning = "doesn't quote the call's arguments";
+  expect((await run(`EVALSHA ${sha1Of(BUY)} 1 a hello world`)).text).toContain(warning);
+  expect((await run(`"EVALSHA" "${sha1Of(BUY)}" "1" "a" "hello world"`)).text).not.toContain(warning);
+});
+
 it('takes the previous line if Dragonfly names one that cannot have failed', async () => {
   enterProject({ 'a.lua': BUY });
   const error = `ERR Error running script (call to ${sha1Of(BUY)}): @user_script:6: attempt to perform arithmetic`;

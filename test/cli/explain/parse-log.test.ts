@@ -143,6 +143,30 @@ it.each([
   expect(parseLog(fromText(log))).toMatchObject([{ sha1, durationMs }]);
 });
 
+const ENTRY = `17\n1798560612\n23\nevalsha\n${sha1}\n1\na\n10.0.0.1:80\nz\n127.0.0.1:5000\n\n`;
+
+it.each<[string, string, readonly string[] | undefined]>([
+  ["Redis's escapes", String.raw`"evalsha" "${sha1}" "1" "a" "\a\b\xff\\a"`, ['\x07\b\xff\\a']],
+  ["JSON's escapes", String.raw`["evalsha","${sha1}","1","a","\u00e9\ud83d\ude00"]`, [fromText('é😀')]],
+  ["inspect's escapes", inspectCall('é\u0085'), [fromText('é\u0085')]],
+  ['Cyrillic in a coloured log', `\x1b[32mINFO\x1b[0m "evalsha" "${sha1}" "1" "a" "Л1"`, [fromText('Л1')]],
+  ['stray spaces', `"evalsha" "${sha1}" "1" "a" "b" \n  \n`, ['b']],
+  ['an address in the slow log', ENTRY, ['10.0.0.1:80', 'z']],
+  ['an address in the first of two entries', ENTRY + ENTRY.replace('z', 'y'), ['10.0.0.1:80', 'z']],
+  ["redis-py's slow log", `{'command': b'EVALSHA ${sha1} 1 a b', 'client_name': b''}`, ['b']],
+  ['bytes that a logger has replaced', asJson(withArgs(Buffer.from([255]).toString())), undefined],
+])('gives the exact arguments or none for %s', (_title, log, args) => {
+  expect(parseLog(fromText(log))).toMatchObject([{ operands: args && ['1', 'a', ...args] }]);
+});
+
+it("doesn't take the start of a very long call for all of it", () => {
+  const quoted = ['a', 'aa', 'aaa', 'aaaa'].map(
+    (key) => `"evalsha" "${sha1}" "1" "${key}"${' "x"'.repeat(6_000)}`,
+  );
+  for (const log of [...quoted, `evalsha ${sha1} 0${' x'.repeat(12_000)}`])
+    expect(parseLog(log)).toMatchObject([{ operands: undefined, isTruncated: true }]);
+});
+
 it('counts repeated errors, and keeps different lines apart', () => {
   const log = [ERROR, ERROR.replaceAll(':2', ':3'), ERROR].join('\n');
   expect(parseLog(fromText(log))).toMatchObject([
