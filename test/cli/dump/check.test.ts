@@ -64,6 +64,22 @@ it.each([
   }
 });
 
+it('a snapshot with the writes that check --fix has dropped survives the next save', async () => {
+  const dir = createDataDirectory({});
+  const first = await Engine.open({ dir, appendonly: true });
+  first.call('RPUSH', 'list', 'saved');
+  await first.close();
+  const snapshot = readFileSync(join(dir, 'dump.rdb'));
+  writeFileSync(join(dir, FIRST), DAMAGED);
+  await checkPath(dir, { fixes: true });
+  const log: string[] = [];
+  const second = await Engine.open({ dir, onLog: (message) => void log.push(message) });
+  expect(second.call('RPUSH', 'list', 'next')).toBe(2);
+  await second.close();
+  expect(readFileSync(join(dir, 'dump.rdb.outdated'))).toEqual(snapshot);
+  expect(log).toContainEqual(expect.stringContaining('tidelock restore'));
+});
+
 it('check --fix keeps the later files if the damage lies past the length that the manifest records', async () => {
   const dir = createDataDirectory({ ...createAofFiles(` sealed ${push('kept').length}`), [FIRST]: DAMAGED });
   await checkPath(join(dir, FIRST), { fixes: true });

@@ -2,7 +2,7 @@
 import { basename, dirname, join } from 'node:path';
 import type { Core } from '../../core/core.ts';
 import { isGzip } from '../../rdb/file/non-rdb-file.ts';
-import { AofDirectory } from '../aof/aof-directory.ts';
+import { AofDirectory, findLaterPart } from '../aof/aof-directory.ts';
 import { AofFileError } from '../aof/file/aof-file-error.ts';
 import { type AofFiles, describeTruncation, hasCommandsAt, loadAof, readPreamble } from '../aof/load-aof.ts';
 import { realDisk } from '../disk/disk.ts';
@@ -62,6 +62,11 @@ async function checkFile(core: Core, path: string, options: CheckOptions): Promi
     throw new AofFileError(
       path,
       `it is only one part of an AOF: restore the directory ${dirname(path)} instead`,
+    );
+  const later = findLaterPart(path);
+  if (later !== undefined)
+    options.warn(
+      `${path} is only the base file of an AOF. To include the later writes in ${later}, restore the directory ${dirname(path)}`,
     );
   const fingerprint = readFileFingerprint(path);
   const loader = new DatasetLoader(core);

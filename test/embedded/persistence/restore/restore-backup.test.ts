@@ -164,6 +164,11 @@ it.each<readonly [string, () => string]>([
   expect(await readValue({ dir, config: { 'aof-load-truncated': false } })).toBe('new');
 });
 
+it("a restore of an AOF's base file warns that it leaves out the later writes", async () => {
+  await restore(join(home, 'backup', AOF, 'appendonly.aof.1.base.rdb'));
+  expect(log).toEqual([expect.stringContaining(`restore the directory ${join(home, 'backup', AOF)}`)]);
+});
+
 describe('a restore changes nothing', () => {
   async function expectRefusal(backup: string | undefined, message: RegExp): Promise<void> {
     const before = readTree(dir);
