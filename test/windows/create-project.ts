@@ -28,7 +28,8 @@ writeFileSync(join(directory, 'package.json'), JSON.stringify({ private: true, d
 
 const quickStarts = [...readGuides()]
   .filter(([page]) => page.includes('quick-start'))
-  .map(([page, text]) => [page, parseSteps(text)]);
+  // This project doesn't install Jest. The package tests follow those steps.
+  .map(([page, text]) => [page, parseSteps(text.replace(/^## With Jest$.*/ms, ''))]);
 if (quickStarts.length < 3) throw new Error(`expected three quick starts, but found ${quickStarts.length}`);
 writeFileSync(join(directory, 'quick-starts.json'), JSON.stringify(Object.fromEntries(quickStarts)));
 

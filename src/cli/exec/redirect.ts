@@ -8,6 +8,7 @@ import { tmpdir } from 'node:os';
 import { delimiter, dirname, join } from 'node:path';
 import { retryWhileBusy } from '../../base/busy-file.ts';
 import type { Engine } from '../../embedded/engine/engine.ts';
+import { finishRun, startRun } from '../../test-tools/testing/failure-note.ts';
 import type { PreloadOptions } from '../../test-tools/testing/runner/preload.ts';
 import { Servers } from '../../test-tools/testing/servers.ts';
 import { createSocketPath } from '../../test-tools/testing/unix-socket.ts';
@@ -29,12 +30,17 @@ export function startRedirect(
   for (const first of [...engines.values()].slice(0, 1)) servers.addListeningAddress(first, {});
   for (const [port, engine] of engines) servers.addListeningAddress(engine, { port });
   const directory = mkdtempSync(join(tmpdir(), 'tidelock-'));
+  const preload = join(directory, 'redirect.cjs');
+  const flag = `--require ${JSON.stringify(preload)}`;
   const options: PreloadOptions = {
     path: createSocketPath(randomUUID().slice(0, 8)),
     ports: [...engines.keys()],
+    addresses: process.env.TIDELOCK_ADDRESSES,
+    flag,
+    runDirectory: startRun({ passwordSetting: '--requirepass', forRealServers: 'leave out --redirect' }),
   };
   const gate = openGate(options.path, servers);
-  const flag = writePreload(directory, options);
+  writePreload(preload, options);
   const { NODE_OPTIONS = '', PATH = '' } = process.env;
   return {
     environment: {
@@ -44,6 +50,7 @@ export function startRedirect(
       }),
     },
     close() {
+      finishRun();
       gate.close();
       retryWhileBusy(() => rmSync(directory, { recursive: true, force: true }));
     },
@@ -51,14 +58,12 @@ export function startRedirect(
 }
 
 /**
- * Writes the file that Node preloads, and returns the flag that loads it. The options are in the file, because task
- * runners such as Turborepo drop environment variables that they don't know.
+ * Writes the file that Node preloads. The options are in the file, because task runners
+ * such as Turborepo drop environment variables that they don't know.
  */
-function writePreload(directory: string, options: PreloadOptions): string {
+function writePreload(file: string, options: PreloadOptions): void {
   const hook = join(dirname(realpathSync(process.argv[1] ?? '')), 'preload.cjs');
-  const file = join(directory, 'redirect.cjs');
   writeFileSync(file, `require(${JSON.stringify(hook)}).redirectProcess(${JSON.stringify(options)});\n`);
-  return `--require ${JSON.stringify(file)}`;
 }
 
 /**

@@ -88,20 +88,20 @@ export async function runTestsWithAdvice(
 ): Promise<number> {
   const { servers, usesRealServer, onOutput } = options;
   const port = readLocalPort();
-  const needsAdvice = port !== 0 && !usesRealServer && !servers?.redirect && !servers?.port?.includes(port);
+  const needsAdvice = port !== 0 && !usesRealServer && !servers?.port?.includes(port);
   const isInUse = needsAdvice && (await isPortInUse(port));
   const print = (line: string): void =>
     onOutput === undefined ? console.error(line) : onOutput('stderr', Buffer.from(`${line}\n`));
   const use = (flag: string): string =>
     servers === undefined ? `put "npx tidelock exec ${flag} --" before the command` : `add ${flag}`;
-  if (isInUse)
-    print(
-      `Warning: another server is listening on port ${port}. Tests that connect to it bypass tidelock, and can delete its data. To keep Node's Redis clients away from it, ${use('--redirect')}.`,
-    );
+  const risk = servers?.redirect
+    ? `--redirect keeps Node's Redis clients away from it, but other programs, such as redis-cli, still reach it and can delete its data. If your tests run any, point them at REDIS_URL, or stop that server and add --port ${port}.`
+    : `Tests that connect to it bypass tidelock, and can delete its data. To keep Node's Redis clients away from it, ${use('--redirect')}.`;
+  if (isInUse) print(`Warning: another server is listening on port ${port}. ${risk}`);
   // A tidelock command inside this one must not repeat the advice.
   const code = await start(args, { ...environment, ...(needsAdvice && { [LOCAL_PORT_ENV]: '0' }) }, options);
   const hasFailed = code > 0 && code <= MAX_TEST_FAILURE_CODE && !options.signal?.aborted;
-  if (needsAdvice && !isInUse && hasFailed)
+  if (needsAdvice && !isInUse && hasFailed && !servers?.redirect)
     print(`If the tests failed because nothing listens on port ${port}, ${use(`--port ${port}`)}.`);
   return code;
 }

@@ -1,7 +1,7 @@
 /**
  * The one hook for sockets. It patches `net.connect` and `tls.connect`, classifies each new connection, and hands those
  * of Redis clients to a router. This leaves the clients' options unchanged, and works for every installed copy of a
- * client library. All other sockets connect as usual.
+ * client library. All other sockets connect as usual, and so do clients of the tests' own servers (own-servers.ts).
  *
  * The call stack only decides whether a connection is redirected. Real data is protected by a second check, on the
  * bytes that are written: Redis commands on any other socket are diverted or refused.
@@ -10,11 +10,12 @@ import { syncBuiltinESMExports } from 'node:module';
 import net, { type Socket } from 'node:net';
 import tls from 'node:tls';
 import { connectionRefusedError } from '../../embedded/network/refused-connection.ts';
-import { type Address, type ConnectOptions, normalizeAddress, toAddress } from './base/address.ts';
-import { mainGlobal, oncePerProcess } from './base/realm.ts';
+import { type ConnectOptions, DEFAULT_PORT, normalizeAddress, toAddress } from './base/address.ts';
+import { oncePerProcess } from './base/realm.ts';
 import { findExclusiveRouter, findRegistration, type Registration } from './base/registration.ts';
-import { ROUTE_OPTION_KEY, type Route } from './base/router.ts';
+import { type AddressRouter, ROUTE_OPTION_KEY, type Route } from './base/router.ts';
 import { identifyCaller } from './connect-caller.ts';
+import { hookListen, isOwnServer, mayBeProxying, routeToOwnServer } from './own-servers.ts';
 
 type Connect = (...args: unknown[]) => Socket;
 type SocketOptions = ConnectOptions & { readonly [ROUTE_OPTION_KEY]?: Route };
@@ -24,10 +25,9 @@ type WriteCallback = (error?: Error | null) => void;
 /** The sockets of unrecognised clients under `tidelock/register`, until their protocol is known. */
 type UnidentifiedSockets = WeakMap<
   Socket,
-  { readonly address: Address; readonly registration: Registration }
+  { readonly options: ConnectOptions; readonly registration: Registration }
 >;
 
-const REDIS_PORT = 6379;
 /** The start of a command in RESP: an array of bulk strings. Some clients write the array's header by itself. */
 const RESP_COMMAND_START_PATTERN = /^\*\d+\r\n(\$\d|$)/;
 const RESP_HEAD_BYTES = 16;
@@ -42,6 +42,8 @@ export function hookSockets(): void {
     Object.assign(net, { connect, createConnection: connect });
     Object.assign(tls, { connect: interceptConnect(tls.connect as Connect, connectPlain, watched) });
     hookWrites(watched);
+    hookSocketConnect(watched);
+    hookListen();
     syncBuiltinESMExports();
   });
 }
@@ -62,7 +64,7 @@ function interceptConnect(original: Connect, connectPlain: Connect, watched: Uni
     const exclusive = findExclusiveRouter();
     exclusive?.willConnect();
     if (exclusive !== undefined) {
-      const isRedis = ROUTE_OPTION_KEY in options || Number(options.port) === REDIS_PORT;
+      const isRedis = ROUTE_OPTION_KEY in options || Number(options.port) === DEFAULT_PORT;
       if (isRedis || identifyCaller(connect) === 'redis-client') {
         const socket = exclusive.openSocket() as Socket;
         const listener = args.at(-1);
@@ -74,19 +76,55 @@ function interceptConnect(original: Connect, connectPlain: Connect, watched: Uni
     if (registration === undefined) return original(...args);
     const { router } = registration;
     const [caller, address] = [identifyCaller(connect), toAddress(options)];
-    if (caller === 'redis-client' && !router.isReal(address))
-      return redirect(options, (given) => router.openSocket(given), args);
+    const isRedis = caller === 'redis-client' || (caller === 'unknown' && isProxyUpstream(options, router));
+    if (isRedis && !router.isReal(address)) {
+      const overrides = routeToOwnServer(options, router);
+      if (overrides === undefined) return redirect(options, (given) => router.openSocket(given), args);
+      return original({ ...options, ...overrides }, ...args.filter((arg) => typeof arg === 'function'));
+    }
     const socket = original(...args);
-    if (caller === 'unknown') watched.set(socket, { address, registration });
+    if (caller === 'unknown') watched.set(socket, { options, registration });
     return socket;
   };
 }
 
-/** `connect` takes `(options)`, `(port, host)` or `(path)`. */
-function readArguments([first, second]: readonly unknown[]): SocketOptions {
+/** Whether a socket may be the connection from the tests' own proxy to Redis, which must reach the embedded server. */
+function isProxyUpstream(options: ConnectOptions, router: AddressRouter): boolean {
+  const address = toAddress(options);
+  const isRedisAddress = Number(options.port) === DEFAULT_PORT || router.isListed?.(address) === true;
+  return isRedisAddress && !router.isReal(address) && !isOwnServer(options) && mayBeProxying();
+}
+
+/**
+ * Covers proxies that call `new net.Socket().connect()`. Without this, a client that we let through to such a proxy
+ * would reach the real server behind it.
+ */
+function hookSocketConnect(watched: UnidentifiedSockets): void {
+  const { prototype } = net.Socket;
+  const connect = prototype.connect as Connect;
+  prototype.connect = function (this: Socket, ...args: unknown[]) {
+    // `net.connect`, which has been through the hook already, passes its arguments as one array.
+    const isDirect = !Array.isArray(args[0]) && !(this instanceof tls.TLSSocket);
+    const registration = isDirect && !findExclusiveRouter() ? findRegistration(args[0]) : undefined;
+    if (registration === undefined || !mayBeProxying()) return connect.apply(this, args);
+    const options = readArguments(args);
+    if (!isProxyUpstream(options, registration.router)) {
+      watched.set(this, { options, registration });
+      return connect.apply(this, args);
+    }
+    this.prependOnceListener('error', (error) => rewriteErrorAddress(error, options));
+    const path = registration.router.pathTo(toAddress(options));
+    return connect.call(this, { path }, ...args.filter((arg) => typeof arg === 'function'));
+  };
+}
+
+/** `connect` takes `(options)`, `(port, host)` or `(path)`. In `tls.connect`, options may follow the last two. */
+function readArguments(args: readonly unknown[]): SocketOptions {
+  const [first, second] = args;
   if (typeof first === 'object') return first ?? {};
-  if (typeof first === 'string' && !/^\d+$/.test(first)) return { path: first };
-  return { port: Number(first), host: typeof second === 'string' ? second : undefined };
+  const options = args.find((arg) => typeof arg === 'object');
+  if (typeof first === 'string' && !/^\d+$/.test(first)) return { path: first, ...options };
+  return { port: Number(first), host: typeof second === 'string' ? second : undefined, ...options };
 }
 
 /** Rewrites a connection error to show the address that the client asked for, instead of our internal Unix socket. */
@@ -141,10 +179,10 @@ function findBlockedWriteError(
   const head = readFirstBytes(chunks);
   if (RESP_PING_PATTERN.test(head)) return undefined;
   watched.delete(socket);
-  const { address } = watch;
+  const address = toAddress(watch.options);
   const { router, describeBlocked = describeBlockedConnection } = watch.registration;
   if (!RESP_COMMAND_START_PATTERN.test(head)) return undefined;
-  const isAllowed = router.isReal(address) || router.listensAt(address) || isServedByThisProcess(address);
+  const isAllowed = router.isReal(address) || router.listensAt(address) || isOwnServer(watch.options);
   return isAllowed ? undefined : new Error(describeBlocked(normalizeAddress(address)));
 }
 
@@ -163,22 +201,6 @@ function concatChunks(chunks: Chunks): Buffer {
   return Buffer.concat(
     chunks.map(({ chunk, encoding }) => (typeof chunk === 'string' ? Buffer.from(chunk, encoding) : chunk)),
   );
-}
-
-/**
- * Whether this process itself listens at the address, as with `engine.listen()`. Such a server holds no real data, so
- * it is safe to use.
- */
-function isServedByThisProcess(address: Address): boolean {
-  const { _getActiveHandles } = mainGlobal.process as { _getActiveHandles?: () => readonly unknown[] };
-  return (_getActiveHandles?.() ?? []).some((handle) => {
-    const own = handle instanceof net.Server ? handle.address() : null;
-    if (own === null) return false;
-    return (
-      normalizeAddress(toAddress(typeof own === 'string' ? { path: own } : { port: own.port })) ===
-      normalizeAddress(address)
-    );
-  });
 }
 
 function describeBlockedConnection(address: string): string {

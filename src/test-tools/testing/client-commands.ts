@@ -9,6 +9,7 @@ import type { CommandsByName } from '../../embedded/core/command/command-table.t
 import type { Core } from '../../embedded/core/core.ts';
 import type { Context } from '../../embedded/core/run/context.ts';
 import { command, handlerOf } from '../../embedded/core/run/handler.ts';
+import { ANY_PASSWORD, recordGuess } from './failure-note.ts';
 
 /** The address that is reported to cluster and Sentinel clients. */
 export interface NodeAddress {
@@ -24,7 +25,9 @@ export function createStandaloneCommands(core: Core): CommandsByName {
       if (row === undefined || !(name === 'auth' || name === 'hello')) return row;
       const handler = (ctx: Context, argv: Argv): Reply => {
         if (core.config.requirepass !== '') return handlerOf(row)?.(ctx, argv) as Reply;
-        return name === 'auth' ? OK : (handlerOf(row)?.(ctx, withoutCredentials(argv)) as Reply);
+        const kept = name === 'auth' ? undefined : withoutCredentials(argv);
+        if (kept !== argv) recordGuess(core, ANY_PASSWORD);
+        return kept === undefined ? OK : (handlerOf(row)?.(ctx, kept) as Reply);
       };
       return { ...row, handler };
     },

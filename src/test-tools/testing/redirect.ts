@@ -10,8 +10,10 @@ import {
   registerRunner,
 } from '../intercept/base/registration.ts';
 import type { FindRouter } from '../intercept/base/router.ts';
+import { findRunDirectory } from '../intercept/base/run-directory.ts';
 import { redirectLibraries, redirectLibrariesInJest } from '../intercept/module-hook.ts';
 import { hookSockets } from '../intercept/socket-hook.ts';
+import { joinRun, startRun } from './failure-note.ts';
 import { servers } from './global-servers.ts';
 import { currentRealm, haveTestsEnded } from './test-realm.ts';
 import { registerUpstash } from './upstash.ts';
@@ -31,6 +33,7 @@ export function isRedirected(): boolean {
 
 /** @param prepareThread prepares for a new worker thread, and returns the file that it must preload */
 export function redirectClients(environment: NodeJS.ProcessEnv, prepareThread: () => string): void {
+  joinRun();
   registerRealm({ ...hookClients(environment, () => servers.router), prepareThread });
 }
 
@@ -40,12 +43,14 @@ export function redirectClients(environment: NodeJS.ProcessEnv, prepareThread: (
  */
 export function redirectRunner(environment: NodeJS.ProcessEnv): void {
   if (isRedirected()) return;
+  environment.TIDELOCK_RUN = findRunDirectory() ?? startRun();
+  joinRun();
   const before = { ...environment };
   // Jest's sandboxes inherit this realm's `fetch`, even those of a project that doesn't use tidelock.
   const covers = (init: unknown): boolean => findRegistration(init) !== undefined;
   const isExempt = (): boolean => exemption.getStore() === true;
   const hooks = hookClients(environment, () => (isExempt() ? undefined : servers.router), covers);
-  registerRunner({ ...hooks, hasEnded: isExempt, prepareThread: undefined });
+  registerRunner({ ...hooks, hasEnded: isExempt, prepareThread: undefined, sharesOwnServers: true });
   for (const [name, value = ''] of Object.entries(environment))
     if ((before[name] ?? '') !== value) runnerVariables.set(name, value);
 }

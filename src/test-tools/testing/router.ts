@@ -16,8 +16,9 @@ import { type Address, type ConnectOptions, normalizeAddress, toAddress } from '
 import type { AddressRouter } from '../intercept/base/router.ts';
 import { createSentinelCommands, createStandaloneCommands, type NodeAddress } from './client-commands.ts';
 import { createClusterCommands } from './cluster.ts';
+import { recordGuess, StallWatcher } from './failure-note.ts';
 import { applyExtraOptions } from './initial-data.ts';
-import type { TestRealm } from './test-realm.ts';
+import { haveTestsEnded, type TestRealm } from './test-realm.ts';
 import { createLocalSocketListener, createSocketPath, type ReopenableListener } from './unix-socket.ts';
 import type { ParentThreadLink } from './worker-thread.ts';
 
@@ -43,6 +44,7 @@ interface ServerRegistry
   extends Pick<AddressRouter, 'cluster' | 'replicaSet' | 'isReal' | 'isReachable' | 'listensAt'> {
   at(address: Address): Engine;
   join(addresses: readonly Address[]): Engine;
+  isListed(address: Address): boolean;
   isStopped(engine: Engine): boolean;
   addEntrance(engine: Engine, entrance: ReopenableListener): Promise<void>;
 }
@@ -64,11 +66,13 @@ export class LocalRouter implements AddressRouter {
     sentinel: new Map<Engine, string>(),
   };
   readonly #socketOptions: { readonly imitatesLoopback: true; readonly keepsAlive: boolean };
+  readonly #stallWatcher: StallWatcher;
 
-  constructor(registry: ServerRegistry, { jest }: TestRealm) {
+  constructor(registry: ServerRegistry, realm: TestRealm) {
     this.#registry = registry;
+    this.#stallWatcher = new StallWatcher(() => haveTestsEnded(realm));
     // Jest keeps the process alive while a test runs, and must be able to exit if a test leaves a subscriber open.
-    this.#socketOptions = { imitatesLoopback: true, keepsAlive: jest === undefined };
+    this.#socketOptions = { imitatesLoopback: true, keepsAlive: realm.jest === undefined };
   }
 
   get cluster(): ServerRegistry['cluster'] {
@@ -85,6 +89,10 @@ export class LocalRouter implements AddressRouter {
 
   isReachable(addresses: readonly Address[]): boolean {
     return this.#registry.isReachable(addresses);
+  }
+
+  isListed(address: Address): boolean {
+    return this.#registry.isListed(address);
   }
 
   listensAt(address: Address): boolean {
@@ -111,7 +119,7 @@ export class LocalRouter implements AddressRouter {
   openSocket(options: ConnectOptions): InProcessSocket | ConnectOptions {
     const address = toAddress(options);
     const engine = this.#registry.at(address);
-    const refusedAt = this.isReachable([address]) ? undefined : options;
+    const refusedAt = this.#admit(engine, [address]) ? undefined : options;
     const stream = new SocketlessStream(engine.core, getNameTable(this.#commandsOf(engine)), {
       ...this.#socketOptions,
       refusedAt,
@@ -121,19 +129,15 @@ export class LocalRouter implements AddressRouter {
   }
 
   pathTo(address: Address, via: readonly Address[] = [address]): string {
-    return this.isReachable(via)
-      ? this.#getOrOpenSocketPath(this.#registry.at(address), 'single', address)
-      : this.refusedPath;
+    return this.#openSocketPath('single', () => this.#registry.at(address), { via, address });
   }
 
   pathToCluster(addresses: readonly Address[]): string {
-    if (!this.isReachable(addresses)) return this.refusedPath;
-    return this.#getOrOpenSocketPath(this.#registry.join(addresses), 'cluster', PLACEHOLDER_NODE_ADDRESS);
+    return this.#openSocketPath('cluster', () => this.#registry.join(addresses), { via: addresses });
   }
 
   pathToSentinel(name: string, sentinels: readonly Address[] = [{ host: name }]): string {
-    if (!this.isReachable(sentinels)) return this.refusedPath;
-    return this.#getOrOpenSocketPath(this.#registry.at({ host: name }), 'sentinel', PLACEHOLDER_NODE_ADDRESS);
+    return this.#openSocketPath('sentinel', () => this.#registry.at({ host: name }), { via: sentinels });
   }
 
   findClusterNode(seeds: readonly Address[], address: Address): NodeAddress | undefined {
@@ -166,6 +170,16 @@ export class LocalRouter implements AddressRouter {
     throw new TypeError('fetch failed', { cause });
   }
 
+  /** Decides whether to accept a connection, and records the addresses that only answer because all of them do. */
+  #admit({ core }: Engine, via: readonly Address[]): boolean {
+    if (!this.isReachable(via)) return false;
+    this.#stallWatcher.watch(core);
+    if (via.some((address) => this.isListed(address) || this.listensAt(address))) return true;
+    for (const address of via.map(normalizeAddress))
+      if (address !== normalizeAddress()) recordGuess(core, address);
+    return true;
+  }
+
   #commandsOf(engine: Engine): CommandsByName {
     const commands = this.#commandsByEngine.get(engine) ?? createStandaloneCommands(engine.core);
     this.#commandsByEngine.set(engine, commands);
@@ -181,7 +195,7 @@ export class LocalRouter implements AddressRouter {
       commands,
       ...this.#socketOptions,
       nextAddresses: () => this.#nextAddresses(address),
-      isOpen: () => !this.#registry.isStopped(engine) && this.isReachable(via),
+      isOpen: () => !this.#registry.isStopped(engine) && this.#admit(engine, via),
     });
   }
 
@@ -194,7 +208,16 @@ export class LocalRouter implements AddressRouter {
   }
 
   /** Returns the path of the engine's socket for this kind of client, and opens the socket on first use. */
-  #getOrOpenSocketPath(engine: Engine, kind: keyof typeof COMMANDS_BY_CLIENT_KIND, address: Address): string {
+  #openSocketPath(
+    kind: keyof typeof COMMANDS_BY_CLIENT_KIND,
+    getEngine: () => Engine,
+    {
+      via,
+      address = PLACEHOLDER_NODE_ADDRESS,
+    }: { readonly via: readonly Address[]; readonly address?: Address },
+  ): string {
+    const engine = this.isReachable(via) ? getEngine() : undefined;
+    if (engine === undefined || !this.#admit(engine, via)) return this.refusedPath;
     const known = this.#socketPathsByKind[kind].get(engine);
     if (known !== undefined) return known;
     const commands = COMMANDS_BY_CLIENT_KIND[kind](engine.core);
@@ -205,7 +228,7 @@ export class LocalRouter implements AddressRouter {
   }
 }
 
-/** Connects the clients in a worker thread to the engines of its parent thread, over a socket. */
+/** Connects the clients in a worker thread, or in a process under `--redirect`, to its parent's engines, over a socket. */
 export class WorkerRouter extends LocalRouter {
   readonly #parentLink: ParentThreadLink;
 

@@ -62,6 +62,10 @@ export class ServersConfig {
     return this.#settingsByAddress?.has(address) ?? true;
   }
 
+  isListed(address: string): boolean {
+    return this.#settingsByAddress?.has(address) ?? false;
+  }
+
   passesThrough(address: string): boolean {
     return this.#passthrough.has(address);
   }

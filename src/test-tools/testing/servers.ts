@@ -240,6 +240,11 @@ export class Servers {
   }
 
   /** @internal */
+  isListed(address: Address): boolean {
+    return this.#config.isListed(normalizeAddress(address));
+  }
+
+  /** @internal */
   listensAt(address: Address): boolean {
     return this.#listeningAddresses.has(normalizeAddress(address));
   }

@@ -4,7 +4,7 @@
  * thread, each file keeps its own servers.
  */
 import { createRequire, syncBuiltinESMExports } from 'node:module';
-import { connect, createServer, type Server, type Socket } from 'node:net';
+import { connect, createServer, type Server, type Socket, type TcpNetConnectOpts } from 'node:net';
 import threads, {
   getEnvironmentData,
   setEnvironmentData,
@@ -14,9 +14,10 @@ import threads, {
 } from 'node:worker_threads';
 import { RealWorld } from '../../base/world.ts';
 import type { SocketlessOptions } from '../../embedded/network/ioredis-connector.ts';
-import type { Address } from '../intercept/base/address.ts';
+import type { Address, ConnectOptions } from '../intercept/base/address.ts';
 import { mainGlobal, oncePerProcess } from '../intercept/base/realm.ts';
 import { findRegistration } from '../intercept/base/registration.ts';
+import { refuseConnection } from '../intercept/own-servers.ts';
 import { createSocketPath, LISTEN_BACKLOG } from './unix-socket.ts';
 
 /** The methods of `Servers` that return socket paths. */
@@ -153,31 +154,42 @@ function pipeBothWays(one: Socket, other: Socket): void {
 export class ParentThreadLink {
   readonly #parentSocketPath: string;
   readonly #proxyPathByRequest = new Map<string, string>();
+  readonly #isReachable: (addresses: readonly Address[]) => boolean;
 
-  constructor(path: string) {
+  /** @param isReachable lets the link refuse a connection itself; the parent can only close one */
+  constructor(path: string, isReachable: (addresses: readonly Address[]) => boolean = () => true) {
     this.#parentSocketPath = path;
+    this.#isReachable = isReachable;
   }
 
   /** Returns ioredis options that connect to a server in the parent thread. */
   createConnectorOptions(...request: SocketRequest): SocketlessOptions {
-    const open = (): Socket => this.#connectToParent(request);
+    const open = (place: ConnectOptions): Socket =>
+      this.#isRefused(request)
+        ? connect(refuseConnection(place) as TcpNetConnectOpts)
+        : this.#connectToParent(request);
     return {
       Connector: class {
-        #socket: Socket | undefined;
+        readonly #place: ConnectOptions;
+        stream: Socket | undefined;
+
+        constructor(place: ConnectOptions) {
+          this.#place = place;
+        }
 
         check(): boolean {
           return true;
         }
 
         connect(): Promise<Socket> {
-          const socket = open();
-          this.#socket = socket;
+          const socket = open(this.#place);
+          this.stream = socket;
           // ioredis waits for this event instead of `connect` if the client has options for TLS.
           return Promise.resolve(socket.once('connect', () => socket.emit('secureConnect')));
         }
 
         disconnect(): void {
-          this.#socket?.end();
+          this.stream?.end();
         }
       },
     };
@@ -188,6 +200,7 @@ export class ParentThreadLink {
    * can only connect to a path.
    */
   openProxySocket(...request: SocketRequest): string {
+    if (this.#isRefused(request)) return `${this.#parentSocketPath}-refused`;
     const key = JSON.stringify(request);
     const known = this.#proxyPathByRequest.get(key);
     if (known !== undefined) return known;
@@ -198,6 +211,12 @@ export class ParentThreadLink {
       .unref();
     this.#proxyPathByRequest.set(key, path);
     return path;
+  }
+
+  /** The last argument of a request lists the addresses that the client was given. */
+  #isRefused(request: SocketRequest): boolean {
+    const via = request.at(-1);
+    return Array.isArray(via) && !this.#isReachable(via);
   }
 
   #connectToParent(request: SocketRequest): Socket {

@@ -55,7 +55,8 @@ describe.concurrent.each(['exec', 'fuzz', 'coverage', 'profile', 'portable', 'de
   it('runs the scripts of a client with a fixed address on tidelock, with --redirect', async () => {
     const { stdout, stderr } = await run([command, '--redirect', ...runScript(port)]);
     expect(stdout).toContain('reply 1');
-    expect(stderr).not.toMatch(/Warning|No script ran/);
+    expect(stderr).not.toContain('No script ran');
+    expect((stderr + stdout).match(/Warning: another server .* such as redis-cli/g)).toHaveLength(1);
   });
 });
 
@@ -95,6 +96,75 @@ describe('--redirect', () => {
     const script = 'NODE_OPTIONS=--no-warnings node -e "$0"';
     const body = program(`console.log(await new Redis(${port}).set('key', 1))`);
     expect((await run(['exec', '--redirect', 'sh', '-c', script, body])).stdout).toBe('OK\n');
+  });
+
+  it('covers children and worker threads that have their own environment', async () => {
+    const child = JSON.stringify(program(`await new Redis(${port}).incr('children')`));
+    const body = `
+      const cp = require('child_process'), { Worker } = require('worker_threads'), { once } = require('events');
+      const options = { env: { NODE_PATH: env.NODE_PATH } }, args = ['-e', ${child}];
+      cp.spawnSync(process.execPath, args, options);
+      await require('util').promisify(cp.execFile)(process.execPath, args, options);
+      await once(new Worker(args[1], { ...options, eval: true }), 'exit');
+      delete env.NODE_OPTIONS;
+      await new Promise((done) => cp.execFile(process.execPath, args, done));
+      console.log(await new Redis(${port}).get('children'))`;
+    expect((await run(['exec', '--redirect', ...node(body)])).stdout).toBe('4\n');
+  });
+
+  it('accepts TLS and a user name at REDIS_URL, and says nothing if the command passes', async () => {
+    const body = `
+      const options = { username: 'app', password: 'secret' }, host = env.REDIS_HOST, port = +env.REDIS_PORT;
+      console.log(await new Redis({ ...options, host, port, tls: {} }).incr('n'));
+      console.log(await (await redis.createClient({ ...options, socket: { host, port, tls: true } }).connect()).incr('n'));
+      console.log(await new Redis('redis://cache:1').incr('n'))`;
+    expect(await run(['exec', '--redirect', ...node(body)], 0)).toEqual({
+      code: 0,
+      stdout: '1\n2\n1\n',
+      stderr: '',
+    });
+  });
+
+  it('refuses an address that TIDELOCK_ADDRESSES does not list', async () => {
+    const body = `
+      console.log(await new Promise((done) => new Redis(${port}).on('error', (error) => done(error.message))));
+      const socket = { port: ${port}, reconnectStrategy: false };
+      await redis.createClient({ socket }).on('error', () => {}).connect().catch((error) => console.log(error.message));
+      console.log(await new Redis(env.REDIS_URL).ping(), await new Redis('redis://cache').ping())`;
+    const { stdout } = await cli.run(['exec', '--redirect', ...node(body)], '', {
+      TIDELOCK_ADDRESSES: 'cache:6379',
+      TIDELOCK_LOCAL_PORT: '0',
+    });
+    expect(stdout).toBe(`${`connect ECONNREFUSED 127.0.0.1:${port}\n`.repeat(2)}PONG PONG\n`);
+  });
+
+  it("connects clients to the tests' own proxy in another process, and the proxy to tidelock", async () => {
+    const proxy = `const net = require('net');
+      const server = net.createServer((client) => {
+        process.send('accepted');
+        client.pipe(net.connect(6379, 'cache.invalid')).pipe(client);
+      }).listen(0, '127.0.0.1', () => process.send(server.address().port));
+      process.on('disconnect', () => process.exit())`;
+    const body = `
+      const { once } = require('events'), stdio = ['ignore', 'ignore', 'ignore', 'ipc'];
+      const child = require('child_process').spawn(process.execPath, ['-e', ${JSON.stringify(proxy)}], { stdio });
+      const [port] = await once(child, 'message');
+      const [[message]] = await Promise.all([once(child, 'message'), new Redis(port).set('key', 'proxied')]);
+      console.log(message, await new Redis('redis://cache.invalid').get('key'))`;
+    expect((await run(['exec', '--redirect', ...node(body)])).stdout).toBe('accepted proxied\n');
+  });
+
+  it('names the other addresses and the accepted password once if the command fails', async () => {
+    const body = `await new Redis(env.REDIS_URL).ping(); await new Redis().ping();
+      for (const host of ['dead', 'dead', 'other']) await new Redis({ host, password: 'wrong' }).ping();
+      process.exit(3)`;
+    const { code, stderr } = await run(['exec', '--redirect', ...node(body)], 0);
+    expect([code, ...stderr.trim().split('\n')]).toEqual([
+      3,
+      expect.stringMatching(/^tidelock answered for dead:6379, other:6379\. .*TIDELOCK_ADDRESSES/),
+      expect.stringContaining('leave out --redirect'),
+      expect.stringMatching(/^tidelock accepted a password .*--requirepass/),
+    ]);
   });
 
   it('blocks a client that it cannot redirect', async () => {

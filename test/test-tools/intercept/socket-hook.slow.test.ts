@@ -113,6 +113,63 @@ it("doesn't redirect the test's own servers, sockets opened by a client's listen
   expect(lines).toEqual(['+PONG true', 'red']);
 });
 
+it("connects clients to the test's own server while it listens, and refuses them once it has closed", async () => {
+  const lines = await run(`
+    const [Redis, redis] = [require('ioredis'), require('redis')];
+    const connectBoth = (port) => Promise.all([
+      new Promise((done) => new Redis(port, { retryStrategy: null }).on('error', (error) => done(error.code)).on('ready', () => done('ready')).on('end', () => done('closed'))),
+      redis.createClient({ socket: { port, reconnectStrategy: false } }).on('error', () => {}).connect().then(() => 'ready', (error) => error.code ?? 'closed'),
+    ]).then((outcomes) => console.log(...outcomes, accepted));
+    let accepted = 0;
+    const server = net.createServer((socket) => (accepted++, socket.resume().end()));
+    await once(server.listen(0, '127.0.0.1'), 'listening');
+    const { port } = server.address();
+    await once(server.close(), 'close');
+    await connectBoth(port); // the port was only probed
+    server.listen(port, '127.0.0.1'); // not bound yet
+    await connectBoth(port);
+    await connectBoth(port);
+    await once(server.close(), 'close');
+    await connectBoth(port);
+    process.exit();`);
+  expect(lines).toEqual([
+    'ready ready 0',
+    'closed closed 2',
+    'closed closed 4',
+    'ECONNREFUSED ECONNREFUSED 4',
+  ]);
+});
+
+it('keeps protecting a port that the test has failed to listen on', async () => {
+  const port = await startOutsideServer();
+  const lines = await run(`
+    net.createServer().listen(${port}, '127.0.0.1').on('error', (error) => console.log(error.code));
+    const redis = new (require('ioredis'))(${port}, '127.0.0.1').on('error', () => {});
+    console.log(await redis.set('key', 'embedded'), servers.at(${port}).call('GET', 'key'));`);
+  expect(lines).toEqual(['EADDRINUSE', 'OK embedded']);
+});
+
+it.each(['net.connect', 'new net.Socket().connect'])(
+  "sends the test's own proxy to the embedded server, and never to a real one, with %s",
+  async (connect) => {
+    const port = await startOutsideServer();
+    const lines = await run(`
+      const connectVia = async (...upstream) => {
+        const proxy = net.createServer((client) =>
+          client.pipe(${connect}(...upstream).on('error', (error) => (console.log(error.message), process.exit()))).pipe(client));
+        await once(proxy.listen(0, '127.0.0.1'), 'listening');
+        return new (require('ioredis'))(proxy.address().port);
+      };
+      await (await connectVia(6379, 'cache.invalid')).set('key', 'proxied');
+      console.log(servers.at('cache.invalid').call('GET', 'key'));
+      await connectVia(${port}, '127.0.0.1');`);
+    expect(lines).toEqual([
+      'proxied',
+      expect.stringContaining(`blocked a Redis command to the real server at localhost:${port}`),
+    ]);
+  },
+);
+
 it('preserves a wrapper that the application puts around `socket.write`', async () => {
   const lines = await run(`
     const socket = net.connect(${await startOutsideServer()}, '127.0.0.1');

@@ -14,7 +14,7 @@ export interface ConnectOptions {
   readonly signal?: AbortSignal | undefined;
 }
 
-const DEFAULT_PORT = 6379;
+export const DEFAULT_PORT = 6379;
 /** Names of the local machine. They all map to the same embedded server. */
 const LOOPBACK_HOSTS: ReadonlySet<string> = new Set(['localhost', '127.0.0.1', '::1', '[::1]', '0.0.0.0']);
 const SOCKET_PATH_PATTERN = /^(\/|\0|\.{1,2}\/|\\\\)/;

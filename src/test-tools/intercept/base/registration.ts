@@ -9,6 +9,8 @@ export interface Registration {
   hasEnded(): boolean;
   /** Prepares for a new worker thread, and returns the file that it must preload. */
   readonly prepareThread: (() => string) | undefined;
+  /** Whether the other processes of the test run may connect to the servers that this code opens. */
+  readonly sharesOwnServers?: boolean;
   /** Replaces the message for a client that can't be redirected. */
   readonly describeBlocked?: (address: string) => string;
 }

@@ -32,6 +32,8 @@ export interface AddressRouter {
   isReal(address: Address): boolean;
   /** Whether any of these addresses exists and isn't stopped. */
   isReachable(addresses: readonly Address[]): boolean;
+  /** Whether the user has listed this address as one that exists. Missing in tidelock 0.5 and earlier. */
+  isListed?(address: Address): boolean;
   /** Whether an embedded server has a real TCP listener at this address. */
   listensAt(address: Address): boolean;
   /**

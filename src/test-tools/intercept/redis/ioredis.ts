@@ -3,6 +3,8 @@
  * the connector is replaced.
  */
 import type { EventEmitter } from 'node:events';
+import net from 'node:net';
+import tls from 'node:tls';
 import type * as ioredis from 'ioredis';
 import { recordScriptCalls } from '../../../base/debug/script-caller.ts';
 import { createIoredisConnector } from '../../../embedded/topology/ioredis-connector.ts';
@@ -11,6 +13,7 @@ import { clientClassOf } from '../base/installed-client.ts';
 import { expectMembers, findPrototype, type LoadedModule, type RedisLibrary } from '../base/library.ts';
 import type { Patches } from '../base/patches.ts';
 import type { AddressRouter, ClientControl, CommandRouter, FindRouter } from '../base/router.ts';
+import { routeToOwnServer } from '../own-servers.ts';
 
 const SUPPORTED_VERSIONS = 'ioredis 4 to 6, and iovalkey 0.2 to 0.4';
 
@@ -134,8 +137,29 @@ function createServerConnector(router: AddressRouter): ConnectorClass {
     const { sentinels, name } = options;
     const address = sentinels && name ? { host: name } : toAddress(options);
     router.applyMockOptions(address, options);
-    return router.connect(address, sentinels ? sentinelAddresses(options) : undefined);
+    if (sentinels) return router.connect(address, sentinelAddresses(options));
+    return { Connector: preferOwnServer(router.connect(address).Connector, options, router) };
   });
+}
+
+/** Extends a connector to check on each attempt whether the tests' own server listens at the client's address. */
+function preferOwnServer(
+  Embedded: new (options: unknown) => Connector,
+  options: Options & HostAndPort,
+  router: AddressRouter,
+): ConnectorClass {
+  return class extends Embedded {
+    override connect(): Promise<unknown> {
+      const { host, port, path } = options;
+      const place = path ? { path } : { host, port };
+      const overrides = routeToOwnServer(place, router);
+      if (overrides === undefined) return super.connect();
+      const connect = (options.tls ? tls.connect : net.connect) as (options: object) => net.Socket;
+      // `disconnect` ends this stream. ioredis adds its own error listener later.
+      this.stream = connect({ ...place, ...options.tls, ...overrides }).on('error', ignore);
+      return Promise.resolve(this.stream);
+    }
+  } as unknown as ConnectorClass;
 }
 
 /** Returns a connector class that picks its server once the client's options are known. */
@@ -302,7 +326,7 @@ function interceptCommands({ exports }: LoadedModule, router: CommandRouter, pat
 
 interface Connector {
   readonly original?: Connector;
-  readonly stream?: unknown;
+  stream?: unknown;
   check(info: unknown): boolean;
   connect(...args: unknown[]): Promise<unknown>;
   disconnect(): void;

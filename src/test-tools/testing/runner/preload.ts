@@ -4,40 +4,54 @@
  */
 import { type Address, normalizeAddress } from '../../intercept/base/address.ts';
 import { findRegistration, registerFallback } from '../../intercept/base/registration.ts';
+import { setRunDirectory } from '../../intercept/base/run-directory.ts';
 import { redirectLibraries } from '../../intercept/module-hook.ts';
 import { hookSockets } from '../../intercept/socket-hook.ts';
 import { WorkerRouter } from '../router.ts';
+import { ServersConfig } from '../servers-config.ts';
 import { currentRealm } from '../test-realm.ts';
 import { ParentThreadLink } from '../worker-thread.ts';
+import { passFlagToChildren } from './child-hook.ts';
 
 export interface PreloadOptions {
   /** The socket at which the `tidelock` process accepts redirected clients. */
   readonly path: string;
-  /** The TCP ports of its servers, which any client may use directly. */
+  /** The TCP ports of its servers, which clients that can't be redirected may use directly. */
   readonly ports: readonly number[];
+  /** The value of `TIDELOCK_ADDRESSES` in the `tidelock` process. A test script can also set it. */
+  readonly addresses: string | undefined;
+  /** The flag in `NODE_OPTIONS` that loads this hook. */
+  readonly flag: string;
+  readonly runDirectory: string;
 }
 
-export function redirectProcess({ path, ports }: PreloadOptions): void {
+export function redirectProcess({ path, ports, addresses, flag, runDirectory }: PreloadOptions): void {
+  const config = new ServersConfig({}, { TIDELOCK_ADDRESSES: process.env.TIDELOCK_ADDRESSES ?? addresses });
   const own = new Set(ports.map(normalizeAddress));
   const isOwn = (address: Address): boolean => own.has(normalizeAddress(address));
+  const isReachable = (via: readonly Address[]): boolean =>
+    via.some((address) => isOwn(address) || config.exists(normalizeAddress(address)));
   const refuse = (): never => {
     throw new Error('With --redirect, the servers run in another process. Use tidelock/register instead.');
   };
   const registry = {
     cluster: undefined,
     replicaSet: undefined,
-    isReal: isOwn,
+    isReal: () => false,
+    isListed: (address: Address) => config.isListed(normalizeAddress(address)),
     listensAt: isOwn,
-    isReachable: () => true,
+    isReachable,
     isStopped: () => false,
     at: refuse,
     join: refuse,
     addEntrance: refuse,
   };
+  setRunDirectory(runDirectory);
   registerFallback({
-    router: new WorkerRouter(registry, currentRealm(), new ParentThreadLink(path)),
+    router: new WorkerRouter(registry, currentRealm(), new ParentThreadLink(path, isReachable)),
     hasEnded: () => false,
     prepareThread: undefined,
+    sharesOwnServers: true,
     describeBlocked: (address) =>
       `tidelock --redirect blocked a Redis command to the real server at ${address}. ` +
       'It cannot redirect this client, which is bundled or is not ioredis, iovalkey or node-redis. ' +
@@ -45,4 +59,5 @@ export function redirectProcess({ path, ports }: PreloadOptions): void {
   });
   redirectLibraries(() => findRegistration(undefined)?.router);
   hookSockets();
+  passFlagToChildren(flag);
 }

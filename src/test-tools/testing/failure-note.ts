@@ -1,0 +1,180 @@
+/**
+ * By default, every address answers and accepts any password. That breaks a test which expects a dead address or a wrong
+ * password, and such a test can't be recognised. So this file records those guesses, and prints them once if the run
+ * fails, stalls or is interrupted.
+ *
+ * The process that owns the run prints the note, and the others pass their guesses to it through the run directory.
+ */
+import { writeSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { isMainThread } from 'node:worker_threads';
+import { RealWorld, type World } from '../../base/world.ts';
+import type { Core } from '../../embedded/core/core.ts';
+import { mainGlobal, oncePerProcess } from '../intercept/base/realm.ts';
+import {
+  appendToRunFile,
+  findRunDirectory,
+  readRunFile,
+  removeRunFile,
+  setRunDirectory,
+} from '../intercept/base/run-directory.ts';
+
+/** A run has stalled if a client that was guessed for is still connected, and no command has arrived for this long. */
+const STALL_MS = 30_000;
+const POLL_INTERVAL_MS = 1_000;
+const MAX_LISTED_ADDRESSES = 8;
+/** The guess that a password is right. All other guesses are addresses. */
+export const ANY_PASSWORD = 'password';
+
+/** What the note tells the user to do, which depends on how the tests are redirected. */
+interface Advice {
+  readonly passwordSetting: string;
+  readonly forRealServers: string;
+}
+
+const REGISTER_ADVICE: Advice = {
+  passwordSetting: 'TIDELOCK_PASSWORD',
+  forRealServers: 'list it in servers.configure({ passthrough })',
+};
+
+const state = oncePerProcess('failure note', () => ({
+  isEnabled: false,
+  isOwner: false,
+  isPrinted: false,
+  watchesSignals: false,
+  advice: REGISTER_ADVICE,
+  guesses: new Set<string>(),
+  guessedCores: new WeakSet<Core>(),
+}));
+
+/** Starts recording in a process that runs tests. Unless it is part of a larger run, it owns the run. */
+export function joinRun(): void {
+  const isFirst = !state.isEnabled;
+  state.isEnabled = true;
+  if (isFirst && findRunDirectory() === undefined && isMainThread) ownRun();
+}
+
+/** Makes this process the owner of a run with several processes, and returns the directory that they must use. */
+export function startRun(advice = REGISTER_ADVICE): string {
+  const world = new RealWorld();
+  const directory = join(tmpdir(), `tidelock-run-${world.randomName(8)}`);
+  setRunDirectory(directory);
+  Object.assign(state, { isEnabled: true, advice });
+  ownRun();
+  const poll = (): void => {
+    if (listGuesses().length > 0) watchSignals();
+    else world.setTimer(poll, POLL_INTERVAL_MS);
+  };
+  poll();
+  return directory;
+}
+
+/** Prints the note if the exit code is a failure, and removes the run directory. */
+export function finishRun(): void {
+  if (Number(mainGlobal.process.exitCode ?? 0) !== 0) printNote();
+  removeRunFile();
+}
+
+/** @param guess an address that nobody listed, or {@link ANY_PASSWORD} */
+export function recordGuess(core: Core, guess: string): void {
+  if (!state.isEnabled) return;
+  state.guessedCores.add(core);
+  if (state.guesses.has(guess)) return;
+  state.guesses.add(guess);
+  appendToRunFile('guesses', `${guess}\n`);
+  if (state.isOwner) watchSignals();
+}
+
+/** Prints the note when the clients of some servers have stalled. */
+export class StallWatcher {
+  readonly #cores = new Set<Core>();
+  readonly #hasEnded: () => boolean;
+  readonly #world: World;
+  readonly #onStall: () => void;
+  #isWatching = false;
+
+  constructor(hasEnded: () => boolean, world: World = new RealWorld(), onStall = printNote) {
+    this.#hasEnded = hasEnded;
+    this.#world = world;
+    this.#onStall = onStall;
+  }
+
+  /** Call this whenever a client connects. */
+  watch(core: Core): void {
+    this.#cores.add(core);
+    if (this.#isWatching || !state.isEnabled) return;
+    this.#isWatching = true;
+    this.#poll(-1, 0);
+  }
+
+  #poll(previousCount: number, idleMs: number): void {
+    this.#world.setTimer(() => {
+      const cores = [...this.#cores];
+      const connected = cores.filter((core) => core.clients.sessions.size > 0);
+      const count = cores.reduce((sum, core) => sum + core.stats.commandsProcessed, 0);
+      const isIdle = count === previousCount && connected.some((core) => state.guessedCores.has(core));
+      if (connected.length === 0 || this.#hasEnded()) this.#isWatching = false;
+      else if (isIdle && idleMs + POLL_INTERVAL_MS >= STALL_MS) this.#onStall();
+      else this.#poll(count, isIdle ? idleMs + POLL_INTERVAL_MS : 0);
+    }, POLL_INTERVAL_MS);
+  }
+}
+
+function ownRun(): void {
+  if (state.isOwner) return;
+  state.isOwner = true;
+  const { process } = mainGlobal;
+  // Jest and Mocha set the exit code in an `exit` listener of their own, so ours must be the last.
+  process.on('exit', finishRun).on('beforeExit', () => process.off('exit', finishRun).on('exit', finishRun));
+}
+
+/** Not called until there is something to say, because a listener stops Ctrl+C from ending an infinite loop. */
+function watchSignals(): void {
+  if (state.watchesSignals) return;
+  state.watchesSignals = true;
+  const { process } = mainGlobal;
+  // The listener is removed before the others run, so libraries that count listeners, such as signal-exit, don't see it.
+  for (const signal of ['SIGINT', 'SIGTERM'] as const)
+    process.prependOnceListener(signal, (_name, number?: number) => {
+      // A test that calls `process.emit` passes no signal number.
+      if (number === undefined) return;
+      printNote();
+      if (process.listenerCount(signal) > 0) return;
+      removeRunFile();
+      process.kill(process.pid, signal);
+    });
+}
+
+function listGuesses(): readonly string[] {
+  return [...new Set([...state.guesses, ...(readRunFile('guesses') ?? '').split('\n')])].filter(Boolean);
+}
+
+function printNote(): void {
+  const guesses = listGuesses();
+  if (guesses.length === 0 || state.isPrinted || readRunFile('printed') !== undefined) return;
+  state.isPrinted = true;
+  appendToRunFile('printed', '');
+  try {
+    // Test runners capture `console` and `process.stderr`, and show nothing of a test that never ends.
+    writeSync(2, `\n${describeGuesses(guesses).join('\n')}\n`);
+  } catch {
+    // Standard error is closed, so there is nobody to tell.
+  }
+}
+
+function describeGuesses(guesses: readonly string[]): readonly string[] {
+  const addresses = guesses.filter((guess) => guess !== ANY_PASSWORD);
+  const omitted = addresses.length - MAX_LISTED_ADDRESSES;
+  const list =
+    addresses.slice(0, MAX_LISTED_ADDRESSES).join(', ') + (omitted > 0 ? ` and ${omitted} more` : '');
+  const addressLines = [
+    `tidelock answered for ${list}. If a test expects a connection there to fail, list the addresses that exist, as in TIDELOCK_ADDRESSES=localhost:6379.`,
+    `If the tests start their own redis-server there, ${state.advice.forRealServers}.`,
+  ];
+  const passwordLine = `tidelock accepted a password although none was set. If a test expects a wrong password to fail, set the right one with ${state.advice.passwordSetting}.`;
+  return [
+    ...(addresses.length > 0 ? addressLines : []),
+    ...(guesses.includes(ANY_PASSWORD) ? [passwordLine] : []),
+  ];
+}

@@ -1,0 +1,54 @@
+/**
+ * Keeps the flag of `--redirect` in the `NODE_OPTIONS` of child processes and worker threads that are given their own
+ * `env`. They would otherwise connect to the real server.
+ */
+import childProcess from 'node:child_process';
+import { syncBuiltinESMExports } from 'node:module';
+import { promisify } from 'node:util';
+import threads from 'node:worker_threads';
+
+type Start = ((...args: unknown[]) => unknown) & { readonly [promisify.custom]?: Start };
+type StartOptions = { readonly env?: NodeJS.ProcessEnv | symbol | null };
+
+const START_FUNCTIONS = [
+  'spawn',
+  'spawnSync',
+  'fork',
+  'exec',
+  'execSync',
+  'execFile',
+  'execFileSync',
+] as const;
+
+export function passFlagToChildren(flag: string): void {
+  const wrap = (start: Start): Start => {
+    const promisified = start[promisify.custom];
+    return Object.defineProperties((...args: unknown[]) => start(...addFlag(args, flag)), {
+      name: { value: start.name },
+      ...(promisified && { [promisify.custom]: { value: wrap(promisified) } }),
+    });
+  };
+  for (const name of START_FUNCTIONS) Reflect.set(childProcess, name, wrap(childProcess[name] as Start));
+  threads.Worker = new Proxy(threads.Worker, {
+    construct: (target, args, newTarget) => Reflect.construct(target, addFlag(args, flag), newTarget),
+  });
+  syncBuiltinESMExports();
+}
+
+/** All these functions take a program, then optionally an array of arguments, options and a callback. */
+function addFlag(args: readonly unknown[], flag: string): readonly unknown[] {
+  const at = args.findIndex(
+    (arg, index) => index > 0 && arg && typeof arg === 'object' && !Array.isArray(arg),
+  );
+  const options = args[at] as StartOptions | undefined;
+  const given = options?.env ?? process.env;
+  // The symbol is `SHARE_ENV`.
+  if (typeof given === 'symbol' || given.NODE_OPTIONS?.includes(flag)) return args;
+  const env: NodeJS.ProcessEnv = {};
+  // Like Node, include inherited properties.
+  for (const name in given) env[name] = given[name];
+  env.NODE_OPTIONS = `${given.NODE_OPTIONS ?? ''} ${flag}`.trim();
+  if (options !== undefined) return args.with(at, { ...options, env });
+  const callbacks = args.filter((arg) => typeof arg === 'function');
+  return [args[0], ...args.filter(Array.isArray), { env }, ...callbacks];
+}

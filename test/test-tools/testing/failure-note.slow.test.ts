@@ -1,0 +1,45 @@
+/** A run that fails, stalls or is interrupted is told which addresses and passwords tidelock accepted unasked. */
+import { spawn } from 'node:child_process';
+import { describe, expect, it } from 'vitest';
+import { captureOutput } from '../../support/cli/command-line.ts';
+import { IS_WINDOWS } from '../../support/platform.ts';
+import { programArguments } from '../../support/program.ts';
+
+const CONNECT = `await new Redis('redis://:wrong@dead:1').ping(); await new Redis().ping();`;
+const NOTE =
+  /^\ntidelock answered for dead:1\. .*\n.*passthrough.*\ntidelock accepted a password .*TIDELOCK_PASSWORD\.\n$/;
+
+async function start(body: string, head = '') {
+  const source = `${head}
+    const { servers } = await import('tidelock/register');
+    const { Redis } = await import('ioredis');
+    ${body}`;
+  return captureOutput(spawn(process.execPath, await programArguments(source)));
+}
+
+describe.concurrent('the note', () => {
+  it.each([
+    ['passes', CONNECT, /^$/],
+    ['fails', `${CONNECT} process.exit(1)`, NOTE],
+    [
+      'sets its exit code late, as Jest does',
+      `${CONNECT} process.on('exit', () => (process.exitCode = 1))`,
+      NOTE,
+    ],
+    [
+      'fails with listed addresses and a password',
+      `servers.configure({ addresses: [6379, { host: 'dead', port: 1, password: 'wrong' }] }); ${CONNECT} process.exit(1)`,
+      /^$/,
+    ],
+  ])('of a run that %s', async (_, body, expected) => {
+    expect((await (await start(body)).waitForExit()).stderr).toMatch(expected);
+  });
+
+  it.skipIf(IS_WINDOWS)('is printed on Ctrl+C, which still ends the process', async () => {
+    const running = await start(`${CONNECT} console.log('waiting'); setInterval(() => {}, 1000)`);
+    await running.waitForOutput(/waiting/);
+    running.process.kill('SIGINT');
+    expect((await running.waitForExit()).stderr).toMatch(NOTE);
+    expect(running.process.signalCode).toBe('SIGINT');
+  });
+});
