@@ -11,11 +11,11 @@ import net, { type Socket } from 'node:net';
 import tls from 'node:tls';
 import { connectionRefusedError } from '../../embedded/network/refused-connection.ts';
 import { type ConnectOptions, DEFAULT_PORT, normalizeAddress, toAddress } from './base/address.ts';
+import { hookListen, isOwnServer, mayBeProxying, routeToOwnServer } from './base/own-servers.ts';
 import { oncePerProcess } from './base/realm.ts';
 import { findExclusiveRouter, findRegistration, type Registration } from './base/registration.ts';
 import { type AddressRouter, ROUTE_OPTION_KEY, type Route } from './base/router.ts';
 import { identifyCaller } from './connect-caller.ts';
-import { hookListen, isOwnServer, mayBeProxying, routeToOwnServer } from './own-servers.ts';
 
 type Connect = (...args: unknown[]) => Socket;
 type SocketOptions = ConnectOptions & { readonly [ROUTE_OPTION_KEY]?: Route };

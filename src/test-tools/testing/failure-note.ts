@@ -49,10 +49,11 @@ const state = oncePerProcess('failure note', () => ({
 }));
 
 /** Starts recording in a process that runs tests. Unless it is part of a larger run, it owns the run. */
-export function joinRun(): void {
-  const isFirst = !state.isEnabled;
+export function joinRun({ TIDELOCK_RUN }: NodeJS.ProcessEnv): void {
   state.isEnabled = true;
-  if (isFirst && findRunDirectory() === undefined && isMainThread) ownRun();
+  if (findRunDirectory() !== undefined) return;
+  if (TIDELOCK_RUN) setRunDirectory(TIDELOCK_RUN);
+  else if (isMainThread) ownRun();
 }
 
 /** Makes this process the owner of a run with several processes, and returns the directory that they must use. */

@@ -33,7 +33,7 @@ export function isRedirected(): boolean {
 
 /** @param prepareThread prepares for a new worker thread, and returns the file that it must preload */
 export function redirectClients(environment: NodeJS.ProcessEnv, prepareThread: () => string): void {
-  joinRun();
+  joinRun(environment);
   registerRealm({ ...hookClients(environment, () => servers.router), prepareThread });
 }
 
@@ -43,8 +43,8 @@ export function redirectClients(environment: NodeJS.ProcessEnv, prepareThread: (
  */
 export function redirectRunner(environment: NodeJS.ProcessEnv): void {
   if (isRedirected()) return;
+  joinRun(environment);
   environment.TIDELOCK_RUN = findRunDirectory() ?? startRun();
-  joinRun();
   const before = { ...environment };
   // Jest's sandboxes inherit this realm's `fetch`, even those of a project that doesn't use tidelock.
   const covers = (init: unknown): boolean => findRegistration(init) !== undefined;

@@ -15,9 +15,9 @@ import threads, {
 import { RealWorld } from '../../base/world.ts';
 import type { SocketlessOptions } from '../../embedded/network/ioredis-connector.ts';
 import type { Address, ConnectOptions } from '../intercept/base/address.ts';
+import { refuseConnection } from '../intercept/base/own-servers.ts';
 import { mainGlobal, oncePerProcess } from '../intercept/base/realm.ts';
 import { findRegistration } from '../intercept/base/registration.ts';
-import { refuseConnection } from '../intercept/own-servers.ts';
 import { createSocketPath, LISTEN_BACKLOG } from './unix-socket.ts';
 
 /** The methods of `Servers` that return socket paths. */

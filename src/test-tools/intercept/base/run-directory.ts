@@ -7,11 +7,9 @@
  */
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { mainGlobal, oncePerProcess } from './realm.ts';
+import { oncePerProcess } from './realm.ts';
 
-const run = oncePerProcess<{ directory: string | undefined }>('run directory', () => ({
-  directory: mainGlobal.process.env.TIDELOCK_RUN || undefined,
-}));
+const run = oncePerProcess<{ directory?: string }>('run directory', () => ({}));
 
 export function findRunDirectory(): string | undefined {
   return run.directory;

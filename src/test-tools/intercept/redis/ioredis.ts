@@ -11,9 +11,9 @@ import { createIoredisConnector } from '../../../embedded/topology/ioredis-conne
 import { type Address, toAddress } from '../base/address.ts';
 import { clientClassOf } from '../base/installed-client.ts';
 import { expectMembers, findPrototype, type LoadedModule, type RedisLibrary } from '../base/library.ts';
+import { routeToOwnServer } from '../base/own-servers.ts';
 import type { Patches } from '../base/patches.ts';
 import type { AddressRouter, ClientControl, CommandRouter, FindRouter } from '../base/router.ts';
-import { routeToOwnServer } from '../own-servers.ts';
 
 const SUPPORTED_VERSIONS = 'ioredis 4 to 6, and iovalkey 0.2 to 0.4';
 

@@ -42,7 +42,7 @@ function addFlag(args: readonly unknown[], flag: string): readonly unknown[] {
   );
   const options = args[at] as StartOptions | undefined;
   const given = options?.env ?? process.env;
-  // The symbol is `SHARE_ENV`.
+  // A symbol makes a worker share this thread's environment.
   if (typeof given === 'symbol' || given.NODE_OPTIONS?.includes(flag)) return args;
   const env: NodeJS.ProcessEnv = {};
   // Like Node, include inherited properties.

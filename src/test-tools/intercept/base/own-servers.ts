@@ -6,13 +6,13 @@
  */
 import { type EventEmitter, errorMonitor } from 'node:events';
 import net, { type LookupFunction, type Server } from 'node:net';
-import { realSetImmediate } from '../../base/event-loop.ts';
-import { connectionRefusedError } from '../../embedded/network/refused-connection.ts';
-import { type ConnectOptions, DEFAULT_PORT, toAddress } from './base/address.ts';
-import { mainGlobal, oncePerProcess } from './base/realm.ts';
-import { findRegistration } from './base/registration.ts';
-import type { AddressRouter } from './base/router.ts';
-import { appendToRunFile, readRunFile, removeRunFile } from './base/run-directory.ts';
+import { realSetImmediate } from '../../../base/event-loop.ts';
+import { connectionRefusedError } from '../../../embedded/network/refused-connection.ts';
+import { type ConnectOptions, DEFAULT_PORT, toAddress } from './address.ts';
+import { mainGlobal, oncePerProcess } from './realm.ts';
+import { findRegistration } from './registration.ts';
+import type { AddressRouter } from './router.ts';
+import { appendToRunFile, readRunFile, removeRunFile } from './run-directory.ts';
 
 interface OwnServer {
   readonly server: Server;
