@@ -143,3 +143,52 @@ it('withTidelock throws if a Jest project is listed by its path', async () => {
     "can't change the Jest project 'api'",
   );
 });
+
+it.each([
+  {
+    runner: 'Vitest',
+    file: 'vitest.config.mjs',
+    config: `import { tidelock } from 'tidelock/vitest';
+      export default { plugins: [tidelock()], test: { globals: true, globalSetup: 'global.cjs' } };`,
+    args: [tool('vitest/vitest.mjs'), 'run'],
+  },
+  {
+    runner: 'Jest',
+    file: 'jest.config.cjs',
+    config: "module.exports = require('tidelock/jest').withTidelock({ globalSetup: './global.cjs' });",
+    args: [tool('jest/bin/jest.js'), '--config=jest.config.cjs', '--maxWorkers=2', '--no-cache'],
+  },
+])(
+  'in $runner, tests reach a server from the global setup, and a failed run names the other addresses once',
+  async ({ runner, file, config, args }) => {
+    // Hidden, so that the test runners of other tests don't collect its files.
+    const root = `.failing-${runner}`;
+    mkdirSync(join(APP, root));
+    write(`${root}/${file}`, config);
+    write(
+      `${root}/global.cjs`,
+      `module.exports = async () => {
+        const engine = new (require('tidelock').Engine)();
+        engine.call('SET', 'owner', 'global setup');
+        const server = await engine.listen();
+        server.unref();
+        process.env.OWN_PORT = server.port;
+      };`,
+    );
+    const read = (port: string): string =>
+      `const redis = new (require('ioredis'))(${port}); const reply = await redis.get('owner').finally(() => redis.disconnect());`;
+    write(
+      `${root}/own.test.js`,
+      `test('passes', async () => { ${read('+process.env.OWN_PORT')} expect(reply).toBe('global setup'); });`,
+    );
+    write(
+      `${root}/dead.test.js`,
+      `test('fails', async () => { ${read(`${port}`)} expect(reply).toBe('refused'); });`,
+    );
+    const output = await run(join(APP, root), process.execPath, ...args).catch(String);
+    expect(output).toMatch(/Tests:? +1 failed\W+1 passed/);
+    expect(output.match(/tidelock answered for .*?\. /g)).toEqual([
+      `tidelock answered for localhost:${port}. `,
+    ]);
+  },
+);

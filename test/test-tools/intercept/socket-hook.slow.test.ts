@@ -140,6 +140,23 @@ it("connects clients to the test's own server while it listens, and refuses them
   ]);
 });
 
+it("lets cluster and Sentinel clients start at the test's own server", async () => {
+  const lines = await run(`
+    const [Redis, redis] = [require('ioredis'), require('redis')];
+    const reach = (create) => new Promise((resolve) => {
+      const server = net.createServer(() => resolve('reached'));
+      server.listen(0, '127.0.0.1', () => create([{ host: '127.0.0.1', port: server.address().port }]));
+    });
+    console.log(...await Promise.all([
+      reach((nodes) => new Redis.Cluster(nodes)),
+      reach((sentinels) => new Redis({ sentinels, name: 'main' })),
+      reach(([socket]) => redis.createCluster({ rootNodes: [{ url: 'redis://localhost:' + socket.port }] }).connect()),
+      reach((sentinelRootNodes) => redis.createSentinel({ sentinelRootNodes, name: 'main' }).connect()),
+    ]));
+    process.exit();`);
+  expect(lines).toEqual(['reached reached reached reached']);
+});
+
 it('keeps protecting a port that the test has failed to listen on', async () => {
   const port = await startOutsideServer();
   const lines = await run(`

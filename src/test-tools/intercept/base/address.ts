@@ -36,6 +36,11 @@ function normalizeAddressString(text: string): string {
   return normalizeAddress({ host: url.hostname || 'localhost', port: url.port || DEFAULT_PORT });
 }
 
+export function toHostAndPort(address: Address): ConnectOptions {
+  const { hostname, port } = new URL(`redis://${normalizeAddress(address)}`);
+  return { host: hostname, port: Number(port) };
+}
+
 /** Extracts the address from connect options. */
 export function toAddress({ path, host, port }: ConnectOptions): Address {
   if (path) return SOCKET_PATH_PATTERN.test(path) ? path : `./${path}`;

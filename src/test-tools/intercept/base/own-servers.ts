@@ -8,7 +8,7 @@ import { type EventEmitter, errorMonitor } from 'node:events';
 import net, { type LookupFunction, type Server } from 'node:net';
 import { realSetImmediate } from '../../../base/event-loop.ts';
 import { connectionRefusedError } from '../../../embedded/network/refused-connection.ts';
-import { type ConnectOptions, DEFAULT_PORT, toAddress } from './address.ts';
+import { type Address, type ConnectOptions, DEFAULT_PORT, toAddress, toHostAndPort } from './address.ts';
 import { mainGlobal, oncePerProcess } from './realm.ts';
 import { findRegistration } from './registration.ts';
 import type { AddressRouter } from './router.ts';
@@ -114,6 +114,21 @@ export function refuseConnection(options: ConnectOptions): ConnectOverrides & { 
 
 export function isOwnServer(options: ConnectOptions): boolean {
   return listWantedEndpoints(options).some(isListening) || findPendingServer(options) !== undefined;
+}
+
+/**
+ * Whether a cluster or Sentinel client starts at one of the tests' own servers, such as a mock sentinel. It must then
+ * keep its own way of finding nodes, and each of its connections is routed like that of a standalone client.
+ */
+export function includesOwnServer(seeds: readonly Address[], router: AddressRouter): boolean {
+  // Invalid options are left for the client library to report.
+  if (!Array.isArray(seeds)) return false;
+  return seeds.some((seed: Address) => {
+    const { host, port } = typeof seed === 'object' ? seed : toHostAndPort(seed);
+    return (
+      !router.listensAt(seed) && !router.isReal(seed) && isOwnServer({ host, port: port ?? DEFAULT_PORT })
+    );
+  });
 }
 
 /** Whether a Redis client uses a server in this thread, which may therefore be a proxy. */

@@ -11,7 +11,7 @@ import { createIoredisConnector } from '../../../embedded/topology/ioredis-conne
 import { type Address, toAddress } from '../base/address.ts';
 import { clientClassOf } from '../base/installed-client.ts';
 import { expectMembers, findPrototype, type LoadedModule, type RedisLibrary } from '../base/library.ts';
-import { routeToOwnServer } from '../base/own-servers.ts';
+import { includesOwnServer, routeToOwnServer } from '../base/own-servers.ts';
 import type { Patches } from '../base/patches.ts';
 import type { AddressRouter, ClientControl, CommandRouter, FindRouter } from '../base/router.ts';
 
@@ -37,7 +37,10 @@ export const IOREDIS: RedisLibrary = {
     {
       file: 'built/cluster/index.js',
       redirect(exported, findRouter) {
-        exported.default = createRoutedCluster(exported.default as typeof ioredis.Cluster, findRouter);
+        exported.default = createRoutedCluster(exported.default as typeof ioredis.Cluster, (seeds) => {
+          const router = findRouter();
+          return router && !includesOwnServer(seeds, router) ? router : undefined;
+        });
       },
     },
   ],
@@ -100,7 +103,9 @@ function redirectClients(exported: { default: object }, findRouter: FindRouter):
     if (
       router === undefined ||
       options.Connector ||
-      (!options.sentinels && router.isReal(toAddress(options)))
+      (options.sentinels
+        ? includesOwnServer(sentinelAddresses(options), router)
+        : router.isReal(toAddress(options)))
     )
       return;
     const group = buildReplicaSetOptions(options, router);
@@ -202,13 +207,17 @@ function sentinelAddresses({ sentinels }: Options): readonly Address[] {
 }
 
 /** Returns a subclass of `Cluster` that connects to the router's servers. */
-function createRoutedCluster(real: typeof ioredis.Cluster, findRouter: FindRouter): typeof ioredis.Cluster {
+function createRoutedCluster(
+  real: typeof ioredis.Cluster,
+  findRouter: (seeds: readonly Address[]) => AddressRouter | undefined,
+): typeof ioredis.Cluster {
   return class Cluster extends real {
     readonly #startupNodes: ioredis.ClusterNode[];
 
     constructor(startupNodes: ioredis.ClusterNode[], options?: ioredis.ClusterOptions) {
-      const router = findRouter();
-      const own = router && buildClusterOptions(startupNodes as readonly Address[], router);
+      const seeds = startupNodes as readonly Address[];
+      const router = findRouter(seeds);
+      const own = router && buildClusterOptions(seeds, router);
       const redisOptions = { ...options?.redisOptions, ...own, tls: undefined };
       super(startupNodes, own ? { dnsLookup: skipDnsLookup, ...options, redisOptions } : options);
       this.#startupNodes = startupNodes;

@@ -7,7 +7,7 @@ import type { EventEmitter } from 'node:events';
 import type * as redis from 'redis';
 import { isDebugged, recordScriptCalls } from '../../../base/debug/script-caller.ts';
 import { realSetImmediate } from '../../../base/event-loop.ts';
-import { type Address, type ConnectOptions, normalizeAddress, toAddress } from '../base/address.ts';
+import { type Address, type ConnectOptions, toAddress, toHostAndPort } from '../base/address.ts';
 import {
   expectMembers,
   findPrototype,
@@ -15,6 +15,7 @@ import {
   type RedisLibrary,
   wrapConnect,
 } from '../base/library.ts';
+import { includesOwnServer } from '../base/own-servers.ts';
 import type { Patches } from '../base/patches.ts';
 import {
   type AddressRouter,
@@ -36,8 +37,11 @@ export const NODE_REDIS: RedisLibrary = {
   modules: [
     ...(isDebugged() ? [{ file: 'dist/lib/client/commands-queue.js', redirect: recordScriptCallers }] : []),
     { file: 'dist/lib/client/socket.js', intercept: interceptCommands },
-    { file: 'dist/lib/cluster/index.js', redirect: patchCreateMethod(routeClusterOptions) },
-    { file: 'dist/lib/sentinel/index.js', redirect: patchCreateMethod(routeSentinelOptions) },
+    { file: 'dist/lib/cluster/index.js', redirect: patchCreateMethod(routeClusterOptions, listRootNodes) },
+    {
+      file: 'dist/lib/sentinel/index.js',
+      redirect: patchCreateMethod(routeSentinelOptions, (options) => options.sentinelRootNodes),
+    },
     {
       // Disable the handshake for Redis Enterprise. It does a DNS lookup of the host name, which may not exist in a test.
       file: 'dist/lib/client/enterprise-maintenance-manager.js',
@@ -58,7 +62,10 @@ function recordScriptCallers(exported: { default: object }): void {
 }
 
 /** Returns a patch that passes the options of a class's static `create` method through `embed`. */
-function patchCreateMethod<Options>(embed: (options: Options, router: AddressRouter) => Options) {
+function patchCreateMethod<Options>(
+  embed: (options: Options, router: AddressRouter) => Options,
+  listSeeds: (options: Options) => readonly Address[],
+) {
   return (exported: { default: object }, findRouter: FindRouter): void => {
     const owner = expectMembers(SUPPORTED_VERSIONS, exported.default, ['create']) as {
       create(options: Options): unknown;
@@ -66,7 +73,8 @@ function patchCreateMethod<Options>(embed: (options: Options, router: AddressRou
     const { create } = owner;
     owner.create = (options) => {
       const router = findRouter();
-      return create.call(owner, router === undefined ? options : embed(options, router));
+      const isKept = router === undefined || includesOwnServer(listSeeds(options), router);
+      return create.call(owner, isKept ? options : embed(options, router));
     };
   };
 }
@@ -143,10 +151,14 @@ function wrapDuplicate(client: object, embed: (options?: ClientOptions) => Clien
   return client;
 }
 
+function listRootNodes({ rootNodes }: ClusterOptions): readonly Address[] {
+  return rootNodes.map(({ url, socket = {} }) => url ?? toAddress(socket));
+}
+
 /** Routes a cluster client to `servers.cluster` if it is set, or else to an emulated single-node cluster. */
 function routeClusterOptions(options: ClusterOptions, router: AddressRouter): ClusterOptions {
   const { cluster } = router;
-  const addresses = options.rootNodes.map(({ url, socket = {} }) => url ?? toAddress(socket));
+  const addresses = listRootNodes(options);
   const toSingleNode: Route = () => ({ path: router.pathToCluster(addresses) });
   if (cluster === undefined) return { ...options, defaults: withRoute(options.defaults, toSingleNode) };
   const defaults = { ...withoutCredentials(options.defaults), ...cluster.nodeRedis().defaults };
@@ -216,11 +228,6 @@ function withoutCredentials({
 
 function withoutTls({ socket: { tls: _tls, ...socket } = {}, ...kept }: ClientOptions): ClientOptions {
   return { ...kept, socket };
-}
-
-function toHostAndPort(address: Address): ConnectOptions {
-  const { hostname, port } = new URL(`redis://${normalizeAddress(address)}`);
-  return { host: hostname, port: Number(port) };
 }
 
 const ignore = (): void => {};
