@@ -66,7 +66,12 @@ export class ConnectionAcceptor {
       connection?.receive(chunk, start, end),
     );
     const ofPath = path === undefined ? undefined : { addr: `${path}:0`, laddr: `${path}:0` };
-    const transport = new SocketTransport(socket, this.#replyFlushQueue, addresses ?? ofPath);
+    const transport = new SocketTransport(
+      socket,
+      this.#replyFlushQueue,
+      addresses ?? ofPath,
+      addresses !== undefined,
+    );
     const opened = new Connection(this.#core, this.#commandNames, transport);
     connection = opened;
     this.#connections.add(opened);
@@ -98,8 +103,16 @@ class SocketTransport implements Transport {
   readonly fd: number;
   readonly #socket: Socket;
   readonly #replyFlushQueue: ReplyFlushQueue;
+  /** Whether this is a Unix socket that stands in for a TCP connection. */
+  readonly #imitatesTcp: boolean;
 
-  constructor(socket: Socket, writes: ReplyFlushQueue, addresses: ConnectionAddresses | undefined) {
+  constructor(
+    socket: Socket,
+    writes: ReplyFlushQueue,
+    addresses: ConnectionAddresses | undefined,
+    imitatesTcp: boolean,
+  ) {
+    this.#imitatesTcp = imitatesTcp;
     this.#socket = socket;
     this.#replyFlushQueue = writes;
     const { addr, laddr, fd } = readSocketInfo(socket);
@@ -128,9 +141,13 @@ class SocketTransport implements Transport {
     this.#socket.resume();
   }
 
-  /** Uses `destroySoon`, because after `socket.end()` the client could keep sending forever. */
+  /**
+   * Uses `destroySoon`, because after `socket.end()` the client could keep sending forever. But on a closed Unix socket,
+   * unlike TCP, a command that is written after QUIT fails at once, and the client loses the reply to QUIT.
+   */
   end(): void {
-    this.#socket.destroySoon();
+    if (this.#imitatesTcp) this.#socket.end().resume();
+    else this.#socket.destroySoon();
   }
 
   destroy(): void {

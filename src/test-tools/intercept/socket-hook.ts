@@ -22,10 +22,10 @@ type SocketOptions = ConnectOptions & { readonly [ROUTE_OPTION_KEY]?: Route };
 type Chunks = readonly { readonly chunk: string | Uint8Array; readonly encoding: BufferEncoding }[];
 type WriteCallback = (error?: Error | null) => void;
 
-/** The sockets of unrecognised clients under `tidelock/register`, until their protocol is known. */
+/** The sockets of unrecognised clients. Each of their connections is watched until it has shown that it is harmless. */
 type UnidentifiedSockets = WeakMap<
   Socket,
-  { readonly options: ConnectOptions; readonly registration: Registration }
+  { readonly options: ConnectOptions; readonly registration: Registration; isCleared?: true }
 >;
 
 /** The start of a command in RESP: an array of bulk strings. Some clients write the array's header by itself. */
@@ -97,7 +97,7 @@ function isProxyUpstream(options: ConnectOptions, router: AddressRouter): boolea
 
 /**
  * Covers proxies that call `new net.Socket().connect()`. Without this, a client that we let through to such a proxy
- * would reach the real server behind it.
+ * would reach the real server behind it. It also covers clients that reconnect by reusing their socket.
  */
 function hookSocketConnect(watched: UnidentifiedSockets): void {
   const { prototype } = net.Socket;
@@ -105,13 +105,16 @@ function hookSocketConnect(watched: UnidentifiedSockets): void {
   prototype.connect = function (this: Socket, ...args: unknown[]) {
     // `net.connect`, which has been through the hook already, passes its arguments as one array.
     const isDirect = !Array.isArray(args[0]) && !(this instanceof tls.TLSSocket);
-    const registration = isDirect && !findExclusiveRouter() ? findRegistration(args[0]) : undefined;
-    if (registration === undefined || !mayBeProxying()) return connect.apply(this, args);
+    if (!isDirect || findExclusiveRouter() !== undefined) return connect.apply(this, args);
+    const registration =
+      watched.get(this)?.registration ?? (mayBeProxying() ? findRegistration(args[0]) : undefined);
+    if (registration === undefined) return connect.apply(this, args);
     const options = readArguments(args);
     if (!isProxyUpstream(options, registration.router)) {
       watched.set(this, { options, registration });
       return connect.apply(this, args);
     }
+    watched.set(this, { options, registration, isCleared: true });
     this.prependOnceListener('error', (error) => rewriteErrorAddress(error, options));
     const path = registration.router.pathTo(toAddress(options));
     return connect.call(this, { path }, ...args.filter((arg) => typeof arg === 'function'));
@@ -175,15 +178,17 @@ function findBlockedWriteError(
   watched: UnidentifiedSockets,
 ): Error | undefined {
   const watch = watched.get(socket);
-  if (watch === undefined) return undefined;
+  if (watch === undefined || watch.isCleared) return undefined;
   const head = readFirstBytes(chunks);
   if (RESP_PING_PATTERN.test(head)) return undefined;
-  watched.delete(socket);
   const address = toAddress(watch.options);
   const { router, describeBlocked = describeBlockedConnection } = watch.registration;
-  if (!RESP_COMMAND_START_PATTERN.test(head)) return undefined;
-  const isAllowed = router.isReal(address) || router.listensAt(address) || isOwnServer(watch.options);
-  return isAllowed ? undefined : new Error(describeBlocked(normalizeAddress(address)));
+  const isAllowed = (): boolean =>
+    router.isReal(address) || router.listensAt(address) || isOwnServer(watch.options);
+  if (RESP_COMMAND_START_PATTERN.test(head) && !isAllowed())
+    return new Error(describeBlocked(normalizeAddress(address)));
+  watch.isCleared = true;
+  return undefined;
 }
 
 function readFirstBytes(chunks: Chunks): string {

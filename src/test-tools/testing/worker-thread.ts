@@ -76,7 +76,7 @@ function prepareWorkerListener(paths: SocketPathProvider): () => void {
 
 /** Opens the socket through which other threads, or with `--redirect` other processes, reach the servers. */
 export function openGate(path: string, paths: SocketPathProvider): Server {
-  return createServer((client) => handleWorkerConnection(client, paths))
+  return createServer({ allowHalfOpen: true }, (client) => handleWorkerConnection(client, paths))
     .listen({ path, backlog: LISTEN_BACKLOG })
     .unref();
 }
@@ -138,7 +138,11 @@ function handleWorkerConnection(client: Socket, paths: SocketPathProvider): void
   });
 }
 
-/** Pipes two sockets into each other. When either closes, the other is destroyed. */
+/**
+ * Pipes a client's socket and a server's into each other, so that no reply is lost. The client's must allow half-open
+ * connections, because a client that has stopped writing still gets its replies. When either closes, the other is only
+ * ended and drained: on a closed Unix socket, a late write fails at once and discards the unread replies.
+ */
 function pipeBothWays(one: Socket, other: Socket): void {
   for (const [from, to] of [
     [one, other],
@@ -146,7 +150,7 @@ function pipeBothWays(one: Socket, other: Socket): void {
   ] as const)
     from
       .on('error', () => {})
-      .on('close', () => to.destroy())
+      .on('close', () => to.end().resume())
       .pipe(to);
 }
 
@@ -206,7 +210,9 @@ export class ParentThreadLink {
     if (known !== undefined) return known;
     const path = createSocketPath(new RealWorld().randomName(8));
     // Only the client's own socket decides whether the process stays alive.
-    createServer((client) => pipeBothWays(client.unref(), this.#connectToParent(request).unref()))
+    createServer({ allowHalfOpen: true }, (client) =>
+      pipeBothWays(client.unref(), this.#connectToParent(request).unref()),
+    )
       .listen({ path, backlog: LISTEN_BACKLOG })
       .unref();
     this.#proxyPathByRequest.set(key, path);

@@ -96,6 +96,20 @@ it('blocks Redis commands from a client that it cannot redirect, except PING and
   expect(others).toEqual([':1', ':2', ':3', '4']);
 });
 
+it('keeps blocking a client that reconnects on the same socket, as node-redis 0.x does', async () => {
+  const port = await startOutsideServer();
+  const lines = await run(`
+    const socket = net.connect(${port}, '127.0.0.1');
+    for (const attempt of [1, 2]) {
+      await once(socket, 'connect');
+      socket.write('*1\\r\\n$7\\r\\nFLUSHDB\\r\\n');
+      console.log(await once(socket, 'data').then(() => 'sent', () => 'blocked'));
+      await new Promise((resolve) => socket.destroy().once('close', resolve));
+      if (attempt === 1) socket.connect(${port}, '127.0.0.1');
+    }`);
+  expect(lines).toEqual(['blocked', 'blocked']);
+});
+
 it("doesn't redirect the test's own servers, sockets opened by a client's listener, or other modules", async () => {
   const lines = await run(`
     const { Engine } = await import('tidelock');

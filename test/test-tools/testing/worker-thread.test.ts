@@ -1,3 +1,5 @@
+import { once } from 'node:events';
+import { connect } from 'node:net';
 import { getEnvironmentData, setEnvironmentData } from 'node:worker_threads';
 import { Cluster, Redis } from 'ioredis';
 import { createClient } from 'redis';
@@ -35,6 +37,34 @@ it("connects each kind of client in a worker thread to the main thread's servers
 
   for (const each of [redis, cluster]) each.disconnect();
   client.destroy();
+});
+
+it.each([
+  ['directly', () => gate.createConnectorOptions('pathTo', 'cache')],
+  ['through a proxy socket', () => ({ path: gate.openProxySocket('pathTo', 'cache') })],
+])(
+  'delivers the replies of a client that connects %s and disconnects without waiting',
+  async (_, options) => {
+    const redis = new Redis(options());
+    await redis.ping();
+    const replies = Promise.all([redis.echo('last'), redis.quit()]);
+    redis.disconnect();
+    expect(await replies).toEqual(['last', 'OK']);
+  },
+);
+
+it.each([
+  ["the server's socket", () => servers.pathTo('cache')],
+  ['a proxy socket', () => gate.openProxySocket('pathTo', 'cache')],
+])('accepts a command after QUIT on %s without a write error, as TCP does', async (_, path) => {
+  const socket = connect({ path: path(), allowHalfOpen: true }).on('error', () => {});
+  socket.write('QUIT\r\n');
+  await once(socket.resume(), 'end');
+  // A round trip gives the other end time to close.
+  const other = new Redis({ path: path() });
+  await other.quit();
+  expect(await new Promise((resolve) => socket.write('PING\r\n', resolve))).toBeFalsy();
+  socket.destroy();
 });
 
 it("a worker thread's client is disconnected when the server stops, and reconnects when it restarts", async () => {
