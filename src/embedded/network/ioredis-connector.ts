@@ -18,7 +18,7 @@ const queuesByCore: WeakMap<Core, { readonly turns: TurnQueue; readonly writes: 
   new WeakMap();
 
 /** On loopback, a client is ready after three round trips: to connect, to introduce itself, and for its ready check. */
-const CONNECT_DELAY_TURNS = 3;
+export const CONNECT_DELAY_TURNS = 3;
 const MAX_HANDSHAKE_REPLIES = 4;
 /** The commands with which clients set up a connection. */
 const HANDSHAKE_COMMAND_PATTERN = /^(hello|auth|select|readonly|info|client\|(setinfo|setname))$/;

@@ -12,8 +12,9 @@ import threads, {
   type Worker,
   type WorkerOptions,
 } from 'node:worker_threads';
+import { realSetImmediate } from '../../base/event-loop.ts';
 import { RealWorld } from '../../base/world.ts';
-import type { SocketlessOptions } from '../../embedded/network/ioredis-connector.ts';
+import { CONNECT_DELAY_TURNS, type SocketlessOptions } from '../../embedded/network/ioredis-connector.ts';
 import type { Address, ConnectOptions } from '../intercept/base/address.ts';
 import { refuseConnection } from '../intercept/base/own-servers.ts';
 import { mainGlobal, oncePerProcess } from '../intercept/base/realm.ts';
@@ -117,25 +118,35 @@ function withPreload(thread: typeof Worker): typeof Worker {
 
 /**
  * Handles a connection from a worker. Its first line says which server it wants, and the rest is piped to that server.
+ * A connection without a request is a probe from {@link waitForParent}.
  */
 function handleWorkerConnection(client: Socket, paths: SocketPathProvider): void {
   // A process may be killed before it has sent its request.
   client.on('error', () => {});
-  client.unref().once('data', (first) => {
-    const end = first.indexOf(REQUEST_TERMINATOR);
-    const [name, ...args] = JSON.parse(first.toString('utf8', 0, end)) as SocketRequest;
-    client.pause().unshift(first.subarray(end + 1));
-    pipeBothWays(
-      client,
-      connect(
-        Reflect.apply(
-          paths[name],
-          paths,
-          args.filter((each) => each !== null),
-        ),
-      ).unref(),
-    );
-  });
+  const answerProbe = async (): Promise<void> => {
+    for (let turn = 0; turn < CONNECT_DELAY_TURNS; turn++)
+      await new Promise((next) => realSetImmediate(next));
+    client.destroy();
+  };
+  client
+    .unref()
+    .once('end', answerProbe)
+    .once('data', (first) => {
+      client.off('end', answerProbe);
+      const end = first.indexOf(REQUEST_TERMINATOR);
+      const [name, ...args] = JSON.parse(first.toString('utf8', 0, end)) as SocketRequest;
+      client.pause().unshift(first.subarray(end + 1));
+      pipeBothWays(
+        client,
+        connect(
+          Reflect.apply(
+            paths[name],
+            paths,
+            args.filter((each) => each !== null),
+          ),
+        ).unref(),
+      );
+    });
 }
 
 /**
@@ -152,6 +163,21 @@ function pipeBothWays(one: Socket, other: Socket): void {
       .on('error', () => {})
       .on('close', () => to.end().resume())
       .pipe(to);
+}
+
+/**
+ * Waits until the parent has had time to answer the commands that are already on their way. Over TCP, those replies
+ * arrive before a new connection is open. Applications rely on that, because ioredis fails if a reply triggers a
+ * SUBSCRIBE on a connection that is in its handshake.
+ */
+function waitForParent(path: string): Promise<unknown> {
+  return new Promise((resolve) =>
+    connect(path)
+      .on('error', () => {})
+      .on('close', resolve)
+      .end()
+      .resume(),
+  );
 }
 
 /** A worker thread's access to the embedded servers of its parent thread. */
@@ -172,9 +198,11 @@ export class ParentThreadLink {
       this.#isRefused(request)
         ? connect(refuseConnection(place) as TcpNetConnectOpts)
         : this.#connectToParent(request);
+    const path = this.#parentSocketPath;
     return {
       Connector: class {
         readonly #place: ConnectOptions;
+        #isWanted = false;
         stream: Socket | undefined;
 
         constructor(place: ConnectOptions) {
@@ -185,14 +213,19 @@ export class ParentThreadLink {
           return true;
         }
 
-        connect(): Promise<Socket> {
+        async connect(): Promise<Socket> {
+          this.#isWanted = true;
+          await waitForParent(path);
+          // ioredis's own connector rejects with this message, which the client then doesn't report.
+          if (!this.#isWanted) throw new Error('Connection is closed.');
           const socket = open(this.#place);
           this.stream = socket;
           // ioredis waits for this event instead of `connect` if the client has options for TLS.
-          return Promise.resolve(socket.once('connect', () => socket.emit('secureConnect')));
+          return socket.once('connect', () => socket.emit('secureConnect'));
         }
 
         disconnect(): void {
+          this.#isWanted = false;
           this.stream?.end();
         }
       },

@@ -67,6 +67,19 @@ it.each([
   socket.destroy();
 });
 
+it('answers a connected client before a new one starts its handshake, and lets a new one give up', async () => {
+  const create = (): Redis => new Redis(gate.createConnectorOptions('pathTo', 'cache'));
+  const connected = create();
+  await connected.ping();
+  const [subscriber, leaver] = [create(), create()];
+  const [ready, ended] = [once(subscriber, 'ready'), once(leaver, 'end')];
+  await connected.ping();
+  expect(subscriber.status).toBe('connecting');
+  leaver.disconnect();
+  await Promise.all([subscriber.subscribe('news'), ready, ended]);
+  for (const each of [connected, subscriber]) each.disconnect();
+});
+
 it("a worker thread's client is disconnected when the server stops, and reconnects when it restarts", async () => {
   const redis = new Redis({ ...gate.createConnectorOptions('pathTo', 'down'), retryStrategy: () => 5 });
   redis.on('error', () => {});
