@@ -371,9 +371,10 @@ export class Acquisition implements TurnHolder {
   #createUnavailableError(holder: BlockingHolder | undefined): LockUnavailable {
     const { context, recovery } = this.#services;
     const isClosed = areClientsClosed(context);
+    const verdicts = this.#lastRound?.verdicts ?? [];
     const evidence = {
       reason: isClosed ? 'refused' : this.#unavailableReason,
-      verdicts: isClosed ? closedVerdicts(context) : (this.#lastRound?.verdicts ?? []),
+      verdicts: isClosed ? closedVerdicts(context, verdicts) : verdicts,
       quorum: context.quorum.votes,
     };
     const outage = !isContended(evidence) && {

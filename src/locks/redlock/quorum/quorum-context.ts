@@ -146,13 +146,14 @@ export function areClientsClosed({ batchers, quorum }: QuorumContext): boolean {
   return batchers.filter(({ instance }) => instance.isClosed?.() === true).length > quorum.mayBeSilent;
 }
 
-/** Returns the verdicts of a call that gives up because its clients are closed. */
-export function closedVerdicts({ batchers }: QuorumContext): readonly Verdict[] {
-  return batchers.map(({ instance }) =>
-    instance.isClosed?.() === true
+/** Returns the verdicts of a call that gives up because its clients are closed. It keeps a client's own error. */
+export function closedVerdicts({ batchers }: QuorumContext, last: readonly Verdict[]): readonly Verdict[] {
+  return batchers.map(({ instance }, index): Verdict => {
+    if (last[index]?.kind === 'down') return last[index];
+    return instance.isClosed?.() === true
       ? { instance: instance.name, kind: 'down', cause: new Error('the Redis client is closed') }
-      : { instance: instance.name, kind: 'unanswered' },
-  );
+      : { instance: instance.name, kind: 'unanswered' };
+  });
 }
 
 /** @throws TypeError for an instance that cannot wait for its disk */
