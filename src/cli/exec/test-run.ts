@@ -115,13 +115,23 @@ export async function runAndCollectFiles<Content>(
   variable: string,
   options: TestRunOptions,
 ): Promise<{ readonly written: readonly Content[]; readonly code: number }> {
+  let code = 0;
+  const written = await collectFiles<Content>(async (directory) => {
+    code = await runTests(args, { [variable]: directory }, options);
+  });
+  return { written, code };
+}
+
+/** Calls `run` with a temporary directory, and returns the parsed JSON files that it has left there. */
+export async function collectFiles<Content>(
+  run: (directory: string) => Promise<unknown>,
+): Promise<readonly Content[]> {
   const directory = mkdtempSync(join(tmpdir(), 'tidelock-'));
   try {
-    const code = await runTests(args, { [variable]: directory }, options);
-    const names = readdirSync(directory).filter((name) => name.endsWith('.json'));
-    const read = (name: string): Content =>
-      JSON.parse(readFileSync(join(directory, name), 'utf8')) as Content;
-    return { written: names.map(read), code };
+    await run(directory);
+    return readdirSync(directory)
+      .filter((name) => name.endsWith('.json'))
+      .map((name) => JSON.parse(readFileSync(join(directory, name), 'utf8')) as Content);
   } finally {
     retryWhileBusy(() => rmSync(directory, { recursive: true, force: true }));
   }

@@ -1,9 +1,6 @@
 /** `tidelock fuzz`: records the script calls of a command, replays them with changes, and reports the bugs. */
-import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { existsSync } from 'node:fs';
 import { Presets, SingleBar } from 'cli-progress';
-import { retryWhileBusy } from '../../base/busy-file.ts';
 import { type ByteString, toText } from '../../base/bytes.ts';
 import type { RecordedCall } from '../../embedded/engine/script/call-recorder.ts';
 import { FUZZ_DIRECTORY_ENV } from '../../embedded/engine/script/instrumented-runner.ts';
@@ -15,6 +12,7 @@ import { saveScripts } from '../../script-tools/project/origin/saved-scripts.ts'
 import { type LocatedScript, ScriptLocator } from '../../script-tools/project/origin/script-locator.ts';
 import { exec } from '../exec/exec.ts';
 import type { ExecOptions } from '../exec/plan.ts';
+import { collectFiles } from '../exec/test-run.ts';
 import { findUnrunScripts, writeReport } from '../portable/portable.ts';
 import { collectDiagnostics, collectFindings } from './collect-findings.ts';
 import { listSequences, rankCallsPerScript } from './corpus.ts';
@@ -115,19 +113,12 @@ async function recordCalls(
   command: readonly string[],
   options: FuzzOptions,
 ): Promise<readonly RecordedCall[]> {
-  const directory = mkdtempSync(join(tmpdir(), 'tidelock-'));
-  process.env[FUZZ_DIRECTORY_ENV] = directory;
-  try {
-    // Keep the command's output out of the JSON.
-    const ownsOutput = options.format === 'json' && options.output === undefined;
-    await exec(command, options, ownsOutput ? { onOutput: (_, chunk) => process.stderr.write(chunk) } : {});
-    return readdirSync(directory)
-      .filter((name) => name.endsWith('.json'))
-      .map((name) => JSON.parse(readFileSync(join(directory, name), 'utf8')) as RecordedCall);
-  } finally {
-    delete process.env[FUZZ_DIRECTORY_ENV];
-    retryWhileBusy(() => rmSync(directory, { recursive: true, force: true }));
-  }
+  // Keep the command's output out of the JSON.
+  const ownsOutput = options.format === 'json' && options.output === undefined;
+  return collectFiles<RecordedCall>((directory) => {
+    process.env[FUZZ_DIRECTORY_ENV] = directory;
+    return exec(command, options, ownsOutput ? { onOutput: (_, chunk) => process.stderr.write(chunk) } : {});
+  }).finally(() => delete process.env[FUZZ_DIRECTORY_ENV]);
 }
 
 type AnyTrial = Trial | SequenceTrial | GrowthTrial;
