@@ -218,10 +218,16 @@ export class SerialOutcomes {
 
 /** Lists the presumed reads that several callers make, where fewer do in a serial execution. Refused calls don't count. */
 function listStampedes(own: Outcome, serial: Outcome): readonly Difference[] {
+  // Arguments may differ only by a request ID, so the calls of each method or URL are also counted together.
+  const withoutArguments = (call: string) => call.replace(/\(.+/s, '(…)').replace(/\?.*/s, '');
   const count = ({ presumedReads, refusalKinds }: Outcome, call: string) =>
-    presumedReads.filter((calls, caller) => calls.includes(call) && refusalKinds[caller] !== 'declared')
-      .length;
-  return [...new Set(own.presumedReads.flat())]
+    presumedReads.filter(
+      (calls, caller) =>
+        refusalKinds[caller] !== 'declared' &&
+        calls.some((each) => each === call || withoutArguments(each) === call),
+    ).length;
+  const calls = own.presumedReads.flat();
+  return [...new Set([...calls, ...calls.map(withoutArguments)])]
     .map((call) => ({
       kind: 'write' as const,
       call,

@@ -151,7 +151,7 @@ export class Actor {
   /** The calls to `steps` that have slept on the virtual clock and not yet finished. */
   readonly sleepingCalls = new Set<object>();
   readonly writes: Write[] = [];
-  /** The calls to `steps` that seem to have changed nothing. */
+  /** The calls to `steps` that aren't known to have changed anything: reads, and failed or synchronous calls. */
   readonly presumedReads = new Set<string>();
   /** Whether a database has rejected one of the actor's queries as invalid, as for a missing table. */
   hasInvalidQuery = false;

@@ -3,7 +3,7 @@
  * exploration, such as `promisify(setTimeout)`, and those inside a call to `steps`. An async hook reports each of Node's
  * timers, which is then cancelled and forwards its methods to a virtual one.
  */
-import { nextTick, realClearTimeout } from '../../../base/event-loop.ts';
+import { nextTick, realClearTimeout, realSetInterval } from '../../../base/event-loop.ts';
 import type { World } from '../../../base/world.ts';
 import { createVirtualTimers } from '../../simulation/virtual-timer.ts';
 import type { RaceRuntime } from './race-runtime.ts';
@@ -17,13 +17,37 @@ export interface RealTimer extends NodeJS.Timeout {
   readonly _destroyed: boolean;
 }
 
+interface TimerSource {
+  onTimer(timer: RealTimer): void;
+}
+
 /** A timer with Node's longest delay only keeps the process alive. */
 const KEEP_ALIVE_DELAY_MS = 2 ** 31 - 1;
-const REAL_SLEEP_REASON =
-  "a caller waits for an `unref`ed timer of a `setTimeout` that was saved before the search, so that time doesn't pass for Redis. Call the global `setTimeout` instead";
+/** Node's HTTP server and test runners `unref` timers of at least this long, which must stay in real time. */
+const HOUSEKEEPING_DELAY_MS = 30_000;
+const TIMER_ID_REASON =
+  "a caller converts a timer to a number, so that timer ran in real time, and its races weren't checked. Keep the object that `setTimeout` returns instead";
+const UNKNOWN_TIMERS_REASON =
+  "tidelock doesn't recognise the timers of this runtime, so sleeps in mocks and in saved functions such as `promisify(setTimeout)` weren't checked. Update tidelock, or use an LTS version of Node";
 
-/** Returns the function to call with each new timer. */
-export function watchRealTimers(runtime: RaceRuntime, world: World): (timer: RealTimer) => void {
+/** Checks that the hook reports timers, and that their private fields mean what this module assumes. */
+function recognisesTimers(io: TimerSource): boolean {
+  const reported: RealTimer[] = [];
+  io.onTimer = (timer) => reported.push(timer);
+  const handle = (realSetInterval as typeof setInterval)((_: string) => {}, 1000, 'argument');
+  const [timer] = reported;
+  const isPending = typeof timer?._onTimeout === 'function' && timer._destroyed === false;
+  const hasFields = timer?._idleTimeout === 1000 && timer._repeat && timer._timerArgs?.[0] === 'argument';
+  realClearTimeout(handle);
+  io.onTimer = () => {};
+  return Boolean(isPending && hasFields && !timer._onTimeout && timer._destroyed);
+}
+
+export function watchRealTimers(runtime: RaceRuntime, world: World, io: TimerSource): void {
+  if (!recognisesTimers(io)) {
+    runtime.setAside(UNKNOWN_TIMERS_REASON);
+    return;
+  }
   const { globals } = createVirtualTimers(world);
   const adopt = (real: RealTimer, callback: () => void) => {
     const start = globals[real._repeat ? 'setInterval' : 'setTimeout'] as typeof setTimeout;
@@ -35,25 +59,31 @@ export function watchRealTimers(runtime: RaceRuntime, world: World): (timer: Rea
     for (const name of ['ref', 'unref', 'refresh'] as const) real[name] = () => virtual[name]() && real;
     runtime.hasAdoptedTimers = true;
   };
-  return (timer) => {
+  io.onTimer = (timer) => {
     const { context } = runtime;
     const { actor, isInsideCall, sleeps } = context;
     if (!runtime.adoptsTimers || actor !== runtime.originActor || actor.role === 'hook') return;
     // Node's own idle timers begin unreferenced, and so does a sleep of `timers/promises`, which has an argument.
     const isUnreferencedSleep = !timer.hasRef() && timer._timerArgs !== undefined;
     if (!(timer.hasRef() || isUnreferencedSleep) || timer._idleTimeout === KEEP_ALIVE_DELAY_MS) return;
-    // Wait for `unref`. Test runners use it for the timeouts of their own messages, which must stay in real time.
+    // Node forgets the ID of a cancelled timer, so `clearTimeout(id)` couldn't reach the virtual one.
+    let hasId = false;
+    const toId = timer[Symbol.toPrimitive].bind(timer);
+    timer[Symbol.toPrimitive] = () => {
+      hasId = true;
+      runtime.setAside(TIMER_ID_REASON);
+      return toId();
+    };
+    // Wait for a call of `unref`.
     nextTick(() => {
-      if (timer._destroyed) return;
+      const isHousekeeping =
+        !timer.hasRef() && !isUnreferencedSleep && timer._idleTimeout >= HOUSEKEEPING_DELAY_MS;
+      if (timer._destroyed || hasId || isHousekeeping) return;
       const fire = timer._onTimeout.bind(timer, ...(timer._timerArgs ?? []));
-      const isVirtual = isInsideCall
-        ? !timer._repeat && sleeps?.begin()
-        : timer.hasRef() || isUnreferencedSleep;
-      if (isVirtual)
+      if (!isInsideCall || sleeps?.begin())
         return runtime.run(context, () => adopt(timer, () => (sleeps ? sleeps.end(fire) : fire())));
       timer._onTimeout = () => {
         sleeps?.recordRealSleep();
-        if (!isInsideCall && actor.isIdle && !actor.isFinished) runtime.setAside(REAL_SLEEP_REASON);
         fire();
       };
     });

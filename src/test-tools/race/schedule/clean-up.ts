@@ -61,19 +61,22 @@ export async function releaseResources({ host, runtime }: Sandbox, actor: Actor)
 /** No schedule waits for a worker's unreferenced timers, so this fires them to see whether that has left anything out. */
 async function checkUnreferencedTimers({ runtime, quiescence }: Sandbox, actor: Actor): Promise<void> {
   const { clock } = runtime;
-  const timers = clock
-    .listTimers(actor)
-    .filter(
-      (each) =>
-        !each.isReferenced && !each.isAbortTimeout && each.dueAtMs <= clock.elapsedMs + BACKGROUND_GRACE_MS,
-    );
-  if (timers.length === 0 || actor.hasCrashed) return;
+  const listDue = () =>
+    clock
+      .listTimers(actor)
+      .filter((each) => !each.isAbortTimeout && each.dueAtMs <= clock.elapsedMs + BACKGROUND_GRACE_MS);
+  const referenced = listDue().filter((each) => each.isReferenced);
   const before = actor.pendingOperations.length;
-  for (const timer of timers) {
-    timer.cancel();
-    timer.callback();
+  // A callback may sleep before it sends anything, so the timers that it sets fire too.
+  for (let round = 0; round < MAX_CLEANUP_ROUNDS && !actor.hasCrashed; round++) {
+    const timers = listDue().filter((each) => !referenced.includes(each));
+    if (timers.length === 0 || actor.pendingOperations.length > before) break;
+    for (const timer of timers) {
+      timer.cancel();
+      timer.callback();
+    }
+    await quiescence.settle([]);
   }
-  await quiescence.settle([]);
   if (actor.pendingOperations.slice(before).some((each) => each.queueRole?.() === undefined))
     runtime.setAside(
       `background caller ${callerLetter(actor.index)} sends commands from an \`unref\`ed timer, and those weren't checked. Call that work from a caller of its own, or don't \`unref\` the timer in the test`,

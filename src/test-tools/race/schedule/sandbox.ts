@@ -86,7 +86,7 @@ export class Sandbox {
       restores: options.restoresDatabase,
       compares: options.comparesRows,
     });
-    this.io.onTimer = watchRealTimers(stage, this.world);
+    watchRealTimers(stage, this.world, this.io);
     this.io.driverEndpoints = this.databases.endpoints;
     this.#queryRouter = new QueryScheduler(stage, this.databases, this.io);
     this.#driverHooks = new LibraryHooks(DATABASE_DRIVERS, this.#queryRouter, patches);

@@ -204,6 +204,8 @@ export class StepInstrumenter {
     );
     hasReturned = true;
     if (!isThenable(result)) {
+      // The arguments of a query builder are too large to describe.
+      actor.presumedReads.add(isQueryBuilder(result) ? `${name}(…)` : describeCall(name, args).text);
       if (this.instrumentsBuilders && isQueryBuilder(result))
         this.#instrumentObject(result, { ...target, name }, 1);
       return result;

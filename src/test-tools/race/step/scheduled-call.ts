@@ -5,6 +5,7 @@
  * the callback runs as the caller's own code, and a second step lets the call commit or roll back. A mock that sleeps is
  * split at each sleep.
  */
+import { isError } from '../../../base/error.ts';
 import { realSetImmediate } from '../../../base/event-loop.ts';
 import type { Access, Actor, CallStack, Step } from '../runtime/actor.ts';
 import { isThenable } from '../runtime/format-value.ts';
@@ -175,6 +176,8 @@ export class ScheduledCall {
         throw Object.assign(new Error('read ECONNRESET'), { code: 'ECONNRESET' });
       return result;
     } catch (error) {
+      // A call that fails has still been made, and may have had an effect.
+      if (!this.#hasFinished) this.#recordWrite(false);
       this.#finishCall(() => describeError(error));
       throw error;
     } finally {
@@ -205,7 +208,7 @@ export class ScheduledCall {
     return (...args) => {
       const [error, result] = args;
       const isNodeStyle = error === undefined || error === null;
-      if (isNodeStyle) this.#recordWrite(result);
+      if (isNodeStyle || isError(error)) this.#recordWrite(isNodeStyle && result);
       this.#finishCall(() => (isNodeStyle ? describeResult(description, result) : 'begins'));
       // The caller crashed while this transaction was waiting to start. Reject, so that it rolls back and releases its
       // locks.

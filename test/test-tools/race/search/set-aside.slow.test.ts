@@ -11,7 +11,7 @@ import { warningOf } from '../../../support/race/warning.ts';
 import type { Services } from '../applications/application.ts';
 import { TIMING } from '../applications/timing.ts';
 
-const savedSetTimeout = setTimeout;
+const [savedSetTimeout, savedSetInterval, savedClearTimeout] = [setTimeout, setInterval, clearTimeout];
 const increment = (redis: Redis) => redis.incr('n');
 
 async function expectReplayableRace(options: ExploreOptions, code: RegExp): Promise<void> {
@@ -51,12 +51,60 @@ describe('a lock that expires during a sleep', () => {
     await expectReplayableRace(paying(pause), /\+60/);
   });
 
-  it('causes a warning if the sleep is an unrefed timer of a saved function, which stays in real time', async () => {
+  it('is found if the sleep is an unrefed timer of a saved function', async () => {
     const pause: Sleep = (ms) => new Promise((resolve) => savedSetTimeout(resolve, ms).unref());
-    expect(await warningOf({ ...paying(pause), sharesMemory: false })).toContain(
-      'Call the global `setTimeout`',
-    );
+    await expectReplayableRace(paying(pause), /^_/);
   });
+
+  it('is found if a mock waits with an interval', async () => {
+    const gateway = {
+      check: (ms: number) =>
+        new Promise<void>((resolve) => {
+          const timer = setInterval(() => resolve(clearInterval(timer)), ms);
+        }),
+    };
+    await expectReplayableRace({ ...paying((ms) => gateway.check(ms)), steps: { gateway } }, /^_/);
+  });
+});
+
+it('lets an unrefed interval of a saved function renew a lock during a sleep', async () => {
+  const work = async (redis: Redis) => {
+    if (!(await redis.set('lock', 1, 'PX', 100, 'NX'))) return;
+    const heartbeat = savedSetInterval(() => redis.pexpire('lock', 100), 80).unref();
+    await SLEEPS['promisify(setTimeout)']!(150);
+    clearInterval(heartbeat);
+    return redis.exists('lock');
+  };
+  const peek = (redis: Redis) => redis.exists('lock');
+  const exploration = explore({ clients: [work, peek], finally: (_, [isHeld]) => isHeld === 1 });
+  expect(await exploration).toMatchObject({ isComplete: true });
+});
+
+it("doesn't fire a timer that is cleared by its ID, and warns that it ran in real time", async () => {
+  const guarded = async (redis: Redis) => {
+    const id = Number(savedSetTimeout(() => redis.set('timed out', 1), 20_000));
+    await increment(redis);
+    savedClearTimeout(id);
+  };
+  const isClean = async (redis: Redis) => !(await redis.exists('timed out'));
+  expect(await warningOf({ clients: [guarded, increment], finally: isClean })).toContain(
+    'converts a timer to a number',
+  );
+});
+
+it("warns if Node's timers lack a private field that the explorer uses", async () => {
+  const timer = savedSetTimeout(() => {}, 0);
+  const prototype = Object.getPrototypeOf(timer);
+  Object.defineProperty(prototype, '_timerArgs', { configurable: true, get: () => undefined, set: () => {} });
+  onTestFinished(() => void delete prototype._timerArgs);
+  expect(await warningOf({ clients: [increment, increment] })).toContain("doesn't recognise the timers");
+});
+
+it("warns if a background caller's unrefed timer sleeps, and then sends a command", async () => {
+  const flushLater = (redis: Redis) => void setTimeout(() => sleep(5).then(() => redis.del('n')), 20).unref();
+  expect(await warningOf({ clients: [increment, increment], background: [flushLater] })).toContain(
+    'sends commands from an `unref`ed timer',
+  );
 });
 
 it('replays an older code, in which a call of a mock that sleeps is one step', async () => {
@@ -133,6 +181,25 @@ describe('a call that is named like a read', () => {
     const exploration = explore({ steps: { origin }, clients: [get, get], sharesMemory: false });
     expect(await exploration).toMatchObject({ isComplete: true });
   });
+});
+
+it.each<[string, string, (...args: never[]) => unknown]>([
+  ['is synchronous, like a bare mock function', 'send', () => undefined],
+  ['throws', 'send', async () => Promise.reject(new Error('timeout'))],
+  ['is a read with a request ID', 'fetchToken', async () => 'token'],
+])('warns about a duplicated call that %s', async (_title, name, method) => {
+  const api = { [name]: method } as Record<string, (id: string) => Promise<unknown> | undefined>;
+  const callOnce = (claim: (redis: Redis) => Promise<unknown>) => {
+    const handle = async (redis: Redis) => {
+      if (!(await claim(redis))) return;
+      await api[name]?.(crypto.randomUUID())?.catch(() => {});
+      await redis.set('done', 1);
+    };
+    return { steps: { api }, clients: [handle, handle], sharesMemory: false };
+  };
+  const racy = callOnce(async (redis) => !(await redis.exists('done')));
+  expect(await warningOf(racy)).toContain(`api.${name}(…) runs twice`);
+  expect(await explore(callOnce((redis) => redis.setnx('done', 1)))).toMatchObject({ isComplete: true });
 });
 
 it('warns about a caller that polls in vain after the other one has finished', async () => {
