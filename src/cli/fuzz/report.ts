@@ -103,7 +103,10 @@ export function formatTextReport(report: Report, listsAll: boolean): string {
       ({ file, line, severity, message, rule }) => `${file}:${line}  ${severity}  ${message} (${rule})`,
     ),
     ...(shownDiagnostics.length > 0 ? [''] : []),
-    ...describeUnlisted(causes.length - shown.length, diagnostics.length - shownDiagnostics.length),
+    ...describeUnlisted(
+      causes.filter((each) => !shown.includes(each)),
+      diagnostics.length - shownDiagnostics.length,
+    ),
     ...skipped,
     `${pluralise(errors, 'error')} and ${pluralise(warnings, 'warning')} in ${pluralise(scripts, 'script')} (${pluralise(calls, 'call')}, ${pluralise(replays, 'replay')}, seed ${seed})\n`,
   ].join('\n');
@@ -127,10 +130,15 @@ function formatWithSameCause(finding: ReportedFinding, all: readonly ReportedFin
   ].join('\n');
 }
 
-function describeUnlisted(findingCount: number, remarkCount: number): readonly string[] {
+function describeUnlisted(findings: readonly ReportedFinding[], remarkCount: number): readonly string[] {
+  const slowCount = findings.filter(({ rule }) => rule === 'slow-at-scale').length;
+  const findingCount = findings.length - slowCount;
   const parts = [
     ...(findingCount > 0
       ? [`${pluralise(findingCount, 'failure')} on an unlikely value, such as a negative or huge number`]
+      : []),
+    ...(slowCount > 0
+      ? [`${pluralise(slowCount, 'warning')} about a collection that its script keeps small`]
       : []),
     ...(remarkCount > 0 ? [pluralise(remarkCount, 'style remark')] : []),
   ];

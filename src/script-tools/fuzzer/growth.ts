@@ -40,7 +40,7 @@ export interface Growth extends GrowthTrial {
   readonly readLine: number | undefined;
   /** Whether the reply or the writes grow too. */
   readonly outputGrows: boolean;
-  /** Whether the script adds to the collection while it is small, but not once it is large, as a rate limiter does. */
+  /** Whether the script keeps the collection small: once it is large, it adds nothing, as a rate limiter does, or trims it. */
   readonly isSelfLimiting: boolean;
   /** The size at which the script failed, for example in `unpack`. */
   readonly failsAtSize: number | undefined;
@@ -51,6 +51,8 @@ interface Replay extends Sample {
   /** The size of the reply and the writes, in elements. */
   readonly outputSize: number;
   readonly addsMembers: boolean;
+  /** The number of members that the call leaves in the collection. */
+  readonly sizeAfter: number;
 }
 
 /** The larger sizes show a batch limit of up to 10,000, and the one before them is below the limit of `unpack`. */
@@ -121,7 +123,7 @@ export class GrowthMeter {
       curve,
       ...findCause(last, curve, collections),
       outputGrows: doesOutputGrow(replays),
-      isSelfLimiting: first.addsMembers && !last.addsMembers && last.outputSize < last.size / 2,
+      isSelfLimiting: first.addsMembers && limitsSize(replays),
       failsAtSize,
     };
   }
@@ -188,7 +190,9 @@ export class GrowthMeter {
       ...added.map(Math.abs),
       ...run.work.map(({ work }) => work.changedMembers),
     ].reduce((a, b) => a + b);
-    return { size: change.size, lines: run.work, run, outputSize, addsMembers: (added[0] ?? 0) > 0 };
+    const [[sizeBefore = 0], [addedCount = 0]] = [before, added];
+    const sizeAfter = sizeBefore + addedCount;
+    return { size: change.size, lines: run.work, run, outputSize, addsMembers: addedCount > 0, sizeAfter };
   }
 
   #scratchFor({ compat }: ReplayableCall): ScratchEngine {
@@ -219,6 +223,13 @@ function doesOutputGrow(replays: readonly Replay[]): boolean {
       replays.map(({ outputSize }) => outputSize),
     ) > 0
   );
+}
+
+/** Whether the largest replay adds nothing, or trims the collection to the same size as the one before. */
+function limitsSize(replays: readonly Replay[]): boolean {
+  const [previous, last] = replays.slice(-2) as [Replay, Replay];
+  const trims = last.sizeAfter > 0 && last.sizeAfter === previous.sizeAfter;
+  return trims || (!last.addsMembers && last.outputSize < last.size / 2);
 }
 
 /** A hash with fields that a script names is a record, which doesn't grow. */

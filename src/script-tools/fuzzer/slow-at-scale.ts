@@ -47,11 +47,14 @@ export function findSlowness(growth: Growth): Fault | undefined {
   };
 }
 
-function suggestFix({ unit, command, degree }: Term, { key, readLine }: Growth): string {
+function suggestFix({ unit, command, degree }: Term, { key, readLine, curve }: Growth): string {
   if (key === undefined)
     return 'Keep the names of these keys in a set, or run SCAN from your application, one step per call.';
   if (unit === 'packedElements')
     return `${command} walks through the list each time. Change the list in one pass, or use a sorted set.`;
+  const loops = curve.terms.some((each) => each.unit === 'commands' && each.degree > 0);
+  if (degree === 1 && readLine === undefined && command !== '' && !loops)
+    return `${command} goes through every member, however few it returns. Keep its result in a key that your writes update.`;
   if (degree === 1)
     return readLine === undefined
       ? 'Stop after a fixed number of members, even if they were skipped, and continue in another call.'

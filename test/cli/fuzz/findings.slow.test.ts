@@ -231,9 +231,16 @@ describe('a script that is slow at scale', () => {
     });
   });
 
-  it('is unlikely if the script keeps the collection small itself', async () => {
-    const files = { 'a.lua': `${COUNT}\nif count < 5 then redis.call('RPUSH', KEYS[1], 'z') end` };
-    expect((await report(files, ['RPUSH q x y', 'a.lua 1 q'])).findings).toMatchObject([
+  it.each([
+    "if count < 5 then redis.call('RPUSH', KEYS[1], 'z') end",
+    "redis.call('LPUSH', KEYS[1], 'z') redis.call('LTRIM', KEYS[1], 0, 4) for i = 1, count * count do end",
+  ])('is unlikely if the script keeps the collection small itself: %s', async (code) => {
+    enterProject({ 'a.lua': `${COUNT}\n${code}` });
+    const calls = ['RPUSH q x y', 'a.lua 1 q'];
+    expect((await run(calls)).text).toContain(
+      'Not listed: 1 warning about a collection that its script keeps small.',
+    );
+    expect((await report({ 'a.lua': `${COUNT}\n${code}` }, calls)).findings).toMatchObject([
       { rule: 'slow-at-scale', isUnlikely: true },
     ]);
   });

@@ -86,6 +86,11 @@ describe("work that grows although the reply and the writes don't", () => {
     expect(await fuzz(source, setup)).toMatchObject([{ line, rule: 'slow-at-scale', scale: { degree: 1 } }]);
   });
 
+  it("doesn't blame a loop if one command does all the work", async () => {
+    const [finding] = await fuzz("return redis.call('SORT', KEYS[1], 'ALPHA', 'LIMIT', 0, 1)", LIST);
+    expect(finding?.scale?.fix).toContain('SORT goes through every member');
+  });
+
   it('is found if the test only calls the script on missing keys', async () => {
     const source = "redis.call('RPUSH', KEYS[1], 'a1')\nreturn #redis.call('LRANGE', KEYS[1], 0, -1)";
     expect(await fuzz(source, [])).toMatchObject([{ line: 2, rule: 'slow-at-scale' }]);
