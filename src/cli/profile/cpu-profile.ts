@@ -13,6 +13,7 @@ interface CpuProfileNode {
 
 /** The format only knows samples, so the estimated time is divided into this many. */
 const SAMPLE_COUNT = 10_000;
+const SHORT_PROFILE_REPETITIONS = 1000;
 
 /** Nests the Redis commands under the Lua functions that call them. The order of the samples is arbitrary. */
 export function buildCpuProfile(costs: readonly LocatedCost[], root: string): string {
@@ -39,8 +40,9 @@ export function buildCpuProfile(costs: readonly LocatedCost[], root: string): st
   };
   const top = nodeOf('', undefined, { name: '(root)', url: '', line: 0 });
   const totalMs = costs.flatMap(({ lines }) => lines).reduce((sum, { ms }) => sum + ms, 0);
-  // The format counts time in whole microseconds.
-  const sampleMicros = Math.max(1, Math.round((1000 * totalMs) / SAMPLE_COUNT));
+  // The format counts time in whole microseconds, which would round the lines of a short call to zero.
+  const microsPerMs = 1000 * (totalMs < 1 ? SHORT_PROFILE_REPETITIONS : 1);
+  const sampleMicros = Math.max(1, Math.round((microsPerMs * totalMs) / SAMPLE_COUNT));
   for (const { lines, originOf } of costs)
     for (const { line: scriptLine, functionLine, command, ms } of lines) {
       const { file, line } = originOf(scriptLine);
@@ -49,7 +51,7 @@ export function buildCpuProfile(costs: readonly LocatedCost[], root: string): st
       const name = functionLine === 0 ? file : `${file}:${startLine}`;
       const own = nodeOf(name, top, { name, url, line: startLine });
       const node = command === '' ? own : nodeOf(`${name} ${command}`, own, { name: command, url, line });
-      const ticks = Math.round((1000 * ms) / sampleMicros);
+      const ticks = Math.round((microsPerMs * ms) / sampleMicros);
       node.hitCount += ticks;
       if (ticks > 0) node.positionTicks.push({ line, ticks });
     }

@@ -47,14 +47,15 @@ it('the .cpuprofile nests Redis commands under Lua functions, with sample counts
     {
       id: 2,
       callFrame: { functionName: 'lua/read.lua:2', url, lineNumber: 1 },
-      hitCount: 30,
+      hitCount: 3000,
       children: [3],
-      positionTicks: [{ line: 3, ticks: 30 }],
+      positionTicks: [{ line: 3, ticks: 3000 }],
     },
-    { id: 3, callFrame: { functionName: 'GET', url, lineNumber: 2 }, hitCount: 50 },
-    { id: 4, callFrame: { functionName: 'lua/read.lua', url, lineNumber: 0 }, hitCount: 20 },
+    { id: 3, callFrame: { functionName: 'GET', url, lineNumber: 2 }, hitCount: 5000 },
+    { id: 4, callFrame: { functionName: 'lua/read.lua', url, lineNumber: 0 }, hitCount: 2000 },
   ]);
-  expect([samples.length, timeDeltas.length, endTime]).toEqual([100, 100, 100]);
+  // The calls take 100 µs, so the file shows 1,000 repetitions.
+  expect([samples.length, timeDeltas.length, endTime]).toEqual([10_000, 10_000, 100_000]);
 });
 
 it('the .cpuprofile keeps the path of a file that was given as an absolute path', () => {
