@@ -23,10 +23,15 @@ type Chunks = readonly { readonly chunk: string | Uint8Array; readonly encoding:
 type WriteCallback = (error?: Error | null) => void;
 
 /** The sockets of unrecognised clients. Each of their connections is watched until it has shown that it is harmless. */
-type UnidentifiedSockets = WeakMap<
-  Socket,
-  { readonly options: ConnectOptions; readonly registration: Registration; isCleared?: true }
->;
+type UnidentifiedSockets = WeakMap<Socket, Watch>;
+
+interface Watch {
+  readonly options: ConnectOptions;
+  readonly registration: Registration;
+  /** Whether the socket was opened with `new net.Socket()`, and is only blocked if it may belong to a proxy. */
+  readonly isRaw?: boolean;
+  isCleared?: true;
+}
 
 /** The start of a command in RESP: an array of bulk strings. Some clients write the array's header by itself. */
 const RESP_COMMAND_START_PATTERN = /^\*\d+\r\n(\$\d|$)/;
@@ -106,12 +111,14 @@ function hookSocketConnect(watched: UnidentifiedSockets): void {
     // `net.connect`, which has been through the hook already, passes its arguments as one array.
     const isDirect = !Array.isArray(args[0]) && !(this instanceof tls.TLSSocket);
     if (!isDirect || findExclusiveRouter() !== undefined) return connect.apply(this, args);
-    const registration =
-      watched.get(this)?.registration ?? (mayBeProxying() ? findRegistration(args[0]) : undefined);
+    const previous = watched.get(this);
+    const registration = previous?.registration ?? findRegistration(args[0]);
     if (registration === undefined) return connect.apply(this, args);
     const options = readArguments(args);
     if (!isProxyUpstream(options, registration.router)) {
-      watched.set(this, { options, registration });
+      // A proxy may connect upstream before its first client arrives, so the first write checks again.
+      const isRaw = (previous === undefined || previous.isRaw === true) && !mayBeProxying();
+      watched.set(this, { options, registration, isRaw });
       return connect.apply(this, args);
     }
     watched.set(this, { options, registration, isCleared: true });
@@ -185,8 +192,10 @@ function findBlockedWriteError(
   const { router, describeBlocked = describeBlockedConnection } = watch.registration;
   const isAllowed = (): boolean =>
     router.isReal(address) || router.listensAt(address) || isOwnServer(watch.options);
-  if (RESP_COMMAND_START_PATTERN.test(head) && !isAllowed())
-    return new Error(describeBlocked(normalizeAddress(address)));
+  // A proxy may split a command anywhere, even after its first byte.
+  const isCommand =
+    head.startsWith('*') && ((!watch.isRaw && RESP_COMMAND_START_PATTERN.test(head)) || mayBeProxying());
+  if (isCommand && !isAllowed()) return new Error(describeBlocked(normalizeAddress(address)));
   watch.isCleared = true;
   return undefined;
 }

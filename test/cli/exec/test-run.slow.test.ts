@@ -142,7 +142,8 @@ describe('--redirect', () => {
     const proxy = `const net = require('net');
       const server = net.createServer((client) => {
         process.send('accepted');
-        client.pipe(net.connect(6379, 'cache.invalid')).pipe(client);
+        server.close(); // open connections stay open
+        client.pipe(new net.Socket().connect(6379, 'cache.invalid')).pipe(client);
       }).listen(0, '127.0.0.1', () => process.send(server.address().port));
       process.on('disconnect', () => process.exit())`;
     const body = `

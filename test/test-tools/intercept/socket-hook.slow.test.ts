@@ -201,6 +201,28 @@ it.each(['net.connect', 'new net.Socket().connect'])(
   },
 );
 
+it.each([
+  ['connects before its first client', 'early', 'client.pipe(upstream)'],
+  [
+    'forwards one byte at a time',
+    'net.connect(port)',
+    `upstream.on('connect', () => client.on('data', (data) => data.forEach((byte) => upstream.write(Buffer.of(byte)))))`,
+  ],
+])('keeps a proxy that %s away from a real server', async (_, upstream, forward) => {
+  const port = await startOutsideServer();
+  const lines = await run(`
+    const port = { port: ${port}, host: '127.0.0.1' };
+    const early = new net.Socket().connect(port);
+    const finish = (outcome) => (console.log(outcome), process.exit());
+    const proxy = net.createServer((client) => {
+      const upstream = ${upstream}.on('data', () => finish('reached')).on('error', (error) => finish(error.message));
+      ${forward};
+    });
+    await once(proxy.listen(0, '127.0.0.1'), 'listening');
+    new (require('ioredis'))(proxy.address().port);`);
+  expect(lines).toEqual([expect.stringContaining('blocked a Redis command')]);
+});
+
 it('preserves a wrapper that the application puts around `socket.write`', async () => {
   const lines = await run(`
     const socket = net.connect(${await startOutsideServer()}, '127.0.0.1');

@@ -21,6 +21,8 @@ interface OwnServer {
   pendingPort: number | undefined;
   /** Whether a Redis client has been sent to it. */
   isUsed: boolean;
+  /** The endpoints that other processes were told about. They outlast `close()`, as the server's connections do. */
+  shared: readonly string[];
 }
 
 /** Replaces some of a client's socket options. */
@@ -50,19 +52,25 @@ export function hookListen(): void {
 }
 
 function track(server: Server, { port, ipv6Only }: { port?: unknown; ipv6Only?: unknown }): void {
-  const own: OwnServer = { server, isIpv6Only: Boolean(ipv6Only), pendingPort: Number(port), isUsed: false };
+  const own: OwnServer = {
+    server,
+    isIpv6Only: Boolean(ipv6Only),
+    pendingPort: Number(port),
+    isUsed: false,
+    shared: [],
+  };
   const isShared = findRegistration(undefined)?.sharesOwnServers === true;
-  let shared: readonly string[] = [];
   const onListening = (): void => {
     own.pendingPort = undefined;
-    if (isShared && typeof server.address() === 'object') shared = listEndpoints(own);
-    for (const endpoint of shared) appendToRunFile(fileName('pids', endpoint), `${mainGlobal.process.pid} `);
+    if (isShared && typeof server.address() === 'object') own.shared = listEndpoints(own);
+    for (const endpoint of own.shared)
+      appendToRunFile(fileName('pids', endpoint), `${mainGlobal.process.pid} `);
   };
   const onEnd = (): void => {
     if (server.listening) return;
     ownServers.delete(own);
     server.off('listening', onListening).off(errorMonitor, onEnd).off('close', onEnd);
-    for (const endpoint of shared)
+    for (const endpoint of own.shared)
       for (const kind of ['pids', 'used']) removeRunFile(fileName(kind, endpoint));
   };
   ownServers.add(own);
@@ -135,10 +143,7 @@ export function includesOwnServer(seeds: readonly Address[], router: AddressRout
 export function mayBeProxying(): boolean {
   const isUsedElsewhere = (endpoint: string): boolean =>
     readRunFile(fileName('used', endpoint)) !== undefined;
-  return [...ownServers].some(
-    (own) =>
-      own.isUsed || (typeof own.server.address() === 'object' && listEndpoints(own).some(isUsedElsewhere)),
-  );
+  return [...ownServers].some((own) => own.isUsed || own.shared.some(isUsedElsewhere));
 }
 
 function listEndpoints({ server, isIpv6Only }: OwnServer): readonly string[] {
