@@ -48,12 +48,15 @@ const state = oncePerProcess('failure note', () => ({
   guessedCores: new WeakSet<Core>(),
 }));
 
-/** Starts recording in a process that runs tests. Unless it is part of a larger run, it owns the run. */
+/**
+ * Starts recording in a process that runs tests. Unless it is part of a larger run, it owns the run. A forked process
+ * never does, because tests and test runners kill theirs in runs that pass.
+ */
 export function joinRun({ TIDELOCK_RUN }: NodeJS.ProcessEnv): void {
   state.isEnabled = true;
   if (findRunDirectory() !== undefined) return;
   if (TIDELOCK_RUN) setRunDirectory(TIDELOCK_RUN);
-  else if (isMainThread) ownRun();
+  else if (isMainThread && mainGlobal.process.send === undefined) ownRun();
 }
 
 /** Makes this process the owner of a run with several processes, and returns the directory that they must use. */

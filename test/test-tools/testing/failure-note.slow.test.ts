@@ -1,5 +1,5 @@
 /** A run that fails, stalls or is interrupted is told which addresses and passwords tidelock accepted unasked. */
-import { spawn } from 'node:child_process';
+import { type ChildProcessWithoutNullStreams, type StdioOptions, spawn } from 'node:child_process';
 import { describe, expect, it } from 'vitest';
 import { captureOutput } from '../../support/cli/command-line.ts';
 import { IS_WINDOWS } from '../../support/platform.ts';
@@ -9,12 +9,14 @@ const CONNECT = `await new Redis('redis://:wrong@dead:1').ping(); await new Redi
 const NOTE =
   /^\ntidelock answered for dead:1\. .*\n.*passthrough.*\ntidelock accepted a password .*TIDELOCK_PASSWORD\.\n$/;
 
-async function start(body: string, head = '') {
+async function start(body: string, head = '', stdio: StdioOptions = 'pipe') {
   const source = `${head}
     const { servers } = await import('tidelock/register');
     const { Redis } = await import('ioredis');
     ${body}`;
-  return captureOutput(spawn(process.execPath, await programArguments(source)));
+  return captureOutput(
+    spawn(process.execPath, await programArguments(source), { stdio }) as ChildProcessWithoutNullStreams,
+  );
 }
 
 describe.concurrent('the note', () => {
@@ -33,6 +35,14 @@ describe.concurrent('the note', () => {
     ],
   ])('of a run that %s', async (_, body, expected) => {
     expect((await (await start(body)).waitForExit()).stderr).toMatch(expected);
+  });
+
+  it('is not printed by a forked process that its parent kills', async () => {
+    const body = `${CONNECT} console.log('waiting'); setInterval(() => {}, 1000)`;
+    const running = await start(body, '', ['pipe', 'pipe', 'pipe', 'ipc']);
+    await running.waitForOutput(/waiting/);
+    running.process.kill();
+    expect((await running.waitForExit()).stderr).toBe('');
   });
 
   it.skipIf(IS_WINDOWS)('is printed on Ctrl+C, which still ends the process', async () => {
