@@ -95,10 +95,17 @@ const DEFAULT_TIMEOUT_MS = 5_000;
 export function nodeRedisInstance(client: NodeRedisClient, name: string): Instance {
   if (isLegacyCallbackApi(client))
     throw new TypeError(`${name} is the callback API from node-redis's legacy(): pass the client itself`);
+  const instance = instanceOfKind(client, name);
+  const isClosed = createIsClosed(client);
   return {
-    ...instanceOfKind(client, name),
+    ...instance,
+    evaluate: (script, keys, args, signal) => {
+      // Notes that the client is open, in case it was connected after this instance was created.
+      isClosed();
+      return instance.evaluate(script, keys, args, signal);
+    },
     maxQueueMs: () => maxQueueMsOf(client as QueueingClient),
-    isClosed: createIsClosed(client),
+    isClosed,
   };
 }
 

@@ -49,3 +49,21 @@ describe.concurrent.each(Object.entries(CLIENTS))('closing %s', (_, client) => {
     expect(JSON.parse(await runProgram(program(client, isDown)))).toEqual(['LockUnavailable false']);
   });
 });
+
+it('rejects a call on a closed node-redis client that was connected after the Redlock was created', async () => {
+  const output = await runProgram(`
+    import { createClient } from 'redis';
+    import { Engine } from 'tidelock';
+    import { Redlock } from 'tidelock/redlock';
+    const engine = new Engine();
+    const { port } = await engine.listen();
+    const client = createClient({ socket: { port } });
+    const locks = new Redlock([client], { waitMs: Infinity });
+    await client.connect();
+    await locks.using('job', () => {});
+    await client.close();
+    await locks.acquire('job').catch(({ name }) => console.log(name));
+    await engine.close();
+  `);
+  expect(output.trim()).toBe('LockUnavailable');
+});
