@@ -57,10 +57,12 @@ local policy_field = 'checked:' .. ARGV[3] .. (client.trusts_disk and ':disk' or
 -- but must never spare this client one.
 -- high, floor            bounds for fencing tokens (part/counter.lua). Any client may write them
 -- since                  the last moment at which a previous server can have granted a lock. Older versions write 0 for unknown
+-- created                `since` and the server's ID, if `since` is only the date of the first check and not that of a loss
 -- until, why             the end and the cause of the last grace period
 -- grace                  the longest grace period that a client has asked for, ms
 -- checked:<policy>       `since` and `grace` as a client with that policy has last checked them
--- begun                  present once a client of a quorum has admitted the server (admit.lua)
+-- begun                  present once a client of a quorum has admitted the server (admit.lua): `later` if the quorum
+--                        had started without it
 -- mark                   present while no client has admitted it (inspect.lua)
 -- id, term, node         the process on which the data was last checked, its period as a master, and its cluster node
 -- token-id, token-term   the same for clients that trust the data, and only protect their tokens
@@ -68,7 +70,7 @@ local policy_field = 'checked:' .. ARGV[3] .. (client.trusts_disk and ':disk' or
 -- synced                 the process that has synced every write to its AOF
 -- ready                  the process whose start has been dated by the rule of quarantineNewServers
 local FIELDS = {
-  'high', 'floor', 'since', 'until', 'why', 'grace', policy_field, 'begun', 'mark',
+  'high', 'floor', 'since', 'created', 'until', 'why', 'grace', policy_field, 'begun', 'mark',
   'id', 'term', 'node', 'token-id', 'token-term', 'run', 'synced', 'ready',
 }
 local stored, changes = {}, {}
@@ -282,10 +284,12 @@ if client.distrusts_new and stored.why == '' and (since_ms or now) < started_ms 
   wait('emptied', since_noticed(0))
 end
 -- A client with another policy may have found a loss first, and waited less. If it came too late to wait at all, it has only
--- changed `since` and advanced the tokens.
+-- changed `since` and advanced the tokens. Clients that trust the data also advance them, but leave `since` alone.
+local has_late_loss = since_ms and stored.created ~= stored.since .. ' ' .. id
+  and (tonumber(stored.floor) or 0) > token_at(since_ms + (tonumber(stored.grace) or 0))
 local checked_ms = tonumber(string.match(stored[policy_field], '^%S*'))
 local was_found_by_other = since_ms and checked_ms ~= since_ms and not (checked_ms and client.trusts_disk)
-  and (checked_ms or stored.why ~= '' or (tonumber(stored.floor) or 0) > token_at(since_ms + (tonumber(stored.grace) or 0)))
+  and (checked_ms or stored.why ~= '' or has_late_loss)
 if was_found_by_other then
   wait(stored.why ~= '' and stored.why or 'restarted', since_ms)
 end
@@ -298,7 +302,9 @@ end
 -- An older version, or a client of this server alone, has used the server, and may have done so straight after a loss.
 local is_outside = not client.is_alone and stored.begun == '' and until_ms == 0
 local is_unproven = is_outside and high and not is_unused and stored.mark == ''
-if is_unproven then
+-- admit.lua has found the server empty, for a client that may have asked for a shorter grace period.
+local is_latecomer = not client.is_alone and (stored.begun == 'later' or (stored.begun == '' and until_ms > 0))
+if is_unproven or (is_latecomer and not checked_ms and stored.why == '') then
   wait('emptied', since_noticed(0))
 end
 
@@ -332,6 +338,11 @@ end
 local kept_grace_ms = has_other_data and client.grace_ms or grace_ms
 set('grace', kept_grace_ms)
 set('since', begins_ms)
+if has_other_data then
+  set('created', '')
+elseif not since_ms and not why then
+  set('created', string.format('%.0f %s', begins_ms, id))
+end
 set(policy_field, string.format('%.0f %.0f', begins_ms, kept_grace_ms))
 set('node', node)
 set('ready', dates_start or stored.ready)

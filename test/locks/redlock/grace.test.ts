@@ -213,6 +213,54 @@ describe('clients with different values of maxTtlMs', () => {
       'again in 61 s. The grace period is this long because',
     );
   });
+
+  it.each([
+    [1, 'nothing'],
+    [3, 'disk'],
+  ] as const)("don't wait on %i healthy servers that restart: '%s' also uses", async (count, restart) => {
+    const { trueClock, pod } = serviceFixture(count);
+    await warmedUp(pod());
+    await advanceTime(trueClock, 12_000, 12_000);
+    await warmedUp(pod({ restart }));
+    expect((await pod({ maxTtlMs: 60_000 }).tryAcquire('job'))?.isHeld).toBe(true);
+  });
+
+  it.each<[string, { restart?: 'disk'; exits?: true; isCheckedFirst?: true }]>([
+    ['has let it rejoin', {}],
+    ["and restart: 'disk' has let it rejoin", { restart: 'disk' }],
+    ['has exited during its grace period', { exits: true }],
+    ['has started its grace period after their check', { isCheckedFirst: true }],
+  ])('wait for an emptied server of three, although a client with a lower value %s', async (_, story) => {
+    const { trueClock, nodes, node, pod } = serviceFixture(3);
+    const long = { maxTtlMs: 60_000, spareAfterMs: 0 };
+    const refused = new Set<string>();
+    const overOwnLink = (instance: Instance): Instance => ({
+      ...withoutReconnectEvents(instance),
+      evaluate: (...call) =>
+        refused.has(instance.name) ? Promise.reject(new Error('ECONNREFUSED')) : instance.evaluate(...call),
+    });
+    const holder = await warmedUp(pod(long, overOwnLink));
+    refused.add('node-3');
+    const lock = await holder.acquire('job', 60_000);
+    for (const { instance } of nodes) refused.add(instance.name);
+    node.restartEmpty();
+    const rival = pod(long);
+    if (story.isCheckedFirst) {
+      node.linkBehaviour = (script) => (script === 'admit' ? { fault: 'refused' } : {});
+      await advanceUntilSettled(trueClock, rival.tryAcquire('job'), 50);
+      node.linkBehaviour = () => ({});
+    }
+    const neighbour = await warmedUp(pod({ spareAfterMs: 0, restart: story.restart ?? 'record' }));
+    await flushPending();
+    if (story.exits) await neighbour.close();
+    await advanceTime(trueClock, 12_000, 1_000);
+    const { value: second } = await advanceUntilSettled(
+      trueClock,
+      rival.acquire('job', { waitMs: 90_000 }).then(() => ({ overlaps: lock.isHeld })),
+      1_000,
+    );
+    expect(second).toEqual({ overlaps: false });
+  });
 });
 
 it.each([['FLUSHALL'], ['FLUSHDB'], ['SCRIPT', 'FLUSH']])(

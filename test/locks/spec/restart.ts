@@ -105,14 +105,21 @@ function sinceNoticed(
 }
 
 /** Returns the kind of loss that a client with other options has found since the last check with these options. */
-function lossFoundByOther({ record, client }: Server): 'emptied' | 'replaced' | undefined {
+function lossFoundByOther({ record, client }: Server, now: Observation): 'emptied' | 'replaced' | undefined {
   const { since, why, floor = 0, grace = 0 } = record;
   const checked = record[policyFieldOf(client)]?.split(' ')[0];
   if (since === undefined || checked === String(since)) return undefined;
   if (checked !== undefined) return client.restart === 'disk' ? undefined : 'replaced';
   if (why) return why === 'emptied' ? 'emptied' : 'replaced';
+  if (record.created === `${since} ${now.id}`) return undefined;
   // A client that came too late to start a grace period has only advanced the tokens.
   return floor > tokenAt(since + grace) ? 'replaced' : undefined;
+}
+
+/** Whether a client of the quorum has found the server empty, before the first check with these options. */
+function wasQuarantinedByOther({ record, client }: Server): boolean {
+  const isLatecomer = record.begun === 'later' || (record.begun === undefined && (record.until ?? 0) > 0);
+  return isLatecomer && !client.isAlone && !record.why && record[policyFieldOf(client)] === undefined;
 }
 
 /** Whether the client allows a server 15 minutes to start, and can see when it did. */
@@ -139,7 +146,7 @@ function reasonsFor(
   const hasMoved = now.node !== '' && now.node !== record.node;
   const [suspectedMs, suspicion = ''] = suspicionOf(server, now, knowledge) ?? [];
   const isNew = !record.why && (record.since ?? nowMs) < now.startedAtMs + MAX_START_MS;
-  const other = lossFoundByOther(server);
+  const other = lossFoundByOther(server, now);
   const mustDateStart = datesStart(server) && record.ready !== now.id && !now.wasPromoted;
   const isOnThisProcess = (record.since ?? 0) >= now.startedAtMs - 2_000;
   const reasons: [applies: boolean, why: string, sinceMs: number][] = [
@@ -165,6 +172,7 @@ function reasonsFor(
     [other !== undefined, record.why || 'restarted', record.since ?? 0],
     [other === 'replaced' && mustDateStart && isOnThisProcess, 'restarted', sinceReady(MAX_START_MS)],
     [membershipOf(server) === 'unproven', 'emptied', sinceNoticed(server, now, knowledge)],
+    [wasQuarantinedByOther(server), 'emptied', sinceNoticed(server, now, knowledge)],
   ];
   return reasons.flatMap(([applies, why, sinceMs]) => (applies ? [[why, sinceMs]] : []));
 }
@@ -227,6 +235,8 @@ export function check(server: Server, knowledge: Knowledge): Reply {
   if (why !== undefined && (isLengthened || change !== 'none')) advanceTokens(server);
   else if (client.isAlone) record.high ??= tokenAt(nowMs);
   if (client.restart === 'disk' && hadJoined) protectTokens(server, now, false);
+  if (change !== 'none') record.created = undefined;
+  else if (record.since === undefined && why === undefined) record.created = `${sinceMs} ${now.id}`;
   Object.assign(record, {
     since: sinceMs,
     node: now.node,
@@ -319,6 +329,11 @@ export function admit(server: Server, admission: Admission): Reply {
   const run = runIdOf(server);
   if (admission.step === 'recover') {
     if (until !== admission.untilMs || nowMs < until) return ['unchanged'];
+    const longestUntil = (record.since ?? 0) + (record.grace ?? 0);
+    if (!server.client.isAlone && record.begun === undefined && longestUntil > nowMs) {
+      record.until = longestUntil;
+      return ['unchanged'];
+    }
     record.floor = record.high = Math.max(high ?? 0, admission.initialCounter, nowMs);
     record.until = undefined;
     if (!server.client.isAlone) record.begun ??= 'later';

@@ -58,6 +58,7 @@ export type RecordFields = Partial<Expiring> & {
     | 'mark'
     | 'begun'
     | 'ready'
+    | 'created'
     | `checked:${string}`]?: string | undefined;
 };
 

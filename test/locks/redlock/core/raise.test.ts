@@ -26,7 +26,7 @@ const SEVEN = 2_000_000_000_007;
 async function raiseAfterLoss(raise: typeof UNCHECKED_RAISE): Promise<readonly (number | undefined)[]> {
   const { nodes, trueClock, client } = quorumFixture(3);
   nodes.forEach(({ engine }, index) => {
-    engine.call('HSET', 'lock:record', 'high', 1, 'begun', 'later', 'run', engine.core.identity.runId);
+    engine.call('HSET', 'lock:record', 'high', 1, 'begun', 'marks', 'run', engine.core.identity.runId);
     engine.call('SET', 'lock:token:{a}', SEVEN - [2, 1, 1][index]!);
   });
   const [first, , third] = nodes;
