@@ -112,6 +112,17 @@ describe('--redirect', () => {
     expect((await run(['exec', '--redirect', ...node(body)])).stdout).toBe('4\n');
   });
 
+  it("still runs a child that isn't allowed to load the hook, and warns", async () => {
+    const flag = process.allowedNodeEnvironmentFlags.has('--permission')
+      ? '--permission'
+      : '--experimental-permission';
+    const body = `console.log(require('child_process').spawnSync(process.execPath, ['${flag}', '-p', '1'], { env: {} }).status)`;
+    expect(await run(['exec', '--redirect', ...node(body)])).toMatchObject({
+      stdout: '0\n',
+      stderr: expect.stringContaining('Redis clients reach real servers'),
+    });
+  });
+
   it('accepts TLS and a user name at REDIS_URL, and says nothing if the command passes', async () => {
     const body = `
       const options = { username: 'app', password: 'secret' }, host = env.REDIS_HOST, port = +env.REDIS_PORT;

@@ -45,6 +45,13 @@ describe.concurrent('the note', () => {
     expect((await running.waitForExit()).stderr).toBe('');
   });
 
+  it("doesn't keep SIGTERM from ending an infinite loop", async () => {
+    const running = await start(`${CONNECT} (await import('node:fs')).writeSync(1, 'looping'); for (;;);`);
+    await running.waitForOutput(/looping/);
+    running.process.kill();
+    expect((await running.waitForExit()).code).not.toBe(0);
+  });
+
   it.skipIf(IS_WINDOWS)('is printed on Ctrl+C, which still ends the process', async () => {
     const running = await start(`${CONNECT} console.log('waiting'); setInterval(() => {}, 1000)`);
     await running.waitForOutput(/waiting/);

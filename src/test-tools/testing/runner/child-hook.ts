@@ -3,12 +3,22 @@
  * `env`. They would otherwise connect to the real server.
  */
 import childProcess from 'node:child_process';
+import { writeSync } from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';
 import { promisify } from 'node:util';
 import threads from 'node:worker_threads';
 
 type Start = ((...args: unknown[]) => unknown) & { readonly [promisify.custom]?: Start };
-type StartOptions = { readonly env?: NodeJS.ProcessEnv | symbol | null };
+type StartOptions = {
+  readonly env?: NodeJS.ProcessEnv | symbol | null;
+  readonly execArgv?: readonly string[];
+};
+
+const PERMISSION_FLAG_PATTERN = /(?:^| )--(?:experimental-)?permission(?: |$)/;
+const UNPROTECTED_CHILD_WARNING =
+  "Warning: a child process with --permission and its own env can't load tidelock, so its Redis clients reach real servers.\n";
+
+const isString = (value: unknown) => typeof value === 'string';
 
 const START_FUNCTIONS = [
   'spawn',
@@ -44,6 +54,15 @@ function addFlag(args: readonly unknown[], flag: string): readonly unknown[] {
   const given = options?.env ?? process.env;
   // A symbol makes a worker share this thread's environment.
   if (typeof given === 'symbol' || given.NODE_OPTIONS?.includes(flag)) return args;
+  if (
+    PERMISSION_FLAG_PATTERN.test(
+      [args[0], args[1], options?.execArgv, given.NODE_OPTIONS].flat().filter(isString).join(' '),
+    )
+  ) {
+    // The parent may exit before a process warning would be printed.
+    writeSync(2, UNPROTECTED_CHILD_WARNING);
+    return args;
+  }
   const env: NodeJS.ProcessEnv = {};
   // Like Node, include inherited properties.
   for (const name in given) env[name] = given[name];
