@@ -63,6 +63,22 @@ const SITUATIONS: Readonly<Record<string, Outline>> = {
     small: [2, 0, 0, 0],
     large: [3, 0, 1, 0],
   },
+  'maxTtlMs, and one of three servers is emptied': {
+    ...THREE,
+    options: { maxTtlMs: 60_000 },
+    setup: [
+      ...acquireAndRelease('c1'),
+      'c1–i3 is cut',
+      HELD_LONG,
+      '100 ms pass',
+      'c1 is paused',
+      'i1 restarts with no data',
+      'c4 tries to acquire the other name',
+    ],
+    moves: ['try', 'try other', 'wait long'],
+    small: [1, 0, 0, 1],
+    large: [2, 0, 0, 2],
+  },
 };
 
 export const NEIGHBOURS: readonly (readonly [string, Outline])[] = Object.entries(SITUATIONS).flatMap(
