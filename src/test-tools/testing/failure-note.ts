@@ -139,10 +139,10 @@ function watchSignals(): void {
   state.watchesSignals = true;
   const { process } = mainGlobal;
   // A timeout's SIGTERM must still end such a loop, so only listen for it if the process does already.
-  const signals = ['SIGINT', ...(process.listenerCount('SIGTERM') > 0 ? ['SIGTERM'] : [])];
+  const signals: NodeJS.Signals[] = process.listenerCount('SIGTERM') > 0 ? ['SIGINT', 'SIGTERM'] : ['SIGINT'];
   // The listener is removed before the others run, so libraries that count listeners, such as signal-exit, don't see it.
   for (const signal of signals)
-    process.prependOnceListener(signal, (_name: string, number?: number) => {
+    process.prependOnceListener(signal, (_name, number?: number) => {
       // A test that calls `process.emit` passes no signal number.
       if (number === undefined) return;
       printNote();
