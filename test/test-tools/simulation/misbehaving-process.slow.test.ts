@@ -80,8 +80,10 @@ describe('a simulated process that never yields', () => {
     ['loops', 'for (;;);'],
     ['loops and catches every error', 'for (;;) try { for (;;); } catch {} finally {}'],
     ['loops in a nextTick callback', 'process.nextTick(() => { for (;;); })'],
-    ['loops in a promise callback', 'Promise.resolve().then(() => { for (;;); })'],
-    ['awaits in an infinite loop', '(async () => { for (;;) await null; })()'],
+    // Terminating a microtask discards the rest of the queue. These start from a timer, because Vitest's module hooks
+    // queue microtasks while the file loads, and its worker would wait for them forever.
+    ['loops in a promise callback', 'setTimeout(() => Promise.resolve().then(() => { for (;;); }), 1)'],
+    ['awaits in an infinite loop', 'setTimeout(async () => { for (;;) await null; }, 1)'],
   ])('is terminated at the time limit when it %s', async (_, body) => {
     const { found, turns } = await run(body, 1_000);
     expect(found).toEqual(['bad threw time limit']);
