@@ -93,7 +93,7 @@ it("the V8 code cache keeps growing while programs call functions that aren't in
 });
 
 it.each([
-  ['different V8 flags', { NODE_OPTIONS: '--max-old-space-size=600' }],
+  ['different V8 flags', { NODE_OPTIONS: '--expose-gc' }],
   ['V8 coverage', { NODE_V8_COVERAGE: 'coverage' }],
 ])('a process with %s gets a separate V8 code cache', (_, env) => {
   run();
