@@ -11,6 +11,9 @@ import { hookSockets } from '../../../src/test-tools/intercept/socket-hook.ts';
 import { Servers } from '../../../src/test-tools/testing/servers.ts';
 import type { ServersOptions } from '../../../src/test-tools/testing/servers-config.ts';
 import { setUpTestServer } from '../../../src/test-tools/testing/setup.ts';
+import { restoreFetchAfterFile } from '../../support/restore-fetch.ts';
+
+restoreFetchAfterFile();
 
 hookSockets();
 

@@ -4,6 +4,9 @@ import { expect, it, vi } from 'vitest';
 import { Servers } from '../../../src/test-tools/testing/servers.ts';
 import { getTestEngine, setUpTestServer } from '../../../src/test-tools/testing/setup.ts';
 import { handlesLeftBy } from '../../support/open-handles.ts';
+import { restoreFetchAfterFile } from '../../support/restore-fetch.ts';
+
+restoreFetchAfterFile();
 
 interface Runner {
   readonly before: (() => void)[];

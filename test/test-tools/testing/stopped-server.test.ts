@@ -5,6 +5,9 @@ import { afterEach, expect, it } from 'vitest';
 import { Cluster, Redis, servers } from '../../../src/ioredis.ts';
 import { createClient } from '../../../src/redis.ts';
 import { setUpTestServer } from '../../../src/test-tools/testing/setup.ts';
+import { restoreFetchAfterFile } from '../../support/restore-fetch.ts';
+
+restoreFetchAfterFile();
 
 const HOST = 'stopped-server';
 const REFUSED = { code: 'ECONNREFUSED', message: `connect ECONNREFUSED ${HOST}:6379` };
