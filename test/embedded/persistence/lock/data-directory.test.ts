@@ -1,11 +1,10 @@
 /** Tests that a path that cannot hold data is rejected with the root cause, not with a later symptom. */
-import { chmodSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { Engine } from '../../../../src/embedded/engine/engine.ts';
 import { IS_WINDOWS } from '../../../support/platform.ts';
-import { runProgram } from '../../../support/program.ts';
 
 let dir = '';
 beforeEach(() => {
@@ -36,24 +35,6 @@ it.skipIf(process.platform === 'darwin')(
     await expect(Engine.open({ dir: path })).rejects.toThrow(
       `${path} cannot be created: ${IS_WINDOWS ? '' : 'no such file or directory'}`,
     );
-  },
-);
-
-it.skipIf(process.getuid?.() !== 0)(
-  'the error explains that the directory belongs to another user (needs root)',
-  async () => {
-    chmodSync(dir, 0o555);
-    const said = await runProgram(`
-    import { Engine } from 'tidelock';
-    await (await Engine.open({ dir: ${JSON.stringify(join(dir, 'own'))} })).close();
-    process.setuid(65534);
-    for (const dir of ${JSON.stringify([dir, join(dir, 'new')])})
-      await Engine.open({ dir }).catch((error) => console.log(error.message));`);
-    expect(said.split('\n')).toEqual([
-      `${dir} cannot be written: permission denied (it belongs to user 0, and this process runs as user 65534)`,
-      `${join(dir, 'new')} cannot be created: permission denied`,
-      '',
-    ]);
   },
 );
 

@@ -1,0 +1,26 @@
+/** Changes a process's user with `setuid()`, which Node 20 disables if it is built with a shared libuv, as on conda-forge. */
+import { chmodSync, mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, it, onTestFinished } from 'vitest';
+import { runProgram } from '../../../support/program.ts';
+
+it.skipIf(process.getuid?.() !== 0)(
+  'the error explains that the directory belongs to another user (needs root)',
+  async () => {
+    const dir = mkdtempSync(join(tmpdir(), 'tidelock-other-user-'));
+    onTestFinished(() => rmSync(dir, { recursive: true, force: true }));
+    chmodSync(dir, 0o555);
+    const said = await runProgram(`
+    import { Engine } from 'tidelock';
+    await (await Engine.open({ dir: ${JSON.stringify(join(dir, 'own'))} })).close();
+    process.setuid(65534);
+    for (const dir of ${JSON.stringify([dir, join(dir, 'new')])})
+      await Engine.open({ dir }).catch((error) => console.log(error.message));`);
+    expect(said.split('\n')).toEqual([
+      `${dir} cannot be written: permission denied (it belongs to user 0, and this process runs as user 65534)`,
+      `${join(dir, 'new')} cannot be created: permission denied`,
+      '',
+    ]);
+  },
+);
