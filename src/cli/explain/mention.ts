@@ -1,4 +1,4 @@
-/** What a log says about a script, and how repeated mentions are counted. */
+/** A log's mentions of a script, and the counting of repeated ones. */
 import { findMeaning } from './meaning.ts';
 
 /** One script, or one line of it. Valkey 9.1 doesn't say which script failed, so a mention may have only a line. */

@@ -27,7 +27,7 @@ const MAX_LISTED_ADDRESSES = 8;
 /** The guess that a password is right. All other guesses are addresses. */
 export const ANY_PASSWORD = 'password';
 
-/** What the note tells the user to do, which depends on how the tests are redirected. */
+/** The note's advice to the user, which depends on how the tests are redirected. */
 interface Advice {
   readonly passwordSetting: string;
   readonly forRealServers: string;
