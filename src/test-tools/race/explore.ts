@@ -280,7 +280,7 @@ function formatRunAsReplayCode({ moves, scope }: Run, { allCallersScope, sandbox
     omitsOthers: omitsCallers(scope, allCallersScope),
     isEndless: moves.length >= MAX_MOVES,
     hasConnectSteps: sandbox.host.connectSteps.schedulesConnects === true,
-    adoptsTimers: sandbox.runtime.hasAdoptedTimers,
+    isNewer: sandbox.runtime.needsNewerCode,
   });
 }
 

@@ -1,5 +1,6 @@
 /** Lists how the data, rows and writes of two outcomes differ. */
 import type { KeySnapshot } from '../redis/final-data.ts';
+import { isPossibleWrite, type Write } from '../runtime/actor.ts';
 import type { Outcome } from './outcome.ts';
 
 const MISSING_KEY_SNAPSHOT: KeySnapshot = { text: undefined, expiresAtMs: undefined };
@@ -31,8 +32,14 @@ export function compareEffects(own: Outcome, serial: Outcome): readonly Differen
       differences.push({ kind: 'key', name: name.replace(/^0 /, ''), actual, expected });
   }
   differences.push(...compareRows(own, serial));
-  for (const call of new Set([...own.writes, ...serial.writes].map(({ text }) => text).sort())) {
-    const count = ({ writes }: Outcome) => writes.filter(({ text }) => text === call).length;
+  const writes = [...own.writes, ...serial.writes];
+  const listCalls = (all: readonly Write[]) => all.map(({ text }) => text).sort();
+  // Reports name the first difference, so certain writes come before possible ones.
+  for (const call of new Set([
+    ...listCalls(writes.filter((each) => !isPossibleWrite(each))),
+    ...listCalls(writes),
+  ])) {
+    const count = (outcome: Outcome) => outcome.writes.filter(({ text }) => text === call).length;
     if (count(own) !== count(serial))
       differences.push({ kind: 'write', call, actual: count(own), expected: count(serial) });
   }

@@ -1,15 +1,19 @@
 /**
- * Leaves columns, headers, error messages and published messages out of the default check if they differ between two
+ * Leaves columns, headers, messages and calls that may only read out of the default check if they differ between two
  * runs of the same schedule, as `random()` does. The check is weaker then, so the search is reported as incomplete.
  */
-import type { Write } from '../runtime/actor.ts';
+import { isPossibleWrite, type Write } from '../runtime/actor.ts';
 import { ERROR_MESSAGE_KEY } from './call-result.ts';
 import type { Outcome } from './outcome.ts';
 
-const MESSAGES_LABEL = 'the published messages';
 const describeHeaderOrErrorMessage = (name: string) =>
   name === ERROR_MESSAGE_KEY ? `the ${name}` : `the ${name} header`;
-const isMessage = ({ kind }: Write) => kind === 'message';
+
+/** Names the part that a write belongs to. Writes that are certain have none, because they are never left out. */
+function describeWrite(write: Write): string {
+  if (write.kind === 'message') return 'the published messages';
+  return isPossibleWrite(write) ? `the calls of ${write.text.replace(/[(?].*/s, '')}` : '';
+}
 
 export class NondeterminismMasker {
   /** The names of the parts. A column is `table.column`, and a table is listed if its number of changed rows differs. */
@@ -41,7 +45,10 @@ export class NondeterminismMasker {
       compare(describeHeaderOrErrorMessage(name), ({ resultDetails }) =>
         resultDetails.map((own, caller) => `${caller} ${own[name]}`),
       );
-    compare(MESSAGES_LABEL, ({ writes }) => writes.filter(isMessage).map(({ text }) => text));
+    for (const name of new Set([...first.writes, ...second.writes].map(describeWrite).filter(Boolean)))
+      compare(name, ({ writes }) =>
+        writes.flatMap((each) => (describeWrite(each) === name ? each.text : [])),
+      );
     return this.#ignoredPartNames.size > size;
   }
 
@@ -55,9 +62,7 @@ export class NondeterminismMasker {
         .filter(({ table }) => !this.#ignoredPartNames.has(table))
         .map((row) => ({ ...row, values: keep(row.values, (column) => `${row.table}.${column}`) })),
       resultDetails: outcome.resultDetails.map((details) => keep(details, describeHeaderOrErrorMessage)),
-      writes: outcome.writes.filter(
-        (write) => !isMessage(write) || !this.#ignoredPartNames.has(MESSAGES_LABEL),
-      ),
+      writes: outcome.writes.filter((write) => !this.#ignoredPartNames.has(describeWrite(write))),
     };
   }
 }

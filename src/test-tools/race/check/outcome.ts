@@ -25,10 +25,8 @@ export interface Outcome {
   readonly refusalKinds: readonly RefusalKind[];
   readonly data: FinalData;
   readonly rowChanges: readonly RowChange[];
-  /** The published messages, and the calls to objects in the `steps` option that changed something. */
+  /** The published messages, and the calls to objects in the `steps` option. */
   readonly writes: readonly Write[];
-  /** Each caller's other calls to `steps`. */
-  readonly presumedReads: readonly (readonly string[])[];
   /** See `Execution.finishedCountAtTimeout`. */
   readonly finishedCountAtTimeout: number | undefined;
   readonly hasCrash: boolean;
@@ -62,19 +60,23 @@ export async function captureOutcome(
   const calls = actors
     .flatMap((actor) => actor.writes)
     .filter(({ kind }) => kind !== 'query' || !databases.rowsReflectAllWrites);
+  const refusalKinds = actors.map((actor) =>
+    actor.callOutcome && formatActorResult(actor) ? classifyRefusal(actor.callOutcome, refused) : undefined,
+  );
+  // A caller that declares that it has done nothing confirms that its reads were only reads.
+  const possibleWrites = actors.flatMap(({ possibleWrites: own, index }) =>
+    own.filter(({ kind }) => kind !== 'presumed read' || refusalKinds[index] !== 'declared'),
+  );
   const { seeded } = runtime;
   const addsJob = ({ footprint }: Step) =>
     [...host.server.queues.keys()].some((name) => footprint.writes.has(`${name}id`));
   return {
     results: actors.map(formatActorResult),
     resultDetails: actors.map(readResultDetails),
-    refusalKinds: actors.map((actor) =>
-      actor.callOutcome && formatActorResult(actor) ? classifyRefusal(actor.callOutcome, refused) : undefined,
-    ),
+    refusalKinds,
     data: readFinalData(host.server),
     rowChanges,
-    writes: [...calls, ...host.server.applicationMessages],
-    presumedReads: actors.map(({ presumedReads }) => [...presumedReads]),
+    writes: [...calls, ...possibleWrites, ...host.server.applicationMessages],
     finishedCountAtTimeout: execution.finishedCountAtTimeout,
     hasCrash: actors.some(({ hasCrashed }) => hasCrashed),
     expiredKey: events.find((event) => event.kind === 'expiry')?.key,

@@ -7,6 +7,7 @@
  * Some differences are harmless in one application and a race in another. They are excused by a guess, which keeps the
  * test from failing, but makes the search incomplete.
  */
+import { isPossibleWrite } from '../runtime/actor.ts';
 import { compareEffects, type Difference, hasTtl } from './difference.ts';
 import { maskJobIds, type Outcome } from './outcome.ts';
 import { maskDelayedTimestamps } from './timestamps.ts';
@@ -109,8 +110,6 @@ export class SerialOutcomes {
       : [];
     if (serialOutcome.hasOverlappingJobs) toleratedDifferences.push({ kind: 'jobs' });
     if (this.#timesOutLater(actual, serialOutcome)) toleratedDifferences.push({ kind: 'timeout' });
-    for (const difference of listStampedes(actual, serialOutcome))
-      toleratedDifferences.push({ kind: 'effect', difference });
     for (const group of this.#interchangeableCallers) {
       const own = this.#compareResults(actual, serialOutcome, group);
       if (own === undefined) return undefined;
@@ -196,6 +195,8 @@ export class SerialOutcomes {
     if (difference.kind === 'rows') return undefined;
     if (difference.kind === 'write') {
       const writes = [...own.writes, ...serial.writes].filter(({ text }) => text === difference.call);
+      // A caller that crashes makes only some of its calls. A race among those also shows without the crash.
+      if (own.hasCrash && writes.every(isPossibleWrite)) return 'certain';
       // Only a message with new content is a certain race: an invalidation, for example, can be repeated or merged. Even
       // new content may just announce a refusal, or say how long a call took.
       const mayDiffer =
@@ -214,27 +215,6 @@ export class SerialOutcomes {
     if ((hasExpired && hasTtl(expected)) || this.#isCacheKey?.(key)) return 'certain';
     return hasTtl(expected) && this.#isCacheKey === undefined ? 'guess' : undefined;
   }
-}
-
-/** Lists the presumed reads that several callers make, where fewer do in a serial execution. Refused calls don't count. */
-function listStampedes(own: Outcome, serial: Outcome): readonly Difference[] {
-  // Arguments may differ only by a request ID, so the calls of each method or URL are also counted together.
-  const withoutArguments = (call: string) => call.replace(/\(.+/s, '(…)').replace(/\?.*/s, '');
-  const count = ({ presumedReads, refusalKinds }: Outcome, call: string) =>
-    presumedReads.filter(
-      (calls, caller) =>
-        refusalKinds[caller] !== 'declared' &&
-        calls.some((each) => each === call || withoutArguments(each) === call),
-    ).length;
-  const calls = own.presumedReads.flat();
-  return [...new Set([...calls, ...calls.map(withoutArguments)])]
-    .map((call) => ({
-      kind: 'write' as const,
-      call,
-      actual: count(own, call),
-      expected: count(serial, call),
-    }))
-    .filter(({ actual, expected }) => actual > Math.max(1, expected));
 }
 
 function compareResultDetails(

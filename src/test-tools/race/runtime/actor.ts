@@ -61,12 +61,16 @@ export interface QueuePosition {
   readonly position: number;
 }
 
-/** A query, a call to `steps` or a published message that has changed something. */
+/** A query, a call to `steps` or a published message that has, or may have, changed something. */
 export interface Write {
-  readonly kind: 'query' | 'call' | 'message';
+  readonly kind: 'query' | 'call' | 'message' | 'presumed read' | 'unscheduled call';
   readonly text: string;
   /** Set if the write may have had no effect that matters. */
   readonly mayBeHarmless: boolean;
+}
+
+export function isPossibleWrite({ kind }: Write): boolean {
+  return kind === 'presumed read' || kind === 'unscheduled call';
 }
 
 export type OperationFault = 'lost reply' | 'lag';
@@ -152,7 +156,7 @@ export class Actor {
   readonly sleepingCalls = new Set<object>();
   readonly writes: Write[] = [];
   /** The calls to `steps` that aren't known to have changed anything: reads, and failed or synchronous calls. */
-  readonly presumedReads = new Set<string>();
+  readonly possibleWrites: Write[] = [];
   /** Whether a database has rejected one of the actor's queries as invalid, as for a missing table. */
   hasInvalidQuery = false;
   /** The error with which a database has aborted one of the actor's queries to end a deadlock. */

@@ -54,9 +54,9 @@ export class RaceRuntime {
    */
   needsRestart = false;
   hasUsedRandom = false;
-  /** Whether real timers move to the virtual clock (see real-timers.ts). Older replay codes assume that they don't. */
-  adoptsTimers = true;
-  hasAdoptedTimers = false;
+  /** In a replay code without `_`, real timers stay real (see real-timers.ts), and capitalised methods aren't steps. */
+  followsOlderCode = false;
+  needsNewerCode = false;
   /** The methods in `steps` that sleep, and whether they have done so in every call. */
   readonly sleepingMethods = new Map<string, 'always' | 'sometimes'>();
   socketWriteCount = 0;

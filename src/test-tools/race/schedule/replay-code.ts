@@ -9,7 +9,7 @@
  * - `+50` lets 50 ms pass. `+50~` only lets them pass for sleeping callers. `-key` expires a key.
  * - A final `.` leaves out the callers whose letter doesn't appear.
  * - At the start, `@1800000000000` sets the clock, then `*` makes connecting a step, and then `_` puts
- *   the sleeps of mocks and of saved functions on the virtual clock.
+ *   the sleeps of mocks and of saved functions on the virtual clock, and makes steps of capitalised methods.
  *
  * Users keep these codes in their tests, so their meaning must never change.
  */
@@ -26,7 +26,7 @@ export interface ReplayCode {
   /** Whether callers that don't appear in the replay code are left out. */
   readonly omitsOtherCallers: boolean;
   readonly hasConnectSteps: boolean;
-  readonly adoptsTimers: boolean;
+  readonly isNewer: boolean;
   /** The time at which the clock starts, if the schedule depends on it. */
   readonly startMs: number | undefined;
 }
@@ -37,16 +37,16 @@ const REPEATED_SUFFIX_PATTERN = /(.{1,40}?)\1{9,}$/;
 const MOVE_PATTERN =
   /(?<letter>[a-z])(?<line>\d*)(?<mark>[!?~^&]?)|\+(?<ms>\d+(?:\.\d+)?)(?<latency>~?)|-(?:"(?<quoted>[^"]*)"|(?<key>\S+))|(?<stop>\.$)|\s+/y;
 
-const PREFIX_PATTERN = /^(?:@(?<start>\d+))?(?<connects>\*)?(?<adopts>_)?/;
+const PREFIX_PATTERN = /^(?:@(?<start>\d+))?(?<connects>\*)?(?<newer>_)?/;
 
 export function formatReplayCode(
   moves: readonly Move[],
-  { omitsOthers = false, isEndless = false, hasConnectSteps = false, adoptsTimers = false } = {},
+  { omitsOthers = false, isEndless = false, hasConnectSteps = false, isNewer = false } = {},
 ): string {
   const code = moves.map((move, at) => formatMove(move, moves[at + 1])).join('');
   // Shorten an endless polling loop to one iteration. That is enough to reproduce it, because on replay the callers
   // keep running after the replay code ends.
-  return `${hasConnectSteps ? '*' : ''}${adoptsTimers ? '_' : ''}${isEndless ? code.replace(REPEATED_SUFFIX_PATTERN, '$1') : code}${omitsOthers ? '.' : ''}`.trim();
+  return `${hasConnectSteps ? '*' : ''}${isNewer ? '_' : ''}${isEndless ? code.replace(REPEATED_SUFFIX_PATTERN, '$1') : code}${omitsOthers ? '.' : ''}`.trim();
 }
 
 function formatMove(move: Move, next: Move | undefined): string {
@@ -75,7 +75,7 @@ export function parseReplayCode(code: string): ReplayCode {
   const moves: ReplayMove[] = [];
   let omitsOtherCallers = false;
   const prefix = PREFIX_PATTERN.exec(code);
-  const { start, connects, adopts } = prefix?.groups ?? {};
+  const { start, connects, newer } = prefix?.groups ?? {};
   for (MOVE_PATTERN.lastIndex = prefix?.[0].length ?? 0; MOVE_PATTERN.lastIndex < code.length; ) {
     const at = MOVE_PATTERN.lastIndex;
     const groups = MOVE_PATTERN.exec(code)?.groups;
@@ -91,7 +91,7 @@ export function parseReplayCode(code: string): ReplayCode {
     moves,
     omitsOtherCallers,
     hasConnectSteps: connects !== undefined,
-    adoptsTimers: adopts !== undefined,
+    isNewer: newer !== undefined,
     startMs: start ? Number(start) : undefined,
   };
 }

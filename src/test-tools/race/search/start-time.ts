@@ -66,7 +66,7 @@ async function recursWithFrozenClock(
 export async function runReplayCode(explorer: Explorer, runner: Runner, code: ReplayCode): Promise<Run> {
   const { runtime, host } = runner.sandbox;
   host.connectSteps.schedulesConnects = code.hasConnectSteps;
-  runtime.adoptsTimers = code.adoptsTimers;
+  runtime.followsOlderCode = !code.isNewer;
   runtime.startMs = code.startMs ?? runtime.startMs;
   const replayInPast = (own: ReplayCode) => tryReplay(explorer, runner, { ...own, startMs: LEGACY_START_MS });
   const mayDependOnTime = () => code.startMs === undefined && runtime.hasReadDate;

@@ -10,10 +10,7 @@ const SQL_STATEMENT_PATTERN =
 const SQL_CONTROL_PATTERN = /^(begin|start|commit|end|rollback|savepoint|release|set|show|lock)\b/i;
 const SQL_WRITE_PATTERN = /\b(insert into|delete from|merge into|update \S+ set)\b/i;
 const LEADING_COMMENTS_PATTERN = /^(\s*(--.*\n|\/\*[\s\S]*?\*\/))+/;
-/**
- * Matches method names that suggest a read. If more callers make such a call than in a serial execution, the default
- * check warns instead of failing.
- */
+/** Matches method names that suggest a read. If such calls differ between schedules, the default check only warns. */
 const READ_METHOD_PATTERN =
   /^(get|find|read|list|fetch|select|count|has|exists|is|load|lookup|search|query|aggregate|group|retrieve|check|verify|connect|acquire|transaction)(?![a-z])(?!.*(Or|And)[A-Z])/;
 

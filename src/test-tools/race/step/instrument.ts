@@ -10,7 +10,7 @@ import type { Method, Patches } from '../../intercept/base/patches.ts';
 import type { Actor } from '../runtime/actor.ts';
 import { isPlainObject, isThenable } from '../runtime/format-value.ts';
 import type { RaceRuntime } from '../runtime/race-runtime.ts';
-import { describeCall } from './call-description.ts';
+import { describeCall, isConnection } from './call-description.ts';
 import { type CallOptions, findCallback, ScheduledCall } from './scheduled-call.ts';
 import { TransactionTracker } from './transactions.ts';
 
@@ -21,8 +21,9 @@ export type StepTargets = readonly object[] | Readonly<Record<string, object>>;
 
 /** How many levels of a nested mock, such as `{ users: { find } }`, are searched for methods. */
 const MAX_NESTING_DEPTH = 3;
+/** These only register callbacks or describe the object, so they have no effect of their own. */
 const UNINSTRUMENTED_METHODS = new Set([
-  ...Object.getOwnPropertyNames(EventEmitter.prototype),
+  ...Object.getOwnPropertyNames(EventEmitter.prototype).filter((name) => name !== 'emit'),
   'then',
   'catch',
   'finally',
@@ -34,6 +35,8 @@ interface InstrumentedTarget {
   /** The top-level object in `steps` that this nested object or connection came from. */
   readonly queueOwner: object;
   readonly isDedicatedConnection?: boolean;
+  /** Whether the path to the method has a capitalised name. Older replay codes have no steps for such a method. */
+  readonly isCapitalised?: boolean;
 }
 
 interface PrismaRequest {
@@ -85,9 +88,12 @@ export class StepInstrumenter {
     let count = 0;
     for (const key of propertyNames(object)) {
       const value: unknown = Reflect.get(object, key);
-      if (typeof value === 'function') count += Number(this.#wrapMethod(object, key, target));
-      else if (depth > 1 && isPlainObject(object) && isPlainObject(value))
-        count += this.#instrumentObject(value, { ...target, name: `${target.name}.${key}` }, depth - 1);
+      const isCapitalised = /^[A-Z]/.test(key);
+      const own = isCapitalised ? { ...target, isCapitalised } : target;
+      if (typeof value !== 'function') {
+        if (depth > 1 && isPlainObject(object) && isPlainObject(value))
+          count += this.#instrumentObject(value, { ...own, name: `${target.name}.${key}` }, depth - 1);
+      } else if (!(isCapitalised && mayBeClass(value))) count += Number(this.#wrapMethod(object, key, own));
     }
     return count;
   }
@@ -149,8 +155,15 @@ export class StepInstrumenter {
     const name = target.name === '' ? key : `${target.name}.${key}`;
     return this.#replaceMethod(owner, key, (original, self, args) => {
       const invoke = (given: readonly unknown[]) => Reflect.apply(original, self, given);
-      const actor = this.#runtime.scheduledActor;
+      const { scheduledActor: actor, followsOlderCode } = this.#runtime;
+      if (key === 'emit') {
+        // Listeners are the caller's own code, whose commands must be interleaved. A driver only emits its state.
+        if (!isConnection(owner)) recordUnscheduledCall(actor, describeCall(name, args).text);
+        return invoke(args);
+      }
+      if (target.isCapitalised && (followsOlderCode || actor === undefined)) return invoke(args);
       if (actor === undefined) return this.#runUnscheduled(() => invoke(args));
+      this.#runtime.needsNewerCode ||= target.isCapitalised === true;
       const isAsync =
         this.#asyncMethodNames.has(name) || Reflect.get(original, Symbol.toStringTag) === 'AsyncFunction';
       if (!isAsync) return this.#callAndDetectAsync(actor, target, { name, args, invoke });
@@ -204,8 +217,9 @@ export class StepInstrumenter {
     );
     hasReturned = true;
     if (!isThenable(result)) {
-      // The arguments of a query builder are too large to describe.
-      actor.presumedReads.add(isQueryBuilder(result) ? `${name}(…)` : describeCall(name, args).text);
+      // A connection only acts through its queries. The arguments of a query builder are too large to describe.
+      if (!target.isDedicatedConnection)
+        recordUnscheduledCall(actor, isQueryBuilder(result) ? `${name}(…)` : describeCall(name, args).text);
       if (this.instrumentsBuilders && isQueryBuilder(result))
         this.#instrumentObject(result, { ...target, name }, 1);
       return result;
@@ -232,6 +246,15 @@ export class StepInstrumenter {
 }
 
 type Call = Pick<CallOptions, 'name' | 'args' | 'invoke'>;
+
+function recordUnscheduledCall(actor: Actor | undefined, text: string): void {
+  actor?.possibleWrites.push({ kind: 'unscheduled call', text, mayBeHarmless: true });
+}
+
+/** A class may be looked up by identity, and so must not be replaced. Mock functions have a prototype too. */
+function mayBeClass(value: object): boolean {
+  return 'prototype' in value && Reflect.get(value, 'mock') === undefined;
+}
 
 function isQueryBuilder(value: unknown): value is object {
   return Object.prototype.toString.call(value) === '[object Object]';
@@ -262,8 +285,8 @@ function defaultTargetName(value: object): string {
 }
 
 /**
- * Returns the public property names of an object and its prototypes. Getters are included only for plain objects, which
- * may be modules.
+ * Returns the public property names of an object and its prototypes. Private methods are only reached through those.
+ * Getters are included only for plain objects, which may be modules.
  */
 function propertyNames(object: object): ReadonlySet<string> {
   const names = new Set<string>();
@@ -276,7 +299,7 @@ function propertyNames(object: object): ReadonlySet<string> {
   )
     for (const [name, { get }] of Object.entries(Object.getOwnPropertyDescriptors(each)))
       if (
-        !/^[_A-Z]/.test(name) &&
+        !name.startsWith('_') &&
         !UNINSTRUMENTED_METHODS.has(name) &&
         (get === undefined || isPlainObject(object))
       )

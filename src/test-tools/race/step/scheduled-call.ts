@@ -199,7 +199,7 @@ export class ScheduledCall {
     if (isWrite && !changedNothing(result))
       this.#actor.writes.push({ kind, text, mayBeHarmless: mayHaveChangedNothing(result) });
     else if (kind === 'call' && sql === undefined && !isConnection(result))
-      this.#actor.presumedReads.add(text);
+      this.#actor.possibleWrites.push({ kind: 'presumed read', text, mayBeHarmless: true });
   }
 
   #wrapCallback(callback: Callback): Callback {

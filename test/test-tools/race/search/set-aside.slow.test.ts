@@ -1,6 +1,6 @@
 /** Ordinary code that could hide a race. The explorer must find it, or say that the search is incomplete. */
 import { execFile } from 'node:child_process';
-import { once } from 'node:events';
+import { EventEmitter, once } from 'node:events';
 import { type AddressInfo, connect, createServer } from 'node:net';
 import type { Redis } from 'ioredis';
 import { describe, expect, it, onTestFinished } from 'vitest';
@@ -172,34 +172,124 @@ describe('a call that is named like a read', () => {
     );
   });
 
-  it('may be repeated by a caller that retries', async () => {
-    const get = async (redis: Redis) => {
-      do await origin.fetchPage();
-      while (!(await redis.set('lock', 1, 'NX')) && (await sleep(10).then(() => true)));
-      await redis.del('lock');
-    };
-    const exploration = explore({ steps: { origin }, clients: [get, get], sharesMemory: false });
-    expect(await exploration).toMatchObject({ isComplete: true });
+  const withLock = (work: () => Promise<unknown>, isBusy: () => Promise<boolean>) => async (redis: Redis) => {
+    await work();
+    while (!(await redis.set('lock', 1, 'NX'))) if (await isBusy()) return 423;
+    await redis.del('lock');
+  };
+
+  it('causes a warning if a caller repeats it when it retries', async () => {
+    const get = withLock(
+      () => origin.fetchPage(),
+      () => sleep(10).then(() => origin.fetchPage().then(() => false)),
+    );
+    expect(await warningOf({ steps: { origin }, clients: [get, get], sharesMemory: false })).toContain(
+      'origin.fetchPage() runs 3 times, but if the calls run one at a time, it runs twice',
+    );
+  });
+
+  it('may be made by a caller that is then refused, or that crashes', async () => {
+    const get = withLock(
+      () => origin.fetchPage(),
+      async () => true,
+    );
+    const read = (redis: Redis) => origin.fetchPage().then(() => increment(redis));
+    const exploration = { steps: { origin }, sharesMemory: false };
+    expect(await explore({ ...exploration, clients: [get, get] })).toMatchObject({ isComplete: true });
+    expect(await explore({ ...exploration, clients: [read, read], faults: ['crash'] })).toMatchObject({
+      isComplete: true,
+    });
+  });
+
+  it('causes a warning, not an error, if its arguments change from run to run', async () => {
+    const api = { getUser: async (_requestNumber: number) => 'ada' };
+    let count = 0;
+    const get = (redis: Redis) => api.getUser(count++).then(() => increment(redis));
+    expect(await warningOf({ steps: { api }, clients: [get, get] })).toContain(
+      'the calls of api.getUser differed between two runs',
+    );
   });
 });
 
-it.each<[string, string, (...args: never[]) => unknown]>([
+describe.each<[string, string, (...args: never[]) => unknown]>([
   ['is synchronous, like a bare mock function', 'send', () => undefined],
   ['throws', 'send', async () => Promise.reject(new Error('timeout'))],
-  ['is a read with a request ID', 'fetchToken', async () => 'token'],
-])('warns about a duplicated call that %s', async (_title, name, method) => {
-  const api = { [name]: method } as Record<string, (id: string) => Promise<unknown> | undefined>;
-  const callOnce = (claim: (redis: Redis) => Promise<unknown>) => {
-    const handle = async (redis: Redis) => {
-      if (!(await claim(redis))) return;
-      await api[name]?.(crypto.randomUUID())?.catch(() => {});
-      await redis.set('done', 1);
+  ['is named like a read', 'fetchToken', async () => 'token'],
+  ['is named `emit`', 'emit', () => true],
+])('a call that %s', (_title, name, method) => {
+  const api = { [name]: method } as Record<string, (id: unknown) => unknown>;
+  const call = async (argument: unknown) => void (await Promise.allSettled([api[name]?.(argument)]));
+  const twice = (handle: (redis: Redis) => unknown) => ({
+    steps: { api },
+    clients: [handle, handle],
+    sharesMemory: false,
+  });
+
+  it('causes a warning if it is duplicated, each time with a new request ID', async () => {
+    const callOnce = (claim: (redis: Redis) => Promise<unknown>) =>
+      twice(async (redis) => {
+        if (await claim(redis)) await call(crypto.randomUUID()).then(() => redis.set('done', 1));
+      });
+    expect(await warningOf(callOnce(async (redis) => !(await redis.exists('done'))))).toMatch(
+      new RegExp(`api.${name}\\("<random.*runs (once|twice), but`),
+    );
+    expect(await explore(callOnce((redis) => redis.setnx('done', 1)))).toMatchObject({ isComplete: true });
+  });
+
+  it('causes a warning if it is skipped', async () => {
+    const finishTask = async (redis: Redis) => {
+      const isLast = await redis.exists('finished');
+      await redis.incr('finished');
+      if (isLast) await call('all done');
     };
-    return { steps: { api }, clients: [handle, handle], sharesMemory: false };
+    expect(await warningOf(twice(finishTask))).toContain(`api.${name}("all done") never runs`);
+  });
+
+  it('causes a warning if it gets a stale argument', async () => {
+    const report = async (redis: Redis) => call(await increment(redis).then(() => redis.get('n')));
+    expect(await warningOf(twice(report))).toMatch(/"1"\) never runs|"2"\) runs twice/);
+  });
+});
+
+it('warns about a synchronous call of a caller that then claims to have done nothing', async () => {
+  const mailer = { send: () => {} };
+  const notify = async (redis: Redis) => {
+    if (await redis.exists('sent')) return 409;
+    mailer.send();
+    return (await redis.setnx('sent', 1)) ? 200 : 409;
   };
-  const racy = callOnce(async (redis) => !(await redis.exists('done')));
-  expect(await warningOf(racy)).toContain(`api.${name}(…) runs twice`);
-  expect(await explore(callOnce((redis) => redis.setnx('done', 1)))).toMatchObject({ isComplete: true });
+  expect(await warningOf({ steps: { mailer }, clients: [notify, notify] })).toContain('send() runs twice');
+});
+
+it("interleaves the commands of an emitter's listeners", async () => {
+  const bus = Object.assign(new EventEmitter(), { close: () => {} });
+  bus.on('visit', async (redis: Redis) => redis.set('n', Number(await redis.get('n')) + 1));
+  const visit = (redis: Redis) => bus.emit('visit', redis);
+  const isCounted = async (redis: Redis) => (await redis.get('n')) === '2';
+  await expectReplayableRace({ steps: { bus }, clients: [visit, visit], finally: isCounted }, /^ab/);
+});
+
+describe('a capitalised name in `steps`', () => {
+  class User {}
+  const api = { User, Charge: async () => {}, Orders: { create: async () => {} }, close: () => {} };
+  const onlyOnce = (work: () => Promise<void>): ExploreOptions => {
+    const handle = async (redis: Redis) => {
+      if (!(await redis.get('done'))) await work().then(() => redis.set('done', 1));
+      return api.User === User;
+    };
+    return { steps: { api }, clients: [handle, handle] };
+  };
+
+  it.each([() => api.Charge(), () => api.Orders.create()])('is a step like any other: %s', (work) =>
+    expectReplayableRace(onlyOnce(work), /^_/),
+  );
+
+  it("isn't a step in an older replay code, and isn't replaced if it is a class", async () => {
+    const keepsClass = (_: unknown, results: readonly boolean[]) => results.every(Boolean);
+    const options = { ...onlyOnce(() => api.Charge()), finally: keepsClass };
+    expect(await explore({ ...options, schedule: 'abba' })).toMatchObject({ isComplete: true });
+    expect(await messageOf(explore({ ...options, schedule: 'aaa' }))).toContain('has already finished');
+  });
 });
 
 it('warns about a caller that polls in vain after the other one has finished', async () => {
