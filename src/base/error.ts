@@ -20,6 +20,15 @@ export function isRangeError(value: unknown): value is RangeError {
   return value instanceof RangeError || (isError(value) && value.name === 'RangeError');
 }
 
+/** Returns undefined if `work` throws. Use it only where the cause can't matter. */
+export function tryOrUndefined<Result>(work: () => Result): Result | undefined {
+  try {
+    return work();
+  } catch {
+    return undefined;
+  }
+}
+
 type ErrorClass = abstract new (...args: never[]) => Error;
 
 /**

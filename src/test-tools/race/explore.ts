@@ -14,12 +14,11 @@ import {
 } from './environment.ts';
 import { ModuleLoader } from './load/module-loader.ts';
 import { checkExploreOptions, type ExploreOptions } from './option.ts';
-import { findSearchCaveats, type SearchCaveats } from './report/coverage.ts';
+import { findSearchCaveats, listBlindSpots, type SearchCaveats } from './report/coverage.ts';
 import { formatRaceHeadline, RaceFound } from './report/race-found.ts';
 import { buildTable, type Table } from './report/row.ts';
 import { drawSchedule } from './report/schedule-svg.ts';
 import { formatTable } from './report/table-text.ts';
-import { describeToleratedRun } from './report/tolerated-difference.ts';
 import { findCallSite, isUserFrame, parseFrames, type SourceMapper } from './runtime/call-site.ts';
 import { createScenario } from './scenario.ts';
 import { MAX_MOVES } from './schedule/execution.ts';
@@ -145,22 +144,20 @@ async function exploreInSandbox(options: ExploreOptions, exploreCallStack: strin
     // connect to a real server.
     await loader?.prepare();
     const runner = new Runner(sandbox, createScenario(options, sandbox, loader), budget);
-    const context = {
-      options,
-      runner,
-      exploreCallStack,
-      mapper,
-      triedScheduleCount: 1,
-      isStartTimePinned: isPinnedTime(nowMs),
-    };
+    const isStartTimePinned = isPinnedTime(nowMs);
+    const context = { options, runner, exploreCallStack, mapper, triedScheduleCount: 1, isStartTimePinned };
     if (code === undefined) return await search(context);
     const run = await runReplayCode(new Explorer(runner), runner, code).catch((error: unknown) => {
       const isFromVariable = given === undefined && error instanceof ScheduleMismatch;
       throw isFromVariable ? explainReplayMismatch(schedule as string, error) : error;
     });
-    if (run.problem === undefined) return createReplayResult(`the order ${schedule}`, context);
     const pinned = code.startMs === undefined ? '' : `@${code.startMs}`;
-    throw createRaceFound(run, pinned + formatRunAsReplayCode(run, runner), context);
+    if (run.problem) throw createRaceFound(run, pinned + formatRunAsReplayCode(run, runner), context);
+    const caveats = { incompleteReasons: listBlindSpots(runner), warnings: [] };
+    return createResult(
+      { ...caveats, preemptions: Number.POSITIVE_INFINITY, summary: `the order ${schedule}` },
+      context,
+    );
   } finally {
     await sandbox.close();
   }
@@ -195,11 +192,8 @@ async function search(given: ReportContext): Promise<Exploration> {
     }
   }
   if (!('moves' in result)) return createSearchResult(result, context);
-  throw createRaceFound(
-    result,
-    await addStartTime(explorer, runner, formatRunAsReplayCode(result, runner)),
-    context,
-  );
+  const code = await addStartTime(explorer, runner, formatRunAsReplayCode(result, runner));
+  throw createRaceFound(result, code, context);
 }
 
 function describeClockBoundaryRestart(
@@ -230,28 +224,13 @@ function createSearchResult(coverage: SearchCoverage, context: ReportContext): E
   return createResult({ incompleteReasons, warnings, preemptions, summary: `all orders${bound}` }, context);
 }
 
-function createReplayResult(summary: string, context: ReportContext): Exploration {
-  const { toleratedRun } = context.runner;
-  const incompleteReasons = toleratedRun === undefined ? [] : [describeToleratedRun(toleratedRun)];
-  return createResult(
-    { incompleteReasons, warnings: [], preemptions: Number.POSITIVE_INFINITY, summary },
-    context,
-  );
-}
+type Findings = SearchCaveats & Pick<Exploration, 'preemptions' | 'summary'>;
 
-function createResult(
-  {
-    incompleteReasons,
-    warnings,
-    preemptions,
-    summary,
-  }: SearchCaveats & Pick<Exploration, 'preemptions' | 'summary'>,
-  context: ReportContext,
-): Exploration {
+function createResult(findings: Findings, context: ReportContext): Exploration {
+  const { incompleteReasons, warnings, preemptions } = findings;
   const { runner, exploreCallStack: stack, mapper, triedScheduleCount: tried } = context;
   const isComplete = incompleteReasons.length === 0;
-  // Log a warning, because test runners show it under the test's name. The return value of a passing test is easy to
-  // miss.
+  // Test runners show a warning under the test's name, whereas the result of a passing test is easy to miss.
   if (!isComplete || warnings.length > 0) {
     const place = findCallSite({ error: { stack }, previous: undefined }, mapper).userLocation ?? 'this test';
     const { toleratedRun } = runner;
@@ -266,13 +245,8 @@ function createResult(
     );
     if (!isComplete) warnInCi(warning);
   }
-  return {
-    tried,
-    runs: runner.callerRunCount,
-    isComplete,
-    preemptions,
-    summary: isComplete ? summary : incompleteReasons.join('. Also, '),
-  };
+  const summary = isComplete ? findings.summary : incompleteReasons.join('. Also, ');
+  return { tried, runs: runner.callerRunCount, isComplete, preemptions, summary };
 }
 
 function formatRunAsReplayCode({ moves, scope }: Run, { allCallersScope, sandbox }: Runner): string {
@@ -285,11 +259,8 @@ function formatRunAsReplayCode({ moves, scope }: Run, { allCallersScope, sandbox
 }
 
 function buildRunTable(run: Run, { options, mapper }: ReportContext): Table {
-  return buildTable(
-    run,
-    [...options.clients, ...(options.background ?? [])].map(({ name }) => name),
-    mapper,
-  );
+  const names = [...options.clients, ...(options.background ?? [])].map(({ name }) => name);
+  return buildTable(run, names, mapper);
 }
 
 function createRaceFound(run: Run, schedule: string, context: ReportContext): RaceFound {

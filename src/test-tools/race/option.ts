@@ -215,15 +215,8 @@ const isFunction = (value: unknown): boolean => typeof value === 'function';
 /** @throws TypeError or RangeError that names the wrong option */
 export function checkExploreOptions(options: ExploreOptions): void {
   checkOptions(options, OPTION_NAMES, { ownerName: 'explore', aliases: OPTION_ALIASES });
-  const {
-    clients,
-    background = [],
-    client = 'ioredis',
-    faults = [],
-    load,
-    steps = [],
-    cacheKeys = [],
-  } = options ?? {};
+  const { clients, background = [], client = 'ioredis', load } = options ?? {};
+  const { faults = [], steps = [], cacheKeys = [] } = options ?? {};
   if (!Array.isArray(background) || !background.every(isFunction))
     throw new TypeError('background must be an array of functions');
   if (!Array.isArray(clients) || clients.length + background.length === 0 || !clients.every(isFunction))

@@ -22,7 +22,7 @@ export function createScenario(
   loader: ModuleLoader | undefined,
 ): Scenario {
   const { clients, background = [], setup, steps = [], always, finally: atEnd, refused, cacheKeys } = options;
-  const source = new ClientProvider(options, sandbox);
+  const source = createClientProvider(options, sandbox);
   const toCaller = (code: UserFunction, role: Caller['role']): Caller => ({
     role,
     run: async () => {
@@ -86,40 +86,23 @@ function createKeyMatcher(patterns: readonly string[]): (key: string) => boolean
   return (key) => expressions.some((expression) => expression.test(key));
 }
 
-class ClientProvider {
-  readonly #sandbox: Sandbox;
-  readonly #createClient: (() => unknown) | undefined;
-  readonly #functionsWithoutClient: ReadonlySet<unknown>;
-  #hookClient: unknown;
-
-  constructor(
-    { clients, background = [], setup, finally: atEnd, client, load }: ExploreOptions,
-    sandbox: Sandbox,
-  ) {
-    this.#sandbox = sandbox;
-    const callers = [...clients, ...background].filter((code) => load === undefined || code.length > 1);
-    const users = [...callers, setup, atEnd].filter((code) => code !== undefined);
-    // Always call a custom `client` function, because it may have side effects that the callers rely on.
-    this.#functionsWithoutClient = new Set(
-      typeof client === 'function'
-        ? []
-        : users.filter((code) => PARAMETERLESS_ARROW_PATTERN.test(String(code))),
-    );
-    const needsNone = client === undefined && users.every((code) => this.#functionsWithoutClient.has(code));
-    this.#createClient = needsNone ? undefined : createClientFactory(client);
-  }
-
-  async clientForCaller(code: unknown): Promise<unknown> {
-    return this.#functionsWithoutClient.has(code)
-      ? undefined
-      : attachWorld(await this.#createClient?.(), this.#sandbox.world);
-  }
-
-  /** Returns the client for the `setup` and `finally` hooks. It is created once and reused for all schedules. */
-  async clientForHook(code: unknown): Promise<unknown> {
-    if (this.#hookClient !== undefined) return this.#hookClient;
-    this.#hookClient = await this.clientForCaller(code);
-    await this.#sandbox.quiescence.untilQuiet();
-    return this.#hookClient;
-  }
+/** Creates the clients that the user's functions receive. `setup` and `finally` keep one for all schedules. */
+function createClientProvider(options: ExploreOptions, sandbox: Sandbox) {
+  const { clients, background = [], setup, finally: atEnd, client, load } = options;
+  // Always call a custom `client` function, because it may have side effects that the callers rely on.
+  const takesClient = (code: unknown) =>
+    typeof client === 'function' || !PARAMETERLESS_ARROW_PATTERN.test(String(code));
+  const callers = [...clients, ...background].filter((code) => load === undefined || code.length > 1);
+  const receivers = new Set<unknown>([...callers, setup, atEnd].filter((code) => code && takesClient(code)));
+  const create = client === undefined && receivers.size === 0 ? undefined : createClientFactory(client);
+  const clientForCaller = async (code: unknown) =>
+    receivers.has(code) ? attachWorld(await create?.(), sandbox.world) : undefined;
+  let hookClient: unknown;
+  const clientForHook = async (code: unknown) => {
+    if (hookClient !== undefined) return hookClient;
+    hookClient = await clientForCaller(code);
+    await sandbox.quiescence.untilQuiet();
+    return hookClient;
+  };
+  return { clientForCaller, clientForHook };
 }

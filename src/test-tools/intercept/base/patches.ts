@@ -31,6 +31,11 @@ export class Patches {
     if (typeof original === 'function') this.assign(owner, { [name]: wrapper(original as Method) });
   }
 
+  /** Replaces a method with a proxy, which keeps the properties of a mock. `Self` is the type of `this` in its calls. */
+  intercept<Self>(owner: object, name: string, apply: (original: Method, self: Self, args: unknown[]) => unknown): void {
+    this.wrap(owner, name, (original) => new Proxy(original, { apply }));
+  }
+
   onUndo(undo: () => void): void {
     this.#undo.push(undo);
   }

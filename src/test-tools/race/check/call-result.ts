@@ -51,14 +51,10 @@ export class CallResult {
 }
 
 class HttpResult {
-  readonly #text: string;
+  readonly toJSON: () => string;
 
   constructor(status: unknown, body: string) {
-    this.#text = `HTTP ${status} ${body}`.trim();
-  }
-
-  toJSON(): string {
-    return this.#text;
+    this.toJSON = () => `HTTP ${status} ${body}`.trim();
   }
 }
 

@@ -1,6 +1,7 @@
 /** Lists how the data, rows and writes of two outcomes differ. */
 import type { KeySnapshot } from '../redis/final-data.ts';
 import { isPossibleWrite, type Write } from '../runtime/actor.ts';
+import { subtract } from '../runtime/multiset.ts';
 import type { Outcome } from './outcome.ts';
 
 const MISSING_KEY_SNAPSHOT: KeySnapshot = { text: undefined, expiresAtMs: undefined };
@@ -24,10 +25,8 @@ export type Difference =
 export function compareEffects(own: Outcome, serial: Outcome): readonly Difference[] {
   const differences: Difference[] = [];
   for (const name of new Set([...own.data.keys(), ...serial.data.keys()])) {
-    const [actual, expected] = [
-      own.data.get(name) ?? MISSING_KEY_SNAPSHOT,
-      serial.data.get(name) ?? MISSING_KEY_SNAPSHOT,
-    ];
+    const actual = own.data.get(name) ?? MISSING_KEY_SNAPSHOT;
+    const expected = serial.data.get(name) ?? MISSING_KEY_SNAPSHOT;
     if (actual.text !== expected.text || hasTtl(actual) !== hasTtl(expected))
       differences.push({ kind: 'key', name: name.replace(/^0 /, ''), actual, expected });
   }
@@ -51,22 +50,23 @@ export function hasTtl({ expiresAtMs }: KeySnapshot): boolean {
 }
 
 function compareRows(own: Outcome, serial: Outcome): readonly Difference[] {
-  const tables = new Map<string, Map<string, number>>();
-  for (const [{ rowChanges }, sign] of [
-    [own, 1],
-    [serial, -1],
-  ] as const)
-    for (const { table, countDelta, values } of rowChanges) {
-      const surplus = tables.get(table) ?? new Map<string, number>();
-      const row = `{${Object.entries(values)
-        .map(([column, text]) => `${column}: ${text}`)
-        .join(', ')}}`;
-      tables.set(table, surplus.set(row, (surplus.get(row) ?? 0) + countDelta * sign));
-    }
-  return [...tables].flatMap(([table, surplus]) => {
-    const list = (sign: number) =>
-      [...surplus].flatMap(([row, count]) => Array<string>(Math.max(0, count * sign)).fill(row));
-    const [actual, expected] = [list(1), list(-1)];
-    return actual.length + expected.length === 0 ? [] : [{ kind: 'rows' as const, table, actual, expected }];
-  });
+  return [...new Set([...own.rowChanges, ...serial.rowChanges].map(({ table }) => table))].flatMap(
+    (table) => {
+      const list = ({ rowChanges }: Outcome, sign: number) =>
+        rowChanges
+          .filter((row) => row.table === table && row.countDelta === sign)
+          .map(
+            ({ values }) =>
+              `{${Object.entries(values)
+                .map((entry) => entry.join(': '))
+                .join(', ')}}`,
+          );
+      // A row that only one outcome has removed is one that only the other still has.
+      const [ones, others] = [list(own, 1).concat(list(serial, -1)), list(serial, 1).concat(list(own, -1))];
+      const [actual, expected] = [subtract(ones, others), subtract(others, ones)];
+      return actual.length + expected.length === 0
+        ? []
+        : [{ kind: 'rows' as const, table, actual, expected }];
+    },
+  );
 }

@@ -1,4 +1,5 @@
 /** The observable result of a schedule, which the default check compares with that of serial executions. */
+import { compareBytes } from '../../../base/bytes.ts';
 import type { RowChange } from '../database/row-changes.ts';
 import { type FinalData, type KeySnapshot, readFinalData } from '../redis/final-data.ts';
 import type { Actor, Step, Write } from '../runtime/actor.ts';
@@ -107,10 +108,12 @@ export function maskJobIds(outcome: Outcome): Outcome {
   return {
     ...outcome,
     results: outcome.results.map((text, caller) => text && mask(text, caller)),
-    resultDetails: outcome.resultDetails.map((details, caller) =>
-      Object.fromEntries(Object.entries(details).map(([name, text]) => [name, mask(text, caller)])),
-    ),
+    resultDetails: outcome.resultDetails.map((each, caller) => mapValues(each, (text) => mask(text, caller))),
   };
+}
+
+function mapValues(values: HeadersOrErrorMessage, map: (text: string, name: string) => string) {
+  return Object.fromEntries(Object.entries(values).map(([name, text]) => [name, map(text, name)]));
 }
 
 function formatActorResult({ callOutcome, hasCrashed, role }: Actor): string | undefined {
@@ -129,15 +132,13 @@ function readResultDetails({ callOutcome }: Actor): HeadersOrErrorMessage {
 
 /** Applies a function to every value in an outcome. `location` names the key, column or header that contains the value. */
 export function mapOutcomeValues(outcome: Outcome, map: (text: string, location: string) => string): Outcome {
-  const mapValues = (values: HeadersOrErrorMessage, prefix: string) =>
-    Object.fromEntries(Object.entries(values).map(([name, text]) => [name, map(text, prefix + name)]));
   const keys = [...outcome.data].map(([name, value]) => ({
     name: map(name, 'key'),
     value: mapKeySnapshot(value, (text) => map(text, name)),
   }));
   const data = new Map<string, KeySnapshot>();
   // Two keys may have the same name now. They are told apart by their values.
-  for (const { name, value } of keys.sort((a, b) => compareStrings(a.value.text, b.value.text))) {
+  for (const { name, value } of keys.sort((a, b) => compareBytes(a.value.text ?? '', b.value.text ?? ''))) {
     let unique = name;
     while (data.has(unique)) unique += "'";
     data.set(unique, value);
@@ -145,10 +146,13 @@ export function mapOutcomeValues(outcome: Outcome, map: (text: string, location:
   return {
     ...outcome,
     results: outcome.results.map((text) => text && map(text, 'result')),
-    resultDetails: outcome.resultDetails.map((details) => mapValues(details, '')),
+    resultDetails: outcome.resultDetails.map((details) => mapValues(details, map)),
     writes: outcome.writes.map((write) => ({ ...write, text: map(write.text, 'write') })),
     data,
-    rowChanges: outcome.rowChanges.map((row) => ({ ...row, values: mapValues(row.values, `${row.table}.`) })),
+    rowChanges: outcome.rowChanges.map((row) => ({
+      ...row,
+      values: mapValues(row.values, (text, column) => map(text, `${row.table}.${column}`)),
+    })),
   };
 }
 
@@ -158,10 +162,6 @@ function mapKeySnapshot(value: KeySnapshot, map: (text: string) => string): KeyS
   const members = value.members.map(map);
   if (members.every((member, at) => member === value.members?.[at])) return value;
   return { ...value, members: members.sort(), text: `{${members.join(', ')}}` };
-}
-
-function compareStrings(one = '', other = ''): number {
-  return Number(one > other) - Number(one < other);
 }
 
 /** Lists the values in an outcome, each with its place. */

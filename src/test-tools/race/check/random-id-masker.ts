@@ -63,9 +63,8 @@ export class RandomIdMasker {
     const [ones, twos] = [listCandidates(first, second), listCandidates(second, first)];
     for (const { word, positionSignature } of [...ones, ...twos])
       if (LONG_ID_PATTERN.test(word)) this.#randomPositionSignatures.add(positionSignature);
-    for (const { word, positionSignature: position } of ones.filter(
-      (each) => !LONG_ID_PATTERN.test(each.word),
-    )) {
+    for (const { word, positionSignature: position } of ones) {
+      if (LONG_ID_PATTERN.test(word)) continue;
       const steps = twos
         .filter((each) => each.positionSignature === position)
         .map((each) => numericSuffixDifference(each.word, word));
@@ -84,22 +83,22 @@ export class RandomIdMasker {
     const returned = outcome.results.map(
       (text, at) => `${text} ${Object.values(outcome.resultDetails[at] ?? {})}`,
     );
-    const authors = new Map<string, number>();
+    // The IDs of each author are numbered. Those of `setup` have no letter.
+    const [labels, counts] = [new Map<string, string>(), new Map<number, number>()];
     for (const [caller, text] of [...outcome.listSentTexts(), ...returned.entries()])
-      for (const word of text.match(WORD_PATTERN) ?? [])
-        if (random.has(word) && !authors.has(word)) authors.set(word, caller);
-    const labels = createIdLabels([...authors]);
+      for (const word of text.match(WORD_PATTERN) ?? []) {
+        if (!random.has(word) || labels.has(word)) continue;
+        counts.set(caller, (counts.get(caller) ?? 0) + 1);
+        labels.set(word, `<random ${caller < 0 ? '' : callerLetter(caller)}${counts.get(caller)}>`);
+      }
     return mapOutcomeValues(outcome, (text) =>
       text.replace(WORD_PATTERN, (word) => labels.get(word) ?? (random.has(word) ? '<random>' : word)),
     );
   }
 
   #findRandomWords(all: readonly WordOccurrence[]): ReadonlySet<string> {
-    return new Set(
-      all
-        .filter(({ positionSignature }) => this.#randomPositionSignatures.has(positionSignature))
-        .map(({ word }) => word),
-    );
+    const random = all.filter((each) => this.#randomPositionSignatures.has(each.positionSignature));
+    return new Set(random.map(({ word }) => word));
   }
 
   #listUnstableWords(outcomes: readonly Outcome[]): readonly WordOccurrence[] {
@@ -123,19 +122,6 @@ export class RandomIdMasker {
 function listPossibleDataParts(word: string): readonly string[] {
   const segments = word.split(/[-_]/).filter((segment) => /\d/.test(segment));
   return [...segments, ...(word.match(/^[^-_]{12}|[^-_]{12}$/g) ?? [])];
-}
-
-/** Numbers the IDs of each author. Those of `setup` have no letter. */
-function createIdLabels(
-  authors: readonly (readonly [name: string, caller: number])[],
-): ReadonlyMap<string, string> {
-  const counts = new Map<number, number>();
-  return new Map(
-    authors.map(([name, caller]) => {
-      counts.set(caller, (counts.get(caller) ?? 0) + 1);
-      return [name, `<random ${caller < 0 ? '' : callerLetter(caller)}${counts.get(caller)}>`];
-    }),
-  );
 }
 
 /** Returns NaN unless the words are the same except for a number at the end. */

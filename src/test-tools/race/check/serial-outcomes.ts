@@ -16,12 +16,7 @@ export type ToleratedDifference =
   /** A caller's `null`, `false` or error may mean that it was refused. */
   | { readonly kind: 'refusal'; readonly caller: number }
   /** Another error message or header may not matter. */
-  | {
-      readonly kind: 'detail';
-      readonly caller: number;
-      readonly detailName: string;
-      readonly expected: string;
-    }
+  | { readonly kind: 'detail'; readonly caller: number; readonly name: string; readonly expected: string }
   /** A key with a TTL may be a cache entry, and a write may have been harmless. */
   | { readonly kind: 'effect'; readonly difference: Difference }
   /** It may be fine that a call begins before the timer of the previous one has fired. */
@@ -60,9 +55,7 @@ export class SerialOutcomes {
 
   /** Callers that run one at a time may still leave jobs that overlap. Such an outcome is only a last resort. */
   get outcomes(): readonly Outcome[] {
-    const proper = this.#outcomes.filter(({ hasOverlappingJobs }) => !hasOverlappingJobs);
-    if (proper.length === this.#outcomes.length) return proper;
-    const callCounts = new Set(proper.map(countCalls));
+    const callCounts = new Set(this.#outcomes.filter((each) => !each.hasOverlappingJobs).map(countCalls));
     return this.#outcomes.filter((each) => !each.hasOverlappingJobs || !callCounts.has(countCalls(each)));
   }
 
@@ -105,9 +98,8 @@ export class SerialOutcomes {
   }
 
   #compare(actual: Outcome, serialOutcome: Outcome): SerialMatch | undefined {
-    const toleratedDifferences: ToleratedDifference[] = serialOutcome.startedDuringPendingTimer
-      ? [{ kind: 'timer' }]
-      : [];
+    const toleratedDifferences: ToleratedDifference[] = [];
+    if (serialOutcome.startedDuringPendingTimer) toleratedDifferences.push({ kind: 'timer' });
     if (serialOutcome.hasOverlappingJobs) toleratedDifferences.push({ kind: 'jobs' });
     if (this.#timesOutLater(actual, serialOutcome)) toleratedDifferences.push({ kind: 'timeout' });
     for (const group of this.#interchangeableCallers) {
@@ -151,17 +143,15 @@ export class SerialOutcomes {
         crashes += Number(actual.hasCrash);
         continue;
       }
+      const isCompatible = ({ name }: { name: string }) =>
+        !isHttpHeaderPartOfResult(name) || hasTimePassed(actual, serial);
       const [closest] = [...unmatched]
         .filter((other) => serial.results[other] === actual.results[caller])
         .map((other) => ({
           other,
-          details: compareResultDetails(actual, caller, serial.resultDetails[other] ?? {}),
+          details: compareResultDetails(actual, caller, serial.resultDetails[other]),
         }))
-        .filter(
-          ({ details }) =>
-            hasTimePassed(actual, serial) ||
-            !details.some(({ detailName }) => isHttpHeaderPartOfResult(detailName)),
-        )
+        .filter(({ details }) => details.every(isCompatible))
         .sort((a, b) => a.details.length - b.details.length);
       if (closest !== undefined) {
         unmatched.delete(closest.other);
@@ -220,17 +210,12 @@ export class SerialOutcomes {
 function compareResultDetails(
   { resultDetails }: Outcome,
   caller: number,
-  expected: Outcome['resultDetails'][number],
+  expected: Outcome['resultDetails'][number] = {},
 ): readonly (ToleratedDifference & { kind: 'detail' })[] {
   const actual = resultDetails[caller] ?? {};
   return Object.keys({ ...actual, ...expected })
     .filter((name) => actual[name] !== expected[name])
-    .map((detailName) => ({
-      kind: 'detail',
-      caller,
-      detailName,
-      expected: expected[detailName] ?? 'missing',
-    }));
+    .map((name) => ({ kind: 'detail', caller, name, expected: expected[name] ?? 'missing' }));
 }
 
 /** Whether time has passed in either execution, so that a header or a message may differ only by a time. */

@@ -17,6 +17,11 @@ const MAX_UNUSED_SCHEDULES = 5;
 /** Without the default check, rows are only read to verify `setup`, and only in this many schedules. */
 const MAX_SETUP_CHECK_SCHEDULES = 10;
 
+export interface DatabaseOptions {
+  readonly restoresDatabase: boolean;
+  readonly comparesRows: boolean;
+}
+
 interface TrackedDatabase {
   readonly database: Database;
   readonly rowDiffer: RowDiffer;
@@ -44,19 +49,16 @@ export class Databases {
   readonly #shouldRestore: boolean;
   readonly #shouldCompareRows: boolean;
   readonly #inspectorActor = new Actor(-1, 'hook');
-  readonly #problemDescriptions = new Set<string>();
+  #hasUncomparedRows = false;
   #entries: TrackedDatabase[] = [];
   #hasBaselines = false;
   #scheduleCount = 0;
   #searchRestartCount = 0;
 
-  constructor(
-    stage: RaceRuntime,
-    { restores, compares }: { readonly restores: boolean; readonly compares: boolean },
-  ) {
-    this.#shouldCompareRows = compares;
-    this.#runtime = stage;
-    this.#shouldRestore = restores;
+  constructor(runtime: RaceRuntime, options: DatabaseOptions) {
+    this.#runtime = runtime;
+    this.#shouldRestore = options.restoresDatabase;
+    this.#shouldCompareRows = options.comparesRows;
   }
 
   get isEmpty(): boolean {
@@ -68,11 +70,9 @@ export class Databases {
     return this.#runtime.originActor === this.#inspectorActor;
   }
 
-  /** Explains which rows couldn't be compared. */
-  get incompleteReasons(): readonly string[] {
-    const tooLarge = this.#entries.flatMap(({ rowDiffer }) => [...rowDiffer.oversizedTables]);
-    const large = `the rows of ${tooLarge.join(', ')} weren't compared, because there are more than ${MAX_ROWS_PER_TABLE}. Use a smaller database, or check them in \`finally\``;
-    return [...this.#problemDescriptions, ...(tooLarge.length > 0 && this.#shouldCompareRows ? [large] : [])];
+  #setAside(reason: string): void {
+    this.#hasUncomparedRows = true;
+    this.#runtime.setAside(reason);
   }
 
   /** Whether a query names one of the application's tables, unlike those with which an ORM sets up a connection. */
@@ -87,7 +87,7 @@ export class Databases {
    * whole test runs in one transaction.
    */
   get rowsReflectAllWrites(): boolean {
-    return this.hasSeenRowChange && this.incompleteReasons.length === 0;
+    return this.hasSeenRowChange && !this.#hasUncomparedRows;
   }
 
   /** Call this before each query. Returns a promise that the query must wait for, if the data is being read. */
@@ -95,11 +95,9 @@ export class Databases {
     if (database === undefined) return undefined;
     this.#sleepUntilStartTime(() => text + formatRow(values));
     for (const endpoint of database.endpoints ?? []) if (endpoint !== undefined) this.endpoints.add(endpoint);
-    const entry =
-      this.#entries.find(
-        (each) =>
-          each.database.addressOrClient === database.addressOrClient && each.database.name === database.name,
-      ) ?? this.#trackDatabase(database);
+    const isSame = ({ database: other }: TrackedDatabase) =>
+      other.addressOrClient === database.addressOrClient && other.name === database.name;
+    const entry = this.#entries.find(isSame) ?? this.#trackDatabase(database);
     entry.unusedScheduleCount = 0;
     return entry.initialization;
   }
@@ -117,14 +115,10 @@ export class Databases {
     const entry: TrackedDatabase = { database, rowDiffer: new RowDiffer(), unusedScheduleCount: 0 };
     this.#entries.push(entry);
     if (this.#shouldRestore) {
-      entry.restoreFunctionPromise = this.#withStore(entry, (store) => store.saveTables()).catch(
-        (cause: Error) => {
-          throw new Error(
-            `restoreDatabase can't restore ${database.name}: ${cause.message}. Reset it in \`setup\` instead`,
-            { cause },
-          );
-        },
-      );
+      entry.restoreFunctionPromise = this.#withStore(entry, (store) => store.saveTables()).catch((cause) => {
+        const message = `restoreDatabase can't restore ${database.name}: ${cause.message}. Reset it in \`setup\` instead`;
+        throw new Error(message, { cause });
+      });
       // `restore` reports the error, even if the caller that sent the query catches it.
       entry.restoreFunctionPromise.catch(() => {});
       entry.initialization = entry.restoreFunctionPromise;
@@ -136,7 +130,7 @@ export class Databases {
     if (!this.#shouldCompareRows) return entry;
     if (this.#searchRestartCount++ < MAX_SEARCH_RESTARTS) this.#runtime.needsRestart = true;
     else
-      this.#problemDescriptions.add(
+      this.#setAside(
         "the callers keep opening new databases, whose rows weren't compared. Open them in `setup`",
       );
     return entry;
@@ -152,7 +146,7 @@ export class Databases {
         entry.unusedScheduleCount++ > MAX_UNUSED_SCHEDULES);
     for (const { database, restoreFunctionPromise } of this.#entries)
       if (restoreFunctionPromise !== undefined && database.isClosed?.())
-        this.#problemDescriptions.add(
+        this.#setAside(
           `${database.name} couldn't be restored, because its client was closed. Keep the client open`,
         );
     this.#entries = this.#entries.filter((entry) => !isStale(entry));
@@ -185,6 +179,10 @@ export class Databases {
       entry.finalTables = entry.baselineTables && (await this.#readTables(entry));
       if (entry.baselineTables && entry.finalTables)
         all.push(...entry.rowDiffer.findChanges(entry.baselineTables, entry.finalTables));
+      for (const table of this.#shouldCompareRows ? entry.rowDiffer.oversizedTables : [])
+        this.#setAside(
+          `the rows of ${table} weren't compared, because there are more than ${MAX_ROWS_PER_TABLE}. Use a smaller database, or check them in \`finally\``,
+        );
     }
     // Earlier outcomes list statements instead of rows, so they can't be compared with this one.
     this.#runtime.needsRestart ||= this.#shouldCompareRows && all.length > 0 && !this.hasSeenRowChange;
@@ -200,7 +198,7 @@ export class Databases {
       entry.isUnreadable = true;
       if (!this.#shouldCompareRows) return undefined;
       this.#runtime.needsRestart = true;
-      this.#problemDescriptions.add(
+      this.#setAside(
         `the rows of ${entry.database.name} couldn't be read (${(error as Error).message}). Check them in \`finally\``,
       );
       return undefined;
@@ -222,13 +220,8 @@ export class Databases {
     work: (store: DatabaseStore) => Promise<Result>,
   ): Promise<Result> {
     return new Promise((resolve, reject) => {
-      const timeout = realSetTimeout(
-        () =>
-          reject(
-            new Error(`${entry.database.name} didn't answer within ${DATABASE_ACCESS_TIMEOUT_MS / 1000} s`),
-          ),
-        DATABASE_ACCESS_TIMEOUT_MS,
-      );
+      const message = `${entry.database.name} didn't answer within ${DATABASE_ACCESS_TIMEOUT_MS / 1000} s`;
+      const timeout = realSetTimeout(() => reject(new Error(message)), DATABASE_ACCESS_TIMEOUT_MS);
       const result = this.#runtime.run({ actor: this.#inspectorActor, isInsideCall: true }, async () =>
         work((entry.store ??= openStore(entry.database))),
       );

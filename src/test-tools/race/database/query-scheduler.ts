@@ -33,17 +33,17 @@ export class QueryScheduler implements QueryRouter {
   readonly #transactions = new TransactionTracker();
   #searchRestartCount = 0;
 
-  constructor(stage: RaceRuntime, databases: Databases, io: RealIo) {
-    this.#runtime = stage;
+  constructor(runtime: RaceRuntime, databases: Databases, io: RealIo) {
+    this.#runtime = runtime;
     this.#databases = databases;
     this.#io = io;
   }
 
   send(query: Query): Promise<unknown> {
-    const stage = this.#runtime;
+    const runtime = this.#runtime;
     if (this.#databases.isInspecting) return query.run(query.transactionBody);
     if (query.socket !== undefined) this.#io.driverSockets.add(query.socket);
-    const actor = stage.scheduledActor;
+    const actor = runtime.scheduledActor;
     if (actor === undefined) return this.#runUnscheduled(query);
     const description = describeQuery(query);
     const { connection, transactionBody, summarize } = query;
@@ -56,7 +56,7 @@ export class QueryScheduler implements QueryRouter {
         });
       return this.#run(query, wrapped as Method | undefined);
     };
-    return new ScheduledCall(stage, actor, {
+    return new ScheduledCall(runtime, actor, {
       // The text of a query may contain values, which differ between runs more often than the kind of query does.
       name: description.sql?.split(' ', 1)[0]?.toLowerCase() ?? query.text,
       queueOwner: connection ?? this,
@@ -74,10 +74,10 @@ export class QueryScheduler implements QueryRouter {
     const callback = query.transactionBody && this.#bindToCurrentContext(query.transactionBody);
     this.#runtime.seeded.push(() => describeQuery(query).text);
     // After a schedule, unfinished callers run on. The next one must not begin while their queries are under way.
-    const step = Object.assign(new Step(context.actor, 0), { usesDatabase: true });
+    const step = Object.assign(new Step(context.actor), { usesDatabase: true });
     if (context.actor.role === 'client' && !context.isInsideCall) context.actor.openCalls.add(step);
     try {
-      return await this.#runtime.run({ ...context, isInsideCall: true }, () => this.#run(query, callback));
+      return await this.#runtime.runInsideCall(() => this.#run(query, callback));
     } finally {
       context.actor.openCalls.delete(step);
     }
@@ -125,17 +125,9 @@ export class QueryScheduler implements QueryRouter {
 
   /** Adds a statement to the schedule's events, although the scheduler hasn't picked it. */
   #recordStatement(actor: Actor, { text }: CallDescription): Step {
-    const step = new Step(actor, 0);
+    const step = new Step(actor);
     const stack = this.#runtime.captureStack();
-    const unscheduled = {
-      predictAccess: () => undefined,
-      isReady: () => false,
-      allowsFault: () => false,
-      run: () => {},
-    };
-    step.operations = [
-      { kind: 'call', queueOwner: this, name: text, stack, describe: () => text, ...unscheduled },
-    ];
+    step.operations = [{ kind: 'call', queueOwner: this, name: text, stack, describe: () => text, run() {} }];
     step.footprint.potentialWrites.add(STEPS_RESOURCE);
     this.#runtime.onSynchronousStep(step);
     return step;
@@ -144,12 +136,8 @@ export class QueryScheduler implements QueryRouter {
   runInternally(method: Method, self: unknown, args: readonly unknown[]): unknown {
     const last = args.at(-1);
     const given =
-      typeof last === 'function'
-        ? [...args.slice(0, -1), this.#bindToCurrentContext(last as Method)]
-        : [...args];
-    return this.#runtime.run({ ...this.#runtime.context, isInsideCall: true }, () =>
-      method.apply(self, given),
-    );
+      typeof last === 'function' ? args.with(-1, this.#bindToCurrentContext(last as Method)) : args;
+    return this.#runtime.runInsideCall(() => Reflect.apply(method, self, given));
   }
 
   /** Returns a function that runs as the code that is running now, whoever calls it. */

@@ -4,6 +4,7 @@
  */
 import type { Row } from '../../intercept/database/query.ts';
 import { maskCurrentTimestamps } from '../runtime/format-value.ts';
+import { subtract } from '../runtime/multiset.ts';
 import { formatRow, MAX_ROWS_PER_TABLE, type Tables } from './store.ts';
 
 /** A row that has appeared (1) or disappeared (-1). An update is one of each. */
@@ -41,8 +42,8 @@ export class RowDiffer {
       };
       const [oldRows = [], rows = []] = [old?.rows, current?.rows];
       return [
-        ...subtractRows(rows, oldRows).map(toChange(1)),
-        ...subtractRows(oldRows, rows).map(toChange(-1)),
+        ...subtract(rows, oldRows, formatRow).map(toChange(1)),
+        ...subtract(oldRows, rows, formatRow).map(toChange(-1)),
       ];
     });
   }
@@ -85,16 +86,5 @@ export function findUnresetChanges(before: Tables, after: Tables, next: Tables):
       return old !== final && list(rows) === final;
     };
     return [...new Set(rows.flatMap(Object.keys))].filter(hasLeaked).map((column) => `${table}.${column}`);
-  });
-}
-
-function subtractRows(rows: readonly Row[], others: readonly Row[]): readonly Row[] {
-  const counts = new Map<string, number>();
-  for (const text of others.map(formatRow)) counts.set(text, (counts.get(text) ?? 0) + 1);
-  return rows.filter((row) => {
-    const text = formatRow(row);
-    const count = counts.get(text) ?? 0;
-    counts.set(text, count - 1);
-    return count <= 0;
   });
 }

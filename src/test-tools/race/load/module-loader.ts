@@ -7,6 +7,7 @@ import { createRequire, isBuiltin } from 'node:module';
 import { resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { createPathsMatcher, getTsconfig, type PathsMatcher } from 'get-tsconfig';
+import { tryOrUndefined } from '../../../base/error.ts';
 import type { World } from '../../../base/world.ts';
 import { type LoadMethod, resolveModule } from '../../simulation/es-module/resolve.ts';
 import { detectFileKind } from '../../simulation/es-module/translate.ts';
@@ -122,12 +123,4 @@ function isSharedModule(file: string): boolean {
   return isBuiltin(file)
     ? file !== 'node:module'
     : NODE_MODULES_PATTERN.test(file) && !detectFileKind(file).isEsModule;
-}
-
-function tryOrUndefined<Result>(work: () => Result): Result | undefined {
-  try {
-    return work();
-  } catch {
-    return undefined;
-  }
 }

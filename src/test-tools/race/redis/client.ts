@@ -1,4 +1,5 @@
 /** Creates the client that a caller is given: one from the installed library, or whatever the user's function returns. */
+import { tryOrUndefined } from '../../../base/error.ts';
 import type { World } from '../../../base/world.ts';
 import { clientClassOf, loadInstalled } from '../../intercept/base/installed-client.ts';
 
@@ -10,14 +11,11 @@ export type ClientChoice = 'ioredis' | 'redis' | (() => unknown);
 
 interface AnyClient {
   on(event: 'error', listener: () => void): unknown;
-}
-
-interface NodeRedisClient extends AnyClient {
   connect(): Promise<unknown>;
 }
 
 /** Ignores a client's `error` events. Connection errors also reject its commands, so nothing is lost. */
-function ignoreErrorEvents<Client extends AnyClient>(client: Client): Client {
+function ignoreErrorEvents(client: AnyClient): AnyClient {
   client.on('error', () => {});
   return client;
 }
@@ -45,16 +43,9 @@ export function createClientFactory(choice: ClientChoice | undefined): () => unk
   try {
     return ioredisFactory();
   } catch (error) {
-    if (choice === 'ioredis' || !isInstalled('redis')) throw error;
-    return nodeRedisFactory();
-  }
-}
-
-function isInstalled(name: string): boolean {
-  try {
-    return loadInstalled(name) !== undefined;
-  } catch {
-    return false;
+    const fallback = choice === undefined ? tryOrUndefined(nodeRedisFactory) : undefined;
+    if (fallback === undefined) throw error;
+    return fallback;
   }
 }
 
@@ -72,7 +63,7 @@ function ioredisFactory(): () => unknown {
 }
 
 function nodeRedisFactory(): () => unknown {
-  const { createClient } = loadInstalled('redis') as { createClient(options: object): NodeRedisClient };
+  const { createClient } = loadInstalled('redis') as { createClient(options: object): AnyClient };
   const options = { disableClientInfo: true, maintNotifications: 'disabled' };
   return async () => {
     const client = ignoreErrorEvents(createClient(options));

@@ -25,8 +25,8 @@ export class ConnectStepTracker {
   /** The first schedule in which a caller used a client that another one had connected. */
   #firstSharedAttempt: ConnectAttempt | undefined;
 
-  constructor(stage: RaceRuntime) {
-    this.#runtime = stage;
+  constructor(runtime: RaceRuntime) {
+    this.#runtime = runtime;
   }
 
   get incompleteReason(): string | undefined {
@@ -55,10 +55,10 @@ export class ConnectStepTracker {
 
   /** Returns the function that opens a new connection, or hands that to the scheduler. */
   createConnectCallback(events: SocketEvents): () => void {
-    const stage = this.#runtime;
-    const actor = stage.scheduledActor;
+    const runtime = this.#runtime;
+    const actor = runtime.scheduledActor;
     if (!actor?.hasCalledUserFunction) return () => events.onOpen();
-    const stack = stage.captureStack();
+    const stack = runtime.captureStack();
     return () => {
       if (!this.schedulesConnects || !actor.isScheduled) return events.onOpen();
       actor.addPending({
@@ -66,14 +66,11 @@ export class ConnectStepTracker {
         queueOwner: events,
         name: 'connect',
         stack,
-        predictAccess: () => undefined,
-        isReady: () => true,
-        allowsFault: () => false,
         describe: () => 'connect()',
         run: (step) => {
           step.describeReply = () => 'connected';
           step.footprint.conflictsWithAll = true;
-          stage.run({ actor }, () => events.onOpen());
+          runtime.run({ actor }, () => events.onOpen());
         },
       });
     };

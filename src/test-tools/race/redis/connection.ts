@@ -30,13 +30,13 @@ export interface OperationParts extends Pick<Operation, 'queueOwner' | 'isReady'
 
 /** The part of the RedisHost that its connections use. */
 export interface ConnectionHost {
-  readonly stage: RaceRuntime;
+  readonly runtime: RaceRuntime;
   readonly server: RedisServer;
   readonly connections: Set<Connection>;
   readonly latestHost: ConnectionHost;
   takePickedStep(name: string): Step | undefined;
   createOperation(actor: Actor, argv: Argv, own: OperationParts): Operation;
-  markSharedConnectionQueue(): void;
+  hasSharedConnectionQueue: boolean;
   /** The first command that a hooked client has sent for a caller without asking the scheduler. */
   escapedCommand: string | undefined;
 }
@@ -59,7 +59,7 @@ export class Connection implements ClientConnection {
    * between runs.
    */
   isLongLived = false;
-  /** The server-side channel that runs the commands of all callers. Only set with the `sharesClient` option. */
+  /** The session that runs the commands of all callers. Only set with the `sharesClient` option. */
   sharedPeer: SessionPeer | undefined;
   readonly #events: SocketEvents;
   readonly #writer = new ReplyWriter();
@@ -75,8 +75,8 @@ export class Connection implements ClientConnection {
   constructor(host: ConnectionHost, events: SocketEvents, open = () => events.onOpen()) {
     this.#host = host;
     this.#events = events;
-    this.openingActor = host.stage.context.actor;
-    this.#peer = new SessionPeer(host.server, host.stage);
+    this.openingActor = host.runtime.context.actor;
+    this.#peer = new SessionPeer(host.server);
     this.#decoder = new RequestDecoder(host.server.commandTable);
     realSetImmediate(open);
   }
@@ -87,7 +87,7 @@ export class Connection implements ClientConnection {
 
   write(input: Buffer): void {
     if (this.#isSuspended) this.#resume();
-    this.#host.stage.recordActivity();
+    this.#host.runtime.recordActivity();
     this.#decoder.feed(input, 0, input.length);
     while (this.#decoder.next())
       this.#onRequest({ argv: this.#decoder.argv, command: this.#decoder.command });
@@ -95,7 +95,7 @@ export class Connection implements ClientConnection {
   }
 
   #onRequest(request: Request): void {
-    const { stage } = this.#host;
+    const { runtime } = this.#host;
     const name = commandName(request.argv[0]);
     const released = this.#host.takePickedStep(name);
     const isFree = this.#queue.length === 0 && !this.peer.isBlocked;
@@ -106,22 +106,18 @@ export class Connection implements ClientConnection {
       this.#run({ request, context: { actor: released.actor } }, released);
       return;
     }
-    const actor = released?.actor ?? stage.scheduledActor;
+    const actor = released?.actor ?? runtime.scheduledActor;
     const isHooked =
       this.#peer.isShared && (this.openingActor.role === 'hook' || this.openingActor.hasRunEnded);
-    if (
-      isHooked &&
-      released === undefined &&
-      actor !== undefined &&
-      isAboutData &&
-      !name.endsWith('subscribe')
-    )
+    const needsScheduler = actor !== undefined && isAboutData;
+    if (isHooked && needsScheduler && released === undefined && !name.endsWith('subscribe'))
       this.#host.escapedCommand ??= name;
-    if (actor === undefined) stage.seeded.push(() => request.argv.join(' '));
-    if (actor === undefined || !isAboutData) {
-      this.#queue.push({ request, context: stage.context });
+    if (actor === undefined) runtime.seeded.push(() => request.argv.join(' '));
+    if (needsScheduler) this.#queueForScheduler(request, actor);
+    else {
+      this.#queue.push({ request, context: runtime.context });
       this.#runUnscheduled();
-    } else this.#queueForScheduler(request, actor);
+    }
   }
 
   #queueForScheduler(request: Request, actor: Actor): void {
@@ -139,7 +135,7 @@ export class Connection implements ClientConnection {
     });
     const queued = { request, context: { actor }, operation };
     if (this.#queue.some((each) => each.operation !== undefined && each.context.actor !== actor))
-      this.#host.markSharedConnectionQueue();
+      this.#host.hasSharedConnectionQueue = true;
     this.#queue.push(queued);
     actor.addPending(operation);
   }
@@ -149,24 +145,22 @@ export class Connection implements ClientConnection {
    * that does, because replies must be sent in order.
    */
   #runUnscheduled(): void {
-    while (this.#queue[0] !== undefined && this.#queue[0].operation === undefined && !this.#peer.isBlocked) {
-      const queued = this.#queue.shift() as QueuedRequest;
-      this.#run(queued, undefined);
-    }
+    while (this.#queue[0] !== undefined && this.#queue[0].operation === undefined && !this.#peer.isBlocked)
+      this.#run(this.#queue.shift() as QueuedRequest, undefined);
   }
 
   #run({ request, context }: QueuedRequest, step: Step | undefined): void {
-    const channel = step === undefined ? this.#peer : this.peer;
+    const peer = step === undefined ? this.#peer : this.peer;
     const { resp, db } = this.#peer.session;
-    Object.assign(channel.session, { resp, db });
+    Object.assign(peer.session, { resp, db });
     if (/^[ps]?subscribe$/.test(commandName(request.argv[0]))) context.actor.isSubscribed = true;
     const isLost = step?.fault === 'lost reply';
-    channel.run(request, step ?? context.step, (reply) => {
+    peer.run(request, step ?? context.step, (reply) => {
       // The replies inside a transaction belong to the same step, so only the last one can be late.
       if (!isLost)
-        this.#sendReply(reply, channel, context, step?.continuationReason === undefined ? step : undefined);
+        this.#sendReply(reply, peer, context, step?.continuationReason === undefined ? step : undefined);
     });
-    if (isLost && channel.session.transaction === undefined) this.#resetConnection(context);
+    if (isLost && peer.session.transaction === undefined) this.#resetConnection(context);
   }
 
   /**
@@ -179,7 +173,7 @@ export class Connection implements ClientConnection {
     this.#writer.reset();
     const entry = { data, context, isDue: false };
     this.#outbox.push(entry);
-    this.#host.stage.lateReplies.deliver(step, () => {
+    this.#host.runtime.lateReplies.deliver(step, () => {
       entry.isDue = true;
       context.actor.activityCount++;
       nextTick(() => this.#flush());
@@ -191,7 +185,7 @@ export class Connection implements ClientConnection {
       const { data, context } = entry;
       this.#outbox.shift();
       if (this.#isSuspended || context.actor.hasCrashed) continue;
-      this.#host.stage.run(context, () => this.#events.onData(data));
+      this.#host.runtime.run(context, () => this.#events.onData(data));
       this.#runUnscheduled();
     }
   }
@@ -201,7 +195,7 @@ export class Connection implements ClientConnection {
     nextTick(() => {
       this.sharedPeer?.reset();
       this.close();
-      this.#host.stage.run(context, () => this.#events.onError('ECONNRESET'));
+      this.#host.runtime.run(context, () => this.#events.onError('ECONNRESET'));
     });
   }
 
@@ -218,8 +212,8 @@ export class Connection implements ClientConnection {
   #resume(): void {
     const { resp, db } = this.#peer.session;
     this.#host = this.#host.latestHost;
-    const { server, stage } = this.#host;
-    this.#peer = new SessionPeer(server, stage);
+    const { server } = this.#host;
+    this.#peer = new SessionPeer(server);
     this.#decoder = new RequestDecoder(server.commandTable);
     this.#peer.session.resp = resp;
     server.select(this.#peer.session, db.index);

@@ -5,14 +5,14 @@
  */
 import { createHash } from 'node:crypto';
 import { type ByteString, toText } from '../../../base/bytes.ts';
-import { ErrorReply, MapReply, type Reply, SetReply, type Status } from '../../../base/reply.ts';
+import { ErrorReply, type MapReply, type Reply, type SetReply, type Status } from '../../../base/reply.ts';
 import {
   estimateCardinality,
   registersOf,
   sketchBytes,
 } from '../../../embedded/commands/hyperloglog/sketch.ts';
 import type { TypeName } from '../../../embedded/keyspace/value/value.ts';
-import { formatFullReply } from './format-reply.ts';
+import { formatFullReply, formatMembers } from './format-reply.ts';
 import { readQueue } from './job-queues.ts';
 import { type KeyLocation, type RedisServer, resourceName } from './server.ts';
 
@@ -34,8 +34,8 @@ type Read = (name: string, ...args: readonly string[]) => Reply;
 const READER_BY_TYPE: Readonly<Record<TypeName, (read: Read) => Value>> = {
   string: (read) => ({ text: formatString(read('GET') as ByteString) }),
   list: (read) => ({ text: formatFullReply(read('LRANGE', '0', '-1')) }),
-  set: (read) => ({ ...toCollection(listMembers(read('SMEMBERS'))), memberNoun: 'member' }),
-  hash: (read) => toCollection(listMembers(read('HGETALL'))),
+  set: (read) => ({ ...toCollection(formatMembers(read('SMEMBERS') as SetReply)), memberNoun: 'member' }),
+  hash: (read) => toCollection(formatMembers(read('HGETALL') as MapReply)),
   zset: (read) => {
     const pairs = read('ZRANGE', '0', '-1', 'WITHSCORES') as readonly (readonly Reply[])[];
     return toCollection(pairs.map((pair) => pair.map(formatFullReply).join(': ')));
@@ -106,12 +106,6 @@ function readValue(server: RedisServer, { db, key }: KeyLocation): KeySnapshot {
 function toCollection(members: readonly string[]): Value {
   const sorted = members.toSorted();
   return { text: `{${sorted.join(', ')}}`, members: sorted };
-}
-
-function listMembers(reply: Reply): readonly string[] {
-  if (reply instanceof SetReply) return reply.items.map(formatFullReply);
-  const texts = reply instanceof MapReply ? reply.flat.map(formatFullReply) : [];
-  return texts.flatMap((field, at) => (at % 2 === 0 ? [`${field}: ${texts[at + 1]}`] : []));
 }
 
 /** A HyperLogLog is a string too. Its header caches the last count, so only its registers are compared. */

@@ -27,10 +27,9 @@ export function formatFullReply(reply: Reply): string {
   if (typeof reply === 'string') return formatArgument(reply);
   if (typeof reply !== 'object') return String(reply);
   if (isList(reply)) return `[${reply.map(formatFullReply).join(', ')}]`;
-  if (reply instanceof SetReply) return `{${reply.items.map(formatFullReply).join(', ')}}`;
-  if (reply instanceof Push) return `[${reply.items.map(formatFullReply).join(', ')}]`;
+  if (reply instanceof Push) return formatFullReply(reply.items);
+  if (reply instanceof SetReply || reply instanceof MapReply) return `{${formatMembers(reply).join(', ')}}`;
   if (reply instanceof ReplySequence) return reply.replies.map(formatFullReply).join(', ');
-  if (reply instanceof MapReply) return `{${formatPairs(reply.flat)}}`;
   if (reply instanceof AttributedReply) return formatFullReply(reply.reply);
   if (reply instanceof Double) return String(reply.text ?? reply.value);
   if (reply instanceof BigNumber) return reply.digits;
@@ -43,11 +42,10 @@ function isList(reply: Reply): reply is readonly Reply[] {
   return Array.isArray(reply);
 }
 
-function formatPairs(flat: readonly Reply[]): string {
-  const pairs = flat.flatMap((field, at) =>
-    at % 2 === 0 ? [`${formatFullReply(field)}: ${formatFullReply(flat[at + 1] as Reply)}`] : [],
-  );
-  return pairs.join(', ');
+export function formatMembers(reply: SetReply | MapReply): readonly string[] {
+  if (reply instanceof SetReply) return reply.items.map(formatFullReply);
+  const texts = reply.flat.map(formatFullReply);
+  return texts.flatMap((field, at) => (at % 2 === 0 ? [`${field}: ${texts[at + 1]}`] : []));
 }
 
 /**

@@ -35,7 +35,7 @@ export interface HostOptions {
 }
 
 export class RedisHost implements ExclusiveRouter {
-  readonly stage: RaceRuntime;
+  readonly runtime: RaceRuntime;
   readonly server: RedisServer;
   readonly requestFormatter = new RequestFormatter();
   readonly connections = new Set<Connection>();
@@ -52,7 +52,7 @@ export class RedisHost implements ExclusiveRouter {
   readonly #sharesClient: boolean;
   /** The environment of the virtual sockets. Its clock never advances, so they never time out. */
   readonly #socketContext: SocketContext;
-  /** With `sharesClient`, the callers whose first connection has already been attached to the shared channel. */
+  /** With `sharesClient`, the callers whose first connection has already been attached to the shared session. */
   readonly #actorsOnSharedPeer = new WeakSet<Actor>();
   #sharedPeer: SessionPeer | undefined;
   /** Commands that the scheduler has already picked, and that a shared client is about to write to its socket. */
@@ -60,11 +60,11 @@ export class RedisHost implements ExclusiveRouter {
   /** The call stacks of commands that are on their way from a client to its socket. */
   #pendingCallStacks: { readonly actor: Actor; readonly name: string; readonly stack: CallStack }[] = [];
 
-  constructor(stage: RaceRuntime, { hasReplica, sharesClient }: HostOptions) {
-    this.stage = stage;
-    this.server = new RedisServer(stage, { hasReplica });
+  constructor(runtime: RaceRuntime, { hasReplica, sharesClient }: HostOptions) {
+    this.runtime = runtime;
+    this.server = new RedisServer(runtime, { hasReplica });
     this.#sharesClient = sharesClient;
-    this.connectSteps = new ConnectStepTracker(stage);
+    this.connectSteps = new ConnectStepTracker(runtime);
     this.network = {
       localAddress: SERVER_ADDRESS.host,
       resolve: () => SERVER_ADDRESS.host,
@@ -83,12 +83,12 @@ export class RedisHost implements ExclusiveRouter {
     const { openingActor } = connection;
     if (this.#sharesClient && openingActor.role !== 'hook' && !this.#actorsOnSharedPeer.has(openingActor)) {
       this.#actorsOnSharedPeer.add(openingActor);
-      this.#sharedPeer ??= Object.assign(new SessionPeer(this.server, this.stage), { isShared: true });
+      this.#sharedPeer ??= Object.assign(new SessionPeer(this.server), { isShared: true });
       connection.sharedPeer = this.#sharedPeer;
     }
     this.connections.add(connection);
     this.openedConnectionCount++;
-    this.stage.recordActivity();
+    this.runtime.recordActivity();
     return connection;
   }
 
@@ -119,19 +119,17 @@ export class RedisHost implements ExclusiveRouter {
   createOperation(actor: Actor, argv: Argv, own: OperationParts): Operation {
     const name = commandName(argv[0]);
     const at = this.#pendingCallStacks.findIndex((each) => each.actor === actor && each.name === name);
-    const { isTracing } = this.stage;
+    const { isTracing } = this.runtime;
     const isRead = () => ((this.server.findCommand(argv)?.mask ?? 0) & FLAGS.readonly) !== 0;
     let access: Access | undefined;
     return {
       kind: 'command',
-      queueOwner: own.queueOwner,
-      sharedQueuePosition: own.sharedConnection && this.stage.takeQueuePosition(own.sharedConnection),
-      isReady: own.isReady,
-      run: own.run,
+      ...own,
+      sharedQueuePosition: own.sharedConnection && this.runtime.takeQueuePosition(own.sharedConnection),
       name,
       predictAccess: () =>
         this.isSharedConnection(own.queueOwner) ? undefined : (access ??= this.server.predictAccess(argv)),
-      stack: at < 0 ? this.stage.captureStack() : this.#pendingCallStacks.splice(at, 1)[0]?.stack,
+      stack: at < 0 ? this.runtime.captureStack() : this.#pendingCallStacks.splice(at, 1)[0]?.stack,
       queueRole: () => (actor.role === 'background' ? this.server.findQueueRole(argv) : undefined),
       allowsFault: (fault) => fault === 'lost reply' || (this.server.isReplicaBehind && isRead()),
       describe: (options) => this.requestFormatter.format(argv, isTracing && !options?.isVerbatim),
@@ -140,20 +138,13 @@ export class RedisHost implements ExclusiveRouter {
 
   /** Remembers the call stack of a command, which the client may write to its socket much later. */
   recordCallSite(actor: Actor, name: string): void {
-    const stack = this.stage.captureStack();
+    const stack = this.runtime.captureStack();
     if (stack !== undefined) this.#pendingCallStacks.push({ actor, name, stack });
   }
 
-  /**
-   * Whether `lane` (the connection that an operation is queued on) is the one that all callers share with
-   * `sharesClient`.
-   */
-  isSharedConnection(lane: object | undefined): boolean {
-    return lane instanceof Connection && lane.sharedPeer !== undefined;
-  }
-
-  markSharedConnectionQueue(): void {
-    this.hasSharedConnectionQueue = true;
+  /** Whether an operation's connection is the one that all callers share with `sharesClient`. */
+  isSharedConnection(queueOwner: object | undefined): boolean {
+    return queueOwner instanceof Connection && queueOwner.sharedPeer !== undefined;
   }
 
   /**
@@ -180,8 +171,7 @@ export class RedisHost implements ExclusiveRouter {
   }
 
   timeOutBlockedCommands(): void {
-    for (const channel of this.#peers)
-      if (channel.timesOutAtMs <= this.stage.clock.elapsedMs) channel.timeOut();
+    for (const peer of this.#peers) if (peer.timesOutAtMs <= this.runtime.clock.elapsedMs) peer.timeOut();
   }
 
   /** Drops the connections that only this caller uses. */

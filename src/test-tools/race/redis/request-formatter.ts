@@ -35,12 +35,8 @@ export class RequestFormatter {
       const sha = match[1] === undefined ? this.#getScriptSha(first) : first;
       const lockText = useNames ? describeLockScript(sha, argv.slice(3, 3 + Number(rest[0]))) : undefined;
       if (lockText !== undefined) return lockText;
-      const script = this.#scriptName(sha, useNames);
-      return [
-        upper.replace('SHA', ''),
-        script,
-        ...rest.slice(1).map((arg) => formatArgument(arg as Argv[0])),
-      ].join(' ');
+      const args = argv.slice(3).map(formatArgument);
+      return [upper.replace('SHA', ''), this.#scriptName(sha, useNames), ...args].join(' ');
     }
     if (upper === 'SCRIPT' && first.toUpperCase() === 'LOAD')
       return `SCRIPT LOAD ${this.#scriptName(this.#getScriptSha(rest[0] ?? ''), useNames)}`;

@@ -65,11 +65,11 @@ export class RedisServer {
   /** The scheduled request that is running, and its footprint. */
   #runningRequest: { readonly request: Request; readonly footprint: Footprint } | undefined;
 
-  constructor(stage: RaceRuntime, { hasReplica = false } = {}) {
-    this.#runtime = stage;
-    this.engine = new Engine({ world: createEngineWorld(stage), ...optionsFromEnvironment() });
+  constructor(runtime: RaceRuntime, { hasReplica = false } = {}) {
+    this.#runtime = runtime;
+    this.engine = new Engine({ world: createEngineWorld(runtime), ...optionsFromEnvironment() });
     const { core } = this.engine;
-    this.#replica = hasReplica ? new RedisServer(stage) : undefined;
+    this.#replica = hasReplica ? new RedisServer(runtime) : undefined;
     this.#inspectorSession = this.openSession(SILENT_PEER);
     this.#inspectorSession.resp = 3;
     // Any credentials are accepted, and cluster clients find a single node.
@@ -165,10 +165,6 @@ export class RedisServer {
     return session;
   }
 
-  closeSession(session: Session): void {
-    this.engine.core.clients.close(session);
-  }
-
   select(session: Session, db: number): void {
     session.db = this.engine.core.keyspace.databases[db] ?? session.db;
   }
@@ -237,12 +233,6 @@ export class RedisServer {
     this.#unreplicatedWrite = undefined;
   }
 
-  /** Times out a blocked command. */
-  timeOutBlockedCommand(session: Session): void {
-    const { waiter } = session;
-    if (waiter !== undefined) this.engine.core.executor.unblock(session, waiter.block.timeoutReply);
-  }
-
   /** Runs a command on the explorer's own session, outside any schedule. */
   runInternalCommand(db: number, ...args: readonly string[]): Reply {
     const argv = args.map(bytes);
@@ -291,11 +281,11 @@ export interface Request {
 }
 
 /** The engine needs no timers, because the scheduler ends blocking commands itself. */
-function createEngineWorld(stage: RaceRuntime): World {
+function createEngineWorld(runtime: RaceRuntime): World {
   return {
-    nowMs: () => stage.clock.nowMs,
-    nowMicros: () => stage.clock.nowMs * 1000,
-    monotonicMs: () => stage.clock.elapsedMs,
+    nowMs: () => runtime.clock.nowMs,
+    nowMicros: () => runtime.clock.nowMs * 1000,
+    monotonicMs: () => runtime.clock.elapsedMs,
     // Return a constant, so that random commands such as SPOP depend only on the data.
     random: () => 0.5,
     randomName: (size) => '00'.repeat(size),
@@ -312,7 +302,7 @@ function hasUndeclaredKeys({ group, name }: Command): boolean {
 function addKeysToFootprint(
   footprint: Footprint,
   db: number,
-  { command, argv }: { command: Command; argv: Argv },
+  { command, argv }: Request & { command: Command },
 ): void {
   // Don't record the keys that a script declares. They matter only if the script's commands use them, and those
   // commands are recorded themselves.
@@ -322,10 +312,9 @@ function addKeysToFootprint(
   for (const spec of command.keys ?? []) {
     const flags = spec.flagsOf?.(argv) ?? spec.flags;
     if (flags.includes('not_key')) continue;
+    const resources = flags.startsWith('RO') ? footprint.reads : footprint.potentialWrites;
     for (const at of keyPositions([spec], argv) ?? []) {
-      footprint[flags.startsWith('RO') ? 'reads' : 'potentialWrites'].add(
-        resourceName({ db, key: argv[at]! }),
-      );
+      resources.add(resourceName({ db, key: argv[at]! }));
       count++;
     }
   }

@@ -1,4 +1,4 @@
-/** A channel is a session on the embedded server. It runs requests and passes each reply to whoever sent the request. */
+/** A session on the embedded server, which runs requests and passes each reply to whoever sent the request. */
 import { bytes } from '../../../base/bytes.ts';
 import { ErrorReply, type Reply } from '../../../base/reply.ts';
 import {
@@ -8,13 +8,12 @@ import {
   SILENT_PEER,
 } from '../../../embedded/core/client/session.ts';
 import type { Step } from '../runtime/actor.ts';
-import type { RaceRuntime } from '../runtime/race-runtime.ts';
 import { formatReply } from './format-reply.ts';
 import { commandName } from './request-formatter.ts';
 import { type RedisServer, type Request, resourceName } from './server.ts';
 
 /** The resource name for a connection's WATCH state, which callers share if they share the connection. */
-export const WATCH_STATE_RESOURCE = 'WATCH state';
+const WATCH_STATE_RESOURCE = 'WATCH state';
 
 type ReplyListener = (reply: Reply) => void;
 
@@ -22,22 +21,16 @@ export class SessionPeer implements Peer {
   readonly session: Session;
   /** The time at which the blocking command in progress times out, or Infinity if there is no timeout. */
   timesOutAtMs = Number.POSITIVE_INFINITY;
-  /** Whether several callers use this channel. */
+  /** Whether several callers use this session. */
   isShared = false;
+  isBlocked = false;
   readonly #server: RedisServer;
-  readonly #runtime: RaceRuntime;
   #onReply: ReplyListener = () => {};
   #blockedStep: Step | undefined;
-  #isBlocked = false;
 
-  constructor(server: RedisServer, stage: RaceRuntime) {
+  constructor(server: RedisServer) {
     this.#server = server;
-    this.#runtime = stage;
     this.session = server.openSession(this);
-  }
-
-  get isBlocked(): boolean {
-    return this.#isBlocked;
   }
 
   /** Runs a request. `receive` is called with the reply, and with any pushed messages until the next request. */
@@ -71,10 +64,10 @@ export class SessionPeer implements Peer {
   }
 
   #block(step: Step | undefined): void {
-    this.#isBlocked = true;
+    this.isBlocked = true;
     this.#blockedStep = step;
     const timeoutMs = this.session.waiter?.block.timeoutMs ?? 0;
-    if (timeoutMs > 0) this.timesOutAtMs = this.#runtime.clock.elapsedMs + timeoutMs;
+    if (timeoutMs > 0) this.timesOutAtMs = this.#server.elapsedMs + timeoutMs;
     if (step === undefined) return;
     step.describeReply = undefined;
     step.wasBlocked = true;
@@ -84,7 +77,7 @@ export class SessionPeer implements Peer {
   #unblock(): void {
     this.#blockedStep?.actor.blockedSteps.delete(this.#blockedStep);
     this.#blockedStep = undefined;
-    this.#isBlocked = false;
+    this.isBlocked = false;
     this.timesOutAtMs = Number.POSITIVE_INFINITY;
   }
 
@@ -99,7 +92,8 @@ export class SessionPeer implements Peer {
   }
 
   timeOut(): void {
-    this.#server.timeOutBlockedCommand(this.session);
+    const { waiter } = this.session;
+    if (waiter) this.#server.engine.core.executor.unblock(this.session, waiter.block.timeoutReply);
   }
 
   /** Ends any blocking command or WATCH that an unfinished schedule left on a long-lived connection. */
@@ -114,7 +108,7 @@ export class SessionPeer implements Peer {
 
   disconnect(): void {
     this.#unblock();
-    this.#server.closeSession(this.session);
+    this.#server.engine.core.clients.close(this.session);
   }
 
   describe(): PeerInfo {

@@ -9,6 +9,7 @@
 import { type ByteString, fromBuffer, fromText } from '../../../base/bytes.ts';
 import { oncePerProcess } from '../../intercept/base/realm.ts';
 import type { ClientControl, CommandRouter, OutgoingCommand } from '../../intercept/base/router.ts';
+import { SERVERS_KEY } from '../../testing/test-realm.ts';
 import type { Actor } from '../runtime/actor.ts';
 import type { VirtualClock } from '../runtime/clock.ts';
 import { isHandshake } from './connection.ts';
@@ -22,9 +23,6 @@ interface ClientOrigin {
   readonly clock: VirtualClock;
 }
 
-/** The key of a global property that exists while `tidelock/register` is active (see test-tools/testing/global-servers.ts). */
-const REGISTERED_SERVERS_KEY = Symbol.for('tidelock.servers');
-
 /** Clients whose latest connection was to an exploration's server. They look connected, but have no server of their own. */
 const clientsWithoutServer = oncePerProcess('race clients', () => new WeakSet<object>());
 
@@ -33,17 +31,14 @@ export class SharedClients implements CommandRouter {
   /** Clients that are connected to the embedded server. */
   readonly #originByClient = new WeakMap<object, ClientOrigin>();
   /** The application's long-lived clients, and whether each was connected to a server before the exploration. */
-  readonly #redirectedClients = new Map<
-    object,
-    { readonly control: ClientControl; readonly hadServer: boolean }
-  >();
+  readonly #redirectedClients = new Map<object, Readonly<{ control: ClientControl; hadServer: boolean }>>();
 
   constructor(host: RedisHost) {
     this.host = host;
   }
 
   get isTracing(): boolean {
-    return this.host.stage.isTracing;
+    return this.host.runtime.isTracing;
   }
 
   nameScript(sha: string, name: string): void {
@@ -55,11 +50,11 @@ export class SharedClients implements CommandRouter {
   }
 
   onHookChange(): void {
-    this.host.stage.needsRestart = true;
+    this.host.runtime.needsRestart = true;
   }
 
   onConnect(client: object): void {
-    const { originActor: owner, clock } = this.host.stage;
+    const { originActor: owner, clock } = this.host.runtime;
     const isStep = this.host.connectSteps.recordConnect(client);
     if (this.#originByClient.has(client)) return;
     // Other callers may use the client as soon as it is connected, so its commands must be held like theirs.
@@ -72,27 +67,22 @@ export class SharedClients implements CommandRouter {
    * was connected by someone other than the running actor.
    */
   ensureConnected(control: ClientControl): boolean {
-    const { stage } = this.host;
+    const { runtime } = this.host;
     const { client } = control;
     const usage = this.#originByClient.get(client);
     this.host.connectSteps.recordUse(control);
     if (usage === undefined) {
-      this.#originByClient.set(client, { connectingActor: undefined, clock: stage.clock });
-      this.#redirectedClients.set(client, {
-        control,
-        hadServer: control.isReady() && !clientsWithoutServer.has(client),
-      });
-      stage.runUnscheduled(() => control.reconnect());
-      stage.needsRestart = true;
+      this.#originByClient.set(client, { connectingActor: undefined, clock: runtime.clock });
+      const hadServer = control.isReady() && !clientsWithoutServer.has(client);
+      this.#redirectedClients.set(client, { control, hadServer });
+      runtime.runUnscheduled(() => control.reconnect());
+      runtime.needsRestart = true;
       return true;
     }
-    if (
-      usage.clock !== stage.clock &&
-      stage.scheduledActor !== undefined &&
-      !this.#redirectedClients.has(client)
-    )
+    const isLongLived = usage.clock !== runtime.clock && runtime.scheduledActor !== undefined;
+    if (isLongLived && !this.#redirectedClients.has(client))
       this.#redirectedClients.set(client, { control, hadServer: false });
-    return usage.connectingActor !== stage.context.actor;
+    return usage.connectingActor !== runtime.context.actor;
   }
 
   /**
@@ -102,7 +92,7 @@ export class SharedClients implements CommandRouter {
   intercept(control: ClientControl, command: OutgoingCommand): boolean {
     const { host } = this;
     const name = commandName(command.name);
-    const actor = host.stage.scheduledActor;
+    const actor = host.runtime.scheduledActor;
     const queueOwner = control.client;
     // Connection commands such as PING normally bypass the scheduler. They must still queue behind the caller's held
     // commands, unless the client is reconnecting and needs its handshake first.
@@ -123,8 +113,8 @@ export class SharedClients implements CommandRouter {
         if (control.isReady()) host.recordPickedStep(name, step);
         // A deferred reply must not hold up the socket, so it waits inside the client.
         step.isReplyLate &&= !step.isReplyDeferred;
-        const defer = (settle: () => void) => host.stage.lateReplies.hold(step, settle);
-        host.stage.run({ actor }, () => command.send(step.isReplyDeferred ? defer : undefined));
+        const defer = (settle: () => void) => host.runtime.lateReplies.hold(step, settle);
+        host.runtime.run({ actor }, () => command.send(step.isReplyDeferred ? defer : undefined));
       },
     });
     actor.addPending(operation);
@@ -139,7 +129,7 @@ export class SharedClients implements CommandRouter {
     const reconnecting: ClientControl[] = [];
     for (const { control, hadServer } of this.#redirectedClients.values()) {
       if (control.isClosed()) continue;
-      if (hadServer || REGISTERED_SERVERS_KEY in globalThis) reconnecting.push(control);
+      if (hadServer || SERVERS_KEY in globalThis) reconnecting.push(control);
       else control.disconnectUntilNextCommand?.();
     }
     for (const control of reconnecting) {

@@ -12,12 +12,9 @@ import type { Argv } from './server.ts';
 import { SessionPeer } from './session-peer.ts';
 
 export function patchUpstash(host: RedisHost, environment: NodeJS.ProcessEnv, patches: Patches): void {
+  const handle = (request: Request) => handleRestRequest(host, request);
   patches.wrap(globalThis, 'fetch', (original) =>
-    interceptFetch(
-      original as typeof fetch,
-      environment,
-      () => (request) => handleRestRequest(host, request),
-    ),
+    interceptFetch(original as typeof fetch, environment, () => handle),
   );
 }
 
@@ -37,34 +34,30 @@ async function handleRestRequest(host: RedisHost, request: Request): Promise<Res
 function createSender(host: RedisHost): SendCommands {
   return (commands) =>
     new Promise((resolve, reject) => {
-      const { stage, server } = host;
-      const channel = new SessionPeer(server, stage);
-      channel.session.isUpstash = true;
+      const { runtime, server } = host;
+      const peer = new SessionPeer(server);
+      peer.session.isUpstash = true;
       const replies: Reply[] = [];
       let isLost = false;
       const finish = () => {
-        channel.disconnect();
+        peer.disconnect();
         if (isLost) reject(new TypeError('fetch failed'));
         else resolve(replies);
       };
       const run = (argv: Argv, step: Step | undefined) => {
         isLost ||= step?.fault === 'lost reply';
-        channel.run({ argv, command: server.findCommand(argv) }, step, (reply) => {
-          if (replies.push(reply) === commands.length) stage.lateReplies.deliver(step, finish);
+        peer.run({ argv, command: server.findCommand(argv) }, step, (reply) => {
+          if (replies.push(reply) === commands.length) runtime.lateReplies.deliver(step, finish);
         });
       };
-      const actor = stage.scheduledActor;
+      const actor = runtime.scheduledActor;
       for (const argv of commands)
-        if (actor === undefined) run(argv, stage.context.step);
-        else
-          actor.addPending(
-            host.createOperation(actor, argv, {
-              queueOwner: channel,
-              isReady: () => true,
-              run: (step) => run(argv, step),
-            }),
-          );
+        if (actor === undefined) run(argv, runtime.context.step);
+        else {
+          const parts = { queueOwner: peer, run: (step: Step) => run(argv, step) };
+          actor.addPending(host.createOperation(actor, argv, parts));
+        }
       if (commands.length === 0) finish();
-      stage.recordActivity();
+      runtime.recordActivity();
     });
 }

@@ -18,15 +18,18 @@ export interface SearchCaveats {
   readonly warnings: readonly string[];
 }
 
-/** @throws Error if the test checked nothing, so that it couldn't have found a race, or if a client's hooks missed a command */
-export function findSearchCaveats(runner: Runner, coverage: SearchCoverage): SearchCaveats {
+/**
+ * Lists everything that a search or a replay has set aside.
+ * @throws Error if a client's hooks missed a command
+ */
+export function listBlindSpots(runner: Runner): readonly string[] {
   const { io, host, databases, runtime, unhookedDrivers } = runner.sandbox;
   if (host.hasSharedConnectionQueue && host.escapedCommand !== undefined)
     throw new Error(
       `Your Redis client sent ${host.escapedCommand.toUpperCase()} in a way that the explorer can't hold back, so races around that command weren't checked. Update tidelock, or give each caller its own client`,
     );
   const leaks = formatTruncatedList([...databases.leakedTablesAndColumns]);
-  const blindSpots = [
+  return [
     runner.toleratedRun && describeToleratedRun(runner.toleratedRun),
     unhookedDrivers.length > 0 &&
       `the explorer doesn't support this version of ${formatTruncatedList(unhookedDrivers)}, and can't see its queries. Use a supported database driver, or update tidelock`,
@@ -39,13 +42,20 @@ export function findSearchCaveats(runner: Runner, coverage: SearchCoverage): Sea
       "the callers share a Redis client whose commands the explorer can't reorder. Give each caller its own client, as `load` does",
     ...runtime.setAsideReasons,
     host.connectSteps.incompleteReason,
-    runner.callerFailures.coverageWarning,
-    !databases.isEmpty && !databases.hasSeenRowChange && !runner.hasWritten && NO_WRITES_WARNING,
-    ...databases.incompleteReasons,
     runner.nondeterminismMasker.incompleteReason ??
       (leaks !== '' &&
         `the schedules didn't start from the same rows, because \`setup\` doesn't reset ${leaks}. Reset that too, or set \`restoreDatabase: true\``),
     runner.randomIdMasker.incompleteReason,
+  ].filter((each) => typeof each === 'string');
+}
+
+/** @throws Error if the test checked nothing, so that it couldn't have found a race */
+export function findSearchCaveats(runner: Runner, coverage: SearchCoverage): SearchCaveats {
+  const { databases } = runner.sandbox;
+  const blindSpots = [
+    ...listBlindSpots(runner),
+    runner.callerFailures.coverageWarning,
+    !databases.isEmpty && !databases.hasSeenRowChange && !runner.hasWritten && NO_WRITES_WARNING,
   ].filter((each) => typeof each === 'string');
   const unshared = describeUnsharedData(runner);
   const reason = explainNothingChecked(runner, coverage) ?? (runner.usesDefaultCheck ? unshared : undefined);
@@ -57,12 +67,10 @@ export function findSearchCaveats(runner: Runner, coverage: SearchCoverage): Sea
     coverage.preemptionBound === Number.POSITIVE_INFINITY
       ? describeSharedMemoryCaveat(runner, coverage)
       : describeBudgetCaveat(runner, coverage);
-  return {
-    incompleteReasons: budgetGap === undefined ? blindSpots : [budgetGap, ...blindSpots],
-    warnings: [unshared, runner.restoreSetupData && REUSED_SETUP_WARNING].filter(
-      (each) => typeof each === 'string',
-    ),
-  };
+  const warnings = [unshared, runner.restoreSetupData && REUSED_SETUP_WARNING].filter(
+    (each) => each !== undefined,
+  );
+  return { incompleteReasons: budgetGap === undefined ? blindSpots : [budgetGap, ...blindSpots], warnings };
 }
 
 function explainNothingChecked({ contention, budget }: Runner, coverage: SearchCoverage): string | undefined {
@@ -71,8 +79,7 @@ function explainNothingChecked({ contention, budget }: Runner, coverage: SearchC
       'no caller sent a Redis command, ran a query or called a method in `steps`. ' +
       'If your application skips Redis while its client is disconnected, load `tidelock/register` before it'
     );
-  if (coverage.interleavingCount > 0 || coverage.preemptionBound === Number.POSITIVE_INFINITY)
-    return undefined;
+  if (coverage.hasInterleaved || coverage.preemptionBound === Number.POSITIVE_INFINITY) return undefined;
   return `the budget ran out after ${budget.scheduleCount} serial schedules, before any interleaving. Raise ${describeExhaustedLimit(budget)}, or use fewer callers`;
 }
 
@@ -82,12 +89,10 @@ function describeUnsharedData({ contention, scenario }: Runner): string | undefi
   const needsSharing =
     scenario.callers.length > 1 && scenario.faults.length === 0 && scenario.always === undefined;
   if (!needsSharing || contention.contendedResources.length > 0) return undefined;
+  const listUses = (at: number) => formatTruncatedList(contention.resourcesUsedBy(at)) || 'nothing';
   const uses = scenario.callers
     .slice(0, MAX_NAMES_SHOWN)
-    .map(
-      (_, at) =>
-        `caller ${callerLetter(at)} uses ${formatTruncatedList(contention.resourcesUsedBy(at)) || 'nothing'}`,
-    );
+    .map((_, at) => `caller ${callerLetter(at)} uses ${listUses(at)}`);
   return `no caller writes anything that another one uses (${uses.join('; ')}). Let them work on the same data, and add any mock that they share to \`steps\``;
 }
 

@@ -29,10 +29,6 @@ export function readField(text: string | undefined, path: FieldPath): string | u
   return path.reduce((value, name) => splitFields(value)?.get(name), text);
 }
 
-export function formatFieldPath(path: FieldPath): string {
-  return path.join('.');
-}
-
 function splitFields(text = ''): ReadonlyMap<string, string> | undefined {
   const [, status, body = ''] = /^HTTP (\d+) ?(.*)$/s.exec(text) ?? [];
   if (status !== undefined) return new Map(Object.entries({ status, body }));

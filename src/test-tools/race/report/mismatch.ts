@@ -4,8 +4,9 @@ import { type Difference, hasTtl } from '../check/difference.ts';
 import type { Outcome } from '../check/outcome.ts';
 import { isHttpHeaderPartOfResult, type SerialOutcomes } from '../check/serial-outcomes.ts';
 import { callerLetter } from '../runtime/actor.ts';
+import { subtract } from '../runtime/multiset.ts';
 import { excerpt } from './excerpt.ts';
-import { type FieldPath, formatFieldPath, listDifferingFields, readField } from './field.ts';
+import { type FieldPath, listDifferingFields, readField } from './field.ts';
 
 const MAX_VALUE_LENGTH = 48;
 /** The length beyond which a list of the callers' results is reduced to one field, or to one alternative. */
@@ -65,7 +66,7 @@ export function describeResults(actual: Outcome, serial: SerialOutcomes): string
     listed.length > MAX_RESULTS_LENGTH && alternatives.length > 1
       ? `${alternatives[0]}, for example`
       : listed;
-  const field = path.length > 0 ? `${formatFieldPath(path)} ` : '';
+  const field = path.length > 0 ? `${path.join('.')} ` : '';
   return `the calls returned ${field}${show(own)}, but one at a time they return ${expected}`;
 }
 
@@ -82,17 +83,15 @@ export function describeDifference(difference: Difference): Contrast {
   const noun = actual.memberNoun ?? expected.memberNoun;
   if (noun === undefined || (noun === 'member' && !(actual.members && expected.members)))
     return contrastValues(name, actual.text, expected.text);
-  return contrastItems(name, noun, {
-    actual: subtract(actual.members, expected.members),
-    expected: subtract(expected.members, actual.members),
-  });
+  const [ones = [], others = []] = [actual.members, expected.members];
+  return contrastItems(name, noun, { actual: subtract(ones, others), expected: subtract(others, ones) });
 }
 
 function contrastValues(name: string, actual: string | undefined, expected: string | undefined): Contrast {
   const [path = []] = listDifferingFields(actual, expected);
   const texts = [actual, expected].map((text) => readField(text, path) ?? 'missing');
   const [found, wanted] = texts.map((text) => shorten(text, texts));
-  return [`${path.length > 0 ? `${formatFieldPath(path)} in ` : ''}${name} is ${found}`, `it is ${wanted}`];
+  return [`${path.length > 0 ? `${path.join('.')} in ` : ''}${name} is ${found}`, `it is ${wanted}`];
 }
 
 /** Contrasts the rows, jobs or members that only this outcome has with those that only the serial one has. */
@@ -108,12 +107,6 @@ function contrastItems(
   const distance = (item: string) => listDifferingFields(actual[0], item).length;
   const [nearest] = expected.toSorted((one, other) => distance(one) - distance(other));
   return contrastValues(`a ${noun} of ${name}`, actual[0], nearest);
-}
-
-/** Returns the difference of two multisets. */
-function subtract(items: readonly string[] = [], others: readonly string[] = []): readonly string[] {
-  const left = [...others];
-  return items.filter((item) => left.splice(left.indexOf(item) >>> 0, 1).length === 0);
 }
 
 function shorten(text: string, others: readonly string[] = []): string {

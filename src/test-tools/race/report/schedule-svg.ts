@@ -16,11 +16,8 @@ const TITLE_HEIGHT_PX = 18;
 const TITLE_WRAP_PATTERN = /.{1,90}(?:\s|$)|\S+/g;
 const PADDING_PX = 8;
 
-const colourCssRules = Array.from(
-  { length: CLIENT_COLOUR_COUNT },
-  (_, at) => `.c${at}{--c:var(--c${at})}`,
-).join('');
-const STYLE = `${colourCssRules}
+const COLOUR_RULES = Array.from({ length: CLIENT_COLOUR_COUNT }, (_, at) => `.c${at}{--c:var(--c${at})}`);
+const STYLE = `${COLOUR_RULES.join('')}
 svg{background:var(--bg);font:11px ui-monospace,Menlo,Consolas,monospace}
 text{fill:var(--fg)}.dim{fill:var(--dim)}.mark{fill:var(--dim);text-anchor:end}
 .title{font:600 13px system-ui,sans-serif;fill:var(--bad)}.name{font-weight:600;fill:var(--c)}
@@ -66,19 +63,13 @@ ${rows.map((row, at) => drawRow(row, rowTop(at + 1), layout)).join('\n')}
 function layOut(title: readonly string[], table: Table): Layout {
   const columnLeftEdges: number[] = [];
   let left = LEFT_MARGIN_PX;
-  for (const letters of [
-    ...columnWidths(table),
-    Math.max(0, ...table.rows.map(({ location }) => location.length)),
-  ]) {
+  const locationWidth = Math.max(0, ...table.rows.map(({ location }) => location.length));
+  for (const letters of [...columnWidths(table), locationWidth]) {
     columnLeftEdges.push(left);
     left += textWidth(letters) + COLUMN_GAP_PX;
   }
-  return {
-    columnLeftEdges,
-    width: Math.ceil(
-      Math.max(left, ...title.map(({ length }) => length * TITLE_CHARACTER_WIDTH_PX + 2 * PADDING_PX)),
-    ),
-  };
+  const titleWidths = title.map(({ length }) => length * TITLE_CHARACTER_WIDTH_PX + 2 * PADDING_PX);
+  return { columnLeftEdges, width: Math.ceil(Math.max(left, ...titleWidths)) };
 }
 
 function drawRow(

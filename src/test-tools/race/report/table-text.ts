@@ -3,10 +3,7 @@ import type { Table } from './row.ts';
 
 const MAX_TABLE_WIDTH = 130;
 const COLUMN_GAP = '   ';
-/**
- * When a schedule is printed as a list, the source locations are aligned in a column after the steps. Steps longer than
- * this don't affect that column's position.
- */
+/** In a list, the source locations are aligned after the steps, except for steps longer than this. */
 const MAX_ALIGNED_STEP_WIDTH = 80;
 
 export function formatTable(table: Table): string {
@@ -16,22 +13,21 @@ export function formatTable(table: Table): string {
 
 /** The width of each caller's column, in characters. */
 export function columnWidths({ callers, rows }: Table): readonly number[] {
+  const listTexts = (at: number) => rows.flatMap(({ column, text }) => (column === at ? text : []));
   return callers.map(({ title, ending }, at) =>
-    Math.max(
-      title.length,
-      ending.length,
-      ...rows.filter(({ column }) => column === at).map(({ text }) => text.length),
-    ),
+    Math.max(...[title, ending, ...listTexts(at)].map(({ length }) => length)),
   );
 }
 
-function stepLabelWidth({ rows }: Table): number {
-  return Math.max(1, ...rows.map(({ stepLabel }) => stepLabel.length));
+/** Returns a function that puts a step's number, right-aligned, before a line. */
+function createLineFormatter({ rows }: Table): (stepLabel: string, body: string) => string {
+  const width = Math.max(1, ...rows.map(({ stepLabel }) => stepLabel.length));
+  return (stepLabel, body) => `${stepLabel.padStart(width)}  ${body}`.trimEnd();
 }
 
 function formatAsColumns(table: Table): readonly string[] {
   const widths = columnWidths(table);
-  const line = (mark: string, body: string) => `${mark.padStart(stepLabelWidth(table))}  ${body}`.trimEnd();
+  const line = createLineFormatter(table);
   const join = (cells: readonly string[]) =>
     cells.map((cell, at) => cell.padEnd(widths[at] ?? 0)).join(COLUMN_GAP);
   return [
@@ -48,11 +44,9 @@ function formatAsColumns(table: Table): readonly string[] {
 
 function formatAsList(table: Table): readonly string[] {
   const { callers, rows } = table;
-  const width = Math.max(
-    0,
-    ...rows.map(({ text }) => text.length).filter((length) => length <= MAX_ALIGNED_STEP_WIDTH),
-  );
-  const line = (mark: string, body: string) => `${mark.padStart(stepLabelWidth(table))}  ${body}`.trimEnd();
+  const lengths = rows.map(({ text }) => text.length).filter((length) => length <= MAX_ALIGNED_STEP_WIDTH);
+  const width = Math.max(0, ...lengths);
+  const line = createLineFormatter(table);
   return [
     ...rows.map(({ stepLabel, column, text, location }) =>
       line(

@@ -45,9 +45,9 @@ function explainToleratedDifference(
     ];
   }
   const name = `caller ${callerLetter(guess.caller)}`;
-  if (guess.kind === 'detail' && guess.detailName !== ERROR_MESSAGE_KEY)
+  if (guess.kind === 'detail' && guess.name !== ERROR_MESSAGE_KEY)
     return [
-      `${name} got the header ${guess.detailName}: ${outcome.resultDetails[guess.caller]?.[guess.detailName] ?? 'missing'}, but if the calls run one at a time, it is ${guess.expected}`,
+      `${name} got the header ${guess.name}: ${outcome.resultDetails[guess.caller]?.[guess.name] ?? 'missing'}, but if the calls run one at a time, it is ${guess.expected}`,
       "the header doesn't matter. In that case, return only the status and body from your callers",
     ];
   const ending = run.callOutcomes[guess.caller];

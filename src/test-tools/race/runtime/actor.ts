@@ -31,26 +31,26 @@ export interface Access {
 export interface Operation {
   readonly kind: 'command' | 'call' | 'reply';
   /**
-   * The connection or object that the operation is queued on. An actor's operations on the same lane run in the order
+   * The connection or object that the operation is queued on. An actor's operations in one queue run in the order
    * in which they were issued, unless they are unordered.
    */
   readonly queueOwner: object;
   /** Set if other callers send their operations on the same connection: that connection, and the place in its queue. */
   readonly sharedQueuePosition?: QueuePosition | undefined;
-  /** Whether the lane may serve several operations at once, as a pool does. */
+  /** Whether the queue may serve several operations at once, as a pool does. */
   readonly isUnordered?: boolean;
   /** The Redis command in lower case, or the name of the method, such as `db.query`. */
   readonly name: string;
   /** Undefined if the operation's reply can't be late. */
-  predictAccess(): Access | undefined;
+  predictAccess?(): Access | undefined;
   /** The call stack. It is recorded only when a failing schedule is rerun for the report. */
   readonly stack: CallStack | undefined;
   /** Returns false while the operation's connection is blocked or reconnecting. */
-  isReady(): boolean;
+  isReady?(): boolean;
   /** Set for a worker's command on its job queue. The timing of `housekeeping` can't matter to the application. */
   queueRole?(): 'housekeeping' | 'job' | undefined;
   /** Whether this fault can be injected into the operation. */
-  allowsFault(fault: OperationFault): boolean;
+  allowsFault?(fault: OperationFault): boolean;
   /** Formats the operation with its arguments. For a report it may shorten them, unless `isVerbatim` is set. */
   describe(options?: { readonly isVerbatim: boolean }): string;
   run(step: Step): void;
@@ -91,12 +91,9 @@ export class Footprint {
   /** Whether the two steps give the same result in either order. */
   commutesWith(other: Footprint): boolean {
     if (this.conflictsWithAll || other.conflictsWithAll) return false;
-    const touches = (footprint: Footprint, name: string) =>
-      footprint.reads.has(name) || footprint.writes.has(name);
-    return (
-      ![...this.writes].some((name) => touches(other, name)) &&
-      ![...other.writes].some((name) => touches(this, name))
-    );
+    const affects = (writer: Footprint, user: Footprint) =>
+      [...writer.writes].some((name) => user.reads.has(name) || user.writes.has(name));
+    return !affects(this, other) && !affects(other, this);
   }
 }
 
@@ -105,8 +102,6 @@ export class Step {
   readonly kind = 'step';
   readonly footprint = new Footprint();
   readonly actor: Actor;
-  /** Which of the actor's ready operations this step runs, as an index into `actor.ready`. */
-  readonly operationIndex: number;
   readonly fault: OperationFault | undefined;
   /** Whether the reply is held back, to be delivered by a later step. */
   isReplyLate = false;
@@ -127,9 +122,8 @@ export class Step {
    */
   continuationReason: 'transaction' | 'script' | undefined;
 
-  constructor(actor: Actor, choice: number, fault?: OperationFault) {
+  constructor(actor: Actor, fault?: OperationFault) {
     this.actor = actor;
-    this.operationIndex = choice;
     this.fault = fault;
   }
 }
@@ -190,7 +184,6 @@ export class Actor {
   hasRunEnded = false;
   /** A counter that increases with every observable action of the actor. */
   activityCount = 0;
-
   /** The delays of the timers that the actor has set. */
   readonly timerDelaysMs: number[] = [];
   readonly #replayedDelaysMs: readonly number[] | undefined;
@@ -220,7 +213,7 @@ export class Actor {
   }
 
   /**
-   * The operations that can run now: the oldest pending one on each lane, followed by the other unordered ones. Replay
+   * The operations that can run now: the oldest pending one in each queue, followed by the other unordered ones. Replay
    * codes contain indexes into this list.
    */
   get readyOperations(): readonly Operation[] {
@@ -230,7 +223,7 @@ export class Actor {
         this.pendingOperations.findIndex(({ queueOwner }) => queueOwner === each.queueOwner) === at,
     );
     const others = this.pendingOperations.filter((each) => each.isUnordered && !oldest.includes(each));
-    return [...oldest, ...others].filter((each) => each.isReady());
+    return [...oldest, ...others].filter((each) => each.isReady?.() ?? true);
   }
 
   /** Whether the actor is waiting for no operation and no message. It may be sleeping. */

@@ -7,9 +7,7 @@ import type { CallStack } from './actor.ts';
 const STACK_FRAME_PATTERN =
   /^\s*at (?:async )?(?:.*? \()?((?:file:\/\/|[A-Za-z]:)?[\\/].*?)(\?[^:]*)?:(\d+):(\d+)\)?$/;
 const NODE_MODULES_PREFIX_PATTERN = /^.*[\\/]node_modules[\\/]/;
-/**
- * Matches database drivers, Redis clients and mocking libraries, whose stack frames say nothing about the application.
- */
+/** Matches database drivers, Redis clients and mocking libraries, whose frames say nothing about the application. */
 const DRIVER_PACKAGE_PATTERN =
   /^(ioredis\w*|iovalkey|redis\d*|@redis|@node-redis|@upstash|pg|pg-pool|postgres|@electric-sql|mysql2|mongodb|better-sqlite3|drizzle-orm|knex|kysely|typeorm|sequelize|mongoose|kareem|@prisma|\.prisma|tinyspy|@vitest|jest-mock)[\\/]/;
 /** The directory with tidelock's own code. */
@@ -99,14 +97,7 @@ function callerFrames(stack: CallStack | undefined): readonly Frame[] {
   return parseFrames(lines.slice(0, end < 0 ? undefined : end).join('\n'));
 }
 
-function findEarlierUserFrame(latest: CallStack | undefined): Frame | undefined {
-  for (
-    let stack = latest, depth = 0;
-    stack !== undefined && depth < MAX_EARLIER_STACKS;
-    stack = stack.previous, depth++
-  ) {
-    const frame = callerFrames(stack).find(isUserFrame);
-    if (frame !== undefined) return frame;
-  }
-  return undefined;
+function findEarlierUserFrame(stack: CallStack | undefined, depth = 0): Frame | undefined {
+  if (stack === undefined || depth === MAX_EARLIER_STACKS) return undefined;
+  return callerFrames(stack).find(isUserFrame) ?? findEarlierUserFrame(stack.previous, depth + 1);
 }

@@ -5,43 +5,17 @@ import type { Actor } from './actor.ts';
 /** The shortest timer delay. Like Node, this clock rounds shorter delays up to one millisecond. */
 const MIN_DELAY_MS = 1;
 
-export class VirtualTimer implements Timer {
+export interface VirtualTimer extends Timer {
   readonly owner: Actor;
-  dueAtMs: number;
   readonly delayMs: number;
+  dueAtMs: number;
   callback: () => void;
   /** The scheduler only advances time for an unreferenced timer if its owner has nothing else to wait for. */
-  isReferenced = true;
-  /**
-   * Whether the timer belongs to an `AbortSignal.timeout`. Such a timer is unreferenced, but it can still fire to wake
-   * a caller that is waiting for Redis.
-   */
-  isAbortTimeout = false;
-  readonly #timers: Set<VirtualTimer>;
-
-  constructor(
-    timers: Set<VirtualTimer>,
-    owner: Actor,
-    due: { atMs: number; delayMs: number; callback: () => void },
-  ) {
-    this.#timers = timers.add(this);
-    this.owner = owner;
-    this.dueAtMs = due.atMs;
-    this.delayMs = due.delayMs;
-    this.callback = due.callback;
-  }
-
-  cancel(): void {
-    this.#timers.delete(this);
-  }
-
-  ref(): void {
-    this.isReferenced = true;
-  }
-
-  unref(): void {
-    this.isReferenced = false;
-  }
+  isReferenced: boolean;
+  /** An `AbortSignal.timeout` is unreferenced, but can still wake a caller that is waiting for Redis. */
+  readonly isAbortTimeout?: boolean;
+  ref(): void;
+  unref(): void;
 }
 
 export class VirtualClock {
@@ -74,8 +48,18 @@ export class VirtualClock {
   }
 
   setTimer(owner: Actor, callback: () => void, delayMs: number): VirtualTimer {
-    const atMs = this.elapsedMs + Math.max(MIN_DELAY_MS, Math.trunc(delayMs));
-    return new VirtualTimer(this.#timers, owner, { atMs, delayMs, callback });
+    const timer: VirtualTimer = {
+      owner,
+      delayMs,
+      dueAtMs: this.elapsedMs + Math.max(MIN_DELAY_MS, Math.trunc(delayMs)),
+      callback,
+      isReferenced: true,
+      cancel: () => void this.#timers.delete(timer),
+      ref: () => void (timer.isReferenced = true),
+      unref: () => void (timer.isReferenced = false),
+    };
+    this.#timers.add(timer);
+    return timer;
   }
 
   /** Returns the time at which a timer will next wake the actor, or Infinity if no timer will. */
@@ -88,10 +72,7 @@ export class VirtualClock {
     // A server's process outlives its requests, so `unref` doesn't stop the timers that a request leaves behind.
     if (actor.callOutcome ? actor.role === 'client' : this.hasUnreferencedSleeps && actor.isIdle)
       return this.findPossibleSleep(actor);
-    return this.findNextTimer(
-      actor,
-      (timer) => timer.isReferenced || (timer.isAbortTimeout && waitsForRedis),
-    );
+    return this.findNextTimer(actor, (each) => each.isReferenced || (waitsForRedis && !!each.isAbortTimeout));
   }
 
   /** Returns the next timer, referenced or not. An `AbortSignal.timeout` limits other work, so it is never a sleep. */
@@ -103,40 +84,36 @@ export class VirtualClock {
     return [...this.#timers].filter(({ owner }) => owner === actor);
   }
 
-  findNextTimer(actor: Actor, accepts?: (timer: VirtualTimer) => boolean): VirtualTimer | undefined {
-    let first: VirtualTimer | undefined;
-    for (const timer of this.#timers)
-      if (timer.owner === actor && !(first && first.dueAtMs <= timer.dueAtMs) && (accepts?.(timer) ?? true))
-        first = timer;
-    return first;
+  findNextTimer(actor: Actor, accepts = (_timer: VirtualTimer) => true): VirtualTimer | undefined {
+    return this.#findEarliest((timer) => timer.owner === actor && accepts(timer));
   }
 
   /** The time at which the next timer of any actor fires. Timers that were `unref`ed are ignored. */
   get nextTimerAtMs(): number {
-    const timers = [...this.#timers].filter(({ isReferenced, owner }) => isReferenced && !owner.hasCrashed);
-    return Math.min(...timers.map(({ dueAtMs }) => dueAtMs));
+    const timer = this.#findEarliest(({ isReferenced, owner }) => isReferenced && !owner.hasCrashed);
+    return timer?.dueAtMs ?? Number.POSITIVE_INFINITY;
   }
 
-  hasTimerDueBy(untilMs: number): boolean {
-    return [...this.#timers].some(({ dueAtMs, owner }) => dueAtMs <= untilMs && !owner.hasCrashed);
+  findDueTimer(untilMs: number, owners?: readonly Actor[]): VirtualTimer | undefined {
+    return this.#findEarliest(
+      ({ dueAtMs, owner }) => dueAtMs <= untilMs && !owner.hasCrashed && (owners?.includes(owner) ?? true),
+    );
   }
 
-  /**
-   * Removes and returns the earliest timer that is due by `untilMs`, and advances the clock to that timer's due time.
-   * @param owners limits this to the timers of some actors
-   */
+  /** Removes and returns the earliest timer (of `owners`, if given) that is due by `untilMs`, and advances the clock to it. */
   takeDueTimer(untilMs: number, owners?: readonly Actor[]): VirtualTimer | undefined {
+    const timer = this.findDueTimer(untilMs, owners);
+    if (timer === undefined) return undefined;
+    timer.cancel();
+    this.lastFiredTimer = timer;
+    this.elapsedMs = Math.max(this.elapsedMs, timer.dueAtMs);
+    return timer;
+  }
+
+  #findEarliest(accepts: (timer: VirtualTimer) => boolean): VirtualTimer | undefined {
     let first: VirtualTimer | undefined;
     for (const timer of this.#timers)
-      if (
-        timer.dueAtMs <= untilMs &&
-        !timer.owner.hasCrashed &&
-        timer.dueAtMs < (first?.dueAtMs ?? untilMs + 1)
-      )
-        if (owners?.includes(timer.owner) ?? true) first = timer;
-    first?.cancel();
-    this.lastFiredTimer = first ?? this.lastFiredTimer;
-    if (first !== undefined) this.elapsedMs = Math.max(this.elapsedMs, first.dueAtMs);
+      if (!(first && first.dueAtMs <= timer.dueAtMs) && accepts(timer)) first = timer;
     return first;
   }
 }

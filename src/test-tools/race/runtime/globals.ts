@@ -27,28 +27,25 @@ const NS_PER_S = 1_000_000_000n;
 const MIN_RANDOM_POOL_BYTES = 128;
 
 /** Creates a World with the schedule's virtual clock and the random numbers of whichever actor is running. */
-export function createWorld(stage: RaceRuntime): World {
+export function createWorld(runtime: RaceRuntime): World {
   const world: World = {
-    nowMs: () => stage.clock.nowMsFor(stage.context.actor),
+    nowMs: () => runtime.clock.nowMsFor(runtime.context.actor),
     nowMicros: () => world.nowMs() * 1000,
-    monotonicMs: () => stage.clock.elapsedMs + stage.context.actor.skippedMs,
+    monotonicMs: () => runtime.clock.elapsedMs + runtime.context.actor.skippedMs,
     random: () => {
-      stage.hasUsedRandom = true;
-      return stage.context.actor.random.random();
+      runtime.hasUsedRandom = true;
+      return runtime.context.actor.random.random();
     },
     randomName: (bytes) => randomHex(world.random, bytes),
     defer: (callback) => void realSetImmediate(callback),
     setTimer: (callback, delayMs) => {
-      const { actor, isInsideCall } = stage.context;
+      const { actor, isInsideCall } = runtime.context;
       // Code inside a `steps` call, such as a database driver, gets real timers, because its timeouts measure real I/O.
       if (isInsideCall === true) return createRealTimer(callback, delayMs);
-      stage.recordActivity();
+      runtime.recordActivity();
       const scope = new AsyncResource('VirtualTimer');
-      return stage.clock.setTimer(
-        actor,
-        () => scope.runInAsyncScope(callback),
-        actor.resolveTimerDelay(delayMs),
-      );
+      const fire = () => scope.runInAsyncScope(callback);
+      return runtime.clock.setTimer(actor, fire, actor.resolveTimerDelay(delayMs));
     },
   };
   return world;
@@ -59,7 +56,7 @@ function createRealTimer(callback: () => void, delayMs: number): Timer & { ref()
   return { cancel: () => realClearTimeout(timeout), ref: () => timeout.ref(), unref: () => timeout.unref() };
 }
 
-export function patchTime(stage: RaceRuntime, world: World, patches: Patches): void {
+export function patchTime(runtime: RaceRuntime, world: World, patches: Patches): void {
   const { globals, promises } = createVirtualTimers(world);
   const Signal = createVirtualAbortSignal({
     setTimer: (callback, delayMs) =>
@@ -76,7 +73,7 @@ export function patchTime(stage: RaceRuntime, world: World, patches: Patches): v
   // A driver's timer, such as a pool's idle timeout, can outlive the exploration. Only Node's own can be cleared then.
   const start = (virtual: unknown, real: typeof realSetTimeout | typeof realSetInterval) =>
     new Proxy(virtual as Method, {
-      apply: (target, self, args) => Reflect.apply(stage.context.isInsideCall ? real : target, self, args),
+      apply: (target, self, args) => Reflect.apply(runtime.context.isInsideCall ? real : target, self, args),
     });
   const own = {
     setTimeout: start(globals.setTimeout, realSetTimeout),
@@ -87,14 +84,14 @@ export function patchTime(stage: RaceRuntime, world: World, patches: Patches): v
     setImmediate: realSetImmediate,
     clearImmediate: (immediate?: NodeJS.Immediate) => immediate?.[Symbol.dispose]?.(),
   };
-  const monotonicMs = (): number => stage.clock.monotonicMsFor(stage.context.actor);
+  const monotonicMs = (): number => runtime.clock.monotonicMsFor(runtime.context.actor);
   const bigint = (): bigint => BigInt(Math.round(monotonicMs() * NS_PER_MS));
   const hrtime = ([seconds, nanos]: readonly [number, number] = [0, 0]): [number, number] => {
     const elapsed = bigint() - BigInt(seconds) * NS_PER_S - BigInt(nanos);
     return [Number(elapsed / NS_PER_S), Number(elapsed % NS_PER_S)];
   };
   const nowMs = () => {
-    stage.hasReadDate ||= stage.context.isInsideCall !== true;
+    runtime.hasReadDate ||= runtime.context.isInsideCall !== true;
     return world.nowMs();
   };
   patches.assign(globalThis, {
@@ -113,20 +110,13 @@ export function patchTime(stage: RaceRuntime, world: World, patches: Patches): v
  * Patches RealWorld, through which tidelock's locks bypass the global timers, so that locks created before the
  * exploration also use virtual time.
  */
-export function patchRealWorld(stage: RaceRuntime, world: World, patches: Patches): void {
+export function patchRealWorld(runtime: RaceRuntime, world: World, patches: Patches): void {
   const startMs = new RealWorld().monotonicMs();
   const virtual: World = { ...world, monotonicMs: () => startMs + world.monotonicMs() };
   for (const name of ['nowMs', 'nowMicros', 'monotonicMs', 'random', 'randomName', 'setTimer'] as const)
-    patches.wrap(
-      RealWorld.prototype,
-      name,
-      (real) =>
-        function (this: RealWorld, ...args: unknown[]) {
-          // Use real time for code that no caller or hook started, such as other embedded servers in this process.
-          return stage.originActor?.hasStarted
-            ? Reflect.apply(virtual[name], virtual, args)
-            : real.apply(this, args);
-        },
+    patches.intercept(RealWorld.prototype, name, (real, self, args) =>
+      // Use real time for code that no caller or hook started, such as other embedded servers in this process.
+      runtime.originActor?.hasStarted ? Reflect.apply(virtual[name], virtual, args) : real.apply(self, args),
     );
 }
 
@@ -134,19 +124,17 @@ export function patchRandom(world: World, patches: Patches): void {
   const own = createVirtualCrypto(world);
   const { randomBytes, pseudoRandomBytes, randomFill, randomInt, randomUUID } = own;
   // A pool outlives the schedule. With seeded bytes it would repeat its IDs, and shift the caller's other numbers.
-  const exceptPools = (real: Method) =>
-    function (this: unknown, view: NodeJS.ArrayBufferView, ...rest: unknown[]) {
-      return view.byteLength < MIN_RANDOM_POOL_BYTES
-        ? own.randomFillSync(view)
-        : real.call(this, view, ...rest);
-    };
+  const exceptPools = (real: Method, self: unknown, args: unknown[]) => {
+    const view = args[0] as NodeJS.ArrayBufferView;
+    return view.byteLength < MIN_RANDOM_POOL_BYTES ? own.randomFillSync(view) : real.apply(self, args);
+  };
   patches.assign(Math, { random: world.random });
   patches.assign(crypto, { randomBytes, pseudoRandomBytes, randomFill, randomInt, randomUUID });
-  patches.wrap(crypto, 'randomFillSync', exceptPools);
+  patches.intercept(crypto, 'randomFillSync', exceptPools);
   // `getRandomValues` in node:crypto delegates to `webcrypto`. The global is the same object, except that Jest 27 has
   // none and jsdom has its own.
   for (const web of new Set([crypto.webcrypto, globalThis.crypto ?? crypto.webcrypto])) {
-    patches.wrap(web, 'getRandomValues', exceptPools);
+    patches.intercept(web, 'getRandomValues', exceptPools);
     patches.assign(web, { randomUUID });
   }
 }

@@ -80,9 +80,7 @@ export class LateReplies {
       queueOwner: {},
       name: `reply to ${request?.name}`,
       stack: request?.stack,
-      predictAccess: () => undefined,
       isReady: () => this.#heldReplies.find((each) => each.connection === connection) === held,
-      allowsFault: () => false,
       describe: () => `late reply to ${request?.describe()}`,
       run: (own) => {
         own.describeReply = step.describeReply;

@@ -12,10 +12,7 @@ import type { Actor } from './actor.ts';
 import type { RaceRuntime } from './race-runtime.ts';
 import type { RealIo } from './real-io.ts';
 
-/**
- * How long to wait for an unresponsive caller before reporting that it hangs. This limit applies when no other caller
- * could be blocking it.
- */
+/** How long to wait before reporting that a caller hangs, if no other caller could be blocking it. */
 export const HANG_TIMEOUT_MS = 5_000;
 /** How long a caller may be silent before its unreferenced timer is taken for a sleep. */
 const UNREFERENCED_SLEEP_WAIT_MS = 700;
@@ -69,9 +66,9 @@ export class Quiescence {
   #slowestWaitMs = 0;
   #quietCallbacks: (() => void)[] = [];
 
-  constructor(stage: RaceRuntime, io: RealIo, countBlocked: () => Promise<number | undefined>) {
+  constructor(runtime: RaceRuntime, io: RealIo, countBlocked: () => Promise<number | undefined>) {
     this.#countBlockedQueries = countBlocked;
-    this.#runtime = stage;
+    this.#runtime = runtime;
     this.#io = io;
   }
 
@@ -163,27 +160,15 @@ export class Quiescence {
     return progress() !== before;
   }
 
-  /**
-   * Whether the actor is waiting for something outside the scheduler's control, such as a database reply or a mutex.
-   */
+  /** Whether the actor is waiting for something outside the scheduler's control, such as a query or a mutex. */
   isWaitingExternally(actor: Actor): boolean {
     if (!actor.hasStarted || actor.hasCrashed) return false;
     if (actor.openCalls.size > 0) return true;
-    return actor.role !== 'background' && actor.callOutcome === undefined && !this.#waitsForScheduler(actor);
+    const isWaiting = actor.role !== 'background' && actor.callOutcome === undefined && actor.isIdle;
+    return isWaiting && !Number.isFinite(this.#runtime.clock.wakesAtMs(actor));
   }
 
-  #waitsForScheduler(actor: Actor): boolean {
-    return (
-      actor.pendingOperations.length > 0 ||
-      actor.blockedSteps.size > 0 ||
-      actor.isSubscribed ||
-      Number.isFinite(this.#runtime.clock.wakesAtMs(actor))
-    );
-  }
-
-  /**
-   * Whether another caller may hold a lock or other resource that the `silent` actors (see `isWaitingExternally`) are waiting for.
-   */
+  /** Whether another caller may hold a lock or other resource that the `silent` actors are waiting for. */
   mayBeBlockedByOtherCaller(silent: readonly Actor[], actors: readonly Actor[]): boolean {
     const isUnderWay = (actor: Actor) =>
       actor.hasStarted && (actor.role === 'background' || !actor.isFinished);
@@ -231,14 +216,14 @@ export class Quiescence {
 
   /** Runs the event loop until it has nothing left to do right away. */
   async #drainEventLoop(): Promise<void> {
-    const stage = this.#runtime;
+    const runtime = this.#runtime;
     for (let quiet = 0, spins = 0; quiet < (this.#io.hasSockets ? 3 : 1) * this.waitMultiplier; spins++) {
-      const { activityCount } = stage;
-      await stage.nextEventLoopTurn();
+      const { activityCount } = runtime;
+      await runtime.nextEventLoopTurn();
       const isWorking = this.#io.hasBackgroundWork;
-      quiet = isWorking || (this.#io.hasSockets && activityCount !== stage.activityCount) ? 0 : quiet + 1;
+      quiet = isWorking || (this.#io.hasSockets && activityCount !== runtime.activityCount) ? 0 : quiet + 1;
       if (spins > HANG_TIMEOUT_MS) return;
-      if (isWorking && spins > MAX_IDLE_TURNS) await stage.waitBriefly();
+      if (isWorking && spins > MAX_IDLE_TURNS) await runtime.waitBriefly();
     }
   }
 }

@@ -14,10 +14,7 @@ const MAX_TRACED_PROMISES = 10_000;
 
 export interface ActorContext {
   readonly actor: Actor;
-  /**
-   * Whether the code is running inside one of the methods in the `steps` option. Such code bypasses the scheduler and
-   * uses real timers.
-   */
+  /** Whether the code is running inside a query or a call to `steps`. */
   readonly isInsideCall?: boolean;
   readonly step?: Step | undefined;
   readonly sleeps?: CallSleeps | undefined;
@@ -111,6 +108,11 @@ export class RaceRuntime {
     return this.#storage.run(context, work);
   }
 
+  /** Runs the code of a driver or a mock, which bypasses the scheduler and uses real timers. */
+  runInsideCall<Result>(work: () => Result): Result {
+    return this.run({ ...this.context, isInsideCall: true }, work);
+  }
+
   runUnscheduled<Result>(work: () => Result): Result {
     return this.run({ actor: this.#internalActor }, work);
   }
@@ -150,6 +152,11 @@ export class RaceRuntime {
     this.clock.hasUnreferencedSleeps = true;
   }
 
+  withFrozenClock<Result>(work: () => Promise<Result>): Promise<Result> {
+    this.freezesClock = true;
+    return work().finally(() => (this.freezesClock = false));
+  }
+
   beginSchedule(isTracing: boolean): void {
     const { hasUnreferencedSleeps } = this.clock;
     this.clock = Object.assign(new VirtualClock(this.startMs, this.freezesClock), { hasUnreferencedSleeps });
@@ -183,6 +190,10 @@ export class RaceRuntime {
       const timeout = realSetTimeout(wake, 1);
       this.#endBriefWait = wake;
     });
+  }
+
+  async waitUntil(isDone: () => boolean, limitMs: number): Promise<void> {
+    for (let waitedMs = 0; waitedMs < limitMs && !isDone(); waitedMs++) await this.waitBriefly();
   }
 
   /** Disables AsyncLocalStorage, because it slows down every promise in the process while it is enabled. */

@@ -51,12 +51,12 @@ export class RealIo {
   #cryptoJobCount = 0;
 
   /** @param isDiverted whether a socket's writes go to the embedded Redis */
-  constructor(stage: RaceRuntime, patches: Patches, isDiverted: (socket: Socket) => boolean) {
+  constructor(runtime: RaceRuntime, patches: Patches, isDiverted: (socket: Socket) => boolean) {
     this.#isDiverted = isDiverted;
-    this.#runtime = stage;
+    this.#runtime = runtime;
     this.#watchSockets(patches);
     this.#watchServers(patches);
-    this.#watchCrypto(patches);
+    this.#watchAsyncResources(patches);
     this.#watchFiles(patches);
   }
 
@@ -92,18 +92,13 @@ export class RealIo {
     );
   }
 
-  /**
-   * The sockets that are waiting for a reply from another process, each with the context of the code that wrote to it.
-   */
-  get socketsAwaitingReply(): readonly (ActorContext & { readonly address: string })[] {
+  /** For each socket that is waiting for a reply from another process, the context of the code that wrote to it. */
+  get socketsAwaitingReply(): readonly ActorContext[] {
     for (const socket of this.#unansweredSockets.keys())
       if (socket.destroyed || this.#isInProcessSocket(socket)) this.#unansweredSockets.delete(socket);
       // A socket with the `onread` option, as postgres.js uses, receives data without calling `push`.
       else if (socket.bytesRead > (this.#bytesReadAtWrite.get(socket) ?? 0)) this.#onSocketAnswered(socket);
-    return [...this.#unansweredSockets].map(([socket, context]) => ({
-      ...context,
-      address: addressOf(socket),
-    }));
+    return [...this.#unansweredSockets.values()];
   }
 
   /**
@@ -133,10 +128,8 @@ export class RealIo {
   }
 
   #isInProcessSocket(socket: Socket): boolean {
-    return (
-      Boolean((socket as { server?: unknown }).server) ||
-      (socket.localAddress === socket.remoteAddress && this.#localPorts.has(socket.localPort))
-    );
+    const isLoopback = socket.localAddress === socket.remoteAddress;
+    return isServerSide(socket) || (isLoopback && this.#localPorts.has(socket.localPort));
   }
 
   #onSocketWrite(socket: Socket): void {
@@ -160,41 +153,28 @@ export class RealIo {
   }
 
   #watchSockets(patches: Patches): void {
-    const io = this;
-    const sending = (original: Method) =>
-      function (this: Socket, ...args: unknown[]) {
-        const result = original.apply(this, args);
-        if (io.#isDiverted(this)) io.#unansweredSockets.delete(this);
-        else io.#onSocketWrite(this);
-        return result;
-      };
-    for (const name of ['connect', '_write', '_writev']) patches.wrap(net.Socket.prototype, name, sending);
-    patches.wrap(
-      net.Socket.prototype,
-      'connect',
-      (original) =>
-        function (this: Socket, ...args: unknown[]) {
-          // `net.connect` passes its arguments as an array.
-          const [target] = args.flat() as [string | { readonly path?: unknown } | undefined];
-          const path = typeof target === 'object' ? target.path : target;
-          if (typeof path === 'string' && path.includes('/')) io.#pathBySocket.set(this, path);
-          return original.apply(this, args);
-        },
-    );
-    patches.wrap(
-      net.Socket.prototype,
-      'push',
-      (original) =>
-        function (this: Socket, ...args: unknown[]) {
-          // The end of a connection, as when a pool closes an idle one, tells the callers nothing.
-          if (args[0] === null) io.#unansweredSockets.delete(this);
-          else io.#onSocketAnswered(this);
-          io.#runtime.recordActivity();
-          return 'server' in this && this.server
-            ? io.#serve(() => original.apply(this, args))
-            : original.apply(this, args);
-        },
-    );
+    const send = (original: Method, socket: Socket, args: unknown[]) => {
+      const result = original.apply(socket, args);
+      if (this.#isDiverted(socket)) this.#unansweredSockets.delete(socket);
+      else this.#onSocketWrite(socket);
+      return result;
+    };
+    for (const name of ['_write', '_writev']) patches.intercept(net.Socket.prototype, name, send);
+    patches.intercept(net.Socket.prototype, 'connect', (original, socket: Socket, args) => {
+      // `net.connect` passes its arguments as an array.
+      const [target] = args.flat() as [string | { readonly path?: unknown } | undefined];
+      const path = typeof target === 'object' ? target.path : target;
+      if (typeof path === 'string' && path.includes('/')) this.#pathBySocket.set(socket, path);
+      return send(original, socket, args);
+    });
+    patches.intercept(net.Socket.prototype, 'push', (original, socket: Socket, args) => {
+      // The end of a connection, as when a pool closes an idle one, tells the callers nothing.
+      if (args[0] === null) this.#unansweredSockets.delete(socket);
+      else this.#onSocketAnswered(socket);
+      this.#runtime.recordActivity();
+      const push = () => original.apply(socket, args);
+      return isServerSide(socket) ? this.#serve(push) : push();
+    });
   }
 
   /** Runs a server's handler as the code of the caller that it serves, so that its delays don't fire that caller's timeout. */
@@ -217,62 +197,42 @@ export class RealIo {
       subscribe(channel, listener);
       patches.onUndo(() => unsubscribe(channel, listener));
     }
-    const io = this;
-    patches.wrap(
-      net.Server.prototype,
-      'listen',
-      (original) =>
-        function (this: Server, ...args: unknown[]) {
-          const { actor } = io.#runtime.context;
-          if (actor.role !== 'hook') io.#ownerByServer.set(this, actor);
-          return original.apply(this, args);
-        },
-    );
-    patches.wrap(
-      net.Server.prototype,
-      'emit',
-      (original) =>
-        function (this: Server, ...args: unknown[]) {
-          return args[0] === 'connection'
-            ? io.#serve(() => original.apply(this, args))
-            : original.apply(this, args);
-        },
-    );
+    patches.intercept(net.Server.prototype, 'listen', (original, server: Server, args) => {
+      const { actor } = this.#runtime.context;
+      if (actor.role !== 'hook') this.#ownerByServer.set(server, actor);
+      return original.apply(server, args);
+    });
+    patches.intercept(net.Server.prototype, 'emit', (original, server, args) => {
+      const emit = () => original.apply(server, args);
+      return args[0] === 'connection' ? this.#serve(emit) : emit();
+    });
   }
 
   /** Notices a file that the callers both read and write, as a small database. Its accesses aren't steps. */
   #watchFiles(patches: Patches): void {
     const uses = new Map<string, string>();
     const note = (file: unknown, use: string) => {
+      const { originActor, scheduledActor } = this.#runtime;
+      if (typeof file === 'number' || originActor === undefined || scheduledActor === undefined) return;
       const path = String(file);
-      if (
-        typeof file === 'number' ||
-        this.#runtime.originActor === undefined ||
-        this.#runtime.scheduledActor === undefined
-      )
-        return;
       if ((uses.get(path) ?? use) !== use) this.reportUncontrolledIo(`the file ${path}`);
       uses.set(path, use);
     };
     for (const [name, use, at] of FILE_METHODS) {
-      // A proxy keeps the properties of a mock.
-      const watch = (original: Method) =>
-        new Proxy(original, {
-          apply(target, self, args) {
-            note(args[at], use);
-            return Reflect.apply(target, self, args);
-          },
-        });
-      for (const key of [name, `${name}Sync`]) patches.wrap(fs, key, watch);
-      patches.wrap(fs.promises, name, watch);
+      const watch = (original: Method, self: unknown, args: unknown[]) => {
+        note(args[at], use);
+        return original.apply(self, args);
+      };
+      for (const key of [name, `${name}Sync`]) patches.intercept(fs, key, watch);
+      patches.intercept(fs.promises, name, watch);
     }
   }
 
   /**
-   * Counts pending asynchronous crypto jobs, which `getActiveResourcesInfo` doesn't list. A job is asynchronous if Node
-   * assigns it an `ondone` callback.
+   * Notices promises, child processes and timers, and counts crypto jobs, which `getActiveResourcesInfo` doesn't list. A
+   * job is asynchronous if Node assigns it an `ondone` callback.
    */
-  #watchCrypto(patches: Patches): void {
+  #watchAsyncResources(patches: Patches): void {
     const hook = createHook({
       init: (_id, type, _trigger, job: object) => {
         if (type === 'PROMISE') this.#runtime.recordPromiseStack();
@@ -294,6 +254,10 @@ export class RealIo {
     }).enable();
     patches.onUndo(() => hook.disable());
   }
+}
+
+function isServerSide(socket: Socket): boolean {
+  return Boolean((socket as { server?: unknown }).server);
 }
 
 function addressOf({ remoteAddress, remotePort, connecting }: Socket): string {

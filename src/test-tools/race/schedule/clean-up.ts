@@ -28,11 +28,7 @@ export async function cleanUp(sandbox: Sandbox, actors: readonly Actor[]): Promi
     await stop(actor);
   }
   for (const actor of unfinished) Object.assign(actor, { isScheduled: false, hasCrashed: false });
-  for (
-    let round = 0;
-    round < MAX_CLEANUP_ROUNDS && unfinished.some(({ isFinished }) => !isFinished);
-    round++
-  ) {
+  for (let round = 0; round < MAX_CLEANUP_ROUNDS && unfinished.some((each) => !each.isFinished); round++) {
     await runOperations(sandbox, unfinished);
     if (!(await fireNextTimer(sandbox, unfinished)) && !unfinished.some(isBusy)) break;
   }
@@ -55,7 +51,7 @@ export async function releaseResources({ host, runtime }: Sandbox, actor: Actor)
   // can't run until the query is unblocked.
   let isDone = releases.length === 0 || actor.openCalls.size > 0;
   void Promise.allSettled(releases).then(() => (isDone = true));
-  for (let waitedMs = 0; !isDone && waitedMs < MAX_CLEANUP_WAIT_MS; waitedMs++) await runtime.waitBriefly();
+  await runtime.waitUntil(() => isDone, MAX_CLEANUP_WAIT_MS);
 }
 
 /** No schedule waits for a worker's unreferenced timers, so this fires them to see whether that has left anything out. */
@@ -115,7 +111,9 @@ async function runLeftoverTimers(sandbox: Sandbox, actors: readonly Actor[]): Pr
       else return;
     }
   }
-  timerPolicy.reportEndlessTrailingWork(sender);
+  timerPolicy.abandonTrailingWork(
+    `caller ${callerLetter(sender.index)} leaves a timer that keeps sending commands after it has returned, and those weren't checked. Clear the timer before the caller returns, or move that work to \`background\``,
+  );
   for (const actor of actors) actor.isScheduled = false;
   await runOperations(sandbox, actors);
 }
@@ -138,7 +136,7 @@ async function fireNextTimer(
 async function flushShortTimers(sandbox: Sandbox, actors: readonly Actor[]): Promise<void> {
   const { clock } = sandbox.runtime;
   const untilMs = clock.elapsedMs + MAX_BATCH_TIMER_DELAY_MS;
-  if (!clock.hasTimerDueBy(untilMs)) return;
+  if (clock.findDueTimer(untilMs) === undefined) return;
   for (const actor of actors) actor.isScheduled = false;
   await sandbox.advanceTime(untilMs);
   await sandbox.quiescence.settle([]);
@@ -149,17 +147,12 @@ async function runOperations({ runtime, quiescence, io }: Sandbox, actors: reado
   for (const actor of actors)
     for (let next = actor.readyOperations[0]; next !== undefined; next = actor.readyOperations[0]) {
       actor.removePending([next]);
-      next.run(new Step(actor, 0));
+      next.run(new Step(actor));
     }
   await quiescence.settle([]);
   const awaitsQuery = () =>
     actors.every(({ readyOperations }) => readyOperations.length === 0) &&
     actors.some(({ openCalls }) => [...openCalls].some((step) => step.usesDatabase));
-  for (
-    let waitedMs = 0;
-    (io.socketsAwaitingReply.length > 0 || awaitsQuery()) && waitedMs < MAX_CLEANUP_WAIT_MS;
-    waitedMs++
-  )
-    await runtime.waitBriefly();
+  await runtime.waitUntil(() => io.socketsAwaitingReply.length === 0 && !awaitsQuery(), MAX_CLEANUP_WAIT_MS);
   await quiescence.settle([]);
 }

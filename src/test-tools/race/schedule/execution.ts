@@ -74,11 +74,13 @@ export class Execution {
   hasOverlappingJobs = false;
   /** How many callers had finished when one last timed out or polled again. Undefined if none has. */
   finishedCountAtTimeout: number | undefined;
+  /** The names of the operations that each caller sent when it started. */
+  readonly initialOperationsByCaller = new Map<number, readonly string[]>();
   /** For each caller, the index of the last move that was its own or woke it. */
   readonly #lastMoveIndexes: number[] = [];
   readonly #sandbox: Sandbox;
   readonly #options: ExecutionOptions;
-  readonly #executionModel: ExecutionModel;
+  readonly #model: ExecutionModel;
   readonly #choices: StepChoices;
   readonly #latency: Latency;
   #hasFault = false;
@@ -97,14 +99,14 @@ export class Execution {
   #lastStep: Step | undefined;
   #lastClientRunAtMs: number;
 
-  constructor(sandbox: Sandbox, options: ExecutionOptions, assumptions: ExecutionModel) {
-    this.#executionModel = assumptions;
+  constructor(sandbox: Sandbox, options: ExecutionOptions, model: ExecutionModel) {
+    this.#model = model;
     this.#sandbox = sandbox;
     this.#options = options;
     this.actors = options.callers.map(
-      ({ role }, index) => new Actor(index, role, assumptions.reseedWithDelaysMs?.[index]),
+      ({ role }, index) => new Actor(index, role, model.reseedWithDelaysMs?.[index]),
     );
-    this.#choices = new StepChoices(this.actors, sandbox.runtime.lateReplies, assumptions.memoryModel);
+    this.#choices = new StepChoices(this.actors, sandbox.runtime.lateReplies, model.memoryModel);
     this.#latency = new Latency(sandbox, this.actors);
     this.clockTimesMs = [this.nowMs];
     this.#writeCountAtLastWait = this.#writeCount;
@@ -134,6 +136,10 @@ export class Execution {
     );
   }
 
+  get #isClientRunning(): boolean {
+    return this.runningActors.some(({ role }) => role === 'client');
+  }
+
   /** The clients that have a timer pending, even if they have returned. */
   get #sleepingActors(): readonly Actor[] {
     const { timerPolicy } = this.#sandbox;
@@ -145,8 +151,7 @@ export class Execution {
   /** Whether a caller that has returned still has a timer pending. */
   get hasTrailingTimer(): boolean {
     return (
-      this.#sandbox.timerPolicy.exploresTrailingWork &&
-      this.#sleepingActors.some(({ isFinished }) => isFinished)
+      this.#sandbox.timerPolicy.exploresTrailingWork && this.#sleepingActors.some((each) => each.isFinished)
     );
   }
 
@@ -156,7 +161,7 @@ export class Execution {
    */
   get forcedNextCaller(): number | undefined {
     const move = this.moves.at(-1);
-    if (move?.kind !== 'start' || this.#executionModel.memoryModel === 'shared') return undefined;
+    if (move?.kind !== 'start' || this.#model.memoryModel === 'shared') return undefined;
     return this.#actorAt(move.caller).readyOperations.length > 0 ? move.caller : undefined;
   }
 
@@ -182,7 +187,7 @@ export class Execution {
     const latencies = steps.length > 0 ? this.#latency.listMoves() : [];
     // Unless callers share memory, a sleeper that doesn't act right away might as well have woken later.
     const woken = steps.filter(({ caller }) => this.#latency.hasJustWoken(caller));
-    if (woken.length > 0 && this.#executionModel.memoryModel !== 'shared') return [...woken, ...latencies];
+    if (woken.length > 0 && this.#model.memoryModel !== 'shared') return [...woken, ...latencies];
     const wait = steps.length > 0 ? undefined : this.#findWaitMove(starts.length > 0);
     if (wait !== undefined && this.#isWorkerStartUp(wait.ms)) return [wait];
     // While a caller is polling, don't offer to start another caller, because starting it has the same result in every
@@ -209,26 +214,19 @@ export class Execution {
 
   #stepsOf(actor: Actor): readonly StepMove[] {
     const faults = (['lost reply', 'lag'] as const).filter((fault) => this.#allowsFault(fault));
-    return this.#choices
-      .listSteps(actor)
-      .filter(
-        ({ operationIndex }) =>
-          this.#executionModel.mayReorderSharedConnection ||
-          this.#findOvertakenActors(actor, operationIndex).length === 0,
-      )
-      .flatMap((move) => [
-        move,
-        ...faults
-          .filter(
-            (fault) => !delaysReply(move) && actor.readyOperations[move.operationIndex]?.allowsFault(fault),
-          )
-          .map((fault) => ({ ...move, fault })),
-      ]);
+    const { mayReorderSharedConnection } = this.#model;
+    return this.#choices.listSteps(actor).flatMap((move) => {
+      const { operationIndex } = move;
+      if (!mayReorderSharedConnection && this.#findOvertakenActors(actor, operationIndex).length > 0)
+        return [];
+      const own = faults.filter((fault) => actor.readyOperations[operationIndex]?.allowsFault?.(fault));
+      return delaysReply(move) ? move : [move, ...own.map((fault) => ({ ...move, fault }))];
+    });
   }
 
   /** Returns the other callers that are ahead of an operation on its connection. */
-  #findOvertakenActors(actor: Actor, choice: number): readonly Actor[] {
-    const own = actor.readyOperations[choice]?.sharedQueuePosition;
+  #findOvertakenActors(actor: Actor, operationIndex: number): readonly Actor[] {
+    const own = actor.readyOperations[operationIndex]?.sharedQueuePosition;
     if (own === undefined) return [];
     const isAhead = ({ sharedQueuePosition }: Operation) =>
       sharedQueuePosition?.connection === own.connection && sharedQueuePosition.position < own.position;
@@ -258,7 +256,7 @@ export class Execution {
     const { host, timerPolicy } = this.#sandbox;
     let atMs = Math.min(host.nextTimeoutAtMs, ...this.actors.map((actor) => timerPolicy.wakesAtMs(actor)));
     const isIdle = this.#idlePollCount >= MAX_IDLE_POLLS;
-    if (!this.runningActors.some(({ role }) => role === 'client')) {
+    if (!this.#isClientRunning) {
       const hasBackground = this.actors.some(({ role, hasCrashed }) => role === 'background' && !hasCrashed);
       const isOver = !hasBackground || isIdle || atMs > this.#lastClientRunAtMs + BACKGROUND_GRACE_MS;
       if (isOver && !this.hasTrailingTimer) return undefined;
@@ -289,29 +287,28 @@ export class Execution {
     this.#hasFault ||= isFault(move);
     this.#latency.beginMove();
     const waiting = move.kind === 'wait' && !move.isLatency ? this.#listWaitingCallers() : [];
-    const finishedCount = this.actors.filter(
-      ({ role, isFinished }) => role === 'client' && isFinished,
-    ).length;
+    const finished = this.actors.filter(({ role, isFinished }) => role === 'client' && isFinished);
     const footprint = await this.#dispatch(move);
     // The rest of a packet is missing if a replay code no longer fits the callers.
     const hasOpenPacket = delaysReply(move) && this.#choices.findForcedStep() !== undefined;
     if (!hasOpenPacket && this.#sandbox.runtime.lateReplies.sendPacket()) await this.#settle();
     for (const actor of this.actors) {
       const hasWoken = move.kind === 'wait' && actor.activityCount !== before[actor.index];
-      if (hasWoken && waiting.includes(actor)) this.finishedCountAtTimeout = finishedCount;
+      if (hasWoken && waiting.includes(actor)) this.finishedCountAtTimeout = finished.length;
       if (hasWoken || callerOfMove(move) === actor.index)
         this.#lastMoveIndexes[actor.index] = this.moves.length - 1;
     }
     await this.#awaitBlockedCallers();
     this.#latency.endMove(move, this.#lastStep);
     const mover = 'caller' in move ? this.#actorAt(move.caller) : undefined;
+    const sent = mover?.pendingOperations.map(({ name }) => name) ?? [];
+    if (move.kind === 'start') this.initialOperationsByCaller.set(move.caller, sent);
     // A crashed caller's last query may finish at any time, but can't affect its code any more.
     footprint.conflictsWithAll ||= this.actors.some(
       (actor) => actor !== mover && !actor.hasCrashed && actor.activityCount !== before[actor.index],
     );
-    if (mover?.role === 'client' || this.runningActors.some(({ role }) => role === 'client'))
-      this.#lastClientRunAtMs = this.nowMs;
-    this.#detectSpinning(move, writes);
+    if (mover?.role === 'client' || this.#isClientRunning) this.#lastClientRunAtMs = this.nowMs;
+    this.#detectLoops(move.kind === 'step' ? this.#lastStep : undefined, this.#writeCount !== writes);
     return footprint;
   }
 
@@ -332,19 +329,16 @@ export class Execution {
       this.startedDuringPendingTimer ||=
         this.hasTrailingTimer ||
         this.runningActors.some(({ role, callOutcome }) => role === 'client' && callOutcome);
-      this.#isSerial &&=
-        !this.startedDuringPendingTimer && !this.runningActors.some(({ role }) => role === 'client');
+      this.#isSerial &&= !this.startedDuringPendingTimer && !this.#isClientRunning;
       await this.#startActor(this.#actorAt(move.caller));
       return footprint;
     }
     footprint.conflictsWithAll = true;
     if (move.kind === 'wait') {
       const { timerPolicy } = this.#sandbox;
-      const woken = this.#sleepingActors.find(
-        (actor) => timerPolicy.wakesAtMs(actor) === this.nowMs + move.ms,
-      );
+      const woken = this.#sleepingActors.find((each) => timerPolicy.wakesAtMs(each) === this.nowMs + move.ms);
       if (move.isReplyDeferred) this.#deferTimers(move.ms);
-      await this.#advanceTime(move.ms, isLatency(move) && !this.#executionModel.hasRealLatency);
+      await this.#advanceTime(move.ms, isLatency(move) && !this.#model.hasRealLatency);
       this.#isSerial &&= !isLatency(move);
       if (woken !== undefined && this.#isSerial && !this.#hasFault) timerPolicy.recordWakeUp(woken);
     } else if (move.kind === 'crash') await this.#crashCaller(move.caller);
@@ -363,7 +357,7 @@ export class Execution {
       for (const timer of clock.listTimers(actor).filter(({ dueAtMs }) => dueAtMs <= this.nowMs + ms)) {
         const { callback } = timer;
         timer.callback = () =>
-          lateReplies.hold(Object.assign(new Step(actor, 0), { isReplyDeferred: true }), callback);
+          lateReplies.hold(Object.assign(new Step(actor), { isReplyDeferred: true }), callback);
       }
   }
 
@@ -372,16 +366,16 @@ export class Execution {
     await this.#settle();
   }
 
-  async #runStep({
-    caller,
-    operationIndex,
-    fault,
-    isReplyLate = false,
-    isReplyDeferred = false,
-    sharesPacket = false,
-  }: StepMove): Promise<Footprint> {
+  async #runStep(move: StepMove): Promise<Footprint> {
+    const {
+      caller,
+      operationIndex,
+      isReplyLate = false,
+      isReplyDeferred = false,
+      sharesPacket = false,
+    } = move;
     const actor = this.#actorAt(caller);
-    const step = new Step(actor, operationIndex, fault);
+    const step = new Step(actor, move.fault);
     const { runtime } = this.#sandbox;
     this.events.push(step);
     this.#lastStep = step;
@@ -414,10 +408,6 @@ export class Execution {
     }
     this.hasOverlappingJobs ||=
       actor.role === 'background' && this.#sandbox.host.server.overlapsAnotherJob(step.footprint);
-    const name = `${caller} ${step.operations[0]?.describe()}`;
-    const count = (this.#totalCountByOperation.get(name) ?? 0) + 1;
-    this.#totalCountByOperation.set(name, count);
-    this.#isPolling[caller] = count >= MIN_POLLS;
     step.wasBlocked ||= step.describeReply === undefined;
     return step.footprint;
   }
@@ -426,11 +416,8 @@ export class Execution {
   #findAtomicGroup(queue: readonly Operation[]): readonly Operation[] {
     // With `sharesClient`, all of a caller's queued commands are written to the socket together, so they form one step.
     if (this.#sandbox.host.isSharedConnection(queue[0]?.queueOwner)) return queue;
-    const size =
-      queue[0]?.name === 'multi'
-        ? queue.findIndex(({ name }) => name === 'exec' || name === 'discard') + 1
-        : 1;
-    return queue.slice(0, Math.max(1, size));
+    const end = queue.findIndex(({ name }) => name === 'exec' || name === 'discard');
+    return queue.slice(0, queue[0]?.name === 'multi' && end >= 0 ? end + 1 : 1);
   }
 
   async #advanceTime(ms: number, isOnlyForSleepers = false): Promise<void> {
@@ -455,17 +442,16 @@ export class Execution {
     }
   }
 
-  #detectSpinning(move: Move, writesBefore: number): void {
-    const step = this.#lastStep;
-    if (move.kind !== 'step' || step === undefined || this.#writeCount !== writesBefore) {
+  #detectLoops(step: Step | undefined, hasWritten: boolean): void {
+    if (step === undefined || hasWritten) {
       this.#runCountByOperation.clear();
       this.#spinningActor = undefined;
-      return;
     }
-    const name = `${move.caller} ${step.operations[0]?.describe()}`;
-    const count = (this.#runCountByOperation.get(name) ?? 0) + 1;
-    this.#runCountByOperation.set(name, count);
-    if (count > MAX_IDLE_POLLS) this.#spinningActor = step.actor;
+    if (step === undefined) return;
+    const name = `${step.actor.index} ${step.operations[0]?.describe()}`;
+    const count = (counts: Map<string, number>) => counts.set(name, (counts.get(name) ?? 0) + 1).get(name)!;
+    this.#isPolling[step.actor.index] = count(this.#totalCountByOperation) >= MIN_POLLS;
+    if (!hasWritten && count(this.#runCountByOperation) > MAX_IDLE_POLLS) this.#spinningActor = step.actor;
   }
 
   #settle(): Promise<void> {

@@ -73,6 +73,11 @@ export function delaysReply(move: Move): boolean {
   return move.kind === 'step' && (move.isReplyLate === true || move.sharesPacket === true);
 }
 
+/** Whether a move runs an operation without a fault, and delivers its reply at once. */
+export function isPlainStep(move: Move): boolean {
+  return move.kind === 'step' && move.fault === undefined && !delaysReply(move);
+}
+
 export function isFault(move: Move): boolean {
   return (
     move.kind === 'crash' || move.kind === 'expiry' || (move.kind === 'step' && move.fault !== undefined)
@@ -89,9 +94,7 @@ export function callerOfMove(move: Move | undefined): number | undefined {
  * ran last (`last`), continues another running caller, advances time, or starts a new caller.
  */
 export function pickDefaultMove(moves: readonly Move[], last: number | undefined): Move | undefined {
-  const steps = moves.filter(
-    (move) => move.kind === 'step' && move.fault === undefined && !delaysReply(move),
-  );
+  const steps = moves.filter(isPlainStep);
   return (
     steps.find((move) => callerOfMove(move) === last) ??
     steps[0] ??

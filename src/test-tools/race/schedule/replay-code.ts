@@ -87,24 +87,12 @@ export function parseReplayCode(code: string): ReplayCode {
     const token = parseMove(groups);
     if (token !== undefined) moves.push(token);
   }
-  return {
-    moves,
-    omitsOtherCallers,
-    hasConnectSteps: connects !== undefined,
-    isNewer: newer !== undefined,
-    startMs: start ? Number(start) : undefined,
-  };
+  const startMs = start ? Number(start) : undefined;
+  return { moves, omitsOtherCallers, hasConnectSteps: !!connects, isNewer: !!newer, startMs };
 }
 
-function parseMove({
-  letter,
-  line,
-  mark,
-  ms,
-  latency,
-  quoted,
-  key = quoted,
-}: Record<string, string | undefined>): ReplayMove | undefined {
+function parseMove(groups: Record<string, string | undefined>): ReplayMove | undefined {
+  const { letter, line, mark, ms, latency, quoted, key = quoted } = groups;
   if (ms !== undefined) return { kind: 'wait', ms: Number(ms), ...(latency && { isLatency: true }) };
   if (key !== undefined) return { kind: 'expiry', key };
   if (letter === undefined) return undefined;
@@ -112,12 +100,6 @@ function parseMove({
   if (mark === '!') return { kind: 'crash', caller };
   if (line === '0') return { kind: 'start', caller };
   const fault = mark === '?' ? 'lost reply' : mark === '~' ? 'lag' : undefined;
-  return {
-    kind: 'step',
-    caller,
-    operationIndex: line ? Number(line) - 1 : 0,
-    fault,
-    isReplyLate: mark === '^',
-    ...(mark === '&' && { sharesPacket: true }),
-  };
+  const delay = { isReplyLate: mark === '^', sharesPacket: mark === '&' };
+  return { kind: 'step', caller, operationIndex: line ? Number(line) - 1 : 0, fault, ...delay };
 }

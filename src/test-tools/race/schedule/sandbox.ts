@@ -12,7 +12,7 @@ import type { QueryRouter } from '../../intercept/database/query.ts';
 import { watchNodeSqlite } from '../../intercept/database/unsupported.ts';
 import { LibraryHooks } from '../../intercept/module-hook.ts';
 import { CLIENT_LIBRARIES } from '../../intercept/redis/libraries.ts';
-import { Databases } from '../database/databases.ts';
+import { type DatabaseOptions, Databases } from '../database/databases.ts';
 import { QueryScheduler } from '../database/query-scheduler.ts';
 import { type HostOptions, RedisHost } from '../redis/host.ts';
 import { SharedClients } from '../redis/shared-clients.ts';
@@ -33,11 +33,9 @@ const MAX_HOOK_SLEEPS = 100_000;
 const CHILD_PROCESS_REASON =
   "a caller's timer fired while its child process was running, because virtual time doesn't wait for one. Mock that process, or add the object that starts it to `steps`";
 
-interface SandboxOptions extends HostOptions {
+interface SandboxOptions extends HostOptions, DatabaseOptions {
   readonly environment: NodeJS.ProcessEnv;
   readonly nowMs: number;
-  readonly restoresDatabase: boolean;
-  readonly comparesRows: boolean;
   /** The directories in which the test's packages are looked for, besides the working directory. */
   readonly packageSearchDirectories: readonly string[];
 }
@@ -71,34 +69,31 @@ export class Sandbox {
   }
 
   private constructor(options: SandboxOptions) {
-    const [stage, patches] = [new RaceRuntime(options.nowMs), this.#patches];
-    this.runtime = stage;
-    this.world = createWorld(stage);
-    this.timerPolicy = new TimerPolicy(stage);
-    this.host = new RedisHost(stage, options);
+    const runtime = (this.runtime = new RaceRuntime(options.nowMs));
+    const patches = this.#patches;
+    this.world = createWorld(runtime);
+    this.timerPolicy = new TimerPolicy(runtime);
+    this.host = new RedisHost(runtime, options);
     this.#clients = new SharedClients(this.host);
     this.#clientHooks = new LibraryHooks(CLIENT_LIBRARIES, this.#clients, patches);
-    this.stepInstrumenter = new StepInstrumenter(stage, patches);
+    this.stepInstrumenter = new StepInstrumenter(runtime, patches);
     // RealIo wraps the socket hook, so that hook must be installed first.
     this.host.patchNetwork(patches);
-    this.io = new RealIo(stage, patches, (socket) => this.host.hasDiverted(socket));
-    this.databases = new Databases(stage, {
-      restores: options.restoresDatabase,
-      compares: options.comparesRows,
-    });
-    watchRealTimers(stage, this.world, this.io);
+    this.io = new RealIo(runtime, patches, (socket) => this.host.hasDiverted(socket));
+    this.databases = new Databases(runtime, options);
+    watchRealTimers(runtime, this.world, this.io);
     this.io.driverEndpoints = this.databases.endpoints;
-    this.#queryRouter = new QueryScheduler(stage, this.databases, this.io);
+    this.#queryRouter = new QueryScheduler(runtime, this.databases, this.io);
     this.#driverHooks = new LibraryHooks(DATABASE_DRIVERS, this.#queryRouter, patches);
     this.#packageSearchDirectories = options.packageSearchDirectories;
-    this.quiescence = new Quiescence(stage, this.io, () => this.databases.countBlockedQueries());
+    this.quiescence = new Quiescence(runtime, this.io, () => this.databases.countBlockedQueries());
   }
 
   #patchGlobals(options: SandboxOptions): void {
-    const [stage, patches] = [this.runtime, this.#patches];
-    patchTime(stage, this.world, patches);
+    const [runtime, patches] = [this.runtime, this.#patches];
+    patchTime(runtime, this.world, patches);
     patchRandom(this.world, patches);
-    patchRealWorld(stage, this.world, patches);
+    patchRealWorld(runtime, this.world, patches);
     patchUpstash(this.host, options.environment, patches);
     this.host.willConnect = () => this.hookClients();
     syncBuiltinESMExports();
@@ -116,12 +111,8 @@ export class Sandbox {
 
   /** The database drivers that are installed or loaded, but whose queries can't be intercepted. */
   get unhookedDrivers(): readonly string[] {
-    return [
-      ...new Set([
-        ...this.databases.unhookedDrivers,
-        ...findUnhookableDrivers(this.#packageSearchDirectories),
-      ]),
-    ];
+    const installed = findUnhookableDrivers(this.#packageSearchDirectories);
+    return [...new Set([...this.databases.unhookedDrivers, ...installed])];
   }
 
   /** If the callers have used a real socket, tries what may bring it under control, and asks for a restart. */
@@ -153,10 +144,7 @@ export class Sandbox {
       );
   }
 
-  /**
-   * Runs `setup` or `finally` to completion. Its commands run immediately, and virtual time advances whenever it
-   * sleeps.
-   */
+  /** Runs `setup` or `finally` to completion. Its commands run at once, and virtual time passes when it sleeps. */
   async runHook(name: string, work: () => unknown): Promise<CallOutcome> {
     const actor = new Actor(-1, 'hook');
     this.start(actor, work);
@@ -211,19 +199,14 @@ export class Sandbox {
     try {
       await this.databases.close();
     } finally {
-      await this.#restoreGlobalsAndClients();
+      this.#patches.undo();
+      syncBuiltinESMExports();
+      this.runtime.close();
+      const reconnecting = this.#clients.restoreClients();
+      this.host.close();
+      const isDone = () => reconnecting.every((client) => client.isReady() || client.isClosed());
+      await this.runtime.waitUntil(isDone, MAX_RECONNECT_MS);
+      await this.host.server.engine.close();
     }
-  }
-
-  async #restoreGlobalsAndClients(): Promise<void> {
-    this.#patches.undo();
-    syncBuiltinESMExports();
-    this.runtime.close();
-    const reconnecting = this.#clients.restoreClients();
-    this.host.close();
-    const isDone = () => reconnecting.every((client) => client.isReady() || client.isClosed());
-    for (let waitedMs = 0; waitedMs < MAX_RECONNECT_MS && !isDone(); waitedMs++)
-      await this.runtime.waitBriefly();
-    await this.host.server.engine.close();
   }
 }

@@ -53,17 +53,15 @@ export class StepChoices {
 
   /** Returns the command behind this one on its connection, if their replies can arrive together. */
   #findPacketEnd(first: Operation): Operation | undefined {
-    const lane = (each: Operation) => each.sharedQueuePosition?.connection ?? each.queueOwner;
+    const connection = (each: Operation) => each.sharedQueuePosition?.connection ?? each.queueOwner;
     if (first.kind !== 'command' || first.name === 'multi' || this.#replies.isBehindLateReply(first))
       return undefined;
     const queue = this.#actors
       .flatMap((actor) => (actor.hasCrashed ? [] : actor.pendingOperations))
-      .filter((each) => lane(each) === lane(first))
+      .filter((each) => connection(each) === connection(first))
       .sort((a, b) => (a.sharedQueuePosition?.position ?? 0) - (b.sharedQueuePosition?.position ?? 0));
-    const pair = [first, queue[queue.indexOf(first) + 1]];
-    return pair.every((each) => each && !isBlockingOrSubscribe(each) && !each.queueRole?.())
-      ? pair[1]
-      : undefined;
+    const next = queue[queue.indexOf(first) + 1];
+    return next && isOrdinaryRequest(first) && isOrdinaryRequest(next) ? next : undefined;
   }
 
   /** Returns the step that must come next, because it completes a packet or is a worker's housekeeping. */
@@ -72,15 +70,14 @@ export class StepChoices {
       const operationIndex = readyOperations.indexOf(this.#packetEnd as Operation);
       if (operationIndex >= 0) return { kind: 'step', caller, operationIndex };
     }
+    const isHousekeeping = (each: Operation) =>
+      each.queueRole?.() === 'housekeeping' &&
+      !each.sharedQueuePosition &&
+      !this.#replies.isBehindLateReply(each);
     for (const { index: caller, readyOperations } of this.#actors.filter(
-      ({ role }) => role === 'background',
+      (each) => each.role === 'background',
     )) {
-      const operationIndex = readyOperations.findIndex(
-        (each) =>
-          each.queueRole?.() === 'housekeeping' &&
-          !each.sharedQueuePosition &&
-          !this.#replies.isBehindLateReply(each),
-      );
+      const operationIndex = readyOperations.findIndex(isHousekeeping);
       if (operationIndex >= 0) return { kind: 'step', caller, operationIndex, isHousekeeping: true };
     }
     return undefined;
@@ -91,7 +88,7 @@ export class StepChoices {
     if (move.kind === 'step' && move.sharesPacket)
       this.#packetEnd = this.#findPacketEnd(this.#operationOf(move));
     const access =
-      move.kind === 'step' && move.isReplyLate ? this.#operationOf(move).predictAccess() : undefined;
+      move.kind === 'step' && move.isReplyLate ? this.#operationOf(move).predictAccess?.() : undefined;
     const isOnServer = access !== undefined && access.store !== 'memory' && this.#memoryModel === 'shared';
     this.#lateStepAccesses = isOnServer ? [...this.#lateStepAccesses, access] : [];
   }
@@ -102,7 +99,7 @@ export class StepChoices {
     return steps.filter(
       (move) =>
         move.isReplyLate ||
-        this.#lateStepAccesses.some((late) => mayConflict(late, this.#operationOf(move).predictAccess())),
+        this.#lateStepAccesses.some((late) => mayConflict(late, this.#operationOf(move).predictAccess?.())),
     );
   }
 
@@ -111,19 +108,17 @@ export class StepChoices {
   }
 
   #mayBeLate(actor: Actor, operation: Operation): boolean {
-    const access = this.#memoryModel === 'ignored' ? undefined : operation.predictAccess();
+    const access = this.#memoryModel === 'ignored' ? undefined : operation.predictAccess?.();
     // A job that reaches its worker late might as well have been fetched later.
     if (access === undefined || (operation.queueRole?.() && !this.#replies.isBehindLateReply(operation)))
       return false;
     const isElsewhere = (other: Operation) => connectionOf(other) !== connectionOf(operation);
     // Without shared memory, a reply can only be overtaken by that of a request which the caller has sent with it.
+    const mayOvertake = (other: Operation) => isElsewhere(other) && isOrdinaryRequest(other);
     if (this.#memoryModel === 'separate')
       return (
         this.#replies.isBehindLateReply(operation) ||
-        (!isBlockingOrSubscribe(operation) &&
-          actor.pendingOperations.some(
-            (other) => isElsewhere(other) && !isBlockingOrSubscribe(other) && !other.queueRole?.(),
-          ))
+        (isOrdinaryRequest(operation) && actor.pendingOperations.some(mayOvertake))
       );
     const isBusy =
       actor.pendingOperations.some(isElsewhere) || actor.blockedSteps.size + actor.openCalls.size > 0;
@@ -135,12 +130,13 @@ export class StepChoices {
     return pending.some(
       (own) =>
         !isElsewhere(own) &&
-        elsewhere.some((other) => mayConflict(own.predictAccess(), other.predictAccess())),
+        elsewhere.some((other) => mayConflict(own.predictAccess?.(), other.predictAccess?.())),
     );
   }
 }
 
-/** Whether an operation is a blocking Redis command or a subscription. */
-function isBlockingOrSubscribe(operation: Operation): boolean {
-  return operation.kind === 'command' && operation.predictAccess()?.store === 'memory';
+/** Whether an operation is neither a blocking command, a subscription nor a worker's command on its job queue. */
+function isOrdinaryRequest(operation: Operation): boolean {
+  const blocks = operation.kind === 'command' && operation.predictAccess?.()?.store === 'memory';
+  return !blocks && !operation.queueRole?.();
 }

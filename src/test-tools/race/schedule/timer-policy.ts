@@ -4,7 +4,7 @@
  * A sleeping caller may wake at any step of another (see latency.ts). A caller may also start so that it wakes together
  * with another.
  */
-import { type Actor, callerLetter } from '../runtime/actor.ts';
+import type { Actor } from '../runtime/actor.ts';
 import type { VirtualTimer } from '../runtime/clock.ts';
 import type { RaceRuntime } from '../runtime/race-runtime.ts';
 import type { Move, Poll } from './move.ts';
@@ -25,8 +25,8 @@ export class TimerPolicy {
   readonly #timeoutDelaysMs = new Set<number>();
   readonly #idleRoundByPosition = new Map<string, IdleRound>();
 
-  constructor(stage: RaceRuntime) {
-    this.#runtime = stage;
+  constructor(runtime: RaceRuntime) {
+    this.#runtime = runtime;
   }
 
   get hasFoundTrailingWork(): boolean {
@@ -50,13 +50,9 @@ export class TimerPolicy {
 
   /** Returns when a timer next wakes an actor. Timers that outlast its work, such as unused timeouts, are ignored. */
   wakesAtMs(actor: Actor): number {
-    const atMs = actor.hasCrashed
-      ? Number.POSITIVE_INFINITY
-      : (this.#findTimer(actor)?.dueAtMs ?? Number.POSITIVE_INFINITY);
-    const isOver =
-      actor.role === 'client' &&
-      actor.isFinished &&
-      atMs > actor.endedAtMs + (this.exploresTrailingWork ? this.#trailingWorkMs : 0);
+    const atMs = this.#findTimer(actor)?.dueAtMs ?? Number.POSITIVE_INFINITY;
+    const endsAtMs = actor.endedAtMs + (this.exploresTrailingWork ? this.#trailingWorkMs : 0);
+    const isOver = actor.hasCrashed || (actor.role === 'client' && actor.isFinished && atMs > endsAtMs);
     return isOver ? Number.POSITIVE_INFINITY : atMs;
   }
 
@@ -85,12 +81,6 @@ export class TimerPolicy {
     this.hasAbandonedTrailingWork = true;
     this.#trailingWorkMs = 0;
     this.#runtime.needsRestart = true;
-  }
-
-  reportEndlessTrailingWork({ index }: Actor): void {
-    this.abandonTrailingWork(
-      `caller ${callerLetter(index)} leaves a timer that keeps sending commands after it has returned, and those weren't checked. Clear the timer before the caller returns, or move that work to \`background\``,
-    );
   }
 
   /** Records that a caller has woken now, while no other one was under way. */

@@ -11,7 +11,7 @@ import { type Actor, type CallOutcome, callerLetter } from '../runtime/actor.ts'
 interface CallerFailure {
   readonly callOutcome: CallOutcome;
   /** Whether the cause has always been a programming mistake, such as a typo or a missing table. */
-  readonly isProgrammingError: boolean;
+  isProgrammingError: boolean;
 }
 
 export class CallerFailures {
@@ -24,10 +24,8 @@ export class CallerFailures {
       if (!isFailure(callOutcome)) this.#succeededCallers.add(index);
       const isProgrammingError = findProgrammingError(callOutcome) !== undefined || hasInvalidQuery;
       const known = this.#failureByCaller.get(index) ?? { callOutcome, isProgrammingError };
-      this.#failureByCaller.set(index, {
-        ...known,
-        isProgrammingError: known.isProgrammingError && isProgrammingError,
-      });
+      known.isProgrammingError &&= isProgrammingError;
+      this.#failureByCaller.set(index, known);
     }
   }
 
@@ -45,13 +43,7 @@ export class CallerFailures {
   }
 
   /** @throws Error if a caller's constant failure can only mean a broken test */
-  check({
-    usesDefaultCheck,
-    hasSteps,
-  }: {
-    readonly usesDefaultCheck: boolean;
-    readonly hasSteps: boolean;
-  }): void {
+  check({ usesDefaultCheck, hasSteps }: Readonly<Record<'usesDefaultCheck' | 'hasSteps', boolean>>): void {
     for (const [caller, { callOutcome, isProgrammingError }] of this.#alwaysFailingCallers) {
       const isEarly = !hasSteps && callOutcome.kind === 'threw';
       // The `status` of a plain object may be intended, or mean something else, so it only gets the warning.
@@ -63,9 +55,8 @@ export class CallerFailures {
       const name = `Caller ${callerLetter(caller)}`;
       if (callOutcome.kind === 'returned')
         throw new Error(`${name} fails ${when}: it ${describeCallOutcome(callOutcome)}`);
-      throw new Error(`${name} throws ${when}: ${describeThrown(callOutcome.error)}`, {
-        cause: callOutcome.error,
-      });
+      const cause = callOutcome.error;
+      throw new Error(`${name} throws ${when}: ${describeThrown(cause)}`, { cause });
     }
   }
 }

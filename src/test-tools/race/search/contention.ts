@@ -5,8 +5,8 @@ import type { Footprint } from '../runtime/actor.ts';
 interface ResourceUsers {
   readonly allCallers: Set<number>;
   readonly writers: Set<number>;
-  /** The callers that sent a write command for the resource, even if that command changed nothing. */
-  readonly potentialWriters: Set<number>;
+  /** Whether a caller has sent a write command for the resource, even if that command changed nothing. */
+  mayBeWritten?: boolean;
 }
 
 export class Contention {
@@ -18,15 +18,11 @@ export class Contention {
 
   record(caller: number, { reads, writes, potentialWrites }: Footprint): void {
     for (const name of [...reads, ...writes, ...potentialWrites]) {
-      const users = this.#usersByResource.get(name) ?? {
-        allCallers: new Set(),
-        writers: new Set(),
-        potentialWriters: new Set(),
-      };
+      const users = this.#usersByResource.get(name) ?? { allCallers: new Set(), writers: new Set() };
       this.#usersByResource.set(name, users);
       users.allCallers.add(caller);
       if (writes.has(name)) users.writers.add(caller);
-      if (potentialWrites.has(name)) users.potentialWriters.add(caller);
+      users.mayBeWritten ||= potentialWrites.has(name);
     }
   }
 
@@ -43,17 +39,18 @@ export class Contention {
 
   /** The resources that one caller may write and another one uses. */
   get contendedResources(): readonly string[] {
-    return [...this.#usersByResource]
-      .filter(
-        ([name, { allCallers, potentialWriters }]) =>
-          name === ALL_KEYS_RESOURCE || (potentialWriters.size > 0 && allCallers.size > 1),
-      )
-      .map(([name]) => name.replace(/^0 /, ''));
+    return this.#list(
+      (users, name) => name === ALL_KEYS_RESOURCE || (users.mayBeWritten && users.allCallers.size > 1),
+    );
   }
 
   resourcesUsedBy(caller: number): readonly string[] {
-    return [...this.#usersByResource]
-      .filter(([, { allCallers }]) => allCallers.has(caller))
-      .map(([name]) => name.replace(/^0 /, ''));
+    return this.#list(({ allCallers }) => allCallers.has(caller));
+  }
+
+  #list(accepts: (users: ResourceUsers, name: string) => unknown): readonly string[] {
+    return [...this.#usersByResource].flatMap(([name, users]) =>
+      accepts(users, name) ? name.replace(/^0 /, '') : [],
+    );
   }
 }

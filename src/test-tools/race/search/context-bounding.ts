@@ -21,6 +21,7 @@ import {
   delaysReply,
   isFault,
   isLatency,
+  isPlainStep,
   type Move,
   moveId,
   type Poll,
@@ -30,7 +31,7 @@ import { writesTo } from '../schedule/polling.ts';
 import { DefaultCheck } from './default-check.ts';
 import { breaksSerialExecution, findLastCaller, preemptionCost, type SchedulingPoint } from './preemption.ts';
 import type { Run, Runner, RunScope, Strategy } from './runner.ts';
-import { HistoryInterner, StateKey } from './state-key.ts';
+import { createInterner, StateKey } from './state-key.ts';
 
 /** With more callers than this, even the serial schedules skip permutations of identical callers. */
 const MAX_PERMUTED_CALLERS = 4;
@@ -94,20 +95,20 @@ export class DivergenceError extends Error {
 export class ContextBoundedSearch {
   readonly serialOutcomes: SerialOutcomes;
   readonly defaultCheck: DefaultCheck;
-  /** The number of schedules with a preemption that have run. */
-  interleavingCount = 0;
+  /** Whether a schedule that isn't serial has run. */
+  hasInterleaved = false;
   readonly #runner: Runner;
   readonly #scope: RunScope;
   readonly #options: SearchOptions;
   readonly #permutesIdenticalCallers: boolean;
-  readonly #histories = new HistoryInterner();
+  readonly #intern = createInterner();
   readonly #states = new Map<string, State>();
   /** The branches to explore, by their number of preemptions. */
   readonly #branchesByPreemptions: Branch[][] = [];
   /** The number of branches that have been explored, by their number of preemptions. */
   readonly #exploredCountByPreemptions: number[] = [];
   /** Branches that are redundant unless a later schedule reveals a conflict. */
-  #deferredBranches: Branch[] = [];
+  readonly #deferredBranches: Branch[] = [];
   /** Whether a caller has had several operations that could run. */
   #hasSeenConcurrentOperations = false;
   /** Serial runs in which calls overlapped a timer, or jobs each other. They are checked once all other serial outcomes are known. */
@@ -116,10 +117,8 @@ export class ContextBoundedSearch {
   constructor(runner: Runner, scope: RunScope, options: SearchOptions) {
     this.#runner = runner;
     this.#scope = scope;
-    this.#options = {
-      ...options,
-      usesPartialOrderReduction: options.usesPartialOrderReduction && scope.memoryModel !== 'shared',
-    };
+    const usesPartialOrderReduction = options.usesPartialOrderReduction && scope.memoryModel !== 'shared';
+    this.#options = { ...options, usesPartialOrderReduction };
     // Identical callers have different random seeds. If they use random numbers, the default check can't treat their
     // results as interchangeable, so the serial schedules must run them in every order.
     this.#permutesIdenticalCallers =
@@ -139,13 +138,11 @@ export class ContextBoundedSearch {
       createSerialSearch: () => this.#createSerialSearch(),
       mayLackSerialOutcomes: () =>
         this.#hasSeenConcurrentOperations ||
-        (this.#options.usesPartialOrderReduction && runner.sharesMemory && scope.callers.length > 2),
+        (usesPartialOrderReduction && runner.sharesMemory && scope.callers.length > 2),
     });
   }
 
-  /**
-   * The preemption bound reached so far: -1 if the serial schedules aren't finished, and Infinity if all schedules are.
-   */
+  /** The preemption bound reached so far: -1 if the serial schedules aren't finished, and Infinity if all are. */
   get preemptionBound(): number {
     if (this.#states.size === 0) return -1;
     const next = this.#branchesByPreemptions.findIndex((queue) => queue?.length > 0);
@@ -166,7 +163,7 @@ export class ContextBoundedSearch {
   /**
    * Continues the search until all schedules with up to `maxPreemptions` preemptions are explored, or until the
    * fraction `budgetShare` of the budget is spent, or `maxRuns` schedules have run. Returns the first run that fails.
-   * @throws Divergence
+   * @throws DivergenceError
    */
   async explore(maxPreemptions: number, budgetShare: number, maxRuns = UNLIMITED): Promise<Run | undefined> {
     const { budget } = this.#runner;
@@ -231,11 +228,8 @@ export class ContextBoundedSearch {
         hasLatency: parent?.hasLatency === true || isLatency(move),
         isSymmetricDuplicate: isSymmetricDuplicate || this.#startsOutOfOrder(state, move),
       };
-      if (
-        branch.isSymmetricDuplicate &&
-        ((branch.preemptionCount > 0 && !isSerialOnly) || !this.#permutesIdenticalCallers)
-      )
-        continue;
+      const needsMirror = this.#permutesIdenticalCallers && (branch.preemptionCount === 0 || isSerialOnly);
+      if (branch.isSymmetricDuplicate && !needsMirror) continue;
       // Latency comes last, because a race that needs no slow command is easier to understand.
       const queue = (this.#branchesByPreemptions[branch.preemptionCount] ??= []);
       const at = branch.hasLatency ? queue.length : queue.findLastIndex((each) => !each.hasLatency) + 1;
@@ -300,13 +294,9 @@ export class ContextBoundedSearch {
   }
 
   #requeueDeferredBranches(): void {
-    const deferred = this.#deferredBranches;
-    this.#deferredBranches = [];
-    for (const branch of deferred)
-      (this.#isRedundant(branch)
-        ? this.#deferredBranches
-        : (this.#branchesByPreemptions[branch.preemptionCount] ??= [])
-      ).push(branch);
+    for (const branch of this.#deferredBranches.splice(0))
+      if (this.#isRedundant(branch)) this.#deferredBranches.push(branch);
+      else (this.#branchesByPreemptions[branch.preemptionCount] ??= []).push(branch);
   }
 
   /**
@@ -316,29 +306,14 @@ export class ContextBoundedSearch {
   #findEdge({ from, move }: Branch): Edge | undefined {
     const id = moveId(move);
     const known = from.edges.get(id);
-    if (
-      known !== undefined ||
-      !this.#options.usesPartialOrderReduction ||
-      move.kind !== 'step' ||
-      !isStepWithoutFaultOrDelay(move)
-    )
-      return known;
+    if (known !== undefined || !this.#options.usesPartialOrderReduction || !isPlainStep(move)) return known;
     for (const first of from.incoming) {
-      if (
-        first.move.kind !== 'step' ||
-        first.move.caller === move.caller ||
-        !isStepWithoutFaultOrDelay(first.move)
-      )
-        continue;
+      if (!isPlainStep(first.move) || callerOfMove(first.move) === callerOfMove(move)) continue;
       const swapped = first.from.edges.get(id);
       const closing = swapped?.to.edges.get(moveId(first.move));
       if (swapped === undefined || closing?.nextActionDescription !== first.nextActionDescription) continue;
-      if (
-        !swapped.footprint.commutesWith(first.footprint) ||
-        !swapped.footprint.commutesWith(closing.footprint)
-      )
-        continue;
-      return linkEdge({ ...swapped, from, to: closing.to });
+      if ([first, closing].every(({ footprint }) => swapped.footprint.commutesWith(footprint)))
+        return linkEdge({ ...swapped, from, to: closing.to });
     }
     return undefined;
   }
@@ -352,7 +327,7 @@ export class ContextBoundedSearch {
     if (run.problem !== undefined) return run;
     if (walk.hasDiverged) throw new DivergenceError(run);
     for (const outcome of run.outcomesByMoveCount.values()) this.serialOutcomes.add(outcome);
-    if (!walk.isSerial) this.interleavingCount++;
+    if (!walk.isSerial) this.hasInterleaved = true;
     else if (run.outcome !== undefined) this.serialOutcomes.add(run.outcome);
     const overlaps = run.outcome?.startedDuringPendingTimer || run.outcome?.hasOverlappingJobs;
     if (walk.isSerial && overlaps && !this.#options.serialOutcomesToExtend) this.#overlappingRuns.push(run);
@@ -369,10 +344,10 @@ export class ContextBoundedSearch {
       hasDiverged: false,
       isSerial: true,
       choose: (moves: readonly Move[], execution: Execution) => {
-        key ??= new StateKey(this.#histories, execution, this.#options.hasStableValues);
+        key ??= new StateKey(this.#intern, execution, this.#options.hasStableValues);
         const name = this.#options.usesPartialOrderReduction
           ? key.value
-          : `${key.value} ${this.#histories.intern(execution.moves.map(moveId).join())}`;
+          : `${key.value} ${this.#intern(execution.moves.map(moveId).join())}`;
         const { size } = this.#states;
         state = this.#visitState(`${name} ${moves.map(moveId)}`, moves, execution);
         isBetweenCalls =
@@ -392,12 +367,8 @@ export class ContextBoundedSearch {
       observe: (move: Move, footprint: Footprint) => {
         walk.isSerial &&= !breaksSerialExecution(state, move, last);
         last = findLastCaller(state, move, last);
-        arrival = {
-          from: state,
-          move,
-          footprint,
-          nextActionDescription: (key as StateKey).advance(move, footprint),
-        };
+        const nextActionDescription = (key as StateKey).advance(move, footprint);
+        arrival = { from: state, move, footprint, nextActionDescription };
       },
     };
     return walk;
@@ -429,8 +400,4 @@ function linkEdge(edge: Edge): Edge {
   edge.from.edges.set(moveId(edge.move), edge);
   edge.to.incoming.push(edge);
   return edge;
-}
-
-function isStepWithoutFaultOrDelay(step: Move & { kind: 'step' }): boolean {
-  return step.fault === undefined && !delaysReply(step);
 }

@@ -82,12 +82,8 @@ export class DefaultCheck {
     const search = (this.#serialSearch ??= this.#source.createSerialSearch());
     const isUnfinished = () => goal > 0 && search.preemptionBound < goal;
     for (let runs = 0; runs < MAX_SERIAL_RUNS && isUnfinished(); runs++) {
-      if (
-        runs >= MIN_SERIAL_RUNS &&
-        search.preemptionBound >= reorderings &&
-        budget.isExhausted(SERIAL_BUDGET_FRACTION)
-      )
-        break;
+      const mayStop = runs >= MIN_SERIAL_RUNS && search.preemptionBound >= reorderings;
+      if (mayStop && budget.isExhausted(SERIAL_BUDGET_FRACTION)) break;
       const failure = await search.explore(goal, UNLIMITED, 1);
       if (failure !== undefined) return { run: failure };
       match = serialOutcomes.match(outcome);

@@ -4,6 +4,7 @@ import { compareEffects } from '../check/difference.ts';
 import type { Outcome } from '../check/outcome.ts';
 import type { Databases } from '../database/databases.ts';
 import { callerLetter, type Step } from '../runtime/actor.ts';
+import { subtract } from '../runtime/multiset.ts';
 import type { Sandbox } from '../schedule/sandbox.ts';
 import type { Run } from './runner.ts';
 
@@ -65,7 +66,7 @@ export function createStateLeakError(cause: unknown): Error {
 /** @throws Error if rows that `setup` didn't reset have kept a later run from writing what the very first one wrote */
 export function checkRowsAreReset(first: Run, later: Run, { leakedTablesAndColumns }: Databases): void {
   const queries = ({ writes }: Run) => writes.filter(({ kind }) => kind === 'query');
-  const skipped = findFirstMissing(queries(first), queries(later), ({ text }) => firstWord(text));
+  const [skipped] = subtract(queries(first), queries(later), ({ text }) => firstWord(text));
   if (leakedTablesAndColumns.size === 0 || skipped === undefined) return;
   throw new Error(
     `The schedules don't start from the same rows: \`setup\` doesn't reset ${[...leakedTablesAndColumns].join(', ')}, so only the first one ran ${quote(skipped.text)}.\n${RESET_STATE_ADVICE}`,
@@ -80,9 +81,7 @@ export function reportSkippedWork(first: Run, later: Run, { databases, host, run
       : [...footprint.reads, ...footprint.writes].some((name) => !host.server.isQueueMetadata(name));
   const operations = ({ events }: Run) =>
     events.flatMap((event) => (event.kind === 'step' && usesData(event) ? event.operations : []));
-  const skipped = findFirstMissing(operations(first), operations(later), (each) =>
-    firstWord(each.describe()),
-  );
+  const [skipped] = subtract(operations(first), operations(later), (each) => firstWord(each.describe()));
   if (skipped !== undefined)
     runtime.setAside(
       `only the first schedule sent ${quote(skipped.describe())}, so the application keeps state that \`setup\` doesn't reset`,
@@ -92,13 +91,4 @@ export function reportSkippedWork(first: Run, later: Run, { databases, host, run
 /** Operations are compared by their verbs, because their values may be random. */
 function firstWord(text: string): string {
   return text.replace(/[ (].*/s, '');
-}
-
-function findFirstMissing<Item>(
-  first: readonly Item[],
-  later: readonly Item[],
-  name: (item: Item) => string,
-): Item | undefined {
-  const remaining = later.map(name);
-  return first.find((item) => remaining.splice(remaining.indexOf(name(item)) >>> 0, 1).length === 0);
 }

@@ -37,10 +37,7 @@ import { dropCallers, removeContextSwitches } from './shrink.ts';
 /** With more callers than this, the search first tries the callers two at a time. */
 const MAX_CALLERS_WITHOUT_PAIRS = 3;
 const MAX_PAIR_PREEMPTIONS = 2;
-/**
- * The fractions of the budget at which the pairwise search and the systematic search stop. Random schedules get the
- * rest.
- */
+/** The fractions of the budget at which the pairwise and the systematic search stop. Random schedules get the rest. */
 const PAIR_BUDGET_FRACTION = 0.5;
 const SYSTEMATIC_BUDGET_FRACTION = 0.7;
 /** The number of preemptions up to which a complete search covers races on shared variables, by default. */
@@ -62,8 +59,8 @@ export interface SearchCoverage {
   /** The preemption bound reached for every pair of callers, if pairs were explored. */
   readonly pairPreemptionBound: number | undefined;
   readonly randomScheduleCount: number;
-  /** The number of schedules that were checked and are not serial. */
-  readonly interleavingCount: number;
+  /** Whether any schedule that was checked isn't serial. */
+  readonly hasInterleaved: boolean;
   /** The preemption bound that the exhaustive search has reached. It only runs if the reduced one is complete. */
   readonly sharedMemoryPreemptionBound: number;
 }
@@ -98,13 +95,8 @@ export class Explorer {
     const runner = this.#runner;
     const { sandbox, scenario, firstRun } = runner;
     // Only `setup` can reset databases and mocks.
-    if (
-      !scenario.hasSetup ||
-      firstRun === undefined ||
-      sandbox.stepInstrumenter.hasTargets ||
-      !sandbox.databases.isEmpty
-    )
-      return false;
+    const usesOnlyRedis = !sandbox.stepInstrumenter.hasTargets && sandbox.databases.isEmpty;
+    if (!scenario.hasSetup || firstRun === undefined || !usesOnlyRedis) return false;
     const behavesAsAtFirst = async (detail: 'names' | 'values') => {
       const run = await this.#withRestarts(() => runner.run(runner.allCallersScope, followPlan([]), 'log'));
       return run.problem === undefined && findDifference(firstRun, run, detail) === undefined;
@@ -144,7 +136,7 @@ export class Explorer {
       const needsTail =
         checked.problem === undefined
           ? runner.usesDefaultCheck
-          : run.hasWaitedBetweenCalls ||
+          : run.execution.hasWaitedBetweenCalls ||
             (runner.sandbox.timerPolicy.hasFoundTrailingWork && (await failsSerially()));
       if (needsTail) this.#includeTrailingWork();
       if (checked.problem?.kind === 'not serializable' || runner.toleratedRun !== undefined)
@@ -202,7 +194,7 @@ export class Explorer {
 
   /**
    * Compares two runs of the same schedule, and returns normally if they agree.
-   * @throws Restart if they differ, after adjusting the search to tolerate the difference
+   * @throws RestartSearch if they differ, after adjusting the search to tolerate the difference
    * @throws Error if the test is not deterministic
    */
   #compareRuns(first: Run, second: Run): void {
@@ -215,17 +207,16 @@ export class Explorer {
       sandbox.quiescence.waitMultiplier *= 4;
       throw new RestartSearch();
     }
-    const outcomes = first.outcome && second.outcome && findOutcomeDifference(first.outcome, second.outcome);
-    if (outcomes === undefined && findDifference(first, second, 'values') === undefined) return;
     const [one, other] = [first.outcome, second.outcome];
-    const hasLearned =
-      one &&
-      other &&
-      outcomes &&
-      (randomIdMasker.learnRandomIds([one], [other]) || nondeterminismMasker.learnUnstableParts(one, other));
-    if (outcomes !== undefined && !hasLearned)
-      throw createNondeterminismError(outcomes, { isOnlyValues: true });
-    if (!this.#options.hasStableValues && outcomes === undefined) return;
+    const outcomes = one && other && findOutcomeDifference(one, other);
+    if (one && other && outcomes) {
+      if (
+        !randomIdMasker.learnRandomIds([one], [other]) &&
+        !nondeterminismMasker.learnUnstableParts(one, other)
+      )
+        throw createNondeterminismError(outcomes, { isOnlyValues: true });
+    } else if (!this.#options.hasStableValues || findDifference(first, second, 'values') === undefined)
+      return;
     this.#options.hasStableValues = false;
     throw new RestartSearch();
   }
@@ -259,32 +250,30 @@ export class Explorer {
   async #runSearchPhases(): Promise<Run | SearchCoverage> {
     const runner = this.#runner;
     const { allCallersScope } = runner;
+    const singleProcessScope = { ...allCallersScope, ...SINGLE_PROCESS_MODEL };
     const hasPairs = allCallersScope.callers.length > MAX_CALLERS_WITHOUT_PAIRS;
     const pairs = hasPairs ? this.#listPairSearches(allCallersScope) : [];
-    for (let bound = 1; bound <= MAX_PAIR_PREEMPTIONS; bound++)
-      for (const pair of pairs) {
-        const failure = runner.budget.isExhausted(PAIR_BUDGET_FRACTION)
-          ? undefined
-          : await pair.explore(bound, PAIR_BUDGET_FRACTION);
-        if (failure !== undefined) return failure;
-      }
-    const search = this.#getOrCreateSearch(runner.allCallersScope);
-    const serialFailure = await search.explore(0, SYSTEMATIC_BUDGET_FRACTION);
+    const listMemoryPairs = () => (runner.sharesMemory ? this.#listPairSearches(singleProcessScope) : []);
+    const pairFailure =
+      (await this.#exploreEach(pairs, 1, PAIR_BUDGET_FRACTION)) ??
+      (await this.#exploreEach(pairs, MAX_PAIR_PREEMPTIONS, PAIR_BUDGET_FRACTION));
+    const search = this.#getOrCreateSearch(allCallersScope);
+    const serialFailure = pairFailure ?? (await search.explore(0, SYSTEMATIC_BUDGET_FRACTION));
     if (serialFailure !== undefined) return serialFailure;
     if (search.preemptionBound >= 0) this.#checkCallerFailures();
     const failure =
       (await search.explore(MAX_PAIR_PREEMPTIONS, PAIR_BUDGET_FRACTION)) ??
-      (await this.#exploreSharedMemoryInPairs(1, SYSTEMATIC_BUDGET_FRACTION)) ??
+      (await this.#exploreEach(listMemoryPairs(), 1, SYSTEMATIC_BUDGET_FRACTION)) ??
       (await search.explore(UNLIMITED, SYSTEMATIC_BUDGET_FRACTION));
     if (failure !== undefined) return failure;
-    if (search.preemptionBound === UNLIMITED) this.#includeTrailingWork();
-    const memory = this.#getOrCreateSearch({ ...allCallersScope, ...SINGLE_PROCESS_MODEL });
-    const memoryFailure =
-      search.preemptionBound === UNLIMITED && runner.sharesMemory
-        ? await this.#exploreSharedMemory(memory)
-        : undefined;
-    if (memoryFailure !== undefined) return memoryFailure;
-    if (search.preemptionBound === UNLIMITED) this.#includeTrailingWork();
+    const memory = this.#getOrCreateSearch(singleProcessScope);
+    if (search.preemptionBound === UNLIMITED) {
+      this.#includeTrailingWork();
+      const memoryFailure =
+        runner.sharesMemory && (await this.#exploreSharedMemory(memory, listMemoryPairs()));
+      if (memoryFailure) return memoryFailure;
+      this.#includeTrailingWork();
+    }
     const randomScheduleCount = await this.#runRandomSchedules(search);
     if (typeof randomScheduleCount !== 'number') return randomScheduleCount;
     return {
@@ -293,19 +282,13 @@ export class Explorer {
         pairs.length === 0 ? undefined : Math.min(...pairs.map(({ preemptionBound }) => preemptionBound)),
       randomScheduleCount,
       sharedMemoryPreemptionBound: runner.sharesMemory ? memory.preemptionBound : UNLIMITED,
-      interleavingCount: [search, ...pairs].reduce(
-        (sum, { interleavingCount }) => sum + interleavingCount,
-        randomScheduleCount,
-      ),
+      hasInterleaved: randomScheduleCount > 0 || [search, ...pairs].some((each) => each.hasInterleaved),
     };
   }
 
-  async #exploreSharedMemoryInPairs(bound: number, budgetShare: number): Promise<Run | undefined> {
-    const { allCallersScope, sharesMemory, budget } = this.#runner;
-    for (const pair of sharesMemory
-      ? this.#listPairSearches({ ...allCallersScope, ...SINGLE_PROCESS_MODEL })
-      : []) {
-      if (budget.isExhausted(budgetShare)) return undefined;
+  async #exploreEach(pairs: readonly ContextBoundedSearch[], bound: number, budgetShare: number) {
+    for (const pair of pairs) {
+      if (this.#runner.budget.isExhausted(budgetShare)) return undefined;
       const failure = await pair.explore(bound, budgetShare);
       if (failure !== undefined) return failure;
     }
@@ -313,11 +296,11 @@ export class Explorer {
   }
 
   /** Runs the exhaustive search up to its bound, and further for as long as it seems able to finish. */
-  async #exploreSharedMemory(search: ContextBoundedSearch): Promise<Run | undefined> {
+  async #exploreSharedMemory(search: ContextBoundedSearch, pairs: readonly ContextBoundedSearch[]) {
     const { budget, scenario } = this.#runner;
     const share = scenario.needsAllInterleavings ? 1 : EXTRA_SEARCH_BUDGET_FRACTION;
     let failure =
-      (await this.#exploreSharedMemoryInPairs(SHARED_MEMORY_PREEMPTION_BOUND, 1)) ??
+      (await this.#exploreEach(pairs, SHARED_MEMORY_PREEMPTION_BOUND, 1)) ??
       (await search.explore(SHARED_MEMORY_PREEMPTION_BOUND, 1));
     const canFinish = () =>
       !budget.isExhausted(share) && search.estimatedRemainingSchedules <= budget.remainingSchedules;
@@ -338,19 +321,14 @@ export class Explorer {
     const pairs = new Map<string, RunScope>();
     for (const second of callers)
       for (const first of callers.slice(0, second)) {
-        const name = [
-          scenario.firstIdenticalCallerIndexes[first],
-          scenario.firstIdenticalCallerIndexes[second],
-        ]
-          .sort()
-          .join();
+        const name = String([first, second].map((at) => scenario.firstIdenticalCallerIndexes[at]).sort());
         if (!pairs.has(name))
           pairs.set(name, { ...everyone, callers: [first, second], runsOtherCallersLast: !usesDefaultCheck });
       }
     return [...pairs.values()].map((scope) => this.#getOrCreateSearch(scope));
   }
 
-  /** @throws Restart if callers leave timers behind that send something, and the schedules have ignored those so far */
+  /** @throws RestartSearch if callers leave timers behind that send something, and the schedules have ignored those so far */
   #includeTrailingWork(): void {
     if (this.#runner.sandbox.timerPolicy.includeTrailingWork()) throw new RestartSearch();
   }
@@ -387,14 +365,17 @@ export class Explorer {
 
   /**
    * @param isSuspect whether a run has the failure, or needs the guess, that is in question
-   * @throws Restart if that only came about because a command overtook another on a connection that the callers share
+   * @throws RestartSearch if that only came about because a command overtook another on a connection that the callers share
    */
   async #restartIfCausedByOvertaking(run: Run, isSuspect: (run: Run) => boolean): Promise<void> {
     const runner = this.#runner;
-    if (!runner.sharesMemory || run.overtakenMoveIndexes.size === 0) return;
+    if (!runner.sharesMemory || run.execution.overtakenMoveIndexes.size === 0) return;
     const repeats = async (strategy: Strategy) =>
       isSuspect(await this.#checkRun(await runner.run(run.scope, strategy)));
-    if (!splitsInitialOperations(runner, run) && (await repeats(createLateReplyStrategy(runner, run))))
+    if (
+      !splitsInitialOperations(runner, run.execution) &&
+      (await repeats(createLateReplyStrategy(runner, run)))
+    )
       return;
     // If it doesn't repeat itself either way, it has another cause.
     if (!(await repeats(followPlan(run.moves)))) return;
@@ -413,12 +394,8 @@ export class Explorer {
       ({ outcome }) => !outcome || serialOutcomes.match(outcome)?.toleratedDifferences.length !== 0,
     );
     const run = await this.#repeatRun(toleratedRun.run, 'report');
-    if (
-      run.outcome &&
-      toleratedRun.run.outcome &&
-      findOutcomeDifference(run.outcome, toleratedRun.run.outcome)
-    )
-      throw new DivergenceError(run);
+    const { outcome } = toleratedRun.run;
+    if (run.outcome && outcome && findOutcomeDifference(run.outcome, outcome)) throw new DivergenceError(run);
     this.#runner.toleratedRun = { ...toleratedRun, run };
   }
 

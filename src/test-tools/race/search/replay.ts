@@ -1,10 +1,12 @@
 /** Runs the one schedule that a replay code describes. */
 import { toText } from '../../../base/bytes.ts';
 import { callerLetter } from '../runtime/actor.ts';
-import type { Execution } from '../schedule/execution.ts';
+import type { Execution, ExecutionModel } from '../schedule/execution.ts';
 import { type Move, pickDefaultMove } from '../schedule/move.ts';
 import type { ReplayCode, ReplayMove } from '../schedule/replay-code.ts';
 import { lastCallerOf, type Run, type Runner, type Strategy } from './runner.ts';
+
+const UNRESTRICTED_MODEL: ExecutionModel = { memoryModel: 'shared', mayReorderSharedConnection: true };
 
 /** Thrown when a replay code asks for a step that none of the test's callers can take at that point. */
 export class ScheduleMismatch extends RangeError {
@@ -22,14 +24,11 @@ export async function replay(runner: Runner, { moves, omitsOtherCallers }: Repla
   const callers = runner.allCallersScope.callers.filter(
     (caller) => !omitsOtherCallers || isMentioned(caller),
   );
+  const scope = { callers, runsOtherCallersLast: false, ...UNRESTRICTED_MODEL };
   for (let plan = moves; ; ) {
     const strategy = new ReplayStrategy(runner, plan);
     const isFirstRun = runner.firstRun === undefined;
-    const run = await runner.run(
-      { callers, runsOtherCallersLast: false, memoryModel: 'shared', mayReorderSharedConnection: true },
-      strategy,
-      'report',
-    );
+    const run = await runner.run(scope, strategy, 'report');
     if (strategy.mismatchReason === undefined) return run;
     // A shared client that a caller connects on first use is only known to be shared from the second run on.
     if (isFirstRun) continue;
@@ -66,9 +65,7 @@ class ReplayStrategy implements Strategy {
     return this.choose(moves, execution);
   }
 
-  /**
-   * Converts a token of the replay code to a move, or returns a string that explains why that move is impossible now.
-   */
+  /** Converts a token of the replay code to a move, or explains why that move is impossible now. */
   #toMove(token: ReplayMove, { actors, events, moves, nowMs }: Execution): Move | string {
     const { host, runtime } = this.#runner.sandbox;
     if (token.kind === 'wait') return token;

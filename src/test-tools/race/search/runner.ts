@@ -40,10 +40,7 @@ export interface Scenario extends ExecutionOptions {
 /** Selects the callers that take part in a run. Background callers always take part. */
 export interface RunScope extends ExecutionModel {
   readonly callers: readonly number[];
-  /**
-   * Whether the callers that aren't in `callers` also run. If so, they run one at a time, once none of `callers` can
-   * continue.
-   */
+  /** Whether the other callers run too: one at a time, once none of `callers` can continue. */
   readonly runsOtherCallersLast: boolean;
 }
 
@@ -72,23 +69,16 @@ export interface Run {
   readonly events: readonly TraceEvent[];
   /** How each caller ended. Undefined for callers that didn't finish, or crashed. */
   readonly callOutcomes: readonly (CallOutcome | undefined)[];
-  /**
-   * One entry per move, describing what the caller that moved was about to do next. Empty if the run's `detail` is
-   * `none`.
-   */
+  /** For each move, what its caller was about to do next. Empty if the recording level is `none`. */
   readonly log: readonly LogEntry[];
   /** The outcome to compare with serial executions. Only set if the default check applies. */
   readonly outcome: Outcome | undefined;
   /** The outcomes that the strategy asked for on the way, by the number of moves before them. */
   readonly outcomesByMoveCount: ReadonlyMap<number, Outcome>;
   readonly problem: Problem | undefined;
-  readonly overtakenMoveIndexes: ReadonlySet<number>;
-  readonly hasWaitedBetweenCalls: boolean;
-  /** The names of the operations that each caller sent when it started. */
-  readonly initialOperationsByCaller: ReadonlyMap<number, readonly string[]>;
   readonly writes: readonly Write[];
-  /** The delays of each caller's timers. */
-  readonly timerDelaysMs: readonly (readonly number[])[];
+  /** Its actors have gone on since the end of the schedule, to clean up. */
+  readonly execution: Execution;
 }
 
 /** A run that only passed the default check because of a guess. */
@@ -175,14 +165,14 @@ export class Runner {
 
   get allCallersScope(): RunScope {
     const callers = this.scenario.callers.flatMap(({ role }, index) => (role === 'client' ? [index] : []));
-    if (this.needsSharedConnectionOrder)
-      return { callers, runsOtherCallersLast: false, ...SINGLE_PROCESS_MODEL };
-    return {
+    const memoryModel = this.sharesMemory ? 'ignored' : 'separate';
+    const scope: RunScope = {
       callers,
       runsOtherCallersLast: false,
-      memoryModel: this.sharesMemory ? 'ignored' : 'separate',
+      memoryModel,
       mayReorderSharedConnection: true,
     };
+    return this.needsSharedConnectionOrder ? { ...scope, ...SINGLE_PROCESS_MODEL } : scope;
   }
 
   async #captureOutcome(execution: Execution): Promise<Outcome> {
@@ -204,7 +194,7 @@ export class Runner {
   /**
    * Runs one schedule, in which `strategy` picks the moves. It runs again if that is the only way to tell which
    * words in its outcome are random.
-   * @throws Restart if the run discovered something new to intercept, so that the search must start again
+   * @throws RestartSearch if the run discovered something new to intercept, so that the search must start again
    */
   async run(scope: RunScope, strategy: Strategy, detail: RecordingLevel = 'none'): Promise<Run> {
     const { randomIdMasker } = this;
@@ -228,7 +218,8 @@ export class Runner {
 
   async #detectRandomIds(run: Run, { isReseeded }: { readonly isReseeded: boolean }): Promise<void> {
     const wantsOutcome = ({ moves }: Execution) => run.outcomesByMoveCount.has(moves.length);
-    const scope = isReseeded ? { ...run.scope, reseedWithDelaysMs: run.timerDelaysMs } : run.scope;
+    const reseedWithDelaysMs = run.execution.actors.map(({ timerDelaysMs }) => timerDelaysMs);
+    const scope = isReseeded ? { ...run.scope, reseedWithDelaysMs } : run.scope;
     const again = await this.#runOnce(scope, { ...followPlan(run.moves), wantsOutcome }, 'none');
     // If other numbers have led the callers down another path, the two runs can't be compared.
     if (isReseeded && joinEventNames(run) !== joinEventNames(again)) return;
@@ -254,12 +245,9 @@ export class Runner {
       runtime.needsRestart ||= !this.sharesMemory;
       this.sharesMemory = true;
     };
-    let run: Run;
-    try {
-      run = await this.#runMoves(execution, scope, strategy, detail);
-    } finally {
-      await cleanUp(this.sandbox, execution.actors);
-    }
+    const run = await this.#runMoves(execution, scope, strategy, detail).finally(() =>
+      cleanUp(this.sandbox, execution.actors),
+    );
     this.budget.spend(execution, host.openedConnectionCount - openedConnectionCount);
     this.callerRunCount += execution.actors.filter(({ hasStarted }) => hasStarted).length;
     // IDs can't be learned from the very first run, which may initialise things.
@@ -282,7 +270,6 @@ export class Runner {
     const { actors, moves, events } = execution;
     const log: LogEntry[] = [];
     const outcomesByMoveCount = new Map<number, Outcome>();
-    const initialOperationsByCaller = new Map<number, readonly string[]>();
     const { server } = this.sandbox.host;
     const { writeCount: writesBefore } = server;
     await execution.startBackgroundCallers();
@@ -300,11 +287,6 @@ export class Runner {
       if (move.kind === 'step') this.contention.record(move.caller, footprint);
       strategy.observe?.(move, footprint);
       const actor = actors[callerOfMove(move) ?? -1];
-      if (move.kind === 'start') {
-        initialOperationsByCaller.set(move.caller, actor?.pendingOperations.map(({ name }) => name) ?? []);
-        if (initialOperationsByCaller.size === 1)
-          this.initialOperationsWhenFirst.set(move.caller, initialOperationsByCaller.get(move.caller) ?? []);
-      }
       if (actor !== undefined && detail !== 'none')
         log.push({
           caller: actor.index,
@@ -318,34 +300,30 @@ export class Runner {
     this.longestScheduleMs = Math.max(this.longestScheduleMs, execution.nowMs);
     this.hasWritten ||=
       writes.length + server.publishedMessages.length > 0 || server.writeCount > writesBefore;
-    const { overtakenMoveIndexes, hasWaitedBetweenCalls } = execution;
-    const trace = { scope, moves, events: events.map(snapshotEvent), log, overtakenMoveIndexes, writes };
-    const timerDelaysMs = actors.map((actor) => actor.timerDelaysMs);
-    const calls = { callOutcomes, initialOperationsByCaller, hasWaitedBetweenCalls, timerDelaysMs };
-    const run = { ...trace, ...calls, outcomesByMoveCount, outcome: undefined, problem };
+    const [first] = execution.initialOperationsByCaller;
+    if (first !== undefined) this.initialOperationsWhenFirst.set(...first);
+    const trace = { scope, moves, events: events.map(snapshotEvent), log, callOutcomes, writes, execution };
+    const run = { ...trace, outcomesByMoveCount, outcome: undefined, problem };
     if (problem !== undefined) return run;
     return { ...run, ...(await this.#checkFinalState(execution, run)) };
   }
 
   #checkAlwaysInvariant(): Problem | undefined {
     try {
-      return this.scenario.always?.() === false
-        ? { kind: 'invariant', invariantName: 'always', error: undefined }
-        : undefined;
+      return this.scenario.always?.() === false ? violation('always') : undefined;
     } catch (error) {
-      return { kind: 'invariant', invariantName: 'always', error };
+      return violation('always', error);
     }
   }
 
   async #checkFinalState(execution: Execution, { callOutcomes, scope }: Run): Promise<Partial<Run>> {
     for (const { role, callOutcome, index } of execution.actors)
-      if (role === 'background' && callOutcome?.kind === 'threw')
-        throw new Error(
-          `Background caller ${callerLetter(index)} throws ${describeThrown(callOutcome.error)}`,
-          {
-            cause: callOutcome.error,
-          },
-        );
+      if (role === 'background' && callOutcome?.kind === 'threw') {
+        const cause = callOutcome.error;
+        throw new Error(`Background caller ${callerLetter(index)} throws ${describeThrown(cause)}`, {
+          cause,
+        });
+      }
     const victim = execution.actors.find(
       ({ deadlockError, callOutcome: ending }) => deadlockError !== undefined && ending?.kind === 'threw',
     );
@@ -363,15 +341,13 @@ export class Runner {
       return ending?.kind === 'returned' ? (ending.value as CallResult).value : undefined;
     });
     const verdict = await this.scenario.finally?.(results);
-    if (verdict === undefined || (verdict.kind === 'returned' && verdict.value !== false)) return {};
-    return {
-      problem: {
-        kind: 'invariant',
-        invariantName: 'finally',
-        error: verdict.kind === 'threw' ? verdict.error : undefined,
-      },
-    };
+    if (verdict?.kind === 'threw') return { problem: violation('finally', verdict.error) };
+    return verdict?.value === false ? { problem: violation('finally') } : {};
   }
+}
+
+function violation(invariantName: 'always' | 'finally', error?: unknown): Problem {
+  return { kind: 'invariant', invariantName, error };
 }
 
 /** Whether a run may be impossible, because a caller has woken before the time had passed (see latency.ts). */

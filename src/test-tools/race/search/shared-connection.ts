@@ -7,26 +7,20 @@
  * failure disappears, the application relies on having one connection, and is explored with its commands in order.
  * Other races between two processes are then left out, so the search is incomplete.
  */
+import type { Execution } from '../schedule/execution.ts';
 import { callerOfMove, pickDefaultMove } from '../schedule/move.ts';
 import { lastCallerOf, type Run, type Runner, type Strategy } from './runner.ts';
 
 /** Returns a strategy that repeats a run, but delivers a reply late if the command that it leads to was overtaken. */
-export function createLateReplyStrategy(
-  { sandbox }: Runner,
-  { moves: plan, overtakenMoveIndexes }: Run,
-): Strategy {
+export function createLateReplyStrategy({ sandbox }: Runner, { moves: plan, execution }: Run): Strategy {
   let at = 0;
   return {
     choose(moves, { actors, moves: made }) {
       for (; ; at++) {
         const planned = plan[at];
-        const due =
-          planned?.kind === 'wait'
-            ? []
-            : actors.filter(({ index }) => index === (callerOfMove(planned) ?? index));
-        for (const actor of due) {
+        for (const actor of planned?.kind === 'wait' ? [] : actors) {
           const reply = sandbox.runtime.lateReplies.findDeferred(actor);
-          if (reply !== undefined)
+          if (reply !== undefined && actor.index === (callerOfMove(planned) ?? actor.index))
             return {
               kind: 'step',
               caller: actor.index,
@@ -34,12 +28,9 @@ export function createLateReplyStrategy(
             };
         }
         if (planned === undefined) return pickDefaultMove(moves, lastCallerOf(made));
-        if (
-          planned.kind === 'step' &&
-          actors[planned.caller]?.readyOperations[planned.operationIndex] === undefined
-        )
+        if (planned.kind === 'step' && !actors[planned.caller]?.readyOperations[planned.operationIndex])
           continue;
-        const isReplyDeferred = overtakenMoveIndexes.has(at++);
+        const isReplyDeferred = execution.overtakenMoveIndexes.has(at++);
         return planned.kind === 'wait' || (planned.kind === 'step' && !planned.isReplyLate)
           ? { ...planned, isReplyDeferred }
           : planned;
@@ -54,7 +45,7 @@ export function createLateReplyStrategy(
  */
 export function splitsInitialOperations(
   { initialOperationsWhenFirst }: Runner,
-  { moves, overtakenMoveIndexes, initialOperationsByCaller }: Run,
+  { moves, overtakenMoveIndexes, initialOperationsByCaller }: Execution,
 ): boolean {
   const hasReacted = [...initialOperationsByCaller].some(
     ([caller, names]) => String(initialOperationsWhenFirst.get(caller) ?? names) !== String(names),

@@ -28,7 +28,7 @@ const CALENDAR_CYCLE_MS = 10_227 * DAY_MS;
 export async function findRoundStartTime(
   explorer: Explorer,
   runner: Runner,
-  suspect: Run,
+  { problem }: Run,
   code: string,
 ): Promise<number | undefined> {
   const { longestScheduleMs, sandbox } = runner;
@@ -44,23 +44,14 @@ export async function findRoundStartTime(
   for (const shiftMs of [-CALENDAR_CYCLE_MS, CALENDAR_CYCLE_MS]) {
     if (!(await recursAt(startMs + shiftMs))) continue;
     if (await recursAt(roundMs + shiftMs)) return undefined;
-    return (await recursWithFrozenClock(explorer, runner, suspect, code)) ? undefined : roundMs;
+    const frozen = await sandbox.runtime.withFrozenClock(() =>
+      tryReplay(explorer, runner, parseReplayCode(code)),
+    );
+    // Compare the kinds, because freezing the clock can cause a problem of its own: a caller may wait for a TTL forever.
+    const recurs = problem === undefined ? frozen?.isExcused : frozen?.problem?.kind === problem.kind;
+    return recurs ? undefined : roundMs;
   }
   return undefined;
-}
-
-async function recursWithFrozenClock(
-  explorer: Explorer,
-  runner: Runner,
-  { problem }: Run,
-  code: string,
-): Promise<boolean> {
-  const { runtime } = runner.sandbox;
-  runtime.freezesClock = true;
-  const run = await tryReplay(explorer, runner, parseReplayCode(code));
-  runtime.freezesClock = false;
-  // Compare the kinds, because freezing the clock can cause a problem of its own: a caller may wait for a TTL forever.
-  return problem === undefined ? run?.isExcused === true : run?.problem?.kind === problem.kind;
 }
 
 export async function runReplayCode(explorer: Explorer, runner: Runner, code: ReplayCode): Promise<Run> {

@@ -8,19 +8,12 @@ import { maskCurrentTimestamps } from '../runtime/format-value.ts';
 import type { Execution } from '../schedule/execution.ts';
 import { type Move, moveId } from '../schedule/move.ts';
 
-/**
- * Assigns a small number to each distinct happens-before history, so that state keys can contain the number instead of
- * the whole history.
- */
-export class HistoryInterner {
-  readonly #idByHistory = new Map<string, number>();
+type Intern = (history: string) => number;
 
-  intern(history: string): number {
-    const known = this.#idByHistory.get(history);
-    if (known !== undefined) return known;
-    this.#idByHistory.set(history, this.#idByHistory.size + 1);
-    return this.#idByHistory.size;
-  }
+/** Returns a function that assigns a small number to each distinct history, which keeps state keys short. */
+export function createInterner(): Intern {
+  const ids = new Map<string, number>();
+  return (history) => ids.get(history) ?? ids.set(history, ids.size + 1).size;
 }
 
 /** Describes a caller's pending operations and result, with or without their values. */
@@ -36,19 +29,16 @@ export function describeActor(
 }
 
 export class StateKey {
-  readonly #histories: HistoryInterner;
+  readonly #intern: Intern;
   readonly #execution: Execution;
   readonly #usesValues: boolean;
   readonly #historyIds: number[];
   readonly #lastWriteHistoryIdByResource = new Map<string, number>();
-  /**
-   * Identifies the last move that can affect every caller, such as advancing the clock, by its number in
-   * `HistoryInterner`. All later steps depend on that move.
-   */
+  /** The history of the last move that can affect every caller, such as a wait. All later steps depend on it. */
   #lastGlobalMoveId = 0;
 
-  constructor(table: HistoryInterner, execution: Execution, usesValues: boolean) {
-    this.#histories = table;
+  constructor(intern: Intern, execution: Execution, usesValues: boolean) {
+    this.#intern = intern;
     this.#execution = execution;
     this.#usesValues = usesValues;
     this.#historyIds = execution.actors.map(() => 0);
@@ -63,14 +53,14 @@ export class StateKey {
     const { actors } = this.#execution;
     if (footprint.conflictsWithAll || !('caller' in move)) {
       const reaction = actors.map((actor) => describeActor(actor, this.#usesValues)).join(' | ');
-      this.#lastGlobalMoveId = this.#histories.intern(`${this.value} ${moveId(move)} ${reaction}`);
+      this.#lastGlobalMoveId = this.#intern(`${this.value} ${moveId(move)} ${reaction}`);
       return reaction;
     }
     const reaction = describeActor(actors[move.caller]!, this.#usesValues);
     const seen = [...footprint.reads, ...footprint.writes].map(
       (name) => this.#lastWriteHistoryIdByResource.get(name) ?? 0,
     );
-    const history = this.#histories.intern(
+    const history = this.#intern(
       `${this.#historyIds[move.caller]} ${this.#lastGlobalMoveId} ${moveId(move)} ${seen} ${reaction}`,
     );
     this.#historyIds[move.caller] = history;

@@ -54,17 +54,14 @@ export class WaitingTimeCheck {
   /** Returns the outcome itself if stopping the clocks changes more than its numbers. */
   async #removeTime(outcome: Outcome): Promise<Outcome> {
     const { runtime } = this.#runner.sandbox;
-    const { freezesClock } = runtime;
-    if (outcome.clockTimesMs.length === 1 || freezesClock) return outcome;
+    if (outcome.clockTimesMs.length === 1 || runtime.freezesClock) return outcome;
     const choose = (_: unknown, { moves, actors }: Execution) => {
       const move = outcome.moves[moves.length];
       const isPossible = move?.kind !== 'step' || actors[move.caller]?.readyOperations[move.operationIndex];
       return isPossible ? move : undefined;
     };
-    runtime.freezesClock = true;
-    const run = await this.#runner.run(this.#scope, { choose }).finally(() => (runtime.freezesClock = false));
-    const isSame = run.outcome !== undefined && describeShape(run.outcome) === describeShape(outcome);
-    return run.outcome !== undefined && isSame ? run.outcome : outcome;
+    const run = await runtime.withFrozenClock(() => this.#runner.run(this.#scope, { choose }));
+    return run.outcome && describeShape(run.outcome) === describeShape(outcome) ? run.outcome : outcome;
   }
 }
 

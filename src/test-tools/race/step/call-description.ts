@@ -7,6 +7,7 @@ import { formatValue } from '../runtime/format-value.ts';
 
 const SQL_STATEMENT_PATTERN =
   /^\s*(select|insert|update|delete|with|begin|start|commit|end|rollback|savepoint|release|set|show|merge|truncate|lock|call|create|drop|alter)\b/i;
+const SQL_METHOD_PATTERN = /\.(query|execute|exec|unsafe|raw|run|all|\$\w+)$/;
 const SQL_CONTROL_PATTERN = /^(begin|start|commit|end|rollback|savepoint|release|set|show|lock)\b/i;
 const SQL_WRITE_PATTERN = /\b(insert into|delete from|merge into|update \S+ set)\b/i;
 const LEADING_COMMENTS_PATTERN = /^(\s*(--.*\n|\/\*[\s\S]*?\*\/))+/;
@@ -37,13 +38,8 @@ export function describeCall(name: string, allArgs: readonly unknown[]): CallDes
   const statement = [args[0], query.text, query.sql]
     .find((each) => typeof each === 'string')
     ?.replace(LEADING_COMMENTS_PATTERN, '');
-  if (
-    statement !== undefined &&
-    SQL_STATEMENT_PATTERN.test(statement) &&
-    /\s|^[a-z]{3,8};?$/i.test(statement)
-  )
-    if (/\.(query|execute|exec|unsafe|raw|run|all|\$\w+)$/.test(name))
-      return describeSql(statement, args[1] ?? query.values);
+  if (statement !== undefined && SQL_METHOD_PATTERN.test(name) && SQL_STATEMENT_PATTERN.test(statement))
+    if (/\s|^[a-z]{3,8};?$/i.test(statement)) return describeSql(statement, args[1] ?? query.values);
   const isWrite = !READ_METHOD_PATTERN.test(name.slice(name.lastIndexOf('.') + 1).replace('$', ''));
   return { text: `${name}(${args.map(formatValue).join(', ')})`, sql: undefined, isWrite };
 }

@@ -58,8 +58,8 @@ export class StepInstrumenter {
   readonly #asyncMethodNames = new Set<string>();
   readonly #transactions = new TransactionTracker();
 
-  constructor(stage: RaceRuntime, patches: Patches) {
-    this.#runtime = stage;
+  constructor(runtime: RaceRuntime, patches: Patches) {
+    this.#runtime = runtime;
     this.#patches = patches;
   }
 
@@ -103,26 +103,23 @@ export class StepInstrumenter {
     this.#replaceMethod(client, '_request', (original, self, args) => {
       const { clientMethod, args: query, transaction } = args[0] as PrismaRequest;
       const actor = this.#runtime.scheduledActor;
-      // The queries of `$transaction([…])` wait for each other and run as one batch, so only the first query waits for
-      // the scheduler.
-      if (actor === undefined || (transaction?.kind === 'batch' && transaction.index !== 0))
-        return this.#runUnscheduled(() => original.apply(self, args));
-      const name = `${target.name}.${clientMethod}`;
       const invoke = () => original.apply(self, args);
-      return this.#scheduleCall(actor, target, { name, args: [query], invoke });
+      // The queries of `$transaction([…])` run as one batch, so only the first one waits for the scheduler.
+      if (actor === undefined || (transaction?.kind === 'batch' && transaction.index !== 0))
+        return this.#runtime.runInsideCall(invoke);
+      return this.#scheduleCall(actor, target, {
+        name: `${target.name}.${clientMethod}`,
+        args: [query],
+        invoke,
+      });
     });
     this.#replaceMethod(client, '_transactionWithCallback', (original, self, args) => {
       const actor = this.#runtime.scheduledActor;
-      if (actor === undefined) return this.#runUnscheduled(() => original.apply(self, args));
+      if (actor === undefined) return this.#runtime.runInsideCall(() => original.apply(self, args));
       const terms = args[0] as { readonly callback: unknown };
       const invoke = ([callback]: readonly unknown[]) => original.call(self, { ...terms, callback });
-      const name = `${target.name}.$transaction`;
-      return this.#scheduleCall(actor, target, {
-        name,
-        args: [terms.callback],
-        invoke,
-        onConnection: () => {},
-      });
+      const call = { name: `${target.name}.$transaction`, args: [terms.callback], invoke };
+      return this.#scheduleCall(actor, target, { ...call, onConnection: () => {} });
     });
     return 1;
   }
@@ -162,7 +159,7 @@ export class StepInstrumenter {
         return invoke(args);
       }
       if (target.isCapitalised && (followsOlderCode || actor === undefined)) return invoke(args);
-      if (actor === undefined) return this.#runUnscheduled(() => invoke(args));
+      if (actor === undefined) return this.#runtime.runInsideCall(() => invoke(args));
       this.#runtime.needsNewerCode ||= target.isCapitalised === true;
       const isAsync =
         this.#asyncMethodNames.has(name) || Reflect.get(original, Symbol.toStringTag) === 'AsyncFunction';
@@ -174,10 +171,6 @@ export class StepInstrumenter {
       };
       return this.#scheduleCall(actor, target, { name, args, invoke: tracked });
     });
-  }
-
-  #runUnscheduled(work: () => unknown): unknown {
-    return this.#runtime.run({ ...this.#runtime.context, isInsideCall: true }, work);
   }
 
   #scheduleCall(
@@ -201,18 +194,18 @@ export class StepInstrumenter {
 
   /** Calls a method that is not known to be asynchronous, and finds out whether it is. */
   #callAndDetectAsync(actor: Actor, target: InstrumentedTarget, { name, args, invoke }: Call): unknown {
-    const stage = this.#runtime;
+    const runtime = this.#runtime;
     const learn = () => {
-      stage.needsRestart ||= !this.#asyncMethodNames.has(name);
+      runtime.needsRestart ||= !this.#asyncMethodNames.has(name);
       this.#asyncMethodNames.add(name);
     };
     let hasReturned = false;
     const last = findCallback(args);
     const callback = (...results: unknown[]): unknown => {
       if (hasReturned) learn();
-      return stage.run({ actor }, () => (last as Method)(...results));
+      return runtime.run({ actor }, () => (last as Method)(...results));
     };
-    const result = this.#runUnscheduled(() =>
+    const result = this.#runtime.runInsideCall(() =>
       invoke(last === undefined ? args : [...args.slice(0, -1), callback]),
     );
     hasReturned = true;
@@ -292,21 +285,12 @@ function propertyNames(object: object): ReadonlySet<string> {
   const names = new Set<string>();
   const isBuiltIn = (each: object) =>
     each !== object && (Object.getPrototypeOf(each) === null || typeof each === 'function');
-  for (
-    let each: object | null = object;
-    each !== null && !isBuiltIn(each);
-    each = Object.getPrototypeOf(each)
-  )
+  const isPublic = (name: string) =>
+    !name.startsWith('_') &&
+    !UNINSTRUMENTED_METHODS.has(name) &&
+    !(typeof object === 'function' && /^(caller|arguments|mock.*|getMock.*|withImplementation)$/.test(name));
+  for (let each = object; each !== null && !isBuiltIn(each); each = Object.getPrototypeOf(each))
     for (const [name, { get }] of Object.entries(Object.getOwnPropertyDescriptors(each)))
-      if (
-        !name.startsWith('_') &&
-        !UNINSTRUMENTED_METHODS.has(name) &&
-        (get === undefined || isPlainObject(object))
-      )
-        if (
-          typeof object !== 'function' ||
-          !/^(caller|arguments|mock.*|getMock.*|withImplementation)$/.test(name)
-        )
-          names.add(name);
+      if (isPublic(name) && (get === undefined || isPlainObject(object))) names.add(name);
   return names;
 }

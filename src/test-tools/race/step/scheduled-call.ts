@@ -31,7 +31,7 @@ export interface CallOptions {
   readonly name: string;
   readonly queueOwner: object;
   readonly description: CallDescription;
-  /** Whether the lane may serve several calls at once. A single database connection doesn't. */
+  /** Whether the queue may serve several calls at once. A single database connection doesn't. */
   readonly isUnordered: boolean;
   readonly store: Access['store'];
   readonly args: readonly unknown[];
@@ -60,13 +60,13 @@ export class ScheduledCall {
   #hasSlept = false;
   #socketWritesAtStart = 0;
 
-  constructor(stage: RaceRuntime, actor: Actor, terms: CallOptions) {
-    this.#runtime = stage;
+  constructor(runtime: RaceRuntime, actor: Actor, options: CallOptions) {
+    this.#runtime = runtime;
     this.#actor = actor;
-    this.#options = terms;
-    this.#stack = terms.stack ?? stage.captureStack();
+    this.#options = options;
+    this.#stack = options.stack ?? runtime.captureStack();
     this.promise = new Promise((resolve) => {
-      this.#enqueueOperation(terms.name, terms.description.text, (step) => resolve(this.#invoke(step)));
+      this.#enqueueOperation(options.name, options.description.text, (step) => resolve(this.#invoke(step)));
     });
   }
 
@@ -82,7 +82,6 @@ export class ScheduledCall {
       // A step that ends with a sleep has no reply that could be late.
       predictAccess: () => (this.#runtime.sleepingMethods.get(name) === 'always' ? undefined : { store }),
       stack: this.#stack,
-      isReady: () => true,
       allowsFault: (fault) => fault === 'lost reply' && call.isWrite && findCallback(args) === undefined,
       describe: () => text,
       run: (step) => {

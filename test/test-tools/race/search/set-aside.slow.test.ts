@@ -118,6 +118,11 @@ it('replays an older code, in which a call of a mock that sleeps is one step', a
   expect(await messageOf(exploration)).toContain('mailer.send() runs twice');
 });
 
+it('warns about what it sets aside when it replays a single schedule, too', async () => {
+  const lock = (redis: Redis) => increment(redis).then(() => () => redis.del('n'));
+  expect(await warningOf({ clients: [lock, lock], schedule: 'ab' })).toContain("which can't be compared");
+});
+
 it("doesn't fire a saved function's timer after it has been cleared", async () => {
   const guarded = async (redis: Redis) => {
     const timer = savedSetTimeout(() => redis.set('timed out', 1), 50);
@@ -175,7 +180,7 @@ describe('a call that is named like a read', () => {
   const withLock = (work: () => Promise<unknown>, isBusy: () => Promise<boolean>) => async (redis: Redis) => {
     await work();
     while (!(await redis.set('lock', 1, 'NX'))) if (await isBusy()) return 423;
-    await redis.del('lock');
+    return redis.del('lock');
   };
 
   it('causes a warning if a caller repeats it when it retries', async () => {
