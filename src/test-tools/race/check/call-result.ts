@@ -41,13 +41,16 @@ export class CallResult {
     }
   }
 
-  /**
-   * Reads the bodies of any HTTP responses in the value. It reads from clones, so that `finally` can read them again.
-   */
+  /** Reads the bodies of any HTTP responses in the value from clones, so that `finally` can read them again. */
   static async fromReturnValue(value: unknown): Promise<CallResult> {
     const headers: Record<string, string> = {};
     return new CallResult(value, await replaceResponses(value, MAX_DEPTH, headers), headers);
   }
+}
+
+/** Returns undefined unless the caller has returned. */
+export function readCallResult(ending: CallOutcome | undefined): CallResult | undefined {
+  return ending?.kind === 'returned' ? (ending.value as CallResult) : undefined;
 }
 
 class HttpResult {
@@ -149,9 +152,8 @@ export function findProgrammingError(ending: CallOutcome): string | undefined {
 
 /** Whether a caller threw, or returned something with a status of 500 or above. */
 export function isFailure(ending: CallOutcome): boolean {
-  if (ending.kind === 'threw') return true;
-  const status = Number(readStatus((ending.value as CallResult).value));
-  return status >= 500 && status < 600;
+  const status = Number(readStatus(readCallResult(ending)?.value));
+  return ending.kind === 'threw' || (status >= 500 && status < 600);
 }
 
 /** Describes how a call ended, such as `returns true` or `throws Error: no seats left`. */

@@ -6,21 +6,14 @@ import type { Outcome } from './outcome.ts';
 
 const MISSING_KEY_SNAPSHOT: KeySnapshot = { text: undefined, expiresAtMs: undefined };
 
+/** A value in this schedule, and in the serial one. */
+export type Sides<Value> = Readonly<Record<'actual' | 'expected', Value>>;
+
 export type Difference =
-  | {
-      readonly kind: 'key';
-      readonly name: string;
-      readonly actual: KeySnapshot;
-      readonly expected: KeySnapshot;
-    }
+  | ({ readonly kind: 'key'; readonly name: string } & Sides<KeySnapshot>)
   /** The rows of a table that only this outcome has, and those that only the serial one has. */
-  | {
-      readonly kind: 'rows';
-      readonly table: string;
-      readonly actual: readonly string[];
-      readonly expected: readonly string[];
-    }
-  | { readonly kind: 'write'; readonly call: string; readonly actual: number; readonly expected: number };
+  | ({ readonly kind: 'rows'; readonly table: string } & Sides<readonly string[]>)
+  | ({ readonly kind: 'write'; readonly call: string } & Sides<readonly Write[]>);
 
 export function compareEffects(own: Outcome, serial: Outcome): readonly Difference[] {
   const differences: Difference[] = [];
@@ -30,19 +23,27 @@ export function compareEffects(own: Outcome, serial: Outcome): readonly Differen
     if (actual.text !== expected.text || hasTtl(actual) !== hasTtl(expected))
       differences.push({ kind: 'key', name: name.replace(/^0 /, ''), actual, expected });
   }
-  differences.push(...compareRows(own, serial));
-  const writes = [...own.writes, ...serial.writes];
-  const listCalls = (all: readonly Write[]) => all.map(({ text }) => text).sort();
   // Reports name the first difference, so certain writes come before possible ones.
-  for (const call of new Set([
-    ...listCalls(writes.filter((each) => !isPossibleWrite(each))),
-    ...listCalls(writes),
-  ])) {
-    const count = (outcome: Outcome) => outcome.writes.filter(({ text }) => text === call).length;
-    if (count(own) !== count(serial))
-      differences.push({ kind: 'write', call, actual: count(own), expected: count(serial) });
-  }
-  return differences;
+  const certain = compareWrites(own, serial, (write) => !isPossibleWrite(write));
+  return [
+    ...differences,
+    ...compareRows(own, serial),
+    ...certain,
+    ...compareWrites(own, serial, isPossibleWrite),
+  ];
+}
+
+function compareWrites(
+  own: Outcome,
+  serial: Outcome,
+  accepts: (write: Write) => boolean,
+): readonly Difference[] {
+  const [ones, others] = [own.writes.filter(accepts), serial.writes.filter(accepts)];
+  return [...new Set([...ones, ...others].map(({ text }) => text).sort())].flatMap((call) => {
+    const list = (writes: readonly Write[]) => writes.filter(({ text }) => text === call);
+    const [actual, expected] = [list(ones), list(others)];
+    return actual.length === expected.length ? [] : { kind: 'write', call, actual, expected };
+  });
 }
 
 export function hasTtl({ expiresAtMs }: KeySnapshot): boolean {

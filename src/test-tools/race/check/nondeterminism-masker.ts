@@ -22,7 +22,7 @@ export class NondeterminismMasker {
   get incompleteReason(): string | undefined {
     const names = [...this.#ignoredPartNames];
     if (names.length === 0) return undefined;
-    return `${names.join(', ')} differed between two runs of the same schedule, and couldn't be compared. Set \`restoreDatabase: true\`, reset the state in \`setup\`, or check the outcome in \`finally\``;
+    return `${names.join(', ')} differed between two runs of the same schedule, and couldn't be compared. Reset that state in \`setup\` (for rows, set \`restoreDatabase: true\`), or check the outcome in \`finally\``;
   }
 
   /** Compares two runs of one schedule. Returns whether it found anything new to leave out. */
@@ -50,6 +50,12 @@ export class NondeterminismMasker {
         writes.flatMap((each) => (describeWrite(each) === name ? each.text : [])),
       );
     return this.#ignoredPartNames.size > size;
+  }
+
+  /** Like `learnUnstableParts`, but only for calls that may have no effect, such as a log line with the uptime. */
+  learnUnstableCalls(first: Outcome, second: Outcome): boolean {
+    const withCallsOf = ({ writes }: Outcome) => ({ ...first, writes: writes.filter(isPossibleWrite) });
+    return this.learnUnstableParts(withCallsOf(first), withCallsOf(second));
   }
 
   mask(outcome: Outcome): Outcome {

@@ -184,13 +184,13 @@ export class SerialOutcomes {
   ): 'certain' | 'guess' | undefined {
     if (difference.kind === 'rows') return undefined;
     if (difference.kind === 'write') {
-      const writes = [...own.writes, ...serial.writes].filter(({ text }) => text === difference.call);
+      const writes = [...difference.actual, ...difference.expected];
       // A caller that crashes makes only some of its calls. A race among those also shows without the crash.
       if (own.hasCrash && writes.every(isPossibleWrite)) return 'certain';
       // Only a message with new content is a certain race: an invalidation, for example, can be repeated or merged. Even
       // new content may just announce a refusal, or say how long a call took.
       const mayDiffer =
-        difference.expected > 0 || countCalls(serial) < countCalls(own) || hasTimePassed(own, serial);
+        difference.expected.length > 0 || countCalls(serial) < countCalls(own) || hasTimePassed(own, serial);
       return writes.some(({ kind, mayBeHarmless }) => mayBeHarmless || (kind === 'message' && mayDiffer))
         ? 'guess'
         : undefined;

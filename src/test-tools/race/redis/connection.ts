@@ -44,20 +44,14 @@ export interface ConnectionHost {
 interface QueuedRequest {
   readonly request: Request;
   readonly context: ActorContext;
-  /**
-   * The operation that the scheduler must pick before this request runs. It is undefined for an unscheduled request,
-   * which runs as soon as the requests before it have run.
-   */
+  /** The scheduler must pick this first. Without it, the request runs as soon as those before it have. */
   readonly operation?: Operation;
 }
 
 export class Connection implements ClientConnection {
   readonly localPort = 1;
   readonly openingActor: Actor;
-  /**
-   * Whether this connection has been reused by a later schedule. If so, the application keeps its Redis client open
-   * between runs.
-   */
+  /** Whether a later schedule has reused this connection, because the application keeps its client open. */
   isLongLived = false;
   /** The session that runs the commands of all callers. Only set with the `sharesClient` option. */
   sharedPeer: SessionPeer | undefined;

@@ -7,6 +7,7 @@
  * compared.
  */
 import { type ByteString, toText } from '../../../base/bytes.ts';
+import { tryOrUndefined } from '../../../base/error.ts';
 import type { MapReply, Reply, SetReply, Status } from '../../../base/reply.ts';
 
 /** Runs a command in the queue's database. */
@@ -159,9 +160,6 @@ function listItems(call: Call, key: string): readonly string[] {
 }
 
 function parseJson(text: string | undefined): unknown {
-  try {
-    return text === undefined ? undefined : JSON.parse(text);
-  } catch {
-    return text;
-  }
+  const value = tryOrUndefined(() => JSON.parse(text ?? ''));
+  return value === undefined ? text : value;
 }

@@ -1,6 +1,6 @@
 /** Says in one line how an outcome differs from the serial ones, by naming a single field. The table shows the rest. */
 import { ERROR_MESSAGE_KEY } from '../check/call-result.ts';
-import { type Difference, hasTtl } from '../check/difference.ts';
+import { type Difference, hasTtl, type Sides } from '../check/difference.ts';
 import type { Outcome } from '../check/outcome.ts';
 import { isHttpHeaderPartOfResult, type SerialOutcomes } from '../check/serial-outcomes.ts';
 import { callerLetter } from '../runtime/actor.ts';
@@ -32,7 +32,7 @@ export function describeMismatch(actual: Outcome, serial: SerialOutcomes): strin
 /** Prefers a call that ran too often, such as a second payment, to the data that went with it. */
 function pickDifference(all: readonly Difference[]): Difference {
   const isRepeated = (each: Difference) =>
-    each.kind === 'write' && each.actual > 1 && each.actual > each.expected;
+    each.kind === 'write' && each.actual.length > Math.max(1, each.expected.length);
   return all.find(isRepeated) ?? all[0]!;
 }
 
@@ -95,11 +95,8 @@ function contrastValues(name: string, actual: string | undefined, expected: stri
 }
 
 /** Contrasts the rows, jobs or members that only this outcome has with those that only the serial one has. */
-function contrastItems(
-  name: string,
-  noun: string,
-  { actual, expected }: { readonly actual: readonly string[]; readonly expected: readonly string[] },
-): Contrast {
+function contrastItems(name: string, noun: string, items: Sides<readonly string[]>): Contrast {
+  const { actual, expected } = items;
   const show = (item = '') => excerpt(item, [], 1.5 * MAX_VALUE_LENGTH);
   if (actual.length > expected.length)
     return [`${name} has an extra ${noun} ${show(actual[0])}`, "it doesn't"];
@@ -114,7 +111,7 @@ function shorten(text: string, others: readonly string[] = []): string {
   return excerpt(toLine(text), others.map(toLine), MAX_VALUE_LENGTH);
 }
 
-function describeRunCount(count: number): string {
+function describeRunCount({ length: count }: readonly unknown[]): string {
   return ['never runs', 'runs once', 'runs twice'][count] ?? `runs ${count} times`;
 }
 

@@ -63,14 +63,15 @@ export interface QueuePosition {
 
 /** A query, a call to `steps` or a published message that has, or may have, changed something. */
 export interface Write {
-  readonly kind: 'query' | 'call' | 'message' | 'presumed read' | 'unscheduled call';
+  /** An `uncertain call` is a synchronous one, or one that older versions ignored and that so must not fail a test. */
+  readonly kind: 'query' | 'call' | 'message' | 'presumed read' | 'uncertain call';
   readonly text: string;
   /** Set if the write may have had no effect that matters. */
   readonly mayBeHarmless: boolean;
 }
 
 export function isPossibleWrite({ kind }: Write): boolean {
-  return kind === 'presumed read' || kind === 'unscheduled call';
+  return kind === 'presumed read' || kind === 'uncertain call';
 }
 
 export type OperationFault = 'lost reply' | 'lag';

@@ -1,5 +1,5 @@
 /** Formats JavaScript values, both for people and to compare the results of two schedules. */
-import { isError } from '../../../base/error.ts';
+import { isError, tryOrUndefined } from '../../../base/error.ts';
 import { realDateNow } from '../../../base/event-loop.ts';
 
 const TIMESTAMP_PATTERN = /(\d{4}-\d\d-\d\d)[T ]\d\d:\d\d:\d\d(?:\.\d+)?(?:Z|[+-]\d\d(?::?\d\d)?)?/g;
@@ -11,11 +11,7 @@ export class OpaqueValueError extends Error {}
 
 /** JSON, extended with Map, Set, BigInt and errors. An opaque value is shown by its class. */
 export function formatValue(value: unknown): string {
-  try {
-    return serializeValue(value, false);
-  } catch {
-    return describeClass(value);
-  }
+  return tryOrUndefined(() => serializeValue(value, false)) ?? describeClass(value);
 }
 
 /**
@@ -27,9 +23,8 @@ export function formatValueExactly(value: unknown): string {
   try {
     return serializeValue(value, true);
   } catch (error) {
-    throw error instanceof OpaqueValueError
-      ? error
-      : new OpaqueValueError(`${describeClass(value)} that can't be serialised`);
+    if (error instanceof OpaqueValueError) throw error;
+    throw new OpaqueValueError(`${describeClass(value)} that can't be serialised`);
   }
 }
 

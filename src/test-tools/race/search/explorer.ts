@@ -229,14 +229,15 @@ export class Explorer {
     if (!(error instanceof DivergenceError)) throw error;
     this.#compareRuns(await this.#repeatRun(error.run), await this.#repeatRun(error.run));
     const { quiescence } = this.#runner.sandbox;
-    // Two reruns of the schedule agreed, so the test is deterministic. That leaves two causes for the divergence: a
-    // slow caller was once mistaken for a blocked one, or the callers share state that is missing from their steps'
-    // footprints (the recorded reads and writes).
+    // Two reruns of the schedule agreed, so the test is deterministic. That leaves three causes for the divergence: a
+    // slow caller was once mistaken for a blocked one, the callers share state that is missing from their steps'
+    // footprints (the recorded reads and writes), or an argument changes slowly.
     if (quiescence.hasAssumedBlocked && quiescence.waitMultiplier === 1) quiescence.waitMultiplier *= 4;
     else if (this.#options.usesPartialOrderReduction) {
       this.#options.usesPartialOrderReduction = false;
       this.#runner.sharesMemory = true;
-    } else throw createNondeterminismError('the callers behaved differently from before');
+    } else if (this.#options.hasStableValues) this.#options.hasStableValues = false;
+    else throw createNondeterminismError('the callers behaved differently from before');
     throw new RestartSearch();
   }
 
@@ -394,9 +395,17 @@ export class Explorer {
       ({ outcome }) => !outcome || serialOutcomes.match(outcome)?.toleratedDifferences.length !== 0,
     );
     const run = await this.#repeatRun(toleratedRun.run, 'report');
-    const { outcome } = toleratedRun.run;
-    if (run.outcome && outcome && findOutcomeDifference(run.outcome, outcome)) throw new DivergenceError(run);
+    this.#checkOutcomeRepeats(toleratedRun.run, run);
     this.#runner.toleratedRun = { ...toleratedRun, run };
+  }
+
+  /** If a rerun has another outcome, the mismatch with the serial outcomes may come from a random value, not a race. */
+  #checkOutcomeRepeats(run: Run, { outcome }: Run): void {
+    if (run.outcome && outcome && findOutcomeDifference(run.outcome, outcome) === undefined) return;
+    const { nondeterminismMasker } = this.#runner;
+    const hasLearned =
+      run.outcome && outcome && nondeterminismMasker.learnUnstableCalls(run.outcome, outcome);
+    throw hasLearned ? new RestartSearch() : new DivergenceError(run);
   }
 
   /** Shrinks a failure and reruns it with call stacks. A failure that can't be reproduced is not reported as a race. */
@@ -414,11 +423,7 @@ export class Explorer {
         ? failure
         : await dropCallers(failure, runner.allCallersScope, this.#runAndCheckPlan);
     const traced = await this.#repeatRun(shrunk, 'report');
-    const isRepeated =
-      traced.outcome && shrunk.outcome && findOutcomeDifference(traced.outcome, shrunk.outcome) === undefined;
-    // The rerun had a different outcome, so the mismatch with the serial outcomes may come from a random value rather
-    // than a race.
-    if (problem?.kind === 'not serializable' && !isRepeated) throw new DivergenceError(shrunk);
+    if (problem?.kind === 'not serializable') this.#checkOutcomeRepeats(shrunk, traced);
     const checked = await this.#checkRun(traced);
     if (checked.problem?.kind !== problem?.kind) throw new DivergenceError(shrunk);
     return checked;

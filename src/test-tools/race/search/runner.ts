@@ -1,5 +1,5 @@
 /** Runs one schedule from `setup` to `finally`, with a strategy that picks the moves, and checks the user's invariants. */
-import { type CallResult, describeThrown } from '../check/call-result.ts';
+import { describeThrown, readCallResult } from '../check/call-result.ts';
 import { NondeterminismMasker } from '../check/nondeterminism-masker.ts';
 import { captureOutcome, type Outcome } from '../check/outcome.ts';
 import { RandomIdMasker } from '../check/random-id-masker.ts';
@@ -88,7 +88,7 @@ export interface ToleratedRun {
   readonly serialOutcomes: SerialOutcomes;
 }
 
-export interface LogEntry {
+interface LogEntry {
   readonly caller: number;
   readonly names: string;
   readonly values: string;
@@ -178,8 +178,7 @@ export class Runner {
   async #captureOutcome(execution: Execution): Promise<Outcome> {
     const { runtime, databases } = this.sandbox;
     for (const { callOutcome, index } of execution.actors) {
-      const part =
-        callOutcome?.kind === 'returned' ? (callOutcome.value as CallResult).uncomparablePart : undefined;
+      const part = readCallResult(callOutcome)?.uncomparablePart;
       if (part !== undefined)
         runtime.setAside(
           `caller ${callerLetter(index)} returns ${part}, which can't be compared between schedules. Return plain data such as a status or an ID, or check the results in \`finally\``,
@@ -336,10 +335,7 @@ export class Runner {
       return omitsCallers(scope, this.allCallersScope) ? {} : { problem: { kind: 'stuck', callers: stuck } };
     if (this.usesDefaultCheck) return { outcome: await this.#captureOutcome(execution) };
     await this.sandbox.databases.readChanges();
-    const results = this.allCallersScope.callers.map((caller) => {
-      const ending = callOutcomes[caller];
-      return ending?.kind === 'returned' ? (ending.value as CallResult).value : undefined;
-    });
+    const results = this.allCallersScope.callers.map((at) => readCallResult(callOutcomes[at])?.value);
     const verdict = await this.scenario.finally?.(results);
     if (verdict?.kind === 'threw') return { problem: violation('finally', verdict.error) };
     return verdict?.value === false ? { problem: violation('finally') } : {};

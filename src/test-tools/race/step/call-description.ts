@@ -40,7 +40,8 @@ export function describeCall(name: string, allArgs: readonly unknown[]): CallDes
     ?.replace(LEADING_COMMENTS_PATTERN, '');
   if (statement !== undefined && SQL_METHOD_PATTERN.test(name) && SQL_STATEMENT_PATTERN.test(statement))
     if (/\s|^[a-z]{3,8};?$/i.test(statement)) return describeSql(statement, args[1] ?? query.values);
-  const isWrite = !READ_METHOD_PATTERN.test(name.slice(name.lastIndexOf('.') + 1).replace('$', ''));
+  const method = name.slice(name.lastIndexOf('.') + 1).replace('$', '');
+  const isWrite = !READ_METHOD_PATTERN.test(method.charAt(0).toLowerCase() + method.slice(1));
   return { text: `${name}(${args.map(formatValue).join(', ')})`, sql: undefined, isWrite };
 }
 

@@ -10,7 +10,7 @@ import type { Method, Patches } from '../../intercept/base/patches.ts';
 import type { Actor } from '../runtime/actor.ts';
 import { isPlainObject, isThenable } from '../runtime/format-value.ts';
 import type { RaceRuntime } from '../runtime/race-runtime.ts';
-import { describeCall, isConnection } from './call-description.ts';
+import { describeCall } from './call-description.ts';
 import { type CallOptions, findCallback, ScheduledCall } from './scheduled-call.ts';
 import { TransactionTracker } from './transactions.ts';
 
@@ -152,10 +152,11 @@ export class StepInstrumenter {
     const name = target.name === '' ? key : `${target.name}.${key}`;
     return this.#replaceMethod(owner, key, (original, self, args) => {
       const invoke = (given: readonly unknown[]) => Reflect.apply(original, self, given);
-      const { scheduledActor: actor, followsOlderCode } = this.#runtime;
+      const { scheduledActor: actor, originActor, followsOlderCode } = this.#runtime;
       if (key === 'emit') {
-        // Listeners are the caller's own code, whose commands must be interleaved. A driver only emits its state.
-        if (!isConnection(owner)) recordUnscheduledCall(actor, describeCall(name, args).text);
+        // Listeners are the caller's own code, whose commands must be interleaved.
+        if (actor !== undefined && actor === originActor)
+          recordSynchronousCall(actor, target, { name, args });
         return invoke(args);
       }
       if (target.isCapitalised && (followsOlderCode || actor === undefined)) return invoke(args);
@@ -181,11 +182,12 @@ export class StepInstrumenter {
     const onConnection = (connection: object) =>
       void this.#instrumentObject(connection, { ...target, isDedicatedConnection: true }, 1);
     const description = describeCall(call.name, call.args);
-    const { queueOwner, isDedicatedConnection = false } = target;
+    const { queueOwner, isDedicatedConnection = false, isCapitalised = false } = target;
     return new ScheduledCall(this.#runtime, actor, {
       queueOwner,
       isUnordered: !isDedicatedConnection,
       store: 'memory',
+      isUncertain: isCapitalised,
       description,
       onConnection,
       ...call,
@@ -210,9 +212,7 @@ export class StepInstrumenter {
     );
     hasReturned = true;
     if (!isThenable(result)) {
-      // A connection only acts through its queries. The arguments of a query builder are too large to describe.
-      if (!target.isDedicatedConnection)
-        recordUnscheduledCall(actor, isQueryBuilder(result) ? `${name}(…)` : describeCall(name, args).text);
+      recordSynchronousCall(actor, target, { name, args });
       if (this.instrumentsBuilders && isQueryBuilder(result))
         this.#instrumentObject(result, { ...target, name }, 1);
       return result;
@@ -240,8 +240,11 @@ export class StepInstrumenter {
 
 type Call = Pick<CallOptions, 'name' | 'args' | 'invoke'>;
 
-function recordUnscheduledCall(actor: Actor | undefined, text: string): void {
-  actor?.possibleWrites.push({ kind: 'unscheduled call', text, mayBeHarmless: true });
+function recordSynchronousCall(actor: Actor, target: InstrumentedTarget, call: Omit<Call, 'invoke'>): void {
+  // A connection only acts through its queries.
+  if (target.isDedicatedConnection) return;
+  const { text } = describeCall(call.name, call.args);
+  actor.possibleWrites.push({ kind: 'uncertain call', text, mayBeHarmless: true });
 }
 
 /** A class may be looked up by identity, and so must not be replaced. Mock functions have a prototype too. */

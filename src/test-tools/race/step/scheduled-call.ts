@@ -19,10 +19,7 @@ import {
   mayHaveChangedNothing,
 } from './call-description.ts';
 
-/**
- * All databases and objects in `steps` are treated as one shared resource, because two of them may be backed by the same
- * database.
- */
+/** All databases and objects in `steps` count as one resource, because two of them may share their data. */
 export const STEPS_RESOURCE = 'databases and `steps`';
 
 const CRASHED_MESSAGE = 'the caller has crashed';
@@ -34,6 +31,8 @@ export interface CallOptions {
   /** Whether the queue may serve several calls at once. A single database connection doesn't. */
   readonly isUnordered: boolean;
   readonly store: Access['store'];
+  /** Whether the call is recorded as an `uncertain call` where it would be a write. */
+  readonly isUncertain?: boolean;
   readonly args: readonly unknown[];
   /** For a lazy query, which only runs when it is awaited: the call stack of the code that built the query earlier. */
   readonly stack?: CallStack | undefined;
@@ -195,10 +194,13 @@ export class ScheduledCall {
   #recordWrite(result: unknown): void {
     const { text, isWrite, sql } = this.#options.description;
     const kind = this.#lastStep?.usesDatabase ? 'query' : 'call';
-    if (isWrite && !changedNothing(result))
-      this.#actor.writes.push({ kind, text, mayBeHarmless: mayHaveChangedNothing(result) });
-    else if (kind === 'call' && sql === undefined && !isConnection(result))
-      this.#actor.possibleWrites.push({ kind: 'presumed read', text, mayBeHarmless: true });
+    const { writes, possibleWrites } = this.#actor;
+    if (isWrite && !changedNothing(result)) {
+      if (this.#options.isUncertain)
+        possibleWrites.push({ kind: 'uncertain call', text, mayBeHarmless: true });
+      else writes.push({ kind, text, mayBeHarmless: mayHaveChangedNothing(result) });
+    } else if (kind === 'call' && (isWrite || sql === undefined) && !isConnection(result))
+      possibleWrites.push({ kind: 'presumed read', text, mayBeHarmless: true });
   }
 
   #wrapCallback(callback: Callback): Callback {

@@ -23,6 +23,8 @@ const READ_COMMANDS: Readonly<Record<string, readonly [string, ...string[]]>> = 
 const WORD_PATTERN = /[\w-]{6,}/g;
 const TIME_PATTERN = /\d{4}-\d\d-\d\dT[\d:.+Z]+|\d{13}/g;
 const REFUSAL_PATTERN = /^result \d (HTTP )?4(09|23|29)\b/;
+/** Matches the keys in which tidelock's locks note when they checked the server, and how many tokens they issued. */
+const LOCK_RECORD_PATTERN = /^lock:(record|token:)/;
 /** How long work that the callers have left behind may take. */
 const MAX_TRAILING_MS = 1_000;
 
@@ -137,7 +139,7 @@ async function readData(redis: Redis, db: Pool): Promise<string[]> {
   const lines: string[] = [];
   for (const key of await redis.keys('*')) {
     const type = await redis.type(key);
-    if (type === 'none') continue;
+    if (type === 'none' || LOCK_RECORD_PATTERN.test(key)) continue;
     const [command, ...args] = READ_COMMANDS[type]!;
     const value = (await redis.call(command, key, ...args)) as string[];
     const items =

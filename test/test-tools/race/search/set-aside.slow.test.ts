@@ -216,13 +216,15 @@ describe('a call that is named like a read', () => {
   });
 });
 
-describe.each<[string, string, (...args: never[]) => unknown]>([
+describe.each<[string, string, (id: unknown) => unknown]>([
   ['is synchronous, like a bare mock function', 'send', () => undefined],
+  ['is synchronous and returns an object', 'save', () => ({ ok: true })],
   ['throws', 'send', async () => Promise.reject(new Error('timeout'))],
   ['is named like a read', 'fetchToken', async () => 'token'],
   ['is named `emit`', 'emit', () => true],
+  ['is capitalised', 'Charge', async () => {}],
 ])('a call that %s', (_title, name, method) => {
-  const api = { [name]: method } as Record<string, (id: unknown) => unknown>;
+  const api = { [name]: method, execute: () => {} };
   const call = async (argument: unknown) => void (await Promise.allSettled([api[name]?.(argument)]));
   const twice = (handle: (redis: Redis) => unknown) => ({
     steps: { api },
@@ -266,6 +268,36 @@ it('warns about a synchronous call of a caller that then claims to have done not
   expect(await warningOf({ steps: { mailer }, clients: [notify, notify] })).toContain('send() runs twice');
 });
 
+it("doesn't let a failed call stand in for one that succeeds in a serial execution", async () => {
+  let isOpen = false;
+  const smtp = { send: async (_to: string) => isOpen };
+  const notify = (to: string) => async (redis: Redis) => {
+    isOpen = true;
+    await increment(redis);
+    await smtp.send(to);
+    isOpen = false;
+  };
+  expect(await messageOf(explore({ steps: { smtp }, clients: [notify('ada'), notify('bob')] }))).toMatch(
+    /^Race condition: smtp.send\("(ada|bob)"\) never runs/,
+  );
+});
+
+it.each(['info', 'Info'])(
+  'only warns if an argument of %s changes slowly, as the uptime does',
+  async (name) => {
+    const logger = { [name]: (_seconds: number) => (name === 'Info' ? Promise.resolve() : undefined) };
+    let scheduleCount = 0;
+    const visit = async (redis: Redis) => {
+      await logger[name]?.(Math.floor(scheduleCount / 7));
+      await increment(redis).then(() => increment(redis));
+    };
+    const setup = () => scheduleCount++;
+    expect(await warningOf({ steps: { logger }, setup, clients: [visit, visit] })).toContain(
+      `the calls of logger.${name} differed`,
+    );
+  },
+);
+
 it("interleaves the commands of an emitter's listeners", async () => {
   const bus = Object.assign(new EventEmitter(), { close: () => {} });
   bus.on('visit', async (redis: Redis) => redis.set('n', Number(await redis.get('n')) + 1));
@@ -276,24 +308,26 @@ it("interleaves the commands of an emitter's listeners", async () => {
 
 describe('a capitalised name in `steps`', () => {
   class User {}
-  const api = { User, Charge: async () => {}, Orders: { create: async () => {} }, close: () => {} };
-  const onlyOnce = (work: () => Promise<void>): ExploreOptions => {
-    const handle = async (redis: Redis) => {
-      if (!(await redis.get('done'))) await work().then(() => redis.set('done', 1));
-      return api.User === User;
-    };
-    return { steps: { api }, clients: [handle, handle] };
-  };
+  let row = 0;
+  const get = async () => row;
+  const set = async (value: number) => void (row = value);
+  const api = { User, Get: get, Set: set, Rows: { get, set } };
+  const adding = (add: (redis: Redis) => Promise<unknown>): ExploreOptions => ({
+    steps: { api },
+    setup: () => set(0),
+    clients: [add, add],
+    finally: () => row === 2,
+  });
 
-  it.each([() => api.Charge(), () => api.Orders.create()])('is a step like any other: %s', (work) =>
-    expectReplayableRace(onlyOnce(work), /^_/),
-  );
+  it.each([
+    ['a method', async () => api.Set((await api.Get()) + 1)],
+    ['a nested object', async () => api.Rows.set((await api.Rows.get()) + 1)],
+  ])('is interleaved if it belongs to %s', (_title, add) => expectReplayableRace(adding(add), /^_/));
 
   it("isn't a step in an older replay code, and isn't replaced if it is a class", async () => {
-    const keepsClass = (_: unknown, results: readonly boolean[]) => results.every(Boolean);
-    const options = { ...onlyOnce(() => api.Charge()), finally: keepsClass };
-    expect(await explore({ ...options, schedule: 'abba' })).toMatchObject({ isComplete: true });
-    expect(await messageOf(explore({ ...options, schedule: 'aaa' }))).toContain('has already finished');
+    const options = adding(async (redis) => api.User === User && api.Set(await increment(redis)));
+    expect(await explore({ ...options, schedule: 'ab' })).toMatchObject({ isComplete: true });
+    expect(await messageOf(explore({ ...options, schedule: 'aa' }))).toContain('has already finished');
   });
 });
 
