@@ -48,6 +48,18 @@ const REPEATED_CALLS: ReadonlySet<string> = new Set([
   'an idempotency key is stored after the charge',
 ]);
 
+/**
+ * The fixed versions that only sleep, or sleep more often, under contention, as do all that use `withLock`. If they sleep
+ * in a mock, its calls differ from those of a serial execution, which causes a warning.
+ */
+const CONTENDED_SLEEPS: ReadonlySet<string> = new Set([
+  'a deposit uses a version column and retries',
+  'a request sleeps long enough for another to finish',
+  'a poller gives up just as the result arrives',
+  'a job that has slept is marked as done before its result is stored',
+  'a request looks for a result, then subscribes to it',
+]);
+
 /** Whether a form makes a difference to an application's code, and leaves its meaning alone. */
 export function changesProgram(name: string, form: Form): boolean {
   const source = String(APPLICATIONS[name]);
@@ -75,6 +87,11 @@ export function expectVerdict(name: string, version: 'racy' | 'fixed', form: For
   if (version === 'racy' && name.includes('then subscribes') && /unrefed|ref: false/.test(form.sleep ?? ''))
     return 'race';
   if (form.hasReadNames && version === 'racy' && REPEATED_CALLS.has(name)) return 'warning';
+  if (form.sleep === 'a mock' && version === 'fixed') {
+    // A serial execution waits for a call that a caller leaves behind, but not always for a timer.
+    if (name.startsWith('stale-while-revalidate')) return 'race';
+    if (CONTENDED_SLEEPS.has(name) || String(APPLICATIONS[name]).includes('withLock(')) return 'warning';
+  }
   if (WARNINGS.has(`${version}: ${name}`)) return 'warning';
   return version === 'racy' ? 'race' : 'complete';
 }
