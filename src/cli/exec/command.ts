@@ -26,7 +26,7 @@ Examples:
   npx tidelock exec --port 6379 -- npm test
 
   # The same, while your own Redis is running there
-  npx tidelock exec --redirect -- npm test
+  npx tidelock exec --redirect --addresses localhost:6379 -- npm test
 
   # Start a six-node cluster on ports 7000 to 7005
   npx tidelock exec --cluster-port 7000 --replicas 1 -- npm test`;
@@ -54,6 +54,10 @@ export function addServerOptions(command: Command): Command {
       parsePorts,
     )
     .option('--redirect', REDIRECT_DESCRIPTION)
+    .option(
+      '--addresses <list>',
+      'with --redirect, answer only at these comma-separated addresses, such as localhost:6379 (default: every address)',
+    )
     .option('--servers <count>', 'start this many independent servers on free ports', createCountParser(1))
     .option('-a, --requirepass <password>', 'password that clients must send (default: none)')
     .option(

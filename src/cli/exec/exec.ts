@@ -15,6 +15,8 @@ export async function exec(
   child?: CommandOptions,
 ): Promise<void> {
   const plan = planServices(options);
+  // The servers in this process read the variable, and so do tests that load `tidelock/register`.
+  if (options.addresses !== undefined) process.env.TIDELOCK_ADDRESSES = options.addresses;
   const ports = listRequestedPorts(plan);
   await checkPortsAreFree(ports);
   const services: RunningService[] = [];

@@ -7,6 +7,7 @@ import type { GroupOptions } from '../../embedded/topology/option.ts';
 export interface ExecOptions {
   readonly port?: readonly number[];
   readonly redirect?: boolean;
+  readonly addresses?: string;
   readonly servers?: number;
   readonly cluster?: boolean;
   readonly clusterPort?: number;
@@ -60,6 +61,8 @@ export function planServices(options: ExecOptions): Plan {
   const hasGroup = cluster !== undefined || sentinel !== undefined;
   if (options.replicas !== undefined && !hasGroup)
     throw new Error('--replicas requires --cluster or --sentinel.');
+  if (options.addresses !== undefined && !options.redirect)
+    throw new Error('--addresses requires --redirect.');
   if (options.redirect && hasGroup)
     throw new Error(
       "--redirect can't be combined with --cluster or --sentinel. By itself, it gives cluster and Sentinel clients a single node.",

@@ -15,6 +15,12 @@ import { createSocketPath } from '../../test-tools/testing/unix-socket.ts';
 import { openGate } from '../../test-tools/testing/worker-thread.ts';
 import type { ServerSettings } from './plan.ts';
 
+const ADVICE = {
+  addressSetting: '--addresses',
+  passwordSetting: '--requirepass',
+  forRealServers: 'leave out --redirect',
+};
+
 /**
  * @param engines the servers that `exec` has started, by port. The first one also serves `localhost:6379`, so that
  * clients with and without `REDIS_URL` see the same data.
@@ -37,7 +43,7 @@ export function startRedirect(
     ports: [...engines.keys()],
     addresses: process.env.TIDELOCK_ADDRESSES,
     flag,
-    runDirectory: startRun({ passwordSetting: '--requirepass', forRealServers: 'leave out --redirect' }),
+    runDirectory: startRun(ADVICE, () => servers.router.stallWatcher.watchRefusedClient()),
   };
   const gate = openGate(options.path, servers);
   writePreload(preload, options);

@@ -1,7 +1,8 @@
 /**
  * By default, every address answers and accepts any password. That breaks a test which expects a dead address or a wrong
- * password, and such a test can't be recognised. So this file records those guesses, and prints them once if the run
- * fails, stalls or is interrupted.
+ * password, and such a test can't be recognised. If the user lists the addresses, a refused one may be dead on purpose
+ * or missing from the list. So this file records those guesses, and prints them once if the run fails, stalls or is
+ * interrupted.
  *
  * The process that owns the run prints the note, and the others pass their guesses to it through the run directory.
  */
@@ -11,6 +12,7 @@ import { join } from 'node:path';
 import { isMainThread } from 'node:worker_threads';
 import { RealWorld, type World } from '../../base/world.ts';
 import type { Core } from '../../embedded/core/core.ts';
+import { type Address, normalizeAddress } from '../intercept/base/address.ts';
 import { mainGlobal, oncePerProcess } from '../intercept/base/realm.ts';
 import {
   appendToRunFile,
@@ -20,20 +22,27 @@ import {
   setRunDirectory,
 } from '../intercept/base/run-directory.ts';
 
-/** A run has stalled if a client that was guessed for is still connected, and no command has arrived for this long. */
+/**
+ * A run has stalled if no command has arrived for this long, and a client has been refused or one that was guessed for is
+ * still connected.
+ */
 const STALL_MS = 30_000;
 const POLL_INTERVAL_MS = 1_000;
 const MAX_LISTED_ADDRESSES = 8;
 /** The guess that a password is right. All other guesses are addresses. */
 export const ANY_PASSWORD = 'password';
+/** Marks an address that was refused instead of answered. */
+const REFUSED_PREFIX = 'refused ';
 
 /** The note's advice to the user, which depends on how the tests are redirected. */
 interface Advice {
+  readonly addressSetting: string;
   readonly passwordSetting: string;
   readonly forRealServers: string;
 }
 
 const REGISTER_ADVICE: Advice = {
+  addressSetting: 'TIDELOCK_ADDRESSES',
   passwordSetting: 'TIDELOCK_PASSWORD',
   forRealServers: 'list it in servers.configure({ passthrough })',
 };
@@ -59,15 +68,21 @@ export function joinRun({ TIDELOCK_RUN }: NodeJS.ProcessEnv): void {
   else if (isMainThread && mainGlobal.process.send === undefined) ownRun();
 }
 
-/** Makes this process the owner of a run with several processes, and returns the directory that they must use. */
-export function startRun(advice = REGISTER_ADVICE): string {
+/**
+ * Makes this process the owner of a run with several processes, and returns the directory that they must use.
+ *
+ * @param onRefusal called once, when any of them has refused a connection
+ */
+export function startRun(advice = REGISTER_ADVICE, onRefusal?: () => void): string {
   const world = new RealWorld();
   const directory = join(tmpdir(), `tidelock-run-${world.randomName(8)}`);
   setRunDirectory(directory);
   Object.assign(state, { isEnabled: true, advice });
   ownRun();
   const poll = (): void => {
-    if (listGuesses().length > 0) watchSignals();
+    const guesses = listGuesses();
+    if (guesses.length > 0) watchSignals();
+    if (guesses.some(isRefusal)) onRefusal?.();
     else world.setTimer(poll, POLL_INTERVAL_MS);
   };
   poll();
@@ -82,9 +97,17 @@ export function finishRun(): void {
 
 /** @param guess an address that nobody listed, or {@link ANY_PASSWORD} */
 export function recordGuess(core: Core, guess: string): void {
-  if (!state.isEnabled) return;
-  state.guessedCores.add(core);
-  if (state.guesses.has(guess)) return;
+  if (state.isEnabled) state.guessedCores.add(core);
+  record(guess);
+}
+
+/** Records that a client was refused because none of its addresses is listed. */
+export function recordRefusal(addresses: readonly Address[]): void {
+  for (const address of addresses) record(REFUSED_PREFIX + normalizeAddress(address));
+}
+
+function record(guess: string): void {
+  if (!state.isEnabled || state.guesses.has(guess)) return;
   state.guesses.add(guess);
   appendToRunFile('guesses', `${guess}\n`);
   if (state.isOwner) watchSignals();
@@ -97,6 +120,7 @@ export class StallWatcher {
   readonly #world: World;
   readonly #onStall: () => void;
   #isWatching = false;
+  #hasRefused = false;
 
   constructor(hasEnded: () => boolean, world: World = new RealWorld(), onStall = printNote) {
     this.#hasEnded = hasEnded;
@@ -107,6 +131,16 @@ export class StallWatcher {
   /** Call this whenever a client connects. */
   watch(core: Core): void {
     this.#cores.add(core);
+    this.#start();
+  }
+
+  /** Call this when a client is refused. It has no connection that would show whether a test still waits for it. */
+  watchRefusedClient(): void {
+    this.#hasRefused = true;
+    this.#start();
+  }
+
+  #start(): void {
     if (this.#isWatching || !state.isEnabled) return;
     this.#isWatching = true;
     this.#poll(-1, 0);
@@ -117,8 +151,9 @@ export class StallWatcher {
       const cores = [...this.#cores];
       const connected = cores.filter((core) => core.clients.sessions.size > 0);
       const count = cores.reduce((sum, core) => sum + core.stats.commandsProcessed, 0);
-      const isIdle = count === previousCount && connected.some((core) => state.guessedCores.has(core));
-      if (connected.length === 0 || this.#hasEnded()) this.#isWatching = false;
+      const mayBeWaiting = this.#hasRefused || connected.some((core) => state.guessedCores.has(core));
+      const isIdle = count === previousCount && mayBeWaiting;
+      if ((connected.length === 0 && !mayBeWaiting) || this.#hasEnded()) this.#isWatching = false;
       else if (isIdle && idleMs + POLL_INTERVAL_MS >= STALL_MS) this.#onStall();
       else this.#poll(count, isIdle ? idleMs + POLL_INTERVAL_MS : 0);
     }, POLL_INTERVAL_MS);
@@ -169,18 +204,27 @@ function printNote(): void {
   }
 }
 
+function isRefusal(guess: string): boolean {
+  return guess.startsWith(REFUSED_PREFIX);
+}
+
 function describeGuesses(guesses: readonly string[]): readonly string[] {
-  const addresses = guesses.filter((guess) => guess !== ANY_PASSWORD);
-  const omitted = addresses.length - MAX_LISTED_ADDRESSES;
-  const list =
-    addresses.slice(0, MAX_LISTED_ADDRESSES).join(', ') + (omitted > 0 ? ` and ${omitted} more` : '');
-  const addressLines = [
-    `tidelock answered for ${list}. If a test expects a connection there to fail, list the addresses that exist, as in TIDELOCK_ADDRESSES=localhost:6379.`,
-    `If the tests start their own redis-server there, ${state.advice.forRealServers}.`,
-  ];
-  const passwordLine = `tidelock accepted a password although none was set. If a test expects a wrong password to fail, set the right one with ${state.advice.passwordSetting}.`;
+  const { addressSetting, passwordSetting, forRealServers } = state.advice;
+  const answered = guesses.filter((guess) => guess !== ANY_PASSWORD && !isRefusal(guess));
+  const refused = guesses.filter(isRefusal).map((guess) => guess.slice(REFUSED_PREFIX.length));
   return [
-    ...(addresses.length > 0 ? addressLines : []),
-    ...(guesses.includes(ANY_PASSWORD) ? [passwordLine] : []),
-  ];
+    answered.length > 0 &&
+      `tidelock answered for ${formatAddresses(answered)}. If a test expects a connection there to fail, list the addresses that exist, as in ${addressSetting}=localhost:6379.`,
+    refused.length > 0 &&
+      `tidelock refused connections to ${formatAddresses(refused)}, which you haven't listed. If a test expects Redis there, add the address to ${addressSetting}.`,
+    answered.length + refused.length > 0 &&
+      `If the tests start their own redis-server there, ${forRealServers}.`,
+    guesses.includes(ANY_PASSWORD) &&
+      `tidelock accepted a password although none was set. If a test expects a wrong password to fail, set the right one with ${passwordSetting}.`,
+  ].filter((line) => line !== false);
+}
+
+function formatAddresses(addresses: readonly string[]): string {
+  const omitted = addresses.length - MAX_LISTED_ADDRESSES;
+  return addresses.slice(0, MAX_LISTED_ADDRESSES).join(', ') + (omitted > 0 ? ` and ${omitted} more` : '');
 }

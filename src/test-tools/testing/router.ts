@@ -16,7 +16,7 @@ import { type Address, type ConnectOptions, normalizeAddress, toAddress } from '
 import type { AddressRouter } from '../intercept/base/router.ts';
 import { createSentinelCommands, createStandaloneCommands, type NodeAddress } from './client-commands.ts';
 import { createClusterCommands } from './cluster.ts';
-import { recordGuess, StallWatcher } from './failure-note.ts';
+import { recordGuess, recordRefusal, StallWatcher } from './failure-note.ts';
 import { applyExtraOptions } from './initial-data.ts';
 import { haveTestsEnded, type TestRealm } from './test-realm.ts';
 import { createLocalSocketListener, createSocketPath, type ReopenableListener } from './unix-socket.ts';
@@ -44,6 +44,7 @@ interface ServerRegistry
   extends Pick<AddressRouter, 'cluster' | 'replicaSet' | 'isReal' | 'isReachable' | 'listensAt'> {
   at(address: Address): Engine;
   join(addresses: readonly Address[]): Engine;
+  exists(address: Address): boolean;
   isListed(address: Address): boolean;
   isStopped(engine: Engine): boolean;
   addEntrance(engine: Engine, entrance: ReopenableListener): Promise<void>;
@@ -66,11 +67,11 @@ export class LocalRouter implements AddressRouter {
     sentinel: new Map<Engine, string>(),
   };
   readonly #socketOptions: { readonly imitatesLoopback: true; readonly keepsAlive: boolean };
-  readonly #stallWatcher: StallWatcher;
+  readonly stallWatcher: StallWatcher;
 
   constructor(registry: ServerRegistry, realm: TestRealm) {
     this.#registry = registry;
-    this.#stallWatcher = new StallWatcher(() => haveTestsEnded(realm));
+    this.stallWatcher = new StallWatcher(() => haveTestsEnded(realm));
     // Jest keeps the process alive while a test runs, and must be able to exit if a test leaves a subscriber open.
     this.#socketOptions = { imitatesLoopback: true, keepsAlive: realm.jest === undefined };
   }
@@ -87,8 +88,13 @@ export class LocalRouter implements AddressRouter {
     return this.#registry.isReal(address);
   }
 
+  /** Callers refuse the client if this returns false. That is recorded, unless a test has stopped the server. */
   isReachable(addresses: readonly Address[]): boolean {
-    return this.#registry.isReachable(addresses);
+    if (this.#registry.isReachable(addresses)) return true;
+    if (addresses.some((address) => this.#registry.exists(address))) return false;
+    recordRefusal(addresses);
+    this.stallWatcher.watchRefusedClient();
+    return false;
   }
 
   isListed(address: Address): boolean {
@@ -173,7 +179,7 @@ export class LocalRouter implements AddressRouter {
   /** Decides whether to accept a connection, and records the addresses that only answer because all of them do. */
   #admit({ core }: Engine, via: readonly Address[]): boolean {
     if (!this.isReachable(via)) return false;
-    this.#stallWatcher.watch(core);
+    this.stallWatcher.watch(core);
     if (via.some((address) => this.isListed(address) || this.listensAt(address))) return true;
     for (const address of via.map(normalizeAddress))
       if (address !== normalizeAddress()) recordGuess(core, address);

@@ -150,7 +150,7 @@ export class Servers {
    */
   join(addresses: readonly Address[]): Engine {
     const all = addresses.map(normalizeAddress);
-    const existing = all.filter((normalizedAddress) => this.#exists(normalizedAddress));
+    const existing = addresses.filter((address) => this.exists(address)).map(normalizeAddress);
     const places = existing.length > 0 ? existing : all;
     const known = places.find((normalizedAddress) => this.#engines.has(normalizedAddress)) ?? places[0];
     const engine = this.at(known);
@@ -267,10 +267,7 @@ export class Servers {
     return addresses.some((address) => {
       const normalizedAddress = normalizeAddress(address);
       const engine = this.#engines.get(normalizedAddress);
-      return (
-        (this.#exists(normalizedAddress) || this.isReal(address)) &&
-        !(engine && this.#stoppedEngines.has(engine))
-      );
+      return (this.exists(address) || this.isReal(address)) && !(engine && this.#stoppedEngines.has(engine));
     });
   }
 
@@ -332,8 +329,9 @@ export class Servers {
     return this.router.pathToSentinel(name, sentinels);
   }
 
-  #exists(normalizedAddress: string): boolean {
-    return this.#config.exists(normalizedAddress) || this.#listeningAddresses.has(normalizedAddress);
+  /** Whether an address has a server, even a stopped one. @internal */
+  exists(address: Address): boolean {
+    return this.#config.exists(normalizeAddress(address)) || this.listensAt(address);
   }
 
   #listenersOf(engine: Engine): ReopenableListener[] {

@@ -82,6 +82,7 @@ it.each([
   ['--port 1, -- true', 'Expected a port number'],
   ['--port 1 --servers 2 -- true', 'Use either --port or --servers'],
   ['--replicas 1 -- true', '--replicas requires --cluster or --sentinel'],
+  ['--addresses 6379 -- true', '--addresses requires --redirect'],
   ['--cluster --databases 2 -- true', '--databases only applies to independent servers'],
   ['--config maxmemroy=1 -- true', "no setting 'maxmemroy'"],
 ])('tidelock exec exits with code 1 and an error message for the arguments %s', async (args, message) => {

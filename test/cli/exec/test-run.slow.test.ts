@@ -173,10 +173,17 @@ describe('--redirect', () => {
     const { code, stderr } = await run(['exec', '--redirect', ...node(body)], 0);
     expect([code, ...stderr.trim().split('\n')]).toEqual([
       3,
-      expect.stringMatching(/^tidelock answered for dead:6379, other:6379\. .*TIDELOCK_ADDRESSES/),
+      expect.stringMatching(/^tidelock answered for dead:6379, other:6379\. .*--addresses=/),
       expect.stringContaining('leave out --redirect'),
       expect.stringMatching(/^tidelock accepted a password .*--requirepass/),
     ]);
+  });
+
+  it('names the addresses that --addresses does not list if the command fails', async () => {
+    const body = `await new Redis('redis://cache').ping();
+      new Redis('redis://forgotten').on('error', () => process.exit(3)); await new Promise(() => {})`;
+    const { stderr } = await run(['exec', '--redirect', '--addresses', 'cache:6379', ...node(body)], 0);
+    expect(stderr).toMatch(/^\ntidelock refused connections to forgotten:6379, which .* to --addresses\.\n/);
   });
 
   it('blocks a client that it cannot redirect', async () => {

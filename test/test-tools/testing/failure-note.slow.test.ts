@@ -33,6 +33,13 @@ describe.concurrent('the note', () => {
       `servers.configure({ addresses: [6379, { host: 'dead', port: 1, password: 'wrong' }] }); ${CONNECT} process.exit(1)`,
       /^$/,
     ],
+    [
+      'fails after clients of a stopped and an unlisted server were refused',
+      `servers.configure({ addresses: [6379] }); await servers.stop();
+      for (const port of [6379, 1]) await new Promise((done) => new Redis(port).on('error', done));
+      process.exit(1)`,
+      /^\ntidelock refused connections to localhost:1, which .*TIDELOCK_ADDRESSES\.\n.*passthrough.*\n$/,
+    ],
   ])('of a run that %s', async (_, body, expected) => {
     expect((await (await start(body)).waitForExit()).stderr).toMatch(expected);
   });

@@ -30,3 +30,12 @@ it.each([
   }
   expect(onStall).toHaveBeenCalledTimes(stalls);
 });
+
+it('reports a stall 30 s after a refusal, although no client is connected', () => {
+  const [world, onStall] = [new ManualWorld(), vi.fn()];
+  new StallWatcher(() => false, world, onStall).watchRefusedClient();
+  world.advance(29_000);
+  expect(onStall).not.toHaveBeenCalled();
+  world.advance(71_000);
+  expect(onStall).toHaveBeenCalledOnce();
+});

@@ -7,6 +7,7 @@ import { findRegistration, registerFallback } from '../../intercept/base/registr
 import { setRunDirectory } from '../../intercept/base/run-directory.ts';
 import { redirectLibraries } from '../../intercept/module-hook.ts';
 import { hookSockets } from '../../intercept/socket-hook.ts';
+import { joinRun, recordRefusal } from '../failure-note.ts';
 import { WorkerRouter } from '../router.ts';
 import { ServersConfig } from '../servers-config.ts';
 import { currentRealm } from '../test-realm.ts';
@@ -29,8 +30,12 @@ export function redirectProcess({ path, ports, addresses, flag, runDirectory }: 
   const config = new ServersConfig({}, { TIDELOCK_ADDRESSES: process.env.TIDELOCK_ADDRESSES ?? addresses });
   const own = new Set(ports.map(normalizeAddress));
   const isOwn = (address: Address): boolean => own.has(normalizeAddress(address));
-  const isReachable = (via: readonly Address[]): boolean =>
-    via.some((address) => isOwn(address) || config.exists(normalizeAddress(address)));
+  const exists = (address: Address): boolean => isOwn(address) || config.exists(normalizeAddress(address));
+  const isReachable = (via: readonly Address[]): boolean => {
+    if (via.some(exists)) return true;
+    recordRefusal(via);
+    return false;
+  };
   const refuse = (): never => {
     throw new Error('With --redirect, the servers run in another process. Use tidelock/register instead.');
   };
@@ -38,6 +43,7 @@ export function redirectProcess({ path, ports, addresses, flag, runDirectory }: 
     cluster: undefined,
     replicaSet: undefined,
     isReal: () => false,
+    exists,
     isListed: (address: Address) => config.isListed(normalizeAddress(address)),
     listensAt: isOwn,
     isReachable,
@@ -47,6 +53,7 @@ export function redirectProcess({ path, ports, addresses, flag, runDirectory }: 
     addEntrance: refuse,
   };
   setRunDirectory(runDirectory);
+  joinRun({});
   registerFallback({
     router: new WorkerRouter(registry, currentRealm(), new ParentThreadLink(path, isReachable)),
     hasEnded: () => false,
