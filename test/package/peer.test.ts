@@ -139,7 +139,12 @@ groups.push([
   () => {
     let directory: string;
     beforeAll(async () => {
-      directory = await installWith('oldest-hooked', ['ioredis@4.0.0', 'redis@2.6.0', 'vitest@0.20.3']);
+      directory = await installWith('oldest-hooked', [
+        'ioredis@4.0.0',
+        'redis@2.6.0',
+        'vitest@0.20.3',
+        'vite@2.9.18',
+      ]);
     });
 
     it('the Vitest plugin redirects ioredis and node-redis clients to the embedded server', async () => {

@@ -100,7 +100,8 @@ export function createIncludeTrackingPlugin(): RollupPlugin {
     configureVitest({ vitest: { config } }: VitestContext): void {
       isWanted = Boolean(config.changed || config.related);
     },
-    transform: { order: 'post', handler },
+    // Vite 2 takes every hook for a function, and invokes its `call`.
+    transform: { order: 'post', handler, call: () => null },
   };
   return plugin;
 }
