@@ -10,7 +10,8 @@ const WARM_UP_PAUSE_MS = 50;
 
 /** These scripts use common Lua constructs and libraries. Their results don't matter. */
 const WARM_UP_SCRIPTS = [
-  "return redis.call('GET', KEYS[1])",
+  // ioredis sends INFO before its first command.
+  "redis.call('INFO') return redis.call('GET', KEYS[1])",
   `local key, limit, words = KEYS[1], tonumber(ARGV[1]), {'a', 'b', n = 2}
 local function later(time, ms)
   if not ms or ms == 0 then return time end

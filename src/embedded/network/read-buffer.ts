@@ -16,7 +16,8 @@ export type OnRead = (chunk: Buffer, start: number, end: number) => void;
 export function attachSharedReadBuffer(accepted: Socket, buffer: Buffer, onRead: OnRead): Socket {
   const inner = accepted as unknown as { _handle: unknown };
   const handle = inner._handle;
-  if (!isStreamHandle(handle) || 'encrypted' in accepted) {
+  // A socket that has been read already may have input in its own buffer.
+  if (!isStreamHandle(handle) || 'encrypted' in accepted || accepted.bytesRead > 0) {
     accepted.on('data', (chunk: Buffer) => onRead(chunk, 0, chunk.length));
     accepted.pause();
     return accepted;

@@ -3,7 +3,7 @@
  * the process exits.
  */
 import { rmSync } from 'node:fs';
-import type { Server } from 'node:net';
+import type { Server, Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { CommandsByName } from '../../embedded/core/command/command-table.ts';
@@ -27,6 +27,15 @@ export interface ReopenableListener {
   close(): Promise<void>;
 }
 
+const acceptorsByPath = oncePerProcess('local sockets', () => new Map<string, (socket: Socket) => void>());
+
+/** Serves a connected socket as if it had connected to `path`. Returns false if no listener of this thread is open there. */
+export function handOverSocket(socket: Socket, path: string): boolean {
+  const accept = acceptorsByPath.get(path);
+  accept?.(socket);
+  return accept !== undefined;
+}
+
 /** Creates a socket listener that serves `commands`. Call `open` to start it. */
 export function createLocalSocketListener(
   core: Core,
@@ -35,18 +44,18 @@ export function createLocalSocketListener(
 ): ReopenableListener & { readonly path: string } {
   const path = createSocketPath(core.world.randomName(8));
   const acceptor = new ConnectionAcceptor(core, commands);
+  const accept = (socket: Socket): void => acceptor.accept(socket, path, nextAddresses());
   let opening: Promise<Server> | undefined;
   return {
     path,
     async open() {
       // `createListeningServer` binds the socket synchronously, so clients can connect before its promise resolves.
-      opening = createListeningServer(
-        { path },
-        { accept: (socket) => acceptor.accept(socket, path, nextAddresses()), backlog: LISTEN_BACKLOG },
-      );
+      opening = createListeningServer({ path }, { accept, backlog: LISTEN_BACKLOG });
+      acceptorsByPath.set(path, accept);
       (await opening).unref();
     },
     async close() {
+      acceptorsByPath.delete(path);
       const server = await opening;
       acceptor.closeAll();
       if (server !== undefined) await closeServer(server);

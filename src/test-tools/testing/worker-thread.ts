@@ -19,7 +19,7 @@ import type { Address, ConnectOptions } from '../intercept/base/address.ts';
 import { refuseConnection } from '../intercept/base/own-servers.ts';
 import { mainGlobal, oncePerProcess } from '../intercept/base/realm.ts';
 import { findRegistration } from '../intercept/base/registration.ts';
-import { createSocketPath, LISTEN_BACKLOG } from './unix-socket.ts';
+import { createSocketPath, handOverSocket, LISTEN_BACKLOG } from './unix-socket.ts';
 
 /** The methods of `Servers` that return socket paths. */
 export interface SocketPathProvider {
@@ -117,7 +117,7 @@ function withPreload(thread: typeof Worker): typeof Worker {
 }
 
 /**
- * Handles a connection from a worker. Its first line says which server it wants, and the rest is piped to that server.
+ * Handles a connection from a worker. Its first line says which server it wants, and the rest goes to that server.
  * A connection without a request is a probe from {@link waitForParent}.
  */
 function handleWorkerConnection(client: Socket, paths: SocketPathProvider): void {
@@ -136,16 +136,10 @@ function handleWorkerConnection(client: Socket, paths: SocketPathProvider): void
       const end = first.indexOf(REQUEST_TERMINATOR);
       const [name, ...args] = JSON.parse(first.toString('utf8', 0, end)) as SocketRequest;
       client.pause().unshift(first.subarray(end + 1));
-      pipeBothWays(
-        client,
-        connect(
-          Reflect.apply(
-            paths[name],
-            paths,
-            args.filter((each) => each !== null),
-          ),
-        ).unref(),
-      );
+      const given = args.filter((each) => each !== null);
+      const path: string = Reflect.apply(paths[name], paths, given);
+      // A pipe would delay each reply, and widen the gap between a publisher's reply and its subscribers' messages.
+      if (!handOverSocket(client, path)) pipeBothWays(client, connect(path).unref());
     });
 }
 
@@ -185,6 +179,7 @@ export class ParentThreadLink {
   readonly #parentSocketPath: string;
   readonly #proxyPathByRequest = new Map<string, string>();
   readonly #isReachable: (addresses: readonly Address[]) => boolean;
+  #connectionCount = 0;
 
   /** @param isReachable lets the link refuse a connection itself; the parent can only close one */
   constructor(path: string, isReachable: (addresses: readonly Address[]) => boolean = () => true) {
@@ -198,7 +193,8 @@ export class ParentThreadLink {
       this.#isRefused(request)
         ? connect(refuseConnection(place) as TcpNetConnectOpts)
         : this.#connectToParent(request);
-    const path = this.#parentSocketPath;
+    // Without a connection, no command is on its way.
+    const wait = (): unknown => this.#connectionCount > 0 && waitForParent(this.#parentSocketPath);
     return {
       Connector: class {
         readonly #place: ConnectOptions;
@@ -215,7 +211,7 @@ export class ParentThreadLink {
 
         async connect(): Promise<Socket> {
           this.#isWanted = true;
-          await waitForParent(path);
+          await wait();
           // ioredis's own connector rejects with this message, which the client then doesn't report.
           if (!this.#isWanted) throw new Error('Connection is closed.');
           const socket = open(this.#place);
@@ -259,7 +255,8 @@ export class ParentThreadLink {
   }
 
   #connectToParent(request: SocketRequest): Socket {
-    const socket = connect(this.#parentSocketPath);
+    const socket = connect(this.#parentSocketPath).once('close', () => this.#connectionCount--);
+    this.#connectionCount++;
     socket.write(JSON.stringify(request) + REQUEST_TERMINATOR);
     return socket;
   }

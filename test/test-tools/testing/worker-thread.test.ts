@@ -1,9 +1,9 @@
 import { once } from 'node:events';
-import { connect } from 'node:net';
+import { connect, Socket } from 'node:net';
 import { getEnvironmentData, setEnvironmentData } from 'node:worker_threads';
 import { Cluster, Redis } from 'ioredis';
 import { createClient } from 'redis';
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { afterAll, beforeAll, expect, it, onTestFinished, vi } from 'vitest';
 import { Servers } from '../../../src/test-tools/testing/servers.ts';
 import { ParentThreadLink, shareServersWithThreads } from '../../../src/test-tools/testing/worker-thread.ts';
 
@@ -65,6 +65,16 @@ it.each([
   await other.quit();
   expect(await new Promise((resolve) => socket.write('PING\r\n', resolve))).toBeFalsy();
   socket.destroy();
+});
+
+it('opens a single socket for the first client, so that it is ready as early as over TCP', async () => {
+  const link = new ParentThreadLink((getEnvironmentData(KEY) as unknown as { readonly path: string }).path);
+  const opening = vi.spyOn(Socket.prototype, 'connect');
+  onTestFinished(() => opening.mockRestore());
+  const redis = new Redis(link.createConnectorOptions('pathTo', 'cache'));
+  await redis.ping();
+  redis.disconnect();
+  expect(opening).toHaveBeenCalledOnce();
 });
 
 it('answers a connected client before a new one starts its handshake, and lets a new one give up', async () => {
