@@ -189,13 +189,17 @@ function findBlockedWriteError(
   const head = readFirstBytes(chunks);
   if (RESP_PING_PATTERN.test(head)) return undefined;
   const address = toAddress(watch.options);
-  const { router, describeBlocked = describeBlockedConnection } = watch.registration;
+  const { router, describeBlocked = describeBlockedConnection, onBlocked } = watch.registration;
   const isAllowed = (): boolean =>
     router.isReal(address) || router.listensAt(address) || isOwnServer(watch.options);
   // A proxy may split a command anywhere, even after its first byte.
   const isCommand =
     head.startsWith('*') && ((!watch.isRaw && RESP_COMMAND_START_PATTERN.test(head)) || mayBeProxying());
-  if (isCommand && !isAllowed()) return new Error(describeBlocked(normalizeAddress(address)));
+  if (isCommand && !isAllowed()) {
+    const message = describeBlocked(normalizeAddress(address));
+    onBlocked?.(message);
+    return new Error(message);
+  }
   watch.isCleared = true;
   return undefined;
 }

@@ -33,6 +33,8 @@ const MAX_LISTED_ADDRESSES = 8;
 export const ANY_PASSWORD = 'password';
 /** Marks an address that was refused instead of answered. */
 const REFUSED_PREFIX = 'refused ';
+/** Marks the error message of a client that was blocked. */
+const BLOCKED_PREFIX = 'blocked ';
 
 /** The note's advice to the user, which depends on how the tests are redirected. */
 interface Advice {
@@ -71,7 +73,7 @@ export function joinRun({ TIDELOCK_RUN }: NodeJS.ProcessEnv): void {
 /**
  * Makes this process the owner of a run with several processes, and returns the directory that they must use.
  *
- * @param onRefusal called once, when any of them has refused a connection
+ * @param onRefusal called once, when any of them has refused or blocked a client
  */
 export function startRun(advice = REGISTER_ADVICE, onRefusal?: () => void): string {
   const world = new RealWorld();
@@ -104,6 +106,10 @@ export function recordGuess(core: Core, guess: string): void {
 /** Records that a client was refused because none of its addresses is listed. */
 export function recordRefusal(addresses: readonly Address[]): void {
   for (const address of addresses) record(REFUSED_PREFIX + normalizeAddress(address));
+}
+
+export function recordBlocked(message: string): void {
+  record(BLOCKED_PREFIX + message);
 }
 
 function record(guess: string): void {
@@ -205,14 +211,17 @@ function printNote(): void {
 }
 
 function isRefusal(guess: string): boolean {
-  return guess.startsWith(REFUSED_PREFIX);
+  return guess.startsWith(REFUSED_PREFIX) || guess.startsWith(BLOCKED_PREFIX);
 }
 
 function describeGuesses(guesses: readonly string[]): readonly string[] {
   const { addressSetting, passwordSetting, forRealServers } = state.advice;
   const answered = guesses.filter((guess) => guess !== ANY_PASSWORD && !isRefusal(guess));
-  const refused = guesses.filter(isRefusal).map((guess) => guess.slice(REFUSED_PREFIX.length));
+  const listWithPrefix = (prefix: string): string[] =>
+    guesses.filter((guess) => guess.startsWith(prefix)).map((guess) => guess.slice(prefix.length));
+  const refused = listWithPrefix(REFUSED_PREFIX);
   return [
+    ...listWithPrefix(BLOCKED_PREFIX).slice(0, MAX_LISTED_ADDRESSES),
     answered.length > 0 &&
       `tidelock answered for ${formatAddresses(answered)}. If a test expects a connection there to fail, list the addresses that exist, as in ${addressSetting}=localhost:6379.`,
     refused.length > 0 &&

@@ -13,7 +13,7 @@ import type { FindRouter } from '../intercept/base/router.ts';
 import { findRunDirectory } from '../intercept/base/run-directory.ts';
 import { redirectLibraries, redirectLibrariesInJest } from '../intercept/module-hook.ts';
 import { hookSockets } from '../intercept/socket-hook.ts';
-import { joinRun, startRun } from './failure-note.ts';
+import { joinRun, recordBlocked, StallWatcher, startRun } from './failure-note.ts';
 import { servers } from './global-servers.ts';
 import { currentRealm, haveTestsEnded } from './test-realm.ts';
 import { registerUpstash } from './upstash.ts';
@@ -72,5 +72,11 @@ function hookClients(
   Object.defineProperty(servers, REDIRECTED_FLAG_KEY, { value: true });
   hookSockets();
   if (usesUpstash(environment)) registerUpstash(router, environment, coversFetch);
-  return { router, hasEnded: () => haveTestsEnded(realm) };
+  const hasEnded = (): boolean => haveTestsEnded(realm);
+  const stallWatcher = new StallWatcher(hasEnded);
+  const onBlocked = (message: string): void => {
+    recordBlocked(message);
+    stallWatcher.watchRefusedClient();
+  };
+  return { router, hasEnded, onBlocked };
 }

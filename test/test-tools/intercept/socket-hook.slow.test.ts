@@ -37,8 +37,13 @@ it('redirects every copy and version of a client library, whatever its package n
       await client.rPush('seen', name);
       await client.quit();
     }
+    // ioredis 3 opens its socket in this file.
+    const filename = '/app/node_modules/ioredis/lib/connectors/connector.js';
+    const socket = require('vm').runInThisContext('(net) => net.createConnection({ port: 1 })', { filename })(require('net'));
+    await new Promise((resolve) => socket.once('data', resolve).write('RPUSH seen ioredis3\\r\\n'));
+    socket.destroy();
     console.log(servers.at(1).call('LLEN', 'seen'));`);
-  expect(lines).toEqual(['8']);
+  expect(lines).toEqual(['9']);
 });
 
 it("preserves a client's options and doesn't add process listeners for each connection", async () => {

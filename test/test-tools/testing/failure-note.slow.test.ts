@@ -34,6 +34,12 @@ describe.concurrent('the note', () => {
       /^$/,
     ],
     [
+      'fails after an unknown client has swallowed the error of its blocked command',
+      `const socket = (await import('node:net')).connect(process.cwd() + '/no-such.sock');
+      socket.on('error', () => process.exit(1)).write('*1\\r\\n$4\\r\\nINFO\\r\\n'); await new Promise(() => {})`,
+      /^\ntidelock\/register blocked a Redis command .*\n$/,
+    ],
+    [
       'fails after clients of a stopped and an unlisted server were refused',
       `servers.configure({ addresses: [6379] }); await servers.stop();
       for (const port of [6379, 1]) await new Promise((done) => new Redis(port).on('error', done));

@@ -4,6 +4,8 @@ import type { AddressRouter, ExclusiveRouter } from './router.ts';
 
 /** A realm that has loaded `tidelock/register`. */
 export interface Registration {
+  /** Receives the error message of a blocked command, because the client may swallow the error and retry forever. */
+  readonly onBlocked?: (message: string) => void;
   readonly router: AddressRouter;
   /** Whether it no longer applies, for example because the test file has finished. */
   hasEnded(): boolean;

@@ -20,6 +20,7 @@ const SUPPORTED_VERSIONS = 'ioredis 4 to 6, and iovalkey 0.2 to 0.4';
 export const IOREDIS: RedisLibrary = {
   packages: ['ioredis', 'iovalkey'],
   isConnectFrame: (file) =>
+    /\/ioredis\/(built|lib)\/connectors\/connector\.js$/.test(file) || // ioredis 3 and earlier
     /\/built\/(connectors\/(StandaloneConnector|SentinelConnector\/index)|cluster\/index)\.js$/.test(file),
   modules: [
     // ioredis 4 defines the `Redis` class in the second file.

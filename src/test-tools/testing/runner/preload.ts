@@ -7,7 +7,7 @@ import { findRegistration, registerFallback } from '../../intercept/base/registr
 import { setRunDirectory } from '../../intercept/base/run-directory.ts';
 import { redirectLibraries } from '../../intercept/module-hook.ts';
 import { hookSockets } from '../../intercept/socket-hook.ts';
-import { joinRun, recordRefusal } from '../failure-note.ts';
+import { joinRun, recordBlocked, recordRefusal } from '../failure-note.ts';
 import { WorkerRouter } from '../router.ts';
 import { ServersConfig } from '../servers-config.ts';
 import { currentRealm } from '../test-realm.ts';
@@ -59,6 +59,7 @@ export function redirectProcess({ path, ports, addresses, flag, runDirectory }: 
     hasEnded: () => false,
     prepareThread: undefined,
     sharesOwnServers: true,
+    onBlocked: recordBlocked,
     describeBlocked: (address) =>
       `tidelock --redirect blocked a Redis command to the real server at ${address}. ` +
       'It cannot redirect this client, which is bundled or is not ioredis, iovalkey or node-redis. ' +
