@@ -55,8 +55,8 @@ it("preserves a client's options and doesn't add process listeners for each conn
     const others = await Promise.all(Array.from({ length: 20 }, (_, index) => first.duplicate({ url: 'redis://cache:' + (2 + index), socket: {} }).connect()));
     console.log(first.options.url, first.options.socket.host, first.options.socket.port, listeners() > before);
     for (const client of [first, ...others]) client.destroy();
-    const { options } = new (require('ioredis'))('redis://cache:6380', { data: { key: 'value' } });
-    console.log(options.host, options.port, Object.keys(options).includes('Connector'), servers.at('cache:6380').call('GET', 'key'));`);
+    const { options, connector } = new (require('ioredis'))('redis://cache:6380', { data: { key: 'value' } });
+    console.log(options.host, connector.options.port, Object.keys(options).includes('Connector'), servers.at('cache:6380').call('GET', 'key'));`);
   expect(lines).toEqual(['redis://cache:1 cache 1 false', 'cache 6380 false value']);
 });
 

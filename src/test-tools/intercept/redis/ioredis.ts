@@ -174,7 +174,8 @@ function createLazyConnector(
 ): ConnectorClass {
   return function Connector(options: Options & HostAndPort): object {
     const { Connector: Found } = find(options);
-    return new Found(options);
+    // ioredis's own connectors have this property, and some tests read it.
+    return Object.assign(new Found(options), { options });
   } as unknown as ConnectorClass;
 }
 
