@@ -32,7 +32,11 @@ export class Patches {
   }
 
   /** Replaces a method with a proxy, which keeps the properties of a mock. `Self` is the type of `this` in its calls. */
-  intercept<Self>(owner: object, name: string, apply: (original: Method, self: Self, args: unknown[]) => unknown): void {
+  intercept<Self>(
+    owner: object,
+    name: string,
+    apply: (original: Method, self: Self, args: unknown[]) => unknown,
+  ): void {
     this.wrap(owner, name, (original) => new Proxy(original, { apply }));
   }
 
