@@ -70,7 +70,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'release at all instances',
-    knownSeed: 74,
+    knownSeed: 16,
     disabledSafeguards: { without: { releaseOnAll: false } },
     violatedGuarantees: ['progress'],
     space: STRICT_PROGRESS_SPACE,
@@ -92,7 +92,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'the age of a record',
-    knownSeed: 3,
+    knownSeed: 199,
     // An instance that restarts from an older snapshot still has a record, and grants locks based on its stale data.
     disabledSafeguards: { locks: { restart: 'disk' } },
     violatedGuarantees: ['deadline', 'exclusion', 'tokens'],
@@ -108,7 +108,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'the floor of old counters',
-    knownSeed: 62,
+    knownSeed: 22,
     needsManySeeds: true,
     disabledSafeguards: {
       without: {
