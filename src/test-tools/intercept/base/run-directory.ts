@@ -7,6 +7,7 @@
  */
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { tryOrUndefined } from '../../../base/error.ts';
 import { oncePerProcess } from './realm.ts';
 
 const run = oncePerProcess<{ directory?: string }>('run directory', () => ({}));
@@ -36,9 +37,6 @@ export function removeRunFile(name = ''): void {
 }
 
 function tryInDirectory<Result>(use: (directory: string) => Result): Result | undefined {
-  try {
-    return run.directory === undefined ? undefined : use(run.directory);
-  } catch {
-    return undefined;
-  }
+  const { directory } = run;
+  return directory === undefined ? undefined : tryOrUndefined(() => use(directory));
 }

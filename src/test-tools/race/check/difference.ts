@@ -51,23 +51,19 @@ export function hasTtl({ expiresAtMs }: KeySnapshot): boolean {
 }
 
 function compareRows(own: Outcome, serial: Outcome): readonly Difference[] {
-  return [...new Set([...own.rowChanges, ...serial.rowChanges].map(({ table }) => table))].flatMap(
-    (table) => {
-      const list = ({ rowChanges }: Outcome, sign: number) =>
-        rowChanges
-          .filter((row) => row.table === table && row.countDelta === sign)
-          .map(
-            ({ values }) =>
-              `{${Object.entries(values)
-                .map((entry) => entry.join(': '))
-                .join(', ')}}`,
-          );
-      // A row that only one outcome has removed is one that only the other still has.
-      const [ones, others] = [list(own, 1).concat(list(serial, -1)), list(serial, 1).concat(list(own, -1))];
-      const [actual, expected] = [subtract(ones, others), subtract(others, ones)];
-      return actual.length + expected.length === 0
-        ? []
-        : [{ kind: 'rows' as const, table, actual, expected }];
-    },
-  );
+  const tables = new Set([...own.rowChanges, ...serial.rowChanges].map(({ table }) => table));
+  return [...tables].flatMap((table) => {
+    // A row that only one outcome has removed is one that only the other still has.
+    const ones = [...listRows(own, table, 1), ...listRows(serial, table, -1)];
+    const others = [...listRows(serial, table, 1), ...listRows(own, table, -1)];
+    const [actual, expected] = [subtract(ones, others), subtract(others, ones)];
+    return actual.length + expected.length === 0 ? [] : { kind: 'rows', table, actual, expected };
+  });
+}
+
+function listRows({ rowChanges }: Outcome, table: string, countDelta: 1 | -1): readonly string[] {
+  return rowChanges
+    .filter((row) => row.table === table && row.countDelta === countDelta)
+    .map(({ values }) => Object.entries(values).map(([column, text]) => `${column}: ${text}`))
+    .map((fields) => `{${fields.join(', ')}}`);
 }

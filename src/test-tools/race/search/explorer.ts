@@ -210,11 +210,9 @@ export class Explorer {
     const [one, other] = [first.outcome, second.outcome];
     const outcomes = one && other && findOutcomeDifference(one, other);
     if (one && other && outcomes) {
-      if (
-        !randomIdMasker.learnRandomIds([one], [other]) &&
-        !nondeterminismMasker.learnUnstableParts(one, other)
-      )
-        throw createNondeterminismError(outcomes, { isOnlyValues: true });
+      const hasLearned =
+        randomIdMasker.learnRandomIds([one], [other]) || nondeterminismMasker.learnUnstableParts(one, other);
+      if (!hasLearned) throw createNondeterminismError(outcomes, { isOnlyValues: true });
     } else if (!this.#options.hasStableValues || findDifference(first, second, 'values') === undefined)
       return;
     this.#options.hasStableValues = false;
