@@ -132,6 +132,7 @@ function createDurabilityMethods(client: IoredisClient, evaluate: Instance['eval
     evaluateOnDisk: createEvaluateOnDisk({
       withConnection: withSingleConnection({ evaluate, send }),
       onLost: (callback) => client.on('close', callback),
+      address: () => addressOf(client),
     }),
     ...createServerQueries(send),
   };

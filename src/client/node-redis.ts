@@ -290,6 +290,7 @@ function evaluateOnDiskOf(client: PlainClient, commands: Commands = client): Eva
     onLost: (callback) => {
       for (const event of ['reconnecting', 'end']) client.on(event, callback);
     },
+    address: () => addressOf(client),
   });
 }
 

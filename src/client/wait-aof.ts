@@ -20,6 +20,8 @@ export interface AofClientHooks {
   readonly withConnection: <T>(use: (connection: AofConnection) => Promise<T>) => Promise<T>;
   /** Registers a callback that runs whenever a connection is lost. */
   readonly onLost: (callback: () => void) => void;
+  /** Returns the client's current address. After `MOVING`, it is the only sign that the connection has been replaced. */
+  readonly address?: () => string | undefined;
 }
 
 /** Implements `withConnection` for a client with a single connection. */
@@ -34,6 +36,7 @@ const WAITAOF_NUMREPLICAS = '0';
 export function createEvaluateOnDisk({
   withConnection,
   onLost,
+  address,
 }: AofClientHooks): NonNullable<Instance['evaluateOnDisk']> {
   let losses = 0;
   let isWatching = false;
@@ -45,7 +48,7 @@ export function createEvaluateOnDisk({
     if (!isWatching) onLost(() => void losses++);
     isWatching = true;
     return withConnection(async (connection) => {
-      const before = losses;
+      const [before, addressBefore] = [losses, address?.()];
       const evaluated = connection.evaluate(script, keys, args, signal);
       // Check that the server's WAITAOF is reliable. This runs concurrently with the script, so it adds no latency. It
       // is repeated on every call until it passes, because an operator may fix `appendfsync`.
@@ -53,7 +56,7 @@ export function createEvaluateOnDisk({
       const answer = await evaluated;
       const acknowledged = await waitAof(connection, timeoutMs);
       const untrusted = await objection;
-      if (losses !== before)
+      if (losses !== before || address?.() !== addressBefore)
         throw new Error('the connection was lost before the write was known to be on disk');
       if (!Array.isArray(acknowledged) || Number(acknowledged[0]) < 1)
         throw new Error(`the write was not on disk within ${timeoutMs} ms`);

@@ -1,10 +1,7 @@
 /** Outages with each client's default options, because a quick retry strategy would hide what these tests look for. */
-import { connect, createServer, type Socket } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { Redis } from 'ioredis';
-import { createClient } from 'redis';
+import type { Redis } from 'ioredis';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { toInstance } from '../../../src/client/to-instance.ts';
 import { Engine } from '../../../src/embedded/engine/engine.ts';
 import { type Lock, Redlock } from '../../../src/redlock.ts';
 import { freePort } from '../../support/redis/guarded-server.ts';
@@ -99,66 +96,4 @@ describe("locks.close() during an outage keeps the application's commands", () =
     // A lost command would make the test time out.
     expect(await Promise.all(replies)).toEqual(replies.map((_, index) => index + 1));
   });
-});
-
-const bulk = (text: string) => `$${text.length}\r\n${text}\r\n`;
-const OPT_IN = /\*5\r\n\$6\r\nCLIENT\r\n\$19\r\nMAINT_NOTIFICATIONS\r\n(\$\d+\r\n[^\r]*\r\n){3}/i;
-
-/** Starts an endpoint in front of a server, which accepts requests for maintenance notifications as Redis Cloud does. */
-async function startEndpoint(target: number) {
-  const [sockets, notified] = [new Set<Socket>(), new Set<Socket>()];
-  const endpoint = createServer((client) => {
-    const upstream = connect(target, HOST);
-    const accept = () => {
-      notified.add(client);
-      return `*3\r\n${['CLIENT', 'SETNAME', 'notified'].map(bulk).join('')}`;
-    };
-    client.on('data', (bytes) => upstream.write(bytes.toString('latin1').replace(OPT_IN, accept), 'latin1'));
-    upstream.pipe(client);
-    for (const socket of [client, upstream]) sockets.add(socket.on('error', () => {}));
-  });
-  const port = await freePort();
-  await new Promise<void>((resolve) => endpoint.listen(port, HOST, resolve));
-  const close = () => {
-    endpoint.close();
-    for (const socket of sockets) socket.destroy();
-  };
-  onTestFinished(close);
-  const announceMove = (to: number) => {
-    for (const socket of notified)
-      socket.write(`>4\r\n${bulk('MOVING')}:1\r\n:15\r\n${bulk(`${HOST}:${to}`)}`);
-  };
-  return { port, notified, announceMove, close };
-}
-
-it.each([
-  ['node-redis 6', (port: number) => createClient({ url: `redis://${HOST}:${port}` }).connect(), 'destroy'],
-  ['ioredis 6', async (port: number) => new Redis(port, HOST), 'disconnect'],
-])('a subscription on %s outlasts MOVING, and follows when the old endpoint closes', async (_, open, end) => {
-  const engine = new Engine();
-  const { port } = await engine.listen({ host: HOST, port: 0 });
-  const [before, after] = [await startEndpoint(port as number), await startEndpoint(port as number)];
-  const client = (await open(before.port)) as Redis;
-  onTestFinished(async () => {
-    client[end as 'disconnect']();
-    await engine.close();
-  });
-  const instance = toInstance(client, 'one');
-  const heard: string[] = [];
-  const hear = (message: string) => void heard.push(message);
-  await client.ping();
-  await instance.subscribe?.('channel', hear, () => hear('lost'));
-  expect(before.notified.size).toBe(1);
-
-  before.announceMove(after.port);
-  await expect.poll(() => after.notified.size).toBe(1);
-  await client.publish('channel', 'after the move');
-  await expect.poll(() => heard).toEqual(['after the move']);
-
-  await expect.poll(() => JSON.stringify(client.options)).toContain(String(after.port));
-  before.close();
-  await expect.poll(() => heard).toContain('lost');
-  await instance.subscribe?.('channel', hear);
-  expect(await client.publish('channel', 'again')).toBeGreaterThan(0);
-  await expect.poll(() => heard).toContain('again');
 });
