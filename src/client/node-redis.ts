@@ -19,7 +19,7 @@ import {
   singleSubscriptionSource,
 } from './node-redis-subscription.ts';
 import { isNoScriptError } from './normalise-reply.ts';
-import { nodeRedisProbeMethodsOf, repairQueueOf, UnwrittenRequests } from './outage/node-redis.ts';
+import { nodeRedisProbeMethodsOf, UnwrittenRequests } from './outage/node-redis.ts';
 import { createChannelPrefixer, subscriptionMethodsOf } from './subscriber.ts';
 import { createEvaluateOnDisk, withSingleConnection } from './wait-aof.ts';
 
@@ -102,7 +102,7 @@ const DEFAULT_TIMEOUT_MS = 5_000;
 export function nodeRedisInstance(client: NodeRedisClient, name: string): Instance {
   if (isLegacyCallbackApi(client))
     throw new TypeError(`${name} is the callback API from node-redis's legacy(): pass the client itself`);
-  const unwritten = new UnwrittenRequests();
+  const unwritten = new UnwrittenRequests(client);
   const instance = instanceOfKind(client, name, unwritten);
   const isClosed = createIsClosed(client);
   return {
@@ -147,7 +147,6 @@ function plainInstance(client: PlainClient, name: string, unwritten: UnwrittenRe
   const commands = isVersion4(client)
     ? withdrawableOnVersion4(client, unwritten)
     : withdrawable(client, unwritten);
-  if (!isVersion4(client)) unwritten.repairQueue = () => repairQueueOf(client);
   return {
     name: addressOf(client) ?? name,
     evaluate: createEvaluate(commands),

@@ -21,29 +21,44 @@ export function nodeRedisProbeMethodsOf(
   return probeMethodsOf(client, { state, isReconnecting, open });
 }
 
+interface Request {
+  readonly owner: UnwrittenRequests;
+  readonly abort: () => void;
+  isWithdrawn: boolean;
+}
+
+/** The unanswered requests of all Redlock objects on a client, in the order in which they were sent. */
+const requestsByClient = new WeakMap<object, Set<Request>>();
+
 /**
  * The requests of one Redlock that a client hasn't written yet. Its `close()` waits for a reconnect while there are any.
  *
  * Aborting a command can corrupt the client's queue, which then loses the application's commands. Version 4 removes a
  * command that it has already written, and 6.0 one that has timed out. So each command has its own signal. Versions 5.0 to
- * 6.0 also leave a stale link in the next command, so the newest is aborted first.
+ * 6.0 also leave a stale link in the next command, which must not be aborted afterwards. So a request is only aborted
+ * after all newer ones, including those of other Redlock objects.
  */
 export class UnwrittenRequests {
-  /** Called after commands have been aborted. */
-  repairQueue: (() => void) | undefined;
-  /** Aborts each unanswered command, in the order in which they were sent. */
-  readonly #aborts = new Set<() => void>();
+  readonly #requests: Set<Request>;
   /** Set once the requests have been withdrawn. */
   #withdrawnIn: World | undefined;
+
+  constructor(client: object) {
+    // Views, such as the result of `withTypeMapping`, share the queue of `_self`.
+    const key = (client as { readonly _self?: object })._self ?? client;
+    this.#requests = requestsByClient.get(key) ?? new Set();
+    requestsByClient.set(key, this.#requests);
+  }
 
   /** Sends a command through a view of the client that has an abort signal. Version 4 has no such views. */
   send<Client extends object>(client: Client, send: (view: Client) => Promise<unknown>): Promise<unknown> {
     const controller = new AbortController();
-    const abort = () => controller.abort();
+    const reply = send(withAbortSignal(client, controller.signal));
+    const request = this.#track(() => controller.abort(), reply);
     // A connected client must still release a grant that arrives late.
     if (this.#withdrawnIn !== undefined)
-      void afterClientHasWritten(this.#withdrawnIn).then(() => this.#abort([abort]));
-    return this.#track(abort, send(withAbortSignal(client, controller.signal)));
+      void afterClientHasWritten(this.#withdrawnIn).then(() => this.#abort([request]));
+    return reply;
   }
 
   /** Sends a command of a version 4 client, with a signal if the client is disconnected. */
@@ -55,42 +70,33 @@ export class UnwrittenRequests {
     const controller = new AbortController();
     const abort = () => isConnected() || controller.abort();
     if (this.#withdrawnIn !== undefined) abort();
-    return this.#track(abort, send({ signal: controller.signal }));
+    const reply = send({ signal: controller.signal });
+    this.#track(abort, reply);
+    return reply;
   }
 
   /** Rejects the requests that the client can't write now, and all later ones that it can't write at once. */
   async withdraw(world: World): Promise<void> {
     await afterClientHasWritten(world);
     this.#withdrawnIn = world;
-    this.#abort([...this.#aborts]);
+    this.#abort([...this.#requests].filter(({ owner }) => owner === this));
   }
 
-  #track(abort: () => void, reply: Promise<unknown>): Promise<unknown> {
-    const forget = () => this.#aborts.delete(abort);
-    this.#aborts.add(abort);
+  #track(abort: () => void, reply: Promise<unknown>): Request {
+    const request = { owner: this, abort, isWithdrawn: false };
+    const forget = () => this.#requests.delete(request);
+    this.#requests.add(request);
     reply.then(forget, forget);
-    return reply;
+    return request;
   }
 
-  #abort(aborts: readonly (() => void)[]): void {
-    for (const abort of aborts.toReversed()) abort();
-    if (aborts.length > 0) this.repairQueue?.();
+  #abort(withdrawn: readonly Request[]): void {
+    for (const request of withdrawn) request.isWithdrawn = true;
+    for (const request of [...this.#requests].reverse()) {
+      if (!request.isWithdrawn) return;
+      request.abort();
+    }
   }
-}
-
-/**
- * If two Redlock objects share a client, the order of their aborts can still leave its empty queue with a stale tail.
- * Putting a command at the front resets the tail. That command is aborted at once, so it is never written.
- */
-export function repairQueueOf(client: ConnectionState & RawSender): void {
-  if (client.isReady !== false) return;
-  const controller = new AbortController();
-  client.sendCommand(['PING'], { asap: true, abortSignal: controller.signal }).catch(() => {});
-  controller.abort();
-}
-
-interface RawSender {
-  sendCommand(args: string[], options: object): Promise<unknown>;
 }
 
 /** The client writes in a `setImmediate` of its own, which may be scheduled after the first of these. */

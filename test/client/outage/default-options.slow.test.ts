@@ -2,7 +2,9 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Redis } from 'ioredis';
 import { describe, expect, it, onTestFinished } from 'vitest';
+import type { ClientCluster } from '../../../src/client/node-redis-subscription.ts';
 import { Engine } from '../../../src/embedded/engine/engine.ts';
+import { startSingleNodeCluster } from '../../../src/embedded/topology/single-node-cluster.ts';
 import { type Lock, Redlock } from '../../../src/redlock.ts';
 import { freePort } from '../../support/redis/guarded-server.ts';
 import { oracleAvailable, requireOracle } from '../../support/redis/oracle.ts';
@@ -67,13 +69,19 @@ describe.skipIf(!oracleAvailable)('while Redis is down (needs redis-server)', ()
 });
 
 describe("locks.close() during an outage keeps the application's commands", () => {
-  // A pool doesn't keep commands in order.
-  const rows = CLIENT_ROWS.filter(({ title, isCluster }) => !isCluster && !title.includes('pool'));
+  // A pool doesn't keep commands in order, and ioredis's Cluster can't connect to a node that announces no IP.
+  const rows = CLIENT_ROWS.filter(({ title }) => !/pool|Cluster/.test(title));
   // The client's queue: `u` is a command of the application, and `a` and `b` are requests of two Redlock objects.
-  const cases = rows.flatMap((row) => ['aa', 'uaau', 'auau', 'ab'].map((queue) => ({ ...row, queue })));
+  const cases = rows.flatMap((row) =>
+    ['aa', 'uaau', 'auau', 'ab', 'uab', 'abab'].map((queue) => ({ ...row, queue })),
+  );
 
   it.concurrent.for(cases)('$title with the queue $queue', async (row, { expect, onTestFinished }) => {
     const [engine, port] = [new Engine(), await freePort()];
+    if (row.isCluster) {
+      startSingleNodeCluster(engine.core, { port, savedConfig: undefined, saveConfig: () => {} });
+      engine.call('CLUSTER', 'ADDSLOTSRANGE', 0, 16_383);
+    }
     const server = await engine.listen({ host: HOST, port });
     const { client, end, locks: a } = await openPod(row, port);
     const b = new Redlock([client]);
@@ -83,7 +91,11 @@ describe("locks.close() during an outage keeps the application's commands", () =
     });
     for (const locks of [a, b]) await locks.using('warm', () => {});
     const redis = client as Redis;
-    await Promise.all([new Promise((resolve) => redis.once('reconnecting', resolve)), server.close()]);
+    const node = (client as Partial<ClientCluster>).getSlotMaster?.(0).client ?? client;
+    await Promise.all([
+      new Promise((resolve) => (node as Redis).once('reconnecting', resolve)),
+      server.close(),
+    ]);
     const replies: Promise<number>[] = [];
     for (const [index, sender] of [...row.queue].entries()) {
       if (sender === 'u') replies.push(redis.incr('count'));
