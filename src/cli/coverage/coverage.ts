@@ -28,7 +28,7 @@ import {
   type ProjectFileOptions,
 } from '../../script-tools/project/project.ts';
 import { findStaleModules } from '../../script-tools/script-module/generated-module.ts';
-import { NOTHING_RAN_MESSAGE, runAndCollectFiles, type TestServerOptions } from '../exec/test-run.ts';
+import { explainNothingRan, runAndCollectFiles, type TestServerOptions } from '../exec/test-run.ts';
 import { formatLcov } from './lcov.ts';
 import { formatTable } from './table.ts';
 
@@ -81,7 +81,7 @@ export async function runWithCoverage(command: readonly string[], options: Cover
     run,
   );
   process.exitCode = code;
-  if (scripts.length === 0) console.error(NOTHING_RAN_MESSAGE);
+  if (scripts.length === 0) console.error(explainNothingRan(options));
   // The command failed before it ran any script, so a report would be meaningless.
   if (scripts.length === 0 && code !== 0) return;
   const root = resolve(options.root);

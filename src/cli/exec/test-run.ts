@@ -25,9 +25,6 @@ const MAX_TEST_FAILURE_CODE = 125;
 export const REDIRECT_DESCRIPTION =
   'connect the Redis clients of Node programs to tidelock, whatever address they use';
 
-export const NOTHING_RAN_MESSAGE =
-  'No script ran on tidelock. Connect your tests to REDIS_URL, or use --redirect or --port. Scripts that run on a real Redis server are not visible.';
-
 type Environment = Readonly<Record<string, string>>;
 
 /** The command-line options that decide how the tests reach tidelock. */
@@ -58,6 +55,16 @@ export function addTestServerOptions(command: Command): Command {
       parsePorts,
     )
     .option('--redirect', REDIRECT_DESCRIPTION);
+}
+
+/** Returns the advice for a run without any script. Pass no options if the command has none for its server. */
+export function explainNothingRan(servers: TestServerOptions | undefined): string {
+  const alternative = servers === undefined ? adviseFlag('--redirect', servers) : 'use --redirect or --port';
+  return `No script ran on tidelock. Connect your tests to REDIS_URL, or ${alternative}. Scripts that run on a real Redis server are not visible.`;
+}
+
+function adviseFlag(flag: string, servers: TestServerOptions | undefined): string {
+  return servers === undefined ? `put "npx tidelock exec ${flag} --" before the command` : `add ${flag}`;
 }
 
 export function parsePorts(text: string, previous: readonly number[] = []): readonly number[] {
@@ -107,17 +114,17 @@ export async function runTestsWithAdvice(
   const isInUse = needsAdvice && (await isPortInUse(port));
   const print = (line: string): void =>
     onOutput === undefined ? console.error(line) : onOutput('stderr', Buffer.from(`${line}\n`));
-  const use = (flag: string): string =>
-    servers === undefined ? `put "npx tidelock exec ${flag} --" before the command` : `add ${flag}`;
   const risk = servers?.redirect
     ? `--redirect keeps Node's Redis clients away from it, but other programs, such as redis-cli, still reach it and can delete its data. If your tests run any, point them at REDIS_URL, or stop that server and add --port ${port}.`
-    : `Tests that connect to it bypass tidelock, and can delete its data. To keep Node's Redis clients away from it, ${use('--redirect')}.`;
+    : `Tests that connect to it bypass tidelock, and can delete its data. To keep Node's Redis clients away from it, ${adviseFlag('--redirect', servers)}.`;
   if (isInUse) print(`Warning: another server is listening on port ${port}. ${risk}`);
   // A tidelock command inside this one must not repeat the advice.
   const code = await start(args, { ...environment, ...(needsAdvice && { [LOCAL_PORT_ENV]: '0' }) }, options);
   const hasFailed = code > 0 && code <= MAX_TEST_FAILURE_CODE && !options.signal?.aborted;
   if (needsAdvice && !isInUse && hasFailed && !servers?.redirect)
-    print(`If the tests failed because nothing listens on port ${port}, ${use(`--port ${port}`)}.`);
+    print(
+      `If the tests failed because nothing listens on port ${port}, ${adviseFlag(`--port ${port}`, servers)}.`,
+    );
   return code;
 }
 

@@ -22,7 +22,7 @@ import {
 import { createProjectReader, type Project } from '../../script-tools/project/project.ts';
 import type { TlsOptions } from '../data/connection.ts';
 import { parseServerOption } from '../data/server-url.ts';
-import { NOTHING_RAN_MESSAGE, runAndCollectFiles, type TestServerOptions } from '../exec/test-run.ts';
+import { explainNothingRan, runAndCollectFiles, type TestServerOptions } from '../exec/test-run.ts';
 import { checkScripts, findingsOf, resultsOf, type ScriptLocation, type ScriptLocator } from './finding.ts';
 import { watchServer } from './monitor.ts';
 import { type FormatName, formatReport, type UnrunScript } from './report.ts';
@@ -77,7 +77,7 @@ export async function checkPortability(command: readonly string[], options: Port
   const scripts = [...written, ...watched];
   process.exitCode = code;
   if (scripts.length === 0) {
-    console.error(url === undefined ? NOTHING_RAN_MESSAGE : `No script ran on ${url.displayAddress}.`);
+    console.error(url === undefined ? explainNothingRan(options) : `No script ran on ${url.displayAddress}.`);
     return;
   }
   const places = locateScripts(scripts, project(), root);

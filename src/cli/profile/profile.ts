@@ -19,7 +19,7 @@ import { readNamedScript } from '../../script-tools/project/project.ts';
 import type { DataOptions } from '../data/source.ts';
 import { isScript } from '../debug/target/script-argument.ts';
 import { openEngine } from '../debug/target/target.ts';
-import { NOTHING_RAN_MESSAGE, runAndCollectFiles, type TestServerOptions } from '../exec/test-run.ts';
+import { explainNothingRan, runAndCollectFiles, type TestServerOptions } from '../exec/test-run.ts';
 import { saveGrowths } from '../fuzz/saved-growth.ts';
 import { splitKeysAndArguments } from '../terminal/script-arguments.ts';
 import { buildCpuProfile } from './cpu-profile.ts';
@@ -39,7 +39,7 @@ export async function profile(args: readonly string[], options: ProfileOptions):
       ? await profileScript(args, options)
       : await profileShellCommand(args, options);
   if (costs.length === 0) {
-    console.error(NOTHING_RAN_MESSAGE);
+    console.error(explainNothingRan(options));
     return;
   }
   process.stdout.write(formatProfile(costs, options.top));

@@ -33,13 +33,24 @@ beforeAll(() => {
 });
 afterAll(() => rmSync(directory, { recursive: true }));
 
-it('captures the last failed call with its data, file and caller, so that the playground can replay it', async () => {
-  // The command runs under `tidelock exec`, which is started as a copy of the running program.
+/** Commands run under `tidelock exec`, which is started as a copy of the running program. */
+async function actAsCommandLine(): Promise<void> {
   const { argv } = process;
   process.argv = argv.with(1, (await buildCommandLine()).path);
   onTestFinished(() => {
     process.argv = argv;
   });
+}
+
+it('suggests tidelock exec if no script ran, because play has no --redirect', async () => {
+  await actAsCommandLine();
+  await expect(captureLastCall([process.execPath, '--version'], directory)).rejects.toThrow(
+    'Connect your tests to REDIS_URL, or put "npx tidelock exec --redirect --" before the command.',
+  );
+});
+
+it('captures the last failed call with its data, file and caller, so that the playground can replay it', async () => {
+  await actAsCommandLine();
   const found = await captureLastCall([process.execPath, ...RUN_FROM_SOURCE_FLAGS, 'program.mts'], directory);
   expect(found).toMatchObject({ files: [], input: { script: TAKE, keys: 'bucket', args: '"bob b"' } });
   expect(found).toMatchObject({

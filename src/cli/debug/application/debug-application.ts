@@ -2,7 +2,7 @@
  * `tidelock debug npm test`: runs a command, and debugs its script calls one at a time. The command is paused during
  * each session, and then resumes with the reply and the writes from that session.
  */
-import { NOTHING_RAN_MESSAGE, runTests, type TestRunOptions } from '../../exec/test-run.ts';
+import { explainNothingRan, runTests, type TestRunOptions } from '../../exec/test-run.ts';
 import { LineReader } from '../terminal/line-reader.ts';
 import { BufferedOutput } from './buffered-output.ts';
 import { CallQueue } from './call-queue.ts';
@@ -63,7 +63,8 @@ export async function runDebugged(
     const how = await sessions.run();
     if (how === 'quit') ending.abort();
     const code = await closed;
-    if (!sessions.hasDebuggedCall) return { code, explanation: explainNoStop(sessions, script) };
+    if (!sessions.hasDebuggedCall)
+      return { code, explanation: explainNoStop(sessions, { script, servers: options.servers }) };
     return { code, explanation: how === 'go on' ? explainUnmatchedBreakpoints(sessions, script) : undefined };
   } finally {
     queue.close();
@@ -81,9 +82,9 @@ function explainUnmatchedBreakpoints(
     : `${none} that ran has code at ${unmatchedBreakpoints.join(', ')}, so the debugger never stopped there.`;
 }
 
-function explainNoStop(sessions: CallSessions, script: string | undefined): string {
+function explainNoStop(sessions: CallSessions, { script, servers }: ProgramOptions): string {
   const { skippedScripts } = sessions;
-  if (skippedScripts.size === 0) return NOTHING_RAN_MESSAGE;
+  if (skippedScripts.size === 0) return explainNothingRan(servers);
   const called = `These scripts ran: ${[...skippedScripts].join(', ')}`;
   const unmet = script === undefined ? explainUnmatchedBreakpoints(sessions) : undefined;
   if (unmet !== undefined) return `${unmet} ${called}`;
