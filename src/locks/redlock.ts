@@ -121,7 +121,7 @@ export class Redlock {
    * {@link Redlock.using} does both for you.
    *
    * The lock is a mutex unless you pass `shared` (a read lock) or `permits` (a semaphore). Callers that use the same
-   * `Redlock` get a resource in the order of their calls.
+   * `Redlock`, the same single name and the same options get the lock in the order of their calls.
    *
    * @param resources The name to lock, or up to 256 names. You get all of them or none.
    * @param options Options for this lock, or a number, which is the TTL in milliseconds.
@@ -189,7 +189,8 @@ export class Redlock {
    * @returns The callback's result.
    * @throws {@link LockUnavailable} if the lock isn't acquired within `waitMs`.
    * @throws {@link LockLost} if the lock is lost before the callback finishes.
-   * @throws Whatever the callback throws. If the lock was lost too, the `LockLost` is added as the error's `cause`.
+   * @throws Whatever the callback throws. If the lock was lost too, the `LockLost` is added as the `cause` of an error
+   * that has none.
    * @example
    * ```ts
    * const receipt = await locks.using('orders:42', { ttlMs: 5_000 }, async (lock) => {
@@ -258,7 +259,7 @@ export class Redlock {
    *
    * @returns `{ ran: true, value }` with the callback's result, or `{ ran: false }`.
    * @throws {@link LockUnavailable} if Redis is down or rejects the request for longer than `waitMs`. Unless you set
-   * that option, the call waits out a grace period after a restart.
+   * that option, the call waits out a grace period after a restart, for up to a minute or one period if that is longer.
    * @throws {@link LockLost} if the lock is lost before the callback finishes.
    * @example
    * ```ts
@@ -309,7 +310,8 @@ export class Redlock {
    * @param ticket The string that `lock.transfer()` returned. A ticket can be adopted only once.
    * @throws {@link LockLost} if the lock has expired or was already adopted, for example because a job was delivered
    * twice.
-   * @throws {@link LockUnavailable} if Redis is unavailable. The ticket remains valid.
+   * @throws {@link LockUnavailable} if Redis is unavailable. The ticket remains valid, unless Redis ran the request
+   * and the connection was lost before tidelock could undo it.
    * @throws TypeError if the ticket is damaged, or was created by a `Redlock` with a different `prefix`.
    * @example
    * ```ts
@@ -355,7 +357,8 @@ export class Redlock {
   /**
    * Takes a lock away from the holder with the given fencing token. Any other holder is left alone.
    *
-   * The holder's signal aborts within about two seconds. Until then, it may keep working alongside the next holder.
+   * If the holder uses its signal, that aborts within about two seconds. Until the holder notices, it may keep working
+   * alongside the next one.
    *
    * @returns `true` if the lock was released, or `false` if that holder no longer has it.
    * @throws {@link LockUnavailable} if Redis is unavailable.

@@ -26,7 +26,8 @@ export class Lock {
   readonly value: string;
   /**
    * The fencing token. It is larger than the token of every earlier holder of any of these resources, so a resource
-   * that stores the largest token it has seen can reject writes from stale holders.
+   * that stores the largest token it has seen can reject writes from stale holders. For a semaphore, that only applies
+   * to holders of the same permit.
    */
   readonly token: number;
   readonly #heldLock: HeldLock;
@@ -145,8 +146,8 @@ export class Lock {
   }
 
   /**
-   * Releases the lock on every server. It never rejects, and calling it again returns the same result. If you
-   * re-acquired the lock with `reentrant`, the outer lock stays held.
+   * Releases the lock on every server. It only rejects if your `telemetry.record` throws, and calling it again returns
+   * the same result. If you re-acquired the lock with `reentrant`, the outer lock stays held.
    *
    * @example
    * ```ts

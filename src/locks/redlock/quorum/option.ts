@@ -58,7 +58,8 @@ export interface LockOptions {
    * How long to wait for the lock before rejecting with `LockUnavailable`, in milliseconds. Pass `Infinity` to wait
    * without a limit.
    *
-   * By default, a grace period after a restart or failover extends the wait. If you set this option, it doesn't.
+   * By default, a grace period that ends within 30 seconds extends the wait. If you set this option, it doesn't. A call
+   * still waits a second for a reply that it needs, or up to ten seconds if you pass 0.
    * @defaultValue `10_000`
    */
   readonly waitMs?: number;
@@ -93,8 +94,8 @@ export interface LockOptions {
   readonly reentrant?: boolean;
   /**
    * Guarantees first come, first served among the callers that use this option: once a caller has its place in the
-   * queue, no later caller overtakes it. Without it, waiters are served in the order of their own clocks, with no
-   * guarantee.
+   * queue, no later caller overtakes it while it can reach Redis. Without it, waiters are served in the order of their
+   * own clocks, with no guarantee.
    *
    * It costs an extra round trip, and each waiter sends two requests per second and one at every release. A waiter that
    * dies delays the others by up to 2 seconds. You can't combine it with `shared` or `permits`.
@@ -179,11 +180,12 @@ export interface RedlockOptions
    */
   readonly waitForDisk?: boolean;
   /**
-   * Limits all TTLs, and sets the grace period after a restart or data loss to the same length, in milliseconds. Every
-   * lock then survives a restart, even if its holder is frozen or cut off. Give all clients the same value.
+   * Limits all TTLs, and sets the grace period after a restart or data loss to the same length, in milliseconds. A lock
+   * then survives a restart even if its holder is frozen or cut off. If the server can restart without its data, also
+   * set `quarantineNewServers`. Give all clients the same value.
    *
    * Without it, any TTL is allowed and the grace period is 10 seconds. A lock with a longer TTL survives if its holder
-   * reaches the server within that time.
+   * reaches the server within 5 seconds of its return.
    * @defaultValue No limit
    */
   readonly maxTtlMs?: number;
