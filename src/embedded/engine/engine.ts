@@ -197,8 +197,8 @@ export class Engine {
   /**
    * Creates an engine that persists its data in a directory, and loads any data that is already there.
    *
-   * The engine writes snapshots according to `save`, and saves everything when you close it or the process exits
-   * without being killed. To keep writes across a crash, set `appendonly: true`.
+   * The engine writes snapshots according to `save`, and unless that is `''`, also when you close it or the process
+   * exits without being killed. To keep writes across a crash, set `appendonly: true`.
    *
    * @throws {@link DirectoryInUse} if another engine or server is using the directory.
    * @throws {@link RdbFileError} or {@link AofFileError} if the existing data can't be read or doesn't fit into the
@@ -529,8 +529,9 @@ export class Engine {
   }
 
   /**
-   * Writes all data to an RDB file that redis-server 7.0 can read. Other commands can run meanwhile. The file is
-   * replaced atomically, so a crash leaves either the old file or the new one.
+   * Writes all data to an RDB file that redis-server 7.0 can read, unless you use `compat` or data of a newer version.
+   * Other commands can run meanwhile. The file is replaced atomically, so a crash leaves either the old file or the new
+   * one.
    *
    * @param path Where to write the file. It is optional for an engine from {@link Engine.open}, which defaults to its
    * own snapshot file.
@@ -551,7 +552,8 @@ export class Engine {
    * Shuts the engine down. It answers the requests that clients have already sent, closes all servers and connections,
    * and stops all timers. Don't use the engine afterwards.
    *
-   * An engine from {@link Engine.open} also saves any unsaved data, and rejects writes from then on.
+   * An engine from {@link Engine.open} also saves any unsaved data, unless `save` is `''` and there is no AOF. It
+   * rejects writes from then on.
    *
    * @throws Error if the data can't be written. It stays in memory, so you can call `close` again, or `save(path)` to
    * write it elsewhere.

@@ -11,7 +11,8 @@ export interface StorageOptions {
   readonly dir: string;
   /**
    * When to write a snapshot, as in redis.conf: pairs of seconds and changes. For example, `'60 1000'` writes one after
-   * 60 seconds if there were at least 1,000 changes. `''` turns automatic snapshots off.
+   * 60 seconds if there were at least 1,000 changes. `''` turns automatic snapshots off, including the one at
+   * `close()` or exit.
    * @defaultValue `'3600 1 300 100 60 10000'`
    */
   readonly save?: string;
