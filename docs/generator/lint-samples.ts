@@ -110,7 +110,7 @@ export const SAMPLES: Readonly<Record<RuleName, RuleSample>> = {
     good: scan("'0'"),
   },
   'not-checked': {
-    why: "The linter tells you when it skips a script, so that a clean run means that everything was checked. See [Scripts that can't be checked](../script-tools/lint.md#scripts-that-cant-be-checked) for the causes.",
+    why: "The linter tells you when it finds a script but has to skip it. It can't warn about scripts that it doesn't find, such as those in other file types or read from a path that is only known at run time. See [Scripts that can't be checked](../script-tools/lint.md#scripts-that-cant-be-checked) for the causes.",
     isJavaScript: true,
     bad: `const script = \`return redis.call('GET', KEYS[1]) \${operator} ARGV[1]\`;
 await redis.eval(script, 1, key, value);`,
@@ -281,7 +281,7 @@ It doesn't check that the \`EXPIRE\` is reached, can't see one outside the scrip
     good: "return redis.call('SCAN', ARGV[2], 'MATCH', ARGV[1])",
   },
   'unfamiliar-command': {
-    why: "The linter can't check the call: the name may belong to a module, or your `target` is [newer than the versions that tidelock was tested against](../embedded/compatibility.md#newer-servers). If your server has the command, silence the warning. Module commands with a dot in their name, such as `JSON.GET`, are never reported.",
+    why: "The linter can't check the call: the name may belong to a module, or your `target` is [newer than the versions that tidelock was tested against](../embedded/compatibility.md#newer-servers). If your server has the command, silence the warning. This rule doesn't report module commands with a dot in their name, such as `BF.ADD`.",
     bad: "return redis.call('THROTTLE', KEYS[1], 10)",
     good: "return redis.call('THROTTLE', KEYS[1], 10) -- tidelock: ignore unfamiliar-command",
   },
