@@ -62,6 +62,13 @@ describe.each(DATA_LOSSES)('after %s', (_, prepare) => {
     expect(tookMs).toBeLessThan(GRACE_MS + 300);
   });
 
+  it("a lock of any kind with restart: 'nothing' doesn't wait for another client's grace period", async () => {
+    const { pod, rival } = await restarted(10_000);
+    for (const [index, kind] of [{}, { shared: true }, { permits: 2 }, { fair: true }].entries())
+      expect((await pod({ restart: 'nothing' }).tryAcquire(`cheap:${index}`, kind))?.isHeld).toBe(true);
+    await expect(rival.tryAcquire('other')).rejects.toThrow('grace period');
+  });
+
   it("an explicit waitMs isn't extended to cover the grace period", async () => {
     const { trueClock, rival } = await restarted(10_000);
     const { value, tookMs } = await advanceUntilSettled(

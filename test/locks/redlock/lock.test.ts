@@ -95,11 +95,16 @@ describe('extend', () => {
     expect(lock.isHeld).toBe(true);
   });
 
-  it('does not shorten a lock', async () => {
-    const { client } = quorumFixture(3);
-    const lock = await client().acquire('a', { ttlMs: 5_000 });
-    expect(await lock.extend({ ttlMs: 100 })).toBeGreaterThan(4_000);
-  });
+  it.each([{}, { shared: true }, { permits: 1 }, { fair: true }])(
+    'does not shorten a lock with the options %j, for its holder or in Redis',
+    async (kind) => {
+      const { client, trueClock } = quorumFixture(3);
+      const lock = await client().acquire('a', { ...kind, ttlMs: 5_000 });
+      expect(await lock.extend({ ttlMs: 100 })).toBeGreaterThan(4_000);
+      await advanceTime(trueClock, 4_000, 4_000);
+      expect(await client().tryAcquire('a', { ...kind, shared: false })).toBeUndefined();
+    },
+  );
 
   it('rejects just before the deadline if too few instances reply, and names those that timed out', async () => {
     const { nodes, trueClock, client } = quorumFixture(3);

@@ -181,6 +181,21 @@ describe('close', () => {
     return { ...fixture, locks, lock: held as Lock, result: result.catch((error: unknown) => error) };
   }
 
+  it('aborts the signal of every kind of lock, and releases it', async () => {
+    const { pod } = serviceFixture();
+    const locks = pod();
+    const held = await Promise.all([
+      locks.acquire('a', { shared: true }),
+      locks.acquire('b', { permits: 2 }),
+      locks.acquire('c', { fair: true }),
+      locks.acquire(['d', 'e']),
+      locks.adopt(await (await pod().acquire('f')).transfer()),
+    ]);
+    await locks.close();
+    expect(held.filter(({ signal }) => !signal.aborted)).toEqual([]);
+    for (const name of 'abcdef') expect(await pod().inspect(name), name).toBeUndefined();
+  });
+
   it('aborts the signal of a callback, and renews its lock until it finishes', async () => {
     const { trueClock, pod, node, locks, lock, result } = await running(3_000);
     const closed = locks.close();
