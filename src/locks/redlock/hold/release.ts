@@ -17,8 +17,8 @@ import { isReplyWorthAwaiting, type QuorumContext } from '../quorum/quorum-conte
 /** The result of {@link Lock.release}. Releasing an expired lock isn't an error: `wasHeld` is then false. */
 export interface Release {
   /**
-   * Whether a quorum of servers still had the lock. If so, nobody else has held it meanwhile, unless servers lost it and
-   * granted it again without a grace period.
+   * Whether a quorum of servers still had the lock. If so, nobody else has held it meanwhile, unless servers lost it
+   * and granted it again without a grace period.
    */
   readonly wasHeld: boolean;
   /** Each server's reply. */
