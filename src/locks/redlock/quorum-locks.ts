@@ -408,6 +408,7 @@ export class QuorumLocks {
     const locks = this.#heldLocks.toArray().map(({ maintainer }) => maintainer);
     this.#heldLockOwner.watcher.onReconnect(instance, locks);
     this.#services.outage.wakeAll();
+    this.#services.recovery.onReconnect();
   }
 
   #isInUse(): boolean {

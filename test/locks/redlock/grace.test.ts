@@ -320,6 +320,25 @@ it('a restarted server rejoins the quorum when its grace period ends, even if no
   await locks.close();
 });
 
+it.each([0, 1, 2])(
+  'restarting three servers without data, one after another, causes no pause (starting with server %i)',
+  async (first) => {
+    const { trueClock, nodes, pod } = serviceFixture(3);
+    await (await warmedUp(pod())).close();
+    // This client only ever needs two of the servers, so it can't remember the third.
+    const locks = pod();
+    await locks.using('job', () => {});
+    for (const node of [...nodes.slice(first), ...nodes.slice(0, first)]) {
+      await advanceTime(trueClock, GRACE_MS + 1_500, 500);
+      node.restartEmpty();
+      node.reconnect();
+      await flushPending();
+      expect((await locks.tryUsing('job', () => {})).ran).toBe(true);
+    }
+    await locks.close();
+  },
+);
+
 describe('with quarantineNewServers', () => {
   const options = { quarantineNewServers: true };
 

@@ -100,6 +100,16 @@ export class Recovery {
     );
   }
 
+  /**
+   * Reads the records after a reconnect. A client that has never used an instance can't tell from that instance alone
+   * that it has lost its data, so its grace period would only start when a lock needs it.
+   */
+  onReconnect(): void {
+    const { batchers, restartPolicy } = this.#context;
+    if (restartPolicy.mode !== 'nothing' && !batchers.some(({ isSharded }) => isSharded))
+      this.rejoinAfter('', 0);
+  }
+
   close(): void {
     for (const { graceEndTimer } of this.#stateByRecord.values()) graceEndTimer?.cancel();
   }
