@@ -80,6 +80,8 @@ const SHARED_STATE: Readonly<Record<string, string>> = {
   'client/evalsha-command.ts factoriesByCommandClass':
     'a cache with the same result for all clients of a class',
   'client/bun.ts connectionsByClient': "one entry for each of the user's clients, shared by all locks",
+  'client/outage/node-redis.ts requestsByClient': "one entry for each of the user's clients, held weakly",
+  'client/outage/handoff.ts nodeRedisHandoffs': 'counts the messages on a channel of the process',
   'client/native-client.ts sentScriptsByClient': "one entry for each of the user's clients, held weakly",
   'client/glide.ts identitiesByClient': "one entry for each of the user's clients, held weakly",
   'client/direct-command.ts probesByClient': "one entry for each of the user's clients, held weakly",

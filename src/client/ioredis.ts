@@ -17,6 +17,7 @@ import {
   singleSubscriptionSource,
 } from './ioredis-subscription.ts';
 import { isNoScriptError } from './normalise-reply.ts';
+import { createIoredisHandoffCounter } from './outage/handoff.ts';
 import {
   ioredisProbeMethodsOf,
   isClosed,
@@ -132,7 +133,7 @@ function createDurabilityMethods(client: IoredisClient, evaluate: Instance['eval
     evaluateOnDisk: createEvaluateOnDisk({
       withConnection: withSingleConnection({ evaluate, send }),
       onLost: (callback) => client.on('close', callback),
-      address: () => addressOf(client),
+      countHandoffs: createIoredisHandoffCounter(client),
     }),
     ...createServerQueries(send),
   };

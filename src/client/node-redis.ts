@@ -19,6 +19,7 @@ import {
   singleSubscriptionSource,
 } from './node-redis-subscription.ts';
 import { isNoScriptError } from './normalise-reply.ts';
+import { countNodeRedisHandoffs } from './outage/handoff.ts';
 import { nodeRedisProbeMethodsOf, UnwrittenRequests } from './outage/node-redis.ts';
 import { createChannelPrefixer, subscriptionMethodsOf } from './subscriber.ts';
 import { createEvaluateOnDisk, withSingleConnection } from './wait-aof.ts';
@@ -226,6 +227,7 @@ function sentinelInstance(sentinel: Sentinel, name: string, unwritten: Unwritten
       onLost: (callback) => {
         for (const event of ['client-error', 'topology-change']) sentinel.on(event, callback);
       },
+      countHandoffs: countNodeRedisHandoffs,
     }),
     syncedRun: () =>
       sentinel.use((lease) => fetchRunIdIfFsyncAlways((args) => lease.sendCommand(false, [...args]))),
@@ -289,7 +291,7 @@ function evaluateOnDiskOf(client: PlainClient, commands: Commands = client): Eva
     onLost: (callback) => {
       for (const event of ['reconnecting', 'end']) client.on(event, callback);
     },
-    address: () => addressOf(client),
+    countHandoffs: countNodeRedisHandoffs,
   });
 }
 

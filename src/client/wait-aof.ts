@@ -20,8 +20,8 @@ export interface AofClientHooks {
   readonly withConnection: <T>(use: (connection: AofConnection) => Promise<T>) => Promise<T>;
   /** Registers a callback that runs whenever a connection is lost. */
   readonly onLost: (callback: () => void) => void;
-  /** Returns the client's current address. After `MOVING`, it is the only sign that the connection has been replaced. */
-  readonly address?: () => string | undefined;
+  /** Returns a number that increases whenever the client replaces a connection without reporting a loss. */
+  readonly countHandoffs?: () => number;
 }
 
 /** Implements `withConnection` for a client with a single connection. */
@@ -36,19 +36,18 @@ const WAITAOF_NUMREPLICAS = '0';
 export function createEvaluateOnDisk({
   withConnection,
   onLost,
-  address,
+  countHandoffs = () => 0,
 }: AofClientHooks): NonNullable<Instance['evaluateOnDisk']> {
   let losses = 0;
   let isWatching = false;
-  /**
-   * The value of `losses` when the server's WAITAOF was last found to be reliable. A reconnect invalidates that check.
-   */
+  const connectionEpoch = () => losses + countHandoffs();
+  /** The epoch in which the server's WAITAOF was last found to be reliable. A new connection invalidates that check. */
   let trustedAfter: number | undefined;
   return (script, keys, args, { timeoutMs, signal }) => {
     if (!isWatching) onLost(() => void losses++);
     isWatching = true;
     return withConnection(async (connection) => {
-      const [before, addressBefore] = [losses, address?.()];
+      const before = connectionEpoch();
       const evaluated = connection.evaluate(script, keys, args, signal);
       // Check that the server's WAITAOF is reliable. This runs concurrently with the script, so it adds no latency. It
       // is repeated on every call until it passes, because an operator may fix `appendfsync`.
@@ -56,7 +55,7 @@ export function createEvaluateOnDisk({
       const answer = await evaluated;
       const acknowledged = await waitAof(connection, timeoutMs);
       const untrusted = await objection;
-      if (losses !== before || address?.() !== addressBefore)
+      if (connectionEpoch() !== before)
         throw new Error('the connection was lost before the write was known to be on disk');
       if (!Array.isArray(acknowledged) || Number(acknowledged[0]) < 1)
         throw new Error(`the write was not on disk within ${timeoutMs} ms`);

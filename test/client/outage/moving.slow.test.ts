@@ -25,7 +25,7 @@ async function startEndpoint(target: number) {
       notified.add(client);
       return `*3\r\n${['CLIENT', 'SETNAME', 'notified'].map(bulk).join('')}`;
     };
-    client.on('data', (bytes) => requests.emit('data', bytes.toString('latin1')));
+    client.on('data', (bytes) => requests.emit('data', bytes.toString('latin1'), client));
     client.on('data', (bytes) => upstream.write(bytes.toString('latin1').replace(OPT_IN, accept), 'latin1'));
     upstream.pipe(client);
     for (const socket of [client, upstream]) sockets.add(socket.on('error', () => {}));
@@ -46,11 +46,6 @@ async function startEndpoint(target: number) {
 
 describe.each([
   ['node-redis 6', (port: number) => createClient({ url: `redis://${HOST}:${port}` }).connect(), 'destroy'],
-  [
-    'node-redis 6 with a host and port',
-    (port: number) => createClient({ socket: { host: HOST, port } }).connect(),
-    'destroy',
-  ],
   ['ioredis 6', async (port: number) => new Redis(port, HOST), 'disconnect'],
 ])('%s', (_, open, end) => {
   async function connectThroughEndpoint() {
@@ -87,21 +82,24 @@ describe.each([
     await expect.poll(() => heard).toContain('again');
   });
 
-  it("doesn't trust a WAITAOF that was sent on another connection than its script", async () => {
-    const { before, after, instance } = await connectThroughEndpoint();
-    const wait = { timeoutMs: 1_000, signal: new AbortController().signal };
-    const evaluate = () =>
-      instance.evaluateOnDisk?.(loadScripts().inspect, ['lock:record'], ['', 'prefixed', '', 'me'], wait);
-    await evaluate();
+  it.each(['another address', 'the same address'])(
+    "doesn't trust a WAITAOF that follows MOVING to %s, because its script ran on the old connection",
+    async (target) => {
+      const { before, after, instance } = await connectThroughEndpoint();
+      const wait = { timeoutMs: 1_000, signal: new AbortController().signal };
+      const evaluate = () =>
+        instance.evaluateOnDisk?.(loadScripts().inspect, ['lock:record'], ['', 'prefixed', '', 'me'], wait);
+      await evaluate();
 
-    before.requests.once('data', () => before.announceMove(after.port));
-    let received = '';
-    after.requests.on('data', (request) => {
-      received += request;
-    });
-    await expect(evaluate()).rejects.toThrow('the connection was lost');
-    expect(received).toMatch(/WAITAOF/i);
-    expect(received).not.toMatch(/EVAL/i);
-    await expect(evaluate()).resolves.toBeDefined();
-  });
+      const sockets = new Set<Socket>();
+      for (const { requests } of [before, after])
+        requests.on('data', (request, socket) => /EVAL|WAITAOF/i.test(request) && sockets.add(socket));
+      before.requests.once('data', () =>
+        before.announceMove(target === 'another address' ? after.port : before.port),
+      );
+      await expect(evaluate()).rejects.toThrow('the connection was lost');
+      expect(sockets.size).toBe(2);
+      await expect(evaluate()).resolves.toBeDefined();
+    },
+  );
 });

@@ -175,7 +175,7 @@ export interface RedlockOptions
    *
    * Each request blocks its connection until the next fsync, which takes up to a second with `appendfsync everysec`.
    * Redis 7.4 and Valkey 8.0 or later require `appendfsync always`, because they reply too early otherwise.
-   * Don't set your client's `maintEndpointType` to `'none'`, because it can then switch connections without tidelock noticing.
+   * With node-redis 5.9 to 5.11 and `RESP: 3`, set `maintNotifications: 'disabled'`, or it can switch connections unnoticed.
    * @defaultValue `false`
    */
   readonly waitForDisk?: boolean;
