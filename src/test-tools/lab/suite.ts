@@ -252,6 +252,7 @@ async function runSearch(suite: Suite): Promise<SearchResult> {
   });
   if (result.findings.length > 0) writeReport(suite, result.findings);
   if (result.complaint !== undefined) throw new Error(result.complaint);
+  if (result.warning !== undefined) process.emitWarning(result.warning, 'TidelockWarning');
   return result;
 }
 

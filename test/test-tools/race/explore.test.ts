@@ -3,6 +3,7 @@ import type { Redis } from 'ioredis';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { explore } from '../../../src/race.ts';
 import { messageOf, reserve } from '../../support/race/reserve.ts';
+import { warningOf } from '../../support/race/warning.ts';
 
 afterEach(() => vi.unstubAllEnvs());
 
@@ -17,6 +18,12 @@ it('the `always` invariant is also checked between two commands of the same call
     always: (view) => Number(view.call('GET', 'from')) + Number(view.call('GET', 'to')) === 9,
   });
   expect(await messageOf(rule)).toMatch(/^The `always` check returned false\.\n/);
+});
+
+it("warns that it can't check an asynchronous `always`", async () => {
+  const count = (redis: Redis) => redis.incr('n');
+  const warning = await warningOf({ clients: [count, count], always: async () => false });
+  expect(warning).toContain("`always` returns a promise, whose result isn't checked");
 });
 
 it('throws an error whose stack trace points to the line in the test', async () => {

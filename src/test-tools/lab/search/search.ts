@@ -131,6 +131,8 @@ export interface SearchResult {
    * to fix it.
    */
   readonly complaint?: string;
+  /** Set if some guarantees couldn't be checked, because the adapter's `readLock` recognised no key. */
+  readonly warning?: string;
 }
 
 const OPTION_NAMES = optionNames<SearchOptions>({
@@ -223,12 +225,13 @@ class RandomSearch {
       onRun?.(this.#progress);
       if (stopsAtFirst && this.#findings.size > 0) break;
     }
-    const { problemDescription: complaint } = this.#setupValidator;
+    const { problemDescription: complaint, warning } = this.#setupValidator;
     return {
       tally: this.#tally.sum,
       findings: [...this.#findings.values()],
       seconds: this.#elapsedSeconds,
       ...(complaint !== undefined && { complaint }),
+      ...(warning !== undefined && { warning }),
     };
   }
 

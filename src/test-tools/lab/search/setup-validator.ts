@@ -39,6 +39,12 @@ export class SetupValidator {
     if (instances.size > 1) this.#sawKeysOnSeveralInstances = true;
   }
 
+  /** Names what wasn't checked although the setup works. A library may store its locks where `readLock` can't see them. */
+  get warning(): string | undefined {
+    if (this.#hasSeenRequestedResource || this.problemDescription !== undefined) return undefined;
+    return `The readLock function for ${this.#library} didn't recognise any key as a lock, so the guarantees that compare a lock with its keys, such as \`deadline\`, weren't checked.`;
+  }
+
   /** Describes the setup problem and its fix, or is undefined if there is none. */
   get problemDescription(): string | undefined {
     const library = this.#library;

@@ -6,6 +6,7 @@ import { RandomIdMasker } from '../check/random-id-masker.ts';
 import type { SerialOutcomes } from '../check/serial-outcomes.ts';
 import { maskDatabaseTimes } from '../check/timestamps.ts';
 import { type CallOutcome, callerLetter, type Footprint, type Write } from '../runtime/actor.ts';
+import { isThenable } from '../runtime/format-value.ts';
 import { cleanUp } from '../schedule/clean-up.ts';
 import {
   Execution,
@@ -303,7 +304,12 @@ export class Runner {
 
   #checkAlwaysInvariant(): Problem | undefined {
     try {
-      return this.scenario.always?.() === false ? violation('always') : undefined;
+      const verdict = this.scenario.always?.();
+      if (isThenable(verdict))
+        this.sandbox.runtime.setAside(
+          "`always` returns a promise, whose result isn't checked. Make it synchronous",
+        );
+      return verdict === false ? violation('always') : undefined;
     } catch (error) {
       return violation('always', error);
     }
