@@ -140,6 +140,7 @@ const MAX_SHARED_CHECK_AGE_MS = 500;
 /** The settings of a server with `appendfsync always` are read again after this many calls, in case they have changed. */
 const CALLS_PER_CONFIG_REREAD = 4_096;
 const SLOT_CHECK_CONCURRENCY = 64;
+/** How soon the same node may cause another check of all slots, unless it has restarted or been promoted since. */
 const MIN_SWEEP_INTERVAL_MS = 30_000;
 
 export class RestartCheck {
@@ -161,6 +162,10 @@ export class RestartCheck {
   #reconnectedAtMs = Number.NEGATIVE_INFINITY;
   #knowsEvictionPolicy = false;
   #allSlotsCheckedAtMs = Number.NEGATIVE_INFINITY;
+  /** The node terms that have recently caused a check of all slots. */
+  readonly #sweptTerms = new Set<string>();
+  /** The records that the latest check of all slots has yet to visit. */
+  #sweep: Iterator<string> | undefined;
 
   constructor(instance: Instance, tools: RestartCheckContext) {
     this.#instance = instance;
@@ -247,7 +252,7 @@ export class RestartCheck {
       );
     if (isError(result)) return result;
     this.#knowsEvictionPolicy = true;
-    if (result.hasStartedGrace) void this.#checkAllSlots();
+    if (result.hasStartedGrace) void this.#checkAllSlots(result.nodeTerm);
     this.#context.onChecked(record, result);
     return this.#chooseDetection(result.availableDetections);
   }
@@ -336,20 +341,23 @@ export class RestartCheck {
   /**
    * Checks the restart records of all hash slots of a cluster. When one slot starts a grace period, this starts the
    * grace period of all other slots too. Otherwise each slot's grace period would only begin at its next lock request,
-   * perhaps hours later. Stops at the first error.
+   * perhaps hours later. Stops at the first error, or when another loss starts it again.
    */
-  async #checkAllSlots(): Promise<void> {
+  async #checkAllSlots(nodeTerm: string): Promise<void> {
     const nowMs = this.#context.world.monotonicMs();
     const records = this.#context.allRecordKeys()?.[Symbol.iterator]();
-    if (records === undefined || nowMs - this.#allSlotsCheckedAtMs < MIN_SWEEP_INTERVAL_MS) return;
+    if (nowMs - this.#allSlotsCheckedAtMs >= MIN_SWEEP_INTERVAL_MS) this.#sweptTerms.clear();
+    if (records === undefined || this.#sweptTerms.has(nodeTerm)) return;
+    this.#sweptTerms.add(nodeTerm);
     this.#allSlotsCheckedAtMs = nowMs;
+    this.#sweep = records;
     const work = async () => {
       for (let isFirst = true; ; isFirst = false) {
         const next = records.next();
         if (next.done === true) return;
         // An engine in this process replies at once, so the sweep would block the event loop for seconds.
         if (!isFirst) await new Promise<void>((resolve) => this.#context.world.defer(resolve));
-        if (this.#context.signal.aborted) return;
+        if (this.#context.signal.aborted || this.#sweep !== records) return;
         const record = next.value;
         const isUsed = this.#lastChecks.has(record);
         if (isError(await (isUsed ? this.check(record) : this.#sendCheckScript(record, NO_SERVER_INFO))))

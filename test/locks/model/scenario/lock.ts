@@ -339,6 +339,15 @@ export const LOCKS = {
     small: [1, 1, 0, 1],
     large: [1, 2, 1, 1],
   },
+  'cluster, a failover soon after a restart': {
+    isCluster: true,
+    clients: 3,
+    setup: [...WARM, 'i1 restarts with all its data', '12000 ms pass'],
+    moves: ['try other', 'failover'],
+    goals: ['rival'],
+    small: [1, 1, 1, 0],
+    large: [2, 2, 1, 0],
+  },
   'replica, a request that is resent after a failback': {
     clients: 3,
     setup: [...WARM, 'i1 fails over', '40000 ms pass', 'c2 is killed', HELD, 'c1 is paused'],
