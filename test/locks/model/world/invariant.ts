@@ -202,7 +202,7 @@ function checkTokens(run: Run): void {
   }
 }
 
-function recordOf({ setting }: Run, { master }: Server, lockKey: string): Entry | undefined {
+export function recordOf({ setting }: Run, { master }: Server, lockKey: string): Entry | undefined {
   const recordKey = recordKeyOf(setting, lockKey);
   return master.data.entries.find(({ key }) => key === recordKey);
 }

@@ -8,9 +8,11 @@ import { fieldOf } from '../machine/server.ts';
 import { GRACE_MS, OLD_MASTER_MS, PERMITS, RETRY_MS } from './assumption.ts';
 import { crash, restart } from './fault.ts';
 import { entriesOf, holdersIn, isLockKey, timeAfter } from './host.ts';
+import { recordOf } from './invariant.ts';
 import { holdOf, type Property } from './property.ts';
 import { Run } from './run.ts';
 import { neighbourOf, optionsOf } from './setting.ts';
+import type { Server } from './state.ts';
 
 export type Goal =
   | 'cleanup'
@@ -41,6 +43,7 @@ export const PROBES: Readonly<Record<Goal, (run: Run) => void>> = {
     if (client === undefined) return;
     run.input(client, { kind: 'call', operation: { kind: 'release' } });
     const { servers } = run.state;
+    if (hasMissedEmptyServer(run)) return;
     // Every server must have rejoined by now, so that the others can do without one that never failed.
     if (servers.length > 1 && servers.every(({ downAtMs }) => downAtMs === undefined)) {
       run.pass(graceOverAtMs(run));
@@ -410,6 +413,14 @@ function graceOverAtMs(run: Run): number {
 
 function longestGraceMs({ setting }: Run): number {
   return Math.max(...setting.rules.map(({ protectedTtlMs }) => protectedTtlMs));
+}
+
+/** Whether a delay has kept clients from noticing an empty server that no lock has needed yet. They only look once. */
+function hasMissedEmptyServer(run: Run): boolean {
+  const { state, setting } = run;
+  const isEmpty = (server: Server) =>
+    ['high', 'until'].every((field) => fieldOf(recordOf(run, server, NAMES[0]), field) === undefined);
+  return state.servers.length > 1 && state.left.delays < setting.delays && state.servers.some(isEmpty);
 }
 
 /** Whether a server has been replaced in a way that can justify a grace period. */
