@@ -64,7 +64,7 @@ type ForbidKeys<Name extends string> = { readonly [Key in Name]?: undefined };
 
 /**
  * Finds race conditions. Runs your callers repeatedly against an embedded Redis, in every interleaving of their Redis
- * commands, database queries and calls to the objects in `steps`.
+ * commands, database queries and calls to the objects in `steps`. It warns you if its budget doesn't cover them all.
  *
  * By default, the outcome of each interleaving must be one that is also possible when the callers run one at a time. To
  * check your own invariants instead, pass `finally` or `always`.

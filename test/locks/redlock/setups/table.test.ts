@@ -32,7 +32,7 @@ it("the manual's table of reasons has a row for each function that check.lua tri
     [...readProjectFile(file).matchAll(pattern)].map(([, name]) => name);
   const reasons = namesIn('lua/locks/check/reasons.lua', /^ {2}\{ '(\w+)', \1 \},$/gm);
   expect(reasons.length).toBeGreaterThan(0);
-  expect(namesIn('docs/reference/grace-period.md', /^\| `(\w+)` \|/gm)).toEqual(reasons);
+  expect(namesIn('docs/reference/restart-detection.md', /^\| `(\w+)` \|/gm)).toEqual(reasons);
 });
 
 it('docs/locks/lock-internals.md lists every file in src/locks/redlock/core, and none imports other lock code', () => {
