@@ -179,8 +179,8 @@ export class ReplicaSet {
   /**
    * Immediately promotes the best replica. The old master becomes a replica.
    *
-   * With `loseLastMs`, recent writes are lost as if they hadn't been replicated yet, except those that a client has
-   * already read from the replica.
+   * With `loseLastMs`, recent writes are lost as if they hadn't been replicated yet, up to 10,000 writes or 4 MB. A
+   * read from the replica, or a `WAIT`, saves the writes before it.
    *
    * @returns The new master.
    * @throws Error if no sentinel is running, or no replica can be promoted.
