@@ -1,8 +1,8 @@
 import Redis from 'ioredis';
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished } from 'vitest';
 import { Cluster } from '../../../src/embedded/topology/cluster.ts';
 import { ReplicaSet } from '../../../src/embedded/topology/replica-set.ts';
-import { Redlock } from '../../../src/redlock.ts';
+import { type Lock, Redlock } from '../../../src/redlock.ts';
 
 it('a Redlock across three clusters survives a failover that loses the lock in one of them', async () => {
   const clusters = await Promise.all([1, 2, 3].map(() => Cluster.start({ masters: 3, replicas: 1 })));
@@ -21,6 +21,27 @@ it('a Redlock across three clusters survives a failover that loses the lock in o
   for (const client of clients) client.disconnect();
   for (const cluster of clusters) await cluster.close();
 });
+
+it.each([
+  { name: 'orders', keyPrefix: '' },
+  { name: 'orders:{42}', keyPrefix: 'app:' },
+  { name: '{}orders', keyPrefix: '{app}:' },
+])(
+  'jobs, elections, transfers and forced releases work on a cluster with %j',
+  async ({ name, keyPrefix }) => {
+    await using cluster = await Cluster.start({ masters: 3 });
+    const [nodes, options] = cluster.ioredis();
+    const client = new Redis.Cluster(nodes, { ...options, keyPrefix });
+    onTestFinished(() => client.disconnect());
+    await using locks = new Redlock([client]);
+    expect(await locks.runOnce(`${name}:job`, { periodMs: 60_000 }, () => {})).toMatchObject({ ran: true });
+    const { token } = await locks.adopt(await (await locks.acquire(name)).transfer());
+    expect(await locks.inspect(name)).toMatchObject({ token });
+    expect(await locks.forceRelease(name, { token })).toBe(true);
+    const leader = await new Promise<Lock>((resolve) => locks.elect(name, resolve));
+    expect(leader.token).toBeGreaterThan(token);
+  },
+);
 
 it('a promoted replica gets the grace period of a failover, even if no write has reached it', async () => {
   await using group = await ReplicaSet.start({ replicas: 1 });
