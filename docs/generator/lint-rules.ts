@@ -40,7 +40,7 @@ ${rows.join('\n')}
 
 ## Errors
 
-An error fails when its line runs.
+An error marks code that fails when it runs. The linter may report it even if your script catches the failure with \`redis.pcall\`.
 
 ${await section('error')}
 ## Warnings

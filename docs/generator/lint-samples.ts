@@ -247,7 +247,7 @@ await redis.eval(script, 1, key, value, 60);`,
     good: `${COPY_MEMBERS}\nif #list == 0 then return '[]' end\nreturn cjson.encode(list)`,
   },
   'lost-error': {
-    why: "`redis.pcall` and `pcall` return an error instead of raising it. If you don't check for it, the script continues as if the call had succeeded.",
+    why: "`redis.pcall` and `pcall` return an error instead of raising it. If you don't check for it, the script continues as if the call had succeeded. The rule assumes that you ignore the error on purpose if you discard the results of `pcall(...)`, or call a command that rarely fails, such as `DEL`.",
     bad: "local ok, job = pcall(cjson.decode, ARGV[1])\nredis.call('SET', KEYS[1], job.name)",
     good: "local ok, job = pcall(cjson.decode, ARGV[1])\nif ok then redis.call('SET', KEYS[1], job.name) end",
   },
@@ -259,7 +259,7 @@ await redis.eval(script, 1, key, value, 60);`,
   'no-expiry': {
     why: `Without a TTL, a rate limit never resets, and a lock is never released if its holder crashes.
 
-The linter can't tell a rate limiter missing its TTL from an ID generator. So it only reports \`INCR\` if the count is compared with a limit, the script reads the TTL, or the key's name contains a word such as \`rate\`, \`limit\`, \`throttle\` or \`window\`. It only reports \`SET NX\` without a TTL for a key named \`lock\` or \`mutex\`. To check every key, turn on [\`persistent-key\`](#persistent-key).`,
+The linter can't tell a rate limiter missing its TTL from an ID generator. So it only reports \`INCR\` if the count is compared with a limit, the script reads the TTL, or the key's name contains a word such as \`rate\`, \`limit\`, \`throttle\` or \`window\`. It only reports \`SET NX\` without a TTL for a key named \`lock\` or \`mutex\`. To check other keys, turn on [\`persistent-key\`](#persistent-key).`,
     bad: `local n = redis.call('INCR', KEYS[1])\n${LIMIT}`,
     good: `local n = redis.call('INCR', KEYS[1])\nif n == 1 then redis.call('EXPIRE', KEYS[1], 60) end\n${LIMIT}`,
   },
@@ -271,7 +271,7 @@ The linter can't tell a rate limiter missing its TTL from an ID generator. So it
 - writes to a key that the script has created with a TTL, or has seen to exist
 - a branch for callers that want no TTL, such as the \`else\` of \`if ttl > 0\`
 
-It doesn't check that the \`EXPIRE\` is reached, can't see one outside the script, and skips keys passed to \`redis.call(command, ...)\`.`,
+It doesn't check that the \`EXPIRE\` is reached, can't see one outside the script, and skips keys passed to \`redis.call(command, ...)\`. It knows the common write commands, but not \`COPY\`, \`RESTORE\`, \`BITOP\`, \`SORT ... STORE\` or module commands such as \`JSON.SET\`, among others.`,
     bad: "redis.call('HSET', KEYS[1], 'user', ARGV[1])",
     good: "redis.call('HSET', KEYS[1], 'user', ARGV[1])\nredis.call('EXPIRE', KEYS[1], 3600)",
   },

@@ -11,7 +11,7 @@ import type { TreeIndex } from '../syntax/tree-index.ts';
 import { KEY_REMOVING_COMMANDS, omitsTtlOnPurpose, setsTtl } from './lost-expiry.ts';
 
 export const PERSISTENT_KEY = optionalRule(
-  'any key that may be left without a TTL, such as after `INCR` or `HSET` without `EXPIRE`',
+  'a key that may be left without a TTL, such as after `INCR` or `HSET` without `EXPIRE`',
 );
 
 /** Commands that create their key if it is missing, and otherwise keep its TTL. */
