@@ -151,8 +151,8 @@ export interface Late {
 }
 
 /**
- * A complete description of a simulated run: machines, workload, network and faults. A plan and a seed always give the
- * same run. Create one with {@link planOf}.
+ * A complete description of a simulated run: machines, workload, network and faults. Pass it to {@link run} with a
+ * seed. Create one with {@link planOf}.
  */
 export interface Plan {
   /** The number of independent Redis instances, from 1 to 9. */

@@ -130,7 +130,8 @@ const HANDLER_TIMEOUT_MS = 15_000;
 const READ_LOCK_FRACTION = 0.6;
 
 /**
- * Simulates one run and returns its history. The same request always gives the same history, byte for byte.
+ * Simulates one run and returns its history. The same request gives the same history, byte for byte, unless the
+ * adapter or the library reads something that the lab doesn't simulate, such as `process.memoryUsage()`.
  *
  * @throws TypeError for an unknown option
  * @throws RangeError if the plan is invalid
