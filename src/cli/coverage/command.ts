@@ -39,7 +39,7 @@ export function addCoverageCommand(program: Command): void {
     .command('coverage')
     .summary('Report which lines of your scripts the tests ran')
     .description(
-      "Run a command and report the line, branch and function coverage of your Lua scripts. This covers scripts that run on tidelock in any of the command's processes or worker threads, but not scripts that run on a real Redis server.\n\nPut options before the command. The exit code is the command's, or 1 if it succeeds but coverage is too low.",
+      "Run a command and report the line, branch and function coverage of your Lua scripts. This covers scripts that run on tidelock in the command's processes and worker threads, if they inherit its environment, but not scripts that run on a real Redis server.\n\nPut options before the command. The exit code is the command's, or 1 if it succeeds but coverage is too low.",
     )
     .argument('<command...>', 'the command to run, such as npm test')
     .addOption(

@@ -51,7 +51,7 @@ export function addCheckCommand(program: Command): void {
     .command('check')
     .summary('Check an RDB file or AOF for damage, and repair an AOF')
     .description(
-      'Check that an RDB file or append-only file (AOF) is intact. Exits with code 1 if it is damaged or incomplete, or if an AOF contains a command that tidelock cannot apply.',
+      'Check that an RDB file or append-only file (AOF) is intact. Exits with code 1 if it is damaged or incomplete, or if an AOF contains a command that tidelock cannot apply. It cannot detect a changed value in commands that redis-server appended, because they have no checksum.',
     )
     .argument('<path>', PATH_HELP)
     .option('--fix', 'truncate a damaged AOF after its last intact write, and keep the original as a backup')
