@@ -25,14 +25,12 @@ export function createIoredisHandoffCounter(client: IoredisConnection): () => nu
   };
 }
 
-let nodeRedisHandoffs: number | undefined;
+const nodeRedisHandoffs = { count: 0, isSubscribed: false };
 
 /** Counts the handoffs of all node-redis clients in the process, because pools and Sentinel clients hide their connections. */
 export function countNodeRedisHandoffs(): number {
-  if (nodeRedisHandoffs === undefined)
-    subscribe('node-redis:connection:handoff', () => {
-      nodeRedisHandoffs = countNodeRedisHandoffs() + 1;
-    });
-  nodeRedisHandoffs ??= 0;
-  return nodeRedisHandoffs;
+  if (!nodeRedisHandoffs.isSubscribed)
+    subscribe('node-redis:connection:handoff', () => nodeRedisHandoffs.count++);
+  nodeRedisHandoffs.isSubscribed = true;
+  return nodeRedisHandoffs.count;
 }

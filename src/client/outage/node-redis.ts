@@ -24,11 +24,17 @@ export function nodeRedisProbeMethodsOf(
 interface Request {
   readonly owner: UnwrittenRequests;
   readonly abort: () => void;
-  isWithdrawn: boolean;
 }
 
-/** The unanswered requests of all Redlock objects on a client, in the order in which they were sent. */
-const requestsByClient = new WeakMap<object, Set<Request>>();
+/** The requests of all Redlock objects and fences on one client. */
+interface ClientRequests {
+  /** In the order in which they were sent. */
+  readonly unanswered: Set<Request>;
+  /** Those that are to be aborted once no newer one is left. */
+  readonly withdrawn: Set<Request>;
+}
+
+const requestsByClient = new WeakMap<object, ClientRequests>();
 
 /**
  * The requests of one Redlock that a client hasn't written yet. Its `close()` waits for a reconnect while there are any.
@@ -39,14 +45,14 @@ const requestsByClient = new WeakMap<object, Set<Request>>();
  * after all newer ones, including those of other Redlock objects.
  */
 export class UnwrittenRequests {
-  readonly #requests: Set<Request>;
+  readonly #requests: ClientRequests;
   /** Set once the requests have been withdrawn. */
   #withdrawnIn: World | undefined;
 
   constructor(client: object) {
     // Views, such as the result of `withTypeMapping`, share the queue of `_self`.
     const key = (client as { readonly _self?: object })._self ?? client;
-    this.#requests = requestsByClient.get(key) ?? new Set();
+    this.#requests = requestsByClient.get(key) ?? { unanswered: new Set(), withdrawn: new Set() };
     requestsByClient.set(key, this.#requests);
   }
 
@@ -57,7 +63,7 @@ export class UnwrittenRequests {
     const request = this.#track(() => controller.abort(), reply);
     // A connected client must still release a grant that arrives late.
     if (this.#withdrawnIn !== undefined)
-      void afterClientHasWritten(this.#withdrawnIn).then(() => this.#abort([request]));
+      void afterClientHasWritten(this.#withdrawnIn).then(() => this.#withdraw([request]));
     return reply;
   }
 
@@ -79,21 +85,33 @@ export class UnwrittenRequests {
   async withdraw(world: World): Promise<void> {
     await afterClientHasWritten(world);
     this.#withdrawnIn = world;
-    this.#abort([...this.#requests].filter(({ owner }) => owner === this));
+    this.#withdraw([...this.#requests.unanswered].filter(({ owner }) => owner === this));
   }
 
   #track(abort: () => void, reply: Promise<unknown>): Request {
-    const request = { owner: this, abort, isWithdrawn: false };
-    const forget = () => this.#requests.delete(request);
-    this.#requests.add(request);
+    const request = { owner: this, abort };
+    const forget = () => {
+      this.#requests.unanswered.delete(request);
+      this.#requests.withdrawn.delete(request);
+      this.#abortNewest();
+    };
+    this.#requests.unanswered.add(request);
     reply.then(forget, forget);
     return request;
   }
 
-  #abort(withdrawn: readonly Request[]): void {
-    for (const request of withdrawn) request.isWithdrawn = true;
-    for (const request of [...this.#requests].reverse()) {
-      if (!request.isWithdrawn) return;
+  #withdraw(requests: readonly Request[]): void {
+    const { unanswered, withdrawn } = this.#requests;
+    for (const request of requests) if (unanswered.has(request)) withdrawn.add(request);
+    this.#abortNewest();
+  }
+
+  #abortNewest(): void {
+    const { unanswered, withdrawn } = this.#requests;
+    if (withdrawn.size === 0) return;
+    for (const request of [...unanswered].reverse()) {
+      if (!withdrawn.delete(request)) return;
+      unanswered.delete(request);
       request.abort();
     }
   }
