@@ -408,7 +408,7 @@ export class QuorumLocks {
     const locks = this.#heldLocks.toArray().map(({ maintainer }) => maintainer);
     this.#heldLockOwner.watcher.onReconnect(instance, locks);
     this.#services.outage.wakeAll();
-    this.#services.recovery.onReconnect();
+    this.#services.recovery.onReconnect(instance);
   }
 
   #isInUse(): boolean {

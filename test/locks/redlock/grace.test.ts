@@ -339,6 +339,25 @@ it.each([0, 1, 2])(
   },
 );
 
+it.each([
+  ['has kept its data', true],
+  ['is new, and the client has taken no lock yet', false],
+])("a reconnect to a server that %s doesn't involve the other servers", async (_, isUsed) => {
+  const { trueClock, nodes, node, pod } = serviceFixture(3);
+  const locks = isUsed ? await warmedUp(pod()) : pod();
+  await flushPending();
+  const calls = nodes.slice(1).map(
+    ({ engine }) =>
+      () =>
+        String(engine.call('INFO', 'commandstats')).match(/^cmdstat_eval.*/gm),
+  );
+  const before = calls.map((read) => read());
+  node.reconnect();
+  await advanceTime(trueClock, 1_000, 100);
+  expect(calls.map((read) => read())).toEqual(before);
+  await locks.close();
+});
+
 describe('with quarantineNewServers', () => {
   const options = { quarantineNewServers: true };
 

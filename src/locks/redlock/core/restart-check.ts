@@ -161,7 +161,7 @@ export class RestartCheck {
   #reconnectCount = 0;
   #reconnectedAtMs = Number.NEGATIVE_INFINITY;
   #knowsEvictionPolicy = false;
-  #allSlotsCheckedAtMs = Number.NEGATIVE_INFINITY;
+  #sweepStartedAtMs = Number.NEGATIVE_INFINITY;
   /** The node terms that have recently caused a check of all slots. */
   readonly #sweptTerms = new Set<string>();
   /** The records that the latest check of all slots has yet to visit. */
@@ -172,6 +172,10 @@ export class RestartCheck {
     this.#context = tools;
     this.#suspectNodes = new SuspectNodeTracker(tools.world);
     this.detection = tools.restartPolicy.mode === 'run-id' ? 'id' : 'witness';
+  }
+
+  get isUsed(): boolean {
+    return this.#firstUsedAtMs !== undefined;
   }
 
   /**
@@ -346,10 +350,10 @@ export class RestartCheck {
   async #checkAllSlots(nodeTerm: string): Promise<void> {
     const nowMs = this.#context.world.monotonicMs();
     const records = this.#context.allRecordKeys()?.[Symbol.iterator]();
-    if (nowMs - this.#allSlotsCheckedAtMs >= MIN_SWEEP_INTERVAL_MS) this.#sweptTerms.clear();
+    if (nowMs - this.#sweepStartedAtMs >= MIN_SWEEP_INTERVAL_MS) this.#sweptTerms.clear();
     if (records === undefined || this.#sweptTerms.has(nodeTerm)) return;
     this.#sweptTerms.add(nodeTerm);
-    this.#allSlotsCheckedAtMs = nowMs;
+    this.#sweepStartedAtMs = nowMs;
     this.#sweep = records;
     const work = async () => {
       for (let isFirst = true; ; isFirst = false) {

@@ -200,6 +200,11 @@ export class RequestBatcher {
     else this.#sendGroups(batch, isInsideSendCall);
   }
 
+  /** Whether any lock request has been sent to the instance. */
+  get isUsed(): boolean {
+    return this.#restartCheck.isUsed;
+  }
+
   /** Whether the instance is a cluster, or a proxy that rejects keys in different hash slots. */
   get isSharded(): boolean {
     return this.#slotRecords !== undefined;

@@ -101,13 +101,20 @@ export class Recovery {
   }
 
   /**
-   * Reads the records after a reconnect. A client that has never used an instance can't tell from that instance alone
+   * Reads an instance's record after a reconnect. A client that has never used that instance can't tell from its check
    * that it has lost its data, so its grace period would only start when a lock needs it.
    */
-  onReconnect(): void {
-    const { batchers, restartPolicy } = this.#context;
-    if (restartPolicy.mode !== 'nothing' && !batchers.some(({ isSharded }) => isSharded))
-      this.rejoinAfter('', 0);
+  onReconnect(instance: number): void {
+    const { batchers, restartPolicy, settings } = this.#context;
+    const batcher = batchers[instance]!;
+    if (batchers.length === 1 || restartPolicy.mode === 'nothing' || batcher.isSharded) return;
+    if (!batchers.some(({ isUsed }) => isUsed)) return;
+    const key = batcher.restartRecordKeyFor('');
+    const args = [settings.world.randomName(NONCE_BYTES)];
+    batcher.send({ script: 'inspect', keys: [], args, firstKey: key }, (answer) => {
+      const state = parseRecordState(answer);
+      if (hasNoRecord(state)) void this.recover([state], key);
+    });
   }
 
   close(): void {
