@@ -59,6 +59,19 @@ export function decodeRequests(script: string, all: readonly string[]): readonly
   });
 }
 
+/** Returns the permit that each request of a call of release.lua releases, or undefined for another kind of lock. */
+export function releasedSlotsOf(
+  requests: readonly DecodedRequest[],
+  keys: readonly string[],
+): readonly (number | undefined)[] {
+  let at = 2;
+  return requests.map(({ args }) => {
+    const slot = /permit:(\d+):/.exec(keys[at] ?? '')?.[1];
+    at += 4 * Number(args[0]);
+    return slot === undefined ? undefined : Number(slot);
+  });
+}
+
 /** Returns the words of each request's answer. A grant is `granted` and its token. */
 export function decodeAnswers(
   requests: readonly DecodedRequest[],

@@ -11,6 +11,7 @@ import {
   type DecodedRequest,
   decodeAnswers,
   decodeRequests,
+  releasedSlotsOf,
   sourceNameOf,
 } from './call.ts';
 import { RecoveryMonitor } from './recovery.ts';
@@ -31,6 +32,7 @@ export interface TrustedLock {
   readonly token: number;
   readonly isShared: boolean;
   readonly remainingMs: number;
+  readonly slot?: number | undefined;
 }
 
 interface Instant {
@@ -56,7 +58,8 @@ interface Claim {
   readonly servers: readonly Promises[];
   /** Set once the application has seen the lock. */
   lock?: TrustedLock;
-  isReleased?: true;
+  /** A semaphore's caller may give back another permit that it was granted too. `undefined` stands for any lock. */
+  readonly releasedSlots: Set<number | undefined>;
 }
 
 interface Call {
@@ -104,7 +107,7 @@ export class ClientMonitor {
     if (claim === undefined || !this.#isPromised(claim, lock.remainingMs))
       report('relies on a lock for longer than a quorum has promised');
     else if (count(hasToken) < votes) report('uses a fencing token that no quorum has confirmed');
-    else if (claim.isReleased) report('relies on a lock that it has released');
+    else if (isReleased(claim, lock)) report('relies on a lock that it has released');
     else if (claim.ttlMs > protectedTtlMs && count(isPrompt) < votes)
       report('accepts a long lock too late to reclaim it within a grace period');
     if (claim !== undefined) claim.lock = lock;
@@ -150,7 +153,8 @@ export class ClientMonitor {
       this.#restarts[server]?.onCall(call.script, keys, args),
       this.#recovery.onCall(server, call.script, args),
     ];
-    for (const request of requests) this.#onRequest(call, request);
+    const slots = call.script === 'release' ? releasedSlotsOf(requests, keys) : [];
+    for (const [index, request] of requests.entries()) this.#onRequest(call, request, slots[index]);
     // The client's own handler runs right after this one, so the monitor delays nothing.
     const onReply = (result: unknown) => {
       for (const listener of listeners) listener?.(String(result));
@@ -161,12 +165,21 @@ export class ClientMonitor {
     return reply as Promise<unknown>;
   }
 
-  #onRequest({ server, script, at }: Call, { value, ttlMs, token, args }: DecodedRequest): void {
+  #onRequest(
+    { server, script, at }: Call,
+    { value, ttlMs, token, args }: DecodedRequest,
+    releasedSlot?: number,
+  ): void {
     const { report } = this.#setup;
     const isCopy = script === 'join' || (script === 'share' && token > 0);
     if (ACQUIRING_SCRIPTS.includes(script) && ttlMs > 0 && !isCopy) {
       const servers = this.#restarts.map((): Promises => ({ leases: [] }));
-      const claim = this.#claims.get(value) ?? { identity: String(args), ttlMs, servers };
+      const claim = this.#claims.get(value) ?? {
+        identity: String(args),
+        ttlMs,
+        servers,
+        releasedSlots: new Set(),
+      };
       if (claim.identity !== String(args)) report('uses one value for two requests');
       this.#claims.set(value, claim);
       claim.servers[server]!.asked ??= { at, ttlMs };
@@ -174,9 +187,14 @@ export class ClientMonitor {
     }
     const claim = this.#claims.get(value);
     if (claim === undefined) return;
-    if (ttlMs === 0 && ['release', 'unlock', 'touch', 'adopt'].includes(script)) claim.isReleased = true;
+    if (ttlMs === 0 && ['release', 'unlock', 'touch', 'adopt'].includes(script))
+      claim.releasedSlots.add(releasedSlot);
     if (claim.lock === undefined || !(isCopy || script === 'extend')) return;
-    if (script === 'extend' && args[6] !== '-' && (claim.isReleased || !this.#isPromised(claim, 0)))
+    if (
+      script === 'extend' &&
+      args[6] !== '-' &&
+      (isReleased(claim, claim.lock) || !this.#isPromised(claim, 0))
+    )
       report('insists on a lock that it no longer holds');
     const isShared = script === 'share' || args[4] === 'shared';
     if (token !== claim.lock.token || isShared !== claim.lock.isShared)
@@ -228,4 +246,8 @@ export class ClientMonitor {
     const { world } = this.#setup;
     return { wallMs: world.nowMs(), monotonicMs: world.monotonicMs() };
   }
+}
+
+function isReleased({ releasedSlots }: Claim, { slot }: TrustedLock): boolean {
+  return releasedSlots.has(undefined) || releasedSlots.has(slot);
 }

@@ -42,9 +42,10 @@ function monitored(library: LockLibrary, monitor: ClientMonitor): LockLibrary {
   const remainingMs = (lock: unknown) => {
     const leftMs = library.remainingMs(lock);
     const [value = '', token = 0] = [library.holder?.(lock), library.token?.(lock)];
-    const isShared = (lock as Partial<Lock>).held?.claim.mode === 'shared';
+    const { held, slot } = lock as Partial<Lock>;
+    const isShared = held?.claim.mode === 'shared';
     // The drop-in's expiration is a whole millisecond.
-    if (leftMs > 1) monitor.checkLock({ value, token, isShared, remainingMs: leftMs - 1 });
+    if (leftMs > 1) monitor.checkLock({ value, token, isShared, slot, remainingMs: leftMs - 1 });
     return leftMs;
   };
   return { ...library, remainingMs };
