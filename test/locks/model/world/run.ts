@@ -57,6 +57,7 @@ export class Run {
     this.setting = setting;
     this.state = copyState(state);
     this.observer = observer;
+    this.#resetStepCount();
   }
 
   get isOver(): boolean {
@@ -113,6 +114,11 @@ export class Run {
       }
     }
     return undefined;
+  }
+
+  /** Requests that have queued up during an outage don't count. Each takes two steps, and may be repeated after a check. */
+  #resetStepCount(): void {
+    this.#steps = -4 * this.state.links.flat().reduce((sum, { requests }) => sum + requests.length, 0);
   }
 
   step({ kind, client, server }: Step): void {
@@ -332,7 +338,7 @@ export class Run {
       if (row.some(isLate)) this.breaks('holders-return');
     }
     this.observer?.onTime(this, toMs);
-    if (toMs > state.nowMs) this.#steps = 0;
+    if (toMs > state.nowMs) this.#resetStepCount();
     state.nowMs = toMs;
   }
 
