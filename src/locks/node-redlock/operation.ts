@@ -60,6 +60,8 @@ export class Operation implements RetryPolicy {
    */
   readonly #failedAttempts: ExecutionStats[] = [];
   #latestStats: ExecutionStats | undefined;
+  /** Whether the latest refusal came from a grace period, so that the delay after it is no attempt. */
+  #isWaitingOutGrace = false;
   #refusalCount = 0;
   #outageCount = 0;
   #stallCount = 0;
@@ -104,7 +106,8 @@ export class Operation implements RetryPolicy {
         if (this.#settings.allowShardingProxy !== true && this.#quorum.shardCheck.isNeeded(first))
           await this.#quorum.shardCheck.verify(first, held);
         const hasWaited = !held.params.wasUncontended || waitMs < firstWaitMs;
-        if (hasWaited) this.#padFailedAttemptsTo(Math.min(this.#countStartedRetryDelays(), retries));
+        if (hasWaited && !this.#isWaitingOutGrace)
+          this.#padFailedAttemptsTo(Math.min(this.#countStartedRetryDelays(), retries));
         if (held.winningRound.hasRefusal) this.#emitVoteErrors(held.verdicts);
         return this.#createLock(held, given);
       } catch (error) {
@@ -204,7 +207,8 @@ export class Operation implements RetryPolicy {
   }
 
   onRefusal(replies: readonly Verdict[]): void {
-    if (this.#waitsOut(replies)) {
+    this.#isWaitingOutGrace = this.#waitsOut(replies);
+    if (this.#isWaitingOutGrace) {
       this.#startMs = this.#world.monotonicMs();
       return;
     }
