@@ -39,7 +39,7 @@ export class ShardCheck {
 
   /**
    * Verifies a lock that has just been acquired, and releases it if that fails.
-   * @throws ExecutionError behind a sharding proxy, or LockUnavailable if too few servers confirm the lock
+   * @throws ExecutionError behind a sharding proxy, or LockUnavailable if too few servers confirm the lock in time
    */
   async verify(name: string, held: HeldLock): Promise<void> {
     const { settings, quorum } = this.#context;
@@ -61,9 +61,18 @@ export class ShardCheck {
     const verdicts = rounds.find(({ isWon }) => !isWon)?.verdicts;
     if (verdicts === undefined && (isLast || this.#verifiedNames.size < MAX_VERIFIED_NAMES))
       this.#verifiedNames.add(name);
-    // A lock that has expired meanwhile lets its caller believe nothing.
-    if (verdicts === undefined || !held.isHeld) return;
     const grants = held.winningRound.verdicts;
+    if (!held.isHeld) {
+      await held.release();
+      throw new LockUnavailable({
+        resources,
+        reason: 'too-late',
+        verdicts: grants,
+        quorum: quorum.votes,
+        attempts: 1,
+      });
+    }
+    if (verdicts === undefined) return;
     const isElsewhere = verdicts.some(
       ({ kind }, index) => kind === 'lost' && grants[index]?.kind === 'granted',
     );

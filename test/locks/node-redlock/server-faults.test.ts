@@ -124,6 +124,17 @@ describe('behind a proxy that chooses the shard by the first key', () => {
     expect(node.engine.call('EXISTS', 'a')).toBe(0);
   });
 
+  it('acquire tries again if the lock expires during the check for several shards', async () => {
+    const { trueClock, node, pod } = dropInFixture();
+    node.linkBehaviour = (script) => {
+      if (script === 'touch' && trueClock.monotonicMs() < 100) trueClock.advance(1_500);
+      return {};
+    };
+    const { value } = await advanceUntilSettled(trueClock, pod().acquire(['a'], 1_000), 50);
+    expect((value as Lock).expiration).toBeGreaterThan(trueClock.nowMs());
+    expect(node.engine.call('GET', 'a')).toBe((value as Lock).value);
+  });
+
   it('works behind several shards with allowShardingProxy', async () => {
     const { redlock, names } = proxied(3);
     const locks = await Promise.all(
