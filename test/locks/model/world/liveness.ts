@@ -406,8 +406,11 @@ function freeAtMs({ state, setting }: Run): number {
 function graceOverAtMs(run: Run): number {
   const { state, setting } = run;
   if (!needsGrace(run)) return state.nowMs;
-  const hasFailedOver =
-    state.servers.some(({ master }) => master.epoch > 0) || setting.identity === 'witness';
+  // A cheap client doesn't call INFO itself, so it can't rule out a failover. A drop-in's sibling may be such a client.
+  const mayBeCheap =
+    setting.libraries.length > 0 || setting.rules.some(({ restart }) => restart === 'nothing');
+  const lacksInfo = setting.identity === 'witness' || (setting.identity === 'outside' && mayBeCheap);
+  const hasFailedOver = lacksInfo || state.servers.some(({ master }) => master.epoch > 0);
   return state.nowMs + 1.02 * longestGraceMs(run) + SLACK_MS + (hasFailedOver ? 2 * OLD_MASTER_MS : 0);
 }
 
