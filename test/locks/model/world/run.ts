@@ -42,6 +42,8 @@ export interface Observer {
 
 /** A run that takes more steps than this without time passing is a livelock. */
 const MAX_STEPS_AT_ONCE = 6_000;
+/** A bit in `strangers`: the check of all slots has lost its connection, so it may never finish. */
+const SWEEP_INTERRUPTED = 1 << 30;
 
 export class Run {
   readonly setting: Setting;
@@ -202,6 +204,8 @@ export class Run {
       link.to = 'nothing';
       return;
     }
+    if (this.#isSweeping(link) && this.server(server).strangers !== 0)
+      this.server(server).strangers |= SWEEP_INTERRUPTED;
     const unanswered = [...link.replies.flatMap(({ request }) => request ?? []), ...link.requests];
     const { onLoss } = this.setting;
     const isAlive = this.client(client).status !== 'killed';
@@ -317,15 +321,16 @@ export class Run {
         if (hold !== undefined || pending.length === 0 || !isOwedTo(server, client))
           link.awayAtMs = undefined;
         const isWitness = ((server.strangers >> client) & 1) === 0 && !neighbourOf(this.setting, client);
-        if (isWitness && !this.#maySweep(index)) server.strangers = 0;
+        const isSwept =
+          (server.strangers & SWEEP_INTERRUPTED) === 0 &&
+          !this.state.links.some((links) => this.#isSweeping(links[index]!));
+        if (isWitness && isSwept) server.strangers = 0;
       }
   }
 
   /** Whether a client may be held up while it checks a cluster's slots, which only the first to notice a loss does. */
-  #maySweep(server: number): boolean {
-    const isHeldUp = (row: readonly Link[]) =>
-      row[server]?.to === 'master' && row[server].stalled !== undefined;
-    return this.setting.isCluster && this.state.links.some(isHeldUp);
+  #isSweeping({ to, stalled }: Link): boolean {
+    return this.setting.isCluster && to === 'master' && stalled !== undefined;
   }
 
   #advance(toMs: number): void {
