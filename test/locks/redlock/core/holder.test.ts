@@ -6,7 +6,11 @@ import { Holder } from '../../../../src/locks/redlock/core/holder.ts';
 import { keysOf } from '../../../../src/locks/redlock/core/key.ts';
 import { LockValues } from '../../../../src/locks/redlock/core/lock-value.ts';
 import { quorumOf } from '../../../../src/locks/redlock/core/quorum.ts';
-import { acquireRequest, type LeaseRequest } from '../../../../src/locks/redlock/core/request.ts';
+import {
+  acquireRequest,
+  type LeaseRequest,
+  releaseRequest,
+} from '../../../../src/locks/redlock/core/request.ts';
 
 function fixture(servers: number) {
   const world = new ManualWorld();
@@ -95,4 +99,27 @@ it('a hand-over only counts for the request whose value it names', () => {
   ballot.countVote(0, { kind: 'held', pttlMs: 100, token: 7 });
   const handOver = (value: string) => ballot.acceptHandOver(new Map([[0, { value, token: 8, waitedMs: 0 }]]));
   expect([handOver(ask().claim.value), handOver(ballot.claim.value)?.token]).toEqual([undefined, 8]);
+});
+
+it.each([
+  [100, 600],
+  [600, 100],
+])('a hand-over after waits of %i and %i ms on two servers lasts from the earlier grant', (...waitsMs) => {
+  const { world, open, ask } = fixture(3);
+  const ballot = open(ask());
+  for (const instance of [0, 1, 2]) ballot.countVote(instance, { kind: 'held', pttlMs: 100, token: 7 });
+  world.advance(600);
+  const grants = waitsMs.map((waitedMs) => ({ value: ballot.claim.value, token: 8, waitedMs }));
+  const won = ballot.acceptHandOver(new Map(grants.entries()));
+  expect(won?.elapsedMs).toBeGreaterThanOrEqual(500);
+  expect(won?.elapsedMs).toBeLessThan(510);
+});
+
+it("a release during a slot migration falls back to a request for the lock's key alone", () => {
+  const { claim } = fixture(1).ask();
+  const { fallback } = releaseRequest(claim, 'waiters', 1_000);
+  expect(fallback?.(new Error('TRYAGAIN Multiple keys request during rehashing of slot'))).toMatchObject({
+    script: 'touch',
+  });
+  expect(fallback?.(new Error('ECONNRESET'))).toBeUndefined();
 });

@@ -1,7 +1,12 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { slotOf } from '../../../../src/client/hash-slot.ts';
-import { keysOf, restartRecordKey, SlotRecordKeys } from '../../../../src/locks/redlock/core/key.ts';
+import {
+  keysOf,
+  parseLockKey,
+  restartRecordKey,
+  SlotRecordKeys,
+} from '../../../../src/locks/redlock/core/key.ts';
 
 describe('keysOf', () => {
   it.each([
@@ -52,4 +57,8 @@ describe("the key of a server's lock metadata, which is used to detect restarts"
     expect(slotOf(record)).toBe(slotOf('lock:{orders}'));
     expect(records.recordKeyInSlotOf('lock:{orders}')).toBe(record);
   });
+});
+
+it("parseLockKey returns a semaphore's permit as well as its name", () => {
+  expect(parseLockKey('lock:', 'lock:permit:3:{orders}')).toEqual({ name: 'orders', slot: 3 });
 });
