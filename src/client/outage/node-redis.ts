@@ -28,9 +28,9 @@ interface Request {
 
 /** The requests of all Redlock objects and fences on one client. */
 interface ClientRequests {
-  /** In the order in which they were sent. */
+  /** Requests without a reply, oldest first. */
   readonly unanswered: Set<Request>;
-  /** Those that are to be aborted once no newer one is left. */
+  /** Unanswered requests of closed Redlock objects. Each is aborted once no newer request is left. */
   readonly withdrawn: Set<Request>;
 }
 
@@ -63,7 +63,7 @@ export class UnwrittenRequests {
     const request = this.#track(() => controller.abort(), reply);
     // A connected client must still release a grant that arrives late.
     if (this.#withdrawnIn !== undefined)
-      void afterClientHasWritten(this.#withdrawnIn).then(() => this.#withdraw([request]));
+      void afterClientHasWritten(this.#withdrawnIn).then(() => this.#markWithdrawn([request]));
     return reply;
   }
 
@@ -85,7 +85,7 @@ export class UnwrittenRequests {
   async withdraw(world: World): Promise<void> {
     await afterClientHasWritten(world);
     this.#withdrawnIn = world;
-    this.#withdraw([...this.#requests.unanswered].filter(({ owner }) => owner === this));
+    this.#markWithdrawn([...this.#requests.unanswered].filter(({ owner }) => owner === this));
   }
 
   #track(abort: () => void, reply: Promise<unknown>): Request {
@@ -100,7 +100,7 @@ export class UnwrittenRequests {
     return request;
   }
 
-  #withdraw(requests: readonly Request[]): void {
+  #markWithdrawn(requests: readonly Request[]): void {
     const { unanswered, withdrawn } = this.#requests;
     for (const request of requests) if (unanswered.has(request)) withdrawn.add(request);
     this.#abortNewest();
