@@ -41,3 +41,4 @@ export type { ReplicaSetOptions } from './embedded/topology/replica-set-option.t
 export type { SentinelNode } from './embedded/topology/sentinel-node.ts';
 export type { RestartOptions } from './embedded/topology/server.ts';
 export { SlotMove } from './embedded/topology/slot-move.ts';
+export { Redlock } from './locks/wrong-entry-point.ts';
