@@ -45,12 +45,15 @@ export const PROGRAMS = { vitest: 'src/vitest.ts', cli: 'src/cli/main.ts' };
 
 const { version } = JSON.parse(readFileSync('package.json', 'utf8')) as { version: string };
 
+/** Development tools that the sources import from the user's project. They aren't in package.json's peers. */
+export const USER_TOOLS = ['fast-check', 'vitest'];
+
 /** How the source becomes JavaScript, for the package and for the tests that run the command line. */
 export const code: Options = {
   shims: true,
   target: 'node20',
   esbuildPlugins: [luaAsText, patchedFengari],
-  external: ['vitest'],
+  external: USER_TOOLS,
   define: {
     __TIDELOCK_VERSION__: JSON.stringify(version),
     __COMPILER_DIGEST__: JSON.stringify(compilerDigest()),
@@ -113,5 +116,5 @@ export default defineConfig([
       );
     },
   },
-  { entry: DECLARATIONS, format: ['esm', 'cjs'], dts: { only: true } },
+  { entry: DECLARATIONS, format: ['esm', 'cjs'], dts: { only: true }, external: USER_TOOLS },
 ]);

@@ -9,7 +9,7 @@ import { basename, join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { build, type Plugin, transformSync } from 'esbuild';
 import { versionedScriptName } from '../src/locks/redlock/core/script-name.ts';
-import { CALLED, code, ENTRIES, HOOK_FILES, JEST_FILES, PROGRAMS } from '../tsup.config.ts';
+import { CALLED, code, ENTRIES, HOOK_FILES, JEST_FILES, PROGRAMS, USER_TOOLS } from '../tsup.config.ts';
 import { bindBuiltIns, LAZY_PREFIX, rewriteImportsToLoader, wrapInFunction } from './chunk.ts';
 import { patchedFengari } from './fengari.ts';
 import { LAZY_PACKAGES, LAZY_PARTS } from './lazy-imports.ts';
@@ -22,8 +22,9 @@ const SRC = join(ROOT, 'src');
 /** An optional output directory. The CLI's tests use it to get their own build. */
 const [, , CUSTOM_OUT_DIRECTORY] = process.argv;
 const OUT_DIRECTORY = CUSTOM_OUT_DIRECTORY ?? join(ROOT, 'dist');
-/** Size budget for engine.cjs, which every process that uses an engine has to load in full. */
-const MAX_ENGINE_BYTES = 232_000;
+/** The files that every process with an engine loads in full, and their combined size budget. */
+const ENGINE_FILES = ['base', 'engine'];
+const MAX_ENGINE_BYTES = 259_000;
 
 /** Marks the imports listed in lazy-imports.ts as lazy, and creates an esbuild entry point for each part. */
 const lazyImportsPlugin: Plugin = {
@@ -89,7 +90,7 @@ const { outputFiles, metafile } = await build({
   define: { ...code.define, 'import.meta.url': '__filename' },
   plugins: [lazyImportsPlugin, luaAsText, patchedFengari, markSources(ROOT)],
   legalComments: 'inline',
-  external: ['vitest', ...Object.keys({ ...dependencies, ...peerDependencies })],
+  external: [...USER_TOOLS, ...Object.keys({ ...dependencies, ...peerDependencies })],
   chunkNames: 'shared-[hash]',
   outdir: 'out',
   write: false,
@@ -120,16 +121,17 @@ function writeChunks(): void {
   const files = new OutputFiles(chunks);
   const codes = new Map([...chunks].map(([name, { text }]) => [name, wrapInFunction(text)]));
   const digests: Record<string, string> = {};
+  let engineBytes = 0;
   for (const [file, names] of files.chunksByFile) {
     const text = [...names].map((name) => `exports["${name}"]=${codes.get(name)};\n`).join('');
-    const codeBytes = text.replace(SOURCE_MARKER, '').length;
-    if (file === 'engine' && codeBytes > MAX_ENGINE_BYTES)
-      throw new Error(
-        `engine.cjs is too large (${codeBytes} bytes). In lazy-imports.ts, defer the modules that SET doesn't need`,
-      );
+    if (ENGINE_FILES.includes(file)) engineBytes += text.replace(SOURCE_MARKER, '').length;
     writeFileSync(join(OUT_DIRECTORY, `part/${file}.cjs`), `"use strict";${bindBuiltIns(text)}${text}`);
     digests[file] = createHash('sha1').update(text).digest('hex').slice(0, 12);
   }
+  if (engineBytes > MAX_ENGINE_BYTES)
+    throw new Error(
+      `An engine loads too much code (${engineBytes} bytes). In lazy-imports.ts, defer the modules that SET doesn't need`,
+    );
   const elsewhere = [...chunks.keys()].filter((name) => files.fileOf(name) !== name);
   const fileNames = Object.fromEntries(elsewhere.map((name) => [name, files.fileOf(name)]));
   // Spell out each `require`, so that bundlers and file tracers can find the files.

@@ -1,5 +1,5 @@
 /**
- * Version checks for optional peer dependencies. package.json accepts every version of them, because a narrower range makes
+ * Version checks for the user's Redis clients and tools. package.json accepts every version, because a narrower range makes
  * npm refuse to install tidelock even for users who never touch the feature. So each feature checks what it loads.
  */
 
@@ -14,11 +14,16 @@ export interface PeerRequirement {
   readonly minimum: string;
 }
 
-/** @throws Error if `installed` is older than the minimum. The message says what to install. */
-export function checkPeerVersion(installed: string, { feature, name, minimum }: PeerRequirement): void {
+/** Whether the version `installed` is `minimum` or later. */
+export function isAtLeast(installed: string, minimum: string): boolean {
   const parts = installed.split('.').map((part) => Number.parseInt(part, 10));
   const differences = minimum.split('.').map((part, index) => (parts[index] ?? 0) - Number(part));
-  if ((differences.find((each) => each !== 0) ?? 0) >= 0) return;
+  return (differences.find((each) => each !== 0) ?? 0) >= 0;
+}
+
+/** @throws Error if `installed` is older than the minimum. The message says what to install. */
+export function checkPeerVersion(installed: string, { feature, name, minimum }: PeerRequirement): void {
+  if (isAtLeast(installed, minimum)) return;
   throw new Error(
     `${feature} requires ${name} ${minimum} or later, but ${installed} is installed. Upgrade ${name} to use it.`,
   );
