@@ -6,7 +6,8 @@
  * application may use both. Released versions use the same members of `core`, so those must keep their names.
  */
 import { fromText, toText } from '../base/bytes.ts';
-import { type CommandArgument, type Plain, toPlainText } from '../base/plain/plain-reply.ts';
+import { CommandError } from '../base/plain/command-error.ts';
+import type { CommandArgument, Plain } from '../base/plain/plain-reply.ts';
 import type { Push, Reply } from '../base/reply.ts';
 import type { Peer } from '../embedded/core/client/session.ts';
 import type { Core } from '../embedded/core/core.ts';
@@ -73,7 +74,7 @@ async function withSession<T>(core: Core, use: (connection: AofConnection) => Pr
     const argv = args.map(fromText);
     const reply = core.executor.execute(session, core.commands.find(argv[0]!), argv);
     const problem = core.logSync.beforeReplies?.();
-    return toPlainText(problem ?? reply ?? (await new Promise<Reply>((resolve) => (answer = resolve))));
+    return decodeReply(problem ?? reply ?? (await new Promise<Reply>((resolve) => (answer = resolve))));
   };
   try {
     return await use({
@@ -83,6 +84,20 @@ async function withSession<T>(core: Core, use: (connection: AofConnection) => Pr
   } finally {
     core.clients.close(session);
   }
+}
+
+/**
+ * Decodes the replies of lock scripts, WAITAOF, INFO and CONFIG GET. The engine's own converter would add its heap
+ * accounting, with `node:v8` and `node:vm`, to every application that takes a lock.
+ * @throws CommandError if the reply is an error
+ */
+function decodeReply(reply: Reply): unknown {
+  if (typeof reply === 'string') return toText(reply);
+  if (typeof reply !== 'object' || reply === null) return reply;
+  if (!('kind' in reply)) return reply.map(decodeReply);
+  if (reply.kind === 'error') throw new CommandError(reply);
+  if (reply.kind === 'map') return decodeReply(reply.flat);
+  return reply.kind === 'status' || reply.kind === 'verbatim' ? toText(reply.text) : reply;
 }
 
 /** The index of the payload in a pub/sub push `[message, channel, payload]`. */

@@ -6,6 +6,7 @@ import { pathToFileURL } from 'node:url';
 import { beforeAll, expect, it } from 'vitest';
 import { toInstance } from '../../src/client/to-instance.ts';
 import type { Engine } from '../../src/embedded/engine/engine.ts';
+import { createScript } from '../../src/locks/redlock/core/script.ts';
 import { Redlock } from '../../src/redlock.ts';
 import { instanceContract } from '../locks/contract/instance.ts';
 import { buildCommandLine } from '../support/cli/command-line.ts';
@@ -30,4 +31,12 @@ it('Redlock accepts Engine objects from a second installed copy of tidelock', as
   const lock = await locks.acquire('job', { ttlMs: 60_000, waitMs: 5_000 });
   expect(lock.isHeld).toBe(true);
   await locks.close();
+});
+
+it('waitForDisk reports the error of an engine from another copy, not a timeout', async () => {
+  const instance = toInstance(new another.Engine(), 'one');
+  const wait = { timeoutMs: 40, signal: new AbortController().signal };
+  await expect(instance.evaluateOnDisk?.(createScript('look', 'return 1'), [], [], wait)).rejects.toThrow(
+    'WAITAOF cannot be used when numlocal is set but appendonly is disabled',
+  );
 });
