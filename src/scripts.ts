@@ -1,10 +1,10 @@
 /** `tidelock/scripts`: call your Lua scripts as typed functions, with ioredis, node-redis, Bun, GLIDE, Upstash or an `Engine`. */
 
 export type { CommandArgument, Word } from './base/plain/plain-reply.ts';
+export type { ScriptClient, ScriptPipeline } from './client/script/call.ts';
 export type { FuzzFinding, FuzzRule, FuzzScale } from './script-tools/fuzzer/finding.ts';
 export { fuzzScript } from './script-tools/fuzzer/fuzz-script.ts';
 export type { FuzzOutcome, FuzzScriptOptions } from './script-tools/fuzzer/option.ts';
-export type { ScriptClient, ScriptPipeline } from './script-tools/typed-script/call.ts';
 export {
   type ClientFunction,
   type ClientLibrary,

@@ -7,6 +7,7 @@ import { toPlainText } from '../../base/plain/plain-reply.ts';
 import { ErrorReply } from '../../base/reply.ts';
 import { RealWorld } from '../../base/world.ts';
 import type { BunClient, GlideClient } from '../../client/native-client.ts';
+import { bigintsToNumbers, type ScriptClient } from '../../client/script/call.ts';
 import { Engine } from '../../embedded/engine/engine.ts';
 import {
   CallRecorder,
@@ -15,7 +16,6 @@ import {
 } from '../../embedded/engine/script/call-recorder.ts';
 import { Linters } from '../project/check/config-file.ts';
 import { isIgnoredInText } from '../project/check/source-comment.ts';
-import { bigintsToNumbers, type ScriptClient } from '../typed-script/call.ts';
 import { type FilePart, locateLine } from '../typed-script/error-location.ts';
 import { isNumeric, isPlainText } from './candidates.ts';
 import { type FuzzFinding, formatFinding } from './finding.ts';

@@ -1,6 +1,6 @@
 /** The public face of the fuzzer. The work is in fuzz-in-test.ts, which applications never load. */
 import type { BunClient, GlideClient } from '../../client/native-client.ts';
-import type { ScriptClient } from '../typed-script/call.ts';
+import type { ScriptClient } from '../../client/script/call.ts';
 import type { FuzzFinding } from './finding.ts';
 import { fuzzInTest } from './fuzz-in-test.ts';
 import type { FuzzScriptOptions } from './option.ts';

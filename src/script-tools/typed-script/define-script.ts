@@ -4,9 +4,9 @@
  */
 import { createHash } from 'node:crypto';
 import type { CommandArgument } from '../../base/plain/plain-reply.ts';
-import { checkKeyCount, splitKeysAndArguments } from './argument.ts';
-import { withBufferReplies } from './buffer-replies.ts';
-import { queueScript, runScript, type ScriptClient, type ScriptPipeline } from './call.ts';
+import { checkKeyCount, splitKeysAndArguments } from '../../client/script/argument.ts';
+import { withBufferReplies } from '../../client/script/buffer-replies.ts';
+import { queueScript, runScript, type ScriptClient, type ScriptPipeline } from '../../client/script/call.ts';
 import { type FilePart, withSourcePositions } from './error-location.ts';
 
 /** Describes a Lua script for `defineScript`. */

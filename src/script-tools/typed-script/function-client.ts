@@ -11,14 +11,13 @@ import {
   isGlideClient,
   isGlideCluster,
 } from '../../client/native-client.ts';
-import { isUpstash, send as sendToUpstash } from '../../client/upstash.ts';
-import type { KeysAndArguments } from './argument.ts';
+import type { KeysAndArguments } from '../../client/script/argument.ts';
 import {
   asBuffers,
   BUFFERS_UNSUPPORTED,
   sendToGlideForBuffers,
   withBufferReplies,
-} from './buffer-replies.ts';
+} from '../../client/script/buffer-replies.ts';
 import {
   bigintsToNumbers,
   buffersToStrings,
@@ -30,7 +29,8 @@ import {
   isNodeRedis4Multi,
   queueInNodeRedis4,
   type ScriptClient,
-} from './call.ts';
+} from '../../client/script/call.ts';
+import { isUpstash, send as sendToUpstash } from '../../client/upstash.ts';
 
 /** Sends a command to one server. */
 export type CommandSender = (args: readonly string[]) => Promise<unknown>;

@@ -3,10 +3,10 @@
  * Bun, Valkey GLIDE, Upstash, or an embedded Engine.
  */
 
-import { type EmbeddedEngine, evaluateInEngine } from '../../client/engine.ts';
-import { evaluateWith } from '../../client/eval-command.ts';
-import type { Script } from '../../client/instance.ts';
-import { type EvalClient, rejectCallbackClient } from '../../client/ioredis.ts';
+import { type EmbeddedEngine, evaluateInEngine } from '../engine.ts';
+import { evaluateWith } from '../eval-command.ts';
+import type { Script } from '../instance.ts';
+import { type EvalClient, rejectCallbackClient } from '../ioredis.ts';
 import {
   type BunClient,
   bunSenderOf,
@@ -14,10 +14,10 @@ import {
   type GlideClient,
   isBunClient,
   isGlideClient,
-} from '../../client/native-client.ts';
-import { evaluatorOf, type NodeRedisClient } from '../../client/node-redis.ts';
-import { isNoScriptError } from '../../client/normalise-reply.ts';
-import { evaluateOnUpstash, isUpstash, type UpstashClient } from '../../client/upstash.ts';
+} from '../native-client.ts';
+import { evaluatorOf, type NodeRedisClient } from '../node-redis.ts';
+import { isNoScriptError } from '../normalise-reply.ts';
+import { evaluateOnUpstash, isUpstash, type UpstashClient } from '../upstash.ts';
 import type { KeysAndArguments } from './argument.ts';
 
 /**

@@ -3,7 +3,7 @@
  * decoding them as UTF-8 loses data. Each client library has its own way to request Buffers.
  */
 import type { CommandArgument, Plain } from '../../base/plain/plain-reply.ts';
-import { type GlideClient, glideSenderOf, isGlideClient } from '../../client/native-client.ts';
+import { type GlideClient, glideSenderOf, isGlideClient } from '../native-client.ts';
 import type { ScriptClient } from './call.ts';
 
 /** The client-specific members that `ScriptClient` doesn't declare. */
