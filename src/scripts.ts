@@ -1,6 +1,7 @@
 /** `tidelock/scripts`: call your Lua scripts as typed functions, with ioredis, node-redis, Bun, GLIDE, Upstash or an `Engine`. */
 
 export type { CommandArgument, Word } from './base/plain/plain-reply.ts';
+export type { BufferReply } from './client/script/buffer-replies.ts';
 export type { ScriptClient, ScriptPipeline } from './client/script/call.ts';
 export type { FuzzFinding, FuzzRule, FuzzScale } from './script-tools/fuzzer/finding.ts';
 export { fuzzScript } from './script-tools/fuzzer/fuzz-script.ts';
@@ -13,7 +14,6 @@ export {
   type LibraryDefinition,
 } from './script-tools/typed-script/define-library.ts';
 export {
-  type BufferReply,
   type ClientScript,
   defineScript,
   type ScriptDefinition,

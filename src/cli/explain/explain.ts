@@ -2,6 +2,7 @@
 import { createReadStream, existsSync, statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { type ByteString, bytes, fromText, LINE_BREAK, toText } from '../../base/bytes.ts';
+import { splitGuardOperands } from '../../base/fence/fenced-script.ts';
 import { stripVersionSuffix } from '../../base/library-version.ts';
 import { decodeStream } from '../../script-tools/project/file/read-text.ts';
 import { hasUnreadablePnpPackages } from '../../script-tools/project/origin/plug-n-play.ts';
@@ -158,9 +159,12 @@ function formatResult(mention: CountedMention, matches: readonly Match[], root: 
     (prefix === undefined
       ? 'the script'
       : `the script that starts with ${JSON.stringify(toText(bytes(prefix)).slice(0, 60))}`);
-  const details = [name, match?.owner, count > 1 ? `${count} times` : undefined].filter(
-    (each) => each !== undefined,
-  );
+  const details = [
+    name,
+    match?.owner,
+    match?.isFenced ? 'behind a fence' : undefined,
+    count > 1 ? `${count} times` : undefined,
+  ].filter((each) => each !== undefined);
   const meaning = findMeaning(message);
   const advice =
     meaning === undefined ? [] : (meaning.match(WRAPPED_LINE_PATTERN) ?? []).map((each) => `  ${each}`);
@@ -220,8 +224,22 @@ function formatMatch(
       ? []
       : [...formatExcerpt(marked), '']),
     ...(slow?.describe((line) => formatPlace({ ...match, line }, root)) ?? advice),
-    ...describeDebugCommand(mention, { path, source: match.source }).map((each) => `  ${each}`),
+    ...describeDebugCommand(match.isFenced ? withoutGuardOperands(mention) : mention, {
+      path,
+      source: match.source,
+    }).map((each) => `  ${each}`),
   ];
+}
+
+/** The debugger runs the script without its fence. */
+function withoutGuardOperands(mention: Mention): Mention {
+  const [keyCount, ...rest] = mention.operands ?? [];
+  if (keyCount === undefined) return mention;
+  const { keys, args } = splitGuardOperands({
+    keys: rest.slice(0, Number(keyCount)),
+    args: rest.slice(Number(keyCount)),
+  });
+  return { ...mention, operands: [String(keys.length), ...keys, ...args] };
 }
 
 function formatPlace({ script, line }: Match, root: string): string {

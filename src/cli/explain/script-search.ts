@@ -7,6 +7,7 @@ import { sha1Hex } from '../../embedded/scripting/redis-library.ts';
 import { isJavaScriptFile } from '../../embedded/scripting/script-selector.ts';
 import { isLibrary } from '../../embedded/scripting/shebang.ts';
 import { loadScripts } from '../../locks/redlock/core/script.ts';
+import { withGuard } from '../../locks/redlock/fence/guard.ts';
 import { readAndDecodeQuietly } from '../../script-tools/project/file/read-text.ts';
 import {
   findRedisPackages,
@@ -28,6 +29,8 @@ export interface Candidate {
   readonly packageDirectory?: string | undefined;
   /** The name to show for a script that isn't the user's. */
   readonly owner?: string | undefined;
+  /** Whether the log's SHA1 is that of the script with a fence's guard. */
+  readonly isFenced?: boolean;
 }
 
 /** The ways in which editors, Git and loaders change a script's text, and so its SHA1. */
@@ -103,7 +106,7 @@ export class ScriptSearch {
     if (sha1 !== undefined) {
       for (const candidate of this.#candidates()) {
         const source = this.#variantsOf(candidate).get(sha1);
-        if (source !== undefined) return [{ ...candidate, source }];
+        if (source !== undefined) return [{ ...candidate, source, isFenced: sha1Hex(source) !== sha1 }];
       }
       return [];
     }
@@ -152,7 +155,12 @@ export class ScriptSearch {
   #variantsOf(candidate: Candidate): ReadonlyMap<string, ByteString> {
     const variants =
       this.#variants.get(candidate) ??
-      new Map(listVariants(candidate.source).map((each) => [sha1Hex(each), each]));
+      new Map(
+        listVariants(candidate.source).flatMap((each) => [
+          [sha1Hex(each), each],
+          [sha1Hex(bytes(withGuard(each))), each],
+        ]),
+      );
     this.#variants.set(candidate, variants);
     return variants;
   }

@@ -44,7 +44,7 @@ export function splitKeysAndArguments(expected: ParameterSpec, all: readonly unk
 }
 
 /** Validates one key or argument. Numbers are converted to strings here, because node-redis rejects them. */
-function toArgument(value: unknown, describe: () => string): string | Buffer {
+export function toArgument(value: unknown, describe: () => string): string | Buffer {
   if (typeof value === 'string') return value;
   if (typeof value === 'bigint' || (typeof value === 'number' && !Number.isNaN(value))) return String(value);
   if (value instanceof Uint8Array) return Buffer.from(value.buffer, value.byteOffset, value.byteLength);

@@ -6,6 +6,13 @@ import type { CommandArgument, Plain } from '../../base/plain/plain-reply.ts';
 import { type GlideClient, glideSenderOf, isGlideClient } from '../native-client.ts';
 import type { ScriptClient } from './call.ts';
 
+/** The type of a reply in which every string is a `Buffer`, as returned by a script's `buffer` method. */
+export type BufferReply<Reply> = Reply extends string
+  ? Buffer
+  : Reply extends readonly unknown[]
+    ? { [Index in keyof Reply]: BufferReply<Reply[Index]> }
+    : Reply;
+
 /** The client-specific members that `ScriptClient` doesn't declare. */
 interface ClientSpecificMembers {
   /** Only an Engine has this member. Testing for `callBuffer` alone isn't enough, because ioredis has that too. */
@@ -37,9 +44,10 @@ export const BUFFERS_UNSUPPORTED =
   'buffer() requires an ioredis, node-redis (4 or later) or GLIDE client, or an Engine';
 
 /** @throws TypeError if the client can't return Buffers */
-export function withBufferReplies(client: ScriptClient): ScriptClient {
+export function withBufferReplies(client: ScriptClient | undefined): ScriptClient {
+  if (client === undefined || client === null) throw new TypeError(BUFFERS_UNSUPPORTED);
   if (isGlideClient(client)) return glideWithBufferReplies(client);
-  const views = (client ?? {}) as ClientSpecificMembers;
+  const views = client as ClientSpecificMembers;
   if (views.ioredis !== undefined && views.callBuffer !== undefined)
     return engineWithBufferReplies(client, views.callBuffer.bind(client));
   if (views.withTypeMapping !== undefined) return views.withTypeMapping({ [BULK]: Buffer, [STATUS]: Buffer });

@@ -69,8 +69,18 @@ export function buffersToStrings(args: KeysAndArguments['keys']): string[] {
   }
 }
 
-/** Runs a script with EVALSHA, and falls back to EVAL if the server doesn't have it cached. */
+/** Runs a typed script, whose replies have the same types on every client. */
 export async function runScript(
+  client: ScriptClient,
+  script: Script,
+  argv: KeysAndArguments,
+): Promise<unknown> {
+  const reply = await sendScript(client, script, argv);
+  return isEngine(client) ? bigintsToNumbers(reply) : reply;
+}
+
+/** Runs a script with EVALSHA, and falls back to EVAL if the server doesn't have it cached. */
+export async function sendScript(
   client: ScriptClient,
   script: Script,
   argv: KeysAndArguments,
@@ -83,7 +93,7 @@ export async function runScript(
   if (isBunClient(client)) return evaluateWith(bunSenderOf(client), script, keys, args);
   if (isGlideClient(client)) return evaluateOnGlide(client, script, [keys, args]);
   if (isNodeRedis(client)) return evaluatorOf(client)(script, keys, args);
-  if (isEngine(client)) return bigintsToNumbers(evaluateInEngine(client, script, argv.keys, argv.args));
+  if (isEngine(client)) return evaluateInEngine(client, script, argv.keys, argv.args);
   if (!hasMethod(client, 'evalsha'))
     throw new TypeError(
       'the first argument must be a client: ioredis, node-redis (4 or later), Bun, GLIDE, @upstash/redis or an Engine',

@@ -15,6 +15,7 @@
 import { readFileSync, statSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { LINE_BREAK, toText } from '../../base/bytes.ts';
+import { removeGuard } from '../../base/fence/fenced-script.ts';
 import { describeSystemError } from '../../base/system-error.ts';
 import type { ExpandedScript } from '../../embedded/scripting/include/expanded-script.ts';
 import {
@@ -125,14 +126,16 @@ export class Project {
    * Finds the source files of a script, given the text that the server received. The result is empty if the script
    * isn't part of this project.
    */
-  findSourceFiles(text: string): readonly MatchedFile[] {
+  findSourceFiles(received: string): readonly MatchedFile[] {
+    const text = removeGuard(received);
     const files = this.#filesByScript.get(text) ?? this.#matchScript(text);
     this.#filesByScript.set(text, files);
     return files;
   }
 
   /** Returns the embedded scripts that match a script received by the server. */
-  findMatchingScripts(text: string): readonly EmbeddedScript[] {
+  findMatchingScripts(received: string): readonly EmbeddedScript[] {
+    const text = removeGuard(received);
     const sent = toCompactText(text);
     return this.scripts.filter(
       (_, i) => matchReceivedScript(this.#scriptPatterns[i]!, text, sent) !== undefined,

@@ -6,8 +6,9 @@ import { isError } from '../../base/error.ts';
 import { stripVersionSuffix } from '../../base/library-version.ts';
 import type { CommandArgument } from '../../base/plain/plain-reply.ts';
 import { checkKeyCount, splitKeysAndArguments } from '../../client/script/argument.ts';
+import type { BufferReply } from '../../client/script/buffer-replies.ts';
 import type { ScriptClient, ScriptPipeline } from '../../client/script/call.ts';
-import type { BufferReply, ScriptDefinition } from './define-script.ts';
+import type { ScriptDefinition } from './define-script.ts';
 import { type FilePart, withSourcePositions } from './error-location.ts';
 import { type CommandSender, createFunctionClient, queueFunctionCall } from './function-client.ts';
 

@@ -5,7 +5,7 @@
 import { createHash } from 'node:crypto';
 import type { CommandArgument } from '../../base/plain/plain-reply.ts';
 import { checkKeyCount, splitKeysAndArguments } from '../../client/script/argument.ts';
-import { withBufferReplies } from '../../client/script/buffer-replies.ts';
+import { type BufferReply, withBufferReplies } from '../../client/script/buffer-replies.ts';
 import { queueScript, runScript, type ScriptClient, type ScriptPipeline } from '../../client/script/call.ts';
 import { type FilePart, withSourcePositions } from './error-location.ts';
 
@@ -40,13 +40,6 @@ export interface ScriptDefinition {
    */
   readonly files?: readonly FilePart[];
 }
-
-/** The type of a reply in which every string is a `Buffer`, as returned by a script's `buffer` method. */
-export type BufferReply<Reply> = Reply extends string
-  ? Buffer
-  : Reply extends readonly unknown[]
-    ? { [Index in keyof Reply]: BufferReply<Reply[Index]> }
-    : Reply;
 
 /**
  * A Lua script that you can call as a function. Pass the client first, then the keys, then the arguments.

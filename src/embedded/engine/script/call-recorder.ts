@@ -2,8 +2,11 @@
  * Records script calls with the data that they started from, so that `tidelock fuzz` can replay them. Like a
  * coverage-guided fuzzer, it only keeps a call that shows something new: a path through its script, a line that fails, or
  * a script whose keys it uses.
+ *
+ * A call behind a fence is recorded without the fence, so that only the user's own keys and arguments are changed.
  */
 import type { ByteString } from '../../../base/bytes.ts';
+import { removeGuard, splitGuardOperands } from '../../../base/fence/fenced-script.ts';
 import { ErrorReply } from '../../../base/reply.ts';
 import { LuaError } from '../../../vm/index.ts';
 import { Random } from '../../../vm/stdlib/random.ts';
@@ -92,6 +95,10 @@ interface CallCapture {
   readonly keysBeforeWrite: Map<ByteString, StoredKey | undefined>;
   /** Whether it wrote to a value that was too large to copy. */
   isIncomplete: boolean;
+  /** The number of keys that a fence's guard has yet to read before the user's script starts. */
+  pendingGuardReads: number;
+  /** The value that the guard expects in those keys. */
+  readonly fencingToken: ByteString | undefined;
 }
 
 interface CallEnd {
@@ -131,6 +138,14 @@ export class CallRecorder {
       wrapHost: (inner) => {
         const host = options.wrapHost?.(inner) ?? inner;
         return withCallOverride(host, (argv, resp, known) => {
+          if (capture !== undefined && capture.pendingGuardReads > 0) {
+            // Hide the guard's commands and work from the profiler. If it rejects the token, the script never starts.
+            const stored = inner.call(argv, resp, known);
+            capture.pendingGuardReads--;
+            if (stored !== capture.fencingToken) capture = undefined;
+            options.onRestart?.();
+            return stored;
+          }
           if (capture !== undefined) captureCommandKeys(core, capture, argv);
           return host.call(argv, resp, known);
         });
@@ -160,7 +175,7 @@ export class CallRecorder {
       if (thrown instanceof ErrorReply && !this.#rejectedSources.has(source)) {
         this.#rejectedSources.add(source);
         this.#onCall({
-          source,
+          source: removeGuard(source),
           keys: [],
           args: [],
           data: [],
@@ -177,8 +192,9 @@ export class CallRecorder {
   #beginCapture(
     core: Core,
     { kind, name, scriptArgs, random }: CalledScript,
-    source: ByteString,
+    received: ByteString,
   ): CallCapture {
+    const source = removeGuard(received);
     const id = kind === 'script' ? name : `${name} ${source}`;
     const history = this.#callHistoryByScript.get(id) ?? {
       sourceSha1: sha1Hex(source),
@@ -190,18 +206,30 @@ export class CallRecorder {
     };
     this.#callHistoryByScript.set(id, history);
     history.callCount++;
-    const keys = scriptArgs.argv.slice(scriptArgs.firstKeyIndex, scriptArgs.firstArgIndex);
+    const { argv, firstKeyIndex, firstArgIndex } = scriptArgs;
+    const operands = { keys: argv.slice(firstKeyIndex, firstArgIndex), args: argv.slice(firstArgIndex) };
+    const fenced = source === received ? undefined : splitGuardOperands(operands);
+    const { keys, args } = fenced ?? operands;
     const call = {
       source,
       functionName: kind === 'function' ? name : undefined,
       keys,
-      args: scriptArgs.argv.slice(scriptArgs.firstArgIndex),
+      args,
       nowMs: core.keyspace.nowMs(),
       random: random.state,
       compat: core.compat.release === undefined ? undefined : core.compat.server,
     };
     const { db } = core.executor.ctx;
-    return { call, history, db, touchedKeys: new Set(), keysBeforeWrite: new Map(), isIncomplete: false };
+    return {
+      call,
+      history,
+      db,
+      touchedKeys: new Set(),
+      keysBeforeWrite: new Map(),
+      isIncomplete: false,
+      pendingGuardReads: fenced?.tokenKeyCount ?? 0,
+      fencingToken: fenced?.token,
+    };
   }
 
   #endCapture(core: Core, capture: CallCapture, { path, errorLine, recent }: CallEnd): void {

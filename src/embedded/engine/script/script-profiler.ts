@@ -1,5 +1,6 @@
 /** Counts the work of script calls, for `tidelock profile` and for the fuzzer's measurements of growth. */
 import type { ByteString } from '../../../base/bytes.ts';
+import { removeGuard } from '../../../base/fence/fenced-script.ts';
 import { LuaError } from '../../../vm/index.ts';
 import type { Core } from '../../core/core.ts';
 import type { ScriptRunner } from '../../core/port/script-runner.ts';
@@ -83,17 +84,17 @@ export class ScriptProfiler {
   }
 
   scriptRunner(core: Core, options: RunnerOptions = {}): ScriptRunner {
-    const resolve = createCallResolver(core, (source, flags) => ({ source, flags }));
+    const resolve = createCallResolver(core, (source, flags) => ({ source: removeGuard(source), flags }));
     const add = (lines: readonly LineWork[], called: CalledScript): void => {
       const source = resolve(called)?.script.source;
-      if (source !== undefined) this.#addCall(this.#profileOf(called, source), lines);
+      if (source !== undefined && lines.length > 0) this.#addCall(this.#profileOf(called, source), lines);
     };
     return this.#recorder.scriptRunner(core, withWorkCounting(core, options, add));
   }
 
   #profileOf({ kind, name }: CalledScript, source: ByteString): ScriptProfile {
     const functionName = kind === 'function' ? name : undefined;
-    const id = kind === 'function' ? `${name} ${source}` : name;
+    const id = kind === 'function' ? `${name} ${source}` : source;
     const profile = this.#profiles.get(id) ?? { source, functionName, callCount: 0, maxMs: 0, lines: {} };
     this.#profiles.set(id, profile);
     return profile;

@@ -2,6 +2,7 @@
 import type { Probe, ProbePoint } from '../../../vm/code/probe.ts';
 import { argB, argC, OP, opOf } from '../../../vm/code/proto.ts';
 import type { LuaValue, LuaVm } from '../../../vm/index.ts';
+import { firstUserPcOf } from '../fence-guard.ts';
 import { chargeOperand, countLibraryWork, forEachValue } from './library-work.ts';
 import { createWork, type LineWork, type Work } from './work.ts';
 
@@ -39,6 +40,7 @@ export class WorkCounter implements Probe {
   }
 
   before({ proto, pc, readRegister, bindValue }: ProbePoint): string {
+    if (pc < firstUserPcOf(proto)) return '';
     const instruction = proto.code[pc]!;
     const op = opOf(instruction);
     const extraUnit = EXTRA_UNIT_BY_OPCODE.get(op);
@@ -74,8 +76,12 @@ export class WorkCounter implements Probe {
     for (const { workByCommand } of this.#lines.values()) if (workByCommand.size > 0) workByCommand.clear();
   }
 
-  /** Returns the work of the call. The last line is charged for the request, such as EVAL, and for the reply. */
+  /**
+   * Returns the work of the call. The last line is charged for the request, such as EVAL, and for the reply. The result
+   * is empty if a fence has rejected the call.
+   */
   endCall(command: string, argumentCount: number, returned: LuaValue): readonly LineWork[] {
+    if (!this.#hasCounted()) return [];
     const { work } = this.#state.current;
     work.instructions++;
     const request = this.workOfCommand(command);
@@ -93,6 +99,11 @@ export class WorkCounter implements Probe {
         lines.push({ line, functionLine, command: name.toUpperCase(), work });
     }
     return lines;
+  }
+
+  #hasCounted(): boolean {
+    for (const { work } of this.#lines.values()) if (work.instructions > 0) return true;
+    return false;
   }
 
   #lineAt(line: number, functionLine: number): CountedLine {

@@ -20,10 +20,11 @@ export function isTestOpcode(op: number): boolean {
   return op >= OP.EQ && op <= OP.TESTSET;
 }
 
-export function branchesOf({ code, lines }: Proto, outcomes: BranchCounts): BranchHits[] {
+/** @param firstPc the first instruction to report */
+export function branchesOf({ code, lines }: Proto, outcomes: BranchCounts, firstPc: number): BranchHits[] {
   const found: BranchHits[] = [];
   code.forEach((instruction, pc) => {
-    if (!isTestOpcode(opOf(instruction))) return;
+    if (pc < firstPc || !isTestOpcode(opOf(instruction))) return;
     const offset = argSBx(code[pc + 1]!);
     // Skip tests that aren't real branches: those whose two outcomes lead to the same instruction, and those that only
     // turn a comparison into a boolean value.

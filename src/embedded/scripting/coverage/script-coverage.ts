@@ -1,9 +1,11 @@
 /** Converts per-instruction counts into line, function and branch coverage of a script's source. */
 
 import { LINE_BREAK } from '../../../base/bytes.ts';
+import { removeGuard } from '../../../base/fence/fenced-script.ts';
 import { startsLineOrBlock } from '../../../vm/code/probe.ts';
 import { argA, argB, argBx, argC, CONSTANT_BIT, OP, opOf, type Proto } from '../../../vm/code/proto.ts';
 import { findBlocks, lastPcOf } from '../../../vm/compile/flow/block.ts';
+import { firstUserPcOf } from '../fence-guard.ts';
 import { type BranchHits, branchesOf, isTestOpcode } from './branch.ts';
 
 /**
@@ -36,7 +38,7 @@ export interface FunctionHits extends LineHits {
  * ```
  */
 export interface ScriptCoverage {
-  /** The Lua source. A shebang line (`#!lua …`) is replaced by an empty line. */
+  /** The Lua source. A shebang line (`#!lua …`) is replaced by an empty line, and a fence's check is left out. */
   readonly source: string;
   /** Every line that contains code, in ascending order. */
   readonly lines: readonly LineHits[];
@@ -69,14 +71,16 @@ export function coverageOf(
   main: Proto,
   tallyOf: (proto: Proto) => FunctionCounters | undefined,
 ): ScriptCoverage {
-  const source = Buffer.from(main.chunk.text, 'latin1').toString();
+  const source = Buffer.from(removeGuard(main.chunk.text), 'latin1').toString();
   const lines = new Map<number, number>();
   const functions: FunctionHits[] = [];
   const branches: BranchHits[] = [];
   const add = (proto: Proto): void => {
     const tally = tallyOf(proto) ?? createFunctionCounters(proto);
-    addLineCounts(proto, tally, lines);
-    branches.push(...branchesOf(proto, tally.branchCounts));
+    const firstPc = firstUserPcOf(proto);
+    for (const [line, hits] of countLines(proto, tally, firstPc))
+      lines.set(line, Math.max(hits, lines.get(line) ?? 0));
+    branches.push(...branchesOf(proto, tally.branchCounts, firstPc));
     proto.code.forEach((instruction, pc) => {
       if (opOf(instruction) !== OP.CLOSURE) return;
       const child = proto.children[argBx(instruction)]!;
@@ -99,17 +103,15 @@ export function coverageOf(
   };
 }
 
-/**
- * Adds a function's line counts to `lines`. A line's count is that of the first instruction on it that was executed.
- */
-function addLineCounts(proto: Proto, tally: FunctionCounters, lines: Map<number, number>): void {
+/** Returns a function's line counts. A line's count is that of the first instruction on it that was executed. */
+function countLines(proto: Proto, tally: FunctionCounters, firstPc: number): ReadonlyMap<number, number> {
   const executed = computeExecutionCounts(proto, tally);
   const own = new Map<number, number>();
   proto.code.forEach((_, pc) => {
     const line = proto.lines[pc]!;
-    if (countsTowardsCoverage(proto, pc)) own.set(line, own.get(line) || executed[pc]!);
+    if (pc >= firstPc && countsTowardsCoverage(proto, pc)) own.set(line, own.get(line) || executed[pc]!);
   });
-  for (const [line, hits] of own) lines.set(line, Math.max(hits, lines.get(line) ?? 0));
+  return own;
 }
 
 /**

@@ -6,12 +6,20 @@
 
 import { createHash } from 'node:crypto';
 import enter from '../../../../lua/fence/enter.lua';
-import guard from '../../../../lua/fence/guard.lua';
+import { fromBuffer, fromText } from '../../../base/bytes.ts';
+import { hashSlotOf } from '../../../base/cluster/hash-slot.ts';
 import { isError } from '../../../base/error.ts';
-import { slotOf } from '../../../client/hash-slot.ts';
+import { addGuardOperands } from '../../../base/fence/fenced-script.ts';
+import type { CommandArgument } from '../../../base/plain/plain-reply.ts';
 import type { Instance, Script } from '../../../client/instance.ts';
 import { textOf, toNumber } from '../../../client/normalise-reply.ts';
+import type { KeysAndArguments } from '../../../client/script/argument.ts';
+import { type BufferReply, withBufferReplies } from '../../../client/script/buffer-replies.ts';
+import { runScript, type ScriptClient, sendScript } from '../../../client/script/call.ts';
+import { type LockClient, toFenceInstance } from '../../../client/to-instance.ts';
 import { assertFenced, type Fenced, StaleToken } from './fence.ts';
+import { withGuard } from './guard.ts';
+import { callTypedScript, parseSourceCall, type TypedScript } from './user-script.ts';
 
 /** Options for {@link redisFence}. */
 export interface RedisFenceOptions {
@@ -33,6 +41,12 @@ const STALE_TOKEN_PATTERN = /STALETOKEN (\d+) (\d+)/;
 /** How many scripts are cached with their digests. */
 const MAX_CACHED_SCRIPTS = 256;
 
+/** Makes TypeScript infer the parameters from the script, not from the call. Its built-in type for that needs version 5.4. */
+type Uninferred<Args extends readonly unknown[]> = Args extends unknown ? Args : never;
+
+/** Sends a guarded script, and resolves to its reply. */
+type Send = (script: Script, operands: KeysAndArguments) => unknown;
+
 /**
  * A fence for data stored in Redis. Create one with {@link redisFence}.
  *
@@ -46,18 +60,22 @@ const MAX_CACHED_SCRIPTS = 256;
  */
 export class RedisFence {
   readonly #instance: Instance;
+  /** Undefined if the user passed an adapter of their own. */
+  readonly #client: ScriptClient | undefined;
   readonly #prefix: string;
   readonly #tokenIdleMs: number;
   readonly #enterScript = createScript('enter', enter);
   readonly #guardedScriptsBySource = new Map<string, Script>();
 
-  constructor(instance: Instance, options: RedisFenceOptions = {}) {
+  constructor(client: LockClient, options: RedisFenceOptions = {}) {
+    this.#instance = toFenceInstance(client, 'guarded');
+    this.#client =
+      typeof client === 'function' || this.#instance === client ? undefined : (client as ScriptClient);
     const { prefix = 'fence:', idleMs = 0 } = options;
     if (!Number.isSafeInteger(idleMs) || idleMs < 0)
       throw new RangeError(`idleMs must be a non-negative integer, got ${String(idleMs)}`);
     if (typeof prefix !== 'string' || /[{}]/.test(prefix))
       throw new TypeError('prefix must be a string without braces, which Redis would treat as a hash tag');
-    this.#instance = instance;
     this.#prefix = prefix;
     this.#tokenIdleMs = idleMs;
   }
@@ -72,12 +90,9 @@ export class RedisFence {
     assertFenced(fenced);
     const { resources, token } = fenced;
     const args = [String(token), String(this.#tokenIdleMs)];
-    const answer = await this.#instance.evaluate(
-      this.#enterScript,
-      this.#scriptKeysOf(fenced, []),
-      args,
-      signal,
-    );
+    const keys = this.#tokenKeysOf(fenced);
+    this.#assertOneSlot(keys);
+    const answer = await this.#instance.evaluate(this.#enterScript, keys, args, signal);
     const kind = Array.isArray(answer) ? textOf(answer[0]) : undefined;
     if (kind === 'entered') return;
     if (kind !== 'stale') throw new Error("unexpected reply from the fence's script");
@@ -92,69 +107,125 @@ export class RedisFence {
   /**
    * Runs your Lua script if no other holder has entered since you did. The check and the script are one atomic call.
    *
+   * Pass either Lua source with arrays of keys and arguments, or a typed script, such as an imported `.lua` file, followed
+   * by its own parameters.
+   *
    * @returns The script's reply, as your client decodes it.
    * @throws {@link StaleToken} if another holder has entered, or you never did.
+   * @throws TypeError if a key or an argument is missing or invalid, for example `undefined`.
    * @throws RangeError on a cluster, if the keys and the lock's resources don't share a hash slot.
    * @example
    * ```ts
    * await fence.eval(lock, "return redis.call('DECRBY', KEYS[1], ARGV[1])", ['stock:{shoe}'], [1]);
    * ```
    */
-  async eval(
+  eval(
     fenced: Fenced,
     source: string,
-    keys: readonly string[],
-    args: readonly (string | number)[] = [],
-    signal: AbortSignal = new AbortController().signal,
-  ): Promise<unknown> {
-    assertFenced(fenced);
-    // Require arrays, because a string would be spread into one key or argument per character.
-    if (!Array.isArray(keys) || !Array.isArray(args))
-      throw new TypeError(
-        "keys and arguments must be arrays: fence.eval(lock, script, ['key'], ['argument'])",
-      );
-    const { resources, token } = fenced;
-    const argv = [String(resources.length), String(token), ...args.map(String)];
-    try {
-      return await this.#instance.evaluate(
-        this.#guardedScriptOf(source),
-        this.#scriptKeysOf(fenced, keys),
-        argv,
-        signal,
-      );
-    } catch (error) {
-      const told = isError(error) ? STALE_TOKEN_PATTERN.exec(error.message) : null;
-      if (told === null) throw error;
-      throw createStaleTokenError(fenced, resources, Number(told[1]), Number(told[2]));
-    }
+    keys: readonly (string | Uint8Array)[],
+    args?: readonly CommandArgument[],
+    signal?: AbortSignal,
+  ): Promise<unknown>;
+  /** Runs a typed script, with the same parameters and reply as without the fence. */
+  eval<Args extends readonly unknown[], Reply>(
+    fenced: Fenced,
+    script: TypedScript<Args, Reply>,
+    ...args: Uninferred<Args>
+  ): Promise<Reply>;
+  async eval(fenced: Fenced, script: string | TypedScript, ...rest: readonly unknown[]): Promise<unknown> {
+    return this.#run(fenced, script, rest, this.#client);
   }
 
   /**
-   * Returns the KEYS of the script. First come the keys that store the largest fencing token of each resource, and then
-   * the caller's `keys`.
-   * @throws RangeError on a cluster, if these keys aren't all in the same hash slot
+   * Like {@link RedisFence.eval}, but returns every string in the reply as a `Buffer`. Use it for binary replies, which
+   * decoding as UTF-8 would corrupt.
+   *
+   * @throws TypeError if the client can't return Buffers, which is the case for Bun's client, `@upstash/redis` and an
+   * adapter of your own.
+   * @example
+   * ```ts
+   * const image = await fence.evalBuffer(lock, "return redis.call('GETDEL', KEYS[1])", ['image:{shoe}']);
+   * ```
    */
-  #scriptKeysOf({ resources }: Fenced, keys: readonly string[]): readonly string[] {
-    const all = [...resources.map((resource) => this.#tokenKeyOf(resource)), ...keys];
-    const [first = ''] = all;
-    if (this.#instance.isCluster !== true) return all;
-    const apart = all.find((key) => slotOf(key) !== slotOf(first));
-    if (apart !== undefined)
-      throw new RangeError(
-        `${apart} and ${first} are in different hash slots: give them the same {hash tag}`,
-      );
-    return all;
+  evalBuffer(
+    fenced: Fenced,
+    source: string,
+    keys: readonly (string | Uint8Array)[],
+    args?: readonly CommandArgument[],
+  ): Promise<unknown>;
+  /** Runs a typed script, with the same parameters and reply as its `buffer` method. */
+  evalBuffer<Args extends readonly unknown[], Reply>(
+    fenced: Fenced,
+    script: TypedScript<Args, Reply>,
+    ...args: Uninferred<Args>
+  ): Promise<BufferReply<Reply>>;
+  async evalBuffer(
+    fenced: Fenced,
+    script: string | TypedScript,
+    ...rest: readonly unknown[]
+  ): Promise<unknown> {
+    return this.#run(fenced, script, rest, withBufferReplies(this.#client));
   }
 
-  #tokenKeyOf(resource: string): string {
-    return this.#prefix + (/\{[^}]+\}/.test(resource) ? `:${resource}` : `{${resource}}`);
+  #run(
+    fenced: Fenced,
+    script: string | TypedScript,
+    rest: readonly unknown[],
+    client: ScriptClient | undefined,
+  ): Promise<unknown> {
+    assertFenced(fenced);
+    if (typeof script !== 'string') {
+      const send = client === undefined ? this.#adapterSender() : runScript.bind(undefined, client);
+      return callTypedScript(script, rest, (operands) =>
+        this.#sendGuarded(fenced, script.source, operands, send),
+      );
+    }
+    const { signal, ...operands } = parseSourceCall(rest);
+    const send = client === undefined ? this.#adapterSender(signal) : sendScript.bind(undefined, client);
+    return this.#sendGuarded(fenced, script, operands, send);
+  }
+
+  /** An adapter receives the caller's Buffers unchanged, although the locks themselves only send it strings. */
+  #adapterSender(signal = new AbortController().signal): Send {
+    return (script, { keys, args }) =>
+      this.#instance.evaluate(script, keys as string[], args as string[], signal);
+  }
+
+  async #sendGuarded(fenced: Fenced, source: string, own: KeysAndArguments, send: Send): Promise<unknown> {
+    const operands = addGuardOperands(own, this.#tokenKeysOf(fenced), fenced.token);
+    this.#assertOneSlot(operands.keys);
+    try {
+      return await send(this.#guardedScriptOf(source), operands);
+    } catch (error) {
+      const refusal = isError(error) ? STALE_TOKEN_PATTERN.exec(error.message) : null;
+      if (refusal === null) throw error;
+      throw createStaleTokenError(fenced, fenced.resources, Number(refusal[1]), Number(refusal[2]));
+    }
+  }
+
+  /** @throws RangeError on a cluster, if the keys aren't all in the same hash slot */
+  #assertOneSlot(keys: KeysAndArguments['keys']): void {
+    if (this.#instance.isCluster !== true) return;
+    const slots = keys.map((key) => hashSlotOf(typeof key === 'string' ? fromText(key) : fromBuffer(key)));
+    const apart = slots.findIndex((slot) => slot !== slots[0]);
+    if (apart >= 0)
+      throw new RangeError(
+        `${keys[apart]} and ${keys[0]} are in different hash slots: give them the same {hash tag}`,
+      );
+  }
+
+  /** Returns the keys that store the largest fencing token of each resource. */
+  #tokenKeysOf({ resources }: Fenced): readonly string[] {
+    return resources.map(
+      (resource) => this.#prefix + (/\{[^}]+\}/.test(resource) ? `:${resource}` : `{${resource}}`),
+    );
   }
 
   #guardedScriptOf(source: string): Script {
     let script = this.#guardedScriptsBySource.get(source);
     if (script === undefined) {
       if (this.#guardedScriptsBySource.size >= MAX_CACHED_SCRIPTS) this.#guardedScriptsBySource.clear();
-      script = createScript('guard', `${guard}\n${source}`);
+      script = createScript('guard', withGuard(source));
       this.#guardedScriptsBySource.set(source, script);
     }
     return script;

@@ -1,6 +1,7 @@
 /** Finds the installed package that a script comes from, by searching for fragments of its text. */
 import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
+import { removeGuard } from '../../../base/fence/fenced-script.ts';
 import { findFiles } from '../file/find-files.ts';
 import { listPnpPackages } from './plug-n-play.ts';
 
@@ -37,7 +38,7 @@ export function findScriptPackages(texts: readonly string[], root: string): Read
 }
 
 function createSearchPattern(text: string): readonly [readonly [string, RegExp]] | undefined {
-  const parts = text
+  const parts = removeGuard(text)
     .split(ESCAPABLE_CHARACTERS_PATTERN)
     .filter((part) => part !== '')
     .slice(0, MAX_FRAGMENTS);

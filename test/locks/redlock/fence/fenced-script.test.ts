@@ -1,0 +1,226 @@
+/** A script behind a fence behaves as it does without one. The oracle is the same call without the fence. */
+import { Redis } from 'ioredis';
+import { pack } from 'msgpackr';
+import { createClient } from 'redis';
+import { afterAll, beforeAll, describe, expect, expectTypeOf, it, onTestFinished } from 'vitest';
+import { Engine } from '../../../../src/embedded/engine/engine.ts';
+import { RedisFence } from '../../../../src/locks/redlock/fence/redis-fence.ts';
+import type { LockClient } from '../../../../src/redlock.ts';
+import { defineLibrary, defineScript } from '../../../../src/scripts.ts';
+import { sampleCases } from '../../../support/effort.ts';
+import { type Oracle, oracleAvailable, requireOracle } from '../../../support/redis/oracle.ts';
+import { readThirdPartyPackages } from '../../../support/script/third-party/package-scripts.ts';
+
+const LOCK = { resources: ['a', 'b'], token: 7 };
+const BINARY = Buffer.from([0xff, 0, 0xc3, 0x28, 13, 10]);
+
+async function enter(client: LockClient): Promise<RedisFence> {
+  const fence = new RedisFence(client);
+  await fence.enter(LOCK);
+  return fence;
+}
+
+function openEngine(): Engine {
+  const engine = new Engine({ clock: 'manual', seed: 1 });
+  onTestFinished(() => engine.close());
+  return engine;
+}
+
+/** Resolves to the reply, or to the error without the script's SHA1, which the fence changes. */
+async function outcomeOf(call: () => unknown): Promise<unknown> {
+  try {
+    return { reply: await call() };
+  } catch (error) {
+    return { error: (error as Error).message.replace(/[\da-f]{40}/g, 'SHA1') };
+  }
+}
+
+const SOURCES = [
+  '',
+  '-- only a comment',
+  'return {KEYS, ARGV, #KEYS, #ARGV}',
+  'return 2^60',
+  "local key = KEYS[1]\nreturn redis.call('GET', key) + 1",
+  '\n\nerror("third line")',
+  'local a = 1\r\n\r\nreturn a.b',
+  '--[[ a long\ncomment ]] return marks',
+  'return token',
+  '(function() error("x") end)()',
+  '; return 1',
+  'if true then\nreturn 1',
+  '\uFEFFreturn 1',
+  "return redis.error_reply('MINE no')",
+  '#!lua\nreturn ARGV[1]',
+  '#!lua\r\nreturn nil + 1',
+  "#!lua flags=no-writes\nreturn redis.call('GET', KEYS[1])",
+  "#!lua flags=no-writes\n\nreturn redis.call('SET', KEYS[1], 1)",
+  '#!lua flags=unknown\nreturn 1',
+  '#!lua name=library\nreturn 1',
+  '#!lua',
+  '#!lua\rreturn 1',
+  '--!df flags=allow-undeclared-keys\nreturn nil + 1',
+  "--!df flags=allow-undeclared-keys\rreturn redis.call('SET', KEYS[1], 1)",
+  `local ${Array.from({ length: 200 }, (_, i) => `v${i}`)} return 1`,
+];
+
+describe('on an engine', () => {
+  it.each(SOURCES)('the script %j gives the same reply or error', async (source) => {
+    const [plain, fence] = [openEngine(), await enter(openEngine())];
+    expect(await outcomeOf(() => fence.eval(LOCK, source, ['k'], ['x', 2]))).toEqual(
+      await outcomeOf(() => plain.eval(source, ['k'], ['x', 2])),
+    );
+    const typed = defineScript({ name: 'a.lua', source, keys: 1 });
+    expect(await outcomeOf(() => fence.eval(LOCK, typed, 'k', 'x'))).toEqual(
+      await outcomeOf(() => typed(plain, 'k', 'x')),
+    );
+  });
+
+  it.each(SOURCES)('the script %j does not run for a stale holder', async (source) => {
+    const engine = openEngine();
+    const fence = await enter(engine);
+    const compiled = await outcomeOf(() => engine.call('SCRIPT', 'LOAD', source) && undefined);
+    const stale = { error: 'the fencing token 6 is stale for a: a later holder has entered with 7' };
+    expect(await outcomeOf(() => fence.eval({ ...LOCK, token: 6 }, source, ['k']))).toEqual(
+      'error' in Object(compiled) ? compiled : stale,
+    );
+    expect(engine.call('EXISTS', 'k')).toBe(0);
+  });
+
+  const corpus = readThirdPartyPackages().flatMap(({ scripts }) => scripts);
+  it.each(sampleCases(corpus, 25))(
+    'the public script $name gives the same replies and data',
+    async ({ source }) => {
+      const [plain, guarded] = [openEngine(), openEngine()];
+      const fence = await enter(guarded);
+      const keys = Array.from({ length: 14 }, (_, i) => `k${i}`);
+      for (const args of [
+        [],
+        Array.from({ length: 16 }, (_, i) => 100_000 + i),
+        Array.from({ length: 16 }, () => pack([1, 'two', { three: 3 }])),
+        [
+          pack(['p:', 'id', 'name', 1, null, null, null, null, null]),
+          '{"n":1}',
+          pack({ attempts: 2, delay: 5 }),
+        ],
+      ])
+        expect(await outcomeOf(() => fence.eval(LOCK, source, keys, args))).toEqual(
+          await outcomeOf(() => plain.eval(source, keys, args)),
+        );
+      guarded.call('DEL', 'fence:{a}', 'fence:{b}');
+      const dump = (engine: Engine) =>
+        (engine.call('KEYS', '*') as string[])
+          .sort()
+          .map((key) => [key, engine.call('DUMP', key), engine.call('PTTL', key)]);
+      expect(dump(guarded)).toEqual(dump(plain));
+    },
+  );
+
+  it.each([[undefined], [null], [{ id: 1 }], [[1, 2]], [() => 1]])(
+    'the argument %o is rejected',
+    async (value) => {
+      const engine = openEngine();
+      const fence = await enter(engine);
+      await expect(
+        fence.eval(LOCK, "redis.call('SET', KEYS[1], ARGV[1])", ['k'], [value as never]),
+      ).rejects.toThrow('fence.eval: argument 1 must be a string, a number or a Buffer');
+      expect(engine.call('EXISTS', 'k')).toBe(0);
+    },
+  );
+
+  it('values that have a text form are sent as that text, as in earlier releases', async () => {
+    const fence = await enter(openEngine());
+    const args = [true, 2n ** 64n, new URL('redis://cache')] as never[];
+    expect(await fence.eval(LOCK, 'return ARGV', [], args)).toEqual([
+      'true',
+      '18446744073709551616',
+      'redis://cache',
+    ]);
+  });
+
+  const take = defineScript<[stock: string, count: number], string>({
+    name: 'take.lua',
+    source: "local stock = redis.call('GET', KEYS[1])\nreturn tostring(stock - ARGV[1])",
+    keys: 1,
+    requiredArgs: 1,
+    argNames: ['count'],
+  });
+
+  it('a typed script keeps its types, its checks and its file name', async () => {
+    const engine = openEngine();
+    const fence = await enter(engine);
+    await expect(fence.eval(LOCK, take, 'k', 1)).rejects.toThrow('take.lua:2: attempt to perform arithmetic');
+    // @ts-expect-error: the count is missing
+    await expect(fence.eval(LOCK, take, 'k')).rejects.toThrow('take.lua: argument 1 (count) is missing');
+    engine.call('SET', 'k', 5);
+    // @ts-expect-error: there is no third parameter
+    await fence.eval(LOCK, take, 'k', 1, 2);
+    // @ts-expect-error: the count must be a number
+    await fence.eval(LOCK, take, 'k', '1');
+    const [text, buffer] = [await fence.eval(LOCK, take, 'k', 1), await fence.evalBuffer(LOCK, take, 'k', 1)];
+    expectTypeOf(text).toEqualTypeOf<string>();
+    expectTypeOf(buffer).toEqualTypeOf<Buffer>();
+    expect([text, buffer]).toEqual(['4', Buffer.from('4')]);
+  });
+
+  it('anything but a script is rejected with advice', async () => {
+    const fence = await enter(openEngine());
+    const library = defineLibrary({ name: 'shop.lua', source: '#!lua name=shop\n' });
+    await expect(
+      fence.eval(LOCK, library.defineFunction({ name: 'f', keys: 0 }) as never, []),
+    ).rejects.toThrow("can't guard a function of a library");
+    for (const script of [take.buffer, undefined])
+      await expect(fence.eval(LOCK, script as never, [])).rejects.toThrow(
+        'needs Lua source or a typed script',
+      );
+  });
+
+  it("a user's own adapter receives Buffers and the signal", async () => {
+    const engine = openEngine();
+    const signals: AbortSignal[] = [];
+    const fence = await enter(({ source }, keys, args, signal) => {
+      signals.push(signal);
+      return engine.eval(source, keys, args);
+    });
+    const { signal } = new AbortController();
+    expect(await fence.eval(LOCK, 'return #ARGV[1]', [], [BINARY], signal)).toBe(BINARY.length);
+    expect(signals.at(-1)).toBe(signal);
+    await expect(fence.evalBuffer(LOCK, 'return 1', [])).rejects.toThrow('buffer() requires');
+  });
+});
+
+describe.runIf(oracleAvailable)('on redis-server', () => {
+  let oracle: Oracle;
+  let redis: Redis;
+
+  beforeAll(async () => {
+    oracle = await requireOracle();
+    redis = new Redis(oracle.port);
+  });
+  afterAll(async () => {
+    redis.disconnect();
+    await oracle.stop();
+  });
+
+  it.each(SOURCES)('the script %j gives the same reply or error', async (source) => {
+    const fence = await enter(redis);
+    expect(await outcomeOf(() => fence.eval(LOCK, source, ['k'], ['x', 2]))).toEqual(
+      await outcomeOf(() => redis.eval(source, 1, 'k', 'x', 2)),
+    );
+  });
+
+  it('binary keys, arguments and replies are unchanged with every kind of client', async () => {
+    const nodeRedis = await createClient({ socket: { port: oracle.port } }).connect();
+    onTestFinished(() => nodeRedis.destroy());
+    const source = 'return {KEYS[1], ARGV[1]}';
+    const echo = defineScript({ name: 'echo.lua', source, keys: 1 });
+    for (const client of [redis, nodeRedis, openEngine()]) {
+      const fence = await enter(client);
+      // The second round finds the script in the server's cache.
+      for (const value of [BINARY, new Uint8Array(BINARY)]) {
+        expect(await fence.evalBuffer(LOCK, source, [value], [value])).toEqual([BINARY, BINARY]);
+        expect(await fence.evalBuffer(LOCK, echo, value, value)).toEqual([BINARY, BINARY]);
+        expect(await fence.eval(LOCK, 'return {ARGV[1]:byte(1, -1)}', [], [value])).toEqual([...BINARY]);
+      }
+    }
+  });
+});
