@@ -28,6 +28,7 @@ export {
   type SqlRow,
   type SqlValue,
 } from './locks/redlock/fence/sql-fence.ts';
+export type { TypedScript } from './locks/redlock/fence/user-script.ts';
 export type { ExtendOptions } from './locks/redlock/hold/extend-options.ts';
 export type { Release } from './locks/redlock/hold/release.ts';
 export type { Election, ElectOptions } from './locks/redlock/job/election.ts';

@@ -1,6 +1,6 @@
 /** The public `Redlock` class, which checks its arguments and connects the locks to the client libraries. */
 import { isCloudflareWorker } from '../base/platform/runtime.ts';
-import { type LockClient, toFenceInstance, toInstances } from '../client/to-instance.ts';
+import { type LockClient, toInstances } from '../client/to-instance.ts';
 import type { Quorum } from './redlock/core/quorum.ts';
 import { worldOfClients } from './redlock/engine-synced-clock.ts';
 import { RedisFence, type RedisFenceOptions } from './redlock/fence/redis-fence.ts';
@@ -433,7 +433,7 @@ export class Redlock {
  * ```
  */
 export function redisFence(client: LockClient, options: RedisFenceOptions = {}): RedisFence {
-  return new RedisFence(toFenceInstance(client, 'guarded'), options);
+  return new RedisFence(client, options);
 }
 
 /** @throws TypeError if `callback` isn't a function */
