@@ -18,9 +18,9 @@ export function buildScriptRuntime(): string {
     write: false,
   });
   const code = (outputFiles[0]?.text ?? '')
-    .replace(/import\{createHash as (\w+)\}from"node:crypto";/, 'var $1=$$crypto.createHash;')
+    .replace(/import\{createHash as ([\w$]+)\}from"node:crypto";/, 'var $1=$$crypto.createHash;')
     .replace(
-      /export\{(\w+) as defineLibrary,(\w+) as defineScript\};\s*$/,
+      /export\{([\w$]+) as defineLibrary,([\w$]+) as defineScript\};\s*$/,
       'return{defineLibrary:$1,defineScript:$2}',
     );
   if (/\b(?:import|export)[{"* ]/.test(code))
