@@ -4,44 +4,57 @@
  */
 import { createHash } from 'node:crypto';
 import type { Plugin } from 'esbuild';
-import { readExpandedSync } from '../src/embedded/scripting/include/expand.ts';
+import { parseIncludeLine, readExpandedSync } from '../src/embedded/scripting/include/expand.ts';
 import { readAndDecode } from '../src/script-tools/project/file/read-text.ts';
+import { compactLua } from './compact-lua.ts';
 
-const LOCK_SCRIPT = /[\\/]lua[\\/]locks[\\/][\w-]+\.lua$/;
-/** A string, which is kept, or a comment. The lock scripts have no long strings or long comments. */
-const STRING_OR_COMMENT = /('(?:\\.|[^'\\])*'|"(?:\\.|[^"\\])*")|--.*/g;
+export const LOCK_SCRIPT = /[\\/]lua[\\/]locks[\\/][\w-]+\.lua$/;
 
-function expand(file: string) {
+/** Consecutive lines of one file, up to its next `@include` or its end. They are the same in every script. */
+export interface LuaFragment {
+  readonly file: string;
+  readonly firstLine: number;
+  text: string;
+}
+
+/**
+ * Reads a script with its includes expanded, as fragments to join with newlines. Each `--- @include` line becomes a
+ * comment that names the file.
+ * @throws Error if an included file is missing
+ */
+export function readLuaFragments(script: string): readonly LuaFragment[] {
   const { text, includeErrors, origins } = readExpandedSync(
-    file,
+    script,
     (each) => readAndDecode(each, 'the script').text,
   );
   if (includeErrors.length > 0) throw new Error(includeErrors.join('\n'));
+  const fragments: LuaFragment[] = [];
+  let open: LuaFragment | undefined;
   // A checkout with CRLF line endings must produce the same SHA-1.
-  return { origins, text: text.replaceAll('\r\n', '\n').replace(/^--- @include "(.+)"$/gm, '-- $1.lua') };
-}
-
-/**
- * Reads a script with its includes expanded. Each `--- @include` line becomes a comment that names the file.
- * @throws Error if an included file is missing
- */
-export function readLuaWithIncludes(file: string): string {
-  return expand(file).text;
-}
-
-/**
- * Returns the text that the package sends, as fragments to join with newlines. A lock script is split at its includes,
- * and loses its comments and indentation. It keeps every line, so an error's line number is that of the file in lua/redlock.
- */
-export function readShippedFragments(file: string): readonly string[] {
-  const { text, origins } = expand(file);
-  if (!LOCK_SCRIPT.test(file)) return [text];
-  const fragments: string[][] = [];
-  for (const [index, line] of text.split('\n').entries()) {
-    if (origins[index]?.file !== origins[index - 1]?.file) fragments.push([]);
-    fragments.at(-1)?.push(line.replace(STRING_OR_COMMENT, '$1').trim());
+  for (const [index, line] of text.split(/\r?\n/).entries()) {
+    const { file, line: firstLine } = origins[index]!;
+    const shown = line.replace(/^--- @include "(.+)"$/, '-- $1.lua');
+    if (open?.file === file) open.text += `\n${shown}`;
+    else {
+      open = { file, firstLine, text: shown };
+      fragments.push(open);
+    }
+    if (parseIncludeLine(file, line) !== undefined) open = undefined;
   }
-  return fragments.map((lines) => lines.join('\n'));
+  return fragments;
+}
+
+/** Reads a script with its includes expanded, and with its comments. */
+export function readLuaWithIncludes(file: string): string {
+  return readLuaFragments(file)
+    .map(({ text }) => text)
+    .join('\n');
+}
+
+/** Returns the text that the package sends to Redis. */
+export function readShippedLua(file: string): string {
+  const text = readLuaWithIncludes(file);
+  return LOCK_SCRIPT.test(file) ? compactLua(text) : text;
 }
 
 export const luaAsText: Plugin = {
@@ -55,7 +68,7 @@ export const luaAsText: Plugin = {
     }));
     // Each fragment is a module that is named by its digest, so a bundle has one copy of an included file.
     onLoad({ filter: LOCK_SCRIPT }, ({ path }) => {
-      const fragments = readShippedFragments(path);
+      const fragments = readLuaFragments(path).map(({ text }) => compactLua(text));
       const imports = fragments.map((text, index) => {
         const name = `lua-fragment:${createHash('sha1').update(text).digest('hex').slice(0, 10)}`;
         texts.set(name, text);
