@@ -69,14 +69,6 @@ export const code: Options = {
   },
 };
 
-/** As `tsc` has written them: from the sources, tsup would compile everything anew for each entry. */
-const DECLARATIONS = Object.fromEntries(
-  Object.keys({ ...ENTRIES, ...CALLED, vitest: PROGRAMS.vitest }).map((name) => [
-    name,
-    `dist/declaration/${name}.d.ts`,
-  ]),
-);
-
 /**
  * Keeps the fuzzer out of `tidelock/scripts` for bundlers. They resolve even the imports that they later drop, and an
  * application for an edge runtime has neither the engine's Node modules nor fast-check.
@@ -90,31 +82,25 @@ const withoutFuzzer: NonNullable<Options['esbuildPlugins']>[number] = {
     })),
 };
 
-/** What bundlers read, and the types. `build/node.ts` makes what Node runs. */
-export default defineConfig([
-  {
-    ...code,
-    esbuildPlugins: [withoutFuzzer, ...(code.esbuildPlugins ?? [])],
-    format: 'esm',
-    entry: { ...ENTRIES, ...CALLED },
-    outDir: 'dist/bundle',
-    // Deno and Cloudflare Workers only know Node's modules by their `node:` names.
-    removeNodeProtocol: false,
-    // What is built in: the parser, and the protocol of language servers.
-    onSuccess: async () => {
-      // `require('tidelock/node-redlock')` must return the class, also in a bundle. The `module` condition may only name
-      // an ES module, so it is applied one step later. See `writeEntry` for the form of the assignment.
-      writeFileSync(
-        'dist/node-redlock-class.cjs',
-        "Object.assign(module,{exports:require('#node-redlock').default});\n",
-      );
-      copyFileSync('node_modules/fengari/LICENSE', 'dist/fengari.LICENSE.txt');
-      copyFileSync('node_modules/js-tokens/LICENSE', 'dist/js-tokens.LICENSE.txt');
-      copyFileSync(
-        'node_modules/vscode-languageserver/License.txt',
-        'dist/vscode-languageserver.LICENSE.txt',
-      );
-    },
+/** The build for bundlers. `build/node.ts` makes the one for Node, and `build/declarations.ts` the types. */
+export default defineConfig({
+  ...code,
+  esbuildPlugins: [withoutFuzzer, ...(code.esbuildPlugins ?? [])],
+  format: 'esm',
+  entry: { ...ENTRIES, ...CALLED },
+  outDir: 'dist/bundle',
+  // Deno and Cloudflare Workers only know Node's modules by their `node:` names.
+  removeNodeProtocol: false,
+  // What is built in: the parser, and the protocol of language servers.
+  onSuccess: async () => {
+    // `require('tidelock/node-redlock')` must return the class, also in a bundle. The `module` condition may only name
+    // an ES module, so it is applied one step later. See `writeEntry` for the form of the assignment.
+    writeFileSync(
+      'dist/node-redlock-class.cjs',
+      "Object.assign(module,{exports:require('#node-redlock').default});\n",
+    );
+    copyFileSync('node_modules/fengari/LICENSE', 'dist/fengari.LICENSE.txt');
+    copyFileSync('node_modules/js-tokens/LICENSE', 'dist/js-tokens.LICENSE.txt');
+    copyFileSync('node_modules/vscode-languageserver/License.txt', 'dist/vscode-languageserver.LICENSE.txt');
   },
-  { entry: DECLARATIONS, format: ['esm', 'cjs'], dts: { only: true }, external: USER_TOOLS },
-]);
+});

@@ -76,8 +76,8 @@ export function wrapInFunction(text: string): string {
  * Restores class names. esbuild emits `var Engine=class _Engine` for a class that refers to itself, and users would see
  * `_Engine` in stack traces.
  */
-function restoreClassNames(text: string): string {
-  const form = /\bvar (\w+)=class _\1\b/g;
+export function restoreClassNames(text: string): string {
+  const form = /\bvar (\w+) ?= ?class _\1\b/g;
   const names = new Set([...text.matchAll(form)].map(([, name]) => name));
   return text
     .replace(form, 'class $1')

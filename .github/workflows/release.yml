@@ -1,4 +1,4 @@
-# Publishes to npm when a version tag is pushed. docs/releasing.md lists the steps.
+# Publishes tidelock and tidelock-redlock to npm when a version tag is pushed. docs/releasing.md lists the steps.
 name: Release
 
 on:
@@ -41,4 +41,7 @@ jobs:
             exit 1
           fi
       - run: npm ci
+      # Packed first, so that neither package is published if one doesn't build.
+      - run: npm run pack:locks -- "$RUNNER_TEMP"
       - run: npm publish --provenance --access public
+      - run: npm publish "$RUNNER_TEMP"/tidelock-redlock-*.tgz --provenance --access public

@@ -1,6 +1,6 @@
 /**
- * Packs the build and installs it as users do: in `bare` with only TypeScript, and in `app` with the clients and tools
- * that it is used with. Neither can reach the checkout.
+ * Packs tidelock and tidelock-redlock, and installs them as users do: in `bare` with only TypeScript, and in `app` with
+ * the clients and tools that they are used with. Neither can reach the checkout.
  */
 import { execFile } from 'node:child_process';
 import { copyFileSync, existsSync, mkdirSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
@@ -43,10 +43,12 @@ export default async function install(project: TestProject): Promise<() => Promi
     throw new Error('dist is missing: run npm run build first');
   const directory = mkdtempSync(join(tmpdir(), 'tidelock-package-'));
   const tarball = process.env.TARBALL ?? (await pack(directory));
+  const locksTarball = process.env.LOCKS_TARBALL ?? (await packLocks(directory));
   await Promise.all([
-    installIn(join(directory, 'bare'), [tarball, ...TYPES.map(withCheckoutVersion)]),
+    installIn(join(directory, 'bare'), [tarball, locksTarball, ...TYPES.map(withCheckoutVersion)]),
     installIn(join(directory, 'app'), [
       tarball,
+      locksTarball,
       ...OTHERS,
       ...VITEST,
       ...['typescript', 'esbuild', ...CLIENTS].map(withCheckoutVersion),
@@ -63,6 +65,10 @@ async function pack(directory: string): Promise<string> {
     { filename: string },
   ];
   return join(directory, filename);
+}
+
+async function packLocks(directory: string): Promise<string> {
+  return join(directory, (await npm(ROOT, 'run', '--silent', 'pack:locks', '--', directory)).trim());
 }
 
 async function installIn(directory: string, packages: readonly string[]): Promise<void> {

@@ -2,20 +2,27 @@
  * Programs and commands that were written for a released version still compile and behave the same. Each expected
  * output is in a comment after the line that prints it.
  */
-import { copyFileSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { beforeAll, describe, expect, it } from 'vitest';
-import { APP, run, runTool } from './run.ts';
+import { APP, run, runTool, withLocksPackage, write } from './run.ts';
 
 const PROGRAMS = fileURLToPath(new URL('released', import.meta.url));
 const TYPESCRIPT_7 = fileURLToPath(new URL('../../node_modules/typescript7/bin/tsc', import.meta.url));
-const names = readdirSync(PROGRAMS).filter((name) => name.endsWith('.mts'));
+/** Each program by its file name. Those about locks also run with tidelock-redlock. */
+const sources = new Map<string, string>();
+for (const name of readdirSync(PROGRAMS).filter((each) => each.endsWith('.mts'))) {
+  const source = readFileSync(join(PROGRAMS, name), 'utf8');
+  sources.set(name, source);
+  if (name.endsWith('-locks.mts')) sources.set(`tidelock-redlock-${name}`, withLocksPackage(source));
+}
+const names = [...sources.keys()];
 const node = (...args: readonly string[]) => run(APP, process.execPath, ...args);
 
 describe('a program written for a released version', () => {
   beforeAll(async () => {
-    for (const name of names) copyFileSync(join(PROGRAMS, name), join(APP, name));
+    for (const [name, source] of sources) write(name, source);
     const types = '--strict --exactOptionalPropertyTypes --types node --lib es2023,esnext.disposable';
     const flags = [...`${types} --target es2022 --module node16`.split(' '), ...names];
     // TypeScript 7 checks the declarations of all packages, because it takes a fifth of the time.
@@ -24,7 +31,7 @@ describe('a program written for a released version', () => {
   });
 
   it.each(names)('%s still prints the same output', async (name) => {
-    const text = readFileSync(join(PROGRAMS, name), 'utf8');
+    const text = sources.get(name) ?? '';
     const expected = [...text.matchAll(/\); \/\/ (.*)$/gm)].map(([, printed]) => printed);
     expect(expected.length).toBeGreaterThan(4);
     expect((await node(name.replace('.mts', '.mjs'))).trimEnd().split('\n')).toEqual(expected);

@@ -1,7 +1,7 @@
 /** Runs user programs in the directories where install.ts has installed the package. */
 import { execFile } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { promisify } from 'node:util';
 import { inject } from 'vitest';
 import { NPM_CERTIFICATES } from '../support/environment.ts';
@@ -12,6 +12,9 @@ export const APP = join(inject('directory'), 'app');
 /** The installation with no other packages. */
 export const BARE = join(inject('directory'), 'bare');
 
+/** The programs that reach the registry. */
+const PACKAGE_MANAGERS = ['npm', 'pnpm', 'yarn'];
+
 /** Returns the path of a tool's executable in `APP`, such as `jest/bin/jest.js`. */
 export const tool = (name: string): string => join(APP, 'node_modules', name);
 
@@ -19,6 +22,13 @@ export const tool = (name: string): string => join(APP, 'node_modules', name);
 export function write(name: string, text: string): string {
   writeFileSync(join(APP, name), text);
   return name;
+}
+
+/** Makes a program import its locks from tidelock-redlock. */
+export function withLocksPackage(source: string): string {
+  return source
+    .replaceAll("'tidelock/redlock'", "'tidelock-redlock'")
+    .replaceAll("'tidelock/node-redlock'", "'tidelock-redlock/node-redlock'");
 }
 
 /** Runs a compiler or a bundler, which executes none of our code. */
@@ -30,7 +40,7 @@ export function runTool(directory: string, ...args: readonly string[]): Promise<
 export async function run(directory: string, command: string, ...args: readonly string[]): Promise<string> {
   const env = {
     ...process.env,
-    ...(command === 'npm' && NPM_CERTIFICATES),
+    ...(PACKAGE_MANAGERS.includes(basename(command)) && NPM_CERTIFICATES),
     NODE_OPTIONS: '',
     NO_COLOR: '1',
   };

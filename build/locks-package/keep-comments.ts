@@ -1,0 +1,65 @@
+/**
+ * Carries the sources' comments through tsup. esbuild keeps a comment between statements only if it starts with `!`, so
+ * one plugin adds that mark, and a later one removes it.
+ */
+import { readFile } from 'node:fs/promises';
+import { relative } from 'node:path';
+import type { Plugin } from 'esbuild';
+import ts from 'typescript';
+
+/** esbuild's own comment at the start of a source file. `hoistImports` adds one in a better place. */
+const ESBUILD_FILE_NAME = /^\/\/ [\w/-]+\.ts\n/gm;
+
+/** Strips types with TypeScript, which also drops their comments, and marks the comments that remain. */
+export const markComments: Plugin = {
+  name: 'mark-comments',
+  setup: ({ onLoad }) =>
+    onLoad({ filter: /\.ts$/ }, async ({ path }) => {
+      const { outputText } = ts.transpileModule(await readFile(path, 'utf8'), {
+        compilerOptions: {
+          target: ts.ScriptTarget.ES2022,
+          module: ts.ModuleKind.ESNext,
+          verbatimModuleSyntax: true,
+        },
+      });
+      const code = hoistImports(outputText, `// ${relative('.', path).replaceAll('\\', '/')}`);
+      const marks = findComments(code).map((start) => start + '//'.length);
+      const pieces = [0, ...marks].map((start, index) => code.slice(start, marks[index]));
+      return { contents: pieces.join('!'), loader: 'js' };
+    }),
+};
+
+/** Removes the marks. esbuild has dropped all blank lines, so this also puts one before each comment. */
+export function unmarkComments(code: string): string {
+  return code
+    .replace(ESBUILD_FILE_NAME, '')
+    .replace(/(?<=[;}]\n)(?= *\/[/*]!)/g, '\n')
+    .replace(/(?<=^ *\/[/*])!/gm, '');
+}
+
+/** Moves the imports above `heading` and the file's header comment, which would otherwise be removed along with them. */
+function hoistImports(code: string, heading: string): string {
+  const imports = parse(code).statements.filter(ts.isImportDeclaration);
+  const header = code.slice(0, imports[0]?.getStart() ?? 0);
+  return [...imports.map((each) => each.getText()), heading, header, code.slice(imports.at(-1)?.end)].join(
+    '\n',
+  );
+}
+
+/** Returns the offsets of the comments, in ascending order. */
+function findComments(code: string): readonly number[] {
+  const starts = new Set<number>();
+  const add = (start: number): void => void starts.add(start);
+  const visit = (node: ts.Node): void => {
+    if (ts.isJSDoc(node)) return;
+    ts.forEachLeadingCommentRange(code, node.pos, add);
+    ts.forEachTrailingCommentRange(code, node.end, add);
+    node.getChildren().forEach(visit);
+  };
+  visit(parse(code));
+  return [...starts].sort((a, b) => a - b);
+}
+
+function parse(code: string): ts.SourceFile {
+  return ts.createSourceFile('module.js', code, ts.ScriptTarget.Latest, true);
+}

@@ -1,0 +1,76 @@
+/**
+ * Builds and packs tidelock-redlock, which contains only the locks: `npm run pack:locks -- [DESTINATION]`. Everything in
+ * it comes from tidelock's own sources and package.json.
+ */
+import { execSync } from 'node:child_process';
+import { copyFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join, resolve } from 'node:path';
+import { build } from 'tsup';
+import { restoreClassNames } from '../chunk.ts';
+import { buildDeclarations } from '../declarations.ts';
+import { markComments, unmarkComments } from './keep-comments.ts';
+import { createManifest } from './manifest.ts';
+import { readableLua } from './readable-lua.ts';
+
+const ENTRIES = ['redlock', 'node-redlock'];
+const [, , DESTINATION = '.'] = process.argv;
+
+const tidelock = JSON.parse(readFileSync('package.json', 'utf8'));
+const stage = mkdtempSync(join(tmpdir(), 'tidelock-redlock-'));
+const dist = join(stage, 'dist');
+
+async function buildCode(): Promise<void> {
+  await build({
+    config: false,
+    silent: true,
+    entry: ENTRIES.map((name) => `src/${name}.ts`),
+    outDir: dist,
+    format: ['esm', 'cjs'],
+    target: 'node20',
+    splitting: true,
+    // Deno and Cloudflare Workers only know Node's modules by their `node:` names.
+    removeNodeProtocol: false,
+    define: { __TIDELOCK_VERSION__: JSON.stringify(tidelock.version) },
+    esbuildPlugins: [readableLua, markComments],
+    // esbuild would remove an unused function but keep its comment. Rollup, which `treeshake` runs, removes both.
+    treeshake: { moduleSideEffects: false },
+    esbuildOptions: (options) =>
+      Object.assign(options, {
+        treeShaking: false,
+        legalComments: 'inline',
+        charset: 'utf8',
+        chunkNames: 'shared',
+      }),
+    plugins: [
+      { name: 'readable', renderChunk: (code) => ({ code: restoreClassNames(unmarkComments(code)) }) },
+    ],
+  });
+  // `require` returns the class, as with redlock 4. See `writeEntry` in ../node.ts for the form of the assignment.
+  writeFileSync(
+    join(dist, 'node-redlock-class.cjs'),
+    "Object.assign(module, { exports: require('./node-redlock.cjs').default });\n",
+  );
+}
+
+/** The types of the ES modules re-export those of CommonJS, which halves their size. */
+async function buildTypes(): Promise<void> {
+  await buildDeclarations(ENTRIES, dist, ['cjs']);
+  writeFileSync(join(dist, 'redlock.d.ts'), "export * from './redlock.cjs';\n");
+  writeFileSync(
+    join(dist, 'node-redlock.d.ts'),
+    "export * from './node-redlock.cjs';\nexport { Redlock as default } from './node-redlock.cjs';\n",
+  );
+}
+
+try {
+  await buildCode();
+  await buildTypes();
+  writeFileSync(join(stage, 'package.json'), `${JSON.stringify(createManifest(tidelock), null, 2)}\n`);
+  copyFileSync('build/locks-package/README.md', join(stage, 'README.md'));
+  copyFileSync('LICENSE', join(stage, 'LICENSE'));
+  const env = { ...process.env, npm_config_pack_destination: resolve(DESTINATION) };
+  execSync('npm pack --silent', { cwd: stage, env, stdio: 'inherit' });
+} finally {
+  rmSync(stage, { recursive: true, force: true });
+}
