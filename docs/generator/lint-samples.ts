@@ -267,7 +267,7 @@ The linter can't tell a rate limiter missing its TTL from an ID generator. So it
     why: `Turn this rule on for directories where every key should expire, such as limiters, locks, caches and sessions. It reports, once per key, a command that may create the key or remove its TTL. It accepts:
 
 - \`SET\` with \`EX\`, \`PX\` or \`KEEPTTL\`, and \`SETEX\`
-- \`EXPIRE\`, \`DEL\` or \`RENAME\` after the write, also inside a function
+- \`EXPIRE\`, \`DEL\` or \`RENAME\` after the write, also inside a function. An \`EXPIRE\` with \`GT\` or \`XX\` doesn't count, because it only changes an existing TTL.
 - writes to a key that the script has created with a TTL, or has seen to exist
 - a branch for callers that want no TTL, such as the \`else\` of \`if ttl > 0\`
 

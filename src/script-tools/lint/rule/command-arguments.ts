@@ -41,7 +41,7 @@ export function checkCommandArguments(
   if (request.maybeEmptyUnpackAt !== undefined)
     checkArityIfEmpty(command, { at: request.maybeEmptyUnpackAt, count: argv.length }, around.report);
   if (command.syntax === '') return true;
-  const args = argv.slice(command.fullName.includes('|') ? 2 : 1);
+  const args = withoutCombinedXx(command, argv.slice(command.fullName.includes('|') ? 2 : 1));
   const syntax = parseSyntax(command);
   const matching = { mayHaveMore, target: around.target };
   const texts = args.map(({ text }) => text);
@@ -69,6 +69,13 @@ export function checkCommandArguments(
   )
     reportMismatch(command, { ...mismatch, wrong, at: place }, around.report);
   return false;
+}
+
+/** EXPIRE's documented syntax has one condition, but Redis also accepts XX together with GT or LT. */
+function withoutCombinedXx({ name }: Command, args: readonly CallArgument[]): readonly CallArgument[] {
+  if (!/^p?expire(?:at)?$/.test(name)) return args;
+  const options = args.map(({ text }, i) => (i < 2 ? undefined : text?.toUpperCase()));
+  return options.includes('GT') || options.includes('LT') ? args.filter((_, i) => options[i] !== 'XX') : args;
 }
 
 const KEYWORD_PATTERN = /^[a-z][a-z_-]*$/i;

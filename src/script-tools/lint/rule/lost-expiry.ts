@@ -27,9 +27,30 @@ function isPlainSet({ name, args }: Request): boolean | undefined {
   return isOpen || options.includes(undefined) ? undefined : true;
 }
 
-/** Whether a command sets a TTL on its key, or may do so. */
-export const setsTtl = (request: Request): boolean =>
+/** Whether a command has one of these options after its key and its first argument. */
+export const hasOption = ({ args }: Request, options: RegExp): boolean =>
+  args.slice(2).some((arg) => options.test(textOf(arg) ?? ''));
+
+/** Whether this is an EXPIRE that skips a key without a TTL. GT does so too, because it treats no TTL as an infinite one. */
+export const needsExistingTtl = (request: Request): boolean =>
+  /^h?p?expire(?:at)?$/.test(request.name) && hasOption(request, /^(?:GT|XX)$/i);
+
+const changesTtl = (request: Request): boolean =>
   TTL_SETTING_COMMANDS.test(request.name) || (request.name === 'set' && isPlainSet(request) !== true);
+
+/** Whether a command gives a TTL to a key that has none, or may do so. */
+export const setsTtl = (request: Request): boolean => changesTtl(request) && !needsExistingTtl(request);
+
+/** Returns advice for a key that lacks a TTL although the script calls EXPIRE on it, because of that call's options. */
+export function describeExpireFix(
+  key: Expression | undefined,
+  requests: readonly Request[],
+): string | undefined {
+  const name = requests
+    .find((each) => needsExistingTtl(each) && isSameExpression(each.args[0], key))
+    ?.name.toUpperCase();
+  return name && `${name} with GT or XX only changes an existing TTL, so call it with NX first`;
+}
 
 /** Reports a SET without a TTL if the script has set or read that key's TTL, and doesn't set it again. */
 export function checkLostExpiry(requests: readonly Request[], uses: TreeIndex, report: Report): void {
@@ -44,13 +65,14 @@ export function checkLostExpiry(requests: readonly Request[], uses: TreeIndex, r
     const after = ofKey
       .slice(place + 1)
       .filter(({ call }) => !areMutuallyExclusive(request.call, call, uses));
-    const ends = ofKey.filter(setsTtl);
+    const ends = ofKey.filter(changesTtl);
     if (after.some((end) => setsTtlLater(end, request, uses))) continue;
     if (ends.some((end) => omitsTtlOnPurpose(end, request, uses)) || isEnabledByCallerOption(request, uses))
       continue;
     const isNew = before.some(({ name }) => KEY_REMOVING_COMMANDS.test(name));
     const isLost =
-      before.some(setsTtl) ||
+      before.some(changesTtl) ||
+      (after.some(needsExistingTtl) && !hasOption(request, /^NX$/i)) ||
       (ends.length === 0 && ofKey.some(({ name }) => TTL_READING_COMMANDS.test(name))) ||
       overwritesExistingKey(request, ends, uses);
     if (isLost && !isNew)

@@ -13,7 +13,7 @@ import {
 import { hasWord } from '../syntax/split-name.ts';
 import type { Call, Expression } from '../syntax/tree.ts';
 import { calledName, isCallOfLocalFunction, type TreeIndex } from '../syntax/tree-index.ts';
-import { setsTtl } from './lost-expiry.ts';
+import { describeExpireFix, needsExistingTtl, setsTtl } from './lost-expiry.ts';
 
 export const NO_EXPIRY = warningRule(
   'a rate limit or lock without a TTL, such as INCR without EXPIRE, or SETNX followed by EXPIRE',
@@ -33,7 +33,9 @@ const incrementsCounter = ({ name, args }: Request): boolean =>
 export function checkNoExpiry(requests: readonly Request[], uses: TreeIndex, report: Report): void {
   // A TTL on a different key doesn't make this counter expire. But if the script decrements, deletes or overwrites any
   // key, we assume that the application also resets this counter by hand.
-  const resets = requests.filter(({ name }) => KEY_RESETTING_COMMANDS.test(name));
+  const resets = requests.filter(
+    (request) => KEY_RESETTING_COMMANDS.test(request.name) && !needsExistingTtl(request),
+  );
   const hasEnd = ({ args: [key] }: Request): boolean =>
     resets.some((other) => {
       uses.budget.spend();
@@ -70,7 +72,7 @@ export function checkNoExpiry(requests: readonly Request[], uses: TreeIndex, rep
   report(
     'no-expiry',
     counter.at,
-    'this counter has no TTL, so it never resets; call EXPIRE when you create it',
+    `this counter has no TTL, so it never resets; ${describeExpireFix(counter.args[0], requests) ?? 'call EXPIRE when you create it'}`,
   );
 }
 

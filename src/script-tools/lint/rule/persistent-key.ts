@@ -8,7 +8,14 @@ import { isKeyKnownToExist } from '../syntax/key-existence.ts';
 import { isSameExpression, type Request, resolveVariable, textOf } from '../syntax/request.ts';
 import type { Call, Expression } from '../syntax/tree.ts';
 import type { TreeIndex } from '../syntax/tree-index.ts';
-import { KEY_REMOVING_COMMANDS, omitsTtlOnPurpose, setsTtl } from './lost-expiry.ts';
+import {
+  describeExpireFix,
+  hasOption,
+  KEY_REMOVING_COMMANDS,
+  needsExistingTtl,
+  omitsTtlOnPurpose,
+  setsTtl,
+} from './lost-expiry.ts';
 
 export const PERSISTENT_KEY = optionalRule(
   'a key that may be left without a TTL, such as after `INCR` or `HSET` without `EXPIRE`',
@@ -56,7 +63,8 @@ export function checkPersistentKey(requests: readonly Request[], treeIndex: Tree
     treeIndex.budget.spend(reported.length);
     if (!createsKey(request) || reported.some((other) => isSameKey(other, key)) || !isLeft(step, 0)) continue;
     reported.push(key);
-    const advice = request.name === 'set' ? 'add EX or PX' : 'call EXPIRE after it';
+    const advice =
+      request.name === 'set' ? 'add EX or PX' : (describeExpireFix(key, requests) ?? 'call EXPIRE after it');
     report(
       'persistent-key',
       request.at,
@@ -77,11 +85,18 @@ function keyOperationsOf(request: Request): readonly KeyOperation[] {
 }
 
 /** Whether a command sets a TTL. HEXPIRE counts, because a hash is deleted when its last field expires. */
-const setsAnyTtl = (request: Request): boolean => setsTtl(request) || /^hp?expire(?:at)?$/.test(request.name);
+const setsAnyTtl = (request: Request): boolean =>
+  setsTtl(request) || (/^hp?expire(?:at)?$/.test(request.name) && !needsExistingTtl(request));
+
+/** Whether a command that sets a TTL also creates its key. */
+const isCreatingSet = (request: Request): boolean =>
+  /^p?set/.test(request.name) && !(request.name === 'set' && hasOption(request, /^XX$/i));
 
 function createsKey(request: Request): boolean {
   const { name, args } = request;
-  const needsKey = /^[zx]add$/.test(name) && /^(?:XX|NOMKSTREAM)$/i.test(textOf(args[1]) ?? '');
+  const words = args.slice(1).map((arg) => textOf(arg)?.toUpperCase() ?? '');
+  const firstOperand = words.find((word) => !/^(?:GT|LT|CH|INCR)$/.test(word));
+  const needsKey = /^(?:[zx]|geo)add$/.test(name) && (firstOperand === 'XX' || firstOperand === 'NOMKSTREAM');
   return (
     (KEY_CREATING_COMMANDS.test(name) ||
       SECOND_KEY_CREATING_COMMANDS.test(name) ||
@@ -138,7 +153,7 @@ function isExpiredOrDeleted(
   const given = ofKey.filter((end) => setsAnyTtl(end.request));
   // EXPIRE has no effect on a key that doesn't exist yet.
   const isMade = (end: KeyOperation): boolean =>
-    /^p?set/.test(end.request.name) ||
+    isCreatingSet(end.request) ||
     operations.some(
       (each) => createsKey(each.request) && isSameExpression(each.key, key) && isBefore(each, end, treeIndex),
     );
@@ -148,7 +163,7 @@ function isExpiredOrDeleted(
   // a TTL.
   const choice = enclosingBranches(call, treeIndex)[0]?.statement;
   const isInstead = (end: KeyOperation): boolean =>
-    /^p?set/.test(end.request.name) &&
+    isCreatingSet(end.request) &&
     choice !== undefined &&
     enclosingBranches(end.call, treeIndex)[0]?.statement === choice;
   return (

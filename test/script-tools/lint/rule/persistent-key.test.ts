@@ -17,6 +17,11 @@ const diagnosticsFor = (row: string): readonly string[] =>
 
 /** The diagnostic is expected on the last line. */
 const PERSISTENT = [
+  "R('SADD', K, 1) R('EXPIRE', K, 60, 'GT')",
+  "R('SADD', K, 1) R('PEXPIRE', K, 60000, 'xx')",
+  "R('SADD', K, 1) R('EXPIRE', K, 60, 'LT', 'XX')",
+  "R('SET', K, 0, 'XX', 'EX', 60)\nR('INCR', K)",
+  "R('ZADD', K, 'GT', 1, 'XX')",
   "R('INCR', K)",
   "R('SET', K, 1, 'NX')",
   "R('HSET', K, 'a', 1) R('HSET', K, 'b', 1)",
@@ -35,6 +40,9 @@ const PERSISTENT = [
 ];
 
 const EXPIRING = [
+  "R('SADD', K, 1) R('EXPIRE', K, 60, 'LT')",
+  "R('SADD', K, 1) R('EXPIRE', K, 60, 'NX') R('EXPIRE', K, 60, 'GT')",
+  "R('ZADD', K, 'GT', 'XX', 1, 'a')",
   "R('SET', K, 1, 'NX', 'PX', 60000)",
   "R('SETEX', K, 60, 1) R('SET', K, 2, 'KEEPTTL')",
   "R('SET', K, 0, 'EX', 60, 'NX') R('INCR', K)",
@@ -93,4 +101,20 @@ describe.skipIf(!oracleAvailable)('on redis-server (needs redis-server)', () => 
       expect((await client.call('TTL', 'key')) === ':-1\r\n', row).toBe(PERSISTENT.includes(row));
     }
   });
+});
+
+it.each([
+  ["R('SET', K, 1) R('EXPIRE', K, 60, 'GT')", 'lost-expiry'],
+  ["R('EXPIRE', K, 60, 'GT') R('SET', K, 1)", 'lost-expiry'],
+  ["if R('INCR', K) > 5 then return 0 end R('EXPIRE', K, 60, 'GT')", 'no-expiry'],
+  ["local lock = K R('SET', lock, 1, 'NX') R('PEXPIRE', lock, 60, 'XX')", 'no-expiry'],
+])('the default rules know that GT and XX only change an existing TTL: %s', (row, rule) => {
+  expect(lintScript(script(row)).map((each) => each.rule)).toEqual([rule]);
+});
+
+it('the advice for a key that only gets EXPIRE with GT names the cause', () => {
+  const source = script("R('SADD', K, 1) R('EXPIRE', K, 60, 'GT')");
+  expect(lintScript(source, { rules: { 'persistent-key': 'warning' } })[0]?.message).toBe(
+    'SADD may leave this key without a TTL; EXPIRE with GT or XX only changes an existing TTL, so call it with NX first',
+  );
 });
