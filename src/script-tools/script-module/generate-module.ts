@@ -54,14 +54,22 @@ if (!('${first}' in exports.default)) exports.default.${first} = exports.default
 }
 
 /** Generates the declaration file that tells TypeScript what importing a `.lua` file gives. */
-export function generateDeclarationFile({ kind, exports }: LuaModule): string {
+export function generateDeclarationFile(named: LuaModule): string {
+  // The digest covers the text with the type's former name, so that the files of earlier releases still pass `--check`.
+  const header = generateHeader(
+    generateDeclarations(named, 'Word'),
+    'the script of the same name. Edit that',
+  );
+  return header + generateDeclarations(named, 'CommandArgument');
+}
+
+function generateDeclarations({ kind, exports }: LuaModule, argumentType: string): string {
   const type = kind === 'script' ? 'ClientScript' : 'ClientFunction';
   const declarations = exports.map(
     ({ name, comment, signature }) =>
-      `${formatDocComment(describeExport(comment, signature))}export declare const ${name}: ${type}<${formatTypeArguments(signature, 'Word')}>;\n`,
+      `${formatDocComment(describeExport(comment, signature))}export declare const ${name}: ${type}<${formatTypeArguments(signature, argumentType)}>;\n`,
   );
-  const body = `import type { ${type}${exports.some(usesWordType) ? ', Word' : ''} } from 'tidelock/scripts';\n\n${declarations.join('\n')}${generateDefaultDeclaration(kind, exports)}`;
-  return generateHeader(body, 'the script of the same name. Edit that') + body;
+  return `import type { ${type}${exports.some(usesArgumentType) ? `, ${argumentType}` : ''} } from 'tidelock/scripts';\n\n${declarations.join('\n')}${generateDefaultDeclaration(kind, exports)}`;
 }
 
 function generateDefaultDeclaration(kind: LuaModule['kind'], exports: readonly ExportedFunction[]): string {
@@ -70,7 +78,7 @@ function generateDefaultDeclaration(kind: LuaModule['kind'], exports: readonly E
   return `\ndeclare const $functions: { ${members} };\nexport default $functions;\n`;
 }
 
-const usesWordType = ({ signature }: ExportedFunction): boolean =>
+const usesArgumentType = ({ signature }: ExportedFunction): boolean =>
   signature.hasMoreArgs || signature.args.some(({ isNumber }) => !isNumber);
 
 function generateImport(all: readonly LuaModule[], kind: ModuleKind): string {
@@ -79,7 +87,9 @@ function generateImport(all: readonly LuaModule[], kind: ModuleKind): string {
       ? [`defineLibrary${kind === 'commonjs' ? ':' : ' as'} $defineLibrary`]
       : []),
     ...(all.some((each) => each.kind === 'script') ? ['defineScript'] : []),
-    ...(kind === 'types' && all.some(({ exports }) => exports.some(usesWordType)) ? ['type Word'] : []),
+    ...(kind === 'types' && all.some(({ exports }) => exports.some(usesArgumentType))
+      ? ['type CommandArgument']
+      : []),
   ].join(', ');
   return kind === 'commonjs'
     ? `const { ${names} } = require('tidelock/scripts');`
@@ -131,7 +141,7 @@ function generateExport(
   { kind, isStandalone }: ModuleFormat,
 ): string {
   const from = kind === 'types' || isStandalone ? '' : "import('tidelock/scripts').";
-  const types = `<${formatTypeArguments(signature, `${from}Word`)}>`;
+  const types = `<${formatTypeArguments(signature, `${from}CommandArgument`)}>`;
   const about = formatDocComment([
     ...describeExport(comment, signature),
     ...(kind === 'types' ? [] : [`@type {${from}${typeName}${types}}`]),
@@ -208,19 +218,20 @@ function extractLeadingComment(text: string): readonly string[] {
   return comment === '' ? [] : comment.split('\n');
 }
 
-/** @param word the name of the type `Word` in the generated file */
+/** @param argumentType how the generated file refers to `CommandArgument` */
 function formatTypeArguments(
   { keys, args, hasMoreKeys, hasMoreArgs, reply }: Signature,
-  word: string,
+  argumentType: string,
 ): string {
-  const words = [
+  const parameters = [
     ...(hasMoreKeys ? ['keys: readonly string[]'] : keys.map(({ name }) => `${name}: string`)),
     ...args.map(
-      ({ name, isNumber, isOptional }) => `${name}${isOptional ? '?' : ''}: ${isNumber ? 'number' : word}`,
+      ({ name, isNumber, isOptional }) =>
+        `${name}${isOptional ? '?' : ''}: ${isNumber ? 'number' : argumentType}`,
     ),
-    ...(hasMoreArgs ? [`...more: readonly ${word}[]`] : []),
+    ...(hasMoreArgs ? [`...more: readonly ${argumentType}[]`] : []),
   ];
-  return `[${words.join(', ')}], ${reply}`;
+  return `[${parameters.join(', ')}], ${reply}`;
 }
 
 /**

@@ -163,7 +163,7 @@ it('reads parameter names and the doc comment from a block comment', async () =>
     ' *     KEYS[2] the set of jobs',
     ' *     ARGV[1] - priority',
     ' */',
-    'export const add = defineScript<[marker: string, setOfJobs: string, priority: Word], number>({',
+    'export const add = defineScript<[marker: string, setOfJobs: string, priority: CommandArgument], number>({',
     "  name: 'lua/add.lua',",
   ]);
 });

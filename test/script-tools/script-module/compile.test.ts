@@ -41,10 +41,10 @@ it.each([
     "[], [status: 'ok', ...string[]] | (number | null)[]",
   ],
   ['-- @return 1 if it worked\nreturn 1', '[], number'],
-  ['-- ARGV[1] = result TTL in ms\nreturn ARGV[1]', '[resultTTLInMs: Word], string'],
+  ['-- ARGV[1] = result TTL in ms\nreturn ARGV[1]', '[resultTTLInMs: CommandArgument], string'],
   [
     '-- ARGV[1] the number of tokens to take from the bucket\nreturn ARGV[1]',
-    '[numberOfTokens: Word], string',
+    '[numberOfTokens: CommandArgument], string',
   ],
 ])('the function generated for the script %j has the TypeScript type arguments <%s>', (source, types) => {
   expect(declared(source)).toEqual([`buy: ClientScript<${types}>`]);
@@ -56,6 +56,12 @@ it.each(['strng', '[number', 'number |', "'ok' number", 'any', '', 'number */ x'
     expect(() => declared(`-- tidelock: returns ${type}\nreturn 1`)).toThrow('buy.lua: cannot read the type');
   },
 );
+
+it('a declaration file uses current names, and has the digest that 0.7 gave it', () => {
+  const text = generateDeclarationFile(compile('return ARGV[1]')[0]!);
+  expect(text).toContain("import type { ClientScript, CommandArgument } from 'tidelock/scripts';");
+  expect(text).toContain('Written by tidelock bundle (a779e09393ba)');
+});
 
 it('types each function of a library from its own parameters and comments', () => {
   const library = `#!lua name=shop
@@ -76,7 +82,7 @@ redis.register_function('wrapped', logged(take))`;
     "takeStock: ClientFunction<[stock: string, count: number], ['refused'] | ['ok', number]>",
     'list: ClientFunction<[key: string], string[]>',
     'drop: ClientFunction<[keys: readonly string[]], null>',
-    'wrapped: ClientFunction<[keys: readonly string[], ...more: readonly Word[]], unknown>',
+    'wrapped: ClientFunction<[keys: readonly string[], ...more: readonly CommandArgument[]], unknown>',
   ]);
 });
 
