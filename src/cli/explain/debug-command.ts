@@ -1,6 +1,7 @@
 /** Builds the `tidelock debug` command that repeats a logged call. Its words come from a log, so they may contain anything. */
 import { type ByteString, bytes, fromText, toText } from '../../base/bytes.ts';
 import { stripVersionSuffix } from '../../base/library-version.ts';
+import { isLibrary } from '../../embedded/scripting/shebang.ts';
 import { makeSandboxes } from '../../script-tools/lint/sandbox/globals.ts';
 import { tidelockCommand } from '../../script-tools/project/origin/plug-n-play.ts';
 import { readSignature } from '../../script-tools/typed-script/signature/signature.ts';
@@ -64,7 +65,8 @@ function listParameterNames(
 ): readonly [readonly string[], readonly string[]] {
   const toPlaceholder = (name: string): string => name.replace(/(?<=[a-z])(?=[A-Z])/g, '_').toUpperCase();
   try {
-    const signature = functionName === undefined ? readSignature(source, makeSandboxes()) : undefined;
+    const isScript = functionName === undefined && !isLibrary(source);
+    const signature = isScript ? readSignature(source, makeSandboxes()) : undefined;
     if (signature !== undefined)
       return [
         signature.keys.map(({ name }) => toPlaceholder(name)),

@@ -13,7 +13,7 @@ import { describeDebugCommand } from './debug-command.ts';
 import { findMeaning, mayRaise } from './meaning.ts';
 import { type CountedMention, MAX_MENTIONS, type Mention } from './mention.ts';
 import { LogParser } from './parse-log.ts';
-import { type Candidate, ScriptSearch } from './script-search.ts';
+import { type Candidate, type LineChecks, ScriptSearch } from './script-search.ts';
 import { explainSlowCall } from './slow-call.ts';
 
 /** A script that a mention may refer to, and the line to show. */
@@ -105,26 +105,28 @@ const linesOf = (source: ByteString): readonly string[] => toText(source).split(
 
 /** Returns the places that a mention may refer to, each once. */
 function findMatches(mention: Mention, search: ScriptSearch): readonly Match[] {
-  const { sha1, line, file, message = '' } = mention;
-  const matches = search
-    .find(mention)
-    // A library that doesn't have the line is another version than the one that failed.
-    .filter(
-      ({ source }) => line === undefined || (sha1 ?? file) !== undefined || line <= linesOf(source).length,
-    )
-    .filter(
-      ({ source }) =>
-        !isAnonymous(mention) ||
-        (file === undefined && mayRaise(linesOf(source)[(line ?? 0) - 1] ?? '', message)),
-    )
-    .map((candidate) => {
-      const script = search.locate(candidate);
-      return { ...candidate, script, line: chooseLine(mention, script) };
-    });
+  const matches = search.find(mention, createLineChecks(mention)).map((candidate) => {
+    const script = search.locate(candidate);
+    return { ...candidate, script, line: chooseLine(mention, script) };
+  });
   const ids = matches.map(
     ({ script, line }) => `${linesOf(script.source)[line - 1]} ${Object.values(script.originOf(line))}`,
   );
   return matches.filter((_, i) => ids.indexOf(ids[i]!) === i);
+}
+
+function createLineChecks(mention: Mention): LineChecks {
+  const { file, message = '' } = mention;
+  // A typed function reports a line of its file, which says nothing about the script's own lines.
+  const line = file === undefined ? mention.line : undefined;
+  const raises = (source: ByteString): boolean => mayRaise(linesOf(source)[(line ?? 0) - 1] ?? '', message);
+  if (isAnonymous(mention))
+    return { isPossible: (source) => file === undefined && raises(source), isLikely: () => true };
+  return {
+    // A library that doesn't have the line is another version than the one that failed.
+    isPossible: (source) => line === undefined || line <= linesOf(source).length,
+    isLikely: (source) => line === undefined || raises(source),
+  };
 }
 
 /** Returns the line of the error, or else the line that registers the function, or the main file's first line of code. */

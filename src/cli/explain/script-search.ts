@@ -3,6 +3,7 @@ import { dirname, join, relative, resolve } from 'node:path';
 import { type ByteString, bytes, fromText } from '../../base/bytes.ts';
 import { stripVersionSuffix } from '../../base/library-version.ts';
 import { readExpandedSync } from '../../embedded/scripting/include/expand.ts';
+import { indexLines } from '../../embedded/scripting/include/locate-source.ts';
 import { sha1Hex } from '../../embedded/scripting/redis-library.ts';
 import { isJavaScriptFile } from '../../embedded/scripting/script-selector.ts';
 import { isLibrary } from '../../embedded/scripting/shebang.ts';
@@ -29,8 +30,26 @@ export interface Candidate {
   readonly packageDirectory?: string | undefined;
   /** The name to show for a script that isn't the user's. */
   readonly owner?: string | undefined;
+  /** Whether it is a copy of a script that the tests once ran. */
+  readonly isSaved?: boolean;
   /** Whether the log's SHA1 is that of the script with a fence's guard. */
   readonly isFenced?: boolean;
+}
+
+export interface LineChecks {
+  /** Whether a script can be the one that is mentioned, judging by the line. */
+  isPossible(source: ByteString): boolean;
+  /** Whether that line could also raise the error. */
+  isLikely(source: ByteString): boolean;
+}
+
+/** Two scripts count as versions of one if they share this much of the longer one's lines. */
+const MIN_SHARED_LINE_SHARE = 0.75;
+
+function areVersions(a: ByteString, b: ByteString): boolean {
+  const [own, other] = [indexLines(a).indicesByText, indexLines(b).indicesByText];
+  const sharedCount = [...own.keys()].filter((line) => other.has(line)).length;
+  return sharedCount >= MIN_SHARED_LINE_SHARE * Math.max(own.size, other.size);
 }
 
 /** The ways in which editors, Git and loaders change a script's text, and so its SHA1. */
@@ -79,7 +98,7 @@ export class ScriptSearch {
         owner: `tidelock's lock script ${name}`,
       })),
       () => this.#listScripts(this.#locator.wholeProject),
-      () => readSavedScripts(root).map((source) => ({ source })),
+      () => readSavedScripts(root).map((source) => ({ source, isSaved: true })),
       ...this.#packages.map((each) => () => this.#listScripts(this.#locator.readPackage(each), each)),
     ];
   }
@@ -101,29 +120,50 @@ export class ScriptSearch {
     );
   }
 
-  /** Returns the script with the mention's SHA1, or else every script that fits what the mention says about it. */
-  find({ sha1, functionName, prefix }: Mention): readonly Candidate[] {
-    if (sha1 !== undefined) {
-      for (const candidate of this.#candidates()) {
-        const source = this.#variantsOf(candidate).get(sha1);
-        if (source !== undefined) return [{ ...candidate, source, isFenced: sha1Hex(source) !== sha1 }];
-      }
-      return [];
-    }
-    const all = [...this.#candidates()];
-    if (functionName !== undefined) {
-      const name = new RegExp(
-        `(["'])${(stripVersionSuffix(functionName) ?? functionName).replace(/\W/g, '.')}\\1`,
-      );
-      return all.filter(
-        ({ source }) => isLibrary(source) && (name.test(source) || source.includes(functionName)),
-      );
-    }
-    if (prefix === undefined) return all;
-    return all.flatMap((candidate) => {
-      const source = [...this.#variantsOf(candidate).values()].find((each) => each.startsWith(prefix));
-      return source === undefined ? [] : [{ ...candidate, source }];
+  /**
+   * Returns the script with the mention's SHA1, or else the scripts that fit what the mention says about it.
+   * Of two versions of a script that fit equally well, it returns the project's current one.
+   */
+  find({ sha1, functionName, prefix }: Mention, { isPossible, isLikely }: LineChecks): readonly Candidate[] {
+    if (sha1 !== undefined) return this.#findBySha1(sha1);
+    if (functionName !== undefined) return this.#findLibraries(functionName, { isPossible, isLikely });
+    const all = [...this.#candidates()].flatMap((candidate) => {
+      const source =
+        prefix === undefined
+          ? candidate.source
+          : [...this.#variantsOf(candidate).values()].find((each) => each.startsWith(prefix));
+      return source !== undefined && isPossible(source) ? [{ ...candidate, source }] : [];
     });
+    const current = all.filter(({ isSaved, owner }) => !isSaved && owner === undefined);
+    return all.filter(
+      ({ isSaved, source }) => !isSaved || !current.some((each) => areVersions(each.source, source)),
+    );
+  }
+
+  #findBySha1(sha1: string): readonly Candidate[] {
+    for (const candidate of this.#candidates()) {
+      const source = this.#variantsOf(candidate).get(sha1);
+      if (source !== undefined) return [{ ...candidate, source, isFenced: sha1Hex(source) !== sha1 }];
+    }
+    return [];
+  }
+
+  /** Stops at the first place with a likely library, so the current source wins over builds and saved versions. */
+  #findLibraries(functionName: string, { isPossible, isLikely }: LineChecks): readonly Candidate[] {
+    const name = new RegExp(
+      `(["'])${(stripVersionSuffix(functionName) ?? functionName).replace(/\W/g, '.')}\\1`,
+    );
+    const possible: Candidate[] = [];
+    for (const candidates of this.#readPlaces()) {
+      const found = candidates.filter(
+        ({ source }) =>
+          isLibrary(source) && (name.test(source) || source.includes(functionName)) && isPossible(source),
+      );
+      const likely = found.filter(({ source }) => isLikely(source));
+      if (likely.length > 0) return likely;
+      possible.push(...found);
+    }
+    return possible.some(({ isSaved }) => !isSaved) ? possible.filter(({ isSaved }) => !isSaved) : possible;
   }
 
   locate({ source, packageDirectory }: Candidate): LocatedScript {
@@ -147,9 +187,13 @@ export class ScriptSearch {
     ];
   }
 
-  *#candidates(): Iterable<Candidate> {
+  *#readPlaces(): Iterable<readonly Candidate[]> {
     for (const [i, place] of this.#places.entries())
-      yield* (this.#places[i] = typeof place === 'function' ? place() : place);
+      yield (this.#places[i] = typeof place === 'function' ? place() : place);
+  }
+
+  *#candidates(): Iterable<Candidate> {
+    for (const candidates of this.#readPlaces()) yield* candidates;
   }
 
   #variantsOf(candidate: Candidate): ReadonlyMap<string, ByteString> {

@@ -35,10 +35,11 @@ import {
 } from './embedded/match-piece.ts';
 import {
   buildScriptPattern,
-  matchReceivedScript,
+  compactScript,
+  matchSegments,
   type OriginsByLine,
   type ScriptPattern,
-  toCompactText,
+  toOriginsByLine,
 } from './embedded/match-script.ts';
 import { isGenerated, isSourceFile, readEmbeddedScripts } from './embedded/read-source-files.ts';
 import { findAllStrings } from './embedded/script-candidate.ts';
@@ -109,6 +110,7 @@ export class Project {
   readonly #sources: ReadonlyMap<string, string>;
   readonly #filesByScript = new Map<string, readonly MatchedFile[]>();
   readonly #stringsByFile = new Map<string, readonly (readonly Fragment[])[]>();
+  readonly #patternsByString = new Map<readonly Fragment[], ScriptPattern>();
   #piecePatterns: readonly ScriptPattern[] | undefined;
 
   /** @param files the contents of each file, keyed by its path relative to the root */
@@ -136,10 +138,8 @@ export class Project {
   /** Returns the embedded scripts that match a script received by the server. */
   findMatchingScripts(received: string): readonly EmbeddedScript[] {
     const text = removeGuard(received);
-    const sent = toCompactText(text);
-    return this.scripts.filter(
-      (_, i) => matchReceivedScript(this.#scriptPatterns[i]!, text, sent) !== undefined,
-    );
+    const sent = compactScript(text);
+    return this.scripts.filter((_, i) => matchSegments(this.#scriptPatterns[i]!, sent) !== undefined);
   }
 
   /** Returns one of the project's source files, parsed. */
@@ -188,10 +188,16 @@ export class Project {
       const gap = matcher.gaps.find((each) => !searched.has(each));
       if (gap === undefined) break;
       searched.add(gap);
-      matcher.match(this.#findStringsLike(gap).map(buildPiecePattern));
+      matcher.match(this.#findStringsLike(gap).map((each) => this.#piecePatternOf(each)));
     }
     if (known.length === 0 && matcher.matchedShare < MIN_MATCHED_SHARE) return [];
     return groupByFile([matcher.originsByLine], known);
+  }
+
+  #piecePatternOf(string: readonly Fragment[]): ScriptPattern {
+    const pattern = this.#patternsByString.get(string) ?? buildPiecePattern(string);
+    this.#patternsByString.set(string, pattern);
+    return pattern;
   }
 
   /**
@@ -217,8 +223,11 @@ export class Project {
 }
 
 function matchEmbeddedScripts(text: string, patterns: readonly ScriptPattern[]): readonly MatchedFile[] {
-  const sent = toCompactText(text);
-  return groupByFile(patterns.flatMap((pattern) => matchReceivedScript(pattern, text, sent) ?? []));
+  const sent = compactScript(text);
+  const matches = patterns
+    .map((pattern) => matchSegments(pattern, sent))
+    .filter((each) => each !== undefined);
+  return groupByFile(matches.map((each) => toOriginsByLine(each, text)));
 }
 
 function groupByFile(

@@ -328,3 +328,33 @@ it("says that it can't read Plug'n'Play packages outside Yarn, instead of blamin
   expect(text).toContain('To search them, run: yarn tidelock explain');
   expect(text).not.toContain('check out the commit');
 });
+
+const libraryWith = (body: string): string =>
+  `#!lua name=shop\nredis.register_function('buy', function(keys, args)\n${body}\nend)\n`;
+const FUNCTION_ERROR =
+  "ERR user_function:3: attempt to perform arithmetic on local 'count' (a nil value) script: buy, on @user_function:3.";
+
+it('prefers the current source of a library to saved versions that fit equally well', async () => {
+  enterProject({ 'shop.lua': libraryWith('local count return count + 1') });
+  saveScripts(
+    [2, 3].map((n) => fromText(libraryWith(`local count return count + ${n}`))),
+    '.',
+    expect.unreachable,
+  );
+  expect(await run(FUNCTION_ERROR)).toMatchObject({ code: 0, text: expect.stringMatching(/^shop\.lua:3 /) });
+});
+
+it("shows a saved version of a library if the current line can't raise the error", async () => {
+  enterProject({ 'shop.lua': libraryWith('return nil') });
+  saveScripts([fromText(libraryWith('local count return count + 2'))], '.', expect.unreachable);
+  expect((await run(FUNCTION_ERROR)).text).toMatch(/^node_modules\/\.cache\/tidelock\/scripts\/\w+\.lua:3 /);
+});
+
+it('without a SHA1, drops a saved version of a current script, but not another saved script', async () => {
+  enterProject({ 'buy.lua': BUY });
+  const error = errorOf(BUY, 'valkey-9.1');
+  saveScripts([fromText(BUY.replace('GET', 'GETDEL'))], '.', expect.unreachable);
+  expect((await run(error)).text).toMatch(/^buy\.lua:5 /);
+  saveScripts([fromText('local stock\n\n\n\nreturn stock * 2')], '.', expect.unreachable);
+  expect((await run(error)).text).toContain('2 scripts fit');
+});

@@ -4,13 +4,13 @@
  */
 import { readTokens } from '../../lint/syntax/token-list.ts';
 import {
+  blankShebang,
   buildScriptPattern,
-  type CharacterOrigin,
-  type CompactText,
-  matchCharacters,
+  compactScript,
+  matchSegments,
   type OriginsByLine,
   type ScriptPattern,
-  toCompactText,
+  type SegmentMatch,
   toOriginsByLine,
 } from './match-script.ts';
 import { decodeStringLiteral, type Fragment, SourceFile } from './text.ts';
@@ -24,7 +24,8 @@ const CLAIMED = '\uffff';
 
 function blankComments(text: string): string {
   // The lexer would stop at a shebang line.
-  const body = text.replace(/^\s*#!.*/, (line) => line.replace(/./g, ' '));
+  const body = blankShebang(text);
+  if (!body.includes('--')) return body;
   let code = '';
   for (const { start, text: comment } of readTokens(body).comments)
     code += body.slice(code.length, start) + comment.replace(/[^\r\n]/g, ' ');
@@ -70,14 +71,13 @@ export function listLiterals(file: SourceFile, tokens: readonly Token[]): readon
   });
 }
 
-const lengthOf = ({ constantSegments }: ScriptPattern): number =>
-  constantSegments.reduce((sum, { text }) => sum + text.length, 0);
-
 /** Assigns each character of a script's code to at most one piece. */
 export class PieceMatcher {
   readonly #code: string;
-  readonly #compact: CompactText;
-  readonly #origins: (CharacterOrigin | undefined)[] = [];
+  readonly #matches: SegmentMatch[] = [];
+  /** The pieces that didn't match. They can't match later, when even less of the script is left. */
+  readonly #absent = new Set<ScriptPattern>();
+  /** The compact text, in which the characters of matches are replaced. */
   #unclaimed: string;
 
   /** @param isMapped whether the origin of a line is already known */
@@ -86,18 +86,23 @@ export class PieceMatcher {
       .split('\n')
       .map((line, i) => (isMapped(i + 1) ? line.replace(/\S/g, CLAIMED) : line))
       .join('\n');
-    this.#compact = toCompactText(this.#code);
-    this.#unclaimed = this.#compact.text;
+    this.#unclaimed = compactScript(this.#code);
   }
 
   /** Tries the longest pieces first, because a short one may also occur inside a longer one. */
   match(pieces: readonly ScriptPattern[]): void {
-    for (const piece of pieces.toSorted((a, b) => lengthOf(b) - lengthOf(a))) {
-      const found = matchCharacters(piece, this.#unclaimed);
-      if (found === undefined) continue;
-      for (const [i, origin] of found.entries()) this.#origins[i] ??= origin;
-      this.#unclaimed = this.#unclaimed.replace(/./gs, (each, i) => (found[i] ? CLAIMED : each));
+    for (const piece of pieces.toSorted((a, b) => b.constantLength - a.constantLength)) {
+      const matches = this.#absent.has(piece) ? undefined : matchSegments(piece, this.#unclaimed);
+      if (matches === undefined) this.#absent.add(piece);
+      for (const match of matches ?? []) this.#claim(match);
     }
+  }
+
+  #claim(match: SegmentMatch): void {
+    const { length } = match.segment.text;
+    const text = this.#unclaimed;
+    this.#unclaimed = text.slice(0, match.start) + CLAIMED.repeat(length) + text.slice(match.start + length);
+    this.#matches.push(match);
   }
 
   /** The share of the code whose origin is known, from 0 to 1. */
@@ -106,7 +111,7 @@ export class PieceMatcher {
   }
 
   get originsByLine(): OriginsByLine {
-    return toOriginsByLine(this.#origins, this.#code, this.#compact);
+    return toOriginsByLine(this.#matches, this.#code);
   }
 
   /** The runs of consecutive lines whose origin is still unknown. */
