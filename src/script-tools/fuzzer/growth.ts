@@ -23,7 +23,7 @@ import {
   type Sample,
 } from './growth-curve.ts';
 import { type Gap, GapLedger } from './growth-gap.ts';
-import { countInstructions, findOpenLoops, type OpenLoop } from './open-loop.ts';
+import { findOpenLoops, hasGrown, hasRun, type LoopEvidence, type OpenLoop } from './open-loop.ts';
 import { MAX_STEPS_ON_LARGE_DATA } from './replay/change.ts';
 import { sizeOfCollection } from './replay/enlarge.ts';
 import {
@@ -44,8 +44,8 @@ import { quote } from './replay/text.ts';
 export interface GrowthTrial {
   readonly call: ReplayableCall;
   readonly inputs: readonly GrowthInput[];
-  /** The work of the unchanged call. */
-  readonly recordedWork: readonly LineWork[];
+  /** The run of the unchanged call. Without it, the trial shows nothing about loops. */
+  readonly recorded?: LoopEvidence;
 }
 
 export interface Growth extends Omit<Enlargement, 'size'> {
@@ -98,8 +98,6 @@ export const CHEAP_MS = 10;
 const SCREENING_SIZE = 25;
 /** A smaller count may double by chance. */
 const MIN_GROWING_COUNT = 10;
-/** Another branch can make a loop somewhat longer, without showing what limits it. */
-const MIN_LOOP_GROWTH = 3;
 const TRIALS_PER_SITE = 4;
 
 export class GrowthMeter {
@@ -127,7 +125,7 @@ export class GrowthMeter {
     for (const { call, run, inputs } of found) {
       const { ledger, loops } = this.#stateOf(call);
       const plan = (rank: number, chosen: readonly GrowthInput[]): void => {
-        const trial = { call, inputs: chosen, recordedWork: run.work };
+        const trial = { call, inputs: chosen, recorded: { work: run.work, loops: run.loops } };
         ledger.open(trial, { kind: 'no-time' });
         ranked.push([rank, trial]);
       };
@@ -136,7 +134,7 @@ export class GrowthMeter {
         if (input.isInvented && records.has(site)) continue;
         const evidence = [
           ...this.#openInputGaps(input, call, run),
-          ...loops.filter((loop) => countInstructions(loop, run.work) > 0).map(({ firstLine }) => firstLine),
+          ...loops.filter((loop) => hasRun(loop, run)).map(({ firstLine }) => firstLine),
         ];
         // A further call is only worth a trial if it is one of the first, or uses the input in a new way.
         const isNew =
@@ -197,8 +195,7 @@ export class GrowthMeter {
           line,
         });
     for (const loop of loops)
-      if (countInstructions(loop, run.work) > 0)
-        ledger.open(loop, { kind: 'short-loop', line: loop.firstLine });
+      if (hasRun(loop, run)) ledger.open(loop, { kind: 'short-loop', line: loop.firstLine });
     const found = new InputFinder(scratch, call, run, sources).find();
     if (!found.isComplete) ledger.open(call, { kind: 'too-many-inputs' });
     for (const [site, key] of found.untypedKeys)
@@ -343,16 +340,13 @@ export class GrowthMeter {
   }
 
   /** Notes the commands that have run on the larger data, and the loops that it has made longer. */
-  #closeGaps({ call, inputs, recordedWork }: GrowthTrial, run: Run): void {
+  #closeGaps({ call, inputs, recorded }: GrowthTrial, run: Run): void {
     const { ledger, loops } = this.#stateOf(call);
     for (const [id, { reply }] of inputs.flatMap((input) => [...listSlowUses(input, run)])) {
       ledger.close(id);
       if (Number(elementsIn(reply)?.length ?? reply) >= MIN_GROWING_COUNT) ledger.close(`range ${id}`);
     }
-    for (const loop of loops) {
-      const recorded = countInstructions(loop, recordedWork);
-      if (recorded > 0 && countInstructions(loop, run.work) >= MIN_LOOP_GROWTH * recorded) ledger.close(loop);
-    }
+    for (const loop of loops) if (recorded !== undefined && hasGrown(loop, recorded, run)) ledger.close(loop);
   }
 
   #stateOf(script: Pick<ReplayableCall, 'source' | 'functionName'>): ScriptState {

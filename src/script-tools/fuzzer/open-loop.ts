@@ -6,57 +6,96 @@
 import type { ByteString } from '../../base/bytes.ts';
 import type { LineWork } from '../../embedded/scripting/cost/work.ts';
 import { LineIndex } from '../lint/diagnostic/position.ts';
-import type { Expression } from '../lint/syntax/tree.ts';
+import type { Span } from '../lint/syntax/tree.ts';
 import { walk } from '../lint/syntax/walk.ts';
 import { parseScript } from '../typed-script/signature/signature.ts';
+import { createBoundCheck } from './bounded-value.ts';
 import { findRecursiveFunctions } from './recursion.ts';
+import type { LoopRun } from './replay/loop-probe.ts';
+import type { Run } from './replay/scratch-engine.ts';
 
-export interface OpenLoop {
+interface LineRange {
   readonly firstLine: number;
   readonly lastLine: number;
 }
 
-const MAX_TRACE_DEPTH = 6;
+interface Loop extends LineRange {
+  readonly kind: 'conditional' | 'numeric' | 'iterator' | 'recursion';
+}
+
+export interface OpenLoop extends Loop {
+  /** The loops inside it that don't share all of its lines. */
+  readonly innerLoops: readonly Loop[];
+}
+
+export type LoopEvidence = Pick<Run, 'work' | 'loops'>;
+
+/** Another branch can make a loop somewhat longer, without showing what limits it. */
+const MIN_LOOP_GROWTH = 3;
 
 export function findOpenLoops(source: ByteString): readonly OpenLoop[] {
   const lines = new LineIndex(source);
-  const loops: OpenLoop[] = [];
-  const add = (at: number, lastAt: number): void => {
-    loops.push({ firstLine: lines.positionOf(at).line, lastLine: lines.positionOf(lastAt).line });
+  const all: Loop[] = [];
+  const open: Loop[] = [];
+  const add = (kind: Loop['kind'], { start, end }: Span, isOpen: boolean): void => {
+    const loop = { kind, firstLine: lines.positionOf(start).line, lastLine: lines.positionOf(end).line };
+    if (kind !== 'recursion') all.push(loop);
+    if (isOpen) open.push(loop);
   };
   const block = parseScript(source)?.chunk.block;
+  const isBounded = createBoundCheck(block);
   walk(block, (node) => {
-    if (node.kind === 'while' || node.kind === 'repeat') add(node.at, node.end - 1);
-    else if (node.kind === 'numbers' && !node.values.every((each) => isBounded(each)))
-      add(node.at, node.end - 1);
+    // `repeat … until true` runs once. It is how Lua 5.1 writes `continue`.
+    if (node.kind === 'repeat' && node.condition.kind === 'true') return;
+    if (node.kind === 'while' || node.kind === 'repeat')
+      add('conditional', { start: node.at, end: node.end - 1 }, true);
+    else if (node.kind === 'numbers')
+      add('numeric', { start: node.at, end: node.end - 1 }, !node.values.every((each) => isBounded(each)));
+    else if (node.kind === 'each') add('iterator', { start: node.at, end: node.end - 1 }, false);
   });
-  for (const { start, end } of findRecursiveFunctions(block)) add(start, end);
-  return loops;
+  for (const span of findRecursiveFunctions(block)) add('recursion', span, true);
+  return open.map((loop) => ({
+    ...loop,
+    innerLoops: all.filter((other) => contains(loop, other) && !contains(other, loop)),
+  }));
 }
 
-/** Whether an expression only consists of constants and lengths. */
-function isBounded(e: Expression | undefined, depth = MAX_TRACE_DEPTH): boolean {
-  if (e === undefined || depth === 0) return false;
-  const isInnerBounded = (inner: Expression | undefined): boolean => isBounded(inner, depth - 1);
-  switch (e.kind) {
-    case 'number':
-      return true;
-    case 'unary':
-      return e.operator === '#' || isInnerBounded(e.operand);
-    case 'group':
-      return isInnerBounded(e.inner);
-    case 'binary':
-      return isInnerBounded(e.left) && isInnerBounded(e.right);
-    case 'name':
-      return e.variable?.assignmentOffsets.length === 0 && isInnerBounded(e.variable.initializer);
-    default:
-      return false;
+const contains = (outer: LineRange, inner: LineRange): boolean =>
+  outer.firstLine <= inner.firstLine && inner.lastLine <= outer.lastLine;
+
+export function hasRun(loop: OpenLoop, { work }: LoopEvidence): boolean {
+  return countInstructions(loop, work) > 0;
+}
+
+/** Whether larger data has made this loop itself run longer. The growth of a loop inside or around it doesn't count. */
+export function hasGrown(loop: OpenLoop, recorded: LoopEvidence, enlarged: LoopEvidence): boolean {
+  if (loop.kind === 'recursion') {
+    const [before, after] = [recorded, enlarged].map(({ work }) =>
+      countInstructions(loop, work, loop.innerLoops),
+    );
+    return before !== undefined && before > 0 && (after ?? 0) >= MIN_LOOP_GROWTH * before;
   }
+  // Loops that share their lines can't be told apart, so all of them must grow.
+  const runs = recorded.loops.filter((run) => isRunOf(loop, run));
+  const repeatsOf = ({ id }: LoopRun): number => enlarged.loops.find((run) => run.id === id)?.maxRepeats ?? 0;
+  return (
+    runs.length > 0 && runs.every((run) => repeatsOf(run) >= MIN_LOOP_GROWTH * Math.max(1, run.maxRepeats))
+  );
 }
 
-export function countInstructions({ firstLine, lastLine }: OpenLoop, lines: readonly LineWork[]): number {
-  return lines.reduce(
-    (sum, { line, work }) => sum + (line >= firstLine && line <= lastLine ? work.instructions : 0),
-    0,
-  );
+function isRunOf(loop: OpenLoop, run: LoopRun): boolean {
+  const fits = (each: Loop): boolean =>
+    each.kind === (run.isNumeric ? 'numeric' : 'conditional') && contains(each, run);
+  return fits(loop) && !loop.innerLoops.some(fits);
+}
+
+function countInstructions(
+  range: LineRange,
+  lines: readonly LineWork[],
+  excluded: readonly LineRange[] = [],
+): number {
+  return lines.reduce((sum, { line, work }) => {
+    const hasLine = (each: LineRange): boolean => each.firstLine <= line && line <= each.lastLine;
+    return sum + (hasLine(range) && !excluded.some(hasLine) ? work.instructions : 0);
+  }, 0);
 }

@@ -186,6 +186,12 @@ it.each<Case>([
     JOBS,
     'flat',
   ],
+  [
+    'a loop up to a parameter that is always a constant',
+    "local function read(last)\nfor i = 0, last do redis.call('LINDEX', KEYS[1], 0) end end\nfor n = 1, 2 do read(n + 1) end",
+    ['RPUSH k a'],
+    'flat',
+  ],
   ['an acknowledgement', "return redis.call('XACK', KEYS[1], 'g', '5-1')", PENDING, 'flat'],
 ])("%s doesn't grow", (_title, source, setup, verdict, args) => {
   expect(profile(source, setup, args).verdicts).toEqual([verdict]);
@@ -211,6 +217,38 @@ describe('growth is unknown, with the reason', () => {
       JOBS,
       'the loop at a.lua:1',
     ],
+    ...[
+      "while round < 1 do\nfor _ in ipairs(redis.call('LRANGE', KEYS[1], 0, 99)) do\nend\nround = round + 1 end",
+      "while round < 1 do for i = 1, #redis.call('LRANGE', KEYS[1], 0, 99) do end round = round + 1 end",
+      "repeat\nlocal left = 100\nwhile left > 0 and redis.call('LPOP', KEYS[1]) do\nleft = left - 1 end\nuntil round == 0",
+    ].map(
+      (loop, i): Case => [
+        `a loop of which only an inner loop grows (${i})`,
+        `local round = 0 ${loop}`,
+        JOBS,
+        'the loop at a.lua:1',
+      ],
+    ),
+    [
+      'a loop that an outer loop only starts more often',
+      "for _ in ipairs(redis.call('LRANGE', KEYS[1], 0, 99)) do\nfor i = 1, redis.call('GET', 'n') do\nend\nend",
+      [...JOBS, 'SET n 2'],
+      'the loop at a.lua:2',
+    ],
+    [
+      'a recursion of which only an inner loop grows',
+      "local function follow(id)\nfor _ in ipairs(redis.call('LRANGE', KEYS[1], 0, 99)) do\nend\nreturn id and follow(redis.call('GET', id)) end\nreturn follow('parent')",
+      JOBS,
+      'the loop at a.lua:1',
+    ],
+    ...["count(redis.call('GET', KEYS[1]))", "pcall(count, redis.call('GET', KEYS[1]))"].map(
+      (call): Case => [
+        `a loop up to a parameter that is only sometimes a constant: ${call}`,
+        `local function count(last) for i = 1, last do end end\ncount(2) ${call}`,
+        ['SET k 3'],
+        'the loop at a.lua:1',
+      ],
+    ),
     [
       'a recursion that no member continues',
       "local function follow(id)\nlocal parent = redis.call('HGET', KEYS[1], id)\nreturn parent and follow(parent) or id end\nreturn follow(1)",

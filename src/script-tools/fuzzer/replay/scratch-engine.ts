@@ -21,6 +21,7 @@ import { withCallOverride } from '../../../embedded/scripting/host.ts';
 import type { Probe, ProbePoint } from '../../../vm/code/probe.ts';
 import { OP, opOf } from '../../../vm/code/proto.ts';
 import { LuaError, type LuaFunction, type LuaTable, type LuaValue, type LuaVm } from '../../../vm/index.ts';
+import { LoopProbe, type LoopRun } from './loop-probe.ts';
 
 /** Identifies the script of a call. Each function of a library is a script of its own. */
 export function scriptIdOf({
@@ -67,6 +68,8 @@ export interface Run {
   readonly writtenBytes: number;
   /** Empty unless the engine counts work. */
   readonly work: readonly LineWork[];
+  /** Empty unless the engine counts work. */
+  readonly loops: readonly LoopRun[];
 }
 
 export const isCommandArgument = (value: LuaValue): boolean =>
@@ -117,6 +120,7 @@ export class ScratchEngine {
   readonly touchedKeys = new Set<ByteString>();
   readonly #world = new ScratchWorld();
   readonly #probe = new LineProbe();
+  readonly #loopProbe = new LoopProbe();
   readonly #session;
   readonly #seed: number;
   readonly #countsWork: boolean;
@@ -204,6 +208,7 @@ export class ScratchEngine {
     this.#commands = [];
     this.#writtenBytes = 0;
     this.#work = [];
+    this.#loopProbe.takeRuns();
     this.#outcome = { kind: 'refused' };
     this.#session.scriptRunOptions = { maySuspend: false, limits: { maxSteps } };
     const head = functionName === undefined ? ['EVAL', source] : ['FCALL', functionName];
@@ -218,6 +223,7 @@ export class ScratchEngine {
       reply,
       writtenBytes: this.#writtenBytes,
       work: this.#work,
+      loops: this.#loopProbe.takeRuns(),
     };
   }
 
@@ -242,6 +248,7 @@ export class ScratchEngine {
 
   #instrument(vm: LuaVm): void {
     vm.addProbe(this.#probe);
+    if (this.#countsWork) vm.addProbe(this.#loopProbe);
     for (const name of ['error', 'assert']) {
       const original = vm.globals.get(bytes(name)) as LuaFunction;
       const marking = (...args: LuaValue[]) => {
