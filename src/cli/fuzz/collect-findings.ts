@@ -2,9 +2,10 @@
 import { resolve } from 'node:path';
 import type { ByteString } from '../../base/bytes.ts';
 import type { ReplayableCall } from '../../embedded/engine/script/call-recorder.ts';
-import { compareCases, type Fuzzer } from '../../script-tools/fuzzer/fuzzer.ts';
+import { compareCases, compareLikelihood, type Fuzzer } from '../../script-tools/fuzzer/fuzzer.ts';
 import { IMPORTANCES } from '../../script-tools/fuzzer/importance.ts';
 import { causesOf, toFinding, withConfiguredSeverity } from '../../script-tools/fuzzer/locate.ts';
+import { faultKindOf } from '../../script-tools/fuzzer/oracle.ts';
 import {
   checkSentScript,
   isSilenced,
@@ -20,7 +21,7 @@ export interface FindingContext extends SentScriptContext {
   readonly ignore: readonly string[];
 }
 
-/** Shrinks one case for each line and rule, because several scripts may contain the same line. Errors come first. */
+/** Shrinks one case for each way in which a line fails, because several scripts may contain the same line. Errors come first. */
 export function collectFindings(
   fuzzer: Fuzzer,
   context: FindingContext,
@@ -31,7 +32,7 @@ export function collectFindings(
   const cases = fuzzer.failingCases.toSorted(compareCases).flatMap((found) => {
     const script = locate(found.seed.call.source);
     const origin = script.originOf(found.fault.line);
-    const id = `${origin.file}:${origin.line} ${found.fault.rule}`;
+    const id = `${origin.file}:${origin.line} ${faultKindOf(found.fault)}`;
     if (seen.has(id) || ignore.includes(found.fault.rule) || isSilenced(script, found.fault, context))
       return [];
     seen.add(id);
@@ -41,7 +42,8 @@ export function collectFindings(
     (a, b) =>
       IMPORTANCES.indexOf(a.shrunk.importance) - IMPORTANCES.indexOf(b.shrunk.importance) ||
       a.file.localeCompare(b.file, 'en') ||
-      a.line - b.line,
+      a.line - b.line ||
+      compareLikelihood(a.shrunk, b.shrunk),
   );
   const firstByCause = new Map<string, number>();
   return cases.map(({ file, line, script, shrunk }, i) => {
@@ -56,6 +58,7 @@ export function collectFindings(
       id: i + 1,
       ...withConfiguredSeverity(toFinding(shrunk, { file, line }, fileOf), configured),
       isUnlikely,
+      ...(shrunk.fault.cause !== undefined && { cause: shrunk.fault.cause }),
       ...(first < i && { sameCauseAs: first + 1 }),
     };
     return { finding, call: shrunk.changedCall, scriptLine: shrunk.fault.line, origins: script.origins };

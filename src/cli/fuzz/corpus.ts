@@ -6,6 +6,8 @@ import { scriptIdOf } from '../../script-tools/fuzzer/replay/scratch-engine.ts';
 
 const MAX_CALLS_PER_SCRIPT = 60;
 
+const failureOf = ({ errorLine, errorKind }: RecordedCall): string => `${errorLine} ${errorKind}`;
+
 /** Returns the calls of each script, those that reach the most new code first (a greedy set cover). */
 export function rankCallsPerScript(
   calls: readonly RecordedCall[],
@@ -16,14 +18,12 @@ export function rankCallsPerScript(
     const script = scriptIdOf(call);
     const paths = scripts.get(script) ?? new Map<string, RecordedCall>();
     const hasData = call.data.some(({ name }) => call.keys.includes(name));
-    scripts.set(script, paths.set(`${call.path} ${hasData} ${call.errorLine} ${call.isInexact}`, call));
+    scripts.set(script, paths.set(`${call.path} ${hasData} ${failureOf(call)} ${call.isInexact}`, call));
   }
   return [...scripts.values()].map((paths) => {
     const all = [...paths.values()];
-    const failuresByLine = new Map(
-      all.filter(({ errorLine }) => errorLine).map((call) => [call.errorLine, call]),
-    );
-    return [...new Set([...orderByCoverage(all), ...failuresByLine.values()])];
+    const failures = new Map(all.filter(({ errorLine }) => errorLine).map((call) => [failureOf(call), call]));
+    return [...new Set([...orderByCoverage(all), ...failures.values()])];
   });
 }
 

@@ -1,12 +1,15 @@
 /** Formats the result of `tidelock fuzz`. */
 import { formatEstimate } from '../../embedded/scripting/cost/work.ts';
-import { type FuzzFinding, formatFinding } from '../../script-tools/fuzzer/finding.ts';
+import { type FuzzFinding, type FuzzRule, formatFinding } from '../../script-tools/fuzzer/finding.ts';
+import type { ErrorCause } from '../../script-tools/fuzzer/oracle.ts';
+import type { RuleName } from '../../script-tools/lint/diagnostic/rule.ts';
 import type { SentDiagnostic } from '../../script-tools/project/check/check-sent-script.ts';
 
 export interface ReportedFinding extends FuzzFinding {
   readonly id: number;
   /** Whether it takes a value that nothing suggests the application would use. */
   readonly isUnlikely: boolean;
+  readonly cause?: ErrorCause;
   /** The ID of an earlier finding that the same change causes. */
   readonly sameCauseAs?: number;
 }
@@ -120,9 +123,38 @@ export function formatTextReport(report: Report, listsAll: boolean): string {
   ].join('\n');
 }
 
+const BAD_VALUE_RULES = [
+  'missing-key',
+  'missing-argument',
+  'json-null',
+  'position-zero',
+  'type-error',
+] as const;
+
+/** The lint rules that predict each kind of finding. A diagnostic of any other rule is about another problem. */
+const PREDICTING_RULES: Readonly<Partial<Record<ErrorCause | FuzzRule, readonly RuleName[]>>> = {
+  'argument-count': ['empty-list', 'command-arguments'],
+  'argument-type': [...BAD_VALUE_RULES, 'command-arguments'],
+  'command-error': [
+    'command-arguments',
+    'fraction-argument',
+    'unknown-command',
+    'not-in-script',
+    'write-in-readonly',
+  ],
+  'unpack-limit': ['unpack-limit'],
+  'lua-error': [...BAD_VALUE_RULES, 'unknown-global', 'unknown-function', 'global-write'],
+  'lost-expiry': ['lost-expiry', 'no-expiry', 'persistent-key'],
+  'bad-number': ['lost-digits', 'id-as-number', 'json-round-trip'],
+  'lost-in-reply': ['lost-in-reply'],
+  'endless-loop': ['endless-loop'],
+  'slow-at-scale': ['whole-collection', 'slow-command'],
+};
+
 /** Whether a finding demonstrates what the linter suspects, or shows that only an unlikely value empties an array. */
 function supersedes(finding: ReportedFinding, { file, line, severity, rule }: ReportedDiagnostic): boolean {
   if (finding.file !== file || finding.line !== line) return false;
+  if (!PREDICTING_RULES[finding.cause ?? finding.rule]?.includes(rule)) return false;
   if (severity === 'error') return finding.severity === 'error';
   return !finding.isUnlikely || rule === 'empty-list';
 }

@@ -19,7 +19,7 @@ import { isIgnoredInText } from '../project/check/source-comment.ts';
 import { type FilePart, locateLine } from '../typed-script/error-location.ts';
 import { isNumeric, isPlainText } from './candidates.ts';
 import { type FuzzFinding, formatFinding } from './finding.ts';
-import { Fuzzer, type FuzzerOptions, type Seed } from './fuzzer.ts';
+import { compareLikelihood, Fuzzer, type FuzzerOptions, type Seed } from './fuzzer.ts';
 import { isFailure, toFinding, withConfiguredSeverity } from './locate.ts';
 import type { FuzzScriptOptions } from './option.ts';
 import { type Change, DAY_MS, timestampUnitMsOf } from './replay/change.ts';
@@ -73,7 +73,9 @@ export async function fuzzInTest<Args extends readonly unknown[], Reply>(
         ({ seed, fault: { rule, line } }) =>
           !ignore.includes(rule) && !isIgnoredInText(toText(seed.call.source), rule, line),
       )
-      .map((found) => toFinding(fuzzer.shrink(found), locateLine(found.fault.line, script.files ?? [])))
+      .map((found) => fuzzer.shrink(found))
+      .sort((a, b) => a.fault.line - b.fault.line || compareLikelihood(a, b))
+      .map((found) => toFinding(found, locateLine(found.fault.line, script.files ?? [])))
       .filter(({ file, rule }) => !settings.isRuleOff(file, rule))
       .map((each) => withConfiguredSeverity(each, settings.severityOf(each.file, each.rule)));
     const failing = findings.filter((each) => isFailure(each, strict));

@@ -1,7 +1,7 @@
 /**
  * Replays recorded calls, each with one change. It first replays them unchanged to learn what is normal, so a fault
- * only counts if the change causes it, or if the script crashed in the test. It keeps one case for each line and rule,
- * and shrinks that.
+ * only counts if the change causes it, or if the script crashed in the test. It keeps one case for each way in which a
+ * line fails, and shrinks that.
  */
 import type { ByteString } from '../../base/bytes.ts';
 import type { RecordedCall, ReplayableCall, StoredKey } from '../../embedded/engine/script/call-recorder.ts';
@@ -88,6 +88,17 @@ export function compareCases(a: FailingCase, b: FailingCase): number {
   return (
     IMPORTANCES.indexOf(a.importance) - IMPORTANCES.indexOf(b.importance) ||
     (SIMPLICITY[a.change.kind] ?? 0) - (SIMPLICITY[b.change.kind] ?? 0)
+  );
+}
+
+/** Sorts the failure that production is likelier to meet first. Most applications never reach a huge size or count. */
+export function compareLikelihood(a: FailingCase, b: FailingCase): number {
+  const needsScale = ({ change }: FailingCase): number =>
+    Number('size' in change || (change.kind === 'repeated' && change.repeatCount > 1));
+  return (
+    IMPORTANCES.indexOf(a.importance) - IMPORTANCES.indexOf(b.importance) ||
+    needsScale(a) - needsScale(b) ||
+    compareCases(a, b)
   );
 }
 
@@ -264,7 +275,7 @@ export class Fuzzer {
   #isOnlySlow({ seed: { call }, change }: Trial): boolean {
     if (change.kind !== 'large') return false;
     const input = { ...change, kind: 'collection', site: '', size: this.#sizeOf(call, change.key) } as const;
-    const growth = this.#growthMeter.measure({ call, inputs: [input], recordedWork: [] });
+    const growth = this.#growthMeter.measure({ call, inputs: [input] });
     return growth !== undefined && estimateMsAt(growth.curve, change.size) > STEP_LIMIT_MS;
   }
 
@@ -380,7 +391,7 @@ export class Fuzzer {
     return own === undefined ? faults : [...faults, own];
   }
 
-  /** Keeps the best case for a line and rule. */
+  /** Keeps the best case for each fault. */
   #recordCase({ seed, change }: Trial, fault: Fault, run: Run): void {
     const recordedCalls = this.seeds.map(({ call }) => call);
     const importance = rateImportance(change, fault, { call: seed.call, run, recordedCalls });

@@ -1,8 +1,10 @@
 /** Decides whether a run shows a bug. It only reports outcomes that are wrong whatever the script is meant to do. */
 import { type ByteString, bytes, toText } from '../../base/bytes.ts';
 import { ErrorReply, type Reply } from '../../base/reply.ts';
+import { fitsArity } from '../../embedded/core/command/command.ts';
 import type { ReplayableCall } from '../../embedded/engine/script/call-recorder.ts';
 import { elementsIn } from '../../embedded/engine/script/command-work.ts';
+import { errorKindOf, errorTextOf } from '../../embedded/engine/script/error-kind.ts';
 import { LuaTable, type LuaValue } from '../../vm/index.ts';
 import type { FuzzRule, FuzzScale } from './finding.ts';
 import { writtenKeys } from './replay/baseline.ts';
@@ -15,8 +17,14 @@ import {
 } from './replay/scratch-engine.ts';
 import { formatCommand, quote } from './replay/text.ts';
 
+/** The cause of a `runtime-error`. */
+export type ErrorCause = 'argument-count' | 'argument-type' | 'command-error' | 'unpack-limit' | 'lua-error';
+
 export interface Fault {
   readonly rule: FuzzRule;
+  readonly cause?: ErrorCause;
+  /** Tells a `runtime-error` from the other ways in which its line can fail. */
+  readonly errorKind?: string;
   /** The line in the script that the server received. */
   readonly line: number;
   readonly message: string;
@@ -26,7 +34,14 @@ export interface Fault {
 }
 
 /** Identifies a fault among those of one script. An endless loop is stopped at any of its lines. */
-export const faultIdOf = ({ rule, line }: Fault): string => `${rule} ${rule === 'endless-loop' ? '' : line}`;
+export const faultIdOf = (fault: Fault): string =>
+  `${faultKindOf(fault)} ${fault.rule === 'endless-loop' ? '' : fault.line}`;
+
+/** Identifies a fault among those of one line. */
+export const faultKindOf = ({ rule, errorKind = '' }: Fault): string => `${rule} ${errorKind}`;
+
+/** Lua's error for an array of 8,000 or more elements. */
+const UNPACK_LIMIT_ERROR = 'too many results to unpack';
 
 const MAX_CHECKED_KEYS = 200;
 
@@ -47,7 +62,14 @@ export function findFaults(
   if (outcome.kind === 'refused') return [];
   if (outcome.kind === 'stopped') return [{ rule: 'endless-loop', line, message: "the script doesn't end" }];
   if (outcome.kind === 'failed')
-    return [{ rule: 'runtime-error', line, ...describeRuntimeError(run, outcome) }];
+    return [
+      {
+        rule: 'runtime-error',
+        line,
+        errorKind: errorKindOf(outcome.error),
+        ...describeRuntimeError(run, outcome),
+      },
+    ];
   const faults: Fault[] = [];
   for (const [key, line] of [...writtenKeys(run)].slice(0, MAX_CHECKED_KEYS))
     if (scratch.send('PTTL', key) === -1 && mustExpire(key)) {
@@ -73,23 +95,32 @@ export function findFaults(
 
 function describeRuntimeError(
   { commands }: Run,
-  { error: { value }, invalidCommand }: Extract<RunOutcome, { readonly error: unknown }>,
-): Pick<Fault, 'message' | 'namesCommand'> {
+  { error, invalidCommand }: Extract<RunOutcome, { readonly error: unknown }>,
+): Pick<Fault, 'cause' | 'message' | 'namesCommand'> {
   if (invalidCommand !== undefined) {
     const words = invalidCommand.map(describeLuaValue);
     const at = invalidCommand.findIndex((each) => !isCommandArgument(each));
     const problem = `${at === 0 ? "the command's name" : `argument ${at}`} is ${words[at]}`;
     return {
+      cause: 'argument-type',
       message: `${formatCommand(words)}: ${problem}, but arguments must be strings or integers`,
       namesCommand: true,
     };
   }
-  const text = String(value instanceof LuaTable ? value.get('err') : value);
+  const text = errorTextOf(error);
   const message = toText(bytes(text)).replace(/^user_\w+:\d+: /, '');
   const last = commands.at(-1);
   if (!(last?.reply instanceof ErrorReply) || last.reply.text !== text)
-    return { message: message.replace(/^ERR /, '') };
-  return { message: `${formatCommand(last.argv.map(quote))}: ${message}`, namesCommand: true };
+    return {
+      cause: message === UNPACK_LIMIT_ERROR ? 'unpack-limit' : 'lua-error',
+      message: message.replace(/^ERR /, ''),
+    };
+  const hasWrongArity = last.command !== undefined && !fitsArity(last.command.arity, last.argv.length);
+  return {
+    cause: hasWrongArity ? 'argument-count' : 'command-error',
+    message: `${formatCommand(last.argv.map(quote))}: ${message}`,
+    namesCommand: true,
+  };
 }
 
 function describeLuaValue(value: LuaValue): string {

@@ -337,3 +337,42 @@ describe('the file of a finding', () => {
     });
   });
 });
+
+describe('a line that fails in several ways', () => {
+  const trim = (limit: number) => `if redis.call('EXISTS', KEYS[1]) == 0 then return 0 end
+local old = redis.call('ZREVRANGE', KEYS[1], 2, ${limit})
+return redis.call('ZREM', KEYS[1], unpack(old))`;
+  const calls = ['ZADD k 1 a 2 b 3 c 4 d', 'trim.lua 1 k'];
+  const flags = { ignore: ['slow-at-scale'] };
+
+  it('has a finding for each, the likelier one first', async () => {
+    expect((await report({ 'trim.lua': trim(-1) }, calls, flags)).likely).toMatchObject([
+      { line: 3, cause: 'argument-count' },
+      { line: 3, cause: 'unpack-limit' },
+    ]);
+  });
+
+  it('has a finding for each crash in the tests', async () => {
+    const { likely } = await report({ 'add.lua': 'return ARGV[1] + 1' }, ['add.lua 0 one', 'add.lua 0']);
+    expect(likely.map(({ message }) => /a \w+ value/.exec(message)?.[0]).sort()).toEqual([
+      'a nil value',
+      'a string value',
+    ]);
+  });
+
+  it("keeps the linter's warning about a failure that the fuzzer didn't reach", async () => {
+    enterProject({
+      'a.lua': "return redis.call('DEL', unpack(redis.call('LRANGE', KEYS[1], 0, ARGV[1] + 0)))",
+    });
+    // Only a crash is recorded, so nothing is replayed on an empty list.
+    const { text } = await run(['a.lua 1 k x'], flags);
+    expect(text).toContain('(runtime-error)');
+    expect(text).toContain('(empty-list)');
+  });
+
+  it("doesn't repeat a warning that a finding demonstrates", async () => {
+    enterProject({ 'trim.lua': trim(500).replace(/.*\n/, '') });
+    expect((await run(calls, { ...flags, all: true })).text).toContain('(empty-list)');
+    expect((await run(calls, flags)).text).not.toContain('(empty-list)');
+  });
+});

@@ -1,7 +1,7 @@
 /**
  * Records script calls with the data that they started from, so that `tidelock fuzz` can replay them. Like a
- * coverage-guided fuzzer, it only keeps a call that shows something new: a path through its script, a line that fails, or
- * a script whose keys it uses.
+ * coverage-guided fuzzer, it only keeps a call that shows something new: a path through its script, a way in which a line
+ * fails, or a script whose keys it uses.
  *
  * A call behind a fence is recorded without the fence, so that only the user's own keys and arguments are changed.
  */
@@ -22,6 +22,7 @@ import { PathProbe } from '../../scripting/coverage/path-probe.ts';
 import { withCallOverride } from '../../scripting/host.ts';
 import { sha1Hex } from '../../scripting/redis-library.ts';
 import { createCallResolver } from './called-script.ts';
+import { errorKindOf } from './error-kind.ts';
 import { type CalledScript, luaScriptRunner, type RunnerOptions } from './lua-script-runner.ts';
 import { RecentCalls } from './recent-calls.ts';
 
@@ -52,6 +53,8 @@ export interface RecordedCall extends ReplayableCall {
   readonly completelyRecordedKeys?: readonly ByteString[] | undefined;
   /** The line of the error that ended the call, whether or not it was raised on purpose. 0 if the script doesn't compile. */
   readonly errorLine?: number | undefined;
+  /** Tells that error from others on the same line. */
+  readonly errorKind?: string | undefined;
   /** Set if a value was too large to copy before the call changed it. `data` then contains the changed value. */
   readonly isInexact?: true | undefined;
   /** The calls before this one that used its keys, oldest first. */
@@ -81,6 +84,8 @@ interface ScriptCallHistory {
   readonly largeValueCalls: Set<number>;
   readonly seenCoveragePaths: Set<string>;
   readonly seenErrorLines: Set<number>;
+  /** Has a limit of its own, so that errors with ever new messages can't crowd out those of other lines. */
+  readonly seenErrorKinds: Set<string>;
   /** The scripts and functions whose keys a recorded call has used. */
   readonly seenEarlierScripts: Set<string>;
 }
@@ -103,7 +108,7 @@ interface CallCapture {
 
 interface CallEnd {
   readonly path: readonly number[];
-  readonly errorLine: number | undefined;
+  readonly error: LuaError | undefined;
   readonly recent: RecentCalls<EarlierCall>;
 }
 
@@ -155,8 +160,8 @@ export class CallRecorder {
         if (capture === undefined) return;
         const recent = recentByDb.get(capture.db) ?? new RecentCalls();
         recentByDb.set(capture.db, recent);
-        const errorLine = outcome instanceof LuaError ? outcome.position?.line : undefined;
-        this.#endCapture(core, capture, { path: probe.coveredBlocks(), errorLine, recent });
+        const error = outcome instanceof LuaError ? outcome : undefined;
+        this.#endCapture(core, capture, { path: probe.coveredBlocks(), error, recent });
         capture = undefined;
       },
     });
@@ -202,6 +207,7 @@ export class CallRecorder {
       largeValueCalls: new Set(),
       seenCoveragePaths: new Set(),
       seenErrorLines: new Set(),
+      seenErrorKinds: new Set(),
       seenEarlierScripts: new Set(),
     };
     this.#callHistoryByScript.set(id, history);
@@ -232,7 +238,8 @@ export class CallRecorder {
     };
   }
 
-  #endCapture(core: Core, capture: CallCapture, { path, errorLine, recent }: CallEnd): void {
+  #endCapture(core: Core, capture: CallCapture, { path, error, recent }: CallEnd): void {
+    const [errorLine, errorKind] = [error?.position?.line, error && errorKindOf(error)];
     const { call, history, db, touchedKeys, keysBeforeWrite, isIncomplete } = capture;
     const copyKeys = (keys: Iterable<ByteString>): readonly StoredKey[] =>
       [...keys].flatMap(
@@ -246,6 +253,7 @@ export class CallRecorder {
     const news = [
       // A failure is kept even if its data is inexact, because it is the surest sign of a bug.
       errorLine !== undefined && addIfNew(history.seenErrorLines, errorLine),
+      errorLine !== undefined && addIfNew(history.seenErrorKinds, `${errorLine} ${errorKind}`),
       // A script may take the same path whether its keys exist or not.
       addIfNew(history.seenCoveragePaths, `${path} ${existing.length > 0} ${errorLine} ${isIncomplete}`),
       ...(isIncomplete ? [] : earlierCalls).map(({ sourceSha1, functionName }) =>
@@ -258,7 +266,16 @@ export class CallRecorder {
       const data = copyKeys(isWhole ? new Set([...known, ...db.keys(() => true)]) : known);
       const completelyRecordedKeys = isWhole ? undefined : [...known];
       const isInexact = isIncomplete || undefined;
-      this.#onCall({ ...call, data, path, completelyRecordedKeys, errorLine, earlierCalls, isInexact });
+      this.#onCall({
+        ...call,
+        data,
+        path,
+        completelyRecordedKeys,
+        errorLine,
+        errorKind,
+        earlierCalls,
+        isInexact,
+      });
     }
     const isCheap = history.callCount <= MAX_REMEMBERED_CALLS && touchedKeys.size <= MAX_UNTOUCHED_KEYS;
     if (isIncomplete || !isCheap || existing.some((key) => isLarge(db, key))) return;
