@@ -33,7 +33,7 @@ import {
 } from './space.ts';
 
 /**
- * The parts of fast-check 4 or 5 that the lab uses. fast-check is an optional peer dependency, so you pass it as an
+ * The parts of fast-check 4 or 5 that the lab uses. tidelock doesn't install fast-check, so you pass it as an
  * argument.
  */
 export type FastCheckApi = Pick<

@@ -1,10 +1,9 @@
 /**
- * Translates ES modules and TypeScript to CommonJS with esbuild, an optional peer dependency. The simulated globals are
+ * Translates ES modules and TypeScript to CommonJS with the user's esbuild. The simulated globals are
  * passed as arguments of a wrapper function, which works only for CommonJS.
  */
-import { createRequire } from 'node:module';
 import { extname } from 'node:path';
-import { checkPeerVersion } from '../../../base/peer/peer-version.ts';
+import { describeMissingTool, findProjectTool } from '../../../base/peer/project-tool.ts';
 import { findNearestPackageJson } from './resolve.ts';
 
 /** A file's module format, and the esbuild loader for it if it needs translating. */
@@ -71,19 +70,11 @@ export function transform(source: string, file: string, options: object): Transl
 }
 
 function loadEsbuild(file: string): Esbuild {
-  let esbuild: Esbuild & { readonly version: string };
-  try {
-    esbuild = createRequire(import.meta.url)('esbuild');
-  } catch (cause) {
-    const why = `Loading ${file} requires esbuild, because it is TypeScript or an ES module`;
-    throw new Error(`${why}. Install it: npm install --save-dev esbuild`, { cause });
-  }
-  checkPeerVersion(esbuild.version, {
-    feature: `Loading ${file} in the lab`,
-    name: 'esbuild',
-    minimum: '0.18',
-  });
-  return esbuild;
+  const feature = `Loading ${file}`;
+  const esbuild = findProjectTool({ feature, name: 'esbuild', minimum: '0.18' }, file);
+  if (esbuild !== undefined) return esbuild.load() as Esbuild;
+  const why = `${feature} requires esbuild, because it is TypeScript or an ES module`;
+  throw new Error(`${why}. ${describeMissingTool('esbuild')}`);
 }
 
 /**
