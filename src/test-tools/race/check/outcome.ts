@@ -158,7 +158,8 @@ export function mapOutcomeValues(outcome: Outcome, map: (text: string, location:
 
 /** Sorts the members of a set or hash again if they have changed, because their order may depend on what was masked. */
 function mapKeySnapshot(value: KeySnapshot, map: (text: string) => string): KeySnapshot {
-  if (value.members === undefined) return { ...value, text: value.text && map(value.text) };
+  if (value.members === undefined)
+    return { ...value, text: value.text && map(value.text), items: value.items?.map(map) };
   const members = value.members.map(map);
   if (members.every((member, at) => member === value.members?.[at])) return value;
   return { ...value, members: members.sort(), text: `{${members.join(', ')}}` };

@@ -21,6 +21,8 @@ export interface KeySnapshot {
   readonly text: string | undefined;
   /** The members of a set or sorted set, the fields of a hash, or the jobs of a queue. */
   readonly members?: readonly string[] | undefined;
+  /** The items of a list, in order. */
+  readonly items?: readonly string[] | undefined;
   readonly type?: TypeName;
   /** The value as `String()` prints a client's reply, with the members of a set or hash sorted, if that is certain. */
   readonly flatText?: string | undefined;
@@ -41,7 +43,11 @@ const READER_BY_TYPE: Readonly<Record<TypeName, (read: Read) => Value>> = {
   },
   list: (read) => {
     const items = read('LRANGE', '0', '-1') as readonly Reply[];
-    return { text: formatFullReply(items), flatText: items.map(toPlainText).join() };
+    return {
+      text: formatFullReply(items),
+      items: items.map(formatFullReply),
+      flatText: items.map(toPlainText).join(),
+    };
   },
   set: (read) => {
     const set = read('SMEMBERS') as SetReply;

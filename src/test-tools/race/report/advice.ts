@@ -1,13 +1,15 @@
 /**
  * Writes the line that makes a test pass, if only the callers' results differ from those of a serial execution. Correct
  * code does that when it skips a job or returns a shared count. So does a double sale, which is why the test still fails.
+ * Likewise explains a list whose items only differ in their order.
  */
 import { readCallResult } from '../check/call-result.ts';
-import { hasTtl } from '../check/difference.ts';
+import { type Difference, hasTtl } from '../check/difference.ts';
 import type { Outcome } from '../check/outcome.ts';
 import type { SerialOutcomes } from '../check/serial-outcomes.ts';
 import type { KeySnapshot } from '../redis/final-data.ts';
 import { callerLetter } from '../runtime/actor.ts';
+import { subtract } from '../runtime/multiset.ts';
 import type { Run } from '../search/runner.ts';
 import { listDifferingFields, readField } from './field.ts';
 
@@ -46,7 +48,7 @@ const READERS: Readonly<Record<string, Record<ClientLibrary, (key: string) => st
   },
 };
 
-/** Returns undefined if the stored data or the writes differ too. */
+/** Returns undefined if the stored data or the writes differ too, other than in the order of a list. */
 export async function adviseOnResults(
   run: Run,
   loadSource: () => Promise<AssertionSource | undefined>,
@@ -59,7 +61,7 @@ export async function adviseOnResults(
       `Only a result differs: the stored data and the writes match a serial execution without caller ${callerLetter(refusal.caller)}.\n` +
       `If its result means "I did nothing, try again", add this option:\n\n  refused: (result) => ${refusal.test},`
     );
-  if (!serialOutcomes.hasSameEffects(outcome)) return undefined;
+  if (!serialOutcomes.hasSameEffects(outcome)) return adviseOnListOrder(outcome, serialOutcomes);
   const source = await loadSource();
   const assertion = source && writeTimelessAssertion(source);
   return (
@@ -69,6 +71,23 @@ export async function adviseOnResults(
       ? 'return nothing from your callers, so that only their writes are compared, or assert what matters in `finally`.'
       : `check only the data:\n\n  finally: async (redis) => ${assertion},`)
   );
+}
+
+/** Correct code reorders a list if it takes an ID with INCR and then pushes it. */
+function adviseOnListOrder(outcome: Outcome, serial: SerialOutcomes): string | undefined {
+  if (!serial.compareEffectsWithEach(outcome).some((differences) => differences.every(isReorderedList)))
+    return undefined;
+  return (
+    "The stored data only differs in the order of a list's items, as when callers take an ID with INCR and then push it.\n" +
+    "If the order doesn't matter, assert what does in `finally`, such as that no item is missing or repeated."
+  );
+}
+
+function isReorderedList(difference: Difference): boolean {
+  if (difference.kind !== 'key' || hasTtl(difference.actual) !== hasTtl(difference.expected)) return false;
+  const [actual, expected] = [difference.actual.items, difference.expected.items];
+  if (actual === undefined || actual.length !== expected?.length) return false;
+  return subtract(actual, expected).length === 0;
 }
 
 /** Finds a caller that has changed nothing, and a test that tells its result from the one that it has when it runs alone. */

@@ -147,3 +147,32 @@ it("doesn't suggest that a half-written total is a refusal", async () => {
   expect(message).toContain('That is a bug if a caller got a wrong answer');
   expect(message).not.toContain('refused');
 });
+
+describe('a handler that takes an ID and then pushes it', () => {
+  const ADVICE = "If the order doesn't matter, assert what does in `finally`";
+  const enqueue = (takeId: (redis: Redis) => Promise<number>) => async (redis: Redis) => {
+    const id = await takeId(redis);
+    await redis.rpush('jobs', JSON.stringify({ id, kind: 'mail' }));
+    return id;
+  };
+  const correct = enqueue((redis) => redis.incr('id'));
+  const racy = enqueue(async (redis) => {
+    const id = Number(await redis.get('id')) + 1;
+    await redis.set('id', id);
+    return id;
+  });
+
+  it('is pointed to `finally`, with which it passes', async () => {
+    expect(await messageOf(explore({ clients: [correct, correct] }))).toContain(ADVICE);
+    const hasBothJobs = async (redis: Redis) => new Set(await redis.lrange('jobs', 0, -1)).size === 2;
+    expect(await explore({ clients: [correct, correct], finally: hasBothJobs })).toMatchObject({
+      isComplete: true,
+    });
+  });
+
+  it('gets no such advice if two callers can take the same ID', async () => {
+    const message = await messageOf(explore({ clients: [racy, racy] }));
+    expect(message).toMatch(/^Race condition/);
+    expect(message).not.toContain(ADVICE);
+  });
+});
