@@ -26,7 +26,7 @@ import { cloneWithOverrides } from './clone.ts';
 import type { Network } from './network.ts';
 import { MonitoredWorld, type ProcessMonitor } from './process-monitor.ts';
 import { keepPromiseHooksOn } from './promise-hook.ts';
-import { createVirtualDate } from './virtual-date.ts';
+import { createVirtualDate, createVirtualIntl } from './virtual-date.ts';
 import { createVirtualFs } from './virtual-fs.ts';
 import { createVirtualDns, createVirtualNet, createVirtualTls } from './virtual-net.ts';
 import { createVirtualCrypto, createVirtualMath } from './virtual-random.ts';
@@ -93,12 +93,13 @@ interface SimulationServices {
   /** Whether a path belongs to a package that the process has loaded. */
   readonly isLoadedPackageFile: (path: string) => boolean;
   readonly env: NodeJS.ProcessEnv;
+  readonly hostname?: string | undefined;
 }
 
 /** Creates the globals and modules of one process. */
 export function createProcessEnvironment(
   unwatched: World,
-  { network, monitor, isLoadedPackageFile, env }: SimulationServices,
+  { network, monitor, isLoadedPackageFile, env, hostname }: SimulationServices,
 ): ProcessEnvironment {
   const world = new MonitoredWorld(unwatched, monitor);
   const process = createVirtualProcess(world, monitor, env);
@@ -109,6 +110,7 @@ export function createProcessEnvironment(
     ...timers.globals,
     AbortSignal: timers.AbortSignal,
     Date: createVirtualDate(world),
+    Intl: createVirtualIntl(world),
     Math: createVirtualMath(world),
     crypto: crypto.webcrypto,
     performance,
@@ -124,7 +126,7 @@ export function createProcessEnvironment(
     fs: files,
     'fs/promises': files.promises,
     net: createVirtualNet({ world: unwatched, network }),
-    os: createVirtualOs(world),
+    os: createVirtualOs(world, hostname),
     perf_hooks: createStubModule('perf_hooks', { performance }),
     process,
     timers: { ...timers.globals, promises: timers.promises },

@@ -12,6 +12,7 @@ import type { World } from '../../base/world.ts';
 import { createProcessEnvironment } from './builtin.ts';
 import { type LoadMethod, packageDirectoryOf, resolveModule } from './es-module/resolve.ts';
 import { detectFileKind, IMPORT_META_VARIABLE, toModuleNamespace, translate } from './es-module/translate.ts';
+import { ModuleMocks } from './module-mocks.ts';
 import { type Network, NO_NETWORK } from './network.ts';
 import { NO_MONITOR, type ProcessMonitor } from './process-monitor.ts';
 
@@ -66,6 +67,8 @@ export interface GraphOptions {
   readonly monitor?: ProcessMonitor;
   /** The environment variables of the process. Defaults to none. */
   readonly env?: NodeJS.ProcessEnv;
+  /** The name that `os.hostname()` returns. Defaults to `lab`. */
+  readonly hostname?: string;
   /**
    * Supplies ready-made exports for a file path or built-in module name. Returns undefined to load the module normally.
    */
@@ -91,6 +94,7 @@ export class ModuleGraph {
   readonly #monitor: ProcessMonitor;
   readonly #provideExports: (name: string) => unknown;
   readonly #options: GraphOptions;
+  readonly #mocks = new ModuleMocks((name, from, loadMethod) => this.#resolve(name, from, loadMethod));
 
   constructor(world: World, options: GraphOptions = {}) {
     const { compiledFiles = new Map(), network = NO_NETWORK, monitor = NO_MONITOR, env = {} } = options;
@@ -106,6 +110,7 @@ export class ModuleGraph {
       monitor,
       isLoadedPackageFile,
       env,
+      hostname: options.hostname,
     });
     const requireFrom = (from: string | URL) => (name: string) => this.require(name, pathOf(from));
     this.#builtins = Object.assign(builtins, {
@@ -125,8 +130,15 @@ export class ModuleGraph {
    * @param from an absolute file name; packages are searched from there
    */
   require(name: string, from: string): unknown {
+    const mock = this.#mocks.find(name, from, 'require');
+    if (mock !== undefined) return mock.exports;
     const builtin = this.#loadBuiltin(name);
     return builtin === undefined ? this.#resolveAndLoad(name, from, 'require').exports : builtin;
+  }
+
+  /** Replaces a module for all later imports. `name` is resolved as `require` in the file `from` would resolve it. */
+  mock(name: string, from: string, exports: unknown): void {
+    this.#mocks.add(name, from, exports);
   }
 
   /** Loads a file, waits for its top-level await, and returns its exports. */
@@ -140,6 +152,8 @@ export class ModuleGraph {
    * Loads a module for an `import`. ES modules are returned as they are, and CommonJS is wrapped as Node would wrap it.
    */
   #import(name: string, from: string): unknown {
+    const mock = this.#mocks.find(name, from, 'import');
+    if (mock !== undefined) return mock.exports;
     const builtin = this.#loadBuiltin(name);
     if (builtin !== undefined) return toModuleNamespace(builtin);
     const { exports, filename } = this.#resolveAndLoad(name, from, 'import');

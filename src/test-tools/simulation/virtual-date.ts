@@ -1,5 +1,6 @@
-/** `Date` for a simulated process. It behaves like the real one, but reads the process's simulated wall clock. */
+/** `Date` and `Intl` for a simulated process. They behave like the real ones, but read its simulated wall clock. */
 import type { World } from '../../base/world.ts';
+import { cloneWithOverrides } from './clone.ts';
 
 /**
  * Creates a Date constructor that reads `world`'s clock. Its instances are real Dates, so it can replace the global.
@@ -18,4 +19,21 @@ export function createVirtualDate(world: World): DateConstructor {
     parse: RealDate.parse,
     UTC: RealDate.UTC,
   }) as unknown as DateConstructor;
+}
+
+/** Creates an `Intl` whose `DateTimeFormat` formats `world`'s time when it is given no date. */
+export function createVirtualIntl(world: World): typeof Intl {
+  const RealFormat = Intl.DateTimeFormat;
+  function DateTimeFormat(...settings: unknown[]): Intl.DateTimeFormat {
+    const formatter: Intl.DateTimeFormat = Reflect.construct(RealFormat, settings, new.target ?? RealFormat);
+    for (const name of ['format', 'formatToParts'] as const) {
+      const original = formatter[name].bind(formatter);
+      const value = (date: Date | number = world.nowMs()) => original(date);
+      Object.defineProperty(formatter, name, { value, writable: true, configurable: true });
+    }
+    return formatter;
+  }
+  DateTimeFormat.prototype = RealFormat.prototype;
+  DateTimeFormat.supportedLocalesOf = RealFormat.supportedLocalesOf;
+  return cloneWithOverrides(Intl, { DateTimeFormat });
 }

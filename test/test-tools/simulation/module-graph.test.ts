@@ -31,6 +31,11 @@ describe('a simulated process', () => {
     ['new Date(7).getTime()', 7],
     ['new Date() instanceof Date', true],
     ['typeof Date()', 'string'],
+    ["new Intl.DateTimeFormat('en', { year: 'numeric', timeZone: 'UTC' }).format()", '1970'],
+    ["Intl.DateTimeFormat('en', { second: 'numeric' }).formatToParts()[0].value", '5'],
+    ["new Intl.DateTimeFormat('en', { second: 'numeric' }).format(7_000)", '7'],
+    ['new Intl.DateTimeFormat() instanceof Intl.DateTimeFormat', true],
+    ["new Intl.NumberFormat('en').format(1_000)", '1,000'],
     ['globalThis.Date.now()', 5_000],
     ['global.Date === Date', true],
     ['performance.now()', 0],
@@ -211,4 +216,34 @@ module.exports = Promise.all([
     'can require the unmodified npm package %s',
     (name) => expect(new ModuleGraph(new ManualWorld()).require(name, here)).toBeTruthy(),
   );
+});
+
+describe('a mocked module', () => {
+  const from = join(directory, 'test.js');
+  writeFileSync(join(directory, 'client.ts'), "throw new Error('the real module ran');");
+
+  it.each([
+    ['./client.ts', { redis: 1 }, "import { redis } from './client.js'; export default redis;"],
+    ['./client', { default: 1 }, "import redis from './client.ts'; export default redis;"],
+    ['./client.ts', { get: 1 }, "import redis from './client.ts'; export default redis.get;"],
+    ['./missing.ts', { redis: 1 }, "import { redis } from './missing.js'; export default redis;"],
+    ['@/lib/redis', { redis: 1 }, "import { redis } from '@/lib/redis'; export default redis;"],
+    ['os', { cores: 1 }, "import { cores } from 'node:os'; export default cores;"],
+  ])('replaces %s with %j', (name, exports, source) => {
+    const file = join(directory, `${++files}.ts`);
+    writeFileSync(file, source);
+    const graph = new ModuleGraph(new ManualWorld());
+    graph.mock(name, from, exports);
+    expect(graph.require(file, from)).toMatchObject({ default: 1 });
+  });
+
+  it('is returned by require as it was given, and only in its own process', () => {
+    const exports = { default: 1 };
+    const graph = new ModuleGraph(new ManualWorld());
+    graph.mock('./client.ts', from, exports);
+    expect(graph.require('./client.ts', from)).toBe(exports);
+    expect(() => new ModuleGraph(new ManualWorld()).require('./client.ts', from)).toThrow(
+      'the real module ran',
+    );
+  });
 });

@@ -6,7 +6,7 @@ const TOTAL_MEMORY_BYTES = 2 ** 33;
 const MS_PER_S = 1_000;
 
 /** Creates `node:os`. */
-export function createVirtualOs(world: World): object {
+export function createVirtualOs(world: World, hostname = 'lab'): object {
   const times = { user: 0, nice: 0, sys: 0, idle: 0, irq: 0 };
   return createStubModule('os', {
     EOL: '\n',
@@ -16,7 +16,7 @@ export function createVirtualOs(world: World): object {
     endianness: () => 'LE',
     freemem: () => TOTAL_MEMORY_BYTES,
     homedir: () => '/',
-    hostname: () => 'lab',
+    hostname: () => hostname,
     loadavg: () => [0, 0, 0],
     machine: () => 'x86_64',
     networkInterfaces: () => ({}),
