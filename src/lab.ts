@@ -4,6 +4,7 @@
  */
 export type {
   AcquireRequest,
+  BasicLock,
   ClientAdapter,
   ClientContext,
   ClientDoor,

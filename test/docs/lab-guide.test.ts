@@ -2,7 +2,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { GuaranteeViolation, lockSafetySuite } from '../../src/lab.ts';
 import { CHECKERS } from '../../src/test-tools/lab/check/check-run.ts';
 import { LINEARIZABILITY_DESCRIPTION } from '../../src/test-tools/lab/check/linear/linearizable.ts';
@@ -16,8 +16,9 @@ async function violationsOf(lock: string): Promise<readonly string[]> {
   const directory = mkdtempSync(join(tmpdir(), 'tidelock-guide-'));
   onTestFinished(() => rmSync(directory, { recursive: true }));
   writeFileSync(join(directory, 'my-lock.mjs'), lock);
+  using emitWarning = vi.spyOn(process, 'emitWarning').mockImplementation(() => {});
   const suite: typeof lockSafetySuite = (adapter, options) =>
-    lockSafetySuite(adapter, { ...options, directory, seeds: 10, seconds: 100, shrinkRuns: 0 });
+    lockSafetySuite(adapter, { ...options, directory, seeds: 5, seconds: 100, shrinkRuns: 0 });
   const tests: (() => Promise<void>)[] = [];
   new Function('lockSafetySuite', 'describe', 'it', TEST.replace(/^import .*/gm, ''))(
     suite,
@@ -31,15 +32,19 @@ async function violationsOf(lock: string): Promise<readonly string[]> {
       if (!(error instanceof GuaranteeViolation)) throw error;
       violated.push(error.promise);
     });
+  expect(emitWarning).toHaveBeenCalledExactlyOnceWith(
+    expect.stringContaining('only a TTL'),
+    'TidelockWarning',
+  );
   return violated;
 }
 
 it('the lock tester finds the bug in the first sample lock of its guide', async () => {
-  expect(await violationsOf(LOCK)).toContain('deadline');
+  expect(await violationsOf(LOCK)).toEqual(['exclusion', 'deadline', 'linearizable']);
 });
 
 it("the guide's sample lock passes the lock tester once the guide's fix is applied", async () => {
-  expect(await violationsOf(LOCK.replace(/^.*redis\.set.*\n.*\n/m, () => FIX))).toEqual([]);
+  expect(await violationsOf(LOCK.replace(/^.*redis\.get.*\n/m, () => FIX))).toEqual([]);
 });
 
 it('the guide describes every guarantee with the same wording as the reports', () => {

@@ -3,6 +3,7 @@ import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, inject, it } from 'vitest';
 import { sampleCases } from '../support/effort.ts';
+import { readProjectFile } from '../support/project-files.ts';
 import { run } from './run.ts';
 
 const DIRECTORY = inject('directory');
@@ -62,6 +63,21 @@ groups.push([
     it('tidelock/lab runs on older Node versions if core-js polyfills the iterator helpers', async () => {
       const iterators = ['--import', 'core-js/actual/iterator/index.js'];
       expect(await run(directory, process.execPath, ...iterators, ...LAB)).toMatch(/ exclusion +kept\n/);
+    });
+
+    it("the samples in the lab's reference run", async () => {
+      const page = readProjectFile('docs/reference/lab.md');
+      const samples = [...page.matchAll(/^```ts\n(.*?)^```/gms)]
+        .map(([, code = '']) => code)
+        .filter((code) => /\(fc[,)]/.test(code));
+      expect(samples).toHaveLength(3);
+      const head = `import { checkHistory, planArbitrary, planner, run, search, tidelockAdapter, writeTimeline } from 'tidelock/lab';
+        const adapter = tidelockAdapter();
+        fc.configureGlobal({ numRuns: 2, seed: 1 });`;
+      const body = samples.join('').replace(/(seconds|seeds): \d+/g, 'seeds: 2');
+      writeFileSync(join(directory, 'samples.mjs'), `${head}\n${body}console.log('done');`);
+      const iterators = ['--import', 'core-js/actual/iterator/index.js'];
+      expect(await run(directory, process.execPath, ...iterators, 'samples.mjs')).toBe('done\n');
     });
 
     it('tidelock/lab recommends fast-check 4 if Node lacks the iterator helpers', async () => {

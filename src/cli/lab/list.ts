@@ -5,8 +5,8 @@ import { LINEARIZABILITY_DESCRIPTION } from '../../test-tools/lab/check/linear/l
 import { TOPOLOGIES } from '../../test-tools/lab/instance/deployment.ts';
 import { CLIENT_BEHAVIOURS } from '../../test-tools/lab/run/plan.ts';
 import { FAULT_KINDS } from '../../test-tools/lab/search/plan-schema.ts';
+import { ASSUMPTIONS_BY_FLAG } from '../../test-tools/lab/search/space-names.ts';
 import { formatInstallHint, installedVersion } from './installed-library.ts';
-import { ASSUMPTIONS_BY_FLAG } from './option.ts';
 
 const NAME_COLUMN_WIDTH = 26;
 const GUARANTEE_COLUMN_WIDTH = 18;
@@ -29,7 +29,7 @@ export function labList(): void {
       '\nClient behaviours (--habits)',
       `  ${CLIENT_BEHAVIOURS.join(', ')}`,
       '\nAssumptions (--beyond)',
-      `  ${Object.keys(ASSUMPTIONS_BY_FLAG).join(', ')}`,
+      `  ${[...ASSUMPTIONS_BY_FLAG.keys()].join(', ')}`,
       '\nGuarantees',
       ...promises.map(([promise, about]) => `  ${promise.padEnd(GUARANTEE_COLUMN_WIDTH)} ${about}`),
     ].join('\n'),

@@ -2,10 +2,10 @@
 import { InvalidArgumentError } from 'commander';
 import { LIBRARIES, libraryOf } from '../../test-tools/lab/adapter/library.ts';
 import type { AssumptionName } from '../../test-tools/lab/check/guarantee/violation.ts';
-import { TOPOLOGIES, type Topology } from '../../test-tools/lab/instance/deployment.ts';
-import { CLIENT_BEHAVIOURS, type ClientBehaviour, type FaultKind } from '../../test-tools/lab/run/plan.ts';
-import { FAULT_KINDS } from '../../test-tools/lab/search/plan-schema.ts';
+import type { Topology } from '../../test-tools/lab/instance/deployment.ts';
+import type { ClientBehaviour, FaultKind } from '../../test-tools/lab/run/plan.ts';
 import { SPACE, type SpaceChanges } from '../../test-tools/lab/search/space.ts';
+import * as names from '../../test-tools/lab/search/space-names.ts';
 
 /** Options that `run` and `compare` have in common. */
 export interface SearchFlags {
@@ -32,47 +32,18 @@ export interface SearchFlags {
   readonly junit?: string;
 }
 
-/** Alternative names that `--faults` accepts. */
-const FAULT_ALIASES: Readonly<Record<string, FaultKind>> = { drift: 'clock-rate', step: 'clock-step' };
-
-/** The assumptions, by their names on the command line. */
-export const ASSUMPTIONS_BY_FLAG: Readonly<Record<string, AssumptionName>> = {
-  'clock-rate': 'clockRateBound',
-  'clock-step': 'clockStepUs',
-  'data-loss': 'amnesia',
-  evictions: 'evictions',
-  pause: 'pauseUs',
-  delay: 'delayUs',
-};
-
 const US_PER_MS = 1_000;
 
 export function parseFaultKinds(list: string): readonly FaultKind[] {
-  return splitList(list).map((arg) => {
-    const kind = FAULT_ALIASES[arg] ?? arg;
-    if (!(FAULT_KINDS as readonly string[]).includes(kind))
-      throw unknownValueError('fault', arg, FAULT_KINDS);
-    return kind as FaultKind;
-  });
+  return splitList(list).map((arg) => parseArgument(arg, names.parseFaultKind));
 }
 
 export function parseClientBehaviours(list: string): readonly ClientBehaviour[] {
-  return splitList(list).map((arg) => {
-    const habit = CLIENT_BEHAVIOURS.find(
-      (one) => one.toLowerCase() === arg.replaceAll('-', '').toLowerCase(),
-    );
-    if (habit === undefined) throw unknownValueError('habit', arg, CLIENT_BEHAVIOURS);
-    return habit;
-  });
+  return splitList(list).map((arg) => parseArgument(arg, names.parseClientBehaviour));
 }
 
 export function parseAssumptions(list: string): readonly AssumptionName[] {
-  return splitList(list).map((arg) => {
-    if (arg === 'amnesia') return arg; // `amnesia` is the deprecated name of `data-loss`.
-    const name = Object.hasOwn(ASSUMPTIONS_BY_FLAG, arg) ? ASSUMPTIONS_BY_FLAG[arg] : undefined;
-    if (name === undefined) throw unknownValueError('assumption', arg, Object.keys(ASSUMPTIONS_BY_FLAG));
-    return name;
-  });
+  return splitList(list).map((arg) => parseArgument(arg, names.parseAssumption));
 }
 
 export function parseLibraryName(arg: string): string {
@@ -92,9 +63,7 @@ export function parseLibraryNames(list: string): readonly string[] {
 }
 
 export function parseTopology(arg: string): Topology {
-  const topology = TOPOLOGIES.find((one) => one === arg);
-  if (topology === undefined) throw unknownValueError('topology', arg, TOPOLOGIES);
-  return topology;
+  return parseArgument(arg, names.parseTopology);
 }
 
 export function parseLevel(arg: string): 'port' | 'socket' {
@@ -135,6 +104,15 @@ function splitList(list: string): readonly string[] {
     .split(',')
     .map((arg) => arg.trim())
     .filter((arg) => arg !== '' && arg !== 'none');
+}
+
+/** Parses a name, and converts the error for an unknown one to Commander's. */
+function parseArgument<Name>(arg: string, parse: (name: string) => Name): Name {
+  try {
+    return parse(arg);
+  } catch (error) {
+    throw new InvalidArgumentError((error as RangeError).message);
+  }
 }
 
 function unknownValueError(what: string, arg: string, known: readonly string[]): InvalidArgumentError {

@@ -6,7 +6,7 @@ import { writeFileSync } from 'node:fs';
 import { enableCrossCopyInstanceof } from '../../base/error.ts';
 import { checkOptions } from '../../base/option-name.ts';
 import { loadFastCheck } from '../../base/peer/fast-check.ts';
-import type { LabAdapter, Level } from './adapter/adapter.ts';
+import { type BasicLock, defaultLevelOf, type LabAdapter, type Level } from './adapter/adapter.ts';
 import { CHECKERS, checkHistory } from './check/check-run.ts';
 import type { GuaranteeName } from './check/guarantee/violation.ts';
 import { LINEARIZABILITY_DESCRIPTION } from './check/linear/linearizable.ts';
@@ -15,12 +15,13 @@ import type { CheckedRun } from './picture/run-section.ts';
 import { directoryOf } from './run/run.ts';
 import { planner } from './search/plan-arbitrary.ts';
 import { type Replay, writeToken } from './search/replay-token.ts';
-import { type Finding, repeat, type SearchResult, search } from './search/search.ts';
-import { type SpaceChanges, SUITE_ASSUMPTIONS } from './search/space.ts';
+import { type Finding, repeat, type SearchOptions, search } from './search/search.ts';
+import { resolveSearchSpace, type SpaceChanges } from './search/space.ts';
 import { type ReplayCommand, replayCommand } from './story/replay-command.ts';
 import { formatStory, tellStory } from './story/story.ts';
 import { writeTimeline } from './story/text-timeline.ts';
 import { createTestReplayCommand, REPLAY_TOKEN_ENV_VAR, readEnvironment } from './suite/environment.ts';
+import { fitSpace } from './suite/fit-space.ts';
 
 /** The `describe` and `it` functions of Vitest, Jest or `node:test`. */
 export interface TestRunner {
@@ -33,7 +34,7 @@ export interface TestRunner {
 /** Options for {@link lockSafetySuite}. */
 export interface SuiteOptions {
   /**
-   * How long to search, in real seconds. Shrinking takes extra time.
+   * How long to search, in real seconds. Shrinking takes up to `shrinkSeconds` more.
    *
    * @defaultValue `10`
    */
@@ -53,12 +54,20 @@ export interface SuiteOptions {
   /**
    * How the network is simulated. `'socket'` runs real Redis clients on simulated sockets, and `'port'` is faster.
    *
-   * @defaultValue `'port'`
+   * @defaultValue `'socket'` if the adapter uses node-redis or has `createsClients`, otherwise `'port'`
    */
   readonly level?: Level;
   /**
+   * Runs each seed a second time, with at least two clients that extend their locks and are often paused just before
+   * or during a call. That finds mistakes such as renewing a lock that has expired.
+   *
+   * @defaultValue `true`, unless `space` leaves out the fault `'pause'` or the habit `'extends'`
+   */
+  readonly lateCalls?: boolean;
+  /**
    * The faults to inject, and the assumptions that the library may rely on. For example, `{ instances: [1], assume: {
-   * dataLoss: 1 } }` tests with a single server that may lose its data.
+   * dataLoss: 1 } }` tests with a single server that may lose its data. If your lock sends a TTL of its own, the
+   * suite uses that instead of `ttlMs`, and scales the default time limits to it.
    *
    * @defaultValue {@link SPACE}, except that no instance loses data and no wall clock jumps
    */
@@ -69,6 +78,12 @@ export interface SuiteOptions {
    * @defaultValue `500`
    */
   readonly shrinkRuns?: number;
+  /**
+   * The time limit for shrinking all violations, in real seconds. A violation is then reported as small as it has become.
+   *
+   * @defaultValue `10`
+   */
+  readonly shrinkSeconds?: number;
   /**
    * The directory from which the adapter's `require` resolves packages and files.
    *
@@ -99,8 +114,10 @@ const OPTION_NAMES: Readonly<Record<keyof SuiteOptions, true>> = {
   seeds: true,
   seed: true,
   level: true,
+  lateCalls: true,
   space: true,
   shrinkRuns: true,
+  shrinkSeconds: true,
   directory: true,
   folder: true,
   runner: true,
@@ -108,8 +125,11 @@ const OPTION_NAMES: Readonly<Record<keyof SuiteOptions, true>> = {
 };
 
 const DEFAULT_SEARCH_SECONDS = 10;
-/** Added to each test's timeout, to leave time for shrinking. */
-const SHRINK_ALLOWANCE_MS = 120_000;
+const DEFAULT_SHRINK_SECONDS = 10;
+/** Added to each test's timeout, because the time limits are only checked between runs. */
+const TIMEOUT_MARGIN_MS = 120_000;
+/** The longest delay of a Node timer. A longer timeout would fire at once. */
+const MAX_TIMEOUT_MS = 2 ** 31 - 1;
 const MS_PER_S = 1_000;
 
 /**
@@ -119,6 +139,7 @@ const MS_PER_S = 1_000;
  * your test file with the replay token in `TIDELOCK_REPLAY`, and writes a picture to the file named in `TIDELOCK_HTML`.
  *
  * @throws TypeError for an unknown option, or if `describe` and `it` are neither global nor passed as `runner`
+ * @throws RangeError for an unknown name in `space`, such as a misspelt fault
  *
  * @example
  * ```ts
@@ -128,13 +149,14 @@ const MS_PER_S = 1_000;
  * lockSafetySuite(adapter, { runner: { describe, it }, seconds: 5 });
  * ```
  */
-export function lockSafetySuite(adapter: LabAdapter, options: SuiteOptions = {}): void {
+export function lockSafetySuite(adapter: LabAdapter<BasicLock>, options: SuiteOptions = {}): void {
   checkOptions(options, Object.keys(OPTION_NAMES), { ownerName: 'lockSafetySuite' });
   const misplaced = Object.keys(OPTION_NAMES).find((name) => Object.hasOwn(adapter, name));
   if (misplaced !== undefined)
     throw new TypeError(
       `'${misplaced}' is an option of the suite, not of the adapter. Pass it in the second argument: lockSafetySuite(adapter, { ${misplaced}: … })`,
     );
+  resolveSearchSpace(options.space);
   const { runner = globalRunner() } = options;
   const asked = readEnvironment();
   const suite: Suite = {
@@ -149,24 +171,31 @@ export function lockSafetySuite(adapter: LabAdapter, options: SuiteOptions = {})
 }
 
 interface Suite {
-  readonly adapter: LabAdapter;
+  readonly adapter: LabAdapter<BasicLock>;
   readonly options: SuiteOptions;
   readonly replayCommand: ReplayCommand;
 }
 
+interface SearchOutcome {
+  readonly findings: readonly Finding[];
+  /** Set if a run threw, which ends the search. */
+  readonly crash?: { readonly error: unknown };
+}
+
 function defineSearchTests(suite: Suite, runner: TestRunner): void {
-  const { seconds = DEFAULT_SEARCH_SECONDS } = suite.options;
-  let searching: Promise<SearchResult> | undefined;
+  const { seconds = DEFAULT_SEARCH_SECONDS, shrinkSeconds = DEFAULT_SHRINK_SECONDS } = suite.options;
+  let searching: Promise<SearchOutcome> | undefined;
   for (const [promise, about] of listGuarantees())
     runner.it(
       `${promise}: ${about}`,
       async () => {
         searching ??= runSearch(suite);
-        const { findings } = await searching;
+        const { findings, crash } = await searching;
         const broken = findings.find((finding) => finding.promise === promise);
         if (broken !== undefined) throw new GuaranteeViolation(broken, suite.replayCommand);
+        if (crash !== undefined) throw crash.error;
       },
-      seconds * MS_PER_S + SHRINK_ALLOWANCE_MS,
+      Math.min((seconds + shrinkSeconds) * MS_PER_S + TIMEOUT_MARGIN_MS, MAX_TIMEOUT_MS),
     );
 }
 
@@ -191,7 +220,7 @@ function defineReplayTest(suite: Suite, runner: TestRunner, replay: Replay): voi
       command,
     );
   };
-  runner.it(`upholds its guarantees in the run from ${REPLAY_TOKEN_ENV_VAR}`, body, SHRINK_ALLOWANCE_MS);
+  runner.it(`upholds its guarantees in the run from ${REPLAY_TOKEN_ENV_VAR}`, body, TIMEOUT_MARGIN_MS);
 }
 
 /**
@@ -237,23 +266,44 @@ function listGuarantees(): readonly (readonly [GuaranteeName, string])[] {
   return [...all, ['linearizable', LINEARIZABILITY_DESCRIPTION]];
 }
 
-async function runSearch(suite: Suite): Promise<SearchResult> {
-  const { adapter, options } = suite;
-  const { seconds = DEFAULT_SEARCH_SECONDS, seeds, seed, level, space, shrinkRuns } = options;
-  const result = await search({
+/** @throws Error if the library wasn't really tested, in which case the findings mean nothing */
+async function runSearch(suite: Suite): Promise<SearchOutcome> {
+  const findings: Finding[] = [];
+  const searchOptions = await createSearchOptions(suite);
+  const result = await search({ ...searchOptions, onFinding: (finding) => findings.push(finding) }).catch(
+    (error: unknown) => ({ error }),
+  );
+  if (findings.length > 0) writeReport(suite, findings);
+  if ('error' in result) return { findings, crash: result };
+  if (result.complaint !== undefined) throw new Error(result.complaint);
+  for (const text of [result.warning, result.limitation])
+    if (text !== undefined) process.emitWarning(text, 'TidelockWarning');
+  return { findings };
+}
+
+async function createSearchOptions({ adapter, options }: Suite): Promise<SearchOptions> {
+  const { seconds = DEFAULT_SEARCH_SECONDS, shrinkSeconds = DEFAULT_SHRINK_SECONDS } = options;
+  const { seeds, seed, shrinkRuns, level = defaultLevelOf(adapter) } = options;
+  const { faults, habits } = resolveSearchSpace(options.space);
+  const { lateCalls = faults.includes('pause') && habits.includes('extends') } = options;
+  const directory = directoryOf(options);
+  const fastCheck = await loadFastCheck();
+  const space = await fitSpace(
+    { adapter, level, packages: { directory, compiled: new Map() } },
+    options.space,
+  );
+  return {
     adapter,
-    planOf: planner(await loadFastCheck(), { ...space, assume: { ...SUITE_ASSUMPTIONS, ...space?.assume } }),
+    planOf: planner(fastCheck, space),
     seconds,
+    shrinkSeconds,
+    level,
+    lateCalls,
+    directory,
     ...(seeds !== undefined && { seeds }),
     ...(seed !== undefined && { seed }),
-    ...(level !== undefined && { level }),
-    directory: directoryOf(options),
     ...(shrinkRuns !== undefined && { shrinkRuns }),
-  });
-  if (result.findings.length > 0) writeReport(suite, result.findings);
-  if (result.complaint !== undefined) throw new Error(result.complaint);
-  if (result.warning !== undefined) process.emitWarning(result.warning, 'TidelockWarning');
-  return result;
+  };
 }
 
 function writeReport(

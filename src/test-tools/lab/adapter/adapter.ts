@@ -28,12 +28,31 @@ export interface AcquireRequest {
   readonly shared?: boolean;
 }
 
-/** Your lock library as the lab calls it, in one simulated process. `Held` is the type of the library's lock object. */
-export interface LockLibrary<Held = unknown> {
-  /** Acquires a lock. Rejects if the lock can't be acquired. */
-  acquire(request: AcquireRequest): Promise<Held>;
-  /** Extends a lock, and resolves to the extended lock: the same object or a new one. */
-  extend?(held: Held, ttlMs: number): Promise<Held>;
+/**
+ * Your lock as the lab calls it, in one simulated process. Only `acquire` and `release` are required. `Held` is the type
+ * of the lock object or value that `acquire` resolves to.
+ *
+ * @example
+ * If your code only offers `withLock(name, ttlMs, callback)`, let `release` end the callback:
+ * ```ts
+ * const lock: BasicLock<() => Promise<unknown>> = {
+ *   acquire: ({ resource, ttlMs }) =>
+ *     new Promise((resolve, reject) => {
+ *       const done: Promise<unknown> = withLock(resource, ttlMs, () => new Promise<void>((finish) => resolve(() => (finish(), done))));
+ *       done.then(() => resolve(null), reject);
+ *     }),
+ *   release: (unlock) => unlock(),
+ * };
+ * ```
+ */
+export interface BasicLock<Held = unknown> {
+  /** Acquires a lock. If the lock is taken, resolves to `null` or `false`, or rejects if you define `isRefusal`. */
+  acquire(request: AcquireRequest): Promise<Held | null | false>;
+  /**
+   * Extends a lock, and resolves to the extended lock: the same object or a new one. Reports a lost lock as `acquire`
+   * reports a taken one.
+   */
+  extend?(held: Held, ttlMs: number): Promise<Held | null | false>;
   /** Releases a lock. */
   release(held: Held): Promise<unknown>;
   /**
@@ -53,10 +72,11 @@ export interface LockLibrary<Held = unknown> {
   /** Takes over a transferred lock. Rejects if the ticket has expired or has been adopted before. */
   adopt?(ticket: string, request: AcquireRequest): Promise<Held>;
   /**
-   * Returns how long the library believes the lock is still valid, in milliseconds. Return `Infinity` if the library
-   * has no deadline and treats a lock as held until it reports a loss.
+   * Returns how long the library believes the lock is still valid, in milliseconds. Omit it if your lock has only a
+   * TTL: the lab then assumes that the work ends before the key expires. Return `Infinity` if the library treats a lock
+   * as held until `signal` aborts.
    */
-  remainingMs(held: Held): number;
+  remainingMs?(held: Held): number;
   /** Returns a signal that aborts when the library reports that the lock has expired or been lost. */
   signal?(held: Held): AbortSignal;
   /**
@@ -71,10 +91,25 @@ export interface LockLibrary<Held = unknown> {
    * caller per process.
    */
   holder?(held: Held): string;
-  /** Returns whether an error means "someone else holds the lock", as opposed to a failure. */
-  isRefusal(error: unknown): boolean;
+  /**
+   * Returns whether an error means "someone else holds the lock", as opposed to a failure. If you define it, `acquire`
+   * and `extend` must reject to refuse, and every value that they resolve to is a lock.
+   */
+  isRefusal?(error: unknown): boolean;
   /** Shuts the library down at the end of a run. Timers that remain afterwards are reported as leaks. */
   close?(): Promise<unknown>;
+}
+
+/** A {@link BasicLock} that knows its deadline and rejects if the lock is taken, as most published libraries do. */
+export interface LockLibrary<Held = unknown> extends BasicLock<Held> {
+  /** Acquires a lock. Rejects if the lock can't be acquired. */
+  acquire(request: AcquireRequest): Promise<Held>;
+  /** Extends a lock, and resolves to the extended lock: the same object or a new one. */
+  extend?(held: Held, ttlMs: number): Promise<Held>;
+  /** Returns how long the library believes the lock is still valid, in milliseconds. */
+  remainingMs(held: Held): number;
+  /** Returns whether an error means "someone else holds the lock", as opposed to a failure. */
+  isRefusal(error: unknown): boolean;
 }
 
 /** The lock as the callback of {@link LockLibrary.using} sees it. */
@@ -119,8 +154,16 @@ export interface ClientContext {
   /**
    * Loads a package or file inside the simulated process, where it gets simulated clocks, timers and sockets. Load your
    * library with this function, not with `import`. Paths are relative to the `directory` option.
+   *
+   * `mocks` replaces other modules with the exports that you give, for the rest of the process. Name a file by its path
+   * from `directory`, and a package or path alias as your code imports it. It doesn't have to exist.
+   *
+   * @example
+   * ```ts
+   * const lock = require('./src/lock.ts', { './src/redis.ts': { redis: clients[0] }, '@/logger': { default: console } });
+   * ```
    */
-  readonly require: (name: string) => unknown;
+  readonly require: (name: string, mocks?: Readonly<Record<string, unknown>>) => unknown;
   /** One Redis client for each instance. A library for a single server takes `clients[0]`. */
   readonly clients: readonly unknown[];
   /** The settings of the current run. */
@@ -170,13 +213,14 @@ export interface AdapterMetadata {
  * An adapter for a library that talks to Redis through tidelock's `Instance` interface. Most libraries need a
  * {@link ClientAdapter}.
  */
-export interface PortAdapter extends AdapterMetadata {
+export interface PortAdapter<Library extends BasicLock = LockLibrary> extends AdapterMetadata {
   /** Starts the library. Called once for each simulated process, and again when a process restarts. */
-  readonly start: (context: PortContext) => LockLibrary;
+  readonly start: (context: PortContext) => Library;
 }
 
 /**
- * An adapter for a library that takes Redis clients. The library runs unmodified in each simulated process.
+ * An adapter for a library that takes Redis clients. The library runs unmodified in each simulated process. For a lock
+ * without `remainingMs` or `isRefusal`, the type is `ClientAdapter<BasicLock>`.
  *
  * @example
  * ```ts
@@ -198,14 +242,27 @@ export interface PortAdapter extends AdapterMetadata {
  * };
  * ```
  */
-export interface ClientAdapter extends AdapterMetadata {
+export interface ClientAdapter<Library extends BasicLock = LockLibrary> extends AdapterMetadata {
   /**
    * The package from which the lab creates real clients at the `socket` level: `'ioredis'`, `'redis'`, or `'ioredis6'`
    * for ioredis 6 installed under that alias.
    */
   readonly client: ClientName;
+  /**
+   * Set this if your code creates its own Redis clients. Whatever host and port they connect to, they reach the first
+   * instance. This requires the `socket` level, which becomes the default.
+   *
+   * @defaultValue `false`
+   */
+  readonly createsClients?: boolean;
+  /**
+   * The environment variables of each simulated process, such as `REDIS_URL`.
+   *
+   * @defaultValue none
+   */
+  readonly env?: Readonly<Record<string, string>>;
   /** Starts the library. Called once for each simulated process, and again when a process restarts. */
-  readonly startOn: (context: ClientContext) => LockLibrary;
+  readonly startOn: (context: ClientContext) => Library;
 }
 
 /**
@@ -222,7 +279,16 @@ export type PortDoor = PortContext;
 export type ClientDoor = ClientContext;
 
 /** Tells the lab how to start and call a lock library. You will usually write a {@link ClientAdapter}. */
-export type LabAdapter = PortAdapter | ClientAdapter;
+export type LabAdapter<Library extends BasicLock = LockLibrary> =
+  | PortAdapter<Library>
+  | ClientAdapter<Library>;
+
+/** Returns the level for an adapter whose user hasn't chosen one. The `port` level only imitates ioredis. */
+export function defaultLevelOf(adapter: LabAdapter<BasicLock>): Level {
+  return 'client' in adapter && (adapter.client === 'redis' || adapter.createsClients === true)
+    ? 'socket'
+    : 'port';
+}
 
 /**
  * Maps a Redis key and its value to a lock: the locked resource, and the random value that identifies its holder.

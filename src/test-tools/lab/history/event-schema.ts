@@ -28,6 +28,7 @@ const CLIENT_FIELDS = { client: stringField };
 const CALL_FIELDS = { client: stringField, op: countField };
 const LOCK_FIELDS = { client: stringField, lock: countField };
 const KEY_FIELDS = { instance: stringField, key: stringField, owner: stringField };
+const KEY_WRITE_FIELDS = { ...KEY_FIELDS, untilUs: optional(timestampField), by: optional(stringField) };
 const LINK_FIELDS = { instance: stringField, client: stringField };
 const MESSAGE_FIELDS = { ...LINK_FIELDS, message: countField, way: oneOf('to', 'from'), text: stringField };
 const MISBEHAVIOUR_FIELDS = { client: stringField, text: stringField };
@@ -49,7 +50,12 @@ const EVENT_SCHEMAS: EventSchemas = {
   extend: { ...CALL_FIELDS, lock: countField, ttlUs: countField },
   release: { ...CALL_FIELDS, lock: countField },
   abort: CALL_FIELDS,
-  granted: { ...CALL_FIELDS, untilUs: optional(timestampField), token: optional(countField) },
+  granted: {
+    ...CALL_FIELDS,
+    untilUs: optional(timestampField),
+    token: optional(countField),
+    isTtlOnly: optional(booleanField),
+  },
   refused: { ...CALL_FIELDS, error: stringField },
   failed: { ...CALL_FIELDS, error: stringField },
   settled: CALL_FIELDS,
@@ -74,8 +80,8 @@ const EVENT_SCHEMAS: EventSchemas = {
   restart: CLIENT_FIELDS,
   'clock-step': { node: stringField, byUs: integerField },
   'clock-rate': { node: stringField, rate: nonNegativeField },
-  'key-granted': { ...KEY_FIELDS, untilUs: optional(timestampField) },
-  'key-extended': { ...KEY_FIELDS, untilUs: optional(timestampField) },
+  'key-granted': KEY_WRITE_FIELDS,
+  'key-extended': KEY_WRITE_FIELDS,
   'key-released': KEY_FIELDS,
   'key-expired': KEY_FIELDS,
   'key-evicted': KEY_FIELDS,
@@ -129,6 +135,7 @@ const GUARANTEE_SCHEMA: { readonly [Field in keyof GuaranteeLimits]-?: Validator
   settleUs: countField,
   progressUs: countField,
   orphanUs: countField,
+  ownTtlUs: optional(countField),
   tellUs: optional(countField),
   bypass: optional(countField),
   failovers: optional(countField),

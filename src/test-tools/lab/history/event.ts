@@ -6,6 +6,9 @@
  * validator for every field.
  */
 
+/** The `untilUs` of a lock key without a TTL. It is later than the end of any run. */
+export const NO_EXPIRY_US = 2 ** 50;
+
 /** The first line of a history: the library, the machines, and the declared assumptions and guarantees. */
 export interface RunHeader {
   /** Distinguishes the header from events. */
@@ -70,6 +73,8 @@ export interface GuaranteeLimits {
    * be gone within one TTL plus this many microseconds.
    */
   readonly orphanUs: number;
+  /** The TTL that the library really sends, in microseconds, if that is longer than the one that clients request. */
+  readonly ownTtlUs?: number;
   /** The holder must be notified within this many microseconds after the lock's deadline. */
   readonly tellUs?: number;
   /** A waiting caller may be overtaken by at most this many later callers. */
@@ -104,7 +109,7 @@ interface InstanceFields extends Timestamped {
   readonly instance: string;
 }
 /**
- * An event about a lock's key. `key` is the locked resource. `owner` identifies the `acquire` call that generated the
+ * An event about a lock's key. `key` is the locked resource. `owner` identifies the `acquire` call that owns the
  * key's value, in the form `client/op`.
  */
 interface KeyFields extends InstanceFields {
@@ -137,10 +142,15 @@ export type CallEvent =
  * the lock was taken, and `failed` for any other rejection.
  *
  * `untilUs` is when the client's clock, at its current rate, will reach the lock's deadline. It is undefined if the
- * library reports no deadline.
+ * library reports no deadline. `isTtlOnly` is set if the library can't report a lost lock either.
  */
 export type OutcomeEvent =
-  | (CallFields & { readonly kind: 'granted'; readonly untilUs?: number; readonly token?: number })
+  | (CallFields & {
+      readonly kind: 'granted';
+      readonly untilUs?: number;
+      readonly token?: number;
+      readonly isTtlOnly?: boolean;
+    })
   | (CallFields & { readonly kind: 'refused' | 'failed'; readonly error: string })
   | (CallFields & { readonly kind: 'settled' });
 
@@ -183,13 +193,18 @@ export type ProcessEvent =
  * Events of a Redis instance and its lock keys.
  *
  * A key exists from its grant until another event ends it. `untilUs` is its expected expiry time, and `key-expired` is
- * recorded at exactly that time, even if the instance deletes the key later.
+ * recorded at exactly that time, even if the instance deletes the key later. `by` is set if a client changes the TTL of
+ * another client's key.
  *
  * After a restart (`back`), flush or failover, `memory` says whether the instance kept all its data, an older state, or
  * nothing. `lost` lists the resources whose keys were lost.
  */
 export type InstanceEvent =
-  | (KeyFields & { readonly kind: 'key-granted' | 'key-extended'; readonly untilUs?: number })
+  | (KeyFields & {
+      readonly kind: 'key-granted' | 'key-extended';
+      readonly untilUs?: number;
+      readonly by?: string;
+    })
   | (KeyFields & { readonly kind: 'key-released' | 'key-expired' | 'key-evicted' })
   | (InstanceFields & { readonly kind: 'crash' })
   | (InstanceFields & { readonly kind: 'slow'; readonly forUs: number })

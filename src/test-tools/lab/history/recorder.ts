@@ -1,6 +1,6 @@
 /**
  * Records the events of a run as they happen, each with the current simulated time. Lock values are random, so the
- * recorder replaces each with the name of the call that created it, such as `c1/3`.
+ * recorder replaces each with the name of the call that owns it, such as `c1/3`.
  */
 
 import type { Timeline } from '../world/timeline.ts';
@@ -18,7 +18,7 @@ export type NewClientEvent = WithoutClient<NewEvent>;
 export interface SendingCall {
   readonly client: string;
   /**
-   * The number of the call. Undefined if the process has several concurrent callers, because the lab then only learns
+   * The number of the call, or 0 outside a call. Undefined if the process has several concurrent callers, because the lab then only learns
    * which call sent a lock value when that call is granted the lock.
    */
   readonly op: number | undefined;
@@ -37,8 +37,12 @@ export class Recorder {
   readonly #timeline: Timeline;
   readonly #events: LabEvent[] = [];
   readonly #ownerByValue = new Map<string, string>();
-  /** Lock values that weren't randomly generated, such as `1`. Several clients may use the same one. */
-  readonly #nonRandomValues = new Set<string>();
+  /** Lock values that aren't tied to one call, such as `1` or an ID made at start-up. */
+  readonly #reusableValues = new Set<string>();
+  /** The random values that processes have generated, and the calls that generated them. */
+  readonly #randomValues = new Set<string>();
+  readonly #callsWithRandomValue = new Set<string>();
+  #renamedValueCount = 0;
   /**
    * Maps provisional owner names such as `c1/~4`, used while it was unknown which call generated a lock value, to final
    * ones such as `c1/3`.
@@ -84,30 +88,54 @@ export class Recorder {
     return ++this.#messageCount;
   }
 
+  /** Records that a process has generated a random value, which it may send much later as the value of a lock. */
+  onRandomValue(value: string, sender: SendingCall): void {
+    this.#randomValues.add(value);
+    this.#callsWithRandomValue.add(this.ownerOf(value, sender));
+    if (sender.op === 0) this.#reusableValues.add(value);
+  }
+
   /** Returns the owner of a lock value: the call that first used it. */
   ownerOf(value: string, sender: SendingCall): string {
     let owner = this.#ownerByValue.get(value);
     if (owner === undefined) {
-      owner = `${sender.client}/${sender.op ?? `~${this.#ownerByValue.size}`}`;
+      owner = this.#nameOf(sender);
       this.#ownerByValue.set(value, owner);
     }
     return owner;
   }
 
   /**
-   * Returns the owner of a value that is being written to a lock key. `before` is the key's previous owner. If all
-   * clients write the same value, such as `1`, the latest writer owns that value.
+   * Returns the owner of a value that is being written to a lock key. `before` is the key's previous owner. A value
+   * belongs to the call that writes it, unless that write is late or made on behalf of another call.
    */
   ownerOfWrite(value: string, sender: SendingCall, before: string | undefined): string {
-    const isPlain = !this.#ownerByValue.has(value) || this.#nonRandomValues.has(value);
-    // `op` is 0 or undefined in two cases: when no client made the write (after a restart, for example), and when the
-    // process has several concurrent callers.
-    if (!isPlain || !sender.op) return this.ownerOf(value, sender);
+    // `op` is 0 if no client made the write, as after a restart of the server.
+    if (sender.op === 0 || this.#isTiedToCall(value, sender)) return this.ownerOf(value, sender);
     if (before?.startsWith(`${sender.client}/`)) return before;
-    const owner = `${sender.client}/${sender.op}`;
-    this.#nonRandomValues.add(value);
+    const known = this.#ownerByValue.get(value);
+    // With concurrent callers, one call's writes to several instances must share their provisional name.
+    if (sender.op === undefined && known?.startsWith(`${sender.client}/~`)) return known;
+    if (known !== undefined) this.#renamedValueCount++;
+    const owner = this.#nameOf(sender);
+    if (sender.op !== undefined) this.#reusableValues.add(value);
     this.#ownerByValue.set(value, owner);
     return owner;
+  }
+
+  /**
+   * Whether a value stays with the call that generated it. A later call that has generated no value of its own is
+   * reusing this one, so it isn't just the sender of a late write.
+   */
+  #isTiedToCall(value: string, sender: SendingCall): boolean {
+    if (!this.#ownerByValue.has(value) || this.#reusableValues.has(value)) return false;
+    if (sender.op === undefined || !this.#randomValues.has(value)) return true;
+    return this.#callsWithRandomValue.has(this.#nameOf(sender));
+  }
+
+  /** Returns the name of a call, or a new provisional name if the call is unknown. */
+  #nameOf({ client, op }: SendingCall): string {
+    return `${client}/${op ?? `~${this.#ownerByValue.size + this.#renamedValueCount}`}`;
   }
 
   /**
@@ -117,7 +145,7 @@ export class Recorder {
   setOwner(value: string, owner: string): void {
     const before = this.#ownerByValue.get(value);
     if (before === owner) return;
-    if (before !== undefined) this.#ownerByProvisionalName.set(before, owner);
+    if (before?.includes('/~')) this.#ownerByProvisionalName.set(before, owner);
     this.#ownerByValue.set(value, owner);
   }
 

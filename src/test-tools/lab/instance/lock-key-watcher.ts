@@ -6,6 +6,7 @@
  */
 import type { Effect } from '../../../embedded/core/command/effect.ts';
 import type { LockKeyReader } from '../adapter/adapter.ts';
+import { NO_EXPIRY_US } from '../history/event.ts';
 import type { Recorder, SendingCall } from '../history/recorder.ts';
 import type { ScheduledEvent } from '../world/event-queue.ts';
 import type { Machine } from '../world/machine.ts';
@@ -38,8 +39,6 @@ export interface ResourceHolder {
 export const NO_SENDER: SendingCall = { client: 'nobody', op: 0 };
 
 const US_PER_MS = 1000;
-/** The expiry time recorded for a lock key without a TTL. It is later than the end of any run. */
-const NO_EXPIRY_US = 2 ** 50;
 /**
  * Maps the names of frequent commands, in upper and lower case, to upper case. This is faster than calling
  * `toUpperCase` on every write.
@@ -112,10 +111,11 @@ export class LockKeyWatcher {
       const [name = '', key = ''] = argv as readonly string[];
       switch (UPPER_CASE_COMMAND_NAMES.get(name) ?? name.toUpperCase()) {
         case 'SET':
+        case 'SETNX':
           this.#onSet(key, argv, sender);
           break;
         case 'PEXPIREAT':
-          this.#extend(key, Number(argv[2]));
+          this.#extend(key, Number(argv[2]), sender);
           break;
         case 'DEL':
         case 'UNLINK':
@@ -181,12 +181,23 @@ export class LockKeyWatcher {
     );
   }
 
-  #extend(key: string, untilMs: number): void {
+  #extend(key: string, untilMs: number, { client }: SendingCall): void {
     const tracked = this.#keys.get(key);
     if (tracked === undefined) return;
     this.#cancelExpiry(tracked);
     tracked.expiresAtMs = untilMs;
-    this.#recordKeyEvent('key-extended', tracked, this.#scheduleExpiry(key, tracked));
+    const untilUs = this.#scheduleExpiry(key, tracked);
+    const { resource, owner } = tracked;
+    if (owner.startsWith(`${client}/`)) this.#recordKeyEvent('key-extended', tracked, untilUs);
+    else
+      this.#context.recorder.write({
+        kind: 'key-extended',
+        instance: this.#machine.name,
+        key: resource,
+        owner,
+        untilUs,
+        by: client,
+      });
   }
 
   #untrackKeyAndReaders(key: string, kind: 'key-released' | 'key-evicted'): void {

@@ -28,6 +28,7 @@ const LOCK_LIBRARY_COMMANDS = [
     'time',
     'ping',
   ],
+  ...['setnx', 'setex', 'psetex', 'getset', 'getdel', 'unlink', 'expireat', 'pexpireat'],
   ...['incr', 'zadd', 'zrem', 'zcard', 'zrank', 'zrange', 'zremrangebyscore', 'publish'],
 ];
 

@@ -9,6 +9,7 @@ import type { Connection as ServerConnection } from '../../../embedded/network/c
 import type { ClientConnection, Network, Peer, SocketEvents, SocketFault } from '../../simulation/network.ts';
 import type { SendingCall } from '../history/recorder.ts';
 import type { Server } from '../instance/server.ts';
+import { PORT } from '../instance/single-server.ts';
 import { openConnection } from '../instance/socket-connection.ts';
 import type { Machine } from '../world/machine.ts';
 import type { Connection, Link } from './link.ts';
@@ -28,19 +29,29 @@ export function addressOf(index: number): string {
   return `10.0.0.${index + 1}`;
 }
 
+interface SocketNetworkOptions {
+  /** Returns the client and call that the process is currently acting for. */
+  readonly sender: () => SendingCall;
+  /** Whether every unknown host name and address leads to the first instance. */
+  readonly redirectsAll?: boolean;
+}
+
 export class SocketNetwork implements Network {
   readonly localAddress = LOCAL_ADDRESS;
   readonly #machine: Machine;
   readonly #getSender: () => SendingCall;
+  readonly #redirectsAll: boolean;
   readonly #routes = new Map<string, Route>();
   readonly #addressByName = new Map<string, string>();
   #lastPort = FIRST_LOCAL_PORT;
 
-  /**
-   * @param routes the instances, whose names also work as host names
-   * @param sender returns the client and call that the process is currently acting for
-   */
-  constructor(machine: Machine, routes: readonly Route[], sender: () => SendingCall) {
+  /** @param routes the instances, whose names also work as host names */
+  constructor(
+    machine: Machine,
+    routes: readonly Route[],
+    { sender, redirectsAll = false }: SocketNetworkOptions,
+  ) {
+    this.#redirectsAll = redirectsAll;
     this.#machine = machine;
     this.#getSender = sender;
     routes.forEach((route, index) => {
@@ -50,10 +61,13 @@ export class SocketNetwork implements Network {
   }
 
   resolve(name: string): string | undefined {
-    return name === 'localhost' ? '127.0.0.1' : this.#addressByName.get(name);
+    if (name === 'localhost') return '127.0.0.1';
+    return this.#addressByName.get(name) ?? (this.#redirectsAll ? '127.0.0.1' : undefined);
   }
 
-  connect(peer: Peer, events: SocketEvents): ClientConnection {
+  connect(asked: Peer, events: SocketEvents): ClientConnection {
+    const isRedirected = this.#redirectsAll && !this.#routes.has(asked.address);
+    const peer = isRedirected ? { address: addressOf(0), port: PORT } : asked;
     const localPort = ++this.#lastPort;
     const route = this.#routes.get(peer.address);
     if (route?.server.ports.includes(peer.port) !== true)

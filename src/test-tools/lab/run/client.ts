@@ -5,13 +5,14 @@
  * Every habit draws from one sequence of random numbers, whose order defines the run of a seed.
  */
 import { isError } from '../../../base/error.ts';
-import type { AcquireRequest, LockLibrary, UsingScope } from '../adapter/adapter.ts';
+import type { AcquireRequest, BasicLock, UsingScope } from '../adapter/adapter.ts';
 import type { NewClientEvent, Recorder, SendingCall } from '../history/recorder.ts';
 import type { DriftingClock } from '../world/drifting-clock.ts';
 import type { Machine } from '../world/machine.ts';
 import type { SeededRandom } from '../world/random.ts';
 import { CriticalSection } from './critical-section.ts';
 import type { FencedStore } from './fenced-store.ts';
+import type { LateCalls } from './late-calls.ts';
 import type { CompletePlan } from './plan.ts';
 import {
   NotGrantedError,
@@ -34,8 +35,10 @@ export interface ClientContext {
   /** The tickets of all transfers so far, which every client can see. */
   readonly transferTickets: TransferTicket[];
   readonly nextCallNumber: () => number;
+  /** Set if the plan has late calls. */
+  readonly lateCalls: LateCalls | undefined;
   /** Starts the library in a process. */
-  readonly startLibrary: (machine: Machine, sender: () => SendingCall) => LockLibrary;
+  readonly startLibrary: (machine: Machine, sender: () => SendingCall) => BasicLock;
 }
 
 /** An `acquire` call that hasn't settled yet. */
@@ -67,10 +70,13 @@ export class Client {
   readonly #context: ClientContext;
   readonly #random: SeededRandom;
   #machine: Machine;
-  #library: LockLibrary | undefined;
+  #library: BasicLock | undefined;
   /** The number of remaining rounds for each caller. */
   readonly #roundsLeftByCaller: number[];
+  /** The number of the process's latest `acquire` call, or 0 while it starts. */
   #currentCallNumber = 0;
+  /** The locks with only a TTL that the current process has abandoned. */
+  #abandoned: { readonly holding: CriticalSection; readonly held: unknown }[] = [];
   #isPermanentlyKilled = false;
 
   constructor(machine: Machine, random: SeededRandom, tools: ClientContext) {
@@ -94,9 +100,14 @@ export class Client {
   start(): void {
     const machine = this.#machine;
     machine.scheduleAfter(1, () => {
+      this.#currentCallNumber = 0;
+      this.#abandoned = [];
       const library = this.#context.startLibrary(machine, () => ({
         client: this.name,
-        op: this.#roundsLeftByCaller.length > 1 ? undefined : this.#currentCallNumber,
+        op:
+          this.#roundsLeftByCaller.length > 1 && this.#currentCallNumber > 0
+            ? undefined
+            : this.#currentCallNumber,
       }));
       this.#library = library;
       if (library.holder === undefined) this.#roundsLeftByCaller.length = 1;
@@ -120,12 +131,20 @@ export class Client {
     this.start();
   }
 
-  /** Schedules an event on the client's simulated machine that closes the lock library. */
+  /**
+   * Schedules an event on the client's simulated machine that closes the lock library. Without `close`, only `release`
+   * stops the timer that renews an abandoned lock, so that timer would be reported as a leak.
+   */
   close(): void {
-    this.#machine.scheduleAfter(1, () => void this.#library?.close?.());
+    this.#machine.scheduleAfter(1, () => {
+      const library = this.#library;
+      if (library !== undefined && this.#machine.referencedTimerCount > 0)
+        for (const { holding, held } of this.#abandoned) void this.#release(library, holding, held);
+      void library?.close?.();
+    });
   }
 
-  async #runCaller(machine: Machine, library: LockLibrary, caller: number): Promise<void> {
+  async #runCaller(machine: Machine, library: BasicLock, caller: number): Promise<void> {
     const { workload } = this.#context;
     for (let left = this.#roundsLeftByCaller[caller] ?? 0; left > 0; left--) {
       await this.#sleep(machine, this.#random.nextFloat() * workload.thinkMs);
@@ -134,7 +153,7 @@ export class Client {
     }
   }
 
-  #runRound(machine: Machine, library: LockLibrary): Promise<void> {
+  #runRound(machine: Machine, library: BasicLock): Promise<void> {
     const { runOnce, elect } = library;
     if (runOnce !== undefined && this.#sampleBehaviour('schedules'))
       return this.#runUsing(machine, library, wrapRunOnceAsUsing(runOnce.bind(library)), 'job');
@@ -157,7 +176,7 @@ export class Client {
    * @param below set for a nested lock, whose resource number must be lower than this. The fixed order prevents
    * deadlocks.
    */
-  async #acquireAndRelease(machine: Machine, library: LockLibrary, below?: number): Promise<void> {
+  async #acquireAndRelease(machine: Machine, library: BasicLock, below?: number): Promise<void> {
     const { workload } = this.#context;
     const random = this.#random;
     const adopt =
@@ -170,14 +189,14 @@ export class Client {
       held = await (adopt && ticket
         ? adopt(ticket.transferToken, pending.request)
         : library.acquire(pending.request));
-      const token = library.token?.(held);
-      holding = this.#enterCriticalSection(pending, token, this.#toDeadlineUs(library.remainingMs(held)));
+      throwIfRefused(library, held);
+      holding = this.#enterCriticalSection(pending, library.token?.(held), this.#readLease(library, held));
       if (ticket) this.#recordEvent({ kind: 'adopted', lock: pending.op, ticket: ticket.lockName });
       const holder = this.#roundsLeftByCaller.length > 1 ? library.holder?.(held) : undefined;
       if (holder !== undefined) this.#context.recorder.setOwner(holder, `${this.name}/${pending.op}`);
       this.#watchLossSignal(library, holding, library.signal?.(held));
     } catch (error) {
-      this.#recordFailure(pending.op, pending.isAborted() || library.isRefusal(error), error);
+      this.#recordFailure(pending.op, pending.isAborted() || isRefusal(library, error), error);
       return;
     } finally {
       pending.cancelAbortTimer();
@@ -190,11 +209,19 @@ export class Client {
     const own = parseResourceNumber(pending.request);
     if (below === undefined && own > 1 && this.#sampleBehaviour('nests'))
       await this.#acquireAndRelease(machine, library, own);
-    if (!holding.isReleasedOrLost && holding.recordIsHeldResult(library.remainingMs(held) > 0))
+    const { lateCalls } = this.#context;
+    const { remainingMs } = library;
+    if (
+      !holding.isReleasedOrLost &&
+      (!remainingMs || holding.recordIsHeldResult(remainingMs.call(library, held) > 0))
+    )
       holding.writeResources();
+    if (extendsIt && lateCalls) await lateCalls.maybePauseBeforeCall(machine);
     if (extendsIt) held = await this.#extend(library, holding, held);
     await this.#sleep(machine, workMs / 2);
+    if (lateCalls) await lateCalls.maybePauseBeforeCall(machine);
     holding.leave();
+    if (abandons && !remainingMs) this.#abandoned.push({ holding, held });
     if (abandons) return;
     if (library.transfer !== undefined && this.#sampleBehaviour('transfers'))
       return this.#release(library, holding, held, pending.request);
@@ -205,7 +232,7 @@ export class Client {
   /** Runs one round with `using`. The library renews the lock, so the work may take longer than the TTL. */
   async #runUsing(
     machine: Machine,
-    library: LockLibrary,
+    library: BasicLock,
     hold: UsingFunction,
     role?: 'job' | 'leader',
   ): Promise<void> {
@@ -222,7 +249,9 @@ export class Client {
     try {
       await hold(pending.request, async (scope) => {
         pending.cancelAbortTimer();
-        const mine = this.#enterCriticalSection(pending, scope.token, this.#toDeadlineUs(scope.remainingMs));
+        const untilUs = this.#toDeadlineUs(scope.remainingMs);
+        const isTtlOnly = untilUs === undefined && !library.remainingMs && !library.signal;
+        const mine = this.#enterCriticalSection(pending, scope.token, { untilUs, isTtlOnly });
         holding = mine;
         if (role === 'job')
           this.#recordEvent({
@@ -238,14 +267,11 @@ export class Client {
         end(mine);
         if (own !== undefined) throw own;
       });
-      if (holding !== undefined) this.#recordEvent({ kind: 'settled', op: end(holding) });
+      if (holding === undefined) throw new NotGrantedError('the callback was not called');
+      this.#recordEvent({ kind: 'settled', op: end(holding) });
     } catch (error) {
       if (holding === undefined)
-        this.#recordFailure(
-          pending.op,
-          pending.isAborted() || error instanceof NotGrantedError || library.isRefusal(error),
-          error,
-        );
+        this.#recordFailure(pending.op, pending.isAborted() || isRefusal(library, error), error);
       else this.#recordFailure(end(holding), false, error);
       if (own !== undefined && !containsError(error, own)) {
         const text = `the callback threw "${own.message}", but the caller got ${formatErrorFirstLine(error)}`;
@@ -313,6 +339,7 @@ export class Client {
     const several = given === undefined ? this.#pickResourcePair(number, below) : given.resources;
     const asked = { resource, ...(several !== undefined && { resources: several }) };
     this.#recordEvent({ kind: 'acquire', op, ...asked, ttlUs: ttlMs * US_PER_MS, mode, limit: permits });
+    this.#context.lateCalls?.maybePauseDuringCall(machine);
     const request = { ...asked, ttlMs, waitMs, shared: isReader };
     if (!aborts) return { op, request, isAborted: () => false, cancelAbortTimer: () => {} };
     const controller = new AbortController();
@@ -341,9 +368,9 @@ export class Client {
   #enterCriticalSection(
     { op, request }: PendingAcquire,
     token: number | undefined,
-    untilUs: number | undefined,
+    lease: Lease,
   ): CriticalSection {
-    this.#recordGrant(op, untilUs, token);
+    this.#recordGrant(op, lease, token);
     const { resource, resources = [resource], shared } = request;
     const facts = { acquireCallNumber: op, resources, token, isReader: shared === true };
     return new CriticalSection(facts, {
@@ -352,40 +379,49 @@ export class Client {
     });
   }
 
-  #recordGrant(op: number, untilUs: number | undefined, token?: number): void {
+  #readLease(library: BasicLock, held: unknown): Lease {
+    const untilUs = this.#toDeadlineUs(library.remainingMs?.(held));
+    return { untilUs, isTtlOnly: untilUs === undefined && library.signal === undefined };
+  }
+
+  #recordGrant(op: number, { untilUs, isTtlOnly }: Lease, token?: number): void {
     const granted: GrantedEventDraft = { kind: 'granted', op };
     if (untilUs !== undefined) granted.untilUs = untilUs;
     if (token !== undefined) granted.token = token;
+    if (isTtlOnly) granted.isTtlOnly = true;
     this.#recordEvent(granted);
   }
 
-  #watchLossSignal(library: LockLibrary, holding: CriticalSection, signal: AbortSignal | undefined): void {
+  #watchLossSignal(library: BasicLock, holding: CriticalSection, signal: AbortSignal | undefined): void {
     holding.stopOnAbort(signal, (reason) => library.causeOf?.(reason) ?? 'lost');
   }
 
   /**
    * Tries to extend the lock. Resolves to the library's new lock object, or to the old one if the lock wasn't extended.
    */
-  async #extend(library: LockLibrary, holding: CriticalSection, before: unknown): Promise<unknown> {
+  async #extend(library: BasicLock, holding: CriticalSection, before: unknown): Promise<unknown> {
     if (library.extend === undefined || holding.isReleasedOrLost) return before;
     const { ttlMs: wholeMs } = this.#context.workload;
     const ttlMs = this.#random.chance(0.5) ? wholeMs : Math.ceil(wholeMs / 2);
     const op = this.#context.nextCallNumber();
     this.#recordEvent({ kind: 'extend', op, lock: holding.acquireCallNumber, ttlUs: ttlMs * US_PER_MS });
+    this.#context.lateCalls?.maybePauseDuringCall(this.#machine);
     let held = before;
     try {
-      held = await library.extend(before, ttlMs);
+      const extended = await library.extend(before, ttlMs);
+      throwIfRefused(library, extended);
+      held = extended;
       if (held !== before) this.#watchLossSignal(library, holding, library.signal?.(held));
-      this.#recordGrant(op, this.#toDeadlineUs(library.remainingMs(held)));
+      this.#recordGrant(op, this.#readLease(library, held));
     } catch (error) {
-      this.#recordFailure(op, library.isRefusal(error), error);
+      this.#recordFailure(op, isRefusal(library, error), error);
     }
     return held;
   }
 
   /** @param transferred the lock's request, if it is to be transferred instead. The client stops holding it either way */
   async #release(
-    library: LockLibrary,
+    library: BasicLock,
     holding: CriticalSection,
     held: unknown,
     transferred?: AcquireRequest,
@@ -404,7 +440,7 @@ export class Client {
       }
       this.#recordEvent({ kind: 'settled', op });
     } catch (error) {
-      this.#recordFailure(op, library.isRefusal(error), error);
+      this.#recordFailure(op, isRefusal(library, error), error);
     }
   }
 
@@ -412,6 +448,7 @@ export class Client {
     const op = this.#context.nextCallNumber();
     holding.markReleased();
     this.#recordEvent({ kind: 'release', op, lock: holding.acquireCallNumber });
+    this.#context.lateCalls?.maybePauseDuringCall(this.#machine);
     return op;
   }
 
@@ -467,12 +504,30 @@ interface GrantedEventDraft {
   readonly op: number;
   untilUs?: number;
   token?: number;
+  isTtlOnly?: boolean;
+}
+
+/** The library's statement about how long a lock lasts. */
+interface Lease {
+  readonly untilUs: number | undefined;
+  /** Whether the library has neither a deadline nor a way to report that the lock is lost. */
+  readonly isTtlOnly: boolean;
 }
 
 /** A period of work while holding a lock. */
 interface WorkSpan {
   readonly section: CriticalSection;
   readonly durationMs: number;
+}
+
+/** A lock without `isRefusal` refuses by resolving to `null` or `false`. */
+function throwIfRefused(library: BasicLock, result: unknown): void {
+  if (library.isRefusal === undefined && (result === null || result === false))
+    throw new NotGrantedError(`the call resolved to ${result}`);
+}
+
+function isRefusal(library: BasicLock, error: unknown): boolean {
+  return error instanceof NotGrantedError || library.isRefusal?.(error) === true;
 }
 
 /** Whether `error` is `own`, or wraps it as a cause, a suppressed error or part of an AggregateError. */

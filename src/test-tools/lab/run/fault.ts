@@ -134,6 +134,8 @@ const FAULT_STARTERS: { readonly [Kind in FaultKind]: FaultStarter<Kind> } = {
 /** A handle on the scheduled faults of a run. */
 export interface ScheduledFaults {
   readonly areHealed: boolean;
+  /** Schedules one more fault, which begins at `atUs` instead of its `atMs`. */
+  add(fault: Fault, atUs: number): void;
   /** Ends all active faults, and cancels those that haven't started. */
   heal(): void;
 }
@@ -142,8 +144,8 @@ export interface ScheduledFaults {
 export function scheduleFaults(faults: readonly Fault[], targets: FaultTargets): ScheduledFaults {
   const open = new Set<() => void>();
   let isHealed = false;
-  for (const fault of faults)
-    targets.timeline.scheduleExternal(fault.atMs * US_PER_MS, () => {
+  const add = (fault: Fault, atUs: number) =>
+    void targets.timeline.scheduleExternal(atUs, () => {
       if (isHealed) return;
       const start = FAULT_STARTERS[fault.kind] as FaultStarter<FaultKind>;
       const end = start(fault as never, targets);
@@ -154,7 +156,9 @@ export function scheduleFaults(faults: readonly Fault[], targets: FaultTargets):
         if (open.delete(end)) end();
       });
     });
+  for (const fault of faults) add(fault, fault.atMs * US_PER_MS);
   return {
+    add,
     get areHealed() {
       return isHealed;
     },

@@ -178,6 +178,13 @@ export interface Plan {
   /** Individual messages to delay. */
   readonly late: readonly Late[];
   /**
+   * The probability, from 0 to 1, that a client is paused just before a call to its lock, and likewise during the call.
+   * A pause lasts up to one and a half TTLs, but no longer than the assumptions allow.
+   *
+   * @defaultValue `0`
+   */
+  readonly lateCalls?: number;
+  /**
    * The time at which all faults end while the clients keep running, in milliseconds from the start of the run. With 0,
    * faults end only when the clients are done.
    */
@@ -257,6 +264,7 @@ const PLAN_OPTION_NAMES: readonly (keyof PlanChanges)[] = [
   'clocks',
   'faults',
   'late',
+  'lateCalls',
   'healMs',
   'assumptions',
   'guarantees',
@@ -353,6 +361,9 @@ export function checkPlan(plan: CompletePlan): void {
   checkRange('offsetMs', clocks.offsetMs, 0, PLAN_LIMITS.ms);
   checkRange('healMs', healMs, 0, PLAN_LIMITS.ms);
   for (const fault of faults) checkFault(plan, fault);
+  const { lateCalls = 0 } = plan;
+  if (typeof lateCalls !== 'number' || !(lateCalls >= 0 && lateCalls <= 1))
+    throw new RangeError(`lateCalls must be a number from 0 to 1, got ${String(lateCalls)}`);
   checkRange('late', plan.late.length, 0, PLAN_LIMITS.faults);
   for (const { nth, byMs } of plan.late) {
     checkRange('nth of late', nth, 1, PLAN_LIMITS.messages);

@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import type { Instance } from '../../../client/instance.ts';
 import { type LockClient, toInstance } from '../../../client/to-instance.ts';
 import { type CompiledFiles, ModuleGraph } from '../../simulation/module-graph.ts';
+import type { ClientAdapter, ClientContext } from '../adapter/adapter.ts';
 import { recordOwners } from '../history/lock-value.ts';
 import type { Recorder, SendingCall } from '../history/recorder.ts';
 import type { Topology } from '../instance/deployment.ts';
@@ -14,7 +15,6 @@ import { addressOf, type Route, SocketNetwork } from '../network/socket-network.
 import { BusyLoopGuard } from '../world/busy-loop.ts';
 import type { Machine } from '../world/machine.ts';
 import type { Timeline } from '../world/timeline.ts';
-import type {} from './plan.ts';
 
 /** The parts of the run that a simulated process needs. */
 export interface ProcessContext {
@@ -27,27 +27,43 @@ export interface ProcessContext {
   readonly compiledFiles: CompiledFiles;
   /** The directory from which packages are resolved. */
   readonly directory: string;
+  readonly application: Pick<ClientAdapter, 'createsClients' | 'env'>;
 }
 
 /** The modules of one process. `require` resolves specifiers as a file in the project's directory would. */
 export interface ProcessModules {
   readonly graph: ModuleGraph;
-  readonly require: (name: string) => unknown;
+  readonly require: ClientContext['require'];
 }
 
 export function createProcessModules(machine: Machine, tools: ProcessContext): ProcessModules {
-  const { timeline, recorder, routes, sender, compiledFiles } = tools;
-  const network = new SocketNetwork(machine, routes, sender);
+  const { timeline, recorder, routes, sender, compiledFiles, application } = tools;
+  const network = new SocketNetwork(machine, routes, {
+    sender,
+    redirectsAll: application.createsClients === true,
+  });
   const bound = new BusyLoopGuard(timeline, (error) => timeline.reportUncaughtError(error));
   const monitor = {
     onClockReadOrTick: () => bound.countCall(),
     // A lock's random value is generated during the `acquire` call but may be sent much later, so record its owner now.
-    onRandomValue: (text: string) => void recorder.ownerOf(text, sender()),
+    onRandomValue: (text: string) => recorder.onRandomValue(text, sender()),
     runUnmonitored: <Result>(act: () => Result) => timeline.runWithoutOwner(act),
   };
-  const graph = new ModuleGraph(machine, { compiledFiles, network, monitor });
+  const graph = new ModuleGraph(machine, {
+    compiledFiles,
+    network,
+    monitor,
+    env: { ...application.env },
+    hostname: machine.name,
+  });
   const from = virtualEntryPath(tools);
-  return { graph, require: (name) => graph.require(name, from) };
+  return {
+    graph,
+    require: (name, mocks = {}) => {
+      for (const [mocked, exports] of Object.entries(mocks)) graph.mock(mocked, from, exports);
+      return graph.require(name, from);
+    },
+  };
 }
 
 /** Creates one real client for each instance. */

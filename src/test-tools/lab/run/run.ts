@@ -5,10 +5,11 @@
 import { isError } from '../../../base/error.ts';
 import { checkOptions, optionNames } from '../../../base/option-name.ts';
 import type { CompiledFiles } from '../../simulation/module-graph.ts';
-import type { LabAdapter, LockLibrary } from '../adapter/adapter.ts';
+import type { BasicLock, LabAdapter } from '../adapter/adapter.ts';
 import type { MisbehaviourEvent } from '../history/event.ts';
 import type { History } from '../history/history.ts';
 import { Recorder, type SendingCall } from '../history/recorder.ts';
+import { findOwnTtlUs } from '../history/sent-ttl.ts';
 import type { Topology } from '../instance/deployment.ts';
 import { EnginePool } from '../instance/engine-pool.ts';
 import { Server } from '../instance/server.ts';
@@ -24,8 +25,9 @@ import { checkRuntime } from '../world/runtime.ts';
 import { isTimeoutError } from '../world/time-limit.ts';
 import { Timeline, type UncaughtErrorKind } from '../world/timeline.ts';
 import { Client } from './client.ts';
-import { scheduleFaults } from './fault.ts';
+import { type ScheduledFaults, scheduleFaults } from './fault.ts';
 import { FencedStore } from './fenced-store.ts';
+import { LateCalls } from './late-calls.ts';
 import { type CompletePlan, checkPlan, completePlan, type FaultKind, type Plan } from './plan.ts';
 import { startLibrary } from './start-library.ts';
 import type { TransferTicket } from './using-wrappers.ts';
@@ -37,7 +39,7 @@ export interface RunRequest {
   /** The machines, workload and faults of the run. */
   readonly plan: Plan;
   /** The library to run. */
-  readonly adapter: LabAdapter;
+  readonly adapter: LabAdapter<BasicLock>;
   /**
    * The replay token to record in the history's header.
    *
@@ -152,6 +154,10 @@ export async function run(request: RunRequest): Promise<History> {
     throw new RangeError(
       'The cluster topology requires the socket level, because only real clients follow redirections',
     );
+  if ('createsClients' in request.adapter && request.adapter.createsClients && request.sockets === undefined)
+    throw new RangeError(
+      'An adapter with createsClients requires the socket level, because its clients open sockets',
+    );
   const world = new SimulationRun({ ...request, plan });
   return world.run();
 }
@@ -180,6 +186,7 @@ class SimulationRun {
   readonly #clients: readonly Client[];
   readonly #links = new Map<string, Link>();
   readonly #delayMsByMessage: ReadonlyMap<number, number>;
+  #faults: ScheduledFaults | undefined;
   #sentMessageCount = 0;
   #callCount = 0;
   #hasStarted = false;
@@ -225,6 +232,7 @@ class SimulationRun {
           store,
           transferTickets,
           nextCallNumber: () => ++this.#callCount,
+          lateCalls: this.#createLateCalls(machine),
           startLibrary: (process, sender) => this.#startLibrary(process, sender),
         }),
     );
@@ -237,6 +245,7 @@ class SimulationRun {
     this.#timeline.onUncaughtError = ({ name }, error, kind) => this.#recordUncaughtError(name, error, kind);
     const unwatch = this.#watchForRealTimeUse();
     const faults = scheduleFaults(plan.faults, this.#createFaultTargets());
+    this.#faults = faults;
     const heal = () => {
       faults.heal();
       this.#recorder.write({ kind: 'healed' });
@@ -256,6 +265,7 @@ class SimulationRun {
     if (!this.#hasStarted && this.#startError !== undefined)
       throw createStartError(adapter, this.#startError);
     this.#recorder.write({ kind: 'end' });
+    const ownTtlUs = 'startOn' in adapter ? findOwnTtlUs(this.#recorder.events) : undefined;
     return this.#recorder.buildHistory({
       kind: 'run',
       version: 1,
@@ -268,6 +278,7 @@ class SimulationRun {
       promises: {
         ...plan.promises,
         fenced: adapter.fenced,
+        ...(ownTtlUs !== undefined && { ownTtlUs }),
         ...(adapter.tells !== undefined && { tellUs: notificationLimitUs(plan, adapter.tells) }),
       },
     });
@@ -319,6 +330,14 @@ class SimulationRun {
     return new Machine(this.#timeline, name, { chance, clocks: createClocks(clock) });
   }
 
+  #createLateCalls({ name }: Machine): LateCalls | undefined {
+    const { plan } = this.#request;
+    if (!plan.lateCalls) return undefined;
+    return new LateCalls(plan, this.#random.fork(`late ${name}`), (node, afterUs, forMs) =>
+      this.#faults?.add({ kind: 'pause', node, atMs: 0, forMs }, this.#timeline.nowUs + afterUs),
+    );
+  }
+
   #connect(client: Machine, server: Server): void {
     const label = `${client.name}-${server.name}`;
     const tools = {
@@ -331,7 +350,7 @@ class SimulationRun {
     server.registerLink(link);
   }
 
-  #startLibrary(machine: Machine, sender: () => SendingCall): LockLibrary {
+  #startLibrary(machine: Machine, sender: () => SendingCall): BasicLock {
     const { plan, adapter, sockets, packages } = this.#request;
     const { ttlMs, waitMs } = plan.workload;
     const params = { ttlMs, waitMs, clockRateBound: plan.assumptions.clockRateBound };
@@ -350,6 +369,7 @@ class SimulationRun {
       routes,
       sender,
       topology: this.#topology,
+      application: 'startOn' in adapter ? adapter : {},
     };
     try {
       const library = startLibrary(machine, { adapter, params, socketClient: sockets?.client, context });
@@ -398,7 +418,7 @@ class SimulationRun {
 }
 
 /** Creates the error for a library that failed to start in every process. That is a setup problem, not a violation. */
-function createStartError({ name }: LabAdapter, cause: unknown): Error {
+function createStartError({ name }: LabAdapter<BasicLock>, cause: unknown): Error {
   return new Error(`${name} failed to start: ${isError(cause) ? cause.message : cause}`, { cause });
 }
 

@@ -3,7 +3,7 @@
  * gets simulated `Instance` objects, and other libraries get fake Redis clients. At the `socket` level, all libraries
  * use real Redis clients.
  */
-import type { LabAdapter, LibraryTerms, LockLibrary } from '../adapter/adapter.ts';
+import type { BasicLock, LabAdapter, LibraryTerms } from '../adapter/adapter.ts';
 import { createPortClient } from '../network/port-client.ts';
 import { PortConnection } from '../network/port-connection.ts';
 import { PortInstance } from '../network/port-instance.ts';
@@ -13,7 +13,7 @@ import { createProcessModules, openRealClients, type ProcessContext, wrapAsInsta
 
 /** The library to start, and how it connects to Redis. */
 export interface StartOptions {
-  readonly adapter: LabAdapter;
+  readonly adapter: LabAdapter<BasicLock>;
   readonly params: LibraryTerms;
   /** The real client for the `socket` level; undefined for the `port` level. */
   readonly socketClient: ClientName | undefined;
@@ -27,7 +27,7 @@ export interface StartOptions {
 export function startLibrary(
   world: Machine,
   { adapter, params: terms, socketClient, context }: StartOptions,
-): LockLibrary {
+): BasicLock {
   const { routes, sender } = context;
   if ('start' in adapter) {
     if (socketClient === undefined) {
@@ -55,7 +55,7 @@ export function startLibrary(
 /**
  * Wraps `close` so that it also closes the Redis clients. The library is closed first, because it may still need them.
  */
-function withClientCleanup(library: LockLibrary, opened: OpenClients): LockLibrary {
+function withClientCleanup(library: BasicLock, opened: OpenClients): BasicLock {
   const close = async () => {
     await library.close?.();
     opened.close();

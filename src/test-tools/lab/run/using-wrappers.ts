@@ -12,7 +12,7 @@ export interface TransferTicket {
   readonly request: Pick<AcquireRequest, 'resource' | 'resources'>;
 }
 
-/** A call that has ended without an error, but also without running its callback. */
+/** A call that has ended without an error, but also without a lock. */
 export class NotGrantedError extends Error {}
 
 export function wrapRunOnceAsUsing(runOnce: NonNullable<LockLibrary['runOnce']>): UsingFunction {

@@ -6,7 +6,7 @@
  */
 import { checkOptions, optionNames } from '../../../base/option-name.ts';
 import { RealWorld } from '../../../base/world.ts';
-import type { LabAdapter } from '../adapter/adapter.ts';
+import { type BasicLock, defaultLevelOf, type LabAdapter } from '../adapter/adapter.ts';
 import { checkHistory, type Verdict } from '../check/check-run.ts';
 import type { GuaranteeName } from '../check/guarantee/violation.ts';
 import type { History } from '../history/history.ts';
@@ -19,7 +19,7 @@ import { createRunRequest } from './search.ts';
 /** Options for {@link explore}. */
 export interface ExploreOptions {
   /** The library to test. */
-  readonly adapter: LabAdapter;
+  readonly adapter: LabAdapter<BasicLock>;
   /**
    * The maximum number of delayed messages in one run.
    *
@@ -194,7 +194,7 @@ class DelayExplorer {
   async #runWithDelays(late: readonly Late[], more: number): Promise<number> {
     const plan = { ...this.#plan, late };
     const { adapter } = this.#options;
-    const replay: Replay = { library: adapter.name, level: 'port', seed: SEED, plan };
+    const replay: Replay = { library: adapter.name, level: defaultLevelOf(adapter), seed: SEED, plan };
     const request = createRunRequest(adapter, replay, this.#packageOptions);
     const history = await run({ ...request, pool: this.#pool, messages: true });
     this.#runCount++;

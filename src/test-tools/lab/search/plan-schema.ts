@@ -132,7 +132,16 @@ export function diffFromDefaultPlan(plan: Plan): PlanChanges {
  */
 export function readPlan(changes: unknown): CompletePlan {
   if (!isJsonObject(changes)) throw new PlanError('a plan must be an object');
-  const { faults = [], late = [], instances, clients, healMs, topology = 'single', ...parts } = changes;
+  const {
+    faults = [],
+    late = [],
+    instances,
+    clients,
+    healMs,
+    lateCalls,
+    topology = 'single',
+    ...parts
+  } = changes;
   if (!topologyField.accepts(topology)) throw new PlanError(`topology must be ${topologyField.expectation}`);
   for (const [name, value] of Object.entries({ instances, clients, healMs }))
     if (value !== undefined && !countField.accepts(value))
@@ -149,6 +158,7 @@ export function readPlan(changes: unknown): CompletePlan {
   if (instances !== undefined) merged.instances = instances;
   if (clients !== undefined) merged.clients = clients;
   if (healMs !== undefined) merged.healMs = healMs;
+  if (lateCalls !== undefined) merged.lateCalls = lateCalls;
   for (const [name, part] of Object.entries(parts))
     merged[name] = { ...(calm[name] as JsonObject), ...(part as JsonObject) };
   const plan = merged as unknown as CompletePlan;

@@ -4,12 +4,13 @@
  */
 import { checkOptions, optionNames } from '../../../base/option-name.ts';
 import { RealWorld } from '../../../base/world.ts';
-import type { LabAdapter, Level } from '../adapter/adapter.ts';
+import { type BasicLock, defaultLevelOf, type LabAdapter, type Level } from '../adapter/adapter.ts';
 import { type CheckedViolation, checkHistory, type Verdict } from '../check/check-run.ts';
 import type { GuaranteeName } from '../check/guarantee/violation.ts';
 import type { History } from '../history/history.ts';
 import { EnginePool } from '../instance/engine-pool.ts';
 import { type LibraryTally, Tally } from '../report/tally.ts';
+import { withLateCalls } from '../run/late-calls.ts';
 import type { Plan } from '../run/plan.ts';
 import { directoryOf, type PackageOptions, type RunRequest, run } from '../run/run.ts';
 import { type CompleteReplay, type Replay, writeToken } from './replay-token.ts';
@@ -19,15 +20,22 @@ import { shrink } from './shrink.ts';
 /** Options for {@link search}. Set `seeds`, `seconds` or both: the search stops at the first limit that it reaches. */
 export interface SearchOptions {
   /** The library to test. */
-  readonly adapter: LabAdapter;
+  readonly adapter: LabAdapter<BasicLock>;
   /** Returns the plan for a seed. Create this function with {@link planner}. */
   readonly planOf: (seed: number) => Plan;
   /**
    * How the network is simulated.
    *
-   * @defaultValue `'port'`
+   * @defaultValue `'socket'` if the adapter uses node-redis or has `createsClients`, otherwise `'port'`
    */
   readonly level?: Level;
+  /**
+   * Runs each seed a second time, with at least two clients that extend their locks and are often paused just before
+   * or during a call. That finds mistakes such as renewing a lock that has expired.
+   *
+   * @defaultValue `false`
+   */
+  readonly lateCalls?: boolean;
   /**
    * The directory from which packages and files are resolved.
    *
@@ -65,6 +73,13 @@ export interface SearchOptions {
    */
   readonly shrinkRuns?: number;
   /**
+   * The time limit for shrinking all violations, in real seconds. Each may use half of the time that is left, and is
+   * then reported as small as it has become.
+   *
+   * @defaultValue `120`
+   */
+  readonly shrinkSeconds?: number;
+  /**
    * Stops the search at the first violation that `wanted` accepts.
    *
    * @defaultValue `false`
@@ -78,6 +93,8 @@ export interface SearchOptions {
   readonly wanted?: (violation: CheckedViolation) => boolean;
   /** Called after each run, for example to show progress. */
   readonly onRun?: (progress: Progress) => void;
+  /** Called for each finding, as soon as it has been shrunk. */
+  readonly onFinding?: (finding: Finding) => void;
   /** Stops the search early. The result contains the findings so far. */
   readonly signal?: AbortSignal;
 }
@@ -131,27 +148,33 @@ export interface SearchResult {
    * to fix it.
    */
   readonly complaint?: string;
-  /** Set if some guarantees couldn't be checked, because the adapter's `readLock` recognised no key. */
+  /** Set if something couldn't be checked, for example because the adapter's `readLock` recognised no key. */
   readonly warning?: string;
+  /** Set if the lock has only a TTL. Explains what the lab assumed, and what happens if that isn't so. */
+  readonly limitation?: string;
 }
 
 const OPTION_NAMES = optionNames<SearchOptions>({
   adapter: true,
   planOf: true,
   level: true,
+  lateCalls: true,
   directory: true,
   folder: true,
   seed: true,
   seeds: true,
   seconds: true,
   shrinkRuns: true,
+  shrinkSeconds: true,
   stopsAtFirst: true,
   wanted: true,
   onRun: true,
+  onFinding: true,
   signal: true,
 });
 
 const MS_PER_S = 1_000;
+const DEFAULT_SHRINK_SECONDS = 120;
 
 /**
  * Searches for violations by running a library with one random plan after another. The first violation of each
@@ -161,7 +184,7 @@ const MS_PER_S = 1_000;
  *
  * @example
  * ```ts
- * import fc from 'fast-check';
+ * import * as fc from 'fast-check';
  *
  * const { findings } = await search({ adapter, planOf: planner(fc), seconds: 10 });
  * for (const { history, judged } of findings) console.log(writeTimeline(history, judged));
@@ -183,12 +206,20 @@ export async function search(options: SearchOptions): Promise<SearchResult> {
  * const history = await repeat(adapter, readToken(replayToken));
  * ```
  */
-export function repeat(adapter: LabAdapter, replay: Replay, packages: PackageOptions = {}): Promise<History> {
+export function repeat(
+  adapter: LabAdapter<BasicLock>,
+  replay: Replay,
+  packages: PackageOptions = {},
+): Promise<History> {
   return run({ ...createRunRequest(adapter, replay, packages), messages: true });
 }
 
 /** Converts the contents of a replay token into the options for `run`. */
-export function createRunRequest(adapter: LabAdapter, replay: Replay, packages: PackageOptions): RunRequest {
+export function createRunRequest(
+  adapter: LabAdapter<BasicLock>,
+  replay: Replay,
+  packages: PackageOptions,
+): RunRequest {
   const { seed, plan, level } = replay;
   const client = 'client' in adapter ? adapter.client : 'ioredis';
   const request = { seed, plan, adapter, replay: writeToken(replay) };
@@ -212,8 +243,8 @@ class RandomSearch {
   constructor(options: SearchOptions) {
     this.#options = options;
     this.#tally = new Tally(options.adapter.name);
-    this.#setupValidator = new SetupValidator(options.adapter.name);
-    this.#level = options.level ?? 'port';
+    this.#level = options.level ?? defaultLevelOf(options.adapter);
+    this.#setupValidator = new SetupValidator(options.adapter, this.#level);
     this.#packageOptions = { compiled: new Map(), directory: directoryOf(options) };
   }
 
@@ -225,13 +256,14 @@ class RandomSearch {
       onRun?.(this.#progress);
       if (stopsAtFirst && this.#findings.size > 0) break;
     }
-    const { problemDescription: complaint, warning } = this.#setupValidator;
+    const { problemDescription: complaint, warning, limitation } = this.#setupValidator;
     return {
       tally: this.#tally.sum,
       findings: [...this.#findings.values()],
       seconds: this.#elapsedSeconds,
       ...(complaint !== undefined && { complaint }),
       ...(warning !== undefined && { warning }),
+      ...(limitation !== undefined && { limitation }),
     };
   }
 
@@ -251,8 +283,15 @@ class RandomSearch {
   }
 
   async #runSeed(seed: number): Promise<void> {
-    const { planOf, wanted = isBug } = this.#options;
+    const { planOf, lateCalls = false, stopsAtFirst = false } = this.#options;
     const plan = planOf(seed);
+    await this.#runPlan(seed, plan);
+    if (stopsAtFirst && this.#findings.size > 0) return;
+    if (lateCalls && this.#setupValidator.hasAcquiredLock) await this.#runPlan(seed, withLateCalls(plan));
+  }
+
+  async #runPlan(seed: number, plan: Plan): Promise<void> {
+    const { wanted = isBug, onFinding } = this.#options;
     const replay = this.#replayOf(seed, plan);
     const [history, verdict] = await this.#runAndCheck(replay);
     this.#tally.add(history, verdict);
@@ -265,14 +304,16 @@ class RandomSearch {
       if (this.#findings.has(kind)) continue;
       const secondsUntil = this.#elapsedSeconds;
       const startMs = this.#world.monotonicMs();
-      this.#findings.set(kind, await this.#shrinkFinding(replay, violation, secondsUntil));
+      const finding = await this.#shrinkFinding(replay, violation, secondsUntil);
+      this.#findings.set(kind, finding);
+      onFinding?.(finding);
       this.#timeSpentShrinkingMs += this.#world.monotonicMs() - startMs;
       if (this.#options.stopsAtFirst === true) return;
     }
   }
 
   async #shrinkFinding(found: Replay, violation: CheckedViolation, secondsUntil: number): Promise<Finding> {
-    const { shrinkRuns, signal } = this.#options;
+    const { shrinkRuns, shrinkSeconds = DEFAULT_SHRINK_SECONDS, signal } = this.#options;
     const { promise, verdict: label } = violation;
     const { seed } = found;
     const isSame = (other: CheckedViolation) => other.promise === promise && other.verdict === label;
@@ -281,6 +322,7 @@ class RandomSearch {
       return violations.some(isSame);
     };
     const { plan, runs } = await shrink(found.plan, stillFails, {
+      seconds: (shrinkSeconds - this.#timeSpentShrinkingMs / MS_PER_S) / 2,
       ...(shrinkRuns !== undefined && { mostRuns: shrinkRuns }),
       ...(signal !== undefined && { signal }),
     });

@@ -2,10 +2,16 @@
  * Detects searches that didn't really test the library. With a misconfigured adapter, a library would pass almost
  * everything, because it never acquires a lock or the lab can't see its keys.
  */
+import type { BasicLock, LabAdapter, Level } from '../adapter/adapter.ts';
 import type { History } from '../history/history.ts';
 
 export class SetupValidator {
   readonly #library: string;
+  /** Advice to add to an error of the library, which may be caused by the stand-in clients. */
+  readonly #levelHint: string;
+  /** For `extend` and `release`: true once a call has succeeded, and until then the first error. */
+  readonly #resultByCall = new Map<'extend' | 'release', true | string>();
+  #hasTtlOnlyLock = false;
   #runCount = 0;
   #grantCount = 0;
   #firstError: string | undefined;
@@ -18,12 +24,22 @@ export class SetupValidator {
   /** Whether any run had lock keys on more than one instance. */
   #sawKeysOnSeveralInstances = false;
 
-  constructor(library: string) {
-    this.#library = library;
+  constructor(adapter: LabAdapter<BasicLock>, level: Level) {
+    this.#library = adapter.name;
+    this.#levelHint =
+      level === 'port' && 'client' in adapter
+        ? "\nAt the port level, the clients only imitate ioredis's common commands. If your lock needs a real client, pass the option level: 'socket'"
+        : '';
+  }
+
+  get hasAcquiredLock(): boolean {
+    return this.#grantCount > 0;
   }
 
   addRun({ header, events }: History): void {
     this.#runCount++;
+    this.#addCallResults(events);
+    this.#hasTtlOnlyLock ||= events.some((event) => event.kind === 'granted' && event.isTtlOnly);
     const asked = new Set<string>();
     const instances = new Set<string>();
     for (const event of events) {
@@ -39,9 +55,30 @@ export class SetupValidator {
     if (instances.size > 1) this.#sawKeysOnSeveralInstances = true;
   }
 
+  #addCallResults(events: History['events']): void {
+    const kindByCall = new Map<number, 'extend' | 'release'>();
+    for (const event of events) {
+      if (event.kind === 'extend' || event.kind === 'release') kindByCall.set(event.op, event.kind);
+      const kind = 'op' in event ? kindByCall.get(event.op) : undefined;
+      if (kind === undefined) continue;
+      if (event.kind === 'granted' || event.kind === 'settled') this.#resultByCall.set(kind, true);
+      else if ('error' in event && !this.#resultByCall.has(kind)) this.#resultByCall.set(kind, event.error);
+    }
+  }
+
+  /** Explains the limit of a lock that has only a TTL. */
+  get limitation(): string | undefined {
+    if (!this.#hasTtlOnlyLock) return undefined;
+    return `${this.#library} has only a TTL, so the lab assumed that your work ends before the key expires. If it doesn't, as after a long pause, two clients hold the lock and neither is told. That is a limit of this design, not a bug: choose a TTL well above your longest job.`;
+  }
+
   /** Names what wasn't checked although the setup works. A library may store its locks where `readLock` can't see them. */
   get warning(): string | undefined {
-    if (this.#hasSeenRequestedResource || this.problemDescription !== undefined) return undefined;
+    if (this.problemDescription !== undefined) return undefined;
+    for (const [call, result] of this.#resultByCall)
+      if (result !== true)
+        return `No call to ${call} succeeded for ${this.#library}, so it wasn't tested. The first error was: ${result}${this.#levelHint}`;
+    if (this.#hasSeenRequestedResource) return undefined;
     return `The readLock function for ${this.#library} didn't recognise any key as a lock, so the guarantees that compare a lock with its keys, such as \`deadline\`, weren't checked.`;
   }
 
@@ -50,7 +87,7 @@ export class SetupValidator {
     const library = this.#library;
     if (this.#grantCount === 0) {
       const why = this.#firstError === undefined ? '' : ` The first error was: ${this.#firstError}`;
-      return `${library} never acquired a lock in ${this.#runCount} runs, so no guarantee was tested.${why}`;
+      return `${library} never acquired a lock in ${this.#runCount} runs, so no guarantee was tested.${why}${this.#levelHint}`;
     }
     if (this.#unrequestedResource !== undefined && !this.#hasSeenRequestedResource)
       return `The readLock function for ${library} returned the resource '${this.#unrequestedResource}', which no client requested. Make it strip what the library adds to the name, such as a prefix.`;

@@ -1,7 +1,8 @@
 /**
  * Shrinks a failing plan to a smaller one that still fails: fewer faults, clients, rounds and client behaviours, and
- * shorter, rounder durations. The search is greedy, bounded and deterministic.
+ * shorter, rounder durations. The search is greedy, bounded, and deterministic unless it runs out of time.
  */
+import { RealWorld } from '../../../base/world.ts';
 import {
   CLIENT_BEHAVIOURS,
   type CompletePlan,
@@ -23,6 +24,12 @@ export interface ShrinkOptions {
    * @defaultValue `500`
    */
   readonly mostRuns?: number;
+  /**
+   * The time limit, in real seconds. No plan is tried after that.
+   *
+   * @defaultValue no limit
+   */
+  readonly seconds?: number;
   /** Stops shrinking early. The result is the smallest plan found so far. */
   readonly signal?: AbortSignal;
 }
@@ -33,7 +40,7 @@ export interface ShrinkResult {
   readonly plan: CompletePlan;
   /** The number of plans that were tried. */
   readonly runs: number;
-  /** `true` if no smaller candidate fails, and `false` if `mostRuns` or `signal` stopped the shrinking first. */
+  /** `true` if no smaller candidate fails, and `false` if a limit or `signal` stopped the shrinking first. */
   readonly isSmallest: boolean;
 }
 
@@ -41,6 +48,7 @@ export interface ShrinkResult {
 type ShrinkStrategy = (plan: CompletePlan) => Iterable<CompletePlan>;
 
 const DEFAULT_MAX_SHRINK_RUNS = 500;
+const MS_PER_S = 1_000;
 /**
  * Shrinking keeps at least this many instances, because a violation with fewer instances says nothing about quorums.
  */
@@ -74,11 +82,13 @@ export async function shrink(
   stillFails: StillFails,
   options: ShrinkOptions = {},
 ): Promise<ShrinkResult> {
-  const { mostRuns = DEFAULT_MAX_SHRINK_RUNS, signal } = options;
+  const { mostRuns = DEFAULT_MAX_SHRINK_RUNS, seconds = Number.POSITIVE_INFINITY, signal } = options;
+  const world = new RealWorld();
+  const stopAtMs = world.monotonicMs() + seconds * MS_PER_S;
   let smallest = completePlan(plan);
   const tried = new Set([JSON.stringify(smallest)]);
   let runs = 0;
-  const mayGoOn = () => runs < mostRuns && signal?.aborted !== true;
+  const mayGoOn = () => runs < mostRuns && world.monotonicMs() < stopAtMs && signal?.aborted !== true;
   const step = async (move: ShrinkStrategy): Promise<boolean> => {
     for (const candidate of move(smallest)) {
       if (!mayGoOn()) return false;
@@ -154,6 +164,8 @@ function* fewerRounds(plan: CompletePlan): Iterable<CompletePlan> {
 function* fewerBehaviours(plan: CompletePlan): Iterable<CompletePlan> {
   for (const habit of CLIENT_BEHAVIOURS)
     if (plan.workload[habit] > 0) yield withWorkload(plan, { [habit]: 0 });
+  const { lateCalls, ...punctual } = plan;
+  if (lateCalls !== undefined) yield punctual;
 }
 
 /** Yields variants without early healing, network jitter, packet loss, clock drift or clock offsets. */

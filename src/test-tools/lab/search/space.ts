@@ -7,6 +7,7 @@ import type { AssumptionName } from '../check/guarantee/violation.ts';
 import type { AssumptionChanges, Assumptions } from '../history/event.ts';
 import type { Topology } from '../instance/deployment.ts';
 import { type ClientBehaviour, type FaultKind, overrideAssumptions, type Plan } from '../run/plan.ts';
+import { parseAssumption, parseClientBehaviour, parseFaultKind, parseTopology } from './space-names.ts';
 
 /**
  * The values from which random plans are generated. {@link SPACE} has the defaults. Where a property is an array of
@@ -80,15 +81,29 @@ export interface SearchSpace {
 }
 
 /** Overrides for the default search space, {@link SPACE}. */
-export interface SpaceChanges extends Partial<Omit<SearchSpace, 'assume' | 'beyond'>> {
+export interface SpaceChanges extends Partial<Omit<SearchSpace, 'assume' | 'beyond' | 'faults'>> {
+  /**
+   * The kinds of faults to inject. Each run uses a random subset. As on the command line, `'drift'` means
+   * `'clock-rate'`, and `'step'` means `'clock-step'`.
+   *
+   * @defaultValue all except `'snapshot'`, `'slow-start'`, `'failback'` and `'unsubscribe'`; `'lag'` and `'isolate'` only with Sentinel or a cluster
+   */
+  readonly faults?: readonly (FaultKind | 'drift' | 'step')[];
   /** Overrides for the assumptions that the library may rely on. Faults stay within them, unless `beyond` says otherwise. */
   readonly assume?: AssumptionChanges;
   /**
-   * The assumptions to break on purpose, such as `'dataLoss'` or `'clockStepUs'`.
+   * The assumptions to break on purpose, such as `'dataLoss'` or `'clockStepUs'`. The command line's names work too.
    *
    * @defaultValue `[]`
    */
-  readonly beyond?: readonly (keyof AssumptionChanges)[];
+  readonly beyond?: readonly (
+    | keyof AssumptionChanges
+    | 'clock-rate'
+    | 'clock-step'
+    | 'data-loss'
+    | 'pause'
+    | 'delay'
+  )[];
   /** Overrides for the limits of the guarantees. For example, `{ bypass: 20 }` turns on the fairness check. */
   readonly guarantees?: SearchSpace['promises'];
   /**
@@ -170,20 +185,36 @@ export const SUITE_ASSUMPTIONS: Assumptions = { ...SPACE.assume, amnesia: 0, clo
 /**
  * Applies overrides to the default search space.
  * @throws TypeError for an unknown property; the message suggests the closest known name
+ * @throws RangeError for an unknown fault, habit, assumption or topology
  */
 export function resolveSearchSpace(changes: SpaceChanges = {}): Required<SearchSpace> {
   checkOptions(changes, ['guarantees', ...Object.keys(SPACE)], { ownerName: 'a search space' });
   const { assume, beyond = SPACE.beyond, guarantees, promises, ...rest } = changes;
   const ofGroups: readonly FaultKind[] = hasReplicatedTopology(changes) ? ['lag', 'isolate'] : [];
-  const faults = [...SPACE.faults, ...ofGroups];
+  const {
+    faults = [...SPACE.faults, ...ofGroups],
+    habits = SPACE.habits,
+    topologies = SPACE.topologies,
+  } = rest;
   return {
     ...SPACE,
-    faults,
     ...rest,
+    faults: parseNames('faults', faults, parseFaultKind),
+    habits: parseNames('habits', habits, parseClientBehaviour),
+    topologies: parseNames('topologies', topologies, parseTopology),
     assume: overrideAssumptions(SPACE.assume, assume, 'assume'),
     promises: { ...promises, ...guarantees },
-    beyond: beyond.map((name) => (name === 'dataLoss' ? 'amnesia' : name)),
+    beyond: parseNames('beyond', beyond, parseAssumption),
   };
+}
+
+function parseNames<Name>(
+  option: string,
+  names: readonly string[],
+  parse: (name: string) => Name,
+): readonly Name[] {
+  if (!Array.isArray(names)) throw new TypeError(`${option} must be an array of names, got ${String(names)}`);
+  return names.filter((name) => name !== 'none').map(parse);
 }
 
 /** Whether the search space includes Sentinel groups or clusters, which can fail over. */

@@ -64,7 +64,8 @@ const EVENT_FORMATTERS: EventFormatters = {
     `${node}'s clock jumps ${byUs < 0 ? 'back' : 'forward'} by ${formatDuration(Math.abs(byUs))}.`,
   'clock-rate': ({ node, rate }) => `${node}'s clock now runs at ${rate} times normal speed.`,
   'key-granted': (event) => `${event.instance} sets ${describeKey(event)}.`,
-  'key-extended': (event) => `${event.instance} extends ${describeKey(event)}.`,
+  'key-extended': (event) =>
+    `${event.instance} extends ${describeKey(event)}${event.by === undefined ? '' : `, at the request of ${event.by}`}.`,
   'key-released': (event) => `${event.instance} deletes ${describeKey(event)}.`,
   'key-expired': (event) => `${describeKey(event)} expires on ${event.instance}.`,
   'key-evicted': (event) => `${event.instance} evicts ${describeKey(event)}.`,

@@ -40,7 +40,7 @@ function setUp() {
   const link = new Link({ client, instance: server.machine }, quality, { recorder, chance });
   server.registerLink(link);
   const sender = () => ({ client: 'c1', op: 1 });
-  const network = new SocketNetwork(client, [{ server, link }], sender);
+  const network = new SocketNetwork(client, [{ server, link }], { sender });
   const graph = new ModuleGraph(client, { compiledFiles: compiled, network });
   const thrown: unknown[] = [];
   timeline.onUncaughtError = (_, error) => void thrown.push(error);

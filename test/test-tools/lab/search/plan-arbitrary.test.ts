@@ -124,3 +124,25 @@ function exceedsAssumptions(fault: Fault): boolean {
 function losesData(fault: Fault): boolean {
   return fault.kind === 'flush' || (fault.kind === 'crash' && fault.losesMs !== 0);
 }
+
+describe('the names in a search space', () => {
+  it.each([
+    [{ faults: ['drift', 'step'] }, { faults: ['clock-rate', 'clock-step'] }],
+    [{ beyond: ['clock-step', 'data-loss'] }, { beyond: ['clockStepUs', 'dataLoss'] }],
+    [{ habits: ['releases-twice'] }, { habits: ['releasesTwice'] }],
+  ])('may be those of the command line: %j', (given, standard) => {
+    const plansOf = (changes: object) => fc.sample(planArbitrary(fc, changes), { seed: 1, numRuns: 20 });
+    expect(plansOf(given)).toEqual(plansOf(standard));
+  });
+
+  it.each<[object, string]>([
+    [{ faults: ['drif'] }, 'Unknown fault drif: expected one of pause, '],
+    [{ faults: ['constructor'] }, 'Unknown fault constructor'],
+    [{ faults: 'pause' }, 'faults must be an array of names, got pause'],
+    [{ habits: ['renews'] }, 'Unknown habit renews: expected one of extends, '],
+    [{ beyond: ['drift'] }, 'Unknown assumption drift: expected one of clock-rate, '],
+    [{ topologies: ['ring'] }, 'Unknown topology ring: expected one of single, '],
+  ])('are checked before any plan is generated: %j', (changes, message) =>
+    expect(() => planArbitrary(fc, changes)).toThrow(message),
+  );
+});

@@ -3,6 +3,9 @@
  *
  * A claim starts at the grant, or at an extension that arrives after the previous claim has expired. It ends at the
  * deadline, or earlier if the library reports a loss, the client releases the lock, or the client dies.
+ *
+ * A lock with only a TTL tells its client nothing. Its work is assumed to end within the TTL, so its claim ends when its
+ * key is due to expire. It only claims the lock after that by renewing a key that is no longer its own.
  */
 import type { EventOf } from '../../history/event.ts';
 import type { Span } from './span.ts';
@@ -22,10 +25,10 @@ export interface GrantedLock {
   readonly grantEvent: EventOf<'granted'>;
   /**
    * The lock's claims, in chronological order and without overlaps. A lock that had already expired when it was granted
-   * has a claim of one microsecond.
+   * has a claim of one microsecond, or none if it has only a TTL.
    */
   readonly claims: readonly OwnershipClaim[];
-  /** The latest deadline that the library reported, or Infinity if it reports none. */
+  /** The latest deadline: the library's own, or the key's if the lock has only a TTL. Otherwise Infinity. */
   readonly deadlineUs: number;
   readonly endReason: ClaimEndReason;
   /** The first notification that the lock was lost, if any. */
@@ -41,36 +44,111 @@ interface MutableGrantedLock extends GrantedLock {
   lossNotification: EventOf<'told'> | undefined;
   releasedOrKilledAtUs: number | undefined;
   hasEnded: boolean;
+  /** Whether the client is still in its critical section. */
+  isWorking: boolean;
+  /** The latest call to extend the lock, unless it has succeeded. */
+  unconfirmedExtension: EventOf<'extend'> | undefined;
 }
 
 /** The minimum length of a claim (a period during which a client is told that it holds a lock). */
 const MIN_CLAIM_US = 1;
+/** The part of its TTL that a key is sure to last. The rest allows for clock drift. */
+const SAFE_TTL_FRACTION = 0.9;
+
+/** Returns when the keys of an `acquire` call are due to expire, or undefined if it has none. */
+type FindKeyExpiry = (acquireEvent: EventOf<'acquire'>) => number | undefined;
 
 export class ClaimTracker {
+  readonly #findKeyExpiryUs: FindKeyExpiry;
   readonly #holds = new Map<string, MutableGrantedLock>();
   readonly #holdsByClient = new Map<string, Set<MutableGrantedLock>>();
 
+  constructor(findKeyExpiryUs: FindKeyExpiry) {
+    this.#findKeyExpiryUs = findKeyExpiryUs;
+  }
+
   onGranted(acquireEvent: EventOf<'acquire'>, grantEvent: EventOf<'granted'>): void {
     const name = `${acquireEvent.client}/${acquireEvent.op}`;
-    const deadlineUs = grantEvent.untilUs ?? Number.POSITIVE_INFINITY;
+    const deadlineUs = grantEvent.isTtlOnly
+      ? (this.#findKeyExpiryUs(acquireEvent) ?? earliestExpiryUs(acquireEvent))
+      : (grantEvent.untilUs ?? Number.POSITIVE_INFINITY);
+    const hasNoClaim = grantEvent.isTtlOnly && deadlineUs <= grantEvent.at;
     const hold: MutableGrantedLock = {
       name,
       acquireEvent,
       grantEvent,
-      claims: [createClaim(acquireEvent.at, grantEvent.at, deadlineUs)],
+      claims: hasNoClaim ? [] : [createClaim(acquireEvent.at, grantEvent.at, deadlineUs)],
       deadlineUs,
       endReason: 'open',
       lossNotification: undefined,
       releasedOrKilledAtUs: undefined,
       hasEnded: false,
+      isWorking: true,
+      unconfirmedExtension: undefined,
     };
     this.#holds.set(name, hold);
     this.#openHoldsOf(acquireEvent.client).add(hold);
   }
 
-  extend({ client, lock, at: requestedAtUs }: EventOf<'extend'>, { at, untilUs }: EventOf<'granted'>): void {
-    const hold = this.#holds.get(`${client}/${lock}`);
-    if (hold !== undefined && untilUs !== undefined) renewClaim(hold, { requestedAtUs, fromUs: at, untilUs });
+  onExtendRequested(request: EventOf<'extend'>): void {
+    const hold = this.#holds.get(`${request.client}/${request.lock}`);
+    if (hold !== undefined) hold.unconfirmedExtension = request;
+  }
+
+  extend(request: EventOf<'extend'>, { at, untilUs }: EventOf<'granted'>): void {
+    const hold = this.#holds.get(`${request.client}/${request.lock}`);
+    if (hold === undefined || hold.hasEnded) return;
+    hold.unconfirmedExtension = undefined;
+    if (untilUs !== undefined) renewClaim(hold, { requestedAtUs: request.at, fromUs: at, untilUs });
+    if (!hold.grantEvent.isTtlOnly) return;
+    const expiryUs = this.#findKeyExpiryUs(hold.acquireEvent);
+    if (expiryUs === undefined) moveDeadline(hold, request.at, earliestExpiryUs(request));
+    else if (expiryUs <= request.at) claimAgain(hold, request.at, at);
+  }
+
+  /** Records that a lock's key has a new expiry time. */
+  onKeyExpiryChanged(name: string, at: number): void {
+    const hold = this.#holds.get(name);
+    if (hold?.grantEvent.isTtlOnly !== true || hold.hasEnded) return;
+    moveDeadline(hold, at, this.#findKeyExpiryUs(hold.acquireEvent) ?? hold.deadlineUs);
+  }
+
+  /**
+   * Records that a client has changed the TTL of its own key. If it has asked for a shorter TTL and got it, it can't
+   * rely on the old deadline, even if the reply hasn't arrived.
+   */
+  onOwnRenewal(
+    name: string,
+    { at, untilUs = Number.POSITIVE_INFINITY }: EventOf<'key-granted' | 'key-extended'>,
+  ): void {
+    const hold = this.#holds.get(name);
+    const last = hold?.claims.at(-1);
+    if (
+      hold?.unconfirmedExtension === undefined ||
+      last === undefined ||
+      hold.grantEvent.untilUs === undefined
+    )
+      return;
+    const askedUntilUs = Math.max(at, earliestExpiryUs(hold.unconfirmedExtension));
+    if (untilUs < last.untilUs) last.untilUs = Math.min(last.untilUs, askedUntilUs);
+  }
+
+  /** Records that a client has renewed another client's key, as if it were its own. */
+  onForeignRenewal(client: string, { key, at }: EventOf<'key-granted' | 'key-extended'>): void {
+    for (const hold of this.#openHoldsOf(client))
+      if (hold.grantEvent.isTtlOnly && hold.isWorking && hold.acquireEvent.resource === key)
+        claimAgain(hold, at, at);
+  }
+
+  onLeave(name: string): void {
+    const hold = this.#holds.get(name);
+    if (hold !== undefined) hold.isWorking = false;
+  }
+
+  /** Whether a client is still working under this lock. */
+  isInUse(name: string): boolean {
+    const hold = this.#holds.get(name);
+    return hold?.isWorking === true && !hold.hasEnded;
   }
 
   onLossNotified(name: string, event: EventOf<'told'>): void {
@@ -89,6 +167,7 @@ export class ClaimTracker {
     const last = hold?.claims.at(-1);
     if (hold === undefined || last === undefined || hold.hasEnded) return;
     if (!held) this.endHold(name, at, 'denied');
+    else if (hold.grantEvent.isTtlOnly) return;
     else if (untilUs !== undefined) renewClaim(hold, { requestedAtUs: at, fromUs: at, untilUs });
     else if (at >= last.untilUs) hold.claims.push(createClaim(at, at, at));
   }
@@ -138,6 +217,24 @@ function renewClaim(hold: MutableGrantedLock, { requestedAtUs, fromUs, untilUs }
   hold.deadlineUs = untilUs;
   if (fromUs <= last.untilUs) last.untilUs = Math.max(untilUs, fromUs + MIN_CLAIM_US);
   else hold.claims.push(createClaim(requestedAtUs, fromUs, untilUs));
+}
+
+/** Moves the end of a claim that is still running at `at`. */
+function moveDeadline(hold: MutableGrantedLock, at: number, untilUs: number): void {
+  const last = hold.claims.at(-1);
+  if (last === undefined || last.untilUs < at) return;
+  hold.deadlineUs = untilUs;
+  last.untilUs = Math.max(untilUs, at);
+}
+
+/** Adds a momentary claim, unless the lock is still claimed at `at`. */
+function claimAgain({ claims }: MutableGrantedLock, requestedAtUs: number, at: number): void {
+  if ((claims.at(-1)?.untilUs ?? 0) <= at) claims.push(createClaim(requestedAtUs, at, at));
+}
+
+/** Returns a time before which the key of a call won't have expired. */
+function earliestExpiryUs({ at, ttlUs }: EventOf<'acquire' | 'extend'>): number {
+  return at + Math.floor(ttlUs * SAFE_TTL_FRACTION);
 }
 
 /**

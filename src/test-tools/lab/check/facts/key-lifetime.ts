@@ -1,5 +1,5 @@
 /** Tracks how long each lock key existed on each instance, and when a majority of a lock's keys existed at once. */
-import type { EventOf } from '../../history/event.ts';
+import { type EventOf, NO_EXPIRY_US } from '../../history/event.ts';
 import type { GrantedLock } from './claim.ts';
 import type { Span } from './span.ts';
 
@@ -15,6 +15,11 @@ export interface KeyLifetime extends Span {
 interface MutableKeyLifetime extends KeyLifetime {
   untilUs: number;
   endReason: KeyLifetime['endReason'];
+  lastWrittenAtUs: number;
+  /** When the key is due to expire, or did. Undefined if it has no TTL. */
+  expiresAtUs: number | undefined;
+  /** The owner in the key's events. It differs from `owner` once a later call has taken the key over. */
+  readonly recordedOwner: string;
 }
 
 export class KeyTracker {
@@ -23,27 +28,82 @@ export class KeyTracker {
 
   /**
    * Records a grant or an extension. It starts a new lifetime if the owner's key doesn't exist at that moment, which
-   * also happens when an extension recreates an expired key.
+   * also happens when an extension recreates an expired key. Returns the key's owner.
    */
-  onKeyGranted({ at, instance, key, owner }: EventOf<'key-granted' | 'key-extended'>): void {
-    if (this.#findOpenLifetime(instance, key, owner) !== undefined) return;
-    const untilUs = Number.POSITIVE_INFINITY;
-    const lifetime: MutableKeyLifetime = { instance, key, owner, fromUs: at, untilUs, endReason: 'open' };
-    const lifetimes = this.#lifetimesByOwner.get(owner) ?? [];
-    this.#lifetimesByOwner.set(owner, lifetimes);
-    lifetimes.push(lifetime);
-    this.#openLifetimesOf(instance).add(lifetime);
+  onKeyGranted({
+    at,
+    instance,
+    key,
+    owner,
+    untilUs = NO_EXPIRY_US,
+    by,
+  }: EventOf<'key-granted' | 'key-extended'>): string {
+    const lifetime =
+      this.#findOpenLifetime(instance, key, owner) ??
+      this.#startLifetime({
+        instance,
+        key,
+        owner,
+        recordedOwner: owner,
+        fromUs: at,
+        untilUs: Number.POSITIVE_INFINITY,
+        endReason: 'open',
+        lastWrittenAtUs: at,
+        expiresAtUs: undefined,
+      });
+    lifetime.expiresAtUs = untilUs < NO_EXPIRY_US ? untilUs : undefined;
+    if (by === undefined) lifetime.lastWrittenAtUs = at;
+    return lifetime.owner;
   }
 
+  /**
+   * Handles a granted call that created no key, but renewed one that an earlier call of its process left behind. Locks
+   * with one value per process acquire that way. Returns the lifetimes that this has ended.
+   */
+  takeOverKeys(
+    { client, op, resource, at }: EventOf<'acquire'>,
+    isInUse: (owner: string) => boolean,
+  ): readonly KeyLifetime[] {
+    const owner = `${client}/${op}`;
+    if (this.#lifetimesByOwner.has(owner)) return [];
+    const renewed = [...this.#openByInstance.values()]
+      .flatMap((open) => [...open])
+      .filter(
+        (life) => life.key === resource && life.owner.startsWith(`${client}/`) && life.lastWrittenAtUs > at,
+      );
+    const taken = renewed.filter((life) => !isInUse(life.owner));
+    for (const life of taken) {
+      this.#startLifetime({ ...life, owner, fromUs: life.lastWrittenAtUs });
+      this.#endLifetime(life, life.lastWrittenAtUs, 'key-released');
+    }
+    return taken;
+  }
+
+  /**
+   * Returns when a lock's keys stop being on `quorum` instances by their TTLs alone, or undefined if they never were.
+   * A key without a TTL is given the one that the client asked for.
+   */
+  findExpiryUs({ client, op, resource, ttlUs }: EventOf<'acquire'>, quorum: number): number | undefined {
+    const expiries = new Map<string, number>();
+    for (const life of this.#lifetimesByOwner.get(`${client}/${op}`) ?? [])
+      if (life.key === resource)
+        expiries.set(life.instance, life.expiresAtUs ?? life.lastWrittenAtUs + ttlUs);
+    return [...expiries.values()].sort((a, b) => b - a)[quorum - 1];
+  }
+
+  /** Returns the key's owner. */
   onKeyRemoved({
     at,
     kind,
     instance,
     key,
     owner,
-  }: EventOf<'key-released' | 'key-expired' | 'key-evicted'>): void {
+  }: EventOf<'key-released' | 'key-expired' | 'key-evicted'>): string {
     const lifetime = this.#findOpenLifetime(instance, key, owner);
-    if (lifetime !== undefined) this.#endLifetime(lifetime, at, kind);
+    if (lifetime === undefined) return owner;
+    this.#endLifetime(lifetime, at, kind);
+    if (kind === 'key-expired') lifetime.expiresAtUs = at;
+    return lifetime.owner;
   }
 
   onDataLoss({ at, kind, instance, lost }: EventOf<'back' | 'flush' | 'failover'>): void {
@@ -57,6 +117,14 @@ export class KeyTracker {
     return this.#lifetimesByOwner;
   }
 
+  #startLifetime(lifetime: MutableKeyLifetime): MutableKeyLifetime {
+    const lifetimes = this.#lifetimesByOwner.get(lifetime.owner) ?? [];
+    this.#lifetimesByOwner.set(lifetime.owner, lifetimes);
+    lifetimes.push(lifetime);
+    this.#openLifetimesOf(lifetime.instance).add(lifetime);
+    return lifetime;
+  }
+
   #endLifetime(lifetime: MutableKeyLifetime, at: number, end: KeyLifetime['endReason']): void {
     lifetime.untilUs = at;
     lifetime.endReason = end;
@@ -64,11 +132,9 @@ export class KeyTracker {
   }
 
   #findOpenLifetime(instance: string, key: string, owner: string): MutableKeyLifetime | undefined {
-    return this.#lifetimesByOwner
-      .get(owner)
-      ?.findLast(
-        (lifetime) => lifetime.endReason === 'open' && lifetime.instance === instance && lifetime.key === key,
-      );
+    for (const lifetime of this.#openLifetimesOf(instance))
+      if (lifetime.recordedOwner === owner && lifetime.key === key) return lifetime;
+    return undefined;
   }
 
   #openLifetimesOf(instance: string): Set<MutableKeyLifetime> {

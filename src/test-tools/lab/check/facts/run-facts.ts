@@ -51,9 +51,14 @@ export function formatCallId(client: string, op: number): string {
   return `${client}/${op}`;
 }
 
+/** Returns the number of instances that form a majority. */
+export function quorumOf({ header }: Pick<RunFacts, 'header'>): number {
+  return Math.floor(header.instances.length / 2) + 1;
+}
+
 /** @throws IncoherentHistory if an event refers to a call or lock that doesn't exist */
 export function buildRunFacts({ header, events }: History): RunFacts {
-  const reader = new RunFactsBuilder();
+  const reader = new RunFactsBuilder(quorumOf({ header }));
   for (const event of events) reader.processEvent(event);
   return { header, events, ...reader.finish(events.at(-1)?.at ?? 0) };
 }
@@ -62,7 +67,7 @@ type Handlers = { readonly [Kind in EventKind]?: (event: EventOf<Kind>) => void 
 
 class RunFactsBuilder {
   readonly #calls = new Map<string, Call>();
-  readonly #claims = new ClaimTracker();
+  readonly #claims: ClaimTracker;
   readonly #keys = new KeyTracker();
   readonly #pauses = new Map<string, Span[]>();
   readonly #pausedAtUsByClient = new Map<string, number>();
@@ -71,7 +76,10 @@ class RunFactsBuilder {
 
   readonly #handlers: Handlers = {
     acquire: (event) => this.#recordCall(event, event.resource),
-    extend: (event) => this.#recordCall(event, this.#acquireCallOf(event).resource),
+    extend: (event) => {
+      this.#recordCall(event, this.#acquireCallOf(event).resource);
+      this.#claims.onExtendRequested(event);
+    },
     release: (event) => {
       this.#recordCall(event, this.#acquireCallOf(event).resource);
       this.#claims.endHold(formatCallId(event.client, event.lock), event.at, 'released');
@@ -85,14 +93,15 @@ class RunFactsBuilder {
     settled: (event) => void this.#recordOutcome(event),
     told: (event) => this.#claims.onLossNotified(formatCallId(event.client, event.lock), event),
     asked: (event) => this.#claims.onIsHeldResult(formatCallId(event.client, event.lock), event),
+    leave: (event) => this.#claims.onLeave(formatCallId(event.client, event.lock)),
     kill: (event) => this.#recordKill(event),
     pause: (event) => this.#recordPause(event),
     suspend: (event) => this.#recordPause(event),
     resume: (event) => this.#recordResume(event.client, event.at),
-    'key-granted': (event) => this.#keys.onKeyGranted(event),
-    'key-extended': (event) => this.#keys.onKeyGranted(event),
+    'key-granted': (event) => this.#recordKeyWrite(event),
+    'key-extended': (event) => this.#recordKeyWrite(event),
     'key-released': (event) => this.#keys.onKeyRemoved(event),
-    'key-expired': (event) => this.#keys.onKeyRemoved(event),
+    'key-expired': (event) => this.#claims.onKeyExpiryChanged(this.#keys.onKeyRemoved(event), event.at),
     'key-evicted': (event) => this.#keys.onKeyRemoved(event),
     back: (event) => this.#keys.onDataLoss(event),
     flush: (event) => this.#keys.onDataLoss(event),
@@ -101,6 +110,10 @@ class RunFactsBuilder {
       this.#faultsHealedAtUs ??= event.at;
     },
   };
+
+  constructor(quorum: number) {
+    this.#claims = new ClaimTracker((acquireEvent) => this.#keys.findExpiryUs(acquireEvent, quorum));
+  }
 
   processEvent(event: LabEvent): void {
     (this.#handlers[event.kind] as ((event: LabEvent) => void) | undefined)?.(event);
@@ -136,9 +149,22 @@ class RunFactsBuilder {
 
   #recordGrant(event: EventOf<'granted'>): void {
     const { requestEvent } = this.#recordOutcome(event);
-    if (requestEvent.kind === 'acquire') this.#claims.onGranted(requestEvent, event);
+    if (requestEvent.kind === 'acquire') this.#recordAcquisition(requestEvent, event);
     else if (requestEvent.kind === 'extend') this.#claims.extend(requestEvent, event);
     else throw new IncoherentHistory(event, "the result of a release must be 'settled', not 'granted'");
+  }
+
+  #recordAcquisition(request: EventOf<'acquire'>, grant: EventOf<'granted'>): void {
+    const taken = this.#keys.takeOverKeys(request, (owner) => this.#claims.isInUse(owner));
+    for (const { owner, untilUs } of taken) this.#claims.endHold(owner, untilUs, 'released');
+    this.#claims.onGranted(request, grant);
+  }
+
+  #recordKeyWrite(event: EventOf<'key-granted' | 'key-extended'>): void {
+    const owner = this.#keys.onKeyGranted(event);
+    this.#claims.onKeyExpiryChanged(owner, event.at);
+    if (event.by === undefined) this.#claims.onOwnRenewal(owner, event);
+    else this.#claims.onForeignRenewal(event.by, event);
   }
 
   #recordKill({ client, at }: EventOf<'kill'>): void {

@@ -10,7 +10,7 @@ import {
   type KeyLifetime,
   keyLifetimesOf,
 } from '../facts/key-lifetime.ts';
-import type { RunFacts } from '../facts/run-facts.ts';
+import { quorumOf, type RunFacts } from '../facts/run-facts.ts';
 import type { Span } from '../facts/span.ts';
 import { alwaysApplies, type Checker, LEASE_ASSUMPTIONS, type Violation } from './violation.ts';
 
@@ -65,11 +65,6 @@ function createExpiredGrantViolation({
   };
 }
 
-/** Returns the number of instances that form a majority. */
-export function quorumOf({ header }: RunFacts): number {
-  return Math.floor(header.instances.length / 2) + 1;
-}
-
 /**
  * Treats a key as if it still existed if it disappeared in a data loss that the run's assumptions allow. The library is
  * expected to tolerate such a loss, with a larger quorum or by quarantining the instance.
@@ -122,6 +117,17 @@ interface MissingKeysDetails {
   readonly instanceCount: number;
 }
 
+function describeBelief(
+  { acquireEvent: { resource }, grantEvent, claims }: GrantedLock,
+  { fromUs, untilUs }: Span,
+): string {
+  const when = formatInstant(fromUs);
+  if (fromUs === grantEvent.at) return `acquires ${resource} at ${when}`;
+  if (grantEvent.isTtlOnly && claims.some((claim) => claim.fromUs === fromUs))
+    return `renews its lock on ${resource} at ${when}`;
+  return `believes at ${when} that it holds ${resource} for another ${formatDuration(untilUs - fromUs)}`;
+}
+
 function createMissingKeysViolation(
   hold: GrantedLock,
   { fromUs, untilUs }: Span,
@@ -133,10 +139,7 @@ function createMissingKeysViolation(
       .filter((life) => life.fromUs <= fromUs && fromUs < life.untilUs)
       .map(({ instance }) => instance),
   ).size;
-  const early =
-    fromUs === hold.grantEvent.at
-      ? `acquires ${resource} at ${formatInstant(fromUs)}`
-      : `believes at ${formatInstant(fromUs)} that it holds ${resource} for another ${formatDuration(untilUs - fromUs)}`;
+  const early = describeBelief(hold, { fromUs, untilUs });
   return {
     promise: 'deadline',
     sinceUs: at,

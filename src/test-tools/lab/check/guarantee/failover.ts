@@ -7,9 +7,8 @@ import { formatInstant } from '../../history/format-time.ts';
 import type { GrantedLock, OwnershipClaim } from '../facts/claim.ts';
 import { type KeyLifetime, keyLifetimesOf } from '../facts/key-lifetime.ts';
 import { groupByResource } from '../facts/overlap.ts';
-import type { RunFacts } from '../facts/run-facts.ts';
+import { quorumOf, type RunFacts } from '../facts/run-facts.ts';
 import type { Span } from '../facts/span.ts';
-import { quorumOf } from './deadline.ts';
 import { type AssumptionName, type Checker, CLOCK_ASSUMPTIONS, type Violation } from './violation.ts';
 
 const REQUIRED_ASSUMPTIONS: readonly AssumptionName[] = [...CLOCK_ASSUMPTIONS, 'evictions'];

@@ -2,9 +2,8 @@
 import { formatDuration, formatInstant } from '../../history/format-time.ts';
 import type { GrantedLock } from '../facts/claim.ts';
 import { findQuorumSpans, keyLifetimesOf } from '../facts/key-lifetime.ts';
-import type { RunFacts } from '../facts/run-facts.ts';
+import { quorumOf, type RunFacts } from '../facts/run-facts.ts';
 import { addTimeExcludingPauses } from '../facts/span.ts';
-import { quorumOf } from './deadline.ts';
 import { type Checker, CLOCK_ASSUMPTIONS, type Violation } from './violation.ts';
 
 export const lossNotificationChecker: Checker = {

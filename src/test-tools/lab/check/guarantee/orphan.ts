@@ -3,6 +3,7 @@
  * lock, or after the key was created if that is later.
  */
 import { formatDuration, formatInstant } from '../../history/format-time.ts';
+import type { GrantedLock } from '../facts/claim.ts';
 import type { KeyLifetime } from '../facts/key-lifetime.ts';
 import { type Call, formatCallId, type RunFacts } from '../facts/run-facts.ts';
 import {
@@ -38,7 +39,7 @@ export const orphanKeyChecker: Checker = {
 
 /** Returns, for each lock, the last time at which its owner still held it or was trying to extend it. */
 function findLastUseTimes({ holds, calls }: RunFacts): ReadonlyMap<string, number> {
-  const wanted = new Map(holds.map((hold) => [hold.name, hold.claims.at(-1)?.untilUs ?? 0]));
+  const wanted = new Map(holds.map((hold) => [hold.name, heldUntilUs(hold)]));
   for (const call of calls) {
     const { requestEvent } = call;
     if (requestEvent.kind !== 'extend') continue;
@@ -48,11 +49,16 @@ function findLastUseTimes({ holds, calls }: RunFacts): ReadonlyMap<string, numbe
   return wanted;
 }
 
+/** A lock with only a TTL doesn't know when its claim ends, so it may go on renewing until it is released. */
+function heldUntilUs({ claims, grantEvent, releasedOrKilledAtUs }: GrantedLock): number {
+  return (grantEvent.isTtlOnly ? releasedOrKilledAtUs : undefined) ?? claims.at(-1)?.untilUs ?? grantEvent.at;
+}
+
 function callEndedAtUs({ outcome, killedAtUs }: Call): number {
   return outcome?.at ?? killedAtUs ?? Number.POSITIVE_INFINITY;
 }
 
-/** Returns the longest TTL requested for each lock, stretched to allow for the slowest permitted clock. */
+/** Returns each lock's longest TTL, requested or its own, stretched to allow for the slowest permitted clock. */
 function findLongestTtls({ calls, header }: RunFacts): ReadonlyMap<string, number> {
   const slowest = 1 - Math.min(header.assumptions.clockRateBound, 0.5);
   const lives = new Map<string, number>();
@@ -62,7 +68,8 @@ function findLongestTtls({ calls, header }: RunFacts): ReadonlyMap<string, numbe
       requestEvent.client,
       requestEvent.kind === 'acquire' ? requestEvent.op : requestEvent.lock,
     );
-    lives.set(name, Math.max(lives.get(name) ?? 0, requestEvent.ttlUs / slowest));
+    const ttlUs = Math.max(requestEvent.ttlUs, header.promises.ownTtlUs ?? 0);
+    lives.set(name, Math.max(lives.get(name) ?? 0, ttlUs / slowest));
   }
   return lives;
 }

@@ -1,0 +1,89 @@
+/**
+ * Fits a search space to the TTL that a lock really sends. Many locks ignore the TTL that they are asked for, or round
+ * it to seconds. Faults are sized by the TTL, so they would otherwise never outlast such a lock.
+ */
+import type { BasicLock, LabAdapter, Level } from '../adapter/adapter.ts';
+import { isSameTtl, listSentTtlsUs } from '../history/sent-ttl.ts';
+import { planOf } from '../run/plan.ts';
+import { type PackageOptions, run } from '../run/run.ts';
+import { createRunRequest } from '../search/search.ts';
+import { resolveSearchSpace, type SpaceChanges, SUITE_ASSUMPTIONS } from '../search/space.ts';
+
+/** The lock, and how to run it. */
+export interface LockSetup {
+  readonly adapter: LabAdapter<BasicLock>;
+  readonly level: Level;
+  readonly packages: PackageOptions;
+}
+
+const US_PER_MS = 1_000;
+/** The default time limits and assumptions suit TTLs up to this long. */
+const LONGEST_DEFAULT_TTL_MS = 1_000;
+/** The range of TTLs for which every fault fits into a plan. */
+const MIN_TTL_MS = 5;
+const MAX_TTL_MS = 3_600_000;
+/** A lock with only a TTL must set at least this fraction of the requested one, unless its TTL is fixed. */
+const MIN_TTL_FRACTION = 0.1;
+
+/**
+ * Returns the suite's search space for a lock.
+ * @throws Error if the lock's TTL is too short to test anything
+ */
+export async function fitSpace(setup: LockSetup, changes: SpaceChanges = {}): Promise<SpaceChanges> {
+  const asked = resolveSearchSpace(changes).ttlMs;
+  const ttlMs: number[] = [];
+  for (const askedMs of asked) ttlMs.push(await findOwnTtlMs(setup, changes, askedMs));
+  const ownMs = Math.max(0, ...ttlMs.filter((ms, index) => ms !== asked[index]));
+  const fitted = { ...changes, ttlMs, assume: { ...SUITE_ASSUMPTIONS, ...changes.assume } };
+  if (ownMs <= LONGEST_DEFAULT_TTL_MS) return fitted;
+  const scale = (us: number) => Math.ceil((us * ownMs) / LONGEST_DEFAULT_TTL_MS);
+  const { pauseUs, delayUs } = SUITE_ASSUMPTIONS;
+  const { settleUs, progressUs, orphanUs } = planOf().promises;
+  return {
+    ...fitted,
+    assume: { ...SUITE_ASSUMPTIONS, pauseUs: scale(pauseUs), delayUs: scale(delayUs), ...changes.assume },
+    guarantees: {
+      settleUs: scale(settleUs),
+      progressUs: scale(progressUs),
+      // A run ends three TTLs after its last call, so a key that never expires must be overdue before that.
+      orphanUs: Math.max(orphanUs, 1.5 * ownMs * US_PER_MS),
+      ...changes.promises,
+      ...changes.guarantees,
+    },
+  };
+}
+
+/** Returns the TTL that the lock sends instead of `askedMs`, provided that it also sends that TTL when asked for it. */
+async function findOwnTtlMs(setup: LockSetup, changes: SpaceChanges, askedMs: number): Promise<number> {
+  const { sentMs, isTtlOnly } = await probe(setup, changes, askedMs);
+  if (sentMs === undefined || isSameTtl(sentMs, askedMs)) return askedMs;
+  if (sentMs >= MIN_TTL_MS) {
+    const ownMs = Math.min(sentMs, MAX_TTL_MS);
+    const again = await probe(setup, changes, ownMs);
+    if (again.sentMs !== undefined && isSameTtl(again.sentMs, sentMs)) return ownMs;
+  }
+  // Work is assumed to end within the TTL, so such a lock would pass without ever being held.
+  if (isTtlOnly && sentMs < askedMs * MIN_TTL_FRACTION)
+    throw new Error(
+      `${setup.adapter.name} was asked for a TTL of ${askedMs} ms, but set one of ${sentMs} ms. Check that it doesn't pass seconds where Redis expects milliseconds.`,
+    );
+  return askedMs;
+}
+
+/** Acquires one lock without any fault, and returns the TTL of its key, if it has one. */
+async function probe({ adapter, level, packages }: LockSetup, changes: SpaceChanges, ttlMs: number) {
+  const { instances, topologies } = resolveSearchSpace(changes);
+  const plan = planOf({
+    instances: instances[0]!,
+    topology: topologies[0]!,
+    clients: 1,
+    workload: { rounds: 1, ttlMs, workMs: 0 },
+  });
+  const history = await run(
+    createRunRequest(adapter, { library: adapter.name, level, seed: 1, plan }, packages),
+  );
+  const ttlUs = Math.max(0, ...listSentTtlsUs(history.events));
+  // Redis keeps a key throughout the millisecond in which it expires.
+  const sentMs = ttlUs === 0 ? undefined : Math.ceil(ttlUs / US_PER_MS) - 1;
+  return { sentMs, isTtlOnly: history.events.some((event) => event.kind === 'granted' && event.isTtlOnly) };
+}

@@ -1,0 +1,150 @@
+/** With the suite's defaults, no correct hand-written lock fails, and every classic mistake is found within 200 seeds. */
+import { describe, expect, it } from 'vitest';
+import { checkHistory, GuaranteeViolation, planOf, readToken, repeat, run } from '../../../src/lab.ts';
+import { quickOrFull } from '../../support/effort.ts';
+import {
+  CORRECT_LOCKS,
+  type HandWrittenLock,
+  installLock,
+  MISTAKEN_LOCKS,
+} from '../../support/lab/hand-written.ts';
+import { runSuite } from '../../support/lab/suite-outcome.ts';
+
+const MAX_SEEDS = 200;
+const FULL_TIMEOUT_MS = 600_000;
+
+async function check(lock: HandWrittenLock, options: Parameters<typeof runSuite>[1]) {
+  using installed = installLock(lock);
+  return await runSuite(installed.adapter, { directory: installed.directory, ...options });
+}
+
+const findLock = (name: string) => [...CORRECT_LOCKS, ...MISTAKEN_LOCKS].find((lock) => lock.name === name)!;
+
+it.each(CORRECT_LOCKS.map((lock) => [lock.name, lock] as const))(
+  'a correct lock with %s passes',
+  async (_, lock) => {
+    // Locks with their own adapter settings use real clients, which are ten times slower.
+    const { errors, warnings } = await check(lock, { seeds: quickOrFull(lock.adapter ? 1 : 6, MAX_SEEDS) });
+    expect(errors).toEqual({});
+    expect(warnings).toEqual(lock.hasDeadline ? [] : [expect.stringContaining('has only a TTL')]);
+  },
+  FULL_TIMEOUT_MS,
+);
+
+it.each(MISTAKEN_LOCKS.map((lock) => [lock.name, lock] as const))(
+  'a lock that %s fails',
+  async (_, lock) => {
+    let error: Error | undefined;
+    for (let seed = 1; seed <= MAX_SEEDS && error === undefined; seed++)
+      error = (await check(lock, { seed, seeds: 1 })).errors[lock.violates];
+    expect(error).toBeInstanceOf(GuaranteeViolation);
+  },
+  FULL_TIMEOUT_MS,
+);
+
+describe('a single run', () => {
+  async function violationsOf(lock: HandWrittenLock, changes: Parameters<typeof planOf>[0]) {
+    using installed = installLock(lock);
+    const { adapter, directory } = installed;
+    const plan = planOf({ instances: 1, ...changes });
+    const history = await run({ seed: 1, plan, adapter, packages: { directory } });
+    expect(history.events.filter(({ kind }) => kind === 'granted').length).toBeGreaterThan(0);
+    return checkHistory(history).violations.map(({ sentence }) => sentence);
+  }
+
+  it("doesn't call a key an orphan while the TTL that the lock sent is running", async () => {
+    const workload = { ttlMs: 1_000, abandons: 1 };
+    expect(await violationsOf(findLock('a fixed TTL of 30 seconds'), { workload })).toEqual([]);
+  });
+
+  it('assumes that the work ends within the TTL if remainingMs is Infinity and there is no signal', async () => {
+    const lock = {
+      name: '',
+      hasDeadline: true,
+      acquire: `lock.expiresAt = Infinity; return (await redis.set(key, value, 'PX', ttlMs, 'NX')) && lock;`,
+    };
+    const workload = { ttlMs: 50, thinkMs: 50, overruns: 0.5, abandons: 0.3 };
+    expect(await violationsOf(lock, { workload })).toEqual([]);
+  });
+
+  it('accepts a value made at start-up with several callers in each process', async () => {
+    const lock = findLock('a deadline and a value made at start-up');
+    const head = `${lock.head} exports.holder = () => id;`;
+    expect(await violationsOf({ ...lock, head }, { workload: { callers: 3, resources: 1 } })).toEqual([]);
+  });
+
+  it('still finds two holders if readLock recognises no key', async () => {
+    using installed = installLock(findLock('acquires without NX'));
+    const adapter = { ...installed.adapter, readLock: () => undefined };
+    const { errors } = await runSuite(adapter, { directory: installed.directory, seeds: 1 });
+    expect(errors.exclusion).toBeInstanceOf(GuaranteeViolation);
+  });
+});
+
+describe('the suite', () => {
+  it('gives a replay token that repeats a run with late calls', async () => {
+    using installed = installLock(findLock('renews with a bare PEXPIRE'));
+    const { adapter, directory } = installed;
+    const { errors } = await runSuite(adapter, { directory, seeds: 1, shrinkRuns: 30 });
+    expect(errors.deadline?.message).toMatch(
+      /renews its lock on resource 1 at .*, but its key is no longer in Redis/,
+    );
+    const replay = readToken((errors.deadline as GuaranteeViolation).token);
+    expect(replay.plan.lateCalls).toBeGreaterThan(0);
+    const { violations } = checkHistory(await repeat(adapter, replay, { directory }));
+    expect(violations.map(({ promise }) => promise)).toContain('deadline');
+  });
+
+  it.each([{ lateCalls: false }, { space: { instances: [1], faults: [] } }])(
+    'makes no late calls with %j',
+    async (options) => {
+      const { errors } = await check(findLock('renews with a bare PEXPIRE'), { seeds: 1, ...options });
+      expect(errors).toEqual({});
+    },
+  );
+
+  it('reports a violation unshrunk when there is no time to shrink it', async () => {
+    const tokenWith = async (options: object) =>
+      (
+        (await check(findLock('acquires without NX'), { seeds: 1, ...options })).errors
+          .exclusion as GuaranteeViolation
+      ).token;
+    const unshrunk = await tokenWith({ shrinkRuns: 0 });
+    expect(await tokenWith({ shrinkRuns: 10, shrinkSeconds: 0 })).toBe(unshrunk);
+    expect(await tokenWith({ shrinkRuns: 10, shrinkSeconds: 1_000 })).not.toBe(unshrunk);
+  });
+
+  it('reports what it has found if a later run throws, and fails the other tests with the error', async () => {
+    using installed = installLock(findLock('acquires without NX'));
+    const { adapter, directory } = installed;
+    let startCount = 0;
+    const startOn: typeof adapter.startOn = (context) => {
+      if (++startCount > 40) throw new Error('out of memory');
+      return adapter.startOn(context);
+    };
+    const { errors } = await runSuite({ ...adapter, startOn }, { directory, seeds: 50 });
+    expect(errors.exclusion).toBeInstanceOf(GuaranteeViolation);
+    expect(errors.tokens?.message).toBe('my-lock failed to start: out of memory');
+  });
+
+  it("fails a lock whose TTL is so short that it's never held", async () => {
+    const acquire = `return (await redis.set(key, value, 'PX', Math.ceil(ttlMs / 1000), 'NX')) && lock;`;
+    const { errors } = await check({ name: '', acquire }, { seeds: 1 });
+    expect(errors.exclusion?.message).toContain('was asked for a TTL of 50 ms, but set one of 1 ms');
+  });
+
+  it('warns, and suggests the socket level, if no release succeeds', async () => {
+    const { warnings } = await check({ name: '', release: 'await redis.watch(key);' }, { seeds: 1 });
+    expect(warnings[0]).toMatch(
+      /^No call to release succeeded .* redis.watch is not a function.*level: 'socket'/s,
+    );
+  });
+
+  it('refuses to run a lock that creates its own clients at the port level', async () => {
+    const { errors } = await check(findLock('WATCH and MULTI instead of scripts'), {
+      seeds: 1,
+      level: 'port',
+    });
+    expect(errors.exclusion?.message).toContain('An adapter with createsClients requires the socket level');
+  });
+});
