@@ -29,4 +29,5 @@ export const RELEASES = {
   '0.4.0': await load<ReleaseWithDropIn>('0.4.0'), // c9c37eae
   '0.5.0': await load<ReleaseWithDropIn>('0.5.0'), // c7aeedb7
   '0.6.0': await load<ReleaseWithDropIn>('0.6.0'), // b6e6b712
+  '0.7.0': await load<ReleaseWithDropIn>('0.7.0'), // 2397c39a
 };
