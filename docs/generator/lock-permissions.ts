@@ -28,8 +28,8 @@ export function listLockCommands(): {
   readonly required: readonly string[];
   readonly optional: readonly string[];
 } {
-  const files = readdirSync(SCRIPTS, { recursive: true, encoding: 'utf8' }).filter((file) =>
-    file.endsWith('.lua'),
+  const files = readdirSync(SCRIPTS, { recursive: true, encoding: 'utf8' }).filter(
+    (file) => file.endsWith('.lua') && !file.startsWith('operator'),
   );
   const source = files
     .map((file) => readFileSync(new URL(file.replaceAll('\\', '/'), SCRIPTS), 'utf8'))

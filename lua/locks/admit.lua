@@ -3,7 +3,8 @@
 --                can't start a server that has granted locks and lost them in the meantime
 --   quarantine   starts a grace period of the given length on a server that hasn't joined the quorum
 --   recover      ends the grace period that expired at the given time, so that a delayed request can't end a later one.
---                If the server has yet to join, the period first runs for as long as any client has asked (check.lua)
+--                If the server has yet to join, the period first runs for as long as any client has asked (check.lua),
+--                unless an operator has ended it
 -- KEYS[1], ARGV[1..2]   as in part/head.lua
 -- ARGV[3..6]  the flags of inspect.lua; the step; the smallest value for `high`; and the marks, length or time
 -- Returns     `admitted`, or `unchanged` if the step wasn't applied
@@ -27,7 +28,7 @@ local function write(...)
   return 'admitted'
 end
 
-local kept = redis.call('HMGET', KEYS[1], 'high', 'until', 'mark', 'begun', 'since', 'grace')
+local kept = redis.call('HMGET', KEYS[1], 'high', 'until', 'mark', 'begun', 'since', 'grace', 'ended')
 local high, until_ms, mark = tonumber(kept[1]), tonumber(kept[2]), kept[3]
 local is_marked = mark
   and string.find(' ' .. given .. ' ', ' ' .. mark .. ' ', 1, true)
@@ -41,10 +42,10 @@ elseif step == 'quarantine' and is_outside then
   local ends_ms = math.max(now_ms(), tonumber(kept[5]) or 0) + given
   return write('high', kept[1] or 0, 'run', run_now, 'until', string.format('%.0f', ends_ms))
 elseif step == 'recover' and until_ms and until_ms == tonumber(given) and now_ms() >= until_ms then
-  local shown = string.format('%.0f', math.max(high, reach, now_ms()))
+  local shown = string.format('%.0f', math.max(high or 0, reach, now_ms()))
   if is_quorum and not kept[4] then
     local ends_ms = (tonumber(kept[5]) or 0) + (tonumber(kept[6]) or 0)
-    if ends_ms > now_ms() then
+    if ends_ms > now_ms() and not (kept[7] and kept[7] == kept[5]) then
       redis.call('HSET', KEYS[1], 'until', string.format('%.0f', ends_ms))
       return 'unchanged'
     end

@@ -13,7 +13,12 @@ import { addExplainCommand } from './explain/command.ts';
 import { addFuzzCommand } from './fuzz/command.ts';
 import { addLabCommand } from './lab/command.ts';
 import { addLintCommand } from './lint/command.ts';
-import { addLockCommand, addLocksCommand } from './lock/command.ts';
+import {
+  addLockCommand,
+  addLocksCommand,
+  addPauseLocksCommand,
+  addResumeLocksCommand,
+} from './lock/command.ts';
 import { addLspCommand } from './lsp/command.ts';
 import { addPlayCommand } from './play/command.ts';
 import { addPortableCommand } from './portable/command.ts';
@@ -45,6 +50,8 @@ const SUBCOMMANDS_BY_HEADING: Readonly<Record<string, Subcommands>> = {
   'Use distributed locks:': {
     lock: (program) => addLockCommand(program),
     locks: (program) => addLocksCommand(program),
+    'pause-locks': (program) => addPauseLocksCommand(program),
+    'resume-locks': (program) => addResumeLocksCommand(program),
   },
   'Run Redis:': {
     exec: (program) => addExecCommand(program),

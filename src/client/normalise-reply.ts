@@ -35,3 +35,8 @@ export function isSlotMigrationError(error: unknown): boolean {
 export function isReadOnlyError(error: unknown): boolean {
   return isError(error) && /\bREADONLY\b|WAITAOF cannot be used with replica/.test(error.message);
 }
+
+/** Whether a sharded server has rejected a call because its keys are in different hash slots. */
+export function isCrossSlotError(error: unknown): boolean {
+  return isError(error) && /CROSSSLOT|(same|several|different) (hash )?slots?/i.test(error.message);
+}

@@ -1,9 +1,21 @@
 -- The record. Clients with other options and of other versions share it. What they write can start or lengthen a grace
 -- period, but must not spare this client one, as long as all have the same servers and `maxTtlMs` (`same-setup`).
+--
+-- Four fields decide together whether a client has to wait:
+-- 1. `since` dates the last loss or move. A client gets no lock before `since` plus its own grace period.
+-- 2. `checked:<policy>` only spares a client the check while it repeats `since` and `grace`. So whoever changes `since`
+--    makes every other policy check again, and a check sets `until` before it writes its own `checked:` field.
+-- 3. `why` is set whenever `since` dates a loss. Without it, a policy that has never checked the record would take `since`
+--    for the date of the first check, and not wait. With `replaced`, even a policy that trusts the disk waits.
+-- 4. A process is only listed in `replaces` once `since` is no earlier than its end, as the first client from there saw it.
+--    Later clients from that process then rely on `since`, instead of starting another grace period.
+-- Only an operator can waive rule 1, for one value of `since` (`ended`).
+--
 -- high, floor            bounds for fencing tokens (part/counter.lua). Any client may write them
 -- since                  the last moment at which a previous server can have granted a lock. Older versions write 0 for unknown
 -- created                `since` and the server's ID, if `since` is only the date of the first check and not that of a loss
 -- until, why             the end and the cause of the last grace period
+-- ended                  the value of `since` whose grace period an operator has ended (operator/resume.lua)
 -- grace                  the longest grace period that a client has asked for, ms
 -- checked:<policy>       `since` and `grace` as a client with that policy has last checked them
 -- begun                  present once a client of a quorum has admitted the server (admit.lua): `later` if the quorum
@@ -22,7 +34,7 @@
 local function read_record(client)
   local fields = {
     'high', 'floor', 'since', 'created', 'until', 'why', 'grace', client.policy_field, 'begun', 'mark',
-    'id', 'term', 'node', 'token-id', 'token-term', 'run', 'synced', 'ready', 'replaces', 'setup',
+    'id', 'term', 'node', 'token-id', 'token-term', 'run', 'synced', 'ready', 'replaces', 'setup', 'ended',
   }
   local record = { changes = {} }
   for i, value in ipairs(redis.call('HMGET', KEYS[1], unpack(fields))) do

@@ -7,7 +7,9 @@ local function plan_grace(server, record, client)
   local grace = latest_reason(server, record, client)
   grace.since_ms = grace.since_ms or since_noticed(server, record, client)
   local ends_ms = grace.since_ms + record.grace_ms
-  grace.is_lengthened = (grace.why or record.until_ms > server.now) and ends_ms > math.max(server.now, record.until_ms)
+  local is_ended = grace.since_ms == tonumber(record.ended) and not server.change
+  grace.is_lengthened = not is_ended and (grace.why or record.until_ms > server.now)
+    and ends_ms > math.max(server.now, record.until_ms)
   -- Even a period that is already over makes an unproven server rejoin through admit.lua.
   grace.is_written = grace.is_lengthened or is_unproven(record, client)
   grace.until_ms = grace.is_written and ends_ms or record.until_ms
@@ -76,6 +78,7 @@ local function write_grace(server, record, client, grace)
   end
   if server.change then
     set(record, 'created', '')
+    set(record, 'ended', '')
   elseif not record.since_ms and not grace.why then
     set(record, 'created', whole(grace.since_ms) .. ' ' .. server.id)
   end

@@ -1,11 +1,13 @@
-/** The `lock` and `locks` subcommands and their options. */
-import { type Command, InvalidArgumentError } from 'commander';
+/** The `lock`, `locks`, `pause-locks` and `resume-locks` subcommands, and their options. */
+import { type Command, InvalidArgumentError, Option } from 'commander';
 import { addTlsOptions } from '../terminal/tls-option.ts';
 import { listLocks } from './list.ts';
 import { LockCommand } from './lock-command.ts';
+import { pauseLocks, resumeLocks } from './pause.ts';
 import { runLocked } from './run.ts';
 
 const MS_BY_UNIT: Readonly<Record<string, number>> = { ms: 1, s: 1_000, m: 60_000, h: 3_600_000 };
+const MAX_PAUSE_HOURS = 720;
 
 export function addLockCommand(program: Command): void {
   const command = new LockCommand('lock')
@@ -66,13 +68,43 @@ export function addLocksCommand(program: Command): void {
     .command('locks')
     .summary('List the locks that are currently held')
     .description(
-      'List the distributed locks that are currently held, with the holder, fencing token and remaining TTL of each, and when each runOnce job is next due. This only reads from Redis, so a user with +@read is enough.',
+      'List the distributed locks that are currently held, with the holder, fencing token and remaining TTL of each. It also shows when each runOnce job is next due, and any pause or grace period in which a server grants no new locks. This only reads from Redis, so a user with +@read is enough.',
     )
     .option('--schedules', 'list only the schedules of runOnce jobs')
-    .option('--json', 'print the locks as a JSON array, or with --schedules, the schedules');
+    .addOption(new Option('--pauses', 'list only the servers that grant no new locks').conflicts('schedules'))
+    .option('--json', 'print the locks as a JSON array, or the list that --schedules or --pauses selects');
   addServerOptions(command)
     .addHelpText('after', '\nExamples:\n  npx tidelock locks --url redis://127.0.0.1:6379')
     .action(listLocks);
+}
+
+export function addPauseLocksCommand(program: Command): void {
+  const command = program
+    .command('pause-locks')
+    .summary('Announce a move on the Redis that takes over')
+    .description(
+      "Make a server grant no new locks for a while, because it is about to take over from another Redis whose locks it doesn't know. Run this on the new server before every switch, including a redeployment with a new URL and a rollback, and after you have copied any data to it.\n\nHolders can still renew and reclaim their locks. A grace period follows the pause. Clients with restart: 'nothing' ignore both, and a cluster can't be paused.",
+    )
+    .argument(
+      '<duration>',
+      'your longest TTL plus the time that the switch takes, such as 90s or 5m',
+      parsePauseDuration,
+    );
+  addServerOptions(command)
+    .addHelpText('after', '\nExamples:\n  npx tidelock pause-locks 2m --url redis://new-cache:6379')
+    .action(pauseLocks);
+}
+
+export function addResumeLocksCommand(program: Command): void {
+  const command = program
+    .command('resume-locks')
+    .summary('End a pause or grace period early')
+    .description(
+      'Make a server grant new locks again at once, after pause-locks, a restart or a failover. Only do this if you are sure that nobody holds a lock that the server lacks, or two clients will hold it.',
+    );
+  addServerOptions(command)
+    .addHelpText('after', '\nExamples:\n  npx tidelock resume-locks --url redis://new-cache:6379')
+    .action(resumeLocks);
 }
 
 function addServerOptions(command: Command): Command {
@@ -93,4 +125,11 @@ function parseDuration(text: string): number {
   if (amount === undefined)
     throw new InvalidArgumentError('Expected a duration, such as 500ms, 30s, 5m or 1h.');
   return Math.round(Number(amount) * (MS_BY_UNIT[unit] ?? 1));
+}
+
+function parsePauseDuration(text: string): number {
+  const durationMs = parseDuration(text);
+  if (durationMs < 1 || durationMs > parseDuration(`${MAX_PAUSE_HOURS}h`))
+    throw new InvalidArgumentError(`Expected a duration from 1ms to ${MAX_PAUSE_HOURS}h.`);
+  return durationMs;
 }

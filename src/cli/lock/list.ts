@@ -1,16 +1,18 @@
-/** `tidelock locks`: lists the locks that a quorum of servers agrees on, and the schedules of `runOnce`. */
-import { parseLockKey } from '../../locks/redlock/core/key.ts';
+/** `tidelock locks`: lists the locks that a quorum of servers agrees on, the schedules of `runOnce`, and pauses. */
+import { parseLockKey, restartRecordKey } from '../../locks/redlock/core/key.ts';
 import type { Quorum } from '../../locks/redlock/core/quorum.ts';
 import { type LockHolder, listPossibleHolders } from '../../locks/redlock/quorum/holder-query.ts';
 import { QuorumLocks } from '../../locks/redlock/quorum-locks.ts';
 import { hideSecrets } from '../terminal/output.ts';
 import { describeHolder, escapeControlCharacters, formatTable } from './format.ts';
+import type { Pause } from './pause-record.ts';
 import { readServerContents, type ServerContents } from './scan.ts';
 import { createLockServers, type LockServer, type ServerOptions } from './server.ts';
 
 interface ListOptions extends ServerOptions {
   readonly json?: boolean;
   readonly schedules?: boolean;
+  readonly pauses?: boolean;
 }
 
 interface LockRow extends LockHolder {
@@ -25,6 +27,18 @@ interface ScheduleRow {
   readonly dueAtMs: number;
 }
 
+interface PauseRow extends Pause {
+  readonly server: string;
+  /** How many hash slots are paused, if the server is a cluster. */
+  readonly slots?: number;
+}
+
+interface Listing {
+  readonly locks: readonly LockRow[];
+  readonly schedules: readonly ScheduleRow[];
+  readonly pauses: readonly PauseRow[];
+}
+
 export async function listLocks(options: ListOptions): Promise<void> {
   const { prefix } = options;
   const servers = createLockServers(options);
@@ -35,7 +49,12 @@ export async function listLocks(options: ListOptions): Promise<void> {
   );
   try {
     const contents = await readFromQuorum(servers, prefix, quorum);
-    console.log(formatListing(locksIn(contents, prefix, quorum), schedulesIn(contents), options));
+    const listing = {
+      locks: locksIn(contents, prefix, quorum),
+      schedules: schedulesIn(contents),
+      pauses: contents.flatMap((each) => pauseOf(each, prefix) ?? []),
+    };
+    console.log(formatListing(listing, options));
   } finally {
     for (const server of servers) server.close();
   }
@@ -75,18 +94,28 @@ function schedulesIn(contents: readonly ServerContents[]): readonly ScheduleRow[
   }));
 }
 
+/** Returns the server's longest pause, because the hash slots of a cluster each have their own. */
+function pauseOf({ server, pausesByRecord }: ServerContents, prefix: string): PauseRow | undefined {
+  const pauses = [...pausesByRecord.values()].filter((pause) => pause !== undefined);
+  const [longest] = pauses.sort((a, b) => b.untilAtMs - a.untilAtMs);
+  const isSharded = pausesByRecord.get(restartRecordKey(prefix)) === undefined;
+  return longest && { server: server.description, ...longest, ...(isSharded && { slots: pauses.length }) };
+}
+
 function sortedKeys(maps: readonly ReadonlyMap<string, unknown>[]): readonly string[] {
   return [...new Set(maps.flatMap((map) => [...map.keys()]))].sort();
 }
 
-function formatListing(
-  locks: readonly LockRow[],
-  schedules: readonly ScheduleRow[],
-  options: ListOptions,
-): string {
-  if (options.json === true) return JSON.stringify(options.schedules ? schedules : locks, undefined, 2);
-  if (options.schedules === true) return formatSchedules(schedules);
-  return formatLocks(locks) + (schedules.length === 0 ? '' : `\n\n${formatSchedules(schedules)}`);
+function formatListing({ locks, schedules, pauses }: Listing, options: ListOptions): string {
+  const toJson = (rows: readonly object[]) => options.json === true && JSON.stringify(rows, undefined, 2);
+  if (options.schedules === true) return toJson(schedules) || formatSchedules(schedules);
+  if (options.pauses === true) return toJson(pauses) || formatPauses(pauses);
+  const tables = [
+    formatLocks(locks),
+    schedules.length > 0 && formatSchedules(schedules),
+    pauses.length > 0 && formatPauses(pauses),
+  ];
+  return toJson(locks) || tables.filter(Boolean).join('\n\n');
 }
 
 function formatLocks(rows: readonly LockRow[]): string {
@@ -107,5 +136,17 @@ function formatSchedules(rows: readonly ScheduleRow[]): string {
   return formatTable([
     ['JOB', 'NEXT DUE'],
     ...rows.map(({ name, dueAtMs }) => [escapeControlCharacters(name), new Date(dueAtMs).toISOString()]),
+  ]);
+}
+
+function formatPauses(rows: readonly PauseRow[]): string {
+  if (rows.length === 0) return 'No server is paused.';
+  return formatTable([
+    ['PAUSED SERVER', 'NO NEW LOCKS UNTIL', 'REASON'],
+    ...rows.map(({ server, slots, untilAtMs, reason }) => [
+      slots === undefined ? server : `${server} (${slots} hash ${slots === 1 ? 'slot' : 'slots'})`,
+      new Date(untilAtMs).toISOString(),
+      reason,
+    ]),
   ]);
 }

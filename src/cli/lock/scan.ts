@@ -1,19 +1,23 @@
 /**
- * Reads the locks and schedules of one server or cluster. It uses plain commands instead of peek.lua, because a
+ * Reads the locks, schedules and pauses of one server or cluster. It uses plain commands instead of peek.lua, because a
  * read-only user (`+@read`) may not run scripts.
  */
 import { describeSystemError } from '../../base/system-error.ts';
-import { keysOf, parseLockKey } from '../../locks/redlock/core/key.ts';
+import { keysOf, parseLockKey, restartRecordKey } from '../../locks/redlock/core/key.ts';
 import { extractLabel } from '../../locks/redlock/failure/holder.ts';
 import { permitKeysOf } from '../../locks/redlock/kind/semaphore.ts';
 import type { HolderReport } from '../../locks/redlock/quorum/holder-query.ts';
+import { PAUSE_FIELDS, type Pause, parsePause } from './pause-record.ts';
 import { type LockServer, ServerError } from './server.ts';
 
 export interface ServerContents {
+  readonly server: LockServer;
   /** The locks, by key. */
   readonly locks: Map<string, HolderReport>;
   /** The time at which each `runOnce` job is next due, by name. */
   readonly dueAtMsByName: Map<string, number>;
+  /** Every record, with its pause if it has one. A cluster has a record for each hash slot that is in use. */
+  readonly pausesByRecord: Map<string, Pause | undefined>;
 }
 
 /** A standalone server, or one master of a cluster. */
@@ -29,7 +33,12 @@ const WAITING_WRITER_MEMBER = '!';
 
 /** @throws Error that says why the server can't be read */
 export async function readServerContents(server: LockServer, prefix: string): Promise<ServerContents> {
-  const contents: ServerContents = { locks: new Map(), dueAtMsByName: new Map() };
+  const contents: ServerContents = {
+    server,
+    locks: new Map(),
+    dueAtMsByName: new Map(),
+    pausesByRecord: new Map(),
+  };
   for (const address of await mastersOf(server, prefix)) {
     const node = { server, address, prefix };
     let cursor = '0';
@@ -38,6 +47,7 @@ export async function readServerContents(server: LockServer, prefix: string): Pr
       for (const [key, sighting] of await readLocks(node, keys)) contents.locks.set(key, sighting);
       for (const [name, dueAtMs] of await readSchedules(node, keys))
         contents.dueAtMsByName.set(name, dueAtMs);
+      for (const [record, pause] of await readPauses(node, keys)) contents.pausesByRecord.set(record, pause);
       cursor = next;
     } while (cursor !== '0');
   }
@@ -58,8 +68,8 @@ async function mastersOf(server: LockServer, prefix: string): Promise<readonly (
 }
 
 async function scan({ server, address, prefix }: ScanTarget, cursor: string): Promise<[string, string[]]> {
-  // After the prefix, a key continues with `{`, `:`, `;`, `permit` or `due`. This excludes counters and tombstones.
-  const pattern = `${prefix.replace(/[\\*?[\]]/g, '\\$&')}[{:;pd]*`;
+  // After the prefix, a key continues with `{`, `:`, `;`, `permit`, `due` or `record`. This excludes counters and tombstones.
+  const pattern = `${prefix.replace(/[\\*?[\]]/g, '\\$&')}[{:;pdr]*`;
   const args = ['SCAN', cursor, 'MATCH', pattern, 'COUNT', String(KEYS_PER_SCAN)];
   return (await server.call(args, address).catch((error: unknown) => {
     // The server has just answered MGET. Proxies reply to an unsupported command with ERR, or close the connection.
@@ -146,6 +156,20 @@ async function readSchedules(
   return jobs.flatMap(({ name }, index) =>
     /^\d{1,15}$/.test(times[index] ?? '') ? [[name, Number(times[index])]] : [],
   );
+}
+
+async function readPauses(
+  node: ScanTarget,
+  found: readonly string[],
+): Promise<readonly [string, Pause | undefined][]> {
+  const recordKeyOf = (key: string) => restartRecordKey(node.prefix, /:\{(\d+)\}$/.exec(key)?.[1]);
+  const records = found.filter((key) => key === recordKeyOf(key));
+  const values = await runPipeline<(string | null)[]>(
+    node,
+    records.map((record) => ['HMGET', record, ...PAUSE_FIELDS]),
+  );
+  const nowMs = records.length === 0 ? 0 : await readServerTime(node);
+  return records.map((record, index) => [record, parsePause(values[index] ?? [], nowMs)]);
 }
 
 /** Runs a pipeline. The result is undefined for a key of another type. */

@@ -1,5 +1,5 @@
 /**
- * The Redis connection for `tidelock lock` and `tidelock locks`, which needs no client library. It reconnects when
+ * The Redis connection for the lock commands, which needs no client library. It reconnects when
  * necessary, and follows cluster redirections and Sentinel failovers.
  */
 import { fromText, toText } from '../../base/bytes.ts';
@@ -66,6 +66,12 @@ export class LockServer {
       },
       ...createServerQueries((command) => this.call(command)),
     };
+  }
+
+  /** The server's address, and its database if the URL names one. */
+  get description(): string {
+    const { displayAddress, db } = this.#url;
+    return db ? `${displayAddress} (database ${db})` : displayAddress;
   }
 
   /**

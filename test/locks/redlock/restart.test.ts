@@ -14,7 +14,7 @@ import {
   quorumFixture,
   serviceFixture,
 } from '../../support/redlock/quorum.ts';
-import { RELEASES } from './released/index.ts';
+import { MOVE_SCRIPT_OF_0_7, RELEASES } from './released/index.ts';
 
 const SHORT = { ttlMs: 1_000, maxTtlMs: 2_000 };
 
@@ -258,3 +258,15 @@ describe.each<[string, RedlockOptions]>([
     await expect(careful.tryAcquire('other')).rejects.toThrow('has restarted');
   });
 });
+
+it.each(['record', 'disk'] as const)(
+  'with restart: %j, an announced move to a restored server has a grace period if the first client comes late',
+  async (restart) => {
+    const { trueClock, node, pod } = serviceFixture();
+    await pod({ restart }).using('warm-up', () => {});
+    node.restartWith(node.engine);
+    node.engine.call('EVAL', MOVE_SCRIPT_OF_0_7, 1, 'lock:record', 8);
+    trueClock.advance(10_000);
+    await expect(pod({ restart }).tryAcquire('job')).rejects.toThrow('grace period lasts 8102 ms more');
+  },
+);

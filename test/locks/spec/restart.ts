@@ -113,7 +113,7 @@ function lossFoundByOther({ record, client }: Server, now: Observation): 'emptie
   const { since, why, floor = 0, grace = 0 } = record;
   const checked = record[policyFieldOf(client)]?.split(' ')[0];
   if (since === undefined || checked === String(since)) return undefined;
-  if (checked !== undefined) return client.restart === 'disk' ? undefined : 'replaced';
+  if (checked !== undefined) return client.restart === 'disk' && why !== 'replaced' ? undefined : 'replaced';
   if (why) return why === 'emptied' ? 'emptied' : 'replaced';
   if (record.created === `${since} ${now.id}`) return undefined;
   // Up to 0.6, a client that came too late to start a grace period only advanced the tokens.
@@ -262,8 +262,9 @@ export function check(server: Server, knowledge: Knowledge): Reply {
   const sinceMs = reason?.sinceMs ?? sinceNoticed(server, now, knowledge);
   const graceMs = Math.max(client.graceMs, record.grace ?? 0);
   const wasWaiting = (record.until ?? 0) > nowMs;
+  const isEnded = sinceMs === record.ended && change === 'none';
   const isLengthened =
-    (why !== undefined || wasWaiting) && sinceMs + graceMs > Math.max(nowMs, record.until ?? 0);
+    !isEnded && (why !== undefined || wasWaiting) && sinceMs + graceMs > Math.max(nowMs, record.until ?? 0);
   if (isSweep && !isLengthened && change === 'none') {
     server.record = stored;
     return ['checked', '-', '-', '-', 0, 0, '-', '-', '-', '-', '-'];
@@ -277,7 +278,7 @@ export function check(server: Server, knowledge: Knowledge): Reply {
   if (why !== undefined && (isLengthened || change !== 'none')) advanceTokens(server);
   else if (client.isAlone) record.high ??= tokenAt(nowMs);
   if (client.restart === 'disk' && hadJoined) protectTokens(server, now, false);
-  if (change !== 'none') record.created = undefined;
+  if (change !== 'none') record.created = record.ended = undefined;
   else if (record.since === undefined && why === undefined) record.created = `${sinceMs} ${now.id}`;
   Object.assign(record, {
     since: sinceMs,
@@ -389,7 +390,8 @@ export function admit(server: Server, admission: Admission): Reply {
   if (admission.step === 'recover') {
     if (until !== admission.untilMs || nowMs < until) return ['unchanged'];
     const longestUntil = (record.since ?? 0) + (record.grace ?? 0);
-    if (!server.client.isAlone && record.begun === undefined && longestUntil > nowMs) {
+    const isEnded = record.ended !== undefined && record.ended === record.since;
+    if (!server.client.isAlone && record.begun === undefined && longestUntil > nowMs && !isEnded) {
       record.until = longestUntil;
       return ['unchanged'];
     }

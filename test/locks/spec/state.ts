@@ -44,7 +44,7 @@ export interface Waiter {
 
 /** The record. A server that has `until` is in a grace period. check/record.lua explains each field. */
 export type RecordFields = Partial<Expiring> & {
-  [Field in 'high' | 'floor' | 'since' | 'until' | 'grace']?: number | undefined;
+  [Field in 'high' | 'floor' | 'since' | 'until' | 'grace' | 'ended']?: number | undefined;
 } & {
   [Field in
     | 'why'

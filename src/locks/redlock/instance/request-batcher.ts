@@ -7,7 +7,7 @@ import { isError } from '../../../base/error.ts';
 import { realQueueMicrotask } from '../../../base/event-loop.ts';
 import type { World } from '../../../base/world.ts';
 import type { Instance, Unsubscribe } from '../../../client/instance.ts';
-import { isReadOnlyError } from '../../../client/normalise-reply.ts';
+import { isCrossSlotError, isReadOnlyError } from '../../../client/normalise-reply.ts';
 import { evalScript, evalScriptAndWaitForDisk, type ScriptCall } from '../core/call.ts';
 import {
   buildCallArguments,
@@ -40,8 +40,6 @@ const MAX_RESTART_CHECK_RETRIES = 3;
  * and the client handles the first reply while the server runs the second. For a smaller one that costs more than it saves.
  */
 const MIN_HALVED_BATCH_SIZE = 32;
-/** Matches the errors that sharded servers return for keys in different hash slots. */
-const CROSS_SLOT_PATTERN = /CROSSSLOT|(same|several|different) (hash )?slots?/i;
 
 export interface BatcherOptions {
   readonly scripts: Scripts;
@@ -359,8 +357,7 @@ export class RequestBatcher {
     if (isError(reply)) {
       nameMissingPermission(reply, Object.values(this.#options.scripts), this.#options.prefix);
       if (isReadOnlyError(reply)) this.instance.leaveReplica?.(this.#options.world.monotonicMs());
-      if (record === this.#restartRecordKey && CROSS_SLOT_PATTERN.test(reply.message))
-        this.#resendBySlot(flight);
+      if (record === this.#restartRecordKey && isCrossSlotError(reply)) this.#resendBySlot(flight);
       else this.#completeCall(flight, reply);
     } else if (head.needsCheck === true && !this.#restartCheck.isTrustedReply(record, reply)) {
       if (flight.restartCheckRetries++ < MAX_RESTART_CHECK_RETRIES)

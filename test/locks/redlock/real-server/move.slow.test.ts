@@ -5,10 +5,11 @@ import { Redis as Redis5 } from 'ioredis5';
 import { createClient } from 'redis';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { type LockClient, type LockUnavailable, Redlock } from '../../../../src/redlock.ts';
-import { readProjectFile } from '../../../support/project-files.ts';
+import { buildCommandLine } from '../../../support/cli/command-line.ts';
 import { oracleAvailable } from '../../../support/redis/oracle.ts';
 import { RedisProcess } from '../../../support/redis/redis-process.ts';
 import { until } from '../../../support/until.ts';
+import { MOVE_SCRIPT_OF_0_7 } from '../released/index.ts';
 
 const OPTIONS = { maxTtlMs: 1_000, ttlMs: 1_000 };
 /** Longer than the grace period and the resolution of a server's uptime together. */
@@ -52,12 +53,13 @@ async function takeOver(old: RedisProcess, next: RedisProcess): Promise<void> {
   await old.moveFrom(next.port);
 }
 
-/** Runs the command that the manual gives, with enough time for a slow machine. */
-async function announceMove(next: RedisProcess): Promise<void> {
-  const manual = readProjectFile('docs/locks/locks-in-production.md');
-  const [, script = ''] = /EVAL "([^"]+)" 1 lock:record 60/.exec(manual) ?? [];
-  await next.call('EVAL', script, '1', 'lock:record', '600');
-}
+const cli = await buildCommandLine();
+
+/** The ways to announce a move, with enough time for a slow machine. */
+const ANNOUNCEMENTS: Readonly<Record<string, (next: RedisProcess) => Promise<unknown>>> = {
+  'tidelock pause-locks': ({ port }) => cli.run(['pause-locks', '10m', '--url', `redis://127.0.0.1:${port}`]),
+  "the script in 0.7's manual": (next) => next.call('EVAL', MOVE_SCRIPT_OF_0_7, '1', 'lock:record', '600'),
+};
 
 /** Returns the record's `since`, which is the last moment at which a previous server can have granted a lock. */
 const sinceOn = async (port: number) => Number(await ioredis(port).hget('lock:record', 'since'));
@@ -100,15 +102,17 @@ describe.skipIf(!oracleAvailable)('on redis-server (needs redis-server)', () => 
       expect(await sinceOn(server.port)).toBe(since);
     },
   );
+});
 
-  it.each([
-    ['empty and unused', {}],
-    ['empty and used', {}],
-    ['restored and unused', {}],
-    ['restored and used', { restart: 'disk' }],
-  ] as const)(
-    "the manual's procedure stops a new process on a server that is %s, with %j",
-    async (data, options) => {
+describe.skipIf(!oracleAvailable).each(Object.entries(ANNOUNCEMENTS))(
+  '%s (needs redis-server)',
+  (_, announceMove) => {
+    it.each([
+      ['empty and unused', {}],
+      ['empty and used', {}],
+      ['restored and unused', {}],
+      ['restored and used', { restart: 'disk' }],
+    ] as const)('stops a new process on a server that is %s, with %j', async (data, options) => {
       const old = await start();
       const gone = ioredis(old.port);
       await new Redlock([gone], { ...OPTIONS, ...options }).using('warm-up', () => {});
@@ -121,22 +125,24 @@ describe.skipIf(!oracleAvailable)('on redis-server (needs redis-server)', () => 
         .tryAcquire('job')
         .catch((error: unknown) => error)) as LockUnavailable;
       expect(verdicts).toMatchObject([{ kind: 'quarantined' }]);
-    },
-  );
+      await cli.run(['resume-locks', '--url', `redis://127.0.0.1:${old.port}`]);
+      expect((await locks.acquire('job', { waitMs: 20_000 })).isHeld).toBe(true);
+    });
 
-  it("the manual's procedure keeps fencing tokens increasing with restart: 'nothing'", async () => {
-    const takeToken = async (port: number) => {
-      const client = ioredis(port);
-      const token = await new Redlock([client], { restart: 'nothing' }).using('job', ({ token }) => token);
-      client.disconnect();
-      return token;
-    };
-    const [old, next] = [await start(), await start()];
-    await takeToken(next.port);
-    await sleep(10);
-    const before = await takeToken(old.port);
-    await announceMove(next);
-    await takeOver(old, next);
-    expect(await takeToken(old.port)).toBeGreaterThan(before);
-  });
-});
+    it("keeps fencing tokens increasing with restart: 'nothing'", async () => {
+      const takeToken = async (port: number) => {
+        const client = ioredis(port);
+        const token = await new Redlock([client], { restart: 'nothing' }).using('job', ({ token }) => token);
+        client.disconnect();
+        return token;
+      };
+      const [old, next] = [await start(), await start()];
+      await takeToken(next.port);
+      await sleep(10);
+      const before = await takeToken(old.port);
+      await announceMove(next);
+      await takeOver(old, next);
+      expect(await takeToken(old.port)).toBeGreaterThan(before);
+    });
+  },
+);

@@ -31,3 +31,7 @@ export const RELEASES = {
   '0.6.0': await load<ReleaseWithDropIn>('0.6.0'), // b6e6b712
   '0.7.0': await load<ReleaseWithDropIn>('0.7.0'), // 2397c39a
 };
+
+/** The manual of 0.7 told operators to announce a move with this script. Its argument is a number of seconds. */
+export const MOVE_SCRIPT_OF_0_7 =
+  "local ms = redis.call('TIME')[1] + ARGV[1] .. '000' return redis.call('HSET', KEYS[1], 'since', ms, 'until', ms, 'why', 'replaced', 'token-term', '')";

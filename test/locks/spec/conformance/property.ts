@@ -9,7 +9,7 @@ import { Draw } from './draw.ts';
 import { admission, type DrawnRequest, REQUESTS } from './request.ts';
 import { type Implementation, Session } from './session.ts';
 
-const EVENTS = ['time', 'check', 'restart', 'reload', 'failback', 'other version'] as const;
+const EVENTS = ['time', 'check', 'restart', 'reload', 'failback', 'other version', 'operator'] as const;
 type Kind = keyof typeof REQUESTS | (typeof EVENTS)[number];
 const KINDS = [...Object.keys(REQUESTS), ...EVENTS] as readonly Kind[];
 
@@ -22,6 +22,7 @@ const THEMES: readonly (readonly Kind[])[] = [
   ['acquire', 'share', 'extend', 'extend', 'extend', 'extend', 'release', 'restart', 'time'],
   ['check', 'check', 'check', 'restart', 'reload', 'failback', 'other version', 'time'],
   ['check', 'check', 'check', 'restart', 'inspect', 'admit', 'admit', 'acquire', 'other version', 'time'],
+  ['check', 'check', 'check', 'operator', 'operator', 'restart', 'admit', 'acquire', 'time'],
 ];
 
 const OFFERS = [
@@ -87,6 +88,7 @@ class Walk {
     else if (kind === 'restart' || kind === 'reload') this.#restart(draw, kind === 'reload');
     else if (kind === 'failback') session.host = { ...draw.process(session.host), id: session.host.id };
     else if (kind === 'other version') this.#writeAsOtherVersion(draw);
+    else if (kind === 'operator') this.#writeAsOperator(draw);
     else {
       if (kind !== 'inspect' && kind !== 'admit') await this.#prepare(draw, client);
       await this.#send(new Draw(seed + 1, session.state), client, kind);
@@ -144,6 +146,16 @@ class Walk {
       nowMs - data.nowMs + draw.pick([0, 50]),
     );
     if (!isSameProcess) session.host = draw.process(session.host);
+  }
+
+  /** Announces a move or ends a pause, with the fields that check.lua and admit.lua read. */
+  #writeAsOperator(draw: Draw): void {
+    const state = structuredClone(this.session.state);
+    const { record, nowMs } = state;
+    const [untilMs, since] = [nowMs + draw.pick([50, 60_000]), Math.min(record.since ?? nowMs, nowMs)];
+    if (draw.chance(0.5)) Object.assign(record, { since: untilMs, until: untilMs, why: 'replaced' });
+    else Object.assign(record, { since, ended: since, until: 1, high: record.high ?? nowMs });
+    this.session.state = state;
   }
 
   /**

@@ -1,0 +1,26 @@
+-- Ends a pause or a grace period, for `tidelock resume-locks`. Clients then recover the counters as usual (admit.lua).
+-- KEYS[1]   the record
+-- ARGV[1]   the length of a grace period in ms, in case no client has recorded its own
+-- Returns   `missing` if there is no record, `granting` if there is nothing to end, or `resumed`
+--- @include "../part/clock"
+--- @include "tokens"
+
+local kept = redis.call('HMGET', KEYS[1], 'since', 'until', 'why', 'grace', 'ended')
+local since_ms, why, grace_ms = tonumber(kept[1]) or 0, kept[3], tonumber(kept[4] or ARGV[1])
+-- Even if the server is granting locks, a client that has yet to check a recent loss would start a grace period.
+local is_pending = why and kept[5] ~= kept[1] and since_ms + grace_ms > now_ms()
+if (tonumber(kept[2]) or 0) <= now_ms() and not is_pending then
+  return redis.call('EXISTS', KEYS[1]) == 1 and 'granting' or 'missing'
+end
+
+local since = whole(math.min(since_ms, now_ms()))
+-- Older versions don't know `ended`, so a policy that has checked the old date must not find a new one.
+for _, field in ipairs(redis.call('HKEYS', KEYS[1])) do
+  local checked, grace = string.match(redis.call('HGET', KEYS[1], field), '^(%S+) (%S+)$')
+  if string.find(field, '^checked:') and checked == kept[1] then
+    redis.call('HSET', KEYS[1], field, since .. ' ' .. grace)
+  end
+end
+redis.call('HSET', KEYS[1], 'since', since, 'ended', since, 'until', 1)
+advance_tokens()
+return 'resumed'

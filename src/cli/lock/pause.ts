@@ -1,0 +1,90 @@
+/** `tidelock pause-locks` and `tidelock resume-locks`: start and end a pause in which a server grants no new locks. */
+import pauseScript from '../../../lua/locks/operator/pause.lua';
+import resumeScript from '../../../lua/locks/operator/resume.lua';
+import { isCrossSlotError, isReadOnlyError } from '../../client/normalise-reply.ts';
+import { restartRecordKey } from '../../locks/redlock/core/key.ts';
+import { hideSecrets } from '../terminal/output.ts';
+import { DEFAULT_GRACE_MS } from './pause-record.ts';
+import { readServerContents } from './scan.ts';
+import { createLockServers, type LockServer, ServerError, type ServerOptions } from './server.ts';
+
+const CLUSTER_REFUSAL =
+  "it is a cluster, which can't be paused. To move a cluster, stop the old one, and wait for your longest TTL before any client uses the new one";
+const REPLICA_REFUSAL =
+  'it is a replica, so its master would overwrite the change. Promote it first, or pass the URL of the master';
+
+export function pauseLocks(durationMs: number, options: ServerOptions): Promise<void> {
+  const record = restartRecordKey(options.prefix);
+  return runOnEachServer(options, 'pause', async (server) => {
+    const keys = [record, ...keysInDifferentSlots(options.prefix)];
+    const reply = await server.call(['EVAL', pauseScript, '3', ...keys, String(durationMs)]);
+    const [kind, untilMs] = reply as readonly string[];
+    if (kind !== 'paused') throw new Error(kind === 'cluster' ? CLUSTER_REFUSAL : REPLICA_REFUSAL);
+    return (
+      `Paused new locks ${describeTarget(server, options)} until ${new Date(Number(untilMs)).toISOString()}, ` +
+      'plus a grace period (10 s, or your maxTtlMs).\n' +
+      'All locks from the old server must have expired by then. If the switch takes longer, run this command again.'
+    );
+  });
+}
+
+export function resumeLocks(options: ServerOptions): Promise<void> {
+  return runOnEachServer(options, 'resume', async (server) => {
+    const records = await listRecords(server, options.prefix);
+    const replies = await server.callAll(
+      records.map((record) => ['EVAL', resumeScript, '1', record, String(DEFAULT_GRACE_MS)]),
+    );
+    for (const reply of replies) if (reply instanceof ServerError) throw reply;
+    if (replies.every((reply) => reply === 'missing'))
+      throw new Error('no lock has used this prefix there. Check --prefix, and the database in --url');
+    const target = describeTarget(server, options);
+    return replies.includes('resumed')
+      ? `Resumed locks ${target}. They are granted again from now on.`
+      : `Locks ${target} aren't paused, so nothing was changed.`;
+  });
+}
+
+/** Prints each server's result. A server that fails sets the exit code, but doesn't stop the others. */
+async function runOnEachServer(
+  options: ServerOptions,
+  verb: string,
+  run: (server: LockServer) => Promise<string>,
+): Promise<void> {
+  for (const server of createLockServers(options)) {
+    try {
+      console.log(await run(server));
+    } catch (error) {
+      console.error(
+        hideSecrets(`Cannot ${verb} locks ${describeTarget(server, options)}: ${explain(error)}`),
+      );
+      process.exitCode = 1;
+    } finally {
+      server.close();
+    }
+  }
+}
+
+function explain(error: unknown): string {
+  if (isCrossSlotError(error)) return CLUSTER_REFUSAL;
+  if (isReadOnlyError(error)) return REPLICA_REFUSAL;
+  return error instanceof Error ? error.message : String(error);
+}
+
+function describeTarget(server: LockServer, { prefix }: ServerOptions): string {
+  return `with the prefix "${prefix}" on ${server.description}`;
+}
+
+/** A cluster has a record for each hash slot. Other servers aren't scanned, because a proxy such as twemproxy can't be. */
+async function listRecords(server: LockServer, prefix: string): Promise<readonly string[]> {
+  const record = restartRecordKey(prefix);
+  const probe = "return type(redis.pcall('CLUSTER', 'MYID'))";
+  const isSharded = await server.call(['EVAL', probe, '3', record, ...keysInDifferentSlots(prefix)]).then(
+    (type) => type === 'string',
+    (error: unknown) => isCrossSlotError(error) || Promise.reject(error),
+  );
+  return isSharded ? [...(await readServerContents(server, prefix)).pausesByRecord.keys()] : [record];
+}
+
+function keysInDifferentSlots(prefix: string): readonly string[] {
+  return [`${prefix}{a}`, `${prefix}{b}`];
+}
