@@ -1,7 +1,7 @@
 /**
  * Acquires a lock for one caller. The steps are the same for every kind of lock (see kind/):
  *
- * 1. Wait for the caller's turn among the callers in this process.
+ * 1. Wait for the caller's turn among the callers in this process. Readers and callers of a semaphore share turns.
  * 2. Ask the instances in a round. If some have lost data, help them recover and ask again.
  * 3. If the lock is held, wait until it is released or expires; after any other refusal, back off. Then repeat from
  *    step 2 until `waitMs` has passed.
@@ -19,10 +19,11 @@ import { type ResolvedLockOptions, replyTimeoutMs } from './quorum/option.ts';
 import { areClientsClosed, areClientsReconnecting, closedVerdicts } from './quorum/quorum-context.ts';
 import type { Recovery } from './quorum/recovery.ts';
 import { type RoundParams, RoundRunner } from './quorum/round-runner.ts';
+import type { GroupMember } from './wait/caller-group.ts';
 import { type LocalQueue, NO_TURN, type Turn, type TurnHolder } from './wait/local-queue.ts';
 import type { Outage, WaitLimits } from './wait/outage.ts';
 import { retryDelayMs } from './wait/retry.ts';
-import { sleep, wakerOf } from './wait/sleep.ts';
+import { sleep, type Waker, wakerOf } from './wait/sleep.ts';
 import { Waiter, type WaiterServices } from './wait/waiter.ts';
 
 /**
@@ -114,16 +115,18 @@ export class Acquisition implements TurnHolder {
    */
   async run(): Promise<AcquisitionResult> {
     const { lockKind, fastPathAttempt } = this.#params;
+    const { localQueue } = this.#services;
+    const waits = this.#options.waitMs > 0;
+    const member = waits ? lockKind.joinGroup?.(localQueue) : undefined;
     let turn =
-      fastPathAttempt?.turn ??
-      (this.#options.waitMs === 0
-        ? NO_TURN
-        : this.#services.localQueue.tryTakeTurn(lockKind.localQueueNames));
+      fastPathAttempt?.turn ?? member ?? (waits ? localQueue.tryTakeTurn(lockKind.localQueueNames) : NO_TURN);
     let winningRound: RoundRunner | undefined;
     try {
       turn ??= await this.#awaitTurn();
       turn.setHolder(this);
-      winningRound = await this.#retryUntilWon(fastPathAttempt?.lost);
+      if (member !== undefined && !(member.isAdmitted && member.isLeader))
+        winningRound = await this.#askBesideLeader(member);
+      winningRound ??= await this.#retryUntilWon(fastPathAttempt?.lost);
       return {
         winningRound,
         turn,
@@ -146,33 +149,50 @@ export class Acquisition implements TurnHolder {
   }
 
   async #awaitTurn(): Promise<Turn> {
-    const { localQueue, context } = this.#services;
     let giveUp = () => {};
     let turn: Turn | undefined;
-    const entered = localQueue.waitForTurn(
+    const entered = this.#services.localQueue.waitForTurn(
       this.#params.lockKind.localQueueNames,
       new Promise((resolve) => (giveUp = resolve)),
     );
-    const waker = wakerOf(entered.then((mine) => (turn = mine)));
-    const isWaiting = () =>
-      turn === undefined && this.#remainingWaitMs() > 0 && !this.#cancellation.isCancelled;
-    let pauseMs = Math.min(FIRST_VERIFY_AFTER_MS, this.#remainingWaitMs() / 2);
-    for (; isWaiting(); pauseMs = MAX_POLL_INTERVAL_MS) {
-      await sleep(
-        context.settings.world,
-        Math.min(pauseMs, this.#remainingWaitMs()),
-        this.#cancellation,
-        waker,
-      );
-      if (isWaiting()) localQueue.verifyHolders(this.#params.lockKind.localQueueNames);
-    }
+    await this.#waitInProcess(() => turn !== undefined, wakerOf(entered.then((mine) => (turn = mine))));
     giveUp();
     turn ??= await entered;
     if (this.#cancellation.isCancelled) turn?.leave();
     this.#cancellation.throwIfCancelled();
-    if (turn === undefined)
-      throw this.#createUnavailableError(localQueue.findHolder(this.#params.lockKind.localQueueNames));
+    if (turn === undefined) throw this.#createQueuedError();
     return turn;
+  }
+
+  /** Makes an attempt whenever the caller's group admits it. Resolves to undefined once the caller leads the group. */
+  async #askBesideLeader(member: GroupMember): Promise<RoundRunner | undefined> {
+    do {
+      if (!member.isAdmitted) await this.#waitInProcess(() => member.isAdmitted, member);
+      this.#cancellation.throwIfCancelled();
+      if (!member.isAdmitted) break;
+      if (member.isLeader) return undefined;
+      const won = await this.#attempt(undefined);
+      if (won !== undefined) return won;
+      member.stepBack();
+    } while (this.#remainingWaitMs() > 0);
+    throw this.#createQueuedError();
+  }
+
+  /** Waits for the callers that are ahead in this process, until the wait times out or is cancelled. */
+  async #waitInProcess(mayProceed: () => boolean, waker: Waker): Promise<void> {
+    const { localQueue, context } = this.#services;
+    const isWaiting = () => !mayProceed() && this.#remainingWaitMs() > 0 && !this.#cancellation.isCancelled;
+    let pauseMs = Math.min(FIRST_VERIFY_AFTER_MS, this.#remainingWaitMs() / 2);
+    for (; isWaiting(); pauseMs = MAX_POLL_INTERVAL_MS) {
+      const sleepMs = Math.min(pauseMs, this.#remainingWaitMs());
+      await sleep(context.settings.world, sleepMs, this.#cancellation, waker);
+      if (isWaiting()) localQueue.verifyHolders(this.#params.lockKind.localQueueNames);
+    }
+  }
+
+  #createQueuedError(): LockUnavailable {
+    const holder = this.#services.localQueue.findHolder(this.#params.lockKind.localQueueNames);
+    return this.#createUnavailableError(holder ?? this.describeHolder());
   }
 
   /**

@@ -8,6 +8,8 @@ import type { ResourceKeys } from '../core/key.ts';
 import type { NewValue } from '../core/lock-value.ts';
 import { acquireRequest, type LeaseRequest, type Request } from '../core/request.ts';
 import type { Verdict } from '../failure/error.ts';
+import type { GroupMember } from '../wait/caller-group.ts';
+import type { LocalQueue } from '../wait/local-queue.ts';
 
 /** The request of one round. */
 export interface RoundRequest {
@@ -37,6 +39,8 @@ export interface LockKind {
   readonly queueTicket?: number;
   /** The permit that the next round should ask for. */
   readonly slot?: number;
+  /** Shares a turn with other callers in this process. Only kinds that allow several holders implement this. */
+  joinGroup?(queue: LocalQueue): GroupMember;
   /**
    * Resolves to true if it is this caller's turn to request the lock. Only lock kinds that decide the order of callers
    * themselves implement this method.

@@ -1,6 +1,8 @@
 /**
  * The reader's side of a read/write lock. A waiting reader is woken by a release, and races the writers for the lock.
  *
+ * The readers in one process ask together, and only take turns after a refusal.
+ *
  * A reader that is further from Redis would lose every race. So after a few, it also joins the writers' queue, as a caller
  * that reserves (see wait.lua). When its turn comes, it gives the reservation up right before it asks for the read lock.
  */
@@ -16,17 +18,33 @@ import { parseVote } from '../core/vote.ts';
 import type { Verdict } from '../failure/error.ts';
 import type { AnswerListener } from '../instance/request-batcher.ts';
 import type { QuorumContext } from '../quorum/quorum-context.ts';
+import { CallerGroup, type GroupMember } from '../wait/caller-group.ts';
+import type { LocalQueue } from '../wait/local-queue.ts';
 import { ExclusiveKind, type LockKindParams, type RoundRequest } from './lock-kind.ts';
 
 /** The first two refusals come before the reader's first wait. */
 const REFUSALS_BEFORE_RESERVING = 3;
 /** The request for a reservation takes the lock if it is free, for as long as a reservation would last. */
 const RESERVATION_TTL_MS = 1_000;
+/** After a refusal, each grant lets this many more readers ask. If all did, a busy writer would refuse them again and again. */
+const READERS_PER_GRANT = 16;
+
+/** How many more readers of a group may ask without waiting for their turn. */
+class ReaderAllowance {
+  count = Number.POSITIVE_INFINITY;
+
+  trySpend(): boolean {
+    if (this.count === 0) return false;
+    this.count--;
+    return true;
+  }
+}
 
 export class ReadLockKind extends ExclusiveKind {
   override readonly keepsTurnWhileHeld = false;
   readonly #context: QuorumContext;
   readonly #ticket: number;
+  #allowance = new ReaderAllowance();
   #refusalCount = 0;
   #lastValue = '';
   #reservation: NewValue | undefined;
@@ -37,6 +55,14 @@ export class ReadLockKind extends ExclusiveKind {
     super(terms);
     this.#context = context;
     this.#ticket = context.settings.world.nowMicros();
+  }
+
+  joinGroup(queue: LocalQueue): GroupMember {
+    const open = queue.findOpenGroup(this.localQueueNames);
+    if (open?.state instanceof ReaderAllowance) this.#allowance = open.state;
+    const allowance = this.#allowance;
+    const group = open?.state === allowance ? open : new CallerGroup(queue, this.localQueueNames, allowance);
+    return group.join(() => allowance.trySpend());
   }
 
   override buildRequest(value: NewValue): RoundRequest {
@@ -70,10 +96,12 @@ export class ReadLockKind extends ExclusiveKind {
 
   override onRefused(verdicts: readonly Verdict[]): boolean {
     if (verdicts.some(({ kind }) => kind === 'held')) this.#refusalCount++;
+    this.#allowance.count = 0;
     return false;
   }
 
-  override onFinished(): void {
+  override onFinished(isAcquired: boolean): void {
+    if (isAcquired) this.#allowance.count += READERS_PER_GRANT;
     if (this.#reservation === undefined) return;
     this.#leaveQueue();
     this.#send(

@@ -6,17 +6,24 @@
  * An acquisition first tries a random slot. If that is refused, it reads all slots in one round trip, and tries those
  * that are free on a majority. If none is free, it waits in the queue that all slots share, and a release hands its slot to
  * the first waiter there (see wait/queue-entry.ts).
+ *
+ * The callers in one process ask together, each for another slot. They only take turns while none is free.
  */
-import type { World } from '../../../base/world.ts';
-import { textOf, toNumber } from '../../../client/normalise-reply.ts';
 import { keysOf, type ResourceKeys } from '../core/key.ts';
 import type { NewValue } from '../core/lock-value.ts';
-import { acquireRequest, remainingTtlRequest } from '../core/request.ts';
-import { askAll } from '../quorum/ask-all.ts';
+import { acquireRequest } from '../core/request.ts';
+import { graceLeftMs } from '../failure/advice.ts';
+import type { Verdict } from '../failure/error.ts';
 import type { QuorumContext } from '../quorum/quorum-context.ts';
-import { type LockKind, type LockKindParams, MAX_POLL_INTERVAL_MS, type RoundRequest } from './lock-kind.ts';
+import { CallerGroup, type GroupMember } from '../wait/caller-group.ts';
+import type { LocalQueue } from '../wait/local-queue.ts';
+import { FreePermits } from './free-permits.ts';
+import type { LockKind, LockKindParams, RoundRequest } from './lock-kind.ts';
 
-/** How many times the slots are read in one attempt. Other clients may take the free slots after each read. */
+/**
+ * How many times the slots are read in one attempt, because a refusal shows that the last read is out of date. After that,
+ * the caller tries each slot that the last read found free.
+ */
 const MAX_PERMIT_SCANS = 3;
 
 /** Returns the keys of all permits of a semaphore. They are all in the same hash slot. */
@@ -49,10 +56,11 @@ export class SemaphoreKind implements LockKind {
   readonly queueTicket: number;
   readonly #context: QuorumContext;
   readonly #params: LockKindParams;
-  readonly #freePermitIndexes: number[] = [];
-  #permitIndex: number;
+  #freePermits: FreePermits;
+  #member: GroupMember | undefined;
+  #permitIndex: number | undefined;
   #permitScanCount = 0;
-  #nextFreeInMs = MAX_POLL_INTERVAL_MS;
+  #hasWaited = false;
 
   /** @param terms the parameters of the requested lock. `terms.keys` has one entry for each permit of the semaphore. */
   constructor(context: QuorumContext, terms: LockKindParams, queued?: readonly ResourceKeys[]) {
@@ -60,85 +68,84 @@ export class SemaphoreKind implements LockKind {
     this.queueTicket = context.settings.world.nowMicros();
     this.#context = context;
     this.#params = terms;
-    this.#permitIndex = randomIndex(context.settings.world, terms.keys.length);
+    this.#freePermits = new FreePermits(context, terms);
     this.channels = terms.keys.map(({ lock }) => lock);
     this.localQueueNames = [`permits of ${terms.keys[0]?.resource ?? ''}`];
   }
 
   get slot(): number {
+    this.#permitIndex ??= this.#freePermits.guess();
     return this.#permitIndex;
   }
 
   get maxRetryDelayMs(): number {
-    return this.#nextFreeInMs;
+    return this.#freePermits.nextFreeInMs;
+  }
+
+  joinGroup(queue: LocalQueue): GroupMember {
+    const open = queue.findOpenGroup(this.localQueueNames);
+    if (open?.state instanceof FreePermits && open.state.permits === this.#freePermits.permits)
+      this.#freePermits = open.state;
+    const free = this.#freePermits;
+    const group = open?.state === free ? open : new CallerGroup(queue, this.localQueueNames, free);
+    this.#member = group.join((isLeader) => (isLeader || !free.areShort) && this.#takeFreePermit());
+    return this.#member;
   }
 
   buildRequest(value: NewValue): RoundRequest {
     const { keys, ttlMs, tokenHint } = this.#params;
-    const slot = keys[this.#permitIndex];
-    const claim = { resources: slot === undefined ? [] : [slot], value, slot: this.#permitIndex };
+    const { slot } = this;
+    const claim = { resources: [keys[slot]!], value, slot };
     // All permits prefer the same instances, so that a release reaches those on which the waiters queue.
     const instancesToAsk = this.#context.instanceSelector.selectFor(keys[0]!.lock);
     return { request: acquireRequest(claim, ttlMs, tokenHint()), instancesToAsk };
   }
 
-  async onRefused(): Promise<boolean> {
-    if (this.#freePermitIndexes.length === 0 && this.#permitScanCount < MAX_PERMIT_SCANS) {
-      this.#permitScanCount++;
-      await this.#findFreePermits();
-    }
-    const next = this.#freePermitIndexes.splice(
-      randomIndex(this.#context.settings.world, this.#freePermitIndexes.length),
-      1,
-    )[0];
-    if (next === undefined) {
-      this.#permitScanCount = 0;
+  async onRefused(verdicts: readonly Verdict[]): Promise<boolean> {
+    const free = this.#freePermits;
+    const wasTaken = verdicts.some(({ kind }) => kind === 'held');
+    if (this.#member?.isLeader === false) {
+      free.areShort ||= !wasTaken;
+      this.#scanForOthers();
       return false;
     }
-    this.#permitIndex = next;
+    // The leader has the first choice.
+    free.areShort = true;
+    // A grace period applies to all permits.
+    if (graceLeftMs(verdicts, this.#context.quorum) > 0 || !(await this.#findFreePermit())) {
+      this.#permitScanCount = 0;
+      this.#hasWaited = true;
+      return false;
+    }
+    free.areShort = !wasTaken;
+    this.#member?.group.admitWaiting();
     return true;
   }
 
-  onFinished(): void {}
-
-  /**
-   * Finds the permits that are free on a majority of instances. For the permits that are taken, it also computes how
-   * long it will be until the first one expires.
-   */
-  async #findFreePermits(): Promise<void> {
-    const { quorum } = this.#context;
-    const { keys } = this.#params;
-    // For each instance, the remaining time of each slot in ms, 0 for a free one.
-    const seen = await askAll(this.#context, {
-      request: remainingTtlRequest(keys),
-      ttlMs: this.#params.ttlMs,
-      parse: parseRemainingTtls,
-      isEnough: (answers) => answers.length >= quorum.votes,
-    });
-    this.#nextFreeInMs = MAX_POLL_INTERVAL_MS;
-    for (let slot = 0; slot < keys.length; slot++) {
-      const left = seen.map((each) => each[slot] ?? -1);
-      const free = left.filter((ms) => ms === 0).length;
-      if (free >= quorum.votes) this.#freePermitIndexes.push(slot);
-      else this.#nextFreeInMs = Math.min(this.#nextFreeInMs, msUntilPermitFree(left, quorum.votes));
-    }
+  onFinished(isAcquired: boolean): void {
+    if (!isAcquired || this.#member === undefined) return;
+    const { isLeader, group } = this.#member;
+    if (isLeader) this.#freePermits.areShort = false;
+    // A permit that was free at once suggests that there are more. One that was handed over doesn't.
+    if (!this.#hasWaited && this.#freePermits.isEmpty && group.waitingCount > 0) this.#scanForOthers();
   }
-}
 
-/**
- * Returns the time until a permit is free on at least `votes` instances. `left` contains the permit's remaining TTL on
- * each instance that replied. Locks without a TTL are ignored.
- */
-function msUntilPermitFree(left: readonly number[], votes: number): number {
-  const ends = left.filter((ms) => ms >= 0).sort((a, b) => a - b);
-  return ends[votes - 1] ?? MAX_POLL_INTERVAL_MS;
-}
+  async #findFreePermit(): Promise<boolean> {
+    const free = this.#freePermits;
+    if (this.#permitScanCount < MAX_PERMIT_SCANS) {
+      this.#permitScanCount++;
+      await free.scan();
+    }
+    return this.#takeFreePermit();
+  }
 
-export function parseRemainingTtls(answer: unknown): readonly number[] | undefined {
-  if (!Array.isArray(answer) || textOf(answer[0]) !== 'seen') return undefined;
-  return answer.slice(1).map(toNumber);
-}
+  #takeFreePermit(): boolean {
+    const slot = this.#freePermits.take();
+    this.#permitIndex = slot ?? this.#permitIndex;
+    return slot !== undefined;
+  }
 
-function randomIndex(world: World, among: number): number {
-  return Math.floor(world.random() * among);
+  #scanForOthers(): void {
+    if (!this.#freePermits.areShort) void this.#freePermits.scan().then(() => this.#member?.group.admitWaiting());
+  }
 }

@@ -4,6 +4,8 @@
  * The queue only decides the order. The instances decide who holds a lock, so a waiting caller makes the local holder
  * confirm its lock, which may have been removed from them.
  *
+ * Callers that don't exclude each other share one turn (see caller-group.ts).
+ *
  * A caller that wants several resources gets its turn for all of them at once, because holding one while waiting for
  * another could deadlock. Callers that want fewer resources may therefore overtake it, as other processes may. After a
  * few times, it leaves this queue and competes in Redis, where it can reserve its resources (see kind/multi-resource.ts).
@@ -12,6 +14,7 @@
  * as many times as there were waiters when this process got it. Then the process yields once.
  */
 import type { BlockingHolder } from '../failure/holder.ts';
+import type { CallerGroup } from './caller-group.ts';
 
 /**
  * A caller's turn in the local queue. Until the turn ends, no other caller in this process asks the instances for the
@@ -50,6 +53,8 @@ export class LocalQueue {
   #turnsEndedInMap = 0;
   /** The waiting callers of each resource, in the order in which they came. */
   readonly #callersByResource = new Map<string, Set<QueuedCaller>>();
+  /** The group that is last in each resource's queue. A new caller can join it without overtaking anyone. */
+  readonly #openGroupsByResource = new Map<string, CallerGroup>();
 
   /** How many resources are taken or waited for. */
   get size(): number {
@@ -70,6 +75,7 @@ export class LocalQueue {
     return new Promise((resolve) => {
       const place: QueuedCaller = { resources, grantTurn: resolve, overtakenCount: 0 };
       for (const resource of resources) {
+        this.#openGroupsByResource.delete(resource);
         const places = this.#callersByResource.get(resource);
         if (places === undefined) this.#callersByResource.set(resource, new Set([place]));
         else places.add(place);
@@ -79,6 +85,22 @@ export class LocalQueue {
         resolve(undefined);
       });
     });
+  }
+
+  /** Returns the group for exactly these resources, unless another caller has queued behind it. */
+  findOpenGroup(resources: readonly string[]): CallerGroup | undefined {
+    const group = this.#openGroupsByResource.get(resources[0]!);
+    const isLast = (resource: string) => this.#openGroupsByResource.get(resource) === group;
+    return group?.resources.length === resources.length && resources.every(isLast) ? group : undefined;
+  }
+
+  openGroup(group: CallerGroup): void {
+    for (const resource of group.resources) this.#openGroupsByResource.set(resource, group);
+  }
+
+  closeGroup(group: CallerGroup): void {
+    for (const resource of group.resources)
+      if (this.#openGroupsByResource.get(resource) === group) this.#openGroupsByResource.delete(resource);
   }
 
   /**

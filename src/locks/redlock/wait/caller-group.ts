@@ -1,0 +1,135 @@
+/**
+ * Lets callers in this process that don't exclude each other, such as readers or the callers of a semaphore, share one
+ * turn in the LocalQueue. The oldest one is the *leader*, and only it waits in Redis. The others ask at the same time if
+ * their kind of lock expects a grant, and otherwise wait here, in the order of their calls.
+ */
+import type { BlockingHolder } from '../failure/holder.ts';
+import { Latch } from './latch.ts';
+import type { LocalQueue, Turn, TurnHolder } from './local-queue.ts';
+import type { Waker } from './sleep.ts';
+
+export class CallerGroup implements TurnHolder {
+  readonly resources: readonly string[];
+  /** What the members know about the lock. It belongs to their LockKind. */
+  readonly state: object;
+  readonly #queue: LocalQueue;
+  readonly #members = new Set<GroupMember>();
+  readonly #emptied = new Latch();
+  #turn: Turn | undefined;
+  /** How many members are waiting here. */
+  waitingCount = 0;
+
+  /** Takes a place in the queue. The first member must join in the same tick. */
+  constructor(queue: LocalQueue, resources: readonly string[], state: object) {
+    this.#queue = queue;
+    this.resources = resources;
+    this.state = state;
+    const turn = queue.tryTakeTurn(resources);
+    if (turn !== undefined) this.#startTurn(turn);
+    else
+      void queue.waitForTurn(resources, this.#emptied.whenOpen).then((later) => {
+        if (later !== undefined && this.#members.size > 0) this.#startTurn(later);
+        else later?.leave();
+      });
+    queue.openGroup(this);
+  }
+
+  get leader(): GroupMember | undefined {
+    return this.#members.values().next().value;
+  }
+
+  /** @param tryAdmit returns whether a request is worth sending now. The leader is admitted whatever it returns */
+  join(tryAdmit: (isLeader: boolean) => boolean): GroupMember {
+    const member = new GroupMember(this, tryAdmit);
+    this.#members.add(member);
+    // A new member doesn't overtake those that are waiting.
+    if (this.waitingCount++ === 0) this.#admit(member, this.#members.size === 1);
+    return member;
+  }
+
+  /** Admits the waiting members in order, up to the first that has nothing to ask for. */
+  admitWaiting(): void {
+    const { leader } = this;
+    for (const member of this.#members)
+      if (this.waitingCount === 0 || !(member.isAdmitted || this.#admit(member, member === leader))) return;
+  }
+
+  remove(member: GroupMember): void {
+    if (!this.#members.delete(member)) return;
+    if (!member.isAdmitted) this.waitingCount--;
+    if (this.#members.size > 0) {
+      this.admitWaiting();
+      return;
+    }
+    this.#queue.closeGroup(this);
+    this.#emptied.open();
+    this.#turn?.leave();
+  }
+
+  describeHolder(): BlockingHolder | undefined {
+    return this.leader?.holder?.describeHolder();
+  }
+
+  #startTurn(turn: Turn): void {
+    this.#turn = turn;
+    turn.setHolder(this);
+    this.admitWaiting();
+  }
+
+  #admit(member: GroupMember, isLeader: boolean): boolean {
+    if (this.#turn === undefined || !(member.tryAdmit(isLeader) || isLeader)) return false;
+    this.waitingCount--;
+    member.admit();
+    return true;
+  }
+}
+
+/** One caller's share of its group's turn. As a Waker, it fires when the caller is admitted. */
+export class GroupMember implements Turn, Waker {
+  readonly group: CallerGroup;
+  readonly tryAdmit: (isLeader: boolean) => boolean;
+  /** Whether the caller may send requests. */
+  isAdmitted = false;
+  holder: TurnHolder | undefined;
+  #wake: (() => void) | undefined;
+
+  constructor(group: CallerGroup, tryAdmit: GroupMember['tryAdmit']) {
+    this.group = group;
+    this.tryAdmit = tryAdmit;
+  }
+
+  get isLeader(): boolean {
+    return this.group.leader === this;
+  }
+
+  admit(): void {
+    this.isAdmitted = true;
+    this.#wake?.();
+  }
+
+  /** Makes a caller that has been refused wait again, in its original place. */
+  stepBack(): void {
+    this.isAdmitted = false;
+    this.group.waitingCount++;
+    this.group.admitWaiting();
+  }
+
+  onWake(wake: () => void): () => void {
+    this.#wake = wake;
+    return () => {
+      this.#wake = undefined;
+    };
+  }
+
+  yieldsToOthers(): boolean {
+    return false;
+  }
+
+  setHolder(holder: TurnHolder): void {
+    this.holder = holder;
+  }
+
+  leave(): void {
+    this.group.remove(this);
+  }
+}
