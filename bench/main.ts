@@ -17,6 +17,7 @@ const BENCHMARKS = [
   'test-suite',
   'lock/single',
   'lock/contention',
+  'lock/permits',
   'lock/restart',
 ];
 const selectedNames = process.argv.slice(2);

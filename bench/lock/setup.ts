@@ -1,4 +1,7 @@
 /** Sets up a measurement: redis-servers, and a library with its own connection to each. */
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { fileURLToPath } from 'node:url';
 import { Redis } from 'ioredis';
 import { type ServerProcess, startRedis } from '../part/server-process.ts';
 import type { Acquire, Contender } from './contender.ts';
@@ -17,6 +20,13 @@ type Address = Pick<ServerProcess, 'port'>;
 
 export function startServers(count: number): Promise<ServerProcess[]> {
   return Promise.all(Array.from({ length: count }, () => startRedis()));
+}
+
+/** Starts a proxy that delays each request, and resolves to its port. It exits with this process. */
+export async function startDelayProxy(port: number, delayMs: number): Promise<number> {
+  const main = fileURLToPath(new URL('delay-main.ts', import.meta.url));
+  const { stdout } = spawn(process.execPath, [...process.execArgv, main, String(port), String(delayMs)]);
+  return Number(String(await once(stdout, 'data')));
 }
 
 /** Connects a library and warms it up. */

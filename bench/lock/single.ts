@@ -5,13 +5,12 @@
  * is the median of the rounds.
  * Options: the number of rounds, and a pattern for the names of the libraries to run.
  */
-import { execFileSync, spawn } from 'node:child_process';
-import { once } from 'node:events';
+import { execFileSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { Redis } from 'ioredis';
 import { median, printGrid } from '../part/table.ts';
 import { ALL_CONTENDERS, USING_CONTENDER } from './contender.ts';
-import { connectLibrary, startServers } from './setup.ts';
+import { connectLibrary, startDelayProxy, startServers } from './setup.ts';
 
 const CONTENDERS = ALL_CONTENDERS.toSpliced(1, 0, USING_CONTENDER);
 const WORKLOADS = {
@@ -78,10 +77,8 @@ async function measure(name: string, work: Workload, port: number): Promise<Meas
 }
 
 /** Starts the delaying proxy, prints the round trip of a PING through it, and resolves to its port. */
-async function startDelayProxy(port: string): Promise<string> {
-  const main = fileURLToPath(new URL('delay-main.ts', import.meta.url));
-  const { stdout } = spawn(process.execPath, [...process.execArgv, main, port, String(DELAY_MS)]);
-  const delayed = Number(String(await once(stdout, 'data')));
+async function startTimedProxy(port: string): Promise<string> {
+  const delayed = await startDelayProxy(Number(port), DELAY_MS);
   const client = new Redis(delayed);
   const tookMs: number[] = [];
   while (tookMs.length < 1_000) {
@@ -98,7 +95,7 @@ async function compare(rounds: number, pattern: RegExp): Promise<void> {
   const [server] = await startServers(1);
   const names = CONTENDERS.map(({ name }) => name).filter((name) => pattern.test(name));
   for (const work of Object.keys(WORKLOADS) as Workload[]) {
-    const port = work === 'distant' ? await startDelayProxy(String(server?.port)) : String(server?.port);
+    const port = work === 'distant' ? await startTimedProxy(String(server?.port)) : String(server?.port);
     const found = new Map<string, Measurement[]>(names.map((name) => [name, []]));
     for (let round = 0; round < rounds; round++)
       for (const [name, all] of found) {

@@ -343,7 +343,10 @@ export class Acquisition implements TurnHolder {
     const heldMs = verdicts.flatMap((one) => (one.kind === 'held' && one.pttlMs >= 0 ? [one.pttlMs] : []));
     const isTaken = this.#unavailableReason === 'behind' || verdicts.some(({ kind }) => kind === 'held');
     const isSplit = verdicts.some(({ kind }) => kind === 'granted');
-    if (isTaken && !isSplit && (await this.#waiter.subscribeToReleases(verdicts))) return;
+    // A spare instance often grants a permit that a quorum refuses. Backing off then would keep the caller out of the queue.
+    const isPermitTaken = this.#params.lockKind.slot !== undefined && heldMs.length >= quorum.votes;
+    if (((isTaken && !isSplit) || isPermitTaken) && (await this.#waiter.subscribeToReleases(verdicts)))
+      return;
     const graceMs = graceLeftMs(verdicts, quorum);
     const knownMs =
       isTaken && !isSplit && this.#waiter.isSubscribedToReleases

@@ -58,7 +58,7 @@ export class ReadLockKind extends ExclusiveKind {
   }
 
   joinGroup(queue: LocalQueue): GroupMember {
-    const open = queue.findOpenGroup(this.localQueueNames);
+    const open = CallerGroup.findOpen(queue, this.localQueueNames);
     if (open?.state instanceof ReaderAllowance) this.#allowance = open.state;
     const allowance = this.#allowance;
     const group = open?.state === allowance ? open : new CallerGroup(queue, this.localQueueNames, allowance);

@@ -83,7 +83,7 @@ export class SemaphoreKind implements LockKind {
   }
 
   joinGroup(queue: LocalQueue): GroupMember {
-    const open = queue.findOpenGroup(this.localQueueNames);
+    const open = CallerGroup.findOpen(queue, this.localQueueNames);
     if (open?.state instanceof FreePermits && open.state.permits === this.#freePermits.permits)
       this.#freePermits = open.state;
     const free = this.#freePermits;
@@ -131,10 +131,9 @@ export class SemaphoreKind implements LockKind {
   }
 
   async #findFreePermit(): Promise<boolean> {
-    const free = this.#freePermits;
     if (this.#permitScanCount < MAX_PERMIT_SCANS) {
       this.#permitScanCount++;
-      await free.scan();
+      await this.#freePermits.scan();
     }
     return this.#takeFreePermit();
   }
@@ -146,6 +145,7 @@ export class SemaphoreKind implements LockKind {
   }
 
   #scanForOthers(): void {
-    if (!this.#freePermits.areShort) void this.#freePermits.scan().then(() => this.#member?.group.admitWaiting());
+    if (!this.#freePermits.areShort)
+      void this.#freePermits.scan().then(() => this.#member?.group.admitWaiting());
   }
 }

@@ -34,6 +34,12 @@ export class CallerGroup implements TurnHolder {
     queue.openGroup(this);
   }
 
+  /** Returns the group that a new caller for these resources can join without overtaking anyone. */
+  static findOpen(queue: LocalQueue, resources: readonly string[]): CallerGroup | undefined {
+    const group = queue.findOpenGroup(resources);
+    return group instanceof CallerGroup ? group : undefined;
+  }
+
   get leader(): GroupMember | undefined {
     return this.#members.values().next().value;
   }

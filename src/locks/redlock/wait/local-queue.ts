@@ -14,7 +14,6 @@
  * as many times as there were waiters when this process got it. Then the process yields once.
  */
 import type { BlockingHolder } from '../failure/holder.ts';
-import type { CallerGroup } from './caller-group.ts';
 
 /**
  * A caller's turn in the local queue. Until the turn ends, no other caller in this process asks the instances for the
@@ -36,6 +35,11 @@ export interface TurnHolder {
   describeHolder(): BlockingHolder | undefined;
 }
 
+/** Callers that share one place in the queue. */
+interface Group {
+  readonly resources: readonly string[];
+}
+
 interface QueuedCaller {
   readonly resources: readonly string[];
   readonly grantTurn: (turn: Turn) => void;
@@ -54,7 +58,7 @@ export class LocalQueue {
   /** The waiting callers of each resource, in the order in which they came. */
   readonly #callersByResource = new Map<string, Set<QueuedCaller>>();
   /** The group that is last in each resource's queue. A new caller can join it without overtaking anyone. */
-  readonly #openGroupsByResource = new Map<string, CallerGroup>();
+  readonly #openGroupsByResource = new Map<string, Group>();
 
   /** How many resources are taken or waited for. */
   get size(): number {
@@ -88,17 +92,17 @@ export class LocalQueue {
   }
 
   /** Returns the group for exactly these resources, unless another caller has queued behind it. */
-  findOpenGroup(resources: readonly string[]): CallerGroup | undefined {
+  findOpenGroup(resources: readonly string[]): Group | undefined {
     const group = this.#openGroupsByResource.get(resources[0]!);
     const isLast = (resource: string) => this.#openGroupsByResource.get(resource) === group;
     return group?.resources.length === resources.length && resources.every(isLast) ? group : undefined;
   }
 
-  openGroup(group: CallerGroup): void {
+  openGroup(group: Group): void {
     for (const resource of group.resources) this.#openGroupsByResource.set(resource, group);
   }
 
-  closeGroup(group: CallerGroup): void {
+  closeGroup(group: Group): void {
     for (const resource of group.resources)
       if (this.#openGroupsByResource.get(resource) === group) this.#openGroupsByResource.delete(resource);
   }

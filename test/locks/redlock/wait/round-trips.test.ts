@@ -23,7 +23,8 @@ async function distantService(servers: number) {
   return { ...fixture, locks, pause, countRoundTrips };
 }
 
-const times = <T>(count: number, make: (index: number) => T) => Array.from({ length: count }, (_, i) => make(i));
+const times = <T>(count: number, make: (index: number) => T) =>
+  Array.from({ length: count }, (_, i) => make(i));
 
 /** The bound includes one round trip in which the servers of a quorum agree on fencing tokens. */
 const KINDS: readonly (readonly [string, number, (locks: Redlock, index: number) => Promise<unknown>])[] = [
@@ -35,8 +36,16 @@ const KINDS: readonly (readonly [string, number, (locks: Redlock, index: number)
   ['one read lock on two names', 2, (locks) => locks.acquire(['a', 'b'], { shared: true })],
   ['one of 128 permits', 2, (locks) => locks.acquire('api', { permits: 128 })],
   ['one of 40 permits', 2, (locks) => locks.acquire('api', { permits: CALLERS })],
-  ['a job each, from start to end,', 6, (locks, i) => locks.runOnce(`job:${i}`, { periodMs: 60_000 }, () => {})],
-  ['an election each', 2, (locks, i) => new Promise((won) => locks.elect(`role:${i}`, () => new Promise(won)))],
+  [
+    'a job each, from start to end,',
+    6,
+    (locks, i) => locks.runOnce(`job:${i}`, { periodMs: 60_000 }, () => {}),
+  ],
+  [
+    'an election each',
+    2,
+    (locks, i) => new Promise((won) => locks.elect(`role:${i}`, () => new Promise(won))),
+  ],
 ];
 
 describe.each([1, 3])('on %i servers', (servers) => {
@@ -59,7 +68,8 @@ describe.each([1, 3])('on %i servers', (servers) => {
 
   it('40 callers find the last 40 of 128 permits within 6 round trips', async () => {
     const { locks, pod, countRoundTrips } = await distantService(servers);
-    const take = (owner: Redlock, count: number) => times(count, () => owner.acquire('api', { permits: 128 }));
+    const take = (owner: Redlock, count: number) =>
+      times(count, () => owner.acquire('api', { permits: 128 }));
     await countRoundTrips(take(pod(), 128 - CALLERS));
     expect(await countRoundTrips(take(locks, CALLERS))).toBeLessThanOrEqual(6);
   });
@@ -67,21 +77,27 @@ describe.each([1, 3])('on %i servers', (servers) => {
   it.each<[string, LockOptions, number, LockOptions]>([
     ['permits', { permits: CALLERS }, CALLERS, { permits: CALLERS }],
     ['a read lock', {}, 1, { shared: true }],
-  ])('40 callers that have had to wait for %s catch up within 8 round trips', async (_, held, count, wanted) => {
-    const { trueClock, locks, pod, countRoundTrips } = await distantService(servers);
-    const rival = pod();
-    const taking = times(count, () => rival.acquire('name', held));
-    await countRoundTrips(taking);
-    const waiting = times(CALLERS, () => locks.acquire('name', wanted));
-    await advanceTime(trueClock, 200, ROUND_TRIP_MS);
-    for (const lock of await Promise.all(taking)) void lock.release();
-    expect(await countRoundTrips(waiting)).toBeLessThanOrEqual(8);
-  });
+  ])(
+    '40 callers that have had to wait for %s catch up within 8 round trips',
+    async (_, held, count, wanted) => {
+      const { trueClock, locks, pod, countRoundTrips } = await distantService(servers);
+      const rival = pod();
+      const taking = times(count, () => rival.acquire('name', held));
+      await countRoundTrips(taking);
+      const waiting = times(CALLERS, () => locks.acquire('name', wanted));
+      await advanceTime(trueClock, 200, ROUND_TRIP_MS);
+      for (const lock of await Promise.all(taking)) void lock.release();
+      expect(await countRoundTrips(waiting)).toBeLessThanOrEqual(8);
+    },
+  );
 
   it('callers that arrive together for too few permits are served in order, and only the first keeps asking', async () => {
     const { trueClock, locks, pause, countRoundTrips } = await distantService(servers);
     const order: number[] = [];
-    const work = (i: number) => () => order.push(i) && pause(300 + 50 * i);
+    const work = (i: number) => () => {
+      order.push(i);
+      return pause(300 + 50 * i);
+    };
     const calls = times(12, (i) => locks.using('api', { permits: 3, waitMs: 60_000 }, work(i)));
     await advanceTime(trueClock, 250, ROUND_TRIP_MS);
     expect(locks.counters.rounds).toBeLessThanOrEqual(8);
@@ -110,7 +126,9 @@ it('with 100 permits and 200 calls a second, the median wait is at most two roun
 it("a reader doesn't overtake a writer that is waiting in its process", async () => {
   const { locks, countRoundTrips } = await distantService(1);
   const order: number[] = [];
-  const calls = [true, true, false, true].map((shared, i) => locks.using('book', { shared }, () => order.push(i)));
+  const calls = [true, true, false, true].map((shared, i) =>
+    locks.using('book', { shared }, () => order.push(i)),
+  );
   await countRoundTrips(calls);
   expect(order.slice(2)).toEqual([2, 3]);
 });
