@@ -21,7 +21,7 @@ const RECONNECT_EVENTS = ['ready', '+node', 'refresh', 'node-ready', 'topology-c
 /** node-redis's clusters emit `disconnect` when they are closed. */
 const END_EVENTS = ['end', 'disconnect'];
 
-/** The client's address may still lead to the replica, so it reconnects no more often than this. */
+/** The client's address may still lead to the replica, so the locks open a new connection no more often than this. */
 const REPLICA_RECONNECT_INTERVAL_MS = 5_000;
 
 /** Listeners that don't keep their owners alive, because a client often outlives the Redlock objects that use it. */
@@ -69,6 +69,11 @@ class ConnectionWatch {
     if (Math.abs(nowMs - this.#replicaReconnectAtMs) < REPLICA_RECONNECT_INTERVAL_MS) return false;
     this.#replicaReconnectAtMs = nowMs;
     return true;
+  }
+
+  /** Lifts that limit, because the locks have had to give up their connection to the master. */
+  allowReplicaReconnect(): void {
+    this.#replicaReconnectAtMs = Number.NEGATIVE_INFINITY;
   }
 
   listenTo(client: Emitter): void {

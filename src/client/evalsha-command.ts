@@ -28,9 +28,14 @@ export function commandClassOf(client: object): CommandClass | undefined {
     sent = command;
   };
   const asking = Object.create(client, { sendCommand: { value: sendCommand } });
-  Promise.resolve(client.evalsha.call(asking, '', 0)).catch(() => {});
-  const found = sent.constructor as CommandClass;
-  return typeof found.prototype.toWritable === 'function' ? found : undefined;
+  try {
+    Promise.resolve(client.evalsha.call(asking, '', 0)).catch(() => {});
+  } catch {
+    // A client with `#private` members can't be called through another object.
+    return undefined;
+  }
+  const found = sent.constructor as CommandClass | undefined;
+  return typeof found?.prototype?.toWritable === 'function' ? found : undefined;
 }
 
 /** Creates an EVALSHA command object. */

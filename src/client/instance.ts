@@ -89,11 +89,13 @@ export interface Instance {
    *
    * @param onLost Call it once if messages may have been missed, for example after a lost connection. The subscription
    * is then considered closed, and tidelock subscribes again if it still needs to.
+   * @param clock The clock of the locks, for an adapter that backs off between attempts to connect. You may ignore it.
    */
   subscribe?(
     channel: string,
     onMessage: (message: string) => void,
     onLost?: () => void,
+    clock?: { monotonicMs(): number },
   ): Promise<Unsubscribe>;
   /**
    * Returns the connection's current error, or `undefined` if none is known. If the server doesn't reply, this becomes
@@ -105,7 +107,8 @@ export interface Instance {
    */
   close?(): void | Promise<void>;
   /**
-   * Called when the server turns out to be a replica. The client's address may lead to a new master by now.
+   * Called when the server turns out to be a replica. The client's address may lead to a new master by now, to which
+   * the adapter may open a connection of its own. It must leave the user's connection alone.
    * @internal
    */
   leaveReplica?(nowMs: number): void;
@@ -137,7 +140,8 @@ export interface Instance {
    */
   lastFailedProbeAtMs?(): number;
   /**
-   * Removes this adapter's requests from the queue of a disconnected client, now and from now on.
+   * Removes this adapter's requests from the queue of a disconnected client, now and from now on. It is called when the
+   * locks are closed.
    * @internal
    */
   withdrawRequests?(reason: Error, world: World): void | Promise<void>;

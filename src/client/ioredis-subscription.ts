@@ -17,7 +17,14 @@ import {
 
 /** The client methods that this file uses. The nodes of a Cluster have them too. */
 export interface DuplicableClient {
-  readonly options?: { readonly host?: string; readonly port?: number; readonly keyPrefix?: string };
+  readonly options?: {
+    readonly host?: string;
+    readonly port?: number;
+    readonly keyPrefix?: string;
+    readonly failoverDetector?: boolean;
+  };
+  on(event: string | symbol, listener: () => void): unknown;
+  off(event: string, listener: () => void): unknown;
   duplicate(overrides: object): SubscribingClient;
 }
 
@@ -46,8 +53,11 @@ const DUPLICATE_CLIENT_OPTIONS = {
   autoResendUnfulfilledCommands: false,
   autoResubscribe: false,
   commandTimeout: undefined,
+  enableAutoPipelining: false,
   enableOfflineQueue: true,
   enableReadyCheck: false,
+  // In ioredis 5 and iovalkey, a detector's connections to the sentinels outlive a duplicate that has lost its master.
+  failoverDetector: false,
   keyPrefix: '',
   lazyConnect: true,
   // When the old endpoint closes, the next duplicate connects to the one that the user's client has moved to.
@@ -65,8 +75,18 @@ export function singleSubscriptionSource(client: DuplicableClient): Subscription
   return {
     resolveChannelName: async (channel) => (client.options?.keyPrefix ?? '') + channel,
     serverOfChannel: () => DEFAULT_SERVER_KEY,
-    open: (_, owner) => openSubscriberConnection(client, owner, false),
+    open: (_, owner) => {
+      if (client.options?.failoverDetector === true) followFailovers(client, owner);
+      return openSubscriberConnection(client, owner, false);
+    },
   };
+}
+
+/** The detector of the user's client closes its connection at a failover, and the subscriber must then move too. */
+function followFailovers(client: DuplicableClient, { signal, onLost }: ConnectionOwner): void {
+  const onClose = () => onLost();
+  client.on('close', onClose);
+  closeOnAbort(signal, () => client.off('close', onClose));
 }
 
 /** Subscribes at the master of the channel's slot, because sharded pub/sub messages are delivered within that shard. */
@@ -89,19 +109,14 @@ export async function openProbeConnection(
   client: DuplicableClient,
   signal: AbortSignal,
 ): Promise<ProbeConnection> {
-  // A failover detector keeps its connections to the sentinels even if the master refuses the client.
-  const connection = duplicateUntilAborted(client, signal, { failoverDetector: false });
+  const connection = duplicateUntilAborted(client, signal);
   connection.on('error', () => {});
   await connection.connect();
   return { send: (args) => connection.call(...args), isOpen: () => connection.status !== 'end' };
 }
 
-function duplicateUntilAborted(
-  client: DuplicableClient,
-  signal: AbortSignal,
-  options?: object,
-): SubscribingClient {
-  const connection = client.duplicate({ ...DUPLICATE_CLIENT_OPTIONS, ...options });
+function duplicateUntilAborted(client: DuplicableClient, signal: AbortSignal): SubscribingClient {
+  const connection = client.duplicate(DUPLICATE_CLIENT_OPTIONS);
   closeOnAbort(signal, () => {
     // Disconnecting a connection that has already ended would start a timer that keeps the process alive for 2 s.
     if (connection.status !== 'end') connection.disconnect();

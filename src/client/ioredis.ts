@@ -24,6 +24,7 @@ import {
   OfflineRequests,
   type ReconnectingClient,
 } from './outage/ioredis.ts';
+import { MasterConnection, type RedirectableClient } from './outage/master-connection.ts';
 import { subscriptionMethodsOf } from './subscriber.ts';
 import { createEvaluateOnDisk, withSingleConnection } from './wait-aof.ts';
 
@@ -34,10 +35,15 @@ export interface EvalClient {
 }
 
 /** The additional members of a real ioredis client. */
-interface IoredisClient extends EvalClient, DuplicableClient, ReconnectingClient {
+interface IoredisClient
+  extends EvalClient,
+    DuplicableClient,
+    ReconnectingClient,
+    Pick<RedirectableClient, 'condition'> {
   readonly isCluster?: boolean;
   readonly options?: IoredisOptions;
-  disconnect(reconnects: boolean): void;
+  disconnect(): void;
+  pipeline(): { call(...argv: string[]): { exec(): Promise<readonly (readonly [Error | null, unknown])[]> } };
   call(command: string, ...args: string[]): Promise<unknown>;
 }
 
@@ -50,7 +56,6 @@ interface IoredisOptions {
   readonly keyPrefix?: string;
   readonly Connector?: unknown;
   readonly enableOfflineQueue?: boolean;
-  readonly retryStrategy?: ((attempt: number) => unknown) | null;
   readonly commandTimeout?: number;
   /** A cluster's options for its nodes. */
   readonly redisOptions?: IoredisOptions;
@@ -78,53 +83,94 @@ export function rejectCallbackClient(client: object, name: string, who: string):
 /** @throws TypeError for a client that only supports callbacks */
 export function ioredisInstance(client: EvalClient, name: string): Instance {
   rejectCallbackClient(client, name, 'locks');
-  const instance = {
-    name: addressOf(client) ?? name,
-    evaluate: withFirstEval(client, createEvaluate(client)),
-  };
-  if (!isIoredis(client)) return instance;
-  const isCluster = client.isCluster === true;
-  const offlineRequests = new OfflineRequests(client);
-  const evaluate = offlineRequests.track(instance.evaluate);
-  const call = offlineRequests.track(async ([command = '', ...args]: readonly string[]) =>
-    client.call(command, ...args),
-  );
-  return {
-    name: instance.name,
-    evaluate,
-    isCluster,
-    withdrawRequests: (reason) => offlineRequests.withdraw(reason),
+  const address = addressOf(client) ?? name;
+  if (!isIoredis(client)) return { name: address, evaluate: withFirstEval(client, createEvaluate(client)) };
+  const common = {
+    name: address,
     maxQueueMs: () => maxQueueMsOf(client.options),
     isClosed: () => isClosed(client),
-    ...subscriptionMethodsOf(
-      client,
-      isCluster ? clusterSubscriptionSource(asCluster(client)) : singleSubscriptionSource(client),
-    ),
-    ...(isCluster
-      ? {}
-      : {
-          ...createDurabilityMethods(client, evaluate, call),
-          ...ioredisProbeMethodsOf(client, connectionWatchOf(client), (signal) =>
-            openProbeConnection(client, signal),
-          ),
-          leaveReplica: (nowMs) => reconnectFromReplica(client, nowMs),
-        }),
   };
+  if (client.isCluster !== true) return { ...common, isCluster: false, ...singleServerMethodsOf(client) };
+  return {
+    ...common,
+    isCluster: true,
+    ...requestMethodsOf(client, new OfflineRequests(client)),
+    ...subscriptionMethodsOf(client, clusterSubscriptionSource(asCluster(client))),
+  };
+}
+
+function requestMethodsOf(client: IoredisClient, offlineRequests: OfflineRequests) {
+  return {
+    evaluate: offlineRequests.track(withFirstEval(client, createEvaluate(client))),
+    withdrawRequests: (reason: Error) => offlineRequests.withdraw(reason),
+  };
+}
+
+/** Returns the methods that use one connection: that of the user's client, or of its duplicate. */
+function connectionMethodsOf(client: IoredisClient) {
+  const offlineRequests = new OfflineRequests(client);
+  const requestMethods = requestMethodsOf(client, offlineRequests);
+  const call = offlineRequests.track((command: readonly string[]) => callOn(client, command));
+  const watch = connectionWatchOf(client);
+  return {
+    client,
+    ...requestMethods,
+    ...createDurabilityMethods(client, requestMethods.evaluate, call),
+    ...ioredisProbeMethodsOf(client, watch, (signal) => openProbeConnection(client, signal)),
+    connectionError: () => watch.lastError,
+  };
+}
+
+/** Sends each request on the user's client, unless that is stuck on a replica (see outage/master-connection.ts). */
+function singleServerMethodsOf(client: IoredisClient): Omit<Instance, 'name'> {
+  const master = MasterConnection.of(client);
+  const own = connectionMethodsOf(client);
+  const { subscribe, close } = subscriptionMethodsOf(client, singleSubscriptionSource(client));
+  let [redirected, isClosed] = [own, false];
+  const current = () => {
+    if (master.current === undefined) return own;
+    if (!isClosed) master.addUser(own);
+    if (redirected.client !== master.current) redirected = connectionMethodsOf(master.current);
+    return redirected;
+  };
+  return {
+    evaluate: (script, keys, args, signal) => current().evaluate(script, keys, args, signal),
+    evaluateOnDisk: (...call) => current().evaluateOnDisk(...call),
+    syncedRun: () => current().syncedRun(),
+    info: () => current().info(),
+    connectionError: () => current().connectionError(),
+    isReconnecting: () => current().isReconnecting(),
+    probeServer: (world) => current().probeServer(world),
+    lastFailedProbeAtMs: () => current().lastFailedProbeAtMs(),
+    subscribe,
+    close,
+    leaveReplica: (nowMs) => {
+      if (isClosed) return;
+      master.addUser(own);
+      master.open(nowMs);
+    },
+    withdrawRequests: (reason) => {
+      isClosed = true;
+      own.withdrawRequests(reason);
+      master.removeUser(own);
+    },
+  };
+}
+
+/** With auto-pipelining, `call` in ioredis 5.0 loses the command's name, and runs its first argument instead. */
+async function callOn(client: IoredisClient, [command = '', ...args]: readonly string[]): Promise<unknown> {
+  if (client.options?.enableAutoPipelining !== true) return client.call(command, ...args);
+  const [[error, reply] = []] = await client
+    .pipeline()
+    .call(command, ...args)
+    .exec();
+  if (error) throw error;
+  return reply;
 }
 
 /** Ignores the limit on retries, which many services lower, because it only applies while Redis is unreachable. */
 function maxQueueMsOf(options: IoredisOptions = {}): number | undefined {
   return options.enableOfflineQueue === false ? 0 : (options.redisOptions ?? options).commandTimeout;
-}
-
-/**
- * Reconnects, as ioredis does with `reconnectOnError`. A planned failover keeps the old master's connections open, so the
- * client would otherwise stay there. A client is left alone if it wouldn't reconnect, or would reject commands meanwhile.
- */
-function reconnectFromReplica(client: IoredisClient, nowMs: number): void {
-  if (client.status !== 'ready' || !connectionWatchOf(client).tryStartReplicaReconnect(nowMs)) return;
-  const { enableOfflineQueue, retryStrategy } = client.options ?? {};
-  if (enableOfflineQueue !== false && typeof retryStrategy?.(1) === 'number') client.disconnect(true);
 }
 
 function createDurabilityMethods(client: IoredisClient, evaluate: Instance['evaluate'], call: Send) {

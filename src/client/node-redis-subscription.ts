@@ -54,7 +54,7 @@ interface SubscribingClient {
 
 /**
  * Options for the duplicated client that subscribes. They turn off any of the user's options that would alter
- * tidelock's commands. Reconnection is turned off separately, in SOCKET_OVERRIDES.
+ * tidelock's commands. Reconnection is turned off separately, in `duplicateUntilAborted`.
  */
 const DUPLICATE_CLIENT_OPTIONS = {
   clientSideCache: undefined,
@@ -70,7 +70,6 @@ const DUPLICATE_CLIENT_OPTIONS = {
 };
 
 const NO_RECONNECT_ERROR = new Error('the client must not renew a lost subscription');
-const SOCKET_OVERRIDES = { reconnectStrategy: () => NO_RECONNECT_ERROR, socketTimeout: undefined };
 
 type ResolveChannelName = SubscriptionSource['resolveChannelName'];
 const DEFAULT_SERVER_KEY = '';
@@ -82,7 +81,7 @@ export function singleSubscriptionSource(
   return {
     resolveChannelName,
     serverOfChannel: () => DEFAULT_SERVER_KEY,
-    open: (_, owner) => openSubscriberConnection(duplicateOf(client), owner, false),
+    open: (_, owner) => openSubscriberConnection(duplicateUntilAborted(client, owner.signal), owner, false),
   };
 }
 
@@ -93,7 +92,10 @@ export function poolSubscriptionSource(
   return {
     resolveChannelName,
     serverOfChannel: () => DEFAULT_SERVER_KEY,
-    open: async (_, owner) => openSubscriberConnection(await pool.execute(duplicateOf), owner, false),
+    open: async (_, owner) => {
+      const client = await pool.execute((pooled) => pooled);
+      return openSubscriberConnection(duplicateUntilAborted(client, owner.signal), owner, false);
+    },
   };
 }
 
@@ -113,7 +115,7 @@ export function clusterSubscriptionSource(
       const master = masterOf(channel);
       const client = master.client ?? (await cluster.nodeClient?.(master));
       if (client === undefined) throw new Error('the cluster has no client for the master of this slot');
-      return openSubscriberConnection(duplicateOf(client), owner, true);
+      return openSubscriberConnection(duplicateUntilAborted(client, owner.signal), owner, true);
     },
   };
 }
@@ -128,6 +130,7 @@ export function sentinelSubscriptionSource(
     serverOfChannel: () => DEFAULT_SERVER_KEY,
     open: async (_, owner) => {
       const duplicate = sentinel.duplicate({ masterPoolSize: 1, replicaPoolSize: 0, reserveClient: false });
+      closeSoonAfterAbort(duplicate, owner.signal);
       const connection = await openSubscriberConnection(duplicate, owner, false);
       // Add the listeners only after connecting, because the initial connect also fires `topology-change`.
       duplicate.on('topology-change', owner.onLost);
@@ -141,40 +144,44 @@ export async function openProbeConnection(
   client: SingleClient,
   signal: AbortSignal,
 ): Promise<ProbeConnection> {
-  const connection = duplicateOf(client);
+  const connection = duplicateUntilAborted(client, signal);
   let isOpen = true;
-  const attempt = new Promise<void>((resolve) => {
-    connection.on('connect', resolve);
-    connection.on('error', () => {
-      isOpen = false;
-      resolve();
-    });
+  connection.on('error', () => {
+    isOpen = false;
   });
-  // Before version 6, closing a client doesn't close a socket that is still connecting.
-  closeOnAbort(signal, () => attempt.then(() => closeNow(connection)));
   await connection.connect();
   return { send: (args) => connection.sendCommand([...args]), isOpen: () => isOpen };
 }
 
-function duplicateOf(client: SingleClient): SubscribingClient {
-  return client.duplicate({
-    ...DUPLICATE_CLIENT_OPTIONS,
-    socket: { ...client.options?.socket, ...SOCKET_OVERRIDES },
+/** Returns a duplicate that never reconnects. @throws the signal's reason if it has already aborted */
+function duplicateUntilAborted(client: SingleClient, signal: AbortSignal): SubscribingClient {
+  signal.throwIfAborted();
+  const reconnectStrategy = () => {
+    // Once this has returned, the client counts as closed. Up to version 6.0, `destroy()` then throws before it has
+    // left the metrics registry and the credentials provider, which would keep the duplicate forever.
+    if (connection.destroy !== undefined) closeNow(connection).catch(() => {});
+    return NO_RECONNECT_ERROR;
+  };
+  const socket = { ...client.options?.socket, reconnectStrategy, socketTimeout: undefined };
+  const connection = client.duplicate({ ...DUPLICATE_CLIENT_OPTIONS, socket });
+  // Before version 6, closing a client doesn't close a socket that is still connecting.
+  const attempt = new Promise<void>((resolve) => {
+    for (const event of ['connect', 'error']) connection.on(event, resolve);
   });
+  closeOnAbort(signal, () => attempt.then(() => closeNow(connection)));
+  return connection;
+}
+
+/** Closes asynchronously, because the client may still be handling the disconnect that has caused this. */
+function closeSoonAfterAbort(connection: SubscribingClient, signal: AbortSignal): void {
+  closeOnAbort(signal, () => Promise.resolve().then(() => closeNow(connection)));
 }
 
 async function openSubscriberConnection(
   connection: SubscribingClient,
-  { signal, onLost, onMessage }: ConnectionOwner,
+  { onLost, onMessage }: ConnectionOwner,
   isCluster: boolean,
 ): Promise<SubscribedConnection> {
-  // Close asynchronously, because the client is still handling the disconnect at this point, and version 4.0 reconnects
-  // once regardless of its options.
-  const close = async () => {
-    await undefined;
-    await closeNow(connection);
-  };
-  closeOnAbort(signal, close);
   for (const event of ['error', 'end', 'sharded-channel-moved']) connection.on(event, onLost);
   await connection.connect();
   const hear: OnMessage = (message, channel) => onMessage(channel, message);

@@ -194,7 +194,9 @@ function poolInstance(pool: Pool, name: string, unwritten: UnwrittenRequests): I
     evaluate: async (script, keys, args) => {
       const reply = await evaluate(script, keys, args);
       // A pool reports its errors, but not that it has reconnected.
-      connectionWatchOf(pool).lastError = undefined;
+      const watch = connectionWatchOf(pool);
+      watch.lastError = undefined;
+      watch.serverProbe?.onClientReady();
       return reply;
     },
     ...nodeRedisProbeMethodsOf(pool, connectionWatchOf(pool), async (signal) =>

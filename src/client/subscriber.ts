@@ -4,8 +4,12 @@
  *
  * When a connection is lost, it is closed and its listeners are notified; the next listener opens a new one. A
  * connection is also closed with its last subscription, so that it doesn't keep the process alive.
+ *
+ * After a failed attempt to connect, subscriptions to that server are refused for a while. So the attempts don't multiply
+ * with the number of channels.
  */
 
+import { RealWorld, type World } from '../base/world.ts';
 import type { Instance, Unsubscribe } from './instance.ts';
 import { textOf } from './normalise-reply.ts';
 
@@ -54,8 +58,23 @@ interface Connection {
    */
   readonly pendingUnsubscribes: Map<string, Promise<unknown>>;
   readonly whenOpen: Promise<SubscribedConnection>;
-  readonly markLost: () => void;
+  /** Whether a subscription has been confirmed. A proxy may accept a connection although its server is down. */
+  hasWorked: boolean;
+  readonly close: () => void;
 }
+
+type Clock = Pick<World, 'monotonicMs'>;
+
+/** The last failed attempt to connect to a server. */
+interface Failure {
+  readonly error: Error;
+  readonly atMs: number;
+  readonly backoffMs: number;
+}
+
+/** The back-off doubles with each failure. */
+const FIRST_BACKOFF_MS = 100;
+const MAX_BACKOFF_MS = 2_000;
 
 const subscribersByClient = new WeakMap<object, Subscriber>();
 
@@ -68,8 +87,8 @@ export function subscriptionMethodsOf(
   subscribersByClient.set(client, subscriber);
   const owner = {};
   return {
-    subscribe: (channel, onMessage, onLost = () => {}) =>
-      subscriber.listen(channel, { owner, onMessage, onLost }),
+    subscribe: (channel, onMessage, onLost = () => {}, clock = new RealWorld()) =>
+      subscriber.listen(channel, { owner, onMessage, onLost }, clock),
     close: () => subscriber.close(owner),
   };
 }
@@ -77,6 +96,7 @@ export function subscriptionMethodsOf(
 class Subscriber {
   readonly #source: SubscriptionSource;
   readonly #connections = new Map<string, Connection>();
+  readonly #failures = new Map<string, Failure>();
 
   constructor(source: SubscriptionSource) {
     this.#source = source;
@@ -86,12 +106,12 @@ class Subscriber {
    * Listens to a channel. Resolves when the server has confirmed the subscription. `onLost` is called once if messages
    * may have been missed, after which the subscription is closed.
    */
-  async listen(channel: string, { owner, onMessage, onLost }: Listener): Promise<Unsubscribe> {
+  async listen(channel: string, { owner, onMessage, onLost }: Listener, clock: Clock): Promise<Unsubscribe> {
     const name = await this.#source.resolveChannelName(channel);
-    const connection = this.#connectionFor(name);
+    const server = this.#source.serverOfChannel(name);
+    const connection = this.#connections.get(server) ?? this.#connect(server, name, clock);
     return new Promise((resolve, reject) => {
-      const refuse = (cause: unknown) =>
-        reject(cause instanceof Error ? cause : new Error('the connection was lost'));
+      const refuse = (cause: unknown) => reject(toError(cause));
       const listener: Listener = { owner, onMessage, onLost: refuse };
       const shared = addChannelListener(connection, name, listener);
       const stop = () => {
@@ -99,6 +119,8 @@ class Subscriber {
         if (listeners.delete(listener) && listeners.size === 0) unsubscribeChannel(connection, name, shared);
       };
       const confirm = () => {
+        connection.hasWorked = true;
+        this.#failures.delete(server);
         listener.onLost = () => onLost();
         resolve(stop);
       };
@@ -115,31 +137,47 @@ class Subscriber {
         if (listeners.size === 0) unsubscribeChannel(connection, name, channel);
       }
       // A connection whose only subscription was refused has no channel to leave.
-      if (connection.channels.size === 0) connection.markLost();
+      if (connection.channels.size === 0) connection.close();
     }
   }
 
-  #connectionFor(name: string): Connection {
-    const server = this.#source.serverOfChannel(name);
-    const known = this.#connections.get(server);
-    if (known !== undefined) return known;
+  /** @throws the error of the last attempt, if its back-off isn't over */
+  #connect(server: string, name: string, clock: Clock): Connection {
+    const failure = this.#failures.get(server);
+    // Redlock objects may have different clocks.
+    if (failure !== undefined && Math.abs(clock.monotonicMs() - failure.atMs) < failure.backoffMs)
+      throw failure.error;
     const channels = new Map<string, Channel>();
     const closing = new AbortController();
-    const onLost = (cause?: unknown) => {
+    const close = (cause?: unknown) => {
       if (closing.signal.aborted) return;
       this.#connections.delete(server);
       closing.abort();
       for (const { listeners } of channels.values()) notifyLoss(listeners, cause);
     };
+    const onLost = (cause?: unknown) => {
+      if (!closing.signal.aborted && this.#connections.get(server)?.hasWorked !== true) {
+        const backoffMs = Math.min(
+          failure === undefined ? FIRST_BACKOFF_MS : 2 * failure.backoffMs,
+          MAX_BACKOFF_MS,
+        );
+        this.#failures.set(server, { error: toError(cause), atMs: clock.monotonicMs(), backoffMs });
+      }
+      close(cause);
+    };
     const onMessage = (channel: string, message: string) => {
       for (const listener of channels.get(channel)?.listeners ?? []) listener.onMessage(message);
     };
     const whenOpen = this.#source.open(name, { signal: closing.signal, onMessage, onLost });
-    const connection = { channels, pendingUnsubscribes: new Map(), whenOpen, markLost: onLost };
+    const connection = { channels, pendingUnsubscribes: new Map(), whenOpen, hasWorked: false, close };
     if (!closing.signal.aborted) this.#connections.set(server, connection);
     whenOpen.catch(onLost);
     return connection;
   }
+}
+
+function toError(cause: unknown): Error {
+  return cause instanceof Error ? cause : new Error('the connection was lost');
 }
 
 function notifyLoss(listeners: Set<Listener>, cause: unknown): void {
@@ -169,9 +207,9 @@ function addChannelListener(connection: Connection, name: string, listener: List
 
 function unsubscribeChannel(connection: Connection, name: string, channel: Channel): void {
   if (!removeChannel(connection, name, channel)) return;
-  const { pendingUnsubscribes, whenOpen, channels, markLost } = connection;
+  const { pendingUnsubscribes, whenOpen, channels, close } = connection;
   if (channels.size === 0) {
-    markLost();
+    close();
     return;
   }
   const left = channel.whenSubscribed

@@ -132,7 +132,7 @@ function withConnectionWatch(client: object, instance: Instance): Instance {
     ...instance,
     lastSeenRestartRecords: watch.lastSeenRestartRecords,
     lastDisconnectAtMs: watch.lastDisconnectAtMs,
-    connectionError: () => watch.lastError,
+    connectionError: instance.connectionError ?? (() => watch.lastError),
     onReconnect: (listener) => watch.reconnectListeners.add(listener),
     onClosed: (listener) => watch.endListeners.add(listener),
   };

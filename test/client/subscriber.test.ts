@@ -1,5 +1,6 @@
 /** Subscriptions: confirmation, sharing, reporting a lost connection, and subscribing again. */
 import { describe, expect, it } from 'vitest';
+import { ManualWorld } from '../../src/base/world.ts';
 import {
   type ConnectionOwner,
   createChannelPrefixer,
@@ -170,4 +171,28 @@ it("looks up a client's key prefix only once, and adds it to channel names", asy
     return `app:${key}`;
   });
   expect([await nameOf('a'), await nameOf('b'), lookups]).toEqual(['app:a', 'app:b', 1]);
+});
+
+it('in an outage, all channels and Redlock objects share one back-off for each server', async () => {
+  const [source, clock] = [new FakeSource(), new ManualWorld()];
+  const open = source.open.bind(source);
+  let isDown = true;
+  source.open = (channel, owner) =>
+    open(channel, owner).then((opened) =>
+      isDown && channel[0] === 'a' ? Promise.reject(new Error('down')) : opened,
+    );
+  const subscribe = (channel: string) =>
+    subscriptionMethodsOf(source, source)
+      .subscribe(channel, () => {}, undefined, clock)
+      .then(() => 'subscribed', String);
+  for (let ms = 0; ms < 5_000; ms += 10, clock.advance(10))
+    expect(await subscribe(`a${ms}`)).toBe('Error: down');
+  expect(source.log.filter((line) => line === 'open a')).toHaveLength(6);
+  expect(await subscribe('b')).toBe('subscribed');
+  isDown = false;
+  clock.advance(2_000);
+  expect(await subscribe('a')).toBe('subscribed');
+  // A connection that has worked is replaced at once.
+  source.owners.at(-1)?.onLost();
+  expect(await subscribe('a')).toBe('subscribed');
 });

@@ -51,7 +51,8 @@ export class UnwrittenRequests {
 
   constructor(client: object) {
     // Views, such as the result of `withTypeMapping`, share the queue of `_self`.
-    const key = (client as { readonly _self?: object })._self ?? client;
+    const { _self } = client as { readonly _self?: unknown };
+    const key = typeof _self === 'object' && _self !== null ? _self : client;
     this.#requests = requestsByClient.get(key) ?? { unanswered: new Set(), withdrawn: new Set() };
     requestsByClient.set(key, this.#requests);
   }
@@ -124,7 +125,8 @@ function afterClientHasWritten(world: World): Promise<void> {
 
 function withAbortSignal<Client extends object>(client: Client, abortSignal: AbortSignal): Client {
   const { withCommandOptions, _commandOptions, commandOptions } = client as OptionedClient<Client>;
-  return withCommandOptions?.call(client, { abortSignal, ...commandOptions, ..._commandOptions }) ?? client;
+  if (typeof withCommandOptions !== 'function') return client;
+  return withCommandOptions.call(client, { abortSignal, ...commandOptions, ..._commandOptions });
 }
 
 /** The client's options replace the default ones, so they must be passed on. Sentinel clients have `commandOptions`. */

@@ -66,9 +66,11 @@ export class ServerProbe {
 
   constructor(client: ReadyEmitter, probed: ProbedClient) {
     this.#probed = probed;
-    client.on('ready', () => {
-      this.#hasSucceeded = false;
-    });
+    client.on('ready', () => this.onClientReady());
+  }
+
+  onClientReady(): void {
+    this.#hasSucceeded = false;
   }
 
   async runIfDue(world: World): Promise<void> {

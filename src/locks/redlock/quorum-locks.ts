@@ -85,6 +85,7 @@ export class QuorumLocks {
       onReconnect: (instance) => this.#onReconnect(instance),
       onGracePeriod: (record, leftMs) => this.#services.recovery.rejoinAfter(record, leftMs),
       isInUse: () => this.#isInUse(),
+      onReachable: () => this.#services.outage.wakeAll(),
     });
     const values = new LockValues(context.settings.world, context.settings.processLabel);
     this.context = context;

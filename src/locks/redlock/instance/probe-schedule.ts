@@ -9,17 +9,29 @@ import { MIN_PROBE_INTERVAL_MS } from '../../../client/outage/server-probe.ts';
 /** Without new requests, the server is only probed at every third interval. */
 const INTERVALS_PER_IDLE_PROBE = 3;
 
+export interface ProbeListeners {
+  /** Whether a lock is held or a call is waiting. */
+  readonly isInUse?: () => boolean;
+  /** Called when the server is back. Some clients, such as a pool, never report that themselves. */
+  readonly onReachable?: () => void;
+}
+
 export class ProbeSchedule {
   readonly #instance: Instance;
   readonly #world: World;
   readonly #isInUse: () => boolean;
+  readonly #onReachable: () => void;
   #timer: Timer | undefined;
   #hasNewRequest = false;
   #idleIntervals = 0;
   #isClosed = false;
 
-  /** @param isInUse whether a lock is held or a call is waiting */
-  constructor(instance: Instance, world: World, isInUse: () => boolean) {
+  constructor(
+    instance: Instance,
+    world: World,
+    { isInUse = () => false, onReachable = () => {} }: ProbeListeners,
+  ) {
+    this.#onReachable = onReachable;
     this.#instance = instance;
     this.#world = world;
     this.#isInUse = isInUse;
@@ -31,6 +43,11 @@ export class ProbeSchedule {
     if (this.#timer === undefined) this.#probeIfDue();
   }
 
+  /** Starts probing for a caller that waits without sending a request. */
+  onWait(): void {
+    if (this.#timer === undefined) this.onRequest();
+  }
+
   close(): void {
     this.#isClosed = true;
     this.#timer?.cancel();
@@ -38,7 +55,11 @@ export class ProbeSchedule {
 
   #probeIfDue(): void {
     this.#timer = undefined;
-    if (this.#instance.isReconnecting?.() !== true || !(this.#hasNewRequest || this.#isInUse())) return;
+    if (this.#instance.isReconnecting?.() !== true) {
+      this.#onReachable();
+      return;
+    }
+    if (!this.#hasNewRequest && !this.#isInUse()) return;
     if (this.#hasNewRequest || ++this.#idleIntervals >= INTERVALS_PER_IDLE_PROBE) {
       this.#hasNewRequest = false;
       this.#idleIntervals = 0;

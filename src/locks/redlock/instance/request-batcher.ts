@@ -24,7 +24,7 @@ import { Backlog, type BacklogEntry } from './backlog.ts';
 import { EndOfTickQueue } from './end-of-tick-queue.ts';
 import { DEFAULT_LIMITS, type Limits } from './limit.ts';
 import { nameMissingPermission } from './permission.ts';
-import { ProbeSchedule } from './probe-schedule.ts';
+import { type ProbeListeners, ProbeSchedule } from './probe-schedule.ts';
 import { ReleaseRetries } from './release-retries.ts';
 import { RequestMerger } from './request-merger.ts';
 import { warnIfSetupsConflict } from './setup.ts';
@@ -41,7 +41,7 @@ const MAX_RESTART_CHECK_RETRIES = 3;
  */
 const MIN_HALVED_BATCH_SIZE = 32;
 
-export interface BatcherOptions {
+export interface BatcherOptions extends ProbeListeners {
   readonly scripts: Scripts;
   readonly limits?: Limits;
   /** See `Safeguards.slots`. */
@@ -57,8 +57,6 @@ export interface BatcherOptions {
   readonly onReconnect?: (instance: number) => void;
   /** Called when a record is found to be in its grace period. */
   readonly onGracePeriod?: (record: string, leftMs: number) => void;
-  /** Whether a lock is held or a call is waiting. */
-  readonly isInUse?: () => boolean;
   readonly prefix: string;
   readonly world: World;
   /** The instance's index in its quorum, which is passed to listeners. Default 0. */
@@ -157,7 +155,7 @@ export class RequestBatcher {
       onChecked: (record, result) => this.#onChecked(record, result),
     });
     this.#releaseRetries = new ReleaseRetries(world, (request) => this.send(request, () => {}));
-    this.#probeSchedule = new ProbeSchedule(instance, world, options.isInUse ?? (() => false));
+    this.#probeSchedule = new ProbeSchedule(instance, world, options);
     this.#restartRecordKey = restartRecordKey(options.prefix);
     this.#endOfTick = options.endOfTick ?? new EndOfTickQueue();
     this.#endOfTurn = options.endOfTurn ?? new EndOfTickQueue((callback) => options.world.defer(callback));
@@ -198,6 +196,11 @@ export class RequestBatcher {
     else this.#sendGroups(batch, isInsideSendCall);
   }
 
+  /** Makes sure that the server is being probed, if its client is reconnecting. */
+  probeWhileReconnecting(): void {
+    this.#probeSchedule.onWait();
+  }
+
   /** Whether any lock request has been sent to the instance. */
   get isUsed(): boolean {
     return this.#restartCheck.isUsed;
@@ -215,7 +218,7 @@ export class RequestBatcher {
     onLost?: () => void,
   ): Promise<Unsubscribe | undefined> {
     try {
-      return await this.instance.subscribe?.(channel, onMessage, onLost);
+      return await this.instance.subscribe?.(channel, onMessage, onLost, this.#options.world);
     } catch {
       // Without a subscription, waiting callers retry when the lock should have expired. That is slower, but still
       // correct.

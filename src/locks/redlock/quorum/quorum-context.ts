@@ -67,7 +67,7 @@ export function buildContext(
   options: RedlockOptions,
   without: Partial<Safeguards>,
   forBatchers: Required<Pick<BatcherOptions, 'onReconnect' | 'onGracePeriod'>> &
-    Pick<BatcherOptions, 'layout' | 'isInUse'>,
+    Pick<BatcherOptions, 'layout' | 'isInUse' | 'onReachable'>,
 ): QuorumContext {
   const settings = resolveSettings(options);
   const quorum = quorumOf(instances.length, options.tolerate, options.quorum);

@@ -31,8 +31,11 @@ export class Outage implements Waker {
   /** Resolves when enough clients are connected for a quorum, or the caller's wait is over. */
   async untilReconnected({ cancellation, remainingMs }: WaitLimits): Promise<void> {
     // Not every client reports that it has been closed, so check from time to time.
-    while (areClientsReconnecting(this.#context) && remainingMs() > 0 && !cancellation.isCancelled)
+    while (areClientsReconnecting(this.#context) && remainingMs() > 0 && !cancellation.isCancelled) {
+      // A pool doesn't report that it has reconnected, so only a probe can end this wait.
+      for (const batcher of this.#context.batchers) batcher.probeWhileReconnecting();
       await this.#sleep(Math.min(remainingMs(), MAX_POLL_INTERVAL_MS), cancellation);
+    }
   }
 
   /** Resolves when the known grace period has ended, it is the caller's turn to poll, or its wait is over. */
