@@ -46,6 +46,8 @@ class ConnectionWatch {
   /** The connection's last error. It is cleared when the client becomes ready. */
   lastError: Error | undefined;
   serverProbe: ServerProbe | undefined;
+  /** See outage/master-connection.ts. */
+  masterConnection: object | undefined;
   readonly reconnectListeners = new WeakListeners();
   readonly endListeners = new WeakListeners();
   readonly lastSeenRestartRecords: NonNullable<Instance['lastSeenRestartRecords']> = new Map();

@@ -95,7 +95,7 @@ export interface Instance {
     channel: string,
     onMessage: (message: string) => void,
     onLost?: () => void,
-    clock?: { monotonicMs(): number },
+    clock?: Pick<World, 'monotonicMs'>,
   ): Promise<Unsubscribe>;
   /**
    * Returns the connection's current error, or `undefined` if none is known. If the server doesn't reply, this becomes

@@ -123,7 +123,9 @@ function connectionMethodsOf(client: IoredisClient) {
 
 /** Sends each request on the user's client, unless that is stuck on a replica (see outage/master-connection.ts). */
 function singleServerMethodsOf(client: IoredisClient): Omit<Instance, 'name'> {
-  const master = MasterConnection.of(client);
+  const watch = connectionWatchOf(client);
+  watch.masterConnection ??= new MasterConnection(client, watch);
+  const master = watch.masterConnection as MasterConnection<IoredisClient>;
   const own = connectionMethodsOf(client);
   const { subscribe, close } = subscriptionMethodsOf(client, singleSubscriptionSource(client));
   let [redirected, isClosed] = [own, false];

@@ -4,7 +4,6 @@
  * Reconnecting that client would silently drop the state of its connection, such as a WATCH, and a stale transaction would
  * then commit. So the locks use a duplicate instead, until the client reconnects by itself or selects another database.
  */
-import { connectionWatchOf } from '../connection-watch.ts';
 
 export interface RedirectableClient {
   readonly status?: string;
@@ -16,14 +15,20 @@ export interface RedirectableClient {
   on(event: string | symbol, listener: () => void): unknown;
 }
 
+/** The part of the client's ConnectionWatch through which the locks learn of a new connection. */
+interface ClientWatch {
+  readonly reconnectListeners: { callAll(): void };
+  noteDisconnect(): void;
+  tryStartReplicaReconnect(nowMs: number): boolean;
+  allowReplicaReconnect(): void;
+}
+
 const DUPLICATE_OPTIONS = {
   lazyConnect: true,
   // The user's client notices a failover itself, which closes the duplicate.
   failoverDetector: false,
   reconnectOnError: null,
 };
-
-const connectionsByClient = new WeakMap<object, unknown>();
 
 /** All Redlock objects on a client share one. */
 export class MasterConnection<Client extends RedirectableClient> {
@@ -32,16 +37,13 @@ export class MasterConnection<Client extends RedirectableClient> {
   /** The instances that have used the duplicate, and haven't been closed. */
   readonly #users = new Set<object>();
   readonly #client: Client;
+  readonly #watch: ClientWatch;
   #connecting: Client | undefined;
   #isListening = false;
 
-  private constructor(client: Client) {
+  constructor(client: Client, watch: ClientWatch) {
     this.#client = client;
-  }
-
-  static of<Client extends RedirectableClient>(client: Client): MasterConnection<Client> {
-    if (!connectionsByClient.has(client)) connectionsByClient.set(client, new MasterConnection(client));
-    return connectionsByClient.get(client) as MasterConnection<Client>;
+    this.#watch = watch;
   }
 
   addUser(user: object): void {
@@ -57,7 +59,7 @@ export class MasterConnection<Client extends RedirectableClient> {
     const client = this.#client;
     const db = client.condition?.select;
     if (client.status !== 'ready' || typeof db !== 'number') return;
-    if (!connectionWatchOf(client).tryStartReplicaReconnect(nowMs)) return;
+    if (!this.#watch.tryStartReplicaReconnect(nowMs)) return;
     if (!this.#isListening) for (const event of ['close', 'select']) client.on(event, () => this.#close());
     this.#isListening = true;
     discard(this.#connecting);
@@ -69,13 +71,11 @@ export class MasterConnection<Client extends RedirectableClient> {
 
   /** Reports the duplicate's disconnects and reconnects as the client's, so that the locks check the server each time. */
   #follow(duplicate: Client): void {
-    const watch = connectionWatchOf(this.#client);
     let isReady = false;
-    connectionWatchOf(duplicate);
     duplicate.on('error', () => {});
     duplicate.on('ready', () => {
       isReady = true;
-      if (duplicate === this.current) watch.reconnectListeners.callAll();
+      if (duplicate === this.current) this.#watch.reconnectListeners.callAll();
       else if (duplicate !== this.#connecting) discard(duplicate);
       else {
         this.#connecting = undefined;
@@ -83,7 +83,7 @@ export class MasterConnection<Client extends RedirectableClient> {
       }
     });
     duplicate.on('close', () => {
-      if (isReady && duplicate === this.current) watch.noteDisconnect();
+      if (isReady && duplicate === this.current) this.#watch.noteDisconnect();
       isReady = false;
     });
     duplicate.on('end', () => duplicate === this.current && this.#close());
@@ -94,7 +94,7 @@ export class MasterConnection<Client extends RedirectableClient> {
     this.#connecting = undefined;
     this.#users.clear();
     if (this.current === undefined) return;
-    connectionWatchOf(this.#client).allowReplicaReconnect();
+    this.#watch.allowReplicaReconnect();
     this.#switchTo(undefined);
   }
 
@@ -103,9 +103,8 @@ export class MasterConnection<Client extends RedirectableClient> {
     this.current = next;
     // A client that is disconnected reports its own reconnect.
     if (this.#client.status !== 'ready') return;
-    const watch = connectionWatchOf(this.#client);
-    watch.noteDisconnect();
-    watch.reconnectListeners.callAll();
+    this.#watch.noteDisconnect();
+    this.#watch.reconnectListeners.callAll();
   }
 }
 

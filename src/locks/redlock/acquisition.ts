@@ -12,7 +12,7 @@ import type { LockValues, NewValue } from './core/lock-value.ts';
 import { buildAdvice, graceLeftMs } from './failure/advice.ts';
 import { isContended, LockUnavailable, type UnavailableReason, type Verdict } from './failure/error.ts';
 import { type BlockingHolder, parseHolder } from './failure/holder.ts';
-import { type LockKind, MAX_POLL_INTERVAL_MS } from './kind/lock-kind.ts';
+import type { LockKind } from './kind/lock-kind.ts';
 import type { Cancellation } from './quorum/cancellation.ts';
 import { findPossibleHolders } from './quorum/holder-query.ts';
 import { type ResolvedLockOptions, replyTimeoutMs } from './quorum/option.ts';
@@ -22,7 +22,7 @@ import { type RoundParams, RoundRunner } from './quorum/round-runner.ts';
 import type { GroupMember } from './wait/caller-group.ts';
 import { type LocalQueue, NO_TURN, type Turn, type TurnHolder } from './wait/local-queue.ts';
 import type { Outage, WaitLimits } from './wait/outage.ts';
-import { retryDelayMs } from './wait/retry.ts';
+import { MAX_POLL_INTERVAL_MS, retryDelayMs } from './wait/retry.ts';
 import { sleep, type Waker, wakerOf } from './wait/sleep.ts';
 import { Waiter, type WaiterServices } from './wait/waiter.ts';
 

@@ -12,7 +12,8 @@ import { LockLost, type Verdict } from '../failure/error.ts';
 import type { TransferTicket } from '../hold/ticket.ts';
 import type { ResolvedLockOptions } from '../quorum/option.ts';
 import type { QuorumContext } from '../quorum/quorum-context.ts';
-import { type LockKind, MAX_POLL_INTERVAL_MS, type RoundRequest } from './lock-kind.ts';
+import { MAX_POLL_INTERVAL_MS } from '../wait/retry.ts';
+import type { LockKind, RoundRequest } from './lock-kind.ts';
 import { permitKeysOf } from './semaphore.ts';
 
 /**

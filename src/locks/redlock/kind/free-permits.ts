@@ -2,11 +2,13 @@
  * The permits of a semaphore that are believed to be free. Concurrent callers in a process share this list, so that they
  * ask for different permits, and one read of the servers serves them all. It starts with every permit.
  */
+
 import { textOf, toNumber } from '../../../client/normalise-reply.ts';
 import { remainingTtlRequest } from '../core/request.ts';
 import { askAll } from '../quorum/ask-all.ts';
 import type { QuorumContext } from '../quorum/quorum-context.ts';
-import { type LockKindParams, MAX_POLL_INTERVAL_MS } from './lock-kind.ts';
+import { MAX_POLL_INTERVAL_MS } from '../wait/retry.ts';
+import type { LockKindParams } from './lock-kind.ts';
 
 export class FreePermits {
   readonly permits: number;

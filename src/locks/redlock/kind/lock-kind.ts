@@ -10,6 +10,7 @@ import { acquireRequest, type LeaseRequest, type Request } from '../core/request
 import type { Verdict } from '../failure/error.ts';
 import type { GroupMember } from '../wait/caller-group.ts';
 import type { LocalQueue } from '../wait/local-queue.ts';
+import { MAX_POLL_INTERVAL_MS } from '../wait/retry.ts';
 
 /** The request of one round. */
 export interface RoundRequest {
@@ -70,9 +71,6 @@ export interface LockKindParams {
   /** Returns the highest value of the fencing token counter that this client currently knows of. */
   readonly tokenHint: () => number;
 }
-
-/** A waiting caller retries at least this often, because a subscription can fail silently. */
-export const MAX_POLL_INTERVAL_MS = 1_000;
 
 /** A mutex, and the writer's side of a read/write lock. Most other kinds only override a part of it. */
 export class ExclusiveKind implements LockKind {

@@ -4,8 +4,10 @@
  * holder in its own process locally. As in that package, a caller that wants several resources doesn't block
  * those that want only some of them.
  */
+
 import type { Verdict } from '../failure/error.ts';
-import { ExclusiveKind, type LockKindParams, MAX_POLL_INTERVAL_MS } from './lock-kind.ts';
+import { MAX_POLL_INTERVAL_MS } from '../wait/retry.ts';
+import { ExclusiveKind, type LockKindParams } from './lock-kind.ts';
 
 /** How a caller retries. */
 export interface RetryPolicy {

@@ -2,11 +2,12 @@
  * Lets callers wait through an outage together, so that thousands of them cost no more requests than one. They send
  * nothing while the clients are reconnecting, and take turns to poll during the grace period that follows.
  */
+
 import { graceLeftMs } from '../failure/advice.ts';
 import type { Verdict } from '../failure/error.ts';
-import { MAX_POLL_INTERVAL_MS } from '../kind/lock-kind.ts';
 import type { Cancellation } from '../quorum/cancellation.ts';
 import { areClientsReconnecting, type QuorumContext } from '../quorum/quorum-context.ts';
+import { MAX_POLL_INTERVAL_MS } from './retry.ts';
 import { sleep, type Waker } from './sleep.ts';
 
 /** A grace period is polled at most this often, to notice an operator who ends it. */

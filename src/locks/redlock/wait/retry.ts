@@ -19,3 +19,6 @@ export function retryDelayMs(retry: Backoff | RetryDelay, attempt: number, rando
   const ceilingMs = (retry.baseMs ?? DEFAULT_BACKOFF_BASE_MS) * 2 ** Math.min(attempt - 1, MAX_DOUBLINGS);
   return random() * Math.min(retry.capMs ?? DEFAULT_BACKOFF_CAP_MS, ceilingMs);
 }
+
+/** A waiting caller retries at least this often, because a subscription can fail silently. */
+export const MAX_POLL_INTERVAL_MS = 1_000;
