@@ -20,6 +20,7 @@ export const LAZY_PACKAGES = [
 export type LazyParts = Readonly<Record<string, Readonly<Record<string, readonly string[]>>>>;
 
 const ENGINE_FILE = 'embedded/engine/engine.ts';
+const PROCESS_FILE = 'embedded/engine/server-process.ts';
 const ENVIRONMENT_FILE = 'embedded/engine/node-environment.ts';
 const SNAPSHOTS_FILE = 'embedded/persistence/persistence-manager.ts';
 const LOADING_FILE = 'embedded/persistence/loading.ts';
@@ -198,6 +199,7 @@ export const LAZY_PARTS: LazyParts = {
   server: {
     'embedded/network/server.ts': [ENVIRONMENT_FILE, 'embedded/engine/server-host.ts'],
     'embedded/network/ioredis-connector.ts': [ENVIRONMENT_FILE],
+    'embedded/engine/option/listen-option.ts': [ENGINE_FILE],
   },
   // Under `withTidelock`, a test file's servers come from code that the Jest worker has already loaded.
   'test-servers': {
@@ -312,13 +314,24 @@ export const LAZY_PARTS: LazyParts = {
     'embedded/core/command/version-difference.ts': ['embedded/core/command/command-table.ts'],
   },
   configuration: {
-    'embedded/engine/option/config-option.ts': [ENGINE_FILE, 'embedded/engine/option/engine-option.ts'],
+    'embedded/engine/option/config-option.ts': [
+      ENGINE_FILE,
+      PROCESS_FILE,
+      'embedded/engine/option/engine-option.ts',
+    ],
     'embedded/core/parameter/parameter-table.ts': ['embedded/commands/admin/config.ts'],
     'embedded/core/client/client-memory.ts': ['embedded/core/memory/memory-limits.ts'],
     'embedded/core/memory/eviction.ts': ['embedded/core/memory/memory-limits.ts'],
   },
   // Only explorations that use `load` need the module graph, and the Node built-ins that it imports.
   'race-modules': { 'test-tools/race/load/module-loader.ts': ['test-tools/race/explore.ts'] },
+  faults: {
+    'base/clock/rated-clock.ts': ['base/clock/create-clock.ts'],
+    'embedded/engine/compile-cache.ts': [PROCESS_FILE],
+    'embedded/engine/direct-connection.ts': [ENGINE_FILE],
+    'embedded/engine/fault-option.ts': ['embedded/topology/cluster-node.ts'],
+    'embedded/engine/faults.ts': ['embedded/engine/supervisor.ts'],
+  },
   replication: { [REPLICATION_FILE]: [ENVIRONMENT_FILE] },
   replica: {
     'embedded/replication/master/remote-replica.ts': ['embedded/replication/master/connected-replicas.ts'],
@@ -332,6 +345,10 @@ export const LAZY_PARTS: LazyParts = {
     'embedded/cluster/node/initial-state.ts': [CLUSTER_FILE],
     'embedded/cluster/local-node.ts': ['embedded/topology/cluster-node.ts'],
     'embedded/cluster/state/member.ts': ['embedded/topology/cluster-node.ts'],
+    'embedded/topology/cluster-option.ts': [CLUSTER_FILE],
+    'embedded/topology/ioredis-connector.ts': [CLUSTER_FILE],
+    'embedded/topology/replica-set-option.ts': [REPLICA_SET_FILE],
+    'embedded/topology/server.ts': ['embedded/topology/cluster-node.ts', REPLICA_SET_FILE],
     'embedded/topology/replica-set-node.ts': [REPLICA_SET_FILE],
     'embedded/topology/sentinel-node.ts': [REPLICA_SET_FILE],
   },

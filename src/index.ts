@@ -1,12 +1,16 @@
 /** An embedded Redis for Node.js: a single server, a cluster or a Sentinel setup inside your process. */
 
+export { manualClock } from './base/clock/create-clock.ts';
+export type { ManualClock, ManualClockOptions } from './base/clock/manual-clock.ts';
 export { CommandError } from './base/plain/command-error.ts';
 export type { CommandArgument, Plain, Word } from './base/plain/plain-reply.ts';
 export type { ScriptLimits } from './base/script-call.ts';
 export type { Compat, CompatServer } from './embedded/compat/compat.ts';
 export type { Effect } from './embedded/core/command/effect.ts';
 export type { LogLevel, LogLine } from './embedded/core/parameter/log.ts';
+export type { ConnectOptions, EngineConnection } from './embedded/engine/direct-connection.ts';
 export { type Clock, Engine, type OpenOptions, type RestoreOptions } from './embedded/engine/engine.ts';
+export type { EngineFailoverOptions, RestartOptions } from './embedded/engine/fault-option.ts';
 export type { EngineOptions } from './embedded/engine/option/engine-option.ts';
 export type { CallReply, CommandName, Replies } from './embedded/engine/reply-type.ts';
 export type { ScriptOptions } from './embedded/engine/script-options.ts';
@@ -39,6 +43,5 @@ export {
 export type { ReplicaSetNode } from './embedded/topology/replica-set-node.ts';
 export type { ReplicaSetOptions } from './embedded/topology/replica-set-option.ts';
 export type { SentinelNode } from './embedded/topology/sentinel-node.ts';
-export type { RestartOptions } from './embedded/topology/server.ts';
 export { SlotMove } from './embedded/topology/slot-move.ts';
 export { Redlock } from './locks/wrong-entry-point.ts';

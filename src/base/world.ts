@@ -38,6 +38,8 @@ export interface World {
   setTimer(callback: () => void, delayMs: number, options?: TimerOptions): Timer;
   /** Calls `callback` in a later turn of the event loop, after pending I/O has been handled, like `setImmediate()`. */
   defer(callback: () => void): void;
+  /** Whether time stands still until a test advances it, so a call that isn't meant to wait must not sleep. @internal */
+  readonly isManual?: boolean;
 }
 
 /** Options for {@link World.setTimer}. */
@@ -51,7 +53,7 @@ export interface TimerOptions {
 }
 
 /** The longest delay that Node supports. A longer one would fire immediately. */
-const MAX_TIMEOUT_MS = 2 ** 31 - 1;
+export const MAX_TIMEOUT_MS = 2 ** 31 - 1;
 
 class RealTimer implements Timer {
   readonly #handle: NodeJS.Timeout;

@@ -1,5 +1,6 @@
 /**
- * Adapts an embedded engine to `Instance`. Scripts run synchronously, without a promise or a socket.
+ * Adapts an embedded engine to `Instance`. Scripts run synchronously, without a promise or a socket, unless a fault or a
+ * latency makes them wait.
  *
  * The engine may come from another copy of this package, so its objects are never checked with `instanceof`. For the
  * same reason, its `core` is typed as `object`: the ESM and CommonJS typings each declare their own `Core`, and an
@@ -11,6 +12,7 @@ import type { CommandArgument, Plain } from '../base/plain/plain-reply.ts';
 import type { Push, Reply } from '../base/reply.ts';
 import type { Peer } from '../embedded/core/client/session.ts';
 import type { Core } from '../embedded/core/core.ts';
+import type { DirectConnection, EngineConnection } from '../embedded/engine/direct-connection.ts';
 import { createServerQueries } from './appendfsync.ts';
 import type { Send } from './direct-command.ts';
 import type { Instance, Script, Unsubscribe } from './instance.ts';
@@ -24,11 +26,63 @@ import { type AofConnection, createEvaluateOnDisk } from './wait-aof.ts';
 export interface EmbeddedEngine {
   /** @deprecated This is internal to tidelock. Pass an `Engine` instead of building such an object. */
   readonly core?: object;
+  /** @internal */
+  whenResponsive?(): Promise<void> | undefined;
+  /** Engines before version 0.8 lack this method. */
+  connect?(): EngineConnection;
   call?(...args: string[]): unknown;
   evalsha(sha1: string, keys: readonly CommandArgument[], args: readonly CommandArgument[]): Plain<string>;
   eval(source: string, keys: readonly CommandArgument[], args: readonly CommandArgument[]): Plain<string>;
 }
 
+export type Connection = DirectConnection<EmbeddedEngine>;
+
+export function isEngineConnection(client: object): client is Connection {
+  return typeof (client as Partial<Connection> | null)?.isOnOldMaster === 'boolean';
+}
+
+/** Adapts a connection from `engine.connect()`, which all the faults of its engine affect. */
+export function connectionInstance(connection: Connection, name: string): Instance {
+  const { engine } = connection;
+  const send = (request: readonly CommandArgument[]): Promise<unknown> => {
+    const mustTimeOut = connection.isHeldUp && 'advance' in connection.getCore().world;
+    const reply = connection.send(request);
+    if (!mustTimeOut) return reply;
+    // The caller's timeout would only fire once the test advances the clock, so `tryAcquire` and `release` would hang.
+    // As after any timeout, the request still runs when the engine resumes.
+    reply.catch(() => {});
+    return Promise.reject(new Error('the request timed out, because the engine is stalled or paused'));
+  };
+  return {
+    name,
+    evaluate: (script, keys, args) =>
+      connection.isImmediate
+        ? evaluateInEngine(engine, script, keys, args)
+        : send(evalRequest(script, keys, args)),
+    subscribe: async (channel, onMessage, onLost) => {
+      const deliver = (message: string) => connection.deliver(() => onMessage(message));
+      const stopMessages = subscribe(connection.getCore(), channel, deliver);
+      const stopWatching = connection.on('close', () => {
+        unsubscribe();
+        onLost?.();
+      });
+      const unsubscribe = () => {
+        stopWatching();
+        stopMessages();
+      };
+      return unsubscribe;
+    },
+    evaluateOnDisk: createEvaluateOnDisk({
+      withConnection: async (use) => withSession(connection.getCore(), use),
+      onLost: (callback) => connection.on('close', callback),
+    }),
+    ...createServerQueries(async (args) => (connection.isImmediate ? engine.call?.(...args) : send(args))),
+    isClosed: () => connection.isClosed,
+    isReconnecting: () => !connection.isConnected && !connection.isClosed,
+  };
+}
+
+/** Adapts an engine without a connection: one from an older version, or one whose network the lab simulates. */
 export function engineInstance(engine: EmbeddedEngine, name: string): Instance {
   const core = engine.core as Core;
   return {
@@ -58,6 +112,19 @@ export function evaluateInEngine(
   }
 }
 
+/** Makes a synchronous call on an engine, but first waits while the engine is stalled or paused. */
+export function whenResponsive<Result>(
+  engine: Pick<EmbeddedEngine, 'whenResponsive'>,
+  call: () => Result,
+): Result | Promise<Result> {
+  return engine.whenResponsive?.()?.then(call) ?? call();
+}
+
+/** Uses EVAL, because a retry after NOSCRIPT would let later requests overtake this one. */
+function evalRequest<Arg>({ source }: Script, keys: readonly Arg[], args: readonly Arg[]): (string | Arg)[] {
+  return ['EVAL', source, String(keys.length), ...keys, ...args];
+}
+
 /** Discards all output. It repeats the engine's `SYNCHRONOUS_PEER`, so that the locks load none of the engine's code. */
 const IN_PROCESS_PEER: Peer = {
   push: () => {},
@@ -69,17 +136,23 @@ const IN_PROCESS_PEER: Peer = {
 /** Opens a temporary session that can block, which WAITAOF needs. */
 async function withSession<T>(core: Core, use: (connection: AofConnection) => Promise<T>): Promise<T> {
   let answer = (_: Reply) => {};
-  const session = core.clients.open({ ...IN_PROCESS_PEER, answer: (reply) => answer(reply) });
+  let fail = (_: Error) => {};
+  const session = core.clients.open({
+    ...IN_PROCESS_PEER,
+    answer: (reply) => answer(reply),
+    close: () => fail(new Error('the engine has closed the connection')),
+  });
+  const waitForReply = () => new Promise<Reply>((resolve, reject) => ([answer, fail] = [resolve, reject]));
   const send: Send = async (args) => {
     const argv = args.map(fromText);
     const reply = core.executor.execute(session, core.commands.find(argv[0]!), argv);
     const problem = core.logSync.beforeReplies?.();
-    return decodeReply(problem ?? reply ?? (await new Promise<Reply>((resolve) => (answer = resolve))));
+    return decodeReply(problem ?? reply ?? (await waitForReply()));
   };
   try {
     return await use({
       send,
-      evaluate: ({ source }, keys, args) => send(['EVAL', source, String(keys.length), ...keys, ...args]),
+      evaluate: (script, keys, args) => send(evalRequest(script, keys, args)),
     });
   } finally {
     core.clients.close(session);

@@ -2,9 +2,10 @@
  * Adapts any supported client to `Instance`. Clients are recognised by their methods, so that no client library has to
  * be imported.
  */
+import type { EngineConnection } from '../embedded/engine/direct-connection.ts';
 import { bunInstance } from './bun.ts';
 import { connectionWatchOf } from './connection-watch.ts';
-import { type EmbeddedEngine, engineInstance } from './engine.ts';
+import { connectionInstance, type EmbeddedEngine, engineInstance, isEngineConnection } from './engine.ts';
 import { evaluateWith } from './eval-command.ts';
 import { glideInstance } from './glide.ts';
 import type { Instance } from './instance.ts';
@@ -39,11 +40,12 @@ export type EvaluateFunction = Instance['evaluate'];
  * - `@upstash/redis`
  * - any object with the `eval` and `evalsha` methods of ioredis
  * - an {@link EvaluateFunction} or an {@link Instance} of your own
- * - an `Engine`, for tests
+ * - an `Engine` or the result of its `connect()`, for tests
  */
 export type LockClient =
   | Instance
   | EmbeddedEngine
+  | EngineConnection
   | EvalClient
   | NodeRedisClient
   | BunClient
@@ -59,7 +61,11 @@ export type LockClient =
 export function toInstance(client: LockClient, name: string): Instance {
   if (typeof client === 'function') return { name, evaluate: client };
   if (hasMethod(client, 'evaluate')) return client as Instance;
-  if (hasMethod(client, 'ioredis')) return engineInstance(client as EmbeddedEngine, name);
+  if (isEngineConnection(client)) return withConnectionWatch(client, connectionInstance(client, name));
+  if (hasMethod(client, 'ioredis')) {
+    const connection = (client as EmbeddedEngine).connect?.();
+    return connection ? toInstance(connection, name) : engineInstance(client as EmbeddedEngine, name);
+  }
   if (isUpstash(client)) return upstashInstance(client, name);
   if (isBunClient(client)) return withConnectionWatch(client, bunInstance(client, name));
   if (isGlideClient(client)) return withConnectionWatch(client, glideInstance(client, name));

@@ -2,7 +2,7 @@
 import { isCloudflareWorker } from '../base/platform/runtime.ts';
 import { type LockClient, toInstances } from '../client/to-instance.ts';
 import type { Quorum } from './redlock/core/quorum.ts';
-import { worldOfClients } from './redlock/engine-synced-clock.ts';
+import { worldOfClients, worldOfClock } from './redlock/engine-synced-clock.ts';
 import { RedisFence, type RedisFenceOptions } from './redlock/fence/redis-fence.ts';
 import { Election, type ElectOptions } from './redlock/job/election.ts';
 import {
@@ -91,7 +91,8 @@ export class Redlock {
       throw new TypeError('Redlock takes an array of clients: new Redlock([client])');
     if (new Set(clients).size < clients.length)
       throw new RangeError('the same client is listed twice: pass one client for each Redis server');
-    const world = checkRedlockOptions(options).world ?? worldOfClients(clients);
+    const world =
+      checkRedlockOptions(options).world ?? worldOfClock(options.clock) ?? worldOfClients(clients);
     const instances = toInstances(clients);
     const create = () => new QuorumLocks(instances, world === undefined ? options : { ...options, world });
     this.#locks = isCloudflareWorker() ? new PerCallLocks(create) : create();

@@ -3,6 +3,7 @@
  * decoding them as UTF-8 loses data. Each client library has its own way to request Buffers.
  */
 import type { CommandArgument, Plain } from '../../base/plain/plain-reply.ts';
+import type { EmbeddedEngine } from '../engine.ts';
 import { type GlideClient, glideSenderOf, isGlideClient } from '../native-client.ts';
 import type { ScriptClient } from './call.ts';
 
@@ -83,6 +84,7 @@ function engineWithBufferReplies(
   return {
     core: engine,
     ioredis() {},
+    whenResponsive: () => (engine as EmbeddedEngine).whenResponsive?.(),
     evalsha: run('EVALSHA'),
     eval: run('EVAL'),
   } as unknown as ScriptClient;

@@ -3,7 +3,7 @@
  * Bun, Valkey GLIDE, Upstash, or an embedded Engine.
  */
 
-import { type EmbeddedEngine, evaluateInEngine } from '../engine.ts';
+import { type EmbeddedEngine, evaluateInEngine, whenResponsive } from '../engine.ts';
 import { evaluateWith } from '../eval-command.ts';
 import type { Script } from '../instance.ts';
 import { type EvalClient, rejectCallbackClient } from '../ioredis.ts';
@@ -93,7 +93,8 @@ export async function sendScript(
   if (isBunClient(client)) return evaluateWith(bunSenderOf(client), script, keys, args);
   if (isGlideClient(client)) return evaluateOnGlide(client, script, [keys, args]);
   if (isNodeRedis(client)) return evaluatorOf(client)(script, keys, args);
-  if (isEngine(client)) return evaluateInEngine(client, script, argv.keys, argv.args);
+  if (isEngine(client))
+    return whenResponsive(client, () => evaluateInEngine(client, script, argv.keys, argv.args));
   if (!hasMethod(client, 'evalsha'))
     throw new TypeError(
       'the first argument must be a client: ioredis, node-redis (4 or later), Bun, GLIDE, @upstash/redis or an Engine',

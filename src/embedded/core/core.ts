@@ -8,6 +8,7 @@ import { Users } from './acl/users.ts';
 import { Clients } from './client/clients.ts';
 import { PubSub } from './client/pubsub.ts';
 import type { Session } from './client/session.ts';
+import { Stall } from './client/stall.ts';
 import { TrackingTable } from './client/tracking-table.ts';
 import type { CommandTable } from './command/command-table.ts';
 import { EffectStream } from './command/effect.ts';
@@ -61,6 +62,7 @@ export class Core implements ExecutorHost {
   readonly limits: MemoryLimits = new MemoryLimits(this);
 
   readonly clients: Clients = new Clients(this);
+  readonly stall: Stall = new Stall(this);
   readonly users: Users;
   readonly pubsub = new PubSub();
   readonly watches = new WatchTable();
@@ -152,6 +154,13 @@ export class Core implements ExecutorHost {
   copyFrom(other: Core): void {
     this.copyDataFrom(other);
     this.replication.ifCreated?.dataReplaced();
+    this.copySettingsFrom(other);
+    this.scripts.ifCreated?.flush();
+    for (const source of other.scripts.ifCreated?.sources().values() ?? []) this.scripts.get()?.load(source);
+  }
+
+  /** Replaces the configuration and the users with copies from another core. */
+  copySettingsFrom(other: Core): void {
     // With the other engine's settings, this one would stop saving its data, or save it in other files.
     const isFromElsewhere = this.persistence.ifCreated?.path !== undefined && this.origin !== other.origin;
     const kept = isFromElsewhere ? STORAGE_SETTINGS : (['appendonly'] as const);
@@ -165,8 +174,6 @@ export class Core implements ExecutorHost {
     for (const session of this.clients.sessions.values()) session.refreshGuardFlags();
     this.observer.refreshTimingSettings();
     this.keyspace.eventMask = other.keyspace.eventMask;
-    this.scripts.ifCreated?.flush();
-    for (const source of other.scripts.ifCreated?.sources().values() ?? []) this.scripts.get()?.load(source);
   }
 
   /**
@@ -197,6 +204,7 @@ export class Core implements ExecutorHost {
   /** Cancels all timers and closes all sessions. */
   close(): void {
     this.isClosed = true;
+    this.stall.abandon();
     this.cron.close();
     this.expiry.stop();
     this.replication.ifCreated?.close();

@@ -1,9 +1,8 @@
-/** Defines `Engine`, the embedded Redis, which wires together the core, the commands, scripts and the server. */
+/** Defines `Engine`, the embedded Redis. It is the public face of a `Supervisor` and its current `ServerProcess`. */
 
-import { type ByteString, fromText, isAscii } from '../../base/bytes.ts';
+import { type ByteString, isAscii } from '../../base/bytes.ts';
 import type { DeprecatedCoreMember } from '../../base/deprecated-member.ts';
 import { checkOptions } from '../../base/option-name.ts';
-import { retainPackageFiles } from '../../base/package-files.ts';
 import {
   type CommandArgument,
   encodeArgument,
@@ -14,53 +13,35 @@ import {
 import type { Reply } from '../../base/reply.ts';
 import type { ScriptLimits } from '../../base/script-call.ts';
 import type { World } from '../../base/world.ts';
-import { commandTable } from '../commands/table.ts';
-import type { Session } from '../core/client/session.ts';
 import type { EffectGroup } from '../core/command/effect.ts';
-import { Core } from '../core/core.ts';
-import { Config } from '../core/parameter/config.ts';
+import type { Core } from '../core/core.ts';
 import type { LogLine } from '../core/parameter/log.ts';
-import { configDefaultsForVersion } from '../core/parameter/version-default.ts';
 import type { SocketlessOptions } from '../network/ioredis-connector.ts';
 import type { ListenOptions, Server } from '../network/server.ts';
 import type { LoadOptions } from '../persistence/load/load.ts';
 import type { ReadOptions } from '../persistence/load/rdb-input.ts';
-import type { DirectoryLock } from '../persistence/lock/directory-lock.ts';
 import type { RestoreReport } from '../persistence/restore/restore-backup.ts';
-import { createSerializer } from '../persistence/value/payload.ts';
 import { ScriptCounter } from '../scripting/coverage/script-counter.ts';
 import type { ScriptCoverage } from '../scripting/coverage/script-coverage.ts';
+import {
+  type ConnectOptions,
+  DirectConnection,
+  type EngineConnection,
+  killedError,
+} from './direct-connection.ts';
 import { buildEvalArgv, type EvalArguments, optionsOf } from './eval-arguments.ts';
+import type { EngineFailoverOptions, RestartOptions } from './fault-option.ts';
 import { answerInFlightRequests } from './in-flight-requests.ts';
-import {
-  atExit,
-  createRemoteCall,
-  createSocketlessOptions,
-  listen,
-  listenHttp,
-  loadInto,
-  openDataDirectory,
-  PersistenceManager,
-  ReplicationNode,
-  realDisk,
-  restoreBackup,
-  scriptRunner,
-} from './node-environment.ts';
-import { applyConfig, setParameters } from './option/config-option.ts';
-import {
-  advanceClock,
-  checkEngineOptions,
-  createWorld,
-  type EngineOptions,
-  resolveCompatOption,
-} from './option/engine-option.ts';
+import { createSocketlessOptions, listen, listenHttp, loadInto, restoreBackup } from './node-environment.ts';
+import { setParameters } from './option/config-option.ts';
+import { advanceClock, checkEngineOptions, createWorld, type EngineOptions } from './option/engine-option.ts';
 import { readListenOptions } from './option/listen-option.ts';
 import { readOpenOptions, type StorageOptions } from './option/open-option.ts';
-import { PendingCalls } from './pending-calls.ts';
 import type { CallReply, CommandName } from './reply-type.ts';
 import { parseScriptLimits, readScriptOptions, type ScriptOptions } from './script-options.ts';
-import { copyInto, coreOfSnapshot, type Snapshot, snapshotOf } from './snapshot.ts';
-import { createSynchronousSession, RUN_TO_COMPLETION } from './synchronous-session.ts';
+import { copyInto, coreOfSnapshot, restoreInto, type Snapshot, snapshotOf } from './snapshot.ts';
+import { Supervisor } from './supervisor.ts';
+import { RUN_TO_COMPLETION } from './synchronous-session.ts';
 
 /** Options for {@link Engine.open}: all options of an engine, plus where and how to persist its data. */
 export interface OpenOptions extends EngineOptions, LoadOptions, StorageOptions {
@@ -126,48 +107,15 @@ type EngineListener =
 export class Engine {
   /** The engine's clock. With `clock: 'manual'`, you can move it forward. */
   readonly clock: Clock;
-  readonly #core: Core;
+  readonly #supervisor: Supervisor;
   readonly #knownScriptShas = new Set<string>();
-  readonly #session: Session;
-  readonly #options: EngineOptions;
-  readonly #servers = new Set<Server>();
-  readonly #pendingCalls: PendingCalls;
-  readonly #coverageCounter: ScriptCounter | undefined;
-  #directoryLock: DirectoryLock | undefined;
-  /** Unregisters the handler that saves the data when the process exits. */
-  #removeExitHandler = (): void => {};
-  #closing: Promise<void> | undefined;
 
   constructor(options: EngineOptions = {}) {
     checkEngineOptions(options);
-    this.#options = options;
     const world = createWorld(options);
-    const compat = resolveCompatOption(options);
-    const config = new Config();
-    if (compat.server !== 'redis-7.0') Object.assign(config, configDefaultsForVersion(compat));
-    config.databases = options.databases ?? config.databases;
-    config.requirepass = fromText(options.password ?? '');
-    const { release } = compat;
-    const commands = release === undefined ? commandTable : commandTable.forRelease(release);
-    this.#core = new Core(world, commands, config, compat);
-    this.#coverageCounter = options.coverage === true ? new ScriptCounter() : undefined;
-    this.#core.scripts.factory = () => scriptRunner(this.#core, this.#coverageCounter, options);
-    // The script runner is normally created lazily. Create it now, so that the constructor throws if the `like` option
-    // names an unknown target.
-    if (options.like) this.#core.scripts.get();
-    this.#core.serializer = createSerializer(this.#core);
-    this.#core.callRemote = (...call) => createRemoteCall(world)(...call);
-    this.#core.persistence.factory = () => new PersistenceManager(this.#core, { disk: realDisk });
-    this.#core.replication.factory = () => new ReplicationNode(this.#core);
-    if (options.config !== undefined) applyConfig(this.#core, options.config);
-    this.#core.onShutDown = () => {
-      this.#persistenceManager.skipFinalSave();
-      this.#removeExitHandler();
-      void this.halt();
-    };
+    const coverageCounter = options.coverage === true ? new ScriptCounter() : undefined;
+    this.#supervisor = new Supervisor({ options, world, coverageCounter });
     this.clock = clockOf(world);
-    this.#session = createSynchronousSession(this.#core);
-    this.#pendingCalls = new PendingCalls(this.#core);
   }
 
   /**
@@ -186,7 +134,7 @@ export class Engine {
     const { skipModules, checksum, onProgress, onLoaded, ...engineOptions } = options;
     const engine = new Engine(engineOptions);
     try {
-      await loadInto(engine.#core, source, options);
+      await loadInto(engine.core, source, options);
       return engine;
     } catch (error) {
       await engine.close();
@@ -213,28 +161,10 @@ export class Engine {
   static async open(options: OpenOptions): Promise<Engine> {
     const { engineOptions, settings } = readOpenOptions(options);
     const engine = new Engine(engineOptions);
-    const core = engine.#core;
     try {
-      const directory = await openDataDirectory(options.dir);
-      retainPackageFiles();
-      engine.#directoryLock = directory.lock;
-      setParameters(core, { ...settings, dir: directory.path });
-      const snapshots = new PersistenceManager(core, {
-        directory: directory.path,
-        disk: directory.lock.disk,
-        lock: directory.lock,
-        log: options.onLog,
-      });
-      core.persistence.set(snapshots);
-      await snapshots.load(options, () => options.onLoading?.(engine));
-      engine.#removeExitHandler = atExit(() => {
-        const problem = snapshots.saveAtExit();
-        void directory.lock.release();
-        return problem;
-      });
+      await engine.#supervisor.open({ options, settings }, () => options.onLoading?.(engine));
       return engine;
     } catch (error) {
-      engine.#persistenceManager.skipFinalSave();
       await engine.close();
       throw error;
     }
@@ -262,8 +192,8 @@ export class Engine {
     const { engineOptions, settings } = readOpenOptions(options, 'Engine.restoreBackup');
     const scratch = new Engine(engineOptions);
     try {
-      setParameters(scratch.#core, { dbfilename: settings.dbfilename });
-      return await restoreBackup(scratch.#core, backup, options);
+      setParameters(scratch.core, { dbfilename: settings.dbfilename });
+      return await restoreBackup(scratch.core, backup, options);
     } finally {
       await scratch.close();
     }
@@ -274,7 +204,22 @@ export class Engine {
    * directly.
    */
   get core(): Core {
-    return this.#core;
+    return this.#supervisor.process.core;
+  }
+
+  /** @internal */
+  get supervisor(): Supervisor {
+    return this.#supervisor;
+  }
+
+  /** Lets typed scripts wait for a stall or CLIENT PAUSE, although they use the synchronous methods. @internal */
+  whenResponsive(): Promise<void> | undefined {
+    return this.#supervisor.process.whenResponsive();
+  }
+
+  /** Whether the engine is running, that is, neither killed nor closed. A stalled engine counts as running. */
+  get isRunning(): boolean {
+    return !this.#supervisor.isClosed && !this.#supervisor.process.isKilled;
   }
 
   /**
@@ -392,7 +337,9 @@ export class Engine {
   async evalAsync(script: string | Uint8Array, ...tail: EvalArguments): Promise<Plain<string>> {
     const argv = buildEvalArgv('EVAL', script, tail).map(encodeArgument);
     const limits = readScriptOptions(optionsOf(tail) ?? {});
-    return toPlainText(await this.#pendingCalls.run(argv, { limits, signal: limits.signal }));
+    const { isKilled, pendingCalls } = this.#supervisor.process;
+    if (isKilled) throw killedError();
+    return toPlainText(await pendingCalls.run(argv, { limits, signal: limits.signal }));
   }
 
   /**
@@ -408,7 +355,24 @@ export class Engine {
    * ```
    */
   ioredis(): SocketlessOptions {
-    return createSocketlessOptions(this.#core);
+    return createSocketlessOptions(() => this.#supervisor.listeningCore);
+  }
+
+  /**
+   * Opens a connection that you can pass to a `Redlock` in place of the engine, to give that client a latency, or to
+   * decide when it leaves an old master.
+   *
+   * @example
+   * ```ts
+   * const connection = engine.connect({ latencyMs: 40 });
+   * const locks = new Redlock([connection]);
+   *
+   * await engine.failover({ overlapMs: 10_000 });
+   * connection.reconnect(); // this client moves to the new master early
+   * ```
+   */
+  connect(options: ConnectOptions = {}): EngineConnection {
+    return new DirectConnection(this, this.#supervisor, options);
   }
 
   /**
@@ -428,9 +392,8 @@ export class Engine {
   listen(port: number, host?: string): Promise<Server>;
   async listen(...given: readonly [(ListenOptions | number)?, string?]): Promise<Server> {
     const options = readListenOptions(given);
-    const server = await (options.http ? listenHttp : listen)(this.#core, options);
-    this.#servers.add(server);
-    return server;
+    const server = await (options.http ? listenHttp : listen)(this.core, options);
+    return this.#supervisor.addPort(server);
   }
 
   /**
@@ -440,9 +403,10 @@ export class Engine {
    * @throws TypeError unless the engine was created with `coverage: true`.
    */
   get coverage(): readonly ScriptCoverage[] {
-    if (this.#coverageCounter === undefined)
+    const { coverageCounter } = this.#supervisor.setup;
+    if (coverageCounter === undefined)
       throw new TypeError('coverage is not being recorded: create the engine with { coverage: true }');
-    return this.#coverageCounter.scripts;
+    return coverageCounter.scripts;
   }
 
   /**
@@ -463,8 +427,8 @@ export class Engine {
   on(event: 'effect', listener: (group: EffectGroup) => void): () => void;
   on(...given: EngineListener): () => void {
     const [event, listener] = given;
-    if (event === 'effect') return this.#core.effects.listen(listener);
-    if (event === 'log') return this.#core.log.listen(listener);
+    if (event === 'effect') return this.#supervisor.subscribe(({ effects }) => effects.listen(listener));
+    if (event === 'log') return this.#supervisor.subscribe(({ log }) => log.listen(listener));
     throw new TypeError(`unknown event ${JSON.stringify(event)}: an engine emits 'effect' and 'log'`);
   }
 
@@ -482,11 +446,12 @@ export class Engine {
   fork(...none: readonly never[]): Engine {
     checkOptions(none[0], [], { ownerName: 'engine.fork' });
     this.#assertNotBusy();
+    const { options } = this.#supervisor.setup;
     const copy = new Engine({
-      ...this.#options,
-      ...(this.#options.clock === 'manual' && { startMs: this.clock.nowMs() }),
+      ...options,
+      ...(options.clock === 'manual' && { startMs: this.clock.nowMs() }),
     });
-    copyInto(copy.#core, this.#core);
+    copyInto(copy.core, this.core);
     return copy;
   }
 
@@ -504,7 +469,7 @@ export class Engine {
   snapshot(...none: readonly never[]): Snapshot {
     checkOptions(none[0], [], { ownerName: 'engine.snapshot' });
     this.#assertNotBusy();
-    return snapshotOf(this.#core);
+    return snapshotOf(this.core);
   }
 
   /**
@@ -523,9 +488,7 @@ export class Engine {
   restore(snapshot: Snapshot): void {
     const contents = coreOfSnapshot(snapshot);
     this.#assertNotBusy();
-    copyInto(this.#core, contents);
-    this.#core.persistence.ifCreated?.dataReplaced();
-    this.#core.logSync.beforeReplies?.();
+    restoreInto(this.core, contents);
   }
 
   /**
@@ -541,16 +504,88 @@ export class Engine {
    * await engine.save('backup.rdb');
    * ```
    */
-  async save(path: string | undefined = this.#persistenceManager.path): Promise<void> {
+  async save(path: string | undefined = this.#supervisor.process.persistence.path): Promise<void> {
     if (typeof path !== 'string')
       throw new TypeError("this engine has no data directory, so save() needs a path: save('dump.rdb')");
     this.#assertNotBusy();
-    await this.#persistenceManager.saveTo(path);
+    await this.#supervisor.process.persistence.saveTo(path);
+  }
+
+  /**
+   * Simulates a crash. Connections break, new ones are refused, and calls throw `ECONNREFUSED` until you call
+   * {@link Engine.restart}. An engine with a data directory saves nothing.
+   *
+   * @example
+   * ```ts
+   * await engine.kill();
+   * engine.isRunning; // false
+   * ```
+   */
+  kill(): Promise<void> {
+    return this.#supervisor.faults.kill();
+  }
+
+  /**
+   * Restarts the engine as a new process, killing it first if necessary. It has a new run ID, and no scripts, connections
+   * or subscriptions. It listens on the same ports. An engine with a data directory loads its files. On a manual clock,
+   * this takes 1 ms.
+   *
+   * @throws Error if the engine is closed, or if it can't open its ports or files again.
+   * @example
+   * ```ts
+   * await engine.restart(); // as with an AOF
+   * await engine.restart({ memory: 'lost' }); // as without persistence
+   * ```
+   */
+  restart(options: RestartOptions = {}): Promise<void> {
+    return this.#supervisor.faults.restart(options);
+  }
+
+  /**
+   * Promotes a replica, which takes over the engine's address, as in a managed service. Calls and new connections go to
+   * the new master. It works with a killed engine too, if that has `replica: true`. On a manual clock, this takes 1 ms.
+   *
+   * With `loseLastMs`, recent writes are lost as if they hadn't been replicated yet, up to 10,000 writes or 4 MB. A
+   * `WAIT` saves the writes before it.
+   *
+   * @throws TypeError if the engine has a data directory, or lacks the replica that this failover needs.
+   * @example
+   * ```ts
+   * const engine = new Engine({ replica: true });
+   * engine.call('SET', 'k', 'v');
+   * await engine.failover({ loseLastMs: 1_000 });
+   * engine.call('GET', 'k'); // null
+   * ```
+   */
+  failover(options: EngineFailoverOptions = {}): Promise<void> {
+    return this.#supervisor.faults.failover(options);
+  }
+
+  /**
+   * Freezes the engine, as SIGSTOP would, until you call {@link Engine.resume}. It accepts connections but answers
+   * nothing, and synchronous calls throw. Its clock keeps running.
+   *
+   * @example
+   * ```ts
+   * engine.stall();
+   * const reply = redis.get('k'); // waits
+   * engine.resume();
+   * await reply;
+   * ```
+   */
+  stall(...none: readonly never[]): void {
+    checkOptions(none[0], [], { ownerName: 'engine.stall' });
+    if (this.isRunning) this.core.stall.begin();
+  }
+
+  /** Ends a stall. The engine runs the requests that arrived meanwhile, even those whose clients have given up. */
+  resume(): void {
+    this.#supervisor.resume();
   }
 
   /**
    * Shuts the engine down. It answers the requests that clients have already sent, closes all servers and connections,
-   * and stops all timers. Don't use the engine afterwards.
+   * and stops all timers. It grants no more locks. Don't use the engine afterwards.
    *
    * An engine from {@link Engine.open} also saves any unsaved data, unless `save` is `''` and there is no AOF. It
    * rejects writes from then on.
@@ -563,14 +598,14 @@ export class Engine {
    * ```
    */
   close(): Promise<void> {
-    if (this.#closing !== undefined || this.#core.clients.sessions.size === 0) return this.halt();
-    return answerInFlightRequests(this.#core).then(() => this.halt());
+    this.resume();
+    if (this.#supervisor.isClosing || this.core.clients.sessions.size === 0) return this.halt();
+    return answerInFlightRequests(this.core).then(() => this.halt());
   }
 
   /** Like `close`, but drops requests that are in flight, as SHUTDOWN or a crash would. @internal */
   halt(): Promise<void> {
-    this.#closing ??= this.#shutDown().finally(() => (this.#closing = undefined));
-    return this.#closing;
+    return this.#supervisor.close();
   }
 
   /** Calls {@link Engine.close}, for `await using`. */
@@ -578,31 +613,9 @@ export class Engine {
     return this.close();
   }
 
-  /** Created on first use: an in-memory engine only needs it for `save` and the persistence commands. */
-  get #persistenceManager(): PersistenceManager {
-    const persistence = this.#core.persistence.get();
-    if (persistence instanceof PersistenceManager) return persistence;
-    throw new TypeError('the persistence of an engine must be a PersistenceManager');
-  }
-
-  async #shutDown(): Promise<void> {
-    await Promise.all([...this.#servers].map((server) => server.close()));
-    try {
-      this.#core.replication.ifCreated?.applyReceivedWrites();
-      if (this.#core.persistence.ifCreated !== undefined) await this.#persistenceManager.close();
-    } finally {
-      // Even if the data couldn't be saved, the engine must not keep the process alive.
-      this.#core.close();
-      this.#pendingCalls.close();
-    }
-    this.#removeExitHandler();
-    await this.#directoryLock?.release();
-    this.#directoryLock = undefined;
-  }
-
   /** Throws if an async script is paused between two slices, when its writes are only partly applied. */
   #assertNotBusy(): void {
-    if (this.#core.executor.busyScripts.isActive)
+    if (this.core.executor.busyScripts.isActive)
       throw new Error('a script is still running: wait for it to finish, or stop it');
   }
 
@@ -622,11 +635,12 @@ export class Engine {
 
   #runScript(request: CommandArgument[], ready: number, limits: ScriptLimits | undefined): Plain<string> {
     if (limits === undefined) return toPlainText(this.#runRequest(request, ready));
-    this.#session.scriptRunOptions = { maySuspend: false, limits: parseScriptLimits(limits) };
+    const { session } = this.#supervisor.process;
+    session.scriptRunOptions = { maySuspend: false, limits: parseScriptLimits(limits) };
     try {
       return toPlainText(this.#runRequest(request, ready));
     } finally {
-      this.#session.scriptRunOptions = RUN_TO_COMPLETION;
+      session.scriptRunOptions = RUN_TO_COMPLETION;
     }
   }
 
@@ -636,7 +650,10 @@ export class Engine {
    */
   #runRequest(request: CommandArgument[], ready = 0): Reply {
     if (request.length === 0) throw new TypeError('call() needs a command name');
-    const core = this.#core;
+    const { core, session, isKilled } = this.#supervisor.process;
+    if (isKilled) throw killedError();
+    if (core.stall.isActive)
+      throw new Error("the engine is stalled, and a synchronous call can't wait for it: call resume() first");
     // A known command name is ASCII, so skip encoding it. This is worthwhile because the name is often half of a
     // request's text.
     const known = typeof request[0] === 'string' ? core.commands.findByExactName(request[0]) : undefined;
@@ -644,7 +661,7 @@ export class Engine {
       request[i] = encodeArgument(request[i]!);
     const argv = request as ByteString[];
     const found = known ?? core.commands.find(argv[0]!);
-    const reply = core.executor.execute(this.#session, found, argv) as Reply;
+    const reply = core.executor.execute(session, found, argv) as Reply;
     return core.logSync.beforeReplies === undefined ? reply : (core.logSync.beforeReplies() ?? reply);
   }
 }

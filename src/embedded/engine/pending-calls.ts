@@ -4,13 +4,16 @@ import { ErrorReply, type Reply } from '../../base/reply.ts';
 import type { ScriptLimits } from '../../base/script-call.ts';
 import { Session, SYNCHRONOUS_PEER } from '../core/client/session.ts';
 import type { Core } from '../core/core.ts';
+import type { Database } from '../keyspace/database.ts';
 
 const STOPPED_MESSAGE = 'Script stopped by its caller...';
 
-/** A call's limits and abort signal. */
+/** A call's limits, abort signal and database. */
 export interface CallOptions {
   readonly limits: ScriptLimits;
   readonly signal?: AbortSignal | undefined;
+  /** By default, database 0. */
+  readonly db?: Database;
 }
 
 export class PendingCalls {
@@ -22,9 +25,9 @@ export class PendingCalls {
   }
 
   /** Runs one request in RESP3 on a new session. If the signal aborts, the promise rejects with the signal's reason. */
-  async run(argv: readonly ByteString[], { limits, signal }: CallOptions): Promise<Reply> {
+  async run(argv: readonly ByteString[], { limits, signal, db }: CallOptions): Promise<Reply> {
     signal?.throwIfAborted();
-    const call = new PendingCall(this.#core, limits);
+    const call = new PendingCall(this.#core, limits, db);
     const abort = (): void => call.abort();
     signal?.addEventListener('abort', abort, { once: true });
     this.#pending.add(call);
@@ -39,8 +42,8 @@ export class PendingCalls {
   }
 
   /** Rejects all calls that have no reply yet. */
-  close(): void {
-    for (const call of this.#pending) call.fail(new Error('the engine was closed'));
+  close(reason: string): void {
+    for (const call of this.#pending) call.fail(new Error(reason));
   }
 }
 
@@ -52,14 +55,14 @@ class PendingCall {
   #resolve: (reply: Reply) => void = () => {};
   fail: (error: Error) => void = () => {};
 
-  constructor(core: Core, limits: ScriptLimits) {
+  constructor(core: Core, limits: ScriptLimits, db = core.keyspace.databases[0]!) {
     this.#core = core;
     this.#replyPromise = new Promise((resolve, reject) => {
       this.#resolve = resolve;
       this.fail = reject;
     });
     const peer = { ...SYNCHRONOUS_PEER, answer: (reply: Reply) => this.#settle(reply) };
-    this.#session = new Session(0, peer, core.keyspace.databases[0]!, core.identity.startedAtMs, true);
+    this.#session = new Session(0, peer, db, core.identity.startedAtMs, true);
     this.#session.resp = 3;
     this.#session.scriptRunOptions = { maySuspend: true, limits };
   }

@@ -54,3 +54,15 @@ export function copyInto(copy: Core, original: Core): void {
     throw error instanceof ErrorReply ? new CommandError(error) : error;
   }
 }
+
+/** Implements `Engine.restore`. @throws CommandError OOM if there isn't enough memory */
+export function restoreInto(core: Core, contents: Core): void {
+  const { runId } = core.identity;
+  copyInto(core, contents);
+  // Without scripts, the snapshot predates any lock, so its data doesn't name its run ID. Going back to that ID after a
+  // restart would make lock clients take the rollback between two tests for a second restart.
+  if (core.origin === contents.origin && !contents.scripts.ifCreated?.sources().size)
+    core.identity.runId = runId;
+  core.persistence.ifCreated?.dataReplaced();
+  core.logSync.beforeReplies?.();
+}

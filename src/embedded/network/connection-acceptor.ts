@@ -19,13 +19,20 @@ const READ_BUFFER_BYTES = 64 * 1024;
 const TOO_MANY_CLIENTS = '-ERR max number of clients reached\r\n';
 
 export class ConnectionAcceptor {
-  readonly #core: Core;
-  readonly #commandNames: NameTable<Command>;
+  #core: Core;
+  #commandNames: NameTable<Command>;
   readonly #buffer = Buffer.allocUnsafeSlow(READ_BUFFER_BYTES);
   readonly #connections = new Set<Connection>();
-  readonly #replyFlushQueue: ReplyFlushQueue;
+  #replyFlushQueue: ReplyFlushQueue;
 
   constructor(core: Core, commands: CommandsByName) {
+    this.#core = core;
+    this.#replyFlushQueue = new ReplyFlushQueue(core);
+    this.#commandNames = getNameTable(commands);
+  }
+
+  /** Passes new connections to another server process. */
+  moveTo(core: Core, commands: CommandsByName): void {
     this.#core = core;
     this.#replyFlushQueue = new ReplyFlushQueue(core);
     this.#commandNames = getNameTable(commands);

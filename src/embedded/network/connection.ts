@@ -102,6 +102,10 @@ export class Connection implements Peer {
   /** Handles input. The bytes may be overwritten after the call. */
   receive(chunk: Buffer, start: number, end: number): void {
     if (this.#closing || this.#closed) return;
+    if (this.#core.stall.isActive) {
+      this.#receiveAfterStall(Buffer.from(chunk.subarray(start, end)));
+      return;
+    }
     this.#core.stats.inputBytes += end - start;
     this.#core.stats.socketReadCount++;
     this.#trafficStats.received += end - start;
@@ -112,6 +116,17 @@ export class Connection implements Peer {
     if (this.#isTurnEndFlushPending) return;
     this.#isTurnEndFlushPending = true;
     this.#transport.flushAtTurnEnd(this);
+  }
+
+  #receiveAfterStall(input: Buffer): void {
+    this.#core.stall.holdBack(() => this.receive(input, 0, input.length));
+  }
+
+  /** Returns whether the server is stalled, in which case `method` is called when it resumes. */
+  #holdBackIfStalled(method: (this: Connection) => void): boolean {
+    const { stall } = this.#core;
+    if (stall.isActive) stall.holdBack(method.bind(this));
+    return stall.isActive;
   }
 
   /** Defers the flush, so that a publisher gets its reply before subscribers get the message, as in redis-server. */
@@ -144,6 +159,7 @@ export class Connection implements Peer {
    * requests are still sent.
    */
   onInputEnd(): void {
+    if (this.#holdBackIfStalled(this.onInputEnd)) return;
     this.#hasInputEnded = true;
     this.#closeIfInputEnded();
   }
@@ -175,7 +191,7 @@ export class Connection implements Peer {
 
   /** Called when the connection is gone. */
   onDisconnect(): void {
-    if (this.#closed) return;
+    if (this.#closed || this.#holdBackIfStalled(this.onDisconnect)) return;
     this.#closed = true;
     this.#outputLimitTimer?.cancel();
     this.#core.clients.close(this.session);
@@ -373,6 +389,7 @@ export class Connection implements Peer {
   }
 
   #flush(): void {
+    if (this.#holdBackIfStalled(this.flush)) return;
     if (this.#core.logSync.beforeReplies !== undefined) this.#core.logSync.beforeReplies();
     if (this.#closed) return;
     const { length } = this.#writer;

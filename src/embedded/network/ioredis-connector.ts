@@ -52,10 +52,8 @@ export interface SocketlessOptions {
 
 /** Options for a socketless connection. */
 export interface SocketlessSettings {
-  /** Replaces the command table. */
-  readonly commands?: CommandsByName;
-  /** Whether new connections are accepted at the moment. By default they always are. */
-  readonly isOpen?: () => boolean;
+  /** Replaces a server's command table. */
+  readonly getCommands?: (core: Core) => CommandsByName;
   /** Whether a subscribed or blocked connection keeps the process alive. By default it does. */
   readonly keepsAlive?: boolean;
   /**
@@ -78,12 +76,14 @@ interface StreamSettings
   readonly signal?: AbortSignal | undefined;
 }
 
-/** Returns ioredis options with a Connector class for one engine. `duplicate()` preserves them. */
+/**
+ * Returns ioredis options with a Connector class for one engine. `duplicate()` preserves them.
+ * @param findServer returns the server for a new connection, or undefined to refuse it
+ */
 export function createSocketlessOptions(
-  core: Core,
-  { commands = core.commands, isOpen, ...settings }: SocketlessSettings = {},
+  findServer: () => Core | undefined,
+  { getCommands = ({ commands }) => commands, ...settings }: SocketlessSettings = {},
 ): SocketlessOptions {
-  const names = getNameTable(commands);
   return {
     Connector: class implements Connector {
       readonly #options: ConnectorOptions;
@@ -99,10 +99,11 @@ export function createSocketlessOptions(
       }
 
       connect(): Promise<unknown> {
+        const core = findServer();
         const socket =
-          isOpen?.() === false
+          core === undefined
             ? InProcessSocket.refuse(this.#options)
-            : openInProcessSocket(core, names, settings);
+            : openInProcessSocket(core, getNameTable(getCommands(core)), settings);
         // ioredis waits for this event instead of `connect` if the client has options for TLS.
         this.stream = socket.once('connect', () => socket.emit('secureConnect'));
         return Promise.resolve(socket);

@@ -16,7 +16,7 @@ export interface ListenerOptions {
   readonly tls?: TlsOptions | undefined;
 }
 
-interface BindAddress {
+export interface BindAddress {
   readonly port: number;
   readonly hosts: readonly string[];
 }
@@ -39,6 +39,14 @@ export class TcpListener {
   /** The port, or 0 if the listener was never opened or has moved to port 0. */
   get port(): number {
     return this.#servers.length === 0 ? 0 : this.#bindAddress.port;
+  }
+
+  get hosts(): readonly string[] {
+    return this.#bindAddress.hosts;
+  }
+
+  get keepsProcessAlive(): boolean {
+    return this.#keepsProcessAlive;
   }
 
   /** The first address with its port, or an empty string if `port` is 0. */
@@ -79,6 +87,11 @@ export class TcpListener {
     this.#address = opened[0] === undefined ? '' : addressOf(opened[0]);
     this.#bindAddress = { port: found, hosts };
     if (!this.#keepsProcessAlive) this.unref();
+  }
+
+  /** Listens again where it did before `close`. @throws Error from node:net */
+  async reopen(): Promise<void> {
+    if (this.#servers.length > 0) await this.open(this.#bindAddress);
   }
 
   /**

@@ -8,7 +8,14 @@ import type { CommandsByName } from '../core/command/command-table.ts';
 import type { Core } from '../core/core.ts';
 import { CANNOT_LISTEN, type PortName, type RebindPort } from '../core/port/port-rebinders.ts';
 import { ConnectionAcceptor } from './connection-acceptor.ts';
-import { closeServer, createListeningServer, type ListenerOptions, TcpListener } from './listener.ts';
+import {
+  type BindAddress,
+  closeServer,
+  createListeningServer,
+  type ListenerOptions,
+  TcpListener,
+} from './listener.ts';
+import { type MovableListener, PortSwitch } from './movable-listener.ts';
 
 /** Options for {@link Engine.listen}. */
 export interface ListenOptions {
@@ -93,36 +100,72 @@ const FILE_PRELOAD_DELAY_MS = 1_000;
  * @throws Error from node:net, such as EADDRINUSE
  */
 export async function listen(
-  core: Core,
+  first: Core,
   options: ListenOptions,
-  commands: CommandsByName = core.commands,
-): Promise<Server> {
+  commands: CommandsByName = first.commands,
+): Promise<Server & MovableListener> {
+  let core = first;
   const { path, protectedMode, tls } = options;
-  if (protectedMode !== undefined) core.config['protected-mode'] = protectedMode;
   const acceptor = new ConnectionAcceptor(core, commands);
-  const termsOf = (place?: string): ListenerOptions => ({
-    accept: (socket) => acceptor.accept(socket, place),
+  const listenerOptions = (socketPath?: string): ListenerOptions => ({
+    accept: (socket) => acceptor.accept(socket, socketPath),
     backlog: core.config['tcp-backlog'],
   });
-  const tcp = new TcpListener({ ...termsOf(), tls });
+  const tcp = new TcpListener({ ...listenerOptions(), tls });
   const name: PortName = tls === undefined ? 'port' : 'tls-port';
-  if (path === undefined || options.port !== undefined) await openPort(core, tcp, name, options);
+  const rebind: RebindPort = (port, hosts) => rebindPort(core, tcp, { port, hosts });
+  /** Makes the server's settings describe this listener. */
+  const register = (): void => {
+    if (protectedMode !== undefined) core.config['protected-mode'] = protectedMode;
+    if (tcp.port === 0) return;
+    Object.assign(core.config, { [name]: tcp.port, bind: tcp.hosts.join(' ') });
+    core.listening[name] = rebind;
+  };
+  if (path === undefined || options.port !== undefined) await openPort(tcp, options);
+  register();
   const retaining = scheduleFilePreload();
-  const move = createPortRebinder(core, tcp);
-  if (tcp.port !== 0) core.listening[name] = move;
   let unix: NetServer | undefined;
-  const close = async (): Promise<void> => {
-    if (core.listening[name] === move) delete core.listening[name];
+  const openUnixSocket = async (): Promise<void> => {
+    if (path !== undefined) unix = await listenOnUnixSocket(core, path, listenerOptions(path));
+    if (!tcp.keepsProcessAlive) unix?.unref();
+  };
+  const portSwitch = new PortSwitch({
+    isOpen: true,
+    open: () => tcp.reopen().then(openUnixSocket),
+    close() {
+      acceptor.closeAll();
+      return Promise.all([tcp.close(), unix && closeServer(unix)]);
+    },
+  });
+  const close = (): Promise<void> => {
+    if (core.listening[name] === rebind) delete core.listening[name];
     retaining.cancel();
-    acceptor.closeAll();
-    await Promise.all([tcp.close(), unix && closeServer(unix)]);
+    return portSwitch.closeForGood();
   };
   try {
-    if (path !== undefined) unix = await listenOnUnixSocket(core, path, termsOf(path));
+    await openUnixSocket();
   } catch (error) {
     await close();
     throw error;
   }
+  const moveTo = (next: Core | undefined): Promise<void> => {
+    if (next !== undefined && next !== core && !portSwitch.isClosedForGood) {
+      core = next;
+      acceptor.moveTo(core, commands);
+      if (path !== undefined) core.config.unixsocket = path;
+      register();
+    }
+    return portSwitch.set(next !== undefined);
+  };
+  const unref = (): void => {
+    tcp.unref();
+    unix?.unref();
+  };
+  return Object.assign(describeAddress(tcp, options), { moveTo, close, unref });
+}
+
+/** Returns the members of a `Server` that depend on its port, which can change. */
+function describeAddress(tcp: TcpListener, { path, tls }: ListenOptions): Omit<Server, 'close' | 'unref'> {
   const addressNow = (): string => tcp.address || (path ?? '');
   return {
     get address() {
@@ -140,11 +183,6 @@ export async function listen(
       if (tls === undefined) throw new Error('this server does not use TLS: pass the option tls to listen()');
       tcp.setTlsOptions(changed);
     },
-    close,
-    unref() {
-      tcp.unref();
-      unix?.unref();
-    },
   };
 }
 
@@ -156,32 +194,22 @@ export function scheduleFilePreload(): Timer {
   return new RealWorld().setTimer(retainPackageFiles, FILE_PRELOAD_DELAY_MS);
 }
 
-async function openPort(
-  { config }: Core,
-  tcp: TcpListener,
-  name: PortName,
-  { port = 0, host = DEFAULT_HOST }: ListenOptions,
-): Promise<void> {
+async function openPort(tcp: TcpListener, { port = 0, host = DEFAULT_HOST }: ListenOptions): Promise<void> {
   const hosts = [host].flat();
   await tcp.open({ port, hosts });
   if (tcp.port === 0)
     throw new Error(`cannot listen: this machine has none of the addresses ${hosts.join(' ')}`);
-  Object.assign(config, { [name]: tcp.port, bind: hosts.join(' ') });
 }
 
-function createPortRebinder({ log }: Core, tcp: TcpListener): RebindPort {
-  return async (port, hosts) => {
-    try {
-      await tcp.rebind({ port, hosts });
-      return undefined;
-    } catch (error) {
-      log.write(
-        'warning',
-        `Cannot listen on port ${port} of ${hosts.join(' ')}: ${(error as Error).message}`,
-      );
-      return CANNOT_LISTEN;
-    }
-  };
+async function rebindPort({ log }: Core, tcp: TcpListener, address: BindAddress): ReturnType<RebindPort> {
+  try {
+    await tcp.rebind(address);
+    return undefined;
+  } catch (error) {
+    const { port, hosts } = address;
+    log.write('warning', `Cannot listen on port ${port} of ${hosts.join(' ')}: ${(error as Error).message}`);
+    return CANNOT_LISTEN;
+  }
 }
 
 /**

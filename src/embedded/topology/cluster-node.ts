@@ -7,15 +7,9 @@ import type { Bus } from '../cluster/node/bus.ts';
 import type { ClusterState } from '../cluster/state/cluster-state.ts';
 import { busPortOf, isMaster, type NodeAddress } from '../cluster/state/member.ts';
 import type { Engine } from '../engine/engine.ts';
+import { findSurvivingData, type RestartOptions, recoverData } from '../engine/fault-option.ts';
 import type { SocketlessOptions } from '../network/ioredis-connector.ts';
-import {
-  keepsData,
-  type ListeningEngine,
-  type RestartOptions,
-  recoverData,
-  type ServerContext,
-  startServer,
-} from './server.ts';
+import { type ListeningEngine, type ServerContext, startServer } from './server.ts';
 
 /** The address on which a cluster node listens. */
 export interface ClusterAddress {
@@ -146,11 +140,11 @@ export class ClusterNode {
    * replica.
    */
   async restart(options: RestartOptions = {}): Promise<void> {
-    const isKept = keepsData(options);
+    const surviving = findSurvivingData(options, this.#engine.core);
     await this.kill();
     const { engine } = await startEngine(this.#context, {
       port: this.port,
-      recovered: (engine) => recoverData(engine, this.#engine.core, isKept),
+      recovered: (engine) => recoverData(engine.core, surviving),
     });
     this.#engine = engine;
     this.#state.restart(this.#context.world.nowMs());

@@ -2,16 +2,10 @@
 import type { Core } from '../core/core.ts';
 import type { InProcessReplication, ServerAddress } from '../core/port/replication.ts';
 import type { Engine } from '../engine/engine.ts';
+import { findSurvivingData, type RestartOptions, recoverData } from '../engine/fault-option.ts';
 import type { MasterConfig, WatchedServer } from '../sentinel/monitor/watched-server.ts';
 import type { Network } from '../sentinel/network.ts';
-import {
-  keepsData,
-  type ListeningEngine,
-  type RestartOptions,
-  recoverData,
-  type ServerContext,
-  startServer,
-} from './server.ts';
+import { type ListeningEngine, type ServerContext, startServer } from './server.ts';
 
 /** The state and settings that all servers of a replica set share. */
 export interface ReplicaSetContext extends ServerContext {
@@ -93,13 +87,13 @@ export class ReplicaSetNode implements WatchedServer {
    * been replaced meanwhile, the sentinels turn it into a replica.
    */
   async restart(options: RestartOptions = {}): Promise<void> {
-    const isKept = keepsData(options);
+    const surviving = findSurvivingData(options, this.#engine.core);
     await this.kill();
     const old = this.#engine.core;
     const { engine } = await startServer(this.#context, {
       port: this.port,
       prepare(engine) {
-        recoverData(engine, old, isKept);
+        recoverData(engine.core, surviving);
         engine.core.config.replicaof = old.config.replicaof;
       },
     });

@@ -15,11 +15,16 @@ export async function fetchFromEngine(core: Core, request: Request): Promise<Res
     const call = await readCall(request);
     request.signal.throwIfAborted();
     if (call.kind === 'stream') return streamResponse(core, call, request.signal);
-    return respond(await new RestSession(core).run(call));
+    return respond(await Promise.race([new RestSession(core).run(call), whenAborted(request.signal)]));
   } catch (error) {
     request.signal.throwIfAborted();
     return respond(failureResponse(core, error));
   }
+}
+
+/** Rejects when the signal aborts, which ends a request that a stalled or paused server holds up. */
+function whenAborted(signal: AbortSignal): Promise<never> {
+  return new Promise((_, reject) => signal.addEventListener('abort', reject, { once: true }));
 }
 
 /** @throws RestError */

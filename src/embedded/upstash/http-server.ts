@@ -3,6 +3,7 @@ import { createServer, type IncomingMessage, type ServerResponse } from 'node:ht
 import type { Socket } from 'node:net';
 import type { Core } from '../core/core.ts';
 import { TcpListener } from '../network/listener.ts';
+import { type MovableListener, PortSwitch } from '../network/movable-listener.ts';
 import { DEFAULT_HOST, type ListenOptions, type Server, scheduleFilePreload } from '../network/server.ts';
 import { GrowingBuffer } from '../wire/growing-buffer.ts';
 import { createAccessCheck, isLoopback } from './access.ts';
@@ -18,7 +19,7 @@ import { type EventSink, failureResponse, openEventStream, RestSession } from '.
 const KEEP_ALIVE_MS = 65_000;
 
 /** Resolves when the server accepts requests. @throws TypeError for unsafe options, or an Error of node:net */
-export async function listenHttp(core: Core, options: ListenOptions): Promise<Server> {
+export async function listenHttp(core: Core, options: ListenOptions): Promise<Server & MovableListener> {
   const { port = 0, host = DEFAULT_HOST, http } = options;
   const token = typeof http === 'object' ? http.token : undefined;
   const hosts = [host].flat();
@@ -26,11 +27,11 @@ export async function listenHttp(core: Core, options: ListenOptions): Promise<Se
     throw new TypeError(`the HTTP server needs a token to listen on ${hosts.join(' ')}`);
   if (token === undefined && !core.users.default.allowsPasswordlessLogin)
     throw new TypeError('the HTTP server needs a token, because the engine has a password');
-  const site: ServerContext = { core, checkAccess: createAccessCheck(core, token), idleSessions: [] };
+  let site = createContext(core, token);
   const sockets = new Set<Socket>();
   let keepsProcess = true;
   const accept = (socket: Socket): void => {
-    const { clients, config, stats } = core;
+    const { clients, config, stats } = site.core;
     if (clients.sessions.size + clients.httpConnectionCount >= config.maxclients) {
       stats.rejectedConnections++;
       socket.destroy();
@@ -53,6 +54,14 @@ export async function listenHttp(core: Core, options: ListenOptions): Promise<Se
   if (tcp.port === 0)
     throw new Error(`cannot listen, because this machine has none of these addresses: ${hosts.join(' ')}`);
   const retaining = scheduleFilePreload();
+  const portSwitch = new PortSwitch({
+    isOpen: true,
+    open: () => tcp.reopen(),
+    close() {
+      for (const socket of sockets) socket.destroy();
+      return tcp.close();
+    },
+  });
   return {
     address: tcp.address,
     url: `http://${tcp.address}`,
@@ -61,16 +70,27 @@ export async function listenHttp(core: Core, options: ListenOptions): Promise<Se
     setSecureContext() {
       throw new Error('cannot set certificates, because the HTTP server does not support TLS');
     },
-    async close() {
+    moveTo(next) {
+      if (next !== undefined && next !== site.core) {
+        // A request isn't tied to a connection, so no client stays with an old master.
+        for (const socket of sockets) socket.destroy();
+        site = createContext(next, token);
+      }
+      return portSwitch.set(next !== undefined);
+    },
+    close() {
       retaining.cancel();
-      for (const socket of sockets) socket.destroy();
-      await tcp.close();
+      return portSwitch.closeForGood();
     },
     unref() {
       keepsProcess = false;
       tcp.unref();
     },
   };
+}
+
+function createContext(core: Core, token: string | undefined): ServerContext {
+  return { core, checkAccess: createAccessCheck(core, token), idleSessions: [] };
 }
 
 interface ServerContext {

@@ -1,11 +1,13 @@
 /**
  * The clock for locks on engines with manual clocks. The keys expire by those clocks, so the locks must too.
  *
- * Several manual clocks should be advanced together; the most advanced one is used. If some instances run in real time,
+ * Engines that share a `manualClock` give the locks its true time. Other manual clocks should be advanced together; the most advanced one is used. If some instances run in real time,
  * elapsed real time is added, so that a lock expires early rather than late. Random numbers are always real, because
  * two engines with the same seed would give two holders the same value.
  */
+import type { ClockWorld, ManualClock } from '../../base/clock/manual-clock.ts';
 import { RealWorld, type Timer, type TimerOptions, type World } from '../../base/world.ts';
+import { isEngineConnection } from '../../client/engine.ts';
 
 interface EngineClockBaseline {
   readonly world: World;
@@ -28,17 +30,27 @@ export function worldOfClients(clients: readonly unknown[]): World | undefined {
     else manual.add(world);
   }
   if (manual.size === 0) return undefined;
+  const [trueTime, ...others] = new Set([...manual].map((world) => (world as Partial<ClockWorld>).trueTime));
+  if (trueTime !== undefined && others.length === 0 && !hasReal) return trueTime;
   const real = new RealWorld();
   return new EngineSyncedClock([...manual], real, hasReal);
 }
 
+/** Returns the World of the option `clock`. @throws TypeError unless it is a clock from `manualClock` */
+export function worldOfClock(clock: ManualClock | undefined): World | undefined {
+  if (clock === undefined || clock?.world !== undefined) return clock?.world;
+  throw new TypeError(`clock must be the result of manualClock() from 'tidelock', got ${String(clock)}`);
+}
+
 class EngineSyncedClock implements World {
+  readonly isManual: boolean;
   readonly #engineBaselines: readonly EngineClockBaseline[];
   readonly #realWorld: World;
   readonly #hasRealTimeInstance: boolean;
   readonly #realStartMs: number;
 
   constructor(worlds: readonly World[], real: World, hasReal: boolean) {
+    this.isManual = !hasReal;
     this.#realWorld = real;
     this.#hasRealTimeInstance = hasReal;
     this.#realStartMs = real.monotonicMs();
@@ -101,7 +113,10 @@ class EngineSyncedClock implements World {
  * another copy of the package.
  */
 function manualWorldOf(client: unknown): World | undefined {
-  const { core } = Object(client) as { readonly core?: { readonly world?: World } };
+  const engine = isEngineConnection(Object(client))
+    ? (client as { readonly engine: unknown }).engine
+    : client;
+  const { core } = Object(engine) as { readonly core?: { readonly world?: World } };
   const world = core?.world;
   return world !== undefined && 'advance' in world ? world : undefined;
 }

@@ -42,6 +42,7 @@ const REDLOCK_OPTION_NAMES: OptionNames<RedlockOptions> = {
   counterIdleMs: true,
   prefix: true,
   telemetry: true,
+  clock: true,
   world: true,
 };
 

@@ -1,6 +1,7 @@
 /** Sends FCALL and FUNCTION through any supported client. Each client library has its own way to reach every master. */
 
 import type { Plain } from '../../base/plain/plain-reply.ts';
+import { type EmbeddedEngine, whenResponsive } from '../../client/engine.ts';
 import { rejectCallbackClient } from '../../client/ioredis.ts';
 import {
   bunSenderOf,
@@ -91,7 +92,7 @@ function fromGlide(client: GlideClient): FunctionClient {
   };
 }
 
-interface Engine {
+interface Engine extends Pick<EmbeddedEngine, 'whenResponsive'> {
   call(...args: KeysAndArguments['keys']): unknown;
   callBuffer(...args: KeysAndArguments['keys']): Plain<Buffer>;
 }
@@ -100,11 +101,10 @@ function fromEngine(engine: Engine): FunctionClient {
   return {
     call: async (name, args, wantsBuffers) => {
       const request = ['FCALL', name, ...withKeyCount(args)];
-      return bigintsToNumbers(
-        wantsBuffers ? asBuffers(engine.callBuffer(...request)) : engine.call(...request),
-      );
+      const call = () => (wantsBuffers ? asBuffers(engine.callBuffer(...request)) : engine.call(...request));
+      return bigintsToNumbers(await whenResponsive(engine, call));
     },
-    masters: () => [async (args) => engine.call(...args)],
+    masters: () => [async (args) => whenResponsive(engine, () => engine.call(...args))],
   };
 }
 

@@ -3,11 +3,8 @@
  * also drive TTLs and blocking commands. Replies are delivered without these timers. Jest removes the clock and the
  * timers when a test file ends.
  */
-import { RealWorld, type Timer, type TimerOptions } from '../../base/world.ts';
+import { MAX_TIMEOUT_MS, RealWorld, type Timer, type TimerOptions } from '../../base/world.ts';
 import { haveTestsEnded, type TestRealm } from './test-realm.ts';
-
-/** The longest delay that setTimeout supports. Node fires a longer timer immediately. */
-const MAX_TIMEOUT_MS = 2 ** 31 - 1;
 
 export class FakeTimerWorld extends RealWorld {
   readonly #realm: TestRealm;

@@ -39,6 +39,16 @@ const COMMANDS_BY_CLIENT_KIND = {
   sentinel: (core: Core) => createSentinelCommands(core, PLACEHOLDER_NODE_ADDRESS),
 } as const;
 
+/** Creates one command table for each server process. Connections that share a table also share its cache of names. */
+function cacheByCore(create: (core: Core) => CommandsByName): (core: Core) => CommandsByName {
+  const tables = new WeakMap<Core, CommandsByName>();
+  return (core) => {
+    const table = tables.get(core) ?? create(core);
+    tables.set(core, table);
+    return table;
+  };
+}
+
 /** The part of `Servers` that a router uses. */
 interface ServerRegistry
   extends Pick<AddressRouter, 'cluster' | 'replicaSet' | 'isReal' | 'isReachable' | 'listensAt'> {
@@ -53,11 +63,7 @@ interface ServerRegistry
 /** Connects clients to engines in this thread. */
 export class LocalRouter implements AddressRouter {
   readonly #registry: ServerRegistry;
-  /**
-   * Each engine's command table for in-process clients. Connections that share a table also share its cache of command
-   * names.
-   */
-  readonly #commandsByEngine = new Map<Engine, CommandsByName>();
+  readonly #getStandaloneCommands = cacheByCore(createStandaloneCommands);
   #refusingSocketPath: string | undefined;
   #connectionCount = 0;
   /** Each engine's socket path, by kind of client. */
@@ -111,15 +117,13 @@ export class LocalRouter implements AddressRouter {
 
   connect(address: Address, via: readonly Address[] = [address]): SocketlessOptions {
     const engine = this.#registry.at(address);
-    return this.#createSocketlessOptions(engine, this.#commandsOf(engine), { via, address });
+    return this.#createSocketlessOptions(engine, this.#getStandaloneCommands, { via, address });
   }
 
   connectToCluster(addresses: readonly Address[], node: NodeAddress): SocketlessOptions {
     const engine = this.#registry.join(addresses);
-    return this.#createSocketlessOptions(engine, createClusterCommands(engine.core, node), {
-      via: addresses,
-      address: node,
-    });
+    const getCommands = cacheByCore((core) => createClusterCommands(core, node));
+    return this.#createSocketlessOptions(engine, getCommands, { via: addresses, address: node });
   }
 
   openSocket(options: ConnectOptions): InProcessSocket | ConnectOptions {
@@ -127,7 +131,7 @@ export class LocalRouter implements AddressRouter {
     const engine = this.#registry.at(address);
     const { signal } = options;
     if (!this.#admit(engine, [address])) return InProcessSocket.refuse(options, signal);
-    return openInProcessSocket(engine.core, getNameTable(this.#commandsOf(engine)), {
+    return openInProcessSocket(engine.core, getNameTable(this.#getStandaloneCommands(engine.core)), {
       ...this.#socketOptions,
       signal,
       nextAddresses: () => this.#nextAddresses(address),
@@ -186,22 +190,17 @@ export class LocalRouter implements AddressRouter {
     return true;
   }
 
-  #commandsOf(engine: Engine): CommandsByName {
-    const commands = this.#commandsByEngine.get(engine) ?? createStandaloneCommands(engine.core);
-    this.#commandsByEngine.set(engine, commands);
-    return commands;
-  }
-
   #createSocketlessOptions(
     engine: Engine,
-    commands: CommandsByName,
+    getCommands: (core: Core) => CommandsByName,
     { via, address }: { readonly via: readonly Address[]; readonly address: Address },
   ): SocketlessOptions {
-    return createSocketlessOptions(engine.core, {
-      commands,
+    const findServer = () =>
+      !this.#registry.isStopped(engine) && this.#admit(engine, via) ? engine.core : undefined;
+    return createSocketlessOptions(findServer, {
+      getCommands,
       ...this.#socketOptions,
       nextAddresses: () => this.#nextAddresses(address),
-      isOpen: () => !this.#registry.isStopped(engine) && this.#admit(engine, via),
     });
   }
 
@@ -226,8 +225,8 @@ export class LocalRouter implements AddressRouter {
     if (engine === undefined || !this.#admit(engine, via)) return this.refusedPath;
     const known = this.#socketPathsByKind[kind].get(engine);
     if (known !== undefined) return known;
-    const commands = COMMANDS_BY_CLIENT_KIND[kind](engine.core);
-    const socket = createLocalSocketListener(engine.core, commands, () => this.#nextAddresses(address));
+    const getCommands = cacheByCore(COMMANDS_BY_CLIENT_KIND[kind]);
+    const socket = createLocalSocketListener(engine, getCommands, () => this.#nextAddresses(address));
     this.#socketPathsByKind[kind].set(engine, socket.path);
     void this.#registry.addEntrance(engine, socket);
     return socket.path;

@@ -4,16 +4,16 @@ import type { EngineOptions } from '../../embedded/engine/option/engine-option.t
 import { type Address, normalizeAddress } from '../intercept/base/address.ts';
 
 /** The settings of one embedded server. Without a `password`, the server accepts any credentials. */
-export type ServerSettings = Pick<EngineOptions, 'password' | 'databases' | 'config'>;
+export type ServerSettings = Pick<EngineOptions, 'password' | 'databases' | 'config' | 'replica'>;
 
 /**
- * Options of `servers.configure`. `password`, `databases` and `config` apply to every server. The first two default to
+ * Options of `servers.configure`. `password`, `databases`, `config` and `replica` apply to every server. The first two default to
  * the environment variables `TIDELOCK_PASSWORD` and `TIDELOCK_DATABASES`.
  */
 export interface ServersOptions extends ServerSettings {
   /**
    * The addresses that accept connections. Connections to all others fail with `ECONNREFUSED`, so you can test what
-   * happens when Redis is down. An entry that is an object can override `password`, `databases` and `config` for its
+   * happens when Redis is down. An entry that is an object can override the shared settings for its
    * server.
    *
    * @defaultValue the comma-separated list in `TIDELOCK_ADDRESSES`, or else every address
@@ -31,7 +31,7 @@ export interface ServersOptions extends ServerSettings {
   readonly passthrough?: readonly Address[];
 }
 
-const SERVER_SETTING_NAMES = ['password', 'databases', 'config'];
+const SERVER_SETTING_NAMES = ['password', 'databases', 'config', 'replica'];
 
 /** The validated options of `servers.configure`. The methods expect normalized addresses. */
 export class ServersConfig {
@@ -43,7 +43,7 @@ export class ServersConfig {
   constructor(options: ServersOptions, environment: NodeJS.ProcessEnv) {
     checkOptions(options, [...SERVER_SETTING_NAMES, 'addresses', 'passthrough'], {
       ownerName: 'servers.configure',
-      aliases: { requirepass: 'password' },
+      aliases: { requirepass: 'password', replicas: 'replica' },
     });
     const {
       addresses,

@@ -6,7 +6,9 @@
 import type { ByteString } from '../../base/bytes.ts';
 import { RealWorld } from '../../base/world.ts';
 import { Engine } from '../../embedded/engine/engine.ts';
+import type { EngineFailoverOptions, RestartOptions } from '../../embedded/engine/fault-option.ts';
 import { applyConfig } from '../../embedded/engine/option/config-option.ts';
+import type { EngineOptions } from '../../embedded/engine/option/engine-option.ts';
 import { optionsFromEnvironment } from '../../embedded/engine/option/environment.ts';
 import type { Snapshot } from '../../embedded/engine/snapshot.ts';
 import type { SocketlessOptions } from '../../embedded/network/ioredis-connector.ts';
@@ -110,12 +112,16 @@ export class Servers {
           `The server at ${address} already exists with ${databases} databases. ` +
             'Call servers.configure() before anything uses it, or set TIDELOCK_DATABASES.',
         );
-      return { engine, settings, blank: this.#createEngine({ ...settings, databases }).snapshot() };
+      const empty = this.#createEngine({ ...settings, databases });
+      empty.core.origin = engine.core.origin;
+      return { engine, settings, blank: empty.snapshot() };
     });
     this.#config = config;
     for (const { engine, settings, blank } of changes) {
-      engine.call('CONFIG', 'SET', 'requirepass', settings.password ?? '');
-      applyConfig(engine.core, settings.config ?? {});
+      applyConfig(engine.core, { requirepass: settings.password ?? '', ...settings.config });
+      engine.supervisor.reconfigure(
+        this.#optionsFor({ ...settings, databases: engine.core.config.databases }),
+      );
       this.#emptySnapshots.set(engine, blank);
     }
   }
@@ -160,9 +166,8 @@ export class Servers {
   }
 
   /**
-   * Stops a server, so that you can test what happens when Redis is down. Its connections are closed, and new ones fail
-   * with `ECONNREFUSED`. The server keeps its data. To stop a node of a `Cluster` or `ReplicaSet`, use the node's
-   * `kill` method instead.
+   * Simulates a network outage. The server's connections are closed, and new ones fail with `ECONNREFUSED`. The server
+   * itself keeps running, with its data and scripts. For a crash, use {@link Servers.kill}.
    *
    * @param address defaults to `localhost:6379`
    * @example
@@ -176,12 +181,14 @@ export class Servers {
     const engine = this.at(address);
     if (this.#stoppedEngines.has(engine)) return;
     this.#stoppedEngines.add(engine);
-    for (const type of ['normal', 'pubsub']) engine.call('CLIENT', 'KILL', 'TYPE', type);
+    for (const { core } of engine.supervisor.faults.masters)
+      for (const session of [...core.clients.sessions.values()])
+        if (!session.isReplica) session.peer.close({ flush: false });
     await Promise.all(this.#listenersOf(engine).map((each) => each.close()));
   }
 
   /**
-   * Starts a stopped server again, with the data that it had. Does nothing if the server is running.
+   * Ends the outage that {@link Servers.stop} began. It does nothing if there is none.
    *
    * @param address defaults to `localhost:6379`
    * @example
@@ -191,6 +198,66 @@ export class Servers {
    */
   async start(address?: Address): Promise<void> {
     await this.#reopenListeners(this.at(address));
+  }
+
+  /**
+   * Simulates a crash of a server. See {@link Engine.kill}.
+   *
+   * @param address defaults to `localhost:6379`
+   */
+  async kill(address?: Address): Promise<void> {
+    await this.at(address).kill();
+  }
+
+  /**
+   * Restarts a server as a new process, killing it first if necessary. See {@link Engine.restart}.
+   *
+   * @param address defaults to `localhost:6379`
+   * @example
+   * ```ts
+   * await servers.restart('redis://cache:6380', { memory: 'lost' });
+   * ```
+   */
+  restart(address?: Address, options?: RestartOptions): Promise<void>;
+  restart(options: RestartOptions): Promise<void>;
+  async restart(...args: FaultArguments<RestartOptions>): Promise<void> {
+    const [address, options] = readFaultArguments(args);
+    await this.at(address).restart(options);
+  }
+
+  /**
+   * Replaces a server with its replica. See {@link Engine.failover}. To lose writes, first set `replica: true` with
+   * {@link Servers.configure}.
+   *
+   * @param address defaults to `localhost:6379`
+   * @example
+   * ```ts
+   * await servers.failover('redis://cache:6380', { loseLastMs: 100 });
+   * ```
+   */
+  failover(address?: Address, options?: EngineFailoverOptions): Promise<void>;
+  failover(options: EngineFailoverOptions): Promise<void>;
+  async failover(...args: FaultArguments<EngineFailoverOptions>): Promise<void> {
+    const [address, options] = readFaultArguments(args);
+    await this.at(address).failover(options);
+  }
+
+  /**
+   * Makes a server stop answering until you call {@link Servers.resume}. See {@link Engine.stall}.
+   *
+   * @param address defaults to `localhost:6379`
+   */
+  stall(address?: Address): void {
+    this.at(address).stall();
+  }
+
+  /**
+   * Ends a stall. See {@link Engine.resume}.
+   *
+   * @param address defaults to `localhost:6379`
+   */
+  resume(address?: Address): void {
+    this.at(address).resume();
   }
 
   /**
@@ -204,7 +271,7 @@ export class Servers {
 
   /**
    * Deletes the data and scripts of every server, and restores the settings from `configure`. Clients stay connected,
-   * and stopped servers start again. `servers.cluster` and `servers.replicaSet` are emptied too, but keep their
+   * and servers that are stopped, killed or stalled answer again. `servers.cluster` and `servers.replicaSet` are emptied too, but keep their
    * settings.
    *
    * @example
@@ -214,7 +281,10 @@ export class Servers {
    */
   reset(): void {
     for (const engine of this.#stoppedEngines) void this.#reopenListeners(engine);
-    for (const [engine, blank] of this.#emptySnapshots) engine.restore(blank);
+    for (const [engine, blank] of this.#emptySnapshots) {
+      void engine.supervisor.clearFaults();
+      engine.restore(blank);
+    }
     for (const group of [this.cluster, this.replicaSet]) group?.nodes.forEach(flushNode);
   }
 
@@ -267,7 +337,7 @@ export class Servers {
     return addresses.some((address) => {
       const normalizedAddress = normalizeAddress(address);
       const engine = this.#engines.get(normalizedAddress);
-      return (this.exists(address) || this.isReal(address)) && !(engine && this.#stoppedEngines.has(engine));
+      return (this.exists(address) || this.isReal(address)) && !(engine && this.isStopped(engine));
     });
   }
 
@@ -278,9 +348,9 @@ export class Servers {
     )[0];
   }
 
-  /** @internal */
+  /** Whether a server refuses connections, because it is stopped or killed. @internal */
   isStopped(engine: Engine): boolean {
-    return this.#stoppedEngines.has(engine);
+    return this.#stoppedEngines.has(engine) || engine.supervisor.listeningCore === undefined;
   }
 
   /**
@@ -346,8 +416,11 @@ export class Servers {
   }
 
   #createEngine(settings: ServerSettings): Engine {
-    const options = optionsFromEnvironment(this.#realm.global.process.env);
-    return new Engine({ world: new FakeTimerWorld(this.#realm), ...options, ...settings });
+    return new Engine({ world: new FakeTimerWorld(this.#realm), ...this.#optionsFor(settings) });
+  }
+
+  #optionsFor(settings: ServerSettings): EngineOptions {
+    return { ...optionsFromEnvironment(this.#realm.global.process.env), ...settings };
   }
 
   #registerEngine(normalizedAddress: string, engine: Engine): Engine {
@@ -356,6 +429,18 @@ export class Servers {
     this.#emptySnapshots.set(engine, engine.snapshot());
     return engine;
   }
+}
+
+type FaultArguments<Options> = readonly [addressOrOptions?: Address | Options, options?: Options];
+
+/** Lets the address be left out: an object without `host` or `port` contains the options. */
+function readFaultArguments<Options extends object>([first, options]: FaultArguments<Options>): readonly [
+  Address | undefined,
+  Options | undefined,
+] {
+  const isOptions =
+    options === undefined && typeof first === 'object' && !('host' in first || 'port' in first);
+  return isOptions ? [undefined, first as Options] : [first as Address | undefined, options];
 }
 
 /**

@@ -14,7 +14,7 @@ import { serveUpstash } from './upstash.ts';
 /** The lifecycle hooks that a test runner provides to setup files. */
 export interface Hooks {
   beforeEach(hook: () => void): void;
-  afterEach(hook: () => void): void;
+  afterEach(hook: () => Promise<void>): void;
 }
 
 /** The host name under which the test file's engine is registered, chosen so that it can't clash with a real host. */
@@ -37,10 +37,17 @@ export async function setUpTestServer(
 ): Promise<void> {
   const engine = getTestEngine(servers);
   let before: Snapshot;
+  let wasHealthy = true;
   beforeEach(() => {
     before = engine.snapshot();
+    wasHealthy = engine.isRunning && !engine.core.stall.isActive;
   });
-  afterEach(() => engine.restore(before));
+  afterEach(async () => {
+    // A fault from `beforeAll` stays, like the data that was written there.
+    const reopening = wasHealthy && engine.supervisor.clearFaults();
+    engine.restore(before);
+    await reopening;
+  });
 
   const serve = async (options: ListenOptions, announce: (port: number) => void): Promise<void> => {
     let server: Server | undefined;

@@ -8,9 +8,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { CommandsByName } from '../../embedded/core/command/command-table.ts';
 import type { Core } from '../../embedded/core/core.ts';
+import type { Engine } from '../../embedded/engine/engine.ts';
 import type { ConnectionAddresses } from '../../embedded/network/connection.ts';
 import { ConnectionAcceptor } from '../../embedded/network/connection-acceptor.ts';
 import { closeServer, createListeningServer } from '../../embedded/network/listener.ts';
+import { PortSwitch } from '../../embedded/network/movable-listener.ts';
 import { mainGlobal, oncePerProcess } from '../intercept/base/realm.ts';
 
 /**
@@ -36,30 +38,48 @@ export function handOverSocket(socket: Socket, path: string): boolean {
   return accept !== undefined;
 }
 
-/** Creates a socket listener that serves `commands`. Call `open` to start it. */
+/** Creates a socket listener for an engine. Call `open` to start it. It stays closed while the engine is killed. */
 export function createLocalSocketListener(
-  core: Core,
-  commands: CommandsByName,
+  engine: Engine,
+  getCommands: (core: Core) => CommandsByName,
   nextAddresses: () => ConnectionAddresses,
 ): ReopenableListener & { readonly path: string } {
+  const { core, supervisor } = engine;
   const path = createSocketPath(core.world.randomName(8));
-  const acceptor = new ConnectionAcceptor(core, commands);
+  const acceptor = new ConnectionAcceptor(core, getCommands(core));
   const accept = (socket: Socket): void => acceptor.accept(socket, path, nextAddresses());
-  let opening: Promise<Server> | undefined;
-  return {
-    path,
+  let server: Server | undefined;
+  let isWanted = false;
+  const portSwitch = new PortSwitch({
+    isOpen: false,
     async open() {
       // `createListeningServer` binds the socket synchronously, so clients can connect before its promise resolves.
-      opening = createListeningServer({ path }, { accept, backlog: LISTEN_BACKLOG });
       acceptorsByPath.set(path, accept);
-      (await opening).unref();
+      server = (await createListeningServer({ path }, { accept, backlog: LISTEN_BACKLOG })).unref();
     },
     async close() {
       acceptorsByPath.delete(path);
-      const server = await opening;
       acceptor.closeAll();
       if (server !== undefined) await closeServer(server);
     },
+  });
+  const update = (wanted: boolean): Promise<void> => {
+    isWanted = wanted;
+    return portSwitch.set(wanted && supervisor.listeningCore !== undefined);
+  };
+  const moveTo = (next: Core | undefined): Promise<void> => {
+    if (next !== undefined) acceptor.moveTo(next, getCommands(next));
+    return update(isWanted);
+  };
+  // Like the clients of `engine.ioredis()`, this socket's clients survive `engine.close()`.
+  const opened = { moveTo, close: async () => {} };
+  return {
+    path,
+    open() {
+      isWanted = true;
+      return supervisor.addPort(opened).then(() => {});
+    },
+    close: () => update(false),
   };
 }
 

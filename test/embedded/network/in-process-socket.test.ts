@@ -147,15 +147,20 @@ describe.each(['ioredis4', 'ioredis5', 'ioredis'])('%s', (name) => {
         ]),
   ])('reports %s as it does over TCP', async (_, provoke) => {
     const expected = await recordClient({ host: '127.0.0.1', port }, provoke);
-    expect(await recordClient(createSocketlessOptions(core, { imitatesLoopback: true }), provoke)).toEqual(
-      expected,
-    );
+    expect(
+      await recordClient(
+        createSocketlessOptions(() => core, { imitatesLoopback: true }),
+        provoke,
+      ),
+    ).toEqual(expected);
   });
 
   it('closes a paused stream after `disconnectTimeout`, as it does over TCP', async () => {
     const provoke = (client: Redis) => [client.stream.pause(), client.ping(), client.disconnect()][1];
     const record = (place: object) => recordClient({ ...place, disconnectTimeout: 1 }, provoke);
-    expect(await record(createSocketlessOptions(core))).toEqual(await record({ host: '127.0.0.1', port }));
+    expect(await record(createSocketlessOptions(() => core))).toEqual(
+      await record({ host: '127.0.0.1', port }),
+    );
   });
 });
 

@@ -1,9 +1,11 @@
-/** Tests what clients see when a test stops the server at an address and restarts it. */
+/** Tests what clients see when a test stops or kills the server at an address, and brings it back. */
 import { once } from 'node:events';
 import { Redis as RealRedis } from 'ioredis';
-import { afterEach, expect, it } from 'vitest';
+import { afterEach, expect, it, onTestFinished } from 'vitest';
 import { Cluster, Redis, servers } from '../../../src/ioredis.ts';
 import { createClient } from '../../../src/redis.ts';
+import { Redlock } from '../../../src/redlock.ts';
+import { Servers } from '../../../src/test-tools/testing/servers.ts';
 import { setUpTestServer } from '../../../src/test-tools/testing/setup.ts';
 import { restoreFetchAfterFile } from '../../support/restore-fetch.ts';
 
@@ -103,4 +105,62 @@ it('servers.stop() also works for the server behind REDIS_URL', async () => {
   await servers.start(url);
   expect(await redis.get('key')).toBe('value');
   await servers.stop(url);
+});
+
+it.each(['kill', 'stall'] as const)(
+  'servers.reset() ends a %s, without a grace period for locks',
+  async (fault) => {
+    const redis = disconnectAfterTest(new Redis({ host: HOST, retryStrategy: () => 5 }));
+    await using locks = new Redlock([redis]);
+    await locks.using('order', () => {});
+    await servers[fault](HOST);
+    servers.reset();
+    await redis.ping();
+    expect(await locks.tryAcquire('order')).toBeDefined();
+  },
+);
+
+it('servers.reset() ends the grace period after a restart, and a restart keeps the configured password', async () => {
+  servers.at();
+  servers.configure({ password: 'secret' });
+  onTestFinished(() => servers.configure({}));
+  const redis = disconnectAfterTest(new Redis({ password: 'secret', retryStrategy: () => 5 }));
+  await using locks = new Redlock([redis]);
+  await locks.using('order', () => {});
+  await servers.restart({ memory: 'lost' });
+  await redis.ping();
+  await expect(locks.tryAcquire('order')).rejects.toMatchObject({ verdicts: [{ kind: 'quarantined' }] });
+  expect(servers.at().call('CONFIG', 'GET', 'requirepass')).toEqual({ requirepass: 'secret' });
+  servers.reset();
+  expect(await locks.tryAcquire('order')).toBeDefined();
+});
+
+it('the server behind REDIS_URL runs again after a test that has killed it, with its earlier data', async () => {
+  const own = new Servers();
+  const [environment, hooks]: [Record<string, string>, (() => unknown)[]] = [{}, []];
+  const addHook = (hook: () => unknown) => void hooks.push(hook);
+  await setUpTestServer(own, { beforeEach: addHook, afterEach: addHook }, environment);
+  const url = environment.REDIS_URL as string;
+  onTestFinished(() => own.at(url).close());
+  own.at(url).call('SET', 'key', 'seeded');
+  const [beforeTest, afterTest] = hooks;
+  beforeTest?.();
+  await own.kill(url);
+  await afterTest?.();
+  expect(await disconnectAfterTest(new RealRedis(url, FAST_RETRY)).get('key')).toBe('seeded');
+});
+
+it('a stop and a kill each last until they are undone', async () => {
+  const client = createClient({ url: `redis://${HOST}`, socket: { reconnectStrategy: () => 5 } });
+  await client.on('error', () => {}).connect();
+  await servers.stop(HOST);
+  await servers.kill(HOST);
+  await servers.start(HOST);
+  expect(servers.isReachable([HOST])).toBe(false);
+  await servers.stop(HOST);
+  await servers.restart(HOST);
+  expect(servers.isReachable([HOST])).toBe(false);
+  await servers.start(HOST);
+  await expect.poll(() => client.ping()).toBe('PONG');
+  client.destroy();
 });

@@ -50,6 +50,8 @@ export class Executor implements CommandRunner {
   readonly ctx: Context;
   /** Runs slow scripts in time slices. */
   readonly busyScripts: BusyScriptRunner;
+  /** Called after postponed requests have been retried. */
+  onResume = (): void => {};
   /** A separate context for the few commands that are allowed while a slow script is running. */
   readonly #busyContext: Context;
   /** Sessions with a postponed request, in order of arrival. */
@@ -134,6 +136,7 @@ export class Executor implements CommandRunner {
       const reply = this.execute(session, this.#engine.commands.find(held.argv[0]), held.argv);
       if (reply !== undefined) session.peer.answer(reply);
     }
+    this.onResume();
   }
 
   /**

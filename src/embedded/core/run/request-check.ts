@@ -57,7 +57,8 @@ export function checkRequest(
   argv: readonly ByteString[],
 ): RequestDecision {
   const { busyScripts } = server.executor;
-  if (busyScripts.isActive && session.mayBlock && !busyScripts.isBusy) return 'postpone';
+  if (session.mayBlock && (server.stall.isActive || (busyScripts.isActive && !busyScripts.isBusy)))
+    return 'postpone';
   if ((session.guardFlags & GUARD_FLAGS.auth) !== 0 && (command.mask & FLAGS.no_auth) === 0) return NO_AUTH;
   const inTransaction = (session.guardFlags & GUARD_FLAGS.multi) !== 0;
   if (inTransaction && (command.mask & FLAGS.no_multi) !== 0) return notInTransactionError(server, command);

@@ -53,7 +53,7 @@ export interface CommandRunner {
 }
 
 /** The parts of an engine that can temporarily reject commands. */
-export type RejectionSource = 'loading' | 'persistence' | 'replication' | 'cluster' | 'memory';
+export type RejectionSource = 'loading' | 'persistence' | 'replication' | 'cluster' | 'memory' | 'stall';
 
 export interface Server {
   readonly world: World;
@@ -74,6 +74,7 @@ export interface Server {
   readonly limits: MemoryLimits;
 
   readonly clients: Clients;
+  readonly stall: { readonly isActive: boolean };
   readonly users: Users;
   readonly pubsub: PubSub;
   readonly watches: WatchTable;

@@ -1,4 +1,5 @@
 /** The options of an engine, and their validation. */
+import type { ClockWorld, ManualClock } from '../../../base/clock/manual-clock.ts';
 import { checkOptions, optionNames } from '../../../base/option-name.ts';
 import { ManualWorld, RealWorld, type World } from '../../../base/world.ts';
 import {
@@ -16,17 +17,18 @@ import { buildSettingHints, type ConfigOption } from './config-option.ts';
 export interface EngineOptions {
   /**
    * Which clock the engine uses. `'real'` is the system clock, even while a test uses fake timers. With `'manual'`,
-   * time only passes when you call `engine.clock.advance(ms)`, and `seed` determines all random numbers.
+   * time only passes when you call `engine.clock.advance(ms)`, and `seed` determines all random numbers. To share a
+   * manual clock with other engines and locks, pass the result of {@link manualClock}.
    * @defaultValue `'real'`
    */
-  readonly clock?: 'real' | 'manual';
+  readonly clock?: 'real' | 'manual' | ManualClock;
   /**
-   * The initial time of a manual clock, in milliseconds since the Unix epoch.
+   * The initial time with `clock: 'manual'`, in milliseconds since the Unix epoch.
    * @defaultValue `1_700_000_000_000`
    */
   readonly startMs?: number;
   /**
-   * Seeds all random numbers, such as those behind `SPOP` and `RANDOMKEY`. It only applies with a manual clock.
+   * Seeds all random numbers, such as those behind `SPOP` and `RANDOMKEY`. It only applies with `clock: 'manual'`.
    * @defaultValue `1`
    */
   readonly seed?: number;
@@ -62,6 +64,12 @@ export interface EngineOptions {
    * @defaultValue `false`
    */
   readonly coverage?: boolean;
+  /**
+   * Gives the engine a replica, so that {@link Engine.failover} can lose the latest writes. The data then takes twice as
+   * much memory.
+   * @defaultValue `false`
+   */
+  readonly replica?: boolean;
   /** Replaces the source of time, timers and random numbers, for simulations. It takes precedence over `clock`. */
   readonly world?: World;
 }
@@ -77,6 +85,7 @@ export const ENGINE_OPTIONS = optionNames<EngineOptions>({
   compat: true,
   like: true,
   coverage: true,
+  replica: true,
   world: true,
 });
 const COMPAT_OPTION_NAMES = optionNames<Compat>({ keptEvalScripts: true });
@@ -96,6 +105,7 @@ const HINTS_BY_OPTION = {
   now: 'startMs',
   time: 'clock',
   timers: 'clock',
+  replicas: 'replica',
   data: "write it with engine.call('SET', …)",
   keyPrefix: 'pass it to the client: new Redis({ ...engine.ioredis(), keyPrefix })',
   db: 'pass it to the client: new Redis({ ...engine.ioredis(), db })',
@@ -108,9 +118,13 @@ export function checkEngineOptions(options: EngineOptions): void {
     unknown.length === 0 ? HINTS_BY_OPTION : { ...buildSettingHints(unknown), ...HINTS_BY_OPTION };
   checkOptions(options, ENGINE_OPTIONS, { ownerName: 'Engine', aliases });
   checkCompat(options.compat);
-  const { clock = 'real', databases = 1 } = options;
-  if (clock !== 'real' && clock !== 'manual')
-    throw new TypeError(`clock must be 'real' or 'manual', got ${JSON.stringify(clock)}`);
+  const { clock = 'real', databases = 1, replica = false } = options;
+  if (clock !== 'real' && clock !== 'manual' && clock?.world === undefined)
+    throw new TypeError(
+      `clock must be 'real', 'manual' or the result of manualClock(), got ${JSON.stringify(clock)}`,
+    );
+  if (typeof replica !== 'boolean')
+    throw new TypeError(`replica must be true or false, got ${JSON.stringify(replica)}`);
   if (!(databases >= 1)) throw new RangeError(`databases must be at least 1, got ${databases}`);
 }
 
@@ -128,6 +142,7 @@ export function resolveCompatOption({ compat }: EngineOptions): ServerBehaviour 
 /** The source of time and random numbers that the options select. */
 export function createWorld(options: EngineOptions): World {
   if (options.world !== undefined) return options.world;
+  if (typeof options.clock === 'object' && options.clock?.world !== undefined) return options.clock.world;
   if (options.clock !== 'manual') return new RealWorld();
   return new ManualWorld({
     ...(options.startMs !== undefined && { startMs: options.startMs }),
@@ -142,7 +157,12 @@ export function advanceClock(world: World, ms: number): void {
   world.advance(ms);
 }
 
+/** Whether a World belongs to a clock from `manualClock`, which may come from another copy of this package. */
+export function isClockWorld(world: World): world is ClockWorld {
+  return 'trueTime' in world;
+}
+
 /** Avoids `instanceof`, because the world may come from another copy of this package. */
-function isManual(world: World): world is ManualWorld {
+export function isManual(world: World): world is ManualWorld {
   return 'advance' in world;
 }

@@ -11,6 +11,7 @@ import { hashSlotOf } from '../../../base/cluster/hash-slot.ts';
 import { isError } from '../../../base/error.ts';
 import { addGuardOperands } from '../../../base/fence/fenced-script.ts';
 import type { CommandArgument } from '../../../base/plain/plain-reply.ts';
+import { isEngineConnection } from '../../../client/engine.ts';
 import type { Instance, Script } from '../../../client/instance.ts';
 import { textOf, toNumber } from '../../../client/normalise-reply.ts';
 import type { KeysAndArguments } from '../../../client/script/argument.ts';
@@ -70,7 +71,9 @@ export class RedisFence {
   constructor(client: LockClient, options: RedisFenceOptions = {}) {
     this.#instance = toFenceInstance(client, 'guarded');
     this.#client =
-      typeof client === 'function' || this.#instance === client ? undefined : (client as ScriptClient);
+      typeof client === 'function' || this.#instance === client || isEngineConnection(client)
+        ? undefined
+        : (client as ScriptClient);
     const { prefix = 'fence:', idleMs = 0 } = options;
     if (!Number.isSafeInteger(idleMs) || idleMs < 0)
       throw new RangeError(`idleMs must be a non-negative integer, got ${String(idleMs)}`);

@@ -1,5 +1,6 @@
 /** The options of the locks, with their defaults and validation. */
 
+import type { ManualClock } from '../../../base/clock/manual-clock.ts';
 import { readHostName } from '../../../base/platform/runtime.ts';
 import { RealWorld, type World } from '../../../base/world.ts';
 import type { FaultBudget } from '../core/quorum.ts';
@@ -208,9 +209,11 @@ export interface RedlockOptions
   /** Receives spans and metrics. For OpenTelemetry, pass the result of {@link openTelemetry}. */
   readonly telemetry?: LockTelemetry;
   /**
-   * Replaces the source of time, timers and random numbers, for simulations.
-   * @defaultValue Real time, or the clocks of any engines with `clock: 'manual'`
+   * This client's clock in a test, from `manualClock()`. Give it its own rate to simulate clock drift.
+   * @defaultValue Real time, or the manual clock of the engines
    */
+  readonly clock?: ManualClock;
+  /** Replaces the source of time, timers and random numbers, for simulations. It takes precedence over `clock`. */
   readonly world?: World;
 }
 
@@ -302,6 +305,7 @@ const INSTANCE_TIMEOUT_TTL_FRACTION = 0.1;
  */
 const DISK_TIMEOUT_CAP_MS = 2_000;
 const DISK_TIMEOUT_TTL_FRACTION = 0.25;
+const NO_DELAY: RetryDelay = () => 0;
 const RESTART_MODES: readonly string[] = ['record', 'run-id', 'disk', 'nothing'];
 
 /** Validates the Redlock's options and fills in defaults. @throws RangeError or TypeError for an invalid value */
@@ -350,12 +354,14 @@ export function resolveLockOptions(settings: Settings, options: LockOptions): Re
   // The default TTL was already validated with the settings.
   const ttlMs = Math.min(wantedMs === settings.ttlMs ? wantedMs : checkTtl(settings, wantedMs), maxHoldMs);
   const waitMs = options.waitMs ?? settings.waitMs;
+  const retry = options.retry === undefined ? settings.retry : checkRetry(options.retry);
   return {
     ttlMs,
     minValidityMs: checkMinValidity(settings, ttlMs, options.minValidityMs),
     waitMs: waitMs === settings.waitMs ? waitMs : checkWait(waitMs),
     awaitsSlowReplies: waitMs === 0,
-    retry: options.retry === undefined ? settings.retry : checkRetry(options.retry),
+    // Even a call that doesn't wait retries after a split vote, and nobody would advance a manual clock for it.
+    retry: waitMs === 0 && settings.world.isManual === true ? NO_DELAY : retry,
     signal: options.signal === undefined ? undefined : checkSignal(options.signal),
     isShared: kind.isShared,
     permits: kind.permits,

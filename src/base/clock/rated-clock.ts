@@ -1,0 +1,194 @@
+/** Implements `ManualClock`: clocks that read one timeline, each at its own rate. */
+import { realSetImmediate } from '../event-loop.ts';
+import { checkOptions, optionNames } from '../option-name.ts';
+import { ManualWorld, RealWorld, type Timer, type World } from '../world.ts';
+import type { ClockWorld, ManualClock, ManualClockOptions } from './manual-clock.ts';
+import { FakeTimerTimeline, OwnTimeline, type Timeline } from './timeline.ts';
+
+const OPTION_NAMES = optionNames<ManualClockOptions>({ startMs: true, seed: true, fakeTimers: true });
+const DEFAULT_MAX_WAIT_MS = 600_000;
+/** As in Node. Otherwise, a timer that sets itself again would keep time from moving. */
+const MIN_DELAY_MS = 1;
+/** A client needs up to this many turns of the event loop to connect or to read a reply, and then send a request. */
+const IDLE_TURNS = 4;
+/** Time moves on after this many turns, even if a client keeps sending requests. */
+const MAX_SETTLE_TURNS = 10_000;
+/** The part of a random name that differs between two clocks with the same seed. */
+const SALT_BYTES = 4;
+
+/** Creates the clock that shows true time. */
+export function createTrueClock(options: ManualClockOptions): ManualClock {
+  checkOptions(options, OPTION_NAMES, { ownerName: 'manualClock' });
+  const { fakeTimers = false, ...start } = options;
+  if (!Number.isFinite(start.startMs ?? 0))
+    throw new TypeError(`startMs must be a number of milliseconds, got ${String(start.startMs)}`);
+  const seeded = new ManualWorld(start);
+  const timeline = fakeTimers ? new FakeTimerTimeline() : new OwnTimeline(seeded.nowMs());
+  return new RatedClock(new SharedTime(timeline, seeded), {
+    rate: 1,
+    startMs: start.startMs ?? timeline.startMs,
+  });
+}
+
+/** The state that a clock shares with all those that derive from it. */
+class SharedTime {
+  readonly timeline: Timeline;
+  readonly seeded: World;
+  /** Makes lock values unique, even if a test creates two clocks with the same seed. */
+  readonly salt = new RealWorld().randomName(SALT_BYTES);
+  readonly activityCounters = new Set<() => number>();
+  deferredCount = 0;
+  #lastAdvance: Promise<unknown> = Promise.resolve();
+
+  constructor(timeline: Timeline, seeded: World) {
+    this.timeline = timeline;
+    this.seeded = seeded;
+  }
+
+  /** Advances by `ms` of true time, or until `isDone`. Concurrent calls take turns. */
+  advanceAsync(ms: number, isDone = () => false): Promise<void> {
+    const advancing = this.#lastAdvance.then(async () => {
+      const untilMs = this.timeline.elapsedMs + ms;
+      do await this.#settle();
+      while (!isDone() && this.timeline.runNextTimer(untilMs));
+    });
+    this.#lastAdvance = advancing.catch(() => {});
+    return advancing;
+  }
+
+  /** Resolves when promise callbacks, engines and their clients have nothing left to do at the current time. */
+  async #settle(): Promise<void> {
+    for (let turn = 0, idleTurns = 0; idleTurns < IDLE_TURNS && turn < MAX_SETTLE_TURNS; turn++) {
+      const before = this.#countActivity();
+      await new Promise((resolve) => realSetImmediate(resolve));
+      idleTurns = this.#countActivity() === before ? idleTurns + 1 : 0;
+    }
+  }
+
+  #countActivity(): number {
+    let sum = this.deferredCount;
+    for (const count of this.activityCounters) sum += count();
+    return sum;
+  }
+}
+
+class RatedClock implements ManualClock, ClockWorld {
+  readonly isManual = true;
+  readonly trueTime: ClockWorld;
+  readonly #shared: SharedTime;
+  /** Relative to true time. */
+  readonly #rate: number;
+  readonly #startMs: number;
+  /** The true elapsed time at which this clock showed `#startMs`. */
+  readonly #createdAtMs: number;
+  /** The true elapsed time until which timers are held back. */
+  #pausedUntilMs = Number.NEGATIVE_INFINITY;
+
+  constructor(shared: SharedTime, setup: { rate: number; startMs: number; trueTime?: ClockWorld }) {
+    this.trueTime = setup.trueTime ?? this;
+    this.#shared = shared;
+    this.#rate = setup.rate;
+    this.#startMs = setup.startMs;
+    this.#createdAtMs = shared.timeline.elapsedMs;
+  }
+
+  get world(): ClockWorld {
+    return this;
+  }
+
+  nowMs(): number {
+    return Math.floor(this.#startMs + this.monotonicMs());
+  }
+
+  nowMicros(): number {
+    return Math.floor((this.#startMs + this.monotonicMs()) * 1_000);
+  }
+
+  monotonicMs(): number {
+    return (this.#shared.timeline.elapsedMs - this.#createdAtMs) * this.#rate;
+  }
+
+  withRate(rate: number): ManualClock {
+    if (!(rate > 0 && Number.isFinite(rate)))
+      throw new RangeError(
+        `the rate of a clock must be a positive number, such as 1.005, got ${String(rate)}`,
+      );
+    const startMs = this.#startMs + this.monotonicMs();
+    return new RatedClock(this.#shared, { rate: this.#rate * rate, startMs, trueTime: this.trueTime });
+  }
+
+  advance(ms: number): void {
+    const { timeline } = this.#shared;
+    const untilMs = timeline.elapsedMs + this.#toTrueMs('advance', ms);
+    while (timeline.runNextTimer(untilMs));
+  }
+
+  async advanceAsync(ms: number): Promise<void> {
+    await this.#shared.advanceAsync(this.#toTrueMs('advanceAsync', ms));
+  }
+
+  async advanceUntil<Result>(promise: PromiseLike<Result>, maxMs = DEFAULT_MAX_WAIT_MS): Promise<Result> {
+    if (typeof promise?.then !== 'function')
+      throw new TypeError("advanceUntil() needs a promise, such as locks.acquire('order'), without await");
+    let hasSettled = false;
+    const onSettled = () => (hasSettled = true);
+    promise.then(onSettled, onSettled);
+    await this.#shared.advanceAsync(this.#toTrueMs('advanceUntil', maxMs), () => hasSettled);
+    if (hasSettled) return promise;
+    throw new Error(
+      `the promise is still pending after ${maxMs} ms on the manual clock. Does it wait for a real timer or for I/O?`,
+    );
+  }
+
+  async sleep(ms: number): Promise<void> {
+    this.#toTrueMs('sleep', ms);
+    if (ms > 0) await new Promise<void>((resolve) => this.setTimer(resolve, ms));
+  }
+
+  async pause(ms: number): Promise<void> {
+    const { timeline } = this.#shared;
+    const trueMs = this.#toTrueMs('pause', ms);
+    if (trueMs === 0) return;
+    this.#pausedUntilMs = Math.max(this.#pausedUntilMs, timeline.elapsedMs + trueMs);
+    // This timer precedes those that are held back, so the paused code continues before it can learn what it has missed.
+    await new Promise<void>((resolve) => timeline.setTimer(resolve, trueMs));
+  }
+
+  setTimer(callback: () => void, delayMs: number): Timer {
+    const { timeline } = this.#shared;
+    const onDue = (): void => {
+      const pausedMs = this.#pausedUntilMs - timeline.elapsedMs;
+      if (pausedMs > 0) timer = timeline.setTimer(onDue, pausedMs);
+      else callback();
+    };
+    let timer = timeline.setTimer(onDue, Math.max(delayMs, MIN_DELAY_MS) / this.#rate);
+    return { cancel: () => timer.cancel() };
+  }
+
+  defer(callback: () => void): void {
+    this.#shared.deferredCount++;
+    realSetImmediate(callback);
+  }
+
+  random(): number {
+    return this.#shared.seeded.random();
+  }
+
+  /** The salt comes last, so that names sort in the same order in every run. */
+  randomName(bytes: number): string {
+    const { seeded, salt } = this.#shared;
+    return bytes < 2 * SALT_BYTES ? seeded.randomName(bytes) : seeded.randomName(bytes - SALT_BYTES) + salt;
+  }
+
+  watchActivity(count: () => number): () => void {
+    const { activityCounters } = this.#shared;
+    activityCounters.add(count);
+    return () => void activityCounters.delete(count);
+  }
+
+  /** @throws RangeError unless `ms` is a duration */
+  #toTrueMs(method: string, ms: number): number {
+    if (typeof ms === 'number' && ms >= 0 && Number.isFinite(ms)) return ms / this.#rate;
+    throw new RangeError(`${method}() requires a non-negative number of milliseconds, got ${String(ms)}`);
+  }
+}

@@ -1,0 +1,264 @@
+/**
+ * Faults: kills an engine's process, and replaces it with a restarted one or a promoted replica.
+ *
+ * A fault takes effect synchronously, except for loading files. Opening and closing ports and files follows in one queue.
+ */
+import { realSetImmediate } from '../../base/event-loop.ts';
+import { checkOptions } from '../../base/option-name.ts';
+import { WeakListeners } from '../../base/structs/weak-listeners.ts';
+import type { Timer } from '../../base/world.ts';
+import type { Core } from '../core/core.ts';
+import {
+  type EngineFailoverOptions,
+  findSurvivingData,
+  RESTART_OPTION_NAMES,
+  type RestartOptions,
+  readFailoverOptions,
+  recoverData,
+} from './fault-option.ts';
+import { isManual } from './option/engine-option.ts';
+import { type ProcessSetup, ServerProcess, type Storage } from './server-process.ts';
+
+/** The part of the Supervisor that Faults depends on. */
+export interface FaultHost {
+  readonly process: ServerProcess;
+  readonly setup: ProcessSetup;
+  readonly storage: Storage | undefined;
+  readonly isNode: boolean;
+  readonly isClosed: boolean;
+  switchTo(next: ServerProcess): void;
+  movePorts(): Promise<unknown>;
+}
+
+export class Faults {
+  readonly #host: FaultHost;
+  #replica: ServerProcess | undefined;
+  /** The masters that were replaced but still serve their clients, each with the timer that stops it. */
+  readonly #oldMasters = new Map<ServerProcess, Timer | undefined>();
+  readonly #changeListeners = new WeakListeners();
+  #pendingIo: Promise<unknown> | undefined;
+  /** Lets a restart that is loading files notice that another fault has overtaken it. */
+  #killCount = 0;
+
+  constructor(host: FaultHost) {
+    this.#host = host;
+  }
+
+  /** The master, and the old masters that still serve clients. */
+  get masters(): readonly ServerProcess[] {
+    return [this.#host.process, ...this.#oldMasters.keys()];
+  }
+
+  /** Calls `listener`, which is held weakly, whenever a process has stopped or a new one has taken over. */
+  onChange(listener: () => void): void {
+    this.#changeListeners.add(listener);
+  }
+
+  async kill(): Promise<void> {
+    this.#assertNotNode('kill');
+    if (!this.#host.isClosed) this.#killMaster();
+    await this.#finishFault();
+  }
+
+  async restart(options: RestartOptions): Promise<void> {
+    checkOptions(options, RESTART_OPTION_NAMES, { ownerName: 'restart' });
+    this.#assertNotNode('restart');
+    this.#assertNotClosed('restart');
+    const surviving = findSurvivingData(options, this.#host.process.core);
+    if (this.#host.storage !== undefined && surviving !== this.#host.process.core)
+      throw new TypeError(
+        'an engine with a data directory restarts from its files, so memory does not apply. To change its data, call FLUSHALL or restore() first',
+      );
+    this.#killMaster();
+    this.#takeTime();
+    if (this.#host.storage === undefined) this.#promote(this.#recoverProcess(surviving));
+    else this.#restartFromFiles(this.#host.storage);
+    await this.#finishFault();
+  }
+
+  async failover(options: EngineFailoverOptions): Promise<void> {
+    const { loseLastMs, overlapMs } = readFailoverOptions(options);
+    const old = this.#host.process;
+    const next = this.#takeReplica(loseLastMs);
+    next.core.replication.get()?.promote({ loseLastMs });
+    this.#takeTime();
+    next.reloadData();
+    next.core.copySettingsFrom(old.core);
+    old.core.onShutDown = () => this.#kill(old);
+    if (overlapMs === 0 || old.isKilled) this.#kill(old);
+    else {
+      const stop = () => this.#kill(old);
+      this.#oldMasters.set(
+        old,
+        Number.isFinite(overlapMs) ? old.core.world.setTimer(stop, overlapMs) : undefined,
+      );
+    }
+    this.#promote(next);
+    await this.#finishFault();
+  }
+
+  /**
+   * Stops the old masters, and starts a killed engine again. It comes back empty, but with its run ID, so that lock
+   * clients don't make the next test wait for a grace period.
+   */
+  async clear(): Promise<void> {
+    for (const old of [...this.#oldMasters.keys()]) this.#kill(old);
+    if (this.#host.process.isKilled && !this.#host.isClosed) {
+      const next = this.#recoverProcess(undefined);
+      next.core.identity.runId = this.#host.process.core.identity.runId;
+      this.#promote(next);
+    }
+    await this.#drainIo();
+  }
+
+  /** Stops all processes but the master, because the engine is closing. Resolves when no fault is under way. */
+  async close(): Promise<void> {
+    for (const other of [...this.#oldMasters.keys(), this.#replica])
+      if (other !== undefined) this.#kill(other);
+    this.#changeListeners.callAll();
+    await this.#drainIo().catch(() => {});
+  }
+
+  #createProcess(predecessor: Core): ServerProcess {
+    return new ServerProcess(this.#host.setup, predecessor);
+  }
+
+  #recoverProcess(surviving: Core | undefined): ServerProcess {
+    const old = this.#host.process;
+    if (surviving === old.core && old.hasPartialWrites)
+      throw new Error(
+        "the engine was killed in the middle of a script, and can't undo that script's writes: restart it with memory: 'lost' or a snapshot",
+      );
+    const next = this.#createProcess(old.core);
+    recoverData(next.core, surviving);
+    if (surviving !== undefined) next.reloadData();
+    const [host = '', port] = old.core.config.replicaof.split(' ');
+    next.core.config.replicaof = '';
+    if (host !== '') next.core.replication.get()?.replicaOf({ host, port: Number(port) });
+    return next;
+  }
+
+  #restartFromFiles(storage: Storage): void {
+    const killCount = this.#killCount;
+    this.#enqueue(async () => {
+      const isOvertaken = () => killCount !== this.#killCount || this.#host.isClosed;
+      if (isOvertaken()) return;
+      const next = this.#createProcess(this.#host.process.core);
+      try {
+        await next.open(storage, () => {});
+        if (!isOvertaken()) this.#promote(next);
+      } finally {
+        if (this.#host.process !== next) {
+          next.kill();
+          await next.close();
+        }
+      }
+    });
+  }
+
+  /** Removes the replica that a failover promotes. @throws TypeError or Error if no failover is possible */
+  #takeReplica(loseLastMs: number): ServerProcess {
+    this.#assertNotNode('failover');
+    this.#assertNotClosed('fail over');
+    const { core, isKilled } = this.#host.process;
+    if (this.#host.storage !== undefined)
+      throw new TypeError(
+        "an engine with a data directory can't fail over, because the new master would need its own. Use an in-memory engine",
+      );
+    if (core.config.replicaof !== '') throw new Error('cannot fail over: this engine is a replica');
+    if (this.#replica === undefined && (loseLastMs > 0 || isKilled || core.executor.isRunning))
+      throw new TypeError(
+        'this failover needs a replica that has been following the master: pass { replica: true } to new Engine() or servers.configure()',
+      );
+    const replica = this.#replica ?? this.#createReplica();
+    this.#replica = undefined;
+    return replica;
+  }
+
+  #createReplica(): ServerProcess {
+    const { core } = this.#host.process;
+    const replica = this.#createProcess(core);
+    replica.core.replication.get()?.replicateFrom(core);
+    return replica;
+  }
+
+  /** Discards the replica, and starts a new one if the engine's options ask for it. */
+  replaceReplica(): void {
+    this.#replica?.kill();
+    this.#replica = this.#host.setup.options.replica === true ? this.#createReplica() : undefined;
+  }
+
+  /**
+   * Lets a moment pass on a manual clock. A server that has lost its data continues its fencing tokens from its clock, so
+   * a restart that took no time at all would repeat them, as no real one can.
+   */
+  #takeTime(): void {
+    const { world } = this.#host.setup;
+    if (isManual(world)) world.advance(1);
+  }
+
+  /** Makes a process the master. */
+  #promote(next: ServerProcess): void {
+    this.#host.switchTo(next);
+    this.replaceReplica();
+    this.#movePorts();
+    this.#changeListeners.callAll();
+  }
+
+  #killMaster(): void {
+    this.#killCount++;
+    const { process } = this.#host;
+    if (process.isKilled) return;
+    this.#kill(process);
+    this.#movePorts();
+    this.#enqueue(() => process.close());
+  }
+
+  #kill(process: ServerProcess): void {
+    this.#oldMasters.get(process)?.cancel();
+    this.#oldMasters.delete(process);
+    process.kill();
+    this.#changeListeners.callAll();
+  }
+
+  #movePorts(): void {
+    const moved = this.#host.movePorts();
+    moved.catch(() => {});
+    this.#enqueue(() => moved);
+  }
+
+  /** Runs `work` after the earlier work, even if that has failed. */
+  #enqueue(work: () => Promise<unknown>): void {
+    this.#pendingIo = (this.#pendingIo ?? Promise.resolve()).then(work, work);
+    this.#pendingIo.catch(() => {});
+  }
+
+  /** Waits for the queue, to which its own work can add. @throws the error of the work that it waited for */
+  async #drainIo(): Promise<void> {
+    while (this.#pendingIo !== undefined) {
+      const last = this.#pendingIo;
+      await last.finally(() => {
+        if (this.#pendingIo === last) this.#pendingIo = undefined;
+      });
+    }
+  }
+
+  /** Resolves when the ports and files are in their new state, and lock clients have had a turn to react. */
+  async #finishFault(): Promise<void> {
+    await this.#drainIo();
+    await new Promise((resolve) => realSetImmediate(resolve));
+  }
+
+  #assertNotNode(method: string): void {
+    if (!this.#host.isNode) return;
+    const owner = method === 'failover' ? 'the Cluster or ReplicaSet' : 'the node';
+    throw new TypeError(
+      `this engine belongs to a node of a Cluster or ReplicaSet: call ${method}() on ${owner}`,
+    );
+  }
+
+  #assertNotClosed(action: string): void {
+    if (this.#host.isClosed)
+      throw new Error(`cannot ${action}: the engine is closed. To stop it for a while, call kill() instead`);
+  }
+}

@@ -1,0 +1,138 @@
+/** The table of combinations for faults: each fault, through each way of using a server, with redis-server as the oracle. */
+import { describe, expect, it, onTestFinished } from 'vitest';
+import { LockUnavailable, Redlock } from '../../../../src/redlock.ts';
+import { until } from '../../../support/until.ts';
+import { ENGINE_CALL, type Target, WAYS } from './targets.ts';
+
+const SHA1 = 'e0e1f9fabfc9d4800c877a703b823ac0578ff8db';
+
+const succeeds = (promise: Promise<unknown>) =>
+  promise.then(
+    () => true,
+    () => false,
+  );
+const untilConnected = ({ send }: Pick<Target, 'send'>) =>
+  until('a connection', () => succeeds(send('PING')));
+const readRunId = async ({ send }: Target) => /run_id:(\w+)/.exec(String(await send('INFO', 'server')))?.[1];
+
+/** Whether a promise is still pending after sockets and timers have had plenty of turns. */
+async function staysPending(promise: Promise<unknown>): Promise<boolean> {
+  let hasSettled = false;
+  void succeeds(promise).then(() => (hasSettled = true));
+  for (let turn = 0; turn < 200; turn++) await new Promise(setImmediate);
+  return !hasSettled;
+}
+
+/** Each fault, with the value that it leaves of a key that was set before and after a checkpoint, and the pause in locking. */
+const REPLACEMENTS = [
+  { fault: 'a restart that keeps the data', memory: 'kept', value: 'new', graceMs: 10_000 },
+  { fault: 'a restart that loses the data', memory: 'lost', value: null, graceMs: 10_000 },
+  { fault: 'a restart with earlier data', memory: 'earlier', value: 'old', graceMs: 10_000 },
+  { fault: 'a failover', memory: undefined, value: 'old', graceMs: 25_000 },
+] as const;
+
+function createLocks({ lockClient }: Target): Redlock {
+  const locks = new Redlock([lockClient]);
+  onTestFinished(() => locks.close());
+  return locks;
+}
+
+/** Returns for how much longer the server refuses new locks. */
+async function readGraceMs(locks: Redlock): Promise<number> {
+  const error: unknown = await locks.tryAcquire('other').catch((error: unknown) => error);
+  const [verdict] = error instanceof LockUnavailable ? error.verdicts : [];
+  return verdict?.kind === 'quarantined' ? verdict.leftMs : Number.NaN;
+}
+
+for (const way of WAYS)
+  describe.skipIf(!way.isAvailable)(way.name, () => {
+    it.each(REPLACEMENTS)('reaches a new process after $fault', async ({ memory, value, graceMs }) => {
+      const target = await way.start();
+      const { server, send } = target;
+      const locks = createLocks(target);
+      await (await locks.acquire('first')).release();
+      await send('SET', 'key', 'old');
+      if (value === 'old') await server.checkpoint();
+      await send('SET', 'key', 'new');
+      expect(await send('SCRIPT', 'LOAD', 'return 1')).toBe(SHA1);
+      const runId = await readRunId(target);
+
+      await (memory === undefined ? server.failover() : server.restart(memory));
+      await untilConnected(target);
+
+      expect(await send('GET', 'key')).toBe(value);
+      expect(await send('SCRIPT', 'EXISTS', SHA1)).toEqual([0]);
+      expect(await readRunId(target)).not.toBe(runId);
+      const leftMs = await readGraceMs(locks);
+      expect(leftMs).toBeLessThan(graceMs + 500);
+      expect(leftMs).toBeGreaterThan(memory === undefined ? 10_500 : 0);
+    });
+
+    it('fails while the server is killed, and so do locks', async () => {
+      const target = await way.start();
+      const locks = createLocks(target);
+      await target.server.kill();
+      await expect(target.send('PING')).rejects.toThrow();
+      await expect(locks.tryAcquire('order')).rejects.toBeInstanceOf(LockUnavailable);
+      await target.server.restart('kept');
+      await untilConnected(target);
+    });
+
+    it('gets no reply and no lock while the server is stalled', async () => {
+      const target = await way.start();
+      const locks = createLocks(target);
+      await target.send('SET', 'key', 'value');
+      target.server.stall();
+      const [reply, lock] = [target.send('GET', 'key'), locks.acquire('order', { waitMs: 60_000 })];
+      if (way === ENGINE_CALL) await expect(reply).rejects.toThrow('the engine is stalled');
+      else expect(await staysPending(reply)).toBe(true);
+      expect(await staysPending(lock)).toBe(true);
+      target.server.resume();
+      if (way !== ENGINE_CALL) expect(await reply).toBe('value');
+      expect((await lock).isHeld).toBe(true);
+    });
+
+    it('fails a request that a stall held up, if the server then restarts', async () => {
+      const target = await way.start();
+      target.server.stall();
+      const reply = succeeds(target.send('SET', 'key', 'value'));
+      await staysPending(reply);
+      await target.server.restart('kept');
+      expect(await reply).toBe(false);
+      await untilConnected(target);
+      expect(await target.send('GET', 'key')).toBeNull();
+    });
+
+    if (!way.hasConnections) return;
+
+    it('loses its blocked call, subscription and transaction in a restart', async () => {
+      const target = await way.start();
+      const [blocked, inTransaction] = [await target.connect!(), await target.connect!()];
+      const popped = succeeds(blocked.send('BLPOP', 'list', '0'));
+      await inTransaction.send('MULTI');
+      await inTransaction.send('SET', 'key', 'value');
+      void succeeds((await target.connect!()).send('SUBSCRIBE', 'news'));
+      await until('BLPOP', async () =>
+        String(await target.send('INFO', 'clients')).includes('blocked_clients:1'),
+      );
+      await expect.poll(() => target.send('PUBSUB', 'CHANNELS')).toEqual(['news']);
+
+      await target.server.restart('kept');
+      expect(await popped).toBe(false);
+      await Promise.all([target, inTransaction].map(untilConnected));
+
+      await expect(inTransaction.send('EXEC')).rejects.toThrow('EXEC without MULTI');
+      expect(await target.send('PUBSUB', 'CHANNELS')).toEqual([]);
+    });
+
+    it('has its write applied after a stall, although it has disconnected meanwhile', async () => {
+      const target = await way.start();
+      const impatient = await target.connect!();
+      target.server.stall();
+      expect(await staysPending(impatient.send('SET', 'key', 'late'))).toBe(true);
+      impatient.destroy();
+      await staysPending(new Promise(() => {}));
+      target.server.resume();
+      await expect.poll(() => target.send('GET', 'key')).toBe('late');
+    });
+  });
