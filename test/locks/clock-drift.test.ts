@@ -7,9 +7,7 @@
  */
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { quickOrFull } from '../support/effort.ts';
-import { Deployment, step } from '../support/redlock/deployment.ts';
-import { SEED } from '../support/seed.ts';
+import { Deployment, runParameters, step } from './deployment.ts';
 
 const MAX_TTL_MS = 10_000;
 /** The time that a waiter may need to notice that a lock has expired. */
@@ -22,15 +20,16 @@ const ttlMs = fc.constantFrom(500, 2_000, MAX_TTL_MS);
 
 const lastMoment = step('the rival tries in the last millisecond of the lock', async (deployment) => {
   await deployment.pass((deployment.holder?.remainingMs ?? 0) - 1.5);
-  deployment.clients[RIVAL]?.acquire({ ttlMs: 100, waitMs: 0 });
+  void deployment.clients[RIVAL]?.acquire({ ttlMs: 100, waitMs: 0 });
 });
 
 const steps = fc.oneof(
   fc
     .tuple(client, ttlMs)
     .map(([index, ttlMs]) =>
-      step(`client ${index} acquires for ${ttlMs} ms`, ({ clients }) =>
-        clients[index]?.acquire({ ttlMs, waitMs: 30_000 }),
+      step(
+        `client ${index} acquires for ${ttlMs} ms`,
+        ({ clients }) => void clients[index]?.acquire({ ttlMs, waitMs: 30_000 }),
       ),
     ),
   // A lock that is handed over is dated by how long the server says that its new holder has waited.
@@ -40,9 +39,9 @@ const steps = fc.oneof(
       async (deployment) => {
         const [first, next] = [deployment.clients[1 - index], deployment.clients[index]];
         next?.release();
-        first?.acquire({ ttlMs: MAX_TTL_MS, waitMs: 30_000 });
+        void first?.acquire({ ttlMs: MAX_TTL_MS, waitMs: 30_000 });
         await deployment.pass(200);
-        next?.acquire({ ttlMs, waitMs: 30_000 });
+        void next?.acquire({ ttlMs, waitMs: 30_000 });
         await deployment.pass(waitedMs);
         first?.release();
         await deployment.pass(200);
@@ -80,7 +79,7 @@ function locksAreCorrect(servers: number, excess: number) {
 }
 
 describe.each([1, 3])('with drifting clocks, on %i server(s)', (servers) => {
-  const parameters = { seed: Number(SEED), numRuns: quickOrFull(40, 3_000) };
+  const parameters = runParameters(40);
 
   it('a lock has one holder, increasing tokens, and is granted again after its TTL', () =>
     fc.assert(locksAreCorrect(servers, 1), parameters));

@@ -8,9 +8,7 @@
  */
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { quickOrFull } from '../support/effort.ts';
-import { Deployment, step } from '../support/redlock/deployment.ts';
-import { SEED } from '../support/seed.ts';
+import { Deployment, runParameters, step } from './deployment.ts';
 
 /** `old-master-stops`: a replaced master closes its connections within 15 s. */
 const OLD_MASTER_MS = 14_900;
@@ -33,8 +31,9 @@ const client = fc.constantFrom(0, 1);
 const calls = fc.oneof(
   ...[false, true].map((renew) =>
     client.map((index) =>
-      step(`client ${index} acquires${renew ? ' and keeps renewing' : ''}`, ({ clients }) =>
-        clients[index]?.acquire({ waitMs: 60_000, renew }),
+      step(
+        `client ${index} acquires${renew ? ' and keeps renewing' : ''}`,
+        ({ clients }) => void clients[index]?.acquire({ waitMs: 60_000, renew }),
       ),
     ),
   ),
@@ -47,7 +46,7 @@ const calls = fc.oneof(
   fc.integer({ min: 1, max: 12 }).map((s) => step(`${s} s pass`, (deployment) => deployment.pass(1_000 * s))),
   fc.constantFrom(
     step('the holder releases', ({ holder }) => holder?.release()),
-    step('the replicas catch up', ({ servers }) => servers.map((server) => server.syncReplica())),
+    step('the replicas catch up', (deployment) => deployment.syncReplicas()),
   ),
 );
 
@@ -60,15 +59,15 @@ function locksAreCorrect(servers: number, oldMasterMs: number) {
       fc.constantFrom(oldMasterMs, oldMasterMs, 3_000, 0),
     )
     .map(([failed, lastsMs]) =>
-      step(`servers [${failed}] fail over, and the old masters last ${lastsMs} ms`, (deployment) => {
+      step(`servers [${failed}] fail over, and the old masters last ${lastsMs} ms`, async (deployment) => {
         // There are only two machines, so the master before the old one is gone by now.
         reconnectAll(deployment);
-        for (const index of failed) deployment.servers[index]?.failOver();
-        deployment.after(lastsMs, () => reconnectAll(deployment));
+        const fault = { loseLastMs: Number.POSITIVE_INFINITY, overlapMs: lastsMs };
+        await Promise.all(failed.map((index) => deployment.servers[index]?.failover(fault)));
         const rival = deployment.clients[RIVAL]!;
         rival.release();
         rival.reconnect();
-        rival.acquire({ waitMs: 60_000 });
+        void rival.acquire({ waitMs: 60_000 });
       }),
     );
   const someCalls = fc.array(calls, { maxLength: 5 });
@@ -79,7 +78,7 @@ function locksAreCorrect(servers: number, oldMasterMs: number) {
     const deployment = new Deployment(new Array(servers).fill(1), [{}, {}, {}]);
     deployment.onGrant = () => followHolder(deployment);
     await deployment.run(steps);
-    await deployment.pass(oldMasterMs, () => deployment.clients.every((each) => !each.usesOldMaster));
+    while (deployment.clients.some((each) => each.usesOldMaster)) await deployment.pass(100);
 
     // The failovers are over, and everybody is done with the lock.
     for (const each of deployment.clients) each.release();
@@ -88,7 +87,7 @@ function locksAreCorrect(servers: number, oldMasterMs: number) {
 }
 
 describe.each([1, 3])('with failovers, on %i server(s)', (servers) => {
-  const parameters = { seed: Number(SEED), numRuns: quickOrFull(25, 3_000) };
+  const parameters = runParameters(25);
 
   it('a lock has one holder, increasing tokens, and is granted again after the grace period', () =>
     fc.assert(locksAreCorrect(servers, OLD_MASTER_MS), parameters));
