@@ -1,12 +1,12 @@
 /**
- * Locks on a quorum of in-process engines, which behave like five Redis servers. Use this in tests: these locks only
- * exclude callers in the same process.
+ * Locks on a quorum of in-process engines, which behave like three Redis servers, of which one fails, and then two.
+ * Use this in tests: these locks only exclude callers in the same process.
  * Run: npm run example -- examples/06-embedded-quorum.ts
  */
 import { Engine } from 'tidelock';
 import { LockUnavailable, Redlock } from 'tidelock/redlock';
 
-const engines = Array.from({ length: 5 }, () => new Engine());
+const engines = Array.from({ length: 3 }, () => new Engine());
 const locks = new Redlock(engines, { ttlMs: 10_000 });
 
 /** Locks both accounts in one call, so that opposite transfers can't deadlock. */
@@ -36,6 +36,17 @@ if (refusal instanceof LockUnavailable)
 await held.release();
 const next = await elsewhere.acquire('report');
 console.log(`then granted, with a larger token: ${next.token > held.token}`);
+
+await next.release();
+
+// Two of three servers are still a majority, but one isn't.
+for (const [index, engine] of engines.slice(0, 2).entries()) {
+  await engine.kill();
+  const outcome = await elsewhere
+    .using('report', () => 'granted')
+    .catch((error: unknown) => (error as Error).message);
+  console.log(`with ${index + 1} of 3 engines killed: ${outcome}`);
+}
 
 await Promise.all([locks.close(), elsewhere.close()]);
 await Promise.all(engines.map((engine) => engine.close()));

@@ -36,7 +36,13 @@ const EXPECTED: Readonly<Record<string, readonly RegExp[]>> = {
   ],
   '04-sessions.ts': [/"user":"alice"/, /lives for 60 seconds/, /logout: gone/],
   '05-clients.ts': [/Earth/, /apollo/, /a script: 2/],
-  '06-embedded-quorum.ts': [/alice 110, bob 90/, /refused: 3 instances say held/, /larger token: true/],
+  '06-embedded-quorum.ts': [
+    /alice 110, bob 90/,
+    /refused: 2 instances say held/,
+    /larger token: true/,
+    /1 of 3 engines killed: granted/,
+    /2 of 3 engines killed: .*ECONNREFUSED/,
+  ],
   '07-five-servers.ts': [/5 instances, 3 votes/, /10 workers, at most 1/, /still at most 1/, /no slower/],
   '08-cron-leader.ts': [
     /first leader.*true/,
@@ -83,6 +89,9 @@ const EXPECTED: Readonly<Record<string, readonly RegExp[]>> = {
   '22-bullmq-hand-over.ts': [
     /202 Accepted, second: 409 Conflict/,
     /jobs: exported, skipped; the lock is free again: true/,
+  ],
+  '23-fault-property.ts': [
+    /without a fence: 2 deposits, but a balance of 1, after these steps:\n( {2}.*\n){2,3}with a fence: no update is lost/,
   ],
 };
 

@@ -263,8 +263,10 @@ it('has a race test for every file in examples/', () => {
   const files = readdirSync(new URL('../../../examples', import.meta.url)).filter((name) =>
     name.endsWith('.ts'),
   );
-  // This example calls `explore` itself, with a database.
-  expect([...Object.keys(EXAMPLES), '20-stale-cache.ts'].sort()).toEqual(files.sort());
+  // These examples search by themselves: one with `explore` and a database, the other with fast-check.
+  expect([...Object.keys(EXAMPLES), '20-stale-cache.ts', '23-fault-property.ts'].sort()).toEqual(
+    files.sort(),
+  );
 });
 
 it.each(Object.entries(EXAMPLES))('the example %s has no race in any interleaving', async (_, options) => {
