@@ -1,9 +1,8 @@
 /** Searches every place that may contain a script, starting with those that are quickest to read. */
 import { dirname, join, relative, resolve } from 'node:path';
-import { type ByteString, bytes, fromText } from '../../base/bytes.ts';
+import { type ByteString, bytes, fromText, toText } from '../../base/bytes.ts';
 import { stripVersionSuffix } from '../../base/library-version.ts';
 import { readExpandedSync } from '../../embedded/scripting/include/expand.ts';
-import { indexLines } from '../../embedded/scripting/include/locate-source.ts';
 import { sha1Hex } from '../../embedded/scripting/redis-library.ts';
 import { isJavaScriptFile } from '../../embedded/scripting/script-selector.ts';
 import { isLibrary } from '../../embedded/scripting/shebang.ts';
@@ -18,10 +17,11 @@ import {
   readSavedScripts,
   SAVED_SCRIPTS_DIRECTORY,
 } from '../../script-tools/project/origin/saved-scripts.ts';
-import { type LocatedScript, ScriptLocator } from '../../script-tools/project/origin/script-locator.ts';
+import { LocatedScript, ScriptLocator } from '../../script-tools/project/origin/script-locator.ts';
 import type { Project } from '../../script-tools/project/project.ts';
 import { findJoinedScripts, JOINED_SCRIPTS_DESCRIPTION } from './joined-script.ts';
 import type { Mention } from './mention.ts';
+import { createVersionFinder } from './script-version.ts';
 
 export interface Candidate {
   readonly source: ByteString;
@@ -30,8 +30,8 @@ export interface Candidate {
   readonly packageDirectory?: string | undefined;
   /** The name to show for a script that isn't the user's. */
   readonly owner?: string | undefined;
-  /** Whether it is a copy of a script that the tests once ran. */
-  readonly isSaved?: boolean;
+  /** For a copy that the tests have saved: the project's scripts of which it is a version, if any. */
+  readonly versionOf?: readonly ByteString[];
   /** Whether the log's SHA1 is that of the script with a fence's guard. */
   readonly isFenced?: boolean;
 }
@@ -41,15 +41,6 @@ export interface LineChecks {
   isPossible(source: ByteString): boolean;
   /** Whether that line could also raise the error. */
   isLikely(source: ByteString): boolean;
-}
-
-/** Two scripts count as versions of one if they share this much of the longer one's lines. */
-const MIN_SHARED_LINE_SHARE = 0.75;
-
-function areVersions(a: ByteString, b: ByteString): boolean {
-  const [own, other] = [indexLines(a).indicesByText, indexLines(b).indicesByText];
-  const sharedCount = [...own.keys()].filter((line) => other.has(line)).length;
-  return sharedCount >= MIN_SHARED_LINE_SHARE * Math.max(own.size, other.size);
 }
 
 /** The ways in which editors, Git and loaders change a script's text, and so its SHA1. */
@@ -77,11 +68,14 @@ function listVariants(source: ByteString): readonly ByteString[] {
   return [...new Set(texts.flatMap((text) => REWRITES.map((rewrite) => bytes(rewrite(text)))))];
 }
 
+const isSavedVersion = ({ versionOf = [] }: Candidate): boolean => versionOf.length > 0;
+
 export class ScriptSearch {
   readonly #root: string;
   readonly #locator: ScriptLocator;
   #wantedSha1s: ReadonlySet<string> = new Set();
   #knownSha1s: ReadonlySet<string> | undefined;
+  #saved: readonly Candidate[] | undefined;
   readonly #packages: readonly string[];
   /** The places to search. Each is replaced by its scripts once it has been read. */
   readonly #places: (readonly Candidate[] | (() => readonly Candidate[]))[];
@@ -97,8 +91,9 @@ export class ScriptSearch {
         source: fromText(source),
         owner: `tidelock's lock script ${name}`,
       })),
+      () => this.#listSavedScripts().filter(isSavedVersion),
       () => this.#listScripts(this.#locator.wholeProject),
-      () => readSavedScripts(root).map((source) => ({ source, isSaved: true })),
+      () => this.#listSavedScripts().filter((each) => !isSavedVersion(each)),
       ...this.#packages.map((each) => () => this.#listScripts(this.#locator.readPackage(each), each)),
     ];
   }
@@ -127,17 +122,19 @@ export class ScriptSearch {
   find({ sha1, functionName, prefix }: Mention, { isPossible, isLikely }: LineChecks): readonly Candidate[] {
     if (sha1 !== undefined) return this.#findBySha1(sha1);
     if (functionName !== undefined) return this.#findLibraries(functionName, { isPossible, isLikely });
-    const all = [...this.#candidates()].flatMap((candidate) => {
-      const source =
+    const fitting = [...this.#candidates()].flatMap((candidate) => {
+      const text =
         prefix === undefined
           ? candidate.source
           : [...this.#variantsOf(candidate).values()].find((each) => each.startsWith(prefix));
-      return source !== undefined && isPossible(source) ? [{ ...candidate, source }] : [];
+      return text !== undefined && isPossible(text) ? [{ candidate, text }] : [];
     });
-    const current = all.filter(({ isSaved, owner }) => !isSaved && owner === undefined);
-    return all.filter(
-      ({ isSaved, source }) => !isSaved || !current.some((each) => areVersions(each.source, source)),
+    const current = new Set(
+      fitting.flatMap(({ candidate }) => (candidate.versionOf ? [] : candidate.source)),
     );
+    return fitting
+      .filter(({ candidate }) => !candidate.versionOf?.some((each) => current.has(each)))
+      .map(({ candidate, text }) => ({ ...candidate, source: text }));
   }
 
   #findBySha1(sha1: string): readonly Candidate[] {
@@ -163,10 +160,14 @@ export class ScriptSearch {
       if (likely.length > 0) return likely;
       possible.push(...found);
     }
-    return possible.some(({ isSaved }) => !isSaved) ? possible.filter(({ isSaved }) => !isSaved) : possible;
+    const unsaved = possible.filter(({ versionOf }) => versionOf === undefined);
+    return unsaved.length > 0 ? unsaved : possible;
   }
 
-  locate({ source, packageDirectory }: Candidate): LocatedScript {
+  locate(candidate: Candidate): LocatedScript {
+    const { source, packageDirectory } = candidate;
+    if (isSavedVersion(candidate))
+      return new LocatedScript(source, this.#locator.project.findSourceFiles(toText(source)));
     return this.#locator.locate(source, packageDirectory ?? this.#locator.findPackages([source]).get(source));
   }
 
@@ -237,6 +238,14 @@ export class ScriptSearch {
         };
       });
     return [...files, ...strings];
+  }
+
+  #listSavedScripts(): readonly Candidate[] {
+    if (this.#saved !== undefined) return this.#saved;
+    const [current = []] = this.#readPlaces();
+    const findCurrent = createVersionFinder(current.map(({ source }) => source));
+    this.#saved = readSavedScripts(this.#root).map((source) => ({ source, versionOf: findCurrent(source) }));
+    return this.#saved;
   }
 
   #joinScripts({ luaFiles }: Project, packageDirectory?: string): readonly Candidate[] {
