@@ -47,11 +47,16 @@ export function splitKeysAndArguments(expected: ParameterSpec, all: readonly unk
 export function toArgument(value: unknown, describe: () => string): string | Buffer {
   if (typeof value === 'string') return value;
   if (typeof value === 'bigint' || (typeof value === 'number' && !Number.isNaN(value))) return String(value);
-  if (value instanceof Uint8Array) return Buffer.from(value.buffer, value.byteOffset, value.byteLength);
+  if (isBytes(value)) return Buffer.from(value.buffer, value.byteOffset, value.byteLength);
   const advice = typeof value === 'boolean' ? '; pass 1 or 0, because every string is truthy in Lua' : '';
   throw new TypeError(
     `${describe()} must be a string, a number or a Buffer, but is ${describeValue(value)}${advice}`,
   );
+}
+
+/** Unlike `instanceof`, this also accepts an array from another realm, such as a Jest sandbox. */
+function isBytes(value: unknown): value is Uint8Array {
+  return ArrayBuffer.isView(value) && (value as Uint8Array)[Symbol.toStringTag] === 'Uint8Array';
 }
 
 function describeValue(value: unknown): string {

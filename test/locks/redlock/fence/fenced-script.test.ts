@@ -1,4 +1,5 @@
 /** A script behind a fence behaves as it does without one. The oracle is the same call without the fence. */
+import { runInNewContext } from 'node:vm';
 import { Redis } from 'ioredis';
 import { pack } from 'msgpackr';
 import { createClient } from 'redis';
@@ -215,8 +216,8 @@ describe.runIf(oracleAvailable)('on redis-server', () => {
     const echo = defineScript({ name: 'echo.lua', source, keys: 1 });
     for (const client of [redis, nodeRedis, openEngine()]) {
       const fence = await enter(client);
-      // The second round finds the script in the server's cache.
-      for (const value of [BINARY, new Uint8Array(BINARY)]) {
+      // Later rounds find the script in the server's cache.
+      for (const value of [BINARY, new Uint8Array(BINARY), runInNewContext('Uint8Array').from(BINARY)]) {
         expect(await fence.evalBuffer(LOCK, source, [value], [value])).toEqual([BINARY, BINARY]);
         expect(await fence.evalBuffer(LOCK, echo, value, value)).toEqual([BINARY, BINARY]);
         expect(await fence.eval(LOCK, 'return {ARGV[1]:byte(1, -1)}', [], [value])).toEqual([...BINARY]);
