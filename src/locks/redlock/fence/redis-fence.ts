@@ -42,7 +42,7 @@ const STALE_TOKEN_PATTERN = /STALETOKEN (\d+) (\d+)/;
 /** How many scripts are cached with their digests. */
 const MAX_CACHED_SCRIPTS = 256;
 
-/** Makes TypeScript infer the parameters from the script, not from the call. Its built-in type for that needs version 5.4. */
+/** The same type as `Args`. It makes TypeScript take the parameters from the script, and check the call against them. */
 type Uninferred<Args extends readonly unknown[]> = Args extends unknown ? Args : never;
 
 /** Sends a guarded script, and resolves to its reply. */
