@@ -101,6 +101,18 @@ export const CORRECT_LOCKS: readonly HandWrittenLock[] = [
     ...START_UP_ID,
     ...withDeadline('(await redis.eval(EXTEND, 1, key, value, ttlMs)) === 1'),
   },
+  {
+    name: 'a timer that renews the lock and a signal that reports its loss',
+    ...watchdog('redis.eval(EXTEND, 1, key, value, ttlMs).then((isOurs) => isOurs || lock.lost?.abort())'),
+    head: `${USUAL.head} exports.signal = (lock) => (lock.lost = new AbortController()).signal;`,
+  },
+  {
+    name: 'a callback that runs under the lock',
+    head: `${USUAL.head} exports.using = async (request, callback) => {
+      const lock = await exports.acquire(request);
+      if (lock) await callback({ signal: new AbortController().signal }).finally(() => exports.release(lock));
+    };`,
+  },
   { name: 'node-redis', ...NODE_REDIS },
   {
     name: 'WATCH and MULTI instead of scripts',

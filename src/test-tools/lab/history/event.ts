@@ -142,7 +142,7 @@ export type CallEvent =
  * the lock was taken, and `failed` for any other rejection.
  *
  * `untilUs` is when the client's clock, at its current rate, will reach the lock's deadline. It is undefined if the
- * library reports no deadline. `isTtlOnly` is set if the library can't report a lost lock either.
+ * library reports no deadline. `isTtlOnly` is set if it relies on the work ending before the key expires.
  */
 export type OutcomeEvent =
   | (CallFields & {

@@ -250,7 +250,7 @@ export class Client {
       await hold(pending.request, async (scope) => {
         pending.cancelAbortTimer();
         const untilUs = this.#toDeadlineUs(scope.remainingMs);
-        const isTtlOnly = untilUs === undefined && !library.remainingMs && !library.signal;
+        const isTtlOnly = untilUs === undefined && library.remainingMs === undefined;
         const mine = this.#enterCriticalSection(pending, scope.token, { untilUs, isTtlOnly });
         holding = mine;
         if (role === 'job')
@@ -381,7 +381,8 @@ export class Client {
 
   #readLease(library: BasicLock, held: unknown): Lease {
     const untilUs = this.#toDeadlineUs(library.remainingMs?.(held));
-    return { untilUs, isTtlOnly: untilUs === undefined && library.signal === undefined };
+    const isHeldUntilTold = library.remainingMs !== undefined && library.signal !== undefined;
+    return { untilUs, isTtlOnly: untilUs === undefined && !isHeldUntilTold };
   }
 
   #recordGrant(op: number, { untilUs, isTtlOnly }: Lease, token?: number): void {
@@ -510,7 +511,7 @@ interface GrantedEventDraft {
 /** The library's statement about how long a lock lasts. */
 interface Lease {
   readonly untilUs: number | undefined;
-  /** Whether the library has neither a deadline nor a way to report that the lock is lost. */
+  /** Whether the lock relies on the work ending before its key expires. */
   readonly isTtlOnly: boolean;
 }
 
