@@ -11,10 +11,9 @@ import { loadScripts, type ScriptName } from '../../../src/locks/redlock/core/sc
 import { Clients } from './machine/client.ts';
 import { ScriptRunner } from './machine/server.ts';
 import { type Assumption, LOADED_KEYS } from './world/assumption.ts';
-import type { Move } from './world/call.ts';
 import { UPTIME_MS } from './world/fault.ts';
 import { type Goal, PROBES } from './world/liveness.ts';
-import { MOVES, type MoveKind, movesOf } from './world/move.ts';
+import { findMove, type MoveKind, movesOf } from './world/move.ts';
 import type { Property, Violation } from './world/property.ts';
 import { type Observer, Run, type Step } from './world/run.ts';
 import {
@@ -128,7 +127,7 @@ export function repeat(
   observer?: Observer,
 ): Run {
   const run = start(scenario, options, observer);
-  for (const choice of choices) if (!run.isOver) follow(run, scenario.moves, choice);
+  for (const choice of choices) if (!run.isOver) follow(run, choice);
   if (goal !== undefined && !run.isOver) PROBES[goal](run);
   run.setting.tree.stopAll();
   return run;
@@ -224,8 +223,8 @@ export function delay(run: Run, { kind, client, server }: Step): void {
   run.stall(client, server, kind === 'reply' ? 'replies' : 'requests');
 }
 
-function follow(run: Run, kinds: readonly MoveKind[], { label, delays }: Choice): void {
-  const move: Move | undefined = movesOf(run, kinds).find((each) => each.label === label);
+function follow(run: Run, { label, delays }: Choice): void {
+  const move = findMove(run, label);
   if (move === undefined) {
     // A mutant can make the setup impossible.
     run.violates({ property: 'every move is possible', text: `The move "${label}" is not possible.` });
@@ -338,7 +337,7 @@ export function start(
     ),
   };
   const run = new Run(setting, state, observer);
-  for (const label of setup) follow(run, Object.keys(MOVES) as MoveKind[], { label, delays: [] });
+  for (const label of setup) follow(run, { label, delays: [] });
   if (deployment.identity === 'none') run.breaks('identifiable');
   if (run.isExcluded) throw new Error('the initial state breaks an assumption that is switched on');
   return run;

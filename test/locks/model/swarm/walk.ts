@@ -16,9 +16,10 @@ import {
 } from '../search.ts';
 import type { Move } from '../world/call.ts';
 import { PROBES } from '../world/liveness.ts';
-import { movesOf } from '../world/move.ts';
+import { findMove, movesOf } from '../world/move.ts';
 import { Run } from '../world/run.ts';
 import { drawScenario, pick } from './draw.ts';
+import { drawPast } from './past.ts';
 import { shrink } from './shrink.ts';
 
 export interface Failure {
@@ -34,6 +35,7 @@ export interface SwarmResult {
 }
 
 const MAX_MOVES = 50;
+const SHARE_WITH_PAST = 0.6;
 /** A walk in which many clients poll ends early, because most of its steps are the same. */
 const MAX_CLIENT_STEPS = 600;
 
@@ -71,17 +73,24 @@ function walk(scenario: Scenario, random: SeededRandom, options: SearchOptions) 
   const delayShare = pick(random, [0, 0.02, 0.08]);
   const choices: Choice[] = [];
   let run = start(scenario, options);
-  for (let tries = 0; tries < MAX_MOVES && run.violation === undefined; tries++) {
-    if (run.setting.tree.size > MAX_CLIENT_STEPS) break;
-    const moves = movesOf(run, scenario.moves);
-    if (moves.length === 0) break;
-    const { label, make } = drawMove(random, moves, weights);
+  const tryMove = ({ label, make }: Move, isDelayed: () => boolean) => {
     const next = new Run(run.setting, run.state);
     make(next);
-    const delays = deliver(next, () => random.chance(delayShare));
-    if (next.isExcluded) continue;
+    const delays = deliver(next, isDelayed);
+    if (next.isExcluded) return;
     choices.push({ label, delays });
     run = next;
+  };
+  for (const label of random.chance(SHARE_WITH_PAST) ? drawPast(random, scenario.deployment) : []) {
+    const move = findMove(run, label);
+    if (move !== undefined && run.violation === undefined) tryMove(move, () => false);
+  }
+  const maxClientSteps = run.setting.tree.size + MAX_CLIENT_STEPS;
+  for (let tries = 0; tries < MAX_MOVES && run.violation === undefined; tries++) {
+    if (run.setting.tree.size > maxClientSteps) break;
+    const moves = movesOf(run, scenario.moves);
+    if (moves.length === 0) break;
+    tryMove(drawMove(random, moves, weights), () => random.chance(delayShare));
   }
   const { length } = choices;
   if (run.violation !== undefined)

@@ -361,3 +361,8 @@ const RECOVERY_MOVES: readonly Moves[] = [
 export function movesOf(run: Run, kinds: readonly MoveKind[]): readonly Move[] {
   return [...kinds.map((kind) => MOVES[kind]), ...RECOVERY_MOVES].flatMap((moves) => moves(run));
 }
+
+/** Returns the move with this label, of whatever kind, if it is possible now. */
+export function findMove(run: Run, label: string): Move | undefined {
+  return movesOf(run, Object.keys(MOVES) as MoveKind[]).find((move) => move.label === label);
+}

@@ -1,7 +1,9 @@
+import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { buildCallArguments } from '../../../../src/locks/redlock/core/call-prefix.ts';
 import type { Request } from '../../../../src/locks/redlock/core/request.ts';
 import { RequestMerger } from '../../../../src/locks/redlock/instance/request-merger.ts';
+import { SEED } from '../../../support/seed.ts';
 
 const HEAD = { firstKey: 'record', args: ['head'] } as const;
 const part = (name: string, script: Request['script'] = 'acquire') => ({
@@ -31,4 +33,14 @@ describe('the keys and arguments of a batched script call', () => {
     expect(joiner.merge([b, b])).toBe(secondHalf);
     for (const others of [[a], [b, a], [a, b, b]]) expect(joiner.merge(others)).not.toBe(first);
   });
+});
+
+it('a batch that resembles earlier ones contains its own requests', () => {
+  const batch = fc.array(fc.constantFrom(part('a'), part('b')), { minLength: 2, maxLength: 3 });
+  const property = fc.property(fc.array(batch, { minLength: 2 }), (history) => {
+    const merger = new RequestMerger();
+    for (const parts of history)
+      expect(merger.merge(parts).keys).toEqual(parts.flatMap(({ request }) => request.keys));
+  });
+  fc.assert(property, { seed: Number(SEED) });
 });
