@@ -39,6 +39,8 @@ const SUBCOMMANDS_BY_HEADING: Readonly<Record<string, Subcommands>> = {
     explain: (program) => addExplainCommand(program),
     play: (program) => addPlayCommand(program),
     bundle: (program) => addBundleCommand(program),
+    lsp: (program) => addLspCommand(program),
+    definitions: (program) => addDefinitionsCommand(program),
   },
   'Check Lua scripts:': {
     lint: (program) => addLintCommand(program),
@@ -62,10 +64,6 @@ const SUBCOMMANDS_BY_HEADING: Readonly<Record<string, Subcommands>> = {
   'Find concurrency bugs:': {
     race: (program) => addRaceCommand(program),
     lab: (program) => addLabCommand(program),
-  },
-  'Set up your editor:': {
-    lsp: (program) => addLspCommand(program),
-    definitions: (program) => addDefinitionsCommand(program),
   },
   'Inspect and restore data:': {
     dump: (program) => addDumpCommand(program),
