@@ -41,7 +41,9 @@ it('a watch dates the latest lost connection, and reports each reconnect once', 
 
 it('a write only counts as on disk if its own connection has confirmed it, on a server that waits for its fsync', async () => {
   const change = fc.constantFrom('none', 'none', 'loss', 'handoff');
-  const calls = historyOf(fc.record({ before: change, during: change, version: fc.constantFrom('8.0.2', '7.4.2') }));
+  const calls = historyOf(
+    fc.record({ before: change, during: change, version: fc.constantFrom('8.0.2', '7.4.2') }),
+  );
   const property = fc.asyncProperty(calls, async (history) => {
     const client = Object.assign(new EventEmitter(), { status: 'ready', stream: {} });
     let [version, onScript] = ['8.0.2', () => {}];
@@ -50,7 +52,11 @@ it('a write only counts as on disk if its own connection has confirmed it, on a 
       [client.stream, version] = [{}, nextVersion];
       if (kind === 'loss') for (const event of ['close', 'connect']) client.emit(event);
     };
-    const replies = () => ({ INFO: `redis_version:${version}`, CONFIG: ['appendfsync', 'everysec'], WAITAOF: [1, 0] });
+    const replies = () => ({
+      INFO: `redis_version:${version}`,
+      CONFIG: ['appendfsync', 'everysec'],
+      WAITAOF: [1, 0],
+    });
     const evaluateOnDisk = createEvaluateOnDisk({
       withConnection: withSingleConnection({
         evaluate: () => Promise.resolve().then(onScript),

@@ -18,7 +18,10 @@ interface Cast {
 const MAX_EPISODES = 3;
 const [GRACE_PASSES, FAILOVER_PASSES] = ['12000 ms pass', '40000 ms pass'];
 
-const blip = (client: string, server: string) => [`${client}–${server} is cut`, `${client}–${server} is reset`];
+const blip = (client: string, server: string) => [
+  `${client}–${server} is cut`,
+  `${client}–${server} is reset`,
+];
 
 /** Each episode returns the labels of its moves, and ends with servers that grant locks. */
 const EPISODES: Readonly<Record<string, (cast: Cast) => readonly string[]>> = {
@@ -44,22 +47,33 @@ const EPISODES: Readonly<Record<string, (cast: Cast) => readonly string[]>> = {
     `${client} releases`,
     `${other} releases`,
   ],
-  'an expired lock': ({ client }) => [`${client} tries to acquire`, `${client} is paused`, GRACE_PASSES, `${client} resumes`],
+  'an expired lock': ({ client }) => [
+    `${client} tries to acquire`,
+    `${client} is paused`,
+    GRACE_PASSES,
+    `${client} resumes`,
+  ],
   // A client confirms all its locks in one batch after each reconnect.
   'batches that look alike': ({ client, servers }) => [
     `${client} takes two idle locks`,
-    ...acquireAndRelease(client).flatMap((call) => [call, ...servers.flatMap((server) => blip(client, server))]),
+    ...acquireAndRelease(client).flatMap((call) => [
+      call,
+      ...servers.flatMap((server) => blip(client, server)),
+    ]),
   ],
 };
 
 /** Returns the labels of moves. A walk skips those that its deployment doesn't have, or that would break an assumption. */
 export function drawPast(random: SeededRandom, deployment: Deployment): readonly string[] {
-  const namesOf = (letter: string, length: number) => Array.from({ length }, (_, index) => `${letter}${index + 1}`);
+  const namesOf = (letter: string, length: number) =>
+    Array.from({ length }, (_, index) => `${letter}${index + 1}`);
   const [clients, servers] = [namesOf('c', deployment.clients), namesOf('i', deployment.servers)];
   // One client and one server live through all episodes, so that their traces add up.
   const [client, server] = [pick(random, clients.slice(0, 2)), pick(random, servers)];
   const cast = { client, other: client === 'c1' ? 'c2' : 'c1', server, servers };
-  const episodes = Array.from({ length: random.nextInt(1, MAX_EPISODES) }, () => pick(random, Object.values(EPISODES)));
+  const episodes = Array.from({ length: random.nextInt(1, MAX_EPISODES) }, () =>
+    pick(random, Object.values(EPISODES)),
+  );
   if (random.chance(0.3)) episodes.push(episodes.at(-1)!);
   return episodes.flatMap((episode) => [...acquireAndRelease(client), ...episode(cast)]);
 }
