@@ -35,11 +35,11 @@ export interface SplitOptions {
 }
 
 /** Splits a line into arguments. Returns undefined if a quote is not closed, or is not followed by a space. */
-export function splitArguments(line: string, rules: SplitOptions = {}): ByteString[] | undefined {
+export function splitArguments(line: string, options: SplitOptions = {}): ByteString[] | undefined {
   const args: ByteString[] = [];
   let at = skipSpace(line, 0);
   while (at < line.length) {
-    const arg = readArgument(line, at, rules);
+    const arg = readArgument(line, at, options);
     if (arg === undefined) return undefined;
     args.push(bytes(arg.text));
     at = skipSpace(line, arg.end);
@@ -54,7 +54,7 @@ interface ParsedFragment {
 }
 
 /** Reads one word. A quote may open mid-word, and the closing quote ends the word unless `continuesAfterQuote` is set. */
-function readArgument(line: string, start: number, rules: SplitOptions): ParsedFragment | undefined {
+function readArgument(line: string, start: number, options: SplitOptions): ParsedFragment | undefined {
   let at = start;
   while (at < line.length && !endsBareArgument(line.charAt(at))) at++;
   const bare = line.slice(start, at);
@@ -65,7 +65,7 @@ function readArgument(line: string, start: number, rules: SplitOptions): ParsedF
   const isWhole = quoted.end >= line.length || isSpace(line.charAt(quoted.end));
   const rest = isWhole
     ? { text: '', end: quoted.end }
-    : rules.continuesAfterQuote && readArgument(line, quoted.end, rules);
+    : options.continuesAfterQuote && readArgument(line, quoted.end, options);
   return rest ? { text: bare + quoted.text + rest.text, end: rest.end } : undefined;
 }
 

@@ -70,10 +70,10 @@ export class LuaVm {
 
   /**
    * Creates a VM with the base library and `coroutine`. Add other libraries with `register`.
-   * @param compileAfter for tests: how many instructions of a chunk to interpret before compiling it
+   * @param compileThreshold for tests: how many instructions of a chunk to interpret before compiling it
    */
-  constructor(compileAfter?: number) {
-    this.#compileThreshold = compileAfter;
+  constructor(compileThreshold?: number) {
+    this.#compileThreshold = compileThreshold;
     const runtime = makeRuntime(this.#state);
     this.host = new Host(runtime);
     this.#threads = new Threads(this.#state, runtime.calls);

@@ -59,10 +59,10 @@ export class MemoryBudget {
   /** While this is set, it answers the reservations that exceed the allowance. Loads have a budget of their own. */
   delegate: Pick<MemoryBudget, 'tryReserve'> | undefined;
 
-  /** @param allowance bytes that can be taken before memory is first measured */
-  constructor(gauge: MemoryGauge = PROCESS_GAUGE, allowance = 0) {
+  /** @param allowanceBytes bytes that can be taken before memory is first measured */
+  constructor(gauge: MemoryGauge = PROCESS_GAUGE, allowanceBytes = 0) {
     this.#gauge = gauge;
-    this.#allowanceBytes = allowance;
+    this.#allowanceBytes = allowanceBytes;
   }
 
   /** Reserves `bytes` of memory, and returns whether that much was available. */

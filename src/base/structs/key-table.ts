@@ -104,8 +104,8 @@ export class KeyTable {
   prefetchedSlotOf(key: ByteString): number {
     const ahead = this.#prefetched;
     if (ahead === undefined) return -1;
-    const insertEntry = ahead.indexIfCurrent(key);
-    return insertEntry < 0 ? -1 : ahead.slots[insertEntry]!;
+    const index = ahead.indexIfCurrent(key);
+    return index < 0 ? -1 : ahead.slots[index]!;
   }
 
   /**
@@ -306,10 +306,8 @@ export class KeyTable {
   /** Returns a key's hash, reusing the prefetched hash if this is the current key of the batch. */
   #hash(key: ByteString): number {
     const ahead = this.#prefetched;
-    const insertEntry = ahead === undefined ? -1 : ahead.indexIfCurrent(key);
-    return ahead === undefined || insertEntry < 0
-      ? hashKey(key, this.#seed as HashSeed)
-      : ahead.hashes[insertEntry]!;
+    const index = ahead === undefined ? -1 : ahead.indexIfCurrent(key);
+    return ahead === undefined || index < 0 ? hashKey(key, this.#seed as HashSeed) : ahead.hashes[index]!;
   }
 
   #findMany(keys: readonly ByteString[], { hashes, slots }: PrefetchedSlots): void {

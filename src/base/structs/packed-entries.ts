@@ -38,29 +38,42 @@ export class PackedEntries {
   /** The cursor for reading and writing varints. */
   #offset = 0;
 
-  private constructor(first: StreamId, length: number, names: readonly ByteString[], content: Buffer) {
-    this.firstId = first;
+  private constructor(
+    firstId: StreamId,
+    length: number,
+    sharedFieldNames: readonly ByteString[],
+    bytes: Buffer,
+  ) {
+    this.firstId = firstId;
     this.length = length;
-    this.#sharedFieldNames = names;
-    this.#bytes = content;
+    this.#sharedFieldNames = sharedFieldNames;
+    this.#bytes = bytes;
   }
 
   /**
    * Packs entries. Returns undefined if an entry is too long, or an ID is out of order or beyond the safe integer
    * range.
    */
-  static of(entries: readonly StreamEntry[], names: readonly ByteString[]): PackedEntries | undefined {
-    const first = entries[0]?.id;
-    if (first === undefined || typeof first.ms !== 'number') return undefined;
+  static of(
+    entries: readonly StreamEntry[],
+    sharedFieldNames: readonly ByteString[],
+  ): PackedEntries | undefined {
+    const firstId = entries[0]?.id;
+    if (firstId === undefined || typeof firstId.ms !== 'number') return undefined;
     const sizes: number[] = [];
     let total = 0;
     for (const entry of entries) {
-      const size = packedSizeOf(entry, first.ms, names);
+      const size = packedSizeOf(entry, firstId.ms, sharedFieldNames);
       if (size > MAX_ENTRY_BYTES) return undefined;
       sizes.push(size);
       total += size;
     }
-    const packed = new PackedEntries(first, entries.length, names, Buffer.allocUnsafeSlow(total));
+    const packed = new PackedEntries(
+      firstId,
+      entries.length,
+      sharedFieldNames,
+      Buffer.allocUnsafeSlow(total),
+    );
     let start = 0;
     for (let i = 0; i < entries.length; i++) {
       packed.#write(entries[i]!, start, sizes[i]!);
@@ -219,9 +232,12 @@ export class PackedEntries {
 }
 
 /** Whether two flat arrays (field, value, field, value …) have the same field names. */
-export function haveSameFieldNames(fields: readonly ByteString[], names: readonly ByteString[]): boolean {
-  if (names.length !== fields.length) return false;
-  for (let at = 0; at < fields.length; at += 2) if (names[at] !== fields[at]) return false;
+export function haveSameFieldNames(
+  fields: readonly ByteString[],
+  sharedFieldNames: readonly ByteString[],
+): boolean {
+  if (sharedFieldNames.length !== fields.length) return false;
+  for (let at = 0; at < fields.length; at += 2) if (sharedFieldNames[at] !== fields[at]) return false;
   return true;
 }
 
@@ -229,12 +245,12 @@ export function haveSameFieldNames(fields: readonly ByteString[], names: readonl
 function packedSizeOf(
   { id: { ms, seq }, fields }: StreamEntry,
   firstMs: number,
-  names: readonly ByteString[],
+  sharedFieldNames: readonly ByteString[],
 ): number {
   if (typeof ms !== 'number' || typeof seq !== 'number' || ms < firstMs) return Number.POSITIVE_INFINITY;
   const size = ENTRY_HEADER_BYTES + varintSize(ms - firstMs) + varintSize(seq);
   if (fields === undefined) return size;
-  const isSame = haveSameFieldNames(fields, names);
+  const isSame = haveSameFieldNames(fields, sharedFieldNames);
   let content = isSame ? 0 : varintSize(fields.length);
   for (let i = isSame ? 1 : 0; i < fields.length; i += isSame ? 2 : 1) {
     const { length } = fields[i] ?? EMPTY;

@@ -227,9 +227,9 @@ export class Database {
     this.#accessStamps.resetAll(this.#host);
   }
 
-  /** Starts tracking key sizes and adding them to the engine-wide total `all`. Pass undefined to stop. */
-  trackKeySizes(all: DatasetSize | undefined): void {
-    this.#keySizes = all && new KeySizes(all);
+  /** Starts tracking key sizes and adding them to the engine-wide total `totals`. Pass undefined to stop. */
+  trackKeySizes(totals: DatasetSize | undefined): void {
+    this.#keySizes = totals && new KeySizes(totals);
     this.#keySizes?.measureAll(this);
   }
 

@@ -32,8 +32,8 @@ export class KeyWalk implements IncrementalWalk {
   /** The database that currently holds the contents being walked. */
   database: WalkedDatabase;
 
-  constructor(home: WalkedDatabase, visit: KeyVisitor) {
-    this.database = home;
+  constructor(database: WalkedDatabase, visit: KeyVisitor) {
+    this.database = database;
     this.slotWalk = new SlotWalk(this, (slot) => visit(this.database.keyInSlot(slot)));
   }
 

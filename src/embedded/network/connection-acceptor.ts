@@ -115,13 +115,13 @@ class SocketTransport implements Transport {
 
   constructor(
     socket: Socket,
-    writes: ReplyFlushQueue,
+    flushQueue: ReplyFlushQueue,
     addresses: ConnectionAddresses | undefined,
     imitatesTcp: boolean,
   ) {
     this.#imitatesTcp = imitatesTcp;
     this.#socket = socket;
-    this.#replyFlushQueue = writes;
+    this.#replyFlushQueue = flushQueue;
     const { addr, laddr, fd } = readSocketInfo(socket);
     this.addr = addresses?.addr ?? addr;
     this.laddr = addresses?.laddr ?? laddr;

@@ -21,7 +21,7 @@ export class NeedMoreBytes {
   /** The minimum number of bytes that are missing. */
   readonly missingBytes: number;
 
-  constructor(missing: number) {
-    this.missingBytes = missing;
+  constructor(missingBytes: number) {
+    this.missingBytes = missingBytes;
   }
 }

@@ -31,17 +31,17 @@ export class RdbReader {
   /** Whether this is the last chunk. If so, running out of bytes throws RdbCorruptionError instead of Shortage. */
   #isLastChunk = true;
 
-  constructor(content: Buffer) {
-    this.#bytes = content;
-    this.#end = content.length;
+  constructor(bytes: Buffer) {
+    this.#bytes = bytes;
+    this.#end = bytes.length;
   }
 
   /** Switches to the next buffer, which must start at the current position in the file. */
-  switchToBuffer(content: Buffer, options: { readonly isLast: boolean }): void {
+  switchToBuffer(bytes: Buffer, options: { readonly isLast: boolean }): void {
     this.#bufferFileOffset += this.#position;
-    this.#bytes = content;
+    this.#bytes = bytes;
     this.#position = 0;
-    this.#end = content.length;
+    this.#end = bytes.length;
     this.#isLastChunk = options.isLast;
   }
 

@@ -15,9 +15,9 @@ export class FsyncedOffsetTracker {
   /** A checkpoint: once `appendedBytes` of the AOF are synced, the data up to `offset` is on disk. */
   #pendingCheckpoint: { readonly appendedBytes: number; readonly offset: number } | undefined;
 
-  constructor(core: Core, offset: () => number) {
+  constructor(core: Core, getReplicationOffset: () => number) {
     this.#core = core;
-    this.#getReplicationOffset = offset;
+    this.#getReplicationOffset = getReplicationOffset;
   }
 
   /** The replication offset that is on disk, or -1 if the AOF is off. */

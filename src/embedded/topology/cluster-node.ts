@@ -27,13 +27,13 @@ export interface ClusterContext extends ServerContext {
 
 /** Starts a node's engine. `recovered` is called before it listens, to restore the data from before a crash. */
 export function startEngine(
-  parts: ClusterContext,
+  context: ClusterContext,
   { port, recovered }: { readonly port: number; readonly recovered?: (engine: Engine) => void },
 ): Promise<ListeningEngine> {
-  return startServer(parts, {
+  return startServer(context, {
     port,
     prepare(engine) {
-      engine.core.config['cluster-node-timeout'] = parts.nodeTimeoutMs;
+      engine.core.config['cluster-node-timeout'] = context.nodeTimeoutMs;
       recovered?.(engine);
     },
   });
@@ -70,11 +70,11 @@ export class ClusterNode {
   #lagMs = 0;
 
   /** @internal */
-  constructor({ engine, port }: ListeningEngine, state: ClusterState, parts: ClusterContext) {
+  constructor({ engine, port }: ListeningEngine, state: ClusterState, context: ClusterContext) {
     this.#engine = engine;
     this.#state = state;
-    this.#context = parts;
-    this.host = parts.host;
+    this.#context = context;
+    this.host = context.host;
     this.port = port;
     this.#startLocalNode();
   }
@@ -129,7 +129,7 @@ export class ClusterNode {
     if (running === undefined) return;
     this.#running = undefined;
     running.localNode.leave();
-    await this.#context.runsOn.close(running.engine);
+    await this.#context.serverHost.close(running.engine);
   }
 
   /**

@@ -64,9 +64,9 @@ export class Cluster {
   readonly #context: ClusterContext;
   #timer: Timer | undefined;
 
-  private constructor(nodes: readonly ClusterNode[], parts: ClusterContext) {
+  private constructor(nodes: readonly ClusterNode[], context: ClusterContext) {
     this.#nodes = [...nodes];
-    this.#context = parts;
+    this.#context = context;
     this.#scheduleTick();
   }
 
@@ -78,7 +78,7 @@ export class Cluster {
   /**
    * Starts a cluster. When the promise resolves, all nodes know each other and serve their slots.
    *
-   * @param runsOn Only for tidelock's own simulations. By default, the nodes are engines that listen on TCP.
+   * @param serverHost Only for tidelock's own simulations. By default, the nodes are engines that listen on TCP.
    * @throws TypeError if an option is unknown.
    * @throws RangeError if a number is out of range.
    * @example
@@ -86,9 +86,9 @@ export class Cluster {
    * await using cluster = await Cluster.start({ masters: 3, replicas: 1, port: 7000 });
    * ```
    */
-  static async start(options: ClusterOptions = {}, runsOn: ServerHost = TCP_HOST): Promise<Cluster> {
+  static async start(options: ClusterOptions = {}, serverHost: ServerHost = TCP_HOST): Promise<Cluster> {
     const { masters, replicas, port, announce, ...shared } = readClusterOptions(options);
-    const parts = { ...shared, bus: new Bus(), runsOn };
+    const parts = { ...shared, bus: new Bus(), serverHost };
     const count = masters * (1 + replicas);
     const engines = await startEngines(parts, { count, port });
     const planned = engines.map(
@@ -286,15 +286,17 @@ function replicationOffsetOf({ local }: ClusterNode): number {
 
 /** Starts engines concurrently, on consecutive or free ports. If one can't listen, all are closed. */
 async function startEngines(
-  parts: ClusterContext,
+  context: ClusterContext,
   { count, port }: { readonly count: number; readonly port: number },
 ): Promise<readonly ListeningEngine[]> {
   const started = await Promise.allSettled(
-    Array.from({ length: count }, (_, index) => startEngine(parts, { port: port === 0 ? 0 : port + index })),
+    Array.from({ length: count }, (_, index) =>
+      startEngine(context, { port: port === 0 ? 0 : port + index }),
+    ),
   );
   const engines = started.flatMap((each) => (each.status === 'fulfilled' ? [each.value] : []));
   const failure = started.find((each) => each.status === 'rejected');
   if (failure === undefined) return engines;
-  await Promise.all(engines.map(({ engine }) => parts.runsOn.close(engine)));
+  await Promise.all(engines.map(({ engine }) => context.serverHost.close(engine)));
   throw failure.reason;
 }

@@ -41,10 +41,10 @@ export class ReplicaSetNode implements WatchedServer {
   #lagMs = 0;
 
   /** @internal */
-  constructor({ engine, port }: ListeningEngine, parts: ReplicaSetContext) {
-    this.host = parts.host;
+  constructor({ engine, port }: ListeningEngine, context: ReplicaSetContext) {
+    this.host = context.host;
     this.port = port;
-    this.#context = parts;
+    this.#context = context;
     this.#engine = engine;
     this.#enableInProcessReplication();
   }
@@ -79,7 +79,7 @@ export class ReplicaSetNode implements WatchedServer {
   async kill(): Promise<void> {
     if (!this.#isRunning) return;
     this.#isRunning = false;
-    await this.#context.runsOn.close(this.#engine);
+    await this.#context.serverHost.close(this.#engine);
   }
 
   /**

@@ -67,15 +67,15 @@ export class ReplicaSet {
   #timer: Timer | undefined;
 
   private constructor(
-    plan: ResolvedReplicaSetOptions,
+    resolved: ResolvedReplicaSetOptions,
     parts: { nodes: readonly ReplicaSetNode[]; sentinels: readonly SentinelNode[]; network: Network },
   ) {
     this.nodes = parts.nodes;
     this.sentinels = parts.sentinels;
     this.#network = parts.network;
-    this.#world = plan.world;
-    this.#settings = plan.settings;
-    this.#password = plan.password;
+    this.#world = resolved.world;
+    this.#settings = resolved.settings;
+    this.#password = resolved.password;
     this.#scheduleTick();
   }
 
@@ -83,7 +83,7 @@ export class ReplicaSet {
    * Starts a master, its replicas and the sentinels. When the promise resolves, the replicas are in sync, and the
    * sentinels know all servers.
    *
-   * @param runsOn Only for tidelock's own simulations. By default, the servers are engines that listen on TCP.
+   * @param serverHost Only for tidelock's own simulations. By default, the servers are engines that listen on TCP.
    * @throws TypeError if an option is unknown.
    * @throws RangeError if a number is out of range.
    * @example
@@ -91,30 +91,33 @@ export class ReplicaSet {
    * await using group = await ReplicaSet.start({ name: 'cache', replicas: 2, sentinelPort: 26379 });
    * ```
    */
-  static async start(options: ReplicaSetOptions = {}, runsOn: ServerHost = TCP_HOST): Promise<ReplicaSet> {
-    const plan = readReplicaSetOptions(options);
+  static async start(
+    options: ReplicaSetOptions = {},
+    serverHost: ServerHost = TCP_HOST,
+  ): Promise<ReplicaSet> {
+    const resolved = readReplicaSetOptions(options);
     const network = new Network();
     const nodes: ReplicaSetNode[] = [];
     const sentinels: SentinelNode[] = [];
     const nodeAt = (address: Address): ReplicaSetNode | undefined =>
       nodes.find((node) => formatAddress(node) === formatAddress(address));
-    const shared = { ...plan, runsOn, network, nodeAt };
+    const shared = { ...resolved, serverHost, network, nodeAt };
     const portAfter = (first: number, index: number): number => (first === 0 ? 0 : first + index);
     try {
-      for (let index = 0; index <= plan.replicas; index++) {
-        const server = await startServer(shared, { port: portAfter(plan.port, index) });
+      for (let index = 0; index <= resolved.replicas; index++) {
+        const server = await startServer(shared, { port: portAfter(resolved.port, index) });
         nodes.push(new ReplicaSetNode(server, shared));
       }
       const [master, ...replicas] = nodes as [ReplicaSetNode, ...ReplicaSetNode[]];
       for (const replica of replicas) replica.follow(master);
-      const parts: SharedMonitorState = { settings: plan.settings, network, servers: nodes, sentinels };
-      for (let index = 0; index < plan.sentinels; index++) {
-        const address = { host: plan.host, port: portAfter(plan.sentinelPort, index) };
+      const parts: SharedMonitorState = { settings: resolved.settings, network, servers: nodes, sentinels };
+      for (let index = 0; index < resolved.sentinels; index++) {
+        const address = { host: resolved.host, port: portAfter(resolved.sentinelPort, index) };
         const sentinel = new SentinelNode(address, {
-          world: plan.world,
+          world: resolved.world,
           parts,
           config: { master, epoch: 0 },
-          runsOn,
+          serverHost,
         });
         sentinels.push(sentinel);
         await sentinel.restart();
@@ -123,7 +126,7 @@ export class ReplicaSet {
       await Promise.all([...nodes, ...sentinels].map((node) => node.kill()));
       throw error;
     }
-    return new ReplicaSet(plan, { nodes, sentinels, network });
+    return new ReplicaSet(resolved, { nodes, sentinels, network });
   }
 
   /** The master name that clients pass to the sentinels. */

@@ -39,18 +39,18 @@ export class SentinelNode {
       world,
       parts,
       config,
-      runsOn,
+      serverHost,
     }: {
       readonly world: World;
       readonly parts: SharedMonitorState;
       readonly config: MasterConfig;
-      readonly runsOn: ServerHost;
+      readonly serverHost: ServerHost;
     },
   ) {
     this.host = host;
     this.#port = port;
     this.#world = world;
-    this.#serverHost = runsOn;
+    this.#serverHost = serverHost;
     this.monitor = new Monitor(world.randomName(SENTINEL_ID_BYTES), this, {
       world,
       parts,

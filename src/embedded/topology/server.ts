@@ -10,20 +10,20 @@ export interface ListeningEngine {
 }
 
 /** The settings that all servers of a group share. */
-export type ServerContext = Omit<ResolvedGroupOptions, 'port'> & { readonly runsOn: ServerHost };
+export type ServerContext = Omit<ResolvedGroupOptions, 'port'> & { readonly serverHost: ServerHost };
 
 /** Starts a server; `prepare` is called before it listens. */
 export async function startServer(
-  { runsOn, host, world, password, config, compat }: ServerContext,
+  { serverHost, host, world, password, config, compat }: ServerContext,
   { port, prepare }: { readonly port: number; readonly prepare?: (engine: Engine) => void },
 ): Promise<ListeningEngine> {
-  const engine = runsOn.newEngine({ world, password, config, compat });
+  const engine = serverHost.newEngine({ world, password, config, compat });
   engine.supervisor.isNode = true;
   try {
     prepare?.(engine);
-    return { engine, port: (await runsOn.open(engine, { host, port })).port };
+    return { engine, port: (await serverHost.open(engine, { host, port })).port };
   } catch (error) {
-    await runsOn.close(engine);
+    await serverHost.close(engine);
     throw error;
   }
 }

@@ -10,7 +10,7 @@ import { failureResponse, openEventStream, RestSession } from './rest-session.ts
  * request's signal aborts.
  */
 export async function fetchFromEngine(core: Core, request: Request): Promise<Response> {
-  const respond = (answer: RestResponse) => toResponse(answer, core.stats.commandsProcessed);
+  const respond = (response: RestResponse) => toResponse(response, core.stats.commandsProcessed);
   try {
     const call = await readCall(request);
     request.signal.throwIfAborted();
@@ -36,11 +36,11 @@ export async function readCall(request: Request): Promise<RestCall> {
   return parseRequest({ target: pathname + search, headers: Object.fromEntries(request.headers), body });
 }
 
-export function toResponse(answer: RestResponse, syncToken: number): Response {
+export function toResponse(response: RestResponse, syncToken: number): Response {
   const body = Buffer.concat(
-    answer.body.map((fragment) => (typeof fragment === 'string' ? Buffer.from(fragment) : fragment)),
+    response.body.map((fragment) => (typeof fragment === 'string' ? Buffer.from(fragment) : fragment)),
   );
-  return new Response(body, { status: answer.status, headers: responseHeaders(answer, syncToken) });
+  return new Response(body, { status: response.status, headers: responseHeaders(response, syncToken) });
 }
 
 function streamResponse(

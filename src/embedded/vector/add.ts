@@ -114,12 +114,12 @@ interface RequestedSettings extends Pick<VaddOptions, 'quantization' | 'links'> 
  * don't
  */
 function checkSettings(
-  form: VectorSettings,
+  settings: VectorSettings,
   { quantization, links, reducedDimension, inputDimension }: RequestedSettings,
 ): void {
-  const { dimension, projection } = form;
-  if (quantization !== form.quantization) throw QUANTIZATION_MISMATCH;
-  if (links !== form.links) throw LINKS_MISMATCH;
+  const { dimension, projection } = settings;
+  if (quantization !== settings.quantization) throw QUANTIZATION_MISMATCH;
+  if (links !== settings.links) throw LINKS_MISMATCH;
   if (projection === undefined) {
     if (inputDimension !== dimension) throw dimensionMismatchError(inputDimension, dimension);
     if (reducedDimension !== undefined) throw CANNOT_ADD_PROJECTION;

@@ -68,12 +68,12 @@ export class VectorSet implements ModuleValue<'vectorset'> {
   #attributeCount = 0;
   #lastSequenceNumber = 0;
 
-  constructor(form: VectorSettings, id: number) {
-    this.settings = form;
+  constructor(settings: VectorSettings, id: number) {
+    this.settings = settings;
     this.id = id;
     this.#graph = new HnswGraph(
-      new VectorRows(form.quantization, form.dimension, form.links * 2 + 1),
-      form.links,
+      new VectorRows(settings.quantization, settings.dimension, settings.links * 2 + 1),
+      settings.links,
     );
   }
 

@@ -23,10 +23,10 @@ export class RequestWriter {
   readonly #reservedPrefixBytes: number;
   #buffer = EMPTY_BUFFER;
 
-  /** @param reserved the size of a prefix that the caller fills in later */
-  constructor(reserved = 0) {
-    this.#reservedPrefixBytes = reserved;
-    this.length = reserved;
+  /** @param reservedPrefixBytes the size of a prefix that the caller fills in later */
+  constructor(reservedPrefixBytes = 0) {
+    this.#reservedPrefixBytes = reservedPrefixBytes;
+    this.length = reservedPrefixBytes;
   }
 
   /**

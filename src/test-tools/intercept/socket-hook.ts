@@ -84,7 +84,7 @@ function interceptConnect(original: Connect, connectPlain: Connect, watched: Uni
     const isRedis = caller === 'redis-client' || (caller === 'unknown' && isProxyUpstream(options, router));
     if (isRedis && !router.isReal(address)) {
       const overrides = routeToOwnServer(options, router);
-      if (overrides === undefined) return redirect(options, (given) => router.openSocket(given), args);
+      if (overrides === undefined) return redirect(options, (options) => router.openSocket(options), args);
       return original({ ...options, ...overrides }, ...args.filter((arg) => typeof arg === 'function'));
     }
     const socket = original(...args);

@@ -37,10 +37,10 @@ export class DiskCache implements CompileCache {
   #cachedKeysLength = 0;
   #writesLeft = MAX_WRITES_PER_PROCESS;
 
-  /** @param build identifies the compiler. Entries that another compiler wrote are ignored. */
-  constructor(directory: string, build: string) {
+  /** @param buildId identifies the compiler. Entries that another compiler wrote are ignored. */
+  constructor(directory: string, buildId: string) {
     this.#directory = directory;
-    this.#buildId = build;
+    this.#buildId = buildId;
   }
 
   get<Compiled>(key: string, compile: () => Compiled): Compiled {
@@ -54,8 +54,8 @@ export class DiskCache implements CompileCache {
 
   #readOrCompile<Compiled>(key: string, compile: () => Compiled): Compiled {
     const path = `${this.#directory}/${hash(key).toString('hex').slice(0, FILE_NAME_HEX_DIGITS)}`;
-    const [build, storedKey, stored] = readEntry(path) ?? [];
-    if (build === this.#buildId && storedKey === key) return stored as Compiled;
+    const [buildId, storedKey, stored] = readEntry(path) ?? [];
+    if (buildId === this.#buildId && storedKey === key) return stored as Compiled;
     const compiled = compile();
     if (this.#writesLeft-- > 0) this.#write(path, [this.#buildId, key, compiled]);
     return compiled;

@@ -57,7 +57,7 @@ interface ServerRegistry
   exists(address: Address): boolean;
   isListed(address: Address): boolean;
   isStopped(engine: Engine): boolean;
-  addEntrance(engine: Engine, entrance: ReopenableListener): Promise<void>;
+  addListener(engine: Engine, listener: ReopenableListener): Promise<void>;
 }
 
 /** Connects clients to engines in this thread. */
@@ -228,7 +228,7 @@ export class LocalRouter implements AddressRouter {
     const getCommands = cacheByCore(COMMANDS_BY_CLIENT_KIND[kind]);
     const socket = createLocalSocketListener(engine, getCommands, () => this.#nextAddresses(address));
     this.#socketPathsByKind[kind].set(engine, socket.path);
-    void this.#registry.addEntrance(engine, socket);
+    void this.#registry.addListener(engine, socket);
     return socket.path;
   }
 }
@@ -237,9 +237,9 @@ export class LocalRouter implements AddressRouter {
 export class WorkerRouter extends LocalRouter {
   readonly #parentLink: ParentThreadLink;
 
-  constructor(registry: ServerRegistry, realm: TestRealm, gate: ParentThreadLink) {
+  constructor(registry: ServerRegistry, realm: TestRealm, parentLink: ParentThreadLink) {
     super(registry, realm);
-    this.#parentLink = gate;
+    this.#parentLink = parentLink;
   }
 
   override connect(address: Address, via: readonly Address[] = [address]): SocketlessOptions {

@@ -260,13 +260,15 @@ export class Servers {
     this.at(address).resume();
   }
 
-  /**
-   * Registers a network listener that serves an engine, so that `stop` closes the listener and `start` reopens it. The
-   * setup files use this; tests rarely need it.
-   */
-  async addEntrance(engine: Engine, entrance: ReopenableListener): Promise<void> {
-    this.#listenersOf(engine).push(entrance);
-    if (!this.#stoppedEngines.has(engine)) await entrance.open();
+  /** @deprecated This is internal to tidelock's setup files. */
+  addEntrance(engine: Engine, listener: ReopenableListener): Promise<void> {
+    return this.addListener(engine, listener);
+  }
+
+  /** Registers a network listener that serves an engine, so that `stop` closes it and `start` reopens it. @internal */
+  async addListener(engine: Engine, listener: ReopenableListener): Promise<void> {
+    this.#listenersOf(engine).push(listener);
+    if (!this.#stoppedEngines.has(engine)) await listener.open();
   }
 
   /**

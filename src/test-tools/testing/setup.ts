@@ -52,7 +52,7 @@ export async function setUpTestServer(
   const serve = async (options: ListenOptions, announce: (port: number) => void): Promise<void> => {
     let server: Server | undefined;
     let port = isSynchronous ? findFreePort() : 0;
-    const opened = servers.addEntrance(engine, {
+    const opened = servers.addListener(engine, {
       async open() {
         server = await engine.listen({ ...options, port });
         server.unref();

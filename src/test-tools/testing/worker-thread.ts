@@ -189,9 +189,9 @@ export class ParentThreadLink {
 
   /** Returns ioredis options that connect to a server in the parent thread. */
   createConnectorOptions(...request: SocketRequest): SocketlessOptions {
-    const open = (place: ConnectOptions): Socket =>
+    const open = (options: ConnectOptions): Socket =>
       this.#isRefused(request)
-        ? connect(refuseConnection(place) as TcpNetConnectOpts)
+        ? connect(refuseConnection(options) as TcpNetConnectOpts)
         : this.#connectToParent(request);
     // Without a connection, no command is on its way.
     const wait = (): unknown => this.#connectionCount > 0 && waitForParent(this.#parentSocketPath);
@@ -201,8 +201,8 @@ export class ParentThreadLink {
         #isWanted = false;
         stream: Socket | undefined;
 
-        constructor(place: ConnectOptions) {
-          this.#place = place;
+        constructor(options: ConnectOptions) {
+          this.#place = options;
         }
 
         check(): boolean {

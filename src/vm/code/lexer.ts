@@ -68,9 +68,9 @@ export class Lexer {
   /** Mirrors the C lexer's token buffer, which some error messages quote. */
   #tokenBuffer = '';
 
-  constructor(source: string, pay: ChargeFuel) {
+  constructor(source: string, chargeFuel: ChargeFuel) {
     this.#source = source;
-    this.#chargeFuel = pay;
+    this.#chargeFuel = chargeFuel;
     this.#currentChar = source.length === 0 ? EOZ : source.charCodeAt(0);
   }
 

@@ -59,16 +59,16 @@ class CompiledFunction implements LoadedFunction {
   }
 
   makeGenerator(upvalues: readonly Box[]): GeneratorForm {
-    this.#generator ??= this.#compileSingleFunction('generator', (shared) =>
-      writeFunction(this.proto, shared, 'undefined'),
+    this.#generator ??= this.#compileSingleFunction('generator', (context) =>
+      writeFunction(this.proto, context, 'undefined'),
     ) as Factory<GeneratorForm>;
     return this.#generator(...upvalues);
   }
 
   /** Compiles the plain form of this function with its entry point at instruction `start`. */
   makeOsrEntry(start: number, upvalues: readonly Box[]): OsrEntry {
-    const factory = this.#compileSingleFunction('plain', (shared) =>
-      writeOsrEntry(this.proto, shared, start),
+    const factory = this.#compileSingleFunction('plain', (context) =>
+      writeOsrEntry(this.proto, context, start),
     );
     return (factory as Factory<OsrEntry>)(...upvalues);
   }
@@ -77,17 +77,17 @@ class CompiledFunction implements LoadedFunction {
    * Compiles only this function, from the JS source that `write` generates. Its nested functions aren't compiled again;
    * their existing factories are reused.
    */
-  #compileSingleFunction(mode: Mode, write: (shared: CompilationContext) => string): unknown {
+  #compileSingleFunction(mode: Mode, write: (context: CompilationContext) => string): unknown {
     const { proto } = this;
     checkHeapRoom(proto.code.length * HEAP_BYTES_PER_INSTRUCTION);
     const names = new GeneratedNames();
     this.retainedSites.push(names.sites);
-    const shared = createCompilationContext(
+    const context = createCompilationContext(
       mode,
       { names, environment: this.#environment },
       (child) => `f${proto.children.indexOf(child)}`,
     );
-    const text = write(shared);
+    const text = write(context);
     const children = proto.children.map((_, i) => `f${i}=extra[${i}]`);
     const declared = children.length === 0 ? '' : `const ${children};`;
     const linkedValues = proto.children.map((child) => this.#factories.get(child));
@@ -124,8 +124,8 @@ export class CompiledChunk {
   readonly #functionByProto: ReadonlyMap<Proto, CompiledFunction>;
   readonly #factories: Factories;
 
-  constructor(units: ReadonlyMap<Proto, CompiledFunction>, factories: Factories) {
-    this.#functionByProto = units;
+  constructor(functionByProto: ReadonlyMap<Proto, CompiledFunction>, factories: Factories) {
+    this.#functionByProto = functionByProto;
     this.#factories = factories;
   }
 
@@ -149,10 +149,10 @@ export class CompiledChunk {
  * Lists a function and its nested functions, except those compiled separately, whose factories are added to
  * `factories`.
  */
-function collectProtos(proto: Proto, factories: Factories, apart: FindSeparateFactory): Proto[] {
-  const factory = apart(proto);
+function collectProtos(proto: Proto, factories: Factories, findSeparate: FindSeparateFactory): Proto[] {
+  const factory = findSeparate(proto);
   if (factory === undefined)
-    return [proto, ...proto.children.flatMap((child) => collectProtos(child, factories, apart))];
+    return [proto, ...proto.children.flatMap((child) => collectProtos(child, factories, findSeparate))];
   factories.set(proto, factory);
   return [];
 }
@@ -166,25 +166,25 @@ export type FindSeparateFactory = (proto: Proto) => Factory<LuaFunction> | undef
 export function compileChunk(
   main: Proto,
   environment: CodeEnvironment,
-  apart: FindSeparateFactory = () => undefined,
+  findSeparate: FindSeparateFactory = () => undefined,
 ): CompiledChunk {
   const factories: Factories = new Map();
-  const protos = collectProtos(main, factories, apart);
+  const protos = collectProtos(main, factories, findSeparate);
   checkHeapRoom(protos.reduce((sum, { code }) => sum + code.length, 0) * HEAP_BYTES_PER_INSTRUCTION);
   const names = new GeneratedNames();
-  const units = new Map(
+  const functionByProto = new Map(
     protos.map((proto) => [proto, new CompiledFunction(proto, environment, { factories, names })]),
   );
   const indices = new Map([...protos, ...factories.keys()].map((proto, i) => [proto, i]));
-  const shared = createCompilationContext(
+  const context = createCompilationContext(
     'plain',
     { names, environment },
     (child) => `f${indices.get(child)}`,
   );
-  const linkedValues = [...units.values(), ...factories.values()];
+  const linkedValues = [...functionByProto.values(), ...factories.values()];
   let body = `const ${linkedValues.map((_, i) => `${i < protos.length ? 'x' : 'f'}${i}=extra[${i}]`)};`;
   protos.forEach((proto, i) => {
-    body += `const f${i}=${writeFunction(proto, shared, `x${i}`)};`;
+    body += `const f${i}=${writeFunction(proto, context, `x${i}`)};`;
   });
   body += `return [${protos.map((_, i) => `f${i}`)}];`;
   const compiled = evaluate(environment, {
@@ -196,7 +196,7 @@ export function compileChunk(
   protos.forEach((proto, i) => {
     factories.set(proto, compiled[i]!);
   });
-  return new CompiledChunk(units, factories);
+  return new CompiledChunk(functionByProto, factories);
 }
 
 function createCompilationContext(

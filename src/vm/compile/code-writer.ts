@@ -87,11 +87,11 @@ export class CodeWriter {
   readonly #joinedFragments: string[] = [];
   #pendingFragments: string[] = [];
 
-  constructor(proto: Proto, shared: CompilationContext) {
+  constructor(proto: Proto, context: CompilationContext) {
     this.proto = proto;
-    this.context = shared;
+    this.context = context;
     this.capturedRegisters = findCapturedRegisters(proto);
-    this.globals = shared.globals;
+    this.globals = context.globals;
     this.isTooLongToInline = isTooLongToInline(proto);
   }
 

@@ -247,8 +247,8 @@ function upvalueNames({ upvalues }: Proto): readonly string[] {
  * Generates a factory for entering a function at instruction `start` (on-stack replacement). The resulting function
  * takes the interpreter's registers and varargs.
  */
-export function writeOsrEntry(proto: Proto, shared: CompilationContext, start: number): string {
-  const writer = new CodeWriter(proto, shared);
+export function writeOsrEntry(proto: Proto, context: CompilationContext, start: number): string {
+  const writer = new CodeWriter(proto, context);
   writeBody(writer, start);
   const registers = Array.from({ length: proto.registerCount }, (_, i) => {
     const value = `registers[${i}]`;
@@ -261,21 +261,21 @@ export function writeOsrEntry(proto: Proto, shared: CompilationContext, start: n
 }
 
 /** Generates a function's factory. `unit` is the JS name of the object that can create its generator form. */
-export function writeFunction(proto: Proto, shared: CompilationContext, unit: string): string {
-  const writer = new CodeWriter(proto, shared);
+export function writeFunction(proto: Proto, context: CompilationContext, unit: string): string {
+  const writer = new CodeWriter(proto, context);
   const params: string[] = [];
   for (let i = 0; i < proto.parameterCount; i++)
     params.push(writer.capturedRegisters.has(i) ? `p${i}` : `r${i}`);
   if (proto.isVararg) params.push('...va');
   const passed = upvalueNames(proto);
-  const head = new CodeWriter(proto, shared);
-  if (shared.mode === 'generator') head.spendFuel(proto.code.length);
+  const head = new CodeWriter(proto, context);
+  if (context.mode === 'generator') head.spendFuel(proto.code.length);
   else head.emit(`if(${chargeFuelCode(proto.code.length)}<0&&S.enter(${unit},[${passed}]))return NONE;`);
   const start =
     proto.implicitArg === 'table' ? `${writer.readRegister(proto.parameterCount)}=extraArguments(va);` : '';
   writeBody(writer);
   const body = `{${head.text()}${declareVariables(writer, registerDeclarations(writer))}${start}${writer.text()}}`;
-  if (shared.mode === 'generator') return generatorFactoryCode(passed, params, body);
+  if (context.mode === 'generator') return generatorFactoryCode(passed, params, body);
   const text = `function(${params})${body}`;
   // Parentheses make V8 compile the main function eagerly. Otherwise it would preparse it now and parse it again later.
   return `(function(${passed}){return ${proto.lineDefined === 0 ? `(${text})` : text}})`;

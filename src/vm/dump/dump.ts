@@ -17,9 +17,13 @@ const BYTECODE_HEADER = '\x1bLua\x51\0\x01\x04\x08\x04\x08\0';
 const [NIL, BOOLEAN, NUMBER, STRING] = ['\0', '\x01', '\x03', '\x04'] as const;
 
 /** Returns the Lua 5.1 bytecode of a function and its nested functions, by recompiling its chunk's source. */
-export function dumpFunction({ chunk, indexInChunk }: Proto, pay: ChargeFuel): string {
+export function dumpFunction({ chunk, indexInChunk }: Proto, chargeFuel: ChargeFuel): string {
   const parts = [BYTECODE_HEADER];
-  writeFunction(compileFunctions(new Lexer(chunk.text, pay))[indexInChunk]!, dumpString(chunk.name), parts);
+  writeFunction(
+    compileFunctions(new Lexer(chunk.text, chargeFuel))[indexInChunk]!,
+    dumpString(chunk.name),
+    parts,
+  );
   return parts.join('');
 }
 

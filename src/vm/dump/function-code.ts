@@ -76,8 +76,8 @@ export class FunctionCode {
   readonly #constantIndexes = new Map<Constant, number>();
   readonly #lineSource: LineSource;
 
-  constructor(reader: LineSource, lineDefined: number) {
-    this.#lineSource = reader;
+  constructor(lineSource: LineSource, lineDefined: number) {
+    this.#lineSource = lineSource;
     this.lineDefined = lineDefined;
   }
 

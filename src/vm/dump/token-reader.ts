@@ -13,8 +13,8 @@ export class TokenReader implements LineSource {
   #lookaheadKind = 0;
   lastLine = 1;
 
-  constructor(source: Lexer) {
-    this.#lexer = source;
+  constructor(lexer: Lexer) {
+    this.#lexer = lexer;
     this.next();
   }
 
@@ -30,12 +30,12 @@ export class TokenReader implements LineSource {
   }
 
   next(): void {
-    const source = this.#lexer;
-    this.lastLine = source.line;
-    this.kind = this.#lookaheadKind === 0 ? source.read() : this.#lookaheadKind;
+    const lexer = this.#lexer;
+    this.lastLine = lexer.line;
+    this.kind = this.#lookaheadKind === 0 ? lexer.read() : this.#lookaheadKind;
     this.#lookaheadKind = 0;
-    this.text = source.text;
-    this.number = source.number;
+    this.text = lexer.text;
+    this.number = lexer.number;
   }
 
   /** Consumes the current token if it has this type. */

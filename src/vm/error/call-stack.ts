@@ -102,8 +102,8 @@ export class CapturedErrorStack {
   readonly innermostInterpretedCall: InterpretedCall | undefined;
 
   /** @param isWhole whether to capture the whole stack rather than only the innermost few calls */
-  constructor(isWhole: boolean, interpreted: InterpretedCall | undefined) {
-    this.innermostInterpretedCall = interpreted;
+  constructor(isWhole: boolean, innermostInterpretedCall: InterpretedCall | undefined) {
+    this.innermostInterpretedCall = innermostInterpretedCall;
     captureStack(this.#holder, isWhole ? MAX_ERROR_FRAMES : INITIAL_FRAME_COUNT, CapturedErrorStack);
   }
 

@@ -52,14 +52,14 @@ export class InterpretedChunk {
   /** Number of instructions left to interpret before compiling. */
   #instructionsUntilCompile: number;
 
-  /** @param compileAfter how many instructions to interpret before compiling. The default depends on the chunk's size. */
-  constructor(main: Proto, runtime: Runtime, environment: CodeEnvironment, compileAfter?: number) {
+  /** @param compileThreshold how many instructions to interpret before compiling. The default depends on the chunk's size. */
+  constructor(main: Proto, runtime: Runtime, environment: CodeEnvironment, compileThreshold?: number) {
     this.#main = main;
     this.#runtime = runtime;
     this.#environment = environment;
-    this.#thresholdOverride = compileAfter;
+    this.#thresholdOverride = compileThreshold;
     this.#instructionsUntilCompile =
-      compileAfter ?? COMPILE_THRESHOLD + COMPILE_THRESHOLD_PER_INSTRUCTION * countInstructions(main);
+      compileThreshold ?? COMPILE_THRESHOLD + COMPILE_THRESHOLD_PER_INSTRUCTION * countInstructions(main);
   }
 
   /** A new closure of the chunk's main function. */

@@ -52,11 +52,15 @@ export class Frame implements InterpretedCall {
   /** Whether the jump to the upcoming FORLOOP or TFORCALL has already charged the fuel for that loop iteration. */
   #isIterationCharged = false;
 
-  constructor(unit: FrameFunction, upvalues: readonly (Box | undefined)[], args: readonly LuaValue[]) {
-    const { proto } = unit;
-    this.loadedFunction = unit;
+  constructor(
+    loadedFunction: FrameFunction,
+    upvalues: readonly (Box | undefined)[],
+    args: readonly LuaValue[],
+  ) {
+    const { proto } = loadedFunction;
+    this.loadedFunction = loadedFunction;
     this.proto = proto;
-    this.runtime = unit.runtime;
+    this.runtime = loadedFunction.runtime;
     this.upvalues = upvalues;
     this.varargs = proto.isVararg ? args.slice(proto.parameterCount) : NO_VALUES;
     this.#registers = args.slice(0, proto.parameterCount);

@@ -27,10 +27,10 @@ export class TableAccess {
   readonly #indexHash = hashString('__index');
   readonly #newIndexHash = hashString('__newindex');
 
-  constructor(calls: CallDispatcher, state: State, meta: Metacall) {
+  constructor(calls: CallDispatcher, state: State, callMetamethod: Metacall) {
     this.#calls = calls;
     this.#state = state;
-    this.#callMetamethod = meta;
+    this.#callMetamethod = callMetamethod;
   }
 
   getField(object: LuaValue, key: string, hash: number, site: Site): LuaValue {

@@ -29,10 +29,10 @@ export class Arithmetic {
   readonly mod: BinaryOperation;
   readonly pow: BinaryOperation;
 
-  constructor(state: State, calls: CallDispatcher, meta: Metacall) {
+  constructor(state: State, calls: CallDispatcher, callMetamethod: Metacall) {
     this.#state = state;
     this.#calls = calls;
-    this.#callMetamethod = meta;
+    this.#callMetamethod = callMetamethod;
     this.add = this.#makeOperator('__add', (a, b) => a + b);
     this.sub = this.#makeOperator('__sub', (a, b) => a - b);
     this.mul = this.#makeOperator('__mul', (a, b) => a * b);

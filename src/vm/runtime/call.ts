@@ -288,8 +288,8 @@ export class CallDispatcher {
    * Runs a chain of tail calls in generator form. It recurses for up to `room` of them, so that each has its own JS
    * frame, which error/call-stack.ts counts by this method's name.
    */
-  *restarted(begun: LuaGenerator, room: number): LuaGenerator {
-    let result: LuaResult | LuaGenerator = yield* begun;
+  *restarted(generator: LuaGenerator, room: number): LuaGenerator {
+    let result: LuaResult | LuaGenerator = yield* generator;
     while (result instanceof TailCall) {
       const next = this.#beginTailCall(result);
       if (!(next instanceof GeneratorClass)) return next as LuaResult;

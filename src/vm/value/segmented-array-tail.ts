@@ -21,31 +21,31 @@ export class SegmentedArrayTail<Value> {
   /** The last key of the array part. */
   readonly lastKey: number;
 
-  private constructor(parts: (Value | undefined)[][], last: number) {
-    this.#segments = parts;
-    this.lastKey = last;
+  private constructor(segments: (Value | undefined)[][], lastKey: number) {
+    this.#segments = segments;
+    this.lastKey = lastKey;
   }
 
   /**
-   * Creates the tail for an array part of size `last`, or returns undefined if it needs none. It takes over the
+   * Creates the tail for an array part of size `lastKey`, or returns undefined if it needs none. It takes over the
    * elements of `before`, which must not be used afterwards.
    * @throws RangeError if the heap is too full
    */
   static createForSize<Value>(
-    last: number,
+    lastKey: number,
     before?: SegmentedArrayTail<Value>,
   ): SegmentedArrayTail<Value> | undefined {
-    if (last <= SEGMENT_SIZE) return undefined;
-    checkRoomForSlots(last - (before?.lastKey ?? 0));
+    if (lastKey <= SEGMENT_SIZE) return undefined;
+    checkRoomForSlots(lastKey - (before?.lastKey ?? 0));
     const old = before === undefined ? [] : before.#segments;
-    const parts: (Value | undefined)[][] = [];
-    for (let first = SEGMENT_SIZE; first < last; first += SEGMENT_SIZE) {
-      const size = Math.min(SEGMENT_SIZE, last - first);
-      const kept = old[parts.length];
-      if (kept?.length === size + 1) parts.push(kept);
-      else parts.push(resizeSegment(kept, size));
+    const segments: (Value | undefined)[][] = [];
+    for (let first = SEGMENT_SIZE; first < lastKey; first += SEGMENT_SIZE) {
+      const size = Math.min(SEGMENT_SIZE, lastKey - first);
+      const kept = old[segments.length];
+      if (kept?.length === size + 1) segments.push(kept);
+      else segments.push(resizeSegment(kept, size));
     }
-    return new SegmentedArrayTail(parts, last);
+    return new SegmentedArrayTail(segments, lastKey);
   }
 
   /** The segment that holds the keys after `start`, which must be a multiple of SEGMENT_SIZE. */

@@ -7,9 +7,9 @@ export class RankedCursor {
   #leaf: RankedNode;
   #indexInLeaf: number;
 
-  constructor(leaf: RankedNode, at: number) {
+  constructor(leaf: RankedNode, indexInLeaf: number) {
     this.#leaf = leaf;
-    this.#indexInLeaf = at;
+    this.#indexInLeaf = indexInLeaf;
   }
 
   get score(): number {

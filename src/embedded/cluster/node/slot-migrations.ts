@@ -28,8 +28,8 @@ export class SlotMigrations {
   /** The remembered migrations, newest first. */
   #history: readonly SlotMigration[] = [];
 
-  constructor(mover: MigratingNode, bus: Bus) {
-    this.#node = mover;
+  constructor(node: MigratingNode, bus: Bus) {
+    this.#node = node;
     this.#bus = bus;
   }
 

@@ -92,8 +92,8 @@ const set = command(
     if (argv.length % 2 !== 0) throw SYNTAX_ERROR;
     const { server } = ctx;
     const assignments = readAssignments(ctx, argv);
-    const moves = requiredPortRebinds(server, assignments);
-    if (moves.size > 0) return assignAndRebind(ctx, assignments, moves);
+    const rebinds = requiredPortRebinds(server, assignments);
+    if (rebinds.size > 0) return assignAndRebind(ctx, assignments, rebinds);
     applyAssignments(server, assignments);
     return OK;
   },
@@ -103,13 +103,13 @@ const set = command(
  * Applies settings that change the listening port or address. Other clients wait until the change has succeeded or been
  * rolled back.
  */
-function assignAndRebind(ctx: Context, assignments: Assignments, moves: PortRebinds): Outcome {
+function assignAndRebind(ctx: Context, assignments: Assignments, rebinds: PortRebinds): Outcome {
   const { server } = ctx;
   if (ctx.inScript || !ctx.session.mayBlock) throw CANNOT_WAIT_FOR_REBIND;
   const { port, 'tls-port': tlsPort, bind } = server.config;
   const before = new Map([...assignments.keys()].map((each) => [each, currentValue(server.config, each)]));
   applyAssignments(server, assignments);
-  const moved = rebindPorts(server, moves, { port, 'tls-port': tlsPort, bind });
+  const moved = rebindPorts(server, rebinds, { port, 'tls-port': tlsPort, bind });
   return createAsyncCommand(
     'config',
     server.world.monotonicMs(),

@@ -44,7 +44,7 @@ export function requiredPortRebinds({ config, listening }: Server, assignments: 
  */
 export async function rebindPorts(
   { config, listening }: Server,
-  moves: PortRebinds,
+  rebinds: PortRebinds,
   before: Pick<Server['config'], PortName | 'bind'>,
 ): Promise<RebindFailure | undefined> {
   const move = (name: PortName, to: typeof before): Promise<string | undefined> | undefined =>
@@ -53,7 +53,7 @@ export async function rebindPorts(
       to.bind.split(' ').filter((host) => host !== ''),
     );
   const moved: PortName[] = [];
-  for (const [name, parameterName] of moves) {
+  for (const [name, parameterName] of rebinds) {
     const text = await move(name, config);
     if (text === undefined) {
       moved.push(name);

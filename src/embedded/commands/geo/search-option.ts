@@ -139,14 +139,14 @@ function readStoreOption(
   request: SearchRequest,
   argv: Argv,
   at: number,
-  form: SearchGrammar,
+  grammar: SearchGrammar,
 ): number | undefined {
   const isDistance = isKeyword(argv[at], 'STOREDIST');
-  if (form.storeSyntax === 'flag' && isDistance) {
+  if (grammar.storeSyntax === 'flag' && isDistance) {
     request.storesDistance = true;
     return 1;
   }
-  if (form.storeSyntax !== 'key' || at + 1 >= argv.length || !(isDistance || isKeyword(argv[at], 'STORE')))
+  if (grammar.storeSyntax !== 'key' || at + 1 >= argv.length || !(isDistance || isKeyword(argv[at], 'STORE')))
     return undefined;
   request.storeKey = arg(argv, at + 1);
   request.storesDistance = isDistance;
@@ -214,15 +214,15 @@ function readPolygon({ partialShape }: SearchRequest, argv: Argv, at: number): n
  * Validates the combination of options after parsing.
  * @throws ErrorReply if they conflict
  */
-export function checkRequest(request: SearchRequest, argv: Argv, form: SearchGrammar): void {
+export function checkRequest(request: SearchRequest, argv: Argv, grammar: SearchGrammar): void {
   const { partialShape, withDistance, withHash, withPoint } = request;
   if (request.storeKey !== undefined && (withDistance || withHash || withPoint)) {
-    const what = form.storeSyntax === 'flag' ? 'GEOSEARCHSTORE' : 'STORE option in GEORADIUS';
+    const what = grammar.storeSyntax === 'flag' ? 'GEOSEARCHSTORE' : 'STORE option in GEORADIUS';
     throw new ErrorReply(`ERR ${what} is not compatible with WITHDIST, WITHHASH and WITHCOORD options`);
   }
-  if (form.hasShapeOptions && partialShape.center === undefined && !partialShape.isFromMember)
+  if (grammar.hasShapeOptions && partialShape.center === undefined && !partialShape.isFromMember)
     throw new ErrorReply(`ERR exactly one of FROMMEMBER or FROMLONLAT can be specified for ${argv[0]}`);
-  if (form.hasShapeOptions && partialShape.size === undefined)
+  if (grammar.hasShapeOptions && partialShape.size === undefined)
     throw new ErrorReply(
       `ERR exactly one of ${request.compat.namesPolygons ? 'BYRADIUS, BYBOX and BYPOLYGON' : 'BYRADIUS and BYBOX'} can be specified for ${argv[0]}`,
     );

@@ -73,7 +73,7 @@ export const geosearchstore = command(
 );
 
 function runGeosearch(ctx: Context, argv: Argv, source: number, target: ByteString | undefined): Reply {
-  const form: SearchGrammar = {
+  const grammar: SearchGrammar = {
     hasShapeOptions: true,
     storeSyntax: target === undefined ? 'none' : 'flag',
     supportsPolygons: ctx.compat.searchesPolygons,
@@ -81,8 +81,8 @@ function runGeosearch(ctx: Context, argv: Argv, source: number, target: ByteStri
   const zset = lookUpZSetForRead(ctx, arg(argv, source));
   const request = new SearchRequest(ctx.compat);
   request.storeKey = target;
-  readOptions(request, argv, source + 1, { form, zset });
-  checkRequest(request, argv, form);
+  readOptions(request, argv, source + 1, { form: grammar, zset });
+  checkRequest(request, argv, grammar);
   return replyOrStore(ctx, zset, request, 'geosearchstore');
 }
 
@@ -94,7 +94,7 @@ function radiusCommand(around: 'place' | 'member', isReadonly: boolean, instead:
   const name = `georadius${around === 'member' ? 'bymember' : ''}${isReadonly ? '_ro' : ''}`;
   const radiusAt = around === 'member' ? 3 : 4;
   const options = radiusAt + 2;
-  const form: SearchGrammar = { hasShapeOptions: false, storeSyntax: isReadonly ? 'none' : 'key' };
+  const grammar: SearchGrammar = { hasShapeOptions: false, storeSyntax: isReadonly ? 'none' : 'key' };
   return command(
     {
       ...baseSpec,
@@ -119,8 +119,8 @@ function radiusCommand(around: 'place' | 'member', isReadonly: boolean, instead:
       else if (zset !== undefined) request.partialShape.center = memberPoint(request, zset, arg(argv, 2));
       // If the key doesn't exist, Redis doesn't validate the radius of GEORADIUSBYMEMBER.
       if (around === 'place' || zset !== undefined) readRadius(request, argv, radiusAt);
-      readOptions(request, argv, options, { form, zset });
-      checkRequest(request, argv, form);
+      readOptions(request, argv, options, { form: grammar, zset });
+      checkRequest(request, argv, grammar);
       return replyOrStore(ctx, zset, request, 'georadiusstore');
     },
   );

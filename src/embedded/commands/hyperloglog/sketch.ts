@@ -52,15 +52,15 @@ export function sketchBytes(value: StringValue): Buffer {
   return validateSketch(value, viewOf(value));
 }
 
-function validateSketch(value: StringValue, content: Buffer, length = content.length): Buffer {
+function validateSketch(value: StringValue, bytes: Buffer, length = bytes.length): Buffer {
   const isSketch =
     typeof value !== 'number' &&
     length >= HEADER_BYTES &&
-    content.readUInt32BE(0) === MAGIC &&
-    (content[ENCODING_OFFSET] === SPARSE_ENCODING ||
-      (content[ENCODING_OFFSET] === DENSE_ENCODING && length === DENSE_BYTES));
+    bytes.readUInt32BE(0) === MAGIC &&
+    (bytes[ENCODING_OFFSET] === SPARSE_ENCODING ||
+      (bytes[ENCODING_OFFSET] === DENSE_ENCODING && length === DENSE_BYTES));
   if (!isSketch) throw NOT_HYPERLOGLOG;
-  return content;
+  return bytes;
 }
 
 export class Sketch {
@@ -77,8 +77,8 @@ export class Sketch {
   /** The lowest register for which `#findRun` may resume from `#resumeOffset`. */
   #minResumableRegister = 0;
 
-  private constructor(content: Buffer, length: number, isBorrowed = false) {
-    this.#bytes = content;
+  private constructor(bytes: Buffer, length: number, isBorrowed = false) {
+    this.#bytes = bytes;
     this.#length = length;
     this.#isBorrowed = isBorrowed;
   }
@@ -247,64 +247,64 @@ export class Sketch {
 }
 
 /** Raises a register of a dense sketch to `value`. Returns false if it was already that high. */
-export function raiseDense(content: Buffer, register: number, value: number): boolean {
+export function raiseDense(bytes: Buffer, register: number, value: number): boolean {
   const bit = register * 6;
   const at = HEADER_BYTES + (bit >> 3);
   const shift = bit & 7;
-  const pair = content[at]! | ((content[at + 1] ?? 0) << 8);
+  const pair = bytes[at]! | ((bytes[at + 1] ?? 0) << 8);
   if (((pair >> shift) & 63) >= value) return false;
   const changed = (pair & ~(63 << shift)) | (value << shift);
-  content[at] = changed & 0xff;
+  bytes[at] = changed & 0xff;
   // The last register ends on the last byte, so there is no following byte to write.
-  if (at + 1 < content.length) content[at + 1] = changed >> 8;
+  if (at + 1 < bytes.length) bytes[at + 1] = changed >> 8;
   return true;
 }
 
 /** Unpacks a sketch's registers, one per byte. @throws ErrorReply if the sketch is corrupt */
-export function registersOf(content: Buffer): Uint8Array {
+export function registersOf(bytes: Buffer): Uint8Array {
   const registers = new Uint8Array(REGISTER_COUNT);
-  mergeSketch(registers, content);
+  mergeSketch(registers, bytes);
   return registers;
 }
 
 /** Merges a sketch into `registers`, keeping the maximum of each. @throws ErrorReply if the sketch is corrupt */
-export function mergeSketch(registers: Uint8Array, content: Buffer): void {
-  if (isDense(content)) {
-    mergeDense(registers, content.subarray(HEADER_BYTES));
+export function mergeSketch(registers: Uint8Array, bytes: Buffer): void {
+  if (isDense(bytes)) {
+    mergeDense(registers, bytes.subarray(HEADER_BYTES));
     return;
   }
   let register = 0;
-  for (let at = HEADER_BYTES; at < content.length; at += opcodeBytesAt(content, at)) {
-    const end = register + runLengthAt(content, at);
+  for (let at = HEADER_BYTES; at < bytes.length; at += opcodeBytesAt(bytes, at)) {
+    const end = register + runLengthAt(bytes, at);
     if (end > REGISTER_COUNT) throw CORRUPTED;
-    const value = runValueAt(content, at);
+    const value = runValueAt(bytes, at);
     if (value === 0) register = end;
     for (; register < end; register++) if (value > registers[register]!) registers[register] = value;
   }
   if (register !== REGISTER_COUNT) throw CORRUPTED;
 }
 
-export function isDense(content: Buffer): boolean {
-  return content[ENCODING_OFFSET] === DENSE_ENCODING;
+export function isDense(bytes: Buffer): boolean {
+  return bytes[ENCODING_OFFSET] === DENSE_ENCODING;
 }
 
 /** Estimates the number of distinct elements. @throws ErrorReply if the sketch is corrupt */
-export function estimateCardinality(content: Buffer): number {
-  return estimateFromRegisters(registersOf(content));
+export function estimateCardinality(bytes: Buffer): number {
+  return estimateFromRegisters(registersOf(bytes));
 }
 
 /** Returns the cached cardinality, or undefined if it is stale. */
-export function cachedCardinality(content: Buffer): number | undefined {
-  if (content[STALE_FLAG_OFFSET]! & 0x80) return undefined;
-  return Number(content.readBigUInt64LE(CARDINALITY_OFFSET));
+export function cachedCardinality(bytes: Buffer): number | undefined {
+  if (bytes[STALE_FLAG_OFFSET]! & 0x80) return undefined;
+  return Number(bytes.readBigUInt64LE(CARDINALITY_OFFSET));
 }
 
-export function writeCardinality(content: Buffer, cardinality: number): void {
-  content.writeBigUInt64LE(BigInt(cardinality), CARDINALITY_OFFSET);
+export function writeCardinality(bytes: Buffer, cardinality: number): void {
+  bytes.writeBigUInt64LE(BigInt(cardinality), CARDINALITY_OFFSET);
 }
 
-export function invalidateCardinality(content: Buffer): void {
-  content[STALE_FLAG_OFFSET] = content[STALE_FLAG_OFFSET]! | 0x80;
+export function invalidateCardinality(bytes: Buffer): void {
+  bytes[STALE_FLAG_OFFSET] = bytes[STALE_FLAG_OFFSET]! | 0x80;
 }
 
 /**

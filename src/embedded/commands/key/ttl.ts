@@ -73,8 +73,8 @@ export const pexpiretime = command(
 
 type TimeReplyFormatter = (atMs: number, fromMs: number) => Reply;
 
-function ttlReply(ctx: Context, argv: Argv<-2>, inUnit: TimeReplyFormatter, fromMs: number): Reply {
+function ttlReply(ctx: Context, argv: Argv<-2>, formatTime: TimeReplyFormatter, fromMs: number): Reply {
   const atMs = ctx.db.readExpiry(argv[1]);
   if (atMs === undefined) return NO_KEY_CODE;
-  return atMs === null ? NO_EXPIRY_CODE : inUnit(atMs, fromMs);
+  return atMs === null ? NO_EXPIRY_CODE : formatTime(atMs, fromMs);
 }

@@ -116,19 +116,19 @@ export function sideArg(text: ByteString): Side {
 export function popFromFirstNonEmpty(
   ctx: Context,
   keys: readonly ByteString[],
-  take: PopOptions,
+  options: PopOptions,
 ): Reply | undefined {
   for (const key of keys) {
     const list = lookUpListForWrite(ctx, key);
-    if (list !== undefined) return multiPopReply(ctx, key, list, take);
+    if (list !== undefined) return multiPopReply(ctx, key, list, options);
   }
   return undefined;
 }
 
 /** Pops from one list and builds LMPOP's reply. It is propagated as LPOP or RPOP with the actual count. */
-export function multiPopReply(ctx: Context, key: ByteString, list: ListValue, take: PopOptions): Reply {
-  const elements = popMany(ctx, key, list, take);
-  ctx.propagateAs(take.side === 'left' ? 'LPOP' : 'RPOP', key, String(elements.length));
+export function multiPopReply(ctx: Context, key: ByteString, list: ListValue, options: PopOptions): Reply {
+  const elements = popMany(ctx, key, list, options);
+  ctx.propagateAs(options.side === 'left' ? 'LPOP' : 'RPOP', key, String(elements.length));
   return [key, elements];
 }
 

@@ -29,7 +29,7 @@ export interface SortPermissions {
  * Parses the options of a SORT request.
  * @throws ErrorReply if an option is invalid or not permitted
  */
-export function readSortOptions(argv: Argv, rules: SortPermissions): SortOptions {
+export function readSortOptions(argv: Argv, permissions: SortPermissions): SortOptions {
   const options: SortOptions = {
     descending: false,
     alpha: false,
@@ -39,12 +39,12 @@ export function readSortOptions(argv: Argv, rules: SortPermissions): SortOptions
     getPatterns: [],
     storeKey: undefined,
   };
-  for (let at = 2; at < argv.length; ) at += readOption(options, argv, at, rules);
+  for (let at = 2; at < argv.length; ) at += readOption(options, argv, at, permissions);
   return options;
 }
 
 /** Parses the option at index `at` and returns the number of arguments consumed. */
-function readOption(options: SortOptions, argv: Argv, at: number, rules: SortPermissions): number {
+function readOption(options: SortOptions, argv: Argv, at: number, permissions: SortPermissions): number {
   const argument = argv[at];
   const left = argv.length - at - 1;
   if (isKeyword(argument, 'ASC') || isKeyword(argument, 'DESC'))
@@ -54,7 +54,7 @@ function readOption(options: SortOptions, argv: Argv, at: number, rules: SortPer
     options.start = integerArg(arg(argv, at + 1));
     options.count = integerArg(arg(argv, at + 2));
     return 3;
-  } else if (left >= 1 && readPattern(options, argument, arg(argv, at + 1), rules)) return 2;
+  } else if (left >= 1 && readPattern(options, argument, arg(argv, at + 1), permissions)) return 2;
   else throw SYNTAX_ERROR;
   return 1;
 }

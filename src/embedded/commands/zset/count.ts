@@ -36,10 +36,10 @@ interface RangeCommandSpec {
   readonly syntax: string;
 }
 
-function createCountCommand(row: RangeCommandSpec, parseRange: RangeParser): Command {
+function createCountCommand(spec: RangeCommandSpec, parseRange: RangeParser): Command {
   return command(
     {
-      ...row,
+      ...spec,
       group: 'sorted-set',
       complexity: 'O(log N) where N is the size of the sorted set.',
       cost: 'skiplist-range',
@@ -80,10 +80,10 @@ export const zlexcount = createCountCommand(
 );
 
 /** Creates a command that removes a range. Its keyspace event is named after the command. */
-function createRemoveCommand(row: RangeCommandSpec, parseRange: RangeParser): Command {
+function createRemoveCommand(spec: RangeCommandSpec, parseRange: RangeParser): Command {
   return command(
     {
-      ...row,
+      ...spec,
       group: 'sorted-set',
       complexity: 'O(log N + M) where N is the size of the sorted set and M the number of members removed.',
       cost: 'skiplist-range',
@@ -101,7 +101,7 @@ function createRemoveCommand(row: RangeCommandSpec, parseRange: RangeParser): Co
       const { start, stop } = ranksIn(zset);
       if (start >= stop) return 0;
       const removed = zset.entries.deleteRange(start, stop);
-      ctx.recordWrite('z', row.name, key, removed);
+      ctx.recordWrite('z', spec.name, key, removed);
       if (zset.size === 0) ctx.deleteEmptiedKey(key);
       return removed;
     },

@@ -168,11 +168,11 @@ function popOrWait(
   });
 }
 
-function blockingPopCommand(where: PopSide): Command {
+function blockingPopCommand(side: PopSide): Command {
   return command(
     {
-      name: `bzpop${where}`,
-      summary: `Pops the member with the ${ADJECTIVE_BY_SIDE[where]} score from the first non-empty sorted set, blocking if all are empty.`,
+      name: `bzpop${side}`,
+      summary: `Pops the member with the ${ADJECTIVE_BY_SIDE[side]} score from the first non-empty sorted set, blocking if all are empty.`,
       since: '5.0.0',
       group: 'sorted-set',
       complexity: 'O(log N) where N is the size of the sorted set.',
@@ -186,7 +186,7 @@ function blockingPopCommand(where: PopSide): Command {
     },
     (ctx, argv) => {
       const timeoutMs = timeoutArg(arg(argv, argv.length - 1), ctx);
-      return popOrWait(ctx, argv.slice(1, -1), timeoutMs, (key, zset) => popOne(ctx, key, zset, where));
+      return popOrWait(ctx, argv.slice(1, -1), timeoutMs, (key, zset) => popOne(ctx, key, zset, side));
     },
   );
 }

@@ -91,12 +91,12 @@ function checkKeyAccess(
   for (const spec of command.keys ?? []) {
     const flags = (spec.flagsOf?.(argv) ?? spec.flags).toUpperCase();
     if (flags.includes('NOT_KEY')) continue;
-    const use: RequiredKeyAccess = {
+    const access: RequiredKeyAccess = {
       read: flags.includes('ACCESS'),
       write: /INSERT|DELETE|UPDATE/.test(flags),
     };
     for (const argIndex of keyPositions([spec], argv) ?? [])
-      if (!selector.mayUseKey(argv[argIndex]!, use)) return { reason: 'key', argIndex };
+      if (!selector.mayUseKey(argv[argIndex]!, access)) return { reason: 'key', argIndex };
   }
   return undefined;
 }

@@ -20,10 +20,10 @@ export class CommandSet {
   /** True if the initial rule is `+@all`, so that every command not in `#exceptionsToDefault` is allowed. */
   #allowsAllByDefault = false;
 
-  /** @param keepsRules whether `describe` returns the rules as they were given, like Redis 7.2 and later */
-  constructor(commands: CommandTable, keepsRules = false) {
+  /** @param describesOriginalRules whether `describe` returns the rules as they were given, like Redis 7.2 and later */
+  constructor(commands: CommandTable, describesOriginalRules = false) {
     this.#commandTable = commands;
-    this.#describesOriginalRules = keepsRules;
+    this.#describesOriginalRules = describesOriginalRules;
   }
 
   /** Whether all commands are allowed. */
@@ -87,10 +87,10 @@ export class CommandSet {
 
   /**
    * Returns ACL rules that reproduce this set, starting with `+@all` or `-@all`.
-   * @param keepsRules return the rules as they were given, whichever version the engine imitates
+   * @param describesOriginalRules return the rules as they were given, whichever version the engine imitates
    */
-  describe(keepsRules = false): string {
-    if (keepsRules || this.#describesOriginalRules)
+  describe(describesOriginalRules = false): string {
+    if (describesOriginalRules || this.#describesOriginalRules)
       return [this.#allowsAllByDefault ? '+@all' : '-@all', ...this.#rules].join(' ');
     const isAdded = !this.#allowsAllByDefault;
     if (this.#exceptionsToDefault.size + this.#allowedFirstArgs.size === 0)

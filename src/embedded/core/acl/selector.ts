@@ -38,10 +38,10 @@ export class Selector {
   #databases: readonly number[] | undefined;
   readonly #supportsDatabaseRules: boolean;
 
-  /** @param limitsDatabases whether database rules such as `db=1,2` are supported (Valkey 9) */
-  constructor(commands: CommandSet, limitsDatabases = false) {
+  /** @param supportsDatabaseRules whether database rules such as `db=1,2` are supported (Valkey 9) */
+  constructor(commands: CommandSet, supportsDatabaseRules = false) {
     this.commands = commands;
-    this.#supportsDatabaseRules = limitsDatabases;
+    this.#supportsDatabaseRules = supportsDatabaseRules;
   }
 
   get hasAllDatabases(): boolean {
@@ -86,11 +86,11 @@ export class Selector {
     else throwRuleError('syntax');
   }
 
-  mayUseKey(key: ByteString, use: RequiredKeyAccess): boolean {
+  mayUseKey(key: ByteString, access: RequiredKeyAccess): boolean {
     if (this.#keyPatterns === undefined) return true;
     return this.#keyPatterns.some(
       ({ matches, allowsRead, allowsWrite }) =>
-        (allowsRead || !use.read) && (allowsWrite || !use.write) && matches(key),
+        (allowsRead || !access.read) && (allowsWrite || !access.write) && matches(key),
     );
   }
 

@@ -40,11 +40,11 @@ export class User {
   #selectors: readonly Selector[];
   #isUnrestricted = false;
 
-  constructor(name: ByteString, terms: UserSettings) {
+  constructor(name: ByteString, settings: UserSettings) {
     this.name = name;
-    this.settings = terms;
+    this.settings = settings;
     this.#selectors = [this.#newSelector()];
-    if (terms.compat.sanitizesPayloads) this.#sanitizePayloadFlag = 'sanitize-payload';
+    if (settings.compat.sanitizesPayloads) this.#sanitizePayloadFlag = 'sanitize-payload';
   }
 
   get selectors(): readonly Selector[] {

@@ -15,7 +15,7 @@ export interface AclHost extends ClientLineContext {
 
 /** Returns why the session's user may not run a request, and logs the denial. Returns undefined if it is allowed. */
 export function checkAcl(
-  engine: AclHost,
+  host: AclHost,
   session: Session,
   command: Command,
   { argv, context }: { readonly argv: readonly ByteString[]; readonly context: DeniedAttempt['context'] },
@@ -25,18 +25,15 @@ export function checkAcl(
   const denial = findDenial(user, command, { argv, db });
   if (denial === undefined) return undefined;
   const object = denial.argIndex === 0 ? bytes(command.fullName) : argv[denial.argIndex]!;
-  recordDenial(engine, session, { reason: denial.reason, context, object, username: session.userName });
+  recordDenial(host, session, { reason: denial.reason, context, object, username: session.userName });
   return denial.reason;
 }
 
 export function recordDenial(
-  engine: AclHost,
+  host: AclHost,
   session: Session,
   attempt: Omit<DeniedAttempt, 'client' | 'atMs'>,
 ): void {
-  const client = bytes(formatClientLine(engine, session).trimEnd());
-  engine.users.log.add(
-    { ...attempt, client, atMs: engine.keyspace.nowMs() },
-    engine.config['acllog-max-len'],
-  );
+  const client = bytes(formatClientLine(host, session).trimEnd());
+  host.users.log.add({ ...attempt, client, atMs: host.keyspace.nowMs() }, host.config['acllog-max-len']);
 }

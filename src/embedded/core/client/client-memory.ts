@@ -30,11 +30,11 @@ export class ClientMemory {
   readonly #bytesBySession = new Map<Session, number>();
   #totalBytes = 0;
 
-  constructor(limited: ClientMemoryHost) {
-    this.#host = limited;
-    for (const session of limited.clients.sessions.values()) this.#updateUsage(session);
+  constructor(host: ClientMemoryHost) {
+    this.#host = host;
+    for (const session of host.clients.sessions.values()) this.#updateUsage(session);
     // Defer eviction until the client that set the limit has received its reply.
-    limited.world.defer(() => this.#evictIfOverLimit());
+    host.world.defer(() => this.#evictIfOverLimit());
   }
 
   /** Call this after a client's buffers have changed. */

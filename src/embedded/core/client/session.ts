@@ -81,7 +81,7 @@ export const GUARD_FLAGS = {
   subscribed: 4,
   acl: 8,
   cluster: 16,
-  told: 32,
+  pushes: 32,
   noTouch: 64,
 } as const;
 
@@ -199,12 +199,12 @@ export class Session {
   /** A combination of GUARD flags. If it is 0, requests skip the per-session checks. */
   guardFlags = 0;
 
-  constructor(id: number, peer: Peer, db: Database, createdMs: number, authenticated: boolean) {
+  constructor(id: number, peer: Peer, db: Database, createdAtMs: number, authenticated: boolean) {
     this.id = id;
     this.peer = peer;
     this.db = db;
-    this.createdAtMs = createdMs;
-    this.lastActiveAtMs = createdMs;
+    this.createdAtMs = createdAtMs;
+    this.lastActiveAtMs = createdAtMs;
     this.authenticated = authenticated;
     this.refreshGuardFlags();
   }
@@ -237,7 +237,7 @@ export class Session {
       (this.routing === undefined ? 0 : GUARD_FLAGS.cluster) |
       (this.resp === 2 && this.isSubscribed ? GUARD_FLAGS.subscribed : 0) |
       (this.isMonitor || this.tracking !== undefined || (this.resp === 3 && this.isSubscribed)
-        ? GUARD_FLAGS.told
+        ? GUARD_FLAGS.pushes
         : 0);
   }
 }

@@ -55,8 +55,8 @@ export class TrackingTable {
   /** Set once any client has enabled tracking. From then on, key changes must be reported to `onKeyChanged`. */
   wasEverEnabled = false;
 
-  constructor(engine: TrackingHost) {
-    this.#engine = engine;
+  constructor(host: TrackingHost) {
+    this.#engine = host;
   }
 
   get hasClients(): boolean {

@@ -32,13 +32,13 @@ export class Block {
     keys: readonly ByteString[],
     timeoutMs: number,
     timeoutReply: Reply | (() => Reply),
-    serve: (key: ByteString) => Reply | undefined,
+    tryServe: (key: ByteString) => Reply | undefined,
     deniedReply?: Reply,
   ) {
     this.keys = keys;
     this.timeoutMs = timeoutMs;
     this.#timeoutReply = timeoutReply;
-    this.tryServe = serve;
+    this.tryServe = tryServe;
     // Don't use `??` here, because null is a valid reply.
     this.nonBlockingReply = deniedReply === undefined ? this.timeoutReply : deniedReply;
   }
@@ -76,17 +76,17 @@ export class UnfinishedCommand {
 
   constructor(
     script: RunningScript,
-    step: () => Outcome | undefined,
+    runSlice: () => Outcome | undefined,
     whenReady?: (resume: () => void) => void,
   ) {
     this.script = script;
-    this.runSlice = step;
+    this.runSlice = runSlice;
     this.whenReady = whenReady;
   }
 
   /** Wraps this command so that, if a slice throws, it finishes with the reply returned by `recover`. */
   catchErrors(recover: (thrown: unknown) => Reply): UnfinishedCommand {
-    const step = (): Outcome | undefined => {
+    const runSlice = (): Outcome | undefined => {
       try {
         const outcome = this.runSlice();
         return outcome instanceof UnfinishedCommand ? outcome.catchErrors(recover) : outcome;
@@ -94,7 +94,7 @@ export class UnfinishedCommand {
         return recover(thrown);
       }
     };
-    return new UnfinishedCommand(this.script, step, this.whenReady);
+    return new UnfinishedCommand(this.script, runSlice, this.whenReady);
   }
 
   /**
@@ -102,11 +102,11 @@ export class UnfinishedCommand {
    * which is how EXEC continues after a slow script.
    */
   andThen(next: (outcome: Outcome) => Outcome): UnfinishedCommand {
-    const step = (): Outcome | undefined => {
+    const runSlice = (): Outcome | undefined => {
       const outcome = this.runSlice();
       if (outcome instanceof UnfinishedCommand) return outcome.andThen(next);
       return outcome === undefined ? undefined : next(outcome);
     };
-    return new UnfinishedCommand(this.script, step, this.whenReady);
+    return new UnfinishedCommand(this.script, runSlice, this.whenReady);
   }
 }

@@ -60,7 +60,7 @@ function parseCursor(text: string): number {
  * @throws ErrorReply syntax error, or "value is not an integer or out of range" for COUNT
  */
 export function parseScanOptions(
-  has: AddedOptions,
+  addedOptions: AddedOptions,
   argv: readonly ByteString[],
   scanned: ScanTarget,
 ): ScanOptions {
@@ -71,7 +71,7 @@ export function parseScanOptions(
   for (let i = scanned === 'keys' ? 2 : 3; i < argv.length; i += 2) {
     const arg = argv[i];
     const value = argv[i + 1];
-    if (isNoValuesOption(has, arg, scanned)) {
+    if (isNoValuesOption(addedOptions, arg, scanned)) {
       omitsValues = true;
       i--;
       continue;
@@ -91,13 +91,17 @@ export function parseScanOptions(
  * Whether an argument is NOVALUES or NOSCORES.
  * @throws ErrorReply if that option belongs to a different scan command
  */
-function isNoValuesOption(has: AddedOptions, arg: ByteString | undefined, scanned: ScanTarget): boolean {
+function isNoValuesOption(
+  addedOptions: AddedOptions,
+  arg: ByteString | undefined,
+  scanned: ScanTarget,
+): boolean {
   if (arg?.length !== 'NOVALUES'.length) return false;
-  if (has.scansWithoutValues && isKeyword(arg, 'NOVALUES')) {
+  if (addedOptions.scansWithoutValues && isKeyword(arg, 'NOVALUES')) {
     if (scanned !== 'hash') throw NOVALUES_NEEDS_HSCAN;
     return true;
   }
-  if (!has.scansWithoutScores || !isKeyword(arg, 'NOSCORES')) return false;
+  if (!addedOptions.scansWithoutScores || !isKeyword(arg, 'NOSCORES')) return false;
   if (scanned !== 'zset') throw NOSCORES_NEEDS_ZSCAN;
   return true;
 }

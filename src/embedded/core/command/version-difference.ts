@@ -202,17 +202,17 @@ export function createSpecAdjuster(release: Release): (spec: CommandSpec, fullNa
       .reduce(applySpecChange, spec);
 }
 
-function applySpecChange(row: CommandSpec, change: SpecChange): CommandSpec {
+function applySpecChange(spec: CommandSpec, change: SpecChange): CommandSpec {
   return {
-    ...row,
-    flags: applyFlagChanges(row.flags, change.flags),
-    acl: applyFlagChanges(row.acl, change.acl),
-    arity: change.arity ?? row.arity,
-    complexity: change.complexity ?? row.complexity,
-    since: change.reportedSince ?? row.since,
-    tips: change.tips ?? row.tips,
-    secretsIn: change.secretsIn ?? row.secretsIn,
-    keys: change.keys === undefined ? row.keys : change.keys(row.keys ?? []),
+    ...spec,
+    flags: applyFlagChanges(spec.flags, change.flags),
+    acl: applyFlagChanges(spec.acl, change.acl),
+    arity: change.arity ?? spec.arity,
+    complexity: change.complexity ?? spec.complexity,
+    since: change.reportedSince ?? spec.since,
+    tips: change.tips ?? spec.tips,
+    secretsIn: change.secretsIn ?? spec.secretsIn,
+    keys: change.keys === undefined ? spec.keys : change.keys(spec.keys ?? []),
   };
 }
 

@@ -34,8 +34,8 @@ export class ActiveExpiry {
   /** The timer that ends the pause between batches. */
   #pauseTimer: Timer | undefined;
 
-  constructor(engine: ActiveExpiryHost) {
-    this.#engine = engine;
+  constructor(host: ActiveExpiryHost) {
+    this.#engine = host;
   }
 
   /**

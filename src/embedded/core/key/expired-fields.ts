@@ -28,10 +28,10 @@ export interface FieldPurgeRequest {
 
 /** Deletes expired fields. Returns false if that emptied the hash, in which case the key is deleted too. */
 export function purgeExpiredFields(
-  engine: FieldExpiryHost,
+  host: FieldExpiryHost,
   { db, key, hash, namedFields, keepsEmptyHash = false }: FieldPurgeRequest,
 ): boolean {
-  const { keyspace, effects, compat } = engine;
+  const { keyspace, effects, compat } = host;
   if (keyspace.expiredKeyPolicy !== 'removed' || hash.earliestExpiryAtMs >= keyspace.nowMs()) return true;
   db.beforeValueChange(key);
   const only = compat.expiresFieldsOnAccess ? namedFields : undefined;
@@ -40,7 +40,7 @@ export function purgeExpiredFields(
       ? hash.takeExpired(keyspace.nowMs())
       : removeExpiredNamedFields(hash, only, keyspace.nowMs());
   if (fields.length === 0) return true;
-  engine.fieldExpiry.expiredFields += fields.length;
+  host.fieldExpiry.expiredFields += fields.length;
   effects.record(db.index, [bytes('HDEL'), key, ...fields]);
   const isLeft = hash.size > 0 || keepsEmptyHash;
   if (!isLeft) db.delete(key);

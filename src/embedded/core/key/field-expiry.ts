@@ -19,8 +19,8 @@ export class FieldExpiry {
   /** The part of `expiredFields` that the cron has deleted. */
   activelyExpiredFields = 0;
 
-  constructor(engine: FieldExpiryHost) {
-    this.#engine = engine;
+  constructor(host: FieldExpiryHost) {
+    this.#engine = host;
   }
 
   /** Whether any hash may contain fields with a TTL. */

@@ -44,14 +44,14 @@ export class Eviction {
   /** The key that is being evicted, which `keyModified` doesn't need to measure again. */
   #keyBeingEvicted: ByteString | undefined;
 
-  constructor(engine: EvictionHost) {
-    const { keyspace, memory } = engine;
-    this.#engine = engine;
-    this.#policy = new EvictionPolicy(keyspace, engine);
+  constructor(host: EvictionHost) {
+    const { keyspace, memory } = host;
+    this.#engine = host;
+    this.#policy = new EvictionPolicy(keyspace, host);
     this.#dataSize = { bytes: 0, fieldNames: keyspace.fieldNames };
     memory.hasMaxmemory = true;
     for (const db of keyspace.databases) db.trackKeySizes(this.#dataSize);
-    this.#overheadBytes = estimateOverheadBytes(engine);
+    this.#overheadBytes = estimateOverheadBytes(host);
   }
 
   /** The total size of all keys and values. */

@@ -28,8 +28,8 @@ export class MemoryLimits {
   outputLimits: OutputLimits = NO_OUTPUT_LIMITS;
   readonly #engine: MemoryLimitsHost;
 
-  constructor(engine: MemoryLimitsHost) {
-    this.#engine = engine;
+  constructor(host: MemoryLimitsHost) {
+    this.#engine = host;
   }
 
   /** Applies the current configuration. Call this at startup and whenever one of these settings changes. */

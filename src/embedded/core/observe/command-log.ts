@@ -42,10 +42,10 @@ export class CommandLog {
   /** The number, sum and maximum of all amounts logged since CONFIG RESETSTAT. */
   totals = EMPTY_LOG_TOTALS;
 
-  constructor(config: Config, name: CommandLogName, keepsLast: boolean) {
+  constructor(config: Config, name: CommandLogName, keepsEntriesAtZeroLength: boolean) {
     this.#config = config;
     this.#name = name;
-    this.#keepsEntriesAtZeroLength = keepsLast;
+    this.#keepsEntriesAtZeroLength = keepsEntriesAtZeroLength;
   }
 
   /** The threshold at which requests are logged, or Infinity if the log is disabled. */

@@ -115,7 +115,7 @@ export class Executor implements CommandRunner {
       if (decision === 'postpone') return this.#postpone(session, command, argv as Argv);
       if (decision !== undefined) return this.#reject(session, { command, argv }, decision);
       if (this.busyScripts.isActive) return this.#runWhileBusy(session, command, argv as Argv);
-      if ((session.guardFlags & (GUARD_FLAGS.told | GUARD_FLAGS.noTouch)) !== 0)
+      if ((session.guardFlags & (GUARD_FLAGS.pushes | GUARD_FLAGS.noTouch)) !== 0)
         return this.#runSlowPath(session, command, argv as Argv);
     }
     return this.#runIfMemoryAllows(session, command, argv as Argv);
@@ -339,7 +339,7 @@ export class Executor implements CommandRunner {
     const { keyspace } = this.#engine;
     if ((session.guardFlags & GUARD_FLAGS.noTouch) !== 0) keyspace.stampPolicy = new NoTouchPolicy(keyspace);
     try {
-      return (session.guardFlags & GUARD_FLAGS.told) === 0
+      return (session.guardFlags & GUARD_FLAGS.pushes) === 0
         ? this.#runIfMemoryAllows(session, command, argv)
         : this.#runWithPushMessages(session, command, argv);
     } finally {

@@ -23,11 +23,11 @@ export function helpText(container: string, lines: readonly string[]): readonly 
 }
 
 /** Declares a container's HELP subcommand. See `helpText` for the format of `lines`. */
-export function helpCommand(container: string, row: HelpSpec, lines: readonly string[]): Command {
+export function helpCommand(container: string, spec: HelpSpec, lines: readonly string[]): Command {
   const text = helpText(container, lines);
   return command(
     {
-      ...row,
+      ...spec,
       name: 'help',
       summary: 'Lists the subcommands and what they do.',
       complexity: 'O(1)',

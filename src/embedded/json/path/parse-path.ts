@@ -46,9 +46,9 @@ export class Path {
   readonly #listsInnerMatchesFirst: boolean;
   #steps: readonly PathStep[] | undefined;
 
-  /** @param isInnerFirst whether `..` lists nested matches before outer ones, as Upstash does */
-  constructor(given = bytes('.'), isInnerFirst = false) {
-    this.#listsInnerMatchesFirst = isInnerFirst;
+  /** @param listsInnerMatchesFirst whether `..` lists nested matches before outer ones, as Upstash does */
+  constructor(given = bytes('.'), listsInnerMatchesFirst = false) {
+    this.#listsInnerMatchesFirst = listsInnerMatchesFirst;
     this.originalText = given;
     this.isLegacy = !/^\$($|[.[])/.test(given);
     this.jsonPath = this.isLegacy
@@ -104,8 +104,8 @@ class PathParser {
   #offset = 1;
   #nesting = 0;
 
-  constructor(text: ByteString, isInnerFirst: boolean) {
-    this.#listsInnerMatchesFirst = isInnerFirst;
+  constructor(text: ByteString, listsInnerMatchesFirst: boolean) {
+    this.#listsInnerMatchesFirst = listsInnerMatchesFirst;
     this.#text = text;
   }
 

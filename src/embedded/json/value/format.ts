@@ -45,10 +45,10 @@ class JsonFormatter {
   #finishedLength = 0;
   #chunk = '';
 
-  constructor(layout: JsonLayout, checksRoom: boolean) {
+  constructor(layout: JsonLayout, checksHeap: boolean) {
     this.#layout = layout;
     this.#isCompact = layout.indent === '' && layout.newline === '';
-    this.#checksHeap = checksRoom;
+    this.#checksHeap = checksHeap;
   }
 
   format(value: Json): ByteString {

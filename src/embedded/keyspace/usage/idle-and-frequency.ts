@@ -46,13 +46,13 @@ export function encodeAccessStamp(
  * doesn't use is ignored.
  */
 export function setIdleAndFrequency(
-  reader: AccessStampContext,
+  context: AccessStampContext,
   {
     db,
     key,
   }: { readonly db: { setAccessStamp(key: ByteString, mark: number): void }; readonly key: ByteString },
-  facts: IdleAndFrequency,
+  usage: IdleAndFrequency,
 ): void {
-  const mark = encodeAccessStamp(reader, facts);
+  const mark = encodeAccessStamp(context, usage);
   if (mark !== undefined) db.setAccessStamp(key, mark);
 }

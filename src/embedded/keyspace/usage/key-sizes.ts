@@ -70,8 +70,8 @@ export class KeySizes {
   /** The large collections, by slot. All other values are measured in full. */
   readonly #largeCollectionsBySlot = new Map<number, LargeCollection>();
 
-  constructor(all: DatasetSize) {
-    this.#totals = all;
+  constructor(totals: DatasetSize) {
+    this.#totals = totals;
   }
 
   /** Updates the size of the key in `slot` after the command `argv` modified it. */

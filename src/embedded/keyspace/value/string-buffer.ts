@@ -41,9 +41,9 @@ export class StringBuffer implements ObjectValue {
   #length: number;
   #isFloatResult: boolean;
 
-  constructor(content: ByteString, options: StringBufferOptions = {}) {
-    this.#text = content;
-    this.#length = content.length;
+  constructor(text: ByteString, options: StringBufferOptions = {}) {
+    this.#text = text;
+    this.#length = text.length;
     this.#isFloatResult = options.isFloatResult ?? false;
   }
 
@@ -88,26 +88,26 @@ export class StringBuffer implements ObjectValue {
     return this.#isStoredAsString() ? this.#text.charCodeAt(position) : (this.#bytes[position] ?? 0);
   }
 
-  append(content: ByteString): void {
+  append(text: ByteString): void {
     this.#isFloatResult = false;
-    if (this.#isStoredAsString() && this.#length + content.length <= MAX_JS_STRING_LENGTH) {
-      this.#text = bytes(this.#text + content);
-      this.#length += content.length;
-    } else this.write(this.#length, content);
+    if (this.#isStoredAsString() && this.#length + text.length <= MAX_JS_STRING_LENGTH) {
+      this.#text = bytes(this.#text + text);
+      this.#length += text.length;
+    } else this.write(this.#length, text);
   }
 
   /** Writes at an offset, padding with zero bytes if the offset is past the end. */
-  write(offset: number, content: ByteString): void {
-    const end = offset + content.length;
+  write(offset: number, text: ByteString): void {
+    const end = offset + text.length;
     if (this.#isStoredAsString() && Math.max(end, this.#length) <= MAX_JS_STRING_LENGTH) {
       this.#isFloatResult = false;
       const before = this.#text.slice(0, offset).padEnd(offset, '\0');
-      this.#text = bytes(before + content + this.#text.slice(end));
+      this.#text = bytes(before + text + this.#text.slice(end));
       this.#length = this.#text.length;
       return;
     }
     this.#ensureBuffer(end);
-    this.#bytes.latin1Write(content, offset, content.length);
+    this.#bytes.latin1Write(text, offset, text.length);
   }
 
   /** Marks the value as modified in place, which changes its encoding to `raw`. */

@@ -24,10 +24,10 @@ export class AofReplayer {
   readonly #errorAdvice: string;
 
   /** @param startCommand the shell command that starts a server on these files */
-  constructor(core: Core, dropped: DroppedTally, startCommand = 'tidelock serve') {
+  constructor(core: Core, droppedTally: DroppedTally, startCommand = 'tidelock serve') {
     this.#errorAdvice = `Nothing was changed. To keep every write, load the AOF in the server that wrote it, and save a snapshot for tidelock. To load the rest without such commands, run \`${startCommand} --skip-unsupported-data yes\`, or set skip-unsupported-data in the engine's config`;
     this.#core = core;
-    this.#droppedTally = dropped;
+    this.#droppedTally = droppedTally;
     const db = core.keyspace.databases[0]!;
     this.#session = new Session(0, SILENT_PEER, db, core.identity.startedAtMs, true);
     this.#session.mayBlock = false;

@@ -55,9 +55,9 @@ export class AofWriter {
   /** The error with which writes are rejected, while the AOF can't be written. */
   writeError: ErrorReply | undefined;
 
-  constructor(core: Core, events: AofWriterCallbacks) {
+  constructor(core: Core, callbacks: AofWriterCallbacks) {
     this.#core = core;
-    this.#callbacks = events;
+    this.#callbacks = callbacks;
     core.logSync.progress = () => this.#syncProgress;
   }
 

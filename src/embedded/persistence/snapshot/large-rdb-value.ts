@@ -66,13 +66,13 @@ export class LargeRdbValue {
       writer.writeString(key);
       if (count !== undefined) writer.writeLength(count);
     };
-    const content = writeContent(value, { writer, begin, dialect });
-    return content === undefined ? undefined : new LargeRdbValue(writer, content);
+    const contentWalk = writeContent(value, { writer, begin, dialect });
+    return contentWalk === undefined ? undefined : new LargeRdbValue(writer, contentWalk);
   }
 
-  private constructor(writer: RdbWriter, content: ContentWalk) {
+  private constructor(writer: RdbWriter, contentWalk: ContentWalk) {
     this.writer = writer;
-    this.#contentWalk = content;
+    this.#contentWalk = contentWalk;
   }
 
   /** Writes until `isFull` returns true. Returns false when the value is complete. */

@@ -69,9 +69,9 @@ export class UsageRecorder implements Probe {
   readonly #scripts = new Map<string, ScriptUsageState>();
   readonly #onNewUse: () => void;
 
-  /** @param onNew called whenever a new kind of use is recorded */
-  constructor(onNew: () => void = () => undefined) {
-    this.#onNewUse = onNew;
+  /** @param onNewUse called whenever a new kind of use is recorded */
+  constructor(onNewUse: () => void = () => undefined) {
+    this.#onNewUse = onNewUse;
   }
 
   before({ proto: { chunk, lines, code }, pc, startsLineOrBlock, bindValue }: ProbePoint): string {

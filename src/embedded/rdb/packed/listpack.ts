@@ -23,13 +23,12 @@ export class ListpackReader {
   #position = HEADER_BYTES;
 
   /** @throws RdbCorruptionError if the header or the terminator is invalid */
-  constructor(content: Buffer, offset: number) {
-    this.#bytes = content;
+  constructor(bytes: Buffer, offset: number) {
+    this.#bytes = bytes;
     this.#fileOffset = offset;
-    if (content.length <= HEADER_BYTES || content.readUInt32LE(0) !== content.length)
+    if (bytes.length <= HEADER_BYTES || bytes.readUInt32LE(0) !== bytes.length)
       throw this.#corruptionError('a listpack has the wrong length in its header');
-    if (content[content.length - 1] !== END_MARKER)
-      throw this.#corruptionError('a listpack has no terminator');
+    if (bytes[bytes.length - 1] !== END_MARKER) throw this.#corruptionError('a listpack has no terminator');
   }
 
   get isAtEnd(): boolean {
@@ -106,11 +105,11 @@ export class ListpackReader {
 const INTEGER_WIDTHS = [2, 3, 4, 8] as const;
 
 /** Returns all items as strings. @throws RdbCorruptionError if the listpack is corrupt */
-export function readListpack(content: Buffer, offset: number): ByteString[] {
-  const reader = new ListpackReader(content, offset);
+export function readListpack(bytes: Buffer, offset: number): ByteString[] {
+  const reader = new ListpackReader(bytes, offset);
   const items: ByteString[] = [];
   while (!reader.isAtEnd) items.push(reader.readString());
-  const count = content.readUInt16LE(4);
+  const count = bytes.readUInt16LE(4);
   if (count !== UNKNOWN_COUNT && count !== items.length)
     throw new RdbCorruptionError('a listpack has the wrong item count in its header', offset);
   return items;

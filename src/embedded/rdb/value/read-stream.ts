@@ -131,12 +131,12 @@ function readGroup(reader: RdbReader, layout: StreamFormat): RdbGroup {
   return { name, lastId, entriesRead, consumers, unassignedEntries };
 }
 
-function readConsumer(reader: RdbReader, layout: StreamFormat, ofGroup: PendingEntries): RdbConsumer {
+function readConsumer(reader: RdbReader, layout: StreamFormat, pending: PendingEntries): RdbConsumer {
   reader.reserveHeap?.(CONSUMER_HEAP_BYTES);
   const name = reader.readString();
   const seenAtMs = reader.readInt64();
   const activeAtMs = layout.hasActiveTime ? reader.readInt64() : seenAtMs;
-  return { name, seenAtMs, activeAtMs: activeAtMs < 0 ? undefined : activeAtMs, pending: ofGroup.take() };
+  return { name, seenAtMs, activeAtMs: activeAtMs < 0 ? undefined : activeAtMs, pending: pending.take() };
 }
 
 function readProducers(reader: RdbReader): RdbProducers {

@@ -131,10 +131,10 @@ export class ConnectedReplicas implements Replicas {
     });
   }
 
-  /** Returns the backlog after `point`, or undefined if the replica needs a full sync. It also turns the backlog on. */
-  backlogSince(point: ResyncPosition | undefined): Buffer | undefined {
+  /** Returns the backlog after `position`, or undefined if the replica needs a full sync. It also turns the backlog on. */
+  backlogSince(position: ResyncPosition | undefined): Buffer | undefined {
     const { stream, isReplica } = this.#owner;
-    const missing = stream.backlogSince(point);
+    const missing = stream.backlogSince(position);
     stream.ensureBacklog();
     if (!isReplica) stream.startWriting();
     if (missing === undefined) stream.feed.markReplicaStart();

@@ -16,9 +16,9 @@ export class FullSync {
   readonly #getWaitingReplicas: () => readonly RemoteReplica[];
   #isRunning = false;
 
-  constructor(origin: SyncSource, waiting: () => readonly RemoteReplica[]) {
-    this.#source = origin;
-    this.#getWaitingReplicas = waiting;
+  constructor(source: SyncSource, getWaitingReplicas: () => readonly RemoteReplica[]) {
+    this.#source = source;
+    this.#getWaitingReplicas = getWaitingReplicas;
   }
 
   async run(): Promise<void> {

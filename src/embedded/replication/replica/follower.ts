@@ -92,9 +92,9 @@ export class Follower {
   }
 
   /** Takes on the master's replication ID and offset after a full sync. */
-  adoptPosition(point: ResyncPosition): void {
+  adoptPosition(position: ResyncPosition): void {
     this.clearErrors();
-    this.#stream.adoptPosition(point);
+    this.#stream.adoptPosition(position);
     if (this.#hasDroppedData) this.core.persistence.get()?.endLoading();
     this.#hasDroppedData = false;
     this.core.persistence.get()?.dataReplaced();

@@ -26,8 +26,8 @@ const PSYNC_REPLY_BYTES = 52;
 export interface LocalMaster {
   readonly core: Core;
   readonly replicas: {
-    /** Returns the backlog after `point`, or undefined if the replica needs a full sync. */
-    backlogSince(point: ResyncPosition | undefined): Buffer | undefined;
+    /** Returns the backlog after `position`, or undefined if the replica needs a full sync. */
+    backlogSince(position: ResyncPosition | undefined): Buffer | undefined;
     addLink(link: LocalLink): void;
     removeLink(link: LocalLink): void;
     /** Called when a replica has applied more writes. */

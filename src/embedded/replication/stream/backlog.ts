@@ -10,9 +10,9 @@ export class Backlog {
   length = 0;
   #limitBytes: number;
 
-  constructor(limit: number) {
-    this.#limitBytes = limit;
-    this.#ring = Buffer.allocUnsafe(Math.min(limit, INITIAL_CAPACITY));
+  constructor(limitBytes: number) {
+    this.#limitBytes = limitBytes;
+    this.#ring = Buffer.allocUnsafe(Math.min(limitBytes, INITIAL_CAPACITY));
   }
 
   get limitBytes(): number {
@@ -20,9 +20,9 @@ export class Backlog {
   }
 
   /** Changes the size limit, keeping the latest bytes. */
-  resize(limit: number): void {
-    this.#limitBytes = limit;
-    this.#reallocate(Math.min(limit, Math.max(this.length, INITIAL_CAPACITY)));
+  resize(limitBytes: number): void {
+    this.#limitBytes = limitBytes;
+    this.#reallocate(Math.min(limitBytes, Math.max(this.length, INITIAL_CAPACITY)));
   }
 
   append(bytes: Uint8Array): void {

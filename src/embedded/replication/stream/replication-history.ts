@@ -18,10 +18,10 @@ export class ReplicationHistory {
   readonly #createId: () => string;
   #id: string | undefined;
 
-  /** `firstId` returns the engine's initial replication ID, and `newId` a random one. Both are 40 hex digits. */
-  constructor(firstId: () => string, newId: () => string) {
-    this.#createFirstId = firstId;
-    this.#createId = newId;
+  /** `createFirstId` returns the engine's initial replication ID, and `createId` a random one. Both are 40 hex digits. */
+  constructor(createFirstId: () => string, createId: () => string) {
+    this.#createFirstId = createFirstId;
+    this.#createId = createId;
   }
 
   get id(): string {

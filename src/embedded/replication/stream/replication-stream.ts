@@ -42,10 +42,10 @@ export class ReplicationStream {
     return this.history.backlog === undefined ? undefined : this.history;
   }
 
-  /** Returns the backlog after `point`, or undefined if the replica needs a full sync. */
-  backlogSince(point: ResyncPosition | undefined): Buffer | undefined {
+  /** Returns the backlog after `position`, or undefined if the replica needs a full sync. */
+  backlogSince(position: ResyncPosition | undefined): Buffer | undefined {
     this.feed.flush();
-    return point === undefined ? undefined : this.history.backlogSince(point.id, point.offset);
+    return position === undefined ? undefined : this.history.backlogSince(position.id, position.offset);
   }
 
   /** Creates the backlog unless it exists. */

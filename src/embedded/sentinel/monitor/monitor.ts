@@ -59,7 +59,7 @@ export class Monitor {
 
   constructor(
     id: string,
-    self: Endpoint,
+    ownEndpoint: Endpoint,
     options: {
       readonly world: World;
       readonly parts: SharedMonitorState;
@@ -68,7 +68,7 @@ export class Monitor {
     },
   ) {
     this.id = id;
-    this.#ownEndpoint = self;
+    this.#ownEndpoint = ownEndpoint;
     this.#world = options.world;
     this.sharedState = options.parts;
     this.settings = options.parts.settings;

@@ -41,10 +41,10 @@ export class HnswGraph {
   #layers: Layer[];
   #visited = { marks: new Uint16Array(1), mark: 0 };
 
-  constructor(vectors: VectorRows, links: number) {
+  constructor(vectors: VectorRows, linksPerRow: number) {
     this.vectors = vectors;
-    this.linksPerRow = links;
-    this.#layers = [new Layer(links * 2, { hasAll: true })];
+    this.linksPerRow = linksPerRow;
+    this.#layers = [new Layer(linksPerRow * 2, { hasAll: true })];
   }
 
   /** The layers, the lowest first. */

@@ -13,9 +13,9 @@ export class Layer {
   readonly #indexByRow: Map<number, number> | undefined;
   readonly #rows: number[] = [];
 
-  constructor(width: number, options: { readonly hasAll: boolean }) {
-    this.maxLinksPerRow = width;
-    this.#links = new Int32Array(width);
+  constructor(maxLinksPerRow: number, options: { readonly hasAll: boolean }) {
+    this.maxLinksPerRow = maxLinksPerRow;
+    this.#links = new Int32Array(maxLinksPerRow);
     this.#indexByRow = options.hasAll ? undefined : new Map<number, number>();
   }
 

@@ -34,16 +34,17 @@ interface RowSize {
 }
 
 /** Returns the size of a stored vector in bytes, as `rawBytesOf` returns it. */
-export function rowBytes(precision: Quantization, dimension: number): number {
-  return rowSize(precision, dimension).totalBytes;
+export function rowBytes(quantization: Quantization, dimension: number): number {
+  return rowSize(quantization, dimension).totalBytes;
 }
 
-function rowSize(precision: Quantization, dimension: number): RowSize {
-  if (precision === 'float') return { totalBytes: dimension * 4, mainLoopBytes: (dimension & ~7) * 4 };
-  const totalBytes = precision === 'byte' ? dimension : Math.ceil(dimension / 64) * 8;
+function rowSize(quantization: Quantization, dimension: number): RowSize {
+  if (quantization === 'float') return { totalBytes: dimension * 4, mainLoopBytes: (dimension & ~7) * 4 };
+  const totalBytes = quantization === 'byte' ? dimension : Math.ceil(dimension / 64) * 8;
   return {
     totalBytes,
-    mainLoopBytes: precision === 'byte' ? Math.ceil(totalBytes / ROW_ALIGNMENT) * ROW_ALIGNMENT : totalBytes,
+    mainLoopBytes:
+      quantization === 'byte' ? Math.ceil(totalBytes / ROW_ALIGNMENT) * ROW_ALIGNMENT : totalBytes,
   };
 }
 
@@ -73,12 +74,12 @@ export class VectorRows {
   #activeQueryOffset = 0;
   #queryQuantizationRange = 0;
 
-  constructor(precision: Quantization, dimension: number, batch = MIN_BATCH_SIZE) {
-    this.quantization = precision;
+  constructor(quantization: Quantization, dimension: number, batch = MIN_BATCH_SIZE) {
+    this.quantization = quantization;
     this.dimension = dimension;
     this.batchSize = Math.max(MIN_BATCH_SIZE, batch);
     this.distances = new Float64Array(this.batchSize);
-    this.#rowSize = rowSize(precision, dimension);
+    this.#rowSize = rowSize(quantization, dimension);
     this.#stride = Math.ceil(this.#rowSize.totalBytes / ROW_ALIGNMENT) * ROW_ALIGNMENT;
     this.#querySlotOffset = this.batchSize * 8;
     this.#switchBuffer(new ArrayBuffer(this.#bytesNeededFor(1)));

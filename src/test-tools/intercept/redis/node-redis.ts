@@ -128,7 +128,7 @@ const UNSUPPORTED_VERSION_FACTORIES: Factories & { readonly RedisClient: unknown
 export function createRoutedNodeRedis(real: Factories, router: AddressRouter): Factories {
   if (!('createCluster' in real)) return UNSUPPORTED_VERSION_FACTORIES;
   const embed = (options?: ClientOptions): ClientOptions =>
-    withRoute(options, (given) => router.openSocket(given));
+    withRoute(options, (options) => router.openSocket(options));
   const { createClient, createClientPool, createCluster, createSentinel } = real as unknown as Readonly<
     Record<keyof Factories, (options: object, pool?: object) => object>
   >;
@@ -167,7 +167,7 @@ function routeClusterOptions(options: ClusterOptions, router: AddressRouter): Cl
     rootNodes: addresses.map((address) => ({ socket: toHostAndPort(address) })),
     defaults: withRoute(
       defaults,
-      (given) => router.findClusterNode(addresses, toAddress(given)) ?? { path: router.refusedPath },
+      (options) => router.findClusterNode(addresses, toAddress(options)) ?? { path: router.refusedPath },
     ),
   };
 }

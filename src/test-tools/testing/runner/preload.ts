@@ -50,7 +50,7 @@ export function redirectProcess({ path, ports, addresses, flag, runDirectory }: 
     isStopped: () => false,
     at: refuse,
     join: refuse,
-    addEntrance: refuse,
+    addListener: refuse,
   };
   setRunDirectory(runDirectory);
   joinRun({});

@@ -90,14 +90,14 @@ function scanBlock(
   }
 }
 
-function successorsOf(ending: Terminator): readonly number[] {
-  switch (ending.kind) {
+function successorsOf(terminator: Terminator): readonly number[] {
+  switch (terminator.kind) {
     case 'return':
       return [];
     case 'go':
-      return [ending.to];
+      return [terminator.to];
     default:
-      return [ending.trueTarget, ending.falseTarget];
+      return [terminator.trueTarget, terminator.falseTarget];
   }
 }
 
@@ -139,14 +139,18 @@ function reversePostorder(raw: (start: number) => RawBlock, first: number): numb
   return postorder.reverse();
 }
 
-function withBlockIndexes(ending: Terminator, indexOf: (pc: number) => number): Terminator {
-  switch (ending.kind) {
+function withBlockIndexes(terminator: Terminator, indexOf: (pc: number) => number): Terminator {
+  switch (terminator.kind) {
     case 'return':
-      return ending;
+      return terminator;
     case 'go':
-      return { ...ending, to: indexOf(ending.to) };
+      return { ...terminator, to: indexOf(terminator.to) };
     default:
-      return { ...ending, trueTarget: indexOf(ending.trueTarget), falseTarget: indexOf(ending.falseTarget) };
+      return {
+        ...terminator,
+        trueTarget: indexOf(terminator.trueTarget),
+        falseTarget: indexOf(terminator.falseTarget),
+      };
   }
 }
 

@@ -31,8 +31,8 @@ export class PatternCache {
   );
   #nextRecentIndex = 0;
 
-  constructor(charge: FuelCharger = () => {}) {
-    this.#chargeFuel = charge;
+  constructor(chargeFuel: FuelCharger = () => {}) {
+    this.#chargeFuel = chargeFuel;
   }
 
   /**

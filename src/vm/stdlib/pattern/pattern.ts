@@ -51,11 +51,11 @@ export class Pattern {
   /** The RegExp's match, or undefined if our matcher made the last match. */
   #regExpMatch: RegExpExecArray | undefined;
 
-  constructor(text: string, charge: FuelCharger = () => {}) {
+  constructor(text: string, chargeFuel: FuelCharger = () => {}) {
     this.#parsed = parsePattern(text);
     this.#captureKinds = this.#parsed.captures;
     const { items } = this.#parsed;
-    this.#budget = new SearchBudget(items, charge);
+    this.#budget = new SearchBudget(items, chargeFuel);
     this.#singleClass = this.#captureKinds[0] === 'position' ? undefined : findSingleClass(items);
     this.#state = {
       subject: '',

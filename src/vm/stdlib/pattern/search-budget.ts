@@ -61,9 +61,9 @@ export class SearchBudget {
   #worstCaseSteps = 0;
   #stepsTaken = 0;
 
-  constructor(items: readonly Item[], charge: FuelCharger) {
+  constructor(items: readonly Item[], chargeFuel: FuelCharger) {
     this.#items = items;
-    this.#chargeFuel = charge;
+    this.#chargeFuel = chargeFuel;
   }
 
   /** Whether a RegExp may search this subject from `starts` positions. Call `chargeRegExpSearch` after the search. */

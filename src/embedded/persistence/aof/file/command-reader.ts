@@ -23,8 +23,8 @@ export class CommandReader {
   missingBytes = 1;
   #end = 0;
 
-  constructor(content: Buffer, at = 0) {
-    this.#bytes = content;
+  constructor(bytes: Buffer, at = 0) {
+    this.#bytes = bytes;
     this.offset = at;
   }
 
