@@ -9,6 +9,7 @@ const BENCHMARKS = [
   'in-process',
   'operations',
   'everyday',
+  'vm',
   'script-cost',
   'long-scripts',
   'server',

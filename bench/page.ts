@@ -46,6 +46,7 @@ const TABLES: Readonly<Record<string, Table>> = {
         ['First run, redis-server', 0, 2],
       )(grids).map((row, index) => row.map((cell, column) => (index * column === 0 ? cell : asTime(cell)))),
   },
+  vm: { command: ['vm.ts'] },
   mock: { command: ['in-process.ts'], build: comparison(/bucket|GET|SET/) },
   server: {
     command: ['server.ts', '--only', '[16] SET$|LRANGE|ZPOPMIN|small|bucket'],
