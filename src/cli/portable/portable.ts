@@ -12,7 +12,7 @@ import type { RecordedScript } from '../../embedded/portable/record/usage-record
 import type { Target } from '../../embedded/portable/target/target-types.ts';
 import { REDIS_CALL_PATTERN } from '../../script-tools/project/check/redis-lua.ts';
 import type { EmbeddedScript } from '../../script-tools/project/embedded/embedded-script.ts';
-import { toCompactText } from '../../script-tools/project/embedded/match-script.ts';
+import { compactScript } from '../../script-tools/project/embedded/match-script.ts';
 import { isSourceFile } from '../../script-tools/project/embedded/read-source-files.ts';
 import { DEFAULT_EXCLUDED_GLOBS, JAVASCRIPT_FILES } from '../../script-tools/project/file/find-files.ts';
 import {
@@ -206,10 +206,10 @@ export function findUnrunScripts(project: Project, sources: readonly string[]): 
     sources.flatMap((source) => project.findSourceFiles(source)).map(({ path }) => path),
   );
   const ranScripts = new Set(sources.flatMap((source) => findBestMatches(source, project)));
-  const ranCode = sources.map((source) => toCompactText(source).text);
+  const ranCode = sources.map((source) => compactScript(source));
   // A string that isn't sent by itself has run if a script contains it, even if the map credits another copy of it.
   const ranAsPiece = ({ isSentToRedis, fragments }: EmbeddedScript): boolean => {
-    const parts = fragments.flatMap((each) => (each.kind === 'known' ? toCompactText(each.value).text : []));
+    const parts = fragments.flatMap((each) => (each.kind === 'known' ? compactScript(each.value) : []));
     return !isSentToRedis && ranCode.some((code) => parts.every((part) => code.includes(part)));
   };
   const files = project.luaFiles

@@ -27,8 +27,6 @@ export function compactScript(text: string): string {
   return blankShebang(text).replace(IGNORED_PATTERN, '');
 }
 
-export const toCompactText = (text: string): { readonly text: string } => ({ text: compactScript(text) });
-
 /** A run of constant characters. */
 export interface ConstantSegment {
   /** The text of the fragments, without whitespace. */
