@@ -157,7 +157,10 @@ export function advanceClock(world: World, ms: number): void {
   world.advance(ms);
 }
 
-/** Whether a World belongs to a clock from `manualClock`, which may come from another copy of this package. */
+/**
+ * Whether a World belongs to a clock from `manualClock`, which may come from another copy of this package.
+ * @internal
+ */
 export function isClockWorld(world: World): world is ClockWorld {
   return 'trueTime' in world;
 }
