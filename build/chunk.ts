@@ -8,7 +8,7 @@ export const LAZY_PREFIX = 'later:';
 const IMPORT_PATTERN = /^import(?:\{([^}]*)\}from)?"\.\/([^"]+)\.js";/;
 const EXPORT_PATTERN = /export\{([^}]*)\};\s*$/;
 
-/** Matches esbuild's output for an import marked with LATER, either a named or a namespace import. */
+/** Matches esbuild's output for an import marked with LAZY_PREFIX, either a named or a namespace import. */
 const LAZY_REQUIRE = /\b__toESM\d*\(\s*require\("later:[^"]+"\)(?:,\s*1)?\s*\)|\brequire\("later:[^"]+"\)/g;
 
 /**

@@ -151,7 +151,7 @@ const LOADER_SOURCE =
   'import{createRequire}from"node:module";const require=createRequire(import.meta.url),load=require("./part/loader.cjs");';
 
 /**
- * Like LOADER, for entry points. A bundler may pick this file instead of the `module` export condition, as Bun's does.
+ * Like LOADER_SOURCE, for entry points. A bundler may pick this file instead of the `module` export condition, as Bun's does.
  * Then `import.meta.url` is missing or has no loader next to it, and `require` is the bundler's own, which resolves
  * inside the bundle.
  */

@@ -4,7 +4,12 @@
  */
 import { basename, dirname, join, relative } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { findStaleNames } from './support/comment-names.ts';
+import {
+  CITED_IN_BUILD,
+  collectWords,
+  findStaleNames,
+  findStaleTitleNames,
+} from './support/comment-names.ts';
 import { filesBelow, ROOT, readProjectFile, withSlashes } from './support/project-files.ts';
 import {
   componentOf,
@@ -195,6 +200,24 @@ describe('source files', () => {
     const scripts = filesBelow(join(ROOT, 'lua/locks'), /\.lua$/).map((path) => readProjectFile(path));
     const advice = "use the current name, or add another project's name to OTHER_NAMES in comment-names.ts";
     expect(findStaleNames(sources, scripts), advice).toEqual([]);
+  });
+
+  it("have no name that doesn't exist in the build's comments, or in the title of a test", () => {
+    const code = sources.map(({ text }) => text);
+    expect
+      .soft(
+        findStaleNames(
+          readSources(join(ROOT, 'build')),
+          [...code, readProjectFile(join(ROOT, 'tsup.config.ts'))],
+          CITED_IN_BUILD,
+        ),
+      )
+      .toEqual([]);
+    const words = collectWords(code);
+    const stale = filesBelow(join(ROOT, 'test'), /\.test\.ts$/).flatMap((path) =>
+      findStaleTitleNames(path, words).map((name) => `${relative(ROOT, path)} ${name}`),
+    );
+    expect(stale).toEqual([]);
   });
 
   it('have a doc comment for every public export', () => {

@@ -10,11 +10,11 @@ export interface Source {
 }
 
 /** Parses every source file. The syntax trees take 200 MB, so release them after use. */
-export function readSources(): readonly Source[] {
-  return filesBelow(SRC, /(?<!\.d)\.ts$|package-loader[\\/][^/]+\.cjs$/).map((path) => {
+export function readSources(directory = SRC): readonly Source[] {
+  return filesBelow(directory, /(?<!\.d)\.ts$|package-loader[\\/][^/]+\.cjs$/).map((path) => {
     const text = readProjectFile(path);
     return {
-      path: withSlashes(relative(SRC, path)),
+      path: withSlashes(relative(directory, path)),
       text,
       tree: ts.createSourceFile(path, text, ts.ScriptTarget.Latest, true),
     };

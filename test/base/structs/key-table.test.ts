@@ -51,7 +51,7 @@ describe('KeyTable', () => {
     );
   });
 
-  it('returns correct slots after keys were prefetched with findAhead', () => {
+  it('returns correct slots after keys were prefetched', () => {
     const universe = names(60);
     const key = fc.constantFrom(...universe);
     const step = fc.tuple(
@@ -64,7 +64,7 @@ describe('KeyTable', () => {
         const model = new Model();
         for (const [ahead, calls] of steps) {
           const places = ahead.map((expected) => model.keys.indexOf(expected));
-          // findAhead may miss a few keys, but must never return a wrong slot.
+          // prefetch may miss a few keys, but must never return a wrong slot.
           const found = table.prefetch(ahead);
           for (const [at, place] of places.entries())
             if (found.slots[at] !== -1) assert.equal(found.slots[at], place);

@@ -67,7 +67,7 @@ describe('a string value', () => {
     expect(expectString(undefined)).toBeUndefined();
   });
 
-  it('bufferOf() returns a value that is already a StringBuffer without copying it', () => {
+  it('toStringBuffer() returns a value that is already a StringBuffer without copying it', () => {
     const buffer = new StringBuffer(bytes('a'));
     expect(toStringBuffer(buffer)).toBe(buffer);
     expect(toStringBuffer(undefined).text()).toBe('');

@@ -61,7 +61,7 @@ describe('Scripts', () => {
   });
 });
 
-describe('readHead', () => {
+describe('parseShebang', () => {
   it('parses and strips the shebang line, keeping its newline', () => {
     const head = parseShebang(bytes('#!lua flags=no-writes,allow-oom\nreturn 1'));
     expect(head.body).toBe('\nreturn 1');
