@@ -73,6 +73,20 @@ describe('a single run', () => {
     expect(await violationsOf({ ...lock, head }, { workload: { callers: 3, resources: 1 } })).toEqual([]);
   });
 
+  it.each(['a value made at start-up', 'a value made on first use'])(
+    'attributes %s to each call that writes it',
+    async (name) => {
+      using installed = installLock(findLock(name));
+      const { adapter, directory } = installed;
+      const plan = planOf({ instances: 1, clients: 1, workload: { rounds: 2 } });
+      const { events } = await run({ seed: 1, plan, adapter, packages: { directory } });
+      expect(events.flatMap((event) => (event.kind === 'key-granted' ? event.owner : []))).toEqual([
+        'c1/1',
+        'c1/3',
+      ]);
+    },
+  );
+
   it('still finds two holders if readLock recognises no key', async () => {
     using installed = installLock(findLock('acquires without NX'));
     const adapter = { ...installed.adapter, readLock: () => undefined };
