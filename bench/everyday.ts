@@ -1,7 +1,7 @@
 /**
  * Claim: typical scripts are fast from their first run. Each run of each script gets a new process, and is compared
  * with the time that redis-server reports for the same calls. Needs the built package. Set NODE_COMPILE_CACHE=DIR to
- * measure first runs with a warm code cache. Run: npx tsx bench/everyday.ts [--only bucket]
+ * measure first runs with a warm code cache. Run: npm run ts -- bench/everyday.ts [--only bucket]
  */
 import { execFileSync } from 'node:child_process';
 import { parseArgs } from 'node:util';

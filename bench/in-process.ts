@@ -1,7 +1,7 @@
 /**
  * Claim: after a switch from ioredis-mock, scripts run many times as fast. Plain commands are slower, because they go through
  * the real ioredis. Both sides run the same awaited calls. The synchronous API is listed separately.
- * Run: npx tsx bench/in-process.ts
+ * Run: npm run ts -- bench/in-process.ts
  */
 import { createRequire } from 'node:module';
 import { Redis } from 'ioredis';

@@ -1,7 +1,7 @@
 /**
  * Claim: a million small keys take at most 1.6 times as much memory as in redis-server. They are written over a socket
  * with redis-cli --pipe. Then two million random overwrites create work for the garbage collector. Needs the built
- * package. Run: npx tsx bench/memory.ts
+ * package. Run: npm run ts -- bench/memory.ts
  */
 import { execFileSync } from 'node:child_process';
 import {

@@ -1,7 +1,7 @@
 /**
  * Claim: no Lua operation is much slower than in redis-server. Each runs many times in one warm script. redis-server's
  * figures are its own time for that EVAL (INFO commandstats). The worst ratios are listed first. Needs the built package.
- * Run: npx tsx bench/operations.ts [--only '^cjson'] [--worst 25]
+ * Run: npm run ts -- bench/operations.ts [--only '^cjson'] [--worst 25]
  */
 import { resolve } from 'node:path';
 import { parseArgs } from 'node:util';

@@ -1,6 +1,6 @@
 /**
  * Measures everything in docs/performance.md, and rewrites its tables. Run it on an idle machine, with `npm run bench -- page`.
- * To repeat some tables only, pass their names: `npx tsx bench/page.ts locks restart`.
+ * To repeat some tables only, pass their names: `npm run ts -- bench/page.ts locks restart`.
  */
 import { execFileSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';

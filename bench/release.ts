@@ -2,7 +2,7 @@
  * Claim: no command or Lua operation has become slower since another build of this package, such as a release. Both
  * builds alternate in one process, so that changes in the machine's speed affect both. V8's inlining varies between
  * processes by more than the tolerance, so the result is the median of several processes. Pass `dist` as the other
- * build to see the noise. Run: npx tsx bench/release.ts ../release/dist [--only '^Z'] [--runs 3] [--worst 30]
+ * build to see the noise. Run: npm run ts -- bench/release.ts ../release/dist [--only '^Z'] [--runs 3] [--worst 30]
  */
 import { execFileSync } from 'node:child_process';
 import { cpSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';

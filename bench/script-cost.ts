@@ -2,7 +2,7 @@
  * Fits and checks the weights that turn counted work into an estimated time (src/embedded/scripting/cost/work.ts). It
  * fits them to our own small scripts, and checks the committed ones on the scripts of Bull, BullMQ and bee-queue, with
  * enlarged collections. A time is the least CPU time of redis-server in several runs.
- * Run: npx tsx bench/script-cost.ts [fit|check] [--verbose]
+ * Run: npm run ts -- bench/script-cost.ts [fit|check] [--verbose]
  */
 import { Redis } from 'ioredis';
 import { bytes, toBuffer } from '../src/base/bytes.ts';

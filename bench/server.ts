@@ -1,7 +1,7 @@
 /**
  * Claim: the server keeps up with redis-server. Rates by redis-benchmark, medians of alternating runs;
  * CPU a command from the process accounting. Needs the built package (npm run build).
- * Run: npx tsx bench/server.ts [--runs 3] [--only GET]   (a pattern for the titles of rows)
+ * Run: npm run ts -- bench/server.ts [--runs 3] [--only GET]   (a pattern for the titles of rows)
  */
 import { execFileSync } from 'node:child_process';
 import { parseArgs } from 'node:util';

@@ -1,7 +1,7 @@
 /**
  * Claim: a new process answers its first command and runs its first script quickly, and even faster with a code cache.
  * Whole processes are timed in alternation. The shortest run of each counts, because other load can only add time.
- * Needs the built package. Run: npx tsx bench/start.ts
+ * Needs the built package. Run: npm run ts -- bench/start.ts
  */
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';

@@ -3,7 +3,7 @@
  * js-redis-server, in Jest and Vitest. Throws if any test fails. Needs Linux, the built
  * package and the npm registry. js-redis-server needs Node 22 or later, and is left out otherwise.
  *
- * Run: npx tsx bench/test-suite.ts [--files 40] [--rounds 3] [--workers 2] [--tarball another-build.tgz]
+ * Run: npm run ts -- bench/test-suite.ts [--files 40] [--rounds 3] [--workers 2] [--tarball another-build.tgz]
  */
 import { spawnSync } from 'node:child_process';
 import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';

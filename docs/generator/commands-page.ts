@@ -1,9 +1,8 @@
 /**
- * Writes docs/embedded/commands.md from the command table: the supported commands, and how they differ from Redis.
+ * Renders docs/embedded/commands.md from the command table: the supported commands, and how they differ from Redis.
  * Run: npm run docs. After a merge conflict in the page, run it again.
  */
-import { readFileSync, writeFileSync } from 'node:fs';
-import { fileURLToPath } from 'node:url';
+import { readFileSync } from 'node:fs';
 import { commandTable } from '../../src/embedded/commands/table.ts';
 import { type IntroducedIn, includesFeature } from '../../src/embedded/compat/release.ts';
 import type { Command } from '../../src/embedded/core/command/command.ts';
@@ -14,7 +13,6 @@ import { generatedNotice, joinBlocks, table } from './markdown.ts';
 /** The commands of each group with their subcommands, as listed by COMMAND DOCS in redis-server 7.0.15. */
 type Listing = Readonly<Record<string, Readonly<Record<string, string>>>>;
 
-const PAGE = fileURLToPath(new URL('../embedded/commands.md', import.meta.url));
 const LISTING = new URL('./redis-7.0-commands.json', import.meta.url);
 
 const words = (text: string): readonly string[] => text.split(' ').filter((word) => word !== '');
@@ -113,5 +111,3 @@ function laterOptions(args: readonly Argument[]): readonly Argument[] {
     includesFeature({ product: 'redis', version: [7, 0] }, each) ? laterOptions(each.parts ?? []) : [each],
   );
 }
-
-if (process.argv[1] === fileURLToPath(import.meta.url)) writeFileSync(PAGE, renderCommandsPage());

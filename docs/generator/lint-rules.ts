@@ -1,13 +1,10 @@
 /**
- * Writes docs/reference/lint-rules.md from the rule table and lint-samples.ts. The diagnostics on the page come from running the
+ * Renders docs/reference/lint-rules.md from the rule table and lint-samples.ts. The diagnostics on the page come from running the
  * linter on the samples. Run: npm run docs.
  */
-import { writeFileSync } from 'node:fs';
-import { fileURLToPath } from 'node:url';
 import { type Finding, lintProject, lintScript, RULES, type RuleName } from '../../src/lint.ts';
 import { SAMPLES } from './lint-samples.ts';
 
-const FILE = fileURLToPath(new URL('../reference/lint-rules.md', import.meta.url));
 const NAMES = Object.keys(RULES) as readonly RuleName[];
 
 /** Lints one of a rule's samples with that rule turned on. */
@@ -83,5 +80,3 @@ Correct:
 ${fenced(good)}
 `;
 }
-
-if (process.argv[1] === fileURLToPath(import.meta.url)) writeFileSync(FILE, await renderLintRules());

@@ -1,6 +1,5 @@
-/** Writes docs/reference/lock-permissions.md from the commands that the lock scripts call. */
-import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { fileURLToPath } from 'node:url';
+/** Renders docs/reference/lock-permissions.md from the commands that the lock scripts call. */
+import { readdirSync, readFileSync } from 'node:fs';
 import { code, fence, generatedNotice, joinBlocks, table } from './markdown.ts';
 
 const SCRIPTS = new URL('../../lua/locks/', import.meta.url);
@@ -60,6 +59,3 @@ export function renderLockPermissions(): string {
     'If a required permission is missing, the error names it.',
   ]);
 }
-
-if (process.argv[1] === fileURLToPath(import.meta.url))
-  writeFileSync(new URL('../reference/lock-permissions.md', import.meta.url), renderLockPermissions());

@@ -1,6 +1,4 @@
-/** Writes docs/locks/lock-setups.md from the table that the tests on real servers use. */
-import { writeFileSync } from 'node:fs';
-import { fileURLToPath } from 'node:url';
+/** Renders docs/locks/lock-setups.md from the table that the tests on real servers use. */
 import {
   COLUMNS,
   IMPOSSIBLE,
@@ -83,6 +81,3 @@ export function renderLockSetups(): string {
     alone(STRANDED),
   ]);
 }
-
-if (process.argv[1] === fileURLToPath(import.meta.url))
-  writeFileSync(new URL('../locks/lock-setups.md', import.meta.url), renderLockSetups());

@@ -1,6 +1,4 @@
-/** Writes the generated pages of docs/reference. Run: npm run docs. After a merge conflict in one of them, run it again. */
-import { writeFileSync } from 'node:fs';
-import { fileURLToPath } from 'node:url';
+/** Renders the generated pages of docs/reference. Run: npm run docs. After a merge conflict in one of them, run it again. */
 import { renderApiPages } from './api/render.ts';
 import { renderCliPage } from './cli-page.ts';
 
@@ -8,7 +6,3 @@ import { renderCliPage } from './cli-page.ts';
 export async function renderReference(): Promise<ReadonlyMap<string, string>> {
   return new Map([...(await renderApiPages()), ['cli.md', renderCliPage()]]);
 }
-
-if (process.argv[1] === fileURLToPath(import.meta.url))
-  for (const [file, text] of await renderReference())
-    writeFileSync(new URL(`../reference/${file}`, import.meta.url), text);

@@ -1,13 +1,9 @@
 /**
- * Writes src/embedded/engine/reply-type.ts, with a TypeScript type for each reply that the command table describes.
+ * Renders src/embedded/engine/reply-type.ts, with a TypeScript type for each reply that the command table describes.
  * Run: npm run docs.
  */
-import { writeFileSync } from 'node:fs';
-import { fileURLToPath } from 'node:url';
 import { commandTable } from '../../src/embedded/commands/table.ts';
 import { parseReplyNotation, type ReplyShape } from '../../src/embedded/core/command/reply-shape.ts';
-
-const FILE = fileURLToPath(new URL('../../src/embedded/engine/reply-type.ts', import.meta.url));
 
 /** The file as it should be. */
 export function renderReplyTypes(): string {
@@ -74,5 +70,3 @@ function membersOf(form: ReplyShape): readonly string[] {
       return [];
   }
 }
-
-if (process.argv[1] === fileURLToPath(import.meta.url)) writeFileSync(FILE, renderReplyTypes());

@@ -1,7 +1,7 @@
 /**
  * Fuzzes the request decoder against the model, using valid streams with a few corruptions, split into random chunks
  * and read with random pauses.
- * Run: npx tsx test/embedded/wire/fuzz-decoder.ts [--chunks 1000000] [--seconds 600] [--seed 1]
+ * Run: npm run ts -- test/embedded/wire/fuzz-decoder.ts [--chunks 1000000] [--seconds 600] [--seed 1]
  */
 import { argv, memoryUsage } from 'node:process';
 import { pathToFileURL } from 'node:url';

@@ -90,7 +90,7 @@ async function buildPackage(): Promise<string> {
     const unfinished = `${directory}-${process.pid}`;
     const build = [
       '--import',
-      './test/support/source/register.mjs',
+      './build/runner/register.mjs',
       'build/node.ts',
       join(unfinished, PACKAGE, 'dist'),
     ];

@@ -20,5 +20,5 @@ export const SHORT_LIVED_PROCESS_FLAGS: readonly string[] = [SEMI_SPACE_FLAG, ..
 export const RUN_FROM_SOURCE_FLAGS: readonly string[] = [
   ...SHORT_LIVED_PROCESS_FLAGS,
   '--import',
-  new URL('./register.mjs', import.meta.url).href,
+  new URL('../../../build/runner/register.mjs', import.meta.url).href,
 ];

@@ -29,7 +29,7 @@ import { interceptFs, systemError } from '../disk/intercept-fs.ts';
 
 const LOCK_MODULE = new URL('../../../../src/embedded/persistence/lock/directory-lock.ts', import.meta.url)
   .href;
-const REGISTER = new URL('../../../support/source/register.mjs', import.meta.url).href;
+const REGISTER = new URL('../../../../build/runner/register.mjs', import.meta.url).href;
 
 let dir = '';
 beforeEach(() => {

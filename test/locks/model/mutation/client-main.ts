@@ -23,7 +23,7 @@ function runJob(job: Job, onMessage: (message: Message) => void): Promise<string
     execArgv: [
       '--no-warnings',
       '--import',
-      new URL('../../../support/source/register.mjs', import.meta.url).href,
+      new URL('../../../../build/runner/register.mjs', import.meta.url).href,
     ],
     resourceLimits: { maxOldGenerationSizeMb: MAX_HEAP_MB, maxYoungGenerationSizeMb: 192 },
   });

@@ -2,7 +2,7 @@
 import { Session } from 'node:inspector/promises';
 import { pathToFileURL } from 'node:url';
 import { parentPort, workerData } from 'node:worker_threads';
-import { addHooks } from '../../../support/source/add-hooks.mjs';
+import { addHooks } from '../../../../build/runner/add-hooks.mjs';
 import type { Scenario } from '../search.ts';
 import type { Edit } from './client-mutant.ts';
 

@@ -1,4 +1,4 @@
-/** Lets Node run the TypeScript sources directly: `node --import ./test/support/source/register.mjs`. */
+/** Lets Node run the TypeScript sources directly: `npm run ts -- FILE`. */
 import { addHooks } from './add-hooks.mjs';
 
 await addHooks(new URL('./typescript-hook.mjs', import.meta.url).href);

@@ -8,7 +8,7 @@ import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync 
 import { createRequire } from 'node:module';
 
 const require = createRequire(import.meta.url);
-const ROOT = new URL('../../../', import.meta.url).href;
+const ROOT = new URL('../../', import.meta.url).href;
 /**
  * Converting the sources takes most of a process's start-up time, so the result is cached until they change or `npm ci`
  * runs.

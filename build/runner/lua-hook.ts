@@ -1,7 +1,7 @@
 /** Imports a `.lua` file as a string, as the build does. */
 import type { LoadHook } from 'node:module';
 import { fileURLToPath } from 'node:url';
-import { readShippedLua } from '../../../build/lua-text.ts';
+import { readShippedLua } from '../lua-text.ts';
 
 export const load: LoadHook = (url, context, next) => {
   if (!url.endsWith('.lua')) return next(url, context);

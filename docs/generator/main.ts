@@ -1,0 +1,20 @@
+/** Writes every generated file. Run `npm run docs`, also after a merge conflict in one of them. */
+import { writeFileSync } from 'node:fs';
+import { renderCommandsPage } from './commands-page.ts';
+import { renderLintRules } from './lint-rules.ts';
+import { renderLockPermissions } from './lock-permissions.ts';
+import { renderLockSetups } from './lock-setups.ts';
+import { renderReference } from './reference.ts';
+import { renderReplyTypes } from './reply-types.ts';
+
+function write(path: string, text: string): void {
+  writeFileSync(new URL(`../../${path}`, import.meta.url), text);
+}
+
+write('docs/embedded/commands.md', renderCommandsPage());
+write('docs/locks/lock-setups.md', renderLockSetups());
+write('docs/reference/lock-permissions.md', renderLockPermissions());
+write('docs/reference/lint-rules.md', await renderLintRules());
+// The reference documents these types, so it comes after them.
+write('src/embedded/engine/reply-type.ts', renderReplyTypes());
+for (const [file, text] of await renderReference()) write(`docs/reference/${file}`, text);
