@@ -4,7 +4,7 @@ import { basename, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import ts from 'typescript';
 import { beforeAll, describe, expect, inject, it, onTestFinished } from 'vitest';
-import { readShippedLua } from '../../build/lua-text.ts';
+import { readLuaFragments, readShippedLua } from '../../build/lua-text.ts';
 import { findOnPath } from '../support/installed.ts';
 import { filesBelow, ROOT, readProjectFile } from '../support/project-files.ts';
 import { RedisProcess } from '../support/redis/redis-process.ts';
@@ -12,6 +12,9 @@ import { APP, run, tool, write } from './run.ts';
 
 const INSTALLED = tool('tidelock-redlock');
 const MAX_INSTALLED_BYTES = 1_500_000;
+const LOCK_SCRIPTS = readdirSync(join(ROOT, 'lua/locks'))
+  .filter((name) => name.endsWith('.lua'))
+  .map((name) => join(ROOT, 'lua/locks', name));
 
 const readManifest = (name: string) => JSON.parse(readFileSync(tool(`${name}/package.json`), 'utf8'));
 const node = (...args: readonly string[]) => run(APP, process.execPath, ...args);
@@ -72,10 +75,7 @@ describe('the package', () => {
           );
         },
       );
-      const lua = filesBelow(join(ROOT, 'lua/locks'), /\.lua$/)
-        .flatMap((file) => readProjectFile(file).split('\n'))
-        .filter((line) => !line.startsWith('--- @include'))
-        .map((line) => line.replace(/[\\`]/g, '\\$&'));
+      const lua = LOCK_SCRIPTS.flatMap(readLuaFragments).map(({ text }) => text.replace(/[\\`]/g, '\\$&'));
       expect(comments.length).toBeGreaterThan(20);
       expect([...comments, ...lua].filter((line) => !code.includes(line))).toEqual([]);
     },
@@ -83,15 +83,8 @@ describe('the package', () => {
 
   it('sends Redis the same lock scripts as tidelock', async () => {
     const { loadScripts } = await import(pathToFileURL(join(INSTALLED, 'dist/shared.js')).href);
-    const files = readdirSync(join(ROOT, 'lua/locks')).filter((name) => name.endsWith('.lua'));
-    expect(loadScripts()).toMatchObject(
-      Object.fromEntries(
-        files.map((name) => [
-          basename(name, '.lua'),
-          { source: readShippedLua(join(ROOT, 'lua/locks', name)) },
-        ]),
-      ),
-    );
+    const expected = LOCK_SCRIPTS.map((file) => [basename(file, '.lua'), { source: readShippedLua(file) }]);
+    expect(loadScripts()).toMatchObject(Object.fromEntries(expected));
   });
 
   it.each([
@@ -128,9 +121,29 @@ describe.skipIf(!findOnPath('redis-server'))('on redis-server', () => {
 });
 
 describe('in tests that use tidelock', () => {
-  it("works with tidelock's engines, redirection and errors", async () => {
+  it("works with tidelock's engines, faults, clocks, redirection, typed scripts and errors", async () => {
     const flags = ['--import', 'tidelock/register', '--test-reporter=tap'];
     expect(await node(...flags, 'locks/with-tidelock.mjs')).toMatch(/^# pass [1-9]\d*\n# fail 0$/m);
+  });
+
+  it("has types that accept tidelock's engines, clocks and typed scripts", async () => {
+    const program = write(
+      'locks/types.mts',
+      `import { Engine, manualClock } from 'tidelock';
+      import { defineScript } from 'tidelock/scripts';
+      import { type Lock, Redlock, redisFence } from 'tidelock-redlock';
+      import DropIn from 'tidelock-redlock/node-redlock';
+      const clock = manualClock();
+      const engine = new Engine({ clock });
+      const add = defineScript<[key: string, amount: number], number>({ name: 'add', source: '', keys: 1 });
+      const lock: Lock = await new Redlock([engine], { clock: clock.withRate(1.005) }).acquire('stock');
+      export const total: number = await redisFence(engine).eval(lock, add, 'stock', 2);
+      // @ts-expect-error: the amount is a number
+      await redisFence(engine).eval(lock, add, 'stock', 'many');
+      await new DropIn([engine]).acquire(['stock'], 1000);`,
+    );
+    const flags = '--noEmit --strict --skipLibCheck --module node16 --target es2022 --types node'.split(' ');
+    expect(await node(join(ROOT, 'node_modules/typescript7/bin/tsc'), ...flags, program)).toBe('');
   });
 
   it('works in Jest', async () => {

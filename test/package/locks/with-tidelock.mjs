@@ -2,15 +2,16 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Redis } from 'ioredis';
-import { Engine } from 'tidelock';
+import { Engine, manualClock } from 'tidelock';
 import * as fullDropIn from 'tidelock/node-redlock';
 import { explore, RaceFound } from 'tidelock/race';
 import * as full from 'tidelock/redlock';
 import { servers } from 'tidelock/register';
+import { defineScript } from 'tidelock/scripts';
 import * as small from 'tidelock-redlock';
 import * as smallDropIn from 'tidelock-redlock/node-redlock';
 
-const { Redlock } = small;
+const { Redlock, redisFence } = small;
 
 test('a client is redirected', async () => {
   const redis = new Redis('redis://127.0.0.1:1');
@@ -27,6 +28,54 @@ test("a lock on an Engine expires by the engine's manual clock", async () => {
   engine.clock.advance(60_001);
   assert.ok(signal.reason instanceof full.LockLost);
   assert.ok((await new Redlock([engine]).acquire('job')).token > lock.token);
+});
+
+test('a lock is renewed while engines fail and clocks drift', async () => {
+  const time = manualClock();
+  const engines = [1, 1, 1.005].map((rate) => new Engine({ clock: time.withRate(rate) }));
+  const locks = new Redlock(engines, { clock: time.withRate(0.995) });
+  const lock = await locks.acquire('order', { renew: true });
+  await engines[0].kill();
+  await engines[1].restart({ memory: 'lost' });
+  await time.advanceAsync(30_000);
+  assert.ok(lock.isHeld);
+
+  await engines[2].kill();
+  await time.advanceAsync(30_000);
+  assert.ok(lock.signal.reason instanceof full.LockLost);
+});
+
+test('a restarted engine grants no lock until its grace period has passed', async () => {
+  const clock = manualClock();
+  const engine = new Engine({ clock });
+  const locks = new Redlock([engine], { clock });
+  const before = await locks.using('order', (lock) => lock.token);
+  await engine.restart({ memory: 'lost' });
+  await assert.rejects(locks.tryAcquire('order'), ({ verdicts }) => verdicts[0].kind === 'quarantined');
+  await clock.advanceAsync(60_000);
+  assert.ok((await locks.tryAcquire('order')).token > before);
+});
+
+test('a typed script runs behind a fence', async () => {
+  const redis = new Redis('redis://127.0.0.1:2');
+  const add = defineScript({
+    name: 'add.lua',
+    source: "return redis.call('INCRBY', KEYS[1], ARGV[1])",
+    keys: 1,
+  });
+  for (const client of [redis, new Engine()]) {
+    const [locks, fence] = [new Redlock([client]), redisFence(client)];
+    const stale = await locks.using('stock', (lock) => lock);
+    await locks.using('stock', async (lock) => {
+      await fence.enter(lock);
+      assert.equal(await fence.eval(lock, add, 'stock', 2), 2);
+      await assert.rejects(fence.eval(stale, add, 'stock', 10), full.StaleToken);
+      await assert.rejects(fence.eval(lock, add, 'stock', 'many'), /add\.lua:1/);
+      assert.equal(await full.redisFence(client).eval(lock, add, 'stock', 1), 3);
+    });
+    await locks.close();
+  }
+  redis.disconnect();
 });
 
 test('the race explorer finds a lost update only without the lock', async () => {
