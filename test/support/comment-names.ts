@@ -53,7 +53,7 @@ const TITLE = /(?:\b(?:it|describe)|^\]?\)|\]\))\(\s*(['"`])((?:(?!\1).)+)\1/gm;
 /** A name in camel case, with the parentheses that mark it as a function. */
 const TITLE_NAME = /(?<![\w$.'"-])([a-z]+(?:[A-Z][a-z\d]+)+)(\(\))?(?!\w)/g;
 const RELATIVE_IMPORT = /from '(\.[^']+\.ts)'/g;
-const COMMENT = /\/\*[^]*?\*\/|(?<=^|\s)\/\/ .*/gm;
+const COMMENT = /\/\*[\s\S]*?\*\/|(?<=^|\s)\/\/ .*/gm;
 
 /**
  * Finds stale names in the titles of a test file. Every name must exist in that file's code or in `sourceWords`. The
