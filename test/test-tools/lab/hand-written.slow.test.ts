@@ -154,6 +154,11 @@ describe('the suite', () => {
     );
   });
 
+  it("doesn't call the timers of a client that the application has created a leak", async () => {
+    const { errors } = await check(findLock('WATCH and MULTI instead of scripts'), { seed: 10, seeds: 1 });
+    expect(errors).toEqual({});
+  });
+
   it('refuses to run a lock that creates its own clients at the port level', async () => {
     const { errors } = await check(findLock('WATCH and MULTI instead of scripts'), {
       seeds: 1,

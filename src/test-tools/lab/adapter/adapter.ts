@@ -250,7 +250,8 @@ export interface ClientAdapter<Library extends BasicLock = LockLibrary> extends 
   readonly client: ClientName;
   /**
    * Set this if your code creates its own Redis clients. Whatever host and port they connect to, they reach the first
-   * instance. This requires the `socket` level, which becomes the default.
+   * instance. This requires the `socket` level, which becomes the default. Leaked timers aren't reported, because
+   * your clients stay open and have timers of their own.
    *
    * @defaultValue `false`
    */

@@ -154,7 +154,7 @@ export async function run(request: RunRequest): Promise<History> {
     throw new RangeError(
       'The cluster topology requires the socket level, because only real clients follow redirections',
     );
-  if ('createsClients' in request.adapter && request.adapter.createsClients && request.sockets === undefined)
+  if (createsClients(request.adapter) && request.sockets === undefined)
     throw new RangeError(
       'An adapter with createsClients requires the socket level, because its clients open sockets',
     );
@@ -309,7 +309,9 @@ class SimulationRun {
   async #close(): Promise<void> {
     for (const client of this.#clients) client.close();
     await this.#runPhase({ untilUs: this.#timeline.nowUs + CLOSE_GRACE_PERIOD_US });
-    for (const { machine, name } of this.#clients)
+    // The lab can't close the clients that an application has created, or tell their timers from those of its lock.
+    const checked = createsClients(this.#request.adapter) ? [] : this.#clients;
+    for (const { machine, name } of checked)
       if (machine.referencedTimerCount > 0)
         this.#recordMisbehaviour(
           name,
@@ -420,6 +422,10 @@ class SimulationRun {
 /** Creates the error for a library that failed to start in every process. That is a setup problem, not a violation. */
 function createStartError({ name }: LabAdapter<BasicLock>, cause: unknown): Error {
   return new Error(`${name} failed to start: ${isError(cause) ? cause.message : cause}`, { cause });
+}
+
+function createsClients(adapter: LabAdapter<BasicLock>): boolean {
+  return 'startOn' in adapter && adapter.createsClients === true;
 }
 
 function createNodeNames(letter: string, count: number): readonly string[] {
