@@ -4,7 +4,7 @@
  * Run: npm run example -- examples/23-fault-property.ts
  */
 import assert from 'node:assert';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { Engine, manualClock } from 'tidelock';
 import { LockLost, LockUnavailable, MemoryFence, Redlock, StaleToken } from 'tidelock/redlock';
 

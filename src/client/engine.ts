@@ -41,18 +41,24 @@ export function isEngineConnection(client: object): client is Connection {
   return typeof (client as Partial<Connection> | null)?.isOnOldMaster === 'boolean';
 }
 
+/** Returns the engine of a connection from `engine.connect()`, and any other client as it is. */
+export function unwrapConnection(client: unknown): unknown {
+  return isEngineConnection(Object(client)) ? (client as Connection).engine : client;
+}
+
 /** Adapts a connection from `engine.connect()`, which all the faults of its engine affect. */
 export function connectionInstance(connection: Connection, name: string): Instance {
   const { engine } = connection;
-  const send = (request: readonly CommandArgument[]): Promise<unknown> => {
+  const withTimeout = <Result>(request: () => Promise<Result>): Promise<Result> => {
     const mustTimeOut = connection.isHeldUp && 'advance' in connection.getCore().world;
-    const reply = connection.send(request);
+    const reply = request();
     if (!mustTimeOut) return reply;
     // The caller's timeout would only fire once the test advances the clock, so `tryAcquire` and `release` would hang.
     // As after any timeout, the request still runs when the engine resumes.
     reply.catch(() => {});
     return Promise.reject(new Error('the request timed out, because the engine is stalled or paused'));
   };
+  const send = (request: readonly CommandArgument[]) => withTimeout(() => connection.send(request));
   return {
     name,
     evaluate: (script, keys, args) =>
@@ -73,7 +79,7 @@ export function connectionInstance(connection: Connection, name: string): Instan
       return unsubscribe;
     },
     evaluateOnDisk: createEvaluateOnDisk({
-      withConnection: async (use) => withSession(connection.getCore(), use),
+      withConnection: async (use) => withTimeout(() => withSession(connection.getCore(), use)),
       onLost: (callback) => connection.on('close', callback),
     }),
     ...createServerQueries(async (args) => (connection.isImmediate ? engine.call?.(...args) : send(args))),

@@ -1,5 +1,6 @@
 /** The public `Redlock` class, which checks its arguments and connects the locks to the client libraries. */
 import { isCloudflareWorker } from '../base/platform/runtime.ts';
+import { unwrapConnection } from '../client/engine.ts';
 import { type LockClient, toInstances } from '../client/to-instance.ts';
 import type { Quorum } from './redlock/core/quorum.ts';
 import { worldOfClients, worldOfClock } from './redlock/engine-synced-clock.ts';
@@ -89,7 +90,7 @@ export class Redlock {
   constructor(clients: readonly LockClient[], options: RedlockOptions = {}) {
     if (!Array.isArray(clients))
       throw new TypeError('Redlock takes an array of clients: new Redlock([client])');
-    if (new Set(clients).size < clients.length)
+    if (new Set(clients.map(unwrapConnection)).size < clients.length)
       throw new RangeError('the same client is listed twice: pass one client for each Redis server');
     const world =
       checkRedlockOptions(options).world ?? worldOfClock(options.clock) ?? worldOfClients(clients);

@@ -5,7 +5,7 @@
  * The danger is a server whose clock is fast, so that a key expires early, and a holder whose clock is slow, so that it
  * trusts its lock for too long. `Deployment` checks the two safety properties at every grant.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { Deployment, runParameters, step } from './deployment.ts';
 

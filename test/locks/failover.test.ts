@@ -6,7 +6,7 @@
  * that are still connected to it. `Deployment` checks the two safety properties at every grant. They rely on two
  * assumptions of docs/locks/lock-safety.md: `old-master-stops` and `holders-stay`.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { Deployment, runParameters, step } from './deployment.ts';
 

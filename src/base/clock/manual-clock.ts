@@ -80,4 +80,6 @@ export interface ClockWorld extends World {
    * Returns a function that unregisters it.
    */
   watchActivity(count: () => number): () => void;
+  /** Keeps `advanceAsync` from moving time during real I/O. The promise must not reject. */
+  holdTimeUntil(io: Promise<unknown>): void;
 }

@@ -9,8 +9,8 @@ const OPTION_NAMES = optionNames<ManualClockOptions>({ startMs: true, seed: true
 const DEFAULT_MAX_WAIT_MS = 600_000;
 /** As in Node. Otherwise, a timer that sets itself again would keep time from moving. */
 const MIN_DELAY_MS = 1;
-/** A client needs up to this many turns of the event loop to connect or to read a reply, and then send a request. */
-const IDLE_TURNS = 4;
+/** A client needs up to this many turns of the event loop to connect, to read a reply or to notice a fault. */
+const IDLE_TURNS = 8;
 /** Time moves on after this many turns, even if a client keeps sending requests. */
 const MAX_SETTLE_TURNS = 10_000;
 /** The part of a random name that differs between two clocks with the same seed. */
@@ -30,6 +30,14 @@ export function createTrueClock(options: ManualClockOptions): ManualClock {
   });
 }
 
+/** A pending call of `advanceAsync` or `advanceUntil`. */
+interface Advance {
+  readonly untilMs: number;
+  readonly isDone: () => boolean;
+  resolve(): void;
+  reject(error: unknown): void;
+}
+
 /** The state that a clock shares with all those that derive from it. */
 class SharedTime {
   readonly timeline: Timeline;
@@ -38,30 +46,50 @@ class SharedTime {
   readonly salt = new RealWorld().randomName(SALT_BYTES);
   readonly activityCounters = new Set<() => number>();
   deferredCount = 0;
-  #lastAdvance: Promise<unknown> = Promise.resolve();
+  readonly pendingIo = new Set<Promise<unknown>>();
+  readonly #advances = new Set<Advance>();
 
   constructor(timeline: Timeline, seeded: World) {
     this.timeline = timeline;
     this.seeded = seeded;
   }
 
-  /** Advances by `ms` of true time, or until `isDone`. Concurrent calls take turns. */
+  /** Advances by `ms` of true time, or until `isDone`. Concurrent calls share the time that passes. */
   advanceAsync(ms: number, isDone = () => false): Promise<void> {
-    const advancing = this.#lastAdvance.then(async () => {
-      const untilMs = this.timeline.elapsedMs + ms;
-      do await this.#settle();
-      while (!isDone() && this.timeline.runNextTimer(untilMs));
+    return new Promise((resolve, reject) => {
+      this.#advances.add({ untilMs: this.timeline.elapsedMs + ms, isDone, resolve, reject });
+      if (this.#advances.size === 1) void this.#runTimers();
     });
-    this.#lastAdvance = advancing.catch(() => {});
-    return advancing;
+  }
+
+  /** Runs one timer at a time, for as long as any call of `advanceAsync` is pending. */
+  async #runTimers(): Promise<void> {
+    const finish = (advance: Advance): void => {
+      this.#advances.delete(advance);
+      advance.resolve();
+    };
+    while (this.#advances.size > 0) {
+      await this.#settle();
+      const advances = [...this.#advances];
+      const done = advances.filter(({ isDone }) => isDone());
+      const first = advances.reduce((a, b) => (b.untilMs < a.untilMs ? b : a));
+      try {
+        if (done.length > 0) done.forEach(finish);
+        else if (!this.timeline.runNextTimer(first.untilMs)) finish(first);
+      } catch (error) {
+        this.#advances.delete(first);
+        first.reject(error);
+      }
+    }
   }
 
   /** Resolves when promise callbacks, engines and their clients have nothing left to do at the current time. */
   async #settle(): Promise<void> {
     for (let turn = 0, idleTurns = 0; idleTurns < IDLE_TURNS && turn < MAX_SETTLE_TURNS; turn++) {
       const before = this.#countActivity();
-      await new Promise((resolve) => realSetImmediate(resolve));
-      idleTurns = this.#countActivity() === before ? idleTurns + 1 : 0;
+      const io = [...this.pendingIo];
+      await (io.length > 0 ? Promise.all(io) : new Promise((resolve) => realSetImmediate(resolve)));
+      idleTurns = io.length === 0 && this.#countActivity() === before ? idleTurns + 1 : 0;
     }
   }
 
@@ -184,6 +212,12 @@ class RatedClock implements ManualClock, ClockWorld {
     const { activityCounters } = this.#shared;
     activityCounters.add(count);
     return () => void activityCounters.delete(count);
+  }
+
+  holdTimeUntil(io: Promise<unknown>): void {
+    const { pendingIo } = this.#shared;
+    pendingIo.add(io);
+    void io.then(() => pendingIo.delete(io));
   }
 
   /** @throws RangeError unless `ms` is a duration */

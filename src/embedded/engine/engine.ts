@@ -135,6 +135,7 @@ export class Engine {
     const engine = new Engine(engineOptions);
     try {
       await loadInto(engine.core, source, options);
+      engine.core.replication.ifCreated?.dataReplaced();
       return engine;
     } catch (error) {
       await engine.close();
@@ -521,8 +522,9 @@ export class Engine {
    * engine.isRunning; // false
    * ```
    */
-  kill(): Promise<void> {
-    return this.#supervisor.faults.kill();
+  async kill(...none: readonly never[]): Promise<void> {
+    checkOptions(none[0], [], { ownerName: 'engine.kill', aliases: { memory: 'pass it to restart()' } });
+    await this.#supervisor.faults.kill();
   }
 
   /**

@@ -3,7 +3,7 @@
  *
  * A fault takes effect synchronously, except for loading files. Opening and closing ports and files follows in one queue.
  */
-import { realSetImmediate } from '../../base/event-loop.ts';
+import type { ByteString } from '../../base/bytes.ts';
 import { checkOptions } from '../../base/option-name.ts';
 import { WeakListeners } from '../../base/structs/weak-listeners.ts';
 import type { Timer } from '../../base/world.ts';
@@ -16,8 +16,10 @@ import {
   readFailoverOptions,
   recoverData,
 } from './fault-option.ts';
-import { isManual } from './option/engine-option.ts';
+import { untilClientsNotice } from './in-flight-requests.ts';
+import { isClockWorld, isManual } from './option/engine-option.ts';
 import { type ProcessSetup, ServerProcess, type Storage } from './server-process.ts';
+import { hasScripts } from './snapshot.ts';
 
 /** The part of the Supervisor that Faults depends on. */
 export interface FaultHost {
@@ -39,6 +41,8 @@ export class Faults {
   #pendingIo: Promise<unknown> | undefined;
   /** Lets a restart that is loading files notice that another fault has overtaken it. */
   #killCount = 0;
+  /** The run ID of the last replaced master that had run scripts, which is how lock clients learn of a process. */
+  #lastRunIdWithScripts: ByteString | undefined;
 
   constructor(host: FaultHost) {
     this.#host = host;
@@ -98,16 +102,15 @@ export class Faults {
   }
 
   /**
-   * Stops the old masters, and starts a killed engine again. It comes back empty, but with its run ID, so that lock
-   * clients don't make the next test wait for a grace period.
+   * Stops the old masters, and starts a killed engine again, without data. The engine takes the run ID that lock clients
+   * saw last, so that they don't make the next test wait for a grace period.
    */
   async clear(): Promise<void> {
     for (const old of [...this.#oldMasters.keys()]) this.#kill(old);
-    if (this.#host.process.isKilled && !this.#host.isClosed) {
-      const next = this.#recoverProcess(undefined);
-      next.core.identity.runId = this.#host.process.core.identity.runId;
-      this.#promote(next);
-    }
+    if (this.#host.process.isKilled && !this.#host.isClosed) this.#promote(this.#recoverProcess(undefined));
+    const { core } = this.#host.process;
+    if (!hasScripts(core)) core.identity.runId = this.#lastRunIdWithScripts ?? core.identity.runId;
+    this.#lastRunIdWithScripts = undefined;
     await this.#drainIo();
   }
 
@@ -199,6 +202,10 @@ export class Faults {
 
   /** Makes a process the master. */
   #promote(next: ServerProcess): void {
+    const old = this.#host.process;
+    if (hasScripts(old.core)) this.#lastRunIdWithScripts = old.core.identity.runId;
+    // Like a client library, `engine.call` selects its database again.
+    next.session.db = next.core.keyspace.databases[old.session.db.index] ?? next.session.db;
     this.#host.switchTo(next);
     this.replaceReplica();
     this.#movePorts();
@@ -230,7 +237,9 @@ export class Faults {
   /** Runs `work` after the earlier work, even if that has failed. */
   #enqueue(work: () => Promise<unknown>): void {
     this.#pendingIo = (this.#pendingIo ?? Promise.resolve()).then(work, work);
-    this.#pendingIo.catch(() => {});
+    const settled = this.#pendingIo.catch(() => {});
+    const { world } = this.#host.setup;
+    if (isClockWorld(world)) world.holdTimeUntil(settled);
   }
 
   /** Waits for the queue, to which its own work can add. @throws the error of the work that it waited for */
@@ -243,10 +252,10 @@ export class Faults {
     }
   }
 
-  /** Resolves when the ports and files are in their new state, and lock clients have had a turn to react. */
+  /** Resolves when the ports and files are in their new state, and clients have noticed. */
   async #finishFault(): Promise<void> {
     await this.#drainIo();
-    await new Promise((resolve) => realSetImmediate(resolve));
+    await untilClientsNotice();
   }
 
   #assertNotNode(method: string): void {

@@ -1,4 +1,4 @@
-/** Lets an engine answer the requests that are already on their way before it closes, as redis-server does after SIGTERM. */
+/** Waits for what is on its way between an engine and the clients in its process: their last requests, or a disconnect. */
 import { realSetImmediate } from '../../base/event-loop.ts';
 import type { Core } from '../core/core.ts';
 
@@ -20,4 +20,16 @@ export async function answerInFlightRequests({ stats }: Core): Promise<void> {
     await new Promise((resolve) => realSetImmediate(resolve));
     quiet = stats.inputBytes === inputBytes ? quiet + 1 : 0;
   }
+}
+
+/** A client needs up to this many turns to read the end of its connection, close its socket and report that. */
+const DISCONNECT_LOOP_TURNS = 6;
+
+/**
+ * Resolves once the clients in this process have noticed that their connections are closed, and have set their timers to
+ * reconnect. A test can then advance fake timers to run those.
+ */
+export async function untilClientsNotice(): Promise<void> {
+  for (let turn = 0; turn < DISCONNECT_LOOP_TURNS; turn++)
+    await new Promise((resolve) => realSetImmediate(resolve));
 }

@@ -61,8 +61,11 @@ export function restoreInto(core: Core, contents: Core): void {
   copyInto(core, contents);
   // Without scripts, the snapshot predates any lock, so its data doesn't name its run ID. Going back to that ID after a
   // restart would make lock clients take the rollback between two tests for a second restart.
-  if (core.origin === contents.origin && !contents.scripts.ifCreated?.sources().size)
-    core.identity.runId = runId;
+  if (core.origin === contents.origin && !hasScripts(contents)) core.identity.runId = runId;
   core.persistence.ifCreated?.dataReplaced();
   core.logSync.beforeReplies?.();
+}
+
+export function hasScripts({ scripts }: Core): boolean {
+  return (scripts.ifCreated?.usage().count ?? 0) > 0;
 }

@@ -7,7 +7,7 @@
  */
 import type { ClockWorld, ManualClock } from '../../base/clock/manual-clock.ts';
 import { RealWorld, type Timer, type TimerOptions, type World } from '../../base/world.ts';
-import { isEngineConnection } from '../../client/engine.ts';
+import { unwrapConnection } from '../../client/engine.ts';
 
 interface EngineClockBaseline {
   readonly world: World;
@@ -113,10 +113,7 @@ class EngineSyncedClock implements World {
  * another copy of the package.
  */
 function manualWorldOf(client: unknown): World | undefined {
-  const engine = isEngineConnection(Object(client))
-    ? (client as { readonly engine: unknown }).engine
-    : client;
-  const { core } = Object(engine) as { readonly core?: { readonly world?: World } };
+  const { core } = Object(unwrapConnection(client)) as { readonly core?: { readonly world?: World } };
   const world = core?.world;
   return world !== undefined && 'advance' in world ? world : undefined;
 }

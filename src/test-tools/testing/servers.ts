@@ -7,6 +7,7 @@ import type { ByteString } from '../../base/bytes.ts';
 import { RealWorld } from '../../base/world.ts';
 import { Engine } from '../../embedded/engine/engine.ts';
 import type { EngineFailoverOptions, RestartOptions } from '../../embedded/engine/fault-option.ts';
+import { untilClientsNotice } from '../../embedded/engine/in-flight-requests.ts';
 import { applyConfig } from '../../embedded/engine/option/config-option.ts';
 import type { EngineOptions } from '../../embedded/engine/option/engine-option.ts';
 import { optionsFromEnvironment } from '../../embedded/engine/option/environment.ts';
@@ -185,6 +186,7 @@ export class Servers {
       for (const session of [...core.clients.sessions.values()])
         if (!session.isReplica) session.peer.close({ flush: false });
     await Promise.all(this.#listenersOf(engine).map((each) => each.close()));
+    await untilClientsNotice();
   }
 
   /**
@@ -218,11 +220,9 @@ export class Servers {
    * await servers.restart('redis://cache:6380', { memory: 'lost' });
    * ```
    */
-  restart(address?: Address, options?: RestartOptions): Promise<void>;
-  restart(options: RestartOptions): Promise<void>;
-  async restart(...args: FaultArguments<RestartOptions>): Promise<void> {
-    const [address, options] = readFaultArguments(args);
-    await this.at(address).restart(options);
+  async restart(address?: Address | RestartOptions, options?: RestartOptions): Promise<void> {
+    const fault = readFaultArguments(address, options);
+    await this.at(fault.address).restart(fault.options);
   }
 
   /**
@@ -235,11 +235,9 @@ export class Servers {
    * await servers.failover('redis://cache:6380', { loseLastMs: 100 });
    * ```
    */
-  failover(address?: Address, options?: EngineFailoverOptions): Promise<void>;
-  failover(options: EngineFailoverOptions): Promise<void>;
-  async failover(...args: FaultArguments<EngineFailoverOptions>): Promise<void> {
-    const [address, options] = readFaultArguments(args);
-    await this.at(address).failover(options);
+  async failover(address?: Address | EngineFailoverOptions, options?: EngineFailoverOptions): Promise<void> {
+    const fault = readFaultArguments(address, options);
+    await this.at(fault.address).failover(fault.options);
   }
 
   /**
@@ -433,16 +431,14 @@ export class Servers {
   }
 }
 
-type FaultArguments<Options> = readonly [addressOrOptions?: Address | Options, options?: Options];
-
 /** Lets the address be left out: an object without `host` or `port` contains the options. */
-function readFaultArguments<Options extends object>([first, options]: FaultArguments<Options>): readonly [
-  Address | undefined,
-  Options | undefined,
-] {
+function readFaultArguments<Options extends object>(
+  first: Address | Options | undefined,
+  options: Options | undefined,
+): { address?: Address | undefined; options: Options | undefined } {
   const isOptions =
     options === undefined && typeof first === 'object' && !('host' in first || 'port' in first);
-  return isOptions ? [undefined, first as Options] : [first as Address | undefined, options];
+  return isOptions ? { options: first as Options } : { address: first as Address | undefined, options };
 }
 
 /**

@@ -73,11 +73,12 @@ describe.each([
     expect(events).toEqual(['other clock 20', 'continued 100', 'held back 100']);
   });
 
-  it('adds up concurrent advances', async () => {
+  it('lets concurrent and nested advances share the time that passes', async () => {
     const time = create();
     const startMs = time.nowMs();
     await Promise.all([time.advanceAsync(100), time.advanceAsync(200)]);
-    expect(time.nowMs() - startMs).toBe(300);
+    await time.advanceUntil(time.sleep(10).then(() => time.advanceAsync(20)));
+    expect(time.nowMs() - startMs).toBe(230);
   });
 });
 

@@ -148,3 +148,14 @@ it('two clocks with the same seed give their locks different values', async () =
 it('rejects a clock that is not from manualClock', () => {
   expect(() => new Redlock([new Engine()], { clock: 'manual' as never })).toThrow('result of manualClock()');
 });
+
+it('rejects two connections to the same engine', () => {
+  const engine = new Engine();
+  expect(() => new Redlock([engine.connect(), engine.connect()])).toThrow('listed twice');
+});
+
+it('tryAcquire with waitForDisk fails at once on a stalled engine', async () => {
+  const engine = new Engine({ clock: manualClock() });
+  engine.stall();
+  await expect(new Redlock([engine], { waitForDisk: true }).tryAcquire('order')).rejects.toThrow('stalled');
+});

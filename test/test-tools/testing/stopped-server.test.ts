@@ -1,7 +1,7 @@
 /** Tests what clients see when a test stops or kills the server at an address, and brings it back. */
 import { once } from 'node:events';
 import { Redis as RealRedis } from 'ioredis';
-import { afterEach, expect, it, onTestFinished } from 'vitest';
+import { afterEach, expect, it, onTestFinished, vi } from 'vitest';
 import { Cluster, Redis, servers } from '../../../src/ioredis.ts';
 import { createClient } from '../../../src/redis.ts';
 import { Redlock } from '../../../src/redlock.ts';
@@ -164,3 +164,28 @@ it('a stop and a kill each last until they are undone', async () => {
   await expect.poll(() => client.ping()).toBe('PONG');
   client.destroy();
 });
+
+it.each(['restart', 'failover'] as const)(
+  'servers.reset() ends a %s that the locks have yet to notice',
+  async (fault) => {
+    const redis = disconnectAfterTest(new Redis({ host: HOST, retryStrategy: () => 20 }));
+    await using locks = new Redlock([redis]);
+    await locks.using('order', () => {});
+    await servers[fault](HOST);
+    servers.reset();
+    await redis.ping();
+    expect(await locks.tryAcquire('order')).toBeDefined();
+  },
+);
+
+it.each(['kill', 'restart', 'failover', 'stop'] as const)(
+  'a client has set its timer to reconnect when %s() resolves',
+  async (fault) => {
+    vi.useFakeTimers();
+    onTestFinished(() => void vi.useRealTimers());
+    const redis = disconnectAfterTest(new Redis({ host: HOST }));
+    await redis.ping();
+    await servers[fault](HOST);
+    expect(redis.status).toBe('reconnecting');
+  },
+);

@@ -78,6 +78,8 @@ function checkOpenOptions(options: StorageOptions, ownerName: string): void {
   });
   const { dir, save = '', appendonly = false, dbfilename = 'dump.rdb' } = options;
   if (typeof dir !== 'string' || dir === '') throw invalidOptionError('dir', 'the path of a directory', dir);
+  if ((options as EngineOptions).replica === true)
+    throw new TypeError("an engine with a data directory can't fail over, so it can't have a replica");
   if (typeof save !== 'string') throw invalidOptionError('save', EXPECTED_SAVE_FORMAT, save);
   if (typeof appendonly !== 'boolean') throw invalidOptionError('appendonly', 'true or false', appendonly);
   if (typeof dbfilename !== 'string' || dbfilename === '' || /[/\\]/.test(dbfilename))

@@ -22,16 +22,16 @@ const infoField = (engine: Engine, name: string) =>
   new RegExp(`${name}:(\\S+)`).exec(String(engine.call('INFO')))?.[1];
 
 describe('a restart', () => {
-  it('resets the uptime and the selected database, and keeps TTLs and functions', async () => {
+  it('resets the uptime, and keeps TTLs, functions and the database of engine.call', async () => {
     const time = manualClock();
     const engine = new Engine({ clock: time });
+    engine.call('SELECT', 1);
     engine.call('SET', 'session', 'x', 'EX', 100);
     engine.call(
       'FUNCTION',
       'LOAD',
       "#!lua name=lib\nredis.register_function('one', function() return 1 end)",
     );
-    engine.call('SELECT', 1);
     await engine.kill();
     expect(engine.isRunning).toBe(false);
     time.advance(30_000);
@@ -166,10 +166,19 @@ describe('an engine with a data directory', () => {
     expect(engine.call('GET', 'key')).toBe('value!');
   });
 
+  it("doesn't let a manual clock run on while it loads its files", async () => {
+    const time = manualClock();
+    const { engine } = await open({ clock: time, appendonly: true });
+    const startMs = time.nowMs();
+    await time.advanceUntil(engine.restart());
+    expect(time.nowMs() - startMs).toBe(1);
+  });
+
   it('refuses faults that would discard its files, and keeps running', async () => {
     const { engine } = await open({});
     await expect(engine.restart({ memory: 'lost' })).rejects.toThrow('restarts from its files');
     await expect(engine.failover()).rejects.toThrow("can't fail over");
+    await expect(open({ replica: true })).rejects.toThrow("can't have a replica");
     expect(engine.call('PING')).toBe('PONG');
   });
 });
@@ -187,6 +196,17 @@ describe('a failover', () => {
       await engine.failover({ loseLastMs: 100 });
     }
     expect(engine.call('LRANGE', 'list', 0, -1)).toEqual(['kept', 'kept', 'kept']);
+  });
+
+  it('keeps the data that the engine has loaded from a file', async () => {
+    const dir = mkdtempSync(join(tmpdir(), 'tidelock-fault-'));
+    onTestFinished(() => rmSync(dir, { recursive: true }));
+    const source = new Engine();
+    source.call('SET', 'key', 'value');
+    await source.save(join(dir, 'dump.rdb'));
+    const engine = await Engine.load(join(dir, 'dump.rdb'), { replica: true });
+    await engine.failover();
+    expect(engine.call('GET', 'key')).toBe('value');
   });
 
   it('needs no replica to keep all data and settings', async () => {
@@ -222,6 +242,7 @@ describe('a failover', () => {
 it.each<[string, (engine: Engine) => unknown]>([
   ["memory must be 'kept', 'lost' or a snapshot", (engine) => engine.restart({ memory: 'gone' as never })],
   ["restart has no option 'memroy'", (engine) => engine.restart({ memroy: 'lost' } as never)],
+  ['pass it to restart()', (engine) => engine.kill({ memory: 'lost' } as never)],
   ['pass { replica: true }', (engine) => engine.failover({ loseLastMs: 1 })],
   ['overlapMs must be a non-negative number', (engine) => engine.failover({ overlapMs: -1 })],
   ['latencyMs must be a non-negative number', (engine) => engine.connect({ latencyMs: Number.NaN })],
