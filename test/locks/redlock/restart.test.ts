@@ -270,3 +270,23 @@ it.each(['record', 'disk'] as const)(
     await expect(pod({ restart }).tryAcquire('job')).rejects.toThrow('grace period lasts 8102 ms more');
   },
 );
+
+it.each([0, 1])(
+  'a lock is reclaimed on a server that restarts while its round is undecided, after %i earlier reconnects',
+  async (reconnects) => {
+    const { trueClock, nodes, node, pod } = serviceFixture(3);
+    const locks = pod({ spareAfterMs: 0 });
+    await locks.using('warm-up', () => {});
+    if (reconnects > 0) node.reconnect();
+    await advanceTime(trueClock, 20, 10);
+    const older = node.engine.fork();
+    for (const slow of nodes.slice(1)) slow.linkBehaviour = () => ({ replyDelayMs: 50 });
+    const acquiring = locks.acquire('job', 60_000);
+    await advanceTime(trueClock, 10, 10);
+    node.restartWith(older);
+    node.reconnect();
+    await advanceTime(trueClock, 150, 10);
+    const { value, token } = await acquiring;
+    expect(node.holder('job')).toBe(`${value}|${token}`);
+  },
+);

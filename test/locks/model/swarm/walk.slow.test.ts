@@ -15,9 +15,9 @@ it(
 it('a walk that fails is shrunk to a few moves', async () => {
   const scripts = editScripts(['since_ms + record.grace_ms', 'since_ms + record.grace_ms / 4']);
   const { failure } = await swarm(
-    Array.from({ length: 200 }, (_, index) => 40 + index),
+    Array.from({ length: 200 }, (_, index) => 4 + index),
     { scripts },
   );
-  expect(failure?.counterexample.property).toBe('one holder');
+  expect(failure?.counterexample.property).toBe('a server protects the locks that it has lost');
   expect(failure?.counterexample.choices.length).toBeLessThanOrEqual(5);
 });
