@@ -133,7 +133,7 @@ export const AUDITED_MUTANTS: readonly AuditedMutant[] = [
     subject: {
       scripts: editScripts(
         ['math.max(record.high_token or 0, token_at(server.now))', 'record.high_token or 0'],
-        ['math.max(high, reach, now_ms())', 'high'],
+        ['math.max(high or 0, reach, now_ms())', 'high'],
       ),
     },
     scenario: scenarioOf('one server, tokens', 'small'),
