@@ -8,8 +8,7 @@
  */
 
 const GUARD_START = '--[[tidelock fence]] ';
-/** The semicolon ends the guard's statement, so that a script that starts with another one still fails to compile. */
-const GUARD_END = '; --[[end of fence]] ';
+const GUARD_END = ' --[[end of fence]] ';
 
 /**
  * Matches a first line that must stay first: a shebang, or Dragonfly's comment with flags. It also matches the empty line

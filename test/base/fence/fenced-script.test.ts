@@ -9,7 +9,7 @@ it.each([
   ['\n', '\nreturn 1'],
 ])('a guard goes between %j and %j, adds no line, and can be removed', (header, body) => {
   const guarded = insertGuard(header + body, 'do end');
-  expect(guarded).toBe(`${header}--[[tidelock fence]] do end; --[[end of fence]] ${body}`);
+  expect(guarded).toBe(`${header}--[[tidelock fence]] do end --[[end of fence]] ${body}`);
   expect(removeGuard(guarded)).toBe(header + body);
 });
 

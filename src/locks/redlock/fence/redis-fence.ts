@@ -6,7 +6,7 @@
 
 import { createHash } from 'node:crypto';
 import enter from '../../../../lua/fence/enter.lua';
-import { fromBuffer, fromText } from '../../../base/bytes.ts';
+import { fromBuffer } from '../../../base/bytes.ts';
 import { hashSlotOf } from '../../../base/cluster/hash-slot.ts';
 import { isError } from '../../../base/error.ts';
 import { addGuardOperands } from '../../../base/fence/fenced-script.ts';
@@ -95,7 +95,7 @@ export class RedisFence {
     const args = [String(token), String(this.#tokenIdleMs)];
     const keys = this.#tokenKeysOf(fenced);
     this.#assertOneSlot(keys);
-    const answer = await this.#instance.evaluate(this.#enterScript, keys, args, signal);
+    const answer = await this.#senderOf(this.#client, signal)(this.#enterScript, { keys, args });
     const kind = Array.isArray(answer) ? textOf(answer[0]) : undefined;
     if (kind === 'entered') return;
     if (kind !== 'stale') throw new Error("unexpected reply from the fence's script");
@@ -177,21 +177,25 @@ export class RedisFence {
     client: ScriptClient | undefined,
   ): Promise<unknown> {
     assertFenced(fenced);
-    if (typeof script !== 'string') {
-      const send = client === undefined ? this.#adapterSender() : runScript.bind(undefined, client);
+    // Like ioredis, accept the Buffer that `readFileSync` returns without an encoding.
+    if (typeof script !== 'string' && !Buffer.isBuffer(script)) {
+      const send = client === undefined ? this.#senderOf(client) : runScript.bind(undefined, client);
       return callTypedScript(script, rest, (operands) =>
         this.#sendGuarded(fenced, script.source, operands, send),
       );
     }
     const { signal, ...operands } = parseSourceCall(rest);
-    const send = client === undefined ? this.#adapterSender(signal) : sendScript.bind(undefined, client);
-    return this.#sendGuarded(fenced, script, operands, send);
+    return this.#sendGuarded(fenced, String(script), operands, this.#senderOf(client, signal));
   }
 
-  /** An adapter receives the caller's Buffers unchanged, although the locks themselves only send it strings. */
-  #adapterSender(signal = new AbortController().signal): Send {
+  /**
+   * Prefers the client to its adapter, which may switch to another connection after a failover. A holder must enter on
+   * the connection that it reads from, or it could enter on the new master and then read old data from a replica.
+   */
+  #senderOf(client: ScriptClient | undefined, signal = new AbortController().signal): Send {
+    if (client !== undefined) return (script, operands) => sendScript(client, script, operands);
     return (script, { keys, args }) =>
-      this.#instance.evaluate(script, keys as string[], args as string[], signal);
+      this.#instance.evaluate(script, keys.map(toAdapterOperand), args.map(toAdapterOperand), signal);
   }
 
   async #sendGuarded(fenced: Fenced, source: string, own: KeysAndArguments, send: Send): Promise<unknown> {
@@ -209,7 +213,8 @@ export class RedisFence {
   /** @throws RangeError on a cluster, if the keys aren't all in the same hash slot */
   #assertOneSlot(keys: KeysAndArguments['keys']): void {
     if (this.#instance.isCluster !== true) return;
-    const slots = keys.map((key) => hashSlotOf(typeof key === 'string' ? fromText(key) : fromBuffer(key)));
+    const keyPrefix = Buffer.from(keyPrefixOf(this.#client));
+    const slots = keys.map((key) => hashSlotOf(fromBuffer(Buffer.concat([keyPrefix, Buffer.from(key)]))));
     const apart = slots.findIndex((slot) => slot !== slots[0]);
     if (apart >= 0)
       throw new RangeError(
@@ -233,6 +238,22 @@ export class RedisFence {
     }
     return script;
   }
+}
+
+/** An adapter expects strings, so it only receives a Buffer if decoding would corrupt it. */
+function toAdapterOperand(operand: string | Buffer): string {
+  if (typeof operand === 'string') return operand;
+  const text = operand.toString();
+  return operand.equals(Buffer.from(text)) ? text : (operand as unknown as string);
+}
+
+/** Returns the prefix that a cluster client adds to every key. ioredis keeps it in `options`, node-redis in `_options`. */
+function keyPrefixOf(client: object = {}): string | Buffer {
+  const { options, _options } = client as Record<
+    string,
+    { readonly keyPrefix?: string | Buffer } | undefined
+  >;
+  return (options ?? _options)?.keyPrefix ?? '';
 }
 
 function createStaleTokenError(

@@ -1,9 +1,11 @@
 /** A script behind a fence behaves as it does without one. The oracle is the same call without the fence. */
 import { runInNewContext } from 'node:vm';
-import { Redis } from 'ioredis';
+import { Cluster, Redis } from 'ioredis';
 import { pack } from 'msgpackr';
-import { createClient } from 'redis';
-import { afterAll, beforeAll, describe, expect, expectTypeOf, it, onTestFinished } from 'vitest';
+import { createClient, createCluster } from 'redis';
+import { afterAll, beforeAll, describe, expect, expectTypeOf, it, onTestFinished, vi } from 'vitest';
+import { ManualWorld } from '../../../../src/base/world.ts';
+import { toInstance } from '../../../../src/client/to-instance.ts';
 import { Engine } from '../../../../src/embedded/engine/engine.ts';
 import { RedisFence } from '../../../../src/locks/redlock/fence/redis-fence.ts';
 import type { LockClient } from '../../../../src/redlock.ts';
@@ -47,7 +49,6 @@ const SOURCES = [
   '--[[ a long\ncomment ]] return marks',
   'return token',
   '(function() error("x") end)()',
-  '; return 1',
   'if true then\nreturn 1',
   '\uFEFFreturn 1',
   "return redis.error_reply('MINE no')",
@@ -138,6 +139,15 @@ describe('on an engine', () => {
     ]);
   });
 
+  it.each([
+    ['a Buffer, as readFileSync returns it', Buffer.from("return 'é'")],
+    ['a script that starts with a semicolon', "; return 'é'"],
+  ])('the source may be %s, as in earlier releases', async (_, source) => {
+    const fence = await enter(openEngine());
+    expect(await fence.eval(LOCK, source as string, [])).toBe('é');
+    await expect(fence.eval({ ...LOCK, token: 6 }, source as string, [])).rejects.toThrow('is stale');
+  });
+
   const take = defineScript<[stock: string, count: number], string>({
     name: 'take.lua',
     source: "local stock = redis.call('GET', KEYS[1])\nreturn tostring(stock - ARGV[1])",
@@ -187,6 +197,44 @@ describe('on an engine', () => {
     expect(signals.at(-1)).toBe(signal);
     await expect(fence.evalBuffer(LOCK, 'return 1', [])).rejects.toThrow('buffer() requires');
   });
+
+  it('an adapter that only handles strings still works with Buffers that contain text', async () => {
+    const engine = openEngine();
+    const fence = await enter(({ source }, keys, args) =>
+      engine.eval(source, ...(JSON.parse(JSON.stringify([keys, args])) as [string[], string[]])),
+    );
+    const text = Buffer.from('\uFEFFé');
+    expect(await fence.eval(LOCK, 'return {#KEYS[1], #ARGV[1]}', [text], [text])).toEqual([5, 5]);
+  });
+});
+
+describe.each([
+  [
+    'ioredis',
+    (keyPrefix: string) => {
+      const client = new Cluster([], { keyPrefix, lazyConnect: true });
+      vi.spyOn(client, 'evalsha').mockResolvedValue('sent');
+      return client;
+    },
+  ],
+  [
+    'node-redis',
+    (keyPrefix: string) => {
+      const client = createCluster({ rootNodes: [], keyPrefix });
+      vi.spyOn(client, 'evalSha').mockResolvedValue('sent');
+      return client;
+    },
+  ],
+])('on a cluster client of %s', (_, open) => {
+  const run = (keyPrefix: string) => new RedisFence(open(keyPrefix)).eval(LOCK, 'return 1', ['k', BINARY]);
+
+  it('a hash tag in the keyPrefix puts all keys into one hash slot', async () => {
+    expect(await run('{app}:')).toBe('sent');
+  });
+
+  it("a keyPrefix without a hash tag doesn't", async () => {
+    await expect(run('app:')).rejects.toThrow('fence:{b} and fence:{a} are in different hash slots');
+  });
 });
 
 describe.runIf(oracleAvailable)('on redis-server', () => {
@@ -207,6 +255,25 @@ describe.runIf(oracleAvailable)('on redis-server', () => {
     expect(await outcomeOf(() => fence.eval(LOCK, source, ['k'], ['x', 2]))).toEqual(
       await outcomeOf(() => redis.eval(source, 1, 'k', 'x', 2)),
     );
+  });
+
+  // Otherwise the holder could enter on the new master, read old data from the replica, and later write on that basis.
+  it("a holder can't enter while its client is connected to a demoted master", async () => {
+    const demoted = await requireOracle();
+    const client = new Redis(demoted.port);
+    onTestFinished(async () => {
+      client.disconnect();
+      await demoted.stop();
+    });
+    await client.replicaof('127.0.0.1', oracle.port);
+    // The address now leads to the new master, and the locks have opened a connection of their own to it.
+    client.options.port = oracle.port;
+    const locksInstance = toInstance(client, 'locks');
+    onTestFinished(() => locksInstance.withdrawRequests?.(new Error('closed'), new ManualWorld()));
+    locksInstance.leaveReplica?.(0);
+    await expect.poll(() => locksInstance.info?.()).toContain('role:master');
+    const lock = { resources: ['failover'], token: 1 };
+    await expect(new RedisFence(client).enter(lock)).rejects.toThrow('READONLY');
   });
 
   it('binary keys, arguments and replies are unchanged with every kind of client', async () => {
