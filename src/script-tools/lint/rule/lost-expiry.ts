@@ -27,9 +27,11 @@ function isPlainSet({ name, args }: Request): boolean | undefined {
   return isOpen || options.includes(undefined) ? undefined : true;
 }
 
-/** Whether a command has one of these options after its key and its first argument. */
-export const hasOption = ({ args }: Request, options: RegExp): boolean =>
-  args.slice(2).some((arg) => options.test(textOf(arg) ?? ''));
+/** Whether a command has one of these options after its key and its first argument, and before HEXPIRE's fields. */
+export function hasOption({ args }: Request, options: RegExp): boolean {
+  const words = args.slice(2).map((arg) => textOf(arg) ?? '');
+  return options.test(words.find((word) => options.test(word) || /^FIELDS$/i.test(word)) ?? '');
+}
 
 /** Whether this is an EXPIRE that skips a key without a TTL. GT does so too, because it treats no TTL as an infinite one. */
 export const needsExistingTtl = (request: Request): boolean =>

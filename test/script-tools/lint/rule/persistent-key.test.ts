@@ -118,3 +118,12 @@ it('the advice for a key that only gets EXPIRE with GT names the cause', () => {
     'SADD may leave this key without a TTL; EXPIRE with GT or XX only changes an existing TTL, so call it with NX first',
   );
 });
+
+it.each([
+  ["'FIELDS', 1, 'xx'", []],
+  ["'XX', 'FIELDS', 1, 'xx'", ['persistent-key']],
+])('HEXPIRE only has options before its fields: %s', (rest, rules) => {
+  const source = script(`R('HSET', K, 'xx', 1) R('HEXPIRE', K, 60, ${rest})`);
+  const diagnostics = lintScript(source, { rules: { 'persistent-key': 'warning' } });
+  expect(diagnostics.map(({ rule }) => rule)).toEqual(rules);
+});
