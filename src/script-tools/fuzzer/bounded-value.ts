@@ -1,9 +1,12 @@
 /** Proves that a number only depends on constants and on the lengths of tables, so that a loop up to it hides no growth. */
 import type { Block, Expression, Variable } from '../lint/syntax/tree.ts';
+import { calledName } from '../lint/syntax/tree-index.ts';
 import { walk } from '../lint/syntax/walk.ts';
 
 /** The expressions that give a variable its value. An omitted argument is undefined. */
 type Sources = readonly (Expression | undefined)[];
+
+const ARITHMETIC_FUNCTION_PATTERN = /^math\.(?:abs|ceil|floor|max|min)$/;
 
 export function createBoundCheck(block: Block | undefined): (e: Expression) => boolean {
   const sourcesByVariable = findSources(block);
@@ -30,6 +33,9 @@ export function createBoundCheck(block: Block | undefined): (e: Expression) => b
         return isBounded(e.left) && isBounded(e.right);
       case 'name':
         return e.variable !== undefined && isVariableBounded(e.variable);
+      case 'call':
+        if (ARITHMETIC_FUNCTION_PATTERN.test(calledName(e) ?? '')) return e.args.every(isBounded);
+        return calledName(e) === 'select' && e.args[0]?.kind === 'string' && e.args[0].value === '#';
       default:
         return false;
     }

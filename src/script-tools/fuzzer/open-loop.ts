@@ -21,6 +21,8 @@ interface LineRange {
 
 interface Loop extends LineRange {
   readonly kind: 'conditional' | 'numeric' | 'iterator' | 'recursion';
+  /** For a recursion: the lines that start it. */
+  readonly entryLines?: readonly number[];
 }
 
 export interface OpenLoop extends Loop {
@@ -37,9 +39,10 @@ export function findOpenLoops(source: ByteString): readonly OpenLoop[] {
   const lines = new LineIndex(source);
   const all: Loop[] = [];
   const open: Loop[] = [];
+  const lineOf = (offset: number): number => lines.positionOf(offset).line;
   const add = (kind: Loop['kind'], { start, end }: Span, isOpen: boolean): void => {
-    const loop = { kind, firstLine: lines.positionOf(start).line, lastLine: lines.positionOf(end).line };
-    if (kind !== 'recursion') all.push(loop);
+    const loop = { kind, firstLine: lineOf(start), lastLine: lineOf(end) };
+    all.push(loop);
     if (isOpen) open.push(loop);
   };
   const block = parseScript(source)?.chunk.block;
@@ -53,7 +56,13 @@ export function findOpenLoops(source: ByteString): readonly OpenLoop[] {
       add('numeric', { start: node.at, end: node.end - 1 }, !node.values.every((each) => isBounded(each)));
     else if (node.kind === 'each') add('iterator', { start: node.at, end: node.end - 1 }, false);
   });
-  for (const span of findRecursiveFunctions(block)) add('recursion', span, true);
+  for (const { start, end, entries } of findRecursiveFunctions(block))
+    open.push({
+      kind: 'recursion',
+      firstLine: lineOf(start),
+      lastLine: lineOf(end),
+      entryLines: entries.map(lineOf),
+    });
   return open.map((loop) => ({
     ...loop,
     innerLoops: all.filter((other) => contains(loop, other) && !contains(other, loop)),
@@ -70,10 +79,14 @@ export function hasRun(loop: OpenLoop, { work }: LoopEvidence): boolean {
 /** Whether larger data has made this loop itself run longer. The growth of a loop inside or around it doesn't count. */
 export function hasGrown(loop: OpenLoop, recorded: LoopEvidence, enlarged: LoopEvidence): boolean {
   if (loop.kind === 'recursion') {
-    const [before, after] = [recorded, enlarged].map(({ work }) =>
-      countInstructions(loop, work, loop.innerLoops),
+    const growthOf = (range: LineRange, excluded?: readonly LineRange[]): number =>
+      countInstructions(range, enlarged.work, excluded) /
+      Math.max(1, countInstructions(range, recorded.work, excluded));
+    // A recursion's work also grows if it is only started more often.
+    const starts = (loop.entryLines ?? []).map((line) => growthOf({ firstLine: line, lastLine: line }));
+    return (
+      hasRun(loop, recorded) && growthOf(loop, loop.innerLoops) >= MIN_LOOP_GROWTH * Math.max(1, ...starts)
     );
-    return before !== undefined && before > 0 && (after ?? 0) >= MIN_LOOP_GROWTH * before;
   }
   // Loops that share their lines can't be told apart, so all of them must grow.
   const runs = recorded.loops.filter((run) => isRunOf(loop, run));

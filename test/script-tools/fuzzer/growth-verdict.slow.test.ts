@@ -192,6 +192,20 @@ it.each<Case>([
     ['RPUSH k a'],
     'flat',
   ],
+  ...['math.min(#ids, 2)', 'math.floor(#KEYS / 2) + 1', "select('#', 'a', 'b')"].map(
+    (last): Case => [
+      `an inner loop up to ${last}`,
+      `local ids = redis.call('LRANGE', KEYS[1], 0, 9)\nfor _ in ipairs(ids) do\nfor i = 1, ${last} do end\nend`,
+      JOBS,
+      'flat',
+    ],
+  ),
+  [
+    'a recursion with a batch limit',
+    "local function pop(left)\nif left > 0 and redis.call('LPOP', KEYS[1]) then pop(left - 1) end\nend\npop(50)",
+    JOBS,
+    'flat',
+  ],
   ['an acknowledgement', "return redis.call('XACK', KEYS[1], 'g', '5-1')", PENDING, 'flat'],
 ])("%s doesn't grow", (_title, source, setup, verdict, args) => {
   expect(profile(source, setup, args).verdicts).toEqual([verdict]);
@@ -234,6 +248,18 @@ describe('growth is unknown, with the reason', () => {
       "for _ in ipairs(redis.call('LRANGE', KEYS[1], 0, 99)) do\nfor i = 1, redis.call('GET', 'n') do\nend\nend",
       [...JOBS, 'SET n 2'],
       'the loop at a.lua:2',
+    ],
+    [
+      'a loop up to the smaller of a length and a stored number',
+      "for i = 1, math.min(#redis.call('LRANGE', KEYS[1], 0, 99), redis.call('GET', 'n')) do end",
+      [...JOBS, 'SET n 2'],
+      'the loop at a.lua:1',
+    ],
+    [
+      'a recursion that an outer loop only starts more often',
+      "local function retry(left)\nif left > 0 then retry(left - 1) end\nend\nfor _ in ipairs(redis.call('LRANGE', KEYS[1], 0, 99)) do\nretry(tonumber(redis.call('GET', 'n')))\nend",
+      [...JOBS, 'SET n 2'],
+      'the loop at a.lua:1',
     ],
     [
       'a recursion of which only an inner loop grows',
