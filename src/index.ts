@@ -44,4 +44,3 @@ export type { ReplicaSetNode } from './embedded/topology/replica-set-node.ts';
 export type { ReplicaSetOptions } from './embedded/topology/replica-set-option.ts';
 export type { SentinelNode } from './embedded/topology/sentinel-node.ts';
 export { SlotMove } from './embedded/topology/slot-move.ts';
-export { Redlock } from './locks/wrong-entry-point.ts';

@@ -132,13 +132,6 @@ describe('a sample program that uses the installed package', () => {
   });
 });
 
-it("`Redlock` from 'tidelock' throws an error that names the right import", async () => {
-  const program = "import { Redlock } from 'tidelock'; new Redlock([]);";
-  await expect(run(BARE, process.execPath, '--input-type=module', '-e', program)).rejects.toThrow(
-    "TypeError: Import Redlock from 'tidelock/redlock'",
-  );
-});
-
 describe('the type declarations, in strict mode and without the optional peer dependencies', () => {
   const compiler = join(BARE, 'node_modules/typescript/bin/tsc');
   const ways = [
