@@ -56,6 +56,18 @@ test('a restarted engine grants no lock until its grace period has passed', asyn
   assert.ok((await locks.tryAcquire('order')).token > before);
 });
 
+test('a connection from engine.connect() delays the replies', async () => {
+  const clock = manualClock();
+  const engine = new Engine({ clock });
+  const connection = engine.connect({ latencyMs: 20 });
+  let lock;
+  new Redlock([connection], { clock }).acquire('order').then((acquired) => (lock = acquired));
+  await clock.advanceAsync(19);
+  assert.equal(lock, undefined);
+  await clock.advanceAsync(200);
+  assert.ok(lock.isHeld);
+});
+
 test('a typed script runs behind a fence', async () => {
   const redis = new Redis('redis://127.0.0.1:2');
   const add = defineScript({
