@@ -70,7 +70,7 @@ try {
   copyFileSync('build/locks-package/README.md', join(stage, 'README.md'));
   copyFileSync('LICENSE', join(stage, 'LICENSE'));
   const env = { ...process.env, npm_config_pack_destination: resolve(DESTINATION) };
-  execSync('npm pack --silent', { cwd: stage, env, stdio: 'inherit' });
+  execSync('npm pack --loglevel=error', { cwd: stage, env, stdio: 'inherit' });
 } finally {
   rmSync(stage, { recursive: true, force: true });
 }
