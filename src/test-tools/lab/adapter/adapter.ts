@@ -46,13 +46,16 @@ export interface AcquireRequest {
  * ```
  */
 export interface BasicLock<Held = unknown> {
-  /** Acquires a lock. If the lock is taken, resolves to `null` or `false`, or rejects if you define `isRefusal`. */
-  acquire(request: AcquireRequest): Promise<Held | null | false>;
   /**
-   * Extends a lock, and resolves to the extended lock: the same object or a new one. Reports a lost lock as `acquire`
-   * reports a taken one.
+   * Acquires a lock. If the lock is taken, resolves to a falsy value such as `null`, or rejects if you define
+   * `isRefusal`.
    */
-  extend?(held: Held, ttlMs: number): Promise<Held | null | false>;
+  acquire(request: AcquireRequest): Promise<Held | null | undefined | false>;
+  /**
+   * Extends a lock, and resolves to the extended lock: the same object or a new one. Without `isRefusal`, `true` stands
+   * for the same object. Reports a lost lock as `acquire` reports a taken one.
+   */
+  extend?(held: Held, ttlMs: number): Promise<Held | null | undefined | boolean>;
   /** Releases a lock. */
   release(held: Held): Promise<unknown>;
   /**

@@ -411,7 +411,7 @@ export class Client {
     try {
       const extended = await library.extend(before, ttlMs);
       throwIfRefused(library, extended);
-      held = extended;
+      if (!isSuccessFlag(library, extended, before)) held = extended;
       if (held !== before) this.#watchLossSignal(library, holding, library.signal?.(held));
       this.#recordGrant(op, this.#readLease(library, held));
     } catch (error) {
@@ -521,10 +521,14 @@ interface WorkSpan {
   readonly durationMs: number;
 }
 
-/** A lock without `isRefusal` refuses by resolving to `null` or `false`. */
+/** A lock without `isRefusal` refuses by resolving to a falsy value, such as `null` or a script's 0. */
 function throwIfRefused(library: BasicLock, result: unknown): void {
-  if (library.isRefusal === undefined && (result === null || result === false))
-    throw new NotGrantedError(`the call resolved to ${result}`);
+  if (library.isRefusal === undefined && !result) throw new NotGrantedError(`the call resolved to ${result}`);
+}
+
+/** Whether `extend` has resolved to `true`, 1 or the like instead of a lock, so that the old lock remains in use. */
+function isSuccessFlag(library: BasicLock, result: unknown, lock: unknown): boolean {
+  return library.isRefusal === undefined && (result === 'OK' || typeof result !== typeof lock);
 }
 
 function isRefusal(library: BasicLock, error: unknown): boolean {
