@@ -5,6 +5,8 @@ import type { Span } from './span.ts';
 
 /** The lifetime of one key; `untilUs` is Infinity if it existed until the end of the history. */
 export interface KeyLifetime extends Span {
+  /** Set if another client has extended the TTL that the owner last set: that client, and when the key was due to expire. */
+  readonly foreignRenewal?: { readonly by: string; readonly dueAtUs: number } | undefined;
   readonly instance: string;
   readonly key: string;
   readonly owner: string;
@@ -15,6 +17,7 @@ export interface KeyLifetime extends Span {
 interface MutableKeyLifetime extends KeyLifetime {
   untilUs: number;
   endReason: KeyLifetime['endReason'];
+  foreignRenewal?: KeyLifetime['foreignRenewal'];
   lastWrittenAtUs: number;
   /** When the key is due to expire, or did. Undefined if it has no TTL. */
   expiresAtUs: number | undefined;
@@ -51,6 +54,9 @@ export class KeyTracker {
         lastWrittenAtUs: at,
         expiresAtUs: undefined,
       });
+    const dueAtUs = lifetime.expiresAtUs;
+    if (by === undefined) lifetime.foreignRenewal = undefined;
+    else if (dueAtUs !== undefined && untilUs > dueAtUs) lifetime.foreignRenewal ??= { by, dueAtUs };
     lifetime.expiresAtUs = untilUs < NO_EXPIRY_US ? untilUs : undefined;
     if (by === undefined) lifetime.lastWrittenAtUs = at;
     return lifetime.owner;

@@ -58,7 +58,7 @@ export function quorumOf({ header }: Pick<RunFacts, 'header'>): number {
 
 /** @throws IncoherentHistory if an event refers to a call or lock that doesn't exist */
 export function buildRunFacts({ header, events }: History): RunFacts {
-  const reader = new RunFactsBuilder(quorumOf({ header }));
+  const reader = new RunFactsBuilder(header);
   for (const event of events) reader.processEvent(event);
   return { header, events, ...reader.finish(events.at(-1)?.at ?? 0) };
 }
@@ -68,6 +68,8 @@ type Handlers = { readonly [Kind in EventKind]?: (event: EventOf<Kind>) => void 
 class RunFactsBuilder {
   readonly #calls = new Map<string, Call>();
   readonly #claims: ClaimTracker;
+  /** Whether the library promises to report expiry. Its holders rely on their deadline even if an extension fails. */
+  readonly #reportsExpiry: boolean;
   readonly #keys = new KeyTracker();
   readonly #pauses = new Map<string, Span[]>();
   readonly #pausedAtUsByClient = new Map<string, number>();
@@ -111,7 +113,9 @@ class RunFactsBuilder {
     },
   };
 
-  constructor(quorum: number) {
+  constructor(header: RunFacts['header']) {
+    const quorum = quorumOf({ header });
+    this.#reportsExpiry = header.promises.tellUs !== undefined;
     this.#claims = new ClaimTracker((acquireEvent) => this.#keys.findExpiryUs(acquireEvent, quorum));
   }
 
@@ -163,8 +167,8 @@ class RunFactsBuilder {
   #recordKeyWrite(event: EventOf<'key-granted' | 'key-extended'>): void {
     const owner = this.#keys.onKeyGranted(event);
     this.#claims.onKeyExpiryChanged(owner, event.at);
-    if (event.by === undefined) this.#claims.onOwnRenewal(owner, event);
-    else this.#claims.onForeignRenewal(event.by, event);
+    if (event.by !== undefined) this.#claims.onForeignRenewal(event.by, event);
+    else if (!this.#reportsExpiry) this.#claims.onOwnRenewal(owner, event);
   }
 
   #recordKill({ client, at }: EventOf<'kill'>): void {

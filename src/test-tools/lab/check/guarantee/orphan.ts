@@ -1,6 +1,7 @@
 /**
  * The `orphans` guarantee: a lock's key must disappear within one TTL after its owner stopped holding or requesting the
- * lock, or after the key was created if that is later.
+ * lock, or after the key was created if that is later. If the lock has only a TTL, other clients must not keep an unused
+ * key alive either, because a lock whose holder has crashed would then stay taken for as long as anyone asks for it.
  */
 import { formatDuration, formatInstant } from '../../history/format-time.ts';
 import type { GrantedLock } from '../facts/claim.ts';
@@ -23,6 +24,9 @@ export const orphanKeyChecker: Checker = {
   *findViolations(facts) {
     const wanted = findLastUseTimes(facts);
     const lives = findLongestTtls(facts);
+    const ttlOnly = new Set(
+      facts.holds.flatMap(({ name, grantEvent }) => (grantEvent.isTtlOnly ? name : [])),
+    );
     for (const call of facts.calls) {
       const { requestEvent } = call;
       if (requestEvent.kind !== 'acquire') continue;
@@ -31,7 +35,15 @@ export const orphanKeyChecker: Checker = {
       for (const life of facts.keyLifetimes.get(name) ?? []) {
         const dueUs =
           Math.max(wantedUs, life.fromUs) + (lives.get(name) ?? 0) + facts.header.promises.orphanUs;
-        if (Math.min(life.untilUs, facts.endAtUs) > dueUs) yield createViolation(life, call, dueUs);
+        const goneAtUs = Math.min(life.untilUs, facts.endAtUs);
+        if (goneAtUs > dueUs) yield createViolation(life, call, { dueUs });
+        else if (ttlOnly.has(name) && life.foreignRenewal !== undefined) {
+          const { by, dueAtUs } = life.foreignRenewal;
+          const ownDueUs = Math.max(wantedUs, dueAtUs);
+          // The server itself also sets TTLs, when it restores its data.
+          if (goneAtUs > ownDueUs && facts.header.clients.includes(by))
+            yield createViolation(life, call, { dueUs: ownDueUs, renewedBy: by });
+        }
       }
     }
   },
@@ -77,11 +89,12 @@ function findLongestTtls({ calls, header }: RunFacts): ReadonlyMap<string, numbe
 function createViolation(
   { instance, owner, key, fromUs, untilUs }: KeyLifetime,
   { requestEvent }: Call,
-  dueUs: number,
+  { dueUs, renewedBy }: { readonly dueUs: number; readonly renewedBy?: string },
 ): Violation {
   const atUs = Math.ceil(dueUs);
   const end = Number.isFinite(untilUs) ? `until ${formatInstant(untilUs)}` : 'until the end of the run';
   const over = Number.isFinite(untilUs) ? `, ${formatDuration(untilUs - atUs)} too long` : '';
+  const cause = renewedBy === undefined ? '' : `, because ${renewedBy} has renewed it`;
   return {
     promise: 'orphans',
     sinceUs: Math.min(requestEvent.at, fromUs),
@@ -89,7 +102,7 @@ function createViolation(
     untilUs: Number.isFinite(untilUs) ? untilUs : atUs,
     locks: [owner],
     resource: key,
-    sentence: `${requestEvent.client}'s key for ${key} should have expired on ${instance} by ${formatInstant(atUs)}, but it stays ${end}${over}.`,
+    sentence: `${requestEvent.client}'s key for ${key} should have expired on ${instance} by ${formatInstant(atUs)}, but it stays ${end}${over}${cause}.`,
     reliesOn: REQUIRED_ASSUMPTIONS,
   };
 }
