@@ -44,7 +44,8 @@ const FIXED_TTL = {
 
 const START_UP_ID = { head: `${USUAL.head} const id = randomUUID();`, value: 'id' };
 
-const watchdog = (renew: string) => ({
+/** Returns the parts of a lock that evaluates `renew` on a timer. */
+export const watchdog = (renew: string) => ({
   acquire: `if (!(await redis.set(key, value, 'PX', ttlMs, 'NX'))) return null;
     lock.timer = setInterval(() => ${renew}.catch(() => {}), ttlMs / 3);
     return lock;`,
@@ -72,6 +73,14 @@ export const CORRECT_LOCKS: readonly HandWrittenLock[] = [
     value: `require('node:os').hostname() + ':' + process.pid`,
   },
   { name: 'the time and Math.random() as the value', value: `Date.now() + '-' + Math.random()` },
+  {
+    name: 'undefined as its refusal',
+    acquire: `if (await redis.set(key, value, 'PX', ttlMs, 'NX')) return lock;`,
+  },
+  {
+    name: "the script's 0 or 1 as the result of extend",
+    extend: 'return redis.eval(EXTEND, 1, key, value, ttlMs);',
+  },
   { name: 'a fixed TTL of 30 seconds', ...FIXED_TTL },
   {
     name: 'a TTL that is rounded up to seconds',
@@ -143,6 +152,12 @@ export const MISTAKEN_LOCKS: readonly (HandWrittenLock & { readonly violates: Gu
     violates: 'orphans',
     acquire:
       'return (await redis.setnx(key, value)) === 1 && (await redis.pexpire(key, ttlMs)) === 1 && lock;',
+  },
+  {
+    name: 'sets the TTL even if SETNX has failed',
+    violates: 'orphans',
+    acquire: `const script = "local isSet = redis.call('SETNX', KEYS[1], ARGV[1]) redis.call('PEXPIRE', KEYS[1], ARGV[2]) return isSet";
+      return (await redis.eval(script, 1, key, value, ttlMs)) === 1 && lock;`,
   },
   {
     name: 'acquires without a TTL',

@@ -7,11 +7,13 @@ import {
   type HandWrittenLock,
   installLock,
   MISTAKEN_LOCKS,
+  watchdog,
 } from '../../support/lab/hand-written.ts';
 import { runSuite } from '../../support/lab/suite-outcome.ts';
 
 const MAX_SEEDS = 200;
 const FULL_TIMEOUT_MS = 600_000;
+const RENEW_IN_SECONDS = 'redis.eval(EXTEND, 1, key, value, Math.ceil(ttlMs / 1000))';
 
 async function check(lock: HandWrittenLock, options: Parameters<typeof runSuite>[1]) {
   using installed = installLock(lock);
@@ -65,6 +67,23 @@ describe('a single run', () => {
     };
     const workload = { ttlMs: 50, thinkMs: 50, overruns: 0.5, abandons: 0.3 };
     expect(await violationsOf(lock, { workload })).toEqual([]);
+  });
+
+  it.each([
+    ['accepts', 'without', {}, []],
+    ['rejects', 'with', { tells: { byUs: 1_000, afterJumpUs: 1_000 } }, ['deadline']],
+  ])('%s a failed extension that shortens the key of a lock %s `tells`', async (_, __, tells, violated) => {
+    const extend = `await redis.eval(EXTEND, 1, key, value, ttlMs); throw new Error('timed out');`;
+    using installed = installLock({ ...findLock('a deadline'), extend });
+    const workload = { rounds: 8, extends: 1, abandons: 1, ttlMs: 1_000, thinkMs: 3_000 };
+    const history = await run({
+      seed: 1,
+      plan: planOf({ instances: 1, clients: 1, workload }),
+      adapter: { ...installed.adapter, ...tells },
+      packages: { directory: installed.directory },
+    });
+    const guarantees = checkHistory(history).violations.map(({ promise }) => promise);
+    expect([...new Set(guarantees)].filter((name) => name === 'deadline')).toEqual(violated);
   });
 
   it('accepts a value made at start-up with several callers in each process', async () => {
@@ -145,6 +164,45 @@ describe('the suite', () => {
     const acquire = `return (await redis.set(key, value, 'PX', Math.ceil(ttlMs / 1000), 'NX')) && lock;`;
     const { errors } = await check({ name: '', acquire }, { seeds: 1 });
     expect(errors.exclusion?.message).toContain('was asked for a TTL of 50 ms, but set one of 1 ms');
+  });
+
+  it.each([
+    ['extend', { extend: `return (await ${RENEW_IN_SECONDS}) && lock;` }],
+    ['a timer', watchdog(RENEW_IN_SECONDS)],
+  ])('fails a lock that passes seconds to PEXPIRE in %s', async (_, parts) => {
+    const { errors } = await check({ name: '', ...parts }, { seeds: 1 });
+    expect(errors.exclusion?.message).toContain('renewed it with a TTL of only 1 ms');
+  });
+
+  it("warns if extend succeeds without changing the key's TTL", async () => {
+    const extend = 'return (await redis.get(key)) === value && lock;';
+    const { warnings } = await check({ name: '', extend }, { seeds: 1 });
+    expect(warnings[0]).toContain("Calls to extend succeeded for my-lock, but none changed its key's TTL");
+  });
+
+  it.each([
+    [`'PX', ttlMs + 5000`, /a TTL of about 5\.\d+ s when it was asked for 50 ms/],
+    [`'EX', ttlMs * 2`, /a TTL of about (99\.\d|10\d) s when it was asked for 50 ms/],
+    [`'EX', 30_000`, /a TTL of about (29|30)\d{3} s when it was asked for 3600 s/],
+  ])('warns that its faults are too short for a key that is set with %s', async (ttl, pattern) => {
+    const acquire = `return (await redis.set(key, value, ${ttl}, 'NX')) && lock;`;
+    const space = { instances: [1], ttlMs: [50], faults: [] };
+    const { warnings } = await check({ name: '', acquire }, { seeds: 1, space });
+    expect(warnings[0]).toMatch(pattern);
+  });
+
+  it('releases the original lock if extend only reports success', async () => {
+    const extend = 'return (await redis.eval(EXTEND, 1, key, value, ttlMs)) === 1;';
+    using installed = installLock({ name: '', extend });
+    const { adapter, directory } = installed;
+    const plan = planOf({ instances: 1, clients: 1, workload: { rounds: 1, extends: 1 } });
+    const { events } = await run({ seed: 1, plan, adapter, packages: { directory } });
+    expect(events.map(({ kind }) => kind)).toContain('key-released');
+  });
+
+  it("says that it can't find leaked timers if the application creates its clients", async () => {
+    const { warnings } = await check(findLock('WATCH and MULTI instead of scripts'), { seeds: 1 });
+    expect(warnings[0]).toContain("`clean` didn't check for leaked timers");
   });
 
   it('warns, and suggests the socket level, if no release succeeds', async () => {

@@ -150,7 +150,7 @@ export interface SearchResult {
   readonly complaint?: string;
   /** Set if something couldn't be checked, for example because the adapter's `readLock` recognised no key. */
   readonly warning?: string;
-  /** Set if the lock has only a TTL. Explains what the lab assumed, and what happens if that isn't so. */
+  /** Set if the lock has only a TTL or creates its own clients. Explains what the lab assumed or left out. */
   readonly limitation?: string;
 }
 

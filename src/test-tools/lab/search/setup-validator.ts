@@ -4,6 +4,7 @@
  */
 import type { BasicLock, LabAdapter, Level } from '../adapter/adapter.ts';
 import type { History } from '../history/history.ts';
+import { TtlValidator } from './ttl-validator.ts';
 
 export class SetupValidator {
   readonly #library: string;
@@ -11,6 +12,8 @@ export class SetupValidator {
   readonly #levelHint: string;
   /** For `extend` and `release`: true once a call has succeeded, and until then the first error. */
   readonly #resultByCall = new Map<'extend' | 'release', true | string>();
+  readonly #createsClients: boolean;
+  readonly #ttlValidator: TtlValidator;
   #hasTtlOnlyLock = false;
   #runCount = 0;
   #grantCount = 0;
@@ -26,6 +29,8 @@ export class SetupValidator {
 
   constructor(adapter: LabAdapter<BasicLock>, level: Level) {
     this.#library = adapter.name;
+    this.#createsClients = 'startOn' in adapter && adapter.createsClients === true;
+    this.#ttlValidator = new TtlValidator(adapter.name);
     this.#levelHint =
       level === 'port' && 'client' in adapter
         ? "\nAt the port level, the clients only imitate ioredis's common commands. If your lock needs a real client, pass the option level: 'socket'"
@@ -39,6 +44,7 @@ export class SetupValidator {
   addRun({ header, events }: History): void {
     this.#runCount++;
     this.#addCallResults(events);
+    this.#ttlValidator.addRun({ header, events });
     this.#hasTtlOnlyLock ||= events.some((event) => event.kind === 'granted' && event.isTtlOnly);
     const asked = new Set<string>();
     const instances = new Set<string>();
@@ -66,10 +72,18 @@ export class SetupValidator {
     }
   }
 
-  /** Explains the limit of a lock that has only a TTL. */
+  /** Explains what the lab can't check for this kind of lock, however well it is written. */
   get limitation(): string | undefined {
-    if (!this.#hasTtlOnlyLock) return undefined;
-    return `${this.#library} has only a TTL, so the lab assumed that your work ends before the key expires. If it doesn't, as after a long pause, two clients hold the lock and neither is told. That is a limit of this design, not a bug: choose a TTL well above your longest job.`;
+    const limits: string[] = [];
+    if (this.#hasTtlOnlyLock)
+      limits.push(
+        `${this.#library} has only a TTL, so the lab assumed that your work ends before the key expires. If it doesn't, as after a long pause, two clients hold the lock and neither is told. That is a limit of this design, not a bug: choose a TTL well above your longest job.`,
+      );
+    if (this.#createsClients)
+      limits.push(
+        `\`clean\` didn't check for leaked timers, because ${this.#library} creates its own clients, which have timers too. To check for them, replace the module that exports your client instead of setting createsClients.`,
+      );
+    return limits.join('\n') || undefined;
   }
 
   /** Names what wasn't checked although the setup works. A library may store its locks where `readLock` can't see them. */
@@ -78,7 +92,7 @@ export class SetupValidator {
     for (const [call, result] of this.#resultByCall)
       if (result !== true)
         return `No call to ${call} succeeded for ${this.#library}, so it wasn't tested. The first error was: ${result}${this.#levelHint}`;
-    if (this.#hasSeenRequestedResource) return undefined;
+    if (this.#hasSeenRequestedResource) return this.#ttlValidator.warnings.join('\n') || undefined;
     return `The readLock function for ${this.#library} didn't recognise any key as a lock, so the guarantees that compare a lock with its keys, such as \`deadline\`, weren't checked.`;
   }
 
@@ -93,6 +107,6 @@ export class SetupValidator {
       return `The readLock function for ${library} returned the resource '${this.#unrequestedResource}', which no client requested. Make it strip what the library adds to the name, such as a prefix.`;
     if (this.#multiInstanceRunCount > 0 && !this.#sawKeysOnSeveralInstances)
       return `${library} was given several servers but only used one. If it is designed for a single server, pass the option space: { instances: [1] }`;
-    return undefined;
+    return this.#ttlValidator.problemDescription;
   }
 }
