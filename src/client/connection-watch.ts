@@ -4,6 +4,7 @@
  */
 import { errorMonitor } from 'node:events';
 import { isError } from '../base/error.ts';
+import { WeakListeners } from '../base/structs/weak-listeners.ts';
 import type { Instance } from './instance.ts';
 import type { ServerProbe } from './outage/server-probe.ts';
 
@@ -23,24 +24,6 @@ const END_EVENTS = ['end', 'disconnect'];
 
 /** The client's address may still lead to the replica, so the locks open a new connection no more often than this. */
 const REPLICA_RECONNECT_INTERVAL_MS = 5_000;
-
-/** Listeners that don't keep their owners alive, because a client often outlives the Redlock objects that use it. */
-class WeakListeners {
-  readonly #listeners = new Set<WeakRef<() => unknown>>();
-  readonly #finalizationRegistry = new FinalizationRegistry<WeakRef<() => unknown>>((ref) =>
-    this.#listeners.delete(ref),
-  );
-
-  add(listener: () => unknown): void {
-    const ref = new WeakRef(listener);
-    this.#listeners.add(ref);
-    this.#finalizationRegistry.register(listener, ref);
-  }
-
-  callAll(): void {
-    for (const ref of [...this.#listeners]) ref.deref()?.();
-  }
-}
 
 class ConnectionWatch {
   /** The connection's last error. It is cleared when the client becomes ready. */
