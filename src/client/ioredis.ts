@@ -136,7 +136,10 @@ function singleServerMethodsOf(client: IoredisClient): Omit<Instance, 'name'> {
     return redirected;
   };
   return {
-    evaluate: (script, keys, args, signal) => current().evaluate(script, keys, args, signal),
+    evaluate: (script, keys, args, signal) => {
+      const reply = current().evaluate(script, keys, args, signal);
+      return master.current === undefined ? reply : master.track(reply);
+    },
     evaluateOnDisk: (...call) => current().evaluateOnDisk(...call),
     syncedRun: () => current().syncedRun(),
     info: () => current().info(),

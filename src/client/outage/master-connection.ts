@@ -36,6 +36,8 @@ export class MasterConnection<Client extends RedirectableClient> {
   current: Client | undefined;
   /** The instances that have used the duplicate, and haven't been closed. */
   readonly #users = new Set<object>();
+  /** The functions that reject the duplicate's unanswered requests. */
+  readonly #rejecters = new Set<(error: Error) => void>();
   readonly #client: Client;
   readonly #watch: ClientWatch;
   #connecting: Client | undefined;
@@ -52,6 +54,19 @@ export class MasterConnection<Client extends RedirectableClient> {
 
   removeUser(user: object): void {
     if (this.#users.delete(user) && this.#users.size === 0) this.#close();
+  }
+
+  /**
+   * Wraps the reply to a request on the duplicate, so that it rejects if the duplicate is discarded in an outage. ioredis 5
+   * would never settle it, and a release would then not be retried.
+   */
+  track(reply: unknown): Promise<unknown> {
+    return new Promise((resolve, reject) => {
+      this.#rejecters.add(reject);
+      void Promise.resolve(reply)
+        .then(resolve, reject)
+        .then(() => this.#rejecters.delete(reject));
+    });
   }
 
   /** Connects to wherever the client's address leads now. It does nothing if the client's database is unknown. */
@@ -99,6 +114,10 @@ export class MasterConnection<Client extends RedirectableClient> {
   }
 
   #switchTo(next: Client | undefined): void {
+    // A working connection still receives the replies to the requests that it has sent.
+    if (this.current?.status !== 'ready')
+      for (const reject of this.#rejecters) reject(new Error('the connection to the master was closed'));
+    this.#rejecters.clear();
     discard(this.current);
     this.current = next;
     // A client that is disconnected reports its own reconnect.

@@ -5,6 +5,7 @@ import { Redis as Redis5 } from 'ioredis5';
 import { Redis as Valkey } from 'iovalkey';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { Redlock } from '../../../src/redlock.ts';
+import { freePort } from '../../support/redis/guarded-server.ts';
 import { oracleAvailable } from '../../support/redis/oracle.ts';
 import { type RedisProcess, startServers } from '../../support/redis/redis-process.ts';
 import { TcpProxy } from '../../support/redis/tcp-proxy.ts';
@@ -36,7 +37,7 @@ async function failOver(Client: unknown, options: object = {}) {
     String(await admin.client('LIST', 'TYPE', 'NORMAL'))
       .trim()
       .split('\n').length - 1;
-  return { client, locks, admin, next, countConnections };
+  return { client, locks, admin, next, endpoint, countConnections };
 }
 
 describe.skipIf(!oracleAvailable).each([
@@ -85,5 +86,18 @@ describe.skipIf(!oracleAvailable).each([
     await new Promise((resolve) => client.once('ready', resolve));
     await lock.extend();
     await expect.poll(countConnections).toBe(1);
+  });
+
+  it('a release that is waiting for their own connection is sent again when the client reconnects', async () => {
+    const { client, locks, admin, next, endpoint } = await failOver(Client, { maxRetriesPerRequest: null });
+    const lock = await locks.acquire('job');
+    endpoint.target = await freePort();
+    await admin.client('KILL', 'TYPE', 'NORMAL');
+    await expect(locks.tryAcquire('other')).rejects.toThrow();
+    await lock.release().catch(() => {});
+    client.disconnect(true);
+    await new Promise((resolve) => client.once('close', resolve));
+    endpoint.target = next.port;
+    await expect.poll(() => admin.exists('lock:{job}'), { timeout: 10_000 }).toBe(0);
   });
 });
