@@ -34,6 +34,7 @@ const TABLES: Readonly<Record<string, Table>> = {
     command: ['lock/contention.ts', '--one-server', LOCK_LIBRARIES],
     build: columns(['Locks per second', 0, 1], ['Unfairness', 0, 3], ['Commands per lock', 0, 4]),
   },
+  permits: { command: ['lock/permits.ts'] },
   restart: { command: ['lock/restart.ts'] },
   suite: { command: ['test-suite.ts'] },
   scripts: {

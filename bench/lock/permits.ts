@@ -66,7 +66,7 @@ for (const [name, create] of Object.entries(LIBRARIES)) {
   client.disconnect();
 }
 printGrid(`${CALLS} calls for ${PERMITS} permits, with a round trip of ${ROUND_TRIP_MS} ms`, [
-  ['library', 'timeouts', 'median wait, ms', 'p99, ms', `${BURST} at once, ms`],
+  ['', 'Timeouts', 'Median wait, ms', '99th percentile, ms', `${BURST} calls at once, ms`],
   ...rows,
 ]);
 server!.stop();
