@@ -34,8 +34,9 @@ const DUPLICATE_OPTIONS = {
 export class MasterConnection<Client extends RedirectableClient> {
   /** The duplicate, while the locks use it in place of the client. */
   current: Client | undefined;
-  /** The instances that have used the duplicate, and haven't been closed. */
-  readonly #users = new Set<object>();
+  /** The instances that have used the duplicate, and haven't been closed. Many never are, so they are held weakly. */
+  #users = new WeakSet<object>();
+  #userCount = 0;
   /** The functions that reject the duplicate's unanswered requests. */
   readonly #rejecters = new Set<(error: Error) => void>();
   readonly #client: Client;
@@ -49,11 +50,12 @@ export class MasterConnection<Client extends RedirectableClient> {
   }
 
   addUser(user: object): void {
+    if (!this.#users.has(user)) this.#userCount++;
     this.#users.add(user);
   }
 
   removeUser(user: object): void {
-    if (this.#users.delete(user) && this.#users.size === 0) this.#close();
+    if (this.#users.delete(user) && --this.#userCount === 0) this.#close();
   }
 
   /**
@@ -107,7 +109,8 @@ export class MasterConnection<Client extends RedirectableClient> {
   #close(): void {
     discard(this.#connecting);
     this.#connecting = undefined;
-    this.#users.clear();
+    this.#users = new WeakSet();
+    this.#userCount = 0;
     if (this.current === undefined) return;
     this.#watch.allowReplicaReconnect();
     this.#switchTo(undefined);

@@ -1,9 +1,13 @@
 /** After a planned failover, the application's ioredis client is still connected to the old master. */
+import { setFlagsFromString } from 'node:v8';
+import { runInNewContext } from 'node:vm';
 import { Redis } from 'ioredis';
 import ioredis50 from 'ioredis-5.0';
 import { Redis as Redis5 } from 'ioredis5';
 import { Redis as Valkey } from 'iovalkey';
 import { describe, expect, it, onTestFinished } from 'vitest';
+import { connectionWatchOf } from '../../../src/client/connection-watch.ts';
+import { MasterConnection } from '../../../src/client/outage/master-connection.ts';
 import { Redlock } from '../../../src/redlock.ts';
 import { freePort } from '../../support/redis/guarded-server.ts';
 import { oracleAvailable } from '../../support/redis/oracle.ts';
@@ -100,4 +104,19 @@ describe.skipIf(!oracleAvailable).each([
     endpoint.target = next.port;
     await expect.poll(() => admin.exists('lock:{job}'), { timeout: 10_000 }).toBe(0);
   });
+});
+
+it("the connection doesn't retain locks that were never closed, such as one Redlock for each request", async () => {
+  const client = new Redis({ lazyConnect: true });
+  const master = new MasterConnection(client, connectionWatchOf(client));
+  const users = Array.from({ length: 100 }, () => {
+    const user = {};
+    master.addUser(user);
+    return new WeakRef(user);
+  });
+  await new Promise(setImmediate);
+  setFlagsFromString('--expose-gc');
+  runInNewContext('gc')();
+  expect(users.filter((user) => user.deref() !== undefined).length).toBeLessThan(10);
+  expect(master.current).toBeUndefined();
 });
