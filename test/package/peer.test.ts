@@ -80,6 +80,18 @@ groups.push([
       expect(await run(directory, process.execPath, ...iterators, 'samples.mjs')).toBe('done\n');
     });
 
+    it('fuzzScript finds and shrinks a value that only the random search tries', async () => {
+      const program = `import { defineScript, fuzzScript } from 'tidelock/scripts';
+        const script = defineScript({ name: 'echo.lua', source: 'return ARGV[1]', keys: 1 });
+        const invariant = ({ reply }) => !(reply >= 37 && reply < 90);
+        await fuzzScript(script, { args: ['key', 1], invariant }).catch(({ message }) => console.log(message));`;
+      writeFileSync(join(directory, 'fuzz.mjs'), program);
+      const iterators = ['--import', 'core-js/actual/iterator/index.js'];
+      expect(await run(directory, process.execPath, ...iterators, 'fuzz.mjs')).toMatch(
+        /the invariant doesn't hold.*\b37\b/s,
+      );
+    });
+
     it('tidelock/lab recommends fast-check 4 if Node lacks the iterator helpers', async () => {
       const old = ['--import', 'data:text/javascript,delete globalThis.Iterator'];
       await expect(run(directory, process.execPath, ...old, ...LAB)).rejects.toThrow(

@@ -67,7 +67,7 @@ export async function fuzzInTest<Args extends readonly unknown[], Reply>(
     if (!ignore.includes('slow-at-scale'))
       for (const trial of fuzzer.planGrowthTrials()) fuzzer.runGrowthTrial(trial);
     if (fast !== undefined)
-      for (const each of fuzzer.seeds) searchRandomly(fuzzer, each, { fast, runs, seed });
+      for (const each of fuzzer.seeds) await searchRandomly(fuzzer, each, { fast, runs, seed });
     const findings = fuzzer.failingCases
       .filter(
         ({ seed, fault: { rule, line } }) =>
@@ -138,11 +138,11 @@ function createInvariantCheck<Reply>(
 }
 
 /** Looks for a fault that the fixed changes have missed. fast-check shrinks the value that causes it. */
-function searchRandomly(
+async function searchRandomly(
   fuzzer: Fuzzer,
   recorded: Seed,
   { fast, runs, seed }: { readonly fast: FastCheck; readonly runs: number; readonly seed: number },
-): void {
+): Promise<void> {
   const { args, nowMs } = recorded.call;
   const numbers = fast.oneof(
     fast.integer({ min: -100, max: 100 }),
@@ -164,7 +164,21 @@ function searchRandomly(
     fuzzer
       .faultsOf({ seed: recorded, change })
       ?.every(({ rule, line }) => known.some((each) => each.rule === rule && each.line === line)) ?? true;
-  const [change] =
-    fast.check(fast.property(changes, findsNothingNew), { numRuns: runs, seed }).counterexample ?? [];
-  if (change !== undefined) fuzzer.runTrial({ seed: recorded, change });
+  // fast-check 5 has no `check`, so remember the last failure, which is the one that shrinking ends with.
+  let smallest: Change | undefined;
+  const property = fast.property(changes, (change) => {
+    const previous = smallest;
+    // Set it first, because a change that throws is a failure too.
+    smallest = change;
+    if (!findsNothingNew(change)) return false;
+    smallest = previous;
+    return true;
+  });
+  try {
+    // `assert` is asynchronous in fast-check 5.
+    await fast.assert(property, { numRuns: runs, seed });
+  } catch (error) {
+    if (smallest === undefined) throw error;
+  }
+  if (smallest !== undefined) fuzzer.runTrial({ seed: recorded, change: smallest });
 }
