@@ -69,7 +69,7 @@ interface Pool extends NodeRedisClient {
 interface Sentinel extends NodeRedisClient {
   on(event: string, listener: () => void): unknown;
   /** Reserves one connection while the callback runs. */
-  use<T>(routine: (client: SentinelLease) => Promise<T>): Promise<T>;
+  use<T>(callback: (client: SentinelLease) => Promise<T>): Promise<T>;
   duplicate: Parameters<typeof sentinelSubscriptionSource>[0]['duplicate'];
 }
 

@@ -47,7 +47,7 @@ export async function readAof(
     warnAboutDroppedData(await loadAofInto(core, path, options));
     const parser = new RdbParser(visitor);
     const writer = new DatasetWriter(core, { isSynchronous: true });
-    for (let piece = writer.next(); piece !== undefined; piece = writer.next()) parser.push(piece);
+    for (let chunk = writer.next(); chunk !== undefined; chunk = writer.next()) parser.push(chunk);
     writer.end();
     parser.end();
     return parser;

@@ -65,9 +65,9 @@ async function waitForSync(replica: Engine, shown: string): Promise<void> {
 }
 
 function serializeData({ core }: Engine): Buffer {
-  const pieces: Uint8Array[] = [];
+  const chunks: Uint8Array[] = [];
   const writer = new DatasetWriter(core, { isSynchronous: true });
-  for (let piece = writer.next(); piece !== undefined; piece = writer.next()) pieces.push(Buffer.from(piece));
+  for (let chunk = writer.next(); chunk !== undefined; chunk = writer.next()) chunks.push(Buffer.from(chunk));
   writer.end();
-  return Buffer.concat(pieces);
+  return Buffer.concat(chunks);
 }

@@ -15,7 +15,7 @@ export interface ReportedFinding extends FuzzFinding {
 }
 
 export interface ReportedDiagnostic extends SentDiagnostic {
-  readonly isRemark: boolean;
+  readonly isStyleDiagnostic: boolean;
 }
 
 export interface Report {
@@ -103,7 +103,7 @@ export function formatTextReport(report: Report, listsAll: boolean): string {
   const diagnostics = report.diagnostics.filter(
     (diagnostic) => listsAll || !findings.some((finding) => supersedes(finding, diagnostic)),
   );
-  const shownDiagnostics = diagnostics.filter(({ isRemark }) => listsAll || !isRemark);
+  const shownDiagnostics = diagnostics.filter(({ isStyleDiagnostic }) => listsAll || !isStyleDiagnostic);
   const errors = [...shown, ...shownDiagnostics].filter(({ severity }) => severity === 'error').length;
   const warnings = shown.length + shownDiagnostics.length - errors;
   return [
@@ -179,7 +179,7 @@ function describeUnbatched(scripts: Report['unbatched']): readonly string[] {
   });
 }
 
-function describeUnlisted(findings: readonly ReportedFinding[], remarkCount: number): readonly string[] {
+function describeUnlisted(findings: readonly ReportedFinding[], styleCount: number): readonly string[] {
   const slowCount = findings.filter(({ rule }) => rule === 'slow-at-scale').length;
   const findingCount = findings.length - slowCount;
   const parts = [
@@ -189,7 +189,7 @@ function describeUnlisted(findings: readonly ReportedFinding[], remarkCount: num
     ...(slowCount > 0
       ? [`${pluralise(slowCount, 'warning')} about a collection that its script keeps small`]
       : []),
-    ...(remarkCount > 0 ? [pluralise(remarkCount, 'style remark')] : []),
+    ...(styleCount > 0 ? [pluralise(styleCount, 'style remark')] : []),
   ];
   return parts.length === 0 ? [] : [`Not listed: ${parts.join(', and ')}. Add --all to see them.`];
 }

@@ -31,7 +31,7 @@ export function labList(): void {
       '\nAssumptions (--beyond)',
       `  ${[...ASSUMPTIONS_BY_FLAG.keys()].join(', ')}`,
       '\nGuarantees',
-      ...promises.map(([promise, about]) => `  ${promise.padEnd(GUARANTEE_COLUMN_WIDTH)} ${about}`),
+      ...promises.map(([guarantee, about]) => `  ${guarantee.padEnd(GUARANTEE_COLUMN_WIDTH)} ${about}`),
     ].join('\n'),
   );
 }

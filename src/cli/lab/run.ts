@@ -41,12 +41,12 @@ function formatGuaranteeLine(
   { promise, outcome, inside, outside, first, about }: PromiseTally,
   { runs }: LibraryTally,
 ): string {
-  const said = {
+  const summary = {
     kept: 'kept',
     unpromised: 'not guaranteed',
     undecided: 'undecided',
     outside: `broken in ${outside} of ${runs} runs, outside the assumptions (${describeAssumptions(first?.broken ?? [])})`,
     inside: `BROKEN in ${inside} of ${runs} runs, first with seed ${first?.seed}`,
   }[outcome];
-  return `  ${promise.padEnd(16)} ${said}${outcome === 'inside' ? `. Expected: ${about}` : ''}`;
+  return `  ${promise.padEnd(16)} ${summary}${outcome === 'inside' ? `. Expected: ${about}` : ''}`;
 }

@@ -20,11 +20,11 @@ export function condense(
   skippedFiles: readonly string[],
   linters: Linters,
 ): Condensed {
-  const remarks = diagnostics.filter((each) => linters.isRemark(each));
+  const styleDiagnostics = diagnostics.filter((each) => linters.isStyleDiagnostic(each));
   const unchecked = diagnostics.filter(
     ({ file, rule }) => rule === 'not-checked' && !linters.isConfigured(file, rule),
   );
-  const unlisted = new Set([...remarks, ...unchecked]);
+  const unlisted = new Set([...styleDiagnostics, ...unchecked]);
   const listed = groupByCause(diagnostics.filter((each) => !unlisted.has(each))).map(mergeGroup);
   const [first, ...rest] = [
     ...unchecked.toSorted(luaFilesFirst).map(({ file, line }) => `${file}:${line}`),
@@ -37,8 +37,8 @@ export function condense(
       : '.';
   const notes = [
     first !== undefined && `Not fully checked: ${first}${others}. Add --all to see why${advice}`,
-    remarks.length > 0 &&
-      `Not listed: ${remarks.length} style ${remarks.length === 1 ? 'remark' : 'remarks'} (${[...new Set(remarks.map(({ rule }) => rule))].join(', ')}). Add --all to see them.`,
+    styleDiagnostics.length > 0 &&
+      `Not listed: ${styleDiagnostics.length} style ${styleDiagnostics.length === 1 ? 'remark' : 'remarks'} (${[...new Set(styleDiagnostics.map(({ rule }) => rule))].join(', ')}). Add --all to see them.`,
   ];
   return { listed, notes: notes.filter((note) => note !== false) };
 }

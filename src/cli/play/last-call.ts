@@ -37,7 +37,7 @@ class CallCapturer implements DebuggerFrontEnd {
         const hasFailed = script.reply instanceof ErrorReply;
         if (hasFailed || this.capturedCall?.hasFailed !== true)
           this.capturedCall = { call, source, snapshotBytes: readFileSync(call.snapshotPath), hasFailed };
-        return 'go on';
+        return 'continue';
       },
     };
   }

@@ -19,11 +19,11 @@ export class ProjectFiles {
 
   /**
    * @param pathOrGlob a directory, a file or a glob
-   * @param hasData whether the user has passed data, which a made-up call must not overwrite
+   * @param hasUserData whether the user has passed data, which a made-up call must not overwrite
    */
-  constructor(pathOrGlob: string, hasData = false) {
+  constructor(pathOrGlob: string, hasUserData = false) {
     this.#pathOrGlob = pathOrGlob;
-    this.#hasUserData = hasData;
+    this.#hasUserData = hasUserData;
   }
 
   async paths(): Promise<readonly string[]> {

@@ -99,25 +99,25 @@ function lintScriptSource(
       return [checkedLineOf(use, (target) => checkVersionedFeature(target, addition), targets)];
     }
     if (lua54Behaviour === undefined) return [];
-    const judgeFor = ({ runsLua54 }: Target): Prediction =>
+    const predictFor = ({ runsLua54 }: Target): Prediction =>
       runsLua54 ? { ...lua54Behaviour, rule: 'lua-version' } : { verdict: 'ok' };
-    return [checkedLineOf({ line, touched: [], declared: [] }, judgeFor, targets)];
+    return [checkedLineOf({ line, touched: [], declared: [] }, predictFor, targets)];
   });
 }
 
-/** @param placesOf returns a script's source locations; its lines may come from several files */
-export function findingsOf(scripts: CheckedScripts, placesOf: ScriptLocator): readonly Finding[] {
+/** @param locate returns a script's source locations; its lines may come from several files */
+export function findingsOf(scripts: CheckedScripts, locate: ScriptLocator): readonly Finding[] {
   const byPlace = new Map<string, CheckedLine & { readonly location: ScriptLocation }>();
   for (const [script, lines] of scripts) {
-    const places = placesOf(script);
-    for (const judged of lines)
+    const places = locate(script);
+    for (const checkedLine of lines)
       for (const location of places) {
-        const line = judged.line === 0 ? location.firstLine : location.toFileLine(judged.line);
+        const line = checkedLine.line === 0 ? location.firstLine : location.toFileLine(checkedLine.line);
         if (line === undefined) continue;
-        const id = `${location.name}:${line} ${judged.command}`;
+        const id = `${location.name}:${line} ${checkedLine.command}`;
         const other = byPlace.get(id);
         byPlace.set(id, {
-          ...(other === undefined ? judged : mergeCheckedLines(other, judged)),
+          ...(other === undefined ? checkedLine : mergeCheckedLines(other, checkedLine)),
           location,
           line,
         });
@@ -140,8 +140,8 @@ export function findingsOf(scripts: CheckedScripts, placesOf: ScriptLocator): re
  * Picks the rule to report for a line. If it breaks several, prefer the one whose fix helps most: passing the key in
  * KEYS with the right hash tag works on every target.
  */
-function mainRuleOf(judgements: PredictionsByTarget): PortabilityRule | undefined {
-  const rules = [...judgements.values()].flatMap(({ rule, verdict }) =>
+function mainRuleOf(predictions: PredictionsByTarget): PortabilityRule | undefined {
+  const rules = [...predictions.values()].flatMap(({ rule, verdict }) =>
     rule === undefined || verdict === 'ok' ? [] : [rule],
   );
   return (
@@ -166,9 +166,9 @@ function checkScript(
         !members.some((member) => memberRestriction(target, member)?.verdict === 'fails');
       const usesPcall =
         use.line === 0 ? !/\.\s*call\b/.test(code) : /\bpcall\b/.test(lines[use.line - 1] ?? '');
-      const judgeFor = (target: Target): Prediction =>
+      const predictFor = (target: Target): Prediction =>
         isReached(target) ? predictResponse(target, { ...use, flags, sha, usesPcall }) : { verdict: 'ok' };
-      return checkedLineOf(use, judgeFor, targets);
+      return checkedLineOf(use, predictFor, targets);
     }),
     ...findRedisMemberCalls(lines).map((use) =>
       checkedLineOf(use, (target) => checkRedisApiMember(target, use.command), targets),
@@ -178,10 +178,10 @@ function checkScript(
 
 function checkedLineOf(
   { line, command, touched, declared }: RecordedUse,
-  judgeFor: (target: Target) => Prediction,
+  predictFor: (target: Target) => Prediction,
   targets: readonly Target[],
 ): CheckedLine {
-  const predictions = new Map(targets.map((target) => [target.name, judgeFor(target)]));
+  const predictions = new Map(targets.map((target) => [target.name, predictFor(target)]));
   const worstPrediction = findWithWorstVerdict([...predictions.values()]) ?? { verdict: 'ok' };
   const key = touched.find(({ rule }) => rule === worstPrediction.rule)?.key;
   return { line, command, key, declaredKeys: declared, predictions, worstPrediction };
@@ -238,12 +238,12 @@ export interface ScriptResult {
  */
 export function resultsOf(
   scripts: CheckedScripts,
-  placesOf: ScriptLocator,
+  locate: ScriptLocator,
   targets: readonly Target[],
 ): readonly ScriptResult[] {
   const results = new Map<string, { readonly place: ScriptLocation; readonly judged: CheckedLine[] }>();
   for (const [script, lines] of scripts)
-    for (const place of placesOf(script).filter(({ firstLine }) => firstLine !== undefined)) {
+    for (const place of locate(script).filter(({ firstLine }) => firstLine !== undefined)) {
       const result = results.get(place.script ?? place.name) ?? { place, judged: [] };
       results.set(place.script ?? place.name, result);
       result.judged.push(...lines);

@@ -23,7 +23,7 @@ export async function watchServer(
 ): Promise<StopMonitoring> {
   // Use three connections, because each handles only one request at a time.
   const remote = await connect(url, tls);
-  const sender = await connect(url, tls);
+  const markerConnection = await connect(url, tls);
   const connection = await connect(url, tls);
   const recorder = new UsageRecorder();
   let known: ReadonlyMap<ByteString, ByteString> | undefined;
@@ -33,12 +33,12 @@ export async function watchServer(
   );
   for (const source of await fetchLibraries(remote)) scripts.addLibrary(source);
   let work = Promise.resolve();
-  const monitor = new Monitor(url.displayAddress, sender, (line, isRaw) => {
+  const monitor = new Monitor(url.displayAddress, markerConnection, (line, isRaw) => {
     const read = readMonitorLine(line, isRaw);
     if (read !== undefined) work = work.then(() => scripts.processLine(read));
   });
   const close = (): void => {
-    for (const each of [remote, sender, connection]) each.close();
+    for (const each of [remote, markerConnection, connection]) each.close();
   };
   try {
     await monitor.startMonitoring(connection);
@@ -68,9 +68,9 @@ class Monitor {
   #isOutputUnescaped = false;
   #onMarker: () => void = () => undefined;
 
-  constructor(shown: string, sender: RemoteConnection, onLine: (line: string, isRaw: boolean) => void) {
-    this.#displayAddress = shown;
-    this.#markerConnection = sender;
+  constructor(displayAddress: string, markerConnection: RemoteConnection, onLine: (line: string, isRaw: boolean) => void) {
+    this.#displayAddress = displayAddress;
+    this.#markerConnection = markerConnection;
     this.#onLine = onLine;
   }
 

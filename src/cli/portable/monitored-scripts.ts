@@ -31,9 +31,9 @@ export class MonitoredScripts {
   readonly #commandLinesByScript = new Map<ScriptUsageState, Map<ByteString, number>>();
   #runningCall: RunningCall | undefined;
 
-  constructor(recorder: UsageRecorder, textOf: SourceLookup) {
+  constructor(recorder: UsageRecorder, lookUpSource: SourceLookup) {
     this.#recorder = recorder;
-    this.#lookUpSource = textOf;
+    this.#lookUpSource = lookUpSource;
   }
 
   async processLine({ isFromScript, argv }: MonitorLine): Promise<void> {

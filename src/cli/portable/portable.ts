@@ -82,9 +82,9 @@ export async function checkPortability(command: readonly string[], options: Port
   }
   const places = locateScripts(scripts, project(), root);
   const placesFor: ScriptLocator = ({ source }) => places.get(source) ?? [];
-  const judged = checkScripts(scripts, targets);
-  const findings = findingsOf(judged, placesFor);
-  const results = resultsOf(judged, placesFor, targets);
+  const checkedScripts = checkScripts(scripts, targets);
+  const findings = findingsOf(checkedScripts, placesFor);
+  const results = resultsOf(checkedScripts, placesFor, targets);
   const report = { targets, findings, results, notRun: findUnrunScripts(project(), [...places.keys()]) };
   const text = formatReport(format, report);
   if (output === undefined) process.stdout.write(text);

@@ -92,9 +92,9 @@ function findingsToShow({ findings }: Report): readonly Finding[] {
 }
 
 function reportedPredictionsOf(
-  judgements: Finding['predictions'],
+  predictions: Finding['predictions'],
 ): readonly (readonly [string, Prediction])[] {
-  return [...judgements].filter(([, { verdict }]) => REPORTED_VERDICTS.has(verdict));
+  return [...predictions].filter(([, { verdict }]) => REPORTED_VERDICTS.has(verdict));
 }
 
 /** Returns the command and key, such as `GET user:1`, or undefined for a finding about the whole call. */
@@ -183,7 +183,7 @@ function collectFootnotes({ targets, findings, results, notRun }: Report): reado
         ([name, { note, source }]) => `${name}: unknown, ${[note, formatCitation(source)].join(' ').trim()}`,
       ),
   );
-  const remarks = targets.flatMap(({ displayName, uncheckedNote, generalNote }) => [
+  const notes = targets.flatMap(({ displayName, uncheckedNote, generalNote }) => [
     ...(uncheckedNote === undefined ? [] : [`* ${displayName} was only partly checked: ${uncheckedNote}`]),
     ...(generalNote === undefined ? [] : [generalNote]),
   ]);
@@ -195,7 +195,7 @@ function collectFootnotes({ targets, findings, results, notRun }: Report): reado
   const nameless = results.some(({ location }) => location.name.startsWith("'EVALSHA "))
     ? [UNKNOWN_SOURCE_NOTE]
     : [];
-  return [...new Set([...unknown, ...remarks, ...elsewhere, ...nameless, ...missing])];
+  return [...new Set([...unknown, ...notes, ...elsewhere, ...nameless, ...missing])];
 }
 
 function formatAsJson(report: Report): string {

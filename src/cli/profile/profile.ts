@@ -82,17 +82,17 @@ async function profileScript(
   [file = '', ...args]: readonly string[],
   options: ProfileOptions,
 ): Promise<readonly LocatedCost[]> {
-  const whole = await readNamedScript(file);
+  const script = await readNamedScript(file);
   const calls: RecordedCall[] = [];
   const engine = await openEngine(options);
   const profiler = new ScriptProfiler(new CallRecorder((call) => calls.push(call)));
   try {
     replaceScriptRunner(engine.core, profiler.scriptRunner(engine.core));
-    const [name, ...operands] = prepareRequest(engine, whole.text, { file, args });
+    const [name, ...operands] = prepareRequest(engine, script.text, { file, args });
     engine.callBuffer(name, ...operands);
   } catch (error) {
     const { message } = error as Error;
-    throw new Error([message, ...mapErrorLines(message, whole)].join('\n'));
+    throw new Error([message, ...mapErrorLines(message, script)].join('\n'));
   } finally {
     await engine.close();
   }
@@ -101,7 +101,7 @@ async function profileScript(
     ...cost,
     name: withFunctionName(rename(file), cost.functionName),
     originOf: (line) => {
-      const origin = originOf(whole, line);
+      const origin = originOf(script, line);
       return { ...origin, file: rename(origin.file) };
     },
   }));

@@ -113,9 +113,9 @@ function listNotes(cost: LocatedCost): readonly string[] {
 function describeGrowth(growth: Growth, { originOf }: LocatedCost): readonly string[] {
   const { curve, causes, isSelfLimiting, failsAtSize = Infinity } = growth;
   const degree = degreeOf(curve);
-  const remark = isSelfLimiting ? ' (kept small)' : '';
+  const suffix = isSelfLimiting ? ' (kept small)' : '';
   return [
-    degree === 0 ? 'flat' : `${describeDegree(degree)} in ${describeInputs(causes)}${remark}`,
+    degree === 0 ? 'flat' : `${describeDegree(degree)} in ${describeInputs(causes)}${suffix}`,
     ...REPORTED_SIZES.map((size) =>
       size >= failsAtSize ? 'fails' : formatEstimate(estimateMsAt(curve, size)),
     ),

@@ -95,8 +95,8 @@ export class RunBudget {
   #heapGrowthBytes = 0;
 
   /** @param onRefill called whenever a running script is given more fuel */
-  constructor(tank: FuelCounter, clock: () => number, onRefill: () => void, options: BudgetOptions = {}) {
-    this.#fuelCounter = tank;
+  constructor(fuelCounter: FuelCounter, clock: () => number, onRefill: () => void, options: BudgetOptions = {}) {
+    this.#fuelCounter = fuelCounter;
     this.#clock = clock;
     this.#onRefill = onRefill;
     this.#initialFuel = options.initialFuel ?? INITIAL_FUEL;

@@ -22,9 +22,9 @@ export interface Script {
   readonly mayWrite: boolean;
   /**
    * What happens when the server is over `maxmemory`: the script is rejected ('refuse') or may run and write ('allow').
-   * A script without a shebang has 'judge', which means that each of its commands is checked separately.
+   * A script without a shebang has 'per-command', which means that each of its commands is checked separately.
    */
-  readonly oomPolicy: 'refuse' | 'allow' | 'judge';
+  readonly oomPolicy: 'refuse' | 'allow' | 'per-command';
   /** Whether the script has the `allow-key-locking` flag. */
   readonly locksKeys: boolean;
   /** Whether the script may run on a stale replica that otherwise rejects commands (the `allow-stale` flag). */
@@ -57,8 +57,8 @@ export class ScriptCache {
   #sourceBytes = 0;
   #evictedCount = 0;
 
-  constructor(limit: number) {
-    this.#maxEvictable = limit;
+  constructor(maxEvictable: number) {
+    this.#maxEvictable = maxEvictable;
   }
 
   get count(): number {

@@ -56,10 +56,10 @@ const EMPTY_FILE_COVERAGE = { statementMap: {}, s: {}, fnMap: {}, f: {}, branchM
 /** Returns the lines of a source file that lie completely inside a script's string literals. */
 function linesInStrings(path: string, scripts: readonly EmbeddedScript[]): ReadonlySet<number> {
   const lines = new Set<number>();
-  for (const piece of scripts.flatMap(({ fragments }) => fragments)) {
-    if (piece.kind !== 'known' || piece.file.path !== path) continue;
-    const last = piece.file.positionOf(indexToFileOffset(piece, piece.value.length)).line;
-    for (let line = piece.file.positionOf(piece.start).line + 1; line < last; line++) lines.add(line);
+  for (const fragment of scripts.flatMap(({ fragments }) => fragments)) {
+    if (fragment.kind !== 'known' || fragment.file.path !== path) continue;
+    const last = fragment.file.positionOf(indexToFileOffset(fragment, fragment.value.length)).line;
+    for (let line = fragment.file.positionOf(fragment.start).line + 1; line < last; line++) lines.add(line);
   }
   return lines;
 }

@@ -17,7 +17,7 @@ export function coverageOfFiles(
   scripts: readonly ScriptCoverage[],
   project: Pick<Project, 'findSourceFiles' | 'scripts' | 'luaFiles'>,
   warn: Warn,
-): { readonly files: readonly FileCoverage[]; readonly strangers: readonly string[] } {
+): { readonly files: readonly FileCoverage[]; readonly unmatchedScripts: readonly string[] } {
   const files = new Map<string, FileCoverage>();
   const fileAt = (path: string): FileCoverage => {
     const file = files.get(path) ?? new FileCoverage(path);
@@ -26,10 +26,10 @@ export function coverageOfFiles(
   };
   const runs = new Map<string, ScriptCoverage[]>();
   for (const script of scripts) runs.set(script.source, [...(runs.get(script.source) ?? []), script]);
-  const strangers = new Set<string>();
+  const unmatchedScripts = new Set<string>();
   for (const [text, all] of runs) {
     const sent = project.findSourceFiles(text);
-    if (sent.length === 0) strangers.add(text);
+    if (sent.length === 0) unmatchedScripts.add(text);
     for (const { path, lineMap } of sent) for (const run of all) fileAt(path).add(run, lineMap);
   }
   const unrun = [
@@ -42,7 +42,7 @@ export function coverageOfFiles(
     for (const [path, map] of lineMapsByFile) fileAt(path).addUnexecuted(coverage, map);
   }
   for (const script of project.scripts) warnAboutDynamicScript(script, files, warn);
-  return { files: [...files.values()].sort((a, b) => (a.path < b.path ? -1 : 1)), strangers: [...strangers] };
+  return { files: [...files.values()].sort((a, b) => (a.path < b.path ? -1 : 1)), unmatchedScripts: [...unmatchedScripts] };
 }
 
 /**
@@ -87,7 +87,7 @@ export function fromEmbeddedScript({
 }: EmbeddedScript): UnexecutedScript {
   const lineMapsByFile = new Map<string, Map<number, number>>();
   const { text, fragmentAt, positionOf } = assembleScript(fragments, placeholderCode);
-  const isSure = (piece: Fragment): boolean => piece.kind === 'known' && piece.isGuess !== true;
+  const isSure = (fragment: Fragment): boolean => fragment.kind === 'known' && fragment.isGuess !== true;
   let start = 0;
   text.split('\n').forEach((code, i) => {
     const [first, last] = [start + Math.max(0, code.search(/\S/)), start + code.trimEnd().length - 1];

@@ -46,7 +46,7 @@ export function* stateChanges(
   call: ReplayableCall,
   run: Run,
   scratch: ScratchEngine,
-  norms: Baseline,
+  baseline: Baseline,
 ): Iterable<Candidate> {
   const touched = new Set(run.commands.flatMap(({ keys }) => keys));
   const present = call.data.filter(({ name }) => touched.has(name)).slice(0, MAX_CANDIDATE_KEYS);
@@ -63,7 +63,7 @@ export function* stateChanges(
     const reads = run.commands.filter(({ keys }) => keys[0] === key);
     const fields = type === 'hash' ? fieldsOf(key, scratch) : [];
     for (const [field, line] of [...fieldsRead(reads, fields)].slice(0, MAX_CANDIDATE_FIELDS))
-      if (type === 'zset' || norms.mayLackField(field, fields, call.source))
+      if (type === 'zset' || baseline.mayLackField(field, fields, call.source))
         yield [`missing ${line} ${field}`, { kind: 'missing-field', key, field }];
     const whole = reads.find(
       ({ name, reply }) =>

@@ -259,7 +259,7 @@ export class Fuzzer {
     const { run } = replayed;
     const faults = run.outcome.kind === 'stopped' && this.#isOnlySlow(trial) ? [] : replayed.faults;
     if (faults.length === 0) return true;
-    const excused =
+    const baselineFaults =
       change.kind === 'large'
         ? this.faultsOf({
             seed,
@@ -267,7 +267,7 @@ export class Fuzzer {
           })
         : [];
     for (const fault of faults)
-      if (!excused?.some((each) => faultIdOf(each) === faultIdOf(fault))) this.#recordCase(trial, fault, run);
+      if (!baselineFaults?.some((each) => faultIdOf(each) === faultIdOf(fault))) this.#recordCase(trial, fault, run);
     return true;
   }
 

@@ -148,8 +148,8 @@ class BadNumberFinder {
   readonly #mayRoundIntegers: boolean;
   #inputs: string | undefined;
 
-  constructor({ source, keys, args }: ReplayableCall, { commands }: Run, mayRound: boolean) {
-    this.#mayRoundIntegers = mayRound;
+  constructor({ source, keys, args }: ReplayableCall, { commands }: Run, mayRoundIntegers: boolean) {
+    this.#mayRoundIntegers = mayRoundIntegers;
     this.#readInputs = () =>
       [source.match(/(['"]).*?\1/g), keys, args, commands.flatMap(({ reply }) => stringsIn(reply))]
         .flat()

@@ -28,7 +28,7 @@ export interface Directives {
 /** The rules that an `ignore` comment names, or undefined for all rules. */
 type IgnoredRules = ReadonlySet<string> | undefined;
 
-export function readDirectives(comments: readonly CommentSpan[], places: LineIndex): Directives {
+export function readDirectives(comments: readonly CommentSpan[], lineIndex: LineIndex): Directives {
   const globals: string[] = [];
   const inFile: IgnoredRules[] = [];
   const byLine = new Map<number, IgnoredRules[]>();
@@ -47,7 +47,7 @@ export function readDirectives(comments: readonly CommentSpan[], places: LineInd
       const rules = words.length === 0 ? undefined : new Set(words);
       if (kind === 'ignore-file') inFile.push(rules);
       else {
-        const line = places.positionOf(at).line + (places.isFirstOnLine(at) ? 1 : 0);
+        const line = lineIndex.positionOf(at).line + (lineIndex.isFirstOnLine(at) ? 1 : 0);
         byLine.set(line, [...(byLine.get(line) ?? []), rules]);
       }
     }

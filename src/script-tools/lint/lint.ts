@@ -233,15 +233,15 @@ class Linter {
 
   collectDiagnostics(): readonly Diagnostic[] {
     const report = this.#createReporter(0);
-    const places = this.#lineIndex;
+    const lineIndex = this.#lineIndex;
     const { services, target } = this.#setup;
     // Only Upstash supports the `allow-key-locking` flag. For other services, `refused-by-target` reports it.
     const acceptsKeyLocking = services.length > 0 && target === undefined;
     const body = checkFirstLine(this.#source, { isLibrary: this.#isLibrary, acceptsKeyLocking }, report);
     const offset = this.#source.length - body.length;
     const { tokens, comments, lexicalErrorAt } = readTokens(body);
-    const moved = comments.map((remark) => ({ ...remark, start: remark.start + offset }));
-    const directives = readDirectives(moved, places);
+    const moved = comments.map((comment) => ({ ...comment, start: comment.start + offset }));
+    const directives = readDirectives(moved, lineIndex);
     for (const { at, name } of directives.unknownRules) report('syntax', at, describeUnknownRule(name));
     const { chunk, parseErrorAt = lexicalErrorAt } = tryParse(() => parseChunk(tokens));
     const { vm } = this.#setup.sandboxes;
@@ -249,7 +249,7 @@ class Linter {
       body,
       {
         vm,
-        lineIndex: places,
+        lineIndex,
         offset,
         parseErrorAt: parseErrorAt === undefined ? undefined : parseErrorAt + offset,
       },
@@ -264,7 +264,7 @@ class Linter {
       const hasErrors = [...this.#diagnostics.values()].some(({ severity }) => severity === 'error');
       const isUpstash = services.map(({ name }) => name).join() === 'upstash';
       if (this.#isLibrary && !hasErrors)
-        checkLibrary(this.#source, { places, acceptsKeyLocking: isUpstash }, report);
+        checkLibrary(this.#source, { places: lineIndex, acceptsKeyLocking: isUpstash }, report);
     }
     const found = this.#applyRuleSettings([...this.#diagnostics.values()], directives);
     const { revise } = this.#context;

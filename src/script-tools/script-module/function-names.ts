@@ -22,8 +22,8 @@ export interface ExportedFunction {
 /** A script or a library, with the functions that a module exports for it. */
 export type LuaModule = CompiledLua & { readonly exports: readonly ExportedFunction[] };
 
-function toFunctionName(stem: string, spell: IdentifierConverter): string {
-  const name = spell(stem);
+function toFunctionName(stem: string, convertIdentifier: IdentifierConverter): string {
+  const name = convertIdentifier(stem);
   return name === 'defineScript' ? 'defineScript_' : name;
 }
 

@@ -185,13 +185,13 @@ interface SearchOutcome {
 function defineSearchTests(suite: Suite, runner: TestRunner): void {
   const { seconds = DEFAULT_SEARCH_SECONDS, shrinkSeconds = DEFAULT_SHRINK_SECONDS } = suite.options;
   let searching: Promise<SearchOutcome> | undefined;
-  for (const [promise, about] of listGuarantees())
+  for (const [guarantee, about] of listGuarantees())
     runner.it(
-      `${promise}: ${about}`,
+      `${guarantee}: ${about}`,
       async () => {
         searching ??= runSearch(suite);
         const { findings, crash } = await searching;
-        const broken = findings.find((finding) => finding.promise === promise);
+        const broken = findings.find((finding) => finding.promise === guarantee);
         if (broken !== undefined) throw new GuaranteeViolation(broken, suite.replayCommand);
         if (crash !== undefined) throw crash.error;
       },

@@ -65,9 +65,9 @@ export function createScenario(
     refused,
     isCacheKey: cacheKeys && createKeyMatcher(cacheKeys),
     prepare: async () => {
-      const ending =
+      const outcome =
         setup && (await sandbox.runHook('`setup`', async () => setup(await source.clientForHook(setup))));
-      if (ending?.kind === 'threw') throw ending.error;
+      if (outcome?.kind === 'threw') throw outcome.error;
       instrument();
     },
     always: always && (() => always(sandbox.host.server.engine)),

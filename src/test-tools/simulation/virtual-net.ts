@@ -17,21 +17,21 @@ function createThrowingStub(what: string): () => never {
 }
 
 /** Creates `node:net`. */
-export function createVirtualNet(site: SocketContext): Readonly<Record<string, unknown>> {
+export function createVirtualNet(context: SocketContext): Readonly<Record<string, unknown>> {
   class Socket extends VirtualSocket {
     constructor(options?: ConnectOptions) {
-      super(site, options);
+      super(context, options);
     }
 
-    connect(...given: ConnectArguments): this {
-      const { options, listener } = parseConnectArguments(given);
+    connect(...args: ConnectArguments): this {
+      const { options, listener } = parseConnectArguments(args);
       if (options.path !== undefined) createThrowingStub(`unix sockets such as ${options.path}`)();
       if (listener !== undefined) this.once('connect', listener);
       return this.open(options);
     }
   }
-  const connect = (...given: ConnectArguments) =>
-    new Socket(parseConnectArguments(given).options).connect(...given);
+  const connect = (...args: ConnectArguments) =>
+    new Socket(parseConnectArguments(args).options).connect(...args);
   return {
     Socket,
     Stream: Socket,
@@ -50,9 +50,9 @@ export function createVirtualNet(site: SocketContext): Readonly<Record<string, u
  * Parses the overloads of `net.connect`: an options object, a port and optional host, or a path, each optionally
  * followed by a listener.
  */
-function parseConnectArguments(given: ConnectArguments): { options: ConnectOptions; listener?: Listener } {
-  const [first, second] = given;
-  const listener = given.find((each): each is Listener => typeof each === 'function');
+function parseConnectArguments(args: ConnectArguments): { options: ConnectOptions; listener?: Listener } {
+  const [first, second] = args;
+  const listener = args.find((each): each is Listener => typeof each === 'function');
   const found = listener === undefined ? {} : { listener };
   if (typeof first === 'object') return { options: first, ...found };
   if (typeof first === 'string' && Number.isNaN(Number(first))) return { options: { path: first }, ...found };

@@ -48,7 +48,7 @@ export class VirtualSocket extends Duplex implements SocketEvents {
   #idleTimer: Timer | undefined;
   #lastActiveAtMs = 0;
 
-  constructor(site: SocketContext, { allowHalfOpen = false, signal }: ConnectOptions = {}) {
+  constructor(context: SocketContext, { allowHalfOpen = false, signal }: ConnectOptions = {}) {
     super({
       allowHalfOpen,
       autoDestroy: true,
@@ -56,7 +56,7 @@ export class VirtualSocket extends Duplex implements SocketEvents {
       decodeStrings: false,
       ...(signal && { signal }),
     });
-    this.#context = site;
+    this.#context = context;
   }
 
   get pending(): boolean {

@@ -117,8 +117,8 @@ export function createVirtualTimers(world: World, warn: Warn = () => {}): Virtua
   const start =
     (repeats: boolean) =>
     (callback: Callback, delayMs: number, ...args: unknown[]) => {
-      const terms = { delayMs: clampDelay(Number(delayMs) || 0, warn), repeats, assignId };
-      return new VirtualTimeout(world, () => callback(...args), terms);
+      const options = { delayMs: clampDelay(Number(delayMs) || 0, warn), repeats, assignId };
+      return new VirtualTimeout(world, () => callback(...args), options);
     };
   const stop = (given: unknown) => {
     const isNumber = typeof given === 'number' || typeof given === 'string';

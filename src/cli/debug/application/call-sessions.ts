@@ -71,14 +71,14 @@ export class CallSessions {
   /** Handles script calls until the debugged program exits, or the user quits or detaches. */
   async run(): Promise<SessionEndReason> {
     for (let call = await this.#queue.next(); call !== undefined; call = await this.#queue.next()) {
-      const ending = await this.#handleCall(call);
-      if (ending !== 'go on') {
+      const reason = await this.#handleCall(call);
+      if (reason !== 'continue') {
         await this.#queue.waitUntilOutcomeRead(call, () => isRunning(call.process));
         this.#queue.close();
-        return ending;
+        return reason;
       }
     }
-    return 'go on';
+    return 'continue';
   }
 
   /** The locations of the breakpoints that matched none of the scripts that were called. */
@@ -95,7 +95,7 @@ export class CallSessions {
       this.skippedScripts.add(source.label);
       this.#queue.skipScript(call);
       this.#queue.answer(call);
-      return 'go on';
+      return 'continue';
     }
     this.hasDebuggedCall = true;
     const listener = this.#frontEnd.beginCall(call, source);
@@ -104,11 +104,11 @@ export class CallSessions {
     );
     try {
       const opened = { script, expanded: source };
-      const mistake = this.#findInvalidCondition(this.#frontEnd.breakpoints.applyTo(opened));
+      const problem = this.#findInvalidCondition(this.#frontEnd.breakpoints.applyTo(opened));
       for (const key of this.#stopRule.watchedKeys) script.navigator.watches.addKey(key);
-      const reason = mistake ?? (decision === 'run' ? await runToFirstStop(script) : undefined);
+      const reason = problem ?? (decision === 'run' ? await runToFirstStop(script) : undefined);
       const ending =
-        script.reply === undefined ? await this.#notifyStopped(listener, script, reason) : 'go on';
+        script.reply === undefined ? await this.#notifyStopped(listener, script, reason) : 'continue';
       this.#recordMatchedBreakpoints(opened);
       // If the user quit or detached before the script finished, send no outcome, so that the calling process runs the
       // script itself.
@@ -129,7 +129,7 @@ export class CallSessions {
         return {
           kind: 'breakpoint',
           text: fromText(
-            `breakpoint ${formatLocation(this.#frontEnd.breakpoints.all[i]!)}: ${placed.mistake}`,
+            `breakpoint ${formatLocation(this.#frontEnd.breakpoints.all[i]!)}: ${placed.problem}`,
           ),
         };
     return undefined;

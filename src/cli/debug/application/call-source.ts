@@ -38,11 +38,11 @@ export class CallSources {
 
   /**
    * @param root the project directory
-   * @param wanted the name given with `--script`, which is also looked up in installed packages
+   * @param scriptFilter the name given with `--script`, which is also looked up in installed packages
    */
-  constructor(root: string, wanted?: string) {
+  constructor(root: string, scriptFilter?: string) {
     this.#root = root;
-    this.#scriptFilter = wanted;
+    this.#scriptFilter = scriptFilter;
   }
 
   sourceOf({ source, name, kind }: ForwardedCall): CallSource {

@@ -52,20 +52,20 @@ export async function runDebugged(
   { script, environment, signal, cwd = '.', ...options }: RunOptions,
 ): Promise<ProgramExit> {
   const queue = new CallQueue();
-  const ending = new AbortController();
+  const sessionEnd = new AbortController();
   const sessions = new CallSessions({ queue, frontEnd, script, root: cwd });
-  const signals = AbortSignal.any([ending.signal, ...(signal === undefined ? [] : [signal])]);
+  const signals = AbortSignal.any([sessionEnd.signal, ...(signal === undefined ? [] : [signal])]);
   const all = { ...queue.environment, ...environment };
   const ended = runTests(command, all, { ...options, cwd, signal: signals });
   const closed = ended.finally(() => queue.close());
   const over = closed.catch(() => undefined); // `await closed` below rethrows the error.
   try {
     const how = await sessions.run();
-    if (how === 'quit') ending.abort();
+    if (how === 'quit') sessionEnd.abort();
     const code = await closed;
     if (!sessions.hasDebuggedCall)
       return { code, explanation: explainNoStop(sessions, { script, servers: options.servers }) };
-    return { code, explanation: how === 'go on' ? explainUnmatchedBreakpoints(sessions, script) : undefined };
+    return { code, explanation: how === 'continue' ? explainUnmatchedBreakpoints(sessions, script) : undefined };
   } finally {
     queue.close();
     void over.then(() => queue.removeDirectory());

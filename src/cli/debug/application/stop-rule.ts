@@ -28,9 +28,9 @@ export class StopRule {
    */
   readonly #scriptFilter: string | undefined;
 
-  constructor(breakpoints: Breakpoints, wanted: string | undefined) {
+  constructor(breakpoints: Breakpoints, scriptFilter: string | undefined) {
     this.#breakpoints = breakpoints;
-    this.#scriptFilter = wanted;
+    this.#scriptFilter = scriptFilter;
   }
 
   decide(call: ForwardedCall, source: CallSource): StopDecision {
@@ -44,13 +44,13 @@ export class StopRule {
   }
 
   #matchesScriptFilter({ name, kind }: ForwardedCall, source: CallSource): boolean {
-    const wanted = this.#scriptFilter;
-    if (wanted === undefined) return !source.isOutsideProject;
-    if (kind === 'function' && name === wanted) return true;
+    const scriptFilter = this.#scriptFilter;
+    if (scriptFilter === undefined) return !source.isOutsideProject;
+    if (kind === 'function' && name === scriptFilter) return true;
     const isNamed = [...source.includedFiles].some(
       (file) =>
-        file === wanted || file.endsWith(`/${wanted}`) || basename(file).replace(/\..*/, '') === wanted,
+        file === scriptFilter || file.endsWith(`/${scriptFilter}`) || basename(file).replace(/\..*/, '') === scriptFilter,
     );
-    return isNamed || source.scriptFilterNames.includes(wanted) || source.text.includes(wanted);
+    return isNamed || source.scriptFilterNames.includes(scriptFilter) || source.text.includes(scriptFilter);
   }
 }

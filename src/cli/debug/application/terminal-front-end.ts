@@ -19,8 +19,8 @@ export class TerminalFrontEnd implements DebuggerFrontEnd {
   readonly #output: BufferedOutput;
 
   /** @param output the debugged command's output, which is held back while a script is paused */
-  constructor(lines: LineReader, output: BufferedOutput) {
-    this.#lineReader = lines;
+  constructor(lineReader: LineReader, output: BufferedOutput) {
+    this.#lineReader = lineReader;
     this.#output = output;
   }
 
@@ -45,8 +45,8 @@ export class TerminalFrontEnd implements DebuggerFrontEnd {
     };
   }
 
-  #resolveEndReason(ending: SessionEndReason): SessionEndReason {
-    if (ending !== 'end of input') return ending;
+  #resolveEndReason(reason: SessionEndReason): SessionEndReason {
+    if (reason !== 'end of input') return reason;
     return this.#lineReader.isTerminal ? 'quit' : 'detach';
   }
 }

@@ -43,7 +43,7 @@ import type { Request } from './message-stream.ts';
 import type { RequestArguments, SourceBreakpoint } from './request.ts';
 
 type ResponseBody = object | undefined;
-type RequestHandler = (given: RequestArguments) => ResponseBody | Promise<ResponseBody>;
+type RequestHandler = (args: RequestArguments) => ResponseBody | Promise<ResponseBody>;
 
 /** The script that is currently being debugged. */
 interface Session extends ScriptWithSource, StartedScript {
@@ -61,7 +61,7 @@ interface DebuggedProgram {
   /** Resolves when the command has exited. */
   exited: Promise<void>;
   /** Resumes the debugged program, which is blocked until its script call returns. */
-  resume?: (ending: SessionEndReason) => void;
+  resume?: (reason: SessionEndReason) => void;
 }
 
 export class Adapter {
@@ -140,11 +140,11 @@ export class Adapter {
 
   readonly #handlers: Readonly<Record<string, RequestHandler>> = {
     initialize: () => CAPABILITIES,
-    launch: (given) => this.#launch(given),
-    restart: ({ arguments: given }) => this.#launch(given ?? this.#requiredSession.configuration),
+    launch: (args) => this.#launch(args),
+    restart: ({ arguments: configuration }) => this.#launch(configuration ?? this.#requiredSession.configuration),
     setBreakpoints: ({ source, breakpoints = [] }) => this.#setBreakpoints(source?.path ?? '', breakpoints),
     setExceptionBreakpoints: () => undefined,
-    dataBreakpointInfo: (given) => this.#dataBreakpointInfo(given),
+    dataBreakpointInfo: (args) => this.#dataBreakpointInfo(args),
     setDataBreakpoints: ({ breakpoints = [] }) => {
       this.#dataBreakpointIds = breakpoints.map(({ dataId = '' }) => dataId);
       if (this.#session !== undefined) this.#applyDataBreakpoints(this.#session);
@@ -163,7 +163,7 @@ export class Adapter {
     (['stackTrace', 'scopes', 'variables', 'setVariable', 'setExpression', 'evaluate'] as const).map(
       (command) => [
         command,
-        (given: RequestArguments): ResponseBody => this.#requiredSession.inspector[command](given),
+        (args: RequestArguments): ResponseBody => this.#requiredSession.inspector[command](args),
       ],
     ),
   );
@@ -278,17 +278,17 @@ export class Adapter {
   }
 
   /** Says whether a variable or an expression can be watched, and returns the ID for its data breakpoint. */
-  #dataBreakpointInfo(given: RequestArguments): object {
+  #dataBreakpointInfo(args: RequestArguments): object {
     const { script, inspector } = this.#requiredSession;
-    const { name = '', variablesReference, frameId = 1 } = given;
+    const { name = '', variablesReference, frameId = 1 } = args;
     const found =
       variablesReference === undefined
         ? { luaExpression: fromText(name), level: frameId - 1 }
-        : inspector.findExpression(given);
-    const mistake =
+        : inspector.findExpression(args);
+    const problem =
       found === undefined ? 'it is not a variable' : script.validateExpression(found.luaExpression);
-    if (found === undefined || mistake !== undefined)
-      return { dataId: null, description: `${name} cannot be watched: ${mistake}` };
+    if (found === undefined || problem !== undefined)
+      return { dataId: null, description: `${name} cannot be watched: ${problem}` };
     const description = toText(bytes(found.luaExpression));
     const dataId = `${script.navigator.frameIdAt(found.level)} ${description}`;
     return { dataId, description, accessTypes: ['write'] };
@@ -352,10 +352,10 @@ export class Adapter {
     this.#print(describeCall(call));
     this.#sendStopped(...(reason === undefined ? (['entry'] as const) : toDapStopReason(reason)));
     return new Promise((resolve) => {
-      program.resume = (ending) => {
+      program.resume = (reason) => {
         this.#session = undefined;
         delete program.resume;
-        resolve(ending);
+        resolve(reason);
       };
     });
   }
@@ -409,7 +409,7 @@ export class Adapter {
     }
     this.#hasScriptFinished = true;
     if (isFinal && this.#program?.resume !== undefined) {
-      this.#program.resume('go on');
+      this.#program.resume('continue');
       return;
     }
     if (isFinal) {

@@ -29,10 +29,10 @@ export function describePendingBreakpoint(wanted: EditorBreakpoint): object {
 export function describeResolvedBreakpoint(
   { id, file, line }: EditorBreakpoint,
   placed: BreakpointResolution,
-  whole: ExpandedScript,
+  script: ExpandedScript,
 ): object {
-  if ('mistake' in placed) return { id, verified: false, message: placed.mistake };
-  const origin = originOf(whole, placed.line);
-  const isBelow = origin.file === findSourceFile(whole, file) && origin.line >= line;
+  if ('mistake' in placed) return { id, verified: false, message: placed.problem };
+  const origin = originOf(script, placed.line);
+  const isBelow = origin.file === findSourceFile(script, file) && origin.line >= line;
   return { id, verified: true, line: isBelow ? origin.line : line };
 }

@@ -116,10 +116,10 @@ export class Inspector {
     return luaExpression === undefined ? undefined : { luaExpression, level: container?.level ?? 0 };
   }
 
-  setVariable(given: RequestArguments): object {
-    const found = this.findExpression(given);
-    if (found === undefined) throw new Error(`${given.name} cannot be changed here`);
-    return this.#assign(found, given.value);
+  setVariable(args: RequestArguments): object {
+    const found = this.findExpression(args);
+    if (found === undefined) throw new Error(`${args.name} cannot be changed here`);
+    return this.#assign(found, args.value);
   }
 
   /** Assigns a value to an expression in the editor's watch list. */

@@ -60,13 +60,13 @@ const CHECK_BY_FIELD: Readonly<Record<keyof LaunchConfiguration, FieldCheck>> = 
  * Checks the types of the known fields. Unknown fields are allowed, because editors add their own.
  * @throws Error that names the invalid field
  */
-export function checkConfiguration(given: LaunchConfiguration): LaunchConfiguration {
+export function checkConfiguration(configuration: LaunchConfiguration): LaunchConfiguration {
   for (const [name, [isRight, what]] of Object.entries(CHECK_BY_FIELD)) {
-    const value = given[name as keyof LaunchConfiguration];
+    const value = configuration[name as keyof LaunchConfiguration];
     if (value !== undefined && !isRight(value))
       throw new Error(`"${name}" in the configuration must be ${what}`);
   }
-  return given;
+  return configuration;
 }
 
 /** Returns the command to run and its arguments, or undefined if the configuration debugs a single script. */

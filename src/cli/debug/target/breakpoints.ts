@@ -26,7 +26,7 @@ export interface Breakpoint extends LineOrigin {
 export type BreakpointResolution = { readonly line: number } | UnresolvedBreakpoint;
 
 interface UnresolvedBreakpoint {
-  readonly mistake: string;
+  readonly problem: string;
   /** `elsewhere` means that the location isn't in this script, but may be in another one. */
   readonly cause: 'condition' | 'place' | 'elsewhere';
 }
@@ -69,16 +69,16 @@ export function locateBreakpoint(
   const file = findSourceFile(expanded, name);
   if (file === undefined) {
     const cause = existsSync(name) ? 'elsewhere' : 'place';
-    return { mistake: `${filesOf(expanded)[0]} does not include ${name}`, cause };
+    return { problem: `${filesOf(expanded)[0]} does not include ${name}`, cause };
   }
   const place = { file, line: wanted };
   const line = codeLineAt(script, expanded, place);
   if (line === undefined)
     return isSourceFile(file) && lineOf(expanded, place) === undefined
-      ? { mistake: `line ${wanted} of ${file} is not in this script`, cause: 'elsewhere' }
-      : { mistake: `${file} has no code at or after line ${wanted}`, cause: 'place' };
-  const mistake = condition === undefined ? undefined : script.validateExpression(fromText(condition), line);
-  return mistake === undefined ? { line } : { mistake: invalidConditionMessage(mistake), cause: 'condition' };
+      ? { problem: `line ${wanted} of ${file} is not in this script`, cause: 'elsewhere' }
+      : { problem: `${file} has no code at or after line ${wanted}`, cause: 'place' };
+  const problem = condition === undefined ? undefined : script.validateExpression(fromText(condition), line);
+  return problem === undefined ? { line } : { problem: invalidConditionMessage(problem), cause: 'condition' };
 }
 
 /**
@@ -87,10 +87,10 @@ export function locateBreakpoint(
  */
 export function checkPendingBreakpoint({ file, condition }: Breakpoint): string | undefined {
   if (!existsSync(file)) return `${file} does not exist`;
-  const mistake = condition === undefined ? undefined : findSyntaxError(fromText(condition));
-  return mistake === undefined ? undefined : invalidConditionMessage(mistake);
+  const problem = condition === undefined ? undefined : findSyntaxError(fromText(condition));
+  return problem === undefined ? undefined : invalidConditionMessage(problem);
 }
 
-function invalidConditionMessage(mistake: string): string {
-  return `invalid condition: ${toText(bytes(mistake))}`;
+function invalidConditionMessage(problem: string): string {
+  return `invalid condition: ${toText(bytes(problem))}`;
 }

@@ -17,8 +17,8 @@ export function filesOf({ origins }: ExpandedScript): readonly string[] {
  * Finds the script's source file that `name` refers to. The name can be any path to the file, or the last segments of
  * one.
  */
-export function findSourceFile(whole: ExpandedScript, name: string): string | undefined {
-  const files = filesOf(whole);
+export function findSourceFile(script: ExpandedScript, name: string): string | undefined {
+  const files = filesOf(script);
   const path = realPath(name);
   return files.find((file) => realPath(file) === path) ?? files.find((file) => file.endsWith(`/${name}`));
 }
@@ -39,17 +39,17 @@ export function realPath(file: string): string {
 export function codeLineAt(
   script: ScriptDebugger,
   whole: ExpandedScript,
-  place: LineOrigin,
+  origin: LineOrigin,
 ): number | undefined {
-  const start = lineOf(whole, place);
+  const start = lineOf(whole, origin);
   if (start === undefined) {
-    const before = lineOf(whole, { ...place, line: place.line - 1 });
-    const after = lineOf(whole, { ...place, line: place.line + 1 });
+    const before = lineOf(whole, { ...origin, line: origin.line - 1 });
+    const after = lineOf(whole, { ...origin, line: origin.line + 1 });
     const isBetween = before !== undefined && after !== undefined && before < after;
     return isBetween ? script.nextCodeLine(before + 1) : undefined;
   }
   let line = script.nextCodeLine(start);
-  while (line !== undefined && whole.origins[line - 1]?.file !== place.file)
+  while (line !== undefined && whole.origins[line - 1]?.file !== origin.file)
     line = script.nextCodeLine(line + 1);
   return line;
 }

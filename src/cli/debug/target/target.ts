@@ -42,13 +42,13 @@ export async function openTarget(target: DebugTarget, print: (text: string) => v
 }
 
 /** Creates an engine with the given data. Its clock is frozen, so that the script always gets the same replies. */
-export async function openEngine(given: DataOptions): Promise<Engine> {
-  const { compat } = given;
+export async function openEngine(options: DataOptions): Promise<Engine> {
+  const { compat } = options;
   const engine = new Engine({
     clock: 'manual',
     startMs: Date.now(),
     ...(compat !== undefined && { compat }),
   });
-  await seedEngine(engine, given);
+  await seedEngine(engine, options);
   return engine;
 }

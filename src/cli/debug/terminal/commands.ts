@@ -127,8 +127,8 @@ export const COMMANDS: readonly DebugCommand[] = [
     help: 'show the source around a line',
     run: ({ view, script }, text) => {
       const [line, context = CONTEXT_LINES] = text.split(/\s+/).filter(Boolean).map(Number);
-      const place = view.locationOf(script);
-      view.printSource(script, { ...place, line: line || place.line }, context);
+      const origin = view.locationOf(script);
+      view.printSource(script, { ...origin, line: line || origin.line }, context);
     },
   },
   {
@@ -245,15 +245,15 @@ function changeBreakpoints(session: Session, text: string): void {
     view.error('usage: "break 12", "break 12 if n > 3", or "break -12" to remove it');
   else if (Number(given) === 0) breakpoints.all = [];
   else if (given !== undefined) {
-    const mistake = changeBreakpoint(session, { file, line: Number(given), condition }, minus !== undefined);
-    if (mistake !== undefined) view.error(fromText(mistake));
+    const problem = changeBreakpoint(session, { file, line: Number(given), condition }, minus !== undefined);
+    if (problem !== undefined) view.error(fromText(problem));
   }
   for (const [i, placed] of breakpoints.applyTo(session).entries()) {
     const { file, line, condition } = breakpoints.all[i]!;
     if ('line' in placed) view.printBreakpoint(placed.line, condition);
     else
       view.print(
-        fromText(`  #${file}:${line}, ${placed.cause === 'elsewhere' ? PENDING_MESSAGE : placed.mistake}`),
+        fromText(`  #${file}:${line}, ${placed.cause === 'elsewhere' ? PENDING_MESSAGE : placed.problem}`),
       );
   }
 }
@@ -265,7 +265,7 @@ function changeBreakpoint(session: Session, wanted: Breakpoint, isRemoved: boole
   if ('mistake' in placed)
     return session.isCalledByProgram && placed.cause === 'elsewhere'
       ? changePendingBreakpoint(session, wanted, isRemoved)
-      : placed.mistake;
+      : placed.problem;
   const others = breakpoints.all.filter((each) => {
     const other = locateBreakpoint({ ...each, condition: undefined }, session);
     return !('line' in other && other.line === placed.line);
@@ -283,8 +283,8 @@ function changePendingBreakpoint(
   isRemoved: boolean,
 ): string | undefined {
   const wanted = { ...given, file: findSourceFile(expanded, given.file) ?? given.file };
-  const mistake = checkPendingBreakpoint(wanted);
-  if (mistake !== undefined) return mistake;
+  const problem = checkPendingBreakpoint(wanted);
+  if (problem !== undefined) return problem;
   const others = breakpoints.all.filter(({ file, line }) => file !== wanted.file || line !== wanted.line);
   breakpoints.all = isRemoved ? others : [...others, wanted];
   return undefined;
@@ -293,8 +293,8 @@ function changePendingBreakpoint(
 function watch({ script, view }: Session, text: string): void {
   const { navigator } = script;
   const key = /^key\s+(.+)$/s.exec(text)?.[1];
-  const mistake = key === undefined && text !== '' ? script.validateExpression(fromText(text)) : undefined;
-  if (mistake !== undefined) view.error(`cannot watch this expression: ${mistake}`);
+  const problem = key === undefined && text !== '' ? script.validateExpression(fromText(text)) : undefined;
+  if (problem !== undefined) view.error(`cannot watch this expression: ${problem}`);
   else if (key !== undefined) navigator.watches.addKey(splitArguments(fromText(key))?.[0] ?? fromText(key));
   else if (text !== '') navigator.watches.add(fromText(text), navigator.frameIdAt(0));
   for (const each of navigator.watches.descriptions) view.print(`watching ${each}`);

@@ -18,7 +18,7 @@ import type { View } from './view.ts';
 const STEPS_PER_INTERRUPT_CHECK = 64;
 
 /** Why a session ended: a debugger command, or the end of the input. */
-export type SessionEndReason = 'quit' | 'go on' | 'detach' | 'end of input';
+export type SessionEndReason = 'quit' | 'continue' | 'detach' | 'end of input';
 
 interface SessionOptions {
   readonly breakpoints?: Breakpoints;
@@ -67,8 +67,8 @@ export class PromptSession implements Session, KeyHandler {
     return this.#endReason;
   }
 
-  endSession(ending: SessionEndReason): void {
-    this.#endReason = ending;
+  endSession(reason: SessionEndReason): void {
+    this.#endReason = reason;
   }
 
   /** Handles Ctrl-C. Returns whether the script was running. */
@@ -81,7 +81,7 @@ export class PromptSession implements Session, KeyHandler {
   async move(move: StepKind, direction: Direction, times = 1): Promise<void> {
     const { script, view } = this;
     if (this.isCalledByProgram && direction === 'forward' && script.reply !== undefined) {
-      this.endSession('go on');
+      this.endSession('continue');
       return;
     }
     const before = script.commandCount;

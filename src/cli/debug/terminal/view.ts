@@ -49,10 +49,10 @@ export class View {
   /** A hint to print when the script has finished. */
   readonly #finishedHint: string;
 
-  constructor(whole: ExpandedScript, output: Output, advice = '') {
-    this.#finishedHint = advice;
-    this.expandedScript = whole;
-    this.#lines = whole.text.replace(/\r?\n$/, '').split(/\r?\n/);
+  constructor(script: ExpandedScript, output: Output, finishedHint = '') {
+    this.#finishedHint = finishedHint;
+    this.expandedScript = script;
+    this.#lines = script.text.replace(/\r?\n$/, '').split(/\r?\n/);
     this.#output = output;
     this.#hasColours = output.isTTY === true && !process.env.NO_COLOR;
   }
@@ -91,10 +91,10 @@ export class View {
       return;
     }
     const name = script.stackFrames[0]?.name;
-    const place = this.locationOf(script);
-    const where = `${place.file}:${place.line}${name === undefined ? '' : ` in ${name}`}, step ${script.step}`;
+    const origin = this.locationOf(script);
+    const where = `${origin.file}:${origin.line}${name === undefined ? '' : ` in ${name}`}, step ${script.step}`;
     this.print(fromText(where), 'quiet');
-    this.printSource(script, place, CONTEXT_LINES);
+    this.printSource(script, origin, CONTEXT_LINES);
     this.#printLastItems(
       script.variablesOf().filter(({ text }) => !text.startsWith('"function@')),
       'print',
@@ -126,8 +126,8 @@ export class View {
     for (const { line, source, scriptLine } of all.sort((a, b) => a.line - b.line)) {
       if (Math.abs(line - around) > context) continue;
       const isCurrent = scriptLine === script.line;
-      const mark = script.navigator.breakpoints.has(scriptLine) ? '#' : ' ';
-      const text = `${isCurrent ? '->' : '  '}${mark}${`${line}`.padEnd(LINE_NUMBER_WIDTH)}${source}`;
+      const marker = script.navigator.breakpoints.has(scriptLine) ? '#' : ' ';
+      const text = `${isCurrent ? '->' : '  '}${marker}${`${line}`.padEnd(LINE_NUMBER_WIDTH)}${source}`;
       this.print(text.trimEnd(), isCurrent ? 'current' : 'quiet');
     }
   }

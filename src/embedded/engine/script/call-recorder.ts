@@ -118,9 +118,9 @@ export class CallRecorder {
   readonly #onCall: (call: RecordedCall) => void;
   readonly #maxUntouchedKeys: number;
 
-  constructor(onCall: (call: RecordedCall) => void, maxOtherKeys = MAX_UNTOUCHED_KEYS) {
+  constructor(onCall: (call: RecordedCall) => void, maxUntouchedKeys = MAX_UNTOUCHED_KEYS) {
     this.#onCall = onCall;
-    this.#maxUntouchedKeys = maxOtherKeys;
+    this.#maxUntouchedKeys = maxUntouchedKeys;
   }
 
   scriptRunner(core: Core, options: RunnerOptions = {}): ScriptRunner {

@@ -44,12 +44,12 @@ export class Expression {
     return this.#identifiers.flatMap((name) => findVariable(call, name) ?? []);
   }
 
-  #run(vm: LuaVm, variables: readonly Variable[], form: EvaluationMode): readonly LuaValue[] {
+  #run(vm: LuaVm, variables: readonly Variable[], mode: EvaluationMode): readonly LuaValue[] {
     const names = variables.map(({ name }) => name).join(',');
     let compiled = this.#compiled.get(vm);
     if (compiled === undefined) this.#compiled.set(vm, (compiled = new Map()));
     let body = compiled.get(names);
-    if (body === undefined) compiled.set(names, (body = this.#compile(vm, names, form)));
+    if (body === undefined) compiled.set(names, (body = this.#compile(vm, names, mode)));
     return listOf(
       vm.callWithArray(
         body,

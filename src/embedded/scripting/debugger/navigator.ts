@@ -50,10 +50,10 @@ export class Navigator {
   readonly breakpoints = new Map<number, Expression | undefined>();
   readonly watches: Watches;
 
-  constructor(debuggee: Debuggee, writes: WritePredicate, clock: () => number) {
+  constructor(debuggee: Debuggee, isWrite: WritePredicate, clock: () => number) {
     this.#debuggee = debuggee;
     this.#clock = clock;
-    this.watches = new Watches(debuggee, writes);
+    this.watches = new Watches(debuggee, isWrite);
   }
 
   /**

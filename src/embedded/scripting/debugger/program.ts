@@ -34,7 +34,7 @@ export interface Program {
   /** The script's SHA1 or the function's name, used in error messages. */
   readonly name: ByteString;
   readonly source: ByteString;
-  load(equipment: DebugHooks): LoadedProgram;
+  load(hooks: DebugHooks): LoadedProgram;
 }
 
 /** Chunk name for code that the user enters in the debugger. The line hook ignores it. */

@@ -63,10 +63,10 @@ export class CallRecorder implements ScriptHost {
   /** While true, all commands are rejected. */
   rejectsCommands = false;
 
-  constructor(data: DebugDataset, listener: CallListener) {
-    this.#dataset = data;
+  constructor(dataset: DebugDataset, listener: CallListener) {
+    this.#dataset = dataset;
     this.#listener = listener;
-    this.compat = data.host.compat;
+    this.compat = dataset.host.compat;
   }
 
   /** The calls up to the current line, starting at index `first`. */

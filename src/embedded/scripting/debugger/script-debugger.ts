@@ -66,7 +66,7 @@ export class ScriptDebugger {
   readonly navigator: Navigator;
 
   /** @param print receives the output of `redis.debug` */
-  constructor(program: Program, data: DebugDataset, writes: WritePredicate, print: (text: string) => void) {
+  constructor(program: Program, data: DebugDataset, isWrite: WritePredicate, print: (text: string) => void) {
     const printAll = (values: readonly LuaValue[]): void =>
       print(`redis.debug: ${values.map((value) => this.#formatValue(value)).join(', ')}`);
     this.#debuggee = new Debuggee(
@@ -81,8 +81,8 @@ export class ScriptDebugger {
       },
       USER_CODE_LIMIT_MS,
     );
-    this.#isWrite = writes;
-    this.navigator = new Navigator(this.#debuggee, writes, () => data.host.monotonicMs());
+    this.#isWrite = isWrite;
+    this.navigator = new Navigator(this.#debuggee, isWrite, () => data.host.monotonicMs());
   }
 
   /** The line about to execute, or undefined if the script has finished. */
@@ -201,8 +201,8 @@ export class ScriptDebugger {
 
   /** Evaluates an expression in the stack frame at `level`. The expression must have no side effects. */
   inspect(text: string, level = 0): ShownResult {
-    const mistake = findSyntaxError(text);
-    if (mistake !== undefined) return { error: mistake };
+    const syntaxError = findSyntaxError(text);
+    if (syntaxError !== undefined) return { error: syntaxError };
     const expression = new Expression(text);
     const call = callStackOf(this.#debuggee.pausedAt?.call)[level];
     return this.#toShownResult(

@@ -21,9 +21,9 @@ export class Watches {
   readonly #isWrite: WritePredicate;
   readonly #watches: Watch[] = [];
 
-  constructor(debuggee: Debuggee, writes: WritePredicate) {
+  constructor(debuggee: Debuggee, isWrite: WritePredicate) {
     this.#debuggee = debuggee;
-    this.#isWrite = writes;
+    this.#isWrite = isWrite;
   }
 
   /** The watches as the user entered them. */

@@ -49,11 +49,11 @@ export class FunctionRegistry {
   }
 
   /**
-   * Calls a function and returns its reply or error. Returns a `SlicedRun` instead if the call is slow and `terms`
+   * Calls a function and returns its reply or error. Returns a `SlicedRun` instead if the call is slow and `options`
    * allow pausing.
    */
-  call(fn: LibraryFunction, args: ScriptArguments, terms: ScriptRunOptions): Reply | SlicedRun {
-    return this.#vm.call(fn, args, terms);
+  call(fn: LibraryFunction, args: ScriptArguments, options: ScriptRunOptions): Reply | SlicedRun {
+    return this.#vm.call(fn, args, options);
   }
 
   /**
@@ -82,9 +82,9 @@ export class FunctionRegistry {
    * Loads the libraries of a FUNCTION RESTORE payload.
    * @throws ErrorReply if any of them is invalid or conflicts with a loaded one
    */
-  restore(sources: Iterable<ByteString>, policy: RestorePolicy, terms: LibraryLoadOptions = {}): void {
+  restore(sources: Iterable<ByteString>, policy: RestorePolicy, options: LibraryLoadOptions = {}): void {
     const restored = new LibraryStore();
-    for (const source of sources) restored.add([this.#load(source, restored, terms)]);
+    for (const source of sources) restored.add([this.#load(source, restored, options)]);
     if (policy === 'flush') this.#store = restored;
     else this.#mergeRestored(restored, policy);
   }
@@ -97,10 +97,10 @@ export class FunctionRegistry {
   }
 
   /** Compiles and runs a library. Throws if `others` already contains a library with its name. */
-  #load(source: ByteString, others: LibraryStore | undefined, terms: LibraryLoadOptions): FunctionLibrary {
+  #load(source: ByteString, others: LibraryStore | undefined, options: LibraryLoadOptions): FunctionLibrary {
     const { name, body } = parseLibraryShebang(source, this.#compat);
     if (others?.libraries.has(name)) throw new ErrorReply(`ERR Library '${name}' already exists`);
-    const functions = this.#vm.load(body, terms);
+    const functions = this.#vm.load(body, options);
     if (functions.length === 0) throw NO_FUNCTIONS_REGISTERED;
     return { name, source, functions };
   }

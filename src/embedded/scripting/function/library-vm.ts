@@ -104,13 +104,13 @@ export class LibraryVm {
   }
 
   /**
-   * Calls a function and returns its reply or error. Returns a `SlicedRun` instead if the call is slow and `terms`
+   * Calls a function and returns its reply or error. Returns a `SlicedRun` instead if the call is slow and `options`
    * allow pausing.
    */
-  call(fn: LibraryFunction, args: ScriptArguments, terms: ScriptRunOptions): Reply | SlicedRun {
+  call(fn: LibraryFunction, args: ScriptArguments, options: ScriptRunOptions): Reply | SlicedRun {
     const { runner } = this.#getInstance();
     const call = { fn, args };
-    return fn.keepsState ? runner.runStateful(fn.body, call, terms) : runner.run(fn.body, call, terms);
+    return fn.keepsState ? runner.runStateful(fn.body, call, options) : runner.run(fn.body, call, options);
   }
 
   /**

@@ -178,11 +178,11 @@ class MsgpackReader {
   /** Set if the last item was the header of a non-empty array or map. */
   #justOpenedFrame: Frame | undefined;
 
-  constructor({ host, shapes }: DecodeContext, data: string, at: number) {
+  constructor({ host, shapes }: DecodeContext, data: string, offset: number) {
     this.#host = host;
     this.#shapes = shapes;
     this.#data = data;
-    this.offset = at;
+    this.offset = offset;
   }
 
   /** Reads the next value, including everything nested in it. */

@@ -83,43 +83,43 @@ export class LuaRunner<Call> {
   }
 
   /**
-   * Runs a stateless function and returns its reply. Returns a `SlicedRun` instead if the call is slow and `terms`
+   * Runs a stateless function and returns its reply. Returns a `SlicedRun` instead if the call is slow and `options`
    * allow pausing.
    */
-  run(body: LuaFunction, call: Call, terms: ScriptRunOptions): Reply | SlicedRun {
+  run(body: LuaFunction, call: Call, options: ScriptRunOptions): Reply | SlicedRun {
     const outer = setValkeyTables(this.#isValkey);
     try {
-      return this.#runOrRestart(body, call, terms);
+      return this.#runOrRestart(body, call, options);
     } finally {
       setValkeyTables(outer);
     }
   }
 
-  #runOrRestart(body: LuaFunction, call: Call, terms: ScriptRunOptions): Reply | SlicedRun {
+  #runOrRestart(body: LuaFunction, call: Call, options: ScriptRunOptions): Reply | SlicedRun {
     try {
       const args = this.#adapter.prepare(call);
-      this.#budget.begin(terms);
-      this.#replyLog.begin(terms.maySuspend ? 'all' : 'short');
+      this.#budget.begin(options);
+      this.#replyLog.begin(options.maySuspend ? 'all' : 'short');
       this.#sandbox.saveCheckpoint();
       const result = this.#runPlain(body, args);
       this.#replyLog.discardReplies();
       return this.#toSuccessReply(result);
     } catch (thrown) {
       if (thrown instanceof RunAbort && thrown.reason === SWITCH_TO_RESUMABLE)
-        return this.#restart(body, call, terms);
+        return this.#restart(body, call, options);
       this.#replyLog.discardReplies();
       return this.#toErrorReply(call, thrown);
     }
   }
 
   /** Runs a function that may keep state between calls, and so can't be restarted. */
-  runStateful(body: LuaFunction, call: Call, terms: ScriptRunOptions): Reply | SlicedRun {
+  runStateful(body: LuaFunction, call: Call, options: ScriptRunOptions): Reply | SlicedRun {
     const outer = setValkeyTables(this.#isValkey);
     try {
       const args = this.#adapter.prepare(call);
-      this.#budget.begin(terms);
+      this.#budget.begin(options);
       this.#replyLog.begin('none');
-      if (!terms.maySuspend) return this.#toSuccessReply(this.#runPlain(body, args));
+      if (!options.maySuspend) return this.#toSuccessReply(this.#runPlain(body, args));
       const run = this.#makeResumable(body, call, args);
       const reply = run.step();
       return reply === undefined ? run : reply;

@@ -76,11 +76,11 @@ export class ScriptRegistry {
   }
 
   /**
-   * Runs a script and returns its reply or error. Returns a `SlicedRun` instead if the script is slow and `terms` allow
+   * Runs a script and returns its reply or error. Returns a `SlicedRun` instead if the script is slow and `options` allow
    * pausing.
    */
-  run(script: Script, args: ScriptArguments, terms: ScriptRunOptions): Reply | SlicedRun {
-    return this.#getScriptVm().runner.run(script.body, { script, args }, terms);
+  run(script: Script, args: ScriptArguments, options: ScriptRunOptions): Reply | SlicedRun {
+    return this.#getScriptVm().runner.run(script.body, { script, args }, options);
   }
 
   /** Removes all scripts, and the state that they have left in the VM. */
@@ -121,7 +121,7 @@ export class ScriptRegistry {
       body,
       isReadonly,
       mayWrite,
-      oomPolicy: head.lacksShebang ? 'judge' : oomPolicyOf(head.flags),
+      oomPolicy: head.lacksShebang ? 'per-command' : oomPolicyOf(head.flags),
       locksKeys: head.flags.has('allow-key-locking'),
       allowsStale: head.flags.has('allow-stale'),
       clusterPolicy: head.lacksShebang ? 'any slots' : clusterPolicyOf(head.flags),
@@ -169,8 +169,8 @@ export class ScriptRegistry {
       return NONE;
     };
     const calleeOf = ({ script }: ScriptCall): Callee => ({ name: script.sha(), body: script.body });
-    const form = { prepare, calleeOf, state: this.#state };
-    return { ...sandbox, runner: new LuaRunner(sandbox, log, form, this.#options) };
+    const adapter = { prepare, calleeOf, state: this.#state };
+    return { ...sandbox, runner: new LuaRunner(sandbox, log, adapter, this.#options) };
   }
 }
 

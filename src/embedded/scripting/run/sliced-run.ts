@@ -22,10 +22,10 @@ export class SlicedRun {
   /** Start time on the host's clock. */
   readonly startedAtMs: number;
 
-  constructor(run: LuaRun, budget: RunBudget, replies: ReplyConverter) {
+  constructor(run: LuaRun, budget: RunBudget, replyConverter: ReplyConverter) {
     this.#run = run;
     this.#budget = budget;
-    this.#replyConverter = replies;
+    this.#replyConverter = replyConverter;
     this.startedAtMs = budget.runStartedAtMs;
   }
 

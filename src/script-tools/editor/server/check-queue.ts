@@ -8,9 +8,9 @@ export class CheckQueue {
   readonly #queuedPaths = new Set<string>();
   #isRunning = false;
 
-  constructor(check: (path: string) => Promise<void>, fail: (error: unknown) => void) {
+  constructor(check: (path: string) => Promise<void>, onError: (error: unknown) => void) {
     this.#check = check;
-    this.#onError = fail;
+    this.#onError = onError;
   }
 
   add(path: string): void {

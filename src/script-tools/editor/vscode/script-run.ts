@@ -34,10 +34,10 @@ export function registerDebugger(code: VsCodeApi, promptContext: PromptContext):
     commands.registerCommand('tidelock.run', start(true)),
     commands.registerCommand('tidelock.debug', start(false)),
     debug.registerDebugConfigurationProvider(DEBUG_TYPE, {
-      resolveDebugConfiguration: (_directory, given) =>
-        withDefaults(given, window.activeTextEditor?.document.fileName),
-      resolveDebugConfigurationWithSubstitutedVariables: (_directory, given) =>
-        needsPrompt(given) ? promptForArguments(code, given, promptContext) : given,
+      resolveDebugConfiguration: (_directory, configuration) =>
+        withDefaults(configuration, window.activeTextEditor?.document.fileName),
+      resolveDebugConfigurationWithSubstitutedVariables: (_directory, configuration) =>
+        needsPrompt(configuration) ? promptForArguments(code, configuration, promptContext) : configuration,
     }),
     debug.registerDebugAdapterDescriptorFactory(DEBUG_TYPE, {
       createDebugAdapterDescriptor: ({ workspaceFolder, configuration }: DebugSession) => {
@@ -76,10 +76,10 @@ function needsPrompt({ program, command, keys, args }: DebugConfiguration): bool
  */
 async function promptForArguments(
   { window, workspace }: VsCodeApi,
-  given: DebugConfiguration,
+  configuration: DebugConfiguration,
   { workspaceState, parameterNamesOf }: PromptContext,
 ): Promise<DebugConfiguration | undefined> {
-  const { program } = given;
+  const { program } = configuration;
   const file = program.endsWith('.lua') ? program : parseScriptSelector(program)?.file;
   if (file === undefined) {
     void window.showInformationMessage(
@@ -90,7 +90,7 @@ async function promptForArguments(
   const document = await workspace.openTextDocument(file);
   const text = document.getText();
   const isOfFunctions = isLibrary(text);
-  if (!isOfFunctions && !/\b(?:KEYS|ARGV)\b/.test(text)) return given;
+  if (!isOfFunctions && !/\b(?:KEYS|ARGV)\b/.test(text)) return configuration;
   const id = `words of ${program}`;
   const line = await window.showInputBox({
     title: isOfFunctions
@@ -102,7 +102,7 @@ async function promptForArguments(
   });
   if (line === undefined) return undefined;
   await workspaceState.update(id, line);
-  return { ...given, ...parseKeysAndArguments(line, isOfFunctions) };
+  return { ...configuration, ...parseKeysAndArguments(line, isOfFunctions) };
 }
 
 /** Parses input such as `stock , 2` into keys and arguments. The space before the comma is optional. */

@@ -100,11 +100,11 @@ export class ExpressionAnalyzer {
   localFunctions = new Map<Variable, Value>();
   frame: Frame;
 
-  /** The `define` callback analyses the body of each function expression. */
-  constructor(settings: AnalysisSettings, frame: Frame, define: (body: FunctionBody) => FunctionSummary) {
+  /** The `analyzeFunction` callback analyses the body of each function expression. */
+  constructor(settings: AnalysisSettings, frame: Frame, analyzeFunction: (body: FunctionBody) => FunctionSummary) {
     this.#settings = settings;
     this.#globalNames = new GlobalNames(settings);
-    this.#analyzeFunction = define;
+    this.#analyzeFunction = analyzeFunction;
     this.missingKeys = new MissingKeyTracker(settings.report, settings.budget);
     this.frame = frame;
   }

@@ -34,9 +34,9 @@ interface TreeOptions {
   readonly callSites: readonly CallSite[];
 }
 
-export function checkTree(uses: TreeIndex, report: Report, { isRuleEnabled, callSites }: TreeOptions): void {
+export function checkTree(tree: TreeIndex, report: Report, { isRuleEnabled, callSites }: TreeOptions): void {
   const calls: Call[] = [];
-  for (const node of uses.nodes) {
+  for (const node of tree.nodes) {
     if (node.kind === 'local') checkOneReply(node.variables, node.values, report);
     else if (node.kind === 'assignment') checkOneReply(node.targets, node.values, report);
     else if (node.kind === 'call' && 'call' in node) checkUnusedResult(node, report);
@@ -51,31 +51,31 @@ export function checkTree(uses: TreeIndex, report: Report, { isRuleEnabled, call
   }
   const run = (rules: readonly RuleName[], check: () => void): void => {
     const enabled = rules.filter(isRuleEnabled);
-    if (enabled.length > 0) uses.budget.run(enabled.join(', '), check);
+    if (enabled.length > 0) tree.budget.run(enabled.join(', '), check);
   };
   run(['type-error'], () => {
-    for (const request of constant) checkTableArguments(request, uses, report);
-    checkUsedAsTables(calls, uses, report);
+    for (const request of constant) checkTableArguments(request, tree, report);
+    checkUsedAsTables(calls, tree, report);
   });
-  run(['id-as-number'], () => checkIdAsNumber(calls, uses, report));
-  run(['lost-error'], () => checkLostError(calls, uses, report));
-  run(['json-null'], () => checkJsonNull(uses, report));
-  if (callSites.length > 0) run(['missing-argument'], () => checkMissingArguments(callSites, uses, report));
-  run(['value-in-keys'], () => checkValueInKeys(constant, uses, report));
+  run(['id-as-number'], () => checkIdAsNumber(calls, tree, report));
+  run(['lost-error'], () => checkLostError(calls, tree, report));
+  run(['json-null'], () => checkJsonNull(tree, report));
+  if (callSites.length > 0) run(['missing-argument'], () => checkMissingArguments(callSites, tree, report));
+  run(['value-in-keys'], () => checkValueInKeys(constant, tree, report));
   run(['empty-object', 'empty-list'], () => {
-    const lists = findPossiblyEmptyArrays(uses);
+    const lists = findPossiblyEmptyArrays(tree);
     checkEmptyObject(lists, report);
-    checkEmptyList(lists, uses, report);
+    checkEmptyList(lists, tree, report);
   });
   run(['no-expiry', 'lost-expiry', 'persistent-key'], () => {
-    const known = findRequestsOnKnownKeys(requestCalls, uses);
-    checkNoExpiry(known, uses, report);
-    checkLostExpiry(known, uses, report);
-    if (isRuleEnabled('persistent-key')) checkPersistentKey(known, uses, report);
+    const known = findRequestsOnKnownKeys(requestCalls, tree);
+    checkNoExpiry(known, tree, report);
+    checkLostExpiry(known, tree, report);
+    if (isRuleEnabled('persistent-key')) checkPersistentKey(known, tree, report);
   });
 }
 
-function findRequestsOnKnownKeys(requestCalls: readonly Call[], uses: TreeIndex): readonly Request[] {
+function findRequestsOnKnownKeys(requestCalls: readonly Call[], tree: TreeIndex): readonly Request[] {
   const requests = requestCalls.map(requestIn);
   // A command that we can't identify, perhaps a misspelt EXPIRE, may set a TTL on its key, so the TTL rules skip that
   // key.
@@ -84,9 +84,9 @@ function findRequestsOnKnownKeys(requestCalls: readonly Call[], uses: TreeIndex)
     const request = requests[i];
     return request
       ? isUnknown(request.name)
-      : possibleCommands(args[0], uses).some((name) => isUnknown(name) || KEY_RESETTING_COMMANDS.test(name));
+      : possibleCommands(args[0], tree).some((name) => isUnknown(name) || KEY_RESETTING_COMMANDS.test(name));
   });
-  uses.budget.spend(requests.length * unknown.length);
+  tree.budget.spend(requests.length * unknown.length);
   return requests
     .filter((request) => request !== undefined)
     .filter(({ args }) => unknown.every((other) => areDifferentKeys(args[0], other.args[1])));
@@ -95,11 +95,11 @@ function findRequestsOnKnownKeys(requestCalls: readonly Call[], uses: TreeIndex)
 /** Returns the commands that a non-constant command name may evaluate to. An empty string stands for an unknown one. */
 function possibleCommands(
   e: Expression | undefined,
-  uses: TreeIndex,
+  tree: TreeIndex,
   steps = MAX_TRACE_DEPTH,
 ): readonly string[] {
   const ofAll = (all: readonly (Expression | undefined)[]): readonly string[] =>
-    all.length === 0 || steps === 0 ? [''] : all.flatMap((each) => possibleCommands(each, uses, steps - 1));
+    all.length === 0 || steps === 0 ? [''] : all.flatMap((each) => possibleCommands(each, tree, steps - 1));
   if (e?.kind === 'string') return [e.value.toLowerCase()];
   // Follow the operands of `and` and `or`, as in `isLifo and 'RPUSH' or 'LPUSH'`.
   if (e?.kind === 'binary' && e.operator === 'or') return ofAll([e.left, e.right]);
@@ -107,7 +107,7 @@ function possibleCommands(
   const variable = e?.kind === 'name' && e.variable?.assignmentOffsets.length === 0 ? e.variable : undefined;
   if (variable?.kind === 'parameter')
     return ofAll(
-      uses.callsOfEnclosingFunction(e).map(({ call, parameters }) => call.args[parameters.indexOf(variable)]),
+      tree.callsOfEnclosingFunction(e).map(({ call, parameters }) => call.args[parameters.indexOf(variable)]),
     );
   // If a table is unpacked, its first item is the command name, as in `redis.call(unpack(words))` after `local words =
   // { 'XADD', key }`.
@@ -119,11 +119,11 @@ function possibleCommands(
  * Reports a command argument that is a variable which only ever holds tables. The value analysis misses this if a loop
  * reassigns the variable, as in `batch = {}` after each batch is sent.
  */
-function checkTableArguments({ args }: Request, uses: TreeIndex, report: Report): void {
+function checkTableArguments({ args }: Request, tree: TreeIndex, report: Report): void {
   for (const arg of args) {
     const variable = arg.kind === 'name' ? arg.variable : undefined;
     if (variable?.initializer?.kind !== 'table') continue;
-    const tables = uses.valuesOf(variable).filter(({ kind }) => kind === 'table');
+    const tables = tree.valuesOf(variable).filter(({ kind }) => kind === 'table');
     if (tables.length > variable.assignmentOffsets.length)
       reportRedisCallArgumentType('table', arg.at, report);
   }
@@ -133,11 +133,11 @@ function checkTableArguments({ args }: Request, uses: TreeIndex, report: Report)
  * Reports a value that one block passes both to a table function, such as `unpack`, and to a command. Whatever its type
  * is, one of the two calls fails.
  */
-function checkUsedAsTables(calls: readonly Call[], uses: TreeIndex, report: Report): void {
+function checkUsedAsTables(calls: readonly Call[], tree: TreeIndex, report: Report): void {
   // Only compare two uses of a variable if they are in the same block, or under the same `and` or `or`. Otherwise a
   // type check may guard one of them.
   const placeOf = (name: Name): AncestorNode | undefined =>
-    [...uses.ancestorsOf(name)].find((around) => 'statements' in around || around.kind === 'binary');
+    [...tree.ancestorsOf(name)].find((around) => 'statements' in around || around.kind === 'binary');
   const tables = new Map<Variable, Name[]>();
   for (const call of calls) {
     const [name] = call.args;
@@ -146,8 +146,8 @@ function checkUsedAsTables(calls: readonly Call[], uses: TreeIndex, report: Repo
       tables.set(name.variable, [...(tables.get(name.variable) ?? []), name]);
   }
   for (const [variable, names] of tables)
-    for (const arg of uses.usesOf(variable)) {
-      const place = isRequest(uses.parentOf(arg)) ? placeOf(arg) : undefined;
+    for (const arg of tree.usesOf(variable)) {
+      const place = isRequest(tree.parentOf(arg)) ? placeOf(arg) : undefined;
       if (place !== undefined && names.some((name) => placeOf(name) === place))
         reportRedisCallArgumentType('table', arg.at, report);
     }

@@ -26,30 +26,30 @@ const HASH_FIELD_COMMAND_PATTERN = /^h(?!ello)/;
 export function reportDifference(
   subject: string,
   portabilityProblem: PortabilityProblem,
-  services: PortabilityContext,
+  context: PortabilityContext,
 ): void {
-  reportIfTargetsDiffer(`${subject} may behave differently on your target`, portabilityProblem, services);
+  reportIfTargetsDiffer(`${subject} may behave differently on your target`, portabilityProblem, context);
 }
 
 /** Reports code that Lua 5.4 runs differently, on the targets that use that version. */
-export function reportLuaDifference({ at, behaviour }: Lua54Difference, services: PortabilityContext): void {
-  const names = services
+export function reportLuaDifference({ at, behaviour }: Lua54Difference, context: PortabilityContext): void {
+  const names = context
     .collectAffectedTargets(at, (target) => (target.runsLua54 ? behaviour : undefined))
     .map(({ target }) => target.displayName);
   if (names.length > 0)
-    services.report('differs-on-target', at, `on ${names.join(' and ')}, ${behaviour.note}`, {
+    context.report('differs-on-target', at, `on ${names.join(' and ')}, ${behaviour.note}`, {
       lua54Behaviour: behaviour,
     });
 }
 
 /** Reports a script that uses no keys, on targets that require at least one. */
-export function checkKeylessCall(keys: ArgumentUsage | undefined, services: PortabilityContext): void {
-  const { source, start: at } = services.script;
+export function checkKeylessCall(keys: ArgumentUsage | undefined, context: PortabilityContext): void {
+  const { source, start: at } = context.script;
   const usesKeys = keys !== undefined && (keys.isUsedDynamically || keys.firstUseOffsetByIndex.size > 0);
   if (usesKeys || source.includes(PLACEHOLDER_NAME)) return;
-  const responses = services.collectAffectedTargets(at, (target) => target.rules['keyless-call']);
+  const responses = context.collectAffectedTargets(at, (target) => target.rules['keyless-call']);
   const problem = 'this script uses no keys, but your target may require at least one';
-  reportIfTargetsDiffer(problem, { at, responses, fix: suggestFix('keyless-call') }, services);
+  reportIfTargetsDiffer(problem, { at, responses, fix: suggestFix('keyless-call') }, context);
 }
 
 /** Finds numbers and hash fields that are passed in KEYS. A cluster hashes them like key names, usually to another slot. */
@@ -60,8 +60,8 @@ export class ValuesInKeysCheck {
   /** The arguments of hash commands, other than their keys. */
   readonly #hashFieldArguments: CallArgument[] = [];
 
-  constructor(services: PortabilityContext) {
-    this.#context = services;
+  constructor(context: PortabilityContext) {
+    this.#context = context;
   }
 
   checkCommand({ fullName }: Command, request: CallArguments, keys: readonly CallArgument[]): void {
@@ -98,11 +98,11 @@ export class ValuesInKeysCheck {
 function reportIfTargetsDiffer(
   problem: string,
   portabilityProblem: PortabilityProblem,
-  services: PortabilityContext,
+  context: PortabilityContext,
 ): void {
   const { at, responses, cause, addition } = portabilityProblem;
   if (responses.length > 0)
-    services.report('differs-on-target', at, describeResponses(problem, portabilityProblem), {
+    context.report('differs-on-target', at, describeResponses(problem, portabilityProblem), {
       cause,
       addition,
     });

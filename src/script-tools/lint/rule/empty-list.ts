@@ -12,10 +12,10 @@ export const EMPTY_LIST = warningRule(
 );
 
 /** Checks calls such as `redis.call('DEL', unpack(list))`. */
-export function checkEmptyList(lists: readonly PossiblyEmptyArray[], uses: TreeIndex, report: Report): void {
+export function checkEmptyList(lists: readonly PossiblyEmptyArray[], tree: TreeIndex, report: Report): void {
   for (const list of lists.flatMap(({ unguardedUnpackSites }) => unguardedUnpackSites)) {
-    const unpack = uses.parentOf(list);
-    const request = requestIn(uses.parentOf(unpack));
+    const unpack = tree.parentOf(list);
+    const request = requestIn(tree.parentOf(unpack));
     const command = commandTable.get(request?.name ?? '');
     const last = request?.args.at(-1);
     if (request === undefined || command === undefined || last === undefined || last !== unpack) continue;

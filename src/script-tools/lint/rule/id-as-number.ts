@@ -14,20 +14,20 @@ export const ID_AS_NUMBER = warningRule('an ID converted to a number and back, w
 const isIdName = (name = ''): boolean =>
   /[a-z]I[dD]$|(?:^|_)ID$|id$/.test(name) && !/(?:[Vv]al|[Pp]a|[Vv]o|B|Gr|M|(?:^|_)(?:b|gr|m))id$/.test(name);
 
-export function checkIdAsNumber(calls: readonly Call[], uses: TreeIndex, report: Report): void {
+export function checkIdAsNumber(calls: readonly Call[], tree: TreeIndex, report: Report): void {
   for (const call of calls) {
     const called = calledName(call);
     const [from] = call.args;
     const isText = called === 'tostring' && isDecodedField(from);
     if (call.args.length !== 1 || (called !== 'tonumber' && called !== 'cjson.decode' && !isText)) continue;
-    const variable = uses.variableInitializedBy(call);
+    const variable = tree.variableInitializedBy(call);
     const isWritten =
       variable === undefined
-        ? [lastFieldName(from), uses.fieldNameFor(call)].some(isIdName) && isConvertedToString(call, uses)
+        ? [lastFieldName(from), tree.fieldNameFor(call)].some(isIdName) && isConvertedToString(call, tree)
         : isIdName(variable.name) &&
-          !isUsedAsCounter(variable, uses) &&
-          !(isJsonDecodeCall(call) && isUsedAsTable(variable, uses)) &&
-          uses.usesOf(variable).some((name) => isConvertedToString(name, uses));
+          !isUsedAsCounter(variable, tree) &&
+          !(isJsonDecodeCall(call) && isUsedAsTable(variable, tree)) &&
+          tree.usesOf(variable).some((name) => isConvertedToString(name, tree));
     if (isWritten)
       report(
         'id-as-number',
@@ -38,10 +38,10 @@ export function checkIdAsNumber(calls: readonly Call[], uses: TreeIndex, report:
 }
 
 /** Whether a value is converted to a string: passed to a command, concatenated or encoded as JSON. */
-function isConvertedToString(e: Expression, uses: TreeIndex): boolean {
-  const around = uses.parentOf(e);
+function isConvertedToString(e: Expression, tree: TreeIndex): boolean {
+  const around = tree.parentOf(e);
   return (
-    isRequest(around) || (around?.kind === 'binary' && around.operator === '..') || isJsonEncoded(e, uses)
+    isRequest(around) || (around?.kind === 'binary' && around.operator === '..') || isJsonEncoded(e, tree)
   );
 }
 
@@ -49,9 +49,9 @@ function isConvertedToString(e: Expression, uses: TreeIndex): boolean {
  * Whether the script uses a variable in arithmetic or with `<` or `>`. If so, we assume that it is a small counter, not
  * a long ID.
  */
-function isUsedAsCounter(variable: Variable, uses: TreeIndex): boolean {
-  return uses.usesOf(variable).some((name: Name) => {
-    const around = uses.parentOf(name);
+function isUsedAsCounter(variable: Variable, tree: TreeIndex): boolean {
+  return tree.usesOf(variable).some((name: Name) => {
+    const around = tree.parentOf(name);
     return around?.kind === 'binary' && /^[-+*/%<>]/.test(around.operator);
   });
 }
@@ -60,9 +60,9 @@ function isUsedAsCounter(variable: Variable, uses: TreeIndex): boolean {
  * Whether the script indexes or iterates over a variable. If so, the variable holds a table and not an ID, even if it
  * has a name such as `byId`.
  */
-function isUsedAsTable(variable: Variable, uses: TreeIndex): boolean {
-  return uses.usesOf(variable).some((name) => {
-    const around = uses.parentOf(name);
+function isUsedAsTable(variable: Variable, tree: TreeIndex): boolean {
+  return tree.usesOf(variable).some((name) => {
+    const around = tree.parentOf(name);
     return (around?.kind === 'index' && around.object === name) || /^i?pairs$/.test(calledName(around) ?? '');
   });
 }

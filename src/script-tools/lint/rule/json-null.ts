@@ -17,13 +17,13 @@ export const JSON_NULL = optionalRule(
 );
 
 /** Reports comparisons of decoded JSON with nil that overlook `cjson.null`. */
-export function checkJsonNull(uses: TreeIndex, report: Report): void {
-  const decoded = decodedVariables(uses);
-  for (const comparison of uses.nodes.filter(isEquality)) {
+export function checkJsonNull(tree: TreeIndex, report: Report): void {
+  const decoded = decodedVariables(tree);
+  for (const comparison of tree.nodes.filter(isEquality)) {
     const { at, left, right } = comparison;
     if (right.kind !== 'nil') continue;
     const isWhole = isJsonDecodeCall(constantInitializer(left)) || isDecodedValue(left, decoded);
-    if (!(isWhole || isDecodedField(left, decoded)) || handlesJsonNull(comparison, uses)) continue;
+    if (!(isWhole || isDecodedField(left, decoded)) || handlesJsonNull(comparison, tree)) continue;
     const name = lastFieldName(left);
     const shown = name === undefined ? 'the field' : `'${name}'`;
     if (isWhole)
@@ -55,9 +55,9 @@ const isEquality = (node: AncestorNode): node is BinaryOperation =>
  * Whether the comparison is safe: the same condition also tests for `cjson.null` or calls `type`, or the script assigns
  * the field itself.
  */
-function handlesJsonNull(comparison: BinaryOperation, uses: TreeIndex): boolean {
+function handlesJsonNull(comparison: BinaryOperation, tree: TreeIndex): boolean {
   let condition: AncestorNode = comparison;
-  for (const around of uses.ancestorsOf(comparison)) {
+  for (const around of tree.ancestorsOf(comparison)) {
     if (around.kind !== 'binary' && around.kind !== 'group') break;
     condition = around;
   }
@@ -69,7 +69,7 @@ function handlesJsonNull(comparison: BinaryOperation, uses: TreeIndex): boolean 
   });
   return (
     isFound ||
-    uses.nodes.some(
+    tree.nodes.some(
       (node) =>
         node.kind === 'assignment' && node.targets.some((each) => isSameExpression(each, comparison.left)),
     )

@@ -21,12 +21,12 @@ const IGNORABLE_ERROR_COMMANDS =
 const ERROR_UNAWARE_FUNCTIONS =
   /^(?:tonumber|ipairs|pairs|unpack|next|table\.(?:concat|getn)|math\.\w+|(?:redis|server)\.p?call)$/;
 
-export function checkLostError(calls: readonly Call[], uses: TreeIndex, report: Report): void {
+export function checkLostError(calls: readonly Call[], tree: TreeIndex, report: Report): void {
   for (const call of calls) {
     const name = calledName(call);
-    if (name === 'pcall') checkPcall(call, uses, report);
+    if (name === 'pcall') checkPcall(call, tree, report);
     else if (/\.pcall$/.test(name ?? '') && isRequest(call) && !isErrorIgnorable(requestIn(call)))
-      checkRedisPcall(call, uses, report);
+      checkRedisPcall(call, tree, report);
   }
 }
 
@@ -42,12 +42,12 @@ function isErrorIgnorable(request: Request | undefined): boolean {
   );
 }
 
-function checkRedisPcall(call: Call, uses: TreeIndex, report: Report): void {
+function checkRedisPcall(call: Call, tree: TreeIndex, report: Report): void {
   const command = commandTable.get(requestIn(call)?.name ?? '');
   const isWrite = command !== undefined && mayWrite(command);
-  const isBlind = (e: Expression): boolean => treatsErrorAsValue(e, { uses, isWrite });
-  const variable = uses.constantInitializedBy(call);
-  const names = variable === undefined ? [] : uses.usesOf(variable);
+  const isBlind = (e: Expression): boolean => treatsErrorAsValue(e, { uses: tree, isWrite });
+  const variable = tree.constantInitializedBy(call);
+  const names = variable === undefined ? [] : tree.usesOf(variable);
   const isLost = variable === undefined ? isBlind(call) : names.length > 0 && names.every(isBlind);
   if (isLost)
     report(
@@ -59,13 +59,13 @@ function checkRedisPcall(call: Call, uses: TreeIndex, report: Report): void {
 }
 
 /** Reports `local ok, result = pcall(…)` if `result` is used but `ok` is not. */
-function checkPcall(call: Call, uses: TreeIndex, report: Report): void {
+function checkPcall(call: Call, tree: TreeIndex, report: Report): void {
   const [callee, command] = call.args;
   const isSafe = command?.kind === 'string' && IGNORABLE_ERROR_COMMANDS.test(command.value.toLowerCase());
-  const around = uses.parentOf(call);
+  const around = tree.parentOf(call);
   if (callee === undefined || isSafe || around === undefined) return;
   // A bare `pcall(…)` statement is how a script ignores an error on purpose.
-  if (around.kind !== 'local' || around.values.length !== 1 || !isStatusUnchecked(around.variables, uses))
+  if (around.kind !== 'local' || around.values.length !== 1 || !isStatusUnchecked(around.variables, tree))
     return;
   report(
     'lost-error',
@@ -74,9 +74,9 @@ function checkPcall(call: Call, uses: TreeIndex, report: Report): void {
   );
 }
 
-function isStatusUnchecked([ok, result]: readonly Variable[], uses: TreeIndex): boolean {
+function isStatusUnchecked([ok, result]: readonly Variable[], tree: TreeIndex): boolean {
   if (ok === undefined || ok.readCount > 0 || result === undefined || result.readCount === 0) return false;
-  return uses.usesOf(result).every((each) => calledName(uses.parentOf(each)) !== 'type');
+  return tree.usesOf(result).every((each) => calledName(tree.parentOf(each)) !== 'type');
 }
 
 /**

@@ -55,28 +55,28 @@ export function describeExpireFix(
 }
 
 /** Reports a SET without a TTL if the script has set or read that key's TTL, and doesn't set it again. */
-export function checkLostExpiry(requests: readonly Request[], uses: TreeIndex, report: Report): void {
+export function checkLostExpiry(requests: readonly Request[], tree: TreeIndex, report: Report): void {
   for (const request of requests) {
     if (isPlainSet(request) !== true) continue;
-    uses.budget.spend(requests.length);
+    tree.budget.spend(requests.length);
     const ofKey = requests.filter(({ args }) => isSameExpression(args[0], request.args[0]));
     const place = ofKey.indexOf(request);
     const before = ofKey
       .slice(0, place)
-      .filter(({ call }) => !areMutuallyExclusive(call, request.call, uses));
+      .filter(({ call }) => !areMutuallyExclusive(call, request.call, tree));
     const after = ofKey
       .slice(place + 1)
-      .filter(({ call }) => !areMutuallyExclusive(request.call, call, uses));
+      .filter(({ call }) => !areMutuallyExclusive(request.call, call, tree));
     const ends = ofKey.filter(changesTtl);
-    if (after.some((end) => setsTtlLater(end, request, uses))) continue;
-    if (ends.some((end) => omitsTtlOnPurpose(end, request, uses)) || isEnabledByCallerOption(request, uses))
+    if (after.some((end) => setsTtlLater(end, request, tree))) continue;
+    if (ends.some((end) => omitsTtlOnPurpose(end, request, tree)) || isEnabledByCallerOption(request, tree))
       continue;
     const isNew = before.some(({ name }) => KEY_REMOVING_COMMANDS.test(name));
     const isLost =
       before.some(changesTtl) ||
       (after.some(needsExistingTtl) && !hasOption(request, /^NX$/i)) ||
       (ends.length === 0 && ofKey.some(({ name }) => TTL_READING_COMMANDS.test(name))) ||
-      overwritesExistingKey(request, ends, uses);
+      overwritesExistingKey(request, ends, tree);
     if (isLost && !isNew)
       report(
         'lost-expiry',
@@ -96,8 +96,8 @@ export function checkLostExpiry(requests: readonly Request[], uses: TreeIndex, r
  * Whether this SET only runs when the script's caller passes an option that asks for it, as in `if options.keep then
  * SET … else … end`.
  */
-function isEnabledByCallerOption({ call }: Request, uses: TreeIndex): boolean {
-  const [branch] = enclosingBranches(call, uses);
+function isEnabledByCallerOption({ call }: Request, tree: TreeIndex): boolean {
+  const [branch] = enclosingBranches(call, tree);
   const test = branch?.clause?.condition;
   const condition = test?.kind === 'binary' && test.operator === 'and' ? test.right : test;
   const isAll = branch?.block.statements.length === 1 && branch.statement.elseBlock !== undefined;
@@ -105,9 +105,9 @@ function isEnabledByCallerOption({ call }: Request, uses: TreeIndex): boolean {
 }
 
 /** Whether a later command sets the key's TTL. A second SET only counts if it is certain to run. */
-function setsTtlLater(end: Request, { call }: Request, uses: TreeIndex): boolean {
-  const around = enclosingBranches(call, uses).map(({ block }) => block);
-  const isSure = enclosingBranches(end.call, uses).every(({ block }) => around.includes(block));
+function setsTtlLater(end: Request, { call }: Request, tree: TreeIndex): boolean {
+  const around = enclosingBranches(call, tree).map(({ block }) => block);
+  const isSure = enclosingBranches(end.call, tree).every(({ block }) => around.includes(block));
   return setsTtl(end) && (end.name !== 'set' || isSure);
 }
 
@@ -115,7 +115,7 @@ function setsTtlLater(end: Request, { call }: Request, uses: TreeIndex): boolean
  * Whether the script omits the TTL on purpose when there is none to set, as in `if ttl == 0 then SET … else SET … EX
  * ttl end`.
  */
-export function omitsTtlOnPurpose({ name, args, call }: Request, plain: Request, uses: TreeIndex): boolean {
+export function omitsTtlOnPurpose({ name, args, call }: Request, plain: Request, tree: TreeIndex): boolean {
   const times = (name === 'set' ? args.slice(2) : args.slice(1, 2)).flatMap(inputsOf);
   const isTime = (e: Expression): boolean =>
     inputsOf(e).some((part) => times.some((time) => isSameExpression(part, time)));
@@ -126,12 +126,12 @@ export function omitsTtlOnPurpose({ name, args, call }: Request, plain: Request,
       // We don't recognise this condition. Assume that omitting the TTL is deliberate if the condition involves the TTL
       // value, and the same `if` contains the command that sets the TTL.
       return (
-        isTime(each.condition) && enclosingBranches(call, uses).some((other) => other.statement === statement)
+        isTime(each.condition) && enclosingBranches(call, tree).some((other) => other.statement === statement)
       );
     });
   const isInstead = ({ statement, block }: Branch): boolean =>
     hasReturn(block) && statement.clauses.some(({ condition }) => isTime(condition));
-  return enclosingBranches(plain.call, uses).some(isWithout) || enclosingBranches(call, uses).some(isInstead);
+  return enclosingBranches(plain.call, tree).some(isWithout) || enclosingBranches(call, tree).some(isInstead);
 }
 
 /**
@@ -178,13 +178,13 @@ function operandsOf(value: Expression): readonly Expression[] {
 function overwritesExistingKey(
   { args: [key], call }: Request,
   ends: readonly Request[],
-  uses: TreeIndex,
+  tree: TreeIndex,
 ): boolean {
   const isThere = (condition: Expression): boolean | undefined =>
     outcomeImplyingFact(condition, (e) => outcomeImplyingExistence(e, key));
   const isMade = (block: Block | undefined): boolean =>
-    ends.some((end) => [...uses.ancestorsOf(end.call)].includes(block as Block));
-  const isOtherBranch = enclosingBranches(call, uses).some(({ statement, clause }) => {
+    ends.some((end) => [...tree.ancestorsOf(end.call)].includes(block as Block));
+  const isOtherBranch = enclosingBranches(call, tree).some(({ statement, clause }) => {
     const [first, ...others] = statement.clauses;
     if (first === undefined || others.length > 0) return false;
     return (
@@ -201,7 +201,7 @@ function overwritesExistingKey(
         isMade(clause.block)
       );
     });
-  return isOtherBranch || [...uses.ancestorsOf(call)].some((part) => 'statements' in part && isBefore(part));
+  return isOtherBranch || [...tree.ancestorsOf(call)].some((part) => 'statements' in part && isBefore(part));
 }
 
 /** Returns which result of a test (true or false) implies that the key exists, or undefined if neither does. */

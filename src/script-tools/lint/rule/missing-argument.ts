@@ -24,10 +24,10 @@ const ARGUMENT_TABLES = [
   ['ARGV', 'args', 'argument'],
 ] as const;
 
-export function checkMissingArguments(calls: readonly CallSite[], uses: TreeIndex, report: Report): void {
+export function checkMissingArguments(calls: readonly CallSite[], tree: TreeIndex, report: Report): void {
   for (const [table, field, noun] of ARGUMENT_TABLES) {
-    const names = uses.nodes.filter((node) => node.kind === 'name' && node.name === table && !node.variable);
-    const parents = names.map((name) => uses.parentOf(name));
+    const names = tree.nodes.filter((node) => node.kind === 'name' && node.name === table && !node.variable);
+    const parents = names.map((name) => tree.parentOf(name));
     // Skip a script that reads `#KEYS` or `#ARGV`, because it probably handles missing elements.
     if (parents.some((parent) => parent?.kind === 'unary')) continue;
     const elements = parents.filter((parent): parent is Index => parent?.kind === 'index');
@@ -36,11 +36,11 @@ export function checkMissingArguments(calls: readonly CallSite[], uses: TreeInde
       const [call] = short;
       if (call === undefined) continue;
       const own = elements.filter((element) => positionOf(element) === position);
-      const reads = own.flatMap((element) => followAliases(element, uses));
-      if (reads.some((read) => toleratesNil(read, uses))) continue;
+      const reads = own.flatMap((element) => followAliases(element, tree));
+      if (reads.some((read) => toleratesNil(read, tree))) continue;
       // If some call sites pass this element and others don't, report it only if the script reads it unconditionally. A
       // conditional read might run only for the call sites that do pass it.
-      const needed = short.length === calls.length ? reads : reads.filter((read) => alwaysRuns(read, uses));
+      const needed = short.length === calls.length ? reads : reads.filter((read) => alwaysRuns(read, tree));
       if (needed.length === 0) continue;
       const passed = `${call[field]} ${noun}${call[field] === 1 ? '' : 's'}`;
       const message = `${table}[${position}] is nil, because the call at ${call.location} passes ${passed}`;
@@ -52,19 +52,19 @@ export function checkMissingArguments(calls: readonly CallSite[], uses: TreeInde
 const positionOf = ({ key }: Index): number => (key.kind === 'number' ? key.value : 0);
 
 /** Returns the expressions that use a value, following it through `tonumber` and local variables. */
-function followAliases(e: Expression, uses: TreeIndex): readonly Expression[] {
-  const parent = uses.parentOf(e);
-  if (calledName(parent) === 'tonumber') return followAliases(parent as Expression, uses);
-  const variable = uses.variableInitializedBy(e);
-  return variable === undefined ? [e] : uses.usesOf(variable).flatMap((name) => followAliases(name, uses));
+function followAliases(e: Expression, tree: TreeIndex): readonly Expression[] {
+  const parent = tree.parentOf(e);
+  if (calledName(parent) === 'tonumber') return followAliases(parent as Expression, tree);
+  const variable = tree.variableInitializedBy(e);
+  return variable === undefined ? [e] : tree.usesOf(variable).flatMap((name) => followAliases(name, tree));
 }
 
 /**
  * Whether the script tolerates nil for this expression: it is used in a condition, is given a default, or is passed to
  * a helper function that may check it.
  */
-function toleratesNil(e: Expression, uses: TreeIndex): boolean {
-  const parent = uses.parentOf(e);
+function toleratesNil(e: Expression, tree: TreeIndex): boolean {
+  const parent = tree.parentOf(e);
   if (parent === undefined || 'condition' in parent) return true;
   if (parent.kind === 'binary')
     return /^(?:and|or|[=~]=)$/.test(parent.operator) && !isComparedWithCallResult(parent, e);
@@ -83,11 +83,11 @@ function isComparedWithCallResult(
   return operator.endsWith('=') && (left === e ? right : left).kind === 'call';
 }
 
-function alwaysRuns(e: Expression, uses: TreeIndex): boolean {
+function alwaysRuns(e: Expression, tree: TreeIndex): boolean {
   const isBranch = (part: AncestorNode): boolean =>
     /^(?:if|while|numbers|each|function)$/.test(part.kind ?? '');
-  const parents = [...uses.ancestorsOf(e)];
-  const returnsEarlier = uses.nodes.some(
+  const parents = [...tree.ancestorsOf(e)];
+  const returnsEarlier = tree.nodes.some(
     (node) => node.kind === 'return' && node.at < e.at && !parents.includes(node),
   );
   return !returnsEarlier && !parents.some(isBranch);

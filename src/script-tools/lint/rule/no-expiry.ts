@@ -30,7 +30,7 @@ const isNegative = (e: Expression | undefined): boolean =>
 const incrementsCounter = ({ name, args }: Request): boolean =>
   name === 'incr' || (name === 'incrby' && !isNegative(args[1]));
 
-export function checkNoExpiry(requests: readonly Request[], uses: TreeIndex, report: Report): void {
+export function checkNoExpiry(requests: readonly Request[], tree: TreeIndex, report: Report): void {
   // A TTL on a different key doesn't make this counter expire. But if the script decrements, deletes or overwrites any
   // key, we assume that the application also resets this counter by hand.
   const resets = requests.filter(
@@ -38,7 +38,7 @@ export function checkNoExpiry(requests: readonly Request[], uses: TreeIndex, rep
   );
   const hasEnd = ({ args: [key] }: Request): boolean =>
     resets.some((other) => {
-      uses.budget.spend();
+      tree.budget.spend();
       return !(setsTtl(other) && areDifferentKeys(key, other.args[0]));
     });
   for (const [i, { name, args, at }] of requests.entries()) {
@@ -55,7 +55,7 @@ export function checkNoExpiry(requests: readonly Request[], uses: TreeIndex, rep
         `this key never expires if the ${next.name.toUpperCase()} after SETNX fails; use a single SET with NX and ${next.name === 'expire' ? 'EX' : 'PX'}`,
       );
   }
-  const lock = requests.find((request) => takesLock(request) && !hasLockTtl(request, resets, uses));
+  const lock = requests.find((request) => takesLock(request) && !hasLockTtl(request, resets, tree));
   if (lock !== undefined)
     report(
       'no-expiry',
@@ -66,7 +66,7 @@ export function checkNoExpiry(requests: readonly Request[], uses: TreeIndex, rep
     (request) =>
       incrementsCounter(request) &&
       !hasEnd(request) &&
-      (isMeantToExpire(request, requests, uses) || isComparedWithLimit(request, uses)),
+      (isMeantToExpire(request, requests, tree) || isComparedWithLimit(request, tree)),
   );
   if (counter === undefined) return;
   report(
@@ -101,15 +101,15 @@ function hasNameLike(e: Expression | undefined, word: RegExp, steps = MAX_TRACE_
 function isMeantToExpire(
   { call, args: [key] }: Request,
   requests: readonly Request[],
-  uses: TreeIndex,
+  tree: TreeIndex,
 ): boolean {
-  uses.budget.spend(requests.length);
+  tree.budget.spend(requests.length);
   const readsEnd = ({ name, args }: Request): boolean =>
     /^p?ttl$/.test(name) && isSameExpression(args[0], key);
   return (
     key !== undefined &&
     (hasNameLike(key, LIMIT) || requests.some(readsEnd)) &&
-    !isKeyKnownToExist(call, key, uses)
+    !isKeyKnownToExist(call, key, tree)
   );
 }
 
@@ -120,9 +120,9 @@ function takesLock(request: Request): boolean {
   return isOnlyNew && hasNameLike(args[0], LOCK);
 }
 
-const hasLockTtl = ({ args: [key] }: Request, requests: readonly Request[], uses: TreeIndex): boolean =>
+const hasLockTtl = ({ args: [key] }: Request, requests: readonly Request[], tree: TreeIndex): boolean =>
   requests.some((other) => {
-    uses.budget.spend();
+    tree.budget.spend();
     return setsTtl(other) && !areDifferentKeys(key, other.args[0]);
   });
 
@@ -153,9 +153,9 @@ function derivesFrom(
  * - If it is compared with another key's value, we assume that it is a stock level, unless that other value has a name
  *   such as `limit`.
  */
-function isComparedWithLimit({ call, args: [key] }: Request, uses: TreeIndex): boolean {
-  const variable = uses.constantInitializedBy(call);
-  if (variable !== undefined && uses.usesOf(variable).some((name) => isRequest(uses.parentOf(name))))
+function isComparedWithLimit({ call, args: [key] }: Request, tree: TreeIndex): boolean {
+  const variable = tree.constantInitializedBy(call);
+  if (variable !== undefined && tree.usesOf(variable).some((name) => isRequest(tree.parentOf(name))))
     return false;
   const isStored = (e: Expression): boolean => requestIn(e)?.name === 'get';
   const isCount = (e: Expression): boolean => {
@@ -166,15 +166,15 @@ function isComparedWithLimit({ call, args: [key] }: Request, uses: TreeIndex): b
       ? e.args.some((arg) => isSameExpression(arg, key))
       : isStored(e) && isSameExpression(requestIn(e)?.args[0], key);
   };
-  uses.budget.spend(uses.nodes.length);
-  return uses.nodes.some((node) => {
+  tree.budget.spend(tree.nodes.length);
+  return tree.nodes.some((node) => {
     if (node.kind !== 'binary' || !/^[<>]/.test(node.operator)) return false;
-    const isLeft = derivesFrom(node.left, isCount, { uses });
+    const isLeft = derivesFrom(node.left, isCount, { uses: tree });
     const [count, limit] = isLeft ? [node.left, node.right] : [node.right, node.left];
     // A comparison with zero or a negative number is not an upper limit.
     return (
-      (isLeft || derivesFrom(count, isCount, { uses })) &&
-      (hasNameLike(limit, LIMIT) || !derivesFrom(limit, isStored, { uses })) &&
+      (isLeft || derivesFrom(count, isCount, { uses: tree })) &&
+      (hasNameLike(limit, LIMIT) || !derivesFrom(limit, isStored, { uses: tree })) &&
       !(Number(textOf(limit)) <= 0)
     );
   });

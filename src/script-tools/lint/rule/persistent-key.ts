@@ -116,17 +116,17 @@ function isSameKey(a: Expression, b: Expression): boolean {
 
 function addCallerOperations(
   steps: readonly KeyOperation[],
-  uses: TreeIndex,
+  tree: TreeIndex,
   depth = 0,
 ): readonly KeyOperation[] {
   if (depth === MAX_CALLER_DEPTH) return steps;
-  const callers = steps.flatMap((step) => callerOperationsOf(step, uses));
-  return [...steps, ...addCallerOperations(callers, uses, depth + 1)];
+  const callers = steps.flatMap((step) => callerOperationsOf(step, tree));
+  return [...steps, ...addCallerOperations(callers, tree, depth + 1)];
 }
 
-function callerOperationsOf({ request, key, call }: KeyOperation, uses: TreeIndex): readonly KeyOperation[] {
+function callerOperationsOf({ request, key, call }: KeyOperation, tree: TreeIndex): readonly KeyOperation[] {
   const name = resolveVariable(key);
-  return uses.callsOfEnclosingFunction(call).map(({ call: caller, parameters }) => {
+  return tree.callsOfEnclosingFunction(call).map(({ call: caller, parameters }) => {
     const position = parameters.findIndex((each) => name.kind === 'name' && each === name.variable);
     return { request, key: caller.args[position] ?? key, call: caller };
   });
@@ -182,16 +182,16 @@ function mayBeSameKey(ended: Expression, key: Expression): boolean {
   return isSameExpression(ended, key) || (position.kind === 'name' && position.variable?.kind === 'loop');
 }
 
-const isBefore = (first: KeyOperation, second: KeyOperation, uses: TreeIndex): boolean =>
-  first.call.at < second.call.at && !areMutuallyExclusive(first.call, second.call, uses);
+const isBefore = (first: KeyOperation, second: KeyOperation, tree: TreeIndex): boolean =>
+  first.call.at < second.call.at && !areMutuallyExclusive(first.call, second.call, tree);
 
 /**
  * Whether the step `end`, which expires or deletes the key, runs after the step `write`. A DEL or SET only qualifies if
  * it is certain to run whenever `write` does.
  */
-function runsAfter(end: KeyOperation, write: KeyOperation, uses: TreeIndex): boolean {
-  if (!isBefore(write, end, uses)) return false;
+function runsAfter(end: KeyOperation, write: KeyOperation, tree: TreeIndex): boolean {
+  if (!isBefore(write, end, tree)) return false;
   if (setsAnyTtl(end.request) && end.request.name !== 'set') return true;
-  const around = [...uses.ancestorsOf(write.call)];
-  return enclosingBranches(end.call, uses).every(({ block }) => around.includes(block));
+  const around = [...tree.ancestorsOf(write.call)];
+  return enclosingBranches(end.call, tree).every(({ block }) => around.includes(block));
 }

@@ -48,14 +48,14 @@ interface CommandCall {
 export function checkRefusedCommand(
   command: Command,
   { request, keys, isCaught }: CommandCall,
-  services: PortabilityContext,
+  context: PortabilityContext,
 ): void {
   const { fullName } = command;
   const name = displayName(fullName);
   const rules = portabilityRulesOf(request, keys);
   const at = request.args[0]?.at ?? 0;
-  const responses = services.collectAffectedTargets(at, (target) => {
-    const refusal = services.checksServerVersion ? undefined : commandRestriction(target, fullName);
+  const responses = context.collectAffectedTargets(at, (target) => {
+    const refusal = context.checksServerVersion ? undefined : commandRestriction(target, fullName);
     const facts = [refusal, ...rules.map((rule) => target.rules[rule])].filter((fact) => fact !== undefined);
     return findWithWorstVerdict(facts.filter(({ verdict }) => !isCaught || verdict !== 'fails'));
   });
@@ -63,34 +63,34 @@ export function checkRefusedCommand(
     FIX_BY_COMMAND[fullName] ??
     rules.map((rule) => suggestFix(rule)).find((each) => each !== undefined) ??
     (mayWrite(command) ? undefined : 'call it with redis.pcall if the script can do without it');
-  reportIfAnyTargetFails(name, { at, responses, fix, command: name, cause: name }, services);
+  reportIfAnyTargetFails(name, { at, responses, fix, command: name, cause: name }, context);
   const option = isCaught ? undefined : findNewOption(command, request, REDIS_8_0);
-  if (option !== undefined) checkRefusedFeature(option, at, services);
+  if (option !== undefined) checkRefusedFeature(option, at, context);
 }
 
-function checkRefusedFeature(addition: AddedFeature, at: number, services: PortabilityContext): void {
-  if (services.checksServerVersion) return;
-  const responses = services.collectAffectedTargets(at, (target) =>
+function checkRefusedFeature(addition: AddedFeature, at: number, context: PortabilityContext): void {
+  if (context.checksServerVersion) return;
+  const responses = context.collectAffectedTargets(at, (target) =>
     addedFeatureRestriction(target, addition),
   );
-  reportIfAnyTargetFails(addition.name, { at, responses, cause: addition.name, addition }, services);
+  reportIfAnyTargetFails(addition.name, { at, responses, cause: addition.name, addition }, context);
 }
 
 /** Checks a call of a sandbox function, such as `redis.set_repl`. */
-export function checkRefusedMember(name: string, at: number, services: PortabilityContext): void {
+export function checkRefusedMember(name: string, at: number, context: PortabilityContext): void {
   const added = NEW_FUNCTIONS.find((each) => each.name === name);
-  if (added !== undefined && !isReferencedWithoutCall(name.slice(name.indexOf('.') + 1), services))
-    checkRefusedFeature(added, at, services);
+  if (added !== undefined && !isReferencedWithoutCall(name.slice(name.indexOf('.') + 1), context))
+    checkRefusedFeature(added, at, context);
   const member = /^(?:redis|server)\.(\w+)$/.exec(name)?.[1];
-  if (member === undefined || services.checksServerVersion) return;
-  const responses = services.collectAffectedTargets(at, (target) => {
+  if (member === undefined || context.checksServerVersion) return;
+  const responses = context.collectAffectedTargets(at, (target) => {
     const refusal = memberRestriction(target, name);
-    return refusal === undefined || isReferencedWithoutCall(member, services) ? undefined : refusal;
+    return refusal === undefined || isReferencedWithoutCall(member, context) ? undefined : refusal;
   });
   reportIfAnyTargetFails(
     name,
     { at, responses, fix: `guard the call with 'if ${name} then'`, cause: name },
-    services,
+    context,
   );
 }
 
@@ -100,30 +100,30 @@ function isReferencedWithoutCall(member: string, { script }: PortabilityContext)
 }
 
 /** Checks the `#!lua` line and its flags. */
-export function checkRefusedHeader(isLibrary: boolean, services: PortabilityContext): void {
-  const { source, start: at } = services.script;
+export function checkRefusedHeader(isLibrary: boolean, context: PortabilityContext): void {
+  const { source, start: at } = context.script;
   const check = (rule: PortabilityRule, subject: string): void => {
-    const responses = services.collectAffectedTargets(at, (target) => target.rules[rule]);
-    reportIfAnyTargetFails(subject, { at, responses, fix: suggestFix(rule) }, services);
+    const responses = context.collectAffectedTargets(at, (target) => target.rules[rule]);
+    reportIfAnyTargetFails(subject, { at, responses, fix: suggestFix(rule) }, context);
   };
   if (isLibrary) check('function', 'a function library');
   if (hasShebang(source)) check('shebang', 'the #!lua line');
-  for (const flag of services.flags) {
-    const answers = services.collectAffectedTargets(at, (target) =>
+  for (const flag of context.flags) {
+    const answers = context.collectAffectedTargets(at, (target) =>
       flag === 'no-cluster' ? target.rules[flag] : flagRestriction(target, flag),
     );
-    reportIfAnyTargetFails(`the flag ${flag}`, { at, responses: answers }, services);
+    reportIfAnyTargetFails(`the flag ${flag}`, { at, responses: answers }, context);
   }
 }
 
 function reportIfAnyTargetFails(
   subject: string,
   portabilityProblem: PortabilityProblem,
-  services: PortabilityContext,
+  context: PortabilityContext,
 ): void {
   const { at, responses, cause, addition } = portabilityProblem;
   if (failsOnAnyTarget(responses))
-    services.report(
+    context.report(
       'refused-by-target',
       at,
       describeResponses(`${subject} fails on your target`, portabilityProblem),
@@ -132,7 +132,7 @@ function reportIfAnyTargetFails(
         addition,
       },
     );
-  else reportDifference(subject, portabilityProblem, services);
+  else reportDifference(subject, portabilityProblem, context);
 }
 
 /** The portability rules that apply to a command as a whole. `refused-key` covers its individual keys. */

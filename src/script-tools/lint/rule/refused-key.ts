@@ -20,8 +20,8 @@ export class RefusedKeyCheck {
   readonly #context: PortabilityContext;
   readonly #computedKeys = new ComputedKeys();
 
-  constructor(services: PortabilityContext) {
-    this.#context = services;
+  constructor(context: PortabilityContext) {
+    this.#context = context;
   }
 
   /** Records a call of one of the script's own functions, which may use its parameters as keys. */
@@ -44,17 +44,17 @@ export class RefusedKeyCheck {
    * an element of KEYS.
    */
   #report({ at, text, expression }: CallArgument, computed: Value | undefined, handlesErrors: boolean): void {
-    const services = this.#context;
+    const context = this.#context;
     const rule =
       computed === undefined || mayShareHashTagWithKeys(computed) ? 'undeclared-key' : 'foreign-key';
-    const responses = services.collectAffectedTargets(at, (target) => {
+    const responses = context.collectAffectedTargets(at, (target) => {
       // Targets with the `declared-key` rule inspect the script's source, and only accept keys that are written as a
       // literal `KEYS[n]`.
       if (target.rules['declared-key'] !== undefined)
         return expression === undefined || isElementOfKeys(expression)
           ? undefined
           : target.rules['undeclared-key'];
-      const isAllowed = computed === undefined || handlesErrors || services.allowsAllKeys(target);
+      const isAllowed = computed === undefined || handlesErrors || context.allowsAllKeys(target);
       return isAllowed ? undefined : target.rules[rule];
     });
     if (responses.length === 0) return;
@@ -63,7 +63,7 @@ export class RefusedKeyCheck {
         ? ['this key is not written as a literal KEYS[n]', 'use KEYS[n] directly in the call']
         : [describeKey({ text, value: computed }), suggestFix(rule)];
     const message = describeResponses(problem, { at, responses, fix, key: text });
-    services.report(failsOnAnyTarget(responses) ? 'refused-key' : 'undeclared-key', at, message, {
+    context.report(failsOnAnyTarget(responses) ? 'refused-key' : 'undeclared-key', at, message, {
       cause: problem,
     });
   }

@@ -15,16 +15,16 @@ export const VALUE_IN_KEYS = styleRule(
 /** The command groups whose elements are often key names, because collections serve as indexes of other keys. */
 const GROUPS_STORING_KEY_NAMES: ReadonlySet<Group> = new Set(['set', 'list', 'sorted-set']);
 
-export function checkValueInKeys(requests: readonly Request[], uses: TreeIndex, report: Report): void {
+export function checkValueInKeys(requests: readonly Request[], tree: TreeIndex, report: Report): void {
   const values = requests.flatMap((request) =>
     request.args.filter(
       (arg, i) => keysIndexOf(arg) !== undefined && !isNamedAsKey(arg) && isValueAt(request, i + 1),
     ),
   );
   if (values.length === 0) return;
-  const others = uses.nodes
+  const others = tree.nodes
     .filter((node): node is Expression => node.kind === 'name' || node.kind === 'index')
-    .filter((e) => !values.includes(e) && uses.variableInitializedBy(e) === undefined);
+    .filter((e) => !values.includes(e) && tree.variableInitializedBy(e) === undefined);
   const usedOtherwise = new Set(others.map(keysIndexOf));
   for (const value of values) {
     const position = keysIndexOf(value);

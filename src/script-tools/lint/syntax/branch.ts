@@ -11,8 +11,8 @@ export interface Branch {
 }
 
 /** Returns the branches that enclose a node, innermost first. */
-export function enclosingBranches(part: unknown, uses: TreeIndex): readonly Branch[] {
-  const around = [...uses.ancestorsOf(part)];
+export function enclosingBranches(part: unknown, tree: TreeIndex): readonly Branch[] {
+  const around = [...tree.ancestorsOf(part)];
   return around.flatMap((statement, i) => {
     if (statement.kind !== 'if') return [];
     const clause = statement.clauses.find((each) => each === around[i - 1]);
@@ -27,10 +27,10 @@ export const hasReturn = (part: AncestorNode): boolean =>
  * Whether the second call can never run after the first: they are in different branches of one `if`, or the script
  * returns between them.
  */
-export function areMutuallyExclusive(first: Call, second: Call, uses: TreeIndex): boolean {
-  const shared = new Set(uses.ancestorsOf(second));
+export function areMutuallyExclusive(first: Call, second: Call, tree: TreeIndex): boolean {
+  const shared = new Set(tree.ancestorsOf(second));
   let isInBlock = false;
-  for (const around of uses.ancestorsOf(first)) {
+  for (const around of tree.ancestorsOf(first)) {
     if (shared.has(around)) return around.kind === 'if' && isInBlock;
     isInBlock ||= 'statements' in around;
     if (hasReturn(around)) return true;
@@ -47,13 +47,13 @@ export function areMutuallyExclusive(first: Call, second: Call, uses: TreeIndex)
 export function isFactGuaranteedAt(
   part: Call,
   ofPart: (part: Expression) => boolean | undefined,
-  uses: TreeIndex,
+  tree: TreeIndex,
 ): boolean {
   const says = ({ condition }: If['clauses'][number]): boolean | undefined =>
     outcomeImplyingFact(condition, ofPart);
   const isInBranch = ({ statement: { clauses }, clause }: Branch): boolean =>
     clauses.slice(0, clause && clauses.indexOf(clause) + 1).some((each) => says(each) === (each === clause));
-  const around = [...uses.ancestorsOf(part)];
+  const around = [...tree.ancestorsOf(part)];
   const isExit = (each: Statement): boolean => {
     if (each.at > part.at || around.includes(each)) return false;
     const [claim] =
@@ -63,7 +63,7 @@ export function isFactGuaranteedAt(
     return each.clauses.slice(0, open < 0 ? undefined : open).some((clause) => says(clause) === false);
   };
   return (
-    enclosingBranches(part, uses).some(isInBranch) ||
+    enclosingBranches(part, tree).some(isInBranch) ||
     around.some((block) => 'statements' in block && block.statements.some(isExit))
   );
 }

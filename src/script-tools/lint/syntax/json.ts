@@ -37,13 +37,13 @@ export function isDecodedField(e: Expression | undefined, decoded?: ReadonlySet<
  * Finds the variables that hold decoded JSON, including results of `pcall(cjson.decode, text)` and of the script's own
  * decoding functions.
  */
-export function decodedVariables(uses: TreeIndex): ReadonlySet<unknown> {
+export function decodedVariables(tree: TreeIndex): ReadonlySet<unknown> {
   const [decoded, decoders] = [new Set<unknown>(), new Set<unknown>()];
   const isJson = (e: Expression | undefined): boolean =>
     isJsonDecodeCall(e) ||
     (e?.kind === 'name' && decoded.has(e.variable)) ||
     (e?.kind === 'call' && e.callee.kind === 'name' && decoders.has(e.callee.variable));
-  for (const node of uses.nodes) {
+  for (const node of tree.nodes) {
     if (node.kind !== 'local' && node.kind !== 'return') continue;
     const [value] = node.values;
     const isCaught = calledName(value) === 'pcall' && memberName((value as Call).args[0]) === 'cjson.decode';
@@ -52,7 +52,7 @@ export function decodedVariables(uses: TreeIndex): ReadonlySet<unknown> {
       const variable = node.variables[isCaught ? 1 : 0];
       if (variable?.assignmentOffsets.length === 0) decoded.add(variable);
     } else {
-      const around = uses.enclosingFunction(node);
+      const around = tree.enclosingFunction(node);
       if (around !== undefined && 'variable' in around) decoders.add(around.variable);
     }
   }
@@ -63,14 +63,14 @@ export function decodedVariables(uses: TreeIndex): ReadonlySet<unknown> {
 const MAX_TABLE_DEPTH = 3;
 
 /** Whether a value is passed to `cjson.encode`, directly or inside a table. */
-export function isJsonEncoded(e: Expression, uses: TreeIndex, depth = 0): boolean {
+export function isJsonEncoded(e: Expression, tree: TreeIndex, depth = 0): boolean {
   let inner: unknown = e;
-  for (const around of uses.ancestorsOf(e)) {
+  for (const around of tree.ancestorsOf(e)) {
     if (calledName(around) === 'cjson.encode') return true;
     const holder = containingVariable(inner, around);
     if (holder !== undefined)
       return (
-        depth < MAX_TABLE_DEPTH && uses.usesOf(holder).some((name) => isJsonEncoded(name, uses, depth + 1))
+        depth < MAX_TABLE_DEPTH && tree.usesOf(holder).some((name) => isJsonEncoded(name, tree, depth + 1))
       );
     const isTable =
       around.kind === 'table' || around.kind === 'group' || (around.kind === undefined && 'value' in around);

@@ -5,7 +5,7 @@ import type { Call, Expression } from './tree.ts';
 import { calledName, type TreeIndex } from './tree-index.ts';
 import type { AncestorNode } from './walk.ts';
 
-export function isKeyKnownToExist(call: Call, key: Expression, uses: TreeIndex): boolean {
+export function isKeyKnownToExist(call: Call, key: Expression, tree: TreeIndex): boolean {
   // Comparing the reply for a missing key with `<` or `>` raises an error. So if an `if` starts with such a comparison,
   // the key exists in all of its branches.
   const isRead = (e: Expression): boolean =>
@@ -14,9 +14,9 @@ export function isKeyKnownToExist(call: Call, key: Expression, uses: TreeIndex):
   const isOrdered = (e: Expression | undefined): boolean =>
     e?.kind === 'binary' && /^[<>]/.test(e.operator) && [e.left, e.right].some(isRead);
   return (
-    isFactGuaranteedAt(call, (e) => outcomeImplyingExistence(e, key), uses) ||
-    [...uses.ancestorsOf(call)].some((part) => iteratesOverKey(part, key)) ||
-    enclosingBranches(call, uses).some(({ statement }) => isOrdered(statement.clauses[0]?.condition))
+    isFactGuaranteedAt(call, (e) => outcomeImplyingExistence(e, key), tree) ||
+    [...tree.ancestorsOf(call)].some((part) => iteratesOverKey(part, key)) ||
+    enclosingBranches(call, tree).some(({ statement }) => isOrdered(statement.clauses[0]?.condition))
   );
 }
 

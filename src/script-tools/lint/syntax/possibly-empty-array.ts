@@ -23,34 +23,34 @@ export interface PossiblyEmptyArray {
   readonly unguardedUnpackSites: readonly Name[];
 }
 
-export function findPossiblyEmptyArrays(uses: TreeIndex): readonly PossiblyEmptyArray[] {
+export function findPossiblyEmptyArrays(tree: TreeIndex): readonly PossiblyEmptyArray[] {
   const lists: PossiblyEmptyArray[] = [];
-  for (const variable of uses.variables) {
+  for (const variable of tree.variables) {
     if (variable.kind === 'parameter')
-      lists.push({ firstEncodeSite: undefined, unguardedUnpackSites: findParameterUnpacks(variable, uses) });
+      lists.push({ firstEncodeSite: undefined, unguardedUnpackSites: findParameterUnpacks(variable, tree) });
     else if (isRequest(variable.initializer))
-      lists.push({ firstEncodeSite: undefined, unguardedUnpackSites: findReplyUnpacks(variable, uses) });
+      lists.push({ firstEncodeSite: undefined, unguardedUnpackSites: findReplyUnpacks(variable, tree) });
     if (!isEmptyTable(variable.initializer)) continue;
-    const roles = uses.usesOf(variable).map((name) => ({ name, ...classifyArrayUse(name, uses) }));
+    const roles = tree.usesOf(variable).map((name) => ({ name, ...classifyArrayUse(name, tree) }));
     const added = roles.filter(({ role }) => role === 'added');
     if (added.length === 0 || roles.some(({ role }) => role === 'unknown')) continue;
     const isFiltered = (used: Name): boolean =>
-      added.every(({ name }) => ancestorsNotShared(name, used, uses).some(isFilteringIf));
+      added.every(({ name }) => ancestorsNotShared(name, used, tree).some(isFilteringIf));
     // Assume that the array isn't empty if it is used inside an `if` that doesn't also contain the code that fills it.
     // Such an `if` often tests a flag, or the length of another array that is filled at the same time.
     const isFlagged = (used: Name): boolean =>
-      added.every(({ name }) => ancestorsNotShared(used, name, uses).some(({ kind }) => kind === 'if'));
+      added.every(({ name }) => ancestorsNotShared(used, name, tree).some(({ kind }) => kind === 'if'));
     const isSafe = (used: Name): boolean =>
-      hasNonEmptyGuard(used, isFiltered(used), uses) ||
+      hasNonEmptyGuard(used, isFiltered(used), tree) ||
       isFlagged(used) ||
       (!isFiltered(used) &&
         added.some(({ name }) =>
-          ancestorsNotShared(name, used, uses).some((loop) => isLoopSourceChecked(loop, uses)),
+          ancestorsNotShared(name, used, tree).some((loop) => isLoopSourceChecked(loop, tree)),
         ));
     const mayBeEmpty = roles.filter(
       ({ name: used, role }) =>
         (role === 'encoded' || (role === 'unpacked' && !isSafe(used))) &&
-        added.every(({ name }) => mayBeSkipped(ancestorsNotShared(name, used, uses), role)),
+        added.every(({ name }) => mayBeSkipped(ancestorsNotShared(name, used, tree), role)),
     );
     lists.push({
       firstEncodeSite: mayBeEmpty.find(({ role }) => role === 'encoded')?.name,
@@ -64,23 +64,23 @@ export function findPossiblyEmptyArrays(uses: TreeIndex): readonly PossiblyEmpty
  * Returns the places where a function calls `unpack` on a parameter that may be an empty array. That is the case if a
  * caller passes decoded JSON or an array reply, and neither the caller nor the function checks its length.
  */
-function findParameterUnpacks(parameter: Variable, uses: TreeIndex): readonly Name[] {
-  const names = uses.usesOf(parameter);
+function findParameterUnpacks(parameter: Variable, tree: TreeIndex): readonly Name[] {
+  const names = tree.usesOf(parameter);
   const unpacked = names.filter(
-    (name) => classifyArrayUse(name, uses).role === 'unpacked' && !hasNonEmptyGuard(name, false, uses),
+    (name) => classifyArrayUse(name, tree).role === 'unpacked' && !hasNonEmptyGuard(name, false, tree),
   );
-  const isOnlyRead = (name: Name): boolean => /^(?:read|unpacked)$/.test(classifyArrayUse(name, uses).role);
+  const isOnlyRead = (name: Name): boolean => /^(?:read|unpacked)$/.test(classifyArrayUse(name, tree).role);
   const mayBeEmpty = (arg: Expression | undefined): boolean => {
-    if (arg?.kind !== 'name') return mayBeEmptyArray(arg, uses);
-    const others = arg.variable === undefined ? [] : uses.usesOf(arg.variable).filter((name) => name !== arg);
+    if (arg?.kind !== 'name') return mayBeEmptyArray(arg, tree);
+    const others = arg.variable === undefined ? [] : tree.usesOf(arg.variable).filter((name) => name !== arg);
     return (
-      mayBeEmptyArray(constantInitializer(arg), uses) &&
+      mayBeEmptyArray(constantInitializer(arg), tree) &&
       others.every(isOnlyRead) &&
-      !hasNonEmptyGuard(arg, false, uses)
+      !hasNonEmptyGuard(arg, false, tree)
     );
   };
   if (unpacked.length === 0 || !names.every(isOnlyRead)) return [];
-  const calls = uses.callsOfEnclosingFunction(unpacked[0]);
+  const calls = tree.callsOfEnclosingFunction(unpacked[0]);
   return calls.some(({ call, parameters }) => mayBeEmpty(call.args[parameters.indexOf(parameter)]))
     ? unpacked
     : [];
@@ -90,14 +90,14 @@ function findParameterUnpacks(parameter: Variable, uses: TreeIndex): readonly Na
  * Finds `unpack` calls on array replies that may be empty. It covers two cases that the value analysis misses: replies
  * from `redis.pcall`, and replies whose length is only used in a sum.
  */
-function findReplyUnpacks(variable: Variable, uses: TreeIndex): readonly Name[] {
-  const names = uses.usesOf(variable);
-  const unpacked = names.filter((name) => calledName(uses.parentOf(name)) === 'unpack');
-  const isOpen = unpacked.length > 0 && mayBeEmptyArray(variable.initializer, uses);
-  if (!isOpen || !names.every((name) => /^(?:read|unpacked)$/.test(classifyArrayUse(name, uses).role)))
+function findReplyUnpacks(variable: Variable, tree: TreeIndex): readonly Name[] {
+  const names = tree.usesOf(variable);
+  const unpacked = names.filter((name) => calledName(tree.parentOf(name)) === 'unpack');
+  const isOpen = unpacked.length > 0 && mayBeEmptyArray(variable.initializer, tree);
+  if (!isOpen || !names.every((name) => /^(?:read|unpacked)$/.test(classifyArrayUse(name, tree).role)))
     return [];
   return unpacked.filter(
-    (name) => classifyArrayUse(name, uses).role === 'unpacked' && !hasNonEmptyGuard(name, false, uses),
+    (name) => classifyArrayUse(name, tree).role === 'unpacked' && !hasNonEmptyGuard(name, false, tree),
   );
 }
 
@@ -105,7 +105,7 @@ function findReplyUnpacks(variable: Variable, uses: TreeIndex): readonly Name[] 
  * Whether an expression may be an empty array: decoded JSON, or the elements of a key whose size the script never
  * checks.
  */
-function mayBeEmptyArray(e: Expression | undefined, uses: TreeIndex): boolean {
+function mayBeEmptyArray(e: Expression | undefined, tree: TreeIndex): boolean {
   const request = requestIn(e);
   if (request === undefined) return isJsonDecodeCall(e);
   const counts = (other: Request | undefined): boolean =>
@@ -114,7 +114,7 @@ function mayBeEmptyArray(e: Expression | undefined, uses: TreeIndex): boolean {
     isSameExpression(other.args[0], request.args[0]);
   return (
     (ARRAY_REPLY_COMMANDS.test(request.name) || request.name === 'keys') &&
-    !uses.nodes.map(requestIn).some(counts)
+    !tree.nodes.map(requestIn).some(counts)
   );
 }
 
@@ -136,8 +136,8 @@ type ArrayUseKind = 'added' | 'encoded' | 'unpacked' | 'read' | 'unknown';
  * Classifies one use of an array. A use that may be a test for emptiness is `unknown`, which exempts the array from the
  * `empty-list` and `empty-object` rules.
  */
-function classifyArrayUse(name: Name, uses: TreeIndex): { readonly role: ArrayUseKind } {
-  const around = uses.parentOf(name);
+function classifyArrayUse(name: Name, tree: TreeIndex): { readonly role: ArrayUseKind } {
+  const around = tree.parentOf(name);
   if (around === undefined) return { role: 'unknown' };
   const called = calledName(around);
   if (called === 'table.insert') return { role: 'added' };
@@ -154,9 +154,9 @@ function classifyArrayUse(name: Name, uses: TreeIndex): { readonly role: ArrayUs
     };
   }
   if (around.kind === 'unary' && around.operator === '#')
-    return { role: mayTestForEmpty(around, uses) ? 'unknown' : 'read' };
+    return { role: mayTestForEmpty(around, tree) ? 'unknown' : 'read' };
   if (around.kind === 'index' && around.object === name) {
-    const outer = uses.parentOf(around);
+    const outer = tree.parentOf(around);
     if (outer?.kind === 'assignment' && outer.targets.includes(around))
       return { role: isArrayIndex(around.key) ? 'added' : 'unknown' };
     // Reading `list[1]` may be a test for emptiness, unless it is compared with a string.
@@ -165,12 +165,12 @@ function classifyArrayUse(name: Name, uses: TreeIndex): { readonly role: ArrayUs
   }
   // The array is an item of a returned table.
   if (
-    uses.parentOf(uses.parentOf(around))?.kind === 'return' &&
+    tree.parentOf(tree.parentOf(around))?.kind === 'return' &&
     'value' in around &&
     around.kind === undefined
   )
     return { role: 'read' };
-  return { role: isJsonEncoded(name, uses) ? 'encoded' : 'unknown' };
+  return { role: isJsonEncoded(name, tree) ? 'encoded' : 'unknown' };
 }
 
 /**
@@ -184,17 +184,17 @@ const MIN_BATCH_LIMIT = 10;
  * used as an index or a loop bound, is compared with a batch size, or appears in `total + #list`, `limit - #list` or
  * `#list > limit`.
  */
-function mayTestForEmpty(length: Expression, uses: TreeIndex): boolean {
-  const around = uses.parentOf(length);
-  const variable = uses.variableInitializedBy(length);
-  if (variable !== undefined) return uses.usesOf(variable).some((name) => mayTestForEmpty(name, uses));
+function mayTestForEmpty(length: Expression, tree: TreeIndex): boolean {
+  const around = tree.parentOf(length);
+  const variable = tree.variableInitializedBy(length);
+  if (variable !== undefined) return tree.usesOf(variable).some((name) => mayTestForEmpty(name, tree));
   if (around?.kind === 'assignment') return !around.targets.includes(length);
   if (around?.kind !== 'binary') return !/^(?:index|numbers|return|call)$/.test(around?.kind ?? '');
   const isLeft = around.left === length;
   const isWithUnknown = textOf(isLeft ? around.right : around.left) === undefined;
   if (isWithUnknown && (isLeft ? /^[+>]$/ : /^[-+]$/).test(around.operator)) return false;
   return /^[-+]$/.test(around.operator)
-    ? mayTestForEmpty(around, uses)
+    ? mayTestForEmpty(around, tree)
     : !(Number(textOf(around.right)) >= MIN_BATCH_LIMIT);
 }
 
@@ -220,11 +220,11 @@ function mayBeSkipped(parts: readonly AncestorNode[], role: ArrayUseKind): boole
 }
 
 /** Whether a loop copies from KEYS or ARGV, or iterates over something whose size the script has already checked. */
-function isLoopSourceChecked(loop: AncestorNode, uses: TreeIndex): boolean {
+function isLoopSourceChecked(loop: AncestorNode, tree: TreeIndex): boolean {
   if (loop.kind !== 'each' && loop.kind !== 'numbers') return false;
   const isCompared = (name: Name): boolean => {
-    const parent = uses.parentOf(name);
-    const comparison = parent?.kind === 'unary' && parent.operator === '#' ? uses.parentOf(parent) : parent;
+    const parent = tree.parentOf(name);
+    const comparison = parent?.kind === 'unary' && parent.operator === '#' ? tree.parentOf(parent) : parent;
     return (
       name.at < loop.at &&
       comparison?.kind === 'binary' &&
@@ -235,7 +235,7 @@ function isLoopSourceChecked(loop: AncestorNode, uses: TreeIndex): boolean {
   let isChecked = false;
   walk(loop.values, (node) => {
     isChecked ||=
-      node.kind === 'name' && node.variable !== undefined && uses.usesOf(node.variable).some(isCompared);
+      node.kind === 'name' && node.variable !== undefined && tree.usesOf(node.variable).some(isCompared);
   });
   walk(loop.block, (node) => {
     isChecked ||=
@@ -248,9 +248,9 @@ function isLoopSourceChecked(loop: AncestorNode, uses: TreeIndex): boolean {
 }
 
 /** Returns the nodes that enclose `part` but not `other`, innermost first. */
-function ancestorsNotShared(part: Name, other: Name, uses: TreeIndex): readonly AncestorNode[] {
-  const shared = new Set(uses.ancestorsOf(other));
-  return [...uses.ancestorsOf(part)].filter((around) => !shared.has(around));
+function ancestorsNotShared(part: Name, other: Name, tree: TreeIndex): readonly AncestorNode[] {
+  const shared = new Set(tree.ancestorsOf(other));
+  return [...tree.ancestorsOf(part)].filter((around) => !shared.has(around));
 }
 
 /**
@@ -258,8 +258,8 @@ function ancestorsNotShared(part: Name, other: Name, uses: TreeIndex): readonly 
  * array is accepted too, because `part` may be built from that array; but it isn't accepted if the elements are
  * filtered on the way (`isFiltered`). An upper limit such as `#list < 100` is never accepted.
  */
-function hasNonEmptyGuard(part: Name, isFiltered: boolean, uses: TreeIndex): boolean {
-  for (const around of uses.ancestorsOf(part)) {
+function hasNonEmptyGuard(part: Name, isFiltered: boolean, tree: TreeIndex): boolean {
+  for (const around of tree.ancestorsOf(part)) {
     if (around.kind === 'repeat' || !('condition' in around || around.kind === 'numbers')) continue;
     let isMeasured = false;
     walk('condition' in around ? around.condition : around.values, (node, outer) => {

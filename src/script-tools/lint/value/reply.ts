@@ -87,8 +87,8 @@ export function possibleRepliesOf({ fullName, reply: forms = 'other' }: Command)
     : [page];
 }
 
-function valueOfReplyShape(form: ReplyShape, request: CallArguments): Value {
-  switch (form.kind) {
+function valueOfReplyShape(shape: ReplyShape, request: CallArguments): Value {
+  switch (shape.kind) {
     case 'integer':
       return NUMBER;
     case 'string':
@@ -102,14 +102,14 @@ function valueOfReplyShape(form: ReplyShape, request: CallArguments): Value {
     case 'map':
       return arrayValue(STRING_REPLY, 'unbounded');
     case 'tuple':
-      return arrayValue(form.shapes.every(({ kind }) => kind === 'integer') ? NUMBER : STRING_REPLY, 'given');
+      return arrayValue(shape.shapes.every(({ kind }) => kind === 'integer') ? NUMBER : STRING_REPLY, 'given');
     case 'list': {
-      const isWhole = form.length === 'any' && isWholeRange(request);
-      const element = form.element.kind === 'tuple' ? STRING_REPLY : valueOfReplyShape(form.element, request);
-      return arrayValue(element, isWhole ? 'unbounded' : form.length);
+      const isWhole = shape.length === 'any' && isWholeRange(request);
+      const element = shape.element.kind === 'tuple' ? STRING_REPLY : valueOfReplyShape(shape.element, request);
+      return arrayValue(element, isWhole ? 'unbounded' : shape.length);
     }
     case 'optional': {
-      const value = valueOfReplyShape(form.shape, request);
+      const value = valueOfReplyShape(shape.shape, request);
       const { types, likelyTypes } = value;
       const commandOffset = request.args[0]?.at;
       return withFacts(value, {

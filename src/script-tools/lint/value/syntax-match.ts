@@ -57,12 +57,12 @@ export interface MatchOptions {
 /** Returns the first argument that doesn't match the syntax, or undefined if all match. */
 export function findMismatch(
   syntax: readonly Argument[],
-  texts: ArgumentValues,
-  matching: MatchOptions,
+  argumentValues: ArgumentValues,
+  settings: MatchOptions,
 ): Mismatch | undefined {
-  return matchesWithoutOptions(syntax, texts, matching)
+  return matchesWithoutOptions(syntax, argumentValues, settings)
     ? undefined
-    : new SyntaxMatcher(texts, matching).match(syntax);
+    : new SyntaxMatcher(argumentValues, settings).match(syntax);
 }
 
 /**
@@ -71,7 +71,7 @@ export function findMismatch(
  */
 function matchesWithoutOptions(
   syntax: readonly Argument[],
-  texts: ArgumentValues,
+  argumentValues: ArgumentValues,
   { target }: MatchOptions,
 ): boolean {
   let at = 0;
@@ -81,24 +81,24 @@ function matchesWithoutOptions(
     if (token !== undefined || type === 'oneof' || COUNT_ARGUMENT_PATTERN.test(name)) return false;
     if (target !== undefined && !includesFeature(target.release, argument)) return false;
     if (parts !== undefined) return parts.every(fits);
-    const text = texts[at++];
+    const text = argumentValues[at++];
     return text === undefined || isOfType(text, expectedArgumentFor(argument));
   };
-  return syntax.every(fits) && at === texts.length;
+  return syntax.every(fits) && at === argumentValues.length;
 }
 
 /** Returns the options that may follow these arguments. */
-export function optionsAfter(syntax: readonly Argument[], texts: ArgumentValues): readonly string[] {
-  const matcher = new SyntaxMatcher([...texts, NON_MATCHING_OPTION], {
+export function optionsAfter(syntax: readonly Argument[], argumentValues: ArgumentValues): readonly string[] {
+  const matcher = new SyntaxMatcher([...argumentValues, NON_MATCHING_OPTION], {
     mayHaveMore: true,
     target: undefined,
   });
   const repeated = new Set(repeatableTokens(syntax));
-  const given = new Set(texts.map((text) => text?.toUpperCase()));
+  const given = new Set(argumentValues.map((text) => text?.toUpperCase()));
   return matcher
-    .optionsAt(syntax, texts.length)
+    .optionsAt(syntax, argumentValues.length)
     .filter((option) => repeated.has(option) || !given.has(option))
-    .filter((option) => findOptionConflict(syntax, [...texts, bytes(option)]) === undefined);
+    .filter((option) => findOptionConflict(syntax, [...argumentValues, bytes(option)]) === undefined);
 }
 
 /** An argument that matches no option. Appending it makes the matcher record the options that it expected there. */
@@ -122,11 +122,11 @@ function tokensIn(args: readonly Argument[]): readonly string[] {
 /** Finds the second of two mutually exclusive options, such as NX and XX. Returns undefined if there is no conflict. */
 export function findOptionConflict(
   syntax: readonly Argument[],
-  texts: ArgumentValues,
+  argumentValues: ArgumentValues,
 ): { readonly index: number; readonly first: string } | undefined {
   if (syntax.every(({ taken }) => taken !== 'one')) return undefined;
   const start = syntax.findIndex(isOptional);
-  const args = texts.map((text, i) => (i < start ? undefined : text?.toUpperCase()));
+  const args = argumentValues.map((text, i) => (i < start ? undefined : text?.toUpperCase()));
   for (const { taken, parts = [] } of syntax) {
     if (taken !== 'one') continue;
     const tokens = parts.map(({ token }) => token);
@@ -151,9 +151,9 @@ class SyntaxMatcher {
   readonly #settings: MatchOptions;
   #furthestMismatch: Mismatch = { index: -1, expected: NO_MORE_ARGUMENTS, validOptions: [] };
 
-  constructor(texts: ArgumentValues, matching: MatchOptions) {
-    this.#argumentValues = texts;
-    this.#settings = matching;
+  constructor(argumentValues: ArgumentValues, settings: MatchOptions) {
+    this.#argumentValues = argumentValues;
+    this.#settings = settings;
   }
 
   match(syntax: readonly Argument[]): Mismatch | undefined {

@@ -92,9 +92,9 @@ export function makeEditor(container: HTMLElement, callbacks: EditorCallbacks): 
   let opened = 0;
   // Discard the worker's answer if another script has been opened since the question was asked. Otherwise CodeMirror
   // would show it in the new script.
-  const queryWorker: QueryWorker = async (question) => {
+  const queryWorker: QueryWorker = async (request) => {
     const askedIn = opened;
-    const answer = await callbacks.queryWorker(question);
+    const answer = await callbacks.queryWorker(request);
     return askedIn === opened ? answer : undefined;
   };
   const extensions = createEditorExtensions({ ...callbacks, queryWorker });

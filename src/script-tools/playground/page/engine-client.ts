@@ -99,11 +99,11 @@ export class EngineClient {
   /**
    * Asks for a completion or explanation. Resolves to undefined if there is none, or if the worker is replaced first.
    */
-  query(question: HelpRequest): Promise<Completions | HoverInfo | undefined> {
+  query(request: HelpRequest): Promise<Completions | HoverInfo | undefined> {
     const queryId = ++this.#queryCount;
     return new Promise((resolve) => {
       this.#pendingQueries.set(queryId, resolve);
-      this.send({ kind: 'ask', queryId, question });
+      this.send({ kind: 'ask', queryId, question: request });
     });
   }
 

@@ -30,8 +30,8 @@ export class FileBar {
   #etag = '';
   #isReadOnly = false;
 
-  constructor(user: FileBarCallbacks, paths: readonly string[]) {
-    this.#callbacks = user;
+  constructor(callbacks: FileBarCallbacks, paths: readonly string[]) {
+    this.#callbacks = callbacks;
     this.#fileSelect.append(...paths.map((path) => element('option', { value: path }, path)));
     this.#fileSelect.addEventListener('change', () => void this.#switchFile(this.#fileSelect.value));
     this.#saveButton.addEventListener('click', () => void this.#saveFile());
@@ -55,11 +55,11 @@ export class FileBar {
     this.#fileSelect.value = path;
     this.#path = path;
     this.#etag = '';
-    const answer = await this.#fetchFile({}, left?.keys === undefined ? '&sample' : '');
-    this.#callbacks.showNotice(answer.ok ? '' : await answer.text());
-    if (!answer.ok) return;
-    await this.#readResponse(answer);
-    const sample = JSON.parse(decodeURIComponent(answer.headers.get('x-sample') ?? '{}')) as Partial<Input>;
+    const response = await this.#fetchFile({}, left?.keys === undefined ? '&sample' : '');
+    this.#callbacks.showNotice(response.ok ? '' : await response.text());
+    if (!response.ok) return;
+    await this.#readResponse(response);
+    const sample = JSON.parse(decodeURIComponent(response.headers.get('x-sample') ?? '{}')) as Partial<Input>;
     this.#callbacks.onOpened({ script: this.#savedText, ...sample, ...left });
     this.updateSaveButton();
   }
@@ -86,24 +86,24 @@ export class FileBar {
     return fetch(`file?path=${encodeURIComponent(this.#path)}${query}`, options);
   }
 
-  async #readResponse(answer: Response): Promise<void> {
-    const text = await answer.text();
-    this.#etag = answer.headers.get('etag') ?? '';
+  async #readResponse(response: Response): Promise<void> {
+    const text = await response.text();
+    this.#etag = response.headers.get('etag') ?? '';
     this.#lineBreak = text.includes('\r\n') ? '\r\n' : '\n';
     this.#savedText = text.replace(/\r\n?/g, '\n');
     // The editor would normalize mixed line endings, so such a file is read-only.
     const isWritable = this.#savedText.replaceAll('\n', this.#lineBreak) === text;
-    this.#isReadOnly = !isWritable || answer.headers.has('x-read-only');
+    this.#isReadOnly = !isWritable || response.headers.has('x-read-only');
   }
 
   async #saveFile(): Promise<void> {
     if (this.#saveButton.disabled) return;
     const { script } = this.#callbacks.getInput();
     const body = script.replaceAll('\n', this.#lineBreak);
-    const answer = await this.#fetchFile({ method: 'PUT', body, headers: { 'if-match': this.#etag } });
-    this.#callbacks.showNotice(answer.ok ? '' : await answer.text());
-    if (!answer.ok) return;
-    this.#etag = answer.headers.get('etag') ?? '';
+    const response = await this.#fetchFile({ method: 'PUT', body, headers: { 'if-match': this.#etag } });
+    this.#callbacks.showNotice(response.ok ? '' : await response.text());
+    if (!response.ok) return;
+    this.#etag = response.headers.get('etag') ?? '';
     this.#savedText = script;
     this.updateSaveButton();
   }
@@ -112,11 +112,11 @@ export class FileBar {
   async #pollFile(): Promise<void> {
     if (this.#etag === '' || document.hidden) return;
     const [path, version] = [this.#path, this.#etag];
-    const answer = await this.#fetchFile({ headers: { 'if-none-match': version } }).catch(() => undefined);
+    const response = await this.#fetchFile({ headers: { 'if-none-match': version } }).catch(() => undefined);
     // While the request was in flight, the user may have opened another file or saved this one.
-    if (answer?.status !== 200 || this.#path !== path || this.#etag !== version) return;
+    if (response?.status !== 200 || this.#path !== path || this.#etag !== version) return;
     const wasEdited = this.#isEdited;
-    await this.#readResponse(answer);
+    await this.#readResponse(response);
     if (wasEdited)
       this.#callbacks.showNotice(`${path} has changed on disk. Saving will overwrite those changes.`);
     else this.#callbacks.onOpened({ ...this.#callbacks.getInput(), script: this.#savedText });

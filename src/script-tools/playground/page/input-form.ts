@@ -16,9 +16,9 @@ export class InputForm {
   };
   #nowMs = Date.now();
 
-  constructor(user: EditorCallbacks) {
-    this.#editor = makeEditor(elementById('editor', HTMLElement), user);
-    for (const field of Object.values(this.#fields)) field.addEventListener('input', user.onEdit);
+  constructor(callbacks: EditorCallbacks) {
+    this.#editor = makeEditor(elementById('editor', HTMLElement), callbacks);
+    for (const field of Object.values(this.#fields)) field.addEventListener('input', callbacks.onEdit);
   }
 
   get input(): Input {

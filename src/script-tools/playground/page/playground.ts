@@ -31,7 +31,7 @@ const MAX_LINK_LENGTH = 500_000;
 export class Playground {
   readonly #form = new InputForm({
     onEdit: () => this.#scheduleDebouncedRun(),
-    queryWorker: (question) => this.#engineClient.query(question),
+    queryWorker: (request) => this.#engineClient.query(request),
     seekLine: (line) => this.#engineClient.seekLine(line),
   });
   readonly #timeline = new Timeline({

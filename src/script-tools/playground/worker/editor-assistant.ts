@@ -93,8 +93,8 @@ export class EditorAssistant {
 /** Returns the commands that start with a prefix, shortest first. */
 function commandsWithPrefix(name: string): readonly Command[] {
   if (name === '') return [];
-  const begun = [...commandTable.values()].filter((each) => each.name.startsWith(name.toLowerCase()));
-  return begun.sort((a, b) => a.name.length - b.name.length);
+  const matching = [...commandTable.values()].filter((each) => each.name.startsWith(name.toLowerCase()));
+  return matching.sort((a, b) => a.name.length - b.name.length);
 }
 
 function toCompletion(command: Command | string): Completions['names'][number] {

@@ -120,8 +120,8 @@ function checkContents(
 ): CheckResult {
   const { linters, language, readEditorText } = options;
   const isSelected = (path: string): boolean => selection.has(path);
-  const programs = new SourceModules('.', readEditorText);
-  const allScripts = readEmbeddedAndImportedScripts(sources, programs, language);
+  const sourceModules = new SourceModules('.', readEditorText);
+  const allScripts = readEmbeddedAndImportedScripts(sources, sourceModules, language);
   const embeddedScripts = allScripts.filter((script) => verbatimLuaFileOf(script) === undefined);
   const analysis = analyzeProject({ luaFiles, sources, allScripts, embeddedScripts }, options);
   const { fragmentAnalyzer: fragments, usageOf } = analysis;
@@ -129,7 +129,7 @@ function checkContents(
   const relevant = embeddedScripts.filter(({ fragments }) =>
     fragments.some(({ file }) => isSelected(file.path)),
   );
-  const sourceLinter = new SourceLinter((path) => linters.linterFor(path), { programs, fragments });
+  const sourceLinter = new SourceLinter((path) => linters.linterFor(path), { programs: sourceModules, fragments });
   const inPrograms = sourceLinter.lint(relevant);
   const isWanted = (file: string, { text }: ExpandedScript): boolean =>
     mayBeScript(text) || usageOf(file) === 'run' || selection.get(file)?.isNamedExplicitly === true;
@@ -293,9 +293,9 @@ function analyzeProject(
 }
 
 /** Returns the absolute path of the Lua file, if a script found in a source file is simply that file, unmodified. */
-function verbatimLuaFileOf({ fragments: [piece, another] }: EmbeddedScript): string | undefined {
-  return another === undefined && piece?.file.path.endsWith('.lua') === true
-    ? resolve(piece.file.path)
+function verbatimLuaFileOf({ fragments: [fragment, another] }: EmbeddedScript): string | undefined {
+  return another === undefined && fragment?.file.path.endsWith('.lua') === true
+    ? resolve(fragment.file.path)
     : undefined;
 }
 

@@ -80,7 +80,7 @@ export class Linters {
   }
 
   /** Whether a diagnostic is only a style remark. Giving its rule a severity in the configuration makes it a warning. */
-  isRemark({ file, rule }: { readonly file: string; readonly rule: RuleName }): boolean {
+  isStyleDiagnostic({ file, rule }: { readonly file: string; readonly rule: RuleName }): boolean {
     const { target } = this.#optionsFor(file);
     // A value in KEYS is harmless on a single server, but fails on a cluster.
     const mayFail =

@@ -18,7 +18,7 @@ export interface FileDiagnostic extends Finding {
 /** Maps a diagnostic to the user's file. `locate` converts a position in the script to a position in a file. */
 export function toFileDiagnostic(
   diagnostic: Diagnostic,
-  locate: (place: LineAndColumn) => FilePlace,
+  locate: (position: LineAndColumn) => FilePlace,
 ): FileDiagnostic {
   const { severity, rule, message, isFatal, fix } = diagnostic;
   const { file, line, column } = locate(diagnostic);

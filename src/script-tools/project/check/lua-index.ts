@@ -10,11 +10,11 @@ export class LuaIndex {
   readonly #files = new Map<string, { readonly includes: readonly string[]; readonly text: string }>();
 
   /** Reads the files that match `patterns`. Their paths start with `directory`, and have forward slashes. */
-  constructor(directory: string, patterns: readonly string[], textOf?: EditorTextLookup) {
+  constructor(directory: string, patterns: readonly string[], readEditorText?: EditorTextLookup) {
     for (const name of findFiles(patterns, { root: directory })) {
       const path = join(directory, name).replaceAll('\\', '/');
       try {
-        const text = textOf?.(path) ?? decodeToString(readFileSync(path));
+        const text = readEditorText?.(path) ?? decodeToString(readFileSync(path));
         this.#files.set(path, { includes: listIncludedFiles(path, text), text });
       } catch {
         // The file was just deleted, or we may not read it. That is reported if the file itself is linted.

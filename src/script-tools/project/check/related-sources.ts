@@ -13,7 +13,7 @@ const IMPORT_PATTERN = /\b(?:from|import|require)\s*\(?\s*['"`]([^'"`\n]+)['"`]/
 export function findRelatedSources(
   paths: readonly string[],
   sources: ReadonlyMap<string, string>,
-  textOf: EditorTextLookup | undefined,
+  readEditorText: EditorTextLookup | undefined,
 ): ReadonlyMap<string, string> {
   const wanted = new Set(paths.map((path) => resolve(path)));
   if ([...sources.keys()].every((path) => wanted.has(resolve(path)))) return sources;
@@ -29,7 +29,7 @@ export function findRelatedSources(
       .filter(([path, text]) => wanted.has(resolve(path)) || (naming.has(path) && text.includes('.lua')))
       .map(([path]) => resolve(path)),
   );
-  const importers = related.size === 0 ? new Map<string, Set<string>>() : findImporters(sources, textOf);
+  const importers = related.size === 0 ? new Map<string, Set<string>>() : findImporters(sources, readEditorText);
   // Iterating a Set also visits the entries that are added during the loop.
   for (const path of related) for (const importer of importers.get(path) ?? []) related.add(importer);
   const isNeeded = (path: string): boolean =>
@@ -40,13 +40,13 @@ export function findRelatedSources(
 /** Maps the absolute path of each source file to those of the files that import it. */
 function findImporters(
   sources: ReadonlyMap<string, string>,
-  textOf: EditorTextLookup | undefined,
+  readEditorText: EditorTextLookup | undefined,
 ): ReadonlyMap<string, ReadonlySet<string>> {
-  const programs = new SourceModules('.', textOf);
+  const sourceModules = new SourceModules('.', readEditorText);
   const importers = new Map<string, Set<string>>();
-  for (const { file } of [...sources].map(([path, text]) => programs.add(path, text)))
+  for (const { file } of [...sources].map(([path, text]) => sourceModules.add(path, text)))
     for (const { 1: specifier = '' } of file.source.matchAll(IMPORT_PATTERN)) {
-      const imported = programs.resolveImport(file, specifier);
+      const imported = sourceModules.resolveImport(file, specifier);
       if (!(imported instanceof SourceModule)) continue;
       const path = resolve(imported.file.path);
       importers.set(path, (importers.get(path) ?? new Set()).add(resolve(file.path)));

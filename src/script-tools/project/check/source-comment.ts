@@ -21,11 +21,11 @@ export class SourceComments {
   readonly #directives: Directives;
   readonly #sourceModule: SourceModule;
 
-  constructor(program: SourceModule) {
-    const { source } = program.file;
-    this.#sourceModule = program;
-    const remarks = source.includes('tidelock:') ? findDirectiveComments(program) : [];
-    this.#directives = readDirectives(remarks, new LineIndex(bytes(source)));
+  constructor(sourceModule: SourceModule) {
+    const { source } = sourceModule.file;
+    this.#sourceModule = sourceModule;
+    const comments = source.includes('tidelock:') ? findDirectiveComments(sourceModule) : [];
+    this.#directives = readDirectives(comments, new LineIndex(bytes(source)));
   }
 
   get globals(): readonly string[] {
@@ -38,15 +38,15 @@ export class SourceComments {
   }
 
   /** Whether a rule is silenced on this line, or for the whole string that contains this piece of the script. */
-  isIgnored(rule: string, line: number, piece: ConstantFragment): boolean {
-    const lines = [line, ...this.#startLinesOf(piece), ...this.#expressionStartLine(piece)];
+  isIgnored(rule: string, line: number, fragment: ConstantFragment): boolean {
+    const lines = [line, ...this.#startLinesOf(fragment), ...this.#expressionStartLine(fragment)];
     return lines.some((each) => this.#directives.isIgnored(rule, each));
   }
 
   /** Returns the line where a string starts, and also the previous line if that ends with `=` or an opening bracket. */
-  #startLinesOf(piece: ConstantFragment): readonly number[] {
+  #startLinesOf(fragment: ConstantFragment): readonly number[] {
     const { file } = this.#sourceModule;
-    const start = piece.start - 1;
+    const start = fragment.start - 1;
     const before = STRING_INTRODUCER_PATTERN.exec(
       file.source.slice(Math.max(0, start - LOOKBEHIND_LENGTH), start),
     );
@@ -59,9 +59,9 @@ export class SourceComments {
    * empty if the `tidelock:` comment on that line comes after the first string, because the comment then only applies
    * to that string.
    */
-  #expressionStartLine(piece: ConstantFragment): readonly number[] {
+  #expressionStartLine(fragment: ConstantFragment): readonly number[] {
     const { file, tokens } = this.#sourceModule;
-    let first = findLastAtOrBefore(tokens, piece.start, ({ start }) => start);
+    let first = findLastAtOrBefore(tokens, fragment.start, ({ start }) => start);
     let isList = false;
     for (
       ;

@@ -96,8 +96,8 @@ export class SourceLinter {
       calls: script.callSites,
       revise,
     }).map((each) => ({
-      diagnostic: toFileDiagnostic(withSafeFix(each, { assembled, lines }), (place) =>
-        assembled.positionOf(lines.offsetOf(place)),
+      diagnostic: toFileDiagnostic(withSafeFix(each, { assembled, lines }), (position) =>
+        assembled.positionOf(lines.offsetOf(position)),
       ),
       fragment: assembled.fragmentAt(lines.offsetOf(each)),
     }));
@@ -111,17 +111,17 @@ export class SourceLinter {
   ): boolean {
     const at = lines.offsetOf(diagnostic);
     const own = assembled.fragmentAt(at);
-    const piece = own.kind === 'known' ? own : fragments.find((each) => each.kind === 'known');
+    const fragment = own.kind === 'known' ? own : fragments.find((each) => each.kind === 'known');
     const { file, line } = assembled.positionOf(at);
     return (
-      piece?.kind === 'known' && this.#commentsOf(file)?.isIgnored(diagnostic.rule, line, piece) === true
+      fragment?.kind === 'known' && this.#commentsOf(file)?.isIgnored(diagnostic.rule, line, fragment) === true
     );
   }
 
   #commentsOf(path: string): SourceComments | undefined {
     if (!this.#commentsByPath.has(path)) {
-      const program = this.#sourceModules.get(path);
-      this.#commentsByPath.set(path, program && new SourceComments(program));
+      const sourceModule = this.#sourceModules.get(path);
+      this.#commentsByPath.set(path, sourceModule && new SourceComments(sourceModule));
     }
     return this.#commentsByPath.get(path);
   }
@@ -135,8 +135,8 @@ interface IndexedScript {
 /** Drops a quick fix whose edit would span more than one string literal. */
 function withSafeFix(diagnostic: Diagnostic, { assembled, lines }: IndexedScript): Diagnostic {
   const isInOnePiece = diagnostic.fix?.edits.every(({ start, end }) => {
-    const piece = assembled.fragmentAt(lines.offsetOf(start));
-    return piece.kind === 'known' && piece === assembled.fragmentAt(lines.offsetOf(end));
+    const fragment = assembled.fragmentAt(lines.offsetOf(start));
+    return fragment.kind === 'known' && fragment === assembled.fragmentAt(lines.offsetOf(end));
   });
   return isInOnePiece === false ? { ...diagnostic, fix: undefined } : diagnostic;
 }
@@ -179,8 +179,8 @@ function findDynamicFragmentBefore(
       index <= at &&
       (isLine !== undefined || index >= lineStart || text.slice(index + hole.length, at).trim() === ''),
   );
-  const piece = cause && fragmentAt(cause.index);
-  return cause !== undefined && piece?.kind === 'unknown' ? { piece, at: cause.index } : undefined;
+  const fragment = cause && fragmentAt(cause.index);
+  return cause !== undefined && fragment?.kind === 'unknown' ? { piece: fragment, at: cause.index } : undefined;
 }
 
 /** Converts between offsets and positions in a text with Lua's line breaks. */

@@ -24,29 +24,29 @@ export interface AssembledScript {
 /** Returns the text to insert for an unknown piece, given the text before it and the next piece. */
 export type PlaceholderFiller = (unknown: DynamicFragment, before: string, after: string) => string;
 
-export function assembleScript(pieces: readonly Fragment[], fill: PlaceholderFiller): AssembledScript {
+export function assembleScript(fragments: readonly Fragment[], fill: PlaceholderFiller): AssembledScript {
   const starts: number[] = [];
   let text = '';
-  pieces.forEach((piece, i) => {
+  fragments.forEach((fragment, i) => {
     starts.push(text.length);
-    const next = pieces[i + 1];
+    const next = fragments[i + 1];
     text +=
-      piece.kind === 'known' ? piece.value : fill(piece, text, next?.kind === 'known' ? next.value : '');
+      fragment.kind === 'known' ? fragment.value : fill(fragment, text, next?.kind === 'known' ? next.value : '');
   });
   const indexAt = (offset: number): number =>
     Math.max(
       0,
       findLastAtOrBefore(starts, offset, (start) => start),
     );
-  const fragmentAt = (offset: number): Fragment => pieces[indexAt(offset)]!;
+  const fragmentAt = (offset: number): Fragment => fragments[indexAt(offset)]!;
   const positionOf = (offset: number): FilePlace => {
-    const piece = fragmentAt(offset);
+    const fragment = fragmentAt(offset);
     const at = offset - starts[indexAt(offset)]!;
-    return piece.file.positionOf(piece.kind === 'known' ? indexToFileOffset(piece, at) : piece.offset);
+    return fragment.file.positionOf(fragment.kind === 'known' ? indexToFileOffset(fragment, at) : fragment.offset);
   };
   const offsetAt = (place: FilePlace): number | undefined => {
-    for (const [i, piece] of pieces.entries()) {
-      const index = piece.kind === 'known' ? filePositionToIndex(piece, place) : undefined;
+    for (const [i, fragment] of fragments.entries()) {
+      const index = fragment.kind === 'known' ? filePositionToIndex(fragment, place) : undefined;
       if (index !== undefined) return starts[i]! + index;
     }
     return undefined;

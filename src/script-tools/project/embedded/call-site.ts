@@ -25,15 +25,15 @@ const CLIENT_NAME_PATTERN = /redis|client|conn|pipeline|multi/i;
 
 /** Finds the calls that run the script at this position. `command` is the name that `defineCommand` gives it. */
 export function findCallSites(
-  program: SourceModule,
+  sourceModule: SourceModule,
   { tokens, index }: TokenPosition,
   command: string,
 ): readonly CallSite[] {
-  const { path, source } = program.file;
+  const { path, source } = sourceModule.file;
   if (!isJavaScriptFile(path) && !path.endsWith('.py')) return [];
   const reader = new CallReader(tokens, source);
   const at = (token: number, counts: ArgumentCounts): CallSite => ({
-    location: `${path}:${program.file.positionOf(tokens[token]?.start ?? 0).line}`,
+    location: `${path}:${sourceModule.file.positionOf(tokens[token]?.start ?? 0).line}`,
     ...counts,
   });
   const open = findEnclosingBracket(tokens, index);

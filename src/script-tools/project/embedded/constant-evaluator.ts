@@ -77,10 +77,10 @@ export class ConstantEvaluator {
   #nestingDepth = 0;
   #evaluatedTermCount = 0;
 
-  constructor(programs: SourceModules, reach: ImportMode) {
-    this.#sourceModules = programs;
-    this.#importMode = reach;
-    this.#isExact = reach === 'exact';
+  constructor(sourceModules: SourceModules, importMode: ImportMode) {
+    this.#sourceModules = sourceModules;
+    this.#importMode = importMode;
+    this.#isExact = importMode === 'exact';
   }
 
   /** Evaluates the expression that starts at a token. Except in `exact` mode, it stops before a `?` or a comparison. */
@@ -477,11 +477,11 @@ export class ConstantEvaluator {
    * Returns the contents of the Lua file that a call reads. The file name is the first string argument that ends in
    * `.lua`.
    */
-  #readFile(args: readonly Value[], program: SourceModule): Value {
+  #readFile(args: readonly Value[], sourceModule: SourceModule): Value {
     const name = args.map(toConstantString).find((text) => text?.endsWith('.lua'));
     return name === undefined
       ? UNKNOWN
-      : this.#importFile(name.startsWith('.') ? name : `./${name}`, program);
+      : this.#importFile(name.startsWith('.') ? name : `./${name}`, sourceModule);
   }
 
   /** Returns the result of importing a file: a module's exports, or the text of a Lua file. */
@@ -525,10 +525,10 @@ export class ConstantEvaluator {
 
   #resolveImport(
     { from, name }: { readonly from: string; readonly name: string },
-    program: SourceModule,
+    sourceModule: SourceModule,
     depth: number,
   ): Value {
-    const file = this.#openImport(program, from);
+    const file = this.#openImport(sourceModule, from);
     if (file === undefined) return UNKNOWN;
     if (!(file instanceof SourceModule)) return fileContentsAsValue(file);
     if (name === '*') return { kind: 'members', getMember: (each) => this.#resolveExport(file, each, depth) };
@@ -573,8 +573,8 @@ export class ConstantEvaluator {
       const added = this.#evaluateConditional(value.tokens, value.index, scope);
       const isSure = block === declaration.block;
       const range = [value.tokens[value.index], value.tokens[added.nextIndex - 1]] as const;
-      const pieces = this.#toFragments(isSure ? added.value : UNKNOWN, range, scope);
-      return addsLineBreak ? withLineBreak(pieces) : pieces;
+      const fragments = this.#toFragments(isSure ? added.value : UNKNOWN, range, scope);
+      return addsLineBreak ? withLineBreak(fragments) : fragments;
     });
     const sum = all.length === 0 || own.kind !== 'text' ? own : concatenate([own.fragments, ...all]);
     const value =
@@ -652,7 +652,7 @@ export class ConstantEvaluator {
 function joinConstantPath(parts: readonly Value[]): Value {
   const texts = parts.map((part) => (part.kind === 'text' ? part.fragments : undefined));
   const known = texts.slice(0, texts.findLastIndex(Boolean) + 1);
-  const names = known.slice(known.lastIndexOf(undefined) + 1).flatMap((pieces) => (pieces ? [pieces] : []));
+  const names = known.slice(known.lastIndexOf(undefined) + 1).flatMap((fragments) => (fragments ? [fragments] : []));
   return names.length === 0
     ? UNKNOWN
     : concatenate(names.map((name, i) => (i < names.length - 1 ? withSuffix(name, '/') : name)));

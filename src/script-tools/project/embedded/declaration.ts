@@ -69,16 +69,16 @@ function appendToMapEntry<Key, Value>(lists: Map<Key, Value[]>, key: Key, value:
 }
 
 /**
- * Returns the index of the name that the `=` or `:` at index `mark` assigns to. In `name: string =`, that is the name
+ * Returns the index of the name that the `=` or `:` at index `operatorIndex` assigns to. In `name: string =`, that is the name
  * and not the type.
  */
-export function findAssignedNameIndex(tokens: readonly Token[], mark: number): number {
-  if (textOf(tokens[mark]) !== '=' || textOf(tokens[mark - 2]) !== ':') return mark - 1;
+export function findAssignedNameIndex(tokens: readonly Token[], operatorIndex: number): number {
+  if (textOf(tokens[operatorIndex]) !== '=' || textOf(tokens[operatorIndex - 2]) !== ':') return operatorIndex - 1;
   // In Python, the colon may instead end the previous line, as in `if x:`.
   const isType =
-    /^(?:string|str)$/.test(textOf(tokens[mark - 1]) ?? '') ||
-    DECLARATION_KEYWORDS.test(textOf(tokens[mark - 4]) ?? '');
-  return isType ? mark - 3 : mark - 1;
+    /^(?:string|str)$/.test(textOf(tokens[operatorIndex - 1]) ?? '') ||
+    DECLARATION_KEYWORDS.test(textOf(tokens[operatorIndex - 4]) ?? '');
+  return isType ? operatorIndex - 3 : operatorIndex - 1;
 }
 
 export function findDeclarations(tokens: readonly Token[], source: string): Declarations {

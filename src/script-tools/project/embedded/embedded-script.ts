@@ -37,27 +37,27 @@ export interface EmbeddedScript extends ExpandedScript {
 
 export function collectEmbeddedScripts(
   texts: readonly ScriptCandidate[],
-  programs: SourceModules,
+  sourceModules: SourceModules,
 ): readonly EmbeddedScript[] {
-  const byPieces = new Map<string, ScriptCandidate>();
+  const byFragments = new Map<string, ScriptCandidate>();
   for (const text of texts) {
     const key = fragmentIdsOf(text.fragments).join();
-    const known = byPieces.get(key);
-    byPieces.set(key, known === undefined ? text : mergeScriptCandidates(known, text));
+    const known = byFragments.get(key);
+    byFragments.set(key, known === undefined ? text : mergeScriptCandidates(known, text));
   }
-  const all = [...byPieces.values()];
+  const all = [...byFragments.values()];
   const users = new Map<string, ScriptCandidate[]>();
   for (const text of all)
     for (const id of new Set(fragmentIdsOf(text.fragments))) users.set(id, [...(users.get(id) ?? []), text]);
   return all
     .filter((text) => !isFragment(text, users) && !isMessageQuotingScript(text, users))
-    .map((text) => toEmbeddedScript(text, programs));
+    .map((text) => toEmbeddedScript(text, sourceModules));
 }
 
 /** Returns an ID for each fragment of a script, made of the fragment's file path and start offset. */
-function fragmentIdsOf(pieces: readonly Fragment[]): readonly string[] {
-  return pieces.map((piece) =>
-    piece.kind === 'known' ? `${piece.file.path}:${piece.start}` : `?${piece.file.path}:${piece.offset}`,
+function fragmentIdsOf(fragments: readonly Fragment[]): readonly string[] {
+  return fragments.map((fragment) =>
+    fragment.kind === 'known' ? `${fragment.file.path}:${fragment.start}` : `?${fragment.file.path}:${fragment.offset}`,
   );
 }
 
@@ -74,7 +74,7 @@ function mergeScriptCandidates(a: ScriptCandidate, b: ScriptCandidate): ScriptCa
 }
 
 const constantTextOf = ({ fragments }: ScriptCandidate): string =>
-  fragments.map((piece) => (piece.kind === 'known' ? piece.value : 'x')).join('');
+  fragments.map((fragment) => (fragment.kind === 'known' ? fragment.value : 'x')).join('');
 
 /** Whether a string is only a fragment of a larger script. A string that is run directly is never a fragment. */
 function isFragment(text: ScriptCandidate, users: ReadonlyMap<string, readonly ScriptCandidate[]>): boolean {
@@ -107,7 +107,7 @@ function isMessageQuotingScript(
 
 const fillWithSourceExpression: PlaceholderFiller = ({ expression }) => `\${${expression}}`;
 
-function toEmbeddedScript(text: ScriptCandidate, programs: SourceModules): EmbeddedScript {
+function toEmbeddedScript(text: ScriptCandidate, sourceModules: SourceModules): EmbeddedScript {
   const { sourceModule, fragments, name, aliases = [], luaEvidence, callSites = [] } = text;
   const { path } = sourceModule.file;
   const assembled = assembleScript(fragments, fillWithSourceExpression);
@@ -117,13 +117,13 @@ function toEmbeddedScript(text: ScriptCandidate, programs: SourceModules): Embed
     name,
     allNames: [...new Set([name, ...aliases])].filter((each) => each !== ''),
     fragments,
-    dynamicFragments: fragments.filter((piece) => piece.kind === 'unknown'),
+    dynamicFragments: fragments.filter((fragment) => fragment.kind === 'unknown'),
     isCertainlyLua: luaEvidence !== undefined || looksLikeLua(constantTextOf(text)),
     isSentToRedis: luaEvidence === 'run',
     isAppended: isAppended(text.position),
     callSites,
     evaluateExactly: () =>
-      toEmbeddedScript({ ...text, fragments: evaluateExactly(text, programs) }, programs),
+      toEmbeddedScript({ ...text, fragments: evaluateExactly(text, sourceModules) }, sourceModules),
     text: bytes(fromText(assembled.text)),
     origins,
     includedFiles: new Set(origins.map(({ file }) => file).filter((file) => file !== path)),

@@ -104,8 +104,8 @@ export const LANGUAGES: Readonly<Record<string, Language>> = {
  * Returns a file's language from its extension. Returns undefined for JavaScript, TypeScript and unknown extensions.
  */
 export function languageOf(path: string): string | undefined {
-  const ending = path.slice(path.lastIndexOf('.') + 1);
-  return Object.keys(LANGUAGES).find((name) => LANGUAGES[name]?.extensions.includes(ending));
+  const extension = path.slice(path.lastIndexOf('.') + 1);
+  return Object.keys(LANGUAGES).find((name) => LANGUAGES[name]?.extensions.includes(extension));
 }
 
 const IDENTIFIER_PATTERN = /[$@]?[A-Za-z_\x80-\uffff][\w\x80-\uffff]*[!?]?/y;

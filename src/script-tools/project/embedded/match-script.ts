@@ -48,13 +48,13 @@ export interface SegmentMatch {
   readonly start: number;
 }
 
-export function buildScriptPattern(pieces: readonly Fragment[]): ScriptPattern {
+export function buildScriptPattern(fragments: readonly Fragment[]): ScriptPattern {
   const constantSegments: { text: string; readonly fragments: ConstantFragment[] }[] = [];
-  const isUnsure = (piece: Fragment | undefined): boolean =>
-    piece !== undefined && (piece.kind === 'unknown' || piece.isGuess === true);
-  for (const [i, piece] of pieces.entries()) {
+  const isUnsure = (fragment: Fragment | undefined): boolean =>
+    fragment !== undefined && (fragment.kind === 'unknown' || fragment.isGuess === true);
+  for (const [i, piece] of fragments.entries()) {
     if (piece.kind === 'unknown' || isUnsure(piece)) continue;
-    if (i === 0 || isUnsure(pieces[i - 1])) constantSegments.push({ text: '', fragments: [] });
+    if (i === 0 || isUnsure(fragments[i - 1])) constantSegments.push({ text: '', fragments: [] });
     const segment = constantSegments[constantSegments.length - 1]!;
     const fragment = i === 0 ? { ...piece, value: blankShebang(piece.value) } : piece;
     segment.text += fragment.value.replace(IGNORED_PATTERN, '');
@@ -63,8 +63,8 @@ export function buildScriptPattern(pieces: readonly Fragment[]): ScriptPattern {
   return {
     constantSegments,
     constantLength: constantSegments.reduce((sum, { text }) => sum + text.length, 0),
-    startsWithWildcard: isUnsure(pieces[0]),
-    endsWithWildcard: isUnsure(pieces.at(-1)),
+    startsWithWildcard: isUnsure(fragments[0]),
+    endsWithWildcard: isUnsure(fragments.at(-1)),
   };
 }
 

@@ -22,33 +22,33 @@ export function isGenerated(source: string): boolean {
  */
 export function readEmbeddedScripts(
   files: ReadonlyMap<string, string>,
-  programs: SourceModules,
+  sourceModules: SourceModules,
   language?: string,
 ): readonly EmbeddedScript[] {
-  const scripts = readEmbeddedAndImportedScripts(files, programs, language);
+  const scripts = readEmbeddedAndImportedScripts(files, sourceModules, language);
   return scripts.filter(({ fragments }) => fragments.some(({ file }) => files.has(file.path)));
 }
 
 /** Like `readEmbeddedScripts`, but includes the scripts that consist only of imported files. */
 export function readEmbeddedAndImportedScripts(
   files: ReadonlyMap<string, string>,
-  programs: SourceModules,
+  sourceModules: SourceModules,
   language?: string,
 ): readonly EmbeddedScript[] {
   const own = [...files].filter(([, source]) => !isGenerated(source));
   const read = own.map(([path, source]) =>
-    programs.add(path, source, isSourceFile(path) ? undefined : language),
+    sourceModules.add(path, source, isSourceFile(path) ? undefined : language),
   );
-  const withScripts = read.filter((program) => program.mayHaveScript);
+  const withScripts = read.filter((sourceModule) => sourceModule.mayHaveScript);
   const imports = buildImportPattern(withScripts.map(({ file }) => file.path));
   // Many files share a name such as types.ts, so resolve each candidate import to see which file it really is.
   const isUser = ({ file }: SourceModule): boolean =>
     [...file.source.matchAll(imports)].some(({ 1: path }) => {
-      const imported = programs.resolveImport(file, path as string);
+      const imported = sourceModules.resolveImport(file, path as string);
       return imported instanceof SourceModule && imported.mayHaveScript;
     }) || /\.lua['"`?]/.test(file.source);
-  const users = read.filter((program) => !program.mayHaveScript && isUser(program));
-  return collectEmbeddedScripts([...withScripts, ...users].flatMap(createScriptFinder(programs)), programs);
+  const users = read.filter((sourceModule) => !sourceModule.mayHaveScript && isUser(sourceModule));
+  return collectEmbeddedScripts([...withScripts, ...users].flatMap(createScriptFinder(sourceModules)), sourceModules);
 }
 
 /** Builds a pattern that matches import specifiers whose last segment is the name of one of these files. */

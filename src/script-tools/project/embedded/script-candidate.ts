@@ -59,11 +59,11 @@ const LOOKBEHIND_TOKENS = 4;
 
 /** Returns a function that finds the scripts and script fragments in a source file. */
 export function createScriptFinder(
-  programs: SourceModules,
-): (program: SourceModule) => readonly ScriptCandidate[] {
-  const near = new ConstantEvaluator(programs, 'scripts');
-  const all = new ConstantEvaluator(programs, 'all');
-  return (program) => evaluateStrings(program, [near, all]).filter(isScript).map(withCallSites);
+  sourceModules: SourceModules,
+): (sourceModule: SourceModule) => readonly ScriptCandidate[] {
+  const near = new ConstantEvaluator(sourceModules, 'scripts');
+  const all = new ConstantEvaluator(sourceModules, 'all');
+  return (sourceModule) => evaluateStrings(sourceModule, [near, all]).filter(isScript).map(withCallSites);
 }
 
 function withCallSites(text: ScriptCandidate): ScriptCandidate {
@@ -74,12 +74,12 @@ function withCallSites(text: ScriptCandidate): ScriptCandidate {
 /** Evaluates a script again without guessing. Whatever is not certain becomes an unknown piece. */
 export function evaluateExactly(
   { sourceModule, position }: ScriptCandidate,
-  programs: SourceModules,
+  sourceModules: SourceModules,
 ): readonly Fragment[] {
   const { file } = sourceModule;
   const { tokens, index } = position;
   const offset = tokens[index]?.start ?? 0;
-  const constants = new ConstantEvaluator(programs, 'exact');
+  const constants = new ConstantEvaluator(sourceModules, 'exact');
   const value =
     constants.evaluateWithAppends(sourceModule, findAssignedName(file.source, tokens, index), offset) ??
     constants.evaluateAt(sourceModule, position).value;
@@ -90,9 +90,9 @@ export function evaluateExactly(
  * Returns every string in a source file, whether or not it looks like a script. Imports are only followed into files
  * that may contain scripts.
  */
-export function findAllStrings(program: SourceModule, programs: SourceModules): readonly ScriptCandidate[] {
-  const near = new ConstantEvaluator(programs, 'scripts');
-  return evaluateStrings(program, [near, near]);
+export function findAllStrings(sourceModule: SourceModule, sourceModules: SourceModules): readonly ScriptCandidate[] {
+  const near = new ConstantEvaluator(sourceModules, 'scripts');
+  return evaluateStrings(sourceModule, [near, near]);
 }
 
 /**
@@ -100,16 +100,16 @@ export function findAllStrings(program: SourceModule, programs: SourceModules): 
  * which follows every import.
  */
 function evaluateStrings(
-  program: SourceModule,
+  sourceModule: SourceModule,
   [near, all]: readonly [ConstantEvaluator, ConstantEvaluator],
 ): readonly ScriptCandidate[] {
   const found: ScriptCandidate[] = [];
   const search = (tokens: readonly Token[]): void => {
     for (let i = 0; i < tokens.length; ) {
       const position = { tokens, index: i };
-      const first = evaluateStringAt(program, position, near);
+      const first = evaluateStringAt(sourceModule, position, near);
       const isOpen = near !== all && first !== undefined && mayResolveFurther(first.script);
-      const text = isOpen ? evaluateStringAt(program, position, all) : first;
+      const text = isOpen ? evaluateStringAt(sourceModule, position, all) : first;
       if (text === undefined) {
         const token = tokens[i++]!;
         if (token.kind === 'string') for (const part of interpolationsOf(token)) search(part);
@@ -119,7 +119,7 @@ function evaluateStrings(
       i = text.next;
     }
   };
-  search(program.tokens);
+  search(sourceModule.tokens);
   return found;
 }
 
@@ -275,8 +275,8 @@ function isMarkedAsLua({ file: { source } }: SourceModule, tokens: readonly Toke
 }
 
 const isDynamic = ({ kind }: Fragment): boolean => kind === 'unknown';
-const constantFragmentsOf = (pieces: readonly Fragment[]): readonly ConstantFragment[] =>
-  pieces.filter((piece) => piece.kind === 'known');
+const constantFragmentsOf = (fragments: readonly Fragment[]): readonly ConstantFragment[] =>
+  fragments.filter((fragment) => fragment.kind === 'known');
 
 function isScript({ fragments, luaEvidence }: ScriptCandidate): boolean {
   const text = constantFragmentsOf(fragments)

@@ -60,18 +60,18 @@ export class SourceModules {
   readonly #filesByPath = new Map<string, SourceModule | SourceFile | undefined>();
   readonly #resolvedImports = new Map<string, SourceModule | SourceFile | undefined>();
 
-  /** Paths are relative to `root`. `textOf` supplies the contents of files that are open in an editor. */
-  constructor(root: string, textOf: EditorTextLookup = () => undefined) {
+  /** Paths are relative to `root`. `readEditorText` supplies the contents of files that are open in an editor. */
+  constructor(root: string, readEditorText: EditorTextLookup = () => undefined) {
     this.#root = root;
-    this.#readEditorText = textOf;
+    this.#readEditorText = readEditorText;
     this.#aliases = new ImportAliases(root);
   }
 
   /** Registers a source file whose text is already known. */
   add(path: string, source: string, language?: string): SourceModule {
-    const program = new SourceModule(new SourceFile(path, source), language);
-    this.#filesByPath.set(path, program);
-    return program;
+    const sourceModule = new SourceModule(new SourceFile(path, source), language);
+    this.#filesByPath.set(path, sourceModule);
+    return sourceModule;
   }
 
   /** Returns a source file that has already been loaded. */
@@ -107,7 +107,7 @@ export class SourceModules {
     // TypeScript files are imported with a .js extension.
     const stem = wanted.replace(/\.([cm]?)js$/, '.$1ts');
     for (const each of [...new Set([stem, wanted])]) {
-      const found = IMPORT_SUFFIXES.map((ending) => `${each}${ending}`).find((file) => this.#exists(file));
+      const found = IMPORT_SUFFIXES.map((extension) => `${each}${extension}`).find((file) => this.#exists(file));
       if (found !== undefined) return this.#loadFile(found);
     }
     return undefined;

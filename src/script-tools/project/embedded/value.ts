@@ -29,20 +29,20 @@ export const UNKNOWN: Value = { kind: 'unknown' };
 const MAX_FRAGMENTS = 2000;
 
 export function concatenate(parts: readonly (readonly Fragment[])[]): Value {
-  const fragments = parts.flat().filter((piece) => piece.kind === 'unknown' || piece.value !== '');
+  const fragments = parts.flat().filter((fragment) => fragment.kind === 'unknown' || fragment.value !== '');
   return fragments.length > MAX_FRAGMENTS ? UNKNOWN : { kind: 'text', fragments };
 }
 
 /** Appends a line break to a string. */
-export function withLineBreak(pieces: readonly Fragment[]): readonly Fragment[] {
-  return withSuffix(pieces, '\n');
+export function withLineBreak(fragments: readonly Fragment[]): readonly Fragment[] {
+  return withSuffix(fragments, '\n');
 }
 
-export function withSuffix(pieces: readonly Fragment[], end: string): readonly Fragment[] {
-  const last = pieces.at(-1);
+export function withSuffix(fragments: readonly Fragment[], end: string): readonly Fragment[] {
+  const last = fragments.at(-1);
   return last?.kind === 'known'
-    ? [...pieces.slice(0, -1), { ...last, value: `${last.value}${end}` }]
-    : pieces;
+    ? [...fragments.slice(0, -1), { ...last, value: `${last.value}${end}` }]
+    : fragments;
 }
 
 interface Replacement {
@@ -54,33 +54,33 @@ interface Replacement {
 
 /** Replaces a placeholder in a string with other pieces. */
 export function replacePlaceholder(
-  pieces: readonly Fragment[],
+  fragments: readonly Fragment[],
   { search, replacement, replacesAll }: Replacement,
 ): Value {
   const parts: (readonly Fragment[])[] = [];
   let isWanted = true;
-  for (const piece of pieces) {
-    if (piece.kind === 'unknown') {
-      parts.push([piece]);
+  for (const fragment of fragments) {
+    if (fragment.kind === 'unknown') {
+      parts.push([fragment]);
       continue;
     }
     let from = 0;
-    for (let at = piece.value.indexOf(search); isWanted && at >= 0; at = piece.value.indexOf(search, from)) {
-      parts.push([sliceFragment(piece, from, at)], replacement);
+    for (let at = fragment.value.indexOf(search); isWanted && at >= 0; at = fragment.value.indexOf(search, from)) {
+      parts.push([sliceFragment(fragment, from, at)], replacement);
       from = at + search.length;
       isWanted = replacesAll;
     }
-    parts.push([sliceFragment(piece, from, piece.value.length)]);
+    parts.push([sliceFragment(fragment, from, fragment.value.length)]);
   }
   return concatenate(parts);
 }
 
-function sliceFragment(piece: ConstantFragment, from: number, to: number): ConstantFragment {
-  const characterOffsets = piece.characterOffsets?.slice(from, to + 1);
+function sliceFragment(fragment: ConstantFragment, from: number, to: number): ConstantFragment {
+  const characterOffsets = fragment.characterOffsets?.slice(from, to + 1);
   return {
-    ...piece,
-    value: piece.value.slice(from, to),
-    start: indexToFileOffset(piece, from),
+    ...fragment,
+    value: fragment.value.slice(from, to),
+    start: indexToFileOffset(fragment, from),
     ...(characterOffsets && { characterOffsets }),
   };
 }
@@ -91,34 +91,34 @@ export function applyTrim(value: Value, method: string): Value {
   if (text === undefined || value.kind !== 'text') return UNKNOWN;
   let from = /End|Right/.test(method) ? 0 : text.length - text.trimStart().length;
   let to = /Start|Left/.test(method) ? text.length : text.trimEnd().length;
-  const parts = (value.fragments as readonly ConstantFragment[]).map((piece) => {
-    const part = sliceFragment(piece, Math.max(0, from), Math.max(0, to));
-    from -= piece.value.length;
-    to -= piece.value.length;
+  const parts = (value.fragments as readonly ConstantFragment[]).map((fragment) => {
+    const part = sliceFragment(fragment, Math.max(0, from), Math.max(0, to));
+    from -= fragment.value.length;
+    to -= fragment.value.length;
     return part;
   });
   return concatenate([parts]);
 }
 
-function isBlank(pieces: readonly Fragment[]): boolean {
-  return pieces.every((piece) => piece.kind === 'known' && piece.value.trim() === '');
+function isBlank(fragments: readonly Fragment[]): boolean {
+  return fragments.every((fragment) => fragment.kind === 'known' && fragment.value.trim() === '');
 }
 
 /** Picks one of two alternatives: the first non-blank string, with its pieces marked as `isGuess`. */
 export function pickAlternative(a: Value, b: Value): Value {
   const texts = [a, b].flatMap((value) => (value.kind === 'text' ? [value.fragments] : []));
-  const taken = texts.find((pieces) => !isBlank(pieces)) ?? texts[0];
+  const taken = texts.find((fragments) => !isBlank(fragments)) ?? texts[0];
   return taken === undefined ? UNKNOWN : { kind: 'text', fragments: taken.map(markAsGuess) };
 }
 
-function markAsGuess(piece: Fragment): Fragment {
-  return piece.kind === 'known' ? { ...piece, isGuess: true } : piece;
+function markAsGuess(fragment: Fragment): Fragment {
+  return fragment.kind === 'known' ? { ...fragment, isGuess: true } : fragment;
 }
 
 /** Returns the string if all its pieces are known, and otherwise undefined. */
 export function toConstantString(value: Value): string | undefined {
   if (value.kind !== 'text') return undefined;
-  const known = value.fragments.flatMap((piece) => (piece.kind === 'known' ? [piece.value] : []));
+  const known = value.fragments.flatMap((fragment) => (fragment.kind === 'known' ? [fragment.value] : []));
   return known.length === value.fragments.length ? known.join('') : undefined;
 }
 

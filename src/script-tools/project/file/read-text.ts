@@ -24,8 +24,8 @@ export async function readText(file: string, what: string): Promise<ByteString> 
 }
 
 /** Reads a script, preferring the editor's text if the file is open. */
-export function readPreferringEditor(file: string, textOf?: EditorTextLookup): ByteString {
-  const open = textOf?.(file);
+export function readPreferringEditor(file: string, readEditorText?: EditorTextLookup): ByteString {
+  const open = readEditorText?.(file);
   return open === undefined ? readAndDecode(file, 'the script').text : fromText(open);
 }
 

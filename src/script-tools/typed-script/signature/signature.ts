@@ -111,8 +111,8 @@ export class SignatureInference {
   }
 
   /** @throws Error if a `tidelock: returns` comment is invalid */
-  infer({ body, comments: remarks, minKeys = 0 }: InferenceTarget): Signature {
-    const comments = toText(bytes(remarks.map(({ text }) => text).join('\n')));
+  infer({ body, comments: luaComments, minKeys = 0 }: InferenceTarget): Signature {
+    const comments = toText(bytes(luaComments.map(({ text }) => text).join('\n')));
     const analysis = this.#analyseValues(body);
     const { block } = body ?? this.#chunk;
     const uses = new ParameterUses(block, body?.parameters);

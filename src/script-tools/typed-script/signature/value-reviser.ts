@@ -37,10 +37,10 @@ export class ValueReviser {
 
   readonly #numberVariables: ReadonlySet<Variable>;
 
-  /** @param numbers the variables that are always numbers */
-  constructor(tables: TableWrites, numbers: ReadonlySet<Variable>) {
-    this.#numberVariables = numbers;
-    this.#tableWrites = tables;
+  /** @param numberVariables the variables that are always numbers */
+  constructor(tableWrites: TableWrites, numberVariables: ReadonlySet<Variable>) {
+    this.#numberVariables = numberVariables;
+    this.#tableWrites = tableWrites;
   }
 
   /** Drops the assumptions that the last analysis has contradicted. Returns whether there were any. */

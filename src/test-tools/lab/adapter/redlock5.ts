@@ -13,7 +13,7 @@ interface Redlock5 {
     resources: readonly string[],
     ttlMs: number,
     settings: { readonly automaticExtensionThreshold: number },
-    routine: (signal: AbortSignal) => Promise<void>,
+    callback: (signal: AbortSignal) => Promise<void>,
   ): Promise<unknown>;
   on(event: string, listener: () => void): unknown;
 }
@@ -69,9 +69,9 @@ function wrapLibrary(locks: Redlock5, world: World, ttlMs: number): LockLibrary<
     extend: (held, ttlMs) => held.extend(ttlMs),
     release: (held) => held.release(),
     ...(thresholdMs > 0 && {
-      using: ({ resource, ttlMs }, routine) =>
+      using: ({ resource, ttlMs }, callback) =>
         locks.using([resource], ttlMs, { automaticExtensionThreshold: thresholdMs }, (signal) =>
-          routine({ signal }),
+          callback({ signal }),
         ),
     }),
     remainingMs: ({ expiration }) => expiration - world.nowMs(),

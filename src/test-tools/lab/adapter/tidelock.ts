@@ -104,8 +104,8 @@ function wrapLibrary(locks: QuorumLocks, kind: TidelockOptions['kind'], isMutex:
       return held;
     },
     release: (held) => held.release(),
-    using: (request, routine) =>
-      locks.using(request.resources ?? [request.resource], optionsOf(request), routine),
+    using: (request, callback) =>
+      locks.using(request.resources ?? [request.resource], optionsOf(request), callback),
     ...(isMutex && wrapOptionalMethods(locks)),
     remainingMs: (held) => held.remainingMs,
     signal: (held) => held.signal,
@@ -121,10 +121,10 @@ function wrapOptionalMethods(
   locks: QuorumLocks,
 ): Pick<LockLibrary<Lock>, 'runOnce' | 'elect' | 'transfer' | 'adopt'> {
   return {
-    runOnce: ({ resource, ttlMs, signal }, routine) =>
-      runOnce(locks, resource, { ttlMs, periodMs: ttlMs, ...(signal && { signal }) }, routine),
-    elect: ({ resource, ttlMs }, routine) => {
-      const election = new Election(locks, resource, routine, { ttlMs, onError: () => {} });
+    runOnce: ({ resource, ttlMs, signal }, callback) =>
+      runOnce(locks, resource, { ttlMs, periodMs: ttlMs, ...(signal && { signal }) }, callback),
+    elect: ({ resource, ttlMs }, callback) => {
+      const election = new Election(locks, resource, callback, { ttlMs, onError: () => {} });
       return () => election.resign();
     },
     transfer: (held) => held.transfer(),

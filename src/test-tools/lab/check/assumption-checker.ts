@@ -68,10 +68,10 @@ export class AssumptionChecker {
     sinceUs: number,
     untilUs: number,
   ): readonly AssumptionBreach[] {
-    const felt = this.#countLimitedFaults[assumption].filter(
+    const overlapping = this.#countLimitedFaults[assumption].filter(
       (fault) => sinceUs <= (fault.untilUs ?? fault.atUs) && fault.atUs <= untilUs,
     );
-    const distinct = [...new Map(felt.map((fault) => [fault.targetId, fault])).values()];
+    const distinct = [...new Map(overlapping.map((fault) => [fault.targetId, fault])).values()];
     const beyond = distinct.length > this.#assumptions[assumption] ? distinct : [];
     return beyond.map(({ atUs, description: sentence }) => ({ assumption, atUs, untilUs: atUs, sentence }));
   }
@@ -160,14 +160,14 @@ interface BreachCheckContext {
   readonly endAtUs: number;
 }
 
-type EventCheck<Kind extends EventKind> = (event: EventOf<Kind>, account: BreachCheckContext) => void;
+type EventCheck<Kind extends EventKind> = (event: EventOf<Kind>, context: BreachCheckContext) => void;
 
 /** Checks for the assumptions that a single event can break. */
 const EVENT_CHECKS: { readonly [Kind in EventKind]?: EventCheck<Kind> } = {
   'clock-step': ({ at, node, byUs }, { assumptions, standaloneBreaches }) => {
     if (Math.abs(byUs) <= assumptions.clockStepUs) return;
-    const way = byUs < 0 ? 'back' : 'forward';
-    const sentence = `At ${formatInstant(at)}, ${node}'s clock jumps ${way} by ${formatDuration(Math.abs(byUs))} (allowed: ${formatDuration(assumptions.clockStepUs)}).`;
+    const direction = byUs < 0 ? 'back' : 'forward';
+    const sentence = `At ${formatInstant(at)}, ${node}'s clock jumps ${direction} by ${formatDuration(Math.abs(byUs))} (allowed: ${formatDuration(assumptions.clockStepUs)}).`;
     standaloneBreaches.push({ assumption: 'clockStepUs', atUs: at, untilUs: at, sentence });
   },
   slow: ({ at, instance, forUs }, { assumptions, standaloneBreaches }) => {

@@ -126,15 +126,15 @@ export type JudgedViolation = CheckedViolation;
 export type PromiseResult = GuaranteeResult;
 
 function runChecker(checker: Checker, facts: RunFacts, budget: AssumptionChecker): GuaranteeResult {
-  const { guarantee: promise, description: about } = checker;
-  if (!checker.appliesTo(facts)) return { promise, about, outcome: 'unpromised', violations: [] };
+  const { guarantee, description: about } = checker;
+  if (!checker.appliesTo(facts)) return { promise: guarantee, about, outcome: 'unpromised', violations: [] };
   const violations = classifyViolations(takeFirstViolations(checker.findViolations(facts)), budget);
-  return { promise, about, outcome: worstVerdict(violations), violations };
+  return { promise: guarantee, about, outcome: worstVerdict(violations), violations };
 }
 
-function checkLinearizability(facts: RunFacts, budget: AssumptionChecker): GuaranteeResult {
+function checkLinearizability(facts: RunFacts, checker: AssumptionChecker): GuaranteeResult {
   const found = checkMutexLinearizability(facts);
-  const violations = classifyViolations(found.violations.slice(0, MAX_VIOLATIONS), budget);
+  const violations = classifyViolations(found.violations.slice(0, MAX_VIOLATIONS), checker);
   const isUndecided = violations.length === 0 && found.undecidedResources.length > 0;
   const outcome = isUndecided ? 'undecided' : worstVerdict(violations);
   return { promise: 'linearizable', about: LINEARIZABILITY_DESCRIPTION, outcome, violations };
@@ -151,10 +151,10 @@ function takeFirstViolations(violations: Iterable<Violation>): readonly Violatio
 
 function classifyViolations(
   violations: readonly Violation[],
-  budget: AssumptionChecker,
+  checker: AssumptionChecker,
 ): readonly CheckedViolation[] {
   return violations.map((violation) => {
-    const broken = budget.findBreachesBefore(violation);
+    const broken = checker.findBreachesBefore(violation);
     return { ...violation, verdict: broken.length === 0 ? 'inside' : 'outside', broken };
   });
 }

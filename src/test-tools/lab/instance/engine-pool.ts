@@ -21,10 +21,10 @@ class DelegatingWorld implements World {
    */
   isStopped = false;
 
-  /** @param nextName returns the names that a stopped engine uses instead of random ones */
-  constructor(world: World, nextName: () => string) {
+  /** @param nextRandomName returns the names that a stopped engine uses instead of random ones */
+  constructor(world: World, nextRandomName: () => string) {
     this.#world = world;
-    this.#nextRandomName = nextName;
+    this.#nextRandomName = nextRandomName;
   }
 
   delegateTo(world: World): void {

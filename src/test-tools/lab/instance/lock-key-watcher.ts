@@ -61,9 +61,9 @@ export class LockKeyWatcher {
   /** The tracked lock keys, indexed by Redis key, or by key and reader for read locks. */
   readonly #keys = new Map<string, TrackedKey>();
 
-  constructor(machine: Machine, tools: LockKeyWatcherContext) {
+  constructor(machine: Machine, context: LockKeyWatcherContext) {
     this.#machine = machine;
-    this.#context = tools;
+    this.#context = context;
     machine.onClockChange = () => this.#rescheduleExpiries();
   }
 

@@ -77,11 +77,11 @@ export class ServerGroup implements Deployment {
   /** The server that has crashed or was cut off. */
   #faultedNode: GroupNode | undefined;
 
-  constructor(machine: Machine, tools: ServerGroupContext) {
+  constructor(machine: Machine, context: ServerGroupContext) {
     this.#machine = machine;
-    this.#context = tools;
-    this.hasOneAddress = !tools.usesSocketClients;
-    this.#host = new SimulatedHost(machine, tools.pool, (engine, before) => this.#onPromoted(engine, before));
+    this.#context = context;
+    this.hasOneAddress = !context.usesSocketClients;
+    this.#host = new SimulatedHost(machine, context.pool, (engine, before) => this.#onPromoted(engine, before));
   }
 
   get masters(): readonly Engine[] {
@@ -164,7 +164,7 @@ interface GroupLocation {
   readonly host: string;
 }
 
-async function startReplicaSet(location: GroupLocation, runsOn: SimulatedHost): Promise<ReplicaSetOrCluster> {
+async function startReplicaSet(location: GroupLocation, serverHost: SimulatedHost): Promise<ReplicaSetOrCluster> {
   const group = await ReplicaSet.start(
     {
       name: MASTER_NAME,
@@ -174,7 +174,7 @@ async function startReplicaSet(location: GroupLocation, runsOn: SimulatedHost): 
       sentinelPort: FIRST_SENTINEL_PORT,
       ...location,
     },
-    runsOn,
+    serverHost,
   );
   const { nodes, sentinels } = group;
   return {
@@ -196,10 +196,10 @@ async function startReplicaSet(location: GroupLocation, runsOn: SimulatedHost): 
   };
 }
 
-async function startCluster(location: GroupLocation, runsOn: SimulatedHost): Promise<ReplicaSetOrCluster> {
+async function startCluster(location: GroupLocation, serverHost: SimulatedHost): Promise<ReplicaSetOrCluster> {
   const cluster = await Cluster.start(
     { masters: CLUSTER_MASTER_COUNT, replicas: REPLICAS_PER_MASTER, port: FIRST_PORT, ...location },
-    runsOn,
+    serverHost,
   );
   const { nodes } = cluster;
   const find = (node: GroupNode) => nodes.find((each) => each === node);

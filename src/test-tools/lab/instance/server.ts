@@ -38,17 +38,17 @@ export class Server {
   #removalEventKind: 'key-released' | 'key-evicted' = 'key-released';
   #unsubscribers: readonly (() => void)[] = [];
 
-  constructor(machine: Machine, tools: ServerContext) {
+  constructor(machine: Machine, context: ServerContext) {
     this.machine = machine;
-    this.#recorder = tools.recorder;
-    this.#lockKeyWatcher = new LockKeyWatcher(machine, tools);
-    const { topology = 'single', address = '' } = tools;
+    this.#recorder = context.recorder;
+    this.#lockKeyWatcher = new LockKeyWatcher(machine, context);
+    const { topology = 'single', address = '' } = context;
     const onMasterReplaced = (change: MasterReplacement): void => this.#recordMasterReplacement(change);
     const findLockKey = (): string | undefined => this.#lockKeyWatcher.keys[0];
     this.#deployment =
       topology === 'single'
-        ? new SingleServer(machine, { ...tools, onMasterReplaced })
-        : new ServerGroup(machine, { ...tools, topology, address, onMasterReplaced, findLockKey });
+        ? new SingleServer(machine, { ...context, onMasterReplaced })
+        : new ServerGroup(machine, { ...context, topology, address, onMasterReplaced, findLockKey });
     this.#subscribeToWrites();
   }
 

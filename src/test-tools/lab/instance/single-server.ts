@@ -35,11 +35,11 @@ export class SingleServer implements Deployment {
   #isRunning = true;
   #lagUs = 0;
 
-  constructor(machine: Machine, tools: SingleServerContext) {
+  constructor(machine: Machine, context: SingleServerContext) {
     this.#machine = machine;
-    this.#context = tools;
-    this.#recoveriesLeft = tools.plannedRecoveryCount;
-    this.#engine = tools.pool.take(machine);
+    this.#context = context;
+    this.#recoveriesLeft = context.plannedRecoveryCount;
+    this.#engine = context.pool.take(machine);
     this.#attachReplica();
   }
 

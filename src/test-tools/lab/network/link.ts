@@ -105,8 +105,8 @@ export class Link {
     return connection;
   }
 
-  isBlocked(way: Direction): boolean {
-    return this.#isBlockedByDirection[way];
+  isBlocked(direction: Direction): boolean {
+    return this.#isBlockedByDirection[direction];
   }
 
   /** Blocks one direction, or both, until `heal`. */

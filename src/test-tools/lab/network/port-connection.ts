@@ -46,10 +46,10 @@ export class PortConnection {
     const connection = this.connect();
     return new Promise((resolve, reject) => {
       this.#pendingRejecters.push(reject);
-      const answer = (settle: () => void, said: () => string) =>
+      const answer = (settle: () => void, describe: () => string) =>
         connection.send({
           direction: 'from',
-          describe: said,
+          describe,
           deliver: () => {
             removeItem(this.#pendingRejecters, reject);
             settle();

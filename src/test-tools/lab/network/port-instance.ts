@@ -33,12 +33,12 @@ export class PortInstance implements Instance {
   #isPinging = false;
   #isClosed = false;
 
-  /** @param sender returns the client and call that the process is currently acting for */
-  constructor(link: Link, server: PortServer, sender: () => SendingCall) {
+  /** @param getSender returns the client and call that the process is currently acting for */
+  constructor(link: Link, server: PortServer, getSender: () => SendingCall) {
     this.name = server.name;
     this.#connection = new PortConnection(link, server, () => this.#onConnectionLost());
     this.#server = server;
-    this.#getSender = sender;
+    this.#getSender = getSender;
   }
 
   evaluate(script: Script, keys: readonly string[], args: readonly string[]): Promise<unknown> {

@@ -116,11 +116,11 @@ class SimulatedConnection implements ClientConnection {
   /** Whether the process has closed the connection. */
   #isClosedByClient = false;
 
-  constructor(machine: Machine, route: Route, terms: ConnectionOptions) {
-    this.localPort = terms.localPort;
+  constructor(machine: Machine, route: Route, options: ConnectionOptions) {
+    this.localPort = options.localPort;
     this.#machine = machine;
     this.#route = route;
-    this.#options = terms;
+    this.#options = options;
     this.#linkConnection = route.link.open(() => this.#onConnectionLost(), 0);
     this.#linkConnection.send({ direction: 'to', describe: () => 'connect', deliver: () => this.#accept() });
   }

@@ -35,10 +35,10 @@ export interface Layout {
   readonly height: number;
 }
 
-export function layOut(scene: PictureModel): Layout {
+export function layOut(model: PictureModel): Layout {
   let top = TOP_PADDING;
   let last: Lane['kind'] | undefined;
-  const lanes = scene.lanes.map((lane) => {
+  const lanes = model.lanes.map((lane) => {
     if (last !== lane.kind) top += LANE_GROUP_GAP;
     last = lane.kind;
     const bare = LANE_HEIGHTS[lane.kind];
@@ -51,8 +51,8 @@ export function layOut(scene: PictureModel): Layout {
 }
 
 /** Converts a time to a horizontal position in units, rounded to three decimal places. */
-export function timeToUnits(scene: PictureModel, us: number): number {
-  return Math.round((us / scene.untilUs) * TIME_AXIS_UNITS * 1000) / 1000;
+export function timeToUnits(model: PictureModel, us: number): number {
+  return Math.round((us / model.untilUs) * TIME_AXIS_UNITS * 1000) / 1000;
 }
 
 /** Returns a bar's offset from the top of its lane, and its height, in pixels. */

@@ -15,7 +15,7 @@ export interface LegendEntry {
 }
 
 interface LegendCandidate extends LegendEntry {
-  appearsIn(scene: PictureModel): boolean;
+  appearsIn(model: PictureModel): boolean;
 }
 
 function drawBarSwatch(classes: string, height = SWATCH_HEIGHT - 2): string {
@@ -130,6 +130,6 @@ const LEGEND_CANDIDATES: readonly LegendCandidate[] = [
   createSymbolEntry('other', 'fault', 'Server restart, or another fault'),
 ];
 
-export function legendOf(scene: PictureModel): readonly LegendEntry[] {
-  return LEGEND_CANDIDATES.filter(({ appearsIn }) => appearsIn(scene));
+export function legendOf(model: PictureModel): readonly LegendEntry[] {
+  return LEGEND_CANDIDATES.filter(({ appearsIn }) => appearsIn(model));
 }

@@ -103,11 +103,11 @@ function renderViolation(band: ViolationBand, index: number): string {
   return `<li><button class="${band.verdict}" data-band="${index}"><b>${index + 1}</b><span><strong>${escapeMarkup(describeBand(band))}</strong><small>At ${formatSeconds(band.fromUs)} · guarantee: ${escapeMarkup(band.guarantee)}${why}</small></span></button></li>`;
 }
 
-function renderFigure(scene: PictureModel, idSuffix: string): string {
-  const { height } = layOut(scene);
+function renderFigure(model: PictureModel, idSuffix: string): string {
+  const { height } = layOut(model);
   const left =
-    scene.omittedMarkCount > 0
-      ? `<p class="left">This run is too long to draw in full: ${scene.omittedMarkCount} events are missing.</p>`
+    model.omittedMarkCount > 0
+      ? `<p class="left">This run is too long to draw in full: ${model.omittedMarkCount} events are missing.</p>`
       : '';
   return `<figure>
 <div class="bar" role="toolbar" aria-label="View">
@@ -117,15 +117,15 @@ function renderFigure(scene: PictureModel, idSuffix: string): string {
 <span class="keys">Drag to pan, <kbd>Shift</kbd> + scroll to zoom. Arrow keys select, <kbd>Enter</kbd> zooms in.</span>
 </div>
 <div class="scroll"><svg id="picture${idSuffix}" class="picture" xmlns="http://www.w3.org/2000/svg" viewBox="0 0 ${WIDTH} ${height}" width="${WIDTH}" role="application" tabindex="0" aria-label="Timeline of clients, network and Redis servers" aria-describedby="detail${idSuffix}">
-${drawTimeline(scene, { idSuffix, maxBadges: MAX_BADGES })}
+${drawTimeline(model, { idSuffix, maxBadges: MAX_BADGES })}
 <rect id="cursor${idSuffix}" class="cursor" display="none" rx="3"/></svg></div>
 <p id="detail${idSuffix}" class="detail" role="status" aria-live="polite">Hover over or tap any bar or symbol to see what it means.</p>${left}
-${renderLegend(scene)}
+${renderLegend(model)}
 </figure>`;
 }
 
-function renderLegend(scene: PictureModel): string {
-  const items = legendOf(scene).map(
+function renderLegend(model: PictureModel): string {
+  const items = legendOf(model).map(
     ({ swatchSvg, text }) =>
       `<li><svg width="${SWATCH_WIDTH}" height="${SWATCH_HEIGHT}" aria-hidden="true">${swatchSvg}</svg>${escapeMarkup(text)}</li>`,
   );

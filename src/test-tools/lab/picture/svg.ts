@@ -30,14 +30,14 @@ interface SvgBlock {
 }
 
 /** Renders a run as an SVG image, for example for a README. */
-export function renderSvg(scene: PictureModel): string {
-  const entries = legendOf(scene);
+export function renderSvg(model: PictureModel): string {
+  const entries = legendOf(model);
   const briefEntries = entries.flatMap(({ shortText, swatchSvg }) =>
     shortText === undefined ? [] : { text: shortText, swatchSvg },
   );
   const blocks = [
-    combineResponsiveBlocks(renderCaption(scene), renderSmallScreenCaption(scene)),
-    { markup: drawTimeline(scene, { maxBadges: MAX_LISTED_VIOLATIONS }), height: layOut(scene).height },
+    combineResponsiveBlocks(renderCaption(model), renderSmallScreenCaption(model)),
+    { markup: drawTimeline(model, { maxBadges: MAX_LISTED_VIOLATIONS }), height: layOut(model).height },
     combineResponsiveBlocks(
       renderLegend(entries, LEGEND_COLUMNS, WIDTH),
       renderLegend(briefEntries, SMALL_SCREEN_LEGEND_COLUMNS, WIDTH / SMALL_SCREEN_SCALE),
@@ -51,8 +51,8 @@ export function renderSvg(scene: PictureModel): string {
   });
   height += MARGIN;
   return `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 ${WIDTH} ${height}" width="${WIDTH}" height="${height}" role="img">
-<title>${escapeMarkup(`${scene.title}, seed ${scene.seed}`)}</title>
-<desc>${escapeMarkup(worstHeadlineOf(scene))}${scene.replayToken === '' ? '' : ` Replay token: ${escapeMarkup(scene.replayToken)}`}</desc>
+<title>${escapeMarkup(`${model.title}, seed ${model.seed}`)}</title>
+<desc>${escapeMarkup(worstHeadlineOf(model))}${model.replayToken === '' ? '' : ` Replay token: ${escapeMarkup(model.replayToken)}`}</desc>
 <style>${THEME_CSS}\n${DRAWING_CSS}\n${SMALL_SCREEN_CSS}</style>
 ${body.join('\n')}
 </svg>
@@ -78,10 +78,10 @@ function formatFaultLines({ marks }: PictureModel): readonly string[] {
   return sentences.length === 0 ? [] : wrapText(`Faults: ${sentences.join(' ')}`, CAPTION_LINE_CHARS);
 }
 
-function renderCaption(scene: PictureModel): SvgBlock {
-  const { title, seed, violationBands } = scene;
+function renderCaption(model: PictureModel): SvgBlock {
+  const { title, seed, violationBands } = model;
   const rows = [renderText('heading', MARGIN, `A simulated run of ${title} (seed ${seed})`)];
-  rows.push(...formatFaultLines(scene).map((line) => renderText('faults', MARGIN, line)));
+  rows.push(...formatFaultLines(model).map((line) => renderText('faults', MARGIN, line)));
   const indent = MARGIN + SWATCH_WIDTH + 2;
   for (const [index, band] of violationBands.slice(0, MAX_LISTED_VIOLATIONS).entries()) {
     const { verdict } = band;
@@ -96,9 +96,9 @@ function renderCaption(scene: PictureModel): SvgBlock {
   return stackRows(rows, LINE_HEIGHT);
 }
 
-function renderSmallScreenCaption(scene: PictureModel): SvgBlock {
+function renderSmallScreenCaption(model: PictureModel): SvgBlock {
   const lines = wrapText(
-    `${scene.title}: ${worstHeadlineOf(scene)}`,
+    `${model.title}: ${worstHeadlineOf(model)}`,
     CAPTION_LINE_CHARS / SMALL_SCREEN_SCALE - 9,
   );
   return stackRows(

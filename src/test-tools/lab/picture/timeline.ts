@@ -41,29 +41,29 @@ export interface DrawOptions {
 }
 
 /** Returns the content of the `<svg>` element, without its style. */
-export function drawTimeline(scene: PictureModel, { idSuffix = '', maxBadges }: DrawOptions): string {
-  const layout = layOut(scene);
-  const occurrences = scene.violationBands.flatMap((band) => [
+export function drawTimeline(model: PictureModel, { idSuffix = '', maxBadges }: DrawOptions): string {
+  const layout = layOut(model);
+  const occurrences = model.violationBands.flatMap((band) => [
     band,
     ...band.repeatedSpans.map((span) => ({ ...band, ...span })),
   ]);
   return [
     `<g id="lanes${idSuffix}">${layout.lanes.map(drawLane).join('')}${drawHeadings(layout)}</g>`,
-    `<g id="axis${idSuffix}">${drawAxis(scene, layout)}</g>`,
+    `<g id="axis${idSuffix}">${drawAxis(model, layout)}</g>`,
     `<clipPath id="clip${idSuffix}"><rect x="${LEFT_GUTTER}" y="0" width="${WIDTH - LEFT_GUTTER - RIGHT_PADDING}" height="${layout.height}"/></clipPath>`,
     `<g clip-path="url(#clip${idSuffix})"><g id="plot${idSuffix}" transform="translate(${LEFT_GUTTER} 0) scale(${PIXELS_PER_UNIT} 1)">`,
-    `<g class="bands">${occurrences.map((band) => drawBand(scene, layout, band)).join('')}</g>`,
-    BAR_DRAW_ORDER.flatMap((kind) => scene.marks.filter((mark) => mark.kind === kind))
-      .map((mark) => drawBar(scene, layout, mark))
+    `<g class="bands">${occurrences.map((band) => drawBand(model, layout, band)).join('')}</g>`,
+    BAR_DRAW_ORDER.flatMap((kind) => model.marks.filter((mark) => mark.kind === kind))
+      .map((mark) => drawBar(model, layout, mark))
       .join(''),
-    drawMessages(scene, layout),
-    layout.lanes.map((placed) => drawSkew(scene, placed)).join(''),
-    occurrences.map((band) => drawOverlapOutline(scene, layout, band)).join(''),
+    drawMessages(model, layout),
+    layout.lanes.map((placed) => drawSkew(model, placed)).join(''),
+    occurrences.map((band) => drawOverlapOutline(model, layout, band)).join(''),
     `</g><g id="words${idSuffix}">`,
-    scene.marks.map((mark) => drawLabel(scene, layout, mark)).join(''),
-    scene.marks.map((mark) => drawPoint(scene, layout, mark)).join(''),
-    drawOverlapLabel(scene),
-    `</g></g><g id="badges${idSuffix}">${drawBadges(scene, maxBadges)}</g>`,
+    model.marks.map((mark) => drawLabel(model, layout, mark)).join(''),
+    model.marks.map((mark) => drawPoint(model, layout, mark)).join(''),
+    drawOverlapLabel(model),
+    `</g></g><g id="badges${idSuffix}">${drawBadges(model, maxBadges)}</g>`,
   ].join('\n');
 }
 
@@ -126,55 +126,55 @@ function drawNameTooltip(name: string): string {
   return name.length > MAX_NAME_LENGTH ? `<title>${escapeMarkup(name)}</title>` : '';
 }
 
-function drawAxis(scene: PictureModel, { height }: Layout): string {
-  return chooseAxisTicks(0, scene.untilUs)
+function drawAxis(model: PictureModel, { height }: Layout): string {
+  return chooseAxisTicks(0, model.untilUs)
     .map((us) => {
-      const x = toPixels(timeToUnits(scene, us));
+      const x = toPixels(timeToUnits(model, us));
       return `<line class="tick" x1="${x}" x2="${x}" y1="${TOP_PADDING}" y2="${height}"/><text class="when" x="${x}" y="${TOP_PADDING - 6}">${us / 1e6} s</text>`;
     })
     .join('');
 }
 
-function drawBar(scene: PictureModel, layout: Layout, mark: Mark): string {
+function drawBar(model: PictureModel, layout: Layout, mark: Mark): string {
   const placed = layout.lanes[mark.laneIndex];
   if (placed === undefined) return '';
   const [top, height] = barGeometryOf(mark.kind, placed.lane.kind);
   const colour = mark.clientIndex < 0 ? '' : ` c${mark.clientIndex % CLIENT_COLOUR_COUNT}`;
-  return `<rect class="m ${mark.kind}${colour}" ${formatSpanAttributes(scene, mark)} y="${placed.top + top}" height="${height}"/>`;
+  return `<rect class="m ${mark.kind}${colour}" ${formatSpanAttributes(model, mark)} y="${placed.top + top}" height="${height}"/>`;
 }
 
 function formatSpanAttributes(
-  scene: PictureModel,
+  model: PictureModel,
   { fromUs, untilUs }: { fromUs: number; untilUs: number },
 ): string {
-  const x = timeToUnits(scene, fromUs);
-  return `x="${x}" width="${round(timeToUnits(scene, untilUs) - x)}"`;
+  const x = timeToUnits(model, fromUs);
+  return `x="${x}" width="${round(timeToUnits(model, untilUs) - x)}"`;
 }
 
-function drawBand(scene: PictureModel, { height }: Layout, band: ViolationBand): string {
-  return `<rect class="m band ${band.verdict}" ${formatSpanAttributes(scene, band)} y="${TOP_PADDING}" height="${height - TOP_PADDING}"/>`;
+function drawBand(model: PictureModel, { height }: Layout, band: ViolationBand): string {
+  return `<rect class="m band ${band.verdict}" ${formatSpanAttributes(model, band)} y="${TOP_PADDING}" height="${height - TOP_PADDING}"/>`;
 }
 
 /**
  * Outlines the period of an overlap in each holder's lane. The outline doesn't scale with the zoom, so even a brief
  * overlap is visible.
  */
-function drawOverlapOutline(scene: PictureModel, { lanes }: Layout, band: ViolationBand): string {
+function drawOverlapOutline(model: PictureModel, { lanes }: Layout, band: ViolationBand): string {
   if (!band.isOverlap) return '';
   const frames = band.laneIndexes.flatMap((lane) => lanes[lane] ?? []);
   return frames
     .map(
       ({ top, skewGraphTop }) =>
-        `<rect class="m clash ${band.verdict}" ${formatSpanAttributes(scene, band)} y="${top}" height="${skewGraphTop - top + 2}"/>`,
+        `<rect class="m clash ${band.verdict}" ${formatSpanAttributes(model, band)} y="${top}" height="${skewGraphTop - top + 2}"/>`,
     )
     .join('');
 }
 
 /** Labels the most severe overlap, right above the clients. */
-function drawOverlapLabel(scene: PictureModel): string {
-  const band = scene.violationBands.find(({ isOverlap }) => isOverlap);
+function drawOverlapLabel(model: PictureModel): string {
+  const band = model.violationBands.find(({ isOverlap }) => isOverlap);
   if (band === undefined) return '';
-  const x = bandMidpointInUnits(scene, band);
+  const x = bandMidpointInUnits(model, band);
   const words = band.guarantee === 'permits' ? 'too many holders' : 'two holders';
   // Keep the arrow above the overlap, and put the text on whichever side has more room.
   const [anchor, dx, label] =
@@ -186,9 +186,9 @@ function drawOverlapLabel(scene: PictureModel): string {
  * Merges each link's messages into one path for delivered and one for lost messages, so that thousands of them render
  * quickly.
  */
-function drawMessages(scene: PictureModel, { lanes }: Layout): string {
+function drawMessages(model: PictureModel, { lanes }: Layout): string {
   const paths = new Map<string, string[]>();
-  for (const mark of scene.marks) {
+  for (const mark of model.marks) {
     const placed = lanes[mark.laneIndex];
     if (mark.kind !== 'message' || placed === undefined) continue;
     const [above, below] = [placed.top + 1, placed.top + placed.height - 1];
@@ -197,19 +197,19 @@ function drawMessages(scene: PictureModel, { lanes }: Layout): string {
     const path = paths.get(`${mark.laneIndex} ${name}`) ?? [];
     paths.set(`${mark.laneIndex} ${name}`, path);
     const end = mark.isLost ? (y1 + y2) / 2 : y2;
-    path.push(`M${timeToUnits(scene, mark.fromUs)} ${y1}L${timeToUnits(scene, mark.untilUs)} ${end}`);
+    path.push(`M${timeToUnits(model, mark.fromUs)} ${y1}L${timeToUnits(model, mark.untilUs)} ${end}`);
   }
   return [...paths]
     .map(([name, path]) => `<path class="${name.slice(name.indexOf(' ') + 1)}" d="${path.join('')}"/>`)
     .join('');
 }
 
-function drawSkew(scene: PictureModel, { lane, skewGraphTop }: PlacedLane): string {
+function drawSkew(model: PictureModel, { lane, skewGraphTop }: PlacedLane): string {
   if (lane.skew.length === 0) return '';
   const max = Math.max(Math.abs(maxClockSkewUs(lane.skew)), 1);
   const middle = skewGraphTop + 8;
   const points = lane.skew.map(
-    ({ atUs, aheadUs }) => `${timeToUnits(scene, atUs)},${round(middle - (aheadUs / max) * 6)}`,
+    ({ atUs, aheadUs }) => `${timeToUnits(model, atUs)},${round(middle - (aheadUs / max) * 6)}`,
   );
   return `<line class="zero" x1="0" x2="${TIME_AXIS_UNITS}" y1="${middle}" y2="${middle}"/><polyline class="skew" points="${`0,${middle} ${points.join(' ')}`}"/>`;
 }
@@ -218,12 +218,12 @@ function drawSkew(scene: PictureModel, { lane, skewGraphTop }: PlacedLane): stri
  * Draws a bar's label, which is hidden if it is wider than the bar. The page uses `data-w`, the bar's width, to check
  * that again after each zoom.
  */
-function drawLabel(scene: PictureModel, { lanes }: Layout, mark: Mark): string {
+function drawLabel(model: PictureModel, { lanes }: Layout, mark: Mark): string {
   const placed = lanes[mark.laneIndex];
   if (mark.label === undefined || mark.untilUs === mark.fromUs) return '';
   const [top, height] = barGeometryOf(mark.kind, placed?.lane.kind ?? 'client');
-  const x = timeToUnits(scene, mark.fromUs);
-  const room = round(timeToUnits(scene, mark.untilUs) - x);
+  const x = timeToUnits(model, mark.fromUs);
+  const room = round(timeToUnits(model, mark.untilUs) - x);
   const { label } = mark;
   const fits = room * PIXELS_PER_UNIT > label.length * CHARACTER_WIDTH + 8;
   const tone = ['claim', 'key', 'down'].includes(mark.kind) ? 'in' : 'in plain';
@@ -245,10 +245,10 @@ export function glyphOf({ label }: Mark): keyof typeof GLYPHS {
   return label === 'told' || label === 'write' || label === 'refused' || label === 'kill' ? label : 'other';
 }
 
-function drawPoint(scene: PictureModel, { lanes }: Layout, mark: Mark): string {
+function drawPoint(model: PictureModel, { lanes }: Layout, mark: Mark): string {
   const placed = lanes[mark.laneIndex];
   if (placed === undefined || (mark.kind !== 'point' && mark.kind !== 'fault')) return '';
-  const x = timeToUnits(scene, mark.fromUs);
+  const x = timeToUnits(model, mark.fromUs);
   const y = placed.top + Math.min(placed.height / 2, 14);
   return `<g data-x="${x}" transform="translate(${toPixels(x)} 0)"><path class="${mark.kind}" transform="translate(0 ${y})" d="${GLYPHS[glyphOf(mark)]}"/></g>`;
 }
@@ -257,9 +257,9 @@ function drawPoint(scene: PictureModel, { lanes }: Layout, mark: Mark): string {
  * Draws the numbered violation badges side by side, each with a line to the start of its violation. Badges beyond
  * `maxBadges` are hidden until the reader zooms in.
  */
-function drawBadges(scene: PictureModel, maxBadges: number): string {
-  const bands = scene.violationBands.slice(0, MAX_NUMBERED_BADGES);
-  const starts = bands.map(({ fromUs }) => timeToUnits(scene, fromUs));
+function drawBadges(model: PictureModel, maxBadges: number): string {
+  const bands = model.violationBands.slice(0, MAX_NUMBERED_BADGES);
+  const starts = bands.map(({ fromUs }) => timeToUnits(model, fromUs));
   const spread = spreadBadgePositions(starts.slice(0, maxBadges).map(toPixels), WIDTH - MARGIN);
   const badges = bands.map(({ verdict }, index) => {
     const start = starts[index] ?? 0;
@@ -275,8 +275,8 @@ export function drawBadge(index: number): string {
   return `<circle cx="0" cy="12" r="9"/><text x="0" y="16">${index + 1}</text>`;
 }
 
-function bandMidpointInUnits(scene: PictureModel, { fromUs, untilUs }: ViolationBand): number {
-  return timeToUnits(scene, (fromUs + untilUs) / 2);
+function bandMidpointInUnits(model: PictureModel, { fromUs, untilUs }: ViolationBand): number {
+  return timeToUnits(model, (fromUs + untilUs) / 2);
 }
 
 function toPixels(units: number): number {

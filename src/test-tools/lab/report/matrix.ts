@@ -34,8 +34,8 @@ export function matrixOf(tallies: readonly LibraryTally[]): readonly MatrixRow[]
   }));
 }
 
-function cellOf({ promises, runs }: LibraryTally, promise: GuaranteeName): Cell {
-  const found = promises.find((one) => one.promise === promise);
+function cellOf({ promises, runs }: LibraryTally, guarantee: GuaranteeName): Cell {
+  const found = promises.find((one) => one.promise === guarantee);
   if (found === undefined) return { outcome: 'unpromised', text: '–' };
   const { outcome, inside, outside, first } = found;
   const text = {

@@ -79,12 +79,12 @@ export class Client {
   #abandoned: { readonly holding: CriticalSection; readonly held: unknown }[] = [];
   #isPermanentlyKilled = false;
 
-  constructor(machine: Machine, random: SeededRandom, tools: ClientContext) {
+  constructor(machine: Machine, random: SeededRandom, context: ClientContext) {
     this.name = machine.name;
     this.#machine = machine;
     this.#random = random;
-    this.#context = tools;
-    const { callers, rounds } = tools.workload;
+    this.#context = context;
+    const { callers, rounds } = context.workload;
     this.#roundsLeftByCaller = Array.from({ length: callers }, () => rounds);
   }
 
@@ -144,30 +144,30 @@ export class Client {
     });
   }
 
-  async #runCaller(machine: Machine, library: BasicLock, caller: number): Promise<void> {
+  async #runCaller(machine: Machine, lock: BasicLock, caller: number): Promise<void> {
     const { workload } = this.#context;
     for (let left = this.#roundsLeftByCaller[caller] ?? 0; left > 0; left--) {
       await this.#sleep(machine, this.#random.nextFloat() * workload.thinkMs);
-      await this.#runRound(machine, library);
+      await this.#runRound(machine, lock);
       this.#roundsLeftByCaller[caller] = left - 1;
     }
   }
 
-  #runRound(machine: Machine, library: BasicLock): Promise<void> {
-    const { runOnce, elect } = library;
+  #runRound(machine: Machine, lock: BasicLock): Promise<void> {
+    const { runOnce, elect } = lock;
     if (runOnce !== undefined && this.#sampleBehaviour('schedules'))
-      return this.#runUsing(machine, library, wrapRunOnceAsUsing(runOnce.bind(library)), 'job');
+      return this.#runUsing(machine, lock, wrapRunOnceAsUsing(runOnce.bind(lock)), 'job');
     if (elect !== undefined && this.#sampleBehaviour('leads'))
-      return this.#runUsing(machine, library, wrapElectAsUsing(elect.bind(library), machine), 'leader');
+      return this.#runUsing(machine, lock, wrapElectAsUsing(elect.bind(lock), machine), 'leader');
     const uses = this.#random.chance(this.#context.workload.uses);
-    return uses && library.using !== undefined
-      ? this.#runUsing(machine, library, library.using.bind(library))
-      : this.#acquireAndRelease(machine, library);
+    return uses && lock.using !== undefined
+      ? this.#runUsing(machine, lock, lock.using.bind(lock))
+      : this.#acquireAndRelease(machine, lock);
   }
 
   /** Decides whether this round has a habit. One that is turned off uses no random number, so old seeds keep their runs. */
-  #sampleBehaviour(habit: 'schedules' | 'leads' | 'transfers' | 'nests'): boolean {
-    const share = this.#context.workload[habit];
+  #sampleBehaviour(behaviour: 'schedules' | 'leads' | 'transfers' | 'nests'): boolean {
+    const share = this.#context.workload[behaviour];
     return share > 0 && this.#random.chance(share);
   }
 
@@ -176,27 +176,27 @@ export class Client {
    * @param below set for a nested lock, whose resource number must be lower than this. The fixed order prevents
    * deadlocks.
    */
-  async #acquireAndRelease(machine: Machine, library: BasicLock, below?: number): Promise<void> {
+  async #acquireAndRelease(machine: Machine, lock: BasicLock, below?: number): Promise<void> {
     const { workload } = this.#context;
     const random = this.#random;
     const adopt =
-      below === undefined && this.#sampleBehaviour('transfers') ? library.adopt?.bind(library) : undefined;
+      below === undefined && this.#sampleBehaviour('transfers') ? lock.adopt?.bind(lock) : undefined;
     const ticket = adopt && this.#context.transferTickets.at(-1);
     const pending = this.#beginAcquire(machine, below, ticket?.request);
     let held: unknown;
-    let holding: CriticalSection;
+    let section: CriticalSection;
     try {
       held = await (adopt && ticket
         ? adopt(ticket.transferToken, pending.request)
-        : library.acquire(pending.request));
-      throwIfRefused(library, held);
-      holding = this.#enterCriticalSection(pending, library.token?.(held), this.#readLease(library, held));
+        : lock.acquire(pending.request));
+      throwIfRefused(lock, held);
+      section = this.#enterCriticalSection(pending, lock.token?.(held), this.#readLease(lock, held));
       if (ticket) this.#recordEvent({ kind: 'adopted', lock: pending.op, ticket: ticket.lockName });
-      const holder = this.#roundsLeftByCaller.length > 1 ? library.holder?.(held) : undefined;
+      const holder = this.#roundsLeftByCaller.length > 1 ? lock.holder?.(held) : undefined;
       if (holder !== undefined) this.#context.recorder.setOwner(holder, `${this.name}/${pending.op}`);
-      this.#watchLossSignal(library, holding, library.signal?.(held));
+      this.#watchLossSignal(lock, section, lock.signal?.(held));
     } catch (error) {
-      this.#recordFailure(pending.op, pending.isAborted() || isRefusal(library, error), error);
+      this.#recordFailure(pending.op, pending.isAborted() || isRefusal(lock, error), error);
       return;
     } finally {
       pending.cancelAbortTimer();
@@ -208,37 +208,37 @@ export class Client {
     await this.#sleep(machine, workMs / 2);
     const own = parseResourceNumber(pending.request);
     if (below === undefined && own > 1 && this.#sampleBehaviour('nests'))
-      await this.#acquireAndRelease(machine, library, own);
+      await this.#acquireAndRelease(machine, lock, own);
     const { lateCalls } = this.#context;
-    const { remainingMs } = library;
+    const { remainingMs } = lock;
     if (
-      !holding.isReleasedOrLost &&
-      (!remainingMs || holding.recordIsHeldResult(remainingMs.call(library, held) > 0))
+      !section.isReleasedOrLost &&
+      (!remainingMs || section.recordIsHeldResult(remainingMs.call(lock, held) > 0))
     )
-      holding.writeResources();
+      section.writeResources();
     if (extendsIt && lateCalls) await lateCalls.maybePauseBeforeCall(machine);
-    if (extendsIt) held = await this.#extend(library, holding, held);
+    if (extendsIt) held = await this.#extend(lock, section, held);
     await this.#sleep(machine, workMs / 2);
     if (lateCalls) await lateCalls.maybePauseBeforeCall(machine);
-    holding.leave();
-    if (abandons && !remainingMs) this.#abandoned.push({ holding, held });
+    section.leave();
+    if (abandons && !remainingMs) this.#abandoned.push({ holding: section, held });
     if (abandons) return;
-    if (library.transfer !== undefined && this.#sampleBehaviour('transfers'))
-      return this.#release(library, holding, held, pending.request);
-    await this.#release(library, holding, held);
-    if (twice) await this.#release(library, holding, held);
+    if (lock.transfer !== undefined && this.#sampleBehaviour('transfers'))
+      return this.#release(lock, section, held, pending.request);
+    await this.#release(lock, section, held);
+    if (twice) await this.#release(lock, section, held);
   }
 
   /** Runs one round with `using`. The library renews the lock, so the work may take longer than the TTL. */
   async #runUsing(
     machine: Machine,
-    library: BasicLock,
+    lock: BasicLock,
     hold: UsingFunction,
     role?: 'job' | 'leader',
   ): Promise<void> {
     const pending = this.#beginAcquire(machine, undefined, role && { resource: resourceName(1) });
     const workMs = this.#pickWorkMs(LONG_USING_CALLBACK_FRACTION);
-    let holding: CriticalSection | undefined;
+    let section: CriticalSection | undefined;
     let release: number | undefined;
     let own: Error | undefined;
     const end = (mine: CriticalSection) => {
@@ -250,16 +250,16 @@ export class Client {
       await hold(pending.request, async (scope) => {
         pending.cancelAbortTimer();
         const untilUs = this.#toDeadlineUs(scope.remainingMs);
-        const isTtlOnly = untilUs === undefined && library.remainingMs === undefined;
+        const isTtlOnly = untilUs === undefined && lock.remainingMs === undefined;
         const mine = this.#enterCriticalSection(pending, scope.token, { untilUs, isTtlOnly });
-        holding = mine;
+        section = mine;
         if (role === 'job')
           this.#recordEvent({
             kind: 'ran',
             lock: mine.acquireCallNumber,
             periodUs: pending.request.ttlMs * US_PER_MS,
           });
-        this.#watchLossSignal(library, mine, scope.signal);
+        this.#watchLossSignal(lock, mine, scope.signal);
         await this.#workFor(machine, scope, { section: mine, durationMs: workMs / 2 });
         if (this.#isLockStillHeld(mine, scope)) mine.writeResources();
         await this.#workFor(machine, scope, { section: mine, durationMs: workMs / 2 });
@@ -267,12 +267,12 @@ export class Client {
         end(mine);
         if (own !== undefined) throw own;
       });
-      if (holding === undefined) throw new NotGrantedError('the callback was not called');
-      this.#recordEvent({ kind: 'settled', op: end(holding) });
+      if (section === undefined) throw new NotGrantedError('the callback was not called');
+      this.#recordEvent({ kind: 'settled', op: end(section) });
     } catch (error) {
-      if (holding === undefined)
-        this.#recordFailure(pending.op, pending.isAborted() || isRefusal(library, error), error);
-      else this.#recordFailure(end(holding), false, error);
+      if (section === undefined)
+        this.#recordFailure(pending.op, pending.isAborted() || isRefusal(lock, error), error);
+      else this.#recordFailure(end(section), false, error);
       if (own !== undefined && !containsError(error, own)) {
         const text = `the callback threw "${own.message}", but the caller got ${formatErrorFirstLine(error)}`;
         this.#recordEvent({ kind: 'lost-error', text });
@@ -301,10 +301,10 @@ export class Client {
     }
   }
 
-  #isLockStillHeld(holding: CriticalSection, { signal, remainingMs }: UsingScope): boolean {
+  #isLockStillHeld(section: CriticalSection, { signal, remainingMs }: UsingScope): boolean {
     return (
-      !holding.isReleasedOrLost &&
-      holding.recordIsHeldResult(
+      !section.isReleasedOrLost &&
+      section.recordIsHeldResult(
         remainingMs === undefined ? !signal.aborted : remainingMs > 0,
         this.#toDeadlineUs(remainingMs),
       )
@@ -379,9 +379,9 @@ export class Client {
     });
   }
 
-  #readLease(library: BasicLock, held: unknown): Lease {
-    const untilUs = this.#toDeadlineUs(library.remainingMs?.(held));
-    const isHeldUntilTold = library.remainingMs !== undefined && library.signal !== undefined;
+  #readLease(lock: BasicLock, held: unknown): Lease {
+    const untilUs = this.#toDeadlineUs(lock.remainingMs?.(held));
+    const isHeldUntilTold = lock.remainingMs !== undefined && lock.signal !== undefined;
     return { untilUs, isTtlOnly: untilUs === undefined && !isHeldUntilTold };
   }
 
@@ -393,62 +393,62 @@ export class Client {
     this.#recordEvent(granted);
   }
 
-  #watchLossSignal(library: BasicLock, holding: CriticalSection, signal: AbortSignal | undefined): void {
-    holding.stopOnAbort(signal, (reason) => library.causeOf?.(reason) ?? 'lost');
+  #watchLossSignal(lock: BasicLock, section: CriticalSection, signal: AbortSignal | undefined): void {
+    section.stopOnAbort(signal, (reason) => lock.causeOf?.(reason) ?? 'lost');
   }
 
   /**
    * Tries to extend the lock. Resolves to the library's new lock object, or to the old one if the lock wasn't extended.
    */
-  async #extend(library: BasicLock, holding: CriticalSection, before: unknown): Promise<unknown> {
-    if (library.extend === undefined || holding.isReleasedOrLost) return before;
+  async #extend(lock: BasicLock, section: CriticalSection, before: unknown): Promise<unknown> {
+    if (lock.extend === undefined || section.isReleasedOrLost) return before;
     const { ttlMs: wholeMs } = this.#context.workload;
     const ttlMs = this.#random.chance(0.5) ? wholeMs : Math.ceil(wholeMs / 2);
     const op = this.#context.nextCallNumber();
-    this.#recordEvent({ kind: 'extend', op, lock: holding.acquireCallNumber, ttlUs: ttlMs * US_PER_MS });
+    this.#recordEvent({ kind: 'extend', op, lock: section.acquireCallNumber, ttlUs: ttlMs * US_PER_MS });
     this.#context.lateCalls?.maybePauseDuringCall(this.#machine);
     let held = before;
     try {
-      const extended = await library.extend(before, ttlMs);
-      throwIfRefused(library, extended);
-      if (!isSuccessFlag(library, extended, before)) held = extended;
-      if (held !== before) this.#watchLossSignal(library, holding, library.signal?.(held));
-      this.#recordGrant(op, this.#readLease(library, held));
+      const extended = await lock.extend(before, ttlMs);
+      throwIfRefused(lock, extended);
+      if (!isSuccessFlag(lock, extended, before)) held = extended;
+      if (held !== before) this.#watchLossSignal(lock, section, lock.signal?.(held));
+      this.#recordGrant(op, this.#readLease(lock, held));
     } catch (error) {
-      this.#recordFailure(op, isRefusal(library, error), error);
+      this.#recordFailure(op, isRefusal(lock, error), error);
     }
     return held;
   }
 
   /** @param transferred the lock's request, if it is to be transferred instead. The client stops holding it either way */
   async #release(
-    library: BasicLock,
-    holding: CriticalSection,
+    lock: BasicLock,
+    section: CriticalSection,
     held: unknown,
     transferred?: AcquireRequest,
   ): Promise<void> {
-    const op = this.#beginRelease(holding);
+    const op = this.#beginRelease(section);
     try {
-      if (transferred === undefined) await library.release(held);
+      if (transferred === undefined) await lock.release(held);
       else {
-        const transferToken = await library.transfer?.(held).catch(() => void library.release(held));
+        const transferToken = await lock.transfer?.(held).catch(() => void lock.release(held));
         if (transferToken !== undefined)
           this.#context.transferTickets.push({
             transferToken,
-            lockName: `${this.name}/${holding.acquireCallNumber}`,
+            lockName: `${this.name}/${section.acquireCallNumber}`,
             request: transferred,
           });
       }
       this.#recordEvent({ kind: 'settled', op });
     } catch (error) {
-      this.#recordFailure(op, isRefusal(library, error), error);
+      this.#recordFailure(op, isRefusal(lock, error), error);
     }
   }
 
-  #beginRelease(holding: CriticalSection): number {
+  #beginRelease(section: CriticalSection): number {
     const op = this.#context.nextCallNumber();
-    holding.markReleased();
-    this.#recordEvent({ kind: 'release', op, lock: holding.acquireCallNumber });
+    section.markReleased();
+    this.#recordEvent({ kind: 'release', op, lock: section.acquireCallNumber });
     this.#context.lateCalls?.maybePauseDuringCall(this.#machine);
     return op;
   }
@@ -522,8 +522,8 @@ interface WorkSpan {
 }
 
 /** A lock without `isRefusal` refuses by resolving to a falsy value, such as `null` or a script's 0. */
-function throwIfRefused(library: BasicLock, result: unknown): void {
-  if (library.isRefusal === undefined && !result) throw new NotGrantedError(`the call resolved to ${result}`);
+function throwIfRefused(lock: BasicLock, result: unknown): void {
+  if (lock.isRefusal === undefined && !result) throw new NotGrantedError(`the call resolved to ${result}`);
 }
 
 /** Whether `extend` has resolved to `true`, 1 or the like instead of a lock, so that the old lock remains in use. */
@@ -531,8 +531,8 @@ function isSuccessFlag(library: BasicLock, result: unknown, lock: unknown): bool
   return library.isRefusal === undefined && (result === 'OK' || typeof result !== typeof lock);
 }
 
-function isRefusal(library: BasicLock, error: unknown): boolean {
-  return error instanceof NotGrantedError || library.isRefusal?.(error) === true;
+function isRefusal(lock: BasicLock, error: unknown): boolean {
+  return error instanceof NotGrantedError || lock.isRefusal?.(error) === true;
 }
 
 /** Whether `error` is `own`, or wraps it as a cause, a suppressed error or part of an AggregateError. */

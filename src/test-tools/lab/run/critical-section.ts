@@ -36,14 +36,14 @@ export class CriticalSection {
   #wasNotifiedOfLoss = false;
 
   /** Enters the critical section. */
-  constructor(facts: AcquiredLockInfo, tools: CriticalSectionContext) {
-    this.acquireCallNumber = facts.acquireCallNumber;
-    this.#lockInfo = facts;
-    this.#context = tools;
-    tools.recordEvent({ kind: 'enter', lock: this.acquireCallNumber });
-    this.#initialResourceValues = facts.isReader
+  constructor(lockInfo: AcquiredLockInfo, context: CriticalSectionContext) {
+    this.acquireCallNumber = lockInfo.acquireCallNumber;
+    this.#lockInfo = lockInfo;
+    this.#context = context;
+    context.recordEvent({ kind: 'enter', lock: this.acquireCallNumber });
+    this.#initialResourceValues = lockInfo.isReader
       ? []
-      : facts.resources.map((resource) => tools.store.readWithToken(resource, facts.token));
+      : lockInfo.resources.map((resource) => context.store.readWithToken(resource, lockInfo.token));
   }
 
   /** Whether the lock was released, or reported as lost. */

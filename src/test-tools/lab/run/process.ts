@@ -36,8 +36,8 @@ export interface ProcessModules {
   readonly require: ClientContext['require'];
 }
 
-export function createProcessModules(machine: Machine, tools: ProcessContext): ProcessModules {
-  const { timeline, recorder, routes, sender, compiledFiles, application } = tools;
+export function createProcessModules(machine: Machine, context: ProcessContext): ProcessModules {
+  const { timeline, recorder, routes, sender, compiledFiles, application } = context;
   const network = new SocketNetwork(machine, routes, {
     sender,
     redirectsAll: application.createsClients === true,
@@ -56,7 +56,7 @@ export function createProcessModules(machine: Machine, tools: ProcessContext): P
     env: { ...application.env },
     hostname: machine.name,
   });
-  const from = virtualEntryPath(tools);
+  const from = virtualEntryPath(context);
   return {
     graph,
     require: (name, mocks = {}) => {
@@ -70,11 +70,11 @@ export function createProcessModules(machine: Machine, tools: ProcessContext): P
 export function openRealClients(
   { graph }: ProcessModules,
   client: ClientName,
-  tools: ProcessContext,
+  context: ProcessContext,
 ): OpenClients {
-  const { routes, topology } = tools;
+  const { routes, topology } = context;
   const hosts = routes.map((_, place) => addressOf(place));
-  return openClients(client, graph, { hosts, topology, from: virtualEntryPath(tools) });
+  return openClients(client, graph, { hosts, topology, from: virtualEntryPath(context) });
 }
 
 function virtualEntryPath({ directory }: ProcessContext): string {
@@ -82,10 +82,10 @@ function virtualEntryPath({ directory }: ProcessContext): string {
 }
 
 /** Wraps real clients in the Instance interface, for tidelock's own locks. */
-export function wrapAsInstances({ clients }: OpenClients, tools: ProcessContext): readonly Instance[] {
+export function wrapAsInstances({ clients }: OpenClients, context: ProcessContext): readonly Instance[] {
   return clients.map((client, place) => {
-    const name = tools.routes[place]?.server.name ?? '';
-    return withOwnerRecording({ ...toInstance(client as LockClient, name), name }, tools);
+    const name = context.routes[place]?.server.name ?? '';
+    return withOwnerRecording({ ...toInstance(client as LockClient, name), name }, context);
   });
 }
 

@@ -200,7 +200,7 @@ class SimulationRun {
     this.#random = new SeededRandom(seed);
     this.#timeline = new Timeline(this.#random.fork('ties'));
     this.#recorder = new Recorder(this.#timeline, { recordsMessages: request.messages === true });
-    const tools = {
+    const context = {
       timeline: this.#timeline,
       recorder: this.#recorder,
       parseLockKey: adapter.readLock,
@@ -212,7 +212,7 @@ class SimulationRun {
     this.#servers = createNodeNames('i', plan.instances).map(
       (name, place) =>
         new Server(this.#createMachine(name), {
-          ...tools,
+          ...context,
           address: addressOf(place),
           plannedRecoveryCount: countRecoveries(plan, name),
         }),
@@ -342,12 +342,12 @@ class SimulationRun {
 
   #connect(client: Machine, server: Server): void {
     const label = `${client.name}-${server.name}`;
-    const tools = {
+    const context = {
       recorder: this.#recorder,
       chance: this.#random.fork(label),
       lateUs: () => (this.#delayMsByMessage.get(++this.#sentMessageCount) ?? 0) * US_PER_MS,
     };
-    const link = new Link({ client, instance: server.machine }, this.#request.plan.network, tools);
+    const link = new Link({ client, instance: server.machine }, this.#request.plan.network, context);
     this.#links.set(label, link);
     server.registerLink(link);
   }

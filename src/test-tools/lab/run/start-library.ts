@@ -55,10 +55,10 @@ export function startLibrary(
 /**
  * Wraps `close` so that it also closes the Redis clients. The library is closed first, because it may still need them.
  */
-function withClientCleanup(library: BasicLock, opened: OpenClients): BasicLock {
+function withClientCleanup(lock: BasicLock, opened: OpenClients): BasicLock {
   const close = async () => {
-    await library.close?.();
+    await lock.close?.();
     opened.close();
   };
-  return { ...library, close };
+  return { ...lock, close };
 }

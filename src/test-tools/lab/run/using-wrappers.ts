@@ -16,11 +16,11 @@ export interface TransferTicket {
 export class NotGrantedError extends Error {}
 
 export function wrapRunOnceAsUsing(runOnce: NonNullable<LockLibrary['runOnce']>): UsingFunction {
-  return async (request, routine) => {
+  return async (request, callback) => {
     let hasRun = false;
     await runOnce(request, (scope) => {
       hasRun = true;
-      return routine(scope);
+      return callback(scope);
     });
     if (!hasRun) throw new NotGrantedError('the job was skipped');
   };
@@ -28,7 +28,7 @@ export function wrapRunOnceAsUsing(runOnce: NonNullable<LockLibrary['runOnce']>)
 
 /** Campaigns for up to `waitMs`, and resigns after one term. */
 export function wrapElectAsUsing(elect: NonNullable<LockLibrary['elect']>, machine: Machine): UsingFunction {
-  return async (request, routine) => {
+  return async (request, callback) => {
     let isCampaigning = true;
     let resign: () => Promise<unknown> = async () => {};
     try {
@@ -41,7 +41,7 @@ export function wrapElectAsUsing(elect: NonNullable<LockLibrary['elect']>, machi
           if (!isCampaigning) return;
           isCampaigning = false;
           timer.cancel();
-          await routine(scope).then(resolve, reject);
+          await callback(scope).then(resolve, reject);
         });
       });
     } finally {

@@ -73,7 +73,7 @@ export function planArbitrary(
   const space = resolveSearchSpace(changes);
   const kinds = space.faults.filter((kind) => allowsFault(space, kind));
   const scaled = fc.integer({ min: 0, max: MAX_RAW_RANDOM });
-  const sometimes = (habit: ClientBehaviour) => behaviourRateArbitrary(fc, space, habit);
+  const sometimes = (behaviour: ClientBehaviour) => behaviourRateArbitrary(fc, space, behaviour);
   return fc
     .record<DraftPlan>({
       instanceCount: fc.constantFrom(...space.instances),
@@ -149,14 +149,14 @@ const BEHAVIOUR_RATES: Readonly<Record<ClientBehaviour, number>> = {
 function behaviourRateArbitrary(
   fc: FastCheckApi,
   { habits }: SearchSpace,
-  habit: ClientBehaviour,
+  behaviour: ClientBehaviour,
 ): FastCheck.Arbitrary<number> {
-  return fc.constantFrom(0, habits.includes(habit) ? BEHAVIOUR_RATES[habit] : 0);
+  return fc.constantFrom(0, habits.includes(behaviour) ? BEHAVIOUR_RATES[behaviour] : 0);
 }
 
 function workloadArbitrary(fc: FastCheckApi, space: SearchSpace): FastCheck.Arbitrary<DraftPlan['workload']> {
   const { ttlMs, rounds } = space;
-  const sometimes = (habit: ClientBehaviour) => behaviourRateArbitrary(fc, space, habit);
+  const sometimes = (behaviour: ClientBehaviour) => behaviourRateArbitrary(fc, space, behaviour);
   return fc.record({
     ttlMs: fc.constantFrom(...ttlMs),
     rounds: fc.integer({ min: Math.min(2, rounds), max: rounds }),

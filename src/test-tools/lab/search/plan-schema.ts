@@ -114,10 +114,10 @@ const SECTION_SCHEMAS: Readonly<Record<string, Readonly<Record<string, Validator
 
 /** Returns the differences from the default plan. Passing them to `planOf` recreates the plan. */
 export function diffFromDefaultPlan(plan: Plan): PlanChanges {
-  const calm = planOf() as unknown as JsonObject;
+  const defaultPlan = planOf() as unknown as JsonObject;
   const changes: Record<string, unknown> = {};
   for (const [name, value] of Object.entries(plan)) {
-    const before = calm[name];
+    const before = defaultPlan[name];
     if (isJsonObject(value) && isJsonObject(before)) {
       const fields = Object.entries(value).filter(([field, one]) => one !== before[field]);
       if (fields.length > 0) changes[name] = Object.fromEntries(fields);
@@ -153,14 +153,14 @@ export function readPlan(changes: unknown): CompletePlan {
   if (!Array.isArray(late) || late.length > PLAN_LIMITS.faults)
     throw new PlanError(`late must be an array of at most ${PLAN_LIMITS.faults} items`);
   late.forEach(checkDelayedMessage);
-  const calm = planOf() as unknown as JsonObject;
-  const merged: Record<string, unknown> = { ...calm, topology, faults, late };
+  const defaultPlan = planOf() as unknown as JsonObject;
+  const merged: Record<string, unknown> = { ...defaultPlan, topology, faults, late };
   if (instances !== undefined) merged.instances = instances;
   if (clients !== undefined) merged.clients = clients;
   if (healMs !== undefined) merged.healMs = healMs;
   if (lateCalls !== undefined) merged.lateCalls = lateCalls;
   for (const [name, part] of Object.entries(parts))
-    merged[name] = { ...(calm[name] as JsonObject), ...(part as JsonObject) };
+    merged[name] = { ...(defaultPlan[name] as JsonObject), ...(part as JsonObject) };
   const plan = merged as unknown as CompletePlan;
   try {
     checkPlan(plan);

@@ -327,7 +327,7 @@ class RandomSearch {
       ...(signal !== undefined && { signal }),
     });
     const replay = this.#replayOf(seed, plan);
-    const [history, judged] = await this.#runAndCheck(replay, true);
+    const [history, verdict] = await this.#runAndCheck(replay, true);
     return {
       promise,
       verdict: label,
@@ -338,7 +338,7 @@ class RandomSearch {
       replay,
       token: writeToken(replay),
       history,
-      judged,
+      judged: verdict,
     };
   }
 

@@ -162,8 +162,8 @@ function* fewerRounds(plan: CompletePlan): Iterable<CompletePlan> {
 }
 
 function* fewerBehaviours(plan: CompletePlan): Iterable<CompletePlan> {
-  for (const habit of CLIENT_BEHAVIOURS)
-    if (plan.workload[habit] > 0) yield withWorkload(plan, { [habit]: 0 });
+  for (const behaviour of CLIENT_BEHAVIOURS)
+    if (plan.workload[behaviour] > 0) yield withWorkload(plan, { [behaviour]: 0 });
   const { lateCalls, ...punctual } = plan;
   if (lateCalls !== undefined) yield punctual;
 }

@@ -130,8 +130,8 @@ function describeKey({ key, owner }: { readonly key: string; readonly owner: str
 
 function describeMessage(
   { client, instance, way, text }: EventOf<'sent' | 'delivered' | 'lost'>,
-  fate: string,
+  outcome: string,
 ): string {
   const [from, to] = way === 'to' ? [client, instance] : [instance, client];
-  return `A message from ${from} to ${to} ${fate}: ${text}`;
+  return `A message from ${from} to ${to} ${outcome}: ${text}`;
 }

@@ -39,11 +39,11 @@ export function tellStory(
   verdict: Verdict,
   { maxLines = MAX_LINES } = {},
 ): readonly StoryLine[] {
-  const told = history.events.filter((event) => !isMessage(event));
-  const kept = selectEventsNearViolations(told, verdict.violations, maxLines);
+  const localEvents = history.events.filter((event) => !isMessage(event));
+  const kept = selectEventsNearViolations(localEvents, verdict.violations, maxLines);
   const lines: StoryLine[] = [];
   let skipped = 0;
-  for (const [index, event] of told.entries()) {
+  for (const [index, event] of localEvents.entries()) {
     if (!kept.has(index)) {
       skipped++;
       continue;
@@ -52,9 +52,9 @@ export function tellStory(
     skipped = 0;
     lines.push({ kind: 'event', atUs: event.at, text: stripControlCharacters(describeEvent(event)) });
   }
-  pushOmittedEventsLine(lines, skipped, told.at(-1)?.at ?? 0);
-  const marks = verdict.violations.map(createViolationLine).sort((a, b) => a.atUs - b.atUs);
-  return mergeLines(lines, marks);
+  pushOmittedEventsLine(lines, skipped, localEvents.at(-1)?.at ?? 0);
+  const violationLines = verdict.violations.map(createViolationLine).sort((a, b) => a.atUs - b.atUs);
+  return mergeLines(lines, violationLines);
 }
 
 /** Formats a story for a terminal, with a time at the start of each line. */
@@ -117,14 +117,14 @@ function firstEventIndexFrom(events: readonly LabEvent[], atUs: number): number 
   return index < 0 ? events.length : index;
 }
 
-function mergeLines(lines: readonly StoryLine[], marks: readonly StoryLine[]): readonly StoryLine[] {
+function mergeLines(lines: readonly StoryLine[], violationLines: readonly StoryLine[]): readonly StoryLine[] {
   const merged: StoryLine[] = [];
   let next = 0;
   for (const line of lines) {
-    for (; (marks[next]?.atUs ?? Number.POSITIVE_INFINITY) < line.atUs; next++) merged.push(marks[next]!);
+    for (; (violationLines[next]?.atUs ?? Number.POSITIVE_INFINITY) < line.atUs; next++) merged.push(violationLines[next]!);
     merged.push(line);
   }
-  return [...merged, ...marks.slice(next)];
+  return [...merged, ...violationLines.slice(next)];
 }
 
 /**

@@ -54,9 +54,9 @@ export interface TimelineOptions {
  */
 export function writeTimeline(history: History, verdict: Verdict, options: TimelineOptions = {}): string {
   const facts = buildRunFacts(history);
-  const columns = Math.max(10, options.columns ?? COLUMNS);
+  const columnCount = Math.max(10, options.columns ?? COLUMNS);
   const endUs = pictureEndUs(history, verdict);
-  const scale = new TimeScale(endUs, columns);
+  const scale = new TimeScale(endUs, columnCount);
   const { header } = history;
   const { replayCommand: say = replayCommand } = options;
   const rows = [
@@ -69,7 +69,7 @@ export function writeTimeline(history: History, verdict: Verdict, options: Timel
   );
   const hidden = rows.length > MAX_ROWS ? [`… ${rows.length - MAX_ROWS} more rows`] : [];
   return [
-    `${stripControlCharacters(header.library)}, seed ${header.seed}: ${formatSeconds(endUs)} of simulated time, ${formatDuration(Math.ceil(endUs / columns))} per column`,
+    `${stripControlCharacters(header.library)}, seed ${header.seed}: ${formatSeconds(endUs)} of simulated time, ${formatDuration(Math.ceil(endUs / columnCount))} per column`,
     ...rows.slice(0, MAX_ROWS),
     ...hidden,
     ...(verdict.violations.length > 0 ? [broken] : []),
@@ -163,9 +163,9 @@ class TimeScale {
   readonly #endUs: number;
   readonly #columnCount: number;
 
-  constructor(endUs: number, columns: number) {
+  constructor(endUs: number, columnCount: number) {
     this.#endUs = Math.max(1, endUs);
-    this.#columnCount = columns;
+    this.#columnCount = columnCount;
   }
 
   /** Draws one row. A span that is shorter than a column still fills a whole column. */

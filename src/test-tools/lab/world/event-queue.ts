@@ -29,9 +29,9 @@ export class EventQueue<Owner> {
   readonly #randomTieBreaker: () => number;
   #scheduledCount = 0;
 
-  /** @param drawRank breaks ties between simultaneous events; a constant keeps them in insertion order */
-  constructor(drawRank: () => number = () => 0) {
-    this.#randomTieBreaker = drawRank;
+  /** @param randomTieBreaker breaks ties between simultaneous events; a constant keeps them in insertion order */
+  constructor(randomTieBreaker: () => number = () => 0) {
+    this.#randomTieBreaker = randomTieBreaker;
   }
 
   get size(): number {

@@ -49,8 +49,8 @@ export class CallResult {
 }
 
 /** Returns undefined unless the caller has returned. */
-export function readCallResult(ending: CallOutcome | undefined): CallResult | undefined {
-  return ending?.kind === 'returned' ? (ending.value as CallResult) : undefined;
+export function readCallResult(outcome: CallOutcome | undefined): CallResult | undefined {
+  return outcome?.kind === 'returned' ? (outcome.value as CallResult) : undefined;
 }
 
 class HttpResult {
@@ -123,9 +123,9 @@ function readStatus(value: unknown): unknown {
 export type RefusalKind = 'declared' | 'guessed' | undefined;
 
 /** @param refused the user's option, which receives what the caller returned or threw */
-export function classifyRefusal(ending: CallOutcome, refused?: (result: unknown) => unknown): RefusalKind {
-  if (findProgrammingError(ending) !== undefined) return undefined;
-  const value = ending.kind === 'threw' ? ending.error : (ending.value as CallResult).value;
+export function classifyRefusal(outcome: CallOutcome, refused?: (result: unknown) => unknown): RefusalKind {
+  if (findProgrammingError(outcome) !== undefined) return undefined;
+  const value = outcome.kind === 'threw' ? outcome.error : (outcome.value as CallResult).value;
   // These properties belong to the result of `tryUsing` and to `LockUnavailable`.
   const { ran, isContention } = Object(value) as { readonly ran?: unknown; readonly isContention?: unknown };
   const hasStatus = REFUSAL_STATUSES.has(value) || REFUSAL_STATUSES.has(readStatus(value));
@@ -134,15 +134,15 @@ export function classifyRefusal(ending: CallOutcome, refused?: (result: unknown)
     if (refused?.(value)) return 'declared';
   } catch (error) {
     // The function may have been written for return values only.
-    if (ending.kind === 'returned' && value !== null) throw error;
+    if (outcome.kind === 'returned' && value !== null) throw error;
   }
-  return ending.kind === 'threw' || value === null || value === false ? 'guessed' : undefined;
+  return outcome.kind === 'threw' || value === null || value === false ? 'guessed' : undefined;
 }
 
 /** Returns the name of the error that a caller threw, if that error can only be a programming mistake. */
-export function findProgrammingError(ending: CallOutcome): string | undefined {
-  if (ending.kind !== 'threw' || !isError(ending.error)) return undefined;
-  const { name, message } = ending.error;
+export function findProgrammingError(outcome: CallOutcome): string | undefined {
+  if (outcome.kind !== 'threw' || !isError(outcome.error)) return undefined;
+  const { name, message } = outcome.error;
   // `fetch` reports network errors, such as an injected lost reply, as a TypeError.
   return (PROGRAMMING_ERROR_NAMES.has(name) && message !== 'fetch failed') ||
     ALREADY_CONNECTED_PATTERN.test(message)
@@ -151,15 +151,15 @@ export function findProgrammingError(ending: CallOutcome): string | undefined {
 }
 
 /** Whether a caller threw, or returned something with a status of 500 or above. */
-export function isFailure(ending: CallOutcome): boolean {
-  const status = Number(readStatus(readCallResult(ending)?.value));
-  return ending.kind === 'threw' || (status >= 500 && status < 600);
+export function isFailure(outcome: CallOutcome): boolean {
+  const status = Number(readStatus(readCallResult(outcome)?.value));
+  return outcome.kind === 'threw' || (status >= 500 && status < 600);
 }
 
 /** Describes how a call ended, such as `returns true` or `throws Error: no seats left`. */
-export function describeCallOutcome(ending: CallOutcome): string {
-  if (ending.kind === 'returned') return `returns ${(ending.value as CallResult).text}`;
-  return `throws ${describeThrown(ending.error)}`;
+export function describeCallOutcome(outcome: CallOutcome): string {
+  if (outcome.kind === 'returned') return `returns ${(outcome.value as CallResult).text}`;
+  return `throws ${describeThrown(outcome.error)}`;
 }
 
 export function describeThrown(error: unknown): string {

@@ -45,11 +45,11 @@ export class SerialOutcomes {
   readonly #isCacheKey: ((key: string) => boolean) | undefined;
 
   /**
-   * @param groups caller indexes, grouped so that callers in one group are interchangeable
+   * @param interchangeableCallers caller indexes, grouped so that callers in one group are interchangeable
    * @param isCacheKey undefined if the user hasn't declared the cache keys
    */
-  constructor(groups: readonly (readonly number[])[], isCacheKey: ((key: string) => boolean) | undefined) {
-    this.#interchangeableCallers = groups;
+  constructor(interchangeableCallers: readonly (readonly number[])[], isCacheKey: ((key: string) => boolean) | undefined) {
+    this.#interchangeableCallers = interchangeableCallers;
     this.#isCacheKey = isCacheKey;
   }
 
@@ -69,8 +69,8 @@ export class SerialOutcomes {
 
   /** The serial executions with the largest number of callers. */
   get outcomesWithMostCallers(): readonly Outcome[] {
-    const most = this.#outcomes.reduce((max, outcome) => Math.max(max, countCalls(outcome)), 0);
-    return this.outcomes.filter((outcome) => countCalls(outcome) === most);
+    const maxCalls = this.#outcomes.reduce((max, outcome) => Math.max(max, countCalls(outcome)), 0);
+    return this.outcomes.filter((outcome) => countCalls(outcome) === maxCalls);
   }
 
   /**
@@ -87,9 +87,9 @@ export class SerialOutcomes {
         if (match?.differences.length === 0 && match.toleratedDifferences.length === 0) return match;
         if (match !== undefined) matches.push(match);
       }
-    const excused = matches.filter(({ differences }) => differences.length === 0);
-    if (excused.length > 0)
-      return excused.sort((a, b) => a.toleratedDifferences.length - b.toleratedDifferences.length)[0];
+    const toleratedMatches = matches.filter(({ differences }) => differences.length === 0);
+    if (toleratedMatches.length > 0)
+      return toleratedMatches.sort((a, b) => a.toleratedDifferences.length - b.toleratedDifferences.length)[0];
     return matches.sort(
       (a, b) =>
         countCalls(b.serialOutcome) - countCalls(a.serialOutcome) ||

@@ -32,11 +32,11 @@ interface Dialect {
 
 const LIMIT_CLAUSE = `LIMIT ${MAX_ROWS_PER_TABLE + 1}`;
 const quoteLiteral = (text: string) => `'${text.replaceAll("'", "''")}'`;
-const quoteIdentifier = (name: string, mark: string) => mark + name.replaceAll(mark, mark + mark) + mark;
+const quoteIdentifier = (name: string, quote: string) => quote + name.replaceAll(quote, quote + quote) + quote;
 
-function formatColumnList(catalogue: Catalogue, table: string, mark: string): string {
+function formatColumnList(catalogue: Catalogue, table: string, quote: string): string {
   const columns = (catalogue.get(table) ?? []).filter(({ computed }) => !Number(computed));
-  return columns.map(({ col }) => quoteIdentifier(col, mark)).join(', ');
+  return columns.map(({ col }) => quoteIdentifier(col, quote)).join(', ');
 }
 
 const POSTGRES: Dialect = {
@@ -88,31 +88,31 @@ const POSTGRES: Dialect = {
 
 function* readEachTable(
   catalogue: Catalogue,
-  mark: string,
+  quote: string,
 ): QueryGenerator<ReadonlyMap<string, readonly Row[]>> {
   const tables = new Map<string, readonly Row[]>();
   for (const table of catalogue.keys())
-    tables.set(table, yield `SELECT * FROM ${quoteIdentifier(table, mark)} ${LIMIT_CLAUSE}`);
+    tables.set(table, yield `SELECT * FROM ${quoteIdentifier(table, quote)} ${LIMIT_CLAUSE}`);
   return tables;
 }
 
 /** Copies every table to a temporary one, and returns the procedure that copies some of them back in a transaction. */
 function* copyTables(
   catalogue: Catalogue,
-  mark: string,
+  quote: string,
 ): QueryGenerator<(tables: readonly string[]) => QueryGenerator<void>> {
   const names = [...catalogue.keys()];
   const copyOf = (table: string) => `tidelock_copy_${names.indexOf(table)}`;
   for (const table of names) {
-    yield `DROP ${mark === '`' ? 'TEMPORARY TABLE IF EXISTS ' : 'TABLE IF EXISTS temp.'}${copyOf(table)}`;
-    yield `CREATE TEMPORARY TABLE ${copyOf(table)} AS SELECT ${formatColumnList(catalogue, table, mark)} FROM ${quoteIdentifier(table, mark)}`;
+    yield `DROP ${quote === '`' ? 'TEMPORARY TABLE IF EXISTS ' : 'TABLE IF EXISTS temp.'}${copyOf(table)}`;
+    yield `CREATE TEMPORARY TABLE ${copyOf(table)} AS SELECT ${formatColumnList(catalogue, table, quote)} FROM ${quoteIdentifier(table, quote)}`;
   }
   return function* (tables) {
     yield 'BEGIN';
     try {
-      for (const table of tables) yield `DELETE FROM ${quoteIdentifier(table, mark)}`;
+      for (const table of tables) yield `DELETE FROM ${quoteIdentifier(table, quote)}`;
       for (const table of tables)
-        yield `INSERT INTO ${quoteIdentifier(table, mark)} (${formatColumnList(catalogue, table, mark)}) SELECT * FROM ${copyOf(table)}`;
+        yield `INSERT INTO ${quoteIdentifier(table, quote)} (${formatColumnList(catalogue, table, quote)}) SELECT * FROM ${copyOf(table)}`;
       yield 'COMMIT';
     } catch (error) {
       yield 'ROLLBACK';

@@ -33,8 +33,8 @@ export class Transpiler {
   readonly #decoratorOptions: DecoratorOptions;
   readonly #translations = new Map<string, Translation & { readonly isAsync: boolean }>();
 
-  constructor(config: DecoratorOptions) {
-    this.#decoratorOptions = config;
+  constructor(decoratorOptions: DecoratorOptions) {
+    this.#decoratorOptions = decoratorOptions;
   }
 
   translate(source: string, loader: string, file: string): string {

@@ -9,7 +9,7 @@ import { excerpt } from './excerpt.ts';
 /** A loop of up to MAX_LOOP_PERIOD steps is collapsed in the report if it repeats at least MIN_LOOP_ITERATIONS times. */
 const MIN_LOOP_ITERATIONS = 3;
 const MAX_LOOP_PERIOD = 8;
-const FAULT_REMARKS = { 'lost reply': ', but the reply is lost', lag: ' from a lagging replica' } as const;
+const FAULT_SUFFIXES = { 'lost reply': ', but the reply is lost', lag: ' from a lagging replica' } as const;
 
 export interface Row {
   /** The step number. Empty for the row that summarizes a collapsed loop. */
@@ -46,11 +46,11 @@ export function buildTable(
     const reply =
       event.describeReply &&
       `${event.wasBlocked ? 'blocks, then ' : ''}${excerpt(event.describeReply(), replies)}`;
-    const text = `${excerpt(describeRequest(event), requests)} → ${reply ?? 'blocks'}${event.fault ? FAULT_REMARKS[event.fault] : ''}${event.isReplyLate ? ', but the reply is late' : ''}${event.sharesPacket ? ', in one packet with the next reply' : ''}`;
+    const text = `${excerpt(describeRequest(event), requests)} → ${reply ?? 'blocks'}${event.fault ? FAULT_SUFFIXES[event.fault] : ''}${event.isReplyLate ? ', but the reply is late' : ''}${event.sharesPacket ? ', in one packet with the next reply' : ''}`;
     return { column: callers.indexOf(event.actor.index), text, location: '' };
   };
-  const endingTexts = callOutcomes.map((ending) =>
-    ending === undefined ? '' : describeCallOutcome(ending).replace(/\s*\n\s*/g, ' '),
+  const endingTexts = callOutcomes.map((outcome) =>
+    outcome === undefined ? '' : describeCallOutcome(outcome).replace(/\s*\n\s*/g, ' '),
   );
   const describeCaller = (caller: number) => {
     const isBackground = steps.some(({ actor }) => actor.index === caller && actor.role === 'background');

@@ -56,7 +56,7 @@ function explainDoubt({
     const [found, expected] = describeDifference(guess.difference);
     return [
       `${found}, but if the calls run one at a time, ${expected}`,
-      excuseEffect(guess.difference, outcome),
+      explainToleratedEffect(guess.difference, outcome),
     ];
   }
   const name = `caller ${callerLetter(guess.caller)}`;
@@ -76,7 +76,7 @@ function explainDoubt({
   ];
 }
 
-function excuseEffect(difference: Difference, { writes }: Outcome): string {
+function explainToleratedEffect(difference: Difference, { writes }: Outcome): string {
   if (difference.kind === 'key' && difference.actual.text === undefined)
     return `the key is only a cache. In that case, add \`cacheKeys: [${quote(toKeyPattern(difference.name))}]\``;
   const write = difference.kind === 'write' ? (difference.actual[0] ?? difference.expected[0]) : undefined;

@@ -192,13 +192,13 @@ export class Actor {
   readonly timerDelaysMs: number[] = [];
   readonly #replayedDelaysMs: readonly number[] | undefined;
 
-  /** @param earlierDelays if given, the actor gets other random numbers than usual, but sleeps for these times */
-  constructor(index: number, role: Role, earlierDelays?: readonly number[]) {
-    this.#replayedDelaysMs = earlierDelays;
+  /** @param replayedDelaysMs if given, the actor gets other random numbers than usual, but sleeps for these times */
+  constructor(index: number, role: Role, replayedDelaysMs?: readonly number[]) {
+    this.#replayedDelaysMs = replayedDelaysMs;
     this.index = index;
     this.role = role;
     this.#unscheduledUntil = role === 'hook' ? Number.POSITIVE_INFINITY : 0;
-    this.random = new ManualWorld({ seed: index + (earlierDelays === undefined ? 1 : RESEED_OFFSET) });
+    this.random = new ManualWorld({ seed: index + (replayedDelaysMs === undefined ? 1 : RESEED_OFFSET) });
   }
 
   /**

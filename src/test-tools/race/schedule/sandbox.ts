@@ -127,8 +127,8 @@ export class Sandbox {
 
   start(actor: Actor, work: () => unknown): void {
     const { runtime } = this;
-    const end = (ending: CallOutcome) => {
-      actor.callOutcome = ending;
+    const end = (outcome: CallOutcome) => {
+      actor.callOutcome = outcome;
       actor.endedAtMs = runtime.clock.elapsedMs;
       actor.activityCount++;
       runtime.recordActivity();

@@ -31,10 +31,10 @@ export class StepChoices {
   /** The operation whose reply completes a packet. A schedule has at most one such packet. */
   #packetEnd: Operation | undefined;
 
-  constructor(actors: readonly Actor[], replies: LateReplies, memory: MemoryModel) {
+  constructor(actors: readonly Actor[], replies: LateReplies, memoryModel: MemoryModel) {
     this.#actors = actors;
     this.#replies = replies;
-    this.#memoryModel = memory;
+    this.#memoryModel = memoryModel;
   }
 
   /** Returns the steps without a fault. */

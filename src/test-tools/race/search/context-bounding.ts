@@ -240,11 +240,11 @@ export class ContextBoundedSearch {
   #startsOutOfOrder({ moves }: State, move: Move): boolean {
     if (move.kind !== 'start') return false;
     const { scenario, sandbox } = this.#runner;
-    const isTwin = (other: number) =>
+    const isInterchangeable = (other: number) =>
       scenario.firstIdenticalCallerIndexes[other] === scenario.firstIdenticalCallerIndexes[move.caller] &&
       (this.#scope.callers.length > MAX_PERMUTED_CALLERS ||
         sandbox.timerPolicy.haveSameWakeUps(other, move.caller));
-    return moves.some((each) => each.kind === 'start' && each.caller < move.caller && isTwin(each.caller));
+    return moves.some((each) => each.kind === 'start' && each.caller < move.caller && isInterchangeable(each.caller));
   }
 
   /**

@@ -207,8 +207,8 @@ export class Explorer {
     return undefined;
   }
 
-  #repeatRun({ scope, moves }: Run, detail: RecordingLevel = 'log'): Promise<Run> {
-    return this.#runner.run(scope, followPlan(moves), detail);
+  #repeatRun({ scope, moves }: Run, level: RecordingLevel = 'log'): Promise<Run> {
+    return this.#runner.run(scope, followPlan(moves), level);
   }
 
   /**

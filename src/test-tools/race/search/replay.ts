@@ -20,7 +20,7 @@ export class ScheduleMismatch extends RangeError {
 
 /** @throws ScheduleMismatch if the replay code asks for a step that the callers can't make */
 export async function replay(runner: Runner, { moves, omitsOtherCallers }: ReplayCode): Promise<Run> {
-  const isMentioned = (caller: number) => moves.some((token) => 'caller' in token && token.caller === caller);
+  const isMentioned = (caller: number) => moves.some((replayMove) => 'caller' in replayMove && replayMove.caller === caller);
   const callers = runner.allCallersScope.callers.filter(
     (caller) => !omitsOtherCallers || isMentioned(caller),
   );
@@ -47,43 +47,43 @@ class ReplayStrategy implements Strategy {
   readonly #replayMoves: readonly ReplayMove[];
   #nextMoveIndex = 0;
 
-  constructor(runner: Runner, tokens: readonly ReplayMove[]) {
+  constructor(runner: Runner, replayMoves: readonly ReplayMove[]) {
     this.#runner = runner;
-    this.#replayMoves = tokens;
+    this.#replayMoves = replayMoves;
   }
 
   choose(moves: readonly Move[], execution: Execution): Move | undefined {
-    const token = this.#replayMoves[this.#nextMoveIndex];
-    if (token === undefined || this.mismatchReason !== undefined)
+    const replayMove = this.#replayMoves[this.#nextMoveIndex];
+    if (replayMove === undefined || this.mismatchReason !== undefined)
       return pickDefaultMove(moves, lastCallerOf(execution.moves));
-    if (token.kind === 'step' && execution.actors[token.caller]?.hasStarted === false)
-      return { kind: 'start', caller: token.caller };
+    if (replayMove.kind === 'step' && execution.actors[replayMove.caller]?.hasStarted === false)
+      return { kind: 'start', caller: replayMove.caller };
     this.#nextMoveIndex++;
-    const move = this.#toMove(token, execution);
+    const move = this.#toMove(replayMove, execution);
     if (typeof move !== 'string') return move;
     this.mismatchReason = move;
     return this.choose(moves, execution);
   }
 
   /** Converts a token of the replay code to a move, or explains why that move is impossible now. */
-  #toMove(token: ReplayMove, { actors, events, moves, nowMs }: Execution): Move | string {
+  #toMove(replayMove: ReplayMove, { actors, events, moves, nowMs }: Execution): Move | string {
     const { host, runtime } = this.#runner.sandbox;
-    if (token.kind === 'wait') return token;
-    if (token.kind === 'expiry') {
-      const place = host.server.keysWithTtl.find(({ key }) => toText(key) === token.key);
+    if (replayMove.kind === 'wait') return replayMove;
+    if (replayMove.kind === 'expiry') {
+      const place = host.server.keysWithTtl.find(({ key }) => toText(key) === replayMove.key);
       return place === undefined
-        ? `no key ${token.key} can expire at this point`
+        ? `no key ${replayMove.key} can expire at this point`
         : { kind: 'expiry', ...place };
     }
-    const actor = actors[token.caller];
-    const name = `caller ${callerLetter(token.caller)}`;
+    const actor = actors[replayMove.caller];
+    const name = `caller ${callerLetter(replayMove.caller)}`;
     if (actor === undefined) return `there is no ${name}`;
-    if (token.kind === 'start') return actor.hasStarted ? `${name} has already started` : token;
-    if (token.kind === 'crash' || token.operationIndex < actor.readyOperations.length) return token;
+    if (replayMove.kind === 'start') return actor.hasStarted ? `${name} has already started` : replayMove;
+    if (replayMove.kind === 'crash' || replayMove.operationIndex < actor.readyOperations.length) return replayMove;
     if (actor.isFinished) return `${name} has already finished after step ${events.length}`;
     const isStartedHere =
       moves.at(-1)?.kind === 'start' && this.#replayMoves[this.#nextMoveIndex - 2]?.kind !== 'start';
-    if (isStartedHere && moves.some(({ kind }) => kind === 'wait')) this.lateSleepingCaller = token.caller;
+    if (isStartedHere && moves.some(({ kind }) => kind === 'wait')) this.lateSleepingCaller = replayMove.caller;
     const sleepsMs = runtime.clock.wakesAtMs(actor) - nowMs;
     const advice = Number.isFinite(sleepsMs) ? `, because it is asleep: let time pass with +${sleepsMs}` : '';
     return `${name} has nothing to run after step ${events.length}${advice}`;

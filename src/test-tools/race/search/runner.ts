@@ -190,9 +190,9 @@ export class Runner {
    * words in its outcome are random.
    * @throws RestartSearch if the run discovered something new to intercept, so that the search must start again
    */
-  async run(scope: RunScope, strategy: Strategy, detail: RecordingLevel = 'none'): Promise<Run> {
+  async run(scope: RunScope, strategy: Strategy, level: RecordingLevel = 'none'): Promise<Run> {
     const { randomIdMasker } = this;
-    const run = await this.#runOnce(scope, strategy, detail);
+    const run = await this.#runOnce(scope, strategy, level);
     if (run.problem !== undefined && hasInstantLatency(run))
       return (await this.repeatWithRealLatency(run)).problem ? run : { ...run, problem: undefined };
     const { hasUsedRandom } = this.sandbox.runtime;
@@ -220,10 +220,10 @@ export class Runner {
     this.randomIdMasker.learnRandomIds(listOutcomes(run), listOutcomes(again), { isReseeded });
   }
 
-  async #runOnce(scope: RunScope, strategy: Strategy, detail: RecordingLevel): Promise<Run> {
+  async #runOnce(scope: RunScope, strategy: Strategy, level: RecordingLevel): Promise<Run> {
     const { runtime, host, databases } = this.sandbox;
     const { openedConnectionCount } = host;
-    runtime.beginSchedule(detail === 'report');
+    runtime.beginSchedule(level === 'report');
     host.server.reset();
     await databases.restore();
     if (this.restoreSetupData === undefined) await this.scenario.prepare();
@@ -239,7 +239,7 @@ export class Runner {
       runtime.needsRestart ||= !this.sharesMemory;
       this.sharesMemory = true;
     };
-    const run = await this.#runMoves(execution, scope, strategy, detail).finally(() =>
+    const run = await this.#runMoves(execution, scope, strategy, level).finally(() =>
       cleanUp(this.sandbox, execution.actors),
     );
     this.budget.spend(execution, host.openedConnectionCount - openedConnectionCount);
@@ -259,7 +259,7 @@ export class Runner {
     execution: Execution,
     scope: RunScope,
     strategy: Strategy,
-    detail: RecordingLevel,
+    level: RecordingLevel,
   ): Promise<Run> {
     const { actors, moves, events } = execution;
     const log: LogEntry[] = [];
@@ -273,7 +273,7 @@ export class Runner {
       const move = strategy.choose(possible, execution);
       problem ??= this.#checkAlwaysInvariant();
       // The search needs the rest of the schedule if the failure turns out to be impossible.
-      const isFinal = problem !== undefined && (detail !== 'none' || !hasInstantLatency({ scope, moves }));
+      const isFinal = problem !== undefined && (level !== 'none' || !hasInstantLatency({ scope, moves }));
       if (move === undefined || isFinal) break;
       if (strategy.wantsOutcome?.(execution))
         outcomesByMoveCount.set(moves.length, await this.#captureOutcome(execution));
@@ -281,7 +281,7 @@ export class Runner {
       if (move.kind === 'step') this.contention.record(move.caller, footprint);
       strategy.observe?.(move, footprint);
       const actor = actors[callerOfMove(move) ?? -1];
-      if (actor !== undefined && detail !== 'none')
+      if (actor !== undefined && level !== 'none')
         log.push({
           caller: actor.index,
           names: describeActor(actor, false),
@@ -324,7 +324,7 @@ export class Runner {
         });
       }
     const victim = execution.actors.find(
-      ({ deadlockError, callOutcome: ending }) => deadlockError !== undefined && ending?.kind === 'threw',
+      ({ deadlockError, callOutcome: outcome }) => deadlockError !== undefined && outcome?.kind === 'threw',
     );
     if (victim !== undefined)
       return { problem: { kind: 'deadlock', caller: victim.index, error: victim.deadlockError } };

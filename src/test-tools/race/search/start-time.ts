@@ -38,7 +38,7 @@ export async function findRoundStartTime(
   if (longestScheduleMs === 0 || roundMs === startMs) return undefined;
   const recursAt = async (atMs: number) => {
     const run = await tryReplay(explorer, runner, { ...parseReplayCode(code), startMs: atMs });
-    return run !== undefined && (run.problem !== undefined || run.isExcused);
+    return run !== undefined && (run.problem !== undefined || run.isTolerated);
   };
   // Compare the two times in another year. Otherwise data that expires in between would make a true race vanish.
   for (const shiftMs of [-CALENDAR_CYCLE_MS, CALENDAR_CYCLE_MS]) {
@@ -48,7 +48,7 @@ export async function findRoundStartTime(
       tryReplay(explorer, runner, parseReplayCode(code)),
     );
     // Compare the kinds, because freezing the clock can cause a problem of its own: a caller may wait for a TTL forever.
-    const recurs = problem === undefined ? frozen?.isExcused : frozen?.problem?.kind === problem.kind;
+    const recurs = problem === undefined ? frozen?.isTolerated : frozen?.problem?.kind === problem.kind;
     return recurs ? undefined : roundMs;
   }
   return undefined;
@@ -88,13 +88,13 @@ async function tryReplay(
   explorer: Explorer,
   runner: Runner,
   code: ReplayCode,
-): Promise<(Run & { readonly isExcused: boolean }) | undefined> {
+): Promise<(Run & { readonly isTolerated: boolean }) | undefined> {
   const { runtime } = runner.sandbox;
   const [{ startMs }, { doubts }] = [runtime, runner];
   runtime.startMs = code.startMs ?? startMs;
   const run = await explorer.replay(code).catch(() => undefined);
-  const isExcused = !runner.doubts.isEmpty;
+  const isTolerated = !runner.doubts.isEmpty;
   runtime.startMs = startMs;
   runner.doubts = doubts;
-  return run && { ...run, isExcused };
+  return run && { ...run, isTolerated };
 }

@@ -116,9 +116,9 @@ export class StepInstrumenter {
     this.#replaceMethod(client, '_transactionWithCallback', (original, self, args) => {
       const actor = this.#runtime.scheduledActor;
       if (actor === undefined) return this.#runtime.runInsideCall(() => original.apply(self, args));
-      const terms = args[0] as { readonly callback: unknown };
-      const invoke = ([callback]: readonly unknown[]) => original.call(self, { ...terms, callback });
-      const call = { name: `${target.name}.$transaction`, args: [terms.callback], invoke };
+      const options = args[0] as { readonly callback: unknown };
+      const invoke = ([callback]: readonly unknown[]) => original.call(self, { ...options, callback });
+      const call = { name: `${target.name}.$transaction`, args: [options.callback], invoke };
       return this.#scheduleCall(actor, target, { ...call, onConnection: () => {} });
     });
     return 1;

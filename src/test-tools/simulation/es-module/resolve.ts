@@ -50,8 +50,8 @@ export function resolveModule(name: string, from: string, loadMethod: LoadMethod
 }
 
 function findTypeScriptSource(path: string): string | undefined {
-  return TYPESCRIPT_EXTENSIONS.filter(([ending]) => ending.test(path))
-    .flatMap(([ending, sources]) => sources.map((source) => path.replace(ending, source)))
+  return TYPESCRIPT_EXTENSIONS.filter(([extension]) => extension.test(path))
+    .flatMap(([extension, sources]) => sources.map((source) => path.replace(extension, source)))
     .find((source) => existsSync(source));
 }
 

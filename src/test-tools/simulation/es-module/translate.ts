@@ -27,10 +27,10 @@ const FILE_KIND_BY_EXTENSION: Readonly<Record<string, FileKind>> = {
 };
 
 export function detectFileKind(file: string): FileKind {
-  const ending = extname(file);
-  if (ending === '.js' && findNearestPackageJson(file)?.type === 'module')
+  const extension = extname(file);
+  if (extension === '.js' && findNearestPackageJson(file)?.type === 'module')
     return { isEsModule: true, loader: 'js' };
-  return FILE_KIND_BY_EXTENSION[ending] ?? COMMON_JS_KIND;
+  return FILE_KIND_BY_EXTENSION[extension] ?? COMMON_JS_KIND;
 }
 
 export interface Translation {

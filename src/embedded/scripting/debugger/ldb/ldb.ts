@@ -50,11 +50,11 @@ export class Ldb {
   #wasTrimHintShown = false;
   #resumedAtMs = 0;
 
-  constructor(program: Program, data: DebugDataset, limitMs: number) {
+  constructor(program: Program, data: DebugDataset, maxUnpausedRunMs: number) {
     this.#listing = new SourceListing(program.source);
     this.#messages = messagesFor(data.host.compat);
     this.#clock = () => data.host.monotonicMs();
-    this.#maxUnpausedRunMs = limitMs;
+    this.#maxUnpausedRunMs = maxUnpausedRunMs;
     const witness: DebugListener = {
       onCall: (argv) => this.#showCall(argv),
       onReply: (call) => this.#showReply(call),
@@ -64,7 +64,7 @@ export class Ldb {
         this.#isBreakRequested = true;
       },
     };
-    this.#debuggee = new Debuggee(program, data, witness, limitMs);
+    this.#debuggee = new Debuggee(program, data, witness, maxUnpausedRunMs);
   }
 
   /** The script's reply, once it has finished. */

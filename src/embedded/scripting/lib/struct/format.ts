@@ -51,9 +51,9 @@ export class FormatCache {
       if (this.#cache.size >= MAX_CACHED_FORMATS) this.#cache.clear();
       this.#cache.set(text, options);
       return options;
-    } catch (mistake) {
-      if (mistake instanceof LuaError) return parseOptions(this.#host, text);
-      throw mistake;
+    } catch (error) {
+      if (error instanceof LuaError) return parseOptions(this.#host, text);
+      throw error;
     }
   }
 }

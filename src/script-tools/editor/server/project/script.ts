@@ -20,17 +20,17 @@ export interface Script {
 }
 
 /** Builds the script for a Lua file with its includes expanded. */
-export function fromLuaFiles(whole: ExpandedScript): Script {
-  const text = toText(whole.text);
+export function fromLuaFiles(script: ExpandedScript): Script {
+  const text = toText(script.text);
   const starts = [0, ...[...text.matchAll(/\n/g)].map(({ index }) => index + 1)];
   return {
     text,
     positionOf: (offset) => {
       const line = starts.findLastIndex((start) => start <= offset);
-      return { ...originOf(whole, line + 1), column: offset - starts[line]! + 1 };
+      return { ...originOf(script, line + 1), column: offset - starts[line]! + 1 };
     },
     offsetAt: (place) => {
-      const line = lineOf(whole, place);
+      const line = lineOf(script, place);
       return line === undefined ? undefined : starts[line - 1]! + place.column - 1;
     },
   };

@@ -71,12 +71,12 @@ function createExpiredGrantViolation({
  */
 function ignoreAllowedDataLoss(lives: readonly KeyLifetime[], amnesia: number): readonly KeyLifetime[] {
   if (amnesia === 0) return lives;
-  const forgetful = [...new Set(lives.filter(endedByDataLoss).map(({ instance }) => instance))].slice(
+  const instancesWithDataLoss = [...new Set(lives.filter(endedByDataLoss).map(({ instance }) => instance))].slice(
     0,
     amnesia,
   );
   return lives.map((life) =>
-    endedByDataLoss(life) && forgetful.includes(life.instance)
+    endedByDataLoss(life) && instancesWithDataLoss.includes(life.instance)
       ? { ...life, untilUs: Number.POSITIVE_INFINITY }
       : life,
   );

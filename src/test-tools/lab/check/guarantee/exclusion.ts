@@ -28,7 +28,7 @@ export const exclusionChecker: Checker = {
 
 /** Builds the violation for two conflicting claims that overlap. */
 export function createOverlapViolation(
-  promise: Violation['promise'],
+  guarantee: Violation['promise'],
   first: ClaimWithLock,
   second: ClaimWithLock,
 ): Violation {
@@ -37,7 +37,7 @@ export function createOverlapViolation(
   const both = [first.hold, second.hold];
   const length = formatDuration(untilUs - second.fromUs);
   return {
-    promise,
+    promise: guarantee,
     sinceUs: Math.min(...both.map(({ acquireEvent }) => acquireEvent.at)),
     atUs: second.fromUs,
     untilUs,

@@ -48,8 +48,8 @@ function mustSurviveDataLoss(
   losses: readonly DataLossEvent[],
   { header }: RunFacts,
 ): boolean {
-  const felt = losses.filter(({ at }) => lost.sinceUs <= at && at <= lost.atUs);
-  return new Set(felt.map(({ instance }) => instance)).size <= (header.promises.failovers ?? 0);
+  const overlapping = losses.filter(({ at }) => lost.sinceUs <= at && at <= lost.atUs);
+  return new Set(overlapping.map(({ instance }) => instance)).size <= (header.promises.failovers ?? 0);
 }
 
 /** Returns the violation for the first time that a failover lost this lock, or undefined if none did. */

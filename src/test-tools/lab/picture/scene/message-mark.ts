@@ -31,8 +31,8 @@ function createMessageMarks(sent: Message, arrival: Message, index: LaneLookup):
   const { client, instance, way } = sent;
   const isLost = arrival.kind === 'lost';
   const [from, to] = way === 'to' ? [client, instance] : [instance, client];
-  const fate = isLost ? 'lost' : `took ${formatDuration(arrival.at - sent.at)}`;
-  const text = `${displayName(from)} → ${displayName(to)}, ${fate}: ${sent.text}`;
+  const outcome = isLost ? 'lost' : `took ${formatDuration(arrival.at - sent.at)}`;
+  const text = `${displayName(from)} → ${displayName(to)}, ${outcome}: ${sent.text}`;
   const span = { fromUs: sent.at, untilUs: arrival.at };
   return [
     {
