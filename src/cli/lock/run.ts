@@ -82,7 +82,7 @@ async function acquire(
   { wait, quiet, signal }: RunOptions & { readonly signal: AbortSignal },
 ): Promise<Lock> {
   const hasLimit = wait === false || typeof wait === 'number';
-  const terms: LockOptions = { signal, ...(hasLimit && { waitMs: Number(wait) }) };
+  const options: LockOptions = { signal, ...(hasLimit && { waitMs: Number(wait) }) };
   let isWaiting = quiet !== true;
   const timer = setTimeout(async () => {
     const obstacle = await describeAcquireFailure(locks, name);
@@ -93,7 +93,7 @@ async function acquire(
     // Redis outage, stops the retries.
     for (;;) {
       try {
-        return await locks.acquire(name, terms);
+        return await locks.acquire(name, options);
       } catch (error) {
         if (hasLimit || !(error instanceof LockUnavailable && error.isContention)) throw error;
       }

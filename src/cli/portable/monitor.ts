@@ -68,7 +68,11 @@ class Monitor {
   #isOutputUnescaped = false;
   #onMarker: () => void = () => undefined;
 
-  constructor(displayAddress: string, markerConnection: RemoteConnection, onLine: (line: string, isRaw: boolean) => void) {
+  constructor(
+    displayAddress: string,
+    markerConnection: RemoteConnection,
+    onLine: (line: string, isRaw: boolean) => void,
+  ) {
     this.#displayAddress = displayAddress;
     this.#markerConnection = markerConnection;
     this.#onLine = onLine;

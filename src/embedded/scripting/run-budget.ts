@@ -95,7 +95,12 @@ export class RunBudget {
   #heapGrowthBytes = 0;
 
   /** @param onRefill called whenever a running script is given more fuel */
-  constructor(fuelCounter: FuelCounter, clock: () => number, onRefill: () => void, options: BudgetOptions = {}) {
+  constructor(
+    fuelCounter: FuelCounter,
+    clock: () => number,
+    onRefill: () => void,
+    options: BudgetOptions = {},
+  ) {
     this.#fuelCounter = fuelCounter;
     this.#clock = clock;
     this.#onRefill = onRefill;

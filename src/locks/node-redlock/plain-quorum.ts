@@ -292,10 +292,10 @@ const quorumCache: QuorumCacheNode = { next: new WeakMap(), quorums: [] };
 export function getSharedQuorum(
   clients: Iterable<Client>,
   settings: FullSettings,
-  tuning?: LabOverrides,
+  overrides?: LabOverrides,
 ): PlainQuorum {
   // Requests can't share timers or promises there: see redlock/per-call-locks.ts.
-  if (isCloudflareWorker()) return new PlainQuorum([...clients], settings, tuning ?? {});
+  if (isCloudflareWorker()) return new PlainQuorum([...clients], settings, overrides ?? {});
   let node = quorumCache;
   for (const client of clients) node = node.next.get(client) ?? addQuorumCacheNode(node, client);
   const { driftFactor, db, restart, quarantineNewServers, tidelockPrefix } = settings;
@@ -309,7 +309,7 @@ export function getSharedQuorum(
     )
       return entry.quorum;
   }
-  const quorum = new PlainQuorum([...clients], settings, tuning ?? {});
+  const quorum = new PlainQuorum([...clients], settings, overrides ?? {});
   node.quorums.push({ driftFactor, db, restart, quarantineNewServers, tidelockPrefix, quorum });
   return quorum;
 }

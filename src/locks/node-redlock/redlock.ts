@@ -126,19 +126,19 @@ export class Redlock extends EventEmitter {
   }
 
   /**
-   * Acquires a lock, extends it while `routine` runs, and then releases it. The signal aborts if the lock is lost.
+   * Acquires a lock, extends it while `callback` runs, and then releases it. The signal aborts if the lock is lost.
    *
-   * @throws {@link ExecutionError} if the lock can't be acquired, or was lost before `routine` returned. A release that
+   * @throws {@link ExecutionError} if the lock can't be acquired, or was lost before `callback` returned. A release that
    * Redis doesn't confirm isn't an error.
-   * @throws Whatever `routine` throws.
+   * @throws Whatever `callback` throws.
    */
   using<T>(
     resources: readonly string[],
     duration: number,
     settings: Settings,
-    routine?: UsingCallback<T>,
+    callback?: UsingCallback<T>,
   ): Promise<T>;
-  using<T>(resources: readonly string[], duration: number, routine: UsingCallback<T>): Promise<T>;
+  using<T>(resources: readonly string[], duration: number, callback: UsingCallback<T>): Promise<T>;
   async using<T>(
     resources: readonly string[],
     duration: number,
@@ -150,8 +150,8 @@ export class Redlock extends EventEmitter {
       this.settings,
       typeof settingsOrRoutine === 'function' ? undefined : settingsOrRoutine,
     );
-    const routine = optionalRoutine ?? settingsOrRoutine;
-    if (typeof routine !== 'function') throw new Error('INVARIANT: routine is not a function.');
+    const callback = optionalRoutine ?? settingsOrRoutine;
+    if (typeof callback !== 'function') throw new Error('INVARIANT: routine is not a function.');
     if (settings.automaticExtensionThreshold > duration - MIN_TIME_BEFORE_EXTENSION_MS)
       throw new Error(
         'A lock `duration` must be at least 100ms greater than the `automaticExtensionThreshold` setting.',
@@ -164,7 +164,7 @@ export class Redlock extends EventEmitter {
     const renewal = new Renewal(context, world, duration, settings.automaticExtensionThreshold);
     let result: T;
     try {
-      result = await routine(renewal.signal, context);
+      result = await callback(renewal.signal, context);
     } catch (error) {
       renewal.stop();
       // The routine's own error matters more than a failed release.

@@ -28,11 +28,11 @@ export class Renewal {
   #timer: Timer | undefined;
   #isStopped = false;
 
-  constructor(context: RedlockUsingContext, world: World, duration: number, thresholdMs: number) {
+  constructor(context: RedlockUsingContext, world: World, durationMs: number, thresholdMs: number) {
     const held = context.lock[ACQUIRED_STATE_KEY]?.heldLock;
     this.#context = context;
     this.#world = world;
-    this.#durationMs = duration;
+    this.#durationMs = durationMs;
     this.#extensionThresholdMs = thresholdMs;
     // Reading `isHeld` checks the deadline, which ends the lock if it has passed.
     this.#controller = createLossController(undefined, () => held?.isHeld);

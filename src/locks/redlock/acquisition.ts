@@ -93,10 +93,10 @@ export class Acquisition implements TurnHolder {
   /** How many rounds in a row ended with split votes. */
   #splitVoteCount = 0;
 
-  constructor(services: SharedServices, given: AcquisitionParams) {
-    const { options, lockKind, fastPathAttempt } = given;
+  constructor(services: SharedServices, params: AcquisitionParams) {
+    const { options, lockKind, fastPathAttempt } = params;
     this.#services = services;
-    this.#params = given;
+    this.#params = params;
     this.#options = options;
     this.#startMs = fastPathAttempt?.lost.lease.since.monotonicMs ?? this.#nowMs();
     this.#cancellation = services.context.cancellations.forSignal(options.signal);

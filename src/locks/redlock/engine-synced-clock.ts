@@ -23,17 +23,17 @@ export function worldOfClients(clients: readonly unknown[]): World | undefined {
   const explored = clients.map((client) => (Object(client) as { readonly [WORLD_KEY]?: World })[WORLD_KEY]);
   if (explored[0] !== undefined) return explored[0];
   const manual = new Set<World>();
-  let hasReal = false;
+  let hasRealTimeInstance = false;
   for (const client of clients) {
     const world = manualWorldOf(client);
-    if (world === undefined) hasReal = true;
+    if (world === undefined) hasRealTimeInstance = true;
     else manual.add(world);
   }
   if (manual.size === 0) return undefined;
   const [trueTime, ...others] = new Set([...manual].map((world) => (world as Partial<ClockWorld>).trueTime));
-  if (trueTime !== undefined && others.length === 0 && !hasReal) return trueTime;
-  const real = new RealWorld();
-  return new EngineSyncedClock([...manual], real, hasReal);
+  if (trueTime !== undefined && others.length === 0 && !hasRealTimeInstance) return trueTime;
+  const realWorld = new RealWorld();
+  return new EngineSyncedClock([...manual], realWorld, hasRealTimeInstance);
 }
 
 /** Returns the World of the option `clock`. @throws TypeError unless it is a clock from `manualClock` */
@@ -49,11 +49,11 @@ class EngineSyncedClock implements World {
   readonly #hasRealTimeInstance: boolean;
   readonly #realStartMs: number;
 
-  constructor(worlds: readonly World[], real: World, hasReal: boolean) {
-    this.isManual = !hasReal;
-    this.#realWorld = real;
-    this.#hasRealTimeInstance = hasReal;
-    this.#realStartMs = real.monotonicMs();
+  constructor(worlds: readonly World[], realWorld: World, hasRealTimeInstance: boolean) {
+    this.isManual = !hasRealTimeInstance;
+    this.#realWorld = realWorld;
+    this.#hasRealTimeInstance = hasRealTimeInstance;
+    this.#realStartMs = realWorld.monotonicMs();
     this.#engineBaselines = worlds.map((world) => ({
       world,
       wallMs: world.nowMs(),

@@ -42,7 +42,10 @@ export function coverageOfFiles(
     for (const [path, map] of lineMapsByFile) fileAt(path).addUnexecuted(coverage, map);
   }
   for (const script of project.scripts) warnAboutDynamicScript(script, files, warn);
-  return { files: [...files.values()].sort((a, b) => (a.path < b.path ? -1 : 1)), unmatchedScripts: [...unmatchedScripts] };
+  return {
+    files: [...files.values()].sort((a, b) => (a.path < b.path ? -1 : 1)),
+    unmatchedScripts: [...unmatchedScripts],
+  };
 }
 
 /**

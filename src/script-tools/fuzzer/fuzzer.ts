@@ -267,7 +267,8 @@ export class Fuzzer {
           })
         : [];
     for (const fault of faults)
-      if (!baselineFaults?.some((each) => faultIdOf(each) === faultIdOf(fault))) this.#recordCase(trial, fault, run);
+      if (!baselineFaults?.some((each) => faultIdOf(each) === faultIdOf(fault)))
+        this.#recordCase(trial, fault, run);
     return true;
   }
 

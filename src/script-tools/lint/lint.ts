@@ -264,7 +264,7 @@ class Linter {
       const hasErrors = [...this.#diagnostics.values()].some(({ severity }) => severity === 'error');
       const isUpstash = services.map(({ name }) => name).join() === 'upstash';
       if (this.#isLibrary && !hasErrors)
-        checkLibrary(this.#source, { places: lineIndex, acceptsKeyLocking: isUpstash }, report);
+        checkLibrary(this.#source, { lineIndex, acceptsKeyLocking: isUpstash }, report);
     }
     const found = this.#applyRuleSettings([...this.#diagnostics.values()], directives);
     const { revise } = this.#context;

@@ -197,12 +197,12 @@ export class ParentThreadLink {
     const wait = (): unknown => this.#connectionCount > 0 && waitForParent(this.#parentSocketPath);
     return {
       Connector: class {
-        readonly #place: ConnectOptions;
+        readonly #options: ConnectOptions;
         #isWanted = false;
         stream: Socket | undefined;
 
         constructor(options: ConnectOptions) {
-          this.#place = options;
+          this.#options = options;
         }
 
         check(): boolean {
@@ -214,7 +214,7 @@ export class ParentThreadLink {
           await wait();
           // ioredis's own connector rejects with this message, which the client then doesn't report.
           if (!this.#isWanted) throw new Error('Connection is closed.');
-          const socket = open(this.#place);
+          const socket = open(this.#options);
           this.stream = socket;
           // ioredis waits for this event instead of `connect` if the client has options for TLS.
           return socket.once('connect', () => socket.emit('secureConnect'));

@@ -52,14 +52,14 @@ export class InterpretedChunk {
   /** Number of instructions left to interpret before compiling. */
   #instructionsUntilCompile: number;
 
-  /** @param compileThreshold how many instructions to interpret before compiling. The default depends on the chunk's size. */
-  constructor(main: Proto, runtime: Runtime, environment: CodeEnvironment, compileThreshold?: number) {
+  /** @param thresholdOverride how many instructions to interpret before compiling. The default depends on the chunk's size. */
+  constructor(main: Proto, runtime: Runtime, environment: CodeEnvironment, thresholdOverride?: number) {
     this.#main = main;
     this.#runtime = runtime;
     this.#environment = environment;
-    this.#thresholdOverride = compileThreshold;
+    this.#thresholdOverride = thresholdOverride;
     this.#instructionsUntilCompile =
-      compileThreshold ?? COMPILE_THRESHOLD + COMPILE_THRESHOLD_PER_INSTRUCTION * countInstructions(main);
+      thresholdOverride ?? COMPILE_THRESHOLD + COMPILE_THRESHOLD_PER_INSTRUCTION * countInstructions(main);
   }
 
   /** A new closure of the chunk's main function. */

@@ -125,7 +125,7 @@ export class CallSessions {
    */
   #findInvalidCondition(all: readonly BreakpointResolution[]): StopReason | undefined {
     for (const [i, placed] of all.entries())
-      if ('mistake' in placed && placed.cause === 'condition')
+      if ('problem' in placed && placed.cause === 'condition')
         return {
           kind: 'breakpoint',
           text: fromText(

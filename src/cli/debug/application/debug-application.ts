@@ -65,7 +65,10 @@ export async function runDebugged(
     const code = await closed;
     if (!sessions.hasDebuggedCall)
       return { code, explanation: explainNoStop(sessions, { script, servers: options.servers }) };
-    return { code, explanation: how === 'continue' ? explainUnmatchedBreakpoints(sessions, script) : undefined };
+    return {
+      code,
+      explanation: how === 'continue' ? explainUnmatchedBreakpoints(sessions, script) : undefined,
+    };
   } finally {
     queue.close();
     void over.then(() => queue.removeDirectory());

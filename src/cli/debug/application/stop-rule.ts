@@ -49,7 +49,9 @@ export class StopRule {
     if (kind === 'function' && name === scriptFilter) return true;
     const isNamed = [...source.includedFiles].some(
       (file) =>
-        file === scriptFilter || file.endsWith(`/${scriptFilter}`) || basename(file).replace(/\..*/, '') === scriptFilter,
+        file === scriptFilter ||
+        file.endsWith(`/${scriptFilter}`) ||
+        basename(file).replace(/\..*/, '') === scriptFilter,
     );
     return isNamed || source.scriptFilterNames.includes(scriptFilter) || source.text.includes(scriptFilter);
   }

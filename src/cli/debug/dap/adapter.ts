@@ -141,7 +141,8 @@ export class Adapter {
   readonly #handlers: Readonly<Record<string, RequestHandler>> = {
     initialize: () => CAPABILITIES,
     launch: (args) => this.#launch(args),
-    restart: ({ arguments: configuration }) => this.#launch(configuration ?? this.#requiredSession.configuration),
+    restart: ({ arguments: configuration }) =>
+      this.#launch(configuration ?? this.#requiredSession.configuration),
     setBreakpoints: ({ source, breakpoints = [] }) => this.#setBreakpoints(source?.path ?? '', breakpoints),
     setExceptionBreakpoints: () => undefined,
     dataBreakpointInfo: (args) => this.#dataBreakpointInfo(args),

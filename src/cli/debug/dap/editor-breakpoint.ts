@@ -31,7 +31,7 @@ export function describeResolvedBreakpoint(
   placed: BreakpointResolution,
   script: ExpandedScript,
 ): object {
-  if ('mistake' in placed) return { id, verified: false, message: placed.problem };
+  if ('problem' in placed) return { id, verified: false, message: placed.problem };
   const origin = originOf(script, placed.line);
   const isBelow = origin.file === findSourceFile(script, file) && origin.line >= line;
   return { id, verified: true, line: isBelow ? origin.line : line };

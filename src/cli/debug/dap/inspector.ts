@@ -43,9 +43,9 @@ export class Inspector {
   /** The containers, indexed by `variablesReference - 1`. They are valid until the script resumes. */
   #containers: VariableContainer[] = [];
 
-  constructor(script: ScriptDebugger, whole: ExpandedScript) {
+  constructor(script: ScriptDebugger, expandedScript: ExpandedScript) {
     this.#script = script;
-    this.#expandedScript = whole;
+    this.#expandedScript = expandedScript;
   }
 
   /** Invalidates all variable references. Call it whenever the script has been stepped or resumed. */

@@ -262,7 +262,7 @@ function changeBreakpoints(session: Session, text: string): void {
 function changeBreakpoint(session: Session, wanted: Breakpoint, isRemoved: boolean): string | undefined {
   const { breakpoints } = session;
   const placed = locateBreakpoint(isRemoved ? { ...wanted, condition: undefined } : wanted, session);
-  if ('mistake' in placed)
+  if ('problem' in placed)
     return session.isCalledByProgram && placed.cause === 'elsewhere'
       ? changePendingBreakpoint(session, wanted, isRemoved)
       : placed.problem;

@@ -43,7 +43,7 @@ export interface TrackingHost {
 }
 
 export class TrackingTable {
-  readonly #engine: TrackingHost;
+  readonly #host: TrackingHost;
   /**
    * The IDs of the clients that have read each key. A single ID, the usual case, is stored without a Set to save
    * memory.
@@ -56,7 +56,7 @@ export class TrackingTable {
   wasEverEnabled = false;
 
   constructor(host: TrackingHost) {
-    this.#engine = host;
+    this.#host = host;
   }
 
   get hasClients(): boolean {
@@ -118,7 +118,7 @@ export class TrackingTable {
     // As in Redis 7.0, a script that looked up any key counts as having read all of its KEYS.
     const isScript = (mask & FLAGS.skip_monitor) !== 0;
     const hasRead = isScript
-      ? this.#keyLookupCount > readsBefore && !this.#engine.compat.tracksReadsOfScripts
+      ? this.#keyLookupCount > readsBefore && !this.#host.compat.tracksReadsOfScripts
       : (mask & FLAGS.readonly) !== 0;
     if (hasRead) this.recordReadKeys(session, request);
     return result;
@@ -141,12 +141,12 @@ export class TrackingTable {
   /** Invalidates all keys, after a database was flushed. `isNested` is true inside a transaction or script. */
   invalidateAll(isNested = false): void {
     this.#readerIdsByKey.clear();
-    const isFirst = this.#engine.compat.tellsOfFlushFirst && !isNested;
+    const isFirst = this.#host.compat.tellsOfFlushFirst && !isNested;
     for (const session of this.#trackingSessions) this.#sendInvalidation(session, null, isFirst);
   }
 
   get #keyLookupCount(): number {
-    const { found, missed } = this.#engine.keyspace.hits;
+    const { found, missed } = this.#host.keyspace.hits;
     return found + missed;
   }
 
@@ -167,7 +167,7 @@ export class TrackingTable {
    */
   enforceMaxKeys(): void {
     const isOver = (): boolean => {
-      const max = this.#engine.config['tracking-table-max-keys'];
+      const max = this.#host.config['tracking-table-max-keys'];
       return max !== 0 && this.#readerIdsByKey.size > max;
     };
     if (!isOver()) return;
@@ -188,11 +188,10 @@ export class TrackingTable {
     if (readers === undefined) return;
     this.#readerIdsByKey.delete(key);
     for (const id of typeof readers === 'number' ? [readers] : readers) {
-      const session = this.#engine.clients.sessions.get(id);
+      const session = this.#host.clients.sessions.get(id);
       const tracking = session?.tracking;
       if (session === undefined || tracking === undefined || tracking.mode === 'broadcast') continue;
-      if (!tracking.noLoop || session !== this.#engine.executor.client)
-        this.#sendInvalidation(session, [key]);
+      if (!tracking.noLoop || session !== this.#host.executor.client) this.#sendInvalidation(session, [key]);
     }
   }
 
@@ -230,8 +229,8 @@ export class TrackingTable {
   #sendInvalidation(session: Session, keys: readonly ByteString[] | null, isFirst = false): void {
     const { tracking } = session;
     if (tracking === undefined) return;
-    const { executor } = this.#engine;
-    const { sessions } = this.#engine.clients;
+    const { executor } = this.#host;
+    const { sessions } = this.#host.clients;
     const isRedirected = tracking.redirectClientId !== 0;
     const target = isRedirected ? sessions.get(tracking.redirectClientId) : session;
     if (target === undefined) {

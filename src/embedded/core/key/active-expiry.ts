@@ -29,13 +29,13 @@ export interface ActiveExpiryHost {
 export class ActiveExpiry {
   /** Controlled by DEBUG SET-ACTIVE-EXPIRE. */
   isEnabled = true;
-  readonly #engine: ActiveExpiryHost;
+  readonly #host: ActiveExpiryHost;
   readonly #replicaExpiriesByDb = new Map<Database, KeyExpiryIndex>();
   /** The timer that ends the pause between batches. */
   #pauseTimer: Timer | undefined;
 
   constructor(host: ActiveExpiryHost) {
-    this.#engine = host;
+    this.#host = host;
   }
 
   /**
@@ -56,7 +56,7 @@ export class ActiveExpiry {
   }
 
   get canExpireKeys(): boolean {
-    return this.isEnabled && this.#engine.keyspace.expiredKeyPolicy === 'removed';
+    return this.isEnabled && this.#host.keyspace.expiredKeyPolicy === 'removed';
   }
 
   /**
@@ -65,8 +65,8 @@ export class ActiveExpiry {
    */
   nextDueAtMs(): number | undefined {
     if (!this.canExpireKeys) return this.#nextReplicaExpiryMs();
-    let next = this.#engine.fieldExpiry.nextExpiryAtMs();
-    for (const db of this.#engine.keyspace.databases) {
+    let next = this.#host.fieldExpiry.nextExpiryAtMs();
+    for (const db of this.#host.keyspace.databases) {
       const atMs = db.nextExpiryAtMs();
       if (atMs !== undefined && (next === undefined || atMs < next)) next = atMs;
     }
@@ -75,7 +75,7 @@ export class ActiveExpiry {
 
   /** Deletes one batch of expired keys, and schedules more batches if needed. */
   run(): void {
-    const { executor, keyspace } = this.#engine;
+    const { executor, keyspace } = this.#host;
     if (this.canExpireKeys && this.#pauseTimer === undefined)
       executor.runInternalWork(() => this.#expireBatch());
     else if (keyspace.expiredKeyPolicy === 'replaceable')
@@ -95,7 +95,7 @@ export class ActiveExpiry {
     for (const [db, keys] of this.#replicaExpiriesByDb)
       for (
         let count = 0;
-        count < MAX_KEYS_PER_BATCH && keys.earliestAtMs < this.#engine.keyspace.nowMs();
+        count < MAX_KEYS_PER_BATCH && keys.earliestAtMs < this.#host.keyspace.nowMs();
         count++
       ) {
         const key = keys.earliestKey as ByteString;
@@ -107,7 +107,7 @@ export class ActiveExpiry {
   }
 
   #expireBatch(): void {
-    const { world, keyspace, fieldExpiry, stats, observer } = this.#engine;
+    const { world, keyspace, fieldExpiry, stats, observer } = this.#host;
     const startMs = world.monotonicMs();
     for (const db of keyspace.databases)
       if (db.volatileSize > 0) stats.activelyExpiredKeys += db.expireDue(MAX_KEYS_PER_BATCH);
@@ -121,7 +121,7 @@ export class ActiveExpiry {
   }
 
   #scheduleNextBatch(ms: number): void {
-    this.#pauseTimer = this.#engine.world.setTimer(() => {
+    this.#pauseTimer = this.#host.world.setTimer(() => {
       this.#pauseTimer = undefined;
       this.run();
     }, ms);

@@ -11,7 +11,7 @@ import type { Value } from '../../keyspace/value/value.ts';
 import { type FieldExpiryHost, purgeExpiredFields } from './expired-fields.ts';
 
 export class FieldExpiry {
-  readonly #engine: FieldExpiryHost;
+  readonly #host: FieldExpiryHost;
   /** For each database, the keys of hashes that have expiring fields, with the earliest expire time of each. */
   #hashKeysByDb: KeyExpiryIndex[] = [];
   /** The number of fields that have expired. */
@@ -20,7 +20,7 @@ export class FieldExpiry {
   activelyExpiredFields = 0;
 
   constructor(host: FieldExpiryHost) {
-    this.#engine = host;
+    this.#host = host;
   }
 
   /** Whether any hash may contain fields with a TTL. */
@@ -49,15 +49,15 @@ export class FieldExpiry {
   expireDue(limit: number): void {
     const before = this.expiredFields;
     for (const [index, keys] of this.#hashKeysByDb.entries()) {
-      const db = this.#engine.keyspace.databases[index]!;
-      for (let left = limit; left > 0 && keys.earliestAtMs < this.#engine.keyspace.nowMs(); left--) {
+      const db = this.#host.keyspace.databases[index]!;
+      for (let left = limit; left > 0 && keys.earliestAtMs < this.#host.keyspace.nowMs(); left--) {
         const key = keys.earliestKey as ByteString;
         const value = db.peek(key);
         keys.delete(key);
         if (
           value instanceof HashValue &&
           value.hasFieldTtls &&
-          purgeExpiredFields(this.#engine, { db, key, hash: value })
+          purgeExpiredFields(this.#host, { db, key, hash: value })
         )
           this.trackHash(db, key, value);
       }

@@ -35,7 +35,7 @@ export interface EvictionHost extends MemoryConsumers {
 }
 
 export class Eviction {
-  readonly #engine: EvictionHost;
+  readonly #host: EvictionHost;
   readonly #dataSize: DatasetSize;
   /** Memory used by client buffers, scripts and other overhead, as last measured by the cron. */
   #overheadBytes = 0;
@@ -46,7 +46,7 @@ export class Eviction {
 
   constructor(host: EvictionHost) {
     const { keyspace, memory } = host;
-    this.#engine = host;
+    this.#host = host;
     this.#policy = new EvictionPolicy(keyspace, host);
     this.#dataSize = { bytes: 0, fieldNames: keyspace.fieldNames };
     memory.hasMaxmemory = true;
@@ -61,8 +61,8 @@ export class Eviction {
 
   /** Called by the cron. Measures the overhead again, and evicts keys even if no requests arrive. */
   tick(): void {
-    this.#overheadBytes = estimateOverheadBytes(this.#engine);
-    const { executor, keyspace } = this.#engine;
+    this.#overheadBytes = estimateOverheadBytes(this.#host);
+    const { executor, keyspace } = this.#host;
     if (!keyspace.isLoading && this.isOverLimit()) executor.runInternalWork(() => this.run());
   }
 
@@ -71,7 +71,7 @@ export class Eviction {
    * on a replica unless `replica-ignore-maxmemory` is off.
    */
   isOverLimit(): boolean {
-    const { config, memory, replication, clients } = this.#engine;
+    const { config, memory, replication, clients } = this.#host;
     if (clients.pause !== undefined) return false;
     if (replication.ifCreated?.isReplica && config['replica-ignore-maxmemory']) return false;
     if (this.#dataSize.bytes + this.#overheadBytes > config.maxmemory) return true;
@@ -82,7 +82,7 @@ export class Eviction {
   /** Updates the recorded size of a key that the current command modified. */
   keyModified(db: Database, key: ByteString): void {
     if (key === this.#keyBeingEvicted) return;
-    db.updateKeySize(key, this.#engine.memory.lastWriteArgv);
+    db.updateKeySize(key, this.#host.memory.lastWriteArgv);
   }
 
   /**
@@ -90,8 +90,8 @@ export class Eviction {
    * allowed meanwhile.
    */
   run(): void {
-    const { memory, world } = this.#engine;
-    const limitMs = evictionTimeLimitMs(this.#engine.config['maxmemory-eviction-tenacity']);
+    const { memory, world } = this.#host;
+    const limitMs = evictionTimeLimitMs(this.#host.config['maxmemory-eviction-tenacity']);
     let startMs: number | undefined;
     for (let evicted = 1; this.isOverLimit(); evicted++) {
       const victim = this.#policy.chooseKey();
@@ -112,12 +112,12 @@ export class Eviction {
   /** Stops enforcing the limit and tracking sizes. */
   stop(): void {
     this.#resumeTimer?.cancel();
-    this.#engine.memory.hasMaxmemory = false;
-    for (const db of this.#engine.keyspace.databases) db.trackKeySizes(undefined);
+    this.#host.memory.hasMaxmemory = false;
+    for (const db of this.#host.keyspace.databases) db.trackKeySizes(undefined);
   }
 
   #evict({ db, slot }: KeyLocation<Database>): void {
-    const { keyspace, stats, effects, config } = this.#engine;
+    const { keyspace, stats, effects, config } = this.#host;
     const key = db.removeKeyAtTableSlot(slot);
     if (key === undefined) return;
     this.#keyBeingEvicted = key;
@@ -129,7 +129,7 @@ export class Eviction {
   }
 
   #scheduleNextRun(): void {
-    const { executor, world } = this.#engine;
+    const { executor, world } = this.#host;
     this.#resumeTimer ??= world.setTimer(() => {
       this.#resumeTimer = undefined;
       executor.runInternalWork(() => this.run());

@@ -26,22 +26,22 @@ export class MemoryLimits {
   /** Enforces `maxmemory-clients`. Undefined if there is no limit. */
   clientMemory: ClientMemory | undefined;
   outputLimits: OutputLimits = NO_OUTPUT_LIMITS;
-  readonly #engine: MemoryLimitsHost;
+  readonly #host: MemoryLimitsHost;
 
   constructor(host: MemoryLimitsHost) {
-    this.#engine = host;
+    this.#host = host;
   }
 
   /** Applies the current configuration. Call this at startup and whenever one of these settings changes. */
   applyConfig(): void {
-    const { config, keyspace, executor } = this.#engine;
+    const { config, keyspace, executor } = this.#host;
     keyspace.applyEvictionPolicy(config['maxmemory-policy']);
     const isLimited = config.maxmemory > 0;
     if (!isLimited) this.eviction?.stop();
-    this.eviction = isLimited ? (this.eviction ?? new Eviction(this.#engine)) : undefined;
+    this.eviction = isLimited ? (this.eviction ?? new Eviction(this.#host)) : undefined;
     executor.setRejectionSource('memory', isLimited);
     const limitsClients = !/^0%?$/.test(String(config['maxmemory-clients']));
-    this.clientMemory = limitsClients ? new ClientMemory(this.#engine) : undefined;
+    this.clientMemory = limitsClients ? new ClientMemory(this.#host) : undefined;
     const limits = parseOutputLimits(config['client-output-buffer-limit'], this.outputLimits);
     if (!('problem' in limits)) this.outputLimits = limits;
     config['client-output-buffer-limit'] = formatOutputLimits(this.outputLimits);

@@ -75,12 +75,12 @@ export class Ballot {
   #round: Round | undefined;
 
   /** Starts the lease, so create the ballot before the first request is sent. */
-  constructor(rules: BallotRules, terms: BallotParams) {
-    const { request, minValidityMs } = terms;
+  constructor(rules: BallotRules, params: BallotParams) {
+    const { request, minValidityMs } = params;
     const { ttlMs, isAcquisition } = request;
     const { validity, protectedTtlMs } = rules.safeguards;
     this.#rules = rules;
-    this.#params = terms;
+    this.#params = params;
     this.#lease = { since: readClocks(rules.settings.world), ttlMs, driftMs: driftAllowanceMs(rules, ttlMs) };
     const validMs = ttlMs - this.#lease.driftMs - Math.max(minValidityMs, MIN_VALIDITY_MS);
     // An instance may restart right after its grant. A lock that outlasts the grace period must be reclaimed there before

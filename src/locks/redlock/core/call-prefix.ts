@@ -29,7 +29,7 @@ export interface CallPrefix {
 export type CallPrefixes = Readonly<Record<Request['script'], CallPrefix>>;
 
 /** Returns the heads for one way of detecting restarts. They are cached, so a call to several instances is encoded once. */
-export type CallPrefixLookup = (sign: RestartDetection) => CallPrefixes;
+export type CallPrefixLookup = (detection: RestartDetection) => CallPrefixes;
 
 export interface CallPrefixOptions {
   readonly layout: KeyLayout;
@@ -59,8 +59,8 @@ export function createCallPrefixes(options: CallPrefixOptions, publish: string):
     isUnbatched: true,
   };
   const witnessOf = (record: string) => witnessKey(record, trustsData(restartPolicy));
-  const build = (sign: RestartDetection): CallPrefixes => {
-    const args = [...layout, sign, policyNameOf(restartPolicy), String(options.counterIdleMs)];
+  const build = (detection: RestartDetection): CallPrefixes => {
+    const args = [...layout, detection, policyNameOf(restartPolicy), String(options.counterIdleMs)];
     const withRecord = { firstKey: 'record', witnessOf, args } as const;
     const followUp = { ...withRecord, isVote: true, onDiskWithinMs };
     const vote = { ...followUp, needsCheck: true };
@@ -86,7 +86,7 @@ export function createCallPrefixes(options: CallPrefixOptions, publish: string):
     };
   };
   const built: { [Each in RestartDetection]?: CallPrefixes } = {};
-  return (sign) => (built[sign] ??= build(sign));
+  return (detection) => (built[detection] ??= build(detection));
 }
 
 /** Builds the keys and arguments of a call. @param first the first key, if the head has one */

@@ -191,13 +191,13 @@ export function waitRequest(
   claim: NewClaim,
   ttlMs: number,
   hint: number,
-  place: QueuePosition,
+  position: QueuePosition,
 ): LeaseRequest {
-  return { ...queueingRequest(claim, ttlMs, hint, place), claim, ttlMs, isAcquisition: true };
+  return { ...queueingRequest(claim, ttlMs, hint, position), claim, ttlMs, isAcquisition: true };
 }
 
-export function leaveQueueRequest(claim: Claim, place: QueuePosition): Request {
-  return queueingRequest(claim, 0, 0, place);
+export function leaveQueueRequest(claim: Claim, position: QueuePosition): Request {
+  return queueingRequest(claim, 0, 0, position);
 }
 
 function queueingRequest(
@@ -225,9 +225,9 @@ export function acquireOrReserveRequest(
   claim: NewClaim,
   ttlMs: number,
   hint: number,
-  place: Reservation,
+  reservation: Reservation,
 ): LeaseRequest {
-  return waitRequest(claim, ttlMs, hint, positionOf(place));
+  return waitRequest(claim, ttlMs, hint, positionOf(reservation));
 }
 
 /** Removes a caller from the queues of its reservations. */

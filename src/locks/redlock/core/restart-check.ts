@@ -167,11 +167,11 @@ export class RestartCheck {
   /** The records that the latest check of all slots has yet to visit. */
   #sweep: Iterator<string> | undefined;
 
-  constructor(instance: Instance, tools: RestartCheckContext) {
+  constructor(instance: Instance, context: RestartCheckContext) {
     this.#instance = instance;
-    this.#context = tools;
-    this.#suspectNodes = new SuspectNodeTracker(tools.world);
-    this.detection = tools.restartPolicy.mode === 'run-id' ? 'id' : 'witness';
+    this.#context = context;
+    this.#suspectNodes = new SuspectNodeTracker(context.world);
+    this.detection = context.restartPolicy.mode === 'run-id' ? 'id' : 'witness';
   }
 
   get isUsed(): boolean {

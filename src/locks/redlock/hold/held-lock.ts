@@ -100,21 +100,22 @@ export class HeldLock implements TimedOperation, TurnHolder {
   #isReleasing = false;
   #releasePromise: Promise<Release> | undefined;
 
-  constructor(context: QuorumContext, won: RoundRunner, terms: HeldLockParams) {
+  constructor(context: QuorumContext, winningRound: RoundRunner, params: HeldLockParams) {
     this.#context = context;
-    this.winningRound = won;
-    this.#latestRound = won;
-    this.holder = new Holder(context, won.ballot);
+    this.winningRound = winningRound;
+    this.#latestRound = winningRound;
+    this.holder = new Holder(context, winningRound.ballot);
     this.#deadline = this.holder.deadline;
-    this.params = terms;
-    this.claim = won.claim;
-    this.resources = terms.resources;
-    this.value = won.claim.value;
-    this.token = won.token;
-    const { since, ttlMs, driftMs } = won.lease;
-    this.dueAtMs = since.monotonicMs + Math.min(won.tookMs + COPY_TO_SPARES_AFTER_MS, ttlMs - driftMs);
+    this.params = params;
+    this.claim = winningRound.claim;
+    this.resources = params.resources;
+    this.value = winningRound.claim.value;
+    this.token = winningRound.token;
+    const { since, ttlMs, driftMs } = winningRound.lease;
+    this.dueAtMs =
+      since.monotonicMs + Math.min(winningRound.tookMs + COPY_TO_SPARES_AFTER_MS, ttlMs - driftMs);
     context.sharedTimer.add(this);
-    terms.turn.setHolder(this);
+    params.turn.setHolder(this);
   }
 
   /**

@@ -43,8 +43,8 @@ export interface ReleaseParams {
 }
 
 /** Resolves when a quorum has released the lock, when that has become impossible, or on timeout. Never rejects. */
-export function releaseClaim(context: QuorumContext, terms: ReleaseParams): Promise<Release> {
-  return new Promise((resolve) => new ClaimRelease(context, terms, resolve).send());
+export function releaseClaim(context: QuorumContext, params: ReleaseParams): Promise<Release> {
+  return new Promise((resolve) => new ClaimRelease(context, params, resolve).send());
 }
 
 class ClaimRelease implements TimedOperation {
@@ -60,13 +60,13 @@ class ClaimRelease implements TimedOperation {
   #unansweredCount: number;
   #isDecided = false;
 
-  constructor(context: QuorumContext, terms: ReleaseParams, resolve: (release: Release) => void) {
+  constructor(context: QuorumContext, params: ReleaseParams, resolve: (release: Release) => void) {
     this.#context = context;
-    this.#params = terms;
+    this.#params = params;
     this.#resolve = resolve;
     this.#confirmationsNeeded = context.quorum.votes;
-    this.#unansweredCount = terms.askedInstances.length;
-    this.dueAtMs = terms.nowMs + instanceTimeoutOf(context.settings, terms.ttlMs);
+    this.#unansweredCount = params.askedInstances.length;
+    this.dueAtMs = params.nowMs + instanceTimeoutOf(context.settings, params.ttlMs);
   }
 
   send(): void {

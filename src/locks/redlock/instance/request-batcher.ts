@@ -313,12 +313,12 @@ export class RequestBatcher {
   #evalScript(flight: InFlightCall): void {
     const { batch } = flight;
     const { request } = batch[0]!;
-    const head = this.#callPrefixOf(request);
-    const first = this.#firstKeyOf(request, head);
-    if (head.needsCheck === true) this.#restartCheck.beforeCall(first, request.script === 'peek');
+    const prefix = this.#callPrefixOf(request);
+    const first = this.#firstKeyOf(request, prefix);
+    if (prefix.needsCheck === true) this.#restartCheck.beforeCall(first, request.script === 'peek');
     const { keys, args } = this.#callArgumentsOf(
       batch.length === 1 ? request : this.#merger.merge(batch),
-      head,
+      prefix,
       first,
     );
     const call: ScriptCall = {
@@ -331,23 +331,23 @@ export class RequestBatcher {
       if (flight.isInsideSendCall) realQueueMicrotask(() => receive(reply));
       else this.#onReply(flight, first, reply);
     };
-    if (head.onDiskWithinMs === undefined)
+    if (prefix.onDiskWithinMs === undefined)
       this.#repliesAsynchronously = evalScript(this.instance, call, receive);
-    else evalScriptAndWaitForDisk(this.instance, call, head.onDiskWithinMs, receive);
+    else evalScriptAndWaitForDisk(this.instance, call, prefix.onDiskWithinMs, receive);
     flight.isInsideSendCall = false;
   }
 
-  #firstKeyOf({ firstKey, keys }: Request, head: CallPrefix): string {
+  #firstKeyOf({ firstKey, keys }: Request, prefix: CallPrefix): string {
     if (this.#slotRecords === undefined) return firstKey ?? this.#restartRecordKey;
     const key = keys[0] ?? '';
-    return head.firstKey === 'any' ? key : (firstKey ?? this.#slotRecords.recordKeyInSlotOf(key));
+    return prefix.firstKey === 'any' ? key : (firstKey ?? this.#slotRecords.recordKeyInSlotOf(key));
   }
 
   /** The arrays are cached on the request and shared by all instances, unless the first key depends on the hash slot. */
-  #callArgumentsOf(request: Request, head: CallPrefix, first: string): CallArguments {
-    if (this.#slotRecords !== undefined) return buildCallArguments(request, head, first);
-    if (request.cachedUnbatchedCall?.callPrefix !== head)
-      request.cachedUnbatchedCall = buildCallArguments(request, head, first);
+  #callArgumentsOf(request: Request, prefix: CallPrefix, first: string): CallArguments {
+    if (this.#slotRecords !== undefined) return buildCallArguments(request, prefix, first);
+    if (request.cachedUnbatchedCall?.callPrefix !== prefix)
+      request.cachedUnbatchedCall = buildCallArguments(request, prefix, first);
     return request.cachedUnbatchedCall;
   }
 
@@ -356,19 +356,19 @@ export class RequestBatcher {
    * or after running the restart check.
    */
   #onReply(flight: InFlightCall, record: string, reply: unknown): void {
-    const head = this.#callPrefixOf(flight.batch[0]!.request);
+    const prefix = this.#callPrefixOf(flight.batch[0]!.request);
     if (isError(reply)) {
       nameMissingPermission(reply, Object.values(this.#options.scripts), this.#options.prefix);
       if (isReadOnlyError(reply)) this.instance.leaveReplica?.(this.#options.world.monotonicMs());
       if (record === this.#restartRecordKey && isCrossSlotError(reply)) this.#resendBySlot(flight);
       else this.#completeCall(flight, reply);
-    } else if (head.needsCheck === true && !this.#restartCheck.isTrustedReply(record, reply)) {
+    } else if (prefix.needsCheck === true && !this.#restartCheck.isTrustedReply(record, reply)) {
       if (flight.restartCheckRetries++ < MAX_RESTART_CHECK_RETRIES)
         void this.#resendAfterRestartCheck(flight, record);
       else this.#completeCall(flight, new Error("the server's identity changes with every request"));
     } else {
       // An instance that can't grant locks still answers releases, so only a vote clears the suspicion.
-      if (head.isVote === true) this.isSuspected = false;
+      if (prefix.isVote === true) this.isSuspected = false;
       this.#completeCall(flight, reply);
     }
   }

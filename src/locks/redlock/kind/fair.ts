@@ -86,8 +86,8 @@ export class FairKind extends ExclusiveKind {
     )
       return true;
     let positions = await this.#enqueue();
-    const ticket = Math.max(...positions.map((place) => place.ticket), this.#queueTicket);
-    const isSettled = positions.every((place) => place.ticket === ticket);
+    const ticket = Math.max(...positions.map((position) => position.ticket), this.#queueTicket);
+    const isSettled = positions.every((position) => position.ticket === ticket);
     this.#queueTicket = ticket;
     if (!isSettled) positions = await this.#enqueue();
     const { votes } = this.#context.quorum;

@@ -83,15 +83,15 @@ export class ExclusiveKind implements LockKind {
   #hasBlockedReaders = false;
 
   /**
-   * @param want asks all instances to admit no new readers for the given time. It is undefined for callers with
+   * @param blockReaders asks all instances to admit no new readers for the given time. It is undefined for callers with
    * `waitMs: 0`
    */
-  constructor(terms: LockKindParams, want?: (ms: number) => void, queued?: readonly ResourceKeys[]) {
+  constructor(params: LockKindParams, blockReaders?: (ms: number) => void, queued?: readonly ResourceKeys[]) {
     this.queued = queued;
-    this.params = terms;
-    this.#blockReaders = want;
-    this.channels = terms.keys.map(({ channel }) => channel);
-    this.localQueueNames = terms.keys.map(({ resource }) => resource);
+    this.params = params;
+    this.#blockReaders = blockReaders;
+    this.channels = params.keys.map(({ channel }) => channel);
+    this.localQueueNames = params.keys.map(({ resource }) => resource);
   }
 
   get maxRetryDelayMs(): number {

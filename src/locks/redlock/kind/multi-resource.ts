@@ -24,8 +24,8 @@ export class MultiResourceKind extends ExclusiveKind {
   #reservationMs = BASE_RESERVATION_MS;
   #reservedUntilMs: number;
 
-  constructor(context: QuorumContext, terms: LockKindParams, want: (ms: number) => void) {
-    super(terms, want);
+  constructor(context: QuorumContext, params: LockKindParams, want: (ms: number) => void) {
+    super(params, want);
     const { world } = context.settings;
     this.#context = context;
     this.#queueTicket = world.nowMicros();

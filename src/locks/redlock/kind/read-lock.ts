@@ -51,8 +51,8 @@ export class ReadLockKind extends ExclusiveKind {
   /** The instances that have the reservation. They are those on which the writers queue. */
   #instances: readonly number[] = [];
 
-  constructor(context: QuorumContext, terms: LockKindParams) {
-    super(terms);
+  constructor(context: QuorumContext, params: LockKindParams) {
+    super(params);
     this.#context = context;
     this.#ticket = context.settings.world.nowMicros();
   }

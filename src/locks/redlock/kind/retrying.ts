@@ -26,10 +26,10 @@ export class RetryingKind extends ExclusiveKind {
   readonly #retryPolicy: RetryPolicy;
   #isQueued = false;
 
-  constructor(terms: LockKindParams, retrying: RetryPolicy, waits: boolean) {
-    const isSingle = terms.keys.length === 1;
-    super(terms, undefined, isSingle && waits ? terms.keys : undefined);
-    this.#retryPolicy = retrying;
+  constructor(params: LockKindParams, retryPolicy: RetryPolicy, waits: boolean) {
+    const isSingle = params.keys.length === 1;
+    super(params, undefined, isSingle && waits ? params.keys : undefined);
+    this.#retryPolicy = retryPolicy;
     if (!isSingle) this.localQueueNames = [JSON.stringify(this.channels)];
   }
 

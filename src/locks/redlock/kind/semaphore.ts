@@ -62,15 +62,15 @@ export class SemaphoreKind implements LockKind {
   #permitScanCount = 0;
   #hasWaited = false;
 
-  /** @param terms the parameters of the requested lock. `terms.keys` has one entry for each permit of the semaphore. */
-  constructor(context: QuorumContext, terms: LockKindParams, queued?: readonly ResourceKeys[]) {
+  /** @param params the parameters of the requested lock. `terms.keys` has one entry for each permit of the semaphore. */
+  constructor(context: QuorumContext, params: LockKindParams, queued?: readonly ResourceKeys[]) {
     this.queued = queued;
     this.queueTicket = context.settings.world.nowMicros();
     this.#context = context;
-    this.#params = terms;
-    this.#freePermits = new FreePermits(context, terms);
-    this.channels = terms.keys.map(({ lock }) => lock);
-    this.localQueueNames = [`permits of ${terms.keys[0]?.resource ?? ''}`];
+    this.#params = params;
+    this.#freePermits = new FreePermits(context, params);
+    this.channels = params.keys.map(({ lock }) => lock);
+    this.localQueueNames = [`permits of ${params.keys[0]?.resource ?? ''}`];
   }
 
   get slot(): number {

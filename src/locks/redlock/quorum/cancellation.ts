@@ -76,8 +76,8 @@ class CallCancellation implements Cancellation {
   readonly #cancellations: Cancellations;
   readonly #signal: AbortSignal | undefined;
 
-  constructor(all: Cancellations, signal: AbortSignal | undefined) {
-    this.#cancellations = all;
+  constructor(cancellations: Cancellations, signal: AbortSignal | undefined) {
+    this.#cancellations = cancellations;
     this.#signal = signal;
   }
 

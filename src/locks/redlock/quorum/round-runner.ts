@@ -82,10 +82,10 @@ export class RoundRunner implements TimedOperation {
     this.#countVote(instance, vote, false);
   };
 
-  constructor(context: QuorumContext, terms: RoundParams, ballot = new Ballot(context, terms)) {
+  constructor(context: QuorumContext, params: RoundParams, ballot = new Ballot(context, params)) {
     this.#context = context;
-    this.#params = terms;
-    this.claim = terms.request.claim;
+    this.#params = params;
+    this.claim = params.request.claim;
     this.ballot = ballot;
   }
 

@@ -77,15 +77,15 @@ export class LocalQueue {
     const now = this.tryTakeTurn(resources);
     if (now !== undefined) return Promise.resolve(now);
     return new Promise((resolve) => {
-      const place: QueuedCaller = { resources, grantTurn: resolve, overtakenCount: 0 };
+      const caller: QueuedCaller = { resources, grantTurn: resolve, overtakenCount: 0 };
       for (const resource of resources) {
         this.#openGroupsByResource.delete(resource);
         const places = this.#callersByResource.get(resource);
-        if (places === undefined) this.#callersByResource.set(resource, new Set([place]));
-        else places.add(place);
+        if (places === undefined) this.#callersByResource.set(resource, new Set([caller]));
+        else places.add(caller);
       }
       void stop.then(() => {
-        this.#remove(place);
+        this.#remove(caller);
         resolve(undefined);
       });
     });
@@ -109,11 +109,11 @@ export class LocalQueue {
 
   /**
    * Marks the resources as taken, and returns the Turn for them.
-   * @param handovers how many more local callers may get a turn before this process lets other processes go first, or
+   * @param handoverLimit how many more local callers may get a turn before this process lets other processes go first, or
    * undefined if that isn't decided yet
    */
-  #takeTurn(resources: readonly string[], handovers: number | undefined): Turn {
-    const turn = new TakenTurn(this, resources, handovers);
+  #takeTurn(resources: readonly string[], handoverLimit: number | undefined): Turn {
+    const turn = new TakenTurn(this, resources, handoverLimit);
     for (let i = 0; i < resources.length; i++) this.#turnsByResource.set(resources[i]!, turn);
     return turn;
   }
@@ -132,14 +132,14 @@ export class LocalQueue {
 
   /**
    * Ends a turn and passes its resources to the next callers.
-   * @param handovers how many more local callers may get a turn before this process lets other processes go first
+   * @param handoverLimit how many more local callers may get a turn before this process lets other processes go first
    */
-  endTurn(resources: readonly string[], handovers: number): void {
+  endTurn(resources: readonly string[], handoverLimit: number): void {
     for (let i = 0; i < resources.length; i++) this.#turnsByResource.delete(resources[i]!);
     this.#replaceMapIfDue();
     if (this.#callersByResource.size === 0) return;
     for (const resource of resources)
-      this.#grantNextTurn(resource, handovers < 1 ? undefined : handovers - 1);
+      this.#grantNextTurn(resource, handoverLimit < 1 ? undefined : handoverLimit - 1);
   }
 
   /**
@@ -154,21 +154,21 @@ export class LocalQueue {
   }
 
   /** Gives the turn to the first caller that can have all its resources. */
-  #grantNextTurn(resource: string, handovers: number | undefined): void {
+  #grantNextTurn(resource: string, handoverLimit: number | undefined): void {
     if (this.#turnsByResource.has(resource)) return;
-    for (const place of this.#callersByResource.get(resource) ?? []) {
-      if (!this.#isFree(place.resources)) continue;
-      this.#recordOvertake(resource, place);
-      this.#remove(place);
-      place.grantTurn(this.#takeTurn(place.resources, handovers));
+    for (const caller of this.#callersByResource.get(resource) ?? []) {
+      if (!this.#isFree(caller.resources)) continue;
+      this.#recordOvertake(resource, caller);
+      this.#remove(caller);
+      caller.grantTurn(this.#takeTurn(caller.resources, handoverLimit));
       return;
     }
   }
 
   /** Counts a turn that goes to someone other than the first caller that waits for a resource. */
-  #recordOvertake(resource: string, taker?: QueuedCaller): void {
+  #recordOvertake(resource: string, caller?: QueuedCaller): void {
     const [first] = this.#callersByResource.get(resource) ?? [];
-    if (first === undefined || first === taker || ++first.overtakenCount < MAX_OVERTAKEN_COUNT) return;
+    if (first === undefined || first === caller || ++first.overtakenCount < MAX_OVERTAKEN_COUNT) return;
     this.#remove(first);
     first.grantTurn(NO_TURN);
   }
@@ -186,10 +186,10 @@ export class LocalQueue {
     return max;
   }
 
-  #remove(place: QueuedCaller): void {
-    for (const resource of place.resources) {
+  #remove(caller: QueuedCaller): void {
+    for (const resource of caller.resources) {
       const places = this.#callersByResource.get(resource);
-      places?.delete(place);
+      places?.delete(caller);
       if (places?.size === 0) this.#callersByResource.delete(resource);
     }
   }
@@ -202,10 +202,10 @@ class TakenTurn implements Turn {
   readonly #handoverLimit: number | undefined;
   #hasLeft = false;
 
-  constructor(queue: LocalQueue, resources: readonly string[], handovers: number | undefined) {
+  constructor(queue: LocalQueue, resources: readonly string[], handoverLimit: number | undefined) {
     this.#queue = queue;
     this.#resources = resources;
-    this.#handoverLimit = handovers;
+    this.#handoverLimit = handoverLimit;
   }
 
   yieldsToOthers(): boolean {

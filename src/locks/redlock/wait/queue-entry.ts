@@ -71,10 +71,10 @@ export class QueueEntry {
   #previousLockValue = '-';
   #timer: Timer | undefined;
 
-  constructor(context: QuorumContext, terms: QueueEntryParams) {
+  constructor(context: QuorumContext, params: QueueEntryParams) {
     this.#context = context;
-    this.#params = terms;
-    this.#ticket = terms.ticket ?? context.settings.world.nowMicros();
+    this.#params = params;
+    this.#ticket = params.ticket ?? context.settings.world.nowMicros();
   }
 
   /**

@@ -44,9 +44,9 @@ export class Waiter implements Waker {
   #isWoken = false;
   #wake: (() => void) | undefined;
 
-  constructor(services: WaiterServices, terms: WaiterParams) {
+  constructor(services: WaiterServices, params: WaiterParams) {
     this.#services = services;
-    this.#params = terms;
+    this.#params = params;
   }
 
   /**

@@ -101,7 +101,11 @@ export class ExpressionAnalyzer {
   frame: Frame;
 
   /** The `analyzeFunction` callback analyses the body of each function expression. */
-  constructor(settings: AnalysisSettings, frame: Frame, analyzeFunction: (body: FunctionBody) => FunctionSummary) {
+  constructor(
+    settings: AnalysisSettings,
+    frame: Frame,
+    analyzeFunction: (body: FunctionBody) => FunctionSummary,
+  ) {
     this.#settings = settings;
     this.#globalNames = new GlobalNames(settings);
     this.#analyzeFunction = analyzeFunction;

@@ -15,7 +15,7 @@ export const LIBRARY = errorRule('a function library that `FUNCTION LOAD` reject
 
 export function checkLibrary(
   source: ByteString,
-  { places, acceptsKeyLocking }: { readonly places: LineIndex; readonly acceptsKeyLocking: boolean },
+  { lineIndex, acceptsKeyLocking }: { readonly lineIndex: LineIndex; readonly acceptsKeyLocking: boolean },
   report: Report,
 ): void {
   // Skip libraries that we can't load: those that use Valkey's `server` table, which our Redis 7.0 sandbox lacks, and
@@ -31,7 +31,8 @@ export function checkLibrary(
   } catch (failure) {
     if (!(failure instanceof ErrorReply)) throw failure;
     const { 1: line, 2: message = failure.text } = /user_function:(\d+): (.*)$/s.exec(failure.text) ?? [];
-    const at = line === undefined ? soleRegistrationOffset(source) : places.firstNonBlankOffset(Number(line));
+    const at =
+      line === undefined ? soleRegistrationOffset(source) : lineIndex.firstNonBlankOffset(Number(line));
     report('library', at, message.replace(/^ERR (Error registering functions: (ERR )?)?/, ''));
   }
 }

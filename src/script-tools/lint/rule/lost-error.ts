@@ -45,7 +45,7 @@ function isErrorIgnorable(request: Request | undefined): boolean {
 function checkRedisPcall(call: Call, tree: TreeIndex, report: Report): void {
   const command = commandTable.get(requestIn(call)?.name ?? '');
   const isWrite = command !== undefined && mayWrite(command);
-  const isBlind = (e: Expression): boolean => treatsErrorAsValue(e, { uses: tree, isWrite });
+  const isBlind = (e: Expression): boolean => treatsErrorAsValue(e, { tree, isWrite });
   const variable = tree.constantInitializedBy(call);
   const names = variable === undefined ? [] : tree.usesOf(variable);
   const isLost = variable === undefined ? isBlind(call) : names.length > 0 && names.every(isBlind);
@@ -86,9 +86,9 @@ function isStatusUnchecked([ok, result]: readonly Variable[], tree: TreeIndex): 
  */
 function treatsErrorAsValue(
   e: Expression,
-  how: { readonly uses: TreeIndex; readonly isWrite: boolean },
+  how: { readonly tree: TreeIndex; readonly isWrite: boolean },
 ): boolean {
-  const around = how.uses.parentOf(e);
+  const around = how.tree.parentOf(e);
   switch (around?.kind) {
     case 'call':
       return 'call' in around || ERROR_UNAWARE_FUNCTIONS.test(calledName(around) ?? '');

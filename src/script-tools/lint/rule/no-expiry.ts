@@ -133,14 +133,14 @@ const hasLockTtl = ({ args: [key] }: Request, requests: readonly Request[], tree
 function derivesFrom(
   e: Expression | undefined,
   isSource: (e: Expression) => boolean,
-  { uses, steps = MAX_TRACE_DEPTH }: { readonly uses: TreeIndex; readonly steps?: number },
+  { tree, steps = MAX_TRACE_DEPTH }: { readonly tree: TreeIndex; readonly steps?: number },
 ): boolean {
   const isFrom = (each: Expression | undefined, left = steps): boolean =>
-    derivesFrom(each, isSource, { uses, steps: left });
+    derivesFrom(each, isSource, { tree, steps: left });
   if (e === undefined || steps === 0) return false;
   if (isSource(e)) return true;
   if (e.kind === 'name' && e.variable !== undefined)
-    return uses.valuesOf(e.variable).some((value) => isFrom(value, steps - 1));
+    return tree.valuesOf(e.variable).some((value) => isFrom(value, steps - 1));
   if (e.kind === 'group') return isFrom(e.inner);
   if (e.kind === 'binary') return /^(?:or|[-+])$/.test(e.operator) && (isFrom(e.left) || isFrom(e.right));
   return calledName(e) === 'tonumber' && isFrom((e as Call).args[0]);
@@ -169,12 +169,12 @@ function isComparedWithLimit({ call, args: [key] }: Request, tree: TreeIndex): b
   tree.budget.spend(tree.nodes.length);
   return tree.nodes.some((node) => {
     if (node.kind !== 'binary' || !/^[<>]/.test(node.operator)) return false;
-    const isLeft = derivesFrom(node.left, isCount, { uses: tree });
+    const isLeft = derivesFrom(node.left, isCount, { tree });
     const [count, limit] = isLeft ? [node.left, node.right] : [node.right, node.left];
     // A comparison with zero or a negative number is not an upper limit.
     return (
-      (isLeft || derivesFrom(count, isCount, { uses: tree })) &&
-      (hasNameLike(limit, LIMIT) || !derivesFrom(limit, isStored, { uses: tree })) &&
+      (isLeft || derivesFrom(count, isCount, { tree })) &&
+      (hasNameLike(limit, LIMIT) || !derivesFrom(limit, isStored, { tree })) &&
       !(Number(textOf(limit)) <= 0)
     );
   });

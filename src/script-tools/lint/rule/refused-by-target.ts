@@ -70,9 +70,7 @@ export function checkRefusedCommand(
 
 function checkRefusedFeature(addition: AddedFeature, at: number, context: PortabilityContext): void {
   if (context.checksServerVersion) return;
-  const responses = context.collectAffectedTargets(at, (target) =>
-    addedFeatureRestriction(target, addition),
-  );
+  const responses = context.collectAffectedTargets(at, (target) => addedFeatureRestriction(target, addition));
   reportIfAnyTargetFails(addition.name, { at, responses, cause: addition.name, addition }, context);
 }
 

@@ -102,10 +102,14 @@ function valueOfReplyShape(shape: ReplyShape, request: CallArguments): Value {
     case 'map':
       return arrayValue(STRING_REPLY, 'unbounded');
     case 'tuple':
-      return arrayValue(shape.shapes.every(({ kind }) => kind === 'integer') ? NUMBER : STRING_REPLY, 'given');
+      return arrayValue(
+        shape.shapes.every(({ kind }) => kind === 'integer') ? NUMBER : STRING_REPLY,
+        'given',
+      );
     case 'list': {
       const isWhole = shape.length === 'any' && isWholeRange(request);
-      const element = shape.element.kind === 'tuple' ? STRING_REPLY : valueOfReplyShape(shape.element, request);
+      const element =
+        shape.element.kind === 'tuple' ? STRING_REPLY : valueOfReplyShape(shape.element, request);
       return arrayValue(element, isWhole ? 'unbounded' : shape.length);
     }
     case 'optional': {

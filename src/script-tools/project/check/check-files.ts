@@ -129,7 +129,7 @@ function checkContents(
   const relevant = embeddedScripts.filter(({ fragments }) =>
     fragments.some(({ file }) => isSelected(file.path)),
   );
-  const sourceLinter = new SourceLinter((path) => linters.linterFor(path), { programs: sourceModules, fragments });
+  const sourceLinter = new SourceLinter((path) => linters.linterFor(path), { sourceModules, fragments });
   const inPrograms = sourceLinter.lint(relevant);
   const isWanted = (file: string, { text }: ExpandedScript): boolean =>
     mayBeScript(text) || usageOf(file) === 'run' || selection.get(file)?.isNamedExplicitly === true;

@@ -29,7 +29,8 @@ export function findRelatedSources(
       .filter(([path, text]) => wanted.has(resolve(path)) || (naming.has(path) && text.includes('.lua')))
       .map(([path]) => resolve(path)),
   );
-  const importers = related.size === 0 ? new Map<string, Set<string>>() : findImporters(sources, readEditorText);
+  const importers =
+    related.size === 0 ? new Map<string, Set<string>>() : findImporters(sources, readEditorText);
   // Iterating a Set also visits the entries that are added during the loop.
   for (const path of related) for (const importer of importers.get(path) ?? []) related.add(importer);
   const isNeeded = (path: string): boolean =>

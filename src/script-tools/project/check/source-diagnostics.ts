@@ -36,11 +36,14 @@ export class SourceLinter {
 
   constructor(
     linterOf: (path: string) => ScriptLinter,
-    { programs, fragments }: { readonly programs: SourceModules; readonly fragments: FragmentAnalyzer },
+    {
+      sourceModules,
+      fragments,
+    }: { readonly sourceModules: SourceModules; readonly fragments: FragmentAnalyzer },
   ) {
     this.#linterOf = linterOf;
     this.#fragmentAnalyzer = fragments;
-    this.#sourceModules = programs;
+    this.#sourceModules = sourceModules;
   }
 
   lint(scripts: readonly EmbeddedScript[]): SourceDiagnostics {
@@ -80,7 +83,7 @@ export class SourceLinter {
         return [
           createNotCheckedDiagnostic(
             lines.positionOf(cause.at),
-            NOT_CHECKED_MESSAGES.runtimeValue(cause.piece.expression),
+            NOT_CHECKED_MESSAGES.runtimeValue(cause.fragment.expression),
           ),
         ].filter(isShown);
       const hasUnknownLines = fault === undefined && assembled.text.includes(`${PLACEHOLDER_NAME}()`);
@@ -114,7 +117,8 @@ export class SourceLinter {
     const fragment = own.kind === 'known' ? own : fragments.find((each) => each.kind === 'known');
     const { file, line } = assembled.positionOf(at);
     return (
-      fragment?.kind === 'known' && this.#commentsOf(file)?.isIgnored(diagnostic.rule, line, fragment) === true
+      fragment?.kind === 'known' &&
+      this.#commentsOf(file)?.isIgnored(diagnostic.rule, line, fragment) === true
     );
   }
 
@@ -172,7 +176,7 @@ function isUnusedEverywhere(
 function findDynamicFragmentBefore(
   { text, fragmentAt }: AssembledScript,
   at: number,
-): { readonly piece: DynamicFragment; readonly at: number } | undefined {
+): { readonly fragment: DynamicFragment; readonly at: number } | undefined {
   const lineStart = text.lastIndexOf('\n', at - 1) + 1;
   const cause = [...text.matchAll(new RegExp(`${PLACEHOLDER_NAME}(\\(\\))?`, 'g'))].find(
     ({ index, 0: hole, 1: isLine }) =>
@@ -180,7 +184,7 @@ function findDynamicFragmentBefore(
       (isLine !== undefined || index >= lineStart || text.slice(index + hole.length, at).trim() === ''),
   );
   const fragment = cause && fragmentAt(cause.index);
-  return cause !== undefined && fragment?.kind === 'unknown' ? { piece: fragment, at: cause.index } : undefined;
+  return cause !== undefined && fragment?.kind === 'unknown' ? { fragment, at: cause.index } : undefined;
 }
 
 /** Converts between offsets and positions in a text with Lua's line breaks. */

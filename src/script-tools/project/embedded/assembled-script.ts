@@ -31,7 +31,9 @@ export function assembleScript(fragments: readonly Fragment[], fill: Placeholder
     starts.push(text.length);
     const next = fragments[i + 1];
     text +=
-      fragment.kind === 'known' ? fragment.value : fill(fragment, text, next?.kind === 'known' ? next.value : '');
+      fragment.kind === 'known'
+        ? fragment.value
+        : fill(fragment, text, next?.kind === 'known' ? next.value : '');
   });
   const indexAt = (offset: number): number =>
     Math.max(
@@ -42,7 +44,9 @@ export function assembleScript(fragments: readonly Fragment[], fill: Placeholder
   const positionOf = (offset: number): FilePlace => {
     const fragment = fragmentAt(offset);
     const at = offset - starts[indexAt(offset)]!;
-    return fragment.file.positionOf(fragment.kind === 'known' ? indexToFileOffset(fragment, at) : fragment.offset);
+    return fragment.file.positionOf(
+      fragment.kind === 'known' ? indexToFileOffset(fragment, at) : fragment.offset,
+    );
   };
   const offsetAt = (place: FilePlace): number | undefined => {
     for (const [i, fragment] of fragments.entries()) {

@@ -652,7 +652,9 @@ export class ConstantEvaluator {
 function joinConstantPath(parts: readonly Value[]): Value {
   const texts = parts.map((part) => (part.kind === 'text' ? part.fragments : undefined));
   const known = texts.slice(0, texts.findLastIndex(Boolean) + 1);
-  const names = known.slice(known.lastIndexOf(undefined) + 1).flatMap((fragments) => (fragments ? [fragments] : []));
+  const names = known
+    .slice(known.lastIndexOf(undefined) + 1)
+    .flatMap((fragments) => (fragments ? [fragments] : []));
   return names.length === 0
     ? UNKNOWN
     : concatenate(names.map((name, i) => (i < names.length - 1 ? withSuffix(name, '/') : name)));

@@ -73,7 +73,8 @@ function appendToMapEntry<Key, Value>(lists: Map<Key, Value[]>, key: Key, value:
  * and not the type.
  */
 export function findAssignedNameIndex(tokens: readonly Token[], operatorIndex: number): number {
-  if (textOf(tokens[operatorIndex]) !== '=' || textOf(tokens[operatorIndex - 2]) !== ':') return operatorIndex - 1;
+  if (textOf(tokens[operatorIndex]) !== '=' || textOf(tokens[operatorIndex - 2]) !== ':')
+    return operatorIndex - 1;
   // In Python, the colon may instead end the previous line, as in `if x:`.
   const isType =
     /^(?:string|str)$/.test(textOf(tokens[operatorIndex - 1]) ?? '') ||

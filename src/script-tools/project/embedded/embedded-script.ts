@@ -57,7 +57,9 @@ export function collectEmbeddedScripts(
 /** Returns an ID for each fragment of a script, made of the fragment's file path and start offset. */
 function fragmentIdsOf(fragments: readonly Fragment[]): readonly string[] {
   return fragments.map((fragment) =>
-    fragment.kind === 'known' ? `${fragment.file.path}:${fragment.start}` : `?${fragment.file.path}:${fragment.offset}`,
+    fragment.kind === 'known'
+      ? `${fragment.file.path}:${fragment.start}`
+      : `?${fragment.file.path}:${fragment.offset}`,
   );
 }
 

@@ -48,7 +48,10 @@ export function readEmbeddedAndImportedScripts(
       return imported instanceof SourceModule && imported.mayHaveScript;
     }) || /\.lua['"`?]/.test(file.source);
   const users = read.filter((sourceModule) => !sourceModule.mayHaveScript && isUser(sourceModule));
-  return collectEmbeddedScripts([...withScripts, ...users].flatMap(createScriptFinder(sourceModules)), sourceModules);
+  return collectEmbeddedScripts(
+    [...withScripts, ...users].flatMap(createScriptFinder(sourceModules)),
+    sourceModules,
+  );
 }
 
 /** Builds a pattern that matches import specifiers whose last segment is the name of one of these files. */

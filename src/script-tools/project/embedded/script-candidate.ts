@@ -90,7 +90,10 @@ export function evaluateExactly(
  * Returns every string in a source file, whether or not it looks like a script. Imports are only followed into files
  * that may contain scripts.
  */
-export function findAllStrings(sourceModule: SourceModule, sourceModules: SourceModules): readonly ScriptCandidate[] {
+export function findAllStrings(
+  sourceModule: SourceModule,
+  sourceModules: SourceModules,
+): readonly ScriptCandidate[] {
   const near = new ConstantEvaluator(sourceModules, 'scripts');
   return evaluateStrings(sourceModule, [near, near]);
 }

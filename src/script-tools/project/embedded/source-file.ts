@@ -107,7 +107,9 @@ export class SourceModules {
     // TypeScript files are imported with a .js extension.
     const stem = wanted.replace(/\.([cm]?)js$/, '.$1ts');
     for (const each of [...new Set([stem, wanted])]) {
-      const found = IMPORT_SUFFIXES.map((extension) => `${each}${extension}`).find((file) => this.#exists(file));
+      const found = IMPORT_SUFFIXES.map((extension) => `${each}${extension}`).find((file) =>
+        this.#exists(file),
+      );
       if (found !== undefined) return this.#loadFile(found);
     }
     return undefined;

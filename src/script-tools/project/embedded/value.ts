@@ -65,7 +65,11 @@ export function replacePlaceholder(
       continue;
     }
     let from = 0;
-    for (let at = fragment.value.indexOf(search); isWanted && at >= 0; at = fragment.value.indexOf(search, from)) {
+    for (
+      let at = fragment.value.indexOf(search);
+      isWanted && at >= 0;
+      at = fragment.value.indexOf(search, from)
+    ) {
       parts.push([sliceFragment(fragment, from, at)], replacement);
       from = at + search.length;
       isWanted = replacesAll;

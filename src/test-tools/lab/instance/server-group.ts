@@ -81,7 +81,9 @@ export class ServerGroup implements Deployment {
     this.#machine = machine;
     this.#context = context;
     this.hasOneAddress = !context.usesSocketClients;
-    this.#host = new SimulatedHost(machine, context.pool, (engine, before) => this.#onPromoted(engine, before));
+    this.#host = new SimulatedHost(machine, context.pool, (engine, before) =>
+      this.#onPromoted(engine, before),
+    );
   }
 
   get masters(): readonly Engine[] {
@@ -164,7 +166,10 @@ interface GroupLocation {
   readonly host: string;
 }
 
-async function startReplicaSet(location: GroupLocation, serverHost: SimulatedHost): Promise<ReplicaSetOrCluster> {
+async function startReplicaSet(
+  location: GroupLocation,
+  serverHost: SimulatedHost,
+): Promise<ReplicaSetOrCluster> {
   const group = await ReplicaSet.start(
     {
       name: MASTER_NAME,
@@ -196,7 +201,10 @@ async function startReplicaSet(location: GroupLocation, serverHost: SimulatedHos
   };
 }
 
-async function startCluster(location: GroupLocation, serverHost: SimulatedHost): Promise<ReplicaSetOrCluster> {
+async function startCluster(
+  location: GroupLocation,
+  serverHost: SimulatedHost,
+): Promise<ReplicaSetOrCluster> {
   const cluster = await Cluster.start(
     { masters: CLUSTER_MASTER_COUNT, replicas: REPLICAS_PER_MASTER, port: FIRST_PORT, ...location },
     serverHost,

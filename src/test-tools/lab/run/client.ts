@@ -76,7 +76,7 @@ export class Client {
   /** The number of the process's latest `acquire` call, or 0 while it starts. */
   #currentCallNumber = 0;
   /** The locks with only a TTL that the current process has abandoned. */
-  #abandoned: { readonly holding: CriticalSection; readonly held: unknown }[] = [];
+  #abandoned: { readonly section: CriticalSection; readonly held: unknown }[] = [];
   #isPermanentlyKilled = false;
 
   constructor(machine: Machine, random: SeededRandom, context: ClientContext) {
@@ -139,7 +139,7 @@ export class Client {
     this.#machine.scheduleAfter(1, () => {
       const library = this.#library;
       if (library !== undefined && this.#machine.referencedTimerCount > 0)
-        for (const { holding, held } of this.#abandoned) void this.#release(library, holding, held);
+        for (const { section, held } of this.#abandoned) void this.#release(library, section, held);
       void library?.close?.();
     });
   }
@@ -221,7 +221,7 @@ export class Client {
     await this.#sleep(machine, workMs / 2);
     if (lateCalls) await lateCalls.maybePauseBeforeCall(machine);
     section.leave();
-    if (abandons && !remainingMs) this.#abandoned.push({ holding: section, held });
+    if (abandons && !remainingMs) this.#abandoned.push({ section, held });
     if (abandons) return;
     if (lock.transfer !== undefined && this.#sampleBehaviour('transfers'))
       return this.#release(lock, section, held, pending.request);
@@ -241,9 +241,9 @@ export class Client {
     let section: CriticalSection | undefined;
     let release: number | undefined;
     let own: Error | undefined;
-    const end = (mine: CriticalSection) => {
-      mine.leave();
-      release ??= this.#beginRelease(mine);
+    const end = (section: CriticalSection) => {
+      section.leave();
+      release ??= this.#beginRelease(section);
       return release;
     };
     try {

@@ -121,7 +121,8 @@ function mergeLines(lines: readonly StoryLine[], violationLines: readonly StoryL
   const merged: StoryLine[] = [];
   let next = 0;
   for (const line of lines) {
-    for (; (violationLines[next]?.atUs ?? Number.POSITIVE_INFINITY) < line.atUs; next++) merged.push(violationLines[next]!);
+    for (; (violationLines[next]?.atUs ?? Number.POSITIVE_INFINITY) < line.atUs; next++)
+      merged.push(violationLines[next]!);
     merged.push(line);
   }
   return [...merged, ...violationLines.slice(next)];

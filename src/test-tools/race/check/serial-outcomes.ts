@@ -48,7 +48,10 @@ export class SerialOutcomes {
    * @param interchangeableCallers caller indexes, grouped so that callers in one group are interchangeable
    * @param isCacheKey undefined if the user hasn't declared the cache keys
    */
-  constructor(interchangeableCallers: readonly (readonly number[])[], isCacheKey: ((key: string) => boolean) | undefined) {
+  constructor(
+    interchangeableCallers: readonly (readonly number[])[],
+    isCacheKey: ((key: string) => boolean) | undefined,
+  ) {
     this.#interchangeableCallers = interchangeableCallers;
     this.#isCacheKey = isCacheKey;
   }
@@ -89,7 +92,9 @@ export class SerialOutcomes {
       }
     const toleratedMatches = matches.filter(({ differences }) => differences.length === 0);
     if (toleratedMatches.length > 0)
-      return toleratedMatches.sort((a, b) => a.toleratedDifferences.length - b.toleratedDifferences.length)[0];
+      return toleratedMatches.sort(
+        (a, b) => a.toleratedDifferences.length - b.toleratedDifferences.length,
+      )[0];
     return matches.sort(
       (a, b) =>
         countCalls(b.serialOutcome) - countCalls(a.serialOutcome) ||

@@ -32,7 +32,8 @@ interface Dialect {
 
 const LIMIT_CLAUSE = `LIMIT ${MAX_ROWS_PER_TABLE + 1}`;
 const quoteLiteral = (text: string) => `'${text.replaceAll("'", "''")}'`;
-const quoteIdentifier = (name: string, quote: string) => quote + name.replaceAll(quote, quote + quote) + quote;
+const quoteIdentifier = (name: string, quote: string) =>
+  quote + name.replaceAll(quote, quote + quote) + quote;
 
 function formatColumnList(catalogue: Catalogue, table: string, quote: string): string {
   const columns = (catalogue.get(table) ?? []).filter(({ computed }) => !Number(computed));

@@ -244,7 +244,9 @@ export class ContextBoundedSearch {
       scenario.firstIdenticalCallerIndexes[other] === scenario.firstIdenticalCallerIndexes[move.caller] &&
       (this.#scope.callers.length > MAX_PERMUTED_CALLERS ||
         sandbox.timerPolicy.haveSameWakeUps(other, move.caller));
-    return moves.some((each) => each.kind === 'start' && each.caller < move.caller && isInterchangeable(each.caller));
+    return moves.some(
+      (each) => each.kind === 'start' && each.caller < move.caller && isInterchangeable(each.caller),
+    );
   }
 
   /**

@@ -20,7 +20,8 @@ export class ScheduleMismatch extends RangeError {
 
 /** @throws ScheduleMismatch if the replay code asks for a step that the callers can't make */
 export async function replay(runner: Runner, { moves, omitsOtherCallers }: ReplayCode): Promise<Run> {
-  const isMentioned = (caller: number) => moves.some((replayMove) => 'caller' in replayMove && replayMove.caller === caller);
+  const isMentioned = (caller: number) =>
+    moves.some((replayMove) => 'caller' in replayMove && replayMove.caller === caller);
   const callers = runner.allCallersScope.callers.filter(
     (caller) => !omitsOtherCallers || isMentioned(caller),
   );
@@ -79,11 +80,13 @@ class ReplayStrategy implements Strategy {
     const name = `caller ${callerLetter(replayMove.caller)}`;
     if (actor === undefined) return `there is no ${name}`;
     if (replayMove.kind === 'start') return actor.hasStarted ? `${name} has already started` : replayMove;
-    if (replayMove.kind === 'crash' || replayMove.operationIndex < actor.readyOperations.length) return replayMove;
+    if (replayMove.kind === 'crash' || replayMove.operationIndex < actor.readyOperations.length)
+      return replayMove;
     if (actor.isFinished) return `${name} has already finished after step ${events.length}`;
     const isStartedHere =
       moves.at(-1)?.kind === 'start' && this.#replayMoves[this.#nextMoveIndex - 2]?.kind !== 'start';
-    if (isStartedHere && moves.some(({ kind }) => kind === 'wait')) this.lateSleepingCaller = replayMove.caller;
+    if (isStartedHere && moves.some(({ kind }) => kind === 'wait'))
+      this.lateSleepingCaller = replayMove.caller;
     const sleepsMs = runtime.clock.wakesAtMs(actor) - nowMs;
     const advice = Number.isFinite(sleepsMs) ? `, because it is asleep: let time pass with +${sleepsMs}` : '';
     return `${name} has nothing to run after step ${events.length}${advice}`;

@@ -19,7 +19,9 @@ function lint(source: string): { readonly found: readonly string[]; readonly unj
     mayBePreprocessed: () => true,
     mayBeJoinedTo: () => true,
   });
-  const { diagnostics } = new SourceLinter(() => linter, { programs, fragments }).lint(scripts);
+  const { diagnostics } = new SourceLinter(() => linter, { sourceModules: programs, fragments }).lint(
+    scripts,
+  );
   const findings = diagnostics.filter(({ rule }) => rule !== 'not-checked');
   const unjudged = diagnostics.filter(({ rule }) => rule === 'not-checked');
   return {

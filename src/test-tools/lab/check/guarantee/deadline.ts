@@ -71,10 +71,9 @@ function createExpiredGrantViolation({
  */
 function ignoreAllowedDataLoss(lives: readonly KeyLifetime[], amnesia: number): readonly KeyLifetime[] {
   if (amnesia === 0) return lives;
-  const instancesWithDataLoss = [...new Set(lives.filter(endedByDataLoss).map(({ instance }) => instance))].slice(
-    0,
-    amnesia,
-  );
+  const instancesWithDataLoss = [
+    ...new Set(lives.filter(endedByDataLoss).map(({ instance }) => instance)),
+  ].slice(0, amnesia);
   return lives.map((life) =>
     endedByDataLoss(life) && instancesWithDataLoss.includes(life.instance)
       ? { ...life, untilUs: Number.POSITIVE_INFINITY }
