@@ -78,10 +78,7 @@ export function collectDiagnostics(
   return [...new Map(all.map((each) => [`${each.file}:${each.line} ${each.rule}`, each])).values()]
     .map((each) => ({
       ...each,
-      isStyleDiagnostic: context.linters.isStyleDiagnostic({
-        ...each,
-        file: resolve(context.root, each.file),
-      }),
+      isRemark: context.linters.isStyleDiagnostic({ ...each, file: resolve(context.root, each.file) }),
     }))
     .sort(
       (a, b) => a.severity.localeCompare(b.severity) || a.file.localeCompare(b.file, 'en') || a.line - b.line,

@@ -15,7 +15,8 @@ export interface ReportedFinding extends FuzzFinding {
 }
 
 export interface ReportedDiagnostic extends SentDiagnostic {
-  readonly isStyleDiagnostic: boolean;
+  /** Whether it only concerns style. The JSON report has this field, so it keeps its name. */
+  readonly isRemark: boolean;
 }
 
 export interface Report {
@@ -103,7 +104,7 @@ export function formatTextReport(report: Report, listsAll: boolean): string {
   const diagnostics = report.diagnostics.filter(
     (diagnostic) => listsAll || !findings.some((finding) => supersedes(finding, diagnostic)),
   );
-  const shownDiagnostics = diagnostics.filter(({ isStyleDiagnostic }) => listsAll || !isStyleDiagnostic);
+  const shownDiagnostics = diagnostics.filter(({ isRemark }) => listsAll || !isRemark);
   const errors = [...shown, ...shownDiagnostics].filter(({ severity }) => severity === 'error').length;
   const warnings = shown.length + shownDiagnostics.length - errors;
   return [
