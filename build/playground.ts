@@ -21,6 +21,25 @@ const withoutServices: Plugin = {
     })),
 };
 
+/** The modules behind methods of `Engine` that the page never calls, with their exports. */
+const UNUSED_ENGINE_MODULES: Readonly<Record<string, readonly string[]>> = {
+  'direct-connection': ['DirectConnection', 'killedError'],
+  faults: ['Faults'],
+  'listen-option': ['readListenOptions'],
+  'open-option': ['readOpenOptions'],
+};
+
+/** A bundler keeps every method of a class, so it can't drop those modules by itself. */
+const withoutUnusedEngineModules: Plugin = {
+  name: 'without-unused-engine-modules',
+  setup({ onLoad }) {
+    for (const [file, names] of Object.entries(UNUSED_ENGINE_MODULES))
+      onLoad({ filter: new RegExp(`engine[\\\\/](option[\\\\/])?${file}\\.ts$`) }, () => ({
+        contents: names.map((name) => `export let ${name};`).join(''),
+      }));
+  },
+};
+
 /** @param home the manual's address, if the page is published next to it */
 export async function buildPlayground(directory: string, home?: string): Promise<void> {
   const { version } = JSON.parse(readFileSync(join(ROOT, 'package.json'), 'utf8')) as { version: string };
@@ -37,7 +56,7 @@ export async function buildPlayground(directory: string, home?: string): Promise
     build({
       ...browser,
       ...common,
-      plugins: [withoutServices, ...(browser.plugins ?? [])],
+      plugins: [withoutServices, withoutUnusedEngineModules, ...(browser.plugins ?? [])],
       entryPoints: [join(SOURCE_DIRECTORY, 'worker/main.ts')],
       outfile: join(directory, 'worker.js'),
     }),
