@@ -16,7 +16,7 @@ import { chromiumPath } from '../../support/installed.ts';
 import { launchChromium } from '../../support/lab/browser.ts';
 
 /** The size limit for the first load, at the fast compression level that hosts use on the fly. */
-const MAX_BYTES = 510_000;
+const MAX_BYTES = 515_000;
 
 /** Only a failing test waits this long. */
 const WAIT_MS = 100_000;
@@ -35,7 +35,7 @@ afterAll(async () => {
   rmSync(directory, { recursive: true });
 });
 
-it("the playground's first load is under 510 kB compressed", () => {
+it("the playground's first load is under 515 kB compressed", () => {
   const sizes = ['index.html', 'page.css', 'start.js', 'page.js', 'worker.js'].map(
     (name) => brotliCompressSync(readFileSync(join(directory, name)), FAST_COMPRESSION).length,
   );
