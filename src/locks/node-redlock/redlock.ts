@@ -130,7 +130,7 @@ export class Redlock extends EventEmitter {
    *
    * @throws {@link ExecutionError} if the lock can't be acquired, or was lost before `callback` returned. A release that
    * Redis doesn't confirm isn't an error.
-   * @throws Whatever `callback` throws.
+   * @throws The error that `callback` throws.
    */
   using<T>(
     resources: readonly string[],

@@ -10,7 +10,7 @@ import type { Waker } from './sleep.ts';
 
 export class CallerGroup implements TurnHolder {
   readonly resources: readonly string[];
-  /** What the members know about the lock. It belongs to their LockKind. */
+  /** The members' shared knowledge of the lock, which their LockKind maintains. */
   readonly state: object;
   readonly #queue: LocalQueue;
   readonly #members = new Set<GroupMember>();
