@@ -12,7 +12,9 @@ const lock = await locks.acquire('order', { renew: true });
 await first.kill();
 await second.restart({ memory: 'lost' });
 await time.advanceAsync(30_000);
-console.log(first.isRunning, lock.isHeld); // false true
+console.log(first.isRunning); // false
+console.log(lock.isHeld); // true
+console.log(lock.signal.aborted); // false
 
 third.call('SET', 'recent', 1);
 await third.failover({ loseLastMs: 1 });
