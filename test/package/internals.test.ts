@@ -45,3 +45,18 @@ it('maps each frame of a stack trace to its source file', async () => {
     expect.arrayContaining(['src/embedded/engine/engine.ts', 'src/base/option-name.ts']),
   );
 });
+
+it('loads the Lua VM, the storage and the server only when they are needed', async () => {
+  const program = `
+    const { basename } = require('node:path');
+    const engine = new (require('tidelock').Engine)();
+    const loaded = () => Object.keys(require.cache).map((file) => basename(file));
+    engine.call('SET', 'key', 'value');
+    const afterSet = loaded();
+    engine.call('EVAL', 'return 1', '0');
+    console.log(JSON.stringify({ afterSet, afterEval: loaded() }));`;
+  const { afterSet, afterEval } = JSON.parse(await run(APP, process.execPath, write('lazy.cjs', program)));
+
+  expect(afterEval).toContain('lua.cjs');
+  for (const part of ['lua.cjs', 'storage.cjs', 'server.cjs']) expect(afterSet).not.toContain(part);
+});

@@ -18,7 +18,7 @@ import {
 } from './fault-option.ts';
 import { untilClientsNotice } from './in-flight-requests.ts';
 import { isClockWorld, isManual } from './option/engine-option.ts';
-import { type ProcessSetup, ServerProcess, type Storage } from './server-process.ts';
+import type { ProcessSetup, ServerProcess, Storage } from './server-process.ts';
 import { hasScripts } from './snapshot.ts';
 
 /** The part of the Supervisor that Faults depends on. */
@@ -28,6 +28,7 @@ export interface FaultHost {
   readonly storage: Storage | undefined;
   readonly isNode: boolean;
   readonly isClosed: boolean;
+  createProcess(predecessor: Core): ServerProcess;
   switchTo(next: ServerProcess): void;
   movePorts(): Promise<unknown>;
 }
@@ -122,17 +123,13 @@ export class Faults {
     await this.#drainIo().catch(() => {});
   }
 
-  #createProcess(predecessor: Core): ServerProcess {
-    return new ServerProcess(this.#host.setup, predecessor);
-  }
-
   #recoverProcess(surviving: Core | undefined): ServerProcess {
     const old = this.#host.process;
     if (surviving === old.core && old.hasPartialWrites)
       throw new Error(
         "the engine was killed in the middle of a script, and can't undo that script's writes: restart it with memory: 'lost' or a snapshot",
       );
-    const next = this.#createProcess(old.core);
+    const next = this.#host.createProcess(old.core);
     recoverData(next.core, surviving);
     if (surviving !== undefined) next.reloadData();
     const [host = '', port] = old.core.config.replicaof.split(' ');
@@ -146,7 +143,7 @@ export class Faults {
     this.#enqueue(async () => {
       const isOvertaken = () => killCount !== this.#killCount || this.#host.isClosed;
       if (isOvertaken()) return;
-      const next = this.#createProcess(this.#host.process.core);
+      const next = this.#host.createProcess(this.#host.process.core);
       try {
         await next.open(storage, () => {});
         if (!isOvertaken()) this.#promote(next);
@@ -180,7 +177,7 @@ export class Faults {
 
   #createReplica(): ServerProcess {
     const { core } = this.#host.process;
-    const replica = this.#createProcess(core);
+    const replica = this.#host.createProcess(core);
     replica.core.replication.get()?.replicateFrom(core);
     return replica;
   }

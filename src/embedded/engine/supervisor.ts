@@ -75,6 +75,10 @@ export class Supervisor implements FaultHost {
     };
   }
 
+  createProcess(predecessor: Core): ServerProcess {
+    return new ServerProcess(this.setup, predecessor);
+  }
+
   /** Makes a process the master. Call `movePorts` afterwards. */
   switchTo(next: ServerProcess): void {
     this.process = next;
