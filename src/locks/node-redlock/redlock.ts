@@ -142,15 +142,15 @@ export class Redlock extends EventEmitter {
   async using<T>(
     resources: readonly string[],
     duration: number,
-    settingsOrRoutine: Settings | UsingCallback<T> | undefined,
-    optionalRoutine?: UsingCallback<T>,
+    settingsOrCallback: Settings | UsingCallback<T> | undefined,
+    optionalCallback?: UsingCallback<T>,
   ): Promise<T> {
     checkDuration(duration);
     const settings = withSettings(
       this.settings,
-      typeof settingsOrRoutine === 'function' ? undefined : settingsOrRoutine,
+      typeof settingsOrCallback === 'function' ? undefined : settingsOrCallback,
     );
-    const callback = optionalRoutine ?? settingsOrRoutine;
+    const callback = optionalCallback ?? settingsOrCallback;
     if (typeof callback !== 'function') throw new Error('INVARIANT: routine is not a function.');
     if (settings.automaticExtensionThreshold > duration - MIN_TIME_BEFORE_EXTENSION_MS)
       throw new Error(
