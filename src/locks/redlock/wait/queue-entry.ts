@@ -119,6 +119,9 @@ export class QueueEntry {
     else if (handOver === undefined) {
       if (claim?.slot === undefined) wake();
       else this.#addOffer(instance, slot);
+      // The message doesn't say which request the permit is reserved for. Nobody would take it over from the previous one.
+      if (!isRequested && this.#previousLockValue !== '-')
+        this.#release({ resources: [keys[slot]!], value: this.#previousLockValue }, instance);
     } else if (handOver.value === claim?.value) {
       this.#context.tokenHints.recordToken(handOver.token);
       if (isRequested) this.#grants.set(instance, handOver);

@@ -119,6 +119,28 @@ describe.each([1, 3])('with all permits taken on %i servers', (count) => {
   });
 });
 
+it.each([0, 1])(
+  "permit %i isn't left reserved for a request that its waiter has just replaced",
+  async (index) => {
+    const { trueClock, node, pod } = serviceFixture();
+    const rival = pod();
+    const held = [await rival.acquire('api', { permits: 2 }), await rival.acquire('api', { permits: 2 })];
+    // A lock with a long TTL isn't handed over, but reserved.
+    const waiting = pod().acquire('api', { permits: 2, ttlMs: 60_000 });
+    await advanceTime(trueClock, 20, 10);
+    let isReplaced = false;
+    node.linkBehaviour = (script) => {
+      isReplaced ||= script === 'wait';
+      return script === 'wait' ? { requestDelayMs: 20 } : {};
+    };
+    while (!isReplaced) await advanceTime(trueClock, 10, 10);
+    await held[index]?.release();
+    const { value, tookMs } = await advanceUntilSettled(trueClock, waiting, 10);
+    expect(value).toMatchObject({ slot: held[index]?.slot });
+    expect(tookMs).toBeLessThanOrEqual(60);
+  },
+);
+
 it('a free permit takes one request, and so does its release', async () => {
   const { pod, node } = serviceFixture();
   const locks = pod();
