@@ -172,10 +172,27 @@ export class Acquisition implements TurnHolder {
       if (!member.isAdmitted) break;
       if (member.isLeader) return undefined;
       const won = await this.#attempt(undefined);
-      if (won !== undefined) return won;
-      member.stepBack();
+      if (won === undefined) member.stepBack();
+      else if (!this.#params.lockKind.isGrantedInOrder || (await this.#awaitOlderCallers(member, won)))
+        return won;
+      this.#cancellation.throwIfCancelled();
     } while (this.#remainingWaitMs() > 0);
     throw this.#createQueuedError();
+  }
+
+  /**
+   * Holds a grant back until the older callers of the group have finished, or `waitMs` has passed. Resolves to whether the
+   * caller still has it.
+   */
+  async #awaitOlderCallers(member: GroupMember, won: RoundRunner): Promise<boolean> {
+    const { group } = member;
+    group.holdBack(member, won);
+    await this.#waitInProcess(() => member.isLeader || !won.isWon, member);
+    // Nobody renews the lock meanwhile, so the wait counts towards the time that its round may take.
+    if (this.#cancellation.isCancelled || won.ballot.elapsedMs >= won.ballot.budgetMs) group.recall(member);
+    if (group.stopHoldingBack(member)) return true;
+    [this.#unavailableReason, this.#lastRound] = ['queued', undefined];
+    return false;
   }
 
   /** Waits for the callers that are ahead in this process, until the wait times out or is cancelled. */

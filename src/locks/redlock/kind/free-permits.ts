@@ -37,6 +37,10 @@ export class FreePermits {
     return this.isEmpty ? undefined : this.#slots.splice(this.#randomBelow(this.#slots.length), 1)[0];
   }
 
+  add(slots: readonly number[]): void {
+    this.#slots.push(...slots);
+  }
+
   /** Returns a permit to ask for if none is known to be free. */
   guess(): number {
     return this.#randomBelow(this.permits);

@@ -42,6 +42,8 @@ export interface LockKind {
   readonly slot?: number;
   /** Shares a turn with other callers in this process. Only kinds that allow several holders implement this. */
   joinGroup?(queue: LocalQueue): GroupMember;
+  /** Whether the callers that share a turn must get their locks in the order of their calls. */
+  readonly isGrantedInOrder?: boolean;
   /**
    * Resolves to true if it is this caller's turn to request the lock. Only lock kinds that decide the order of callers
    * themselves implement this method.

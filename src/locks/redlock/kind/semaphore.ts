@@ -7,7 +7,8 @@
  * that are free on a majority. If none is free, it waits in the queue that all slots share, and a release hands its slot to
  * the first waiter there (see wait/queue-entry.ts).
  *
- * The callers in one process ask together, each for another slot. They only take turns while none is free.
+ * The callers in one process ask together, each for another slot. They only take turns while none is free, but
+ * get their permits in the order of their calls either way (see wait/caller-group.ts).
  */
 import { keysOf, type ResourceKeys } from '../core/key.ts';
 import type { NewValue } from '../core/lock-value.ts';
@@ -51,6 +52,7 @@ export class SemaphoreKind implements LockKind {
   readonly channels: readonly string[];
   readonly localQueueNames: readonly string[];
   readonly keepsTurnWhileHeld = false;
+  readonly isGrantedInOrder = true;
   readonly queued: readonly ResourceKeys[] | undefined;
   /** The time of the call, because the caller may first have to wait for others in its process. */
   readonly queueTicket: number;
@@ -61,6 +63,8 @@ export class SemaphoreKind implements LockKind {
   #permitIndex: number | undefined;
   #permitScanCount = 0;
   #hasWaited = false;
+  /** Whether the caller is asking for a random permit, because the list of free ones was empty. */
+  #isGuessing = false;
 
   /** @param params the parameters of the requested lock. `terms.keys` has one entry for each permit of the semaphore. */
   constructor(context: QuorumContext, params: LockKindParams, queued?: readonly ResourceKeys[]) {
@@ -88,7 +92,7 @@ export class SemaphoreKind implements LockKind {
       this.#freePermits = open.state;
     const free = this.#freePermits;
     const group = open?.state === free ? open : new CallerGroup(queue, this.localQueueNames, free);
-    this.#member = group.join((isLeader) => (isLeader || !free.areShort) && this.#takeFreePermit());
+    this.#member = group.join((isLeader) => this.#tryAdmit(isLeader));
     return this.#member;
   }
 
@@ -112,7 +116,9 @@ export class SemaphoreKind implements LockKind {
     // The leader has the first choice.
     free.areShort = true;
     // A grace period applies to all permits.
-    if (graceLeftMs(verdicts, this.#context.quorum) > 0 || !(await this.#findFreePermit())) {
+    const isFound = graceLeftMs(verdicts, this.#context.quorum) === 0 && (await this.#findFreePermit());
+    this.#member?.group.setLeaderBlocked(!isFound);
+    if (!isFound) {
       this.#permitScanCount = 0;
       this.#hasWaited = true;
       return false;
@@ -130,11 +136,23 @@ export class SemaphoreKind implements LockKind {
     if (!this.#hasWaited && this.#freePermits.isEmpty && group.waitingCount > 0) this.#scanForOthers();
   }
 
+  /** Chooses a permit for the caller, and returns whether it may ask. */
+  #tryAdmit(isLeader: boolean): boolean {
+    if (!isLeader) return !this.#freePermits.areShort && this.#takeFreePermit();
+    this.#isGuessing = !this.#takeFreePermit();
+    // Any permit that others got meanwhile would lie idle until the leader had found one too.
+    this.#freePermits.areShort ||= this.#isGuessing;
+    return true;
+  }
+
   async #findFreePermit(): Promise<boolean> {
-    if (this.#permitScanCount < MAX_PERMIT_SCANS) {
+    const isListFresh = this.#isGuessing && !this.#freePermits.isEmpty;
+    this.#isGuessing = false;
+    if (!isListFresh && this.#permitScanCount < MAX_PERMIT_SCANS) {
       this.#permitScanCount++;
       await this.#freePermits.scan();
     }
+    if (this.#freePermits.isEmpty) this.#freePermits.add(this.#member?.group.recallAll() ?? []);
     return this.#takeFreePermit();
   }
 

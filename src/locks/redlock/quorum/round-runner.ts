@@ -9,7 +9,13 @@
  */
 import type { Instance } from '../../../client/instance.ts';
 import { Ballot, type BallotParams } from '../core/ballot.ts';
-import { type Claim, type LeaseRequest, type Request, raiseTokenRequest } from '../core/request.ts';
+import {
+  type Claim,
+  type LeaseRequest,
+  type Request,
+  raiseTokenRequest,
+  releaseRequest,
+} from '../core/request.ts';
 import {
   askedInstances,
   type InstanceState,
@@ -297,6 +303,13 @@ export class RoundRunner implements TimedOperation {
     // The lock has been used, so undoing its adoption would make the ticket valid again.
     if (this.#params.undo !== undefined) this.pendingReleases.undoRequest = undefined;
     this.ballot.onLockEnded();
+  }
+
+  /** Releases a lock that this round has won, but that its caller won't use. */
+  decline(): void {
+    const request = releaseRequest(this.claim, 'waiters', this.#params.request.ttlMs);
+    for (const instance of this.askedInstances) this.pendingReleases.send(instance, request);
+    this.onLockEnded();
   }
 
   #countVote(instance: number, vote: Vote, isRaise: boolean): void {

@@ -2,8 +2,12 @@
  * Lets callers in this process that don't exclude each other, such as readers or the callers of a semaphore, share one
  * turn in the LocalQueue. The oldest one is the *leader*, and only it waits in Redis. The others ask at the same time if
  * their kind of lock expects a grant, and otherwise wait here, in the order of their calls.
+ *
+ * Permits are limited, so a caller that is granted one must not use it before the older callers have theirs. The group
+ * *holds back* that grant until its caller leads, and *recalls* it if the leader finds no other permit.
  */
 import type { BlockingHolder } from '../failure/holder.ts';
+import type { RoundRunner } from '../quorum/round-runner.ts';
 import { Latch } from './latch.ts';
 import type { LocalQueue, Turn, TurnHolder } from './local-queue.ts';
 import type { Waker } from './sleep.ts';
@@ -15,7 +19,9 @@ export class CallerGroup implements TurnHolder {
   readonly #queue: LocalQueue;
   readonly #members = new Set<GroupMember>();
   readonly #emptied = new Latch();
+  readonly #heldBack = new Map<GroupMember, RoundRunner>();
   #turn: Turn | undefined;
+  #isLeaderBlocked = false;
   /** How many members are waiting here. */
   waitingCount = 0;
 
@@ -60,10 +66,47 @@ export class CallerGroup implements TurnHolder {
       if (this.waitingCount === 0 || !(member.isAdmitted || this.#admit(member, member === leader))) return;
   }
 
+  /** Keeps a member's grant. The member is woken when it becomes the leader, or when it is admitted again after a recall. */
+  holdBack(member: GroupMember, grant: RoundRunner): void {
+    this.#heldBack.set(member, grant);
+    if (this.#isLeaderBlocked && !member.isLeader) this.recall(member);
+  }
+
+  /** Lets a member use its grant, which can't be recalled after this. Returns false if it already has been. */
+  stopHoldingBack(member: GroupMember): boolean {
+    return this.#heldBack.delete(member);
+  }
+
+  /** Releases a member's grant if it is held back, and makes the member wait again in its original place. */
+  recall(member: GroupMember): void {
+    const grant = this.#heldBack.get(member);
+    if (grant === undefined) return;
+    this.#heldBack.delete(member);
+    grant.decline();
+    member.stepBack();
+  }
+
+  /** Recalls all grants that are held back, and returns their permits. */
+  recallAll(): number[] {
+    const permits = [...this.#heldBack.values()].flatMap(({ claim }) => claim.slot ?? []);
+    for (const member of this.#heldBack.keys()) this.recall(member);
+    return permits;
+  }
+
+  /** While the leader waits for a release, no other member may keep a grant. */
+  setLeaderBlocked(isBlocked: boolean): void {
+    this.#isLeaderBlocked = isBlocked;
+    if (isBlocked) this.recallAll();
+  }
+
   remove(member: GroupMember): void {
+    const wasLeader = member.isLeader;
     if (!this.#members.delete(member)) return;
     if (!member.isAdmitted) this.waitingCount--;
-    if (this.#members.size > 0) {
+    const { leader } = this;
+    if (leader !== undefined) {
+      if (wasLeader) this.#isLeaderBlocked = false;
+      if (this.#heldBack.has(leader)) leader.wake();
       this.admitWaiting();
       return;
     }
@@ -110,10 +153,14 @@ export class GroupMember implements Turn, Waker {
 
   admit(): void {
     this.isAdmitted = true;
+    this.wake();
+  }
+
+  wake(): void {
     this.#wake?.();
   }
 
-  /** Makes a caller that has been refused wait again, in its original place. */
+  /** Makes a caller that has no grant wait again, in its original place. */
   stepBack(): void {
     this.isAdmitted = false;
     this.group.waitingCount++;

@@ -102,7 +102,7 @@ describe.each([1, 3])('on %i servers', (servers) => {
     await advanceTime(trueClock, 250, ROUND_TRIP_MS);
     expect(locks.counters.rounds).toBeLessThanOrEqual(8);
     await countRoundTrips(calls);
-    expect([order.slice(0, 3).sort(), order.slice(3)]).toEqual([[0, 1, 2], times(9, (i) => i + 3)]);
+    expect(order).toEqual(times(12, (i) => i));
   });
 });
 

@@ -1,0 +1,146 @@
+/** The callers in one process ask for permits together, but get them in the order of their calls. */
+import fc from 'fast-check';
+import { describe, expect, it } from 'vitest';
+import type { Lock, LockOptions } from '../../../../src/redlock.ts';
+import { quickOrFull } from '../../../support/effort.ts';
+import {
+  advanceTime,
+  advanceUntilSettled,
+  type Node,
+  serviceFixture,
+} from '../../../support/redlock/quorum.ts';
+import { SEED } from '../../../support/seed.ts';
+
+const ROUND_TRIP_MS = 10;
+
+const countStored = (nodes: readonly Node[]) =>
+  Math.max(...nodes.map(({ engine }) => (engine.call('KEYS', 'lock:permit:?:{api}') as string[]).length));
+
+const workload = fc.record({
+  servers: fc.constantFrom(1, 3),
+  permits: fc.integer({ min: 2, max: 8 }),
+  calls: fc.array(
+    fc.record({
+      process: fc.nat(2),
+      startMs: fc.constantFrom(0, 0, 5, 20, 60),
+      holdMs: fc.constantFrom(0, 15, 80),
+      ttlMs: fc.constantFrom(5_000, 60_000),
+    }),
+    { minLength: 8, maxLength: 24 },
+  ),
+  delaysMs: fc.array(fc.constantFrom(0, 5, 10), { minLength: 1, maxLength: 7 }),
+});
+
+it('each process gets its permits in the order of its calls, whatever the rivals and delays', async () => {
+  const property = fc.asyncProperty(workload, async ({ servers, permits, calls, delaysMs }) => {
+    const { trueClock, nodes, pod } = serviceFixture(servers);
+    const pause = (ms: number) => new Promise<void>((resolve) => trueClock.setTimer(resolve, ms));
+    const processes = [0, 1, 2].map(() => ({ locks: pod(), called: [] as number[], served: [] as number[] }));
+    await processes[0]!.locks.using('warm', () => {});
+    let [requests, holders, maxHolders] = [0, 0, 0];
+    for (const node of nodes) {
+      let lastReplyAtMs = 0;
+      node.linkBehaviour = () => {
+        // Replies arrive in the order of their requests, as on a connection.
+        const nowMs = trueClock.monotonicMs();
+        lastReplyAtMs = Math.max(lastReplyAtMs, nowMs + delaysMs[requests++ % delaysMs.length]!);
+        return { requestDelayMs: 5, replyDelayMs: lastReplyAtMs - nowMs };
+      };
+    }
+    const finished = calls.map(async ({ process, startMs, holdMs, ttlMs }, index) => {
+      const { locks, called, served } = processes[process]!;
+      await pause(startMs);
+      called.push(index);
+      await locks.using('api', { permits, ttlMs, waitMs: 60_000 }, async () => {
+        served.push(index);
+        maxHolders = Math.max(maxHolders, ++holders);
+        await pause(holdMs);
+        holders--;
+      });
+    });
+    const { value } = await advanceUntilSettled(trueClock, Promise.all(finished), 5);
+    if (value instanceof Error) throw value;
+    for (const { called, served } of processes) expect(served).toEqual(called);
+    expect(maxHolders).toBeLessThanOrEqual(permits);
+    // A server outside the winning majority may have reserved a permit, for a second, for a caller that has just left.
+    await advanceTime(trueClock, servers === 1 ? 100 : 1_200, 10);
+    expect(countStored(nodes)).toBe(0);
+  });
+  await fc.assert(property, { seed: Number(SEED), numRuns: quickOrFull(10, 1_000) });
+});
+
+describe.each([1, 3])('on %i servers', (servers) => {
+  it('the last few permits go to the oldest callers without waiting for a release', async () => {
+    const { trueClock, nodes, pod } = serviceFixture(servers);
+    const [rival, locks] = [pod(), pod()];
+    await locks.using('warm', () => {});
+    for (let taken = 0; taken < 10; taken++) await rival.acquire('api', { permits: 16 });
+    await advanceTime(trueClock, 20, 10);
+    for (const node of nodes) node.linkBehaviour = () => ({ replyDelayMs: ROUND_TRIP_MS });
+    const served: number[] = [];
+    for (let index = 0; index < 16; index++)
+      void locks.acquire('api', { permits: 16 }).then(() => served.push(index));
+    await advanceTime(trueClock, 7 * ROUND_TRIP_MS, ROUND_TRIP_MS);
+    expect(served).toEqual([0, 1, 2, 3, 4, 5]);
+  });
+
+  describe('a caller whose permit arrives before that of an older caller', () => {
+    const SLOW_REPLY_MS = 150;
+
+    async function overtake(options: LockOptions) {
+      const { trueClock, nodes, pod } = serviceFixture(servers);
+      const locks = pod();
+      await locks.using('warm', () => {});
+      await advanceTime(trueClock, 20, 10);
+      const served: string[] = [];
+      const call = async (name: string, replyDelayMs: number, own: LockOptions) => {
+        for (const node of nodes) node.linkBehaviour = () => ({ replyDelayMs });
+        const result = locks.acquire('api', { permits: 2, ...own }).then(
+          (lock) => served.push(name) && lock,
+          (error: unknown) => error,
+        );
+        await advanceTime(trueClock, 20, 10);
+        return { result };
+      };
+      await call('older', SLOW_REPLY_MS, {});
+      const { result } = await call('younger', 0, options);
+      expect(served).toEqual([]);
+      return { trueClock, nodes, locks, served, result };
+    }
+
+    it('waits for the older caller, and needs no second request', async () => {
+      const { trueClock, served, result } = await overtake({});
+      const { value } = await advanceUntilSettled(trueClock, result, 10);
+      expect(served).toEqual(['older', 'younger']);
+      expect((value as Lock).remainingMs).toBeLessThan(10_000 - SLOW_REPLY_MS);
+    });
+
+    it('takes the permit when its waitMs runs out', async () => {
+      const { trueClock, served, result } = await overtake({ waitMs: 50 });
+      await advanceUntilSettled(trueClock, result, 10);
+      expect(served).toEqual(['younger']);
+    });
+
+    it('asks again if the permit has less than minValidityMs left by then', async () => {
+      const { trueClock, served, result } = await overtake({ ttlMs: 1_000, minValidityMs: 900 });
+      const { value } = await advanceUntilSettled(trueClock, result, 10);
+      expect(served).toEqual(['older', 'younger']);
+      expect((value as Lock).remainingMs).toBeGreaterThanOrEqual(900);
+    });
+
+    it('releases the permit if its signal aborts', async () => {
+      const caller = new AbortController();
+      const { trueClock, nodes, result } = await overtake({ signal: caller.signal });
+      expect(countStored(nodes)).toBe(2);
+      caller.abort('no longer needed');
+      await advanceTime(trueClock, 0);
+      expect([await result, countStored(nodes)]).toEqual(['no longer needed', 1]);
+    });
+
+    it('releases the permit before close resolves', async () => {
+      const { trueClock, nodes, locks, served } = await overtake({});
+      await advanceUntilSettled(trueClock, locks.close(), 10);
+      expect([served, countStored(nodes)]).toEqual([[], 0]);
+    });
+  });
+});
