@@ -126,6 +126,8 @@ export class Acquisition implements TurnHolder {
       turn.setHolder(this);
       if (member !== undefined && !(member.isAdmitted && member.isLeader))
         winningRound = await this.#askBesideLeader(member);
+      // The leader is woken when a younger caller wins a permit that it could take.
+      member?.onWake(this.#waiter.wakeUp);
       winningRound ??= await this.#retryUntilWon(fastPathAttempt?.lost);
       return {
         winningRound,
@@ -138,7 +140,8 @@ export class Acquisition implements TurnHolder {
       this.#reportRefusal(error);
       throw error;
     } finally {
-      this.#waiter.close(winningRound !== undefined);
+      // A permit that another caller has passed on leaves this caller's own request in the queue.
+      this.#waiter.close(winningRound !== undefined && winningRound === this.#lastRound);
       if (turn !== undefined) lockKind.onFinished(winningRound !== undefined);
       if (winningRound === undefined || !lockKind.keepsTurnWhileHeld) turn?.leave();
     }
@@ -169,39 +172,46 @@ export class Acquisition implements TurnHolder {
     do {
       if (!member.isAdmitted) await this.#waitInProcess(() => member.isAdmitted, member);
       this.#cancellation.throwIfCancelled();
-      if (!member.isAdmitted) break;
+      // An older caller may have taken the permit that this one was admitted with.
+      if (!member.isAdmitted) continue;
       if (member.isLeader) return undefined;
       const won = await this.#attempt(undefined);
-      if (won === undefined) member.stepBack();
-      else if (!this.#params.lockKind.isGrantedInOrder || (await this.#awaitOlderCallers(member, won)))
-        return won;
-      this.#cancellation.throwIfCancelled();
+      if (won === undefined) {
+        member.stepBack();
+        member.group.admitWaiting();
+      } else {
+        const kept = await this.#awaitOlderCallers(member, won);
+        if (kept !== undefined) return kept;
+      }
     } while (this.#remainingWaitMs() > 0);
     throw this.#createQueuedError();
   }
 
-  /**
-   * Holds a grant back until the older callers of the group have finished, or `waitMs` has passed. Resolves to whether the
-   * caller still has it.
-   */
-  async #awaitOlderCallers(member: GroupMember, won: RoundRunner): Promise<boolean> {
-    const { group } = member;
-    group.holdBack(member, won);
-    await this.#waitInProcess(() => member.isLeader || !won.isWon, member);
-    // Nobody renews the lock meanwhile, so the wait counts towards the time that its round may take.
-    if (this.#cancellation.isCancelled || won.ballot.elapsedMs >= won.ballot.budgetMs) group.recall(member);
-    if (group.stopHoldingBack(member)) return true;
-    [this.#unavailableReason, this.#lastRound] = ['queued', undefined];
-    return false;
+  /** Holds a permit back for the older callers of the group. Resolves to undefined if the caller has lost it meanwhile. */
+  async #awaitOlderCallers(member: GroupMember, won: RoundRunner): Promise<RoundRunner | undefined> {
+    const { heldBack } = this.#params.lockKind;
+    if (heldBack === undefined) return won;
+    const maxMs = heldBack.holdBack(won);
+    await this.#waitInProcess(() => member.isLeader || heldBack.grant !== won, member, maxMs);
+    this.#cancellation.throwIfCancelled();
+    const kept = heldBack.grant === won ? heldBack.claim() : undefined;
+    if (kept === undefined) [this.#unavailableReason, this.#lastRound] = ['queued', undefined];
+    return kept;
   }
 
-  /** Waits for the callers that are ahead in this process, until the wait times out or is cancelled. */
-  async #waitInProcess(mayProceed: () => boolean, waker: Waker): Promise<void> {
+  /** Waits for the callers that are ahead in this process, until the wait times out, is cancelled or has lasted `maxMs`. */
+  async #waitInProcess(
+    mayProceed: () => boolean,
+    waker: Waker,
+    maxMs = Number.POSITIVE_INFINITY,
+  ): Promise<void> {
     const { localQueue, context } = this.#services;
-    const isWaiting = () => !mayProceed() && this.#remainingWaitMs() > 0 && !this.#cancellation.isCancelled;
+    const endMs = this.#nowMs() + maxMs;
+    const remainingMs = () => Math.min(this.#remainingWaitMs(), endMs - this.#nowMs());
+    const isWaiting = () => !mayProceed() && remainingMs() > 0 && !this.#cancellation.isCancelled;
     let pauseMs = Math.min(FIRST_VERIFY_AFTER_MS, this.#remainingWaitMs() / 2);
     for (; isWaiting(); pauseMs = MAX_POLL_INTERVAL_MS) {
-      const sleepMs = Math.min(pauseMs, this.#remainingWaitMs());
+      const sleepMs = Math.min(pauseMs, remainingMs());
       await sleep(context.settings.world, sleepMs, this.#cancellation, waker);
       if (isWaiting()) localQueue.verifyHolders(this.#params.lockKind.localQueueNames);
     }
@@ -259,6 +269,8 @@ export class Acquisition implements TurnHolder {
     if (lost === undefined && lockKind.mayRequest !== undefined && !(await this.#isFirstInLine()))
       return undefined;
     for (let [runner, recoveries] = [lost, 0]; ; runner = undefined) {
+      const passedOn = lockKind.heldBack?.claim();
+      if (passedOn !== undefined) return passedOn;
       runner = this.#onRoundDecided(runner ?? (await this.#runRound()));
       if (runner.isWon) return runner;
       this.#recordRefusal(runner);

@@ -74,7 +74,7 @@ export function createLockKind(
   if (request.retryPolicy !== undefined) return new RetryingKind(given, request.retryPolicy, waitMs > 0);
   // With `waitForDisk`, don't use the queue, because a lock that a release hands over isn't known to be on disk.
   const queued = waitMs > 0 && !settings.waitForDisk ? keys : undefined;
-  if (permits > 0) return new SemaphoreKind(context, given, queued);
+  if (permits > 0) return new SemaphoreKind(context, { ...given, terms: options }, queued);
   if (isShared) return new ReadLockKind(context, given);
   const want = (ms: number) => {
     for (const batcher of batchers) batcher.send(writerWaitingRequest(keys, ms), () => {});

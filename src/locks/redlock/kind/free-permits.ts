@@ -7,7 +7,9 @@ import { textOf, toNumber } from '../../../client/normalise-reply.ts';
 import { remainingTtlRequest } from '../core/request.ts';
 import { askAll } from '../quorum/ask-all.ts';
 import type { QuorumContext } from '../quorum/quorum-context.ts';
+import type { RoundRunner } from '../quorum/round-runner.ts';
 import { MAX_POLL_INTERVAL_MS } from '../wait/retry.ts';
+import type { HeldBackPermit } from './held-back-permit.ts';
 import type { LockKindParams } from './lock-kind.ts';
 
 export class FreePermits {
@@ -16,6 +18,8 @@ export class FreePermits {
   areShort = false;
   /** How long it will be until the first permit expires that the last scan found taken. */
   nextFreeInMs = MAX_POLL_INTERVAL_MS;
+  /** The permits that these callers have won, but don't use yet. */
+  readonly heldBack = new Map<HeldBackPermit, RoundRunner>();
   readonly #context: QuorumContext;
   readonly #params: LockKindParams;
   #slots: number[];
@@ -35,10 +39,6 @@ export class FreePermits {
   /** Removes a random permit from the list, so that processes rarely choose the same one. */
   take(): number | undefined {
     return this.isEmpty ? undefined : this.#slots.splice(this.#randomBelow(this.#slots.length), 1)[0];
-  }
-
-  add(slots: readonly number[]): void {
-    this.#slots.push(...slots);
   }
 
   /** Returns a permit to ask for if none is known to be free. */

@@ -11,6 +11,7 @@ import type { Verdict } from '../failure/error.ts';
 import type { GroupMember } from '../wait/caller-group.ts';
 import type { LocalQueue } from '../wait/local-queue.ts';
 import { MAX_POLL_INTERVAL_MS } from '../wait/retry.ts';
+import type { HeldBackPermit } from './held-back-permit.ts';
 
 /** The request of one round. */
 export interface RoundRequest {
@@ -42,8 +43,8 @@ export interface LockKind {
   readonly slot?: number;
   /** Shares a turn with other callers in this process. Only kinds that allow several holders implement this. */
   joinGroup?(queue: LocalQueue): GroupMember;
-  /** Whether the callers that share a turn must get their locks in the order of their calls. */
-  readonly isGrantedInOrder?: boolean;
+  /** Set once the caller has joined a group whose members must be served in order. */
+  readonly heldBack?: HeldBackPermit | undefined;
   /**
    * Resolves to true if it is this caller's turn to request the lock. Only lock kinds that decide the order of callers
    * themselves implement this method.

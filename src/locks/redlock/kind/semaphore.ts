@@ -8,7 +8,7 @@
  * the first waiter there (see wait/queue-entry.ts).
  *
  * The callers in one process ask together, each for another slot. They only take turns while none is free, but
- * get their permits in the order of their calls either way (see wait/caller-group.ts).
+ * get their permits in the order of their calls either way (see held-back-permit.ts).
  */
 import { keysOf, type ResourceKeys } from '../core/key.ts';
 import type { NewValue } from '../core/lock-value.ts';
@@ -19,11 +19,12 @@ import type { QuorumContext } from '../quorum/quorum-context.ts';
 import { CallerGroup, type GroupMember } from '../wait/caller-group.ts';
 import type { LocalQueue } from '../wait/local-queue.ts';
 import { FreePermits } from './free-permits.ts';
+import { type GrantTerms, HeldBackPermit } from './held-back-permit.ts';
 import type { LockKind, LockKindParams, RoundRequest } from './lock-kind.ts';
 
 /**
  * How many times the slots are read in one attempt, because a refusal shows that the last read is out of date. After that,
- * the caller tries each slot that the last read found free.
+ * the caller tries each slot that the last read found free, as long as it is refused because they are taken.
  */
 const MAX_PERMIT_SCANS = 3;
 
@@ -48,26 +49,28 @@ function queueOf(prefix: string, resource: string): string {
   return keysOf(`${prefix}permit:0:`, resource).queue;
 }
 
+interface SemaphoreParams extends LockKindParams {
+  readonly terms: GrantTerms;
+}
+
 export class SemaphoreKind implements LockKind {
   readonly channels: readonly string[];
   readonly localQueueNames: readonly string[];
   readonly keepsTurnWhileHeld = false;
-  readonly isGrantedInOrder = true;
   readonly queued: readonly ResourceKeys[] | undefined;
   /** The time of the call, because the caller may first have to wait for others in its process. */
   readonly queueTicket: number;
+  heldBack: HeldBackPermit | undefined;
   readonly #context: QuorumContext;
-  readonly #params: LockKindParams;
+  readonly #params: SemaphoreParams;
   #freePermits: FreePermits;
   #member: GroupMember | undefined;
   #permitIndex: number | undefined;
   #permitScanCount = 0;
   #hasWaited = false;
-  /** Whether the caller is asking for a random permit, because the list of free ones was empty. */
-  #isGuessing = false;
 
-  /** @param params the parameters of the requested lock. `terms.keys` has one entry for each permit of the semaphore. */
-  constructor(context: QuorumContext, params: LockKindParams, queued?: readonly ResourceKeys[]) {
+  /** @param params the parameters of the requested lock. `keys` has one entry for each permit of the semaphore. */
+  constructor(context: QuorumContext, params: SemaphoreParams, queued?: readonly ResourceKeys[]) {
     this.queued = queued;
     this.queueTicket = context.settings.world.nowMicros();
     this.#context = context;
@@ -92,7 +95,11 @@ export class SemaphoreKind implements LockKind {
       this.#freePermits = open.state;
     const free = this.#freePermits;
     const group = open?.state === free ? open : new CallerGroup(queue, this.localQueueNames, free);
-    this.#member = group.join((isLeader) => this.#tryAdmit(isLeader));
+    this.#member = group.join((isLeader) => {
+      this.#permitIndex = undefined;
+      return (isLeader || !free.areShort) && (this.#takeYoungerPermit() || this.#takeFreePermit());
+    });
+    this.heldBack = new HeldBackPermit(this.#member, this.#params.terms, free.heldBack);
     return this.#member;
   }
 
@@ -116,9 +123,8 @@ export class SemaphoreKind implements LockKind {
     // The leader has the first choice.
     free.areShort = true;
     // A grace period applies to all permits.
-    const isFound = graceLeftMs(verdicts, this.#context.quorum) === 0 && (await this.#findFreePermit());
-    this.#member?.group.setLeaderBlocked(!isFound);
-    if (!isFound) {
+    const isInGrace = graceLeftMs(verdicts, this.#context.quorum) > 0;
+    if (isInGrace || !(await (wasTaken ? this.#findPermit() : this.#findPermitAfterFailure()))) {
       this.#permitScanCount = 0;
       this.#hasWaited = true;
       return false;
@@ -129,6 +135,7 @@ export class SemaphoreKind implements LockKind {
   }
 
   onFinished(isAcquired: boolean): void {
+    this.heldBack?.release();
     if (!isAcquired || this.#member === undefined) return;
     const { isLeader, group } = this.#member;
     if (isLeader) this.#freePermits.areShort = false;
@@ -136,34 +143,42 @@ export class SemaphoreKind implements LockKind {
     if (!this.#hasWaited && this.#freePermits.isEmpty && group.waitingCount > 0) this.#scanForOthers();
   }
 
-  /** Chooses a permit for the caller, and returns whether it may ask. */
-  #tryAdmit(isLeader: boolean): boolean {
-    if (!isLeader) return !this.#freePermits.areShort && this.#takeFreePermit();
-    this.#isGuessing = !this.#takeFreePermit();
-    // Any permit that others got meanwhile would lie idle until the leader had found one too.
-    this.#freePermits.areShort ||= this.#isGuessing;
-    return true;
+  /** Finds the leader another permit, after the last one was taken. */
+  async #findPermit(): Promise<boolean> {
+    if (this.#permitScanCount++ < MAX_PERMIT_SCANS) {
+      const scanned = this.#scan();
+      await this.heldBack?.waitForYounger(scanned);
+      if (this.#takeYoungerPermit()) return true;
+      await scanned;
+    }
+    return this.#takeYoungerPermit() || this.#takeFreePermit();
   }
 
-  async #findFreePermit(): Promise<boolean> {
-    const isListFresh = this.#isGuessing && !this.#freePermits.isEmpty;
-    this.#isGuessing = false;
-    if (!isListFresh && this.#permitScanCount < MAX_PERMIT_SCANS) {
-      this.#permitScanCount++;
-      await this.#freePermits.scan();
-    }
-    if (this.#freePermits.isEmpty) this.#freePermits.add(this.#member?.group.recallAll() ?? []);
+  /** Like `#findPermit`, after any other refusal. Another permit is unlikely to help then, so younger callers keep theirs. */
+  async #findPermitAfterFailure(): Promise<boolean> {
+    if (this.#permitScanCount++ >= MAX_PERMIT_SCANS) return false;
+    await this.#scan();
     return this.#takeFreePermit();
   }
 
+  #takeYoungerPermit(): boolean {
+    return this.#choose(this.heldBack?.takeFromYounger());
+  }
+
   #takeFreePermit(): boolean {
-    const slot = this.#freePermits.take();
+    return this.#choose(this.#freePermits.take());
+  }
+
+  #choose(slot: number | undefined): boolean {
     this.#permitIndex = slot ?? this.#permitIndex;
     return slot !== undefined;
   }
 
   #scanForOthers(): void {
-    if (!this.#freePermits.areShort)
-      void this.#freePermits.scan().then(() => this.#member?.group.admitWaiting());
+    if (!this.#freePermits.areShort) void this.#scan();
+  }
+
+  #scan(): Promise<void> {
+    return this.#freePermits.scan().then(() => this.#member?.group.admitWaiting());
   }
 }

@@ -16,7 +16,8 @@ export interface RoundEvent {
   readonly attempt: number;
   /**
    * The result of the attempt. `'won'` means that the lock was granted, `'refused'` that too few servers granted it,
-   * and `'too-late'` that the replies took so long that too little of the TTL was left.
+   * and `'too-late'` that the replies took so long that too little of the TTL was left. A permit that was won may
+   * still go to an older caller in the process, so use the `grant` event to count locks.
    */
   readonly outcome: 'won' | 'refused' | 'too-late';
   /** The lock's fencing token, or 0 if this attempt didn't acquire the lock. */

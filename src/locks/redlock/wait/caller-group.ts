@@ -2,12 +2,8 @@
  * Lets callers in this process that don't exclude each other, such as readers or the callers of a semaphore, share one
  * turn in the LocalQueue. The oldest one is the *leader*, and only it waits in Redis. The others ask at the same time if
  * their kind of lock expects a grant, and otherwise wait here, in the order of their calls.
- *
- * Permits are limited, so a caller that is granted one must not use it before the older callers have theirs. The group
- * *holds back* that grant until its caller leads, and *recalls* it if the leader finds no other permit.
  */
 import type { BlockingHolder } from '../failure/holder.ts';
-import type { RoundRunner } from '../quorum/round-runner.ts';
 import { Latch } from './latch.ts';
 import type { LocalQueue, Turn, TurnHolder } from './local-queue.ts';
 import type { Waker } from './sleep.ts';
@@ -19,9 +15,8 @@ export class CallerGroup implements TurnHolder {
   readonly #queue: LocalQueue;
   readonly #members = new Set<GroupMember>();
   readonly #emptied = new Latch();
-  readonly #heldBack = new Map<GroupMember, RoundRunner>();
   #turn: Turn | undefined;
-  #isLeaderBlocked = false;
+  #joinCount = 0;
   /** How many members are waiting here. */
   waitingCount = 0;
 
@@ -52,7 +47,7 @@ export class CallerGroup implements TurnHolder {
 
   /** @param tryAdmit returns whether a request is worth sending now. The leader is admitted whatever it returns */
   join(tryAdmit: (isLeader: boolean) => boolean): GroupMember {
-    const member = new GroupMember(this, tryAdmit);
+    const member = new GroupMember(this, this.#joinCount++, tryAdmit);
     this.#members.add(member);
     // A new member doesn't overtake those that are waiting.
     if (this.waitingCount++ === 0) this.#admit(member, this.#members.size === 1);
@@ -66,47 +61,12 @@ export class CallerGroup implements TurnHolder {
       if (this.waitingCount === 0 || !(member.isAdmitted || this.#admit(member, member === leader))) return;
   }
 
-  /** Keeps a member's grant. The member is woken when it becomes the leader, or when it is admitted again after a recall. */
-  holdBack(member: GroupMember, grant: RoundRunner): void {
-    this.#heldBack.set(member, grant);
-    if (this.#isLeaderBlocked && !member.isLeader) this.recall(member);
-  }
-
-  /** Lets a member use its grant, which can't be recalled after this. Returns false if it already has been. */
-  stopHoldingBack(member: GroupMember): boolean {
-    return this.#heldBack.delete(member);
-  }
-
-  /** Releases a member's grant if it is held back, and makes the member wait again in its original place. */
-  recall(member: GroupMember): void {
-    const grant = this.#heldBack.get(member);
-    if (grant === undefined) return;
-    this.#heldBack.delete(member);
-    grant.decline();
-    member.stepBack();
-  }
-
-  /** Recalls all grants that are held back, and returns their permits. */
-  recallAll(): number[] {
-    const permits = [...this.#heldBack.values()].flatMap(({ claim }) => claim.slot ?? []);
-    for (const member of this.#heldBack.keys()) this.recall(member);
-    return permits;
-  }
-
-  /** While the leader waits for a release, no other member may keep a grant. */
-  setLeaderBlocked(isBlocked: boolean): void {
-    this.#isLeaderBlocked = isBlocked;
-    if (isBlocked) this.recallAll();
-  }
-
   remove(member: GroupMember): void {
-    const wasLeader = member.isLeader;
     if (!this.#members.delete(member)) return;
     if (!member.isAdmitted) this.waitingCount--;
     const { leader } = this;
     if (leader !== undefined) {
-      if (wasLeader) this.#isLeaderBlocked = false;
-      if (this.#heldBack.has(leader)) leader.wake();
+      if (leader.isAdmitted && leader.rank > member.rank) leader.wake();
       this.admitWaiting();
       return;
     }
@@ -133,17 +93,20 @@ export class CallerGroup implements TurnHolder {
   }
 }
 
-/** One caller's share of its group's turn. As a Waker, it fires when the caller is admitted. */
+/** One caller's share of its group's turn. As a Waker, it fires when the caller is admitted, becomes the leader, or is offered a permit. */
 export class GroupMember implements Turn, Waker {
   readonly group: CallerGroup;
+  /** Older members have lower ranks. */
+  readonly rank: number;
   readonly tryAdmit: (isLeader: boolean) => boolean;
   /** Whether the caller may send requests. */
   isAdmitted = false;
   holder: TurnHolder | undefined;
-  #wake: (() => void) | undefined;
+  readonly #listeners = new Set<() => void>();
 
-  constructor(group: CallerGroup, tryAdmit: GroupMember['tryAdmit']) {
+  constructor(group: CallerGroup, rank: number, tryAdmit: GroupMember['tryAdmit']) {
     this.group = group;
+    this.rank = rank;
     this.tryAdmit = tryAdmit;
   }
 
@@ -157,21 +120,18 @@ export class GroupMember implements Turn, Waker {
   }
 
   wake(): void {
-    this.#wake?.();
+    for (const listener of this.#listeners) listener();
   }
 
   /** Makes a caller that has no grant wait again, in its original place. */
   stepBack(): void {
     this.isAdmitted = false;
     this.group.waitingCount++;
-    this.group.admitWaiting();
   }
 
   onWake(wake: () => void): () => void {
-    this.#wake = wake;
-    return () => {
-      this.#wake = undefined;
-    };
+    this.#listeners.add(wake);
+    return () => this.#listeners.delete(wake);
   }
 
   yieldsToOthers(): boolean {

@@ -134,7 +134,7 @@ export class Waiter implements Waker {
         : this.#queueEntry.onMessage(message, instance, inboxes.indexOf(inbox));
     const onMissedMessages = () => {
       this.#queueEntry?.onMissedMessages();
-      this.#wakeUp();
+      this.wakeUp();
     };
     this.#inboxSubscription = releaseFeed.subscribe(inboxes, { onMessage, onMissedMessages }, stray);
     return this.#inboxSubscription;
@@ -142,12 +142,12 @@ export class Waiter implements Waker {
 
   #openBroadcasts(): Subscription {
     const onMessage = (value: string) => {
-      if (value !== this.#lastReleasedValue) this.#wakeUp();
+      if (value !== this.#lastReleasedValue) this.wakeUp();
       this.#lastReleasedValue = value;
     };
     this.#broadcastSubscription = this.#services.releaseFeed.subscribe(this.#params.channels, {
       onMessage,
-      onMissedMessages: this.#wakeUp,
+      onMissedMessages: this.wakeUp,
     });
     return this.#broadcastSubscription;
   }
@@ -156,10 +156,10 @@ export class Waiter implements Waker {
     const { context, clientId, onOrphanedGrant } = this.#services;
     const { queueKeys: keys, queueTicket: ticket, ttlMs } = this.#params;
     if (keys === undefined) return undefined;
-    return new QueueEntry(context, { keys, clientId, ticket, ttlMs, wake: this.#wakeUp, onOrphanedGrant });
+    return new QueueEntry(context, { keys, clientId, ticket, ttlMs, wake: this.wakeUp, onOrphanedGrant });
   }
 
-  readonly #wakeUp = (): void => {
+  readonly wakeUp = (): void => {
     this.#isWoken = true;
     this.#wake?.();
   };

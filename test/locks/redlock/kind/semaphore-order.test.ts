@@ -6,6 +6,7 @@ import { quickOrFull } from '../../../support/effort.ts';
 import {
   advanceTime,
   advanceUntilSettled,
+  DriftingWorld,
   type Node,
   serviceFixture,
 } from '../../../support/redlock/quorum.ts';
@@ -14,19 +15,21 @@ import { SEED } from '../../../support/seed.ts';
 const ROUND_TRIP_MS = 10;
 
 const countStored = (nodes: readonly Node[]) =>
-  Math.max(...nodes.map(({ engine }) => (engine.call('KEYS', 'lock:permit:?:{api}') as string[]).length));
+  Math.max(
+    ...nodes.map(({ engine }) => (engine.call('KEYS', 'lock:permit:*[0-9]:{api}') as string[]).length),
+  );
 
 const workload = fc.record({
   servers: fc.constantFrom(1, 3),
-  permits: fc.integer({ min: 2, max: 8 }),
+  permits: fc.integer({ min: 2, max: 16 }),
   calls: fc.array(
     fc.record({
       process: fc.nat(2),
       startMs: fc.constantFrom(0, 0, 5, 20, 60),
       holdMs: fc.constantFrom(0, 15, 80),
-      ttlMs: fc.constantFrom(5_000, 60_000),
+      ttlMs: fc.constantFrom(5_000, 5_000, 5_000, 60_000),
     }),
-    { minLength: 8, maxLength: 24 },
+    { minLength: 8, maxLength: 48, size: 'max' },
   ),
   delaysMs: fc.array(fc.constantFrom(0, 5, 10), { minLength: 1, maxLength: 7 }),
 });
@@ -70,18 +73,38 @@ it('each process gets its permits in the order of its calls, whatever the rivals
 });
 
 describe.each([1, 3])('on %i servers', (servers) => {
-  it('the last few permits go to the oldest callers without waiting for a release', async () => {
+  it.each([
+    ['one label', 3, () => 'job'],
+    ['different labels', 7, (index: number) => `job-${index}`],
+  ])(
+    'the last few permits go to the oldest callers, with %s, within %i round trips',
+    async (_, roundTrips, labelOf) => {
+      const { trueClock, nodes, pod } = serviceFixture(servers);
+      const [rival, locks] = [pod(), pod()];
+      await locks.using('warm', () => {});
+      for (let taken = 0; taken < 10; taken++) await rival.acquire('api', { permits: 16 });
+      await advanceTime(trueClock, 20, 10);
+      for (const node of nodes) node.linkBehaviour = () => ({ replyDelayMs: ROUND_TRIP_MS });
+      const served: [number, string][] = [];
+      for (let index = 0; index < 16; index++)
+        void locks
+          .acquire('api', { permits: 16, label: labelOf(index) })
+          .then(({ value }) => served.push([index, value.replace(/.*@/, '')]));
+      await advanceTime(trueClock, roundTrips * ROUND_TRIP_MS, ROUND_TRIP_MS);
+      expect(served).toEqual([0, 1, 2, 3, 4, 5].map((index) => [index, labelOf(index)]));
+    },
+  );
+
+  it("a caller whose every attempt is too late doesn't take the permits of younger callers", async () => {
     const { trueClock, nodes, pod } = serviceFixture(servers);
-    const [rival, locks] = [pod(), pod()];
+    const locks = pod();
     await locks.using('warm', () => {});
-    for (let taken = 0; taken < 10; taken++) await rival.acquire('api', { permits: 16 });
-    await advanceTime(trueClock, 20, 10);
-    for (const node of nodes) node.linkBehaviour = () => ({ replyDelayMs: ROUND_TRIP_MS });
-    const served: number[] = [];
-    for (let index = 0; index < 16; index++)
-      void locks.acquire('api', { permits: 16 }).then(() => served.push(index));
-    await advanceTime(trueClock, 7 * ROUND_TRIP_MS, ROUND_TRIP_MS);
-    expect(served).toEqual([0, 1, 2, 3, 4, 5]);
+    for (const node of nodes) node.linkBehaviour = () => ({ replyDelayMs: 2 * ROUND_TRIP_MS });
+    const hopeless = locks.acquire('api', { permits: 128, ttlMs: 1_000, minValidityMs: 980, waitMs: 500 });
+    const calls = Promise.allSettled([hopeless, locks.acquire('api', { permits: 128, waitMs: 100 })]);
+    const { value, tookMs } = await advanceUntilSettled(trueClock, calls, ROUND_TRIP_MS);
+    expect(value).toMatchObject([{ reason: { reason: 'too-late' } }, { status: 'fulfilled' }]);
+    expect(tookMs).toBeLessThan(800);
   });
 
   describe('a caller whose permit arrives before that of an older caller', () => {
@@ -89,7 +112,8 @@ describe.each([1, 3])('on %i servers', (servers) => {
 
     async function overtake(options: LockOptions) {
       const { trueClock, nodes, pod } = serviceFixture(servers);
-      const locks = pod();
+      const world = new DriftingWorld(trueClock);
+      const locks = pod({ world });
       await locks.using('warm', () => {});
       await advanceTime(trueClock, 20, 10);
       const served: string[] = [];
@@ -105,7 +129,7 @@ describe.each([1, 3])('on %i servers', (servers) => {
       await call('older', SLOW_REPLY_MS, {});
       const { result } = await call('younger', 0, options);
       expect(served).toEqual([]);
-      return { trueClock, nodes, locks, served, result };
+      return { trueClock, world, nodes, locks, served, result };
     }
 
     it('waits for the older caller, and needs no second request', async () => {
@@ -121,11 +145,19 @@ describe.each([1, 3])('on %i servers', (servers) => {
       expect(served).toEqual(['younger']);
     });
 
-    it('asks again if the permit has less than minValidityMs left by then', async () => {
-      const { trueClock, served, result } = await overtake({ ttlMs: 1_000, minValidityMs: 900 });
+    it('takes the permit before it has spent more than a quarter of its TTL waiting', async () => {
+      const { trueClock, served, result } = await overtake({ ttlMs: 400 });
+      const { value } = await advanceUntilSettled(trueClock, result, 10);
+      expect(served).toEqual(['younger']);
+      expect((value as Lock).remainingMs).toBeGreaterThan(280);
+    });
+
+    it('asks again if the permit has expired while the machine was suspended', async () => {
+      const { trueClock, world, served, result } = await overtake({ ttlMs: 2_000, waitMs: 60_000 });
+      world.step(2_000);
       const { value } = await advanceUntilSettled(trueClock, result, 10);
       expect(served).toEqual(['older', 'younger']);
-      expect((value as Lock).remainingMs).toBeGreaterThanOrEqual(900);
+      expect((value as Lock).remainingMs).toBeGreaterThan(1_900);
     });
 
     it('releases the permit if its signal aborts', async () => {
