@@ -176,12 +176,12 @@ export class Acquisition implements TurnHolder {
       if (!member.isAdmitted) continue;
       if (member.isLeader) return undefined;
       const won = await this.#attempt(undefined);
-      if (won === undefined) {
-        member.stepBack();
-        member.group.admitWaiting();
-      } else {
+      if (won !== undefined) {
         const kept = await this.#awaitOlderCallers(member, won);
         if (kept !== undefined) return kept;
+      } else if (this.#remainingWaitMs() > 0) {
+        member.stepBack();
+        member.group.admitWaiting();
       }
     } while (this.#remainingWaitMs() > 0);
     throw this.#createQueuedError();

@@ -36,6 +36,10 @@ export class FreePermits {
     return this.#slots.length === 0;
   }
 
+  get isScanning(): boolean {
+    return this.#scanning !== undefined;
+  }
+
   /** Removes a random permit from the list, so that processes rarely choose the same one. */
   take(): number | undefined {
     return this.isEmpty ? undefined : this.#slots.splice(this.#randomBelow(this.#slots.length), 1)[0];

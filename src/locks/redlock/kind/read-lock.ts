@@ -62,7 +62,7 @@ export class ReadLockKind extends ExclusiveKind {
     if (open?.state instanceof ReaderAllowance) this.#allowance = open.state;
     const allowance = this.#allowance;
     const group = open?.state === allowance ? open : new CallerGroup(queue, this.localQueueNames, allowance);
-    return group.join(() => allowance.trySpend());
+    return group.join((isLeader) => allowance.trySpend() || isLeader);
   }
 
   override buildRequest(value: NewValue): RoundRequest {

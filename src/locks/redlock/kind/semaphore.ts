@@ -97,7 +97,9 @@ export class SemaphoreKind implements LockKind {
     const group = open?.state === free ? open : new CallerGroup(queue, this.localQueueNames, free);
     this.#member = group.join((isLeader) => {
       this.#permitIndex = undefined;
-      return (isLeader || !free.areShort) && (this.#takeYoungerPermit() || this.#takeFreePermit());
+      if (free.areShort && !isLeader) return false;
+      // Without a permit to ask for, the leader guesses one, unless a scan is about to find some.
+      return this.#takeYoungerPermit() || this.#takeFreePermit() || (isLeader && !free.isScanning);
     });
     this.heldBack = new HeldBackPermit(this.#member, this.#params.terms, free.heldBack);
     return this.#member;

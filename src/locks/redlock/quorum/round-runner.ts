@@ -308,7 +308,11 @@ export class RoundRunner implements TimedOperation {
   /** Releases a lock that this round has won, but that its caller won't use. */
   decline(): void {
     const request = releaseRequest(this.claim, 'waiters', this.#params.request.ttlMs);
-    for (const instance of this.askedInstances) this.pendingReleases.send(instance, request);
+    for (const instance of this.askedInstances) {
+      this.pendingReleases.send(instance, request);
+      // Within a batch, the next request for this lock could be sent before the release.
+      this.#context.batchers[instance]?.flush();
+    }
     this.onLockEnded();
   }
 

@@ -45,7 +45,7 @@ export class CallerGroup implements TurnHolder {
     return this.#members.values().next().value;
   }
 
-  /** @param tryAdmit returns whether a request is worth sending now. The leader is admitted whatever it returns */
+  /** @param tryAdmit returns whether the member may ask now. If it refuses the leader, it must call `admitWaiting` later */
   join(tryAdmit: (isLeader: boolean) => boolean): GroupMember {
     const member = new GroupMember(this, this.#joinCount++, tryAdmit);
     this.#members.add(member);
@@ -86,7 +86,7 @@ export class CallerGroup implements TurnHolder {
   }
 
   #admit(member: GroupMember, isLeader: boolean): boolean {
-    if (this.#turn === undefined || !(member.tryAdmit(isLeader) || isLeader)) return false;
+    if (this.#turn === undefined || !member.tryAdmit(isLeader)) return false;
     this.waitingCount--;
     member.admit();
     return true;

@@ -65,33 +65,56 @@ it('each process gets its permits in the order of its calls, whatever the rivals
     if (value instanceof Error) throw value;
     for (const { called, served } of processes) expect(served).toEqual(called);
     expect(maxHolders).toBeLessThanOrEqual(permits);
-    // A server outside the winning majority may have reserved a permit, for a second, for a caller that has just left.
-    await advanceTime(trueClock, servers === 1 ? 100 : 1_200, 10);
+    // A server may have reserved a permit, for a second, for a caller that was just leaving the queue.
+    await advanceTime(trueClock, 1_200, 10);
     expect(countStored(nodes)).toBe(0);
   });
   await fc.assert(property, { seed: Number(SEED), numRuns: quickOrFull(10, 1_000) });
 });
 
 describe.each([1, 3])('on %i servers', (servers) => {
-  it.each([
-    ['one label', 3, () => 'job'],
-    ['different labels', 7, (index: number) => `job-${index}`],
-  ])(
-    'the last few permits go to the oldest callers, with %s, within %i round trips',
-    async (_, roundTrips, labelOf) => {
-      const { trueClock, nodes, pod } = serviceFixture(servers);
-      const [rival, locks] = [pod(), pod()];
-      await locks.using('warm', () => {});
-      for (let taken = 0; taken < 10; taken++) await rival.acquire('api', { permits: 16 });
-      await advanceTime(trueClock, 20, 10);
-      for (const node of nodes) node.linkBehaviour = () => ({ replyDelayMs: ROUND_TRIP_MS });
+  async function partlyTaken(permits: number, taken: number) {
+    const { trueClock, nodes, pod } = serviceFixture(servers);
+    const [rival, locks] = [pod(), pod()];
+    await locks.using('warm', () => {});
+    for (let count = 0; count < taken; count++) await rival.acquire('api', { permits });
+    await advanceTime(trueClock, 20, 10);
+    for (const node of nodes) node.linkBehaviour = () => ({ replyDelayMs: ROUND_TRIP_MS });
+    return { trueClock, locks };
+  }
+
+  describe.each([
+    ['one label', () => 'job'],
+    ['different labels', (index: number) => `job-${index}`],
+  ])('16 callers with %s', (_, labelOf) => {
+    it.each([
+      [6, 16],
+      [16, 32],
+      [12, 24],
+    ])('get the last %i of %i permits in order, and soon', async (free, permits) => {
+      const { trueClock, locks } = await partlyTaken(permits, permits - free);
       const served: [number, string][] = [];
       for (let index = 0; index < 16; index++)
         void locks
-          .acquire('api', { permits: 16, label: labelOf(index) })
+          .acquire('api', { permits, label: labelOf(index) })
           .then(({ value }) => served.push([index, value.replace(/.*@/, '')]));
-      await advanceTime(trueClock, roundTrips * ROUND_TRIP_MS, ROUND_TRIP_MS);
-      expect(served).toEqual([0, 1, 2, 3, 4, 5].map((index) => [index, labelOf(index)]));
+      // The servers of a quorum may need another round trip to agree on a fencing token.
+      await advanceTime(trueClock, (servers === 1 ? 3 : 5) * ROUND_TRIP_MS, ROUND_TRIP_MS);
+      expect(served).toEqual(Array.from({ length: free }, (_, index) => [index, labelOf(index)]));
+    });
+  });
+
+  it.each([3, 4, 5, 6])(
+    "callers that have timed out don't take and discard the last caller's permit, with %i permits",
+    async (permits) => {
+      const { trueClock, locks } = await partlyTaken(permits, 1);
+      const calls = Array.from({ length: permits }, (_, index) =>
+        locks.acquire('api', { permits, waitMs: index === 0 || index === permits - 1 ? 100 : 5 }),
+      );
+      const served: Lock[] = [];
+      for (const call of calls) call.then((lock) => served.push(lock)).catch(() => {});
+      await advanceTime(trueClock, ROUND_TRIP_MS, ROUND_TRIP_MS);
+      expect(served).toHaveLength(permits - 1);
     },
   );
 

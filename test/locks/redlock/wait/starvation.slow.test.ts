@@ -116,25 +116,31 @@ it.each([1, 3])(
   },
 );
 
-it('busy processes serve their own callers in order, and leave few permits idle', async () => {
-  const { trueClock, node, pod } = serviceFixture();
-  const pause = (ms: number) => new Promise<void>((resolve) => trueClock.setTimer(resolve, ms));
-  const processes = [0, 1, 2, 3].map(() => ({ locks: pod(), calls: 0, served: [] as number[] }));
-  for (const { locks } of processes) await locks.using('warm', () => {});
-  node.linkBehaviour = () => ({ requestDelayMs: 5, replyDelayMs: 5 });
-  const work = async (process: (typeof processes)[number]) => {
-    while (trueClock.monotonicMs() < 2_000) {
-      const call = process.calls++;
-      await process.locks.using('api', { permits: 64 }, () => {
-        process.served.push(call);
-        return pause(HOLD_MS * (0.5 + trueClock.random()));
-      });
-    }
-  };
-  const workers = processes.flatMap((process) => Array.from({ length: 30 }, () => work(process)));
-  const { value } = await advanceUntilSettled(trueClock, Promise.all(workers));
-  if (value instanceof Error) throw value;
-  for (const { calls, served } of processes) expect(served).toEqual([...Array(calls).keys()]);
-  // Each call occupies its permit for 50 ms on average, including one round trip, so 2,560 would leave none idle.
-  expect(processes.flatMap(({ served }) => served).length).toBeGreaterThan(1_800);
-});
+it.each([
+  ['one label', 1_800, () => 'job'],
+  ['a label for each call', 1_500, (call: number) => `job-${call}`],
+])(
+  'busy processes with %s serve their callers in order, and leave few permits idle',
+  async (_, minCalls, labelOf) => {
+    const { trueClock, node, pod } = serviceFixture();
+    const pause = (ms: number) => new Promise<void>((resolve) => trueClock.setTimer(resolve, ms));
+    const processes = [0, 1, 2, 3].map(() => ({ locks: pod(), calls: 0, served: [] as number[] }));
+    for (const { locks } of processes) await locks.using('warm', () => {});
+    node.linkBehaviour = () => ({ requestDelayMs: 5, replyDelayMs: 5 });
+    const work = async (process: (typeof processes)[number]) => {
+      while (trueClock.monotonicMs() < 2_000) {
+        const call = process.calls++;
+        await process.locks.using('api', { permits: 64, label: labelOf(call) }, () => {
+          process.served.push(call);
+          return pause(HOLD_MS * (0.5 + trueClock.random()));
+        });
+      }
+    };
+    const workers = processes.flatMap((process) => Array.from({ length: 30 }, () => work(process)));
+    const { value } = await advanceUntilSettled(trueClock, Promise.all(workers));
+    if (value instanceof Error) throw value;
+    for (const { calls, served } of processes) expect(served).toEqual([...Array(calls).keys()]);
+    // Each call occupies its permit for 50 ms on average, including one round trip, so 2,560 would leave none idle.
+    expect(processes.flatMap(({ served }) => served).length).toBeGreaterThan(minCalls);
+  },
+);
