@@ -192,7 +192,8 @@ export function serviceFixture(instances = 1) {
       nodes.map(({ instance }) => wrap(instance)),
       { world: trueClock, ...options },
     );
-  return { trueClock, nodes, node: nodes[0]!, pod };
+  const pause = (ms: number) => new Promise<void>((resolve) => trueClock.setTimer(resolve, ms));
+  return { trueClock, nodes, node: nodes[0]!, pod, pause };
 }
 
 /** Wraps an instance so that its pub/sub messages arrive late. */

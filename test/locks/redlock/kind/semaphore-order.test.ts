@@ -36,8 +36,7 @@ const workload = fc.record({
 
 it('each process gets its permits in the order of its calls, whatever the rivals and delays', async () => {
   const property = fc.asyncProperty(workload, async ({ servers, permits, calls, delaysMs }) => {
-    const { trueClock, nodes, pod } = serviceFixture(servers);
-    const pause = (ms: number) => new Promise<void>((resolve) => trueClock.setTimer(resolve, ms));
+    const { trueClock, nodes, pod, pause } = serviceFixture(servers);
     const processes = [0, 1, 2].map(() => ({ locks: pod(), called: [] as number[], served: [] as number[] }));
     await processes[0]!.locks.using('warm', () => {});
     let [requests, holders, maxHolders] = [0, 0, 0];

@@ -14,13 +14,12 @@ async function distantService(servers: number) {
   await locks.using('warm', () => {});
   await advanceTime(trueClock, 20, 10);
   for (const node of nodes) node.linkBehaviour = () => ({ replyDelayMs: ROUND_TRIP_MS });
-  const pause = (ms: number) => new Promise<void>((resolve) => trueClock.setTimer(resolve, ms));
   const countRoundTrips = async (calls: readonly Promise<unknown>[]) => {
     const { value, tookMs } = await advanceUntilSettled(trueClock, Promise.all(calls), ROUND_TRIP_MS);
     if (value instanceof Error) throw value;
     return tookMs / ROUND_TRIP_MS;
   };
-  return { ...fixture, locks, pause, countRoundTrips };
+  return { ...fixture, locks, countRoundTrips };
 }
 
 const times = <T>(count: number, make: (index: number) => T) =>

@@ -60,8 +60,7 @@ describe.each(KINDS)('%s', (_, busy, distant, maxOvertakes) => {
   it.each(sampleCases(layouts, 2))(
     'is granted to a process that is $delayMs ms from its $servers servers',
     async ({ servers, delayMs }) => {
-      const { trueClock, pod } = serviceFixture(servers);
-      const pause = (ms: number) => new Promise<void>((resolve) => trueClock.setTimer(resolve, ms));
+      const { trueClock, pod, pause } = serviceFixture(servers);
       const near = [0, 1, 2, 3].map(() => pod({}, atDistance(trueClock, 1)));
       const far = pod({}, atDistance(trueClock, delayMs));
       let [grants, isOver] = [0, false];
@@ -122,8 +121,7 @@ it.each([
 ])(
   'busy processes with %s serve their callers in order, and leave few permits idle',
   async (_, minCalls, labelOf) => {
-    const { trueClock, node, pod } = serviceFixture();
-    const pause = (ms: number) => new Promise<void>((resolve) => trueClock.setTimer(resolve, ms));
+    const { trueClock, node, pod, pause } = serviceFixture();
     const processes = [0, 1, 2, 3].map(() => ({ locks: pod(), calls: 0, served: [] as number[] }));
     for (const { locks } of processes) await locks.using('warm', () => {});
     node.linkBehaviour = () => ({ requestDelayMs: 5, replyDelayMs: 5 });
