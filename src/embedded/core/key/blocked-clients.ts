@@ -5,12 +5,18 @@ import type { ByteString } from '../../../base/bytes.ts';
 import type { Database } from '../../keyspace/database.ts';
 import type { Waiter } from '../client/session.ts';
 
+interface ReadyKey {
+  readonly db: Database;
+  readonly key: ByteString;
+}
+
 const NO_WAITERS: readonly Waiter[] = [];
 
 /** Tracks the sessions that are blocked on each key, in order of arrival, and the keys that are ready to serve them. */
 export class BlockedClients {
   readonly #waitersByDbAndKey = new Map<Database, Map<ByteString, Set<Waiter>>>();
-  #readyKeys: { readonly db: Database; readonly key: ByteString }[] = [];
+  /** In the order in which they became ready. A key's queue of waiters identifies it across databases. */
+  readonly #readyKeysByQueue = new Map<ReadonlySet<Waiter>, ReadyKey>();
   /** All blocked sessions, including those that aren't waiting for a key, such as in WAIT. */
   readonly #allWaiters = new Set<Waiter>();
 
@@ -24,7 +30,7 @@ export class BlockedClients {
   }
 
   get hasReadyKeys(): boolean {
-    return this.#readyKeys.length > 0;
+    return this.#readyKeysByQueue.size > 0;
   }
 
   add(waiter: Waiter): void {
@@ -57,9 +63,9 @@ export class BlockedClients {
    * for it.
    */
   markReady(db: Database, key: ByteString): void {
-    if (this.size === 0 || !this.#waitersByDbAndKey.get(db)?.has(key)) return;
-    if (this.#readyKeys.some((r) => r.db === db && r.key === key)) return;
-    this.#readyKeys.push({ db, key });
+    if (this.size === 0) return;
+    const queue = this.#waitersByDbAndKey.get(db)?.get(key);
+    if (queue !== undefined) this.#readyKeysByQueue.set(queue, { db, key });
   }
 
   /** Marks every awaited key in a database as ready, because SWAPDB and FLUSHDB can change any of them. */
@@ -76,9 +82,9 @@ export class BlockedClients {
     return count;
   }
 
-  takeReadyKeys(): readonly { readonly db: Database; readonly key: ByteString }[] {
-    const ready = this.#readyKeys;
-    this.#readyKeys = [];
+  takeReadyKeys(): readonly ReadyKey[] {
+    const ready = [...this.#readyKeysByQueue.values()];
+    this.#readyKeysByQueue.clear();
     return ready;
   }
 
