@@ -58,6 +58,7 @@ export class CommandObserver {
   readonly #engine: ObservedEngine;
   /** Times, in batches, the requests that aren't timed individually. */
   readonly fastCallTimer: FastCallBatchTimer;
+  /** Whether every command is timed, rather than a sample. */
   #timesAllCalls = false;
 
   constructor(engine: ObservedEngine) {
@@ -78,11 +79,6 @@ export class CommandObserver {
 
   /** Whether the running script is already being timed as a command. */
   #isTimingScript = false;
-
-  /** Whether every command is timed, rather than a sample. */
-  get timesAllCalls(): boolean {
-    return this.#timesAllCalls;
-  }
 
   /** Turns MONITOR mode on or off for a client. */
   setMonitor(session: Session, isMonitor: boolean): void {

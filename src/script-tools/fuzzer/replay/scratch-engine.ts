@@ -237,11 +237,6 @@ export class ScratchEngine {
     return this.db.keys(() => true).flatMap((name) => this.copyKey(name) ?? []);
   }
 
-  /** Returns a copy of the keys that scripts have used since the last `load`. */
-  copyTouchedKeys(): readonly StoredKey[] {
-    return [...this.touchedKeys].flatMap((name) => this.copyKey(name) ?? []);
-  }
-
   close(): void {
     this.engine.core.close();
   }
