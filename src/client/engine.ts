@@ -83,6 +83,8 @@ export function connectionInstance(connection: Connection, name: string): Instan
       onLost: (callback) => connection.on('close', callback),
     }),
     ...createServerQueries(async (args) => (connection.isImmediate ? engine.call?.(...args) : send(args))),
+    // Deferred, because the caller is still handling the replica's error.
+    leaveReplica: () => void Promise.resolve().then(() => connection.isOnOldMaster && connection.reconnect()),
     isClosed: () => connection.isClosed,
     isReconnecting: () => !connection.isConnected && !connection.isClosed,
   };

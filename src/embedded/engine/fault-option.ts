@@ -16,20 +16,28 @@ export interface RestartOptions {
 /** Options for {@link Engine.failover}. */
 export interface EngineFailoverOptions {
   /**
+   * Demotes the old master to a replica, as maintenance or the `FAILOVER` command does. Its clients stay connected to it,
+   * so their writes fail with `READONLY`, and their blocked calls with `UNBLOCKED`. No write is lost.
+   * @defaultValue `false`
+   */
+  readonly planned?: boolean;
+  /**
    * Loses the writes of the last this many milliseconds, as if they hadn't been replicated yet. It requires the engine
    * option `replica: true`.
    * @defaultValue `0`
    */
   readonly loseLastMs?: number;
   /**
-   * How long the old master keeps serving the clients that are connected to it, in milliseconds. Their writes are lost.
-   * @defaultValue `0`
+   * How long the old master keeps serving the clients that are connected to it, in milliseconds. Their writes are lost,
+   * or rejected if the failover is `planned`.
+   * @defaultValue `0`, or with `planned`, until the next failover
    */
   readonly overlapMs?: number;
 }
 
 export const RESTART_OPTION_NAMES = optionNames<RestartOptions>({ memory: true });
 export const FAILOVER_OPTION_NAMES = optionNames<EngineFailoverOptions>({
+  planned: true,
   loseLastMs: true,
   overlapMs: true,
 });
@@ -48,11 +56,16 @@ export function recoverData(core: Core, surviving: Core | undefined): void {
   core.scripts.ifCreated?.flush();
 }
 
-/** Fills in the defaults. @throws TypeError for an unknown option, RangeError for an invalid duration */
+/** Fills in the defaults. @throws TypeError for an invalid option, RangeError for an invalid duration */
 export function readFailoverOptions(options: EngineFailoverOptions): Required<EngineFailoverOptions> {
   checkOptions(options, FAILOVER_OPTION_NAMES, { ownerName: 'failover' });
-  const { loseLastMs = 0, overlapMs = 0 } = options;
+  const { planned = false, loseLastMs = 0, overlapMs = planned ? Number.POSITIVE_INFINITY : 0 } = options;
+  if (typeof planned !== 'boolean')
+    throw new TypeError(`planned must be true or false, got ${JSON.stringify(planned)}`);
+  if (planned && loseLastMs > 0)
+    throw new TypeError('a planned failover loses no writes: remove either planned or loseLastMs');
   return {
+    planned,
     loseLastMs: checkDuration('loseLastMs', loseLastMs),
     overlapMs: checkDuration('overlapMs', overlapMs),
   };

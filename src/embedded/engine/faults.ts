@@ -38,6 +38,8 @@ export class Faults {
   #replica: ServerProcess | undefined;
   /** The masters that were replaced but still serve their clients, each with the timer that stops it. */
   readonly #oldMasters = new Map<ServerProcess, Timer | undefined>();
+  /** The old master that the last failover turned into a replica, if that failover was planned. */
+  #demoted: ServerProcess | undefined;
   readonly #changeListeners = new WeakListeners();
   #pendingIo: Promise<unknown> | undefined;
   /** Lets a restart that is loading files notice that another fault has overtaken it. */
@@ -82,16 +84,20 @@ export class Faults {
   }
 
   async failover(options: EngineFailoverOptions): Promise<void> {
-    const { loseLastMs, overlapMs } = readFailoverOptions(options);
+    const { planned, loseLastMs, overlapMs } = readFailoverOptions(options);
     const old = this.#host.process;
-    const next = this.#takeReplica(loseLastMs);
+    const next = this.#takeReplica({ planned, loseLastMs });
+    if (this.#demoted !== undefined) this.#kill(this.#demoted);
+    // Timers may write while time passes, and a planned failover must replicate those writes too.
+    if (planned) this.#takeTime();
     next.core.replication.get()?.promote({ loseLastMs });
-    this.#takeTime();
+    if (!planned) this.#takeTime();
     next.reloadData();
     next.core.copySettingsFrom(old.core);
     old.core.onShutDown = () => this.#kill(old);
     if (overlapMs === 0 || old.isKilled) this.#kill(old);
     else {
+      if (planned) this.#demoted = old;
       const stop = () => this.#kill(old);
       this.#oldMasters.set(
         old,
@@ -157,7 +163,7 @@ export class Faults {
   }
 
   /** Removes the replica that a failover promotes. @throws TypeError or Error if no failover is possible */
-  #takeReplica(loseLastMs: number): ServerProcess {
+  #takeReplica({ planned, loseLastMs }: { planned: boolean; loseLastMs: number }): ServerProcess {
     this.#assertNotNode('failover');
     this.#assertNotClosed('fail over');
     const { core, isKilled } = this.#host.process;
@@ -166,6 +172,10 @@ export class Faults {
         "an engine with a data directory can't fail over, because the new master would need its own. Use an in-memory engine",
       );
     if (core.config.replicaof !== '') throw new Error('cannot fail over: this engine is a replica');
+    if (planned && (isKilled || core.stall.isActive || core.executor.isRunning))
+      throw new Error(
+        'a planned failover needs a responsive master, but this one is killed, stalled or running a script: leave out planned',
+      );
     if (this.#replica === undefined && (loseLastMs > 0 || isKilled || core.executor.isRunning))
       throw new TypeError(
         'this failover needs a replica that has been following the master: pass { replica: true } to new Engine() or servers.configure()',
@@ -206,6 +216,7 @@ export class Faults {
     this.#host.switchTo(next);
     this.replaceReplica();
     this.#movePorts();
+    this.#demoted?.core.replication.get()?.replicateFrom(next.core);
     this.#changeListeners.callAll();
   }
 
@@ -221,6 +232,7 @@ export class Faults {
   #kill(process: ServerProcess): void {
     this.#oldMasters.get(process)?.cancel();
     this.#oldMasters.delete(process);
+    if (process === this.#demoted) this.#demoted = undefined;
     process.kill();
     this.#changeListeners.callAll();
   }

@@ -57,6 +57,15 @@ it('a waiting caller gets the lock when CLIENT PAUSE ends', async () => {
   expect(time.nowMs() - startMs).toSatisfy((ms: number) => ms >= 2_000 && ms <= 3_100);
 });
 
+it('a holder and its rival leave a demoted master, and the holder keeps its lock', async () => {
+  const { time, engines, locks, rival } = createQuorum([1]);
+  const held = await locks.acquire('order', { renew: true });
+  await engines[0]!.failover({ planned: true });
+  await time.advanceAsync(60_000);
+  expect(await held.release()).toMatchObject({ wasHeld: true });
+  expect((await time.advanceUntil(rival.acquire('order'))).token).toBeGreaterThan(held.token);
+});
+
 it('a renewed lock survives the loss of one engine, and then the data of another', async () => {
   const { time, engines, rival } = createQuorum([1, 1, 1.005]);
   const lock = await new Redlock(engines, { clock: time.withRate(0.995) }).acquire('order', { renew: true });

@@ -239,11 +239,46 @@ describe('a failover', () => {
   );
 });
 
+describe('a planned failover', () => {
+  async function demote(options: { overlapMs?: number } = {}) {
+    const time = manualClock();
+    const engine = closeAfterTest(new Engine({ clock: time }));
+    const redis = disconnectAfterTest(new Redis({ ...engine.ioredis(), retryStrategy: () => 1 }));
+    await redis.ping();
+    await engine.failover({ planned: true, ...options });
+    return { time, engine, redis };
+  }
+
+  it('leaves a replica that follows the master, even across a restart', async () => {
+    const { engine, redis } = await demote();
+    await engine.restart();
+    engine.call('SET', 'key', 'new');
+    expect(await redis.get('key')).toBe('new');
+    await expect(redis.del('key')).rejects.toThrow('READONLY');
+  });
+
+  it.each(['overlapMs', 'the next failover'])('rejects writes until %s', async (end) => {
+    const { time, engine, redis } = await demote({ overlapMs: 5_000 });
+    await time.advanceAsync(4_000);
+    await expect(redis.incr('n')).rejects.toThrow('READONLY');
+    await (end === 'overlapMs' ? time.advanceAsync(1_000) : engine.failover({ planned: true }));
+    expect(await redis.incr('n')).toBe(1);
+  });
+
+  it.each(['kill', 'stall'] as const)('is refused after %s()', async (fault) => {
+    const engine = new Engine({ replica: true });
+    await engine[fault]();
+    await expect(engine.failover({ planned: true })).rejects.toThrow('needs a responsive master');
+  });
+});
+
 it.each<[string, (engine: Engine) => unknown]>([
   ["memory must be 'kept', 'lost' or a snapshot", (engine) => engine.restart({ memory: 'gone' as never })],
   ["restart has no option 'memroy'", (engine) => engine.restart({ memroy: 'lost' } as never)],
   ['pass it to restart()', (engine) => engine.kill({ memory: 'lost' } as never)],
   ['pass { replica: true }', (engine) => engine.failover({ loseLastMs: 1 })],
+  ['planned must be true or false', (engine) => engine.failover({ planned: 'yes' as never })],
+  ['a planned failover loses no writes', (engine) => engine.failover({ planned: true, loseLastMs: 1 })],
   ['overlapMs must be a non-negative number', (engine) => engine.failover({ overlapMs: -1 })],
   ['latencyMs must be a non-negative number', (engine) => engine.connect({ latencyMs: Number.NaN })],
   ['engine.stall takes an object of options, not 300', (engine) => engine.stall(300 as never)],
