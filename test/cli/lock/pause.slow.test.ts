@@ -90,7 +90,7 @@ it('a restart right after resume-locks has its own grace period, which the comma
   await msUntilGrant(pod());
   await run('pause-locks', '10m');
   await run('resume-locks');
-  node.restartWith(node.engine);
+  node.restartWith('kept');
   await expect(pod().tryAcquire('job')).rejects.toThrow('grace period');
   await run('resume-locks');
   expect(await msUntilGrant(pod({ maxTtlMs: 60_000 }))).toBeLessThan(500);

@@ -5,12 +5,11 @@ import ioredis50 from 'ioredis-5.0';
 import { Redis as Redis5 } from 'ioredis5';
 import { Redis as Valkey } from 'iovalkey';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
-import { ManualWorld } from '../../../src/base/world.ts';
 import { Engine } from '../../../src/embedded/engine/engine.ts';
 import DropIn from '../../../src/node-redlock.ts';
 import { Redlock, type RedlockOptions } from '../../../src/redlock.ts';
 import { freePort } from '../../support/redis/guarded-server.ts';
-import { advanceTime } from '../../support/redlock/quorum.ts';
+import { advanceTime, createTrueClock } from '../../support/redlock/quorum.ts';
 
 const HOST = '127.0.0.1';
 const HOUR_MS = 3_600_000;
@@ -85,7 +84,7 @@ describe.each([
 
 describe('probes', () => {
   it('are made for a held lock at a limited rate, and for nothing else', async () => {
-    const world = new ManualWorld();
+    const world = createTrueClock();
     const { locks, probes, stop } = await connected(Redis, { world });
     await locks.acquire('held', { ttlMs: 5_000 });
     await stop();
@@ -97,7 +96,7 @@ describe('probes', () => {
   });
 
   it('are not made while nobody holds or wants a lock', async () => {
-    const world = new ManualWorld();
+    const world = createTrueClock();
     const { probes, stop } = await connected(Redis, { world });
     await stop();
     await advanceTime(world, 10_000, 100);

@@ -35,7 +35,7 @@ it.each([
     const { trueClock, node, create } = await afterObjectWith({ restart: 'nothing' });
     await create(settings).acquire(['warm'], 1_000);
     await advanceTime(trueClock, 10);
-    node.restartWith(node.engine.fork());
+    node.restartWith('kept');
     expect(await getsLockAtOnce(create(settings))).toBe(skips);
   },
 );

@@ -63,7 +63,7 @@ it("doesn't write a lock's key back after a server restart if another process ha
   const { trueClock, node, pod } = dropInFixture();
   const { resources, value, expiration } = await pod().acquire(['a'], 120_000);
   await new Lock(pod(), resources, value, [], expiration).release();
-  node.restartWith(node.engine.fork());
+  node.restartWith('kept');
   node.reconnect();
   await advanceTime(trueClock, 5_000, 500);
   expect(node.engine.call('EXISTS', 'a')).toBe(0);

@@ -27,7 +27,7 @@ const DATA_LOSSES: readonly (readonly [string, (node: Node) => () => void])[] = 
   [
     'a restart from an older snapshot',
     (node) => {
-      const snapshot = node.engine.fork();
+      const snapshot = node.engine.snapshot();
       return () => node.restartWith(snapshot);
     },
   ],
@@ -150,7 +150,7 @@ it.each([
 it('a holder can reclaim its lock although the server was unreachable for longer than a grace period', async () => {
   const { trueClock, node, pod } = serviceFixture();
   const [rival, holder] = [await warmedUp(pod()), await warmedUp(pod())];
-  const snapshot = node.engine.fork();
+  const snapshot = node.engine.snapshot();
   const lock = await holder.acquire('job', HOUR_MS);
   node.linkBehaviour = () => ({ fault: 'refused' });
   node.restartWith(snapshot);
@@ -209,7 +209,7 @@ describe('clients with different values of maxTtlMs', () => {
     await warmedUp(pod({ maxTtlMs: 20_000 }, withoutReconnectEvents));
     const waits = [];
     for (let restart = 0; restart < 2; restart++) {
-      node.restartWith(node.engine.fork());
+      node.restartWith('kept');
       waits.push(
         (
           await advanceUntilSettled(
@@ -311,7 +311,7 @@ it.each([['FLUSHALL'], ['FLUSHDB'], ['SCRIPT', 'FLUSH']])(
 it('a restarted server rejoins the quorum when its grace period ends, even if nobody asks for a lock', async () => {
   const { trueClock, node, pod } = serviceFixture(3);
   const locks = await warmedUp(pod());
-  node.restartWith(node.engine.fork());
+  node.restartWith('kept');
   node.reconnect();
   await advanceTime(trueClock, GRACE_MS - 500, 500);
   expect(node.engine.call('HEXISTS', 'lock:record', 'until')).toBe(1);

@@ -1,9 +1,14 @@
 /** A lock that has ended leaves nothing behind, in Redis or in its process. */
 import { describe, expect, it } from 'vitest';
-import type { ManualWorld } from '../../../src/base/world.ts';
 import type { LockOptions, RedlockOptions } from '../../../src/redlock.ts';
 import { dropInFixture } from '../../support/redlock/drop-in.ts';
-import { advanceTime, advanceUntilSettled, type Node, serviceFixture } from '../../support/redlock/quorum.ts';
+import {
+  advanceTime,
+  advanceUntilSettled,
+  type Node,
+  serviceFixture,
+  type TrueClock,
+} from '../../support/redlock/quorum.ts';
 
 const HOUR_MS = 3_600_000;
 
@@ -15,7 +20,7 @@ function keysIn(nodes: readonly Node[]): readonly string[] {
 }
 
 /** The first attempt on new servers is refused, and its tombstones take ten seconds to expire. */
-async function startQuorum(trueClock: ManualWorld, acquire: () => Promise<{ release(): Promise<unknown> }>) {
+async function startQuorum(trueClock: TrueClock, acquire: () => Promise<{ release(): Promise<unknown> }>) {
   await (await acquire()).release();
   await advanceTime(trueClock, 11_000, 11_000);
 }

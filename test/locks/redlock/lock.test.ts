@@ -1,14 +1,15 @@
 /** A held lock: its deadline, extension and release. */
 import { describe, expect, it } from 'vitest';
-import { ManualWorld } from '../../../src/base/world.ts';
 import { LockLost, LockUnavailable } from '../../../src/locks/redlock/failure/error.ts';
 import type { Lock } from '../../../src/locks/redlock/lock.ts';
 import {
   advanceTime,
   advanceUntilSettled,
+  createTrueClock,
   DriftingWorld,
   flushPending,
   quorumFixture,
+  type TrueClock,
 } from '../../support/redlock/quorum.ts';
 
 const TTL = { ttlMs: 1_000 } as const;
@@ -40,7 +41,7 @@ describe('a held lock', () => {
   });
 
   it('throws from ensureValid right after the wall clock jumps past the deadline, before any timer fires', async () => {
-    const world = new DriftingWorld(new ManualWorld());
+    const world = new DriftingWorld(createTrueClock());
     const lock = await quorumFixture(3).client({ world }).acquire('a', TTL);
     world.step(VALIDITY_MS);
     expect(() => lock.ensureValid()).toThrow(LockLost);
@@ -48,7 +49,7 @@ describe('a held lock', () => {
   });
 
   it('expires on time although the wall clock is set back', async () => {
-    const trueClock = new ManualWorld();
+    const trueClock = createTrueClock();
     const world = new DriftingWorld(trueClock);
     const lock = await quorumFixture(3).client({ world }).acquire('a', TTL);
     world.step(-60_000);
@@ -59,7 +60,7 @@ describe('a held lock', () => {
   it.each([0.95, 1.05, 1.0001])(
     "aborts its signal on time if the client's clock runs at rate %d and less than a millisecond is left on the timer",
     async (rate) => {
-      const trueClock = new ManualWorld();
+      const trueClock = createTrueClock();
       const world = new DriftingWorld(trueClock, rate);
       const lock = await quorumFixture(3).client({ world }).acquire('a', TTL);
       const { signal } = lock;
@@ -72,7 +73,7 @@ describe('a held lock', () => {
   );
 
   it('aborts its signal within a second after the wall clock jumps past the deadline', async () => {
-    const trueClock = new ManualWorld();
+    const trueClock = createTrueClock();
     const world = new DriftingWorld(trueClock);
     const lock = await quorumFixture(3).client({ world }).acquire('a', { ttlMs: 60_000 });
     const { signal } = lock;
@@ -266,7 +267,7 @@ describe('lock.signal after a pause beyond the deadline, before any timer has ru
     expect(AbortSignal.any([lock.signal]).reason).toBeInstanceOf(LockLost);
   });
 
-  it.each<[string, (lock: Lock, trueClock: ManualWorld) => unknown]>([
+  it.each<[string, (lock: Lock, trueClock: TrueClock) => unknown]>([
     ['the lock is checked', (lock) => lock.isHeld],
     ['its timer runs', (_, trueClock) => trueClock.advance(1_000)],
   ])('a signal that was derived earlier aborts once %s', async (_, notice) => {

@@ -20,7 +20,7 @@ const SHORT = { ttlMs: 1_000, maxTtlMs: 2_000 };
 
 /** Takes a snapshot, and returns a function that restarts the node from it as a new process. */
 function snapshotOf(node: Node | undefined): () => void {
-  const then = node?.engine.fork();
+  const then = node?.engine.snapshot();
   return () => {
     if (then !== undefined) node?.restartWith(then);
   };
@@ -239,7 +239,7 @@ describe.each<[string, RedlockOptions]>([
       trusting.using('job', () => {}),
       500,
     );
-    const snapshot = all.node.engine.fork();
+    const snapshot = all.node.engine.snapshot();
     const tokens: number[] = [];
     for (let count = 0; count < 5; count++) tokens.push(await trusting.using('job', ({ token }) => token));
     await advanceTime(all.trueClock, 10);
@@ -264,7 +264,7 @@ it.each(['record', 'disk'] as const)(
   async (restart) => {
     const { trueClock, node, pod } = serviceFixture();
     await pod({ restart }).using('warm-up', () => {});
-    node.restartWith(node.engine);
+    node.restartWith('kept');
     node.engine.call('EVAL', MOVE_SCRIPT_OF_0_7, 1, 'lock:record', 8);
     trueClock.advance(10_000);
     await expect(pod({ restart }).tryAcquire('job')).rejects.toThrow('grace period lasts 8102 ms more');
@@ -279,7 +279,7 @@ it.each([0, 1])(
     await locks.using('warm-up', () => {});
     if (reconnects > 0) node.reconnect();
     await advanceTime(trueClock, 20, 10);
-    const older = node.engine.fork();
+    const older = node.engine.snapshot();
     for (const slow of nodes.slice(1)) slow.linkBehaviour = () => ({ replyDelayMs: 50 });
     const acquiring = locks.acquire('job', 60_000);
     await advanceTime(trueClock, 10, 10);

@@ -55,7 +55,7 @@ describe('a waiting caller', () => {
 
   it("isn't starved by another process whose callers pass the lock among themselves", async () => {
     const { trueClock, nodes, client } = quorumFixture(3);
-    for (const node of nodes) node.linkBehaviour = () => ({ requestDelayMs: 0.5, replyDelayMs: 0.5 });
+    for (const node of nodes) node.linkBehaviour = () => ({ requestDelayMs: 1 });
     const busy = client(TTL);
     let rounds = 0;
     let isOver = false;

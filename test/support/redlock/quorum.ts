@@ -1,27 +1,38 @@
 /**
  * Quorums of embedded engines on a manual clock. Each instance is behind a link that can delay or drop messages and
- * refuse connections, and has a clock with its own rate.
+ * refuse connections, and has a wall clock that can jump.
  */
 
-import { ManualWorld, type Timer, type World } from '../../../src/base/world.ts';
+import { manualClock } from '../../../src/base/clock/create-clock.ts';
+import type { ClockWorld, ManualClock } from '../../../src/base/clock/manual-clock.ts';
+import type { Timer, World } from '../../../src/base/world.ts';
 import type { Instance, Script } from '../../../src/client/instance.ts';
 import { toInstance } from '../../../src/client/to-instance.ts';
 import type { Engine } from '../../../src/embedded/engine/engine.ts';
+import type { RestartOptions } from '../../../src/embedded/engine/fault-option.ts';
 import type { RedlockOptions } from '../../../src/locks/redlock/quorum/option.ts';
 import type { Safeguards } from '../../../src/locks/redlock/quorum/quorum-context.ts';
 import { QuorumLocks } from '../../../src/locks/redlock/quorum-locks.ts';
 import { Redlock } from '../../../src/redlock.ts';
 import { createCachingEngine } from '../compile-cache.ts';
 
-/** A clock that runs at its own rate relative to the true clock, and can jump. */
+/** A clock from `manualClock`, which is also its own World. */
+export type TrueClock = ManualClock & ClockWorld;
+
+export function createTrueClock(seed = 1): TrueClock {
+  return manualClock({ seed }) as TrueClock;
+}
+
+/**
+ * A machine's clock. Unlike a plain `withRate` clock, its wall time can jump. Locks take it for a real clock, so they keep
+ * the delays that they skip on a manual one.
+ */
 export class DriftingWorld implements World {
-  readonly #trueClock: ManualWorld;
-  readonly #rate: number;
+  readonly #clock: World;
   #stepMs = 0;
 
-  constructor(trueClock: ManualWorld, rate = 1) {
-    this.#trueClock = trueClock;
-    this.#rate = rate;
+  constructor(trueClock: TrueClock, rate = 1) {
+    this.#clock = trueClock.withRate(rate).world;
   }
 
   /** Moves the wall clock, but not the monotonic clock. */
@@ -30,35 +41,31 @@ export class DriftingWorld implements World {
   }
 
   nowMs(): number {
-    return Math.floor(this.#wallMs());
+    return Math.floor(this.nowMicros() / 1_000);
   }
 
   nowMicros(): number {
-    return Math.floor(this.#wallMs() * 1_000);
+    return this.#clock.nowMicros() + Math.floor(this.#stepMs * 1_000);
   }
 
   monotonicMs(): number {
-    return this.#trueClock.monotonicMs() * this.#rate;
+    return this.#clock.monotonicMs();
   }
 
   random(): number {
-    return this.#trueClock.random();
+    return this.#clock.random();
   }
 
   randomName(bytes: number): string {
-    return this.#trueClock.randomName(bytes);
+    return this.#clock.randomName(bytes);
   }
 
   setTimer(callback: () => void, delayMs: number): Timer {
-    return this.#trueClock.setTimer(callback, delayMs / this.#rate);
+    return this.#clock.setTimer(callback, delayMs);
   }
 
   defer(callback: () => void): void {
-    this.#trueClock.defer(callback);
-  }
-
-  #wallMs(): number {
-    return 1_700_000_000_000 + this.monotonicMs() + this.#stepMs;
+    this.#clock.defer(callback);
   }
 }
 
@@ -75,38 +82,31 @@ export function nameOf({ name }: Script): string {
   return name === 'unlock' ? 'release' : name.replace(/-v\d+$/, '');
 }
 
-/** Returns an empty engine in a world. It is never the same engine as `before`. */
-export type EngineFactory = (world: World, before?: Engine) => Engine;
-
-const newEngine: EngineFactory = (world) => createCachingEngine({ world });
-
 /** One engine and the link to it. */
 export class Node {
-  engine: Engine;
+  readonly engine: Engine;
   readonly world: DriftingWorld;
   readonly instance: Instance;
   /** The names of the scripts that have arrived, in order. */
   readonly receivedScriptNames: string[] = [];
   linkBehaviour: (script: string) => LinkBehaviour = () => ({});
   readonly #onReconnect: (() => void)[] = [];
-  readonly #trueClock: ManualWorld;
-  readonly #createEngine: EngineFactory;
+  readonly #trueClock: TrueClock;
 
-  constructor(trueClock: ManualWorld, name: string, rate = 1, createEngine = newEngine) {
+  constructor(trueClock: TrueClock, name: string) {
     this.#trueClock = trueClock;
-    this.#createEngine = createEngine;
-    this.world = new DriftingWorld(trueClock, rate);
-    this.engine = createEngine(this.world);
+    this.world = new DriftingWorld(trueClock);
+    this.engine = createCachingEngine({ world: this.world });
+    const direct = toInstance(this.engine, name);
     this.instance = {
       name,
       evaluate: (script, keys, args, signal) =>
         this.#transmit(this.linkBehaviour(nameOf(script)), () => {
           this.receivedScriptNames.push(nameOf(script));
-          return toInstance(this.engine, name).evaluate(script, keys, args, signal);
+          return direct.evaluate(script, keys, args, signal);
         }),
       onReconnect: (listener) => void this.#onReconnect.push(listener),
-      subscribe: async (channel, onMessage) =>
-        (await toInstance(this.engine, name).subscribe?.(channel, onMessage)) ?? (() => {}),
+      subscribe: async (channel, onMessage) => (await direct.subscribe?.(channel, onMessage)) ?? (() => {}),
     };
   }
 
@@ -117,16 +117,12 @@ export class Node {
 
   /** Restarts the server without its data. */
   restartEmpty(): void {
-    this.engine = this.#createEngine(this.world, this.engine);
+    this.restartWith('lost');
   }
 
-  /** Restarts the server as a new process, with the older data of this engine. */
-  restartWith(engine: Engine): void {
-    engine.call('SCRIPT', 'FLUSH');
-    // A fork keeps the encodings of its keys; a process that loads them doesn't.
-    engine.call('DEBUG', 'RELOAD');
-    engine.core.identity.simulateRestart();
-    this.engine = engine;
+  /** Restarts the server at once. Its clients don't notice until you call `reconnect`. */
+  restartWith(memory: NonNullable<RestartOptions['memory']>): void {
+    void this.engine.restart({ memory });
   }
 
   /** Returns the stored value and token of a resource's holder on this server. */
@@ -140,45 +136,44 @@ export class Node {
     if (requestDelayMs === 0 && replyDelayMs === 0 && fault === undefined) return run();
     return new Promise((resolve, reject) => {
       const answer = (settle: () => void) => {
-        if (fault !== 'answer-lost') this.#trueClock.setTimer(settle, replyDelayMs);
+        if (fault !== 'answer-lost') this.#after(replyDelayMs, settle);
       };
-      this.#trueClock.setTimer(() => {
+      this.#after(requestDelayMs, () => {
         try {
           const reply = run();
           answer(() => resolve(reply));
         } catch (error) {
           answer(() => reject(error));
         }
-      }, requestDelayMs);
+      });
     });
+  }
+
+  /** Uses no timer without a delay, because a timer takes at least 1 ms. */
+  #after(delayMs: number, callback: () => void): void {
+    if (delayMs === 0) callback();
+    else this.#trueClock.setTimer(callback, delayMs);
   }
 }
 
 export interface QuorumFixture {
-  readonly trueClock: ManualWorld;
+  readonly trueClock: TrueClock;
   readonly nodes: readonly Node[];
   /** Creates the locks of another client process. By default, it asks all instances at once. */
   client(options?: RedlockOptions, without?: Partial<Safeguards>): QuorumLocks;
 }
 
-export function quorumFixture(
-  instances: number,
-  seed = 1,
-  rates: readonly number[] = [],
-  createEngine = newEngine,
-): QuorumFixture {
-  const trueClock = new ManualWorld({ seed });
-  const nodes = Array.from(
-    { length: instances },
-    (_, i) => new Node(trueClock, `node-${i + 1}`, rates[i], createEngine),
-  );
+export function quorumFixture(instances: number, seed = 1): QuorumFixture {
+  const trueClock = createTrueClock(seed);
+  const world = new DriftingWorld(trueClock);
+  const nodes = Array.from({ length: instances }, (_, i) => new Node(trueClock, `node-${i + 1}`));
   return {
     trueClock,
     nodes,
     client: (options = {}, without = {}) =>
       new QuorumLocks(
         nodes.map(({ instance }) => instance),
-        { world: trueClock, spareAfterMs: 0, ...options },
+        { world, spareAfterMs: 0, ...options },
         without,
       ),
   };
@@ -187,21 +182,18 @@ export function quorumFixture(
 /** A quorum whose clients are Redlock objects with default options. */
 export function serviceFixture(instances = 1) {
   const { trueClock, nodes } = quorumFixture(instances);
+  const world = new DriftingWorld(trueClock);
   const pod = (options: RedlockOptions = {}, wrap = (instance: Instance) => instance) =>
     new Redlock(
       nodes.map(({ instance }) => wrap(instance)),
-      { world: trueClock, ...options },
+      { world, ...options },
     );
   const pause = (ms: number) => new Promise<void>((resolve) => trueClock.setTimer(resolve, ms));
   return { trueClock, nodes, node: nodes[0]!, pod, pause };
 }
 
 /** Wraps an instance so that its pub/sub messages arrive late. */
-export function withDelayedMessages(
-  instance: Instance,
-  trueClock: ManualWorld,
-  lagMs: () => number,
-): Instance {
+export function withDelayedMessages(instance: Instance, trueClock: TrueClock, lagMs: () => number): Instance {
   const { subscribe } = instance;
   return {
     ...instance,
@@ -217,7 +209,7 @@ export async function flushPending(): Promise<void> {
 }
 
 /** Advances the clock in small steps, and runs all pending work after each. */
-export async function advanceTime(trueClock: ManualWorld, ms: number, stepMs = 1): Promise<void> {
+export async function advanceTime(trueClock: TrueClock, ms: number, stepMs = 1): Promise<void> {
   await flushPending();
   for (let left = ms; left > 0; left -= stepMs) {
     trueClock.advance(Math.min(stepMs, left));
@@ -229,7 +221,7 @@ const MAX_SETTLE_MS = 120_000;
 
 /** Advances the clock until a promise settles, and returns its result or error and the elapsed time. */
 export async function advanceUntilSettled<T>(
-  trueClock: ManualWorld,
+  trueClock: TrueClock,
   promise: Promise<T>,
   stepMs = 1,
 ): Promise<{ readonly value: T | Error; readonly tookMs: number }> {

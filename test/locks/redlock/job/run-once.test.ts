@@ -120,7 +120,7 @@ it("with waitMs, runOnce waits out a restart's grace period, and still runs the 
   const { trueClock, node, pod } = serviceFixture();
   const pods = [pod(), pod()];
   for (const locks of pods) await locks.using('warm-up', () => {});
-  node.restartWith(node.engine.fork());
+  node.restartWith('kept');
   node.reconnect();
   const tick = (waitMs: number) =>
     Promise.all(pods.map((locks) => locks.runOnce('daily', { periodMs: 86_400_000, waitMs }, () => {})));

@@ -4,7 +4,6 @@
  * acquiring.test.ts.
  */
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import type { ManualWorld } from '../../../../src/base/world.ts';
 import { LockLost } from '../../../../src/locks/redlock/failure/error.ts';
 import { Lock } from '../../../../src/locks/redlock/lock.ts';
 import {
@@ -15,6 +14,7 @@ import {
   type LinkBehaviour,
   type QuorumFixture,
   quorumFixture,
+  type TrueClock,
 } from '../../../support/redlock/quorum.ts';
 
 const TTL = { ttlMs: 1_000 } as const;
@@ -29,7 +29,7 @@ async function initialisedQuorum(instances: number): Promise<QuorumFixture> {
   return quorum;
 }
 
-function pause(world: ManualWorld, ms: number): Promise<void> {
+function pause(world: TrueClock, ms: number): Promise<void> {
   return new Promise((resolve) => world.setTimer(resolve, ms));
 }
 

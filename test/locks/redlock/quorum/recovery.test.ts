@@ -261,7 +261,7 @@ describe('an instance that has lost its data', () => {
     const locks = client({ ...SHORT, restart: 'run-id' });
     await (await locks.acquire('begin')).release();
     const [first] = nodes;
-    const disk = first?.engine.fork();
+    const disk = first?.engine.snapshot();
     const held = await locks.acquire('a', { ttlMs: 2_000 });
     await advanceTime(trueClock, 10);
     if (disk !== undefined) first?.restartWith(disk);
@@ -303,7 +303,7 @@ describe('an instance that has lost its data', () => {
     const locks = client({ ...SHORT, restart: 'run-id' });
     const held = await locks.acquire('a');
     await advanceTime(trueClock, 10);
-    for (const node of nodes) node.restartWith(node.engine.fork());
+    for (const node of nodes) node.restartWith('kept');
     const { value, tookMs } = await advanceUntilSettled(
       trueClock,
       locks.acquire('b', { waitMs: 10_000 }),

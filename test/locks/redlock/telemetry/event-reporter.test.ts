@@ -25,7 +25,9 @@ async function collectEvents(scenario: (fixture: ReturnType<typeof quorumFixture
   } finally {
     for (const name of Object.values(LOCK_CHANNELS)) unsubscribe(name, listen);
   }
-  return events;
+  // The channels are global, and locks that other test files have left behind expire in real time.
+  const granted = new Set(events.flatMap((event) => (event.kind === 'grant' ? event.value : [])));
+  return events.filter((event) => event.kind !== 'loss' || granted.has(event.value));
 }
 
 function summarise(event: LockEvent): string {

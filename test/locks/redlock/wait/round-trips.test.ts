@@ -151,7 +151,7 @@ it('a grace period costs a waiter no more requests if there are more permits', a
   const { trueClock, node, pod } = serviceFixture();
   const locks = pod();
   await locks.using('warm', () => {});
-  node.restartWith(node.engine);
+  node.restartWith('kept');
   await expect(locks.tryAcquire('api', { permits: 128 })).rejects.toMatchObject({ attempts: 1 });
   const calls = Promise.all(times(CALLERS, () => locks.acquire('api', { permits: 128 })));
   expect((await advanceUntilSettled(trueClock, calls, 250)).value).toHaveLength(CALLERS);

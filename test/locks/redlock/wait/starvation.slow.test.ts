@@ -1,10 +1,14 @@
 /** No waiter starves, whatever the kind of lock, and however much closer to Redis its rivals are. */
 import { describe, expect, it } from 'vitest';
-import type { ManualWorld } from '../../../../src/base/world.ts';
 import type { Instance } from '../../../../src/client/instance.ts';
 import type { LockOptions } from '../../../../src/redlock.ts';
 import { sampleCases } from '../../../support/effort.ts';
-import { advanceTime, advanceUntilSettled, serviceFixture } from '../../../support/redlock/quorum.ts';
+import {
+  advanceTime,
+  advanceUntilSettled,
+  serviceFixture,
+  type TrueClock,
+} from '../../../support/redlock/quorum.ts';
 
 interface Call extends LockOptions {
   readonly names?: readonly string[];
@@ -37,7 +41,7 @@ const KINDS: readonly (readonly [
   ['a lock on two names', [{ names: ['a'] }, { names: ['b'] }], { names: ['a', 'b'] }, 100],
 ];
 
-function atDistance(clock: ManualWorld, delayMs: number) {
+function atDistance(clock: TrueClock, delayMs: number) {
   const travel = () => new Promise<void>((resolve) => clock.setTimer(resolve, delayMs));
   return (instance: Instance): Instance => ({
     ...instance,
