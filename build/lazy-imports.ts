@@ -329,7 +329,6 @@ export const LAZY_PARTS: LazyParts = {
     'base/clock/rated-clock.ts': ['base/clock/create-clock.ts'],
     'embedded/engine/compile-cache.ts': [PROCESS_FILE],
     'embedded/engine/direct-connection.ts': [ENGINE_FILE],
-    'embedded/engine/fault-option.ts': ['embedded/topology/cluster-node.ts'],
     'embedded/engine/faults.ts': ['embedded/engine/supervisor.ts'],
   },
   replication: { [REPLICATION_FILE]: [ENVIRONMENT_FILE] },

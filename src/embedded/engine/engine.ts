@@ -215,7 +215,8 @@ export class Engine {
 
   /** Lets typed scripts wait for a stall or CLIENT PAUSE, although they use the synchronous methods. @internal */
   whenResponsive(): Promise<void> | undefined {
-    return this.#supervisor.process.whenResponsive();
+    const { process } = this.#supervisor;
+    return process.isKilled ? Promise.reject(killedError()) : process.whenResponsive();
   }
 
   /** Whether the engine is running, that is, neither killed nor closed. A stalled engine counts as running. */
@@ -601,8 +602,10 @@ export class Engine {
    */
   close(): Promise<void> {
     this.resume();
-    if (this.#supervisor.isClosing || this.core.clients.sessions.size === 0) return this.halt();
-    return answerInFlightRequests(this.core).then(() => this.halt());
+    // A node can restart until its group closes.
+    const stop = () => (this.#supervisor.node === undefined ? this.halt() : this.kill());
+    if (this.#supervisor.isClosing || this.core.clients.sessions.size === 0) return stop();
+    return answerInFlightRequests(this.core).then(stop);
   }
 
   /** Like `close`, but drops requests that are in flight, as SHUTDOWN or a crash would. @internal */
@@ -653,7 +656,8 @@ export class Engine {
   #runRequest(request: CommandArgument[], ready = 0): Reply {
     if (request.length === 0) throw new TypeError('call() needs a command name');
     const { core, session, isKilled } = this.#supervisor.process;
-    if (isKilled) throw killedError();
+    // Tests inspect the data that a killed node has left.
+    if (isKilled && this.#supervisor.node === undefined) throw killedError();
     if (core.stall.isActive)
       throw new Error("the engine is stalled, and a synchronous call can't wait for it: call resume() first");
     // A known command name is ASCII, so skip encoding it. This is worthwhile because the name is often half of a

@@ -1,4 +1,4 @@
-/** The options of restarts and failovers, and the data that survives them. Engines and the nodes of a group share this. */
+/** The options of restarts and failovers, and the data that survives them. */
 import { checkOptions, optionNames } from '../../base/option-name.ts';
 import type { Core } from '../core/core.ts';
 import { coreOfSnapshot, type Snapshot } from './snapshot.ts';
@@ -48,12 +48,6 @@ export function findSurvivingData({ memory = 'kept' }: RestartOptions, old: Core
   if (memory === 'lost') return undefined;
   if (memory?.kind === 'snapshot') return coreOfSnapshot(memory);
   throw new TypeError(`memory must be 'kept', 'lost' or a snapshot, got ${JSON.stringify(memory)}`);
-}
-
-/** Copies the data that survived a crash into the new server. The script cache never survives. */
-export function recoverData(core: Core, surviving: Core | undefined): void {
-  if (surviving !== undefined) core.copyFrom(surviving);
-  core.scripts.ifCreated?.flush();
 }
 
 /** Fills in the defaults. @throws TypeError for an invalid option, RangeError for an invalid duration */

@@ -14,19 +14,27 @@ import {
   RESTART_OPTION_NAMES,
   type RestartOptions,
   readFailoverOptions,
-  recoverData,
 } from './fault-option.ts';
 import { untilClientsNotice } from './in-flight-requests.ts';
 import { isClockWorld, isManual } from './option/engine-option.ts';
 import type { ProcessSetup, ServerProcess, Storage } from './server-process.ts';
 import { hasScripts } from './snapshot.ts';
 
+/** Lets the node of a Cluster or ReplicaSet keep its place in the group while its engine's process is replaced. */
+export interface NodeHooks {
+  /** Applies the group's settings to a new process, before it recovers its data. */
+  configure?(core: Core): void;
+  onKill?(): void;
+  /** Rejoins the group, which also decides whether the new process is a replica. */
+  onRestart(predecessor: Core): void;
+}
+
 /** The part of the Supervisor that Faults depends on. */
 export interface FaultHost {
   readonly process: ServerProcess;
   readonly setup: ProcessSetup;
   readonly storage: Storage | undefined;
-  readonly isNode: boolean;
+  readonly node: NodeHooks | undefined;
   readonly isClosed: boolean;
   createProcess(predecessor: Core): ServerProcess;
   switchTo(next: ServerProcess): void;
@@ -62,14 +70,12 @@ export class Faults {
   }
 
   async kill(): Promise<void> {
-    this.#assertNotNode('kill');
     if (!this.#host.isClosed) this.#killMaster();
     await this.#finishFault();
   }
 
   async restart(options: RestartOptions): Promise<void> {
     checkOptions(options, RESTART_OPTION_NAMES, { ownerName: 'restart' });
-    this.#assertNotNode('restart');
     this.#assertNotClosed('restart');
     const surviving = findSurvivingData(options, this.#host.process.core);
     if (this.#host.storage !== undefined && surviving !== this.#host.process.core)
@@ -136,8 +142,13 @@ export class Faults {
         "the engine was killed in the middle of a script, and can't undo that script's writes: restart it with memory: 'lost' or a snapshot",
       );
     const next = this.#host.createProcess(old.core);
-    recoverData(next.core, surviving);
-    if (surviving !== undefined) next.reloadData();
+    this.#host.node?.configure?.(next.core);
+    if (surviving !== undefined) {
+      next.core.copyDataFrom(surviving);
+      next.core.copySettingsFrom(surviving);
+      next.reloadData();
+    }
+    if (this.#host.node !== undefined) return next;
     const [host = '', port] = old.core.config.replicaof.split(' ');
     next.core.config.replicaof = '';
     if (host !== '') next.core.replication.get()?.replicaOf({ host, port: Number(port) });
@@ -164,7 +175,8 @@ export class Faults {
 
   /** Removes the replica that a failover promotes. @throws TypeError or Error if no failover is possible */
   #takeReplica({ planned, loseLastMs }: { planned: boolean; loseLastMs: number }): ServerProcess {
-    this.#assertNotNode('failover');
+    if (this.#host.node !== undefined)
+      throw new TypeError('this engine belongs to a node: call failover() on its Cluster or ReplicaSet');
     this.#assertNotClosed('fail over');
     const { core, isKilled } = this.#host.process;
     if (this.#host.storage !== undefined)
@@ -216,6 +228,7 @@ export class Faults {
     this.#host.switchTo(next);
     this.replaceReplica();
     this.#movePorts();
+    this.#host.node?.onRestart(old.core);
     this.#demoted?.core.replication.get()?.replicateFrom(next.core);
     this.#changeListeners.callAll();
   }
@@ -224,6 +237,7 @@ export class Faults {
     this.#killCount++;
     const { process } = this.#host;
     if (process.isKilled) return;
+    this.#host.node?.onKill?.();
     this.#kill(process);
     this.#movePorts();
     this.#enqueue(() => process.close());
@@ -265,14 +279,6 @@ export class Faults {
   async #finishFault(): Promise<void> {
     await this.#drainIo();
     await untilClientsNotice();
-  }
-
-  #assertNotNode(method: string): void {
-    if (!this.#host.isNode) return;
-    const owner = method === 'failover' ? 'the Cluster or ReplicaSet' : 'the node';
-    throw new TypeError(
-      `this engine belongs to a node of a Cluster or ReplicaSet: call ${method}() on ${owner}`,
-    );
   }
 
   #assertNotClosed(action: string): void {

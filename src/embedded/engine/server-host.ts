@@ -6,6 +6,7 @@ import type { Core } from '../core/core.ts';
 import type { ServerAddress } from '../core/port/replication.ts';
 import { listen } from '../network/server.ts';
 import { Engine } from './engine.ts';
+import type { RestartOptions } from './fault-option.ts';
 import type { EngineOptions } from './option/engine-option.ts';
 
 /** A listening port. */
@@ -23,6 +24,11 @@ export interface ServerHost {
   listenOnCore(core: Core, address: ServerAddress): Promise<PortListener>;
   /** Stops an engine and closes its clients' connections. */
   close(engine: Engine): Promise<void>;
+  /**
+   * @internal Replaces the engine's own restart: a crash closes the engine, and this method fills its successor. The lab
+   * needs that, because it pools its engines, and its replay tokens depend on every random number that they draw.
+   */
+  recover?(successor: Engine, crashed: Engine, options: RestartOptions): void;
 }
 
 export const TCP_HOST: ServerHost = {

@@ -4,7 +4,7 @@
  */
 import type { Core } from '../core/core.ts';
 import type { MovableListener } from '../network/movable-listener.ts';
-import { type FaultHost, Faults } from './faults.ts';
+import { type FaultHost, Faults, type NodeHooks } from './faults.ts';
 import type { EngineOptions } from './option/engine-option.ts';
 import { type ProcessSetup, ServerProcess, type Storage } from './server-process.ts';
 
@@ -17,8 +17,8 @@ export class Supervisor implements FaultHost {
   setup: ProcessSetup;
   /** The data directory, from which the engine also restarts. */
   storage: Storage | undefined;
-  /** Set for the engine of a Cluster's or ReplicaSet's node, which the node restarts itself. */
-  isNode = false;
+  /** Set for the engine of a Cluster's or ReplicaSet's node. */
+  node: NodeHooks | undefined;
   /** Set once the engine has begun to close. */
   isClosed = false;
   readonly #ports = new Set<MovableListener>();
@@ -84,7 +84,7 @@ export class Supervisor implements FaultHost {
     this.process = next;
     next.core.onShutDown = () => {
       next.skipFinalSave();
-      void this.close();
+      void (this.node === undefined ? this.close() : this.faults.kill());
     };
     for (const [subscribe, unsubscribe] of this.#subscriptions) {
       unsubscribe();

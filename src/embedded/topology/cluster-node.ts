@@ -6,10 +6,17 @@ import { LocalNode } from '../cluster/local-node.ts';
 import type { Bus } from '../cluster/node/bus.ts';
 import type { ClusterState } from '../cluster/state/cluster-state.ts';
 import { busPortOf, isMaster, type NodeAddress } from '../cluster/state/member.ts';
+import type { Core } from '../core/core.ts';
 import type { Engine } from '../engine/engine.ts';
-import { findSurvivingData, type RestartOptions, recoverData } from '../engine/fault-option.ts';
+import type { RestartOptions } from '../engine/fault-option.ts';
 import type { SocketlessOptions } from '../network/ioredis-connector.ts';
-import { type ListeningEngine, type ServerContext, startServer } from './server.ts';
+import {
+  createNodeServer,
+  type ListeningEngine,
+  type NodeServer,
+  type ServerContext,
+  startServer,
+} from './server.ts';
 
 /** The address on which a cluster node listens. */
 export interface ClusterAddress {
@@ -25,24 +32,15 @@ export interface ClusterContext extends ServerContext {
   readonly nodeTimeoutMs: number;
 }
 
-/** Starts a node's engine. `recovered` is called before it listens, to restore the data from before a crash. */
 export function startEngine(
   context: ClusterContext,
-  { port, recovered }: { readonly port: number; readonly recovered?: (engine: Engine) => void },
+  { port }: { readonly port: number },
 ): Promise<ListeningEngine> {
-  return startServer(context, {
-    port,
-    prepare(engine) {
-      engine.core.config['cluster-node-timeout'] = context.nodeTimeoutMs;
-      recovered?.(engine);
-    },
-  });
+  return startServer(context, { port, prepare: ({ core }) => applyClusterSettings(core, context) });
 }
 
-/** The objects that exist only while a node is running. */
-interface RunningNode {
-  readonly engine: Engine;
-  readonly localNode: LocalNode;
+function applyClusterSettings({ config }: Core, { nodeTimeoutMs }: ClusterContext): void {
+  config['cluster-node-timeout'] = nodeTimeoutMs;
 }
 
 /**
@@ -63,19 +61,23 @@ export class ClusterNode {
   /** The TCP port. */
   readonly port: number;
   readonly #context: ClusterContext;
-  #engine: Engine;
+  readonly #server: NodeServer;
   /** The state that redis-server would keep in nodes.conf. */
   readonly #state: ClusterState;
-  #running: RunningNode | undefined;
+  #local: LocalNode | undefined;
   #lagMs = 0;
 
   /** @internal */
-  constructor({ engine, port }: ListeningEngine, state: ClusterState, context: ClusterContext) {
-    this.#engine = engine;
+  constructor(started: ListeningEngine, state: ClusterState, context: ClusterContext) {
+    this.#server = createNodeServer(started, context, {
+      configure: (core) => applyClusterSettings(core, context),
+      onKill: () => this.#leave(),
+      onRestart: () => this.#rejoin(),
+    });
     this.#state = state;
     this.#context = context;
     this.host = context.host;
-    this.port = port;
+    this.port = started.port;
     this.#startLocalNode();
   }
 
@@ -91,15 +93,12 @@ export class ClusterNode {
 
   /** Whether the node is running. */
   get isRunning(): boolean {
-    return this.#running !== undefined;
+    return this.#server.isRunning();
   }
 
-  /**
-   * The engine that holds the node's data. Calls on it are never redirected to other nodes. A restart creates a new
-   * engine.
-   */
+  /** The engine that holds the node's data. Calls on it are never redirected to other nodes. */
   get engine(): Engine {
-    return this.#engine;
+    return this.#server.engine;
   }
 
   /** The address that the node announces to clients and to other nodes. */
@@ -109,27 +108,23 @@ export class ClusterNode {
 
   /** @internal The part that talks to other nodes; undefined while the node is down. */
   get local(): LocalNode | undefined {
-    return this.#running?.localNode;
+    return this.#local;
   }
 
   /** Options that connect ioredis to this node alone, without a socket, or `undefined` while the node is down. */
   get client(): SocketlessOptions | undefined {
-    return this.#running?.engine.ioredis();
+    return this.isRunning ? this.engine.ioredis() : undefined;
   }
 
   /** Delays replication from the node's master by `ms` milliseconds. Call it with 0 to remove the delay. */
   lag(ms: number): void {
     this.#lagMs = ms;
-    this.#running?.localNode.role.setLag(ms);
+    this.#local?.role.setLag(ms);
   }
 
   /** Simulates a crash. Connections break, and the other nodes notice after `nodeTimeoutMs`. */
-  async kill(): Promise<void> {
-    const running = this.#running;
-    if (running === undefined) return;
-    this.#running = undefined;
-    running.localNode.leave();
-    await this.#context.serverHost.close(running.engine);
+  kill(): Promise<void> {
+    return this.#server.kill();
   }
 
   /**
@@ -139,30 +134,34 @@ export class ClusterNode {
    * When the promise resolves, the node has rejoined the cluster. A master that was replaced meanwhile is now a
    * replica.
    */
-  async restart(options: RestartOptions = {}): Promise<void> {
-    const surviving = findSurvivingData(options, this.#engine.core);
-    await this.kill();
-    const { engine } = await startEngine(this.#context, {
-      port: this.port,
-      recovered: (engine) => recoverData(engine.core, surviving),
-    });
-    this.#engine = engine;
+  restart(options: RestartOptions = {}): Promise<void> {
+    return this.#server.restart(options);
+  }
+
+  /** @internal */
+  close(): Promise<void> {
+    return this.#server.close();
+  }
+
+  #leave(): void {
+    this.#local?.leave();
+    this.#local = undefined;
+  }
+
+  #rejoin(): void {
     this.#state.restart(this.#context.world.nowMs());
     this.#startLocalNode();
     // Run two cluster ticks. In the first, the node pings the other nodes. In the second, it knows whether it may serve
     // its slots.
     for (let turn = 0; turn < 2; turn++) {
-      this.#running?.localNode.tick();
+      this.#local?.tick();
       this.#context.bus.deliverQueued();
     }
   }
 
   #startLocalNode(): void {
-    const engine = this.#engine;
-    const localNode = new LocalNode(engine.core, this.#state, this.#context.bus);
-    localNode.role.setLag(this.#lagMs);
-    this.#running = { engine, localNode };
-    engine.core.onShutDown = () => void this.kill();
+    this.#local = new LocalNode(this.engine.core, this.#state, this.#context.bus);
+    this.#local.role.setLag(this.#lagMs);
   }
 }
 

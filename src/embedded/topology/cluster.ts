@@ -255,7 +255,7 @@ export class Cluster {
   async close(): Promise<void> {
     this.#timer?.cancel();
     this.#timer = undefined;
-    await Promise.all(this.nodes.map((node) => node.kill()));
+    await Promise.all(this.nodes.map((node) => node.close()));
   }
 
   /** Calls {@link Cluster.close}, for `await using`. */

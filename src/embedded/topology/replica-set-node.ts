@@ -2,10 +2,10 @@
 import type { Core } from '../core/core.ts';
 import type { InProcessReplication, ServerAddress } from '../core/port/replication.ts';
 import type { Engine } from '../engine/engine.ts';
-import { findSurvivingData, type RestartOptions, recoverData } from '../engine/fault-option.ts';
+import type { RestartOptions } from '../engine/fault-option.ts';
 import type { MasterConfig, WatchedServer } from '../sentinel/monitor/watched-server.ts';
 import type { Network } from '../sentinel/network.ts';
-import { type ListeningEngine, type ServerContext, startServer } from './server.ts';
+import { createNodeServer, type ListeningEngine, type NodeServer, type ServerContext } from './server.ts';
 
 /** The state and settings that all servers of a replica set share. */
 export interface ReplicaSetContext extends ServerContext {
@@ -36,22 +36,23 @@ export class ReplicaSetNode implements WatchedServer {
    */
   hello: MasterConfig | undefined;
   readonly #context: ReplicaSetContext;
-  #engine: Engine;
-  #isRunning = true;
+  readonly #server: NodeServer;
   #lagMs = 0;
 
   /** @internal */
-  constructor({ engine, port }: ListeningEngine, context: ReplicaSetContext) {
+  constructor(started: ListeningEngine, context: ReplicaSetContext) {
     this.host = context.host;
-    this.port = port;
+    this.port = started.port;
     this.#context = context;
-    this.#engine = engine;
+    this.#server = createNodeServer(started, context, {
+      onRestart: (predecessor) => this.#rejoin(predecessor),
+    });
     this.#enableInProcessReplication();
   }
 
   /** Whether the server is running. */
   get isRunning(): boolean {
-    return this.#isRunning && !this.#engine.core.isClosed;
+    return this.#server.isRunning();
   }
 
   /** The role that the server believes it has. During a partition, the sentinels may disagree. */
@@ -59,9 +60,9 @@ export class ReplicaSetNode implements WatchedServer {
     return this.#replication.isReplica ? 'replica' : 'master';
   }
 
-  /** The engine that holds the server's data. A restart creates a new engine. */
+  /** The engine that holds the server's data. */
   get engine(): Engine {
-    return this.#engine;
+    return this.#server.engine;
   }
 
   /** The server that this one replicates, or `undefined` if this one is a master. */
@@ -76,41 +77,38 @@ export class ReplicaSetNode implements WatchedServer {
   }
 
   /** Simulates a crash. Connections break, and the sentinels notice after `downAfterMs`. */
-  async kill(): Promise<void> {
-    if (!this.#isRunning) return;
-    this.#isRunning = false;
-    await this.#context.serverHost.close(this.#engine);
+  kill(): Promise<void> {
+    return this.#server.kill();
   }
 
   /**
    * Restarts the server with the same address and role, killing it first if necessary. If it was the master and has
    * been replaced meanwhile, the sentinels turn it into a replica.
    */
-  async restart(options: RestartOptions = {}): Promise<void> {
-    const surviving = findSurvivingData(options, this.#engine.core);
-    await this.kill();
-    const old = this.#engine.core;
-    const { engine } = await startServer(this.#context, {
-      port: this.port,
-      prepare(engine) {
-        recoverData(engine.core, surviving);
-        engine.core.config.replicaof = old.config.replicaof;
-      },
-    });
-    this.#engine = engine;
-    this.#isRunning = true;
+  restart(options: RestartOptions = {}): Promise<void> {
+    return this.#server.restart(options);
+  }
+
+  /** @internal */
+  close(): Promise<void> {
+    return this.#server.close();
+  }
+
+  /** Keeps the role even if the other settings are lost, because Sentinel writes it to the configuration file. */
+  #rejoin(predecessor: Core): void {
+    this.engine.core.config.replicaof = predecessor.config.replicaof;
     this.#enableInProcessReplication();
     this.updateLink();
   }
 
   /** The `run_id` that `INFO` reports. It changes with every restart. */
   get runId(): string {
-    return this.#engine.core.identity.runId;
+    return this.engine.core.identity.runId;
   }
 
   /** The server's `replica-priority` setting, or 0 while it can't apply its master's writes. */
   get priority(): number {
-    return this.#replication.lastApplyError === undefined ? this.#engine.core.config['replica-priority'] : 0;
+    return this.#replication.lastApplyError === undefined ? this.engine.core.config['replica-priority'] : 0;
   }
 
   /** The replication offset, in bytes. */
@@ -129,13 +127,13 @@ export class ReplicaSetNode implements WatchedServer {
    */
   lead(loseLastMs = 0): void {
     this.#replication.promote({ loseLastMs });
-    this.#engine.core.config.replicaof = '';
+    this.engine.core.config.replicaof = '';
     this.#disconnectClients();
   }
 
   /** Makes the server a replica of the given address and disconnects its clients. The sentinels call this. */
   follow({ host, port }: ServerAddress): void {
-    this.#engine.core.config.replicaof = `${host} ${port}`;
+    this.engine.core.config.replicaof = `${host} ${port}`;
     this.updateLink();
     this.#disconnectClients();
   }
@@ -158,19 +156,19 @@ export class ReplicaSetNode implements WatchedServer {
   }
 
   get #replication(): InProcessReplication<Core> {
-    const replication = this.#engine.core.replication.get();
+    const replication = this.engine.core.replication.get();
     if (replication === undefined) throw new Error('this engine does not support replication');
     return replication;
   }
 
   /** The server named by the `replicaof` setting, which REPLICAOF and FAILOVER also change. */
   get #configuredMaster(): ReplicaSetNode | undefined {
-    const [host = '', port] = this.#engine.core.config.replicaof.split(' ');
+    const [host = '', port] = this.engine.core.config.replicaof.split(' ');
     return this.#context.nodeAt({ host, port: Number(port) });
   }
 
   #disconnectClients(): void {
-    for (const session of [...this.#engine.core.clients.sessions.values()])
+    for (const session of [...this.engine.core.clients.sessions.values()])
       if (!session.isReplica) session.peer.close({ flush: true });
   }
 

@@ -123,7 +123,7 @@ export class ReplicaSet {
         await sentinel.restart();
       }
     } catch (error) {
-      await Promise.all([...nodes, ...sentinels].map((node) => node.kill()));
+      await stopAll(sentinels, nodes);
       throw error;
     }
     return new ReplicaSet(resolved, { nodes, sentinels, network });
@@ -238,7 +238,7 @@ export class ReplicaSet {
   async close(): Promise<void> {
     this.#timer?.cancel();
     this.#timer = undefined;
-    await Promise.all([...this.sentinels, ...this.nodes].map((node) => node.kill()));
+    await stopAll(this.sentinels, this.nodes);
   }
 
   /** Calls {@link ReplicaSet.close}, for `await using`. */
@@ -257,4 +257,8 @@ export class ReplicaSet {
       this.#tick();
     }, this.#settings.downAfterMs / CHECKS_PER_DOWN_AFTER);
   }
+}
+
+function stopAll(sentinels: readonly SentinelNode[], nodes: readonly ReplicaSetNode[]): Promise<unknown> {
+  return Promise.all([...sentinels.map((each) => each.kill()), ...nodes.map((each) => each.close())]);
 }

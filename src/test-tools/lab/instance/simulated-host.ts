@@ -5,6 +5,7 @@
 import type { Core } from '../../../embedded/core/core.ts';
 import type { ServerAddress } from '../../../embedded/core/port/replication.ts';
 import type { Engine } from '../../../embedded/engine/engine.ts';
+import type { RestartOptions } from '../../../embedded/engine/fault-option.ts';
 import type { PortListener, ServerHost } from '../../../embedded/engine/server-host.ts';
 import type { Machine } from '../world/machine.ts';
 import type { EnginePool } from './engine-pool.ts';
@@ -51,6 +52,11 @@ export class SimulatedHost implements ServerHost {
     this.#stopListening(engine.core);
     for (const { peer } of [...engine.core.clients.sessions.values()]) peer.close({ flush: false });
     this.#pool.stop(engine);
+  }
+
+  recover({ core }: Engine, crashed: Engine, { memory }: RestartOptions): void {
+    if (memory !== 'lost') core.copyFrom(crashed.core);
+    core.scripts.ifCreated?.flush();
   }
 
   coreAt(port: number): Core | undefined {

@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Redis } from 'ioredis';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { Engine, manualClock, type OpenOptions, ReplicaSet } from '../../../../src/index.ts';
+import { Engine, manualClock, type OpenOptions } from '../../../../src/index.ts';
 
 function closeAfterTest(engine: Engine): Engine {
   onTestFinished(() => engine.close());
@@ -70,17 +70,6 @@ describe('a restart', () => {
     await failure;
     await engine.restart({ memory: 'lost' });
     expect(engine.call('DBSIZE')).toBe(0);
-  });
-
-  it('gives a node of a replica set the data of a snapshot', async () => {
-    await using group = await ReplicaSet.start({ replicas: 1, clock: manualClock() });
-    const { master } = group;
-    master.engine.call('SET', 'key', 'old');
-    const earlier = master.engine.snapshot();
-    master.engine.call('SET', 'key', 'new');
-    await master.restart({ memory: earlier });
-    expect(master.engine.call('GET', 'key')).toBe('old');
-    await expect(master.engine.kill()).rejects.toThrow('call kill() on the node');
   });
 });
 

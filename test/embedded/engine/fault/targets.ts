@@ -6,7 +6,13 @@ import { once } from 'node:events';
 import { Redis } from 'ioredis';
 import { createClient } from 'redis';
 import { onTestFinished } from 'vitest';
-import { Engine } from '../../../../src/index.ts';
+import {
+  Cluster,
+  Engine,
+  type FailoverOptions,
+  type ManualClock,
+  ReplicaSet,
+} from '../../../../src/index.ts';
 import { Redis as RedirectedRedis, servers } from '../../../../src/ioredis.ts';
 import { createClient as createRedirectedClient } from '../../../../src/redis.ts';
 import type { LockClient } from '../../../../src/redlock.ts';
@@ -104,6 +110,27 @@ function newEngine(): Engine {
   onTestFinished(() => engine.close());
   return engine;
 }
+
+/** The groups of servers. Each starts a master and a replica, which doesn't take over during a test unless it is told to. */
+export const GROUPS = [
+  {
+    name: 'Cluster',
+    async start(options: { clock?: ManualClock } = {}) {
+      const group = await Cluster.start({ masters: 1, replicas: 1, nodeTimeoutMs: 600_000, ...options });
+      onTestFinished(() => group.close());
+      const node = group.nodes[0]!;
+      return { group, node, failover: (fault: FailoverOptions) => group.failover(node, fault) };
+    },
+  },
+  {
+    name: 'ReplicaSet',
+    async start(options: { clock?: ManualClock } = {}) {
+      const group = await ReplicaSet.start({ replicas: 1, sentinels: 1, downAfterMs: 600_000, ...options });
+      onTestFinished(() => group.close());
+      return { group, node: group.master, failover: async (fault: FailoverOptions) => group.failover(fault) };
+    },
+  },
+] as const;
 
 let redirectedCount = 0;
 
