@@ -30,6 +30,7 @@ export const RELEASES = {
   '0.5.0': await load<ReleaseWithDropIn>('0.5.0'), // c7aeedb7
   '0.6.0': await load<ReleaseWithDropIn>('0.6.0'), // b6e6b712
   '0.7.0': await load<ReleaseWithDropIn>('0.7.0'), // 2397c39a
+  '0.8.0': await load<ReleaseWithDropIn>('0.8.0'), // 1edd065e
 };
 
 /** The manual of 0.7 told operators to announce a move with this script. Its argument is a number of seconds. */
