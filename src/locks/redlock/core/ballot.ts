@@ -6,7 +6,7 @@
  * reducer in round.ts, so the reducer only takes over when anything else happens, or when a caller needs the details.
  */
 import type { World } from '../../../base/world.ts';
-import type { Quorum } from './quorum.ts';
+import { isQuorum, type Quorum } from './quorum.ts';
 import type { Claim, LeaseRequest } from './request.ts';
 import {
   askedInstances,
@@ -106,7 +106,7 @@ export class Ballot {
   /** A round that was won becomes `lost` when its lock ends. */
   get phase(): Round['phase'] {
     if (this.#round !== undefined) return this.#round.phase;
-    if (this.#grantingInstances.length < this.#rules.quorum.votes) return 'voting';
+    if (!isQuorum(this.#rules.quorum, this.#grantingInstances.length)) return 'voting';
     return this.#hasLockEnded ? 'lost' : 'won';
   }
 
@@ -138,7 +138,7 @@ export class Ballot {
       vote.kind === 'granted' &&
       (granted.length === 0 || (vote.token === this.#token && !granted.includes(instance)));
     if (isEqualGrant && this.#round === undefined && !this.#hasLockEnded) {
-      const isLast = granted.length === this.#rules.quorum.votes - 1;
+      const isLast = this.phase === 'voting' && isQuorum(this.#rules.quorum, granted.length + 1);
       if (isLast) this.tookMs = this.elapsedMs;
       if (!isLast || this.tookMs < this.budgetMs) {
         this.#token = vote.token;

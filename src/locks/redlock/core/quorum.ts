@@ -66,6 +66,11 @@ export function quorumOf(instances: number, tolerate: FaultBudget = {}, votes?: 
   };
 }
 
+/** The majority rule: whether this many instances decide a round. Every count of votes for a lock goes through here. */
+export function isQuorum({ votes }: Pick<Quorum, 'votes'>, count: number): boolean {
+  return count >= votes;
+}
+
 /**
  * Returns how many other instances must be read to be sure that they overlap every earlier quorum. With n instances and
  * a quorum of q, that is n − q + 1.

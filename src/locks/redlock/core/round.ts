@@ -13,6 +13,7 @@
  * largest token that it gets. So later holders have larger tokens, regardless of any clock. (An instance that grants a
  * larger token after ours has been chosen is `surplus`: it stores our lock value, but is never counted.)
  */
+import { isQuorum } from './quorum.ts';
 import type { Vote } from './vote.ts';
 
 /** The state of one instance within the round. */
@@ -202,7 +203,7 @@ function decideIfPossible(round: Round, elapsedMs: number): RoundTransition {
 }
 
 function decideVotingPhase(round: Round): RoundTransition {
-  const { votes } = round.rule;
+  const { rule } = round;
   let [granted, asked, spare, token] = [0, 0, 0, 0];
   for (const state of round.instanceStates) {
     if (state.kind === 'granted') {
@@ -211,9 +212,9 @@ function decideVotingPhase(round: Round): RoundTransition {
     } else if (state.kind === 'asked') asked++;
     else if (state.kind === 'spare') spare++;
   }
-  if (granted + asked + spare < votes) return loseRound(round, false);
+  if (!isQuorum(rule, granted + asked + spare)) return loseRound(round, false);
   // Ask the spares only after all others have replied, because if a quorum refuses, the spares can't help.
-  if (granted < votes) return asked === 0 ? askSpares(round) : [round, NO_EFFECTS];
+  if (!isQuorum(rule, granted)) return asked === 0 ? askSpares(round) : [round, NO_EFFECTS];
   return chooseToken(round, token);
 }
 
@@ -242,12 +243,14 @@ function chooseToken(round: Round, token: number): RoundTransition {
 }
 
 function decideTokenRaisePhase(round: Round): RoundTransition {
-  const { votes } = round.rule;
+  const { rule } = round;
   const confirmed = countInstancesInState(round, 'confirmed');
-  if (confirmed >= votes) return [withPhase(round, 'won'), DECIDE_EFFECTS];
+  if (isQuorum(rule, confirmed)) return [withPhase(round, 'won'), DECIDE_EFFECTS];
   const open = confirmed + countInstancesInState(round, 'raising') + countInstancesInState(round, 'asked');
-  if (open >= votes) return [round, NO_EFFECTS];
-  return open + countInstancesInState(round, 'spare') < votes ? loseRound(round, false) : askSpares(round);
+  if (isQuorum(rule, open)) return [round, NO_EFFECTS];
+  return isQuorum(rule, open + countInstancesInState(round, 'spare'))
+    ? askSpares(round)
+    : loseRound(round, false);
 }
 
 function askSpares(round: Round): RoundTransition {

@@ -1,5 +1,26 @@
 import { describe, expect, it } from 'vitest';
 import { quorumOf, recoveryReadCountOf } from '../../../../src/locks/redlock/core/quorum.ts';
+import { advanceUntilSettled, serviceFixture } from '../../../support/redlock/quorum.ts';
+
+describe.each([1, 2, 3, 4, 5])('on %i servers', (servers) => {
+  // A refusal that arrives first takes a round off its fast path, so the two faults cover both ways of counting votes.
+  it.each(['request-lost', 'refused'] as const)(
+    'a lock is granted if and only if a majority grants it, with the fault %s on the others',
+    async (fault) => {
+      for (let granting = 0; granting <= servers; granting++) {
+        const { trueClock, nodes, pod } = serviceFixture(servers);
+        const locks = pod({ spareAfterMs: 0, ttlMs: 1_000 });
+        await locks.using('warm', () => {});
+        for (const [index, node] of nodes.entries())
+          node.linkBehaviour = () => (index < granting ? { replyDelayMs: 1 } : { fault });
+        const { value } = await advanceUntilSettled(trueClock, locks.tryAcquire('job'), 10);
+        expect(value, `with ${granting} grants`).toMatchObject(
+          granting > servers / 2 ? { isHeld: true } : { name: 'LockUnavailable' },
+        );
+      }
+    },
+  );
+});
 
 /** Draws the quorum for up to 9 servers, so that a change in the arithmetic shows up as a picture. */
 function drawQuorums(dataLoss: number): string {
