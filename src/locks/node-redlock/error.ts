@@ -1,7 +1,8 @@
 /** The errors and statistics of the `redlock` package, built from the replies that tidelock's locks report. */
 import type { Cluster, Redis } from 'ioredis';
 import { enableCrossCopyInstanceof } from '../../base/error.ts';
-import { SKIP_GRACE_ADVICE } from '../redlock/failure/advice.ts';
+import type { Quorum } from '../redlock/core/quorum.ts';
+import { describeMove, graceLeftMs, SKIP_GRACE_ADVICE } from '../redlock/failure/advice.ts';
 import { describeVote } from '../redlock/failure/describe-vote.ts';
 import type { Verdict } from '../redlock/failure/error.ts';
 import type { ReleaseVerdict } from '../redlock/failure/release-vote.ts';
@@ -89,14 +90,14 @@ export class UnconfirmedReleaseError extends Error {
   }
 }
 
-/** @param graceMs the time left in a grace period, if that is why the operation has failed */
+/** @param reason the sentences that follow redlock's own message */
 export function createNoQuorumError(
   attempts: readonly ExecutionStats[],
   cause?: unknown,
-  graceMs = 0,
+  reason = '',
 ): ExecutionError {
   return new ExecutionError(
-    NO_QUORUM_MESSAGE + describeGrace(graceMs),
+    NO_QUORUM_MESSAGE + reason,
     attempts.map((stats) => Promise.resolve(stats)),
     cause === undefined ? undefined : { cause },
   );
@@ -104,8 +105,12 @@ export function createNoQuorumError(
 
 export const NO_QUORUM_MESSAGE = 'The operation was unable to achieve a quorum during its retry window.';
 
-function describeGrace(leftMs: number): string {
+/** Returns the reason for `createNoQuorumError` if a grace period has caused the failure, and otherwise an empty string. */
+export function describeGrace(verdicts: readonly Verdict[], quorum: Quorum): string {
+  const leftMs = graceLeftMs(verdicts, quorum);
   if (leftMs === 0) return '';
+  const move = describeMove(verdicts, leftMs);
+  if (move !== undefined) return ` ${move}.`;
   const seconds = Math.ceil(leftMs / 1_000);
   return ` Redis has restarted or failed over, and grants no locks during a grace period, for ${seconds} s more. ${SKIP_GRACE_ADVICE}.`;
 }

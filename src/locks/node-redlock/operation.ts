@@ -6,7 +6,7 @@ import type { World } from '../../base/world.ts';
 import { driftAllowanceMs } from '../redlock/core/ballot.ts';
 import { Deadline } from '../redlock/core/deadline.ts';
 import { recoveryReadCountOf } from '../redlock/core/quorum.ts';
-import { graceLeftMs, pauseLeftMs } from '../redlock/failure/advice.ts';
+import { pauseLeftMs } from '../redlock/failure/advice.ts';
 import { LockLost, LockUnavailable, type Verdict } from '../redlock/failure/error.ts';
 import type { HeldLock } from '../redlock/hold/held-lock.ts';
 import type { Release } from '../redlock/hold/release.ts';
@@ -19,6 +19,7 @@ import { sleep } from '../redlock/wait/sleep.ts';
 import {
   createAlreadyExpiredError,
   createNoQuorumError,
+  describeGrace,
   ExecutionError,
   type ExecutionResult,
   type ExecutionStats,
@@ -187,8 +188,8 @@ export class Operation implements RetryPolicy {
     this.#padFailedAttemptsTo(maxRetriesOf(this.#settings) + 1);
     if (error.isContention && this.#quorum.clients.length > 1)
       await this.#quorum.awaitPendingReleases(this.#sortedResources, duration);
-    const graceMs = graceLeftMs(error.verdicts, this.#quorum.locks.quorum);
-    return createNoQuorumError(this.#failedAttempts, error, graceMs);
+    const reason = describeGrace(error.verdicts, this.#quorum.locks.quorum);
+    return createNoQuorumError(this.#failedAttempts, error, reason);
   }
 
   #waitsOut(verdicts: readonly Verdict[]): boolean {

@@ -2,6 +2,7 @@
 
 import { isError } from '../../../base/error.ts';
 import { textOf, toNumber } from '../../../client/normalise-reply.ts';
+import { hasKeyword } from './reply.ts';
 
 /** One server's reply to a request for a lock. */
 export type Vote =
@@ -31,7 +32,13 @@ export type Vote =
   /**
    * The server is in its grace period: it may have lost locks, so it grants no new ones for `leftMs` more milliseconds.
    */
-  | { readonly kind: 'quarantined'; readonly leftMs: number; readonly why?: QuarantineReason }
+  | {
+      readonly kind: 'quarantined';
+      readonly leftMs: number;
+      readonly why?: QuarantineReason;
+      /** Set if the server is taking over from another one, usually because an operator has run `tidelock pause-locks`. */
+      readonly isTakingOver?: true;
+    }
   /**
    * The grace period is over, but the server's fencing counters haven't been restored yet. `untilMs` is when the grace
    * period ended.
@@ -126,8 +133,7 @@ export function graceEndIn(answer: unknown): string {
 
 /** Returns the value of the holder that a `held` answer names, if it names one. */
 export function holderValueIn(answer: unknown): string | undefined {
-  const last: unknown = Array.isArray(answer) && answer[0] === 'held' ? answer.at(-1) : undefined;
-  return typeof last === 'string' && last.startsWith('=') ? last.slice(1) : undefined;
+  return hasKeyword(answer, 'held') ? answer.find((word) => word.startsWith('='))?.slice(1) : undefined;
 }
 
 /** Whether the instance is unreachable or has lost data, neither of which is likely to change in the next moment. */
@@ -148,6 +154,7 @@ function parseHeldVote(answer: readonly unknown[], pttlMs: number): Vote {
 function parseQuarantineVote(answer: readonly unknown[], leftMs: number): Vote {
   if (!(leftMs >= 0)) return malformedVote(answer);
   const cause = textOf(answer[2]) ?? '';
+  if (cause === 'replaced') return { kind: 'quarantined', leftMs, isTakingOver: true };
   const why = cause === 'failback' ? 'promoted' : cause;
   if (!QUARANTINE_REASONS.includes(why)) return { kind: 'quarantined', leftMs };
   return { kind: 'quarantined', leftMs, why: why as QuarantineReason };

@@ -46,6 +46,15 @@ export function pauseLeftMs(verdicts: readonly Verdict[], quorum: Quorum): numbe
   return graceLeftMs(paused, quorum);
 }
 
+/** Explains a pause if a move to another Redis has caused it. */
+export function describeMove(verdicts: readonly Verdict[], leftMs: number): string | undefined {
+  if (!verdicts.some((verdict) => verdict.kind === 'quarantined' && verdict.isTakingOver)) return undefined;
+  return (
+    `Locks are paused for ${Math.ceil(leftMs / 1_000)} s more, for a move to this Redis. If you ran tidelock pause-locks, ` +
+    'you can run tidelock resume-locks once nobody holds a lock from the old one'
+  );
+}
+
 /** Returns the sentences to append to the error's message. */
 export function buildAdvice(verdicts: readonly Verdict[], quorum: Quorum): readonly string[] {
   const leftMs = graceLeftMs(verdicts, quorum);
@@ -53,6 +62,8 @@ export function buildAdvice(verdicts: readonly Verdict[], quorum: Quorum): reado
   if (errors.some(isReadOnlyError)) return [READ_ONLY_ADVICE];
   if (errors.some(isSlotMigrationError)) return [MIGRATING_ADVICE];
   if (leftMs === 0) return [];
+  const move = describeMove(verdicts, leftMs);
+  if (move !== undefined) return [move];
   const advice = `Redis may have lost locks that are still held, so it grants new ones again in ${Math.ceil(leftMs / 1_000)} s`;
   return [advice, ...(leftMs > LONG_GRACE_MS ? [LONG_GRACE_ADVICE] : []), SKIP_GRACE_ADVICE];
 }

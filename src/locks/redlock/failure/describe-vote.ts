@@ -25,6 +25,8 @@ export function describeVote(vote: Vote): string {
     case 'amnesiac':
       return "is new or has lost its data, and hasn't joined the quorum yet";
     case 'quarantined':
+      if (vote.isTakingOver)
+        return `is taking over from another server, and its grace period lasts ${vote.leftMs} ms more`;
       return `${QUARANTINE_CAUSES[vote.why ?? 'unsure']}, and its grace period lasts ${vote.leftMs} ms more`;
     case 'unrecovered':
       return 'is recovering its fencing counters';
