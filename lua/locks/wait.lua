@@ -7,31 +7,16 @@
 -- ARGV[6..]   seven for each request: number of resources; value; TTL in ms, or 0 to leave the queues; smallest token; ticket;
 --             client, which begins with `*` if it gathers; and the value whose locks this request takes over, which is that
 --             of the client's previous request, or of its reservations
--- Returns     a line for each request, as acquire.lua. `held` ends in `unqueued` if the holder is tidelock 0.1 or the
---             redlock package, whose releases ignore the queue
+-- Returns     a line for each request, as acquire.lua. `held` is followed by `unqueued` if the holder is tidelock 0.1 or the
+--             redlock package, whose releases ignore the queue, and by `unheard` if the client isn't subscribed here
 --- @include "part/record"
 if not is_checked then
   return 'unchecked'
 end
 --- @include "part/refusal"
 --- @include "part/grant"
-
--- A lock's queue is a sorted set of `client ttl_ms queued_at_ms value`, scored by ticket. Clients choose their tickets,
--- so that all servers of a quorum agree on the order. Waiters repeat their requests every second.
-local QUEUE_TTL_MS = 3000
-
-local function enqueue(queue, ticket, client, ttl_ms, value)
-  redis.call('ZADD', queue, ticket, string.format('%s %s %.0f %s', client, ttl_ms, now_ms(), value))
-  redis.call('PEXPIRE', queue, QUEUE_TTL_MS)
-end
-
-local function leave(queue, ticket, client)
-  for _, entry in ipairs(redis.call('ZRANGEBYSCORE', queue, ticket, ticket)) do
-    if string.sub(entry, 1, #client + 1) == client .. ' ' then
-      redis.call('ZREM', queue, entry)
-    end
-  end
-end
+--- @include "part/channel"
+--- @include "part/waiters"
 
 -- Reserves the resources up to the first that is taken, and returns the queue of that one.
 local function reserve(first, count, reservation)
@@ -64,7 +49,10 @@ local function wait(first, count, value, ttl_ms, least, ticket, client, replaced
   enqueue(KEYS[last + 1], ticket, client, ttl_ms, value)
   -- Only the values of later versions have a label, which follows the `@`.
   local holder = redis.pcall('GET', KEYS[first])
-  return type(holder) == 'string' and not string.find(holder, '@', 1, true) and answer .. ' unqueued' or answer
+  if type(holder) == 'string' and not string.find(holder, '@', 1, true) then
+    answer = answer .. ' unqueued'
+  end
+  return is_unheard(channel_of(KEYS[first], KEYS[last + 1]) .. ':to:' .. client) and answer .. ' unheard' or answer
 end
 
 local answers, key = {}, 3

@@ -33,7 +33,7 @@ const connectionsByClient = new WeakMap<BunClient, LockConnection>();
 export function bunInstance(client: BunClient, name: string): Instance {
   const connection = connectionsByClient.get(client) ?? new LockConnection(client);
   connectionsByClient.set(client, connection);
-  const { subscribe, close } = subscriptionMethodsOf(client, subscriptionSourceOf(client));
+  const { close, ...subscriptions } = subscriptionMethodsOf(client, subscriptionSourceOf(client));
   let isUser = false;
   const send: Send = (command) => {
     if (!isUser) connection.userCount++;
@@ -49,7 +49,7 @@ export function bunInstance(client: BunClient, name: string): Instance {
       onLost: (callback) => connection.lossListeners.push(callback),
     }),
     ...createServerQueries(send),
-    subscribe,
+    ...subscriptions,
     isClosed: () => connection.isClientClosed,
     close: () => {
       if (isUser && --connection.userCount === 0) connection.close();

@@ -98,6 +98,12 @@ export interface Instance {
     clock?: Pick<World, 'monotonicMs'>,
   ): Promise<Unsubscribe>;
   /**
+   * Closes the subscriber connections and reports their subscriptions as lost. It is called when the server that runs
+   * the scripts can't see a subscription, which has then stayed behind on a demoted master.
+   * @internal
+   */
+  dropSubscriptions?(): void;
+  /**
    * Returns the connection's current error, or `undefined` if none is known. If the server doesn't reply, this becomes
    * the `cause` of the `LockUnavailable`.
    */

@@ -21,10 +21,8 @@ export interface DuplicableClient {
     readonly host?: string;
     readonly port?: number;
     readonly keyPrefix?: string;
-    readonly failoverDetector?: boolean;
   };
   on(event: string | symbol, listener: () => void): unknown;
-  off(event: string, listener: () => void): unknown;
   duplicate(overrides: object): SubscribingClient;
 }
 
@@ -75,18 +73,8 @@ export function singleSubscriptionSource(client: DuplicableClient): Subscription
   return {
     resolveChannelName: async (channel) => (client.options?.keyPrefix ?? '') + channel,
     serverOfChannel: () => DEFAULT_SERVER_KEY,
-    open: (_, owner) => {
-      if (client.options?.failoverDetector === true) followFailovers(client, owner);
-      return openSubscriberConnection(client, owner, false);
-    },
+    open: (_, owner) => openSubscriberConnection(client, owner, false),
   };
-}
-
-/** The detector of the user's client closes its connection at a failover, and the subscriber must then move too. */
-function followFailovers(client: DuplicableClient, { signal, onLost }: ConnectionOwner): void {
-  const onClose = () => onLost();
-  client.on('close', onClose);
-  closeOnAbort(signal, () => client.off('close', onClose));
 }
 
 /** Subscribes at the master of the channel's slot, because sharded pub/sub messages are delivered within that shard. */

@@ -127,7 +127,7 @@ function singleServerMethodsOf(client: IoredisClient): Omit<Instance, 'name'> {
   watch.masterConnection ??= new MasterConnection(client, watch);
   const master = watch.masterConnection as MasterConnection<IoredisClient>;
   const own = connectionMethodsOf(client);
-  const { subscribe, close } = subscriptionMethodsOf(client, singleSubscriptionSource(client));
+  const { close, ...subscriptions } = subscriptionMethodsOf(client, singleSubscriptionSource(client));
   let [redirected, isClosed] = [own, false];
   const current = () => {
     if (master.current === undefined) return own;
@@ -147,7 +147,7 @@ function singleServerMethodsOf(client: IoredisClient): Omit<Instance, 'name'> {
     isReconnecting: () => current().isReconnecting(),
     probeServer: (world) => current().probeServer(world),
     lastFailedProbeAtMs: () => current().lastFailedProbeAtMs(),
-    subscribe,
+    ...subscriptions,
     close,
     leaveReplica: (nowMs) => {
       if (isClosed) return;

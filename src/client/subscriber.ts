@@ -10,6 +10,7 @@
  */
 
 import { RealWorld, type World } from '../base/world.ts';
+import { connectionWatchOf } from './connection-watch.ts';
 import type { Instance, Unsubscribe } from './instance.ts';
 import { textOf } from './normalise-reply.ts';
 
@@ -82,13 +83,14 @@ const subscribersByClient = new WeakMap<object, Subscriber>();
 export function subscriptionMethodsOf(
   client: object,
   source: SubscriptionSource,
-): Required<Pick<Instance, 'subscribe' | 'close'>> {
-  const subscriber = subscribersByClient.get(client) ?? new Subscriber(source);
+): Required<Pick<Instance, 'subscribe' | 'dropSubscriptions' | 'close'>> {
+  const subscriber = subscribersByClient.get(client) ?? new Subscriber(client, source);
   subscribersByClient.set(client, subscriber);
   const owner = {};
   return {
     subscribe: (channel, onMessage, onLost = () => {}, clock = new RealWorld()) =>
       subscriber.listen(channel, { owner, onMessage, onLost }, clock),
+    dropSubscriptions: subscriber.dropConnections,
     close: () => subscriber.close(owner),
   };
 }
@@ -98,8 +100,14 @@ class Subscriber {
   readonly #connections = new Map<string, Connection>();
   readonly #failures = new Map<string, Failure>();
 
-  constructor(source: SubscriptionSource) {
+  readonly dropConnections = (): void => {
+    for (const { close } of [...this.#connections.values()]) close();
+  };
+
+  constructor(client: object, source: SubscriptionSource) {
     this.#source = source;
+    // The requests may go to another server now, although the subscriber's own connection still works.
+    connectionWatchOf(client).reconnectListeners.add(this.dropConnections);
   }
 
   /**
@@ -245,13 +253,16 @@ export function closeOnAbort(signal: AbortSignal, close: () => unknown): void {
 export function createChannelPrefixer(
   keyAt: (script: string, key: string) => Promise<unknown>,
 ): SubscriptionSource['resolveChannelName'] {
-  let prefix: string | undefined;
+  let prefix: Promise<string> | undefined;
+  const lookUp = async (channel: string) =>
+    (textOf(await keyAt('return KEYS[1]', channel)) ?? channel).slice(0, -channel.length);
   return async (channel) => {
-    if (prefix === undefined) {
-      const key = textOf(await keyAt('return KEYS[1]', channel)) ?? channel;
-      prefix = key.slice(0, key.length - channel.length);
-    }
-    return prefix + channel;
+    // Concurrent subscriptions share one lookup, for each of which a pool would open a connection.
+    prefix ??= lookUp(channel).catch((error: unknown) => {
+      prefix = undefined;
+      throw error;
+    });
+    return (await prefix) + channel;
   };
 }
 

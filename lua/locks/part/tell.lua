@@ -1,7 +1,4 @@
--- Returns the channel of a lock. A plain name may also be one of the user's channels, so the queue's name is used there.
-local function channel_of(lock, queue)
-  return is_plain and queue or lock
-end
+--- @include "channel"
 
 -- Publishes with the command in `publish`, and returns the number of subscribers. On a cluster it also uses PUBLISH, for
 -- clients without sharded subscriptions.

@@ -1,5 +1,5 @@
 /** The specification of the lock scripts, part 2 of 4: how a lock is granted, extended, reclaimed and released. */
-import { enqueue, handOver, leave, publish } from './queue.ts';
+import { enqueue, handOver, isUnheard, leave, publish } from './queue.ts';
 import {
   counterOf,
   graceEndOf,
@@ -181,9 +181,8 @@ export function wait(server: Server, claim: Claim, client: string, ticket: numbe
   if (reply[0] !== 'held') return reply;
   enqueue(server, resource, { client, ticket, value: claim.value, ttlMs: claim.ttlMs });
   // Holders whose values have no label don't hand their locks over.
-  return resource.lock?.kind === 'exclusive' && !resource.lock.value.includes('@')
-    ? [...reply, 'unqueued']
-    : reply;
+  const isUnqueued = resource.lock?.kind === 'exclusive' && !resource.lock.value.includes('@');
+  return [...reply, ...(isUnqueued ? ['unqueued'] : []), ...(isUnheard(server, client) ? ['unheard'] : [])];
 }
 
 /** Like `acquire`, but a refused caller reserves its resources in order, and queues for the first that is taken. */

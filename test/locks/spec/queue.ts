@@ -20,6 +20,11 @@ export function publish(
   return to === undefined ? host.listeners.others : Number(host.listeners.clients.includes(to));
 }
 
+/** Whether the server can see that a client doesn't listen for its messages. */
+export function isUnheard({ host }: Server, client: string): boolean {
+  return host.listeners.areVisible && !host.listeners.clients.includes(client);
+}
+
 export function enqueue({ nowMs }: Server, resource: Resource, waiter: Omit<Waiter, 'queuedAtMs'>): void {
   const isSame = ({ client, value, ttlMs, queuedAtMs }: Waiter) =>
     client === waiter.client && value === waiter.value && ttlMs === waiter.ttlMs && queuedAtMs === nowMs;

@@ -34,6 +34,7 @@ import {
 } from '../core/vote.ts';
 import type { Verdict } from '../failure/error.ts';
 import { type BlockingHolder, parseHolder } from '../failure/holder.ts';
+import type { AnswerListener } from '../instance/request-batcher.ts';
 import { TIMER_RESOLUTION_MS, type TimedOperation } from '../instance/shared-timer.ts';
 import type { Cancellation } from './cancellation.ts';
 import { instanceTimeoutOf, replyTimeoutMs } from './option.ts';
@@ -48,6 +49,8 @@ export interface RoundParams extends BallotParams {
   readonly maxReplyWaitMs: number;
   /** The request that undoes an instance's grant if the round is lost. By default, a release request is sent. */
   readonly undo?: Request | undefined;
+  /** Called with each answer before it is counted, also after the round has been decided. */
+  readonly onAnswer?: AnswerListener;
   /** Called for each grant, also after the round has been decided. */
   readonly onGrant?: (instance: number) => void;
 }
@@ -81,6 +84,7 @@ export class RoundRunner implements TimedOperation {
   /** The holders that instances have named in their refusals. */
   #rivals: { readonly value: string; readonly pttlMs: number }[] | undefined;
   readonly #onAnswer = (answer: unknown, instance: number) => {
+    this.#params.onAnswer?.(answer, instance);
     const vote = this.#params.request.isAcquisition ? parseVote(answer) : parseExtensionVote(answer);
     const value = holderValueIn(answer);
     if (vote.kind === 'held' && value !== undefined)

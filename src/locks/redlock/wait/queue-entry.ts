@@ -24,6 +24,7 @@ import {
 import { type HandOver, parseHandOver } from '../core/vote.ts';
 import type { QuorumContext } from '../quorum/quorum-context.ts';
 import { type RoundParams, RoundRunner } from '../quorum/round-runner.ts';
+import type { ReleaseFeed } from './release-feed.ts';
 
 /**
  * How long the caller waits, after the first instance has handed the lock over to it, for the same message from the
@@ -46,6 +47,7 @@ export interface QueueEntryParams {
   /** The keys of the mutex, or of each permit. */
   readonly keys: readonly ResourceKeys[];
   readonly clientId: string;
+  readonly releaseFeed: ReleaseFeed;
   /** The caller's rank in the queue. By default, it is the time at which the caller joins. */
   readonly ticket: number | undefined;
   readonly ttlMs: number;
@@ -88,7 +90,7 @@ export class QueueEntry {
     wantedSlot?: number,
   ): RoundRunner {
     const { instanceSelector, tokenHints } = this.#context;
-    const { keys, ttlMs } = this.#params;
+    const { keys, ttlMs, clientId, releaseFeed } = this.#params;
     const slot = wantedSlot === undefined ? undefined : (this.#mostOfferedSlot() ?? wantedSlot);
     const instancesToAsk = [
       ...new Set([
@@ -105,7 +107,8 @@ export class QueueEntry {
     const claim = { resources: [keys[slot ?? 0]!], value, ...(slot !== undefined && { slot }) };
     const request = waitRequest(claim, ttlMs, hint, this.#position());
     this.#askedInstances = instancesToAsk;
-    this.#lastRound = new RoundRunner(this.#context, { ...terms, request, instancesToAsk });
+    const onAnswer = releaseFeed.followRequest(inboxChannelOf(claim.resources[0]!, clientId));
+    this.#lastRound = new RoundRunner(this.#context, { ...terms, request, instancesToAsk, onAnswer });
     return this.#lastRound;
   }
 

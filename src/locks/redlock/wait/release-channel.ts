@@ -23,7 +23,7 @@ export class ReleaseChannel {
   readonly #context: QuorumContext;
   readonly #name: string;
   readonly #listeners = new Set<ChannelListener>();
-  readonly #unsubscribes = new Set<Unsubscribe>();
+  readonly #unsubscribes = new Map<number, Unsubscribe>();
   readonly #retryTimers = new Set<Timer>();
   readonly #onIdleMessage: ChannelListener['onMessage'] | undefined;
   /** How many listeners have ever been added. */
@@ -41,6 +41,10 @@ export class ReleaseChannel {
   /** How many instances have confirmed the subscription. */
   get confirmedCount(): number {
     return this.#unsubscribes.size;
+  }
+
+  isConfirmedBy(instance: number): boolean {
+    return this.#unsubscribes.has(instance);
   }
 
   get hasListeners(): boolean {
@@ -64,18 +68,17 @@ export class ReleaseChannel {
   close(): void {
     this.#isClosed = true;
     for (const timer of this.#retryTimers) timer.cancel();
-    for (const stop of this.#unsubscribes) stop();
+    for (const stop of this.#unsubscribes.values()) stop();
     this.#unsubscribes.clear();
   }
 
   async #subscribe(batcher: RequestBatcher, failures: number): Promise<void> {
-    let stop: Unsubscribe | undefined;
-    let isLost = false;
+    let [isConfirmed, isLost] = [false, false];
     const instance = this.#context.batchers.indexOf(batcher);
     const onLost = () => {
       if (isLost) return;
       isLost = true;
-      if (stop !== undefined && this.#unsubscribes.delete(stop)) this.#scheduleResubscribe(batcher, 0);
+      if (isConfirmed && this.#unsubscribes.delete(instance)) this.#scheduleResubscribe(batcher, 0);
     };
     const unsubscribe = await batcher.subscribe(
       this.#name,
@@ -84,10 +87,8 @@ export class ReleaseChannel {
     );
     if (this.#isClosed) return unsubscribe?.();
     if (unsubscribe === undefined || isLost) return this.#scheduleResubscribe(batcher, failures + 1);
-    // Wrap `unsubscribe` in a new function, because `#unsubscribes` is a Set, and two subscriptions may return the same
-    // function.
-    stop = () => unsubscribe();
-    this.#unsubscribes.add(stop);
+    isConfirmed = true;
+    this.#unsubscribes.set(instance, unsubscribe);
     if (failures > 0) for (const listener of this.#listeners) listener.onMissedMessages();
   }
 

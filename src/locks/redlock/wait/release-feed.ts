@@ -3,6 +3,8 @@
  * listener, so that callers who compete often don't have to subscribe each time.
  */
 import type { Timer } from '../../../base/world.ts';
+import { hasKeyword } from '../core/reply.ts';
+import type { AnswerListener } from '../instance/request-batcher.ts';
 import { instanceTimeoutOf, replyTimeoutMs } from '../quorum/option.ts';
 import type { QuorumContext } from '../quorum/quorum-context.ts';
 import { type ChannelListener, ReleaseChannel } from './release-channel.ts';
@@ -18,6 +20,9 @@ const YIELD_AFTER_RELEASE_MS = 3;
 const MAX_MESSAGE_DELAY_MS = 250;
 /** The most locks for which a recent contended release is remembered. */
 const MAX_CONTENDED_LOCKS = 256;
+/** A server behind a proxy may never see a subscriber, so the pause between attempts to move one doubles up to this. */
+const MAX_MOVE_PAUSE_MS = 60_000;
+const FIRST_MOVE_PAUSE_MS = 500;
 
 /** One caller's subscription to some channels. */
 export interface Subscription {
@@ -41,6 +46,8 @@ export class ReleaseFeed {
    * the name of the lock's first channel.
    */
   readonly #contendedReleaseAtMs = new Map<string, number>();
+  /** The last time that each instance's subscriptions were moved, and how long to wait before the next. */
+  readonly #lastMoves = new Map<number, { readonly atMs: number; readonly pauseMs: number }>();
 
   constructor(context: QuorumContext) {
     this.#context = context;
@@ -105,6 +112,21 @@ export class ReleaseFeed {
   }
 
   /**
+   * Returns a listener for the answers to a request that is about to join a queue. If an instance has confirmed the
+   * subscription but answers that it has no subscriber, the two have reached different servers, as after a planned
+   * failover. The subscriptions then follow the requests.
+   */
+  followRequest(inbox: string): AnswerListener {
+    const channel = this.#channels.get(inbox);
+    const wasConfirmed = this.#context.allInstances.map((instance) => channel?.isConfirmedBy(instance));
+    return (answer, instance) => {
+      const isUnheard = hasKeyword(answer, 'held') && answer.includes('unheard');
+      if (isUnheard && wasConfirmed[instance] && channel?.isConfirmedBy(instance))
+        this.#moveSubscriptions(instance);
+    };
+  }
+
+  /**
    * Records a release by this process, so that it yields if other processes are waiting.
    * @param awaited the channels on which callers wait for this lock
    * @param listeners how many subscribers received the release, including this process
@@ -136,6 +158,17 @@ export class ReleaseFeed {
     }
     this.#closeCallbacks.clear();
     for (const name of [...this.#channels.keys()]) this.#close(name);
+  }
+
+  #moveSubscriptions(instance: number): void {
+    const { batchers, settings } = this.#context;
+    const nowMs = settings.world.monotonicMs();
+    const { atMs = Number.NEGATIVE_INFINITY, pauseMs = 0 } = this.#lastMoves.get(instance) ?? {};
+    if (nowMs < atMs + pauseMs) return;
+    const hasLastMoveHelped = nowMs > atMs + pauseMs + IDLE_CHANNEL_TIMEOUT_MS;
+    const nextPauseMs = hasLastMoveHelped ? FIRST_MOVE_PAUSE_MS : Math.min(2 * pauseMs, MAX_MOVE_PAUSE_MS);
+    this.#lastMoves.set(instance, { atMs: nowMs, pauseMs: nextPauseMs });
+    batchers[instance]?.instance.dropSubscriptions?.();
   }
 
   #open(name: string, onIdleMessage: ChannelListener['onMessage'] | undefined): ReleaseChannel {

@@ -153,10 +153,18 @@ export class Waiter implements Waker {
   }
 
   #createQueueEntry(): QueueEntry | undefined {
-    const { context, clientId, onOrphanedGrant } = this.#services;
+    const { context, clientId, releaseFeed, onOrphanedGrant } = this.#services;
     const { queueKeys: keys, queueTicket: ticket, ttlMs } = this.#params;
     if (keys === undefined) return undefined;
-    return new QueueEntry(context, { keys, clientId, ticket, ttlMs, wake: this.wakeUp, onOrphanedGrant });
+    return new QueueEntry(context, {
+      keys,
+      clientId,
+      releaseFeed,
+      ticket,
+      ttlMs,
+      wake: this.wakeUp,
+      onOrphanedGrant,
+    });
   }
 
   readonly wakeUp = (): void => {
