@@ -1,7 +1,8 @@
 /** Reads what `explore` needs from its surroundings: the replay code, the test's clock and timeout, and the CI system. */
 import { relative, sep } from 'node:path';
 import { realDateNow } from '../../base/event-loop.ts';
-import { isUserFrame, parseFrames } from './runtime/call-site.ts';
+import { parseFrames } from '../simulation/stack-frame.ts';
+import { isUserFrame } from './runtime/call-site.ts';
 
 const SCHEDULE_VARIABLE = 'TIDELOCK_ORDER';
 

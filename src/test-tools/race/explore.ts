@@ -2,6 +2,7 @@
 import { dirname } from 'node:path';
 import type { Redis } from 'ioredis';
 import type { RedisClientType } from 'redis';
+import { parseFrames } from '../simulation/stack-frame.ts';
 import {
   applicationEnv,
   explainReplayMismatch,
@@ -21,7 +22,7 @@ import { formatRaceHeadline, RaceFound } from './report/race-found.ts';
 import { buildTable, type Table } from './report/row.ts';
 import { drawSchedule } from './report/schedule-svg.ts';
 import { formatTable } from './report/table-text.ts';
-import { findCallSite, isUserFrame, parseFrames, type SourceMapper } from './runtime/call-site.ts';
+import { findCallSite, isUserFrame, type SourceMapper } from './runtime/call-site.ts';
 import { createScenario } from './scenario.ts';
 import { MAX_MOVES } from './schedule/execution.ts';
 import { formatReplayCode, parseReplayCode } from './schedule/replay-code.ts';

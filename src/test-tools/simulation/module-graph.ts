@@ -10,11 +10,14 @@ import { fileURLToPath, pathToFileURL } from 'node:url';
 import { evaluateInThisRealm } from '../../base/evaluate.ts';
 import type { World } from '../../base/world.ts';
 import { createProcessEnvironment } from './builtin.ts';
-import { type LoadMethod, packageDirectoryOf, resolveModule } from './es-module/resolve.ts';
-import { detectFileKind, IMPORT_META_VARIABLE, toModuleNamespace, translate } from './es-module/translate.ts';
+import { toModuleNamespace } from './es-module/module-format.ts';
+import { type LoadMethod, packageDirectoryOf } from './es-module/resolve.ts';
+import { IMPORT_META_VARIABLE } from './es-module/translate.ts';
 import { ModuleMocks } from './module-mocks.ts';
 import { type Network, NO_NETWORK } from './network.ts';
 import { NO_MONITOR, type ProcessMonitor } from './process-monitor.ts';
+import { Project } from './project.ts';
+import { LOADED_COPY_SUFFIX } from './stack-frame.ts';
 
 /** The maximum number of modules that one process may load. */
 const MAX_MODULES = 5_000;
@@ -26,12 +29,6 @@ interface CompiledFile {
   readonly outer: ModuleWrapper;
   readonly isEsModule: boolean;
 }
-
-/**
- * Caches resolved module paths, separately for each directory that modules are imported from. Processes that share
- * compiled files also share this cache.
- */
-const RESOLUTION_CACHES = new WeakMap<CompiledFiles, Map<string, string>>();
 
 /** A compiled file's outer wrapper. It takes a process's globals and returns the module function. */
 type ModuleWrapper = (...globals: unknown[]) => (...module: unknown[]) => unknown;
@@ -73,14 +70,10 @@ export interface GraphOptions {
    * Supplies ready-made exports for a file path or built-in module name. Returns undefined to load the module normally.
    */
   readonly provideExports?: (name: string) => unknown;
-  /** Resolves a specifier to a file. Defaults to Node's algorithm. */
-  readonly resolve?: typeof resolveModule;
-  /** Translates a file to CommonJS. Defaults to esbuild. */
-  readonly translate?: typeof translate;
-  /** Whether a translated file uses top-level await, and so must be loaded with `evaluate`. */
-  readonly hasTopLevelAwait?: (file: string) => boolean;
-  /** Returns the name to show for a file in stack traces. Defaults to its path. */
-  readonly scriptName?: (file: string) => string;
+  /** Resolves and translates files. Defaults to the project in the working directory. */
+  readonly project?: Project;
+  /** Set this if you load each module that has top-level await with `evaluate`, before it is imported. */
+  readonly allowsTopLevelAwait?: boolean;
 }
 
 /** The modules of one process. */
@@ -90,20 +83,20 @@ export class ModuleGraph {
   readonly #globalValues: readonly unknown[];
   readonly #modules = new Map<string, Module>();
   readonly #compiledFiles: CompiledFiles;
-  readonly #resolutionCache: Map<string, string>;
+  readonly #project: Project;
   readonly #monitor: ProcessMonitor;
   readonly #provideExports: (name: string) => unknown;
-  readonly #options: GraphOptions;
-  readonly #mocks = new ModuleMocks((name, from, loadMethod) => this.#resolve(name, from, loadMethod));
+  readonly #allowsTopLevelAwait: boolean;
+  readonly #mocks: ModuleMocks;
 
   constructor(world: World, options: GraphOptions = {}) {
     const { compiledFiles = new Map(), network = NO_NETWORK, monitor = NO_MONITOR, env = {} } = options;
     this.#compiledFiles = compiledFiles;
-    this.#options = options;
+    this.#allowsTopLevelAwait = options.allowsTopLevelAwait ?? false;
     this.#monitor = monitor;
     this.#provideExports = options.provideExports ?? (() => undefined);
-    this.#resolutionCache = RESOLUTION_CACHES.get(compiledFiles) ?? new Map();
-    RESOLUTION_CACHES.set(compiledFiles, this.#resolutionCache);
+    this.#project = options.project ?? new Project(process.cwd());
+    this.#mocks = new ModuleMocks(this.#project);
     const isLoadedPackageFile = (path: string) => this.#isLoadedPackageFile(path);
     const { builtins, globals } = createProcessEnvironment(world, {
       network,
@@ -175,19 +168,9 @@ export class ModuleGraph {
   }
 
   #resolveAndLoad(name: string, from: string, loadMethod: LoadMethod): Module {
-    const file = this.#resolve(name, from, loadMethod);
+    const file = this.#project.resolve(name, from, loadMethod);
+    if (!isAbsolute(file)) throw new ForbiddenModule(name, from);
     return this.#modules.get(file) ?? this.#load(file);
-  }
-
-  #resolve(name: string, from: string, loadMethod: LoadMethod): string {
-    const label = `${loadMethod}\0${dirname(from)}\0${name}`;
-    let file = this.#resolutionCache.get(label);
-    if (file === undefined) {
-      file = (this.#options.resolve ?? resolveModule)(name, from, loadMethod);
-      if (!isAbsolute(file)) throw new ForbiddenModule(name, from);
-      this.#resolutionCache.set(label, file);
-    }
-    return file;
   }
 
   #load(file: string): Module {
@@ -207,7 +190,12 @@ export class ModuleGraph {
     const inner = outer(...this.#globalValues);
     if (isEsModule) {
       const importFrom = (name: string) => this.#import(name, file);
-      module.evaluationPromise = inner(module.exports, importFrom, module, createImportMeta(file));
+      module.evaluationPromise = inner(
+        module.exports,
+        importFrom,
+        module,
+        createImportMeta(file, this.#project),
+      );
       return;
     }
     const require = (name: string) => this.require(name, file);
@@ -220,17 +208,19 @@ export class ModuleGraph {
   #compile(file: string): CompiledFile {
     let compiled = this.#compiledFiles.get(file);
     if (compiled === undefined) {
-      const { isEsModule, loader } = detectFileKind(file);
-      const text = readFileSync(file, 'utf8').replace(/^#!.*/, '');
-      const { translate: toCommonJs = translate, hasTopLevelAwait, scriptName } = this.#options;
-      const body =
-        loader === undefined ? text : this.#monitor.runUnmonitored(() => toCommonJs(text, loader, file));
-      const keyword = hasTopLevelAwait?.(file) ? 'async function' : 'function';
+      const { code, isEsModule, hasTopLevelAwait } = this.#monitor.runUnmonitored(() =>
+        this.#project.read(file),
+      );
+      if (hasTopLevelAwait && !this.#allowsTopLevelAwait)
+        throw new Error(
+          `${file} uses top-level await, which the lab's require can't wait for. Replace that module with a mock, in the second argument of require.`,
+        );
+      const keyword = hasTopLevelAwait ? 'async function' : 'function';
       const given = isEsModule ? ES_MODULE_PARAMETERS : COMMON_JS_PARAMETERS;
       const mode = isEsModule ? "'use strict';" : '';
-      const source = `(function (${this.#globalNames.join(', ')}) { return ${keyword} (${given}) { ${mode}${body}\n}; })`;
+      const source = `(function (${this.#globalNames.join(', ')}) { return ${keyword} (${given}) { ${mode}${code}\n}; })`;
       compiled = {
-        outer: evaluateInThisRealm(source, scriptName?.(file) ?? file) as ModuleWrapper,
+        outer: evaluateInThisRealm(source, file + LOADED_COPY_SUFFIX) as ModuleWrapper,
         isEsModule,
       };
       this.#compiledFiles.set(file, compiled);
@@ -239,8 +229,8 @@ export class ModuleGraph {
   }
 }
 
-function createImportMeta(file: string): object {
-  const resolve = (name: string) => pathToFileURL(resolveModule(name, file, 'import')).href;
+function createImportMeta(file: string, project: Project): object {
+  const resolve = (name: string) => pathToFileURL(project.resolve(name, file, 'import')).href;
   return { url: pathToFileURL(file).href, filename: file, dirname: dirname(file), resolve };
 }
 

@@ -1,31 +1,29 @@
 /**
- * The modules that a test has replaced in one simulated process. A path is compared by the file that it resolves to,
- * so every relative import of that file gets the mock. A package or path alias must match as written.
+ * The modules that a test has replaced in one simulated process. A path or path alias is compared by the file that it
+ * resolves to, so every import of that file gets the mock. A package or path alias also matches as written.
  */
-import { dirname, isAbsolute, resolve } from 'node:path';
+import { dirname, resolve } from 'node:path';
+import { toModuleNamespace } from './es-module/module-format.ts';
 import type { LoadMethod } from './es-module/resolve.ts';
-import { toModuleNamespace } from './es-module/translate.ts';
-
-/** Resolves a specifier to a file, and throws if there is none. */
-type Resolve = (name: string, from: string, loadMethod: LoadMethod) => string;
+import { isPath, type Project } from './project.ts';
 
 export class ModuleMocks {
-  readonly #resolve: Resolve;
+  readonly #project: Project;
   readonly #exportsById = new Map<string, unknown>();
 
-  constructor(resolveFile: Resolve) {
-    this.#resolve = resolveFile;
+  constructor(project: Project) {
+    this.#project = project;
   }
 
   add(name: string, from: string, exports: unknown): void {
-    this.#exportsById.set(this.#identify(name, from), exports);
+    for (const id of this.#listIds(name, from)) this.#exportsById.set(id, exports);
   }
 
   /** Returns the result of loading a mocked module. For an `import`, a `default` property is the default export. */
   find(name: string, from: string, loadMethod: LoadMethod): { readonly exports: unknown } | undefined {
     if (this.#exportsById.size === 0) return undefined;
-    const id = this.#identify(name, from);
-    if (!this.#exportsById.has(id)) return undefined;
+    const id = this.#listIds(name, from).find((each) => this.#exportsById.has(each));
+    if (id === undefined) return undefined;
     const exports = this.#exportsById.get(id);
     if (loadMethod === 'require') return { exports };
     const hasDefault = Object.hasOwn(Object(exports), 'default');
@@ -34,10 +32,15 @@ export class ModuleMocks {
     };
   }
 
-  #identify(name: string, from: string): string {
-    if (!name.startsWith('.') && !isAbsolute(name)) return name.replace(/^node:/, '');
+  #listIds(name: string, from: string): readonly string[] {
+    if (isPath(name)) return [this.#resolvePath(name, from)];
+    const file = this.#project.resolveAlias(name, from);
+    return file === undefined ? [name.replace(/^node:/, '')] : [name, file];
+  }
+
+  #resolvePath(name: string, from: string): string {
     try {
-      return this.#resolve(name, from, 'require');
+      return this.#project.resolve(name, from, 'require');
     } catch {
       return resolve(dirname(from), name).replace(/\.[cm]?[jt]s$/, '');
     }

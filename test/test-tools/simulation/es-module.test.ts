@@ -8,13 +8,17 @@ import { dirname, join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { ManualWorld } from '../../../src/base/world.ts';
 import { ModuleGraph } from '../../../src/test-tools/simulation/module-graph.ts';
+import { Project } from '../../../src/test-tools/simulation/project.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'tidelock-es-module-'));
 afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
 let projects = 0;
 /** Writes the files, and requires the first one in a new simulated process. */
-function run(files: Readonly<Record<string, string>>, world = new ManualWorld({ startMs: 5_000 })) {
+function run(
+  files: Readonly<Record<string, string>>,
+  { world = new ManualWorld({ startMs: 5_000 }), mocks = {} } = {},
+) {
   const home = join(directory, `${++projects}`);
   for (const [name, text] of Object.entries(files)) {
     mkdirSync(dirname(join(home, name)), { recursive: true });
@@ -22,7 +26,10 @@ function run(files: Readonly<Record<string, string>>, world = new ManualWorld({ 
   }
   const [first = ''] = Object.keys(files);
   const name = first.startsWith('node_modules/') ? (first.split('/')[1] ?? '') : `./${first}`;
-  return new ModuleGraph(world).require(name, join(home, 'process.js')) as Record<string, unknown>;
+  const project = new Project(home);
+  const graph = new ModuleGraph(world, { project });
+  for (const [mocked, exports] of Object.entries(mocks)) graph.mock(mocked, project.testFile, exports);
+  return graph.require(name, project.testFile) as Record<string, unknown>;
 }
 
 describe('an ES module in a simulated process', () => {
@@ -89,7 +96,7 @@ describe('an ES module in a simulated process', () => {
       import { setTimeout } from 'node:timers/promises';
       export const said = [];
       setTimeout(10).then(() => said.push(1));`;
-    const { said } = run({ 'main.mjs': main }, world);
+    const { said } = run({ 'main.mjs': main }, { world });
     world.advance(9);
     await Promise.resolve();
     expect(said).toEqual([]);
@@ -108,7 +115,7 @@ describe('an ES module in a simulated process', () => {
   it.each([
     ["import 'node:repl';", 'requires node:repl, which the lab does not simulate'],
     ["import './nowhere.mjs';", "Cannot find module './nowhere.mjs'"],
-    ['await 1;', 'Top-level await is currently not supported'],
+    ['await 1;', 'main.mjs uses top-level await'],
   ])('throws for the unsupported code %s', (main, message) =>
     expect(() => run({ 'main.mjs': main })).toThrow(message),
   );
@@ -155,5 +162,64 @@ describe('TypeScript in a simulated process', () => {
     const main =
       "const path: typeof import('path') = require('path'); module.exports = { end: path.extname(__filename) };";
     expect(run({ 'main.cts': main }).end).toBe('.cts');
+  });
+});
+
+describe('tsconfig.json in a simulated process', () => {
+  const tsconfig = (compilerOptions: object) => JSON.stringify({ compilerOptions });
+  const ALIASES = tsconfig({ paths: { '@/*': ['./src/*'] } });
+
+  it.each([
+    [
+      { experimentalDecorators: true },
+      'export let seen; class Locks { constructor(@((_, __, index) => { seen = index + 1; }) redis) {} }',
+    ],
+    [
+      { target: 'es2021' },
+      'class Locks { client = this.pool.client; constructor(private pool) {} } export const seen = new Locks({ client: 1 }).client;',
+    ],
+    [{ baseUrl: '.' }, "export { seen } from 'src/one';"],
+    [{ paths: { '@/*': ['./missing/*', './src/*'] } }, "export { seen } from '@/one.js';"],
+  ])('applies %j, also through `extends`', (options, main) => {
+    const configs = { 'tsconfig.json': '{ "extends": "./base.json" }', 'base.json': tsconfig(options) };
+    expect(run({ 'main.ts': main, 'src/one.ts': 'export const seen = 1;', ...configs }).seen).toBe(1);
+  });
+
+  it("prefers a workspace's own aliases to those of the root", () => {
+    const files = {
+      'api/main.ts': "export * from '@/name'; export * from '@/shared';",
+      'api/tsconfig.json': ALIASES,
+      'api/src/name.ts': "export const name = 'api';",
+      'tsconfig.json': ALIASES,
+      'src/name.ts': "export const name = 'root';",
+      'src/shared.ts': 'export const shared = true;',
+    };
+    expect(run(files)).toMatchObject({ name: 'api', shared: true });
+  });
+
+  it.each([
+    ['./src/redis.ts', '@/redis'],
+    ['@/redis', './src/redis'],
+  ])('applies a mock of %s to an import of %s', (mocked, imported) => {
+    const files = {
+      'main.ts': `export { redis } from '${imported}';`,
+      'src/redis.ts': "throw new Error('the real module ran');",
+      'tsconfig.json': ALIASES,
+    };
+    expect(run(files, { mocks: { [mocked]: { redis: 1 } } }).redis).toBe(1);
+  });
+
+  it("doesn't let redis.ts hide the package of that name from the test, or from itself", () => {
+    const installed = { 'node_modules/redis/index.js': 'exports.seen = 1;' };
+    const own = {
+      'redis.ts': "import * as redis from 'redis'; export const seen = redis.seen + 1;",
+      'tsconfig.json': tsconfig({ baseUrl: '.' }),
+    };
+    expect([run({ ...installed, ...own }).seen, run({ ...own, ...installed }).seen]).toEqual([1, 2]);
+  });
+
+  it("is ignored if it can't be read", () => {
+    const files = { 'main.ts': 'export const seen = 1;', 'tsconfig.json': '{ "extends": "./missing.json" }' };
+    expect(run(files).seen).toBe(1);
   });
 });

@@ -156,7 +156,8 @@ export interface ClientContext {
   readonly world: World;
   /**
    * Loads a package or file inside the simulated process, where it gets simulated clocks, timers and sockets. Load your
-   * library with this function, not with `import`. Paths are relative to the `directory` option.
+   * library with this function, not with `import`. Paths are relative to the `directory` option. Path aliases and
+   * decorators work as your tsconfig.json says.
    *
    * `mocks` replaces other modules with the exports that you give, for the rest of the process. Name a file by its path
    * from `directory`, and a package or path alias as your code imports it. It doesn't have to exist.

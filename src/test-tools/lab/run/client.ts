@@ -14,6 +14,7 @@ import { CriticalSection } from './critical-section.ts';
 import type { FencedStore } from './fenced-store.ts';
 import type { LateCalls } from './late-calls.ts';
 import type { CompletePlan } from './plan.ts';
+import type { StartedLibrary } from './start-library.ts';
 import {
   NotGrantedError,
   type TransferTicket,
@@ -38,7 +39,7 @@ export interface ClientContext {
   /** Set if the plan has late calls. */
   readonly lateCalls: LateCalls | undefined;
   /** Starts the library in a process. */
-  readonly startLibrary: (machine: Machine, sender: () => SendingCall) => BasicLock;
+  readonly startLibrary: (machine: Machine, sender: () => SendingCall) => StartedLibrary;
 }
 
 /** An `acquire` call that hasn't settled yet. */
@@ -70,7 +71,7 @@ export class Client {
   readonly #context: ClientContext;
   readonly #random: SeededRandom;
   #machine: Machine;
-  #library: BasicLock | undefined;
+  #library: StartedLibrary | undefined;
   /** The number of remaining rounds for each caller. */
   readonly #roundsLeftByCaller: number[];
   /** The number of the process's latest `acquire` call, or 0 while it starts. */
@@ -110,8 +111,9 @@ export class Client {
             : this.#currentCallNumber,
       }));
       this.#library = library;
-      if (library.holder === undefined) this.#roundsLeftByCaller.length = 1;
-      for (const caller of this.#roundsLeftByCaller.keys()) void this.#runCaller(machine, library, caller);
+      if (library.lock.holder === undefined) this.#roundsLeftByCaller.length = 1;
+      for (const caller of this.#roundsLeftByCaller.keys())
+        void this.#runCaller(machine, library.lock, caller);
     });
   }
 
@@ -139,8 +141,8 @@ export class Client {
     this.#machine.scheduleAfter(1, () => {
       const library = this.#library;
       if (library !== undefined && this.#machine.referencedTimerCount > 0)
-        for (const { section, held } of this.#abandoned) void this.#release(library, section, held);
-      void library?.close?.();
+        for (const { section, held } of this.#abandoned) void this.#release(library.lock, section, held);
+      void library?.close();
     });
   }
 

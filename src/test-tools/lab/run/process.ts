@@ -2,10 +2,11 @@
  * Sets up a simulated process for third-party code, with its own modules, a simulated network and a monitor. At the
  * `socket` level, the process also gets a real client for each instance.
  */
-import { join } from 'node:path';
+
 import type { Instance } from '../../../client/instance.ts';
 import { type LockClient, toInstance } from '../../../client/to-instance.ts';
 import { type CompiledFiles, ModuleGraph } from '../../simulation/module-graph.ts';
+import { Project } from '../../simulation/project.ts';
 import type { ClientAdapter, ClientContext } from '../adapter/adapter.ts';
 import { recordOwners } from '../history/lock-value.ts';
 import type { Recorder, SendingCall } from '../history/recorder.ts';
@@ -25,8 +26,7 @@ export interface ProcessContext {
   /** Returns the client and call that the process is currently acting for. */
   readonly sender: () => SendingCall;
   readonly compiledFiles: CompiledFiles;
-  /** The directory from which packages are resolved. */
-  readonly directory: string;
+  readonly project: Project;
   readonly application: Pick<ClientAdapter, 'createsClients' | 'env'>;
 }
 
@@ -36,8 +36,18 @@ export interface ProcessModules {
   readonly require: ClientContext['require'];
 }
 
+/** Runs that share their compiled files also share a project for each directory, and with it its caches. */
+const PROJECTS = new WeakMap<CompiledFiles, Map<string, Project>>();
+
+export function openProject(directory: string, compiledFiles: CompiledFiles): Project {
+  const projects = PROJECTS.get(compiledFiles) ?? new Map<string, Project>();
+  const project = projects.get(directory) ?? new Project(directory);
+  PROJECTS.set(compiledFiles, projects.set(directory, project));
+  return project;
+}
+
 export function createProcessModules(machine: Machine, context: ProcessContext): ProcessModules {
-  const { timeline, recorder, routes, sender, compiledFiles, application } = context;
+  const { timeline, recorder, routes, sender, compiledFiles, project, application } = context;
   const network = new SocketNetwork(machine, routes, {
     sender,
     redirectsAll: application.createsClients === true,
@@ -51,12 +61,13 @@ export function createProcessModules(machine: Machine, context: ProcessContext):
   };
   const graph = new ModuleGraph(machine, {
     compiledFiles,
+    project,
     network,
     monitor,
     env: { ...application.env },
     hostname: machine.name,
   });
-  const from = virtualEntryPath(context);
+  const from = project.testFile;
   return {
     graph,
     require: (name, mocks = {}) => {
@@ -74,11 +85,7 @@ export function openRealClients(
 ): OpenClients {
   const { routes, topology } = context;
   const hosts = routes.map((_, place) => addressOf(place));
-  return openClients(client, graph, { hosts, topology, from: virtualEntryPath(context) });
-}
-
-function virtualEntryPath({ directory }: ProcessContext): string {
-  return join(directory, 'process.js');
+  return openClients(client, graph, { hosts, topology, from: context.project.testFile });
 }
 
 /** Wraps real clients in the Instance interface, for tidelock's own locks. */

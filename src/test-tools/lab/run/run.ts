@@ -29,7 +29,8 @@ import { type ScheduledFaults, scheduleFaults } from './fault.ts';
 import { FencedStore } from './fenced-store.ts';
 import { LateCalls } from './late-calls.ts';
 import { type CompletePlan, checkPlan, completePlan, type FaultKind, type Plan } from './plan.ts';
-import { startLibrary } from './start-library.ts';
+import { openProject, type ProcessContext } from './process.ts';
+import { type StartedLibrary, startLibrary } from './start-library.ts';
 import type { TransferTicket } from './using-wrappers.ts';
 
 /** Options for {@link run}. */
@@ -186,6 +187,7 @@ class SimulationRun {
   readonly #clients: readonly Client[];
   readonly #links = new Map<string, Link>();
   readonly #delayMsByMessage: ReadonlyMap<number, number>;
+  readonly #modules: Pick<ProcessContext, 'compiledFiles' | 'project'>;
   #faults: ScheduledFaults | undefined;
   #sentMessageCount = 0;
   #callCount = 0;
@@ -195,6 +197,9 @@ class SimulationRun {
   constructor(request: CompleteRequest) {
     const { plan, seed, adapter } = request;
     this.#request = request;
+    const packages = request.sockets ?? request.packages ?? {};
+    const { compiled = new Map() } = packages;
+    this.#modules = { compiledFiles: compiled, project: openProject(directoryOf(packages), compiled) };
     this.#topology = plan.topology ?? 'single';
     this.#delayMsByMessage = new Map(plan.late.map(({ nth, byMs }) => [nth, byMs]));
     this.#random = new SeededRandom(seed);
@@ -352,22 +357,18 @@ class SimulationRun {
     server.registerLink(link);
   }
 
-  #startLibrary(machine: Machine, sender: () => SendingCall): BasicLock {
-    const { plan, adapter, sockets, packages } = this.#request;
+  #startLibrary(machine: Machine, sender: () => SendingCall): StartedLibrary {
+    const { plan, adapter, sockets } = this.#request;
     const { ttlMs, waitMs } = plan.workload;
     const params = { ttlMs, waitMs, clockRateBound: plan.assumptions.clockRateBound };
     const routes = this.#servers.map((server) => {
       const link = this.#links.get(`${machine.name}-${server.name}`) as Link;
       return { link, server };
     });
-    const source = sockets ?? packages ?? {};
-    const { compiled = new Map() } = source;
-    const directory = directoryOf(source);
     const shared = { timeline: this.#timeline, recorder: this.#recorder };
     const context = {
       ...shared,
-      compiledFiles: compiled,
-      directory,
+      ...this.#modules,
       routes,
       sender,
       topology: this.#topology,

@@ -20,6 +20,13 @@ export interface StartOptions {
   readonly context: ProcessContext;
 }
 
+/** A library that is running in a process. */
+export interface StartedLibrary {
+  readonly lock: BasicLock;
+  /** Closes the library, and the Redis clients that the lab has opened for it. */
+  close(): Promise<void>;
+}
+
 /**
  * Starts the library.
  * @throws whatever the library throws, or an Error if a package is not installed
@@ -27,18 +34,15 @@ export interface StartOptions {
 export function startLibrary(
   world: Machine,
   { adapter, params: terms, socketClient, context }: StartOptions,
-): BasicLock {
+): StartedLibrary {
   const { routes, sender } = context;
   if ('start' in adapter) {
     if (socketClient === undefined) {
       const instances = routes.map(({ link, server }) => new PortInstance(link, server, sender));
-      return adapter.start({ world, instances, terms });
+      return withCleanup(adapter.start({ world, instances, terms }));
     }
     const opened = openRealClients(createProcessModules(world, context), socketClient, context);
-    return withClientCleanup(
-      adapter.start({ world, instances: wrapAsInstances(opened, context), terms }),
-      opened,
-    );
+    return withCleanup(adapter.start({ world, instances: wrapAsInstances(opened, context), terms }), opened);
   }
   const modules = createProcessModules(world, context);
   const { require } = modules;
@@ -46,19 +50,17 @@ export function startLibrary(
     const clients = routes.map(({ link, server }) =>
       createPortClient(new PortConnection(link, server), sender),
     );
-    return adapter.startOn({ world, require, clients, terms });
+    return withCleanup(adapter.startOn({ world, require, clients, terms }));
   }
   const opened = openRealClients(modules, socketClient, context);
-  return withClientCleanup(adapter.startOn({ world, require, clients: opened.clients, terms }), opened);
+  return withCleanup(adapter.startOn({ world, require, clients: opened.clients, terms }), opened);
 }
 
-/**
- * Wraps `close` so that it also closes the Redis clients. The library is closed first, because it may still need them.
- */
-function withClientCleanup(lock: BasicLock, opened: OpenClients): BasicLock {
+/** Closes the library before its clients, because it may still need them. */
+function withCleanup(lock: BasicLock, opened?: OpenClients): StartedLibrary {
   const close = async () => {
     await lock.close?.();
-    opened.close();
+    opened?.close();
   };
-  return { ...lock, close };
+  return { lock, close };
 }

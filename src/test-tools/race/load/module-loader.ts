@@ -2,22 +2,19 @@
  * Reloads the application's modules for every run of a caller, so that each has its own clients, caches and counters.
  * CommonJS packages, Node's built-in modules and the test's mocks are shared.
  */
-import { existsSync, readFileSync, realpathSync } from 'node:fs';
+import { existsSync, realpathSync } from 'node:fs';
 import { createRequire, isBuiltin } from 'node:module';
-import { resolve } from 'node:path';
+import { dirname, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { createPathsMatcher, getTsconfig, type PathsMatcher } from 'get-tsconfig';
 import { tryOrUndefined } from '../../../base/error.ts';
 import type { World } from '../../../base/world.ts';
-import { type LoadMethod, resolveModule } from '../../simulation/es-module/resolve.ts';
-import { detectFileKind } from '../../simulation/es-module/translate.ts';
+import { detectFileKind } from '../../simulation/es-module/module-format.ts';
 import { type CompiledFiles, ModuleGraph } from '../../simulation/module-graph.ts';
 import { type Network, NO_NETWORK } from '../../simulation/network.ts';
-import { type Frame, LOADED_COPY_SUFFIX } from '../runtime/call-site.ts';
+import { isInstalledFile, Project } from '../../simulation/project.ts';
+import type { Frame } from '../../simulation/stack-frame.ts';
 import { findMock } from './module-mocks.ts';
-import { Transpiler } from './transpiler.ts';
 
-const NODE_MODULES_PATTERN = /[\\/]node_modules[\\/]/;
 /** Matches a `require` call. This finds all imports, because every file is translated to CommonJS first. */
 const REQUIRE_CALL_PATTERN = /\brequire\(\s*(['"])([^'"]+)\1\s*\)/g;
 
@@ -26,8 +23,7 @@ export class ModuleLoader {
   onPackageLoaded = (): void => {};
   readonly #entryFile: string;
   readonly #env: NodeJS.ProcessEnv;
-  readonly #aliases: PathsMatcher | undefined;
-  readonly #transpiler: Transpiler;
+  readonly #project: Project;
   readonly #compiledFiles: CompiledFiles = new Map();
   readonly #scannedFiles = new Set<string>();
   readonly #loadedPackageFiles = new Set<string>();
@@ -44,10 +40,7 @@ export class ModuleLoader {
       );
     this.#entryFile = createRequire(path).resolve(realpathSync(path));
     this.#env = env;
-    // Most modules load without their tsconfig.json, so a broken one is no reason to stop.
-    const tsconfig = tryOrUndefined(() => getTsconfig(path));
-    this.#aliases = (tsconfig && tryOrUndefined(() => createPathsMatcher(tsconfig))) ?? undefined;
-    this.#transpiler = new Transpiler(tsconfig?.config.compilerOptions ?? {});
+    this.#project = new Project(dirname(path));
   }
 
   /** Looks for mocks and top-level await among the imports. Must be called before `load`. */
@@ -65,17 +58,15 @@ export class ModuleLoader {
       compiledFiles: this.#compiledFiles,
       env: this.#env,
       provideExports: (name) => this.#findSharedModule(name),
-      resolve: (name, from, loadMethod) => this.#resolve(name, from, loadMethod),
-      translate: (source, loader, file) => this.#transpiler.translate(source, loader, file),
-      hasTopLevelAwait: (file) => this.#transpiler.hasTopLevelAwait(file),
-      scriptName: (file) => file + LOADED_COPY_SUFFIX,
+      project: this.#project,
+      allowsTopLevelAwait: true,
     });
     for (const file of this.#asyncModules) await graph.evaluate(file);
     return graph.evaluate(this.#entryFile);
   }
 
   mapToSource(frame: Frame): Frame | undefined {
-    return frame.isLoadedCopy ? this.#transpiler.mapToSource(frame) : undefined;
+    return this.#project.mapToSource(frame);
   }
 
   #findSharedModule(name: string): unknown {
@@ -88,39 +79,26 @@ export class ModuleLoader {
     return exports;
   }
 
-  #resolve(name: string, from: string, loadMethod: LoadMethod): string {
-    const isOwnAlias = !/^[./]/.test(name) && !NODE_MODULES_PATTERN.test(from);
-    for (const target of isOwnAlias ? (this.#aliases?.(name) ?? []) : []) {
-      const file = tryOrUndefined(() => resolveModule(target, from, loadMethod));
-      if (file !== undefined) return file;
-    }
-    return resolveModule(name, from, loadMethod);
-  }
-
   async #scanImports(file: string): Promise<void> {
     if (this.#scannedFiles.has(file)) return;
     this.#scannedFiles.add(file);
     const mock = await findMock(file);
     if (mock !== undefined) this.#mocks.set(file, mock.exports);
     if (mock !== undefined || isBuiltin(file) || isSharedModule(file) || /\.(json|node)$/.test(file)) return;
-    const { loader, isEsModule } = detectFileKind(file);
-    const source = readFileSync(file, 'utf8').replace(/^#!.*/, '');
     // Ignore errors in this scan, because the import may never run. If it does, `load` reports the error.
-    const code =
-      loader === undefined ? source : tryOrUndefined(() => this.#transpiler.translate(source, loader, file));
-    for (const [, , name = ''] of code?.matchAll(REQUIRE_CALL_PATTERN) ?? []) {
-      const loadMethod = isEsModule ? 'import' : 'require';
+    const source = tryOrUndefined(() => this.#project.read(file));
+    if (source === undefined) return;
+    for (const [, , name = ''] of source.code.matchAll(REQUIRE_CALL_PATTERN)) {
+      const loadMethod = source.isEsModule ? 'import' : 'require';
       const dependency = isBuiltin(name)
         ? name.replace(/^(node:)?/, 'node:')
-        : tryOrUndefined(() => this.#resolve(name, file, loadMethod));
+        : tryOrUndefined(() => this.#project.resolve(name, file, loadMethod));
       if (dependency !== undefined) await this.#scanImports(dependency);
     }
-    if (this.#transpiler.hasTopLevelAwait(file)) this.#asyncModules.push(file);
+    if (source.hasTopLevelAwait) this.#asyncModules.push(file);
   }
 }
 
 function isSharedModule(file: string): boolean {
-  return isBuiltin(file)
-    ? file !== 'node:module'
-    : NODE_MODULES_PATTERN.test(file) && !detectFileKind(file).isEsModule;
+  return isBuiltin(file) ? file !== 'node:module' : isInstalledFile(file) && !detectFileKind(file).isEsModule;
 }

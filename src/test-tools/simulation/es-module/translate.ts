@@ -2,59 +2,81 @@
  * Translates ES modules and TypeScript to CommonJS with the user's esbuild. The simulated globals are
  * passed as arguments of a wrapper function, which works only for CommonJS.
  */
-import { extname } from 'node:path';
+import { createRequire } from 'node:module';
+import type { TsConfigJson } from 'get-tsconfig';
 import { describeMissingTool, findProjectTool } from '../../../base/peer/project-tool.ts';
-import { findNearestPackageJson } from './resolve.ts';
-
-/** A file's module format, and the esbuild loader for it if it needs translating. */
-export interface FileKind {
-  readonly isEsModule: boolean;
-  readonly loader: 'js' | 'jsx' | 'ts' | 'tsx' | undefined;
-}
 
 /** The variable that contains `import.meta` in a translated module. */
 export const IMPORT_META_VARIABLE = '__tidelock_import_meta';
 
-const COMMON_JS_KIND: FileKind = { isEsModule: false, loader: undefined };
-/** File kinds by extension. Unlike Node, this treats `.ts` as an ES module whatever its package.json says. */
-const FILE_KIND_BY_EXTENSION: Readonly<Record<string, FileKind>> = {
-  '.mjs': { isEsModule: true, loader: 'js' },
-  '.jsx': { isEsModule: true, loader: 'jsx' },
-  '.ts': { isEsModule: true, loader: 'ts' },
-  '.mts': { isEsModule: true, loader: 'ts' },
-  '.tsx': { isEsModule: true, loader: 'tsx' },
-  '.cts': { isEsModule: false, loader: 'ts' },
-};
-
-export function detectFileKind(file: string): FileKind {
-  const extension = extname(file);
-  if (extension === '.js' && findNearestPackageJson(file)?.type === 'module')
-    return { isEsModule: true, loader: 'js' };
-  return FILE_KIND_BY_EXTENSION[extension] ?? COMMON_JS_KIND;
-}
+/**
+ * esbuild rejects top-level await in CommonJS, so `await` is temporarily replaced by these operators, which have the
+ * same precedence and length.
+ */
+const AWAIT_PLACEHOLDER = '~+~+~';
+/** A `for await` loop temporarily becomes a plain one with this label and a number. */
+const FOR_AWAIT_LABEL = 'tidelockForAwait';
+const LABELLED_LOOP_PATTERN = new RegExp(`${FOR_AWAIT_LABEL}\\d+:(\\s*)for\\b`, 'g');
+const DECORATOR_PATTERN = /(^|[\s(,])@[A-Za-z_$]/;
 
 export interface Translation {
   readonly code: string;
-  /** The source map as JSON, if one was asked for. */
+  /** The source map as JSON. */
   readonly map: string;
+  readonly hasTopLevelAwait: boolean;
 }
+
+export interface TranslateOptions {
+  readonly file: string;
+  readonly loader: string;
+  readonly compilerOptions: TsConfigJson.CompilerOptions;
+}
+
+type EsbuildOutput = Pick<Translation, 'code' | 'map'>;
 
 /** The part of esbuild that is used here. */
 interface Esbuild {
-  transformSync(source: string, options: object): Translation;
+  transformSync(source: string, options: object): EsbuildOutput;
 }
 
-/**
- * Translates a file to CommonJS.
- * @throws Error if esbuild isn't installed or rejects the file, for example because of top-level `await`
- */
-export function translate(source: string, loader: NonNullable<FileKind['loader']>, file: string): string {
-  return transform(source, file, { loader }).code;
+interface EsbuildFailure {
+  readonly errors?: readonly {
+    readonly text: string;
+    readonly location: { line: number; column: number } | null;
+  }[];
 }
 
-/** Like `translate`, but takes extra esbuild options and also returns the source map. */
-export function transform(source: string, file: string, options: object): Translation {
+interface TypeScript {
+  transpileModule?(source: string, options: object): { readonly outputText: string };
+}
+
+/** @throws Error if esbuild isn't installed, or rejects the file */
+export function translate(original: string, options: TranslateOptions): Translation {
+  const { file, loader, compilerOptions } = options;
+  const needsMetadata =
+    compilerOptions.emitDecoratorMetadata && loader.startsWith('ts') && DECORATOR_PATTERN.test(original);
+  const source = (needsMetadata ? compileDecorators(original, file) : undefined) ?? original;
+  try {
+    return { ...transform(source, options), hasTopLevelAwait: false };
+  } catch (error) {
+    const replaced = replaceTopLevelAwaits(source, error as EsbuildFailure);
+    if (replaced === source) throw error;
+    const { code, map } = transform(replaced, options);
+    return {
+      code: code.replaceAll(AWAIT_PLACEHOLDER, 'await ').replace(LABELLED_LOOP_PATTERN, '$1for await'),
+      map,
+      hasTopLevelAwait: true,
+    };
+  }
+}
+
+function transform(source: string, { file, loader, compilerOptions }: TranslateOptions): EsbuildOutput {
+  // esbuild only reads this `target` for the default of `useDefineForClassFields`.
+  const { experimentalDecorators, useDefineForClassFields, target } = compilerOptions;
   return loadEsbuild(file).transformSync(source, {
+    loader,
+    tsconfigRaw: { compilerOptions: { experimentalDecorators, useDefineForClassFields, target } },
+    sourcemap: true,
     format: 'cjs',
     platform: 'node',
     target: 'node20',
@@ -65,7 +87,7 @@ export function transform(source: string, file: string, options: object): Transl
     // Translate dynamic imports too, so that they go through the simulated process's loader instead of Node's.
     supported: { 'dynamic-import': false },
     logLevel: 'silent',
-    ...options,
+    logLimit: 0,
   });
 }
 
@@ -78,16 +100,36 @@ function loadEsbuild(file: string): Esbuild {
 }
 
 /**
- * Wraps a CommonJS module for an ES import, as Node does: `module.exports` is the default export, and its properties
- * are named exports.
+ * Compiles decorators with TypeScript, because esbuild doesn't emit the type metadata that dependency injection needs.
  */
-export function toModuleNamespace(exports: unknown): object {
-  const namespace = { __esModule: true, default: exports };
-  if ((typeof exports !== 'object' && typeof exports !== 'function') || exports === null) return namespace;
-  for (const name of Object.getOwnPropertyNames(exports)) {
-    if (Object.hasOwn(namespace, name)) continue;
-    const get = () => (exports as Readonly<Record<string, unknown>>)[name];
-    Object.defineProperty(namespace, name, { enumerable: true, get });
+function compileDecorators(source: string, file: string): string | undefined {
+  let typescript: TypeScript;
+  try {
+    typescript = createRequire(file)('typescript') as TypeScript;
+  } catch {
+    return undefined;
   }
-  return namespace;
+  const compilerOptions = {
+    target: 'es2022',
+    module: 'esnext',
+    jsx: 'preserve',
+    experimentalDecorators: true,
+    emitDecoratorMetadata: true,
+    useDefineForClassFields: false,
+    inlineSourceMap: true,
+    inlineSources: true,
+  };
+  return typescript.transpileModule?.(source, { fileName: file, compilerOptions }).outputText;
+}
+
+function replaceTopLevelAwaits(source: string, { errors = [] }: EsbuildFailure): string {
+  // esbuild counts columns in bytes.
+  const lines = source.split('\n').map((line) => Buffer.from(line));
+  for (const { text, location } of errors)
+    if (location !== null && text.startsWith('Top-level await'))
+      lines[location.line - 1]?.write(AWAIT_PLACEHOLDER, location.column);
+  let loops = 0;
+  return lines
+    .join('\n')
+    .replace(/\bfor(\s+)~\+~\+~/g, (_, space) => `${FOR_AWAIT_LABEL}${loops++}:${space}for`);
 }

@@ -1,0 +1,56 @@
+/** The lab tests a NestJS service as it is, with its decorators and path aliases. */
+import { mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, it, onTestFinished } from 'vitest';
+import type { BasicLock, ClientAdapter } from '../../../src/lab.ts';
+import { runSuite } from '../../support/lab/suite-outcome.ts';
+import { ROOT } from '../../support/project-files.ts';
+
+const COMPILER_OPTIONS = {
+  experimentalDecorators: true,
+  emitDecoratorMetadata: true,
+  paths: { '@/*': ['./*'] },
+};
+
+const writeService = (release: string) => `import { Inject, Injectable, Logger } from '@nestjs/common';
+import { Redis } from 'ioredis';
+import { REDIS } from '@/tokens';
+@Injectable()
+export class LockService {
+  private readonly logger = new Logger(LockService.name);
+  constructor(@Inject(REDIS) private readonly redis: Redis) {}
+  async acquire({ resource, ttlMs }: { resource: string; ttlMs: number }) {
+    return (await this.redis.set(resource, crypto.randomUUID(), 'PX', ttlMs, 'NX')) && resource;
+  }
+  async release(key: string) {
+    ${release}
+  }
+}`;
+
+const adapter: ClientAdapter<BasicLock> = {
+  name: 'LockService',
+  fenced: false,
+  client: 'ioredis',
+  readLock: (resource, holder) => ({ resource, holder }),
+  startOn: ({ require, clients }) => {
+    const { LockService } = require('@/lock.service') as { LockService: new (redis: unknown) => BasicLock };
+    return new LockService(clients[0]);
+  },
+};
+
+async function check(release: string, level: 'port' | 'socket') {
+  const directory = mkdtempSync(join(tmpdir(), 'tidelock-nest-'));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
+  symlinkSync(join(ROOT, 'node_modules'), join(directory, 'node_modules'), 'junction');
+  writeFileSync(join(directory, 'tsconfig.json'), JSON.stringify({ compilerOptions: COMPILER_OPTIONS }));
+  writeFileSync(join(directory, 'tokens.ts'), "export const REDIS = 'redis';");
+  writeFileSync(join(directory, 'lock.service.ts'), writeService(release));
+  return (await runSuite(adapter, { directory, level, seeds: 1 })).errors;
+}
+
+it.each(['port', 'socket'] as const)('finds an unsafe release at the %s level', async (level) => {
+  const errors = await check('await this.redis.del(key);', level);
+  expect(errors.clean).toBeUndefined();
+  expect(errors.deadline?.message).toContain('its key is no longer in Redis');
+});
