@@ -7,6 +7,7 @@ import { escapeMarkup } from '../../../base/markup/escape.ts';
 import { CLIENT_COLOUR_COUNT } from '../../../base/markup/theme.ts';
 import { formatDuration } from '../history/format-time.ts';
 import { spreadBadgePositions } from './badge.ts';
+import { findLabelSpans } from './label.ts';
 import {
   barGeometryOf,
   chooseAxisTicks,
@@ -43,6 +44,7 @@ export interface DrawOptions {
 /** Returns the content of the `<svg>` element, without its style. */
 export function drawTimeline(model: PictureModel, { idSuffix = '', maxBadges }: DrawOptions): string {
   const layout = layOut(model);
+  const bars = BAR_DRAW_ORDER.flatMap((kind) => model.marks.filter((mark) => mark.kind === kind));
   const occurrences = model.violationBands.flatMap((band) => [
     band,
     ...band.repeatedSpans.map((span) => ({ ...band, ...span })),
@@ -53,14 +55,14 @@ export function drawTimeline(model: PictureModel, { idSuffix = '', maxBadges }: 
     `<clipPath id="clip${idSuffix}"><rect x="${LEFT_GUTTER}" y="0" width="${WIDTH - LEFT_GUTTER - RIGHT_PADDING}" height="${layout.height}"/></clipPath>`,
     `<g clip-path="url(#clip${idSuffix})"><g id="plot${idSuffix}" transform="translate(${LEFT_GUTTER} 0) scale(${PIXELS_PER_UNIT} 1)">`,
     `<g class="bands">${occurrences.map((band) => drawBand(model, layout, band)).join('')}</g>`,
-    BAR_DRAW_ORDER.flatMap((kind) => model.marks.filter((mark) => mark.kind === kind))
-      .map((mark) => drawBar(model, layout, mark))
-      .join(''),
+    bars.map((mark) => drawBar(model, layout, mark)).join(''),
     drawMessages(model, layout),
     layout.lanes.map((placed) => drawSkew(model, placed)).join(''),
     occurrences.map((band) => drawOverlapOutline(model, layout, band)).join(''),
     `</g><g id="words${idSuffix}">`,
-    model.marks.map((mark) => drawLabel(model, layout, mark)).join(''),
+    findLabelSpans(bars)
+      .map((mark) => drawLabel(model, layout, mark))
+      .join(''),
     model.marks.map((mark) => drawPoint(model, layout, mark)).join(''),
     drawOverlapLabel(model),
     `</g></g><g id="badges${idSuffix}">${drawBadges(model, maxBadges)}</g>`,
@@ -215,12 +217,12 @@ function drawSkew(model: PictureModel, { lane, skewGraphTop }: PlacedLane): stri
 }
 
 /**
- * Draws a bar's label, which is hidden if it is wider than the bar. The page uses `data-w`, the bar's width, to check
+ * Draws a bar's label, which is hidden if it is wider than its span. The page uses `data-w`, the span's width, to check
  * that again after each zoom.
  */
 function drawLabel(model: PictureModel, { lanes }: Layout, mark: Mark): string {
   const placed = lanes[mark.laneIndex];
-  if (mark.label === undefined || mark.untilUs === mark.fromUs) return '';
+  if (mark.label === undefined) return '';
   const [top, height] = barGeometryOf(mark.kind, placed?.lane.kind ?? 'client');
   const x = timeToUnits(model, mark.fromUs);
   const room = round(timeToUnits(model, mark.untilUs) - x);

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { judge } from '../../../../src/test-tools/lab/check/check-run.ts';
 import type { LabEvent } from '../../../../src/test-tools/lab/history/event.ts';
 import { BADGE_SPACING, spreadBadgePositions } from '../../../../src/test-tools/lab/picture/badge.ts';
-import { chooseAxisTicks } from '../../../../src/test-tools/lab/picture/layout.ts';
+import { chooseAxisTicks, TIME_AXIS_UNITS } from '../../../../src/test-tools/lab/picture/layout.ts';
 import { legendOf } from '../../../../src/test-tools/lab/picture/legend.ts';
 import { renderPage } from '../../../../src/test-tools/lab/picture/page.ts';
 import { buildPictureModel } from '../../../../src/test-tools/lab/picture/scene/picture-model.ts';
@@ -11,6 +11,7 @@ import { computeClockSkewPoints } from '../../../../src/test-tools/lab/picture/s
 import { renderSvg } from '../../../../src/test-tools/lab/picture/svg.ts';
 import { header } from '../../../support/lab/history.ts';
 import { createTwoHoldersHistory } from '../../../support/lab/history-example.ts';
+import { end, historyFromEvents, lockEventBuilders, pause } from '../../../support/lab/lab-script.ts';
 
 const run = createTwoHoldersHistory();
 const verdict = judge(run);
@@ -178,4 +179,22 @@ describe('an untrusted string', () => {
     expect(markup.match(/<script/g)?.length ?? 0).toBe(markup.startsWith('<svg') ? 0 : 2);
     expect(markup.match(/<\/script>/g)?.length ?? 0).toBe(markup.startsWith('<svg') ? 0 : 2);
   });
+});
+
+it.each([
+  ['starts with the lock', [10, 300], { 'holds r': [10, 100], paused: [100, 300] }],
+  ['surrounds the lock', [5, 102], { 'holds r': [10, 100], paused: [5, 10] }],
+  ['lies within the lock', [20, 50], { 'holds r': [10, 100] }],
+] as const)('labels stay apart if a pause %s', (_, [fromUs, untilUs], expected) => {
+  const a = lockEventBuilders('a', 1);
+  const history = historyFromEvents([
+    a.acquire(0),
+    a.granted(10, 100),
+    pause('a', fromUs, untilUs),
+    end(300),
+  ]);
+  const model = { ...buildPictureModel(history, judge(history)), untilUs: TIME_AXIS_UNITS };
+  const labels = [...renderSvg(model).matchAll(/data-x="(\d+)" data-w="(\d+)".*?>([^<>]+)<\/text>/g)];
+  const spans = labels.map(([, x, width, text]) => [text, [Number(x), Number(x) + Number(width)]]);
+  expect(Object.fromEntries(spans)).toEqual(expected);
 });
