@@ -13,9 +13,10 @@ import { LINEARIZABILITY_DESCRIPTION } from './check/linear/linearizable.ts';
 import { renderReport } from './picture/page.ts';
 import type { CheckedRun } from './picture/run-section.ts';
 import { directoryOf } from './run/run.ts';
+import { runOrReportCrash } from './search/crash.ts';
 import { planner } from './search/plan-arbitrary.ts';
 import { type Replay, writeToken } from './search/replay-token.ts';
-import { type Finding, repeat, type SearchOptions, search } from './search/search.ts';
+import { createRunRequest, type Finding, type SearchOptions, search } from './search/search.ts';
 import { resolveSearchSpace, type SpaceChanges } from './search/space.ts';
 import { type ReplayCommand, replayCommand } from './story/replay-command.ts';
 import { formatStory, tellStory } from './story/story.ts';
@@ -210,7 +211,8 @@ function defineReplayTest(suite: Suite, runner: TestRunner, replay: Replay): voi
     return;
   }
   const body = async () => {
-    const history = await repeat(adapter, replay, { directory: directoryOf(options) });
+    const request = createRunRequest(adapter, replay, { directory: directoryOf(options) });
+    const history = await runOrReportCrash({ ...request, messages: true });
     const judged = checkHistory(history);
     writeReport(suite, [{ history, judged }]);
     const bug = judged.violations.find(({ verdict }) => verdict === 'inside');
@@ -242,7 +244,9 @@ export class GuaranteeViolation extends Error {
   constructor(finding: Pick<Finding, 'history' | 'judged' | 'token' | 'promise'>, command = replayCommand) {
     const { history, judged } = finding;
     const story = formatStory(tellStory(history, judged));
-    super(`${writeTimeline(history, judged, { replayCommand: command })}\n${story}`);
+    super(
+      `${writeTimeline(history, judged, { replayCommand: command, guarantee: finding.promise })}\n${story}`,
+    );
     this.token = finding.token;
     this.promise = finding.promise;
   }

@@ -4,7 +4,7 @@
  */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { BasicLock, ClientAdapter } from '../../../src/test-tools/lab/adapter/adapter.ts';
+import type { BasicLock, ClientAdapter, Level } from '../../../src/test-tools/lab/adapter/adapter.ts';
 import type { GuaranteeName } from '../../../src/test-tools/lab/check/guarantee/violation.ts';
 
 /** The parts in which a lock differs from the commonest one. Each function is given as its body. */
@@ -18,6 +18,7 @@ export interface HandWrittenLock {
   readonly release?: string;
   /** Whether a lock object has `expiresAt`, which the adapter exposes as `remainingMs`. */
   readonly hasDeadline?: boolean;
+  readonly level?: Level;
   readonly adapter?: Partial<Pick<ClientAdapter, 'client' | 'createsClients' | 'env'>>;
 }
 
@@ -60,6 +61,13 @@ const withDeadline = (renew: string) => ({
   extend: `const expiresAt = Date.now() + ttlMs * 0.98 - 2;
     return (${renew}) && Date.now() < expiresAt && Object.assign(lock, { expiresAt });`,
 });
+
+/** Returns the body of an `acquire` that goes ahead after waiting for longer than the TTL, if `condition` holds. */
+const goAheadAfterWaiting = (
+  condition: string,
+) => `if (await redis.set(key, value, 'PX', ttlMs, 'NX')) return lock;
+  await sleep(ttlMs * 1.2);
+  return (${condition}) && lock;`;
 
 const GET_THEN_PEXPIRE = '(await redis.get(key)) === value && (await redis.pexpire(key, ttlMs)) === 1';
 const GET_THEN_DEL = 'if ((await redis.get(key)) === value) await redis.del(key);';
@@ -122,6 +130,10 @@ export const CORRECT_LOCKS: readonly HandWrittenLock[] = [
       if (lock) await callback({ signal: new AbortController().signal }).finally(() => exports.release(lock));
     };`,
   },
+  {
+    name: 'a second attempt after more than the TTL',
+    acquire: goAheadAfterWaiting(`await redis.set(key, value, 'PX', ttlMs, 'NX')`),
+  },
   { name: 'node-redis', ...NODE_REDIS },
   {
     name: 'WATCH and MULTI instead of scripts',
@@ -179,6 +191,29 @@ export const MISTAKEN_LOCKS: readonly (HandWrittenLock & { readonly violates: Gu
     name: 'goes ahead without the lock if Redis fails',
     violates: 'deadline',
     acquire: `return (await redis.set(key, value, 'PX', ttlMs, 'NX').catch(() => 'OK')) && lock;`,
+  },
+  {
+    name: 'gives up waiting and runs anyway',
+    violates: 'exclusion',
+    acquire: goAheadAfterWaiting(`await redis.set(key, value, 'PX', ttlMs, 'NX'), true`),
+  },
+  {
+    name: "takes PTTL's -2 for success",
+    violates: 'exclusion',
+    acquire: goAheadAfterWaiting('(await redis.pttl(key)) < 0'),
+  },
+  {
+    name: 'waits with BLPOP and then overwrites the key',
+    violates: 'exclusion',
+    level: 'socket',
+    acquire: `if (await redis.set(key, value, 'PX', ttlMs, 'NX')) return lock;
+      await redis.blpop('wake:' + key, ttlMs / 4000);
+      return (await redis.set(key, value, 'PX', ttlMs)) && lock;`,
+  },
+  {
+    name: 'renews with PEXPIRE and then checks the value',
+    violates: 'orphans',
+    extend: 'return (await redis.pexpire(key, ttlMs)) === 1 && (await redis.get(key)) === value;',
   },
   {
     name: 'counts the TTL from the reply',

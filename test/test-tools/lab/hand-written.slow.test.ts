@@ -1,6 +1,15 @@
 /** With the suite's defaults, no correct hand-written lock fails, and every classic mistake is found within 200 seeds. */
-import { describe, expect, it } from 'vitest';
-import { checkHistory, GuaranteeViolation, planOf, readToken, repeat, run } from '../../../src/lab.ts';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import {
+  checkHistory,
+  explore,
+  GuaranteeViolation,
+  planOf,
+  readToken,
+  repeat,
+  run,
+  writeToken,
+} from '../../../src/lab.ts';
 import { quickOrFull } from '../../support/effort.ts';
 import {
   CORRECT_LOCKS,
@@ -17,7 +26,11 @@ const RENEW_IN_SECONDS = 'redis.eval(EXTEND, 1, key, value, Math.ceil(ttlMs / 10
 
 async function check(lock: HandWrittenLock, options: Parameters<typeof runSuite>[1]) {
   using installed = installLock(lock);
-  return await runSuite(installed.adapter, { directory: installed.directory, ...options });
+  return await runSuite(installed.adapter, {
+    directory: installed.directory,
+    ...(lock.level && { level: lock.level }),
+    ...options,
+  });
 }
 
 const findLock = (name: string) => [...CORRECT_LOCKS, ...MISTAKEN_LOCKS].find((lock) => lock.name === name)!;
@@ -205,11 +218,37 @@ describe('the suite', () => {
     expect(warnings[0]).toContain("`clean` didn't check for leaked timers");
   });
 
-  it('warns, and suggests the socket level, if no release succeeds', async () => {
-    const { warnings } = await check({ name: '', release: 'await redis.watch(key);' }, { seeds: 1 });
-    expect(warnings[0]).toMatch(
-      /^No call to release succeeded .* redis.watch is not a function.*level: 'socket'/s,
-    );
+  it('warns if no release succeeds', async () => {
+    const { warnings } = await check({ name: '', release: `await redis.eval('return (', 0);` }, { seeds: 1 });
+    expect(warnings[0]).toMatch(/^No call to release succeeded .* Error compiling script/s);
+  });
+
+  it('reports no second holder for a renewal that returns false', async () => {
+    const { errors } = await check(findLock('renews with PEXPIRE and then checks the value'), { seeds: 6 });
+    expect(Object.keys(errors)).toEqual(['orphans']);
+  });
+
+  it("doesn't take a late reply for a lock without a key if readLock recognises no key", async () => {
+    using installed = installLock({ name: '' });
+    const adapter = { ...installed.adapter, readLock: () => undefined };
+    expect((await runSuite(adapter, { directory: installed.directory, seeds: 3 })).errors).toEqual({});
+  });
+
+  it.each([
+    [
+      "takes PTTL's -2 for success",
+      'port',
+      /(client \d): set lock:r\d .* NX → null\n(.*\n)*.*\1: pttl lock:r\d → -2\n/,
+    ],
+    ["takes PTTL's -2 for success", 'socket', /client \d: pttl lock:r\d → -2\n/],
+    [
+      'releases with GET and then DEL',
+      'port',
+      /(client \d): get lock:r\d → ".*"\n(.*\n)*.*\1: del lock:r\d → 1\n/,
+    ],
+  ] as const)('shows the commands of a lock that %s, at the %s level', async (name, level, pattern) => {
+    const { errors } = await check(findLock(name), { seeds: 3, level });
+    expect(errors.deadline?.message).toMatch(pattern);
   });
 
   it("doesn't call the timers of a client that the application has created a leak", async () => {
@@ -223,5 +262,56 @@ describe('the suite', () => {
       level: 'port',
     });
     expect(errors.exclusion?.message).toContain('An adapter with createsClients requires the socket level');
+  });
+});
+
+describe('a programming error', () => {
+  const WAITS_WITH_BLPOP = findLock('waits with BLPOP and then overwrites the key');
+  const exporting = (code: string) => ({
+    head: `const { redis } = require('./redis.cjs'); exports.${code};`,
+  });
+
+  it('fails every test, with its stack and the way out', async () => {
+    const { errors } = await check(WAITS_WITH_BLPOP, { seeds: 1, level: 'port' });
+    expect(Object.keys(errors)).toHaveLength(16);
+    expect(errors.exclusion?.message).toMatch(
+      /TypeError: redis.blpop is not a function\n +at .*lock\.cjs:11:\d+\n.*level: 'socket'/s,
+    );
+  });
+
+  it.each([
+    ['extend', { extend: 'typo;' }],
+    ['release', { release: 'typo;' }],
+    ['using', exporting('using = async () => typo')],
+    ['close', exporting('close = async () => typo')],
+    [
+      'a later call of remainingMs',
+      exporting('remainingMs = (lock) => (lock.asked ? typo : (lock.asked = 1))'),
+    ],
+    [
+      "an error's cause",
+      { release: `try { typo; } catch (cause) { throw new Error('failed', { cause }); }` },
+    ],
+    ['what isRefusal accepts', { ...exporting('isRefusal = () => true'), acquire: 'typo;' }],
+  ])('is found in %s', async (_, parts) => {
+    const { errors } = await check({ name: '', ...parts }, { seeds: 4 });
+    expect(errors.exclusion?.message).toMatch(/ReferenceError: typo is not defined\n +at .*lock\.cjs:\d+/);
+  });
+
+  it('ends a systematic search, until that uses real clients', async () => {
+    using installed = installLock(WAITS_WITH_BLPOP);
+    const { adapter, directory } = installed;
+    await expect(explore({ adapter, directory, late: 0 })).rejects.toThrow('redis.blpop is not a function');
+    const plan = { instances: 1, workload: { workMs: 1_000 } };
+    const { findings } = await explore({ adapter, directory, plan, late: 0, level: 'socket' });
+    expect(findings.map(({ promise }) => promise)).toContain('exclusion');
+  });
+
+  it('fails the test of a replay token', async () => {
+    const plan = planOf({ instances: 1 });
+    vi.stubEnv('TIDELOCK_REPLAY', writeToken({ library: 'my-lock', level: 'port', seed: 1, plan }));
+    onTestFinished(() => void vi.unstubAllEnvs());
+    const { errors } = await check({ name: '', release: 'typo;' }, {});
+    expect(Object.values(errors).map(String)).toEqual([expect.stringContaining('typo is not defined')]);
   });
 });

@@ -54,3 +54,8 @@ it.each(['port', 'socket'] as const)('finds an unsafe release at the %s level', 
   expect(errors.clean).toBeUndefined();
   expect(errors.deadline?.message).toContain('its key is no longer in Redis');
 });
+
+it('reports a programming error at its line in the TypeScript source', async () => {
+  const errors = await check('await this.redis.watch(key);', 'port');
+  expect(errors.exclusion?.message).toMatch(/watch is not a function\n +at .*lock\.service\.ts:12:22\n/);
+});

@@ -60,13 +60,13 @@ describe('lockSafetySuite', () => {
       ...library,
       startOn: (start) => ({
         ...startOn(start),
-        acquire: () => Promise.reject(new TypeError('no such method')),
+        acquire: () => Promise.reject(new Error('not connected')),
       }),
     };
     const outcomes = await outcomesOf((runner) => lockSafetySuite(broken, { runner, seeds: 2 }));
     for (const outcome of outcomes.values())
       expect(String(outcome)).toBe(
-        `Error: ${library.name} never acquired a lock in 2 runs, so no guarantee was tested. The first error was: TypeError: no such method\nAt the port level, the clients only imitate ioredis's common commands. If your lock needs a real client, pass the option level: 'socket'`,
+        `Error: ${library.name} never acquired a lock in 2 runs, so no guarantee was tested. The first error was: Error: not connected\nAt the port level, the clients only imitate ioredis's common commands. If your lock needs a real client, pass the option level: 'socket'`,
       );
     expect(outcomes.size).toBe(16);
   });

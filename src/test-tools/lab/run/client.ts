@@ -5,6 +5,7 @@
  * Every habit draws from one sequence of random numbers, whose order defines the run of a seed.
  */
 import { isError } from '../../../base/error.ts';
+import { isProgrammingError } from '../../simulation/programming-error.ts';
 import type { AcquireRequest, BasicLock, UsingScope } from '../adapter/adapter.ts';
 import type { NewClientEvent, Recorder, SendingCall } from '../history/recorder.ts';
 import type { DriftingClock } from '../world/drifting-clock.ts';
@@ -38,6 +39,8 @@ export interface ClientContext {
   readonly nextCallNumber: () => number;
   /** Set if the plan has late calls. */
   readonly lateCalls: LateCalls | undefined;
+  /** Called if a call of the adapter throws a programming error, such as a TypeError. */
+  readonly onCrash: (error: Error) => void;
   /** Starts the library in a process. */
   readonly startLibrary: (machine: Machine, sender: () => SendingCall) => StartedLibrary;
 }
@@ -61,7 +64,7 @@ const MAX_OVERRUN_TTLS = 2;
 const LONG_USING_CALLBACK_FRACTION = 0.5;
 /** How many times per TTL a `using` callback checks the lock's current deadline. */
 const DEADLINE_CHECKS_PER_TTL = 4;
-/** How many levels of nested causes are searched for the callback's own error. */
+/** How many levels of nested causes are searched. */
 const MAX_CAUSE_DEPTH = 5;
 /** The maximum length of an error message in the history. */
 const MAX_ERROR_LENGTH = 300;
@@ -113,7 +116,7 @@ export class Client {
       this.#library = library;
       if (library.lock.holder === undefined) this.#roundsLeftByCaller.length = 1;
       for (const caller of this.#roundsLeftByCaller.keys())
-        void this.#runCaller(machine, library.lock, caller);
+        void this.#runCaller(machine, library.lock, caller).catch(this.#rethrow);
     });
   }
 
@@ -142,7 +145,7 @@ export class Client {
       const library = this.#library;
       if (library !== undefined && this.#machine.referencedTimerCount > 0)
         for (const { section, held } of this.#abandoned) void this.#release(library.lock, section, held);
-      void library?.close();
+      void library?.close().catch(this.#rethrow);
     });
   }
 
@@ -275,7 +278,7 @@ export class Client {
       if (section === undefined)
         this.#recordFailure(pending.op, pending.isAborted() || isRefusal(lock, error), error);
       else this.#recordFailure(end(section), false, error);
-      if (own !== undefined && !containsError(error, own)) {
+      if (own !== undefined && !unwrapErrors(error).includes(own)) {
         const text = `the callback threw "${own.message}", but the caller got ${formatErrorFirstLine(error)}`;
         this.#recordEvent({ kind: 'lost-error', text });
       }
@@ -433,7 +436,10 @@ export class Client {
     try {
       if (transferred === undefined) await lock.release(held);
       else {
-        const transferToken = await lock.transfer?.(held).catch(() => void lock.release(held));
+        const transferToken = await lock.transfer?.(held).catch((error) => {
+          this.#checkForCrash(error);
+          void lock.release(held);
+        });
         if (transferToken !== undefined)
           this.#context.transferTickets.push({
             transferToken,
@@ -457,7 +463,19 @@ export class Client {
 
   #recordFailure(op: number, isRefusal: boolean, error: unknown): void {
     this.#recordEvent({ kind: isRefusal ? 'refused' : 'failed', op, error: formatErrorFirstLine(error) });
+    this.#checkForCrash(error);
   }
+
+  #checkForCrash(error: unknown): void {
+    const crash = unwrapErrors(error).find(isProgrammingError);
+    if (isError(crash)) this.#context.onCrash(crash);
+  }
+
+  /** Checks an error that no call expects, and leaves it to be recorded as an unhandled rejection. */
+  readonly #rethrow = (error: unknown): never => {
+    this.#checkForCrash(error);
+    throw error;
+  };
 
   /**
    * Converts a lock's remaining time into a deadline in simulated time, using whichever of the machine's two clocks
@@ -537,16 +555,15 @@ function isRefusal(lock: BasicLock, error: unknown): boolean {
   return error instanceof NotGrantedError || lock.isRefusal?.(error) === true;
 }
 
-/** Whether `error` is `own`, or wraps it as a cause, a suppressed error or part of an AggregateError. */
-function containsError(error: unknown, own: Error, depth = MAX_CAUSE_DEPTH): boolean {
-  if (error === own) return true;
+/** Returns an error and all that it wraps: causes, suppressed errors and the parts of an AggregateError. */
+function unwrapErrors(error: unknown, depth = MAX_CAUSE_DEPTH): readonly unknown[] {
   // Check for any object, because `instanceof Error` would be false for an error from another realm.
-  if (typeof error !== 'object' || error === null || depth === 0) return false;
+  if (typeof error !== 'object' || error === null) return [];
+  if (depth === 0) return [error];
   const within = error as { cause?: unknown; error?: unknown; suppressed?: unknown; errors?: unknown };
   const { cause, error: later, suppressed, errors } = within;
-  return [cause, later, suppressed, ...(Array.isArray(errors) ? errors : [])].some((one) =>
-    containsError(one, own, depth - 1),
-  );
+  const wrapped = [cause, later, suppressed, ...(Array.isArray(errors) ? errors : [])];
+  return [error, ...wrapped.flatMap((one) => unwrapErrors(one, depth - 1))];
 }
 
 /** Returns the name of a numbered resource, such as `r1`. */

@@ -2,9 +2,11 @@
  * Runs one simulation and returns its history. It creates the machines from a seed and a plan, lets the clients work
  * while faults occur, then ends all faults and lets the clients finish.
  */
+
 import { isError } from '../../../base/error.ts';
 import { checkOptions, optionNames } from '../../../base/option-name.ts';
 import type { CompiledFiles } from '../../simulation/module-graph.ts';
+import { type Frame, parseFrames } from '../../simulation/stack-frame.ts';
 import type { BasicLock, LabAdapter } from '../adapter/adapter.ts';
 import type { MisbehaviourEvent } from '../history/event.ts';
 import type { History } from '../history/history.ts';
@@ -148,6 +150,26 @@ const READ_LOCK_FRACTION = 0.6;
  */
 export async function run(request: RunRequest): Promise<History> {
   checkOptions(request, OPTION_NAMES, { ownerName: 'run' });
+  return (await simulate(request)).history;
+}
+
+/** The first programming error that a call of the adapter threw. Its stack is kept out of the history, which must be portable. */
+export interface Crash {
+  readonly error: Error;
+  /** The stack in the user's sources, innermost first. */
+  readonly frames: readonly Frame[];
+}
+
+export interface RunResult {
+  readonly history: History;
+  readonly crash: Crash | undefined;
+}
+
+/**
+ * Like {@link run}, but also returns the crash, if there was one.
+ * @param stackTraceLimit the depth of stack traces, which are otherwise kept short for speed
+ */
+export async function simulate(request: RunRequest, stackTraceLimit?: number): Promise<RunResult> {
   checkRuntime();
   const plan = completePlan(request.plan);
   checkPlan(plan);
@@ -159,8 +181,9 @@ export async function run(request: RunRequest): Promise<History> {
     throw new RangeError(
       'An adapter with createsClients requires the socket level, because its clients open sockets',
     );
-  const world = new SimulationRun({ ...request, plan });
-  return world.run();
+  const simulation = new SimulationRun({ ...request, plan, stackTraceLimit });
+  const history = await simulation.run();
+  return { history, crash: simulation.crash };
 }
 
 /** Faults that may roll an instance back to an earlier state of its data. */
@@ -175,7 +198,10 @@ const ROLLBACK_FAULT_KINDS: ReadonlySet<FaultKind> = new Set([
 /** How long a phase lasts, and the condition for ending it earlier. */
 type Phase = Pick<RunTimelineOptions, 'untilUs' | 'shouldStop'>;
 
-type CompleteRequest = RunRequest & { readonly plan: CompletePlan };
+type CompleteRequest = RunRequest & {
+  readonly plan: CompletePlan;
+  readonly stackTraceLimit: number | undefined;
+};
 
 class SimulationRun {
   readonly #request: CompleteRequest;
@@ -193,6 +219,7 @@ class SimulationRun {
   #callCount = 0;
   #hasStarted = false;
   #startError: unknown;
+  #crashError: Error | undefined;
 
   constructor(request: CompleteRequest) {
     const { plan, seed, adapter } = request;
@@ -238,9 +265,17 @@ class SimulationRun {
           transferTickets,
           nextCallNumber: () => ++this.#callCount,
           lateCalls: this.#createLateCalls(machine),
+          onCrash: (error) => void (this.#crashError ??= error),
           startLibrary: (process, sender) => this.#startLibrary(process, sender),
         }),
     );
+  }
+
+  get crash(): Crash | undefined {
+    const error = this.#crashError;
+    if (error === undefined) return undefined;
+    const frames = parseFrames(error.stack ?? '');
+    return { error, frames: frames.map((frame) => this.#modules.project.mapToSource(frame) ?? frame) };
   }
 
   async run(): Promise<History> {
@@ -295,7 +330,8 @@ class SimulationRun {
     const terms = this.#runsThirdPartyCode
       ? { eventTimeoutMs: this.#request.limitMs ?? HANDLER_TIMEOUT_MS }
       : { stackTraceLimit: 0 };
-    return runTimeline(this.#timeline, { ...phase, ...terms });
+    const { stackTraceLimit } = this.#request;
+    return runTimeline(this.#timeline, { ...phase, ...terms, ...(stackTraceLimit && { stackTraceLimit }) });
   }
 
   /** Whether the run includes third-party code, which needs isolated modules and monitoring. */

@@ -6,13 +6,14 @@
  */
 import { checkOptions, optionNames } from '../../../base/option-name.ts';
 import { RealWorld } from '../../../base/world.ts';
-import { type BasicLock, defaultLevelOf, type LabAdapter } from '../adapter/adapter.ts';
+import { type BasicLock, defaultLevelOf, type LabAdapter, type Level } from '../adapter/adapter.ts';
 import { checkHistory, type Verdict } from '../check/check-run.ts';
 import type { GuaranteeName } from '../check/guarantee/violation.ts';
 import type { History } from '../history/history.ts';
 import { EnginePool } from '../instance/engine-pool.ts';
 import { type Late, type Plan, type PlanChanges, planOf } from '../run/plan.ts';
-import { directoryOf, type PackageOptions, run } from '../run/run.ts';
+import { directoryOf, type PackageOptions } from '../run/run.ts';
+import { runOrReportCrash } from './crash.ts';
 import type { Replay } from './replay-token.ts';
 import { createRunRequest } from './search.ts';
 
@@ -20,6 +21,12 @@ import { createRunRequest } from './search.ts';
 export interface ExploreOptions {
   /** The library to test. */
   readonly adapter: LabAdapter<BasicLock>;
+  /**
+   * How the network is simulated.
+   *
+   * @defaultValue `'socket'` if the adapter uses node-redis or has `createsClients`, otherwise `'port'`
+   */
+  readonly level?: Level;
   /**
    * The maximum number of delayed messages in one run.
    *
@@ -114,6 +121,7 @@ const FAILOVER_SCENARIO: PlanChanges = {
 
 const OPTION_NAMES = optionNames<ExploreOptions>({
   adapter: true,
+  level: true,
   late: true,
   delaysMs: true,
   plan: true,
@@ -129,6 +137,7 @@ const OPTION_NAMES = optionNames<ExploreOptions>({
  * delayed messages.
  *
  * @throws TypeError for an unknown option
+ * @throws Error if a call of the adapter throws a programming error, such as a TypeError
  *
  * @example
  * ```ts
@@ -193,10 +202,10 @@ class DelayExplorer {
   /** Runs the plan with these delayed messages, and returns the number of messages sent. */
   async #runWithDelays(late: readonly Late[], more: number): Promise<number> {
     const plan = { ...this.#plan, late };
-    const { adapter } = this.#options;
-    const replay: Replay = { library: adapter.name, level: defaultLevelOf(adapter), seed: SEED, plan };
+    const { adapter, level = defaultLevelOf(adapter) } = this.#options;
+    const replay: Replay = { library: adapter.name, level, seed: SEED, plan };
     const request = createRunRequest(adapter, replay, this.#packageOptions);
-    const history = await run({ ...request, pool: this.#pool, messages: true });
+    const history = await runOrReportCrash({ ...request, pool: this.#pool, messages: true });
     this.#runCount++;
     this.#options.onRun?.(this.#runCount);
     // Only check runs that have the full number of delayed messages. Runs with fewer were checked in an earlier pass of

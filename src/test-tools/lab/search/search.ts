@@ -12,7 +12,8 @@ import { EnginePool } from '../instance/engine-pool.ts';
 import { type LibraryTally, Tally } from '../report/tally.ts';
 import { withLateCalls } from '../run/late-calls.ts';
 import type { Plan } from '../run/plan.ts';
-import { directoryOf, type PackageOptions, type RunRequest, run } from '../run/run.ts';
+import { directoryOf, type PackageOptions, type RunRequest, run, simulate } from '../run/run.ts';
+import { describeCrash } from './crash.ts';
 import { type CompleteReplay, type Replay, writeToken } from './replay-token.ts';
 import { SetupValidator } from './setup-validator.ts';
 import { shrink } from './shrink.ts';
@@ -144,8 +145,8 @@ export interface SearchResult {
   /** The real time spent, in seconds, not counting shrinking. */
   readonly seconds: number;
   /**
-   * Set if the library wasn't really tested, for example because it never acquired a lock. Explains the problem and how
-   * to fix it.
+   * Set if the library wasn't really tested, for example because it never acquired a lock, or threw a TypeError.
+   * Explains the problem and how to fix it.
    */
   readonly complaint?: string;
   /** Set if something couldn't be checked, for example because the adapter's `readLock` recognised no key. */
@@ -238,6 +239,7 @@ class RandomSearch {
   #timeSpentShrinkingMs = 0;
   #seedCount = 0;
   #failingRunCount = 0;
+  #crashDescription: string | undefined;
   readonly #setupValidator: SetupValidator;
 
   constructor(options: SearchOptions) {
@@ -256,7 +258,8 @@ class RandomSearch {
       onRun?.(this.#progress);
       if (stopsAtFirst && this.#findings.size > 0) break;
     }
-    const { problemDescription: complaint, warning, limitation } = this.#setupValidator;
+    const { problemDescription, warning, limitation } = this.#setupValidator;
+    const complaint = this.#crashDescription ?? problemDescription;
     return {
       tally: this.#tally.sum,
       findings: [...this.#findings.values()],
@@ -344,7 +347,8 @@ class RandomSearch {
 
   async #runAndCheck(replay: Replay, messages = false): Promise<readonly [History, Verdict]> {
     const request = createRunRequest(this.#options.adapter, replay, this.#packageOptions);
-    const history = await run({ ...request, pool: this.#pool, messages });
+    const { history, crash } = await simulate({ ...request, pool: this.#pool, messages });
+    if (crash !== undefined) this.#crashDescription ??= await describeCrash(request, crash);
     return [history, checkHistory(history)];
   }
 

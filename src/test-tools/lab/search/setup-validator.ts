@@ -4,6 +4,7 @@
  */
 import type { BasicLock, LabAdapter, Level } from '../adapter/adapter.ts';
 import type { History } from '../history/history.ts';
+import { suggestRealClients } from './crash.ts';
 import { TtlValidator } from './ttl-validator.ts';
 
 export class SetupValidator {
@@ -31,10 +32,7 @@ export class SetupValidator {
     this.#library = adapter.name;
     this.#createsClients = 'startOn' in adapter && adapter.createsClients === true;
     this.#ttlValidator = new TtlValidator(adapter.name);
-    this.#levelHint =
-      level === 'port' && 'client' in adapter
-        ? "\nAt the port level, the clients only imitate ioredis's common commands. If your lock needs a real client, pass the option level: 'socket'"
-        : '';
+    this.#levelHint = suggestRealClients(adapter, level);
   }
 
   get hasAcquiredLock(): boolean {

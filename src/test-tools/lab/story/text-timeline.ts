@@ -6,9 +6,11 @@
 import type { CheckedViolation, Verdict } from '../check/check-run.ts';
 import { buildRunFacts, type RunFacts } from '../check/facts/run-facts.ts';
 import type { Span } from '../check/facts/span.ts';
+import type { GuaranteeName } from '../check/guarantee/violation.ts';
 import { bySeverity } from '../check/severity.ts';
-import { formatDuration } from '../history/format-time.ts';
+import { formatDuration, formatInstant } from '../history/format-time.ts';
 import type { History } from '../history/history.ts';
+import { describeCommandsBefore } from './commands.ts';
 import { clientOf } from './describe-event.ts';
 import { displayName } from './display-name.ts';
 import { formatSeconds, pictureEndUs } from './duration.ts';
@@ -40,11 +42,18 @@ export interface TimelineOptions {
    * @defaultValue A function that returns `tidelock lab replay <token>`.
    */
   readonly replayCommand?: ReplayCommand;
+  /**
+   * The guarantee for whose violation the Redis commands are listed.
+   *
+   * @defaultValue that of the most severe violation
+   */
+  readonly guarantee?: GuaranteeName;
 }
 
 /**
  * Draws a run as a text diagram for a terminal or CI log, with a row for each client and server. The violations and the
- * command that reproduces the run are listed below it.
+ * command that reproduces the run are listed below it. If the history includes network messages, so are the Redis
+ * commands that led to a violation.
  *
  * @example
  * ```ts
@@ -75,6 +84,7 @@ export function writeTimeline(history: History, verdict: Verdict, options: Timel
     ...(verdict.violations.length > 0 ? [broken] : []),
     LEGEND,
     ...listViolations(verdict),
+    ...listCommands(history, verdict, options.guarantee),
     ...(header.replay === '' ? [] : [`To reproduce: ${stripControlCharacters(say(header.replay))}`]),
     '',
   ].join('\n');
@@ -92,6 +102,20 @@ function listViolations({ violations }: Verdict): readonly string[] {
   return violations.length > MAX_LISTED_VIOLATIONS
     ? [...lines, `… ${violations.length - MAX_LISTED_VIOLATIONS} more`]
     : lines;
+}
+
+function listCommands(
+  history: History,
+  { violations }: Verdict,
+  guarantee?: GuaranteeName,
+): readonly string[] {
+  const violation = violations
+    .toSorted(bySeverity)
+    .find(({ promise }) => guarantee === undefined || promise === guarantee);
+  if (violation === undefined) return [];
+  const lines = describeCommandsBefore(history, violation).map(stripControlCharacters);
+  const heading = `Redis commands that led to the violation at ${formatInstant(violation.atUs)}:`;
+  return lines.length === 0 ? [] : [heading, ...lines];
 }
 
 function formatRow(name: string, lane: string): string {

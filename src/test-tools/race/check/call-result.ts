@@ -1,12 +1,11 @@
 /** Turns what a caller returns or throws into strings that can be compared between schedules. */
 import { isError } from '../../../base/error.ts';
+import { isProgrammingError } from '../../simulation/programming-error.ts';
 import type { CallOutcome } from '../runtime/actor.ts';
 import { formatValue, formatValueExactly, isPlainObject, OpaqueValueError } from '../runtime/format-value.ts';
 
 /** The HTTP statuses which mean that a call was refused and did nothing: Conflict, Locked and Too Many Requests. */
 const REFUSAL_STATUSES: ReadonlySet<unknown> = new Set([409, 423, 429]);
-/** Errors that JavaScript throws when code meets a value that it didn't expect. No code refuses a call with them. */
-const PROGRAMMING_ERROR_NAMES: ReadonlySet<string> = new Set(['TypeError', 'ReferenceError', 'SyntaxError']);
 /** The errors of node-redis and ioredis for a second `connect()`. */
 const ALREADY_CONNECTED_PATTERN = /^(Socket already opened|Redis is already connecting\/connected)$/;
 /** Matches the headers that only repeat the body, or that describe the connection or the time. */
@@ -143,11 +142,7 @@ export function classifyRefusal(outcome: CallOutcome, refused?: (result: unknown
 export function findProgrammingError(outcome: CallOutcome): string | undefined {
   if (outcome.kind !== 'threw' || !isError(outcome.error)) return undefined;
   const { name, message } = outcome.error;
-  // `fetch` reports network errors, such as an injected lost reply, as a TypeError.
-  return (PROGRAMMING_ERROR_NAMES.has(name) && message !== 'fetch failed') ||
-    ALREADY_CONNECTED_PATTERN.test(message)
-    ? name
-    : undefined;
+  return isProgrammingError(outcome.error) || ALREADY_CONNECTED_PATTERN.test(message) ? name : undefined;
 }
 
 /** Whether a caller threw, or returned something with a status of 500 or above. */

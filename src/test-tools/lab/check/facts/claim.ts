@@ -5,7 +5,8 @@
  * deadline, or earlier if the library reports a loss, the client releases the lock, or the client dies.
  *
  * A lock with only a TTL tells its client nothing. Its work is assumed to end within the TTL, so its claim ends when its
- * key is due to expire. It only claims the lock after that by renewing a key that is no longer its own.
+ * key is due to expire. It only claims the lock after that by renewing a key that is no longer its own. If it is
+ * granted without a key, its TTL counts from the grant, however long the call has waited.
  */
 import type { EventOf } from '../../history/event.ts';
 import type { Span } from './span.ts';
@@ -48,6 +49,8 @@ interface MutableGrantedLock extends GrantedLock {
   isWorking: boolean;
   /** The latest call to extend the lock, unless it has succeeded. */
   unconfirmedExtension: EventOf<'extend'> | undefined;
+  /** When that call renewed another client's key. This only becomes a claim if the call succeeds. */
+  foreignRenewalAtUs: number | undefined;
 }
 
 /** The minimum length of a claim (a period during which a client is told that it holds a lock). */
@@ -67,10 +70,12 @@ export class ClaimTracker {
     this.#findKeyExpiryUs = findKeyExpiryUs;
   }
 
-  onGranted(acquireEvent: EventOf<'acquire'>, grantEvent: EventOf<'granted'>): void {
+  /** @param isKeyless whether the client is known to have had no key, as opposed to one that the lab can't see */
+  onGranted(acquireEvent: EventOf<'acquire'>, grantEvent: EventOf<'granted'>, isKeyless: boolean): void {
     const name = `${acquireEvent.client}/${acquireEvent.op}`;
     const deadlineUs = grantEvent.isTtlOnly
-      ? (this.#findKeyExpiryUs(acquireEvent) ?? earliestExpiryUs(acquireEvent))
+      ? (this.#findKeyExpiryUs(acquireEvent) ??
+        earliestExpiryUs(isKeyless ? { ...acquireEvent, at: grantEvent.at } : acquireEvent))
       : (grantEvent.untilUs ?? Number.POSITIVE_INFINITY);
     const hasNoClaim = grantEvent.isTtlOnly && deadlineUs <= grantEvent.at;
     const hold: MutableGrantedLock = {
@@ -85,6 +90,7 @@ export class ClaimTracker {
       hasEnded: false,
       isWorking: true,
       unconfirmedExtension: undefined,
+      foreignRenewalAtUs: undefined,
     };
     this.#holds.set(name, hold);
     this.#openHoldsOf(acquireEvent.client).add(hold);
@@ -92,7 +98,9 @@ export class ClaimTracker {
 
   onExtendRequested(request: EventOf<'extend'>): void {
     const hold = this.#holds.get(`${request.client}/${request.lock}`);
-    if (hold !== undefined) hold.unconfirmedExtension = request;
+    if (hold === undefined) return;
+    hold.unconfirmedExtension = request;
+    hold.foreignRenewalAtUs = undefined;
   }
 
   extend(request: EventOf<'extend'>, { at, untilUs }: EventOf<'granted'>): void {
@@ -101,6 +109,8 @@ export class ClaimTracker {
     hold.unconfirmedExtension = undefined;
     if (untilUs !== undefined) renewClaim(hold, { requestedAtUs: request.at, fromUs: at, untilUs });
     if (!hold.grantEvent.isTtlOnly) return;
+    const { foreignRenewalAtUs } = hold;
+    if (foreignRenewalAtUs !== undefined) claimAgain(hold, foreignRenewalAtUs, foreignRenewalAtUs);
     const expiryUs = this.#findKeyExpiryUs(hold.acquireEvent);
     if (expiryUs === undefined) moveDeadline(hold, request.at, earliestExpiryUs(request));
     else if (expiryUs <= request.at) claimAgain(hold, request.at, at);
@@ -133,11 +143,13 @@ export class ClaimTracker {
     if (untilUs < last.untilUs) last.untilUs = Math.min(last.untilUs, askedUntilUs);
   }
 
-  /** Records that a client has renewed another client's key, as if it were its own. */
+  /** Records that a client has renewed another client's key, as if it were its own: in `extend`, or else in a timer. */
   onForeignRenewal(client: string, { key, at }: EventOf<'key-granted' | 'key-extended'>): void {
-    for (const hold of this.#openHoldsOf(client))
-      if (hold.grantEvent.isTtlOnly && hold.isWorking && hold.acquireEvent.resource === key)
-        claimAgain(hold, at, at);
+    for (const hold of this.#openHoldsOf(client)) {
+      if (!hold.grantEvent.isTtlOnly || !hold.isWorking || hold.acquireEvent.resource !== key) continue;
+      if (hold.unconfirmedExtension === undefined) claimAgain(hold, at, at);
+      else hold.foreignRenewalAtUs = at;
+    }
   }
 
   onLeave(name: string): void {

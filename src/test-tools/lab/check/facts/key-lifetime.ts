@@ -97,6 +97,16 @@ export class KeyTracker {
     return [...expiries.values()].sort((a, b) => b - a)[quorum - 1];
   }
 
+  /** Counts the instances on which a call's process has had a key for its resource since the call began. */
+  countInstancesWithKey({ client, resource, at }: EventOf<'acquire'>): number {
+    const lifetimes = [...this.#lifetimesByOwner.values()]
+      .flat()
+      .filter(
+        ({ owner, key, untilUs }) => owner.startsWith(`${client}/`) && key === resource && untilUs > at,
+      );
+    return new Set(lifetimes.map(({ instance }) => instance)).size;
+  }
+
   /** Returns the key's owner. */
   onKeyRemoved({
     at,

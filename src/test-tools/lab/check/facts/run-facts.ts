@@ -29,6 +29,8 @@ export interface RunFacts {
   readonly holds: readonly GrantedLock[];
   /** The lifetimes of the keys, grouped by owner, in the order they were created. */
   readonly keyLifetimes: ReadonlyMap<string, readonly KeyLifetime[]>;
+  /** The resources for which the history contains a Redis key. The lab can't check the keys of any other. */
+  readonly watchedResources: ReadonlySet<string>;
   /** When each client was paused, in order. */
   readonly pauses: ReadonlyMap<string, readonly Span[]>;
   readonly faultsHealedAtUs: number | undefined;
@@ -58,7 +60,7 @@ export function quorumOf({ header }: Pick<RunFacts, 'header'>): number {
 
 /** @throws IncoherentHistory if an event refers to a call or lock that doesn't exist */
 export function buildRunFacts({ header, events }: History): RunFacts {
-  const reader = new RunFactsBuilder(header);
+  const reader = new RunFactsBuilder({ header, events });
   for (const event of events) reader.processEvent(event);
   return { header, events, ...reader.finish(events.at(-1)?.at ?? 0) };
 }
@@ -71,6 +73,8 @@ class RunFactsBuilder {
   /** Whether the library promises to report expiry. Its holders rely on their deadline even if an extension fails. */
   readonly #reportsExpiry: boolean;
   readonly #keys = new KeyTracker();
+  readonly #watchedResources = new Set<string>();
+  readonly #quorum: number;
   readonly #pauses = new Map<string, Span[]>();
   readonly #pausedAtUsByClient = new Map<string, number>();
   readonly #pendingCallsByClient = new Map<string, Set<Call>>();
@@ -113,10 +117,13 @@ class RunFactsBuilder {
     },
   };
 
-  constructor(header: RunFacts['header']) {
-    const quorum = quorumOf({ header });
+  constructor({ header, events }: History) {
+    this.#quorum = quorumOf({ header });
+    for (const event of events)
+      if (event.kind === 'key-granted' || event.kind === 'key-extended')
+        this.#watchedResources.add(event.key);
     this.#reportsExpiry = header.promises.tellUs !== undefined;
-    this.#claims = new ClaimTracker((acquireEvent) => this.#keys.findExpiryUs(acquireEvent, quorum));
+    this.#claims = new ClaimTracker((acquireEvent) => this.#keys.findExpiryUs(acquireEvent, this.#quorum));
   }
 
   processEvent(event: LabEvent): void {
@@ -129,6 +136,7 @@ class RunFactsBuilder {
       calls: [...this.#calls.values()],
       holds: this.#claims.finish(endAtUs),
       keyLifetimes: this.#keys.finish(),
+      watchedResources: this.#watchedResources,
       pauses: this.#pauses,
       faultsHealedAtUs: this.#faultsHealedAtUs,
       endAtUs,
@@ -161,7 +169,16 @@ class RunFactsBuilder {
   #recordAcquisition(request: EventOf<'acquire'>, grant: EventOf<'granted'>): void {
     const taken = this.#keys.takeOverKeys(request, (owner) => this.#claims.isInUse(owner));
     for (const { owner, untilUs } of taken) this.#claims.endHold(owner, untilUs, 'released');
-    this.#claims.onGranted(request, grant);
+    this.#claims.onGranted(request, grant, grant.isTtlOnly === true && this.#isKeyless(request));
+  }
+
+  #isKeyless(request: EventOf<'acquire'>): boolean {
+    return (
+      this.#watchedResources.has(request.resource) &&
+      this.#keys.findExpiryUs(request, this.#quorum) === undefined &&
+      // With one value per process, a call may have renewed the key of an earlier call.
+      this.#keys.countInstancesWithKey(request) < this.#quorum
+    );
   }
 
   #recordKeyWrite(event: EventOf<'key-granted' | 'key-extended'>): void {

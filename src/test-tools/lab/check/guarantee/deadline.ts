@@ -10,7 +10,7 @@ import {
   type KeyLifetime,
   keyLifetimesOf,
 } from '../facts/key-lifetime.ts';
-import { quorumOf, type RunFacts } from '../facts/run-facts.ts';
+import { quorumOf } from '../facts/run-facts.ts';
 import type { Span } from '../facts/span.ts';
 import { alwaysApplies, type Checker, LEASE_ASSUMPTIONS, type Violation } from './violation.ts';
 
@@ -19,13 +19,12 @@ export const deadlineChecker: Checker = {
   description: "A lock's key stays on a majority of the servers until the lock's deadline.",
   appliesTo: alwaysApplies,
   *findViolations(facts) {
-    const watched = findResourcesWithKeys(facts);
     for (const hold of facts.holds) {
       if (wasExpiredWhenGranted(hold)) {
         yield createExpiredGrantViolation(hold);
         continue;
       }
-      if (!watched.has(hold.acquireEvent.resource)) continue;
+      if (!facts.watchedResources.has(hold.acquireEvent.resource)) continue;
       const lifetimes = keyLifetimesOf(facts.keyLifetimes, hold);
       const quorumSpans = findQuorumSpans(
         ignoreAllowedDataLoss(lifetimes, facts.header.assumptions.amnesia),
@@ -85,16 +84,6 @@ function endedByDataLoss({ endReason }: KeyLifetime): boolean {
   return endReason === 'back' || endReason === 'flush' || endReason === 'failover';
 }
 
-/**
- * Returns the resources for which the history contains at least one Redis key. The lab can't check the keys of any
- * other resource.
- */
-function findResourcesWithKeys({ keyLifetimes }: RunFacts): ReadonlySet<string> {
-  const names = new Set<string>();
-  for (const lives of keyLifetimes.values()) for (const { key } of lives) names.add(key);
-  return names;
-}
-
 function findSpanWithoutQuorum(hold: GrantedLock, quorumSpans: readonly Span[]): Span | undefined {
   for (const claim of hold.claims) {
     const atUs = findFirstUncoveredUs(requiredKeySpan(claim, hold), quorumSpans);
@@ -138,6 +127,7 @@ function createMissingKeysViolation(
       .filter((life) => life.fromUs <= fromUs && fromUs < life.untilUs)
       .map(({ instance }) => instance),
   ).size;
+  const absence = lifetimes.length === 0 ? 'was never set' : 'is no longer in Redis';
   const early = describeBelief(hold, { fromUs, untilUs });
   return {
     promise: 'deadline',
@@ -146,7 +136,7 @@ function createMissingKeysViolation(
     untilUs,
     locks: [hold.name],
     resource,
-    sentence: `${client} ${early}, but its key ${instanceCount === 1 ? 'is no longer in Redis' : `exists on ${count} of ${instanceCount} servers`}.`,
+    sentence: `${client} ${early}, but its key ${instanceCount === 1 ? absence : `exists on ${count} of ${instanceCount} servers`}.`,
     reliesOn: LEASE_ASSUMPTIONS,
   };
 }

@@ -1,0 +1,35 @@
+/**
+ * Reports a programming error in a lock or its adapter. To the checkers it is just a failed call, which violates
+ * nothing, so a lock would pass although the rest of its code never ran.
+ */
+import type { BasicLock, LabAdapter, Level } from '../adapter/adapter.ts';
+import type { History } from '../history/history.ts';
+import { type Crash, type RunRequest, simulate } from '../run/run.ts';
+
+const MAX_STACK_FRAMES = 20;
+
+/** @throws Error if a call of the adapter throws a programming error */
+export async function runOrReportCrash(request: RunRequest): Promise<History> {
+  const { history, crash } = await simulate(request);
+  if (crash !== undefined) throw new Error(await describeCrash(request, crash));
+  return history;
+}
+
+/** Repeats the run with full stack traces, and describes its crash. */
+export async function describeCrash(request: RunRequest, crash: Crash): Promise<string> {
+  const { adapter, seed, sockets } = request;
+  const { error, frames } = (await simulate(request, MAX_STACK_FRAMES)).crash ?? crash;
+  return [
+    `${adapter.name} crashed with seed ${seed}, so the code after this point wasn't tested:`,
+    `${error.name}: ${error.message}`,
+    ...frames.map(({ file, line, column }) => `    at ${file}:${line}:${column}`),
+    `Fix this error in your lock or its adapter.${suggestRealClients(adapter, sockets ? 'socket' : 'port')}`,
+  ].join('\n');
+}
+
+/** Returns a line to add to an error that the stand-in clients may have caused, or an empty string. */
+export function suggestRealClients(adapter: LabAdapter<BasicLock>, level: Level): string {
+  return level === 'port' && 'client' in adapter
+    ? "\nAt the port level, the clients only imitate ioredis's common commands. If your lock needs a real client, pass the option level: 'socket'"
+    : '';
+}
