@@ -115,6 +115,29 @@ describe.skipIf(!findOnPath('redis-server'))('on redis-server', () => {
     expect(output).toMatch(/^building the report with fencing token \d+\n$/);
   });
 
+  it("the README's command generates typed scripts that run without tidelock", async () => {
+    const directory = mkdtempSync(join(inject('directory'), 'scripts-alone-'));
+    const [, command = ''] =
+      /`npx tidelock (bundle .*?)`/.exec(readProjectFile(join(INSTALLED, 'README.md'))) ?? [];
+    cpSync(INSTALLED, join(directory, 'node_modules/tidelock-redlock'), { recursive: true });
+    cpSync(write('locks/add.lua', "return redis.call('INCR', KEYS[1])"), join(directory, 'lua/add.lua'));
+    await run(
+      directory,
+      process.execPath,
+      tool('tidelock/dist/cli.js'),
+      ...command.replace('.ts', '.mjs').split(' '),
+    );
+    const program = `
+      import { Redis } from '${pathToFileURL(tool('ioredis/built/index.js'))}';
+      import { Redlock, redisFence } from 'tidelock-redlock';
+      import { add } from './src/scripts.mjs';
+      const redis = new Redis('${await startRedis()}');
+      await add(redis, 'stock');
+      console.log(await new Redlock([redis]).using('stock', (lock) => redisFence(redis).eval(lock, add, 'stock')));
+      await redis.quit();`;
+    expect(await run(directory, process.execPath, '--input-type=module', '-e', program)).toBe('2\n');
+  });
+
   it("its locks, fences and drop-in work, and exclude tidelock's locks", async () => {
     expect(await node('locks/service.mjs', await startRedis())).toBe('done\n');
   });

@@ -1,4 +1,5 @@
 /** Finds the programs that some tests need. Those tests are skipped if their program is missing (skip-reporter.ts). */
+import { spawnSync } from 'node:child_process';
 import { accessSync, constants, existsSync, readdirSync } from 'node:fs';
 import { delimiter, dirname, join } from 'node:path';
 
@@ -36,3 +37,10 @@ export const chromiumPath = ['chromium', 'chromium-browser', 'google-chrome']
   .find((path) => path !== undefined);
 
 export const hasLua51 = findOnPath('lua5.1') !== undefined;
+
+/** Returns a Python that has redis-py. Debian's package is only for its own Python, which may not be first on the PATH. */
+export function findPythonWithRedis(): string | undefined {
+  return ['/usr/bin/python3', 'python3'].find(
+    (python) => spawnSync(python, ['-c', 'import redis']).status === 0,
+  );
+}

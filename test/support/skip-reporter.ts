@@ -5,7 +5,14 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Reporter, TestModule } from 'vitest/node';
-import { chromiumPath, findOnPath, findServer, POSTGRES_BIN, TEST_DATABASES_DIRECTORY } from './installed.ts';
+import {
+  chromiumPath,
+  findOnPath,
+  findPythonWithRedis,
+  findServer,
+  POSTGRES_BIN,
+  TEST_DATABASES_DIRECTORY,
+} from './installed.ts';
 import { isInstalled } from './runtimes.ts';
 
 declare module 'vitest' {
@@ -24,6 +31,7 @@ function findMissingPrograms(): readonly string[] {
   return [
     ...PROGRAMS.filter((name) => findOnPath(name) === undefined),
     ...(chromiumPath === undefined ? ['chromium'] : []),
+    ...(findPythonWithRedis() === undefined ? ['python3-redis'] : []),
     ...(POSTGRES_BIN === undefined ? ['postgresql'] : []),
     ...['mariadbd', 'mongod'].filter((name) => findServer(name) === undefined),
     ...(existsSync(join(TEST_DATABASES_DIRECTORY, 'node_modules/better-sqlite3'))
