@@ -1,8 +1,7 @@
 /** `tidelock/scripts`: call your Lua scripts as typed functions, with ioredis, node-redis, Bun, GLIDE, Upstash or an `Engine`. */
 
 export type { CommandArgument, Word } from './base/plain/plain-reply.ts';
-export type { BufferReply } from './client/script/buffer-replies.ts';
-export type { ScriptClient, ScriptPipeline } from './client/script/call.ts';
+export type { BufferReply, ScriptClient, ScriptPipeline } from './client/script/call.ts';
 export type { FuzzFinding, FuzzRule, FuzzScale } from './script-tools/fuzzer/finding.ts';
 export { fuzzScript } from './script-tools/fuzzer/fuzz-script.ts';
 export type { FuzzOutcome, FuzzScriptOptions } from './script-tools/fuzzer/option.ts';

@@ -83,12 +83,18 @@ const SHARED_STATE: Readonly<Record<string, string>> = {
   'embedded/network/command-names.ts nameTableCache': 'a cache with the same result for all engines',
   'embedded/scripting/coverage/coverage-directory.ts ofProcess':
     'the counts of the process, which have no effect on engines',
-  'client/evalsha-command.ts factoriesByCommandClass':
+  'client/transport/evalsha-command.ts factoriesByCommandClass':
     'a cache with the same result for all clients of a class',
   'client/bun.ts connectionsByClient': "one entry for each of the user's clients, shared by all locks",
   'client/outage/node-redis.ts requestsByClient': "one entry for each of the user's clients, held weakly",
   'client/outage/handoff.ts nodeRedisHandoffs': 'counts the messages on a channel of the process',
-  'client/native-client.ts sentScriptsByClient': "one entry for each of the user's clients, held weakly",
+  'client/transport/connection.ts sentByConnection': 'one entry for each connection, held weakly',
+  'client/transport/connection.ts connectionsByClient':
+    "one entry for each of the user's clients, held weakly",
+  'client/script/call.ts transportsByClient': "one entry for each of the user's clients, held weakly",
+  'client/script/call.ts warnedClients': "one entry for each of the user's clients, held weakly",
+  'script-tools/typed-script/function-client.ts waitersByCluster':
+    "one entry for each of the user's clients, held weakly",
   'client/glide.ts identitiesByClient': "one entry for each of the user's clients, held weakly",
   'client/direct-command.ts probesByClient': "one entry for each of the user's clients, held weakly",
   'client/subscriber.ts subscribersByClient': "one entry for each of the user's clients, shared by all locks",

@@ -10,10 +10,12 @@ import { realSetImmediate } from '../base/event-loop.ts';
 import { createServerQueries } from './appendfsync.ts';
 import { connectionWatchOf } from './connection-watch.ts';
 import type { Send } from './direct-command.ts';
-import { evaluateWith } from './eval-command.ts';
 import type { Instance } from './instance.ts';
 import { type BunClient, bunSenderOf } from './native-client.ts';
 import { closeOnAbort, type SubscriptionSource, subscriptionMethodsOf } from './subscriber.ts';
+import { type Connection, currentConnection, replaceConnection } from './transport/connection.ts';
+import { rawTransport } from './transport/raw.ts';
+import { createEvaluate } from './transport/sender.ts';
 import { createEvaluateOnDisk, withSingleConnection } from './wait-aof.ts';
 
 interface Duplicate extends BunClient {
@@ -40,7 +42,7 @@ export function bunInstance(client: BunClient, name: string): Instance {
     isUser = true;
     return connection.send(command);
   };
-  const evaluate: Instance['evaluate'] = (script, keys, args) => evaluateWith(send, script, keys, args);
+  const evaluate = createEvaluate(rawTransport(send, () => connection.identify()));
   return {
     name,
     evaluate,
@@ -91,12 +93,15 @@ class LockConnection {
     return this.#wasClientClosed;
   }
 
+  /** Returns the connection on which the next command will be sent. */
+  identify(): Connection {
+    this.#discardIfLost();
+    return currentConnection(this);
+  }
+
   async send(command: readonly string[]): Promise<unknown> {
     if (this.isClientClosed) throw new Error('the Redis client is closed');
-    if (this.#current?.connected === false) {
-      this.discard();
-      connectionWatchOf(this.#client).lastError = new Error(CONNECTION_LOST);
-    }
+    this.#discardIfLost();
     const duplicate = await this.#open();
     if (duplicate !== this.#current) throw new Error(CONNECTION_LOST);
     return new Promise((resolve, reject) => {
@@ -116,11 +121,18 @@ class LockConnection {
     const duplicate = this.#current;
     if (duplicate === undefined) return;
     this.#current = this.#opening = undefined;
+    replaceConnection(this);
     connectionWatchOf(this.#client).noteDisconnect();
     for (const listener of this.lossListeners) listener();
     for (const reject of this.#rejectUnanswered) reject(new Error(CONNECTION_LOST));
     this.#rejectUnanswered.clear();
     duplicate.close();
+  }
+
+  #discardIfLost(): void {
+    if (this.#current?.connected !== false) return;
+    this.discard();
+    connectionWatchOf(this.#client).lastError = new Error(CONNECTION_LOST);
   }
 
   #open(): Promise<Duplicate> {

@@ -1,6 +1,6 @@
 /**
  * Watches the events of a Redis client to learn why its connection is down, when it has reconnected, and when it has
- * quit. Clients queue requests while disconnected, and only report the reason in `lastError` events.
+ * quit. Clients queue requests while disconnected, and only report the reason in `error` events.
  */
 import { errorMonitor } from 'node:events';
 import { isError } from '../base/error.ts';
@@ -14,7 +14,7 @@ export interface Emitter {
 }
 
 /**
- * The events that ioredis and node-redis emit on losing a connection (LOST) and on regaining it (BACK). Events with
+ * The events that ioredis and node-redis emit on losing a connection and on regaining it. Events with
  * `node` in their name come from cluster clients.
  */
 const DISCONNECT_EVENTS = ['close', 'reconnecting', '-node', 'node-reconnecting', 'client-error'];

@@ -19,7 +19,7 @@ export type OpenProbeConnection = (signal: AbortSignal) => Promise<ProbeConnecti
 const PROBE_TIMEOUT_MS = 10_000;
 const PROBE_COMMANDS = [['INFO', 'server'], ['CONFIG', 'GET', 'appendfsync'], ['PING']];
 
-/** The trials that are running or have succeeded, by client. */
+/** The probes that are running or have succeeded, by client. */
 const probesByClient = new WeakMap<object, Promise<void>>();
 
 /** Returns a function like `send` that rejects, without sending anything, if the server would close the connection. */

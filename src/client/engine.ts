@@ -16,7 +16,8 @@ import type { DirectConnection, EngineConnection } from '../embedded/engine/dire
 import { createServerQueries } from './appendfsync.ts';
 import type { Send } from './direct-command.ts';
 import type { Instance, Script, Unsubscribe } from './instance.ts';
-import { isNoScriptError } from './normalise-reply.ts';
+import { stringsToBuffers, toRawCommand } from './transport/raw.ts';
+import { type Operands, ScriptCall, type ScriptCommand, type Transport } from './transport/sender.ts';
 import { type AofConnection, createEvaluateOnDisk } from './wait-aof.ts';
 
 /**
@@ -105,19 +106,37 @@ export function engineInstance(engine: EmbeddedEngine, name: string): Instance {
   };
 }
 
-/** Runs a script by its SHA1, and falls back to its source if the engine hasn't cached it. */
-export function evaluateInEngine(
+function evaluateInEngine(
   engine: EmbeddedEngine,
-  { sha1, source }: Script,
-  keys: readonly CommandArgument[],
-  args: readonly CommandArgument[],
-): Plain<string> {
-  try {
-    return engine.evalsha(sha1, keys, args);
-  } catch (error) {
-    if (!isNoScriptError(error)) throw error;
-    return engine.eval(source, keys, args);
-  }
+  script: Script,
+  keys: readonly string[],
+  args: readonly string[],
+): unknown {
+  return runInEngine(engine, new ScriptCall(script, keys, args));
+}
+
+export function engineTransport(engine: EmbeddedEngine): Transport {
+  return {
+    send: async (...command) => whenResponsive(engine, () => callEngine(engine, ...command)),
+    sendCall: async (call) => whenResponsive(engine, () => runInEngine(engine, call)),
+    connectionFor: () => engine,
+  };
+}
+
+function runInEngine(engine: EmbeddedEngine, call: ScriptCall): unknown {
+  return call.runSync((command, target) => callEngine(engine, command, target, call));
+}
+
+function callEngine(
+  engine: EmbeddedEngine & { callBuffer?: EmbeddedEngine['call'] },
+  command: ScriptCommand,
+  target: string,
+  operands: Operands,
+): unknown {
+  const { keys, args, wantsBuffers } = operands;
+  if (wantsBuffers) return stringsToBuffers(engine.callBuffer?.(...toRawCommand(command, target, operands)));
+  if (command === 'FCALL') return engine.call?.(...toRawCommand(command, target, operands));
+  return command === 'EVAL' ? engine.eval(target, keys, args) : engine.evalsha(target, keys, args);
 }
 
 /** Makes a synchronous call on an engine, but first waits while the engine is stalled or paused. */

@@ -10,13 +10,14 @@ import { createServerQueries } from './appendfsync.ts';
 import { connectionWatchOf } from './connection-watch.ts';
 import type { Instance, Script } from './instance.ts';
 import {
-  evaluateOnGlide,
   flattenMaps,
-  forgetSentScripts,
   type GlideClient,
   glideSenderOf,
+  glideTransport,
   isGlideCluster,
 } from './native-client.ts';
+import { replaceConnection } from './transport/connection.ts';
+import { createEvaluate } from './transport/sender.ts';
 
 /** GLIDE declares this member as private. */
 interface GlideInternals {
@@ -42,6 +43,7 @@ export function glideInstance(client: GlideClient, name: string): Instance {
   const isCluster = isGlideCluster(client);
   // With several addresses, a direct command may be answered by a replica.
   const address = isCluster || addresses.length > 1 ? undefined : addresses[0];
+  const evaluate = createEvaluate(glideTransport(client));
   const identifying = new WeakMap<Script, Script>();
   return {
     name: address === undefined ? name : `${address.host}:${address.port ?? 6379}`,
@@ -49,10 +51,7 @@ export function glideInstance(client: GlideClient, name: string): Instance {
     evaluate: async (script, keys, args) => {
       const wrapped = identifying.get(script) ?? withIdentity(script);
       identifying.set(script, wrapped);
-      const [identity, reply = null] = (await evaluateOnGlide(client, wrapped, [keys, args])) as [
-        string,
-        unknown,
-      ];
+      const [identity, reply = null] = (await evaluate(wrapped, keys, args)) as [string, unknown];
       recordIdentity(client, identity || (await identifyConnection(client, keys[0])));
       return reply;
     },
@@ -92,6 +91,6 @@ function recordIdentity(client: GlideClient, identity: string): void {
   if (!isGlideCluster(client) || identities.size >= MAX_IDENTITIES) identities.clear();
   identities.add(identity);
   if (isFirst) return;
-  forgetSentScripts(client);
+  replaceConnection(client);
   connectionWatchOf(client).reconnectListeners.callAll();
 }

@@ -12,11 +12,6 @@ export interface Script {
   readonly source: string;
   /** The SHA1 digest of the source as 40 hex digits, for `EVALSHA`. */
   readonly sha1: string;
-  /**
-   * Whether the first call should use `EVAL`. A retry after `NOSCRIPT` would come after the user's next command.
-   * @internal
-   */
-  readonly startsWithEval?: true;
 }
 
 /** Cancels a subscription. Calling it again has no effect. */

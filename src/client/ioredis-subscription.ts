@@ -4,7 +4,6 @@
  */
 
 import type { ProbeConnection } from './direct-command.ts';
-import { commandClassOf } from './evalsha-command.ts';
 import { slotOf } from './hash-slot.ts';
 import {
   type ConnectionOwner,
@@ -14,6 +13,7 @@ import {
   type SubscriptionSource,
   withShardedFallback,
 } from './subscriber.ts';
+import { commandClassOf } from './transport/evalsha-command.ts';
 
 /** The client methods that this file uses. The nodes of a Cluster have them too. */
 export interface DuplicableClient {

@@ -6,9 +6,7 @@
 import { createServerQueries } from './appendfsync.ts';
 import { connectionWatchOf } from './connection-watch.ts';
 import { guardDirectCommands, type Send } from './direct-command.ts';
-import { SentScripts } from './eval-command.ts';
-import { type CommandSender, commandClassOf, dropArguments, evalshaFactoryFor } from './evalsha-command.ts';
-import type { Instance, Script } from './instance.ts';
+import type { Instance } from './instance.ts';
 import {
   clusterSubscriptionSource,
   type DuplicableClient,
@@ -16,7 +14,6 @@ import {
   openProbeConnection,
   singleSubscriptionSource,
 } from './ioredis-subscription.ts';
-import { isNoScriptError } from './normalise-reply.ts';
 import { createIoredisHandoffCounter } from './outage/handoff.ts';
 import {
   ioredisProbeMethodsOf,
@@ -26,6 +23,8 @@ import {
 } from './outage/ioredis.ts';
 import { MasterConnection, type RedirectableClient } from './outage/master-connection.ts';
 import { subscriptionMethodsOf } from './subscriber.ts';
+import { type CallingClient, callOnIoredis, ioredisTransport } from './transport/ioredis.ts';
+import { createEvaluate } from './transport/sender.ts';
 import { createEvaluateOnDisk, withSingleConnection } from './wait-aof.ts';
 
 /** A client with the `eval` and `evalsha` methods of ioredis, such as ioredis itself or iovalkey. */
@@ -37,14 +36,13 @@ export interface EvalClient {
 /** The additional members of a real ioredis client. */
 interface IoredisClient
   extends EvalClient,
+    CallingClient,
     DuplicableClient,
     ReconnectingClient,
     Pick<RedirectableClient, 'condition'> {
   readonly isCluster?: boolean;
   readonly options?: IoredisOptions;
   disconnect(): void;
-  pipeline(): { call(...argv: string[]): { exec(): Promise<readonly (readonly [Error | null, unknown])[]> } };
-  call(command: string, ...args: string[]): Promise<unknown>;
 }
 
 interface IoredisOptions {
@@ -53,14 +51,12 @@ interface IoredisOptions {
   readonly path?: string;
   readonly name?: string | null;
   readonly sentinels?: readonly SentinelAddress[] | null;
-  readonly keyPrefix?: string;
   readonly Connector?: unknown;
   readonly enableOfflineQueue?: boolean;
   readonly commandTimeout?: number;
   /** A cluster's options for its nodes. */
   readonly redisOptions?: IoredisOptions;
   readonly enableAutoPipelining?: boolean;
-  readonly showFriendlyErrorStack?: boolean;
 }
 
 interface SentinelAddress {
@@ -84,7 +80,7 @@ export function rejectCallbackClient(client: object, name: string, who: string):
 export function ioredisInstance(client: EvalClient, name: string): Instance {
   rejectCallbackClient(client, name, 'locks');
   const address = addressOf(client) ?? name;
-  if (!isIoredis(client)) return { name: address, evaluate: withFirstEval(client, createEvaluate(client)) };
+  if (!isIoredis(client)) return { name: address, evaluate: createCheckedEvaluate(client) };
   const common = {
     name: address,
     maxQueueMs: () => maxQueueMsOf(client.options),
@@ -101,7 +97,7 @@ export function ioredisInstance(client: EvalClient, name: string): Instance {
 
 function requestMethodsOf(client: IoredisClient, offlineRequests: OfflineRequests) {
   return {
-    evaluate: offlineRequests.track(withFirstEval(client, createEvaluate(client))),
+    evaluate: offlineRequests.track(createEvaluate(ioredisTransport(client, true))),
     withdrawRequests: (reason: Error) => offlineRequests.withdraw(reason),
   };
 }
@@ -110,7 +106,7 @@ function requestMethodsOf(client: IoredisClient, offlineRequests: OfflineRequest
 function connectionMethodsOf(client: IoredisClient) {
   const offlineRequests = new OfflineRequests(client);
   const requestMethods = requestMethodsOf(client, offlineRequests);
-  const call = offlineRequests.track((command: readonly string[]) => callOn(client, command));
+  const call = offlineRequests.track((command: readonly string[]) => callOnIoredis(client, command));
   const watch = connectionWatchOf(client);
   return {
     client,
@@ -136,8 +132,8 @@ function singleServerMethodsOf(client: IoredisClient): Omit<Instance, 'name'> {
     return redirected;
   };
   return {
-    evaluate: (script, keys, args, signal) => {
-      const reply = current().evaluate(script, keys, args, signal);
+    evaluate: (script, keys, args) => {
+      const reply = current().evaluate(script, keys, args);
       return master.current === undefined ? reply : master.track(reply);
     },
     evaluateOnDisk: (...call) => current().evaluateOnDisk(...call),
@@ -162,17 +158,6 @@ function singleServerMethodsOf(client: IoredisClient): Omit<Instance, 'name'> {
   };
 }
 
-/** With auto-pipelining, `call` in ioredis 5.0 loses the command's name, and runs its first argument instead. */
-async function callOn(client: IoredisClient, [command = '', ...args]: readonly string[]): Promise<unknown> {
-  if (client.options?.enableAutoPipelining !== true) return client.call(command, ...args);
-  const [[error, reply] = []] = await client
-    .pipeline()
-    .call(command, ...args)
-    .exec();
-  if (error) throw error;
-  return reply;
-}
-
 /** Ignores the limit on retries, which many services lower, because it only applies while Redis is unreachable. */
 function maxQueueMsOf(options: IoredisOptions = {}): number | undefined {
   return options.enableOfflineQueue === false ? 0 : (options.redisOptions ?? options).commandTimeout;
@@ -190,67 +175,17 @@ function createDurabilityMethods(client: IoredisClient, evaluate: Instance['eval
   };
 }
 
-/**
- * Returns a function that sends EVALSHA, and falls back to EVAL on NOSCRIPT. Each call falls back independently, even
- * in a pipeline. It uses the faster command objects from evalsha-command.ts, unless the client doesn't support them or
- * has `enableAutoPipelining` or `showFriendlyErrorStack` set.
- */
-function createEvaluate(client: EvalClient): Instance['evaluate'] {
-  const { options } = client as { options?: IoredisOptions };
-  const evalInstead = (
-    { source }: Script,
-    keys: readonly string[],
-    args: readonly string[],
-    error: unknown,
-  ) => {
-    if (!isNoScriptError(error)) throw error;
-    return client.eval(source, keys.length, ...keys, ...args);
+/** Runs scripts on a client of an unknown library. If that returns nothing, it only supports callbacks. */
+function createCheckedEvaluate(client: EvalClient): Instance['evaluate'] {
+  const evaluate = createEvaluate(ioredisTransport(client, true));
+  return async (script, keys, args) => {
+    const reply = await evaluate(script, keys, args);
+    if (reply === undefined)
+      throw new TypeError(
+        'eval() or evalsha() returned undefined: locks require a client that returns promises',
+      );
+    return reply;
   };
-  const Command = needsClientEvalsha(options) ? undefined : commandClassOf(client);
-  if (Command === undefined)
-    return async (script, keys, args) => {
-      try {
-        return await assertReturnedPromise(client.evalsha(script.sha1, keys.length, ...keys, ...args));
-      } catch (error) {
-        return evalInstead(script, keys, args, error);
-      }
-    };
-  const evalsha = evalshaFactoryFor(Command, options?.keyPrefix);
-  const sender = client as EvalClient & CommandSender;
-  return (script, keys, args) => {
-    const command = evalsha(script.sha1, keys, args);
-    return sender.sendCommand(command).then(
-      (reply) => {
-        dropArguments(command);
-        return reply;
-      },
-      (error: unknown) => evalInstead(script, keys, args, error),
-    );
-  };
-}
-
-/** Sends the source in the first call of a script that asks for it. */
-function withFirstEval(client: EvalClient, evaluate: Instance['evaluate']): Instance['evaluate'] {
-  const sent = new SentScripts();
-  return (script, keys, args, signal) => {
-    if (script.startsWithEval === undefined) return evaluate(script, keys, args, signal);
-    return sent.evaluate(
-      script,
-      async () => client.eval(script.source, keys.length, ...keys, ...args),
-      () => evaluate(script, keys, args, signal),
-    );
-  };
-}
-
-/** @throws TypeError if the client returned nothing, which means that it only supports callbacks */
-function assertReturnedPromise(answer: unknown): unknown {
-  if (answer === undefined)
-    throw new TypeError('evalsha() returned undefined: locks require a client that returns promises');
-  return answer;
-}
-
-function needsClientEvalsha({ enableAutoPipelining, showFriendlyErrorStack }: IoredisOptions = {}): boolean {
-  return enableAutoPipelining === true || showFriendlyErrorStack === true;
 }
 
 function isIoredis(client: EvalClient): client is IoredisClient {

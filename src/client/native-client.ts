@@ -4,8 +4,9 @@
  */
 import { isError } from '../base/error.ts';
 import type { Send } from './direct-command.ts';
-import { evaluateWith, SentScripts } from './eval-command.ts';
-import type { Script } from './instance.ts';
+import { currentConnection, replaceConnection } from './transport/connection.ts';
+import { rawTransport, stringsToBuffers, toRawCommand } from './transport/raw.ts';
+import type { Transport } from './transport/sender.ts';
 
 /** Bun's built-in `RedisClient`, from Bun 1.3. */
 export interface BunClient {
@@ -39,8 +40,6 @@ const ERROR_CODES: Readonly<Record<string, string>> = {
   BusyLoading: 'LOADING',
 };
 
-const sentScriptsByClient = new WeakMap<GlideClient, SentScripts>();
-
 export function isBunClient(client: unknown): client is BunClient {
   return 'onconnect' in Object(client) && 'send' in Object(client);
 }
@@ -48,6 +47,16 @@ export function isBunClient(client: unknown): client is BunClient {
 /** Sends commands on the client's own connection. */
 export function bunSenderOf(client: BunClient): Send {
   return ([name = '', ...args]) => client.send(name, args);
+}
+
+/** Bun's only `onconnect` callback belongs to the user, so a reconnect is only noticed by a call during the outage. */
+export function bunTransport(client: BunClient): Transport {
+  let wasConnected = false;
+  return rawTransport(bunSenderOf(client), () => {
+    if (wasConnected && !client.connected) replaceConnection(client);
+    wasConnected = client.connected;
+    return currentConnection(client);
+  });
 }
 
 export function isGlideClient(client: unknown): client is GlideClient {
@@ -79,23 +88,15 @@ export function flattenMaps(reply: unknown): unknown {
   );
 }
 
-/** Runs a script. The first call sends its source, because GLIDE logs every NOSCRIPT error as a warning. */
-export function evaluateOnGlide(
-  client: GlideClient,
-  script: Script,
-  [keys, args]: readonly [keys: readonly string[], args: readonly string[]],
-): Promise<unknown> {
-  const send = glideSenderOf(client);
-  const sent = sentScriptsByClient.get(client) ?? new SentScripts();
-  sentScriptsByClient.set(client, sent);
-  return sent.evaluate(
-    script,
-    () => send(['EVAL', script.source, String(keys.length), ...keys, ...args]),
-    () => evaluateWith(send, script, keys, args),
-  );
-}
-
-/** Call it when the client has reached a new server, whose script cache is empty. */
-export function forgetSentScripts(client: GlideClient): void {
-  sentScriptsByClient.delete(client);
+/** GLIDE reports neither its reconnects nor which node owns a key, so the whole client counts as one connection. */
+export function glideTransport(client: GlideClient): Transport {
+  const [send, sendForBuffers] = [glideSenderOf(client), glideSenderOf(client, { decoder: 0 })];
+  return {
+    send: (command, target, operands) => {
+      const raw = toRawCommand(command, target, operands);
+      return operands.wantsBuffers ? sendForBuffers(raw).then(stringsToBuffers) : send(raw);
+    },
+    connectionFor: () => currentConnection(client),
+    hidesResends: isGlideCluster(client),
+  };
 }

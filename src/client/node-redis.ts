@@ -6,8 +6,7 @@
 import { createServerQueries, fetchRunIdIfFsyncAlways } from './appendfsync.ts';
 import { connectionWatchOf } from './connection-watch.ts';
 import { guardDirectCommands, type Send } from './direct-command.ts';
-import { evaluateWith } from './eval-command.ts';
-import type { Instance, Script } from './instance.ts';
+import type { Instance } from './instance.ts';
 import {
   type ClientCluster,
   type ClientPool,
@@ -18,10 +17,20 @@ import {
   sentinelSubscriptionSource,
   singleSubscriptionSource,
 } from './node-redis-subscription.ts';
-import { isNoScriptError } from './normalise-reply.ts';
 import { countNodeRedisHandoffs } from './outage/handoff.ts';
 import { nodeRedisProbeMethodsOf, UnwrittenRequests } from './outage/node-redis.ts';
 import { createChannelPrefixer, subscriptionMethodsOf } from './subscriber.ts';
+import { hasMethod } from './transport/has-method.ts';
+import {
+  isCluster,
+  isPool,
+  isSentinel,
+  isVersion4,
+  nodeRedisTransport,
+  promiseApiOf,
+} from './transport/node-redis.ts';
+import { rawTransport } from './transport/raw.ts';
+import { createEvaluate, type Transport } from './transport/sender.ts';
 import { createEvaluateOnDisk, withSingleConnection } from './wait-aof.ts';
 
 interface EvalOptions {
@@ -35,23 +44,16 @@ export interface NodeRedisClient {
   eval(source: string, options: EvalOptions): Promise<unknown>;
 }
 
-type Evaluate = (script: Script, keys: readonly string[], args: readonly string[]) => Promise<unknown>;
 type EvaluateOnDisk = NonNullable<Instance['evaluateOnDisk']>;
 
-interface Commands extends NodeRedisClient {
-  sendCommand(args: string[], options?: object): Promise<unknown>;
-}
-
 /** A client with one connection. */
-interface PlainClient extends Commands, SingleClient {
+interface PlainClient extends NodeRedisClient, SingleClient {
   readonly isReady?: boolean;
   readonly options?: {
     readonly url?: string;
     readonly socket?: NodeRedisSocket;
-    /** A version 4 option: the client's commands take callbacks, and the promise API is on `v4`. */
-    readonly legacyMode?: boolean;
   };
-  readonly v4?: Commands;
+  sendCommand(args: string[], options?: object): Promise<unknown>;
   on(event: string, listener: () => void): unknown;
 }
 
@@ -77,9 +79,7 @@ interface SentinelLease extends NodeRedisClient {
   sendCommand(isReadonly: boolean, args: string[]): Promise<unknown>;
 }
 
-interface Cluster extends NodeRedisClient, ClientCluster {
-  sendCommand(firstKey: string | undefined, isReadonly: boolean, args: string[]): Promise<unknown>;
-}
+type Cluster = NodeRedisClient & ClientCluster;
 
 interface QueueOptions {
   readonly disableOfflineQueue?: boolean;
@@ -129,11 +129,11 @@ function createIsClosed(client: NodeRedisClient & { readonly isOpen?: boolean })
 }
 
 function instanceOfKind(client: NodeRedisClient, name: string, unwritten: UnwrittenRequests): Instance {
-  if (isCluster(client)) return clusterInstance(client, name, unwritten);
-  if (hasMethod(client, 'getMasterNode')) return sentinelInstance(client as Sentinel, name, unwritten);
-  if (hasMethod(client, 'execute')) return poolInstance(client as Pool, name, unwritten);
+  if (isCluster(client)) return clusterInstance(client as Cluster, name, unwritten);
+  if (isSentinel(client)) return sentinelInstance(client as Sentinel, name, unwritten);
+  if (isPool(client)) return poolInstance(client as Pool, name, unwritten);
   if (hasMethod(client, 'duplicate')) return plainInstance(client as PlainClient, name, unwritten);
-  return { name, evaluate: createEvaluate(client) };
+  return { name, evaluate: createEvaluate(nodeRedisTransport(client)) };
 }
 
 function maxQueueMsOf(client: QueueingClient): number | undefined {
@@ -145,50 +145,39 @@ function maxQueueMsOf(client: QueueingClient): number | undefined {
 }
 
 function plainInstance(client: PlainClient, name: string, unwritten: UnwrittenRequests): Instance {
-  const commands = isVersion4(client)
-    ? withdrawableOnVersion4(client, unwritten)
-    : withdrawable(client, unwritten);
+  const send = createWithdrawableSend(client, unwritten);
+  // Version 4 has no key prefix, so raw commands do the same as its methods.
+  const transport = isVersion4(client)
+    ? rawTransport(send, nodeRedisTransport(client).connectionFor)
+    : withdrawableTransport(client, unwritten);
   return {
     name: addressOf(client) ?? name,
-    evaluate: createEvaluate(commands),
-    evaluateOnDisk: evaluateOnDiskOf(client, commands),
-    ...createServerQueries(createSend(client, commands)),
+    evaluate: createEvaluate(transport),
+    evaluateOnDisk: evaluateOnDiskOf(client, transport, send),
+    ...createServerQueries(createSend(client, send)),
     ...nodeRedisProbeMethodsOf(client, connectionWatchOf(client), (signal) =>
       openProbeConnection(client, signal),
     ),
     ...subscriptionMethodsOf(
       client,
-      singleSubscriptionSource(client, createChannelPrefixer(createPrefixedKeyLookup(commands))),
+      singleSubscriptionSource(client, createChannelPrefixer(createPrefixedKeyLookup(transport))),
     ),
   };
 }
 
-/** Only a client with one connection may use `sendCommand`, because the other kinds take other arguments. */
-function withdrawable(client: NodeRedisClient, unwritten: UnwrittenRequests): Commands {
-  const commands = client as Commands;
-  return {
-    evalSha: (sha1, options) => unwritten.send(commands, (view) => view.evalSha(sha1, options)),
-    eval: (source, options) => unwritten.send(commands, (view) => view.eval(source, options)),
-    sendCommand: (args) => unwritten.send(commands, (view) => view.sendCommand(args)),
-  };
+function withdrawableTransport(client: NodeRedisClient, unwritten: UnwrittenRequests): Transport {
+  return nodeRedisTransport(client, (each, send) => unwritten.send(each, send));
 }
 
-/** Version 4 has no key prefix, so raw commands do the same as its methods. */
-function withdrawableOnVersion4(client: PlainClient, unwritten: UnwrittenRequests): Commands {
+function createWithdrawableSend(client: PlainClient, unwritten: UnwrittenRequests): Send {
+  if (!isVersion4(client)) return (args) => unwritten.send(client, (view) => view.sendCommand([...args]));
   const isConnected = () => client.isReady ?? connectionWatchOf(client).lastError === undefined;
-  const sendCommand = (args: string[]) =>
-    unwritten.sendOnVersion4(isConnected, (options) => promiseApiOf(client).sendCommand(args, options));
-  const senderOf =
-    (command: string) =>
-    (script: string, { keys, arguments: args }: EvalOptions) =>
-      sendCommand([command, script, String(keys.length), ...keys, ...args]);
-  return { sendCommand, eval: senderOf('EVAL'), evalSha: senderOf('EVALSHA') };
+  return (args) =>
+    unwritten.sendOnVersion4(isConnected, (options) => promiseApiOf(client).sendCommand([...args], options));
 }
 
-/** Adapts a connection pool. `evaluateOnDisk` reserves one pooled connection until the script's writes are on disk. */
 function poolInstance(pool: Pool, name: string, unwritten: UnwrittenRequests): Instance {
-  const onDisk = new WeakMap<PlainClient, EvaluateOnDisk>();
-  const evaluate = createEvaluate(withdrawable(pool, unwritten));
+  const evaluate = createEvaluate(withdrawableTransport(pool, unwritten));
   return {
     name,
     evaluate: async (script, keys, args) => {
@@ -202,17 +191,15 @@ function poolInstance(pool: Pool, name: string, unwritten: UnwrittenRequests): I
     ...nodeRedisProbeMethodsOf(pool, connectionWatchOf(pool), async (signal) =>
       openProbeConnection(await pool.execute((client) => client), signal),
     ),
-    evaluateOnDisk: (...call) =>
-      pool.execute((client) => {
-        const known = onDisk.get(client) ?? evaluateOnDiskOf(client);
-        onDisk.set(client, known);
-        return known(...call);
-      }),
+    ...borrowingDiskMethodOf(pool),
     syncedRun: () => pool.execute((client) => fetchRunIdIfFsyncAlways(createSend(client))),
     info: async () => String(await pool.execute((client) => createSend(client)(['INFO']))),
     ...subscriptionMethodsOf(
       pool,
-      poolSubscriptionSource(pool as ClientPool, createChannelPrefixer(createPrefixedKeyLookup(pool))),
+      poolSubscriptionSource(
+        pool as ClientPool,
+        createChannelPrefixer(createPrefixedKeyLookup(nodeRedisTransport(pool))),
+      ),
     ),
   };
 }
@@ -220,22 +207,16 @@ function poolInstance(pool: Pool, name: string, unwritten: UnwrittenRequests): I
 function sentinelInstance(sentinel: Sentinel, name: string, unwritten: UnwrittenRequests): Instance {
   return {
     name,
-    evaluate: createEvaluate(withdrawable(sentinel, unwritten)),
-    evaluateOnDisk: createEvaluateOnDisk({
-      withConnection: (use) =>
-        sentinel.use((lease) =>
-          use({ evaluate: createEvaluate(lease), send: (args) => lease.sendCommand(false, [...args]) }),
-        ),
-      onLost: (callback) => {
-        for (const event of ['client-error', 'topology-change']) sentinel.on(event, callback);
-      },
-      countHandoffs: countNodeRedisHandoffs,
-    }),
+    evaluate: createEvaluate(withdrawableTransport(sentinel, unwritten)),
+    ...borrowingDiskMethodOf(sentinel),
     syncedRun: () =>
       sentinel.use((lease) => fetchRunIdIfFsyncAlways((args) => lease.sendCommand(false, [...args]))),
     ...subscriptionMethodsOf(
       sentinel,
-      sentinelSubscriptionSource(sentinel, createChannelPrefixer(createPrefixedKeyLookup(sentinel))),
+      sentinelSubscriptionSource(
+        sentinel,
+        createChannelPrefixer(createPrefixedKeyLookup(nodeRedisTransport(sentinel))),
+      ),
     ),
   };
 }
@@ -244,51 +225,38 @@ function clusterInstance(cluster: Cluster, name: string, unwritten: UnwrittenReq
   // Version 4 has no key prefix, so a channel's name on the server is the name that it is given.
   const nameOf = isVersion4(cluster)
     ? async (channel: string) => channel
-    : createChannelPrefixer(createPrefixedKeyLookup(cluster));
+    : createChannelPrefixer(createPrefixedKeyLookup(nodeRedisTransport(cluster)));
   return {
     name,
     isCluster: true,
-    evaluate: isVersion4(cluster)
-      ? createRoutedEvaluate(cluster)
-      : createEvaluate(withdrawable(cluster, unwritten)),
+    evaluate: createEvaluate(withdrawableTransport(cluster, unwritten)),
     ...subscriptionMethodsOf(cluster, clusterSubscriptionSource(cluster, nameOf)),
   };
 }
 
-/** Returns a function that runs scripts on any kind of node-redis client. */
-export function evaluatorOf(client: NodeRedisClient): Evaluate {
-  if (isCluster(client) && isVersion4(client)) return createRoutedEvaluate(client);
-  return createEvaluate(promiseApiOf(client as PlainClient));
-}
-
-/** Returns the object whose commands return promises. Outside legacy mode, even reading `v4` throws. */
-function promiseApiOf(client: PlainClient): Commands {
-  return client.options?.legacyMode === true ? (client.v4 ?? client) : client;
-}
-
-function createEvaluate(client: NodeRedisClient): Evaluate {
-  return async ({ sha1, source }, keys, args) => {
-    const options = { keys: [...keys], arguments: [...args] };
-    try {
-      return await client.evalSha(sha1, options);
-    } catch (error) {
-      if (!isNoScriptError(error)) throw error;
-      return client.eval(source, options);
-    }
+/** Sends a script and its WAITAOF on one of the connections of a pool or a Sentinel client. */
+function borrowingDiskMethodOf(owner: NodeRedisClient): Pick<Instance, 'evaluateOnDisk'> {
+  const { borrow } = nodeRedisTransport(owner);
+  if (borrow === undefined) return {};
+  const methodsByClient = new WeakMap<object, EvaluateOnDisk>();
+  return {
+    evaluateOnDisk: (...call) =>
+      new Promise((resolve, reject) => {
+        borrow((transport, client) => {
+          const method = methodsByClient.get(client) ?? evaluateOnDiskOf(client as PlainClient, transport);
+          methodsByClient.set(client, method);
+          // A Sentinel client must not see the error, or it would repeat the call on a connection that hasn't made the write.
+          return method(...call).then(resolve, reject);
+        }).catch(reject);
+      }),
   };
 }
 
-/** The cluster clients of node-redis 4 send `eval` and `evalSha` to a random node, so pass the first key for routing. */
-function createRoutedEvaluate(cluster: Cluster): Evaluate {
-  return (script, keys, args) =>
-    evaluateWith((command) => cluster.sendCommand(keys[0], false, [...command]), script, keys, args);
-}
-
-function evaluateOnDiskOf(client: PlainClient, commands: Commands = client): EvaluateOnDisk {
+function evaluateOnDiskOf(client: PlainClient, transport: Transport, send?: Send): EvaluateOnDisk {
   return createEvaluateOnDisk({
     withConnection: withSingleConnection({
-      evaluate: createEvaluate(commands),
-      send: createSend(client, commands),
+      evaluate: createEvaluate(transport),
+      send: createSend(client, send),
     }),
     onLost: (callback) => {
       for (const event of ['reconnecting', 'end']) client.on(event, callback);
@@ -297,31 +265,17 @@ function evaluateOnDiskOf(client: PlainClient, commands: Commands = client): Eva
   });
 }
 
-function createSend(client: PlainClient, commands: Commands = client): Send {
-  const send: Send = async (args) => commands.sendCommand([...args]);
+function createSend(client: PlainClient, send: Send = (args) => client.sendCommand([...args])): Send {
   return guardDirectCommands(client, send, (signal) => openProbeConnection(client, signal));
 }
 
-function createPrefixedKeyLookup(client: NodeRedisClient): Parameters<typeof createChannelPrefixer>[0] {
-  return (script, key) => client.eval(script, { keys: [key], arguments: [] });
-}
-
-function isCluster(client: object): client is Cluster {
-  return hasMethod(client, 'getSlotMaster');
-}
-
-/** Every kind of client has had type mappings since version 5. */
-function isVersion4(client: object): boolean {
-  return !hasMethod(client, 'withTypeMapping');
+function createPrefixedKeyLookup(transport: Transport): Parameters<typeof createChannelPrefixer>[0] {
+  return (script, key) => transport.send('EVAL', script, { keys: [key], args: [] });
 }
 
 /** Recognises the result of `legacy()`, which has upper-case command methods but isn't an event emitter. */
 function isLegacyCallbackApi(client: object): boolean {
   return hasMethod(client, 'EVALSHA') && !hasMethod(client, 'on') && !hasMethod(client, 'withCommandOptions');
-}
-
-function hasMethod(client: object, method: string): boolean {
-  return typeof (client as Record<string, unknown>)[method] === 'function';
 }
 
 function addressOf({ options }: PlainClient): string | undefined {

@@ -18,11 +18,6 @@ export function textOf(value: unknown): string | undefined {
   return value instanceof Uint8Array ? Buffer.from(value).toString('latin1') : undefined;
 }
 
-/** Whether the error means that the server hasn't cached the script. All clients pass NOSCRIPT through unchanged. */
-export function isNoScriptError(error: unknown): boolean {
-  return isError(error) && error.message.startsWith('NOSCRIPT');
-}
-
 /**
  * Whether a cluster has refused a script because its hash slot is migrating, and its keys aren't all on one node. ioredis
  * retries such a script, and may give up at a redirection between the two nodes.

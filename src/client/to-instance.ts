@@ -6,19 +6,12 @@ import type { EngineConnection } from '../embedded/engine/direct-connection.ts';
 import { bunInstance } from './bun.ts';
 import { connectionWatchOf } from './connection-watch.ts';
 import { connectionInstance, type EmbeddedEngine, engineInstance, isEngineConnection } from './engine.ts';
-import { evaluateWith } from './eval-command.ts';
 import { glideInstance } from './glide.ts';
 import type { Instance } from './instance.ts';
 import { type EvalClient, ioredisInstance, sentinelGroupOf } from './ioredis.ts';
-import {
-  type BunClient,
-  bunSenderOf,
-  evaluateOnGlide,
-  type GlideClient,
-  isBunClient,
-  isGlideClient,
-} from './native-client.ts';
+import { type BunClient, type GlideClient, isBunClient, isGlideClient } from './native-client.ts';
 import { type NodeRedisClient, nodeRedisInstance } from './node-redis.ts';
+import { hasMethod } from './transport/has-method.ts';
 import { isUpstash, type UpstashClient, upstashInstance } from './upstash.ts';
 
 /**
@@ -79,19 +72,6 @@ export function toInstance(client: LockClient, name: string): Instance {
 }
 
 /**
- * Adapts a client for a fence. Its scripts are the application's own writes, so they run unchanged, on the application's
- * own connection.
- * @throws TypeError if the client isn't supported
- */
-export function toFenceInstance(client: LockClient, name: string): Instance {
-  if (isBunClient(client))
-    return { name, evaluate: (script, keys, args) => evaluateWith(bunSenderOf(client), script, keys, args) };
-  const instance = toInstance(client, name);
-  if (!isGlideClient(client)) return instance;
-  return { ...instance, evaluate: (script, keys, args) => evaluateOnGlide(client, script, [keys, args]) };
-}
-
-/**
  * Adapts all clients of a quorum. Sentinel groups whose masters share a name are told apart by their sentinels'
  * addresses.
  * @throws TypeError if a client isn't supported
@@ -142,9 +122,4 @@ function withConnectionWatch(client: object, instance: Instance): Instance {
     onReconnect: (listener) => watch.reconnectListeners.add(listener),
     onClosed: (listener) => watch.endListeners.add(listener),
   };
-}
-
-function hasMethod(client: object, method: string): boolean {
-  const found: unknown = (client as Record<string, unknown> | null)?.[method];
-  return typeof found === 'function';
 }

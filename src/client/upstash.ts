@@ -3,8 +3,9 @@
  * because its `eval` parses replies as JSON, which would turn the string '101' into a number.
  */
 
-import { evaluateWith } from './eval-command.ts';
-import type { Instance, Script } from './instance.ts';
+import type { Instance } from './instance.ts';
+import { rawTransport } from './transport/raw.ts';
+import { createEvaluate, type Operand, type ScriptCall, type Transport } from './transport/sender.ts';
 
 /** A client of @upstash/redis or @vercel/kv. */
 export interface UpstashClient {
@@ -16,6 +17,7 @@ export interface UpstashClient {
 /** The SDK's `Requester`, which clients and pipelines keep in the property `client`. */
 interface Requester {
   readonly baseUrl?: string;
+  readonly retry?: { backoff(retryCount: number): number };
   request(request: {
     readonly body: readonly string[];
   }): Promise<{ readonly result?: unknown; readonly error?: string }>;
@@ -41,29 +43,64 @@ export function upstashInstance(client: UpstashClient, name: string): Instance {
   const { baseUrl = '' } = requesterOf(client);
   return {
     name: URL.canParse(baseUrl) ? new URL(baseUrl).host : name,
-    evaluate: (script, keys, args) => evaluateOnUpstash(client, script, [keys, args]),
+    evaluate: createEvaluate(upstashTransport(client)),
     // On Cloudflare Workers, this is all that one call remembers of the previous ones.
     lastSeenRestartRecords: new Map(),
   };
 }
 
-/** Runs a script by its digest, and sends its source if the server doesn't have it. */
-export function evaluateOnUpstash(
-  client: UpstashClient,
-  script: Script,
-  [keys, args]: readonly [keys: readonly string[], args: readonly string[]],
-): Promise<unknown> {
-  return evaluateWith((command) => send(client, command), script, keys, args);
+/** Each command is an HTTP request of its own, so there is no connection whose order a call could keep. */
+export function upstashTransport(client: UpstashClient): Transport {
+  const over = (requester: Requester) =>
+    rawTransport(
+      (command) => request(requester, buffersToStrings(command)),
+      () => undefined,
+    );
+  return {
+    ...over(requesterOf(client)),
+    sendCall: (call) => call.sendThrough(over(withRetryWatch(requesterOf(client), call))),
+  };
+}
+
+/** The SDK repeats a request after a network error, and calls `retry.backoff` before it does. */
+function withRetryWatch(requester: Requester, call: ScriptCall): Requester {
+  const { retry } = requester;
+  if (typeof retry?.backoff !== 'function') return requester;
+  const backoff = (retryCount: number) => {
+    call.mayHaveRun = true;
+    return retry.backoff(retryCount);
+  };
+  return new Proxy(requester, {
+    get: (target, key) => (key === 'retry' ? { ...retry, backoff } : Reflect.get(target, key)),
+  });
+}
+
+/**
+ * Converts Buffers to strings for Upstash, whose JSON requests cannot carry arbitrary bytes. Throws unless they are
+ * valid UTF-8.
+ */
+export function buffersToStrings(args: readonly Operand[]): string[] {
+  const decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
+  try {
+    return args.map((arg) => (typeof arg === 'string' ? arg : decoder.decode(arg)));
+  } catch (cause) {
+    throw new TypeError(
+      "Upstash's REST protocol cannot carry binary arguments: encode them, for example as base64",
+      { cause },
+    );
+  }
 }
 
 /** Sends one command, and returns its reply without parsing it as JSON. */
-export async function send(client: UpstashClient, body: readonly string[]): Promise<unknown> {
-  const { result, error } = await requesterOf(client)
-    .request({ body })
-    .catch((thrown: Error) => {
-      if (!ECHOED_REQUEST_PATTERN.test(thrown.message)) throw thrown;
-      return { result: undefined, error: thrown.message.replace(ECHOED_REQUEST_PATTERN, '') };
-    });
+export function sendToUpstash(client: UpstashClient, command: readonly string[]): Promise<unknown> {
+  return request(requesterOf(client), command);
+}
+
+async function request(requester: Requester, body: readonly string[]): Promise<unknown> {
+  const { result, error } = await requester.request({ body }).catch((thrown: Error) => {
+    if (!ECHOED_REQUEST_PATTERN.test(thrown.message)) throw thrown;
+    return { result: undefined, error: thrown.message.replace(ECHOED_REQUEST_PATTERN, '') };
+  });
   if (error !== undefined) throw new Error(error);
   return result;
 }

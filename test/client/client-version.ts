@@ -16,6 +16,7 @@ import * as redis50 from 'redis-5.0';
 import * as redis60 from 'redis-6.0';
 import * as redis5 from 'redis5';
 import type { LockClient } from '../../src/redlock.ts';
+import { MASTER_NAME } from '../support/redis/redis-sentinel.ts';
 
 /** A client, and a function that closes it. */
 export interface OpenClient {
@@ -26,7 +27,12 @@ export interface OpenClient {
 export interface ClientRow {
   readonly title: string;
   readonly isCluster: boolean;
-  open(port: number): Promise<OpenClient>;
+  readonly library: 'ioredis' | 'node-redis';
+  /** A pool spreads commands over several connections, so they have no order. */
+  readonly isPool?: true;
+  /** Whether `open` takes the port of a sentinel. */
+  readonly isSentinel?: true;
+  open(port: number, extraOptions?: object): Promise<OpenClient>;
 }
 
 interface IoredisModule {
@@ -53,12 +59,22 @@ function ioredisRows(
     {
       title: version,
       isCluster: false,
-      open: async (port) => opened(new Redis({ ...options, host: LOOPBACK, port })),
+      library: 'ioredis',
+      open: async (port, extra) => opened(new Redis({ ...options, ...extra, host: LOOPBACK, port })),
     },
     {
       title: `a Cluster of ${version}`,
       isCluster: true,
-      open: async (port) => opened(new Cluster([{ host: LOOPBACK, port }], options)),
+      library: 'ioredis',
+      open: async (port, extra) => opened(new Cluster([{ host: LOOPBACK, port }], { ...options, ...extra })),
+    },
+    {
+      title: `a Sentinel client of ${version}`,
+      isCluster: false,
+      isSentinel: true,
+      library: 'ioredis',
+      open: async (port, extra) =>
+        opened(new Redis({ ...options, ...extra, name: MASTER_NAME, sentinels: [{ host: LOOPBACK, port }] })),
     },
   ];
 }
@@ -74,10 +90,11 @@ interface NodeRedisModule {
   createClient(options: object): object;
   createCluster(options: object): object;
   createClientPool?(options: object): object;
+  createSentinel?(options: object): object;
 }
 
 function nodeRedisRows(version: string, module: NodeRedisModule, options: object): readonly ClientRow[] {
-  const { createClient, createCluster, createClientPool } = module;
+  const { createClient, createCluster, createClientPool, createSentinel } = module;
   const opened = async (made: object): Promise<OpenClient> => {
     const client = made as NodeRedisClient;
     client.on('error', () => {});
@@ -89,19 +106,40 @@ function nodeRedisRows(version: string, module: NodeRedisModule, options: object
     {
       title: version,
       isCluster: false,
-      open: (port) => opened(createClient({ ...options, url: urlOf(port) })),
+      library: 'node-redis',
+      open: (port, extra) => opened(createClient({ ...options, ...extra, url: urlOf(port) })),
     },
     {
       title: `a cluster of ${version}`,
       isCluster: true,
-      open: (port) => opened(createCluster({ ...options, rootNodes: [{ url: urlOf(port) }] })),
+      library: 'node-redis',
+      open: (port, extra) =>
+        opened(createCluster({ ...options, ...extra, rootNodes: [{ url: urlOf(port) }] })),
     },
   ];
   if (createClientPool !== undefined)
     rows.push({
       title: `a pool of ${version}`,
+      isPool: true,
       isCluster: false,
-      open: (port) => opened(createClientPool({ ...options, url: urlOf(port) })),
+      library: 'node-redis',
+      open: (port, extra) => opened(createClientPool({ ...options, ...extra, url: urlOf(port) })),
+    });
+  if (createSentinel !== undefined)
+    rows.push({
+      title: `a Sentinel client of ${version}`,
+      isCluster: false,
+      isSentinel: true,
+      library: 'node-redis',
+      open: (port, extra) =>
+        opened(
+          createSentinel({
+            ...options,
+            ...extra,
+            name: MASTER_NAME,
+            sentinelRootNodes: [{ host: LOOPBACK, port }],
+          }),
+        ),
     });
   return rows;
 }
@@ -109,7 +147,7 @@ function nodeRedisRows(version: string, module: NodeRedisModule, options: object
 /** The newest versions are tested with a key prefix, and the oldest without one. */
 const PREFIXED = { keyPrefix: 'app:' };
 
-export const CLIENT_ROWS: readonly ClientRow[] = [
+const ROWS: readonly ClientRow[] = [
   ...ioredisRows(
     'ioredis 5.0.0',
     { Redis: ioredis50, Cluster: ioredis50.Cluster } as unknown as IoredisModule,
@@ -127,3 +165,21 @@ export const CLIENT_ROWS: readonly ClientRow[] = [
   ...nodeRedisRows('node-redis 6.0.0', redis60 as unknown as NodeRedisModule, {}),
   ...nodeRedisRows('the newest node-redis 6', redis as unknown as NodeRedisModule, PREFIXED),
 ];
+
+export const CLIENT_ROWS = ROWS.filter(({ isSentinel }) => !isSentinel);
+export const SENTINEL_ROWS = ROWS.filter(({ isSentinel }) => isSentinel);
+
+export const AUTO_PIPELINING_ROWS = CLIENT_ROWS.filter(({ library }) => library === 'ioredis').map(
+  (row): ClientRow => ({
+    ...row,
+    title: `${row.title} with auto-pipelining`,
+    open: (port, extra) => row.open(port, { ...extra, enableAutoPipelining: true }),
+  }),
+);
+
+/** In legacy mode, the methods of a node-redis 4 client and of its transactions take callbacks. */
+export const LEGACY_ROW = nodeRedisRows(
+  'the newest node-redis 4 in legacy mode',
+  redis47 as unknown as NodeRedisModule,
+  { legacyMode: true },
+)[0]!;

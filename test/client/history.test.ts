@@ -8,8 +8,9 @@ import { Command } from 'ioredis';
 import { expect, it } from 'vitest';
 import { ManualWorld } from '../../src/base/world.ts';
 import { connectionWatchOf } from '../../src/client/connection-watch.ts';
-import { type CommandClass, evalshaFactoryFor } from '../../src/client/evalsha-command.ts';
 import { createIoredisHandoffCounter } from '../../src/client/outage/handoff.ts';
+import { type CommandClass, evalshaFactoryFor } from '../../src/client/transport/evalsha-command.ts';
+import { ScriptCall } from '../../src/client/transport/sender.ts';
 import { createEvaluateOnDisk, withSingleConnection } from '../../src/client/wait-aof.ts';
 import { SEED } from '../support/seed.ts';
 
@@ -83,10 +84,15 @@ it('a request that resembles recent ones is encoded with its own script, keys an
   const lists = fc.constantFrom(['a'], ['b'], ['a', 'b']);
   const property = fc.property(historyOf(fc.tuple(fc.constantFrom('s1', 's2'), lists, lists)), (history) => {
     const createCommand = evalshaFactoryFor(Command as unknown as CommandClass);
-    for (const [sha1, keys, args] of history)
-      expect((createCommand(sha1, keys, args) as Command).toWritable({})).toBe(
-        new Command('evalsha', [sha1, keys.length, ...keys, ...args]).toWritable({}),
+    const [socket, sent] = [{}, new Set<string>()];
+    for (const [sha1, keys, args] of history) {
+      const call = new ScriptCall({ name: 'a', source: `source ${sha1}`, sha1 }, keys, args);
+      const [name, target] = sent.has(sha1) ? ['evalsha', sha1] : ['eval', call.script.source];
+      expect(createCommand(call, {}, { replyEncoding: 'utf8' }, true).toWritable(socket)).toBe(
+        new Command(name, [target, keys.length, ...keys, ...args]).toWritable(socket),
       );
+      sent.add(sha1);
+    }
   });
   fc.assert(property, RUNS);
 });

@@ -6,7 +6,8 @@ import { fromText, toText } from '../../base/bytes.ts';
 import { ErrorReply, type Reply, Verbatim } from '../../base/reply.ts';
 import { createServerQueries } from '../../client/appendfsync.ts';
 import type { Instance } from '../../client/instance.ts';
-import { isNoScriptError } from '../../client/normalise-reply.ts';
+import { rawTransport } from '../../client/transport/raw.ts';
+import { createEvaluate } from '../../client/transport/sender.ts';
 import { connect, type RemoteConnection, type TlsOptions } from '../data/connection.ts';
 import { parseServerOption, type ServerUrl } from '../data/server-url.ts';
 import { parseSentinelUrl, Sentinels } from './sentinel.ts';
@@ -55,12 +56,12 @@ export class LockServer {
     this.#tls = tls;
     this.instance = {
       name: url.displayAddress,
-      evaluate: async ({ sha1, source }, keys, args) => {
-        const command = [String(keys.length), ...keys, ...args];
-        return this.call(['EVALSHA', sha1, ...command]).catch((error: unknown) =>
-          isNoScriptError(error) ? this.call(['EVAL', source, ...command]) : Promise.reject(error),
-        );
-      },
+      evaluate: createEvaluate(
+        rawTransport(
+          (command) => this.call(command),
+          () => this.#connections.get(url.displayAddress) ?? this,
+        ),
+      ),
       onReconnect: (listener) => {
         this.#onReconnect = listener;
       },

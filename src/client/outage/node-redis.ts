@@ -3,6 +3,7 @@
  * because that wouldn't follow `select()` and could lock in another database. So calls wait for the client.
  */
 import type { World } from '../../base/world.ts';
+import { unwrapView } from '../transport/node-redis.ts';
 import { type OpenConnection, type OutageState, type ProbeMethods, probeMethodsOf } from './server-probe.ts';
 
 interface ConnectionState {
@@ -50,9 +51,7 @@ export class UnwrittenRequests {
   #withdrawnIn: World | undefined;
 
   constructor(client: object) {
-    // Views, such as the result of `withTypeMapping`, share the queue of `_self`.
-    const { _self } = client as { readonly _self?: unknown };
-    const key = typeof _self === 'object' && _self !== null ? _self : client;
+    const key = unwrapView(client);
     this.#requests = requestsByClient.get(key) ?? { unanswered: new Set(), withdrawn: new Set() };
     requestsByClient.set(key, this.#requests);
   }

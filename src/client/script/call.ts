@@ -3,22 +3,31 @@
  * Bun, Valkey GLIDE, Upstash, or an embedded Engine.
  */
 
-import { type EmbeddedEngine, evaluateInEngine, whenResponsive } from '../engine.ts';
-import { evaluateWith } from '../eval-command.ts';
-import type { Script } from '../instance.ts';
+import { type EmbeddedEngine, engineTransport } from '../engine.ts';
 import { type EvalClient, rejectCallbackClient } from '../ioredis.ts';
 import {
   type BunClient,
-  bunSenderOf,
-  evaluateOnGlide,
+  bunTransport,
   type GlideClient,
+  glideTransport,
   isBunClient,
   isGlideClient,
 } from '../native-client.ts';
-import { evaluatorOf, type NodeRedisClient } from '../node-redis.ts';
-import { isNoScriptError } from '../normalise-reply.ts';
-import { evaluateOnUpstash, isUpstash, type UpstashClient } from '../upstash.ts';
+import type { NodeRedisClient } from '../node-redis.ts';
+import { hasMethod } from '../transport/has-method.ts';
+import { ioredisTransport } from '../transport/ioredis.ts';
+import { nodeRedisTransport, unwrapView } from '../transport/node-redis.ts';
+import { castToStrings, toRawCommand } from '../transport/raw.ts';
+import type { Transport } from '../transport/sender.ts';
+import { buffersToStrings, isUpstash, type UpstashClient, upstashTransport } from '../upstash.ts';
 import type { KeysAndArguments } from './argument.ts';
+
+/** The type of a reply in which every string is a `Buffer`, as returned by a script's `buffer` method. */
+export type BufferReply<Reply> = Reply extends string
+  ? Buffer
+  : Reply extends readonly unknown[]
+    ? { [Index in keyof Reply]: BufferReply<Reply[Index]> }
+    : Reply;
 
 /**
  * A client that can run a script: ioredis, iovalkey or node-redis 4 and later (standalone, cluster or Sentinel),
@@ -50,62 +59,48 @@ export function isGlideBatch(pipeline: object): pipeline is GlideBatch {
   return hasMethod(pipeline, 'customCommand') && !isGlideClient(pipeline);
 }
 
-/** Casts to `string[]`. The clients also accept Buffers, but each declares that differently in its types. */
-export const castToStrings = (args: KeysAndArguments['keys']): string[] => args as unknown as string[];
+const transportsByClient = new WeakMap<ScriptClient, Transport>();
+const warnedClients = new WeakSet<object>();
 
-/**
- * Converts Buffers to strings for Upstash, whose JSON requests cannot carry arbitrary bytes. Throws unless they are
- * valid UTF-8.
- */
-export function buffersToStrings(args: KeysAndArguments['keys']): string[] {
-  const decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
-  try {
-    return args.map((arg) => (typeof arg === 'string' ? arg : decoder.decode(arg)));
-  } catch (cause) {
-    throw new TypeError(
-      "Upstash's REST protocol cannot carry binary arguments: encode them, for example as base64",
-      { cause },
-    );
+/** @throws TypeError if `client` is not a supported client */
+export function getTransport(client: ScriptClient): Transport {
+  let transport = transportsByClient.get(client);
+  if (transport === undefined) {
+    transport = createTransport(client);
+    transportsByClient.set(client, transport);
   }
+  return transport;
 }
 
-/** Runs a typed script, whose replies have the same types on every client. */
-export async function runScript(
-  client: ScriptClient,
-  script: Script,
-  argv: KeysAndArguments,
-): Promise<unknown> {
-  const reply = await sendScript(client, script, argv);
-  return isEngine(client) ? bigintsToNumbers(reply) : reply;
-}
-
-/** Runs a script with EVALSHA, and falls back to EVAL if the server doesn't have it cached. */
-export async function sendScript(
-  client: ScriptClient,
-  script: Script,
-  argv: KeysAndArguments,
-): Promise<unknown> {
-  const keys = castToStrings(argv.keys);
-  const args = castToStrings(argv.args);
-  const { source, sha1 } = script;
-  if (isUpstash(client))
-    return evaluateOnUpstash(client, script, [buffersToStrings(argv.keys), buffersToStrings(argv.args)]);
-  if (isBunClient(client)) return evaluateWith(bunSenderOf(client), script, keys, args);
-  if (isGlideClient(client)) return evaluateOnGlide(client, script, [keys, args]);
-  if (isNodeRedis(client)) return evaluatorOf(client)(script, keys, args);
-  if (isEngine(client))
-    return whenResponsive(client, () => evaluateInEngine(client, script, argv.keys, argv.args));
-  if (!hasMethod(client, 'evalsha'))
+function createTransport(client: ScriptClient): Transport {
+  if (isUpstash(client)) return upstashTransport(client);
+  if (isBunClient(client)) return bunTransport(client);
+  if (isGlideClient(client)) return glideTransport(client);
+  if (isNodeRedis(client)) return nodeRedisTransport(client);
+  if (isEngine(client)) return engineTransport(client);
+  if (!hasMethod(client, 'evalsha') && !hasMethod(client, 'fcall'))
     throw new TypeError(
       'the first argument must be a client: ioredis, node-redis (4 or later), Bun, GLIDE, @upstash/redis or an Engine',
     );
   rejectCallbackClient(client, 'the first argument', 'scripts');
-  try {
-    return await client.evalsha(sha1, keys.length, ...keys, ...args);
-  } catch (error) {
-    if (!isNoScriptError(error)) throw error;
-    return client.eval(source, keys.length, ...keys, ...args);
+  return ioredisTransport(client);
+}
+
+/**
+ * Returns the reply of a typed script or function, which has the same types on every client. If a client's options change
+ * them, this only warns, because applications may rely on those options.
+ */
+export function toTypedReply(client: ScriptClient, reply: unknown, wantsBuffers: boolean): unknown {
+  const option = getTransport(client).findDecodingOption?.(wantsBuffers);
+  if (option !== undefined && !warnedClients.has(unwrapView(client))) {
+    warnedClients.add(unwrapView(client));
+    process.emitWarning(
+      `Replies of typed scripts may not match their declared types, because the Redis client's ${option} option changes how ` +
+        'numbers or strings are decoded. Pass a client without that option, or convert the replies yourself.',
+      { type: 'TidelockWarning', code: 'TIDELOCK_REPLY_TYPES' },
+    );
   }
+  return isEngine(client) ? bigintsToNumbers(reply) : reply;
 }
 
 /** An Engine returns integers above 2^53 as bigints. Convert them to numbers, as the other clients do. */
@@ -118,7 +113,7 @@ export function bigintsToNumbers(reply: unknown): unknown {
 export function queueScript(pipeline: ScriptPipeline, source: string, argv: KeysAndArguments): void {
   const keys = castToStrings(argv.keys);
   const args = castToStrings(argv.args);
-  if (isGlideBatch(pipeline)) pipeline.customCommand(['EVAL', source, String(keys.length), ...keys, ...args]);
+  if (isGlideBatch(pipeline)) pipeline.customCommand(toRawCommand('EVAL', source, argv));
   else if (isUpstash(pipeline))
     void pipeline.eval(source, buffersToStrings(argv.keys), buffersToStrings(argv.args));
   else if (isNodeRedis4Multi(pipeline)) queueInNodeRedis4(pipeline, ['EVAL', source], argv);
@@ -155,8 +150,4 @@ export function isNodeRedis(client: ScriptClient): client is NodeRedisClient {
 
 export function isEngine(client: ScriptClient): client is EmbeddedEngine {
   return hasMethod(client, 'ioredis');
-}
-
-export function hasMethod(client: unknown, method: string): boolean {
-  return typeof (client as Record<string, unknown> | undefined)?.[method] === 'function';
 }

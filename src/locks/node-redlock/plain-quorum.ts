@@ -5,9 +5,11 @@
 
 import { isError } from '../../base/error.ts';
 import { isCloudflareWorker } from '../../base/platform/runtime.ts';
-import type { Instance, Script } from '../../client/instance.ts';
-import { isNoScriptError } from '../../client/normalise-reply.ts';
+import type { Instance } from '../../client/instance.ts';
 import { type LockClient, toInstances } from '../../client/to-instance.ts';
+import { currentConnection } from '../../client/transport/connection.ts';
+import { rawTransport } from '../../client/transport/raw.ts';
+import { createEvaluate } from '../../client/transport/sender.ts';
 import { keysOf, type ResourceKeys, SlotRecordKeys } from '../redlock/core/key.ts';
 import {
   type Claim,
@@ -15,7 +17,6 @@ import {
   type Request,
   releaseRequest,
 } from '../redlock/core/request.ts';
-import { loadScripts, type Scripts } from '../redlock/core/script.ts';
 import { worldOfClients } from '../redlock/engine-synced-clock.ts';
 import type { Verdict } from '../redlock/failure/error.ts';
 import { type Release, releaseClaim } from '../redlock/hold/release.ts';
@@ -62,7 +63,7 @@ export class PlainQuorum {
   readonly shardCheck: ShardCheck;
   readonly #keyPrefix: string;
   readonly #probesByShard = new Map<string, Promise<readonly Verdict[] | undefined>>();
-  /** The terms of the last call, which most calls can use again. */
+  /** The options of the last call, which most calls can use again. */
   #lastOptions: ResolvedLockOptions;
   #cachedSlotRecords: SlotRecordKeys | undefined;
 
@@ -93,7 +94,6 @@ export class PlainQuorum {
       {
         failsFast: false,
         keyPrefix: this.#keyPrefix,
-        scripts: withUrgentReleases(loadScripts()),
         ...safeguardOverrides,
       },
       { naming: 'plain', database: db },
@@ -334,16 +334,6 @@ function withDatabaseVotes(instances: readonly Instance[], databases: readonly n
   });
 }
 
-/** A process may quit its client straight after a release, even if that is the first to need its script. */
-function withUrgentReleases(scripts: Scripts): Scripts {
-  const { release, unlock } = scripts;
-  return {
-    ...scripts,
-    release: { ...release, startsWithEval: true },
-    unlock: { ...unlock, startsWithEval: true },
-  };
-}
-
 function databaseOf({ options }: Client): number {
   return (options !== undefined && 'db' in options && Number(options.db)) || 0;
 }
@@ -365,14 +355,12 @@ export interface CallbackClient {
 
 function lockClientOf(client: object): LockClient {
   if (!('internal_send_command' in client)) return client as LockClient;
-  const call = (method: 'eval' | 'evalsha', args: (string | number)[]) =>
+  const send = ([command, ...args]: readonly string[]) =>
     new Promise((resolve, reject) =>
-      (client as unknown as CallbackClient)[method]?.(args, (error, reply) =>
-        error ? reject(error) : resolve(reply),
+      (client as unknown as CallbackClient)[command === 'EVAL' ? 'eval' : 'evalsha']?.(
+        args,
+        (error, reply) => (error ? reject(error) : resolve(reply)),
       ),
     );
-  return ({ sha1, source }: Script, keys: readonly string[], args: readonly string[]) =>
-    call('evalsha', [sha1, keys.length, ...keys, ...args]).catch((error: unknown) =>
-      isNoScriptError(error) ? call('eval', [source, keys.length, ...keys, ...args]) : Promise.reject(error),
-    );
+  return createEvaluate(rawTransport(send, () => currentConnection(client)));
 }

@@ -5,12 +5,20 @@
 import { isError } from '../../base/error.ts';
 import { stripVersionSuffix } from '../../base/library-version.ts';
 import type { CommandArgument } from '../../base/plain/plain-reply.ts';
+import type { Send } from '../../client/direct-command.ts';
 import { checkKeyCount, splitKeysAndArguments } from '../../client/script/argument.ts';
-import type { BufferReply } from '../../client/script/buffer-replies.ts';
-import type { ScriptClient, ScriptPipeline } from '../../client/script/call.ts';
+import {
+  type BufferReply,
+  getTransport,
+  type ScriptClient,
+  type ScriptPipeline,
+  toTypedReply,
+} from '../../client/script/call.ts';
+import { type Connection, markSent, wasSent } from '../../client/transport/connection.ts';
+import type { Transport } from '../../client/transport/sender.ts';
 import type { ScriptDefinition } from './define-script.ts';
 import { type FilePart, withSourcePositions } from './error-location.ts';
-import { type CommandSender, createFunctionClient, queueFunctionCall } from './function-client.ts';
+import { type Master, queueFunctionCall, withMasters } from './function-client.ts';
 
 /** Describes a function library for `defineLibrary`. */
 export interface LibraryDefinition extends Pick<ScriptDefinition, 'name' | 'files'> {
@@ -65,7 +73,8 @@ export interface ClientFunction<
   Reply = unknown,
 > {
   /**
-   * Calls the function with `FCALL`. If the server doesn't have it, loads the library on every master and calls again.
+   * Calls the function with `FCALL`. The first call on each connection sends `FUNCTION LOAD` ahead of it, so the function
+   * runs in order with your other commands. If the library is deleted later, the call loads it and tries again.
    *
    * @throws The client's own error if the function fails, with `user_function:N` replaced by your file and line.
    * @throws TypeError if a key or a required argument is missing, or isn't a string, a number or bytes.
@@ -118,18 +127,17 @@ export function defineLibrary(definition: LibraryDefinition): ClientLibrary {
     name,
     source,
     async load(client) {
-      const masters = createFunctionClient(client).masters();
       const load =
         loading.get(client) ??
-        loadOnAllMasters(masters, { name, source }).finally(() => loading.delete(client));
+        withMasters(client, (masters) => loadOnMasters(masters, library)).finally(() =>
+          loading.delete(client),
+        );
       loading.set(client, load);
       await load.catch((error: unknown) => Promise.reject(withSourcePositions(error, files)));
     },
     async deleteOtherVersions(client) {
-      const deleted = await Promise.all(
-        createFunctionClient(client)
-          .masters()
-          .map((send) => deleteOtherVersions(send, name)),
+      const deleted = await withMasters(client, (masters) =>
+        Promise.all(masters.map(({ send }) => deleteOtherVersions(send, name))),
       );
       return [...new Set(deleted.flat())].sort();
     },
@@ -147,12 +155,20 @@ function createLibraryFunction<Args extends readonly unknown[], Reply>(
   const expected = { ...definition, name: stripVersionSuffix(name) ?? name };
   checkKeyCount(expected);
   const send = async (client: ScriptClient, args: Args, wantsBuffers: boolean): Promise<unknown> => {
-    const argv = splitKeysAndArguments(expected, args);
-    const sender = createFunctionClient(client);
+    const operands = { ...splitKeysAndArguments(expected, args), wantsBuffers };
+    const transport = getTransport(client);
+    const callOn = async ({ send, connectionFor }: Transport, owner: object) => {
+      const load = loadAhead(owner as ScriptClient, connectionFor(operands.keys), library);
+      const reply = await send('FCALL', name, operands);
+      // The call that installs a library resolves once every master has it. Other calls don't wait for other masters.
+      if (load?.wasMissing) await load.finished;
+      return reply;
+    };
     let loadError: unknown;
     for (let loads = 0; ; loads++) {
       try {
-        return await sender.call(name, argv, wantsBuffers);
+        const reply = await (transport.borrow?.(callOn) ?? callOn(transport, client));
+        return toTypedReply(client, reply, wantsBuffers);
       } catch (error) {
         if (!isMissingFunction(error)) throw withSourcePositions(error, files);
         if (loads === MAX_LOAD_ATTEMPTS) throw loadError ?? error;
@@ -173,18 +189,41 @@ const hasMessage = (error: unknown, message: string): boolean => isError(error) 
 /** Whether the server refused the call before running any code, so that it is safe to send it again. */
 const isMissingFunction = (error: unknown): boolean => hasMessage(error, 'ERR Function not found');
 
+/**
+ * Sends the library ahead of the first call on a connection, and to the other masters that haven't received it. FCALL
+ * must not wait for the replies, or later commands would overtake it.
+ */
+function loadAhead(client: ScriptClient, connection: Connection | undefined, library: ClientLibrary) {
+  if (connection === undefined || wasSent(connection, library.name)) return undefined;
+  const load = { wasMissing: false, finished: Promise.resolve() };
+  const isNew = (master: Master) => !(master.connection && wasSent(master.connection, library.name));
+  const onLoaded = () => {
+    load.wasMissing = true;
+  };
+  // An error only matters if the function is missing. The call then loads the library again, and reports it.
+  load.finished = withMasters(client, (masters) =>
+    loadOnMasters(masters.filter(isNew), library, onLoaded),
+  ).catch(() => {});
+  markSent(connection, library.name);
+  return load;
+}
+
 /** Waits for every master, and then throws the first error. */
-async function loadOnAllMasters(
-  masters: readonly CommandSender[],
-  { name, source }: Pick<ClientLibrary, 'name' | 'source'>,
+async function loadOnMasters(
+  masters: readonly Master[],
+  { name, source }: ClientLibrary,
+  onLoaded?: () => void,
 ): Promise<void> {
-  const results = await Promise.allSettled(masters.map((send) => send(['FUNCTION', 'LOAD', source])));
+  for (const { connection } of masters) if (connection !== undefined) markSent(connection, name);
+  const results = await Promise.allSettled(
+    masters.map(({ send }) => send(['FUNCTION', 'LOAD', source]).then(onLoaded)),
+  );
   for (const result of results)
     if (result.status === 'rejected' && !hasMessage(result.reason, `ERR Library '${name}' already exists`))
       throw result.reason;
 }
 
-async function deleteOtherVersions(send: CommandSender, name: string): Promise<readonly string[]> {
+async function deleteOtherVersions(send: Send, name: string): Promise<readonly string[]> {
   const stem = stripVersionSuffix(name);
   if (stem === undefined) return [];
   const listed = (await send([

@@ -5,8 +5,15 @@
 import { createHash } from 'node:crypto';
 import type { CommandArgument } from '../../base/plain/plain-reply.ts';
 import { checkKeyCount, splitKeysAndArguments } from '../../client/script/argument.ts';
-import { type BufferReply, withBufferReplies } from '../../client/script/buffer-replies.ts';
-import { queueScript, runScript, type ScriptClient, type ScriptPipeline } from '../../client/script/call.ts';
+import {
+  type BufferReply,
+  getTransport,
+  queueScript,
+  type ScriptClient,
+  type ScriptPipeline,
+  toTypedReply,
+} from '../../client/script/call.ts';
+import { ScriptCall } from '../../client/transport/sender.ts';
 import { type FilePart, withSourcePositions } from './error-location.ts';
 
 /** Describes a Lua script for `defineScript`. */
@@ -49,8 +56,8 @@ export interface ScriptDefinition {
  */
 export interface ClientScript<Args extends readonly unknown[] = readonly CommandArgument[], Reply = unknown> {
   /**
-   * Runs the script with `EVALSHA`. If the server doesn't have it cached, for example after a restart or failover, the
-   * script is sent again with `EVAL`.
+   * Runs the script. The first call on each connection sends the source with `EVAL`, and later calls use `EVALSHA`, so
+   * the script runs in order with your other commands.
    *
    * @throws The client's own error if the script fails, with `user_script:N` replaced by your file and line.
    * @throws TypeError if a key or a required argument is missing, or isn't a string, a number or bytes.
@@ -121,16 +128,17 @@ export function defineScript<Args extends readonly unknown[] = readonly CommandA
       return (sha1 ??= createHash('sha1').update(source).digest('hex'));
     },
   };
-  const send = async (client: ScriptClient, args: Args): Promise<unknown> => {
-    const argv = splitKeysAndArguments(definition, args);
+  const send = async (client: ScriptClient, parameters: Args, wantsBuffers: boolean): Promise<unknown> => {
+    const { keys, args } = splitKeysAndArguments(definition, parameters);
     try {
-      return await runScript(client, sent, argv);
+      const reply = await new ScriptCall(sent, keys, args, wantsBuffers).run(getTransport(client));
+      return toTypedReply(client, reply, wantsBuffers);
     } catch (error) {
       throw withSourcePositions(error, files);
     }
   };
-  const run = (client: ScriptClient, ...args: Args) => send(client, args);
-  const buffer = async (client: ScriptClient, ...args: Args) => send(withBufferReplies(client), args);
+  const run = (client: ScriptClient, ...args: Args) => send(client, args, false);
+  const buffer = (client: ScriptClient, ...args: Args) => send(client, args, true);
   const addTo = (pipeline: ScriptPipeline, ...args: Args): void =>
     queueScript(pipeline, source, splitKeysAndArguments(definition, args));
   Object.defineProperty(run, 'sha1', { get: () => sent.sha1, enumerable: true });

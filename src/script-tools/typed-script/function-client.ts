@@ -1,8 +1,7 @@
-/** Sends FCALL and FUNCTION through any supported client. Each client library has its own way to reach every master. */
+/** Reaches every master of a client, for the FUNCTION command, and queues FCALL in pipelines. */
 
-import type { Plain } from '../../base/plain/plain-reply.ts';
-import { type EmbeddedEngine, whenResponsive } from '../../client/engine.ts';
-import { rejectCallbackClient } from '../../client/ioredis.ts';
+import type { Send } from '../../client/direct-command.ts';
+import { whenResponsive } from '../../client/engine.ts';
 import {
   bunSenderOf,
   flattenMaps,
@@ -14,16 +13,7 @@ import {
 } from '../../client/native-client.ts';
 import type { KeysAndArguments } from '../../client/script/argument.ts';
 import {
-  asBuffers,
-  BUFFERS_UNSUPPORTED,
-  sendToGlideForBuffers,
-  withBufferReplies,
-} from '../../client/script/buffer-replies.ts';
-import {
-  bigintsToNumbers,
-  buffersToStrings,
-  castToStrings,
-  hasMethod,
+  getTransport,
   isEngine,
   isGlideBatch,
   isNodeRedis,
@@ -31,144 +21,122 @@ import {
   queueInNodeRedis4,
   type ScriptClient,
 } from '../../client/script/call.ts';
-import { isUpstash, send as sendToUpstash } from '../../client/upstash.ts';
+import { type Connection, currentConnection } from '../../client/transport/connection.ts';
+import { hasMethod } from '../../client/transport/has-method.ts';
+import { type CallingClient, callOnIoredis } from '../../client/transport/ioredis.ts';
+import {
+  connectionOfNode,
+  isCluster,
+  isSentinel,
+  isSentinelLease,
+  promiseApiOf,
+} from '../../client/transport/node-redis.ts';
+import { castToStrings, toRawCommand } from '../../client/transport/raw.ts';
+import { isUpstash, sendToUpstash } from '../../client/upstash.ts';
 
-/** Sends a command to one server. */
-export type CommandSender = (args: readonly string[]) => Promise<unknown>;
-
-export interface FunctionClient {
-  /** @param wantsBuffers whether strings in the reply should be Buffers */
-  call(name: string, args: KeysAndArguments, wantsBuffers: boolean): Promise<unknown>;
-  /** Returns a sender for each master that the client knows. Replicas get their libraries by replication. */
-  masters(): readonly CommandSender[];
+export interface Master {
+  readonly send: Send;
+  readonly connection: Connection | undefined;
 }
 
-/** @throws TypeError if `client` is not a supported client */
-export function createFunctionClient(client: ScriptClient): FunctionClient {
-  if (isUpstash(client)) return fromSender((args) => sendToUpstash(client, args), buffersToStrings);
-  if (isBunClient(client)) return fromSender(bunSenderOf(client), castToStrings);
-  if (isGlideClient(client)) return fromGlide(client);
-  if (isNodeRedis(client)) return fromNodeRedis(client as unknown as NodeRedis);
-  if (isEngine(client)) return fromEngine(client as unknown as Engine);
-  if (!hasMethod(client, 'fcall'))
-    throw new TypeError(
-      'the first argument must be a client: ioredis (5 or later), node-redis (4 or later), Bun, GLIDE, @upstash/redis or an Engine',
-    );
-  rejectCallbackClient(client, 'the first argument', 'functions');
-  return fromIoredis(client as unknown as Ioredis);
-}
+type UseMasters<Result> = (masters: readonly Master[]) => Promise<Result>;
 
-const withKeyCount = ({ keys, args }: KeysAndArguments): KeysAndArguments['keys'] => [
-  String(keys.length),
-  ...keys,
-  ...args,
-];
-
-/** For a client that has one server, and decodes every reply as text. */
-function fromSender(send: CommandSender, encode: typeof castToStrings): FunctionClient {
-  return {
-    call: async (name, args, wantsBuffers) => {
-      if (wantsBuffers) throw new TypeError(BUFFERS_UNSUPPORTED);
-      return send(['FCALL', name, ...encode(withKeyCount(args))]);
-    },
-    masters: () => [send],
-  };
+/**
+ * Calls `use` with the client's masters, early enough that its commands precede the caller's next one. Replicas get their
+ * libraries by replication.
+ * @throws TypeError if `client` is not a supported client
+ */
+export function withMasters<Result>(client: ScriptClient, use: UseMasters<Result>): Promise<Result> {
+  const connection = getTransport(client).connectionFor([]);
+  const useOne = (send: Send) => use([{ send, connection }]);
+  if (isUpstash(client)) return useOne((args) => sendToUpstash(client, args));
+  if (isBunClient(client)) return useOne(bunSenderOf(client));
+  if (isGlideClient(client)) return useOne((args) => sendToGlideMasters(client, args));
+  if (isEngine(client)) return useOne(async (args) => whenResponsive(client, () => client.call?.(...args)));
+  if (isNodeRedis(client)) {
+    const nodeRedis = promiseApiOf(client as unknown as NodeRedis);
+    if (isCluster(client)) return use(listNodeRedisMasters(nodeRedis));
+    const route = isSentinel(client) || isSentinelLease(client) ? [false] : [];
+    return useOne(async (args) => nodeRedis.sendCommand(...route, [...args]));
+  }
+  const ioredis = client as unknown as Ioredis;
+  return hasMethod(client, 'nodes')
+    ? withIoredisMasters(ioredis, use)
+    : useOne((args) => callOnIoredis(ioredis, args));
 }
 
 /** GLIDE itself sends FUNCTION LOAD and DELETE to every master of a cluster, but LIST to just one. */
-function fromGlide(client: GlideClient): FunctionClient {
-  const send = glideSenderOf(client);
-  const sendToMasters: CommandSender = async (args) => {
-    if (args[1] !== 'LIST' || !isGlideCluster(client)) return flattenMaps(await send(args));
-    const byAddress = await glideSenderOf(client, { route: 'allPrimaries' })(args);
-    return (byAddress as { readonly value: unknown }[]).flatMap(({ value }) => flattenMaps(value));
-  };
-  return {
-    call: (name, args, wantsBuffers) => {
-      const command = ['FCALL', name, ...castToStrings(withKeyCount(args))];
-      return wantsBuffers ? sendToGlideForBuffers(client, command) : send(command);
-    },
-    masters: () => [sendToMasters],
-  };
+async function sendToGlideMasters(client: GlideClient, args: readonly string[]): Promise<unknown> {
+  if (args[1] !== 'LIST' || !isGlideCluster(client)) return flattenMaps(await glideSenderOf(client)(args));
+  const byAddress = await glideSenderOf(client, { route: 'allPrimaries' })(args);
+  return (byAddress as { readonly value: unknown }[]).flatMap(({ value }) => flattenMaps(value));
 }
 
-interface Engine extends Pick<EmbeddedEngine, 'whenResponsive'> {
-  call(...args: KeysAndArguments['keys']): unknown;
-  callBuffer(...args: KeysAndArguments['keys']): Plain<Buffer>;
-}
-
-function fromEngine(engine: Engine): FunctionClient {
-  return {
-    call: async (name, args, wantsBuffers) => {
-      const request = ['FCALL', name, ...withKeyCount(args)];
-      const call = () => (wantsBuffers ? asBuffers(engine.callBuffer(...request)) : engine.call(...request));
-      return bigintsToNumbers(await whenResponsive(engine, call));
-    },
-    masters: () => [async (args) => whenResponsive(engine, () => engine.call(...args))],
-  };
-}
-
-interface Ioredis {
-  fcall(name: string, ...args: KeysAndArguments['keys']): Promise<unknown>;
-  fcallBuffer(name: string, ...args: KeysAndArguments['keys']): Promise<unknown>;
-  call(...args: readonly string[]): Promise<unknown>;
+interface Ioredis extends CallingClient {
+  readonly status: string;
+  fcall(name: string, keyCount: number, ...args: KeysAndArguments['keys']): Promise<unknown>;
+  ping(): Promise<unknown>;
   /** Only a cluster client has this method. */
-  nodes?(role: 'master'): readonly Ioredis[];
+  nodes(role: 'master'): readonly Ioredis[];
+  prependListener(event: 'refresh', listener: () => void): unknown;
+  off(event: 'refresh', listener: () => void): unknown;
 }
 
-function fromIoredis(client: Ioredis): FunctionClient {
-  return {
-    call: (name, args, wantsBuffers) =>
-      client[wantsBuffers ? 'fcallBuffer' : 'fcall'](name, ...withKeyCount(args)),
-    masters: () => (client.nodes?.('master') ?? [client]).map((node) => (args) => node.call(...args)),
+/** The callbacks that wait for a cluster to discover its nodes. They share a listener, because Node warns above ten. */
+const waitersByCluster = new WeakMap<Ioredis, ((error?: unknown) => void)[]>();
+
+function withIoredisMasters<Result>(cluster: Ioredis, use: UseMasters<Result>): Promise<Result> {
+  const useNodes = () =>
+    use(
+      cluster
+        .nodes('master')
+        .map((node) => ({ send: (args) => callOnIoredis(node, args), connection: currentConnection(node) })),
+    );
+  if (cluster.status === 'ready' || cluster.status === 'connect') return useNodes();
+  return new Promise((resolve, reject) => {
+    const waiters = waitersByCluster.get(cluster) ?? watchDiscovery(cluster);
+    waiters.push((error) => (error === undefined ? resolve(useNodes()) : reject(error)));
+  });
+}
+
+/** A cluster emits `refresh` when it knows its nodes, before it sends the commands that it has queued. */
+function watchDiscovery(cluster: Ioredis): ((error?: unknown) => void)[] {
+  const waiters: ((error?: unknown) => void)[] = [];
+  const finish = (error?: unknown) => {
+    cluster.off('refresh', finish);
+    if (waitersByCluster.get(cluster) === waiters) waitersByCluster.delete(cluster);
+    for (const waiter of waiters.splice(0)) waiter(error);
   };
+  waitersByCluster.set(cluster, waiters);
+  cluster.prependListener('refresh', finish);
+  // The PING connects a lazy client, and fails when the client gives up.
+  cluster.ping().then(() => finish(), finish);
+  return waiters;
 }
 
 interface NodeRedis {
   fCall(name: string, options: { readonly keys: string[]; readonly arguments: string[] }): Promise<unknown>;
-  /** A cluster client takes the first key and a read-only flag before the words, and a Sentinel client only the flag. */
+  /** A Sentinel client takes a read-only flag before the command. */
   sendCommand(...given: readonly unknown[]): Promise<unknown>;
-  readonly options?: { readonly legacyMode?: boolean };
-  readonly v4?: NodeRedis;
   /** The nodes of a cluster: `masters` since version 4.6, and `getMasters` before. */
-  readonly masters?: readonly object[];
+  readonly masters?: readonly { readonly client?: NodeRedis }[];
+  getMasters(): readonly { readonly client?: NodeRedis }[];
   nodeClient(node: object): NodeRedis | Promise<NodeRedis>;
-  getMasters(): readonly { readonly client: NodeRedis }[];
 }
 
-function fromNodeRedis(given: NodeRedis): FunctionClient {
-  const client = given.options?.legacyMode === true ? (given.v4 ?? given) : given;
-  const isCluster = hasMethod(given, 'getSlotMaster');
-  const sendTo =
-    (node: () => NodeRedis | Promise<NodeRedis>, ...before: readonly unknown[]): CommandSender =>
-    async (args) =>
-      (await node()).sendCommand(...before, [...args]);
-  return {
-    call: (name, args, wantsBuffers) => {
-      // Version 4 has no type mapping, and its first releases have no `fCall` either.
-      if (!hasMethod(client, 'withTypeMapping')) {
-        const route = isCluster ? [args.keys[0], false] : [];
-        return client.sendCommand(...route, ['FCALL', name, ...withKeyCount(args)], {
-          returnBuffers: wantsBuffers,
-        });
-      }
-      const view = wantsBuffers
-        ? (withBufferReplies(client as unknown as ScriptClient) as unknown as NodeRedis)
-        : client;
-      return view.fCall(name, { keys: castToStrings(args.keys), arguments: castToStrings(args.args) });
+function listNodeRedisMasters(cluster: NodeRedis): readonly Master[] {
+  return (cluster.masters ?? cluster.getMasters()).map((node) => ({
+    connection: connectionOfNode(node),
+    send: async (args) => {
+      const client = hasMethod(node.client, 'sendCommand') ? node.client : await cluster.nodeClient(node);
+      return client?.sendCommand([...args]);
     },
-    masters: () => {
-      if (!isCluster)
-        return [hasMethod(client, 'getMasterNode') ? sendTo(() => client, false) : sendTo(() => client)];
-      const nodes = client.masters?.map((node) => sendTo(() => client.nodeClient(node)));
-      return nodes ?? client.getMasters().map((node) => sendTo(() => node.client));
-    },
-  };
+  }));
 }
 
 /** Queues FCALL in a pipeline or transaction of ioredis, node-redis or GLIDE. */
 export function queueFunctionCall(pipeline: object, name: string, args: KeysAndArguments): void {
-  if (isGlideBatch(pipeline)) pipeline.customCommand(['FCALL', name, ...castToStrings(withKeyCount(args))]);
+  if (isGlideBatch(pipeline)) pipeline.customCommand(toRawCommand('FCALL', name, args));
   else if (isNodeRedis4Multi(pipeline)) queueInNodeRedis4(pipeline, ['FCALL', name], args);
   else if (hasMethod(pipeline, 'fCall'))
     void (pipeline as NodeRedis).fCall(name, {
@@ -176,7 +144,7 @@ export function queueFunctionCall(pipeline: object, name: string, args: KeysAndA
       arguments: castToStrings(args.args),
     });
   else if (hasMethod(pipeline, 'fcall') && !isUpstash(pipeline))
-    void (pipeline as Ioredis).fcall(name, ...withKeyCount(args));
+    void (pipeline as Ioredis).fcall(name, args.keys.length, ...args.keys, ...args.args);
   else
     throw new TypeError(
       'addTo() requires a pipeline or transaction of ioredis (5 or later), node-redis (4 or later) or GLIDE',

@@ -1,25 +1,13 @@
 /** Typed scripts and libraries with each supported client and version, on redis-server and on a cluster of three masters. */
-import { createClient } from 'redis-4.7';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { Redlock } from '../../../src/redlock.ts';
 import { defineLibrary, defineScript, type ScriptClient, type ScriptPipeline } from '../../../src/scripts.ts';
-import { CLIENT_ROWS, type ClientRow, type OpenClient } from '../../client/client-version.ts';
+import { CLIENT_ROWS, LEGACY_ROW, type OpenClient } from '../../client/client-version.ts';
 import { clusterAvailable, type RedisCluster, startCluster } from '../../support/redis/redis-cluster.ts';
 import { RedisProcess } from '../../support/redis/redis-process.ts';
 
 type Batch = ScriptPipeline & { exec(): Promise<unknown>; execAsPipeline?(): Promise<unknown>; v4?: Batch };
 type Client = ScriptClient & { multi(): Batch; pipeline?(): Batch };
-
-/** In legacy mode, the methods of a node-redis 4 client and of its transactions take callbacks. */
-const LEGACY_ROW: ClientRow = {
-  title: 'the newest node-redis 4 in legacy mode',
-  isCluster: false,
-  async open(port) {
-    const client = createClient({ legacyMode: true, socket: { host: '127.0.0.1', port } });
-    await client.connect();
-    return { client, end: () => client.disconnect() };
-  },
-};
 
 const BODY = "return {redis.call('INCRBY', KEYS[1], ARGV[1]), 'é'}";
 /** Enough keys that a client which picks nodes at random is practically certain to miss. */

@@ -6,18 +6,24 @@
 
 import { createHash } from 'node:crypto';
 import enter from '../../../../lua/fence/enter.lua';
-import { fromBuffer } from '../../../base/bytes.ts';
-import { hashSlotOf } from '../../../base/cluster/hash-slot.ts';
 import { isError } from '../../../base/error.ts';
 import { addGuardOperands } from '../../../base/fence/fenced-script.ts';
 import type { CommandArgument } from '../../../base/plain/plain-reply.ts';
 import { isEngineConnection } from '../../../client/engine.ts';
 import type { Instance, Script } from '../../../client/instance.ts';
+import { isBunClient } from '../../../client/native-client.ts';
 import { textOf, toNumber } from '../../../client/normalise-reply.ts';
 import type { KeysAndArguments } from '../../../client/script/argument.ts';
-import { type BufferReply, withBufferReplies } from '../../../client/script/buffer-replies.ts';
-import { runScript, type ScriptClient, sendScript } from '../../../client/script/call.ts';
-import { type LockClient, toFenceInstance } from '../../../client/to-instance.ts';
+import {
+  type BufferReply,
+  getTransport,
+  type ScriptClient,
+  toTypedReply,
+} from '../../../client/script/call.ts';
+import { type LockClient, toInstance } from '../../../client/to-instance.ts';
+import { slotOfPrefixedKey } from '../../../client/transport/key-slot.ts';
+import { BUFFERS_UNSUPPORTED } from '../../../client/transport/raw.ts';
+import { ScriptCall } from '../../../client/transport/sender.ts';
 import { assertFenced, type Fenced, StaleToken } from './fence.ts';
 import { withGuard } from './guard.ts';
 import { callTypedScript, parseSourceCall, type TypedScript } from './user-script.ts';
@@ -45,8 +51,12 @@ const MAX_CACHED_SCRIPTS = 256;
 /** The same type as `Args`. It makes TypeScript take the parameters from the script, and check the call against them. */
 type Uninferred<Args extends readonly unknown[]> = Args extends unknown ? Args : never;
 
-/** Sends a guarded script, and resolves to its reply. */
-type Send = (script: Script, operands: KeysAndArguments) => unknown;
+/** The user's part of a guarded call. */
+interface UserCall extends KeysAndArguments {
+  readonly source: string;
+  readonly wantsBuffers: boolean;
+  readonly signal?: AbortSignal | undefined;
+}
 
 /**
  * A fence for data stored in Redis. Create one with {@link redisFence}.
@@ -60,7 +70,7 @@ type Send = (script: Script, operands: KeysAndArguments) => unknown;
  * ```
  */
 export class RedisFence {
-  readonly #instance: Instance;
+  readonly #instance: Instance | undefined;
   /** Undefined if the user passed an adapter of their own. */
   readonly #client: ScriptClient | undefined;
   readonly #prefix: string;
@@ -69,7 +79,8 @@ export class RedisFence {
   readonly #guardedScriptsBySource = new Map<string, Script>();
 
   constructor(client: LockClient, options: RedisFenceOptions = {}) {
-    this.#instance = toFenceInstance(client, 'guarded');
+    // Bun's adapter manages connections for the locks, which a fence doesn't use.
+    this.#instance = isBunClient(client) ? undefined : toInstance(client, 'guarded');
     this.#client =
       typeof client === 'function' || this.#instance === client || isEngineConnection(client)
         ? undefined
@@ -89,13 +100,13 @@ export class RedisFence {
    *
    * @throws {@link StaleToken} if a resource has already seen a larger token.
    */
-  async enter(fenced: Fenced, signal: AbortSignal = new AbortController().signal): Promise<void> {
+  async enter(fenced: Fenced, signal?: AbortSignal): Promise<void> {
     assertFenced(fenced);
     const { resources, token } = fenced;
     const args = [String(token), String(this.#tokenIdleMs)];
     const keys = this.#tokenKeysOf(fenced);
     this.#assertOneSlot(keys);
-    const answer = await this.#senderOf(this.#client, signal)(this.#enterScript, { keys, args });
+    const answer = await this.#send(new ScriptCall(this.#enterScript, keys, args), signal);
     const kind = Array.isArray(answer) ? textOf(answer[0]) : undefined;
     if (kind === 'entered') return;
     if (kind !== 'stale') throw new Error("unexpected reply from the fence's script");
@@ -136,7 +147,7 @@ export class RedisFence {
     ...args: Uninferred<Args>
   ): Promise<Reply>;
   async eval(fenced: Fenced, script: string | TypedScript, ...rest: readonly unknown[]): Promise<unknown> {
-    return this.#run(fenced, script, rest, this.#client);
+    return this.#run(fenced, script, rest, false);
   }
 
   /**
@@ -167,42 +178,42 @@ export class RedisFence {
     script: string | TypedScript,
     ...rest: readonly unknown[]
   ): Promise<unknown> {
-    return this.#run(fenced, script, rest, withBufferReplies(this.#client));
+    return this.#run(fenced, script, rest, true);
   }
 
   #run(
     fenced: Fenced,
     script: string | TypedScript,
     rest: readonly unknown[],
-    client: ScriptClient | undefined,
+    wantsBuffers: boolean,
   ): Promise<unknown> {
     assertFenced(fenced);
     // Like ioredis, accept the Buffer that `readFileSync` returns without an encoding.
-    if (typeof script !== 'string' && !Buffer.isBuffer(script)) {
-      const send = client === undefined ? this.#senderOf(client) : runScript.bind(undefined, client);
-      return callTypedScript(script, rest, (operands) =>
-        this.#sendGuarded(fenced, script.source, operands, send),
-      );
-    }
-    const { signal, ...operands } = parseSourceCall(rest);
-    return this.#sendGuarded(fenced, String(script), operands, this.#senderOf(client, signal));
+    if (typeof script === 'string' || Buffer.isBuffer(script))
+      return this.#sendGuarded(fenced, { ...parseSourceCall(rest), source: String(script), wantsBuffers });
+    return callTypedScript(script, rest, async (operands) => {
+      const reply = await this.#sendGuarded(fenced, { ...operands, source: script.source, wantsBuffers });
+      return this.#client === undefined ? reply : toTypedReply(this.#client, reply, wantsBuffers);
+    });
   }
 
   /**
    * Prefers the client to its adapter, which may switch to another connection after a failover. A holder must enter on
    * the connection that it reads from, or it could enter on the new master and then read old data from a replica.
    */
-  #senderOf(client: ScriptClient | undefined, signal = new AbortController().signal): Send {
-    if (client !== undefined) return (script, operands) => sendScript(client, script, operands);
-    return (script, { keys, args }) =>
-      this.#instance.evaluate(script, keys.map(toAdapterOperand), args.map(toAdapterOperand), signal);
+  #send(call: ScriptCall, signal: AbortSignal | undefined): unknown {
+    if (this.#client !== undefined) return call.run(getTransport(this.#client));
+    if (call.wantsBuffers) throw new TypeError(BUFFERS_UNSUPPORTED);
+    const [keys, args] = [call.keys.map(toAdapterOperand), call.args.map(toAdapterOperand)];
+    return this.#instance?.evaluate(call.script, keys, args, signal ?? new AbortController().signal);
   }
 
-  async #sendGuarded(fenced: Fenced, source: string, own: KeysAndArguments, send: Send): Promise<unknown> {
-    const operands = addGuardOperands(own, this.#tokenKeysOf(fenced), fenced.token);
-    this.#assertOneSlot(operands.keys);
+  async #sendGuarded(fenced: Fenced, own: UserCall): Promise<unknown> {
+    const { keys, args } = addGuardOperands(own, this.#tokenKeysOf(fenced), fenced.token);
+    this.#assertOneSlot(keys);
+    const call = new ScriptCall(this.#guardedScriptOf(own.source), keys, args, own.wantsBuffers);
     try {
-      return await send(this.#guardedScriptOf(source), operands);
+      return await this.#send(call, own.signal);
     } catch (error) {
       const refusal = isError(error) ? STALE_TOKEN_PATTERN.exec(error.message) : null;
       if (refusal === null) throw error;
@@ -212,9 +223,8 @@ export class RedisFence {
 
   /** @throws RangeError on a cluster, if the keys aren't all in the same hash slot */
   #assertOneSlot(keys: KeysAndArguments['keys']): void {
-    if (this.#instance.isCluster !== true) return;
-    const keyPrefix = Buffer.from(keyPrefixOf(this.#client));
-    const slots = keys.map((key) => hashSlotOf(fromBuffer(Buffer.concat([keyPrefix, Buffer.from(key)]))));
+    if (this.#instance?.isCluster !== true) return;
+    const slots = keys.map((key) => slotOfPrefixedKey(this.#client ?? {}, key));
     const apart = slots.findIndex((slot) => slot !== slots[0]);
     if (apart >= 0)
       throw new RangeError(
@@ -245,15 +255,6 @@ function toAdapterOperand(operand: string | Buffer): string {
   if (typeof operand === 'string') return operand;
   const text = operand.toString();
   return operand.equals(Buffer.from(text)) ? text : (operand as unknown as string);
-}
-
-/** Returns the prefix that a cluster client adds to every key. ioredis keeps it in `options`, node-redis in `_options`. */
-function keyPrefixOf(client: object = {}): string | Buffer {
-  const { options, _options } = client as Record<
-    string,
-    { readonly keyPrefix?: string | Buffer } | undefined
-  >;
-  return (options ?? _options)?.keyPrefix ?? '';
 }
 
 function createStaleTokenError(

@@ -213,7 +213,7 @@ describe.each([
     'ioredis',
     (keyPrefix: string) => {
       const client = new Cluster([], { keyPrefix, lazyConnect: true });
-      vi.spyOn(client, 'evalsha').mockResolvedValue('sent');
+      vi.spyOn(client, 'sendCommand').mockResolvedValue('sent');
       return client;
     },
   ],
@@ -221,7 +221,7 @@ describe.each([
     'node-redis',
     (keyPrefix: string) => {
       const client = createCluster({ rootNodes: [], keyPrefix });
-      vi.spyOn(client, 'evalSha').mockResolvedValue('sent');
+      vi.spyOn(client, 'eval').mockResolvedValue('sent');
       return client;
     },
   ],

@@ -3,10 +3,12 @@ import { Command, Redis } from 'ioredis';
 import { Command as Command5, Redis as Redis5 } from 'ioredis5';
 import { Redis as Valkey, Command as ValkeyCommand } from 'iovalkey';
 import { describe, expect, it } from 'vitest';
-import { commandClassOf, evalshaFactoryFor } from '../../src/client/evalsha-command.ts';
-import { codePoint } from '../support/code-point.ts';
+import { commandClassOf, evalshaFactoryFor } from '../../../src/client/transport/evalsha-command.ts';
+import { ScriptCall } from '../../../src/client/transport/sender.ts';
+import { codePoint } from '../../support/code-point.ts';
 
 const SHA1 = 'e0e1f9fabfc9d4800c877a703b823ac0578ff8db';
+const SCRIPT = { name: 'one', source: 'return 1', sha1: SHA1 };
 
 interface Sent {
   readonly name: string;
@@ -27,18 +29,29 @@ describe.each([
     const evalsha = evalshaFactoryFor(Class as never);
     const argv = fc.array(fc.string({ unit: codePoint, maxLength: 12 }), { maxLength: 6 });
     fc.assert(
-      fc.property(argv, argv, (keys, args) => {
-        const ours = evalsha(SHA1, keys, args) as Sent;
-        const theirs = new Class('evalsha', [SHA1, String(keys.length), ...keys, ...args]) as Sent;
-        expect(ours.toWritable({})).toBe(theirs.toWritable({}));
+      fc.property(argv, argv, fc.boolean(), (keys, args, isShared) => {
+        const create = () =>
+          evalsha(new ScriptCall(SCRIPT, keys, args), {}, { replyEncoding: 'utf8' }, isShared);
+        const [first, ours, socket] = [create(), create(), {}];
+        const operands = [String(keys.length), ...keys, ...args];
+        const theirs = new Class('evalsha', [SHA1, ...operands]) as Sent;
+        expect(first.toWritable(socket)).toBe(
+          new Class('eval', [SCRIPT.source, ...operands]).toWritable(socket),
+        );
+        expect(ours.toWritable(socket)).toBe(theirs.toWritable(socket));
         expect([ours.name, ours.args]).toEqual([theirs.name, theirs.args]);
       }),
     );
   });
 
   it("apply the client's keyPrefix to keys, but not to arguments", () => {
-    const evalsha = evalshaFactoryFor(Class as never, 'our:');
-    const command = evalsha(SHA1, ['a', 'b'], ['a']) as Sent;
+    const evalsha = evalshaFactoryFor(Class as never);
+    const command = evalsha(
+      new ScriptCall(SCRIPT, ['a', 'b'], ['a']),
+      {},
+      { replyEncoding: 'utf8', keyPrefix: 'our:' },
+      true,
+    );
     expect(command.args).toEqual([SHA1, '2', 'our:a', 'our:b', 'a']);
   });
 });
