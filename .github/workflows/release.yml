@@ -41,7 +41,5 @@ jobs:
             exit 1
           fi
       - run: npm ci
-      # Packed first, so that neither package is published if one doesn't build.
-      - run: npm run pack:locks -- "$RUNNER_TEMP"
-      - run: npm publish --provenance --access public
-      - run: npm publish "$RUNNER_TEMP"/tidelock-redlock-*.tgz --provenance --access public
+      # Skips a package whose version is already published, so you can rerun this job.
+      - run: .ci/publish --provenance
