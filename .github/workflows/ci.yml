@@ -15,25 +15,34 @@ concurrency:
   cancel-in-progress: ${{ github.event_name == 'pull_request' }}
 
 jobs:
-  full:
-    name: All checks
+  linux:
+    name: ${{ matrix.group }}
     runs-on: ubuntu-latest
     timeout-minutes: 45
+    strategy:
+      fail-fast: false
+      matrix:
+        group: [checks, tests, slow, package, platforms]
     # Debian 12 ships redis-server 7.0.15, which the differential tests compare with.
     container:
       image: node:24-bookworm
-      # Reaps the child processes that tests kill.
-      options: --init
+      # --init reaps the child processes that tests kill. The capabilities let tests create a network namespace and bring up its
+      # loopback, which keeps Wrangler offline. .ci/confined runs a command with the same ones.
+      options: --init --cap-add=SYS_ADMIN --cap-add=NET_ADMIN
     steps:
       - uses: actions/checkout@v6
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - uses: mamba-org/setup-micromamba@v2
         with:
           init-shell: none
-      # This includes Node 20, and the comparison with Redis 8.8. A missing server or a skipped test fails it.
-      - run: .ci/run
+      - uses: actions/cache@v5
+        with:
+          path: ~/.npm
+          key: npm-${{ matrix.group }}-${{ hashFiles('package-lock.json', '.ci/*', 'test/package/install.ts') }}
+      # A missing server or a skipped test fails it.
+      - run: .ci/run ${{ matrix.group }}
 
-  # These systems have no redis-server 7.0.15, so the tests that compare with it run only in the job above.
+  # These systems have no redis-server 7.0.15, so the tests that compare with it run only in the jobs above.
   other-systems:
     name: npm test (Node ${{ matrix.node }}, ${{ matrix.os }})
     runs-on: ${{ matrix.os }}

@@ -20,7 +20,8 @@ jobs:
         group: [tests, fuzzers, locks, storage, races, node, windows]
     container:
       image: node:24-bookworm
-      options: --init
+      # ci.yml explains these.
+      options: --init --cap-add=SYS_ADMIN --cap-add=NET_ADMIN
     steps:
       - uses: actions/checkout@v6
       # .ci/windows fetches from the checkout.
