@@ -120,7 +120,10 @@ describe.skipIf(!findOnPath('redis-server'))('on redis-server', () => {
     const [, command = ''] =
       /`npx tidelock (bundle .*?)`/.exec(readProjectFile(join(INSTALLED, 'README.md'))) ?? [];
     cpSync(INSTALLED, join(directory, 'node_modules/tidelock-redlock'), { recursive: true });
-    cpSync(write('locks/add.lua', "return redis.call('INCR', KEYS[1])"), join(directory, 'lua/add.lua'));
+    cpSync(
+      join(APP, write('locks/add.lua', "return redis.call('INCR', KEYS[1])")),
+      join(directory, 'lua/add.lua'),
+    );
     await run(
       directory,
       process.execPath,
@@ -129,13 +132,12 @@ describe.skipIf(!findOnPath('redis-server'))('on redis-server', () => {
     );
     const program = `
       import { Redis } from '${pathToFileURL(tool('ioredis/built/index.js'))}';
-      import { Redlock, redisFence } from 'tidelock-redlock';
+      import { Redlock } from 'tidelock-redlock';
       import { add } from './src/scripts.mjs';
       const redis = new Redis('${await startRedis()}');
-      await add(redis, 'stock');
-      console.log(await new Redlock([redis]).using('stock', (lock) => redisFence(redis).eval(lock, add, 'stock')));
+      console.log(await new Redlock([redis]).using('stock', () => add(redis, 'stock')));
       await redis.quit();`;
-    expect(await run(directory, process.execPath, '--input-type=module', '-e', program)).toBe('2\n');
+    expect(await run(directory, process.execPath, '--input-type=module', '-e', program)).toBe('1\n');
   });
 
   it("its locks, fences and drop-in work, and exclude tidelock's locks", async () => {
