@@ -39,12 +39,14 @@ const RUNS: Readonly<Record<string, Readonly<Record<string, readonly [file: stri
   },
   soak: {
     tests: ['tests-main.ts', 'all three test suites, with every case and their longest searches'],
-    locks: ['lock-main.ts', 'locks on servers that are stalled, killed and wiped'],
     'lock-setups': [
       '../locks/redlock/setups/main.ts',
       'locks in every pair of API, deployment, option and fault',
     ],
-    chaos: ['chaos/main.ts', 'every kind of lock under the same faults, with redlock 5 as a control'],
+    chaos: [
+      'chaos/main.ts',
+      'every kind of lock on servers that are stalled, killed and wiped, with redlock 5 as a control',
+    ],
     memory: ['memory-main.ts', 'a server that is always at its maxmemory limit'],
     replies: [
       '../embedded/engine/large-reply/main.ts',

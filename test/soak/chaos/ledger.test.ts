@@ -11,6 +11,10 @@ const write = (hold: string, token: number, value: number): Entry => ({
 describe("checkLedger, which checks the chaos test's record of lock holders and writes", () => {
   it.each<[string, readonly Entry[]]>([
     ['consecutive holders', [claim('x', 1, 1), claim('x', 5, 1), claim('y', 6, 2)]],
+    [
+      'holders of different resources',
+      [claim('x', 1, 1), { ...claim('y', 2, 1), resource: 'b' }, claim('x', 3, 1)],
+    ],
     ['concurrent readers', [claim('x', 1, 3, true), claim('y', 2, 3, true), claim('x', 3, 3, true)]],
     [
       'writes that are each based on the previous one',
@@ -27,6 +31,7 @@ describe("checkLedger, which checks the chaos test's record of lock holders and 
       [claim('x', 1, 1, true), claim('y', 2, 2), claim('x', 3, 1, true)],
       'a was held by x and y for 1 ms',
     ],
+    ['a decreasing fencing token', [claim('x', 1, 2), claim('y', 2, 1)], 'a: token 1 of y came after 2 of x'],
     ['a duplicate fencing token', [claim('x', 1, 7), claim('y', 2, 7)], 'a: token 7 of y came after 7 of x'],
     [
       'a write with a stale fencing token',

@@ -47,6 +47,11 @@ export class Ledger {
   }
 }
 
+/** The clock that all processes of a machine share. */
+export function nowMs(): number {
+  return Number(process.hrtime.bigint() / 1_000n) / 1_000;
+}
+
 export function readLedger(path: string): readonly Entry[] {
   const lines = readFileSync(path, 'utf8').split('\n');
   return lines.filter((line) => line !== '').map((line) => JSON.parse(line) as Entry);

@@ -2,11 +2,13 @@
 import type { Redis } from 'ioredis';
 import Redlock5 from 'redlock';
 import { type Lock, Redlock, redisFence, StaleToken } from 'tidelock/redlock';
+import type { World } from '../../../src/base/world.ts';
+import type { Workload } from './scenario.ts';
 
 /** A lock while it is held. */
 export interface Hold {
-  /** The resource, or one of its permits, which is held exclusively or shared. */
-  readonly resource: string;
+  /** The resources, or one permit of a resource. */
+  readonly resources: readonly string[];
   readonly isShared: boolean;
   readonly token: number;
   /** Whether the library says that the lock is still held. */
@@ -15,15 +17,34 @@ export interface Hold {
   write(name: string): Promise<boolean>;
 }
 
+/** A call for a lock. redlock 5 always waits for a mutex on the first resource. */
+export interface Call {
+  readonly method: 'using' | 'acquire' | 'tryAcquire';
+  readonly resources: readonly [string, ...string[]];
+  readonly options: {
+    readonly shared?: boolean;
+    readonly permits?: number;
+    readonly fair?: boolean;
+    readonly reentrant?: boolean;
+    readonly waitMs?: number;
+    readonly signal?: AbortSignal;
+  };
+}
+
+interface LibraryContext {
+  readonly options: Workload['options'];
+  readonly guarded: Redis;
+  readonly world: World;
+}
+
 export interface Library {
-  /** Runs a callback under a lock on a resource. Resolves to whether the lock was acquired. */
-  runWithLock(resource: string, kindIndex: number, callback: (hold: Hold) => Promise<void>): Promise<boolean>;
+  /** Runs a callback under a lock. Resolves to whether the lock was acquired. */
+  runWithLock(call: Call, callback: (hold: Hold) => Promise<void>): Promise<boolean>;
   close(): Promise<void>;
 }
 
 export type LibraryName = 'ours' | 'redlock 5';
 
-const WAIT_MS = 1_500;
 const valueKeyOf = (resource: string) => `value:{${resource}}`;
 const writeLogKeyOf = (resource: string) => `writes:{${resource}}`;
 /** KEYS: the value, the list of accepted writes. ARGV: token, hold, the new value. */
@@ -31,24 +52,17 @@ const WRITE_SCRIPT = `
 redis.call('SET', KEYS[1], ARGV[3])
 return redis.call('RPUSH', KEYS[2], ARGV[1] .. ' ' .. ARGV[2] .. ' ' .. ARGV[3])`;
 
-export function openLibrary(
-  name: LibraryName,
-  clients: readonly Redis[],
-  options: { readonly ttlMs: number; readonly guarded: Redis },
-): Library {
-  return name === 'ours' ? openTidelock(clients, options) : openRedlock5(clients, options);
+export function openLibrary(name: LibraryName, clients: readonly Redis[], context: LibraryContext): Library {
+  return name === 'ours' ? openTidelock(clients, context) : openRedlock5(clients, context);
 }
 
-function openTidelock(
-  clients: readonly Redis[],
-  { ttlMs, guarded }: { readonly ttlMs: number; readonly guarded: Redis },
-): Library {
-  const locks = new Redlock(clients, { ttlMs, maxTtlMs: ttlMs, waitMs: WAIT_MS });
+function openTidelock(clients: readonly Redis[], { options, guarded, world }: LibraryContext): Library {
+  const locks = new Redlock(clients, { ...options, world });
   const fence = redisFence(guarded);
   const holdOf = (lock: Lock, isShared: boolean): Hold => {
     const [resource = ''] = lock.resources;
     return {
-      resource: lock.slot === undefined ? resource : `${resource}#${lock.slot}`,
+      resources: lock.slot === undefined ? lock.resources : [`${resource}#${lock.slot}`],
       isShared,
       token: lock.token,
       isHeld: () => lock.isHeld,
@@ -73,33 +87,31 @@ function openTidelock(
     };
   };
   return {
-    runWithLock: async (resource, kindIndex, callback) => {
-      const kind = LOCK_KINDS[kindIndex % LOCK_KINDS.length] ?? {};
+    runWithLock: async ({ method, resources, options: kind }, callback) => {
       // A semaphore and a mutex with the same name are unrelated.
-      const name = 'permits' in kind ? `${resource}-permits` : resource;
-      await locks.using(name, kind, (lock) => callback(holdOf(lock, 'shared' in kind)));
-      return true;
+      const names = 'permits' in kind ? `${resources[0]}-permits` : resources;
+      const work = (lock: Lock) => callback(holdOf(lock, 'shared' in kind)).then(() => true);
+      if (method === 'using') return locks.using(names, kind, work);
+      await using lock = await locks[method](names, kind);
+      return lock !== undefined && (await work(lock));
     },
     close: () => locks.close(),
   };
 }
 
-/** Half of the locks are mutexes, so that the other kinds contend with them. */
-const LOCK_KINDS = [{}, { shared: true }, {}, { permits: 2 }, {}, { fair: true }, {}, { reentrant: true }];
-
 function openRedlock5(
   clients: readonly Redis[],
-  { ttlMs, guarded }: { readonly ttlMs: number; readonly guarded: Redis },
+  { options: { ttlMs, waitMs }, guarded }: LibraryContext,
 ): Library {
   const delayMs = 30;
-  const locks = new Redlock5(clients, { retryCount: WAIT_MS / delayMs, retryDelay: delayMs, retryJitter: 0 });
+  const locks = new Redlock5(clients, { retryCount: waitMs / delayMs, retryDelay: delayMs, retryJitter: 0 });
   return {
-    runWithLock: async (resource, _, callback) => {
+    runWithLock: async ({ resources: [resource] }, callback) => {
       // redlock waits forever if one instance is silent and the others disagree, so callers have to set a timeout.
-      const lock = await Promise.race([locks.acquire([resource], ttlMs), rejectAfter(WAIT_MS)]);
+      const lock = await Promise.race([locks.acquire([resource], ttlMs), rejectAfter(waitMs)]);
       const endsAtMs = (lock as unknown as { readonly expiration: number }).expiration;
       await callback({
-        resource,
+        resources: [resource],
         isShared: false,
         token: 0,
         isHeld: () => endsAtMs > Date.now(),

@@ -1,8 +1,8 @@
 /**
- * The chaos test. Processes acquire locks of all kinds on three redis-servers that are stopped, killed, and restarted
- * empty, from an AOF or from an older snapshot, while connections flap and holders are paused. Only the ledger is
- * checked. redlock 5 gets the same treatment as a control, because a test that finds nothing there proves nothing.
- * Usage: `npm run soak -- chaos --seconds 60 [--seed 1] [--without-control]`
+ * The chaos test. Processes acquire locks of all kinds on redis-servers that are stalled, killed and wiped (scenario.ts).
+ * Holders must never overlap, every call must settle, locks must be granted again afterwards, and no timer, handle or key
+ * may leak. redlock 5 serves as a control, because a test that finds nothing there proves nothing.
+ * Usage: `npm run soak -- chaos [SCENARIO…] --seconds 60 [--seed 1] [--without-control]`
  */
 import { type ChildProcess, fork } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
@@ -15,50 +15,59 @@ import { oracleAvailable, RawConnection } from '../../support/redis/oracle.ts';
 import { RedisProcess } from '../../support/redis/redis-process.ts';
 import { TcpProxy } from '../../support/redis/tcp-proxy.ts';
 import { SEED } from '../../support/seed.ts';
-import { Chaos, type Target } from './fault.ts';
+import { until } from '../../support/until.ts';
+import type { Target } from './data-loss-faults.ts';
+import { JobProcesses } from './job-processes.ts';
 import { checkLedger, Ledger, readLedger } from './ledger.ts';
 import type { LibraryName } from './library.ts';
+import { SCENARIOS, type Scenario } from './scenario.ts';
 import type { WorkerPlan, WorkerReport } from './worker.ts';
 
-const PROCESSES = 3;
-const WORKERS_PER_PROCESS = 3;
-const TTL_MS = 1_000;
-/** Each server's persistence: all save a snapshot when a fault asks for one, and one also keeps an AOF. */
-const ARGS_BY_SERVER = [[], ['--appendonly', 'yes'], []];
+/** A process must exit by itself within this time after sending its report. */
+const EXIT_LIMIT_MS = 10_000;
 const MAX_CONTROL_RUNS = 6;
 /** Only the first few violations are printed. */
 const MAX_SHOWN_FINDINGS = 5;
 
-const { values } = parseArgs({
+const { values, positionals } = parseArgs({
+  allowPositionals: true,
   options: {
     seconds: { type: 'string', default: '60' },
     seed: { type: 'string', default: SEED },
     'without-control': { type: 'boolean', default: false },
   },
 });
+const seconds = Number(values.seconds);
 
 interface Outcome {
+  /** The safety violations in the ledger. */
   readonly violations: readonly string[];
-  readonly recoveredWorkerCount: number;
+  /** All other failures, such as leaks. */
+  readonly problems: readonly string[];
 }
 
-async function run(library: LibraryName, seconds: number, seed: number): Promise<Outcome> {
+async function run(scenario: Scenario, library: LibraryName, seed: number): Promise<Outcome> {
+  const { workload } = scenario;
+  const { options } = workload;
   const dir = mkdtempSync(join(tmpdir(), 'tidelock-chaos-'));
   const file = join(dir, 'ledger');
   const guarded = await RedisProcess.start();
-  const targets = await Promise.all(ARGS_BY_SERVER.map(startTarget));
+  const targets = await Promise.all(scenario.argsByServer.map(startTarget));
   try {
-    const plans = Array.from({ length: PROCESSES }, (_, i): WorkerPlan => {
-      const ports = targets.map(({ proxy }) => proxy.port);
-      const rest = { library, ports, guardedPort: guarded.port, ttlMs: TTL_MS, seconds, file };
-      return { ...rest, name: `p${i}`, workers: WORKERS_PER_PROCESS, seed: seed + i };
-    });
-    const holders = await Promise.all(plans.map(startWorker));
-    const chaos = new Chaos({ targets, holders, longestLockMs: TTL_MS }, new ManualWorld({ seed }));
-    const [counts, ...reports] = await Promise.all([
-      chaos.runUntil(performance.now() + seconds * 1_000),
-      ...holders.map((holder, index) => runWorkerPlan(holder, plans[index]!)),
+    const ports = targets.map(({ proxy, server }) => (scenario.usesProxies ? proxy : server).port);
+    const plan = { ...workload, library, ports, guardedPort: guarded.port, seconds, file };
+    const holders = await Promise.all(Array.from({ length: scenario.processes }, startWorker));
+    const jobs = scenario.hasJobs ? new JobProcesses(dir, { ports, seed, options, claims: file }) : undefined;
+    const victims = { targets, holders, longestLockMs: options.ttlMs };
+    const endMs = performance.now() + seconds * 1_000;
+    const [counts, reports] = await Promise.all([
+      scenario.createFaults(victims, new ManualWorld({ seed })).runUntil(endMs),
+      Promise.all(
+        holders.map((holder, i) => runWorkerPlan(holder, { ...plan, name: `p${i}`, seed: seed + i + 1 })),
+      ),
+      jobs?.runUntil(endMs, new ManualWorld({ seed: seed - 1 })),
     ]);
+    const leakedKeys = await findLeakedKeys(targets, options.ttlMs + options.tombstoneMs);
     await recordAcceptedWrites(guarded, file);
     const sum = (of: (report: WorkerReport) => number) =>
       reports.reduce((all, report) => all + of(report), 0);
@@ -68,7 +77,10 @@ async function run(library: LibraryName, seconds: number, seed: number): Promise
     console.log(
       `${sum(({ rejectedWrites }) => rejectedWrites)} stale writes rejected, ${violations.length} violations`,
     );
-    return { violations, recoveredWorkerCount: sum(({ recoveredWorkerCount }) => recoveredWorkerCount) };
+    const jobResults = jobs?.checkResults();
+    if (jobResults !== undefined) console.log(jobResults.summary);
+    const problems = [...reports, jobResults].flatMap((report) => report?.problems ?? []);
+    return { violations, problems: [...problems, ...leakedKeys.map((key) => `the key ${key} leaked`)] };
   } finally {
     for (const { server } of targets) if (server.isStalled) server.resume();
     await Promise.all(targets.map(({ proxy }) => proxy.close()));
@@ -96,9 +108,23 @@ function nextMessageFrom(child: ChildProcess): Promise<unknown> {
   });
 }
 
-function runWorkerPlan(child: ChildProcess, plan: WorkerPlan): Promise<WorkerReport> {
+async function runWorkerPlan(child: ChildProcess, plan: WorkerPlan): Promise<WorkerReport> {
   child.send(plan);
-  return nextMessageFrom(child) as Promise<WorkerReport>;
+  const report = (await nextMessageFrom(child)) as WorkerReport;
+  await until('the worker exits', () => child.exitCode === 0, EXIT_LIMIT_MS).catch(() => {
+    report.problems.push("a process didn't exit by itself");
+    child.kill('SIGKILL');
+  });
+  return report;
+}
+
+/** Returns the locks and tombstones that still exist after `limitMs`. */
+async function findLeakedKeys(targets: readonly Target[], limitMs: number): Promise<readonly string[]> {
+  const read = async () => {
+    const lists = targets.flatMap(({ server }) => [server.keys('lock:{*}'), server.keys('lock:gone:*')]);
+    return (await Promise.all(lists)).flat();
+  };
+  return until('all keys expire', async () => (await read()).length === 0, limitMs).then(() => [], read);
 }
 
 /** Adds the writes that the guarded data accepted to the ledger, in order. */
@@ -114,32 +140,35 @@ async function recordAcceptedWrites(guarded: RedisProcess, file: string): Promis
   ledger.close();
 }
 
-async function main(seconds: number, seed: number): Promise<readonly string[]> {
-  const { violations, recoveredWorkerCount } = await run('ours', seconds, seed);
-  const problems = violations.slice(0, MAX_SHOWN_FINDINGS);
-  const missing = PROCESSES * WORKERS_PER_PROCESS - recoveredWorkerCount;
-  if (missing > 0) problems.push(`${missing} workers got no lock after the faults had stopped`);
-  if (values['without-control']) return problems;
-  const found = await findControlViolations(seconds, seed);
+async function check(scenario: Scenario, seed: number): Promise<readonly string[]> {
+  const ours = await run(scenario, 'ours', seed);
+  const problems = [ours.violations, [...new Set(ours.problems)]].flatMap((all) =>
+    all.slice(0, MAX_SHOWN_FINDINGS),
+  );
+  if (!scenario.hasControl || values['without-control']) return problems;
+  const found = await findControlViolations(scenario, seed);
   if (found.length === 0) problems.push('no violation was found in redlock 5, so this run proves nothing');
   else console.log(`example: ${found[0]}`);
   return problems;
 }
 
 /** A slow machine acquires fewer locks in the same time, so this tries more seeds until it finds a violation. */
-async function findControlViolations(seconds: number, seed: number): Promise<readonly string[]> {
+async function findControlViolations(scenario: Scenario, seed: number): Promise<readonly string[]> {
   for (let round = 0; round < MAX_CONTROL_RUNS; round++) {
-    const { violations } = await run('redlock 5', seconds, seed + round);
+    const { violations } = await run(scenario, 'redlock 5', seed + round);
     if (violations.length > 0) return violations;
   }
   return [];
 }
 
 if (!oracleAvailable) throw new Error('This run needs redis-server. Install it first.');
-else {
+for (const name of positionals.length > 0 ? positionals : Object.keys(SCENARIOS)) {
+  const scenario = SCENARIOS[name];
+  if (scenario === undefined)
+    throw new Error(`Unknown scenario ${name}. Choose from: ${Object.keys(SCENARIOS).join(', ')}`);
   const seed = Number(values.seed);
-  console.log(`chaos test of the locks, ${values.seconds} s each, seed ${seed}`);
-  const problems = await main(Number(values.seconds), seed);
+  console.log(`chaos test: ${name}, ${seconds} s, seed ${seed}`);
+  const problems = await check(scenario, seed);
   for (const problem of problems) console.error(problem);
   console.log(problems.length === 0 ? 'passed: no violations' : `FAILED, seed ${seed}`);
   if (problems.length > 0) process.exitCode = 1;

@@ -1,4 +1,4 @@
-/** The faults of the chaos test, injected one after another in a seeded random order. */
+/** Makes a majority of the servers lose data, and in between disturbs connections and pauses holders. */
 import type { ChildProcess } from 'node:child_process';
 import type { ManualWorld } from '../../../src/base/world.ts';
 import type { RedisProcess } from '../../support/redis/redis-process.ts';
@@ -86,7 +86,7 @@ const CONTENTION_AFTER_LOSS_MS = 250;
 /** This many lock TTLs pass before servers lose data again, so that quarantines end and counters recover. */
 const TTLS_BETWEEN_DATA_LOSSES = 2;
 
-export class Chaos {
+export class DataLossFaults {
   readonly #faultTargets: FaultTargets;
   readonly #random: ManualWorld;
   readonly #counts = new Map<string, number>();

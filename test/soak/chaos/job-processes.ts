@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import type { RedlockOptions } from 'tidelock/redlock';
-import type { ManualWorld } from '../../src/base/world.ts';
+import type { ManualWorld } from '../../../src/base/world.ts';
 
 export interface JobPlan {
   readonly ports: readonly number[];

@@ -6,23 +6,18 @@ import { appendFileSync, readFileSync } from 'node:fs';
 import { setTimeout as pause } from 'node:timers/promises';
 import { Redis } from 'ioredis';
 import { type Lock, LockLost, LockUnavailable, Redlock } from 'tidelock/redlock';
-import { ManualWorld } from '../../src/base/world.ts';
-import { ClaimLog } from './claim-log.ts';
+import { ManualWorld } from '../../../src/base/world.ts';
 import { type JobEvent, type JobPlan, PERIOD_MS } from './job-processes.ts';
+import { Ledger, nowMs } from './ledger.ts';
 
 const plan = JSON.parse(process.argv[2] ?? '') as JobPlan;
 const random = new ManualWorld({ seed: plan.seed });
-const claimLog = new ClaimLog(plan.files.claims);
+const ledger = new Ledger(plan.files.claims);
 const clients = plan.ports.map((port) => new Redis(port, { retryStrategy: () => 50 }).on('error', () => {}));
 const locks = new Redlock(clients, plan.options);
 
 function log(event: JobEvent): void {
   appendFileSync(plan.files.events, `${JSON.stringify(event)}\n`);
-}
-
-/** The clock that all processes of a machine share. */
-function nowMs(): number {
-  return Number(process.hrtime.bigint() / 1_000n) / 1_000;
 }
 
 function onError(error: unknown): void {
@@ -33,9 +28,17 @@ function onError(error: unknown): void {
 /** Claims the lock a few times. The holder includes the lock's value, because one process can adopt its own lock. */
 async function work(lock: Lock, times: number): Promise<void> {
   for (let i = 0; i < times; i++) {
-    const atNanos = process.hrtime.bigint();
+    const atMs = nowMs();
     lock.ensureValid();
-    claimLog.write({ resource: lock.resources.join(), token: lock.token, holder: lock.value, atNanos });
+    const { token, value } = lock;
+    ledger.append({
+      kind: 'claim',
+      resource: lock.resources.join(),
+      isShared: false,
+      hold: `${value}/${token}`,
+      token,
+      atMs,
+    });
     await pause(random.random() * 20);
   }
 }
