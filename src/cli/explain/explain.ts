@@ -11,7 +11,7 @@ import type { LocatedScript } from '../../script-tools/project/origin/script-loc
 import { reportFatalError } from '../terminal/output.ts';
 import { describeDebugCommand } from './debug-command.ts';
 import { findMeaning, mayRaise } from './meaning.ts';
-import { type CountedMention, MAX_MENTIONS, type Mention } from './mention.ts';
+import { type CountedMention, isSameFile, MAX_MENTIONS, type Mention } from './mention.ts';
 import { LogParser } from './parse-log.ts';
 import { type Candidate, type LineChecks, ScriptSearch } from './script-search.ts';
 import { explainSlowCall } from './slow-call.ts';
@@ -60,7 +60,7 @@ export async function explain(args: readonly string[], { root }: { readonly root
       .join('\n\n')
       .replace(/(?![\n\t])\p{Cc}/gu, '?'),
   );
-  if (results.some(({ mention, matches }) => matches.length !== 1 || isAnonymous(mention)))
+  if (results.some(({ mention, matches }) => matches.length !== 1 || isGuess(mention, matches[0]!)))
     process.exitCode = EXIT_NOT_IDENTIFIED;
 }
 
@@ -73,7 +73,10 @@ async function readMentions(
     throw new Error('nothing to explain: pass an error message or a SHA1, or pipe in a log');
   const isPipe = text === '' || text === '-';
   const isFile = isPipe || (existsSync(text) && !statSync(text).isDirectory());
-  const parser = new LogParser((sha1) => search.hasScript(sha1));
+  const parser = new LogParser(
+    (sha1) => search.hasScript(sha1),
+    (file, line) => search.findByFile(file, line).length > 0,
+  );
   let head = '';
   for await (const chunk of isFile
     ? decodeStream(isPipe ? process.stdin : createReadStream(text), 'the log')
@@ -94,12 +97,16 @@ async function readMentions(
     head.match(isFile ? /(?<=^[ \t]*(?:f_)?)[\da-f]{40}(?=[ \t]*$)/gim : /(?<![\da-f])[\da-f]{40}\b/gi) ?? [];
   if (sha1s.length > 0) return [...new Set(sha1s)].map((sha1) => ({ sha1: sha1.toLowerCase(), count: 1 }));
   throw new Error(
-    'the input mentions no script: expected an error with "user_script", an EVAL, EVALSHA or FCALL command, a SHA1, or the name of a log file',
+    'the input mentions no script: expected an error with "user_script" or a line of one of your scripts, an EVAL, EVALSHA or FCALL command, a SHA1, or the name of a log file',
   );
 }
 
 const isAnonymous = ({ sha1, functionName, prefix }: Mention): boolean =>
   (sha1 ?? functionName ?? prefix) === undefined;
+
+/** A file and line identify a script, unless the log's SHA1 shows that the server ran another version of it. */
+const isGuess = (mention: Mention, { isFoundByFile }: Match): boolean =>
+  isFoundByFile ? mention.sha1 !== undefined : isAnonymous(mention);
 
 const linesOf = (source: ByteString): readonly string[] => toText(source).split(LINE_BREAK);
 
@@ -120,8 +127,7 @@ function createLineChecks(mention: Mention): LineChecks {
   // A typed function reports a line of its file, which says nothing about the script's own lines.
   const line = file === undefined ? mention.line : undefined;
   const raises = (source: ByteString): boolean => mayRaise(linesOf(source)[(line ?? 0) - 1] ?? '', message);
-  if (isAnonymous(mention))
-    return { isPossible: (source) => file === undefined && raises(source), isLikely: () => true };
+  if (isAnonymous(mention)) return { isPossible: raises, isLikely: () => true };
   return {
     // A library that doesn't have the line is another version than the one that failed.
     isPossible: (source) => line === undefined || line <= linesOf(source).length,
@@ -140,8 +146,7 @@ function chooseLine(mention: Mention, script: LocatedScript): number {
   const main = script.origins.at(-1)?.file;
   const index = lines.findIndex((code, i) => {
     const origin = script.originOf(i + 1);
-    if (file !== undefined)
-      return origin.line === line && (origin.file.endsWith(file) || file.endsWith(origin.file));
+    if (file !== undefined) return origin.line === line && isSameFile(file, origin.file);
     return name === undefined ? origin.file === main && code.trim() !== '' : i > 0 && code.includes(name);
   });
   return Math.max(index, 0) + 1;
@@ -215,7 +220,7 @@ function formatMatch(
   return [
     `${formatPlace(marked, root)}  ${slow ? took : toText(bytes(message))}`.trimEnd(),
     ...(details.length > 0 ? [`  ${details.join(', ')}`] : []),
-    ...(sha1 === undefined ? [`  ${describeDoubt(mention)}`] : []),
+    ...(sha1 === undefined || match.isFoundByFile ? [`  ${describeDoubt(mention, match)}`] : []),
     ...(mention.mayBeOneLineLate
       ? ['  The line may be off by one, because some versions of Dragonfly count an extra line.']
       : []),
@@ -249,7 +254,11 @@ function formatPlace({ script, line }: Match, root: string): string {
   return `${toDisplayPath(root, origin.file)}:${origin.line}`;
 }
 
-function describeDoubt({ functionName, prefix, line }: Mention): string {
+function describeDoubt({ sha1, functionName, prefix, line }: Mention, { isFoundByFile }: Match): string {
+  if (isFoundByFile)
+    return sha1 === undefined
+      ? 'Found by its file name: the server may have run another version of this file.'
+      : 'Found by its file name, but its SHA1 differs, so the line may have moved. Check out the commit that is deployed.';
   if (functionName !== undefined)
     return 'Found by name: the server may have another version of this library.';
   if (prefix !== undefined) return 'Found by its first lines, because the log has no SHA1.';

@@ -40,7 +40,7 @@ export class MentionCounter {
   }
 
   add(each: Mention): void {
-    const script = each.sha1 ?? each.functionName ?? each.prefix ?? each.message;
+    const script = each.sha1 ?? each.functionName ?? each.prefix ?? each.file ?? each.message;
     // One line can fail in several ways. Their messages may also contain values, so compare what they mean.
     const id = `${script} ${each.file} ${each.line} ${findMeaning(each.message ?? '')}`;
     const known = this.#counted.get(id);
@@ -58,4 +58,12 @@ export class MentionCounter {
 export function identify(name: string | undefined): Mention {
   if (name === undefined) return {};
   return /^[\da-f]{40}$/i.test(name) ? { sha1: name.toLowerCase() } : { functionName: name };
+}
+
+/** Whether a path in a log can be this file. Either may be relative to a directory further up, and a logged one may be cut at a space. */
+export function isSameFile(logged: string, file: string): boolean {
+  const [a = '', b = ''] = [logged, file].map(
+    (path) => `/${path.replace(/[\\ ]/g, '/').replace(/^(\.*\/)+/, '')}`,
+  );
+  return a.endsWith(b) || b.endsWith(a);
 }

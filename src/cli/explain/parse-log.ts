@@ -9,11 +9,13 @@ import { COMMAND_PATTERN, describeCall, parseCall } from './parse-call.ts';
 
 const SHA1_PATTERN = /(?<![\da-f])[\da-f]{40}(?![\da-f])/gi;
 /** Most lines of a log contain none of these. */
-const RELEVANT_PATTERN = /script|user_function|eval|fcall|(?<![\da-f])[\da-f]{40}/i;
+const RELEVANT_PATTERN = /script|user_function|eval|fcall|\.[a-z]+:\d|(?<![\da-f])[\da-f]{40}/i;
 /** Redis 6 has `f_` before the SHA1, and Dragonfly doesn't. */
 const ERROR_PREFIX_PATTERN = /\(call to (f_)?([\da-f]{40})\): (.*)/;
-const ERROR_SUFFIX_PATTERN = / script: (?:(\w+), )?on @(\S+?):(\d+)/;
+const ERROR_SUFFIX_PATTERN = / script: (?:(\w+), )?on @(\S.{0,300}?):(\d+)/;
 const POSITION_PATTERN = /(?:@|\[string \\?")?\buser_(?:script|function)(?:\\?"\])?: ?(\d+):? ?/g;
+/** Matches the position that a typed script puts into its errors. A frame of a stack trace also has a column. */
+const FILE_POSITION_PATTERN = /(?<=^|[ \t"'([=])@?([^ \t"'([=]{1,300}\.[a-z]+):(\d+)(?!:?\d)/g;
 const OTHER_ERROR_PATTERN = /\bERR\b|[Ee]rror|ERROR|Exception/;
 const SLOW_SCRIPT_PATTERN = /\bScript (?:name|SHA1) is: (\w+)/;
 /** In a slow log entry, a Unix time and the microseconds precede the command. */
@@ -30,14 +32,19 @@ const MAX_JSON_DEPTH = 12;
 export class LogParser {
   readonly #counter = new MentionCounter();
   readonly #isKnown: (sha1: string) => boolean;
+  readonly #hasLine: (file: string, line: number) => boolean;
   /** The end of what has been parsed, followed by the rest from `#position`. */
   #text = '';
   #position = 0;
   /** Not counted yet, because the command that it belongs to may follow. */
   #last: Mention | undefined;
 
-  /** @param isKnown whether a script has this SHA1, which tells it from a Git commit or a request ID */
-  constructor(isKnown: (sha1: string) => boolean) {
+  /**
+   * @param isKnown whether a script has this SHA1, which tells it from a Git commit or a request ID
+   * @param hasLine whether this line of a file belongs to a script, which tells it from other code and from a host and port
+   */
+  constructor(isKnown: (sha1: string) => boolean, hasLine = (_file: string, _line: number) => false) {
+    this.#hasLine = hasLine;
     this.#isKnown = isKnown;
   }
 
@@ -71,7 +78,7 @@ export class LogParser {
   #parseLine(line: string, start: number): void {
     const record = parseJsonRecord(line);
     const errors = record?.strings.flatMap((each) => each.split('\n'));
-    const error = record === undefined ? parseError(line) : errors?.map(parseError).find(Boolean);
+    const error = this.#parseError(errors ?? [line]);
     if (error !== undefined && record?.call !== undefined && mayBeSameScript(error, record.call))
       this.#add({ ...error, ...record.call });
     else if (error !== undefined) this.#add(this.#identify(error, line));
@@ -80,6 +87,22 @@ export class LogParser {
     if (record?.call !== undefined || this.#parseCalls(line, start) || error !== undefined) return;
     const other = this.#parseOtherError(errors ?? [line], line);
     if (other?.sha1 !== undefined) this.#add(other);
+  }
+
+  /** Reads an error in a server's wording, or any message that names a line of a script's file. */
+  #parseError(strings: readonly string[]): Mention | undefined {
+    const error = strings.map(parseError).find(Boolean);
+    if (error?.line !== undefined) return error;
+    for (const text of strings)
+      for (const { index, 1: file = '', 2: line } of text.matchAll(FILE_POSITION_PATTERN))
+        if (this.#hasLine(toText(bytes(file)), Number(line)))
+          return {
+            message: cleanMessage(text.slice(index).replace(/^.*?:\d+:? ?/, '')),
+            ...error,
+            file: toText(bytes(file)),
+            line: Number(line),
+          };
+    return error;
   }
 
   /** Reads an error in a wording that we don't know. It only counts if its record has a script's SHA1. */
@@ -207,7 +230,7 @@ function parseError(line: string): Mention | undefined {
       ...identify(name),
       line: Number(number),
       message: cleanMessage(dropLogPrefix(before)),
-      file: file.startsWith('user_') ? undefined : file,
+      file: file.startsWith('user_') ? undefined : toText(bytes(file)),
     };
   }
   if (position !== undefined)

@@ -1,8 +1,9 @@
 /** Searches every place that may contain a script, starting with those that are quickest to read. */
-import { dirname, join, relative, resolve } from 'node:path';
+import { dirname, join, normalize, relative, resolve } from 'node:path';
 import { type ByteString, bytes, fromText, toText } from '../../base/bytes.ts';
 import { stripVersionSuffix } from '../../base/library-version.ts';
 import { readExpandedSync } from '../../embedded/scripting/include/expand.ts';
+import type { LineOrigin } from '../../embedded/scripting/include/expanded-script.ts';
 import { sha1Hex } from '../../embedded/scripting/redis-library.ts';
 import { isJavaScriptFile } from '../../embedded/scripting/script-selector.ts';
 import { isLibrary } from '../../embedded/scripting/shebang.ts';
@@ -20,7 +21,7 @@ import {
 import { LocatedScript, ScriptLocator } from '../../script-tools/project/origin/script-locator.ts';
 import type { Project } from '../../script-tools/project/project.ts';
 import { findJoinedScripts, JOINED_SCRIPTS_DESCRIPTION } from './joined-script.ts';
-import type { Mention } from './mention.ts';
+import { isSameFile, type Mention } from './mention.ts';
 import { createVersionFinder } from './script-version.ts';
 
 export interface Candidate {
@@ -34,6 +35,10 @@ export interface Candidate {
   readonly versionOf?: readonly ByteString[];
   /** Whether the log's SHA1 is that of the script with a fence's guard. */
   readonly isFenced?: boolean;
+  /** The file and line of each of its lines, relative to the root. */
+  readonly origins?: readonly LineOrigin[];
+  /** Whether only the log's file and line have led to it. */
+  readonly isFoundByFile?: boolean;
 }
 
 export interface LineChecks {
@@ -70,6 +75,11 @@ function listVariants(source: ByteString): readonly ByteString[] {
 
 const isSavedVersion = ({ versionOf = [] }: Candidate): boolean => versionOf.length > 0;
 
+/** The scripts that contain each line, by the file's name without its directory. */
+type PositionIndex = Map<string, readonly { readonly file: string; readonly candidate: Candidate }[]>;
+
+const toPositionId = ({ file, line }: LineOrigin): string => `${file.split(/[/\\ ]/).at(-1)}:${line}`;
+
 export class ScriptSearch {
   readonly #root: string;
   readonly #locator: ScriptLocator;
@@ -80,6 +90,7 @@ export class ScriptSearch {
   /** The places to search. Each is replaced by its scripts once it has been read. */
   readonly #places: (readonly Candidate[] | (() => readonly Candidate[]))[];
   readonly #variants = new Map<Candidate, ReadonlyMap<string, ByteString>>();
+  readonly #positionIndexes = new Map<readonly Candidate[], PositionIndex>();
 
   constructor(root: string) {
     this.#root = root;
@@ -119,7 +130,50 @@ export class ScriptSearch {
    * Returns the script with the mention's SHA1, or else the scripts that fit what the mention says about it.
    * Of two versions of a script that fit equally well, it returns the project's current one.
    */
-  find({ sha1, functionName, prefix }: Mention, { isPossible, isLikely }: LineChecks): readonly Candidate[] {
+  find(mention: Mention, checks: LineChecks): readonly Candidate[] {
+    const { sha1, functionName, prefix, file, line } = mention;
+    if (file === undefined || line === undefined) return this.#findByText(mention, checks);
+    const identified =
+      (sha1 ?? functionName ?? prefix) === undefined ? [] : this.#findByText(mention, checks);
+    return identified.length > 0 ? identified : this.findByFile(file, line);
+  }
+
+  /** Returns the scripts that contain a line of a file, from the first place that has any. An exact path wins. */
+  findByFile(file: string, line: number): readonly Candidate[] {
+    for (const candidates of this.#readPlaces()) {
+      const found =
+        this.#indexByFileName(candidates)
+          .get(toPositionId({ file, line }))
+          ?.filter((each) => isSameFile(file, each.file)) ?? [];
+      const exact = found.filter((each) => normalize(each.file) === normalize(file));
+      if (found.length > 0)
+        return (exact.length > 0 ? exact : found).map(({ candidate }) => ({
+          ...candidate,
+          isFoundByFile: true,
+        }));
+      // Logs are full of addresses such as example.com:443, which aren't worth reading the packages for.
+      if (!file.endsWith('.lua')) break;
+    }
+    return [];
+  }
+
+  #indexByFileName(candidates: readonly Candidate[]): PositionIndex {
+    const known = this.#positionIndexes.get(candidates);
+    if (known !== undefined) return known;
+    const index: PositionIndex = new Map();
+    for (const candidate of candidates)
+      for (const origin of candidate.origins ?? []) {
+        const id = toPositionId(origin);
+        index.set(id, [...(index.get(id) ?? []), { file: origin.file, candidate }]);
+      }
+    this.#positionIndexes.set(candidates, index);
+    return index;
+  }
+
+  #findByText(
+    { sha1, functionName, prefix }: Mention,
+    { isPossible, isLikely }: LineChecks,
+  ): readonly Candidate[] {
     if (sha1 !== undefined) return this.#findBySha1(sha1);
     if (functionName !== undefined) return this.#findLibraries(functionName, { isPossible, isLikely });
     const fitting = [...this.#candidates()].flatMap((candidate) => {
@@ -166,6 +220,7 @@ export class ScriptSearch {
 
   locate(candidate: Candidate): LocatedScript {
     const { source, packageDirectory } = candidate;
+    if (candidate.isFoundByFile) return locateByOrigins(candidate);
     if (isSavedVersion(candidate))
       return new LocatedScript(source, this.#locator.project.findSourceFiles(toText(source)));
     return this.#locator.locate(source, packageDirectory ?? this.#locator.findPackages([source]).get(source));
@@ -215,7 +270,7 @@ export class ScriptSearch {
     const origin = describeOrigin(packageDirectory);
     const pathOf = (path: string): string => relative(this.#root, join(directory, path));
     const files = luaFiles.flatMap(({ path, source }) => {
-      const { text } = readExpandedSync(
+      const { text, origins } = readExpandedSync(
         join(directory, path),
         (file) => readAndDecodeQuietly(file, 'the script').text,
       );
@@ -223,6 +278,8 @@ export class ScriptSearch {
         ...origin,
         source: each,
         target: pathOf(path),
+        origins:
+          each === text ? origins.map(({ file, line }) => ({ file: relative(this.#root, file), line })) : [],
       }));
     });
     const strings = scripts
@@ -233,6 +290,7 @@ export class ScriptSearch {
         return {
           ...origin,
           source: text,
+          origins: origins.map((each) => ({ file: pathOf(each.file), line: each.line })),
           target:
             selector === undefined || !isJavaScriptFile(file) ? undefined : `${pathOf(file)}:${selector}`,
         };
@@ -262,6 +320,15 @@ export class ScriptSearch {
       }));
     });
   }
+}
+
+/** Unlike a search for the script's text, this tells apart files with the same code, and also maps comments. */
+function locateByOrigins({ source, origins = [] }: Candidate): LocatedScript {
+  const files = [...new Set(origins.map(({ file }) => file))].map((path) => ({
+    path,
+    lineMap: new Map(origins.flatMap(({ file, line }, i) => (file === path ? [[i + 1, line]] : []))),
+  }));
+  return new LocatedScript(source, files);
 }
 
 function describeOrigin(packageDirectory: string | undefined): Omit<Candidate, 'source'> {

@@ -358,3 +358,47 @@ it('without a SHA1, drops a saved version of a current script, but not another s
   saveScripts([fromText('local stock\n\n\n\nreturn stock * 2')], '.', expect.unreachable);
   expect((await run(error)).text).toContain('2 scripts fit');
 });
+
+const NAMED_FILES = {
+  'lua/buy.lua': BUY,
+  'lua/rebuy.lua': BUY,
+  'old/lua/buy.lua': BUY,
+  'my lua/café.lua': BUY,
+  'lua/main.lua': `${HEAD}--- @include "lib/body"\n`,
+  'lua/lib/body.lua': BODY,
+  'src/shop.ts': `// The shop.\nexport const BUY = \`${BUY}\`;\nredis.eval(BUY, 1, 'a', 2);\n`,
+};
+const ARITHMETIC = "attempt to perform arithmetic on local 'stock' (a boolean value)";
+
+it.each([
+  [`ERR lua/buy.lua:5: ${ARITHMETIC} script: on @lua/buy.lua:5.`, 'lua/buy.lua:5'],
+  [`ERR Error running script (call to f_${sha1Of(BUY)}): @lua/buy.lua:5: ${ARITHMETIC}`, 'lua/buy.lua:5'],
+  [`12:00:01 cache.internal:6379 checkout failed: lua/rebuy.lua:5: ${ARITHMETIC}`, 'lua/rebuy.lua:5'],
+  [JSON.stringify({ level: 50, msg: `/app/lua/buy.lua:5: ${ARITHMETIC}` }), 'lua/buy.lua:5'],
+  [`ERR my lua/café.lua:5: ${ARITHMETIC}`, 'my lua/café.lua:5'],
+  [`ERR lua\\lib\\body.lua:3: ${ARITHMETIC}`, 'lua/lib/body.lua:3'],
+  [`ERR src/shop.ts:6: ${ARITHMETIC}`, 'src/shop.ts:6'],
+  ['lua/buy.lua:5', 'lua/buy.lua:5'],
+])('finds the file and line that %j names', async (message, place) => {
+  enterProject(NAMED_FILES);
+  const { code, text } = await run(message);
+  expect([code, text.slice(0, place.length)]).toEqual([0, place]);
+  expect(text).toMatch(/> \d \| return stock - count/);
+});
+
+it.each([
+  '    at buy (src/shop.ts:6:12)',
+  'src/shop.ts:1 failed',
+  'other/buy.lua:5: failed',
+  'lua/buy.lua:50: failed',
+])("doesn't take %j for a line of a script", async (message) => {
+  enterProject(NAMED_FILES);
+  expect((await run(message)).code).toBe(2);
+});
+
+it('shows the named line of a file that has changed since, and says that it may have moved', async () => {
+  enterProject({ 'lua/buy.lua': `${BUY}-- edited` });
+  const { code, text } = await run(errorOf(BUY).replaceAll('user_script', 'lua/buy.lua'));
+  expect(code).toBe(1);
+  expect(text).toMatch(/^lua\/buy.lua:5 .*its SHA1 differs/s);
+});
