@@ -14,6 +14,7 @@ import {
 } from '../../script-tools/fuzzer/growth-curve.ts';
 import { describeGap } from '../../script-tools/fuzzer/growth-gap.ts';
 import { describeInputs } from '../../script-tools/fuzzer/replay/growth-input.ts';
+import { findUnreachedLoops } from '../../script-tools/fuzzer/unreached-loop.ts';
 import { SAVED_SCRIPTS_DIRECTORY } from '../../script-tools/project/origin/saved-scripts.ts';
 import { isSavedPath, shortenSavedPath } from '../../script-tools/project/origin/script-name.ts';
 import type { ScriptCost } from './script-cost.ts';
@@ -102,12 +103,23 @@ function listNotes(cost: LocatedCost): readonly string[] {
     ...gaps
       .slice(0, 1)
       .map((gap) => `${verdict} ${describeGap(gap, (line) => formatOrigin(originOf(line)))}`),
+    ...(growths.some(grows) || gaps.length > 0 ? [] : describeUnreachedLoops(cost)),
     ...(failing?.failsAtSize === undefined
       ? []
       : [
           `fails with ${describeInputs(failing.causes)} at ${formatCount(failing.failsAtSize)}, and maybe earlier. tidelock fuzz shows why.`,
         ]),
   ];
+}
+
+function describeUnreachedLoops({ source, lines, originOf }: LocatedCost): readonly string[] {
+  const places = findUnreachedLoops(
+    source,
+    lines.map(({ line }) => line),
+  ).map((line) => formatOrigin(originOf(line)));
+  if (places.length === 0) return [];
+  const loops = `${places.length === 1 ? 'loop' : 'loops'} at ${places.join(', ')}`;
+  return [`no call reached the ${loops}, so the script may still grow. Add a test that does.`];
 }
 
 function describeGrowth(growth: Growth, { originOf }: LocatedCost): readonly string[] {

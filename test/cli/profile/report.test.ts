@@ -63,3 +63,28 @@ it('the .cpuprofile keeps the path of a file that was given as an absolute path'
   const { nodes } = JSON.parse(buildCpuProfile([cost], '/home'));
   expect(nodes.at(-1).callFrame.url).toBe(pathToFileURL('/lua/read.lua').href);
 });
+
+const SWEEP = 'local function sweep(ids)\n  for _, id in ipairs(ids) do\n    while id do end\n  end\nend\n';
+const LIBRARY = `#!lua name=a\n${SWEEP}redis.register_function('a', function(keys)\n  if keys[2] then sweep(keys) end\nend)
+redis.register_function('b', function()\n  return 1\nend)`;
+
+it.each<[title: string, source: string, linesRun: number[], place: string | undefined]>([
+  [
+    'names a loop in a branch that no call took',
+    'if ARGV[1] then\n  repeat\n  until ARGV[2] end',
+    [1, 3],
+    'a.lua:2',
+  ],
+  ["names a helper's outer loop", `${SWEEP}if KEYS[2] then sweep(KEYS) end`, [5, 6], 'a.lua:2'],
+  ["names a loop in a library function's helper", LIBRARY, [8, 9], 'a.lua:3'],
+  ["doesn't name the loop of another function", LIBRARY, [11], undefined],
+  ["doesn't name the loop of an unused helper", `${SWEEP}return 1`, [5, 6], undefined],
+  ["doesn't name a loop that has run", 'for i = 1, 3 do\nend', [1, 2], undefined],
+])('for a script that shows no growth, the report %s', (_, source, linesRun, place) => {
+  const lines = linesRun.map((line) => ({ line, functionLine: 0, command: '', ms: 0.01 }));
+  const report = formatProfile(
+    [{ ...COST, source: bytes(source), lines, originOf: (line) => ({ file: 'a.lua', line }) }],
+    20,
+  );
+  expect(/no call reached the loops? at (.*), so/.exec(report)?.[1]).toBe(place);
+});
