@@ -55,19 +55,23 @@ if (!('${first}' in exports.default)) exports.default.${first} = exports.default
 
 /** Generates the declaration file that tells TypeScript what importing a `.lua` file gives. */
 export function generateDeclarationFile(named: LuaModule): string {
-  // The digest covers the text with the type's former name, so that the files of earlier releases still pass `--check`.
+  // The digest covers the text as the first releases wrote it, so that their files still pass `--check`.
   const header = generateHeader(
-    generateDeclarations(named, 'Word'),
+    generateDeclarations(named, 'Word', formatDigestedTypes),
     'the script of the same name. Edit that',
   );
-  return header + generateDeclarations(named, 'CommandArgument');
+  return header + generateDeclarations(named, 'CommandArgument', formatTypeArguments);
 }
 
-function generateDeclarations({ kind, exports }: LuaModule, argumentType: string): string {
+function generateDeclarations(
+  { kind, exports }: LuaModule,
+  argumentType: string,
+  formatTypes: typeof formatTypeArguments,
+): string {
   const type = kind === 'script' ? 'ClientScript' : 'ClientFunction';
   const declarations = exports.map(
     ({ name, comment, signature }) =>
-      `${formatDocComment(describeExport(comment, signature))}export declare const ${name}: ${type}<${formatTypeArguments(signature, argumentType)}>;\n`,
+      `${formatDocComment(describeExport(comment, signature))}export declare const ${name}: ${type}<${formatTypes(signature, argumentType)}>;\n`,
   );
   return `import type { ${type}${exports.some(usesArgumentType) ? `, ${argumentType}` : ''} } from 'tidelock/scripts';\n\n${declarations.join('\n')}${generateDefaultDeclaration(kind, exports)}`;
 }
@@ -218,20 +222,43 @@ function extractLeadingComment(text: string): readonly string[] {
   return comment === '' ? [] : comment.split('\n');
 }
 
-/** @param argumentType how the generated file refers to `CommandArgument` */
-function formatTypeArguments(
-  { keys, args, hasMoreKeys, hasMoreArgs, reply }: Signature,
-  argumentType: string,
-): string {
+/**
+ * ARGV can't have gaps, so an optional argument may only be `undefined` if all later ones are. The parameters are therefore
+ * a union, with one tuple for each argument at which a call may stop.
+ * @param argumentType how the generated file refers to `CommandArgument`
+ */
+function formatTypeArguments(signature: Signature, argumentType: string): string {
+  const { args, hasMoreArgs, reply } = signature;
+  const stops = args.flatMap(({ isOptional }, i) => (isOptional ? i : []));
+  if (hasMoreArgs || stops.length === 0) stops.push(args.length);
+  const tuples = stops.map((stop) => [
+    ...formatKeys(signature, 'string | Uint8Array'),
+    ...args.map(({ name, isNumber }, i) =>
+      i > stop
+        ? `${name}?: undefined`
+        : `${name}${i === stop ? '?' : ''}: ${isNumber ? 'number' : argumentType}`,
+    ),
+    ...(hasMoreArgs && stop === args.length ? [`...more: readonly ${argumentType}[]`] : []),
+  ]);
+  return `${tuples.map((parameters) => `[${parameters.join(', ')}]`).join(' | ')}, ${reply}`;
+}
+
+/** Describes a signature for a declaration file's digest. This format must never change. */
+function formatDigestedTypes(signature: Signature, argumentType: string): string {
   const parameters = [
-    ...(hasMoreKeys ? ['keys: readonly string[]'] : keys.map(({ name }) => `${name}: string`)),
-    ...args.map(
+    ...formatKeys(signature, 'string'),
+    ...signature.args.map(
       ({ name, isNumber, isOptional }) =>
         `${name}${isOptional ? '?' : ''}: ${isNumber ? 'number' : argumentType}`,
     ),
-    ...(hasMoreArgs ? [`...more: readonly ${argumentType}[]`] : []),
+    ...(signature.hasMoreArgs ? [`...more: readonly ${argumentType}[]`] : []),
   ];
-  return `[${parameters.join(', ')}], ${reply}`;
+  return `[${parameters.join(', ')}], ${signature.reply}`;
+}
+
+function formatKeys({ keys, hasMoreKeys }: Signature, type: string): readonly string[] {
+  if (!hasMoreKeys) return keys.map(({ name }) => `${name}: ${type}`);
+  return [`keys: readonly ${type.includes('|') ? `(${type})` : type}[]`];
 }
 
 /**

@@ -81,7 +81,7 @@ it('bundles scripts in strings, and names them after their constants', async () 
   expect((await run('src/windows.ts')).stdout).toBe("return\nredis.call('DECR', KEYS[1])");
   expect(await run('src/limit.ts', '--out', 'scripts.ts')).toMatchObject({ code: 0, stderr: '' });
   expect(readOutput('scripts.ts')).toContain(
-    "export const take = defineScript<[key: string], number>({\n  name: 'src/limit.ts:TAKE',",
+    "export const take = defineScript<[key: string | Uint8Array], number>({\n  name: 'src/limit.ts:TAKE',",
   );
   expect(readOutput('scripts.ts')).toContain("{ from: 1, file: 'src/limit.ts', line: 2 }"); // This mapping locates errors in the source file.
   expect(readOutput('scripts.ts')).toContain('export const dropAll = defineScript');
@@ -99,7 +99,7 @@ import { defineScript } from 'tidelock/scripts';
 /**
  * \`\${x}\` * / and \\n
  */
-export const drop = defineScript<[key: string], number>({
+export const drop = defineScript<[key: string | Uint8Array], number>({
   name: 'lua/drop.lua',
   keys: 1,
   source: \`-- \\\`\\\${x}\\\` */ and \\\\n
@@ -109,7 +109,7 @@ return redis.call('DEL', KEYS[1])\`,
 /**
  * Takes tokens from a bucket.
  */
-export const takeToken = defineScript<[bucket: string, count: number], number>({
+export const takeToken = defineScript<[bucket: string | Uint8Array, count: number], number>({
   name: 'lua/take-token-1.lua',
   keys: 1,
   requiredArgs: 1,
@@ -163,7 +163,7 @@ it('reads parameter names and the doc comment from a block comment', async () =>
     ' *     KEYS[2] the set of jobs',
     ' *     ARGV[1] - priority',
     ' */',
-    'export const add = defineScript<[marker: string, setOfJobs: string, priority: CommandArgument], number>({',
+    'export const add = defineScript<[marker: string | Uint8Array, setOfJobs: string | Uint8Array, priority: CommandArgument], number>({',
     "  name: 'lua/add.lua',",
   ]);
 });
@@ -185,8 +185,8 @@ it('treats the N in a file name ending in -N.lua as the number of keys only if t
   });
   await run('lua', '--out', 'scripts.ts');
   expect(readOutput('scripts.ts').match(/^export const .*/gm)).toEqual([
-    'export const sha256 = defineScript<[key: string], string>({',
-    'export const visit = defineScript<[key1: string, anotherOne: string], string>({',
+    'export const sha256 = defineScript<[key: string | Uint8Array], string>({',
+    'export const visit = defineScript<[key1: string | Uint8Array, anotherOne: string | Uint8Array], string>({',
   ]);
 });
 
@@ -266,7 +266,7 @@ it.each([
   });
   await run('--declarations');
   expect(readOutput(file)).toContain(
-    'export declare const takeToken: ClientScript<[bucket: string, count: number], number>;',
+    'export declare const takeToken: ClientScript<[bucket: string | Uint8Array, count: number], number>;',
   );
   expect((await run('--declarations', '--check')).code).toBe(0);
 });

@@ -40,6 +40,14 @@ it.each([
     "-- tidelock: returns [status: 'ok', ...string[]] | (number | null)[] -- why\nreturn cjson.decode('[]')",
     "[], [status: 'ok', ...string[]] | (number | null)[]",
   ],
+  [
+    'local a, b = tonumber(ARGV[1]) or 1, tonumber(ARGV[2]) or 2 return a + b',
+    '[a?: number, b?: undefined] | [a: number, b?: number], number',
+  ],
+  [
+    'local a = tonumber(ARGV[1]) or 1 for i = 2, #ARGV do redis.call("ECHO", ARGV[i]) end return 1',
+    '[a?: CommandArgument] | [a: CommandArgument, ...more: readonly CommandArgument[]], number',
+  ],
   ['-- @return 1 if it worked\nreturn 1', '[], number'],
   ['-- ARGV[1] = result TTL in ms\nreturn ARGV[1]', '[resultTTLInMs: CommandArgument], string'],
   [
@@ -79,10 +87,10 @@ redis.register_function{ function_name = "list", callback = list, flags = { 'no-
 redis.register_function('drop', function(keys) redis.call('DEL', unpack(keys)) end)
 redis.register_function('wrapped', logged(take))`;
   expect(declared(library)).toEqual([
-    "takeStock: ClientFunction<[stock: string, count: number], ['refused'] | ['ok', number]>",
-    'list: ClientFunction<[key: string], string[]>',
-    'drop: ClientFunction<[keys: readonly string[]], null>',
-    'wrapped: ClientFunction<[keys: readonly string[], ...more: readonly CommandArgument[]], unknown>',
+    "takeStock: ClientFunction<[stock: string | Uint8Array, count: number], ['refused'] | ['ok', number]>",
+    'list: ClientFunction<[key: string | Uint8Array], string[]>',
+    'drop: ClientFunction<[keys: readonly (string | Uint8Array)[]], null>',
+    'wrapped: ClientFunction<[keys: readonly (string | Uint8Array)[], ...more: readonly CommandArgument[]], unknown>',
   ]);
 });
 
