@@ -12,6 +12,7 @@ const BENCHMARKS = [
   'vm',
   'script-cost',
   'long-scripts',
+  'typed-script',
   'server',
   'memory',
   'start',
