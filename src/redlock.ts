@@ -17,7 +17,7 @@ export {
 } from './locks/redlock/failure/error.ts';
 export type { BlockingHolder } from './locks/redlock/failure/holder.ts';
 export type { ReleaseVerdict } from './locks/redlock/failure/release-vote.ts';
-export { type Fenced, type StaleReason, StaleToken } from './locks/redlock/fence/fence.ts';
+export { type Fenced, OutcomeUnknown, type StaleReason, StaleToken } from './locks/redlock/fence/fence.ts';
 export { MemoryFence } from './locks/redlock/fence/memory-fence.ts';
 export type { RedisFence, RedisFenceOptions } from './locks/redlock/fence/redis-fence.ts';
 export {

@@ -1,5 +1,5 @@
 /** Locks, fences and typed scripts on Valkey GLIDE, with real servers. test/locks/redlock/setups adds failovers. */
-import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { toInstance } from '../../src/client/to-instance.ts';
 import { createScript } from '../../src/locks/redlock/core/script.ts';
 import { Redlock, redisFence, StaleToken } from '../../src/redlock.ts';
@@ -61,6 +61,21 @@ describe.skipIf(isMissing).each(['GlideClient', 'GlideClusterClient'] as const)(
     }),
     { subscribes: false },
   );
+
+  it('a fence only throws StaleToken if it knows that the script has not run', async () => {
+    const [fence, lock] = [redisFence(client), { resources: ['raced'], token: 1 }];
+    await fence.enter(lock);
+    const send = client.customCommand.bind(client);
+    // A later holder enters just before the script is sent, which looks the same as a resend.
+    const spy = vi.spyOn(client, 'customCommand').mockImplementation(async (...call) => {
+      if (call[0].includes('write')) await send(['SET', 'fence:{raced}', '2']);
+      return send(...call);
+    });
+    onTestFinished(() => spy.mockRestore());
+    const write = () => fence.eval(lock, 'return 1', [], ['write']).catch((error: Error) => error.name);
+    expect(await write()).toBe(kind === 'GlideClient' ? 'StaleToken' : 'OutcomeUnknown');
+    expect(await write()).toBe('StaleToken');
+  });
 
   it('runs a typed script with binary arguments and replies', async () => {
     const echo = defineScript({
@@ -145,6 +160,21 @@ describe.skipIf(isMissing)('a standalone GLIDE client', () => {
   it('fails if it can identify neither the server nor its connection', async () => {
     const { call } = await start({}, '-info', '-client');
     await expect(call()).rejects.toThrow(/locks need INFO or CLIENT INFO to detect restarts: NOPERM/);
+  });
+
+  it('the first call of a script or function keeps its place', async () => {
+    const { client } = await start();
+    const source = "return redis.call('APPEND', KEYS[1], 'x')";
+    const library = defineLibrary({
+      name: 'a',
+      source: `#!lua name=a\nredis.register_function('a', function(KEYS) ${source} end)`,
+    });
+    for (const append of [
+      defineScript({ name: 'a', source, keys: 1 }),
+      library.defineFunction({ name: 'a', keys: 1 }),
+    ])
+      await Promise.all([append(client, 'log'), client.customCommand(['APPEND', 'log', '>'])]);
+    expect(await client.get('log')).toBe('x>x>');
   });
 
   it('causes no NOSCRIPT error, which GLIDE would log', async () => {

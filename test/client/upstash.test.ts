@@ -2,7 +2,7 @@
 import { Redis } from '@upstash/redis';
 import { afterEach, beforeEach, expect, it, onTestFinished, vi } from 'vitest';
 import { Engine } from '../../src/embedded/engine/engine.ts';
-import { Redlock } from '../../src/redlock.ts';
+import { OutcomeUnknown, Redlock, redisFence, StaleToken } from '../../src/redlock.ts';
 import { defineScript } from '../../src/scripts.ts';
 
 let engine: Engine;
@@ -60,4 +60,20 @@ it("runs a typed script without the SDK's JSON parsing, also in a pipeline", asy
 it("rejects with the server's error, without the request that the SDK appends", async () => {
   const fail = defineScript({ name: 'fail', source: "return redis.error_reply('EMPTY bucket')", keys: 0 });
   await expect(fail(connect(), 'secret')).rejects.toThrow(/^EMPTY bucket$/);
+});
+
+it('a fence says that its script may have run if the SDK has repeated the request', async () => {
+  const [fence, lock, realFetch] = [redisFence(connect()), { resources: ['a'], token: 1 }, fetch];
+  const count = () => fence.eval(lock, "return redis.call('INCR', KEYS[1])", ['runs']);
+  await fence.enter(lock);
+  await count();
+  const spy = vi.spyOn(globalThis, 'fetch').mockImplementationOnce(async (...request) => {
+    await realFetch(...request);
+    await redisFence(engine).enter({ ...lock, token: 2 });
+    throw new TypeError('fetch failed');
+  });
+  onTestFinished(() => spy.mockRestore());
+  await expect(count()).rejects.toThrow(OutcomeUnknown);
+  await expect(count()).rejects.toThrow(StaleToken);
+  expect(engine.call('GET', 'runs')).toBe('2');
 });

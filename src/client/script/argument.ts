@@ -6,6 +6,15 @@ export interface KeysAndArguments {
   readonly args: readonly (string | Buffer)[];
 }
 
+/** The key of a typed script's `ApplyScript` method. A fence from any copy of this package can call it. */
+export const APPLY_SCRIPT_KEY = Symbol.for('tidelock.apply-script');
+
+/** Checks a call's parameters, passes them to `send`, and puts the script's file names into any error. */
+export type ApplyScript = (
+  parameters: readonly unknown[],
+  send: (operands: KeysAndArguments) => Promise<unknown>,
+) => Promise<unknown>;
+
 /** The parts of a script's definition that describe its parameters. */
 interface ParameterSpec {
   readonly name: string;

@@ -167,7 +167,7 @@ export class Redlock extends EventEmitter {
       result = await callback(renewal.signal, context);
     } catch (error) {
       renewal.stop();
-      // The routine's own error matters more than a failed release.
+      // The callback's own error matters more than a failed release.
       await context.lock.release().catch(() => {});
       throw error;
     }

@@ -2,6 +2,8 @@
  * Turns the functions of a Redis function library into typed functions that load the library when it is missing.
  * `tidelock bundle` and `.lua` imports generate these definitions, and give each version of a library its own names.
  */
+
+import { EXPLORING_KEY } from '../../base/debug/exploration.ts';
 import { isError } from '../../base/error.ts';
 import { stripVersionSuffix } from '../../base/library-version.ts';
 import type { CommandArgument } from '../../base/plain/plain-reply.ts';
@@ -195,6 +197,8 @@ const isMissingFunction = (error: unknown): boolean => hasMessage(error, 'ERR Fu
  */
 function loadAhead(client: ScriptClient, connection: Connection | undefined, library: ClientLibrary) {
   if (connection === undefined || wasSent(connection, library.name)) return undefined;
+  // A schedule and its replay token must not depend on what a connection has sent in earlier schedules.
+  if (Reflect.get(globalThis, EXPLORING_KEY) === true) return undefined;
   const load = { wasMissing: false, finished: Promise.resolve() };
   const isNew = (master: Master) => !(master.connection && wasSent(master.connection, library.name));
   const onLoaded = () => {

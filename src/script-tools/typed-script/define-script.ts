@@ -4,7 +4,12 @@
  */
 import { createHash } from 'node:crypto';
 import type { CommandArgument } from '../../base/plain/plain-reply.ts';
-import { checkKeyCount, splitKeysAndArguments } from '../../client/script/argument.ts';
+import {
+  APPLY_SCRIPT_KEY,
+  type ApplyScript,
+  checkKeyCount,
+  splitKeysAndArguments,
+} from '../../client/script/argument.ts';
 import {
   type BufferReply,
   getTransport,
@@ -141,6 +146,11 @@ export function defineScript<Args extends readonly unknown[] = readonly CommandA
   const buffer = (client: ScriptClient, ...args: Args) => send(client, args, true);
   const addTo = (pipeline: ScriptPipeline, ...args: Args): void =>
     queueScript(pipeline, source, splitKeysAndArguments(definition, args));
+  const apply: ApplyScript = (parameters, sendOperands) =>
+    sendOperands(splitKeysAndArguments(definition, parameters)).catch((error: unknown) =>
+      Promise.reject(withSourcePositions(error, files)),
+    );
+  Object.defineProperty(run, APPLY_SCRIPT_KEY, { value: apply });
   Object.defineProperty(run, 'sha1', { get: () => sent.sha1, enumerable: true });
   return Object.assign(run, { addTo, buffer, source, files }) as unknown as ClientScript<Args, Reply>;
 }

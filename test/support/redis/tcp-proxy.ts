@@ -2,9 +2,16 @@
 import { type AddressInfo, connect, createServer, type Server, type Socket } from 'node:net';
 
 export class TcpProxy {
-  readonly #server: Server = createServer((client) =>
-    pipeBothWays(client, connect(this.target, '127.0.0.1'), this.#sockets),
-  );
+  readonly #server: Server = createServer((client) => {
+    const server = connect(this.target, '127.0.0.1');
+    server.on('data', (bytes) => {
+      if (this.#textToDrop === undefined || !bytes.includes(this.#textToDrop)) return;
+      this.#textToDrop = undefined;
+      client.destroy();
+    });
+    pipeBothWays(client, server, this.#sockets);
+  });
+  #textToDrop: string | undefined;
   readonly #sockets = new Set<Socket>();
   /** The port to which new connections go. */
   target: number;
@@ -26,6 +33,11 @@ export class TcpProxy {
   /** Closes all connections, but keeps accepting new ones. */
   dropConnections(): void {
     for (const socket of this.#sockets) socket.destroy();
+  }
+
+  /** Closes a connection instead of forwarding the next reply that contains this text. */
+  dropReplyContaining(text: string): void {
+    this.#textToDrop = text;
   }
 
   /** Blocks traffic in both directions until `unblockTraffic`, which leaves connections half-open as a broken route does. */

@@ -6,6 +6,7 @@ import reserveStock from '../../../lua/reserve-stock.lua';
 import tokenBucket from '../../../lua/token-bucket.lua';
 import { type ExploreOptions, explore } from '../../../src/race.ts';
 import { redisFence, StaleToken } from '../../../src/redlock.ts';
+import { defineLibrary } from '../../../src/scripts.ts';
 
 const reserve = async (redis: Redis) =>
   (await redis.eval(reserveStock, 3, 'stock:cup', 'stock:lid', 'order', 1, 1)) === 'OK';
@@ -59,4 +60,20 @@ it.each<readonly [string, ExploreOptions]>([
   ],
 ])('%s has no race in any interleaving', async (_, options) => {
   expect(await explore({ ...options, sharesMemory: false })).toMatchObject({ isComplete: true });
+});
+
+const READ = "return redis.call('GET', KEYS[1])";
+const LOCK = { token: 1, resources: ['total'] };
+const library = defineLibrary({
+  name: 'a.lua',
+  source: `#!lua name=a\nredis.register_function('read', function(KEYS) ${READ} end)`,
+});
+
+it.each<[string, (redis: Redis) => Promise<unknown>]>([
+  ['a typed function', (redis) => library.defineFunction({ name: 'read', keys: 1 })(redis, 'total')],
+  ['a fence with idleMs', (redis) => redisFence(redis, { idleMs: 60_000 }).eval(LOCK, READ, ['total'])],
+])('a call of %s is one step, so the replay tokens of earlier releases stay valid', async (_, read) => {
+  const add = async (redis: Redis) => void (await redis.set('total', Number(await read(redis)) + 1));
+  const setup = (redis: Redis) => Promise.all([library.load(redis), redisFence(redis).enter(LOCK)]);
+  await expect(explore({ setup, clients: [add, add] })).rejects.toThrow(/\babba\b/);
 });

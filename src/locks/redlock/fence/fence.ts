@@ -78,6 +78,50 @@ export class StaleToken extends Error {
 }
 
 /**
+ * Thrown instead of {@link StaleToken} when a fenced script may have run. Your client lost the reply and sent the call
+ * again, and the fence rejected that second attempt.
+ *
+ * Don't simply start over, or the write may be applied twice. Acquire the lock again, and check the data first.
+ *
+ * @example
+ * ```ts
+ * try {
+ *   await fence.eval(lock, "return redis.call('DECRBY', KEYS[1], 10)", ['balance:{7}']);
+ * } catch (error) {
+ *   if (error instanceof OutcomeUnknown) console.warn(`check whether ${error.resource} was debited`);
+ *   throw error;
+ * }
+ * ```
+ */
+export class OutcomeUnknown extends Error {
+  static {
+    enableCrossCopyInstanceof(OutcomeUnknown, 'OutcomeUnknown');
+  }
+  /** The resource that rejected the token. */
+  readonly resource: string;
+  /** The fencing token that was rejected. */
+  readonly token: number;
+  /** The largest token that the resource has seen, or `undefined` if it has none. */
+  readonly highest: number | undefined;
+
+  constructor(evidence: {
+    readonly resource: string;
+    readonly token: number;
+    readonly highest: number | undefined;
+  }) {
+    const { resource, token, highest } = evidence;
+    super(
+      `the fenced script may have run: ${resource} now rejects the fencing token ${token}, but the client may have resent the call ` +
+        'after losing a reply. Acquire the lock again, and check the data before you repeat the write',
+    );
+    this.name = 'OutcomeUnknown';
+    this.resource = resource;
+    this.token = token;
+    this.highest = highest;
+  }
+}
+
+/**
  * Checks that the argument has a valid fencing token.
  * @throws TypeError if there is no lock, as when `tryAcquire` returned undefined, or if its token isn't a non-negative
  * integer

@@ -6,6 +6,7 @@
 
 import { createHash } from 'node:crypto';
 import enter from '../../../../lua/fence/enter.lua';
+import touch from '../../../../lua/fence/touch.lua';
 import { isError } from '../../../base/error.ts';
 import { addGuardOperands } from '../../../base/fence/fenced-script.ts';
 import type { CommandArgument } from '../../../base/plain/plain-reply.ts';
@@ -24,7 +25,7 @@ import { type LockClient, toInstance } from '../../../client/to-instance.ts';
 import { slotOfPrefixedKey } from '../../../client/transport/key-slot.ts';
 import { BUFFERS_UNSUPPORTED } from '../../../client/transport/raw.ts';
 import { ScriptCall } from '../../../client/transport/sender.ts';
-import { assertFenced, type Fenced, StaleToken } from './fence.ts';
+import { assertFenced, type Fenced, OutcomeUnknown, StaleToken } from './fence.ts';
 import { withGuard } from './guard.ts';
 import { callTypedScript, parseSourceCall, type TypedScript } from './user-script.ts';
 
@@ -37,8 +38,8 @@ export interface RedisFenceOptions {
    */
   readonly prefix?: string;
   /**
-   * How long to keep the token of an unused resource, in milliseconds. Choose a time longer than any holder could be
-   * paused. With 0, tokens are kept forever.
+   * How long to keep a resource's token after its holder's last `enter` or `eval`, in milliseconds. Choose a time longer
+   * than any holder could be paused. With 0, tokens are kept forever.
    * @defaultValue `0`
    */
   readonly idleMs?: number;
@@ -76,6 +77,7 @@ export class RedisFence {
   readonly #prefix: string;
   readonly #tokenIdleMs: number;
   readonly #enterScript = createScript('enter', enter);
+  readonly #touchScript = createScript('touch', touch);
   readonly #guardedScriptsBySource = new Map<string, Script>();
 
   constructor(client: LockClient, options: RedisFenceOptions = {}) {
@@ -102,20 +104,16 @@ export class RedisFence {
    */
   async enter(fenced: Fenced, signal?: AbortSignal): Promise<void> {
     assertFenced(fenced);
-    const { resources, token } = fenced;
-    const args = [String(token), String(this.#tokenIdleMs)];
+    signal?.throwIfAborted();
+    const args = [String(fenced.token), String(this.#tokenIdleMs)];
     const keys = this.#tokenKeysOf(fenced);
     this.#assertOneSlot(keys);
     const answer = await this.#send(new ScriptCall(this.#enterScript, keys, args), signal);
     const kind = Array.isArray(answer) ? textOf(answer[0]) : undefined;
     if (kind === 'entered') return;
     if (kind !== 'stale') throw new Error("unexpected reply from the fence's script");
-    throw createStaleTokenError(
-      fenced,
-      resources,
-      toNumber((answer as unknown[])[1]),
-      toNumber((answer as unknown[])[2]),
-    );
+    const [, position, highest] = answer as unknown[];
+    throw new StaleToken(describeRefusal(fenced, toNumber(position), toNumber(highest)));
   }
 
   /**
@@ -125,7 +123,9 @@ export class RedisFence {
    * by its own parameters.
    *
    * @returns The script's reply, as your client decodes it.
-   * @throws {@link StaleToken} if another holder has entered, or you never did.
+   * @throws {@link StaleToken} if another holder has entered, or you never did. The script hasn't run.
+   * @throws {@link OutcomeUnknown} instead, if the client has resent the call, so that the script may have run.
+   * @throws The signal's reason if it has already aborted. A call that has been sent can't be cancelled.
    * @throws TypeError if a key or an argument is missing or invalid, for example `undefined`.
    * @throws RangeError on a cluster, if the keys and the lock's resources don't share a hash slot.
    * @example
@@ -188,6 +188,7 @@ export class RedisFence {
     wantsBuffers: boolean,
   ): Promise<unknown> {
     assertFenced(fenced);
+    if (wantsBuffers && this.#client === undefined) throw new TypeError(BUFFERS_UNSUPPORTED);
     // Like ioredis, accept the Buffer that `readFileSync` returns without an encoding.
     if (typeof script === 'string' || Buffer.isBuffer(script))
       return this.#sendGuarded(fenced, { ...parseSourceCall(rest), source: String(script), wantsBuffers });
@@ -201,9 +202,8 @@ export class RedisFence {
    * Prefers the client to its adapter, which may switch to another connection after a failover. A holder must enter on
    * the connection that it reads from, or it could enter on the new master and then read old data from a replica.
    */
-  #send(call: ScriptCall, signal: AbortSignal | undefined): unknown {
+  async #send(call: ScriptCall, signal?: AbortSignal): Promise<unknown> {
     if (this.#client !== undefined) return call.run(getTransport(this.#client));
-    if (call.wantsBuffers) throw new TypeError(BUFFERS_UNSUPPORTED);
     const [keys, args] = [call.keys.map(toAdapterOperand), call.args.map(toAdapterOperand)];
     return this.#instance?.evaluate(call.script, keys, args, signal ?? new AbortController().signal);
   }
@@ -212,13 +212,43 @@ export class RedisFence {
     const { keys, args } = addGuardOperands(own, this.#tokenKeysOf(fenced), fenced.token);
     this.#assertOneSlot(keys);
     const call = new ScriptCall(this.#guardedScriptOf(own.source), keys, args, own.wantsBuffers);
+    own.signal?.throwIfAborted();
+    if (this.#client !== undefined && getTransport(this.#client).hidesResends) {
+      // With this client, a refusal of the script proves nothing. A stale holder finds out from the guard alone.
+      const check = addGuardOperands({ keys: [], args: [] }, this.#tokenKeysOf(fenced), fenced.token);
+      await this.#sendAndExplainRefusal(
+        fenced,
+        new ScriptCall(this.#guardedScriptOf(''), check.keys, check.args),
+      );
+      call.mayHaveRun = true;
+    }
+    const [reply] = await Promise.all([
+      this.#sendAndExplainRefusal(fenced, call, own.signal),
+      this.#restartIdleTime(fenced),
+    ]);
+    return reply;
+  }
+
+  async #sendAndExplainRefusal(fenced: Fenced, call: ScriptCall, signal?: AbortSignal): Promise<unknown> {
     try {
-      return await this.#send(call, own.signal);
+      return await this.#send(call, signal);
     } catch (error) {
       const refusal = isError(error) ? STALE_TOKEN_PATTERN.exec(error.message) : null;
       if (refusal === null) throw error;
-      throw createStaleTokenError(fenced, fenced.resources, Number(refusal[1]), Number(refusal[2]));
+      const evidence = describeRefusal(fenced, Number(refusal[1]), Number(refusal[2]));
+      throw call.mayHaveRun ? new OutcomeUnknown(evidence) : new StaleToken(evidence);
     }
+  }
+
+  /**
+   * Sends a second script in the same round trip. A write in the guard would fail in a `no-writes` script, and would exempt
+   * any other from SCRIPT KILL and from `maxmemory`.
+   */
+  async #restartIdleTime(fenced: Fenced): Promise<void> {
+    if (this.#tokenIdleMs === 0) return;
+    const args = [String(fenced.token), String(this.#tokenIdleMs)];
+    // The token keeps its earlier TTL if this fails. An error would make the caller repeat a script that has run.
+    await this.#send(new ScriptCall(this.#touchScript, this.#tokenKeysOf(fenced), args)).catch(() => {});
   }
 
   /** @throws RangeError on a cluster, if the keys aren't all in the same hash slot */
@@ -257,14 +287,10 @@ function toAdapterOperand(operand: string | Buffer): string {
   return operand.equals(Buffer.from(text)) ? text : (operand as unknown as string);
 }
 
-function createStaleTokenError(
-  fenced: Fenced,
-  resources: readonly string[],
-  at: number,
-  highest: number,
-): StaleToken {
-  const resource = resources[at - 1] ?? resources.join(', ');
-  return new StaleToken({ resource, token: fenced.token, highest: highest > 0 ? highest : undefined });
+/** @param position the number of the resource that refused, starting at 1 */
+function describeRefusal({ resources, token }: Fenced, position: number, highest: number) {
+  const resource = resources[position - 1] ?? resources.join(', ');
+  return { resource, token, highest: highest > 0 ? highest : undefined };
 }
 
 function createScript(name: string, source: string): Script {

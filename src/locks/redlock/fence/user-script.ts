@@ -1,6 +1,11 @@
 /** The two forms in which a fence accepts a script: Lua source with arrays of keys and arguments, and a typed script. */
 import type { EvalClient } from '../../../client/ioredis.ts';
-import { type KeysAndArguments, toArgument } from '../../../client/script/argument.ts';
+import {
+  APPLY_SCRIPT_KEY,
+  type ApplyScript,
+  type KeysAndArguments,
+  toArgument,
+} from '../../../client/script/argument.ts';
 
 /**
  * A script that can be called as a function: an imported `.lua` file, or the result of `defineScript`.
@@ -15,7 +20,7 @@ export interface TypedScript<Args extends readonly unknown[] = readonly never[],
 }
 
 /**
- * Calls a typed script with a client that passes its keys and arguments to `send`. So the script itself checks them and
+ * Lets a typed script pass its keys and arguments to `send`. So the script itself checks them and
  * puts file names into errors, whichever package or release has defined it.
  * @throws TypeError if it isn't a typed script
  */
@@ -30,6 +35,9 @@ export function callTypedScript(
         ? "a fence can't guard a function of a library, because FCALL runs only the stored code: use a script instead"
         : 'a fence needs Lua source or a typed script, as in fence.eval(lock, buy, key, count). For Buffer replies, pass the script itself to fence.evalBuffer',
     );
+  const apply: ApplyScript | undefined = Reflect.get(script, APPLY_SCRIPT_KEY);
+  if (apply !== undefined) return apply(parameters, send);
+  // A script from an earlier release needs a stand-in client. That takes three times the stack space for each argument.
   const evaluate = (_: string, keyCount: number, ...operands: string[]) =>
     send({ keys: operands.slice(0, keyCount), args: operands.slice(keyCount) });
   return script({ evalsha: evaluate, eval: evaluate }, ...(parameters as never[]));

@@ -1,5 +1,6 @@
 /** Describes the scripts of tidelock's own locks as what they do, such as `acquire orders:42`. */
 import { createHash } from 'node:crypto';
+import touch from '../../../../lua/fence/touch.lua';
 import { type ByteString, toText } from '../../../base/bytes.ts';
 import { parseLockKey } from '../../../locks/redlock/core/key.ts';
 import { loadScripts, type ScriptName } from '../../../locks/redlock/core/script.ts';
@@ -11,6 +12,13 @@ const OPERATION_BY_SCRIPT: Partial<Record<ScriptName, string>> = {
   share: 'acquire shared',
   unlock: 'release',
 };
+
+const TOUCH_SHA1 = createHash('sha1').update(touch).digest('hex');
+
+/** Whether a request restarts a fence's idle time. It follows a fenced script, and runs as part of that script's step. */
+export function touchesFence([, script]: readonly string[]): boolean {
+  return script === TOUCH_SHA1 || script === touch;
+}
 
 /** Whether a request is an EVAL or EVALSHA of one of the locks' scripts. */
 export function runsLockScript([, script = '']: readonly string[]): boolean {

@@ -6,6 +6,7 @@ import { AsyncResource } from 'node:async_hooks';
 import crypto from 'node:crypto';
 import timers from 'node:timers';
 import timersPromises from 'node:timers/promises';
+import { EXPLORING_KEY } from '../../../base/debug/exploration.ts';
 import {
   nextTick,
   realClearTimeout,
@@ -103,6 +104,7 @@ export function patchTime(runtime: RaceRuntime, world: World, patches: Patches):
     runtime.hasReadDate ||= runtime.context.isInsideCall !== true;
     return world.nowMs();
   };
+  patches.define(globalThis, EXPLORING_KEY, { value: true });
   patches.assign(globalThis, {
     ...own,
     Date: createVirtualDate({ ...world, nowMs }),

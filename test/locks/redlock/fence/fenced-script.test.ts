@@ -5,6 +5,7 @@ import { pack } from 'msgpackr';
 import { createClient, createCluster } from 'redis';
 import { afterAll, beforeAll, describe, expect, expectTypeOf, it, onTestFinished, vi } from 'vitest';
 import { ManualWorld } from '../../../../src/base/world.ts';
+import type { EvalClient } from '../../../../src/client/ioredis.ts';
 import { toInstance } from '../../../../src/client/to-instance.ts';
 import { Engine } from '../../../../src/embedded/engine/engine.ts';
 import { RedisFence } from '../../../../src/locks/redlock/fence/redis-fence.ts';
@@ -172,6 +173,68 @@ describe('on an engine', () => {
     expectTypeOf(buffer).toEqualTypeOf<Buffer>();
     expect([text, buffer]).toEqual(['4', Buffer.from('4')]);
   });
+
+  it('the generated type of optional arguments allows no gap, with or without the fence', async () => {
+    type Args = [a?: number, b?: undefined] | [a: number, b?: number];
+    const count = defineScript<Args, number>({
+      name: 'a.lua',
+      source: 'return #ARGV',
+      keys: 0,
+      requiredArgs: 0,
+    });
+    const engine = openEngine();
+    const fence = await enter(engine);
+    const calls = [
+      fence.eval(LOCK, count),
+      fence.eval(LOCK, count, 1, undefined),
+      fence.eval(LOCK, count, 1, 2),
+    ];
+    expect(await Promise.all(calls)).toEqual([0, 1, 2]);
+    // @ts-expect-error: ARGV can't have a gap
+    await expect(count(engine, undefined, 2)).rejects.toThrow('is undefined');
+    // @ts-expect-error: ARGV can't have a gap
+    await expect(fence.eval(LOCK, count, undefined, 2)).rejects.toThrow('is undefined');
+  });
+
+  it('a typed script takes as many arguments as without the fence', async () => {
+    const engine = openEngine();
+    const fence = await enter(engine);
+    const count = defineScript({ name: 'count.lua', source: 'return #ARGV', keys: 0 });
+    const args = new Array<string>(70_000).fill('x');
+    expect(await fence.eval(LOCK, count, ...args)).toBe(await count(engine, ...args));
+  });
+
+  it('a typed script from an earlier release works too', async () => {
+    const call = (client: EvalClient, key: string) => client.evalsha('', 1, key, 'x');
+    const fence = await enter(openEngine());
+    expect(await fence.eval(LOCK, Object.assign(call, { source: 'return KEYS[1] .. ARGV[1]' }), 'k')).toBe(
+      'kx',
+    );
+  });
+
+  it('nothing is sent if the signal has already aborted', async () => {
+    const engine = openEngine();
+    const [fence, signal] = [await enter(engine), AbortSignal.abort()];
+    await expect(fence.eval(LOCK, "redis.call('SET', KEYS[1], 1)", ['k'], [], signal)).rejects.toBe(
+      signal.reason,
+    );
+    await expect(fence.enter({ ...LOCK, token: 8 }, signal)).rejects.toBe(signal.reason);
+    expect(engine.call('MGET', 'k', 'fence:{a}')).toEqual([null, '7']);
+  });
+
+  it.each(['return 1', '#!lua flags=no-writes\nreturn 1', 'error("failed")'])(
+    "idleMs counts from the holder's last call of %j",
+    async (source) => {
+      const engine = openEngine();
+      const fence = new RedisFence(engine, { idleMs: 1_000 });
+      await fence.enter(LOCK);
+      engine.clock.advance(600);
+      await outcomeOf(() => fence.eval(LOCK, source, []));
+      engine.clock.advance(600);
+      await expect(fence.eval({ ...LOCK, token: 6 }, source, [])).rejects.toThrow('is stale');
+      expect(['fence:{a}', 'fence:{b}'].map((key) => engine.call('PTTL', key))).toEqual([400, 400]);
+    },
+  );
 
   it('anything but a script is rejected with advice', async () => {
     const fence = await enter(openEngine());
