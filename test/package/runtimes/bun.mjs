@@ -22,6 +22,13 @@ await assert.rejects(
   defineScript({ name: 'fail.lua', source: "\nerror('no')", keys: 0 })(redis),
   /fail\.lua:2/,
 );
+const append = defineScript({
+  name: 'append.lua',
+  source: "return redis.call('APPEND', KEYS[1], 'x')",
+  keys: 1,
+});
+await Promise.all([append(redis, 'in order'), redis.send('APPEND', ['in order', '>'])]);
+assert.equal(await redis.send('GETDEL', ['in order']), 'x>');
 const libraryOf = (name) =>
   defineLibrary({
     name,
