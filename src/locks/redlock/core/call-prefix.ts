@@ -1,6 +1,6 @@
 /**
- * Builds the keys and arguments of a script call: a *head* that is the same for every call of the script, followed by
- * the batched requests. The head carries the options, and everything in which tidelock/node-redlock differs.
+ * Builds the keys and arguments of a script call: a CallPrefix that is the same for every call of the script, followed
+ * by the batched requests. The prefix carries the options, and everything in which tidelock/node-redlock differs.
  */
 import { type KeyLayout, witnessKey } from './key.ts';
 import type { CallArguments, Request } from './request.ts';
@@ -28,7 +28,7 @@ export interface CallPrefix {
 
 export type CallPrefixes = Readonly<Record<Request['script'], CallPrefix>>;
 
-/** Returns the heads for one way of detecting restarts. They are cached, so a call to several instances is encoded once. */
+/** Returns the prefixes for one way of detecting restarts. They are cached, so a call to several instances is encoded once. */
 export type CallPrefixLookup = (detection: RestartDetection) => CallPrefixes;
 
 export interface CallPrefixOptions {
@@ -89,7 +89,7 @@ export function createCallPrefixes(options: CallPrefixOptions, publish: string):
   return (detection) => (built[detection] ??= build(detection));
 }
 
-/** Builds the keys and arguments of a call. @param first the first key, if the head has one */
+/** Builds the keys and arguments of a call. @param first the first key, if the prefix has one */
 export function buildCallArguments(request: Request, callPrefix: CallPrefix, first: string): CallArguments {
   const { firstKey, witnessOf } = callPrefix;
   const keys = witnessOf ? [first, witnessOf(first)] : firstKey ? [first] : NO_KEYS;

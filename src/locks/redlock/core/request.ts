@@ -1,6 +1,6 @@
 /**
  * Builds requests: the script keys and arguments for one operation of one lock on one instance. Requests for the same
- * script are batched into one call with a common head (see request-batcher.ts).
+ * script are batched into one call with a common CallPrefix (see request-batcher.ts).
  *
  * Hot paths here and in other files use indexed loops. Until V8 has optimised a function, which takes about a thousand
  * locks, `for…of` is several times slower.
@@ -44,7 +44,7 @@ export interface LeaseRequest extends Request {
 /** All keys and arguments of one call. */
 export interface CallArguments {
   /**
-   * The CallPrefix, which holds the keys and arguments that the call begins with. Two heads are compared by object
+   * The CallPrefix, which holds the keys and arguments that the call begins with. Prefixes are compared by object
    * identity.
    */
   readonly callPrefix: object;
@@ -327,7 +327,7 @@ export function uncontendedReleaseRequest(claim: Claim, ttlMs: number): Request 
   };
 }
 
-/** Returns each resource's lock, counter and tombstone, followed by `fourthKeyOf` it. */
+/** Returns each resource's lock, counter and tombstone, followed by the key that `fourthKeyOf` returns. */
 function scriptKeysOf(
   { resources, value }: Claim,
   fourthKeyOf?: (resource: ResourceKeys) => string,

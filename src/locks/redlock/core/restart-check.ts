@@ -95,7 +95,7 @@ interface LastCheck {
   readonly since: string;
   /** The number of times that the client had reconnected when the check was made. */
   readonly reconnectCount: number;
-  /** False while the first check is still looking up facts. */
+  /** False while the first check is still fetching `ServerInfo`. */
   readonly isComplete: boolean;
 }
 
@@ -129,7 +129,7 @@ type ServerInfo = readonly [info: string, syncedRun: string];
 const NO_SERVER_INFO: ServerInfo = ['', ''];
 /**
  * The maximum number of times that check.lua is rerun because it has asked for fresh `ServerInfo`. It asks again if the
- * server restarts during a lookup. The last attempt sends empty facts, which check.lua always accepts.
+ * server restarts during a lookup. The last attempt sends empty strings, which check.lua always accepts.
  */
 const MAX_SERVER_INFO_FETCHES = 3;
 /**

@@ -27,7 +27,7 @@ export interface Release {
 
 /** The parameters of one release. */
 export interface ReleaseParams {
-  /** Its `usual` answer is the number of resources. */
+  /** Its `expectedAnswer` is the number of resources. */
   readonly request: Request;
   readonly ttlMs: number;
   /** The instances that were asked for the lock; the others cannot hold it. */
@@ -38,7 +38,7 @@ export interface ReleaseParams {
   readonly isLockValid: boolean;
   /** Repeats the release if an instance grants the lock afterwards. Omit it if no request for the lock is in flight. */
   readonly pendingReleases?: PendingReleases | undefined;
-  /** Is told how many subscribers received the published release. */
+  /** The lock to notify of how many subscribers received the published release. */
   readonly lock?: { reportReleasePublished(listeners: number): void };
 }
 

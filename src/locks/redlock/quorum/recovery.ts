@@ -32,7 +32,7 @@ interface RecordRecoveryState {
   graceEndTimer: Timer | undefined;
 }
 
-/** What an instance said before the records are read. */
+/** An instance's last answer before the records are read. */
 type RecoveryVote = Verdict | RecordState;
 
 export class Recovery {
