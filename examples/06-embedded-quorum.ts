@@ -1,6 +1,6 @@
 /**
  * Locks on a quorum of in-process engines, which behave like three Redis servers, of which one fails, and then two.
- * Use this in tests: these locks only exclude callers in the same process.
+ * Use this in tests: these engines don't listen on a port, so their locks only exclude callers in this process.
  * Run: npm run example -- examples/06-embedded-quorum.ts
  */
 import { Engine } from 'tidelock';

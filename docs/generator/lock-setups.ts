@@ -55,7 +55,7 @@ export function renderLockSetups(): string {
       NAMES.map((name) => [HEADINGS[name], describeValues(name).join('; ')]),
     ),
     `Some combinations don't exist: ${IMPOSSIBLE.map(([, why]) => why).join('; ')}. ` +
-      '[Managed services](locks-in-production.md#managed-services-elasticache-azure-upstash-and-others) are only tested by imitation.',
+      '[Managed services](../reference/lock-deployments.md#managed-services-and-proxies) are only tested by imitation.',
     '## Rejected setups',
     'tidelock throws an error when you first use one of these:',
     patternTable(
@@ -64,7 +64,8 @@ export function renderLockSetups(): string {
     ),
     '## How long new locks pause',
     'The first row that matches gives the longest [grace period](locks-in-production.md#when-redis-restarts) once the server is back. Other ' +
-      'events have none. While a hash slot is migrating, holders renew and release their locks in it, but nobody can acquire one.',
+      'events have none. While a hash slot is migrating, holders renew and release their locks in it, but nobody can acquire one. ' +
+      '`appendfsync always` has [exceptions](../reference/grace-period.md#restarts-with-appendfsync-always).',
     patternTable(
       PAUSES.map(([pattern, pause]) => [pattern, PAUSE_TEXTS[pause]]),
       'Pause',

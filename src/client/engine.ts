@@ -21,8 +21,8 @@ import { type Operands, ScriptCall, type ScriptCommand, type Transport } from '.
 import { type AofConnection, createEvaluateOnDisk } from './wait-aof.ts';
 
 /**
- * The part of an `Engine` that the locks use. Locks on an engine only exclude callers in the same process, so use them
- * in tests.
+ * The part of an `Engine` that the locks use. Locks on an engine only exclude callers that use the same engine,
+ * directly or through the port on which it listens.
  */
 export interface EmbeddedEngine {
   /** @deprecated This is internal to tidelock. Pass an `Engine` instead of building such an object. */
