@@ -3,6 +3,8 @@
 --   value token waited_ms   the lock is granted
 --   try                     ask for the lock now
 --   later                   ask for it after other waiters have had their chance
+-- A semaphore's waiter (permit.lua) has one channel for all permits, `<queue>:to:<client>`. Its grant ends with the number
+-- of the permit, and is also sent for a reservation, with the token 0.
 --- @include "clock"
 
 -- Waiters repeat their requests every second, so one that has been silent for this long is frozen or cut off.
@@ -19,48 +21,61 @@ local function subscribers(one, other)
   end
 end
 
+-- Returns the number of a permit. The queue is named after permit 0, so the number is where the two keys first differ.
+local function slot_of(lock, queue)
+  local at = 1
+  while at < #lock and string.byte(lock, at) == string.byte(queue, at) do
+    at = at + 1
+  end
+  return tonumber(string.match(lock, '^%d*', at)) or 0
+end
+
 -- Keeps others out until the waiter has asked for the lock. A reservation is a lock with the token 0.
-local function reserve(lock, queue, entry, value)
-  redis.call('ZREM', queue, entry)
+local function reserve(lock, value)
   redis.call('SET', lock, value .. '|0', 'PX', RESERVED_MS)
 end
 
 -- Returns whether a waiter has been told that the lock is its own. `grant_to(value, ttl_ms)` may store the lock and return
--- its token. If it doesn't, the lock is reserved.
-local function hand_over(lock, queue, last_token, grant_to)
-  local broadcast = channel_of(lock, queue)
+-- its token. If it doesn't, the lock is reserved. With `before_ticket`, only older waiters are served.
+local function hand_over(lock, queue, last_token, grant_to, before_ticket)
+  local broadcast, passed = channel_of(lock, queue), 0
   for _ = 1, MAX_SKIPPED do
-    local entry = redis.call('ZRANGE', queue, 0, 0)[1]
+    local entry = redis.call('ZRANGEBYSCORE', queue, '-inf', '(' .. (before_ticket or 'inf'), 'LIMIT', passed, 1)[1]
     if not entry then
       return false
     end
-    local client, ttl_ms, queued_ms, value = string.match(entry, '^(%S+) (%d+) (%d+) (%S+)$')
-    local channel, waited_ms = broadcast .. ':to:' .. client, math.max(0, now_ms() - queued_ms)
+    local mark, client, ttl_ms, queued_ms, value = string.match(entry, '^([*+?]?)(%S+) (%d+) (%d+) (%S+)$')
+    local slot = (mark == '+' or mark == '?') and slot_of(lock, queue)
+    local channel = slot and queue .. ':to:' .. client or broadcast .. ':to:' .. mark .. client
+    local waited_ms = math.max(0, now_ms() - queued_ms)
     local listening, unqueued = subscribers(channel, broadcast)
-    if string.sub(client, 1, 1) == '*' and waited_ms < STALE_MS then
+    if waited_ms >= STALE_MS or (listening == 0 and mark ~= '*' and mark ~= '?') then
+      -- This waiter loses its place. It is still told, because a server behind a proxy may not see a subscriber that exists.
+      tell(channel, 'try')
+      redis.call('ZREM', queue, entry)
+    elseif mark == '*' then
       -- A caller that gathers several resources (wait.lua) is woken by the published release.
-      reserve(lock, queue, entry, value)
+      redis.call('ZREM', queue, entry)
+      reserve(lock, value)
       return false
-    elseif listening ~= 0 and waited_ms < STALE_MS then
+    elseif slot and slot >= tonumber(string.match(client, '^%d+')) then
+      -- This waiter's semaphore has fewer permits.
+      passed = passed + 1
+    elseif not (listening or slot) or ((unqueued or 0) > 0 and last_token % 2 == 1) then
       -- Readers, callers that want several resources and clients of version 0.1 aren't in the queue, but listen on the
       -- lock's own channel. While there are any, they go first at every second release.
-      if not listening or (unqueued > 0 and last_token % 2 == 1) then
-        tell(channel, listening and 'later' or 'try')
-        return false
+      tell(channel, listening and 'later' or 'try')
+      return false
+    else
+      local token = (listening or 0) > 0 and grant_to and grant_to(value, ttl_ms)
+      local grant = string.format('%s %s %.0f', value, token or '0', waited_ms)
+      redis.call('ZREM', queue, entry)
+      if not token then
+        reserve(lock, value)
       end
-      local token = grant_to and grant_to(value, ttl_ms)
-      if token then
-        redis.call('ZREM', queue, entry)
-        tell(channel, string.format('%s %s %.0f', value, token, waited_ms))
-      else
-        reserve(lock, queue, entry, value)
-        tell(channel, 'try')
-      end
+      tell(channel, slot and grant .. ' ' .. slot or token and grant or 'try')
       return true
     end
-    -- This waiter loses its place. It is still told, because a server behind a proxy may not see a subscriber that exists.
-    tell(channel, 'try')
-    redis.call('ZREM', queue, entry)
   end
   return false
 end

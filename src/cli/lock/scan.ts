@@ -3,9 +3,8 @@
  * read-only user (`+@read`) may not run scripts.
  */
 import { describeSystemError } from '../../base/system-error.ts';
-import { keysOf, parseLockKey, restartRecordKey } from '../../locks/redlock/core/key.ts';
+import { keysOf, parseLockKey, permitKeysOf, restartRecordKey } from '../../locks/redlock/core/key.ts';
 import { extractLabel } from '../../locks/redlock/failure/holder.ts';
-import { permitKeysOf } from '../../locks/redlock/kind/semaphore.ts';
 import type { HolderReport } from '../../locks/redlock/quorum/holder-query.ts';
 import { PAUSE_FIELDS, type Pause, parsePause } from './pause-record.ts';
 import { type LockServer, ServerError } from './server.ts';

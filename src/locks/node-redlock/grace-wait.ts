@@ -47,8 +47,8 @@ export class GraceWait {
     if (leftMs <= RECOVERY_MS) this.#minDelayMs *= 2;
     const cancellation = this.#context.cancellations.forSignal(undefined);
     await sleep(this.#world, delayMs + RECOVERY_MS * this.#world.random(), cancellation);
-    const remainingMs = () =>
+    const remainingWaitMs = () =>
       areClientsClosed(this.#context) ? 0 : this.#endsAtMs - this.#world.monotonicMs();
-    await this.#outage.untilGracePoll({ cancellation, remainingMs });
+    await this.#outage.untilGracePoll({ cancellation, remainingWaitMs });
   }
 }

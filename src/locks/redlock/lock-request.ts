@@ -1,30 +1,26 @@
 /** Validates the arguments of a lock call, and chooses the kind of lock from them. */
 import { slotOf } from '../../client/hash-slot.ts';
-import { keysOf, type ResourceKeys } from './core/key.ts';
-import { writerWaitingRequest } from './core/request.ts';
+import { keysOf, permitKeysOf, type ResourceKeys } from './core/key.ts';
+import type { TransferTicket } from './hold/ticket.ts';
+import { AdoptedKind } from './kind/adopted.ts';
+import { ExclusiveKind } from './kind/exclusive.ts';
 import { FairKind } from './kind/fair.ts';
-import { ExclusiveKind, type LockKind } from './kind/lock-kind.ts';
+import type { LockKind } from './kind/lock-kind.ts';
 import { MultiResourceKind } from './kind/multi-resource.ts';
 import { ReadLockKind } from './kind/read-lock.ts';
 import { RetryingKind, type RetryPolicy } from './kind/retrying.ts';
-import { allPermitKeysOf, SemaphoreKind } from './kind/semaphore.ts';
-import {
-  type LockOptions,
-  normalizeResources,
-  type ResolvedLockOptions,
-  resolveLockOptions,
-} from './quorum/option.ts';
+import { SemaphoreKind } from './kind/semaphore.ts';
+import { type LockOptions, normalizeResources, resolveLockOptions } from './quorum/option.ts';
 import type { QuorumContext } from './quorum/quorum-context.ts';
+import type { Semaphores } from './semaphore/semaphores.ts';
+import type { Caller, CallerParams } from './wait/caller.ts';
+import type { Turn } from './wait/local-queue.ts';
 
-export interface LockRequest {
-  readonly resources: readonly string[];
-  /** The keys of each resource, or for a semaphore the keys of each permit. */
-  readonly keys: readonly ResourceKeys[];
-  readonly options: ResolvedLockOptions;
+export interface LockRequest extends CallerParams {
   /** Whether a taken lock is not an error, as for `tryAcquire`. */
   readonly isTry?: boolean;
-  /** Whether the caller is standing for leader, so that a taken lock isn't even a refusal. */
-  readonly isCampaign?: boolean;
+  /** Set for a caller that adopts a transferred lock. */
+  readonly transferTicket?: TransferTicket;
   /** Set for a caller of tidelock/node-redlock. */
   readonly retryPolicy?: RetryPolicy;
 }
@@ -44,7 +40,7 @@ export function parseRequest(
   const first = resources[0] ?? '';
   const keys =
     permits > 0
-      ? allPermitKeysOf(settings.prefix, first, permits)
+      ? [permitKeysOf(settings.prefix, first, 0)]
       : resources.length === 1
         ? [keysOf(settings.prefix, first)]
         : resources.map((resource) => keysOf(settings.prefix, resource));
@@ -58,31 +54,21 @@ export function isPlainMutex({ options, keys }: LockRequest): boolean {
   return !options.isShared && options.permits === 0 && !options.isFair && keys.length === 1;
 }
 
-/**
- * Creates the LockKind for a request.
- * @param nextName returns a unique name for a waiter in a fair lock's queue
- */
+/** @param turn the turn that the fast path has taken, which only a plain mutex can have */
 export function createLockKind(
-  context: QuorumContext,
-  request: LockRequest,
-  nextName: () => string,
+  caller: Caller,
+  { keys, options, retryPolicy, transferTicket }: LockRequest,
+  { semaphores, turn }: { readonly semaphores: Semaphores; readonly turn: Turn | undefined },
 ): LockKind {
-  const { keys, options } = request;
-  const { ttlMs, permits, isShared, waitMs } = options;
-  const { tokenHints, batchers, settings } = context;
-  const given = { keys, ttlMs, tokenHint: () => tokenHints.highest };
-  if (request.retryPolicy !== undefined) return new RetryingKind(given, request.retryPolicy, waitMs > 0);
+  const waits = options.waitMs > 0;
+  if (transferTicket !== undefined) return new AdoptedKind(caller, transferTicket);
+  if (retryPolicy !== undefined) return new RetryingKind(caller, retryPolicy, turn);
+  if (options.permits > 0) return new SemaphoreKind(caller, semaphores);
+  if (options.isShared) return new ReadLockKind(caller);
+  if (options.isFair) return new FairKind(caller);
+  if (keys.length > 1 && waits) return new MultiResourceKind(caller);
   // With `waitForDisk`, don't use the queue, because a lock that a release hands over isn't known to be on disk.
-  const queued = waitMs > 0 && !settings.waitForDisk ? keys : undefined;
-  if (permits > 0) return new SemaphoreKind(context, { ...given, terms: options }, queued);
-  if (isShared) return new ReadLockKind(context, given);
-  const want = (ms: number) => {
-    for (const batcher of batchers) batcher.send(writerWaitingRequest(keys, ms), () => {});
-  };
-  if (options.isFair)
-    return new FairKind(context, { ...given, waiter: nextName() }, waitMs === 0 ? undefined : want);
-  if (keys.length > 1 && waitMs > 0) return new MultiResourceKind(context, given, want);
-  return new ExclusiveKind(given, waitMs === 0 ? undefined : want, queued);
+  return new ExclusiveKind(caller, { usesQueue: waits && !caller.context.settings.waitForDisk, turn });
 }
 
 /** @throws RangeError if the resources are in different hash slots */

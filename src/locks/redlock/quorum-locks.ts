@@ -3,13 +3,8 @@
  * docs/locks/lock-internals.md lists in reading order.
  */
 import type { Instance } from '../../client/instance.ts';
-import {
-  Acquisition,
-  type AcquisitionParams,
-  type AcquisitionResult,
-  type SharedServices,
-} from './acquisition.ts';
-import type { KeyLayout, ResourceKeys } from './core/key.ts';
+import { acquire } from './acquisition.ts';
+import { type KeyLayout, permitKeysOf, type ResourceKeys } from './core/key.ts';
 import { LockValues } from './core/lock-value.ts';
 import type { Quorum } from './core/quorum.ts';
 import { acquireRequest, releaseRequest } from './core/request.ts';
@@ -21,8 +16,6 @@ import { ReentrantLocks } from './hold/reentrant.ts';
 import { lockScopes } from './hold/scope.ts';
 import { parseTicket } from './hold/ticket.ts';
 import { LinkedList } from './instance/linked-list.ts';
-import { AdoptedKind } from './kind/adopted.ts';
-import type { LockKind } from './kind/lock-kind.ts';
 import { Lock } from './lock.ts';
 import { createLockKind, isPlainMutex, type LockRequest, parseRequest } from './lock-request.ts';
 import { type LockOptions, type RedlockOptions, replyTimeoutMs } from './quorum/option.ts';
@@ -34,8 +27,10 @@ import {
 } from './quorum/quorum-context.ts';
 import { Recovery } from './quorum/recovery.ts';
 import { RoundRunner } from './quorum/round-runner.ts';
+import { Semaphores } from './semaphore/semaphores.ts';
 import type { LockCounters } from './telemetry/event-reporter.ts';
 import { type LockCallback, runWhileHeld, startRenewal, withLockScope } from './using.ts';
+import { Caller, type SharedServices } from './wait/caller.ts';
 import { Latch } from './wait/latch.ts';
 import { LocalQueue, NO_TURN, type Turn } from './wait/local-queue.ts';
 import { Outage } from './wait/outage.ts';
@@ -49,6 +44,16 @@ const CLOSE_TIMEOUT_MS = 10_000;
 /** The result of `tryUsing` and `runOnce`: whether the callback ran, and if so, what it returned. */
 export type Outcome<T> = { readonly ran: true; readonly value: T } | { readonly ran: false };
 
+/** A lock that has been granted. */
+interface AcquisitionResult {
+  readonly winningRound: RoundRunner;
+  readonly turn: Turn;
+  readonly attempts: number;
+  readonly waitedMs: number;
+  /** Whether this is a mutex on one resource that nobody else held or waited for. */
+  readonly wasUncontended: boolean;
+}
+
 /** A call of `using` that has its lock, and hasn't released it yet. */
 interface RunningCallback {
   readonly held: HeldLock;
@@ -60,6 +65,7 @@ interface RunningCallback {
 export class QuorumLocks {
   readonly context: QuorumContext;
   readonly #services: SharedServices;
+  readonly #semaphores: Semaphores;
   readonly #heldLocks = new LinkedList<HeldLock>();
   readonly #runningCallbacks = new LinkedList<RunningCallback>();
   readonly #heldLockOwner: HeldLockOwner;
@@ -101,6 +107,7 @@ export class QuorumLocks {
       onOrphanedGrant: (keys, message, instance) => this.#releaseOrphanedGrant(keys, message, instance),
       graceEndsAtMs: Number.NEGATIVE_INFINITY,
     };
+    this.#semaphores = new Semaphores(this.#services);
     this.#heldLockOwner = {
       watcher: new LockWatcher(context),
       onEnd: (held, reason) => this.#onLockEnded(held, reason),
@@ -184,7 +191,9 @@ export class QuorumLocks {
     const ticket = parseTicket(text, settings.prefix);
     const ttlMs = options.ttlMs ?? Math.min(ticket.ttlMs, settings.maxTtlMs);
     const request = parseRequest(this.context, ticket.resources, { ...options, ttlMs });
-    return this.#runAcquisition(request, new AdoptedKind(this.context, request, ticket));
+    const { prefix, resources, slot } = ticket;
+    const keys = slot === undefined ? request.keys : [permitKeysOf(prefix, resources[0]!, slot)];
+    return this.#runAcquisition({ ...request, keys, transferTicket: ticket });
   }
 
   /** Adopts a lock, and then runs a callback under it as `using` does. */
@@ -220,12 +229,12 @@ export class QuorumLocks {
 
   /**
    * Acquires a lock, with a fast path for the common case: an uncontended mutex that needs one round. That path uses no
-   * Acquisition and only one promise, because before V8 has warmed up, each promise costs as much as a network message.
+   * LockKind and only one promise, because before V8 has warmed up, each promise costs as much as a network message.
    */
   #acquire(request: LockRequest, resolve: (lock: Lock | Promise<Lock>) => void): void {
     const turn = this.#takeTurnIfUncontended(request);
     if (turn === undefined) {
-      resolve(this.#reenter(request) ?? this.#runAcquisition(request, this.#createLockKind(request)));
+      resolve(this.#reenter(request) ?? this.#runAcquisition(request));
       return;
     }
     const round = this.#createFirstRound(request);
@@ -243,9 +252,7 @@ export class QuorumLocks {
       } else {
         // The round failed. Continue in a microtask, so that the requests that undo its partial grants are sent first.
         const begun = { turn, lost: round };
-        resolve(
-          Promise.resolve().then(() => this.#runAcquisition(request, this.#createLockKind(request), begun)),
-        );
+        resolve(Promise.resolve().then(() => this.#runAcquisition(request, begun)));
       }
     });
   }
@@ -282,22 +289,23 @@ export class QuorumLocks {
     });
   }
 
-  /** Runs an Acquisition, in a span if there is telemetry. */
+  /**
+   * Acquires a lock in the general way, in a span if there is telemetry.
+   * @param fastPath the turn that the fast path has taken, and the round that it has lost
+   */
   #runAcquisition(
     request: LockRequest,
-    lockKind: LockKind,
-    fastPathAttempt?: AcquisitionParams['fastPathAttempt'],
+    fastPath?: { readonly turn: Turn; readonly lost: RoundRunner },
   ): Promise<Lock> {
-    const { resources, keys, options, isCampaign = false } = request;
-    const acquisition = new Acquisition(this.#services, {
-      resources,
-      keys,
-      options,
-      lockKind,
-      fastPathAttempt,
-      isCampaign,
-    });
-    const run = async () => this.#createHeldLock(request, await acquisition.run(), lockKind.channels);
+    const { resources } = request;
+    const caller = new Caller(this.#services, request, fastPath?.lost.lease.since.monotonicMs);
+    const run = async () => {
+      const kind = createLockKind(caller, request, { semaphores: this.#semaphores, turn: fastPath?.turn });
+      const winningRound = await acquire(caller, kind, fastPath?.lost);
+      const { attempts, waitedMs } = caller;
+      const acquired = { winningRound, turn: kind.turn, attempts, waitedMs, wasUncontended: false };
+      return this.#createHeldLock(request, acquired, kind.channels);
+    };
     const { reporter } = this.context;
     if (!reporter.hasSpans) return run();
     // For `tryAcquire`, don't record contention as an error in the span. Keep the error, and rethrow it after the span
@@ -312,15 +320,11 @@ export class QuorumLocks {
     const describe = (lock: Lock | undefined) => ({
       outcome: lock === undefined ? 'refused' : 'granted',
       token: lock?.token ?? 0,
-      attempts: acquisition.attempts,
+      attempts: caller.attempts,
     });
     return reporter
       .span({ operation: 'acquire', resources, describe }, traced)
       .then((lock) => lock ?? Promise.reject(refusal));
-  }
-
-  #createLockKind(request: LockRequest): LockKind {
-    return createLockKind(this.context, request, () => this.#services.values.nextName());
   }
 
   /**
@@ -457,6 +461,7 @@ export class QuorumLocks {
     }
     renewalCancellations.close();
     await Promise.all(this.#heldLocks.toArray().map((held) => held.release()));
+    await this.#semaphores.close();
     this.#services.releaseFeed.close();
     sharedTimer.fireAll();
     await Promise.all([endOfTick.whenDrained(), endOfTurn.whenDrained()]); // Flushes the releases queued by the steps above.

@@ -24,7 +24,7 @@ export interface Claim {
   token: number;
 }
 
-function tokenOf({ lock }: Resource, value: string | undefined): number | undefined {
+export function tokenOf({ lock }: Resource, value: string | undefined): number | undefined {
   return lock?.kind === 'exclusive' && lock.value === value ? lock.token : undefined;
 }
 
@@ -334,8 +334,8 @@ export function release(
     const mayGrant = refusal(server) === undefined && server.client.sign !== 'record';
     const isHandedOver =
       token === undefined
-        ? !mayReclaim && handOver(server, resource, 0, false)
-        : handOver(server, resource, token, mayGrant);
+        ? !mayReclaim && handOver(server, resource, { lastToken: 0, mayGrant: false })
+        : handOver(server, resource, { lastToken: token, mayGrant });
     if (!isHandedOver) told += publish(server, resource, undefined, value);
   }
   return told > 0 ? ['released', count, told] : ['released', count];
@@ -347,7 +347,9 @@ export function unlock(server: Server, { resources, value }: Claim): Reply {
   const token = tokenOf(resource, value);
   if (token === undefined) return ['again'];
   resource.lock = undefined;
-  const told = handOver(server, resource, token, false) ? 0 : publish(server, resource, undefined, value);
+  const told = handOver(server, resource, { lastToken: token, mayGrant: false })
+    ? 0
+    : publish(server, resource, undefined, value);
   return told > 0 ? ['released', 1, told] : ['released', 1];
 }
 

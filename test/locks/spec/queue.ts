@@ -36,39 +36,60 @@ export function enqueue({ nowMs }: Server, resource: Resource, waiter: Omit<Wait
   resource.queue = { waiters, expiresAtMs: nowMs + SILENCE_MS };
 }
 
-export function leave({ queue }: Resource, client: string, ticket: number): void {
-  if (queue !== undefined)
-    queue.waiters = queue.waiters.filter((each) => each.client !== client || each.ticket !== ticket);
+/** Returns the number of entries removed. */
+export function leave({ queue }: Resource, client: string, ticket: number): number {
+  if (queue === undefined) return 0;
+  const { waiters } = queue;
+  queue.waiters = waiters.filter((each) => parseClient(each.client).client !== client || each.ticket !== ticket);
+  return waiters.length - queue.waiters.length;
 }
 
-/** Passes a free lock to the first waiter that is alive. Returns false if everybody must be told of the release. */
-export function handOver(server: Server, resource: Resource, lastToken: number, mayGrant: boolean): boolean {
+/** Splits a waiter's name. `*` marks a caller that gathers, `+` one that wants a permit, and `?` one that wasn't subscribed. */
+function parseClient(name: string): { mark: string; client: string } {
+  return /^[+?]/.test(name) ? { mark: name[0]!, client: name.slice(1) } : { mark: name[0] === '*' ? '*' : '', client: name };
+}
+
+interface HandOverTerms {
+  readonly lastToken: number;
+  readonly mayGrant: boolean;
+  /** The resource whose queue is served, if it isn't the lock's own. */
+  readonly queueOwner?: Resource;
+  readonly beforeTicket?: number;
+}
+
+/**
+ * Passes a free lock to the first waiter that is alive. Returns false if everybody must be told of the release. The resources
+ * here have no numbers, so each counts as permit 0.
+ */
+export function handOver(server: Server, resource: Resource, terms: HandOverTerms): boolean {
+  const { lastToken, mayGrant, queueOwner = resource, beforeTicket = Number.POSITIVE_INFINITY } = terms;
   const { nowMs, host } = server;
-  const { clients, others, areVisible } = host.listeners;
-  const waiters = resource.queue?.waiters ?? [];
-  const store = (value: string, token: number, ttlMs: number) => {
-    waiters.shift();
-    resource.lock = { kind: 'exclusive', value, token, expiresAtMs: nowMs + ttlMs };
-  };
-  for (const { client, value, ttlMs, queuedAtMs } of [...waiters]) {
-    const waitedMs = Math.max(0, nowMs - queuedAtMs);
-    const isGathering = client.startsWith('*');
-    const tell = (text: string) => void publish(server, resource, client, text);
-    if (waitedMs >= SILENCE_MS || (!isGathering && areVisible && !clients.includes(client))) {
-      waiters.shift();
+  const { others, areVisible } = host.listeners;
+  const waiters = queueOwner.queue?.waiters ?? [];
+  for (const waiter of waiters.filter(({ ticket }) => ticket < beforeTicket)) {
+    const { value, ttlMs, queuedAtMs } = waiter;
+    const { mark, client } = parseClient(waiter.client);
+    const [waitedMs, wantsPermit] = [Math.max(0, nowMs - queuedAtMs), mark === '+' || mark === '?'];
+    const tell = (text: string) => void publish(server, wantsPermit ? queueOwner : resource, client, text);
+    const remove = () => waiters.splice(waiters.indexOf(waiter), 1);
+    if (waitedMs >= SILENCE_MS || (isUnheard(server, client) && mark !== '*' && mark !== '?')) {
+      remove();
       tell('try');
       continue;
     }
-    if (isGathering) store(value, 0, RESERVED_MS);
+    if (wantsPermit && Number.parseInt(client, 10) === 0) continue;
     // Callers that aren't in the queue go first at every second release.
-    else if (!areVisible || (others > 0 && lastToken % 2 === 1)) tell(areVisible ? 'later' : 'try');
-    else {
-      const token = mayGrant && ttlMs <= MAX_HANDED_TTL_MS ? nextToken(server, [resource], 0, true) : 0;
-      store(value, token, token > 0 ? ttlMs : RESERVED_MS);
-      tell(token > 0 ? `${value} ${token} ${waitedMs}` : 'try');
-      return true;
+    if (mark !== '*' && (areVisible ? others > 0 && lastToken % 2 === 1 : !wantsPermit)) {
+      tell(areVisible ? 'later' : 'try');
+      return false;
     }
-    break;
+    const isGranted = mayGrant && ttlMs <= MAX_HANDED_TTL_MS && areVisible && !isUnheard(server, client);
+    const token = isGranted ? nextToken(server, [resource], 0, true) : 0;
+    remove();
+    resource.lock = { kind: 'exclusive', value, token, expiresAtMs: nowMs + (isGranted ? ttlMs : RESERVED_MS) };
+    if (mark === '*') return false;
+    tell(wantsPermit || isGranted ? `${value} ${token} ${waitedMs}${wantsPermit ? ' 0' : ''}` : 'try');
+    return true;
   }
   return false;
 }

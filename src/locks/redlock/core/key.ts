@@ -30,7 +30,7 @@ export interface ResourceKeys {
  * Returns the keys of a resource. If its name has no hash tag, the whole name becomes the tag: `lock:{orders}`. If it
  * has one, it is kept, and an extra colon prevents collisions with other names: `lock::{user:1}:orders`.
  */
-export function keysOf(prefix: string, resource: string): ResourceKeys {
+export function keysOf(prefix: string, resource: string, queuePrefix = prefix): ResourceKeys {
   const hasBraces = resource.includes('{') || resource.includes('}');
   const name = hasBraces ? withHashTag(resource) : `{${resource}}`;
   const lock = `${prefix}${name}`;
@@ -38,10 +38,22 @@ export function keysOf(prefix: string, resource: string): ResourceKeys {
     resource,
     lock,
     tokenCounter: `${prefix}token:${name}`,
-    queue: `${prefix}wait:${name}`,
+    queue: `${queuePrefix}wait:${name}`,
     tombstonePrefix: `${prefix}gone:${name}:`,
     channel: lock,
   };
+}
+
+/**
+ * Returns the keys of one permit of a semaphore. All permits are in one hash slot, and share the queue of the first, which a
+ * client of 0.6 serves when it releases that one.
+ */
+export function permitKeysOf(prefix: string, resource: string, slot: number): ResourceKeys {
+  return keysOf(`${prefix}permit:${slot}:`, resource, `${prefix}permit:0:`);
+}
+
+export function allPermitKeysOf(prefix: string, resource: string, permits: number): readonly ResourceKeys[] {
+  return Array.from({ length: permits }, (_, slot) => permitKeysOf(prefix, resource, slot));
 }
 
 /**

@@ -39,3 +39,15 @@ export function nameOf(value: string): string {
   const labelAt = value.indexOf('@');
   return labelAt < 0 ? value : value.slice(0, labelAt);
 }
+
+/**
+ * Marks the value of a request for a permit, with a `p` before its number. Waiters use the mark to tell which channel will
+ * announce the release, because up to 0.8 each permit had its own.
+ */
+export function markAsBid(value: NewValue): NewValue {
+  return value.replace('-', '-p') as NewValue;
+}
+
+export function isMarkedAsBid(value: string): boolean {
+  return value[value.indexOf('-') + 1] === 'p';
+}

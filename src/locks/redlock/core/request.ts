@@ -214,6 +214,41 @@ function queueingRequest(
   };
 }
 
+/** The rest of a request for a permit. */
+export interface PermitTerms extends QueuePosition {
+  /** The permits that the server may offer if the claimed one is taken. */
+  readonly alternatives: readonly ResourceKeys[];
+  readonly joinsQueue: boolean;
+}
+
+/** Requests the claimed permit of a semaphore. With a TTL of 0, the caller only leaves the queue. */
+export function permitRequest(
+  claim: NewClaim,
+  ttlMs: number,
+  hint: number,
+  terms: PermitTerms,
+): LeaseRequest {
+  const { alternatives, ticket, client, previousValue, joinsQueue } = terms;
+  const keys = [claim.resources[0]!.queue, ...scriptKeysOf(claim)];
+  for (const { lock, tokenCounter } of alternatives) keys.push(lock, tokenCounter);
+  const args = [
+    alternatives.length,
+    claim.value,
+    ttlMs,
+    hint + 1,
+    ticket,
+    client,
+    previousValue,
+    Number(joinsQueue),
+  ];
+  return { script: 'permit', keys, args: args.map(String), claim, ttlMs, isAcquisition: true };
+}
+
+/** Passes a semaphore's free permits to its waiters, and asks who has each permit. */
+export function sweepRequest(permits: readonly ResourceKeys[]): Request {
+  return { script: 'sweep', keys: [permits[0]!.queue, ...permits.map(({ lock }) => lock)], args: [] };
+}
+
 /** The place of a caller that reserves several resources, and the value of its reservations. */
 export interface Reservation {
   readonly ticket: number;

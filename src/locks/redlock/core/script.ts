@@ -9,11 +9,13 @@ import inspect from '../../../../lua/locks/inspect.lua';
 import join from '../../../../lua/locks/join.lua';
 import look from '../../../../lua/locks/look.lua';
 import peek from '../../../../lua/locks/peek.lua';
+import permit from '../../../../lua/locks/permit.lua';
 import queue from '../../../../lua/locks/queue.lua';
 import raise from '../../../../lua/locks/raise.lua';
 import release from '../../../../lua/locks/release.lua';
 import schedule from '../../../../lua/locks/schedule.lua';
 import share from '../../../../lua/locks/share.lua';
+import sweep from '../../../../lua/locks/sweep.lua';
 import touch from '../../../../lua/locks/touch.lua';
 import unlock from '../../../../lua/locks/unlock.lua';
 import wait from '../../../../lua/locks/wait.lua';
@@ -31,11 +33,13 @@ const LUA_SOURCES = {
   join,
   look,
   peek,
+  permit,
   queue,
   raise,
   release,
   schedule,
   share,
+  sweep,
   touch,
   unlock,
   wait,

@@ -113,6 +113,7 @@ export function parseVote(answer: unknown): Vote {
 export interface HandOver {
   /** The value of the waiter's request. */
   readonly value: string;
+  /** 0 if a permit is only reserved. */
   readonly token: number;
   /** The time from the request's arrival to the grant, on the instance's clock. */
   readonly waitedMs: number;

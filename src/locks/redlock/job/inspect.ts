@@ -1,10 +1,9 @@
 /** Implements `inspect` and `forceRelease`, which operate on locks that the caller doesn't hold. */
-import { keysOf, type ResourceKeys } from '../core/key.ts';
+import { allPermitKeysOf, keysOf, permitKeysOf, type ResourceKeys } from '../core/key.ts';
+import { hasKeyword } from '../core/reply.ts';
 import { releaseRequest, remainingTtlRequest } from '../core/request.ts';
 import { MAX_TOKEN } from '../core/vote.ts';
 import { countReleased } from '../failure/release-vote.ts';
-import { parseRemainingTtls } from '../kind/free-permits.ts';
-import { allPermitKeysOf, permitKeysOf } from '../kind/semaphore.ts';
 import { askQuorum } from '../quorum/ask-all.ts';
 import { findPossibleHolders, type LockHolder } from '../quorum/holder-query.ts';
 import { checkInteger, MAX_DURATION_MS, MAX_PERMITS, normalizeResources } from '../quorum/option.ts';
@@ -93,4 +92,8 @@ function resourceKeysOf({ context }: QuorumLocks, name: string, { slot }: Inspec
   const { prefix } = context.settings;
   if (slot === undefined) return keysOf(prefix, resource);
   return permitKeysOf(prefix, resource, checkInteger('slot', slot, 0, MAX_PERMITS - 1));
+}
+
+function parseRemainingTtls(answer: unknown): readonly number[] | undefined {
+  return hasKeyword(answer, 'seen') ? answer.slice(1).map(Number) : undefined;
 }

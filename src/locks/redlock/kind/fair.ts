@@ -11,9 +11,13 @@
 import { textOf, toNumber } from '../../../client/normalise-reply.ts';
 import { keysOf, type ResourceKeys } from '../core/key.ts';
 import { queueRequest } from '../core/request.ts';
+import type { LockUnavailable } from '../failure/error.ts';
+import { parseHolder } from '../failure/holder.ts';
 import { askAll } from '../quorum/ask-all.ts';
-import type { QuorumContext } from '../quorum/quorum-context.ts';
-import { ExclusiveKind, type LockKindParams } from './lock-kind.ts';
+import { findPossibleHolders } from '../quorum/holder-query.ts';
+import type { Caller } from '../wait/caller.ts';
+import { NO_TURN, type TurnHolder } from '../wait/local-queue.ts';
+import { ExclusiveKind } from './exclusive.ts';
 
 /**
  * How long a waiter's place in the queue lasts without renewal, measured on the Redis instance's clock. This is how a
@@ -22,11 +26,9 @@ import { ExclusiveKind, type LockKindParams } from './lock-kind.ts';
 const QUEUE_ENTRY_TTL_MS = 2_000;
 /** A waiter renews its place at least this often. */
 const QUEUE_RENEW_INTERVAL_MS = 500;
-/**
- * Special tickets for leaving the queue. LEAVE: the waiter has the lock, and its release will wake the next waiter.
- * GIVE_UP_TICKET: the script must wake the next waiter now.
- */
+/** The ticket with which a waiter leaves the queue once it has the lock. Its release will wake the next waiter. */
 const LEAVE_TICKET = -1;
+/** The ticket with which a waiter gives up, so that the script wakes the next one now. */
 const GIVE_UP_TICKET = -2;
 
 /** The keys of one resource's queue. */
@@ -50,27 +52,44 @@ interface QueuePosition {
 }
 
 export class FairKind extends ExclusiveKind {
-  readonly #context: QuorumContext;
   readonly #keys: readonly QueueKeys[];
   readonly #waiterId: string;
   #queueTicket = 0;
   #firstInQueueSinceMs: number | undefined;
 
-  constructor(
-    context: QuorumContext,
-    terms: LockKindParams & { readonly waiter: string },
-    want?: (ms: number) => void,
-  ) {
-    super(terms, want);
-    this.#context = context;
-    this.#keys = terms.keys.map((keys) => queueKeysOf(context.settings.prefix, keys));
-    this.#waiterId = terms.waiter;
-    this.channels = [...this.channels, ...this.#keys.map(({ queueKey }) => queueKey)];
+  constructor(caller: Caller) {
+    const keys = caller.keys.map((each) => queueKeysOf(caller.context.settings.prefix, each));
     // Callers in this process wait in the queues in Redis, like all others.
-    this.localQueueNames = [];
+    super(caller, { otherChannels: keys.map(({ queueKey }) => queueKey), turn: NO_TURN });
+    this.#keys = keys;
+    this.#waiterId = caller.services.values.nextName();
   }
 
-  override get maxRetryDelayMs(): number {
+  override async awaitTurn(): Promise<boolean> {
+    const { caller, waiter } = this;
+    if (caller.options.waitMs > 0) waiter.reuseSubscription();
+    // A release that is published while the position is being read must still wake the caller.
+    waiter.wakeFlag.clear();
+    const isFirst = await this.#renewPlace();
+    caller.cancellation.throwIfCancelled();
+    if (!isFirst) [caller.unavailableReason, caller.splitVoteCount] = ['behind', 0];
+    return isFirst;
+  }
+
+  /** Asks who holds the lock, for a caller that has waited in the queue without requesting it. */
+  override findBlocker(): Promise<TurnHolder> | undefined {
+    const { unavailableReason, options, keys } = this.caller;
+    if (unavailableReason !== 'behind' || options.waitMs === 0) return undefined;
+    return findPossibleHolders(this.context, keys[0]!).then(
+      ([holder]) => ({ describeHolder: () => holder && parseHolder(holder.value, holder.remainingMs) }),
+      ({ verdicts }: LockUnavailable) => ({
+        describeHolder: () => undefined,
+        describeOutage: () => verdicts,
+      }),
+    );
+  }
+
+  protected override get maxRetryDelayMs(): number {
     return QUEUE_RENEW_INTERVAL_MS;
   }
 
@@ -78,8 +97,8 @@ export class FairKind extends ExclusiveKind {
    * Renews this waiter's place, and returns whether it is first in the queue on a quorum of instances. If too few
    * instances answer, this returns true, so that the following attempt to acquire the lock reports why they failed.
    */
-  async mayRequest(): Promise<boolean> {
-    const nowMs = this.#context.settings.world.monotonicMs();
+  async #renewPlace(): Promise<boolean> {
+    const nowMs = this.context.settings.world.monotonicMs();
     if (
       this.#firstInQueueSinceMs !== undefined &&
       nowMs - this.#firstInQueueSinceMs < QUEUE_RENEW_INTERVAL_MS
@@ -90,18 +109,18 @@ export class FairKind extends ExclusiveKind {
     const isSettled = positions.every((position) => position.ticket === ticket);
     this.#queueTicket = ticket;
     if (!isSettled) positions = await this.#enqueue();
-    const { votes } = this.#context.quorum;
+    const { votes } = this.context.quorum;
     const isFirst =
       positions.length < votes || positions.filter(({ aheadCount }) => aheadCount === 0).length >= votes;
     this.#firstInQueueSinceMs = isFirst ? nowMs : undefined;
     return isFirst;
   }
 
-  override onFinished(isAcquired: boolean): void {
-    super.onFinished(isAcquired);
+  protected override cleanUp(isAcquired: boolean): void {
+    super.cleanUp(isAcquired);
     const ticket = isAcquired ? LEAVE_TICKET : GIVE_UP_TICKET;
     const request = queueRequest(this.#keys, this.#waiterId, ticket, QUEUE_ENTRY_TTL_MS);
-    for (const batcher of this.#context.batchers) batcher.send(request, () => {});
+    for (const batcher of this.context.batchers) batcher.send(request, () => {});
   }
 
   /**
@@ -109,11 +128,11 @@ export class FairKind extends ExclusiveKind {
    * instances report. If the request times out, there may be fewer.
    */
   #enqueue(): Promise<readonly QueuePosition[]> {
-    return askAll(this.#context, {
+    return askAll(this.context, {
       request: queueRequest(this.#keys, this.#waiterId, this.#queueTicket, QUEUE_ENTRY_TTL_MS),
-      ttlMs: this.params.ttlMs,
+      ttlMs: this.caller.options.ttlMs,
       parse: parsePosition,
-      isEnough: (positions) => isTurnDecided(positions, this.#context.quorum.votes),
+      isEnough: (positions) => isTurnDecided(positions, this.context.quorum.votes),
     });
   }
 }

@@ -6,6 +6,7 @@
  * A reader that is further from Redis would lose every race. So after a few, it also joins the writers' queue, as a caller
  * that reserves (see wait.lua). When its turn comes, it gives the reservation up right before it asks for the read lock.
  */
+
 import type { NewValue } from '../core/lock-value.ts';
 import {
   acquireOrReserveRequest,
@@ -17,10 +18,10 @@ import {
 import { parseVote } from '../core/vote.ts';
 import type { Verdict } from '../failure/error.ts';
 import type { AnswerListener } from '../instance/request-batcher.ts';
-import type { QuorumContext } from '../quorum/quorum-context.ts';
+import type { Caller } from '../wait/caller.ts';
 import { CallerGroup, type GroupMember } from '../wait/caller-group.ts';
-import type { LocalQueue } from '../wait/local-queue.ts';
-import { ExclusiveKind, type LockKindParams, type RoundRequest } from './lock-kind.ts';
+import type { LocalQueue, TurnHolder } from '../wait/local-queue.ts';
+import { ExclusiveKind, type RoundRequest } from './exclusive.ts';
 
 /** The first two refusals come before the reader's first wait. */
 const REFUSALS_BEFORE_RESERVING = 3;
@@ -41,23 +42,51 @@ class ReaderAllowance {
 }
 
 export class ReadLockKind extends ExclusiveKind {
-  override readonly keepsTurnWhileHeld = false;
-  readonly #context: QuorumContext;
+  protected override readonly keepsTurnWhileHeld = false;
   readonly #ticket: number;
   #allowance = new ReaderAllowance();
+  #member: GroupMember | undefined;
+  /** Whether another reader led the group when this one last asked. */
+  #isFollower = false;
   #refusalCount = 0;
   #lastValue = '';
   #reservation: NewValue | undefined;
   /** The instances that have the reservation. They are those on which the writers queue. */
   #instances: readonly number[] = [];
 
-  constructor(context: QuorumContext, params: LockKindParams) {
-    super(params);
-    this.#context = context;
-    this.#ticket = context.settings.world.nowMicros();
+  constructor(caller: Caller) {
+    super(caller);
+    this.#ticket = caller.context.settings.world.nowMicros();
   }
 
-  joinGroup(queue: LocalQueue): GroupMember {
+  override awaitTurn(): boolean | Promise<boolean> {
+    if (this.caller.options.waitMs === 0) return true;
+    this.#member ??= this.#joinGroup(this.caller.services.localQueue);
+    const member = this.#member;
+    const start = () => {
+      this.caller.cancellation.throwIfCancelled();
+      this.#isFollower = !(member.isAdmitted && member.isLeader);
+      if (!this.#isFollower) this.waiter.reuseSubscription();
+      return member.isAdmitted;
+    };
+    this.setTurn(member);
+    return member.isAdmitted ? start() : this.waitInProcess(() => member.isAdmitted, member).then(start);
+  }
+
+  /** Only the group's leader waits in Redis. The others wait to be admitted again. */
+  override async awaitRetry(): Promise<boolean> {
+    if (!this.#isFollower) return super.awaitRetry();
+    if (this.caller.remainingWaitMs() <= 0) return false;
+    if (this.#member?.isAdmitted) this.#member.stepBack();
+    this.#member?.group.admitWaiting();
+    return true;
+  }
+
+  override findBlocker(): TurnHolder | undefined {
+    return this.#isFollower ? this.caller.services.localQueue.findBlocker(this.localQueueNames) : undefined;
+  }
+
+  #joinGroup(queue: LocalQueue): GroupMember {
     const open = CallerGroup.findOpen(queue, this.localQueueNames);
     if (open?.state instanceof ReaderAllowance) this.#allowance = open.state;
     const allowance = this.#allowance;
@@ -65,48 +94,57 @@ export class ReadLockKind extends ExclusiveKind {
     return group.join((isLeader) => allowance.trySpend() || isLeader);
   }
 
-  override buildRequest(value: NewValue): RoundRequest {
-    const { keys, ttlMs, tokenHint } = this.params;
+  protected override buildRequest(value: NewValue): RoundRequest {
+    const { keys, options } = this.caller;
     this.#lastValue = value;
     if (this.#reservation !== undefined)
       this.#send(releaseRequest({ resources: keys, value: this.#reservation }, 'nobody', RESERVATION_TTL_MS));
-    return { request: readLockRequest({ resources: keys, value, mode: 'shared' }, ttlMs, tokenHint()) };
+    return {
+      request: readLockRequest(
+        { resources: keys, value, mode: 'shared' },
+        options.ttlMs,
+        this.context.tokenHints.highest,
+      ),
+    };
   }
 
   /** Doesn't wait for the refusal, because a distant reader would then be out of the queue for most of the time. */
   afterRequest(): void {
-    const { keys, tokenHint } = this.params;
+    const { keys } = this.caller;
+    if (!this.waiter.isSubscribedToReleases) return;
     if (this.#refusalCount < REFUSALS_BEFORE_RESERVING || keys.length > 1) return;
     this.#leaveQueue();
     const reservation = `r${this.#lastValue}` as NewValue;
     this.#reservation = reservation;
-    this.#instances = this.#context.instanceSelector.selectForQueue(keys[0]!.lock);
+    this.#instances = this.context.instanceSelector.selectForQueue(keys[0]!.lock);
     const place = { ticket: this.#ticket, reservation };
     const claim = { resources: keys, value: reservation };
     // The lock may be free although the reader is refused, because a writer is waiting. That writer must then get it.
-    this.#send(acquireOrReserveRequest(claim, RESERVATION_TTL_MS, tokenHint(), place), (answer, instance) => {
+    const request = acquireOrReserveRequest(
+      claim,
+      RESERVATION_TTL_MS,
+      this.context.tokenHints.highest,
+      place,
+    );
+    this.#send(request, (answer, instance) => {
       if (parseVote(answer).kind === 'granted')
-        this.#context.batchers[instance]?.send(
-          releaseRequest(claim, 'waiters', RESERVATION_TTL_MS),
-          () => {},
-        );
+        this.context.batchers[instance]?.send(releaseRequest(claim, 'waiters', RESERVATION_TTL_MS), () => {});
     });
-    for (const batcher of this.#context.batchers) batcher.flush();
+    for (const batcher of this.context.batchers) batcher.flush();
   }
 
-  override onRefused(verdicts: readonly Verdict[]): boolean {
+  override onRefused(verdicts: readonly Verdict[]): void {
     if (verdicts.some(({ kind }) => kind === 'held')) this.#refusalCount++;
     this.#allowance.count = 0;
-    return false;
   }
 
-  override onFinished(isAcquired: boolean): void {
+  protected override cleanUp(isAcquired: boolean): void {
     if (isAcquired) this.#allowance.count += READERS_PER_GRANT;
     if (this.#reservation === undefined) return;
     this.#leaveQueue();
     this.#send(
       releaseRequest(
-        { resources: this.params.keys, value: this.#reservation },
+        { resources: this.caller.keys, value: this.#reservation },
         'waiters',
         RESERVATION_TTL_MS,
       ),
@@ -116,11 +154,11 @@ export class ReadLockKind extends ExclusiveKind {
   #leaveQueue(): void {
     if (this.#reservation !== undefined)
       this.#send(
-        stopReservingRequest({ resources: this.params.keys, value: this.#reservation }, this.#ticket),
+        stopReservingRequest({ resources: this.caller.keys, value: this.#reservation }, this.#ticket),
       );
   }
 
   #send(request: Request, listener: AnswerListener = () => {}): void {
-    for (const instance of this.#instances) this.#context.batchers[instance]?.send(request, listener);
+    for (const instance of this.#instances) this.context.batchers[instance]?.send(request, listener);
   }
 }

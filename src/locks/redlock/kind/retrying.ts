@@ -6,8 +6,10 @@
  */
 
 import type { Verdict } from '../failure/error.ts';
+import type { Caller } from '../wait/caller.ts';
+import type { Turn } from '../wait/local-queue.ts';
 import { MAX_POLL_INTERVAL_MS } from '../wait/retry.ts';
-import { ExclusiveKind, type LockKindParams } from './lock-kind.ts';
+import { ExclusiveKind } from './exclusive.ts';
 
 /** How a caller retries. */
 export interface RetryPolicy {
@@ -22,32 +24,30 @@ export interface RetryPolicy {
 const QUEUED_POLL_MS = 100;
 
 export class RetryingKind extends ExclusiveKind {
-  override readonly keepsTurnWhileHeld = false;
+  protected override readonly keepsTurnWhileHeld = false;
   readonly #retryPolicy: RetryPolicy;
+  readonly #usesQueue: boolean;
   #isQueued = false;
 
-  constructor(params: LockKindParams, retryPolicy: RetryPolicy, waits: boolean) {
-    const isSingle = params.keys.length === 1;
-    super(params, undefined, isSingle && waits ? params.keys : undefined);
+  constructor(caller: Caller, retryPolicy: RetryPolicy, turn: Turn | undefined) {
+    const isSingle = caller.keys.length === 1;
+    const usesQueue = isSingle && caller.options.waitMs > 0;
+    super(caller, { usesQueue, turn });
+    this.#usesQueue = usesQueue;
+    this.retryDelayMs = retryPolicy.meanDelayMs;
     this.#retryPolicy = retryPolicy;
     if (!isSingle) this.localQueueNames = [JSON.stringify(this.channels)];
   }
 
-  override get maxRetryDelayMs(): number {
+  protected override get maxRetryDelayMs(): number {
     return Math.min(
       Math.max(this.#retryPolicy.delayMs(), this.#isQueued ? QUEUED_POLL_MS : 0),
       MAX_POLL_INTERVAL_MS,
     );
   }
 
-  retryDelayMs(): number {
-    return this.#retryPolicy.meanDelayMs;
-  }
-
-  override onRefused(verdicts: readonly Verdict[]): boolean {
-    this.#isQueued =
-      this.queued !== undefined && !verdicts.some((one) => one.kind === 'held' && one.ignoresQueue);
+  override onRefused(verdicts: readonly Verdict[]): void {
+    this.#isQueued = this.#usesQueue && !verdicts.some((one) => one.kind === 'held' && one.ignoresQueue);
     this.#retryPolicy.onRefusal(verdicts);
-    return false;
   }
 }

@@ -3,184 +3,247 @@
  * while a minority of instances is down, and has separate fencing tokens for each slot. (Counting holders on each
  * instance instead would need quorums larger than n·k/(k+1), which is three of three instances even for two permits.)
  *
- * An acquisition first tries a random slot. If that is refused, it reads all slots in one round trip, and tries those
- * that are free on a majority. If none is free, it waits in the queue that all slots share, and a release hands its slot to
- * the first waiter there (see wait/queue-entry.ts).
- *
- * The callers in one process ask together, each for another slot. They only take turns while none is free, but
- * get their permits in the order of their calls either way (see held-back-permit.ts).
+ * All callers wait in one queue on one instance, which chooses their permits (see permit.lua and semaphore/). On a single
+ * server, its offer is usually the grant. Otherwise the caller takes the offer over in another round.
  */
-import { keysOf, type ResourceKeys } from '../core/key.ts';
-import type { NewValue } from '../core/lock-value.ts';
-import { acquireRequest } from '../core/request.ts';
-import { graceLeftMs } from '../failure/advice.ts';
-import type { Verdict } from '../failure/error.ts';
-import type { QuorumContext } from '../quorum/quorum-context.ts';
-import { CallerGroup, type GroupMember } from '../wait/caller-group.ts';
-import type { LocalQueue } from '../wait/local-queue.ts';
-import { FreePermits } from './free-permits.ts';
-import { type GrantTerms, HeldBackPermit } from './held-back-permit.ts';
-import type { LockKind, LockKindParams, RoundRequest } from './lock-kind.ts';
 
-/**
- * How many times the slots are read in one attempt, because a refusal shows that the last read is out of date. After that,
- * the caller tries each slot that the last read found free, as long as it is refused because they are taken.
- */
-const MAX_PERMIT_SCANS = 3;
+import { markAsBid, type NewValue } from '../core/lock-value.ts';
+import { hasKeyword } from '../core/reply.ts';
+import { isUnavailableVote } from '../core/vote.ts';
+import { instanceTimeoutOf } from '../quorum/option.ts';
+import { areClientsClosed, areClientsReconnecting } from '../quorum/quorum-context.ts';
+import type { RoundRunner, RoundTerms } from '../quorum/round-runner.ts';
+import { Bid, type Offer } from '../semaphore/bid.ts';
+import type { LineMember } from '../semaphore/caller-line.ts';
+import type { PermitQueue } from '../semaphore/permit-queue.ts';
+import type { Semaphores } from '../semaphore/semaphores.ts';
+import type { Caller } from '../wait/caller.ts';
+import { Latch } from '../wait/latch.ts';
+import { NO_TURN } from '../wait/local-queue.ts';
+import { MAX_POLL_INTERVAL_MS } from '../wait/retry.ts';
+import { WakeFlag, wakerOf } from '../wait/sleep.ts';
+import type { LockKind } from './lock-kind.ts';
 
-/** Returns the keys of all permits of a semaphore. They are all in the same hash slot. */
-export function allPermitKeysOf(prefix: string, resource: string, permits: number): readonly ResourceKeys[] {
-  const queue = queueOf(prefix, resource);
-  return Array.from({ length: permits }, (_, slot) => permitKeysOf(prefix, resource, slot, queue));
-}
+/** How many times in a row a caller asks again without a pause, even if its `waitMs` has passed. */
+const MAX_IMMEDIATE_RETRIES = 8;
 
-export function permitKeysOf(
-  prefix: string,
-  resource: string,
-  slot: number,
-  queue = queueOf(prefix, resource),
-): ResourceKeys {
-  const { lock, tokenCounter, tombstonePrefix, channel } = keysOf(`${prefix}permit:${slot}:`, resource);
-  return { resource, lock, tokenCounter, queue, tombstonePrefix, channel };
-}
+export class SemaphoreKind implements LockKind, LineMember {
+  readonly channels = [];
+  turn = NO_TURN;
+  readonly caller: Caller;
+  readonly wakeFlag = new WakeFlag();
+  readonly #queue: PermitQueue;
+  readonly #ticket: number;
+  readonly #waits: boolean;
+  readonly #isFirst = new Latch();
+  readonly #offers: Offer[] = [];
+  /** The permits that the coordinator has granted but no quorum, once for each time. */
+  readonly #disputedSlots: number[] = [];
+  #bid: Bid | undefined;
+  #won: RoundRunner | undefined;
+  /** Whether the caller has made its last attempt, and didn't have to skip it. */
+  #hasAsked = false;
+  #immediateRetries = 0;
+  #isFinished = false;
 
-/** The shared queue is that of the first permit, so that a client of 0.6 serves it when it releases that one. */
-function queueOf(prefix: string, resource: string): string {
-  return keysOf(`${prefix}permit:0:`, resource).queue;
-}
-
-interface SemaphoreParams extends LockKindParams {
-  readonly terms: GrantTerms;
-}
-
-export class SemaphoreKind implements LockKind {
-  readonly channels: readonly string[];
-  readonly localQueueNames: readonly string[];
-  readonly keepsTurnWhileHeld = false;
-  readonly queued: readonly ResourceKeys[] | undefined;
-  /** The time of the call, because the caller may first have to wait for others in its process. */
-  readonly queueTicket: number;
-  heldBack: HeldBackPermit | undefined;
-  readonly #context: QuorumContext;
-  readonly #params: SemaphoreParams;
-  #freePermits: FreePermits;
-  #member: GroupMember | undefined;
-  #permitIndex: number | undefined;
-  #permitScanCount = 0;
-  #hasWaited = false;
-
-  /** @param params the parameters of the requested lock. `keys` has one entry for each permit of the semaphore. */
-  constructor(context: QuorumContext, params: SemaphoreParams, queued?: readonly ResourceKeys[]) {
-    this.queued = queued;
-    this.queueTicket = context.settings.world.nowMicros();
-    this.#context = context;
-    this.#params = params;
-    this.#freePermits = new FreePermits(context, params);
-    this.channels = params.keys.map(({ lock }) => lock);
-    this.localQueueNames = [`permits of ${params.keys[0]?.resource ?? ''}`];
+  constructor(caller: Caller, semaphores: Semaphores) {
+    this.caller = caller;
+    this.#queue = semaphores.queueOf(caller.resources[0]!, caller.options.permits);
+    this.#ticket = semaphores.nextTicket();
+    this.#waits = caller.options.waitMs > 0;
+    this.#queue.addUser(this);
+    if (this.#waits) this.#queue.line.add(this);
   }
 
-  get slot(): number {
-    this.#permitIndex ??= this.#freePermits.guess();
-    return this.#permitIndex;
+  awaitTurn(): boolean {
+    this.wakeFlag.clear();
+    this.#hasAsked = !this.#waits || this.#offers.length > 0 || this.#queue.line.mayAsk(this);
+    return this.#hasAsked;
   }
 
-  get maxRetryDelayMs(): number {
-    return this.#freePermits.nextFreeInMs;
+  createRound(value: NewValue, terms: RoundTerms): RoundRunner {
+    const { context, services, options } = this.caller;
+    const queue = this.#queue;
+    const offer = this.#offers.shift();
+    const coordinator = offer?.bid.params.coordinator ?? queue.coordinator.choose();
+    const slots = offer === undefined ? this.#chooseSlots() : [offer.slot];
+    const others = offer === undefined ? queue.selectInstances() : context.allInstances;
+    const followRequest = services.releaseFeed.followRequest(queue.inbox);
+    this.#retireBid(coordinator);
+    const bid: Bid = new Bid(
+      context,
+      {
+        value: markAsBid(value),
+        ttlMs: options.ttlMs,
+        slots,
+        coordinator,
+        instancesToAsk: [...new Set([coordinator, ...others])],
+        ticket: this.#ticket,
+        client: queue.client,
+        // Naming any value gives the permit its own fencing counter, with which busy instances agree on its token.
+        previousValue: offer?.bid.params.value ?? (others.length > 1 && queue.isBusy ? value : '-'),
+        joinsQueue: this.#waits && queue.canHear(coordinator),
+        keysOf: queue.keysOf,
+        isCallFinished: () => this.#isFinished,
+        onOffer: (next) => this.#onOffer(next),
+        onAnswer: (answer) => {
+          followRequest(answer, coordinator);
+          this.#onAnswer(bid, answer, offer);
+        },
+      },
+      terms,
+    );
+    this.#bid = bid;
+    queue.add(bid);
+    return bid.round;
   }
 
-  joinGroup(queue: LocalQueue): GroupMember {
-    const open = CallerGroup.findOpen(queue, this.localQueueNames);
-    if (open?.state instanceof FreePermits && open.state.permits === this.#freePermits.permits)
-      this.#freePermits = open.state;
-    const free = this.#freePermits;
-    const group = open?.state === free ? open : new CallerGroup(queue, this.localQueueNames, free);
-    this.#member = group.join((isLeader) => {
-      this.#permitIndex = undefined;
-      if (free.areShort && !isLeader) return false;
-      // Without a permit to ask for, the leader guesses one, unless a scan is about to find some.
-      return this.#takeYoungerPermit() || this.#takeFreePermit() || (isLeader && !free.isScanning);
-    });
-    this.heldBack = new HeldBackPermit(this.#member, this.#params.terms, free.heldBack);
-    return this.#member;
-  }
-
-  buildRequest(value: NewValue): RoundRequest {
-    const { keys, ttlMs, tokenHint } = this.#params;
-    const { slot } = this;
-    const claim = { resources: [keys[slot]!], value, slot };
-    // All permits prefer the same instances, so that a release reaches those on which the waiters queue.
-    const instancesToAsk = this.#context.instanceSelector.selectFor(keys[0]!.lock);
-    return { request: acquireRequest(claim, ttlMs, tokenHint()), instancesToAsk };
-  }
-
-  async onRefused(verdicts: readonly Verdict[]): Promise<boolean> {
-    const free = this.#freePermits;
-    const wasTaken = verdicts.some(({ kind }) => kind === 'held');
-    if (this.#member?.isLeader === false) {
-      free.areShort ||= !wasTaken;
-      this.#scanForOthers();
-      return false;
+  async awaitRetry(): Promise<boolean> {
+    const { caller } = this;
+    if (
+      this.#hasAsked &&
+      (await this.#mayRetryAtOnce(this.#bid!)) &&
+      this.#immediateRetries++ < MAX_IMMEDIATE_RETRIES
+    )
+      return true;
+    if (caller.remainingWaitMs() > 0) {
+      await this.#wait();
+      this.#immediateRetries = 0;
     }
-    // The leader has the first choice.
-    free.areShort = true;
-    // A grace period applies to all permits.
-    const isInGrace = graceLeftMs(verdicts, this.#context.quorum) > 0;
-    if (isInGrace || !(await (wasTaken ? this.#findPermit() : this.#findPermitAfterFailure()))) {
-      this.#permitScanCount = 0;
-      this.#hasWaited = true;
-      return false;
+    return (
+      caller.remainingWaitMs() > 0 ||
+      (this.#immediateRetries++ < MAX_IMMEDIATE_RETRIES && (await this.#awaitLastOffer()))
+    );
+  }
+
+  takeHandedOverLock(): RoundRunner | undefined {
+    const [offer] = this.#offers;
+    const won = offer?.bid.accept(offer);
+    if (won !== undefined) this.#offers.shift();
+    return won;
+  }
+
+  findBlocker(): Caller | undefined {
+    return this.#hasAsked ? undefined : this.#queue.line.first?.caller;
+  }
+
+  /** The older callers in this process already have their permits, but may not have heard yet. They start first. */
+  async accept(won: RoundRunner): Promise<RoundRunner | undefined> {
+    const { caller } = this;
+    const { line } = this.#queue;
+    this.#won = won;
+    if (!this.#waits || line.first === this || line.isThrottled) return won;
+    await caller.sleep(Math.min(this.#timeoutMs, caller.remainingWaitMs()), wakerOf(this.#isFirst.whenOpen));
+    if (won.ballot.elapsedMs < won.ballot.budgetMs) return won;
+    won.decline();
+    this.#won = undefined;
+    return undefined;
+  }
+
+  onFirst(): void {
+    this.#isFirst.open();
+  }
+
+  onFinished(acquired: RoundRunner | undefined): void {
+    this.#isFinished = true;
+    this.#retireBid();
+    if (acquired === undefined) this.#won?.decline();
+    if (this.#waits) this.#queue.line.remove(this, acquired !== undefined);
+    const leave = () => this.#queue.removeUser(this, acquired?.claim.slot);
+    if (acquired === undefined) leave();
+    else this.turn = { ...NO_TURN, leave };
+  }
+
+  /** The longest wait for an answer or a message that should be on its way. */
+  get #timeoutMs(): number {
+    return instanceTimeoutOf(this.caller.context.settings, this.caller.options.ttlMs);
+  }
+
+  /**
+   * If the other instances dispute a permit, its release usually hasn't reached them yet, so the caller tries it once more.
+   * After that, it is the coordinator that has missed a grant.
+   */
+  #chooseSlots(): readonly number[] {
+    const disputed = this.#disputedSlots;
+    if (this.#bid?.vote?.kind === 'granted' && this.caller.splitVoteCount > 0) {
+      const slot = this.#bid.params.slots[0]!;
+      if (disputed.push(slot) === 1) return [slot];
     }
-    free.areShort = !wasTaken;
-    this.#member?.group.admitWaiting();
-    return true;
+    const slots = this.#queue.chooseSlots(this.#bid?.isQueued === true);
+    const undisputed = slots.filter((slot) => !disputed.includes(slot));
+    return undisputed.length > 0 ? undisputed : slots;
   }
 
-  onFinished(isAcquired: boolean): void {
-    this.heldBack?.release();
-    if (!isAcquired || this.#member === undefined) return;
-    const { isLeader, group } = this.#member;
-    if (isLeader) this.#freePermits.areShort = false;
-    // A permit that was free at once suggests that there are more. One that was handed over doesn't.
-    if (!this.#hasWaited && this.#freePermits.isEmpty && group.waitingCount > 0) this.#scanForOthers();
+  /** @param takenOver the offer that the bid has claimed */
+  #onAnswer(bid: Bid, answer: unknown, takenOver: Offer | undefined): void {
+    const { vote, params } = bid;
+    const words = hasKeyword(answer, 'held') ? answer : undefined;
+    if (takenOver === undefined) this.#queue.setSaturated(words?.includes('offer') === false);
+    else if (vote?.kind !== 'granted') this.#decline(takenOver);
+    if (vote !== undefined && isUnavailableVote(vote))
+      this.#queue.onInstanceFailed(params.coordinator, vote.kind === 'quarantined' ? vote.leftMs : 0);
+    else if (bid.isQueued && !this.#isFinished)
+      this.#queue.onQueued(
+        words?.includes('first') === true && params.slots.length < this.caller.options.permits,
+      );
   }
 
-  /** Finds the leader another permit, after the last one was taken. */
-  async #findPermit(): Promise<boolean> {
-    if (this.#permitScanCount++ < MAX_PERMIT_SCANS) {
-      const scanned = this.#scan();
-      await this.heldBack?.waitForYounger(scanned);
-      if (this.#takeYoungerPermit()) return true;
-      await scanned;
+  #onOffer(offer: Offer): void {
+    if (this.#isFinished) this.#decline(offer);
+    else this.#offers.push(offer);
+    this.wakeFlag.set();
+  }
+
+  #decline({ bid, slot }: Offer): void {
+    const used = this.#won?.claim;
+    if (used?.value !== bid.params.value || used.slot !== slot) bid.decline(slot);
+  }
+
+  /** @param nextCoordinator the instance on which the next bid replaces this one in the queue */
+  #retireBid(nextCoordinator?: number): void {
+    if (this.#bid === undefined) return;
+    if (this.#bid.params.coordinator !== nextCoordinator) this.#bid.leaveQueue();
+    for (const offer of this.#offers.splice(0)) this.#decline(offer);
+    this.#queue.retire(this.#bid);
+  }
+
+  /** Whether a refused bid has shown how to get a permit without waiting for a release. */
+  async #mayRetryAtOnce(bid: Bid): Promise<boolean> {
+    const { caller } = this;
+    const { coordinator, slots } = bid.params;
+    if (caller.describeOutage() !== undefined || caller.unavailableReason === 'too-late') return false;
+    // The other instances may have decided the round.
+    if (bid.vote === undefined) await caller.sleep(this.#timeoutMs, wakerOf(bid.answered.whenOpen));
+    if (bid.vote === undefined) this.#queue.onInstanceFailed(coordinator);
+    if (this.#offers.length > 0 || this.#queue.coordinator.choose() !== coordinator) return true;
+    if (bid.vote?.kind === 'granted') return true;
+    return !bid.isQueued && slots.length < caller.options.permits && this.#queue.sweep();
+  }
+
+  async #wait(): Promise<void> {
+    const { caller, wakeFlag } = this;
+    if (this.#hasAsked && !this.#bid?.isQueued) {
+      this.#queue.line.setWindow(1);
+      return areClientsReconnecting(caller.context)
+        ? caller.awaitReconnect()
+        : caller.pause({ waker: wakeFlag });
     }
-    return this.#takeYoungerPermit() || this.#takeFreePermit();
+    // The callers renew their places at the same moment, so that their requests are batched.
+    const phaseMs =
+      (caller.context.settings.world.monotonicMs() + MAX_POLL_INTERVAL_MS / 2) % MAX_POLL_INTERVAL_MS;
+    await caller.sleep(Math.min(1.5 * MAX_POLL_INTERVAL_MS - phaseMs, caller.remainingWaitMs()), wakeFlag);
   }
 
-  /** Like `#findPermit`, after any other refusal. Another permit is unlikely to help then, so younger callers keep theirs. */
-  async #findPermitAfterFailure(): Promise<boolean> {
-    if (this.#permitScanCount++ >= MAX_PERMIT_SCANS) return false;
-    await this.#scan();
-    return this.#takeFreePermit();
-  }
-
-  #takeYoungerPermit(): boolean {
-    return this.#choose(this.heldBack?.takeFromYounger());
-  }
-
-  #takeFreePermit(): boolean {
-    return this.#choose(this.#freePermits.take());
-  }
-
-  #choose(slot: number | undefined): boolean {
-    this.#permitIndex = slot ?? this.#permitIndex;
-    return slot !== undefined;
-  }
-
-  #scanForOthers(): void {
-    if (!this.#freePermits.areShort) void this.#scan();
-  }
-
-  #scan(): Promise<void> {
-    return this.#freePermits.scan().then(() => this.#member?.group.admitWaiting());
+  /**
+   * Leaves the queue, and resolves to true if a permit was already on its way. Under overload, the first waiter is always
+   * about to give up, so permits that were sent back would never be used.
+   */
+  async #awaitLastOffer(): Promise<boolean> {
+    if (this.#offers.length === 0 && this.#bid?.isQueued && !areClientsClosed(this.caller.context)) {
+      this.wakeFlag.clear();
+      this.#bid.leaveQueue(this.wakeFlag.set);
+      await this.caller.sleep(this.#timeoutMs, this.wakeFlag);
+    }
+    return this.#offers.length > 0;
   }
 }

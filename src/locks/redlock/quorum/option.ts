@@ -82,7 +82,7 @@ export interface LockOptions {
    */
   readonly shared?: boolean;
   /**
-   * Makes the resource a semaphore with this many permits, from 1 to 128, and acquires one of them. All callers must
+   * Makes the resource a semaphore with this many permits, from 1 to 1,000, and acquires one of them. All callers must
    * pass the same number. Permits and ordinary locks on the same name don't exclude each other. Without this option,
    * the lock is a mutex.
    */
@@ -276,8 +276,8 @@ export interface ResolvedLockOptions {
   readonly maxHoldMs: number;
 }
 
-/** The maximum number of permits for one semaphore. Each permit needs a key, and a channel while clients wait. */
-export const MAX_PERMITS = 128;
+/** The maximum number of permits for one semaphore. A sweep reads them all in one script call. */
+export const MAX_PERMITS = 1_000;
 /** The maximum number of resources in one lock. */
 export const MAX_RESOURCES = 256;
 /** The longest resource name, in characters. */

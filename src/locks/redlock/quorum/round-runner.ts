@@ -24,14 +24,7 @@ import {
   type RoundEffect,
 } from '../core/round.ts';
 import type { Lease } from '../core/validity.ts';
-import {
-  type HandOver,
-  holderValueIn,
-  isUnavailableVote,
-  parseExtensionVote,
-  parseVote,
-  type Vote,
-} from '../core/vote.ts';
+import { holderValueIn, isUnavailableVote, parseExtensionVote, parseVote, type Vote } from '../core/vote.ts';
 import type { Verdict } from '../failure/error.ts';
 import { type BlockingHolder, parseHolder } from '../failure/holder.ts';
 import type { AnswerListener } from '../instance/request-batcher.ts';
@@ -54,6 +47,9 @@ export interface RoundParams extends BallotParams {
   /** Called for each grant, also after the round has been decided. */
   readonly onGrant?: (instance: number) => void;
 }
+
+/** The parameters that a caller sets, whatever the kind of lock. */
+export type RoundTerms = Pick<RoundParams, 'minValidityMs' | 'cancellation' | 'maxReplyWaitMs'>;
 
 /** An unanswered request is resent after this many instance timeouts. The threshold then doubles each time. */
 const TIMEOUTS_BEFORE_FIRST_RESEND = 3;
@@ -95,7 +91,7 @@ export class RoundRunner implements TimedOperation {
   constructor(context: QuorumContext, params: RoundParams, ballot = new Ballot(context, params)) {
     this.#context = context;
     this.#params = params;
-    this.claim = params.request.claim;
+    this.claim = ballot.claim;
     this.ballot = ballot;
   }
 
@@ -187,21 +183,28 @@ export class RoundRunner implements TimedOperation {
 
   /** Like `run`, but with a callback. If the round is lost, the callback runs before the releases are sent. */
   start(onDecided: () => void): void {
-    const { cancellation, instancesToAsk, request } = this.#params;
-    const { batchers, quorum } = this.#context;
+    const { cancellation, instancesToAsk } = this.#params;
+    const { instances, votes } = this.#context.quorum;
     this.#onDecided = onDecided;
-    for (let i = 0; i < instancesToAsk.length; i++)
-      batchers[instancesToAsk[i]!]?.send(request, this.#onAnswer);
+    for (let i = 0; i < instancesToAsk.length; i++) this.#ask(instancesToAsk[i]!);
     this.#removeCancelListener = cancellation?.onCancel(() => this.#cancel());
-    this.#scheduleReplyTimeout(this.lease.since.monotonicMs, instancesToAsk.length < quorum.instances);
+    // A coordinator that is asked alone gets the full timeout.
+    const hasSpares = instancesToAsk.length < instances && instancesToAsk.length >= votes;
+    this.#scheduleReplyTimeout(this.lease.since.monotonicMs, hasSpares);
+  }
+
+  #ask(instance: number): void {
+    const { request, coordinator } = this.#params;
+    const own = instance === coordinator?.instance ? coordinator.request : request;
+    this.#context.batchers[instance]?.send(own, this.#onAnswer);
   }
 
   /**
    * Returns a won round if the grants that releases have handed over to this round's request are enough. They aren't if
    * this round has resent its request or has sent a release.
    */
-  acceptHandOver(grants: ReadonlyMap<number, HandOver>): RoundRunner | undefined {
-    const ballot = this.#pendingReleases === undefined ? this.ballot.acceptHandOver(grants) : undefined;
+  acceptHandOver(...handOver: Parameters<Ballot['acceptHandOver']>): RoundRunner | undefined {
+    const ballot = this.#pendingReleases === undefined ? this.ballot.acceptHandOver(...handOver) : undefined;
     return (
       ballot &&
       new RoundRunner(this.#context, { ...this.#params, instancesToAsk: this.askedInstances }, ballot)
@@ -217,6 +220,9 @@ export class RoundRunner implements TimedOperation {
   }
 
   #cancel(): void {
+    // The caller won't ask again, so a grant that it gives up must go to the next waiter.
+    if (this.#params.request.isAcquisition)
+      this.pendingReleases.undoRequest ??= releaseRequest(this.claim, 'waiters', this.#params.request.ttlMs);
     this.#runEffects(this.ballot.phase, this.ballot.step({ kind: 'cancel' }));
     this.#releaseUnanswered();
   }
@@ -277,7 +283,7 @@ export class RoundRunner implements TimedOperation {
     // The request or its reply may have been lost. Resending is safe, because the scripts are idempotent.
     this.round.instanceStates.forEach(({ kind }, instance) => {
       if (kind === 'raising') this.#raiseFencingCounter(instance, this.round.token);
-      else if (kind === 'asked') this.#context.batchers[instance]?.send(this.#params.request, this.#onAnswer);
+      else if (kind === 'asked') this.#ask(instance);
     });
   }
 
@@ -336,7 +342,7 @@ export class RoundRunner implements TimedOperation {
 
   /** @param before the round's phase before the event that had these effects */
   #runEffects(before: Round['phase'], effects: readonly RoundEffect[]): void {
-    const { batchers, sharedTimer, settings } = this.#context;
+    const { sharedTimer, settings } = this.#context;
     for (let i = 0; i < effects.length; i++) {
       const effect = effects[i]!;
       if (effect.kind === 'decide') {
@@ -344,7 +350,7 @@ export class RoundRunner implements TimedOperation {
         this.#removeCancelListener?.();
         this.#onDecided?.();
       } else if (effect.kind === 'ask') {
-        batchers[effect.instance]?.send(this.#params.request, this.#onAnswer);
+        this.#ask(effect.instance);
         this.#scheduleReplyTimeout(settings.world.monotonicMs(), false);
       } else if (effect.kind === 'raise') this.#raiseFencingCounter(effect.instance, effect.token);
       else if (before !== 'lost') this.#undoGrant(effect.instance);

@@ -13,6 +13,7 @@
  * Local callers always react faster than other processes. To avoid starving those, the lock is passed on locally only
  * as many times as there were waiters when this process got it. Then the process yields once.
  */
+import type { Verdict } from '../failure/error.ts';
 import type { BlockingHolder } from '../failure/holder.ts';
 
 /**
@@ -33,6 +34,8 @@ export interface TurnHolder {
   verify?(): void;
   /** Returns the lock's holder, as far as it is known. */
   describeHolder(): BlockingHolder | undefined;
+  /** Returns the instances' answers if an outage, rather than a holder, keeps this caller from the lock. */
+  describeOutage?(): readonly Verdict[] | undefined;
 }
 
 /** Callers that share one place in the queue. */
@@ -123,11 +126,11 @@ export class LocalQueue {
     for (const resource of resources) this.#turnsByResource.get(resource)?.holder?.verify?.();
   }
 
-  /** Returns who holds one of these resources, as far as the callers whose turn it is know. */
-  findHolder(resources: readonly string[]): BlockingHolder | undefined {
+  /** Returns a caller whose turn it is at one of these resources, and who knows why they are unavailable. */
+  findBlocker(resources: readonly string[]): TurnHolder | undefined {
     return resources
-      .map((resource) => this.#turnsByResource.get(resource)?.holder?.describeHolder())
-      .find(Boolean);
+      .map((resource) => this.#turnsByResource.get(resource)?.holder)
+      .find((holder) => holder?.describeHolder() ?? holder?.describeOutage?.());
   }
 
   /**

@@ -16,7 +16,7 @@ const MIN_GRACE_POLL_INTERVAL_MS = 100;
 /** The limits of one caller's wait. */
 export interface WaitLimits {
   readonly cancellation: Cancellation;
-  remainingMs(): number;
+  remainingWaitMs(): number;
 }
 
 export class Outage implements Waker {
@@ -30,18 +30,24 @@ export class Outage implements Waker {
   }
 
   /** Resolves when enough clients are connected for a quorum, or the caller's wait is over. */
-  async untilReconnected({ cancellation, remainingMs }: WaitLimits): Promise<void> {
+  async untilReconnected(limits: WaitLimits): Promise<void> {
+    const { cancellation } = limits;
     // Not every client reports that it has been closed, so check from time to time.
-    while (areClientsReconnecting(this.#context) && remainingMs() > 0 && !cancellation.isCancelled) {
+    while (
+      areClientsReconnecting(this.#context) &&
+      limits.remainingWaitMs() > 0 &&
+      !cancellation.isCancelled
+    ) {
       // A pool doesn't report that it has reconnected, so only a probe can end this wait.
       for (const batcher of this.#context.batchers) batcher.probeWhileReconnecting();
-      await this.#sleep(Math.min(remainingMs(), MAX_POLL_INTERVAL_MS), cancellation);
+      await this.#sleep(Math.min(limits.remainingWaitMs(), MAX_POLL_INTERVAL_MS), cancellation);
     }
   }
 
   /** Resolves when the known grace period has ended, it is the caller's turn to poll, or its wait is over. */
-  async untilGracePoll({ cancellation, remainingMs }: WaitLimits): Promise<void> {
-    while (remainingMs() > 0 && !cancellation.isCancelled) {
+  async untilGracePoll(limits: WaitLimits): Promise<void> {
+    const { cancellation } = limits;
+    while (limits.remainingWaitMs() > 0 && !cancellation.isCancelled) {
       const nowMs = this.#context.settings.world.monotonicMs();
       if (nowMs >= this.#graceEndsAtMs) return;
       if (nowMs - this.#gracePolledAtMs >= MIN_GRACE_POLL_INTERVAL_MS) {
@@ -49,7 +55,7 @@ export class Outage implements Waker {
         return;
       }
       await this.#sleep(
-        Math.min(remainingMs(), this.#graceEndsAtMs - nowMs, MAX_POLL_INTERVAL_MS),
+        Math.min(limits.remainingWaitMs(), this.#graceEndsAtMs - nowMs, MAX_POLL_INTERVAL_MS),
         cancellation,
       );
     }

@@ -6,10 +6,6 @@
  * The caller treats these hand-over messages as votes on its last request (see `Ballot.acceptHandOver`). If they aren't enough,
  * for example because a message was lost or instances chose different waiters, the caller sends a new request with a new
  * lock value. That request takes over any grants that were made to the previous value.
- *
- * The permits of a semaphore share one queue, so an instance may offer the caller another permit than the one it asked
- * for. That is no vote: the next request asks for that permit, and takes the offer over. All other offers are released,
- * which passes them to the next waiter.
  */
 import type { Timer } from '../../../base/world.ts';
 import type { ResourceKeys } from '../core/key.ts';
@@ -23,7 +19,7 @@ import {
 } from '../core/request.ts';
 import { type HandOver, parseHandOver } from '../core/vote.ts';
 import type { QuorumContext } from '../quorum/quorum-context.ts';
-import { type RoundParams, RoundRunner } from '../quorum/round-runner.ts';
+import { RoundRunner, type RoundTerms } from '../quorum/round-runner.ts';
 import type { ReleaseFeed } from './release-feed.ts';
 
 /**
@@ -36,7 +32,7 @@ const HAND_OVER_QUORUM_TIMEOUT_MS = 20;
  * How long a queued caller waits when an instance tells it to retry later. The delay lets waiters that can't join the
  * queue, such as readers, go first.
  */
-const YIELD_DELAY_MS = 5;
+export const YIELD_DELAY_MS = 5;
 
 /** Returns a client's *inbox*: the channel on which instances send it messages about one lock. */
 export function inboxChannelOf({ channel }: ResourceKeys, client: string): string {
@@ -44,12 +40,9 @@ export function inboxChannelOf({ channel }: ResourceKeys, client: string): strin
 }
 
 export interface QueueEntryParams {
-  /** The keys of the mutex, or of each permit. */
-  readonly keys: readonly ResourceKeys[];
+  readonly keys: ResourceKeys;
   readonly clientId: string;
   readonly releaseFeed: ReleaseFeed;
-  /** The caller's rank in the queue. By default, it is the time at which the caller joins. */
-  readonly ticket: number | undefined;
   readonly ttlMs: number;
   /** Wakes the waiting caller, so that it takes the lock or asks again. */
   readonly wake: () => void;
@@ -63,10 +56,6 @@ export class QueueEntry {
   readonly #ticket: number;
   /** The grants for the last request, by instance. */
   readonly #grants = new Map<number, HandOver>();
-  /** The permit that each instance has granted to the last request, or reserved for it. */
-  readonly #offeredSlots = new Map<number, number>();
-  /** Whether an instance may have offered a permit without the caller hearing of it. */
-  #mayHaveMissedOffer = false;
   #lastRound: RoundRunner | undefined;
   /** The instances to which the last request was sent at once. */
   #askedInstances: readonly number[] = [];
@@ -76,69 +65,42 @@ export class QueueEntry {
   constructor(context: QuorumContext, params: QueueEntryParams) {
     this.#context = context;
     this.#params = params;
-    this.#ticket = params.ticket ?? context.settings.world.nowMicros();
+    this.#ticket = context.settings.world.nowMicros();
   }
 
   /**
    * Creates a round whose request takes or renews the caller's place in the queue. The instances that it asks
    * include all those where the previous request is queued.
-   * @param wantedSlot the permit to ask for unless another one is on offer; undefined for a mutex
    */
-  createRound(
-    value: NewValue,
-    terms: Omit<RoundParams, 'request' | 'instancesToAsk'>,
-    wantedSlot?: number,
-  ): RoundRunner {
+  createRound(value: NewValue, terms: RoundTerms): RoundRunner {
     const { instanceSelector, tokenHints } = this.#context;
     const { keys, ttlMs, clientId, releaseFeed } = this.#params;
-    const slot = wantedSlot === undefined ? undefined : (this.#mostOfferedSlot() ?? wantedSlot);
     const instancesToAsk = [
       ...new Set([
-        ...instanceSelector.selectForQueue(keys[0]!.lock),
+        ...instanceSelector.selectForQueue(keys.lock),
         ...this.#queuedInstances(),
-        ...this.#offeredSlots.keys(),
+        ...this.#grants.keys(),
       ]),
     ];
     this.#releasePreviousValue();
-    this.#declineOffers(slot);
     this.#previousLockValue = this.#lastRound?.claim.value ?? '-';
     this.#forgetGrants();
-    const hint = tokenHints.highest;
-    const claim = { resources: [keys[slot ?? 0]!], value, ...(slot !== undefined && { slot }) };
-    const request = waitRequest(claim, ttlMs, hint, this.#position());
+    const request = waitRequest({ resources: [keys], value }, ttlMs, tokenHints.highest, this.#position());
+    const onAnswer = releaseFeed.followRequest(inboxChannelOf(keys, clientId));
     this.#askedInstances = instancesToAsk;
-    const onAnswer = releaseFeed.followRequest(inboxChannelOf(claim.resources[0]!, clientId));
     this.#lastRound = new RoundRunner(this.#context, { ...terms, request, instancesToAsk, onAnswer });
     return this.#lastRound;
   }
 
-  /** Handles a message in the client's inbox. @param slot the permit whose inbox it is, or 0 for a mutex */
-  onMessage(message: string, instance: number, slot: number): void {
+  /** Handles a message in the client's inbox. */
+  onMessage(message: string, instance: number): void {
     const { keys, wake, onOrphanedGrant } = this.#params;
-    const claim = this.#lastRound?.claim;
     const handOver = parseHandOver(message);
-    const isRequested = slot === (claim?.slot ?? 0);
     if (message === 'later') this.#timer ??= this.#context.settings.world.setTimer(wake, YIELD_DELAY_MS);
-    else if (handOver === undefined) {
-      if (claim?.slot === undefined) wake();
-      else this.#addOffer(instance, slot);
-      // The message doesn't say which request the permit is reserved for. Nobody would take it over from the previous one.
-      if (!isRequested && this.#previousLockValue !== '-')
-        this.#release({ resources: [keys[slot]!], value: this.#previousLockValue }, instance);
-    } else if (handOver.value === claim?.value) {
-      this.#context.tokenHints.recordToken(handOver.token);
-      if (isRequested) this.#grants.set(instance, handOver);
-      this.#addOffer(instance, slot);
-    } else if (
-      !isRequested ||
-      handOver.value !== this.#previousLockValue ||
-      !this.#askedInstances.includes(instance)
-    )
-      onOrphanedGrant(keys[slot]!, message, instance);
-  }
-
-  onMissedMessages(): void {
-    this.#mayHaveMissedOffer = true;
+    else if (handOver === undefined) wake();
+    else if (handOver.value === this.#lastRound?.claim.value) this.#addGrant(instance, handOver);
+    else if (handOver.value !== this.#previousLockValue || !this.#askedInstances.includes(instance))
+      onOrphanedGrant(keys, message, instance);
   }
 
   /**
@@ -148,7 +110,6 @@ export class QueueEntry {
   takeHandedOverLock(): RoundRunner | undefined {
     const won = this.#grants.size > 0 ? this.#lastRound?.acceptHandOver(this.#grants) : undefined;
     if (won === undefined) return undefined;
-    this.#declineOffers(won.claim.slot);
     this.#lastRound = won;
     this.#forgetGrants();
     return won;
@@ -164,41 +125,13 @@ export class QueueEntry {
       this.#forgetGrants();
       return;
     }
-    const instances = new Set([...this.#queuedInstances(), ...(isAcquired ? [] : this.#offeredSlots.keys())]);
-    // The subscriptions are about to close, so nobody would hear of an offer that is on its way.
-    this.#mayHaveMissedOffer ||= this.#context.cancellations.isClosed;
+    const instances = new Set([...this.#queuedInstances(), ...(isAcquired ? [] : this.#grants.keys())]);
     this.#releasePreviousValue();
     for (const instance of instances) {
       this.#context.batchers[instance]?.send(leaveQueueRequest(runner.claim, this.#position()), () => {});
       if (!isAcquired) this.#release(runner.claim, instance);
     }
-    this.#declineOffers(runner.claim.slot);
     this.#forgetGrants();
-  }
-
-  /** Releases every permit that may be on its way to a caller that has left without one. */
-  declineUnheardOffers(): void {
-    const claim = this.#lastRound?.claim;
-    if (claim === undefined) return;
-    for (const value of [claim.value, this.#previousLockValue].filter((each) => each !== '-'))
-      for (const instance of this.#askedInstances)
-        for (const keys of this.#params.keys) this.#release({ resources: [keys], value }, instance);
-  }
-
-  /** Releases the permits, other than `keptSlot`, that instances have given to the last request or may have. */
-  #declineOffers(keptSlot: number | undefined): void {
-    const claim = this.#lastRound?.claim;
-    if (claim?.slot === undefined) return;
-    const decline = (instance: number, slot: number) => {
-      if (slot !== keptSlot)
-        this.#release({ resources: [this.#params.keys[slot]!], value: claim.value }, instance);
-    };
-    for (const [instance, slot] of this.#offeredSlots) decline(instance, slot);
-    if (!this.#mayHaveMissedOffer) return;
-    this.#mayHaveMissedOffer = false;
-    for (const instance of this.#queuedInstances())
-      if (!this.#offeredSlots.has(instance))
-        for (const slot of this.#params.keys.keys()) decline(instance, slot);
   }
 
   #release(claim: Claim, instance: number): void {
@@ -224,23 +157,17 @@ export class QueueEntry {
         this.#context.batchers[instance]?.send(request, () => {});
   }
 
-  #addOffer(instance: number, slot: number): void {
-    const { quorum, settings } = this.#context;
+  #addGrant(instance: number, grant: HandOver): void {
+    const { quorum, settings, tokenHints } = this.#context;
     const { wake } = this.#params;
-    this.#offeredSlots.set(instance, slot);
-    if (this.#offeredSlots.size >= quorum.votes) wake();
+    tokenHints.recordToken(grant.token);
+    this.#grants.set(instance, grant);
+    if (this.#grants.size >= quorum.votes) wake();
     else this.#timer ??= settings.world.setTimer(wake, HAND_OVER_QUORUM_TIMEOUT_MS);
-  }
-
-  #mostOfferedSlot(): number | undefined {
-    const slots = [...this.#offeredSlots.values()];
-    const countOf = (slot: number) => slots.filter((other) => other === slot).length;
-    return slots.toSorted((a, b) => countOf(b) - countOf(a))[0];
   }
 
   #forgetGrants(): void {
     this.#grants.clear();
-    this.#offeredSlots.clear();
     this.#timer?.cancel();
     this.#timer = undefined;
   }

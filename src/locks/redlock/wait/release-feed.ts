@@ -16,8 +16,6 @@ const IDLE_CHANNEL_TIMEOUT_MS = 5_000;
  * again. That is enough for one of them to complete a round.
  */
 const YIELD_AFTER_RELEASE_MS = 3;
-/** A message that has been published is expected to arrive within this time. */
-const MAX_MESSAGE_DELAY_MS = 250;
 /** The most locks for which a recent contended release is remembered. */
 const MAX_CONTENDED_LOCKS = 256;
 /** A server behind a proxy may never see a subscriber, so the pause between attempts to move one doubles up to this. */
@@ -40,7 +38,6 @@ export class ReleaseFeed {
   readonly #context: QuorumContext;
   readonly #channels = new Map<string, ReleaseChannel>();
   readonly #closeTimers = new Map<string, Timer>();
-  readonly #closeCallbacks = new Map<() => void, Timer>();
   /**
    * The time at which this process last released each lock that other processes were waiting for. The map is keyed by
    * the name of the lock's first channel.
@@ -64,6 +61,14 @@ export class ReleaseFeed {
   /** Whether a quorum has confirmed a subscription to this channel. */
   isOpen(name: string): boolean {
     return (this.#channels.get(name)?.confirmedCount ?? 0) >= this.#context.quorum.votes;
+  }
+
+  has(name: string): boolean {
+    return this.#channels.has(name);
+  }
+
+  isOpenOn(name: string, instance: number): boolean {
+    return this.#channels.get(name)?.isConfirmedBy(instance) ?? false;
   }
 
   /**
@@ -117,11 +122,10 @@ export class ReleaseFeed {
    * failover. The subscriptions then follow the requests.
    */
   followRequest(inbox: string): AnswerListener {
-    const channel = this.#channels.get(inbox);
-    const wasConfirmed = this.#context.allInstances.map((instance) => channel?.isConfirmedBy(instance));
+    const wasConfirmed = this.#context.allInstances.map((instance) => this.isOpenOn(inbox, instance));
     return (answer, instance) => {
       const isUnheard = hasKeyword(answer, 'held') && answer.includes('unheard');
-      if (isUnheard && wasConfirmed[instance] && channel?.isConfirmedBy(instance))
+      if (isUnheard && wasConfirmed[instance] && this.isOpenOn(inbox, instance))
         this.#moveSubscriptions(instance);
     };
   }
@@ -144,19 +148,8 @@ export class ReleaseFeed {
     this.#contendedReleaseAtMs.set(name, this.#context.settings.world.monotonicMs());
   }
 
-  /** Calls back if the feed is closed so soon that it may miss a message that is on its way now. */
-  ifClosedSoon(callback: () => void): void {
-    const forget = () => void this.#closeCallbacks.delete(callback);
-    this.#closeCallbacks.set(callback, this.#context.settings.world.setTimer(forget, MAX_MESSAGE_DELAY_MS));
-  }
-
   /** Closes all subscriptions. */
   close(): void {
-    for (const [callback, timer] of this.#closeCallbacks) {
-      timer.cancel();
-      callback();
-    }
-    this.#closeCallbacks.clear();
     for (const name of [...this.#channels.keys()]) this.#close(name);
   }
 

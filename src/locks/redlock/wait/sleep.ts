@@ -1,4 +1,5 @@
 /** Waits until a time has passed, a waker fires or the call is cancelled, whichever comes first. */
+import { realQueueMicrotask } from '../../../base/event-loop.ts';
 import type { World } from '../../../base/world.ts';
 import type { Cancellation } from '../quorum/cancellation.ts';
 
@@ -8,6 +9,29 @@ type Timers = Pick<World, 'setTimer'>;
 export interface Waker {
   /** Registers `wake` to be called when the wait should end. Returns a function that unregisters it. */
   onWake(wake: () => void): () => void;
+}
+
+/** A waker for one sleeper. It remembers a wake-up that comes between two waits, until it is cleared. */
+export class WakeFlag implements Waker {
+  #isSet = false;
+  #wake: (() => void) | undefined;
+
+  readonly set = (): void => {
+    this.#isSet = true;
+    this.#wake?.();
+  };
+
+  clear(): void {
+    this.#isSet = false;
+  }
+
+  onWake(wake: () => void): () => void {
+    if (this.#isSet) realQueueMicrotask(wake);
+    else this.#wake = wake;
+    return () => {
+      this.#wake = undefined;
+    };
+  }
 }
 
 /** Resolves after `ms`, or earlier because of the waker or the cancellation. Never rejects, and leaves no timer. */

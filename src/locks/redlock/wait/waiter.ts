@@ -3,13 +3,12 @@
  * its *inbox*, on which it is handed the lock or told to retry. All other waiters are woken together by a release on
  * the lock's channel.
  */
-import { realQueueMicrotask } from '../../../base/event-loop.ts';
 import type { ResourceKeys } from '../core/key.ts';
 import type { Verdict } from '../failure/error.ts';
 import type { QuorumContext } from '../quorum/quorum-context.ts';
 import { inboxChannelOf, QueueEntry } from './queue-entry.ts';
 import type { ReleaseFeed, Subscription } from './release-feed.ts';
-import type { Waker } from './sleep.ts';
+import { WakeFlag } from './sleep.ts';
 
 /** The services that all waiters of a quorum share. */
 export interface WaiterServices {
@@ -25,12 +24,13 @@ export interface WaiterParams {
   readonly ttlMs: number;
   /** The channels of the lock's resources. */
   readonly channels: readonly string[];
-  /** The mutex or the permits whose queue the caller may join; undefined for kinds of locks that have none. */
-  readonly queueKeys: readonly ResourceKeys[] | undefined;
-  readonly queueTicket: number | undefined;
+  /** The mutex whose queue the caller may join; undefined for kinds of locks that have none. */
+  readonly queueKeys: ResourceKeys | undefined;
 }
 
-export class Waiter implements Waker {
+export class Waiter {
+  /** Clear it before a round. A wake-up during the round sets it again, so that the next wait ends immediately. */
+  readonly wakeFlag = new WakeFlag();
   readonly #services: WaiterServices;
   readonly #params: WaiterParams;
   #queueEntry: QueueEntry | undefined;
@@ -41,8 +41,6 @@ export class Waiter implements Waker {
    * release.
    */
   #lastReleasedValue = '';
-  #isWoken = false;
-  #wake: (() => void) | undefined;
 
   constructor(services: WaiterServices, params: WaiterParams) {
     this.#services = services;
@@ -70,9 +68,10 @@ export class Waiter implements Waker {
   reuseSubscription(): void {
     const { releaseFeed, clientId } = this.#services;
     const { queueKeys, channels } = this.#params;
+    if (!releaseFeed.isActive || (this.#inboxSubscription ?? this.#broadcastSubscription) !== undefined)
+      return;
     if (queueKeys !== undefined) {
-      if (queueKeys.every((keys) => releaseFeed.isOpen(inboxChannelOf(keys, clientId))))
-        this.#openInbox(queueKeys);
+      if (releaseFeed.isOpen(inboxChannelOf(queueKeys, clientId))) this.#openInbox(queueKeys);
     } else if (channels.every((name) => releaseFeed.isOpen(name))) this.#openBroadcasts();
   }
 
@@ -96,79 +95,47 @@ export class Waiter implements Waker {
     return opened.some(({ isConfirmedByQuorum }) => isConfirmedByQuorum);
   }
 
-  /**
-   * Clears the wake-up flag before a round. A wake-up that arrives during the round sets it again, so that the next
-   * wait ends immediately.
-   */
-  clearWakeFlag(): void {
-    this.#isWoken = false;
-  }
-
-  onWake(wake: () => void): () => void {
-    if (this.#isWoken) realQueueMicrotask(wake);
-    else this.#wake = wake;
-    return () => {
-      this.#wake = undefined;
-    };
-  }
-
   close(isAcquired: boolean): void {
-    const entry = this.#queueEntry;
-    entry?.leave(isAcquired);
-    // Leaving only releases the permit that the caller asked for. The inbox passes any other on, as long as it is open.
-    if (entry !== undefined && !isAcquired && this.#params.queueKeys!.length > 1)
-      this.#services.releaseFeed.ifClosedSoon(() => entry.declineUnheardOffers());
+    this.#queueEntry?.leave(isAcquired);
     this.#inboxSubscription?.close();
     this.#broadcastSubscription?.close();
   }
 
-  /** Each permit has an inbox of its own, which tells the caller which one a message is about. */
-  #openInbox(keys: readonly ResourceKeys[]): Subscription {
+  #openInbox(keys: ResourceKeys): Subscription {
     const { releaseFeed, clientId, onOrphanedGrant } = this.#services;
-    const inboxes = keys.map((each) => inboxChannelOf(each, clientId));
-    const stray = (message: string, instance: number, inbox: string) =>
-      onOrphanedGrant(keys[inboxes.indexOf(inbox)]!, message, instance);
-    const onMessage = (message: string, instance: number, inbox: string) =>
+    const stray = (message: string, instance: number) => onOrphanedGrant(keys, message, instance);
+    const onMessage = (message: string, instance: number) =>
       this.#queueEntry === undefined
-        ? stray(message, instance, inbox)
-        : this.#queueEntry.onMessage(message, instance, inboxes.indexOf(inbox));
-    const onMissedMessages = () => {
-      this.#queueEntry?.onMissedMessages();
-      this.wakeUp();
-    };
-    this.#inboxSubscription = releaseFeed.subscribe(inboxes, { onMessage, onMissedMessages }, stray);
+        ? stray(message, instance)
+        : this.#queueEntry.onMessage(message, instance);
+    const listener = { onMessage, onMissedMessages: this.wakeFlag.set };
+    this.#inboxSubscription = releaseFeed.subscribe([inboxChannelOf(keys, clientId)], listener, stray);
     return this.#inboxSubscription;
   }
 
   #openBroadcasts(): Subscription {
     const onMessage = (value: string) => {
-      if (value !== this.#lastReleasedValue) this.wakeUp();
+      if (value !== this.#lastReleasedValue) this.wakeFlag.set();
       this.#lastReleasedValue = value;
     };
     this.#broadcastSubscription = this.#services.releaseFeed.subscribe(this.#params.channels, {
       onMessage,
-      onMissedMessages: this.wakeUp,
+      onMissedMessages: this.wakeFlag.set,
     });
     return this.#broadcastSubscription;
   }
 
   #createQueueEntry(): QueueEntry | undefined {
     const { context, clientId, releaseFeed, onOrphanedGrant } = this.#services;
-    const { queueKeys: keys, queueTicket: ticket, ttlMs } = this.#params;
+    const { queueKeys: keys, ttlMs } = this.#params;
     if (keys === undefined) return undefined;
     return new QueueEntry(context, {
       keys,
       clientId,
       releaseFeed,
-      ticket,
       ttlMs,
-      wake: this.wakeUp,
+      wake: this.wakeFlag.set,
       onOrphanedGrant,
     });
   }
-
-  readonly wakeUp = (): void => {
-    this.#isWoken = true;
-    this.#wake?.();
-  };
 }

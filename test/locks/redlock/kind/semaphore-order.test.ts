@@ -64,8 +64,7 @@ it('each process gets its permits in the order of its calls, whatever the rivals
     if (value instanceof Error) throw value;
     for (const { called, served } of processes) expect(served).toEqual(called);
     expect(maxHolders).toBeLessThanOrEqual(permits);
-    // A server may have reserved a permit, for a second, for a caller that was just leaving the queue.
-    await advanceTime(trueClock, 1_200, 10);
+    await advanceTime(trueClock, 100, 10);
     expect(countStored(nodes)).toBe(0);
   });
   await fc.assert(property, { seed: Number(SEED), numRuns: quickOrFull(10, 1_000) });
@@ -112,7 +111,8 @@ describe.each([1, 3])('on %i servers', (servers) => {
       );
       const served: Lock[] = [];
       for (const call of calls) call.then((lock) => served.push(lock)).catch(() => {});
-      await advanceTime(trueClock, ROUND_TRIP_MS, ROUND_TRIP_MS);
+      // On a quorum, the caller that claims the rival's permit needs a second round for the one that it is offered.
+      await advanceTime(trueClock, (servers === 1 ? 1 : 2) * ROUND_TRIP_MS, ROUND_TRIP_MS);
       expect(served).toHaveLength(permits - 1);
     },
   );

@@ -2,12 +2,14 @@
 import { describe, expect, it } from 'vitest';
 import type { Instance } from '../../../../src/client/instance.ts';
 import type { Lock, LockOptions } from '../../../../src/redlock.ts';
+import { NetworkLink } from '../../../support/redlock/network.ts';
 import {
   advanceTime,
   advanceUntilSettled,
   serviceFixture,
   withDelayedMessages,
 } from '../../../support/redlock/quorum.ts';
+import { RELEASES } from '../released/index.ts';
 
 const PERMITS = 3;
 
@@ -96,6 +98,41 @@ describe.each([1, 3])('with all permits taken on %i servers', (count) => {
     expect(tookMs).toBeLessThanOrEqual(10);
   });
 
+  it("a waiter isn't offered a permit beyond its own number, which goes to the next one", async () => {
+    const { trueClock, held, join, pod } = await taken();
+    const narrow = pod();
+    await join(narrow, { permits: PERMITS - 1 });
+    const { waiting } = await join();
+    await held.find(({ slot }) => slot === PERMITS - 1)?.release();
+    expect(await advanceUntilSettled(trueClock, waiting)).toMatchObject({
+      value: { slot: PERMITS - 1 },
+      tookMs: 0,
+    });
+    expect(narrow.counters.rounds).toBe(1);
+  });
+
+  it('a waiter without pub/sub polls, and keeps no permit from the others', async () => {
+    const { trueClock, held, join, pod } = await taken();
+    const poller = await join(pod({}, ({ subscribe: _, ...instance }) => instance));
+    const { waiting } = await join();
+    await held[0]?.release();
+    expect((await advanceUntilSettled(trueClock, waiting)).tookMs).toBe(0);
+    await held[1]?.release();
+    expect((await advanceUntilSettled(trueClock, poller.waiting)).value).toMatchObject({
+      slot: held[1]?.slot,
+    });
+  });
+
+  it('a permit that is on its way when waitMs runs out is used', async () => {
+    const { trueClock, held, join, pod } = await taken();
+    const { waiting } = await join(
+      pod({}, (instance) => withDelayedMessages(instance, trueClock, () => 30)),
+      { waitMs: 10 },
+    );
+    await held[0]?.release();
+    expect((await advanceUntilSettled(trueClock, waiting)).value).toMatchObject({ isHeld: true });
+  });
+
   it.each([0, 1])('permit %i is recovered if its message is lost with the subscription', async (index) => {
     const { trueClock, held, join, pod, countStored } = await taken();
     const losses: (() => void)[] = [];
@@ -130,8 +167,8 @@ it.each([0, 1])(
     await advanceTime(trueClock, 20, 10);
     let isReplaced = false;
     node.linkBehaviour = (script) => {
-      isReplaced ||= script === 'wait';
-      return script === 'wait' ? { requestDelayMs: 20 } : {};
+      isReplaced ||= script === 'permit';
+      return script === 'permit' ? { requestDelayMs: 20 } : {};
     };
     while (!isReplaced) await advanceTime(trueClock, 10, 10);
     await held[index]?.release();
@@ -147,5 +184,60 @@ it('a free permit takes one request, and so does its release', async () => {
   await locks.using('warm', () => {});
   node.receivedScriptNames.length = 0;
   await locks.using('api', { permits: PERMITS }, () => {});
-  expect(node.receivedScriptNames).toEqual(['acquire', 'release']);
+  expect(node.receivedScriptNames).toEqual(['permit', 'release']);
+});
+
+it("a waiting call's commands don't grow with the number of permits", async () => {
+  const countCommands = async (permits: number) => {
+    const { trueClock, node, pod } = serviceFixture();
+    const rival = pod();
+    await Promise.all(Array.from({ length: permits }, () => rival.acquire('api', { permits })));
+    const link = new NetworkLink(trueClock, node, 1);
+    const waiting = pod({}, () => link.instance).acquire('api', { permits, waitMs: 2_200 });
+    await expect(trueClock.advanceUntil(waiting)).rejects.toMatchObject({ isContention: true });
+    return link.commandCount;
+  };
+  const count = await countCommands(20);
+  expect([count < 15, await countCommands(1_000)]).toEqual([true, count]);
+});
+
+it.each(['lock:', 'permit:7:'])(
+  'each permit is handed over under its own number, with the prefix %s',
+  async (prefix) => {
+    const { trueClock, pod } = serviceFixture();
+    const take = (locks = pod({ prefix })) =>
+      Promise.all(Array.from({ length: 120 }, () => locks.acquire('1{2}', { permits: 120 })));
+    const held = await take();
+    const waiting = take();
+    await advanceTime(trueClock, 2);
+    for (const lock of held) await lock.release();
+    expect((await waiting).map(({ slot }) => slot)).toEqual(held.map(({ slot }) => slot));
+  },
+);
+
+describe.each(['0.7.0', '0.8.0'] as const)('beside version %s', (version) => {
+  it.each([
+    [1, 10_000],
+    [1, 60_000],
+    [3, 10_000],
+  ])(
+    'permits pass between the versions without a pause, on %i servers with a TTL of %i ms',
+    async (servers, ttlMs) => {
+      const { trueClock, nodes, pod } = serviceFixture(servers);
+      const old = new RELEASES[version].Redlock(
+        nodes.map(({ instance }) => instance),
+        { world: trueClock },
+      );
+      const options = { permits: 2, ttlMs };
+      await old.acquire('api', options);
+      let held = await old.acquire('api', options);
+      for (const locks of [pod(), old, pod()]) {
+        const waiting = locks.acquire('api', options);
+        await advanceTime(trueClock, 20);
+        await held.release();
+        held = await trueClock.advanceUntil(waiting, 5);
+        expect(held.isHeld).toBe(true);
+      }
+    },
+  );
 });

@@ -2,6 +2,7 @@
 import type { ResourceKeys } from '../../../../src/locks/redlock/core/key.ts';
 import type { Entry, Host as ScriptHost } from '../../model/machine/server.ts';
 import type { Expiring, Host, Resource, State, Witness } from '../state.ts';
+import { BIDDERS } from './draw.ts';
 
 export const RECORD = 'lock:record';
 const FIELD_NAMES: Readonly<Record<string, string>> = { tokenId: 'token-id', tokenTerm: 'token-term' };
@@ -11,6 +12,10 @@ export function keysOf(name: string, isPlain: boolean): ResourceKeys {
   const [lock, queue] = [isPlain ? name : `lock:{${name}}`, `lock:wait:{${name}}`];
   const [tokenCounter, tombstonePrefix] = [`lock:token:{${name}}`, `lock:gone:{${name}}:`];
   return { resource: name, lock, tokenCounter, queue, tombstonePrefix, channel: isPlain ? queue : lock };
+}
+
+export function inboxOf({ channel, queue }: ResourceKeys, client: string): string {
+  return `${BIDDERS.includes(client) ? queue : channel}:to:${client}`;
 }
 
 export const lineKeysOf = (name: string) => ({
@@ -155,7 +160,7 @@ export function encodeHost(
     channels: resources.flatMap(({ name }) => {
       const { channel } = keysOf(name, isPlain);
       return [
-        ...listeners.clients.map((client) => `${channel}:to:${client}`),
+        ...listeners.clients.map((client) => inboxOf(keysOf(name, isPlain), client)),
         ...new Array(listeners.others).fill(channel),
       ];
     }),

@@ -5,8 +5,9 @@ import * as build from '../../../../src/locks/redlock/core/request.ts';
 import * as spec from '../lock.ts';
 import { line, schedule } from '../queue.ts';
 import { type Admission, admit, inspect } from '../restart.ts';
+import { permit, sweep } from '../semaphore.ts';
 import type { Reply, Resource, Server } from '../state.ts';
-import { type Draw, WAITERS } from './draw.ts';
+import { BIDDERS, type Draw, WAITERS } from './draw.ts';
 import { keysOf, lineKeysOf, scheduleKeyOf } from './encode.ts';
 
 export interface DrawnRequest {
@@ -112,6 +113,21 @@ function drawWait(c: DrawnClaim, draw: Draw): Pair {
   ];
 }
 
+function drawPermit(c: DrawnClaim, draw: Draw): Pair {
+  const [first, ...alternatives] = c.claim.resources;
+  const place = {
+    client: draw.pick(BIDDERS),
+    ticket: draw.pick([1, 2, 6]),
+    previousValue: draw.pick(['-', '-', draw.value(c.resources, 0.8)]),
+    joinsQueue: draw.chance(0.85),
+  };
+  const ttlMs = draw.chance(0.1) ? 0 : c.ttlMs;
+  return [
+    build.permitRequest({ ...c.claim, resources: [first!] }, ttlMs, c.token - 1, { ...place, alternatives }),
+    (server) => permit(server, c.on(server, { ttlMs }), place),
+  ];
+}
+
 function drawGather(c: DrawnClaim, draw: Draw): Pair {
   const [reservation, ticket] = draw.pick([
     ['ra@x', 4],
@@ -171,6 +187,8 @@ export const REQUESTS = {
   ]),
   wait: kind(0.1, drawWait, 1),
   gather: kind(0.1, drawGather),
+  permit: kind(0.1, (c, draw, isPlain) => !isPlain && drawPermit(c, draw)),
+  sweep: kind(0, (c, _, isPlain) => !isPlain && [build.sweepRequest(c.claim.resources), (server) => sweep(server, c.on(server).resources)]),
   adopt: kind(0.15, (c, draw) => drawAdoption(c, draw, false)),
   undo: kind(0.9, (c, draw) => drawAdoption(c, draw, true)),
   extend: kind(0.5, drawExtension),

@@ -10,7 +10,7 @@ import type { Entry, Host as ScriptHost, ScriptOutcome } from '../../model/machi
 import { check, type Knowledge } from '../restart.ts';
 import { type Client, type Host, type Reply, run, type State } from '../state.ts';
 import { encodeKnowledge } from './check.ts';
-import { encodeHost, encodeState, keysOf, lineKeysOf, RECORD, withoutEmptyFields } from './encode.ts';
+import { encodeHost, encodeState, inboxOf, keysOf, lineKeysOf, RECORD, withoutEmptyFields } from './encode.ts';
 import type { DrawnRequest } from './request.ts';
 
 export interface Call {
@@ -147,8 +147,8 @@ export class Session {
   }
 
   #channelOf(resource: string, to: string | undefined): string {
-    const { channel } = keysOf(resource, this.isPlain);
-    return to === 'line' ? lineKeysOf(resource).queueKey : to === undefined ? channel : `${channel}:to:${to}`;
+    const keys = keysOf(resource, this.isPlain);
+    return to === 'line' ? lineKeysOf(resource).queueKey : to === undefined ? keys.channel : inboxOf(keys, to);
   }
 }
 

@@ -1,0 +1,195 @@
+/**
+ * A mutex, and the writer's side of a read/write lock. The callers in a process take turns, and the one whose turn it is waits
+ * in Redis. All other kinds but the semaphore override a part of this.
+ */
+
+import type { NewValue } from '../core/lock-value.ts';
+import { acquireRequest, writerWaitingRequest } from '../core/request.ts';
+import type { Verdict } from '../failure/error.ts';
+import { areClientsReconnecting, type QuorumContext } from '../quorum/quorum-context.ts';
+import { type RoundParams, RoundRunner, type RoundTerms } from '../quorum/round-runner.ts';
+import type { Caller } from '../wait/caller.ts';
+import { NO_TURN, type Turn } from '../wait/local-queue.ts';
+import { MAX_POLL_INTERVAL_MS } from '../wait/retry.ts';
+import { sleep, type Waker, wakerOf } from '../wait/sleep.ts';
+import { Waiter } from '../wait/waiter.ts';
+import type { LockKind } from './lock-kind.ts';
+
+/** A caller that waits for its turn first doubts the local holder after this time, or half of its `waitMs`. */
+const FIRST_VERIFY_AFTER_MS = 100;
+/**
+ * Readers are kept out for this much longer than the last reader's remaining time, to cover the jitter and network
+ * delay of the writer's next round.
+ */
+const READER_BLOCK_MARGIN_MS = 100;
+
+/** The request of one round. By default, a quorum of instances is asked first. */
+export type RoundRequest = Pick<RoundParams, 'request' | 'undo'> &
+  Partial<Pick<RoundParams, 'instancesToAsk'>>;
+
+export interface ExclusiveParams {
+  /** Whether a waiting caller joins the lock's queue in Redis, where a release can hand the lock over to it. */
+  readonly usesQueue?: boolean;
+  /** Channels to listen on besides those of the resources. */
+  readonly otherChannels?: readonly string[];
+  /** The turn that the fast path in QuorumLocks has already taken. */
+  readonly turn?: Turn | undefined;
+}
+
+export class ExclusiveKind implements LockKind {
+  readonly channels: readonly string[];
+  protected readonly caller: Caller;
+  protected readonly context: QuorumContext;
+  protected readonly waiter: Waiter;
+  /** The names of the queues in this process in which the caller waits for its turn. */
+  protected localQueueNames: readonly string[];
+  /** Whether the next caller in this process must wait until this lock has ended, and not only until it is acquired. */
+  protected readonly keepsTurnWhileHeld: boolean = true;
+  /** See `Pause.retryDelayMs`. */
+  protected retryDelayMs: number | undefined;
+  #turn: Turn | undefined;
+  #hasBlockedReaders = false;
+
+  constructor(caller: Caller, { usesQueue = false, otherChannels = [], turn }: ExclusiveParams = {}) {
+    const { services, keys, options } = caller;
+    this.caller = caller;
+    this.context = caller.context;
+    this.channels = [...keys.map(({ channel }) => channel), ...otherChannels];
+    this.localQueueNames = keys.map(({ resource }) => resource);
+    const queueKeys = usesQueue ? keys[0] : undefined;
+    this.waiter = new Waiter(services, { ttlMs: options.ttlMs, channels: this.channels, queueKeys });
+    this.setTurn(turn ?? (options.waitMs === 0 ? NO_TURN : undefined));
+  }
+
+  get turn(): Turn {
+    return this.#turn ?? NO_TURN;
+  }
+
+  awaitTurn(): boolean | Promise<boolean> {
+    if (this.#turn !== undefined) return true;
+    this.setTurn(this.caller.services.localQueue.tryTakeTurn(this.localQueueNames));
+    return this.#turn === undefined ? this.#waitForTurn() : this.#startTurn();
+  }
+
+  createRound(value: NewValue, terms: RoundTerms): RoundRunner {
+    const { wakeFlag, queueEntry } = this.waiter;
+    wakeFlag.clear();
+    if (queueEntry !== undefined) return queueEntry.createRound(value, terms);
+    const built = this.buildRequest(value);
+    const { instancesToAsk = this.context.instanceSelector.selectFor(this.caller.keys[0]!.lock) } = built;
+    return new RoundRunner(this.context, { ...terms, ...built, instancesToAsk });
+  }
+
+  /** Asks the instances to admit no new readers, which could otherwise starve the writer. */
+  onRefused(verdicts: readonly Verdict[]): void {
+    const readersMs = verdicts.flatMap((one) =>
+      one.kind === 'held' && one.by === 'readers' ? [one.pttlMs] : [],
+    );
+    if (readersMs.length === 0 || this.caller.options.waitMs === 0) return;
+    this.#hasBlockedReaders = true;
+    this.#blockReaders(Math.min(Math.max(...readersMs), MAX_POLL_INTERVAL_MS) + READER_BLOCK_MARGIN_MS);
+  }
+
+  async awaitRetry(): Promise<boolean> {
+    const { caller } = this;
+    if (caller.mustRepeatSplitVote) {
+      await caller.sleep(caller.backoffMs());
+      return true;
+    }
+    if (this.#turn !== undefined && caller.remainingWaitMs() > 0) await this.#awaitRelease();
+    return caller.remainingWaitMs() > 0;
+  }
+
+  takeHandedOverLock(): RoundRunner | undefined {
+    return this.waiter.queueEntry?.takeHandedOverLock();
+  }
+
+  findBlocker(): ReturnType<LockKind['findBlocker']> {
+    return this.#turn === undefined
+      ? this.caller.services.localQueue.findBlocker(this.localQueueNames)
+      : undefined;
+  }
+
+  onFinished(acquired: RoundRunner | undefined): void {
+    this.waiter.close(acquired !== undefined);
+    this.cleanUp(acquired !== undefined);
+    if (acquired === undefined || !this.keepsTurnWhileHeld) this.turn.leave();
+  }
+
+  /** The longest wait before the next round, even if the holder's lock lasts longer. */
+  protected get maxRetryDelayMs(): number {
+    return MAX_POLL_INTERVAL_MS;
+  }
+
+  protected buildRequest(value: NewValue): RoundRequest {
+    const { keys, options } = this.caller;
+    return {
+      request: acquireRequest({ resources: keys, value }, options.ttlMs, this.context.tokenHints.highest),
+    };
+  }
+
+  /** Removes what the caller has left in Redis. A grant has already removed the mark that keeps readers out. */
+  protected cleanUp(isAcquired: boolean): void {
+    if (this.#hasBlockedReaders && !isAcquired) this.#blockReaders(0);
+  }
+
+  protected setTurn(turn: Turn | undefined): void {
+    this.#turn = turn;
+    turn?.setHolder(this.caller);
+  }
+
+  /** Waits for the callers that are ahead in this process, until the wait times out or is cancelled. Never throws. */
+  protected async waitInProcess(mayProceed: () => boolean, waker: Waker): Promise<void> {
+    const { caller } = this;
+    const isWaiting = () => !mayProceed() && caller.remainingWaitMs() > 0 && !caller.cancellation.isCancelled;
+    let pauseMs = Math.min(FIRST_VERIFY_AFTER_MS, caller.remainingWaitMs() / 2);
+    for (; isWaiting(); pauseMs = MAX_POLL_INTERVAL_MS) {
+      const sleepMs = Math.min(pauseMs, caller.remainingWaitMs());
+      await sleep(this.context.settings.world, sleepMs, caller.cancellation, waker);
+      if (isWaiting()) caller.services.localQueue.verifyHolders(this.localQueueNames);
+    }
+  }
+
+  async #waitForTurn(): Promise<boolean> {
+    let giveUp = () => {};
+    const entered = this.caller.services.localQueue
+      .waitForTurn(this.localQueueNames, new Promise((resolve) => (giveUp = resolve)))
+      .then((turn) => this.setTurn(turn));
+    await this.waitInProcess(() => this.#turn !== undefined, wakerOf(entered));
+    giveUp();
+    await entered;
+    this.caller.cancellation.throwIfCancelled();
+    return this.#turn !== undefined && this.#startTurn();
+  }
+
+  /** If this process has just released the lock, waiters in other processes get a head start. */
+  #startTurn(): true | Promise<true> {
+    const { caller } = this;
+    this.waiter.reuseSubscription();
+    const yieldMs = caller.services.releaseFeed.remainingYieldMs(this.channels);
+    return yieldMs <= 0 || caller.sleep(Math.min(yieldMs, caller.remainingWaitMs())).then(() => true);
+  }
+
+  async #awaitRelease(): Promise<void> {
+    const { caller, waiter, retryDelayMs, maxRetryDelayMs } = this;
+    // A caller that counts its retries must make them.
+    if (retryDelayMs === undefined && areClientsReconnecting(this.context)) return caller.awaitReconnect();
+    const { verdicts, unavailableReason } = caller;
+    const isSplit = verdicts.some(({ kind }) => kind === 'granted');
+    const isTaken =
+      !isSplit && (unavailableReason === 'behind' || verdicts.some(({ kind }) => kind === 'held'));
+    if (isTaken && (await waiter.subscribeToReleases(verdicts))) return;
+    const heldMs = verdicts.flatMap((one) => (one.kind === 'held' && one.pttlMs >= 0 ? [one.pttlMs] : []));
+    await caller.pause({
+      waker: !isSplit || waiter.queueEntry !== undefined ? waiter.wakeFlag : undefined,
+      expiriesMs: isTaken && waiter.isSubscribedToReleases ? heldMs : undefined,
+      maxMs: maxRetryDelayMs,
+      retryDelayMs,
+    });
+  }
+
+  #blockReaders(ms: number): void {
+    for (const batcher of this.context.batchers)
+      batcher.send(writerWaitingRequest(this.caller.keys, ms), () => {});
+  }
+}

@@ -1,0 +1,216 @@
+/** One call for a lock, until it is granted or refused: how long it may still wait, and what the instances last said. */
+import type { ResourceKeys } from '../core/key.ts';
+import type { LockValues } from '../core/lock-value.ts';
+import { buildAdvice, graceLeftMs } from '../failure/advice.ts';
+import { isContended, LockUnavailable, type UnavailableReason, type Verdict } from '../failure/error.ts';
+import type { BlockingHolder } from '../failure/holder.ts';
+import type { Cancellation } from '../quorum/cancellation.ts';
+import type { ResolvedLockOptions } from '../quorum/option.ts';
+import { areClientsClosed, closedVerdicts, type QuorumContext } from '../quorum/quorum-context.ts';
+import type { Recovery } from '../quorum/recovery.ts';
+import type { RoundRunner } from '../quorum/round-runner.ts';
+import type { LocalQueue, TurnHolder } from './local-queue.ts';
+import type { Outage, WaitLimits } from './outage.ts';
+import { MAX_POLL_INTERVAL_MS, retryDelayMs } from './retry.ts';
+import { sleep, type Waker } from './sleep.ts';
+import type { WaiterServices } from './waiter.ts';
+
+/** How many times a non-waiting call retries after a split vote, in which no contender may have reached a quorum. */
+const MAX_SPLIT_VOTE_RETRIES = 3;
+/**
+ * The maximum random delay added when waiting for a lock to expire, so that waiting clients don't all retry at once.
+ */
+const EXPIRY_WAIT_JITTER_MS = 10;
+/**
+ * The default `waitMs` is extended to outlast a restarted server's grace period, but only if that period has at most
+ * this much time left.
+ */
+const MAX_GRACE_WAIT_MS = 30_000;
+
+/** The services that all acquisitions of one quorum share. */
+export interface SharedServices extends WaiterServices {
+  readonly recovery: Recovery;
+  readonly localQueue: LocalQueue;
+  readonly outage: Outage;
+  readonly values: LockValues;
+  /** The end of the latest grace period that blocked a caller, on the monotonic clock. */
+  graceEndsAtMs: number;
+}
+
+/** The validated arguments of a call. */
+export interface CallerParams {
+  readonly resources: readonly string[];
+  /** The keys of each resource, or for a semaphore the keys of its first permit. */
+  readonly keys: readonly ResourceKeys[];
+  readonly options: ResolvedLockOptions;
+  /** Whether the caller is standing for leader, so that a taken lock isn't even a refusal. */
+  readonly isCampaign?: boolean;
+}
+
+/** How to wait between two rounds. */
+export interface Pause {
+  readonly waker: Waker | undefined;
+  /** The remaining times of the lock on the instances, if its release will wake the caller. Otherwise it backs off. */
+  readonly expiriesMs?: readonly number[] | undefined;
+  /** Limits the wait for a lock to expire, or for a grace period to end. */
+  readonly maxMs?: number;
+  /** Replaces the `retry` option after any refusal but a split vote. */
+  readonly retryDelayMs?: number | undefined;
+}
+
+export class Caller implements TurnHolder, WaitLimits {
+  readonly services: SharedServices;
+  readonly context: QuorumContext;
+  readonly resources: readonly string[];
+  readonly keys: readonly ResourceKeys[];
+  readonly options: ResolvedLockOptions;
+  readonly cancellation: Cancellation;
+  attempts = 0;
+  /** How many rounds in a row ended with split votes. */
+  splitVoteCount = 0;
+  unavailableReason: UnavailableReason = 'queued';
+  readonly #isCampaign: boolean;
+  readonly #startMs: number;
+  #lastRound: RoundRunner | undefined;
+
+  /** @param startMs the time of the call, if that isn't now */
+  constructor(services: SharedServices, params: CallerParams, startMs?: number) {
+    this.services = services;
+    this.context = services.context;
+    this.resources = params.resources;
+    this.keys = params.keys;
+    this.options = params.options;
+    this.cancellation = this.context.cancellations.forSignal(params.options.signal);
+    this.#isCampaign = params.isCampaign ?? false;
+    this.#startMs = startMs ?? this.#nowMs();
+  }
+
+  get waitedMs(): number {
+    return this.#nowMs() - this.#startMs;
+  }
+
+  /** The answers to the last round, unless the caller has since found others ahead of it in a fair lock's queue. */
+  get verdicts(): readonly Verdict[] {
+    return this.unavailableReason === 'behind' ? [] : (this.#lastRound?.verdicts ?? []);
+  }
+
+  /** Contenders can split the votes so that nobody wins. A call that doesn't wait would then report a free lock as taken. */
+  get mustRepeatSplitVote(): boolean {
+    return (
+      this.options.waitMs === 0 && this.splitVoteCount > 0 && this.splitVoteCount <= MAX_SPLIT_VOTE_RETRIES
+    );
+  }
+
+  /**
+   * Returns how much longer the caller may wait for the lock. With the default `waitMs`, time spent waiting for a
+   * restarted server's grace period to end doesn't count.
+   */
+  remainingWaitMs(): number {
+    if (areClientsClosed(this.context)) return 0;
+    const { waitMs, waitsOutGrace } = this.options;
+    const graceMs = waitsOutGrace ? this.services.graceEndsAtMs - this.#startMs : 0;
+    return (
+      this.#startMs + Math.min(Math.max(graceMs, 0), MAX_GRACE_WAIT_MS + waitMs) + waitMs - this.#nowMs()
+    );
+  }
+
+  /** @throws the signal's reason if it aborts */
+  async sleep(ms: number, waker?: Waker): Promise<void> {
+    await sleep(this.context.settings.world, ms, this.cancellation, waker);
+    this.cancellation.throwIfCancelled();
+  }
+
+  /**
+   * Returns the delay before the next round. After a split vote, it grows with the number of splits rather than of all
+   * attempts, because attempts that found the lock held say nothing about how many contenders there are.
+   */
+  backoffMs(): number {
+    const { world } = this.context.settings;
+    return retryDelayMs(this.options.retry, this.splitVoteCount || this.attempts, () => world.random());
+  }
+
+  /** Waits until the lock or a grace period should have ended. If neither time is known, it backs off. */
+  async pause({
+    waker,
+    expiriesMs,
+    maxMs = MAX_POLL_INTERVAL_MS,
+    retryDelayMs: ownMs,
+  }: Pause): Promise<void> {
+    const { settings, quorum } = this.context;
+    const graceMs = graceLeftMs(this.verdicts, quorum);
+    const knownMs = expiriesMs ?? (graceMs > 0 ? [graceMs] : undefined);
+    const delayMs =
+      knownMs === undefined
+        ? ((this.splitVoteCount === 0 ? ownMs : undefined) ?? this.backoffMs())
+        : Math.min(...knownMs, maxMs) + settings.world.random() * EXPIRY_WAIT_JITTER_MS;
+    await this.sleep(Math.min(delayMs, this.remainingWaitMs()), waker);
+    if (graceMs > 0) await this.services.outage.untilGracePoll(this);
+    this.cancellation.throwIfCancelled();
+  }
+
+  async awaitReconnect(): Promise<void> {
+    await this.services.outage.untilReconnected(this);
+    this.cancellation.throwIfCancelled();
+  }
+
+  recordRound(runner: RoundRunner): void {
+    const verdicts = runner.isWon ? [] : runner.verdicts;
+    this.#lastRound = runner;
+    this.services.outage.recordAttempt(verdicts);
+    runner.reportRound(this.resources, ++this.attempts);
+    if (runner.isWon) return;
+    const has = (kind: Verdict['kind']) => verdicts.some((verdict) => verdict.kind === kind);
+    this.unavailableReason = runner.round.hasExceededBudget && !has('held') ? 'too-late' : 'refused';
+    this.splitVoteCount = has('granted') && (has('held') || has('lost')) ? this.splitVoteCount + 1 : 0;
+    const graceMs = graceLeftMs(verdicts, this.context.quorum);
+    if (graceMs > 0 && graceMs <= MAX_GRACE_WAIT_MS) this.services.graceEndsAtMs = this.#nowMs() + graceMs;
+  }
+
+  describeHolder(): BlockingHolder | undefined {
+    return this.#lastRound?.rival;
+  }
+
+  describeOutage(): readonly Verdict[] | undefined {
+    const { verdicts, unavailableReason: reason } = this;
+    if (reason !== 'refused' || this.#lastRound?.isWon) return undefined;
+    return isContended({ reason, verdicts, quorum: this.context.quorum.votes }) ? undefined : verdicts;
+  }
+
+  /**
+   * Builds the error from the replies so far. A round may be decided before all instances have replied.
+   * @param blocker whoever the caller has waited for. If an outage holds that one up, it is this caller's reason too
+   */
+  createError(blocker: TurnHolder | undefined): LockUnavailable {
+    const { context, resources, attempts } = this;
+    const isClosed = areClientsClosed(context);
+    const outage = blocker?.describeOutage?.();
+    const verdicts = outage ?? this.#lastRound?.verdicts ?? [];
+    const evidence = {
+      reason: isClosed || outage !== undefined ? 'refused' : this.unavailableReason,
+      verdicts: isClosed ? closedVerdicts(context, verdicts) : verdicts,
+      quorum: context.quorum.votes,
+    };
+    const help = !isContended(evidence) && {
+      advice: buildAdvice(evidence.verdicts, context.quorum),
+      missing: this.services.recovery.listMissingInstances(this.keys[0]!.lock),
+    };
+    const holder = blocker?.describeHolder() ?? this.describeHolder();
+    return new LockUnavailable({ ...evidence, resources, attempts, holder, ...help });
+  }
+
+  reportRefusal(error: unknown): void {
+    if (this.#isCampaign && error instanceof LockUnavailable && error.isContention) return;
+    this.context.reporter.refusals.report(() => ({
+      kind: 'refusal',
+      resources: this.resources,
+      reason: error instanceof LockUnavailable ? error.reason : 'aborted',
+      attempts: this.attempts,
+      waitedMs: this.waitedMs,
+      verdicts: error instanceof LockUnavailable ? error.verdicts : (this.#lastRound?.verdicts ?? []),
+    }));
+  }
+
+  #nowMs(): number {
+    return this.context.settings.world.monotonicMs();
+  }
+}
