@@ -20,6 +20,7 @@ const BENCHMARKS = [
   'lock/single',
   'lock/contention',
   'lock/permits',
+  'lock/saturation',
   'lock/restart',
 ];
 const selectedNames = process.argv.slice(2);

@@ -35,6 +35,17 @@ const TABLES: Readonly<Record<string, Table>> = {
     build: columns(['Locks per second', 0, 1], ['Unfairness', 0, 3], ['Commands per lock', 0, 4]),
   },
   permits: { command: ['lock/permits.ts'] },
+  saturation: { command: ['lock/saturation.ts'] },
+  quorum: {
+    command: [
+      'lock/single.ts',
+      '3',
+      '^(tidelock$|redlock 5[^,]*$|redis-semaphore)',
+      '5',
+      'distant|warm|busy',
+    ],
+    build: columns(['With a round trip', 0, 1], ['On loopback', 1, 1], ['64 names at once', 2, 1]),
+  },
   restart: { command: ['lock/restart.ts'] },
   suite: { command: ['test-suite.ts'] },
   scripts: {

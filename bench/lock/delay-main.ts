@@ -1,10 +1,11 @@
 /**
- * A proxy that makes a loopback server as distant as one in the same data centre. Arguments: the server's port, and the
- * delay of each request in milliseconds. It prints its own port.
+ * A proxy that makes a loopback server as distant as one in the same data centre. Arguments: the delay of each request in
+ * milliseconds, and the ports of the servers. It prints its own port for each.
  */
+import { once } from 'node:events';
 import { type AddressInfo, connect, createServer } from 'node:net';
 
-const [port = 0, delayMs = 0] = process.argv.slice(2).map(Number);
+const [delayMs = 0, ...ports] = process.argv.slice(2).map(Number);
 /** Timers count whole milliseconds, so the process sleeps in short steps, and reads its sockets in between. */
 const STEP_MS = 0.1;
 const sleepBuffer = new Int32Array(new SharedArrayBuffer(4));
@@ -18,15 +19,20 @@ function drain(): void {
   if (delayedSends.length > 0) setImmediate(drain);
 }
 
-const proxy = createServer({ noDelay: true }, (client) => {
-  const server = connect({ port, host: '127.0.0.1', noDelay: true });
-  server.on('error', () => {}).pipe(client);
-  client.on('error', () => {}).on('close', () => server.destroy());
-  client.on('data', (bytes) => {
-    if (delayedSends.push({ dueAtMs: performance.now() + delayMs, send: () => server.write(bytes) }) === 1)
-      drain();
+async function listenFor(port: number): Promise<number> {
+  const proxy = createServer({ noDelay: true }, (client) => {
+    const server = connect({ port, host: '127.0.0.1', noDelay: true });
+    server.on('error', () => {}).pipe(client);
+    client.on('error', () => {}).on('close', () => server.destroy());
+    client.on('data', (bytes) => {
+      if (delayedSends.push({ dueAtMs: performance.now() + delayMs, send: () => server.write(bytes) }) === 1)
+        drain();
+    });
   });
-});
-proxy.listen(0, '127.0.0.1', () => console.log(String((proxy.address() as AddressInfo).port)));
+  await once(proxy.listen(0, '127.0.0.1'), 'listening');
+  return (proxy.address() as AddressInfo).port;
+}
+
+console.log(JSON.stringify(await Promise.all(ports.map(listenFor))));
 // The parent's exit closes this pipe.
 process.stdin.resume().on('end', () => process.exit());

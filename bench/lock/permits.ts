@@ -5,9 +5,8 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Redis } from 'ioredis';
-import { Semaphore } from 'redis-semaphore';
 import { median, printGrid } from '../part/table.ts';
-import { Redlock, type Release, TTL_MS } from './contender.ts';
+import { SEMAPHORES, type Take } from './semaphore.ts';
 import { startDelayProxy, startServers } from './setup.ts';
 
 const ROUND_TRIP_MS = 10;
@@ -17,23 +16,6 @@ const CALL_INTERVAL_MS = 5;
 const HELD_MS = 50;
 const WAIT_MS = 2_000;
 const BURST = 40;
-
-type Take = (name: string) => Promise<Release>;
-
-const LIBRARIES: Readonly<Record<string, (client: Redis) => Take>> = {
-  tidelock: (client) => {
-    const locks = new Redlock([client]);
-    return async (name) => {
-      const lock = await locks.acquire(name, { permits: PERMITS, ttlMs: TTL_MS, waitMs: WAIT_MS });
-      return () => lock.release();
-    };
-  },
-  'redis-semaphore': (client) => async (name) => {
-    const permit = new Semaphore(client, name, PERMITS, { lockTimeout: TTL_MS, acquireTimeout: WAIT_MS });
-    await permit.acquire();
-    return () => permit.release();
-  },
-};
 
 /** Returns how long the call waited, or undefined if it timed out. */
 async function timeCall(take: Take, name: string, delayMs: number): Promise<number | undefined> {
@@ -55,9 +37,9 @@ async function timeCalls(take: Take, count: number, intervalMs: number): Promise
 const [server] = await startServers(1);
 const port = await startDelayProxy(server!.port, ROUND_TRIP_MS);
 const rows = [];
-for (const [name, create] of Object.entries(LIBRARIES)) {
+for (const [name, create] of Object.entries(SEMAPHORES)) {
   const client = new Redis(port);
-  const take = create(client);
+  const take = create(client, PERMITS, WAIT_MS);
   await timeCalls(take, BURST, 0);
   const steady = await timeCalls(take, CALLS, CALL_INTERVAL_MS);
   const burst = await timeCalls(take, BURST, 0);

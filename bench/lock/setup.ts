@@ -22,11 +22,15 @@ export function startServers(count: number): Promise<ServerProcess[]> {
   return Promise.all(Array.from({ length: count }, () => startRedis()));
 }
 
-/** Starts a proxy that delays each request, and resolves to its port. It exits with this process. */
-export async function startDelayProxy(port: number, delayMs: number): Promise<number> {
+/** Starts a proxy that delays each request, and resolves to its port for each server. It exits with this process. */
+export async function startDelayProxies(ports: readonly number[], delayMs: number): Promise<number[]> {
   const main = fileURLToPath(new URL('delay-main.ts', import.meta.url));
-  const { stdout } = spawn(process.execPath, [...process.execArgv, main, String(port), String(delayMs)]);
-  return Number(String(await once(stdout, 'data')));
+  const { stdout } = spawn(process.execPath, [...process.execArgv, main, ...[delayMs, ...ports].map(String)]);
+  return JSON.parse(String(await once(stdout, 'data')));
+}
+
+export async function startDelayProxy(port: number, delayMs: number): Promise<number> {
+  return (await startDelayProxies([port], delayMs))[0]!;
 }
 
 /** Connects a library and warms it up. */
@@ -39,6 +43,17 @@ export async function connectLibrary(
     new Redis(port, contender.clientOptions ?? {}).on('error', () => {}),
   );
   await Promise.all(clients.map((client) => client.ping()));
+  const commands = countCommands(clients);
+  const acquire = contender.createAcquire(clients, isPatient);
+  await (await acquire('warm'))();
+  const close = () => {
+    for (const client of clients) client.disconnect();
+  };
+  return { name: contender.name, acquire, clients, commands, close };
+}
+
+/** Returns a function that counts the commands that these clients send from now on. */
+export function countCommands(clients: readonly Redis[]): () => number {
   let sent = 0;
   for (const client of clients) {
     const send = client.sendCommand.bind(client);
@@ -47,10 +62,5 @@ export async function connectLibrary(
       return send(...call);
     };
   }
-  const acquire = contender.createAcquire(clients, isPatient);
-  await (await acquire('warm'))();
-  const close = () => {
-    for (const client of clients) client.disconnect();
-  };
-  return { name: contender.name, acquire, clients, commands: () => sent, close };
+  return () => sent;
 }

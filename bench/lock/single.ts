@@ -1,16 +1,17 @@
 /**
- * Locks on one redis-server: one at a time in a warm process, with a round trip of about 0.5 ms and over loopback; one at a
+ * Uncontended locks: one at a time in a warm process, with a round trip of about 0.5 ms and over loopback; one at a
  * time and 64 at once in a process that has just started; and 64 at once in a warm one. Every lock has a new name, as it
  * does in a service that locks each order. Every measurement gets a new process, the libraries take turns, and each figure
  * is the median of the rounds.
- * Options: the number of rounds, and a pattern for the names of the libraries to run.
+ * Options: the number of rounds, a pattern for the names of the libraries to run, the number of redis-servers, and a
+ * pattern for the workloads.
  */
 import { execFileSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { Redis } from 'ioredis';
 import { median, printGrid } from '../part/table.ts';
 import { ALL_CONTENDERS, USING_CONTENDER } from './contender.ts';
-import { connectLibrary, startDelayProxy, startServers } from './setup.ts';
+import { connectLibrary, startDelayProxies, startServers } from './setup.ts';
 
 const CONTENDERS = ALL_CONTENDERS.toSpliced(1, 0, USING_CONTENDER);
 const WORKLOADS = {
@@ -32,12 +33,15 @@ interface Measurement {
   readonly serverMicros: number;
 }
 
-async function measure(name: string, work: Workload, port: number): Promise<Measurement> {
+async function measure(name: string, work: Workload, ports: readonly number[]): Promise<Measurement> {
   const contender = CONTENDERS.find((each) => each.name === name)!;
-  const player = await connectLibrary(contender, [{ port }]);
+  const player = await connectLibrary(
+    contender,
+    ports.map((port) => ({ port })),
+  );
   const using = contender.createUsing?.(player.clients);
   await using?.('warm', () => {});
-  const admin = new Redis(port);
+  const admin = new Redis(ports[0]!);
   const serverMicros = async () => {
     const [, system, user] = /used_cpu_sys:(\S+)\s+used_cpu_user:(\S+)/.exec(await admin.info('cpu')) ?? [];
     return (Number(system) + Number(user)) * 1e6;
@@ -76,10 +80,10 @@ async function measure(name: string, work: Workload, port: number): Promise<Meas
   };
 }
 
-/** Starts the delaying proxy, prints the round trip of a PING through it, and resolves to its port. */
-async function startTimedProxy(port: string): Promise<string> {
-  const delayed = await startDelayProxy(Number(port), DELAY_MS);
-  const client = new Redis(delayed);
+/** Starts the delaying proxy, prints the round trip of a PING through it, and resolves to its ports. */
+async function startTimedProxy(ports: readonly number[]): Promise<number[]> {
+  const delayed = await startDelayProxies(ports, DELAY_MS);
+  const client = new Redis(delayed[0]!);
   const tookMs: number[] = [];
   while (tookMs.length < 1_000) {
     const startMs = performance.now();
@@ -88,18 +92,22 @@ async function startTimedProxy(port: string): Promise<string> {
   }
   client.disconnect();
   console.log(`\nThe round trip through the delay is ${median(tookMs).toFixed(2)} ms.`);
-  return String(delayed);
+  return delayed;
 }
 
-async function compare(rounds: number, pattern: RegExp): Promise<void> {
-  const [server] = await startServers(1);
-  const names = CONTENDERS.map(({ name }) => name).filter((name) => pattern.test(name));
-  for (const work of Object.keys(WORKLOADS) as Workload[]) {
-    const port = work === 'distant' ? await startTimedProxy(String(server?.port)) : String(server?.port);
+async function compare(
+  rounds: number,
+  [libraries = '', count = '1', workloads = '']: readonly string[],
+): Promise<void> {
+  const servers = await startServers(Number(count));
+  const direct = servers.map(({ port }) => port);
+  const names = CONTENDERS.map(({ name }) => name).filter((name) => name.match(libraries));
+  for (const work of Object.keys(WORKLOADS).filter((name) => name.match(workloads)) as Workload[]) {
+    const ports = (work === 'distant' ? await startTimedProxy(direct) : direct).map(String);
     const found = new Map<string, Measurement[]>(names.map((name) => [name, []]));
     for (let round = 0; round < rounds; round++)
       for (const [name, all] of found) {
-        const args = [...process.execArgv, fileURLToPath(import.meta.url), '--measure', name, work, port];
+        const args = [...process.execArgv, fileURLToPath(import.meta.url), '--measure', name, work, ...ports];
         all.push(JSON.parse(execFileSync(process.execPath, args, { encoding: 'utf8' })));
       }
     const rows = [...found].map(([name, all]) => {
@@ -108,13 +116,13 @@ async function compare(rounds: number, pattern: RegExp): Promise<void> {
       return [name, cell('rate'), cell('p99Ms', 2), cell('clientMicros'), cell('serverMicros')];
     });
     const head = ['library', 'locks/s', 'p99 ms', 'client µs', 'server µs'];
-    printGrid(`One server, ${WORKLOADS[work].title}`, [head, ...rows]);
+    printGrid(`${count} server(s), ${WORKLOADS[work].title}`, [head, ...rows]);
   }
-  server?.stop();
+  for (const server of servers) server.stop();
 }
 
 const [first = '5', ...rest] = process.argv.slice(2);
 if (first === '--measure')
-  console.log(JSON.stringify(await measure(rest[0] ?? '', rest[1] as Workload, Number(rest[2]))));
-else await compare(Number(first), new RegExp(rest[0] ?? ''));
+  console.log(JSON.stringify(await measure(rest[0] ?? '', rest[1] as Workload, rest.slice(2).map(Number))));
+else await compare(Number(first), rest);
 process.exit(0);
