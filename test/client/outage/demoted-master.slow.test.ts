@@ -5,6 +5,7 @@ import { Redis } from 'ioredis';
 import ioredis50 from 'ioredis-5.0';
 import { Redis as Redis5 } from 'ioredis5';
 import { Redis as Valkey } from 'iovalkey';
+import { createClient, createClientPool } from 'redis';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { connectionWatchOf } from '../../../src/client/connection-watch.ts';
 import { MasterConnection } from '../../../src/client/outage/master-connection.ts';
@@ -105,6 +106,47 @@ describe.skipIf(!oracleAvailable).each([
     await expect.poll(() => admin.exists('lock:{job}'), { timeout: 10_000 }).toBe(0);
   });
 });
+
+describe.skipIf(!oracleAvailable).each([{}, { permits: 1 }])(
+  'a caller that waits with %o (needs redis-server)',
+  (kind) => {
+    const connectIoredis = (Client: unknown) => (port: number) => {
+      const client = new (Client as typeof Redis)(port).on('error', () => {});
+      onTestFinished(() => client.disconnect());
+      return client;
+    };
+    const connectNodeRedis = (create: unknown) => async (port: number) => {
+      const client = (create as typeof createClient)({ socket: { port } }).on('error', () => {});
+      await client.connect();
+      onTestFinished(() => client.destroy());
+      return client;
+    };
+
+    it.each([
+      ['ioredis', connectIoredis(Redis), false],
+      ['iovalkey', connectIoredis(Valkey), false],
+      ['node-redis', connectNodeRedis(createClient), true],
+      ['a node-redis pool', connectNodeRedis(createClientPool), true],
+    ])('subscribes on the new master, with %s', async (_, connect, mustBeDisconnected) => {
+      const [old, next] = (await startServers(2)) as [RedisProcess, RedisProcess];
+      const endpoint = await TcpProxy.startForPort(old.port);
+      onTestFinished(async () => void (await Promise.all([endpoint.close(), old.stop(), next.stop()])));
+      const [oldAdmin, nextAdmin] = [connectIoredis(Redis)(old.port), connectIoredis(Redis)(next.port)];
+      await new Redlock([oldAdmin], OPTIONS).acquire('job', kind);
+      const held = await new Redlock([nextAdmin], OPTIONS).acquire('job', kind);
+      const locks = new Redlock([await connect(endpoint.port)], OPTIONS);
+      const waiting = locks.using('job', kind, () => 'served');
+      await expect.poll(() => oldAdmin.pubsub('CHANNELS')).toHaveLength(1);
+      endpoint.target = next.port;
+      await oldAdmin.replicaof('127.0.0.1', next.port);
+      if (mustBeDisconnected) await oldAdmin.client('KILL', 'TYPE', 'NORMAL');
+      await expect.poll(() => nextAdmin.pubsub('CHANNELS'), { timeout: 15_000 }).toHaveLength(1);
+      await held.release();
+      expect(await waiting).toBe('served');
+      await locks.close();
+    });
+  },
+);
 
 it("the connection doesn't retain locks that were never closed, such as one Redlock for each request", async () => {
   const client = new Redis({ lazyConnect: true });

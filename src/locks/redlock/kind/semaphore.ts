@@ -169,7 +169,7 @@ export class SemaphoreKind implements LockKind, LineMember {
       const slot = this.#bid.params.slots[0]!;
       if (disputed.push(slot) === 1) return [slot];
     }
-    const slots = this.#queue.chooseSlots(this.#bid?.isQueued === true);
+    const slots = this.#queue.slots.choose(this.#bid?.isQueued === true);
     const undisputed = slots.filter((slot) => !disputed.includes(slot));
     return undisputed.length > 0 ? undisputed : slots;
   }
@@ -178,7 +178,7 @@ export class SemaphoreKind implements LockKind, LineMember {
   #onAnswer(bid: Bid, answer: unknown, takenOver: Offer | undefined): void {
     const { vote, params } = bid;
     const words = hasKeyword(answer, 'held') ? answer : undefined;
-    if (takenOver === undefined) this.#queue.setSaturated(words?.includes('offer') === false);
+    if (takenOver === undefined) this.#queue.slots.onAnswer(words?.includes('offer') === false);
     else if (vote?.kind !== 'granted') this.#decline(takenOver);
     if (vote !== undefined && isUnavailableVote(vote))
       this.#queue.onInstanceFailed(params.coordinator, vote.kind === 'quarantined' ? vote.leftMs : 0);

@@ -18,11 +18,10 @@ import type { WaiterServices } from '../wait/waiter.ts';
 import type { Bid } from './bid.ts';
 import { CallerLine } from './caller-line.ts';
 import { Coordinator } from './coordinator.ts';
+import { SlotChooser } from './slot-chooser.ts';
 
 /** Up to 0.8, a release is announced on a channel for each permit. Those are only subscribed to if such a holder is seen. */
 const MAX_PERMITS_OF_OLDER_VERSIONS = 128;
-/** A script may only use the keys that it is given, so a bid names this many permits. A sweep finds any other free one. */
-const PERMITS_PER_BID = 16;
 /** Permits that expire one after another are swept together. */
 const MIN_SWEEP_INTERVAL_MS = 10;
 
@@ -34,6 +33,7 @@ interface QueueParams {
 
 export class PermitQueue {
   readonly line: CallerLine;
+  readonly slots: SlotChooser;
   readonly coordinator: Coordinator;
   /** This client's name in the queue. */
   readonly client: string;
@@ -53,11 +53,6 @@ export class PermitQueue {
   #sweeping: Promise<boolean> | undefined;
   #sweepTimer: Timer | undefined;
   #sweepAtMs = Number.POSITIVE_INFINITY;
-  /** The permits that this process has released or the last sweep has found free, and that no bid has claimed since. */
-  #freeSlots: number[] = [];
-  /** Whether the coordinator had no permit for the last bid. */
-  #isSaturated = false;
-  #nextSlot: number;
 
   constructor(services: WaiterServices, params: QueueParams) {
     this.#services = services;
@@ -68,7 +63,7 @@ export class PermitQueue {
     this.coordinator = new Coordinator(services.context, lock);
     this.client = `${params.permits}.${services.clientId}`;
     this.inbox = `${queue}:to:${this.client}`;
-    this.#nextSlot = this.#randomBelow(params.permits);
+    this.slots = new SlotChooser(params.permits, services.context.settings.world);
     // A channel that is still open would deliver offers to the previous PermitQueue.
     if (services.releaseFeed.has(this.inbox)) this.#subscribeToInbox();
   }
@@ -76,33 +71,13 @@ export class PermitQueue {
   readonly keysOf = (slot: number): ResourceKeys =>
     permitKeysOf(this.#context.settings.prefix, this.#params.resource, slot);
 
-  /**
-   * Returns the permits for a bid. Consecutive bids claim consecutive permits. The alternatives are spread evenly in the
-   * other direction, so that they rarely take a permit that the next bids claim.
-   */
-  chooseSlots(isRenewal: boolean): readonly number[] {
-    const { permits } = this.#params;
-    const claimed = this.#freeSlots.splice(this.#randomBelow(this.#freeSlots.length), 1);
-    const count = isRenewal ? 1 : Math.min(permits, PERMITS_PER_BID);
-    const slots = new Set(claimed);
-    const first = this.#nextSlot++;
-    for (let i = 0; slots.size < count; i++)
-      slots.add((first + permits - Math.floor((i * permits) / count)) % permits);
-    return [...slots];
-  }
-
   /** Returns the instances to ask besides the coordinator. A bid that will be refused would only get in others' way there. */
   selectInstances(): readonly number[] {
-    return this.#isSaturated ? [] : this.#context.instanceSelector.selectForQueue(this.keysOf(0).lock);
+    return this.slots.isSaturated ? [] : this.#context.instanceSelector.selectForQueue(this.keysOf(0).lock);
   }
 
   get isBusy(): boolean {
     return this.#users.size > 1;
-  }
-
-  setSaturated(isSaturated: boolean): void {
-    this.#isSaturated = isSaturated;
-    if (isSaturated) this.#freeSlots = [];
   }
 
   addUser(user: object): void {
@@ -111,8 +86,7 @@ export class PermitQueue {
 
   /** @param slot the permit that the user has released */
   removeUser(user: object, slot: number | undefined): void {
-    if (this.#users.delete(user) && slot !== undefined && !this.#freeSlots.includes(slot))
-      this.#freeSlots.push(slot);
+    if (this.#users.delete(user) && slot !== undefined) this.slots.onReleased(slot);
     this.#closeIfIdle();
   }
 
@@ -249,13 +223,13 @@ export class PermitQueue {
     const retired = [...this.#retiredBids];
     // The requests with which those have left the queue must run first.
     for (const instance of instances) batchers[instance]?.flush();
-    this.#freeSlots = [];
+    let hasFreePermit = false;
     const answered = await askAll(this.#context, {
       request: (instance) => (instances.has(instance) ? request : undefined),
       ttlMs: settings.ttlMs,
       parse: (answer, instance) => {
         if (!hasKeyword(answer, 'swept')) return undefined;
-        this.#onSwept(answer.slice(1), instance);
+        hasFreePermit = this.#onSwept(answer.slice(1), instance) || hasFreePermit;
         for (const bid of retired) if (bid.params.coordinator === instance && !bid.isInUse) this.#forget(bid);
         return instance;
       },
@@ -267,10 +241,11 @@ export class PermitQueue {
     this.#sweepWithin(
       Math.min(this.line.first?.caller.options.ttlMs ?? MAX_POLL_INTERVAL_MS, MAX_POLL_INTERVAL_MS),
     );
-    return this.#freeSlots.length > 0;
+    return hasFreePermit;
   }
 
-  #onSwept(permits: readonly string[], instance: number): void {
+  /** Returns whether the coordinator has a free permit. */
+  #onSwept(permits: readonly string[], instance: number): boolean {
     const free: number[] = [];
     let expiryMs = MAX_POLL_INTERVAL_MS;
     for (const [slot, word] of permits.entries()) {
@@ -281,19 +256,16 @@ export class PermitQueue {
       else if (bid?.isOpen && bid.params.coordinator === instance) bid.offer(slot);
       if (Number(leftMs) >= 0) expiryMs = Math.min(expiryMs, Number(leftMs) + 1);
     }
-    if (instance !== this.coordinator.choose()) return;
-    this.#freeSlots = free;
+    if (instance !== this.coordinator.choose()) return false;
+    this.slots.onSwept(free);
     this.#sweepWithin(Math.max(expiryMs, MIN_SWEEP_INTERVAL_MS));
     // If permits are left over, any caller that still waits has lost its place in the queue.
     if (!this.line.isThrottled) this.line.wake(free.length);
+    return free.length > 0;
   }
 
   #forget(bid: Bid): void {
     this.#bids.delete(nameOf(bid.params.value));
     this.#retiredBids.delete(bid);
-  }
-
-  #randomBelow(limit: number): number {
-    return Math.floor(this.#context.settings.world.random() * limit);
   }
 }
