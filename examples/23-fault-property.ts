@@ -1,6 +1,6 @@
 /**
  * A property test of your own code: jobs add to a balance under a lock, while fast-check chooses pauses, clock drift and
- * failovers. The lock alone loses an update, and a fence prevents that. In a test, pass the property to `fc.assert`.
+ * failovers. The lock alone loses an update, and a fence prevents that.
  * Run: npm run example -- examples/23-fault-property.ts
  */
 import assert from 'node:assert';
@@ -48,9 +48,11 @@ const noUpdateIsLost = (isFenced: boolean) =>
       await time.advanceAsync(each.do === 'wait' ? each.s * 1_000 : 0);
     }
     await time.advanceUntil(Promise.all(jobs));
+    const { deposits, balance } = account;
+    const history = steps.map((each) => `\n  ${JSON.stringify(each)}`).join('');
     assert(
-      account.balance === account.deposits,
-      `${account.deposits} deposits, but a balance of ${account.balance}`,
+      balance === deposits,
+      `${deposits} deposits, but a balance of ${balance}, after these steps:${history}`,
     );
   });
 
@@ -59,9 +61,10 @@ function ignoreRefusal(error: unknown): void {
   if (![LockLost, LockUnavailable, StaleToken].some((type) => error instanceof type)) throw error;
 }
 
-const withoutFence = await fc.check(noUpdateIsLost(false), { seed: 1 });
-console.log(`without a fence: ${(withoutFence.errorInstance as Error).message}, after these steps:`);
-for (const each of withoutFence.counterexample?.[0] ?? []) console.log(`  ${JSON.stringify(each)}`);
+// The cause of fast-check's error is the failure of the smallest run.
+await fc
+  .assert(noUpdateIsLost(false), { seed: 1 })
+  .catch(({ cause }) => console.log(`without a fence: ${cause.message}`));
 
 await fc.assert(noUpdateIsLost(true), { seed: 1 });
 console.log('with a fence: no update is lost in 100 runs');

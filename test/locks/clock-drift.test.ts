@@ -7,7 +7,7 @@
  */
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { Deployment, runParameters, step } from './deployment.ts';
+import { Deployment, findCounterexample, runParameters, step } from './deployment.ts';
 
 const MAX_TTL_MS = 10_000;
 /** The time that a waiter may need to notice that a lock has expired. */
@@ -85,8 +85,10 @@ describe.each([1, 3])('with drifting clocks, on %i server(s)', (servers) => {
     fc.assert(locksAreCorrect(servers, 1), parameters));
 
   it('the property fails if clocks drift three times as much as clockRateBound allows', async () => {
-    const { errorInstance, counterexample } = await fc.check(locksAreCorrect(servers, 3), parameters);
-    expect(errorInstance).toMatchObject({ message: 'two clients hold the lock' });
-    expect(counterexample?.[0].steps.length).toBeLessThanOrEqual(3);
+    const { message, stepCount } = await findCounterexample(
+      fc.assert(locksAreCorrect(servers, 3), parameters),
+    );
+    expect(message).toBe('two clients hold the lock');
+    expect(stepCount).toBeLessThanOrEqual(3 + 1); // with `lastMoment`
   });
 });

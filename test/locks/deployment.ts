@@ -25,6 +25,16 @@ export function runParameters(numRuns: number): { seed: number; numRuns: number 
   return { seed: Number(process.env.SEED || 20261229), numRuns: process.env.SOAK === '1' ? 3_000 : numRuns };
 }
 
+/** Returns the error of the smallest failing run, with its number of steps. It takes the result of `fc.assert`. */
+export function findCounterexample(
+  assertion: Promise<void>,
+): Promise<{ message: string; stepCount: number }> {
+  return assertion.then(
+    () => assert.fail('the property holds'),
+    ({ cause }) => cause,
+  );
+}
+
 export interface ClientSetup {
   /** The speed of its clock, relative to true time. */
   readonly rate?: number;
@@ -49,6 +59,7 @@ export class Deployment {
   onGrant = () => {};
   readonly #time = manualClock();
   #lastToken = 0;
+  #stepCount = 0;
   #failure: unknown;
 
   /** @param serverRates the speed of each server's clock, relative to true time */
@@ -71,6 +82,7 @@ export class Deployment {
 
   /** Lets every client use the lock once, as in a running application, and then runs the steps. */
   async run(steps: readonly Step[]): Promise<void> {
+    this.#stepCount = steps.length;
     for (const client of this.clients) await this.expectGrant(client, 2_000);
     this.syncReplicas();
     for (const each of steps) {
@@ -82,7 +94,8 @@ export class Deployment {
   /** Lets true time pass. @throws AssertionError if a grant was unsafe */
   async pass(ms: number): Promise<void> {
     await this.#time.advanceAsync(Math.max(ms, 0));
-    if (this.#failure !== undefined) throw this.#failure;
+    if (this.#failure !== undefined)
+      throw Object.assign(this.#failure as Error, { stepCount: this.#stepCount });
   }
 
   /** Saves the writes so far from being lost in a failover. */

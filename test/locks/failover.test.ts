@@ -1,6 +1,7 @@
 /**
- * Property: when masters fail over to replicas that have missed any number of writes, the lock never has two holders,
- * its fencing tokens increase, and it is granted again once the grace period is over.
+ * Property: when masters fail over to replicas that have missed any number of writes, or swap roles with them as
+ * planned, the lock never has two holders, its fencing tokens increase, and it is granted again once the grace
+ * period is over.
  *
  * The danger is that the new master doesn't know of a lock, and that the old master goes on granting locks to clients
  * that are still connected to it. `Deployment` checks the two safety properties at every grant. They rely on two
@@ -8,7 +9,7 @@
  */
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { Deployment, runParameters, step } from './deployment.ts';
+import { Deployment, findCounterexample, runParameters, step } from './deployment.ts';
 
 /** `old-master-stops`: a replaced master closes its connections within 15 s. */
 const OLD_MASTER_MS = 14_900;
@@ -24,6 +25,10 @@ function reconnectAll({ clients }: Deployment): void {
 /** `holders-stay`: once a holder has moved to the new master, nobody uses the old one. */
 function followHolder(deployment: Deployment): void {
   if (deployment.holder?.usesOldMaster === false) reconnectAll(deployment);
+}
+
+function describeEnd(lastsMs: number | 'planned'): string {
+  return lastsMs === 'planned' ? 'become replicas' : `last ${lastsMs} ms`;
 }
 
 const client = fc.constantFrom(0, 1);
@@ -56,19 +61,25 @@ function locksAreCorrect(servers: number, oldMasterMs: number) {
   const failover = fc
     .tuple(
       fc.oneof({ weight: 2, arbitrary: fc.constant(indexes) }, fc.subarray(indexes, { minLength: 1 })),
-      fc.constantFrom(oldMasterMs, oldMasterMs, 3_000, 0),
+      fc.constantFrom(oldMasterMs, oldMasterMs, 3_000, 0, 'planned' as const),
     )
     .map(([failed, lastsMs]) =>
-      step(`servers [${failed}] fail over, and the old masters last ${lastsMs} ms`, async (deployment) => {
-        // There are only two machines, so the master before the old one is gone by now.
-        reconnectAll(deployment);
-        const fault = { loseLastMs: Number.POSITIVE_INFINITY, overlapMs: lastsMs };
-        await Promise.all(failed.map((index) => deployment.servers[index]?.failover(fault)));
-        const rival = deployment.clients[RIVAL]!;
-        rival.release();
-        rival.reconnect();
-        void rival.acquire({ waitMs: 60_000 });
-      }),
+      step(
+        `servers [${failed}] fail over, and the old masters ${describeEnd(lastsMs)}`,
+        async (deployment) => {
+          // There are only two machines, so the master before the old one is gone by now.
+          reconnectAll(deployment);
+          const fault =
+            lastsMs === 'planned'
+              ? { planned: true }
+              : { loseLastMs: Number.POSITIVE_INFINITY, overlapMs: lastsMs };
+          await Promise.all(failed.map((index) => deployment.servers[index]?.failover(fault)));
+          const rival = deployment.clients[RIVAL]!;
+          rival.release();
+          rival.reconnect();
+          void rival.acquire({ waitMs: 60_000 });
+        },
+      ),
     );
   const someCalls = fc.array(calls, { maxLength: 5 });
   const runs = fc
@@ -78,7 +89,9 @@ function locksAreCorrect(servers: number, oldMasterMs: number) {
     const deployment = new Deployment(new Array(servers).fill(1), [{}, {}, {}]);
     deployment.onGrant = () => followHolder(deployment);
     await deployment.run(steps);
-    while (deployment.clients.some((each) => each.usesOldMaster)) await deployment.pass(100);
+    // An idle client stays on a demoted master, and must leave it by itself when it next wants the lock.
+    for (let ms = 0; ms <= oldMasterMs && deployment.clients.some((each) => each.usesOldMaster); ms += 100)
+      await deployment.pass(100);
 
     // The failovers are over, and everybody is done with the lock.
     for (const each of deployment.clients) each.release();
@@ -93,8 +106,10 @@ describe.each([1, 3])('with failovers, on %i server(s)', (servers) => {
     fc.assert(locksAreCorrect(servers, OLD_MASTER_MS), parameters));
 
   it('the property fails if an old master serves its clients for a minute', async () => {
-    const { errorInstance, counterexample } = await fc.check(locksAreCorrect(servers, 60_000), parameters);
-    expect(errorInstance).toMatchObject({ message: 'two clients hold the lock' });
-    expect(counterexample?.[0].length).toBeLessThanOrEqual(6);
+    const { message, stepCount } = await findCounterexample(
+      fc.assert(locksAreCorrect(servers, 60_000), parameters),
+    );
+    expect(message).toBe('two clients hold the lock');
+    expect(stepCount).toBeLessThanOrEqual(6);
   });
 });

@@ -1,11 +1,12 @@
 /** Each example runs on the built package in its own process, and must exit by itself. */
 import { execFile } from 'node:child_process';
-import { readdirSync } from 'node:fs';
+import { copyFileSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { describe, expect, it } from 'vitest';
 import { sampleCases } from '../support/effort.ts';
+import { APP } from './run.ts';
 
 const ROOT = fileURLToPath(new URL('../..', import.meta.url));
 const run = promisify(execFile);
@@ -99,6 +100,18 @@ describe('the examples', () => {
   it("each have an entry in this test's table of expected outputs", () => {
     expect(readdirSync(`${ROOT}/examples`).filter((name) => name.endsWith('.ts'))).toEqual(
       Object.keys(EXPECTED),
+    );
+  });
+
+  it('23-fault-property.ts also works with the fast-check that a new project installs', async () => {
+    const [name, copy] = ['23-fault-property.ts', join(APP, 'fault-property.mts')];
+    copyFileSync(join(ROOT, 'examples', name), copy);
+    const { stdout } = await run(process.execPath, ['--import', import.meta.resolve('tsx'), copy], {
+      cwd: APP,
+    });
+    // Each version draws other runs from the same seed.
+    expect(stdout).toMatch(
+      /^without a fence: \d+ deposits, but .*\n( {2}.*\n)+with a fence: no update is lost/,
     );
   });
 

@@ -23,11 +23,11 @@ const ROOT = fileURLToPath(new URL('../..', import.meta.url));
 const APP = fileURLToPath(new URL('app', import.meta.url));
 
 const TYPES = ['typescript', '@types/node'];
-const CLIENTS = ['ioredis', 'redis', 'fast-check', 'redlock'];
-/** Users get Vitest 5, except on Node 20, where they need 4. CI runs the tests of the runners on both. */
-const VITEST = process.versions.node.startsWith('20.')
-  ? ['vitest', '@vitest/coverage-v8', '@types/node'].map(withCheckoutVersion)
-  : ['vitest@5.1', '@vitest/coverage-v8@5.1', '@types/node@24'];
+const CLIENTS = ['ioredis', 'redis', 'redlock'];
+/** Users get the newest Vitest and fast-check, except on Node 20, where they need version 4 of each. CI runs both. */
+const TEST_TOOLS = process.versions.node.startsWith('20.')
+  ? ['vitest', '@vitest/coverage-v8', 'fast-check', '@types/node'].map(withCheckoutVersion)
+  : ['vitest@latest', '@vitest/coverage-v8@latest', 'fast-check@latest', '@types/node@24'];
 /** Packages that only this suite needs. Vite comes with Vitest. */
 const OTHERS = [
   'jest@30',
@@ -50,7 +50,7 @@ export default async function install(project: TestProject): Promise<() => Promi
       tarball,
       locksTarball,
       ...OTHERS,
-      ...VITEST,
+      ...TEST_TOOLS,
       ...['typescript', 'esbuild', ...CLIENTS].map(withCheckoutVersion),
     ]),
   ]);

@@ -2,7 +2,7 @@
  * Programs and commands that were written for a released version still compile and behave the same. Each expected
  * output is in a comment after the line that prints it.
  */
-import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { cpSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { beforeAll, describe, expect, it } from 'vitest';
@@ -18,13 +18,21 @@ for (const name of readdirSync(PROGRAMS).filter((each) => each.endsWith('.mts'))
   if (name.endsWith('-locks.mts')) sources.set(`tidelock-redlock-${name}`, withLocksPackage(source));
 }
 const names = [...sources.keys()];
+/** The programs import the default export of fast-check 4, so they get that version in a directory of their own. */
+const DIRECTORY = join(APP, 'released');
+const FAST_CHECK_4 = fileURLToPath(new URL('../../node_modules/fast-check', import.meta.url));
 const node = (...args: readonly string[]) => run(APP, process.execPath, ...args);
 
 describe('a program written for a released version', () => {
   beforeAll(async () => {
-    for (const [name, source] of sources) write(name, source);
+    cpSync(join(APP, 'node_modules/tidelock'), join(DIRECTORY, 'node_modules/tidelock'), { recursive: true });
+    symlinkSync(FAST_CHECK_4, join(DIRECTORY, 'node_modules/fast-check'), 'junction');
+    for (const [name, source] of sources) write(`released/${name}`, source);
     const types = '--strict --exactOptionalPropertyTypes --types node --lib es2023,esnext.disposable';
-    const flags = [...`${types} --target es2022 --module node16`.split(' '), ...names];
+    const flags = [
+      ...`${types} --target es2022 --module node16`.split(' '),
+      ...names.map((name) => `released/${name}`),
+    ];
     // TypeScript 7 checks the declarations of all packages, because it takes a fifth of the time.
     expect(await node(TYPESCRIPT_7, '--noEmit', '--skipDefaultLibCheck', ...flags)).toBe('');
     expect(await runTool(APP, 'node_modules/typescript/bin/tsc', '--skipLibCheck', ...flags)).toBe('');
@@ -34,7 +42,9 @@ describe('a program written for a released version', () => {
     const text = sources.get(name) ?? '';
     const expected = [...text.matchAll(/\); \/\/ (.*)$/gm)].map(([, printed]) => printed);
     expect(expected.length).toBeGreaterThan(4);
-    expect((await node(name.replace('.mts', '.mjs'))).trimEnd().split('\n')).toEqual(expected);
+    expect((await node(join(DIRECTORY, name.replace('.mts', '.mjs')))).trimEnd().split('\n')).toEqual(
+      expected,
+    );
   });
 });
 
