@@ -10,7 +10,11 @@ export type { Effect } from './embedded/core/command/effect.ts';
 export type { LogLevel, LogLine } from './embedded/core/parameter/log.ts';
 export type { ConnectOptions, EngineConnection } from './embedded/engine/direct-connection.ts';
 export { type Clock, Engine, type OpenOptions, type RestoreOptions } from './embedded/engine/engine.ts';
-export type { EngineFailoverOptions, RestartOptions } from './embedded/engine/fault-option.ts';
+export type {
+  EngineFailoverOptions,
+  LoseReplyOptions,
+  RestartOptions,
+} from './embedded/engine/fault-option.ts';
 export type { EngineOptions } from './embedded/engine/option/engine-option.ts';
 export type { CallReply, CommandName, Replies } from './embedded/engine/reply-type.ts';
 export type { ScriptOptions } from './embedded/engine/script-options.ts';

@@ -57,7 +57,11 @@ export function connectionInstance(connection: Connection, name: string): Instan
     // The caller's timeout would only fire once the test advances the clock, so `tryAcquire` and `release` would hang.
     // As after any timeout, the request still runs when the engine resumes.
     reply.catch(() => {});
-    return Promise.reject(new Error('the request timed out, because the engine is stalled or paused'));
+    return Promise.reject(
+      new Error(
+        'the request timed out, because the engine is stalled or paused, or the connection is half-open',
+      ),
+    );
   };
   const send = (request: readonly CommandArgument[]) => withTimeout(() => connection.send(request));
   return {
@@ -80,7 +84,11 @@ export function connectionInstance(connection: Connection, name: string): Instan
       return unsubscribe;
     },
     evaluateOnDisk: createEvaluateOnDisk({
-      withConnection: async (use) => withTimeout(() => withSession(connection.getCore(), use)),
+      withConnection: async (use) => {
+        const request = () => withSession(connection.getCore(), use);
+        // The connections of version 0.8 lack `transmit`.
+        return withTimeout(() => connection.transmit?.(request) ?? request());
+      },
       onLost: (callback) => connection.on('close', callback),
     }),
     ...createServerQueries(async (args) => (connection.isImmediate ? engine.call?.(...args) : send(args))),
@@ -174,7 +182,10 @@ async function withSession<T>(core: Core, use: (connection: AofConnection) => Pr
     const argv = args.map(fromText);
     const reply = core.executor.execute(session, core.commands.find(argv[0]!), argv);
     const problem = core.logSync.beforeReplies?.();
-    return decodeReply(problem ?? reply ?? (await waitForReply()));
+    const result = problem ?? reply ?? (await waitForReply());
+    const loss = core.replyLoss?.intercept(session, argv, result);
+    if (loss !== undefined) throw loss;
+    return decodeReply(result);
   };
   try {
     return await use({

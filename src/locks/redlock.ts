@@ -3,7 +3,7 @@ import { isCloudflareWorker } from '../base/platform/runtime.ts';
 import { unwrapConnection } from '../client/engine.ts';
 import { type LockClient, toInstances } from '../client/to-instance.ts';
 import type { Quorum } from './redlock/core/quorum.ts';
-import { worldOfClients, worldOfClock } from './redlock/engine-synced-clock.ts';
+import { withClockCheck, worldOfClients, worldOfClock } from './redlock/engine-synced-clock.ts';
 import { RedisFence, type RedisFenceOptions } from './redlock/fence/redis-fence.ts';
 import { Election, type ElectOptions } from './redlock/job/election.ts';
 import {
@@ -94,7 +94,12 @@ export class Redlock {
       throw new RangeError('the same client is listed twice: pass one client for each Redis server');
     const world =
       checkRedlockOptions(options).world ?? worldOfClock(options.clock) ?? worldOfClients(clients);
-    const instances = toInstances(clients);
+    const instances = toInstances(clients).map((instance, index) =>
+      // An Instance of the user's own may be a simulated server, and can't be copied.
+      options.clock === undefined || instance === clients[index]
+        ? instance
+        : withClockCheck(instance, options.clock),
+    );
     const create = () => new QuorumLocks(instances, world === undefined ? options : { ...options, world });
     this.#locks = isCloudflareWorker() ? new PerCallLocks(create) : create();
   }

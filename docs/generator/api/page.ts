@@ -121,7 +121,7 @@ export const API_PAGES: readonly ApiPage[] = [
     title: 'Testing API',
     introduction: TESTING,
     modules: ['register', 'vitest', 'jest', 'ioredis', 'redis'],
-    main: ['Servers', 'ServersOptions', 'ExtraOptions'],
+    main: ['Servers', 'ServersOptions', 'StopOptions', 'ExtraOptions'],
     omitsVariables: true,
   },
 ];

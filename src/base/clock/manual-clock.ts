@@ -80,6 +80,8 @@ export interface ClockWorld extends World {
    * Returns a function that unregisters it.
    */
   watchActivity(count: () => number): () => void;
+  /** Returns the sum of those counters. Missing in tidelock 0.8. */
+  countActivity?(): number;
   /** Keeps `advanceAsync` from moving time during real I/O. The promise must not reject. */
   holdTimeUntil(io: Promise<unknown>): void;
 }

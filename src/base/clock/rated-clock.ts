@@ -3,6 +3,7 @@ import { realSetImmediate } from '../event-loop.ts';
 import { checkOptions, optionNames } from '../option-name.ts';
 import { ManualWorld, RealWorld, type Timer, type World } from '../world.ts';
 import type { ClockWorld, ManualClock, ManualClockOptions } from './manual-clock.ts';
+import { countTestServerActivity } from './test-servers.ts';
 import { FakeTimerTimeline, OwnTimeline, type Timeline } from './timeline.ts';
 
 const OPTION_NAMES = optionNames<ManualClockOptions>({ startMs: true, seed: true, fakeTimers: true });
@@ -24,7 +25,9 @@ export function createTrueClock(options: ManualClockOptions): ManualClock {
     throw new TypeError(`startMs must be a number of milliseconds, got ${String(start.startMs)}`);
   const seeded = new ManualWorld(start);
   const timeline = fakeTimers ? new FakeTimerTimeline() : new OwnTimeline(seeded.nowMs());
-  return new RatedClock(new SharedTime(timeline, seeded), {
+  const shared = new SharedTime(timeline, seeded);
+  if (fakeTimers) shared.activityCounters.add(countTestServerActivity);
+  return new RatedClock(shared, {
     rate: 1,
     startMs: start.startMs ?? timeline.startMs,
   });
@@ -45,6 +48,8 @@ class SharedTime {
   /** Makes lock values unique, even if a test creates two clocks with the same seed. */
   readonly salt = new RealWorld().randomName(SALT_BYTES);
   readonly activityCounters = new Set<() => number>();
+  /** The last values of the counters that were removed, so that the sum never returns to an earlier value. */
+  finishedActivityCount = 0;
   deferredCount = 0;
   readonly pendingIo = new Set<Promise<unknown>>();
   readonly #advances = new Set<Advance>();
@@ -86,15 +91,15 @@ class SharedTime {
   /** Resolves when promise callbacks, engines and their clients have nothing left to do at the current time. */
   async #settle(): Promise<void> {
     for (let turn = 0, idleTurns = 0; idleTurns < IDLE_TURNS && turn < MAX_SETTLE_TURNS; turn++) {
-      const before = this.#countActivity();
+      const before = this.deferredCount + this.countActivity();
       const io = [...this.pendingIo];
       await (io.length > 0 ? Promise.all(io) : new Promise((resolve) => realSetImmediate(resolve)));
-      idleTurns = io.length === 0 && this.#countActivity() === before ? idleTurns + 1 : 0;
+      idleTurns = io.length === 0 && this.deferredCount + this.countActivity() === before ? idleTurns + 1 : 0;
     }
   }
 
-  #countActivity(): number {
-    let sum = this.deferredCount;
+  countActivity(): number {
+    let sum = this.finishedActivityCount;
     for (const count of this.activityCounters) sum += count();
     return sum;
   }
@@ -211,7 +216,13 @@ class RatedClock implements ManualClock, ClockWorld {
   watchActivity(count: () => number): () => void {
     const { activityCounters } = this.#shared;
     activityCounters.add(count);
-    return () => void activityCounters.delete(count);
+    return () => {
+      if (activityCounters.delete(count)) this.#shared.finishedActivityCount += count();
+    };
+  }
+
+  countActivity(): number {
+    return this.#shared.countActivity();
   }
 
   holdTimeUntil(io: Promise<unknown>): void {

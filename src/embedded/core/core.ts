@@ -30,6 +30,7 @@ import type { Persistence } from './port/persistence.ts';
 import type { PortRebinders } from './port/port-rebinders.ts';
 import type { RemoteCall } from './port/remote-call.ts';
 import type { InProcessReplication } from './port/replication.ts';
+import type { ReplyLoss } from './port/reply-loss.ts';
 import type { ScriptRunner } from './port/script-runner.ts';
 import type { Serializer } from './port/serializer.ts';
 import type { ServerFiles } from './port/server-files.ts';
@@ -81,6 +82,8 @@ export class Core implements ExecutorHost {
   readonly logSync = new AofSync();
   serializer: Serializer | undefined;
   files: ServerFiles | undefined;
+  /** Set once a test has called `loseReply`. */
+  replyLoss: ReplyLoss | undefined;
   callRemote: RemoteCall | undefined;
   readonly listening: PortRebinders = {};
   cluster: ClusterMembership | undefined;
@@ -133,6 +136,12 @@ export class Core implements ExecutorHost {
     const persistence = this.persistence.ifCreated;
     if (persistence === undefined) return undefined;
     return this.executor.busyScripts.isActive ? this.world.nowMs() : persistence.tick();
+  }
+
+  /** Starts or stops rejecting commands with LOADING. */
+  setLoading(isLoading: boolean): void {
+    this.keyspace.isLoading = isLoading;
+    this.executor.setRejectionSource('loading', isLoading);
   }
 
   /** Removes all references to a disconnecting client. */

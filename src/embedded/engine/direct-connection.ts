@@ -41,10 +41,16 @@ export class DirectConnection<Owner extends object> implements EngineConnection 
   /** Undefined while disconnected. */
   #process: ServerProcess | undefined;
   #pendingCount = 0;
+  #silenceCountAtConnect = 0;
+  /** Rejects the requests that a half-open connection has swallowed. */
+  readonly #rejecters: ((error: Error) => void)[] = [];
   readonly #listeners = new Set<{ readonly event: string | symbol; readonly listener: () => void }>();
   /** Stored in a field, because the supervisor only holds it weakly. */
   readonly #onChange = (): void => {
-    if (this.#process?.isKilled !== false || this.isClosed) this.reconnect();
+    const isBroken = this.#isSilent
+      ? !this.#supervisor.faults.connections.isSilencing
+      : this.#process?.isKilled !== false;
+    if (isBroken || this.isClosed) this.reconnect();
   };
 
   constructor(engine: Owner, supervisor: Supervisor, options: ConnectOptions) {
@@ -52,7 +58,8 @@ export class DirectConnection<Owner extends object> implements EngineConnection 
     this.engine = engine;
     this.#supervisor = supervisor;
     this.#latencyMs = checkDuration('latencyMs', options.latencyMs ?? 0);
-    this.#process = this.#findMaster();
+    this.#connect();
+    supervisor.hasDirectClients = true;
     supervisor.faults.onChange(this.#onChange);
   }
 
@@ -72,12 +79,14 @@ export class DirectConnection<Owner extends object> implements EngineConnection 
   get isImmediate(): boolean {
     const process = this.#process;
     const isIdle = this.#latencyMs === 0 && this.#pendingCount === 0;
-    return process === this.#supervisor.process && process.isResponsive && isIdle;
+    return (
+      process === this.#supervisor.process && !this.isHeldUp && isIdle && !process.core.replyLoss?.isArmed
+    );
   }
 
-  /** Whether a request would wait, because the server is stalled or paused. */
+  /** Whether a request would wait, because the server is stalled or paused, or the connection is half-open. */
   get isHeldUp(): boolean {
-    return this.#process?.isResponsive === false;
+    return this.#process?.isResponsive === false || this.#isSilent;
   }
 
   /** @throws Error while disconnected */
@@ -88,8 +97,9 @@ export class DirectConnection<Owner extends object> implements EngineConnection 
   reconnect(): void {
     const wasConnected = this.isConnected;
     this.#process = undefined;
+    for (const reject of this.#rejecters.splice(0)) reject(new Error('the connection was closed'));
     if (wasConnected) this.#emit('close');
-    this.#process = this.#findMaster();
+    this.#connect();
     if (this.isConnected) this.#emit('ready');
     else if (this.isClosed) this.#emit('end');
   }
@@ -104,11 +114,24 @@ export class DirectConnection<Owner extends object> implements EngineConnection 
   /** Sends one request, which uses the database that `engine.call` has selected. */
   async send(request: readonly CommandArgument[]): Promise<Plain<string>> {
     const { pendingCalls, session } = this.#connectedProcess;
+    return this.transmit(async () => {
+      const reply = await pendingCalls.run(request.map(encodeArgument), { limits: {}, db: session.db });
+      await new Promise<void>((resolve) => this.#delay(resolve));
+      return toPlainText(reply);
+    });
+  }
+
+  /** Runs a request, unless the connection is half-open. A lost reply breaks the connection. */
+  async transmit<Result>(request: () => Promise<Result>): Promise<Result> {
     this.#pendingCount++;
     try {
-      const reply = await pendingCalls.run(request.map(encodeArgument), { limits: {}, db: session.db });
-      await new Promise<void>((resolve) => this.deliver(resolve));
-      return toPlainText(reply);
+      if (this.#isSilent) await this.#untilBroken();
+      const result = await request();
+      if (this.#isSilent) await this.#untilBroken();
+      return result;
+    } catch (error) {
+      if ((error as NodeJS.ErrnoException).code === 'ECONNRESET') this.reconnect();
+      throw error;
     } finally {
       this.#pendingCount--;
     }
@@ -116,6 +139,20 @@ export class DirectConnection<Owner extends object> implements EngineConnection 
 
   /** Calls `receive` once something that the server sends now would have reached the client. */
   deliver(receive: () => void): void {
+    if (!this.#isSilent) this.#delay(receive);
+  }
+
+  get #isSilent(): boolean {
+    return (
+      this.isConnected && this.#silenceCountAtConnect !== this.#supervisor.faults.connections.silenceCount
+    );
+  }
+
+  #untilBroken(): Promise<never> {
+    return new Promise((_, reject) => this.#rejecters.push(reject));
+  }
+
+  #delay(receive: () => void): void {
     if (this.#latencyMs === 0) receive();
     else this.#supervisor.setup.world.setTimer(receive, this.#latencyMs, { keepsAlive: true });
   }
@@ -125,9 +162,10 @@ export class DirectConnection<Owner extends object> implements EngineConnection 
     throw this.isClosed ? new Error('the engine is closed') : killedError();
   }
 
-  #findMaster(): ServerProcess | undefined {
-    const { process, isClosed } = this.#supervisor;
-    return isClosed || process.isKilled ? undefined : process;
+  #connect(): void {
+    const { process, isClosed, faults } = this.#supervisor;
+    this.#process = isClosed || process.isKilled ? undefined : process;
+    this.#silenceCountAtConnect = faults.connections.silenceCount;
   }
 
   #emit(event: string): void {

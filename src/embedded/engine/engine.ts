@@ -30,7 +30,7 @@ import {
   killedError,
 } from './direct-connection.ts';
 import { buildEvalArgv, type EvalArguments, optionsOf } from './eval-arguments.ts';
-import type { EngineFailoverOptions, RestartOptions } from './fault-option.ts';
+import type { EngineFailoverOptions, LoseReplyOptions, RestartOptions } from './fault-option.ts';
 import { answerInFlightRequests } from './in-flight-requests.ts';
 import { createSocketlessOptions, listen, listenHttp, loadInto, restoreBackup } from './node-environment.ts';
 import { setParameters } from './option/config-option.ts';
@@ -538,6 +538,7 @@ export class Engine {
    * ```ts
    * await engine.restart(); // as with an AOF
    * await engine.restart({ memory: 'lost' }); // as without persistence
+   * await engine.restart({ settings: 'lost', loadingMs: 3_000 }); // forgets CONFIG SET, and replies LOADING for 3 s
    * ```
    */
   restart(options: RestartOptions = {}): Promise<void> {
@@ -549,7 +550,7 @@ export class Engine {
    * the new master. It works with a killed engine too, if that has `replica: true`. On a manual clock, this takes 1 ms.
    *
    * With `loseLastMs`, recent writes are lost as if they hadn't been replicated yet, up to 10,000 writes or 4 MB. A
-   * `WAIT` saves the writes before it.
+   * `WAIT` saves the writes before it. With `planned`, clients stay connected to the old master, and get `READONLY`.
    *
    * @throws TypeError if the engine has a data directory, or lacks the replica that this failover needs.
    * @example
@@ -565,8 +566,8 @@ export class Engine {
   }
 
   /**
-   * Freezes the engine, as SIGSTOP would, until you call {@link Engine.resume}. It accepts connections but answers
-   * nothing, and synchronous calls throw. Its clock keeps running.
+   * Freezes the engine, as SIGSTOP would, until you call {@link Engine.resume}. Clients can connect, but it answers
+   * nothing and closes no connection, and synchronous calls throw. Its clock keeps running.
    *
    * @example
    * ```ts
@@ -581,7 +582,43 @@ export class Engine {
     if (this.isRunning) this.core.stall.begin();
   }
 
-  /** Ends a stall. The engine runs the requests that arrived meanwhile, even those whose clients have given up. */
+  /**
+   * Makes the open connections half-open, as when a firewall or NAT drops them. Nothing passes in either direction, and
+   * neither side is told, not even if the other closes or restarts. New connections work.
+   *
+   * @example
+   * ```ts
+   * engine.silenceConnections();
+   * await redis.get('k'); // hangs, unless the client has a timeout
+   * ```
+   */
+  silenceConnections(...none: readonly never[]): void {
+    checkOptions(none[0], [], { ownerName: 'engine.silenceConnections' });
+    this.#supervisor.faults.connections.silence();
+  }
+
+  /**
+   * Lets the next matching command run, and breaks its connection before the reply. The client can't tell whether the
+   * command has run, and may send it again. Each call loses one reply, together with the others of its pipeline.
+   *
+   * A command that fails doesn't match, nor does one inside a script. One in a transaction loses the reply to `EXEC`.
+   * Of the calls on the engine itself, only scripts match, and throw `ECONNRESET`.
+   *
+   * @throws TypeError if the command is unknown.
+   * @example
+   * ```ts
+   * engine.loseReply({ command: 'INCR' });
+   * await redis.incr('visits'); // 2, because ioredis has sent it twice
+   * ```
+   */
+  loseReply(options: LoseReplyOptions): void {
+    this.#supervisor.faults.connections.loseReply(options);
+  }
+
+  /**
+   * Ends a stall: the engine runs the requests that arrived meanwhile, even those whose clients have given up. It also
+   * ends `loadingMs`, and breaks half-open connections, so that their clients reconnect.
+   */
   resume(): void {
     this.#supervisor.resume();
   }
@@ -668,7 +705,10 @@ export class Engine {
     const argv = request as ByteString[];
     const found = known ?? core.commands.find(argv[0]!);
     const reply = core.executor.execute(session, found, argv) as Reply;
-    return core.logSync.beforeReplies === undefined ? reply : (core.logSync.beforeReplies() ?? reply);
+    const problem = core.logSync.beforeReplies?.();
+    const loss = core.replyLoss?.interceptScript(session, argv, reply);
+    if (loss !== undefined) throw loss;
+    return problem ?? reply;
   }
 }
 

@@ -11,6 +11,26 @@ export interface RestartOptions {
    * @defaultValue `'kept'`
    */
   readonly memory?: 'kept' | 'lost' | Snapshot;
+  /**
+   * With `'lost'`, the server forgets `CONFIG SET`, ACL users and `REPLICAOF`, as redis-server does unless they are in its
+   * configuration file. With `'kept'`, it remembers them even if it loses its data. A node always keeps its role.
+   * @defaultValue settings and users are kept or lost together with the data, and `REPLICAOF` is kept
+   */
+  readonly settings?: 'kept' | 'lost';
+  /**
+   * How long the server takes to load its data, in milliseconds. The restart resolves before that: clients can connect,
+   * but their commands fail with `LOADING`. `resume()` finishes loading early, so you can pass `Infinity`.
+   * @defaultValue `0`
+   */
+  readonly loadingMs?: number;
+}
+
+/** Selects the command for {@link Engine.loseReply}. Set at least one property. */
+export interface LoseReplyOptions {
+  /** The command's name, such as `'INCR'`. `'EVAL'` and `'EVALSHA'` match each other, because clients use both. */
+  readonly command?: string;
+  /** One of the command's keys, including any `keyPrefix` of the client. */
+  readonly key?: string;
 }
 
 /** Options for {@link Engine.failover}. */
@@ -35,15 +55,35 @@ export interface EngineFailoverOptions {
   readonly overlapMs?: number;
 }
 
-export const RESTART_OPTION_NAMES = optionNames<RestartOptions>({ memory: true });
-export const FAILOVER_OPTION_NAMES = optionNames<EngineFailoverOptions>({
+const RESTART_OPTION_NAMES = optionNames<RestartOptions>({ memory: true, settings: true, loadingMs: true });
+const FAILOVER_OPTION_NAMES = optionNames<EngineFailoverOptions>({
   planned: true,
   loseLastMs: true,
   overlapMs: true,
 });
 
-/** Returns the Core whose data survives the restart of `old`, if any. @throws TypeError if `memory` is invalid */
-export function findSurvivingData({ memory = 'kept' }: RestartOptions, old: Core): Core | undefined {
+/** The state that a restarted process recovers. Each part comes from a Core, or is lost if that is undefined. */
+export interface Recovery {
+  readonly dataFrom?: Core | undefined;
+  readonly settingsFrom?: Core | undefined;
+  readonly roleFrom?: Core | undefined;
+}
+
+/** Decides what survives the restart of `old`. @throws TypeError for an invalid option, RangeError for an invalid duration */
+export function readRestartOptions(options: RestartOptions, old: Core): Recovery & { loadingMs: number } {
+  checkOptions(options, RESTART_OPTION_NAMES, { ownerName: 'restart' });
+  const { settings, loadingMs = 0 } = options;
+  if (settings !== undefined && settings !== 'kept' && settings !== 'lost')
+    throw new TypeError(`settings must be 'kept' or 'lost', got ${JSON.stringify(settings)}`);
+  const dataFrom = findSurvivingData(options, old);
+  return {
+    dataFrom,
+    ...(settings !== 'lost' && { settingsFrom: settings === 'kept' ? old : dataFrom, roleFrom: old }),
+    loadingMs: checkDuration('loadingMs', loadingMs),
+  };
+}
+
+function findSurvivingData({ memory = 'kept' }: RestartOptions, old: Core): Core | undefined {
   if (memory === 'kept') return old;
   if (memory === 'lost') return undefined;
   if (memory?.kind === 'snapshot') return coreOfSnapshot(memory);

@@ -4,16 +4,16 @@
  * A fault takes effect synchronously, except for loading files. Opening and closing ports and files follows in one queue.
  */
 import type { ByteString } from '../../base/bytes.ts';
-import { checkOptions } from '../../base/option-name.ts';
 import { WeakListeners } from '../../base/structs/weak-listeners.ts';
 import type { Timer } from '../../base/world.ts';
 import type { Core } from '../core/core.ts';
+import { ConnectionFaults } from './connection-faults.ts';
 import {
   type EngineFailoverOptions,
-  findSurvivingData,
-  RESTART_OPTION_NAMES,
+  type Recovery,
   type RestartOptions,
   readFailoverOptions,
+  readRestartOptions,
 } from './fault-option.ts';
 import { untilClientsNotice } from './in-flight-requests.ts';
 import { isClockWorld, isManual } from './option/engine-option.ts';
@@ -42,6 +42,7 @@ export interface FaultHost {
 }
 
 export class Faults {
+  readonly connections = new ConnectionFaults(() => this.masters.map(({ core }) => core));
   readonly #host: FaultHost;
   #replica: ServerProcess | undefined;
   /** The masters that were replaced but still serve their clients, each with the timer that stops it. */
@@ -49,6 +50,8 @@ export class Faults {
   /** The old master that the last failover turned into a replica, if that failover was planned. */
   #demoted: ServerProcess | undefined;
   readonly #changeListeners = new WeakListeners();
+  /** Set while the master pretends to load its data. */
+  #finishLoading: (() => void) | undefined;
   #pendingIo: Promise<unknown> | undefined;
   /** Lets a restart that is loading files notice that another fault has overtaken it. */
   #killCount = 0;
@@ -64,7 +67,12 @@ export class Faults {
     return [this.#host.process, ...this.#oldMasters.keys()];
   }
 
-  /** Calls `listener`, which is held weakly, whenever a process has stopped or a new one has taken over. */
+  /** Whether a fault other than a kill, stall or pause is in force. */
+  get isActive(): boolean {
+    return this.connections.isActive || this.#finishLoading !== undefined || this.#demoted !== undefined;
+  }
+
+  /** Calls `listener`, which is held weakly, whenever a connection may have broken or a new process has taken over. */
   onChange(listener: () => void): void {
     this.#changeListeners.add(listener);
   }
@@ -75,17 +83,21 @@ export class Faults {
   }
 
   async restart(options: RestartOptions): Promise<void> {
-    checkOptions(options, RESTART_OPTION_NAMES, { ownerName: 'restart' });
+    const { process, storage } = this.#host;
+    const { loadingMs, ...recovery } = readRestartOptions(options, process.core);
     this.#assertNotClosed('restart');
-    const surviving = findSurvivingData(options, this.#host.process.core);
-    if (this.#host.storage !== undefined && surviving !== this.#host.process.core)
+    if (storage !== undefined && options.settings === 'kept')
+      throw new TypeError(
+        "an engine with a data directory can't keep its settings across a restart: pass them to Engine.open() as config",
+      );
+    if (storage !== undefined && recovery.dataFrom !== process.core)
       throw new TypeError(
         'an engine with a data directory restarts from its files, so memory does not apply. To change its data, call FLUSHALL or restore() first',
       );
     this.#killMaster();
     this.#takeTime();
-    if (this.#host.storage === undefined) this.#promote(this.#recoverProcess(surviving));
-    else this.#restartFromFiles(this.#host.storage);
+    if (storage === undefined) this.#promote(this.#recoverProcess(recovery), loadingMs);
+    else this.#restartFromFiles(storage, loadingMs);
     await this.#finishFault();
   }
 
@@ -114,48 +126,71 @@ export class Faults {
     await this.#finishFault();
   }
 
+  /** Ends the stalls and the loading, and breaks the half-open connections. */
+  resume(): void {
+    this.#finishLoading?.();
+    for (const { core } of this.masters) core.stall.end();
+    this.connections.breakSilentConnections();
+    this.#changeListeners.callAll();
+  }
+
   /**
-   * Stops the old masters, and starts a killed engine again, without data. The engine takes the run ID that lock clients
-   * saw last, so that they don't make the next test wait for a grace period.
+   * Ends every fault. An engine that is killed, or stuck in a script, starts again without data. It takes the run ID that
+   * lock clients saw last, so that they don't make the next test wait for a grace period.
    */
   async clear(): Promise<void> {
+    const { process, isClosed } = this.#host;
+    const { identity } = process.core;
+    // This comes first, because direct connections check the server as soon as they reconnect.
+    if (!hasScripts(process.core)) identity.runId = this.#lastRunIdWithScripts ?? identity.runId;
+    this.connections.lostReplies?.disarm();
+    this.resume();
     for (const old of [...this.#oldMasters.keys()]) this.#kill(old);
-    if (this.#host.process.isKilled && !this.#host.isClosed) this.#promote(this.#recoverProcess(undefined));
-    const { core } = this.#host.process;
-    if (!hasScripts(core)) core.identity.runId = this.#lastRunIdWithScripts ?? core.identity.runId;
+    if (process.core.clients.pause !== undefined) {
+      process.core.clients.endPause('command');
+      // The requests must run now, or their writes would end up in the next test.
+      process.core.executor.resumePostponed();
+    }
+    if (process.core.executor.busyScripts.isActive) this.#killMaster();
+    if (process.isKilled && !isClosed) {
+      const next = this.#recoverProcess({ settingsFrom: process.core, roleFrom: process.core });
+      next.core.identity.runId = identity.runId;
+      this.#promote(next);
+    }
     this.#lastRunIdWithScripts = undefined;
     await this.#drainIo();
   }
 
   /** Stops all processes but the master, because the engine is closing. Resolves when no fault is under way. */
   async close(): Promise<void> {
+    this.connections.lostReplies?.disarm();
+    this.connections.breakSilentConnections();
+    this.#finishLoading?.();
     for (const other of [...this.#oldMasters.keys(), this.#replica])
       if (other !== undefined) this.#kill(other);
     this.#changeListeners.callAll();
     await this.#drainIo().catch(() => {});
   }
 
-  #recoverProcess(surviving: Core | undefined): ServerProcess {
+  #recoverProcess({ dataFrom, settingsFrom, roleFrom }: Recovery): ServerProcess {
     const old = this.#host.process;
-    if (surviving === old.core && old.hasPartialWrites)
+    if (dataFrom === old.core && old.hasPartialWrites)
       throw new Error(
         "the engine was killed in the middle of a script, and can't undo that script's writes: restart it with memory: 'lost' or a snapshot",
       );
     const next = this.#host.createProcess(old.core);
     this.#host.node?.configure?.(next.core);
-    if (surviving !== undefined) {
-      next.core.copyDataFrom(surviving);
-      next.core.copySettingsFrom(surviving);
-      next.reloadData();
-    }
-    if (this.#host.node !== undefined) return next;
-    const [host = '', port] = old.core.config.replicaof.split(' ');
+    if (dataFrom !== undefined) next.core.copyDataFrom(dataFrom);
+    if (settingsFrom !== undefined) next.core.copySettingsFrom(settingsFrom);
+    if (dataFrom !== undefined) next.reloadData();
+    if (roleFrom === undefined || this.#host.node !== undefined) return next;
+    const [host = '', port] = roleFrom.config.replicaof.split(' ');
     next.core.config.replicaof = '';
     if (host !== '') next.core.replication.get()?.replicaOf({ host, port: Number(port) });
     return next;
   }
 
-  #restartFromFiles(storage: Storage): void {
+  #restartFromFiles(storage: Storage, loadingMs: number): void {
     const killCount = this.#killCount;
     this.#enqueue(async () => {
       const isOvertaken = () => killCount !== this.#killCount || this.#host.isClosed;
@@ -163,7 +198,7 @@ export class Faults {
       const next = this.#host.createProcess(this.#host.process.core);
       try {
         await next.open(storage, () => {});
-        if (!isOvertaken()) this.#promote(next);
+        if (!isOvertaken()) this.#promote(next, loadingMs);
       } finally {
         if (this.#host.process !== next) {
           next.kill();
@@ -184,9 +219,9 @@ export class Faults {
         "an engine with a data directory can't fail over, because the new master would need its own. Use an in-memory engine",
       );
     if (core.config.replicaof !== '') throw new Error('cannot fail over: this engine is a replica');
-    if (planned && (isKilled || core.stall.isActive || core.executor.isRunning))
+    if (planned && (isKilled || core.stall.isActive || core.keyspace.isLoading || core.executor.isRunning))
       throw new Error(
-        'a planned failover needs a responsive master, but this one is killed, stalled or running a script: leave out planned',
+        'a planned failover needs a responsive master, but this one is killed, stalled, loading or running a script: leave out planned',
       );
     if (this.#replica === undefined && (loseLastMs > 0 || isKilled || core.executor.isRunning))
       throw new TypeError(
@@ -220,23 +255,38 @@ export class Faults {
   }
 
   /** Makes a process the master. */
-  #promote(next: ServerProcess): void {
+  #promote(next: ServerProcess, loadingMs = 0): void {
+    this.#finishLoading?.();
     const old = this.#host.process;
     if (hasScripts(old.core)) this.#lastRunIdWithScripts = old.core.identity.runId;
     // Like a client library, `engine.call` selects its database again.
     next.session.db = next.core.keyspace.databases[old.session.db.index] ?? next.session.db;
+    next.core.replyLoss = this.connections.lostReplies;
     this.#host.switchTo(next);
     this.replaceReplica();
     this.#movePorts();
     this.#host.node?.onRestart(old.core);
     this.#demoted?.core.replication.get()?.replicateFrom(next.core);
+    if (loadingMs > 0) this.#startLoading(next.core, loadingMs);
     this.#changeListeners.callAll();
+  }
+
+  #startLoading(core: Core, loadingMs: number): void {
+    const finish = (): void => {
+      timer?.cancel();
+      this.#finishLoading = undefined;
+      core.setLoading(false);
+    };
+    const timer = Number.isFinite(loadingMs) ? core.world.setTimer(finish, loadingMs) : undefined;
+    this.#finishLoading = finish;
+    core.setLoading(true);
   }
 
   #killMaster(): void {
     this.#killCount++;
     const { process } = this.#host;
     if (process.isKilled) return;
+    this.#finishLoading?.();
     this.#host.node?.onKill?.();
     this.#kill(process);
     this.#movePorts();

@@ -52,6 +52,7 @@ class PendingCall {
   readonly #core: Core;
   readonly #session: Session;
   readonly #replyPromise: Promise<Reply>;
+  #argv: readonly ByteString[] = [];
   #resolve: (reply: Reply) => void = () => {};
   fail: (error: Error) => void = () => {};
 
@@ -68,6 +69,7 @@ class PendingCall {
   }
 
   start(argv: readonly ByteString[]): Promise<Reply> {
+    this.#argv = argv;
     const { commands, executor } = this.#core;
     const reply = executor.execute(this.#session, commands.find(argv[0]!), argv);
     if (reply !== undefined) this.#settle(reply);
@@ -76,7 +78,9 @@ class PendingCall {
 
   #settle(reply: Reply): void {
     const problem = this.#core.logSync.beforeReplies?.();
-    if (this.isAborted && reply instanceof ErrorReply) this.fail(new Error(STOPPED_MESSAGE));
+    const loss = this.#core.replyLoss?.intercept(this.#session, this.#argv, reply);
+    if (loss !== undefined) this.fail(loss);
+    else if (this.isAborted && reply instanceof ErrorReply) this.fail(new Error(STOPPED_MESSAGE));
     else this.#resolve(problem ?? reply);
   }
 

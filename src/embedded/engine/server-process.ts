@@ -84,7 +84,13 @@ export class ServerProcess {
     if (options.config !== undefined) applyConfig(core, options.config);
     this.session = createSynchronousSession(core);
     this.pendingCalls = new PendingCalls(core);
-    if (isClockWorld(world)) this.#stopWatchingActivity = world.watchActivity(() => core.stats.inputBytes);
+    if (isClockWorld(world)) this.#stopWatchingActivity = world.watchActivity(() => this.activityCount);
+  }
+
+  /** Changes whenever a client connects or sends a request. */
+  get activityCount(): number {
+    const { connectionsReceived, inputBytes, commandsProcessed } = this.core.stats;
+    return connectionsReceived + inputBytes + commandsProcessed;
   }
 
   /** Created on first use: an in-memory engine only needs it for `save` and the persistence commands. */

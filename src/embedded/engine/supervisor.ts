@@ -21,6 +21,8 @@ export class Supervisor implements FaultHost {
   node: NodeHooks | undefined;
   /** Set once the engine has begun to close. */
   isClosed = false;
+  /** Whether the engine has had a port or a direct connection, whose clients no router sees. */
+  hasDirectClients = false;
   readonly #ports = new Set<MovableListener>();
   readonly #subscriptions = new Map<Subscribe, () => void>();
   #faults: Faults | undefined;
@@ -39,6 +41,17 @@ export class Supervisor implements FaultHost {
 
   get isClosing(): boolean {
     return this.#closing !== undefined;
+  }
+
+  /** Whether no fault is in force. */
+  get isHealthy(): boolean {
+    const { isResponsive, core } = this.process;
+    return isResponsive && !core.executor.busyScripts.isActive && this.#faults?.isActive !== true;
+  }
+
+  /** The master, and the old masters that still serve clients. */
+  get masters(): readonly ServerProcess[] {
+    return this.#faults?.masters ?? [this.process];
   }
 
   /** The core that accepts connections, or undefined while the engine is killed. */
@@ -61,6 +74,7 @@ export class Supervisor implements FaultHost {
 
   /** Keeps a port connected to the master until it is closed. */
   async addPort<Port extends MovableListener>(port: Port): Promise<Port> {
+    this.hasDirectClients = true;
     this.#ports.add(port);
     await port.moveTo(this.listeningCore);
     return port;
@@ -97,15 +111,14 @@ export class Supervisor implements FaultHost {
     return Promise.all([...this.#ports].map((port) => port.moveTo(this.listeningCore)));
   }
 
-  /** Ends a stall, also that of an old master. */
   resume(): void {
-    for (const { core } of this.#faults?.masters ?? [this.process]) core.stall.end();
+    if (this.#faults === undefined) this.process.core.stall.end();
+    else this.#faults.resume();
   }
 
   /** Undoes the faults that a test has left in force. */
   clearFaults(): Promise<void> | undefined {
-    this.resume();
-    return this.#faults?.clear();
+    return (this.isHealthy ? this.#faults : this.faults)?.clear();
   }
 
   /** Closes the ports, saves the data and stops every process. @throws Error if the data can't be saved */

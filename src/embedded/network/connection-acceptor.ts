@@ -23,6 +23,8 @@ export class ConnectionAcceptor {
   #commandNames: NameTable<Command>;
   readonly #buffer = Buffer.allocUnsafeSlow(READ_BUFFER_BYTES);
   readonly #connections = new Set<Connection>();
+  /** The sockets that wait for a stalled server to accept them, as in the kernel's listen backlog. */
+  readonly #backlog = new Set<Socket>();
   #replyFlushQueue: ReplyFlushQueue;
 
   constructor(core: Core, commands: CommandsByName) {
@@ -43,6 +45,15 @@ export class ConnectionAcceptor {
    * @param addresses the addresses to report in place of the socket's own
    */
   accept(accepted: Socket, path: string | undefined, addresses?: ConnectionAddresses): void {
+    if (this.#core.stall.isActive) {
+      const destroy = () => this.#backlog.delete(accepted) && accepted.destroy();
+      this.#backlog.add(accepted.on('error', destroy));
+      this.#core.stall.run(
+        () => this.#backlog.delete(accepted) && this.accept(accepted, path, addresses),
+        destroy,
+      );
+      return;
+    }
     const refusal = this.#checkAdmission(accepted, path);
     if (refusal !== undefined) {
       this.#core.stats.rejectedConnections++;
@@ -54,8 +65,21 @@ export class ConnectionAcceptor {
     this.#openConnection(accepted, path, addresses);
   }
 
-  closeAll(): void {
-    for (const connection of [...this.#connections]) connection.close({ flush: false });
+  /**
+   * Closes the connections, and then their listener. The clients of half-open connections don't notice, so their sockets
+   * stay open. The listener would wait for those, although it has released its address at once.
+   */
+  async closeAll(closeListener: () => Promise<unknown> | undefined): Promise<void> {
+    for (const socket of this.#backlog) socket.destroy();
+    this.#backlog.clear();
+    const connections = [...this.#connections];
+    for (const connection of connections) connection.close({ flush: false });
+    const closed = closeListener();
+    if (!connections.some(({ isSilent }) => isSilent)) await closed;
+  }
+
+  breakSilentConnections(): void {
+    for (const connection of this.#connections) connection.breakSilence?.();
   }
 
   #checkAdmission({ remoteAddress }: Socket, path: string | undefined): string | undefined {

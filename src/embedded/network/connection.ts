@@ -69,8 +69,10 @@ const HTTP_REQUEST_MARKERS: ReadonlySet<string> = new Set(['post', 'host:']);
 
 export class Connection implements Peer {
   readonly session: Session;
+  /** Set once the connection is half-open. It breaks the connection, which closing the session no longer does. */
+  breakSilence: (() => void) | undefined;
   readonly #core: Core;
-  readonly #transport: Transport;
+  #transport: Transport;
   readonly #decoder: RequestDecoder<Command>;
   readonly #writer: ReplyWriter;
   readonly #trafficStats = { received: 0, sent: 0, reads: 0 };
@@ -80,6 +82,8 @@ export class Connection implements Peer {
   #paused = false;
   #closing = false;
   #closed = false;
+  /** Whether the connection breaks instead of sending the replies that it has buffered. */
+  #losesReplies = false;
   /** Whether the client has closed its sending side. */
   #hasInputEnded = false;
   readonly #prefetcher = new Prefetcher();
@@ -99,9 +103,24 @@ export class Connection implements Peer {
     return this.#trafficStats.received;
   }
 
+  get isSilent(): boolean {
+    return this.breakSilence !== undefined;
+  }
+
+  silence(): () => void {
+    if (this.breakSilence !== undefined) return this.breakSilence;
+    const transport = this.#transport;
+    this.#transport = createBlackHole(transport);
+    this.breakSilence = () => {
+      this.#closeSession();
+      transport.destroy();
+    };
+    return this.breakSilence;
+  }
+
   /** Handles input. The bytes may be overwritten after the call. */
   receive(chunk: Buffer, start: number, end: number): void {
-    if (this.#closing || this.#closed) return;
+    if (this.#closing || this.#closed || this.isSilent) return;
     if (this.#core.stall.isActive) {
       this.#receiveAfterStall(Buffer.from(chunk.subarray(start, end)));
       return;
@@ -119,13 +138,13 @@ export class Connection implements Peer {
   }
 
   #receiveAfterStall(input: Buffer): void {
-    this.#core.stall.holdBack(() => this.receive(input, 0, input.length));
+    this.#core.stall.run(() => this.receive(input, 0, input.length));
   }
 
   /** Returns whether the server is stalled, in which case `method` is called when it resumes. */
   #holdBackIfStalled(method: (this: Connection) => void): boolean {
     const { stall } = this.#core;
-    if (stall.isActive) stall.holdBack(method.bind(this));
+    if (stall.isActive) stall.run(method.bind(this));
     return stall.isActive;
   }
 
@@ -159,7 +178,7 @@ export class Connection implements Peer {
    * requests are still sent.
    */
   onInputEnd(): void {
-    if (this.#holdBackIfStalled(this.onInputEnd)) return;
+    if (this.isSilent || this.#holdBackIfStalled(this.onInputEnd)) return;
     this.#hasInputEnded = true;
     this.#closeIfInputEnded();
   }
@@ -189,9 +208,13 @@ export class Connection implements Peer {
     return this.#decoder.pendingBytes > 0 && hasTooMuchUnreadOutput(this.#transport);
   }
 
-  /** Called when the connection is gone. */
+  /** Called when the connection is gone. The server never learns that of a half-open one. */
   onDisconnect(): void {
-    if (this.#closed || this.#holdBackIfStalled(this.onDisconnect)) return;
+    if (!this.isSilent) this.#closeSession();
+  }
+
+  #closeSession(): void {
+    if (this.#closed || this.#holdBackIfStalled(this.#closeSession)) return;
     this.#closed = true;
     this.#outputLimitTimer?.cancel();
     this.#core.clients.close(this.session);
@@ -244,7 +267,7 @@ export class Connection implements Peer {
 
   close({ flush }: { flush: boolean }): void {
     if (!flush) {
-      this.onDisconnect();
+      this.#closeSession();
       this.#transport.destroy();
       return;
     }
@@ -358,6 +381,8 @@ export class Connection implements Peer {
   #writeReplyIfEnabled(reply: Reply): void {
     const { session } = this;
     const mode = session.replyMode;
+    if (this.#core.replyLoss !== undefined && !this.isSilent)
+      this.#losesReplies ||= this.#core.replyLoss.intercept(session, this.#decoder.argv, reply) !== undefined;
     if (mode === 'on' || mode === 'skip-next' || isPushMessage(reply)) this.#encodeReply(reply);
     else if (reply instanceof ReplySequence)
       for (const message of reply.replies) if (message instanceof Push) this.#encodeReply(message);
@@ -391,6 +416,7 @@ export class Connection implements Peer {
   #flush(): void {
     if (this.#holdBackIfStalled(this.flush)) return;
     if (this.#core.logSync.beforeReplies !== undefined) this.#core.logSync.beforeReplies();
+    if (this.#losesReplies) this.close({ flush: false });
     if (this.#closed) return;
     const { length } = this.#writer;
     if (length > 0) {
@@ -404,7 +430,7 @@ export class Connection implements Peer {
       else this.#writer.detachBuffer();
     }
     if (!this.#closing) return;
-    this.onDisconnect();
+    this.#closeSession();
     this.#transport.end();
   }
 
@@ -442,6 +468,16 @@ export class Connection implements Peer {
     if (full) this.#transport.pause();
     else this.#transport.resume();
   }
+}
+
+/** Returns a transport with the same addresses that passes nothing on. */
+function createBlackHole({ addr, laddr, fd }: Transport): Transport {
+  const ignore = (): void => {};
+  return {
+    ...{ addr, laddr, fd, pendingBytes: 0 },
+    ...{ write: ignore, pause: ignore, resume: ignore, end: ignore, destroy: ignore },
+    flushAtTurnEnd: (connection) => connection.flush(),
+  };
 }
 
 function clientClassOf({ isReplica, isSubscribed }: Session): ClientClass {

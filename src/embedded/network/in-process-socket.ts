@@ -15,7 +15,7 @@
 import { addAbortSignal, Duplex } from 'node:stream';
 import { nextTick, realClearTimeout, realSetImmediate, realSetTimeout } from '../../base/event-loop.ts';
 import type { ConnectionAddresses } from './connection.ts';
-import { connectionRefusedError, type RefusedAddress } from './refused-connection.ts';
+import { type ConnectErrorCode, connectionRefusedError, type RefusedAddress } from './refused-connection.ts';
 
 type DoneCallback = (error?: Error | null) => void;
 
@@ -43,15 +43,20 @@ export class InProcessSocket extends Duplex {
   readonly remoteFamily = 'IPv4';
   readonly localFamily = 'IPv4';
   readonly #peer: SocketPeer | undefined;
+  #isHanging = false;
   #idleTimer: NodeJS.Timeout | undefined;
 
-  /** Returns a socket that fails with ECONNREFUSED. */
-  static refuse(address: RefusedAddress, signal?: AbortSignal): InProcessSocket {
+  /** Returns a socket that fails to connect, by default with ECONNREFUSED. */
+  static refuse(address: RefusedAddress, signal?: AbortSignal, code?: ConnectErrorCode): InProcessSocket {
     const socket = new InProcessSocket(() => undefined, signal);
-    // A client that has given up meanwhile doesn't expect an error.
-    realSetImmediate(() =>
-      socket.destroy(socket.writableEnded ? undefined : connectionRefusedError(address)),
-    );
+    realSetImmediate(() => socket.onConnectError(connectionRefusedError(address, code)));
+    return socket;
+  }
+
+  /** Returns a socket that keeps connecting, until its client gives up or you call `onConnectError`. */
+  static hang(signal?: AbortSignal): InProcessSocket {
+    const socket = new InProcessSocket(() => undefined, signal);
+    socket.#isHanging = true;
     return socket;
   }
 
@@ -70,6 +75,11 @@ export class InProcessSocket extends Duplex {
     this.connecting = false;
     this.emit('connect');
     this.emit('ready');
+  }
+
+  onConnectError(error: Error): void {
+    // A client that has given up meanwhile doesn't expect an error.
+    this.destroy(this.writableEnded ? undefined : error);
   }
 
   onData(bytes: Buffer): void {
@@ -165,11 +175,10 @@ export class InProcessSocket extends Duplex {
   }
 
   /**
-   * Emits `timeout`, unless the socket is still connecting. An in-process connection never hangs, so a timeout at that
-   * stage only means that the process was busy.
+   * Emits `timeout`, unless the socket is about to connect. A timeout at that stage only means that the process was busy.
    */
   #emitTimeout(): void {
-    if (this.connecting) this.#idleTimer?.refresh();
+    if (this.connecting && !this.#isHanging) this.#idleTimer?.refresh();
     else this.emit('timeout');
   }
 

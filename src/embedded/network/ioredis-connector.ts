@@ -25,6 +25,8 @@ const queuesByCore: WeakMap<Core, { readonly turns: TurnQueue; readonly writes: 
 
 /** On loopback, a client is ready after three round trips: to connect, to introduce itself, and for its ready check. */
 export const CONNECT_DELAY_TURNS = 3;
+/** As in ioredis. */
+const DEFAULT_DISCONNECT_TIMEOUT_MS = 2_000;
 const MAX_HANDSHAKE_REPLIES = 4;
 /** The commands with which clients set up a connection. */
 const HANDSHAKE_COMMAND_PATTERN = /^(hello|auth|select|readonly|info|client\|(setinfo|setname))$/;
@@ -54,6 +56,8 @@ export interface SocketlessOptions {
 export interface SocketlessSettings {
   /** Replaces a server's command table. */
   readonly getCommands?: (core: Core) => CommandsByName;
+  /** Returns the socket for a connection that has no server. By default, it fails with ECONNREFUSED. */
+  readonly refuse?: (address: RefusedAddress) => InProcessSocket;
   /** Whether a subscribed or blocked connection keeps the process alive. By default it does. */
   readonly keepsAlive?: boolean;
   /**
@@ -82,7 +86,11 @@ interface StreamSettings
  */
 export function createSocketlessOptions(
   findServer: () => Core | undefined,
-  { getCommands = ({ commands }) => commands, ...settings }: SocketlessSettings = {},
+  {
+    getCommands = ({ commands }) => commands,
+    refuse = InProcessSocket.refuse,
+    ...settings
+  }: SocketlessSettings = {},
 ): SocketlessOptions {
   return {
     Connector: class implements Connector {
@@ -90,7 +98,7 @@ export function createSocketlessOptions(
       /** Public, as in ioredis's own connectors. Applications use it, for example to call `unref`. */
       stream: InProcessSocket | undefined;
 
-      constructor(options: ConnectorOptions) {
+      constructor(options: ConnectorOptions = {}) {
         this.#options = options;
       }
 
@@ -102,7 +110,7 @@ export function createSocketlessOptions(
         const core = findServer();
         const socket =
           core === undefined
-            ? InProcessSocket.refuse(this.#options)
+            ? refuse(this.#options)
             : openInProcessSocket(core, getNameTable(getCommands(core)), settings);
         // ioredis waits for this event instead of `connect` if the client has options for TLS.
         this.stream = socket.once('connect', () => socket.emit('secureConnect'));
@@ -111,9 +119,12 @@ export function createSocketlessOptions(
 
       disconnect(): void {
         const stream = this.stream?.end();
-        if (!stream?.isPaused() || stream.destroyed) return;
-        // A paused stream with unread replies doesn't close by itself. ioredis's own connectors destroy it too.
-        const timer = realSetTimeout(() => stream.destroy(), this.#options.disconnectTimeout);
+        if (stream === undefined || stream.destroyed) return;
+        // A stream doesn't close by itself if it is paused, or its server is silent. ioredis's own connectors destroy it too.
+        const timer = realSetTimeout(
+          () => stream.destroy(),
+          this.#options.disconnectTimeout ?? DEFAULT_DISCONNECT_TIMEOUT_MS,
+        );
         stream.once('close', () => realClearTimeout(timer));
       }
     },
@@ -191,7 +202,9 @@ class ServerEnd implements SocketPeer, Runnable {
   end(): void {
     if (this.#inputQueue.hasWritesOf(this.#connection)) this.#inputQueue.drain();
     this.#connection.onDisconnect();
-    this.#endSoon();
+    // The socket closes once the server has closed its side too.
+    if (this.#socket.destroyed) this.#endSoon();
+    else if (!this.#connection.isSilent) this.#core.stall.run(() => this.#endSoon());
   }
 
   setReferenced(isReferenced: boolean): void {

@@ -1,8 +1,17 @@
-/** Builds the ECONNREFUSED error that a real socket would get, for in-process connections. */
+/** Builds the errors that a real socket would get when it can't connect, for in-process connections. */
 import { constants } from 'node:os';
 
-/** On Windows, Node reports libuv's own number. */
-const WINDOWS_ECONNREFUSED_ERRNO = -4078;
+/** libuv's own numbers, which Node reports for DNS errors, and for all errors on Windows. */
+export const LIBUV_ERRNO_BY_CODE = {
+  ECONNREFUSED: -4078,
+  ETIMEDOUT: -4039,
+  EHOSTUNREACH: -4073,
+  ENETUNREACH: -4062,
+  ENOTFOUND: -3008,
+  EAI_AGAIN: -3001,
+};
+
+export type ConnectErrorCode = keyof typeof LIBUV_ERRNO_BY_CODE;
 
 /** The address that a client has asked for. */
 export interface RefusedAddress {
@@ -12,11 +21,22 @@ export interface RefusedAddress {
 }
 
 /** Builds the error that node:net emits, which names the resolved address rather than `localhost`. */
-export function connectionRefusedError({ host = 'localhost', port = 6379, path }: RefusedAddress): Error {
+export function connectionRefusedError(
+  { host = 'localhost', port = 6379, path }: RefusedAddress,
+  code: ConnectErrorCode = 'ECONNREFUSED',
+): Error {
+  const errno = LIBUV_ERRNO_BY_CODE[code];
+  if (code === 'ENOTFOUND' || code === 'EAI_AGAIN')
+    return Object.assign(new Error(`getaddrinfo ${code} ${host}`), {
+      errno,
+      code,
+      syscall: 'getaddrinfo',
+      hostname: host,
+    });
   const address = path || (host === 'localhost' ? '127.0.0.1' : host);
-  return Object.assign(new Error(`connect ECONNREFUSED ${path || `${address}:${port}`}`), {
-    errno: process.platform === 'win32' ? WINDOWS_ECONNREFUSED_ERRNO : -constants.errno.ECONNREFUSED,
-    code: 'ECONNREFUSED',
+  return Object.assign(new Error(`connect ${code} ${path || `${address}:${port}`}`), {
+    errno: process.platform === 'win32' ? errno : -constants.errno[code],
+    code,
     syscall: 'connect',
     address,
     ...(!path && { port: Number(port) }),

@@ -132,14 +132,12 @@ export async function listen(
   const portSwitch = new PortSwitch({
     isOpen: true,
     open: () => tcp.reopen().then(openUnixSocket),
-    close() {
-      acceptor.closeAll();
-      return Promise.all([tcp.close(), unix && closeServer(unix)]);
-    },
+    close: () => acceptor.closeAll(() => Promise.all([tcp.close(), unix && closeServer(unix)])),
   });
   const close = (): Promise<void> => {
     if (core.listening[name] === rebind) delete core.listening[name];
     retaining.cancel();
+    acceptor.breakSilentConnections();
     return portSwitch.closeForGood();
   };
   try {

@@ -119,7 +119,7 @@ export class Loading {
   endLoading(): void {
     if (this.#jobs.state.phase !== 'loading') return;
     this.#jobs.enter('running', { hasData: true });
-    this.#setLoading(false);
+    this.#core.setLoading(false);
     const { config } = this.#core;
     const isOn = this.deferredAofSetting ?? config.appendonly;
     this.deferredAofSetting = undefined;
@@ -148,7 +148,7 @@ export class Loading {
         `The data is unavailable, and the files are left as they are: ${(error as Error).message}`,
         'warning',
       );
-      this.#setLoading(true);
+      this.#core.setLoading(true);
       return false;
     }
     this.endLoading();
@@ -189,12 +189,7 @@ export class Loading {
 
   #beginLoading(): void {
     this.#jobs.enter('loading', { hasData: false });
-    this.#setLoading(true);
-  }
-
-  #setLoading(isLoading: boolean): void {
-    this.#core.keyspace.isLoading = isLoading;
-    this.#core.executor.setRejectionSource('loading', isLoading);
+    this.#core.setLoading(true);
   }
 
   #prepareReload(): void {

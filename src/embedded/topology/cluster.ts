@@ -251,6 +251,20 @@ export class Cluster {
     return node;
   }
 
+  /** Ends every fault at once, for `servers.reset()`. Killed nodes return without their data. @internal */
+  clearFaults(): void {
+    if (this.#timer === undefined) return;
+    this.#context.bus.heal();
+    for (const node of this.nodes) {
+      node.lag(0);
+      void node.engine.supervisor.clearFaults();
+    }
+    for (const { local } of this.nodes) local?.state.forgetFaults();
+    // First, the nodes learn who has been replaced. Then they find that the cluster works.
+    for (let turn = 0; turn < 2; turn++) this.#tick();
+    this.#updateRoles();
+  }
+
   /** Stops all nodes and closes all connections. */
   async close(): Promise<void> {
     this.#timer?.cancel();
@@ -267,11 +281,15 @@ export class Cluster {
     for (const { local } of this.#nodes) local?.updateRole();
   }
 
+  #tick(): void {
+    for (const { local } of this.nodes) local?.tick();
+    this.#context.bus.deliverQueued();
+  }
+
   #scheduleTick(): void {
     this.#timer = this.#context.world.setTimer(() => {
       this.#scheduleTick();
-      for (const { local } of this.nodes) local?.tick();
-      this.#context.bus.deliverQueued();
+      this.#tick();
     }, TICK_MS);
   }
 }

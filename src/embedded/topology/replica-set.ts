@@ -65,6 +65,8 @@ export class ReplicaSet {
   readonly #settings: MonitorSettings;
   readonly #password: string;
   #timer: Timer | undefined;
+  /** The restarts that `clearFaults` has begun, and can't wait for. */
+  #sentinelRestarts: Promise<unknown> | undefined;
 
   private constructor(
     resolved: ResolvedReplicaSetOptions,
@@ -234,10 +236,28 @@ export class ReplicaSet {
     advanceClock(this.#world, ms);
   }
 
+  /** Ends every fault at once, for `servers.reset()`. Killed servers return without their data. @internal */
+  clearFaults(): void {
+    if (this.#timer === undefined) return;
+    this.#network.heal();
+    for (const node of this.nodes) {
+      node.lag(0);
+      void node.engine.supervisor.clearFaults();
+    }
+    const { master, replicas } = this;
+    if (master.role !== 'master') master.lead();
+    for (const replica of replicas) if (replica.master !== master) replica.follow(master);
+    this.#tick();
+    const restartSentinels = () =>
+      Promise.all(this.sentinels.map((each) => each.isRunning || each.restart()));
+    this.#sentinelRestarts = this.#sentinelRestarts?.then(restartSentinels) ?? restartSentinels();
+  }
+
   /** Stops all servers and sentinels. */
   async close(): Promise<void> {
     this.#timer?.cancel();
     this.#timer = undefined;
+    if (this.#sentinelRestarts !== undefined) await Promise.allSettled([this.#sentinelRestarts]);
     await stopAll(this.sentinels, this.nodes);
   }
 

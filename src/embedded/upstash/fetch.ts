@@ -7,15 +7,22 @@ import { failureResponse, openEventStream, RestSession } from './rest-session.ts
 
 /**
  * Answers a request from the engine. Like `fetch`, it reports errors in the response. The promise rejects only if the
- * request's signal aborts.
+ * request's signal aborts, or a test loses its reply.
  */
 export async function fetchFromEngine(core: Core, request: Request): Promise<Response> {
+  const session = new RestSession(core);
+  const response = await answerRequest(core, session, request);
+  if (session.replyLoss !== undefined) throw new TypeError('fetch failed', { cause: session.replyLoss });
+  return response;
+}
+
+async function answerRequest(core: Core, session: RestSession, request: Request): Promise<Response> {
   const respond = (response: RestResponse) => toResponse(response, core.stats.commandsProcessed);
   try {
     const call = await readCall(request);
     request.signal.throwIfAborted();
     if (call.kind === 'stream') return streamResponse(core, call, request.signal);
-    return respond(await Promise.race([new RestSession(core).run(call), whenAborted(request.signal)]));
+    return respond(await Promise.race([session.run(call), whenAborted(request.signal)]));
   } catch (error) {
     request.signal.throwIfAborted();
     return respond(failureResponse(core, error));

@@ -125,7 +125,9 @@ async function serve(
       response.on('close', openEventStream(core, call.argv, createEventSink(response)));
     else {
       const session = idleSessions.pop() ?? new RestSession(core);
-      send(await session.run(call));
+      const answer = await session.run(call);
+      if (session.replyLoss !== undefined) return void response.destroy();
+      send(answer);
       idleSessions.push(session);
     }
   } catch (error) {

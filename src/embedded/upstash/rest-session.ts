@@ -21,6 +21,8 @@ export interface EventSink {
 
 /** A session with the rights of the default user. The caller has checked the token. */
 export class RestSession {
+  /** Set if a test wants a reply to be lost. The caller must then break the connection, and discard this session. */
+  replyLoss: Error | undefined;
   readonly #core: Core;
   readonly #session: Session;
   #resolveReply = (_reply: Reply): void => {};
@@ -53,6 +55,7 @@ export class RestSession {
       }
       const prompt = executeCommand(this.#core, this.#session, each.argv);
       const reply = prompt === undefined ? await this.#waitForReply() : prompt;
+      this.replyLoss ??= this.#core.replyLoss?.intercept(this.#session, each.argv, reply);
       const result = reply instanceof ErrorReply || !each.finish ? reply : each.finish(reply, this.#send);
       response.add(result instanceof Promise ? await result : result);
     }
@@ -63,8 +66,10 @@ export class RestSession {
   readonly #send: SendCommands = async (commands) => {
     const replies: Reply[] = [];
     for (const argv of commands) {
-      const reply = executeCommand(this.#core, this.#session, argv);
-      replies.push(reply === undefined ? await this.#waitForReply() : reply);
+      const prompt = executeCommand(this.#core, this.#session, argv);
+      const reply = prompt === undefined ? await this.#waitForReply() : prompt;
+      this.replyLoss ??= this.#core.replyLoss?.intercept(this.#session, argv, reply);
+      replies.push(reply);
     }
     this.#flushAof();
     return replies;

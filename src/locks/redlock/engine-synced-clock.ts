@@ -8,6 +8,8 @@
 import type { ClockWorld, ManualClock } from '../../base/clock/manual-clock.ts';
 import { RealWorld, type Timer, type TimerOptions, type World } from '../../base/world.ts';
 import { unwrapConnection } from '../../client/engine.ts';
+import type { Instance } from '../../client/instance.ts';
+import { warnOfUnsyncedClock } from './instance/warning.ts';
 
 interface EngineClockBaseline {
   readonly world: World;
@@ -40,6 +42,28 @@ export function worldOfClients(clients: readonly unknown[]): World | undefined {
 export function worldOfClock(clock: ManualClock | undefined): World | undefined {
   if (clock === undefined || clock?.world !== undefined) return clock?.world;
   throw new TypeError(`clock must be the result of manualClock() from 'tidelock', got ${String(clock)}`);
+}
+
+/**
+ * Wraps an instance to warn if its server doesn't run on `clock`. The clock counts the requests to all servers that do,
+ * so a reply that arrives without a change in that count has come from another.
+ */
+export function withClockCheck(instance: Instance, { world }: ManualClock): Instance {
+  return {
+    ...instance,
+    evaluate(...request) {
+      const countBefore = world.countActivity?.();
+      const check = (): void => {
+        if (countBefore !== undefined && world.countActivity?.() === countBefore)
+          warnOfUnsyncedClock(instance.name);
+      };
+      const reply = instance.evaluate(...request);
+      const pending = reply as Partial<PromiseLike<unknown>> | null | undefined;
+      if (pending?.then === undefined) check();
+      else pending.then(check, () => {});
+      return reply;
+    },
+  };
 }
 
 class EngineSyncedClock implements World {

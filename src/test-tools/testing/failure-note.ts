@@ -141,6 +141,8 @@ export class StallWatcher {
 
   /** Call this whenever a client connects. */
   watch(core: Core): void {
+    // A process that a restart has replaced must not stay in memory with its data.
+    for (const each of this.#cores) if (each.isClosed) this.#cores.delete(each);
     this.#cores.add(core);
     this.#start();
   }

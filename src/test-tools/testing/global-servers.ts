@@ -5,8 +5,10 @@
  * there is a single instance, stored on the global object, and `reset` clears its data. Each entry point may bundle its
  * own copy of this code, and only the copy that created an engine may connect to it, so all use this instance's router.
  */
+
+import { SERVERS_KEY } from '../../base/clock/test-servers.ts';
 import { createServers, type Servers } from './servers.ts';
-import { currentRealm, SERVERS_KEY } from './test-realm.ts';
+import { currentRealm } from './test-realm.ts';
 
 const globalState = globalThis as { [SERVERS_KEY]?: Servers };
 

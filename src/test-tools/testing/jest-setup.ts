@@ -5,11 +5,13 @@
  * Jest evaluates every module again for each test file, and a file ends before V8 has optimised the engine. Node's own
  * `require` evaluates it once. Only code is shared: each file gets new engines, which use that file's clock.
  */
+
+import { SERVERS_KEY } from '../../base/clock/test-servers.ts';
 import { isRunningUnderTool } from '../../embedded/engine/option/environment.ts';
 import { mainGlobal } from '../intercept/base/realm.ts';
 import type * as WorkerCode from './jest-worker.ts';
 import { bridgeServers } from './realm-bridge.ts';
-import { currentRealm, SERVERS_KEY } from './test-realm.ts';
+import { currentRealm } from './test-realm.ts';
 
 // Jest replaces `createRequire` in its sandboxes. Without `getBuiltinModule` (before Node 20.16), or under a tool that
 // keeps its state in the sandbox, `tidelock/register` creates the servers as usual.

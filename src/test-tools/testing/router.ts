@@ -12,11 +12,19 @@ import {
   type SocketlessOptions,
 } from '../../embedded/network/ioredis-connector.ts';
 import { fetchFromEngine } from '../../embedded/upstash/fetch.ts';
-import { type Address, type ConnectOptions, normalizeAddress, toAddress } from '../intercept/base/address.ts';
+import {
+  type Address,
+  type ConnectOptions,
+  normalizeAddress,
+  toAddress,
+  toHostAndPort,
+} from '../intercept/base/address.ts';
 import type { AddressRouter } from '../intercept/base/router.ts';
 import { createSentinelCommands, createStandaloneCommands, type NodeAddress } from './client-commands.ts';
 import { createClusterCommands } from './cluster.ts';
 import { recordGuess, recordRefusal, StallWatcher } from './failure-note.ts';
+import type { MissedFaults } from './fault/missed-faults.ts';
+import type { NetworkOutage } from './fault/network-outage.ts';
 import { applyExtraOptions } from './initial-data.ts';
 import { haveTestsEnded, type TestRealm } from './test-realm.ts';
 import { createLocalSocketListener, createSocketPath, type ReopenableListener } from './unix-socket.ts';
@@ -52,7 +60,10 @@ function cacheByCore(create: (core: Core) => CommandsByName): (core: Core) => Co
 /** The part of `Servers` that a router uses. */
 interface ServerRegistry
   extends Pick<AddressRouter, 'cluster' | 'replicaSet' | 'isReal' | 'isReachable' | 'listensAt'> {
+  /** Missing in a process whose servers live elsewhere, as is `findOutage`. */
+  readonly missedFaults?: Pick<MissedFaults, 'noteClient'>;
   at(address: Address): Engine;
+  findOutage?(addresses: readonly Address[]): NetworkOutage | undefined;
   join(addresses: readonly Address[]): Engine;
   exists(address: Address): boolean;
   isListed(address: Address): boolean;
@@ -96,6 +107,7 @@ export class LocalRouter implements AddressRouter {
 
   /** Callers refuse the client if this returns false. That is recorded, unless a test has stopped the server. */
   isReachable(addresses: readonly Address[]): boolean {
+    for (const address of addresses) this.#noteClient(address);
     if (this.#registry.isReachable(addresses)) return true;
     if (addresses.some((address) => this.#registry.exists(address))) return false;
     recordRefusal(addresses);
@@ -130,12 +142,17 @@ export class LocalRouter implements AddressRouter {
     const address = toAddress(options);
     const engine = this.#registry.at(address);
     const { signal } = options;
-    if (!this.#admit(engine, [address])) return InProcessSocket.refuse(options, signal);
+    if (!this.#admit(engine, [address])) return this.#refuse([address], options);
     return openInProcessSocket(engine.core, getNameTable(this.#getStandaloneCommands(engine.core)), {
       ...this.#socketOptions,
       signal,
       nextAddresses: () => this.#nextAddresses(address),
     });
+  }
+
+  openSocketInOutage(via: readonly Address[], options: ConnectOptions): InProcessSocket | undefined {
+    const isOut = this.#registry.findOutage?.(via) !== undefined && !this.isReachable(via);
+    return isOut ? this.#refuse(via, options) : undefined;
   }
 
   pathTo(address: Address, via: readonly Address[] = [address]): string {
@@ -174,10 +191,23 @@ export class LocalRouter implements AddressRouter {
   /** Answers a request in Upstash's REST protocol. If the server is stopped, it rejects like `fetch`. */
   async fetch(address: Address, request: Request): Promise<Response> {
     if (this.isReachable([address])) return fetchFromEngine(this.#registry.at(address).core, request);
-    const cause = Object.assign(new Error(`connect ECONNREFUSED ${normalizeAddress(address)}`), {
-      code: 'ECONNREFUSED',
-    });
+    const socket = this.#refuse([address], { ...toHostAndPort(address), signal: request.signal });
+    const cause = await new Promise((resolve) => socket.once('error', resolve));
+    request.signal.throwIfAborted();
     throw new TypeError('fetch failed', { cause });
+  }
+
+  /** Returns a socket that fails to connect, in the way that the test has chosen for these addresses. */
+  #refuse(addresses: readonly Address[], options: ConnectOptions): InProcessSocket {
+    const outage = this.#registry.findOutage?.(addresses);
+    return (
+      outage?.openSocket(options, this.#socketOptions.keepsAlive) ??
+      InProcessSocket.refuse(options, options.signal)
+    );
+  }
+
+  #noteClient(address: Address): void {
+    this.#registry.missedFaults?.noteClient(normalizeAddress(address));
   }
 
   /** Decides whether to accept a connection, and records the addresses that only answer because all of them do. */
@@ -195,10 +225,14 @@ export class LocalRouter implements AddressRouter {
     getCommands: (core: Core) => CommandsByName,
     { via, address }: { readonly via: readonly Address[]; readonly address: Address },
   ): SocketlessOptions {
-    const findServer = () =>
-      !this.#registry.isStopped(engine) && this.#admit(engine, via) ? engine.core : undefined;
+    const addresses = [address, ...via];
+    const findServer = () => {
+      for (const each of addresses) this.#noteClient(each);
+      return !this.#registry.isStopped(engine) && this.#admit(engine, via) ? engine.core : undefined;
+    };
     return createSocketlessOptions(findServer, {
       getCommands,
+      refuse: (options) => this.#refuse(addresses, options),
       ...this.#socketOptions,
       nextAddresses: () => this.#nextAddresses(address),
     });

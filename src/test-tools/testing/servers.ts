@@ -6,7 +6,11 @@
 import type { ByteString } from '../../base/bytes.ts';
 import { RealWorld } from '../../base/world.ts';
 import { Engine } from '../../embedded/engine/engine.ts';
-import type { EngineFailoverOptions, RestartOptions } from '../../embedded/engine/fault-option.ts';
+import type {
+  EngineFailoverOptions,
+  LoseReplyOptions,
+  RestartOptions,
+} from '../../embedded/engine/fault-option.ts';
 import { untilClientsNotice } from '../../embedded/engine/in-flight-requests.ts';
 import { applyConfig } from '../../embedded/engine/option/config-option.ts';
 import type { EngineOptions } from '../../embedded/engine/option/engine-option.ts';
@@ -14,10 +18,14 @@ import { optionsFromEnvironment } from '../../embedded/engine/option/environment
 import type { Snapshot } from '../../embedded/engine/snapshot.ts';
 import type { SocketlessOptions } from '../../embedded/network/ioredis-connector.ts';
 import { type Address, normalizeAddress } from '../intercept/base/address.ts';
-import type { StartedCluster, StartedNode, StartedReplicaSet } from '../intercept/base/started-group.ts';
+import type { StartedCluster, StartedReplicaSet } from '../intercept/base/started-group.ts';
 import type { NodeAddress } from './client-commands.ts';
 import { findDiskCache } from './disk-cache.ts';
 import { FakeTimerWorld } from './fake-timer.ts';
+import { readFaultAddress, readFaultArguments } from './fault/fault-argument.ts';
+import { MissedFaults } from './fault/missed-faults.ts';
+import { NetworkOutage, type StopOptions } from './fault/network-outage.ts';
+import { resetGroup, rollBack } from './fault/roll-back.ts';
 import { LocalRouter, WorkerRouter } from './router.ts';
 import { type ServerSettings, ServersConfig, type ServersOptions } from './servers-config.ts';
 import { currentRealm, haveTestsEnded, type TestRealm } from './test-realm.ts';
@@ -74,7 +82,9 @@ export class Servers {
   readonly #realm: TestRealm;
   #config: ServersConfig;
   readonly #listenersByEngine = new Map<Engine, ReopenableListener[]>();
-  readonly #stoppedEngines = new Set<Engine>();
+  readonly #outages = new Map<Engine, NetworkOutage>();
+  /** @internal */
+  readonly missedFaults = new MissedFaults(this.#engines);
   /** Defined only in a worker thread that the code under test started. The servers then live in the parent thread. */
   readonly #parentLink = findParentThreadLink();
   /** @internal */
@@ -167,8 +177,8 @@ export class Servers {
   }
 
   /**
-   * Simulates a network outage. The server's connections are closed, and new ones fail with `ECONNREFUSED`. The server
-   * itself keeps running, with its data and scripts. For a crash, use {@link Servers.kill}.
+   * Simulates a network outage. The server's connections are closed, and new ones fail, by default with `ECONNREFUSED`.
+   * The server itself keeps running, with its data and scripts. For a crash, use {@link Servers.kill}.
    *
    * @param address defaults to `localhost:6379`
    * @example
@@ -176,13 +186,18 @@ export class Servers {
    * await servers.stop('redis://cache:6380');
    * // … check that your code copes …
    * await servers.start('redis://cache:6380');
+   *
+   * await servers.stop('redis://cache:6380', { connect: 'ENOTFOUND' }); // a DNS failure
    * ```
    */
-  async stop(address?: Address): Promise<void> {
-    const engine = this.at(address);
-    if (this.#stoppedEngines.has(engine)) return;
-    this.#stoppedEngines.add(engine);
-    for (const { core } of engine.supervisor.faults.masters)
+  async stop(address?: Address | StopOptions, options?: StopOptions): Promise<void> {
+    const fault = readFaultArguments(address, options);
+    const outage = new NetworkOutage(fault.options);
+    const engine = this.#aimFault('stop', fault.address);
+    const previous = this.#outages.get(engine);
+    this.#outages.set(engine, outage);
+    if (previous !== undefined) return previous.end();
+    for (const { core } of engine.supervisor.masters)
       for (const session of [...core.clients.sessions.values()])
         if (!session.isReplica) session.peer.close({ flush: false });
     await Promise.all(this.#listenersOf(engine).map((each) => each.close()));
@@ -199,7 +214,7 @@ export class Servers {
    * ```
    */
   async start(address?: Address): Promise<void> {
-    await this.#reopenListeners(this.at(address));
+    await this.#endOutage(this.#endFault('start', address));
   }
 
   /**
@@ -208,7 +223,7 @@ export class Servers {
    * @param address defaults to `localhost:6379`
    */
   async kill(address?: Address): Promise<void> {
-    await this.at(address).kill();
+    await this.#aimFault('kill', address).kill();
   }
 
   /**
@@ -222,7 +237,9 @@ export class Servers {
    */
   async restart(address?: Address | RestartOptions, options?: RestartOptions): Promise<void> {
     const fault = readFaultArguments(address, options);
-    await this.at(fault.address).restart(fault.options);
+    const engine = this.#aimFault('restart', fault.address);
+    if (!engine.isRunning && fault.options?.loadingMs === undefined) this.missedFaults.report(engine);
+    await engine.restart(fault.options);
   }
 
   /**
@@ -237,7 +254,7 @@ export class Servers {
    */
   async failover(address?: Address | EngineFailoverOptions, options?: EngineFailoverOptions): Promise<void> {
     const fault = readFaultArguments(address, options);
-    await this.at(fault.address).failover(fault.options);
+    await this.#aimFault('failover', fault.address).failover(fault.options);
   }
 
   /**
@@ -246,16 +263,39 @@ export class Servers {
    * @param address defaults to `localhost:6379`
    */
   stall(address?: Address): void {
-    this.at(address).stall();
+    this.#aimFault('stall', address).stall();
   }
 
   /**
-   * Ends a stall. See {@link Engine.resume}.
+   * Makes a server's open connections half-open, while new ones work. See {@link Engine.silenceConnections}.
+   *
+   * @param address defaults to `localhost:6379`
+   */
+  silenceConnections(address?: Address): void {
+    this.#aimFault('silenceConnections', address).silenceConnections();
+  }
+
+  /**
+   * Lets the next matching command run, and breaks its connection before the reply. See {@link Engine.loseReply}.
+   *
+   * @param address defaults to `localhost:6379`
+   * @example
+   * ```ts
+   * servers.loseReply('redis://cache:6380', { command: 'INCR' });
+   * ```
+   */
+  loseReply(address: Address | LoseReplyOptions | undefined, options?: LoseReplyOptions): void {
+    const fault = readFaultArguments(address, options);
+    this.#aimFault('loseReply', fault.address).loseReply(fault.options ?? {});
+  }
+
+  /**
+   * Ends a stall or `loadingMs`, and breaks half-open connections. See {@link Engine.resume}.
    *
    * @param address defaults to `localhost:6379`
    */
   resume(address?: Address): void {
-    this.at(address).resume();
+    this.#endFault('resume', address).resume();
   }
 
   /** @deprecated This is internal to tidelock's setup files. */
@@ -266,13 +306,13 @@ export class Servers {
   /** Registers a network listener that serves an engine, so that `stop` closes it and `start` reopens it. @internal */
   async addListener(engine: Engine, listener: ReopenableListener): Promise<void> {
     this.#listenersOf(engine).push(listener);
-    if (!this.#stoppedEngines.has(engine)) await listener.open();
+    if (!this.#outages.has(engine)) await listener.open();
   }
 
   /**
-   * Deletes the data and scripts of every server, and restores the settings from `configure`. Clients stay connected,
-   * and servers that are stopped, killed or stalled answer again. `servers.cluster` and `servers.replicaSet` are emptied too, but keep their
-   * settings.
+   * Deletes the data and scripts of every server, and restores the settings from `configure`. It ends every fault,
+   * and clients with a working connection stay connected. `servers.cluster` and `servers.replicaSet` are repaired and
+   * emptied too, but keep their settings.
    *
    * @example
    * ```ts
@@ -280,12 +320,13 @@ export class Servers {
    * ```
    */
   reset(): void {
-    for (const engine of this.#stoppedEngines) void this.#reopenListeners(engine);
+    this.missedFaults.reset();
+    for (const engine of this.#outages.keys()) void this.#endOutage(engine);
     for (const [engine, blank] of this.#emptySnapshots) {
       void engine.supervisor.clearFaults();
-      engine.restore(blank);
+      rollBack(engine, blank);
     }
-    for (const group of [this.cluster, this.replicaSet]) group?.nodes.forEach(flushNode);
+    for (const group of [this.cluster, this.replicaSet]) if (group) resetGroup(group);
   }
 
   /**
@@ -294,6 +335,7 @@ export class Servers {
    * loaded.
    */
   async release(): Promise<void> {
+    this.missedFaults.report();
     for (const { core } of this.#emptySnapshots.keys())
       if (core.world instanceof FakeTimerWorld) core.world.close();
     const unused = [...this.#emptySnapshots.keys()].filter(({ core }) => core.clients.sessions.size === 0);
@@ -348,9 +390,23 @@ export class Servers {
     )[0];
   }
 
+  /** Returns the outage of the first of these addresses that is stopped. @internal */
+  findOutage(addresses: readonly Address[]): NetworkOutage | undefined {
+    const engines = addresses.flatMap((address) => this.#engines.get(normalizeAddress(address)) ?? []);
+    return engines.flatMap((engine) => this.#outages.get(engine) ?? [])[0];
+  }
+
+  /** Lets a manual clock wait while the servers are answering. Other copies of this package call it. @internal */
+  countActivity(): number {
+    const nodes = [this.cluster, this.replicaSet].flatMap((group) => group?.nodes ?? []);
+    const engines = [...this.#emptySnapshots.keys(), ...nodes.map(({ engine }) => engine as Partial<Engine>)];
+    const processes = engines.flatMap(({ supervisor }) => supervisor?.masters ?? []);
+    return processes.reduce((sum, { activityCount }) => sum + activityCount, 0);
+  }
+
   /** Whether a server refuses connections, because it is stopped or killed. @internal */
   isStopped(engine: Engine): boolean {
-    return this.#stoppedEngines.has(engine) || engine.supervisor.listeningCore === undefined;
+    return this.#outages.has(engine) || engine.supervisor.listeningCore === undefined;
   }
 
   /**
@@ -410,9 +466,36 @@ export class Servers {
     return known;
   }
 
-  async #reopenListeners(engine: Engine): Promise<void> {
-    if (this.#stoppedEngines.delete(engine))
-      await Promise.all(this.#listenersOf(engine).map((each) => each.open()));
+  /** Returns the engine for a fault, and makes sure of a warning if the fault misses. @throws TypeError for an invalid address */
+  #aimFault(method: string, given: Address | undefined): Engine {
+    const { missedFaults } = this;
+    const call = { method, address: readFaultAddress(method, given) };
+    const engine = this.at(given);
+    if (this.isReal(given ?? {}))
+      missedFaults.warn(
+        call,
+        'that address belongs to a passthrough server, or to a node with its own methods',
+      );
+    // Stopping an unlisted address can still change its clients' error.
+    else if (method !== 'stop' && !this.exists(given ?? {}))
+      missedFaults.warn(call, "that address isn't listed in `addresses`");
+    else missedFaults.noteFault(engine, call);
+    // A forgotten address is the likeliest mistake, and a test runner may end the process before a later warning.
+    if (given === undefined && missedFaults.hasConnectedClients) missedFaults.report(engine);
+    return engine;
+  }
+
+  /** Returns the engine whose fault a test ends. @throws TypeError for an invalid address */
+  #endFault(method: string, given: Address | undefined): Engine {
+    readFaultAddress(method, given);
+    const engine = this.at(given);
+    this.missedFaults.report(engine);
+    return engine;
+  }
+
+  async #endOutage(engine: Engine): Promise<void> {
+    this.#outages.get(engine)?.end();
+    if (this.#outages.delete(engine)) await Promise.all(this.#listenersOf(engine).map((each) => each.open()));
   }
 
   #createEngine(settings: ServerSettings): Engine {
@@ -429,29 +512,6 @@ export class Servers {
     this.#emptySnapshots.set(engine, engine.snapshot());
     return engine;
   }
-}
-
-/** Lets the address be left out: an object without `host` or `port` contains the options. */
-function readFaultArguments<Options extends object>(
-  first: Address | Options | undefined,
-  options: Options | undefined,
-): { address?: Address | undefined; options: Options | undefined } {
-  const isOptions =
-    options === undefined && typeof first === 'object' && !('host' in first || 'port' in first);
-  return isOptions ? { options: first as Options } : { address: first as Address | undefined, options };
-}
-
-/**
- * Flushes a node's scripts, and on a master also its data and functions. Replicas get those flushes through
- * replication.
- */
-function flushNode({ isRunning, engine }: StartedNode): void {
-  if (!isRunning) return;
-  engine.call('SCRIPT', 'FLUSH');
-  const [role] = engine.call('ROLE') as readonly string[];
-  if (role !== 'master') return;
-  engine.call('FLUSHALL');
-  engine.call('FUNCTION', 'FLUSH');
 }
 
 /** Creates the servers for a realm's tests. Under Jest, they are released when the test file has finished. */

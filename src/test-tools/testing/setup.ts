@@ -8,6 +8,7 @@ import type { Engine } from '../../embedded/engine/engine.ts';
 import type { Snapshot } from '../../embedded/engine/snapshot.ts';
 import type { ListenOptions, Server } from '../../embedded/network/server.ts';
 import { usesUpstash } from '../../embedded/upstash/environment.ts';
+import { rollBack } from './fault/roll-back.ts';
 import type { Servers } from './servers.ts';
 import { serveUpstash } from './upstash.ts';
 
@@ -40,12 +41,13 @@ export async function setUpTestServer(
   let wasHealthy = true;
   beforeEach(() => {
     before = engine.snapshot();
-    wasHealthy = engine.isRunning && !engine.core.stall.isActive;
+    wasHealthy = engine.supervisor.isHealthy;
   });
   afterEach(async () => {
+    servers.missedFaults.report();
     // A fault from `beforeAll` stays, like the data that was written there.
     const reopening = wasHealthy && engine.supervisor.clearFaults();
-    engine.restore(before);
+    rollBack(engine, before);
     await reopening;
   });
 

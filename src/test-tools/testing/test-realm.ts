@@ -10,9 +10,6 @@ export interface TestRealm {
   readonly jest: JestModules | undefined;
 }
 
-/** The property of the tests' global object that holds their servers. */
-export const SERVERS_KEY = Symbol.for('tidelock.servers');
-
 /** Returns the realm that loaded this module. */
 export function currentRealm(): TestRealm {
   return { global: globalThis, jest: findJest() };

@@ -59,8 +59,7 @@ export function createLocalSocketListener(
     },
     async close() {
       acceptorsByPath.delete(path);
-      acceptor.closeAll();
-      if (server !== undefined) await closeServer(server);
+      await acceptor.closeAll(() => server && closeServer(server));
     },
   });
   const update = (wanted: boolean): Promise<void> => {

@@ -150,7 +150,7 @@ it.each(['restart', 'failover'])(
 );
 
 it('two clocks with the same seed give their locks different values', async () => {
-  const lockOn = () => new Redlock([new Engine()], { clock: manualClock() }).acquire('order');
+  const lockOn = () => new Redlock([new Engine({ clock: manualClock() })]).acquire('order');
   expect((await lockOn()).value).not.toBe((await lockOn()).value);
 });
 

@@ -114,6 +114,20 @@ export class ClusterState {
     this.version++;
   }
 
+  /** Abandons slot migrations, and takes all nodes for healthy without the usual delays. The next tick pings them all. */
+  forgetFaults(): void {
+    this.migrationTargetBySlot.clear();
+    this.importSourceBySlot.clear();
+    this.lastInMinorityAtMs = Number.NEGATIVE_INFINITY;
+    for (const member of this.members.values()) {
+      member.health = 'ok';
+      member.pingSentAtMs = 0;
+      member.pongReceivedAtMs = 0;
+      member.failReportAtMsByNode.clear();
+    }
+    this.version++;
+  }
+
   /** This node if it is a master, otherwise its master. */
   get myMaster(): Member {
     return this.myself.master ?? this.myself;

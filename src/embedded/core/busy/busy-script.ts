@@ -32,6 +32,7 @@ export interface BusyScriptHost {
   readonly config: Pick<Config, 'busy-reply-threshold'>;
   readonly compat: ServerBehaviour;
   readonly observer: { readonly fastCallTimer: { claimBatchTime(nowMs: number): void } };
+  readonly stall: { run(work: () => void): void };
   readonly executor: { resumePostponed(): void };
 }
 
@@ -127,7 +128,8 @@ export class BusyScriptRunner {
   }
 
   #scheduleNextSlice({ whenReady }: UnfinishedCommand): void {
-    const next = (): void => this.#engine.world.defer(() => this.#runSlice());
+    const { world, stall } = this.#engine;
+    const next = (): void => world.defer(() => stall.run(() => this.#runSlice()));
     if (whenReady === undefined) next();
     else whenReady(next);
   }

@@ -38,6 +38,8 @@ export interface Peer {
    * lost.
    */
   discardRepliesAndClose?(): void;
+  /** Drops all traffic from now on, without telling either side. Returns the function that breaks the connection. */
+  silence?(): () => void;
   /** Returns the connection's addresses and buffer sizes, for CLIENT LIST. */
   describe(): PeerInfo;
 }

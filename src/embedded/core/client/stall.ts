@@ -1,6 +1,7 @@
 /**
- * Stall: makes a server behave like a process that is stopped with SIGSTOP. It accepts connections, but reads and
- * writes nothing until it resumes. Unlike under CLIENT PAUSE, a request still runs if its client has given up meanwhile.
+ * Stall: makes a server behave like a process that is stopped with SIGSTOP. Clients can connect, but it reads, writes,
+ * closes and expires nothing until it resumes. Unlike under CLIENT PAUSE, a request still runs if its client
+ * has given up meanwhile.
  */
 
 /** The parts of the engine that Stall depends on. */
@@ -11,7 +12,7 @@ export interface StallHost {
 export class Stall {
   isActive = false;
   readonly #host: StallHost;
-  #heldBack: (() => void)[] = [];
+  readonly #heldBack: { readonly work: () => void; readonly onAbandon: (() => void) | undefined }[] = [];
 
   constructor(host: StallHost) {
     this.#host = host;
@@ -22,24 +23,28 @@ export class Stall {
     this.#host.executor.setRejectionSource('stall', true);
   }
 
-  /** Holds back a connection's input or output until the stall ends. */
-  holdBack(work: () => void): void {
-    this.#heldBack.push(work);
+  /** Runs `work` now, or else when the stall ends. If the server stops first, it calls `onAbandon` instead. */
+  run(work: () => void, onAbandon?: () => void): void {
+    if (this.isActive) this.#heldBack.push({ work, onAbandon });
+    else work();
   }
 
   /** Ends the stall, and catches up in order of arrival. */
   end(): void {
     if (!this.isActive) return;
-    const heldBack = this.#heldBack;
-    this.abandon();
+    const heldBack = this.#deactivate();
     this.#host.executor.resumePostponed();
-    for (const work of heldBack) work();
+    for (const { work } of heldBack) work();
   }
 
   /** Ends the stall without catching up, because the server has stopped. */
   abandon(): void {
+    for (const { onAbandon } of this.#deactivate()) onAbandon?.();
+  }
+
+  #deactivate() {
     this.isActive = false;
-    this.#heldBack = [];
     this.#host.executor.setRejectionSource('stall', false);
+    return this.#heldBack.splice(0);
   }
 }

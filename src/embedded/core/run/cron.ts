@@ -1,5 +1,6 @@
 /** Cron: runs an engine's background tasks (serverCron in Redis), `hz` times per second while there is work to do. */
 import type { Timer, World } from '../../../base/world.ts';
+import type { Stall } from '../client/stall.ts';
 import type { Config } from '../parameter/config.ts';
 
 /** A periodic background task. */
@@ -13,6 +14,7 @@ export interface CronTask {
 export interface CronHost {
   readonly world: World;
   readonly config: Pick<Config, 'hz'>;
+  readonly stall: Stall;
   readonly keyspace: { refreshLruClock(): void };
 }
 
@@ -51,7 +53,8 @@ export class Cron {
       return;
     }
     for (const task of this.#tasks) task.run();
-    this.#timer = undefined;
+    // After a stall, a command may have scheduled another tick before this one ran.
+    this.#timer?.cancel();
     this.isAsleep = true;
     const nextMs = Math.min(...this.#tasks.map((task) => task.nextDueAtMs() ?? Number.POSITIVE_INFINITY));
     if (nextMs !== Number.POSITIVE_INFINITY)
@@ -60,7 +63,8 @@ export class Cron {
 
   #scheduleTick(ms: number): void {
     this.#timer?.cancel();
-    if (!this.#isClosed) this.#timer = this.#host.world.setTimer(() => this.#tick(), ms);
+    const { world, stall } = this.#host;
+    if (!this.#isClosed) this.#timer = world.setTimer(() => stall.run(() => this.#tick()), ms);
   }
 
   #intervalMs(): number {

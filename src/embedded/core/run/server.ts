@@ -74,7 +74,7 @@ export interface Server {
   readonly limits: MemoryLimits;
 
   readonly clients: Clients;
-  readonly stall: { readonly isActive: boolean };
+  readonly stall: { readonly isActive: boolean; run(work: () => void): void };
   readonly users: Users;
   readonly pubsub: PubSub;
   readonly watches: WatchTable;

@@ -185,7 +185,7 @@ export class ConnectedReplicas implements Replicas {
   }
 
   wait(session: Session, options: { readonly replicas: number; readonly timeoutMs: number }): Outcome {
-    for (const link of this.#links) link.applyReceivedWrites();
+    for (const link of this.#links) link.catchUp();
     const { replicationOffset } = session;
     const checkProgress = (): WaitProgress => {
       const reply = this.#countCaughtUpTo(replicationOffset);
@@ -195,7 +195,7 @@ export class ConnectedReplicas implements Replicas {
   }
 
   waitForAof(session: Session, options: Parameters<Replicas['waitForAof']>[1]): Outcome {
-    for (const link of this.#links) link.applyReceivedWrites();
+    for (const link of this.#links) link.catchUp();
     const { replicationOffset } = session;
     const { logSync } = this.#owner.core;
     const takenBytes = logSync.progress()?.appendedBytes ?? 0;
@@ -332,7 +332,10 @@ export class ConnectedReplicas implements Replicas {
     const ttlMs = core.config['repl-backlog-ttl'] * 1000;
     const isAlone = this.#links.size === 0 && stream.history.backlog !== undefined && !this.#owner.isReplica;
     if (this.#remotesInState().length > 0)
-      this.#checkTimer = core.world.setTimer(() => this.#checkRemoteReplicas(), CHECK_INTERVAL_MS);
+      this.#checkTimer = core.world.setTimer(
+        () => core.stall.run(() => this.#checkRemoteReplicas()),
+        CHECK_INTERVAL_MS,
+      );
     else if (isAlone && ttlMs > 0)
       this.#checkTimer = core.world.setTimer(
         () => this.#disableStream(),

@@ -186,8 +186,13 @@ export class LocalLink implements ReplicaLink<Core>, MasterLink, LocalReplica {
    * up-to-date offset.
    */
   requestAcknowledgement(): void {
-    this.applyReceivedWrites();
+    this.catchUp();
     this.#scheduleDelivery();
+  }
+
+  /** Lets the replica apply the writes that it has received, unless it is stalled. */
+  catchUp(): void {
+    if (!this.replica.core.stall.isActive) this.applyReceivedWrites();
   }
 
   /**
@@ -261,10 +266,11 @@ export class LocalLink implements ReplicaLink<Core>, MasterLink, LocalReplica {
     const { world } = this.master.core;
     const delayMs = next.atMs + this.#lagMs - this.#nowMs;
     this.#deliveryTimer?.cancel();
-    if (delayMs > 0) this.#deliveryTimer = world.setTimer(() => this.#deliverQueuedWrites(), delayMs);
+    const deliver = () => this.replica.core.stall.run(() => this.#deliverQueuedWrites());
+    if (delayMs > 0) this.#deliveryTimer = world.setTimer(deliver, delayMs);
     else {
       this.#isDelivering = true;
-      world.defer(() => this.#deliverQueuedWrites());
+      world.defer(deliver);
     }
   }
 

@@ -153,7 +153,7 @@ export class RemoteMaster implements MasterLink {
     this.acknowledge();
     const reader = new StreamReader();
     this.#reader = reader;
-    input.streamTo((chunk) => this.#handleStreamChunk(socket, reader, chunk));
+    input.streamTo((chunk) => follower.core.stall.run(() => this.#handleStreamChunk(socket, reader, chunk)));
   }
 
   #continuePartialResync({ id }: PsyncReply): void {
@@ -203,9 +203,10 @@ export class RemoteMaster implements MasterLink {
 
   /** Sends an acknowledgement and checks for a timeout, once a second while connected. */
   #heartbeat(): void {
-    const { world, config, log } = this.#follower.core;
+    const { world, config, log, stall } = this.#follower.core;
     this.#heartbeatOrRetryTimer?.cancel();
     this.#heartbeatOrRetryTimer = world.setTimer(() => {
+      if (stall.isActive) return this.#heartbeat();
       this.acknowledge();
       const isSilent = world.nowMs() - this.lastContactAtMs > config['repl-timeout'] * 1000;
       if (isSilent && this.state !== 'connecting') {

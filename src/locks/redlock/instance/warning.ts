@@ -44,6 +44,15 @@ export function warnOfDatabase(db: number): void {
   );
 }
 
+/** Warns that a test advances the clock of its locks, but not that of their server. */
+export function warnOfUnsyncedClock(instance: string): void {
+  warnOnce(
+    'TIDELOCK_CLOCK',
+    `This Redlock runs on a manual clock, but Redis at ${instance} doesn't. Its keys won't expire when you advance the ` +
+      'clock, so your test can miss bugs. Use new Engine({ clock }), or tidelock/register with manualClock({ fakeTimers: true }).',
+  );
+}
+
 function warnOnce(code: string, message: string): void {
   if (printedWarnings.has(message)) return;
   printedWarnings.add(message);

@@ -159,7 +159,8 @@ function listRootNodes({ rootNodes }: ClusterOptions): readonly Address[] {
 function routeClusterOptions(options: ClusterOptions, router: AddressRouter): ClusterOptions {
   const { cluster } = router;
   const addresses = listRootNodes(options);
-  const toSingleNode: Route = () => ({ path: router.pathToCluster(addresses) });
+  const toSingleNode: Route = (target) =>
+    router.openSocketInOutage?.(addresses, target) ?? { path: router.pathToCluster(addresses) };
   if (cluster === undefined) return { ...options, defaults: withRoute(options.defaults, toSingleNode) };
   const defaults = { ...withoutCredentials(options.defaults), ...cluster.nodeRedis().defaults };
   return {
@@ -194,7 +195,10 @@ function routeSentinelOptions(options: SentinelOptions, router: AddressRouter): 
       sentinelClientOptions: withoutTls(withoutCredentials(sentinelClientOptions)),
     };
   }
-  const route: Route = () => ({ path: router.pathToSentinel(name, sentinelRootNodes) });
+  const route: Route = (target) =>
+    router.openSocketInOutage?.(sentinelRootNodes, target) ?? {
+      path: router.pathToSentinel(name, sentinelRootNodes),
+    };
   return {
     ...options,
     nodeClientOptions: withRoute(nodeClientOptions, route),

@@ -1,5 +1,6 @@
 /** The embedded Redis on which schedules run. It is emptied before each one, and records which keys each step touches. */
 import { type ByteString, bytes } from '../../../base/bytes.ts';
+import { SERVERS_KEY } from '../../../base/clock/test-servers.ts';
 import { realSetImmediate } from '../../../base/event-loop.ts';
 import type { Reply } from '../../../base/reply.ts';
 import type { World } from '../../../base/world.ts';
@@ -14,7 +15,6 @@ import type { NameTable } from '../../../embedded/wire/name-table.ts';
 import { createStandaloneCommands } from '../../testing/client-commands.ts';
 import { createClusterCommand } from '../../testing/cluster.ts';
 import type { Servers } from '../../testing/servers.ts';
-import { SERVERS_KEY } from '../../testing/test-realm.ts';
 import { type Access, Footprint, type Write } from '../runtime/actor.ts';
 import type { RaceRuntime } from '../runtime/race-runtime.ts';
 import { formatArgument } from './format-reply.ts';

@@ -7,9 +7,9 @@
  */
 
 import { type ByteString, fromBuffer, fromText } from '../../../base/bytes.ts';
+import { SERVERS_KEY } from '../../../base/clock/test-servers.ts';
 import { oncePerProcess } from '../../intercept/base/realm.ts';
 import type { ClientControl, CommandRouter, OutgoingCommand } from '../../intercept/base/router.ts';
-import { SERVERS_KEY } from '../../testing/test-realm.ts';
 import type { Actor } from '../runtime/actor.ts';
 import type { VirtualClock } from '../runtime/clock.ts';
 import { isHandshake } from './connection.ts';

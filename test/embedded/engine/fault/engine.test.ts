@@ -50,6 +50,23 @@ describe('a restart', () => {
     expect(engine.call('CONFIG', 'GET', 'maxmemory')).toEqual({ maxmemory: '5000000' });
   });
 
+  it("keeps the settings without the data, with settings: 'kept'", async () => {
+    const engine = new Engine();
+    engine.call('ACL', 'SETUSER', 'app', 'on');
+    engine.call('SET', 'key', 'value');
+    await engine.restart({ memory: 'lost', settings: 'kept' });
+    expect([engine.call('DBSIZE'), engine.call('ACL', 'USERS')]).toEqual([0, ['app', 'default']]);
+  });
+
+  it("forgets REPLICAOF only with settings: 'lost'", async () => {
+    const [master, engine] = [closeAfterTest(new Engine()), closeAfterTest(new Engine())];
+    engine.call('REPLICAOF', '127.0.0.1', (await master.listen()).port);
+    await engine.restart({ memory: 'lost' });
+    expect(infoField(engine, 'role')).toBe('slave');
+    await engine.restart({ settings: 'lost' });
+    expect(infoField(engine, 'role')).toBe('master');
+  });
+
   it('keeps event listeners until they are removed', async () => {
     const engine = new Engine();
     const keys: unknown[] = [];
@@ -163,9 +180,23 @@ describe('an engine with a data directory', () => {
     expect(time.nowMs() - startMs).toBe(1);
   });
 
+  it('replies LOADING for exactly loadingMs, while keys keep ageing', async () => {
+    const time = manualClock();
+    const { engine } = await open({ clock: time, appendonly: true });
+    engine.call('MSET', 'key', 'value', 'session', 'x');
+    engine.call('PEXPIRE', 'session', 500);
+    await engine.restart({ loadingMs: 1_000 });
+    expect(infoField(engine, '\nloading')).toBe('1');
+    time.advance(999);
+    expect(() => engine.call('GET', 'key')).toThrow('LOADING');
+    time.advance(1);
+    expect(engine.call('MGET', 'key', 'session')).toEqual(['value', null]);
+  });
+
   it('refuses faults that would discard its files, and keeps running', async () => {
     const { engine } = await open({});
     await expect(engine.restart({ memory: 'lost' })).rejects.toThrow('restarts from its files');
+    await expect(engine.restart({ settings: 'kept' })).rejects.toThrow("can't keep its settings");
     await expect(engine.failover()).rejects.toThrow("can't fail over");
     await expect(open({ replica: true })).rejects.toThrow("can't have a replica");
     expect(engine.call('PING')).toBe('PONG');
@@ -264,6 +295,10 @@ describe('a planned failover', () => {
 it.each<[string, (engine: Engine) => unknown]>([
   ["memory must be 'kept', 'lost' or a snapshot", (engine) => engine.restart({ memory: 'gone' as never })],
   ["restart has no option 'memroy'", (engine) => engine.restart({ memroy: 'lost' } as never)],
+  ["settings must be 'kept' or 'lost'", (engine) => engine.restart({ settings: 'gone' as never })],
+  ['loadingMs must be a non-negative number', (engine) => engine.restart({ loadingMs: -1 })],
+  ['loseReply needs a command or a key', (engine) => engine.loseReply({})],
+  ["unknown command 'INRC'", (engine) => engine.loseReply({ command: 'INRC' })],
   ['pass it to restart()', (engine) => engine.kill({ memory: 'lost' } as never)],
   ['pass { replica: true }', (engine) => engine.failover({ loseLastMs: 1 })],
   ['planned must be true or false', (engine) => engine.failover({ planned: 'yes' as never })],

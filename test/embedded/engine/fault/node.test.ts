@@ -49,6 +49,17 @@ describe.each(GROUPS)('a node of a $name', ({ start }) => {
     },
   );
 
+  it("doesn't acknowledge writes as a replica while it is stalled", async () => {
+    const { group, node } = await start();
+    const redis = new Redis(node.engine.ioredis());
+    onTestFinished(() => redis.disconnect());
+    group.nodes[1]!.engine.stall();
+    await redis.set('key', 'value');
+    expect(await redis.wait(1, 10)).toBe(0);
+    group.nodes[1]!.engine.resume();
+    expect(await redis.wait(1, 0)).toBe(1);
+  });
+
   it('rejects invalid faults, and keeps running', async () => {
     const { node } = await start();
     await expect(node.restart({ memroy: 'lost' } as never)).rejects.toThrow("did you mean 'memory'?");

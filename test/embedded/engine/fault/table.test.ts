@@ -1,4 +1,5 @@
 /** The table of combinations for faults: each fault, through each way of using a server, with redis-server as the oracle. */
+import { once } from 'node:events';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { LockUnavailable, Redlock } from '../../../../src/redlock.ts';
 import { until } from '../../../support/until.ts';
@@ -13,6 +14,8 @@ const succeeds = (promise: Promise<unknown>) =>
   );
 const untilConnected = ({ send }: Pick<Target, 'send'>) =>
   until('a connection', () => succeeds(send('PING')));
+const untilBlocked = ({ send }: Target) =>
+  until('BLPOP', async () => String(await send('INFO', 'clients')).includes('blocked_clients:1'));
 const readRunId = async ({ send }: Target) => /run_id:(\w+)/.exec(String(await send('INFO', 'server')))?.[1];
 
 /** Whether a promise is still pending after sockets and timers have had plenty of turns. */
@@ -46,7 +49,9 @@ async function readGraceMs(locks: Redlock): Promise<number> {
 
 for (const way of WAYS)
   describe.skipIf(!way.isAvailable)(way.name, () => {
-    it.each(REPLACEMENTS)('reaches a new process after $fault', async ({ memory, value, graceMs }) => {
+    const replacements = REPLACEMENTS.filter(({ memory }) => memory !== undefined || !way.isNode);
+
+    it.each(replacements)('reaches a new process after $fault', async ({ memory, value, graceMs }) => {
       const target = await way.start();
       const { server, send } = target;
       const locks = createLocks(target);
@@ -103,7 +108,103 @@ for (const way of WAYS)
       expect(await target.send('GET', 'key')).toBeNull();
     });
 
+    it('keeps its data, but not its settings and users, in a restart that loses the settings', async () => {
+      const target = await way.start();
+      const { server, send } = target;
+      await send('SET', 'key', 'value');
+      await send('CONFIG', 'SET', 'maxmemory', '1');
+      await send('ACL', 'SETUSER', 'app', 'on');
+      await expect(send('APPEND', 'key', '!')).rejects.toThrow('OOM');
+      await server.restartWithoutSettings();
+      await untilConnected(target);
+      expect([await send('GETSET', 'key', 'new'), await send('ACL', 'USERS')]).toEqual([
+        'value',
+        ['default'],
+      ]);
+    });
+
+    it('gets LOADING and no lock until the data is back, and a holder keeps its lock', async () => {
+      const target = await way.start();
+      const locks = createLocks(target);
+      const held = await locks.acquire('first', { ttlMs: 60_000 });
+      await target.send('SET', 'key', 'value');
+      const finishLoading = await target.server.restartSlowly();
+      await until('LOADING', async () =>
+        /LOADING Redis is loading/.test(String(await target.send('GET', 'key').catch(String))),
+      );
+      if (way.hasConnections)
+        expect(String(await target.send('INFO', 'persistence'))).toContain('\nloading:1');
+      await expect(locks.acquire('order', { waitMs: 1 })).rejects.toBeInstanceOf(LockUnavailable);
+      await finishLoading();
+      expect(await target.send('GET', 'key')).toBe('value');
+      expect(await held.release()).toMatchObject({ wasHeld: true });
+    });
+
+    it('has its write applied once, but fails, if the reply is lost', async () => {
+      const target = await way.start({ hasNetworkFaults: true });
+      const request = way === ENGINE_CALL ? ['EVAL', "return redis.call('INCR', 'n')", '0'] : ['INCR', 'n'];
+      target.server.loseReply({ command: way.hasConnections ? 'INCR' : 'EVAL' });
+      await expect(target.send(...request)).rejects.toThrow();
+      await untilConnected(target);
+      expect(Number(await target.send(...request))).toBe(2);
+    });
+
     if (!way.hasConnections) return;
+
+    if (!way.isNode)
+      it('stays on the demoted master after a planned failover, while a new connection reaches the new one', async () => {
+        const target = await way.start();
+        await target.send('SET', 'key', 'old');
+        const blocked = await target.connect!();
+        const popped = blocked.send('BLPOP', 'list', '0').catch(String);
+        await untilBlocked(target);
+        await target.server.failOverAsPlanned();
+        expect(await popped).toContain('UNBLOCKED force unblock');
+        await expect(target.send('SET', 'key', 'stale')).rejects.toThrow('READONLY');
+        expect(await (await target.connect!()).send('GETSET', 'key', 'new')).toBe('old');
+        await expect.poll(() => target.send('GET', 'key')).toBe('new');
+      });
+
+    it('sends and receives nothing on a half-open connection, which the server still serves', async () => {
+      const target = await way.start({ hasNetworkFaults: true });
+      const popped = succeeds((await target.connect!()).send('BLPOP', 'list', '0'));
+      await untilBlocked(target);
+      const breakConnections = target.server.silenceConnections();
+      const written = succeeds(target.send('SET', 'key', 'value'));
+      const fresh = await target.connect!();
+      await fresh.send('RPUSH', 'list', 'job');
+      expect(await staysPending(Promise.race([popped, written]))).toBe(true);
+      expect([await fresh.send('GET', 'key'), await fresh.send('LLEN', 'list')]).toEqual([null, 0]);
+      breakConnections();
+      expect(await Promise.all([popped, written])).toEqual([false, false]);
+      await untilConnected(target);
+    });
+
+    if (way.name.includes('ioredis'))
+      it.each(['resumes', 'is killed'])(
+        "can connect to a stalled server, but can't finish closing until it %s",
+        async (end) => {
+          const { server, openSocket } = await way.start();
+          const sockets = [await openSocket!()];
+          server.stall();
+          sockets.push(await openSocket!());
+          const closed = sockets.map((socket) => succeeds(once(socket.end(), 'close')));
+          expect(await staysPending(Promise.race(closed))).toBe(true);
+          await (end === 'resumes' ? server.resume() : server.kill());
+          await Promise.all(closed);
+        },
+      );
+
+    if (/^ioredis on/.test(way.name))
+      it("isn't turned away by a full server until a stall ends", async () => {
+        const { server, send, openSocket } = await way.start();
+        await send('CONFIG', 'SET', 'maxclients', '1');
+        server.stall();
+        const refusal = once(await openSocket!(), 'data');
+        expect(await staysPending(refusal)).toBe(true);
+        server.resume();
+        expect(String(await refusal)).toContain('max number of clients');
+      });
 
     it('loses its blocked call, subscription and transaction in a restart', async () => {
       const target = await way.start();
@@ -112,9 +213,7 @@ for (const way of WAYS)
       await inTransaction.send('MULTI');
       await inTransaction.send('SET', 'key', 'value');
       void succeeds((await target.connect!()).send('SUBSCRIBE', 'news'));
-      await until('BLPOP', async () =>
-        String(await target.send('INFO', 'clients')).includes('blocked_clients:1'),
-      );
+      await untilBlocked(target);
       await expect.poll(() => target.send('PUBSUB', 'CHANNELS')).toEqual(['news']);
 
       await target.server.restart('kept');

@@ -1,0 +1,10 @@
+/** Finds the servers of `tidelock/register`. They follow fake timers, and may belong to another copy of this package. */
+
+/** The property of the tests' global object that holds their servers. */
+export const SERVERS_KEY = Symbol.for('tidelock.servers');
+
+/** Returns a number that changes while the servers are answering. */
+export function countTestServerActivity(): number {
+  const servers: { countActivity?(): number } | undefined = Reflect.get(globalThis, SERVERS_KEY);
+  return servers?.countActivity?.() ?? 0;
+}
