@@ -82,7 +82,11 @@ describe('the package', () => {
   );
 
   it('sends Redis the same lock scripts as tidelock', async () => {
-    const { loadScripts } = await import(pathToFileURL(join(INSTALLED, 'dist/shared.js')).href);
+    // The package doesn't export this function, so load a copy that does.
+    const copy = join(mkdtempSync(join(inject('directory'), 'locks-scripts-')), 'shared.mjs');
+    const code = readFileSync(join(INSTALLED, 'dist/shared.js'), 'utf8');
+    writeFileSync(copy, `${code}\nexport default loadScripts;`);
+    const { default: loadScripts } = await import(pathToFileURL(copy).href);
     const expected = LOCK_SCRIPTS.map((file) => [basename(file, '.lua'), { source: readShippedLua(file) }]);
     expect(loadScripts()).toMatchObject(Object.fromEntries(expected));
   });
