@@ -7,6 +7,7 @@ import { readFileSync } from 'node:fs';
 import { builtinModules, isBuiltin } from 'node:module';
 import { dirname, isAbsolute, resolve, sep } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
+import { tryOrUndefined } from '../../base/error.ts';
 import { evaluateInThisRealm } from '../../base/evaluate.ts';
 import type { World } from '../../base/world.ts';
 import { createProcessEnvironment } from './builtin.ts';
@@ -28,6 +29,7 @@ export type CompiledFiles = Map<string, CompiledFile>;
 interface CompiledFile {
   readonly outer: ModuleWrapper;
   readonly isEsModule: boolean;
+  readonly metadataImports?: readonly string[];
 }
 
 /** A compiled file's outer wrapper. It takes a process's globals and returns the module function. */
@@ -74,6 +76,11 @@ export interface GraphOptions {
   readonly project?: Project;
   /** Set this if you load each module that has top-level await with `evaluate`, before it is imported. */
   readonly allowsTopLevelAwait?: boolean;
+  /**
+   * Loads the modules that only decorator metadata refers to, as a dependency injection container needs. Otherwise, a
+   * service doesn't pull in the application behind its constructor's types: a type whose module isn't loaded is `Object`.
+   */
+  readonly loadsMetadataImports?: boolean;
 }
 
 /** The modules of one process. */
@@ -87,12 +94,14 @@ export class ModuleGraph {
   readonly #monitor: ProcessMonitor;
   readonly #provideExports: (name: string) => unknown;
   readonly #allowsTopLevelAwait: boolean;
+  readonly #loadsMetadataImports: boolean;
   readonly #mocks: ModuleMocks;
 
   constructor(world: World, options: GraphOptions = {}) {
     const { compiledFiles = new Map(), network = NO_NETWORK, monitor = NO_MONITOR, env = {} } = options;
     this.#compiledFiles = compiledFiles;
     this.#allowsTopLevelAwait = options.allowsTopLevelAwait ?? false;
+    this.#loadsMetadataImports = options.loadsMetadataImports ?? false;
     this.#monitor = monitor;
     this.#provideExports = options.provideExports ?? (() => undefined);
     this.#project = options.project ?? new Project(process.cwd());
@@ -185,11 +194,18 @@ export class ModuleGraph {
     return module;
   }
 
+  #isLoaded(name: string, from: string): boolean {
+    if (this.#mocks.find(name, from, 'import') !== undefined) return true;
+    return this.#modules.has(tryOrUndefined(() => this.#project.resolve(name, from, 'import')) ?? '');
+  }
+
   #runModule(file: string, module: Module): void {
-    const { outer, isEsModule } = this.#compile(file);
+    const { outer, isEsModule, metadataImports } = this.#compile(file);
+    const isSkipped = (name: string) =>
+      !this.#loadsMetadataImports && metadataImports?.includes(name) && !this.#isLoaded(name, file);
     const inner = outer(...this.#globalValues);
     if (isEsModule) {
-      const importFrom = (name: string) => this.#import(name, file);
+      const importFrom = (name: string) => (isSkipped(name) ? {} : this.#import(name, file));
       module.evaluationPromise = inner(
         module.exports,
         importFrom,
@@ -198,7 +214,7 @@ export class ModuleGraph {
       );
       return;
     }
-    const require = (name: string) => this.require(name, file);
+    const require = (name: string) => (isSkipped(name) ? {} : this.require(name, file));
     inner.call(module.exports, module.exports, require, module, file, dirname(file));
   }
 
@@ -208,7 +224,7 @@ export class ModuleGraph {
   #compile(file: string): CompiledFile {
     let compiled = this.#compiledFiles.get(file);
     if (compiled === undefined) {
-      const { code, isEsModule, hasTopLevelAwait } = this.#monitor.runUnmonitored(() =>
+      const { code, isEsModule, hasTopLevelAwait, metadataImports } = this.#monitor.runUnmonitored(() =>
         this.#project.read(file),
       );
       if (hasTopLevelAwait && !this.#allowsTopLevelAwait)
@@ -222,6 +238,7 @@ export class ModuleGraph {
       compiled = {
         outer: evaluateInThisRealm(source, file + LOADED_COPY_SUFFIX) as ModuleWrapper,
         isEsModule,
+        metadataImports,
       };
       this.#compiledFiles.set(file, compiled);
     }

@@ -7,12 +7,15 @@
 import { readFileSync } from 'node:fs';
 import { isBuiltin, SourceMap } from 'node:module';
 import { dirname, isAbsolute, resolve } from 'node:path';
-import { createPathsMatcher, getTsconfig, type TsConfigResult } from 'get-tsconfig';
-import { tryOrUndefined } from '../../base/error.ts';
+import { createPathsMatcher, type TsConfigResult } from 'get-tsconfig';
+import { isError, tryOrUndefined } from '../../base/error.ts';
 import { detectFileKind } from './es-module/module-format.ts';
-import { type LoadMethod, resolveModule } from './es-module/resolve.ts';
+import { isDeclaredDependency, type LoadMethod, resolveModule } from './es-module/resolve.ts';
 import { type Translation, translate } from './es-module/translate.ts';
 import type { Frame } from './stack-frame.ts';
+import { Tsconfigs } from './tsconfigs.ts';
+
+const DECLARATION_FILE_PATTERN = /\.d\.[cm]?ts$/;
 
 /** A file as CommonJS. It only has a source map if it had to be translated. */
 export interface ModuleSource extends Omit<Translation, 'map'> {
@@ -23,7 +26,7 @@ export interface ModuleSource extends Omit<Translation, 'map'> {
 export class Project {
   /** An imaginary file in the project's directory, from which a test loads modules. */
   readonly testFile: string;
-  readonly #tsconfigs = new Map<string, TsConfigResult | undefined>();
+  readonly #tsconfigs = new Tsconfigs();
   readonly #aliases = new Map<string, string | undefined>();
   readonly #resolutions = new Map<string, string>();
   readonly #sources = new Map<string, ModuleSource>();
@@ -40,7 +43,9 @@ export class Project {
     const key = `${loadMethod}\0${dirname(from)}\0${name}`;
     return (
       this.resolveAlias(name, from) ??
-      cached(this.#resolutions, key, () => resolveModule(name, from, loadMethod))
+      cached(this.#resolutions, key, () =>
+        this.#explainFailure(from, () => resolveModule(name, from, loadMethod)),
+      )
     );
   }
 
@@ -49,13 +54,15 @@ export class Project {
     if (isPath(name) || isBuiltin(name) || isInstalledFile(from)) return undefined;
     return cached(this.#aliases, `${from}\0${name}`, () => {
       const find = (target: string) => tryOrUndefined(() => resolveModule(target, from, 'require'));
-      // With `baseUrl`, a file such as redis.ts must not hide that package from the lab, or from the file itself.
+      // A file such as redis.ts must not hide that package from the lab, or from the file itself.
       if (from === this.testFile && find(name) !== undefined) return undefined;
-      return [from, this.testFile]
-        .flatMap((file) => this.#findTsconfig(file) ?? [])
+      // Only `paths` replaces a dependency on purpose. With `baseUrl`, a file merely has the same name.
+      const isDependency = isDeclaredDependency(name, from) && find(name) !== undefined;
+      return this.#findTsconfigs(from)
+        .filter((tsconfig) => !isDependency || hasPathsEntry(tsconfig, name))
         .flatMap((tsconfig) => tryOrUndefined(() => createPathsMatcher(tsconfig)?.(name)) ?? [])
         .map(find)
-        .find((file) => file !== undefined && file !== from);
+        .find((file) => file !== undefined && file !== from && !DECLARATION_FILE_PATTERN.test(file));
     });
   }
 
@@ -64,12 +71,13 @@ export class Project {
     return cached(this.#sources, file, () => {
       const { isEsModule, loader } = detectFileKind(file);
       const code = readFileSync(file, 'utf8').replace(/^#!.*/, '');
-      if (loader === undefined) return { code, isEsModule, hasTopLevelAwait: false };
-      const compilerOptions = {
-        ...this.#findTsconfig(this.testFile)?.config.compilerOptions,
-        ...this.#findTsconfig(file)?.config.compilerOptions,
+      if (loader === undefined) return { code, isEsModule, hasTopLevelAwait: false, metadataImports: [] };
+      const layers = this.#findTsconfigs(file).map(({ config }) => config.compilerOptions);
+      const compilerOptions = Object.assign({}, ...layers.reverse());
+      return {
+        ...this.#explainFailure(file, () => translate(code, { file, loader, compilerOptions })),
+        isEsModule,
       };
-      return { ...translate(code, { file, loader, compilerOptions }), isEsModule };
     });
   }
 
@@ -83,15 +91,28 @@ export class Project {
       : undefined;
   }
 
-  #findTsconfig(file: string): TsConfigResult | undefined {
-    const directory = dirname(file);
-    // Most modules load without their tsconfig.json, so a broken one is no reason to stop.
-    return cached(
-      this.#tsconfigs,
-      directory,
-      () => tryOrUndefined(() => getTsconfig(directory)) ?? undefined,
-    );
+  #findTsconfigs(file: string): readonly TsConfigResult[] {
+    return [file, this.testFile].flatMap((each) => this.#tsconfigs.find(each));
   }
+
+  /** Adds to an error that the file's tsconfig.json is unreadable, because that is the likely cause. */
+  #explainFailure<Result>(file: string, action: () => Result): Result {
+    try {
+      return action();
+    } catch (error) {
+      const failure = isInstalledFile(file) ? undefined : this.#tsconfigs.findFailure(file);
+      if (failure !== undefined && isError(error))
+        error.message += `\nPath aliases and decorators don't work until you fix your tsconfig.json: ${failure}`;
+      throw error;
+    }
+  }
+}
+
+function hasPathsEntry({ config }: TsConfigResult, name: string): boolean {
+  return Object.keys(config.compilerOptions?.paths ?? {}).some((pattern) => {
+    const [prefix = '', suffix] = pattern.split('*');
+    return suffix === undefined ? name === prefix : name.startsWith(prefix) && name.endsWith(suffix);
+  });
 }
 
 /** Whether a specifier is a path, as opposed to a package or a path alias. */

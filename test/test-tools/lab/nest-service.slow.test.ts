@@ -15,11 +15,12 @@ const COMPILER_OPTIONS = {
 
 const writeService = (release: string) => `import { Inject, Injectable, Logger } from '@nestjs/common';
 import { Redis } from 'ioredis';
+import { Settings } from '@/settings';
 import { REDIS } from '@/tokens';
 @Injectable()
 export class LockService {
   private readonly logger = new Logger(LockService.name);
-  constructor(@Inject(REDIS) private readonly redis: Redis) {}
+  constructor(@Inject(REDIS) private readonly redis: Redis, settings?: Settings) {}
   async acquire({ resource, ttlMs }: { resource: string; ttlMs: number }) {
     return (await this.redis.set(resource, crypto.randomUUID(), 'PX', ttlMs, 'NX')) && resource;
   }
@@ -39,14 +40,15 @@ const adapter: ClientAdapter<BasicLock> = {
   },
 };
 
-async function check(release: string, level: 'port' | 'socket') {
+async function check(release: string, level: 'port' | 'socket', startOn = adapter.startOn) {
   const directory = mkdtempSync(join(tmpdir(), 'tidelock-nest-'));
   onTestFinished(() => rmSync(directory, { recursive: true }));
   symlinkSync(join(ROOT, 'node_modules'), join(directory, 'node_modules'), 'junction');
   writeFileSync(join(directory, 'tsconfig.json'), JSON.stringify({ compilerOptions: COMPILER_OPTIONS }));
   writeFileSync(join(directory, 'tokens.ts'), "export const REDIS = 'redis';");
+  writeFileSync(join(directory, 'settings.ts'), 'export class Settings {}');
   writeFileSync(join(directory, 'lock.service.ts'), writeService(release));
-  return (await runSuite(adapter, { directory, level, seeds: 1 })).errors;
+  return (await runSuite({ ...adapter, startOn }, { directory, level, seeds: 1 })).errors;
 }
 
 it.each(['port', 'socket'] as const)('finds an unsafe release at the %s level', async (level) => {
@@ -55,7 +57,21 @@ it.each(['port', 'socket'] as const)('finds an unsafe release at the %s level', 
   expect(errors.deadline?.message).toContain('its key is no longer in Redis');
 });
 
+it.each([
+  ["doesn't load a module that the service only imports for its types", [], 'Object'],
+  ['puts a class in the decorator metadata if the adapter has loaded it', ['@/settings'], 'Settings'],
+])('%s', async (_, preloaded, typeName) => {
+  const names = new Set<string>();
+  await check('', 'port', (context) => {
+    for (const name of preloaded) context.require(name);
+    const service = adapter.startOn(context);
+    names.add(Reflect.getMetadata('design:paramtypes', service.constructor)[1].name);
+    return service;
+  });
+  expect([...names]).toEqual([typeName]);
+});
+
 it('reports a programming error at its line in the TypeScript source', async () => {
   const errors = await check('await this.redis.watch(key);', 'port');
-  expect(errors.exclusion?.message).toMatch(/watch is not a function\n +at .*lock\.service\.ts:12:22\n/);
+  expect(errors.exclusion?.message).toMatch(/watch is not a function\n +at .*lock\.service\.ts:13:22\n/);
 });

@@ -218,6 +218,47 @@ describe('tsconfig.json in a simulated process', () => {
     expect([run({ ...installed, ...own }).seen, run({ ...own, ...installed }).seen]).toEqual([1, 2]);
   });
 
+  it.each([
+    ['redis/index.js', { baseUrl: '.' }, 1],
+    ['redis.json', { baseUrl: '.', paths: { '@/*': ['./*'] } }, 1],
+    ['types/redis.d.ts', { paths: { redis: ['./types/redis.d.ts'] } }, 1],
+    ['shim.ts', { paths: { redis: ['./shim.ts'] } }, undefined],
+  ])('only replaces a dependency if `paths` maps it to code: %s', (file, options, seen) => {
+    const files = {
+      'main.js': "exports.seen = require('redis').seen;",
+      'package.json': '{ "dependencies": { "redis": "5" } }',
+      'node_modules/redis/index.js': 'exports.seen = 1;',
+      'tsconfig.json': tsconfig(options),
+      [file]: '{}',
+    };
+    expect(run(files)).toEqual({ seen });
+  });
+
+  it.each([
+    ['a BOM and comments', { 'tsconfig.json': `\ufeff// aliases\n${ALIASES}` }],
+    [
+      'references',
+      {
+        'tsconfig.json':
+          '{ "files": [], "references": [{ "path": "./src" }, { "path": "./spec.json" }, { "path": "./app.json" }] }',
+        'spec.json': '{ "include": ["test"], "compilerOptions": { "paths": { "@/*": ["./test/*"] } } }',
+        'test/one.ts': 'export const seen = 2;',
+        'app.json': ALIASES,
+      },
+    ],
+  ])('may contain %s', (_, configs) => {
+    const files = { 'main.ts': "export * from '@/one';", 'src/one.ts': 'export const seen = 1;' };
+    expect(run({ ...files, ...configs }).seen).toBe(1);
+  });
+
+  it.each(["import '@/one';", 'class Locks { constructor(@Inject() redis) {} }'])(
+    "is blamed for the failure of %s if it can't be read",
+    (main) => {
+      const files = { 'main.ts': main, 'tsconfig.json': '{ "extends": "./missing.json" }' };
+      expect(() => run(files)).toThrow(/fix your tsconfig\.json: .*missing\.json/);
+    },
+  );
+
   it("is ignored if it can't be read", () => {
     const files = { 'main.ts': 'export const seen = 1;', 'tsconfig.json': '{ "extends": "./missing.json" }' };
     expect(run(files).seen).toBe(1);

@@ -9,14 +9,12 @@ import { fileURLToPath } from 'node:url';
 import { tryOrUndefined } from '../../../base/error.ts';
 import type { World } from '../../../base/world.ts';
 import { detectFileKind } from '../../simulation/es-module/module-format.ts';
+import { listImports } from '../../simulation/es-module/translate.ts';
 import { type CompiledFiles, ModuleGraph } from '../../simulation/module-graph.ts';
 import { type Network, NO_NETWORK } from '../../simulation/network.ts';
 import { isInstalledFile, Project } from '../../simulation/project.ts';
 import type { Frame } from '../../simulation/stack-frame.ts';
 import { findMock } from './module-mocks.ts';
-
-/** Matches a `require` call. This finds all imports, because every file is translated to CommonJS first. */
-const REQUIRE_CALL_PATTERN = /\brequire\(\s*(['"])([^'"]+)\1\s*\)/g;
 
 export class ModuleLoader {
   /** Called when a shared package has been imported for the first time, before the application can use it. */
@@ -60,6 +58,7 @@ export class ModuleLoader {
       provideExports: (name) => this.#findSharedModule(name),
       project: this.#project,
       allowsTopLevelAwait: true,
+      loadsMetadataImports: true,
     });
     for (const file of this.#asyncModules) await graph.evaluate(file);
     return graph.evaluate(this.#entryFile);
@@ -88,7 +87,7 @@ export class ModuleLoader {
     // Ignore errors in this scan, because the import may never run. If it does, `load` reports the error.
     const source = tryOrUndefined(() => this.#project.read(file));
     if (source === undefined) return;
-    for (const [, , name = ''] of source.code.matchAll(REQUIRE_CALL_PATTERN)) {
+    for (const name of listImports(source.code)) {
       const loadMethod = source.isEsModule ? 'import' : 'require';
       const dependency = isBuiltin(name)
         ? name.replace(/^(node:)?/, 'node:')

@@ -7,6 +7,7 @@ import { createRequire } from 'node:module';
 import { dirname, isAbsolute, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { exports as exportsOf } from 'resolve.exports';
+import { tryOrUndefined } from '../../../base/error.ts';
 
 /** The fields of a package.json that are read here. */
 interface PackageJson {
@@ -14,6 +15,9 @@ interface PackageJson {
   readonly version?: string;
   readonly type?: string;
   readonly exports?: unknown;
+  readonly dependencies?: object;
+  readonly devDependencies?: object;
+  readonly peerDependencies?: object;
 }
 
 /** Whether a module is loaded with `require` or `import`. A package may export a different file for each. */
@@ -57,10 +61,21 @@ function findTypeScriptSource(path: string): string | undefined {
 
 /** Returns the file that a package's `exports` field provides for `import`, or undefined if there is none. */
 function resolvePackageExport(name: string, from: string): string | undefined {
-  const found = findInstalledPackage(/^(?:@[^/]+\/)?[^/]+/.exec(name)?.[0] ?? name, from);
+  const found = findInstalledPackage(packageNameOf(name), from);
   if (found?.about.exports === undefined) return undefined;
   const [place] = exportsOf(found.about, name) ?? [];
   return place === undefined ? undefined : realpathSync(join(found.home, place));
+}
+
+function packageNameOf(specifier: string): string {
+  return /^(?:@[^/]+\/)?[^/]+/.exec(specifier)?.[0] ?? specifier;
+}
+
+/** Whether the package.json nearest to the file `from` lists the package that a specifier names. */
+export function isDeclaredDependency(name: string, from: string): boolean {
+  const { dependencies, devDependencies, peerDependencies } =
+    tryOrUndefined(() => findNearestPackageJson(from)) ?? {};
+  return Object.hasOwn({ ...dependencies, ...devDependencies, ...peerDependencies }, packageNameOf(name));
 }
 
 /** Finds an installed package in the node_modules directories visible from the file `from`. */

@@ -4,6 +4,7 @@
  */
 import { createRequire } from 'node:module';
 import type { TsConfigJson } from 'get-tsconfig';
+import { tryOrUndefined } from '../../../base/error.ts';
 import { describeMissingTool, findProjectTool } from '../../../base/peer/project-tool.ts';
 
 /** The variable that contains `import.meta` in a translated module. */
@@ -18,12 +19,16 @@ const AWAIT_PLACEHOLDER = '~+~+~';
 const FOR_AWAIT_LABEL = 'tidelockForAwait';
 const LABELLED_LOOP_PATTERN = new RegExp(`${FOR_AWAIT_LABEL}\\d+:(\\s*)for\\b`, 'g');
 const DECORATOR_PATTERN = /(^|[\s(,])@[A-Za-z_$]/;
+/** Matches a `require` call. This finds all imports, because every file is translated to CommonJS first. */
+const REQUIRE_CALL_PATTERN = /\brequire\(\s*(['"])([^'"]+)\1\s*\)/g;
 
 export interface Translation {
   readonly code: string;
   /** The source map as JSON. */
   readonly map: string;
   readonly hasTopLevelAwait: boolean;
+  /** The specifiers that the source only imports for their types, but that decorator metadata refers to. */
+  readonly metadataImports: readonly string[];
 }
 
 export interface TranslateOptions {
@@ -56,6 +61,22 @@ export function translate(original: string, options: TranslateOptions): Translat
   const needsMetadata =
     compilerOptions.emitDecoratorMetadata && loader.startsWith('ts') && DECORATOR_PATTERN.test(original);
   const source = (needsMetadata ? compileDecorators(original, file) : undefined) ?? original;
+  const translation = toCommonJs(source, options);
+  const plain = source === original ? undefined : tryOrUndefined(() => toCommonJs(original, options));
+  if (plain === undefined) return { ...translation, metadataImports: [] };
+  const needed = listImports(plain.code);
+  return {
+    ...translation,
+    metadataImports: listImports(translation.code).filter((name) => !needed.includes(name)),
+  };
+}
+
+/** Returns the specifiers that CommonJS code requires. */
+export function listImports(code: string): readonly string[] {
+  return [...code.matchAll(REQUIRE_CALL_PATTERN)].map(([, , name = '']) => name);
+}
+
+function toCommonJs(source: string, options: TranslateOptions): Omit<Translation, 'metadataImports'> {
   try {
     return { ...transform(source, options), hasTopLevelAwait: false };
   } catch (error) {
