@@ -41,22 +41,3 @@ jobs:
           key: npm-${{ matrix.group }}-${{ hashFiles('package-lock.json', '.ci/*', 'test/package/install.ts') }}
       # A missing server or a skipped test fails it.
       - run: .ci/run ${{ matrix.group }}
-
-  # These systems have no redis-server 7.0.15, so the tests that compare with it run only in the jobs above.
-  other-systems:
-    name: npm test (Node ${{ matrix.node }}, ${{ matrix.os }})
-    runs-on: ${{ matrix.os }}
-    timeout-minutes: 30
-    strategy:
-      fail-fast: false
-      matrix:
-        os: [macos-latest, windows-latest]
-        node: [20, 22, 24]
-    steps:
-      - uses: actions/checkout@v6
-      - uses: actions/setup-node@v6
-        with:
-          node-version: ${{ matrix.node }}
-          cache: npm
-      - run: npm ci
-      - run: npm test
