@@ -324,7 +324,7 @@ export function resolveSettings(options: RedlockOptions): Settings {
     clockRateBound: checkNumber('clockRateBound', options.clockRateBound ?? 0.005, 0, 0.25),
     instanceTimeoutMs:
       timeoutMs === undefined ? undefined : checkNumber('instanceTimeoutMs', timeoutMs, 1, maxTtlMs),
-    spareAfterMs: checkNumber('spareAfterMs', options.spareAfterMs ?? 20, 0, maxTtlMs),
+    spareAfterMs: checkNumber('spareAfterMs', options.spareAfterMs ?? Math.min(20, maxTtlMs), 0, maxTtlMs),
     restart,
     quarantineNewServers: checkBoolean('quarantineNewServers', options.quarantineNewServers ?? false),
     waitForDisk: checkBoolean('waitForDisk', options.waitForDisk ?? false),
