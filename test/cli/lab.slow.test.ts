@@ -1,5 +1,5 @@
 /** The `lab` subcommands as users run them. */
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
@@ -17,7 +17,32 @@ afterAll(() => {
 const file = (name: string) => join(directory, name);
 const BROKEN = ['--library', 'redlock@5', '--seed', '46', '--seeds', '4', '--shrink', '20'];
 
+describe.each([
+  ['run', '--library'],
+  ['compare', '--libraries'],
+])("tidelock lab %s, for a library that wasn't really tested", (command, flag) => {
+  it.each([
+    ['crashes', 'typo', /crashed with seed 1.*\nReferenceError: typo is not defined\n +at .*index\.js:1/],
+    ['never acquires a lock', "throw new Error('no quorum')", /never acquired a lock .* no quorum/],
+  ])('exits with code 1 if it %s', async (_, body, reason) => {
+    const project = mkdtempSync(file('project-'));
+    const library = join(project, 'node_modules/redlock4');
+    mkdirSync(library, { recursive: true });
+    writeFileSync(join(library, 'package.json'), '{ "version": "4.0.0" }');
+    writeFileSync(join(library, 'index.js'), `module.exports = class { on() {} lock() { ${body}; } };`);
+    const args = ['lab', command, flag, 'redlock@4', '--seeds', '1', '--rounds', '1', '--shrink', '0'];
+    const { code, stdout, stderr } = await tidelock.run(args, '', {}, project);
+    expect([code, stderr]).toEqual([1, expect.stringMatching(reason)]);
+    expect(stdout).not.toContain('BROKEN');
+  });
+});
+
 describe('tidelock lab run', () => {
+  it('starts tidelock with the shortest TTL that --ttl accepts', async () => {
+    const { stdout } = await tidelock.run(['lab', 'run', '-l', 'tidelock', '-n', '1', '--ttl', '5']);
+    expect(stdout).toMatch(/exclusion +kept\n/);
+  });
+
   it('still writes its reports when standard output is closed early, as in `| head`', async () => {
     const run = tidelock.start(['lab', 'run', ...BROKEN, '--html', file('unread.html')]);
     run.process.stdout?.once('data', () => run.process.stdout?.destroy());

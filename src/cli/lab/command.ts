@@ -58,7 +58,7 @@ function addRunCommand(lab: Command): void {
       .command('run')
       .summary('Test one library with random faults')
       .description(
-        'Run a lock library through many random simulations, and shrink each violation of a guarantee to a minimal run.\n\nEach run declares assumptions that the library may rely on, such as a limit on clock drift. A violation while all of them hold is a bug, and tidelock exits with code 1. Otherwise, the report names the assumption that was broken.',
+        'Run a lock library through many random simulations, and shrink each violation of a guarantee to a minimal run.\n\nEach run declares assumptions that the library may rely on, such as a limit on clock drift. A violation while all of them hold is a bug, and tidelock exits with code 1. Otherwise, the report names the assumption that was broken.\n\nIt also exits with code 1 if the library crashes or never acquires a lock.',
       )
       .requiredOption('-l, --library <name>', LIBRARY_HELP, parseLibraryName),
   )
@@ -108,7 +108,7 @@ function addCompareCommand(lab: Command): void {
       .command('compare')
       .summary('Test several libraries and compare their guarantees')
       .description(
-        "Run the same search as `lab run` on several libraries, and print a Markdown table of the guarantees that each one kept. Violations don't affect the exit code.",
+        "Run the same search as `lab run` on several libraries, and print a Markdown table of the guarantees that each one kept. Violations don't affect the exit code, which is 1 if a library crashes or never acquires a lock.",
       )
       .option(
         '--libraries <names>',

@@ -298,6 +298,12 @@ describe('a programming error', () => {
     expect(errors.exclusion?.message).toMatch(/ReferenceError: typo is not defined\n +at .*lock\.cjs:\d+/);
   });
 
+  it('still causes a warning if the lock catches it, and a missing method was the cause', async () => {
+    const acquire = `try { ${WAITS_WITH_BLPOP.acquire} } catch { return null; }`;
+    const { warnings } = await check({ name: '', acquire }, { seeds: 1 });
+    expect(warnings[0]).toMatch(/tried to use blpop, .*level: 'socket'/s);
+  });
+
   it('ends a systematic search, until that uses real clients', async () => {
     using installed = installLock(WAITS_WITH_BLPOP);
     const { adapter, directory } = installed;

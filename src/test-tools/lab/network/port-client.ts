@@ -32,6 +32,28 @@ const LOCK_LIBRARY_COMMANDS = [
   ...['incr', 'zadd', 'zrem', 'zcard', 'zrank', 'zrange', 'zremrangebyscore', 'publish'],
 ];
 
+/** Methods of ioredis that hand-written locks also call, and that need the `socket` level. */
+const MISSING_METHODS = [
+  ...['multi', 'pipeline', 'watch', 'unwatch', 'call', 'duplicate', 'subscribe', 'psubscribe', 'wait'],
+  ...['blpop', 'brpop', 'lpush', 'rpush', 'lpop', 'rpop', 'lrem', 'sadd', 'srem', 'mget', 'getex', 'decr'],
+  ...['hset', 'hsetnx', 'hget', 'hgetall', 'hdel', 'hincrby'],
+];
+const ON_MISSING_METHOD = Symbol('onMissingMethod');
+
+/**
+ * Reports each lookup of a missing method, because a lock may catch the TypeError. The method is still undefined, so a
+ * library can probe for it, and an adapter can supply it.
+ */
+const CLIENT_PROTOTYPE = new Proxy(
+  {},
+  {
+    get(target, name, client) {
+      if (MISSING_METHODS.includes(name as string)) client[ON_MISSING_METHOD]?.(name);
+      return Reflect.get(target, name, client);
+    },
+  },
+);
+
 /** The maximum length of a call's description in the history. */
 const MAX_DESCRIPTION_LENGTH = 200;
 
@@ -39,7 +61,11 @@ const MAX_DESCRIPTION_LENGTH = 200;
  * Creates a client.
  * @param sender returns the client and call that the process is currently acting for
  */
-export function createPortClient(connection: PortConnection, sender: () => SendingCall): object {
+export function createPortClient(
+  connection: PortConnection,
+  sender: () => SendingCall,
+  onMissingMethod: (name: string) => void,
+): object {
   const send = (name: string, given: readonly unknown[]): unknown => {
     const callback = given.at(-1);
     const hasCallback = typeof callback === 'function';
@@ -55,6 +81,7 @@ export function createPortClient(connection: PortConnection, sender: () => Sendi
     return undefined;
   };
   const client: Record<string, unknown> = {
+    [ON_MISSING_METHOD]: onMissingMethod,
     status: 'ready',
     options: {},
     quit: () => Promise.resolve('OK'),
@@ -66,7 +93,7 @@ export function createPortClient(connection: PortConnection, sender: () => Sendi
   for (const name of NO_OP_METHODS) client[name] = () => client;
   for (const name of LOCK_LIBRARY_COMMANDS)
     client[name] = (...given: readonly unknown[]) => send(name, given);
-  return client;
+  return Object.setPrototypeOf(client, CLIENT_PROTOTYPE);
 }
 
 /** The second argument of ioredis's `defineCommand`. */

@@ -163,6 +163,8 @@ export interface Crash {
 export interface RunResult {
   readonly history: History;
   readonly crash: Crash | undefined;
+  /** The methods that the library looked for, but that the stand-in clients lack. */
+  readonly missingMethods: ReadonlySet<string>;
 }
 
 /**
@@ -183,7 +185,7 @@ export async function simulate(request: RunRequest, stackTraceLimit?: number): P
     );
   const simulation = new SimulationRun({ ...request, plan, stackTraceLimit });
   const history = await simulation.run();
-  return { history, crash: simulation.crash };
+  return { history, crash: simulation.crash, missingMethods: simulation.missingMethods };
 }
 
 /** Faults that may roll an instance back to an earlier state of its data. */
@@ -204,6 +206,7 @@ type CompleteRequest = RunRequest & {
 };
 
 class SimulationRun {
+  readonly missingMethods = new Set<string>();
   readonly #request: CompleteRequest;
   readonly #random: SeededRandom;
   readonly #timeline: Timeline;
@@ -411,7 +414,13 @@ class SimulationRun {
       application: 'startOn' in adapter ? adapter : {},
     };
     try {
-      const library = startLibrary(machine, { adapter, params, socketClient: sockets?.client, context });
+      const library = startLibrary(machine, {
+        adapter,
+        params,
+        socketClient: sockets?.client,
+        context,
+        onMissingMethod: (name) => void this.missingMethods.add(name),
+      });
       this.#hasStarted = true;
       return library;
     } catch (error) {

@@ -18,6 +18,8 @@ export interface StartOptions {
   /** The real client for the `socket` level; undefined for the `port` level. */
   readonly socketClient: ClientName | undefined;
   readonly context: ProcessContext;
+  /** Called if the library looks for a method that the stand-in clients lack. */
+  readonly onMissingMethod: (name: string) => void;
 }
 
 /** A library that is running in a process. */
@@ -33,7 +35,7 @@ export interface StartedLibrary {
  */
 export function startLibrary(
   world: Machine,
-  { adapter, params: terms, socketClient, context }: StartOptions,
+  { adapter, params: terms, socketClient, context, onMissingMethod }: StartOptions,
 ): StartedLibrary {
   const { routes, sender } = context;
   if ('start' in adapter) {
@@ -48,7 +50,7 @@ export function startLibrary(
   const { require } = modules;
   if (socketClient === undefined) {
     const clients = routes.map(({ link, server }) =>
-      createPortClient(new PortConnection(link, server), sender),
+      createPortClient(new PortConnection(link, server), sender, onMissingMethod),
     );
     return withCleanup(adapter.startOn({ world, require, clients, terms }));
   }

@@ -347,7 +347,8 @@ class RandomSearch {
 
   async #runAndCheck(replay: Replay, messages = false): Promise<readonly [History, Verdict]> {
     const request = createRunRequest(this.#options.adapter, replay, this.#packageOptions);
-    const { history, crash } = await simulate({ ...request, pool: this.#pool, messages });
+    const { history, crash, missingMethods } = await simulate({ ...request, pool: this.#pool, messages });
+    this.#setupValidator.addMissingMethods(missingMethods);
     if (crash !== undefined) this.#crashDescription ??= await describeCrash(request, crash);
     return [history, checkHistory(history)];
   }

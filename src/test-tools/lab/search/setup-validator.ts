@@ -15,6 +15,7 @@ export class SetupValidator {
   readonly #resultByCall = new Map<'extend' | 'release', true | string>();
   readonly #createsClients: boolean;
   readonly #ttlValidator: TtlValidator;
+  readonly #missingMethods = new Set<string>();
   #hasTtlOnlyLock = false;
   #runCount = 0;
   #grantCount = 0;
@@ -59,6 +60,10 @@ export class SetupValidator {
     if (instances.size > 1) this.#sawKeysOnSeveralInstances = true;
   }
 
+  addMissingMethods(names: Iterable<string>): void {
+    for (const name of names) this.#missingMethods.add(name);
+  }
+
   #addCallResults(events: History['events']): void {
     const kindByCall = new Map<number, 'extend' | 'release'>();
     for (const event of events) {
@@ -87,6 +92,15 @@ export class SetupValidator {
   /** Names what wasn't checked although the setup works. A library may store its locks where `readLock` can't see them. */
   get warning(): string | undefined {
     if (this.problemDescription !== undefined) return undefined;
+    return [this.#uncheckedWarning, this.#missingMethodWarning].filter(Boolean).join('\n') || undefined;
+  }
+
+  get #missingMethodWarning(): string | undefined {
+    if (this.#missingMethods.size === 0) return undefined;
+    return `${this.#library} tried to use ${[...this.#missingMethods].join(', ')}, which its Redis client lacks, so that code wasn't tested.${this.#levelHint}`;
+  }
+
+  get #uncheckedWarning(): string | undefined {
     for (const [call, result] of this.#resultByCall)
       if (result !== true)
         return `No call to ${call} succeeded for ${this.#library}, so it wasn't tested. The first error was: ${result}${this.#levelHint}`;
