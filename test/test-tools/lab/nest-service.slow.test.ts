@@ -65,7 +65,8 @@ it.each([
   await check('', 'port', (context) => {
     for (const name of preloaded) context.require(name);
     const service = adapter.startOn(context);
-    names.add(Reflect.getMetadata('design:paramtypes', service.constructor)[1].name);
+    const getMetadata = Reflect.get(Reflect, 'getMetadata');
+    names.add(getMetadata('design:paramtypes', service.constructor)[1].name);
     return service;
   });
   expect([...names]).toEqual([typeName]);
