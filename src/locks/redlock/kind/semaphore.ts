@@ -37,8 +37,8 @@ export class SemaphoreKind implements LockKind, LineMember {
   readonly #waits: boolean;
   readonly #isFirst = new Latch();
   readonly #offers: Offer[] = [];
-  /** The permits that the coordinator has granted but no quorum, once for each time. */
-  readonly #disputedSlots: number[] = [];
+  /** The reservations of disputed permits. Keeping them stops the coordinator from offering those again and again. */
+  readonly #parkedOffers = new Map<number, Offer>();
   #bid: Bid | undefined;
   #won: RoundRunner | undefined;
   /** Whether the caller has made its last attempt, and didn't have to skip it. */
@@ -100,20 +100,14 @@ export class SemaphoreKind implements LockKind, LineMember {
 
   async awaitRetry(): Promise<boolean> {
     const { caller } = this;
-    if (
-      this.#hasAsked &&
-      (await this.#mayRetryAtOnce(this.#bid!)) &&
-      this.#immediateRetries++ < MAX_IMMEDIATE_RETRIES
-    )
-      return true;
+    const mayRetryAtOnce = this.#hasAsked && (await this.#mayRetryAtOnce(this.#bid!));
+    if (mayRetryAtOnce && this.#immediateRetries++ < MAX_IMMEDIATE_RETRIES) return true;
     if (caller.remainingWaitMs() > 0) {
-      await this.#wait();
+      await (mayRetryAtOnce ? caller.pause({ waker: undefined }) : this.#wait());
       this.#immediateRetries = 0;
     }
-    return (
-      caller.remainingWaitMs() > 0 ||
-      (this.#immediateRetries++ < MAX_IMMEDIATE_RETRIES && (await this.#awaitLastOffer()))
-    );
+    if (caller.remainingWaitMs() > 0) return true;
+    return this.#immediateRetries++ < MAX_IMMEDIATE_RETRIES && this.#awaitLastOffer();
   }
 
   takeHandedOverLock(): RoundRunner | undefined {
@@ -146,6 +140,7 @@ export class SemaphoreKind implements LockKind, LineMember {
 
   onFinished(acquired: RoundRunner | undefined): void {
     this.#isFinished = true;
+    this.#offers.push(...this.#parkedOffers.values());
     this.#retireBid();
     if (acquired === undefined) this.#won?.decline();
     if (this.#waits) this.#queue.line.remove(this, acquired !== undefined);
@@ -159,19 +154,11 @@ export class SemaphoreKind implements LockKind, LineMember {
     return instanceTimeoutOf(this.caller.context.settings, this.caller.options.ttlMs);
   }
 
-  /**
-   * If the other instances dispute a permit, its release usually hasn't reached them yet, so the caller tries it once more.
-   * After that, it is the coordinator that has missed a grant.
-   */
   #chooseSlots(): readonly number[] {
-    const disputed = this.#disputedSlots;
-    if (this.#bid?.vote?.kind === 'granted' && this.caller.splitVoteCount > 0) {
-      const slot = this.#bid.params.slots[0]!;
-      if (disputed.push(slot) === 1) return [slot];
-    }
-    const slots = this.#queue.slots.choose(this.#bid?.isQueued === true);
-    const undisputed = slots.filter((slot) => !disputed.includes(slot));
-    return undisputed.length > 0 ? undisputed : slots;
+    const last = this.#bid?.params.slots[0] ?? 0;
+    const wasDisputed = this.#bid?.vote?.kind === 'granted' && this.caller.splitVoteCount > 0;
+    if (wasDisputed && this.#queue.slots.onDisputed(last)) return [last];
+    return this.#queue.slots.choose(this.#bid?.isQueued === true);
   }
 
   /** @param takenOver the offer that the bid has claimed */
@@ -190,6 +177,8 @@ export class SemaphoreKind implements LockKind, LineMember {
 
   #onOffer(offer: Offer): void {
     if (this.#isFinished) this.#decline(offer);
+    else if (offer.token === 0 && this.#queue.slots.isDisputed(offer.slot))
+      this.#parkedOffers.set(offer.slot, offer);
     else this.#offers.push(offer);
     this.wakeFlag.set();
   }

@@ -29,4 +29,13 @@ export const SEMAPHORES = {
     small: [1, 0, 1, 1],
     large: [2, 1, 1, 0],
   },
+  'semaphore, waiting on three servers': {
+    ...THREE,
+    clients: 3,
+    setup: [...WARM_THREE, permit('c1'), permit('c2')],
+    moves: ['acquire permit', 'hand over', 'release', 'cancel', 'reset', 'restart older', 'wait'],
+    goals: ['extension', 'cleanup'],
+    small: [2, 1, 0, 0],
+    large: [2, 1, 1, 1],
+  },
 } satisfies Record<string, Outline>;

@@ -241,3 +241,20 @@ describe.each(['0.7.0', '0.8.0'] as const)('beside version %s', (version) => {
     },
   );
 });
+
+it.each([0, 1, 2])(
+  'a held permit that server %i lacks causes few requests, and delays no other permit',
+  async (index) => {
+    const { trueClock, nodes, pod } = serviceFixture(3);
+    const [rival, locks] = [pod(), pod()];
+    const held = [await rival.acquire('api', { permits: 2 }), await rival.acquire('api', { permits: 2 })];
+    await trueClock.advanceAsync(20);
+    nodes[index]!.engine.call('DEL', `lock:permit:${held[0]!.slot}:{api}`);
+    for (const node of nodes) node.linkBehaviour = () => ({ replyDelayMs: 1 });
+    const waiting = locks.acquire('api', { permits: 2 });
+    await trueClock.advanceAsync(1_500);
+    expect(locks.counters.rounds).toBeLessThan(15);
+    void held[1]!.release();
+    expect(await trueClock.advanceUntil(waiting, 5)).toMatchObject({ slot: held[1]!.slot });
+  },
+);
