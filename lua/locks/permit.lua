@@ -6,12 +6,12 @@
 -- ARGV[6]     as ARGV[7] of release.lua
 -- ARGV[7..]   eight for each request: number of alternatives; value; TTL in ms, or 0 to leave the queue; smallest token;
 --             ticket; client, which begins with its number of permits; the value from which this request takes the first
---             permit over, or `-`; and 1 to join the queue, or 0
+--             permit over, or `-`; and what to queue for: `grant`, `reservation` or `nothing`
 -- Returns     a line for each request. After leaving the queue, it is `released` and the number of entries removed.
 --             Otherwise it is the answer of acquire.lua for the first permit, and `held` may be followed by:
 --   offer n token   the nth alternative is granted instead. The token is 0 if the request has been repeated
 --   first           nobody else is waiting, so a permit that the request doesn't name may be free
---   unheard         the client isn't subscribed here. Its entry has the mark `?` instead of `+`, and still gets a reservation
+--   unheard         the client isn't subscribed here. Its entry has the mark `?` instead of `+`, which gives it time to subscribe
 local publish = ARGV[6]
 --- @include "part/record"
 if not is_checked then
@@ -23,6 +23,8 @@ end
 --- @include "part/tell"
 --- @include "part/hand-over"
 
+-- No version of release.lua grants a TTL this long.
+local RESERVE_ONLY_TTL_MS = '60000'
 local refused = refusal()
 
 -- Passes a free permit to an older waiter. Returns true if it is free and there is none.
@@ -42,7 +44,7 @@ local function grant_alternative(lock, counter, value, ttl_ms, least)
   return shown
 end
 
-local function permit(key, count, value, ttl_ms, least, ticket, client, replaced, waits)
+local function permit(key, count, value, ttl_ms, least, ticket, client, replaced, waits_for)
   local queue, locks = KEYS[key], {}
   local left = leave(queue, ticket, client)
   if ttl_ms == '0' then
@@ -69,11 +71,11 @@ local function permit(key, count, value, ttl_ms, least, ticket, client, replaced
       return answer .. ' offer ' .. n .. ' ' .. grant_alternative(locks[n], KEYS[key + 3 + 2 * n], value, ttl_ms, tonumber(least))
     end
   end
-  if waits == '0' then
+  if waits_for == 'nothing' then
     return answer
   end
   local is_first, is_deaf = redis.call('EXISTS', queue) == 0, is_unheard(queue .. ':to:' .. client)
-  enqueue(queue, ticket, (is_deaf and '?' or '+') .. client, ttl_ms, value)
+  enqueue(queue, ticket, (is_deaf and '?' or '+') .. client, waits_for == 'grant' and ttl_ms or RESERVE_ONLY_TTL_MS, value)
   return answer .. (is_first and ' first' or '') .. (is_deaf and ' unheard' or '')
 end
 

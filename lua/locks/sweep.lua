@@ -3,6 +3,7 @@
 -- KEYS[1], ARGV[1..2]   as in part/head.lua
 -- KEYS[2..]   the queue, and the lock of each permit
 -- ARGV[3]     as ARGV[7] of release.lua
+-- ARGV[4]     `holders`; or `free`, which is much cheaper because it answers `?=` for every permit that is taken
 -- Returns     `swept`, and a word for each permit: `-` if it is free, or else its remaining time in ms (-1: without a TTL),
 --             `=`, and its value without the label
 local publish = ARGV[3]
@@ -11,15 +12,18 @@ local publish = ARGV[3]
 --- @include "part/hand-over"
 
 local words, has_waiters = { 'swept' }, true
-for i = 3, #KEYS do
-  local left_ms = redis.call('PTTL', KEYS[i])
-  if left_ms == -2 and has_waiters then
-    has_waiters = hand_over(KEYS[i], KEYS[2], 0)
-    left_ms = redis.call('PTTL', KEYS[i])
-  end
-  words[i - 1] = left_ms == -2 and '-' or string.format('%.0f=', left_ms)
-end
 for i, holder in ipairs(redis.call('MGET', unpack(KEYS, 3))) do
-  words[i + 1] = words[i + 1] .. (string.match(holder or '', '^([^@%s]+)@') or '')
+  local lock = KEYS[i + 2]
+  local is_free = not holder and redis.call('EXISTS', lock) == 0
+  if is_free and has_waiters then
+    has_waiters = hand_over(lock, KEYS[2], 0)
+    holder = redis.call('GET', lock)
+    is_free = not holder
+  end
+  if is_free or ARGV[4] == 'free' then
+    words[i + 1] = is_free and '-' or '?='
+  else
+    words[i + 1] = string.format('%.0f=%s', redis.call('PTTL', lock), string.match(holder or '', '^([^@%s]+)@') or '')
+  end
 end
 return table.concat(words, ' ')

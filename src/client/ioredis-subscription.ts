@@ -61,6 +61,9 @@ const DUPLICATE_CLIENT_OPTIONS = {
   // When the old endpoint closes, the next duplicate connects to the one that the user's client has moved to.
   maintNotifications: 'disabled',
   monitor: false,
+  // Kvrocks sends the messages that scripts publish in RESP2, even to a RESP3 subscriber.
+  protocol: 2,
+  replyMapping: 'legacy',
   reconnectOnError: null,
   retryStrategy: null,
   sentinelRetryStrategy: () => null,

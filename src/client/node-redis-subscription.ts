@@ -67,6 +67,8 @@ const DUPLICATE_CLIENT_OPTIONS = {
   // When the old endpoint closes, the next duplicate connects to the one that the user's client has moved to.
   maintNotifications: 'disabled',
   pingInterval: undefined,
+  // Kvrocks sends the messages that scripts publish in RESP2, even to a RESP3 subscriber.
+  RESP: 2,
 };
 
 const NO_RECONNECT_ERROR = new Error('the client must not renew a lost subscription');

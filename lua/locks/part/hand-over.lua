@@ -10,6 +10,8 @@
 -- Waiters repeat their requests every second, so one that has been silent for this long is frozen or cut off.
 local STALE_MS = 3000
 local RESERVED_MS = 1000
+-- A semaphore's first waiter in a process joins the queue before it subscribes, and has this long to do so.
+local SUBSCRIBING_MS = 250
 local MAX_SKIPPED = 128
 
 -- Returns the subscriber counts of two channels, or nil if this user may not call PUBSUB.
@@ -49,7 +51,8 @@ local function hand_over(lock, queue, last_token, grant_to, before_ticket)
     local channel = slot and queue .. ':to:' .. client or broadcast .. ':to:' .. mark .. client
     local waited_ms = math.max(0, now_ms() - queued_ms)
     local listening, unqueued = subscribers(channel, broadcast)
-    if waited_ms >= STALE_MS or (listening == 0 and mark ~= '*' and mark ~= '?') then
+    local needs_inbox = mark ~= '*' and (mark ~= '?' or waited_ms >= SUBSCRIBING_MS)
+    if waited_ms >= STALE_MS or (listening == 0 and needs_inbox) then
       -- This waiter loses its place. It is still told, because a server behind a proxy may not see a subscriber that exists.
       tell(channel, 'try')
       redis.call('ZREM', queue, entry)
@@ -70,11 +73,13 @@ local function hand_over(lock, queue, last_token, grant_to, before_ticket)
       local token = (listening or 0) > 0 and grant_to and grant_to(value, ttl_ms)
       local grant = string.format('%s %s %.0f', value, token or '0', waited_ms)
       redis.call('ZREM', queue, entry)
-      if not token then
-        reserve(lock, value)
+      -- If this user may not call PUBSUB, only the message shows whether the waiter is still there.
+      if tell(channel, slot and grant .. ' ' .. slot or token and grant or 'try') > 0 or listening then
+        if not token then
+          reserve(lock, value)
+        end
+        return true
       end
-      tell(channel, slot and grant .. ' ' .. slot or token and grant or 'try')
-      return true
     end
   end
   return false

@@ -7,6 +7,7 @@ import { nextToken, type Reply, type Resource, type Server, type Waiter } from '
 /** A waiter repeats its request every second, and loses its place after this much silence. */
 const SILENCE_MS = 3_000;
 const RESERVED_MS = 1_000;
+const SUBSCRIBING_MS = 250;
 const MAX_HANDED_TTL_MS = 10_000;
 
 /** Publishes a message to one client or to all, and returns the number of listeners. */
@@ -40,13 +41,17 @@ export function enqueue({ nowMs }: Server, resource: Resource, waiter: Omit<Wait
 export function leave({ queue }: Resource, client: string, ticket: number): number {
   if (queue === undefined) return 0;
   const { waiters } = queue;
-  queue.waiters = waiters.filter((each) => parseClient(each.client).client !== client || each.ticket !== ticket);
+  queue.waiters = waiters.filter(
+    (each) => parseClient(each.client).client !== client || each.ticket !== ticket,
+  );
   return waiters.length - queue.waiters.length;
 }
 
 /** Splits a waiter's name. `*` marks a caller that gathers, `+` one that wants a permit, and `?` one that wasn't subscribed. */
 function parseClient(name: string): { mark: string; client: string } {
-  return /^[+?]/.test(name) ? { mark: name[0]!, client: name.slice(1) } : { mark: name[0] === '*' ? '*' : '', client: name };
+  return /^[+?]/.test(name)
+    ? { mark: name[0]!, client: name.slice(1) }
+    : { mark: name[0] === '*' ? '*' : '', client: name };
 }
 
 interface HandOverTerms {
@@ -72,7 +77,7 @@ export function handOver(server: Server, resource: Resource, terms: HandOverTerm
     const [waitedMs, wantsPermit] = [Math.max(0, nowMs - queuedAtMs), mark === '+' || mark === '?'];
     const tell = (text: string) => void publish(server, wantsPermit ? queueOwner : resource, client, text);
     const remove = () => waiters.splice(waiters.indexOf(waiter), 1);
-    if (waitedMs >= SILENCE_MS || (isUnheard(server, client) && mark !== '*' && mark !== '?')) {
+    if (waitedMs >= SILENCE_MS || (isUnheard(server, client) && mark !== '*' && (mark !== '?' || waitedMs >= SUBSCRIBING_MS))) {
       remove();
       tell('try');
       continue;
@@ -86,10 +91,16 @@ export function handOver(server: Server, resource: Resource, terms: HandOverTerm
     const isGranted = mayGrant && ttlMs <= MAX_HANDED_TTL_MS && areVisible && !isUnheard(server, client);
     const token = isGranted ? nextToken(server, [resource], 0, true) : 0;
     remove();
-    resource.lock = { kind: 'exclusive', value, token, expiresAtMs: nowMs + (isGranted ? ttlMs : RESERVED_MS) };
-    if (mark === '*') return false;
-    tell(wantsPermit || isGranted ? `${value} ${token} ${waitedMs}${wantsPermit ? ' 0' : ''}` : 'try');
-    return true;
+    if (mark !== '*')
+      tell(wantsPermit || isGranted ? `${value} ${token} ${waitedMs}${wantsPermit ? ' 0' : ''}` : 'try');
+    if (mark !== '*' && !areVisible && !host.listeners.clients.includes(client)) continue;
+    resource.lock = {
+      kind: 'exclusive',
+      value,
+      token,
+      expiresAtMs: nowMs + (isGranted ? ttlMs : RESERVED_MS),
+    };
+    return mark !== '*';
   }
   return false;
 }

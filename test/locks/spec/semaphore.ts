@@ -7,14 +7,14 @@ export interface Place {
   readonly client: string;
   readonly ticket: number;
   readonly previousValue: string;
-  readonly joinsQueue: boolean;
+  readonly waitsFor: 'grant' | 'reservation' | 'nothing';
 }
 
 /** Grants the first of the claim's resources that is free after older waiters have been served, or else queues the caller. */
 export function permit(
   server: Server,
   claim: Claim,
-  { client, ticket, previousValue, joinsQueue }: Place,
+  { client, ticket, previousValue, waitsFor }: Place,
 ): Reply {
   const { value, ttlMs } = claim;
   const [first, ...alternatives] = claim.resources as [Resource, ...Resource[]];
@@ -42,17 +42,23 @@ export function permit(
     free.lock = { kind: 'exclusive', value, token, expiresAtMs: server.nowMs + ttlMs };
     return [...reply, 'offer', alternatives.indexOf(free) + 1, token];
   }
-  if (!joinsQueue) return reply;
+  if (waitsFor === 'nothing') return reply;
   const [isFirst, isDeaf] = [!first.queue?.waiters.length, isUnheard(server, client)];
-  enqueue(server, first, { client: (isDeaf ? '?' : '+') + client, ticket, value, ttlMs });
+  enqueue(server, first, {
+    client: (isDeaf ? '?' : '+') + client,
+    ticket,
+    value,
+    ttlMs: waitsFor === 'grant' ? ttlMs : 60_000,
+  });
   return [...reply, ...(isFirst ? ['first'] : []), ...(isDeaf ? ['unheard'] : [])];
 }
 
 /** Reserves free permits for the waiters, and lists each permit's remaining time and holder. */
-export function sweep(server: Server, permits: readonly Resource[]): Reply {
+export function sweep(server: Server, permits: readonly Resource[], detail: 'holders' | 'free'): Reply {
   for (const free of permits.filter(({ lock }) => lock === undefined))
     if (!handOver(server, free, { lastToken: 0, mayGrant: false, queueOwner: permits[0]! })) break;
   const describe = ({ lock }: Resource) => {
+    if (lock !== undefined && detail === 'free') return '?=';
     const name = lock?.kind === 'exclusive' && lock.value.includes('@') ? lock.value.split('@')[0] : '';
     return lock === undefined ? '-' : `${lock.expiresAtMs - server.nowMs}=${name}`;
   };

@@ -218,7 +218,8 @@ function queueingRequest(
 export interface PermitTerms extends QueuePosition {
   /** The permits that the server may offer if the claimed one is taken. */
   readonly alternatives: readonly ResourceKeys[];
-  readonly joinsQueue: boolean;
+  /** What a release may give the request if it is refused. With `nothing`, it doesn't join the queue. */
+  readonly waitsFor: 'grant' | 'reservation' | 'nothing';
 }
 
 /** Requests the claimed permit of a semaphore. With a TTL of 0, the caller only leaves the queue. */
@@ -228,25 +229,16 @@ export function permitRequest(
   hint: number,
   terms: PermitTerms,
 ): LeaseRequest {
-  const { alternatives, ticket, client, previousValue, joinsQueue } = terms;
+  const { alternatives, ticket, client, previousValue, waitsFor } = terms;
   const keys = [claim.resources[0]!.queue, ...scriptKeysOf(claim)];
   for (const { lock, tokenCounter } of alternatives) keys.push(lock, tokenCounter);
-  const args = [
-    alternatives.length,
-    claim.value,
-    ttlMs,
-    hint + 1,
-    ticket,
-    client,
-    previousValue,
-    Number(joinsQueue),
-  ];
+  const args = [alternatives.length, claim.value, ttlMs, hint + 1, ticket, client, previousValue, waitsFor];
   return { script: 'permit', keys, args: args.map(String), claim, ttlMs, isAcquisition: true };
 }
 
-/** Passes a semaphore's free permits to its waiters, and asks who has each permit. */
-export function sweepRequest(permits: readonly ResourceKeys[]): Request {
-  return { script: 'sweep', keys: [permits[0]!.queue, ...permits.map(({ lock }) => lock)], args: [] };
+/** Passes a semaphore's free permits to its waiters, and asks which are left, or with `holders`, who has each. */
+export function sweepRequest(permits: readonly ResourceKeys[], detail: 'holders' | 'free'): Request {
+  return { script: 'sweep', keys: [permits[0]!.queue, ...permits.map(({ lock }) => lock)], args: [detail] };
 }
 
 /** The place of a caller that reserves several resources, and the value of its reservations. */

@@ -1,6 +1,6 @@
 /** Implements `inspect` and `forceRelease`, which operate on locks that the caller doesn't hold. */
 import { allPermitKeysOf, keysOf, permitKeysOf, type ResourceKeys } from '../core/key.ts';
-import { hasKeyword } from '../core/reply.ts';
+import { parseRemainingTtls } from '../core/reply.ts';
 import { releaseRequest, remainingTtlRequest } from '../core/request.ts';
 import { MAX_TOKEN } from '../core/vote.ts';
 import { countReleased } from '../failure/release-vote.ts';
@@ -92,8 +92,4 @@ function resourceKeysOf({ context }: QuorumLocks, name: string, { slot }: Inspec
   const { prefix } = context.settings;
   if (slot === undefined) return keysOf(prefix, resource);
   return permitKeysOf(prefix, resource, checkInteger('slot', slot, 0, MAX_PERMITS - 1));
-}
-
-function parseRemainingTtls(answer: unknown): readonly number[] | undefined {
-  return hasKeyword(answer, 'seen') ? answer.slice(1).map(Number) : undefined;
 }

@@ -82,7 +82,7 @@ export class SemaphoreKind implements LockKind, LineMember {
         client: queue.client,
         // Naming any value gives the permit its own fencing counter, with which busy instances agree on its token.
         previousValue: offer?.bid.params.value ?? (others.length > 1 && queue.isBusy ? value : '-'),
-        joinsQueue: this.#waits && queue.canHear(coordinator),
+        waitsFor: this.#waits ? queue.chooseHandOver(coordinator) : 'nothing',
         keysOf: queue.keysOf,
         isCallFinished: () => this.#isFinished,
         onOffer: (next) => this.#onOffer(next),
@@ -146,7 +146,10 @@ export class SemaphoreKind implements LockKind, LineMember {
     if (this.#waits) this.#queue.line.remove(this, acquired !== undefined);
     const leave = () => this.#queue.removeUser(this, acquired?.claim.slot);
     if (acquired === undefined) leave();
-    else this.turn = { ...NO_TURN, leave };
+    else {
+      this.#queue.heldCount++;
+      this.turn = { ...NO_TURN, leave };
+    }
   }
 
   /** The longest wait for an answer or a message that should be on its way. */
@@ -155,10 +158,11 @@ export class SemaphoreKind implements LockKind, LineMember {
   }
 
   #chooseSlots(): readonly number[] {
-    const last = this.#bid?.params.slots[0] ?? 0;
-    const wasDisputed = this.#bid?.vote?.kind === 'granted' && this.caller.splitVoteCount > 0;
-    if (wasDisputed && this.#queue.slots.onDisputed(last)) return [last];
-    return this.#queue.slots.choose(this.#bid?.isQueued === true);
+    const { slots } = this.#queue;
+    const last = this.#bid?.vote?.kind === 'granted' ? this.#bid.params.slots[0] : undefined;
+    return last !== undefined && !slots.isDisputed(last)
+      ? [last]
+      : slots.choose(this.#bid?.isQueued === true);
   }
 
   /** @param takenOver the offer that the bid has claimed */
@@ -205,7 +209,7 @@ export class SemaphoreKind implements LockKind, LineMember {
     if (bid.vote === undefined) await caller.sleep(this.#timeoutMs, wakerOf(bid.answered.whenOpen));
     if (bid.vote === undefined) this.#queue.onInstanceFailed(coordinator);
     if (this.#offers.length > 0 || this.#queue.coordinator.choose() !== coordinator) return true;
-    if (bid.vote?.kind === 'granted') return true;
+    if (bid.vote?.kind === 'granted') return this.#queue.slots.onDisputed(slots[0]!).then(() => true);
     return !bid.isQueued && slots.length < caller.options.permits && this.#queue.sweep();
   }
 

@@ -57,13 +57,13 @@ export class Bid {
       ticket,
       client,
       previousValue,
-      joinsQueue,
+      waitsFor,
     } = params;
     const [slot = 0, ...others] = params.slots;
     const claim = { resources: [keysOf(slot)], value, slot };
     const hint = context.tokenHints.next();
-    const place = { ticket, client, previousValue, joinsQueue, alternatives: others.map(keysOf) };
-    const plain = { ticket: 0, client, previousValue, joinsQueue: false, alternatives: [] };
+    const place = { ticket, client, previousValue, waitsFor, alternatives: others.map(keysOf) };
+    const plain = { ticket: 0, client, previousValue, waitsFor: 'nothing', alternatives: [] } as const;
     this.params = params;
     this.#context = context;
     this.#claim = claim;
@@ -84,7 +84,7 @@ export class Bid {
   get isOpen(): boolean {
     if (this.#offeredSlots.length > 0 || this.#hasLeft) return false;
     const { kind = 'down' } = this.vote ?? {};
-    return kind === 'down' || (kind === 'held' && this.params.joinsQueue);
+    return kind === 'down' || (kind === 'held' && this.params.waitsFor !== 'nothing');
   }
 
   /** Whether the caller may still accept an offer to this bid. Until then, a repeated message must not release it. */
@@ -116,7 +116,7 @@ export class Bid {
 
   /** @param onLeft is called if the bid was still in the queue, so that no offer can be on its way */
   leaveQueue(onLeft?: () => void): void {
-    if (!this.isOpen || !this.params.joinsQueue) return;
+    if (!this.isOpen || this.params.waitsFor === 'nothing') return;
     const request = permitRequest(this.#claim, 0, 0, { ...this.params, alternatives: [] });
     this.#context.batchers[this.params.coordinator]?.send(request, (answer) => {
       this.#hasLeft ||= countReleased(answer) === 1;

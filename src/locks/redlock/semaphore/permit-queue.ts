@@ -7,13 +7,15 @@ import type { Timer } from '../../../base/world.ts';
 import { allPermitKeysOf, permitKeysOf, type ResourceKeys } from '../core/key.ts';
 import { isMarkedAsBid, nameOf } from '../core/lock-value.ts';
 import { hasKeyword } from '../core/reply.ts';
-import { sweepRequest } from '../core/request.ts';
+import { type PermitTerms, sweepRequest } from '../core/request.ts';
 import { parseHandOver } from '../core/vote.ts';
 import { askAll } from '../quorum/ask-all.ts';
+import { instanceTimeoutOf } from '../quorum/option.ts';
 import { areClientsClosed, areClientsReconnecting, type QuorumContext } from '../quorum/quorum-context.ts';
 import { inboxChannelOf, YIELD_DELAY_MS } from '../wait/queue-entry.ts';
 import type { Subscription } from '../wait/release-feed.ts';
 import { MAX_POLL_INTERVAL_MS } from '../wait/retry.ts';
+import { sleep, wakerOf } from '../wait/sleep.ts';
 import type { WaiterServices } from '../wait/waiter.ts';
 import type { Bid } from './bid.ts';
 import { CallerLine } from './caller-line.ts';
@@ -38,6 +40,8 @@ export class PermitQueue {
   /** This client's name in the queue. */
   readonly client: string;
   readonly inbox: string;
+  /** How many permits this process holds. */
+  heldCount = 0;
   readonly #services: WaiterServices;
   readonly #context: QuorumContext;
   readonly #params: QueueParams;
@@ -45,6 +49,7 @@ export class PermitQueue {
   readonly #bids = new Map<string, Bid>();
   /** The bids that have left the queue. The next sweep shows whether they got an offer before that. */
   readonly #retiredBids = new Set<Bid>();
+  readonly #bidsForGrants = new Set<Bid>();
   /** The calls in progress, and those that hold a permit. */
   readonly #users = new Set<object>();
   #subscription: Subscription | undefined;
@@ -63,7 +68,7 @@ export class PermitQueue {
     this.coordinator = new Coordinator(services.context, lock);
     this.client = `${params.permits}.${services.clientId}`;
     this.inbox = `${queue}:to:${this.client}`;
-    this.slots = new SlotChooser(params.permits, services.context.settings.world);
+    this.slots = new SlotChooser(services.context, params.resource, params.permits);
     // A channel that is still open would deliver offers to the previous PermitQueue.
     if (services.releaseFeed.has(this.inbox)) this.#subscribeToInbox();
   }
@@ -86,18 +91,33 @@ export class PermitQueue {
 
   /** @param slot the permit that the user has released */
   removeUser(user: object, slot: number | undefined): void {
-    if (this.#users.delete(user) && slot !== undefined) this.slots.onReleased(slot);
+    if (this.#users.delete(user) && slot !== undefined) {
+      this.heldCount--;
+      this.slots.onReleased(slot);
+    }
     this.#closeIfIdle();
   }
 
+  /**
+   * Returns what the next bid waits for. A grant saves a round trip, but is lost for its whole TTL if this process freezes.
+   * So it only risks half of the permits that way, or twice as many as it already holds.
+   */
+  chooseHandOver(instance: number): PermitTerms['waitsFor'] {
+    if (!this.#canHear(instance)) return 'nothing';
+    return this.#bidsForGrants.size < Math.max(this.#params.permits / 2, 2 * this.heldCount)
+      ? 'grant'
+      : 'reservation';
+  }
+
   /** Whether a caller can expect to hear of an offer. Otherwise it stays out of the queue, and polls. */
-  canHear(instance: number): boolean {
+  #canHear(instance: number): boolean {
     if (this.#hasTriedToSubscribe) return this.#services.releaseFeed.isOpenOn(this.inbox, instance);
     return this.#context.batchers[instance]?.instance.subscribe !== undefined;
   }
 
   add(bid: Bid): void {
     this.#bids.set(nameOf(bid.params.value), bid);
+    if (bid.params.waitsFor === 'grant') this.#bidsForGrants.add(bid);
   }
 
   /** @param mayHaveMissedFreePermit whether the bid is alone in the queue, and hasn't named every permit */
@@ -110,6 +130,7 @@ export class PermitQueue {
 
   /** Forgets a bid that its caller no longer needs, as soon as it can't have an unknown offer. */
   retire(bid: Bid): void {
+    this.#bidsForGrants.delete(bid);
     if (!bid.isOpen) this.#forget(bid);
     else {
       this.#retiredBids.add(bid);
@@ -142,7 +163,13 @@ export class PermitQueue {
   async close(): Promise<void> {
     this.#sweepTimer?.cancel();
     for (const bid of this.#bids.values()) bid.leaveQueue();
-    await this.#sweepOpenBids();
+    const { settings } = this.#context;
+    await sleep(
+      settings.world,
+      instanceTimeoutOf(settings, settings.ttlMs),
+      undefined,
+      wakerOf(this.#sweepOpenBids()),
+    );
   }
 
   #subscribeToInbox(): void {
@@ -152,7 +179,7 @@ export class PermitQueue {
     if (isOpen) return;
     void this.#subscription.ready(this.#context.settings.ttlMs).then(() => {
       this.#hasTriedToSubscribe = true;
-      if (!this.canHear(this.coordinator.choose())) this.line.wake();
+      if (!this.#canHear(this.coordinator.choose())) this.line.wake();
       return this.#sweepOpenBids();
     });
   }
@@ -212,9 +239,9 @@ export class PermitQueue {
 
   async #runSweep(): Promise<boolean> {
     const { settings, batchers } = this.#context;
-    const request = sweepRequest(
-      allPermitKeysOf(settings.prefix, this.#params.resource, this.#params.permits),
-    );
+    const permits = allPermitKeysOf(settings.prefix, this.#params.resource, this.#params.permits);
+    const needsHolders = this.#subscription !== undefined || this.#retiredBids.size > 0;
+    const request = sweepRequest(permits, needsHolders ? 'holders' : 'free');
     const coordinator = this.coordinator.choose();
     const instances = new Set([
       coordinator,
@@ -252,7 +279,7 @@ export class PermitQueue {
       const [leftMs, name] = word.split('=');
       const bid = this.#bids.get(name ?? '');
       if (name === undefined) free.push(slot);
-      else if (!isMarkedAsBid(name)) this.#subscribeToOlderVersions();
+      else if (leftMs !== '?' && !isMarkedAsBid(name)) this.#subscribeToOlderVersions();
       else if (bid?.isOpen && bid.params.coordinator === instance) bid.offer(slot);
       if (Number(leftMs) >= 0) expiryMs = Math.min(expiryMs, Number(leftMs) + 1);
     }

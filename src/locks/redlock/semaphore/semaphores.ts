@@ -2,6 +2,9 @@
 import type { WaiterServices } from '../wait/waiter.ts';
 import { PermitQueue } from './permit-queue.ts';
 
+/** Tickets that are further ahead of the clock show that it has been set back. They would always be last in the queue. */
+const MAX_TICKET_LEAD_MICROS = 1_000_000;
+
 export class Semaphores {
   readonly #services: WaiterServices;
   readonly #queues = new Map<string, PermitQueue>();
@@ -22,7 +25,9 @@ export class Semaphores {
 
   /** Returns a caller's rank in a queue: the time of its call, made unique within this client. */
   nextTicket(): number {
-    this.#lastTicket = Math.max(this.#lastTicket + 1, this.#services.context.settings.world.nowMicros());
+    const now = this.#services.context.settings.world.nowMicros();
+    this.#lastTicket =
+      this.#lastTicket > now + MAX_TICKET_LEAD_MICROS ? now : Math.max(this.#lastTicket + 1, now);
     return this.#lastTicket;
   }
 

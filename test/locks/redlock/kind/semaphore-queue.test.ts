@@ -6,6 +6,7 @@ import { NetworkLink } from '../../../support/redlock/network.ts';
 import {
   advanceTime,
   advanceUntilSettled,
+  DriftingWorld,
   serviceFixture,
   withDelayedMessages,
 } from '../../../support/redlock/quorum.ts';
@@ -102,13 +103,14 @@ describe.each([1, 3])('with all permits taken on %i servers', (count) => {
     const { trueClock, held, join, pod } = await taken();
     const narrow = pod();
     await join(narrow, { permits: PERMITS - 1 });
+    const { rounds } = narrow.counters;
     const { waiting } = await join();
     await held.find(({ slot }) => slot === PERMITS - 1)?.release();
     expect(await advanceUntilSettled(trueClock, waiting)).toMatchObject({
       value: { slot: PERMITS - 1 },
       tookMs: 0,
     });
-    expect(narrow.counters.rounds).toBe(1);
+    expect(narrow.counters.rounds).toBe(rounds);
   });
 
   it('a waiter without pub/sub polls, and keeps no permit from the others', async () => {
@@ -256,5 +258,68 @@ it.each([0, 1, 2])(
     expect(locks.counters.rounds).toBeLessThan(15);
     void held[1]!.release();
     expect(await trueClock.advanceUntil(waiting, 5)).toMatchObject({ slot: held[1]!.slot });
+  },
+);
+
+describe('behind another process with 10 waiters for 10 permits', () => {
+  async function queueBehindRival() {
+    const { trueClock, node, pod } = serviceFixture();
+    const take = (locks = pod()) =>
+      Array.from({ length: 10 }, () => locks.acquire('api', { permits: 10, waitMs: 60_000 }));
+    const held = await Promise.all(take());
+    const [clock, link] = [trueClock.withRate(1), new NetworkLink(trueClock, node, 1)];
+    take(pod({ world: clock.world }, () => link.instance));
+    await trueClock.advanceAsync(50);
+    let served = 0;
+    for (const call of take()) void call.then(() => served++);
+    await trueClock.advanceAsync(250);
+    void clock.pause(60_000);
+    const countServedAfter = async (ms: number) => {
+      for (const lock of held) await lock.release();
+      await trueClock.advanceAsync(ms);
+      return served;
+    };
+    return { link, countServedAfter };
+  }
+
+  it('callers get half of the permits after a second if that process freezes', async () => {
+    const { link, countServedAfter } = await queueBehindRival();
+    link.dropsMessages = true;
+    expect(await countServedAfter(1_050)).toBe(5);
+  });
+
+  it('callers get all permits at once if its connections close', async () => {
+    const { link, countServedAfter } = await queueBehindRival();
+    link.instance.dropSubscriptions?.();
+    expect(await countServedAfter(1)).toBe(10);
+  });
+});
+
+it('a process keeps its place in the order after its clock has been set back', async () => {
+  const { trueClock, pod } = serviceFixture();
+  const world = new DriftingWorld(trueClock);
+  const locks = pod({ world });
+  world.step(3_600_000);
+  const held = await locks.acquire('api', { permits: 1 });
+  world.step(-3_600_000);
+  const first = locks.acquire('api', { permits: 1 });
+  await trueClock.advanceAsync(5);
+  void pod().acquire('api', { permits: 1 });
+  await trueClock.advanceAsync(5);
+  await held.release();
+  expect(await trueClock.advanceUntil(first, 5)).toMatchObject({ isHeld: true });
+});
+
+it.each([0, 1, 2])(
+  'the only free permit of 50 is found although server %i has missed all grants',
+  async (index) => {
+    const { trueClock, nodes, pod } = serviceFixture(3);
+    const rival = pod();
+    const held = await Promise.all(Array.from({ length: 49 }, () => rival.acquire('api', { permits: 50 })));
+    await trueClock.advanceAsync(20);
+    for (const { slot } of held) nodes[index]!.engine.call('DEL', `lock:permit:${slot}:{api}`);
+    expect(await trueClock.advanceUntil(pod().tryAcquire('api', { permits: 50 }))).toMatchObject({
+      isHeld: true,
+    });
   },
 );

@@ -119,7 +119,7 @@ function drawPermit(c: DrawnClaim, draw: Draw): Pair {
     client: draw.pick(BIDDERS),
     ticket: draw.pick([1, 2, 6]),
     previousValue: draw.pick(['-', '-', draw.value(c.resources, 0.8)]),
-    joinsQueue: draw.chance(0.85),
+    waitsFor: draw.pick(['grant', 'grant', 'grant', 'reservation', 'nothing'] as const),
   };
   const ttlMs = draw.chance(0.1) ? 0 : c.ttlMs;
   return [
@@ -188,7 +188,15 @@ export const REQUESTS = {
   wait: kind(0.1, drawWait, 1),
   gather: kind(0.1, drawGather),
   permit: kind(0.1, (c, draw, isPlain) => !isPlain && drawPermit(c, draw)),
-  sweep: kind(0, (c, _, isPlain) => !isPlain && [build.sweepRequest(c.claim.resources), (server) => sweep(server, c.on(server).resources)]),
+  sweep: kind(0, (c, draw, isPlain) => {
+    const detail = draw.pick(['holders', 'free'] as const);
+    return (
+      !isPlain && [
+        build.sweepRequest(c.claim.resources, detail),
+        (server) => sweep(server, c.on(server).resources, detail),
+      ]
+    );
+  }),
   adopt: kind(0.15, (c, draw) => drawAdoption(c, draw, false)),
   undo: kind(0.9, (c, draw) => drawAdoption(c, draw, true)),
   extend: kind(0.5, drawExtension),
