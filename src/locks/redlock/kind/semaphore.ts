@@ -147,7 +147,7 @@ export class SemaphoreKind implements LockKind, LineMember {
     const leave = () => this.#queue.removeUser(this, acquired?.claim.slot);
     if (acquired === undefined) leave();
     else {
-      this.#queue.heldCount++;
+      this.#queue.grantBudget.onAcquired();
       this.turn = { ...NO_TURN, leave };
     }
   }

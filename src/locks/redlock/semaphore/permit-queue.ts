@@ -20,6 +20,7 @@ import type { WaiterServices } from '../wait/waiter.ts';
 import type { Bid } from './bid.ts';
 import { CallerLine } from './caller-line.ts';
 import { Coordinator } from './coordinator.ts';
+import { GrantBudget } from './grant-budget.ts';
 import { SlotChooser } from './slot-chooser.ts';
 
 /** Up to 0.8, a release is announced on a channel for each permit. Those are only subscribed to if such a holder is seen. */
@@ -40,8 +41,7 @@ export class PermitQueue {
   /** This client's name in the queue. */
   readonly client: string;
   readonly inbox: string;
-  /** How many permits this process holds. */
-  heldCount = 0;
+  readonly grantBudget: GrantBudget;
   readonly #services: WaiterServices;
   readonly #context: QuorumContext;
   readonly #params: QueueParams;
@@ -49,7 +49,6 @@ export class PermitQueue {
   readonly #bids = new Map<string, Bid>();
   /** The bids that have left the queue. The next sweep shows whether they got an offer before that. */
   readonly #retiredBids = new Set<Bid>();
-  readonly #bidsForGrants = new Set<Bid>();
   /** The calls in progress, and those that hold a permit. */
   readonly #users = new Set<object>();
   #subscription: Subscription | undefined;
@@ -66,6 +65,7 @@ export class PermitQueue {
     const { lock, queue } = this.keysOf(0);
     this.line = new CallerLine(params.permits);
     this.coordinator = new Coordinator(services.context, lock);
+    this.grantBudget = new GrantBudget(params.permits);
     this.client = `${params.permits}.${services.clientId}`;
     this.inbox = `${queue}:to:${this.client}`;
     this.slots = new SlotChooser(services.context, params.resource, params.permits);
@@ -92,21 +92,16 @@ export class PermitQueue {
   /** @param slot the permit that the user has released */
   removeUser(user: object, slot: number | undefined): void {
     if (this.#users.delete(user) && slot !== undefined) {
-      this.heldCount--;
+      this.grantBudget.onReleased();
       this.slots.onReleased(slot);
     }
     this.#closeIfIdle();
   }
 
-  /**
-   * Returns what the next bid waits for. A grant saves a round trip, but is lost for its whole TTL if this process freezes.
-   * So it only risks half of the permits that way, or twice as many as it already holds.
-   */
+  /** Returns what the next bid waits for. */
   chooseHandOver(instance: number): PermitTerms['waitsFor'] {
     if (!this.#canHear(instance)) return 'nothing';
-    return this.#bidsForGrants.size < Math.max(this.#params.permits / 2, 2 * this.heldCount)
-      ? 'grant'
-      : 'reservation';
+    return this.grantBudget.isSpent ? 'reservation' : 'grant';
   }
 
   /** Whether a caller can expect to hear of an offer. Otherwise it stays out of the queue, and polls. */
@@ -117,7 +112,7 @@ export class PermitQueue {
 
   add(bid: Bid): void {
     this.#bids.set(nameOf(bid.params.value), bid);
-    if (bid.params.waitsFor === 'grant') this.#bidsForGrants.add(bid);
+    if (bid.params.waitsFor === 'grant') this.grantBudget.bids.add(bid);
   }
 
   /** @param mayHaveMissedFreePermit whether the bid is alone in the queue, and hasn't named every permit */
@@ -130,7 +125,7 @@ export class PermitQueue {
 
   /** Forgets a bid that its caller no longer needs, as soon as it can't have an unknown offer. */
   retire(bid: Bid): void {
-    this.#bidsForGrants.delete(bid);
+    this.grantBudget.bids.delete(bid);
     if (!bid.isOpen) this.#forget(bid);
     else {
       this.#retiredBids.add(bid);
