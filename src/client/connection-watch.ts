@@ -7,6 +7,7 @@ import { isError } from '../base/error.ts';
 import { WeakListeners } from '../base/structs/weak-listeners.ts';
 import type { Instance } from './instance.ts';
 import type { ServerProbe } from './outage/server-probe.ts';
+import { unwrapView } from './transport/node-redis.ts';
 
 /** The event emitter interface that all client libraries implement. */
 export interface Emitter {
@@ -90,16 +91,17 @@ class ConnectionWatch {
   }
 }
 
-/** One watch per client, however many Redlock objects use it, because Node warns of a leak above ten listeners. */
+/** One watch per client, however many Redlock objects and views use it, because Node warns of a leak above ten listeners. */
 const watchesByClient = new WeakMap<object, ConnectionWatch>();
 
 /** If the client has no events, its adapter updates the watch. */
 export function connectionWatchOf(client: object): ConnectionWatch {
-  let watch = watchesByClient.get(client);
+  const owner = unwrapView(client);
+  let watch = watchesByClient.get(owner);
   if (watch !== undefined) return watch;
   watch = new ConnectionWatch();
   if (typeof (client as Partial<Emitter>).on === 'function') watch.listenTo(client as Emitter);
-  watchesByClient.set(client, watch);
+  watchesByClient.set(owner, watch);
   return watch;
 }
 

@@ -92,3 +92,11 @@ describe('ConnectionWatch', () => {
     expect(count).toBe(expected);
   });
 });
+
+it('the views of a node-redis client share one set of listeners', async () => {
+  const client = createClient();
+  await new Redlock([client]).close();
+  const count = client.listenerCount('ready');
+  await new Redlock([client.withTypeMapping({})]).close();
+  expect(client.listenerCount('ready')).toBe(count);
+});

@@ -2,11 +2,13 @@
  * Runs a server in its own process, under a guard: a shell that waits for its input to close, so that the server exits
  * with the test process however that ends.
  */
+
 import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
 import { randomInt } from 'node:crypto';
 import { once } from 'node:events';
 import { rmSync } from 'node:fs';
 import { type AddressInfo, createServer } from 'node:net';
+import { atExit } from '../../../src/embedded/engine/at-exit.ts';
 
 /** How to start a server, and how to tell that it is ready. */
 export interface ServerCommand {
@@ -52,7 +54,7 @@ export async function startGuarded(command: ServerCommand): Promise<GuardedServe
   const onExit = () => rmSync(dir, { recursive: true, force: true });
   const closed = new Promise<void>((resolve) => guard.once('close', () => resolve()));
   const stop = async ({ keepsDir = false } = {}) => {
-    process.off('exit', onExit);
+    removeExitHandler();
     setRef(guard, 'ref');
     // A guard that has already exited doesn't read its input.
     guard.stdin.on('error', () => {});
@@ -60,7 +62,7 @@ export async function startGuarded(command: ServerCommand): Promise<GuardedServe
     await closed;
     if (!keepsDir) onExit();
   };
-  process.once('exit', onExit);
+  const removeExitHandler = atExit(() => void onExit());
   try {
     const { pid, output } = await readyOutput(guard, command);
     setRef(guard, 'unref');
