@@ -345,6 +345,7 @@ export const LAZY_PARTS: LazyParts = {
     'embedded/cluster/local-node.ts': ['embedded/topology/cluster-node.ts'],
     'embedded/cluster/state/member.ts': ['embedded/topology/cluster-node.ts'],
     'embedded/topology/cluster-option.ts': [CLUSTER_FILE],
+    'embedded/topology/group-fault.ts': [CLUSTER_FILE, REPLICA_SET_FILE],
     'embedded/topology/ioredis-connector.ts': [CLUSTER_FILE],
     'embedded/topology/replica-set-option.ts': [REPLICA_SET_FILE],
     'embedded/topology/server.ts': ['embedded/topology/cluster-node.ts', REPLICA_SET_FILE],

@@ -98,7 +98,7 @@ export class Redlock {
       // An Instance of the user's own may be a simulated server, and can't be copied.
       options.clock === undefined || instance === clients[index]
         ? instance
-        : withClockCheck(instance, options.clock),
+        : withClockCheck(instance, options.clock, clients.length),
     );
     const create = () => new QuorumLocks(instances, world === undefined ? options : { ...options, world });
     this.#locks = isCloudflareWorker() ? new PerCallLocks(create) : create();

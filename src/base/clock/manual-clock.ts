@@ -79,9 +79,11 @@ export interface ClockWorld extends World {
    * Registers a counter that grows while requests are under way, so that time doesn't move until they are answered.
    * Returns a function that unregisters it.
    */
-  watchActivity(count: () => number): () => void;
+  watchActivity(count: () => number, listRunIds?: () => readonly string[]): () => void;
   /** Returns the sum of those counters. Missing in tidelock 0.8. */
   countActivity?(): number;
+  /** Returns the run IDs of the servers behind those counters. Missing in tidelock 0.8. */
+  listRunIds?(): readonly string[];
   /** Keeps `advanceAsync` from moving time during real I/O. The promise must not reject. */
   holdTimeUntil(io: Promise<unknown>): void;
 }

@@ -3,7 +3,7 @@ import { realSetImmediate } from '../event-loop.ts';
 import { checkOptions, optionNames } from '../option-name.ts';
 import { ManualWorld, RealWorld, type Timer, type World } from '../world.ts';
 import type { ClockWorld, ManualClock, ManualClockOptions } from './manual-clock.ts';
-import { countTestServerActivity } from './test-servers.ts';
+import { countTestServerActivity, listTestServerRunIds } from './test-servers.ts';
 import { FakeTimerTimeline, OwnTimeline, type Timeline } from './timeline.ts';
 
 const OPTION_NAMES = optionNames<ManualClockOptions>({ startMs: true, seed: true, fakeTimers: true });
@@ -26,7 +26,7 @@ export function createTrueClock(options: ManualClockOptions): ManualClock {
   const seeded = new ManualWorld(start);
   const timeline = fakeTimers ? new FakeTimerTimeline() : new OwnTimeline(seeded.nowMs());
   const shared = new SharedTime(timeline, seeded);
-  if (fakeTimers) shared.activityCounters.add(countTestServerActivity);
+  if (fakeTimers) shared.activityCounters.set(countTestServerActivity, listTestServerRunIds);
   return new RatedClock(shared, {
     rate: 1,
     startMs: start.startMs ?? timeline.startMs,
@@ -47,7 +47,8 @@ class SharedTime {
   readonly seeded: World;
   /** Makes lock values unique, even if a test creates two clocks with the same seed. */
   readonly salt = new RealWorld().randomName(SALT_BYTES);
-  readonly activityCounters = new Set<() => number>();
+  /** Maps each counter to a function that lists the run IDs of its servers. */
+  readonly activityCounters = new Map<() => number, () => readonly string[]>();
   /** The last values of the counters that were removed, so that the sum never returns to an earlier value. */
   finishedActivityCount = 0;
   deferredCount = 0;
@@ -100,7 +101,7 @@ class SharedTime {
 
   countActivity(): number {
     let sum = this.finishedActivityCount;
-    for (const count of this.activityCounters) sum += count();
+    for (const count of this.activityCounters.keys()) sum += count();
     return sum;
   }
 }
@@ -213,9 +214,9 @@ class RatedClock implements ManualClock, ClockWorld {
     return bytes < 2 * SALT_BYTES ? seeded.randomName(bytes) : seeded.randomName(bytes - SALT_BYTES) + salt;
   }
 
-  watchActivity(count: () => number): () => void {
+  watchActivity(count: () => number, listRunIds: () => readonly string[] = () => []): () => void {
     const { activityCounters } = this.#shared;
-    activityCounters.add(count);
+    activityCounters.set(count, listRunIds);
     return () => {
       if (activityCounters.delete(count)) this.#shared.finishedActivityCount += count();
     };
@@ -223,6 +224,10 @@ class RatedClock implements ManualClock, ClockWorld {
 
   countActivity(): number {
     return this.#shared.countActivity();
+  }
+
+  listRunIds(): readonly string[] {
+    return [...this.#shared.activityCounters.values()].flatMap((list) => list());
   }
 
   holdTimeUntil(io: Promise<unknown>): void {

@@ -8,3 +8,8 @@ export function countTestServerActivity(): number {
   const servers: { countActivity?(): number } | undefined = Reflect.get(globalThis, SERVERS_KEY);
   return servers?.countActivity?.() ?? 0;
 }
+
+export function listTestServerRunIds(): readonly string[] {
+  const servers: { listRunIds?(): readonly string[] } | undefined = Reflect.get(globalThis, SERVERS_KEY);
+  return servers?.listRunIds?.() ?? [];
+}

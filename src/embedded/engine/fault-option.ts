@@ -55,7 +55,11 @@ export interface EngineFailoverOptions {
   readonly overlapMs?: number;
 }
 
-const RESTART_OPTION_NAMES = optionNames<RestartOptions>({ memory: true, settings: true, loadingMs: true });
+export const RESTART_OPTION_NAMES = optionNames<RestartOptions>({
+  memory: true,
+  settings: true,
+  loadingMs: true,
+});
 const FAILOVER_OPTION_NAMES = optionNames<EngineFailoverOptions>({
   planned: true,
   loseLastMs: true,

@@ -84,7 +84,11 @@ export class ServerProcess {
     if (options.config !== undefined) applyConfig(core, options.config);
     this.session = createSynchronousSession(core);
     this.pendingCalls = new PendingCalls(core);
-    if (isClockWorld(world)) this.#stopWatchingActivity = world.watchActivity(() => this.activityCount);
+    if (isClockWorld(world))
+      this.#stopWatchingActivity = world.watchActivity(
+        () => this.activityCount,
+        () => [core.identity.runId],
+      );
   }
 
   /** Changes whenever a client connects or sends a request. */

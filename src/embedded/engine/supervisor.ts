@@ -128,6 +128,14 @@ export class Supervisor implements FaultHost {
     return this.#closing;
   }
 
+  /** Turns a closed engine into a killed one without ports, which can restart. */
+  async reopen(): Promise<void> {
+    await this.#closing;
+    this.#ports.clear();
+    this.process.kill();
+    this.isClosed = false;
+  }
+
   async #shutDown(): Promise<void> {
     if (this.#faults !== undefined) await this.#faults.close();
     await Promise.all([...this.#ports].map((port) => port.close()));

@@ -18,6 +18,7 @@ import {
   startEngine,
 } from './cluster-node.ts';
 import { type ClusterOptions, readClusterOptions } from './cluster-option.ts';
+import { readGroupFailoverOptions, syncReplicas } from './group-fault.ts';
 import { buildIoredisClusterOptions, type IoredisCluster } from './ioredis-connector.ts';
 import type { ListeningEngine } from './server.ts';
 import { resolveSlot, SlotMove } from './slot-move.ts';
@@ -32,6 +33,12 @@ export interface NodeRedisCluster {
 
 /** Options for {@link Cluster.failover}. */
 export interface FailoverOptions {
+  /**
+   * Lets the replica catch up first, as `CLUSTER FAILOVER` does, so that no write is lost. The old master must be
+   * responsive. It keeps its connections, and redirects their commands with `MOVED`.
+   * @defaultValue `false`
+   */
+  readonly planned?: boolean;
   /**
    * Discards the writes made in this many milliseconds before the failover, as if they hadn't been replicated yet.
    * @defaultValue `0`
@@ -196,11 +203,13 @@ export class Cluster {
    * await cluster.failover(cluster.masterOf('user:1'), { loseLastMs: 100 });
    * ```
    */
-  async failover(node: ClusterNode, { loseLastMs = 0 }: FailoverOptions = {}): Promise<ClusterNode> {
+  async failover(node: ClusterNode, options: FailoverOptions = {}): Promise<ClusterNode> {
+    const { planned, loseLastMs } = readGroupFailoverOptions(options, 'cluster.failover');
     const replicas = this.#nodes.filter(({ local }) => local?.state.myself.master?.id === node.id);
     const best = replicas.sort((a, b) => replicationOffsetOf(b) - replicationOffsetOf(a))[0];
     if (best?.local === undefined)
       throw new Error(`${node.host}:${node.port} has no running replica to promote`);
+    if (planned) syncReplicas(node.engine, [best]);
     best.local.promoteToMaster(loseLastMs);
     this.#context.bus.deliverQueued();
     return best;

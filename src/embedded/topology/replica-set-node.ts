@@ -38,6 +38,7 @@ export class ReplicaSetNode implements WatchedServer {
   readonly #context: ReplicaSetContext;
   readonly #server: NodeServer;
   #lagMs = 0;
+  #keepsClients = false;
 
   /** @internal */
   constructor(started: ListeningEngine, context: ReplicaSetContext) {
@@ -167,7 +168,18 @@ export class ReplicaSetNode implements WatchedServer {
     return this.#context.nodeAt({ host, port: Number(port) });
   }
 
+  /** Runs a failover in which the sentinels don't disconnect this server's clients. @internal */
+  keepClientsDuring<Result>(failOver: () => Result): Result {
+    this.#keepsClients = true;
+    try {
+      return failOver();
+    } finally {
+      this.#keepsClients = false;
+    }
+  }
+
   #disconnectClients(): void {
+    if (this.#keepsClients) return;
     for (const session of [...this.engine.core.clients.sessions.values()])
       if (!session.isReplica) session.peer.close({ flush: true });
   }

@@ -4,6 +4,7 @@ import { advanceClock } from '../engine/option/engine-option.ts';
 import { type ServerHost, TCP_HOST } from '../engine/server-host.ts';
 import type { MonitorSettings, SharedMonitorState } from '../sentinel/monitor/monitor.ts';
 import { type Endpoint, formatAddress, Network } from '../sentinel/network.ts';
+import { readGroupFailoverOptions, syncReplicas } from './group-fault.ts';
 import { ReplicaSetNode } from './replica-set-node.ts';
 import {
   type ReplicaSetOptions,
@@ -187,6 +188,9 @@ export class ReplicaSet {
    * With `loseLastMs`, recent writes are lost as if they hadn't been replicated yet, up to 10,000 writes or 4 MB. A
    * read from the replica, or a `WAIT`, saves the writes before it.
    *
+   * The sentinels disconnect the old master's clients. With `planned`, those stay connected and get `READONLY`, as after
+   * the `FAILOVER` command, and no write is lost.
+   *
    * @returns The new master.
    * @throws Error if no sentinel is running, or no replica can be promoted.
    * @example
@@ -196,10 +200,18 @@ export class ReplicaSet {
    * await redis.get('k'); // null
    * ```
    */
-  failover({ loseLastMs = 0 }: { readonly loseLastMs?: number } = {}): ReplicaSetNode {
+  failover(options: { readonly planned?: boolean; readonly loseLastMs?: number } = {}): ReplicaSetNode {
+    const { planned, loseLastMs } = readGroupFailoverOptions(options, 'replicaSet.failover');
     const running = this.sentinels.filter(({ isRunning }) => isRunning);
     if (running.length === 0) throw new Error('cannot fail over: no sentinel is running');
-    if (!running.some(({ monitor }) => monitor.failOver(loseLastMs)))
+    const { master, replicas } = this;
+    if (planned) {
+      const candidates = replicas.filter(({ isRunning }) => isRunning);
+      for (const replica of candidates) replica.updateLink();
+      syncReplicas(master.engine, candidates);
+    }
+    const promote = () => running.some(({ monitor }) => monitor.failOver(loseLastMs));
+    if (!(planned ? master.keepClientsDuring(promote) : promote()))
       throw new Error('cannot fail over: no sentinel can reach an eligible replica');
     this.#tick();
     return this.master;

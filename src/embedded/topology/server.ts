@@ -1,8 +1,9 @@
 /** Starts, kills and restarts the servers of a `Cluster` or a `ReplicaSet`. */
 import type { Engine } from '../engine/engine.ts';
-import type { RestartOptions } from '../engine/fault-option.ts';
+import { RESTART_OPTION_NAMES, type RestartOptions } from '../engine/fault-option.ts';
 import type { NodeHooks } from '../engine/faults.ts';
 import type { ServerHost } from '../engine/server-host.ts';
+import { pickKnownOptions, warnOfFaultCall } from './group-fault.ts';
 import type { ResolvedGroupOptions } from './option.ts';
 
 /** An engine and the port on which it listens. */
@@ -35,7 +36,7 @@ export interface NodeServer {
   isRunning(): boolean;
   kill(): Promise<void>;
   restart(options: RestartOptions): Promise<void>;
-  /** Stops it for good. */
+  /** Stops it together with its group. */
   close(): Promise<void>;
 }
 
@@ -46,13 +47,22 @@ export function createNodeServer(
   hooks: NodeHooks,
 ): NodeServer {
   if (context.serverHost.recover !== undefined) return createSimulatedServer(started, context, hooks);
-  const { engine } = started;
+  const { engine, port } = started;
   engine.supervisor.node = hooks;
   return {
     engine,
     isRunning: () => engine.isRunning,
     kill: () => engine.kill(),
-    restart: (options) => engine.restart(options),
+    async restart(options) {
+      const known = pickKnownOptions(options, RESTART_OPTION_NAMES, 'node.restart');
+      if (!engine.supervisor.isClosed) return engine.restart(known);
+      warnOfFaultCall(
+        "node.restart() started a node of a closed group, which doesn't detect failures anymore. To stop a node for a while, call kill() instead of close().",
+      );
+      await engine.supervisor.reopen();
+      await engine.restart(known);
+      await context.serverHost.open(engine, { host: context.host, port });
+    },
     close() {
       hooks.onKill?.();
       return context.serverHost.close(engine);

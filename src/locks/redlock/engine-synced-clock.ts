@@ -46,9 +46,11 @@ export function worldOfClock(clock: ManualClock | undefined): World | undefined 
 
 /**
  * Wraps an instance to warn if its server doesn't run on `clock`. The clock counts the requests to all servers that do,
- * so a reply that arrives without a change in that count has come from another.
+ * so a reply that arrives without a change in that count has come from another. In a quorum, the other servers change
+ * the count too, so the server is also asked for its run ID, once.
  */
-export function withClockCheck(instance: Instance, { world }: ManualClock): Instance {
+export function withClockCheck(instance: Instance, { world }: ManualClock, serverCount: number): Instance {
+  let needsRunId = serverCount > 1;
   return {
     ...instance,
     evaluate(...request) {
@@ -60,10 +62,27 @@ export function withClockCheck(instance: Instance, { world }: ManualClock): Inst
       const reply = instance.evaluate(...request);
       const pending = reply as Partial<PromiseLike<unknown>> | null | undefined;
       if (pending?.then === undefined) check();
-      else pending.then(check, () => {});
+      else
+        pending.then(
+          () => {
+            check();
+            if (needsRunId) checkRunId(instance, world).catch(() => {});
+            needsRunId = false;
+          },
+          () => {},
+        );
       return reply;
     },
   };
+}
+
+async function checkRunId(instance: Instance, world: ClockWorld): Promise<void> {
+  if (world.listRunIds === undefined || instance.info === undefined) return;
+  // The server may restart before or after it replies.
+  const before = world.listRunIds();
+  const runId = /^run_id:(\w+)/m.exec(await instance.info())?.[1];
+  if (runId !== undefined && ![...before, ...world.listRunIds()].includes(runId))
+    warnOfUnsyncedClock(instance.name);
 }
 
 class EngineSyncedClock implements World {

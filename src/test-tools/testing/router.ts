@@ -61,7 +61,7 @@ function cacheByCore(create: (core: Core) => CommandsByName): (core: Core) => Co
 interface ServerRegistry
   extends Pick<AddressRouter, 'cluster' | 'replicaSet' | 'isReal' | 'isReachable' | 'listensAt'> {
   /** Missing in a process whose servers live elsewhere, as is `findOutage`. */
-  readonly missedFaults?: Pick<MissedFaults, 'noteClient'>;
+  readonly missedFaults?: Pick<MissedFaults, 'noteClient' | 'noteSeed'>;
   at(address: Address): Engine;
   findOutage?(addresses: readonly Address[]): NetworkOutage | undefined;
   join(addresses: readonly Address[]): Engine;
@@ -170,6 +170,7 @@ export class LocalRouter implements AddressRouter {
   findClusterNode(seeds: readonly Address[], address: Address): NodeAddress | undefined {
     const { nodes = [] } = this.cluster ?? {};
     const place = normalizeAddress(address);
+    for (const seed of seeds) this.#registry.missedFaults?.noteSeed(normalizeAddress(seed));
     if (!this.isReachable(seeds)) return undefined;
     const node = nodes.find((each) => normalizeAddress(each) === place);
     if (node !== undefined) return { host: node.host, port: node.port };

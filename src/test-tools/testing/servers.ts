@@ -84,7 +84,10 @@ export class Servers {
   readonly #listenersByEngine = new Map<Engine, ReopenableListener[]>();
   readonly #outages = new Map<Engine, NetworkOutage>();
   /** @internal */
-  readonly missedFaults = new MissedFaults(this.#engines);
+  readonly missedFaults = new MissedFaults(
+    this.#engines,
+    () => (this.cluster ?? this.replicaSet) !== undefined,
+  );
   /** Defined only in a worker thread that the code under test started. The servers then live in the parent thread. */
   readonly #parentLink = findParentThreadLink();
   /** @internal */
@@ -191,7 +194,11 @@ export class Servers {
    * ```
    */
   async stop(address?: Address | StopOptions, options?: StopOptions): Promise<void> {
-    const fault = readFaultArguments(address, options);
+    // An object without `connect` is an address, such as a client's options.
+    const fault =
+      'connect' in Object(address)
+        ? readFaultArguments(address, options)
+        : { address: address as Address | undefined, options };
     const outage = new NetworkOutage(fault.options);
     const engine = this.#aimFault('stop', fault.address);
     const previous = this.#outages.get(engine);
@@ -254,7 +261,9 @@ export class Servers {
    */
   async failover(address?: Address | EngineFailoverOptions, options?: EngineFailoverOptions): Promise<void> {
     const fault = readFaultArguments(address, options);
-    await this.#aimFault('failover', fault.address).failover(fault.options);
+    await this.#aimFault('failover', fault.address, {
+      needsConnection: fault.options?.planned === true,
+    }).failover(fault.options);
   }
 
   /**
@@ -272,7 +281,7 @@ export class Servers {
    * @param address defaults to `localhost:6379`
    */
   silenceConnections(address?: Address): void {
-    this.#aimFault('silenceConnections', address).silenceConnections();
+    this.#aimFault('silenceConnections', address, { needsConnection: true }).silenceConnections();
   }
 
   /**
@@ -312,7 +321,7 @@ export class Servers {
   /**
    * Deletes the data and scripts of every server, and restores the settings from `configure`. It ends every fault,
    * and clients with a working connection stay connected. `servers.cluster` and `servers.replicaSet` are repaired and
-   * emptied too, but keep their settings.
+   * emptied too, but keep their settings, except for those that cause `OOM`, `NOREPLICAS` or `BUSY`.
    *
    * @example
    * ```ts
@@ -398,10 +407,18 @@ export class Servers {
 
   /** Lets a manual clock wait while the servers are answering. Other copies of this package call it. @internal */
   countActivity(): number {
+    return this.#listProcesses().reduce((sum, { activityCount }) => sum + activityCount, 0);
+  }
+
+  /** Lets a manual clock recognise the servers. Other copies of this package call it. @internal */
+  listRunIds(): readonly string[] {
+    return this.#listProcesses().map(({ core }) => core.identity.runId);
+  }
+
+  #listProcesses() {
     const nodes = [this.cluster, this.replicaSet].flatMap((group) => group?.nodes ?? []);
     const engines = [...this.#emptySnapshots.keys(), ...nodes.map(({ engine }) => engine as Partial<Engine>)];
-    const processes = engines.flatMap(({ supervisor }) => supervisor?.masters ?? []);
-    return processes.reduce((sum, { activityCount }) => sum + activityCount, 0);
+    return engines.flatMap(({ supervisor }) => supervisor?.masters ?? []);
   }
 
   /** Whether a server refuses connections, because it is stopped or killed. @internal */
@@ -467,9 +484,10 @@ export class Servers {
   }
 
   /** Returns the engine for a fault, and makes sure of a warning if the fault misses. @throws TypeError for an invalid address */
-  #aimFault(method: string, given: Address | undefined): Engine {
+  #aimFault(method: string, given: Address | undefined, { needsConnection = false } = {}): Engine {
     const { missedFaults } = this;
-    const call = { method, address: readFaultAddress(method, given) };
+    const call = { method, address: readFaultAddress(method, given, missedFaults), needsConnection };
+    const isForDiscovery = missedFaults.isDiscoveryAddress(call.address);
     const engine = this.at(given);
     if (this.isReal(given ?? {}))
       missedFaults.warn(
@@ -479,6 +497,11 @@ export class Servers {
     // Stopping an unlisted address can still change its clients' error.
     else if (method !== 'stop' && !this.exists(given ?? {}))
       missedFaults.warn(call, "that address isn't listed in `addresses`");
+    else if (method !== 'stop' && isForDiscovery)
+      missedFaults.warn(
+        call,
+        "clients only use that address to find their servers. Pass the master's name, or call the method on a node",
+      );
     else missedFaults.noteFault(engine, call);
     // A forgotten address is the likeliest mistake, and a test runner may end the process before a later warning.
     if (given === undefined && missedFaults.hasConnectedClients) missedFaults.report(engine);
@@ -487,7 +510,7 @@ export class Servers {
 
   /** Returns the engine whose fault a test ends. @throws TypeError for an invalid address */
   #endFault(method: string, given: Address | undefined): Engine {
-    readFaultAddress(method, given);
+    readFaultAddress(method, given, this.missedFaults);
     const engine = this.at(given);
     this.missedFaults.report(engine);
     return engine;

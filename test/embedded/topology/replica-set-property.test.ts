@@ -38,7 +38,7 @@ async function apply(group: ReplicaSet, happening: Event, random: () => number):
   else if (happening.kind === 'handover') await handOver(group);
   else if (happening.kind === 'failover') {
     try {
-      group.failover(happening);
+      group.failover({ loseLastMs: happening.loseLastMs });
     } catch (error) {
       expect(error).toMatchObject({ message: 'cannot fail over: no sentinel can reach an eligible replica' });
     }

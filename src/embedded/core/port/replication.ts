@@ -155,6 +155,8 @@ export interface ReplicaLink<Engine> {
   readonly unappliedBytes: number;
   /** Delays the master's future writes by `ms`, measured on the master's clock. */
   setLag(ms: number): void;
+  /** Applies the writes that the lag is still delaying. */
+  skipLag(): void;
   /** Breaks the link. Writes in flight are lost, and no more arrive. */
   cut(): void;
   /**

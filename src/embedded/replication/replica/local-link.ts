@@ -102,6 +102,13 @@ export class LocalLink implements ReplicaLink<Core>, MasterLink, LocalReplica {
     this.#scheduleDelivery();
   }
 
+  skipLag(): void {
+    const lagMs = this.#lagMs;
+    this.#lagMs = 0;
+    this.applyReceivedWrites();
+    this.#lagMs = lagMs;
+  }
+
   cut(): void {
     if (!this.isUp) return;
     if (this.#isDelivering || this.#deliveryTimer !== undefined) this.applyReceivedWrites();

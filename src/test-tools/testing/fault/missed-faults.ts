@@ -13,17 +13,24 @@ const MAX_LISTED_ADDRESSES = 8;
 export interface FaultCall {
   readonly method: string;
   readonly address: string;
+  /** Whether the fault leaves later connections alone. */
+  readonly needsConnection?: boolean;
 }
 
 export class MissedFaults {
   readonly #engines: ReadonlyMap<string, Engine>;
+  /** Whether clients may be connected to the nodes of a group, which aren't among the engines. */
+  readonly #hasGroup: () => boolean;
   /** The addresses that clients have used, or tried to, since the last reset. */
   readonly #usedAddresses = new Set<string>();
+  /** The addresses from which clients were sent to the nodes of `servers.cluster`. */
+  readonly #seeds = new Set<string>();
   /** The first fault on each engine that had no client at the time. */
   readonly #unconfirmed = new Map<Engine, FaultCall>();
   readonly #onBeforeExit = (): void => this.report();
 
-  constructor(engines: ReadonlyMap<string, Engine>) {
+  constructor(engines: ReadonlyMap<string, Engine>, hasGroup: () => boolean) {
+    this.#hasGroup = hasGroup;
     this.#engines = engines;
   }
 
@@ -31,9 +38,29 @@ export class MissedFaults {
     this.#usedAddresses.add(address);
   }
 
+  noteSeed(address: string): void {
+    this.#seeds.add(address);
+  }
+
+  /** Whether clients use this address, and no other. */
+  isOnlyAddress(address: string): boolean {
+    const used = this.#listUsedAddresses();
+    return used.length === 1 && used[0] === address;
+  }
+
+  /** Whether clients have used an address without reaching a server there, as with a sentinel's. */
+  isDiscoveryAddress(address: string): boolean {
+    const engine = this.#engines.get(address);
+    if (engine === undefined) return this.#usedAddresses.has(address);
+    return this.#hasGroup() && this.#seeds.has(address) && engine.isRunning && !hasConnections(engine);
+  }
+
   /** Call it before the fault closes any connection. */
   noteFault(engine: Engine, call: FaultCall): void {
-    if (this.#mayHaveClients(engine) || this.#unconfirmed.has(engine)) return;
+    const mayBeAffected = call.needsConnection
+      ? hasConnections(engine) || engine.supervisor.hasDirectClients
+      : this.#mayHaveClients(engine);
+    if (mayBeAffected || this.#unconfirmed.has(engine)) return;
     if (this.#unconfirmed.size === 0) mainGlobal.process.once('beforeExit', this.#onBeforeExit);
     this.#unconfirmed.set(engine, call);
   }
@@ -43,9 +70,8 @@ export class MissedFaults {
     for (const [engine, call] of this.#unconfirmed) {
       if (only !== undefined && engine !== only) continue;
       this.#unconfirmed.delete(engine);
-      // A test without any client may be calling the engine itself.
-      if (!this.#mayHaveClients(engine) && this.#listUsedAddresses().length > 0)
-        this.warn(call, 'no client uses that address');
+      const reason = this.#explainMiss(engine, call);
+      if (reason !== undefined) this.warn(call, reason);
     }
     if (this.#unconfirmed.size === 0) mainGlobal.process.off('beforeExit', this.#onBeforeExit);
   }
@@ -61,15 +87,19 @@ export class MissedFaults {
   }
 
   warn({ method, address }: FaultCall, reason: string): void {
-    const used = this.#listUsedAddresses().slice(-MAX_LISTED_ADDRESSES);
+    const used = this.#listUsedAddresses()
+      .filter((each) => each !== address)
+      .slice(-MAX_LISTED_ADDRESSES);
     const advice = used.length === 0 ? '' : ` Your clients use ${used.join(', ')}.`;
-    mainGlobal.process.emitWarning(
-      `servers.${method}() at ${address} affected no client, because ${reason}.${advice}`,
-      {
-        type: 'TidelockWarning',
-        code: 'TIDELOCK_MISSED_FAULT',
-      },
-    );
+    emitFaultWarning(`servers.${method}() at ${address} affected no client, because ${reason}.${advice}`);
+  }
+
+  #explainMiss(engine: Engine, { needsConnection }: FaultCall): string | undefined {
+    if (this.#mayHaveClients(engine))
+      return needsConnection ? 'no connection was open at the time. Await a command first' : undefined;
+    // A test without any client may be calling the engine itself.
+    const hasClients = this.#listUsedAddresses().length > 0 || this.#hasGroup();
+    return hasClients ? 'no client uses that address' : undefined;
   }
 
   #mayHaveClients(engine: Engine): boolean {
@@ -84,6 +114,10 @@ export class MissedFaults {
     for (const [engine, address] of addressByEngine) if (hasConnections(engine)) this.noteClient(address);
     return [...this.#usedAddresses];
   }
+}
+
+export function emitFaultWarning(message: string): void {
+  mainGlobal.process.emitWarning(message, { type: 'TidelockWarning', code: 'TIDELOCK_MISSED_FAULT' });
 }
 
 function hasConnections({ supervisor }: Engine): boolean {

@@ -1,4 +1,5 @@
 /** Returns the servers of a test, with their data, to a healthy state. */
+import { Config } from '../../../embedded/core/parameter/config.ts';
 import type { Engine } from '../../../embedded/engine/engine.ts';
 import type { Snapshot } from '../../../embedded/engine/snapshot.ts';
 import type { StartedCluster, StartedNode, StartedReplicaSet } from '../../intercept/base/started-group.ts';
@@ -10,10 +11,50 @@ export function rollBack(engine: Engine, snapshot: Snapshot): void {
   if (config.replicaof === '') replication.ifCreated?.promote();
 }
 
-/** Ends a group's faults, and empties its nodes. */
+/**
+ * Ends a group's faults, and empties its nodes. Tests rely on nodes to keep their settings, so a setting is only
+ * restored if it would make the next test fail.
+ */
 export function resetGroup(group: StartedCluster | StartedReplicaSet): void {
+  // Groups of earlier versions are only emptied.
+  const engines = group.clearFaults === undefined ? [] : group.nodes.map(({ engine }) => engine as Engine);
+  const busy = engines.filter(({ core }) => core.executor.busyScripts.isActive);
   group.clearFaults?.();
+  for (const engine of busy) restoreSetting(engine, 'busy-reply-threshold');
+  const running = engines.filter(({ isRunning }) => isRunning);
+  for (const engine of running) {
+    const needed = engine.core.config['min-replicas-to-write'];
+    if (needed > 0 && needed > countReplicasInShard(engine, running))
+      restoreSetting(engine, 'min-replicas-to-write');
+  }
   group.nodes.forEach(flushNode);
+  for (const engine of running) if (isOutOfMemory(engine)) restoreSetting(engine, 'maxmemory');
+}
+
+function countReplicasInShard(engine: Engine, all: readonly Engine[]): number {
+  const masterOf = ({ core }: Engine) => core.replication.get()?.localMasterLink?.masterEngine ?? core;
+  return all.filter((other) => other !== engine && masterOf(other) === masterOf(engine)).length;
+}
+
+function isOutOfMemory(engine: Engine): boolean {
+  const { maxmemory } = engine.core.config;
+  return (
+    maxmemory > 0 &&
+    Number(/^used_memory:(\d+)/m.exec(String(engine.call('INFO', 'memory')))?.[1]) >= maxmemory
+  );
+}
+
+/** Restores the value with which the node's group was started. */
+function restoreSetting(
+  engine: Engine,
+  name: 'maxmemory' | 'min-replicas-to-write' | 'busy-reply-threshold',
+): void {
+  engine.call(
+    'CONFIG',
+    'SET',
+    name,
+    String(engine.supervisor.setup.options.config?.[name] ?? new Config()[name]),
+  );
 }
 
 /**

@@ -1,9 +1,13 @@
 /** The nodes of a Cluster and a ReplicaSet restart as a plain engine does. table.test.ts covers their clients. */
 import { Redis } from 'ioredis';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { manualClock } from '../../../../src/index.ts';
+import { Cluster, manualClock, type ReplicaSet } from '../../../../src/index.ts';
 import { Redlock } from '../../../../src/redlock.ts';
+import { captureWarnings } from '../../../support/warnings.ts';
 import { GROUPS } from './targets.ts';
+
+const failOver = async (group: Cluster | ReplicaSet, options: object) =>
+  group instanceof Cluster ? group.failover(group.nodes[0]!, options) : group.failover(options);
 
 describe.each(GROUPS)('a node of a $name', ({ start }) => {
   it('has a grace period after a restart from a snapshot, even for a user who may not call INFO', async () => {
@@ -60,9 +64,49 @@ describe.each(GROUPS)('a node of a $name', ({ start }) => {
     expect(await redis.wait(1, 0)).toBe(1);
   });
 
+  it('warns about unknown options, and applies the others', async () => {
+    const [{ group, node }, warnings] = [await start(), captureWarnings('TIDELOCK_MISSED_FAULT')];
+    node.engine.call('SET', 'key', 'value');
+    await node.restart({ memory: 'lost', title: 'empty' } as never);
+    expect(node.engine.call('DBSIZE')).toBe(0);
+    await failOver(group, { planned: true, overlapMs: 5 });
+    expect(node.role).toBe('replica');
+    expect(warnings).toEqual([expect.stringContaining("'title'"), expect.stringContaining("'overlapMs'")]);
+  });
+
+  it('restarts with a warning after its group was closed', async () => {
+    const [{ group, node }, warnings] = [await start(), captureWarnings('TIDELOCK_MISSED_FAULT')];
+    node.engine.call('SET', 'key', 'value');
+    await group.close();
+    await node.restart();
+    const redis = new Redis(node.port);
+    onTestFinished(() => redis.disconnect());
+    expect([await redis.dbsize(), warnings]).toEqual([1, [expect.stringContaining('closed group')]]);
+    await group.close();
+    expect(node.isRunning).toBe(false);
+  });
+
+  it('keeps its connections and every write in a planned failover', async () => {
+    const { group, node } = await start();
+    const redis = new Redis({ port: node.port, retryStrategy: () => null });
+    onTestFinished(() => redis.disconnect());
+    group.nodes[1]!.lag(60_000);
+    await redis.set('key', 'value');
+    const next = await failOver(group, { planned: true });
+    await expect(redis.del('key')).rejects.toThrow(group instanceof Cluster ? 'MOVED' : 'READONLY');
+    expect(next.engine.call('GET', 'key')).toBe('value');
+  });
+
+  it('rejects a planned failover that could lose writes', async () => {
+    const { group, node } = await start();
+    await expect(failOver(group, { planned: true, loseLastMs: 1 })).rejects.toThrow('loses no writes');
+    await node.kill();
+    await expect(failOver(group, { planned: true })).rejects.toThrow('responsive master');
+  });
+
   it('rejects invalid faults, and keeps running', async () => {
     const { node } = await start();
-    await expect(node.restart({ memroy: 'lost' } as never)).rejects.toThrow("did you mean 'memory'?");
+    await expect(node.restart({ memory: 'gone' } as never)).rejects.toThrow('memory must be');
     await expect(node.engine.failover()).rejects.toThrow('call failover() on its Cluster or ReplicaSet');
     expect([node.isRunning, node.role]).toEqual([true, 'master']);
   });

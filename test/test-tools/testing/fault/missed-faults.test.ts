@@ -1,6 +1,7 @@
 /** A fault that reaches no client must not go unnoticed. */
 import { Redis } from 'ioredis';
 import { expect, it, onTestFinished } from 'vitest';
+import { Cluster } from '../../../../src/index.ts';
 import { Redlock } from '../../../../src/redlock.ts';
 import { Servers } from '../../../../src/test-tools/testing/servers.ts';
 import { captureWarnings } from '../../../support/warnings.ts';
@@ -70,4 +71,42 @@ it('a reply that was never lost is reported, and is safe in the next test', asyn
   servers.reset();
   expect(warnings).toEqual([expect.stringContaining('loseReply({"command":"INCR"}) matched no command')]);
   expect(await redis.incr('n')).toBe(1);
+});
+
+it.each<[string, (servers: Servers) => unknown]>([
+  ['a planned failover', (servers) => servers.failover('late', { planned: true })],
+  ['silenceConnections()', (servers) => servers.silenceConnections('late')],
+])('%s is reported if the client only connects afterwards', async (_, inject) => {
+  const { servers, connect, warnings } = await setUp();
+  await inject(servers);
+  await connect('late').set('key', 'value');
+  servers.reset();
+  expect(warnings).toEqual([expect.stringContaining('no connection was open')]);
+});
+
+it("a fault at a sentinel's address is reported", async () => {
+  const { servers, warnings } = await setUp();
+  const redis = new Redis(servers.router.connect('mymaster', ['sentinel:26379']));
+  onTestFinished(() => redis.disconnect());
+  await redis.ping();
+  await servers.kill('sentinel:26379');
+  expect(warnings).toEqual([expect.stringContaining('to find their servers')]);
+});
+
+it('an object without a host still means localhost if all clients use that, with a warning', async () => {
+  const [servers, warnings] = [new Servers(), captureWarnings('TIDELOCK_MISSED_FAULT')];
+  const redis = new Redis({ ...servers.connect('localhost'), retryStrategy: () => null });
+  await redis.ping();
+  await Promise.all([nextEvent(redis, 'end'), servers.stop({ db: 1 } as never)]);
+  expect(warnings).toEqual([expect.stringContaining('needs the address')]);
+});
+
+it('a fault at the seed address of servers.cluster is reported', async () => {
+  const { servers, warnings } = await setUp();
+  await using cluster = await Cluster.start({ masters: 1 });
+  servers.cluster = cluster;
+  servers.router.findClusterNode(['seed'], 'seed');
+  servers.router.connect('seed'); // as for the subscriber of ioredis, which is then redirected
+  await servers.kill('seed');
+  expect(warnings).toEqual([expect.stringContaining('to find their servers')]);
 });

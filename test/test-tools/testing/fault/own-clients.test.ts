@@ -95,3 +95,15 @@ it("a Redlock on a manual clock warns about a server whose keys don't follow tha
   await new Redlock([redis], { clock }).using('order', () => {});
   expect(warnings).toEqual([expect.stringContaining(`manual clock, but Redis at ${address}`)]);
 });
+
+it("a Redlock on a manual clock names the one server of its quorum that doesn't follow it", async () => {
+  const [clock, warnings] = [manualClock(), captureWarnings('TIDELOCK_CLOCK')];
+  const clients = [{}, { clock }, { clock }].map((options) => {
+    const redis = new Redis(new Engine(options).ioredis());
+    onTestFinished(() => redis.disconnect());
+    return redis;
+  });
+  await new Redlock(clients, { clock }).using('order', () => {});
+  await Promise.all(clients.map((redis) => redis.ping()));
+  expect(warnings).toEqual([expect.stringContaining('instance-1')]);
+});

@@ -10,6 +10,8 @@ import { Servers } from '../../../../src/test-tools/testing/servers.ts';
 import { connectIoredis, URL } from './clients.ts';
 
 const ENGINE_FAULTS: Readonly<Record<string, (engine: Engine) => unknown>> = {
+  OOM: (engine) => engine.call('CONFIG', 'SET', 'maxmemory', 1),
+  NOREPLICAS: (engine) => engine.call('CONFIG', 'SET', 'min-replicas-to-write', 2),
   'a crash': (engine) => engine.kill(),
   'a stall': (engine) => engine.stall(),
   'CLIENT PAUSE': (engine) => engine.call('CLIENT', 'PAUSE', 3_600_000),
@@ -22,8 +24,6 @@ it.each(
     ...ENGINE_FAULTS,
     'a planned failover': (engine) => engine.failover({ planned: true }),
     'a host that hangs': () => servers.stop(URL, { connect: 'hang' }),
-    OOM: (engine) => engine.call('CONFIG', 'SET', 'maxmemory', 1),
-    NOREPLICAS: (engine) => engine.call('CONFIG', 'SET', 'min-replicas-to-write', 2),
     BUSY: (engine) => void engine.evalAsync('while true do end').catch(() => {}),
     async REPLICAOF(engine) {
       const master = new Engine();
@@ -87,6 +87,14 @@ describe.each(['cluster', 'replicaSet'] as const)('on the nodes of servers.%s', 
     expect(await locks.tryAcquire('n')).toBeDefined();
     const members = [...group.nodes, ...('sentinels' in group ? group.sentinels : [])];
     expect(members.filter(({ isRunning }) => !isRunning)).toEqual([]);
+  });
+
+  it('a reset keeps the settings that cause no fault', async () => {
+    const { own, nodes } = await start();
+    const settings = { maxmemory: 100_000_000, 'min-replicas-to-write': 1, 'busy-reply-threshold': 50 };
+    for (const { engine } of nodes) engine.call('CONFIG', 'SET', ...Object.entries(settings).flat());
+    own.reset();
+    for (const { engine } of nodes) expect(engine.core.config).toMatchObject(settings);
   });
 
   it("a reset doesn't revive a group that is closed", async () => {

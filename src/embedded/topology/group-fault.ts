@@ -1,0 +1,49 @@
+/** Checks the restarts and failovers of a `Cluster` or `ReplicaSet`. Mistakes that tidelock 0.8 accepted only cause a warning. */
+import { checkOptions } from '../../base/option-name.ts';
+import type { Engine } from '../engine/engine.ts';
+import { type EngineFailoverOptions, readFailoverOptions } from '../engine/fault-option.ts';
+
+export function warnOfFaultCall(message: string): void {
+  process.emitWarning(message, { type: 'TidelockWarning', code: 'TIDELOCK_MISSED_FAULT' });
+}
+
+/** Returns the known options, and warns if there are others. */
+export function pickKnownOptions<Options extends object>(
+  options: Options,
+  names: readonly string[],
+  ownerName: string,
+): Options {
+  try {
+    checkOptions(options, names, { ownerName });
+    return options;
+  } catch (error) {
+    warnOfFaultCall((error as Error).message);
+    return Object.fromEntries(names.map((name) => [name, options[name as keyof Options]])) as Options;
+  }
+}
+
+/** Fills in the defaults. @throws TypeError if `planned` is invalid, or combined with `loseLastMs` */
+export function readGroupFailoverOptions(options: EngineFailoverOptions, ownerName: string) {
+  const { planned = false, loseLastMs = 0 } = pickKnownOptions(options, ['planned', 'loseLastMs'], ownerName);
+  return planned === false ? { planned, loseLastMs } : readFailoverOptions({ planned, loseLastMs });
+}
+
+/**
+ * Lets the replicas catch up despite their lag, so that a planned failover loses no write.
+ * @throws Error if one of them can't, or the master is unresponsive
+ */
+export function syncReplicas(master: Engine, replicas: readonly { readonly engine: Engine }[]): void {
+  const { stall, keyspace, executor } = master.core;
+  const links = replicas.map(({ engine }) => engine.core.replication.get()?.localMasterLink);
+  if (
+    !master.isRunning ||
+    stall.isActive ||
+    keyspace.isLoading ||
+    executor.isRunning ||
+    links.some((link) => !link?.isUp)
+  )
+    throw new Error(
+      'a planned failover needs a responsive master that can reach its running replicas: leave out planned',
+    );
+  for (const link of links) link?.skipLag();
+}
