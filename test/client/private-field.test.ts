@@ -43,9 +43,12 @@ it.each<[string, (queue: { length: number }) => unknown]>([
 it.each(['_self', '_commandOptions', '_options'])(
   "locks work whatever node-redis's %s contains",
   async (name) => {
-    const client = await createClient({ socket: { port: await listen() } }).connect();
-    onTestFinished(() => client.destroy());
-    for (const value of ODD_VALUES) await expectLocksToWork(withField(client, name, () => value));
+    const port = await listen();
+    for (const value of ODD_VALUES) {
+      const client = await createClient({ socket: { port } }).connect();
+      onTestFinished(() => client.destroy());
+      await expectLocksToWork(withField(client, name, () => value));
+    }
   },
 );
 
