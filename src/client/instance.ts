@@ -12,6 +12,11 @@ export interface Script {
   readonly source: string;
   /** The SHA1 digest of the source as 40 hex digits, for `EVALSHA`. */
   readonly sha1: string;
+  /**
+   * Whether the first call should use `EVAL` even on a wrapped client.
+   * @internal
+   */
+  readonly startsWithEval?: true;
 }
 
 /** Cancels a subscription. Calling it again has no effect. */

@@ -26,25 +26,23 @@ export type CommandClass = new (
   transformReply(reply: unknown): unknown;
 };
 
+/** Returns a new copy of the library's `evalsha` method, or undefined for clients of other libraries. */
+export function createStockEvalsha(client: object): EvalshaMethod | undefined {
+  return Object.getPrototypeOf(client)?.createBuiltinCommand?.(COMMAND_NAME)?.string;
+}
+
+type EvalshaMethod = (this: object, sha1: string, keyCount: number) => unknown;
+
 /**
  * Finds a client's command class. Clients don't export it, so this captures the command object that the client would
  * send for EVALSHA. Returns undefined for clients of other libraries.
  */
 export function commandClassOf(client: object): CommandClass | undefined {
-  if (!('sendCommand' in client) || !('evalsha' in client) || typeof client.evalsha !== 'function')
-    return undefined;
   let sent: object = {};
   const sendCommand = (command: object) => {
     sent = command;
   };
-  // The client's options are hidden, because auto-pipelining would really send the command.
-  const asking = Object.create(client, { sendCommand: { value: sendCommand }, options: { value: {} } });
-  try {
-    Promise.resolve(client.evalsha.call(asking, '', 0)).catch(() => {});
-  } catch {
-    // A client with `#private` members can't be called through another object.
-    return undefined;
-  }
+  createStockEvalsha(client)?.call({ sendCommand, options: {} }, '', 0);
   const found = sent.constructor as CommandClass | undefined;
   return typeof found?.prototype?.toWritable === 'function' ? found : undefined;
 }

@@ -1,11 +1,17 @@
 /** Sends scripts through ioredis, iovalkey, or any other object with their `eval` and `evalsha` methods. */
 import { SLOT_COUNT } from '../../base/cluster/hash-slot.ts';
 import { currentConnection } from './connection.ts';
-import { type CommandOptions, commandClassOf, evalshaFactoryFor } from './evalsha-command.ts';
+import {
+  type CommandOptions,
+  commandClassOf,
+  createStockEvalsha,
+  evalshaFactoryFor,
+} from './evalsha-command.ts';
 import { hasMethod } from './has-method.ts';
 import { slotOfPrefixedKey } from './key-slot.ts';
 import { BUFFERS_UNSUPPORTED } from './raw.ts';
 import type { Operand, Operands, Transport } from './sender.ts';
+import { isStockMethod } from './stock-method.ts';
 
 interface Options {
   readonly keyPrefix?: string;
@@ -17,7 +23,9 @@ interface Options {
   readonly redisOptions?: Options;
 }
 
-interface Ioredis {
+type ScriptMethodName = `${'eval' | 'evalsha' | 'fcall'}${'' | 'Buffer'}`;
+
+interface Ioredis extends Partial<Record<ScriptMethodName, unknown>> {
   readonly options?: Options;
   /** The addresses of each hash slot's nodes, starting with the master. Only a cluster has this and `connectionPool`. */
   readonly slots?: readonly (readonly string[] | undefined)[];
@@ -38,17 +46,18 @@ const MAX_ROUTING_KEY_ATTEMPTS = 16 * SLOT_COUNT;
 /** @param sharesRequests whether operands are always strings, and the same arrays are sent to several servers */
 export function ioredisTransport(given: object, sharesRequests = false): Transport {
   const client = given as Ioredis;
-  const common: Omit<Transport, 'send'> = {
+  const throughMethods = withResendsOnReconnect({
+    send: createMethodSender(client),
+    isWrapped: () => true,
     connectionFor: ([key]) => currentConnection(findMaster(client, key) ?? client),
     findDecodingOption: () =>
       (client.options?.redisOptions ?? client.options)?.stringNumbers ? 'stringNumbers' : undefined,
-  };
+  });
   const Command = commandClassOf(client);
-  if (
-    Command === undefined ||
-    (client.options?.enableAutoPipelining && !hasMethod(client, 'addBuiltinCommand'))
-  )
-    return withResendsOnReconnect({ ...common, send: createMethodSender(client) });
+  const isWrapped = createWrapperCheck(client);
+  if (Command === undefined || (sharesRequests && isWrapped('EVALSHA'))) return throughMethods;
+  if (client.options?.enableAutoPipelining && !hasMethod(client, 'addBuiltinCommand'))
+    return withResendsOnReconnect({ ...throughMethods, isWrapped });
   const dispatch = createDispatcher(client);
   const createEvalsha = evalshaFactoryFor(Command);
   const optionsFor = ({ wantsBuffers }: Operands): CommandOptions => ({
@@ -57,13 +66,30 @@ export function ioredisTransport(given: object, sharesRequests = false): Transpo
     errorStack: client.options?.showFriendlyErrorStack ? new Error() : undefined,
   });
   return {
-    ...common,
+    ...throughMethods,
+    isWrapped,
     send: (command, target, operands) => {
+      if (isWrapped(command, operands.wantsBuffers)) return throughMethods.send(command, target, operands);
       const { keys, args } = operands;
       const commandArgs = [target, String(keys.length), ...keys, ...args];
       return dispatch(new Command(command.toLowerCase(), commandArgs, optionsFor(operands)), keys[0]);
     },
-    sendCall: (call) => dispatch(createEvalsha(call, client, optionsFor(call), sharesRequests), call.keys[0]),
+    // Locks only check at the start, so that a test's later stub for its own scripts doesn't break them.
+    sendCall: (call) =>
+      !sharesRequests && isWrapped('EVALSHA', call.wantsBuffers)
+        ? throughMethods.sendCall(call)
+        : dispatch(createEvalsha(call, client, optionsFor(call), sharesRequests), call.keys[0]),
+  };
+}
+
+function createWrapperCheck(client: Ioredis): NonNullable<Transport['isWrapped']> {
+  const sample = createStockEvalsha(client);
+  const isReplaced = (method: unknown) => !isStockMethod(method, sample);
+  return (command, wantsBuffers) => {
+    if (command === 'FCALL') return isReplaced(wantsBuffers ? client.fcallBuffer : client.fcall);
+    return wantsBuffers
+      ? isReplaced(client.evalshaBuffer) || isReplaced(client.evalBuffer)
+      : isReplaced(client.evalsha) || isReplaced(client.eval);
   };
 }
 
@@ -82,7 +108,7 @@ export async function callOnIoredis(
 }
 
 /** Assumes that a wrapped or unknown client resends its unanswered commands after a reconnect, as ioredis does. */
-function withResendsOnReconnect(transport: Transport): Transport {
+function withResendsOnReconnect(transport: Transport): Transport & Required<Pick<Transport, 'sendCall'>> {
   return {
     ...transport,
     sendCall: (call) => {
@@ -101,7 +127,8 @@ function createMethodSender(client: object): Transport['send'] {
     const name = command.toLowerCase() + (wantsBuffers ? 'Buffer' : '');
     if (!hasMethod(client, name))
       throw new TypeError(wantsBuffers ? BUFFERS_UNSUPPORTED : `the client has no ${name}() method`);
-    return Promise.resolve(methods[name]?.(target, keys.length, ...keys, ...args));
+    const keyCount = command === 'FCALL' ? String(keys.length) : keys.length;
+    return Promise.resolve(methods[name]?.(target, keyCount, ...keys, ...args));
   };
 }
 

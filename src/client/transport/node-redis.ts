@@ -4,7 +4,8 @@ import { type Connection, currentConnection } from './connection.ts';
 import { hasMethod } from './has-method.ts';
 import { slotOfPrefixedKey } from './key-slot.ts';
 import { BUFFERS_UNSUPPORTED, toRawCommand } from './raw.ts';
-import type { Operand, Transport } from './sender.ts';
+import type { Operand, ScriptCommand, Transport } from './sender.ts';
+import { isStockMethod } from './stock-method.ts';
 
 interface CommandOptions {
   readonly typeMapping?: Readonly<Record<number, unknown>>;
@@ -51,6 +52,7 @@ export function nodeRedisTransport(
   const transport: Transport = {
     send: (...command) => withView(client, (view) => sendOn(view, command)),
     connectionFor: () => currentConnection(root),
+    isWrapped: (command) => isWrapped(client, command),
     findDecodingOption: (wantsBuffers) => findMappingOption(typeMappingOf(client), wantsBuffers),
   };
   if (isCluster(client))
@@ -63,6 +65,13 @@ export function nodeRedisTransport(
   return { ...transport, hidesResends: isSentinel(client) || isSentinelLease(client) };
 }
 
+/** Version 4 replaces every method itself in legacy mode, and its first releases have no `fCall`. */
+function isWrapped(client: NodeRedis, command: ScriptCommand): boolean {
+  if (promiseApiOf(client) !== client) return false;
+  const method = client[METHODS[command]] ?? client.evalSha;
+  return !isStockMethod(method, Object.getPrototypeOf(client)?.EVALSHA);
+}
+
 /**
  * Adapts a pool or a Sentinel client, which picks one of its single clients for each command. Only that client can tell
  * whether it has reconnected: pools never report that, and nor do Sentinel clients up to version 6.0.
@@ -70,7 +79,8 @@ export function nodeRedisTransport(
 function withBorrowing(transport: Transport, owner: NodeRedis, withView: WithView): Transport {
   let typeMapping = typeMappingOf(owner);
   const borrow: NonNullable<Transport['borrow']> = (use) =>
-    withView(owner, (view) => {
+    // A wrapper's methods may be bound to the client, and would then pick another connection.
+    withView(isWrapped(owner, 'EVALSHA') ? (unwrapView(owner) as NodeRedis) : owner, (view) => {
       const lend = (single: NodeRedis) => {
         typeMapping ??= typeMappingOf(single);
         const send: Transport['send'] = (...command) => sendOn(view, command, single);
@@ -79,10 +89,14 @@ function withBorrowing(transport: Transport, owner: NodeRedis, withView: WithVie
       return isPool(owner) ? owner.execute(lend) : (unwrapView(owner) as NodeRedis)._execute(false, lend);
     });
   return {
-    send: transport.send,
+    ...transport,
     connectionFor: () => undefined,
     borrow,
+    get hidesResends() {
+      return !isPool(owner) && isWrapped(owner, 'EVALSHA');
+    },
     sendCall: (call) => {
+      if (isWrapped(owner, 'EVALSHA')) return call.sendThrough(transport);
       let attempts = 0;
       return borrow((borrowed) => {
         call.mayHaveRun ||= attempts++ > 0;

@@ -13,6 +13,7 @@ interface Script {
   readonly name: string;
   readonly source: string;
   readonly sha1: string;
+  readonly startsWithEval?: true;
 }
 
 export type Operand = string | Buffer;
@@ -38,6 +39,11 @@ export interface Transport {
   sendCall?(call: ScriptCall): Promise<unknown>;
   /** Calls `use` with one of the client's connections, and the single client that owns it. Pools have this method. */
   borrow?(use: (transport: Transport, client: object) => Promise<unknown>): Promise<unknown>;
+  /**
+   * Whether the application supplies the method for this command, as a fake, a spy or a wrapper does. That method must
+   * receive the call, and may be the only one that works, so the source isn't sent ahead.
+   */
+  isWrapped?(command: ScriptCommand, wantsBuffers?: boolean): boolean;
   /** Whether the client may resend a command without `ScriptCall.mayHaveRun` showing it. */
   readonly hidesResends?: boolean;
   /** Returns the name of a client option that changes the type of numbers or strings in the reply, if one is set. */
@@ -46,6 +52,8 @@ export interface Transport {
 
 /** Matches the error of a server that only lets this user run scripts that someone else has loaded. */
 const EVAL_FORBIDDEN_PATTERN = /^(?:NOPERM .* run the|ERR unknown command) ['`]eval['`]/i;
+/** The clients whose EVAL has been refused. Each further attempt would cost a call its place, and add to the ACL LOG. */
+const transportsWithoutEval = new WeakSet<Transport>();
 
 /** One call of a script, including its retries. */
 export class ScriptCall implements Operands {
@@ -55,6 +63,7 @@ export class ScriptCall implements Operands {
   readonly wantsBuffers: boolean;
   /** Set by the transport if the client has resent the call after losing a reply. The first attempt may have run. */
   mayHaveRun = false;
+  #transport: Transport | undefined;
   #connection: Connection | undefined;
   #hasSentSource = false;
   #retryCommand: ScriptCommand | undefined;
@@ -68,8 +77,11 @@ export class ScriptCall implements Operands {
 
   /** Sends the call, and retries it once if the server needs the script in its other form. */
   run(transport: Transport): Promise<unknown> {
+    this.#transport = transport;
     return this.#attempt(transport).then(undefined, (error: unknown) => {
       if (!this.#prepareRetry(error)) throw error;
+      if (this.#retryCommand === 'EVALSHA') transportsWithoutEval.add(transport);
+      else transportsWithoutEval.delete(transport);
       return this.run(transport);
     });
   }
@@ -86,7 +98,8 @@ export class ScriptCall implements Operands {
 
   /** Makes one attempt, on the transport's current connection. */
   sendThrough(transport: Transport): Promise<unknown> {
-    return this.chooseCommand(transport.connectionFor(this.keys)) === 'EVAL'
+    const startsWithSha1 = !this.script.startsWithEval && transport.isWrapped?.('EVALSHA', this.wantsBuffers);
+    return this.chooseCommand(startsWithSha1 ? undefined : transport.connectionFor(this.keys)) === 'EVAL'
       ? transport.send('EVAL', this.script.source, this)
       : transport.send('EVALSHA', this.script.sha1, this);
   }
@@ -95,7 +108,8 @@ export class ScriptCall implements Operands {
   chooseCommand(connection: Connection | undefined): ScriptCommand {
     this.#forgetSource();
     const isFirst = connection !== undefined && markSent(connection, this.script.sha1);
-    const command = this.#retryCommand ?? (isFirst ? 'EVAL' : 'EVALSHA');
+    const needsSource = isFirst && !(this.#transport && transportsWithoutEval.has(this.#transport));
+    const command = this.#retryCommand ?? (needsSource ? 'EVAL' : 'EVALSHA');
     this.#connection = connection;
     this.#hasSentSource = command === 'EVAL';
     return command;
@@ -103,7 +117,7 @@ export class ScriptCall implements Operands {
 
   #attempt(transport: Transport): Promise<unknown> {
     try {
-      return transport.sendCall?.(this) ?? this.sendThrough(transport);
+      return Promise.resolve(transport.sendCall?.(this) ?? this.sendThrough(transport));
     } catch (error) {
       return Promise.reject(error);
     }

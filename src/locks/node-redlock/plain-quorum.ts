@@ -17,6 +17,7 @@ import {
   type Request,
   releaseRequest,
 } from '../redlock/core/request.ts';
+import { loadScripts, type Scripts } from '../redlock/core/script.ts';
 import { worldOfClients } from '../redlock/engine-synced-clock.ts';
 import type { Verdict } from '../redlock/failure/error.ts';
 import { type Release, releaseClaim } from '../redlock/hold/release.ts';
@@ -94,6 +95,7 @@ export class PlainQuorum {
       {
         failsFast: false,
         keyPrefix: this.#keyPrefix,
+        scripts: withUrgentReleases(loadScripts()),
         ...safeguardOverrides,
       },
       { naming: 'plain', database: db },
@@ -332,6 +334,16 @@ function withDatabaseVotes(instances: readonly Instance[], databases: readonly n
     const { subscribe: _, ...polling } = instance;
     return { ...polling, name: `${instance.name}/${databases[index]}` };
   });
+}
+
+/** A process may quit its client straight after a release, even if that is the first to need its script. */
+function withUrgentReleases(scripts: Scripts): Scripts {
+  const { release, unlock } = scripts;
+  return {
+    ...scripts,
+    release: { ...release, startsWithEval: true },
+    unlock: { ...unlock, startsWithEval: true },
+  };
 }
 
 function databaseOf({ options }: Client): number {

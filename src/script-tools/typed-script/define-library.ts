@@ -169,7 +169,9 @@ function createLibraryFunction<Args extends readonly unknown[], Reply>(
     let loadError: unknown;
     for (let loads = 0; ; loads++) {
       try {
-        const reply = await (transport.borrow?.(callOn) ?? callOn(transport, client));
+        const reply = transport.isWrapped?.('FCALL', wantsBuffers)
+          ? await transport.send('FCALL', name, operands)
+          : await (transport.borrow?.(callOn) ?? callOn(transport, client));
         return toTypedReply(client, reply, wantsBuffers);
       } catch (error) {
         if (!isMissingFunction(error)) throw withSourcePositions(error, files);

@@ -48,7 +48,16 @@ describe.each(['ioredis', 'node-redis'])('with %s', (library) => {
     engine.call('ACL', 'SETUSER', 'default', '-eval');
     expect(await append(client, 'k')).toBe(1);
     expect(await appendInOrder()).toBe('x>');
-    await expect(define('return 1')(client, 'k')).rejects.toThrow('NOSCRIPT');
+    await expect(define('return 1')(client, 'k')).rejects.toThrow(/NOPERM .* 'eval'/);
+  });
+
+  it('once EVAL has been refused, the first calls of other scripts keep their place', async () => {
+    const { engine, client, appendInOrder } = await open();
+    const other = define('return 1');
+    for (const { source } of [other, append]) engine.call('SCRIPT', 'LOAD', source);
+    engine.call('ACL', 'SETUSER', 'default', '-eval');
+    await other(client, 'k');
+    expect(await appendInOrder()).toBe('x>');
   });
 
   it('a script that fails is not repeated', async () => {

@@ -1,0 +1,16 @@
+/** Tells a client library's own command methods from an application's fakes, spies and wrappers. */
+
+const stockMethods = new WeakSet<object>();
+
+/**
+ * The libraries generate their command methods from one function, so those all have the same source. A comparison with
+ * the prototype's method would miss a spy on the prototype.
+ * @param sample another method that the library has generated
+ */
+export function isStockMethod(method: unknown, sample: unknown): boolean {
+  if (stockMethods.has(method as object)) return true;
+  if (typeof method !== 'function' || typeof sample !== 'function') return false;
+  const isStock = Function.prototype.toString.call(method) === Function.prototype.toString.call(sample);
+  if (isStock) stockMethods.add(method);
+  return isStock;
+}

@@ -1,0 +1,105 @@
+/** Fakes, spies and wrappers receive every call through `evalsha`, as they did in version 0.8. */
+import { Redis } from 'ioredis';
+import { createClient, createClientPool } from 'redis';
+import { expect, it, onTestFinished, vi } from 'vitest';
+import { toInstance } from '../../../src/client/to-instance.ts';
+import { Engine } from '../../../src/index.ts';
+import DropIn from '../../../src/node-redlock.ts';
+import { defineLibrary, defineScript } from '../../../src/scripts.ts';
+
+const SOURCE = "return redis.call('INCR', KEYS[1])";
+const count = defineScript({ name: 'count.lua', source: SOURCE, keys: 1 });
+const countFunction = defineLibrary({
+  name: 'a.lua',
+  source: `#!lua name=a\nredis.register_function('count', function(KEYS) ${SOURCE} end)`,
+}).defineFunction({ name: 'count', keys: 1 });
+
+async function open() {
+  const engine = new Engine();
+  const { port = 0 } = await engine.listen();
+  const redis = new Redis(port, { lazyConnect: true });
+  onTestFinished(async () => {
+    redis.disconnect();
+    await engine.close();
+  });
+  return { engine, port, redis };
+}
+
+const withBoundMethods = <Client extends object>(client: Client): Client =>
+  new Proxy(client, {
+    get(target, key) {
+      const member: unknown = Reflect.get(target, key);
+      return typeof member === 'function' ? member.bind(target) : member;
+    },
+  });
+
+it('a fake only has to answer EVALSHA', async () => {
+  expect(await count({ evalsha: async () => 7, eval: vi.fn() }, 'k')).toBe(7);
+  expect(await count({ evalSha: async () => 7, eval: vi.fn() }, 'k')).toBe(7);
+});
+
+it('stubs on ioredis receive exactly the calls, and the client stays disconnected', async () => {
+  const { redis } = await open();
+  const evalsha = vi.spyOn(redis, 'evalsha').mockResolvedValueOnce(7);
+  const fcall = vi.spyOn(redis, 'fcall').mockResolvedValueOnce(8);
+  expect([await count(redis, 'k'), await countFunction(redis, 'k')]).toEqual([7, 8]);
+  expect(evalsha.mock.calls).toEqual([[count.sha1, 1, 'k']]);
+  expect(fcall.mock.calls).toEqual([['count', '1', 'k']]);
+  expect(redis.status).toBe('wait');
+});
+
+it.each(['client', 'prototype'])('a stub on the %s can be added and removed between calls', async (place) => {
+  const { engine, redis } = await open();
+  await count(redis, 'k');
+  const stub = vi.spyOn(place === 'client' ? redis : Redis.prototype, 'evalsha');
+  stub.mockRejectedValue(new Error('down'));
+  await expect(count(redis, 'k').finally(() => stub.mockRestore())).rejects.toThrow('down');
+  const other = defineScript({ name: 'other.lua', source: `${SOURCE} + 1`, keys: 1 });
+  await Promise.all([other(redis, 'k'), redis.append('k', '0')]);
+  expect(engine.call('GET', 'k')).toBe('20');
+});
+
+it.each([
+  ['client', () => createClient()],
+  ['pool', () => createClientPool()],
+])("stubs on a node-redis %s work although it isn't connected", async (_, create) => {
+  const client = Object.assign(create(), { evalSha: async () => 7, fCall: async () => 8 });
+  expect([await count(client, 'k'), await countFunction(client, 'k')]).toEqual([7, 8]);
+});
+
+it('a wrapper can rewrite the keys', async () => {
+  const { engine, redis } = await open();
+  for (const name of ['eval', 'evalsha'])
+    Reflect.set(redis, name, function (this: Redis, script: string, keyCount: number, key: string) {
+      return Reflect.get(Redis.prototype, name).call(this, script, keyCount, `tenant:${key}`);
+    });
+  expect([await count(redis, 'k'), await count(redis, 'k')]).toEqual([1, 2]);
+  expect(engine.call('KEYS', '*')).toEqual(['tenant:k']);
+});
+
+it('a call through a proxy of a pool takes only one connection', async () => {
+  const { port } = await open();
+  const pool = createClientPool({ socket: { port } }, { maximum: 1, acquireTimeout: 500 });
+  onTestFinished(() => pool.destroy());
+  await pool.connect();
+  const proxy = withBoundMethods(pool);
+  expect([await count(proxy, 'k'), await countFunction(proxy, 'k')]).toEqual([1, 2]);
+  const wait = { timeoutMs: 1_000, signal: new AbortController().signal };
+  // This server has no AOF, but the script runs before WAITAOF fails.
+  await expect(toInstance(proxy, 'one').evaluateOnDisk?.(count, ['k'], [], wait)).rejects.toThrow('WAITAOF');
+});
+
+it('an ioredis pipeline in place of the client queues the call', async () => {
+  const { engine, redis } = await open();
+  engine.call('SCRIPT', 'LOAD', SOURCE);
+  const pipeline = redis.pipeline();
+  await count(pipeline as never, 'k');
+  expect(await pipeline.exec()).toEqual([[null, 1]]);
+});
+
+it('the drop-in releases a lock if a wrapped client quits straight after', async () => {
+  const { engine, redis } = await open();
+  const lock = await new DropIn([withBoundMethods(redis)], { restart: 'nothing' }).acquire(['k'], 60_000);
+  await Promise.all([lock.release(), redis.quit()]);
+  expect(engine.call('EXISTS', 'k')).toBe(0);
+});
