@@ -35,6 +35,7 @@ class ConnectionWatch {
   readonly reconnectListeners = new WeakListeners();
   readonly endListeners = new WeakListeners();
   readonly lastSeenRestartRecords: NonNullable<Instance['lastSeenRestartRecords']> = new Map();
+  readonly #watchedClients = new WeakSet<Emitter>();
   #replicaReconnectAtMs = Number.NEGATIVE_INFINITY;
   #isDisconnected = false;
   #clock: { monotonicMs(): number } | undefined;
@@ -76,6 +77,13 @@ class ConnectionWatch {
       this.lastError = undefined;
     });
     for (const event of END_EVENTS) client.on(event, () => this.endListeners.callAll());
+    this.watchReconnects(client);
+  }
+
+  /** Also accepts the single clients inside a node-redis pool or Sentinel client, which doesn't forward their reconnects. */
+  watchReconnects(client: Emitter): void {
+    if (this.#watchedClients.has(client)) return;
+    this.#watchedClients.add(client);
     for (const event of DISCONNECT_EVENTS)
       client.on(event, () => {
         if (!this.#isDisconnected) this.noteDisconnect();

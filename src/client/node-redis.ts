@@ -166,7 +166,15 @@ function plainInstance(client: PlainClient, name: string, unwritten: UnwrittenRe
 }
 
 function withdrawableTransport(client: NodeRedisClient, unwritten: UnwrittenRequests): Transport {
-  return nodeRedisTransport(client, (each, send) => unwritten.send(each, send));
+  return nodeRedisTransport(client, {
+    withView: (each, send) => unwritten.send(each, send),
+    onBorrow: createReconnectWatcher(client),
+  });
+}
+
+/** A holder must reclaim its locks as soon as a restarted server is back, before a new process can take them. */
+function createReconnectWatcher(owner: NodeRedisClient): (single: object) => void {
+  return (single) => connectionWatchOf(owner).watchReconnects(single as PlainClient);
 }
 
 function createWithdrawableSend(client: PlainClient, unwritten: UnwrittenRequests): Send {
@@ -236,7 +244,7 @@ function clusterInstance(cluster: Cluster, name: string, unwritten: UnwrittenReq
 
 /** Sends a script and its WAITAOF on one of the connections of a pool or a Sentinel client. */
 function borrowingDiskMethodOf(owner: NodeRedisClient): Pick<Instance, 'evaluateOnDisk'> {
-  const { borrow } = nodeRedisTransport(owner);
+  const { borrow } = nodeRedisTransport(owner, { onBorrow: createReconnectWatcher(owner) });
   if (borrow === undefined) return {};
   const methodsByClient = new WeakMap<object, EvaluateOnDisk>();
   return {

@@ -43,10 +43,14 @@ const METHODS = { EVAL: 'eval', EVALSHA: 'evalSha', FCALL: 'fCall' } as const;
 const [BULK, STATUS, INTEGER] = [36, 43, 58];
 const BUFFER_MAPPING = { [BULK]: Buffer, [STATUS]: Buffer };
 
-export function nodeRedisTransport(
-  given: object,
-  withView: WithView = (client, send) => send(client),
-): Transport {
+interface Hooks {
+  readonly withView?: WithView;
+  /** Receives the single client that a pool or a Sentinel client has picked for a call. */
+  readonly onBorrow?: (single: object) => void;
+}
+
+export function nodeRedisTransport(given: object, hooks: Hooks = {}): Transport {
+  const { withView = (each, send) => send(each), onBorrow = () => {} } = hooks;
   const client = given as NodeRedis;
   const root = unwrapView(client);
   const transport: Transport = {
@@ -61,7 +65,8 @@ export function nodeRedisTransport(
       connectionFor: ([key]) => findNodeConnection(client, key) ?? currentConnection(root),
     };
   if (isVersion4(client)) return transport;
-  if (isPool(client) || hasMethod(root, '_execute')) return withBorrowing(transport, client, withView);
+  if (isPool(client) || hasMethod(root, '_execute'))
+    return withBorrowing(transport, client, { withView, onBorrow });
   return { ...transport, hidesResends: isSentinel(client) || isSentinelLease(client) };
 }
 
@@ -74,14 +79,19 @@ function isWrapped(client: NodeRedis, command: ScriptCommand): boolean {
 
 /**
  * Adapts a pool or a Sentinel client, which picks one of its single clients for each command. Only that client can tell
- * whether it has reconnected: pools never report that, and nor do Sentinel clients up to version 6.0.
+ * whether it has reconnected.
  */
-function withBorrowing(transport: Transport, owner: NodeRedis, withView: WithView): Transport {
+function withBorrowing(
+  transport: Transport,
+  owner: NodeRedis,
+  { withView, onBorrow }: Required<Hooks>,
+): Transport {
   let typeMapping = typeMappingOf(owner);
   const borrow: NonNullable<Transport['borrow']> = (use) =>
     // A wrapper's methods may be bound to the client, and would then pick another connection.
     withView(isWrapped(owner, 'EVALSHA') ? (unwrapView(owner) as NodeRedis) : owner, (view) => {
       const lend = (single: NodeRedis) => {
+        onBorrow(unwrapView(single));
         typeMapping ??= typeMappingOf(single);
         const send: Transport['send'] = (...command) => sendOn(view, command, single);
         return use({ send, connectionFor: () => currentConnection(unwrapView(single)) }, single);
