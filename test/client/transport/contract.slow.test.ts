@@ -116,12 +116,16 @@ function testOrder(row: ClientRow, prepare: (typeof CALLERS)[string]): void {
     const append = await prepare(client);
     await expectOrder(client, append);
     await forgetCode(row);
-    await callServers(row, 'CLIENT', 'KILL', 'TYPE', 'normal');
-    // While some clients reconnect, they reorder ordinary commands too.
-    await vi.waitFor(() => expectOrder(client, (key) => promiseApiOf(client).append(key, 'x')), {
-      timeout: 20_000,
-      interval: 10,
-    });
+    // One at a time, because iovalkey 0.2 throws an uncaught error if it auto-pipelines a command while it has no nodes.
+    for (const server of row.isCluster ? masters : [single]) {
+      await server.call('CLIENT', 'KILL', 'TYPE', 'normal');
+      // While some clients reconnect, they reorder ordinary commands too. APPEND can't show that, because the clusters of
+      // node-redis 5.0 to 6.0 send it to any node.
+      await vi.waitFor(() => expectOrder(client, (key) => promiseApiOf(client).set(key, '<x')), {
+        timeout: 20_000,
+        interval: 10,
+      });
+    }
     await expectOrder(client, append);
   });
 
