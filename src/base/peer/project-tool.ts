@@ -5,6 +5,7 @@
  */
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
+import { runInThisContext } from 'node:vm';
 import { tryOrUndefined } from '../error.ts';
 import { checkPeerVersion, isAtLeast, type PeerRequirement } from './peer-version.ts';
 
@@ -47,8 +48,19 @@ function resolveTool(name: string, importer: string): InstalledTool | undefined 
   return tryOrUndefined(() => {
     const require = createRequire(importer);
     const { version } = require(`${name}/package.json`) as { readonly version: string };
-    return { version, load: () => require(name) };
+    return { version, load: () => loadTool(name, importer) };
   });
+}
+
+/** Jest's `require` rejects a package that is only an ES module, such as fast-check 5. Node's own can load it. */
+function loadTool(name: string, importer: string): unknown {
+  try {
+    return createRequire(importer)(name);
+  } catch (error) {
+    const nodeModule = (runInThisContext('process') as typeof process).getBuiltinModule?.('node:module');
+    if (nodeModule === undefined || nodeModule.createRequire === createRequire) throw error;
+    return nodeModule.createRequire(importer)(name);
+  }
 }
 
 /** Returns the package.json of each workspace, or nothing without Plug'n'Play. */

@@ -3,9 +3,9 @@ import { fileURLToPath } from 'node:url';
 
 export const STACK_FRAME_PATTERN =
   /^\s*at (?:async )?(?:.*? \()?((?:file:\/\/|[A-Za-z]:)?[\\/].*?)(\?[^:]*)?:(\d+):(\d+)\)?$/;
-/** The directory with tidelock's own code. */
+/** The directory with tidelock's own code. A CommonJS bundle has no `import.meta.url`. */
 const TIDELOCK_DIRECTORY = /^.*[\\/](?:src(?=[\\/]test-tools[\\/]simulation[\\/])|dist)[\\/]/.exec(
-  toPath(import.meta.url),
+  toPath(import.meta.url ?? ''),
 )?.[0];
 
 /**

@@ -7,6 +7,7 @@ const engine = new Engine();
 const locks = new Redlock([engine]);
 const held = await Promise.all(Array.from({ length: 1_000 }, () => locks.acquire('api', { permits: 1_000 })));
 console.log(new Set(held.map(({ slot }) => slot)).size); // 1000
+console.log(await locks.tryAcquire('api', { permits: 1_000 })); // undefined
 await locks.close();
 
 const redis = new Redis(engine.ioredis()).on('error', () => {});
@@ -15,4 +16,5 @@ console.log(await redis.incrby('balance', 10)); // 20
 
 await engine.failover({ planned: true });
 console.log(await redis.incr('balance').catch((error: Error) => error.message.split(' ')[0])); // READONLY
+console.log(await redis.get('balance')); // 20
 redis.disconnect();
