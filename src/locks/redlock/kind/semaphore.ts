@@ -26,6 +26,8 @@ import type { LockKind } from './lock-kind.ts';
 
 /** How many times in a row a caller asks again without a pause, even if its `waitMs` has passed. */
 const MAX_IMMEDIATE_RETRIES = 8;
+/** A line with more callers than this is unlikely to have been served by the time that the next bid arrives. */
+const LONG_LINE = 16;
 
 export class SemaphoreKind implements LockKind, LineMember {
   readonly channels = [];
@@ -53,6 +55,10 @@ export class SemaphoreKind implements LockKind, LineMember {
     this.#waits = caller.options.waitMs > 0;
     this.#queue.addUser(this);
     if (this.#waits) this.#queue.line.add(this);
+  }
+
+  get isQueued(): boolean {
+    return this.#bid?.isQueued === true;
   }
 
   awaitTurn(): boolean {
@@ -158,11 +164,11 @@ export class SemaphoreKind implements LockKind, LineMember {
   }
 
   #chooseSlots(): readonly number[] {
-    const { slots } = this.#queue;
+    const { slots, line } = this.#queue;
     const last = this.#bid?.vote?.kind === 'granted' ? this.#bid.params.slots[0] : undefined;
-    return last !== undefined && !slots.isDisputed(last)
-      ? [last]
-      : slots.choose(this.#bid?.isQueued === true);
+    if (last !== undefined && !slots.isDisputed(last)) return [last];
+    const isBehindMany = line.first?.isQueued === true && line.length > LONG_LINE;
+    return slots.choose(this.isQueued || (this.#waits && isBehindMany));
   }
 
   /** @param takenOver the offer that the bid has claimed */
@@ -215,7 +221,7 @@ export class SemaphoreKind implements LockKind, LineMember {
 
   async #wait(): Promise<void> {
     const { caller, wakeFlag } = this;
-    if (this.#hasAsked && !this.#bid?.isQueued) {
+    if (this.#hasAsked && !this.isQueued) {
       this.#queue.line.setWindow(1);
       return areClientsReconnecting(caller.context)
         ? caller.awaitReconnect()

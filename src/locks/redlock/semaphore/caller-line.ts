@@ -11,6 +11,8 @@ import type { WakeFlag } from '../wait/sleep.ts';
 export interface LineMember {
   readonly caller: Caller;
   readonly wakeFlag: WakeFlag;
+  /** Whether the member is waiting in the queue in Redis. */
+  readonly isQueued: boolean;
   /** Called when the member has become the oldest one. */
   onFirst(): void;
 }
@@ -31,6 +33,10 @@ export class CallerLine {
 
   get first(): LineMember | undefined {
     return this.#front[0];
+  }
+
+  get length(): number {
+    return this.#front.length + this.#rest.size;
   }
 
   /** Whether the members have to take turns, because they can't wait in Redis. */

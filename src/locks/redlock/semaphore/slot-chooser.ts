@@ -42,11 +42,11 @@ export class SlotChooser {
   /**
    * Returns the permit to claim, and its alternatives. Unless one is known to be free, consecutive bids claim consecutive
    * permits. The alternatives are spread evenly in the other direction, so that they rarely take what the next bids claim.
-   * @param isRenewal whether the bid only renews a place in the queue, and so needs no alternatives
+   * @param expectsToQueue whether no permit is likely to be free, so that alternatives would only cost time
    */
-  choose(isRenewal: boolean): readonly number[] {
+  choose(expectsToQueue: boolean): readonly number[] {
     const permits = this.#permits;
-    const count = isRenewal ? 1 : Math.min(permits, PERMITS_PER_BID);
+    const count = expectsToQueue ? 1 : Math.min(permits, PERMITS_PER_BID);
     const slots = new Set(this.#free.splice(Math.floor(this.#world.random() * this.#free.length), 1));
     const first = this.#next++;
     for (let i = 0; slots.size < count; i++)
