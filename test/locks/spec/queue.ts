@@ -77,7 +77,10 @@ export function handOver(server: Server, resource: Resource, terms: HandOverTerm
     const [waitedMs, wantsPermit] = [Math.max(0, nowMs - queuedAtMs), mark === '+' || mark === '?'];
     const tell = (text: string) => void publish(server, wantsPermit ? queueOwner : resource, client, text);
     const remove = () => waiters.splice(waiters.indexOf(waiter), 1);
-    if (waitedMs >= SILENCE_MS || (isUnheard(server, client) && mark !== '*' && (mark !== '?' || waitedMs >= SUBSCRIBING_MS))) {
+    if (
+      waitedMs >= SILENCE_MS ||
+      (isUnheard(server, client) && mark !== '*' && (mark !== '?' || waitedMs >= SUBSCRIBING_MS))
+    ) {
       remove();
       tell('try');
       continue;

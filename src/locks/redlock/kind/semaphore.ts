@@ -107,6 +107,7 @@ export class SemaphoreKind implements LockKind, LineMember {
   async awaitRetry(): Promise<boolean> {
     const { caller } = this;
     const mayRetryAtOnce = this.#hasAsked && (await this.#mayRetryAtOnce(this.#bid!));
+    caller.cancellation.throwIfCancelled();
     if (mayRetryAtOnce && this.#immediateRetries++ < MAX_IMMEDIATE_RETRIES) return true;
     if (caller.remainingWaitMs() > 0) {
       await (mayRetryAtOnce ? caller.pause({ waker: undefined }) : this.#wait());

@@ -167,7 +167,7 @@ describe.each([1, 3])('on %i servers', (servers) => {
       expect(served).toEqual(['younger']);
     });
 
-    it('takes the permit before it has spent more than a quarter of its TTL waiting', async () => {
+    it('takes the permit long before its TTL has run out', async () => {
       const { trueClock, served, result } = await overtake({ ttlMs: 400 });
       const { value } = await advanceUntilSettled(trueClock, result, 10);
       expect(served).toEqual(['younger']);

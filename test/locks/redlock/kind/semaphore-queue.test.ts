@@ -323,3 +323,16 @@ it.each([0, 1, 2])(
     });
   },
 );
+
+it('tryAcquire rejects if its signal aborts while it looks for a free permit', async () => {
+  const { node, pod } = serviceFixture();
+  const [locks, caller] = [pod(), new AbortController()];
+  await Promise.all(Array.from({ length: 20 }, () => locks.acquire('api', { permits: 20 })));
+  node.linkBehaviour = (script) => {
+    if (script === 'sweep') caller.abort('no longer needed');
+    return {};
+  };
+  await expect(locks.tryAcquire('api', { permits: 20, signal: caller.signal })).rejects.toBe(
+    'no longer needed',
+  );
+});

@@ -90,7 +90,7 @@ describe.each([1, 3])('on %i servers', (servers) => {
     },
   );
 
-  it('callers that arrive together for too few permits are served in order, and only the first keeps asking', async () => {
+  it('callers that arrive together for too few permits are served in order, with few requests', async () => {
     const { trueClock, locks, pause, countRoundTrips } = await distantService(servers);
     const order: number[] = [];
     const work = (i: number) => () => {

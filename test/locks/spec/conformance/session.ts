@@ -10,7 +10,15 @@ import type { Entry, Host as ScriptHost, ScriptOutcome } from '../../model/machi
 import { check, type Knowledge } from '../restart.ts';
 import { type Client, type Host, type Reply, run, type State } from '../state.ts';
 import { encodeKnowledge } from './check.ts';
-import { encodeHost, encodeState, inboxOf, keysOf, lineKeysOf, RECORD, withoutEmptyFields } from './encode.ts';
+import {
+  encodeHost,
+  encodeState,
+  inboxOf,
+  keysOf,
+  lineKeysOf,
+  RECORD,
+  withoutEmptyFields,
+} from './encode.ts';
 import type { DrawnRequest } from './request.ts';
 
 export interface Call {
@@ -148,7 +156,11 @@ export class Session {
 
   #channelOf(resource: string, to: string | undefined): string {
     const keys = keysOf(resource, this.isPlain);
-    return to === 'line' ? lineKeysOf(resource).queueKey : to === undefined ? keys.channel : inboxOf(keys, to);
+    return to === 'line'
+      ? lineKeysOf(resource).queueKey
+      : to === undefined
+        ? keys.channel
+        : inboxOf(keys, to);
   }
 }
 
