@@ -218,7 +218,7 @@ function queueingRequest(
 export interface PermitTerms extends QueuePosition {
   /** The permits that the server may offer if the claimed one is taken. */
   readonly alternatives: readonly ResourceKeys[];
-  /** What a release may give the request if it is refused. With `nothing`, it doesn't join the queue. */
+  /** The kind of hand-over that a refused request waits for. With `nothing`, it doesn't join the queue. */
   readonly waitsFor: 'grant' | 'reservation' | 'nothing';
 }
 

@@ -239,9 +239,9 @@ export class SemaphoreKind implements LockKind, LineMember {
    * about to give up, so permits that were sent back would never be used.
    */
   async #awaitLastOffer(): Promise<boolean> {
-    if (this.#offers.length === 0 && this.#bid?.isQueued && !areClientsClosed(this.caller.context)) {
+    if (this.#offers.length === 0 && this.isQueued && !areClientsClosed(this.caller.context)) {
       this.wakeFlag.clear();
-      this.#bid.leaveQueue(this.wakeFlag.set);
+      this.#bid?.leaveQueue(this.wakeFlag.set);
       await this.caller.sleep(this.#timeoutMs, this.wakeFlag);
     }
     return this.#offers.length > 0;
