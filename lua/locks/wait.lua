@@ -8,15 +8,40 @@
 --             client, which begins with `*` if it gathers; and the value whose locks this request takes over, which is that
 --             of the client's previous request, or of its reservations
 -- Returns     a line for each request, as acquire.lua. `held` is followed by `unqueued` if the holder is tidelock 0.1 or the
---             redlock package, whose releases ignore the queue, and by `unheard` if the client isn't subscribed here
+--             redlock package, whose releases ignore the queue, and by `unheard` if the client isn't subscribed here.
+--             A request that leaves gets `released`, and the number of entries removed
 --- @include "part/record"
 if not is_checked then
   return 'unchecked'
 end
 --- @include "part/refusal"
 --- @include "part/grant"
---- @include "part/channel"
---- @include "part/waiters"
+--- @include "part/inbox"
+
+-- A lock's queue is a sorted set of `client ttl_ms queued_at_ms value`, scored by ticket. Clients choose their tickets,
+-- so that all servers of a quorum agree on the order. Waiters repeat their requests every second.
+local QUEUE_TTL_MS = 3000
+
+local function enqueue(queue, ticket, client, ttl_ms, value)
+  redis.call('ZADD', queue, ticket, string.format('%s %s %.0f %s', client, ttl_ms, now_ms(), value))
+  redis.call('PEXPIRE', queue, QUEUE_TTL_MS)
+end
+
+-- Returns the number of entries removed.
+local function leave(queue, ticket, client)
+  local count = 0
+  for _, entry in ipairs(redis.call('ZRANGEBYSCORE', queue, ticket, ticket)) do
+    if string.match(entry, '^%S+') == client then
+      count = count + redis.call('ZREM', queue, entry)
+    end
+  end
+  return count
+end
+
+-- Returns whether this server knows that a channel has no subscriber.
+local function is_unheard(channel)
+  return redis.pcall('PUBSUB', 'NUMSUB', channel)[2] == 0 and (redis.pcall('PUBSUB', 'SHARDNUMSUB', channel)[2] or 0) == 0
+end
 
 -- Reserves the resources up to the first that is taken, and returns the queue of that one.
 local function reserve(first, count, reservation)
@@ -32,12 +57,12 @@ end
 local refused = refusal()
 
 local function wait(first, count, value, ttl_ms, least, ticket, client, replaced)
-  local last = first + 3 * count - 1
+  local last, left = first + 3 * count - 1, 0
   for i = 1, count do
-    leave(KEYS[last + i], ticket, client)
+    left = left + leave(KEYS[last + i], ticket, client)
   end
   if ttl_ms == '0' then
-    return 'released'
+    return 'released ' .. left
   end
   local answer = refused or grant(first, last, value, ttl_ms, tonumber(least), replaced)
   if not string.find(answer, '^held') then
@@ -52,7 +77,7 @@ local function wait(first, count, value, ttl_ms, least, ticket, client, replaced
   if type(holder) == 'string' and not string.find(holder, '@', 1, true) then
     answer = answer .. ' unqueued'
   end
-  return is_unheard(channel_of(KEYS[first], KEYS[last + 1]) .. ':to:' .. client) and answer .. ' unheard' or answer
+  return is_unheard(inbox_of(KEYS[first], KEYS[last + 1], client)) and answer .. ' unheard' or answer
 end
 
 local answers, key = {}, 3

@@ -1,17 +1,15 @@
 -- Passes a lock that has just been released to the first waiter in its queue (spec: handOver). Only that waiter is told,
--- on the channel `<channel>:to:<client>`:
+-- in its inbox:
 --   value token waited_ms   the lock is granted
 --   try                     ask for the lock now
 --   later                   ask for it after other waiters have had their chance
--- A semaphore's waiter (permit.lua) has one channel for all permits, `<queue>:to:<client>`. Its grant ends with the number
--- of the permit, and is also sent for a reservation, with the token 0.
+-- The grant of a permit ends with its number, and is also sent for a reservation, with the token 0.
 --- @include "clock"
+--- @include "inbox"
 
 -- Waiters repeat their requests every second, so one that has been silent for this long is frozen or cut off.
 local STALE_MS = 3000
 local RESERVED_MS = 1000
--- A semaphore's first waiter in a process joins the queue before it subscribes, and has this long to do so.
-local SUBSCRIBING_MS = 250
 local MAX_SKIPPED = 128
 
 -- Returns the subscriber counts of two channels, or nil if this user may not call PUBSUB.
@@ -38,21 +36,20 @@ local function reserve(lock, value)
 end
 
 -- Returns whether a waiter has been told that the lock is its own. `grant_to(value, ttl_ms)` may store the lock and return
--- its token. If it doesn't, the lock is reserved. With `before_ticket`, only older waiters are served.
-local function hand_over(lock, queue, last_token, grant_to, before_ticket)
+-- its token. If it doesn't, the lock is reserved.
+local function hand_over(lock, queue, last_token, grant_to)
   local broadcast, passed = channel_of(lock, queue), 0
   for _ = 1, MAX_SKIPPED do
-    local entry = redis.call('ZRANGEBYSCORE', queue, '-inf', '(' .. (before_ticket or 'inf'), 'LIMIT', passed, 1)[1]
+    local entry = redis.call('ZRANGE', queue, passed, passed)[1]
     if not entry then
       return false
     end
-    local mark, client, ttl_ms, queued_ms, value = string.match(entry, '^([*+?]?)(%S+) (%d+) (%d+) (%S+)$')
-    local slot = (mark == '+' or mark == '?') and slot_of(lock, queue)
-    local channel = slot and queue .. ':to:' .. client or broadcast .. ':to:' .. mark .. client
+    local mark, client, ttl_ms, queued_ms, value = string.match(entry, '^([*+]?)(%S+) (%d+) (%d+) (%S+)$')
+    local slot = mark == '+' and slot_of(lock, queue)
+    local channel = inbox_of(lock, queue, mark .. client)
     local waited_ms = math.max(0, now_ms() - queued_ms)
     local listening, unqueued = subscribers(channel, broadcast)
-    local needs_inbox = mark ~= '*' and (mark ~= '?' or waited_ms >= SUBSCRIBING_MS)
-    if waited_ms >= STALE_MS or (listening == 0 and needs_inbox) then
+    if waited_ms >= STALE_MS or (listening == 0 and mark ~= '*') then
       -- This waiter loses its place. It is still told, because a server behind a proxy may not see a subscriber that exists.
       tell(channel, 'try')
       redis.call('ZREM', queue, entry)

@@ -32,8 +32,7 @@ export async function acquire(caller: Caller, kind: LockKind, lost?: RoundRunner
       if (won === undefined) {
         const mayRetry = await kind.awaitRetry();
         won = kind.takeHandedOverLock();
-        if (won !== undefined) caller.recordRound(won);
-        else if (!mayRetry) throw caller.createError(await kind.findBlocker());
+        if (won === undefined && !mayRetry) throw caller.createError(await kind.findBlocker());
       }
       acquired = won && kind.accept ? await kind.accept(won) : won;
     }

@@ -12,9 +12,9 @@ import { RetryingKind, type RetryPolicy } from './kind/retrying.ts';
 import { SemaphoreKind } from './kind/semaphore.ts';
 import { type LockOptions, normalizeResources, resolveLockOptions } from './quorum/option.ts';
 import type { QuorumContext } from './quorum/quorum-context.ts';
-import type { Semaphores } from './semaphore/semaphores.ts';
 import type { Caller, CallerParams } from './wait/caller.ts';
 import type { Turn } from './wait/local-queue.ts';
+import { mutexQueueOf } from './wait/queue-entry.ts';
 
 export interface LockRequest extends CallerParams {
   /** Whether a taken lock is not an error, as for `tryAcquire`. */
@@ -58,17 +58,18 @@ export function isPlainMutex({ options, keys }: LockRequest): boolean {
 export function createLockKind(
   caller: Caller,
   { keys, options, retryPolicy, transferTicket }: LockRequest,
-  { semaphores, turn }: { readonly semaphores: Semaphores; readonly turn: Turn | undefined },
+  turn: Turn | undefined,
 ): LockKind {
   const waits = options.waitMs > 0;
   if (transferTicket !== undefined) return new AdoptedKind(caller, transferTicket);
   if (retryPolicy !== undefined) return new RetryingKind(caller, retryPolicy, turn);
-  if (options.permits > 0) return new SemaphoreKind(caller, semaphores);
+  if (options.permits > 0) return new SemaphoreKind(caller);
   if (options.isShared) return new ReadLockKind(caller);
   if (options.isFair) return new FairKind(caller);
   if (keys.length > 1 && waits) return new MultiResourceKind(caller);
   // With `waitForDisk`, don't use the queue, because a lock that a release hands over isn't known to be on disk.
-  return new ExclusiveKind(caller, { usesQueue: waits && !caller.context.settings.waitForDisk, turn });
+  const usesQueue = waits && !caller.context.settings.waitForDisk;
+  return new ExclusiveKind(caller, { queue: usesQueue ? mutexQueueOf(caller) : undefined, turn });
 }
 
 /** @throws RangeError if the resources are in different hash slots */

@@ -18,7 +18,7 @@ import { parseTicket } from './hold/ticket.ts';
 import { LinkedList } from './instance/linked-list.ts';
 import { Lock } from './lock.ts';
 import { createLockKind, isPlainMutex, type LockRequest, parseRequest } from './lock-request.ts';
-import { type LockOptions, type RedlockOptions, replyTimeoutMs } from './quorum/option.ts';
+import { instanceTimeoutOf, type LockOptions, type RedlockOptions, replyTimeoutMs } from './quorum/option.ts';
 import {
   areClientsClosed,
   buildContext,
@@ -27,7 +27,6 @@ import {
 } from './quorum/quorum-context.ts';
 import { Recovery } from './quorum/recovery.ts';
 import { RoundRunner } from './quorum/round-runner.ts';
-import { Semaphores } from './semaphore/semaphores.ts';
 import type { LockCounters } from './telemetry/event-reporter.ts';
 import { type LockCallback, runWhileHeld, startRenewal, withLockScope } from './using.ts';
 import { Caller, type SharedServices } from './wait/caller.ts';
@@ -65,7 +64,6 @@ interface RunningCallback {
 export class QuorumLocks {
   readonly context: QuorumContext;
   readonly #services: SharedServices;
-  readonly #semaphores: Semaphores;
   readonly #heldLocks = new LinkedList<HeldLock>();
   readonly #runningCallbacks = new LinkedList<RunningCallback>();
   readonly #heldLockOwner: HeldLockOwner;
@@ -105,9 +103,9 @@ export class QuorumLocks {
       localQueue: new LocalQueue(),
       outage: new Outage(context),
       onOrphanedGrant: (keys, message, instance) => this.#releaseOrphanedGrant(keys, message, instance),
+      cleanUps: new Set(),
       graceEndsAtMs: Number.NEGATIVE_INFINITY,
     };
-    this.#semaphores = new Semaphores(this.#services);
     this.#heldLockOwner = {
       watcher: new LockWatcher(context),
       onEnd: (held, reason) => this.#onLockEnded(held, reason),
@@ -300,7 +298,7 @@ export class QuorumLocks {
     const { resources } = request;
     const caller = new Caller(this.#services, request, fastPath?.lost.lease.since.monotonicMs);
     const run = async () => {
-      const kind = createLockKind(caller, request, { semaphores: this.#semaphores, turn: fastPath?.turn });
+      const kind = createLockKind(caller, request, fastPath?.turn);
       const winningRound = await acquire(caller, kind, fastPath?.lost);
       const { attempts, waitedMs } = caller;
       const acquired = { winningRound, turn: kind.turn, attempts, waitedMs, wasUncontended: false };
@@ -461,7 +459,9 @@ export class QuorumLocks {
     }
     renewalCancellations.close();
     await Promise.all(this.#heldLocks.toArray().map((held) => held.release()));
-    await this.#semaphores.close();
+    const { cleanUps } = this.#services;
+    const cleanUpMs = cleanUps.size > 0 ? instanceTimeoutOf(settings, settings.ttlMs) : 0;
+    await sleep(settings.world, cleanUpMs, undefined, wakerOf(Promise.all(cleanUps)));
     this.#services.releaseFeed.close();
     sharedTimer.fireAll();
     await Promise.all([endOfTick.whenDrained(), endOfTurn.whenDrained()]); // Flushes the releases queued by the steps above.

@@ -25,7 +25,6 @@ const LAYOUTS: Readonly<Record<string, Layout>> = {
   acquire: { sizes: [5, 4], value: 1, ttl: 2, token: 3 },
   share: { sizes: [5, 5], value: 1, ttl: 2, token: 4 },
   wait: { sizes: [5, 7], value: 1, ttl: 2, token: 3, replaced: 6 },
-  permit: { sizes: [6, 8], value: 1, ttl: 2, token: 3, replaced: 6 },
   adopt: { sizes: [5, 6], value: 1, ttl: 2, replaced: 3 },
   join: { sizes: [5, 4], value: 1, ttl: 2, token: 3 },
   raise: { sizes: [5, 3], value: 1, token: 2 },
@@ -36,7 +35,7 @@ const LAYOUTS: Readonly<Record<string, Layout>> = {
 };
 
 /** The scripts that can grant a new lock when they are asked for one. */
-export const ACQUIRING_SCRIPTS: readonly string[] = ['acquire', 'share', 'wait', 'permit', 'adopt'];
+export const ACQUIRING_SCRIPTS: readonly string[] = ['acquire', 'share', 'wait', 'adopt'];
 
 /** Returns the name of a script's file in lua/locks. */
 export function sourceNameOf({ name }: { readonly name: string }): string {
@@ -60,20 +59,16 @@ export function decodeRequests(script: string, all: readonly string[]): readonly
   });
 }
 
-/** Returns the permits that each request of a call of permit.lua or release.lua names, in order. Other locks have none. */
-export function slotsOf(
-  script: string,
+/** Returns the permit that each request of a call of release.lua releases, or undefined for another kind of lock. */
+export function releasedSlotsOf(
   requests: readonly DecodedRequest[],
   keys: readonly string[],
-): readonly (readonly number[])[] {
+): readonly (number | undefined)[] {
   let at = 2;
   return requests.map(({ args }) => {
-    const count = { release: 4 * Number(args[0]), permit: 4 + 2 * Number(args[0]) }[script] ?? 0;
-    at += count;
-    return keys
-      .slice(at - count, at)
-      .flatMap((key) => /permit:(\d+):[{:;]/.exec(key)?.[1] ?? [])
-      .map(Number);
+    const slot = /permit:(\d+):/.exec(keys[at] ?? '')?.[1];
+    at += 4 * Number(args[0]);
+    return slot === undefined ? undefined : Number(slot);
   });
 }
 

@@ -11,7 +11,7 @@ import {
   type DecodedRequest,
   decodeAnswers,
   decodeRequests,
-  slotsOf,
+  releasedSlotsOf,
   sourceNameOf,
 } from './call.ts';
 import { RecoveryMonitor } from './recovery.ts';
@@ -44,8 +44,9 @@ interface Instant {
 interface Promises {
   /** The first request for the value. A repeated one doesn't renew the TTL. */
   asked?: { readonly at: Instant; readonly ttlMs: number };
-  /** A semaphore's coordinator may grant one value several permits. */
-  readonly granted: Map<number | undefined, number>;
+  granted?: number;
+  /** The permit that a release has handed over, which needn't be the one that was asked for. */
+  slot?: number | undefined;
   raised?: number;
   /** The time from the first request to the grant's reply. */
   tookMs?: number;
@@ -101,10 +102,8 @@ export class ClientMonitor {
     const { report } = this.#setup;
     const claim = this.#claims.get(lock.value);
     const count = (holds: (promises: Promises) => boolean) => claim?.servers.filter(holds).length ?? 0;
-    const hasToken = ({ granted, raised }: Promises) => {
-      const token = granted.get(lock.slot) ?? granted.get(undefined) ?? Number.POSITIVE_INFINITY;
-      return token === lock.token || (token < lock.token && raised === lock.token);
-    };
+    const hasToken = ({ granted = Number.POSITIVE_INFINITY, raised, slot = lock.slot }: Promises) =>
+      slot === lock.slot && (granted === lock.token || (granted < lock.token && raised === lock.token));
     const isPrompt = (promises: Promises) =>
       hasToken(promises) && (promises.tookMs ?? 0) <= protectedTtlMs / 2;
     if (claim === undefined || !this.#isPromised(claim, lock.remainingMs))
@@ -156,13 +155,13 @@ export class ClientMonitor {
       this.#restarts[server]?.onCall(call.script, keys, args),
       this.#recovery.onCall(server, call.script, args),
     ];
-    const slots = slotsOf(call.script, requests, keys);
-    for (const [index, request] of requests.entries()) this.#onRequest(call, request, slots[index]?.[0]);
+    const slots = call.script === 'release' ? releasedSlotsOf(requests, keys) : [];
+    for (const [index, request] of requests.entries()) this.#onRequest(call, request, slots[index]);
     // The client's own handler runs right after this one, so the monitor delays nothing.
     const onReply = (result: unknown) => {
       for (const listener of listeners) listener?.(String(result));
       for (const [index, answer] of decodeAnswers(requests, result).entries())
-        this.#onAnswer(call, requests[index]!, answer, slots[index]!);
+        this.#onAnswer(call, requests[index]!, answer);
     };
     (reply as Promise<unknown>).then(onReply, () => {});
     return reply as Promise<unknown>;
@@ -171,21 +170,19 @@ export class ClientMonitor {
   #onRequest(
     { server, script, at }: Call,
     { value, ttlMs, token, args }: DecodedRequest,
-    slot?: number,
+    releasedSlot?: number,
   ): void {
     const { report } = this.#setup;
     const isCopy = script === 'join' || (script === 'share' && token > 0);
     if (ACQUIRING_SCRIPTS.includes(script) && ttlMs > 0 && !isCopy) {
-      const servers = this.#restarts.map((): Promises => ({ leases: [], granted: new Map() }));
-      // Only a semaphore's coordinator is given alternatives and a place in the queue.
-      const identity = String(script === 'permit' ? [ttlMs, token, slot] : args);
+      const servers = this.#restarts.map((): Promises => ({ leases: [] }));
       const claim = this.#claims.get(value) ?? {
-        identity,
+        identity: String(args),
         ttlMs,
         servers,
         releasedSlots: new Set(),
       };
-      if (claim.identity !== identity) report('uses one value for two requests');
+      if (claim.identity !== String(args)) report('uses one value for two requests');
       this.#claims.set(value, claim);
       claim.servers[server]!.asked ??= { at, ttlMs };
       return;
@@ -193,7 +190,7 @@ export class ClientMonitor {
     const claim = this.#claims.get(value);
     if (claim === undefined) return;
     if (ttlMs === 0 && ['release', 'unlock', 'touch', 'adopt'].includes(script))
-      claim.releasedSlots.add(slot);
+      claim.releasedSlots.add(releasedSlot);
     if (claim.lock === undefined || !(isCopy || script === 'extend')) return;
     if (
       script === 'extend' &&
@@ -206,10 +203,7 @@ export class ClientMonitor {
       report('copies or confirms a lock with another token or mode than it holds');
   }
 
-  #onAnswer(call: Call, request: DecodedRequest, answer: readonly string[], slots: readonly number[]): void {
-    const isOffer = answer.at(-3) === 'offer' && answer.at(-1) !== '0';
-    const [word, token] = isOffer ? ['granted', answer.at(-1)] : answer;
-    const slot = slots[isOffer ? Number(answer.at(-2)) : 0];
+  #onAnswer(call: Call, request: DecodedRequest, [word, token]: readonly string[]): void {
     const { server, script, record, at, isDurable } = call;
     const promises = this.#claims.get(request.value)?.servers[server];
     if (promises === undefined || (this.#setup.options.waitForDisk === true && !isDurable)) return;
@@ -219,7 +213,7 @@ export class ClientMonitor {
       promises.leases.push({ since: at, ttlMs: request.ttlMs });
     const isCopy = script === 'share' && request.token > 0;
     if (word !== 'granted' || !ACQUIRING_SCRIPTS.includes(script) || isCopy || !promises.asked) return;
-    if (!promises.granted.has(slot)) promises.granted.set(slot, Number(token));
+    promises.granted ??= Number(token);
     promises.tookMs ??= this.#elapsedMs(promises.asked.at);
     promises.leases.push({ since: promises.asked.at, ttlMs: promises.asked.ttlMs });
   }
@@ -237,7 +231,8 @@ export class ClientMonitor {
       wallMs: Math.min(at.wallMs + laterMs, now.wallMs),
       monotonicMs: Math.min(at.monotonicMs + laterMs, now.monotonicMs),
     };
-    promises.granted.set(slot === undefined ? undefined : Number(slot), Number(token));
+    promises.granted = Number(token);
+    promises.slot = slot === undefined ? undefined : Number(slot);
     promises.leases.push({ since, ttlMs });
   }
 

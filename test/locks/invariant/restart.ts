@@ -16,7 +16,7 @@ interface LastCheck {
 }
 
 /** The scripts whose third argument is the sign of a restart, and whose fourth is the client's policy. */
-const CHECKED_SCRIPTS = ['acquire', 'share', 'wait', 'permit', 'adopt', 'extend', 'join', 'release', 'peek'];
+const CHECKED_SCRIPTS = ['acquire', 'share', 'wait', 'adopt', 'extend', 'join', 'release', 'peek'];
 
 export class RestartMonitor {
   /** The instance, with its reconnects observed. */

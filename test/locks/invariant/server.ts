@@ -32,7 +32,7 @@ interface View {
   counterOf(key: string): number;
 }
 
-const GRANTING_SCRIPTS = ['acquire', 'share', 'wait', 'permit', 'adopt', 'release', 'unlock'];
+const GRANTING_SCRIPTS = ['acquire', 'share', 'wait', 'adopt', 'release', 'unlock'];
 
 /** Returns a sentence about the first invariant that the step breaks. */
 export function findServerViolation(step: ServerStep): string | undefined {

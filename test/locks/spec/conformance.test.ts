@@ -9,7 +9,6 @@ import { conformance } from './conformance/property.ts';
 
 const REPLIES = {
   acquire: 'granted held released amnesiac quarantined unrecovered unchecked',
-  permit: 'granted held released quarantined unchecked',
   adopt: 'granted lost released quarantined',
   extend: 'extended lost contested unchecked',
   check: 'checked needs-facts',

@@ -24,7 +24,7 @@ export interface Claim {
   token: number;
 }
 
-export function tokenOf({ lock }: Resource, value: string | undefined): number | undefined {
+function tokenOf({ lock }: Resource, value: string | undefined): number | undefined {
   return lock?.kind === 'exclusive' && lock.value === value ? lock.token : undefined;
 }
 
@@ -176,8 +176,8 @@ export function raise(server: Server, { resources, value, token }: Claim): Reply
 export function wait(server: Server, claim: Claim, client: string, ticket: number, previous: string): Reply {
   const [resource] = claim.resources as [Resource];
   if (!isChecked(server)) return ['unchecked'];
-  leave(resource, client, ticket);
-  const reply = claim.ttlMs === 0 ? ['released'] : acquire(server, claim, previous);
+  const left = leave(resource, client, ticket);
+  const reply = claim.ttlMs === 0 ? ['released', left] : acquire(server, claim, previous);
   if (reply[0] !== 'held') return reply;
   enqueue(server, resource, { client, ticket, value: claim.value, ttlMs: claim.ttlMs });
   // Holders whose values have no label don't hand their locks over.
@@ -189,8 +189,8 @@ export function wait(server: Server, claim: Claim, client: string, ticket: numbe
 export function gather(server: Server, claim: Claim, ticket: number, reservation: string): Reply {
   const client = `*${reservation}`;
   if (!isChecked(server)) return ['unchecked'];
-  for (const resource of claim.resources) leave(resource, client, ticket);
-  const reply = claim.ttlMs === 0 ? ['released'] : acquire(server, claim, reservation);
+  const left = claim.resources.reduce((sum, resource) => sum + leave(resource, client, ticket), 0);
+  const reply = claim.ttlMs === 0 ? ['released', left] : acquire(server, claim, reservation);
   for (const resource of reply[0] === 'held' ? claim.resources : []) {
     if (resource.lock !== undefined && tokenOf(resource, reservation) === undefined) {
       enqueue(server, resource, { client, ticket, value: reservation, ttlMs: claim.ttlMs });

@@ -7,7 +7,6 @@ import { nextToken, type Reply, type Resource, type Server, type Waiter } from '
 /** A waiter repeats its request every second, and loses its place after this much silence. */
 const SILENCE_MS = 3_000;
 const RESERVED_MS = 1_000;
-const SUBSCRIBING_MS = 250;
 const MAX_HANDED_TTL_MS = 10_000;
 
 /** Publishes a message to one client or to all, and returns the number of listeners. */
@@ -41,25 +40,13 @@ export function enqueue({ nowMs }: Server, resource: Resource, waiter: Omit<Wait
 export function leave({ queue }: Resource, client: string, ticket: number): number {
   if (queue === undefined) return 0;
   const { waiters } = queue;
-  queue.waiters = waiters.filter(
-    (each) => parseClient(each.client).client !== client || each.ticket !== ticket,
-  );
+  queue.waiters = waiters.filter((each) => each.client !== client || each.ticket !== ticket);
   return waiters.length - queue.waiters.length;
-}
-
-/** Splits a waiter's name. `*` marks a caller that gathers, `+` one that wants a permit, and `?` one that wasn't subscribed. */
-function parseClient(name: string): { mark: string; client: string } {
-  return /^[+?]/.test(name)
-    ? { mark: name[0]!, client: name.slice(1) }
-    : { mark: name[0] === '*' ? '*' : '', client: name };
 }
 
 interface HandOverTerms {
   readonly lastToken: number;
   readonly mayGrant: boolean;
-  /** The resource whose queue is served, if it isn't the lock's own. */
-  readonly queueOwner?: Resource;
-  readonly beforeTicket?: number;
 }
 
 /**
@@ -67,20 +54,18 @@ interface HandOverTerms {
  * here have no numbers, so each counts as permit 0.
  */
 export function handOver(server: Server, resource: Resource, terms: HandOverTerms): boolean {
-  const { lastToken, mayGrant, queueOwner = resource, beforeTicket = Number.POSITIVE_INFINITY } = terms;
+  const { lastToken, mayGrant } = terms;
   const { nowMs, host } = server;
   const { others, areVisible } = host.listeners;
-  const waiters = queueOwner.queue?.waiters ?? [];
-  for (const waiter of waiters.filter(({ ticket }) => ticket < beforeTicket)) {
-    const { value, ttlMs, queuedAtMs } = waiter;
-    const { mark, client } = parseClient(waiter.client);
-    const [waitedMs, wantsPermit] = [Math.max(0, nowMs - queuedAtMs), mark === '+' || mark === '?'];
-    const tell = (text: string) => void publish(server, wantsPermit ? queueOwner : resource, client, text);
+  const waiters = resource.queue?.waiters ?? [];
+  for (const waiter of [...waiters]) {
+    const { client, value, ttlMs, queuedAtMs } = waiter;
+    // `*` marks a caller that gathers, and `+` one that wants a permit.
+    const [mark] = client;
+    const [waitedMs, wantsPermit] = [Math.max(0, nowMs - queuedAtMs), mark === '+'];
+    const tell = (text: string) => void publish(server, resource, client, text);
     const remove = () => waiters.splice(waiters.indexOf(waiter), 1);
-    if (
-      waitedMs >= SILENCE_MS ||
-      (isUnheard(server, client) && mark !== '*' && (mark !== '?' || waitedMs >= SUBSCRIBING_MS))
-    ) {
+    if (waitedMs >= SILENCE_MS || (isUnheard(server, client) && mark !== '*')) {
       remove();
       tell('try');
       continue;
@@ -106,6 +91,14 @@ export function handOver(server: Server, resource: Resource, terms: HandOverTerm
     return mark !== '*';
   }
   return false;
+}
+
+/** Lists the remaining time and the holder of each of a semaphore's permits. */
+export function scan({ nowMs }: Server, permits: readonly Resource[]): Reply {
+  const nameIn = (value: string) => (value.includes('@') ? value.split('@')[0] : '');
+  const describe = ({ lock }: Resource) =>
+    lock?.kind === 'exclusive' ? `${lock.expiresAtMs - nowMs}=${nameIn(lock.value)}` : '-';
+  return ['permits', ...permits.map(describe)];
 }
 
 /** Takes or renews a place in the queues of a fair lock. The ticket 0 asks for a new one, and a negative one leaves. */

@@ -14,6 +14,8 @@ export class NetworkLink {
   dropsMessages = false;
   /** While this is set, requests run, but fail before their replies arrive. */
   dropsReplies = false;
+  /** While this is set, requests never arrive, and never fail. */
+  dropsRequests = false;
   /** The script calls and subscriptions that have been sent. */
   commandCount = 0;
 
@@ -50,6 +52,7 @@ export class NetworkLink {
       },
     });
     const evaluate: Instance['evaluate'] = async (...call) => {
+      if (this.dropsRequests) await new Promise(() => {});
       const reply = await roundTrip(() => direct.evaluate(...call));
       if (this.dropsReplies) throw new Error('read ECONNRESET');
       return reply;

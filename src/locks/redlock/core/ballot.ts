@@ -53,8 +53,6 @@ export interface BallotParams {
   readonly minValidityMs: number;
   /** The instances to ask first. The others are asked later, if they are still needed. */
   readonly instancesToAsk: readonly number[];
-  /** See `RoundRule.coordinator`. It gets a request of its own, for the same claim and TTL. */
-  readonly coordinator?: { readonly instance: number; readonly request: LeaseRequest };
 }
 
 /** Returns the allowance for clock drift that is subtracted from a TTL. */
@@ -90,8 +88,6 @@ export class Ballot {
     const budgetMs =
       isAcquisition && ttlMs > protectedTtlMs ? Math.min(validMs, protectedTtlMs / 2) : validMs;
     this.budgetMs = validity ? budgetMs : Number.POSITIVE_INFINITY;
-    // Only the reducer can ask the spares, which a round needs if it starts with its coordinator alone.
-    if (!isQuorum(rules.quorum, params.instancesToAsk.length)) this.#round = this.#replayVotesIntoRound();
   }
 
   get claim(): Claim {
@@ -174,8 +170,8 @@ export class Ballot {
 
   /**
    * Counts grants that were handed over to this round's request while it waited in the queue. Returns a won ballot if a
-   * quorum of them names its value and has the same token. Every instance must have refused the request, because otherwise
-   * a release of its value could be in flight.
+   * quorum of them names its value and the permit, and has the same token. Every instance must have refused the request,
+   * because otherwise a release of its value could be in flight.
    * @param permit the permit that was handed over, for a semaphore
    */
   acceptHandOver(
@@ -183,7 +179,9 @@ export class Ballot {
     permit?: Pick<Claim, 'resources' | 'slot'>,
   ): Ballot | undefined {
     const { instanceStates } = this.round;
-    const own = [...grants].filter(([, { value, token }]) => value === this.claim.value && token > 0);
+    const own = [...grants].filter(
+      ([, { value, token, slot }]) => value === this.claim.value && slot === permit?.slot && token > 0,
+    );
     const same = own.filter(([, { token }]) => token === own[0]?.[1].token);
     if (!instanceStates.every((state) => state.kind === 'spare' || isHeldByOther(state))) return undefined;
     const request = { ...this.#params.request, claim: { ...this.claim, ...permit } };
@@ -215,13 +213,7 @@ export class Ballot {
     const releases = safeguards.releaseOnAll ? 'all' : 'granted';
     const releaseOnLoss = this.#params.request.isAcquisition ? releases : 'nothing';
     let round = createRound(
-      {
-        instances,
-        votes,
-        budgetMs: this.budgetMs,
-        releaseOnLoss,
-        coordinator: this.#params.coordinator?.instance,
-      },
+      { instances, votes, budgetMs: this.budgetMs, releaseOnLoss },
       this.#spareInstances(),
     );
     const vote: Vote = { kind: 'granted', token: this.#token };

@@ -68,7 +68,6 @@ export function createCallPrefixes(options: CallPrefixOptions, publish: string):
       acquire: vote,
       share: vote,
       wait: vote,
-      permit: { ...vote, args: [...args, publish] },
       adopt: vote,
       extend: { ...vote, isVote: false },
       join: vote,
@@ -81,7 +80,7 @@ export function createCallPrefixes(options: CallPrefixOptions, publish: string):
       peek: { ...withRecord, needsCheck: true },
       want: { firstKey: 'record', args: layout },
       look: { firstKey: 'record', args: layout },
-      sweep: { firstKey: 'record', args: [...layout, publish], isUnbatched: true },
+      scan: { firstKey: 'record', args: layout, isUnbatched: true },
       queue: { firstKey: 'record', args: [...layout, publish] },
       // Behind a proxy, a schedule is stored on the shard of its own key.
       schedule: { args: [], onDiskWithinMs, isUnbatched: true },

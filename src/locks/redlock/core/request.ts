@@ -214,31 +214,9 @@ function queueingRequest(
   };
 }
 
-/** The rest of a request for a permit. */
-export interface PermitTerms extends QueuePosition {
-  /** The permits that the server may offer if the claimed one is taken. */
-  readonly alternatives: readonly ResourceKeys[];
-  /** The kind of hand-over that a refused request waits for. With `nothing`, it doesn't join the queue. */
-  readonly waitsFor: 'grant' | 'reservation' | 'nothing';
-}
-
-/** Requests the claimed permit of a semaphore. With a TTL of 0, the caller only leaves the queue. */
-export function permitRequest(
-  claim: NewClaim,
-  ttlMs: number,
-  hint: number,
-  terms: PermitTerms,
-): LeaseRequest {
-  const { alternatives, ticket, client, previousValue, waitsFor } = terms;
-  const keys = [claim.resources[0]!.queue, ...scriptKeysOf(claim)];
-  for (const { lock, tokenCounter } of alternatives) keys.push(lock, tokenCounter);
-  const args = [alternatives.length, claim.value, ttlMs, hint + 1, ticket, client, previousValue, waitsFor];
-  return { script: 'permit', keys, args: args.map(String), claim, ttlMs, isAcquisition: true };
-}
-
-/** Passes a semaphore's free permits to its waiters, and asks which are left, or with `holders`, who has each. */
-export function sweepRequest(permits: readonly ResourceKeys[], detail: 'holders' | 'free'): Request {
-  return { script: 'sweep', keys: [permits[0]!.queue, ...permits.map(({ lock }) => lock)], args: [detail] };
+/** Asks which of a semaphore's permits are free, and who has the others. */
+export function scanRequest(permits: readonly ResourceKeys[]): Request {
+  return { script: 'scan', keys: permits.map(({ lock }) => lock), args: [] };
 }
 
 /** The place of a caller that reserves several resources, and the value of its reservations. */

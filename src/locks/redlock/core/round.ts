@@ -49,8 +49,6 @@ export interface RoundRule {
    * the round extends a lock).
    */
   readonly releaseOnLoss: 'all' | 'granted' | 'nothing';
-  /** The instance that keeps a semaphore's queue. If it answers `held`, the round is lost, so that it can't jump the queue. */
-  readonly coordinator?: number | undefined;
 }
 
 export interface Round {
@@ -206,8 +204,6 @@ function decideIfPossible(round: Round, elapsedMs: number): RoundTransition {
 
 function decideVotingPhase(round: Round): RoundTransition {
   const { rule } = round;
-  if (rule.coordinator !== undefined && isHeldByOther(round.instanceStates[rule.coordinator]!))
-    return loseRound(round, false);
   let [granted, asked, spare, token] = [0, 0, 0, 0];
   for (const state of round.instanceStates) {
     if (state.kind === 'granted') {

@@ -9,13 +9,12 @@ import inspect from '../../../../lua/locks/inspect.lua';
 import join from '../../../../lua/locks/join.lua';
 import look from '../../../../lua/locks/look.lua';
 import peek from '../../../../lua/locks/peek.lua';
-import permit from '../../../../lua/locks/permit.lua';
 import queue from '../../../../lua/locks/queue.lua';
 import raise from '../../../../lua/locks/raise.lua';
 import release from '../../../../lua/locks/release.lua';
+import scan from '../../../../lua/locks/scan.lua';
 import schedule from '../../../../lua/locks/schedule.lua';
 import share from '../../../../lua/locks/share.lua';
-import sweep from '../../../../lua/locks/sweep.lua';
 import touch from '../../../../lua/locks/touch.lua';
 import unlock from '../../../../lua/locks/unlock.lua';
 import wait from '../../../../lua/locks/wait.lua';
@@ -33,13 +32,12 @@ const LUA_SOURCES = {
   join,
   look,
   peek,
-  permit,
   queue,
   raise,
   release,
+  scan,
   schedule,
   share,
-  sweep,
   touch,
   unlock,
   wait,

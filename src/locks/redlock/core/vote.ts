@@ -117,12 +117,19 @@ export interface HandOver {
   readonly token: number;
   /** The time from the request's arrival to the grant, on the instance's clock. */
   readonly waitedMs: number;
+  /** The permit, for a semaphore. */
+  readonly slot?: number | undefined;
 }
 
 /** Parses a message to a waiter. Returns undefined for one that only invites the caller to retry. */
 export function parseHandOver(message: string): HandOver | undefined {
-  const [value = '', token, waitedMs] = message.split(' ');
-  const handOver = { value, token: Number(token), waitedMs: Number(waitedMs) };
+  const [value = '', token, waitedMs, slot] = message.split(' ');
+  const handOver = {
+    value,
+    token: Number(token),
+    waitedMs: Number(waitedMs),
+    slot: slot ? Number(slot) : undefined,
+  };
   return Number.isSafeInteger(handOver.token) && handOver.waitedMs >= 0 ? handOver : undefined;
 }
 

@@ -1,15 +1,16 @@
 /**
  * A mutex, and the writer's side of a read/write lock. The callers in a process take turns, and the one whose turn it is waits
- * in Redis. All other kinds but the semaphore override a part of this.
+ * in Redis. All other kinds override a part of this.
  */
 
 import type { NewValue } from '../core/lock-value.ts';
-import { acquireRequest, writerWaitingRequest } from '../core/request.ts';
+import { acquireRequest, type NewClaim, writerWaitingRequest } from '../core/request.ts';
 import type { Verdict } from '../failure/error.ts';
-import { areClientsReconnecting, type QuorumContext } from '../quorum/quorum-context.ts';
+import { areClientsClosed, areClientsReconnecting, type QuorumContext } from '../quorum/quorum-context.ts';
 import { type RoundParams, RoundRunner, type RoundTerms } from '../quorum/round-runner.ts';
 import type { Caller } from '../wait/caller.ts';
 import { NO_TURN, type Turn } from '../wait/local-queue.ts';
+import type { LockQueue } from '../wait/queue-entry.ts';
 import { MAX_POLL_INTERVAL_MS } from '../wait/retry.ts';
 import { sleep, type Waker, wakerOf } from '../wait/sleep.ts';
 import { Waiter } from '../wait/waiter.ts';
@@ -28,8 +29,8 @@ export type RoundRequest = Pick<RoundParams, 'request' | 'undo'> &
   Partial<Pick<RoundParams, 'instancesToAsk'>>;
 
 export interface ExclusiveParams {
-  /** Whether a waiting caller joins the lock's queue in Redis, where a release can hand the lock over to it. */
-  readonly usesQueue?: boolean;
+  /** The queue in Redis that a waiting caller joins, so that a release can hand the lock over to it. */
+  readonly queue?: LockQueue | undefined;
   /** Channels to listen on besides those of the resources. */
   readonly otherChannels?: readonly string[];
   /** The turn that the fast path in QuorumLocks has already taken. */
@@ -47,17 +48,18 @@ export class ExclusiveKind implements LockKind {
   protected readonly keepsTurnWhileHeld: boolean = true;
   /** See `Pause.retryDelayMs`. */
   protected retryDelayMs: number | undefined;
+  /** Whether `waitMs` has passed, so that the caller gets one more round at most. */
+  protected isOutOfTime = false;
   #turn: Turn | undefined;
   #hasBlockedReaders = false;
 
-  constructor(caller: Caller, { usesQueue = false, otherChannels = [], turn }: ExclusiveParams = {}) {
+  constructor(caller: Caller, { queue, otherChannels = [], turn }: ExclusiveParams = {}) {
     const { services, keys, options } = caller;
     this.caller = caller;
     this.context = caller.context;
     this.channels = [...keys.map(({ channel }) => channel), ...otherChannels];
     this.localQueueNames = keys.map(({ resource }) => resource);
-    const queueKeys = usesQueue ? keys[0] : undefined;
-    this.waiter = new Waiter(services, { ttlMs: options.ttlMs, channels: this.channels, queueKeys });
+    this.waiter = new Waiter(services, { ttlMs: options.ttlMs, channels: this.channels, queue });
     this.setTurn(turn ?? (options.waitMs === 0 ? NO_TURN : undefined));
   }
 
@@ -71,10 +73,11 @@ export class ExclusiveKind implements LockKind {
     return this.#turn === undefined ? this.#waitForTurn() : this.#startTurn();
   }
 
-  createRound(value: NewValue, terms: RoundTerms): RoundRunner {
+  createRound(value: NewValue, given: RoundTerms): RoundRunner {
+    const terms = { hasSuccessor: () => this.#hasSuccessor(), ...given };
     const { wakeFlag, queueEntry } = this.waiter;
     wakeFlag.clear();
-    if (queueEntry !== undefined) return queueEntry.createRound(value, terms);
+    if (queueEntry !== undefined) return queueEntry.createRound(this.claimOf(value), terms);
     const built = this.buildRequest(value);
     const { instancesToAsk = this.context.instanceSelector.selectFor(this.caller.keys[0]!.lock) } = built;
     return new RoundRunner(this.context, { ...terms, ...built, instancesToAsk });
@@ -97,11 +100,16 @@ export class ExclusiveKind implements LockKind {
       return true;
     }
     if (this.#turn !== undefined && caller.remainingWaitMs() > 0) await this.#awaitRelease();
-    return caller.remainingWaitMs() > 0;
+    if (caller.remainingWaitMs() > 0) return true;
+    if (this.isOutOfTime || areClientsClosed(this.context)) return false;
+    this.isOutOfTime = true;
+    return this.waiter.queueEntry?.withdraw(caller, this.waiter.wakeFlag) ?? false;
   }
 
   takeHandedOverLock(): RoundRunner | undefined {
-    return this.waiter.queueEntry?.takeHandedOverLock();
+    const won = this.waiter.queueEntry?.takeHandedOverLock();
+    if (won !== undefined) this.caller.recordRound(won);
+    return won;
   }
 
   findBlocker(): ReturnType<LockKind['findBlocker']> {
@@ -121,10 +129,17 @@ export class ExclusiveKind implements LockKind {
     return MAX_POLL_INTERVAL_MS;
   }
 
+  protected claimOf(value: NewValue): NewClaim {
+    return { resources: this.caller.keys, value };
+  }
+
   protected buildRequest(value: NewValue): RoundRequest {
-    const { keys, options } = this.caller;
     return {
-      request: acquireRequest({ resources: keys, value }, options.ttlMs, this.context.tokenHints.highest),
+      request: acquireRequest(
+        this.claimOf(value),
+        this.caller.options.ttlMs,
+        this.context.tokenHints.highest,
+      ),
     };
   }
 
@@ -139,15 +154,28 @@ export class ExclusiveKind implements LockKind {
   }
 
   /** Waits for the callers that are ahead in this process, until the wait times out or is cancelled. Never throws. */
-  protected async waitInProcess(mayProceed: () => boolean, waker: Waker): Promise<void> {
+  protected async waitInProcess(
+    mayProceed: () => boolean,
+    waker: Waker,
+    maxMs = Number.POSITIVE_INFINITY,
+  ): Promise<void> {
     const { caller } = this;
-    const isWaiting = () => !mayProceed() && caller.remainingWaitMs() > 0 && !caller.cancellation.isCancelled;
+    const endMs = caller.waitedMs + maxMs;
+    const remainingMs = () => Math.min(caller.remainingWaitMs(), endMs - caller.waitedMs);
+    const isWaiting = () => !mayProceed() && remainingMs() > 0 && !caller.cancellation.isCancelled;
     let pauseMs = Math.min(FIRST_VERIFY_AFTER_MS, caller.remainingWaitMs() / 2);
     for (; isWaiting(); pauseMs = MAX_POLL_INTERVAL_MS) {
-      const sleepMs = Math.min(pauseMs, caller.remainingWaitMs());
+      const sleepMs = Math.min(pauseMs, remainingMs());
       await sleep(this.context.settings.world, sleepMs, caller.cancellation, waker);
       if (isWaiting()) caller.services.localQueue.verifyHolders(this.localQueueNames);
     }
+  }
+
+  #hasSuccessor(): boolean {
+    if (this.turn === NO_TURN || this.context.cancellations.isClosed) return false;
+    return (
+      this.caller.services.localQueue.countWaiting(this.localQueueNames) > 0 && !this.turn.yieldsToOthers()
+    );
   }
 
   async #waitForTurn(): Promise<boolean> {

@@ -20,8 +20,9 @@ import type { Verdict } from '../failure/error.ts';
 import type { AnswerListener } from '../instance/request-batcher.ts';
 import type { Caller } from '../wait/caller.ts';
 import { CallerGroup, type GroupMember } from '../wait/caller-group.ts';
-import type { LocalQueue, TurnHolder } from '../wait/local-queue.ts';
-import { ExclusiveKind, type RoundRequest } from './exclusive.ts';
+import type { LocalQueue } from '../wait/local-queue.ts';
+import type { RoundRequest } from './exclusive.ts';
+import { GroupKind } from './group.ts';
 
 /** The first two refusals come before the reader's first wait. */
 const REFUSALS_BEFORE_RESERVING = 3;
@@ -41,13 +42,9 @@ class ReaderAllowance {
   }
 }
 
-export class ReadLockKind extends ExclusiveKind {
-  protected override readonly keepsTurnWhileHeld = false;
+export class ReadLockKind extends GroupKind {
   readonly #ticket: number;
   #allowance = new ReaderAllowance();
-  #member: GroupMember | undefined;
-  /** Whether another reader led the group when this one last asked. */
-  #isFollower = false;
   #refusalCount = 0;
   #lastValue = '';
   #reservation: NewValue | undefined;
@@ -59,34 +56,7 @@ export class ReadLockKind extends ExclusiveKind {
     this.#ticket = caller.context.settings.world.nowMicros();
   }
 
-  override awaitTurn(): boolean | Promise<boolean> {
-    if (this.caller.options.waitMs === 0) return true;
-    this.#member ??= this.#joinGroup(this.caller.services.localQueue);
-    const member = this.#member;
-    const start = () => {
-      this.caller.cancellation.throwIfCancelled();
-      this.#isFollower = !(member.isAdmitted && member.isLeader);
-      if (!this.#isFollower) this.waiter.reuseSubscription();
-      return member.isAdmitted;
-    };
-    this.setTurn(member);
-    return member.isAdmitted ? start() : this.waitInProcess(() => member.isAdmitted, member).then(start);
-  }
-
-  /** Only the group's leader waits in Redis. The others wait to be admitted again. */
-  override async awaitRetry(): Promise<boolean> {
-    if (!this.#isFollower) return super.awaitRetry();
-    if (this.caller.remainingWaitMs() <= 0) return false;
-    if (this.#member?.isAdmitted) this.#member.stepBack();
-    this.#member?.group.admitWaiting();
-    return true;
-  }
-
-  override findBlocker(): TurnHolder | undefined {
-    return this.#isFollower ? this.caller.services.localQueue.findBlocker(this.localQueueNames) : undefined;
-  }
-
-  #joinGroup(queue: LocalQueue): GroupMember {
+  protected joinGroup(queue: LocalQueue): GroupMember {
     const open = CallerGroup.findOpen(queue, this.localQueueNames);
     if (open?.state instanceof ReaderAllowance) this.#allowance = open.state;
     const allowance = this.#allowance;

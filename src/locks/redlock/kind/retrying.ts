@@ -8,6 +8,7 @@
 import type { Verdict } from '../failure/error.ts';
 import type { Caller } from '../wait/caller.ts';
 import type { Turn } from '../wait/local-queue.ts';
+import { mutexQueueOf } from '../wait/queue-entry.ts';
 import { MAX_POLL_INTERVAL_MS } from '../wait/retry.ts';
 import { ExclusiveKind } from './exclusive.ts';
 
@@ -32,7 +33,7 @@ export class RetryingKind extends ExclusiveKind {
   constructor(caller: Caller, retryPolicy: RetryPolicy, turn: Turn | undefined) {
     const isSingle = caller.keys.length === 1;
     const usesQueue = isSingle && caller.options.waitMs > 0;
-    super(caller, { usesQueue, turn });
+    super(caller, { queue: usesQueue ? mutexQueueOf(caller) : undefined, turn });
     this.#usesQueue = usesQueue;
     this.retryDelayMs = retryPolicy.meanDelayMs;
     this.#retryPolicy = retryPolicy;

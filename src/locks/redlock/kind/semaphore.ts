@@ -3,247 +3,212 @@
  * while a minority of instances is down, and has separate fencing tokens for each slot. (Counting holders on each
  * instance instead would need quorums larger than n·k/(k+1), which is three of three instances even for two permits.)
  *
- * All callers wait in one queue on one instance, which chooses their permits (see permit.lua and semaphore/). On a single
- * server, its offer is usually the grant. Otherwise the caller takes the offer over in another round.
+ * A caller first tries a random slot. If that is refused, it scans all slots, and tries those that are free. If none is, it
+ * waits in the queue that all slots share, and a release hands its slot to the first waiter there.
+ *
+ * The callers in one process ask together, each for another slot. They only take turns while none is free, but get their
+ * permits in the order of their calls either way (see semaphore/held-back-permit.ts).
  */
-
-import { markAsBid, type NewValue } from '../core/lock-value.ts';
-import { hasKeyword } from '../core/reply.ts';
-import { isUnavailableVote } from '../core/vote.ts';
-import { instanceTimeoutOf } from '../quorum/option.ts';
-import { areClientsClosed, areClientsReconnecting } from '../quorum/quorum-context.ts';
+import { markPermitValue, type NewValue } from '../core/lock-value.ts';
+import { isQuorum } from '../core/quorum.ts';
+import type { NewClaim } from '../core/request.ts';
+import { graceLeftMs } from '../failure/advice.ts';
+import type { Verdict } from '../failure/error.ts';
 import type { RoundRunner, RoundTerms } from '../quorum/round-runner.ts';
-import { Bid, type Offer } from '../semaphore/bid.ts';
-import type { LineMember } from '../semaphore/caller-line.ts';
-import type { PermitQueue } from '../semaphore/permit-queue.ts';
-import type { Semaphores } from '../semaphore/semaphores.ts';
+import { HeldBackPermit } from '../semaphore/held-back-permit.ts';
+import { PermitEntry, permitQueueOf } from '../semaphore/permit-entry.ts';
+import { Permits } from '../semaphore/permits.ts';
 import type { Caller } from '../wait/caller.ts';
-import { Latch } from '../wait/latch.ts';
-import { NO_TURN } from '../wait/local-queue.ts';
-import { MAX_POLL_INTERVAL_MS } from '../wait/retry.ts';
-import { WakeFlag, wakerOf } from '../wait/sleep.ts';
-import type { LockKind } from './lock-kind.ts';
+import { CallerGroup, type GroupMember } from '../wait/caller-group.ts';
+import type { LocalQueue } from '../wait/local-queue.ts';
+import { GroupKind } from './group.ts';
 
-/** How many times in a row a caller asks again without a pause, even if its `waitMs` has passed. */
-const MAX_IMMEDIATE_RETRIES = 8;
-/** A line with more callers than this is unlikely to have been served by the time that the next bid arrives. */
-const LONG_LINE = 16;
+/**
+ * How many times a caller scans before it waits, because a refusal shows that the last scan is out of date. After that, it
+ * tries each slot that the last scan found free, as long as it is refused because they are taken.
+ */
+const MAX_SCANS = 3;
 
-export class SemaphoreKind implements LockKind, LineMember {
-  readonly channels = [];
-  turn = NO_TURN;
-  readonly caller: Caller;
-  readonly wakeFlag = new WakeFlag();
-  readonly #queue: PermitQueue;
-  readonly #ticket: number;
-  readonly #waits: boolean;
-  readonly #isFirst = new Latch();
-  readonly #offers: Offer[] = [];
-  /** The reservations of disputed permits. Keeping them stops the coordinator from offering those again and again. */
-  readonly #parkedOffers = new Map<number, Offer>();
-  #bid: Bid | undefined;
-  #won: RoundRunner | undefined;
-  /** Whether the caller has made its last attempt, and didn't have to skip it. */
-  #hasAsked = false;
-  #immediateRetries = 0;
-  #isFinished = false;
+export class SemaphoreKind extends GroupKind {
+  readonly #permits: Permits;
+  #heldBack: HeldBackPermit | undefined;
+  #slot: number | undefined;
+  /** The answers to a round that has just been lost. */
+  #refusal: readonly Verdict[] | undefined;
+  #scanCount = 0;
+  #hasWaited = false;
 
-  constructor(caller: Caller, semaphores: Semaphores) {
-    this.caller = caller;
-    this.#queue = semaphores.queueOf(caller.resources[0]!, caller.options.permits);
-    this.#ticket = semaphores.nextTicket();
-    this.#waits = caller.options.waitMs > 0;
-    this.#queue.addUser(this);
-    if (this.#waits) this.#queue.line.add(this);
+  constructor(caller: Caller) {
+    const { services, resources, options } = caller;
+    const names = [`${options.permits} permits of ${resources[0]}`];
+    const shared = options.waitMs > 0 ? CallerGroup.findOpen(services.localQueue, names)?.state : undefined;
+    const permits = shared instanceof Permits ? shared : new Permits(caller);
+    super(caller, { queue: options.waitMs > 0 ? permitQueueOf(caller, permits) : undefined });
+    this.localQueueNames = names;
+    this.#permits = permits;
   }
 
-  get isQueued(): boolean {
-    return this.#bid?.isQueued === true;
+  /** A caller that has taken a younger one's permit needn't ask. */
+  override awaitTurn(): boolean | Promise<boolean> {
+    const mustAsk = (isAdmitted: boolean) => isAdmitted && this.#heldBack?.grant === undefined;
+    const turn = super.awaitTurn();
+    return typeof turn === 'boolean' ? mustAsk(turn) : turn.then(mustAsk);
   }
 
-  awaitTurn(): boolean {
-    this.wakeFlag.clear();
-    this.#hasAsked = !this.#waits || this.#offers.length > 0 || this.#queue.line.mayAsk(this);
-    return this.#hasAsked;
+  override createRound(value: NewValue, terms: RoundTerms): RoundRunner {
+    return super.createRound(value, { hasAlternatives: this.member !== undefined, ...terms });
   }
 
-  createRound(value: NewValue, terms: RoundTerms): RoundRunner {
-    const { context, services, options } = this.caller;
-    const queue = this.#queue;
-    const offer = this.#offers.shift();
-    const coordinator = offer?.bid.params.coordinator ?? queue.coordinator.choose();
-    const slots = offer === undefined ? this.#chooseSlots() : [offer.slot];
-    const others = offer === undefined ? queue.selectInstances() : context.allInstances;
-    const followRequest = services.releaseFeed.followRequest(queue.inbox);
-    this.#retireBid(coordinator);
-    const bid: Bid = new Bid(
-      context,
-      {
-        value: markAsBid(value),
-        ttlMs: options.ttlMs,
-        slots,
-        coordinator,
-        instancesToAsk: [...new Set([coordinator, ...others])],
-        ticket: this.#ticket,
-        client: queue.client,
-        // Naming any value gives the permit its own fencing counter, with which busy instances agree on its token.
-        previousValue: offer?.bid.params.value ?? (others.length > 1 && queue.isBusy ? value : '-'),
-        waitsFor: this.#waits ? queue.chooseHandOver(coordinator) : 'nothing',
-        keysOf: queue.keysOf,
-        isCallFinished: () => this.#isFinished,
-        onOffer: (next) => this.#onOffer(next),
-        onAnswer: (answer) => {
-          followRequest(answer, coordinator);
-          this.#onAnswer(bid, answer, offer);
-        },
-      },
-      terms,
-    );
-    this.#bid = bid;
-    queue.add(bid);
-    return bid.round;
+  override onRefused(verdicts: readonly Verdict[]): void {
+    this.#refusal = verdicts;
   }
 
-  async awaitRetry(): Promise<boolean> {
-    const { caller } = this;
-    const mayRetryAtOnce = this.#hasAsked && (await this.#mayRetryAtOnce(this.#bid!));
-    caller.cancellation.throwIfCancelled();
-    if (mayRetryAtOnce && this.#immediateRetries++ < MAX_IMMEDIATE_RETRIES) return true;
-    if (caller.remainingWaitMs() > 0) {
-      await (mayRetryAtOnce ? caller.pause({ waker: undefined }) : this.#wait());
-      this.#immediateRetries = 0;
-    }
-    if (caller.remainingWaitMs() > 0) return true;
-    return this.#immediateRetries++ < MAX_IMMEDIATE_RETRIES && this.#awaitLastOffer();
+  override async awaitRetry(): Promise<boolean> {
+    const refusal = this.#refusal;
+    this.#refusal = undefined;
+    if (this.#heldBack?.grant !== undefined) return true;
+    if (this.isOutOfTime) return false;
+    const mayRetryAtOnce =
+      refusal !== undefined && ((await this.#findOtherPermit(refusal)) || (await this.#subscribe(refusal)));
+    this.caller.cancellation.throwIfCancelled();
+    return mayRetryAtOnce || super.awaitRetry();
   }
 
-  takeHandedOverLock(): RoundRunner | undefined {
-    const [offer] = this.#offers;
-    const won = offer?.bid.accept(offer);
-    if (won !== undefined) this.#offers.shift();
-    return won;
+  override takeHandedOverLock(): RoundRunner | undefined {
+    return this.#heldBack?.claim() ?? super.takeHandedOverLock();
   }
 
-  findBlocker(): Caller | undefined {
-    return this.#hasAsked ? undefined : this.#queue.line.first?.caller;
-  }
-
-  /** The older callers in this process already have their permits, but may not have heard yet. They start first. */
+  /** Holds the permit back for the older callers of the group. */
   async accept(won: RoundRunner): Promise<RoundRunner | undefined> {
-    const { caller } = this;
-    const { line } = this.#queue;
-    this.#won = won;
-    if (!this.#waits || line.first === this || line.isThrottled) return won;
-    await caller.sleep(Math.min(this.#timeoutMs, caller.remainingWaitMs()), wakerOf(this.#isFirst.whenOpen));
-    if (won.ballot.elapsedMs < won.ballot.budgetMs) return won;
-    won.decline();
-    this.#won = undefined;
+    const { caller, member } = this;
+    const heldBack = this.#heldBack;
+    if (member === undefined || heldBack === undefined || member.isLeader) return won;
+    await this.waitInProcess(() => member.isLeader || heldBack.grant !== won, member, heldBack.holdBack(won));
+    caller.cancellation.throwIfCancelled();
+    if (heldBack.grant === won && heldBack.claim() === won) return won;
+    caller.forgetRound();
+    if (caller.remainingWaitMs() <= 0) throw caller.createError(this.findBlocker());
     return undefined;
   }
 
-  onFirst(): void {
-    this.#isFirst.open();
+  override onFinished(acquired: RoundRunner | undefined): void {
+    super.onFinished(acquired);
+    if (this.member?.group.leader === undefined) this.#permits.close();
   }
 
-  onFinished(acquired: RoundRunner | undefined): void {
-    this.#isFinished = true;
-    this.#offers.push(...this.#parkedOffers.values());
-    this.#retireBid();
-    if (acquired === undefined) this.#won?.decline();
-    if (this.#waits) this.#queue.line.remove(this, acquired !== undefined);
-    const leave = () => this.#queue.removeUser(this, acquired?.claim.slot);
-    if (acquired === undefined) leave();
-    else {
-      this.#queue.grantBudget.onAcquired();
-      this.turn = { ...NO_TURN, leave };
+  protected override get maxRetryDelayMs(): number {
+    return this.#permits.nextFreeInMs;
+  }
+
+  protected joinGroup(queue: LocalQueue): GroupMember {
+    const permits = this.#permits;
+    const open = CallerGroup.findOpen(queue, this.localQueueNames);
+    const group = open?.state === permits ? open : new CallerGroup(queue, this.localQueueNames, permits);
+    const member = group.join((isLeader) => {
+      this.#slot = undefined;
+      if (permits.areShort && !isLeader) return false;
+      // Without a permit to ask for, the leader guesses one, unless a scan is about to find some.
+      return this.#takeYoungerPermit() || this.#takeFreePermit() || (isLeader && !permits.isScanning);
+    });
+    this.#heldBack = new HeldBackPermit(member, this.caller.options, permits.heldBack);
+    // The leader is woken when a younger caller wins a permit that it could take.
+    member.onWake(this.waiter.wakeFlag.set);
+    return member;
+  }
+
+  protected override claimOf(value: NewValue): NewClaim {
+    this.#slot ??= this.#permits.guess();
+    const slot = this.#entry?.offeredSlot ?? this.#slot;
+    return { resources: [this.#permits.keysOf(slot)], value: markPermitValue(value), slot };
+  }
+
+  protected override cleanUp(isAcquired: boolean): void {
+    this.#heldBack?.release();
+    if (this.member === undefined) return;
+    const { isLeader, group } = this.member;
+    // Under overload, each leader may be cancelled before its first answer. The others must then look for permits themselves.
+    const wasCutShort = isLeader && this.caller.cancellation.isCancelled;
+    if (!isAcquired && !wasCutShort) return;
+    if (isLeader) this.#permits.areShort = false;
+    // A permit that was free at once suggests that there are more. One that was handed over doesn't.
+    if (!this.#hasWaited && !this.#permits.hasFree && group.waitingCount > 0) this.#scanForOthers();
+  }
+
+  get #entry(): PermitEntry | undefined {
+    const { queueEntry } = this.waiter;
+    return queueEntry instanceof PermitEntry ? queueEntry : undefined;
+  }
+
+  /** Resolves to whether the caller has another permit to ask for. Only the leader looks for one itself. */
+  async #findOtherPermit(verdicts: readonly Verdict[]): Promise<boolean> {
+    const permits = this.#permits;
+    const wasTaken = verdicts.some(({ kind }) => kind === 'held');
+    if (this.member?.isLeader === false) {
+      permits.areShort ||= !wasTaken;
+      this.#scanForOthers();
+      return false;
     }
-  }
-
-  /** The longest wait for an answer or a message that should be on its way. */
-  get #timeoutMs(): number {
-    return instanceTimeoutOf(this.caller.context.settings, this.caller.options.ttlMs);
-  }
-
-  #chooseSlots(): readonly number[] {
-    const { slots, line } = this.#queue;
-    const last = this.#bid?.vote?.kind === 'granted' ? this.#bid.params.slots[0] : undefined;
-    if (last !== undefined && !slots.isDisputed(last)) return [last];
-    const isBehindMany = line.first?.isQueued === true && line.length > LONG_LINE;
-    return slots.choose(this.isQueued || (this.#waits && isBehindMany));
-  }
-
-  /** @param takenOver the offer that the bid has claimed */
-  #onAnswer(bid: Bid, answer: unknown, takenOver: Offer | undefined): void {
-    const { vote, params } = bid;
-    const words = hasKeyword(answer, 'held') ? answer : undefined;
-    if (takenOver === undefined) this.#queue.slots.onAnswer(words?.includes('offer') === false);
-    else if (vote?.kind !== 'granted') this.#decline(takenOver);
-    if (vote !== undefined && isUnavailableVote(vote))
-      this.#queue.onInstanceFailed(params.coordinator, vote.kind === 'quarantined' ? vote.leftMs : 0);
-    else if (bid.isQueued && !this.#isFinished)
-      this.#queue.onQueued(
-        words?.includes('first') === true && params.slots.length < this.caller.options.permits,
-      );
-  }
-
-  #onOffer(offer: Offer): void {
-    if (this.#isFinished) this.#decline(offer);
-    else if (offer.token === 0 && this.#queue.slots.isDisputed(offer.slot))
-      this.#parkedOffers.set(offer.slot, offer);
-    else this.#offers.push(offer);
-    this.wakeFlag.set();
-  }
-
-  #decline({ bid, slot }: Offer): void {
-    const used = this.#won?.claim;
-    if (used?.value !== bid.params.value || used.slot !== slot) bid.decline(slot);
-  }
-
-  /** @param nextCoordinator the instance on which the next bid replaces this one in the queue */
-  #retireBid(nextCoordinator?: number): void {
-    if (this.#bid === undefined) return;
-    if (this.#bid.params.coordinator !== nextCoordinator) this.#bid.leaveQueue();
-    for (const offer of this.#offers.splice(0)) this.#decline(offer);
-    this.#queue.retire(this.#bid);
-  }
-
-  /** Whether a refused bid has shown how to get a permit without waiting for a release. */
-  async #mayRetryAtOnce(bid: Bid): Promise<boolean> {
-    const { caller } = this;
-    const { coordinator, slots } = bid.params;
-    if (caller.describeOutage() !== undefined || caller.unavailableReason === 'too-late') return false;
-    // The other instances may have decided the round.
-    if (bid.vote === undefined) await caller.sleep(this.#timeoutMs, wakerOf(bid.answered.whenOpen));
-    if (bid.vote === undefined) this.#queue.onInstanceFailed(coordinator);
-    if (this.#offers.length > 0 || this.#queue.coordinator.choose() !== coordinator) return true;
-    if (bid.vote?.kind === 'granted') return this.#queue.slots.onDisputed(slots[0]!).then(() => true);
-    return !bid.isQueued && slots.length < caller.options.permits && this.#queue.sweep();
-  }
-
-  async #wait(): Promise<void> {
-    const { caller, wakeFlag } = this;
-    if (this.#hasAsked && !this.isQueued) {
-      this.#queue.line.setWindow(1);
-      return areClientsReconnecting(caller.context)
-        ? caller.awaitReconnect()
-        : caller.pause({ waker: wakeFlag });
+    // The leader has the first choice.
+    permits.areShort = true;
+    // A grace period applies to all permits.
+    const isInGrace = graceLeftMs(verdicts, this.context.quorum) > 0;
+    if (isInGrace || !(await (wasTaken ? this.#findPermit() : this.#findPermitAfterFailure()))) {
+      this.#scanCount = 0;
+      this.#hasWaited = true;
+      return false;
     }
-    // The callers renew their places at the same moment, so that their requests are batched.
-    const phaseMs =
-      (caller.context.settings.world.monotonicMs() + MAX_POLL_INTERVAL_MS / 2) % MAX_POLL_INTERVAL_MS;
-    await caller.sleep(Math.min(1.5 * MAX_POLL_INTERVAL_MS - phaseMs, caller.remainingWaitMs()), wakeFlag);
+    permits.areShort = !wasTaken;
+    this.member?.group.admitWaiting();
+    return true;
+  }
+
+  async #findPermit(): Promise<boolean> {
+    if (this.#scanCount++ < MAX_SCANS) {
+      const scanned = this.#scan();
+      if (this.#takeYoungerPermit()) return true;
+      await Promise.race([scanned, new Promise<void>((wake) => this.waiter.wakeFlag.onWake(wake))]);
+      if (this.#takeYoungerPermit()) return true;
+      await scanned;
+    }
+    return this.#takeYoungerPermit() || this.#takeFreePermit();
+  }
+
+  /** Another permit is unlikely to help after a refusal that isn't due to a holder, so younger callers keep theirs. */
+  async #findPermitAfterFailure(): Promise<boolean> {
+    if (this.#scanCount++ >= MAX_SCANS) return false;
+    await this.#scan();
+    return this.#takeFreePermit();
   }
 
   /**
-   * Leaves the queue, and resolves to true if a permit was already on its way. Under overload, the first waiter is always
-   * about to give up, so permits that were sent back would never be used.
+   * Resolves to true if the leader has a new subscription, and must ask again. A spare instance often grants a permit that a
+   * quorum refuses, and backing off as after other split votes would keep the caller out of the queue.
    */
-  async #awaitLastOffer(): Promise<boolean> {
-    if (this.#offers.length === 0 && this.isQueued && !areClientsClosed(this.caller.context)) {
-      this.wakeFlag.clear();
-      this.#bid?.leaveQueue(this.wakeFlag.set);
-      await this.caller.sleep(this.#timeoutMs, this.wakeFlag);
-    }
-    return this.#offers.length > 0;
+  async #subscribe(verdicts: readonly Verdict[]): Promise<boolean> {
+    const isTaken = isQuorum(this.context.quorum, verdicts.filter(({ kind }) => kind === 'held').length);
+    if (this.isFollower || !isTaken || this.caller.remainingWaitMs() <= 0) return false;
+    const isNew = await this.waiter.subscribeToReleases(verdicts);
+    return (await this.#entry?.listenToOlderHolders()) || isNew;
+  }
+
+  #takeYoungerPermit(): boolean {
+    return this.#choose(this.#heldBack?.takeFromYounger());
+  }
+
+  #takeFreePermit(): boolean {
+    return this.#choose(this.#permits.takeFree());
+  }
+
+  #choose(slot: number | undefined): boolean {
+    this.#slot = slot ?? this.#slot;
+    return slot !== undefined;
+  }
+
+  #scanForOthers(): void {
+    if (!this.#permits.areShort) void this.#scan();
+  }
+
+  #scan(): Promise<void> {
+    return this.#permits.scan().then(() => this.member?.group.admitWaiting());
   }
 }

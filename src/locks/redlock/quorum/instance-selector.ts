@@ -49,12 +49,6 @@ export class InstanceSelector {
     return this.#hasSpares ? this.#selectFrom(hashOf(resource) % this.#batchers.length) : this.#allInstances;
   }
 
-  /** Returns all instances, in the order in which every client prefers them for this resource. */
-  rankFor(resource: string): readonly number[] {
-    const first = hashOf(resource);
-    return this.#allInstances.map((step) => (first + step) % this.#batchers.length);
-  }
-
   #selectFrom(first: number): readonly number[] {
     const { votes } = this.#quorum;
     const asked: number[] = [];

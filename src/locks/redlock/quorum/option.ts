@@ -276,7 +276,7 @@ export interface ResolvedLockOptions {
   readonly maxHoldMs: number;
 }
 
-/** The maximum number of permits for one semaphore. A sweep reads them all in one script call. */
+/** The maximum number of permits for one semaphore. A caller that is refused reads them all. */
 export const MAX_PERMITS = 1_000;
 /** The maximum number of resources in one lock. */
 export const MAX_RESOURCES = 256;

@@ -42,6 +42,10 @@ export interface RoundParams extends BallotParams {
   readonly maxReplyWaitMs: number;
   /** The request that undoes an instance's grant if the round is lost. By default, a release request is sent. */
   readonly undo?: Request | undefined;
+  /** Whether another caller in this process will ask for the lock right away if this round is cancelled. */
+  readonly hasSuccessor?: () => boolean;
+  /** Whether the caller can ask for another lock instead, so that a split vote isn't worth waiting for a suspected instance. */
+  readonly hasAlternatives?: boolean;
   /** Called with each answer before it is counted, also after the round has been decided. */
   readonly onAnswer?: AnswerListener;
   /** Called for each grant, also after the round has been decided. */
@@ -49,7 +53,10 @@ export interface RoundParams extends BallotParams {
 }
 
 /** The parameters that a caller sets, whatever the kind of lock. */
-export type RoundTerms = Pick<RoundParams, 'minValidityMs' | 'cancellation' | 'maxReplyWaitMs'>;
+export type RoundTerms = Pick<
+  RoundParams,
+  'minValidityMs' | 'cancellation' | 'maxReplyWaitMs' | 'hasSuccessor' | 'hasAlternatives'
+>;
 
 /** An unanswered request is resent after this many instance timeouts. The threshold then doubles each time. */
 const TIMEOUTS_BEFORE_FIRST_RESEND = 3;
@@ -184,19 +191,15 @@ export class RoundRunner implements TimedOperation {
   /** Like `run`, but with a callback. If the round is lost, the callback runs before the releases are sent. */
   start(onDecided: () => void): void {
     const { cancellation, instancesToAsk } = this.#params;
-    const { instances, votes } = this.#context.quorum;
     this.#onDecided = onDecided;
     for (let i = 0; i < instancesToAsk.length; i++) this.#ask(instancesToAsk[i]!);
     this.#removeCancelListener = cancellation?.onCancel(() => this.#cancel());
-    // A coordinator that is asked alone gets the full timeout.
-    const hasSpares = instancesToAsk.length < instances && instancesToAsk.length >= votes;
+    const hasSpares = instancesToAsk.length < this.#context.quorum.instances;
     this.#scheduleReplyTimeout(this.lease.since.monotonicMs, hasSpares);
   }
 
   #ask(instance: number): void {
-    const { request, coordinator } = this.#params;
-    const own = instance === coordinator?.instance ? coordinator.request : request;
-    this.#context.batchers[instance]?.send(own, this.#onAnswer);
+    this.#context.batchers[instance]?.send(this.#params.request, this.#onAnswer);
   }
 
   /**
@@ -220,8 +223,8 @@ export class RoundRunner implements TimedOperation {
   }
 
   #cancel(): void {
-    // The caller won't ask again, so a grant that it gives up must go to the next waiter.
-    if (this.#params.request.isAcquisition)
+    // If nobody in this process will ask again, a grant that the caller gives up must go to the next waiter.
+    if (this.#params.request.isAcquisition && !this.#params.hasSuccessor?.())
       this.pendingReleases.undoRequest ??= releaseRequest(this.claim, 'waiters', this.#params.request.ttlMs);
     this.#runEffects(this.ballot.phase, this.ballot.step({ kind: 'cancel' }));
     this.#releaseUnanswered();
@@ -240,10 +243,20 @@ export class RoundRunner implements TimedOperation {
     else if (instanceStates.some(({ kind }) => kind === 'spare'))
       this.#runEffects(phase, this.ballot.step({ kind: 'ask-spares' }));
     else if (this.#isWorthWaiting()) this.#keepWaiting();
-    else {
-      const afterMs = Math.round(this.ballot.elapsedMs);
-      this.#runEffects(phase, this.ballot.step({ kind: 'time-out', afterMs, elapsedMs: 0 }));
-    }
+    else this.#timeOut();
+  }
+
+  #timeOut(): void {
+    const afterMs = Math.round(this.ballot.elapsedMs);
+    this.#runEffects(this.ballot.phase, this.ballot.step({ kind: 'time-out', afterMs, elapsedMs: 0 }));
+  }
+
+  /** Whether the votes are split, and only suspected instances could still decide the round. */
+  #dependsOnSuspects(): boolean {
+    const { phase, instanceStates = [] } = this.ballot.roundIfStarted ?? {};
+    const isExpected = ({ kind }: InstanceState, index: number) =>
+      (kind === 'asked' || kind === 'spare') && !this.#context.batchers[index]!.isSuspected;
+    return phase === 'voting' && isSplit(instanceStates) && !instanceStates.some(isExpected);
   }
 
   /**
@@ -254,8 +267,7 @@ export class RoundRunner implements TimedOperation {
     const { quorum, sharedTimer } = this.#context;
     const { instanceStates } = this.round;
     if (this.#remainingWaitMs() < TIMER_RESOLUTION_MS || sharedTimer.isClosing) return false;
-    if (instanceStates.some(isHeldByOther) && instanceStates.some(({ kind }) => kind === 'granted'))
-      return false;
+    if (isSplit(instanceStates)) return false;
     const mayCount = instanceStates.filter(({ kind }, index) =>
       isUnanswered(kind)
         ? isReplyWorthAwaiting(this.#context, index) || this.#awaitsProbe(index)
@@ -335,6 +347,7 @@ export class RoundRunner implements TimedOperation {
       isRaise ? ballot.countTokenRaiseVote(instance, vote) : ballot.countVote(instance, vote),
     );
     if (vote.kind === 'granted') this.#params.onGrant?.(instance);
+    if (this.#params.hasAlternatives && this.#dependsOnSuspects()) this.#timeOut();
     if (this.#unansweredInstances?.delete(instance) !== true) return;
     if (this.#unansweredInstances.size === 0) this.#context.sharedTimer.delete(this);
     if (vote.kind !== 'held' && vote.kind !== 'granted') this.pendingReleases.releaseUnusedGrant(instance);
@@ -407,6 +420,10 @@ export class RoundRunner implements TimedOperation {
   #instanceTimeoutMs(): number {
     return instanceTimeoutOf(this.#context.settings, this.#params.request.ttlMs);
   }
+}
+
+function isSplit(states: readonly InstanceState[]): boolean {
+  return states.some(isHeldByOther) && states.some(({ kind }) => kind === 'granted');
 }
 
 function isUnanswered(kind: InstanceState['kind']): boolean {

@@ -1,6 +1,7 @@
 /**
- * Lets the readers in this process share one turn in the LocalQueue. The oldest one is the *leader*, and only it waits in
- * Redis. The others ask at the same time if they can expect a grant, and otherwise wait here, in the order of their calls.
+ * Lets callers in this process that don't exclude each other, such as readers or the callers of a semaphore, share one
+ * turn in the LocalQueue. The oldest one is the *leader*, and only it waits in Redis. The others ask at the same time if
+ * their kind of lock expects a grant, and otherwise wait here, in the order of their calls.
  */
 import type { Verdict } from '../failure/error.ts';
 import type { BlockingHolder } from '../failure/holder.ts';
@@ -16,6 +17,7 @@ export class CallerGroup implements TurnHolder {
   readonly #members = new Set<GroupMember>();
   readonly #emptied = new Latch();
   #turn: Turn | undefined;
+  #joinCount = 0;
   /** How many members are waiting here. */
   waitingCount = 0;
 
@@ -46,7 +48,7 @@ export class CallerGroup implements TurnHolder {
 
   /** @param tryAdmit returns whether the member may ask now. If it refuses the leader, it must call `admitWaiting` later */
   join(tryAdmit: (isLeader: boolean) => boolean): GroupMember {
-    const member = new GroupMember(this, tryAdmit);
+    const member = new GroupMember(this, this.#joinCount++, tryAdmit);
     this.#members.add(member);
     // A new member doesn't overtake those that are waiting.
     if (this.waitingCount++ === 0) this.#admit(member, this.#members.size === 1);
@@ -63,7 +65,9 @@ export class CallerGroup implements TurnHolder {
   remove(member: GroupMember): void {
     if (!this.#members.delete(member)) return;
     if (!member.isAdmitted) this.waitingCount--;
-    if (this.#members.size > 0) {
+    const { leader } = this;
+    if (leader !== undefined) {
+      if (leader.isAdmitted && leader.rank > member.rank) leader.wake();
       this.admitWaiting();
       return;
     }
@@ -94,17 +98,20 @@ export class CallerGroup implements TurnHolder {
   }
 }
 
-/** One caller's share of its group's turn. As a Waker, it fires when the caller is admitted. */
+/** One caller's share of its group's turn. As a Waker, it fires when the caller is admitted, becomes the leader, or is offered a permit. */
 export class GroupMember implements Turn, Waker {
   readonly group: CallerGroup;
+  /** Older members have lower ranks. */
+  readonly rank: number;
   readonly tryAdmit: (isLeader: boolean) => boolean;
   /** Whether the caller may send requests. */
   isAdmitted = false;
   holder: TurnHolder | undefined;
   readonly #listeners = new Set<() => void>();
 
-  constructor(group: CallerGroup, tryAdmit: GroupMember['tryAdmit']) {
+  constructor(group: CallerGroup, rank: number, tryAdmit: GroupMember['tryAdmit']) {
     this.group = group;
+    this.rank = rank;
     this.tryAdmit = tryAdmit;
   }
 
@@ -114,6 +121,10 @@ export class GroupMember implements Turn, Waker {
 
   admit(): void {
     this.isAdmitted = true;
+    this.wake();
+  }
+
+  wake(): void {
     for (const listener of this.#listeners) listener();
   }
 

@@ -11,9 +11,9 @@ import type { Recovery } from '../quorum/recovery.ts';
 import type { RoundRunner } from '../quorum/round-runner.ts';
 import type { LocalQueue, TurnHolder } from './local-queue.ts';
 import type { Outage, WaitLimits } from './outage.ts';
+import type { ReleaseFeed } from './release-feed.ts';
 import { MAX_POLL_INTERVAL_MS, retryDelayMs } from './retry.ts';
 import { sleep, type Waker } from './sleep.ts';
-import type { WaiterServices } from './waiter.ts';
 
 /** How many times a non-waiting call retries after a split vote, in which no contender may have reached a quorum. */
 const MAX_SPLIT_VOTE_RETRIES = 3;
@@ -28,11 +28,19 @@ const EXPIRY_WAIT_JITTER_MS = 10;
 const MAX_GRACE_WAIT_MS = 30_000;
 
 /** The services that all acquisitions of one quorum share. */
-export interface SharedServices extends WaiterServices {
+export interface SharedServices {
+  readonly context: QuorumContext;
+  readonly releaseFeed: ReleaseFeed;
+  /** Identifies this Redlock object in the queues. */
+  readonly clientId: string;
+  /** Releases a grant that no caller is waiting for. */
+  readonly onOrphanedGrant: (keys: ResourceKeys, message: string, instance: number) => void;
   readonly recovery: Recovery;
   readonly localQueue: LocalQueue;
   readonly outage: Outage;
   readonly values: LockValues;
+  /** The work that finished calls have left behind, and that `close` waits for. */
+  readonly cleanUps: Set<Promise<unknown>>;
   /** The end of the latest grace period that blocked a caller, on the monotonic clock. */
   graceEndsAtMs: number;
 }
@@ -164,6 +172,12 @@ export class Caller implements TurnHolder, WaitLimits {
     this.splitVoteCount = has('granted') && (has('held') || has('lost')) ? this.splitVoteCount + 1 : 0;
     const graceMs = graceLeftMs(verdicts, this.context.quorum);
     if (graceMs > 0 && graceMs <= MAX_GRACE_WAIT_MS) this.services.graceEndsAtMs = this.#nowMs() + graceMs;
+  }
+
+  /** Called if the caller must wait again although it has won a round. */
+  forgetRound(): void {
+    this.#lastRound = undefined;
+    this.unavailableReason = 'queued';
   }
 
   describeHolder(): BlockingHolder | undefined {

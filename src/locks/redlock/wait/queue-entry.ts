@@ -9,18 +9,21 @@
  */
 import type { Timer } from '../../../base/world.ts';
 import type { ResourceKeys } from '../core/key.ts';
-import type { NewValue } from '../core/lock-value.ts';
 import {
   type Claim,
   leaveQueueRequest,
+  type NewClaim,
   type QueuePosition,
   releaseRequest,
   waitRequest,
 } from '../core/request.ts';
 import { type HandOver, parseHandOver } from '../core/vote.ts';
+import { countReleased } from '../failure/release-vote.ts';
+import { instanceTimeoutOf } from '../quorum/option.ts';
 import type { QuorumContext } from '../quorum/quorum-context.ts';
 import { RoundRunner, type RoundTerms } from '../quorum/round-runner.ts';
-import type { ReleaseFeed } from './release-feed.ts';
+import type { Caller, SharedServices } from './caller.ts';
+import type { WakeFlag } from './sleep.ts';
 
 /**
  * How long the caller waits, after the first instance has handed the lock over to it, for the same message from the
@@ -32,75 +35,108 @@ const HAND_OVER_QUORUM_TIMEOUT_MS = 20;
  * How long a queued caller waits when an instance tells it to retry later. The delay lets waiters that can't join the
  * queue, such as readers, go first.
  */
-export const YIELD_DELAY_MS = 5;
+const YIELD_DELAY_MS = 5;
 
 /** Returns a client's *inbox*: the channel on which instances send it messages about one lock. */
 export function inboxChannelOf({ channel }: ResourceKeys, client: string): string {
   return `${channel}:to:${client}`;
 }
 
-export interface QueueEntryParams {
+/** The queue in Redis that a caller may join. */
+export interface LockQueue {
+  readonly inbox: string;
+  /** Handles a message that arrives while the client has no caller in the queue. */
+  readonly onOrphanedGrant: (message: string, instance: number) => void;
+  createEntry(wake: () => void): QueueEntry;
+}
+
+export function mutexQueueOf(caller: Caller): LockQueue {
+  const {
+    services,
+    context,
+    options: { ttlMs },
+  } = caller;
+  const [keys, client] = [caller.keys[0]!, services.clientId];
+  const inbox = inboxChannelOf(keys, client);
+  return {
+    inbox,
+    onOrphanedGrant: (message, instance) => services.onOrphanedGrant(keys, message, instance),
+    createEntry: (wake) =>
+      new QueueEntry(services, {
+        keys,
+        client,
+        inbox,
+        ticket: context.settings.world.nowMicros(),
+        ttlMs,
+        wake,
+      }),
+  };
+}
+
+export interface QueueEntryParams extends Pick<QueuePosition, 'ticket' | 'client'> {
   readonly keys: ResourceKeys;
-  readonly clientId: string;
-  readonly releaseFeed: ReleaseFeed;
+  readonly inbox: string;
   readonly ttlMs: number;
   /** Wakes the waiting caller, so that it takes the lock or asks again. */
   readonly wake: () => void;
-  /** Releases a grant that no caller is waiting for. */
-  readonly onOrphanedGrant: (keys: ResourceKeys, message: string, instance: number) => void;
 }
 
 export class QueueEntry {
-  readonly #context: QuorumContext;
-  readonly #params: QueueEntryParams;
-  readonly #ticket: number;
+  protected readonly services: SharedServices;
+  protected readonly context: QuorumContext;
+  protected readonly params: QueueEntryParams;
   /** The grants for the last request, by instance. */
-  readonly #grants = new Map<number, HandOver>();
-  #lastRound: RoundRunner | undefined;
+  protected readonly grants = new Map<number, HandOver>();
+  protected lastRound: RoundRunner | undefined;
   /** The instances to which the last request was sent at once. */
   #askedInstances: readonly number[] = [];
   #previousLockValue = '-';
+  /** Whether an instance has granted the lock to the last request, or told the caller to ask for it. */
+  #isOffered = false;
+  /** The instances whose queue the last request has left before its turn. */
+  #withdrawnFrom: number[] = [];
   #timer: Timer | undefined;
 
-  constructor(context: QuorumContext, params: QueueEntryParams) {
-    this.#context = context;
-    this.#params = params;
-    this.#ticket = context.settings.world.nowMicros();
+  constructor(services: SharedServices, params: QueueEntryParams) {
+    this.services = services;
+    this.context = services.context;
+    this.params = params;
   }
 
   /**
    * Creates a round whose request takes or renews the caller's place in the queue. The instances that it asks
    * include all those where the previous request is queued.
    */
-  createRound(value: NewValue, terms: RoundTerms): RoundRunner {
-    const { instanceSelector, tokenHints } = this.#context;
-    const { keys, ttlMs, clientId, releaseFeed } = this.#params;
+  createRound(claim: NewClaim, terms: RoundTerms): RoundRunner {
+    const { instanceSelector, tokenHints } = this.context;
+    const { keys, ttlMs, inbox } = this.params;
     const instancesToAsk = [
       ...new Set([
         ...instanceSelector.selectForQueue(keys.lock),
-        ...this.#queuedInstances(),
-        ...this.#grants.keys(),
+        ...this.queuedInstances(),
+        ...this.grants.keys(),
       ]),
     ];
     this.#releasePreviousValue();
-    this.#previousLockValue = this.#lastRound?.claim.value ?? '-';
+    this.#previousLockValue = this.lastRound?.claim.value ?? '-';
     this.#forgetGrants();
-    const request = waitRequest({ resources: [keys], value }, ttlMs, tokenHints.highest, this.#position());
-    const onAnswer = releaseFeed.followRequest(inboxChannelOf(keys, clientId));
+    const request = waitRequest(claim, ttlMs, tokenHints.highest, this.position());
+    const onAnswer = this.services.releaseFeed.followRequest(inbox);
     this.#askedInstances = instancesToAsk;
-    this.#lastRound = new RoundRunner(this.#context, { ...terms, request, instancesToAsk, onAnswer });
-    return this.#lastRound;
+    this.lastRound = new RoundRunner(this.context, { ...terms, request, instancesToAsk, onAnswer });
+    return this.lastRound;
   }
 
   /** Handles a message in the client's inbox. */
   onMessage(message: string, instance: number): void {
-    const { keys, wake, onOrphanedGrant } = this.#params;
+    const { keys, wake } = this.params;
     const handOver = parseHandOver(message);
-    if (message === 'later') this.#timer ??= this.#context.settings.world.setTimer(wake, YIELD_DELAY_MS);
+    this.#isOffered ||= message === 'try';
+    if (message === 'later') this.#timer ??= this.context.settings.world.setTimer(wake, YIELD_DELAY_MS);
     else if (handOver === undefined) wake();
-    else if (handOver.value === this.#lastRound?.claim.value) this.#addGrant(instance, handOver);
+    else if (handOver.value === this.lastRound?.claim.value) this.addGrant(instance, handOver);
     else if (handOver.value !== this.#previousLockValue || !this.#askedInstances.includes(instance))
-      onOrphanedGrant(keys, message, instance);
+      this.services.onOrphanedGrant(keys, message, instance);
   }
 
   /**
@@ -108,11 +144,32 @@ export class QueueEntry {
    * returns undefined.
    */
   takeHandedOverLock(): RoundRunner | undefined {
-    const won = this.#grants.size > 0 ? this.#lastRound?.acceptHandOver(this.#grants) : undefined;
+    const won = this.grants.size > 0 ? this.lastRound?.acceptHandOver(this.grants) : undefined;
     if (won === undefined) return undefined;
-    this.#lastRound = won;
+    this.lastRound = won;
     this.#forgetGrants();
     return won;
+  }
+
+  /**
+   * Leaves the queue, and resolves to true if the lock was already on its way to the caller. Under overload, the first waiter
+   * is always about to give up, so a lock that was sent back would never be used.
+   */
+  async withdraw(caller: Caller, wakeFlag: WakeFlag): Promise<boolean> {
+    const instances = this.#isOffered ? [] : this.queuedInstances();
+    const withdrawnFrom = this.#withdrawnFrom;
+    wakeFlag.clear();
+    for (const instance of instances)
+      this.context.batchers[instance]?.send(
+        leaveQueueRequest(this.lastRound!.claim, this.position()),
+        (answer) => {
+          if (countReleased(answer) === 1) withdrawnFrom.push(instance);
+          if (countReleased(answer) !== 0) wakeFlag.set();
+        },
+      );
+    if (instances.length > 0)
+      await caller.sleep(instanceTimeoutOf(this.context.settings, this.params.ttlMs), wakeFlag);
+    return this.#isOffered;
   }
 
   /**
@@ -120,22 +177,22 @@ export class QueueEntry {
    * grants that single instances made to it while it waited.
    */
   leave(isAcquired: boolean): void {
-    const runner = this.#lastRound;
+    const runner = this.lastRound;
     if (runner === undefined) {
       this.#forgetGrants();
       return;
     }
-    const instances = new Set([...this.#queuedInstances(), ...(isAcquired ? [] : this.#grants.keys())]);
+    const instances = new Set([...this.queuedInstances(), ...(isAcquired ? [] : this.grants.keys())]);
     this.#releasePreviousValue();
     for (const instance of instances) {
-      this.#context.batchers[instance]?.send(leaveQueueRequest(runner.claim, this.#position()), () => {});
-      if (!isAcquired) this.#release(runner.claim, instance);
+      this.context.batchers[instance]?.send(leaveQueueRequest(runner.claim, this.position()), () => {});
+      if (!isAcquired) this.release(runner.claim, instance);
     }
     this.#forgetGrants();
   }
 
-  #release(claim: Claim, instance: number): void {
-    this.#context.batchers[instance]?.send(releaseRequest(claim, 'waiters', this.#params.ttlMs), () => {});
+  protected release(claim: Claim, instance: number): void {
+    this.context.batchers[instance]?.send(releaseRequest(claim, 'waiters', this.params.ttlMs), () => {});
   }
 
   /**
@@ -143,46 +200,47 @@ export class QueueEntry {
    * request, because they may still hold a grant for the previous value.
    */
   #releasePreviousValue(): void {
-    const runner = this.#lastRound;
+    const runner = this.lastRound;
     if (runner === undefined || this.#previousLockValue === '-' || (runner.isWon && !runner.mayGrantLate))
       return;
     const { verdicts, askedInstances, claim } = runner;
-    const request = releaseRequest(
-      { ...claim, value: this.#previousLockValue },
-      'nobody',
-      this.#params.ttlMs,
-    );
+    const request = releaseRequest({ ...claim, value: this.#previousLockValue }, 'nobody', this.params.ttlMs);
     for (const instance of askedInstances)
       if (!['held', 'granted'].includes(verdicts[instance]?.kind ?? ''))
-        this.#context.batchers[instance]?.send(request, () => {});
+        this.context.batchers[instance]?.send(request, () => {});
   }
 
-  #addGrant(instance: number, grant: HandOver): void {
-    const { quorum, settings, tokenHints } = this.#context;
-    const { wake } = this.#params;
+  protected addGrant(instance: number, grant: HandOver): void {
+    const { quorum, settings, tokenHints } = this.context;
+    const { wake } = this.params;
     tokenHints.recordToken(grant.token);
-    this.#grants.set(instance, grant);
-    if (this.#grants.size >= quorum.votes) wake();
+    this.grants.set(instance, grant);
+    this.#isOffered = true;
+    if (this.grants.size >= quorum.votes) wake();
     else this.#timer ??= settings.world.setTimer(wake, HAND_OVER_QUORUM_TIMEOUT_MS);
   }
 
   #forgetGrants(): void {
-    this.#grants.clear();
+    this.grants.clear();
+    this.#isOffered = false;
+    this.#withdrawnFrom = [];
     this.#timer?.cancel();
     this.#timer = undefined;
   }
 
   /** The instances that may have the last request in their queue. */
-  #queuedInstances(): readonly number[] {
-    const runner = this.#lastRound;
+  protected queuedInstances(): readonly number[] {
+    const runner = this.lastRound;
     if (runner === undefined || (runner.isWon && !runner.mayGrantLate)) return [];
     const { verdicts, askedInstances } = runner;
-    return askedInstances.filter((instance) =>
-      ['held', 'unanswered'].includes(verdicts[instance]?.kind ?? ''),
+    return askedInstances.filter(
+      (instance) =>
+        ['held', 'unanswered'].includes(verdicts[instance]?.kind ?? '') &&
+        !this.#withdrawnFrom.includes(instance),
     );
   }
 
-  #position(): QueuePosition {
-    return { ticket: this.#ticket, client: this.#params.clientId, previousValue: this.#previousLockValue };
+  protected position(): QueuePosition {
+    return { ticket: this.params.ticket, client: this.params.client, previousValue: this.#previousLockValue };
   }
 }

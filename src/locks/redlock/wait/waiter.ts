@@ -3,35 +3,24 @@
  * its *inbox*, on which it is handed the lock or told to retry. All other waiters are woken together by a release on
  * the lock's channel.
  */
-import type { ResourceKeys } from '../core/key.ts';
 import type { Verdict } from '../failure/error.ts';
-import type { QuorumContext } from '../quorum/quorum-context.ts';
-import { inboxChannelOf, QueueEntry } from './queue-entry.ts';
-import type { ReleaseFeed, Subscription } from './release-feed.ts';
+import type { SharedServices } from './caller.ts';
+import type { LockQueue, QueueEntry } from './queue-entry.ts';
+import type { Subscription } from './release-feed.ts';
 import { WakeFlag } from './sleep.ts';
-
-/** The services that all waiters of a quorum share. */
-export interface WaiterServices {
-  readonly context: QuorumContext;
-  readonly releaseFeed: ReleaseFeed;
-  /** Identifies this Redlock object in the queues. */
-  readonly clientId: string;
-  /** Releases a grant that no caller is waiting for. */
-  readonly onOrphanedGrant: (keys: ResourceKeys, message: string, instance: number) => void;
-}
 
 export interface WaiterParams {
   readonly ttlMs: number;
   /** The channels of the lock's resources. */
   readonly channels: readonly string[];
-  /** The mutex whose queue the caller may join; undefined for kinds of locks that have none. */
-  readonly queueKeys: ResourceKeys | undefined;
+  /** Undefined if the caller doesn't join a queue. */
+  readonly queue: LockQueue | undefined;
 }
 
 export class Waiter {
   /** Clear it before a round. A wake-up during the round sets it again, so that the next wait ends immediately. */
   readonly wakeFlag = new WakeFlag();
-  readonly #services: WaiterServices;
+  readonly #services: SharedServices;
   readonly #params: WaiterParams;
   #queueEntry: QueueEntry | undefined;
   #inboxSubscription: Subscription | undefined;
@@ -42,7 +31,7 @@ export class Waiter {
    */
   #lastReleasedValue = '';
 
-  constructor(services: WaiterServices, params: WaiterParams) {
+  constructor(services: SharedServices, params: WaiterParams) {
     this.#services = services;
     this.#params = params;
   }
@@ -52,7 +41,8 @@ export class Waiter {
    * pub/sub channel (its inbox).
    */
   get queueEntry(): QueueEntry | undefined {
-    if (this.#inboxSubscription?.isConfirmedByQuorum === true) this.#queueEntry ??= this.#createQueueEntry();
+    if (this.#inboxSubscription?.isConfirmedByQuorum === true)
+      this.#queueEntry ??= this.#params.queue?.createEntry(this.wakeFlag.set);
     return this.#queueEntry;
   }
 
@@ -66,12 +56,12 @@ export class Waiter {
    * its very first request.
    */
   reuseSubscription(): void {
-    const { releaseFeed, clientId } = this.#services;
-    const { queueKeys, channels } = this.#params;
+    const { releaseFeed } = this.#services;
+    const { queue, channels } = this.#params;
     if (!releaseFeed.isActive || (this.#inboxSubscription ?? this.#broadcastSubscription) !== undefined)
       return;
-    if (queueKeys !== undefined) {
-      if (releaseFeed.isOpen(inboxChannelOf(queueKeys, clientId))) this.#openInbox(queueKeys);
+    if (queue !== undefined) {
+      if (releaseFeed.isOpen(queue.inbox)) this.#openInbox(queue);
     } else if (channels.every((name) => releaseFeed.isOpen(name))) this.#openBroadcasts();
   }
 
@@ -80,13 +70,13 @@ export class Waiter {
    * @returns true if a subscription is new. The caller must then retry, because it may have missed the release
    */
   async subscribeToReleases(verdicts: readonly Verdict[]): Promise<boolean> {
-    const { queueKeys, ttlMs } = this.#params;
+    const { queue, ttlMs } = this.#params;
     const ignoresQueue = verdicts.some(
       (one) => one.kind === 'held' && (one.by !== undefined || one.ignoresQueue),
     );
     const opened = [
-      queueKeys !== undefined && this.#inboxSubscription === undefined && this.#openInbox(queueKeys),
-      (queueKeys === undefined || ignoresQueue) &&
+      queue !== undefined && this.#inboxSubscription === undefined && this.#openInbox(queue),
+      (queue === undefined || ignoresQueue) &&
         this.#broadcastSubscription === undefined &&
         this.#openBroadcasts(),
     ].filter((subscription) => subscription !== false);
@@ -101,15 +91,13 @@ export class Waiter {
     this.#broadcastSubscription?.close();
   }
 
-  #openInbox(keys: ResourceKeys): Subscription {
-    const { releaseFeed, clientId, onOrphanedGrant } = this.#services;
-    const stray = (message: string, instance: number) => onOrphanedGrant(keys, message, instance);
+  #openInbox({ inbox, onOrphanedGrant }: LockQueue): Subscription {
     const onMessage = (message: string, instance: number) =>
       this.#queueEntry === undefined
-        ? stray(message, instance)
+        ? onOrphanedGrant(message, instance)
         : this.#queueEntry.onMessage(message, instance);
     const listener = { onMessage, onMissedMessages: this.wakeFlag.set };
-    this.#inboxSubscription = releaseFeed.subscribe([inboxChannelOf(keys, clientId)], listener, stray);
+    this.#inboxSubscription = this.#services.releaseFeed.subscribe([inbox], listener, onOrphanedGrant);
     return this.#inboxSubscription;
   }
 
@@ -123,19 +111,5 @@ export class Waiter {
       onMissedMessages: this.wakeFlag.set,
     });
     return this.#broadcastSubscription;
-  }
-
-  #createQueueEntry(): QueueEntry | undefined {
-    const { context, clientId, releaseFeed, onOrphanedGrant } = this.#services;
-    const { queueKeys: keys, ttlMs } = this.#params;
-    if (keys === undefined) return undefined;
-    return new QueueEntry(context, {
-      keys,
-      clientId,
-      releaseFeed,
-      ttlMs,
-      wake: this.wakeFlag.set,
-      onOrphanedGrant,
-    });
   }
 }

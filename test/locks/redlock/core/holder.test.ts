@@ -101,6 +101,18 @@ it('a hand-over only counts for the request whose value it names', () => {
   expect([handOver(ask().claim.value), handOver(ballot.claim.value)?.token]).toEqual([undefined, 8]);
 });
 
+it('hand-overs of different permits make no quorum, even with the same token', () => {
+  const { open, ask } = fixture(3);
+  const ballot = open(ask());
+  const { value, resources } = ballot.claim;
+  for (const instance of [0, 1, 2]) ballot.countVote(instance, { kind: 'held', pttlMs: 100, token: 7 });
+  const handOver = (...slots: number[]) => {
+    const grants = slots.map((slot) => ({ value, token: 8, waitedMs: 0, slot }));
+    return ballot.acceptHandOver(new Map(grants.entries()), { resources, slot: 1 });
+  };
+  expect([handOver(1, 2), handOver(2, 2), handOver(1, 2, 1)?.claim.slot]).toEqual([undefined, undefined, 1]);
+});
+
 it.each([
   [100, 600],
   [600, 100],

@@ -111,8 +111,7 @@ describe.each([1, 3])('on %i servers', (servers) => {
       );
       const served: Lock[] = [];
       for (const call of calls) call.then((lock) => served.push(lock)).catch(() => {});
-      // On a quorum, the caller that claims the rival's permit needs a second round for the one that it is offered.
-      await advanceTime(trueClock, (servers === 1 ? 1 : 2) * ROUND_TRIP_MS, ROUND_TRIP_MS);
+      await advanceTime(trueClock, ROUND_TRIP_MS, ROUND_TRIP_MS);
       expect(served).toHaveLength(permits - 1);
     },
   );
@@ -167,7 +166,7 @@ describe.each([1, 3])('on %i servers', (servers) => {
       expect(served).toEqual(['younger']);
     });
 
-    it('takes the permit long before its TTL has run out', async () => {
+    it('takes the permit before it has spent more than a quarter of its TTL waiting', async () => {
       const { trueClock, served, result } = await overtake({ ttlMs: 400 });
       const { value } = await advanceUntilSettled(trueClock, result, 10);
       expect(served).toEqual(['younger']);

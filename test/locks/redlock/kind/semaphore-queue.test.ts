@@ -64,6 +64,20 @@ describe.each([1, 3])('with all permits taken on %i servers', (count) => {
     expect(second.counters.rounds).toBe(rounds);
   });
 
+  it.each([0, 1, 2])(
+    'a waiter takes permit %i without another request, whichever it has asked for',
+    async (index) => {
+      const { trueClock, nodes, held, join } = await taken();
+      const { waiting } = await join();
+      for (const node of nodes) node.linkBehaviour = () => ({ replyDelayMs: 50 });
+      void held[index]?.release();
+      expect(await advanceUntilSettled(trueClock, waiting)).toMatchObject({
+        value: { slot: held[index]?.slot },
+        tookMs: 0,
+      });
+    },
+  );
+
   it('permits that are released together go to different waiters', async () => {
     const { trueClock, held, join } = await taken();
     const waiters = [await join(), await join(), await join()];
@@ -169,8 +183,8 @@ it.each([0, 1])(
     await advanceTime(trueClock, 20, 10);
     let isReplaced = false;
     node.linkBehaviour = (script) => {
-      isReplaced ||= script === 'permit';
-      return script === 'permit' ? { requestDelayMs: 20 } : {};
+      isReplaced ||= script === 'wait';
+      return script === 'wait' ? { requestDelayMs: 20 } : {};
     };
     while (!isReplaced) await advanceTime(trueClock, 10, 10);
     await held[index]?.release();
@@ -186,7 +200,7 @@ it('a free permit takes one request, and so does its release', async () => {
   await locks.using('warm', () => {});
   node.receivedScriptNames.length = 0;
   await locks.using('api', { permits: PERMITS }, () => {});
-  expect(node.receivedScriptNames).toEqual(['permit', 'release']);
+  expect(node.receivedScriptNames).toEqual(['acquire', 'release']);
 });
 
 it("a waiting call's commands don't grow with the number of permits", async () => {
@@ -212,7 +226,7 @@ it.each(['lock:', 'permit:7:'])(
     const held = await take();
     const waiting = take();
     await advanceTime(trueClock, 2);
-    for (const lock of held) await lock.release();
+    for (const lock of held) await lock.release().then(() => advanceTime(trueClock, 0));
     expect((await waiting).map(({ slot }) => slot)).toEqual(held.map(({ slot }) => slot));
   },
 );
@@ -282,10 +296,10 @@ describe('behind another process with 10 waiters for 10 permits', () => {
     return { link, countServedAfter };
   }
 
-  it('callers get half of the permits after a second if that process freezes', async () => {
+  it('callers get all permits but one at once if that process freezes', async () => {
     const { link, countServedAfter } = await queueBehindRival();
     link.dropsMessages = true;
-    expect(await countServedAfter(1_050)).toBe(5);
+    expect(await countServedAfter(1)).toBe(9);
   });
 
   it('callers get all permits at once if its connections close', async () => {
@@ -329,7 +343,7 @@ it('tryAcquire rejects if its signal aborts while it looks for a free permit', a
   const [locks, caller] = [pod(), new AbortController()];
   await Promise.all(Array.from({ length: 20 }, () => locks.acquire('api', { permits: 20 })));
   node.linkBehaviour = (script) => {
-    if (script === 'sweep') caller.abort('no longer needed');
+    if (script === 'scan') caller.abort('no longer needed');
     return {};
   };
   await expect(locks.tryAcquire('api', { permits: 20, signal: caller.signal })).rejects.toBe(

@@ -36,16 +36,17 @@ describe('a semaphore', () => {
     [64, 3],
     [1_000, 1],
   ])('finds the only free permit out of %i with one lookup, on %i servers', async (permits, servers) => {
-    const { client, nodes } = quorumFixture(servers, 2);
-    const [locks, other] = [client(), client()];
-    const held = await Promise.all(Array.from({ length: permits }, () => locks.acquire('api', { permits })));
-    expect(new Set(held.map(({ slot }) => slot)).size).toBe(permits);
+    const { client, nodes } = quorumFixture(servers);
+    const locks = client();
+    const options = { permits, ttlMs: 10_000 };
+    const held = await Promise.all(Array.from({ length: permits }, () => locks.acquire('api', options)));
+    expect(new Set(held.map(({ value }) => value)).size).toBe(permits);
     await held[17]?.release();
     await flushPending();
-    for (const node of nodes) node.receivedScriptNames.length = 0;
-    expect(await other.tryAcquire('api', { permits })).toMatchObject({ slot: held[17]?.slot });
-    const sweeps = nodes.flatMap((node) => node.receivedScriptNames).filter((name) => name === 'sweep');
-    expect([other.counters.rounds, sweeps.length]).toEqual([2, 1]);
+    const before = nodes[0]?.receivedScriptNames.length ?? 0;
+    expect(await client().tryAcquire('api', options)).toBeInstanceOf(Lock);
+    const asked = nodes[0]?.receivedScriptNames.slice(before).filter((name) => name !== 'release');
+    expect(asked).toEqual(['check', 'acquire', 'scan', 'acquire']);
   });
 
   it('wakes a waiter when any permit is released', async () => {

@@ -6,7 +6,7 @@ import type { Client, Host, Resource, State } from '../state.ts';
 const VALUES = ['a-1@x', 'a-12@x', 'b-1@y', 'b-2@y', 'c1', 'c12'];
 export const WAITERS = ['w1', 'w12', 'w2'];
 /** The clients of semaphores. The one without permits can't use any that is released. */
-export const BIDDERS = ['3.b1', '3.b12', '0.b2'];
+export const PERMIT_WAITERS = ['+3.b1', '+3.b12', '+0.b2'];
 const IDS = ['p1', 'p12', 'p2'];
 
 export class Draw {
@@ -136,7 +136,7 @@ export class Draw {
   }
 
   listeners(): Host['listeners'] {
-    const clients = [...WAITERS, ...BIDDERS].filter(() => this.chance(0.85));
+    const clients = [...WAITERS, ...PERMIT_WAITERS].filter(() => this.chance(0.85));
     return { clients, others: this.pick([0, 0, 1, 2]), areVisible: this.chance(0.9) };
   }
 }

@@ -2,7 +2,7 @@
 import type { ResourceKeys } from '../../../../src/locks/redlock/core/key.ts';
 import type { Entry, Host as ScriptHost } from '../../model/machine/server.ts';
 import type { Expiring, Host, Resource, State, Witness } from '../state.ts';
-import { BIDDERS } from './draw.ts';
+import { PERMIT_WAITERS } from './draw.ts';
 
 export const RECORD = 'lock:record';
 const FIELD_NAMES: Readonly<Record<string, string>> = { tokenId: 'token-id', tokenTerm: 'token-term' };
@@ -15,7 +15,7 @@ export function keysOf(name: string, isPlain: boolean): ResourceKeys {
 }
 
 export function inboxOf({ channel, queue }: ResourceKeys, client: string): string {
-  return `${BIDDERS.includes(client) ? queue : channel}:to:${client}`;
+  return `${PERMIT_WAITERS.includes(client) ? queue : channel}:to:${client}`;
 }
 
 export const lineKeysOf = (name: string) => ({

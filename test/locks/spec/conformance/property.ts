@@ -17,7 +17,7 @@ const KINDS = [...Object.keys(REQUESTS), ...EVENTS] as readonly Kind[];
 const THEMES: readonly (readonly Kind[])[] = [
   ['acquire', 'acquire', 'release', 'unlock', 'raise', 'copy', 'time'],
   ['acquire', 'wait', 'wait', 'gather', 'release', 'release', 'unlock', 'time'],
-  ['permit', 'permit', 'permit', 'wait', 'sweep', 'release', 'release', 'touch', 'time'],
+  ['acquire', 'permit', 'permit', 'wait', 'scan', 'release', 'release', 'touch', 'time'],
   ['acquire', 'share', 'share', 'want', 'extend', 'release', 'touch', 'peek', 'time'],
   ['acquire', 'adopt', 'adopt', 'undo', 'undo', 'release', 'time'],
   ['acquire', 'share', 'extend', 'extend', 'extend', 'extend', 'release', 'restart', 'time'],

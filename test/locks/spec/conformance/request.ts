@@ -3,11 +3,10 @@ import type { NewValue } from '../../../../src/locks/redlock/core/lock-value.ts'
 import { admitArgsOf } from '../../../../src/locks/redlock/core/recovery-plan.ts';
 import * as build from '../../../../src/locks/redlock/core/request.ts';
 import * as spec from '../lock.ts';
-import { line, schedule } from '../queue.ts';
+import { line, scan, schedule } from '../queue.ts';
 import { type Admission, admit, inspect } from '../restart.ts';
-import { permit, sweep } from '../semaphore.ts';
 import type { Reply, Resource, Server } from '../state.ts';
-import { BIDDERS, type Draw, WAITERS } from './draw.ts';
+import { type Draw, PERMIT_WAITERS, WAITERS } from './draw.ts';
 import { keysOf, lineKeysOf, scheduleKeyOf } from './encode.ts';
 
 export interface DrawnRequest {
@@ -94,12 +93,12 @@ function drawAdoption(c: DrawnClaim, draw: Draw, isUndo: boolean): Pair | false 
   );
 }
 
-function drawWait(c: DrawnClaim, draw: Draw): Pair {
-  const client = draw.pick(WAITERS);
+function drawWait(c: DrawnClaim, draw: Draw, clients: readonly string[]): Pair {
+  const client = draw.pick(clients);
   // A client keeps its ticket, but two clients can have the same.
   const place = {
     client,
-    ticket: client === 'w2' ? 3 : 5,
+    ticket: client === clients[2] ? 3 : 5,
     previousValue: draw.pick(['-', '-', draw.value(c.resources, 0.5)]),
   };
   const ttlMs = draw.chance(0.1) ? 0 : c.ttlMs;
@@ -110,21 +109,6 @@ function drawWait(c: DrawnClaim, draw: Draw): Pair {
   return [
     request,
     (server) => spec.wait(server, c.on(server, { ttlMs }), client, place.ticket, place.previousValue),
-  ];
-}
-
-function drawPermit(c: DrawnClaim, draw: Draw): Pair {
-  const [first, ...alternatives] = c.claim.resources;
-  const place = {
-    client: draw.pick(BIDDERS),
-    ticket: draw.pick([1, 2, 6]),
-    previousValue: draw.pick(['-', '-', draw.value(c.resources, 0.8)]),
-    waitsFor: draw.pick(['grant', 'grant', 'grant', 'reservation', 'nothing'] as const),
-  };
-  const ttlMs = draw.chance(0.1) ? 0 : c.ttlMs;
-  return [
-    build.permitRequest({ ...c.claim, resources: [first!] }, ttlMs, c.token - 1, { ...place, alternatives }),
-    (server) => permit(server, c.on(server, { ttlMs }), place),
   ];
 }
 
@@ -185,18 +169,14 @@ export const REQUESTS = {
     build.raiseTokenRequest(c.claim, c.token),
     (server) => spec.raise(server, c.on(server)),
   ]),
-  wait: kind(0.1, drawWait, 1),
+  wait: kind(0.1, (c, draw) => drawWait(c, draw, WAITERS), 1),
   gather: kind(0.1, drawGather),
-  permit: kind(0.1, (c, draw, isPlain) => !isPlain && drawPermit(c, draw)),
-  sweep: kind(0, (c, draw, isPlain) => {
-    const detail = draw.pick(['holders', 'free'] as const);
-    return (
-      !isPlain && [
-        build.sweepRequest(c.claim.resources, detail),
-        (server) => sweep(server, c.on(server).resources, detail),
-      ]
-    );
-  }),
+  permit: kind(0.1, (c, draw, isPlain) => !isPlain && drawWait(c, draw, PERMIT_WAITERS), 1),
+  scan: kind(
+    0,
+    (c, _, isPlain) =>
+      !isPlain && [build.scanRequest(c.claim.resources), (server) => scan(server, c.on(server).resources)],
+  ),
   adopt: kind(0.15, (c, draw) => drawAdoption(c, draw, false)),
   undo: kind(0.9, (c, draw) => drawAdoption(c, draw, true)),
   extend: kind(0.5, drawExtension),

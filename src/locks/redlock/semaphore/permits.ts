@@ -1,0 +1,145 @@
+/**
+ * What the concurrent callers in one process know about a semaphore's permits. They share it, so that they ask for different
+ * permits, and one *scan* of the servers serves them all. Until the first scan, every permit counts as free.
+ */
+import { permitKeysOf, type ResourceKeys } from '../core/key.ts';
+import { hasPermitMark, nameOf } from '../core/lock-value.ts';
+import { isQuorum } from '../core/quorum.ts';
+import { hasKeyword } from '../core/reply.ts';
+import { releaseRequest, scanRequest } from '../core/request.ts';
+import { askAll } from '../quorum/ask-all.ts';
+import type { RoundRunner } from '../quorum/round-runner.ts';
+import type { Caller, SharedServices } from '../wait/caller.ts';
+import { MAX_POLL_INTERVAL_MS } from '../wait/retry.ts';
+import type { HeldBackPermit } from './held-back-permit.ts';
+
+export class Permits {
+  readonly count: number;
+  /** Whether the callers must take turns, because the first of them has yet to find a permit, or Redis is failing. */
+  areShort = false;
+  /** How long it will be until the first permit expires that the last scan found taken. */
+  nextFreeInMs = MAX_POLL_INTERVAL_MS;
+  /** Whether the last scan found a holder of version 0.8 or earlier. */
+  hasOlderHolder = false;
+  /** The permits that these callers have won, but don't use yet. */
+  readonly heldBack = new Map<HeldBackPermit, RoundRunner>();
+  readonly #services: SharedServices;
+  readonly #resource: string;
+  readonly #ttlMs: number;
+  readonly #keys: ResourceKeys[] = [];
+  /** The values that no caller uses any more, by name. Each may have been handed a permit without the caller hearing of it. */
+  readonly #abandoned = new Map<string, string>();
+  #free: number[];
+  #scanning: Promise<void> | undefined;
+
+  constructor({ services, resources, options }: Caller) {
+    this.count = options.permits;
+    this.#services = services;
+    this.#resource = resources[0]!;
+    this.#ttlMs = options.ttlMs;
+    this.#free = this.slots;
+  }
+
+  get slots(): number[] {
+    return Array.from({ length: this.count }, (_, slot) => slot);
+  }
+
+  get hasFree(): boolean {
+    return this.#free.length > 0;
+  }
+
+  get isScanning(): boolean {
+    return this.#scanning !== undefined;
+  }
+
+  keysOf(slot: number): ResourceKeys {
+    this.#keys[slot] ??= permitKeysOf(this.#services.context.settings.prefix, this.#resource, slot);
+    return this.#keys[slot];
+  }
+
+  /** Removes a random permit from the free ones, so that processes rarely choose the same. */
+  takeFree(): number | undefined {
+    return this.hasFree ? this.#free.splice(this.#randomBelow(this.#free.length), 1)[0] : undefined;
+  }
+
+  /** Returns a permit to ask for if none is known to be free. */
+  guess(): number {
+    return this.#randomBelow(this.count);
+  }
+
+  /** Makes the next scan release every permit that is stored under this value. */
+  abandon(value: string): void {
+    this.#abandoned.set(nameOf(value), value);
+  }
+
+  /** Finds the permits that are free on a quorum. Concurrent calls share one request. */
+  scan(): Promise<void> {
+    this.#free = [];
+    this.#scanning ??= this.#readTtls().then((seen) => {
+      const { votes } = this.#services.context.quorum;
+      const freeInMs = this.slots.map(
+        (slot) => seen.map((ttls) => ttls[slot]!).sort((a, b) => a - b)[votes - 1] ?? MAX_POLL_INTERVAL_MS,
+      );
+      this.#scanning = undefined;
+      this.#free = this.slots.filter((slot) => freeInMs[slot] === 0);
+      this.nextFreeInMs = Math.min(MAX_POLL_INTERVAL_MS, ...freeInMs.filter((ms) => ms > 0));
+    });
+    return this.#scanning;
+  }
+
+  /** Called when the last caller has finished, after which nobody would scan again. */
+  close(): void {
+    if (this.#abandoned.size === 0) return;
+    const { cleanUps } = this.#services;
+    const reading: Promise<unknown> = this.#readTtls().then(() => cleanUps.delete(reading));
+    cleanUps.add(reading);
+  }
+
+  /** Resolves to each instance's remaining times of the permits, with 0 for a free one. Releases abandoned permits on the way. */
+  async #readTtls(): Promise<readonly (readonly number[])[]> {
+    const { context } = this.#services;
+    const abandoned = new Map(this.#abandoned);
+    // The requests with which those values have left the queue must run first.
+    if (abandoned.size > 0) for (const batcher of context.batchers) batcher.flush();
+    const seen = await askAll(context, {
+      request: scanRequest(this.slots.map((slot) => this.keysOf(slot))),
+      ttlMs: this.#ttlMs,
+      parse: (answer, instance) => {
+        const holders = parseHolders(answer);
+        holders?.forEach(({ name }, slot) => {
+          const value = abandoned.get(name ?? '');
+          if (value !== undefined) this.release(value, slot, instance);
+        });
+        return holders;
+      },
+      isEnough: ({ length }) => isQuorum(context.quorum, length),
+    });
+    if (isQuorum(context.quorum, seen.length))
+      for (const name of abandoned.keys()) this.#abandoned.delete(name);
+    this.hasOlderHolder = seen.some((holders) =>
+      holders.some(({ name }) => name !== undefined && !hasPermitMark(name)),
+    );
+    return seen.map((holders) => holders.map(({ leftMs }) => leftMs));
+  }
+
+  /** Passes a permit that one instance has granted or reserved to the next waiter. */
+  release(value: string, slot: number, instance: number): void {
+    const request = releaseRequest({ resources: [this.keysOf(slot)], value }, 'waiters', this.#ttlMs);
+    this.#services.context.batchers[instance]?.send(request, () => {});
+  }
+
+  #randomBelow(limit: number): number {
+    return Math.floor(this.#services.context.settings.world.random() * limit);
+  }
+}
+
+/** Parses an answer of scan.lua. A free permit has no name. */
+function parseHolders(answer: unknown): readonly { name: string | undefined; leftMs: number }[] | undefined {
+  if (!hasKeyword(answer, 'permits')) return undefined;
+  return answer.slice(1).map((word) => {
+    const [pttl, name] = word.split('=');
+    // In its last millisecond a key has 0 ms left, but is still held.
+    const leftMs = pttl === '-1' ? MAX_POLL_INTERVAL_MS : Math.max(Number(pttl), 1);
+    return { name, leftMs: name === undefined ? 0 : leftMs };
+  });
+}
