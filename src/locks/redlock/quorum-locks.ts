@@ -104,6 +104,7 @@ export class QuorumLocks {
       outage: new Outage(context),
       onOrphanedGrant: (keys, message, instance) => this.#releaseOrphanedGrant(keys, message, instance),
       cleanUps: new Set(),
+      olderClientSeenAtMs: Number.NEGATIVE_INFINITY,
       graceEndsAtMs: Number.NEGATIVE_INFINITY,
     };
     this.#heldLockOwner = {

@@ -41,13 +41,9 @@ export function nameOf(value: string): string {
 }
 
 /**
- * Marks the value of a request for a permit, with a `p` before its number. Waiters use the mark to tell which channel will
+ * Marks the value of a request for a permit, with a `p` before its number. scan.lua uses the mark to tell which channel will
  * announce the release, because up to 0.8 each permit had its own.
  */
 export function markPermitValue(value: NewValue): NewValue {
   return value.replace('-', '-p') as NewValue;
-}
-
-export function hasPermitMark(value: string): boolean {
-  return value[value.indexOf('-') + 1] === 'p';
 }

@@ -214,9 +214,9 @@ function queueingRequest(
   };
 }
 
-/** Asks which of a semaphore's permits are free, and who has the others. */
-export function scanRequest(permits: readonly ResourceKeys[]): Request {
-  return { script: 'scan', keys: permits.map(({ lock }) => lock), args: [] };
+/** Asks which of a semaphore's permits are free. @param clientId is only given for a caller that may wait, and needs details */
+export function scanRequest(permits: readonly ResourceKeys[], clientId = '-'): Request {
+  return { script: 'scan', keys: [permits[0]!.queue, ...permits.map(({ lock }) => lock)], args: [clientId] };
 }
 
 /** The place of a caller that reserves several resources, and the value of its reservations. */

@@ -4,7 +4,7 @@
  * over only once, so only one adopter gets a quorum.
  */
 
-import type { NewValue } from '../core/lock-value.ts';
+import { markPermitValue, type NewValue } from '../core/lock-value.ts';
 import { recoveryReadCountOf } from '../core/quorum.ts';
 import { adoptRequest } from '../core/request.ts';
 import { LockLost, type Verdict } from '../failure/error.ts';
@@ -37,7 +37,11 @@ export class AdoptedKind extends ExclusiveKind {
     const { ttlMs } = this.caller.options;
     const { slot } = this.#transferTicket;
     const { tombstoneMs } = this.context.settings;
-    const claim = { resources: this.caller.keys, value, ...(slot !== undefined && { slot }) };
+    const claim = {
+      resources: this.caller.keys,
+      value,
+      ...(slot !== undefined && { value: markPermitValue(value), slot }),
+    };
     return {
       request: adoptRequest(claim, { ttlMs, tombstoneMs }, this.#transferTicket),
       undo: {

@@ -21,6 +21,7 @@ import { Permits } from '../semaphore/permits.ts';
 import type { Caller } from '../wait/caller.ts';
 import { CallerGroup, type GroupMember } from '../wait/caller-group.ts';
 import type { LocalQueue } from '../wait/local-queue.ts';
+import { wakerOf } from '../wait/sleep.ts';
 import { GroupKind } from './group.ts';
 
 /**
@@ -28,6 +29,8 @@ import { GroupKind } from './group.ts';
  * tries each slot that the last scan found free, as long as it is refused because they are taken.
  */
 const MAX_SCANS = 3;
+/** After this many refusals in a row, the caller waits or gives up, although that scan has found more slots. */
+const MAX_REFUSALS = 128;
 
 export class SemaphoreKind extends GroupKind {
   readonly #permits: Permits;
@@ -35,7 +38,7 @@ export class SemaphoreKind extends GroupKind {
   #slot: number | undefined;
   /** The answers to a round that has just been lost. */
   #refusal: readonly Verdict[] | undefined;
-  #scanCount = 0;
+  #refusalCount = 0;
   #hasWaited = false;
 
   constructor(caller: Caller) {
@@ -153,7 +156,7 @@ export class SemaphoreKind extends GroupKind {
     // A grace period applies to all permits.
     const isInGrace = graceLeftMs(verdicts, this.context.quorum) > 0;
     if (isInGrace || !(await (wasTaken ? this.#findPermit() : this.#findPermitAfterFailure()))) {
-      this.#scanCount = 0;
+      this.#refusalCount = 0;
       this.#hasWaited = true;
       return false;
     }
@@ -163,20 +166,21 @@ export class SemaphoreKind extends GroupKind {
   }
 
   async #findPermit(): Promise<boolean> {
-    if (this.#scanCount++ < MAX_SCANS) {
+    if (this.#refusalCount++ < MAX_SCANS) {
       const scanned = this.#scan();
       if (this.#takeYoungerPermit()) return true;
-      await Promise.race([scanned, new Promise<void>((wake) => this.waiter.wakeFlag.onWake(wake))]);
+      const woken = new Promise<void>((wake) => this.waiter.wakeFlag.onWake(wake));
+      await this.#until(Promise.race([scanned, woken]));
       if (this.#takeYoungerPermit()) return true;
-      await scanned;
+      await this.#until(scanned);
     }
-    return this.#takeYoungerPermit() || this.#takeFreePermit();
+    return this.#takeYoungerPermit() || (this.#refusalCount <= MAX_REFUSALS && this.#takeFreePermit());
   }
 
   /** Another permit is unlikely to help after a refusal that isn't due to a holder, so younger callers keep theirs. */
   async #findPermitAfterFailure(): Promise<boolean> {
-    if (this.#scanCount++ >= MAX_SCANS) return false;
-    await this.#scan();
+    if (this.#refusalCount++ >= MAX_SCANS) return false;
+    await this.#until(this.#scan());
     return this.#takeFreePermit();
   }
 
@@ -189,6 +193,11 @@ export class SemaphoreKind extends GroupKind {
     if (this.isFollower || !isTaken || this.caller.remainingWaitMs() <= 0) return false;
     const isNew = await this.waiter.subscribeToReleases(verdicts);
     return (await this.#entry?.listenToOlderHolders()) || isNew;
+  }
+
+  /** @throws the signal's reason if it aborts */
+  #until(event: Promise<void>): Promise<void> {
+    return this.caller.sleep(Number.POSITIVE_INFINITY, wakerOf(event));
   }
 
   #takeYoungerPermit(): boolean {

@@ -4,7 +4,7 @@
  * takes an offer over. All other offers are released, which passes them to the next waiter.
  */
 import type { NewClaim } from '../core/request.ts';
-import { type HandOver, parseHandOver } from '../core/vote.ts';
+import { parseHandOver } from '../core/vote.ts';
 import type { RoundRunner, RoundTerms } from '../quorum/round-runner.ts';
 import type { Caller, SharedServices } from '../wait/caller.ts';
 import { inboxChannelOf, type LockQueue, QueueEntry, type QueueEntryParams } from '../wait/queue-entry.ts';
@@ -12,6 +12,8 @@ import type { Subscription } from '../wait/release-feed.ts';
 import type { Permits } from './permits.ts';
 
 const MAX_PERMITS_OF_OLDER_VERSIONS = 128;
+/** An older client can take a permit and release it between two scans, so it is expected for this long after it was last seen. */
+const OLDER_CLIENT_MEMORY_MS = 60_000;
 
 export function permitQueueOf({ services, context, options }: Caller, permits: Permits): LockQueue {
   const keys = permits.keysOf(0);
@@ -53,7 +55,8 @@ export class PermitEntry extends QueueEntry {
   override onMessage(message: string, instance: number): void {
     const offer = parseHandOver(message);
     if (offer === undefined) super.onMessage(message, instance);
-    else this.#onOffer(offer, message, instance);
+    else if (offer.value === this.lastRound?.claim.value) this.addGrant(instance, offer);
+    else this.services.onOrphanedGrant(this.#permits.keysOf(offer.slot ?? 0), message, instance);
   }
 
   override takeHandedOverLock(): RoundRunner | undefined {
@@ -81,11 +84,13 @@ export class PermitEntry extends QueueEntry {
    */
   async listenToOlderHolders(): Promise<boolean> {
     const permits = this.#permits;
-    if (!permits.hasOlderHolder || this.#olderInboxes !== undefined) return false;
-    const { releaseFeed, onOrphanedGrant } = this.services;
-    const inboxes = permits.slots
-      .slice(0, MAX_PERMITS_OF_OLDER_VERSIONS)
-      .map((slot) => inboxChannelOf(permits.keysOf(slot), this.params.client));
+    const { releaseFeed, onOrphanedGrant, olderClientSeenAtMs } = this.services;
+    const isNeeded = this.context.settings.world.monotonicMs() < olderClientSeenAtMs + OLDER_CLIENT_MEMORY_MS;
+    if (!isNeeded || this.#olderInboxes !== undefined) return false;
+    const length = Math.min(permits.count, MAX_PERMITS_OF_OLDER_VERSIONS);
+    const inboxes = Array.from({ length }, (_, slot) =>
+      inboxChannelOf(permits.keysOf(slot), this.params.client),
+    );
     const onMessage = (message: string, instance: number, inbox: string) => {
       // Those versions announce a reservation with `try`, which names no value.
       const grant = message === 'try' && this.lastRound ? `${this.lastRound.claim.value} 0 0` : message;
@@ -99,11 +104,6 @@ export class PermitEntry extends QueueEntry {
     );
     await this.#olderInboxes.ready(this.params.ttlMs);
     return true;
-  }
-
-  #onOffer(offer: HandOver, message: string, instance: number): void {
-    if (offer.value === this.lastRound?.claim.value) this.addGrant(instance, offer);
-    else this.services.onOrphanedGrant(this.#permits.keysOf(offer.slot ?? 0), message, instance);
   }
 
   /** Releases the permits, other than `keptSlot`, that instances have offered to the last request or may have. */

@@ -1,9 +1,9 @@
 /**
- * What the concurrent callers in one process know about a semaphore's permits. They share it, so that they ask for different
+ * The state of a semaphore's permits, as far as it is known. Concurrent callers in a process share it, so that they ask for different
  * permits, and one *scan* of the servers serves them all. Until the first scan, every permit counts as free.
  */
 import { permitKeysOf, type ResourceKeys } from '../core/key.ts';
-import { hasPermitMark, nameOf } from '../core/lock-value.ts';
+import { nameOf } from '../core/lock-value.ts';
 import { isQuorum } from '../core/quorum.ts';
 import { hasKeyword } from '../core/reply.ts';
 import { releaseRequest, scanRequest } from '../core/request.ts';
@@ -13,19 +13,22 @@ import type { Caller, SharedServices } from '../wait/caller.ts';
 import { MAX_POLL_INTERVAL_MS } from '../wait/retry.ts';
 import type { HeldBackPermit } from './held-back-permit.ts';
 
+/** In an outage, each attempt abandons a value, but only the first few can have reached the queue. */
+const MAX_ABANDONED = 64;
+
 export class Permits {
   readonly count: number;
   /** Whether the callers must take turns, because the first of them has yet to find a permit, or Redis is failing. */
   areShort = false;
   /** How long it will be until the first permit expires that the last scan found taken. */
   nextFreeInMs = MAX_POLL_INTERVAL_MS;
-  /** Whether the last scan found a holder of version 0.8 or earlier. */
-  hasOlderHolder = false;
   /** The permits that these callers have won, but don't use yet. */
   readonly heldBack = new Map<HeldBackPermit, RoundRunner>();
   readonly #services: SharedServices;
   readonly #resource: string;
   readonly #ttlMs: number;
+  readonly #waits: boolean;
+  readonly #slots: readonly number[];
   readonly #keys: ResourceKeys[] = [];
   /** The values that no caller uses any more, by name. Each may have been handed a permit without the caller hearing of it. */
   readonly #abandoned = new Map<string, string>();
@@ -37,11 +40,9 @@ export class Permits {
     this.#services = services;
     this.#resource = resources[0]!;
     this.#ttlMs = options.ttlMs;
-    this.#free = this.slots;
-  }
-
-  get slots(): number[] {
-    return Array.from({ length: this.count }, (_, slot) => slot);
+    this.#waits = options.waitMs > 0;
+    this.#slots = [...new Array(this.count).keys()];
+    this.#free = [...this.#slots];
   }
 
   get hasFree(): boolean {
@@ -67,9 +68,15 @@ export class Permits {
     return this.#randomBelow(this.count);
   }
 
+  /** Passes a permit that one instance has granted or reserved to the next waiter. */
+  release(value: string, slot: number, instance: number): void {
+    const request = releaseRequest({ resources: [this.keysOf(slot)], value }, 'waiters', this.#ttlMs);
+    this.#services.context.batchers[instance]?.send(request, () => {});
+  }
+
   /** Makes the next scan release every permit that is stored under this value. */
   abandon(value: string): void {
-    this.#abandoned.set(nameOf(value), value);
+    if (this.#abandoned.size < MAX_ABANDONED) this.#abandoned.set(nameOf(value), value);
   }
 
   /** Finds the permits that are free on a quorum. Concurrent calls share one request. */
@@ -77,11 +84,11 @@ export class Permits {
     this.#free = [];
     this.#scanning ??= this.#readTtls().then((seen) => {
       const { votes } = this.#services.context.quorum;
-      const freeInMs = this.slots.map(
+      const freeInMs = this.#slots.map(
         (slot) => seen.map((ttls) => ttls[slot]!).sort((a, b) => a - b)[votes - 1] ?? MAX_POLL_INTERVAL_MS,
       );
       this.#scanning = undefined;
-      this.#free = this.slots.filter((slot) => freeInMs[slot] === 0);
+      this.#free = this.#slots.filter((slot) => freeInMs[slot] === 0);
       this.nextFreeInMs = Math.min(MAX_POLL_INTERVAL_MS, ...freeInMs.filter((ms) => ms > 0));
     });
     return this.#scanning;
@@ -97,49 +104,32 @@ export class Permits {
 
   /** Resolves to each instance's remaining times of the permits, with 0 for a free one. Releases abandoned permits on the way. */
   async #readTtls(): Promise<readonly (readonly number[])[]> {
-    const { context } = this.#services;
+    const { context, clientId } = this.#services;
     const abandoned = new Map(this.#abandoned);
     // The requests with which those values have left the queue must run first.
     if (abandoned.size > 0) for (const batcher of context.batchers) batcher.flush();
+    const keys = this.#slots.map((slot) => this.keysOf(slot));
     const seen = await askAll(context, {
-      request: scanRequest(this.slots.map((slot) => this.keysOf(slot))),
+      request: scanRequest(keys, this.#waits ? clientId : undefined),
       ttlMs: this.#ttlMs,
       parse: (answer, instance) => {
-        const holders = parseHolders(answer);
-        holders?.forEach(({ name }, slot) => {
-          const value = abandoned.get(name ?? '');
+        if (!hasKeyword(answer, 'permits')) return undefined;
+        if (answer[1] === 'older') this.#services.olderClientSeenAtMs = context.settings.world.monotonicMs();
+        return answer.slice(2).map((word, slot) => {
+          const [leftMs, name = ''] = word.split('=');
+          const value = abandoned.get(name);
           if (value !== undefined) this.release(value, slot, instance);
+          return leftMs === '-1' ? MAX_POLL_INTERVAL_MS : Number(leftMs);
         });
-        return holders;
       },
       isEnough: ({ length }) => isQuorum(context.quorum, length),
     });
     if (isQuorum(context.quorum, seen.length))
       for (const name of abandoned.keys()) this.#abandoned.delete(name);
-    this.hasOlderHolder = seen.some((holders) =>
-      holders.some(({ name }) => name !== undefined && !hasPermitMark(name)),
-    );
-    return seen.map((holders) => holders.map(({ leftMs }) => leftMs));
-  }
-
-  /** Passes a permit that one instance has granted or reserved to the next waiter. */
-  release(value: string, slot: number, instance: number): void {
-    const request = releaseRequest({ resources: [this.keysOf(slot)], value }, 'waiters', this.#ttlMs);
-    this.#services.context.batchers[instance]?.send(request, () => {});
+    return seen;
   }
 
   #randomBelow(limit: number): number {
     return Math.floor(this.#services.context.settings.world.random() * limit);
   }
-}
-
-/** Parses an answer of scan.lua. A free permit has no name. */
-function parseHolders(answer: unknown): readonly { name: string | undefined; leftMs: number }[] | undefined {
-  if (!hasKeyword(answer, 'permits')) return undefined;
-  return answer.slice(1).map((word) => {
-    const [pttl, name] = word.split('=');
-    // In its last millisecond a key has 0 ms left, but is still held.
-    const leftMs = pttl === '-1' ? MAX_POLL_INTERVAL_MS : Math.max(Number(pttl), 1);
-    return { name, leftMs: name === undefined ? 0 : leftMs };
-  });
 }

@@ -113,14 +113,14 @@ export class QueueEntry {
     const instancesToAsk = [
       ...new Set([
         ...instanceSelector.selectForQueue(keys.lock),
-        ...this.queuedInstances(),
+        ...this.#queuedInstances(),
         ...this.grants.keys(),
       ]),
     ];
     this.#releasePreviousValue();
     this.#previousLockValue = this.lastRound?.claim.value ?? '-';
     this.#forgetGrants();
-    const request = waitRequest(claim, ttlMs, tokenHints.highest, this.position());
+    const request = waitRequest(claim, ttlMs, tokenHints.highest, this.#position());
     const onAnswer = this.services.releaseFeed.followRequest(inbox);
     this.#askedInstances = instancesToAsk;
     this.lastRound = new RoundRunner(this.context, { ...terms, request, instancesToAsk, onAnswer });
@@ -156,19 +156,20 @@ export class QueueEntry {
    * is always about to give up, so a lock that was sent back would never be used.
    */
   async withdraw(caller: Caller, wakeFlag: WakeFlag): Promise<boolean> {
-    const instances = this.#isOffered ? [] : this.queuedInstances();
-    const withdrawnFrom = this.#withdrawnFrom;
+    const [runner, instances, withdrawnFrom] = [this.lastRound, this.#queuedInstances(), this.#withdrawnFrom];
+    if (runner === undefined || instances.length === 0 || this.#isOffered) return this.#isOffered;
+    const request = leaveQueueRequest(runner.claim, this.#position());
     wakeFlag.clear();
+    // An instance sends a hand-over before this answer.
     for (const instance of instances)
-      this.context.batchers[instance]?.send(
-        leaveQueueRequest(this.lastRound!.claim, this.position()),
-        (answer) => {
-          if (countReleased(answer) === 1) withdrawnFrom.push(instance);
-          if (countReleased(answer) !== 0) wakeFlag.set();
-        },
-      );
-    if (instances.length > 0)
-      await caller.sleep(instanceTimeoutOf(this.context.settings, this.params.ttlMs), wakeFlag);
+      this.context.batchers[instance]?.send(request, (answer) => {
+        if (countReleased(answer) === 1) withdrawnFrom.push(instance);
+        wakeFlag.set();
+      });
+    await caller.sleep(
+      Math.min(2 * runner.tookMs, instanceTimeoutOf(this.context.settings, this.params.ttlMs)),
+      wakeFlag,
+    );
     return this.#isOffered;
   }
 
@@ -182,16 +183,16 @@ export class QueueEntry {
       this.#forgetGrants();
       return;
     }
-    const instances = new Set([...this.queuedInstances(), ...(isAcquired ? [] : this.grants.keys())]);
+    const instances = new Set([...this.#queuedInstances(), ...(isAcquired ? [] : this.grants.keys())]);
     this.#releasePreviousValue();
     for (const instance of instances) {
-      this.context.batchers[instance]?.send(leaveQueueRequest(runner.claim, this.position()), () => {});
-      if (!isAcquired) this.release(runner.claim, instance);
+      this.context.batchers[instance]?.send(leaveQueueRequest(runner.claim, this.#position()), () => {});
+      if (!isAcquired) this.#release(runner.claim, instance);
     }
     this.#forgetGrants();
   }
 
-  protected release(claim: Claim, instance: number): void {
+  #release(claim: Claim, instance: number): void {
     this.context.batchers[instance]?.send(releaseRequest(claim, 'waiters', this.params.ttlMs), () => {});
   }
 
@@ -229,7 +230,7 @@ export class QueueEntry {
   }
 
   /** The instances that may have the last request in their queue. */
-  protected queuedInstances(): readonly number[] {
+  #queuedInstances(): readonly number[] {
     const runner = this.lastRound;
     if (runner === undefined || (runner.isWon && !runner.mayGrantLate)) return [];
     const { verdicts, askedInstances } = runner;
@@ -240,7 +241,7 @@ export class QueueEntry {
     );
   }
 
-  protected position(): QueuePosition {
+  #position(): QueuePosition {
     return { ticket: this.params.ticket, client: this.params.client, previousValue: this.#previousLockValue };
   }
 }

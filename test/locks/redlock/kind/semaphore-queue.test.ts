@@ -1,7 +1,7 @@
 /** The permits of a semaphore share one queue. */
 import { describe, expect, it } from 'vitest';
 import type { Instance } from '../../../../src/client/instance.ts';
-import type { Lock, LockOptions } from '../../../../src/redlock.ts';
+import { type Lock, type LockOptions, Redlock } from '../../../../src/redlock.ts';
 import { NetworkLink } from '../../../support/redlock/network.ts';
 import {
   advanceTime,
@@ -140,13 +140,22 @@ describe.each([1, 3])('with all permits taken on %i servers', (count) => {
   });
 
   it('a permit that is on its way when waitMs runs out is used', async () => {
-    const { trueClock, held, join, pod } = await taken();
+    const { trueClock, nodes, held, join, pod } = await taken();
+    const links = nodes.map((node) => new NetworkLink(trueClock, node, 8));
     const { waiting } = await join(
-      pod({}, (instance) => withDelayedMessages(instance, trueClock, () => 30)),
-      { waitMs: 10 },
+      pod({}, () => links.shift()!.instance),
+      { waitMs: 500 },
     );
+    await trueClock.advanceAsync(495);
     await held[0]?.release();
     expect((await advanceUntilSettled(trueClock, waiting)).value).toMatchObject({ isHeld: true });
+  });
+
+  it('a waiter rejects if the clock jumps past its waitMs, and then stands still', async () => {
+    const { trueClock, join, pod } = await taken();
+    const { waiting } = await join(pod(), { waitMs: 5_000 });
+    trueClock.advance(5_001);
+    await expect(waiting).rejects.toMatchObject({ isContention: true });
   });
 
   it.each([0, 1])('permit %i is recovered if its message is lost with the subscription', async (index) => {
@@ -256,6 +265,22 @@ describe.each(['0.7.0', '0.8.0'] as const)('beside version %s', (version) => {
       }
     },
   );
+
+  it.each([10_000, 60_000])(
+    'all clients of a busy semaphore get equal turns, with a TTL of %i ms',
+    async (ttlMs) => {
+      const { trueClock, node } = serviceFixture();
+      const endMs = trueClock.monotonicMs() + 2_000;
+      const counts = [RELEASES[version].Redlock, Redlock, Redlock].map(async (Version) => {
+        const locks = new Version([new NetworkLink(trueClock, node, 1).instance], { world: trueClock });
+        let turns = 0;
+        for (; trueClock.monotonicMs() < endMs; turns++)
+          await locks.using('api', { permits: 1, ttlMs }, () => trueClock.sleep(50));
+        return turns;
+      });
+      expect(Math.min(...(await trueClock.advanceUntil(Promise.all(counts))))).toBeGreaterThan(10);
+    },
+  );
 });
 
 it.each([0, 1, 2])(
@@ -343,8 +368,9 @@ it('tryAcquire rejects if its signal aborts while it looks for a free permit', a
   const [locks, caller] = [pod(), new AbortController()];
   await Promise.all(Array.from({ length: 20 }, () => locks.acquire('api', { permits: 20 })));
   node.linkBehaviour = (script) => {
-    if (script === 'scan') caller.abort('no longer needed');
-    return {};
+    if (script !== 'scan') return {};
+    caller.abort('no longer needed');
+    return { fault: 'request-lost' };
   };
   await expect(locks.tryAcquire('api', { permits: 20, signal: caller.signal })).rejects.toBe(
     'no longer needed',

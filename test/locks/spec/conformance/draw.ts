@@ -2,8 +2,8 @@
 import { SeededRandom } from '../../../../src/test-tools/lab/world/random.ts';
 import type { Client, Host, Resource, State } from '../state.ts';
 
-/** Some values are prefixes of others, and two have no label, as in tidelock 0.1. */
-const VALUES = ['a-1@x', 'a-12@x', 'b-1@y', 'b-2@y', 'c1', 'c12'];
+/** Some values are prefixes of others, one has the mark of a permit, and two have no label, as in tidelock 0.1. */
+const VALUES = ['a-1@x', 'a-12@x', 'b-1@y', 'b-p2@y', 'c1', 'c12'];
 export const WAITERS = ['w1', 'w12', 'w2'];
 /** The clients of semaphores. The one without permits can't use any that is released. */
 export const PERMIT_WAITERS = ['+3.b1', '+3.b12', '+0.b2'];

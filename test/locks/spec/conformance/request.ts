@@ -172,11 +172,15 @@ export const REQUESTS = {
   wait: kind(0.1, (c, draw) => drawWait(c, draw, WAITERS), 1),
   gather: kind(0.1, drawGather),
   permit: kind(0.1, (c, draw, isPlain) => !isPlain && drawWait(c, draw, PERMIT_WAITERS), 1),
-  scan: kind(
-    0,
-    (c, _, isPlain) =>
-      !isPlain && [build.scanRequest(c.claim.resources), (server) => scan(server, c.on(server).resources)],
-  ),
+  scan: kind(0, (c, draw, isPlain) => {
+    const client = draw.pick(['a', 'b', undefined]);
+    return (
+      !isPlain && [
+        build.scanRequest(c.claim.resources, client),
+        (server) => scan(server, c.on(server).resources, client),
+      ]
+    );
+  }),
   adopt: kind(0.15, (c, draw) => drawAdoption(c, draw, false)),
   undo: kind(0.9, (c, draw) => drawAdoption(c, draw, true)),
   extend: kind(0.5, drawExtension),
