@@ -130,8 +130,8 @@ export class SemaphoreKind extends GroupKind {
     if (this.member === undefined) return;
     const { isLeader, group } = this.member;
     // Under overload, each leader may be cancelled before its first answer. The others must then look for permits themselves.
-    const wasCutShort = isLeader && this.caller.cancellation.isCancelled;
-    if (!isAcquired && !wasCutShort) return;
+    const isCancelledLeader = isLeader && this.caller.cancellation.isCancelled;
+    if (!isAcquired && !isCancelledLeader) return;
     if (isLeader) this.#permits.areShort = false;
     // A permit that was free at once suggests that there are more. One that was handed over doesn't.
     if (!this.#hasWaited && !this.#permits.hasFree && group.waitingCount > 0) this.#scanForOthers();

@@ -50,26 +50,16 @@ export interface LockQueue {
   createEntry(wake: () => void): QueueEntry;
 }
 
-export function mutexQueueOf(caller: Caller): LockQueue {
-  const {
-    services,
-    context,
-    options: { ttlMs },
-  } = caller;
-  const [keys, client] = [caller.keys[0]!, services.clientId];
+export function mutexQueueOf({ services, context, options, keys: allKeys }: Caller): LockQueue {
+  const [keys, client] = [allKeys[0]!, services.clientId];
   const inbox = inboxChannelOf(keys, client);
   return {
     inbox,
     onOrphanedGrant: (message, instance) => services.onOrphanedGrant(keys, message, instance),
-    createEntry: (wake) =>
-      new QueueEntry(services, {
-        keys,
-        client,
-        inbox,
-        ticket: context.settings.world.nowMicros(),
-        ttlMs,
-        wake,
-      }),
+    createEntry: (wake) => {
+      const ticket = context.settings.world.nowMicros();
+      return new QueueEntry(services, { keys, client, inbox, ticket, ttlMs: options.ttlMs, wake });
+    },
   };
 }
 
