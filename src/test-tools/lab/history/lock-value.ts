@@ -1,12 +1,13 @@
 /**
- * Recognises the values that tidelock's locks store in Redis: a random ID, a counter, and optionally `@` and a label.
+ * Recognises the values that tidelock's locks store in Redis: a random ID, a counter with a `p` for a permit, and optionally
+ * the holder's process and label (see locks/redlock/core/lock-value.ts).
  *
  * A release can hand the lock to a waiter, so one client's call may write another client's value. The owner of a value
  * must therefore be recorded when the value is first sent, not when it is written.
  */
 import type { Recorder, SendingCall } from './recorder.ts';
 
-const LOCK_VALUE_PATTERN = /[0-9a-f]{24}-\d+(@[^\s|"\\]*)?/g;
+const LOCK_VALUE_PATTERN = /[0-9a-f]{24}-p?\d+([~@][^\s|"\\]*)?/g;
 const MIN_LOCK_VALUE_LENGTH = 26;
 
 /** Records `sender` as the owner of each lock value in `args` that has no owner yet. */
