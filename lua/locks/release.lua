@@ -52,7 +52,7 @@ local function wake_first_writer(lock, queue)
   for _, entry in ipairs(redis.call('ZRANGE', queue, 0, MAX_SKIPPED - 1)) do
     local client = string.match(entry, '^[^*]%S*')
     if client then
-      return tell(channel_of(lock, queue) .. ':to:' .. client, 'later')
+      return tell(inbox_of(lock, queue, client), 'later')
     end
   end
 end
