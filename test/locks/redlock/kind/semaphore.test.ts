@@ -41,10 +41,13 @@ describe('a semaphore', () => {
     const options = { permits, ttlMs: 10_000 };
     const held = await Promise.all(Array.from({ length: permits }, () => locks.acquire('api', options)));
     expect(new Set(held.map(({ value }) => value)).size).toBe(permits);
+    expect(new Set(held.map(({ slot }) => slot)).size).toBe(permits);
     await held[17]?.release();
     await flushPending();
     const before = nodes[0]?.receivedScriptNames.length ?? 0;
-    expect(await client().tryAcquire('api', options)).toBeInstanceOf(Lock);
+    const found = await client().tryAcquire('api', options);
+    expect(found).toBeInstanceOf(Lock);
+    expect(found?.slot).toBe(held[17]?.slot);
     const asked = nodes[0]?.receivedScriptNames.slice(before).filter((name) => name !== 'release');
     expect(asked).toEqual(['check', 'acquire', 'scan', 'acquire']);
   });
