@@ -7,7 +7,7 @@ import { acquire } from './acquisition.ts';
 import { type KeyLayout, permitKeysOf, type ResourceKeys } from './core/key.ts';
 import { LockValues } from './core/lock-value.ts';
 import type { Quorum } from './core/quorum.ts';
-import { acquireRequest, releaseRequest } from './core/request.ts';
+import { acquireRequest } from './core/request.ts';
 import { parseHandOver } from './core/vote.ts';
 import { LockUnavailable, type LossReason } from './failure/error.ts';
 import { HeldLock, type HeldLockOwner } from './hold/held-lock.ts';
@@ -33,6 +33,7 @@ import { Caller, type SharedServices } from './wait/caller.ts';
 import { Latch } from './wait/latch.ts';
 import { LocalQueue, NO_TURN, type Turn } from './wait/local-queue.ts';
 import { Outage } from './wait/outage.ts';
+import { passOn } from './wait/pass-on.ts';
 import { inboxChannelOf } from './wait/queue-entry.ts';
 import { ReleaseFeed } from './wait/release-feed.ts';
 import { sleep, wakerOf } from './wait/sleep.ts';
@@ -425,8 +426,7 @@ export class QuorumLocks {
     const value = parseHandOver(message)?.value;
     // A caller that holds one permit may have been granted another under the same value.
     if (value === undefined || this.findHeld(value)?.claim.resources[0]?.lock === keys.lock) return;
-    const request = releaseRequest({ resources: [keys], value }, 'waiters', this.context.settings.ttlMs);
-    this.context.batchers[instance]?.send(request, () => {});
+    passOn(this.context.batchers[instance], { resources: [keys], value }, this.context.settings.ttlMs);
   }
 
   /** Starts recovery in the background for instances that couldn't vote. */

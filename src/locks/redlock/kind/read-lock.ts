@@ -21,6 +21,7 @@ import type { AnswerListener } from '../instance/request-batcher.ts';
 import type { Caller } from '../wait/caller.ts';
 import { CallerGroup, type GroupMember } from '../wait/caller-group.ts';
 import type { LocalQueue } from '../wait/local-queue.ts';
+import { passOn } from '../wait/pass-on.ts';
 import type { RoundRequest } from './exclusive.ts';
 import { GroupKind } from './group.ts';
 
@@ -98,7 +99,7 @@ export class ReadLockKind extends GroupKind {
     );
     this.#send(request, (answer, instance) => {
       if (parseVote(answer).kind === 'granted')
-        this.context.batchers[instance]?.send(releaseRequest(claim, 'waiters', RESERVATION_TTL_MS), () => {});
+        passOn(this.context.batchers[instance], claim, RESERVATION_TTL_MS);
     });
     for (const batcher of this.context.batchers) batcher.flush();
   }

@@ -32,10 +32,10 @@ export class HeldBackPermit {
 
   /** Offers a grant to the older callers. Returns how long the caller may wait for them. */
   holdBack(grant: RoundRunner): number {
-    const { group, isLeader } = this.#member;
+    const { group } = this.#member;
     this.#grants.set(this, grant);
     group.admitWaiting();
-    if (!isLeader) group.leader?.wake();
+    group.leader?.wake();
     const { budgetMs, tookMs, elapsedMs } = grant.ballot;
     return tookMs + (budgetMs - tookMs) * MAX_HELD_BACK_SHARE - elapsedMs;
   }

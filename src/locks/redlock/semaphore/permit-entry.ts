@@ -92,7 +92,7 @@ export class PermitEntry extends QueueEntry {
       inboxChannelOf(permits.keysOf(slot), this.params.client),
     );
     const onMessage = (message: string, instance: number, inbox: string) => {
-      // Those versions announce a reservation with `try`, which names no value.
+      // Older releases announce a reservation with just `try`, so assume that it is for the last request.
       const grant = message === 'try' && this.lastRound ? `${this.lastRound.claim.value} 0 0` : message;
       this.onMessage(parseHandOver(grant) ? `${grant} ${inboxes.indexOf(inbox)}` : message, instance);
     };

@@ -6,10 +6,11 @@ import { permitKeysOf, type ResourceKeys } from '../core/key.ts';
 import { nameOf } from '../core/lock-value.ts';
 import { isQuorum } from '../core/quorum.ts';
 import { hasKeyword } from '../core/reply.ts';
-import { releaseRequest, scanRequest } from '../core/request.ts';
+import { scanRequest } from '../core/request.ts';
 import { askAll } from '../quorum/ask-all.ts';
 import type { RoundRunner } from '../quorum/round-runner.ts';
 import type { Caller, SharedServices } from '../wait/caller.ts';
+import { passOn } from '../wait/pass-on.ts';
 import { MAX_POLL_INTERVAL_MS } from '../wait/retry.ts';
 import type { HeldBackPermit } from './held-back-permit.ts';
 
@@ -70,8 +71,7 @@ export class Permits {
 
   /** Passes a permit that one instance has granted or reserved to the next waiter. */
   release(value: string, slot: number, instance: number): void {
-    const request = releaseRequest({ resources: [this.keysOf(slot)], value }, 'waiters', this.#ttlMs);
-    this.#services.context.batchers[instance]?.send(request, () => {});
+    passOn(this.#services.context.batchers[instance], { resources: [this.keysOf(slot)], value }, this.#ttlMs);
   }
 
   /** Makes the next scan release every permit that is stored under this value. */

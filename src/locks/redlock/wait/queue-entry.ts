@@ -10,7 +10,6 @@
 import type { Timer } from '../../../base/world.ts';
 import type { ResourceKeys } from '../core/key.ts';
 import {
-  type Claim,
   leaveQueueRequest,
   type NewClaim,
   type QueuePosition,
@@ -23,6 +22,7 @@ import { instanceTimeoutOf } from '../quorum/option.ts';
 import type { QuorumContext } from '../quorum/quorum-context.ts';
 import { RoundRunner, type RoundTerms } from '../quorum/round-runner.ts';
 import type { Caller, SharedServices } from './caller.ts';
+import { passOn } from './pass-on.ts';
 import type { WakeFlag } from './sleep.ts';
 
 /**
@@ -177,13 +177,9 @@ export class QueueEntry {
     this.#releasePreviousValue();
     for (const instance of instances) {
       this.context.batchers[instance]?.send(leaveQueueRequest(runner.claim, this.#position()), () => {});
-      if (!isAcquired) this.#release(runner.claim, instance);
+      if (!isAcquired) passOn(this.context.batchers[instance], runner.claim, this.params.ttlMs);
     }
     this.#forgetGrants();
-  }
-
-  #release(claim: Claim, instance: number): void {
-    this.context.batchers[instance]?.send(releaseRequest(claim, 'waiters', this.params.ttlMs), () => {});
   }
 
   /**
