@@ -14,7 +14,7 @@ export {
   type LossReason,
   type UnavailableReason,
   type Verdict,
-} from './locks/redlock/failure/error.ts';
+} from './locks/redlock/error.ts';
 export type { BlockingHolder } from './locks/redlock/failure/holder.ts';
 export type { ReleaseVerdict } from './locks/redlock/failure/release-vote.ts';
 export { type Fenced, OutcomeUnknown, type StaleReason, StaleToken } from './locks/redlock/fence/fence.ts';
@@ -35,14 +35,14 @@ export type { Election, ElectOptions } from './locks/redlock/job/election.ts';
 export type { ForceReleaseOptions, InspectOptions } from './locks/redlock/job/inspect.ts';
 export type { RunOnceOptions } from './locks/redlock/job/run-once.ts';
 export type { Lock } from './locks/redlock/lock.ts';
-export type { LockHolder } from './locks/redlock/quorum/holder-query.ts';
 export type {
   Backoff,
   LockOptions,
   RedlockOptions,
   RestartSign,
   RetryDelay,
-} from './locks/redlock/quorum/option.ts';
+} from './locks/redlock/option.ts';
+export type { LockHolder } from './locks/redlock/quorum/holder-query.ts';
 export type { Outcome } from './locks/redlock/quorum-locks.ts';
 export {
   type ExtensionEvent,

@@ -14,15 +14,10 @@ import {
 } from './redlock/job/inspect.ts';
 import { type RunOnceOptions, runOnce } from './redlock/job/run-once.ts';
 import type { Lock } from './redlock/lock.ts';
+import { checkInteger, type LockOptions, MAX_DURATION_MS, type RedlockOptions } from './redlock/option.ts';
 import { assertKnownOptionNames, checkRedlockOptions, normalizeLockOptions } from './redlock/option-check.ts';
 import { PerCallLocks } from './redlock/per-call-locks.ts';
 import type { LockHolder } from './redlock/quorum/holder-query.ts';
-import {
-  checkInteger,
-  type LockOptions,
-  MAX_DURATION_MS,
-  type RedlockOptions,
-} from './redlock/quorum/option.ts';
 import { type Outcome, QuorumLocks } from './redlock/quorum-locks.ts';
 import type { LockCounters } from './redlock/telemetry/event-reporter.ts';
 import type { LockCallback } from './redlock/using.ts';

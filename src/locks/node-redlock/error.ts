@@ -2,9 +2,9 @@
 import type { Cluster, Redis } from 'ioredis';
 import { enableCrossCopyInstanceof } from '../../base/error.ts';
 import type { Quorum } from '../redlock/core/quorum.ts';
+import type { Verdict } from '../redlock/error.ts';
 import { describeMove, graceLeftMs, SKIP_GRACE_ADVICE } from '../redlock/failure/advice.ts';
 import { describeVote } from '../redlock/failure/describe-vote.ts';
-import type { Verdict } from '../redlock/failure/error.ts';
 import type { ReleaseVerdict } from '../redlock/failure/release-vote.ts';
 
 /** An ioredis client. */

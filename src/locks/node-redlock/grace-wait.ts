@@ -3,8 +3,8 @@
  * the end of an outage, and their clients queue commands during one. So the call waits as long as its client would.
  */
 import type { World } from '../../base/world.ts';
+import type { Verdict } from '../redlock/error.ts';
 import { pauseLeftMs, RECOVERY_MS } from '../redlock/failure/advice.ts';
-import type { Verdict } from '../redlock/failure/error.ts';
 import { areClientsClosed, type QuorumContext } from '../redlock/quorum/quorum-context.ts';
 import type { QuorumLocks } from '../redlock/quorum-locks.ts';
 import type { Outage } from '../redlock/wait/outage.ts';

@@ -6,14 +6,14 @@ import type { World } from '../../base/world.ts';
 import { driftAllowanceMs } from '../redlock/core/ballot.ts';
 import { Deadline } from '../redlock/core/deadline.ts';
 import { recoveryReadCountOf } from '../redlock/core/quorum.ts';
+import { LockLost, LockUnavailable, type Verdict } from '../redlock/error.ts';
 import { pauseLeftMs } from '../redlock/failure/advice.ts';
-import { LockLost, LockUnavailable, type Verdict } from '../redlock/failure/error.ts';
 import type { HeldLock } from '../redlock/hold/held-lock.ts';
 import type { Release } from '../redlock/hold/release.ts';
 import { LinkedList } from '../redlock/instance/linked-list.ts';
 import { TIMER_RESOLUTION_MS } from '../redlock/instance/shared-timer.ts';
 import type { RetryPolicy } from '../redlock/kind/retrying.ts';
-import { MIN_TTL_MS, replyTimeoutMs } from '../redlock/quorum/option.ts';
+import { MIN_TTL_MS, replyTimeoutMs } from '../redlock/option.ts';
 import { areClientsClosed } from '../redlock/quorum/quorum-context.ts';
 import { sleep } from '../redlock/wait/sleep.ts';
 import {

@@ -19,18 +19,18 @@ import {
 } from '../redlock/core/request.ts';
 import { loadScripts, type Scripts } from '../redlock/core/script.ts';
 import { worldOfClients } from '../redlock/engine-synced-clock.ts';
-import type { Verdict } from '../redlock/failure/error.ts';
+import type { Verdict } from '../redlock/error.ts';
 import { type Release, releaseClaim } from '../redlock/hold/release.ts';
 import { warnOfDatabase } from '../redlock/instance/warning.ts';
 import type { RetryPolicy } from '../redlock/kind/retrying.ts';
 import type { Lock } from '../redlock/lock.ts';
-import { askAll } from '../redlock/quorum/ask-all.ts';
 import {
   encodeLabel,
   type RedlockOptions,
   type ResolvedLockOptions,
   resolveLockOptions,
-} from '../redlock/quorum/option.ts';
+} from '../redlock/option.ts';
+import { askAll } from '../redlock/quorum/ask-all.ts';
 import {
   areClientsClosed,
   areClientsReconnecting,

@@ -1,5 +1,5 @@
 /** The settings of the drop-in for `redlock`, with that package's defaults. */
-import { checkPrefix, type RedlockOptions } from '../redlock/quorum/option.ts';
+import { checkPrefix, type RedlockOptions } from '../redlock/option.ts';
 
 /** Settings for a `Redlock`, or for one call. */
 export interface Settings extends Pick<RedlockOptions, 'restart' | 'quarantineNewServers' | 'label'> {

@@ -7,7 +7,7 @@
  * a few names, random keys show that every key leads to the same server, and the check stops.
  */
 import { lockKeyOnlyExtendRequest } from '../redlock/core/request.ts';
-import { LockUnavailable } from '../redlock/failure/error.ts';
+import { LockUnavailable } from '../redlock/error.ts';
 import type { HeldLock } from '../redlock/hold/held-lock.ts';
 import type { QuorumContext } from '../redlock/quorum/quorum-context.ts';
 import { RoundRunner } from '../redlock/quorum/round-runner.ts';

@@ -7,7 +7,7 @@
  */
 
 import type { LockKind } from './kind/lock-kind.ts';
-import { replyTimeoutMs } from './quorum/option.ts';
+import { replyTimeoutMs } from './option.ts';
 import type { RoundRunner } from './quorum/round-runner.ts';
 import type { Caller } from './wait/caller.ts';
 

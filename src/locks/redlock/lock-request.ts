@@ -10,7 +10,7 @@ import { MultiResourceKind } from './kind/multi-resource.ts';
 import { ReadLockKind } from './kind/read-lock.ts';
 import { RetryingKind, type RetryPolicy } from './kind/retrying.ts';
 import { SemaphoreKind } from './kind/semaphore.ts';
-import { type LockOptions, normalizeResources, resolveLockOptions } from './quorum/option.ts';
+import { type LockOptions, normalizeResources, resolveLockOptions } from './option.ts';
 import type { QuorumContext } from './quorum/quorum-context.ts';
 import type { Caller, CallerParams } from './wait/caller.ts';
 import type { Turn } from './wait/local-queue.ts';

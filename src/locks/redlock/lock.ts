@@ -1,6 +1,6 @@
 /** Defines `Lock`, the handle that users get for a held lock. */
 
-import { LockLost, type Verdict } from './failure/error.ts';
+import { LockLost, type Verdict } from './error.ts';
 import type { ExtendOptions } from './hold/extend-options.ts';
 import type { HeldLock } from './hold/held-lock.ts';
 import type { Release } from './hold/release.ts';

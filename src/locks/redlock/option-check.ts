@@ -5,7 +5,7 @@
 import { checkOptions } from '../../base/option-name.ts';
 import type { FaultBudget } from './core/quorum.ts';
 import type { ExtendOptions } from './hold/extend-options.ts';
-import type { Backoff, LockOptions, RedlockOptions } from './quorum/option.ts';
+import type { Backoff, LockOptions, RedlockOptions } from './option.ts';
 
 type OptionNames<Options> = { readonly [Name in keyof Required<Options>]: true };
 

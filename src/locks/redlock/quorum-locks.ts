@@ -9,7 +9,7 @@ import { LockValues } from './core/lock-value.ts';
 import type { Quorum } from './core/quorum.ts';
 import { acquireRequest } from './core/request.ts';
 import { parseHandOver } from './core/vote.ts';
-import { LockUnavailable, type LossReason } from './failure/error.ts';
+import { LockUnavailable, type LossReason } from './error.ts';
 import { HeldLock, type HeldLockOwner } from './hold/held-lock.ts';
 import { LockWatcher } from './hold/lock-watcher.ts';
 import { ReentrantLocks } from './hold/reentrant.ts';
@@ -18,7 +18,7 @@ import { parseTicket } from './hold/ticket.ts';
 import { LinkedList } from './instance/linked-list.ts';
 import { Lock } from './lock.ts';
 import { createLockKind, isPlainMutex, type LockRequest, parseRequest } from './lock-request.ts';
-import { instanceTimeoutOf, type LockOptions, type RedlockOptions, replyTimeoutMs } from './quorum/option.ts';
+import { instanceTimeoutOf, type LockOptions, type RedlockOptions, replyTimeoutMs } from './option.ts';
 import {
   areClientsClosed,
   buildContext,

@@ -1,7 +1,7 @@
 /** Runs a callback while its lock is renewed. */
 import { isError } from '../../base/error.ts';
 import type { Timer, World } from '../../base/world.ts';
-import { LockLost } from './failure/error.ts';
+import { LockLost } from './error.ts';
 import type { HeldLock } from './hold/held-lock.ts';
 import { lockScopes } from './hold/scope.ts';
 import type { Lock } from './lock.ts';

@@ -1,8 +1,8 @@
 /** The errors for invalid arguments and options. */
 import { describe, expect, it } from 'vitest';
 import type { World } from '../../../src/base/world.ts';
-import { LockLost } from '../../../src/locks/redlock/failure/error.ts';
-import type { LockOptions, RedlockOptions } from '../../../src/locks/redlock/quorum/option.ts';
+import { LockLost } from '../../../src/locks/redlock/error.ts';
+import type { LockOptions, RedlockOptions } from '../../../src/locks/redlock/option.ts';
 import { advanceUntilSettled, flushPending, quorumFixture } from '../../support/redlock/quorum.ts';
 
 const TTL = { ttlMs: 1_000 } as const;

@@ -1,6 +1,6 @@
 /** A held lock: its deadline, extension and release. */
 import { describe, expect, it } from 'vitest';
-import { LockLost, LockUnavailable } from '../../../src/locks/redlock/failure/error.ts';
+import { LockLost, LockUnavailable } from '../../../src/locks/redlock/error.ts';
 import type { Lock } from '../../../src/locks/redlock/lock.ts';
 import {
   advanceTime,

@@ -4,7 +4,7 @@
 import fc from 'fast-check';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { Instance } from '../../../src/client/instance.ts';
-import { LockUnavailable } from '../../../src/locks/redlock/failure/error.ts';
+import { LockUnavailable } from '../../../src/locks/redlock/error.ts';
 import { Lock } from '../../../src/locks/redlock/lock.ts';
 import { quickOrFull } from '../../support/effort.ts';
 import { advanceUntilSettled, flushPending, quorumFixture } from '../../support/redlock/quorum.ts';

@@ -1,6 +1,6 @@
 /** The behaviour that callers of the locks see, on embedded engines with a manual clock. */
 import { describe, expect, it } from 'vitest';
-import { LockUnavailable } from '../../../src/locks/redlock/failure/error.ts';
+import { LockUnavailable } from '../../../src/locks/redlock/error.ts';
 import { Lock } from '../../../src/locks/redlock/lock.ts';
 import { QuorumLocks } from '../../../src/locks/redlock/quorum-locks.ts';
 import {

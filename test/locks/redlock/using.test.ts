@@ -1,6 +1,6 @@
 /** `using`: a callback under a lock that is extended for as long as the callback takes. */
 import { describe, expect, it } from 'vitest';
-import { LockLost } from '../../../src/locks/redlock/failure/error.ts';
+import { LockLost } from '../../../src/locks/redlock/error.ts';
 import type { Lock } from '../../../src/locks/redlock/lock.ts';
 import {
   advanceTime,

@@ -4,7 +4,7 @@
  * may be tighter than elsewhere. A plan only counts if the unmodified locks keep the guarantee with it.
  */
 import fc from 'fast-check';
-import type { RedlockOptions } from '../../../src/locks/redlock/quorum/option.ts';
+import type { RedlockOptions } from '../../../src/locks/redlock/option.ts';
 import type { LabAdapter } from '../../../src/test-tools/lab/adapter/adapter.ts';
 import { type TidelockOptions, tidelockAdapter } from '../../../src/test-tools/lab/adapter/tidelock.ts';
 import { type JudgedViolation, judge } from '../../../src/test-tools/lab/check/check-run.ts';

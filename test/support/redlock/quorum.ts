@@ -10,7 +10,7 @@ import type { Instance, Script } from '../../../src/client/instance.ts';
 import { toInstance } from '../../../src/client/to-instance.ts';
 import type { Engine } from '../../../src/embedded/engine/engine.ts';
 import type { RestartOptions } from '../../../src/embedded/engine/fault-option.ts';
-import type { RedlockOptions } from '../../../src/locks/redlock/quorum/option.ts';
+import type { RedlockOptions } from '../../../src/locks/redlock/option.ts';
 import type { Safeguards } from '../../../src/locks/redlock/quorum/quorum-context.ts';
 import { QuorumLocks } from '../../../src/locks/redlock/quorum-locks.ts';
 import { Redlock } from '../../../src/redlock.ts';

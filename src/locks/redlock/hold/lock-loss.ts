@@ -4,7 +4,7 @@
  */
 
 import type { ClockReading } from '../core/validity.ts';
-import { LockLost, type LossReason, type Verdict } from '../failure/error.ts';
+import { LockLost, type LossReason, type Verdict } from '../error.ts';
 
 export class LossRecord {
   readonly reason: LossReason;

@@ -9,7 +9,7 @@
 import type { Timer } from '../../../base/world.ts';
 import type { Holder } from '../core/holder.ts';
 import { graceEndIn, isUnavailableVote, parseExtensionVote, parseVote } from '../core/vote.ts';
-import type { Verdict } from '../failure/error.ts';
+import type { Verdict } from '../error.ts';
 import type { Link } from '../instance/linked-list.ts';
 import type { QuorumContext } from '../quorum/quorum-context.ts';
 import type { LockWatcher, RecordWatch, WatchedLock } from './lock-watcher.ts';

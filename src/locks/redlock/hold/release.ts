@@ -10,7 +10,7 @@ import {
   type ReleaseVerdict,
 } from '../failure/release-vote.ts';
 import type { TimedOperation } from '../instance/shared-timer.ts';
-import { instanceTimeoutOf, replyTimeoutMs } from '../quorum/option.ts';
+import { instanceTimeoutOf, replyTimeoutMs } from '../option.ts';
 import type { PendingReleases } from '../quorum/pending-releases.ts';
 import { isReplyWorthAwaiting, type QuorumContext } from '../quorum/quorum-context.ts';
 

@@ -1,11 +1,11 @@
 /** Leader election: a loop around `using` that campaigns again after every term. */
 
-import { LockLost, LockUnavailable } from '../failure/error.ts';
+import { LockLost, LockUnavailable } from '../error.ts';
 import { lockScopes } from '../hold/scope.ts';
 import type { Lock } from '../lock.ts';
 import { parseRequest } from '../lock-request.ts';
+import type { LockOptions } from '../option.ts';
 import type { LockHolder } from '../quorum/holder-query.ts';
-import type { LockOptions } from '../quorum/option.ts';
 import { areClientsClosed } from '../quorum/quorum-context.ts';
 import type { QuorumLocks } from '../quorum-locks.ts';
 import { type LockCallback, withLockScope } from '../using.ts';

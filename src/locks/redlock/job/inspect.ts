@@ -4,9 +4,9 @@ import { parseRemainingTtls } from '../core/reply.ts';
 import { releaseRequest, remainingTtlRequest } from '../core/request.ts';
 import { MAX_TOKEN } from '../core/vote.ts';
 import { countReleased } from '../failure/release-vote.ts';
+import { checkInteger, MAX_DURATION_MS, MAX_PERMITS, normalizeResources } from '../option.ts';
 import { askQuorum } from '../quorum/ask-all.ts';
 import { findPossibleHolders, type LockHolder } from '../quorum/holder-query.ts';
-import { checkInteger, MAX_DURATION_MS, MAX_PERMITS, normalizeResources } from '../quorum/option.ts';
 import type { QuorumLocks } from '../quorum-locks.ts';
 
 /** Options for {@link Redlock.inspect}. */

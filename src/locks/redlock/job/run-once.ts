@@ -6,17 +6,17 @@
 import { textOf } from '../../../client/normalise-reply.ts';
 import { keysOf } from '../core/key.ts';
 import { jobScheduleRequest } from '../core/request.ts';
+import { LockUnavailable } from '../error.ts';
 import { pauseLeftMs } from '../failure/advice.ts';
-import { LockUnavailable } from '../failure/error.ts';
 import type { Lock } from '../lock.ts';
-import { askQuorum } from '../quorum/ask-all.ts';
 import {
   checkInteger,
   type LockOptions,
   MAX_DURATION_MS,
   MIN_TTL_MS,
   resolveLockOptions,
-} from '../quorum/option.ts';
+} from '../option.ts';
+import { askQuorum } from '../quorum/ask-all.ts';
 import { areClientsClosed, type QuorumContext } from '../quorum/quorum-context.ts';
 import type { Outcome, QuorumLocks } from '../quorum-locks.ts';
 import type { LockCallback } from '../using.ts';

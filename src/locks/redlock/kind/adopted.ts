@@ -7,7 +7,7 @@
 import { markPermitValue, type NewValue } from '../core/lock-value.ts';
 import { recoveryReadCountOf } from '../core/quorum.ts';
 import { adoptRequest } from '../core/request.ts';
-import { LockLost, type Verdict } from '../failure/error.ts';
+import { LockLost, type Verdict } from '../error.ts';
 import type { TransferTicket } from '../hold/ticket.ts';
 import type { Caller } from '../wait/caller.ts';
 import { ExclusiveKind, type RoundRequest } from './exclusive.ts';

@@ -5,7 +5,7 @@
 
 import type { NewValue } from '../core/lock-value.ts';
 import { acquireRequest, type NewClaim, writerWaitingRequest } from '../core/request.ts';
-import type { Verdict } from '../failure/error.ts';
+import type { Verdict } from '../error.ts';
 import { areClientsClosed, areClientsReconnecting, type QuorumContext } from '../quorum/quorum-context.ts';
 import { type RoundParams, RoundRunner, type RoundTerms } from '../quorum/round-runner.ts';
 import type { Caller } from '../wait/caller.ts';

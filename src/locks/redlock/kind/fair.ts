@@ -11,7 +11,7 @@
 import { textOf, toNumber } from '../../../client/normalise-reply.ts';
 import { keysOf, type ResourceKeys } from '../core/key.ts';
 import { queueRequest } from '../core/request.ts';
-import type { LockUnavailable } from '../failure/error.ts';
+import type { LockUnavailable } from '../error.ts';
 import { parseHolder } from '../failure/holder.ts';
 import { askAll } from '../quorum/ask-all.ts';
 import { findPossibleHolders } from '../quorum/holder-query.ts';

@@ -1,6 +1,6 @@
 /** The part of acquiring a lock that differs between its kinds. acquisition.ts calls these methods, in this order. */
 import type { NewValue } from '../core/lock-value.ts';
-import type { Verdict } from '../failure/error.ts';
+import type { Verdict } from '../error.ts';
 import type { RoundRunner, RoundTerms } from '../quorum/round-runner.ts';
 import type { Turn, TurnHolder } from '../wait/local-queue.ts';
 

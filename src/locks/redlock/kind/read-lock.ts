@@ -16,7 +16,7 @@ import {
   stopReservingRequest,
 } from '../core/request.ts';
 import { parseVote } from '../core/vote.ts';
-import type { Verdict } from '../failure/error.ts';
+import type { Verdict } from '../error.ts';
 import type { AnswerListener } from '../instance/request-batcher.ts';
 import type { Caller } from '../wait/caller.ts';
 import { CallerGroup, type GroupMember } from '../wait/caller-group.ts';

@@ -5,7 +5,7 @@
  * those that want only some of them.
  */
 
-import type { Verdict } from '../failure/error.ts';
+import type { Verdict } from '../error.ts';
 import type { Caller } from '../wait/caller.ts';
 import type { Turn } from '../wait/local-queue.ts';
 import { mutexQueueOf } from '../wait/queue-entry.ts';

@@ -12,8 +12,8 @@
 import { markPermitValue, type NewValue } from '../core/lock-value.ts';
 import { isQuorum } from '../core/quorum.ts';
 import type { NewClaim } from '../core/request.ts';
+import type { Verdict } from '../error.ts';
 import { graceLeftMs } from '../failure/advice.ts';
-import type { Verdict } from '../failure/error.ts';
 import type { RoundRunner, RoundTerms } from '../quorum/round-runner.ts';
 import { HeldBackPermit } from '../semaphore/held-back-permit.ts';
 import { PermitEntry, permitQueueOf } from '../semaphore/permit-entry.ts';

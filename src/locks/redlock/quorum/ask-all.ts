@@ -4,8 +4,8 @@
  */
 import type { Request } from '../core/request.ts';
 import { parseVote, type Vote } from '../core/vote.ts';
-import { LockUnavailable } from '../failure/error.ts';
-import { instanceTimeoutOf, replyTimeoutMs } from './option.ts';
+import { LockUnavailable } from '../error.ts';
+import { instanceTimeoutOf, replyTimeoutMs } from '../option.ts';
 import type { QuorumContext } from './quorum-context.ts';
 import { verdictOf } from './round-runner.ts';
 

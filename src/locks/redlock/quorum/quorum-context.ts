@@ -6,7 +6,7 @@ import { createCallPrefixes } from '../core/call-prefix.ts';
 import { type Quorum, quorumOf } from '../core/quorum.ts';
 import { FAILOVER_OVERLAP_MS, type RestartPolicy, restartPolicyOf } from '../core/restart-check.ts';
 import { loadScripts, type Scripts } from '../core/script.ts';
-import type { Verdict } from '../failure/error.ts';
+import type { Verdict } from '../error.ts';
 import { TokenHints } from '../fence/token-hint.ts';
 import { EndOfTickQueue } from '../instance/end-of-tick-queue.ts';
 import { DEFAULT_LIMITS, type Limits } from '../instance/limit.ts';
@@ -14,10 +14,10 @@ import { type BatcherOptions, RequestBatcher } from '../instance/request-batcher
 import { RequestMerger } from '../instance/request-merger.ts';
 import { encodeSetup } from '../instance/setup.ts';
 import { SharedTimer } from '../instance/shared-timer.ts';
+import { instanceTimeoutOf, type RedlockOptions, resolveSettings, type Settings } from '../option.ts';
 import { EventReporter } from '../telemetry/event-reporter.ts';
 import { Cancellations } from './cancellation.ts';
 import { InstanceSelector } from './instance-selector.ts';
-import { instanceTimeoutOf, type RedlockOptions, resolveSettings, type Settings } from './option.ts';
 
 /** Internal settings. Tests turn the safety measures off, or scale them to short TTLs. */
 export interface Safeguards extends RoundSafeguards {

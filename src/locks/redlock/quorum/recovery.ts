@@ -9,8 +9,8 @@ import {
   type RecordState,
 } from '../core/recovery-plan.ts';
 import type { Request } from '../core/request.ts';
-import type { Verdict } from '../failure/error.ts';
-import { instanceTimeoutOf, replyTimeoutMs } from './option.ts';
+import type { Verdict } from '../error.ts';
+import { instanceTimeoutOf, replyTimeoutMs } from '../option.ts';
 import type { QuorumContext } from './quorum-context.ts';
 
 /** The average pause before the records are read again, if the last read changed nothing. */

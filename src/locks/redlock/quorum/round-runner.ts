@@ -25,12 +25,12 @@ import {
 } from '../core/round.ts';
 import type { Lease } from '../core/validity.ts';
 import { holderValueIn, isUnavailableVote, parseExtensionVote, parseVote, type Vote } from '../core/vote.ts';
-import type { Verdict } from '../failure/error.ts';
+import type { Verdict } from '../error.ts';
 import { type BlockingHolder, parseHolder } from '../failure/holder.ts';
 import type { AnswerListener } from '../instance/request-batcher.ts';
 import { TIMER_RESOLUTION_MS, type TimedOperation } from '../instance/shared-timer.ts';
+import { instanceTimeoutOf, replyTimeoutMs } from '../option.ts';
 import type { Cancellation } from './cancellation.ts';
-import { instanceTimeoutOf, replyTimeoutMs } from './option.ts';
 import { PendingReleases } from './pending-releases.ts';
 import { areClientsReconnecting, isReplyWorthAwaiting, type QuorumContext } from './quorum-context.ts';
 

@@ -3,7 +3,7 @@
  * holds it back until the older callers have theirs. If one of those is refused, it takes the youngest caller's permit,
  * and that caller waits again.
  */
-import type { ResolvedLockOptions } from '../quorum/option.ts';
+import type { ResolvedLockOptions } from '../option.ts';
 import type { RoundRunner } from '../quorum/round-runner.ts';
 import type { GroupMember } from '../wait/caller-group.ts';
 

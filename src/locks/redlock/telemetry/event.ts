@@ -2,7 +2,7 @@
  * The events of the locks. Diagnostics channels and telemetry receive the same objects. Each kind is published on the
  * channel `tidelock:redlock:<kind>`.
  */
-import type { LossReason, UnavailableReason, Verdict } from '../failure/error.ts';
+import type { LossReason, UnavailableReason, Verdict } from '../error.ts';
 import type { ReleaseVerdict } from '../failure/release-vote.ts';
 
 /** Published after each round, which is one attempt to acquire a lock from the servers. */

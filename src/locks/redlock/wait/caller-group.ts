@@ -3,7 +3,7 @@
  * turn in the LocalQueue. The oldest one is the *leader*, and only it waits in Redis. The others ask at the same time if
  * their kind of lock expects a grant, and otherwise wait here, in the order of their calls.
  */
-import type { Verdict } from '../failure/error.ts';
+import type { Verdict } from '../error.ts';
 import type { BlockingHolder } from '../failure/holder.ts';
 import { Latch } from './latch.ts';
 import type { LocalQueue, Turn, TurnHolder } from './local-queue.ts';

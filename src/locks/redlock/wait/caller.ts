@@ -1,11 +1,11 @@
 /** One call for a lock, until it is granted or refused: how long it may still wait, and what the instances last said. */
 import type { ResourceKeys } from '../core/key.ts';
 import type { LockValues } from '../core/lock-value.ts';
+import { isContended, LockUnavailable, type UnavailableReason, type Verdict } from '../error.ts';
 import { buildAdvice, graceLeftMs } from '../failure/advice.ts';
-import { isContended, LockUnavailable, type UnavailableReason, type Verdict } from '../failure/error.ts';
 import type { BlockingHolder } from '../failure/holder.ts';
+import type { ResolvedLockOptions } from '../option.ts';
 import type { Cancellation } from '../quorum/cancellation.ts';
-import type { ResolvedLockOptions } from '../quorum/option.ts';
 import { areClientsClosed, closedVerdicts, type QuorumContext } from '../quorum/quorum-context.ts';
 import type { Recovery } from '../quorum/recovery.ts';
 import type { RoundRunner } from '../quorum/round-runner.ts';

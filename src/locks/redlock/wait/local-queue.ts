@@ -13,7 +13,7 @@
  * Local callers always react faster than other processes. To avoid starving those, the lock is passed on locally only
  * as many times as there were waiters when this process got it. Then the process yields once.
  */
-import type { Verdict } from '../failure/error.ts';
+import type { Verdict } from '../error.ts';
 import type { BlockingHolder } from '../failure/holder.ts';
 
 /**

@@ -3,8 +3,8 @@
  * nothing while the clients are reconnecting, and take turns to poll during the grace period that follows.
  */
 
+import type { Verdict } from '../error.ts';
 import { graceLeftMs } from '../failure/advice.ts';
-import type { Verdict } from '../failure/error.ts';
 import type { Cancellation } from '../quorum/cancellation.ts';
 import { areClientsReconnecting, type QuorumContext } from '../quorum/quorum-context.ts';
 import { MAX_POLL_INTERVAL_MS } from './retry.ts';

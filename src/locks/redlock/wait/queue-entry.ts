@@ -18,7 +18,7 @@ import {
 } from '../core/request.ts';
 import { type HandOver, parseHandOver } from '../core/vote.ts';
 import { countReleased } from '../failure/release-vote.ts';
-import { instanceTimeoutOf } from '../quorum/option.ts';
+import { instanceTimeoutOf } from '../option.ts';
 import type { QuorumContext } from '../quorum/quorum-context.ts';
 import { RoundRunner, type RoundTerms } from '../quorum/round-runner.ts';
 import type { Caller, SharedServices } from './caller.ts';

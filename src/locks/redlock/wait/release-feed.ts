@@ -5,7 +5,7 @@
 import type { Timer } from '../../../base/world.ts';
 import { hasKeyword } from '../core/reply.ts';
 import type { AnswerListener } from '../instance/request-batcher.ts';
-import { instanceTimeoutOf, replyTimeoutMs } from '../quorum/option.ts';
+import { instanceTimeoutOf, replyTimeoutMs } from '../option.ts';
 import type { QuorumContext } from '../quorum/quorum-context.ts';
 import { type ChannelListener, ReleaseChannel } from './release-channel.ts';
 import { sleep, wakerOf } from './sleep.ts';

@@ -1,5 +1,5 @@
 /** Delays between rounds: exponential backoff with full jitter, or the user's own function. */
-import type { Backoff, RetryDelay } from '../quorum/option.ts';
+import type { Backoff, RetryDelay } from '../option.ts';
 
 const DEFAULT_BACKOFF_BASE_MS = 5;
 const DEFAULT_BACKOFF_CAP_MS = 1_000;

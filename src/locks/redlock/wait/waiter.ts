@@ -3,7 +3,7 @@
  * its *inbox*, on which it is handed the lock or told to retry. All other waiters are woken together by a release on
  * the lock's channel.
  */
-import type { Verdict } from '../failure/error.ts';
+import type { Verdict } from '../error.ts';
 import type { SharedServices } from './caller.ts';
 import type { LockQueue, QueueEntry } from './queue-entry.ts';
 import type { Subscription } from './release-feed.ts';

@@ -1,10 +1,10 @@
 /** The adapter for tidelock's own Redlock, which connects through the Instance interface. */
 
-import { LockLost, LockUnavailable } from '../../../locks/redlock/failure/error.ts';
+import { LockLost, LockUnavailable } from '../../../locks/redlock/error.ts';
 import { Election } from '../../../locks/redlock/job/election.ts';
 import { runOnce } from '../../../locks/redlock/job/run-once.ts';
 import type { Lock } from '../../../locks/redlock/lock.ts';
-import type { LockOptions, RedlockOptions } from '../../../locks/redlock/quorum/option.ts';
+import type { LockOptions, RedlockOptions } from '../../../locks/redlock/option.ts';
 import type { Safeguards } from '../../../locks/redlock/quorum/quorum-context.ts';
 import { QuorumLocks } from '../../../locks/redlock/quorum-locks.ts';
 import type { AcquireRequest, LockKeyReader, LockLibrary, PortAdapter, PortContext } from './adapter.ts';

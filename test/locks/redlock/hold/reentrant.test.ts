@@ -2,7 +2,7 @@
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { describe, expect, it } from 'vitest';
-import { LockUnavailable } from '../../../../src/locks/redlock/failure/error.ts';
+import { LockUnavailable } from '../../../../src/locks/redlock/error.ts';
 import type { Lock } from '../../../../src/locks/redlock/lock.ts';
 import { advanceTime, advanceUntilSettled, quorumFixture } from '../../../support/redlock/quorum.ts';
 

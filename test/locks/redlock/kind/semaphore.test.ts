@@ -1,6 +1,6 @@
 /** Semaphores on a quorum of servers. */
 import { describe, expect, it } from 'vitest';
-import { LockUnavailable } from '../../../../src/locks/redlock/failure/error.ts';
+import { LockUnavailable } from '../../../../src/locks/redlock/error.ts';
 import { Lock } from '../../../../src/locks/redlock/lock.ts';
 import {
   advanceTime,

@@ -5,7 +5,7 @@
  */
 import { describe, expect, it } from 'vitest';
 import { quorumOf } from '../../../../src/locks/redlock/core/quorum.ts';
-import { LockUnavailable } from '../../../../src/locks/redlock/failure/error.ts';
+import { LockUnavailable } from '../../../../src/locks/redlock/error.ts';
 import { Lock } from '../../../../src/locks/redlock/lock.ts';
 import { QuorumLocks } from '../../../../src/locks/redlock/quorum-locks.ts';
 import {

@@ -4,7 +4,7 @@
  * acquiring.test.ts.
  */
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { LockLost } from '../../../../src/locks/redlock/failure/error.ts';
+import { LockLost } from '../../../../src/locks/redlock/error.ts';
 import { Lock } from '../../../../src/locks/redlock/lock.ts';
 import {
   advanceTime,

@@ -2,7 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import { quorumOf } from '../../../../src/locks/redlock/core/quorum.ts';
 import { planRecovery, type RecordState } from '../../../../src/locks/redlock/core/recovery-plan.ts';
-import type { LockUnavailable } from '../../../../src/locks/redlock/failure/error.ts';
+import type { LockUnavailable } from '../../../../src/locks/redlock/error.ts';
 import { Lock } from '../../../../src/locks/redlock/lock.ts';
 import {
   advanceTime,

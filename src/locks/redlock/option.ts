@@ -1,11 +1,11 @@
 /** The options of the locks, with their defaults and validation. */
 
-import type { ManualClock } from '../../../base/clock/manual-clock.ts';
-import { readHostName } from '../../../base/platform/runtime.ts';
-import { RealWorld, type World } from '../../../base/world.ts';
-import type { FaultBudget } from '../core/quorum.ts';
-import { driftMs } from '../core/validity.ts';
-import type { LockTelemetry } from '../telemetry/event-reporter.ts';
+import type { ManualClock } from '../../base/clock/manual-clock.ts';
+import { readHostName } from '../../base/platform/runtime.ts';
+import { RealWorld, type World } from '../../base/world.ts';
+import type { FaultBudget } from './core/quorum.ts';
+import { driftMs } from './core/validity.ts';
+import type { LockTelemetry } from './telemetry/event-reporter.ts';
 
 /**
  * How tidelock detects that a server may have lost locks. Such a server grants no new locks during a grace period.

@@ -1,8 +1,8 @@
 /** The errors for a lock that can't be acquired or is no longer held. They carry each instance's reply. */
-import { enableCrossCopyInstanceof } from '../../../base/error.ts';
-import type { Vote } from '../core/vote.ts';
-import { describeVote } from './describe-vote.ts';
-import { type BlockingHolder, describeBlockingHolder } from './holder.ts';
+import { enableCrossCopyInstanceof } from '../../base/error.ts';
+import type { Vote } from './core/vote.ts';
+import { describeVote } from './failure/describe-vote.ts';
+import { type BlockingHolder, describeBlockingHolder } from './failure/holder.ts';
 
 /**
  * One server's reply in the last attempt, with the server's name in `instance`. See {@link Vote} for the values of
