@@ -7,7 +7,6 @@ import { isError } from '../base/error.ts';
 import { WeakListeners } from '../base/structs/weak-listeners.ts';
 import type { Instance } from './instance.ts';
 import type { ServerProbe } from './outage/server-probe.ts';
-import { unwrapView } from './transport/node-redis.ts';
 
 /** The event emitter interface that all client libraries implement. */
 export interface Emitter {
@@ -104,12 +103,11 @@ const watchesByClient = new WeakMap<object, ConnectionWatch>();
 
 /** If the client has no events, its adapter updates the watch. */
 export function connectionWatchOf(client: object): ConnectionWatch {
-  const owner = unwrapView(client);
-  let watch = watchesByClient.get(owner);
+  let watch = watchesByClient.get(client);
   if (watch !== undefined) return watch;
   watch = new ConnectionWatch();
   if (typeof (client as Partial<Emitter>).on === 'function') watch.listenTo(client as Emitter);
-  watchesByClient.set(owner, watch);
+  watchesByClient.set(client, watch);
   return watch;
 }
 

@@ -28,6 +28,7 @@ import {
   isVersion4,
   nodeRedisTransport,
   promiseApiOf,
+  unwrapView,
 } from './transport/node-redis.ts';
 import { rawTransport } from './transport/raw.ts';
 import { createEvaluate, type Transport } from './transport/sender.ts';
@@ -155,11 +156,11 @@ function plainInstance(client: PlainClient, name: string, unwritten: UnwrittenRe
     evaluate: createEvaluate(transport),
     evaluateOnDisk: evaluateOnDiskOf(client, transport, send),
     ...createServerQueries(createSend(client, send)),
-    ...nodeRedisProbeMethodsOf(client, connectionWatchOf(client), (signal) =>
+    ...nodeRedisProbeMethodsOf(client, connectionWatchOf(unwrapView(client)), (signal) =>
       openProbeConnection(client, signal),
     ),
     ...subscriptionMethodsOf(
-      client,
+      unwrapView(client),
       singleSubscriptionSource(client, createChannelPrefixer(createPrefixedKeyLookup(transport))),
     ),
   };
@@ -174,12 +175,12 @@ function withdrawableTransport(client: NodeRedisClient, unwritten: UnwrittenRequ
 
 /** A holder must reclaim its locks as soon as a restarted server is back, before a new process can take them. */
 function createReconnectWatcher(owner: NodeRedisClient): (single: object) => void {
-  return (single) => connectionWatchOf(owner).watchReconnects(single as PlainClient);
+  return (single) => connectionWatchOf(unwrapView(owner)).watchReconnects(single as PlainClient);
 }
 
 function createWithdrawableSend(client: PlainClient, unwritten: UnwrittenRequests): Send {
   if (!isVersion4(client)) return (args) => unwritten.send(client, (view) => view.sendCommand([...args]));
-  const isConnected = () => client.isReady ?? connectionWatchOf(client).lastError === undefined;
+  const isConnected = () => client.isReady ?? connectionWatchOf(unwrapView(client)).lastError === undefined;
   return (args) =>
     unwritten.sendOnVersion4(isConnected, (options) => promiseApiOf(client).sendCommand([...args], options));
 }
@@ -191,19 +192,19 @@ function poolInstance(pool: Pool, name: string, unwritten: UnwrittenRequests): I
     evaluate: async (script, keys, args) => {
       const reply = await evaluate(script, keys, args);
       // A pool reports its errors, but not that it has reconnected.
-      const watch = connectionWatchOf(pool);
+      const watch = connectionWatchOf(unwrapView(pool));
       watch.lastError = undefined;
       watch.serverProbe?.onClientReady();
       return reply;
     },
-    ...nodeRedisProbeMethodsOf(pool, connectionWatchOf(pool), async (signal) =>
+    ...nodeRedisProbeMethodsOf(pool, connectionWatchOf(unwrapView(pool)), async (signal) =>
       openProbeConnection(await pool.execute((client) => client), signal),
     ),
     ...borrowingDiskMethodOf(pool),
     syncedRun: () => pool.execute((client) => fetchRunIdIfFsyncAlways(createSend(client))),
     info: async () => String(await pool.execute((client) => createSend(client)(['INFO']))),
     ...subscriptionMethodsOf(
-      pool,
+      unwrapView(pool),
       poolSubscriptionSource(
         pool as ClientPool,
         createChannelPrefixer(createPrefixedKeyLookup(nodeRedisTransport(pool))),
@@ -220,7 +221,7 @@ function sentinelInstance(sentinel: Sentinel, name: string, unwritten: Unwritten
     syncedRun: () =>
       sentinel.use((lease) => fetchRunIdIfFsyncAlways((args) => lease.sendCommand(false, [...args]))),
     ...subscriptionMethodsOf(
-      sentinel,
+      unwrapView(sentinel),
       sentinelSubscriptionSource(
         sentinel,
         createChannelPrefixer(createPrefixedKeyLookup(nodeRedisTransport(sentinel))),
@@ -238,7 +239,7 @@ function clusterInstance(cluster: Cluster, name: string, unwritten: UnwrittenReq
     name,
     isCluster: true,
     evaluate: createEvaluate(withdrawableTransport(cluster, unwritten)),
-    ...subscriptionMethodsOf(cluster, clusterSubscriptionSource(cluster, nameOf)),
+    ...subscriptionMethodsOf(unwrapView(cluster), clusterSubscriptionSource(cluster, nameOf)),
   };
 }
 

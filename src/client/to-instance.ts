@@ -12,6 +12,7 @@ import { type EvalClient, ioredisInstance, sentinelGroupOf } from './ioredis.ts'
 import { type BunClient, type GlideClient, isBunClient, isGlideClient } from './native-client.ts';
 import { type NodeRedisClient, nodeRedisInstance } from './node-redis.ts';
 import { hasMethod } from './transport/has-method.ts';
+import { unwrapView } from './transport/node-redis.ts';
 import { isUpstash, type UpstashClient, upstashInstance } from './upstash.ts';
 
 /**
@@ -63,7 +64,7 @@ export function toInstance(client: LockClient, name: string): Instance {
   if (isBunClient(client)) return withConnectionWatch(client, bunInstance(client, name));
   if (isGlideClient(client)) return withConnectionWatch(client, glideInstance(client, name));
   if (hasMethod(client, 'evalSha') && hasMethod(client, 'eval'))
-    return withEvents(client, nodeRedisInstance(client as NodeRedisClient, name));
+    return withEvents(unwrapView(client), nodeRedisInstance(client as NodeRedisClient, name));
   if (hasMethod(client, 'evalsha') && hasMethod(client, 'eval'))
     return withEvents(client, ioredisInstance(client as EvalClient, name));
   throw new TypeError(
