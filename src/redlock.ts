@@ -2,10 +2,10 @@
 
 export type { EmbeddedEngine } from './client/engine.ts';
 export type { Instance, Script, Unsubscribe } from './client/instance.ts';
-export type { EvalClient } from './client/ioredis.ts';
+export type { EvalClient } from './client/ioredis/adapter.ts';
+export type { EvaluateFunction, LockClient } from './client/lock/to-instance.ts';
 export type { BunClient, GlideClient } from './client/native-client.ts';
-export type { NodeRedisClient } from './client/node-redis.ts';
-export type { EvaluateFunction, LockClient } from './client/to-instance.ts';
+export type { NodeRedisClient } from './client/node-redis/adapter.ts';
 export { type FaultBudget, type Quorum, quorumOf } from './locks/redlock/core/quorum.ts';
 export type { Vote } from './locks/redlock/core/vote.ts';
 export {

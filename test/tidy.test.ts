@@ -83,13 +83,13 @@ const SHARED_STATE: Readonly<Record<string, string>> = {
   'embedded/network/command-names.ts nameTableCache': 'a cache with the same result for all engines',
   'embedded/scripting/coverage/coverage-directory.ts ofProcess':
     'the counts of the process, which have no effect on engines',
-  'client/transport/evalsha-command.ts factoriesByCommandClass':
+  'client/ioredis/evalsha-command.ts factoriesByCommandClass':
     'a cache with the same result for all clients of a class',
   'client/transport/sender.ts transportsWithoutEval': "marks some of the user's clients, held weakly",
   'client/transport/stock-method.ts stockMethods': 'a cache with the same result for all clients of a class',
   'client/bun.ts connectionsByClient': "one entry for each of the user's clients, shared by all locks",
-  'client/outage/node-redis.ts requestsByClient': "one entry for each of the user's clients, held weakly",
-  'client/outage/handoff.ts nodeRedisHandoffs': 'counts the messages on a channel of the process',
+  'client/node-redis/outage.ts requestsByClient': "one entry for each of the user's clients, held weakly",
+  'client/node-redis/handoff.ts nodeRedisHandoffs': 'counts the messages on a channel of the process',
   'client/transport/connection.ts sentByConnection': 'one entry for each connection, held weakly',
   'client/transport/connection.ts connectionsByClient':
     "one entry for each of the user's clients, held weakly",

@@ -6,7 +6,7 @@ import { errorMonitor } from 'node:events';
 import { isError } from '../base/error.ts';
 import { WeakListeners } from '../base/structs/weak-listeners.ts';
 import type { Instance } from './instance.ts';
-import type { ServerProbe } from './outage/server-probe.ts';
+import type { ServerProbe } from './server-probe.ts';
 
 /** The event emitter interface that all client libraries implement. */
 export interface Emitter {
@@ -29,7 +29,7 @@ class ConnectionWatch {
   /** The connection's last error. It is cleared when the client becomes ready. */
   lastError: Error | undefined;
   serverProbe: ServerProbe | undefined;
-  /** See outage/master-connection.ts. */
+  /** See ioredis/master-connection.ts. */
   masterConnection: object | undefined;
   readonly reconnectListeners = new WeakListeners();
   readonly endListeners = new WeakListeners();

@@ -1,7 +1,7 @@
 /** The public `Redlock` class, which checks its arguments and connects the locks to the client libraries. */
 import { isCloudflareWorker } from '../base/platform/runtime.ts';
 import { unwrapConnection } from '../client/engine.ts';
-import { type LockClient, toInstances } from '../client/to-instance.ts';
+import { type LockClient, toInstances } from '../client/lock/to-instance.ts';
 import type { Quorum } from './redlock/core/quorum.ts';
 import { withClockCheck, worldOfClients, worldOfClock } from './redlock/engine-synced-clock.ts';
 import { RedisFence, type RedisFenceOptions } from './redlock/fence/redis-fence.ts';

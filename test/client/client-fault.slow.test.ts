@@ -6,7 +6,7 @@ import { Redis } from 'ioredis';
 import { createClient, createSentinel } from 'redis';
 import { createClient as createClient4 } from 'redis-4.7';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { type LockClient, toInstance } from '../../src/client/to-instance.ts';
+import { type LockClient, toInstance } from '../../src/client/lock/to-instance.ts';
 import { Redlock } from '../../src/redlock.ts';
 import { lockContract } from '../locks/contract/locks.ts';
 import { freePort, startGuarded } from '../support/redis/guarded-server.ts';

@@ -8,7 +8,7 @@ import * as redis50 from 'redis-5.0';
 import * as redis60 from 'redis-6.0';
 import * as redis5 from 'redis5';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
-import { toInstance } from '../../src/client/to-instance.ts';
+import { toInstance } from '../../src/client/lock/to-instance.ts';
 import { Engine } from '../../src/embedded/engine/engine.ts';
 import { Redlock } from '../../src/redlock.ts';
 import { freePort } from '../support/redis/guarded-server.ts';

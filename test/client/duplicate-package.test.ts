@@ -4,7 +4,7 @@
  */
 import { pathToFileURL } from 'node:url';
 import { beforeAll, expect, it } from 'vitest';
-import { toInstance } from '../../src/client/to-instance.ts';
+import { toInstance } from '../../src/client/lock/to-instance.ts';
 import type { Engine } from '../../src/embedded/engine/engine.ts';
 import { createScript } from '../../src/locks/redlock/core/script.ts';
 import { Redlock } from '../../src/redlock.ts';

@@ -5,7 +5,7 @@ import { createClient, createClientPool, createCluster, createSentinel } from 'r
 import * as redis47 from 'redis-4.7';
 import * as redis5 from 'redis5';
 import { expect, it } from 'vitest';
-import { type LockClient, toInstance } from '../../src/client/to-instance.ts';
+import { type LockClient, toInstance } from '../../src/client/lock/to-instance.ts';
 
 const ioredis = (options: Omit<RedisOptions, 'replyMapping'> = {}) =>
   new Redis({ lazyConnect: true, ...options });

@@ -3,7 +3,7 @@ import { Cluster, Redis } from 'ioredis';
 import { Cluster as Cluster5, Redis as Redis5 } from 'ioredis5';
 import { createClient, createCluster } from 'redis';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { type LockClient, toInstance } from '../../src/client/to-instance.ts';
+import { type LockClient, toInstance } from '../../src/client/lock/to-instance.ts';
 import { Redlock } from '../../src/redlock.ts';
 import { type InstanceFixture, instanceContract } from '../locks/contract/instance.ts';
 import { type Oracle, oracleAvailable, RawConnection, requireOracle } from '../support/redis/oracle.ts';

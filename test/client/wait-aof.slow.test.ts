@@ -1,6 +1,6 @@
 /** node-redis's Sentinel clients resend a command after a lost connection, and up to version 6.0 they don't report that loss. */
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import { toInstance } from '../../src/client/to-instance.ts';
+import { toInstance } from '../../src/client/lock/to-instance.ts';
 import { createScript } from '../../src/locks/redlock/core/script.ts';
 import { findOnPath } from '../support/installed.ts';
 import { RedisProcess } from '../support/redis/redis-process.ts';

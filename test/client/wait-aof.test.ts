@@ -2,7 +2,7 @@
 import { Redis } from 'ioredis';
 import { createClient } from 'redis';
 import { describe, expect, it } from 'vitest';
-import { toInstance } from '../../src/client/to-instance.ts';
+import { toInstance } from '../../src/client/lock/to-instance.ts';
 import { type AofConnection, createEvaluateOnDisk, withSingleConnection } from '../../src/client/wait-aof.ts';
 import { Engine } from '../../src/embedded/engine/engine.ts';
 import { loadScripts } from '../../src/locks/redlock/core/script.ts';

@@ -4,7 +4,8 @@
  */
 
 import { type EmbeddedEngine, engineTransport } from '../engine.ts';
-import { type EvalClient, rejectCallbackClient } from '../ioredis.ts';
+import { type EvalClient, rejectCallbackClient } from '../ioredis/adapter.ts';
+import { ioredisTransport } from '../ioredis/transport.ts';
 import {
   type BunClient,
   bunTransport,
@@ -13,10 +14,9 @@ import {
   isBunClient,
   isGlideClient,
 } from '../native-client.ts';
-import type { NodeRedisClient } from '../node-redis.ts';
+import type { NodeRedisClient } from '../node-redis/adapter.ts';
+import { nodeRedisTransport, unwrapView } from '../node-redis/transport.ts';
 import { hasMethod } from '../transport/has-method.ts';
-import { ioredisTransport } from '../transport/ioredis.ts';
-import { nodeRedisTransport, unwrapView } from '../transport/node-redis.ts';
 import { castToStrings, toRawCommand } from '../transport/raw.ts';
 import type { Transport } from '../transport/sender.ts';
 import { buffersToStrings, isUpstash, type UpstashClient, upstashTransport } from '../upstash.ts';

@@ -6,7 +6,7 @@
 import { isError } from '../../base/error.ts';
 import { isCloudflareWorker } from '../../base/platform/runtime.ts';
 import type { Instance } from '../../client/instance.ts';
-import { type LockClient, toInstances } from '../../client/to-instance.ts';
+import { type LockClient, toInstances } from '../../client/lock/to-instance.ts';
 import { currentConnection } from '../../client/transport/connection.ts';
 import { rawTransport } from '../../client/transport/raw.ts';
 import { createEvaluate } from '../../client/transport/sender.ts';

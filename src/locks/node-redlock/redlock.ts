@@ -1,7 +1,7 @@
 /** The drop-in's `Redlock` class, with the methods of redlock 5 and redlock 4. */
 import { EventEmitter } from 'node:events';
 import { RealWorld } from '../../base/world.ts';
-import type { LockClient } from '../../client/to-instance.ts';
+import type { LockClient } from '../../client/lock/to-instance.ts';
 import * as errors from './error.ts';
 import * as locks from './lock.ts';
 import { checkDuration, Operation, UnfinishedReleases } from './operation.ts';

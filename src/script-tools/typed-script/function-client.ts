@@ -2,6 +2,7 @@
 
 import type { Send } from '../../client/direct-command.ts';
 import { whenResponsive } from '../../client/engine.ts';
+import { type CallingClient, callOnIoredis } from '../../client/ioredis/transport.ts';
 import {
   bunSenderOf,
   flattenMaps,
@@ -11,6 +12,13 @@ import {
   isGlideClient,
   isGlideCluster,
 } from '../../client/native-client.ts';
+import {
+  connectionOfNode,
+  isCluster,
+  isSentinel,
+  isSentinelLease,
+  promiseApiOf,
+} from '../../client/node-redis/transport.ts';
 import type { KeysAndArguments } from '../../client/script/argument.ts';
 import {
   getTransport,
@@ -23,14 +31,6 @@ import {
 } from '../../client/script/call.ts';
 import { type Connection, currentConnection } from '../../client/transport/connection.ts';
 import { hasMethod } from '../../client/transport/has-method.ts';
-import { type CallingClient, callOnIoredis } from '../../client/transport/ioredis.ts';
-import {
-  connectionOfNode,
-  isCluster,
-  isSentinel,
-  isSentinelLease,
-  promiseApiOf,
-} from '../../client/transport/node-redis.ts';
 import { castToStrings, toRawCommand } from '../../client/transport/raw.ts';
 import { isUpstash, sendToUpstash } from '../../client/upstash.ts';
 

@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Redis } from 'ioredis';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import type { ClientCluster } from '../../../src/client/node-redis-subscription.ts';
+import type { ClientCluster } from '../../../src/client/node-redis/subscription.ts';
 import { Engine } from '../../../src/embedded/engine/engine.ts';
 import { startSingleNodeCluster } from '../../../src/embedded/topology/single-node-cluster.ts';
 import { type Lock, Redlock } from '../../../src/redlock.ts';

@@ -8,7 +8,7 @@ import { Redis as Valkey } from 'iovalkey';
 import { createClient, createClientPool } from 'redis';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { connectionWatchOf } from '../../../src/client/connection-watch.ts';
-import { MasterConnection } from '../../../src/client/outage/master-connection.ts';
+import { MasterConnection } from '../../../src/client/ioredis/master-connection.ts';
 import { Redlock } from '../../../src/redlock.ts';
 import { freePort } from '../../support/redis/guarded-server.ts';
 import { oracleAvailable } from '../../support/redis/oracle.ts';

@@ -4,7 +4,7 @@ import { connect, createServer, type Socket } from 'node:net';
 import { Redis } from 'ioredis';
 import { createClient } from 'redis';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { toInstance } from '../../../src/client/to-instance.ts';
+import { toInstance } from '../../../src/client/lock/to-instance.ts';
 import { Engine } from '../../../src/embedded/engine/engine.ts';
 import { loadScripts } from '../../../src/locks/redlock/core/script.ts';
 import { freePort } from '../../support/redis/guarded-server.ts';

@@ -4,8 +4,8 @@
  */
 import type { Redis } from 'ioredis';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
-import { toInstance } from '../../../src/client/to-instance.ts';
-import { promiseApiOf } from '../../../src/client/transport/node-redis.ts';
+import { toInstance } from '../../../src/client/lock/to-instance.ts';
+import { promiseApiOf } from '../../../src/client/node-redis/transport.ts';
 import { createScript } from '../../../src/locks/redlock/core/script.ts';
 import DropIn from '../../../src/node-redlock.ts';
 import { Redlock, redisFence } from '../../../src/redlock.ts';

@@ -2,7 +2,7 @@
 import { Redis } from 'ioredis';
 import { createClient, createClientPool } from 'redis';
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { toInstance } from '../../../src/client/to-instance.ts';
+import { toInstance } from '../../../src/client/lock/to-instance.ts';
 import { Engine } from '../../../src/index.ts';
 import DropIn from '../../../src/node-redlock.ts';
 import { defineLibrary, defineScript } from '../../../src/scripts.ts';

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Redis } from 'ioredis';
 import { afterEach, describe, expect, it } from 'vitest';
-import { toInstance } from '../../../src/client/to-instance.ts';
+import { toInstance } from '../../../src/client/lock/to-instance.ts';
 import { Engine } from '../../../src/embedded/engine/engine.ts';
 import { TARGET_NAMES } from '../../../src/embedded/portable/target/target.ts';
 import type { TargetName } from '../../../src/embedded/portable/target/target-types.ts';

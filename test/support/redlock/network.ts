@@ -1,7 +1,7 @@
 /** Connects a lock client to an engine over a simulated network, which can fail in the ways that hold up waiters. */
 import type { Instance } from '../../../src/client/instance.ts';
+import { toInstance } from '../../../src/client/lock/to-instance.ts';
 import { subscriptionMethodsOf } from '../../../src/client/subscriber.ts';
-import { toInstance } from '../../../src/client/to-instance.ts';
 import type { Node, TrueClock } from './quorum.ts';
 
 /**

@@ -7,7 +7,7 @@ import { manualClock } from '../../../src/base/clock/create-clock.ts';
 import type { ClockWorld, ManualClock } from '../../../src/base/clock/manual-clock.ts';
 import type { Timer, World } from '../../../src/base/world.ts';
 import type { Instance, Script } from '../../../src/client/instance.ts';
-import { toInstance } from '../../../src/client/to-instance.ts';
+import { toInstance } from '../../../src/client/lock/to-instance.ts';
 import type { Engine } from '../../../src/embedded/engine/engine.ts';
 import type { RestartOptions } from '../../../src/embedded/engine/fault-option.ts';
 import type { RedlockOptions } from '../../../src/locks/redlock/option.ts';

@@ -12,6 +12,7 @@ import { addGuardOperands } from '../../../base/fence/fenced-script.ts';
 import type { CommandArgument } from '../../../base/plain/plain-reply.ts';
 import { isEngineConnection } from '../../../client/engine.ts';
 import type { Instance, Script } from '../../../client/instance.ts';
+import { type LockClient, toInstance } from '../../../client/lock/to-instance.ts';
 import { isBunClient } from '../../../client/native-client.ts';
 import { textOf, toNumber } from '../../../client/normalise-reply.ts';
 import type { KeysAndArguments } from '../../../client/script/argument.ts';
@@ -21,7 +22,6 @@ import {
   type ScriptClient,
   toTypedReply,
 } from '../../../client/script/call.ts';
-import { type LockClient, toInstance } from '../../../client/to-instance.ts';
 import { slotOfPrefixedKey } from '../../../client/transport/key-slot.ts';
 import { BUFFERS_UNSUPPORTED } from '../../../client/transport/raw.ts';
 import { ScriptCall } from '../../../client/transport/sender.ts';

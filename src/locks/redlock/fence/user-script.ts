@@ -1,5 +1,5 @@
 /** The two forms in which a fence accepts a script: Lua source with arrays of keys and arguments, and a typed script. */
-import type { EvalClient } from '../../../client/ioredis.ts';
+import type { EvalClient } from '../../../client/ioredis/adapter.ts';
 import {
   APPLY_SCRIPT_KEY,
   type ApplyScript,

@@ -1,10 +1,10 @@
 /**
- * Decides when to probe a server whose client is backing off (see client/outage/server-probe.ts): soon after each request, and
+ * Decides when to probe a server whose client is backing off (see client/server-probe.ts): soon after each request, and
  * then periodically for as long as a lock or call depends on the server. The timer doesn't keep the process alive.
  */
 import type { Timer, World } from '../../../base/world.ts';
 import type { Instance } from '../../../client/instance.ts';
-import { MIN_PROBE_INTERVAL_MS } from '../../../client/outage/server-probe.ts';
+import { MIN_PROBE_INTERVAL_MS } from '../../../client/server-probe.ts';
 
 /** Without new requests, the server is only probed at every third interval. */
 const INTERVALS_PER_IDLE_PROBE = 3;

@@ -4,7 +4,7 @@
  */
 
 import type { Instance } from '../../../client/instance.ts';
-import { type LockClient, toInstance } from '../../../client/to-instance.ts';
+import { type LockClient, toInstance } from '../../../client/lock/to-instance.ts';
 import { type CompiledFiles, ModuleGraph } from '../../simulation/module-graph.ts';
 import { Project } from '../../simulation/project.ts';
 import type { ClientAdapter, ClientContext } from '../adapter/adapter.ts';

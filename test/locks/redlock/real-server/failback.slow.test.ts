@@ -1,7 +1,7 @@
 /** Two servers that take turns as the master. Each comes back with its script cache intact, but with the other's data. */
 import { Redis } from 'ioredis';
 import { describe, expect, it } from 'vitest';
-import { toInstances } from '../../../../src/client/to-instance.ts';
+import { toInstances } from '../../../../src/client/lock/to-instance.ts';
 import { QuorumLocks } from '../../../../src/locks/redlock/quorum-locks.ts';
 import { LockUnavailable } from '../../../../src/redlock.ts';
 import { oracleAvailable } from '../../../support/redis/oracle.ts';

@@ -3,11 +3,11 @@ import { Redis } from 'ioredis';
 import { Redis as Redis5 } from 'ioredis5';
 import { createClient } from 'redis';
 import { describe, expect, it } from 'vitest';
-import { type LockClient, toInstance } from '../../src/client/to-instance.ts';
-import { Engine } from '../../src/embedded/engine/engine.ts';
-import { createScript } from '../../src/locks/redlock/core/script.ts';
-import { Redlock } from '../../src/redlock.ts';
-import { type InstanceFixture, instanceContract } from '../locks/contract/instance.ts';
+import { type LockClient, toInstance } from '../../../src/client/lock/to-instance.ts';
+import { Engine } from '../../../src/embedded/engine/engine.ts';
+import { createScript } from '../../../src/locks/redlock/core/script.ts';
+import { Redlock } from '../../../src/redlock.ts';
+import { type InstanceFixture, instanceContract } from '../../locks/contract/instance.ts';
 
 function fixture(engine: Engine, client: LockClient, end: () => unknown = () => {}): InstanceFixture {
   const instance = toInstance(client, 'one');

@@ -3,7 +3,7 @@
  * public method, so this file uses two private fields that ioredis has had since version 4. It does nothing to a client
  * that lacks them, or in which they have another type.
  */
-import { type OpenConnection, type OutageState, type ProbeMethods, probeMethodsOf } from './server-probe.ts';
+import { type OpenConnection, type OutageState, type ProbeMethods, probeMethodsOf } from '../server-probe.ts';
 
 export interface ReconnectingClient {
   readonly status?: string;

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { RealWorld } from '../../../src/base/world.ts';
-import { UnwrittenRequests } from '../../../src/client/outage/node-redis.ts';
+import { UnwrittenRequests } from '../../../src/client/node-redis/outage.ts';
 
 it("aborts a withdrawn request as soon as another user's newer request has been answered", async () => {
   const client = {

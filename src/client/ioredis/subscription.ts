@@ -3,8 +3,8 @@
  * server that owns the channel. The trial connection of direct-command.ts is opened the same way.
  */
 
-import type { ProbeConnection } from './direct-command.ts';
-import { slotOf } from './hash-slot.ts';
+import type { ProbeConnection } from '../direct-command.ts';
+import { slotOf } from '../hash-slot.ts';
 import {
   type ConnectionOwner,
   closeOnAbort,
@@ -12,8 +12,8 @@ import {
   type SubscribedConnection,
   type SubscriptionSource,
   withShardedFallback,
-} from './subscriber.ts';
-import { commandClassOf } from './transport/evalsha-command.ts';
+} from '../subscriber.ts';
+import { commandClassOf } from './evalsha-command.ts';
 
 /** The client methods that this file uses. The nodes of a Cluster have them too. */
 export interface DuplicableClient {

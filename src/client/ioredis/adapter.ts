@@ -3,29 +3,24 @@
  * including Sentinel and Cluster, iovalkey, and any other object with the same `eval` and `evalsha` methods.
  */
 
-import { createServerQueries } from './appendfsync.ts';
-import { connectionWatchOf } from './connection-watch.ts';
-import { guardDirectCommands, type Send } from './direct-command.ts';
-import type { Instance } from './instance.ts';
+import { createServerQueries } from '../appendfsync.ts';
+import { connectionWatchOf } from '../connection-watch.ts';
+import { guardDirectCommands, type Send } from '../direct-command.ts';
+import type { Instance } from '../instance.ts';
+import { subscriptionMethodsOf } from '../subscriber.ts';
+import { createEvaluate } from '../transport/sender.ts';
+import { createEvaluateOnDisk, withSingleConnection } from '../wait-aof.ts';
+import { createIoredisHandoffCounter } from './handoff.ts';
+import { MasterConnection, type RedirectableClient } from './master-connection.ts';
+import { ioredisProbeMethodsOf, isClosed, OfflineRequests, type ReconnectingClient } from './outage.ts';
 import {
   clusterSubscriptionSource,
   type DuplicableClient,
   type IoredisCluster,
   openProbeConnection,
   singleSubscriptionSource,
-} from './ioredis-subscription.ts';
-import { createIoredisHandoffCounter } from './outage/handoff.ts';
-import {
-  ioredisProbeMethodsOf,
-  isClosed,
-  OfflineRequests,
-  type ReconnectingClient,
-} from './outage/ioredis.ts';
-import { MasterConnection, type RedirectableClient } from './outage/master-connection.ts';
-import { subscriptionMethodsOf } from './subscriber.ts';
-import { type CallingClient, callOnIoredis, ioredisTransport } from './transport/ioredis.ts';
-import { createEvaluate } from './transport/sender.ts';
-import { createEvaluateOnDisk, withSingleConnection } from './wait-aof.ts';
+} from './subscription.ts';
+import { type CallingClient, callOnIoredis, ioredisTransport } from './transport.ts';
 
 /** A client with the `eval` and `evalsha` methods of ioredis, such as ioredis itself or iovalkey. */
 export interface EvalClient {
@@ -117,7 +112,7 @@ function connectionMethodsOf(client: IoredisClient) {
   };
 }
 
-/** Sends each request on the user's client, unless that is stuck on a replica (see outage/master-connection.ts). */
+/** Sends each request on the user's client, unless that is stuck on a replica (see master-connection.ts). */
 function singleServerMethodsOf(client: IoredisClient): Omit<Instance, 'name'> {
   const watch = connectionWatchOf(client);
   watch.masterConnection ??= new MasterConnection(client, watch);

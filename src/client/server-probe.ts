@@ -4,7 +4,7 @@
  * The probe has its own connection. Failed attempts on the user's client would count towards its limit on retries,
  * and make it reject the application's commands sooner.
  */
-import type { World } from '../../base/world.ts';
+import type { World } from '../base/world.ts';
 
 /** However many Redlock objects use a client, it has one probe at a time, and they start at least this far apart. */
 export const MIN_PROBE_INTERVAL_MS = 100;

@@ -3,10 +3,17 @@
  * client or a cluster.
  */
 
-import { createServerQueries, fetchRunIdIfFsyncAlways } from './appendfsync.ts';
-import { connectionWatchOf } from './connection-watch.ts';
-import { guardDirectCommands, type Send } from './direct-command.ts';
-import type { Instance } from './instance.ts';
+import { createServerQueries, fetchRunIdIfFsyncAlways } from '../appendfsync.ts';
+import { connectionWatchOf } from '../connection-watch.ts';
+import { guardDirectCommands, type Send } from '../direct-command.ts';
+import type { Instance } from '../instance.ts';
+import { createChannelPrefixer, subscriptionMethodsOf } from '../subscriber.ts';
+import { hasMethod } from '../transport/has-method.ts';
+import { rawTransport } from '../transport/raw.ts';
+import { createEvaluate, type Transport } from '../transport/sender.ts';
+import { createEvaluateOnDisk, withSingleConnection } from '../wait-aof.ts';
+import { countNodeRedisHandoffs } from './handoff.ts';
+import { nodeRedisProbeMethodsOf, UnwrittenRequests } from './outage.ts';
 import {
   type ClientCluster,
   type ClientPool,
@@ -16,11 +23,7 @@ import {
   type SingleClient,
   sentinelSubscriptionSource,
   singleSubscriptionSource,
-} from './node-redis-subscription.ts';
-import { countNodeRedisHandoffs } from './outage/handoff.ts';
-import { nodeRedisProbeMethodsOf, UnwrittenRequests } from './outage/node-redis.ts';
-import { createChannelPrefixer, subscriptionMethodsOf } from './subscriber.ts';
-import { hasMethod } from './transport/has-method.ts';
+} from './subscription.ts';
 import {
   isCluster,
   isPool,
@@ -29,10 +32,7 @@ import {
   nodeRedisTransport,
   promiseApiOf,
   unwrapView,
-} from './transport/node-redis.ts';
-import { rawTransport } from './transport/raw.ts';
-import { createEvaluate, type Transport } from './transport/sender.ts';
-import { createEvaluateOnDisk, withSingleConnection } from './wait-aof.ts';
+} from './transport.ts';
 
 interface EvalOptions {
   readonly keys: string[];

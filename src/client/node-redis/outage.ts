@@ -3,8 +3,8 @@
  * because that wouldn't follow `select()` and could lock in another database. So calls wait for the client.
  */
 import type { World } from '../../base/world.ts';
-import { unwrapView } from '../transport/node-redis.ts';
-import { type OpenConnection, type OutageState, type ProbeMethods, probeMethodsOf } from './server-probe.ts';
+import { type OpenConnection, type OutageState, type ProbeMethods, probeMethodsOf } from '../server-probe.ts';
+import { unwrapView } from './transport.ts';
 
 interface ConnectionState {
   readonly isOpen?: boolean;

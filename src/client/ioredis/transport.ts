@@ -1,17 +1,17 @@
 /** Sends scripts through ioredis, iovalkey, or any other object with their `eval` and `evalsha` methods. */
 import { SLOT_COUNT } from '../../base/cluster/hash-slot.ts';
-import { currentConnection } from './connection.ts';
+import { currentConnection } from '../transport/connection.ts';
+import { hasMethod } from '../transport/has-method.ts';
+import { slotOfPrefixedKey } from '../transport/key-slot.ts';
+import { BUFFERS_UNSUPPORTED } from '../transport/raw.ts';
+import type { Operand, Operands, Transport } from '../transport/sender.ts';
+import { isStockMethod } from '../transport/stock-method.ts';
 import {
   type CommandOptions,
   commandClassOf,
   createStockEvalsha,
   evalshaFactoryFor,
 } from './evalsha-command.ts';
-import { hasMethod } from './has-method.ts';
-import { slotOfPrefixedKey } from './key-slot.ts';
-import { BUFFERS_UNSUPPORTED } from './raw.ts';
-import type { Operand, Operands, Transport } from './sender.ts';
-import { isStockMethod } from './stock-method.ts';
 
 interface Options {
   readonly keyPrefix?: string;

@@ -5,11 +5,11 @@ import ioredis50 from 'ioredis-5.0';
 import { Redis as Redis5 } from 'ioredis5';
 import { Redis as Valkey } from 'iovalkey';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
-import { Engine } from '../../../src/embedded/engine/engine.ts';
-import DropIn from '../../../src/node-redlock.ts';
-import { Redlock, type RedlockOptions } from '../../../src/redlock.ts';
-import { freePort } from '../../support/redis/guarded-server.ts';
-import { advanceTime, createTrueClock } from '../../support/redlock/quorum.ts';
+import { Engine } from '../../src/embedded/engine/engine.ts';
+import DropIn from '../../src/node-redlock.ts';
+import { Redlock, type RedlockOptions } from '../../src/redlock.ts';
+import { freePort } from '../support/redis/guarded-server.ts';
+import { advanceTime, createTrueClock } from '../support/redlock/quorum.ts';
 
 const HOST = '127.0.0.1';
 const HOUR_MS = 3_600_000;

@@ -1,11 +1,11 @@
 /** Sends scripts through node-redis 4 and later: a single client, a pool, a Sentinel client or a cluster. */
 
-import { type Connection, currentConnection } from './connection.ts';
-import { hasMethod } from './has-method.ts';
-import { slotOfPrefixedKey } from './key-slot.ts';
-import { BUFFERS_UNSUPPORTED, toRawCommand } from './raw.ts';
-import type { Operand, ScriptCommand, Transport } from './sender.ts';
-import { isStockMethod } from './stock-method.ts';
+import { type Connection, currentConnection } from '../transport/connection.ts';
+import { hasMethod } from '../transport/has-method.ts';
+import { slotOfPrefixedKey } from '../transport/key-slot.ts';
+import { BUFFERS_UNSUPPORTED, toRawCommand } from '../transport/raw.ts';
+import type { Operand, ScriptCommand, Transport } from '../transport/sender.ts';
+import { isStockMethod } from '../transport/stock-method.ts';
 
 interface CommandOptions {
   readonly typeMapping?: Readonly<Record<number, unknown>>;

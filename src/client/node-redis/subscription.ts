@@ -2,15 +2,15 @@
  * Opens subscriber connections with node-redis. Each is a duplicate of the user's client, connected to the server that
  * owns the channel. The trial connection of direct-command.ts is opened the same way.
  */
-import type { ProbeConnection } from './direct-command.ts';
-import { slotOf } from './hash-slot.ts';
+import type { ProbeConnection } from '../direct-command.ts';
+import { slotOf } from '../hash-slot.ts';
 import {
   type ConnectionOwner,
   closeOnAbort,
   type SubscribedConnection,
   type SubscriptionSource,
   withShardedFallback,
-} from './subscriber.ts';
+} from '../subscriber.ts';
 
 type OnMessage = (message: string, channel: string) => void;
 

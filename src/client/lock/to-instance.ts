@@ -2,18 +2,18 @@
  * Adapts any supported client to `Instance`. Clients are recognised by their methods, so that no client library has to
  * be imported.
  */
-import type { EngineConnection } from '../embedded/engine/direct-connection.ts';
-import { bunInstance } from './bun.ts';
-import { connectionWatchOf } from './connection-watch.ts';
-import { connectionInstance, type EmbeddedEngine, engineInstance, isEngineConnection } from './engine.ts';
-import { glideInstance } from './glide.ts';
-import type { Instance } from './instance.ts';
-import { type EvalClient, ioredisInstance, sentinelGroupOf } from './ioredis.ts';
-import { type BunClient, type GlideClient, isBunClient, isGlideClient } from './native-client.ts';
-import { type NodeRedisClient, nodeRedisInstance } from './node-redis.ts';
-import { hasMethod } from './transport/has-method.ts';
-import { unwrapView } from './transport/node-redis.ts';
-import { isUpstash, type UpstashClient, upstashInstance } from './upstash.ts';
+import type { EngineConnection } from '../../embedded/engine/direct-connection.ts';
+import { bunInstance } from '../bun.ts';
+import { connectionWatchOf } from '../connection-watch.ts';
+import { connectionInstance, type EmbeddedEngine, engineInstance, isEngineConnection } from '../engine.ts';
+import { glideInstance } from '../glide.ts';
+import type { Instance } from '../instance.ts';
+import { type EvalClient, ioredisInstance, sentinelGroupOf } from '../ioredis/adapter.ts';
+import { type BunClient, type GlideClient, isBunClient, isGlideClient } from '../native-client.ts';
+import { type NodeRedisClient, nodeRedisInstance } from '../node-redis/adapter.ts';
+import { unwrapView } from '../node-redis/transport.ts';
+import { hasMethod } from '../transport/has-method.ts';
+import { isUpstash, type UpstashClient, upstashInstance } from '../upstash.ts';
 
 /**
  * A function that runs a Lua script on one server. This is the simplest way to use a client library that isn't

@@ -5,7 +5,7 @@
  * The client flattens the arguments and encodes the request again for each server, which takes longer than everything else
  * it does for a command. Here the arguments are already flat, and a request that goes to several servers is encoded once.
  */
-import type { Operand, ScriptCall } from './sender.ts';
+import type { Operand, ScriptCall } from '../transport/sender.ts';
 
 export interface CommandOptions {
   readonly replyEncoding: 'utf8' | null;

@@ -1,10 +1,10 @@
 /** Subscriber connections that are opened with ioredis. */
 import { Redis } from 'ioredis';
 import { expect, it } from 'vitest';
-import { type DuplicableClient, singleSubscriptionSource } from '../../src/client/ioredis-subscription.ts';
-import { subscriptionMethodsOf } from '../../src/client/subscriber.ts';
-import { Engine } from '../../src/embedded/engine/engine.ts';
-import { handlesLeftBy } from '../support/open-handles.ts';
+import { type DuplicableClient, singleSubscriptionSource } from '../../../src/client/ioredis/subscription.ts';
+import { subscriptionMethodsOf } from '../../../src/client/subscriber.ts';
+import { Engine } from '../../../src/embedded/engine/engine.ts';
+import { handlesLeftBy } from '../../support/open-handles.ts';
 
 it('a subscriber connection leaves no timer that keeps the process alive after its server has gone', async () => {
   const server = await new Engine().listen({ port: 0 });
