@@ -26,6 +26,11 @@ import {
 const MAX_DIRECTORY_FILES = 20;
 /** These contain one file for each command family or lint rule, so they may be larger. */
 const UNIFORM_DIRECTORIES = new Set(['embedded/commands', 'script-tools/lint/rule']);
+/**
+ * Public options and errors, which are at the top of their directory so that readers find them. Its subdirectories import
+ * them, so for the direction of imports, each counts as a directory of its own.
+ */
+const STANDALONE_FILES = new Set(['locks/redlock/option.ts', 'locks/redlock/error.ts']);
 const VAGUE_NAMES = new Set(['utils', 'helpers', 'common', 'misc', 'types', 'manager', 'data']);
 
 /** The parts of src, and the parts that each may import. Entry points may import any. */
@@ -132,7 +137,8 @@ describe('imports', () => {
   });
 
   it('never go both ways between two subdirectories', () => {
-    const edges = ownImports().map(({ from, to }) => [dirname(from), dirname(to)] as const);
+    const unitOf = (path: string): string => (STANDALONE_FILES.has(path) ? path : dirname(path));
+    const edges = ownImports().map(({ from, to }) => [unitOf(from), unitOf(to)] as const);
     const known = new Set(edges.map(String));
     const mutual = edges.filter(([from, to]) => from < to && known.has(`${to},${from}`));
     expect(mutual, 'move the shared code to a directory of its own, or merge the two').toEqual([]);

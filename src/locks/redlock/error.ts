@@ -1,18 +1,11 @@
 /** The errors for a lock that can't be acquired or is no longer held. They carry each instance's reply. */
+
 import { enableCrossCopyInstanceof } from '../../base/error.ts';
-import type { Vote } from './core/vote.ts';
 import { describeVote } from './failure/describe-vote.ts';
 import { type BlockingHolder, describeBlockingHolder } from './failure/holder.ts';
+import type { Verdict } from './failure/verdict.ts';
 
-/**
- * One server's reply in the last attempt, with the server's name in `instance`. See {@link Vote} for the values of
- * `kind`; `'unanswered'` means that no reply had arrived when the attempt was decided.
- */
-export type Verdict = {
-  readonly instance: string;
-  /** The connection's error, if the server didn't reply and the client knows why. */
-  readonly connectionError?: Error;
-} & (Vote | { readonly kind: 'unanswered' });
+export type { Verdict };
 
 /**
  * Why a lock wasn't acquired.

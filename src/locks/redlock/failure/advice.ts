@@ -5,7 +5,7 @@
 
 import { isReadOnlyError, isSlotMigrationError } from '../../../client/normalise-reply.ts';
 import type { Quorum } from '../core/quorum.ts';
-import type { Verdict } from '../error.ts';
+import type { Verdict } from './verdict.ts';
 
 /**
  * If more than this much of a grace period remains, the error message also explains why it is so long. With default
