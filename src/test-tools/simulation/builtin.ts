@@ -20,6 +20,9 @@ import util from 'node:util';
 import v8 from 'node:v8';
 import zlib from 'node:zlib';
 import type { World } from '../../base/world.ts';
+import { createLogStream, createSilentConsole, STDERR_FD, STDOUT_FD } from './builtin/log-output.ts';
+import { createNetworkGlobals } from './builtin/network-globals.ts';
+import { createThrowingStub } from './builtin/not-simulated.ts';
 import { createVirtualOs } from './builtin/os.ts';
 import { createStubModule, STUBBED_MODULES } from './builtin/stub-modules.ts';
 import { cloneWithOverrides } from './clone.ts';
@@ -52,7 +55,6 @@ const PASSTHROUGH_MODULES: Readonly<Record<string, unknown>> = {
   'assert/strict': assert.strict,
   async_hooks: { ...asyncHooks, AsyncLocalStorage: HookedAsyncLocalStorage },
   buffer,
-  console,
   constants,
   diagnostics_channel: diagnosticsChannel,
   events,
@@ -77,6 +79,8 @@ const NS_PER_MS = 1e6;
 const MS_PER_S = 1000;
 /** The process ID of every simulated process. The real one would differ between runs. */
 const PID = 1;
+const EXIT_ADVICE =
+  "If your code exits because a setting is missing, add it to the adapter's env. Otherwise, replace the module that exits with a mock, in the second argument of the adapter's require.";
 
 /** The globals and built-in modules that a simulated process sees. */
 export interface ProcessEnvironment {
@@ -94,15 +98,18 @@ interface SimulationServices {
   readonly isLoadedPackageFile: (path: string) => boolean;
   readonly env: NodeJS.ProcessEnv;
   readonly hostname?: string | undefined;
+  /** Whether the process keeps the real console, standard streams and network globals. */
+  readonly sharesHostIo: boolean;
 }
 
 /** Creates the globals and modules of one process. */
 export function createProcessEnvironment(
   unwatched: World,
-  { network, monitor, isLoadedPackageFile, env, hostname }: SimulationServices,
+  { network, monitor, isLoadedPackageFile, env, hostname, sharesHostIo }: SimulationServices,
 ): ProcessEnvironment {
   const world = new MonitoredWorld(unwatched, monitor);
-  const process = createVirtualProcess(world, monitor, env);
+  const process = createVirtualProcess(world, monitor, { env, ...(!sharesHostIo && createProcessIo()) });
+  const console = sharesHostIo ? globalThis.console : createSilentConsole();
   const timers = createVirtualTimers(world, (text, name) => process.emitWarning(text, name));
   const crypto = createVirtualCrypto(world, monitor);
   const performance = createVirtualPerformance(world);
@@ -115,11 +122,13 @@ export function createProcessEnvironment(
     crypto: crypto.webcrypto,
     performance,
     process,
+    ...(!sharesHostIo && { console, ...createNetworkGlobals() }),
   };
   const files = createVirtualFs(world, isLoadedPackageFile);
   const dns = createVirtualDns({ world, network });
   const builtins: Record<string, unknown> = {
     ...PASSTHROUGH_MODULES,
+    console,
     crypto,
     dns,
     'dns/promises': dns.promises,
@@ -159,7 +168,20 @@ function createVirtualPerformance(world: World): object {
   };
 }
 
-function createVirtualProcess(world: World, monitor: ProcessMonitor, env: NodeJS.ProcessEnv): NodeJS.Process {
+/** Replaces the members of `process` that would print to the real process's output, or stop or move that process. */
+function createProcessIo(): object {
+  const refused = ['abort', 'chdir', 'kill'].map((name) => [name, createThrowingStub(`process.${name}`)]);
+  return {
+    ...Object.fromEntries(refused),
+    exit: createThrowingStub('process.exit', EXIT_ADVICE),
+    stdout: createLogStream(STDOUT_FD),
+    stderr: createLogStream(STDERR_FD),
+    // A test runner's worker has a channel to its parent.
+    send: undefined,
+  };
+}
+
+function createVirtualProcess(world: World, monitor: ProcessMonitor, overrides: object): NodeJS.Process {
   const nanos = () => Math.round(world.monotonicMs() * NS_PER_MS);
   const hrtime = (since: readonly [number, number] = [0, 0]) => {
     const elapsed = nanos() - since[0] * NS_PER_MS * MS_PER_S - since[1];
@@ -182,7 +204,7 @@ function createVirtualProcess(world: World, monitor: ProcessMonitor, env: NodeJS
     hrtime: Object.assign(hrtime, { bigint: () => BigInt(nanos()) }),
     uptime: () => world.monotonicMs() / MS_PER_S,
     pid: PID,
-    env,
+    ...overrides,
     on: listen,
     addListener: listen,
     once: quiet,

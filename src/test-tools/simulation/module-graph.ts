@@ -10,8 +10,10 @@ import { fileURLToPath, pathToFileURL } from 'node:url';
 import { tryOrUndefined } from '../../base/error.ts';
 import { evaluateInThisRealm } from '../../base/evaluate.ts';
 import type { World } from '../../base/world.ts';
+import { findLoggerReplacement } from './builtin/log-output.ts';
+import { NotSimulated } from './builtin/not-simulated.ts';
 import { createProcessEnvironment } from './builtin.ts';
-import { toModuleNamespace } from './es-module/module-format.ts';
+import { isCommonJsProjectFile, lacksDefaultExport, toModuleNamespace } from './es-module/module-format.ts';
 import { type LoadMethod, packageDirectoryOf } from './es-module/resolve.ts';
 import { IMPORT_META_VARIABLE } from './es-module/translate.ts';
 import { ModuleMocks } from './module-mocks.ts';
@@ -29,6 +31,8 @@ export type CompiledFiles = Map<string, CompiledFile>;
 interface CompiledFile {
   readonly outer: ModuleWrapper;
   readonly isEsModule: boolean;
+  /** Whether the file is TypeScript that its project compiles to CommonJS, whatever syntax it is written in. */
+  readonly targetsCommonJs: boolean;
   readonly metadataImports?: readonly string[];
 }
 
@@ -47,16 +51,6 @@ interface Module {
 const COMMON_JS_PARAMETERS = 'exports, require, module, __filename, __dirname';
 const ES_MODULE_PARAMETERS = `exports, require, module, ${IMPORT_META_VARIABLE}`;
 
-/** Thrown when a process imports a built-in module that the lab neither simulates nor stubs. */
-export class ForbiddenModule extends Error {
-  override readonly name = 'ForbiddenModule';
-  readonly module: string;
-  constructor(module: string, from: string) {
-    super(`${from} requires ${module}, which the lab does not simulate`);
-    this.module = module;
-  }
-}
-
 export interface GraphOptions {
   /** A cache of compiled files to share with other processes. */
   readonly compiledFiles?: CompiledFiles;
@@ -70,6 +64,7 @@ export interface GraphOptions {
   readonly hostname?: string;
   /**
    * Supplies ready-made exports for a file path or built-in module name. Returns undefined to load the module normally.
+   * By default, only the parts of loggers that need a worker thread are replaced.
    */
   readonly provideExports?: (name: string) => unknown;
   /** Resolves and translates files. Defaults to the project in the working directory. */
@@ -81,6 +76,11 @@ export interface GraphOptions {
    * service doesn't pull in the application behind its constructor's types: a type whose module isn't loaded is `Object`.
    */
   readonly loadsMetadataImports?: boolean;
+  /**
+   * Leaves the process the real console, standard streams and `fetch`. Otherwise, its log output is discarded and the
+   * network globals throw. Processes that share compiled files must agree on this.
+   */
+  readonly sharesHostIo?: boolean;
 }
 
 /** The modules of one process. */
@@ -103,7 +103,7 @@ export class ModuleGraph {
     this.#allowsTopLevelAwait = options.allowsTopLevelAwait ?? false;
     this.#loadsMetadataImports = options.loadsMetadataImports ?? false;
     this.#monitor = monitor;
-    this.#provideExports = options.provideExports ?? (() => undefined);
+    this.#provideExports = options.provideExports ?? findLoggerReplacement;
     this.#project = options.project ?? new Project(process.cwd());
     this.#mocks = new ModuleMocks(this.#project);
     const isLoadedPackageFile = (path: string) => this.#isLoadedPackageFile(path);
@@ -113,8 +113,9 @@ export class ModuleGraph {
       isLoadedPackageFile,
       env,
       hostname: options.hostname,
+      sharesHostIo: options.sharesHostIo ?? false,
     });
-    const requireFrom = (from: string | URL) => (name: string) => this.require(name, pathOf(from));
+    const requireFrom = (from: string | URL) => this.#createRequire(pathOf(from));
     this.#builtins = Object.assign(builtins, {
       module: { createRequire: requireFrom, builtinModules, isBuiltin },
     });
@@ -152,6 +153,7 @@ export class ModuleGraph {
 
   /**
    * Loads a module for an `import`. ES modules are returned as they are, and CommonJS is wrapped as Node would wrap it.
+   * TypeScript that targets CommonJS gets it unwrapped, because its `require` calls arrive here too.
    */
   #import(name: string, from: string): unknown {
     const mock = this.#mocks.find(name, from, 'import');
@@ -159,7 +161,14 @@ export class ModuleGraph {
     const builtin = this.#loadBuiltin(name);
     if (builtin !== undefined) return toModuleNamespace(builtin);
     const { exports, filename } = this.#resolveAndLoad(name, from, 'import');
-    return this.#compiledFiles.get(filename)?.isEsModule === true ? exports : toModuleNamespace(exports);
+    if (this.#compiledFiles.get(filename)?.isEsModule === true) return exports;
+    const isRequired =
+      this.#compiledFiles.get(from)?.targetsCommonJs === true && !lacksDefaultExport(exports);
+    return isRequired ? exports : toModuleNamespace(exports);
+  }
+
+  #createRequire(from: string, load = (name: string) => this.require(name, from)): unknown {
+    return Object.assign(load, { resolve: (name: string) => this.#project.resolve(name, from, 'require') });
   }
 
   #loadBuiltin(name: string): unknown {
@@ -178,7 +187,9 @@ export class ModuleGraph {
 
   #resolveAndLoad(name: string, from: string, loadMethod: LoadMethod): Module {
     const file = this.#project.resolve(name, from, loadMethod);
-    if (!isAbsolute(file)) throw new ForbiddenModule(name, from);
+    // Packages probe for optional modules, so these errors only count as a gap in the simulation if nothing catches them.
+    if (!isAbsolute(file) || file.endsWith('.node'))
+      throw new NotSimulated(`${from} requires ${name}, which the lab does not simulate`);
     return this.#modules.get(file) ?? this.#load(file);
   }
 
@@ -200,21 +211,21 @@ export class ModuleGraph {
   }
 
   #runModule(file: string, module: Module): void {
-    const { outer, isEsModule, metadataImports } = this.#compile(file);
+    const { outer, isEsModule, targetsCommonJs, metadataImports } = this.#compile(file);
     const isSkipped = (name: string) =>
       !this.#loadsMetadataImports && metadataImports?.includes(name) && !this.#isLoaded(name, file);
-    const inner = outer(...this.#globalValues);
+    const inner = outer(...this.#globalValues, ...(targetsCommonJs ? [file, dirname(file)] : []));
     if (isEsModule) {
       const importFrom = (name: string) => (isSkipped(name) ? {} : this.#import(name, file));
       module.evaluationPromise = inner(
         module.exports,
-        importFrom,
+        this.#createRequire(file, importFrom),
         module,
         createImportMeta(file, this.#project),
       );
       return;
     }
-    const require = (name: string) => (isSkipped(name) ? {} : this.require(name, file));
+    const require = this.#createRequire(file, (name) => (isSkipped(name) ? {} : this.require(name, file)));
     inner.call(module.exports, module.exports, require, module, file, dirname(file));
   }
 
@@ -228,16 +239,17 @@ export class ModuleGraph {
         this.#project.read(file),
       );
       if (hasTopLevelAwait && !this.#allowsTopLevelAwait)
-        throw new Error(
-          `${file} uses top-level await, which the lab's require can't wait for. Replace that module with a mock, in the second argument of require.`,
-        );
+        throw new NotSimulated(`${file} uses top-level await, which the lab's require can't wait for`);
       const keyword = hasTopLevelAwait ? 'async function' : 'function';
       const given = isEsModule ? ES_MODULE_PARAMETERS : COMMON_JS_PARAMETERS;
       const mode = isEsModule ? "'use strict';" : '';
-      const source = `(function (${this.#globalNames.join(', ')}) { return ${keyword} (${given}) { ${mode}${code}\n}; })`;
+      const targetsCommonJs = isCommonJsProjectFile(file);
+      const outerNames = [...this.#globalNames, ...(targetsCommonJs ? ['__filename', '__dirname'] : [])];
+      const source = `(function (${outerNames.join(', ')}) { return ${keyword} (${given}) { ${mode}${code}\n}; })`;
       compiled = {
         outer: evaluateInThisRealm(source, file + LOADED_COPY_SUFFIX) as ModuleWrapper,
         isEsModule,
+        targetsCommonJs,
         metadataImports,
       };
       this.#compiledFiles.set(file, compiled);

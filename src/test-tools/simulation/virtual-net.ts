@@ -3,18 +3,15 @@
  */
 import { isIP, isIPv4, isIPv6 } from 'node:net';
 import { promisify } from 'node:util';
+import { createThrowingStub, refuse } from './builtin/not-simulated.ts';
 import { createDnsLookupError } from './system-error.ts';
 import { type ConnectOptions, type SocketContext, VirtualSocket } from './virtual-socket.ts';
 
 type Listener = () => void;
 type ConnectArguments = readonly (ConnectOptions | number | string | Listener | undefined)[];
 
-/** Creates a function that throws, for a feature that the lab doesn't simulate. */
-function createThrowingStub(what: string): () => never {
-  return () => {
-    throw new Error(`the lab does not simulate ${what}`);
-  };
-}
+const PLAIN_TCP_ADVICE =
+  "Give your client a plain redis:// address in the adapter's env, or replace the module that connects with a mock, in the second argument of the adapter's require.";
 
 /** Creates `node:net`. */
 export function createVirtualNet(context: SocketContext): Readonly<Record<string, unknown>> {
@@ -25,7 +22,7 @@ export function createVirtualNet(context: SocketContext): Readonly<Record<string
 
     connect(...args: ConnectArguments): this {
       const { options, listener } = parseConnectArguments(args);
-      if (options.path !== undefined) createThrowingStub(`unix sockets such as ${options.path}`)();
+      if (options.path !== undefined) refuse(`unix sockets such as ${options.path}`, PLAIN_TCP_ADVICE);
       if (listener !== undefined) this.once('connect', listener);
       return this.open(options);
     }
@@ -62,7 +59,7 @@ function parseConnectArguments(args: ConnectArguments): { options: ConnectOption
 
 /** Creates a `node:tls` that can be imported, but throws when used. */
 export function createVirtualTls(): Readonly<Record<string, unknown>> {
-  const tls = createThrowingStub('TLS');
+  const tls = createThrowingStub('TLS', PLAIN_TCP_ADVICE);
   return { connect: tls, createSecureContext: tls, createServer: tls, TLSSocket: tls };
 }
 

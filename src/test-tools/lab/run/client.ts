@@ -5,6 +5,7 @@
  * Every habit draws from one sequence of random numbers, whose order defines the run of a seed.
  */
 import { isError } from '../../../base/error.ts';
+import { NotSimulated } from '../../simulation/builtin/not-simulated.ts';
 import { isProgrammingError } from '../../simulation/programming-error.ts';
 import type { AcquireRequest, BasicLock, UsingScope } from '../adapter/adapter.ts';
 import type { NewClientEvent, Recorder, SendingCall } from '../history/recorder.ts';
@@ -39,7 +40,7 @@ export interface ClientContext {
   readonly nextCallNumber: () => number;
   /** Set if the plan has late calls. */
   readonly lateCalls: LateCalls | undefined;
-  /** Called if a call of the adapter throws a programming error, such as a TypeError. */
+  /** Called if a call of the adapter throws a programming error, such as a TypeError, or meets a gap in the simulation. */
   readonly onCrash: (error: Error) => void;
   /** Starts the library in a process. */
   readonly startLibrary: (machine: Machine, sender: () => SendingCall) => StartedLibrary;
@@ -467,7 +468,9 @@ export class Client {
   }
 
   #checkForCrash(error: unknown): void {
-    const crash = unwrapErrors(error).find(isProgrammingError);
+    const crash = unwrapErrors(error).find(
+      (each) => each instanceof NotSimulated || isProgrammingError(each),
+    );
     if (isError(crash)) this.#context.onCrash(crash);
   }
 

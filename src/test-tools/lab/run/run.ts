@@ -5,8 +5,9 @@
 
 import { isError } from '../../../base/error.ts';
 import { checkOptions, optionNames } from '../../../base/option-name.ts';
+import { NotSimulated, watchForRefusals } from '../../simulation/builtin/not-simulated.ts';
 import type { CompiledFiles } from '../../simulation/module-graph.ts';
-import { type Frame, parseFrames } from '../../simulation/stack-frame.ts';
+import { parseFrames } from '../../simulation/stack-frame.ts';
 import type { BasicLock, LabAdapter } from '../adapter/adapter.ts';
 import type { MisbehaviourEvent } from '../history/event.ts';
 import type { History } from '../history/history.ts';
@@ -19,6 +20,7 @@ import { Link } from '../network/link.ts';
 import type { ClientName } from '../network/redis-client.ts';
 import { addressOf } from '../network/socket-network.ts';
 import { BusyLoop } from '../world/busy-loop.ts';
+import { guardHostGlobals } from '../world/host-globals.ts';
 import { createClocks, Machine } from '../world/machine.ts';
 import { SeededRandom } from '../world/random.ts';
 import { watchForRealTime } from '../world/real-time-watch.ts';
@@ -27,6 +29,7 @@ import { checkRuntime } from '../world/runtime.ts';
 import { isTimeoutError } from '../world/time-limit.ts';
 import { Timeline, type UncaughtErrorKind } from '../world/timeline.ts';
 import { Client } from './client.ts';
+import { type Crash, createNotTestedError } from './crash-report.ts';
 import { type ScheduledFaults, scheduleFaults } from './fault.ts';
 import { FencedStore } from './fenced-store.ts';
 import { LateCalls } from './late-calls.ts';
@@ -140,7 +143,7 @@ const READ_LOCK_FRACTION = 0.6;
  *
  * @throws TypeError for an unknown option
  * @throws RangeError if the plan is invalid
- * @throws Error if the library can't be started in any process
+ * @throws Error if the library can't be started in any process, or uses something that the lab refuses, such as `fetch`
  *
  * @example
  * ```ts
@@ -153,16 +156,12 @@ export async function run(request: RunRequest): Promise<History> {
   return (await simulate(request)).history;
 }
 
-/** The first programming error that a call of the adapter threw. Its stack is kept out of the history, which must be portable. */
-export interface Crash {
-  readonly error: Error;
-  /** The stack in the user's sources, innermost first. */
-  readonly frames: readonly Frame[];
-}
-
 export interface RunResult {
   readonly history: History;
+  /** The first programming error that a call of the adapter threw. */
   readonly crash: Crash | undefined;
+  /** The first use of real time. The history records it too, but without a stack. */
+  readonly realTimeUse: Crash | undefined;
   /** The methods that the library looked for, but that the stand-in clients lack. */
   readonly missingMethods: ReadonlySet<string>;
 }
@@ -185,7 +184,8 @@ export async function simulate(request: RunRequest, stackTraceLimit?: number): P
     );
   const simulation = new SimulationRun({ ...request, plan, stackTraceLimit });
   const history = await simulation.run();
-  return { history, crash: simulation.crash, missingMethods: simulation.missingMethods };
+  const { crash, realTimeUse, missingMethods } = simulation;
+  return { history, crash, realTimeUse, missingMethods };
 }
 
 /** Faults that may roll an instance back to an earlier state of its data. */
@@ -223,6 +223,8 @@ class SimulationRun {
   #hasStarted = false;
   #startError: unknown;
   #crashError: Error | undefined;
+  #refusal: NotSimulated | undefined;
+  #realTimeError: NotSimulated | undefined;
 
   constructor(request: CompleteRequest) {
     const { plan, seed, adapter } = request;
@@ -268,25 +270,44 @@ class SimulationRun {
           transferTickets,
           nextCallNumber: () => ++this.#callCount,
           lateCalls: this.#createLateCalls(machine),
-          onCrash: (error) => void (this.#crashError ??= error),
+          onCrash: (error) => {
+            if (error instanceof NotSimulated) this.#refusal ??= error;
+            else this.#crashError ??= error;
+          },
           startLibrary: (process, sender) => this.#startLibrary(process, sender),
         }),
     );
   }
 
   get crash(): Crash | undefined {
-    const error = this.#crashError;
-    if (error === undefined) return undefined;
+    return this.#crashError && this.#locate(this.#crashError);
+  }
+
+  get realTimeUse(): Crash | undefined {
+    return this.#realTimeError && this.#locate(this.#realTimeError);
+  }
+
+  #locate(error: Error): Crash {
     const frames = parseFrames(error.stack ?? '');
     return { error, frames: frames.map((frame) => this.#modules.project.mapToSource(frame) ?? frame) };
   }
 
   async run(): Promise<History> {
-    const { plan, seed, adapter } = this.#request;
     await Promise.all(this.#servers.map((server) => server.start()));
-    const { nowUs } = this.#timeline;
     this.#timeline.onUncaughtError = ({ name }, error, kind) => this.#recordUncaughtError(name, error, kind);
-    const unwatch = this.#watchForRealTimeUse();
+    const unwatch = this.#watchForEscapes();
+    await this.#runPhases().finally(unwatch);
+    const { adapter } = this.#request;
+    if (this.#refusal !== undefined) throw createNotTestedError(adapter.name, this.#locate(this.#refusal));
+    if (!this.#hasStarted && this.#startError !== undefined)
+      throw createStartError(adapter, this.#startError);
+    this.#recorder.write({ kind: 'end' });
+    return this.#buildHistory();
+  }
+
+  async #runPhases(): Promise<void> {
+    const { plan } = this.#request;
+    const { nowUs } = this.#timeline;
     const faults = scheduleFaults(plan.faults, this.#createFaultTargets());
     this.#faults = faults;
     const heal = () => {
@@ -304,10 +325,10 @@ class SimulationRun {
     const restMs = 3 * plan.workload.ttlMs;
     await this.#runPhase({ untilUs: this.#timeline.nowUs + restMs * US_PER_MS });
     await this.#close();
-    unwatch();
-    if (!this.#hasStarted && this.#startError !== undefined)
-      throw createStartError(adapter, this.#startError);
-    this.#recorder.write({ kind: 'end' });
+  }
+
+  #buildHistory(): History {
+    const { plan, seed, adapter } = this.#request;
     const ownTtlUs = 'startOn' in adapter ? findOwnTtlUs(this.#recorder.events) : undefined;
     return this.#recorder.buildHistory({
       kind: 'run',
@@ -343,11 +364,22 @@ class SimulationRun {
     return sockets !== undefined || 'startOn' in adapter;
   }
 
-  #watchForRealTimeUse(): () => void {
+  /** Watches for attempts to leave the simulation, until the returned function is called. */
+  #watchForEscapes(): () => void {
     if (!this.#runsThirdPartyCode) return () => {};
-    return watchForRealTime(this.#timeline, (name, kind) =>
-      this.#recordMisbehaviour(name, 'real-time', `it created a real ${kind}, outside the simulation`),
-    );
+    const stops = [
+      watchForRealTime(this.#timeline, (name, kind) => {
+        this.#realTimeError ??= new NotSimulated(
+          `the lab does not simulate the real ${kind} that it created`,
+        );
+        this.#recordMisbehaviour(name, 'real-time', `it created a real ${kind}, outside the simulation`);
+      }),
+      watchForRefusals((error) => void (this.#refusal ??= error)),
+      guardHostGlobals(this.#timeline),
+    ];
+    return () => {
+      for (const stop of stops) stop();
+    };
   }
 
   async #close(): Promise<void> {
@@ -444,6 +476,7 @@ class SimulationRun {
 
   /** Records an error that a process didn't catch. A process that is stuck in a busy loop is also killed. */
   #recordUncaughtError(name: string, error: unknown, kind: UncaughtErrorKind): void {
+    if (error instanceof NotSimulated) this.#refusal ??= error;
     if (!(error instanceof BusyLoop || isTimeoutError(error))) {
       this.#recordMisbehaviour(name, kind, String(error).split('\n')[0] ?? '');
       return;

@@ -4,13 +4,21 @@
  */
 import type { BasicLock, LabAdapter, Level } from '../adapter/adapter.ts';
 import type { History } from '../history/history.ts';
-import { type Crash, type RunRequest, simulate } from '../run/run.ts';
+import { type Crash, createNotTestedError, formatFrames } from '../run/crash-report.ts';
+import { type RunRequest, type RunResult, simulate } from '../run/run.ts';
 
 const MAX_STACK_FRAMES = 20;
 
-/** @throws Error if a call of the adapter throws a programming error */
+/** @throws Error if the library has used anything that the lab doesn't simulate, so that the run proves nothing */
+export async function simulateOrReportGap(request: RunRequest): Promise<RunResult> {
+  const result = await simulate(request);
+  if (result.realTimeUse !== undefined) throw createNotTestedError(request.adapter.name, result.realTimeUse);
+  return result;
+}
+
+/** @throws Error if a call of the adapter throws a programming error, or uses something that isn't simulated */
 export async function runOrReportCrash(request: RunRequest): Promise<History> {
-  const { history, crash } = await simulate(request);
+  const { history, crash } = await simulateOrReportGap(request);
   if (crash !== undefined) throw new Error(await describeCrash(request, crash));
   return history;
 }
@@ -22,7 +30,7 @@ export async function describeCrash(request: RunRequest, crash: Crash): Promise<
   return [
     `${adapter.name} crashed with seed ${seed}, so the code after this point wasn't tested:`,
     `${error.name}: ${error.message}`,
-    ...frames.map(({ file, line, column }) => `    at ${file}:${line}:${column}`),
+    ...formatFrames(frames),
     `Fix this error in your lock or its adapter.${suggestRealClients(adapter, sockets ? 'socket' : 'port')}`,
   ].join('\n');
 }

@@ -12,8 +12,8 @@ import { EnginePool } from '../instance/engine-pool.ts';
 import { type LibraryTally, Tally } from '../report/tally.ts';
 import { withLateCalls } from '../run/late-calls.ts';
 import type { Plan } from '../run/plan.ts';
-import { directoryOf, type PackageOptions, type RunRequest, run, simulate } from '../run/run.ts';
-import { describeCrash } from './crash.ts';
+import { directoryOf, type PackageOptions, type RunRequest, run } from '../run/run.ts';
+import { describeCrash, simulateOrReportGap } from './crash.ts';
 import { type CompleteReplay, type Replay, writeToken } from './replay-token.ts';
 import { SetupValidator } from './setup-validator.ts';
 import { shrink } from './shrink.ts';
@@ -182,6 +182,7 @@ const DEFAULT_SHRINK_SECONDS = 120;
  * guarantee is shrunk to a small run, and gets a replay token.
  *
  * @throws TypeError for an unknown option
+ * @throws Error if the library can't be started, or uses something that the lab doesn't simulate, such as `fetch`
  *
  * @example
  * ```ts
@@ -347,7 +348,11 @@ class RandomSearch {
 
   async #runAndCheck(replay: Replay, messages = false): Promise<readonly [History, Verdict]> {
     const request = createRunRequest(this.#options.adapter, replay, this.#packageOptions);
-    const { history, crash, missingMethods } = await simulate({ ...request, pool: this.#pool, messages });
+    const { history, crash, missingMethods } = await simulateOrReportGap({
+      ...request,
+      pool: this.#pool,
+      messages,
+    });
     this.#setupValidator.addMissingMethods(missingMethods);
     if (crash !== undefined) this.#crashDescription ??= await describeCrash(request, crash);
     return [history, checkHistory(history)];

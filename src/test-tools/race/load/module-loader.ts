@@ -59,6 +59,7 @@ export class ModuleLoader {
       project: this.#project,
       allowsTopLevelAwait: true,
       loadsMetadataImports: true,
+      sharesHostIo: true,
     });
     for (const file of this.#asyncModules) await graph.evaluate(file);
     return graph.evaluate(this.#entryFile);

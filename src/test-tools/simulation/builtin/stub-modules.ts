@@ -3,6 +3,7 @@
  * works and constants are real. Calling a function throws an error that names it.
  */
 import { createRequire } from 'node:module';
+import { createThrowingStub } from './not-simulated.ts';
 
 /**
  * Loads Node's real built-in modules. Any base path works for those, and this file's own path is unknown in a bundle,
@@ -32,13 +33,6 @@ export const STUBBED_MODULES = [
   'vm',
   'worker_threads',
 ] as const;
-
-/** Creates a stub that can be passed around or subclassed, but throws when it is called. */
-export function createThrowingStub(name: string): () => never {
-  return function refused() {
-    throw new Error(`the lab does not simulate ${name}`);
-  };
-}
 
 /**
  * Creates a stub of a Node module in which every function throws.

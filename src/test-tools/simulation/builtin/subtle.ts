@@ -4,7 +4,7 @@
  */
 import { createHash, createHmac, webcrypto } from 'node:crypto';
 import type { World } from '../../../base/world.ts';
-import { createThrowingStub } from './stub-modules.ts';
+import { createThrowingStub } from './not-simulated.ts';
 
 type Algorithm = string | { readonly name: string; readonly hash?: Algorithm };
 type Bytes = ArrayBuffer | ArrayBufferView;

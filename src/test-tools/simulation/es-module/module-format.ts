@@ -26,6 +26,16 @@ export function detectFileKind(file: string): FileKind {
   return FILE_KIND_BY_EXTENSION[extension] ?? COMMON_JS_KIND;
 }
 
+/** Whether a file is TypeScript in a package without `"type": "module"`, and so may use `__dirname` and `require`. */
+export function isCommonJsProjectFile(file: string): boolean {
+  return ['.ts', '.tsx'].includes(extname(file)) && findNearestPackageJson(file)?.type !== 'module';
+}
+
+/** Whether CommonJS exports were compiled from an ES module without a default export. Node still gives them one. */
+export function lacksDefaultExport(exports: unknown): boolean {
+  return Object(exports).__esModule === true && !('default' in Object(exports));
+}
+
 /**
  * Wraps a CommonJS module for an ES import, as Node does: `module.exports` is the default export, and its properties
  * are named exports.

@@ -1,0 +1,25 @@
+/** Errors that leave a lock untested, with their place in the user's sources. */
+import { NotSimulated } from '../../simulation/builtin/not-simulated.ts';
+import { isInstalledFile } from '../../simulation/project.ts';
+import type { Frame } from '../../simulation/stack-frame.ts';
+
+/** An error that a run has met. Its stack is kept out of the history, which must be portable. */
+export interface Crash {
+  readonly error: Error;
+  /** The stack in the user's sources, innermost first. */
+  readonly frames: readonly Frame[];
+}
+
+export function formatFrames(frames: readonly Frame[]): readonly string[] {
+  return frames.map(({ file, line, column }) => `    at ${file}:${line}:${column}`);
+}
+
+/** Reports a gap in the simulation. It shows where the feature was used, and the user's own code that led there. */
+export function createNotTestedError(library: string, { error, frames }: Crash): Error {
+  const lines = [
+    `${library} was not tested: ${error.message}. This is a limit of the lab, not a bug in your lock.`,
+    ...formatFrames(frames.filter(({ file }, depth) => depth === 0 || !isInstalledFile(file))),
+    ...(error instanceof NotSimulated ? [error.advice] : []),
+  ];
+  return new Error(lines.join('\n'));
+}

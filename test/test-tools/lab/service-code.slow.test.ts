@@ -1,0 +1,165 @@
+/** The code around a service's lock either works in the lab, or leaves the lock untested. It is never the lock's bug. */
+import { existsSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { type BasicLock, type ClientAdapter, explore, planOf, run } from '../../../src/lab.ts';
+import { runSuite } from '../../support/lab/suite-outcome.ts';
+import { ROOT } from '../../support/project-files.ts';
+
+const TEST_COUNT = 16;
+
+interface Service {
+  /** The first line of the file. */
+  readonly head?: string;
+  /** The statement that `acquire` starts with, on line 4. */
+  readonly statement?: string;
+  /** A function of the test itself, which the statement can call as `outside`. */
+  readonly outside?: () => unknown;
+}
+
+/** Writes a correct lock into a CommonJS TypeScript project. */
+function installService({ head = '', statement = '', outside }: Service) {
+  const directory = mkdtempSync(join(tmpdir(), 'tidelock-service-'));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
+  symlinkSync(join(ROOT, 'node_modules'), join(directory, 'node_modules'), 'junction');
+  writeFileSync(join(directory, 'package.json'), '{}');
+  writeFileSync(join(directory, 'addon.node'), '');
+  writeFileSync(
+    join(directory, 'lock.ts'),
+    `${head}
+export const createLock = (redis: any, outside: any) => ({
+  async acquire({ resource, ttlMs }: any) {
+    ${statement};
+    const lock = [resource, crypto.randomUUID()];
+    return (await redis.set(...lock, 'PX', ttlMs, 'NX')) && lock;
+  },
+  release: (lock: string[]) =>
+    redis.eval("if redis.call('GET', KEYS[1]) == ARGV[1] then redis.call('DEL', KEYS[1]) end", 1, ...lock),
+});`,
+  );
+  const adapter: ClientAdapter<BasicLock> = {
+    name: 'my-lock',
+    fenced: false,
+    client: 'ioredis',
+    readLock: (resource, holder) => ({ resource, holder }),
+    startOn: ({ require, clients }) =>
+      (require('./lock.ts') as { createLock(...args: unknown[]): BasicLock }).createLock(clients[0], outside),
+  };
+  return { adapter, directory };
+}
+
+async function check(service: Service) {
+  const { adapter, directory } = installService(service);
+  return { directory, ...(await runSuite(adapter, { directory, seeds: 1, lateCalls: false })) };
+}
+
+describe('a correct lock passes, and prints nothing, if it uses', () => {
+  const pino = (options: string) => `import pino from 'pino'; const log = pino(${options});`;
+  const winston = (transport: string) =>
+    `import winston from 'winston'; const log = winston.createLogger({ transports: [new winston.transports.${transport}] });`;
+
+  it.each([
+    ['the console', 'const log = console;'],
+    ['node:console', "import log from 'node:console';"],
+    ['process.stderr', 'const log = { error: (text: string) => process.stderr.write(text) };'],
+    ['pino', pino('')],
+    ['pino through require', "const log = require('pino')();"],
+    ['pino with a transport', pino("{ transport: { target: 'pino-pretty' } }")],
+    ['pino with a file', pino("pino.destination({ dest: __dirname + '/logs/a', mkdir: true, sync: false })")],
+    ['winston', winston('Console()')],
+    ['winston with a file', winston("File({ filename: __dirname + '/logs/a', maxsize: 1e7 })")],
+    ["Nest's logger", "import { Logger } from '@nestjs/common'; const log = new Logger('Lock');"],
+  ])('%s', async (_, head) => {
+    using stdout = vi.spyOn(process.stdout, 'write');
+    using stderr = vi.spyOn(process.stderr, 'write');
+    using error = vi.spyOn(console, 'error');
+    const { errors, directory } = await check({ head, statement: "log.error('locking')" });
+    expect(errors).toEqual({});
+    expect([stdout, stderr, error].flatMap(({ mock }) => mock.calls).join()).not.toContain('locking');
+    expect(existsSync(join(directory, 'logs'))).toBe(false);
+  });
+
+  it.each([
+    [
+      '__dirname and __filename',
+      "require('node:assert').equal(__filename, require('node:path').join(__dirname, 'lock.ts'));",
+    ],
+    [
+      'a __dirname of its own',
+      "const __dirname = import.meta.dirname; require('node:assert').ok(__dirname);",
+    ],
+    ['require.resolve', "require.resolve('ioredis');"],
+    ['an optional native module', "try { require('./addon.node'); } catch {}"],
+  ])('%s', async (_, head) => expect((await check({ head })).errors).toEqual({}));
+});
+
+it("prints what the adapter logs after the run, because a test runner's console starts real timers", async () => {
+  using log = vi.spyOn(console, 'log').mockImplementation(() => void setTimeout(() => {}));
+  const { errors } = await check({ statement: 'outside()', outside: () => console.log('lock %d', 1) });
+  expect(errors).toEqual({});
+  expect(log).toHaveBeenCalledWith('lock 1');
+});
+
+describe('the network', () => {
+  let connectionCount = 0;
+  let url = '';
+  const server = createServer((_, response) => response.end('{}')).on('connection', () => connectionCount++);
+  beforeAll(async () => {
+    await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
+    url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+  });
+  afterAll(() => void server.close());
+
+  it.each([
+    ['fetch', 'await fetch(url)'],
+    ['fetch', 'await globalThis.fetch(url).catch(() => {})'],
+    ['fetch', "await Function('return fetch')()(url)"],
+    ['fetch', 'await outside()'],
+    [
+      'fetch',
+      "await new (require('@upstash/redis').Redis)({ url, token: 't', enableAutoPipelining: false }).get('k')",
+    ],
+    ['http.get', "try { require('node:http').get(url); } catch {}"],
+  ])("isn't reached with %s in: %s", async (feature, statement) => {
+    const realFetch = fetch;
+    const { errors } = await check({ head: `const url = '${url}';`, statement, outside: () => fetch(url) });
+    expect(Object.keys(errors)).toHaveLength(TEST_COUNT);
+    expect(errors.clean?.message).toContain(`my-lock was not tested: the lab does not simulate ${feature}.`);
+    expect(errors.clean?.message).toMatch(/lock\.ts:4:\d+\n(.*\n)*.*Replace the module/);
+    expect([connectionCount, fetch]).toEqual([0, realFetch]);
+  });
+
+  it.each(['WebSocket', 'EventSource', 'XMLHttpRequest'])("isn't reached with %s", async (name) => {
+    const real = vi.fn();
+    vi.stubGlobal(name, real);
+    onTestFinished(() => void vi.unstubAllGlobals());
+    const outside = () => Reflect.construct(Reflect.get(globalThis, name), [url]);
+    for (const statement of [`new ${name}('${url}')`, 'outside()'])
+      expect((await check({ statement, outside })).errors.clean?.message).toContain(`simulate ${name}.`);
+    expect(real).not.toHaveBeenCalled();
+  });
+
+  it('is refused in a single run and in a systematic search too', async () => {
+    const { adapter, directory } = installService({ statement: `await fetch('${url}').catch(() => {})` });
+    const plan = planOf({ instances: 1 });
+    await expect(run({ seed: 1, plan, adapter, packages: { directory } })).rejects.toThrow('was not tested');
+    await expect(explore({ adapter, directory })).rejects.toThrow('was not tested');
+  });
+});
+
+it.each([
+  ['fs.writeFileSync', { statement: "require('fs').writeFileSync(__dirname + '/a', '')" }, /lock\.ts:4/],
+  ['fs.open', { statement: "require('fs').openSync(__dirname + '/a', 'wx')" }, /lock\.ts:4/],
+  ['process.exit', { head: 'process.exit(1);' }, /lock\.ts:1.*env/s],
+  ['TLS', { statement: "require('tls').connect(1)" }, /lock\.ts:4.*redis:\/\//s],
+  ['a native module', { head: "import './addon.node';" }, /lock\.ts requires \.\/addon\.node/],
+  ['node:domain', { statement: "setTimeout(() => require('domain'))" }, /lock\.ts requires domain/],
+  ['the thread pool', { statement: "require('zlib').gzip('', () => {})" }, /real ZLIB.*lock\.ts:4/s],
+])('a lock that needs %s is not tested, and all tests name the file', async (_, service, pattern) => {
+  const messages = Object.values((await check(service)).errors).map(({ message }) => message);
+  expect(messages).toEqual(Array(TEST_COUNT).fill(expect.stringMatching(/^my-lock was not tested/)));
+  expect(messages[0]).toMatch(pattern);
+});
