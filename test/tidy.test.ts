@@ -75,7 +75,7 @@ const SHARED_STATE: Readonly<Record<string, string>> = {
   'base/memory/free-memory.ts processMemoryBudget': 'the memory of the process, which all engines share',
   'base/memory/heap.ts collector': "V8's heap, which all engines share",
   'base/structs/hash-table/hash.ts seedOfProcess': 'a random number that has no visible effect',
-  'locks/redlock/instance/warning.ts printedWarnings':
+  'base/input/warning.ts printedWarnings':
     'a warning is printed once per process, however many Redlock objects it has',
   'embedded/network/ioredis-connector.ts queuesByCore': 'one entry for each engine, held weakly',
   'vm/error/error.ts currentRecorder': 'set by code that enters a VM, and restored afterwards',

@@ -2,6 +2,7 @@
  * Rejects unknown names in an options object, and suggests the right name. Otherwise a misspelt option, or another
  * library's name for it, would silently do nothing.
  */
+import { warnOfIgnoredInput } from './input/warning.ts';
 
 /** Describes the class or function whose options are being checked. */
 export interface OptionOwner {
@@ -20,19 +21,31 @@ const MAX_DISTANCE_RATIO = 1 / 3;
  * Checks the names in an options object, ignoring properties whose value is undefined.
  * @throws TypeError for the first unknown option. The message suggests a similar name, or else lists all valid names.
  */
-export function checkOptions(
+export function checkOptions(options: unknown, knownNames: readonly string[], owner: OptionOwner): void {
+  const [problem] = findProblems(options, knownNames, owner);
+  if (problem !== undefined) throw new TypeError(problem);
+}
+
+/** Like `checkOptions`, but warns once for each name. Use it where an earlier release ignored unknown names. */
+export function warnOfUnknownOptions(
+  options: unknown,
+  knownNames: readonly string[],
+  owner: OptionOwner,
+): void {
+  for (const problem of findProblems(options, knownNames, owner)) warnOfIgnoredInput(problem);
+}
+
+function findProblems(
   options: unknown,
   knownNames: readonly string[],
   { ownerName, aliases = {} }: OptionOwner,
-): void {
-  if (options === undefined) return;
+): readonly string[] {
+  if (options === undefined) return [];
   if (typeof options !== 'object' || options === null || Array.isArray(options))
-    throw new TypeError(`${ownerName} takes an object of options, not ${describeType(options)}`);
-  for (const name of Object.keys(options))
-    if (!knownNames.includes(name) && (options as Readonly<Record<string, unknown>>)[name] !== undefined)
-      throw new TypeError(
-        `${ownerName} has no option '${name}': ${suggestOptionName(name, knownNames, aliases)}`,
-      );
+    return [`${ownerName} takes an object of options, not ${describeType(options)}`];
+  return Object.keys(options)
+    .filter((name) => !knownNames.includes(name) && Reflect.get(options, name) !== undefined)
+    .map((name) => `${ownerName} has no option '${name}': ${suggestOptionName(name, knownNames, aliases)}`);
 }
 
 /** Lists all option names of a type. It takes a record so that the compiler reports a missing name. */

@@ -2,8 +2,10 @@
  * Watches the events of a Redis client to learn why its connection is down, when it has reconnected, and when it has
  * quit. Clients queue requests while disconnected, and only report the reason in `error` events.
  */
+
 import { errorMonitor } from 'node:events';
 import { isError } from '../base/error.ts';
+import { redactAuthArguments } from '../base/input/credentials.ts';
 import { WeakListeners } from '../base/structs/weak-listeners.ts';
 import type { Instance } from './instance.ts';
 import type { ServerProbe } from './server-probe.ts';
@@ -65,7 +67,9 @@ class ConnectionWatch {
   listenTo(client: Emitter): void {
     // `errorMonitor` doesn't count as a listener, so unhandled errors still crash the process or get logged as usual.
     client.on(errorMonitor, (error) => {
-      this.lastError = isError(error) ? ensureErrorMessage(error) : new Error(String(error));
+      this.lastError = isError(error)
+        ? redactAuthArguments(ensureErrorMessage(error))
+        : new Error(String(error));
     });
     // ioredis only logs an error if the client has no listener of its own, but its socket still has it.
     client.on('close', () => {

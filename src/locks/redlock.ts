@@ -1,4 +1,5 @@
 /** The public `Redlock` class, which checks its arguments and connects the locks to the client libraries. */
+import { checkInteger } from '../base/input/option-value.ts';
 import { isCloudflareWorker } from '../base/platform/runtime.ts';
 import { unwrapConnection } from '../client/engine.ts';
 import { type LockClient, toInstances } from '../client/lock/to-instance.ts';
@@ -14,8 +15,15 @@ import {
 } from './redlock/job/inspect.ts';
 import { type RunOnceOptions, runOnce } from './redlock/job/run-once.ts';
 import type { Lock } from './redlock/lock.ts';
-import { checkInteger, type LockOptions, MAX_DURATION_MS, type RedlockOptions } from './redlock/option.ts';
-import { assertKnownOptionNames, checkRedlockOptions, normalizeLockOptions } from './redlock/option-check.ts';
+import { type LockOptions, MAX_DURATION_MS, type RedlockOptions } from './redlock/option.ts';
+import {
+  assertKnownOptionNames,
+  checkRedlockOptions,
+  LOCK_CALLS,
+  parseLockArguments,
+  warnOfIgnoredCloseOptions,
+  warnOfInapplicableOptions,
+} from './redlock/option-check.ts';
 import { PerCallLocks } from './redlock/per-call-locks.ts';
 import type { LockHolder } from './redlock/quorum/holder-query.ts';
 import { type Outcome, QuorumLocks } from './redlock/quorum-locks.ts';
@@ -146,11 +154,12 @@ export class Redlock {
     resources: string | readonly string[],
     options?: LockOptions | number,
     more?: LockOptions,
-  ): Promise<Lock> {
+  ): Promise<Lock>;
+  acquire(resources: string | readonly string[], ...args: readonly unknown[]): Promise<Lock> {
     // This method isn't `async`, to avoid the cost of a second promise, so synchronous errors are turned into
     // rejections by hand.
     try {
-      return this.#run((locks) => locks.acquire(resources, normalizeLockOptions(options, more)));
+      return this.#run((locks) => locks.acquire(resources, parseLockArguments(LOCK_CALLS.acquire, args)));
     } catch (error) {
       return Promise.reject(error);
     }
@@ -161,6 +170,7 @@ export class Redlock {
    *
    * @param resources The name to lock, or up to 256 names. You get all of them or none.
    * @param options Options for this lock, or a number, which is the TTL in milliseconds.
+   * @param more Further options, if `options` is a number.
    * @returns The lock, or `undefined` if someone else holds it. An outage is never reported as `undefined`.
    * @throws {@link LockUnavailable} if Redis is down, rejects the request, or is in its grace period after a restart.
    * @example
@@ -174,11 +184,16 @@ export class Redlock {
    * }
    * ```
    */
-  async tryAcquire(
+  tryAcquire(
     resources: string | readonly string[],
     options?: TryOptions | number,
+    more?: TryOptions,
+  ): Promise<Lock | undefined>;
+  async tryAcquire(
+    resources: string | readonly string[],
+    ...args: readonly unknown[]
   ): Promise<Lock | undefined> {
-    return this.#run((locks) => locks.tryAcquire(resources, normalizeLockOptions(options)));
+    return this.#run((locks) => locks.tryAcquire(resources, parseLockArguments(LOCK_CALLS.tryAcquire, args)));
   }
 
   /**
@@ -213,14 +228,11 @@ export class Redlock {
     options: LockOptions,
     callback: LockCallback<T>,
   ): Promise<T>;
-  async using<T>(
-    resources: string | readonly string[],
-    ...rest: readonly (LockOptions | number | LockCallback<T>)[]
-  ): Promise<T> {
-    const [options, more] = rest.slice(0, -1) as [(LockOptions | number)?, LockOptions?];
-    const callback = checkCallback<T>('using', rest.at(-1));
+  async using<T>(resources: string | readonly string[], ...args: unknown[]): Promise<T> {
+    const callback = checkCallback<T>('using', args.pop());
+    const options = parseLockArguments(LOCK_CALLS.using, args);
     // Awaiting a promise takes fewer microtasks than returning it.
-    return await this.#run((locks) => locks.using(resources, normalizeLockOptions(options, more), callback));
+    return await this.#run((locks) => locks.using(resources, options, callback));
   }
 
   /**
@@ -241,13 +253,16 @@ export class Redlock {
     options: TryOptions | number,
     callback: LockCallback<T>,
   ): Promise<Outcome<T>>;
-  async tryUsing<T>(
+  tryUsing<T>(
     resources: string | readonly string[],
-    ...rest: readonly (TryOptions | number | LockCallback<T>)[]
-  ): Promise<Outcome<T>> {
-    const [options] = rest.slice(0, -1) as [(TryOptions | number)?];
-    const callback = checkCallback<T>('tryUsing', rest.at(-1));
-    return this.#run((locks) => locks.tryUsing(resources, normalizeLockOptions(options), callback));
+    ttlMs: number,
+    options: TryOptions,
+    callback: LockCallback<T>,
+  ): Promise<Outcome<T>>;
+  async tryUsing<T>(resources: string | readonly string[], ...args: unknown[]): Promise<Outcome<T>> {
+    const callback = checkCallback<T>('tryUsing', args.pop());
+    const options = parseLockArguments(LOCK_CALLS.tryUsing, args);
+    return this.#run((locks) => locks.tryUsing(resources, options, callback));
   }
 
   /**
@@ -334,6 +349,7 @@ export class Redlock {
         : assertKnownOptionNames(first, ['waitMs', 'renew', ...HOLD_OPTION_NAMES], 'adopt');
     const callback = typeof first === 'function' ? first : second;
     if (callback === undefined) return this.#run((locks) => locks.adopt(ticket, options));
+    warnOfInapplicableOptions(LOCK_CALLS.adopt, options);
     return this.#run((locks) => locks.usingAdopted(ticket, options, checkCallback<T>('adopt', callback)));
   }
 
@@ -401,7 +417,7 @@ export class Redlock {
    * ```
    */
   async close(options?: CloseOptions): Promise<void> {
-    // `close` may be used as an event listener, in which case `options` is the event's argument.
+    warnOfIgnoredCloseOptions(options);
     const timeoutMs = options?.timeoutMs;
     await this.#locks.close(
       timeoutMs === undefined ? undefined : checkInteger('timeoutMs', timeoutMs, 0, MAX_DURATION_MS),

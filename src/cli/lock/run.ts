@@ -1,9 +1,10 @@
 /** `tidelock lock`: waits for a lock, runs a command under it, and chooses the exit code. */
 
+import { checkInteger } from '../../base/input/option-value.ts';
 import { LockLost, LockUnavailable } from '../../locks/redlock/error.ts';
 import { inspect } from '../../locks/redlock/job/inspect.ts';
 import type { Lock } from '../../locks/redlock/lock.ts';
-import { checkInteger, type LockOptions, MAX_DURATION_MS, MIN_TTL_MS } from '../../locks/redlock/option.ts';
+import { type LockOptions, MAX_DURATION_MS, MIN_TTL_MS } from '../../locks/redlock/option.ts';
 import { QuorumLocks } from '../../locks/redlock/quorum-locks.ts';
 import { reportFatalError } from '../terminal/output.ts';
 import { exitCodeOf, onSignals, raiseAtExit, STOP_SIGNALS } from '../terminal/signal.ts';

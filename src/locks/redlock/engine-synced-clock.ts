@@ -5,7 +5,9 @@
  * elapsed real time is added, so that a lock expires early rather than late. Random numbers are always real, because
  * two engines with the same seed would give two holders the same value.
  */
+
 import type { ClockWorld, ManualClock } from '../../base/clock/manual-clock.ts';
+import { describeValue } from '../../base/input/option-value.ts';
 import { RealWorld, type Timer, type TimerOptions, type World } from '../../base/world.ts';
 import { unwrapConnection } from '../../client/engine.ts';
 import type { Instance } from '../../client/instance.ts';
@@ -41,7 +43,9 @@ export function worldOfClients(clients: readonly unknown[]): World | undefined {
 /** Returns the World of the option `clock`. @throws TypeError unless it is a clock from `manualClock` */
 export function worldOfClock(clock: ManualClock | undefined): World | undefined {
   if (clock === undefined || clock?.world !== undefined) return clock?.world;
-  throw new TypeError(`clock must be the result of manualClock() from 'tidelock', got ${String(clock)}`);
+  throw new TypeError(
+    `clock must be the result of manualClock() from 'tidelock', got ${describeValue(clock)}`,
+  );
 }
 
 /**

@@ -51,7 +51,7 @@ export class LockUnavailable extends Error {
   readonly isContention: boolean;
   /**
    * Who held the lock at the last attempt. For a semaphore or a read lock, this is one of the holders. It is undefined in
-   * an outage, and if the holder uses the `redlock` package or tidelock 0.1.
+   * an outage, and if the holder doesn't identify itself, as with the `redlock` package.
    */
   readonly holder: BlockingHolder | undefined;
 

@@ -51,7 +51,7 @@ export function parseRequest(
 
 /** Whether the request is for an ordinary mutex on one resource. */
 export function isPlainMutex({ options, keys }: LockRequest): boolean {
-  return !options.isShared && options.permits === 0 && !options.isFair && keys.length === 1;
+  return !options.shared && options.permits === 0 && !options.fair && keys.length === 1;
 }
 
 /** @param turn the turn that the fast path has taken, which only a plain mutex can have */
@@ -64,8 +64,8 @@ export function createLockKind(
   if (transferTicket !== undefined) return new AdoptedKind(caller, transferTicket);
   if (retryPolicy !== undefined) return new RetryingKind(caller, retryPolicy, turn);
   if (options.permits > 0) return new SemaphoreKind(caller);
-  if (options.isShared) return new ReadLockKind(caller);
-  if (options.isFair) return new FairKind(caller);
+  if (options.shared) return new ReadLockKind(caller);
+  if (options.fair) return new FairKind(caller);
   if (keys.length > 1 && waits) return new MultiResourceKind(caller);
   // With `waitForDisk`, don't use the queue, because a lock that a release hands over isn't known to be on disk.
   const usesQueue = waits && !caller.context.settings.waitForDisk;

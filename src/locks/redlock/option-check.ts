@@ -1,53 +1,59 @@
 /**
- * Validates option names. For an unknown name, the error suggests the right one. As in other libraries, a number is
- * accepted as the TTL.
+ * Parses the arguments of the lock calls, and checks their option names; option.ts checks the values. For an unknown
+ * name, the error suggests the right one. As in other libraries, a number is accepted as the TTL.
  */
-import { checkOptions } from '../../base/option-name.ts';
+import { describeValue } from '../../base/input/option-value.ts';
+import { warnOfIgnoredInput } from '../../base/input/warning.ts';
+import { checkOptions, optionNames, warnOfUnknownOptions } from '../../base/option-name.ts';
 import type { FaultBudget } from './core/quorum.ts';
 import type { ExtendOptions } from './hold/extend-options.ts';
-import type { Backoff, LockOptions, RedlockOptions } from './option.ts';
+import {
+  type Backoff,
+  DEFAULT_OPTION_NAMES,
+  LOCK_OPTION_NAMES,
+  type LockOptions,
+  type RedlockOptions,
+} from './option.ts';
 
-type OptionNames<Options> = { readonly [Name in keyof Required<Options>]: true };
+const EXTEND_OPTION_NAMES = optionNames<ExtendOptions>({ ttlMs: true, minValidityMs: true, signal: true });
+const REDLOCK_OPTION_NAMES = [
+  ...DEFAULT_OPTION_NAMES,
+  ...optionNames<Omit<RedlockOptions, keyof LockOptions>>({
+    tolerate: true,
+    quorum: true,
+    clockRateBound: true,
+    instanceTimeoutMs: true,
+    spareAfterMs: true,
+    restart: true,
+    waitForDisk: true,
+    quarantineNewServers: true,
+    maxTtlMs: true,
+    tombstoneMs: true,
+    counterIdleMs: true,
+    prefix: true,
+    telemetry: true,
+    clock: true,
+    world: true,
+  }),
+];
+const BACKOFF_OPTION_NAMES = optionNames<Backoff>({ baseMs: true, capMs: true });
+const TOLERATE_OPTION_NAMES = optionNames<FaultBudget>({ dataLoss: true, amnesia: true });
 
-const EXTEND_OPTION_NAMES: OptionNames<ExtendOptions> = { ttlMs: true, minValidityMs: true, signal: true };
-const COMMON_OPTION_NAMES = {
-  ttlMs: true,
-  minValidityMs: true,
-  waitMs: true,
-  retry: true,
-  renew: true,
-  label: true,
-  maxHoldMs: true,
-} as const;
-const LOCK_OPTION_NAMES: OptionNames<LockOptions> = {
-  ...COMMON_OPTION_NAMES,
-  signal: true,
-  shared: true,
-  permits: true,
-  reentrant: true,
-  fair: true,
-};
-const REDLOCK_OPTION_NAMES: OptionNames<RedlockOptions> = {
-  ...COMMON_OPTION_NAMES,
-  tolerate: true,
-  quorum: true,
-  clockRateBound: true,
-  instanceTimeoutMs: true,
-  spareAfterMs: true,
-  restart: true,
-  waitForDisk: true,
-  quarantineNewServers: true,
-  maxTtlMs: true,
-  tombstoneMs: true,
-  counterIdleMs: true,
-  prefix: true,
-  telemetry: true,
-  clock: true,
-  world: true,
-};
+/** A call that takes a lock. Where it can't do something, the field names the call that can. */
+interface LockCall {
+  readonly name: string;
+  readonly waitingCall?: string;
+  readonly nonRenewingCall?: string;
+  readonly callWithCallback?: string;
+}
 
-const BACKOFF_OPTION_NAMES: OptionNames<Backoff> = { baseMs: true, capMs: true };
-const TOLERATE_OPTION_NAMES: OptionNames<FaultBudget> = { dataLoss: true, amnesia: true };
+export const LOCK_CALLS = {
+  acquire: { name: 'acquire', callWithCallback: 'using' },
+  tryAcquire: { name: 'tryAcquire', waitingCall: 'acquire', callWithCallback: 'tryUsing' },
+  using: { name: 'using', nonRenewingCall: 'acquire' },
+  tryUsing: { name: 'tryUsing', waitingCall: 'using', nonRenewingCall: 'tryAcquire' },
+  adopt: { name: 'adopt with a callback', nonRenewingCall: 'adopt without a callback' },
+} satisfies Record<string, LockCall>;
 
 /** Maps the option names of redlock, redis-semaphore and other libraries to ours, for error messages. */
 const OPTION_ALIASES: Readonly<Record<string, string>> = {
@@ -75,17 +81,85 @@ const OPTION_ALIASES: Readonly<Record<string, string>> = {
 /** @throws TypeError for an unknown option */
 export function checkRedlockOptions(options: RedlockOptions): RedlockOptions {
   const known = checkOptionNames(options, REDLOCK_OPTION_NAMES, 'Redlock');
-  checkOptions(known?.tolerate, Object.keys(TOLERATE_OPTION_NAMES), { ownerName: 'tolerate' });
+  checkOptions(known?.tolerate, TOLERATE_OPTION_NAMES, { ownerName: 'tolerate' });
   return known;
 }
 
 /**
- * Normalises the options of a call, which may be an object, a TTL, or a TTL followed by an object.
+ * Returns the options of a call. They may be an object, a TTL, or a TTL followed by an object.
+ * @param args the arguments after the resources, without the callback
  * @throws TypeError for an unknown option
  */
-export function normalizeLockOptions(given: LockOptions | number = {}, more?: LockOptions): LockOptions {
-  if (typeof given !== 'number') return checkOptionNames(given, LOCK_OPTION_NAMES, 'a lock');
-  return { ...checkOptionNames(more ?? {}, LOCK_OPTION_NAMES, 'a lock'), ttlMs: given };
+export function parseLockArguments(call: LockCall, args: readonly unknown[]): LockOptions {
+  const first = args[0] as LockOptions | number | undefined;
+  const isTtl = typeof first === 'number';
+  let options = isTtl
+    ? { ttlMs: first }
+    : first === undefined
+      ? {}
+      : checkOptionNames(first, LOCK_OPTION_NAMES, 'a lock');
+  if (args.length > 1) {
+    // `acquire` and `using` throw for an unknown name after a TTL. The other forms only warn, because they never threw.
+    if (isTtl && call.waitingCall === undefined) checkOptionNames(args[1] ?? {}, LOCK_OPTION_NAMES, 'a lock');
+    for (let i = 1; i < args.length; i++) options = addOptions(call, options, args[i]);
+  }
+  return warnOfInapplicableOptions(call, options);
+}
+
+/** Adds the options of a later argument. If both have an option, the earlier one wins. */
+function addOptions(call: LockCall, options: LockOptions, more: unknown): LockOptions {
+  if (more === undefined || more === null) return options;
+  if (typeof more !== 'object') {
+    const instead = typeof more === 'function' ? call.callWithCallback : undefined;
+    const advice =
+      instead === undefined ? 'pass a TTL, options, or both' : `use ${instead} to run a callback`;
+    warnOfIgnoredInput(`${call.name} ignores an extra ${typeof more} argument: ${advice}`);
+    return options;
+  }
+  if (!hasOnlyNames(more, LOCK_OPTION_NAMES))
+    warnOfUnknownOptions(more, LOCK_OPTION_NAMES, { ownerName: call.name, aliases: OPTION_ALIASES });
+  const merged: Record<string, unknown> = { ...more };
+  for (const name in options) {
+    const value = options[name as keyof LockOptions];
+    if (value === undefined) continue;
+    if ((merged[name] ?? value) !== value)
+      warnOfIgnoredInput(`${call.name} got ${name} twice, and ignores the second: pass it once`);
+    merged[name] = value;
+  }
+  return merged;
+}
+
+/** Warns about options that the call can't follow. Defaults of the Redlock are meant for other calls too, and are fine. */
+export function warnOfInapplicableOptions(call: LockCall, options: LockOptions): LockOptions {
+  const { name, waitingCall, nonRenewingCall } = call;
+  if (waitingCall !== undefined && (options.waitMs || options.retry !== undefined))
+    warnOfIgnoredInput(
+      `${name} never waits for a lock that is taken, even with ${options.waitMs ? 'waitMs' : 'retry'}. ` +
+        `To wait, use ${waitingCall}, and catch the LockUnavailable error whose isContention is true.`,
+    );
+  if (nonRenewingCall !== undefined && options.renew === false)
+    warnOfIgnoredInput(
+      `${name} always renews its lock, even with renew: false. To let the lock expire, set maxHoldMs, or use ${nonRenewingCall}.`,
+    );
+  return options;
+}
+
+/** Warns about what `close` ignores. It may be used as an event listener, so a signal's name or an event is no mistake. */
+export function warnOfIgnoredCloseOptions(options: unknown): void {
+  const isLiteral = typeof options === 'object' && options !== null && isObjectLiteral(options);
+  if (!isLiteral && !(typeof options === 'number' && options > 0)) return;
+  warnOfUnknownOptions(options, ['timeoutMs', 'waitForLocks'], { ownerName: 'close' });
+  const { waitForLocks = false } = Object(options) as { readonly waitForLocks?: unknown };
+  if (typeof waitForLocks !== 'boolean')
+    warnOfIgnoredInput(
+      `close ignores waitForLocks, which must be true or false, got ${describeValue(waitForLocks)}`,
+    );
+}
+
+/** Also recognises a literal from another realm, such as a Jest sandbox. */
+function isObjectLiteral(value: object): boolean {
+  const prototype: unknown = Object.getPrototypeOf(value);
+  return prototype === null || Object.getPrototypeOf(prototype) === null;
 }
 
 /** @throws TypeError for an option that isn't in `names` */
@@ -108,20 +182,26 @@ export function normalizeExtendOptions(given: ExtendOptions | number = {}): Exte
     : checkOptionNames(given, EXTEND_OPTION_NAMES, 'an extension');
 }
 
-/** Checks the option names. The fast path confirms that all are known without allocating an array. */
+/** The fast path of the name checks, which allocates nothing. */
+function hasOnlyNames(options: object, names: readonly string[]): boolean {
+  for (const name in options) if (!names.includes(name)) return false;
+  return true;
+}
+
 function checkOptionNames<Options extends object>(
   options: Options,
-  names: OptionNames<Options>,
+  names: readonly string[],
   ownerName: string,
 ): Options {
-  if (typeof options === 'object' && options !== null) {
-    let isKnown = true;
-    for (const name in options) isKnown &&= Object.hasOwn(names, name);
-    if (isKnown && !('retry' in options)) return options;
-  }
-  checkOptions(options, Object.keys(names), { ownerName, aliases: OPTION_ALIASES });
+  if (
+    typeof options === 'object' &&
+    options !== null &&
+    hasOnlyNames(options, names) &&
+    !('retry' in options)
+  )
+    return options;
+  checkOptions(options, names, { ownerName, aliases: OPTION_ALIASES });
   const { retry } = Object(options) as LockOptions;
-  if (typeof retry !== 'function')
-    checkOptions(retry, Object.keys(BACKOFF_OPTION_NAMES), { ownerName: 'retry' });
+  if (typeof retry !== 'function') checkOptions(retry, BACKOFF_OPTION_NAMES, { ownerName: 'retry' });
   return options;
 }

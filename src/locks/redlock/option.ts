@@ -1,6 +1,14 @@
 /** The options of the locks, with their defaults and validation. */
 
 import type { ManualClock } from '../../base/clock/manual-clock.ts';
+import {
+  checkBoolean,
+  checkInteger,
+  checkNumber,
+  checkOneOf,
+  describeValue,
+  describeWrongValue,
+} from '../../base/input/option-value.ts';
 import { readHostName } from '../../base/platform/runtime.ts';
 import { RealWorld, type World } from '../../base/world.ts';
 import type { FaultBudget } from './core/quorum.ts';
@@ -125,7 +133,10 @@ export interface LockOptions {
 
 /** Options for `new Redlock`: settings for the quorum, and defaults for every lock. */
 export interface RedlockOptions
-  extends Omit<LockOptions, 'signal' | 'shared' | 'permits' | 'reentrant' | 'fair'> {
+  extends Pick<
+    LockOptions,
+    'ttlMs' | 'minValidityMs' | 'waitMs' | 'retry' | 'renew' | 'label' | 'maxHoldMs'
+  > {
   /**
    * Enlarges the quorum so that locks stay safe when some servers lose their data, even without a grace period. For
    * example, `{ dataLoss: 1 }` requires four of five servers.
@@ -218,11 +229,9 @@ export interface RedlockOptions
 }
 
 /** The options with all defaults filled in. */
-export interface Settings {
-  readonly ttlMs: number;
-  readonly minValidityMs: number;
-  readonly waitMs: number;
-  readonly retry: Backoff | RetryDelay;
+export interface Settings extends Pick<ParsedLockOptions, keyof LockOptions & keyof RedlockOptions> {
+  /** The options of a call that passes none. */
+  readonly callDefaults: ResolvedLockOptions;
   readonly clockRateBound: number;
   readonly instanceTimeoutMs: number | undefined;
   readonly spareAfterMs: number;
@@ -240,12 +249,8 @@ export interface Settings {
    * `waitMs`.
    */
   readonly waitsOutGrace: boolean;
-  readonly renews: boolean;
-  /** The label, percent-encoded as it is stored in Redis. */
-  readonly label: string;
-  /** The default label, `hostname:pid`, encoded in the same way. */
+  /** The default label, `hostname:pid`, percent-encoded as it is stored in Redis. */
   readonly processLabel: string;
-  readonly maxHoldMs: number;
   readonly tombstoneMs: number;
   readonly counterIdleMs: number;
   readonly prefix: string;
@@ -253,27 +258,16 @@ export interface Settings {
   readonly world: World;
 }
 
+type ParsedLockOptions = {
+  readonly [Name in keyof typeof LOCK_OPTIONS]: ReturnType<(typeof LOCK_OPTIONS)[Name]['parse']>;
+};
+
 /** The options of one lock, with all defaults filled in. */
-export interface ResolvedLockOptions {
-  readonly ttlMs: number;
-  readonly minValidityMs: number;
-  readonly waitMs: number;
+export interface ResolvedLockOptions extends ParsedLockOptions {
   /** Whether a slow reply is waited for even after `waitMs`, as it is for `tryAcquire`. */
   readonly awaitsSlowReplies: boolean;
-  readonly retry: Backoff | RetryDelay;
-  readonly signal: AbortSignal | undefined;
-  readonly isShared: boolean;
-  /** The semaphore's number of permits, or 0 if the lock isn't a semaphore. */
-  readonly permits: number;
-  readonly reentrant: boolean;
-  readonly isFair: boolean;
-  readonly renews: boolean;
   /** Whether the caller waits beyond `waitMs` while a restarted server is in its grace period. */
   readonly waitsOutGrace: boolean;
-  /** The label, percent-encoded as it is stored in Redis. */
-  readonly label: string;
-  /** The longest time that the lock may be held, including renewals, or `Infinity` if there is no limit. */
-  readonly maxHoldMs: number;
 }
 
 /** The maximum number of permits for one semaphore. A caller that is refused reads them all. */
@@ -308,33 +302,90 @@ const DISK_TIMEOUT_TTL_FRACTION = 0.25;
 const NO_DELAY: RetryDelay = () => 0;
 const RESTART_MODES: readonly string[] = ['record', 'run-id', 'disk', 'nothing'];
 
+interface TtlLimit {
+  readonly maxTtlMs: number;
+}
+
+/** How to read one option of a lock. */
+interface OptionRule<Given, Value> {
+  /** Whether `new Redlock` takes the option too, as the default for its calls. */
+  readonly scope: 'call' | 'redlock';
+  readonly fallback: Value;
+  /** @throws RangeError or TypeError for an invalid value */
+  readonly parse: (given: Given, name: string, limit: TtlLimit) => Value;
+}
+
+const parseFlag = (given: boolean, name: string): boolean => checkBoolean(name, given);
+
+/**
+ * The options of a lock. To add one, declare it in `LockOptions` and add its rule here. The valid names, the defaults
+ * and the resolved type all come from this table.
+ */
+const LOCK_OPTIONS = {
+  ttlMs: { scope: 'redlock', fallback: DEFAULT_TTL_MS, parse: (ms, _, limit) => checkTtl(limit, ms) },
+  minValidityMs: {
+    scope: 'redlock',
+    fallback: 0,
+    parse: (ms, name, { maxTtlMs }) => checkNumber(name, ms, 0, maxTtlMs),
+  },
+  waitMs: { scope: 'redlock', fallback: 10_000, parse: checkWait },
+  retry: { scope: 'redlock', fallback: {}, parse: checkRetry },
+  renew: { scope: 'redlock', fallback: false, parse: parseFlag },
+  /** Percent-encoded, as it is stored in Redis. `resolveSettings` fills in the default. */
+  label: { scope: 'redlock', fallback: '', parse: encodeLabel },
+  maxHoldMs: { scope: 'redlock', fallback: Number.POSITIVE_INFINITY, parse: checkMaxHold },
+  signal: {
+    scope: 'call',
+    fallback: undefined,
+    parse: (signal): AbortSignal | undefined => checkSignal(signal),
+  },
+  shared: { scope: 'call', fallback: false, parse: parseFlag },
+  /** 0 if the lock isn't a semaphore. */
+  permits: { scope: 'call', fallback: 0, parse: (count, name) => checkInteger(name, count, 1, MAX_PERMITS) },
+  reentrant: { scope: 'call', fallback: false, parse: parseFlag },
+  fair: { scope: 'call', fallback: false, parse: parseFlag },
+} satisfies {
+  readonly [Name in keyof Required<LockOptions>]: OptionRule<Required<LockOptions>[Name], unknown> & {
+    readonly scope: Name extends keyof RedlockOptions ? 'redlock' : 'call';
+  };
+};
+
+const RULES_BY_NAME: ReadonlyMap<string, OptionRule<never, unknown>> = new Map(Object.entries(LOCK_OPTIONS));
+export const LOCK_OPTION_NAMES: readonly string[] = [...RULES_BY_NAME.keys()];
+/** The options of a lock that `new Redlock` takes as defaults. */
+export const DEFAULT_OPTION_NAMES = LOCK_OPTION_NAMES.filter(
+  (name) => RULES_BY_NAME.get(name)?.scope === 'redlock',
+);
+const FALLBACKS = Object.fromEntries(
+  [...RULES_BY_NAME].map(([name, rule]) => [name, rule.fallback]),
+) as ParsedLockOptions;
+
 /** Validates the Redlock's options and fills in defaults. @throws RangeError or TypeError for an invalid value */
 export function resolveSettings(options: RedlockOptions): Settings {
   const processLabel = encodeLabel(`${readHostName()}:${process.pid}`.slice(-MAX_LABEL_LENGTH));
   const maxTtlMs = checkInteger('maxTtlMs', options.maxTtlMs ?? MAX_DURATION_MS, MIN_TTL_MS, MAX_DURATION_MS);
-  const restart = options.restart ?? 'record';
-  if (!RESTART_MODES.includes(restart))
-    throw new TypeError(`restart must be one of ${RESTART_MODES.join(', ')}, got ${String(restart)}`);
   const timeoutMs = options.instanceTimeoutMs;
+  const callDefaults = {
+    ...FALLBACKS,
+    ttlMs: Math.min(DEFAULT_TTL_MS, maxTtlMs),
+    label: processLabel,
+    awaitsSlowReplies: false,
+    waitsOutGrace: options.waitMs === undefined,
+  };
+  parseInto(callDefaults, options, DEFAULT_OPTION_NAMES, { maxTtlMs });
   return {
-    ttlMs: checkInteger('ttlMs', options.ttlMs ?? Math.min(DEFAULT_TTL_MS, maxTtlMs), MIN_TTL_MS, maxTtlMs),
-    minValidityMs: checkNumber('minValidityMs', options.minValidityMs ?? 0, 0, maxTtlMs),
-    waitMs: checkWait(options.waitMs ?? 10_000),
-    retry: checkRetry(options.retry ?? {}),
+    ...callDefaults,
+    callDefaults,
     clockRateBound: checkNumber('clockRateBound', options.clockRateBound ?? 0.005, 0, 0.25),
     instanceTimeoutMs:
       timeoutMs === undefined ? undefined : checkNumber('instanceTimeoutMs', timeoutMs, 1, maxTtlMs),
     spareAfterMs: checkNumber('spareAfterMs', options.spareAfterMs ?? Math.min(20, maxTtlMs), 0, maxTtlMs),
-    restart,
+    restart: checkOneOf('restart', options.restart ?? 'record', RESTART_MODES),
     quarantineNewServers: checkBoolean('quarantineNewServers', options.quarantineNewServers ?? false),
     waitForDisk: checkBoolean('waitForDisk', options.waitForDisk ?? false),
     maxTtlMs,
     protectedTtlMs: options.maxTtlMs ?? DEFAULT_TTL_MS,
-    waitsOutGrace: options.waitMs === undefined,
-    renews: checkBoolean('renew', options.renew ?? false),
-    label: options.label === undefined ? processLabel : encodeLabel(options.label),
     processLabel,
-    maxHoldMs: options.maxHoldMs === undefined ? Number.POSITIVE_INFINITY : checkMaxHold(options.maxHoldMs),
     tombstoneMs: checkInteger('tombstoneMs', options.tombstoneMs ?? 10_000, 0, MAX_DURATION_MS),
     counterIdleMs: checkInteger('counterIdleMs', options.counterIdleMs ?? 300_000, 1_000, MAX_DURATION_MS),
     prefix: checkPrefix('prefix', options.prefix ?? 'lock:'),
@@ -345,62 +396,40 @@ export function resolveSettings(options: RedlockOptions): Settings {
 
 /** Validates one lock's options and fills in defaults. @throws RangeError or TypeError for an invalid value */
 export function resolveLockOptions(settings: Settings, options: LockOptions): ResolvedLockOptions {
-  const { shared, permits, reentrant, fair } = options;
-  const isMutex =
-    shared === undefined && permits === undefined && reentrant === undefined && fair === undefined;
-  const kind = isMutex ? MUTEX_OPTIONS : resolveLockKindOptions(options);
-  const maxHoldMs = options.maxHoldMs === undefined ? settings.maxHoldMs : checkMaxHold(options.maxHoldMs);
-  const wantedMs = options.ttlMs ?? settings.ttlMs;
-  // The default TTL was already validated with the settings.
-  const ttlMs = Math.min(wantedMs === settings.ttlMs ? wantedMs : checkTtl(settings, wantedMs), maxHoldMs);
-  const waitMs = options.waitMs ?? settings.waitMs;
-  const retry = options.retry === undefined ? settings.retry : checkRetry(options.retry);
-  return {
-    ttlMs,
-    minValidityMs: checkMinValidity(settings, ttlMs, options.minValidityMs),
-    waitMs: waitMs === settings.waitMs ? waitMs : checkWait(waitMs),
-    awaitsSlowReplies: waitMs === 0,
+  const terms = { ...settings.callDefaults };
+  // This runs for every lock, so only visit the options that are given. Any other object may have inherited getters.
+  const isLiteral = Object.getPrototypeOf(options) === Object.prototype;
+  parseInto(terms, options, isLiteral ? Object.keys(options) : LOCK_OPTION_NAMES, settings);
+  if (terms.fair && (terms.shared || terms.permits > 0))
+    throw new RangeError('fair cannot be combined with shared or permits');
+  if (terms.permits > 0 && terms.shared) throw new RangeError('permits cannot be combined with shared');
+  if (terms.maxHoldMs < terms.ttlMs) terms.ttlMs = terms.maxHoldMs;
+  checkMinValidity(settings, terms.ttlMs, terms.minValidityMs);
+  if (options.waitMs !== undefined) terms.waitsOutGrace = false;
+  if (terms.waitMs === 0) {
+    terms.awaitsSlowReplies = true;
     // Even a call that doesn't wait retries after a split vote, and nobody would advance a manual clock for it.
-    retry: waitMs === 0 && settings.world.isManual === true ? NO_DELAY : retry,
-    signal: options.signal === undefined ? undefined : checkSignal(options.signal),
-    isShared: kind.isShared,
-    permits: kind.permits,
-    reentrant: kind.reentrant,
-    isFair: kind.isFair,
-    renews: options.renew === undefined ? settings.renews : checkBoolean('renew', options.renew),
-    waitsOutGrace: settings.waitsOutGrace && options.waitMs === undefined,
-    label: options.label === undefined ? settings.label : encodeLabel(options.label),
-    maxHoldMs,
-  };
+    if (settings.world.isManual === true) terms.retry = NO_DELAY;
+  }
+  return terms;
 }
 
-type LockKindOptions = Pick<ResolvedLockOptions, 'isShared' | 'permits' | 'reentrant' | 'isFair'>;
-
-const MUTEX_OPTIONS: LockKindOptions = { isShared: false, permits: 0, reentrant: false, isFair: false };
-
-function resolveLockKindOptions({
-  shared = false,
-  permits,
-  reentrant = false,
-  fair = false,
-}: LockOptions): LockKindOptions {
-  if (fair && (shared || permits !== undefined))
-    throw new RangeError('fair cannot be combined with shared or permits');
-  if (permits !== undefined && shared) throw new RangeError('permits cannot be combined with shared');
-  return {
-    isShared: checkBoolean('shared', shared),
-    permits: permits === undefined ? 0 : checkInteger('permits', permits, 1, MAX_PERMITS),
-    reentrant: checkBoolean('reentrant', reentrant),
-    isFair: checkBoolean('fair', fair),
-  };
+/** Replaces the defaults in `values` with the options that are given. `null` selects a default of the Redlock. */
+function parseInto(values: object, options: object, names: readonly string[], limit: TtlLimit): void {
+  for (const name of names) {
+    const rule = RULES_BY_NAME.get(name);
+    const given = (options as Readonly<Record<string, unknown>>)[name];
+    if (rule === undefined || given === undefined || (given === null && rule.scope === 'redlock')) continue;
+    (values as Record<string, unknown>)[name] = rule.parse(given as never, name, limit);
+  }
 }
 
 /** Returns the TTL if it is within the limits. @throws RangeError */
-export function checkTtl(settings: Settings, ttlMs: number): number {
+export function checkTtl(settings: TtlLimit, ttlMs: number): number {
   if (Number.isInteger(ttlMs) && ttlMs >= MIN_TTL_MS && ttlMs <= settings.maxTtlMs) return ttlMs;
   if (ttlMs > settings.maxTtlMs && settings.maxTtlMs < MAX_DURATION_MS)
     throw new RangeError(
-      `ttlMs must be at most maxTtlMs, ${settings.maxTtlMs}, got ${formatValue(ttlMs)}: use a shorter TTL and let using() renew it, or remove maxTtlMs`,
+      `ttlMs must be at most maxTtlMs, ${settings.maxTtlMs}, got ${describeValue(ttlMs)}: use a shorter TTL and let using() renew it, or remove maxTtlMs`,
     );
   return checkInteger('ttlMs', ttlMs, MIN_TTL_MS, settings.maxTtlMs);
 }
@@ -463,7 +492,7 @@ export function instanceTimeoutOf(settings: Settings, ttlMs: number): number {
 
 /** Validates a label, and percent-encodes any characters that the scripts could mistake for a separator. */
 export function encodeLabel(label: string): string {
-  if (typeof label !== 'string') throw new TypeError(`label must be a string, got ${typeof label}`);
+  if (typeof label !== 'string') throw new TypeError(describeWrongValue('label', 'a string', label));
   if (label.length > MAX_LABEL_LENGTH)
     throw new RangeError(`label must have at most ${MAX_LABEL_LENGTH} characters, got ${label.length}`);
   return label.replace(/[^\w.:/-]+/g, (text) => Buffer.from(text).toString('hex').replace(/../g, '%$&'));
@@ -483,29 +512,6 @@ function checkRetry(retry: Backoff | RetryDelay): Backoff | RetryDelay {
   for (const name of ['baseMs', 'capMs'] as const)
     if (retry[name] !== undefined) checkNumber(`retry.${name}`, retry[name], 0, MAX_DURATION_MS);
   return retry;
-}
-
-/** @throws RangeError for a value that is not an integer within the limits */
-export function checkInteger(name: string, value: number, min: number, max: number): number {
-  if (!Number.isInteger(value))
-    throw new RangeError(`${name} must be a whole number, got ${formatValue(value)}`);
-  return checkNumber(name, value, min, max);
-}
-
-function checkNumber(name: string, value: number, min: number, max: number): number {
-  if (typeof value !== 'number' || !(value >= min && value <= max))
-    throw new RangeError(`${name} must be from ${min} to ${max}, got ${formatValue(value)}`);
-  return value;
-}
-
-/** Formats a value for an error message. Strings are quoted, so that '10' can be told from 10. */
-function formatValue(value: unknown): string {
-  return typeof value === 'string' ? `'${value}'` : String(value);
-}
-
-function checkBoolean(name: string, value: boolean): boolean {
-  if (typeof value !== 'boolean') throw new TypeError(`${name} must be true or false, got ${String(value)}`);
-  return value;
 }
 
 /** @throws TypeError for a key prefix that would change the hash slot of its keys */

@@ -355,7 +355,7 @@ export class QuorumLocks {
     this.#startInstanceRecovery(winningRound);
     // A server that has restarted during the round may have lost its grant.
     if (this.#reconnectedAtMs >= held.askedAtMs) held.maintainer.confirm();
-    if (options.renews) held.onEnd(startRenewal(held, held.world));
+    if (options.renew) held.onEnd(startRenewal(held, held.world));
     if (!cancellations.isClosed) return new Lock(held);
     return held.release().then(() => Promise.reject(cancellations.closedError));
   }
@@ -365,7 +365,7 @@ export class QuorumLocks {
    * necessary. Returns undefined if there is no such lock to re-enter.
    */
   #reenter({ resources, options }: LockRequest): Promise<Lock> | undefined {
-    const { reentrant, permits, isShared, ttlMs, minValidityMs, signal } = options;
+    const { reentrant, permits, shared: isShared, ttlMs, minValidityMs, signal } = options;
     const held = reentrant ? this.#reentrantLocks?.find({ resources, permits, isShared }) : undefined;
     if (held === undefined) return undefined;
     const lock = new Lock(held, { isNested: true });
@@ -375,7 +375,7 @@ export class QuorumLocks {
 
   /** Runs a callback under a lock, renews the lock meanwhile, and releases it afterwards. */
   async #runWithLock<T>(lock: Lock, options: LockOptions, callback: (lock: Lock) => Promise<T>): Promise<T> {
-    const { world, renews } = this.context.settings;
+    const { world, renew } = this.context.settings;
     const { held, resources } = lock;
     if (options.reentrant === true && !lock.isNested) {
       this.#reentrantLocks ??= new ReentrantLocks();
@@ -387,7 +387,7 @@ export class QuorumLocks {
     }
     const call = { held, finished: new Latch(), finishedOrClosing: new Latch() };
     const link = this.#runningCallbacks.add(call);
-    const stop = (options.renew ?? renews) && !lock.isNested ? undefined : startRenewal(held, world);
+    const stop = (options.renew ?? renew) && !lock.isNested ? undefined : startRenewal(held, world);
     try {
       return await runWhileHeld(lock, world, callback);
     } finally {

@@ -79,7 +79,7 @@ it('prints a clear error for invalid input or an outage, and leaves no lock', as
     [lock('npm', 'test', '--', '-t'), 1, "'--' could be meant for tidelock or for npm"],
     [['locks', '--url', 'redis+sentinel://host'], 1, 'invalid Sentinel URL'],
     [lock('--ttl', 'soon', '--', 'true'), 1, 'Expected a duration'],
-    [lock('--ttl', '0', '--', 'true'), 1, 'ttlMs must be from 5'],
+    [lock('--ttl', '0', '--', 'true'), 1, 'ttlMs must be a whole number from 5'],
     [['lock', 'job', '--url', dead, '-n', '--', 'true'], 69, 'cannot connect to 127.0.0.1'],
     [['locks', '--url', dead], 1, 'cannot connect to 127.0.0.1'],
   ] as const)

@@ -15,20 +15,24 @@ describe('invalid input', () => {
     [[1] as unknown as string[], {}, 'a resource name must be a string, got number'],
     [null as unknown as string, {}, 'resources must be a string or an array of strings'],
     [Array.from({ length: 257 }, (_, i) => `r${i}`), {}, 'a lock can have at most 256 resources, got 257'],
-    ['a', { ttlMs: 0 }, 'ttlMs must be from 5 to 31622400000, got 0'],
-    ['a', { ttlMs: -1 }, 'ttlMs must be from 5 to 31622400000, got -1'],
-    ['a', { ttlMs: 1.5 }, 'ttlMs must be a whole number, got 1.5'],
-    ['a', { ttlMs: Number.NaN }, 'ttlMs must be a whole number, got NaN'],
-    ['a', { ttlMs: 4e10 }, 'ttlMs must be from 5 to 31622400000, got 40000000000'],
-    ['a', { ttlMs: '10' as unknown as number }, "ttlMs must be a whole number, got '10'"],
-    ['a', { waitMs: -1 }, 'waitMs must be from 0 to 31622400000, got -1'],
-    ['a', { minValidityMs: -1 }, 'minValidityMs must be from 0 to 31622400000, got -1'],
+    ['a', { ttlMs: 0 }, 'ttlMs must be a whole number from 5 to 31622400000, got 0'],
+    ['a', { ttlMs: -1 }, 'ttlMs must be a whole number from 5 to 31622400000, got -1'],
+    ['a', { ttlMs: 1.5 }, 'ttlMs must be a whole number from 5 to 31622400000, got 1.5'],
+    ['a', { ttlMs: Number.NaN }, 'ttlMs must be a whole number from 5 to 31622400000, got NaN'],
+    ['a', { ttlMs: 4e10 }, 'ttlMs must be a whole number from 5 to 31622400000, got 40000000000'],
+    [
+      'a',
+      { ttlMs: '10' as unknown as number },
+      "ttlMs must be a whole number from 5 to 31622400000, got the string '10'",
+    ],
+    ['a', { waitMs: -1 }, 'waitMs must be a number from 0 to 31622400000, got -1'],
+    ['a', { minValidityMs: -1 }, 'minValidityMs must be a number from 0 to 31622400000, got -1'],
     [
       'a',
       { ttlMs: 100, minValidityMs: 100 },
       'minValidityMs must be less than 97, the validity of a lock with a ttlMs of 100, got 100',
     ],
-    ['a', { retry: { baseMs: -1 } }, 'retry.baseMs must be from 0 to 31622400000, got -1'],
+    ['a', { retry: { baseMs: -1 } }, 'retry.baseMs must be a number from 0 to 31622400000, got -1'],
     ['a', { signal: 'stop' as unknown as AbortSignal }, 'signal must be an AbortSignal'],
     [
       'a',
@@ -43,12 +47,15 @@ describe('invalid input', () => {
   );
 
   it.each<[RedlockOptions, string]>([
-    [{ ttlMs: 0 }, 'ttlMs must be from 5 to 31622400000, got 0'],
-    [{ clockRateBound: -0.1 }, 'clockRateBound must be from 0 to 0.25, got -0.1'],
+    [{ ttlMs: 0 }, 'ttlMs must be a whole number from 5 to 31622400000, got 0'],
+    [{ clockRateBound: -0.1 }, 'clockRateBound must be a number from 0 to 0.25, got -0.1'],
     [{ quorum: 1 }, 'a quorum of 1 of 3 would let two clients hold the same lock: it must be at least 2'],
     [{ prefix: 'a{b}' }, 'prefix must be a string without braces, which Redis would treat as a hash tag'],
-    [{ restart: 'hope' as 'record' }, 'restart must be one of record, run-id, disk, nothing, got hope'],
-    [{ maxTtlMs: 100, ttlMs: 200 }, 'ttlMs must be from 5 to 100, got 200'],
+    [
+      { restart: 'hope' as 'record' },
+      "restart must be one of record, run-id, disk, nothing, got the string 'hope'",
+    ],
+    [{ maxTtlMs: 100, ttlMs: 200 }, 'ttlMs must be at most maxTtlMs, 100, got 200'],
   ])('the constructor throws for the options %o: %s', (options, message) => {
     expect(() => quorumFixture(3).client(options)).toThrow(message);
   });

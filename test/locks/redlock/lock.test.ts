@@ -30,7 +30,7 @@ describe('a held lock', () => {
     trueClock.advance(1);
     expect([signal.aborted, lock.isHeld, lock.remainingMs]).toEqual([true, false, 0]);
     expect(lossOf(lock)).toMatchObject({ reason: 'expired', resources: ['a'], atMs: trueClock.nowMs() });
-    expect(() => lock.ensureValid()).toThrow('the lock on a has expired');
+    expect(() => lock.ensureValid()).toThrow('the lock on a has expired (its TTL was 1000 ms)');
   });
 
   it('expires for its holder before the keys expire in Redis', async () => {

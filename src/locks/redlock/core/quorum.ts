@@ -2,6 +2,9 @@
  * Quorum arithmetic: how many instances must grant a lock, given how many there are and how many may lose their data.
  */
 
+import { checkInteger } from '../../../base/input/option-value.ts';
+import { warnOfUnknownOptions } from '../../../base/option-name.ts';
+
 /** The maximum number of instances in one quorum. It is more than anyone uses, and bounds the cost of a round. */
 export const MAX_INSTANCES = 64;
 
@@ -45,15 +48,16 @@ export interface Quorum {
  * ```
  */
 export function quorumOf(instances: number, tolerate: FaultBudget = {}, votes?: number): Quorum {
-  assertCount('instances', instances, 1, MAX_INSTANCES);
+  warnOfUnknownOptions(tolerate, ['dataLoss', 'amnesia'], { ownerName: 'tolerate' });
+  checkInteger('instances', instances, 1, MAX_INSTANCES);
   if (tolerate.dataLoss !== undefined && tolerate.amnesia !== undefined)
     throw new TypeError('tolerate.amnesia is the former name of tolerate.dataLoss: pass only dataLoss');
   const name = tolerate.amnesia === undefined ? 'dataLoss' : 'amnesia';
   const dataLoss = tolerate[name] ?? 0;
-  assertCount(`tolerate.${name}`, dataLoss, 0, instances - 1);
+  checkInteger(`tolerate.${name}`, dataLoss, 0, instances - 1);
   const min = Math.ceil((instances + dataLoss + 1) / 2);
   const chosen = votes ?? min;
-  assertCount('quorum', chosen, 1, instances);
+  checkInteger('quorum', chosen, 1, instances);
   if (chosen < min)
     throw new RangeError(
       `a quorum of ${chosen} of ${instances} would let two clients hold the same lock: it must be at least ${min}`,
@@ -77,9 +81,4 @@ export function isQuorum({ votes }: Pick<Quorum, 'votes'>, count: number): boole
  */
 export function recoveryReadCountOf(quorum: Quorum): number {
   return quorum.instances - quorum.votes + 1;
-}
-
-function assertCount(name: string, value: number, min: number, max: number): void {
-  if (!Number.isInteger(value) || value < min || value > max)
-    throw new RangeError(`${name} must be a whole number from ${min} to ${max}, got ${value}`);
 }

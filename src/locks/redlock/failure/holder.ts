@@ -5,7 +5,7 @@ import { nameOf } from '../core/lock-value.ts';
 export interface BlockingHolder {
   /** The holder's `label` option, which is `hostname:pid` by default. */
   readonly label: string;
-  /** The name of the holder's host. Up to version 0.5, a holder with a label of its own doesn't report it. */
+  /** The name of the holder's host, or `undefined` if the holder doesn't report it. */
   readonly host: string | undefined;
   /** The holder's process ID. It is known whenever `host` is. */
   readonly pid: number | undefined;

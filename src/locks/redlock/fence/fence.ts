@@ -6,7 +6,9 @@
  * Checking writes alone isn't enough: an earlier holder could still write between a later holder's first read and first
  * write, and that update would be lost.
  */
+
 import { enableCrossCopyInstanceof } from '../../../base/error.ts';
+import { describeValue } from '../../../base/input/option-value.ts';
 
 /** Anything that carries a fencing token, such as a {@link Lock}. */
 export interface Fenced {
@@ -133,5 +135,5 @@ export function assertFenced(fenced: Pick<Fenced, 'token'> | null | undefined): 
     );
   const token: unknown = fenced.token;
   if (!Number.isSafeInteger(token) || (token as number) < 0)
-    throw new TypeError(`a fencing token must be a non-negative integer, got ${String(token)}`);
+    throw new TypeError(`a fencing token must be a non-negative integer, got ${describeValue(token)}`);
 }

@@ -9,6 +9,8 @@ import enter from '../../../../lua/fence/enter.lua';
 import touch from '../../../../lua/fence/touch.lua';
 import { isError } from '../../../base/error.ts';
 import { addGuardOperands } from '../../../base/fence/fenced-script.ts';
+import { checkInteger } from '../../../base/input/option-value.ts';
+import { optionNames, warnOfUnknownOptions } from '../../../base/option-name.ts';
 import type { CommandArgument } from '../../../base/plain/plain-reply.ts';
 import { isEngineConnection } from '../../../client/engine.ts';
 import type { Instance, Script } from '../../../client/instance.ts';
@@ -25,6 +27,7 @@ import {
 import { slotOfPrefixedKey } from '../../../client/transport/key-slot.ts';
 import { BUFFERS_UNSUPPORTED } from '../../../client/transport/raw.ts';
 import { ScriptCall } from '../../../client/transport/sender.ts';
+import { checkPrefix } from '../option.ts';
 import { assertFenced, type Fenced, OutcomeUnknown, StaleToken } from './fence.ts';
 import { withGuard } from './guard.ts';
 import { callTypedScript, parseSourceCall, type TypedScript } from './user-script.ts';
@@ -45,6 +48,7 @@ export interface RedisFenceOptions {
   readonly idleMs?: number;
 }
 
+const OPTION_NAMES = optionNames<RedisFenceOptions>({ prefix: true, idleMs: true });
 const STALE_TOKEN_PATTERN = /STALETOKEN (\d+) (\d+)/;
 /** How many scripts are cached with their digests. */
 const MAX_CACHED_SCRIPTS = 256;
@@ -87,13 +91,13 @@ export class RedisFence {
       typeof client === 'function' || this.#instance === client || isEngineConnection(client)
         ? undefined
         : (client as ScriptClient);
+    warnOfUnknownOptions(options, OPTION_NAMES, {
+      ownerName: 'redisFence',
+      aliases: { keyPrefix: 'prefix', ttlMs: 'idleMs' },
+    });
     const { prefix = 'fence:', idleMs = 0 } = options;
-    if (!Number.isSafeInteger(idleMs) || idleMs < 0)
-      throw new RangeError(`idleMs must be a non-negative integer, got ${String(idleMs)}`);
-    if (typeof prefix !== 'string' || /[{}]/.test(prefix))
-      throw new TypeError('prefix must be a string without braces, which Redis would treat as a hash tag');
-    this.#prefix = prefix;
-    this.#tokenIdleMs = idleMs;
+    this.#prefix = checkPrefix('prefix', prefix);
+    this.#tokenIdleMs = checkInteger('idleMs', idleMs, 0, Number.MAX_SAFE_INTEGER);
   }
 
   /**

@@ -3,7 +3,11 @@
  * statement has a condition on that column. Because the token and the data are in the same row, the database orders the
  * statements of two holders at every isolation level. Works with any driver that supports parameters.
  */
+
+import { checkOneOf } from '../../../base/input/option-value.ts';
+import { optionNames, warnOfUnknownOptions } from '../../../base/option-name.ts';
 import { assertFenced, type Fenced, StaleToken } from './fence.ts';
+import { checkIdentifier, qualifyColumn } from './sql-name.ts';
 
 /** The value of a statement parameter. It is passed to your driver unchanged. */
 export type SqlValue = unknown;
@@ -29,7 +33,10 @@ export interface SqlFenceOptions {
   readonly placeholder?: 'question' | 'dollar' | 'at';
 }
 
-/** Identifies one row of a table. */
+/**
+ * Identifies one row of a table. Write each name as in your own SQL. If it needs quotes, include them: `'"Invoice"'` for
+ * PostgreSQL and SQLite, backticks for MySQL, or `'[Invoice]'` for SQL Server.
+ */
 export interface SqlRow {
   /** The table's name, optionally with its schema. */
   readonly table: string;
@@ -51,8 +58,8 @@ const PLACEHOLDER_FORMATTERS: Readonly<Record<'question' | 'dollar' | 'at', (pos
   at: (position) => `@p${position}`,
 };
 
-/** Table and column names are interpolated into the statement, so only plain identifiers are accepted. */
-const IDENTIFIER_PATTERN = /^[A-Za-z_][A-Za-z0-9_$]*(\.[A-Za-z_][A-Za-z0-9_$]*)*$/;
+const OPTION_NAMES = optionNames<SqlFenceOptions>({ column: true, placeholder: true });
+const ROW_FIELD_NAMES = optionNames<SqlRow>({ table: true, key: true });
 
 /**
  * A fence for rows in a SQL database. It rejects writes from a holder whose lock has passed to someone else. Each
@@ -79,14 +86,16 @@ export class SqlFence {
   readonly #formatPlaceholder: (position: number) => string;
 
   constructor(run: RunSql, options: SqlFenceOptions = {}) {
-    const { column = 'fence', placeholder = 'question' } = options;
-    const write = PLACEHOLDER_FORMATTERS[placeholder];
     if (typeof run !== 'function') throw new TypeError('SqlFence needs a function that runs a SQL statement');
-    if (write === undefined)
-      throw new TypeError(`placeholder must be one of question, dollar, at, got ${String(placeholder)}`);
+    warnOfUnknownOptions(options, OPTION_NAMES, {
+      ownerName: 'SqlFence',
+      aliases: { dialect: 'placeholder' },
+    });
+    const { column = 'fence', placeholder = 'question' } = options;
     this.#run = run;
     this.#column = checkIdentifier(column);
-    this.#formatPlaceholder = write;
+    this.#formatPlaceholder =
+      PLACEHOLDER_FORMATTERS[checkOneOf('placeholder', placeholder, Object.keys(PLACEHOLDER_FORMATTERS))];
   }
 
   /**
@@ -199,18 +208,21 @@ class Statement {
   }
 }
 
-function appendWhereClause(statement: Statement, { key }: SqlRow): void {
-  const columns = Object.entries(key);
+function appendWhereClause(statement: Statement, row: SqlRow): void {
+  warnOfUnknownOptions(row, ROW_FIELD_NAMES, {
+    ownerName: 'a row of SqlFence',
+    aliases: {
+      schema: "write it before the table, as in table: 'billing.orders'",
+      column: 'pass it to new SqlFence()',
+    },
+  });
+  const columns = Object.entries(row.key);
   if (columns.length === 0) throw new RangeError('a row needs a key: without one, every row would match');
   columns.forEach(([column, value], index) => {
     if (value === undefined || value === null)
       throw new TypeError(`the key column ${column} needs a value: NULL never matches a row`);
-    statement.appendSql(`${index === 0 ? '' : ' AND '}${checkIdentifier(column)} = `).appendParameter(value);
+    statement
+      .appendSql(`${index === 0 ? '' : ' AND '}${qualifyColumn(row.table, column)} = `)
+      .appendParameter(value);
   });
-}
-
-function checkIdentifier(name: string): string {
-  if (typeof name !== 'string' || !IDENTIFIER_PATTERN.test(name))
-    throw new TypeError(`${JSON.stringify(name)} is not a valid table or column name`);
-  return name;
 }

@@ -451,11 +451,18 @@ export class HeldLock implements TimedOperation, TurnHolder {
     return this.remainingMs === 0;
   }
 
+  /** States the TTL, which reveals one that was meant as seconds. */
+  #describeExpiry(): string {
+    return this.mayExtend
+      ? `has expired (its TTL was ${this.#deadline.lease.ttlMs} ms)`
+      : 'has reached its maxHoldMs';
+  }
+
   #end(
     reason: LossReason,
     verdicts: readonly Verdict[] = [],
     lostAt = readClocks(this.#context.settings.world),
-    detail = reason === 'expired' && !this.mayExtend ? 'has reached its maxHoldMs' : undefined,
+    detail = reason === 'expired' ? this.#describeExpiry() : undefined,
   ): LossRecord {
     if (this.#lossRecord !== undefined) return this.#lossRecord;
     const ending = new LossRecord(this.resources, { reason, verdicts, lostAt, detail });

@@ -3,8 +3,10 @@
  * gets its own answer. With many concurrent locks, the round trip, the client's work and the start of the script are
  * then paid once for all of them. Never throws: if a call fails, the Error is the answer to each of its requests.
  */
+
 import { isError } from '../../../base/error.ts';
 import { realQueueMicrotask } from '../../../base/event-loop.ts';
+import { redactAuthArguments } from '../../../base/input/credentials.ts';
 import type { World } from '../../../base/world.ts';
 import type { Instance, Unsubscribe } from '../../../client/instance.ts';
 import { isCrossSlotError, isReadOnlyError } from '../../../client/normalise-reply.ts';
@@ -358,6 +360,7 @@ export class RequestBatcher {
   #onReply(flight: InFlightCall, record: string, reply: unknown): void {
     const prefix = this.#callPrefixOf(flight.batch[0]!.request);
     if (isError(reply)) {
+      redactAuthArguments(reply);
       nameMissingPermission(reply, Object.values(this.#options.scripts), this.#options.prefix);
       if (isReadOnlyError(reply)) this.instance.leaveReplica?.(this.#options.world.monotonicMs());
       if (record === this.#restartRecordKey && isCrossSlotError(reply)) this.#resendBySlot(flight);

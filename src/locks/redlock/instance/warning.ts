@@ -1,6 +1,5 @@
 /** Process warnings about servers on which two clients could get the same lock. Each is printed once per process. */
-
-const printedWarnings = new Set<string>();
+import { warnOnce } from '../../../base/input/warning.ts';
 
 export function warnOfEviction(instance: string, policy: string): void {
   warnOnce(
@@ -51,10 +50,4 @@ export function warnOfUnsyncedClock(instance: string): void {
     `This Redlock runs on a manual clock, but Redis at ${instance} doesn't. Its keys won't expire when you advance the ` +
       'clock, so your test can miss bugs. Use new Engine({ clock }), or tidelock/register with manualClock({ fakeTimers: true }).',
   );
-}
-
-function warnOnce(code: string, message: string): void {
-  if (printedWarnings.has(message)) return;
-  printedWarnings.add(message);
-  process.emitWarning(message, { type: 'TidelockWarning', code });
 }

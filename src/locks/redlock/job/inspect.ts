@@ -1,10 +1,11 @@
 /** Implements `inspect` and `forceRelease`, which operate on locks that the caller doesn't hold. */
+import { checkInteger } from '../../../base/input/option-value.ts';
 import { allPermitKeysOf, keysOf, permitKeysOf, type ResourceKeys } from '../core/key.ts';
 import { parseRemainingTtls } from '../core/reply.ts';
 import { releaseRequest, remainingTtlRequest } from '../core/request.ts';
 import { MAX_TOKEN } from '../core/vote.ts';
 import { countReleased } from '../failure/release-vote.ts';
-import { checkInteger, MAX_DURATION_MS, MAX_PERMITS, normalizeResources } from '../option.ts';
+import { MAX_DURATION_MS, MAX_PERMITS, normalizeResources } from '../option.ts';
 import { askQuorum } from '../quorum/ask-all.ts';
 import { findPossibleHolders, type LockHolder } from '../quorum/holder-query.ts';
 import type { QuorumLocks } from '../quorum-locks.ts';

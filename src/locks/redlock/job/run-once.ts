@@ -3,19 +3,14 @@
  * overlapping, and makes reading and advancing the schedule (schedule.lua) atomic. Any two quorums share an instance,
  * so the lock's next holder sees the new schedule.
  */
+import { checkInteger } from '../../../base/input/option-value.ts';
 import { textOf } from '../../../client/normalise-reply.ts';
 import { keysOf } from '../core/key.ts';
 import { jobScheduleRequest } from '../core/request.ts';
 import { LockUnavailable } from '../error.ts';
 import { pauseLeftMs } from '../failure/advice.ts';
 import type { Lock } from '../lock.ts';
-import {
-  checkInteger,
-  type LockOptions,
-  MAX_DURATION_MS,
-  MIN_TTL_MS,
-  resolveLockOptions,
-} from '../option.ts';
+import { type LockOptions, MAX_DURATION_MS, MIN_TTL_MS, resolveLockOptions } from '../option.ts';
 import { askQuorum } from '../quorum/ask-all.ts';
 import { areClientsClosed, type QuorumContext } from '../quorum/quorum-context.ts';
 import type { Outcome, QuorumLocks } from '../quorum-locks.ts';

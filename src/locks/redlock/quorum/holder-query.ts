@@ -9,7 +9,7 @@ import type { QuorumContext } from './quorum-context.ts';
 
 /** The holder of a lock, as {@link Redlock.inspect} found it. The lock may have changed hands since. */
 export interface LockHolder {
-  /** The holder's `label` option, which is `hostname:pid` by default. It is empty if the holder runs tidelock 0.1. */
+  /** The holder's `label` option, which is `hostname:pid` by default. It is empty if the holder doesn't report one. */
   readonly label: string;
   /** The holder's fencing token. For a read lock, this is the token of the latest reader. */
   readonly token: number;

@@ -320,7 +320,7 @@ it("a Redis fence doesn't let a holder enter if the server's reply is unexpected
 });
 
 it.each([
-  [{ idleMs: -1 }, 'idleMs must be a non-negative integer'],
+  [{ idleMs: -1 }, 'idleMs must be a whole number from 0 to'],
   [{ prefix: '{app}' }, 'prefix must be a string without braces'],
 ])('redisFence rejects the options %j', (options, message) => {
   expect(() => redisFence(new Engine(), options)).toThrow(message);

@@ -104,9 +104,9 @@ describe.each([1, 3])('on %i servers', (count) => {
 });
 
 it.each([
-  [{ periodMs: 0 }, 'periodMs must be from 5'],
+  [{ periodMs: 0 }, 'periodMs must be a whole number from 5'],
   [{ periodMs: Number.NaN }, 'periodMs must be a whole number'],
-  [{}, 'periodMs must be a whole number, got undefined'],
+  [{}, 'periodMs must be a whole number from 5 to 31622400000, got undefined'],
   [{ period: 5 }, 'periodMs'],
   [{ periodMs: 1_000, label: 'x'.repeat(201) }, 'label must have at most 200'],
   [undefined, 'runOnce needs { periodMs }'],

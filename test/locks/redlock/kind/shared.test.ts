@@ -140,11 +140,11 @@ describe('a waiting writer', () => {
 
 it.each([
   [{ shared: 1 as unknown as boolean }, 'shared must be true or false, got 1'],
-  [{ reentrant: 'yes' as unknown as boolean }, 'reentrant must be true or false, got yes'],
+  [{ reentrant: 'yes' as unknown as boolean }, "reentrant must be true or false, got the string 'yes'"],
   [{ shared: true, permits: 2 }, 'permits cannot be combined with shared'],
-  [{ permits: 0 }, 'permits must be from 1 to 1000, got 0'],
-  [{ permits: 1_001 }, 'permits must be from 1 to 1000, got 1001'],
-  [{ permits: 1.5 }, 'permits must be a whole number, got 1.5'],
+  [{ permits: 0 }, 'permits must be a whole number from 1 to 1000, got 0'],
+  [{ permits: 1_001 }, 'permits must be a whole number from 1 to 1000, got 1001'],
+  [{ permits: 1.5 }, 'permits must be a whole number from 1 to 1000, got 1.5'],
 ])('acquire rejects the options %o with the error: %s', async (options, message) => {
   await expect(quorumFixture(1).client().acquire('a', options)).rejects.toThrow(message);
 });

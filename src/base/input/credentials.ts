@@ -1,0 +1,19 @@
+/** Keeps passwords out of errors, which applications log and send to error trackers. */
+
+/** Whether a string is a URL, or the `user:password@host` part of one. */
+export function mayContainPassword(text: string): boolean {
+  return text.includes('://') || /^[^:]*:.*@/s.test(text);
+}
+
+/**
+ * Redacts the password in a client's error, in place. ioredis 5 attaches the failed command with its arguments, even
+ * if that is AUTH, and its cluster wraps such an error in another.
+ */
+export function redactAuthArguments<Failure extends Error>(error: Failure): Failure {
+  for (const each of [error, (error as { readonly lastNodeError?: unknown }).lastNodeError]) {
+    const { command } = Object(each) as { readonly command?: { readonly name?: unknown } };
+    if (/^(auth|hello)$/i.test(String(command?.name)))
+      Reflect.set(Object(each), 'command', { ...command, args: ['***'] });
+  }
+  return error;
+}

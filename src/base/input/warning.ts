@@ -1,0 +1,20 @@
+/** Process warnings about mistakes that don't stop a call. */
+
+const printedWarnings = new Set<string>();
+
+/** Emits a warning, unless this process has emitted the same message before. docs/errors.md explains each code. */
+export function warnOnce(code: string, message: string): void {
+  if (printedWarnings.has(message)) return;
+  printedWarnings.add(message);
+  process.emitWarning(message, { type: 'TidelockWarning', code });
+}
+
+/** Warns about input that has no effect. Use it where throwing would break a call that an earlier release accepted. */
+export function warnOfIgnoredInput(message: string): void {
+  warnOnce('TIDELOCK_IGNORED_OPTION', message);
+}
+
+/** Lets every warning be emitted again. It is for this package's tests, which share a process. */
+export function forgetWarnings(): void {
+  printedWarnings.clear();
+}
