@@ -122,17 +122,35 @@ interface PendingTimer {
 /** Options for a manual clock. */
 export interface ManualWorldOptions {
   /**
-   * The initial wall clock time, in milliseconds since the Unix epoch.
+   * The initial wall clock time, as a `Date` or in milliseconds since the Unix epoch.
    *
    * @defaultValue `1_700_000_000_000`
    */
-  readonly startMs?: number;
+  readonly startMs?: number | Date;
   /**
    * The integer seed for `random()`.
    *
    * @defaultValue `1`
    */
   readonly seed?: number;
+}
+
+/** Avoids `instanceof`, because fake timers and Jest's sandbox have their own `Date`. */
+function isDate(value: unknown): value is Date {
+  return Object.prototype.toString.call(value) === '[object Date]';
+}
+
+/** Shows an invalid time or duration in an error message, so that `'5'` can't be mistaken for `5`. */
+export function describeTime(value: unknown): string {
+  if (isDate(value)) return Number.isNaN(value.getTime()) ? 'an invalid Date' : 'a Date';
+  return typeof value === 'string' ? `the string ${JSON.stringify(value)}` : String(value);
+}
+
+/** Converts the option `startMs` to milliseconds. @throws TypeError unless it is a finite number or a valid Date */
+export function readStartMs(start: number | Date): number {
+  const startMs = isDate(start) ? start.getTime() : start;
+  if (Number.isFinite(startMs)) return startMs;
+  throw new TypeError(`startMs must be a number of milliseconds or a Date, got ${describeTime(start)}`);
 }
 
 /** A deterministic World: time only moves when `advance` is called, and random numbers come from a seed. */
@@ -144,7 +162,7 @@ export class ManualWorld implements World {
   #timers: PendingTimer[] = [];
 
   constructor(options: ManualWorldOptions = {}) {
-    this.#startMs = options.startMs ?? 1_700_000_000_000;
+    this.#startMs = readStartMs(options.startMs ?? 1_700_000_000_000);
     this.#nowMs = this.#startMs;
     this.#randomState = options.seed ?? 1;
   }
@@ -190,8 +208,10 @@ export class ManualWorld implements World {
 
   /** Moves all clocks forward by `ms`, firing the timers that become due in chronological order. */
   advance(ms: number): void {
-    if (!(ms >= 0))
-      throw new RangeError(`advance() requires a non-negative number of milliseconds, got ${ms}`);
+    if (typeof ms !== 'number' || !(ms >= 0))
+      throw new RangeError(
+        `advance() requires a non-negative number of milliseconds, got ${describeTime(ms)}`,
+      );
     const untilMs = this.#nowMs + ms;
     for (let next = this.#nextDue(untilMs); next !== undefined; next = this.#nextDue(untilMs)) {
       this.#timers = this.#timers.filter((t) => t !== next);

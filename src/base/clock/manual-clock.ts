@@ -4,10 +4,10 @@ import type { World } from '../world.ts';
 /** Options for {@link manualClock}. */
 export interface ManualClockOptions {
   /**
-   * The initial time, in milliseconds since the Unix epoch.
+   * The initial time, as a `Date` or in milliseconds since the Unix epoch.
    * @defaultValue `1_700_000_000_000`, or the time of the fake timers
    */
-  readonly startMs?: number;
+  readonly startMs?: number | Date;
   /**
    * Seeds the random numbers of everything that uses the clock, such as the delays between attempts to take a lock.
    * @defaultValue `1`
@@ -66,6 +66,27 @@ export interface ManualClock {
    * would. A `Redlock` on this clock doesn't renew its locks meanwhile. Other clocks aren't affected.
    */
   pause(ms: number): Promise<void>;
+  /**
+   * Like {@link ManualClock.pause}, but also stops this clock's monotonic time, as when a machine is suspended. Its wall
+   * clock keeps running, and each of its timers fires `ms` later. Other clocks aren't affected.
+   *
+   * @example
+   * ```ts
+   * await time.advanceUntil(laptop.suspend(60_000));
+   * ```
+   */
+  suspend(ms: number): Promise<void>;
+  /**
+   * Sets this clock's wall time forward by `ms` milliseconds, or back if `ms` is negative, as NTP or an operator does.
+   * No time passes: its monotonic time, its timers and other clocks aren't affected.
+   *
+   * @throws RangeError unless `ms` is a finite number.
+   * @example
+   * ```ts
+   * serverClock.stepWallClock(60_000); // the server's keys expire a minute early
+   * ```
+   */
+  stepWallClock(ms: number): void;
   /** The clock as engines and locks use it. Other copies of this package read it too. @internal */
   readonly world: ClockWorld;
 }

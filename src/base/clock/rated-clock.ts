@@ -1,7 +1,7 @@
 /** Implements `ManualClock`: clocks that read one timeline, each at its own rate. */
 import { realSetImmediate } from '../event-loop.ts';
 import { checkOptions, optionNames } from '../option-name.ts';
-import { ManualWorld, RealWorld, type Timer, type World } from '../world.ts';
+import { describeTime, ManualWorld, RealWorld, readStartMs, type Timer, type World } from '../world.ts';
 import type { ClockWorld, ManualClock, ManualClockOptions } from './manual-clock.ts';
 import { countTestServerActivity, listTestServerRunIds } from './test-servers.ts';
 import { FakeTimerTimeline, OwnTimeline, type Timeline } from './timeline.ts';
@@ -21,16 +21,11 @@ const SALT_BYTES = 4;
 export function createTrueClock(options: ManualClockOptions): ManualClock {
   checkOptions(options, OPTION_NAMES, { ownerName: 'manualClock' });
   const { fakeTimers = false, ...start } = options;
-  if (!Number.isFinite(start.startMs ?? 0))
-    throw new TypeError(`startMs must be a number of milliseconds, got ${String(start.startMs)}`);
   const seeded = new ManualWorld(start);
   const timeline = fakeTimers ? new FakeTimerTimeline() : new OwnTimeline(seeded.nowMs());
   const shared = new SharedTime(timeline, seeded);
   if (fakeTimers) shared.activityCounters.set(countTestServerActivity, listTestServerRunIds);
-  return new RatedClock(shared, {
-    rate: 1,
-    startMs: start.startMs ?? timeline.startMs,
-  });
+  return new RatedClock(shared, { rate: 1, startMs: readStartMs(start.startMs ?? timeline.startMs) });
 }
 
 /** A pending call of `advanceAsync` or `advanceUntil`. */
@@ -112,9 +107,14 @@ class RatedClock implements ManualClock, ClockWorld {
   readonly #shared: SharedTime;
   /** Relative to true time. */
   readonly #rate: number;
-  readonly #startMs: number;
-  /** The true elapsed time at which this clock showed `#startMs`. */
+  /** The wall time at which this clock was created, plus its steps since. */
+  #startMs: number;
+  /** The true elapsed time at which this clock was created. */
   readonly #createdAtMs: number;
+  /** The true elapsed time at which the last suspension ends, or else at which this clock was created. */
+  #wakesAtMs: number;
+  /** The true time for which the monotonic clock has run before `#wakesAtMs`. */
+  #earlierAwakeMs = 0;
   /** The true elapsed time until which timers are held back. */
   #pausedUntilMs = Number.NEGATIVE_INFINITY;
 
@@ -123,7 +123,7 @@ class RatedClock implements ManualClock, ClockWorld {
     this.#shared = shared;
     this.#rate = setup.rate;
     this.#startMs = setup.startMs;
-    this.#createdAtMs = shared.timeline.elapsedMs;
+    this.#createdAtMs = this.#wakesAtMs = shared.timeline.elapsedMs;
   }
 
   get world(): ClockWorld {
@@ -131,15 +131,29 @@ class RatedClock implements ManualClock, ClockWorld {
   }
 
   nowMs(): number {
-    return Math.floor(this.#startMs + this.monotonicMs());
+    return Math.floor(this.#wallMs);
   }
 
   nowMicros(): number {
-    return Math.floor((this.#startMs + this.monotonicMs()) * 1_000);
+    return Math.floor(this.#wallMs * 1_000);
   }
 
   monotonicMs(): number {
-    return (this.#shared.timeline.elapsedMs - this.#createdAtMs) * this.#rate;
+    return this.#awakeMs * this.#rate;
+  }
+
+  get #wallMs(): number {
+    return this.#startMs + (this.#shared.timeline.elapsedMs - this.#createdAtMs) * this.#rate;
+  }
+
+  /** The true time for which the monotonic clock has run. */
+  get #awakeMs(): number {
+    return this.#earlierAwakeMs + Math.max(0, this.#shared.timeline.elapsedMs - this.#wakesAtMs);
+  }
+
+  /** The true length of all suspensions, including the rest of the current one. */
+  get #suspendedMs(): number {
+    return this.#wakesAtMs - this.#createdAtMs - this.#earlierAwakeMs;
   }
 
   withRate(rate: number): ManualClock {
@@ -147,7 +161,7 @@ class RatedClock implements ManualClock, ClockWorld {
       throw new RangeError(
         `the rate of a clock must be a positive number, such as 1.005, got ${String(rate)}`,
       );
-    const startMs = this.#startMs + this.monotonicMs();
+    const startMs = this.#wallMs;
     return new RatedClock(this.#shared, { rate: this.#rate * rate, startMs, trueTime: this.trueTime });
   }
 
@@ -188,11 +202,29 @@ class RatedClock implements ManualClock, ClockWorld {
     await new Promise<void>((resolve) => timeline.setTimer(resolve, trueMs));
   }
 
+  async suspend(ms: number): Promise<void> {
+    const untilMs = this.#shared.timeline.elapsedMs + this.#toTrueMs('suspend', ms);
+    this.#earlierAwakeMs = this.#awakeMs;
+    this.#wakesAtMs = Math.max(this.#wakesAtMs, untilMs);
+    await this.pause(ms);
+  }
+
+  stepWallClock(ms: number): void {
+    if (!Number.isFinite(ms))
+      throw new RangeError(
+        `stepWallClock() requires a number of milliseconds, such as -5_000, got ${describeTime(ms)}`,
+      );
+    this.#startMs += ms;
+  }
+
   setTimer(callback: () => void, delayMs: number): Timer {
     const { timeline } = this.#shared;
+    // Timers run on monotonic time, so every suspension from now on postpones this one.
+    let suspendedMs = this.#suspendedMs - Math.max(0, this.#wakesAtMs - timeline.elapsedMs);
     const onDue = (): void => {
-      const pausedMs = this.#pausedUntilMs - timeline.elapsedMs;
-      if (pausedMs > 0) timer = timeline.setTimer(onDue, pausedMs);
+      const lateMs = Math.max(this.#suspendedMs - suspendedMs, this.#pausedUntilMs - timeline.elapsedMs);
+      suspendedMs = this.#suspendedMs;
+      if (lateMs > 0) timer = timeline.setTimer(onDue, lateMs);
       else callback();
     };
     let timer = timeline.setTimer(onDue, Math.max(delayMs, MIN_DELAY_MS) / this.#rate);
@@ -239,6 +271,8 @@ class RatedClock implements ManualClock, ClockWorld {
   /** @throws RangeError unless `ms` is a duration */
   #toTrueMs(method: string, ms: number): number {
     if (typeof ms === 'number' && ms >= 0 && Number.isFinite(ms)) return ms / this.#rate;
-    throw new RangeError(`${method}() requires a non-negative number of milliseconds, got ${String(ms)}`);
+    throw new RangeError(
+      `${method}() requires a non-negative number of milliseconds, got ${describeTime(ms)}`,
+    );
   }
 }

@@ -73,6 +73,53 @@ describe.each([
     expect(events).toEqual(['other clock 20', 'continued 100', 'held back 100']);
   });
 
+  it.each([-5_000, 5_000])('steps one wall clock by %i ms, but not its monotonic time or timers', (ms) => {
+    const time = create();
+    const clock = time.withRate(1);
+    const firedAtMs: number[] = [];
+    clock.world.setTimer(() => firedAtMs.push(clock.world.monotonicMs()), 100);
+    clock.stepWallClock(ms);
+    time.advance(1_000);
+    expect([clock.nowMs() - time.nowMs(), clock.world.monotonicMs(), firedAtMs]).toEqual([ms, 1_000, [100]]);
+    expect(clock.withRate(2).nowMs()).toBe(clock.nowMs());
+  });
+
+  it("expires an engine's keys early if its wall clock is set forward", () => {
+    const clock = create().withRate(1);
+    const engine = new Engine({ clock });
+    engine.call('SET', 'session', 'x', 'EX', 60);
+    clock.stepWallClock(-10_000);
+    expect(engine.call('TTL', 'session')).toBe(70);
+    clock.stepWallClock(70_001);
+    expect(engine.call('EXISTS', 'session')).toBe(0);
+  });
+
+  it("stops a suspended clock's monotonic time and timers, but not its wall time", async () => {
+    const time = create();
+    const [clock, startMs] = [time.withRate(2), time.nowMs()];
+    const events: unknown[] = [];
+    const note = (name: string) => () =>
+      events.push([name, clock.nowMs() - startMs, clock.world.monotonicMs()]);
+    void clock.sleep(300).then(note('due during it'));
+    void clock.sleep(5_000).then(note('due after it'));
+    await clock.advanceAsync(100);
+    void clock.suspend(1_000).then(note('awake'));
+    await clock.advanceAsync(400);
+    void clock.suspend(200).then(note('a shorter one within it'));
+    void clock.sleep(50).then(note('set during it'));
+    await clock.advanceAsync(1_500);
+    void clock.suspend(2_000);
+    await clock.advanceAsync(10_000);
+    expect(events).toEqual([
+      ['a shorter one within it', 700, 100],
+      ['awake', 1_100, 100],
+      ['set during it', 1_150, 150],
+      ['due during it', 1_300, 300],
+      ['due after it', 8_000, 5_000],
+    ]);
+    expect(time.world.monotonicMs()).toBe(6_000);
+  });
+
   it('lets concurrent and nested advances share the time that passes', async () => {
     const time = create();
     const startMs = time.nowMs();
@@ -102,7 +149,29 @@ it('is independent of fake timers by default', async () => {
   expect([time.nowMs(), Date.now() - fakeMs]).toEqual([5_100, 7]);
 });
 
+it('starts at a Date, and so does the manual clock of an engine', () => {
+  const startMs = new Date('2030-01-01');
+  for (const options of [{ clock: manualClock({ startMs }) }, { clock: 'manual', startMs } as const]) {
+    const engine = new Engine(options);
+    engine.call('SET', 'session', 'x', 'PX', 5_000);
+    engine.clock.advance(1_000);
+    expect([engine.clock.nowMs() - startMs.getTime(), engine.call('PTTL', 'session')]).toEqual([
+      1_000, 4_000,
+    ]);
+  }
+});
+
+const advanceEngine = (ms: unknown) => new Engine({ clock: 'manual' }).clock.advance(ms as number);
+
 it.each<[string, () => unknown]>([
+  ['number of milliseconds, got the string "1000"', () => advanceEngine('1000')],
+  ['number of milliseconds, got a Date', () => advanceEngine(new Date(0))],
+  ['number of milliseconds, got null', () => advanceEngine(null)],
+  ['or a Date, got the string "2030"', () => new Engine({ clock: 'manual', startMs: '2030' as never })],
+  ['or a Date, got NaN', () => new Engine({ clock: 'manual', startMs: Number.NaN })],
+  ['or a Date, got an invalid Date', () => manualClock({ startMs: new Date('soon') })],
+  ['suspend() requires a non-negative number', () => manualClock().suspend(-1)],
+  ['stepWallClock() requires a number', () => manualClock().stepWallClock(new Date(0) as never)],
   ['call vi.useFakeTimers()', () => manualClock({ fakeTimers: true })],
   ["manualClock has no option 'rate'", () => manualClock({ rate: 2 } as never)],
   ['the rate of a clock must be a positive number', () => manualClock().withRate(0)],

@@ -23,10 +23,10 @@ export interface EngineOptions {
    */
   readonly clock?: 'real' | 'manual' | ManualClock;
   /**
-   * The initial time with `clock: 'manual'`, in milliseconds since the Unix epoch.
+   * The initial time with `clock: 'manual'`, as a `Date` or in milliseconds since the Unix epoch.
    * @defaultValue `1_700_000_000_000`
    */
-  readonly startMs?: number;
+  readonly startMs?: number | Date;
   /**
    * Seeds all random numbers, such as those behind `SPOP` and `RANDOMKEY`. It only applies with `clock: 'manual'`.
    * @defaultValue `1`
