@@ -22,10 +22,17 @@ export function pickKnownOptions<Options extends object>(
   }
 }
 
-/** Fills in the defaults. @throws TypeError if `planned` is invalid, or combined with `loseLastMs` */
-export function readGroupFailoverOptions(options: EngineFailoverOptions, ownerName: string) {
-  const { planned = false, loseLastMs = 0 } = pickKnownOptions(options, ['planned', 'loseLastMs'], ownerName);
-  return planned === false ? { planned, loseLastMs } : readFailoverOptions({ planned, loseLastMs });
+/**
+ * Fills in the defaults.
+ * @throws TypeError if `planned` is invalid, or combined with `loseLastMs`, and RangeError for an invalid `overlapMs`
+ */
+export function readGroupFailoverOptions(
+  options: EngineFailoverOptions,
+  ownerName: string,
+  names: readonly (keyof EngineFailoverOptions)[] = ['planned', 'loseLastMs'],
+): Required<EngineFailoverOptions> {
+  const { loseLastMs = 0, ...others } = pickKnownOptions(options, names, ownerName);
+  return { ...readFailoverOptions(others.planned ? { ...others, loseLastMs } : others), loseLastMs };
 }
 
 /**

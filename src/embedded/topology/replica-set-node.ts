@@ -129,14 +129,14 @@ export class ReplicaSetNode implements WatchedServer {
   lead(loseLastMs = 0): void {
     this.#replication.promote({ loseLastMs });
     this.engine.core.config.replicaof = '';
-    this.#disconnectClients();
+    this.disconnectClients();
   }
 
   /** Makes the server a replica of the given address and disconnects its clients. The sentinels call this. */
   follow({ host, port }: ServerAddress): void {
     this.engine.core.config.replicaof = `${host} ${port}`;
     this.updateLink();
-    this.#disconnectClients();
+    this.disconnectClients();
   }
 
   /**
@@ -178,7 +178,8 @@ export class ReplicaSetNode implements WatchedServer {
     }
   }
 
-  #disconnectClients(): void {
+  /** @internal */
+  disconnectClients(): void {
     if (this.#keepsClients) return;
     for (const session of [...this.engine.core.clients.sessions.values()])
       if (!session.isReplica) session.peer.close({ flush: true });

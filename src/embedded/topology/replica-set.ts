@@ -66,16 +66,26 @@ export class ReplicaSet {
   readonly #settings: MonitorSettings;
   readonly #password: string;
   #timer: Timer | undefined;
+  /** Shared with the sentinels, which leave these servers alone. */
+  readonly #overlappingMasters: Set<ReplicaSetNode>;
+  /** The timer that ends the last failover's `overlapMs`. */
+  #overlapTimer: Timer | undefined;
   /** The restarts that `clearFaults` has begun, and can't wait for. */
   #sentinelRestarts: Promise<unknown> | undefined;
 
   private constructor(
     resolved: ResolvedReplicaSetOptions,
-    parts: { nodes: readonly ReplicaSetNode[]; sentinels: readonly SentinelNode[]; network: Network },
+    parts: {
+      nodes: readonly ReplicaSetNode[];
+      sentinels: readonly SentinelNode[];
+      network: Network;
+      overlappingMasters: Set<ReplicaSetNode>;
+    },
   ) {
     this.nodes = parts.nodes;
     this.sentinels = parts.sentinels;
     this.#network = parts.network;
+    this.#overlappingMasters = parts.overlappingMasters;
     this.#world = resolved.world;
     this.#settings = resolved.settings;
     this.#password = resolved.password;
@@ -102,6 +112,7 @@ export class ReplicaSet {
     const network = new Network();
     const nodes: ReplicaSetNode[] = [];
     const sentinels: SentinelNode[] = [];
+    const overlappingMasters = new Set<ReplicaSetNode>();
     const nodeAt = (address: Address): ReplicaSetNode | undefined =>
       nodes.find((node) => formatAddress(node) === formatAddress(address));
     const shared = { ...resolved, serverHost, network, nodeAt };
@@ -113,7 +124,13 @@ export class ReplicaSet {
       }
       const [master, ...replicas] = nodes as [ReplicaSetNode, ...ReplicaSetNode[]];
       for (const replica of replicas) replica.follow(master);
-      const parts: SharedMonitorState = { settings: resolved.settings, network, servers: nodes, sentinels };
+      const parts: SharedMonitorState = {
+        settings: resolved.settings,
+        network,
+        servers: nodes,
+        sentinels,
+        overlappingMasters,
+      };
       for (let index = 0; index < resolved.sentinels; index++) {
         const address = { host: resolved.host, port: portAfter(resolved.sentinelPort, index) };
         const sentinel = new SentinelNode(address, {
@@ -129,7 +146,7 @@ export class ReplicaSet {
       await stopAll(sentinels, nodes);
       throw error;
     }
-    return new ReplicaSet(resolved, { nodes, sentinels, network });
+    return new ReplicaSet(resolved, { nodes, sentinels, network, overlappingMasters });
   }
 
   /** The master name that clients pass to the sentinels. */
@@ -191,6 +208,9 @@ export class ReplicaSet {
    * The sentinels disconnect the old master's clients. With `planned`, those stay connected and get `READONLY`, as after
    * the `FAILOVER` command, and no write is lost.
    *
+   * With `overlapMs`, the old master keeps its clients for that long, or until the next call of this method. Unless the
+   * failover is `planned`, it also accepts their writes, which are lost. A real `SENTINEL FAILOVER` overlaps by about 10 s.
+   *
    * @returns The new master.
    * @throws Error if no sentinel is running, or no replica can be promoted.
    * @example
@@ -200,10 +220,17 @@ export class ReplicaSet {
    * await redis.get('k'); // null
    * ```
    */
-  failover(options: { readonly planned?: boolean; readonly loseLastMs?: number } = {}): ReplicaSetNode {
-    const { planned, loseLastMs } = readGroupFailoverOptions(options, 'replicaSet.failover');
+  failover(
+    options: { readonly planned?: boolean; readonly loseLastMs?: number; readonly overlapMs?: number } = {},
+  ): ReplicaSetNode {
+    const { planned, loseLastMs, overlapMs } = readGroupFailoverOptions(options, 'replicaSet.failover', [
+      'planned',
+      'loseLastMs',
+      'overlapMs',
+    ]);
     const running = this.sentinels.filter(({ isRunning }) => isRunning);
     if (running.length === 0) throw new Error('cannot fail over: no sentinel is running');
+    if (this.#endOverlap()) this.#tick();
     const { master, replicas } = this;
     if (planned) {
       const candidates = replicas.filter(({ isRunning }) => isRunning);
@@ -211,10 +238,26 @@ export class ReplicaSet {
       syncReplicas(master.engine, candidates);
     }
     const promote = () => running.some(({ monitor }) => monitor.failOver(loseLastMs));
-    if (!(planned ? master.keepClientsDuring(promote) : promote()))
+    if (!planned && overlapMs > 0) this.#overlappingMasters.add(master);
+    if (!(planned && overlapMs > 0 ? master.keepClientsDuring(promote) : promote())) {
+      this.#endOverlap();
       throw new Error('cannot fail over: no sentinel can reach an eligible replica');
+    }
+    if (overlapMs > 0 && Number.isFinite(overlapMs))
+      this.#overlapTimer = this.#world.setTimer(() => {
+        if (this.#endOverlap()) this.#tick();
+        else if (master.role === 'replica') master.disconnectClients();
+      }, overlapMs);
     this.#tick();
     return this.master;
+  }
+
+  /** Lets the sentinels demote the old master again. Returns whether they were leaving one alone. */
+  #endOverlap(): boolean {
+    const wasOverlapping = this.#overlappingMasters.size > 0;
+    this.#overlapTimer?.cancel();
+    this.#overlappingMasters.clear();
+    return wasOverlapping;
   }
 
   /**
@@ -251,6 +294,7 @@ export class ReplicaSet {
   /** Ends every fault at once, for `servers.reset()`. Killed servers return without their data. @internal */
   clearFaults(): void {
     if (this.#timer === undefined) return;
+    this.#endOverlap();
     this.#network.heal();
     for (const node of this.nodes) {
       node.lag(0);
@@ -269,6 +313,7 @@ export class ReplicaSet {
   async close(): Promise<void> {
     this.#timer?.cancel();
     this.#timer = undefined;
+    this.#endOverlap();
     if (this.#sentinelRestarts !== undefined) await Promise.allSettled([this.#sentinelRestarts]);
     await stopAll(this.sentinels, this.nodes);
   }

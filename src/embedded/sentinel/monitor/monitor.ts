@@ -31,6 +31,8 @@ export interface SharedMonitorState {
   readonly servers: readonly WatchedServer[];
   /** All sentinels of the group, including this one. */
   readonly sentinels: readonly Peer[];
+  /** The replaced masters that no sentinel turns into a replica yet, because their `overlapMs` hasn't passed. */
+  readonly overlappingMasters?: ReadonlySet<WatchedServer>;
 }
 
 /** A sentinel as the others see it. */
@@ -259,7 +261,7 @@ export class Monitor {
     this.#publish('+selected-slave', this.#formatEndpoint(next));
     next.lead(loseLastMs);
     this.#publish('+promoted-slave', this.#formatEndpoint(next));
-    for (const server of this.#reachableServers()) if (server !== next) server.follow(next);
+    for (const server of this.#configurableServers()) if (server !== next) server.follow(next);
     this.#publish('+failover-end', this.#formatEndpoint(this.master));
     this.#adoptConfig({ master: next, epoch: this.epoch });
     this.#exchangeConfig();
@@ -281,8 +283,8 @@ export class Monitor {
   #reconfigureStaleServers(): void {
     const { master } = this;
     if (this.isDown(master) || master.role !== 'master' || master.hello !== this.config) return;
-    for (const replica of this.#reachableReplicas()) {
-      if (replica.role === 'replica' && replica.master === master) continue;
+    for (const replica of this.#configurableServers()) {
+      if (replica === master || (replica.role === 'replica' && replica.master === master)) continue;
       const isAstray = replica.role === 'master';
       replica.follow(master);
       this.#publish(isAstray ? '+convert-to-slave' : '+fix-slave-config', this.#formatEndpoint(replica));
@@ -293,6 +295,10 @@ export class Monitor {
     return this.sharedState.servers.filter((server) =>
       this.sharedState.network.canReach(this.#ownEndpoint, server),
     );
+  }
+
+  #configurableServers(): readonly WatchedServer[] {
+    return this.#reachableServers().filter((server) => !this.sharedState.overlappingMasters?.has(server));
   }
 
   #reachableReplicas(): readonly WatchedServer[] {

@@ -1,7 +1,7 @@
 /** The nodes of a Cluster and a ReplicaSet restart as a plain engine does. table.test.ts covers their clients. */
 import { Redis } from 'ioredis';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { Cluster, manualClock, type ReplicaSet } from '../../../../src/index.ts';
+import { Cluster, manualClock, ReplicaSet } from '../../../../src/index.ts';
 import { Redlock } from '../../../../src/redlock.ts';
 import { captureWarnings } from '../../../support/warnings.ts';
 import { GROUPS } from './targets.ts';
@@ -69,9 +69,9 @@ describe.each(GROUPS)('a node of a $name', ({ start }) => {
     node.engine.call('SET', 'key', 'value');
     await node.restart({ memory: 'lost', title: 'empty' } as never);
     expect(node.engine.call('DBSIZE')).toBe(0);
-    await failOver(group, { planned: true, overlapMs: 5 });
+    await failOver(group, { planned: true, delayMs: 5 });
     expect(node.role).toBe('replica');
-    expect(warnings).toEqual([expect.stringContaining("'title'"), expect.stringContaining("'overlapMs'")]);
+    expect(warnings).toEqual([expect.stringContaining("'title'"), expect.stringContaining("'delayMs'")]);
   });
 
   it('restarts with a warning after its group was closed', async () => {
@@ -109,5 +109,62 @@ describe.each(GROUPS)('a node of a $name', ({ start }) => {
     await expect(node.restart({ memory: 'gone' } as never)).rejects.toThrow('memory must be');
     await expect(node.engine.failover()).rejects.toThrow('call failover() on its Cluster or ReplicaSet');
     expect([node.isRunning, node.role]).toEqual([true, 'master']);
+  });
+});
+
+it('a Cluster warns that it has no overlapMs', async () => {
+  const [{ group }, warnings] = [await GROUPS[0].start(), captureWarnings('TIDELOCK_MISSED_FAULT')];
+  await failOver(group, { overlapMs: 5 });
+  expect(warnings).toEqual([expect.stringContaining("'overlapMs'")]);
+});
+
+describe('a failover of a ReplicaSet with overlapMs', () => {
+  async function start() {
+    const group = await ReplicaSet.start({ replicas: 2, clock: 'manual' });
+    const old = group.master;
+    const redis = new Redis({ ...old.engine.ioredis(), retryStrategy: () => null });
+    onTestFinished(() => group.close());
+    await redis.set('order', 'new');
+    const listValues = () => group.nodes.map(({ engine }) => engine.call('GET', 'order'));
+    return { group, old, redis, listValues };
+  }
+
+  it('lets the old master accept writes for that long, and then loses them', async () => {
+    const { group, old, redis, listValues } = await start();
+    expect(group.failover({ overlapMs: 10_000 })).not.toBe(old);
+    group.advance(9_999);
+    expect(await redis.set('order', 'paid')).toBe('OK');
+    expect(listValues()).toEqual(['paid', 'new', 'new']);
+    group.advance(1);
+    await expect(redis.ping()).rejects.toThrow('Connection is closed');
+    expect([old.master, listValues()]).toEqual([group.master, ['new', 'new', 'new']]);
+  });
+
+  it('rejects writes for that long if it is planned', async () => {
+    const { group, redis } = await start();
+    group.failover({ planned: true, overlapMs: 10_000 });
+    group.advance(9_999);
+    await expect(redis.set('order', 'paid')).rejects.toThrow('READONLY');
+    group.advance(1);
+    await expect(redis.ping()).rejects.toThrow('Connection is closed');
+  });
+
+  it.each(['failover', 'clearFaults'] as const)('ends early at %s()', async (method) => {
+    const { group, redis, listValues } = await start();
+    group.failover({ overlapMs: Number.POSITIVE_INFINITY });
+    await redis.set('order', 'paid');
+    group[method]();
+    expect(group.nodes.filter(({ role }) => role === 'master')).toEqual([group.master]);
+    expect(listValues()).toEqual(['new', 'new', 'new']);
+  });
+
+  it('leaves no overlap behind if it is invalid or impossible', async () => {
+    const { group, old } = await start();
+    expect(() => group.failover({ overlapMs: -1 })).toThrow('overlapMs must be a non-negative number');
+    for (const replica of group.replicas) replica.engine.call('CONFIG', 'SET', 'replica-priority', 0);
+    expect(() => group.failover({ overlapMs: 10_000 })).toThrow('eligible replica');
+    for (const replica of group.replicas) replica.engine.call('CONFIG', 'SET', 'replica-priority', 1);
+    group.sentinels[0]!.monitor.failOver();
+    expect(old.role).toBe('replica');
   });
 });
