@@ -6,7 +6,7 @@ import type { CommandsByName } from '../core/command/command-table.ts';
 import type { Core } from '../core/core.ts';
 import type { NameTable } from '../wire/name-table.ts';
 import { getNameTable } from './command-names.ts';
-import { Connection, type ConnectionAddresses, type Transport } from './connection.ts';
+import { Connection, type ConnectionAddresses, TOO_MANY_CLIENTS, type Transport } from './connection.ts';
 import type { Flushable } from './group-commit.ts';
 import { isDeniedByProtectedMode, PROTECTED_MODE_MESSAGE } from './protected-mode.ts';
 import { attachSharedReadBuffer } from './read-buffer.ts';
@@ -16,7 +16,6 @@ import { ReplyFlushQueue } from './reply-flush-queue.ts';
  * All sockets of a server share one buffer for reading, because input is always processed within the read callback.
  */
 const READ_BUFFER_BYTES = 64 * 1024;
-const TOO_MANY_CLIENTS = '-ERR max number of clients reached\r\n';
 
 export class ConnectionAcceptor {
   #core: Core;
@@ -84,7 +83,7 @@ export class ConnectionAcceptor {
 
   #checkAdmission({ remoteAddress }: Socket, path: string | undefined): string | undefined {
     const { config, clients } = this.#core;
-    if (clients.sessions.size + clients.httpConnectionCount >= config.maxclients) return TOO_MANY_CLIENTS;
+    if (clients.isFull) return TOO_MANY_CLIENTS;
     return path === undefined && isDeniedByProtectedMode(config, remoteAddress)
       ? PROTECTED_MODE_MESSAGE
       : undefined;
@@ -183,5 +182,12 @@ class SocketTransport implements Transport {
 
   destroy(): void {
     this.#socket.destroy();
+  }
+
+  /** Node can only reset a plain TCP socket, so the clients of TLS and Unix sockets see an ordinary close. */
+  reset(): void {
+    const socket = this.#socket;
+    if (!socket.writable || socket.remotePort === undefined || 'encrypted' in socket) socket.destroy();
+    else socket.resetAndDestroy();
   }
 }

@@ -34,6 +34,9 @@ const MAX_UNREAD_OUTPUT_BYTES = 256 * 1024 * 1024;
  */
 const MAX_WAITING_INPUT_BYTES = 1024 * 1024;
 
+/** The reply to a client that connects when `maxclients` is reached. The server then closes the connection. */
+export const TOO_MANY_CLIENTS = '-ERR max number of clients reached\r\n';
+
 /** The interface that a Connection needs from a socket or its in-process replacement. */
 export interface Transport {
   /** Calls the connection's `flush`, either immediately or at the end of this event loop turn. */
@@ -51,6 +54,8 @@ export interface Transport {
   end(): void;
   /** Closes at once. */
   destroy(): void;
+  /** Closes at once, so that the client gets ECONNRESET. Without this method, `destroy` is used. */
+  reset?(): void;
   readonly addr: string;
   readonly laddr: string;
   readonly fd: number;
@@ -84,6 +89,8 @@ export class Connection implements Peer {
   #closed = false;
   /** Whether the connection breaks instead of sending the replies that it has buffered. */
   #losesReplies = false;
+  /** Whether input has arrived during a stall that hasn't ended. */
+  #hasUnreadInput = false;
   /** Whether the client has closed its sending side. */
   #hasInputEnded = false;
   readonly #prefetcher = new Prefetcher();
@@ -138,7 +145,11 @@ export class Connection implements Peer {
   }
 
   #receiveAfterStall(input: Buffer): void {
-    this.#core.stall.run(() => this.receive(input, 0, input.length));
+    this.#hasUnreadInput = true;
+    this.#core.stall.run(() => {
+      this.#hasUnreadInput = false;
+      this.receive(input, 0, input.length);
+    });
   }
 
   /** Returns whether the server is stalled, in which case `method` is called when it resumes. */
@@ -268,7 +279,10 @@ export class Connection implements Peer {
   close({ flush }: { flush: boolean }): void {
     if (!flush) {
       this.#closeSession();
-      this.#transport.destroy();
+      // A kernel resets a connection that is closed with unread input (RFC 2525, section 2.17).
+      const isAbrupt = this.#losesReplies || this.#hasUnreadInput;
+      if (isAbrupt && this.#transport.reset !== undefined) this.#transport.reset();
+      else this.#transport.destroy();
       return;
     }
     if (this.#closed) return;

@@ -49,11 +49,11 @@ export class InProcessSocket extends Duplex {
   /** Returns a socket that fails to connect, by default with ECONNREFUSED. */
   static refuse(address: RefusedAddress, signal?: AbortSignal, code?: ConnectErrorCode): InProcessSocket {
     const socket = new InProcessSocket(() => undefined, signal);
-    realSetImmediate(() => socket.onConnectError(connectionRefusedError(address, code)));
+    realSetImmediate(() => socket.onError(connectionRefusedError(address, code)));
     return socket;
   }
 
-  /** Returns a socket that keeps connecting, until its client gives up or you call `onConnectError`. */
+  /** Returns a socket that keeps connecting, until its client gives up or you call `onError`. */
   static hang(signal?: AbortSignal): InProcessSocket {
     const socket = new InProcessSocket(() => undefined, signal);
     socket.#isHanging = true;
@@ -77,7 +77,7 @@ export class InProcessSocket extends Duplex {
     this.emit('ready');
   }
 
-  onConnectError(error: Error): void {
+  onError(error: Error): void {
     // A client that has given up meanwhile doesn't expect an error.
     this.destroy(this.writableEnded ? undefined : error);
   }

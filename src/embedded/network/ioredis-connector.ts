@@ -14,10 +14,10 @@ import type { CommandsByName } from '../core/command/command-table.ts';
 import type { Core } from '../core/core.ts';
 import type { NameTable } from '../wire/name-table.ts';
 import { getNameTable } from './command-names.ts';
-import { Connection, type ConnectionAddresses } from './connection.ts';
+import { Connection, type ConnectionAddresses, TOO_MANY_CLIENTS } from './connection.ts';
 import { InProcessSocket, type SocketPeer } from './in-process-socket.ts';
 import { OrderedWriteQueue } from './ordered-write-queue.ts';
-import type { RefusedAddress } from './refused-connection.ts';
+import { connectionResetError, type RefusedAddress } from './refused-connection.ts';
 import { type Runnable, TurnQueue } from './turn-queue.ts';
 
 const queuesByCore: WeakMap<Core, { readonly turns: TurnQueue; readonly writes: OrderedWriteQueue }> =
@@ -136,7 +136,32 @@ export function openInProcessSocket(
   names: NameTable<Command>,
   settings: StreamSettings = {},
 ): InProcessSocket {
-  return new InProcessSocket((socket) => new ServerEnd(socket, core, names, settings), settings.signal);
+  const open = (socket: InProcessSocket): SocketPeer =>
+    core.clients.isFull ? turnAway(socket, core, settings) : new ServerEnd(socket, core, names, settings);
+  return new InProcessSocket(open, settings.signal);
+}
+
+function takeAddresses({ nextAddresses }: StreamSettings): ConnectionAddresses {
+  return nextAddresses?.() ?? { addr: 'in-process', laddr: 'in-process' };
+}
+
+/** Lets a client connect to a server that has reached `maxclients`, which replies with an error and closes. */
+function turnAway(socket: InProcessSocket, core: Core, settings: StreamSettings): SocketPeer {
+  const close = () => realSetImmediate(() => socket.onEnd());
+  const refuse = (): void => {
+    core.stats.rejectedConnections++;
+    socket.onData(Buffer.from(TOO_MANY_CLIENTS));
+    close();
+  };
+  realSetImmediate(() => {
+    if (socket.destroyed) return;
+    socket.onConnect();
+    // node-redis writes its first commands in the next turn, and can't handle a reply before that.
+    realSetImmediate(() => realSetImmediate(() => core.stall.run(refuse, close)));
+  });
+  const ignore = (): void => {};
+  const addresses = takeAddresses(settings);
+  return { addresses, receivedBytes: 0, write: ignore, end: ignore, setReferenced: ignore };
 }
 
 /**
@@ -158,6 +183,7 @@ class ServerEnd implements SocketPeer, Runnable {
   readonly #imitatesLoopback: boolean;
   #mayKeepProcessAlive: boolean;
   #ending = false;
+  #isReset = false;
   #isClosed = false;
   #isInHandshake = false;
   #handshakeReplyCount = 0;
@@ -168,7 +194,7 @@ class ServerEnd implements SocketPeer, Runnable {
     this.#mayKeepProcessAlive = keepsAlive;
     this.#imitatesLoopback = imitatesLoopback;
     this.#core = core;
-    this.addresses = settings.nextAddresses?.() ?? { addr: 'in-process', laddr: 'in-process' };
+    this.addresses = takeAddresses(settings);
     const shared = queuesByCore.get(core) ?? { turns: new TurnQueue(), writes: new OrderedWriteQueue() };
     queuesByCore.set(core, shared);
     this.#queue = shared.turns;
@@ -182,6 +208,10 @@ class ServerEnd implements SocketPeer, Runnable {
       resume: () => {},
       end: () => this.#endSoon(),
       destroy: () => this.#endSoon(),
+      reset: () => {
+        this.#isReset ||= !this.#ending;
+        this.#endSoon();
+      },
       addr: this.addresses.addr,
       laddr: this.addresses.laddr,
       fd: -1,
@@ -282,6 +312,7 @@ class ServerEnd implements SocketPeer, Runnable {
     this.#isClosed = true;
     this.#keepAlive.dispose();
     this.#connection.onDisconnect();
-    this.#socket.onEnd();
+    if (this.#isReset) this.#socket.onError(connectionResetError());
+    else this.#socket.onEnd();
   }
 }

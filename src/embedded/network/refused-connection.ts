@@ -1,4 +1,4 @@
-/** Builds the errors that a real socket would get when it can't connect, for in-process connections. */
+/** Builds the errors that a real socket would get when it can't connect or is reset, for in-process connections. */
 import { constants } from 'node:os';
 
 /** libuv's own numbers, which Node reports for DNS errors, and for all errors on Windows. */
@@ -18,6 +18,13 @@ export interface RefusedAddress {
   readonly host?: string | undefined;
   readonly port?: number | string | undefined;
   readonly path?: string | undefined;
+}
+
+const LIBUV_ECONNRESET = -4077;
+
+export function connectionResetError(): Error {
+  const errno = process.platform === 'win32' ? LIBUV_ECONNRESET : -constants.errno.ECONNRESET;
+  return Object.assign(new Error('read ECONNRESET'), { errno, code: 'ECONNRESET', syscall: 'read' });
 }
 
 /** Builds the error that node:net emits, which names the resolved address rather than `localhost`. */

@@ -31,8 +31,8 @@ export async function listenHttp(core: Core, options: ListenOptions): Promise<Se
   const sockets = new Set<Socket>();
   let keepsProcess = true;
   const accept = (socket: Socket): void => {
-    const { clients, config, stats } = site.core;
-    if (clients.sessions.size + clients.httpConnectionCount >= config.maxclients) {
+    const { clients, stats } = site.core;
+    if (clients.isFull) {
       stats.rejectedConnections++;
       socket.destroy();
       return;

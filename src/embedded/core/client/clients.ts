@@ -22,7 +22,7 @@ export interface Pause extends PauseRequest {
 /** The parts of the engine that Clients depends on. */
 export interface ClientsHost {
   readonly world: World;
-  readonly config: Pick<Config, 'timeout'>;
+  readonly config: Pick<Config, 'timeout' | 'maxclients'>;
   readonly keyspace: { readonly databases: readonly Database[] };
   readonly users: { readonly default: User };
   readonly stats: { connectionsReceived: number };
@@ -54,6 +54,11 @@ export class Clients {
     const master = this.#host.replication.ifCreated?.masterSession;
     const clients = [...this.sessions.values()];
     return master === undefined ? clients : [...clients, master].sort((a, b) => a.id - b.id);
+  }
+
+  /** Whether `maxclients` leaves no room for another connection. */
+  get isFull(): boolean {
+    return this.sessions.size + this.httpConnectionCount >= this.#host.config.maxclients;
   }
 
   newId(): number {
@@ -139,7 +144,7 @@ export class Clients {
   closeIdle(): void {
     const { config, world } = this.#host;
     if (config.timeout === 0) return;
-    const silentSinceMs = world.nowMs() - config.timeout * 1000;
+    const silentSinceMs = world.nowMs() - maxIdleMs(config);
     for (const session of [...this.sessions.values()])
       if (session.lastActiveAtMs < silentSinceMs && mayTimeOut(session)) session.peer.close({ flush: false });
   }
@@ -152,8 +157,13 @@ export class Clients {
     for (const session of this.sessions.values())
       if (mayTimeOut(session) && (firstMs === undefined || session.lastActiveAtMs < firstMs))
         firstMs = session.lastActiveAtMs;
-    return firstMs === undefined ? undefined : firstMs + config.timeout * 1000;
+    return firstMs === undefined ? undefined : firstMs + maxIdleMs(config);
   }
+}
+
+/** Like redis-server, this compares whole seconds: `lastActiveAtMs` is rounded down, and so the present must be too. */
+function maxIdleMs({ timeout }: ClientsHost['config']): number {
+  return timeout * 1000 + 999;
 }
 
 /** Blocked clients, subscribers, monitors and replicas are exempt from the idle timeout. */

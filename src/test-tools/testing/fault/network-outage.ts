@@ -55,6 +55,6 @@ export class NetworkOutage {
 
   end(): void {
     for (const [socket, options] of this.#hangingSockets)
-      socket.onConnectError(connectionRefusedError(options, 'ETIMEDOUT'));
+      socket.onError(connectionRefusedError(options, 'ETIMEDOUT'));
   }
 }

@@ -93,3 +93,17 @@ it('a stalled server closes no idle connection and expires no key until it resum
   await time.advanceAsync(0);
   expect(events).toEqual(['DEL', 'close']);
 });
+
+it('timeout counts whole seconds, so it spares a client that is idle across the end of a second', async () => {
+  const { time, redis } = await connect();
+  await redis.config('SET', 'timeout', 1);
+  let closeCount = 0;
+  redis.on('close', () => closeCount++);
+  for (const idleMs of [300, 300, 300, 300, 700, 900, 900]) {
+    await time.advanceAsync(idleMs);
+    await redis.ping();
+  }
+  expect(closeCount).toBe(0);
+  await time.advanceAsync(2_000);
+  expect(closeCount).toBe(1);
+});

@@ -195,7 +195,29 @@ for (const way of WAYS)
         },
       );
 
-    if (/^ioredis on/.test(way.name))
+    it('gets ECONNRESET if the server is killed before it has read a request', async () => {
+      const { server, send, errorCodes } = await way.start();
+      server.stall();
+      const reply = succeeds(send('PING'));
+      await staysPending(reply);
+      await server.kill();
+      expect(await reply).toBe(false);
+      expect(errorCodes).toContain('ECONNRESET');
+    });
+
+    it('gets no ECONNRESET if the server is killed after it has read every request', async () => {
+      const { server, send, errorCodes } = await way.start();
+      server.stall();
+      const reply = send('PING');
+      await staysPending(reply);
+      server.resume();
+      await reply;
+      await server.kill();
+      await until('a refusal', () => errorCodes?.includes('ECONNREFUSED') === true);
+      expect(errorCodes).not.toContain('ECONNRESET');
+    });
+
+    if (way.name.includes('ioredis'))
       it("isn't turned away by a full server until a stall ends", async () => {
         const { server, send, openSocket } = await way.start();
         await send('CONFIG', 'SET', 'maxclients', '1');
@@ -204,6 +226,7 @@ for (const way of WAYS)
         expect(await staysPending(refusal)).toBe(true);
         server.resume();
         expect(String(await refusal)).toContain('max number of clients');
+        expect(String(await send('INFO', 'stats'))).toContain('rejected_connections:1');
       });
 
     it('loses its blocked call, subscription and transaction in a restart', async () => {

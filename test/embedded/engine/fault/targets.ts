@@ -43,6 +43,8 @@ export interface Target {
   send(...request: string[]): Promise<unknown>;
   /** What to pass to a `Redlock`. */
   readonly lockClient: LockClient;
+  /** The codes of the client's `error` events so far, if the target has connections. */
+  readonly errorCodes?: readonly unknown[];
   /** Opens a socket without a client library, if the target has one. */
   readonly openSocket?: () => Promise<Duplex>;
   /** Opens another connection, if the target has connections. */
@@ -59,7 +61,7 @@ export interface Way {
   start(options?: { readonly hasNetworkFaults: boolean }): Promise<Target>;
 }
 
-type Client = Pick<Target, 'send' | 'lockClient' | 'openSocket'> & { destroy(): void };
+type Client = Pick<Target, 'send' | 'lockClient' | 'errorCodes' | 'openSocket'> & { destroy(): void };
 
 const IOREDIS_OPTIONS = {
   retryStrategy: () => 5,
@@ -71,11 +73,13 @@ const IOREDIS_OPTIONS = {
 };
 
 async function openIoredis(redis: Redis): Promise<Client> {
-  redis.on('error', () => {});
+  const errorCodes: unknown[] = [];
+  redis.on('error', ({ code }: NodeJS.ErrnoException) => errorCodes.push(code));
   await once(redis, 'ready');
   return {
     send: (name = '', ...args) => redis.call(name, ...args),
     lockClient: redis,
+    errorCodes,
     async openSocket() {
       const { connector } = redis.duplicate({ lazyConnect: true }) as unknown as {
         connector: { connect(): Promise<Duplex> };
@@ -91,10 +95,12 @@ async function openIoredis(redis: Redis): Promise<Client> {
 
 async function openNodeRedis(create: typeof createClient, url: string): Promise<Client> {
   const client = create({ url, disableOfflineQueue: true, socket: { reconnectStrategy: () => 5 } });
-  await client.on('error', () => {}).connect();
+  const errorCodes: unknown[] = [];
+  await client.on('error', ({ code }) => errorCodes.push(code)).connect();
   return {
     send: (...request) => client.sendCommand(request),
     lockClient: client,
+    errorCodes,
     destroy: () => void (client.isOpen && client.destroy()),
   };
 }
