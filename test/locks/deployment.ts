@@ -8,7 +8,7 @@
  * This file and those two tests use only the public API, so you can copy them into your own project.
  */
 import assert from 'node:assert';
-import { Engine, type EngineConnection, type ManualClock, manualClock } from 'tidelock';
+import { Engine, type EngineConnection, type ManualClock, manualClock, type Snapshot } from 'tidelock';
 import {
   type Lock,
   LockLost,
@@ -19,6 +19,10 @@ import {
 } from 'tidelock/redlock';
 
 const RESOURCE = 'orders';
+/** A realistic date, because fencing tokens continue from the clock after a data loss. */
+const START = new Date('2027-06-01');
+/** Clients 0 and 1 take turns. The rival tries to get the lock while one of them still relies on it. */
+const RIVAL = 2;
 
 /** The parameters for fast-check. `SEED` chooses other runs, and `SOAK=1` makes many more. */
 export function runParameters(numRuns: number): { seed: number; numRuns: number } {
@@ -35,10 +39,12 @@ export function findCounterexample(
   );
 }
 
-export interface ClientSetup {
+export interface MachineSetup {
   /** The speed of its clock, relative to true time. */
   readonly rate?: number;
-  /** The time that replies and messages take to reach it. */
+  /** How far its wall clock is ahead at the start. */
+  readonly offsetMs?: number;
+  /** For a client, the time that replies and messages take to reach it. */
   readonly latencyMs?: number;
 }
 
@@ -52,28 +58,36 @@ export function step(description: string, run: Step['run']): Step {
   return { run, toString: () => description };
 }
 
+export const lastMoment = step('the rival tries in the last millisecond of the lock', async (deployment) => {
+  await deployment.pass((deployment.holder?.remainingMs ?? 0) - 1.5);
+  void deployment.rival.acquire({ ttlMs: 100, waitMs: 0 });
+});
+
 export class Deployment {
+  readonly time = manualClock({ startMs: START });
+  readonly options: RedlockOptions;
+  readonly serverClocks: readonly ManualClock[];
   readonly servers: readonly Engine[];
-  readonly clients: readonly Client[];
+  readonly clients: Client[];
+  /** Each server's data at the last `saveData`. */
+  snapshots: readonly Snapshot[] = [];
+  /** The longest TTL that a client has asked for. */
+  longestTtlMs = 0;
   /** Called after each grant that has passed the checks. */
   onGrant = () => {};
-  readonly #time = manualClock();
   #lastToken = 0;
   #stepCount = 0;
   #failure: unknown;
 
-  /** @param serverRates the speed of each server's clock, relative to true time */
-  constructor(serverRates: readonly number[], clients: readonly ClientSetup[], options: RedlockOptions = {}) {
-    this.servers = serverRates.map((rate) => new Engine({ clock: this.#time.withRate(rate), replica: true }));
-    const observer: Observer = {
-      onGrant: (client, lock) => this.#checkGrant(client, lock),
-      onError: (error) => {
-        if (!(error instanceof LockUnavailable || error instanceof LockLost)) this.#failure ??= error;
-      },
-    };
-    this.clients = clients.map(
-      (setup) => new Client(this.#time, this.servers, { ...setup, options, observer }),
-    );
+  constructor(servers: readonly MachineSetup[], clients: readonly MachineSetup[], options: RedlockOptions) {
+    this.options = options;
+    this.serverClocks = servers.map((setup) => this.createClock(setup));
+    this.servers = this.serverClocks.map((clock) => new Engine({ clock, replica: true }));
+    this.clients = clients.map((setup) => new Client(this, setup));
+  }
+
+  get rival(): Client {
+    return this.clients[RIVAL]!;
   }
 
   get holder(): Client | undefined {
@@ -84,7 +98,7 @@ export class Deployment {
   async run(steps: readonly Step[]): Promise<void> {
     this.#stepCount = steps.length;
     for (const client of this.clients) await this.expectGrant(client, 2_000);
-    this.syncReplicas();
+    this.saveData();
     for (const each of steps) {
       await each.run(this);
       await this.pass(0);
@@ -93,61 +107,85 @@ export class Deployment {
 
   /** Lets true time pass. @throws AssertionError if a grant was unsafe */
   async pass(ms: number): Promise<void> {
-    await this.#time.advanceAsync(Math.max(ms, 0));
+    await this.time.advanceAsync(Math.max(ms, 0));
     if (this.#failure !== undefined)
       throw Object.assign(this.#failure as Error, { stepCount: this.#stepCount });
   }
 
-  /** Saves the writes so far from being lost in a failover. */
-  syncReplicas(): void {
-    for (const server of this.servers) server.call('WAIT', 1, 0);
+  createClock({ rate = 1, offsetMs = 0 }: MachineSetup): ManualClock {
+    const clock = this.time.withRate(rate);
+    clock.stepWallClock(offsetMs);
+    return clock;
+  }
+
+  /** Saves the writes so far from being lost in a failover, or in a restart from a snapshot. */
+  saveData(): void {
+    for (const server of this.servers) if (server.isRunning) server.call('WAIT', 1, 0);
+    this.snapshots = this.servers.map((server) => server.snapshot());
+  }
+
+  /** Silently drops the traffic between these clients and servers, until the client's `rejoin`. */
+  cutOff(clients: readonly Client[], servers: readonly number[] = [...this.servers.keys()]): void {
+    for (const index of servers) {
+      for (const client of clients) client.cutLinks.add(index);
+      this.servers[index]!.silenceConnections();
+      for (const other of this.clients) if (!other.cutLinks.has(index)) other.connections[index]!.reconnect();
+    }
+  }
+
+  /** Replaces the rival with a new process, which remembers nothing about the servers. */
+  async replaceRival(): Promise<void> {
+    this.rival.release();
+    await this.pass(0);
+    this.cutOff([this.rival]);
+    this.clients[RIVAL] = new Client(this, {});
   }
 
   /** Liveness: the client gets the lock within this time. It then releases it. */
   async expectGrant(client: Client, withinMs: number): Promise<void> {
-    const finished = Promise.race([client.acquire({ waitMs: 2 * withinMs }), this.#time.sleep(withinMs)]);
-    await this.#time.advanceUntil(finished);
+    const finished = Promise.race([client.acquire({ waitMs: 2 * withinMs }), this.time.sleep(withinMs)]);
+    await this.time.advanceUntil(finished);
     await this.pass(0);
     assert(client.isHolding, `no grant within ${withinMs} ms`);
     client.release();
     await this.pass(client.latencyMs);
   }
 
-  #checkGrant(client: Client, { token }: Lock): void {
+  checkGrant(client: Client, { token }: Lock): void {
     const holders = this.clients.filter((other) => other === client || other.isHolding);
     assert(holders.length === 1, 'two clients hold the lock');
     assert(token > this.#lastToken, 'a fencing token does not increase');
     this.#lastToken = token;
     this.onGrant();
   }
-}
 
-interface Observer {
-  onGrant(client: Client, lock: Lock): void;
-  onError(error: unknown): void;
+  /** Records an error that the locks shouldn't throw, for `pass` to report. */
+  readonly onError = (error: unknown): void => {
+    if (!(error instanceof LockUnavailable || error instanceof LockLost)) this.#failure ??= error;
+  };
 }
 
 /** A process with one `Redlock`. Its calls run in the background, and it makes one `acquire` call at a time. */
 export class Client {
   readonly latencyMs: number;
+  readonly clock: ManualClock;
+  readonly connections: readonly EngineConnection[];
+  /** The servers from which it is cut off. */
+  readonly cutLinks = new Set<number>();
   readonly #rate: number;
-  readonly #connections: readonly EngineConnection[];
   readonly #locks: Redlock;
-  readonly #observer: Observer;
+  readonly #deployment: Deployment;
   #lock: Lock | undefined;
   #waiting: AbortController | undefined;
 
-  constructor(
-    time: ManualClock,
-    servers: readonly Engine[],
-    setup: ClientSetup & { readonly options: RedlockOptions; readonly observer: Observer },
-  ) {
-    const { rate = 1, latencyMs = 0, options, observer } = setup;
+  constructor(deployment: Deployment, setup: MachineSetup) {
+    const { rate = 1, latencyMs = 0 } = setup;
     this.latencyMs = latencyMs;
+    this.clock = deployment.createClock(setup);
+    this.connections = deployment.servers.map((server) => server.connect({ latencyMs }));
     this.#rate = rate;
-    this.#observer = observer;
-    this.#connections = servers.map((server) => server.connect({ latencyMs }));
-    this.#locks = new Redlock(this.#connections, { ...options, clock: time.withRate(rate) });
+    this.#locks = new Redlock(this.connections, { ...deployment.options, clock: this.clock });
+    this.#deployment = deployment;
   }
 
   get isHolding(): boolean {
@@ -160,7 +198,7 @@ export class Client {
   }
 
   get usesOldMaster(): boolean {
-    return this.#connections.some(({ isOnOldMaster }) => isOnOldMaster);
+    return this.connections.some(({ isOnOldMaster }) => isOnOldMaster);
   }
 
   /**
@@ -170,28 +208,36 @@ export class Client {
   async acquire(options: Pick<LockOptions, 'ttlMs' | 'waitMs' | 'renew'>): Promise<void> {
     if (this.isHolding) return;
     this.release();
+    this.#deployment.longestTtlMs = Math.max(this.#deployment.longestTtlMs, options.ttlMs ?? 0);
     const { signal } = (this.#waiting = new AbortController());
     try {
       this.#lock = await this.#locks.acquire(RESOURCE, { ...options, signal });
-      this.#observer.onGrant(this, this.#lock);
+      this.#deployment.checkGrant(this, this.#lock);
     } catch (error) {
-      if (error !== signal.reason) this.#observer.onError(error);
+      if (error !== signal.reason) this.#deployment.onError(error);
     }
   }
 
-  extend(): void {
-    this.#lock?.extend().catch(this.#observer.onError);
+  extend(ttlMs: number): void {
+    this.#lock?.extend({ ttlMs }).catch(this.#deployment.onError);
   }
 
   /** Releases the lock, or stops waiting for it. */
   release(): void {
     this.#waiting?.abort();
-    this.#lock?.release().catch(this.#observer.onError);
+    this.#lock?.release().catch(this.#deployment.onError);
     this.#lock = undefined;
   }
 
-  /** Moves to the current masters. */
+  /** Moves to the current masters, as far as it can reach them. */
   reconnect(): void {
-    for (const connection of this.#connections) if (connection.isOnOldMaster) connection.reconnect();
+    for (const [index, connection] of this.connections.entries())
+      if (connection.isOnOldMaster && !this.cutLinks.has(index)) connection.reconnect();
+  }
+
+  /** Ends `cutOff`. */
+  rejoin(): void {
+    for (const index of this.cutLinks) this.connections[index]!.reconnect();
+    this.cutLinks.clear();
   }
 }

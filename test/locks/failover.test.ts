@@ -1,22 +1,34 @@
 /**
- * Property: when masters fail over to replicas that have missed any number of writes, or swap roles with them as
- * planned, the lock never has two holders, its fencing tokens increase, and it is granted again once the grace
- * period is over.
+ * Property: when masters fail over to replicas that have missed any number of writes, swap roles with them as planned, or
+ * restart without their latest data, the lock never has two holders, its fencing tokens increase, and it is granted again
+ * once the grace period is over.
  *
  * The danger is that the new master doesn't know of a lock, and that the old master goes on granting locks to clients
- * that are still connected to it. `Deployment` checks the two safety properties at every grant. They rely on two
- * assumptions of docs/locks/lock-safety.md: `old-master-stops` and `holders-stay`.
+ * that are still connected to it. `Deployment` checks the two safety properties at every grant. The runs go to the edge
+ * of the assumptions in docs/locks/lock-safety.md, which the comments name.
  */
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { Deployment, findCounterexample, runParameters, step } from './deployment.ts';
+import { Deployment, findCounterexample, lastMoment, runParameters, type Step, step } from './deployment.ts';
 
 /** `old-master-stops`: a replaced master closes its connections within 15 s. */
-const OLD_MASTER_MS = 14_900;
+const OLD_MASTER_MS = 15_000;
+/** `holders-return`: the holder of a lock that outlasts the grace period reaches the server within 5 s. */
+const RETURN_MS = 4_990;
+/** `clock-after-loss`: a server's successor is behind by less than the grace period. */
+const CLOCK_BEHIND_MS = 9_900;
+/** `clock-rate`: fast servers end a grace period early, and slow holders rely on their locks for longer. */
+const [FAST, SLOW] = [1.005, 0.995];
+const DEFAULT_TTL_MS = 10_000;
+/** Outlasts the default grace period, even after a failover. */
+const LONG_TTL_MS = 30_000;
+
+type LockKind = 'short' | 'long' | 'renewed';
+type Fault = { readonly overlapMs: number } | 'planned' | 'snapshot' | 'lost';
+
+const protectedTtlMs = ({ options }: Deployment) => options.maxTtlMs ?? DEFAULT_TTL_MS;
 /** The pause that the manual gives for a failover, and a second for the client to notice its end. */
-const PAUSE_MS = 25_000 + 1_000;
-/** Clients 0 and 1 stay with an old master. The rival moves at once, and waits for the lock on the new one. */
-const RIVAL = 2;
+const pauseMs = (deployment: Deployment) => OLD_MASTER_MS + protectedTtlMs(deployment) + 1_000;
 
 function reconnectAll({ clients }: Deployment): void {
   for (const each of clients) each.reconnect();
@@ -27,87 +39,172 @@ function followHolder(deployment: Deployment): void {
   if (deployment.holder?.usesOldMaster === false) reconnectAll(deployment);
 }
 
-function describeEnd(lastsMs: number | 'planned'): string {
-  return lastsMs === 'planned' ? 'become replicas' : `last ${lastsMs} ms`;
+async function releaseAll(deployment: Deployment): Promise<void> {
+  for (const each of deployment.clients) each.release();
+  await deployment.pass(0);
 }
 
-const client = fc.constantFrom(0, 1);
+function acquire(index: number, kind: LockKind) {
+  return step(`client ${index} acquires a ${kind} lock`, ({ clients, options }) => {
+    const ttlMs = options.maxTtlMs ?? (kind === 'long' ? LONG_TTL_MS : DEFAULT_TTL_MS);
+    void clients[index]?.acquire({ ttlMs, waitMs: 60_000, renew: kind === 'renewed' });
+  });
+}
 
-const calls = fc.oneof(
-  ...[false, true].map((renew) =>
+/** A holder that stays connected reclaims its lock, which would hide a grace period that is too short. */
+const cutOff = step('clients 0 and 1 are cut off for as long as they may be', (deployment) => {
+  const leftMs = deployment.holder?.remainingMs ?? 0;
+  const awayMs = leftMs > protectedTtlMs(deployment) ? RETURN_MS : leftMs;
+  const away = deployment.clients.slice(0, 2);
+  deployment.cutOff(away);
+  void deployment.time.sleep(awayMs).then(() => away.map((each) => each.rejoin()));
+});
+
+function fail(failed: readonly number[], fault: Fault) {
+  return step(`servers [${failed}] fail: ${JSON.stringify(fault)}`, async (deployment) => {
+    // There are only two machines, so the master before the old one is gone by now.
+    reconnectAll(deployment);
+    const replace = (index: number) => {
+      const server = deployment.servers[index]!;
+      if (fault === 'lost') return server.restart({ memory: 'lost' });
+      if (fault === 'snapshot') return server.restart({ memory: deployment.snapshots[index]! });
+      if (fault === 'planned') return server.failover({ planned: server.isRunning });
+      return server.failover({ loseLastMs: Number.POSITIVE_INFINITY, overlapMs: fault.overlapMs * FAST });
+    };
+    await Promise.all(failed.map(replace));
+    // Clients 0 and 1 stay with an old master. The rival moves at once, and waits for the lock on the new one.
+    const { rival } = deployment;
+    rival.release();
+    rival.reconnect();
+    void rival.acquire({ waitMs: 60_000 });
+  });
+}
+
+const pass = (ms: number) => step(`${ms} ms pass`, (deployment) => deployment.pass(ms));
+const release = step('everybody releases', releaseAll);
+const saveData = step('the replicas and snapshots catch up', (deployment) => deployment.saveData());
+const cutOffAll = step('everybody is cut off', (deployment) => deployment.cutOff(deployment.clients));
+const newRival = step('the rival is a new process', (deployment) => deployment.replaceRival());
+const setBack = step('the next servers are behind', ({ serverClocks }) => {
+  for (const clock of serverClocks) clock.stepWallClock(-CLOCK_BEHIND_MS);
+});
+const takeTurns = step('each client gets the lock', async (deployment) => {
+  await releaseAll(deployment);
+  // A lost release blocks others until its TTL has passed on a clock that may be behind.
+  const withinMs =
+    deployment.longestTtlMs === LONG_TTL_MS ? LONG_TTL_MS + CLOCK_BEHIND_MS + 1_000 : pauseMs(deployment);
+  for (const each of deployment.clients) await deployment.expectGrant(each, withinMs);
+});
+
+const client = fc.constantFrom(0, 1);
+const acquisition = (kind: LockKind) => client.map((index) => acquire(index, kind));
+const calls = fc.array(
+  fc.oneof(
+    acquisition('short'),
+    acquisition('long'),
+    acquisition('renewed'),
     client.map((index) =>
-      step(
-        `client ${index} acquires${renew ? ' and keeps renewing' : ''}`,
-        ({ clients }) => void clients[index]?.acquire({ waitMs: 60_000, renew }),
-      ),
+      step(`client ${index} moves to the new master`, (deployment) => {
+        deployment.clients[index]?.reconnect();
+        followHolder(deployment);
+      }),
+    ),
+    fc.integer({ min: 1, max: 12 }).map((s) => pass(1_000 * s)),
+    fc.constantFrom(
+      step('the holder releases', ({ holder }) => holder?.release()),
+      saveData,
     ),
   ),
-  client.map((index) =>
-    step(`client ${index} moves to the new master`, (deployment) => {
-      deployment.clients[index]?.reconnect();
-      followHolder(deployment);
-    }),
-  ),
-  fc.integer({ min: 1, max: 12 }).map((s) => step(`${s} s pass`, (deployment) => deployment.pass(1_000 * s))),
-  fc.constantFrom(
-    step('the holder releases', ({ holder }) => holder?.release()),
-    step('the replicas catch up', (deployment) => deployment.syncReplicas()),
-  ),
+  { maxLength: 4 },
 );
 
-/** @param oldMasterMs the longest time for which a replaced master serves its clients */
-function locksAreCorrect(servers: number, oldMasterMs: number) {
-  const indexes = Array.from({ length: servers }, (_, index) => index);
-  const failover = fc
-    .tuple(
-      fc.oneof({ weight: 2, arbitrary: fc.constant(indexes) }, fc.subarray(indexes, { minLength: 1 })),
-      fc.constantFrom(oldMasterMs, oldMasterMs, 3_000, 0, 'planned' as const),
-    )
-    .map(([failed, lastsMs]) =>
-      step(
-        `servers [${failed}] fail over, and the old masters ${describeEnd(lastsMs)}`,
-        async (deployment) => {
-          // There are only two machines, so the master before the old one is gone by now.
-          reconnectAll(deployment);
-          const fault =
-            lastsMs === 'planned'
-              ? { planned: true }
-              : { loseLastMs: Number.POSITIVE_INFINITY, overlapMs: lastsMs };
-          await Promise.all(failed.map((index) => deployment.servers[index]?.failover(fault)));
-          const rival = deployment.clients[RIVAL]!;
-          rival.release();
-          rival.reconnect();
-          void rival.acquire({ waitMs: 60_000 });
-        },
-      ),
+const just = (...steps: Step[]) => fc.constant(steps);
+const maybe = (optional: Step) => fc.constantFrom<Step[]>([], [optional]);
+const sequence = (...parts: fc.Arbitrary<Step | Step[]>[]) => fc.tuple(...parts).map((steps) => steps.flat());
+
+/**
+ * Random steps rarely reach the edge of an assumption, so all scenarios but the first lead there.
+ * @param oldMasterMs the longest time for which a replaced master serves its clients
+ */
+function scenarios(servers: number, oldMasterMs = OLD_MASTER_MS) {
+  const all = Array.from({ length: servers }, (_, index) => index);
+  const some = fc.oneof({ weight: 3, arbitrary: fc.constant(all) }, fc.subarray(all, { minLength: 1 }));
+  const failure = (...faults: Fault[]) =>
+    fc.tuple(some, fc.constantFrom(...faults)).map(([failed, fault]) => fail(failed, fault));
+  const [longest, abrupt] = [{ overlapMs: oldMasterMs }, { overlapMs: 0 }];
+  const anyFailure = failure(longest, longest, { overlapMs: 3_000 }, abrupt, 'planned', 'snapshot', 'lost');
+  const holderIsAway = (lock: fc.Arbitrary<Step>) =>
+    fc.oneof(
+      // `witnessed-loss`: only a client that knows the server can notice that it has lost everything.
+      sequence(lock, just(cutOff), maybe(setBack), failure('lost'), just(lastMoment)),
+      sequence(maybe(newRival), lock, just(cutOff), failure('snapshot', abrupt), just(lastMoment)),
     );
-  const someCalls = fc.array(calls, { maxLength: 5 });
-  const runs = fc
-    .tuple(someCalls, failover, someCalls, fc.array(failover, { maxLength: 1 }), someCalls)
-    .map((parts) => parts.flat());
-  return fc.asyncProperty(fc.noBias(runs), async (steps) => {
-    const deployment = new Deployment(new Array(servers).fill(1), [{}, {}, {}]);
+  return {
+    'any calls and failures': sequence(
+      calls,
+      anyFailure,
+      calls,
+      fc.array(anyFailure, { maxLength: 1 }),
+      calls,
+    ),
+    'the old master grants a lock at its last moment': sequence(
+      // After a restart without data, the replica has no lock data either.
+      fc.constantFrom([], [newRival], [fail(all, 'lost'), takeTurns]),
+      just(fail(all, longest), pass(oldMasterMs - 10)),
+      acquisition('short'),
+      just(cutOff, lastMoment),
+    ),
+    'a lock is lost as soon as it is granted': holderIsAway(acquisition('short')),
+    'a lock outlasts the grace period': holderIsAway(acquisition('long')),
+    'nobody notices a restart until the grace period is over': sequence(
+      failure(abrupt, 'lost'),
+      just(takeTurns, saveData, takeTurns, cutOffAll, fail(all, 'snapshot'), pass(60_000), newRival),
+      just(acquire(2, 'short'), pass(1_000)),
+    ),
+    // It continues with larger tokens than the others, which must not be lost with it.
+    'a server fails over, votes and stops': fc
+      .tuple(fc.constantFrom(...all), client)
+      .map(([server, index]) => [
+        fail([server], abrupt),
+        release,
+        step('the grace period passes', (deployment) => deployment.pass(pauseMs(deployment))),
+        acquire(index, 'short'),
+        release,
+        servers === 1
+          ? fail(all, 'lost')
+          : step(`server ${server} stops`, (each) => each.servers[server]?.kill()),
+      ]),
+  };
+}
+
+function locksAreCorrect(servers: number, scenario: fc.Arbitrary<Step[]>) {
+  const options = fc.constantFrom({}, {}, {}, { maxTtlMs: 20_000 });
+  return fc.asyncProperty(fc.noBias(options), fc.noBias(scenario), async (options, steps) => {
+    const machines = new Array(servers).fill({ rate: FAST });
+    const deployment = new Deployment(machines, [{ rate: SLOW }, { rate: SLOW }, {}], options);
     deployment.onGrant = () => followHolder(deployment);
     await deployment.run(steps);
+    for (const each of deployment.clients) each.rejoin();
     // An idle client stays on a demoted master, and must leave it by itself when it next wants the lock.
-    for (let ms = 0; ms <= oldMasterMs && deployment.clients.some((each) => each.usesOldMaster); ms += 100)
-      await deployment.pass(100);
-
-    // The failovers are over, and everybody is done with the lock.
-    for (const each of deployment.clients) each.release();
-    await deployment.expectGrant(deployment.clients[0]!, PAUSE_MS);
+    for (let ms = 0; ms <= OLD_MASTER_MS && deployment.clients.some((each) => each.usesOldMaster); ms += 500)
+      await deployment.pass(500);
+    await takeTurns.run(deployment);
   });
 }
 
 describe.each([1, 3])('with failovers, on %i server(s)', (servers) => {
-  const parameters = runParameters(25);
+  it.each(Object.entries(scenarios(servers)))(
+    'a lock has one holder, increasing tokens, and is granted again after the grace period: %s',
+    (name, scenario) =>
+      fc.assert(locksAreCorrect(servers, scenario), runParameters(name.startsWith('any') ? 12 : 6)),
+  );
 
-  it('a lock has one holder, increasing tokens, and is granted again after the grace period', () =>
-    fc.assert(locksAreCorrect(servers, OLD_MASTER_MS), parameters));
-
-  it('the property fails if an old master serves its clients for a minute', async () => {
+  it('the property fails if an old master serves its clients for a second too long', async () => {
+    const scenario = scenarios(servers, OLD_MASTER_MS + 1_000)[
+      'the old master grants a lock at its last moment'
+    ];
     const { message, stepCount } = await findCounterexample(
-      fc.assert(locksAreCorrect(servers, 60_000), parameters),
+      fc.assert(locksAreCorrect(servers, scenario), runParameters(6)),
     );
     expect(message).toBe('two clients hold the lock');
     expect(stepCount).toBeLessThanOrEqual(6);

@@ -11,6 +11,6 @@ it('the property tests of the locks pass when they are copied into a project', a
     copyFileSync(new URL(`../locks/${file}`, import.meta.url), join(directory, file));
   const args = ['run', '--root', directory, '--testTimeout', '120000'];
   expect(await run(directory, process.execPath, tool('vitest/vitest.mjs'), ...args)).toMatch(
-    /Tests +8 passed \(8\)/,
+    /Tests +18 passed \(18\)/,
   );
 });
