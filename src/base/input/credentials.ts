@@ -1,6 +1,11 @@
 /** Keeps passwords out of errors, which applications log and send to error trackers. */
 
-/** Whether a string is a URL, or the `user:password@host` part of one. */
+/** Whether a path is really a URL. A scheme of one letter is a drive on Windows. */
+export function isUrl(path: string): boolean {
+  return /^[a-z][a-z+]+:\/\//i.test(path);
+}
+
+/** Whether a string contains a URL, or the `user:password@host` part of one. */
 export function mayContainPassword(text: string): boolean {
   return text.includes('://') || /^[^:]*:.*@/s.test(text);
 }

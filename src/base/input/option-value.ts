@@ -2,7 +2,9 @@
  * Checks the values of options, with the same wording at every public entry. Each check returns its value. Nothing is
  * converted, so a string from the environment is an error that says that it is a string.
  */
+
 import { mayContainPassword } from './credentials.ts';
+import { warnOfIgnoredInput } from './warning.ts';
 
 /** Describes a wrong value in an error message. It leaves out the contents of URLs and objects, which may be secret. */
 export function describeValue(value: unknown): string {
@@ -24,6 +26,16 @@ export function describeWrongValue(name: string, expected: string, value: unknow
 export function checkBoolean(name: string, value: boolean): boolean {
   if (typeof value === 'boolean') return value;
   throw new TypeError(describeWrongValue(name, 'true or false', value));
+}
+
+/**
+ * Warns about each flag that isn't a boolean, such as the string 'false'. Use it in place of `checkBoolean` where an
+ * earlier release accepted any value.
+ */
+export function warnOfNonBooleans(flags: Readonly<Record<string, unknown>>): void {
+  for (const [name, value] of Object.entries(flags))
+    if (typeof (value ?? false) !== 'boolean')
+      warnOfIgnoredInput(describeWrongValue(name, 'true or false', value));
 }
 
 /** @throws TypeError */

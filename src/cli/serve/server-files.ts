@@ -100,14 +100,14 @@ export function defineUsers(core: Core, lines: readonly Directive[]): void {
 }
 
 /**
- * Finds the ACL rule that has a syntax error, if any, because Redis's message doesn't name it. Returns it as a message
- * prefix.
+ * Finds the ACL rule that has a syntax error, if any, because Redis's message doesn't name it. Returns its position as a
+ * message prefix. The rule itself is left out, because it is often a password without its `>`, or the rest of one.
  */
 function describeInvalidRule(user: User, rules: readonly ByteString[]): string {
-  const rule = rules.find((each) =>
+  const index = rules.findIndex((each) =>
     applyRules(user, [each], '').some((text) => text.includes(MESSAGE_BY_REASON.syntax)),
   );
-  return rule === undefined ? '' : `'${toText(rule)}': `;
+  return index < 0 ? '' : `rule ${index + 1} after the user's name: `;
 }
 
 function formatAclProblem(problem: string): string {

@@ -3,6 +3,7 @@
  * process stops, and then moves to the engine's master as soon as there is one. client/engine.ts turns it into an
  * instance for the locks, possibly in another copy of this package, so its members must keep their names.
  */
+import { checkDuration } from '../../base/input/option-value.ts';
 import { checkOptions, optionNames } from '../../base/option-name.ts';
 import {
   type CommandArgument,
@@ -11,7 +12,6 @@ import {
   toPlainText,
 } from '../../base/plain/plain-reply.ts';
 import type { Core } from '../core/core.ts';
-import { checkDuration } from './fault-option.ts';
 import type { ServerProcess } from './server-process.ts';
 import type { Supervisor } from './supervisor.ts';
 

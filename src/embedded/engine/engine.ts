@@ -36,7 +36,7 @@ import { createSocketlessOptions, listen, listenHttp, loadInto, restoreBackup } 
 import { setParameters } from './option/config-option.ts';
 import { advanceClock, checkEngineOptions, createWorld, type EngineOptions } from './option/engine-option.ts';
 import { readListenOptions } from './option/listen-option.ts';
-import { readOpenOptions, type StorageOptions } from './option/open-option.ts';
+import { readOpenOptions, type StorageOptions, withoutLoadOptions } from './option/open-option.ts';
 import type { CallReply, CommandName } from './reply-type.ts';
 import { parseScriptLimits, readScriptOptions, type ScriptOptions } from './script-options.ts';
 import { copyInto, coreOfSnapshot, restoreInto, type Snapshot, snapshotOf } from './snapshot.ts';
@@ -131,8 +131,7 @@ export class Engine {
    * ```
    */
   static async load(source: string | Uint8Array, options: EngineOptions & LoadOptions = {}): Promise<Engine> {
-    const { skipModules, checksum, onProgress, onLoaded, ...engineOptions } = options;
-    const engine = new Engine(engineOptions);
+    const engine = new Engine(withoutLoadOptions(options));
     try {
       await loadInto(engine.core, source, options);
       engine.core.replication.ifCreated?.dataReplaced();

@@ -1,4 +1,5 @@
 /** The options of restarts and failovers, and the data that survives them. */
+import { checkBoolean, checkDuration, describeValue } from '../../base/input/option-value.ts';
 import { checkOptions, optionNames } from '../../base/option-name.ts';
 import type { Core } from '../core/core.ts';
 import { coreOfSnapshot, type Snapshot } from './snapshot.ts';
@@ -78,7 +79,7 @@ export function readRestartOptions(options: RestartOptions, old: Core): Recovery
   checkOptions(options, RESTART_OPTION_NAMES, { ownerName: 'restart' });
   const { settings, loadingMs = 0 } = options;
   if (settings !== undefined && settings !== 'kept' && settings !== 'lost')
-    throw new TypeError(`settings must be 'kept' or 'lost', got ${JSON.stringify(settings)}`);
+    throw new TypeError(`settings must be 'kept' or 'lost', got ${describeValue(settings)}`);
   const dataFrom = findSurvivingData(options, old);
   return {
     dataFrom,
@@ -91,15 +92,14 @@ function findSurvivingData({ memory = 'kept' }: RestartOptions, old: Core): Core
   if (memory === 'kept') return old;
   if (memory === 'lost') return undefined;
   if (memory?.kind === 'snapshot') return coreOfSnapshot(memory);
-  throw new TypeError(`memory must be 'kept', 'lost' or a snapshot, got ${JSON.stringify(memory)}`);
+  throw new TypeError(`memory must be 'kept', 'lost' or a snapshot, got ${describeValue(memory)}`);
 }
 
 /** Fills in the defaults. @throws TypeError for an invalid option, RangeError for an invalid duration */
 export function readFailoverOptions(options: EngineFailoverOptions): Required<EngineFailoverOptions> {
   checkOptions(options, FAILOVER_OPTION_NAMES, { ownerName: 'failover' });
   const { planned = false, loseLastMs = 0, overlapMs = planned ? Number.POSITIVE_INFINITY : 0 } = options;
-  if (typeof planned !== 'boolean')
-    throw new TypeError(`planned must be true or false, got ${JSON.stringify(planned)}`);
+  checkBoolean('planned', planned);
   if (planned && loseLastMs > 0)
     throw new TypeError('a planned failover loses no writes: remove either planned or loseLastMs');
   return {
@@ -107,10 +107,4 @@ export function readFailoverOptions(options: EngineFailoverOptions): Required<En
     loseLastMs: checkDuration('loseLastMs', loseLastMs),
     overlapMs: checkDuration('overlapMs', overlapMs),
   };
-}
-
-/** @throws RangeError unless `ms` is a non-negative number */
-export function checkDuration(name: string, ms: number): number {
-  if (typeof ms === 'number' && ms >= 0) return ms;
-  throw new RangeError(`${name} must be a non-negative number of milliseconds, got ${String(ms)}`);
 }

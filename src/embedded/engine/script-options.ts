@@ -1,4 +1,5 @@
 /** The options of `engine.eval` and `engine.evalAsync`, and their validation. */
+import { checkPositive } from '../../base/input/option-value.ts';
 import { checkOptions } from '../../base/option-name.ts';
 import type { ScriptLimits } from '../../base/script-call.ts';
 
@@ -29,8 +30,7 @@ export function readScriptOptions(options: ScriptOptions): ScriptOptions {
 function checkLimits(limits: ScriptLimits): ScriptLimits {
   for (const name of LIMIT_NAMES) {
     const value = limits[name];
-    if (value !== undefined && !(typeof value === 'number' && value > 0))
-      throw new RangeError(`${name} must be a positive number, got ${String(value)}`);
+    if (value !== undefined) checkPositive(name, value);
   }
   return limits;
 }

@@ -1,8 +1,8 @@
 /** The options of a cluster, and their validation. */
+import { checkInteger } from '../../base/input/option-value.ts';
 import { heapRoomBytes, MAX_UNCHECKED_BYTES } from '../../base/memory/heap.ts';
 import { checkOptions, optionNames } from '../../base/option-name.ts';
 import {
-  checkRange,
   GROUP_OPTION_NAMES,
   type GroupOptions,
   MAX_NODES,
@@ -64,10 +64,10 @@ export function readClusterOptions(
   checkOptions(options, OPTION_NAMES, { ownerName: 'Cluster.start', aliases: OPTION_ALIASES });
   const { masters = 3, replicas = 0, nodeTimeoutMs = 100, announce = {} } = options;
   checkOptions(announce, ['host', 'port'], { ownerName: "Cluster.start's announce" });
-  checkRange('masters', masters, [0, MAX_NODES]);
-  checkRange('replicas', replicas, [0, MAX_NODES]);
+  checkInteger('masters', masters, 0, MAX_NODES);
+  checkInteger('replicas', replicas, 0, MAX_NODES);
   checkClusterSize(masters, replicas);
-  checkRange('nodeTimeoutMs', nodeTimeoutMs, [1, Number.MAX_SAFE_INTEGER]);
+  checkInteger('nodeTimeoutMs', nodeTimeoutMs, 1, Number.MAX_SAFE_INTEGER);
   return { ...readGroupOptions(options), masters, replicas, announce, nodeTimeoutMs };
 }
 

@@ -1,4 +1,5 @@
 /** The options that `Cluster` and `ReplicaSet` have in common. */
+import { checkInteger } from '../../base/input/option-value.ts';
 import type { World } from '../../base/world.ts';
 import type { ConfigOption } from '../engine/option/config-option.ts';
 import { createWorld, type EngineOptions } from '../engine/option/engine-option.ts';
@@ -45,12 +46,6 @@ export interface ResolvedGroupOptions {
 /** Validates the shared options and fills in defaults. @throws RangeError for a number out of range */
 export function readGroupOptions(options: GroupOptions): ResolvedGroupOptions {
   const { host = '127.0.0.1', port = 0, password = '', config = {}, compat = {} } = options;
-  checkRange('port', port, [0, MAX_PORT]);
+  checkInteger('port', port, 0, MAX_PORT);
   return { host, port, password, config, compat, world: createWorld(options) };
-}
-
-/** @throws RangeError unless `value` is an integer within the range */
-export function checkRange(name: string, value: number, [min, max]: readonly [number, number]): void {
-  if (!Number.isInteger(value) || value < min || value > max)
-    throw new RangeError(`${name} must be a whole number from ${min} to ${max}, got ${value}`);
 }

@@ -1,8 +1,8 @@
 /** The options of a `ReplicaSet`, and their validation. */
+import { checkInteger } from '../../base/input/option-value.ts';
 import { checkOptions, optionNames } from '../../base/option-name.ts';
 import type { MonitorSettings } from '../sentinel/monitor/monitor.ts';
 import {
-  checkRange,
   GROUP_OPTION_NAMES,
   type GroupOptions,
   MAX_NODES,
@@ -89,12 +89,12 @@ export function readReplicaSetOptions(options: ReplicaSetOptions): ResolvedRepli
     throw new TypeError(
       `name may only contain letters, digits, '.', '-' and '_', got ${JSON.stringify(name)}`,
     );
-  checkRange('replicas', replicas, [0, MAX_NODES]);
-  checkRange('sentinels', sentinels, [1, MAX_NODES]);
-  checkRange('quorum', quorum, [1, sentinels]);
-  checkRange('sentinelPort', sentinelPort, [0, MAX_PORT]);
-  checkRange('downAfterMs', downAfterMs, [1, Number.MAX_SAFE_INTEGER]);
-  checkRange('failoverTimeoutMs', failoverTimeoutMs, [1, Number.MAX_SAFE_INTEGER]);
+  checkInteger('replicas', replicas, 0, MAX_NODES);
+  checkInteger('sentinels', sentinels, 1, MAX_NODES);
+  checkInteger('quorum', quorum, 1, sentinels);
+  checkInteger('sentinelPort', sentinelPort, 0, MAX_PORT);
+  checkInteger('downAfterMs', downAfterMs, 1, Number.MAX_SAFE_INTEGER);
+  checkInteger('failoverTimeoutMs', failoverTimeoutMs, 1, Number.MAX_SAFE_INTEGER);
   const settings = { name, quorum, downAfterMs, failoverTimeoutMs };
   return { ...readGroupOptions(options), replicas, sentinels, sentinelPort, settings };
 }

@@ -2,7 +2,7 @@
  * Parses the arguments of the lock calls, and checks their option names; option.ts checks the values. For an unknown
  * name, the error suggests the right one. As in other libraries, a number is accepted as the TTL.
  */
-import { describeValue } from '../../base/input/option-value.ts';
+import { warnOfNonBooleans } from '../../base/input/option-value.ts';
 import { warnOfIgnoredInput } from '../../base/input/warning.ts';
 import { checkOptions, optionNames, warnOfUnknownOptions } from '../../base/option-name.ts';
 import type { FaultBudget } from './core/quorum.ts';
@@ -149,11 +149,7 @@ export function warnOfIgnoredCloseOptions(options: unknown): void {
   const isLiteral = typeof options === 'object' && options !== null && isObjectLiteral(options);
   if (!isLiteral && !(typeof options === 'number' && options > 0)) return;
   warnOfUnknownOptions(options, ['timeoutMs', 'waitForLocks'], { ownerName: 'close' });
-  const { waitForLocks = false } = Object(options) as { readonly waitForLocks?: unknown };
-  if (typeof waitForLocks !== 'boolean')
-    warnOfIgnoredInput(
-      `close ignores waitForLocks, which must be true or false, got ${describeValue(waitForLocks)}`,
-    );
+  warnOfNonBooleans({ waitForLocks: Object(options).waitForLocks });
 }
 
 /** Also recognises a literal from another realm, such as a Jest sandbox. */

@@ -1,4 +1,10 @@
 /** The options of `explore`, and their validation. */
+import {
+  checkBoolean,
+  checkFunction,
+  describeValue,
+  warnOfNonBooleans,
+} from '../../base/input/option-value.ts';
 import { checkOptions, optionNames } from '../../base/option-name.ts';
 import type { Engine } from '../../embedded/engine/engine.ts';
 import type { ClientChoice } from './redis/client.ts';
@@ -226,11 +232,10 @@ export function checkExploreOptions(options: ExploreOptions): void {
   if (clients.length + background.length > MAX_CALLERS)
     throw new RangeError(`explore takes up to ${MAX_CALLERS} callers`);
   for (const name of ['setup', 'finally', 'always', 'refused'] as const)
-    if (options[name] !== undefined && !isFunction(options[name]))
-      throw new TypeError(`${name} must be a function`);
+    if (options[name] !== undefined) checkFunction(name, options[name]);
   for (const name of ['sharesMemory', 'restoreDatabase'] as const)
-    if (options[name] !== undefined && typeof options[name] !== 'boolean')
-      throw new TypeError(`${name} must be true or false`);
+    if (options[name] !== undefined) checkBoolean(name, options[name]);
+  warnOfNonBooleans({ sharesClient: options.sharesClient });
   if (!Array.isArray(cacheKeys) || cacheKeys.some((each) => typeof each !== 'string'))
     throw new TypeError("cacheKeys must be an array of keys or patterns, such as ['price:*']");
   if (!isFunction(client) && client !== 'ioredis' && client !== 'redis')
@@ -246,9 +251,9 @@ export function checkExploreOptions(options: ExploreOptions): void {
       );
   if (!isFunction(steps) || steps === (globalThis.fetch as unknown)) checkStepTargets(steps);
   const { seconds = 1, schedules = 1 } = options;
-  if (!(seconds > 0)) throw new RangeError(`seconds must be a number above 0, not ${seconds}`);
+  if (!(seconds > 0)) throw new RangeError(`seconds must be a number above 0, got ${describeValue(seconds)}`);
   if (!Number.isInteger(schedules) || schedules < 1)
-    throw new RangeError(`schedules must be an integer above 0, not ${schedules}`);
+    throw new RangeError(`schedules must be an integer above 0, got ${describeValue(schedules)}`);
 }
 
 /** @throws TypeError unless `steps` is an array or plain object whose values are objects */

@@ -1,16 +1,19 @@
 /** Initial data for a server, in the forms that ioredis-mock accepts. */
+
 import { types } from 'node:util';
+import { describeValue } from '../../base/input/option-value.ts';
+import { warnOfIgnoredInput } from '../../base/input/warning.ts';
 import type { CommandArgument } from '../../base/plain/plain-reply.ts';
 import type { Engine } from '../../embedded/engine/engine.ts';
 
-type ScalarValue = string | number | Uint8Array;
+type ScalarValue = string | number | Uint8Array | Date;
 type Score = number | { readonly score: number | string };
 type StreamEntry = readonly [id: string, fieldsAndValues: readonly ScalarValue[]];
 
 /**
  * The initial value of a key. Use a string, number or buffer for a Redis string, an array for a list, a `Set` for a
  * set, an object for a hash, a `Map` of members to scores for a sorted set, or an array of `[id, fieldsAndValues]`
- * pairs for a stream.
+ * pairs for a stream. A `Date` is stored as its ISO 8601 string.
  */
 export type InitialValue =
   | ScalarValue
@@ -48,16 +51,22 @@ export interface SeedTarget {
   readonly keyPrefix: string;
 }
 
-/** Writes `data` into a database, replacing existing keys. */
+/** Arguments are passed on the stack, so a large collection is written in batches. It is even, to keep pairs together. */
+const MAX_BATCH_ARGS = 2_000;
+
+/**
+ * Writes `data` into a database, replacing existing keys.
+ * @throws TypeError that names the key, before anything is written, if a value has an unsupported type
+ */
 export function writeInitialData(engine: Engine, data: InitialData, { db, keyPrefix }: SeedTarget): void {
+  const keys = Object.entries(data).map(([key, value]) => [key, buildSeedRequests(key, value)] as const);
   const before = /\bdb=(\d+)/.exec(String(engine.call('CLIENT', 'INFO')))?.[1] ?? 0;
   engine.call('SELECT', db);
   try {
-    for (const [key, value] of Object.entries(data)) {
+    for (const [key, requests] of keys) {
       const name = `${keyPrefix}${key}`;
       engine.call('DEL', name);
-      for (const [command, ...args] of buildSeedRequests(value))
-        if (args.length > 0) engine.call(command, name, ...args);
+      for (const [command, ...args] of requests) engine.call(command, name, ...args);
     }
   } finally {
     engine.call('SELECT', before);
@@ -70,17 +79,52 @@ type Request = readonly [command: string, ...args: CommandArgument[]];
 const isSet = (value: unknown): value is ReadonlySet<ScalarValue> => types.isSet(value);
 const isMap = (value: unknown): value is ReadonlyMap<ScalarValue, Score> => types.isMap(value);
 
-function buildSeedRequests(value: InitialValue): readonly Request[] {
-  if (typeof value !== 'object' || types.isUint8Array(value)) return [['SET', value]];
-  if (isSet(value)) return [['SADD', ...value]];
-  if (isMap(value)) return [['ZADD', ...[...value].flatMap(([member, score]) => [scoreOf(score), member])]];
-  if (!Array.isArray(value)) return [['HSET', ...(Object.entries(value).flat() as CommandArgument[])]];
-  if (!Array.isArray(value[0])) return [['RPUSH', ...(value as readonly ScalarValue[])]];
-  return (value as readonly StreamEntry[]).map(([id, args]) => ['XADD', id, ...args]);
+function buildSeedRequests(key: string, value: InitialValue): readonly Request[] {
+  const toArguments = (values: readonly unknown[]) => Array.from(values, (each) => toArgument(key, each));
+  const batch = (command: string, values: readonly unknown[]): readonly Request[] =>
+    Array.from({ length: Math.ceil(values.length / MAX_BATCH_ARGS) }, (_, i) => [
+      command,
+      ...toArguments(values.slice(i * MAX_BATCH_ARGS, (i + 1) * MAX_BATCH_ARGS)),
+    ]);
+  if (typeof value !== 'object' || value === null || types.isUint8Array(value) || types.isDate(value))
+    return batch('SET', [value]);
+  if (isSet(value)) return batch('SADD', [...value]);
+  if (isMap(value))
+    return batch(
+      'ZADD',
+      [...value].flatMap(([member, score]) => [scoreOf(score), member]),
+    );
+  if (Array.isArray(value))
+    return Array.isArray(value[0])
+      ? (value as readonly StreamEntry[]).map(([id, args]) => ['XADD', id, ...toArguments(args)])
+      : batch('RPUSH', value);
+  const fields = Object.entries(value);
+  // Such an object, a Promise for example, keeps its contents elsewhere than in its fields.
+  if (fields.length === 0 && Object.prototype.toString.call(value) !== '[object Object]')
+    warnOfIgnoredInput(describeUnsupported(key, value));
+  return batch('HSET', fields.flat());
 }
 
-function scoreOf(score: Score): CommandArgument {
-  return typeof score === 'object' ? score.score : score;
+function toArgument(key: string, value: unknown): CommandArgument {
+  if (
+    typeof value === 'string' ||
+    typeof value === 'number' ||
+    typeof value === 'bigint' ||
+    types.isUint8Array(value)
+  )
+    return value;
+  if (!types.isDate(value)) throw new TypeError(describeUnsupported(key, value));
+  if (Number.isNaN(value.getTime()))
+    throw new TypeError(`the data for the key '${key}' contains an invalid Date`);
+  return value.toISOString();
+}
+
+function describeUnsupported(key: string, value: unknown): string {
+  return `the data for the key '${key}' contains ${describeValue(value)}, which Redis can't store: convert it to a string`;
+}
+
+function scoreOf(score: Score): unknown {
+  return typeof score === 'object' && score !== null ? score.score : score;
 }
 
 /** Applies the {@link ExtraOptions} of an ioredis client to its server. */

@@ -1,7 +1,8 @@
 /** The options of `servers.configure`, and the environment variables that provide their defaults. */
+import { tryOrUndefined } from '../../base/error.ts';
 import { checkOptions } from '../../base/option-name.ts';
 import type { EngineOptions } from '../../embedded/engine/option/engine-option.ts';
-import { type Address, normalizeAddress } from '../intercept/base/address.ts';
+import { type Address, createAddressError, normalizeAddress } from '../intercept/base/address.ts';
 
 /** The settings of one embedded server. Without a `password`, the server accepts any credentials. */
 export type ServerSettings = Pick<EngineOptions, 'password' | 'databases' | 'config' | 'replica'>;
@@ -45,11 +46,14 @@ export class ServersConfig {
       ownerName: 'servers.configure',
       aliases: { requirepass: 'password', replicas: 'replica' },
     });
+    // The option replaces the variable, which then needn't be valid.
+    const variables =
+      'addresses' in Object(options) ? { ...environment, TIDELOCK_ADDRESSES: '' } : environment;
     const {
       addresses,
       passthrough = [],
       ...shared
-    } = { ...readOptionsFromEnvironment(environment), ...options };
+    } = { ...readOptionsFromEnvironment(variables), ...options };
     for (const [name, list] of Object.entries({ addresses: addresses ?? [], passthrough }))
       if (!Array.isArray(list)) throw new TypeError(`${name} must be an array, such as ['localhost:6379']`);
     this.#commonSettings = shared;
@@ -78,9 +82,8 @@ export class ServersConfig {
 function parseAddress(address: Address): string {
   try {
     return normalizeAddress(address);
-  } catch (cause) {
-    const expected = "Use a port, 'host:port' or a URL";
-    throw new TypeError(`${JSON.stringify(address)} is not a server address. ${expected}.`, { cause });
+  } catch {
+    throw createAddressError(address);
   }
 }
 
@@ -93,6 +96,16 @@ function extractAddressSettings(address: Address): ServerSettings {
   return settings;
 }
 
+/** A comma or a space in a password splits its URL, so the error quotes no part of the list. */
+function splitAddresses(list: string): readonly string[] {
+  const addresses = list.split(/[\s,]+/).filter(Boolean);
+  const invalid = addresses.findIndex((each) => tryOrUndefined(() => normalizeAddress(each)) === undefined);
+  if (invalid < 0) return addresses;
+  throw new TypeError(
+    `entry ${invalid + 1} of TIDELOCK_ADDRESSES is not a server address. Use a port, 'host:port' or a URL, and percent-encode any password.`,
+  );
+}
+
 function readOptionsFromEnvironment(environment: NodeJS.ProcessEnv): ServersOptions {
   const {
     TIDELOCK_ADDRESSES: addresses,
@@ -102,7 +115,7 @@ function readOptionsFromEnvironment(environment: NodeJS.ProcessEnv): ServersOpti
   if (databases && !/^[1-9]\d*$/.test(databases))
     throw new TypeError(`TIDELOCK_DATABASES must be a positive integer, not ${JSON.stringify(databases)}`);
   return {
-    ...(addresses && { addresses: addresses.split(/[\s,]+/).filter(Boolean) }),
+    ...(addresses && { addresses: splitAddresses(addresses) }),
     ...(password && { password }),
     ...(databases && { databases: Number(databases) }),
   };

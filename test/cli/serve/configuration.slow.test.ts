@@ -231,7 +231,7 @@ primaryauth "voil\u00e0"
     ['loadmodule /x.so\n', /:1: this server cannot load modules/],
     ['rename-command nosuch x\n', /:1: No such command in rename-command/],
     ['timeout\u00a05\n', /:1: unknown setting 'timeout\u00a05': it contains a no-break space/],
-    ['user a on >my word\n', /:1: 'word': Syntax error\.$/m],
+    ['user a on >my word\n', /:1: rule 3 after the user's name: Syntax error\.$/m],
     ['user a +\u00e9t\u00e9\n', /:1: Error in applying operation '\+\u00e9t\u00e9': Unknown command/],
     ['user a +nosuch\n', /:1: Error in applying operation '\+nosuch': Unknown command/],
     ['tls-port 6380\n', /--tls-port requires --tls-cert-file and --tls-key-file/],

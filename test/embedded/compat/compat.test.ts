@@ -18,7 +18,7 @@ it('the compat option selects the behaviour where server versions differ', () =>
 it('an unknown compat value throws an error that lists the valid ones', () => {
   const options = { compat: 'redis-9' as 'redis-8.0' };
   expect(() => new Engine(options)).toThrow(
-    `compat must be one of ${COMPAT_SERVERS.join(', ')}, got "redis-9"`,
+    `compat must be one of ${COMPAT_SERVERS.join(', ')}, got the string 'redis-9'`,
   );
 });
 

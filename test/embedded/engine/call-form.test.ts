@@ -108,7 +108,10 @@ describe('invalid engine options and calls', () => {
       { compat: { keptScripts: 1 } },
       "Engine's compat has no option 'keptScripts': did you mean 'keptEvalScripts'?",
     ],
-    [{ clock: 'fake' }, `clock must be 'real', 'manual' or the result of manualClock(), got "fake"`],
+    [
+      { clock: 'fake' },
+      `clock must be 'real', 'manual' or the result of manualClock(), got the string 'fake'`,
+    ],
     [{ databases: 0 }, 'databases must be at least 1, got 0'],
   ])('the constructor throws a helpful error for %j', (options, expected) => {
     expect(make(options)).toThrow(expected);

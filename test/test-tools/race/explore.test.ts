@@ -76,7 +76,7 @@ describe('explore with invalid input', () => {
     [{ clients: [] }, /^explore needs the callers as functions/],
     [{ clients: [() => {}], callers: [] }, /^explore has no option 'callers': did you mean 'clients'\?/],
     [{ clients: [() => {}], client: 'valkey' }, /^client must be 'ioredis', 'redis', or a function/],
-    [{ clients: [() => {}], seconds: 0 }, /^seconds must be a number above 0, not 0/],
+    [{ clients: [() => {}], seconds: 0 }, /^seconds must be a number above 0, got 0/],
     [{ clients: [() => {}], setup: 'SET a 1' }, /^setup must be a function/],
     [{ clients: [() => {}], schedule: 100 }, /^schedule must be a replay code.+ use `schedules`$/],
     [{ clients: [() => {}], schedules: 1.5 }, /^schedules must be an integer above 0/],

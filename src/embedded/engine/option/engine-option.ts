@@ -1,5 +1,8 @@
 /** The options of an engine, and their validation. */
+
 import type { ClockWorld, ManualClock } from '../../../base/clock/manual-clock.ts';
+import { checkBoolean, describeValue } from '../../../base/input/option-value.ts';
+import { warnOfIgnoredInput } from '../../../base/input/warning.ts';
 import { checkOptions, optionNames } from '../../../base/option-name.ts';
 import { ManualWorld, RealWorld, type World } from '../../../base/world.ts';
 import {
@@ -121,17 +124,17 @@ export function checkEngineOptions(options: EngineOptions): void {
   const { clock = 'real', databases = 1, replica = false } = options;
   if (clock !== 'real' && clock !== 'manual' && clock?.world === undefined)
     throw new TypeError(
-      `clock must be 'real', 'manual' or the result of manualClock(), got ${JSON.stringify(clock)}`,
+      `clock must be 'real', 'manual' or the result of manualClock(), got ${describeValue(clock)}`,
     );
-  if (typeof replica !== 'boolean')
-    throw new TypeError(`replica must be true or false, got ${JSON.stringify(replica)}`);
-  if (!(databases >= 1)) throw new RangeError(`databases must be at least 1, got ${databases}`);
+  checkBoolean('replica', replica);
+  if (!(databases >= 1))
+    throw new RangeError(`databases must be at least 1, got ${describeValue(databases)}`);
 }
 
 function checkCompat(compat: EngineOptions['compat']): void {
   if (typeof compat !== 'string') checkOptions(compat, COMPAT_OPTION_NAMES, { ownerName: "Engine's compat" });
   else if (!COMPAT_SERVERS.includes(compat))
-    throw new RangeError(`compat must be one of ${COMPAT_SERVERS.join(', ')}, got ${JSON.stringify(compat)}`);
+    throw new RangeError(`compat must be one of ${COMPAT_SERVERS.join(', ')}, got ${describeValue(compat)}`);
 }
 
 /** Resolves the `compat` option into the behaviours that differ between server versions. */
@@ -141,6 +144,10 @@ export function resolveCompatOption({ compat }: EngineOptions): ServerBehaviour 
 
 /** The source of time and random numbers that the options select. */
 export function createWorld(options: EngineOptions): World {
+  if (options.clock !== 'manual' || options.world !== undefined)
+    for (const name of ['startMs', 'seed'] as const)
+      if (options[name] !== undefined)
+        warnOfIgnoredInput(`${name} is ignored, because it only applies with clock: 'manual'`);
   if (options.world !== undefined) return options.world;
   if (typeof options.clock === 'object' && options.clock?.world !== undefined) return options.clock.world;
   if (options.clock !== 'manual') return new RealWorld();

@@ -1,4 +1,5 @@
 /** Parses the arguments of `engine.listen`: an options object, or a port and a host as in node:net. */
+import { warnOfNonBooleans } from '../../../base/input/option-value.ts';
 import { checkOptions, optionNames } from '../../../base/option-name.ts';
 import type { ListenOptions } from '../../network/server.ts';
 
@@ -28,6 +29,7 @@ export function readListenOptions([first = {}, host]: readonly [
     throw new TypeError('engine.listen takes ({ port, host }) or (port, host), and returns a promise');
   if (typeof first === 'number') return { port: first, ...(host !== undefined && { host }) };
   checkOptions(first, LISTEN_OPTION_NAMES, { ownerName: 'engine.listen', aliases: LISTEN_OPTIONS_BY_ALIAS });
+  warnOfNonBooleans({ protectedMode: first.protectedMode });
   if (first.http) checkHttpOptions(first);
   return first;
 }

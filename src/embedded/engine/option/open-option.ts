@@ -1,4 +1,6 @@
 /** The persistence options of `Engine.open`, and their validation. */
+import { mayContainPassword } from '../../../base/input/credentials.ts';
+import { checkBoolean, describeWrongValue, warnOfNonBooleans } from '../../../base/input/option-value.ts';
 import { checkOptions, optionNames } from '../../../base/option-name.ts';
 import { DEFAULT_SAVE } from '../../core/parameter/save-point.ts';
 import type { LoadOptions } from '../../persistence/load/load.ts';
@@ -62,28 +64,35 @@ export function readOpenOptions(
     appendonly,
     ...others
   } = options;
-  const { skipModules, checksum, onProgress, onLoaded, ...engineOptions } = others;
-  return { engineOptions, settings: { save, dbfilename } };
+  return { engineOptions: withoutLoadOptions(others), settings: { save, dbfilename } };
+}
+
+/** Checks the options for loading data, and returns the others. */
+export function withoutLoadOptions(options: EngineOptions & LoadOptions): EngineOptions {
+  const { skipModules, checksum, onProgress, onLoaded, ...engineOptions } = options;
+  warnOfNonBooleans({ skipModules, checksum });
+  return engineOptions;
 }
 
 /** Validates option names and types. @throws TypeError with a message that says what was expected */
 function checkOpenOptions(options: StorageOptions, ownerName: string): void {
   if (options === undefined || typeof options === 'string')
     throw new TypeError(
-      `${ownerName} takes an object: ${ownerName}(${ownerName === 'Engine.open' ? '' : 'backup, '}{ dir: ${JSON.stringify(options ?? 'data')} })`,
+      `${ownerName} takes an object: ${ownerName}(${ownerName === 'Engine.open' ? '' : 'backup, '}{ dir: ${JSON.stringify(options === undefined || mayContainPassword(options) ? 'data' : options)} })`,
     );
   checkOptions(options, OPEN_OPTION_NAMES, {
     ownerName,
     aliases: buildSettingHints(unknownOptionNames(options)),
   });
   const { dir, save = '', appendonly = false, dbfilename = 'dump.rdb' } = options;
-  if (typeof dir !== 'string' || dir === '') throw invalidOptionError('dir', 'the path of a directory', dir);
+  if (typeof dir !== 'string' || dir === '')
+    throw new TypeError(describeWrongValue('dir', 'the path of a directory', dir));
   if ((options as EngineOptions).replica === true)
     throw new TypeError("an engine with a data directory can't fail over, so it can't have a replica");
-  if (typeof save !== 'string') throw invalidOptionError('save', EXPECTED_SAVE_FORMAT, save);
-  if (typeof appendonly !== 'boolean') throw invalidOptionError('appendonly', 'true or false', appendonly);
+  if (typeof save !== 'string') throw new TypeError(describeWrongValue('save', EXPECTED_SAVE_FORMAT, save));
+  checkBoolean('appendonly', appendonly);
   if (typeof dbfilename !== 'string' || dbfilename === '' || /[/\\]/.test(dbfilename))
-    throw invalidOptionError('dbfilename', 'a file name without a path', dbfilename);
+    throw new TypeError(describeWrongValue('dbfilename', 'a file name without a path', dbfilename));
 }
 
 /**
@@ -92,8 +101,4 @@ function checkOpenOptions(options: StorageOptions, ownerName: string): void {
  */
 function unknownOptionNames(options: StorageOptions): readonly string[] {
   return Object.keys(options).filter((name) => !OPEN_OPTION_NAMES.includes(name.toLowerCase()));
-}
-
-function invalidOptionError(name: string, expected: string, given: unknown): TypeError {
-  return new TypeError(`${name} must be ${expected}, got ${JSON.stringify(given) ?? String(given)}`);
 }

@@ -9,6 +9,7 @@ import { pipeline, Readable } from 'node:stream';
 import { retryWhileBusy, retryWhileBusyAsync } from '../../../base/busy-file.ts';
 import { isError } from '../../../base/error.ts';
 import { realSetImmediate } from '../../../base/event-loop.ts';
+import { isUrl } from '../../../base/input/credentials.ts';
 import { RdbParser, type RdbParserOptions, type RdbVisitor } from '../../rdb/file/file-parser.ts';
 import { isGzip } from '../../rdb/file/non-rdb-file.ts';
 import { RdbFileError } from '../../rdb/file/rdb-file-error.ts';
@@ -23,6 +24,9 @@ export interface ReadOptions extends Pick<RdbParserOptions, 'skipModules' | 'che
   /** Called repeatedly while a file is loading, with the number of bytes read so far and the total. */
   readonly onProgress?: (progress: { readonly bytes: number; readonly totalBytes: number }) => void;
 }
+
+const URL_ADVICE =
+  "pass the path of a file. To download a server's data, run: redis-cli -u URL --rdb dump.rdb";
 
 /** Reads a file, and returns the finished parser. @throws RdbFileError */
 export async function readRdbFile(
@@ -108,6 +112,8 @@ async function withFileNameInErrors(file: string, read: () => Promise<RdbParser>
  */
 export function toRdbFileError(file: string, error: unknown): unknown {
   if (!isError(error)) return error;
+  // A URL may contain a password, which Node's error repeats.
+  if (isUrl(file)) return new RdbFileError('a URL', new Error(URL_ADVICE));
   const isOfFile =
     error instanceof RdbCorruptionError || error instanceof UnloadableContentError || 'code' in error;
   return isOfFile ? new RdbFileError(file, error) : error;

@@ -2,9 +2,11 @@
  * Restores a backup into a data directory. It copies the backup's bytes, so nothing is lost in a conversion, and never
  * reads the current data, so that may be damaged.
  */
+
 import { createReadStream, lstatSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { bytes, toText } from '../../../base/bytes.ts';
+import { isUrl } from '../../../base/input/credentials.ts';
 import type { Core } from '../../core/core.ts';
 import { AofDirectory } from '../aof/aof-directory.ts';
 import { type AofPart, formatManifest, type Manifest } from '../aof/manifest.ts';
@@ -42,7 +44,10 @@ export async function restoreBackup(
   backupPath: string,
   options: ReadOptions & { readonly dir: string; readonly onLog?: (message: string) => void },
 ): Promise<RestoreReport> {
-  if (!pathExists(backupPath)) throw new Error(`cannot read ${backupPath}: no such file or directory`);
+  if (!pathExists(backupPath))
+    throw new Error(
+      `cannot read ${isUrl(backupPath) ? 'a URL as a backup' : backupPath}: no such file or directory`,
+    );
   const warn =
     options.onLog ??
     ((message: string) =>

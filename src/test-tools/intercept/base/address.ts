@@ -1,4 +1,6 @@
 /** Server addresses in the forms that clients accept. Clients with the same address share the same data. */
+import { mayContainPassword } from '../../../base/input/credentials.ts';
+import { describeValue } from '../../../base/input/option-value.ts';
 
 /**
  * A server address: a URL, `'host:port'`, a port, a host, the path of a Unix socket, or `{ host, port }`. The host
@@ -31,9 +33,20 @@ export function normalizeAddress(address: Address = {}): string {
 function normalizeAddressString(text: string): string {
   if (SOCKET_PATH_PATTERN.test(text)) return text;
   if (/^\d+$/.test(text)) return normalizeAddress({ port: text });
-  const url = new URL(text.includes('://') ? text : `redis://${text}`);
+  const href = text.includes('://') ? text : `redis://${text}`;
+  // Node's own error would carry the URL, with its password.
+  if (!URL.canParse(href)) throw createAddressError(text);
+  const url = new URL(href);
   if (url.protocol === 'unix:') return url.pathname;
   return normalizeAddress({ host: url.hostname || 'localhost', port: url.port || DEFAULT_PORT });
+}
+
+export function createAddressError(address: unknown): TypeError {
+  const advice =
+    typeof address === 'string' && mayContainPassword(address)
+      ? 'Check its port, and percent-encode its password'
+      : "Use a port, 'host:port' or a URL";
+  return new TypeError(`${describeValue(address)} is not a server address. ${advice}.`);
 }
 
 export function toHostAndPort(address: Address): ConnectOptions {

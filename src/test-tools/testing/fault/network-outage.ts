@@ -1,5 +1,7 @@
 /** NetworkOutage: decides how attempts to connect fail between `servers.stop` and `servers.start`. */
+
 import { KeepAlive } from '../../../base/event-loop.ts';
+import { checkOneOf } from '../../../base/input/option-value.ts';
 import { checkOptions, optionNames } from '../../../base/option-name.ts';
 import { InProcessSocket } from '../../../embedded/network/in-process-socket.ts';
 import { connectionRefusedError, LIBUV_ERRNO_BY_CODE } from '../../../embedded/network/refused-connection.ts';
@@ -37,8 +39,7 @@ export class NetworkOutage {
     });
     this.#connect = options.connect ?? 'ECONNREFUSED';
     const valid = ['hang', ...Object.keys(LIBUV_ERRNO_BY_CODE)];
-    if (!valid.includes(this.#connect))
-      throw new TypeError(`connect must be one of ${valid.join(', ')}, got ${JSON.stringify(this.#connect)}`);
+    checkOneOf('connect', this.#connect, valid);
   }
 
   /** @param keepsAlive whether a socket that hangs keeps the process alive, as a real one does */

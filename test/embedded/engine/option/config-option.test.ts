@@ -48,18 +48,21 @@ it.each([
 it.each([
   [undefined, 'Engine.open takes an object: Engine.open({ dir: "data" })'],
   ['files', 'Engine.open takes an object: Engine.open({ dir: "files" })'],
-  [{ dir: '' }, 'dir must be the path of a directory, got ""'],
+  [{ dir: '' }, "dir must be the path of a directory, got the string ''"],
   [{ dir: 'x', appendOnly: true }, "Engine.open has no option 'appendOnly': did you mean 'appendonly'?"],
   [
     { dir: 'x', appendfsync: 'always' },
     "Engine.open has no option 'appendfsync': it is a server setting, so pass it as config: { 'appendfsync': … }",
   ],
-  [{ dir: 'x', appendonly: 'no' }, 'appendonly must be true or false, got "no"'],
+  [{ dir: 'x', appendonly: 'no' }, "appendonly must be true or false, got the string 'no'"],
   [
     { dir: 'x', save: false },
     "save must be '' or pairs of seconds and changes, such as '3600 1 300 100', got false",
   ],
-  [{ dir: 'x', dbfilename: 'a/b.rdb' }, 'dbfilename must be a file name without a path, got "a/b.rdb"'],
+  [
+    { dir: 'x', dbfilename: 'a/b.rdb' },
+    "dbfilename must be a file name without a path, got the string 'a/b.rdb'",
+  ],
 ])('Engine.open rejects the options %j', async (options, expected) => {
   await expect(Engine.open(options as never)).rejects.toThrow(new TypeError(expected));
 });

@@ -1,0 +1,246 @@
+/**
+ * Calls the public entries with the mistakes that people make: a misspelt name, a string from the environment, and a URL
+ * with a password in the wrong place. Each must throw or warn, and say what is wrong. Add a row for a new entry.
+ */
+import { inspect } from 'node:util';
+import { Redis as Redis5 } from 'ioredis5';
+import { beforeEach, expect, it, onTestFinished, vi } from 'vitest';
+import { forgetWarnings } from '../src/base/input/warning.ts';
+import { lua } from '../src/bundler.ts';
+import { Cluster, Engine, manualClock, ReplicaSet } from '../src/index.ts';
+import { lintProject, lintScript } from '../src/lint.ts';
+import { explore } from '../src/race.ts';
+import { LockUnavailable, quorumOf, Redlock, redisFence, SqlFence } from '../src/redlock.ts';
+import { ServersConfig } from '../src/test-tools/testing/servers-config.ts';
+import { tidelock } from '../src/vitest-plugin.ts';
+import { captureWarnings } from './support/warnings.ts';
+
+const PASSWORD = 'hunter2';
+const SECRET_URL = `redis://app:${PASSWORD}@localhost:6379`;
+
+const engine = () => new Engine({ clock: 'manual' });
+const locks = () => new Redlock([engine()]);
+const work = () => {};
+
+interface Entry {
+  readonly call: (options: never) => unknown;
+  /** The option to misspell. */
+  readonly option: string;
+  /** The options that must be booleans or numbers. */
+  readonly typed?: readonly string[];
+  /** The mistakes that a release accepted, and that therefore only cause a warning. */
+  readonly warnsOf?: readonly string[];
+}
+
+const LOCK = {
+  option: 'ttlMs',
+  typed: ['ttlMs', 'waitMs', 'maxHoldMs', 'renew', 'shared', 'permits', 'fair'],
+};
+const TRY_LOCK = { option: 'ttlMs', typed: ['ttlMs', 'renew', 'permits'] };
+const withOptions = (required: object, options: object) => ({ ...required, ...options }) as never;
+
+const ENTRIES: Readonly<Record<string, Entry>> = {
+  Redlock: {
+    call: (o) => new Redlock([engine()], o),
+    option: 'prefix',
+    typed: ['ttlMs', 'renew', 'quorum', 'waitForDisk'],
+  },
+  acquire: { call: (o) => locks().acquire('a', o), ...LOCK },
+  using: { call: (o) => locks().using('a', o, work), ...LOCK },
+  tryAcquire: { call: (o) => locks().tryAcquire('a', o), ...TRY_LOCK },
+  tryUsing: { call: (o) => locks().tryUsing('a', o, work), ...TRY_LOCK },
+  runOnce: {
+    call: (o) => locks().runOnce('a', withOptions({ periodMs: 1_000 }, o), work),
+    option: 'periodMs',
+    typed: ['periodMs'],
+  },
+  elect: { call: (o) => locks().elect('a', work, o), option: 'onError', typed: ['ttlMs'] },
+  adopt: {
+    call: async (o) => locks().adopt(await (await locks().acquire('a')).transfer(), o),
+    option: 'ttlMs',
+    typed: ['ttlMs'],
+  },
+  inspect: { call: (o) => locks().inspect('a', o), option: 'slot', typed: ['slot'] },
+  forceRelease: {
+    call: (o) => locks().forceRelease('a', withOptions({ token: 1 }, o)),
+    option: 'slot',
+    typed: ['token'],
+  },
+  extend: { call: async (o) => (await locks().acquire('a')).extend(o), option: 'ttlMs', typed: ['ttlMs'] },
+  close: {
+    call: (o) => locks().close(o),
+    option: 'timeoutMs',
+    typed: ['timeoutMs', 'waitForLocks'],
+    warnsOf: ['names', 'waitForLocks'],
+  },
+  quorumOf: { call: (o) => quorumOf(5, o), option: 'dataLoss', typed: ['dataLoss'], warnsOf: ['names'] },
+  redisFence: {
+    call: (o) => redisFence(engine(), o),
+    option: 'idleMs',
+    typed: ['idleMs'],
+    warnsOf: ['names'],
+  },
+  SqlFence: { call: (o) => new SqlFence(() => 1, o), option: 'column', warnsOf: ['names'] },
+  'SqlFence.enter': {
+    call: (o) => new SqlFence(() => 1).enter({ token: 1 }, withOptions({ table: 't', key: { id: 1 } }, o)),
+    option: 'table',
+    warnsOf: ['names'],
+  },
+  Engine: {
+    call: (o) => new Engine(withOptions({ clock: 'manual' }, o)),
+    option: 'databases',
+    typed: ['replica'],
+  },
+  'Engine.load': {
+    call: (o) => Engine.load(EMPTY_RDB, o),
+    option: 'clock',
+    typed: ['skipModules', 'checksum'],
+    warnsOf: ['skipModules', 'checksum'],
+  },
+  'Engine.open': {
+    call: (o) => Engine.open(withOptions({ dir: 'unused' }, o)),
+    option: 'appendonly',
+    typed: ['appendonly'],
+  },
+  'engine.connect': { call: (o) => engine().connect(o), option: 'latencyMs', typed: ['latencyMs'] },
+  'engine.listen': { call: (o) => engine().listen(o), option: 'port' },
+  'engine.restart': { call: (o) => engine().restart(o), option: 'memory', typed: ['loadingMs'] },
+  'engine.failover': {
+    call: (o) => engine().failover(o),
+    option: 'planned',
+    typed: ['planned', 'loseLastMs'],
+  },
+  'engine.loseReply': { call: (o) => engine().loseReply(o), option: 'command' },
+  'engine.eval': {
+    call: (o) => engine().eval('return 1', [], [], o),
+    option: 'maxSteps',
+    typed: ['maxSteps'],
+  },
+  manualClock: { call: (o) => manualClock(o), option: 'startMs' },
+  'Cluster.start': { call: (o) => Cluster.start(o), option: 'masters', typed: ['masters', 'port'] },
+  'ReplicaSet.start': { call: (o) => ReplicaSet.start(o), option: 'sentinels', typed: ['sentinels'] },
+  'servers.configure': { call: (o) => new ServersConfig(o, {}), option: 'addresses' },
+  explore: {
+    call: (o) => explore(withOptions({ clients: [work] }, o)),
+    option: 'schedules',
+    typed: ['schedules', 'sharesMemory'],
+  },
+  lintScript: { call: (o) => lintScript('return 1', o), option: 'ignore' },
+  lintProject: { call: (o) => lintProject([], o), option: 'ignore' },
+  'the bundler plugin': {
+    call: (o) => lua(o),
+    option: 'declarations',
+    typed: ['declarations'],
+    warnsOf: ['declarations'],
+  },
+  'the Vitest plugin': {
+    call: (o) => tidelock(withOptions({ redirect: false, luaCoverage: false }, o)),
+    option: 'declarations',
+    typed: ['luaCoverage'],
+    warnsOf: ['luaCoverage'],
+  },
+};
+/** A header, the end marker, and a checksum that is turned off. */
+const EMPTY_RDB = Buffer.from('REDIS0010\xff\0\0\0\0\0\0\0\0', 'latin1');
+
+beforeEach(forgetWarnings);
+
+/** Returns the errors and warnings of a call, with everything that a logger could print of them. */
+async function collectComplaints(call: () => unknown) {
+  const warnings = captureWarnings('TIDELOCK_IGNORED_OPTION');
+  try {
+    await call();
+    return { errors: [], warnings };
+  } catch (error) {
+    return { errors: [`${inspect(error, { depth: 10 })} ${JSON.stringify(error)}`], warnings };
+  }
+}
+
+function expectOne(text: string, isWarning: boolean) {
+  const found = [expect.stringContaining(text)];
+  return isWarning ? { errors: [], warnings: found } : { errors: found, warnings: [] };
+}
+
+it.each(Object.entries(ENTRIES))(
+  '%s suggests the right name for a misspelt option',
+  async (_, { call, option, warnsOf = [] }) => {
+    expect(await collectComplaints(() => call({ [`${option}x`]: 1 } as never))).toEqual(
+      expectOne(`has no option '${option}x': did you mean '${option}'?`, warnsOf.includes('names')),
+    );
+  },
+);
+
+const TYPED_OPTIONS = Object.entries(ENTRIES).flatMap(([name, entry]) =>
+  (entry.typed ?? []).map((option) => [name, option, entry] as const),
+);
+
+it.each(TYPED_OPTIONS)(
+  '%s says that its option %s is a string, unless that could reveal a password',
+  async (_, option, { call, warnsOf = [] }) => {
+    for (const [value, description] of [
+      ['1', "got the string '1'"],
+      [SECRET_URL, 'got a URL'],
+    ] as const) {
+      const complaints = await collectComplaints(() => call({ [option]: value } as never));
+      expect(complaints).toEqual(expectOne(description, warnsOf.includes(option)));
+      expect(JSON.stringify(complaints)).not.toContain(PASSWORD);
+    }
+  },
+);
+
+it.each(['startMs', 'seed'])('an engine warns that %s needs a manual clock', async (option) => {
+  expect(await collectComplaints(() => new Engine({ [option]: 5 }))).toEqual(
+    expectOne(`${option} is ignored`, true),
+  );
+  expect(await collectComplaints(() => new Engine({ [option]: 5, clock: 'manual' }))).toEqual({
+    errors: [],
+    warnings: [],
+  });
+});
+
+const configure = (TIDELOCK_ADDRESSES: string) => new ServersConfig({}, { TIDELOCK_ADDRESSES });
+
+it.each<[string, () => unknown, string]>([
+  ['Engine.load', () => Engine.load(SECRET_URL), 'cannot read a URL: pass the path of a file'],
+  ['Engine.open', () => Engine.open(SECRET_URL as never), 'takes an object'],
+  ['Engine.restoreBackup', () => Engine.restoreBackup(SECRET_URL, { dir: 'unused' }), 'cannot read a URL'],
+  ['new Engine', () => new Engine(SECRET_URL as never), 'takes an object'],
+  ['new Redlock', () => new Redlock([SECRET_URL as never]), 'TypeError'],
+  ['redisFence', () => redisFence(SECRET_URL as never), 'TypeError'],
+  ['a malformed TIDELOCK_ADDRESSES', () => configure(`6379,${SECRET_URL}x`), 'entry 2 of TIDELOCK_ADDRESSES'],
+  [
+    'a comma in a password in TIDELOCK_ADDRESSES',
+    () => configure(`app:${PASSWORD},x@localhost`),
+    'entry 1 of',
+  ],
+  [
+    'a malformed address',
+    () => new ServersConfig({ passthrough: [`${SECRET_URL}x`] }, {}),
+    'a URL is not a server address',
+  ],
+  [
+    'a malformed address object',
+    () => new ServersConfig({ addresses: [{ host: 1 as never, password: PASSWORD }] }, {}),
+    'is not a server address',
+  ],
+])('the error for %s contains no password', async (_, call, message) => {
+  const complaints = await collectComplaints(call);
+  expect(complaints).toEqual(expectOne(message, false));
+  expect(JSON.stringify(complaints)).not.toContain(PASSWORD);
+});
+
+it.each([true, false])(
+  'LockUnavailable contains no password that Redis has rejected, with an error listener on ioredis 5: %s',
+  async (listens) => {
+    const client = new Redis5({
+      ...(new Engine({ password: 'other' }).ioredis() as object),
+      password: PASSWORD,
+    });
+    onTestFinished(() => client.disconnect());
+    if (listens) client.on('error', () => {});
+    using _logged = vi.spyOn(console, 'error').mockImplementation(() => {});
+    const { errors } = await collectComplaints(() => new Redlock([client]).tryAcquire('a'));
+    expect(errors).toEqual([expect.stringMatching(new RegExp(`^${LockUnavailable.name}.*WRONGPASS`))]);
+    expect(errors[0]).not.toContain(PASSWORD);
+  },
+);
