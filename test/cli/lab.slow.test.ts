@@ -157,9 +157,9 @@ describe('tidelock lab run', () => {
       '-n',
       '1',
       '--json',
-      '/nowhere/x',
+      `${process.execPath}/x`,
     ]);
-    expect([code, stderr]).toEqual([1, expect.stringContaining('cannot write /nowhere/x')]);
+    expect([code, stderr]).toEqual([1, expect.stringContaining(`cannot write ${process.execPath}/x`)]);
   });
 });
 

@@ -1,5 +1,7 @@
 /** `tidelock bundle`: writes a module of typed functions, the declaration files of `.lua` imports, or a single script. */
-import { mkdir, readFile, writeFile } from 'node:fs/promises';
+
+import { existsSync } from 'node:fs';
+import { copyFile, readFile } from 'node:fs/promises';
 import { dirname, extname, relative, resolve } from 'node:path';
 import { toText } from '../../base/bytes.ts';
 import { describeSystemError } from '../../base/system-error.ts';
@@ -15,6 +17,7 @@ import {
 } from '../../script-tools/script-module/generate-module.ts';
 import { isSameModule } from '../../script-tools/script-module/generated-module.ts';
 import { reportFatalError } from '../terminal/output.ts';
+import { assertReplaceable, isSameFile, writeOutputFile } from '../terminal/output-file.ts';
 import { listInputs, readScripts, type ScriptsByName } from './read-scripts.ts';
 import { watch } from './watch.ts';
 
@@ -38,8 +41,14 @@ export async function bundle(paths: readonly string[], options: BundleOptions): 
   try {
     const write = createOutputWriter(paths, options);
     const list = () => listInputs(paths, options.out);
-    const build = async (files: readonly string[], onFile: (path: string) => void) =>
-      write(await readScripts(files, onFile));
+    const build = async (files: readonly string[], onFile: (path: string) => void) => {
+      const inputs = new Set<string>();
+      const scripts = await readScripts(files, (path) => {
+        inputs.add(path);
+        onFile(path);
+      });
+      await write(scripts, inputs);
+    };
     if (options.watch)
       await watch({ listInputs: list, build, output: options.out ?? 'the declaration files' });
     else await build(await list(), () => {});
@@ -52,7 +61,7 @@ export async function bundle(paths: readonly string[], options: BundleOptions): 
 function createOutputWriter(
   paths: readonly string[],
   options: BundleOptions,
-): (scripts: ScriptsByName) => Promise<void> | void {
+): (scripts: ScriptsByName, inputs: ReadonlySet<string>) => Promise<void> | void {
   const { out, check = false, standalone = false } = options;
   const args = [
     ...paths,
@@ -68,7 +77,7 @@ function createOutputWriter(
   const kind = out === undefined ? 'lua' : outputKindOf(out);
   if (kind === 'lua' && standalone)
     throw new Error('--standalone requires a module as --out, such as scripts.ts');
-  return async (scripts) => {
+  return async (scripts, inputs) => {
     const found = out === undefined ? '' : await readFile(out, 'utf8').catch(() => '');
     // Releases before 0.3 left libraries out, and their modules still pass --check.
     const isOld = check && isGenerated(found) && readHeaderDigest(found) === undefined;
@@ -77,9 +86,15 @@ function createOutputWriter(
         ? singleScriptSource(scripts)
         : generateModule(compileAll(scripts, isOld), { kind, isStandalone: standalone });
     if (out === undefined) process.stdout.write(text);
-    else if (!check) await (found === text ? undefined : writeOutputFile(out, text));
-    else if (kind === 'lua' ? found !== text : !(isGenerated(found) && isSameModule(found, text)))
-      throw stale(out);
+    else if (check) {
+      if (kind === 'lua' ? found !== text : !(isGenerated(found) && isSameModule(found, text)))
+        throw stale(out);
+    } else if (found !== text) {
+      const output = { inputs, isLua: kind === 'lua' };
+      assertReplaceable(out, output);
+      if (kind === 'lua' && found !== '') await backUpIfListed(out, paths);
+      writeOutputFile(out, text, output);
+    }
   };
 }
 
@@ -130,13 +145,18 @@ function writeDeclarations(scripts: ScriptsByName, stale: ((file: string) => Err
   }
 }
 
-async function writeOutputFile(out: string, text: string): Promise<void> {
-  try {
-    await mkdir(dirname(out), { recursive: true });
-    await writeFile(out, text);
-  } catch (error) {
-    throw new Error(`cannot write ${out}: ${describeSystemError(error)}`);
-  }
+/**
+ * A Lua file among the inputs is either an earlier output or a script of the user's, and nothing in it tells which. So
+ * it is copied before it is first replaced.
+ */
+async function backUpIfListed(out: string, paths: readonly string[]): Promise<void> {
+  const backup = `${out}.bak`;
+  if (existsSync(backup) || !(await listInputs(paths, undefined)).some((path) => isSameFile(path, out)))
+    return;
+  await copyFile(out, backup);
+  console.error(
+    `Warning: ${out} is among the scripts to bundle, so its old text was saved as ${backup}. Choose an --out in another directory.`,
+  );
 }
 
 /** Quotes an argument for a shell, if it needs quotes. */

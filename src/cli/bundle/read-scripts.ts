@@ -1,5 +1,8 @@
 /** Reads the scripts that `tidelock bundle` is given: Lua files with their includes, and scripts in source files. */
-import { normalize, relative } from 'node:path';
+
+import { realpathSync } from 'node:fs';
+import { basename, normalize, relative } from 'node:path';
+import { tryOrUndefined } from '../../base/error.ts';
 import { describeSystemError } from '../../base/system-error.ts';
 import { readExpanded } from '../../embedded/scripting/include/expand.ts';
 import type { ExpandedScript } from '../../embedded/scripting/include/expanded-script.ts';
@@ -26,12 +29,31 @@ export async function listInputs(
 ): Promise<readonly string[]> {
   const others = paths.filter((path) => !selectsNamedScript(path));
   const found =
-    paths.length > 0 && others.length === 0 ? [] : await findScripts(others.length === 0 ? ['.'] : others);
+    paths.length > 0 && others.length === 0
+      ? []
+      : await findScripts(others.length === 0 ? ['.'] : others, 'linked-lua');
   // `./lua/a.lua` and `lua/a.lua` are one file.
-  const files = new Set(found.map(({ path }) => normalize(path).replaceAll('\\', '/')));
-  return [...files, ...paths.filter(selectsNamedScript)].filter(
+  const files = [...new Set(found.map(({ path }) => normalize(path).replaceAll('\\', '/')))];
+  return [...withoutRepeatedLinks(files), ...paths.filter(selectsNamedScript)].filter(
     (path) => out === undefined || relative(path, out) !== '',
   );
+}
+
+/** Keeps one of the paths that lead to the same file under the same name, if possible the one without links. */
+function withoutRepeatedLinks(files: readonly string[]): readonly string[] {
+  const kept = new Map<string, string>();
+  for (const file of files) {
+    const real = realPathOf(file);
+    const id = `${real}\0${basename(file)}`;
+    if (!kept.has(id) || real === file) kept.set(id, file);
+  }
+  const paths = new Set(kept.values());
+  return files.filter((file) => paths.has(file));
+}
+
+/** Resolves symbolic links. The result is relative to the working directory. */
+function realPathOf(file: string): string {
+  return tryOrUndefined(() => relative(realpathSync('.'), realpathSync(file)).replaceAll('\\', '/')) ?? file;
 }
 
 /**
@@ -55,16 +77,35 @@ export async function readScripts(
     if (isJavaScriptFile(file))
       for (const script of await readNamedScripts(file)) addEmbedded(`${file}:${script.name}`, script);
     if (name !== undefined || isJavaScriptFile(file)) continue;
-    const script = await readExpanded(file, (each) => {
-      onFile(each);
-      return readText(each, 'the script');
-    });
+    const script = await readLinkedScript(file, onFile);
     if (script.includeErrors.length > 0) throw new Error(script.includeErrors.join('\n'));
     scripts.set(file, script);
   }
-  for (const { includedFiles } of [...scripts.values()])
-    for (const part of includedFiles) scripts.delete(part);
-  return scripts;
+  const included = new Set(
+    [...scripts.values()].flatMap(({ includedFiles }) => [...includedFiles].map(realPathOf)),
+  );
+  return new Map([...scripts].filter(([file]) => !included.has(realPathOf(file))));
+}
+
+/**
+ * Reads a script with its includes. Node and bundlers resolve symbolic links before they load a `.lua` import, so includes
+ * are relative to the link's target. Only if they aren't there are they taken from beside the link.
+ */
+async function readLinkedScript(file: string, onFile: (path: string) => void): Promise<ExpandedScript> {
+  const read = (path: string) =>
+    readExpanded(path, (each) => {
+      onFile(each);
+      return readText(each, 'the script');
+    });
+  const asNamed = await read(file);
+  const real = realPathOf(file);
+  if (relative(real, file) === '' || asNamed.includedFiles.size + asNamed.includeErrors.length === 0)
+    return asNamed;
+  const atTarget = await read(real);
+  const isAsNamedRight =
+    asNamed.includeErrors.length === 0 &&
+    (atTarget.includeErrors.length > 0 || atTarget.text === asNamed.text);
+  return isAsNamedRight ? asNamed : atTarget;
 }
 
 /**

@@ -2,7 +2,8 @@
  * `tidelock coverage`: runs a command whose engines write coverage data to a temporary directory
  * (embedded/scripting/coverage/coverage-directory.ts), matches the scripts to the user's files, and writes the reports.
  */
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+
+import { existsSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { fromText } from '../../base/bytes.ts';
 import { describeSystemError } from '../../base/system-error.ts';
@@ -29,6 +30,7 @@ import {
 } from '../../script-tools/project/project.ts';
 import { findStaleModules } from '../../script-tools/script-module/generated-module.ts';
 import { explainNothingRan, runAndCollectFiles, type TestServerOptions } from '../exec/test-run.ts';
+import { writeOutputFile } from '../terminal/output-file.ts';
 import { formatLcov } from './lcov.ts';
 import { formatTable } from './table.ts';
 
@@ -124,8 +126,7 @@ function writeReports(
   ];
   for (const [name, file, text] of written) {
     if (!reporter.includes(name) && !(name === 'json' && merge !== undefined)) continue;
-    mkdirSync(reportsDir, { recursive: true });
-    writeFileSync(join(reportsDir, file), text());
+    writeOutputFile(join(reportsDir, file), text());
   }
 }
 

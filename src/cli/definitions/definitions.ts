@@ -2,10 +2,11 @@
  * Writes definitions for lua-language-server, in the layout of its add-ons: a `config.json`, and Lua files in
  * `library`.
  */
-import { mkdir, readFile, writeFile } from 'node:fs/promises';
+
+import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { bytes, toText } from '../../base/bytes.ts';
-import { describeSystemError } from '../../base/system-error.ts';
+import { assertReplaceable, writeOutputFile } from '../terminal/output-file.ts';
 import bit from './library/bit.lua';
 import encoding from './library/encoding.lua';
 import redis from './library/redis.lua';
@@ -39,20 +40,17 @@ function decodeUtf8(lua: string): string {
   return toText(bytes(lua));
 }
 
-/** @throws Error if the directory contains another tool's config.json, or can't be written */
+/** @throws Error if the directory contains another tool's config.json or Lua files, or can't be written */
 export async function writeDefinitions(directory: string): Promise<void> {
   const known = await readFile(join(directory, 'config.json'), 'utf8').catch(() => undefined);
   if (known !== undefined && !known.includes(`"name": "${ADDON_CONFIGURATION.name}"`))
     throw new Error(
       `${join(directory, 'config.json')} was not written by tidelock: choose another directory`,
     );
-  try {
-    await mkdir(join(directory, 'library'), { recursive: true });
-    for (const [name, text] of Object.entries(generateDefinitionFiles()))
-      await writeFile(join(directory, name), text);
-  } catch (error) {
-    throw new Error(`cannot write to ${directory}: ${describeSystemError(error)}`);
-  }
+  const files = Object.entries(generateDefinitionFiles());
+  // Only the config.json shows that Lua files with these names are tidelock's.
+  if (known === undefined) for (const [name] of files) assertReplaceable(join(directory, name));
+  for (const [name, text] of files) writeOutputFile(join(directory, name), text, { isLua: true });
   const library = join(directory, 'library').replaceAll('\\', '/');
   console.log(
     `Wrote the definitions. Add this to .luarc.json: { "workspace.library": [${JSON.stringify(library)}] }`,

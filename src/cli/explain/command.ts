@@ -11,7 +11,7 @@ export function addExplainCommand(program: Command): void {
     )
     .argument(
       '[text...]',
-      'an error message, a slow log entry, a SHA1 or a log file (default: standard input)',
+      'an error message, a slow log entry, a SHA1, or log files, which may be gzipped (default: standard input)',
     )
     .option('--root <directory>', 'project directory to search for scripts', '.')
     .addHelpText(
@@ -20,8 +20,8 @@ export function addExplainCommand(program: Command): void {
 Examples:
   npx tidelock explain 'ERR … script: 2b96b6685213929b7aa9fb12e366041714eb4f07, on @user_script:20.'
 
-  # Every script error in a log
-  npx tidelock explain < app.log
+  # Every script error in a log and its rotated files
+  npx tidelock explain app.log app.log.1 app.log.2.gz
 
   # The scripts in the slow log
   redis-cli SLOWLOG GET | npx tidelock explain`,

@@ -1,10 +1,10 @@
 /** `tidelock explain`: prints the code behind each script that a log mentions. */
-import { createReadStream, existsSync, statSync } from 'node:fs';
+
+import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { type ByteString, bytes, fromText, LINE_BREAK, toText } from '../../base/bytes.ts';
 import { splitGuardOperands } from '../../base/fence/fenced-script.ts';
 import { stripVersionSuffix } from '../../base/library-version.ts';
-import { decodeStream } from '../../script-tools/project/file/read-text.ts';
 import { hasUnreadablePnpPackages } from '../../script-tools/project/origin/plug-n-play.ts';
 import { savedScriptPath, saveScripts } from '../../script-tools/project/origin/saved-scripts.ts';
 import type { LocatedScript } from '../../script-tools/project/origin/script-locator.ts';
@@ -13,6 +13,7 @@ import { describeDebugCommand } from './debug-command.ts';
 import { findMeaning, mayRaise } from './meaning.ts';
 import { type CountedMention, isSameFile, MAX_MENTIONS, type Mention } from './mention.ts';
 import { LogParser } from './parse-log.ts';
+import { describeMissingLog, findLogs, readLogs } from './read-logs.ts';
 import { type Candidate, type LineChecks, ScriptSearch } from './script-search.ts';
 import { explainSlowCall } from './slow-call.ts';
 
@@ -71,16 +72,14 @@ async function readMentions(
   const text = args.join(' ');
   if (text === '' && process.stdin.isTTY)
     throw new Error('nothing to explain: pass an error message or a SHA1, or pipe in a log');
-  const isPipe = text === '' || text === '-';
-  const isFile = isPipe || (existsSync(text) && !statSync(text).isDirectory());
+  const logs = findLogs(args);
+  const isFile = logs !== undefined;
   const parser = new LogParser(
     (sha1) => search.hasScript(sha1),
     (file, line) => search.findByFile(file, line).length > 0,
   );
   let head = '';
-  for await (const chunk of isFile
-    ? decodeStream(isPipe ? process.stdin : createReadStream(text), 'the log')
-    : [fromText(text)]) {
+  for await (const chunk of isFile ? readLogs(logs) : [fromText(text)]) {
     parser.write(chunk);
     if (head.length < MAX_SHA1_LIST_LENGTH) head += chunk;
   }
@@ -97,7 +96,8 @@ async function readMentions(
     head.match(isFile ? /(?<=^[ \t]*(?:f_)?)[\da-f]{40}(?=[ \t]*$)/gim : /(?<![\da-f])[\da-f]{40}\b/gi) ?? [];
   if (sha1s.length > 0) return [...new Set(sha1s)].map((sha1) => ({ sha1: sha1.toLowerCase(), count: 1 }));
   throw new Error(
-    'the input mentions no script: expected an error with "user_script" or a line of one of your scripts, an EVAL, EVALSHA or FCALL command, a SHA1, or the name of a log file',
+    (isFile ? undefined : describeMissingLog(args)) ??
+      'the input mentions no script: expected an error with "user_script" or a line of one of your scripts, an EVAL, EVALSHA or FCALL command, a SHA1, or the name of a log file',
   );
 }
 

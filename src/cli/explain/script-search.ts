@@ -1,7 +1,13 @@
 /** Searches every place that may contain a script, starting with those that are quickest to read. */
+
 import { dirname, join, normalize, relative, resolve } from 'node:path';
+import enter from '../../../lua/fence/enter.lua';
+import touch from '../../../lua/fence/touch.lua';
+import pause from '../../../lua/locks/operator/pause.lua';
+import resume from '../../../lua/locks/operator/resume.lua';
 import { type ByteString, bytes, fromText, toText } from '../../base/bytes.ts';
 import { stripVersionSuffix } from '../../base/library-version.ts';
+import { VERSION } from '../../base/package-version.ts';
 import { readExpandedSync } from '../../embedded/scripting/include/expand.ts';
 import type { LineOrigin } from '../../embedded/scripting/include/expanded-script.ts';
 import { sha1Hex } from '../../embedded/scripting/redis-library.ts';
@@ -31,6 +37,8 @@ export interface Candidate {
   readonly packageDirectory?: string | undefined;
   /** The name to show for a script that isn't the user's. */
   readonly owner?: string | undefined;
+  /** Whether it is one of the scripts that this version of tidelock sends. */
+  readonly isOwn?: boolean;
   /** For a copy that the tests have saved: the project's scripts of which it is a version, if any. */
   readonly versionOf?: readonly ByteString[];
   /** Whether the log's SHA1 is that of the script with a fence's guard. */
@@ -73,6 +81,19 @@ function listVariants(source: ByteString): readonly ByteString[] {
   return [...new Set(texts.flatMap((text) => REWRITES.map((rewrite) => bytes(rewrite(text)))))];
 }
 
+const OWN_PACKAGES = [`tidelock ${VERSION}`, `tidelock-redlock ${VERSION}`];
+
+function listOwnScripts(): readonly Candidate[] {
+  const others = Object.entries({ pause, resume, 'fence/enter': enter, 'fence/touch': touch });
+  return [...Object.values(loadScripts()), ...others.map(([name, source]) => ({ name, source }))].map(
+    ({ name, source }) => ({
+      source: fromText(source),
+      owner: `tidelock's lock script ${name}`,
+      isOwn: true,
+    }),
+  );
+}
+
 const isSavedVersion = ({ versionOf = [] }: Candidate): boolean => versionOf.length > 0;
 
 /** The scripts that contain each line, by the file's name without its directory. */
@@ -98,14 +119,11 @@ export class ScriptSearch {
     this.#packages = [...findRedisPackages(resolve(root))];
     this.#places = [
       () => this.#listScripts(this.#locator.project),
-      Object.values(loadScripts()).map(({ name, source }) => ({
-        source: fromText(source),
-        owner: `tidelock's lock script ${name}`,
-      })),
+      listOwnScripts(),
       () => this.#listSavedScripts().filter(isSavedVersion),
       () => this.#listScripts(this.#locator.wholeProject),
       () => this.#listSavedScripts().filter((each) => !isSavedVersion(each)),
-      ...this.#packages.map((each) => () => this.#listScripts(this.#locator.readPackage(each), each)),
+      ...this.#packages.map((each) => () => this.#listScripts(this.#readPackage(each), each)),
     ];
   }
 
@@ -122,7 +140,7 @@ export class ScriptSearch {
     this.#wantedSha1s = new Set(mentions.flatMap(({ sha1 }) => sha1 ?? []));
     this.#places.push(
       () => this.#joinScripts(this.#locator.project),
-      ...this.#packages.map((each) => () => this.#joinScripts(this.#locator.readPackage(each), each)),
+      ...this.#packages.map((each) => () => this.#joinScripts(this.#readPackage(each), each)),
     );
   }
 
@@ -221,6 +239,7 @@ export class ScriptSearch {
   locate(candidate: Candidate): LocatedScript {
     const { source, packageDirectory } = candidate;
     if (candidate.isFoundByFile) return locateByOrigins(candidate);
+    if (candidate.isOwn) return this.#locator.locate(source);
     if (isSavedVersion(candidate))
       return new LocatedScript(source, this.#locator.project.findSourceFiles(toText(source)));
     return this.#locator.locate(source, packageDirectory ?? this.#locator.findPackages([source]).get(source));
@@ -230,7 +249,7 @@ export class ScriptSearch {
     const { luaFiles, scripts } = this.#locator.wholeProject;
     const dynamic = scripts.filter(({ dynamicFragments }) => dynamicFragments.length > 0).length;
     const withScripts = this.#packages.filter((directory) => {
-      const found = this.#locator.readPackage(directory);
+      const found = this.#readPackage(directory);
       return found.luaFiles.length + found.scripts.length > 0;
     });
     const unknown = dynamic > 0 ? `, strings that are only complete at run time: ${dynamic}` : '';
@@ -241,6 +260,12 @@ export class ScriptSearch {
       "tidelock's own lock scripts",
       JOINED_SCRIPTS_DESCRIPTION,
     ];
+  }
+
+  /** Of this version of tidelock, only reads the Lua files. Its code is large, and `listOwnScripts` has the scripts in it. */
+  #readPackage(directory: string): Project {
+    const isOwn = OWN_PACKAGES.includes(readPackageNameAndVersion(directory));
+    return isOwn ? this.#locator.readLuaFilesOfPackage(directory) : this.#locator.readPackage(directory);
   }
 
   *#readPlaces(): Iterable<readonly Candidate[]> {

@@ -1,4 +1,5 @@
 /** `tidelock fuzz`: records the script calls of a command, replays them with changes, and reports the bugs. */
+
 import { existsSync } from 'node:fs';
 import { Presets, SingleBar } from 'cli-progress';
 import { type ByteString, toText } from '../../base/bytes.ts';
@@ -18,7 +19,8 @@ import { nameScript } from '../../script-tools/project/origin/script-name.ts';
 import { exec } from '../exec/exec.ts';
 import type { ExecOptions } from '../exec/plan.ts';
 import { collectFiles } from '../exec/test-run.ts';
-import { findUnrunScripts, writeReport } from '../portable/portable.ts';
+import { findUnrunScripts } from '../portable/portable.ts';
+import { writeOutputFile } from '../terminal/output-file.ts';
 import { collectDiagnostics, collectFindings } from './collect-findings.ts';
 import { listSequences, rankCallsPerScript } from './corpus.ts';
 import { describeSkipped, formatJsonReport, formatTextReport, type Report } from './report.ts';
@@ -44,14 +46,14 @@ export async function fuzz(command: readonly string[], options: FuzzOptions): Pr
   if (command.length === 0 || command[0]?.endsWith('.lua') === true)
     throw new Error('pass a command that runs your scripts, as in tidelock fuzz -- npm test');
   if (!existsSync(root)) throw new Error(`the --root directory ${root} does not exist`);
-  if (output !== undefined) writeReport(output, '');
+  if (output !== undefined) writeOutputFile(output, '');
   const linters = new Linters({}, root);
   const calls = await recordCalls(command, options);
   const mayHaveMissedServer = !process.exitCode && !options.redirect;
   const report = checkCalls(calls, linters, options);
   const text = format === 'json' ? formatJsonReport(report) : formatTextReport(report, all || strict);
   if (output === undefined) process.stdout.write(text);
-  else writeReport(output, text);
+  else writeOutputFile(output, text);
   const problems = [...report.findings, ...report.diagnostics];
   const hasErrors = problems.some(({ severity }) => severity === 'error');
   if (hasErrors || report.findings.some((each) => isFailure(each, strict))) process.exitCode = 1;

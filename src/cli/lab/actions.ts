@@ -4,3 +4,4 @@ export { labExplore } from './explore.ts';
 export { labList } from './list.ts';
 export { labReplay } from './replay.ts';
 export { labRun } from './run.ts';
+export { checkReportFiles } from './write-report.ts';

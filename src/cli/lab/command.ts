@@ -35,6 +35,7 @@ Examples:
   npx tidelock lab list
   npx tidelock lab run --library tidelock --seconds 5`,
     );
+  lab.hook('preAction', async (_, command) => (await importActions()).checkReportFiles(command.opts()));
   lab.commandsGroup('Search for violations:');
   addRunCommand(lab);
   addExploreCommand(lab);

@@ -3,9 +3,8 @@
  * targets on which those scripts would fail.
  */
 
-import { existsSync, writeFileSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { toText } from '../../base/bytes.ts';
-import { describeSystemError } from '../../base/system-error.ts';
 import type { PORTABILITY_DIRECTORY_ENV } from '../../embedded/engine/script/instrumented-runner.ts';
 import { findWithWorstVerdict } from '../../embedded/portable/predict-response.ts';
 import type { RecordedScript } from '../../embedded/portable/record/usage-recorder.ts';
@@ -23,6 +22,7 @@ import { createProjectReader, type Project } from '../../script-tools/project/pr
 import type { TlsOptions } from '../data/connection.ts';
 import { parseServerOption } from '../data/server-url.ts';
 import { explainNothingRan, runAndCollectFiles, type TestServerOptions } from '../exec/test-run.ts';
+import { writeOutputFile } from '../terminal/output-file.ts';
 import { checkScripts, findingsOf, resultsOf, type ScriptLocation, type ScriptLocator } from './finding.ts';
 import { watchServer } from './monitor.ts';
 import { type FormatName, formatReport, type UnrunScript } from './report.ts';
@@ -54,7 +54,7 @@ export async function checkPortability(command: readonly string[], options: Port
     throw new Error('nothing to check: pass a command, such as npm test, or a server to monitor with --url');
   if (!existsSync(root)) throw new Error(`the --root directory ${root} does not exist`);
   // Check that the report file is writable now, rather than after a long run.
-  if (output !== undefined) writeReport(output, '');
+  if (output !== undefined) writeOutputFile(output, '');
   const project = createProjectReader({
     root,
     include: ['**/*.lua', JAVASCRIPT_FILES],
@@ -88,7 +88,7 @@ export async function checkPortability(command: readonly string[], options: Port
   const report = { targets, findings, results, notRun: findUnrunScripts(project(), [...places.keys()]) };
   const text = formatReport(format, report);
   if (output === undefined) process.stdout.write(text);
-  else writeReport(output, text);
+  else writeOutputFile(output, text);
   const worst = findWithWorstVerdict(
     results.flatMap(({ verdicts }) => [...verdicts.values()].map((verdict) => ({ verdict }))),
   );
@@ -103,14 +103,6 @@ async function waitForInterrupt(): Promise<{ readonly written: readonly []; read
 
 function scriptSourcesOf({ luaFiles, scripts }: Project): readonly string[] {
   return [...luaFiles.map(({ source }) => source), ...scripts.map(({ text }) => toText(text))];
-}
-
-export function writeReport(file: string, text: string): void {
-  try {
-    writeFileSync(file, text);
-  } catch (error) {
-    throw new Error(`cannot write ${file}: ${describeSystemError(error)}`);
-  }
 }
 
 /** Locates each script's source: in the project's files, in a package, or in neither. */

@@ -1,6 +1,5 @@
 /** `tidelock profile`: estimates what scripts cost on redis-server. It profiles the scripts of a command, or one script. */
-import { mkdirSync, writeFileSync } from 'node:fs';
-import { dirname } from 'node:path';
+
 import { type ByteString, fromText } from '../../base/bytes.ts';
 import type { Engine } from '../../embedded/engine/engine.ts';
 import {
@@ -21,6 +20,7 @@ import { isScript } from '../debug/target/script-argument.ts';
 import { openEngine } from '../debug/target/target.ts';
 import { explainNothingRan, runAndCollectFiles, type TestServerOptions } from '../exec/test-run.ts';
 import { saveGrowths } from '../fuzz/saved-growth.ts';
+import { assertReplaceable, writeOutputFile } from '../terminal/output-file.ts';
 import { splitKeysAndArguments } from '../terminal/script-arguments.ts';
 import { buildCpuProfile } from './cpu-profile.ts';
 import { formatProfile, type LocatedCost } from './report.ts';
@@ -34,6 +34,8 @@ interface ProfileOptions extends DataOptions, TestServerOptions {
 
 export async function profile(args: readonly string[], options: ProfileOptions): Promise<void> {
   const [what = ''] = args;
+  const inputs = [what, ...(options.data === undefined ? [] : [options.data])];
+  if (options.output !== undefined) assertReplaceable(options.output, { inputs });
   const costs =
     what === '-' || isScript(what)
       ? await profileScript(args, options)
@@ -44,8 +46,7 @@ export async function profile(args: readonly string[], options: ProfileOptions):
   }
   process.stdout.write(formatProfile(costs, options.top));
   if (options.output === undefined) return;
-  mkdirSync(dirname(options.output), { recursive: true });
-  writeFileSync(options.output, buildCpuProfile(costs, process.cwd()));
+  writeOutputFile(options.output, buildCpuProfile(costs, process.cwd()), { inputs });
 }
 
 async function profileShellCommand(

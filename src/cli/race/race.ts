@@ -2,7 +2,7 @@
  * `tidelock race`: runs `explore` on the callers that a file exports. Each call gets a fresh copy of the module, unless
  * the file exports `steps`.
  */
-import { writeFileSync } from 'node:fs';
+
 import { resolve } from 'node:path';
 import { RealWorld } from '../../base/world.ts';
 import { quoteForShell } from '../../test-tools/race/environment.ts';
@@ -11,6 +11,7 @@ import { ModuleLoader } from '../../test-tools/race/load/module-loader.ts';
 import type { ExploreOptions } from '../../test-tools/race/option.ts';
 import { RaceFound } from '../../test-tools/race/report/race-found.ts';
 import { reportFatalError } from '../terminal/output.ts';
+import { assertReplaceable, writeOutputFile } from '../terminal/output-file.ts';
 
 type RaceCliOptions = Pick<ExploreOptions, 'seconds' | 'schedules' | 'faults' | 'order'> & {
   readonly svg?: string;
@@ -34,6 +35,7 @@ const EXPORTED_OPTION_NAMES = [
 
 export async function race(file: string, { svg, ...flags }: RaceCliOptions): Promise<void> {
   try {
+    if (svg !== undefined) assertReplaceable(svg, { inputs: [file] });
     const { tried, isComplete, preemptions } = await explore({
       ...(await readOptions(resolve(file))),
       ...flags,
@@ -52,7 +54,7 @@ export async function race(file: string, { svg, ...flags }: RaceCliOptions): Pro
     if (error instanceof RaceFound) {
       const again = `npx tidelock race ${file} --order ${quoteForShell(error.order)}`;
       console.log(error.message.replace(/(\$env:)?TIDELOCK_ORDER=.*$/, () => again));
-      if (svg !== undefined) writeFileSync(svg, error.svg);
+      if (svg !== undefined) writeOutputFile(svg, error.svg);
       process.exitCode = 1;
     } else {
       reportFatalError(error);

@@ -5,6 +5,7 @@ import { isDynamicPattern } from 'tinyglobby';
 import { describeSystemError } from '../../base/system-error.ts';
 import {
   DEFAULT_EXCLUDED_GLOBS,
+  type FindOptions,
   findFiles,
   JAVASCRIPT_FILES,
   OTHER_LANGUAGE_FILES,
@@ -16,8 +17,11 @@ export interface FoundFile {
   readonly isNamedExplicitly: boolean;
 }
 
-/** What to find in directories: only Lua files, or also source files that may contain scripts in strings. */
-export type FileSelection = 'lua' | 'all';
+/**
+ * What to find in directories: only Lua files, those behind symbolic links too, or also source files that may contain
+ * scripts in strings.
+ */
+export type FileSelection = 'lua' | 'linked-lua' | 'all';
 
 /**
  * Expands paths and patterns to files, in the order given.
@@ -49,12 +53,13 @@ export async function findScripts(
 
 async function expandPathArgument(arg: string, selection: FileSelection): Promise<readonly string[]> {
   if (arg === '-') return [arg];
+  const options = { followsLinks: selection === 'linked-lua' };
   const found = await stat(arg).catch(() => undefined);
   if (found?.isDirectory()) {
     await access(arg, constants.R_OK).catch((error: unknown) => {
       throw new Error(`cannot read ${arg}: ${describeSystemError(error)}`);
     });
-    return selection === 'all' ? findScriptFilesUnder(arg) : findFilesUnder(arg, ['**/*.lua']);
+    return selection === 'all' ? findScriptFilesUnder(arg) : findFilesUnder(arg, ['**/*.lua'], options);
   }
   const path = withForwardSlashes(arg);
   if (found !== undefined) return [path];
@@ -63,25 +68,29 @@ async function expandPathArgument(arg: string, selection: FileSelection): Promis
   // skipped.
   const parts = path.split('/');
   const named = parts.findIndex((part) => isDynamicPattern(part));
-  return findFilesUnder(parts.slice(0, named).join('/') || (named === 0 ? '.' : '/'), [
-    parts.slice(named).join('/'),
-  ]);
+  return findFilesUnder(
+    parts.slice(0, named).join('/') || (named === 0 ? '.' : '/'),
+    [parts.slice(named).join('/')],
+    options,
+  );
 }
 
 /** Returns the Lua files in a directory, and its source files other than tests and build output. */
 export function findScriptFilesUnder(directory: string): readonly string[] {
   return [
     ...findFilesUnder(directory, ['**/*.lua']),
-    ...findFilesUnder(directory, [JAVASCRIPT_FILES, OTHER_LANGUAGE_FILES], DEFAULT_EXCLUDED_GLOBS),
+    ...findFilesUnder(directory, [JAVASCRIPT_FILES, OTHER_LANGUAGE_FILES], {
+      exclude: DEFAULT_EXCLUDED_GLOBS,
+    }),
   ];
 }
 
 function findFilesUnder(
   directory: string,
   patterns: readonly string[],
-  exclude: readonly string[] = [],
+  options: FindOptions = {},
 ): readonly string[] {
-  return findFiles(patterns, { root: directory, exclude }).map((path) =>
+  return findFiles(patterns, { ...options, root: directory }).map((path) =>
     withForwardSlashes(join(directory, path)),
   );
 }

@@ -2,7 +2,7 @@
  * Reads a module that `tidelock bundle` generated, to see whether it still matches its scripts. It compares tokens, so a
  * formatter may change the module, but a hot fix or a bad merge may not.
  */
-import { existsSync } from 'node:fs';
+import { existsSync, realpathSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { toText } from '../../base/bytes.ts';
 import { restoreOriginalFunctionNames } from '../../base/library-version.ts';
@@ -86,7 +86,7 @@ function readCurrentSources(name: string, directory: string): readonly string[] 
   if (!existsSync(path)) return above;
   const scripts =
     constant === undefined
-      ? [readExpandedSync(path, readPreferringEditor)]
+      ? [...new Set([path, realpathSync(path)])].map((each) => readExpandedSync(each, readPreferringEditor))
       : readEmbeddedScripts(
           new Map([[path, toText(readPreferringEditor(path))]]),
           new SourceModules(directory),

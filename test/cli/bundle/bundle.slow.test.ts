@@ -1,4 +1,4 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { mkdir } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
@@ -8,6 +8,7 @@ import { beforeAll, beforeEach, expect, it, vi } from 'vitest';
 import { addBundleCommand } from '../../../src/cli/bundle/command.ts';
 import { Engine } from '../../../src/index.ts';
 import { buildCommandLine, type CommandLine, type ProcessResult } from '../../support/cli/command-line.ts';
+import { IS_WINDOWS } from '../../support/platform.ts';
 
 let tidelock: CommandLine;
 let directory: string;
@@ -408,3 +409,59 @@ it('keeps the export names of tidelock 0.1 if two scripts would get the same cam
     'drop-lock.lua',
   ]);
 });
+
+const VISIT = { 'lua/visit.lua': '--- @include "step"\nreturn step\n', 'lua/step.lua': 'local step = 1\n' };
+
+it.each([
+  ['lua', 'src/limit.ts', "which tidelock didn't generate"],
+  ['src/limit.ts:TAKE', 'src/limit.ts', 'which is an input of this command'],
+  ['lua/visit.lua', 'lua/step.lua', 'which is an input of this command'],
+  ['lua', './lua/step.lua', 'which is an input of this command'],
+])('refuses to bundle %s into %s, %s', async (input, out, reason) => {
+  await write({ ...VISIT, 'src/limit.ts': "export const TAKE = `return redis.call('DECR', KEYS[1])`;\n" });
+  const before = readOutput(out);
+  expect(await run(input, '--out', out)).toMatchObject({ code: 1, stderr: expect.stringContaining(reason) });
+  expect(readOutput(out)).toBe(before);
+});
+
+it('keeps a copy of a Lua output that is among the inputs, which may be a script of the user', async () => {
+  await write({ ...VISIT, 'lua/mine.lua': 'return 0', 'dist/visit.lua': 'return 0' });
+  expect(await run('lua/visit.lua', '--out', 'dist/visit.lua')).toEqual({ code: 0, stdout: '', stderr: '' });
+  expect((await run('lua', '--out', 'lua/mine.lua')).stderr).toContain('saved as lua/mine.lua.bak');
+  await write({ 'lua/step.lua': 'local step = 2\n' });
+  expect(await run('lua', '--out', 'lua/mine.lua')).toEqual({ code: 0, stdout: '', stderr: '' });
+  expect([readOutput('lua/mine.lua'), readOutput('lua/mine.lua.bak')]).toEqual([
+    expect.stringContaining('step = 2'),
+    'return 0',
+  ]);
+});
+
+it.skipIf(IS_WINDOWS).each<[string, Record<string, string>, Record<string, string>, string]>([
+  ['a linked script', {}, { 'app/visit.lua': '../lua/visit.lua' }, 'step = 1'],
+  ['a linked directory, and a cycle', {}, { 'app/shared': '../lua', 'app/self': '.' }, 'step = 1'],
+  [
+    'two links to one script',
+    {},
+    { 'app/visit.lua': '../lua/visit.lua', 'app/shared': '../lua' },
+    'step = 1',
+  ],
+  [
+    'the include beside a link, if its target has none',
+    { 'other/visit.lua': VISIT['lua/visit.lua'], 'app/step.lua': 'local step = 2' },
+    { 'app/visit.lua': '../other/visit.lua' },
+    'step = 2',
+  ],
+])('bundles %s', async (_, files, links, code) => {
+  await write({ ...VISIT, 'app/.keep': '', ...files });
+  for (const [path, target] of Object.entries(links)) symlinkSync(target, join(directory, path));
+  expect(await run('app')).toEqual({ code: 0, stdout: expect.stringContaining(code), stderr: '' });
+});
+
+it.skipIf(IS_WINDOWS)(
+  "prefers the include at a link's target to the one beside the link, as an import does",
+  async () => {
+    await write({ ...VISIT, 'app/step.lua': 'local step = 2' });
+    symlinkSync('../lua/visit.lua', join(directory, 'app/visit.lua'));
+    expect((await run('app/visit.lua')).stdout).toContain('step = 1');
+  },
+);

@@ -1,8 +1,10 @@
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import Module from 'node:module';
+import { gzipSync } from 'node:zlib';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { bytes, fromText } from '../../../src/base/bytes.ts';
+import { VERSION } from '../../../src/base/package-version.ts';
 import { describeDebugCommand } from '../../../src/cli/explain/debug-command.ts';
 import { explain } from '../../../src/cli/explain/explain.ts';
 import { findMeaning, mayRaise } from '../../../src/cli/explain/meaning.ts';
@@ -401,4 +403,49 @@ it('shows the named line of a file that has changed since, and says that it may 
   const { code, text } = await run(errorOf(BUY).replaceAll('user_script', 'lua/buy.lua'));
   expect(code).toBe(1);
   expect(text).toMatch(/^lua\/buy.lua:5 .*its SHA1 differs/s);
+});
+
+it('reads several logs at once, whether they are gzipped, UTF-16, empty or without a final newline', async () => {
+  const line = errorOf(BUY);
+  const logs = {
+    'app.log': line,
+    'app.log.1': Buffer.from(`\ufeff${line}\r\n`, 'utf16le'),
+    'app.log.2': '',
+    'app.log.3.gz': Buffer.concat([gzipSync(`${line}\n`), gzipSync(`${line}\n`)]),
+    'no extension': gzipSync(line),
+  };
+  enterProject({ 'lua/buy.lua': BUY, ...logs });
+  expect(await run(...Object.keys(logs))).toEqual({
+    code: 0,
+    text: expect.stringMatching(/^lua\/buy\.lua:5 .*\n.*5 times/),
+  });
+});
+
+it.each([
+  [['gone.log'], 'cannot read the log gone.log: no such file or directory'],
+  [['app.log', 'gone'], 'cannot read the log gone: no such file or directory'],
+  [['lua'], 'cannot read the log lua: it is a directory'],
+  [['app.log', 'cut.gz'], 'cannot read the log cut.gz: unexpected end of file'],
+  [['app.log.xz'], 'cannot read the log app.log.xz: only gzip is supported, so pipe it through xzcat'],
+])('names the log that it cannot read among %j', async (args, message) => {
+  enterProject({
+    'lua/buy.lua': BUY,
+    'app.log': errorOf(BUY),
+    'cut.gz': gzipSync(errorOf(BUY)).subarray(0, 40),
+    'app.log.xz': Buffer.from('\xfd7zXZ\0\0\x04', 'latin1'),
+  });
+  expect(await run(...args)).toEqual({ code: 2, text: expect.stringContaining(message) });
+});
+
+it.each([
+  [VERSION, 1],
+  ['0.0.1', 0],
+])("only searches tidelock's own code if its version differs: %s", async (version, code) => {
+  enterProject({
+    'node_modules/tidelock/package.json': JSON.stringify({ name: 'tidelock', version, keywords: ['redis'] }),
+    'node_modules/tidelock/dist/index.js': `export const BUY = \`${BUY}\`;`,
+    'node_modules/tidelock/lua/head.lua': `${HEAD}return key`,
+  });
+  expect((await run(sha1Of(BUY))).code).toBe(code);
+  expect((await run(sha1Of(`${HEAD}return key`))).text).toContain('node_modules/tidelock/lua/head.lua');
 });

@@ -104,9 +104,10 @@ it.each([
   ],
   [['--root', '/no/such/folder', 'node'], 'the --root directory /no/such/folder does not exist'],
   [
-    ['-o', '/no/such/folder/report', 'node'],
-    'cannot write /no/such/folder/report: no such file or directory',
+    ['-o', 'lua/read.lua/report', 'node'],
+    'cannot write lua/read.lua/report: a file with that name already exists',
   ],
+  [['-o', 'lua/read.lua', 'node'], "refusing to overwrite lua/read.lua, which tidelock didn't generate"],
   [['no-such-command'], 'cannot run no-such-command'],
 ])('tidelock portable exits with code 1 and an error message for the arguments %j', async (args, reason) => {
   expect(await tidelock.run(['portable', ...args], '', {}, directory)).toEqual({

@@ -15,15 +15,21 @@ export const DEFAULT_EXCLUDED_GLOBS = [
   '**/*_{test,spec}.*',
 ];
 
+export interface FindOptions {
+  readonly root?: string;
+  readonly exclude?: readonly string[];
+  readonly followsLinks?: boolean;
+}
+
 /**
  * Returns the matching paths relative to `root`, sorted and with forward slashes. A directory matches everything inside
- * it. Symbolic links, hidden directories and `node_modules` are skipped, and so are unreadable directories, such as a
- * container's database volume.
+ * it. Hidden directories and `node_modules` are skipped, and so are unreadable directories, such as a container's
+ * database volume. Symbolic links are skipped unless `followsLinks` is set.
  */
 export function findFiles(
   patterns: readonly string[],
-  { root = '.', exclude = [] }: { readonly root?: string; readonly exclude?: readonly string[] } = {},
+  { root = '.', exclude = [], followsLinks = false }: FindOptions = {},
 ): readonly string[] {
   const ignore = ['**/node_modules', ...exclude];
-  return globSync([...patterns], { cwd: root, ignore, followSymbolicLinks: false }).sort();
+  return globSync([...patterns], { cwd: root, ignore, followSymbolicLinks: followsLinks }).sort();
 }

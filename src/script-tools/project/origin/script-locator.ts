@@ -37,7 +37,8 @@ export class LocatedScript {
 export class ScriptLocator {
   readonly #root: string;
   readonly #packages = new Map<string, Project>();
-  #luaFilesOfPackages: readonly (readonly [directory: string, files: Project])[] | undefined;
+  readonly #luaFilesByPackage = new Map<string, Project>();
+  #packageDirectories: readonly string[] | undefined;
   #project: Project | undefined;
   #wholeProject: Project | undefined;
 
@@ -69,6 +70,14 @@ export class ScriptLocator {
     const project =
       this.#packages.get(directory) ?? readProject({ root: directory, include: PACKAGE_FILES, exclude: [] });
     this.#packages.set(directory, project);
+    return project;
+  }
+
+  readLuaFilesOfPackage(directory: string): Project {
+    const project =
+      this.#luaFilesByPackage.get(directory) ??
+      readProject({ root: directory, include: ['**/*.lua'], exclude: [] });
+    this.#luaFilesByPackage.set(directory, project);
     return project;
   }
 
@@ -105,18 +114,16 @@ export class ScriptLocator {
 
   /** Finds the package from whose Lua files a script was joined, in which case no single file contains its text. */
   #findPackageOfPieces(text: string): string | undefined {
-    this.#luaFilesOfPackages ??= [...findRedisPackages(resolve(this.#root))].map((root) => [
-      root,
-      readProject({ root, include: ['**/*.lua'], exclude: [] }),
-    ]);
+    this.#packageDirectories ??= [...findRedisPackages(resolve(this.#root))];
     const lines = indexLines(text);
     const covers = (files: readonly MatchedFile[]) =>
       coversAllCode(
         files.map(({ lineMap }) => lineMap),
         lines,
       );
-    return this.#luaFilesOfPackages.find(
-      ([, project]) => project.luaFiles.length > 0 && covers(project.findSourceFiles(text)),
-    )?.[0];
+    return this.#packageDirectories.find((directory) => {
+      const project = this.readLuaFilesOfPackage(directory);
+      return project.luaFiles.length > 0 && covers(project.findSourceFiles(text));
+    });
   }
 }
