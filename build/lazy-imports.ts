@@ -145,6 +145,8 @@ export const LAZY_PARTS: LazyParts = {
   'cli-portable-server': { 'cli/portable/monitor.ts': ['cli/portable/portable.ts'] },
   'cli-profile-action': { 'cli/profile/profile.ts': ['cli/profile/command.ts'] },
   lua: {
+    'embedded/engine/script-options.ts': [ENGINE_FILE],
+    'embedded/engine/eval-arguments.ts': [ENGINE_FILE],
     'embedded/engine/script/lua-script-runner.ts': ['embedded/engine/snapshot.ts'],
     'embedded/engine/script/instrumented-runner.ts': [ENVIRONMENT_FILE],
   },
@@ -325,6 +327,16 @@ export const LAZY_PARTS: LazyParts = {
   },
   // Only explorations that use `load` need the module graph, and the Node built-ins that it imports.
   'race-modules': { 'test-tools/race/load/module-loader.ts': ['test-tools/race/explore.ts'] },
+  // An engine with valid options of the usual kind needs none of these.
+  'input-errors': {
+    'base/input/name-suggestion.ts': ['base/option-name.ts'],
+    'base/input/option-value.ts': [
+      'base/world.ts',
+      'embedded/engine/option/engine-option.ts',
+      'embedded/engine/script-options.ts',
+    ],
+    'base/input/warning.ts': ['base/option-name.ts', 'embedded/engine/option/engine-option.ts'],
+  },
   faults: {
     'base/clock/rated-clock.ts': ['base/clock/create-clock.ts'],
     'embedded/engine/compile-cache.ts': [PROCESS_FILE],

@@ -89,7 +89,7 @@ const ENTRIES: Readonly<Record<string, Entry>> = {
   Engine: {
     call: (o) => new Engine(withOptions({ clock: 'manual' }, o)),
     option: 'databases',
-    typed: ['replica'],
+    typed: ['replica', 'startMs'],
   },
   'Engine.load': {
     call: (o) => Engine.load(EMPTY_RDB, o),
@@ -116,7 +116,7 @@ const ENTRIES: Readonly<Record<string, Entry>> = {
     option: 'maxSteps',
     typed: ['maxSteps'],
   },
-  manualClock: { call: (o) => manualClock(o), option: 'startMs' },
+  manualClock: { call: (o) => manualClock(o), option: 'startMs', typed: ['startMs'] },
   'Cluster.start': { call: (o) => Cluster.start(o), option: 'masters', typed: ['masters', 'port'] },
   'ReplicaSet.start': { call: (o) => ReplicaSet.start(o), option: 'sentinels', typed: ['sentinels'] },
   'servers.configure': { call: (o) => new ServersConfig(o, {}), option: 'addresses' },
@@ -196,6 +196,18 @@ it.each(['startMs', 'seed'])('an engine warns that %s needs a manual clock', asy
     errors: [],
     warnings: [],
   });
+});
+
+it.each([
+  ['1000', "the string '1000'"],
+  [new Date(5), 'a Date'],
+])("an engine's manual clock doesn't advance by %o", (ms, description) => {
+  const { clock } = engine();
+  expect(() => clock.advance(ms as never)).toThrow(`got ${description}`);
+});
+
+it("an engine's manual clock can start at a Date", () => {
+  expect(new Engine({ clock: 'manual', startMs: new Date(5_000) }).call('TIME')).toEqual(['5', '0']);
 });
 
 const configure = (TIDELOCK_ADDRESSES: string) => new ServersConfig({}, { TIDELOCK_ADDRESSES });

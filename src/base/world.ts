@@ -4,6 +4,7 @@
  */
 
 import { hrtime, realClearTimeout, realDateNow, realSetImmediate, realSetTimeout } from './event-loop.ts';
+import { describeValue } from './input/option-value.ts';
 import { crypto } from './platform/node.ts';
 import { WallClock } from './wall-clock.ts';
 
@@ -140,17 +141,11 @@ function isDate(value: unknown): value is Date {
   return Object.prototype.toString.call(value) === '[object Date]';
 }
 
-/** Shows an invalid time or duration in an error message, so that `'5'` can't be mistaken for `5`. */
-export function describeTime(value: unknown): string {
-  if (isDate(value)) return Number.isNaN(value.getTime()) ? 'an invalid Date' : 'a Date';
-  return typeof value === 'string' ? `the string ${JSON.stringify(value)}` : String(value);
-}
-
 /** Converts the option `startMs` to milliseconds. @throws TypeError unless it is a finite number or a valid Date */
 export function readStartMs(start: number | Date): number {
   const startMs = isDate(start) ? start.getTime() : start;
   if (Number.isFinite(startMs)) return startMs;
-  throw new TypeError(`startMs must be a number of milliseconds or a Date, got ${describeTime(start)}`);
+  throw new TypeError(`startMs must be a number of milliseconds or a Date, got ${describeValue(start)}`);
 }
 
 /** A deterministic World: time only moves when `advance` is called, and random numbers come from a seed. */
@@ -210,7 +205,7 @@ export class ManualWorld implements World {
   advance(ms: number): void {
     if (typeof ms !== 'number' || !(ms >= 0))
       throw new RangeError(
-        `advance() requires a non-negative number of milliseconds, got ${describeTime(ms)}`,
+        `advance() requires a non-negative number of milliseconds, got ${describeValue(ms)}`,
       );
     const untilMs = this.#nowMs + ms;
     for (let next = this.#nextDue(untilMs); next !== undefined; next = this.#nextDue(untilMs)) {

@@ -1,6 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { checkOptions, nearestName } from '../../src/base/option-name.ts';
+import { nearestName } from '../../src/base/input/name-suggestion.ts';
+import { checkOptions } from '../../src/base/option-name.ts';
 
 const NAMES = ['ttlMs', 'waitMs', 'retry', 'signal', 'databases', 'maxMemoryBytes'];
 const OWNER = {

@@ -1,7 +1,9 @@
 /** Implements `ManualClock`: clocks that read one timeline, each at its own rate. */
+
 import { realSetImmediate } from '../event-loop.ts';
+import { describeValue } from '../input/option-value.ts';
 import { checkOptions, optionNames } from '../option-name.ts';
-import { describeTime, ManualWorld, RealWorld, readStartMs, type Timer, type World } from '../world.ts';
+import { ManualWorld, RealWorld, readStartMs, type Timer, type World } from '../world.ts';
 import type { ClockWorld, ManualClock, ManualClockOptions } from './manual-clock.ts';
 import { countTestServerActivity, listTestServerRunIds } from './test-servers.ts';
 import { FakeTimerTimeline, OwnTimeline, type Timeline } from './timeline.ts';
@@ -159,7 +161,7 @@ class RatedClock implements ManualClock, ClockWorld {
   withRate(rate: number): ManualClock {
     if (!(rate > 0 && Number.isFinite(rate)))
       throw new RangeError(
-        `the rate of a clock must be a positive number, such as 1.005, got ${String(rate)}`,
+        `the rate of a clock must be a positive number, such as 1.005, got ${describeValue(rate)}`,
       );
     const startMs = this.#wallMs;
     return new RatedClock(this.#shared, { rate: this.#rate * rate, startMs, trueTime: this.trueTime });
@@ -212,7 +214,7 @@ class RatedClock implements ManualClock, ClockWorld {
   stepWallClock(ms: number): void {
     if (!Number.isFinite(ms))
       throw new RangeError(
-        `stepWallClock() requires a number of milliseconds, such as -5_000, got ${describeTime(ms)}`,
+        `stepWallClock() requires a number of milliseconds, such as -5_000, got ${describeValue(ms)}`,
       );
     this.#startMs += ms;
   }
@@ -272,7 +274,7 @@ class RatedClock implements ManualClock, ClockWorld {
   #toTrueMs(method: string, ms: number): number {
     if (typeof ms === 'number' && ms >= 0 && Number.isFinite(ms)) return ms / this.#rate;
     throw new RangeError(
-      `${method}() requires a non-negative number of milliseconds, got ${describeTime(ms)}`,
+      `${method}() requires a non-negative number of milliseconds, got ${describeValue(ms)}`,
     );
   }
 }

@@ -14,6 +14,7 @@ export function describeValue(value: unknown): string {
   if (typeof value !== 'object' || value === null) return String(value);
   if (Array.isArray(value)) return 'an array';
   const tag = Object.prototype.toString.call(value).slice('[object '.length, -1);
+  if (tag === 'Date' && Number.isNaN(Number(value))) return 'an invalid Date';
   return tag === 'Object' ? 'an object' : `${/^[AEIO]/.test(tag) ? 'an' : 'a'} ${tag}`;
 }
 

@@ -3,7 +3,7 @@
  * configuration file. So any directive can be an option, and repeating an option is like repeating a line.
  */
 import { type ByteString, EMPTY, fromText, toLower } from '../../base/bytes.ts';
-import { nearestName } from '../../base/option-name.ts';
+import { nearestName } from '../../base/input/name-suggestion.ts';
 import { splitArguments } from '../../base/split-arguments.ts';
 import { findSetting, settingNames } from '../../embedded/core/parameter/other-server-settings.ts';
 import { COMMAND_LINE_LOCATION, type Directive } from './config-file.ts';

@@ -3,7 +3,7 @@
  * a setting appears more than once, the last value wins.
  */
 import { type ByteString, EMPTY, toText } from '../../base/bytes.ts';
-import { nearestName } from '../../base/option-name.ts';
+import { nearestName } from '../../base/input/name-suggestion.ts';
 import { splitArguments } from '../../base/split-arguments.ts';
 import { describeNewest } from '../../embedded/compat/known-releases.ts';
 import type { Core } from '../../embedded/core/core.ts';

@@ -164,10 +164,10 @@ it('starts at a Date, and so does the manual clock of an engine', () => {
 const advanceEngine = (ms: unknown) => new Engine({ clock: 'manual' }).clock.advance(ms as number);
 
 it.each<[string, () => unknown]>([
-  ['number of milliseconds, got the string "1000"', () => advanceEngine('1000')],
+  ["number of milliseconds, got the string '1000'", () => advanceEngine('1000')],
   ['number of milliseconds, got a Date', () => advanceEngine(new Date(0))],
   ['number of milliseconds, got null', () => advanceEngine(null)],
-  ['or a Date, got the string "2030"', () => new Engine({ clock: 'manual', startMs: '2030' as never })],
+  ["or a Date, got the string '2030'", () => new Engine({ clock: 'manual', startMs: '2030' as never })],
   ['or a Date, got NaN', () => new Engine({ clock: 'manual', startMs: Number.NaN })],
   ['or a Date, got an invalid Date', () => manualClock({ startMs: new Date('soon') })],
   ['suspend() requires a non-negative number', () => manualClock().suspend(-1)],

@@ -1,6 +1,6 @@
 /** Applies the engine's `config` option. */
 import { type ByteString, fromText, toText } from '../../../base/bytes.ts';
-import { nearestName } from '../../../base/option-name.ts';
+import { nearestName } from '../../../base/input/name-suggestion.ts';
 import type { Core } from '../../core/core.ts';
 import {
   applyParameter,

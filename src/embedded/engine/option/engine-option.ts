@@ -121,12 +121,12 @@ export function checkEngineOptions(options: EngineOptions): void {
     unknown.length === 0 ? HINTS_BY_OPTION : { ...buildSettingHints(unknown), ...HINTS_BY_OPTION };
   checkOptions(options, ENGINE_OPTIONS, { ownerName: 'Engine', aliases });
   checkCompat(options.compat);
-  const { clock = 'real', databases = 1, replica = false } = options;
+  const { clock = 'real', databases = 1, replica } = options;
   if (clock !== 'real' && clock !== 'manual' && clock?.world === undefined)
     throw new TypeError(
       `clock must be 'real', 'manual' or the result of manualClock(), got ${describeValue(clock)}`,
     );
-  checkBoolean('replica', replica);
+  if (replica !== undefined) checkBoolean('replica', replica);
   if (!(databases >= 1))
     throw new RangeError(`databases must be at least 1, got ${describeValue(databases)}`);
 }

@@ -11,7 +11,7 @@
  *
  * A result of undefined means that the target allows the use. To check what a script did at run time, see ../predict-response.ts.
  */
-import { nearestName } from '../../../base/option-name.ts';
+import { nearestName } from '../../../base/input/name-suggestion.ts';
 import { commandTable } from '../../commands/table.ts';
 import { availabilityOf, describeNewest, KNOWN_RELEASES } from '../../compat/known-releases.ts';
 import {

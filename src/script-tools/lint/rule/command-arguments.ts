@@ -1,5 +1,5 @@
 /** Checks a call's arguments against the command's syntax: their number, their types and the names of options. */
-import { nearestName } from '../../../base/option-name.ts';
+import { nearestName } from '../../../base/input/name-suggestion.ts';
 import { findUnsupportedForm } from '../../../embedded/compat/unsupported.ts';
 import { type Command, fitsArity } from '../../../embedded/core/command/command.ts';
 import { parseSyntax } from '../../../embedded/core/command/syntax.ts';

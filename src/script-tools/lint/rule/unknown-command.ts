@@ -2,7 +2,7 @@
  * Reports commands and subcommands that don't exist. A command that may come from a module or a newer server only gets
  * the `unfamiliar-command` warning.
  */
-import { nearestName } from '../../../base/option-name.ts';
+import { nearestName } from '../../../base/input/name-suggestion.ts';
 import { commandTable } from '../../../embedded/commands/table.ts';
 import { describeNewest } from '../../../embedded/compat/known-releases.ts';
 import {

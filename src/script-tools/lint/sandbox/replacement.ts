@@ -1,6 +1,6 @@
 /** Suggests replacements for names that don't exist in Redis scripts. */
 
-import { nearestName } from '../../../base/option-name.ts';
+import { nearestName } from '../../../base/input/name-suggestion.ts';
 import { createReplaceFix } from '../diagnostic/fix.ts';
 import type { DiagnosticDetails } from '../diagnostic/rule.ts';
 import type { Span } from '../syntax/tree.ts';
