@@ -26,7 +26,7 @@ const UNUSED_ENGINE_MODULES: Readonly<Record<string, readonly string[]>> = {
   'direct-connection': ['DirectConnection', 'killedError'],
   faults: ['Faults'],
   'listen-option': ['readListenOptions'],
-  'open-option': ['readOpenOptions'],
+  'open-option': ['readOpenOptions', 'withoutLoadOptions'],
 };
 
 /** A bundler keeps every method of a class, so it can't drop those modules by itself. */
