@@ -1,24 +1,38 @@
 /**
- * Records what a release offers, for released.test.ts to check later versions against:
+ * Records what a release offers, for record.test.ts to check later versions against, and freezes its lock client:
  *
- *   npm run build && npm run record -- 0.3.0 [directory of the built package]
+ *   npm run build && npm run record -- 0.3.0 [directory of a built checkout]
+ *
+ * Nothing is written until the whole record is ready, so you can run it again after a failure.
  */
 import { spawnSync } from 'node:child_process';
-import { copyFileSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { copyFileSync, cpSync, existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import type * as Tidelock from '../../../src/index.ts';
 import { listCommands } from './command-line.ts';
+import { bundleLockClient } from './lock-client.ts';
 import { PublicTypes } from './public-types.ts';
 import { SCRIPTS, WRITES } from './sample.ts';
 
-const [release, built = '.'] = process.argv.slice(2);
-if (release === undefined) throw new Error('pass the version: npm run record -- 0.3.0');
+function fail(message: string): never {
+  console.error(message);
+  process.exit(1);
+}
+
+const [release = fail('Pass the version: npm run record -- 0.3.0'), built = '.'] = process.argv.slice(2);
 const root = resolve(built);
 const cli = join(root, 'dist/cli.js');
-const out = fileURLToPath(new URL(`../released/${release}`, import.meta.url));
-mkdirSync(out);
+const record = fileURLToPath(new URL(`../released/${release}`, import.meta.url));
+const lockClient = fileURLToPath(new URL(`../../locks/redlock/released/${release}.mjs`, import.meta.url));
+if (existsSync(record))
+  fail(`${release} is already recorded. If it hasn't been released, delete ${record} first.`);
+if (!existsSync(cli) || !existsSync(join(root, 'dist/index.d.cts')))
+  fail(`${root} isn't built. Run npm run build there first.`);
+
+const out = mkdtempSync(join(tmpdir(), 'tidelock-record-'));
+process.on('exit', () => rmSync(out, { recursive: true, force: true }));
 writeFileSync(join(out, 'types.txt'), new PublicTypes(root).record());
 const commands = await listCommands(cli);
 writeFileSync(join(out, 'commands.txt'), `${commands.join('\n')}\n`);
@@ -44,3 +58,7 @@ if (commands.some((line) => line.startsWith('tidelock bundle:'))) {
   copyFileSync(join(project, 'scripts.mjs'), join(out, 'bundle.txt'));
   rmSync(project, { recursive: true });
 }
+
+writeFileSync(lockClient, await bundleLockClient(root, release));
+cpSync(out, record, { recursive: true });
+console.log(`Recorded ${release}. Add it to RELEASES in test/locks/redlock/released/index.ts.`);

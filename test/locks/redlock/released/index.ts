@@ -1,8 +1,7 @@
 /**
- * The lock clients of every release, for tests that run them beside the current one. Each file is the output of
- * `esbuild --bundle --minify --format=esm --platform=node` with the plugin of build/lua-text.ts, at the commit named
- * below. Up to 0.2, the entry point is src/redlock.ts. From 0.3 on, the bundle also exports the drop-in's `Redlock` and
- * `Lock` as `DropIn` and `DropInLock`. Never edit or rebuild them.
+ * The lock clients of every release, for tests that run them beside the current one. `npm run record` bundles them (see
+ * test/package/record/lock-client.ts). From 0.3 on, a bundle also exports the drop-in's `Redlock` and `Lock` as `DropIn`
+ * and `DropInLock`. Never edit or rebuild them.
  */
 import type * as dropIn from '../../../../src/node-redlock.ts';
 import type { Redlock } from '../../../../src/redlock.ts';
@@ -31,6 +30,7 @@ export const RELEASES = {
   '0.6.0': await load<ReleaseWithDropIn>('0.6.0'), // b6e6b712
   '0.7.0': await load<ReleaseWithDropIn>('0.7.0'), // 2397c39a
   '0.8.0': await load<ReleaseWithDropIn>('0.8.0'), // 1edd065e
+  '0.9.0': await load<ReleaseWithDropIn>('0.9.0'), // 2ccf2a09
 };
 
 /** The manual of 0.7 told operators to announce a move with this script. Its argument is a number of seconds. */

@@ -135,7 +135,7 @@ describe.each(Object.entries(RELEASES))('locks of version %s', (_, { Redlock: Ol
 });
 
 it.each(
-  (['0.3.0', '0.4.0', '0.5.0', '0.6.0', '0.7.0', '0.8.0'] as const).flatMap((version) => {
+  (['0.3.0', '0.4.0', '0.5.0', '0.6.0', '0.7.0', '0.8.0', '0.9.0'] as const).flatMap((version) => {
     const old = RELEASES[version];
     return [
       [version, old.DropIn, DropIn, DropInLock],
