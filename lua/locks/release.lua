@@ -4,7 +4,8 @@
 -- KEYS[3..]   four for each resource, one request after another: the lock, its counter, the value's tombstone, its queue
 -- ARGV[6]     the TTL of a tombstone in ms, or 0 for none
 -- ARGV[7]     the command that notifies waiting clients: PUBLISH, or SPUBLISH on a cluster
--- ARGV[8..]   four for each request: number of resources; value; 1 to notify waiters, or 0 for a grant that got no quorum;
+-- ARGV[8..]   four for each request: number of resources; value; 1 to notify waiters, 0 for a grant that got no quorum, or
+--             2 to notify them and leave no tombstone on the resources that the value doesn't hold;
 --             and 0, or for a forced release the least TTL of its tombstone in ms. That tombstone also outlives the lock
 -- Returns     a line for each request: `broken message`; or `released`, the number of resources that the value still held,
 --             and the number of subscribers that were told, if there were any
@@ -57,8 +58,8 @@ local function wake_first_writer(lock, queue)
   end
 end
 
-local function release(first, last, value, notifies, revoked_ms)
-  local count, heard = 0, 0
+local function release(first, last, value, mode, revoked_ms)
+  local count, heard, notifies = 0, 0, mode ~= '0'
   for i = first, last, 4 do
     local holder = redis.pcall('GET', KEYS[i])
     local keep_ms = revoked_ms > 0 and math.max(revoked_ms, redis.call('PTTL', KEYS[i]) + 1) or 0
@@ -83,7 +84,7 @@ local function release(first, last, value, notifies, revoked_ms)
     end
     count = was_held and count + 1 or count
     -- A request for a missing lock may still be on its way. After a restart, so may a reclaim.
-    if not was_held or not is_checked or until_ms then
+    if (not was_held and mode ~= '2') or (was_held and (not is_checked or until_ms)) then
       keep_ms = math.max(keep_ms, tombstone_ms)
     end
     if keep_ms > 0 and keep_ms > redis.call('PTTL', KEYS[i + 2]) then
@@ -100,7 +101,7 @@ local answers, key = {}, 3
 for i = 1, (#ARGV - 7) / 4 do
   local arg = 4 * i + 4
   local last = key + 4 * ARGV[arg] - 1
-  answers[i] = release(key, last, ARGV[arg + 1], ARGV[arg + 2] == '1', tonumber(ARGV[arg + 3]))
+  answers[i] = release(key, last, ARGV[arg + 1], ARGV[arg + 2], tonumber(ARGV[arg + 3]))
   key = last + 1
 end
 save_high()

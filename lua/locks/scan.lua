@@ -7,6 +7,11 @@
 --             value follow, without the label
 --- @include "part/head"
 
+-- `inspect` scans a thousand permits for a name that is rarely a semaphore's, and EXISTS is cheaper than MGET.
+if ARGV[3] == '-' and redis.call('EXISTS', unpack(KEYS, 3)) == 0 then
+  return 'permits current' .. string.rep(' 0', #KEYS - 2)
+end
+
 local own, words, has_older = ARGV[3], { 'permits', '' }, false
 for i, holder in ipairs(redis.call('MGET', unpack(KEYS, 3))) do
   local word = holder and '-1' or '0'

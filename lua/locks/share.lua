@@ -18,13 +18,14 @@ local refused = refusal()
 local now = now_ms()
 
 -- Returns how long this reader is blocked and by whom, nil if it isn't, or an error string if the key isn't a lock.
-local function closed(lock, value)
+-- A waiting writer only blocks new readers, and not the copy of a lock that is already held.
+local function closed(lock, value, is_copy)
   local kind = redis.call('TYPE', lock).ok
   if kind == 'string' then
     return redis.call('PTTL', lock)
   elseif kind == 'zset' then
     redis.call('ZREMRANGEBYSCORE', lock, '-inf', now)
-    local wanted = redis.call('ZSCORE', lock, '!')
+    local wanted = not is_copy and redis.call('ZSCORE', lock, '!')
     if wanted and not redis.call('ZSCORE', lock, value) then
       return wanted - now, 'waiting-writer'
     end
@@ -45,7 +46,7 @@ local function share(first, last, value, ttl_ms, hint, fixed)
     end
     counters[i] = counter_value(counter)
     token = math.max(token, counters[i])
-    local ms, who = closed(KEYS[i], value)
+    local ms, who = closed(KEYS[i], value, fixed > 0)
     if type(ms) == 'string' then
       return ms
     elseif ms then

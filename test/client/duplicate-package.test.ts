@@ -36,7 +36,7 @@ it('Redlock accepts Engine objects from a second installed copy of tidelock', as
 it('waitForDisk reports the error of an engine from another copy, not a timeout', async () => {
   const instance = toInstance(new another.Engine(), 'one');
   const wait = { timeoutMs: 40, signal: new AbortController().signal };
-  await expect(instance.evaluateOnDisk?.(createScript('look', 'return 1'), [], [], wait)).rejects.toThrow(
+  await expect(instance.evaluateOnDisk?.(createScript('peek', 'return 1'), [], [], wait)).rejects.toThrow(
     'WAITAOF cannot be used when numlocal is set but appendonly is disabled',
   );
 });

@@ -14,7 +14,7 @@ import { LinkedList } from '../redlock/instance/linked-list.ts';
 import { TIMER_RESOLUTION_MS } from '../redlock/instance/shared-timer.ts';
 import type { RetryPolicy } from '../redlock/kind/retrying.ts';
 import { MIN_TTL_MS, replyTimeoutMs } from '../redlock/option.ts';
-import { areClientsClosed } from '../redlock/quorum/quorum-context.ts';
+import { areClientsClosed, flushRequests } from '../redlock/quorum/quorum-context.ts';
 import { sleep } from '../redlock/wait/sleep.ts';
 import {
   createAlreadyExpiredError,
@@ -243,7 +243,7 @@ export class Operation implements RetryPolicy {
       if (lock.expiration < this.#world.nowMs()) throw createAlreadyExpiredError(held?.lossError);
       try {
         const extending = this.#extendOnce(lock, held, duration);
-        this.#quorum.flush();
+        flushRequests(this.#quorum.locks.context);
         const replacement = await extending;
         lock.expiration = 0;
         return replacement;
@@ -266,7 +266,7 @@ export class Operation implements RetryPolicy {
     const expiration = isOwn ? held.expiresAtMs : lock.expiration;
     lock.expiration = 0;
     const releasing = isOwn ? held.release() : this.#releaseRebuilt(lock);
-    this.#quorum.flush();
+    flushRequests(this.#quorum.locks.context);
     const link = pending.add(releasing);
     let released: Release;
     try {
@@ -276,44 +276,41 @@ export class Operation implements RetryPolicy {
     }
     const { wasHeld, verdicts } = released;
     if (wasHeld) return { attempts: [Promise.resolve(this.#emitVoteErrors(verdicts))], start };
-    this.#recordFailedAttempt(verdicts);
     const wasValid = start < expiration && (!isOwn || held.lossError?.reason === 'released');
     const gone = verdicts.filter(({ kind }) => kind === 'gone').length;
-    if (!wasValid || gone >= recoveryReadCountOf(this.#quorum.locks.quorum))
+    if (!wasValid || gone >= recoveryReadCountOf(this.#quorum.locks.quorum)) {
+      this.#recordFailedAttempt(verdicts);
       throw this.#createNoQuorumError();
-    return this.#retryRelease(lock, { start, expiration }, verdicts);
+    }
+    return this.#confirmRelease(lock, { start, expiration }, verdicts);
   }
 
   /**
-   * Retries the release of a lock that was valid. An earlier request may have arrived although its reply didn't, so a server
-   * that no longer has the lock counts as having released it.
+   * Retries the release of a lock that was valid, until a quorum is free of it. A server may never have had the lock, or an
+   * earlier request may have arrived although its reply didn't, so one that doesn't have it counts as having released it.
    */
-  async #retryRelease(
+  async #confirmRelease(
     lock: Lock,
     { start, expiration }: { readonly start: number; readonly expiration: number },
-    firstReplies: readonly ServerVerdict[],
+    firstReplies: Release['verdicts'],
   ): Promise<ExecutionResult> {
     const { settings, quorum } = this.#quorum.locks.context;
     const endMs = Math.max(start + replyTimeoutMs(settings), expiration);
-    let [retries, lastReplies] = [maxRetriesOf(this.#settings), firstReplies];
-    while (this.#world.nowMs() < endMs && !this.#areClientsClosed) {
-      if (!this.#isStalled(lastReplies) && retries-- <= 0) break;
-      await this.#sleepUntilRetry();
-      const { verdicts } = await this.#releaseRebuilt(lock);
+    let retries = maxRetriesOf(this.#settings);
+    for (let verdicts = firstReplies; ; { verdicts } = await this.#releaseRebuilt(lock)) {
       const replies = verdicts.map(
         (each): ServerVerdict => (each.kind === 'gone' ? { ...each, kind: 'released' } : each),
       );
-      if (replies.filter(({ kind }) => kind === 'released').length >= quorum.votes)
-        return {
-          attempts: [...this.#failedAttempts, this.#emitVoteErrors(replies)].map((stats) =>
-            Promise.resolve(stats),
-          ),
-          start,
-        };
+      if (replies.filter(({ kind }) => kind === 'released').length >= quorum.votes) {
+        const attempts = [...this.#failedAttempts, this.#emitVoteErrors(replies)];
+        return { attempts: attempts.map((stats) => Promise.resolve(stats)), start };
+      }
       this.#recordFailedAttempt(replies);
-      lastReplies = replies;
+      const isOver = this.#world.nowMs() >= endMs || this.#areClientsClosed;
+      if (isOver || (!this.#isStalled(replies) && retries-- <= 0))
+        throw this.#createNoQuorumError(new UnconfirmedReleaseError(this.#sortedResources));
+      await this.#sleepUntilRetry();
     }
-    throw this.#createNoQuorumError(new UnconfirmedReleaseError(this.#sortedResources));
   }
 
   async #releaseRebuilt({ value }: Lock): Promise<Release> {

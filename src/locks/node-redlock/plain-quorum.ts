@@ -201,12 +201,7 @@ export class PlainQuorum {
   /** When a quorum last failed to reply in time, on the monotonic clock. */
   get stalledAtMs(): number {
     const { batchers, quorum } = this.locks.context;
-    return batchers.map(({ overdueAtMs }) => overdueAtMs).sort((a, b) => b - a)[quorum.mayBeSilent]!;
-  }
-
-  /** Passes the batched requests to the clients, so that a command that the caller sends next can't overtake them. */
-  flush(): void {
-    for (const batcher of this.locks.context.batchers) batcher.flush();
+    return batchers.map(({ health }) => health.timedOutAtMs).sort((a, b) => b - a)[quorum.mayBeSilent]!;
   }
 
   /** Whether a cluster would reject a script with all these keys. */

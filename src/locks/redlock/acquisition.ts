@@ -7,9 +7,10 @@
  */
 
 import type { LockKind } from './kind/lock-kind.ts';
-import { replyTimeoutMs } from './option.ts';
+import { instanceTimeoutOf, replyTimeoutMs } from './option.ts';
 import type { RoundRunner } from './quorum/round-runner.ts';
 import type { Caller } from './wait/caller.ts';
+import { sleep } from './wait/sleep.ts';
 
 /**
  * How many times a round is retried immediately after instances have rejoined the quorum. The very first lock on new
@@ -42,14 +43,22 @@ export async function acquire(caller: Caller, kind: LockKind, lost?: RoundRunner
     throw error;
   } finally {
     kind.onFinished(acquired);
+    if (acquired === undefined) caller.leaveNothingBehind();
   }
 }
 
 /** Asks for the lock without waiting for a release. That takes several rounds if instances rejoin the quorum. */
 async function attempt(caller: Caller, kind: LockKind, lost?: RoundRunner): Promise<RoundRunner | undefined> {
-  const { services, options, cancellation } = caller;
+  const { context, services, options, cancellation } = caller;
   for (let [runner, recoveries] = [lost, 0]; ; runner = undefined) {
     runner ??= await runRound(caller, kind);
+    if (!runner.isWon && caller.splitVotes.needsMoreAnswers(runner))
+      await sleep(
+        context.settings.world,
+        instanceTimeoutOf(context.settings, options.ttlMs),
+        cancellation,
+        runner,
+      );
     caller.recordRound(runner);
     if (runner.isWon) return runner;
     cancellation.throwIfCancelled();

@@ -62,6 +62,8 @@ export class LockUnavailable extends Error {
     readonly quorum: number;
     readonly attempts: number;
     readonly holder?: BlockingHolder | undefined;
+    /** Whether contenders kept splitting the votes, so that it is unknown whether anybody holds the lock. @internal */
+    readonly isSplit?: boolean;
     /** Sentences to append to the message, which say what to do. */
     readonly advice?: readonly string[];
     /** The servers that a new quorum is still waiting for, each with its error. */
@@ -163,6 +165,7 @@ interface Refusal {
   readonly reason: UnavailableReason;
   readonly verdicts: readonly Verdict[];
   readonly quorum: number;
+  readonly isSplit?: boolean;
   readonly action?: string;
 }
 
@@ -170,7 +173,8 @@ interface Refusal {
  * Whether the acquisition failed because of contention rather than an outage. That is the case if other callers were
  * ahead in the queue, or if some instance reported another holder and enough instances are working to form a quorum.
  */
-export function isContended({ reason, verdicts, quorum }: Omit<Refusal, 'resources'>): boolean {
+export function isContended({ reason, verdicts, quorum, isSplit }: Omit<Refusal, 'resources'>): boolean {
+  if (isSplit === true) return false;
   if (reason === 'queued' || reason === 'behind') return true;
   return verdicts.some(({ kind }) => kind === 'held') && verdicts.filter(isHealthyVerdict).length >= quorum;
 }
@@ -186,6 +190,8 @@ function causeOf(verdict: Verdict): Error | undefined {
 function describeRefusal(refusal: Refusal, isContention: boolean): string {
   const { resources, reason, verdicts, quorum, action = 'acquire' } = refusal;
   const lock = `the lock on ${resources.join(', ')}`;
+  if (refusal.isSplit === true)
+    return `could not find out whether ${lock} is taken, because contenders kept splitting the votes. Try again, or set waitMs`;
   if (reason === 'queued') return `${lock} is held or awaited by other callers in this process`;
   if (reason === 'behind') return `${lock} is held or awaited by other callers that came first`;
   const held = verdicts.find((verdict) => verdict.kind === 'held');

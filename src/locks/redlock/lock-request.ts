@@ -19,6 +19,8 @@ import { mutexQueueOf } from './wait/queue-entry.ts';
 export interface LockRequest extends CallerParams {
   /** Whether a taken lock is not an error, as for `tryAcquire`. */
   readonly isTry?: boolean;
+  /** Set for a call that has waited in a burst: when it was made, on the monotonic clock. */
+  readonly calledAtMs?: number;
   /** Set for a caller that adopts a transferred lock. */
   readonly transferTicket?: TransferTicket;
   /** Set for a caller of tidelock/node-redlock. */

@@ -102,6 +102,7 @@ export class QuorumLocks {
       recovery: new Recovery(context),
       releaseFeed: new ReleaseFeed(context),
       localQueue: new LocalQueue(),
+      triedSemaphores: new Map(),
       outage: new Outage(context),
       onOrphanedGrant: (keys, message, instance) => this.#releaseOrphanedGrant(keys, message, instance),
       cleanUps: new Set(),
@@ -227,11 +228,34 @@ export class QuorumLocks {
     ]);
   }
 
+  /** Acquires a lock. In a burst, the call first waits for the rounds that are ahead of it. */
+  #acquire(request: LockRequest, resolve: (lock: Lock | Promise<Lock>) => void): void {
+    const { throttle, cancellations, settings } = this.context;
+    if (!throttle.isFull) {
+      this.#start(request, resolve);
+      return;
+    }
+    const { waitMs, awaitsSlowReplies, waitsOutGrace, signal } = request.options;
+    const cancellation = cancellations.forSignal(signal);
+    // Only a `waitMs` that the user has chosen limits this wait.
+    const isLimited = !awaitsSlowReplies && !waitsOutGrace;
+    const delayed = isLimited ? { ...request, calledAtMs: settings.world.monotonicMs() } : request;
+    const start = () => {
+      cancellation.throwIfCancelled();
+      this.#start(delayed, resolve);
+    };
+    throttle
+      .whenEntered(cancellation, isLimited ? waitMs : undefined)
+      .then(start)
+      .catch((error: unknown) => resolve(Promise.reject(error)))
+      .then(() => throttle.leave());
+  }
+
   /**
-   * Acquires a lock, with a fast path for the common case: an uncontended mutex that needs one round. That path uses no
+   * Starts a call, with a fast path for the common case: an uncontended mutex that needs one round. That path uses no
    * LockKind and only one promise, because before V8 has warmed up, each promise costs as much as a network message.
    */
-  #acquire(request: LockRequest, resolve: (lock: Lock | Promise<Lock>) => void): void {
+  #start(request: LockRequest, resolve: (lock: Lock | Promise<Lock>) => void): void {
     const turn = this.#takeTurnIfUncontended(request);
     if (turn === undefined) {
       resolve(this.#reenter(request) ?? this.#runAcquisition(request));
@@ -276,16 +300,17 @@ export class QuorumLocks {
     return localQueue.tryTakeTurn(request.resources);
   }
 
-  #createFirstRound({ keys, options }: LockRequest): RoundRunner {
+  #createFirstRound({ keys, options, calledAtMs }: LockRequest): RoundRunner {
     const { ttlMs, minValidityMs, signal, label, waitMs, awaitsSlowReplies } = options;
     const { tokenHints, cancellations, instanceSelector, settings } = this.context;
+    const leftMs = calledAtMs === undefined ? waitMs : calledAtMs + waitMs - settings.world.monotonicMs();
     const claim = { resources: keys, value: this.#services.values.next(label) };
     return new RoundRunner(this.context, {
       request: acquireRequest(claim, ttlMs, tokenHints.next()),
       minValidityMs,
       cancellation: signal === undefined ? undefined : cancellations.forSignal(signal),
       instancesToAsk: instanceSelector.selectFor(keys[0]!.lock),
-      maxReplyWaitMs: replyTimeoutMs(settings, awaitsSlowReplies ? undefined : waitMs),
+      maxReplyWaitMs: replyTimeoutMs(settings, awaitsSlowReplies ? undefined : leftMs),
     });
   }
 
@@ -298,7 +323,11 @@ export class QuorumLocks {
     fastPath?: { readonly turn: Turn; readonly lost: RoundRunner },
   ): Promise<Lock> {
     const { resources } = request;
-    const caller = new Caller(this.#services, request, fastPath?.lost.lease.since.monotonicMs);
+    const caller = new Caller(
+      this.#services,
+      request,
+      request.calledAtMs ?? fastPath?.lost.lease.since.monotonicMs,
+    );
     const run = async () => {
       const kind = createLockKind(caller, request, fastPath?.turn);
       const winningRound = await acquire(caller, kind, fastPath?.lost);

@@ -248,7 +248,13 @@ export function start(
   );
   const { servers, isCluster, clocksMs, limit } = deployment;
   const limits = limit && {
-    limits: { idlePollers: limit, confirmations: limit, requestsInCall: limit, probedRecords: limit },
+    limits: {
+      rounds: limit,
+      idlePollers: limit,
+      confirmations: limit,
+      requestsInCall: limit,
+      probedRecords: limit,
+    },
   };
   const setting: Setting = {
     ...deployment,

@@ -135,7 +135,9 @@ export function share(server: Server, claim: Claim, isCopy: boolean): Reply {
   );
   const writers = resources.flatMap(({ lock }) => (lock?.kind === 'exclusive' ? lock.expiresAtMs : []));
   const waiting = resources.flatMap(({ lock }) =>
-    lock?.kind === 'shared' && !lock.deadlines.has(value) ? (lock.deadlines.get(WRITER) ?? []) : [],
+    lock?.kind === 'shared' && !isCopy && !lock.deadlines.has(value)
+      ? (lock.deadlines.get(WRITER) ?? [])
+      : [],
   );
   if (writers.length + waiting.length > 0)
     return [
@@ -154,12 +156,13 @@ export function share(server: Server, claim: Claim, isCopy: boolean): Reply {
   return ['granted', token];
 }
 
-/** Marks shared locks as wanted by a writer, or with a TTL of 0 removes the mark. */
-export function want(server: Server, { resources, ttlMs }: Claim): Reply {
+/** Marks shared locks as wanted by a writer, or with a TTL of 0 removes the mark and wakes the readers. */
+export function want(server: Server, { resources, ttlMs }: Claim, message: string): Reply {
   const shared = resources.filter(({ lock }) => lock?.kind === 'shared');
   for (const resource of shared)
     if (ttlMs > 0) lengthen(server, resource, WRITER, ttlMs);
-    else if (resource.lock?.kind === 'shared') resource.lock.deadlines.delete(WRITER);
+    else if (resource.lock?.kind === 'shared' && resource.lock.deadlines.delete(WRITER))
+      publish(server, resource, undefined, message);
   return ['wanted', shared.length];
 }
 
@@ -310,10 +313,11 @@ export function touch(server: Server, { resources, value, ttlMs }: Claim): Reply
 export function release(
   server: Server,
   { resources, value }: Claim,
-  notifies: boolean,
+  audience: 'waiters' | 'nobody' | 'sweep',
   revokedMs: number,
 ): Reply {
   let [count, told] = [0, 0];
+  const notifies = audience !== 'nobody';
   const mayReclaim = !isChecked(server) || graceEndOf(server) !== undefined;
   for (const resource of resources) {
     const forcedMs = revokedMs > 0 ? Math.max(revokedMs, leftMs(server, resource.lock) + 1) : 0;
@@ -322,7 +326,8 @@ export function release(
     const { lock } = resource;
     const wasHeld = lock?.kind === 'shared' ? lock.deadlines.delete(value) : token !== undefined;
     if (token !== undefined) resource.lock = undefined;
-    const keepMs = Math.max(forcedMs, !wasHeld || mayReclaim ? server.client.tombstoneMs : 0);
+    const needsTombstone = wasHeld ? mayReclaim : audience !== 'sweep';
+    const keepMs = Math.max(forcedMs, needsTombstone ? server.client.tombstoneMs : 0);
     if (keepMs > Math.max(0, leftMs(server, resource.tombstones.get(value))))
       resource.tombstones.set(value, { expiresAtMs: server.nowMs + keepMs });
     count += Number(wasHeld);
@@ -351,13 +356,6 @@ export function unlock(server: Server, { resources, value }: Claim): Reply {
     ? 0
     : publish(server, resource, undefined, value);
   return told > 0 ? ['released', 1, told] : ['released', 1];
-}
-
-export function look(server: Server, { resources }: Claim): Reply {
-  return [
-    'seen',
-    ...resources.map(({ lock }) => (lock === undefined ? 0 : Math.max(1, leftMs(server, lock)))),
-  ];
 }
 
 /** Returns the holder. Of several readers, that is the one that stays longest. */

@@ -63,6 +63,11 @@ async function toCurrentArguments(
       ['record', 3_600_000, ...args],
     ];
   if (name === 'inspect' || name === 'admit') return [keys, args];
+  if (name === 'want')
+    return [
+      ['lock:record', ...keys],
+      ['PUBLISH', ...args, 'message'],
+    ];
   if (name !== 'extend' && name !== 'release') return [['lock:record', ...keys], args];
   const [lock = '', tombstone = `${lock}:gone`] = keys;
   const head = ['record', 3_600_000, 86_400_000];

@@ -16,8 +16,6 @@ export interface CallPrefix {
   /** Returns the witness key, if that follows the record. */
   readonly witnessOf?: (record: string) => string;
   readonly args: readonly string[];
-  /** Whether the script votes on a lock, so that its reply shows that a suspected instance is working again. */
-  readonly isVote?: boolean;
   /** Whether the reply is only valid if check.lua has run since the last restart and the last reconnect. */
   readonly needsCheck?: boolean;
   /** If set, the reply is only accepted once the script's writes are on disk, which may take this long. */
@@ -62,14 +60,14 @@ export function createCallPrefixes(options: CallPrefixOptions, publish: string):
   const build = (detection: RestartDetection): CallPrefixes => {
     const args = [...layout, detection, policyNameOf(restartPolicy), String(options.counterIdleMs)];
     const withRecord = { firstKey: 'record', witnessOf, args } as const;
-    const followUp = { ...withRecord, isVote: true, onDiskWithinMs };
+    const followUp = { ...withRecord, onDiskWithinMs };
     const vote = { ...followUp, needsCheck: true };
     return {
       acquire: vote,
       share: vote,
       wait: vote,
       adopt: vote,
-      extend: { ...vote, isVote: false },
+      extend: vote,
       join: vote,
       raise: followUp,
       touch: { firstKey: 'any', args: layout, isUnbatched: true },
@@ -78,8 +76,7 @@ export function createCallPrefixes(options: CallPrefixOptions, publish: string):
       inspect: recovery,
       admit: recovery,
       peek: { ...withRecord, needsCheck: true },
-      want: { firstKey: 'record', args: layout },
-      look: { firstKey: 'record', args: layout },
+      want: { firstKey: 'record', args: [...layout, publish] },
       scan: { firstKey: 'record', args: layout, isUnbatched: true },
       queue: { firstKey: 'record', args: [...layout, publish] },
       // Behind a proxy, a schedule is stored on the shard of its own key.

@@ -35,11 +35,6 @@ export function hasKeyword(answer: unknown, keyword: string): answer is readonly
   return Array.isArray(answer) && answer[0] === keyword;
 }
 
-/** Parses an answer of look.lua. */
-export function parseRemainingTtls(answer: unknown): readonly number[] | undefined {
-  return hasKeyword(answer, 'seen') ? answer.slice(1).map(Number) : undefined;
-}
-
 function parseAnswer(line: string): ScriptAnswer {
   if (INTEGER_PATTERN.test(line)) return Number(line);
   return line.startsWith(ERROR_REPLY_PREFIX)

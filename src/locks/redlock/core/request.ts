@@ -102,18 +102,18 @@ function shareRequest(claim: Claim, ttlMs: number, hint: number, token: number):
 
 /**
  * Tells an instance that a writer is waiting, so that it admits no new readers for `ms`. With 0, it admits them again.
+ * @param message wakes the waiting readers then. It must be unique, because they ignore a repeated one
  */
-export function writerWaitingRequest(resources: readonly ResourceKeys[], ms: number): Request {
+export function writerWaitingRequest(
+  resources: readonly ResourceKeys[],
+  ms: number,
+  message: string,
+): Request {
   return {
     script: 'want',
     keys: resources.map(({ lock }) => lock),
-    args: [String(resources.length), String(ms)],
+    args: [String(resources.length), String(ms), message],
   };
-}
-
-/** Asks how long each of these locks will still be held. */
-export function remainingTtlRequest(resources: readonly ResourceKeys[]): Request {
-  return { script: 'look', keys: resources.map(({ lock }) => lock), args: [String(resources.length)] };
 }
 
 /**
@@ -282,8 +282,13 @@ export function jobScheduleRequest(key: string, periodMs: number, nextDue = 'rea
   return { script: 'schedule', keys: [key], args: [String(periodMs), nextDue] };
 }
 
-/** The recipients of a release notification: the lock's waiters, or `nobody` for a claim that never became a lock. */
-export type ReleaseAudience = 'waiters' | 'nobody';
+/**
+ * The recipients of a release notification: the lock's waiters, or `nobody` for a claim that never became a lock. A `sweep`
+ * notifies waiters too. It names every permit that may have been handed over to a value, and leaves no tombstone on the others.
+ */
+export type ReleaseAudience = 'waiters' | 'nobody' | 'sweep';
+
+const RELEASE_MODES = { nobody: '0', waiters: '1', sweep: '2' } as const;
 
 /**
  * Releases a lock on one instance.
@@ -300,12 +305,7 @@ export function releaseRequest(
   return {
     script: 'release',
     keys: scriptKeysOf(claim, queueOf),
-    args: [
-      String(claim.resources.length),
-      claim.value,
-      audience === 'waiters' ? '1' : '0',
-      String(revokedMs),
-    ],
+    args: [String(claim.resources.length), claim.value, RELEASE_MODES[audience], String(revokedMs)],
     expectedAnswer: claim.resources.length,
     cachedUnbatchedCall: undefined,
     retryForMs: ttlMs,

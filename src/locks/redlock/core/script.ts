@@ -7,7 +7,6 @@ import check from '../../../../lua/locks/check.lua';
 import extend from '../../../../lua/locks/extend.lua';
 import inspect from '../../../../lua/locks/inspect.lua';
 import join from '../../../../lua/locks/join.lua';
-import look from '../../../../lua/locks/look.lua';
 import peek from '../../../../lua/locks/peek.lua';
 import queue from '../../../../lua/locks/queue.lua';
 import raise from '../../../../lua/locks/raise.lua';
@@ -30,7 +29,6 @@ const LUA_SOURCES = {
   extend,
   inspect,
   join,
-  look,
   peek,
   queue,
   raise,

@@ -34,10 +34,10 @@ const COPY_TO_SPARES_AFTER_MS = 10;
 /** However many callers in this process wait for a lock, they make it ask the servers at most this often. */
 const MIN_VERIFY_INTERVAL_MS = 50;
 /**
- * The maximum number of rounds for one extension. A retry helps when an instance that is needed for the quorum has only
- * just been sent a copy of the lock.
+ * An extension is retried if an instance that it needs didn't have the lock, and has been sent a copy. A contender can keep
+ * refusing that copy, so each round waits longer for the slow instances, and the last one for as long as it may.
  */
-const MAX_EXTENSION_TRIES = 3;
+const EXTENSION_PATIENCES_MS = [0, 0, 0, 400, 800, 1_600, Number.POSITIVE_INFINITY];
 
 /** The inputs of a HeldLock, other than the round that won it. */
 export interface HeldLockParams {
@@ -299,7 +299,8 @@ export class HeldLock implements TimedOperation, TurnHolder {
     cancellation.throwIfCancelled();
     this.#copyToSpares();
     for (let tries = 1; ; tries++) {
-      const runner = this.#createExtensionRound(ttlMs, { minValidityMs, cancellation });
+      const patienceMs = EXTENSION_PATIENCES_MS[tries - 1]!;
+      const runner = this.#createExtensionRound(ttlMs, { minValidityMs, cancellation, patienceMs });
       await this.#runExtension(runner);
       const { round } = runner;
       if (this.#deadline.extend(runner.ballot)) {
@@ -315,14 +316,15 @@ export class HeldLock implements TimedOperation, TurnHolder {
       cancellation.throwIfCancelled();
       const failure = this.#createExtensionError(runner, round.hasExceededBudget);
       const wasMissing = runner.verdicts.some(({ kind }) => kind === 'lost');
-      if (this.#lossRecord !== undefined || !wasMissing || tries === MAX_EXTENSION_TRIES) throw failure;
+      if (this.#lossRecord !== undefined || !wasMissing || tries === EXTENSION_PATIENCES_MS.length)
+        throw failure;
       this.maintainer.copyToInstances(instancesWithoutLock(round));
     }
   }
 
   #createExtensionRound(
     ttlMs: number,
-    terms: Pick<RoundParams, 'minValidityMs' | 'cancellation'>,
+    terms: Pick<RoundParams, 'minValidityMs' | 'cancellation' | 'patienceMs'>,
   ): RoundRunner {
     return new RoundRunner(this.#context, {
       ...terms,

@@ -20,6 +20,10 @@ const CONFIRMATIONS_PER_GRACE_PERIOD = 4;
 /** A poll skips an instance that has left this many requests unanswered, so that they don't pile up in its client. */
 const MAX_UNANSWERED_POLLS = 8;
 
+/** A copy that a contender's grant has blocked is sent again after this delay, which doubles up to the limit. */
+const FIRST_COPY_RETRY_MS = 20;
+const MAX_COPY_RETRY_MS = 1_000;
+
 /** The lock to keep. */
 export interface MaintainedLock {
   readonly holder: Holder;
@@ -39,6 +43,8 @@ export class LockMaintainer implements WatchedLock {
   readonly #lock: MaintainedLock;
   #unansweredCounts: number[] | undefined;
   #timer: Timer | undefined;
+  /** The pending retry of each instance's copy. */
+  #copyTimers: (Timer | undefined)[] | undefined;
   /** Set from the first poll on. The lock is then either polling or resting. */
   #watch: RecordWatch | undefined;
   #restingLink: Link<WatchedLock> | undefined;
@@ -49,16 +55,25 @@ export class LockMaintainer implements WatchedLock {
     this.#lock = lock;
   }
 
-  /** Copies the lock to these instances, so that more than a bare quorum holds it. */
-  copyToInstances(missing: readonly number[]): void {
+  /** Copies the lock to these instances, so that it survives the loss of one that granted it. */
+  copyToInstances(missing: readonly number[], retryMs = FIRST_COPY_RETRY_MS): void {
     const request = missing.length > 0 ? this.#lock.holder.copy() : undefined;
     if (request === undefined) return;
     for (const index of missing)
       this.#context.batchers[index]?.send(request, (answer) => {
         const vote = parseVote(answer);
-        if (isUnavailableVote(vote)) this.#context.batchers[index]?.markSuspected();
+        this.#context.batchers[index]?.health.onVote(isUnavailableVote(vote));
         if (vote.kind === 'granted') this.#lock.onStoredAtInstance(index);
+        else if (vote.kind === 'held' && this.#lock.isHeld) this.#retryCopy(index, retryMs);
       });
+  }
+
+  #retryCopy(instance: number, delayMs: number): void {
+    const timers = (this.#copyTimers ??= []);
+    timers[instance] ??= this.#context.settings.world.setTimer(() => {
+      timers[instance] = undefined;
+      this.copyToInstances([instance], Math.min(2 * delayMs, MAX_COPY_RETRY_MS));
+    }, delayMs);
   }
 
   /** Schedules the next poll, unless there is one. Call it again when the lock becomes watched. */
@@ -118,6 +133,7 @@ export class LockMaintainer implements WatchedLock {
   stop(): void {
     const watch = this.#watch;
     this.#timer?.cancel();
+    if (this.#copyTimers !== undefined) for (const timer of this.#copyTimers) timer?.cancel();
     if (this.#restingLink !== undefined) this.#leaveResting();
     else if (watch !== undefined) this.#watcher.removePoller(watch);
     this.#watch = undefined;

@@ -9,16 +9,17 @@ import {
   parseReleaseVerdict,
   type ReleaseVerdict,
 } from '../failure/release-vote.ts';
+import type { ServerHealth } from '../instance/server-health.ts';
 import type { TimedOperation } from '../instance/shared-timer.ts';
 import { instanceTimeoutOf, replyTimeoutMs } from '../option.ts';
 import type { PendingReleases } from '../quorum/pending-releases.ts';
-import { isReplyWorthAwaiting, type QuorumContext } from '../quorum/quorum-context.ts';
+import type { QuorumContext } from '../quorum/quorum-context.ts';
 
 /** The result of {@link Lock.release}. Releasing an expired lock isn't an error: `wasHeld` is then false. */
 export interface Release {
   /**
    * Whether a quorum of servers still had the lock. If so, nobody else has held it meanwhile, unless servers lost it
-   * and granted it again without a grace period.
+   * and granted it again without a grace period. It is also false if only a server that isn't answering could have confirmed that.
    */
   readonly wasHeld: boolean;
   /** Each server's reply. */
@@ -42,7 +43,10 @@ export interface ReleaseParams {
   readonly lock?: { reportReleasePublished(listeners: number): void };
 }
 
-/** Resolves when a quorum has released the lock, when that has become impossible, or on timeout. Never rejects. */
+/**
+ * Resolves when a quorum has released the lock, when that has become impossible, or on timeout. Once the lock is free on a
+ * quorum, it doesn't wait for an unresponsive instance just to find out `wasHeld`. Never rejects.
+ */
 export function releaseClaim(context: QuorumContext, params: ReleaseParams): Promise<Release> {
   return new Promise((resolve) => new ClaimRelease(context, params, resolve).send());
 }
@@ -57,6 +61,8 @@ class ClaimRelease implements TimedOperation {
   readonly #answers: unknown[] = [];
   /** How many more instances must confirm the release before `wasHeld` is true. */
   #confirmationsNeeded: number;
+  /** How many more instances must be known not to have the lock before another client can get it. */
+  #freeInstancesNeeded: number;
   #unansweredCount: number;
   #isDecided = false;
 
@@ -65,6 +71,7 @@ class ClaimRelease implements TimedOperation {
     this.#params = params;
     this.#resolve = resolve;
     this.#confirmationsNeeded = context.quorum.votes;
+    this.#freeInstancesNeeded = params.askedInstances.length - context.quorum.mayBeSilent;
     this.#unansweredCount = params.askedInstances.length;
     this.dueAtMs = params.nowMs + instanceTimeoutOf(context.settings, params.ttlMs);
   }
@@ -79,30 +86,47 @@ class ClaimRelease implements TimedOperation {
   }
 
   onDue(): void {
-    const endMs = this.#params.nowMs + Math.min(this.#maxWaitMs(), this.#params.ttlMs);
-    if (this.dueAtMs >= endMs || this.#context.sharedTimer.isClosing) this.#decide();
+    const { settings, sharedTimer } = this.#context;
+    const { nowMs: startMs, ttlMs } = this.#params;
+    const nowMs = settings.world.monotonicMs();
+    const endMs = startMs + Math.min(this.#maxWaitMs(), ttlMs);
+    if (Math.max(this.dueAtMs, nowMs) >= endMs || sharedTimer.isClosing) this.#decide();
     else {
-      this.dueAtMs = endMs;
-      this.#context.sharedTimer.add(this);
+      this.dueAtMs = Math.min(endMs, nowMs + replyTimeoutMs(settings, 0));
+      sharedTimer.add(this);
     }
   }
 
   #maxWaitMs(): number {
     const { settings, safeguards } = this.#context;
-    const { askedInstances, isLockValid } = this.#params;
-    const expected = askedInstances.filter(
-      (index) => this.#answers[index] === undefined && isReplyWorthAwaiting(this.#context, index),
-    );
-    if (!isLockValid || expected.length < this.#confirmationsNeeded) return 0;
+    const { isLockValid, nowMs } = this.#params;
+    const expected = this.#awaitedHealth().filter((health) => health.mayAnswer());
+    if (!isLockValid || this.#freeInstancesNeeded <= 0 || expected.length < this.#freeInstancesNeeded)
+      return 0;
+    if (expected.some((health) => health.isBusyAheadOf(nowMs))) return Number.POSITIVE_INFINITY;
     return replyTimeoutMs(settings, safeguards.failsFast ? 0 : undefined);
   }
 
   #onAnswer(answer: unknown, index: number): void {
     if (this.#isDecided) return;
+    const released = countReleased(answer);
     this.#answers[index] = answer;
     this.#unansweredCount--;
-    if (countReleased(answer) === this.#params.request.expectedAnswer) this.#confirmationsNeeded--;
-    if (this.#confirmationsNeeded === 0 || this.#unansweredCount < this.#confirmationsNeeded) this.#decide();
+    if (released === this.#params.request.expectedAnswer) this.#confirmationsNeeded--;
+    if (released !== undefined) this.#freeInstancesNeeded--;
+    if (this.#confirmationsNeeded === 0 || !this.#isWorthWaiting()) this.#decide();
+  }
+
+  #isWorthWaiting(): boolean {
+    if (this.#freeInstancesNeeded > 0) return this.#unansweredCount >= this.#freeInstancesNeeded;
+    return (
+      this.#awaitedHealth().filter(({ isResponsive }) => isResponsive).length >= this.#confirmationsNeeded
+    );
+  }
+
+  #awaitedHealth(): readonly ServerHealth[] {
+    const awaited = this.#params.askedInstances.filter((index) => this.#answers[index] === undefined);
+    return awaited.map((index) => this.#context.batchers[index]!.health);
   }
 
   #decide(): void {

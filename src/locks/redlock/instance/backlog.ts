@@ -1,11 +1,13 @@
 /**
- * Bounds the memory of the requests that one instance hasn't answered, which pile up in its client during an outage.
+ * Bounds the memory of the requests that one instance hasn't answered, which pile up in its client during an outage. A
+ * server that is only busy may exceed the bound.
  *
  * Some clients drop requests without ever settling them, so the count can't rely on replies alone. It starts again
  * after a reconnect, and when a probe shows that the instance answers although the backlog is full.
  */
 import type { World } from '../../../base/world.ts';
 import type { Request } from '../core/request.ts';
+import type { ServerHealth } from './server-health.ts';
 
 const MAX_BACKLOG_BYTES = 32 * 2 ** 20;
 /** The memory of a waiting call: its promises, timers and round, and the client's command. */
@@ -26,18 +28,20 @@ export class Backlog {
   /** The estimated memory of the unanswered requests. */
   bytes = 0;
   readonly #world: World;
+  readonly #health: ServerHealth;
   #resetCount = 0;
   #probedAtMs = Number.NEGATIVE_INFINITY;
 
-  constructor(world: World) {
+  constructor(world: World, health: ServerHealth) {
     this.#world = world;
+    this.#health = health;
   }
 
   /** Counts a call. Returns undefined if the backlog is full, in which case the call must not be sent. */
   add(batch: readonly { readonly request: Request }[]): BacklogEntry | undefined {
     let bytes = HEAP_BYTES_PER_REQUEST * batch.length;
     for (let i = 0; i < batch.length; i++) bytes += HEAP_BYTES_PER_KEY * (batch[i]?.request.keys.length ?? 0);
-    const isProbe = this.bytes > MAX_BACKLOG_BYTES;
+    const isProbe = this.bytes > MAX_BACKLOG_BYTES && this.#health.isStalled;
     if (isProbe) {
       const nowMs = this.#world.monotonicMs();
       if (nowMs - this.#probedAtMs < OVERFLOW_PROBE_INTERVAL_MS) return undefined;

@@ -4,6 +4,8 @@ export const DEFAULT_LIMITS = {
   idlePollers: 16,
   /** The most confirmations that wait for one server after its restart. This stays well below the limit of its Backlog. */
   confirmations: 512,
+  /** While this many rounds and queries are in flight, further calls wait. With their releases, they fit into a Backlog. */
+  rounds: 4_096,
   /** The most requests in one script call. Each takes about 10 µs of the server's time. */
   requestsInCall: 128,
   /** After a reconnect, this many of a cluster's records are checked at once. The others are checked on their next use. */

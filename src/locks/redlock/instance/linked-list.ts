@@ -20,7 +20,13 @@ export class Link<Value> {
 
 export class LinkedList<Value> {
   size = 0;
+  #first: Link<Value> | undefined;
   #last: Link<Value> | undefined;
+
+  /** The value that was added first. */
+  get first(): Value | undefined {
+    return this.#first?.value;
+  }
 
   /** The value that was added last. */
   get last(): Value | undefined {
@@ -32,6 +38,7 @@ export class LinkedList<Value> {
     const previous = this.#last;
     const link = new Link(value, previous);
     if (previous !== undefined) previous.next = link;
+    else this.#first = link;
     this.#last = link;
     this.size++;
     return link;
@@ -41,6 +48,7 @@ export class LinkedList<Value> {
   remove(link: Link<Value>): void {
     const { previous, next } = link;
     if (previous !== undefined) previous.next = next;
+    else this.#first = next;
     if (next !== undefined) next.previous = previous;
     else this.#last = previous;
     link.previous = link.next = undefined;

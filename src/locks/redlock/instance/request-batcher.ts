@@ -7,7 +7,6 @@
 import { isError } from '../../../base/error.ts';
 import { realQueueMicrotask } from '../../../base/event-loop.ts';
 import { redactAuthArguments } from '../../../base/input/credentials.ts';
-import type { World } from '../../../base/world.ts';
 import type { Instance, Unsubscribe } from '../../../client/instance.ts';
 import { isCrossSlotError, isReadOnlyError } from '../../../client/normalise-reply.ts';
 import { evalScript, evalScriptAndWaitForDisk, type ScriptCall } from '../core/call.ts';
@@ -29,6 +28,7 @@ import { nameMissingPermission } from './permission.ts';
 import { type ProbeListeners, ProbeSchedule } from './probe-schedule.ts';
 import { ReleaseRetries } from './release-retries.ts';
 import { RequestMerger } from './request-merger.ts';
+import { type HealthOptions, type HealthSample, ServerHealth } from './server-health.ts';
 import { warnIfSetupsConflict } from './setup.ts';
 import { warnOfEviction, warnOfUnknownServer } from './warning.ts';
 
@@ -43,7 +43,7 @@ const MAX_RESTART_CHECK_RETRIES = 3;
  */
 const MIN_HALVED_BATCH_SIZE = 32;
 
-export interface BatcherOptions extends ProbeListeners {
+export interface BatcherOptions extends ProbeListeners, HealthOptions {
   readonly scripts: Scripts;
   readonly limits?: Limits;
   /** See `Safeguards.slots`. */
@@ -60,7 +60,6 @@ export interface BatcherOptions extends ProbeListeners {
   /** Called when a record is found to be in its grace period. */
   readonly onGracePeriod?: (record: string, leftMs: number) => void;
   readonly prefix: string;
-  readonly world: World;
   /** The instance's index in its quorum, which is passed to listeners. Default 0. */
   readonly instanceIndex?: number;
   /**
@@ -73,12 +72,6 @@ export interface BatcherOptions extends ProbeListeners {
   readonly merger?: RequestMerger;
 }
 
-/**
- * The interval at which a suspected instance (one that timed out or couldn't grant locks) is tried again. When the
- * interval has passed, the next round of lock requests includes that instance in addition to a quorum of healthy ones.
- */
-const SUSPECT_PROBE_INTERVAL_MS = 250;
-
 /** Receives the answer and the instance's index. */
 export type AnswerListener = (answer: unknown, instance: number) => void;
 
@@ -88,7 +81,7 @@ interface QueuedRequest {
 }
 
 /** A script call that hasn't been answered. */
-interface InFlightCall {
+interface InFlightCall extends HealthSample {
   readonly batch: readonly QueuedRequest[];
   readonly backlogEntry: BacklogEntry;
   /** Whether `send` is still on the stack, so that an immediate reply has to be deferred. */
@@ -99,11 +92,7 @@ interface InFlightCall {
 
 export class RequestBatcher {
   readonly instance: Instance;
-  /**
-   * Whether the instance timed out or was unable to grant locks when it was last asked. The field is public because
-   * every round of lock requests reads it, but only this class sets it.
-   */
-  isSuspected = false;
+  readonly health: ServerHealth;
   readonly #options: BatcherOptions;
   readonly #instanceIndex: number;
   readonly #closeController = new AbortController();
@@ -122,6 +111,8 @@ export class RequestBatcher {
   readonly #merger: RequestMerger;
   readonly #onFlushDue = () => this.#flush(false);
   #queuedRequests: QueuedRequest[] = [];
+  /** When the first of the queued requests was made, on the monotonic clock. */
+  #queuedAtMs = 0;
   /** Whether the last batch had several requests, in which case more are expected. */
   #expectsBatch = false;
   readonly #backlog: Backlog;
@@ -131,20 +122,19 @@ export class RequestBatcher {
   readonly #onReconnect = () => {
     if (this.#signal.aborted) return;
     this.#backlog.reset();
+    this.health.onReconnect();
     this.#restartCheck.onReconnect(this.#slotRecords === undefined ? [this.#restartRecordKey] : undefined);
     this.#releaseRetries.flush();
     this.#options.onReconnect?.(this.#instanceIndex);
   };
-  #suspectedDownAtMs = 0;
-  /** When a reply was last found to be overdue, on the monotonic clock. */
-  overdueAtMs = Number.NEGATIVE_INFINITY;
 
   constructor(instance: Instance, options: BatcherOptions) {
     this.instance = instance;
     this.#options = options;
     this.#instanceIndex = options.instanceIndex ?? 0;
     const { scripts, restartPolicy, world, layout, limits = DEFAULT_LIMITS } = options;
-    this.#backlog = new Backlog(world);
+    this.health = new ServerHealth(instance, options);
+    this.#backlog = new Backlog(world, this.health);
     this.#restartCheck = new RestartCheck(instance, {
       script: scripts.check,
       layoutArgs: layoutArgsOf(layout),
@@ -175,6 +165,7 @@ export class RequestBatcher {
    */
   send(request: Request, listener: AnswerListener): void {
     const isBusy = this.#backlog.bytes > 0 || this.#queuedRequests.length > 0 || this.#expectsBatch;
+    if (this.#queuedRequests.length === 0) this.#queuedAtMs = this.#options.world.monotonicMs();
     if (!isBusy && this.#repliesAsynchronously && this.#slotRecords === undefined) {
       this.#sendBatch([{ request, listener }], true);
       return;
@@ -229,29 +220,6 @@ export class RequestBatcher {
   }
 
   /**
-   * Marks the instance as suspected of being unhealthy, because it timed out or can't grant locks. Requests for locks
-   * prefer the other instances until this one replies again.
-   */
-  markSuspected(): void {
-    this.isSuspected = true;
-    this.#suspectedDownAtMs = this.#options.world.monotonicMs();
-  }
-
-  /** Marks the instance as suspected because it hasn't replied in time. */
-  markOverdue(): void {
-    this.markSuspected();
-    this.overdueAtMs = this.#suspectedDownAtMs;
-  }
-
-  /** Whether it is time to probe a suspected instance. Returns true at most once per SUSPECT_PROBE_INTERVAL_MS. */
-  tryStartProbe(): boolean {
-    const nowMs = this.#options.world.monotonicMs();
-    if (nowMs - this.#suspectedDownAtMs < SUSPECT_PROBE_INTERVAL_MS) return false;
-    this.#suspectedDownAtMs = nowMs;
-    return true;
-  }
-
-  /**
    * Returns the key of the restart record to use together with `key`. A standalone instance has only one such record. A
    * cluster has one per hash slot, so this returns the one in the slot of `key`.
    */
@@ -303,12 +271,21 @@ export class RequestBatcher {
   #sendBatch(batch: readonly QueuedRequest[], isInsideSendCall = false): void {
     this.#probeSchedule.onRequest();
     const backlogEntry = this.#backlog.add(batch);
-    if (backlogEntry !== undefined)
-      this.#evalScript({ batch, backlogEntry, isInsideSendCall, restartCheckRetries: 0 });
-    else
+    if (backlogEntry === undefined) {
       realQueueMicrotask(() =>
         this.#deliver(batch, new Error('stalled: too many requests are waiting for a reply')),
       );
+      return;
+    }
+    const flight = {
+      batch,
+      backlogEntry,
+      requestedAtMs: this.#queuedAtMs,
+      isInsideSendCall,
+      restartCheckRetries: 0,
+    };
+    this.health.onCall(flight);
+    this.#evalScript(flight);
   }
 
   /** Sends a batch as one script call. */
@@ -369,11 +346,7 @@ export class RequestBatcher {
       if (flight.restartCheckRetries++ < MAX_RESTART_CHECK_RETRIES)
         void this.#resendAfterRestartCheck(flight, record);
       else this.#completeCall(flight, new Error("the server's identity changes with every request"));
-    } else {
-      // An instance that can't grant locks still answers releases, so only a vote clears the suspicion.
-      if (prefix.isVote === true) this.isSuspected = false;
-      this.#completeCall(flight, reply);
-    }
+    } else this.#completeCall(flight, reply);
   }
 
   async #resendAfterRestartCheck(flight: InFlightCall, record: string): Promise<void> {
@@ -386,15 +359,20 @@ export class RequestBatcher {
    * Resends a batch after a CROSSSLOT error, which reveals that the single address leads to a sharded server. From now
    * on, requests are grouped by hash slot, and each slot has its own key for the restart record.
    */
-  #resendBySlot({ batch, backlogEntry }: InFlightCall): void {
+  #resendBySlot(flight: InFlightCall): void {
     this.#enableSlotRecords();
-    this.#backlog.remove(backlogEntry, true);
-    this.#sendGroups(batch);
+    this.#recordReply(flight, false);
+    this.#sendGroups(flight.batch);
   }
 
-  #completeCall({ batch, backlogEntry }: InFlightCall, reply: unknown): void {
-    this.#backlog.remove(backlogEntry, !isError(reply));
-    this.#deliver(batch, reply);
+  #completeCall(flight: InFlightCall, reply: unknown): void {
+    this.#recordReply(flight, isError(reply));
+    this.#deliver(flight.batch, reply);
+  }
+
+  #recordReply(flight: InFlightCall, isFailure: boolean): void {
+    this.#backlog.remove(flight.backlogEntry, !isFailure);
+    this.health.onReply(flight, isFailure);
   }
 
   /**

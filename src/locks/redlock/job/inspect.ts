@@ -1,13 +1,14 @@
 /** Implements `inspect` and `forceRelease`, which operate on locks that the caller doesn't hold. */
 import { checkInteger } from '../../../base/input/option-value.ts';
 import { allPermitKeysOf, keysOf, permitKeysOf, type ResourceKeys } from '../core/key.ts';
-import { parseRemainingTtls } from '../core/reply.ts';
-import { releaseRequest, remainingTtlRequest } from '../core/request.ts';
+import { hasKeyword } from '../core/reply.ts';
+import { releaseRequest, scanRequest } from '../core/request.ts';
 import { MAX_TOKEN } from '../core/vote.ts';
 import { countReleased } from '../failure/release-vote.ts';
 import { MAX_DURATION_MS, MAX_PERMITS, normalizeResources } from '../option.ts';
 import { askQuorum } from '../quorum/ask-all.ts';
 import { findPossibleHolders, type LockHolder } from '../quorum/holder-query.ts';
+import type { QuorumContext } from '../quorum/quorum-context.ts';
 import type { QuorumLocks } from '../quorum-locks.ts';
 
 /** Options for {@link Redlock.inspect}. */
@@ -45,18 +46,27 @@ export async function inspectAnyKind(
 ): Promise<LockHolder | undefined> {
   const holder = await inspect(locks, name, options);
   if (holder !== undefined || options.slot !== undefined) return holder;
-  const { context } = locks;
-  const { resource } = resourceKeysOf(locks, name, {});
-  // Only a semaphore's callers know how many permits it has.
-  const permits = allPermitKeysOf(context.settings.prefix, resource, MAX_PERMITS);
-  const request = remainingTtlRequest(permits);
-  const ttls = await askQuorum(context, { resource, action: 'inspect', request, parse: parseRemainingTtls });
-  const taken = [...permits.keys()].filter((slot) => ttls.some((each) => each[slot] !== 0));
+  const taken = await findTakenPermits(locks.context, resourceKeysOf(locks, name, {}).resource);
   const found = await Promise.all(taken.map((slot) => inspect(locks, name, { slot })));
   const holders = found.flatMap((each, index) =>
     each === undefined ? [] : { ...each, slot: taken[index]! },
   );
   return holders[0] && { ...holders[0], holders };
+}
+
+/** Only a semaphore's callers know how many permits it has, so this scans as many as there can be. */
+async function findTakenPermits(context: QuorumContext, resource: string): Promise<readonly number[]> {
+  const { inspections, cancellations, settings } = context;
+  await inspections.whenEntered(cancellations.forSignal(undefined));
+  try {
+    cancellations.throwIfClosed();
+    const request = scanRequest(allPermitKeysOf(settings.prefix, resource, MAX_PERMITS));
+    const parse = (answer: unknown) => (hasKeyword(answer, 'permits') ? answer.slice(2) : undefined);
+    const ttls = await askQuorum(context, { resource, action: 'inspect', request, parse });
+    return [...new Array(MAX_PERMITS).keys()].filter((slot) => ttls.some((each) => each[slot] !== '0'));
+  } finally {
+    inspections.leave();
+  }
 }
 
 /** Resolves to false if the lock is free, or has another holder. @throws LockUnavailable if no quorum answers */

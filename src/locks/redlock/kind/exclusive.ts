@@ -203,7 +203,7 @@ export class ExclusiveKind implements LockKind {
     // A caller that counts its retries must make them.
     if (retryDelayMs === undefined && areClientsReconnecting(this.context)) return caller.awaitReconnect();
     const { verdicts, unavailableReason } = caller;
-    const isSplit = verdicts.some(({ kind }) => kind === 'granted');
+    const isSplit = caller.splitVotes.count > 0;
     const isTaken =
       !isSplit && (unavailableReason === 'behind' || verdicts.some(({ kind }) => kind === 'held'));
     if (isTaken && (await waiter.subscribeToReleases(verdicts))) return;
@@ -217,7 +217,7 @@ export class ExclusiveKind implements LockKind {
   }
 
   #blockReaders(ms: number): void {
-    for (const batcher of this.context.batchers)
-      batcher.send(writerWaitingRequest(this.caller.keys, ms), () => {});
+    const request = writerWaitingRequest(this.caller.keys, ms, this.caller.services.values.nextName());
+    for (const batcher of this.context.batchers) batcher.send(request, () => {});
   }
 }

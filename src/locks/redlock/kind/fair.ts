@@ -26,6 +26,11 @@ import { ExclusiveKind } from './exclusive.ts';
 const QUEUE_ENTRY_TTL_MS = 2_000;
 /** A waiter renews its place at least this often. */
 const QUEUE_RENEW_INTERVAL_MS = 500;
+/**
+ * If the instances gave a waiter different tickets, others were taking theirs at the same time, and may only be ahead until
+ * they have raised them. So the waiter checks its place this many more times, without waiting for a release.
+ */
+const CHECKS_AFTER_TICKET_RACE = 2;
 /** The ticket with which a waiter leaves the queue once it has the lock. Its release will wake the next waiter. */
 const LEAVE_TICKET = -1;
 /** The ticket with which a waiter gives up, so that the script wakes the next one now. */
@@ -56,6 +61,8 @@ export class FairKind extends ExclusiveKind {
   readonly #waiterId: string;
   #queueTicket = 0;
   #firstInQueueSinceMs: number | undefined;
+  #checksLeft = 0;
+  #roundTripMs = 0;
 
   constructor(caller: Caller) {
     const keys = caller.keys.map((each) => queueKeysOf(caller.context.settings.prefix, each));
@@ -72,8 +79,10 @@ export class FairKind extends ExclusiveKind {
     waiter.wakeFlag.clear();
     const isFirst = await this.#renewPlace();
     caller.cancellation.throwIfCancelled();
-    if (!isFirst) [caller.unavailableReason, caller.splitVoteCount] = ['behind', 0];
-    return isFirst;
+    if (isFirst) return true;
+    caller.unavailableReason = 'behind';
+    caller.splitVotes.record(this.#checksLeft > 0 && caller.options.waitMs === 0, this.#roundTripMs, false);
+    return false;
   }
 
   /** Asks who holds the lock, for a caller that has waited in the queue without requesting it. */
@@ -90,7 +99,9 @@ export class FairKind extends ExclusiveKind {
   }
 
   protected override get maxRetryDelayMs(): number {
-    return QUEUE_RENEW_INTERVAL_MS;
+    return this.#checksLeft > 0
+      ? Math.min(this.#roundTripMs, QUEUE_RENEW_INTERVAL_MS)
+      : QUEUE_RENEW_INTERVAL_MS;
   }
 
   /**
@@ -108,6 +119,8 @@ export class FairKind extends ExclusiveKind {
     const ticket = Math.max(...positions.map((position) => position.ticket), this.#queueTicket);
     const isSettled = positions.every((position) => position.ticket === ticket);
     this.#queueTicket = ticket;
+    this.#roundTripMs = this.context.settings.world.monotonicMs() - nowMs;
+    this.#checksLeft = isSettled ? this.#checksLeft - 1 : CHECKS_AFTER_TICKET_RACE;
     if (!isSettled) positions = await this.#enqueue();
     const { votes } = this.context.quorum;
     const isFirst =

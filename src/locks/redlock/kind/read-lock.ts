@@ -18,6 +18,7 @@ import {
 import { parseVote } from '../core/vote.ts';
 import type { Verdict } from '../error.ts';
 import type { AnswerListener } from '../instance/request-batcher.ts';
+import { flushRequests } from '../quorum/quorum-context.ts';
 import type { Caller } from '../wait/caller.ts';
 import { CallerGroup, type GroupMember } from '../wait/caller-group.ts';
 import type { LocalQueue } from '../wait/local-queue.ts';
@@ -101,7 +102,7 @@ export class ReadLockKind extends GroupKind {
       if (parseVote(answer).kind === 'granted')
         passOn(this.context.batchers[instance], claim, RESERVATION_TTL_MS);
     });
-    for (const batcher of this.context.batchers) batcher.flush();
+    flushRequests(this.context);
   }
 
   override onRefused(verdicts: readonly Verdict[]): void {

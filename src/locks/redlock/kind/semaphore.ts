@@ -14,7 +14,7 @@ import { isQuorum } from '../core/quorum.ts';
 import type { NewClaim } from '../core/request.ts';
 import type { Verdict } from '../error.ts';
 import { graceLeftMs } from '../failure/advice.ts';
-import type { RoundRunner, RoundTerms } from '../quorum/round-runner.ts';
+import type { RoundRunner } from '../quorum/round-runner.ts';
 import { HeldBackPermit } from '../semaphore/held-back-permit.ts';
 import { PermitEntry, permitQueueOf } from '../semaphore/permit-entry.ts';
 import { Permits } from '../semaphore/permits.ts';
@@ -45,7 +45,12 @@ export class SemaphoreKind extends GroupKind {
     const { services, resources, options } = caller;
     const names = [`${options.permits} permits of ${resources[0]}`];
     const shared = options.waitMs > 0 ? CallerGroup.findOpen(services.localQueue, names)?.state : undefined;
-    const permits = shared instanceof Permits ? shared : new Permits(caller);
+    const permits =
+      options.waitMs === 0
+        ? Permits.startTry(caller, names[0]!)
+        : shared instanceof Permits
+          ? shared
+          : new Permits(caller);
     super(caller, { queue: options.waitMs > 0 ? permitQueueOf(caller, permits) : undefined });
     this.localQueueNames = names;
     this.#permits = permits;
@@ -56,10 +61,6 @@ export class SemaphoreKind extends GroupKind {
     const mustAsk = (isAdmitted: boolean) => isAdmitted && this.#heldBack?.grant === undefined;
     const turn = super.awaitTurn();
     return typeof turn === 'boolean' ? mustAsk(turn) : turn.then(mustAsk);
-  }
-
-  override createRound(value: NewValue, terms: RoundTerms): RoundRunner {
-    return super.createRound(value, { hasAlternatives: this.member !== undefined, ...terms });
   }
 
   override onRefused(verdicts: readonly Verdict[]): void {
@@ -96,7 +97,8 @@ export class SemaphoreKind extends GroupKind {
 
   override onFinished(acquired: RoundRunner | undefined): void {
     super.onFinished(acquired);
-    if (this.member?.group.leader === undefined) this.#permits.close();
+    if (this.caller.options.waitMs === 0) this.#permits.endTry(this.localQueueNames[0]!);
+    else if (this.member?.group.leader === undefined) this.#permits.close(acquired === undefined);
   }
 
   protected override get maxRetryDelayMs(): number {
@@ -120,7 +122,8 @@ export class SemaphoreKind extends GroupKind {
   }
 
   protected override claimOf(value: NewValue): NewClaim {
-    this.#slot ??= this.#permits.guess();
+    this.#slot ??=
+      (this.member === undefined ? this.#permits.takeFree() : undefined) ?? this.#permits.guess();
     const slot = this.#entry?.offeredSlot ?? this.#slot;
     return { resources: [this.#permits.keysOf(slot)], value: markPermitValue(value), slot };
   }
@@ -174,6 +177,8 @@ export class SemaphoreKind extends GroupKind {
       if (this.#takeYoungerPermit()) return true;
       await this.#until(scanned);
     }
+    // Another call that doesn't wait may have started the next scan, and so have emptied the list of free permits.
+    while (this.member === undefined && this.#permits.isScanning) await this.#until(this.#scan());
     return this.#takeYoungerPermit() || (this.#refusalCount <= MAX_REFUSALS && this.#takeFreePermit());
   }
 

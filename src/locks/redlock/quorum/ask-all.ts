@@ -2,6 +2,7 @@
  * Sends one request to all instances, and collects their answers until there are enough or the request times out. This
  * is for requests that aren't part of a voting round on a lock.
  */
+import { isQuorum } from '../core/quorum.ts';
 import type { Request } from '../core/request.ts';
 import { parseVote, type Vote } from '../core/vote.ts';
 import { LockUnavailable } from '../error.ts';
@@ -22,47 +23,54 @@ export interface BroadcastRequest<Answer> {
 }
 
 /**
- * Resolves to the answers that arrived in time, and never rejects. Slow instances are only waited for while fewer than
- * a quorum have answered.
+ * Resolves to the answers that arrived in time, and never rejects. Slow and unresponsive instances are only waited for
+ * while fewer than a quorum have answered.
  */
 export function askAll<Answer>(
-  { batchers, settings, quorum }: QuorumContext,
+  { batchers, allInstances, settings, quorum, throttle }: QuorumContext,
   { request, ttlMs, parse, isEnough }: BroadcastRequest<Answer>,
 ): Promise<readonly Answer[]> {
+  const { world } = settings;
+  const requests = batchers.map((_, index) => (typeof request === 'function' ? request(index) : request));
+  const awaited = new Set(allInstances.filter((index) => requests[index] !== undefined));
+  const awaitedHealth = () => [...awaited].map((index) => batchers[index]!.health);
+  const [startMs, timeoutMs] = [world.monotonicMs(), instanceTimeoutOf(settings, ttlMs)];
   const answers: Answer[] = [];
+  throttle.enter();
   return new Promise((resolve) => {
-    let [heard, isLate] = [0, false];
+    let [isLate, isFinished] = [false, false];
     const finish = () => {
+      if (isFinished) return;
+      isFinished = true;
       timer.cancel();
+      throttle.leave();
       resolve([...answers]);
     };
     const onTimeout = () => {
+      const mayWait = !isLate || awaitedHealth().some((health) => health.isBusyAheadOf(startMs));
+      const mayAnswerCount = awaitedHealth().filter((health) => health.mayAnswer()).length;
       isLate = true;
-      const reachable = batchers.filter(({ instance }) => instance.connectionError?.() === undefined);
-      if (answers.length >= quorum.votes || reachable.length < quorum.votes) finish();
+      if (!mayWait || isQuorum(quorum, answers.length) || !isQuorum(quorum, answers.length + mayAnswerCount))
+        finish();
       else
-        timer = settings.world.setTimer(
-          finish,
+        timer = world.setTimer(
+          onTimeout,
           Math.min(replyTimeoutMs(settings, 0), ttlMs),
           KEEP_ALIVE_TIMER_OPTIONS,
         );
     };
-    let timer = settings.world.setTimer(
-      onTimeout,
-      instanceTimeoutOf(settings, ttlMs),
-      KEEP_ALIVE_TIMER_OPTIONS,
-    );
-    const requests = batchers.map((_, index) => (typeof request === 'function' ? request(index) : request));
-    const asked = requests.filter((each) => each !== undefined).length;
-    for (const [index, each] of requests.entries()) {
-      if (each === undefined) continue;
-      batchers[index]?.send(each, (reply, instance) => {
-        const answer = parse(reply, instance);
-        if (answer !== undefined) answers.push(answer);
-        const hasQuorum = isLate && answers.length >= quorum.votes;
-        if (++heard === asked || hasQuorum || isEnough(answers)) finish();
-      });
-    }
+    const onAnswer = (reply: unknown, instance: number) => {
+      const answer = parse(reply, instance);
+      if (answer !== undefined) answers.push(answer);
+      awaited.delete(instance);
+      const skipsOthers =
+        isQuorum(quorum, answers.length) &&
+        (isLate || !awaitedHealth().some(({ isResponsive }) => isResponsive));
+      if (awaited.size === 0 || skipsOthers || isEnough(answers)) finish();
+    };
+    let timer = world.setTimer(onTimeout, timeoutMs, KEEP_ALIVE_TIMER_OPTIONS);
+    for (const [index, each] of requests.entries())
+      if (each !== undefined) batchers[index]?.send(each, onAnswer);
   });
 }
 

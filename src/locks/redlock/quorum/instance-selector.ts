@@ -55,10 +55,10 @@ export class InstanceSelector {
     let counted = 0;
     for (let step = 0; step < this.#batchers.length; step++) {
       const index = (first + step) % this.#batchers.length;
-      const batcher = this.#batchers[index]!;
-      // A suspected instance doesn't count towards the quorum, but is included when it is due for a probe.
-      if (batcher.isSuspected) {
-        if (batcher.tryStartProbe()) asked.push(index);
+      const { health } = this.#batchers[index]!;
+      // An unhealthy instance doesn't count towards the quorum, but is tried from time to time.
+      if (!health.isPreferred) {
+        if (health.takeRetry()) asked.push(index);
       } else if (counted < votes) {
         counted++;
         asked.push(index);

@@ -18,6 +18,7 @@ import { instanceTimeoutOf, type RedlockOptions, resolveSettings, type Settings 
 import { EventReporter } from '../telemetry/event-reporter.ts';
 import { Cancellations } from './cancellation.ts';
 import { InstanceSelector } from './instance-selector.ts';
+import { Throttle } from './throttle.ts';
 
 /** Internal settings. Tests turn the safety measures off, or scale them to short TTLs. */
 export interface Safeguards extends RoundSafeguards {
@@ -40,6 +41,9 @@ export interface Safeguards extends RoundSafeguards {
   readonly keyPrefix?: string;
 }
 
+/** Each scan of `inspect` names a thousand keys, so other requests shouldn't have to queue behind more than a few. */
+const MAX_INSPECTIONS = 16;
+
 export interface QuorumContext {
   readonly settings: Settings;
   readonly quorum: Quorum;
@@ -55,6 +59,10 @@ export interface QuorumContext {
   /** Cancels extensions. It is separate because extensions continue while `close` waits for callbacks. */
   readonly renewalCancellations: Cancellations;
   readonly sharedTimer: SharedTimer;
+  /** Counts the rounds for new locks and the queries that are in flight. New calls wait while there are too many. */
+  readonly throttle: Throttle;
+  /** Counts the scans of `inspect`. */
+  readonly inspections: Throttle;
   readonly tokenHints: TokenHints;
   readonly reporter: EventReporter;
   readonly safeguards: Safeguards;
@@ -76,6 +84,7 @@ export function buildContext(
   const safeguards = safeguardsOf(settings, without);
   const restartPolicy = restartPolicyOf(settings, { ...safeguards, isAlone: instances.length === 1 });
   const endOfTick = new EndOfTickQueue();
+  const sharedTimer = new SharedTimer(settings.world);
   const merger = new RequestMerger();
   const endOfTurn = new EndOfTickQueue((callback) => settings.world.defer(callback));
   const diskTimeoutMs = settings.waitForDisk ? instanceTimeoutOf(settings, settings.maxTtlMs) : undefined;
@@ -97,12 +106,17 @@ export function buildContext(
       callPrefixes: instance.isCluster === true ? clusterCallPrefixes : callPrefixes,
       prefix: settings.prefix,
       world: settings.world,
+      sharedTimer,
+      timeoutMs: instanceTimeoutOf(settings, settings.ttlMs),
+      spareAfterMs,
+      failsFast: safeguards.failsFast,
       instanceIndex,
       endOfTick,
       endOfTurn,
       merger,
     });
   });
+  const isStalled = () => batchers.filter(({ health }) => health.isStalled).length > quorum.mayBeSilent;
   return {
     settings,
     quorum,
@@ -114,7 +128,9 @@ export function buildContext(
     endOfTurn,
     cancellations: new Cancellations(),
     renewalCancellations: new Cancellations(),
-    sharedTimer: new SharedTimer(settings.world),
+    sharedTimer,
+    throttle: new Throttle(settings.world, safeguards.limits.rounds, isStalled),
+    inspections: new Throttle(settings.world, MAX_INSPECTIONS, isStalled),
     tokenHints: new TokenHints(settings.world),
     reporter: new EventReporter(settings.telemetry),
     safeguards,
@@ -134,12 +150,9 @@ function safeguardsOf({ protectedTtlMs }: Settings, without: Partial<Safeguards>
   };
 }
 
-/** Whether an instance's outstanding reply is worth waiting for. */
-export function isReplyWorthAwaiting({ batchers, safeguards }: QuorumContext, instance: number): boolean {
-  const client = batchers[instance]?.instance;
-  return (
-    client?.isClosed?.() !== true && (!safeguards.failsFast || client?.connectionError?.() === undefined)
-  );
+/** Passes the batched requests to the clients, so that a command that the caller sends next, such as QUIT, can't overtake them. */
+export function flushRequests({ batchers }: QuorumContext): void {
+  for (const batcher of batchers) batcher.flush();
 }
 
 /** Whether so many clients are closed that no call can succeed. */

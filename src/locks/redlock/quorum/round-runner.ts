@@ -3,12 +3,13 @@
  * the round, and sends the requests that the Ballot asks for. It keeps listening after the round is decided, because late
  * grants must be released.
  *
- * The instance timeout decides when to ask the spare instances and when to resend a request. That timeout only ends a
- * round if waiting can't help or would block other clients. Otherwise a slow reply is still accepted, until
- * `maxReplyWaitMs` has passed or the lease expires.
+ * A round waits for a slow reply that it needs, until `maxReplyWaitMs` has passed or the lease expires. But if a quorum has
+ * answered without deciding it, another round can do without the slow instance. The round then ends at the instance
+ * timeout, or at once if that instance is known to be unresponsive.
  */
 import type { Instance } from '../../../client/instance.ts';
 import { Ballot, type BallotParams } from '../core/ballot.ts';
+import { isQuorum } from '../core/quorum.ts';
 import {
   type Claim,
   type LeaseRequest,
@@ -28,11 +29,12 @@ import { holderValueIn, isUnavailableVote, parseExtensionVote, parseVote, type V
 import type { Verdict } from '../error.ts';
 import { type BlockingHolder, parseHolder } from '../failure/holder.ts';
 import type { AnswerListener } from '../instance/request-batcher.ts';
+import type { ServerHealth } from '../instance/server-health.ts';
 import { TIMER_RESOLUTION_MS, type TimedOperation } from '../instance/shared-timer.ts';
 import { instanceTimeoutOf, replyTimeoutMs } from '../option.ts';
 import type { Cancellation } from './cancellation.ts';
 import { PendingReleases } from './pending-releases.ts';
-import { areClientsReconnecting, isReplyWorthAwaiting, type QuorumContext } from './quorum-context.ts';
+import { areClientsReconnecting, type QuorumContext } from './quorum-context.ts';
 
 /** The parameters of one round. */
 export interface RoundParams extends BallotParams {
@@ -44,8 +46,8 @@ export interface RoundParams extends BallotParams {
   readonly undo?: Request | undefined;
   /** Whether another caller in this process will ask for the lock right away if this round is cancelled. */
   readonly hasSuccessor?: () => boolean;
-  /** Whether the caller can ask for another lock instead, so that a split vote isn't worth waiting for a suspected instance. */
-  readonly hasAlternatives?: boolean;
+  /** How long to wait for a slow instance although a quorum has answered, in milliseconds. The default is 0. */
+  readonly patienceMs?: number;
   /** Called with each answer before it is counted, also after the round has been decided. */
   readonly onAnswer?: AnswerListener;
   /** Called for each grant, also after the round has been decided. */
@@ -55,13 +57,14 @@ export interface RoundParams extends BallotParams {
 /** The parameters that a caller sets, whatever the kind of lock. */
 export type RoundTerms = Pick<
   RoundParams,
-  'minValidityMs' | 'cancellation' | 'maxReplyWaitMs' | 'hasSuccessor' | 'hasAlternatives'
+  'minValidityMs' | 'cancellation' | 'maxReplyWaitMs' | 'hasSuccessor'
 >;
+
+/** An instance's refusal, and the lock value of the holder that it has named, if any. */
+type Rival = Extract<Vote, { kind: 'held' }> & { readonly value: string | undefined };
 
 /** An unanswered request is resent after this many instance timeouts. The threshold then doubles each time. */
 const TIMEOUTS_BEFORE_FIRST_RESEND = 3;
-/** A probe of a host that drops packets doesn't fail until it times out. */
-const MAX_PROBE_WAIT_MS = 1_000;
 
 export class RoundRunner implements TimedOperation {
   readonly claim: Claim;
@@ -74,6 +77,8 @@ export class RoundRunner implements TimedOperation {
    */
   dueAtMs = 0;
   timerLink: TimedOperation['timerLink'];
+  /** How long the round's latest refusal, or the latest grant after one, took to arrive. */
+  lastAnswerMs = 0;
   #timeoutCount = 0;
   #resendAtTimeoutCount = TIMEOUTS_BEFORE_FIRST_RESEND;
   /**
@@ -83,15 +88,17 @@ export class RoundRunner implements TimedOperation {
   #unansweredInstances: Set<number> | undefined;
   #pendingReleases: PendingReleases | undefined;
   #onDecided: (() => void) | undefined;
+  #onAnswered: (() => void) | undefined;
   #removeCancelListener: (() => void) | undefined;
-  /** The holders that instances have named in their refusals. */
-  #rivals: { readonly value: string; readonly pttlMs: number }[] | undefined;
+  #rivals: Map<number, Rival> | undefined;
   readonly #onAnswer = (answer: unknown, instance: number) => {
     this.#params.onAnswer?.(answer, instance);
     const vote = this.#params.request.isAcquisition ? parseVote(answer) : parseExtensionVote(answer);
-    const value = holderValueIn(answer);
-    if (vote.kind === 'held' && value !== undefined)
-      (this.#rivals ??= []).push({ value, pttlMs: vote.pttlMs });
+    if (vote.kind === 'held')
+      (this.#rivals ??= new Map()).set(instance, { ...vote, value: holderValueIn(answer) });
+    if (this.#rivals !== undefined && !isUnavailableVote(vote)) this.lastAnswerMs = this.ballot.elapsedMs;
+    // During a grace period, a server extends locks but grants none.
+    if (this.#params.request.isAcquisition) this.#healthOf(instance).onVote(isUnavailableVote(vote));
     this.#countVote(instance, vote, false);
   };
 
@@ -165,12 +172,32 @@ export class RoundRunner implements TimedOperation {
 
   /** The holder that the most instances have named, with the time that it has left now. */
   get rival(): BlockingHolder | undefined {
-    const rivals = this.#rivals ?? [];
-    const countOf = (value: string) => rivals.filter((rival) => rival.value === value).length;
-    const [first] = [...rivals].sort((a, b) => countOf(b.value) - countOf(a.value));
-    if (first === undefined) return undefined;
+    const rivals = [...(this.#rivals?.values() ?? [])].filter(({ value }) => value !== undefined);
+    const countOf = ({ value }: Rival) => rivals.filter((rival) => rival.value === value).length;
+    const [first] = rivals.toSorted((a, b) => countOf(b) - countOf(a));
+    if (first?.value === undefined) return undefined;
     const ageMs = this.ballot.elapsedMs - this.tookMs;
     return parseHolder(first.value, first.pttlMs < 0 ? -1 : Math.max(0, first.pttlMs - ageMs));
+  }
+
+  /** The lock value behind each refusal. It is empty for readers, and for a holder that the instance can't name. */
+  get rivalValues(): readonly string[] {
+    return [...(this.#rivals?.values() ?? [])].map(({ value = '', by }) => (by === undefined ? value : ''));
+  }
+
+  /** Whether an instance that is expected to answer hasn't done so yet. */
+  get expectsAnswer(): boolean {
+    return this.round.instanceStates.some(
+      ({ kind }, index) => isUnanswered(kind) && this.#healthOf(index).isResponsive,
+    );
+  }
+
+  /** Calls `wake` once `expectsAnswer` has become false. Returns a function that unregisters it. */
+  onWake(wake: () => void): () => void {
+    this.#onAnswered = wake;
+    return () => {
+      this.#onAnswered = undefined;
+    };
   }
 
   /** The answer of each instance so far. */
@@ -190,8 +217,9 @@ export class RoundRunner implements TimedOperation {
 
   /** Like `run`, but with a callback. If the round is lost, the callback runs before the releases are sent. */
   start(onDecided: () => void): void {
-    const { cancellation, instancesToAsk } = this.#params;
+    const { cancellation, instancesToAsk, request } = this.#params;
     this.#onDecided = onDecided;
+    if (request.isAcquisition) this.#context.throttle.enter();
     for (let i = 0; i < instancesToAsk.length; i++) this.#ask(instancesToAsk[i]!);
     this.#removeCancelListener = cancellation?.onCancel(() => this.#cancel());
     const hasSpares = instancesToAsk.length < this.#context.quorum.instances;
@@ -215,8 +243,8 @@ export class RoundRunner implements TimedOperation {
   }
 
   /**
-   * Cancels an acquisition round because the Redlock is closing. A round that extends a lock is not cancelled, because
-   * callbacks that are still running must keep their locks.
+   * Cancels an acquisition round because its caller gives up or the Redlock is closing. A round that extends a lock is not
+   * cancelled, because callbacks that are still running must keep their locks.
    */
   cancel(): void {
     if (this.#params.request.isAcquisition) this.#cancel();
@@ -230,20 +258,16 @@ export class RoundRunner implements TimedOperation {
     this.#releaseUnanswered();
   }
 
-  /**
-   * Handles a timeout. Instances that haven't replied yet are marked as suspect, so that later rounds ask other
-   * instances first.
-   */
   onDue(): void {
     const { instanceStates, phase } = this.round;
-    instanceStates.forEach(({ kind }, index) => {
-      if (kind === 'asked') this.#context.batchers[index]?.markOverdue();
-    });
     if (phase === 'lost') this.#releaseUnanswered();
-    else if (instanceStates.some(({ kind }) => kind === 'spare'))
-      this.#runEffects(phase, this.ballot.step({ kind: 'ask-spares' }));
+    else if (instanceStates.some(isSpare)) this.#askSpares();
     else if (this.#isWorthWaiting()) this.#keepWaiting();
     else this.#timeOut();
+  }
+
+  #askSpares(): void {
+    this.#runEffects(this.ballot.phase, this.ballot.step({ kind: 'ask-spares' }));
   }
 
   #timeOut(): void {
@@ -251,36 +275,44 @@ export class RoundRunner implements TimedOperation {
     this.#runEffects(this.ballot.phase, this.ballot.step({ kind: 'time-out', afterMs, elapsedMs: 0 }));
   }
 
-  /** Whether the votes are split, and only suspected instances could still decide the round. */
-  #dependsOnSuspects(): boolean {
-    const { phase, instanceStates = [] } = this.ballot.roundIfStarted ?? {};
-    const isExpected = ({ kind }: InstanceState, index: number) =>
-      (kind === 'asked' || kind === 'spare') && !this.#context.batchers[index]!.isSuspected;
-    return phase === 'voting' && isSplit(instanceStates) && !instanceStates.some(isExpected);
+  /** Goes on at once if the round is only waiting for instances that are known to be unresponsive. */
+  #skipUnresponsive(): void {
+    const isStuck = () =>
+      (this.round.phase === 'voting' || this.round.phase === 'raising') && !this.expectsAnswer;
+    if (isStuck() && this.round.instanceStates.some(isSpare)) this.#askSpares();
+    if (isStuck() && this.#couldRetryWithoutSlowInstances()) this.#timeOut();
   }
 
   /**
-   * Whether to keep waiting for slow instances. It isn't worthwhile if too many are known to be disconnected, or if the
-   * votes are split between this round and another client.
+   * Whether a quorum has answered, and only refuses for a reason that another round may not meet: a contender, a missing
+   * copy of the lock, or a token that came too late.
    */
+  #couldRetryWithoutSlowInstances(): boolean {
+    const { phase, instanceStates } = this.round;
+    const hasAnswered = (state: InstanceState) =>
+      state.kind === 'against'
+        ? phase === 'voting' && (state.vote.kind === 'held' || state.vote.kind === 'lost')
+        : state.kind !== 'spare' && !isUnanswered(state.kind);
+    return (
+      this.ballot.elapsedMs >= (this.#params.patienceMs ?? 0) &&
+      isQuorum(this.#context.quorum, instanceStates.filter(hasAnswered).length)
+    );
+  }
+
+  /** Whether to keep waiting for slow instances. A round with split votes doesn't, because its grants block other clients. */
   #isWorthWaiting(): boolean {
     const { quorum, sharedTimer } = this.#context;
     const { instanceStates } = this.round;
     if (this.#remainingWaitMs() < TIMER_RESOLUTION_MS || sharedTimer.isClosing) return false;
-    if (isSplit(instanceStates)) return false;
+    if (isSplit(instanceStates) || this.#couldRetryWithoutSlowInstances()) return false;
     const mayCount = instanceStates.filter(({ kind }, index) =>
-      isUnanswered(kind)
-        ? isReplyWorthAwaiting(this.#context, index) || this.#awaitsProbe(index)
-        : kind !== 'against',
+      isUnanswered(kind) ? this.#healthOf(index).mayAnswer(this.lease.since.monotonicMs) : kind !== 'against',
     );
-    return mayCount.length >= quorum.votes;
+    return isQuorum(quorum, mayCount.length);
   }
 
-  /** A connection error may be seconds old, so it only fails a round once a probe has confirmed it. */
-  #awaitsProbe(index: number): boolean {
-    const { instance } = this.#context.batchers[index]!;
-    if (instance.isReconnecting?.() !== true || this.ballot.elapsedMs >= MAX_PROBE_WAIT_MS) return false;
-    return (instance.lastFailedProbeAtMs?.() ?? Number.POSITIVE_INFINITY) < this.lease.since.monotonicMs;
+  #healthOf(instance: number): ServerHealth {
+    return this.#context.batchers[instance]!.health;
   }
 
   #keepWaiting(): void {
@@ -288,8 +320,9 @@ export class RoundRunner implements TimedOperation {
     this.dueAtMs =
       settings.world.monotonicMs() + Math.min(this.#instanceTimeoutMs(), this.#remainingWaitMs());
     sharedTimer.add(this);
-    // A copy would only wait behind the original in a client that is reconnecting.
-    if (areClientsReconnecting(this.#context) || ++this.#timeoutCount < this.#resendAtTimeoutCount) return;
+    // A copy would only wait behind the original, in a client that is reconnecting or at a busy server.
+    if (areClientsReconnecting(this.#context) || this.#isBehindBurst()) return;
+    if (++this.#timeoutCount < this.#resendAtTimeoutCount) return;
     this.#resendAtTimeoutCount *= 2;
     this.pendingReleases.wasAcquireResent = true;
     // The request or its reply may have been lost. Resending is safe, because the scripts are idempotent.
@@ -300,7 +333,17 @@ export class RoundRunner implements TimedOperation {
   }
 
   #remainingWaitMs(): number {
-    return Math.min(this.#params.maxReplyWaitMs, this.ballot.budgetMs) - this.ballot.elapsedMs;
+    const { request, maxReplyWaitMs } = this.#params;
+    // Extensions aren't throttled, so a burst of them may take longer.
+    const maxMs = !request.isAcquisition && this.#isBehindBurst() ? Number.POSITIVE_INFINITY : maxReplyWaitMs;
+    return Math.min(maxMs, this.ballot.budgetMs) - this.ballot.elapsedMs;
+  }
+
+  #isBehindBurst(): boolean {
+    return this.round.instanceStates.some(
+      ({ kind }, index) =>
+        isUnanswered(kind) && this.#healthOf(index).isBusyAheadOf(this.lease.since.monotonicMs),
+    );
   }
 
   /** Reports the decided round of an acquisition. @param attempt counts from 1 */
@@ -341,13 +384,13 @@ export class RoundRunner implements TimedOperation {
   #countVote(instance: number, vote: Vote, isRaise: boolean): void {
     const { ballot } = this;
     if (vote.kind === 'granted' || vote.kind === 'held') this.#context.tokenHints.recordToken(vote.token);
-    else if (isUnavailableVote(vote)) this.#context.batchers[instance]?.markSuspected();
     this.#runEffects(
       ballot.phase,
       isRaise ? ballot.countTokenRaiseVote(instance, vote) : ballot.countVote(instance, vote),
     );
     if (vote.kind === 'granted') this.#params.onGrant?.(instance);
-    if (this.#params.hasAlternatives && this.#dependsOnSuspects()) this.#timeOut();
+    if (ballot.roundIfStarted !== undefined) this.#skipUnresponsive();
+    if (this.#onAnswered !== undefined && !this.expectsAnswer) this.#onAnswered();
     if (this.#unansweredInstances?.delete(instance) !== true) return;
     if (this.#unansweredInstances.size === 0) this.#context.sharedTimer.delete(this);
     if (vote.kind !== 'held' && vote.kind !== 'granted') this.pendingReleases.releaseUnusedGrant(instance);
@@ -361,6 +404,7 @@ export class RoundRunner implements TimedOperation {
       if (effect.kind === 'decide') {
         sharedTimer.delete(this);
         this.#removeCancelListener?.();
+        if (this.#params.request.isAcquisition) this.#context.throttle.leave();
         this.#onDecided?.();
       } else if (effect.kind === 'ask') {
         this.#ask(effect.instance);
@@ -370,7 +414,7 @@ export class RoundRunner implements TimedOperation {
       else this.pendingReleases.releaseLateGrant(effect.instance);
     }
     if (before !== 'voting' || this.ballot.phase !== 'raising') return;
-    const hasSpares = this.round.instanceStates.some(({ kind }) => kind === 'spare');
+    const hasSpares = this.round.instanceStates.some(isSpare);
     this.#scheduleReplyTimeout(settings.world.monotonicMs(), hasSpares);
   }
 
@@ -424,6 +468,10 @@ export class RoundRunner implements TimedOperation {
 
 function isSplit(states: readonly InstanceState[]): boolean {
   return states.some(isHeldByOther) && states.some(({ kind }) => kind === 'granted');
+}
+
+function isSpare({ kind }: InstanceState): boolean {
+  return kind === 'spare';
 }
 
 function isUnanswered(kind: InstanceState['kind']): boolean {

@@ -6,8 +6,9 @@ import { permitKeysOf, type ResourceKeys } from '../core/key.ts';
 import { nameOf } from '../core/lock-value.ts';
 import { isQuorum } from '../core/quorum.ts';
 import { hasKeyword } from '../core/reply.ts';
-import { scanRequest } from '../core/request.ts';
+import { releaseRequest, scanRequest } from '../core/request.ts';
 import { askAll } from '../quorum/ask-all.ts';
+import { flushRequests } from '../quorum/quorum-context.ts';
 import type { RoundRunner } from '../quorum/round-runner.ts';
 import type { Caller, SharedServices } from '../wait/caller.ts';
 import { passOn } from '../wait/pass-on.ts';
@@ -25,6 +26,8 @@ export class Permits {
   nextFreeInMs = MAX_POLL_INTERVAL_MS;
   /** The permits that these callers have won, but don't use yet. */
   readonly heldBack = new Map<HeldBackPermit, RoundRunner>();
+  /** How many calls that don't wait are using this object. */
+  #tryCount = 0;
   readonly #services: SharedServices;
   readonly #resource: string;
   readonly #ttlMs: number;
@@ -44,6 +47,20 @@ export class Permits {
     this.#waits = options.waitMs > 0;
     this.#slots = [...new Array(this.count).keys()];
     this.#free = [...this.#slots];
+  }
+
+  /** Returns the state for a call that doesn't wait, which it shares with concurrent ones until it calls `endTry`. */
+  static startTry(caller: Caller, name: string): Permits {
+    const { triedSemaphores } = caller.services;
+    const shared = triedSemaphores.get(name);
+    const permits = shared instanceof Permits ? shared : new Permits(caller);
+    triedSemaphores.set(name, permits);
+    permits.#tryCount++;
+    return permits;
+  }
+
+  endTry(name: string): void {
+    if (--this.#tryCount === 0) this.#services.triedSemaphores.delete(name);
   }
 
   get hasFree(): boolean {
@@ -94,10 +111,23 @@ export class Permits {
     return this.#scanning;
   }
 
-  /** Called when the last caller has finished, after which nobody would scan again. */
-  close(): void {
+  /**
+   * Called when the last caller has finished, after which nobody would scan again.
+   * @param mayQuit whether that caller has given up, and may quit its clients before a scan is answered
+   */
+  close(mayQuit: boolean): void {
     if (this.#abandoned.size === 0) return;
-    const { cleanUps } = this.#services;
+    const { cleanUps, context } = this.#services;
+    if (mayQuit) {
+      const resources = this.#slots.map((slot) => this.keysOf(slot));
+      // The requests with which those values have left the queue must run first.
+      flushRequests(context);
+      for (const value of this.#abandoned.values()) {
+        const request = releaseRequest({ resources, value }, 'sweep', 0);
+        for (const batcher of context.batchers) batcher.send(request, () => {});
+      }
+      return;
+    }
     const reading: Promise<unknown> = this.#readTtls().then(() => cleanUps.delete(reading));
     cleanUps.add(reading);
   }
@@ -107,7 +137,7 @@ export class Permits {
     const { context, clientId } = this.#services;
     const abandoned = new Map(this.#abandoned);
     // The requests with which those values have left the queue must run first.
-    if (abandoned.size > 0) for (const batcher of context.batchers) batcher.flush();
+    if (abandoned.size > 0) flushRequests(context);
     const keys = this.#slots.map((slot) => this.keysOf(slot));
     const seen = await askAll(context, {
       request: scanRequest(keys, this.#waits ? clientId : undefined),

@@ -6,7 +6,12 @@ import { buildAdvice, graceLeftMs } from '../failure/advice.ts';
 import type { BlockingHolder } from '../failure/holder.ts';
 import type { ResolvedLockOptions } from '../option.ts';
 import type { Cancellation } from '../quorum/cancellation.ts';
-import { areClientsClosed, closedVerdicts, type QuorumContext } from '../quorum/quorum-context.ts';
+import {
+  areClientsClosed,
+  closedVerdicts,
+  flushRequests,
+  type QuorumContext,
+} from '../quorum/quorum-context.ts';
 import type { Recovery } from '../quorum/recovery.ts';
 import type { RoundRunner } from '../quorum/round-runner.ts';
 import type { LocalQueue, TurnHolder } from './local-queue.ts';
@@ -14,9 +19,10 @@ import type { Outage, WaitLimits } from './outage.ts';
 import type { ReleaseFeed } from './release-feed.ts';
 import { MAX_POLL_INTERVAL_MS, retryDelayMs } from './retry.ts';
 import { sleep, type Waker } from './sleep.ts';
+import { SplitVotes } from './split-votes.ts';
 
-/** How many times a non-waiting call retries after a split vote, in which no contender may have reached a quorum. */
-const MAX_SPLIT_VOTE_RETRIES = 3;
+/** How many times a call that doesn't wait retries after a split vote, before it reports that it can't find out. */
+const MAX_SPLIT_VOTE_RETRIES = 12;
 /**
  * The maximum random delay added when waiting for a lock to expire, so that waiting clients don't all retry at once.
  */
@@ -37,6 +43,8 @@ export interface SharedServices {
   readonly onOrphanedGrant: (keys: ResourceKeys, message: string, instance: number) => void;
   readonly recovery: Recovery;
   readonly localQueue: LocalQueue;
+  /** The state that concurrent calls share if they ask a semaphore for a permit without waiting. */
+  readonly triedSemaphores: Map<string, object>;
   readonly outage: Outage;
   readonly values: LockValues;
   /** The work that finished calls have left behind, and that `close` waits for. */
@@ -75,9 +83,8 @@ export class Caller implements TurnHolder, WaitLimits {
   readonly keys: readonly ResourceKeys[];
   readonly options: ResolvedLockOptions;
   readonly cancellation: Cancellation;
+  readonly splitVotes: SplitVotes;
   attempts = 0;
-  /** How many rounds in a row ended with split votes. */
-  splitVoteCount = 0;
   unavailableReason: UnavailableReason = 'queued';
   readonly #isCampaign: boolean;
   readonly #startMs: number;
@@ -91,6 +98,7 @@ export class Caller implements TurnHolder, WaitLimits {
     this.keys = params.keys;
     this.options = params.options;
     this.cancellation = this.context.cancellations.forSignal(params.options.signal);
+    this.splitVotes = new SplitVotes(this.context, params.options.ttlMs);
     this.#isCampaign = params.isCampaign ?? false;
     this.#startMs = startMs ?? this.#nowMs();
   }
@@ -106,9 +114,8 @@ export class Caller implements TurnHolder, WaitLimits {
 
   /** Contenders can split the votes so that nobody wins. A call that doesn't wait would then report a free lock as taken. */
   get mustRepeatSplitVote(): boolean {
-    return (
-      this.options.waitMs === 0 && this.splitVoteCount > 0 && this.splitVoteCount <= MAX_SPLIT_VOTE_RETRIES
-    );
+    const { count } = this.splitVotes;
+    return this.options.waitMs === 0 && count > 0 && count <= MAX_SPLIT_VOTE_RETRIES;
   }
 
   /**
@@ -136,7 +143,8 @@ export class Caller implements TurnHolder, WaitLimits {
    */
   backoffMs(): number {
     const { world } = this.context.settings;
-    return retryDelayMs(this.options.retry, this.splitVoteCount || this.attempts, () => world.random());
+    const attempt = this.splitVotes.count || this.attempts;
+    return retryDelayMs(this.options.retry, attempt, () => world.random()) + this.splitVotes.extraDelayMs();
   }
 
   /** Waits until the lock or a grace period should have ended. If neither time is known, it backs off. */
@@ -151,7 +159,7 @@ export class Caller implements TurnHolder, WaitLimits {
     const knownMs = expiriesMs ?? (graceMs > 0 ? [graceMs] : undefined);
     const delayMs =
       knownMs === undefined
-        ? ((this.splitVoteCount === 0 ? ownMs : undefined) ?? this.backoffMs())
+        ? ((this.splitVotes.count === 0 ? ownMs : undefined) ?? this.backoffMs())
         : Math.min(...knownMs, maxMs) + settings.world.random() * EXPIRY_WAIT_JITTER_MS;
     await this.sleep(Math.min(delayMs, this.remainingWaitMs()), waker);
     if (graceMs > 0) await this.services.outage.untilGracePoll(this);
@@ -171,7 +179,7 @@ export class Caller implements TurnHolder, WaitLimits {
     if (runner.isWon) return;
     const has = (kind: Verdict['kind']) => verdicts.some((verdict) => verdict.kind === kind);
     this.unavailableReason = runner.round.hasExceededBudget && !has('held') ? 'too-late' : 'refused';
-    this.splitVoteCount = has('granted') && (has('held') || has('lost')) ? this.splitVoteCount + 1 : 0;
+    this.splitVotes.recordRound(runner, verdicts);
     const graceMs = graceLeftMs(verdicts, this.context.quorum);
     if (graceMs > 0 && graceMs <= MAX_GRACE_WAIT_MS) this.services.graceEndsAtMs = this.#nowMs() + graceMs;
   }
@@ -205,6 +213,7 @@ export class Caller implements TurnHolder, WaitLimits {
       reason: isClosed || outage !== undefined ? 'refused' : this.unavailableReason,
       verdicts: isClosed ? closedVerdicts(context, verdicts) : verdicts,
       quorum: context.quorum.votes,
+      isSplit: this.splitVotes.count > MAX_SPLIT_VOTE_RETRIES && this.options.waitMs === 0,
     };
     const help = !isContended(evidence) && {
       advice: buildAdvice(evidence.verdicts, context.quorum),
@@ -212,6 +221,17 @@ export class Caller implements TurnHolder, WaitLimits {
     };
     const holder = blocker?.describeHolder() ?? this.describeHolder();
     return new LockUnavailable({ ...evidence, resources, attempts, holder, ...help });
+  }
+
+  /**
+   * Sends the releases of a call that has failed, before its caller can quit the clients. A refusal that left nothing behind
+   * doesn't, because that would break up the batches of other callers.
+   */
+  leaveNothingBehind(): void {
+    const wasRefusedOutright = this.attempts === 1 && !this.verdicts.some(({ kind }) => kind === 'granted');
+    if (this.options.waitMs === 0 && wasRefusedOutright && !this.cancellation.isCancelled) return;
+    if (this.#lastRound?.isWon === false) this.#lastRound.cancel();
+    flushRequests(this.context);
   }
 
   reportRefusal(error: unknown): void {

@@ -18,8 +18,8 @@ export interface ChannelListener {
 }
 
 export class ReleaseChannel {
-  /** Resolves when the first attempt to subscribe has succeeded or failed on every instance. */
-  readonly ready: Promise<unknown>;
+  /** Each resolves when the first attempt to subscribe on that instance has succeeded or failed. */
+  readonly #firstAttempts: readonly Promise<void>[];
   readonly #context: QuorumContext;
   readonly #name: string;
   readonly #listeners = new Set<ChannelListener>();
@@ -35,12 +35,24 @@ export class ReleaseChannel {
     this.#onIdleMessage = onIdleMessage;
     this.#context = context;
     this.#name = name;
-    this.ready = Promise.all(context.batchers.map((batcher) => this.#subscribe(batcher, 0)));
+    this.#firstAttempts = context.batchers.map((batcher) => this.#subscribe(batcher, 0));
   }
 
-  /** How many instances have confirmed the subscription. */
-  get confirmedCount(): number {
-    return this.#unsubscribes.size;
+  /** Resolves when a quorum has confirmed the subscription and these instances have answered, or when all have answered. */
+  whenReady(needed: readonly number[]): Promise<unknown> {
+    const attempts = this.#firstAttempts;
+    const quorum = new Promise<void>((resolve) => {
+      for (const attempt of attempts) void attempt.then(() => this.isOpen && resolve());
+    });
+    return Promise.race([
+      Promise.all(attempts),
+      Promise.all([quorum, ...needed.map((index) => attempts[index])]),
+    ]);
+  }
+
+  /** Whether a quorum has confirmed the subscription. */
+  get isOpen(): boolean {
+    return this.#unsubscribes.size >= this.#context.quorum.votes;
   }
 
   isConfirmedBy(instance: number): boolean {

@@ -27,10 +27,11 @@ export interface Subscription {
   /** Whether a quorum has confirmed the subscription, so that messages can be expected to arrive. */
   readonly isConfirmedByQuorum: boolean;
   /**
-   * Resolves once the subscription attempts have finished or timed out.
+   * Resolves once the subscription is open on a quorum, or the attempts have failed or timed out.
    * @param ttlMs the TTL of the awaited lock, from which the timeout is derived
+   * @param needed instances that must be among that quorum, because the caller is about to queue there
    */
-  ready(ttlMs: number): Promise<void>;
+  ready(ttlMs: number, needed?: readonly number[]): Promise<void>;
   close(): void;
 }
 
@@ -60,7 +61,7 @@ export class ReleaseFeed {
 
   /** Whether a quorum has confirmed a subscription to this channel. */
   isOpen(name: string): boolean {
-    return (this.#channels.get(name)?.confirmedCount ?? 0) >= this.#context.quorum.votes;
+    return this.#channels.get(name)?.isOpen ?? false;
   }
 
   has(name: string): boolean {
@@ -99,14 +100,14 @@ export class ReleaseFeed {
       get isConfirmedByQuorum() {
         return hearsQuorum();
       },
-      ready: async (ttlMs) => {
+      ready: async (ttlMs, needed = []) => {
         if (hearsQuorum()) return;
         const limitMs = Math.min(instanceTimeoutOf(settings, ttlMs), replyTimeoutMs(settings, 0));
         await sleep(
           settings.world,
           limitMs,
           undefined,
-          wakerOf(Promise.all(channels.map(({ ready }) => ready))),
+          wakerOf(Promise.all(channels.map((channel) => channel.whenReady(needed)))),
         );
       },
       close: () => {

@@ -81,7 +81,8 @@ export class Waiter {
         this.#openBroadcasts(),
     ].filter((subscription) => subscription !== false);
     if (opened.length === 0) return false;
-    await Promise.all(opened.map((subscription) => subscription.ready(ttlMs)));
+    const refusing = [...verdicts.keys()].filter((index) => verdicts[index]?.kind === 'held');
+    await Promise.all(opened.map((subscription) => subscription.ready(ttlMs, refusing)));
     return opened.some(({ isConfirmedByQuorum }) => isConfirmedByQuorum);
   }
 

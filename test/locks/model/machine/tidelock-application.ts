@@ -16,8 +16,9 @@ export const OLDER_CLIENTS = {
   '0.4': RELEASES['0.4.0'].Redlock,
   '0.5': RELEASES['0.5.0'].Redlock,
   '0.6': RELEASES['0.6.0'].Redlock,
-  '0.8': RELEASES['0.8.0'].Redlock,
   '0.7': RELEASES['0.7.0'].Redlock,
+  '0.8': RELEASES['0.8.0'].Redlock,
+  '0.9': RELEASES['0.9.0'].Redlock,
 };
 export type Release = keyof typeof OLDER_CLIENTS;
 

@@ -178,11 +178,12 @@ function defineTests(version: Version, open: () => Promise<RawServer>): void {
     expect(await first('queue', both, ['PUBLISH', 2, 'w5', 0, 60_000])).toEqual(['place', 2, 11]);
   });
 
+  if (version !== 'frozen') return;
   it('look.lua returns the remaining TTL of each lock', async () => {
     await call('SET', 'held', 'x', 'PX', '60000');
     await call('SET', 'endless', 'x');
     const answers = parseAnswers(
-      await server.eval('look', ['held', 'free', 'endless', 'free'], [3, 1]),
+      await server.eval('look' as ScriptName, ['held', 'free', 'endless', 'free'], [3, 1]),
       [0, 0],
     );
     expect(answers?.map((args) => parseNumbers(args as readonly string[]))).toEqual([

@@ -5,6 +5,7 @@ import type { CallPrefixes } from '../../../../src/locks/redlock/core/call-prefi
 import type { Request } from '../../../../src/locks/redlock/core/request.ts';
 import { loadScripts } from '../../../../src/locks/redlock/core/script.ts';
 import { RequestBatcher } from '../../../../src/locks/redlock/instance/request-batcher.ts';
+import { SharedTimer } from '../../../../src/locks/redlock/instance/shared-timer.ts';
 
 const NONE = { args: [] };
 const scripts = loadScripts();
@@ -22,6 +23,7 @@ const policy = {
   isOnlyInstance: true,
   quarantinesNewServers: false,
 } as const;
+const clockOptions = (world: ManualWorld) => ({ world, sharedTimer: new SharedTimer(world) });
 const layout = { naming: 'prefixed' } as const;
 const options = {
   layout,
@@ -30,7 +32,10 @@ const options = {
   restartPolicy: policy,
   prefix: 'lock:',
   setup: '10000',
-  world: new ManualWorld(),
+  timeoutMs: 200,
+  spareAfterMs: 20,
+  failsFast: true,
+  ...clockOptions(new ManualWorld()),
 };
 
 interface Call {
@@ -66,7 +71,7 @@ describe('RequestBatcher', () => {
     async (count, sizes) => {
       const { batcher, calls } = recordingBatcher(async ({ keys }) => keys.length);
       const send = (length: number) => {
-        const answers = Array.from({ length }, () => ask(batcher, { script: 'look', keys: ['k'], args: [] }));
+        const answers = Array.from({ length }, () => ask(batcher, { script: 'want', keys: ['k'], args: [] }));
         batcher.flush();
         return Promise.all(answers);
       };
@@ -237,7 +242,7 @@ describe('RequestBatcher', () => {
         evaluate,
         onReconnect: (listener: () => void) => void reconnects.push(listener),
       };
-      const batcher = new RequestBatcher(instance, { ...options, world });
+      const batcher = new RequestBatcher(instance, { ...options, ...clockOptions(world) });
       const answers: unknown[] = [];
       const send = async (times = 1) => {
         for (let i = 0; i < times; i++)
@@ -246,6 +251,9 @@ describe('RequestBatcher', () => {
         await new Promise(setImmediate);
         return answers.splice(0);
       };
+      // The server only counts as stalled once it has been silent for a second after a timeout.
+      await send();
+      for (let ms = 0; ms < 1_200; ms += 20) world.advance(20);
       let accepted = 0;
       while ((await send(100)).length === 0) accepted += 100;
       return { world, settles, reconnects, send, accepted };

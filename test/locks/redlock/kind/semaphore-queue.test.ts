@@ -240,7 +240,7 @@ it.each(['lock:', 'permit:7:'])(
   },
 );
 
-describe.each(['0.7.0', '0.8.0'] as const)('beside version %s', (version) => {
+describe.each(['0.7.0', '0.8.0', '0.9.0'] as const)('beside version %s', (version) => {
   it.each([
     [1, 10_000],
     [1, 60_000],

@@ -161,8 +161,8 @@ export const REQUESTS = {
   want: kind(0, (c, draw) => {
     const ttlMs = draw.pick([0, c.ttlMs, c.ttlMs]);
     return [
-      build.writerWaitingRequest(c.claim.resources, ttlMs),
-      (server) => spec.want(server, c.on(server, { ttlMs })),
+      build.writerWaitingRequest(c.claim.resources, ttlMs, 'gone'),
+      (server) => spec.want(server, c.on(server, { ttlMs }), 'gone'),
     ];
   }),
   raise: kind(0.8, (c) => [
@@ -192,19 +192,16 @@ export const REQUESTS = {
     ];
   }),
   release: kind(0.85, (c, draw) => {
-    const [notifies, revokedMs] = [draw.chance(0.8), draw.chance(0.2) ? c.ttlMs : 0];
-    const request = build.releaseRequest(c.claim, notifies ? 'waiters' : 'nobody', 1, revokedMs);
-    return [request, (server) => spec.release(server, c.on(server), notifies, revokedMs)];
+    const audience = draw.pick(['waiters', 'waiters', 'waiters', 'nobody', 'sweep'] as const);
+    const revokedMs = draw.chance(0.2) ? c.ttlMs : 0;
+    const request = build.releaseRequest(c.claim, audience, 1, revokedMs);
+    return [request, (server) => spec.release(server, c.on(server), audience, revokedMs)];
   }),
   unlock: kind(
     0.85,
     (c) => [build.uncontendedReleaseRequest(c.claim, 1), (server) => spec.unlock(server, c.on(server))],
     1,
   ),
-  look: kind(0, (c) => [
-    build.remainingTtlRequest(c.claim.resources),
-    (server) => spec.look(server, c.on(server)),
-  ]),
   peek: kind(
     0,
     (c, _, isPlain) => [

@@ -1,0 +1,103 @@
+/**
+ * Tells a taken lock from a *split vote*, in which each contender gets a few servers and nobody wins. A refusal alone
+ * doesn't show which it is, least of all while a server is down. So a contender that got any votes backs off and retries
+ * until it wins or has found a holder. One that got none may leave, because those that did won't.
+ */
+import { isQuorum } from '../core/quorum.ts';
+import { isContended, type Verdict } from '../error.ts';
+import { instanceTimeoutOf } from '../option.ts';
+import type { QuorumContext } from '../quorum/quorum-context.ts';
+import type { RoundRunner } from '../quorum/round-runner.ts';
+import { MAX_POLL_INTERVAL_MS } from './retry.ts';
+
+/** A rival that is seen in this many rounds holds the lock. This matters on a manual clock, on which it doesn't age. */
+const MAX_SIGHTINGS = 8;
+
+interface Sighting {
+  readonly firstAtMs: number;
+  readonly count: number;
+}
+
+export class SplitVotes {
+  /** How many attempts in a row ended in a split vote. */
+  count = 0;
+  readonly #context: QuorumContext;
+  readonly #ttlMs: number;
+  /** The rivals of the last round, by lock value. */
+  #sightings: ReadonlyMap<string, Sighting> | undefined;
+  #roundTripMs = 0;
+  #goesFirst = false;
+
+  constructor(context: QuorumContext, ttlMs: number) {
+    this.#context = context;
+    this.#ttlMs = ttlMs;
+  }
+
+  /**
+   * Whether a lost round is worth hearing out. One refusal and one failure lose a round on three servers, but only the third
+   * answer shows whether the rival holds the lock. Nobody would advance a manual clock for that wait.
+   */
+  needsMoreAnswers({ rivalValues: { length }, expectsAnswer }: RoundRunner): boolean {
+    const { quorum, settings } = this.#context;
+    return length > 0 && length <= quorum.mayBeSilent && expectsAnswer && settings.world.isManual !== true;
+  }
+
+  /** Records a lost round. */
+  recordRound(runner: RoundRunner, verdicts: readonly Verdict[]): void {
+    const first = verdicts.find(({ kind }) => kind === 'granted' || kind === 'held');
+    const goesFirst = first?.kind === 'granted' || countOf(verdicts, 'granted') === 0;
+    this.record(this.#isSplit(runner, verdicts), runner.lastAnswerMs, goesFirst);
+  }
+
+  /** @param goesFirst breaks the tie: it should be true for one of the contenders */
+  record(isSplit: boolean, roundTripMs: number, goesFirst: boolean): void {
+    this.count = isSplit ? this.count + 1 : 0;
+    this.#roundTripMs = roundTripMs;
+    this.#goesFirst = goesFirst;
+  }
+
+  /**
+   * Returns the time to add to the caller's own backoff. Contenders collide again unless they are a round trip apart, so
+   * the one that got the first server retries at once, and the others leave it time to win.
+   */
+  extraDelayMs(): number {
+    if (this.count === 0 || this.#roundTripMs === 0) return 0;
+    const random = this.#context.settings.world.random();
+    const roundTrips = this.#goesFirst ? (this.count - 1) * random : 1.5 + this.count * random;
+    return Math.min(roundTrips * this.#roundTripMs, MAX_POLL_INTERVAL_MS);
+  }
+
+  #isSplit(runner: RoundRunner, verdicts: readonly Verdict[]): boolean {
+    const { quorum } = this.#context;
+    const [grants, rivals] = [countOf(verdicts, 'granted'), runner.rivalValues];
+    // The grants weren't enough because some were lost again, or came too late for the round's token.
+    if (rivals.length === 0)
+      return (
+        grants > 0 &&
+        (countOf(verdicts, 'lost') > 0 || (isQuorum(quorum, grants) && !runner.round.hasExceededBudget))
+      );
+    const isOutage = !isContended({ reason: 'refused', verdicts, quorum: quorum.votes });
+    if (grants === 0 && (rivals.length > quorum.mayBeSilent || isOutage)) return false;
+    const hasQuorum = (rival: string) => isQuorum(quorum, rivals.filter((other) => other === rival).length);
+    return !rivals.some(hasQuorum) && !this.#hasLastingRival(runner);
+  }
+
+  /** A contender gives its grants back within the instance timeout, so a value that stays for longer is a holder's. */
+  #hasLastingRival({ rivalValues, lastAnswerMs }: RoundRunner): boolean {
+    const { settings } = this.#context;
+    const nowMs = settings.world.monotonicMs();
+    const sightings = rivalValues.map((value): [string, Sighting] => {
+      const { firstAtMs = nowMs, count = 0 } = this.#sightings?.get(value) ?? {};
+      return [value, { firstAtMs, count: count + 1 }];
+    });
+    this.#sightings = new Map(sightings);
+    const attemptMs = settings.spareAfterMs + instanceTimeoutOf(settings, this.#ttlMs) + 2 * lastAnswerMs;
+    return sightings.some(
+      ([, { firstAtMs, count }]) => nowMs - firstAtMs > attemptMs || count >= MAX_SIGHTINGS,
+    );
+  }
+}
+
+function countOf(verdicts: readonly Verdict[], kind: Verdict['kind']): number {
+  return verdicts.filter((verdict) => verdict.kind === kind).length;
+}
