@@ -7,8 +7,8 @@ import type { Verdict } from '../redlock/error.ts';
 import { pauseLeftMs, RECOVERY_MS } from '../redlock/failure/advice.ts';
 import { areClientsClosed, type QuorumContext } from '../redlock/quorum/quorum-context.ts';
 import type { QuorumLocks } from '../redlock/quorum-locks.ts';
+import { sleep } from '../redlock/scheduling/sleep.ts';
 import type { Outage } from '../redlock/wait/outage.ts';
-import { sleep } from '../redlock/wait/sleep.ts';
 
 /** Covers a failover with default options twice. A longer grace period comes from `maxTtlMs` or from tidelock 0.1. */
 const MAX_WAIT_MS = 60_000;

@@ -15,7 +15,7 @@ import { TIMER_RESOLUTION_MS } from '../redlock/instance/shared-timer.ts';
 import type { RetryPolicy } from '../redlock/kind/retrying.ts';
 import { MIN_TTL_MS, replyTimeoutMs } from '../redlock/option.ts';
 import { areClientsClosed, flushRequests } from '../redlock/quorum/quorum-context.ts';
-import { sleep } from '../redlock/wait/sleep.ts';
+import { sleep } from '../redlock/scheduling/sleep.ts';
 import {
   createAlreadyExpiredError,
   createNoQuorumError,

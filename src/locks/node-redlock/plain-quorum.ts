@@ -39,7 +39,7 @@ import {
 } from '../redlock/quorum/quorum-context.ts';
 import { RoundRunner, verdictOf } from '../redlock/quorum/round-runner.ts';
 import { QuorumLocks } from '../redlock/quorum-locks.ts';
-import { sleep } from '../redlock/wait/sleep.ts';
+import { sleep } from '../redlock/scheduling/sleep.ts';
 import type { Client } from './error.ts';
 import { parseLockValue } from './lock.ts';
 import type { FullSettings } from './settings.ts';

@@ -9,8 +9,8 @@
 import type { LockKind } from './kind/lock-kind.ts';
 import { instanceTimeoutOf, replyTimeoutMs } from './option.ts';
 import type { RoundRunner } from './quorum/round-runner.ts';
+import { sleep } from './scheduling/sleep.ts';
 import type { Caller } from './wait/caller.ts';
-import { sleep } from './wait/sleep.ts';
 
 /**
  * How many times a round is retried immediately after instances have rejoined the quorum. The very first lock on new

@@ -27,16 +27,16 @@ import {
 } from './quorum/quorum-context.ts';
 import { Recovery } from './quorum/recovery.ts';
 import { RoundRunner } from './quorum/round-runner.ts';
+import { Latch } from './scheduling/latch.ts';
+import { sleep, wakerOf } from './scheduling/sleep.ts';
 import type { LockCounters } from './telemetry/event-reporter.ts';
 import { type LockCallback, runWhileHeld, startRenewal, withLockScope } from './using.ts';
 import { Caller, type SharedServices } from './wait/caller.ts';
-import { Latch } from './wait/latch.ts';
 import { LocalQueue, NO_TURN, type Turn } from './wait/local-queue.ts';
 import { Outage } from './wait/outage.ts';
 import { passOn } from './wait/pass-on.ts';
 import { inboxChannelOf } from './wait/queue-entry.ts';
 import { ReleaseFeed } from './wait/release-feed.ts';
-import { sleep, wakerOf } from './wait/sleep.ts';
 
 /** How long `close` waits for running callbacks by default. */
 const CLOSE_TIMEOUT_MS = 10_000;

@@ -8,8 +8,8 @@ import type { LockOptions } from '../option.ts';
 import type { LockHolder } from '../quorum/holder-query.ts';
 import { areClientsClosed } from '../quorum/quorum-context.ts';
 import type { QuorumLocks } from '../quorum-locks.ts';
+import { sleep, wakerOf, withoutKeepAlive } from '../scheduling/sleep.ts';
 import { type LockCallback, withLockScope } from '../using.ts';
-import { sleep, wakerOf, withoutKeepAlive } from '../wait/sleep.ts';
 import { inspect } from './inspect.ts';
 
 /** Options for {@link Redlock.elect}. */

@@ -14,9 +14,9 @@ import { type LockOptions, MAX_DURATION_MS, MIN_TTL_MS, resolveLockOptions } fro
 import { askQuorum } from '../quorum/ask-all.ts';
 import { areClientsClosed, type QuorumContext } from '../quorum/quorum-context.ts';
 import type { Outcome, QuorumLocks } from '../quorum-locks.ts';
+import { sleep } from '../scheduling/sleep.ts';
 import type { LockCallback } from '../using.ts';
 import { retryDelayMs } from '../wait/retry.ts';
-import { sleep } from '../wait/sleep.ts';
 
 /** Options for {@link Redlock.runOnce}. */
 export interface RunOnceOptions extends Pick<LockOptions, 'ttlMs' | 'label' | 'maxHoldMs' | 'signal'> {

@@ -8,11 +8,11 @@ import { acquireRequest, type NewClaim, writerWaitingRequest } from '../core/req
 import type { Verdict } from '../error.ts';
 import { areClientsClosed, areClientsReconnecting, type QuorumContext } from '../quorum/quorum-context.ts';
 import { type RoundParams, RoundRunner, type RoundTerms } from '../quorum/round-runner.ts';
+import { sleep, type Waker, wakerOf } from '../scheduling/sleep.ts';
 import type { Caller } from '../wait/caller.ts';
 import { NO_TURN, type Turn } from '../wait/local-queue.ts';
 import type { LockQueue } from '../wait/queue-entry.ts';
 import { MAX_POLL_INTERVAL_MS } from '../wait/retry.ts';
-import { sleep, type Waker, wakerOf } from '../wait/sleep.ts';
 import { Waiter } from '../wait/waiter.ts';
 import type { LockKind } from './lock-kind.ts';
 

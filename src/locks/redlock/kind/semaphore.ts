@@ -15,13 +15,13 @@ import type { NewClaim } from '../core/request.ts';
 import type { Verdict } from '../error.ts';
 import { graceLeftMs } from '../failure/advice.ts';
 import type { RoundRunner } from '../quorum/round-runner.ts';
+import { wakerOf } from '../scheduling/sleep.ts';
 import { HeldBackPermit } from '../semaphore/held-back-permit.ts';
 import { PermitEntry, permitQueueOf } from '../semaphore/permit-entry.ts';
 import { Permits } from '../semaphore/permits.ts';
 import type { Caller } from '../wait/caller.ts';
 import { CallerGroup, type GroupMember } from '../wait/caller-group.ts';
 import type { LocalQueue } from '../wait/local-queue.ts';
-import { wakerOf } from '../wait/sleep.ts';
 import { GroupKind } from './group.ts';
 
 /**

@@ -15,10 +15,10 @@ import { RequestMerger } from '../instance/request-merger.ts';
 import { encodeSetup } from '../instance/setup.ts';
 import { SharedTimer } from '../instance/shared-timer.ts';
 import { instanceTimeoutOf, type RedlockOptions, resolveSettings, type Settings } from '../option.ts';
+import { Cancellations } from '../scheduling/cancellation.ts';
+import { Throttle } from '../scheduling/throttle.ts';
 import { EventReporter } from '../telemetry/event-reporter.ts';
-import { Cancellations } from './cancellation.ts';
 import { InstanceSelector } from './instance-selector.ts';
-import { Throttle } from './throttle.ts';
 
 /** Internal settings. Tests turn the safety measures off, or scale them to short TTLs. */
 export interface Safeguards extends RoundSafeguards {

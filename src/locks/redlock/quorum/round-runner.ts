@@ -32,7 +32,7 @@ import type { AnswerListener } from '../instance/request-batcher.ts';
 import type { ServerHealth } from '../instance/server-health.ts';
 import { TIMER_RESOLUTION_MS, type TimedOperation } from '../instance/shared-timer.ts';
 import { instanceTimeoutOf, replyTimeoutMs } from '../option.ts';
-import type { Cancellation } from './cancellation.ts';
+import type { Cancellation } from '../scheduling/cancellation.ts';
 import { PendingReleases } from './pending-releases.ts';
 import { areClientsReconnecting, type QuorumContext } from './quorum-context.ts';
 

@@ -5,9 +5,9 @@
  */
 import type { Verdict } from '../error.ts';
 import type { BlockingHolder } from '../failure/holder.ts';
-import { Latch } from './latch.ts';
+import { Latch } from '../scheduling/latch.ts';
+import type { Waker } from '../scheduling/sleep.ts';
 import type { LocalQueue, Turn, TurnHolder } from './local-queue.ts';
-import type { Waker } from './sleep.ts';
 
 export class CallerGroup implements TurnHolder {
   readonly resources: readonly string[];

@@ -5,7 +5,6 @@ import { isContended, LockUnavailable, type UnavailableReason, type Verdict } fr
 import { buildAdvice, graceLeftMs } from '../failure/advice.ts';
 import type { BlockingHolder } from '../failure/holder.ts';
 import type { ResolvedLockOptions } from '../option.ts';
-import type { Cancellation } from '../quorum/cancellation.ts';
 import {
   areClientsClosed,
   closedVerdicts,
@@ -14,11 +13,12 @@ import {
 } from '../quorum/quorum-context.ts';
 import type { Recovery } from '../quorum/recovery.ts';
 import type { RoundRunner } from '../quorum/round-runner.ts';
+import type { Cancellation } from '../scheduling/cancellation.ts';
+import { sleep, type Waker } from '../scheduling/sleep.ts';
 import type { LocalQueue, TurnHolder } from './local-queue.ts';
 import type { Outage, WaitLimits } from './outage.ts';
 import type { ReleaseFeed } from './release-feed.ts';
 import { MAX_POLL_INTERVAL_MS, retryDelayMs } from './retry.ts';
-import { sleep, type Waker } from './sleep.ts';
 import { SplitVotes } from './split-votes.ts';
 
 /** How many times a call that doesn't wait retries after a split vote, before it reports that it can't find out. */

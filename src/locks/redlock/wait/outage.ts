@@ -5,10 +5,10 @@
 
 import type { Verdict } from '../error.ts';
 import { graceLeftMs } from '../failure/advice.ts';
-import type { Cancellation } from '../quorum/cancellation.ts';
 import { areClientsReconnecting, type QuorumContext } from '../quorum/quorum-context.ts';
+import type { Cancellation } from '../scheduling/cancellation.ts';
+import { sleep, type Waker } from '../scheduling/sleep.ts';
 import { MAX_POLL_INTERVAL_MS } from './retry.ts';
-import { sleep, type Waker } from './sleep.ts';
 
 /** A grace period is polled at most this often, to notice an operator who ends it. */
 const MIN_GRACE_POLL_INTERVAL_MS = 100;

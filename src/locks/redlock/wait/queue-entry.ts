@@ -21,9 +21,9 @@ import { countReleased } from '../failure/release-vote.ts';
 import { instanceTimeoutOf } from '../option.ts';
 import type { QuorumContext } from '../quorum/quorum-context.ts';
 import { RoundRunner, type RoundTerms } from '../quorum/round-runner.ts';
+import type { WakeFlag } from '../scheduling/sleep.ts';
 import type { Caller, SharedServices } from './caller.ts';
 import { passOn } from './pass-on.ts';
-import type { WakeFlag } from './sleep.ts';
 
 /**
  * How long the caller waits, after the first instance has handed the lock over to it, for the same message from the

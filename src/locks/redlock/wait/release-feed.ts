@@ -7,8 +7,8 @@ import { hasKeyword } from '../core/reply.ts';
 import type { AnswerListener } from '../instance/request-batcher.ts';
 import { instanceTimeoutOf, replyTimeoutMs } from '../option.ts';
 import type { QuorumContext } from '../quorum/quorum-context.ts';
+import { sleep, wakerOf } from '../scheduling/sleep.ts';
 import { type ChannelListener, ReleaseChannel } from './release-channel.ts';
-import { sleep, wakerOf } from './sleep.ts';
 
 const IDLE_CHANNEL_TIMEOUT_MS = 5_000;
 /**

@@ -4,10 +4,10 @@
  * the lock's channel.
  */
 import type { Verdict } from '../error.ts';
+import { WakeFlag } from '../scheduling/sleep.ts';
 import type { SharedServices } from './caller.ts';
 import type { LockQueue, QueueEntry } from './queue-entry.ts';
 import type { Subscription } from './release-feed.ts';
-import { WakeFlag } from './sleep.ts';
 
 export interface WaiterParams {
   readonly ttlMs: number;

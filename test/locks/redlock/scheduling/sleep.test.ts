@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { ManualWorld } from '../../../../src/base/world.ts';
-import { Cancellations } from '../../../../src/locks/redlock/quorum/cancellation.ts';
-import { sleep } from '../../../../src/locks/redlock/wait/sleep.ts';
+import { Cancellations } from '../../../../src/locks/redlock/scheduling/cancellation.ts';
+import { sleep } from '../../../../src/locks/redlock/scheduling/sleep.ts';
 
 const tick = () => new Promise(setImmediate);
 

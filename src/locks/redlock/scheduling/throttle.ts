@@ -4,8 +4,8 @@
  */
 import type { Timer, World } from '../../../base/world.ts';
 import { LinkedList } from '../instance/linked-list.ts';
-import { sleep, type Waker } from '../wait/sleep.ts';
 import type { Cancellation } from './cancellation.ts';
+import { sleep, type Waker } from './sleep.ts';
 
 const STALL_CHECK_INTERVAL_MS = 250;
 

@@ -1,7 +1,7 @@
 /** Waits until a time has passed, a waker fires or the call is cancelled, whichever comes first. */
 import { realQueueMicrotask } from '../../../base/event-loop.ts';
 import type { World } from '../../../base/world.ts';
-import type { Cancellation } from '../quorum/cancellation.ts';
+import type { Cancellation } from './cancellation.ts';
 
 type Timers = Pick<World, 'setTimer'>;
 
