@@ -104,7 +104,12 @@ const SHARED_STATE: Readonly<Record<string, string>> = {
     "one entry for each of the user's clients, held weakly",
   'client/glide.ts identitiesByClient': "one entry for each of the user's clients, held weakly",
   'client/direct-command.ts probesByClient': "one entry for each of the user's clients, held weakly",
-  'client/subscriber.ts subscribersByClient': "one entry for each of the user's clients, shared by all locks",
+  'client/server-probe.ts probesByWatch': "one entry for each of the user's clients, shared by all locks",
+  'client/ioredis/master-connection.ts connectionsByWatch':
+    "one entry for each of the user's clients, shared by all locks",
+  'client/lock/to-instance.ts restartRecordsByClient':
+    "one entry for each of the user's clients, shared by all locks",
+  'client/subscriber.ts subscribersByWatch': "one entry for each of the user's clients, shared by all locks",
   'locks/redlock/hold/scope.ts lockScopes':
     'the async context, in which each Redlock only looks for its own locks',
   'locks/node-redlock/plain-quorum.ts known': "one entry for each set of the user's clients, held weakly",

@@ -12,6 +12,7 @@ import { connectionWatchOf } from './connection-watch.ts';
 import type { Send } from './direct-command.ts';
 import type { Instance } from './instance.ts';
 import { type BunClient, bunSenderOf } from './native-client.ts';
+import { ReconnectLimit } from './reconnect-limit.ts';
 import { closeOnAbort, type SubscriptionSource, subscriptionMethodsOf } from './subscriber.ts';
 import { type Connection, currentConnection, replaceConnection } from './transport/connection.ts';
 import { rawTransport } from './transport/raw.ts';
@@ -35,7 +36,10 @@ const connectionsByClient = new WeakMap<BunClient, LockConnection>();
 export function bunInstance(client: BunClient, name: string): Instance {
   const connection = connectionsByClient.get(client) ?? new LockConnection(client);
   connectionsByClient.set(client, connection);
-  const { close, ...subscriptions } = subscriptionMethodsOf(client, subscriptionSourceOf(client));
+  const { close, ...subscriptions } = subscriptionMethodsOf(
+    connectionWatchOf(client),
+    subscriptionSourceOf(client),
+  );
   let isUser = false;
   const send: Send = (command) => {
     if (!isUser) connection.userCount++;
@@ -59,7 +63,7 @@ export function bunInstance(client: BunClient, name: string): Instance {
       return close();
     },
     leaveReplica: (nowMs) => {
-      if (connectionWatchOf(client).tryStartReplicaReconnect(nowMs)) connection.discard();
+      if (connection.reconnectLimit.tryStart(nowMs)) connection.discard();
     },
   };
 }
@@ -68,6 +72,7 @@ export function bunInstance(client: BunClient, name: string): Instance {
 class LockConnection {
   userCount = 0;
   readonly lossListeners: (() => void)[] = [];
+  readonly reconnectLimit = new ReconnectLimit();
   readonly #client: BunClient;
   /** Bun can leave a command unanswered for ever when its client is closed, and a release would then not be retried. */
   readonly #rejectUnanswered = new Set<(error: Error) => void>();

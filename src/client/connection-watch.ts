@@ -7,8 +7,7 @@ import { errorMonitor } from 'node:events';
 import { isError } from '../base/error.ts';
 import { redactAuthArguments } from '../base/input/credentials.ts';
 import { WeakListeners } from '../base/structs/weak-listeners.ts';
-import type { Instance } from './instance.ts';
-import type { ServerProbe } from './server-probe.ts';
+import type { World } from '../base/world.ts';
 
 /** The event emitter interface that all client libraries implement. */
 export interface Emitter {
@@ -23,26 +22,30 @@ const DISCONNECT_EVENTS = ['close', 'reconnecting', '-node', 'node-reconnecting'
 const RECONNECT_EVENTS = ['ready', '+node', 'refresh', 'node-ready', 'topology-change'];
 /** node-redis's clusters emit `disconnect` when they are closed. */
 const END_EVENTS = ['end', 'disconnect'];
+/** A multi-database client of node-redis emits these when it has switched servers, or one of its clients has reconnected. */
+const SWITCH_EVENTS = ['failover', 'fallback', 'member-ready'];
 
-/** The client's address may still lead to the replica, so the locks open a new connection no more often than this. */
-const REPLICA_RECONNECT_INTERVAL_MS = 5_000;
+type Clock = Pick<World, 'monotonicMs'>;
 
-class ConnectionWatch {
+interface WatchOptions {
+  /** An object that is the same for the client and all its wrappers. The default is the client. */
+  readonly identity?: object;
+  /** Returns the error with which the connection has just closed, for a client that may not emit it. */
+  readonly findCloseError?: () => unknown;
+}
+
+export class ConnectionWatch {
   /** The connection's last error. It is cleared when the client becomes ready. */
   lastError: Error | undefined;
-  serverProbe: ServerProbe | undefined;
-  /** See ioredis/master-connection.ts. */
-  masterConnection: object | undefined;
+  readonly readyListeners = new WeakListeners();
   readonly reconnectListeners = new WeakListeners();
   readonly endListeners = new WeakListeners();
-  readonly lastSeenRestartRecords: NonNullable<Instance['lastSeenRestartRecords']> = new Map();
   readonly #watchedClients = new WeakSet<Emitter>();
-  #replicaReconnectAtMs = Number.NEGATIVE_INFINITY;
   #isDisconnected = false;
-  #clock: { monotonicMs(): number } | undefined;
+  #clock: Clock | undefined;
   #disconnectedAtMs: number | undefined;
 
-  readonly lastDisconnectAtMs: NonNullable<Instance['lastDisconnectAtMs']> = (clock) => {
+  readonly lastDisconnectAtMs = (clock: Clock): number | undefined => {
     this.#clock = clock;
     return this.#disconnectedAtMs;
   };
@@ -52,33 +55,24 @@ class ConnectionWatch {
     this.#disconnectedAtMs = this.#clock?.monotonicMs();
   }
 
-  /** Whether the locks may reconnect now because they are on a replica. Returns true at most once in five seconds. */
-  tryStartReplicaReconnect(nowMs: number): boolean {
-    if (Math.abs(nowMs - this.#replicaReconnectAtMs) < REPLICA_RECONNECT_INTERVAL_MS) return false;
-    this.#replicaReconnectAtMs = nowMs;
-    return true;
+  /** Call it when a connection works, if the client has no `ready` event. */
+  noteReady(): void {
+    this.lastError = undefined;
+    this.readyListeners.callAll();
   }
 
-  /** Lifts that limit, because the locks have had to give up their connection to the master. */
-  allowReplicaReconnect(): void {
-    this.#replicaReconnectAtMs = Number.NEGATIVE_INFINITY;
-  }
-
-  listenTo(client: Emitter): void {
+  listenTo(client: Emitter, findCloseError?: () => unknown): void {
     // `errorMonitor` doesn't count as a listener, so unhandled errors still crash the process or get logged as usual.
     client.on(errorMonitor, (error) => {
       this.lastError = isError(error)
         ? redactAuthArguments(ensureErrorMessage(error))
         : new Error(String(error));
     });
-    // ioredis only logs an error if the client has no listener of its own, but its socket still has it.
     client.on('close', () => {
-      const { errored } = (client as { readonly stream?: { readonly errored?: unknown } }).stream ?? {};
-      if (isError(errored)) this.lastError = ensureErrorMessage(errored);
+      const error = findCloseError?.();
+      if (isError(error)) this.lastError = ensureErrorMessage(error);
     });
-    client.on('ready', () => {
-      this.lastError = undefined;
-    });
+    client.on('ready', () => this.noteReady());
     for (const event of END_EVENTS) client.on(event, () => this.endListeners.callAll());
     this.watchReconnects(client);
   }
@@ -87,12 +81,14 @@ class ConnectionWatch {
   watchReconnects(client: Emitter): void {
     if (this.#watchedClients.has(client)) return;
     this.#watchedClients.add(client);
-    for (const event of DISCONNECT_EVENTS)
-      client.on(event, () => {
-        if (!this.#isDisconnected) this.noteDisconnect();
-        this.#isDisconnected = true;
-      });
-    for (const event of RECONNECT_EVENTS) client.on(event, () => this.#onConnected());
+    for (const event of [...DISCONNECT_EVENTS, ...SWITCH_EVENTS])
+      client.on(event, () => this.#onDisconnected());
+    for (const event of [...RECONNECT_EVENTS, ...SWITCH_EVENTS]) client.on(event, () => this.#onConnected());
+  }
+
+  #onDisconnected(): void {
+    if (!this.#isDisconnected) this.noteDisconnect();
+    this.#isDisconnected = true;
   }
 
   #onConnected(): void {
@@ -102,16 +98,20 @@ class ConnectionWatch {
   }
 }
 
-/** One watch per client, however many Redlock objects and views use it, because Node warns of a leak above ten listeners. */
+/** One watch per client, however many Redlock objects, views and wrappers use it, because Node warns of a leak above ten listeners. */
 const watchesByClient = new WeakMap<object, ConnectionWatch>();
 
 /** If the client has no events, its adapter updates the watch. */
-export function connectionWatchOf(client: object): ConnectionWatch {
-  let watch = watchesByClient.get(client);
+export function connectionWatchOf(
+  client: object,
+  { identity = client, findCloseError }: WatchOptions = {},
+): ConnectionWatch {
+  let watch = watchesByClient.get(identity);
   if (watch !== undefined) return watch;
   watch = new ConnectionWatch();
-  if (typeof (client as Partial<Emitter>).on === 'function') watch.listenTo(client as Emitter);
-  watchesByClient.set(client, watch);
+  if (typeof (client as Partial<Emitter>).on === 'function')
+    watch.listenTo(client as Emitter, findCloseError);
+  watchesByClient.set(identity, watch);
   return watch;
 }
 

@@ -1,6 +1,6 @@
 /**
  * Defines `Instance`, everything that the locks need from one Redis server. Anything that can run a script with keys
- * and arguments can be an instance. The other files in this directory adapt the supported clients.
+ * and arguments can be an instance. The other files in this part adapt the supported clients.
  */
 import type { World } from '../base/world.ts';
 
@@ -18,6 +18,12 @@ export interface Script {
    */
   readonly startsWithEval?: true;
 }
+
+/**
+ * The ways in which a client makes locks weaker: it doesn't report its reconnects, or it picks between independent servers.
+ * @internal
+ */
+export type ClientWeakness = 'hidden-reconnects' | 'several-databases';
 
 /** Cancels a subscription. Calling it again has no effect. */
 export type Unsubscribe = () => void;
@@ -156,6 +162,11 @@ export interface Instance {
    * @internal
    */
   onClosed?(listener: () => void): void;
+  /**
+   * Why locks are weaker on this client, if they are. The locks print a warning.
+   * @internal
+   */
+  readonly weakness?: ClientWeakness;
   /**
    * The result of the last check of each restart record, by any Redlock on this client. A new Redlock needs it to tell
    * a server that has lost its data from a new one.

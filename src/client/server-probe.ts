@@ -5,6 +5,7 @@
  * and make it reject the application's commands sooner.
  */
 import type { World } from '../base/world.ts';
+import type { ConnectionWatch } from './connection-watch.ts';
 
 /** However many Redlock objects use a client, it has one probe at a time, and they start at least this far apart. */
 export const MIN_PROBE_INTERVAL_MS = 100;
@@ -17,25 +18,13 @@ const PAUSE_AFTER_SUCCESS_MS = 5_000;
 /** Opens a connection that never reconnects, and closes it when the signal aborts. */
 export type OpenConnection = (signal: AbortSignal) => Promise<{ send(command: string[]): Promise<unknown> }>;
 
-/** The state that all Redlock objects on one client share. */
-export interface OutageState {
-  lastError: Error | undefined;
-  /** Created in the first outage. */
-  serverProbe: ServerProbe | undefined;
-}
-
 /** The operations that a probe needs from a client library. */
 export interface ProbedClient {
-  readonly state: OutageState;
   /** Whether the client has no connection, and intends to open one. */
   isReconnecting(): boolean;
   readonly open: OpenConnection;
   /** Ends the client's back-off, if the library allows that. */
   reconnectNow?(): void;
-}
-
-interface ReadyEmitter {
-  on(event: string, listener: () => void): unknown;
 }
 
 /** The methods of `Instance` that concern probes. */
@@ -45,49 +34,52 @@ export interface ProbeMethods {
   probeServer(world: World): void;
 }
 
-export function probeMethodsOf(client: ReadyEmitter, probed: ProbedClient): ProbeMethods {
-  const { state, isReconnecting } = probed;
+/** The probe that all Redlock objects on one client share. It is created in the first outage. */
+const probesByWatch = new WeakMap<ConnectionWatch, ServerProbe>();
+
+export function probeMethodsOf(watch: ConnectionWatch, client: ProbedClient): ProbeMethods {
   return {
-    isReconnecting,
-    lastFailedProbeAtMs: () => state.serverProbe?.lastFailedAtMs ?? Number.NEGATIVE_INFINITY,
+    isReconnecting: client.isReconnecting,
+    lastFailedProbeAtMs: () => probesByWatch.get(watch)?.lastFailedAtMs ?? Number.NEGATIVE_INFINITY,
     probeServer: (world) => {
-      state.serverProbe ??= new ServerProbe(client, probed);
-      void state.serverProbe.runIfDue(world);
+      const probe = probesByWatch.get(watch) ?? new ServerProbe(watch);
+      probesByWatch.set(watch, probe);
+      void probe.runIfDue(client, world);
     },
   };
 }
 
-export class ServerProbe {
+class ServerProbe {
   lastFailedAtMs = Number.NEGATIVE_INFINITY;
-  readonly #probed: ProbedClient;
+  readonly #watch: ConnectionWatch;
   #isRunning = false;
   #startedAtMs = Number.NEGATIVE_INFINITY;
   #hasSucceeded = false;
-
-  constructor(client: ReadyEmitter, probed: ProbedClient) {
-    this.#probed = probed;
-    client.on('ready', () => this.onClientReady());
-  }
-
-  onClientReady(): void {
+  /** Stored in a field, because the watch only holds this listener weakly. */
+  readonly #onReady = () => {
     this.#hasSucceeded = false;
+  };
+
+  constructor(watch: ConnectionWatch) {
+    this.#watch = watch;
+    watch.readyListeners.add(this.#onReady);
   }
 
-  async runIfDue(world: World): Promise<void> {
+  async runIfDue(client: ProbedClient, world: World): Promise<void> {
     const nowMs = world.monotonicMs();
     const intervalMs = this.#hasSucceeded ? PAUSE_AFTER_SUCCESS_MS : MIN_PROBE_INTERVAL_MS - TOLERANCE_MS;
     // Redlock objects may have different clocks.
     if (this.#isRunning || Math.abs(nowMs - this.#startedAtMs) < intervalMs) return;
     this.#isRunning = true;
     this.#startedAtMs = nowMs;
-    const isReachable = await answersPing(this.#probed.open, world);
+    const isReachable = await answersPing(client.open, world);
     this.#isRunning = false;
-    this.#hasSucceeded = isReachable && this.#probed.isReconnecting();
+    this.#hasSucceeded = isReachable && client.isReconnecting();
     if (!isReachable) this.lastFailedAtMs = nowMs;
     if (!this.#hasSucceeded) return;
     // Without a known error, a call waits for its reply instead of failing fast.
-    this.#probed.state.lastError = undefined;
-    this.#probed.reconnectNow?.();
+    this.#watch.lastError = undefined;
+    client.reconnectNow?.();
   }
 }
 

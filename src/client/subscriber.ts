@@ -10,9 +10,8 @@
  */
 
 import { RealWorld, type World } from '../base/world.ts';
-import { connectionWatchOf } from './connection-watch.ts';
+import type { ConnectionWatch } from './connection-watch.ts';
 import type { Instance, Unsubscribe } from './instance.ts';
-import { textOf } from './normalise-reply.ts';
 
 /** A client's subscribed connection. */
 export interface SubscribedConnection {
@@ -29,7 +28,7 @@ export interface ConnectionOwner {
   onLost(cause?: unknown): void;
 }
 
-/** Opens subscriber connections for one particular client. */
+/** Opens subscriber connections through one client, or one of its wrappers. */
 export interface SubscriptionSource {
   /** Returns the channel's name on the server. Clients add their key prefix to keys, but not to channels. */
   resolveChannelName(channel: string): Promise<string>;
@@ -39,11 +38,18 @@ export interface SubscriptionSource {
   open(channel: string, owner: ConnectionOwner): Promise<SubscribedConnection>;
 }
 
+/** Stands for one Instance. Each has its own source, because wrappers of one client may name channels differently. */
+interface Owner {
+  readonly source: SubscriptionSource;
+}
+
 interface Listener {
   /** The Instance that has subscribed. */
-  readonly owner: object;
+  readonly owner: Owner;
   readonly onMessage: (message: string) => void;
   onLost: (cause?: unknown) => void;
+  /** Rejects the subscription, unless the server has already confirmed it. */
+  readonly refuse: (cause?: unknown) => void;
 }
 
 interface Channel {
@@ -77,16 +83,16 @@ interface Failure {
 const FIRST_BACKOFF_MS = 100;
 const MAX_BACKOFF_MS = 2_000;
 
-const subscribersByClient = new WeakMap<object, Subscriber>();
+const subscribersByWatch = new WeakMap<ConnectionWatch, Subscriber>();
 
 /** Returns an Instance's methods for subscribing. All instances of one client share their connections. */
 export function subscriptionMethodsOf(
-  client: object,
+  watch: ConnectionWatch,
   source: SubscriptionSource,
 ): Required<Pick<Instance, 'subscribe' | 'dropSubscriptions' | 'close'>> {
-  const subscriber = subscribersByClient.get(client) ?? new Subscriber(client, source);
-  subscribersByClient.set(client, subscriber);
-  const owner = {};
+  const subscriber = subscribersByWatch.get(watch) ?? new Subscriber(watch);
+  subscribersByWatch.set(watch, subscriber);
+  const owner = { source };
   return {
     subscribe: (channel, onMessage, onLost = () => {}, clock = new RealWorld()) =>
       subscriber.listen(channel, { owner, onMessage, onLost }, clock),
@@ -96,7 +102,6 @@ export function subscriptionMethodsOf(
 }
 
 class Subscriber {
-  readonly #source: SubscriptionSource;
   readonly #connections = new Map<string, Connection>();
   readonly #failures = new Map<string, Failure>();
 
@@ -104,23 +109,28 @@ class Subscriber {
     for (const { close } of [...this.#connections.values()]) close();
   };
 
-  constructor(client: object, source: SubscriptionSource) {
-    this.#source = source;
+  constructor(watch: ConnectionWatch) {
     // The requests may go to another server now, although the subscriber's own connection still works.
-    connectionWatchOf(client).reconnectListeners.add(this.dropConnections);
+    watch.reconnectListeners.add(this.dropConnections);
   }
 
   /**
    * Listens to a channel. Resolves when the server has confirmed the subscription. `onLost` is called once if messages
    * may have been missed, after which the subscription is closed.
    */
-  async listen(channel: string, { owner, onMessage, onLost }: Listener, clock: Clock): Promise<Unsubscribe> {
-    const name = await this.#source.resolveChannelName(channel);
-    const server = this.#source.serverOfChannel(name);
-    const connection = this.#connections.get(server) ?? this.#connect(server, name, clock);
+  async listen(
+    channel: string,
+    { owner, onMessage, onLost }: Omit<Listener, 'refuse'>,
+    clock: Clock,
+  ): Promise<Unsubscribe> {
+    const name = await owner.source.resolveChannelName(channel);
+    const server = owner.source.serverOfChannel(name);
+    const connection =
+      this.#connections.get(server) ??
+      this.#connect(server, (events) => owner.source.open(name, events), clock);
     return new Promise((resolve, reject) => {
-      const refuse = (cause: unknown) => reject(toError(cause));
-      const listener: Listener = { owner, onMessage, onLost: refuse };
+      const refuse = (cause?: unknown) => reject(toError(cause));
+      const listener: Listener = { owner, onMessage, onLost: refuse, refuse };
       const shared = addChannelListener(connection, name, listener);
       const stop = () => {
         const { listeners } = shared;
@@ -137,11 +147,13 @@ class Subscriber {
   }
 
   /** Removes an owner's listeners without notifying them, and closes the connections that nobody else uses. */
-  close(owner: object): void {
+  close(owner: Owner): void {
     for (const connection of [...this.#connections.values()]) {
       for (const [name, channel] of [...connection.channels]) {
         const { listeners } = channel;
-        for (const listener of listeners) if (listener.owner === owner) listeners.delete(listener);
+        // A client that is closed while it connects may never settle its commands.
+        for (const listener of listeners)
+          if (listener.owner === owner && listeners.delete(listener)) listener.refuse();
         if (listeners.size === 0) unsubscribeChannel(connection, name, channel);
       }
       // A connection whose only subscription was refused has no channel to leave.
@@ -150,7 +162,11 @@ class Subscriber {
   }
 
   /** @throws the error of the last attempt, if its back-off isn't over */
-  #connect(server: string, name: string, clock: Clock): Connection {
+  #connect(
+    server: string,
+    open: (owner: ConnectionOwner) => Connection['whenOpen'],
+    clock: Clock,
+  ): Connection {
     const failure = this.#failures.get(server);
     // Redlock objects may have different clocks.
     if (failure !== undefined && Math.abs(clock.monotonicMs() - failure.atMs) < failure.backoffMs)
@@ -176,7 +192,7 @@ class Subscriber {
     const onMessage = (channel: string, message: string) => {
       for (const listener of channels.get(channel)?.listeners ?? []) listener.onMessage(message);
     };
-    const whenOpen = this.#source.open(name, { signal: closing.signal, onMessage, onLost });
+    const whenOpen = open({ signal: closing.signal, onMessage, onLost });
     const connection = { channels, pendingUnsubscribes: new Map(), whenOpen, hasWorked: false, close };
     if (!closing.signal.aborted) this.#connections.set(server, connection);
     whenOpen.catch(onLost);
@@ -246,16 +262,15 @@ export function closeOnAbort(signal: AbortSignal, close: () => unknown): void {
 
 /**
  * Returns a function that adds the client's `keyPrefix` to channel names. Scripts publish to prefixed channels, but
- * clients don't prefix subscriptions, and not all of them expose the prefix. So the prefix is discovered by running a
- * script that returns its key. As a side effect, a cluster client learns its nodes.
- * @param keyAt runs a script with one key
+ * clients don't prefix subscriptions, and not all of them expose the prefix. So the server is asked for it. As a side
+ * effect, a cluster client learns its nodes.
+ * @param fetchServerKey see server-key.ts
  */
 export function createChannelPrefixer(
-  keyAt: (script: string, key: string) => Promise<unknown>,
+  fetchServerKey: (key: string) => Promise<string>,
 ): SubscriptionSource['resolveChannelName'] {
   let prefix: Promise<string> | undefined;
-  const lookUp = async (channel: string) =>
-    (textOf(await keyAt('return KEYS[1]', channel)) ?? channel).slice(0, -channel.length);
+  const lookUp = async (channel: string) => (await fetchServerKey(channel)).slice(0, -channel.length);
   return async (channel) => {
     // Concurrent subscriptions share one lookup, for each of which a pool would open a connection.
     prefix ??= lookUp(channel).catch((error: unknown) => {

@@ -14,7 +14,7 @@ export interface UpstashClient {
   createScript(script: string): unknown;
 }
 
-/** The SDK's `Requester`, which clients and pipelines keep in the property `client`. */
+/** The SDK's `Requester`, which clients and pipelines keep in the undocumented property `client`. Without it, every call throws. */
 interface Requester {
   readonly baseUrl?: string;
   readonly retry?: { backoff(retryCount: number): number };
@@ -58,8 +58,14 @@ export function upstashTransport(client: UpstashClient): Transport {
     );
   return {
     ...over(requesterOf(client)),
+    hidesResends: hidesRetries(requesterOf(client)),
     sendCall: (call) => call.sendThrough(over(withRetryWatch(requesterOf(client), call))),
   };
+}
+
+/** Whether this is the SDK's own HTTP client, but without the `retry.backoff` through which its retries are noticed. */
+function hidesRetries({ baseUrl, retry }: Requester): boolean {
+  return baseUrl !== undefined && typeof retry?.backoff !== 'function';
 }
 
 /** The SDK repeats a request after a network error, and calls `retry.backoff` before it does. */

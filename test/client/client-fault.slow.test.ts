@@ -53,9 +53,10 @@ describe.skipIf(!oracleAvailable)('over redis-server (needs redis-server)', () =
       );
       await admin.call('CLIENT', 'KILL', 'TYPE', 'pubsub');
       await isLost;
-      const heard = new Promise((resolve) => instance.subscribe?.('a', resolve));
+      const heard = once(lost, 'message');
+      await instance.subscribe?.('a', (message) => lost.emit('message', message));
       while ((await admin.call('PUBLISH', 'a', 'hello')) === ':0\r\n');
-      expect(await heard).toBe('hello');
+      expect(await heard).toEqual(['hello']);
       await instance.close?.();
       await end();
     });

@@ -5,6 +5,9 @@ import { sampleCases } from '../support/effort.ts';
 import { type Oracle, oracleAvailable, RawConnection, requireOracle } from '../support/redis/oracle.ts';
 import { CLIENT_ROWS, type OpenClient } from './client-version.ts';
 import { clusterOfOne } from './cluster-of-one.ts';
+import { FORWARDING_WRAPPERS, wrapRows } from './wrapper.ts';
+
+const WRAPPED_ROWS = wrapRows(CLIENT_ROWS, FORWARDING_WRAPPERS);
 
 describe.skipIf(!oracleAvailable)('locks over redis-server (needs redis-server)', () => {
   let plain: Oracle;
@@ -15,7 +18,7 @@ describe.skipIf(!oracleAvailable)('locks over redis-server (needs redis-server)'
   });
   afterAll(() => Promise.all([plain.stop(), cluster.stop()]));
 
-  for (const { title, isCluster, open } of sampleCases(CLIENT_ROWS, 8))
+  for (const { title, isCluster, open } of [...sampleCases(CLIENT_ROWS, 8), ...sampleCases(WRAPPED_ROWS, 3)])
     lockContract(title, async (): Promise<ClientFixture> => {
       const { port } = isCluster ? cluster : plain;
       const admin = await RawConnection.connect(port);

@@ -1,6 +1,7 @@
 /** Subscriptions: confirmation, sharing, reporting a lost connection, and subscribing again. */
 import { describe, expect, it } from 'vitest';
 import { ManualWorld } from '../../src/base/world.ts';
+import { connectionWatchOf } from '../../src/client/connection-watch.ts';
 import {
   type ConnectionOwner,
   createChannelPrefixer,
@@ -37,7 +38,7 @@ class FakeSource implements SubscriptionSource {
 
 function subscriberOf(source: FakeSource) {
   const heard: string[] = [];
-  const subscriber = subscriptionMethodsOf(source, source);
+  const subscriber = subscriptionMethodsOf(connectionWatchOf(source), source);
   const listen = (channel: string, who = channel) =>
     subscriber.subscribe(
       channel,
@@ -166,7 +167,7 @@ describe('a server without sharded pub/sub', () => {
 
 it("looks up a client's key prefix only once, and adds it to channel names", async () => {
   let lookups = 0;
-  const nameOf = createChannelPrefixer(async (_, key) => {
+  const nameOf = createChannelPrefixer(async (key) => {
     lookups++;
     return `app:${key}`;
   });
@@ -182,7 +183,7 @@ it('in an outage, all channels and Redlock objects share one back-off for each s
       isDown && channel[0] === 'a' ? Promise.reject(new Error('down')) : opened,
     );
   const subscribe = (channel: string) =>
-    subscriptionMethodsOf(source, source)
+    subscriptionMethodsOf(connectionWatchOf(source), source)
       .subscribe(channel, () => {}, undefined, clock)
       .then(() => 'subscribed', String);
   for (let ms = 0; ms < 5_000; ms += 10, clock.advance(10))
@@ -195,4 +196,14 @@ it('in an outage, all channels and Redlock objects share one back-off for each s
   // A connection that has worked is replaced at once.
   source.owners.at(-1)?.onLost();
   expect(await subscribe('a')).toBe('subscribed');
+});
+
+it('closing rejects a subscription whose connection never opens', async () => {
+  const source = new FakeSource();
+  source.open = () => new Promise(() => {});
+  const { subscriber, listen } = subscriberOf(source);
+  const subscription = listen('a');
+  await settled();
+  subscriber.close();
+  await expect(subscription).rejects.toThrow('the connection was lost');
 });

@@ -3,24 +3,16 @@
  * including Sentinel and Cluster, iovalkey, and any other object with the same `eval` and `evalsha` methods.
  */
 
-import { createServerQueries } from '../appendfsync.ts';
-import { connectionWatchOf } from '../connection-watch.ts';
-import { guardDirectCommands, type Send } from '../direct-command.ts';
 import type { Instance } from '../instance.ts';
 import { subscriptionMethodsOf } from '../subscriber.ts';
+import { rejectCallbackClient } from '../transport/callback-client.ts';
+import { hasMethod } from '../transport/has-method.ts';
 import { createEvaluate } from '../transport/sender.ts';
-import { createEvaluateOnDisk, withSingleConnection } from '../wait-aof.ts';
-import { createIoredisHandoffCounter } from './handoff.ts';
-import { MasterConnection, type RedirectableClient } from './master-connection.ts';
-import { ioredisProbeMethodsOf, isClosed, OfflineRequests, type ReconnectingClient } from './outage.ts';
-import {
-  clusterSubscriptionSource,
-  type DuplicableClient,
-  type IoredisCluster,
-  openProbeConnection,
-  singleSubscriptionSource,
-} from './subscription.ts';
-import { type CallingClient, callOnIoredis, ioredisTransport } from './transport.ts';
+import { findBoundClient } from '../transport/wrapper.ts';
+import { isClosed, OfflineRequests, watchOf } from './outage.ts';
+import { type SingleClient, singleServerMethodsOf } from './single-server.ts';
+import { clusterSubscriptionSource, type IoredisCluster } from './subscription.ts';
+import { ioredisTransport } from './transport.ts';
 
 /** A client with the `eval` and `evalsha` methods of ioredis, such as ioredis itself or iovalkey. */
 export interface EvalClient {
@@ -29,16 +21,8 @@ export interface EvalClient {
 }
 
 /** The additional members of a real ioredis client. */
-interface IoredisClient
-  extends EvalClient,
-    CallingClient,
-    DuplicableClient,
-    ReconnectingClient,
-    Pick<RedirectableClient, 'condition'> {
-  readonly isCluster?: boolean;
-  readonly options?: IoredisOptions;
-  disconnect(): void;
-}
+type IoredisClient = EvalClient &
+  SingleClient & { readonly isCluster?: boolean; readonly options?: IoredisOptions };
 
 interface IoredisOptions {
   readonly host?: string;
@@ -51,7 +35,6 @@ interface IoredisOptions {
   readonly commandTimeout?: number;
   /** A cluster's options for its nodes. */
   readonly redisOptions?: IoredisOptions;
-  readonly enableAutoPipelining?: boolean;
 }
 
 interface SentinelAddress {
@@ -59,115 +42,37 @@ interface SentinelAddress {
   readonly port?: number;
 }
 
-/**
- * Rejects node-redis 3, which has the same method names but only supports callbacks. Call it before sending anything.
- * @param who the feature that needs a newer client, for the message
- * @throws TypeError for a node-redis 3 client
- */
-export function rejectCallbackClient(client: object, name: string, who: string): void {
-  if ('internal_send_command' in client)
-    throw new TypeError(
-      `${name} is a node-redis 3 client: ${who} require node-redis 4 or later, or ioredis 5`,
-    );
-}
-
 /** @throws TypeError for a client that only supports callbacks */
 export function ioredisInstance(client: EvalClient, name: string): Instance {
   rejectCallbackClient(client, name, 'locks');
   const address = addressOf(client) ?? name;
   if (!isIoredis(client)) return { name: address, evaluate: createCheckedEvaluate(client) };
-  const common = {
+  const watched = findBoundClient(client);
+  return {
     name: address,
-    maxQueueMs: () => maxQueueMsOf(client.options),
-    isClosed: () => isClosed(client),
-  };
-  if (client.isCluster !== true) return { ...common, isCluster: false, ...singleServerMethodsOf(client) };
-  return {
-    ...common,
-    isCluster: true,
-    ...requestMethodsOf(client, new OfflineRequests(client)),
-    ...subscriptionMethodsOf(client, clusterSubscriptionSource(asCluster(client))),
+    isCluster: client.isCluster === true,
+    maxQueueMs: () => maxQueueMsOf(watched.options),
+    isClosed: () => isClosed(watched),
+    ...(client.isCluster === true ? clusterMethodsOf(client) : singleServerMethodsOf(client, address)),
   };
 }
 
-function requestMethodsOf(client: IoredisClient, offlineRequests: OfflineRequests) {
+/** A Cluster needs no probe, because it retries about ten times a second by itself. */
+function clusterMethodsOf(cluster: IoredisClient): Omit<Instance, 'name'> {
+  const offlineRequests = new OfflineRequests(findBoundClient(cluster));
   return {
-    evaluate: offlineRequests.track(createEvaluate(ioredisTransport(client, true))),
-    withdrawRequests: (reason: Error) => offlineRequests.withdraw(reason),
-  };
-}
-
-/** Returns the methods that use one connection: that of the user's client, or of its duplicate. */
-function connectionMethodsOf(client: IoredisClient) {
-  const offlineRequests = new OfflineRequests(client);
-  const requestMethods = requestMethodsOf(client, offlineRequests);
-  const call = offlineRequests.track((command: readonly string[]) => callOnIoredis(client, command));
-  const watch = connectionWatchOf(client);
-  return {
-    client,
-    ...requestMethods,
-    ...createDurabilityMethods(client, requestMethods.evaluate, call),
-    ...ioredisProbeMethodsOf(client, watch, (signal) => openProbeConnection(client, signal)),
-    connectionError: () => watch.lastError,
-  };
-}
-
-/** Sends each request on the user's client, unless that is stuck on a replica (see master-connection.ts). */
-function singleServerMethodsOf(client: IoredisClient): Omit<Instance, 'name'> {
-  const watch = connectionWatchOf(client);
-  watch.masterConnection ??= new MasterConnection(client, watch);
-  const master = watch.masterConnection as MasterConnection<IoredisClient>;
-  const own = connectionMethodsOf(client);
-  const { close, ...subscriptions } = subscriptionMethodsOf(client, singleSubscriptionSource(client));
-  let [redirected, isClosed] = [own, false];
-  const current = () => {
-    if (master.current === undefined) return own;
-    if (!isClosed) master.addUser(own);
-    if (redirected.client !== master.current) redirected = connectionMethodsOf(master.current);
-    return redirected;
-  };
-  return {
-    evaluate: (script, keys, args) => {
-      const reply = current().evaluate(script, keys, args);
-      return master.current === undefined ? reply : master.track(reply);
-    },
-    evaluateOnDisk: (...call) => current().evaluateOnDisk(...call),
-    syncedRun: () => current().syncedRun(),
-    info: () => current().info(),
-    connectionError: () => current().connectionError(),
-    isReconnecting: () => current().isReconnecting(),
-    probeServer: (world) => current().probeServer(world),
-    lastFailedProbeAtMs: () => current().lastFailedProbeAtMs(),
-    ...subscriptions,
-    close,
-    leaveReplica: (nowMs) => {
-      if (isClosed) return;
-      master.addUser(own);
-      master.open(nowMs);
-    },
-    withdrawRequests: (reason) => {
-      isClosed = true;
-      own.withdrawRequests(reason);
-      master.removeUser(own);
-    },
+    evaluate: offlineRequests.track(createEvaluate(ioredisTransport(cluster, true))),
+    withdrawRequests: (reason) => offlineRequests.withdraw(reason),
+    ...subscriptionMethodsOf(
+      watchOf(cluster),
+      clusterSubscriptionSource(cluster as unknown as IoredisCluster),
+    ),
   };
 }
 
 /** Ignores the limit on retries, which many services lower, because it only applies while Redis is unreachable. */
 function maxQueueMsOf(options: IoredisOptions = {}): number | undefined {
   return options.enableOfflineQueue === false ? 0 : (options.redisOptions ?? options).commandTimeout;
-}
-
-function createDurabilityMethods(client: IoredisClient, evaluate: Instance['evaluate'], call: Send) {
-  const send = guardDirectCommands(client, call, (signal) => openProbeConnection(client, signal));
-  return {
-    evaluateOnDisk: createEvaluateOnDisk({
-      withConnection: withSingleConnection({ evaluate, send }),
-      onLost: (callback) => client.on('close', callback),
-      countHandoffs: createIoredisHandoffCounter(client),
-    }),
-    ...createServerQueries(send),
-  };
 }
 
 /** Runs scripts on a client of an unknown library. If that returns nothing, it only supports callbacks. */
@@ -184,11 +89,7 @@ function createCheckedEvaluate(client: EvalClient): Instance['evaluate'] {
 }
 
 function isIoredis(client: EvalClient): client is IoredisClient {
-  return 'duplicate' in client && typeof client.duplicate === 'function' && 'on' in client;
-}
-
-function asCluster(client: IoredisClient): IoredisCluster {
-  return client as unknown as IoredisCluster;
+  return hasMethod(client, 'duplicate') && hasMethod(client, 'on');
 }
 
 /** The default name of a Sentinel master. Unrelated Sentinel groups often share it. */

@@ -6,46 +6,7 @@
  * it does for a command. Here the arguments are already flat, and a request that goes to several servers is encoded once.
  */
 import type { Operand, ScriptCall } from '../transport/sender.ts';
-
-export interface CommandOptions {
-  readonly replyEncoding: 'utf8' | null;
-  readonly keyPrefix?: string | undefined;
-  readonly errorStack?: Error | undefined;
-}
-
-/** The command class of ioredis and iovalkey, which users may instantiate and extend. */
-export type CommandClass = new (
-  name: string,
-  args: readonly Operand[],
-  options?: CommandOptions,
-) => {
-  readonly name: string;
-  args: readonly Operand[];
-  reject: (error: Error) => void;
-  toWritable(socket?: object): string | Buffer;
-  transformReply(reply: unknown): unknown;
-};
-
-/** Returns a new copy of the library's `evalsha` method, or undefined for clients of other libraries. */
-export function createStockEvalsha(client: object): EvalshaMethod | undefined {
-  return Object.getPrototypeOf(client)?.createBuiltinCommand?.(COMMAND_NAME)?.string;
-}
-
-type EvalshaMethod = (this: object, sha1: string, keyCount: number) => unknown;
-
-/**
- * Finds a client's command class. Clients don't export it, so this captures the command object that the client would
- * send for EVALSHA. Returns undefined for clients of other libraries.
- */
-export function commandClassOf(client: object): CommandClass | undefined {
-  let sent: object = {};
-  const sendCommand = (command: object) => {
-    sent = command;
-  };
-  createStockEvalsha(client)?.call({ sendCommand, options: {} }, '', 0);
-  const found = sent.constructor as CommandClass | undefined;
-  return typeof found?.prototype?.toWritable === 'function' ? found : undefined;
-}
+import { type CommandClass, type CommandOptions, socketOf } from './internals.ts';
 
 /**
  * Creates the command object for one attempt of a call.
@@ -108,14 +69,14 @@ function defineEvalshaClass(Command: CommandClass) {
   // The fields use `declare`, because V8 would initialise real class fields in a separate call.
   return class Evalsha extends Command {
     declare call: ScriptCall | undefined;
-    declare client: { readonly isCluster?: boolean; readonly stream?: object };
+    declare client: { readonly isCluster?: boolean };
     /** The encoded request, if it is shared. */
     declare text: string | undefined;
     /** Whether the command has been written, and the server may have run it. */
     declare isUnanswered: boolean;
 
     /** @param socket ioredis 4 doesn't pass it */
-    override toWritable(socket: object = this.client.stream ?? this.client): string | Buffer {
+    override toWritable(socket: object = socketOf(this.client) ?? this.client): string | Buffer {
       const { call } = this;
       if (call === undefined) return super.toWritable(socket);
       call.mayHaveRun ||= this.isUnanswered;

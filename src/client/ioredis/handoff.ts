@@ -2,24 +2,26 @@
  * Counts handoffs. During maintenance, Redis Cloud sends a MOVING notification, and the client then switches to a new
  * connection without emitting any event.
  */
+import { socketOf } from './internals.ts';
 
 interface IoredisConnection {
   readonly status?: string;
-  readonly stream?: unknown;
   on(event: string, listener: () => void): unknown;
 }
 
-/** An ioredis client has followed MOVING if it is ready on a socket for which it hasn't emitted `connect`. */
+/** A client has followed MOVING if it is ready on a socket for which it hasn't emitted `connect`, or may have if it hides its socket. */
 export function createIoredisHandoffCounter(client: IoredisConnection): () => number {
   let count = 0;
-  let known: { readonly stream: unknown } | undefined;
-  const noteStream = () => {
-    known = { stream: client.stream };
+  let isListening = false;
+  let known: object | undefined;
+  const noteSocket = () => {
+    known = socketOf(client);
   };
   return () => {
-    if (known === undefined) client.on('connect', noteStream);
-    else if (client.status === 'ready' && client.stream !== known.stream) count++;
-    noteStream();
+    if (!isListening) client.on('connect', noteSocket);
+    else if (client.status === 'ready' && (known === undefined || socketOf(client) !== known)) count++;
+    isListening = true;
+    noteSocket();
     return count;
   };
 }

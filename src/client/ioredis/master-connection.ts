@@ -4,23 +4,16 @@
  * Reconnecting that client would silently drop the state of its connection, such as a WATCH, and a stale transaction would
  * then commit. So the locks use a duplicate instead, until the client reconnects by itself or selects another database.
  */
+import type { ConnectionWatch } from '../connection-watch.ts';
+import { ReconnectLimit } from '../reconnect-limit.ts';
+import { selectedDatabaseOf } from './internals.ts';
 
 export interface RedirectableClient {
   readonly status?: string;
-  /** A private field, which has the database that the client has selected. */
-  readonly condition?: { readonly select?: unknown } | null;
   duplicate(overrides: object): unknown;
   connect(): Promise<unknown>;
   disconnect(): void;
   on(event: string | symbol, listener: () => void): unknown;
-}
-
-/** The part of the client's ConnectionWatch through which the locks learn of a new connection. */
-interface ClientWatch {
-  readonly reconnectListeners: { callAll(): void };
-  noteDisconnect(): void;
-  tryStartReplicaReconnect(nowMs: number): boolean;
-  allowReplicaReconnect(): void;
 }
 
 const DUPLICATE_OPTIONS = {
@@ -30,22 +23,30 @@ const DUPLICATE_OPTIONS = {
   reconnectOnError: null,
 };
 
-/** All Redlock objects on a client share one. */
-export class MasterConnection<Client extends RedirectableClient> {
+const connectionsByWatch = new WeakMap<ConnectionWatch, MasterConnection>();
+
+/** Returns the connection that all Redlock objects on a client share. */
+export function masterConnectionOf(watch: ConnectionWatch): MasterConnection {
+  const connection = connectionsByWatch.get(watch) ?? new MasterConnection(watch);
+  connectionsByWatch.set(watch, connection);
+  return connection;
+}
+
+class MasterConnection {
   /** The duplicate, while the locks use it in place of the client. */
-  current: Client | undefined;
+  current: RedirectableClient | undefined;
   /** The instances that have used the duplicate, and haven't been closed. Many never are, so they are held weakly. */
   #users = new WeakSet<object>();
   #userCount = 0;
   /** The functions that reject the duplicate's unanswered requests. */
   readonly #rejecters = new Set<(error: Error) => void>();
-  readonly #client: Client;
-  readonly #watch: ClientWatch;
-  #connecting: Client | undefined;
-  #isListening = false;
+  readonly #watch: ConnectionWatch;
+  readonly #limit = new ReconnectLimit();
+  /** Set by the first `open`. */
+  #client: RedirectableClient | undefined;
+  #connecting: RedirectableClient | undefined;
 
-  constructor(client: Client, watch: ClientWatch) {
-    this.#client = client;
+  constructor(watch: ConnectionWatch) {
     this.#watch = watch;
   }
 
@@ -72,22 +73,21 @@ export class MasterConnection<Client extends RedirectableClient> {
   }
 
   /** Connects to wherever the client's address leads now. It does nothing if the client's database is unknown. */
-  open(nowMs: number): void {
-    const client = this.#client;
-    const db = client.condition?.select;
-    if (client.status !== 'ready' || typeof db !== 'number') return;
-    if (!this.#watch.tryStartReplicaReconnect(nowMs)) return;
-    if (!this.#isListening) for (const event of ['close', 'select']) client.on(event, () => this.#close());
-    this.#isListening = true;
+  open(client: RedirectableClient, nowMs: number): void {
+    const db = selectedDatabaseOf(client);
+    if (client.status !== 'ready' || db === undefined || !this.#limit.tryStart(nowMs)) return;
+    if (this.#client === undefined)
+      for (const event of ['close', 'select']) client.on(event, () => this.#close());
+    this.#client = client;
     discard(this.#connecting);
-    const duplicate = client.duplicate({ ...DUPLICATE_OPTIONS, db }) as Client;
+    const duplicate = client.duplicate({ ...DUPLICATE_OPTIONS, db }) as RedirectableClient;
     this.#connecting = duplicate;
     this.#follow(duplicate);
     duplicate.connect().catch(() => {});
   }
 
   /** Reports the duplicate's disconnects and reconnects as the client's, so that the locks check the server each time. */
-  #follow(duplicate: Client): void {
+  #follow(duplicate: RedirectableClient): void {
     let isReady = false;
     duplicate.on('error', () => {});
     duplicate.on('ready', () => {
@@ -112,11 +112,11 @@ export class MasterConnection<Client extends RedirectableClient> {
     this.#users = new WeakSet();
     this.#userCount = 0;
     if (this.current === undefined) return;
-    this.#watch.allowReplicaReconnect();
+    this.#limit.reset();
     this.#switchTo(undefined);
   }
 
-  #switchTo(next: Client | undefined): void {
+  #switchTo(next: RedirectableClient | undefined): void {
     // A working connection still receives the replies to the requests that it has sent.
     if (this.current?.status !== 'ready')
       for (const reject of this.#rejecters) reject(new Error('the connection to the master was closed'));
@@ -124,7 +124,7 @@ export class MasterConnection<Client extends RedirectableClient> {
     discard(this.current);
     this.current = next;
     // A client that is disconnected reports its own reconnect.
-    if (this.#client.status !== 'ready') return;
+    if (this.#client?.status !== 'ready') return;
     this.#watch.noteDisconnect();
     this.#watch.reconnectListeners.callAll();
   }

@@ -5,6 +5,7 @@
 
 import type { ProbeConnection } from '../direct-command.ts';
 import { slotOf } from '../hash-slot.ts';
+import { fetchServerKey } from '../server-key.ts';
 import {
   type ConnectionOwner,
   closeOnAbort,
@@ -13,7 +14,9 @@ import {
   type SubscriptionSource,
   withShardedFallback,
 } from '../subscriber.ts';
-import { commandClassOf } from './evalsha-command.ts';
+import { supportsShardedPubSub } from './internals.ts';
+import { ioredisTransport } from './transport.ts';
+import { createMethodChecks } from './wrapper.ts';
 
 /** The client methods that this file uses. The nodes of a Cluster have them too. */
 export interface DuplicableClient {
@@ -28,7 +31,6 @@ export interface DuplicableClient {
 
 /** The part of a Cluster that is used here. */
 export interface IoredisCluster {
-  eval(source: string, numberOfKeys: number, ...args: string[]): Promise<unknown>;
   /** For each slot, the addresses of its nodes; the first is the master. */
   readonly slots?: readonly (readonly string[] | undefined)[];
   nodes(role: 'master'): readonly DuplicableClient[];
@@ -74,7 +76,10 @@ const DEFAULT_SERVER_KEY = '';
 
 export function singleSubscriptionSource(client: DuplicableClient): SubscriptionSource {
   return {
-    resolveChannelName: async (channel) => (client.options?.keyPrefix ?? '') + channel,
+    // A wrapper may rewrite keys, from which the scripts derive their channels.
+    resolveChannelName: createMethodChecks(client).isForwarded('EVAL')
+      ? async (channel) => (client.options?.keyPrefix ?? '') + channel
+      : createChannelPrefixer((key) => fetchServerKey(ioredisTransport(client), key)),
     serverOfChannel: () => DEFAULT_SERVER_KEY,
     open: (_, owner) => openSubscriberConnection(client, owner, false),
   };
@@ -84,7 +89,7 @@ export function singleSubscriptionSource(client: DuplicableClient): Subscription
 export function clusterSubscriptionSource(cluster: IoredisCluster): SubscriptionSource {
   const serverOfChannel = (channel: string) => cluster.slots?.[slotOf(channel)]?.[0] ?? DEFAULT_SERVER_KEY;
   return {
-    resolveChannelName: createChannelPrefixer((script, key) => cluster.eval(script, 1, key)),
+    resolveChannelName: createChannelPrefixer((key) => fetchServerKey(ioredisTransport(cluster), key)),
     serverOfChannel,
     open: async (channel, owner) => {
       const server = serverOfChannel(channel);
@@ -135,15 +140,4 @@ async function openSubscriberConnection(
     subscribe: (channel) => ssubscribe.call(connection, channel),
     unsubscribe: (channel) => sunsubscribe.call(connection, channel),
   });
-}
-
-/**
- * Whether the client supports sharded pub/sub, as ioredis does from 5.3. Older versions send SSUBSCRIBE as an ordinary
- * command, and mistake its messages for invalid replies.
- */
-function supportsShardedPubSub(client: object): boolean {
-  const Command = commandClassOf(client) as
-    | { checkFlag?(flag: string, command: string): boolean }
-    | undefined;
-  return Command?.checkFlag?.('ENTER_SUBSCRIBER_MODE', 'ssubscribe') === true;
 }

@@ -4,16 +4,21 @@
  */
 import type { EngineConnection } from '../../embedded/engine/direct-connection.ts';
 import { bunInstance } from '../bun.ts';
-import { connectionWatchOf } from '../connection-watch.ts';
+import { type ConnectionWatch, connectionWatchOf } from '../connection-watch.ts';
 import { connectionInstance, type EmbeddedEngine, engineInstance, isEngineConnection } from '../engine.ts';
 import { glideInstance } from '../glide.ts';
 import type { Instance } from '../instance.ts';
 import { type EvalClient, ioredisInstance, sentinelGroupOf } from '../ioredis/adapter.ts';
+import { watchOf as ioredisWatchOf } from '../ioredis/outage.ts';
+import { createMethodChecks, identityOf } from '../ioredis/wrapper.ts';
 import { type BunClient, type GlideClient, isBunClient, isGlideClient } from '../native-client.ts';
 import { type NodeRedisClient, nodeRedisInstance } from '../node-redis/adapter.ts';
-import { unwrapView } from '../node-redis/transport.ts';
+import { unwrapView } from '../node-redis/internals.ts';
+import { watchOf as nodeRedisWatchOf } from '../node-redis/outage.ts';
 import { hasMethod } from '../transport/has-method.ts';
+import { findBoundClient } from '../transport/wrapper.ts';
 import { isUpstash, type UpstashClient, upstashInstance } from '../upstash.ts';
+import { followSwaps } from './follow-swaps.ts';
 
 /**
  * A function that runs a Lua script on one server. This is the simplest way to use a client library that isn't
@@ -64,9 +69,9 @@ export function toInstance(client: LockClient, name: string): Instance {
   if (isBunClient(client)) return withConnectionWatch(client, bunInstance(client, name));
   if (isGlideClient(client)) return withConnectionWatch(client, glideInstance(client, name));
   if (hasMethod(client, 'evalSha') && hasMethod(client, 'eval'))
-    return withEvents(unwrapView(client), nodeRedisInstance(client as NodeRedisClient, name));
+    return adaptNodeRedis(client as NodeRedisClient, name);
   if (hasMethod(client, 'evalsha') && hasMethod(client, 'eval'))
-    return withEvents(client, ioredisInstance(client as EvalClient, name));
+    return adaptIoredis(client as EvalClient, name);
   throw new TypeError(
     `${name} is not a supported Redis client: pass an ioredis, node-redis, Bun, GLIDE or Upstash client, an Engine, or a function that runs a script`,
   );
@@ -107,17 +112,39 @@ function createFailingEvaluate(): Instance['evaluate'] {
   };
 }
 
-function withEvents(client: object, instance: Instance): Instance {
-  return hasMethod(client, 'on') ? withConnectionWatch(client, instance) : instance;
+function adaptNodeRedis(client: NodeRedisClient, name: string): Instance {
+  if (!hasMethod(client, 'on')) return { ...nodeRedisInstance(client, name), weakness: 'hidden-reconnects' };
+  return followSwaps(
+    () => unwrapView(client),
+    () => withConnectionWatch(unwrapView(client), nodeRedisInstance(client, name), nodeRedisWatchOf(client)),
+  );
 }
 
-function withConnectionWatch(client: object, instance: Instance): Instance {
-  const watch = connectionWatchOf(client);
+function adaptIoredis(client: EvalClient, name: string): Instance {
+  if (!hasMethod(client, 'on')) return { ...ioredisInstance(client, name), weakness: 'hidden-reconnects' };
+  // A wrapper that replaces the methods may rewrite keys. Its restart records are then not those of the client.
+  const owner = createMethodChecks(client).isForwarded('EVALSHA') ? findBoundClient(client) : client;
+  return followSwaps(
+    () => identityOf(client),
+    () => withConnectionWatch(owner, ioredisInstance(client, name), ioredisWatchOf(client)),
+  );
+}
+
+/** See `Instance.lastSeenRestartRecords`. */
+const restartRecordsByClient = new WeakMap<object, NonNullable<Instance['lastSeenRestartRecords']>>();
+
+function withConnectionWatch(
+  client: object,
+  instance: Instance,
+  watch: ConnectionWatch = connectionWatchOf(client),
+): Instance {
+  const lastSeenRestartRecords = restartRecordsByClient.get(client) ?? new Map();
+  restartRecordsByClient.set(client, lastSeenRestartRecords);
   // Close the subscriber connection when the user's client quits, or it would keep the process alive.
   if (instance.close !== undefined) watch.endListeners.add(instance.close);
   return {
     ...instance,
-    lastSeenRestartRecords: watch.lastSeenRestartRecords,
+    lastSeenRestartRecords,
     lastDisconnectAtMs: watch.lastDisconnectAtMs,
     connectionError: instance.connectionError ?? (() => watch.lastError),
     onReconnect: (listener) => watch.reconnectListeners.add(listener),

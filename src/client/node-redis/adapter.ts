@@ -4,35 +4,34 @@
  */
 
 import { createServerQueries, fetchRunIdIfFsyncAlways } from '../appendfsync.ts';
-import { connectionWatchOf } from '../connection-watch.ts';
 import { guardDirectCommands, type Send } from '../direct-command.ts';
 import type { Instance } from '../instance.ts';
+import { fetchServerKey } from '../server-key.ts';
 import { createChannelPrefixer, subscriptionMethodsOf } from '../subscriber.ts';
 import { hasMethod } from '../transport/has-method.ts';
 import { rawTransport } from '../transport/raw.ts';
 import { createEvaluate, type Transport } from '../transport/sender.ts';
 import { createEvaluateOnDisk, withSingleConnection } from '../wait-aof.ts';
 import { countNodeRedisHandoffs } from './handoff.ts';
-import { nodeRedisProbeMethodsOf, UnwrittenRequests } from './outage.ts';
 import {
+  commandOptionsOf,
+  hidesItsClient,
+  lendsClients,
+  optionsOf,
+  unwrapView,
+  withSingleClient,
+} from './internals.ts';
+import { isCluster, isPool, isSentinel, isVersion4, promiseApiOf } from './kind.ts';
+import { nodeRedisProbeMethodsOf, UnwrittenRequests, watchOf } from './outage.ts';
+import {
+  borrowingSubscriptionSource,
   type ClientCluster,
-  type ClientPool,
   clusterSubscriptionSource,
   openProbeConnection,
-  poolSubscriptionSource,
   type SingleClient,
-  sentinelSubscriptionSource,
   singleSubscriptionSource,
 } from './subscription.ts';
-import {
-  isCluster,
-  isPool,
-  isSentinel,
-  isVersion4,
-  nodeRedisTransport,
-  promiseApiOf,
-  unwrapView,
-} from './transport.ts';
+import { nodeRedisTransport } from './transport.ts';
 
 interface EvalOptions {
   readonly keys: string[];
@@ -50,12 +49,11 @@ type EvaluateOnDisk = NonNullable<Instance['evaluateOnDisk']>;
 /** A client with one connection. */
 interface PlainClient extends NodeRedisClient, SingleClient {
   readonly isReady?: boolean;
-  readonly options?: {
+  readonly options?: SingleClient['options'] & {
     readonly url?: string;
     readonly socket?: NodeRedisSocket;
   };
   sendCommand(args: string[], options?: object): Promise<unknown>;
-  on(event: string, listener: () => void): unknown;
 }
 
 interface NodeRedisSocket {
@@ -64,37 +62,7 @@ interface NodeRedisSocket {
   readonly path?: string;
 }
 
-interface Pool extends NodeRedisClient {
-  on(event: string, listener: () => void): unknown;
-  execute<T>(use: (client: PlainClient) => T): Promise<Awaited<T>>;
-}
-
-interface Sentinel extends NodeRedisClient {
-  on(event: string, listener: () => void): unknown;
-  /** Reserves one connection while the callback runs. */
-  use<T>(callback: (client: SentinelLease) => Promise<T>): Promise<T>;
-  duplicate: Parameters<typeof sentinelSubscriptionSource>[0]['duplicate'];
-}
-
-interface SentinelLease extends NodeRedisClient {
-  sendCommand(isReadonly: boolean, args: string[]): Promise<unknown>;
-}
-
 type Cluster = NodeRedisClient & ClientCluster;
-
-interface QueueOptions {
-  readonly disableOfflineQueue?: boolean;
-  readonly commandOptions?: { readonly timeout?: number };
-  /** A cluster's options for its nodes. */
-  readonly defaults?: QueueOptions;
-}
-
-/** The places in which each kind of client keeps its options. Pools and Sentinel clients hide `disableOfflineQueue`. */
-interface QueueingClient extends Pick<QueueOptions, 'commandOptions'> {
-  readonly options?: QueueOptions;
-  readonly _options?: QueueOptions;
-  readonly _commandOptions?: QueueOptions['commandOptions'];
-}
 
 const DEFAULT_PORT = 6379;
 /** The command timeout that version 6 applies unless the user sets one. */
@@ -106,15 +74,16 @@ export function nodeRedisInstance(client: NodeRedisClient, name: string): Instan
     throw new TypeError(`${name} is the callback API from node-redis's legacy(): pass the client itself`);
   const unwritten = new UnwrittenRequests(client);
   const instance = instanceOfKind(client, name, unwritten);
-  const isClosed = createIsClosed(client);
+  const isClosed = createIsClosed(unwrapView(client));
   return {
     ...instance,
+    ...(hidesItsClient(client) && hasMethod(client, 'on') && { weakness: 'several-databases' }),
     evaluate: (script, keys, args, signal) => {
       // Notes that the client is open, in case it was connected after this instance was created.
       isClosed();
       return instance.evaluate(script, keys, args, signal);
     },
-    maxQueueMs: () => maxQueueMsOf(client as QueueingClient),
+    maxQueueMs: () => maxQueueMsOf(client),
     isClosed,
     withdrawRequests: (_, world) => unwritten.withdraw(world),
   };
@@ -131,16 +100,17 @@ function createIsClosed(client: NodeRedisClient & { readonly isOpen?: boolean })
 
 function instanceOfKind(client: NodeRedisClient, name: string, unwritten: UnwrittenRequests): Instance {
   if (isCluster(client)) return clusterInstance(client as Cluster, name, unwritten);
-  if (isSentinel(client)) return sentinelInstance(client as Sentinel, name, unwritten);
-  if (isPool(client)) return poolInstance(client as Pool, name, unwritten);
+  if (isSentinel(client)) return sentinelInstance(client, name, unwritten);
+  if (isPool(client)) return poolInstance(client, name, unwritten);
   if (hasMethod(client, 'duplicate')) return plainInstance(client as PlainClient, name, unwritten);
   return { name, evaluate: createEvaluate(nodeRedisTransport(client)) };
 }
 
-function maxQueueMsOf(client: QueueingClient): number | undefined {
-  const options = client.options ?? client._options;
+/** Pools and Sentinel clients hide `disableOfflineQueue`. */
+function maxQueueMsOf(client: object): number | undefined {
+  const options = optionsOf(client);
   if ((options?.defaults ?? options)?.disableOfflineQueue === true) return 0;
-  const timeoutMs = (client._commandOptions ?? client.commandOptions)?.timeout;
+  const timeoutMs = commandOptionsOf(client).timeout;
   // A timeout of 0 means none.
   return (timeoutMs === DEFAULT_TIMEOUT_MS ? options?.commandOptions?.timeout : timeoutMs) || undefined;
 }
@@ -156,13 +126,8 @@ function plainInstance(client: PlainClient, name: string, unwritten: UnwrittenRe
     evaluate: createEvaluate(transport),
     evaluateOnDisk: evaluateOnDiskOf(client, transport, send),
     ...createServerQueries(createSend(client, send)),
-    ...nodeRedisProbeMethodsOf(client, connectionWatchOf(unwrapView(client)), (signal) =>
-      openProbeConnection(client, signal),
-    ),
-    ...subscriptionMethodsOf(
-      unwrapView(client),
-      singleSubscriptionSource(client, createChannelPrefixer(createPrefixedKeyLookup(transport))),
-    ),
+    ...nodeRedisProbeMethodsOf(client, (signal) => openProbeConnection(client, signal)),
+    ...subscriptionMethodsOf(watchOf(client), singleSubscriptionSource(client, channelPrefixerOf(transport))),
   };
 }
 
@@ -175,90 +140,103 @@ function withdrawableTransport(client: NodeRedisClient, unwritten: UnwrittenRequ
 
 /** A holder must reclaim its locks as soon as a restarted server is back, before a new process can take them. */
 function createReconnectWatcher(owner: NodeRedisClient): (single: object) => void {
-  return (single) => connectionWatchOf(unwrapView(owner)).watchReconnects(single as PlainClient);
+  const watch = watchOf(owner);
+  return (single) => watch.watchReconnects(single as PlainClient);
 }
 
 function createWithdrawableSend(client: PlainClient, unwritten: UnwrittenRequests): Send {
   if (!isVersion4(client)) return (args) => unwritten.send(client, (view) => view.sendCommand([...args]));
-  const isConnected = () => client.isReady ?? connectionWatchOf(unwrapView(client)).lastError === undefined;
+  const isConnected = () => client.isReady ?? watchOf(client).lastError === undefined;
   return (args) =>
     unwritten.sendOnVersion4(isConnected, (options) => promiseApiOf(client).sendCommand([...args], options));
 }
 
-function poolInstance(pool: Pool, name: string, unwritten: UnwrittenRequests): Instance {
-  const evaluate = createEvaluate(withdrawableTransport(pool, unwritten));
+function poolInstance(pool: NodeRedisClient, name: string, unwritten: UnwrittenRequests): Instance {
+  const transport = withdrawableTransport(pool, unwritten);
+  const evaluate = createEvaluate(transport);
+  const watch = watchOf(pool);
   return {
     name,
     evaluate: async (script, keys, args) => {
       const reply = await evaluate(script, keys, args);
       // A pool reports its errors, but not that it has reconnected.
-      const watch = connectionWatchOf(unwrapView(pool));
-      watch.lastError = undefined;
-      watch.serverProbe?.onClientReady();
+      watch.noteReady();
       return reply;
     },
-    ...nodeRedisProbeMethodsOf(pool, connectionWatchOf(unwrapView(pool)), async (signal) =>
-      openProbeConnection(await pool.execute((client) => client), signal),
+    ...nodeRedisProbeMethodsOf(pool, async (signal) =>
+      openProbeConnection(await withSingleClient(pool, async (client: PlainClient) => client), signal),
     ),
-    ...borrowingDiskMethodOf(pool),
-    syncedRun: () => pool.execute((client) => fetchRunIdIfFsyncAlways(createSend(client))),
-    info: async () => String(await pool.execute((client) => createSend(client)(['INFO']))),
-    ...subscriptionMethodsOf(
-      unwrapView(pool),
-      poolSubscriptionSource(
-        pool as ClientPool,
-        createChannelPrefixer(createPrefixedKeyLookup(nodeRedisTransport(pool))),
-      ),
-    ),
+    ...borrowingMethodsOf(pool, transport),
+    info: async () =>
+      String(await withSingleClient(pool, (client: PlainClient) => createSend(client)(['INFO']))),
   };
 }
 
-function sentinelInstance(sentinel: Sentinel, name: string, unwritten: UnwrittenRequests): Instance {
-  return {
-    name,
-    evaluate: createEvaluate(withdrawableTransport(sentinel, unwritten)),
-    ...borrowingDiskMethodOf(sentinel),
-    syncedRun: () =>
-      sentinel.use((lease) => fetchRunIdIfFsyncAlways((args) => lease.sendCommand(false, [...args]))),
-    ...subscriptionMethodsOf(
-      unwrapView(sentinel),
-      sentinelSubscriptionSource(
-        sentinel,
-        createChannelPrefixer(createPrefixedKeyLookup(nodeRedisTransport(sentinel))),
-      ),
-    ),
-  };
+function sentinelInstance(sentinel: NodeRedisClient, name: string, unwritten: UnwrittenRequests): Instance {
+  const transport = withdrawableTransport(sentinel, unwritten);
+  const evaluate = createEvaluate(transport);
+  if (!lendsClients(sentinel)) return { name, evaluate, weakness: 'hidden-reconnects' };
+  return { name, evaluate, ...borrowingMethodsOf(sentinel, transport) };
 }
 
 function clusterInstance(cluster: Cluster, name: string, unwritten: UnwrittenRequests): Instance {
+  const transport = withdrawableTransport(cluster, unwritten);
   // Version 4 has no key prefix, so a channel's name on the server is the name that it is given.
-  const nameOf = isVersion4(cluster)
-    ? async (channel: string) => channel
-    : createChannelPrefixer(createPrefixedKeyLookup(nodeRedisTransport(cluster)));
+  const nameOf = isVersion4(cluster) ? async (channel: string) => channel : channelPrefixerOf(transport);
   return {
     name,
     isCluster: true,
-    evaluate: createEvaluate(withdrawableTransport(cluster, unwritten)),
-    ...subscriptionMethodsOf(unwrapView(cluster), clusterSubscriptionSource(cluster, nameOf)),
+    evaluate: createEvaluate(transport),
+    ...subscriptionMethodsOf(watchOf(cluster), clusterSubscriptionSource(cluster, nameOf)),
   };
 }
 
-/** Sends a script and its WAITAOF on one of the connections of a pool or a Sentinel client. */
-function borrowingDiskMethodOf(owner: NodeRedisClient): Pick<Instance, 'evaluateOnDisk'> {
-  const { borrow } = nodeRedisTransport(owner, { onBorrow: createReconnectWatcher(owner) });
+/** Returns the methods that use one of the connections of a pool or a Sentinel client. */
+function borrowingMethodsOf(owner: NodeRedisClient, transport: Transport): Partial<Instance> {
+  return {
+    ...borrowingDiskMethodOf(owner, transport),
+    syncedRun: () =>
+      withSingleClient(owner, (client: PlainClient) => fetchRunIdIfFsyncAlways(createSend(client))),
+    ...subscriptionMethodsOf(
+      watchOf(owner),
+      borrowingSubscriptionSource(owner, channelPrefixerOf(transport)),
+    ),
+  };
+}
+
+/**
+ * Sends a script and its WAITAOF on one of the connections of a pool or a Sentinel client.
+ * @param others the transport of the locks' other scripts
+ */
+function borrowingDiskMethodOf(owner: NodeRedisClient, others: Transport): Pick<Instance, 'evaluateOnDisk'> {
+  const { borrow, isWrapped } = nodeRedisTransport(owner, { onBorrow: createReconnectWatcher(owner) });
   if (borrow === undefined) return {};
   const methodsByClient = new WeakMap<object, EvaluateOnDisk>();
+  let hasSameKeys = false;
   return {
-    evaluateOnDisk: (...call) =>
-      new Promise((resolve, reject) => {
+    evaluateOnDisk: async (script, keys, args, wait) => {
+      if (!hasSameKeys && isWrapped?.('EVALSHA')) {
+        await assertSameKey(keys[0] ?? '', others, nodeRedisTransport(unwrapView(owner)));
+        hasSameKeys = true;
+      }
+      return new Promise((resolve, reject) => {
         borrow((transport, client) => {
           const method = methodsByClient.get(client) ?? evaluateOnDiskOf(client as PlainClient, transport);
           methodsByClient.set(client, method);
           // A Sentinel client must not see the error, or it would repeat the call on a connection that hasn't made the write.
-          return method(...call).then(resolve, reject);
+          return method(script, keys, args, wait).then(resolve, reject);
         }).catch(reject);
-      }),
+      });
+    },
   };
+}
+
+/** A borrowed connection bypasses a wrapper. If that rewrites keys, a lock would be stored where nobody looks for it. */
+async function assertSameKey(key: string, wrapped: Transport, unwrapped: Transport): Promise<void> {
+  if ((await fetchServerKey(wrapped, key)) !== (await fetchServerKey(unwrapped, key)))
+    throw new Error(
+      "waitForDisk can't send through a wrapper of a pool or Sentinel client, and this one rewrites keys: use keyPrefix instead",
+    );
 }
 
 function evaluateOnDiskOf(client: PlainClient, transport: Transport, send?: Send): EvaluateOnDisk {
@@ -275,11 +253,11 @@ function evaluateOnDiskOf(client: PlainClient, transport: Transport, send?: Send
 }
 
 function createSend(client: PlainClient, send: Send = (args) => client.sendCommand([...args])): Send {
-  return guardDirectCommands(client, send, (signal) => openProbeConnection(client, signal));
+  return guardDirectCommands(unwrapView(client), send, (signal) => openProbeConnection(client, signal));
 }
 
-function createPrefixedKeyLookup(transport: Transport): Parameters<typeof createChannelPrefixer>[0] {
-  return (script, key) => transport.send('EVAL', script, { keys: [key], args: [] });
+function channelPrefixerOf(transport: Transport): (channel: string) => Promise<string> {
+  return createChannelPrefixer((key) => fetchServerKey(transport, key));
 }
 
 /** Recognises the result of `legacy()`, which has upper-case command methods but isn't an event emitter. */

@@ -3,8 +3,9 @@
  * because that wouldn't follow `select()` and could lock in another database. So calls wait for the client.
  */
 import type { World } from '../../base/world.ts';
-import { type OpenConnection, type OutageState, type ProbeMethods, probeMethodsOf } from '../server-probe.ts';
-import { unwrapView } from './transport.ts';
+import { type ConnectionWatch, connectionWatchOf } from '../connection-watch.ts';
+import { type OpenConnection, type ProbeMethods, probeMethodsOf } from '../server-probe.ts';
+import { commandOptionsOf, unwrapView } from './internals.ts';
 
 interface ConnectionState {
   readonly isOpen?: boolean;
@@ -12,14 +13,17 @@ interface ConnectionState {
   readonly isReady?: boolean;
 }
 
-export function nodeRedisProbeMethodsOf(
-  client: ConnectionState & { on(event: string, listener: () => void): unknown },
-  state: OutageState,
-  open: OpenConnection,
-): ProbeMethods {
+/** Returns the watch that a client shares with its views and wrappers. */
+export function watchOf(client: object): ConnectionWatch {
+  return connectionWatchOf(unwrapView(client));
+}
+
+export function nodeRedisProbeMethodsOf(given: object, open: OpenConnection): ProbeMethods {
+  const client: ConnectionState = unwrapView(given);
+  const watch = watchOf(client);
   const isReconnecting = () =>
-    state.lastError !== undefined && client.isOpen === true && client.isReady !== true;
-  return probeMethodsOf(client, { state, isReconnecting, open });
+    watch.lastError !== undefined && client.isOpen === true && client.isReady !== true;
+  return probeMethodsOf(watch, { isReconnecting, open });
 }
 
 interface Request {
@@ -122,15 +126,9 @@ function afterClientHasWritten(world: World): Promise<void> {
   return new Promise((resolve) => world.defer(() => world.defer(resolve)));
 }
 
+/** A view's options replace the client's, so those must be passed on. */
 function withAbortSignal<Client extends object>(client: Client, abortSignal: AbortSignal): Client {
-  const { withCommandOptions, _commandOptions, commandOptions } = client as OptionedClient<Client>;
+  const { withCommandOptions } = client as { withCommandOptions?(options: object): Client };
   if (typeof withCommandOptions !== 'function') return client;
-  return withCommandOptions.call(client, { abortSignal, ...commandOptions, ..._commandOptions });
-}
-
-/** The client's options replace the default ones, so they must be passed on. Sentinel clients have `commandOptions`. */
-interface OptionedClient<Client> {
-  readonly _commandOptions?: object;
-  readonly commandOptions?: object;
-  withCommandOptions?(options: object): Client;
+  return withCommandOptions.call(client, { abortSignal, ...commandOptionsOf(client) });
 }

@@ -11,18 +11,17 @@ import {
   type SubscriptionSource,
   withShardedFallback,
 } from '../subscriber.ts';
+import { withSingleClient } from './internals.ts';
+import { isSentinel } from './kind.ts';
 
 type OnMessage = (message: string, channel: string) => void;
 
 /** A client with one connection. */
 export interface SingleClient {
-  readonly options?: { readonly socket?: object };
+  readonly options?: { readonly socket?: object; readonly credentialsProvider?: { readonly type?: string } };
   duplicate(overrides: object): SubscribingClient;
-}
-
-/** A pool of single-connection clients. */
-export interface ClientPool {
-  execute<T>(use: (client: SingleClient) => T): Promise<T>;
+  on(event: string, listener: () => void): unknown;
+  off(event: string, listener: () => void): unknown;
 }
 
 /**
@@ -67,8 +66,6 @@ const DUPLICATE_CLIENT_OPTIONS = {
   // When the old endpoint closes, the next duplicate connects to the one that the user's client has moved to.
   maintNotifications: 'disabled',
   pingInterval: undefined,
-  // Kvrocks sends the messages that scripts publish in RESP2, even to a RESP3 subscriber.
-  RESP: 2,
 };
 
 const NO_RECONNECT_ERROR = new Error('the client must not renew a lost subscription');
@@ -87,16 +84,26 @@ export function singleSubscriptionSource(
   };
 }
 
-export function poolSubscriptionSource(
-  pool: ClientPool,
+/**
+ * Subscribes through a duplicate of one of the connections of a pool or a Sentinel client. A duplicate of the Sentinel client
+ * itself would keep its connections if it were closed while it connects.
+ */
+export function borrowingSubscriptionSource(
+  lender: object,
   resolveChannelName: ResolveChannelName,
 ): SubscriptionSource {
   return {
     resolveChannelName,
     serverOfChannel: () => DEFAULT_SERVER_KEY,
     open: async (_, owner) => {
-      const client = await pool.execute((pooled) => pooled);
-      return openSubscriberConnection(duplicateUntilAborted(client, owner.signal), owner, false);
+      const client = await withSingleClient(lender, async (single: SingleClient) => single);
+      const duplicate = duplicateUntilAborted(client, owner.signal);
+      // A Sentinel client ends its connection when it is closed, or moves to another master.
+      if (isSentinel(lender)) {
+        client.on('end', owner.onLost);
+        owner.signal.addEventListener('abort', () => client.off('end', owner.onLost));
+      }
+      return openSubscriberConnection(duplicate, owner, false);
     },
   };
 }
@@ -118,26 +125,6 @@ export function clusterSubscriptionSource(
       const client = master.client ?? (await cluster.nodeClient?.(master));
       if (client === undefined) throw new Error('the cluster has no client for the master of this slot');
       return openSubscriberConnection(duplicateUntilAborted(client, owner.signal), owner, true);
-    },
-  };
-}
-
-/** Subscribes through a duplicate of a Sentinel client, which finds the current master and connects to it. */
-export function sentinelSubscriptionSource(
-  sentinel: { duplicate(overrides: object): SubscribingClient },
-  resolveChannelName: ResolveChannelName,
-): SubscriptionSource {
-  return {
-    resolveChannelName,
-    serverOfChannel: () => DEFAULT_SERVER_KEY,
-    open: async (_, owner) => {
-      const duplicate = sentinel.duplicate({ masterPoolSize: 1, replicaPoolSize: 0, reserveClient: false });
-      closeSoonAfterAbort(duplicate, owner.signal);
-      const connection = await openSubscriberConnection(duplicate, owner, false);
-      // Add the listeners only after connecting, because the initial connect also fires `topology-change`.
-      duplicate.on('topology-change', owner.onLost);
-      duplicate.on('client-error', owner.onLost);
-      return connection;
     },
   };
 }
@@ -165,7 +152,7 @@ function duplicateUntilAborted(client: SingleClient, signal: AbortSignal): Subsc
     return NO_RECONNECT_ERROR;
   };
   const socket = { ...client.options?.socket, reconnectStrategy, socketTimeout: undefined };
-  const connection = client.duplicate({ ...DUPLICATE_CLIENT_OPTIONS, socket });
+  const connection = client.duplicate({ ...DUPLICATE_CLIENT_OPTIONS, ...protocolOptionOf(client), socket });
   // Before version 6, closing a client doesn't close a socket that is still connecting.
   const attempt = new Promise<void>((resolve) => {
     for (const event of ['connect', 'error']) connection.on(event, resolve);
@@ -174,9 +161,13 @@ function duplicateUntilAborted(client: SingleClient, signal: AbortSignal): Subsc
   return connection;
 }
 
-/** Closes asynchronously, because the client may still be handling the disconnect that has caused this. */
-function closeSoonAfterAbort(connection: SubscribingClient, signal: AbortSignal): void {
-  closeOnAbort(signal, () => Promise.resolve().then(() => closeNow(connection)));
+/**
+ * Kvrocks sends the messages that scripts publish in RESP2, even to a RESP3 subscriber, so duplicates use RESP2. But a client
+ * with rotating credentials keeps its protocol: only RESP3 can renew them while subscribed, and version 5 tries to in RESP2
+ * too if the option is set.
+ */
+function protocolOptionOf({ options }: SingleClient): object {
+  return options?.credentialsProvider?.type === 'streaming-credentials-provider' ? {} : { RESP: 2 };
 }
 
 async function openSubscriberConnection(

@@ -4,8 +4,9 @@
  */
 
 import { type EmbeddedEngine, engineTransport } from '../engine.ts';
-import { type EvalClient, rejectCallbackClient } from '../ioredis/adapter.ts';
+import type { EvalClient } from '../ioredis/adapter.ts';
 import { ioredisTransport } from '../ioredis/transport.ts';
+import { identityOf } from '../ioredis/wrapper.ts';
 import {
   type BunClient,
   bunTransport,
@@ -15,10 +16,14 @@ import {
   isGlideClient,
 } from '../native-client.ts';
 import type { NodeRedisClient } from '../node-redis/adapter.ts';
-import { nodeRedisTransport, unwrapView } from '../node-redis/transport.ts';
+import { optionsOf, unwrapView } from '../node-redis/internals.ts';
+import { isNodeRedis4Multi, queueInNodeRedis4 } from '../node-redis/multi.ts';
+import { nodeRedisTransport } from '../node-redis/transport.ts';
+import { rejectCallbackClient } from '../transport/callback-client.ts';
 import { hasMethod } from '../transport/has-method.ts';
+import { slotOfPrefixedKey } from '../transport/key-slot.ts';
 import { castToStrings, toRawCommand } from '../transport/raw.ts';
-import type { Transport } from '../transport/sender.ts';
+import type { Operand, Transport } from '../transport/sender.ts';
 import { buffersToStrings, isUpstash, type UpstashClient, upstashTransport } from '../upstash.ts';
 import type { KeysAndArguments } from './argument.ts';
 
@@ -55,8 +60,9 @@ interface GlideBatch {
   customCommand(args: string[]): unknown;
 }
 
+/** A pipeline of ioredis-mock also has a `customCommand`, which does something else. */
 export function isGlideBatch(pipeline: object): pipeline is GlideBatch {
-  return hasMethod(pipeline, 'customCommand') && !isGlideClient(pipeline);
+  return hasMethod(pipeline, 'customCommand') && !hasMethod(pipeline, 'evalsha') && !isGlideClient(pipeline);
 }
 
 const transportsByClient = new WeakMap<ScriptClient, Transport>();
@@ -92,15 +98,24 @@ function createTransport(client: ScriptClient): Transport {
  */
 export function toTypedReply(client: ScriptClient, reply: unknown, wantsBuffers: boolean): unknown {
   const option = getTransport(client).findDecodingOption?.(wantsBuffers);
-  if (option !== undefined && !warnedClients.has(unwrapView(client))) {
-    warnedClients.add(unwrapView(client));
-    process.emitWarning(
-      `Replies of typed scripts may not match their declared types, because the Redis client's ${option} option changes how ` +
-        'numbers or strings are decoded. Pass a client without that option, or convert the replies yourself.',
-      { type: 'TidelockWarning', code: 'TIDELOCK_REPLY_TYPES' },
-    );
-  }
+  if (option !== undefined) warnOfReplyTypes(client, option);
   return isEngine(client) ? bigintsToNumbers(reply) : reply;
+}
+
+function warnOfReplyTypes(client: ScriptClient, option: string): void {
+  const identity = isNodeRedis(client) ? unwrapView(client) : identityOf(client);
+  if (warnedClients.has(identity)) return;
+  warnedClients.add(identity);
+  process.emitWarning(
+    `Replies of typed scripts may not match their declared types, because the Redis client's ${option} option changes how ` +
+      'numbers or strings are decoded. Pass a client without that option, or convert the replies yourself.',
+    { type: 'TidelockWarning', code: 'TIDELOCK_REPLY_TYPES' },
+  );
+}
+
+/** Returns the hash slot to which a cluster client routes a key, including the client's `keyPrefix`. */
+export function slotOfClientKey(client: object, key: Operand): number {
+  return slotOfPrefixedKey(key, optionsOf(client)?.keyPrefix);
 }
 
 /** An Engine returns integers above 2^53 as bigints. Convert them to numbers, as the other clients do. */
@@ -109,7 +124,10 @@ export function bigintsToNumbers(reply: unknown): unknown {
   return Array.isArray(reply) ? reply.map(bigintsToNumbers) : reply;
 }
 
-/** Queues a script in a pipeline or transaction. */
+/**
+ * Queues a script in a pipeline or transaction.
+ * @throws TypeError if `pipeline` is neither
+ */
 export function queueScript(pipeline: ScriptPipeline, source: string, argv: KeysAndArguments): void {
   const keys = castToStrings(argv.keys);
   const args = castToStrings(argv.args);
@@ -117,31 +135,17 @@ export function queueScript(pipeline: ScriptPipeline, source: string, argv: Keys
   else if (isUpstash(pipeline))
     void pipeline.eval(source, buffersToStrings(argv.keys), buffersToStrings(argv.args));
   else if (isNodeRedis4Multi(pipeline)) queueInNodeRedis4(pipeline, ['EVAL', source], argv);
-  else if ('evalSha' in pipeline) pipeline.eval(source, { keys, arguments: args });
-  else (pipeline as Pick<EvalClient, 'eval'>).eval(source, keys.length, ...keys, ...args);
-}
-
-/** A transaction of node-redis 4. A cluster's takes the routing key first, so its `addCommand` has three parameters. */
-interface NodeRedis4Multi {
-  addCommand(...given: readonly unknown[]): unknown;
-}
-
-export function isNodeRedis4Multi(pipeline: object): pipeline is NodeRedis4Multi {
-  return hasMethod(pipeline, 'commandsExecutor') && hasMethod(pipeline, 'addCommand');
-}
-
-/**
- * Queues a raw command, because the methods of node-redis 4 don't route a script by its keys, take other arguments in
- * legacy mode, and lack `fCall` in 4.0.
- */
-export function queueInNodeRedis4(
-  multi: NodeRedis4Multi,
-  head: readonly string[],
-  { keys, args }: KeysAndArguments,
-): void {
-  const command = [...head, String(keys.length), ...keys, ...args];
-  if (multi.addCommand.length === 3) multi.addCommand(keys[0], command);
-  else multi.addCommand(command);
+  else if (hasMethod(pipeline, 'evalSha'))
+    (pipeline as NodeRedisClient).eval(source, { keys, arguments: args });
+  else {
+    // The pipelines of ioredis-mock have this method under another name.
+    const name = ['eval', 'evaluate'].find((each) => hasMethod(pipeline, each));
+    if (name === undefined)
+      throw new TypeError(
+        'addTo() requires a pipeline or transaction of ioredis, node-redis, GLIDE or @upstash/redis',
+      );
+    Reflect.get(pipeline, name).call(pipeline, source, keys.length, ...keys, ...args);
+  }
 }
 
 export function isNodeRedis(client: ScriptClient): client is NodeRedisClient {

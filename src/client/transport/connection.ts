@@ -12,14 +12,17 @@ const LOSS_EVENTS = ['close', 'reconnecting', 'end'];
 const sentByConnection = new WeakMap<Connection, Set<string>>();
 const connectionsByClient = new WeakMap<object, Connection>();
 
-/** Returns the client's connection. While it is disconnected, that is the one for which it queues commands. */
-export function currentConnection(client: object): Connection {
-  const known = connectionsByClient.get(client);
+/**
+ * Returns the client's connection. While it is disconnected, that is the one for which it queues commands.
+ * @param identity an object that is the same for the client and all its wrappers
+ */
+export function currentConnection(client: object, identity = client): Connection {
+  const known = connectionsByClient.get(identity);
   if (known !== undefined) return known;
   const emitter = client as { on(event: string, listener: () => void): unknown };
   if (hasMethod(client, 'on'))
-    for (const event of LOSS_EVENTS) emitter.on(event, () => replaceConnection(client));
-  return replaceConnection(client);
+    for (const event of LOSS_EVENTS) emitter.on(event, () => replaceConnection(identity));
+  return replaceConnection(identity);
 }
 
 /** Records that the client has a new connection. Adapters call it for clients that have no events. */

@@ -75,7 +75,9 @@ export class QuorumLocks {
   #nonCallbackLocksEnded: Promise<unknown> | undefined;
   /** Stored in a field, because the instances only hold this listener weakly. */
   readonly #onClientClosed = () => {
-    if (areClientsClosed(this.context)) this.context.cancellations.interrupt();
+    const { cancellations } = this.context;
+    // Don't ask without need, because a lazy wrapper would open a new client during a shutdown.
+    if (cancellations.hasWaitingCalls && areClientsClosed(this.context)) cancellations.interrupt();
   };
 
   /** @param without safety measures to turn off, which only this package's tests do */

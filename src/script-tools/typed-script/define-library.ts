@@ -156,6 +156,11 @@ function createLibraryFunction<Args extends readonly unknown[], Reply>(
   const { name } = definition;
   const expected = { ...definition, name: stripVersionSuffix(name) ?? name };
   checkKeyCount(expected);
+  // Only a function with this flag runs on a replica, which answers FUNCTION LOAD with READONLY. A client that reconnects on
+  // that error would do so at every call.
+  const mayRunOnReplica = library.source.includes('no-writes');
+  const canLoadAhead = (transport: Transport, wantsBuffers: boolean) =>
+    !transport.isWrapped?.('FCALL', wantsBuffers) && !(mayRunOnReplica && transport.mayReconnectOnError?.());
   const send = async (client: ScriptClient, args: Args, wantsBuffers: boolean): Promise<unknown> => {
     const operands = { ...splitKeysAndArguments(expected, args), wantsBuffers };
     const transport = getTransport(client);
@@ -169,9 +174,9 @@ function createLibraryFunction<Args extends readonly unknown[], Reply>(
     let loadError: unknown;
     for (let loads = 0; ; loads++) {
       try {
-        const reply = transport.isWrapped?.('FCALL', wantsBuffers)
-          ? await transport.send('FCALL', name, operands)
-          : await (transport.borrow?.(callOn) ?? callOn(transport, client));
+        const reply = canLoadAhead(transport, wantsBuffers)
+          ? await (transport.borrow?.(callOn) ?? callOn(transport, client))
+          : await transport.send('FCALL', name, operands);
         return toTypedReply(client, reply, wantsBuffers);
       } catch (error) {
         if (!isMissingFunction(error)) throw withSourcePositions(error, files);

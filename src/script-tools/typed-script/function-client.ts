@@ -12,21 +12,15 @@ import {
   isGlideClient,
   isGlideCluster,
 } from '../../client/native-client.ts';
-import {
-  connectionOfNode,
-  isCluster,
-  isSentinel,
-  isSentinelLease,
-  promiseApiOf,
-} from '../../client/node-redis/transport.ts';
+import { isCluster, isSentinel, isSentinelLease, promiseApiOf } from '../../client/node-redis/kind.ts';
+import { isNodeRedis4Multi, queueInNodeRedis4 } from '../../client/node-redis/multi.ts';
+import { connectionOfNode } from '../../client/node-redis/transport.ts';
 import type { KeysAndArguments } from '../../client/script/argument.ts';
 import {
   getTransport,
   isEngine,
   isGlideBatch,
   isNodeRedis,
-  isNodeRedis4Multi,
-  queueInNodeRedis4,
   type ScriptClient,
 } from '../../client/script/call.ts';
 import { type Connection, currentConnection } from '../../client/transport/connection.ts';

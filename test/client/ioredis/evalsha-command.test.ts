@@ -3,7 +3,8 @@ import { Command, Redis } from 'ioredis';
 import { Command as Command5, Redis as Redis5 } from 'ioredis5';
 import { Redis as Valkey, Command as ValkeyCommand } from 'iovalkey';
 import { describe, expect, it } from 'vitest';
-import { commandClassOf, evalshaFactoryFor } from '../../../src/client/ioredis/evalsha-command.ts';
+import { evalshaFactoryFor } from '../../../src/client/ioredis/evalsha-command.ts';
+import { commandClassOf } from '../../../src/client/ioredis/internals.ts';
 import { ScriptCall } from '../../../src/client/transport/sender.ts';
 import { codePoint } from '../../support/code-point.ts';
 

@@ -8,7 +8,7 @@ import { Redis as Valkey } from 'iovalkey';
 import { createClient, createClientPool } from 'redis';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { connectionWatchOf } from '../../../src/client/connection-watch.ts';
-import { MasterConnection } from '../../../src/client/ioredis/master-connection.ts';
+import { masterConnectionOf } from '../../../src/client/ioredis/master-connection.ts';
 import { Redlock } from '../../../src/redlock.ts';
 import { freePort } from '../../support/redis/guarded-server.ts';
 import { oracleAvailable } from '../../support/redis/oracle.ts';
@@ -150,7 +150,7 @@ describe.skipIf(!oracleAvailable).each([{}, { permits: 1 }])(
 
 it("the connection doesn't retain locks that were never closed, such as one Redlock for each request", async () => {
   const client = new Redis({ lazyConnect: true });
-  const master = new MasterConnection(client, connectionWatchOf(client));
+  const master = masterConnectionOf(connectionWatchOf(client));
   const users = Array.from({ length: 100 }, () => {
     const user = {};
     master.addUser(user);

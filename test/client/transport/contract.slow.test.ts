@@ -5,7 +5,7 @@
 import type { Redis } from 'ioredis';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { toInstance } from '../../../src/client/lock/to-instance.ts';
-import { promiseApiOf } from '../../../src/client/node-redis/transport.ts';
+import { promiseApiOf } from '../../../src/client/node-redis/kind.ts';
 import { createScript } from '../../../src/locks/redlock/core/script.ts';
 import DropIn from '../../../src/node-redlock.ts';
 import { Redlock, redisFence } from '../../../src/redlock.ts';
@@ -21,6 +21,7 @@ import {
   LEGACY_ROW,
   SENTINEL_ROWS,
 } from '../client-version.ts';
+import { bindMethods, lazily, wrapRows } from '../wrapper.ts';
 
 /** The tests only use commands that look the same in both libraries. */
 type Client = Redis & { close?(): Promise<unknown> };
@@ -70,10 +71,16 @@ const REGRESSION_TITLES = [
   'a Sentinel client of the newest node-redis 5',
 ];
 const ALL_ROWS = [...CLIENT_ROWS, ...AUTO_PIPELINING_ROWS, ...SENTINEL_ROWS, LEGACY_ROW];
+/** On a single ioredis server, a script also keeps its place behind a wrapper that only forwards. */
+const WRAPPED_ROWS = wrapRows(
+  ALL_ROWS.filter(({ library, isCluster }) => library === 'ioredis' && !isCluster),
+  { 'a binding proxy': bindMethods, 'a lazy proxy': (client) => lazily(() => client) },
+);
 const ROWS = [
   ...new Set([
     ...ALL_ROWS.filter(({ title }) => REGRESSION_TITLES.includes(title)),
     ...sampleCases(ALL_ROWS, 6),
+    ...sampleCases(WRAPPED_ROWS, 2),
   ]),
 ];
 

@@ -1,4 +1,5 @@
 /** Connects a lock client to an engine over a simulated network, which can fail in the ways that hold up waiters. */
+import { connectionWatchOf } from '../../../src/client/connection-watch.ts';
 import type { Instance } from '../../../src/client/instance.ts';
 import { toInstance } from '../../../src/client/lock/to-instance.ts';
 import { subscriptionMethodsOf } from '../../../src/client/subscriber.ts';
@@ -31,7 +32,7 @@ export class NetworkLink {
         await clock.sleep(delayMs);
       }
     };
-    const subscriptions = subscriptionMethodsOf(this, {
+    const subscriptions = subscriptionMethodsOf(connectionWatchOf(this), {
       resolveChannelName: async (channel) => channel,
       serverOfChannel: () => name,
       open: async (_, { signal, onMessage, onLost }) => {

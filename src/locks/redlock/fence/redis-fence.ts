@@ -22,9 +22,9 @@ import {
   type BufferReply,
   getTransport,
   type ScriptClient,
+  slotOfClientKey,
   toTypedReply,
 } from '../../../client/script/call.ts';
-import { slotOfPrefixedKey } from '../../../client/transport/key-slot.ts';
 import { BUFFERS_UNSUPPORTED } from '../../../client/transport/raw.ts';
 import { ScriptCall } from '../../../client/transport/sender.ts';
 import { checkPrefix } from '../option.ts';
@@ -258,7 +258,7 @@ export class RedisFence {
   /** @throws RangeError on a cluster, if the keys aren't all in the same hash slot */
   #assertOneSlot(keys: KeysAndArguments['keys']): void {
     if (this.#instance?.isCluster !== true) return;
-    const slots = keys.map((key) => slotOfPrefixedKey(this.#client ?? {}, key));
+    const slots = keys.map((key) => slotOfClientKey(this.#client ?? {}, key));
     const apart = slots.findIndex((slot) => slot !== slots[0]);
     if (apart >= 0)
       throw new RangeError(

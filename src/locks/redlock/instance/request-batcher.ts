@@ -30,7 +30,7 @@ import { ReleaseRetries } from './release-retries.ts';
 import { RequestMerger } from './request-merger.ts';
 import { type HealthOptions, type HealthSample, ServerHealth } from './server-health.ts';
 import { warnIfSetupsConflict } from './setup.ts';
-import { warnOfEviction, warnOfUnknownServer } from './warning.ts';
+import { warnIfClientIsWeak, warnOfEviction, warnOfUnknownServer } from './warning.ts';
 
 /**
  * How many times a call is retried after a restart check. One retry isn't always enough, because the server may restart
@@ -242,6 +242,7 @@ export class RequestBatcher {
   #onChecked(record: string, result: CheckResult): void {
     const { evictionPolicy, availableDetections, id, graceLeftMs, otherSetup } = result;
     if (otherSetup !== '') warnIfSetupsConflict(this.#options.prefix, this.#options.setup, otherSetup);
+    warnIfClientIsWeak(this.instance, this.#options.restartPolicy);
     if (evictionPolicy !== '') warnOfEviction(this.instance.name, evictionPolicy);
     if (availableDetections === 'none' && this.#options.restartPolicy.mode === 'record')
       warnOfUnknownServer(this.instance.name, id !== '');

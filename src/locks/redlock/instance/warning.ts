@@ -1,5 +1,7 @@
 /** Process warnings about servers on which two clients could get the same lock. Each is printed once per process. */
 import { warnOnce } from '../../../base/input/warning.ts';
+import type { Instance } from '../../../client/instance.ts';
+import type { RestartPolicy } from '../core/restart-check.ts';
 
 export function warnOfEviction(instance: string, policy: string): void {
   warnOnce(
@@ -21,6 +23,24 @@ export function warnOfUnknownServer(instance: string, hasId: boolean): void {
       'After data loss, two clients may hold the same lock. If an ACL forbids INFO and OBJECT, allow one of them. ' +
       "Some servers, such as Kvrocks, have no run ID at all. If yours never loses a write, set restart: 'disk'.",
   );
+}
+
+/** Warns if the instance's client weakens the locks in a way that the options don't make up for. */
+export function warnIfClientIsWeak({ name, weakness }: Instance, policy: RestartPolicy): void {
+  if (weakness === 'several-databases')
+    warnOnce(
+      'TIDELOCK_CLIENT',
+      `The Redis client for ${name} is a multi-database client (createMultiDbClient), or a version of node-redis that ` +
+        "tidelock doesn't know. Processes that use different databases can hold the same lock. Give the locks a plain " +
+        'client for one server, or one for each of three servers. If yours is a plain client, update tidelock.',
+    );
+  else if (weakness === 'hidden-reconnects' && policy.mode === 'record' && !policy.quarantinesNewServers)
+    warnOnce(
+      'TIDELOCK_CLIENT',
+      `tidelock can't see when the Redis client for ${name} reconnects, so after a restart without data, two clients ` +
+        'may hold the same lock. Pass the client itself or a Proxy of it, or set quarantineNewServers. If you do pass ' +
+        'the client itself, update tidelock.',
+    );
 }
 
 /** Warns that another client with the same prefix has a setup that this one's can't safely be combined with. */

@@ -1,0 +1,19 @@
+/** Limits how often the locks open a new connection to get off a replica, to which the client's address may still lead. */
+
+const MIN_INTERVAL_MS = 5_000;
+
+export class ReconnectLimit {
+  #startedAtMs = Number.NEGATIVE_INFINITY;
+
+  /** Returns true at most once in five seconds. */
+  tryStart(nowMs: number): boolean {
+    // Redlock objects may have different clocks.
+    if (Math.abs(nowMs - this.#startedAtMs) < MIN_INTERVAL_MS) return false;
+    this.#startedAtMs = nowMs;
+    return true;
+  }
+
+  reset(): void {
+    this.#startedAtMs = Number.NEGATIVE_INFINITY;
+  }
+}
