@@ -17,7 +17,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        group: [tests, fuzzers, locks, storage, races, node, windows]
+        group: [tests, fuzzers, locks, storage, races, node, windows, clients]
     container:
       image: node:24-bookworm
       # ci.yml explains these.
