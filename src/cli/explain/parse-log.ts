@@ -52,7 +52,7 @@ export class LogParser {
     const text = this.#text.slice(this.#position) + chunk;
     const plain = text.includes('\x1b') ? stripColours(text) : text;
     const parsed = this.#text.slice(Math.max(0, this.#position - MAX_ENTRY_HEAD_LENGTH), this.#position);
-    [this.#text, this.#position] = [parsed + plain.replaceAll('\r\n', '\n'), parsed.length];
+    [this.#text, this.#position] = [parsed + plain.replace(/\r\n|\r(?!$)/g, '\n'), parsed.length];
     this.#parseLines(this.#text.length - MAX_COMMAND_LENGTH);
   }
 

@@ -83,15 +83,15 @@ function listVariants(source: ByteString): readonly ByteString[] {
 
 const OWN_PACKAGES = [`tidelock ${VERSION}`, `tidelock-redlock ${VERSION}`];
 
-function listOwnScripts(): readonly Candidate[] {
-  const others = Object.entries({ pause, resume, 'fence/enter': enter, 'fence/touch': touch });
-  return [...Object.values(loadScripts()), ...others.map(([name, source]) => ({ name, source }))].map(
-    ({ name, source }) => ({
-      source: fromText(source),
-      owner: `tidelock's lock script ${name}`,
-      isOwn: true,
-    }),
-  );
+function toOwnCandidates(
+  kind: string,
+  scripts: readonly { readonly name: string; readonly source: string }[],
+): readonly Candidate[] {
+  return scripts.map(({ name, source }) => ({
+    source: fromText(source),
+    owner: `tidelock's ${kind} script ${name}`,
+    isOwn: true,
+  }));
 }
 
 const isSavedVersion = ({ versionOf = [] }: Candidate): boolean => versionOf.length > 0;
@@ -119,11 +119,20 @@ export class ScriptSearch {
     this.#packages = [...findRedisPackages(resolve(root))];
     this.#places = [
       () => this.#listScripts(this.#locator.project),
-      listOwnScripts(),
+      toOwnCandidates('lock', [
+        ...Object.values(loadScripts()),
+        { name: 'pause', source: pause },
+        { name: 'resume', source: resume },
+      ]),
       () => this.#listSavedScripts().filter(isSavedVersion),
       () => this.#listScripts(this.#locator.wholeProject),
       () => this.#listSavedScripts().filter((each) => !isSavedVersion(each)),
       ...this.#packages.map((each) => () => this.#listScripts(this.#readPackage(each), each)),
+      // These come last, because an installed package may have their files.
+      toOwnCandidates('fence', [
+        { name: 'enter', source: enter },
+        { name: 'touch', source: touch },
+      ]),
     ];
   }
 
@@ -262,7 +271,7 @@ export class ScriptSearch {
     ];
   }
 
-  /** Of this version of tidelock, only reads the Lua files. Its code is large, and `listOwnScripts` has the scripts in it. */
+  /** Of this version of tidelock, only reads the Lua files. Its code is large, and the scripts in it are known. */
   #readPackage(directory: string): Project {
     const isOwn = OWN_PACKAGES.includes(readPackageNameAndVersion(directory));
     return isOwn ? this.#locator.readLuaFilesOfPackage(directory) : this.#locator.readPackage(directory);

@@ -421,6 +421,11 @@ it('reads several logs at once, whether they are gzipped, UTF-16, empty or witho
   });
 });
 
+it('takes a lone carriage return, as progress bars print it, for the end of a line', async () => {
+  enterProject({ 'lua/buy.lua': BUY, 'app.log': `50%\r${errorOf(BUY)}\r${errorOf(BUY)}\r` });
+  expect((await run('app.log')).text).toMatch(/^lua\/buy\.lua:5 {2}attempt.*\n.*2 times/);
+});
+
 it.each([
   [['gone.log'], 'cannot read the log gone.log: no such file or directory'],
   [['app.log', 'gone'], 'cannot read the log gone: no such file or directory'],
