@@ -21,6 +21,7 @@ import { loadScripts, type Scripts } from '../redlock/core/script.ts';
 import { worldOfClients } from '../redlock/engine-synced-clock.ts';
 import type { Verdict } from '../redlock/error.ts';
 import { type Release, releaseClaim } from '../redlock/hold/release.ts';
+import { captureContext } from '../redlock/instance/async-context.ts';
 import { warnOfDatabase } from '../redlock/instance/warning.ts';
 import type { RetryPolicy } from '../redlock/kind/retrying.ts';
 import type { Lock } from '../redlock/lock.ts';
@@ -126,7 +127,13 @@ export class PlainQuorum {
     const last = this.#lastOptions;
     if (last.ttlMs !== ttlMs || last.waitMs !== waitMs || last.label !== label)
       this.#lastOptions = { ...last, ttlMs, waitMs, label };
-    return this.locks.acquireValidated({ resources, keys, options: this.#lastOptions, retryPolicy });
+    return this.locks.acquireValidated({
+      resources,
+      keys,
+      options: this.#lastOptions,
+      retryPolicy,
+      asyncContext: captureContext(),
+    });
   }
 
   /**

@@ -2,6 +2,7 @@
 import { slotOf } from '../../client/hash-slot.ts';
 import { keysOf, permitKeysOf, type ResourceKeys } from './core/key.ts';
 import type { TransferTicket } from './hold/ticket.ts';
+import { type AsyncContext, captureContext } from './instance/async-context.ts';
 import { AdoptedKind } from './kind/adopted.ts';
 import { ExclusiveKind } from './kind/exclusive.ts';
 import { FairKind } from './kind/fair.ts';
@@ -17,6 +18,8 @@ import type { Turn } from './wait/local-queue.ts';
 import { mutexQueueOf } from './wait/queue-entry.ts';
 
 export interface LockRequest extends CallerParams {
+  /** The context of the call, in which the lock's listeners and background work run. */
+  readonly asyncContext: AsyncContext;
   /** Whether a taken lock is not an error, as for `tryAcquire`. */
   readonly isTry?: boolean;
   /** Set for a call that has waited in a burst: when it was made, on the monotonic clock. */
@@ -48,7 +51,7 @@ export function parseRequest(
         : resources.map((resource) => keysOf(settings.prefix, resource));
   if (hasCluster) assertOneSlot(keys);
   terms.signal?.throwIfAborted();
-  return { resources, keys, options: terms };
+  return { resources, keys, options: terms, asyncContext: captureContext() };
 }
 
 /** Whether the request is for an ordinary mutex on one resource. */

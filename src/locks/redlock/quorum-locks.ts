@@ -363,7 +363,7 @@ export class QuorumLocks {
    * rejects.
    */
   #createHeldLock(
-    { resources, options }: LockRequest,
+    { resources, options, asyncContext }: LockRequest,
     acquired: AcquisitionResult,
     channels: readonly string[],
   ): Lock | Promise<never> {
@@ -376,6 +376,7 @@ export class QuorumLocks {
       turn,
       maxHoldMs,
       wasUncontended,
+      asyncContext,
       owner: this.#heldLockOwner,
     });
     held.ownerLink = this.#heldLocks.add(held);

@@ -12,6 +12,7 @@ import { instancesWithoutLock } from '../core/round.ts';
 import { type ClockReading, elapsedMs, readClocks } from '../core/validity.ts';
 import { type LockLost, LockUnavailable, type LossReason, type Verdict } from '../error.ts';
 import { type BlockingHolder, parseHolder } from '../failure/holder.ts';
+import type { AsyncContext } from '../instance/async-context.ts';
 import type { Link } from '../instance/linked-list.ts';
 import type { TimedOperation } from '../instance/shared-timer.ts';
 import { checkMinValidity, checkSignal, checkTtl, MIN_TTL_MS, replyTimeoutMs } from '../option.ts';
@@ -52,6 +53,8 @@ export interface HeldLockParams {
   readonly wasUncontended: boolean;
   /** Extensions can't keep the lock for longer than this after the grant. */
   readonly maxHoldMs: number;
+  /** The context of the call that acquired the lock. */
+  readonly asyncContext: AsyncContext;
 }
 
 /** The callbacks through which a HeldLock notifies the object that created it. */
@@ -185,6 +188,10 @@ export class HeldLock implements TimedOperation, TurnHolder {
     return this.#releasePromise !== undefined;
   }
 
+  get asyncContext(): AsyncContext {
+    return this.params.asyncContext;
+  }
+
   get slot(): number | undefined {
     return this.claim.slot;
   }
@@ -236,10 +243,11 @@ export class HeldLock implements TimedOperation, TurnHolder {
   /** Asks the holder to stop, by aborting its signal. The lock is still held, and can be extended. */
   askHolderToStop(detail: string): void {
     const lostAt = readClocks(this.#context.settings.world);
-    this.#abortController ??= createLossController(this.#lossRecord, () => this.#checkDeadline());
-    this.#abortController.abort(
-      new LossRecord(this.resources, { reason: 'released', verdicts: [], lostAt, detail }).loss,
-    );
+    const controller = (this.#abortController ??= createLossController(this.#lossRecord, () =>
+      this.#checkDeadline(),
+    ));
+    const { loss } = new LossRecord(this.resources, { reason: 'released', verdicts: [], lostAt, detail });
+    this.asyncContext.runInAsyncScope(() => controller.abort(loss));
   }
 
   /** Extends the lock, then gives it up locally while leaving it on the servers. Resolves to the ticket for `adopt`. */
@@ -422,10 +430,12 @@ export class HeldLock implements TimedOperation, TurnHolder {
    * deadline timer, and schedules checks that the instances still have the lock.
    */
   onDue(): void {
-    this.#onDue?.();
-    this.#copyToSpares();
-    if (this.#timer === undefined) this.#onTimer();
-    this.maintainer.schedulePoll();
+    this.asyncContext.runInAsyncScope(() => {
+      this.#onDue?.();
+      this.#copyToSpares();
+      if (this.#timer === undefined) this.#onTimer();
+      this.maintainer.schedulePoll();
+    });
   }
 
   #scheduleDeadlineCheck(): void {
@@ -474,10 +484,12 @@ export class HeldLock implements TimedOperation, TurnHolder {
     this.#timer?.cancel();
     this.#context.sharedTimer.delete(this);
     if (!this.isTransferred) this.winningRound.onLockEnded();
-    this.#abortController?.abort(ending.loss);
-    if (this.#endListeners !== undefined) for (const callback of this.#endListeners) callback();
-    this.params.owner.onEnd(this, reason);
-    reportLoss(this.#context, this, ending);
+    this.asyncContext.runInAsyncScope(() => {
+      this.#abortController?.abort(ending.loss);
+      if (this.#endListeners !== undefined) for (const callback of this.#endListeners) callback();
+      this.params.owner.onEnd(this, reason);
+      reportLoss(this.#context, this, ending);
+    });
     return ending;
   }
 }

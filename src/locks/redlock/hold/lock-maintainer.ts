@@ -10,6 +10,7 @@ import type { Timer } from '../../../base/world.ts';
 import type { Holder } from '../core/holder.ts';
 import { graceEndIn, isUnavailableVote, parseExtensionVote, parseVote } from '../core/vote.ts';
 import type { Verdict } from '../error.ts';
+import type { AsyncContext } from '../instance/async-context.ts';
 import type { Link } from '../instance/linked-list.ts';
 import type { QuorumContext } from '../quorum/quorum-context.ts';
 import type { LockWatcher, RecordWatch, WatchedLock } from './lock-watcher.ts';
@@ -27,6 +28,7 @@ const MAX_COPY_RETRY_MS = 1_000;
 /** The lock to keep. */
 export interface MaintainedLock {
   readonly holder: Holder;
+  readonly asyncContext: AsyncContext;
   readonly isHeld: boolean;
   /** When the lock was requested, on the monotonic clock. */
   readonly askedAtMs: number;
@@ -91,7 +93,8 @@ export class LockMaintainer implements WatchedLock {
     const watch = this.#watch as RecordWatch;
     this.#leaveResting();
     this.#watcher.addPoller(watch);
-    this.#poll();
+    // This lock may be taking over from one that another caller has released.
+    this.#lock.asyncContext.runInAsyncScope(() => this.#poll());
   }
 
   confirm(onAnswer?: (instance: number) => void): boolean {

@@ -3,6 +3,7 @@
  * requests are sent from a single scheduled callback.
  */
 import { nextTick } from '../../../base/event-loop.ts';
+import { captureContext } from './async-context.ts';
 
 export class EndOfTickQueue {
   readonly #scheduleCallback: (callback: () => void) => void;
@@ -25,10 +26,16 @@ export class EndOfTickQueue {
     return this.#callbacks.length > 0;
   }
 
-  /** Schedules a callback to run once at the end of this tick. Callbacks run in the order in which they were added. */
+  /** Schedules a callback to run once at the end of this tick, in the current async context. Callbacks run in the order in which they were added. */
   add(callback: () => void): void {
-    if (this.#callbacks.length === 0) this.#scheduleCallback(this.#runCallbacks);
-    this.#callbacks.push(callback);
+    if (this.#callbacks.length === 0) {
+      this.#scheduleCallback(this.#runCallbacks);
+      this.#callbacks.push(callback);
+      return;
+    }
+    // Only the first callback inherits its context through the scheduler.
+    const context = captureContext();
+    this.#callbacks.push(() => context.runInAsyncScope(callback));
   }
 
   /** Resolves after all callbacks added so far have run. */

@@ -3,6 +3,7 @@
  * cleared per request. Instead, while anything is waiting, the timer fires periodically and checks what is due.
  */
 import type { Timer, World } from '../../../base/world.ts';
+import { runDetached } from './async-context.ts';
 import { type Link, LinkedList } from './linked-list.ts';
 
 const KEEP_ALIVE_TIMER_OPTIONS = { keepsAlive: true };
@@ -87,7 +88,7 @@ export class SharedTimer {
     this.#timer?.cancel();
     this.#wakesAtMs = Math.min(atMs, nowMs + MAX_CHECK_INTERVAL_MS);
     this.#timer = this.#world.setTimer(
-      () => this.#wake(),
+      () => runDetached(() => this.#wake()),
       Math.max(0, this.#wakesAtMs - nowMs),
       KEEP_ALIVE_TIMER_OPTIONS,
     );

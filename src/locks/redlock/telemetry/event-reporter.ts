@@ -40,7 +40,10 @@ export interface LockSpan<T> {
 export interface LockTelemetry {
   /** Calls `run` inside a span, and passes on its result or error. */
   span<T>(span: LockSpan<T>, run: () => Promise<T>): Promise<T>;
-  /** Records an event. It is called after the event, in the async context of the call that caused it. */
+  /**
+   * Records an event. It is called after the event, in the async context of the call that caused it. For a loss or an
+   * automatic renewal, that is the call that acquired the lock.
+   */
   record(event: LockEvent): void;
 }
 
