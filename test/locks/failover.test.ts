@@ -136,7 +136,7 @@ function scenarios(servers: number, oldMasterMs = OLD_MASTER_MS) {
   const holderIsAway = (lock: fc.Arbitrary<Step>) =>
     fc.oneof(
       // `witnessed-loss`: only a client that knows the server can notice that it has lost everything.
-      sequence(lock, just(cutOff), maybe(setBack), failure('lost'), just(lastMoment)),
+      sequence(lock, just(cutOff, setBack), failure('lost'), just(lastMoment)),
       sequence(maybe(newRival), lock, just(cutOff), failure('snapshot', abrupt), just(lastMoment)),
     );
   return {
