@@ -8,6 +8,7 @@
  * of the assumptions in docs/locks/lock-safety.md, which the comments name.
  */
 import * as fc from 'fast-check';
+import type { RedlockOptions } from 'tidelock/redlock';
 import { describe, expect, it } from 'vitest';
 import { Deployment, findCounterexample, lastMoment, runParameters, type Step, step } from './deployment.ts';
 
@@ -177,9 +178,8 @@ function scenarios(servers: number, oldMasterMs = OLD_MASTER_MS) {
   };
 }
 
-function locksAreCorrect(servers: number, scenario: fc.Arbitrary<Step[]>) {
-  const options = fc.constantFrom({}, {}, {}, { maxTtlMs: 20_000 });
-  return fc.asyncProperty(fc.noBias(options), fc.noBias(scenario), async (options, steps) => {
+function locksAreCorrect(servers: number, scenario: fc.Arbitrary<Step[]>, options: RedlockOptions = {}) {
+  return fc.asyncProperty(fc.noBias(scenario), async (steps) => {
     const machines = new Array(servers).fill({ rate: FAST });
     const deployment = new Deployment(machines, [{ rate: SLOW }, { rate: SLOW }, {}], options);
     deployment.onGrant = () => followHolder(deployment);
@@ -195,8 +195,10 @@ function locksAreCorrect(servers: number, scenario: fc.Arbitrary<Step[]>) {
 describe.each([1, 3])('with failovers, on %i server(s)', (servers) => {
   it.each(Object.entries(scenarios(servers)))(
     'a lock has one holder, increasing tokens, and is granted again after the grace period: %s',
-    (name, scenario) =>
-      fc.assert(locksAreCorrect(servers, scenario), runParameters(name.startsWith('any') ? 12 : 6)),
+    async (name, scenario) => {
+      await fc.assert(locksAreCorrect(servers, scenario), runParameters(name.startsWith('any') ? 10 : 5));
+      await fc.assert(locksAreCorrect(servers, scenario, { maxTtlMs: 20_000 }), runParameters(2));
+    },
   );
 
   it('the property fails if an old master serves its clients for a second too long', async () => {
