@@ -91,9 +91,8 @@ const setBack = step('the next servers are behind', ({ serverClocks }) => {
 });
 const takeTurns = step('each client gets the lock', async (deployment) => {
   await releaseAll(deployment);
-  // A lost release blocks others until its TTL has passed on a clock that may be behind.
-  const withinMs =
-    deployment.longestTtlMs === LONG_TTL_MS ? LONG_TTL_MS + CLOCK_BEHIND_MS + 1_000 : pauseMs(deployment);
+  // A lost release blocks others until its TTL has passed.
+  const withinMs = deployment.longestTtlMs === LONG_TTL_MS ? LONG_TTL_MS + 1_000 : pauseMs(deployment);
   for (const each of deployment.clients) await deployment.expectGrant(each, withinMs);
 });
 
@@ -120,7 +119,6 @@ const calls = fc.array(
 );
 
 const just = (...steps: Step[]) => fc.constant(steps);
-const maybe = (optional: Step) => fc.constantFrom<Step[]>([], [optional]);
 const sequence = (...parts: fc.Arbitrary<Step | Step[]>[]) => fc.tuple(...parts).map((steps) => steps.flat());
 
 /**
@@ -137,8 +135,8 @@ function scenarios(servers: number, oldMasterMs = OLD_MASTER_MS) {
   const holderIsAway = (lock: fc.Arbitrary<Step>) =>
     fc.oneof(
       // `witnessed-loss`: only a client that knows the server can notice that it has lost everything.
-      sequence(lock, just(cutOff, setBack), failure('lost'), just(lastMoment)),
-      sequence(maybe(newRival), lock, just(cutOff), failure('snapshot', abrupt), just(lastMoment)),
+      sequence(lock, just(cutOff), failure('lost'), just(lastMoment)),
+      sequence(just(newRival), lock, just(cutOff), failure('snapshot', abrupt), just(lastMoment)),
     );
   return {
     'any calls and failures': sequence(
@@ -157,6 +155,7 @@ function scenarios(servers: number, oldMasterMs = OLD_MASTER_MS) {
     ),
     'a lock is lost as soon as it is granted': holderIsAway(acquisition('short')),
     'a lock outlasts the grace period': holderIsAway(acquisition('long')),
+    "the next server's clock is behind": sequence(just(setBack), failure('lost', 'snapshot', abrupt)),
     'nobody notices a restart until the grace period is over': sequence(
       failure(abrupt, 'lost'),
       just(takeTurns, saveData, takeTurns, cutOffAll, fail(all, 'snapshot'), pass(60_000), newRival),
