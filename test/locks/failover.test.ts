@@ -82,6 +82,12 @@ function fail(failed: readonly number[], fault: Fault) {
 }
 
 const pass = (ms: number) => step(`${ms} ms pass`, (deployment) => deployment.pass(ms));
+const hold = (ms: number) =>
+  step(`client 0 holds the lock for ${ms} ms`, async (deployment) => {
+    acquire(0, 'renewed').run(deployment);
+    await deployment.pass(ms);
+    deployment.clients[0]?.release();
+  });
 const release = step('everybody releases', releaseAll);
 const saveData = step('the replicas and snapshots catch up', (deployment) => deployment.saveData());
 const cutOffAll = step('everybody is cut off', (deployment) => deployment.cutOff(deployment.clients));
@@ -149,7 +155,7 @@ function scenarios(servers: number, oldMasterMs = OLD_MASTER_MS) {
     'the old master grants a lock at its last moment': sequence(
       // After a restart without data, the replica has no lock data either.
       fc.constantFrom([], [newRival], [fail(all, 'lost'), takeTurns]),
-      just(fail(all, longest), pass(oldMasterMs - 10)),
+      just(fail(all, longest), hold(oldMasterMs - 10)),
       acquisition('short'),
       just(cutOff, lastMoment),
     ),
