@@ -34,6 +34,14 @@ export class LockValues {
   }
 }
 
+/**
+ * Returns a global pattern that finds lock values in a script's arguments, or in their JSON. It cuts a label off at
+ * whitespace and at the characters that delimit a value there.
+ */
+export function createValuePattern(): RegExp {
+  return new RegExp(String.raw`[0-9a-f]{${2 * CLIENT_ID_BYTES}}-p?\d+(?:[~@][^\s|"\\]*)?`, 'g');
+}
+
 /** Returns a lock value without its label. */
 export function nameOf(value: string): string {
   const labelAt = value.indexOf('@');

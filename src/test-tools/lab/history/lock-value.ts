@@ -1,21 +1,18 @@
 /**
- * Recognises the values that tidelock's locks store in Redis: a random ID, a counter with a `p` for a permit, and optionally
- * the holder's process and label (see locks/redlock/core/lock-value.ts).
+ * Attributes the values that tidelock's locks store in Redis to the calls that created them.
  *
  * A release can hand the lock to a waiter, so one client's call may write another client's value. The owner of a value
  * must therefore be recorded when the value is first sent, not when it is written.
  */
+import { createValuePattern } from '../../../locks/redlock/core/lock-value.ts';
 import type { Recorder, SendingCall } from './recorder.ts';
 
-const LOCK_VALUE_PATTERN = /[0-9a-f]{24}-p?\d+([~@][^\s|"\\]*)?/g;
-const MIN_LOCK_VALUE_LENGTH = 26;
+const LOCK_VALUE_PATTERN = createValuePattern();
 
 /** Records `sender` as the owner of each lock value in `args` that has no owner yet. */
 export function recordOwners(recorder: Recorder, args: readonly string[], sender: SendingCall): void {
-  for (const arg of args) {
-    if (arg.length < MIN_LOCK_VALUE_LENGTH) continue;
-    for (const [value] of arg.matchAll(LOCK_VALUE_PATTERN)) recorder.ownerOf(value, sender);
-  }
+  for (const arg of args)
+    for (const value of arg.match(LOCK_VALUE_PATTERN) ?? []) recorder.ownerOf(value, sender);
 }
 
 /** Replaces the lock values in a string with the names of their owners. */
