@@ -22,7 +22,7 @@ import { type ReplayCommand, replayCommand } from './story/replay-command.ts';
 import { formatStory, tellStory } from './story/story.ts';
 import { writeTimeline } from './story/text-timeline.ts';
 import { createTestReplayCommand, REPLAY_TOKEN_ENV_VAR, readEnvironment } from './suite/environment.ts';
-import { fitSpace } from './suite/fit-space.ts';
+import { type FittedSpace, fitSpace } from './suite/fit-space.ts';
 
 /** The `describe` and `it` functions of Vitest, Jest or `node:test`. */
 export interface TestRunner {
@@ -66,9 +66,18 @@ export interface SuiteOptions {
    */
   readonly lateCalls?: boolean;
   /**
+   * Runs the first seed, and every tenth after it, once more with all servers down for three minutes. That outlasts a
+   * client's retries, and so tests what your lock does when a command fails. It applies to a {@link ClientAdapter}
+   * on servers without replicas.
+   *
+   * @defaultValue `true`, unless `space` leaves out the fault `'crash'`
+   */
+  readonly longOutages?: boolean;
+  /**
    * The faults to inject, and the assumptions that the library may rely on. For example, `{ instances: [1], assume: {
    * dataLoss: 1 } }` tests with a single server that may lose its data. If your lock sends a TTL of its own, the
-   * suite uses that instead of `ttlMs`, and scales the default time limits to it.
+   * suite uses that instead of `ttlMs`, and scales the default time limits to it. A lock with a heartbeat but no
+   * deadline gets a TTL of one second by default, or more if its heartbeat needs it.
    *
    * @defaultValue {@link SPACE}, except that no instance loses data and no wall clock jumps
    */
@@ -116,6 +125,7 @@ const OPTION_NAMES: Readonly<Record<keyof SuiteOptions, true>> = {
   seed: true,
   level: true,
   lateCalls: true,
+  longOutages: true,
   space: true,
   shrinkRuns: true,
   shrinkSeconds: true,
@@ -273,26 +283,38 @@ function listGuarantees(): readonly (readonly [GuaranteeName, string])[] {
 /** @throws Error if the library wasn't really tested, in which case the findings mean nothing */
 async function runSearch(suite: Suite): Promise<SearchOutcome> {
   const findings: Finding[] = [];
-  const searchOptions = await createSearchOptions(suite);
-  const result = await search({ ...searchOptions, onFinding: (finding) => findings.push(finding) }).catch(
-    (error: unknown) => ({ error }),
-  );
+  const { warning, ...searchOptions } = await createSearchOptions(suite);
+  let seedCount = 0;
+  const result = await search({
+    ...searchOptions,
+    onFinding: (finding) => findings.push(finding),
+    onRun: ({ seeds }) => void (seedCount = seeds),
+  }).catch((error: unknown) => ({ error }));
   if (findings.length > 0) writeReport(suite, findings);
   if ('error' in result) return { findings, crash: result };
   if (result.complaint !== undefined) throw new Error(result.complaint);
-  for (const text of [result.warning, result.limitation])
+  for (const text of [warning, result.warning, result.limitation])
     if (text !== undefined) process.emitWarning(text, 'TidelockWarning');
+  const seeds = seedCount === 1 ? '1 seed' : `${seedCount} seeds`;
+  const outcome = findings.length === 0 ? 'passed' : 'was tested with';
+  console.info(
+    `${suite.adapter.name} ${outcome} ${seeds} (${result.tally.runs} runs) in ${result.seconds.toFixed(1)} s`,
+  );
   return { findings };
 }
 
-async function createSearchOptions({ adapter, options }: Suite): Promise<SearchOptions> {
+async function createSearchOptions({
+  adapter,
+  options,
+}: Suite): Promise<SearchOptions & Pick<FittedSpace, 'warning'>> {
   const { seconds = DEFAULT_SEARCH_SECONDS, shrinkSeconds = DEFAULT_SHRINK_SECONDS } = options;
   const { seeds, seed, shrinkRuns, level = defaultLevelOf(adapter) } = options;
   const { faults, habits } = resolveSearchSpace(options.space);
   const { lateCalls = faults.includes('pause') && habits.includes('extends') } = options;
+  const { longOutages = faults.includes('crash') } = options;
   const directory = directoryOf(options);
   const fastCheck = await loadFastCheck();
-  const space = await fitSpace(
+  const { space, warning } = await fitSpace(
     { adapter, level, packages: { directory, compiled: new Map() } },
     options.space,
   );
@@ -303,7 +325,9 @@ async function createSearchOptions({ adapter, options }: Suite): Promise<SearchO
     shrinkSeconds,
     level,
     lateCalls,
+    longOutages,
     directory,
+    warning,
     ...(seeds !== undefined && { seeds }),
     ...(seed !== undefined && { seed }),
     ...(shrinkRuns !== undefined && { shrinkRuns }),

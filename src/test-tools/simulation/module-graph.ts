@@ -64,7 +64,7 @@ export interface GraphOptions {
   readonly hostname?: string;
   /**
    * Supplies ready-made exports for a file path or built-in module name. Returns undefined to load the module normally.
-   * By default, only the parts of loggers that need a worker thread are replaced.
+   * By default, only the parts of loggers that can't run in a simulation are replaced.
    */
   readonly provideExports?: (name: string) => unknown;
   /** Resolves and translates files. Defaults to the project in the working directory. */

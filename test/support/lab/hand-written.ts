@@ -18,6 +18,10 @@ export interface HandWrittenLock {
   readonly release?: string;
   /** Whether a lock object has `expiresAt`, which the adapter exposes as `remainingMs`. */
   readonly hasDeadline?: boolean;
+  /** A phrase from the suite's warning about the limits of this design. By default, the one for a plain TTL. */
+  readonly limitation?: string;
+  /** Set if the mistake needs runs that a search only adds after its first few seeds. */
+  readonly seedsPerSearch?: number;
   readonly level?: Level;
   readonly adapter?: Partial<Pick<ClientAdapter, 'client' | 'createsClients' | 'env'>>;
 }
@@ -46,13 +50,52 @@ const FIXED_TTL = {
 const START_UP_ID = { head: `${USUAL.head} const id = randomUUID();`, value: 'id' };
 
 /** Returns the parts of a lock that evaluates `renew` on a timer. */
-export const watchdog = (renew: string) => ({
+export const watchdog = (renew: string, everyMs = 'ttlMs / 3') => ({
   acquire: `if (!(await redis.set(key, value, 'PX', ttlMs, 'NX'))) return null;
-    lock.timer = setInterval(() => ${renew}.catch(() => {}), ttlMs / 3);
+    lock.timer = setInterval(() => ${renew}.catch(() => {}), ${everyMs});
     return lock;`,
   extend: '',
   release: `clearInterval(lock.timer); ${USUAL.release}`,
 });
+
+export const RENEW = 'redis.eval(EXTEND, 1, key, value, ttlMs)';
+const CANNOT_REPORT = "renews itself but can't report a loss";
+const NO_DEADLINE = 'has a signal but no deadline';
+
+/** Exports `using`, which passes its callback the signal of `lock.lost`. */
+const USING = `${USUAL.head} exports.using = async (request, callback) => {
+  const lock = await exports.acquire(request);
+  if (lock) await callback({ signal: lock.lost.signal }).finally(() => exports.release(lock).catch(() => {}));
+};`;
+const SIGNAL = `${USUAL.head} exports.signal = (lock) => lock.lost.signal;`;
+
+/** Returns the parts of a lock with a heartbeat that aborts `lock.lost` when a renewal is refused or fails. */
+const abortsOnFailure = (everyMs?: string) => {
+  const parts = watchdog(`${RENEW}.catch(() => 0).then((isOurs) => isOurs || lock.lost.abort())`, everyMs);
+  return { ...parts, acquire: `lock.lost = new AbortController(); ${parts.acquire}` };
+};
+
+/** Returns the parts of a lock that aborts `lock.lost` shortly before its key can expire. */
+const abortsBeforeExpiry = (renews: boolean) => ({
+  limitation: NO_DEADLINE,
+  acquire: `lock.lost = new AbortController();
+    const confirm = async (command) => {
+      const endMs = performance.now() + ttlMs * 0.98 - 2;
+      if (!(await command) || performance.now() >= endMs || lock.isReleased) return false;
+      clearTimeout(lock.expiry);
+      return (lock.expiry = setTimeout(() => lock.lost.abort(), endMs - performance.now()));
+    };
+    if (!(await confirm(redis.set(key, value, 'PX', ttlMs, 'NX')))) return null;
+    if (${renews}) lock.timer = setInterval(() => confirm(${RENEW}).catch(() => {}), ttlMs / 3);
+    return lock;`,
+  extend: '',
+  release: `lock.isReleased = true; clearInterval(lock.timer); clearTimeout(lock.expiry); ${USUAL.release}`,
+});
+
+const OWN_CLIENT = {
+  head: `const redis = new (require('ioredis').Redis)().on('error', () => {});`,
+  adapter: { createsClients: true },
+};
 
 const withDeadline = (renew: string) => ({
   hasDeadline: true,
@@ -111,7 +154,25 @@ export const CORRECT_LOCKS: readonly HandWrittenLock[] = [
     acquire: `const script = "if redis.call('SET', KEYS[1], ARGV[1], 'PX', ARGV[2], 'NX') then return 1 end " + EXTEND;
       return (await redis.eval(script, 1, key, value, ttlMs)) === 1 && lock;`,
   },
-  { name: 'a timer that renews the lock', ...watchdog('redis.eval(EXTEND, 1, key, value, ttlMs)') },
+  { name: 'a timer that renews the lock', ...watchdog(RENEW), limitation: CANNOT_REPORT },
+  {
+    name: 'a loop that renews the lock, and waiters that never give up',
+    limitation: CANNOT_REPORT,
+    acquire: `while (!(await redis.set(key, value, 'PX', ttlMs, 'NX'))) await sleep(ttlMs / 10);
+      (async () => { for (await sleep(ttlMs / 2); !lock.isReleased; await sleep(ttlMs / 2)) await ${RENEW}.catch(() => {}); })();
+      return lock;`,
+    release: `lock.isReleased = true; ${USUAL.release}`,
+  },
+  {
+    name: 'a timer that renews the lock and its deadline',
+    hasDeadline: true,
+    ...watchdog(RENEW),
+    acquire: `const confirm = async (command, expiresAt = Date.now() + ttlMs * 0.98 - 2) =>
+        (await command) && Date.now() < expiresAt && Object.assign(lock, { expiresAt });
+      if (!(await confirm(redis.set(key, value, 'PX', ttlMs, 'NX')))) return null;
+      lock.timer = setInterval(() => confirm(${RENEW}).catch(() => {}), ttlMs / 3);
+      return lock;`,
+  },
   { name: 'a deadline', ...withDeadline('(await redis.eval(EXTEND, 1, key, value, ttlMs)) === 1') },
   {
     name: 'a deadline and a value made at start-up',
@@ -119,10 +180,21 @@ export const CORRECT_LOCKS: readonly HandWrittenLock[] = [
     ...withDeadline('(await redis.eval(EXTEND, 1, key, value, ttlMs)) === 1'),
   },
   {
-    name: 'a timer that renews the lock and a signal that reports its loss',
-    ...watchdog('redis.eval(EXTEND, 1, key, value, ttlMs).then((isOurs) => isOurs || lock.lost?.abort())'),
-    head: `${USUAL.head} exports.signal = (lock) => (lock.lost = new AbortController()).signal;`,
+    name: 'a heartbeat and a signal that aborts before the key expires',
+    head: SIGNAL,
+    ...abortsBeforeExpiry(true),
   },
+  {
+    name: 'a heartbeat and a callback whose signal aborts before the key expires',
+    head: USING,
+    ...abortsBeforeExpiry(true),
+  },
+  {
+    name: 'no heartbeat and a signal that aborts before the key expires',
+    head: SIGNAL,
+    ...abortsBeforeExpiry(false),
+  },
+  { name: 'a default ioredis client of its own', ...OWN_CLIENT },
   {
     name: 'a callback that runs under the lock',
     head: `${USUAL.head} exports.using = async (request, callback) => {
@@ -191,6 +263,46 @@ export const MISTAKEN_LOCKS: readonly (HandWrittenLock & { readonly violates: Gu
     name: 'goes ahead without the lock if Redis fails',
     violates: 'deadline',
     acquire: `return (await redis.set(key, value, 'PX', ttlMs, 'NX').catch(() => 'OK')) && lock;`,
+  },
+  {
+    name: 'goes ahead without the lock when a default ioredis client gives up',
+    violates: 'deadline',
+    ...OWN_CLIENT,
+    acquire: `return (await redis.set(key, value, 'PX', ttlMs, 'NX').catch(() => 'OK')) && lock;`,
+  },
+  { name: 'has a heartbeat every three TTLs', violates: 'exclusion', ...watchdog(RENEW, 'ttlMs * 3') },
+  { name: 'has a heartbeat once per TTL', violates: 'exclusion', ...watchdog(RENEW, 'ttlMs') },
+  {
+    name: 'has a heartbeat that stops after one renewal',
+    violates: 'exclusion',
+    ...watchdog(`(clearInterval(lock.timer), ${RENEW})`),
+  },
+  {
+    name: 'has a callback, and a heartbeat every three TTLs',
+    violates: 'exclusion',
+    head: USING,
+    ...abortsOnFailure('ttlMs * 3'),
+  },
+  {
+    name: 'only aborts its signal once a renewal has failed',
+    seedsPerSearch: 4,
+    violates: 'exclusion',
+    head: SIGNAL,
+    ...abortsOnFailure(),
+  },
+  {
+    name: "has a heartbeat, but never aborts its callback's signal",
+    seedsPerSearch: 4,
+    violates: 'exclusion',
+    head: USING,
+    ...watchdog(RENEW),
+    acquire: `lock.lost = new AbortController(); ${watchdog(RENEW).acquire}`,
+  },
+  {
+    name: 'has no heartbeat, and aborts its signal after the key has expired',
+    violates: 'exclusion',
+    head: USING,
+    acquire: `lock.lost = { signal: AbortSignal.timeout(ttlMs * 1.5) }; ${USUAL.acquire}`,
   },
   {
     name: 'gives up waiting and runs anyway',

@@ -8,6 +8,7 @@ import {
   readToken,
   repeat,
   run,
+  search,
   writeToken,
 } from '../../../src/lab.ts';
 import { quickOrFull } from '../../support/effort.ts';
@@ -16,6 +17,7 @@ import {
   type HandWrittenLock,
   installLock,
   MISTAKEN_LOCKS,
+  RENEW,
   watchdog,
 } from '../../support/lab/hand-written.ts';
 import { runSuite } from '../../support/lab/suite-outcome.ts';
@@ -41,7 +43,8 @@ it.each(CORRECT_LOCKS.map((lock) => [lock.name, lock] as const))(
     // Locks with their own adapter settings use real clients, which are ten times slower.
     const { errors, warnings } = await check(lock, { seeds: quickOrFull(lock.adapter ? 1 : 6, MAX_SEEDS) });
     expect(errors).toEqual({});
-    expect(warnings).toEqual(lock.hasDeadline ? [] : [expect.stringContaining('has only a TTL')]);
+    const { hasDeadline, limitation = 'has only a TTL' } = lock;
+    expect(warnings).toEqual(hasDeadline ? [] : [expect.stringContaining(limitation)]);
   },
   FULL_TIMEOUT_MS,
 );
@@ -50,8 +53,9 @@ it.each(MISTAKEN_LOCKS.map((lock) => [lock.name, lock] as const))(
   'a lock that %s fails',
   async (_, lock) => {
     let error: Error | undefined;
-    for (let seed = 1; seed <= MAX_SEEDS && error === undefined; seed++)
-      error = (await check(lock, { seed, seeds: 1 })).errors[lock.violates];
+    const { seedsPerSearch: seeds = 1 } = lock;
+    for (let seed = 1; seed <= MAX_SEEDS && error === undefined; seed += seeds)
+      error = (await check(lock, { seed, seeds, longOutages: seed === 1 })).errors[lock.violates];
     expect(error).toBeInstanceOf(GuaranteeViolation);
   },
   FULL_TIMEOUT_MS,
@@ -128,6 +132,65 @@ describe('a single run', () => {
 });
 
 describe('the suite', () => {
+  it('says how many seeds a lock has passed', async () => {
+    const { summary } = await check({ name: '' }, { seeds: 2 });
+    expect(summary).toMatch(/^my-lock passed 2 seeds \(5 runs\) in [\d.]+ s$/);
+  });
+
+  it('gives a replay token that shows a late heartbeat again', async () => {
+    using installed = installLock(findLock('has a callback, and a heartbeat every three TTLs'));
+    const { adapter, directory } = installed;
+    const { errors } = await runSuite(adapter, {
+      directory,
+      seeds: 5,
+      space: { instances: [1], faults: [] },
+    });
+    const replay = readToken((errors.deadline as GuaranteeViolation).token);
+    expect(checkHistory(await repeat(adapter, replay, { directory })).status).toBe('inside');
+    // A token of version 0.9 has no such field.
+    const { heldUntilReleased, ...plan } = replay.plan;
+    expect(heldUntilReleased).toEqual(['acquire', 'using']);
+    expect(checkHistory(await repeat(adapter, { ...replay, plan }, { directory })).status).toBe('kept');
+  });
+
+  it('cuts a holder off within a few seeds, so that its renewal neither succeeds nor fails', async () => {
+    const { errors } = await check(findLock('only aborts its signal once a renewal has failed'), {
+      seeds: 5,
+      lateCalls: false,
+    });
+    expect(errors.exclusion?.message).toMatch(/The network between client \d and server 1 is cut/);
+  });
+
+  it("doesn't abandon a lock whose heartbeat would then keep its key and its timer alive", async () => {
+    using installed = installLock(findLock('a timer that renews the lock and its deadline'));
+    const { adapter, directory } = installed;
+    const plan = planOf({ instances: 1, clients: 1, workload: { rounds: 1, abandons: 1 } });
+    const { findings, tally } = await search({ adapter, directory, planOf: () => plan, seeds: 1 });
+    expect([findings, tally.acquisitions]).toEqual([[], 1]);
+  });
+
+  it('picks a TTL that suits a fixed heartbeat, unless it is given one', async () => {
+    const lock = { name: '', ...watchdog(RENEW, '10_000') };
+    const fitted = await check(lock, { seeds: 4 });
+    expect(fitted.errors).toEqual({});
+    expect(fitted.warnings[0]).toContain('too late for a TTL of 1 s, so it was tested with 30 s');
+    const { errors } = await check(lock, { seeds: 4, space: { instances: [1], ttlMs: [5_000] } });
+    expect(errors.deadline).toBeInstanceOf(GuaranteeViolation);
+  });
+
+  it.each([
+    [{}, true],
+    [{ longOutages: false }, false],
+    [{ space: { instances: [1], faults: [] } }, false],
+  ])(
+    'with %j, reaches the error handling behind a default client in its first seed: %s',
+    async (options, isFound) => {
+      const lock = findLock('goes ahead without the lock when a default ioredis client gives up');
+      const { errors } = await check(lock, { seeds: 1, ...options });
+      expect(errors.deadline?.message.includes('its key was never set') ?? false).toBe(isFound);
+    },
+  );
+
   it('gives a replay token that repeats a run with late calls', async () => {
     using installed = installLock(findLock('renews with a bare PEXPIRE'));
     const { adapter, directory } = installed;
@@ -254,6 +317,10 @@ describe('the suite', () => {
   it("doesn't call the timers of a client that the application has created a leak", async () => {
     const { errors } = await check(findLock('WATCH and MULTI instead of scripts'), { seed: 10, seeds: 1 });
     expect(errors).toEqual({});
+  });
+
+  it("doesn't call the timer of a node-redis client that is still reconnecting a leak", async () => {
+    expect((await check(findLock('node-redis'), { seed: 2, seeds: 1, lateCalls: false })).errors).toEqual({});
   });
 
   it('refuses to run a lock that creates its own clients at the port level', async () => {

@@ -1,5 +1,5 @@
 /** The code around a service's lock either works in the lab, or leaves the lock untested. It is never the lock's bug. */
-import { existsSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, unlinkSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
@@ -26,6 +26,7 @@ function installService({ head = '', statement = '', outside }: Service) {
   onTestFinished(() => rmSync(directory, { recursive: true }));
   symlinkSync(join(ROOT, 'node_modules'), join(directory, 'node_modules'), 'junction');
   writeFileSync(join(directory, 'package.json'), '{}');
+  writeFileSync(join(directory, 'tsconfig.json'), '{ "compilerOptions": { "module": "commonjs" } }');
   writeFileSync(join(directory, 'addon.node'), '');
   writeFileSync(
     join(directory, 'lock.ts'),
@@ -69,8 +70,13 @@ describe('a correct lock passes, and prints nothing, if it uses', () => {
     ['pino through require', "const log = require('pino')();"],
     ['pino with a transport', pino("{ transport: { target: 'pino-pretty' } }")],
     ['pino with a file', pino("pino.destination({ dest: __dirname + '/logs/a', mkdir: true, sync: false })")],
+    ['pino through import *, without esModuleInterop', "import * as pino from 'pino'; const log = pino();"],
     ['winston', winston('Console()')],
     ['winston with a file', winston("File({ filename: __dirname + '/logs/a', maxsize: 1e7 })")],
+    [
+      'winston with rotating files',
+      `import 'winston-daily-rotate-file'; ${winston("DailyRotateFile({ dirname: __dirname + '/logs', filename: 'a', maxFiles: 2 })")}`,
+    ],
     ["Nest's logger", "import { Logger } from '@nestjs/common'; const log = new Logger('Lock');"],
   ])('%s', async (_, head) => {
     using stdout = vi.spyOn(process.stdout, 'write');
@@ -94,6 +100,28 @@ describe('a correct lock passes, and prints nothing, if it uses', () => {
     ['require.resolve', "require.resolve('ioredis');"],
     ['an optional native module', "try { require('./addon.node'); } catch {}"],
   ])('%s', async (_, head) => expect((await check({ head })).errors).toEqual({}));
+});
+
+it('a correct lock passes in a project with node-redis 4', async () => {
+  const { adapter, directory } = installService({});
+  const packages = join(directory, 'node_modules');
+  unlinkSync(packages);
+  mkdirSync(packages);
+  symlinkSync(join(ROOT, 'node_modules/redis-4.7'), join(packages, 'redis'), 'junction');
+  symlinkSync(join(ROOT, 'node_modules/esbuild'), join(packages, 'esbuild'), 'junction');
+  const startOn: typeof adapter.startOn = (context) => {
+    const [client] = context.clients as { sendCommand(args: string[]): unknown }[];
+    const send =
+      (name: string) =>
+      (...args: unknown[]) =>
+        client!.sendCommand([name, ...args.map(String)]);
+    return adapter.startOn({ ...context, clients: [{ set: send('SET'), eval: send('EVAL') }] });
+  };
+  const { errors } = await runSuite(
+    { ...adapter, client: 'redis', startOn },
+    { directory, seeds: 1, lateCalls: false },
+  );
+  expect(errors).toEqual({});
 });
 
 it("prints what the adapter logs after the run, because a test runner's console starts real timers", async () => {

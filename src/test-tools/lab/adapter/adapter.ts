@@ -75,8 +75,9 @@ export interface BasicLock<Held = unknown> {
   /** Takes over a transferred lock. Rejects if the ticket has expired or has been adopted before. */
   adopt?(ticket: string, request: AcquireRequest): Promise<Held>;
   /**
-   * Returns how long the library believes the lock is still valid, in milliseconds. Omit it if your lock has only a
-   * TTL: the lab then assumes that the work ends before the key expires. Return `Infinity` if the library treats a lock
+   * Returns how long the library believes the lock is still valid, in milliseconds. Omit it if your lock has no
+   * deadline. If it renews itself or aborts its signal, it then counts as held until it is released or the signal
+   * aborts. Otherwise, the lab assumes that the work ends before the key expires. Return `Infinity` if the library treats a lock
    * as held until `signal` aborts.
    */
   remainingMs?(held: Held): number;
@@ -123,7 +124,8 @@ export interface UsingScope {
   readonly token?: number;
   /**
    * How long the library believes the lock is still valid, in milliseconds. Use a getter, because the lab reads it
-   * repeatedly. If it is missing, the lock counts as held until `signal` aborts.
+   * repeatedly. If it is missing, the lock counts as held until `signal` aborts, unless it neither renews itself nor
+   * ever aborts the signal, and so has only a TTL.
    */
   readonly remainingMs?: number;
 }
@@ -164,7 +166,7 @@ export interface ClientContext {
    *
    * @example
    * ```ts
-   * const lock = require('./src/lock.ts', { './src/redis.ts': { redis: clients[0] }, '@/logger': { default: console } });
+   * const lock = require('./src/lock.ts', { './src/redis.ts': { redis: clients[0] }, '@/metrics': { count() {} } });
    * ```
    */
   readonly require: (name: string, mocks?: Readonly<Record<string, unknown>>) => unknown;

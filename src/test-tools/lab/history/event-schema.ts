@@ -55,6 +55,7 @@ const EVENT_SCHEMAS: EventSchemas = {
     untilUs: optional(timestampField),
     token: optional(countField),
     isTtlOnly: optional(booleanField),
+    isHeldUntilReleased: optional(booleanField),
   },
   refused: { ...CALL_FIELDS, error: stringField },
   failed: { ...CALL_FIELDS, error: stringField },

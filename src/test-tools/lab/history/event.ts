@@ -143,6 +143,7 @@ export type CallEvent =
  *
  * `untilUs` is when the client's clock, at its current rate, will reach the lock's deadline. It is undefined if the
  * library reports no deadline. `isTtlOnly` is set if it relies on the work ending before the key expires.
+ * `isHeldUntilReleased` is set as well if it renews itself or aborts its signal, and so only relies on that after a pause.
  */
 export type OutcomeEvent =
   | (CallFields & {
@@ -150,6 +151,7 @@ export type OutcomeEvent =
       readonly untilUs?: number;
       readonly token?: number;
       readonly isTtlOnly?: boolean;
+      readonly isHeldUntilReleased?: boolean;
     })
   | (CallFields & { readonly kind: 'refused' | 'failed'; readonly error: string })
   | (CallFields & { readonly kind: 'settled' });

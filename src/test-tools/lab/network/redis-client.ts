@@ -14,6 +14,8 @@ export type ClientName = 'ioredis' | 'ioredis6' | 'redis';
 /** The clients of one process, one for each instance. */
 export interface OpenClients {
   readonly clients: readonly unknown[];
+  /** Whether a client may have a timer that `close` doesn't stop. */
+  hasOwnTimer(): boolean;
   close(): void;
 }
 
@@ -30,8 +32,11 @@ interface IoredisModule {
 
 interface NodeRedis {
   readonly on: AddErrorListener;
+  readonly isReady?: boolean;
   connect(): Promise<unknown>;
-  destroy(): void;
+  /** Missing in node-redis 4, which has `disconnect` instead. */
+  destroy?(): void;
+  disconnect(): Promise<unknown>;
 }
 type NodeRedisModule = Readonly<
   Record<'createClient' | 'createSentinel' | 'createCluster', (options: object) => NodeRedis>
@@ -60,6 +65,7 @@ const NODE_REDIS_FACTORIES: FactoryByTopology<NodeRedisModule, NodeRedis> = {
 
 interface ClientHandle {
   readonly client: unknown;
+  hasOwnTimer?(): boolean;
   close(): void;
 }
 type ClientOpener = (module: unknown, topology: Topology, host: string) => ClientHandle;
@@ -76,7 +82,12 @@ const openNodeRedis: ClientOpener = (module, topology, host) => {
   client.on('error', () => {});
   // node-redis reconnects automatically, and queues commands in the meantime.
   client.connect().catch(() => {});
-  return { client, close: () => client.destroy() };
+  return {
+    client,
+    // Its sleep between two attempts to connect can't be cancelled.
+    hasOwnTimer: () => client.isReady === false,
+    close: () => (client.destroy ? client.destroy() : void client.disconnect().catch(() => {})),
+  };
 };
 
 const CLIENT_OPENERS: { readonly [Name in ClientName]: ClientOpener } = {
@@ -107,6 +118,7 @@ export function openClients(
   const opened = hosts.map((host) => CLIENT_OPENERS[name](module, topology, host));
   return {
     clients: opened.map(({ client }) => client),
+    hasOwnTimer: () => opened.some(({ hasOwnTimer }) => hasOwnTimer?.()),
     close: () => {
       for (const { close } of opened) close();
     },

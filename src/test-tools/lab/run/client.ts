@@ -15,7 +15,7 @@ import type { SeededRandom } from '../world/random.ts';
 import { CriticalSection } from './critical-section.ts';
 import type { FencedStore } from './fenced-store.ts';
 import type { LateCalls } from './late-calls.ts';
-import type { CompletePlan } from './plan.ts';
+import type { CompletePlan, LockCall } from './plan.ts';
 import type { StartedLibrary } from './start-library.ts';
 import {
   NotGrantedError,
@@ -28,6 +28,11 @@ import {
 export interface ClientContext {
   readonly recorder: Recorder;
   readonly workload: CompletePlan['workload'];
+  /** Overrides the random time for which a client works. */
+  readonly fixedWorkMs: number | undefined;
+  /** The calls whose lock renews itself or aborts its signal, although it has no deadline. */
+  readonly heldUntilReleased: readonly LockCall[];
+  readonly isFaultless: boolean;
   /** How many clients may hold a resource at once. */
   readonly permits: number;
   /** The fraction of requests that ask for a read lock. */
@@ -99,6 +104,11 @@ export class Client {
 
   get isDone(): boolean {
     return this.#isPermanentlyKilled || this.#roundsLeftByCaller.every((left) => left === 0);
+  }
+
+  /** Whether one of the lab's Redis clients may have a timer that `close` doesn't stop. */
+  get hasClientTimer(): boolean {
+    return this.#library?.hasClientTimer() === true;
   }
 
   /** Schedules an event on the client's simulated machine that starts the lock library and its callers. */
@@ -257,7 +267,12 @@ export class Client {
         pending.cancelAbortTimer();
         const untilUs = this.#toDeadlineUs(scope.remainingMs);
         const isTtlOnly = untilUs === undefined && lock.remainingMs === undefined;
-        const mine = this.#enterCriticalSection(pending, scope.token, { untilUs, isTtlOnly });
+        const isHeldUntilReleased = isTtlOnly && this.#context.heldUntilReleased.includes('using');
+        const mine = this.#enterCriticalSection(pending, scope.token, {
+          untilUs,
+          isTtlOnly,
+          isHeldUntilReleased,
+        });
         section = mine;
         if (role === 'job')
           this.#recordEvent({
@@ -322,7 +337,9 @@ export class Client {
    * @param overruns the probability of picking the time from a longer range, which extends past the TTL
    */
   #pickWorkMs(overruns: number): number {
-    const { ttlMs, workMs } = this.#context.workload;
+    const { fixedWorkMs, workload } = this.#context;
+    if (fixedWorkMs !== undefined) return fixedWorkMs;
+    const { ttlMs, workMs } = workload;
     return this.#random.nextFloat() * (this.#random.chance(overruns) ? MAX_OVERRUN_TTLS * ttlMs : workMs);
   }
 
@@ -388,14 +405,23 @@ export class Client {
   #readLease(lock: BasicLock, held: unknown): Lease {
     const untilUs = this.#toDeadlineUs(lock.remainingMs?.(held));
     const isHeldUntilTold = lock.remainingMs !== undefined && lock.signal !== undefined;
-    return { untilUs, isTtlOnly: untilUs === undefined && !isHeldUntilTold };
+    const isTtlOnly = untilUs === undefined && !isHeldUntilTold;
+    const { heldUntilReleased, isFaultless } = this.#context;
+    // Without a signal, a lock can do nothing about a fault that blocks its renewals.
+    const canKeepClaim = lock.signal !== undefined || isFaultless;
+    return {
+      untilUs,
+      isTtlOnly,
+      isHeldUntilReleased: isTtlOnly && canKeepClaim && heldUntilReleased.includes('acquire'),
+    };
   }
 
-  #recordGrant(op: number, { untilUs, isTtlOnly }: Lease, token?: number): void {
+  #recordGrant(op: number, { untilUs, isTtlOnly, isHeldUntilReleased }: Lease, token?: number): void {
     const granted: GrantedEventDraft = { kind: 'granted', op };
     if (untilUs !== undefined) granted.untilUs = untilUs;
     if (token !== undefined) granted.token = token;
     if (isTtlOnly) granted.isTtlOnly = true;
+    if (isHeldUntilReleased) granted.isHeldUntilReleased = true;
     this.#recordEvent(granted);
   }
 
@@ -409,7 +435,9 @@ export class Client {
   async #extend(lock: BasicLock, section: CriticalSection, before: unknown): Promise<unknown> {
     if (lock.extend === undefined || section.isReleasedOrLost) return before;
     const { ttlMs: wholeMs } = this.#context.workload;
-    const ttlMs = this.#random.chance(0.5) ? wholeMs : Math.ceil(wholeMs / 2);
+    // A shorter TTL could expire before the next heartbeat.
+    const isWhole = this.#random.chance(0.5) || this.#context.heldUntilReleased.includes('acquire');
+    const ttlMs = isWhole ? wholeMs : Math.ceil(wholeMs / 2);
     const op = this.#context.nextCallNumber();
     this.#recordEvent({ kind: 'extend', op, lock: section.acquireCallNumber, ttlUs: ttlMs * US_PER_MS });
     this.#context.lateCalls?.maybePauseDuringCall(this.#machine);
@@ -529,6 +557,7 @@ interface GrantedEventDraft {
   untilUs?: number;
   token?: number;
   isTtlOnly?: boolean;
+  isHeldUntilReleased?: boolean;
 }
 
 /** The library's statement about how long a lock lasts. */
@@ -536,6 +565,8 @@ interface Lease {
   readonly untilUs: number | undefined;
   /** Whether the lock relies on the work ending before its key expires. */
   readonly isTtlOnly: boolean;
+  /** Whether it only relies on that after a pause, because it renews itself or aborts its signal. */
+  readonly isHeldUntilReleased: boolean;
 }
 
 /** A period of work while holding a lock. */

@@ -142,6 +142,11 @@ export interface Workload
   readonly workMs: number;
 }
 
+/** A call that gives a client a lock. Periodic jobs and leader elections count as `using`. */
+export type LockCall = 'acquire' | 'using';
+
+const LOCK_CALLS: readonly LockCall[] = ['acquire', 'using'];
+
 /** An extra delay for one message of a run. */
 export interface Late {
   /** The number of the message, counted from 1 across all links and both directions. */
@@ -184,6 +189,14 @@ export interface Plan {
    * @defaultValue `0`
    */
   readonly lateCalls?: number;
+  /**
+   * The calls whose lock has no deadline, but renews itself or aborts its signal. Such a lock counts as held until it is
+   * released or its signal aborts, instead of until its key expires. If it has no signal, this only applies to plans
+   * without faults. {@link search} finds this out for you.
+   *
+   * @defaultValue `[]`
+   */
+  readonly heldUntilReleased?: readonly ('acquire' | 'using')[];
   /**
    * The time at which all faults end while the clients keep running, in milliseconds from the start of the run. With 0,
    * faults end only when the clients are done.
@@ -265,6 +278,7 @@ const PLAN_OPTION_NAMES: readonly (keyof PlanChanges)[] = [
   'faults',
   'late',
   'lateCalls',
+  'heldUntilReleased',
   'healMs',
   'assumptions',
   'guarantees',
@@ -329,6 +343,11 @@ export function completePlan(plan: Plan): CompletePlan {
   return { ...plan, workload: { ...DEFAULT_WORKLOAD, ...plan.workload } };
 }
 
+/** Whether nothing in a plan can keep a client's commands from Redis. */
+export function isFaultless({ faults, late, lateCalls, network }: Plan): boolean {
+  return faults.length === 0 && late.length === 0 && !lateCalls && network.lossShare === 0;
+}
+
 /** Upper limits for the values in a plan, including plans read from replay tokens. */
 export const PLAN_LIMITS = {
   instances: 9,
@@ -364,6 +383,9 @@ export function checkPlan(plan: CompletePlan): void {
   const { lateCalls = 0 } = plan;
   if (typeof lateCalls !== 'number' || !(lateCalls >= 0 && lateCalls <= 1))
     throw new RangeError(`lateCalls must be a number from 0 to 1, got ${String(lateCalls)}`);
+  const { heldUntilReleased = [] } = plan;
+  if (!Array.isArray(heldUntilReleased) || !heldUntilReleased.every((call) => LOCK_CALLS.includes(call)))
+    throw new RangeError("heldUntilReleased must be an array of 'acquire' and 'using'");
   checkRange('late', plan.late.length, 0, PLAN_LIMITS.faults);
   for (const { nth, byMs } of plan.late) {
     checkRange('nth of late', nth, 1, PLAN_LIMITS.messages);

@@ -8,7 +8,7 @@ import { checkOptions, optionNames } from '../../../base/option-name.ts';
 import { NotSimulated, watchForRefusals } from '../../simulation/builtin/not-simulated.ts';
 import type { CompiledFiles } from '../../simulation/module-graph.ts';
 import { parseFrames } from '../../simulation/stack-frame.ts';
-import type { BasicLock, LabAdapter } from '../adapter/adapter.ts';
+import type { BasicLock, LabAdapter, Level } from '../adapter/adapter.ts';
 import type { MisbehaviourEvent } from '../history/event.ts';
 import type { History } from '../history/history.ts';
 import { Recorder, type SendingCall } from '../history/recorder.ts';
@@ -33,7 +33,14 @@ import { type Crash, createNotTestedError } from './crash-report.ts';
 import { type ScheduledFaults, scheduleFaults } from './fault.ts';
 import { FencedStore } from './fenced-store.ts';
 import { LateCalls } from './late-calls.ts';
-import { type CompletePlan, checkPlan, completePlan, type FaultKind, type Plan } from './plan.ts';
+import {
+  type CompletePlan,
+  checkPlan,
+  completePlan,
+  type FaultKind,
+  isFaultless,
+  type Plan,
+} from './plan.ts';
 import { openProject, type ProcessContext } from './process.ts';
 import { type StartedLibrary, startLibrary } from './start-library.ts';
 import type { TransferTicket } from './using-wrappers.ts';
@@ -166,11 +173,25 @@ export interface RunResult {
   readonly missingMethods: ReadonlySet<string>;
 }
 
-/**
- * Like {@link run}, but also returns the crash, if there was one.
- * @param stackTraceLimit the depth of stack traces, which are otherwise kept short for speed
- */
-export async function simulate(request: RunRequest, stackTraceLimit?: number): Promise<RunResult> {
+/** Settings for the lab's own runs. */
+interface SimulationSettings {
+  /** The depth of stack traces, which are otherwise kept short for speed. */
+  readonly stackTraceLimit?: number;
+  /** Overrides the random time for which a client works. */
+  readonly fixedWorkMs?: number;
+}
+
+/** Adds the options that select a level to a request. */
+export function createRequestAtLevel(
+  request: RunRequest,
+  { level, packages }: { readonly level: Level; readonly packages: PackageOptions },
+): RunRequest {
+  const client = 'client' in request.adapter ? request.adapter.client : 'ioredis';
+  return level === 'socket' ? { ...request, sockets: { client, ...packages } } : { ...request, packages };
+}
+
+/** Like {@link run}, but also returns the crash, if there was one. */
+export async function simulate(request: RunRequest, settings: SimulationSettings = {}): Promise<RunResult> {
   checkRuntime();
   const plan = completePlan(request.plan);
   checkPlan(plan);
@@ -182,7 +203,7 @@ export async function simulate(request: RunRequest, stackTraceLimit?: number): P
     throw new RangeError(
       'An adapter with createsClients requires the socket level, because its clients open sockets',
     );
-  const simulation = new SimulationRun({ ...request, plan, stackTraceLimit });
+  const simulation = new SimulationRun({ ...request, ...settings, plan });
   const history = await simulation.run();
   const { crash, realTimeUse, missingMethods } = simulation;
   return { history, crash, realTimeUse, missingMethods };
@@ -200,10 +221,7 @@ const ROLLBACK_FAULT_KINDS: ReadonlySet<FaultKind> = new Set([
 /** How long a phase lasts, and the condition for ending it earlier. */
 type Phase = Pick<RunTimelineOptions, 'untilUs' | 'shouldStop'>;
 
-type CompleteRequest = RunRequest & {
-  readonly plan: CompletePlan;
-  readonly stackTraceLimit: number | undefined;
-};
+type CompleteRequest = RunRequest & SimulationSettings & { readonly plan: CompletePlan };
 
 class SimulationRun {
   readonly missingMethods = new Set<string>();
@@ -263,6 +281,9 @@ class SimulationRun {
         new Client(machine, this.#random.fork(`work ${machine.name}`), {
           recorder: this.#recorder,
           workload: plan.workload,
+          fixedWorkMs: request.fixedWorkMs,
+          heldUntilReleased: plan.heldUntilReleased ?? [],
+          isFaultless: isFaultless(plan),
           permits: adapter.permits ?? 1,
           readLockFraction: adapter.readReader === undefined ? 0 : READ_LOCK_FRACTION,
           supportsMultiResource: adapter.takesSeveral === true,
@@ -383,10 +404,12 @@ class SimulationRun {
   }
 
   async #close(): Promise<void> {
+    // The lab can't tell a Redis client's timers from those of the lock, and can't close an application's own clients.
+    const checked = createsClients(this.#request.adapter)
+      ? []
+      : this.#clients.filter((each) => !each.hasClientTimer);
     for (const client of this.#clients) client.close();
     await this.#runPhase({ untilUs: this.#timeline.nowUs + CLOSE_GRACE_PERIOD_US });
-    // The lab can't close the clients that an application has created, or tell their timers from those of its lock.
-    const checked = createsClients(this.#request.adapter) ? [] : this.#clients;
     for (const { machine, name } of checked)
       if (machine.referencedTimerCount > 0)
         this.#recordMisbehaviour(

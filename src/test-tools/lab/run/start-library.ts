@@ -25,6 +25,8 @@ export interface StartOptions {
 /** A library that is running in a process. */
 export interface StartedLibrary {
   readonly lock: BasicLock;
+  /** Whether one of the lab's Redis clients may have a timer that `close` doesn't stop. */
+  hasClientTimer(): boolean;
   /** Closes the library, and the Redis clients that the lab has opened for it. */
   close(): Promise<void>;
 }
@@ -64,5 +66,5 @@ function withCleanup(lock: BasicLock, opened?: OpenClients): StartedLibrary {
     await lock.close?.();
     opened?.close();
   };
-  return { lock, close };
+  return { lock, close, hasClientTimer: () => opened?.hasOwnTimer() === true };
 }

@@ -26,7 +26,7 @@ export async function runOrReportCrash(request: RunRequest): Promise<History> {
 /** Repeats the run with full stack traces, and describes its crash. */
 export async function describeCrash(request: RunRequest, crash: Crash): Promise<string> {
   const { adapter, seed, sockets } = request;
-  const { error, frames } = (await simulate(request, MAX_STACK_FRAMES)).crash ?? crash;
+  const { error, frames } = (await simulate(request, { stackTraceLimit: MAX_STACK_FRAMES })).crash ?? crash;
   return [
     `${adapter.name} crashed with seed ${seed}, so the code after this point wasn't tested:`,
     `${error.name}: ${error.message}`,

@@ -139,6 +139,7 @@ export function readPlan(changes: unknown): CompletePlan {
     clients,
     healMs,
     lateCalls,
+    heldUntilReleased,
     topology = 'single',
     ...parts
   } = changes;
@@ -159,6 +160,7 @@ export function readPlan(changes: unknown): CompletePlan {
   if (clients !== undefined) merged.clients = clients;
   if (healMs !== undefined) merged.healMs = healMs;
   if (lateCalls !== undefined) merged.lateCalls = lateCalls;
+  if (heldUntilReleased !== undefined) merged.heldUntilReleased = heldUntilReleased;
   for (const [name, part] of Object.entries(parts))
     merged[name] = { ...(defaultPlan[name] as JsonObject), ...(part as JsonObject) };
   const plan = merged as unknown as CompletePlan;

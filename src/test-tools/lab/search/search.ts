@@ -12,8 +12,10 @@ import { EnginePool } from '../instance/engine-pool.ts';
 import { type LibraryTally, Tally } from '../report/tally.ts';
 import { withLateCalls } from '../run/late-calls.ts';
 import type { Plan } from '../run/plan.ts';
-import { directoryOf, type PackageOptions, type RunRequest, run } from '../run/run.ts';
+import { createRequestAtLevel, directoryOf, type PackageOptions, type RunRequest, run } from '../run/run.ts';
 import { describeCrash, simulateOrReportGap } from './crash.ts';
+import { HeartbeatVariants, withLongOutage } from './plan-variant.ts';
+import { fitPlanToBehaviours, type HoldingBehaviour, probeRenewal } from './renewal-probe.ts';
 import { type CompleteReplay, type Replay, writeToken } from './replay-token.ts';
 import { SetupValidator } from './setup-validator.ts';
 import { shrink } from './shrink.ts';
@@ -37,6 +39,14 @@ export interface SearchOptions {
    * @defaultValue `false`
    */
   readonly lateCalls?: boolean;
+  /**
+   * Runs the first seed, and every tenth after it, once more with all servers down for three minutes. That outlasts a
+   * client's retries, and so tests what your lock does when a command fails. It applies to a {@link ClientAdapter}
+   * on servers without replicas.
+   *
+   * @defaultValue `false`
+   */
+  readonly longOutages?: boolean;
   /**
    * The directory from which packages and files are resolved.
    *
@@ -151,7 +161,7 @@ export interface SearchResult {
   readonly complaint?: string;
   /** Set if something couldn't be checked, for example because the adapter's `readLock` recognised no key. */
   readonly warning?: string;
-  /** Set if the lock has only a TTL or creates its own clients. Explains what the lab assumed or left out. */
+  /** Set if the lock has no deadline or creates its own clients. Explains what the lab assumed or left out. */
   readonly limitation?: string;
 }
 
@@ -160,6 +170,7 @@ const OPTION_NAMES = optionNames<SearchOptions>({
   planOf: true,
   level: true,
   lateCalls: true,
+  longOutages: true,
   directory: true,
   folder: true,
   seed: true,
@@ -176,6 +187,7 @@ const OPTION_NAMES = optionNames<SearchOptions>({
 
 const MS_PER_S = 1_000;
 const DEFAULT_SHRINK_SECONDS = 120;
+const SEEDS_PER_OUTAGE = 10;
 
 /**
  * Searches for violations by running a library with one random plan after another. The first violation of each
@@ -223,9 +235,7 @@ export function createRunRequest(
   packages: PackageOptions,
 ): RunRequest {
   const { seed, plan, level } = replay;
-  const client = 'client' in adapter ? adapter.client : 'ioredis';
-  const request = { seed, plan, adapter, replay: writeToken(replay) };
-  return level === 'socket' ? { ...request, sockets: { client, ...packages } } : { ...request, packages };
+  return createRequestAtLevel({ seed, plan, adapter, replay: writeToken(replay) }, { level, packages });
 }
 
 class RandomSearch {
@@ -235,12 +245,14 @@ class RandomSearch {
   readonly #world = new RealWorld();
   readonly #startedAtMs = this.#world.monotonicMs();
   readonly #findings = new Map<string, Finding>();
+  readonly #heartbeatVariants = new HeartbeatVariants();
   readonly #level: Level;
   readonly #packageOptions: PackageOptions;
   #timeSpentShrinkingMs = 0;
   #seedCount = 0;
   #failingRunCount = 0;
   #crashDescription: string | undefined;
+  #behaviours: readonly HoldingBehaviour[] | undefined;
   readonly #setupValidator: SetupValidator;
 
   constructor(options: SearchOptions) {
@@ -287,11 +299,34 @@ class RandomSearch {
   }
 
   async #runSeed(seed: number): Promise<void> {
-    const { planOf, lateCalls = false, stopsAtFirst = false } = this.#options;
-    const plan = planOf(seed);
+    const { planOf, stopsAtFirst = false } = this.#options;
+    const plan = await this.#fitPlan(planOf(seed));
     await this.#runPlan(seed, plan);
-    if (stopsAtFirst && this.#findings.size > 0) return;
-    if (lateCalls && this.#setupValidator.hasAcquiredLock) await this.#runPlan(seed, withLateCalls(plan));
+    for (const variant of this.#listVariants(plan)) {
+      if (stopsAtFirst && this.#findings.size > 0) return;
+      await this.#runPlan(seed, variant);
+    }
+  }
+
+  async #fitPlan(plan: Plan): Promise<Plan> {
+    if (this.#behaviours === undefined) {
+      const setup = { adapter: this.#options.adapter, level: this.#level, packages: this.#packageOptions };
+      this.#behaviours = await probeRenewal(setup, { ...plan, ttlMs: plan.workload.ttlMs });
+      this.#setupValidator.setBehaviours(this.#behaviours);
+    }
+    return fitPlanToBehaviours(plan, this.#behaviours);
+  }
+
+  #listVariants(plan: Plan): readonly Plan[] {
+    const { adapter, lateCalls = false, longOutages = false } = this.#options;
+    if (!this.#setupValidator.hasAcquiredLock) return [];
+    // A replica would end the outage, and only a Redis client hides errors behind its retries.
+    const hasOutages = longOutages && 'startOn' in adapter && (plan.topology ?? 'single') === 'single';
+    return [
+      ...(lateCalls ? [withLateCalls(plan)] : []),
+      ...this.#heartbeatVariants.list(plan, this.#behaviours ?? []),
+      ...(hasOutages && this.#seedCount % SEEDS_PER_OUTAGE === 1 ? [withLongOutage(plan)] : []),
+    ];
   }
 
   async #runPlan(seed: number, plan: Plan): Promise<void> {

@@ -5,6 +5,7 @@
 import type { BasicLock, LabAdapter, Level } from '../adapter/adapter.ts';
 import type { History } from '../history/history.ts';
 import { suggestRealClients } from './crash.ts';
+import { type HoldingBehaviour, isHeldUntilReleased } from './renewal-probe.ts';
 import { TtlValidator } from './ttl-validator.ts';
 
 export class SetupValidator {
@@ -17,6 +18,7 @@ export class SetupValidator {
   readonly #ttlValidator: TtlValidator;
   readonly #missingMethods = new Set<string>();
   #hasTtlOnlyLock = false;
+  #behaviours: readonly HoldingBehaviour[] = [];
   #runCount = 0;
   #grantCount = 0;
   #firstError: string | undefined;
@@ -60,6 +62,10 @@ export class SetupValidator {
     if (instances.size > 1) this.#sawKeysOnSeveralInstances = true;
   }
 
+  setBehaviours(behaviours: readonly HoldingBehaviour[]): void {
+    this.#behaviours = behaviours;
+  }
+
   addMissingMethods(names: Iterable<string>): void {
     for (const name of names) this.#missingMethods.add(name);
   }
@@ -78,7 +84,17 @@ export class SetupValidator {
   /** Explains what the lab can't check for this kind of lock, however well it is written. */
   get limitation(): string | undefined {
     const limits: string[] = [];
-    if (this.#hasTtlOnlyLock)
+    const claiming = this.#behaviours.filter(isHeldUntilReleased);
+    if (claiming.some(({ hasSignal }) => hasSignal))
+      limits.push(
+        `${this.#library} has a signal but no deadline, so the lab assumed that no pause outlasts the key. After a longer pause, your work continues before the signal can abort. To close that gap, check a deadline in your work, and pass it to the lab as remainingMs.`,
+      );
+    else if (claiming.length > 0)
+      limits.push(
+        `${this.#library} renews itself but can't report a loss, so the lab assumed that no fault blocks its renewals until the key expires. If an outage or a pause does, two clients hold the lock and neither is told. Give your lock a signal that aborts before the key expires, and add it to the adapter.`,
+      );
+    const hasPlainLock = this.#behaviours.some((each) => each.lease === 'ttl' && !isHeldUntilReleased(each));
+    if (this.#hasTtlOnlyLock && (hasPlainLock || claiming.length === 0))
       limits.push(
         `${this.#library} has only a TTL, so the lab assumed that your work ends before the key expires. If it doesn't, as after a long pause, two clients hold the lock and neither is told. That is a limit of this design, not a bug: choose a TTL well above your longest job.`,
       );

@@ -1,20 +1,15 @@
 /**
  * Fits a search space to the TTL that a lock really sends. Many locks ignore the TTL that they are asked for, or round
- * it to seconds. Faults are sized by the TTL, so they would otherwise never outlast such a lock.
+ * it to seconds. Faults are sized by the TTL, so they would otherwise never outlast such a lock. A heartbeat needs a
+ * realistic TTL too, because its interval is often fixed or has a minimum.
  */
-import type { BasicLock, LabAdapter, Level } from '../adapter/adapter.ts';
+import { formatDuration } from '../history/format-time.ts';
 import { isSameTtl, listSentTtlsUs } from '../history/sent-ttl.ts';
 import { planOf } from '../run/plan.ts';
-import { type PackageOptions, run } from '../run/run.ts';
+import { run } from '../run/run.ts';
+import { type LockSetup, MIN_PROBE_TTL_MS, probeRenewal } from '../search/renewal-probe.ts';
 import { createRunRequest } from '../search/search.ts';
 import { resolveSearchSpace, type SpaceChanges, SUITE_ASSUMPTIONS } from '../search/space.ts';
-
-/** The lock, and how to run it. */
-export interface LockSetup {
-  readonly adapter: LabAdapter<BasicLock>;
-  readonly level: Level;
-  readonly packages: PackageOptions;
-}
 
 const US_PER_MS = 1_000;
 /** The default time limits and assumptions suit TTLs up to this long. */
@@ -24,16 +19,54 @@ const MIN_TTL_MS = 5;
 const MAX_TTL_MS = 3_600_000;
 /** A lock with only a TTL must set at least this fraction of the requested one, unless its TTL is fixed. */
 const MIN_TTL_FRACTION = 0.1;
+/** The TTLs for a lock with a heartbeat. It gets the first one that it renews in time. */
+const HEARTBEAT_TTLS_MS = [MIN_PROBE_TTL_MS, 10_000, 30_000, 120_000];
+
+/** The suite's search space for a lock. */
+export interface FittedSpace {
+  readonly space: SpaceChanges;
+  /** Set if the lock's heartbeat rules out the default TTLs. */
+  readonly warning?: string | undefined;
+}
 
 /**
  * Returns the suite's search space for a lock.
  * @throws Error if the lock's TTL is too short to test anything
  */
-export async function fitSpace(setup: LockSetup, changes: SpaceChanges = {}): Promise<SpaceChanges> {
-  const asked = resolveSearchSpace(changes).ttlMs;
+export async function fitSpace(setup: LockSetup, changes: SpaceChanges = {}): Promise<FittedSpace> {
+  const heartbeatTtlMs = changes.ttlMs === undefined ? await findHeartbeatTtlMs(setup, changes) : undefined;
+  const space = await fitToOwnTtl(setup, changes, heartbeatTtlMs);
+  if (heartbeatTtlMs === undefined || heartbeatTtlMs === MIN_PROBE_TTL_MS) return { space };
+  const [short, long] = [MIN_PROBE_TTL_MS, heartbeatTtlMs].map((ms) => formatDuration(ms * US_PER_MS));
+  const warning = `${setup.adapter.name}'s heartbeat comes too late for a TTL of ${short}, so it was tested with ${long}. To test the TTL that you use, pass the option space: { ttlMs: [...] }`;
+  return { space, warning };
+}
+
+/** Returns the TTL for a lock that has a heartbeat but no deadline, or undefined for any other lock. */
+async function findHeartbeatTtlMs(setup: LockSetup, changes: SpaceChanges): Promise<number | undefined> {
+  const { instances, topologies } = resolveSearchSpace(changes);
+  for (const ttlMs of HEARTBEAT_TTLS_MS) {
+    const behaviours = await probeRenewal(setup, {
+      instances: instances[0]!,
+      topology: topologies[0]!,
+      ttlMs,
+    });
+    const renewing = behaviours.filter(({ lease, renewal }) => lease === 'ttl' && renewal !== 'none');
+    if (renewing.length === 0) return undefined;
+    if (renewing.every(({ renewal }) => renewal === 'timely')) return ttlMs;
+  }
+  return MIN_PROBE_TTL_MS;
+}
+
+async function fitToOwnTtl(
+  setup: LockSetup,
+  changes: SpaceChanges,
+  heartbeatTtlMs?: number,
+): Promise<SpaceChanges> {
+  const asked = heartbeatTtlMs === undefined ? resolveSearchSpace(changes).ttlMs : [heartbeatTtlMs];
   const ttlMs: number[] = [];
   for (const askedMs of asked) ttlMs.push(await findOwnTtlMs(setup, changes, askedMs));
-  const ownMs = Math.max(0, ...ttlMs.filter((ms, index) => ms !== asked[index]));
+  const ownMs = Math.max(heartbeatTtlMs ?? 0, ...ttlMs.filter((ms, index) => ms !== asked[index]));
   const fitted = { ...changes, ttlMs, assume: { ...SUITE_ASSUMPTIONS, ...changes.assume } };
   if (ownMs <= LONGEST_DEFAULT_TTL_MS) return fitted;
   const scale = (us: number) => Math.ceil((us * ownMs) / LONGEST_DEFAULT_TTL_MS);

@@ -13,8 +13,17 @@ export const STDERR_FD = 2;
 const LOG_FILE_FD = 3;
 
 const CONSOLE_METHODS = [...Object.keys(Console.prototype), 'profile', 'profileEnd', 'timeStamp'];
-/** pino's transports run in a worker thread, which this file starts (pino 7 and later). */
-const PINO_TRANSPORT_PATTERN = /[\\/]node_modules[\\/]pino[\\/]lib[\\/]transport\.js$/;
+
+/** Replacements for the files of loggers that need more than appending. */
+const LOGGER_REPLACEMENTS: readonly (readonly [file: RegExp, createExports: () => unknown])[] = [
+  // Starts a worker thread for the transports of pino 7 and later.
+  [/\/node_modules\/pino\/lib\/transport\.js$/, () => () => createLogStream()],
+  // Rotates the files of winston-daily-rotate-file, and keeps a list of them on disk.
+  [
+    /\/node_modules\/file-stream-rotator\/FileStreamRotator\.js$/,
+    () => ({ getStream: () => createLogStream() }),
+  ],
+];
 
 const ignore = () => {};
 
@@ -29,7 +38,8 @@ export function createLogStream(fd = LOG_FILE_FD): Writable {
 
 /** Returns the exports that replace a logger's file, or undefined if the file works as it is. */
 export function findLoggerReplacement(file: string): unknown {
-  return PINO_TRANSPORT_PATTERN.test(file) ? () => createLogStream() : undefined;
+  const path = file.replaceAll('\\', '/');
+  return LOGGER_REPLACEMENTS.find(([pattern]) => pattern.test(path))?.[1]();
 }
 
 /** The synchronous functions of `node:fs` with which loggers write. Other writes are refused, as they may be read back. */

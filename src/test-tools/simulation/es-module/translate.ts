@@ -21,6 +21,11 @@ const LABELLED_LOOP_PATTERN = new RegExp(`${FOR_AWAIT_LABEL}\\d+:(\\s*)for\\b`, 
 const DECORATOR_PATTERN = /(^|[\s(,])@[A-Za-z_$]/;
 /** Matches a `require` call. This finds all imports, because every file is translated to CommonJS first. */
 const REQUIRE_CALL_PATTERN = /\brequire\(\s*(['"])([^'"]+)\1\s*\)/g;
+/** The start of esbuild's helper that turns CommonJS exports into a namespace object. */
+const NAMESPACE_HELPER_PATTERN = /^var __toESM = /m;
+/** Wraps that helper, so that the namespace of a function is callable. It adds no line, so the source map still fits. */
+const CALLABLE_NAMESPACE_HELPER =
+  "var __toESM = (mod, ...rest) => { const ns = __toNamespace(mod, ...rest); return typeof mod === 'function' ? new Proxy(mod, { get: (_, name) => (name === 'default' ? ns : mod)[name] }) : ns; }, __toNamespace = ";
 
 export interface Translation {
   readonly code: string;
@@ -61,7 +66,7 @@ export function translate(original: string, options: TranslateOptions): Translat
   const needsMetadata =
     compilerOptions.emitDecoratorMetadata && loader.startsWith('ts') && DECORATOR_PATTERN.test(original);
   const source = (needsMetadata ? compileDecorators(original, file) : undefined) ?? original;
-  const translation = toCommonJs(source, options);
+  const translation = keepNamespacesCallable(toCommonJs(source, options), compilerOptions);
   const plain = source === original ? undefined : tryOrUndefined(() => toCommonJs(original, options));
   if (plain === undefined) return { ...translation, metadataImports: [] };
   const needed = listImports(plain.code);
@@ -69,6 +74,15 @@ export function translate(original: string, options: TranslateOptions): Translat
     ...translation,
     metadataImports: listImports(translation.code).filter((name) => !needed.includes(name)),
   };
+}
+
+/** Without `esModuleInterop`, TypeScript lets you call `import * as dayjs from 'dayjs'`. esbuild has no such setting. */
+function keepNamespacesCallable<Output extends EsbuildOutput>(
+  output: Output,
+  { module, esModuleInterop }: TsConfigJson.CompilerOptions,
+): Output {
+  if (esModuleInterop || module?.toLowerCase() !== 'commonjs') return output;
+  return { ...output, code: output.code.replace(NAMESPACE_HELPER_PATTERN, CALLABLE_NAMESPACE_HELPER) };
 }
 
 /** Returns the specifiers that CommonJS code requires. */

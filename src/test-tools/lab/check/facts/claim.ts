@@ -7,6 +7,9 @@
  * A lock with only a TTL tells its client nothing. Its work is assumed to end within the TTL, so its claim ends when its
  * key is due to expire. It only claims the lock after that by renewing a key that is no longer its own. If it is
  * granted without a key, its TTL counts from the grant, however long the call has waited.
+ *
+ * If such a lock renews itself or aborts its signal, its work may take longer, so its claim outlasts its key. That only
+ * holds until its process is paused: without a deadline to check, no lock can notice a pause in time.
  */
 import type { EventOf } from '../../history/event.ts';
 import type { Span } from './span.ts';
@@ -45,6 +48,8 @@ interface MutableGrantedLock extends GrantedLock {
   lossNotification: EventOf<'told'> | undefined;
   releasedOrKilledAtUs: number | undefined;
   hasEnded: boolean;
+  /** When and why the client stopped relying on the lock, whatever its deadline. */
+  stop: { readonly atUs: number; readonly reason: ClaimEndReason } | undefined;
   /** Whether the client is still in its critical section. */
   isWorking: boolean;
   /** The latest call to extend the lock, unless it has succeeded. */
@@ -88,6 +93,7 @@ export class ClaimTracker {
       lossNotification: undefined,
       releasedOrKilledAtUs: undefined,
       hasEnded: false,
+      stop: undefined,
       isWorking: true,
       unconfirmedExtension: undefined,
       foreignRenewalAtUs: undefined,
@@ -190,6 +196,7 @@ export class ClaimTracker {
     if (end !== 'told') hold.releasedOrKilledAtUs ??= at;
     if (hold.hasEnded) return;
     hold.hasEnded = true;
+    hold.stop = { atUs: at, reason: end };
     this.#openHoldsOf(hold.acquireEvent.client).delete(hold);
     const last = hold.claims.at(-1);
     hold.endReason = last !== undefined && last.untilUs <= at ? 'deadline' : end;
@@ -200,7 +207,10 @@ export class ClaimTracker {
     for (const { name } of this.#openHoldsOf(client)) this.endHold(name, at, 'killed');
   }
 
-  finish(endAt: number): readonly GrantedLock[] {
+  finish(endAt: number, pauses: ReadonlyMap<string, readonly Span[]>): readonly GrantedLock[] {
+    for (const hold of this.#holds.values())
+      if (hold.grantEvent.isHeldUntilReleased)
+        claimUntilStopped(hold, endAt, pauses.get(hold.acquireEvent.client) ?? []);
     for (const open of this.#holdsByClient.values()) for (const hold of open) finishClaim(hold, endAt);
     return [...this.#holds.values()].flatMap(splitByResource);
   }
@@ -242,6 +252,18 @@ function moveDeadline(hold: MutableGrantedLock, at: number, untilUs: number): vo
 /** Adds a momentary claim, unless the lock is still claimed at `at`. */
 function claimAgain({ claims }: MutableGrantedLock, requestedAtUs: number, at: number): void {
   if ((claims.at(-1)?.untilUs ?? 0) <= at) claims.push(createClaim(requestedAtUs, at, at));
+}
+
+/** Lets a lock's first claim last until the client stops relying on the lock, or is paused. */
+function claimUntilStopped(hold: MutableGrantedLock, endAtUs: number, pauses: readonly Span[]): void {
+  const { acquireEvent, grantEvent, claims, stop = { atUs: endAtUs, reason: 'open' } } = hold;
+  const pausedAtUs =
+    pauses.find(({ untilUs }) => untilUs > acquireEvent.at)?.fromUs ?? Number.POSITIVE_INFINITY;
+  const untilUs = Math.min(stop.atUs, pausedAtUs);
+  if (untilUs <= (claims[0]?.untilUs ?? grantEvent.at)) return;
+  const later = claims.filter(({ fromUs }) => fromUs >= untilUs);
+  claims.splice(0, claims.length, createClaim(acquireEvent.at, grantEvent.at, untilUs), ...later);
+  if (untilUs === stop.atUs) hold.endReason = stop.reason;
 }
 
 /** Returns a time before which the key of a call won't have expired. */

@@ -134,7 +134,7 @@ class RunFactsBuilder {
     for (const client of [...this.#pausedAtUsByClient.keys()]) this.#recordResume(client, endAtUs);
     return {
       calls: [...this.#calls.values()],
-      holds: this.#claims.finish(endAtUs),
+      holds: this.#claims.finish(endAtUs, this.#pauses),
       keyLifetimes: this.#keys.finish(),
       watchedResources: this.#watchedResources,
       pauses: this.#pauses,

@@ -1,0 +1,117 @@
+/**
+ * Finds out whether a lock renews itself or aborts its signal, by holding it for a long time. An ordinary run can't tell:
+ * a heartbeat that comes after the key has expired leaves no trace, and the adapter of a plain TTL lock passes `using` a
+ * signal too.
+ */
+import type { BasicLock, ClientAdapter, LabAdapter, Level } from '../adapter/adapter.ts';
+import type { LabEvent } from '../history/event.ts';
+import { type Fault, type LockCall, PLAN_LIMITS, type Plan, planOf } from '../run/plan.ts';
+import { createRequestAtLevel, type PackageOptions, simulate } from '../run/run.ts';
+
+/** The lock, and how to run it. */
+export interface LockSetup {
+  readonly adapter: LabAdapter<BasicLock>;
+  readonly level: Level;
+  readonly packages: PackageOptions;
+}
+
+/** How a lock from one kind of call behaves while it is held. */
+export interface HoldingBehaviour {
+  readonly call: LockCall;
+  /** What tells the client that the lock has ended: a deadline, a signal that the adapter vouches for, or only the TTL. */
+  readonly lease: 'deadline' | 'signal' | 'ttl';
+  readonly hasSignal: boolean;
+  /** Whether the signal aborted, at the latest after the key was deleted. */
+  readonly aborts: boolean;
+  /** Whether the first automatic renewal came before the key was due to expire. */
+  readonly renewal: 'none' | 'timely' | 'late';
+}
+
+interface ProbeScenario extends Pick<Plan, 'instances' | 'topology'> {
+  readonly ttlMs: number;
+}
+
+/** Leaves a client time to connect and acquire in the first half of a TTL. */
+export const MIN_PROBE_TTL_MS = 1_000;
+/** The probe waits this long for a renewal, and then as long for the signal. It covers intervals of up to a minute. */
+const MIN_WAIT_MS = 70_000;
+const WAIT_TTLS = 5;
+
+/** Returns the behaviour for `acquire`, and for `using` if the lock has it. A call that got no lock is left out. */
+export async function probeRenewal(
+  setup: LockSetup,
+  scenario: ProbeScenario,
+): Promise<readonly HoldingBehaviour[]> {
+  const { adapter } = setup;
+  if (!('startOn' in adapter)) return [];
+  let lock: BasicLock | undefined;
+  const startOn: typeof adapter.startOn = (context) => (lock = adapter.startOn(context));
+  const observed: ClientAdapter<BasicLock> = Object.create(adapter, { startOn: { value: startOn } });
+  const behaviours: HoldingBehaviour[] = [];
+  for (const call of ['acquire', 'using'] as const) {
+    if (call === 'using' && lock?.using === undefined) break;
+    const plan = createProbePlan(scenario, call);
+    const request = createRequestAtLevel({ seed: 1, plan, adapter: observed }, setup);
+    const { history } = await simulate(request, { fixedWorkMs: plan.workload.workMs });
+    const behaviour = readBehaviour(history.events);
+    if (behaviour)
+      behaviours.push({ ...behaviour, call, hasSignal: call === 'using' || lock?.signal !== undefined });
+  }
+  return behaviours;
+}
+
+/** Sets the servers' clocks back, so that even a late renewal finds its key, and later deletes the key. */
+function createProbePlan(
+  { instances, topology = 'single', ttlMs: askedMs }: ProbeScenario,
+  call: LockCall,
+): Plan {
+  const ttlMs = Math.max(askedMs, MIN_PROBE_TTL_MS);
+  const waitMs = Math.min(Math.max(WAIT_TTLS * ttlMs, MIN_WAIT_MS), PLAN_LIMITS.ms / 2);
+  const faults = Array.from({ length: instances }, (_, index): Fault[] => [
+    { kind: 'clock-step', node: `i${index + 1}`, atMs: Math.floor(ttlMs / 2), byMs: -waitMs },
+    { kind: 'flush', node: `i${index + 1}`, atMs: waitMs },
+  ]).flat();
+  const workload = { rounds: 1, ttlMs, workMs: 2 * waitMs, uses: call === 'using' ? 1 : 0 };
+  return planOf({ instances, topology, clients: 1, workload, faults });
+}
+
+function readBehaviour(
+  all: readonly LabEvent[],
+): Pick<HoldingBehaviour, 'lease' | 'aborts' | 'renewal'> | undefined {
+  const grant = all.find((event) => event.kind === 'granted');
+  if (grant === undefined) return undefined;
+  const leftAtUs = all.find(({ kind }) => kind === 'leave')?.at ?? Number.POSITIVE_INFINITY;
+  const writes = all.flatMap((event) =>
+    event.kind === 'key-granted' || event.kind === 'key-extended' ? event : [],
+  );
+  const dueAtUs = writes.findLast(({ at }) => at <= grant.at)?.untilUs ?? Number.POSITIVE_INFINITY;
+  const renewedAtUs = writes.find(
+    ({ kind, at }) => kind === 'key-extended' && at > grant.at && at < leftAtUs,
+  )?.at;
+  return {
+    lease: grant.isTtlOnly ? 'ttl' : grant.untilUs === undefined ? 'signal' : 'deadline',
+    aborts: all.some(({ kind }) => kind === 'told'),
+    renewal: renewedAtUs === undefined ? 'none' : renewedAtUs < dueAtUs ? 'timely' : 'late',
+  };
+}
+
+/** Whether a lock without a deadline is more than a TTL, and so claims to be held for as long as the work takes. */
+export function isHeldUntilReleased({ lease, renewal, aborts }: HoldingBehaviour): boolean {
+  return lease === 'ttl' && (renewal !== 'none' || aborts);
+}
+
+/**
+ * Adapts a plan to a lock. A client only abandons a lock as if it had crashed, and a crash would stop the heartbeat. So
+ * a lock that renews itself isn't abandoned, unless its adapter says that it is held until its signal aborts.
+ */
+export function fitPlanToBehaviours(plan: Plan, behaviours: readonly HoldingBehaviour[]): Plan {
+  const heldUntilReleased = behaviours.filter(isHeldUntilReleased).map(({ call }) => call);
+  const outlivesHolder = behaviours.some(
+    ({ call, lease, renewal }) => call === 'acquire' && lease !== 'signal' && renewal !== 'none',
+  );
+  return {
+    ...plan,
+    ...(heldUntilReleased.length > 0 && { heldUntilReleased }),
+    ...(outlivesHolder && { workload: { ...plan.workload, abandons: 0 } }),
+  };
+}
