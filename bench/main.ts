@@ -21,6 +21,8 @@ const BENCHMARKS = [
   'lock/contention',
   'lock/permits',
   'lock/saturation',
+  'lock/burst',
+  'lock/minority',
   'lock/restart',
 ];
 const selectedNames = process.argv.slice(2);

@@ -46,6 +46,7 @@ const TABLES: Readonly<Record<string, Table>> = {
     ],
     build: columns(['With a round trip', 0, 1], ['On loopback', 1, 1], ['64 names at once', 2, 1]),
   },
+  minority: { command: ['lock/minority.ts'] },
   restart: { command: ['lock/restart.ts'] },
   suite: { command: ['test-suite.ts'] },
   scripts: {

@@ -22,7 +22,7 @@ function drain(): void {
 async function listenFor(port: number): Promise<number> {
   const proxy = createServer({ noDelay: true }, (client) => {
     const server = connect({ port, host: '127.0.0.1', noDelay: true });
-    server.on('error', () => {}).pipe(client);
+    server.on('error', () => client.destroy()).pipe(client);
     client.on('error', () => {}).on('close', () => server.destroy());
     client.on('data', (bytes) => {
       if (delayedSends.push({ dueAtMs: performance.now() + delayMs, send: () => server.write(bytes) }) === 1)
