@@ -1,17 +1,11 @@
-# These jobs have never run, so a release doesn't wait for them. Once they pass, move them to ci.yml.
+# These jobs have never run, so they are started by hand. Once they pass, move them to ci.yml.
 name: macOS and Windows
 
 on:
-  push:
-    branches: [main]
-  pull_request:
+  workflow_dispatch:
 
 permissions:
   contents: read
-
-concurrency:
-  group: ${{ github.workflow }}-${{ github.ref }}
-  cancel-in-progress: ${{ github.event_name == 'pull_request' }}
 
 jobs:
   # These systems have no redis-server 7.0.15, so the tests that compare with it run only in ci.yml.
