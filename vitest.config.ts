@@ -1,3 +1,4 @@
+import { availableParallelism, totalmem } from 'node:os';
 import { configDefaults, defineConfig } from 'vitest/config';
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
 import { IS_SOAK } from './test/support/effort.ts';
@@ -19,6 +20,19 @@ const BUILD_FIRST = 'test/support/cli/build-first.mjs';
  */
 const RACE = ['test/test-tools/race'];
 
+/** Each worker loads the whole package, so more than these few save little time. */
+const MAX_WORKERS = 8;
+const BYTES_PER_WORKER = 2 * 2 ** 30;
+
+/** Returns one worker for each core, as far as the memory allows. */
+function countWorkers(): number {
+  const memoryBytes = Math.min(totalmem(), process.constrainedMemory() || Number.POSITIVE_INFINITY);
+  return Math.max(
+    1,
+    Math.min(availableParallelism(), Math.round(memoryBytes / BYTES_PER_WORKER), MAX_WORKERS),
+  );
+}
+
 /** Runs the lab's tests last in their workers. The lab turns on Node's promise hooks for good, which slows down others. */
 class LabLastSequencer extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
@@ -34,7 +48,7 @@ const COMPARING = ['test/embedded/differential', 'test/embedded/commands'];
 export default defineConfig(({ mode }) => {
   const isComparing = /^(redis|valkey)-/.test(mode);
   // Slow tests often wait for other processes.
-  const maxWorkers = mode === 'slow' ? 3 : 2;
+  const maxWorkers = countWorkers() + (mode === 'slow' ? 1 : 0);
   const project = (name: string, directories: readonly string[], without: readonly string[] = []) => ({
     test: {
       name,
