@@ -9,7 +9,9 @@ import { join } from 'node:path';
 import type { Grid } from './part/table.ts';
 
 const PAGE = 'docs/performance.md';
-const LOCK_LIBRARIES = '^(tidelock($|,|/)|redlock 5|redis-semaphore)';
+const LOCK_LIBRARIES = '^(tidelock($|, `using|, permits|/)|redlock 5[^,]*$|redis-semaphore)';
+const WARM_WORKLOADS = 'distant|warm|busy';
+const WARM_COLUMNS = columns(['With a round trip', 0, 1], ['On loopback', 1, 1], ['64 names at once', 2, 1]);
 
 interface Table {
   /** A file in bench/, and its arguments. */
@@ -19,32 +21,21 @@ interface Table {
 }
 
 const TABLES: Readonly<Record<string, Table>> = {
-  locks: {
-    command: ['lock/single.ts', '5', LOCK_LIBRARIES],
-    build: columns(
-      ['Warm, with a round trip', 0, 1],
-      ['Warm, on loopback', 1, 1],
-      ['99th percentile there, ms', 1, 2],
-      ['Warm, 64 names at once', 4, 1],
-      ['New process', 2, 1],
-      ['New process, 64 names at once', 3, 1],
-    ),
-  },
+  locks: { command: ['lock/single.ts', '3', LOCK_LIBRARIES, '1', WARM_WORKLOADS], build: WARM_COLUMNS },
   contention: {
     command: ['lock/contention.ts', '--one-server', LOCK_LIBRARIES],
     build: columns(['Locks per second', 0, 1], ['Unfairness', 0, 3], ['Commands per lock', 0, 4]),
   },
-  permits: { command: ['lock/permits.ts'] },
   saturation: { command: ['lock/saturation.ts'] },
   quorum: {
     command: [
       'lock/single.ts',
-      '3',
-      '^(tidelock$|redlock 5[^,]*$|redis-semaphore)',
+      '2',
+      '^(tidelock, `using|redlock 5[^,]*$|redis-semaphore)',
       '5',
-      'distant|warm|busy',
+      WARM_WORKLOADS,
     ],
-    build: columns(['With a round trip', 0, 1], ['On loopback', 1, 1], ['64 names at once', 2, 1]),
+    build: WARM_COLUMNS,
   },
   minority: { command: ['lock/minority.ts'] },
   restart: { command: ['lock/restart.ts'] },
@@ -59,14 +50,12 @@ const TABLES: Readonly<Record<string, Table>> = {
         ['First run, redis-server', 0, 2],
       )(grids).map((row, index) => row.map((cell, column) => (index * column === 0 ? cell : asTime(cell)))),
   },
-  vm: { command: ['vm.ts'] },
   mock: { command: ['in-process.ts'], build: comparison(/bucket|GET|SET/) },
   server: {
     command: ['server.ts', '--only', '[16] SET$|LRANGE|ZPOPMIN|small|bucket'],
     build: comparison(/(?<!CPU)$/),
   },
   memory: { command: ['memory.ts'], build: comparison(/./) },
-  start: { command: ['start.ts'], build: comparison(/ioredis-mock/) },
 };
 
 /** Joins columns of grids that have the same rows. */

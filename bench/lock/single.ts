@@ -1,12 +1,13 @@
 /**
  * Uncontended locks: one at a time in a warm process, with a round trip of about 0.5 ms and over loopback; one at a
  * time and 64 at once in a process that has just started; and 64 at once in a warm one. Every lock has a new name, as it
- * does in a service that locks each order. Every measurement gets a new process, the libraries take turns, and each figure
- * is the median of the rounds.
+ * does in a service that locks each order. In each round, every library gets a new process. The warm ones then take turns in
+ * slices of about 50 ms, so that changes in the machine's speed affect all alike. Each figure is the median of all slices.
  * Options: the number of rounds, a pattern for the names of the libraries to run, the number of redis-servers, and a
  * pattern for the workloads.
  */
-import { execFileSync } from 'node:child_process';
+import { type ChildProcess, fork } from 'node:child_process';
+import { once } from 'node:events';
 import { fileURLToPath } from 'node:url';
 import { Redis } from 'ioredis';
 import { median, printGrid } from '../part/table.ts';
@@ -15,11 +16,11 @@ import { connectLibrary, startDelayProxies, startServers } from './setup.ts';
 
 const CONTENDERS = ALL_CONTENDERS.toSpliced(1, 0, USING_CONTENDER);
 const WORKLOADS = {
-  distant: { title: 'a warm process, through a delay', names: 1, warmUps: 2_500, locks: 1_000 },
-  warm: { title: 'a warm process, one lock at a time', names: 1, warmUps: 10_000, locks: 5_000 },
-  alone: { title: 'a new process, one lock at a time', names: 1, warmUps: 0, locks: 4_000 },
-  together: { title: 'a new process, 64 names at once', names: 64, warmUps: 0, locks: 4_000 },
-  busy: { title: 'a warm process, 64 names at once', names: 64, warmUps: 32_000, locks: 32_000 },
+  distant: { title: 'a warm process, through a delay', names: 1, warmUps: 2_000, locks: 50, slices: 15 },
+  warm: { title: 'a warm process, one lock at a time', names: 1, warmUps: 8_000, locks: 300, slices: 25 },
+  alone: { title: 'a new process, one lock at a time', names: 1, warmUps: 0, locks: 4_000, slices: 1 },
+  together: { title: 'a new process, 64 names at once', names: 64, warmUps: 0, locks: 4_000, slices: 1 },
+  busy: { title: 'a warm process, 64 names at once', names: 64, warmUps: 16_000, locks: 1_920, slices: 10 },
 } as const;
 type Workload = keyof typeof WORKLOADS;
 /** The proxy's own hops and the imprecision of its sleep add the rest of the 0.5 ms. */
@@ -33,7 +34,12 @@ interface Measurement {
   readonly serverMicros: number;
 }
 
-async function measure(name: string, work: Workload, ports: readonly number[]): Promise<Measurement> {
+/** Warms a library up, and returns a function that measures one slice. */
+async function prepare(
+  name: string,
+  work: Workload,
+  ports: readonly number[],
+): Promise<() => Promise<Measurement>> {
   const contender = CONTENDERS.find((each) => each.name === name)!;
   const player = await connectLibrary(
     contender,
@@ -64,19 +70,21 @@ async function measure(name: string, work: Workload, ports: readonly number[]): 
   };
   const run = (count: number) => Promise.all(Array.from({ length: names }, () => cycles(count / names)));
   await run(warmUps);
-  tookMs.length = 0;
-  const [serverBefore, startMs, used] = [await serverMicros(), performance.now(), process.cpuUsage()];
-  await run(locks);
-  const [elapsedMs, { user, system }, count] = [
-    performance.now() - startMs,
-    process.cpuUsage(used),
-    tookMs.length,
-  ];
-  return {
-    rate: (count * 1_000) / elapsedMs,
-    p99Ms: tookMs.sort((a, b) => a - b)[Math.floor(count * 0.99)] ?? 0,
-    clientMicros: (user + system) / count,
-    serverMicros: ((await serverMicros()) - serverBefore) / count,
+  return async () => {
+    tookMs.length = 0;
+    const [serverBefore, startMs, used] = [await serverMicros(), performance.now(), process.cpuUsage()];
+    await run(locks);
+    const [elapsedMs, { user, system }, count] = [
+      performance.now() - startMs,
+      process.cpuUsage(used),
+      tookMs.length,
+    ];
+    return {
+      rate: (count * 1_000) / elapsedMs,
+      p99Ms: tookMs.sort((a, b) => a - b)[Math.floor(count * 0.99)] ?? 0,
+      clientMicros: (user + system) / count,
+      serverMicros: ((await serverMicros()) - serverBefore) / count,
+    };
   };
 }
 
@@ -95,6 +103,25 @@ async function startTimedProxy(ports: readonly number[]): Promise<number[]> {
   return delayed;
 }
 
+async function runRound(
+  found: Map<string, Measurement[]>,
+  work: Workload,
+  ports: readonly string[],
+): Promise<void> {
+  const children = new Map<string, ChildProcess>();
+  for (const name of found.keys()) {
+    const child = fork(fileURLToPath(import.meta.url), ['--measure', name, work, ...ports]);
+    children.set(name, child);
+    await once(child, 'message');
+  }
+  for (let slice = 0; slice < WORKLOADS[work].slices; slice++)
+    for (const [name, child] of children) {
+      child.send('measure');
+      found.get(name)?.push((await once(child, 'message'))[0]);
+    }
+  for (const child of children.values()) child.kill();
+}
+
 async function compare(
   rounds: number,
   [libraries = '', count = '1', workloads = '']: readonly string[],
@@ -105,11 +132,7 @@ async function compare(
   for (const work of Object.keys(WORKLOADS).filter((name) => name.match(workloads)) as Workload[]) {
     const ports = (work === 'distant' ? await startTimedProxy(direct) : direct).map(String);
     const found = new Map<string, Measurement[]>(names.map((name) => [name, []]));
-    for (let round = 0; round < rounds; round++)
-      for (const [name, all] of found) {
-        const args = [...process.execArgv, fileURLToPath(import.meta.url), '--measure', name, work, ...ports];
-        all.push(JSON.parse(execFileSync(process.execPath, args, { encoding: 'utf8' })));
-      }
+    for (let round = 0; round < rounds; round++) await runRound(found, work, ports);
     const rows = [...found].map(([name, all]) => {
       const cell = (field: keyof Measurement, maximumFractionDigits = 0) =>
         median(all.map((each) => each[field])).toLocaleString('en', { maximumFractionDigits });
@@ -122,7 +145,11 @@ async function compare(
 }
 
 const [first = '5', ...rest] = process.argv.slice(2);
-if (first === '--measure')
-  console.log(JSON.stringify(await measure(rest[0] ?? '', rest[1] as Workload, rest.slice(2).map(Number))));
-else await compare(Number(first), rest);
-process.exit(0);
+if (first === '--measure') {
+  const measure = await prepare(rest[0] ?? '', rest[1] as Workload, rest.slice(2).map(Number));
+  process.on('message', async () => process.send?.(await measure())).on('disconnect', () => process.exit());
+  process.send?.('ready');
+} else {
+  await compare(Number(first), rest);
+  process.exit(0);
+}
