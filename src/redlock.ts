@@ -42,7 +42,6 @@ export type {
   RestartSign,
   RetryDelay,
 } from './locks/redlock/option.ts';
-export type { LockHolder } from './locks/redlock/quorum/holder-query.ts';
 export type { Outcome } from './locks/redlock/quorum-locks.ts';
 export {
   type ExtensionEvent,
@@ -65,6 +64,7 @@ export {
   type TelemetryValue,
 } from './locks/redlock/telemetry/open-telemetry.ts';
 export type { LockCallback } from './locks/redlock/using.ts';
+export type { LockHolder } from './locks/redlock/voting/holder-query.ts';
 export {
   type AdoptOptions,
   type CloseOptions,

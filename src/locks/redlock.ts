@@ -25,10 +25,10 @@ import {
   warnOfInapplicableOptions,
 } from './redlock/option-check.ts';
 import { PerCallLocks } from './redlock/per-call-locks.ts';
-import type { LockHolder } from './redlock/quorum/holder-query.ts';
 import { type Outcome, QuorumLocks } from './redlock/quorum-locks.ts';
 import type { LockCounters } from './redlock/telemetry/event-reporter.ts';
 import type { LockCallback } from './redlock/using.ts';
+import type { LockHolder } from './redlock/voting/holder-query.ts';
 
 /** Options for `tryAcquire` and `tryUsing`, which don't wait for the lock. */
 export type TryOptions = Omit<LockOptions, 'waitMs' | 'retry'>;

@@ -1,5 +1,5 @@
 /** Formats lock names and holders for the terminal. They come from other clients, so they may contain anything. */
-import type { LockHolder } from '../../locks/redlock/quorum/holder-query.ts';
+import type { LockHolder } from '../../locks/redlock/voting/holder-query.ts';
 
 export function describeHolder({ label, readers }: LockHolder): string {
   const name = escapeControlCharacters(label) || '-';

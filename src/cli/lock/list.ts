@@ -1,8 +1,8 @@
 /** `tidelock locks`: lists the locks that a quorum of servers agrees on, the schedules of `runOnce`, and pauses. */
 import { parseLockKey, restartRecordKey } from '../../locks/redlock/core/key.ts';
 import type { Quorum } from '../../locks/redlock/core/quorum.ts';
-import { type LockHolder, listPossibleHolders } from '../../locks/redlock/quorum/holder-query.ts';
 import { QuorumLocks } from '../../locks/redlock/quorum-locks.ts';
+import { type LockHolder, listPossibleHolders } from '../../locks/redlock/voting/holder-query.ts';
 import { hideSecrets } from '../terminal/output.ts';
 import { describeHolder, escapeControlCharacters, formatTable } from './format.ts';
 import type { Pause } from './pause-record.ts';

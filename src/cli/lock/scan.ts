@@ -5,7 +5,7 @@
 import { describeSystemError } from '../../base/system-error.ts';
 import { keysOf, parseLockKey, permitKeysOf, restartRecordKey } from '../../locks/redlock/core/key.ts';
 import { extractLabel } from '../../locks/redlock/failure/holder.ts';
-import type { HolderReport } from '../../locks/redlock/quorum/holder-query.ts';
+import type { HolderReport } from '../../locks/redlock/voting/holder-query.ts';
 import { PAUSE_FIELDS, type Pause, parsePause } from './pause-record.ts';
 import { type LockServer, ServerError } from './server.ts';
 

@@ -5,9 +5,9 @@
 import type { World } from '../../base/world.ts';
 import type { Verdict } from '../redlock/error.ts';
 import { pauseLeftMs, RECOVERY_MS } from '../redlock/failure/advice.ts';
-import { areClientsClosed, type QuorumContext } from '../redlock/quorum/quorum-context.ts';
 import type { QuorumLocks } from '../redlock/quorum-locks.ts';
 import { sleep } from '../redlock/scheduling/sleep.ts';
+import { areClientsClosed, type QuorumContext } from '../redlock/voting/quorum-context.ts';
 import type { Outage } from '../redlock/wait/outage.ts';
 
 /** Covers a failover with default options twice. A longer grace period comes from `maxTtlMs` or from tidelock 0.1. */

@@ -2,6 +2,8 @@
  * Acquires, extends and releases locks with the retries, events and errors of the `redlock` package. Whether a lock is
  * held is decided by tidelock's locks alone.
  */
+
+import { LinkedList } from '../../base/structs/linked-list.ts';
 import type { World } from '../../base/world.ts';
 import { driftAllowanceMs } from '../redlock/core/ballot.ts';
 import { Deadline } from '../redlock/core/deadline.ts';
@@ -10,12 +12,11 @@ import { LockLost, LockUnavailable, type Verdict } from '../redlock/error.ts';
 import { pauseLeftMs } from '../redlock/failure/advice.ts';
 import type { HeldLock } from '../redlock/hold/held-lock.ts';
 import type { Release } from '../redlock/hold/release.ts';
-import { LinkedList } from '../redlock/instance/linked-list.ts';
-import { TIMER_RESOLUTION_MS } from '../redlock/instance/shared-timer.ts';
 import type { RetryPolicy } from '../redlock/kind/retrying.ts';
 import { MIN_TTL_MS, replyTimeoutMs } from '../redlock/option.ts';
-import { areClientsClosed, flushRequests } from '../redlock/quorum/quorum-context.ts';
+import { TIMER_RESOLUTION_MS } from '../redlock/scheduling/shared-timer.ts';
 import { sleep } from '../redlock/scheduling/sleep.ts';
+import { areClientsClosed, flushRequests } from '../redlock/voting/quorum-context.ts';
 import {
   createAlreadyExpiredError,
   createNoQuorumError,

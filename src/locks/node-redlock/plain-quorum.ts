@@ -21,7 +21,6 @@ import { loadScripts, type Scripts } from '../redlock/core/script.ts';
 import { worldOfClients } from '../redlock/engine-synced-clock.ts';
 import type { Verdict } from '../redlock/error.ts';
 import { type Release, releaseClaim } from '../redlock/hold/release.ts';
-import { captureContext } from '../redlock/instance/async-context.ts';
 import { warnOfDatabase } from '../redlock/instance/warning.ts';
 import type { RetryPolicy } from '../redlock/kind/retrying.ts';
 import type { Lock } from '../redlock/lock.ts';
@@ -31,16 +30,17 @@ import {
   type ResolvedLockOptions,
   resolveLockOptions,
 } from '../redlock/option.ts';
-import { askAll } from '../redlock/quorum/ask-all.ts';
+import { QuorumLocks } from '../redlock/quorum-locks.ts';
+import { captureContext } from '../redlock/scheduling/async-context.ts';
+import { sleep } from '../redlock/scheduling/sleep.ts';
+import { askAll } from '../redlock/voting/ask-all.ts';
 import {
   areClientsClosed,
   areClientsReconnecting,
   closedVerdicts,
   type Safeguards,
-} from '../redlock/quorum/quorum-context.ts';
-import { RoundRunner, verdictOf } from '../redlock/quorum/round-runner.ts';
-import { QuorumLocks } from '../redlock/quorum-locks.ts';
-import { sleep } from '../redlock/scheduling/sleep.ts';
+} from '../redlock/voting/quorum-context.ts';
+import { RoundRunner, verdictOf } from '../redlock/voting/round-runner.ts';
 import type { Client } from './error.ts';
 import { parseLockValue } from './lock.ts';
 import type { FullSettings } from './settings.ts';

@@ -9,8 +9,8 @@
 import { lockKeyOnlyExtendRequest } from '../redlock/core/request.ts';
 import { LockUnavailable } from '../redlock/error.ts';
 import type { HeldLock } from '../redlock/hold/held-lock.ts';
-import type { QuorumContext } from '../redlock/quorum/quorum-context.ts';
-import { RoundRunner } from '../redlock/quorum/round-runner.ts';
+import type { QuorumContext } from '../redlock/voting/quorum-context.ts';
+import { RoundRunner } from '../redlock/voting/round-runner.ts';
 import { ExecutionError } from './error.ts';
 
 /** Up to this many names are verified one by one, so that a short-lived process sends few commands. */

@@ -8,8 +8,8 @@
 
 import type { LockKind } from './kind/lock-kind.ts';
 import { instanceTimeoutOf, replyTimeoutMs } from './option.ts';
-import type { RoundRunner } from './quorum/round-runner.ts';
 import { sleep } from './scheduling/sleep.ts';
+import type { RoundRunner } from './voting/round-runner.ts';
 import type { Caller } from './wait/caller.ts';
 
 /**

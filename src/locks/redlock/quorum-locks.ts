@@ -2,6 +2,8 @@
  * Manages a lock from the `acquire` call to its release. Whether a caller holds a lock is decided in core/, which
  * docs/locks/lock-internals.md lists in reading order.
  */
+
+import { LinkedList } from '../../base/structs/linked-list.ts';
 import type { Instance } from '../../client/instance.ts';
 import { acquire } from './acquisition.ts';
 import { type KeyLayout, permitKeysOf, type ResourceKeys } from './core/key.ts';
@@ -15,22 +17,21 @@ import { LockWatcher } from './hold/lock-watcher.ts';
 import { ReentrantLocks } from './hold/reentrant.ts';
 import { lockScopes } from './hold/scope.ts';
 import { parseTicket } from './hold/ticket.ts';
-import { LinkedList } from './instance/linked-list.ts';
 import { Lock } from './lock.ts';
 import { createLockKind, isPlainMutex, type LockRequest, parseRequest } from './lock-request.ts';
 import { instanceTimeoutOf, type LockOptions, type RedlockOptions, replyTimeoutMs } from './option.ts';
+import { Latch } from './scheduling/latch.ts';
+import { sleep, wakerOf } from './scheduling/sleep.ts';
+import type { LockCounters } from './telemetry/event-reporter.ts';
+import { type LockCallback, runWhileHeld, startRenewal, withLockScope } from './using.ts';
 import {
   areClientsClosed,
   buildContext,
   type QuorumContext,
   type Safeguards,
-} from './quorum/quorum-context.ts';
-import { Recovery } from './quorum/recovery.ts';
-import { RoundRunner } from './quorum/round-runner.ts';
-import { Latch } from './scheduling/latch.ts';
-import { sleep, wakerOf } from './scheduling/sleep.ts';
-import type { LockCounters } from './telemetry/event-reporter.ts';
-import { type LockCallback, runWhileHeld, startRenewal, withLockScope } from './using.ts';
+} from './voting/quorum-context.ts';
+import { Recovery } from './voting/recovery.ts';
+import { RoundRunner } from './voting/round-runner.ts';
 import { Caller, type SharedServices } from './wait/caller.ts';
 import { LocalQueue, NO_TURN, type Turn } from './wait/local-queue.ts';
 import { Outage } from './wait/outage.ts';

@@ -2,6 +2,8 @@
  * HeldLock is the state of a held lock. It watches its Deadline, notifies the holder when that passes, and
  * performs extensions. Users get a `Lock`, which is a handle on a HeldLock. A re-entered lock has several handles.
  */
+
+import type { Link } from '../../../base/structs/linked-list.ts';
 import type { Timer, World } from '../../../base/world.ts';
 import { driftAllowanceMs } from '../core/ballot.ts';
 import type { Deadline } from '../core/deadline.ts';
@@ -12,12 +14,11 @@ import { instancesWithoutLock } from '../core/round.ts';
 import { type ClockReading, elapsedMs, readClocks } from '../core/validity.ts';
 import { type LockLost, LockUnavailable, type LossReason, type Verdict } from '../error.ts';
 import { type BlockingHolder, parseHolder } from '../failure/holder.ts';
-import type { AsyncContext } from '../instance/async-context.ts';
-import type { Link } from '../instance/linked-list.ts';
-import type { TimedOperation } from '../instance/shared-timer.ts';
 import { checkMinValidity, checkSignal, checkTtl, MIN_TTL_MS, replyTimeoutMs } from '../option.ts';
-import type { QuorumContext } from '../quorum/quorum-context.ts';
-import { type RoundParams, RoundRunner } from '../quorum/round-runner.ts';
+import type { AsyncContext } from '../scheduling/async-context.ts';
+import type { TimedOperation } from '../scheduling/shared-timer.ts';
+import type { QuorumContext } from '../voting/quorum-context.ts';
+import { type RoundParams, RoundRunner } from '../voting/round-runner.ts';
 import type { Turn, TurnHolder } from '../wait/local-queue.ts';
 import type { ExtendOptions } from './extend-options.ts';
 import { reportExtension, reportLoss, reportRelease } from './lock-event.ts';

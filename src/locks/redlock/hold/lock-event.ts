@@ -1,9 +1,9 @@
 /** Reports a held lock's extensions, loss and release to the counters, diagnostics channels and telemetry. */
 
 import { type ClockReading, elapsedMs, readClocks } from '../core/validity.ts';
-import type { QuorumContext } from '../quorum/quorum-context.ts';
-import type { RoundRunner } from '../quorum/round-runner.ts';
 import type { ExtensionEvent } from '../telemetry/event.ts';
+import type { QuorumContext } from '../voting/quorum-context.ts';
+import type { RoundRunner } from '../voting/round-runner.ts';
 import type { LossRecord } from './lock-loss.ts';
 import type { Release } from './release.ts';
 

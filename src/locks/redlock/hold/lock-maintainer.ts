@@ -6,13 +6,14 @@
  * which is how a lock whose TTL exceeds the grace period survives data loss. The replies also tell a holder if its lock was
  * removed. Without replies, it relies on the TTL.
  */
+
+import type { Link } from '../../../base/structs/linked-list.ts';
 import type { Timer } from '../../../base/world.ts';
 import type { Holder } from '../core/holder.ts';
 import { graceEndIn, isUnavailableVote, parseExtensionVote, parseVote } from '../core/vote.ts';
 import type { Verdict } from '../error.ts';
-import type { AsyncContext } from '../instance/async-context.ts';
-import type { Link } from '../instance/linked-list.ts';
-import type { QuorumContext } from '../quorum/quorum-context.ts';
+import type { AsyncContext } from '../scheduling/async-context.ts';
+import type { QuorumContext } from '../voting/quorum-context.ts';
 import type { LockWatcher, RecordWatch, WatchedLock } from './lock-watcher.ts';
 
 const MAX_CONFIRMATION_INTERVAL_MS = 2_000;

@@ -4,9 +4,10 @@
  * A lock polls if somebody is waiting to hear of its loss, or if only a few others do. The rest are *resting*. Each
  * record keeps at least one lock that polls, and when that finds a grace period, the resting ones are reclaimed too.
  */
+
+import { LinkedList } from '../../../base/structs/linked-list.ts';
 import type { Claim } from '../core/request.ts';
-import { LinkedList } from '../instance/linked-list.ts';
-import type { QuorumContext } from '../quorum/quorum-context.ts';
+import type { QuorumContext } from '../voting/quorum-context.ts';
 
 export interface WatchedLock {
   /** Confirms the lock on all servers. Returns false if it is no longer held, and sends nothing. */

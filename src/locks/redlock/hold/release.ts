@@ -10,10 +10,10 @@ import {
   type ReleaseVerdict,
 } from '../failure/release-vote.ts';
 import type { ServerHealth } from '../instance/server-health.ts';
-import type { TimedOperation } from '../instance/shared-timer.ts';
 import { instanceTimeoutOf, replyTimeoutMs } from '../option.ts';
-import type { PendingReleases } from '../quorum/pending-releases.ts';
-import type { QuorumContext } from '../quorum/quorum-context.ts';
+import type { TimedOperation } from '../scheduling/shared-timer.ts';
+import type { PendingReleases } from '../voting/pending-releases.ts';
+import type { QuorumContext } from '../voting/quorum-context.ts';
 
 /** The result of {@link Lock.release}. Releasing an expired lock isn't an error: `wasHeld` is then false. */
 export interface Release {

@@ -7,7 +7,7 @@
  */
 import type { World } from '../../../base/world.ts';
 import type { Instance } from '../../../client/instance.ts';
-import type { SharedTimer, TimedOperation } from './shared-timer.ts';
+import type { SharedTimer, TimedOperation } from '../scheduling/shared-timer.ts';
 
 /** How often a round also asks a server that it would otherwise avoid, to find out whether it has recovered. */
 const RETRY_INTERVAL_MS = 250;

@@ -5,11 +5,11 @@ import { lockScopes } from '../hold/scope.ts';
 import type { Lock } from '../lock.ts';
 import { parseRequest } from '../lock-request.ts';
 import type { LockOptions } from '../option.ts';
-import type { LockHolder } from '../quorum/holder-query.ts';
-import { areClientsClosed } from '../quorum/quorum-context.ts';
 import type { QuorumLocks } from '../quorum-locks.ts';
 import { sleep, wakerOf, withoutKeepAlive } from '../scheduling/sleep.ts';
 import { type LockCallback, withLockScope } from '../using.ts';
+import type { LockHolder } from '../voting/holder-query.ts';
+import { areClientsClosed } from '../voting/quorum-context.ts';
 import { inspect } from './inspect.ts';
 
 /** Options for {@link Redlock.elect}. */

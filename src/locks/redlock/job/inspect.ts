@@ -6,10 +6,10 @@ import { releaseRequest, scanRequest } from '../core/request.ts';
 import { MAX_TOKEN } from '../core/vote.ts';
 import { countReleased } from '../failure/release-vote.ts';
 import { MAX_DURATION_MS, MAX_PERMITS, normalizeResources } from '../option.ts';
-import { askQuorum } from '../quorum/ask-all.ts';
-import { findPossibleHolders, type LockHolder } from '../quorum/holder-query.ts';
-import type { QuorumContext } from '../quorum/quorum-context.ts';
 import type { QuorumLocks } from '../quorum-locks.ts';
+import { askQuorum } from '../voting/ask-all.ts';
+import { findPossibleHolders, type LockHolder } from '../voting/holder-query.ts';
+import type { QuorumContext } from '../voting/quorum-context.ts';
 
 /** Options for {@link Redlock.inspect}. */
 export interface InspectOptions {

@@ -11,11 +11,11 @@ import { LockUnavailable } from '../error.ts';
 import { pauseLeftMs } from '../failure/advice.ts';
 import type { Lock } from '../lock.ts';
 import { type LockOptions, MAX_DURATION_MS, MIN_TTL_MS, resolveLockOptions } from '../option.ts';
-import { askQuorum } from '../quorum/ask-all.ts';
-import { areClientsClosed, type QuorumContext } from '../quorum/quorum-context.ts';
 import type { Outcome, QuorumLocks } from '../quorum-locks.ts';
 import { sleep } from '../scheduling/sleep.ts';
 import type { LockCallback } from '../using.ts';
+import { askQuorum } from '../voting/ask-all.ts';
+import { areClientsClosed, type QuorumContext } from '../voting/quorum-context.ts';
 import { retryDelayMs } from '../wait/retry.ts';
 
 /** Options for {@link Redlock.runOnce}. */

@@ -6,9 +6,9 @@
 import type { NewValue } from '../core/lock-value.ts';
 import { acquireRequest, type NewClaim, writerWaitingRequest } from '../core/request.ts';
 import type { Verdict } from '../error.ts';
-import { areClientsClosed, areClientsReconnecting, type QuorumContext } from '../quorum/quorum-context.ts';
-import { type RoundParams, RoundRunner, type RoundTerms } from '../quorum/round-runner.ts';
 import { sleep, type Waker, wakerOf } from '../scheduling/sleep.ts';
+import { areClientsClosed, areClientsReconnecting, type QuorumContext } from '../voting/quorum-context.ts';
+import { type RoundParams, RoundRunner, type RoundTerms } from '../voting/round-runner.ts';
 import type { Caller } from '../wait/caller.ts';
 import { NO_TURN, type Turn } from '../wait/local-queue.ts';
 import type { LockQueue } from '../wait/queue-entry.ts';

@@ -1,7 +1,7 @@
 /** The part of acquiring a lock that differs between its kinds. acquisition.ts calls these methods, in this order. */
 import type { NewValue } from '../core/lock-value.ts';
 import type { Verdict } from '../error.ts';
-import type { RoundRunner, RoundTerms } from '../quorum/round-runner.ts';
+import type { RoundRunner, RoundTerms } from '../voting/round-runner.ts';
 import type { Turn, TurnHolder } from '../wait/local-queue.ts';
 
 /** Each caller has its own. The methods that wait throw if the call is cancelled. */

@@ -18,7 +18,7 @@ import {
 import { parseVote } from '../core/vote.ts';
 import type { Verdict } from '../error.ts';
 import type { AnswerListener } from '../instance/request-batcher.ts';
-import { flushRequests } from '../quorum/quorum-context.ts';
+import { flushRequests } from '../voting/quorum-context.ts';
 import type { Caller } from '../wait/caller.ts';
 import { CallerGroup, type GroupMember } from '../wait/caller-group.ts';
 import type { LocalQueue } from '../wait/local-queue.ts';

@@ -2,7 +2,7 @@
  * Cancels calls when the caller's signal aborts or the Redlock is closed. Each signal gets only one listener, however
  * many calls use it, because Node warns of a leak above ten listeners.
  */
-import { LinkedList } from '../instance/linked-list.ts';
+import { LinkedList } from '../../../base/structs/linked-list.ts';
 
 /** The cancellation state of one call: whether it has been cancelled, and why. */
 export interface Cancellation {

@@ -2,8 +2,9 @@
  * Limits how much work of one kind is in flight, and lets a burst of calls start in order as that work finishes. Their
  * leases and timeouts only start then, so a healthy server doesn't look slow because of this process's own backlog.
  */
+
+import { LinkedList } from '../../../base/structs/linked-list.ts';
 import type { Timer, World } from '../../../base/world.ts';
-import { LinkedList } from '../instance/linked-list.ts';
 import type { Cancellation } from './cancellation.ts';
 import { sleep, type Waker } from './sleep.ts';
 

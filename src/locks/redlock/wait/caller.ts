@@ -5,16 +5,16 @@ import { isContended, LockUnavailable, type UnavailableReason, type Verdict } fr
 import { buildAdvice, graceLeftMs } from '../failure/advice.ts';
 import type { BlockingHolder } from '../failure/holder.ts';
 import type { ResolvedLockOptions } from '../option.ts';
+import type { Cancellation } from '../scheduling/cancellation.ts';
+import { sleep, type Waker } from '../scheduling/sleep.ts';
 import {
   areClientsClosed,
   closedVerdicts,
   flushRequests,
   type QuorumContext,
-} from '../quorum/quorum-context.ts';
-import type { Recovery } from '../quorum/recovery.ts';
-import type { RoundRunner } from '../quorum/round-runner.ts';
-import type { Cancellation } from '../scheduling/cancellation.ts';
-import { sleep, type Waker } from '../scheduling/sleep.ts';
+} from '../voting/quorum-context.ts';
+import type { Recovery } from '../voting/recovery.ts';
+import type { RoundRunner } from '../voting/round-runner.ts';
 import type { LocalQueue, TurnHolder } from './local-queue.ts';
 import type { Outage, WaitLimits } from './outage.ts';
 import type { ReleaseFeed } from './release-feed.ts';

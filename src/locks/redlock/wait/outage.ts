@@ -5,9 +5,9 @@
 
 import type { Verdict } from '../error.ts';
 import { graceLeftMs } from '../failure/advice.ts';
-import { areClientsReconnecting, type QuorumContext } from '../quorum/quorum-context.ts';
 import type { Cancellation } from '../scheduling/cancellation.ts';
 import { sleep, type Waker } from '../scheduling/sleep.ts';
+import { areClientsReconnecting, type QuorumContext } from '../voting/quorum-context.ts';
 import { MAX_POLL_INTERVAL_MS } from './retry.ts';
 
 /** A grace period is polled at most this often, to notice an operator who ends it. */

@@ -19,9 +19,9 @@ import {
 import { type HandOver, parseHandOver } from '../core/vote.ts';
 import { countReleased } from '../failure/release-vote.ts';
 import { instanceTimeoutOf } from '../option.ts';
-import type { QuorumContext } from '../quorum/quorum-context.ts';
-import { RoundRunner, type RoundTerms } from '../quorum/round-runner.ts';
 import type { WakeFlag } from '../scheduling/sleep.ts';
+import type { QuorumContext } from '../voting/quorum-context.ts';
+import { RoundRunner, type RoundTerms } from '../voting/round-runner.ts';
 import type { Caller, SharedServices } from './caller.ts';
 import { passOn } from './pass-on.ts';
 

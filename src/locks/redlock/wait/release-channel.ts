@@ -5,7 +5,7 @@
 import type { Timer } from '../../../base/world.ts';
 import type { Unsubscribe } from '../../../client/instance.ts';
 import type { RequestBatcher } from '../instance/request-batcher.ts';
-import type { QuorumContext } from '../quorum/quorum-context.ts';
+import type { QuorumContext } from '../voting/quorum-context.ts';
 
 /** The backoff for resubscribing to one instance. It doubles up to the limit, and half of each delay is random. */
 const FIRST_RESUBSCRIBE_DELAY_MS = 100;

@@ -6,8 +6,8 @@ import type { Timer } from '../../../base/world.ts';
 import { hasKeyword } from '../core/reply.ts';
 import type { AnswerListener } from '../instance/request-batcher.ts';
 import { instanceTimeoutOf, replyTimeoutMs } from '../option.ts';
-import type { QuorumContext } from '../quorum/quorum-context.ts';
 import { sleep, wakerOf } from '../scheduling/sleep.ts';
+import type { QuorumContext } from '../voting/quorum-context.ts';
 import { type ChannelListener, ReleaseChannel } from './release-channel.ts';
 
 const IDLE_CHANNEL_TIMEOUT_MS = 5_000;

@@ -6,8 +6,8 @@
 import { isQuorum } from '../core/quorum.ts';
 import { isContended, type Verdict } from '../error.ts';
 import { instanceTimeoutOf } from '../option.ts';
-import type { QuorumContext } from '../quorum/quorum-context.ts';
-import type { RoundRunner } from '../quorum/round-runner.ts';
+import type { QuorumContext } from '../voting/quorum-context.ts';
+import type { RoundRunner } from '../voting/round-runner.ts';
 import { MAX_POLL_INTERVAL_MS } from './retry.ts';
 
 /** A rival that is seen in this many rounds holds the lock. This matters on a manual clock, on which it doesn't age. */

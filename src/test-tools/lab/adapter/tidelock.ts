@@ -5,8 +5,8 @@ import { Election } from '../../../locks/redlock/job/election.ts';
 import { runOnce } from '../../../locks/redlock/job/run-once.ts';
 import type { Lock } from '../../../locks/redlock/lock.ts';
 import type { LockOptions, RedlockOptions } from '../../../locks/redlock/option.ts';
-import type { Safeguards } from '../../../locks/redlock/quorum/quorum-context.ts';
 import { QuorumLocks } from '../../../locks/redlock/quorum-locks.ts';
+import type { Safeguards } from '../../../locks/redlock/voting/quorum-context.ts';
 import type { AcquireRequest, LockKeyReader, LockLibrary, PortAdapter, PortContext } from './adapter.ts';
 
 /** Options for {@link tidelockAdapter}. */

@@ -5,7 +5,7 @@ import type { CallPrefixes } from '../../../../src/locks/redlock/core/call-prefi
 import type { Request } from '../../../../src/locks/redlock/core/request.ts';
 import { loadScripts } from '../../../../src/locks/redlock/core/script.ts';
 import { RequestBatcher } from '../../../../src/locks/redlock/instance/request-batcher.ts';
-import { SharedTimer } from '../../../../src/locks/redlock/instance/shared-timer.ts';
+import { SharedTimer } from '../../../../src/locks/redlock/scheduling/shared-timer.ts';
 
 const NONE = { args: [] };
 const scripts = loadScripts();

@@ -6,8 +6,8 @@
  */
 import { type Claim, type Request, releaseRequest } from '../core/request.ts';
 import { countReleased } from '../failure/release-vote.ts';
-import type { TimedOperation } from '../instance/shared-timer.ts';
 import { instanceTimeoutOf } from '../option.ts';
+import type { TimedOperation } from '../scheduling/shared-timer.ts';
 import type { QuorumContext } from './quorum-context.ts';
 
 export class PendingReleases {

@@ -3,12 +3,12 @@
  * may *offer* another permit than the one that the caller asked for. If a quorum doesn't grant the same one, the next request
  * takes an offer over. All other offers are released, which passes them to the next waiter.
  */
-import type { NewClaim } from '../core/request.ts';
-import { parseHandOver } from '../core/vote.ts';
-import type { RoundRunner, RoundTerms } from '../quorum/round-runner.ts';
-import type { Caller, SharedServices } from '../wait/caller.ts';
-import { inboxChannelOf, type LockQueue, QueueEntry, type QueueEntryParams } from '../wait/queue-entry.ts';
-import type { Subscription } from '../wait/release-feed.ts';
+import type { NewClaim } from '../../core/request.ts';
+import { parseHandOver } from '../../core/vote.ts';
+import type { RoundRunner, RoundTerms } from '../../voting/round-runner.ts';
+import type { Caller, SharedServices } from '../../wait/caller.ts';
+import { inboxChannelOf, type LockQueue, QueueEntry, type QueueEntryParams } from '../../wait/queue-entry.ts';
+import type { Subscription } from '../../wait/release-feed.ts';
 import type { Permits } from './permits.ts';
 
 const MAX_PERMITS_OF_OLDER_VERSIONS = 128;

@@ -6,8 +6,8 @@
  */
 
 import type { Quorum } from '../core/quorum.ts';
-import type { EndOfTickQueue } from '../instance/end-of-tick-queue.ts';
 import type { RequestBatcher } from '../instance/request-batcher.ts';
+import type { EndOfTickQueue } from '../scheduling/end-of-tick-queue.ts';
 
 const HASH_FACTOR = 31;
 

@@ -30,9 +30,9 @@ import type { Verdict } from '../error.ts';
 import { type BlockingHolder, parseHolder } from '../failure/holder.ts';
 import type { AnswerListener } from '../instance/request-batcher.ts';
 import type { ServerHealth } from '../instance/server-health.ts';
-import { TIMER_RESOLUTION_MS, type TimedOperation } from '../instance/shared-timer.ts';
 import { instanceTimeoutOf, replyTimeoutMs } from '../option.ts';
 import type { Cancellation } from '../scheduling/cancellation.ts';
+import { TIMER_RESOLUTION_MS, type TimedOperation } from '../scheduling/shared-timer.ts';
 import { PendingReleases } from './pending-releases.ts';
 import { areClientsReconnecting, type QuorumContext } from './quorum-context.ts';
 

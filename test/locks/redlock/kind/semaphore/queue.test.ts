@@ -1,16 +1,16 @@
 /** The permits of a semaphore share one queue. */
 import { describe, expect, it } from 'vitest';
-import type { Instance } from '../../../../src/client/instance.ts';
-import { type Lock, type LockOptions, Redlock } from '../../../../src/redlock.ts';
-import { NetworkLink } from '../../../support/redlock/network.ts';
+import type { Instance } from '../../../../../src/client/instance.ts';
+import { type Lock, type LockOptions, Redlock } from '../../../../../src/redlock.ts';
+import { NetworkLink } from '../../../../support/redlock/network.ts';
 import {
   advanceTime,
   advanceUntilSettled,
   DriftingWorld,
   serviceFixture,
   withDelayedMessages,
-} from '../../../support/redlock/quorum.ts';
-import { RELEASES } from '../released/index.ts';
+} from '../../../../support/redlock/quorum.ts';
+import { RELEASES } from '../../released/index.ts';
 
 const PERMITS = 3;
 

@@ -1,16 +1,16 @@
 /** The callers in one process ask for permits together, but get them in the order of their calls. */
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import type { Lock, LockOptions } from '../../../../src/redlock.ts';
-import { quickOrFull } from '../../../support/effort.ts';
+import type { Lock, LockOptions } from '../../../../../src/redlock.ts';
+import { quickOrFull } from '../../../../support/effort.ts';
 import {
   advanceTime,
   advanceUntilSettled,
   DriftingWorld,
   type Node,
   serviceFixture,
-} from '../../../support/redlock/quorum.ts';
-import { SEED } from '../../../support/seed.ts';
+} from '../../../../support/redlock/quorum.ts';
+import { SEED } from '../../../../support/seed.ts';
 
 const ROUND_TRIP_MS = 10;
 

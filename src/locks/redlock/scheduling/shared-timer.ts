@@ -2,9 +2,10 @@
  * One timer for all timeouts of a quorum. Most requests are answered long before they time out, so no timer is set or
  * cleared per request. Instead, while anything is waiting, the timer fires periodically and checks what is due.
  */
+
+import { type Link, LinkedList } from '../../../base/structs/linked-list.ts';
 import type { Timer, World } from '../../../base/world.ts';
 import { runDetached } from './async-context.ts';
-import { type Link, LinkedList } from './linked-list.ts';
 
 const KEEP_ALIVE_TIMER_OPTIONS = { keepsAlive: true };
 /** How early a timer may fire, as measured by the monotonic clock. */

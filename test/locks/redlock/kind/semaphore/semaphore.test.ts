@@ -1,13 +1,13 @@
 /** Semaphores on a quorum of servers. */
 import { describe, expect, it } from 'vitest';
-import { LockUnavailable } from '../../../../src/locks/redlock/error.ts';
-import { Lock } from '../../../../src/locks/redlock/lock.ts';
+import { LockUnavailable } from '../../../../../src/locks/redlock/error.ts';
+import { Lock } from '../../../../../src/locks/redlock/lock.ts';
 import {
   advanceTime,
   advanceUntilSettled,
   flushPending,
   quorumFixture,
-} from '../../../support/redlock/quorum.ts';
+} from '../../../../support/redlock/quorum.ts';
 
 const TWO_PERMITS = { permits: 2, ttlMs: 1_000 } as const;
 

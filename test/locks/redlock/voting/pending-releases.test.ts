@@ -2,8 +2,8 @@
 import { describe, expect, it, vi } from 'vitest';
 import { ManualWorld } from '../../../../src/base/world.ts';
 import { keysOf } from '../../../../src/locks/redlock/core/key.ts';
-import { PendingReleases } from '../../../../src/locks/redlock/quorum/pending-releases.ts';
-import { buildContext } from '../../../../src/locks/redlock/quorum/quorum-context.ts';
+import { PendingReleases } from '../../../../src/locks/redlock/voting/pending-releases.ts';
+import { buildContext } from '../../../../src/locks/redlock/voting/quorum-context.ts';
 
 const INSTANCE_TIMEOUT_MS = 100;
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { ManualWorld, type Timer } from '../../../../src/base/world.ts';
-import { SharedTimer, type TimedOperation } from '../../../../src/locks/redlock/instance/shared-timer.ts';
+import { SharedTimer, type TimedOperation } from '../../../../src/locks/redlock/scheduling/shared-timer.ts';
 
 const BUSY_MS = 50;
 

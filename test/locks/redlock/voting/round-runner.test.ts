@@ -12,8 +12,8 @@ import {
   stepRound,
 } from '../../../../src/locks/redlock/core/round.ts';
 import { parseVote } from '../../../../src/locks/redlock/core/vote.ts';
-import { buildContext } from '../../../../src/locks/redlock/quorum/quorum-context.ts';
-import { RoundRunner } from '../../../../src/locks/redlock/quorum/round-runner.ts';
+import { buildContext } from '../../../../src/locks/redlock/voting/quorum-context.ts';
+import { RoundRunner } from '../../../../src/locks/redlock/voting/round-runner.ts';
 
 const INSTANCES = 5;
 const TTL_MS = 1_000;

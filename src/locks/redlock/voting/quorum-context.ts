@@ -8,14 +8,14 @@ import { FAILOVER_OVERLAP_MS, type RestartPolicy, restartPolicyOf } from '../cor
 import { loadScripts, type Scripts } from '../core/script.ts';
 import type { Verdict } from '../error.ts';
 import { TokenHints } from '../fence/token-hint.ts';
-import { EndOfTickQueue } from '../instance/end-of-tick-queue.ts';
 import { DEFAULT_LIMITS, type Limits } from '../instance/limit.ts';
 import { type BatcherOptions, RequestBatcher } from '../instance/request-batcher.ts';
 import { RequestMerger } from '../instance/request-merger.ts';
 import { encodeSetup } from '../instance/setup.ts';
-import { SharedTimer } from '../instance/shared-timer.ts';
 import { instanceTimeoutOf, type RedlockOptions, resolveSettings, type Settings } from '../option.ts';
 import { Cancellations } from '../scheduling/cancellation.ts';
+import { EndOfTickQueue } from '../scheduling/end-of-tick-queue.ts';
+import { SharedTimer } from '../scheduling/shared-timer.ts';
 import { Throttle } from '../scheduling/throttle.ts';
 import { EventReporter } from '../telemetry/event-reporter.ts';
 import { InstanceSelector } from './instance-selector.ts';

@@ -7,22 +7,22 @@
  * waits in the queue that all slots share, and a release hands its slot to the first waiter there.
  *
  * The callers in one process ask together, each for another slot. They only take turns while none is free, but get their
- * permits in the order of their calls either way (see semaphore/held-back-permit.ts).
+ * permits in the order of their calls either way (see held-back-permit.ts).
  */
-import { markPermitValue, type NewValue } from '../core/lock-value.ts';
-import { isQuorum } from '../core/quorum.ts';
-import type { NewClaim } from '../core/request.ts';
-import type { Verdict } from '../error.ts';
-import { graceLeftMs } from '../failure/advice.ts';
-import type { RoundRunner } from '../quorum/round-runner.ts';
-import { wakerOf } from '../scheduling/sleep.ts';
-import { HeldBackPermit } from '../semaphore/held-back-permit.ts';
-import { PermitEntry, permitQueueOf } from '../semaphore/permit-entry.ts';
-import { Permits } from '../semaphore/permits.ts';
-import type { Caller } from '../wait/caller.ts';
-import { CallerGroup, type GroupMember } from '../wait/caller-group.ts';
-import type { LocalQueue } from '../wait/local-queue.ts';
-import { GroupKind } from './group.ts';
+import { markPermitValue, type NewValue } from '../../core/lock-value.ts';
+import { isQuorum } from '../../core/quorum.ts';
+import type { NewClaim } from '../../core/request.ts';
+import type { Verdict } from '../../error.ts';
+import { graceLeftMs } from '../../failure/advice.ts';
+import { wakerOf } from '../../scheduling/sleep.ts';
+import type { RoundRunner } from '../../voting/round-runner.ts';
+import type { Caller } from '../../wait/caller.ts';
+import { CallerGroup, type GroupMember } from '../../wait/caller-group.ts';
+import type { LocalQueue } from '../../wait/local-queue.ts';
+import { GroupKind } from '../group.ts';
+import { HeldBackPermit } from './held-back-permit.ts';
+import { PermitEntry, permitQueueOf } from './permit-entry.ts';
+import { Permits } from './permits.ts';
 
 /**
  * How many times a caller scans before it waits, because a refusal shows that the last scan is out of date. After that, it

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { EndOfTickQueue } from '../../../../src/locks/redlock/instance/end-of-tick-queue.ts';
+import { EndOfTickQueue } from '../../../../src/locks/redlock/scheduling/end-of-tick-queue.ts';
 
 const nextTick = () => new Promise<void>((resolve) => process.nextTick(resolve));
 

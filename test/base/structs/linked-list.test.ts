@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { type Link, LinkedList } from '../../../../src/locks/redlock/instance/linked-list.ts';
+import { type Link, LinkedList } from '../../../src/base/structs/linked-list.ts';
 
 it('LinkedList keeps its values in insertion order, like a Map, after any additions and removals', () => {
   fc.assert(

@@ -3,9 +3,9 @@
  * holds it back until the older callers have theirs. If one of those is refused, it takes the youngest caller's permit,
  * and that caller waits again.
  */
-import type { ResolvedLockOptions } from '../option.ts';
-import type { RoundRunner } from '../quorum/round-runner.ts';
-import type { GroupMember } from '../wait/caller-group.ts';
+import type { ResolvedLockOptions } from '../../option.ts';
+import type { RoundRunner } from '../../voting/round-runner.ts';
+import type { GroupMember } from '../../wait/caller-group.ts';
 
 /** The options that are part of a grant. A caller can use another one's grant only if these are equal. */
 type GrantTerms = Pick<ResolvedLockOptions, 'ttlMs' | 'minValidityMs' | 'label'>;

@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { expect, it, onTestFinished } from 'vitest';
 import { toInstance } from '../../../../src/client/lock/to-instance.ts';
 import { Engine } from '../../../../src/index.ts';
-import { EndOfTickQueue } from '../../../../src/locks/redlock/instance/end-of-tick-queue.ts';
+import { EndOfTickQueue } from '../../../../src/locks/redlock/scheduling/end-of-tick-queue.ts';
 import DropIn from '../../../../src/node-redlock.ts';
 import { type LockEvent, Redlock } from '../../../../src/redlock.ts';
 import { advanceTime, createTrueClock } from '../../../support/redlock/quorum.ts';
