@@ -29,7 +29,9 @@ const LIBRARIES: Readonly<Record<string, (clients: Redis[]) => Using>> = {
       waits ? locks.using(name, work).then(() => true) : (await locks.tryUsing(name, work)).ran;
   },
   'redlock 5.0.0-beta.2': (clients) => {
-    const locks = new Redlock5(clients, { retryDelay: 10, retryJitter: 5 });
+    const [trying, waiting] = [0, MAX_WAIT_MS / 10].map(
+      (retryCount) => new Redlock5(clients, { retryCount, retryDelay: 10, retryJitter: 5 }),
+    );
     return (name, waits, work) => {
       let hasRun = false;
       const run = async (signal: { readonly aborted: boolean }) => {
@@ -38,7 +40,7 @@ const LIBRARIES: Readonly<Record<string, (clients: Redis[]) => Using>> = {
         if (signal.aborted) throw new Error('lost');
         return true;
       };
-      const call = locks.using([name], TTL_MS, { retryCount: waits ? MAX_WAIT_MS / 10 : 0 }, run);
+      const call = (waits ? waiting : trying)!.using([name], TTL_MS, run);
       return call.catch((error: unknown) => (hasRun ? Promise.reject(error) : false));
     };
   },
