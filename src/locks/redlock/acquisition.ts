@@ -1,5 +1,6 @@
 /**
- * Acquires a lock for one caller. The steps are the same for every kind of lock, and kind/ has what differs:
+ * Acquires a lock that needs more than one round, or that isn't a plain mutex. An uncontended mutex never gets here: see the
+ * fast path in quorum-locks.ts. The steps are the same for every kind of lock, and kind/ has what differs:
  *
  * 1. Wait for the caller's turn.
  * 2. Ask the instances in a round. If some have lost data, help them recover and ask again.
@@ -25,17 +26,27 @@ const MAX_RECOVERIES = 3;
  */
 export async function acquire(caller: Caller, kind: LockKind, lost?: RoundRunner): Promise<RoundRunner> {
   let acquired: RoundRunner | undefined;
+  let fastPathRound = lost;
   try {
-    for (let first = lost; acquired === undefined; first = undefined) {
-      // Without an `await`, a caller whose turn it is sends its request before its process's next command.
-      const turn = first !== undefined || kind.awaitTurn();
-      let won = turn === true || (await turn) ? await attempt(caller, kind, first) : undefined;
+    while (acquired === undefined) {
+      // Step 1. The fast path has already taken the caller's turn. Only a promise is awaited, so that a caller whose turn it
+      // is sends its request before its process's next command.
+      const turn = fastPathRound === undefined ? kind.awaitTurn() : true;
+      const mayAsk = typeof turn === 'boolean' ? turn : await turn;
+
+      // Step 2.
+      let won = mayAsk ? await attempt(caller, kind, fastPathRound) : undefined;
+      fastPathRound = undefined;
+
+      // Step 3. A lock that was handed over is taken even if the caller's time is up.
       if (won === undefined) {
         const mayRetry = await kind.awaitRetry();
         won = kind.takeHandedOverLock();
         if (won === undefined && !mayRetry) throw caller.createError(await kind.findBlocker());
       }
-      acquired = won && kind.accept ? await kind.accept(won) : won;
+
+      // A semaphore may pass the permit on to an older caller, and this one then starts again.
+      acquired = won !== undefined && kind.accept !== undefined ? await kind.accept(won) : won;
     }
     return acquired;
   } catch (error) {
@@ -50,8 +61,8 @@ export async function acquire(caller: Caller, kind: LockKind, lost?: RoundRunner
 /** Asks for the lock without waiting for a release. That takes several rounds if instances rejoin the quorum. */
 async function attempt(caller: Caller, kind: LockKind, lost?: RoundRunner): Promise<RoundRunner | undefined> {
   const { context, services, options, cancellation } = caller;
-  for (let [runner, recoveries] = [lost, 0]; ; runner = undefined) {
-    runner ??= await runRound(caller, kind);
+  for (let recoveries = 0; ; recoveries++) {
+    const runner = recoveries === 0 && lost !== undefined ? lost : await runRound(caller, kind);
     if (!runner.isWon && caller.splitVotes.needsMoreAnswers(runner))
       await sleep(
         context.settings.world,
@@ -64,11 +75,11 @@ async function attempt(caller: Caller, kind: LockKind, lost?: RoundRunner): Prom
     cancellation.throwIfCancelled();
     // A process's first call may be too slow just because it connects and loads the scripts, so retry it.
     const wasCold = runner.round.hasExceededBudget && caller.attempts === 1 && options.waitMs === 0;
-    const isChanged = wasCold
+    const isWorthRetrying = wasCold
       ? await awaitGrantsReleased(caller, runner)
       : await services.recovery.recover(runner.verdicts, runner.claim.resources[0]!.lock);
     cancellation.throwIfCancelled();
-    if (isChanged && recoveries++ < MAX_RECOVERIES) continue;
+    if (isWorthRetrying && recoveries < MAX_RECOVERIES) continue;
     kind.onRefused?.(runner.verdicts);
     return undefined;
   }
