@@ -1,45 +1,37 @@
 /**
- * HeldLock is the state of a held lock. It watches its Deadline, notifies the holder when that passes, and
- * performs extensions. Users get a `Lock`, which is a handle on a HeldLock. A re-entered lock has several handles.
+ * The life of a held lock, from its grant until it is released, transferred, lost or expired. Users get a `Lock`, which is a
+ * handle on a HeldLock. A re-entered lock has several handles.
+ *
+ * Most locks are released within milliseconds, so their helpers are only created on demand: a LossNotifier for the signal and
+ * the deadline timer, and a LockMaintainer for copies and confirmations. extension.ts and release.ts talk to the servers.
  */
-
 import type { Link } from '../../../base/structs/linked-list.ts';
-import type { Timer, World } from '../../../base/world.ts';
+import type { World } from '../../../base/world.ts';
 import { driftAllowanceMs } from '../core/ballot.ts';
-import type { Deadline } from '../core/deadline.ts';
 import { Holder } from '../core/holder.ts';
-import { recoveryReadCountOf } from '../core/quorum.ts';
 import type { Claim } from '../core/request.ts';
 import { instancesWithoutLock } from '../core/round.ts';
 import { type ClockReading, elapsedMs, readClocks } from '../core/validity.ts';
-import { type LockLost, LockUnavailable, type LossReason, type Verdict } from '../error.ts';
+import type { LockLost, LossReason, Verdict } from '../error.ts';
 import { type BlockingHolder, parseHolder } from '../failure/holder.ts';
-import { checkMinValidity, checkSignal, checkTtl, MIN_TTL_MS, replyTimeoutMs } from '../option.ts';
+import { checkTtl, MIN_TTL_MS } from '../option.ts';
 import type { AsyncContext } from '../scheduling/async-context.ts';
 import type { TimedOperation } from '../scheduling/shared-timer.ts';
 import type { QuorumContext } from '../voting/quorum-context.ts';
-import { type RoundParams, RoundRunner } from '../voting/round-runner.ts';
+import type { RoundRunner } from '../voting/round-runner.ts';
 import type { Turn, TurnHolder } from '../wait/local-queue.ts';
 import type { ExtendOptions } from './extend-options.ts';
-import { reportExtension, reportLoss, reportRelease } from './lock-event.ts';
-import { createLossController, LossRecord } from './lock-loss.ts';
-import { LockMaintainer } from './lock-maintainer.ts';
+import { extendLock } from './extension.ts';
+import { reportLoss, reportRelease } from './lock-event.ts';
+import { LossRecord } from './lock-loss.ts';
+import { LockMaintainer, MIN_VERIFY_INTERVAL_MS } from './lock-maintainer.ts';
 import type { LockWatcher } from './lock-watcher.ts';
+import { LossNotifier } from './loss-notifier.ts';
 import { type Release, releaseClaim } from './release.ts';
 import { formatTicket } from './ticket.ts';
 
-/** The deadline of a watched lock is checked this often, because a timer does not notice when the wall clock jumps. */
-const DEADLINE_CHECK_INTERVAL_MS = 1_000;
-const IDLE_DEADLINE_CHECK_INTERVAL_MS = 60_000;
 /** After this delay, a lock is copied to the instances that weren't needed to win it. Most are released by then. */
 const COPY_TO_SPARES_AFTER_MS = 10;
-/** However many callers in this process wait for a lock, they make it ask the servers at most this often. */
-const MIN_VERIFY_INTERVAL_MS = 50;
-/**
- * An extension is retried if an instance that it needs didn't have the lock, and has been sent a copy. A contender can keep
- * refusing that copy, so each round waits longer for the slow instances, and the last one for as long as it may.
- */
-const EXTENSION_PATIENCES_MS = [0, 0, 0, 400, 800, 1_600, Number.POSITIVE_INFINITY];
 
 /** The inputs of a HeldLock, other than the round that won it. */
 export interface HeldLockParams {
@@ -68,40 +60,26 @@ export interface HeldLockOwner {
 }
 
 export class HeldLock implements TimedOperation, TurnHolder {
-  readonly resources: readonly string[];
-  /** The value that is stored in the lock's keys, which identifies the holder to the instances. */
-  readonly value: string;
-  readonly token: number;
   readonly params: HeldLockParams;
   /** The round that acquired the lock. */
   readonly winningRound: RoundRunner;
-  readonly claim: Claim;
-  /** Builds the lock's requests. */
+  /** Owns the lock's deadline, and builds its requests. */
   readonly holder: Holder;
-  /**
-   * The time at which the shared timer calls `onDue` to start this lock's deadline timer and background work. Most
-   * locks are released before then.
-   */
+  /** When the shared timer calls `onDue` to start the lock's background work. Most locks are released before then. */
   readonly dueAtMs: number;
   timerLink: TimedOperation['timerLink'];
   /** The lock's position in its owner's list of held locks. */
   ownerLink: Link<HeldLock> | undefined;
   readonly #context: QuorumContext;
-  /** Whether the lock has been transferred to another process. */
-  isTransferred = false;
+  /** The round that granted or last extended the lock. */
   #latestRound: RoundRunner;
   /** Created when the lock is first sent to all instances, so that any of them may have it from then on. */
   #maintainer: LockMaintainer | undefined;
-  #endListeners: Set<() => void> | undefined;
-  readonly #deadline: Deadline;
-  #lossRecord: LossRecord | undefined;
-  #abortController: AbortController | undefined;
-  /** The timer that checks the deadline. */
-  #timer: Timer | undefined;
-  #hasCopiedToSpares = false;
+  #notifier: LossNotifier | undefined;
   #onDue: (() => void) | undefined;
-  #verifiedAtMs: number | undefined;
-  #isReleasing = false;
+  #lossRecord: LossRecord | undefined;
+  /** How the holder has given the lock up, if it has. */
+  #givenUpBy: 'release' | 'transfer' | undefined;
   #releasePromise: Promise<Release> | undefined;
 
   constructor(context: QuorumContext, winningRound: RoundRunner, params: HeldLockParams) {
@@ -109,12 +87,7 @@ export class HeldLock implements TimedOperation, TurnHolder {
     this.winningRound = winningRound;
     this.#latestRound = winningRound;
     this.holder = new Holder(context, winningRound.ballot);
-    this.#deadline = this.holder.deadline;
     this.params = params;
-    this.claim = winningRound.claim;
-    this.resources = params.resources;
-    this.value = winningRound.claim.value;
-    this.token = winningRound.token;
     const { since, ttlMs, driftMs } = winningRound.lease;
     this.dueAtMs =
       since.monotonicMs + Math.min(winningRound.tookMs + COPY_TO_SPARES_AFTER_MS, ttlMs - driftMs);
@@ -122,18 +95,36 @@ export class HeldLock implements TimedOperation, TurnHolder {
     params.turn.setHolder(this);
   }
 
+  get resources(): readonly string[] {
+    return this.params.resources;
+  }
+
+  get claim(): Claim {
+    return this.winningRound.claim;
+  }
+
+  /** The value that is stored in the lock's keys, which identifies the holder to the instances. */
+  get value(): string {
+    return this.claim.value;
+  }
+
+  get token(): number {
+    return this.holder.token;
+  }
+
   /**
    * A signal that aborts when the lock is no longer held, which is no later than the lock's deadline. The abort reason
    * is a LockLost error.
    */
   get signal(): AbortSignal {
-    this.#checkDeadline();
-    if (this.#abortController === undefined) {
-      this.#abortController = createLossController(this.#lossRecord, () => this.#checkDeadline());
-      if (this.#lossRecord === undefined) this.#scheduleDeadlineCheck();
+    const notifier = this.#ensureNotifier();
+    const becomesWatched = this.isHeld && !notifier.hasSignal;
+    const { signal } = notifier;
+    if (becomesWatched) {
+      notifier.checkDeadline();
       this.#maintainer?.schedulePoll();
     }
-    return this.#abortController.signal;
+    return signal;
   }
 
   /**
@@ -141,8 +132,9 @@ export class HeldLock implements TimedOperation, TurnHolder {
    * monotonic clock, and the smaller result is used. It is 0 once the lock is no longer held.
    */
   get remainingMs(): number {
-    const leftMs = this.#deadline.remainingMs;
-    if (leftMs === 0 && this.#lossRecord === undefined) this.#end(this.#isReleasing ? 'released' : 'expired');
+    const leftMs = this.holder.deadline.remainingMs;
+    if (leftMs === 0 && this.#lossRecord === undefined)
+      this.#end(this.#givenUpBy === 'release' ? 'released' : 'expired');
     return leftMs;
   }
 
@@ -156,8 +148,8 @@ export class HeldLock implements TimedOperation, TurnHolder {
    * by themselves, so with `restart: 'nothing'` they don't count.
    */
   get isWatched(): boolean {
-    const isRenewed = this.#endListeners !== undefined && this.#context.restartPolicy.mode !== 'nothing';
-    return isRenewed || this.#abortController !== undefined;
+    const isRenewed = this.#notifier?.hasListeners === true && this.#context.restartPolicy.mode !== 'nothing';
+    return isRenewed || this.#notifier?.hasSignal === true;
   }
 
   get askedAtMs(): number {
@@ -177,7 +169,7 @@ export class HeldLock implements TimedOperation, TurnHolder {
 
   /** When the current lease runs out, by the wall clock as it was when the lease began. */
   get expiresAtMs(): number {
-    return this.#deadline.expiresAtMs;
+    return this.holder.deadline.expiresAtMs;
   }
 
   get world(): World {
@@ -187,6 +179,11 @@ export class HeldLock implements TimedOperation, TurnHolder {
   /** Whether `release` or `transfer` has been called. */
   get isReleased(): boolean {
     return this.#releasePromise !== undefined;
+  }
+
+  /** Whether the lock has been transferred to another process. */
+  get isTransferred(): boolean {
+    return this.#givenUpBy === 'transfer';
   }
 
   get asyncContext(): AsyncContext {
@@ -209,14 +206,17 @@ export class HeldLock implements TimedOperation, TurnHolder {
 
   /** @throws LockLost if the lock is no longer held */
   ensureValid(): void {
-    this.#checkDeadline();
-    if (this.#lossRecord !== undefined) throw this.#lossRecord.loss;
+    if (!this.isHeld) throw this.#lossRecord?.loss;
   }
 
   /** Whether `maxHoldMs` allows a longer lease than the current one. */
   get mayExtend(): boolean {
-    const { since, ttlMs } = this.#deadline.lease;
+    const { since, ttlMs } = this.holder.deadline.lease;
     return elapsedMs(this.winningRound.lease.since, since) + ttlMs + MIN_TTL_MS < this.params.maxHoldMs;
+  }
+
+  get lossRecord(): LossRecord | undefined {
+    return this.#lossRecord;
   }
 
   /** Why the lock is no longer held; undefined while it is. */
@@ -226,9 +226,7 @@ export class HeldLock implements TimedOperation, TurnHolder {
 
   /** Calls back when the lock is no longer held. Returns a function that removes the callback. */
   onEnd(callback: () => void): () => void {
-    this.#endListeners ??= new Set();
-    this.#endListeners.add(callback);
-    return () => this.#endListeners?.delete(callback);
+    return this.#ensureNotifier().addListener(callback);
   }
 
   /**
@@ -244,11 +242,8 @@ export class HeldLock implements TimedOperation, TurnHolder {
   /** Asks the holder to stop, by aborting its signal. The lock is still held, and can be extended. */
   askHolderToStop(detail: string): void {
     const lostAt = readClocks(this.#context.settings.world);
-    const controller = (this.#abortController ??= createLossController(this.#lossRecord, () =>
-      this.#checkDeadline(),
-    ));
     const { loss } = new LossRecord(this.resources, { reason: 'released', verdicts: [], lostAt, detail });
-    this.asyncContext.runInAsyncScope(() => controller.abort(loss));
+    this.asyncContext.runInAsyncScope(() => this.#ensureNotifier().abort(loss));
   }
 
   /** Extends the lock, then gives it up locally while leaving it on the servers. Resolves to the ticket for `adopt`. */
@@ -256,7 +251,7 @@ export class HeldLock implements TimedOperation, TurnHolder {
     if (this.claim.mode === 'shared') throw new RangeError("a shared lock can't be transferred");
     await this.extend(options);
     this.ensureValid();
-    this.isTransferred = true;
+    this.#givenUpBy = 'transfer';
     this.#releasePromise = Promise.resolve({ wasHeld: false, verdicts: [] });
     this.#end('released', [], undefined, 'was transferred');
     this.reportReleasePublished(0);
@@ -266,92 +261,43 @@ export class HeldLock implements TimedOperation, TurnHolder {
   }
 
   describeHolder(): BlockingHolder {
-    return parseHolder(this.value, this.#deadline.remainingMs);
+    return parseHolder(this.value, this.holder.deadline.remainingMs);
   }
 
   verify(): void {
-    const nowMs = this.world.monotonicMs();
-    if (!this.isHeld || nowMs - (this.#verifiedAtMs ?? this.askedAtMs) < MIN_VERIFY_INTERVAL_MS) return;
-    this.#verifiedAtMs = nowMs;
-    this.#copyToSpares();
-    this.maintainer.verify();
+    // Creating the maintainer makes the release go to all instances, so a young lock is left alone.
+    if (this.isHeld && this.world.monotonicMs() - this.askedAtMs >= MIN_VERIFY_INTERVAL_MS)
+      this.maintainer.verifyForWaiter();
   }
 
   /** Ends the lock because it has been removed from the servers. */
-  markLost(verdicts: readonly Verdict[] = []): void {
-    this.#end('lost', verdicts);
+  markLost(verdicts: readonly Verdict[] = []): LossRecord {
+    return this.#end('lost', verdicts);
   }
 
   /** Extends the lock, and resolves to its remaining time. */
   async extend(options: ExtendOptions): Promise<number> {
     this.ensureValid();
     return this.extendWithCheckedTtl(
-      checkTtl(this.#context.settings, options.ttlMs ?? this.#deadline.lease.ttlMs),
+      checkTtl(this.#context.settings, options.ttlMs ?? this.holder.deadline.lease.ttlMs),
       options,
     );
   }
 
-  /**
-   * Like `extend`, for a TTL that has been validated. The round is retried if an instance needed for the quorum didn't
-   * have the lock yet.
-   */
-  async extendWithCheckedTtl(wantedMs: number, options: Omit<ExtendOptions, 'ttlMs'> = {}): Promise<number> {
-    this.ensureValid();
-    const { settings, renewalCancellations } = this.#context;
-    const minValidityMs = checkMinValidity(settings, wantedMs, options.minValidityMs);
-    if (!this.mayExtend) return this.remainingMs;
-    const heldMs = elapsedMs(this.winningRound.lease.since, readClocks(settings.world));
-    const ttlMs = Math.min(wantedMs, Math.floor(this.params.maxHoldMs - heldMs));
-    const cancellation = renewalCancellations.forSignal(
-      options.signal === undefined ? undefined : checkSignal(options.signal),
-    );
-    cancellation.throwIfCancelled();
-    this.#copyToSpares();
-    for (let tries = 1; ; tries++) {
-      const patienceMs = EXTENSION_PATIENCES_MS[tries - 1]!;
-      const runner = this.#createExtensionRound(ttlMs, { minValidityMs, cancellation, patienceMs });
-      await this.#runExtension(runner);
-      const { round } = runner;
-      if (this.#deadline.extend(runner.ballot)) {
-        this.#latestRound = runner;
-        this.#scheduleDeadlineCheck();
-        this.maintainer.copyToInstances(instancesWithoutLock(round));
-        // A server that has restarted since its vote was only asked to reclaim the previous lease.
-        this.maintainer.schedulePoll();
-        reportExtension(this.#context, this, { runner, outcome: 'extended' });
-        return this.remainingMs;
-      }
-      this.ensureValid();
-      cancellation.throwIfCancelled();
-      const failure = this.#createExtensionError(runner, round.hasExceededBudget);
-      const wasMissing = runner.verdicts.some(({ kind }) => kind === 'lost');
-      if (this.#lossRecord !== undefined || !wasMissing || tries === EXTENSION_PATIENCES_MS.length)
-        throw failure;
-      this.maintainer.copyToInstances(instancesWithoutLock(round));
-    }
+  /** Like `extend`, for a TTL that has been validated. */
+  extendWithCheckedTtl(ttlMs: number, options: Omit<ExtendOptions, 'ttlMs'> = {}): Promise<number> {
+    return extendLock(this.#context, this, ttlMs, options);
   }
 
-  #createExtensionRound(
-    ttlMs: number,
-    terms: Pick<RoundParams, 'minValidityMs' | 'cancellation' | 'patienceMs'>,
-  ): RoundRunner {
-    return new RoundRunner(this.#context, {
-      ...terms,
-      request: this.holder.extension(ttlMs, this.#context.hasCluster),
-      maxReplyWaitMs: Math.min(replyTimeoutMs(this.#context.settings), this.#deadline.remainingMs),
-      instancesToAsk: this.#context.allInstances,
-      // A late extension can reclaim a lock that has been released meanwhile.
-      onGrant: (instance) => this.onStoredAtInstance(instance),
-    });
-  }
-
-  #runExtension(runner: RoundRunner): Promise<void> {
-    const describe = () => ({
-      outcome: runner.isWon ? 'extended' : 'refused',
-      token: this.token,
-    });
-    const span = { operation: 'extend', resources: this.resources, describe } as const;
-    return this.#context.reporter.span(span, () => runner.run());
+  /** Moves the deadline if a round has extended the lock in time, and returns whether it has. */
+  applyExtension(runner: RoundRunner): boolean {
+    if (!this.holder.deadline.extend(runner.ballot)) return false;
+    this.#latestRound = runner;
+    this.#ensureNotifier().checkDeadline();
+    this.maintainer.copyToInstances(instancesWithoutLock(runner.round));
+    // A server that has restarted since its vote was only asked to reclaim the previous lease.
+    this.maintainer.schedulePoll();
+    return true;
   }
 
   /**
@@ -366,7 +312,7 @@ export class HeldLock implements TimedOperation, TurnHolder {
   release(): Promise<Release> {
     if (this.#releasePromise === undefined) {
       const at = readClocks(this.#context.settings.world);
-      this.#isReleasing = true;
+      this.#givenUpBy = 'release';
       // Send the release requests before updating the local state, so that the instances can process them in the
       // meantime.
       const { releases } = this.#context.reporter;
@@ -388,10 +334,12 @@ export class HeldLock implements TimedOperation, TurnHolder {
 
   #releaseClaim({ monotonicMs }: ClockReading): Promise<Release> {
     const { winningRound } = this;
-    const { ttlMs } = this.#deadline.lease;
+    const { ttlMs } = this.holder.deadline.lease;
     const hasAskedAll = this.#maintainer !== undefined;
     return releaseClaim(this.#context, {
-      request: this.holder.release(this.params.wasUncontended && !this.#hasCopiedToSpares),
+      request: this.holder.release(
+        this.params.wasUncontended && this.#maintainer?.hasCopiedToSpares !== true,
+      ),
       ttlMs,
       askedInstances: hasAskedAll ? this.#context.allInstances : winningRound.askedInstances,
       nowMs: monotonicMs,
@@ -401,29 +349,9 @@ export class HeldLock implements TimedOperation, TurnHolder {
     });
   }
 
-  #createExtensionError(runner: RoundRunner, isLate: boolean): Error {
-    const { verdicts } = runner;
-    const notOurs = verdicts.filter(({ kind }) => kind === 'lost').length;
-    if (notOurs >= recoveryReadCountOf(this.#context.quorum)) {
-      const loss = this.#end('lost', verdicts).loss;
-      reportExtension(this.#context, this, { runner, outcome: 'lost' });
-      return loss;
-    }
-    reportExtension(this.#context, this, { runner, outcome: isLate ? 'too-late' : 'refused' });
-    return new LockUnavailable({
-      resources: this.resources,
-      reason: isLate ? 'too-late' : 'refused',
-      verdicts,
-      quorum: this.#context.quorum.votes,
-      attempts: 1,
-      action: 'extend',
-    });
-  }
-
   /** Called when an instance has stored the lock. If that was after the release, the lock is released there again. */
   onStoredAtInstance(instance: number): void {
-    if (this.#releasePromise !== undefined && !this.isTransferred)
-      this.winningRound.pendingReleases.releaseLateGrant(instance);
+    if (this.#givenUpBy === 'release') this.winningRound.pendingReleases.releaseLateGrant(instance);
   }
 
   /**
@@ -433,41 +361,21 @@ export class HeldLock implements TimedOperation, TurnHolder {
   onDue(): void {
     this.asyncContext.runInAsyncScope(() => {
       this.#onDue?.();
-      this.#copyToSpares();
-      if (this.#timer === undefined) this.#onTimer();
+      this.maintainer.copyToSpares();
+      if (this.#notifier?.isTiming !== true) this.#ensureNotifier().checkDeadline();
       this.maintainer.schedulePoll();
     });
   }
 
-  #scheduleDeadlineCheck(): void {
-    this.#timer?.cancel();
-    const hasListeners = this.#abortController !== undefined || this.#endListeners !== undefined;
-    const intervalMs = hasListeners ? DEADLINE_CHECK_INTERVAL_MS : IDLE_DEADLINE_CHECK_INTERVAL_MS;
-    const delayMs = Math.min(this.#deadline.remainingMs, intervalMs);
-    this.#timer = this.#context.settings.world.setTimer(() => this.#onTimer(), delayMs);
-  }
-
-  #onTimer(): void {
-    if (!this.#checkDeadline()) this.#scheduleDeadlineCheck();
-  }
-
-  /** Copies the lock to the instances that weren't needed to win the round. Only the first call has an effect. */
-  #copyToSpares(): void {
-    if (this.#hasCopiedToSpares) return;
-    this.#hasCopiedToSpares = true;
-    const isEverywhere = this.#context.batchers.length === 1;
-    this.maintainer.copyToInstances(isEverywhere ? [] : instancesWithoutLock(this.winningRound.round));
-  }
-
-  /** Ends the lock if its deadline has passed. Returns whether the lock has ended, for any reason. */
-  #checkDeadline(): boolean {
-    return this.remainingMs === 0;
+  #ensureNotifier(): LossNotifier {
+    this.#notifier ??= new LossNotifier(this);
+    return this.#notifier;
   }
 
   /** States the TTL, which reveals one that was meant as seconds. */
   #describeExpiry(): string {
     return this.mayExtend
-      ? `has expired (its TTL was ${this.#deadline.lease.ttlMs} ms)`
+      ? `has expired (its TTL was ${this.holder.deadline.lease.ttlMs} ms)`
       : 'has reached its maxHoldMs';
   }
 
@@ -480,14 +388,12 @@ export class HeldLock implements TimedOperation, TurnHolder {
     if (this.#lossRecord !== undefined) return this.#lossRecord;
     const ending = new LossRecord(this.resources, { reason, verdicts, lostAt, detail });
     this.#lossRecord = ending;
-    this.#deadline.expire();
+    this.holder.deadline.expire();
     this.#maintainer?.stop();
-    this.#timer?.cancel();
     this.#context.sharedTimer.delete(this);
     if (!this.isTransferred) this.winningRound.onLockEnded();
     this.asyncContext.runInAsyncScope(() => {
-      this.#abortController?.abort(ending.loss);
-      if (this.#endListeners !== undefined) for (const callback of this.#endListeners) callback();
+      this.#notifier?.notify(ending);
       this.params.owner.onEnd(this, reason);
       reportLoss(this.#context, this, ending);
     });

@@ -1,6 +1,6 @@
 /**
  * Records when and why a lock stopped being held. The resulting LockLost is the reason of the lock's signal, and is
- * thrown by any later use of the lock. HeldLock is the class that watches the deadline.
+ * thrown by any later use of the lock.
  */
 
 import type { ClockReading } from '../core/validity.ts';

@@ -10,6 +10,7 @@
 import type { Link } from '../../../base/structs/linked-list.ts';
 import type { Timer } from '../../../base/world.ts';
 import type { Holder } from '../core/holder.ts';
+import { instancesWithoutLock, type Round } from '../core/round.ts';
 import { graceEndIn, isUnavailableVote, parseExtensionVote, parseVote } from '../core/vote.ts';
 import type { Verdict } from '../error.ts';
 import type { AsyncContext } from '../scheduling/async-context.ts';
@@ -25,10 +26,13 @@ const MAX_UNANSWERED_POLLS = 8;
 /** A copy that a contender's grant has blocked is sent again after this delay, which doubles up to the limit. */
 const FIRST_COPY_RETRY_MS = 20;
 const MAX_COPY_RETRY_MS = 1_000;
+/** However many callers in this process wait for a lock, they make it ask the servers at most this often. */
+export const MIN_VERIFY_INTERVAL_MS = 50;
 
 /** The lock to keep. */
 export interface MaintainedLock {
   readonly holder: Holder;
+  readonly winningRound: { readonly round: Round };
   readonly asyncContext: AsyncContext;
   readonly isHeld: boolean;
   /** When the lock was requested, on the monotonic clock. */
@@ -41,11 +45,14 @@ export interface MaintainedLock {
 }
 
 export class LockMaintainer implements WatchedLock {
+  /** Only this class sets it. */
+  hasCopiedToSpares = false;
   readonly #context: QuorumContext;
   readonly #watcher: LockWatcher;
   readonly #lock: MaintainedLock;
   #unansweredCounts: number[] | undefined;
   #timer: Timer | undefined;
+  #verifiedAtMs = Number.NEGATIVE_INFINITY;
   /** The pending retry of each instance's copy. */
   #copyTimers: (Timer | undefined)[] | undefined;
   /** Set from the first poll on. The lock is then either polling or resting. */
@@ -56,6 +63,14 @@ export class LockMaintainer implements WatchedLock {
     this.#context = context;
     this.#watcher = watcher;
     this.#lock = lock;
+  }
+
+  /** Copies the lock to the instances that weren't needed to win it. Only the first call has an effect. */
+  copyToSpares(): void {
+    if (this.hasCopiedToSpares) return;
+    this.hasCopiedToSpares = true;
+    if (this.#context.batchers.length > 1)
+      this.copyToInstances(instancesWithoutLock(this.#lock.winningRound.round));
   }
 
   /** Copies the lock to these instances, so that it survives the loss of one that granted it. */
@@ -103,7 +118,15 @@ export class LockMaintainer implements WatchedLock {
   }
 
   /** Confirms the lock even if it needs no polls, because another caller is waiting for it. */
-  verify(): void {
+  verifyForWaiter(): void {
+    const nowMs = this.#context.settings.world.monotonicMs();
+    if (nowMs - this.#verifiedAtMs < MIN_VERIFY_INTERVAL_MS) return;
+    this.#verifiedAtMs = nowMs;
+    this.copyToSpares();
+    this.#verify();
+  }
+
+  #verify(): void {
     if (this.#context.safeguards.reasserts) this.#sendConfirmation(MAX_UNANSWERED_POLLS);
   }
 
@@ -171,7 +194,7 @@ export class LockMaintainer implements WatchedLock {
 
   #poll(): void {
     this.schedulePoll();
-    if (this.#needsConfirmations()) this.verify();
+    if (this.#needsConfirmations()) this.#verify();
   }
 
   #leaveResting(): void {
