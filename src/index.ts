@@ -1,7 +1,7 @@
 /** An embedded Redis for Node.js: a single server, a cluster or a Sentinel setup inside your process. */
 
 export { manualClock } from './base/clock/create-clock.ts';
-export type { ManualClock, ManualClockOptions } from './base/clock/manual-clock.ts';
+export type { ManualClock, ManualClockOptions, ManualClockWithFaults } from './base/clock/manual-clock.ts';
 export { CommandError } from './base/plain/command-error.ts';
 export type { CommandArgument, Plain, Word } from './base/plain/plain-reply.ts';
 export type { ScriptLimits } from './base/script-call.ts';

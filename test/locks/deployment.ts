@@ -8,7 +8,13 @@
  * This file and those two tests use only the public API, so you can copy them into your own project.
  */
 import assert from 'node:assert';
-import { Engine, type EngineConnection, type ManualClock, manualClock, type Snapshot } from 'tidelock';
+import {
+  Engine,
+  type EngineConnection,
+  type ManualClockWithFaults,
+  manualClock,
+  type Snapshot,
+} from 'tidelock';
 import {
   type Lock,
   LockLost,
@@ -66,7 +72,7 @@ export const lastMoment = step('the rival tries in the last millisecond of the l
 export class Deployment {
   readonly time = manualClock({ startMs: START });
   readonly options: RedlockOptions;
-  readonly serverClocks: readonly ManualClock[];
+  readonly serverClocks: readonly ManualClockWithFaults[];
   readonly servers: readonly Engine[];
   readonly clients: Client[];
   /** Each server's data at the last `saveData`. */
@@ -112,7 +118,7 @@ export class Deployment {
       throw Object.assign(this.#failure as Error, { stepCount: this.#stepCount });
   }
 
-  createClock({ rate = 1, offsetMs = 0 }: MachineSetup): ManualClock {
+  createClock({ rate = 1, offsetMs = 0 }: MachineSetup): ManualClockWithFaults {
     const clock = this.time.withRate(rate);
     clock.stepWallClock(offsetMs);
     return clock;
@@ -168,7 +174,7 @@ export class Deployment {
 /** A process with one `Redlock`. Its calls run in the background, and it makes one `acquire` call at a time. */
 export class Client {
   readonly latencyMs: number;
-  readonly clock: ManualClock;
+  readonly clock: ManualClockWithFaults;
   readonly connections: readonly EngineConnection[];
   /** The servers from which it is cut off. */
   readonly cutLinks = new Set<number>();

@@ -1,5 +1,5 @@
 /** Defines `manualClock`. Every engine loads this file, so the implementation is in another. */
-import type { ManualClock, ManualClockOptions } from './manual-clock.ts';
+import type { ManualClockOptions, ManualClockWithFaults } from './manual-clock.ts';
 import { createTrueClock } from './rated-clock.ts';
 
 /**
@@ -18,6 +18,6 @@ import { createTrueClock } from './rated-clock.ts';
  * lock.isHeld; // true
  * ```
  */
-export function manualClock(options: ManualClockOptions = {}): ManualClock {
+export function manualClock(options: ManualClockOptions = {}): ManualClockWithFaults {
   return createTrueClock(options);
 }

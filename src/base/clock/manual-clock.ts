@@ -66,6 +66,14 @@ export interface ManualClock {
    * would. A `Redlock` on this clock doesn't renew its locks meanwhile. Other clocks aren't affected.
    */
   pause(ms: number): Promise<void>;
+  /** The clock as engines and locks use it. Other copies of this package read it too. @internal */
+  readonly world: ClockWorld;
+}
+
+/** A {@link ManualClock} that can also be suspended or stepped. `manualClock` returns this type. */
+export interface ManualClockWithFaults extends ManualClock {
+  /** Like {@link ManualClock.withRate}. Each clock has its own faults. */
+  withRate(rate: number): ManualClockWithFaults;
   /**
    * Like {@link ManualClock.pause}, but also stops this clock's monotonic time, as when a machine is suspended. Its wall
    * clock keeps running, and each of its timers fires `ms` later. Other clocks aren't affected.
@@ -87,8 +95,6 @@ export interface ManualClock {
    * ```
    */
   stepWallClock(ms: number): void;
-  /** The clock as engines and locks use it. Other copies of this package read it too. @internal */
-  readonly world: ClockWorld;
 }
 
 /** The World of a `ManualClock`. @internal */

@@ -4,7 +4,7 @@ import { realSetImmediate } from '../event-loop.ts';
 import { describeValue } from '../input/option-value.ts';
 import { checkOptions, optionNames } from '../option-name.ts';
 import { ManualWorld, RealWorld, readStartMs, type Timer, type World } from '../world.ts';
-import type { ClockWorld, ManualClock, ManualClockOptions } from './manual-clock.ts';
+import type { ClockWorld, ManualClockOptions, ManualClockWithFaults } from './manual-clock.ts';
 import { countTestServerActivity, listTestServerRunIds } from './test-servers.ts';
 import { FakeTimerTimeline, OwnTimeline, type Timeline } from './timeline.ts';
 
@@ -20,7 +20,7 @@ const MAX_SETTLE_TURNS = 10_000;
 const SALT_BYTES = 4;
 
 /** Creates the clock that shows true time. */
-export function createTrueClock(options: ManualClockOptions): ManualClock {
+export function createTrueClock(options: ManualClockOptions): ManualClockWithFaults {
   checkOptions(options, OPTION_NAMES, { ownerName: 'manualClock' });
   const { fakeTimers = false, ...start } = options;
   const seeded = new ManualWorld(start);
@@ -103,7 +103,7 @@ class SharedTime {
   }
 }
 
-class RatedClock implements ManualClock, ClockWorld {
+class RatedClock implements ManualClockWithFaults, ClockWorld {
   readonly isManual = true;
   readonly trueTime: ClockWorld;
   readonly #shared: SharedTime;
@@ -158,7 +158,7 @@ class RatedClock implements ManualClock, ClockWorld {
     return this.#wakesAtMs - this.#createdAtMs - this.#earlierAwakeMs;
   }
 
-  withRate(rate: number): ManualClock {
+  withRate(rate: number): ManualClockWithFaults {
     if (!(rate > 0 && Number.isFinite(rate)))
       throw new RangeError(
         `the rate of a clock must be a positive number, such as 1.005, got ${describeValue(rate)}`,

@@ -1,10 +1,10 @@
 import { Redis } from 'ioredis';
 import { afterEach, describe, expect, it, vi } from 'vitest';
-import { Engine, type ManualClock, manualClock } from '../../../src/index.ts';
+import { Engine, type ManualClock, type ManualClockWithFaults, manualClock } from '../../../src/index.ts';
 
 afterEach(() => void vi.useRealTimers());
 
-function onFakeTimers(): ManualClock {
+function onFakeTimers(): ManualClockWithFaults {
   vi.useFakeTimers();
   return manualClock({ fakeTimers: true });
 }

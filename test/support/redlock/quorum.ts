@@ -4,7 +4,7 @@
  */
 
 import { manualClock } from '../../../src/base/clock/create-clock.ts';
-import type { ClockWorld, ManualClock } from '../../../src/base/clock/manual-clock.ts';
+import type { ClockWorld, ManualClockWithFaults } from '../../../src/base/clock/manual-clock.ts';
 import type { Timer, World } from '../../../src/base/world.ts';
 import type { Instance, Script } from '../../../src/client/instance.ts';
 import { toInstance } from '../../../src/client/lock/to-instance.ts';
@@ -17,7 +17,7 @@ import { Redlock } from '../../../src/redlock.ts';
 import { createCachingEngine } from '../compile-cache.ts';
 
 /** A clock from `manualClock`, which is also its own World. */
-export type TrueClock = ManualClock & ClockWorld;
+export type TrueClock = ManualClockWithFaults & ClockWorld;
 
 export function createTrueClock(seed = 1): TrueClock {
   return manualClock({ seed }) as TrueClock;
