@@ -23,6 +23,8 @@ const [FAST, SLOW] = [1.005, 0.995];
 const DEFAULT_TTL_MS = 10_000;
 /** Outlasts the default grace period, even after a failover. */
 const LONG_TTL_MS = 30_000;
+/** Outlasts the grace period after a failover, even with `maxTtlMs`. */
+const IDLE_MS = 40_000;
 
 type LockKind = 'short' | 'long' | 'renewed';
 type Fault = { readonly overlapMs: number } | 'planned' | 'snapshot' | 'lost';
@@ -95,6 +97,17 @@ const newRival = step('the rival is a new process', (deployment) => deployment.r
 const setBack = step('the next servers are behind', ({ serverClocks }) => {
   for (const clock of serverClocks) clock.stepWallClock(-CLOCK_BEHIND_MS);
 });
+/** The process and its data are the same, so only its replication ID shows that it has been a replica. */
+const failBack = step('the masters are demoted and promoted again', async ({ servers, rival }) => {
+  for (const server of servers) {
+    const listener = await server.listen();
+    server.call('REPLICAOF', '127.0.0.1', listener.port);
+    server.call('REPLICAOF', 'NO', 'ONE');
+    await listener.close();
+  }
+  for (const connection of rival.connections) connection.reconnect();
+  void rival.acquire({ waitMs: 60_000 });
+});
 const takeTurns = step('each client gets the lock', async (deployment) => {
   await releaseAll(deployment);
   // A lost release blocks others until its TTL has passed.
@@ -144,6 +157,7 @@ function scenarios(servers: number, oldMasterMs = OLD_MASTER_MS) {
       sequence(lock, just(cutOff), failure('lost'), just(lastMoment)),
       sequence(just(newRival), lock, just(cutOff), failure('snapshot', abrupt), just(lastMoment)),
     );
+  const lastGrant = sequence(just(hold(oldMasterMs - 10)), acquisition('short'), just(cutOff, lastMoment));
   return {
     'any calls and failures': sequence(
       calls,
@@ -155,9 +169,13 @@ function scenarios(servers: number, oldMasterMs = OLD_MASTER_MS) {
     'the old master grants a lock at its last moment': sequence(
       // After a restart without data, the replica has no lock data either.
       fc.constantFrom([], [newRival], [fail(all, 'lost'), takeTurns]),
-      just(fail(all, longest), hold(oldMasterMs - 10)),
-      acquisition('short'),
-      just(cutOff, lastMoment),
+      just(fail(all, longest)),
+      lastGrant,
+    ),
+    // Every failover of an engine starts a new process. So this one only provides a second master, with idle clients.
+    'a former master takes over again': sequence(
+      just(fail(all, { overlapMs: IDLE_MS + oldMasterMs }), release, pass(IDLE_MS), failBack),
+      lastGrant,
     ),
     'a lock is lost as soon as it is granted': holderIsAway(acquisition('short')),
     'a lock outlasts the grace period': holderIsAway(acquisition('long')),
