@@ -132,9 +132,10 @@ function addOptions(call: LockCall, options: LockOptions, more: unknown): LockOp
 /** Warns about options that the call can't follow. Defaults of the Redlock are meant for other calls too, and are fine. */
 export function warnOfInapplicableOptions(call: LockCall, options: LockOptions): LockOptions {
   const { name, waitingCall, nonRenewingCall } = call;
-  if (waitingCall !== undefined && (options.waitMs || options.retry !== undefined))
+  // `retry` does apply: it sets the delay before the attempt that follows a split vote.
+  if (waitingCall !== undefined && options.waitMs)
     warnOfIgnoredInput(
-      `${name} never waits for a lock that is taken, even with ${options.waitMs ? 'waitMs' : 'retry'}. ` +
+      `${name} never waits for a lock that is taken, even with waitMs. ` +
         `To wait, use ${waitingCall}, and catch the LockUnavailable error whose isContention is true.`,
     );
   if (nonRenewingCall !== undefined && options.renew === false)

@@ -48,6 +48,15 @@ describe.each(METHODS)('%s', (method) => {
   });
 });
 
+it.each(['tryAcquire', 'tryUsing'] as const)(
+  "%s doesn't warn about retry, which it uses after a split vote",
+  async (method) => {
+    const warnings = watchWarnings();
+    await take(createLocks(), method, [{ retry: () => 1 }]);
+    expect(warnings).toEqual([]);
+  },
+);
+
 it('reads options from the getters of a class, and takes null for a default', async () => {
   class Options {
     get ttlMs() {
@@ -60,7 +69,6 @@ it('reads options from the getters of a class, and takes null for a default', as
 
 it.each<[Method, readonly unknown[], RegExp]>([
   ['tryAcquire', [{ waitMs: 500 }], /^tryAcquire never waits .* waitMs\. To wait, use acquire,/],
-  ['tryAcquire', [{ retry: () => 1 }], /^tryAcquire never waits .* retry\. To wait, use acquire,/],
   ['tryUsing', [5_000, { waitMs: 500 }], /^tryUsing never waits .* To wait, use using,/],
   ['using', [{ renew: false }], /^using always renews .* set maxHoldMs, or use acquire\./],
   ['tryUsing', [{ renew: false }], /^tryUsing always renews .* or use tryAcquire\./],
