@@ -1,7 +1,6 @@
 /** `tidelock bundle`: writes a module of typed functions, the declaration files of `.lua` imports, or a single script. */
 
-import { existsSync } from 'node:fs';
-import { copyFile, readFile } from 'node:fs/promises';
+import { readFile } from 'node:fs/promises';
 import { dirname, extname, relative, resolve } from 'node:path';
 import { toText } from '../../base/bytes.ts';
 import { describeSystemError } from '../../base/system-error.ts';
@@ -17,7 +16,8 @@ import {
 } from '../../script-tools/script-module/generate-module.ts';
 import { isSameModule } from '../../script-tools/script-module/generated-module.ts';
 import { reportFatalError } from '../terminal/output.ts';
-import { assertReplaceable, isSameFile, writeOutputFile } from '../terminal/output-file.ts';
+import { writeOutputFile } from '../terminal/output-file.ts';
+import { writeLuaOutput } from './lua-output.ts';
 import { listInputs, readScripts, type ScriptsByName } from './read-scripts.ts';
 import { watch } from './watch.ts';
 
@@ -89,12 +89,8 @@ function createOutputWriter(
     else if (check) {
       if (kind === 'lua' ? found !== text : !(isGenerated(found) && isSameModule(found, text)))
         throw stale(out);
-    } else if (found !== text) {
-      const output = { inputs, isLua: kind === 'lua' };
-      assertReplaceable(out, output);
-      if (kind === 'lua' && found !== '') await backUpIfListed(out, paths);
-      writeOutputFile(out, text, output);
-    }
+    } else if (kind === 'lua') writeLuaOutput(out, text, inputs);
+    else if (found !== text) writeOutputFile(out, text, { inputs });
   };
 }
 
@@ -143,20 +139,6 @@ function writeDeclarations(scripts: ScriptsByName, stale: ((file: string) => Err
     if (path !== undefined && stale !== undefined) throw stale(relative('.', path));
     declarations.update(resolve(file), named);
   }
-}
-
-/**
- * A Lua file among the inputs is either an earlier output or a script of the user's, and nothing in it tells which. So
- * it is copied before it is first replaced.
- */
-async function backUpIfListed(out: string, paths: readonly string[]): Promise<void> {
-  const backup = `${out}.bak`;
-  if (existsSync(backup) || !(await listInputs(paths, undefined)).some((path) => isSameFile(path, out)))
-    return;
-  await copyFile(out, backup);
-  console.error(
-    `Warning: ${out} is among the scripts to bundle, so its old text was saved as ${backup}. Choose an --out in another directory.`,
-  );
 }
 
 /** Quotes an argument for a shell, if it needs quotes. */

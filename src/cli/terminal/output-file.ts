@@ -52,7 +52,7 @@ export function assertReplaceable(path: string, { inputs = [], isLua = false }: 
 }
 
 /** Sees through symbolic links, hard links, and file systems that ignore case. */
-export function isSameFile(one: string, other: string): boolean {
+function isSameFile(one: string, other: string): boolean {
   const [a, b] = [one, other].map((path) => tryOrUndefined(() => statSync(path, { bigint: true })));
   if (a === undefined || b === undefined) return false;
   // Some network drives have no file IDs.

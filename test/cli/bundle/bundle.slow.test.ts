@@ -424,17 +424,28 @@ it.each([
   expect(readOutput(out)).toBe(before);
 });
 
-it('keeps a copy of a Lua output that is among the inputs, which may be a script of the user', async () => {
-  await write({ ...VISIT, 'lua/mine.lua': 'return 0', 'dist/visit.lua': 'return 0' });
-  expect(await run('lua/visit.lua', '--out', 'dist/visit.lua')).toEqual({ code: 0, stdout: '', stderr: '' });
-  expect((await run('lua', '--out', 'lua/mine.lua')).stderr).toContain('saved as lua/mine.lua.bak');
-  await write({ 'lua/step.lua': 'local step = 2\n' });
-  expect(await run('lua', '--out', 'lua/mine.lua')).toEqual({ code: 0, stdout: '', stderr: '' });
-  expect([readOutput('lua/mine.lua'), readOutput('lua/mine.lua.bak')]).toEqual([
-    expect.stringContaining('step = 2'),
-    'return 0',
-  ]);
-});
+it.each([
+  ['lua', 'lua/mine.lua'],
+  ['lua/visit.lua', 'other/mine.lua'],
+])(
+  'bundling %s backs up %s whenever it contains something other than the last output',
+  async (input, out) => {
+    const bundleOver = async (files: Record<string, string>) => {
+      await write(files);
+      const { code, stderr } = await run(input, '--out', out);
+      expect(code).toBe(0);
+      return stderr;
+    };
+    expect(await bundleOver({ ...VISIT, [out]: 'return 0' })).toContain(`saved as ${out}.bak.`);
+    expect(await bundleOver({ 'lua/step.lua': 'local step = 2\n' })).toBe('');
+    expect(await bundleOver({ [out]: 'return "hot fix"' })).toContain(`saved as ${out}.bak2.`);
+    expect([out, `${out}.bak`, `${out}.bak2`].map(readOutput)).toEqual([
+      expect.stringContaining('step = 2'),
+      'return 0',
+      'return "hot fix"',
+    ]);
+  },
+);
 
 it.skipIf(IS_WINDOWS).each<[string, Record<string, string>, Record<string, string>, string]>([
   ['a linked script', {}, { 'app/visit.lua': '../lua/visit.lua' }, 'step = 1'],
