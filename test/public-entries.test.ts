@@ -11,6 +11,7 @@ import { Cluster, Engine, manualClock, ReplicaSet } from '../src/index.ts';
 import { lintProject, lintScript } from '../src/lint.ts';
 import { explore } from '../src/race.ts';
 import { LockUnavailable, quorumOf, Redlock, redisFence, SqlFence } from '../src/redlock.ts';
+import { defineLibrary, defineScript } from '../src/scripts.ts';
 import { ServersConfig } from '../src/test-tools/testing/servers-config.ts';
 import { tidelock } from '../src/vitest-plugin.ts';
 import { captureWarnings } from './support/warnings.ts';
@@ -37,6 +38,7 @@ const LOCK = {
   typed: ['ttlMs', 'waitMs', 'maxHoldMs', 'renew', 'shared', 'permits', 'fair'],
 };
 const TRY_LOCK = { option: 'ttlMs', typed: ['ttlMs', 'renew', 'permits'] };
+const LIBRARY = { name: 'jobs.lua', source: '#!lua name=jobs' };
 const withOptions = (required: object, options: object) => ({ ...required, ...options }) as never;
 
 const ENTRIES: Readonly<Record<string, Entry>> = {
@@ -110,7 +112,7 @@ const ENTRIES: Readonly<Record<string, Entry>> = {
     option: 'planned',
     typed: ['planned', 'loseLastMs'],
   },
-  'engine.loseReply': { call: (o) => engine().loseReply(o), option: 'command' },
+  'engine.loseReply': { call: (o) => engine().loseReply(o), option: 'command', typed: ['reset'] },
   'engine.eval': {
     call: (o) => engine().eval('return 1', [], [], o),
     option: 'maxSteps',
@@ -124,6 +126,17 @@ const ENTRIES: Readonly<Record<string, Entry>> = {
     call: (o) => explore(withOptions({ clients: [work] }, o)),
     option: 'schedules',
     typed: ['schedules', 'sharesMemory'],
+  },
+  defineScript: {
+    call: (o) => defineScript(withOptions({ name: 'one', source: 'return 1', keys: 0 }, o)),
+    option: 'requiredArgs',
+    warnsOf: ['names'],
+  },
+  defineLibrary: { call: (o) => defineLibrary(withOptions(LIBRARY, o)), option: 'files', warnsOf: ['names'] },
+  defineFunction: {
+    call: (o) => defineLibrary(LIBRARY).defineFunction(withOptions({ name: 'add', keys: 0 }, o)),
+    option: 'argNames',
+    warnsOf: ['names'],
   },
   lintScript: { call: (o) => lintScript('return 1', o), option: 'ignore' },
   lintProject: { call: (o) => lintProject([], o), option: 'ignore' },

@@ -6,6 +6,7 @@
 import { EXPLORING_KEY } from '../../base/debug/exploration.ts';
 import { isError } from '../../base/error.ts';
 import { stripVersionSuffix } from '../../base/library-version.ts';
+import { optionNames, warnOfUnknownOptions } from '../../base/option-name.ts';
 import type { CommandArgument } from '../../base/plain/plain-reply.ts';
 import type { Send } from '../../client/direct-command.ts';
 import { checkKeyCount, splitKeysAndArguments } from '../../client/script/argument.ts';
@@ -99,6 +100,13 @@ export interface ClientFunction<
 
 /** How often one call may load the library. It takes a second time if somebody deletes the library in between. */
 const MAX_LOAD_ATTEMPTS = 2;
+const LIBRARY_FIELD_NAMES = optionNames<LibraryDefinition>({ name: true, source: true, files: true });
+const FUNCTION_FIELD_NAMES = optionNames<FunctionDefinition>({
+  name: true,
+  keys: true,
+  requiredArgs: true,
+  argNames: true,
+});
 
 /**
  * Defines a function library by hand. Unlike generated code, it keeps the names in your source, so a server that already
@@ -120,6 +128,7 @@ const MAX_LOAD_ATTEMPTS = 2;
  * ```
  */
 export function defineLibrary(definition: LibraryDefinition): ClientLibrary {
+  warnOfUnknownOptions(definition, LIBRARY_FIELD_NAMES, { ownerName: 'defineLibrary' });
   const { name: file, source, files = [{ from: 1, file, line: 1 }] } = definition;
   const name = /^#![^\n]*?[ \t]["']?name=["']?(\w+)/i.exec(source)?.[1];
   if (name === undefined) throw new TypeError(`${file}: a library must start with #!lua name=…`);
@@ -153,6 +162,7 @@ function createLibraryFunction<Args extends readonly unknown[], Reply>(
   definition: FunctionDefinition,
   files: readonly FilePart[],
 ): ClientFunction<Args, Reply> {
+  warnOfUnknownOptions(definition, FUNCTION_FIELD_NAMES, { ownerName: 'defineFunction' });
   const { name } = definition;
   const expected = { ...definition, name: stripVersionSuffix(name) ?? name };
   checkKeyCount(expected);

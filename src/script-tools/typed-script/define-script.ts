@@ -3,6 +3,7 @@
  * files, with names and types for the keys and arguments.
  */
 import { createHash } from 'node:crypto';
+import { optionNames, warnOfUnknownOptions } from '../../base/option-name.ts';
 import type { CommandArgument } from '../../base/plain/plain-reply.ts';
 import {
   APPLY_SCRIPT_KEY,
@@ -52,6 +53,15 @@ export interface ScriptDefinition {
    */
   readonly files?: readonly FilePart[];
 }
+
+const FIELD_NAMES = optionNames<ScriptDefinition>({
+  name: true,
+  source: true,
+  keys: true,
+  requiredArgs: true,
+  argNames: true,
+  files: true,
+});
 
 /**
  * A Lua script that you can call as a function. Pass the client first, then the keys, then the arguments.
@@ -122,6 +132,7 @@ export interface ClientScript<Args extends readonly unknown[] = readonly Command
 export function defineScript<Args extends readonly unknown[] = readonly CommandArgument[], Reply = unknown>(
   definition: ScriptDefinition,
 ): ClientScript<Args, Reply> {
+  warnOfUnknownOptions(definition, FIELD_NAMES, { ownerName: 'defineScript' });
   const { name, source, files = [{ from: 1, file: name, line: 1 }] } = definition;
   checkKeyCount(definition);
   let sha1: string | undefined;
