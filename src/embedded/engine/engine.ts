@@ -597,8 +597,8 @@ export class Engine {
   }
 
   /**
-   * Lets the next matching command run, and resets its connection before the reply. The client gets `ECONNRESET`, except
-   * over TLS or a Unix socket, and may send the command again. Each call loses one reply, with the others of its pipeline.
+   * Lets the next matching command run, and closes its connection before the reply, or with `reset`, resets it. The client
+   * can't tell whether the command has run, and may send it again. Each call loses one reply, with the others of its pipeline.
    *
    * A command that fails doesn't match, nor does one inside a script. One in a transaction loses the reply to `EXEC`.
    * Of the calls on the engine itself, only scripts match, and throw `ECONNRESET`.

@@ -26,12 +26,17 @@ export interface RestartOptions {
   readonly loadingMs?: number;
 }
 
-/** Selects the command for {@link Engine.loseReply}. Set at least one property. */
+/** Selects the command for {@link Engine.loseReply}. Set `command`, `key` or both. */
 export interface LoseReplyOptions {
   /** The command's name, such as `'INCR'`. `'EVAL'` and `'EVALSHA'` match each other, because clients use both. */
   readonly command?: string;
   /** One of the command's keys, including any `keyPrefix` of the client. */
   readonly key?: string;
+  /**
+   * Resets the connection instead of closing it, so that the client gets `ECONNRESET`, except over TLS or a Unix socket.
+   * @defaultValue `false`
+   */
+  readonly reset?: boolean;
 }
 
 /** Options for {@link Engine.failover}. */

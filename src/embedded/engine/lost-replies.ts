@@ -1,5 +1,6 @@
 /** LostReplies: the replies that a test wants to lose, and the rules by which a request matches one of them. */
 import { type ByteString, fromText } from '../../base/bytes.ts';
+import { checkBoolean } from '../../base/input/option-value.ts';
 import { checkOptions, optionNames } from '../../base/option-name.ts';
 import { ErrorReply, type Reply } from '../../base/reply.ts';
 import type { Session } from '../core/client/session.ts';
@@ -7,10 +8,10 @@ import type { Command } from '../core/command/command.ts';
 import type { CommandTable } from '../core/command/command-table.ts';
 import { keyPositions } from '../core/command/key-spec.ts';
 import { resolveSubcommand } from '../core/command/request.ts';
-import type { ReplyLoss } from '../core/port/reply-loss.ts';
+import type { LostReplyError, ReplyLoss } from '../core/port/reply-loss.ts';
 import type { LoseReplyOptions } from './fault-option.ts';
 
-const OPTION_NAMES = optionNames<LoseReplyOptions>({ command: true, key: true });
+const OPTION_NAMES = optionNames<LoseReplyOptions>({ command: true, key: true, reset: true });
 const SCRIPT_COMMANDS: ReadonlySet<string> = new Set(['eval', 'eval_ro', 'fcall', 'fcall_ro']);
 
 export class LostReplies implements ReplyLoss {
@@ -30,7 +31,8 @@ export class LostReplies implements ReplyLoss {
   /** @throws TypeError if no request could match */
   arm(options: LoseReplyOptions): void {
     checkOptions(options, OPTION_NAMES, { ownerName: 'loseReply' });
-    const { command, key } = options ?? {};
+    const { command, key, reset = false } = options ?? {};
+    checkBoolean('reset', reset);
     const given = [command, key].filter((each) => each !== undefined);
     if (given.length === 0 || given.some((each) => typeof each !== 'string'))
       throw new TypeError("loseReply needs a command or a key, as a string: loseReply({ command: 'INCR' })");
@@ -51,7 +53,7 @@ export class LostReplies implements ReplyLoss {
     this.#armed.clear();
   }
 
-  intercept(session: Session, argv: readonly ByteString[], reply: Reply): Error | undefined {
+  intercept(session: Session, argv: readonly ByteString[], reply: Reply): LostReplyError | undefined {
     const queued = this.#queuedRequests.get(session) ?? [];
     if (session.transaction !== undefined) {
       queued.push([...argv]);
@@ -66,7 +68,7 @@ export class LostReplies implements ReplyLoss {
     if (match === undefined) return undefined;
     this.#armed.delete(match);
     const message = 'read ECONNRESET: the command has run, but loseReply() has dropped its reply';
-    return Object.assign(new Error(message), { code: 'ECONNRESET' });
+    return Object.assign(new Error(message), { code: 'ECONNRESET' }, match.reset ? { isReset: true } : {});
   }
 
   interceptScript(session: Session, argv: readonly ByteString[], reply: Reply): Error | undefined {

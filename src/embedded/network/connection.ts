@@ -14,6 +14,7 @@ import type { Peer, PeerInfo, Session } from '../core/client/session.ts';
 import type { Command } from '../core/command/command.ts';
 import type { Core } from '../core/core.ts';
 import { type ClientClass, OutputLimitMonitor } from '../core/parameter/output-limit.ts';
+import type { LostReplyError } from '../core/port/reply-loss.ts';
 import { reportInternalError } from '../core/run/internal-error.ts';
 import { RequestDecoder } from '../wire/decoder.ts';
 import { ReplyWriter } from '../wire/encoder.ts';
@@ -87,8 +88,8 @@ export class Connection implements Peer {
   #paused = false;
   #closing = false;
   #closed = false;
-  /** Whether the connection breaks instead of sending the replies that it has buffered. */
-  #losesReplies = false;
+  /** If this is set, the connection breaks instead of sending the replies that it has buffered. */
+  #lostReply: LostReplyError | undefined;
   /** Whether input has arrived during a stall that hasn't ended. */
   #hasUnreadInput = false;
   /** Whether the client has closed its sending side. */
@@ -280,7 +281,7 @@ export class Connection implements Peer {
     if (!flush) {
       this.#closeSession();
       // A kernel resets a connection that is closed with unread input (RFC 2525, section 2.17).
-      const isAbrupt = this.#losesReplies || this.#hasUnreadInput;
+      const isAbrupt = this.#lostReply?.isReset === true || this.#hasUnreadInput;
       if (isAbrupt && this.#transport.reset !== undefined) this.#transport.reset();
       else this.#transport.destroy();
       return;
@@ -396,7 +397,7 @@ export class Connection implements Peer {
     const { session } = this;
     const mode = session.replyMode;
     if (this.#core.replyLoss !== undefined && !this.isSilent)
-      this.#losesReplies ||= this.#core.replyLoss.intercept(session, this.#decoder.argv, reply) !== undefined;
+      this.#lostReply ??= this.#core.replyLoss.intercept(session, this.#decoder.argv, reply);
     if (mode === 'on' || mode === 'skip-next' || isPushMessage(reply)) this.#encodeReply(reply);
     else if (reply instanceof ReplySequence)
       for (const message of reply.replies) if (message instanceof Push) this.#encodeReply(message);
@@ -430,7 +431,7 @@ export class Connection implements Peer {
   #flush(): void {
     if (this.#holdBackIfStalled(this.flush)) return;
     if (this.#core.logSync.beforeReplies !== undefined) this.#core.logSync.beforeReplies();
-    if (this.#losesReplies) this.close({ flush: false });
+    if (this.#lostReply !== undefined) this.close({ flush: false });
     if (this.#closed) return;
     const { length } = this.#writer;
     if (length > 0) {

@@ -144,9 +144,9 @@ export class Clients {
   closeIdle(): void {
     const { config, world } = this.#host;
     if (config.timeout === 0) return;
-    const silentSinceMs = world.nowMs() - maxIdleMs(config);
+    const silentSinceMs = world.nowMs() - config.timeout * 1000;
     for (const session of [...this.sessions.values()])
-      if (session.lastActiveAtMs < silentSinceMs && mayTimeOut(session)) session.peer.close({ flush: false });
+      if (session.idleSinceMs < silentSinceMs && mayTimeOut(session)) session.peer.close({ flush: false });
   }
 
   /** Returns when the next client will reach the idle timeout, or undefined if none will. */
@@ -155,15 +155,10 @@ export class Clients {
     if (config.timeout === 0) return undefined;
     let firstMs: number | undefined;
     for (const session of this.sessions.values())
-      if (mayTimeOut(session) && (firstMs === undefined || session.lastActiveAtMs < firstMs))
-        firstMs = session.lastActiveAtMs;
-    return firstMs === undefined ? undefined : firstMs + maxIdleMs(config);
+      if (mayTimeOut(session) && (firstMs === undefined || session.idleSinceMs < firstMs))
+        firstMs = session.idleSinceMs;
+    return firstMs === undefined ? undefined : firstMs + config.timeout * 1000;
   }
-}
-
-/** Like redis-server, this compares whole seconds: `lastActiveAtMs` is rounded down, and so the present must be too. */
-function maxIdleMs({ timeout }: ClientsHost['config']): number {
-  return timeout * 1000 + 999;
 }
 
 /** Blocked clients, subscribers, monitors and replicas are exempt from the idle timeout. */

@@ -192,7 +192,10 @@ export class Session {
   isMaster = false;
   /** The replication offset after the client's last command, for WAIT. Only updated while there are replicas. */
   replicationOffset = 0;
+  /** When the last request arrived, in whole seconds, as CLIENT LIST counts. */
   lastActiveAtMs: number;
+  /** The same without rounding, which would let `timeout` close a client up to a second early. */
+  idleSinceMs: number;
   /**
    * Cluster routing state. Undefined outside cluster mode, and for in-process callers, which always use the node's own
    * data.
@@ -207,6 +210,7 @@ export class Session {
     this.db = db;
     this.createdAtMs = createdAtMs;
     this.lastActiveAtMs = createdAtMs;
+    this.idleSinceMs = createdAtMs;
     this.authenticated = authenticated;
     this.refreshGuardFlags();
   }

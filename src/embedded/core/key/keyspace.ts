@@ -59,6 +59,8 @@ export class Keyspace implements DatabaseHost<Database> {
   /** The enabled keyspace notifications, as EVENT_CLASS bits. 0 if no channel, such as K or E, is configured. */
   eventMask = 0;
   lruClockSeconds = 0;
+  /** The same time without rounding. */
+  lruClockMs = 0;
   /** Tracks how frequently keys are accessed. Undefined unless `maxmemory-policy` is an LFU policy. */
   lfuCounter: LfuCounter | undefined;
   /** The eviction policy's rule for updating a key's access data. Undefined for LRU. */
@@ -114,7 +116,8 @@ export class Keyspace implements DatabaseHost<Database> {
 
   /** Updates the LRU clock, which timestamps key accesses. Called by the cron. */
   refreshLruClock(): void {
-    this.lruClockSeconds = Math.floor(this.#host.world.nowMs() / 1000);
+    this.lruClockMs = this.#host.world.nowMs();
+    this.lruClockSeconds = Math.floor(this.lruClockMs / 1000);
   }
 
   /** Tracks key accesses as an eviction policy needs. Switching to or from LFU resets the access data of all keys. */

@@ -507,7 +507,9 @@ export class Executor implements CommandRunner {
   /** Records client activity for CLIENT LIST and the idle `timeout`. Rejected requests count as activity too. */
   #recordActivity(session: Session, command: Command | undefined): void {
     session.lastCommand = command?.fullName ?? 'NULL';
-    session.lastActiveAtMs = this.#engine.keyspace.lruClockSeconds * 1000;
+    const { keyspace } = this.#engine;
+    session.lastActiveAtMs = keyspace.lruClockSeconds * 1000;
+    session.idleSinceMs = keyspace.lruClockMs;
   }
 
   #reject(session: Session, { command, argv }: RejectedRequest, error: ErrorReply): ErrorReply {

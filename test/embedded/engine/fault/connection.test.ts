@@ -49,6 +49,19 @@ describe('a lost reply', () => {
     expect(engine.call('GET', 'n')).toBe('2');
   });
 
+  describe.each(['in process', 'on a port'])('%s', (way) => {
+    it.each([
+      [{}, []],
+      [{ reset: true }, ['ECONNRESET']],
+    ])('with %j, makes ioredis emit the errors %j', async (options, expected) => {
+      const { engine, redis } = await connect(way);
+      const codes: unknown[] = [];
+      redis.on('error', ({ code }: NodeJS.ErrnoException) => codes.push(code));
+      engine.loseReply({ command: 'INCR', ...options });
+      expect([await redis.incr('n'), codes]).toEqual([2, expected]);
+    });
+  });
+
   it('loses the element that a blocked call has waited for', async () => {
     const { time, engine, redis } = await connect();
     const popped = redis.blpop('jobs', 0);
@@ -94,7 +107,7 @@ it('a stalled server closes no idle connection and expires no key until it resum
   expect(events).toEqual(['DEL', 'close']);
 });
 
-it('timeout counts whole seconds, so it spares a client that is idle across the end of a second', async () => {
+it('timeout closes a client once it has been idle for that long, wherever in a second that begins', async () => {
   const { time, redis } = await connect();
   await redis.config('SET', 'timeout', 1);
   let closeCount = 0;
@@ -104,6 +117,6 @@ it('timeout counts whole seconds, so it spares a client that is idle across the 
     await redis.ping();
   }
   expect(closeCount).toBe(0);
-  await time.advanceAsync(2_000);
+  await time.advanceAsync(1_200);
   expect(closeCount).toBe(1);
 });

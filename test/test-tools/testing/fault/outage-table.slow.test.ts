@@ -164,6 +164,14 @@ const SCENARIOS: Readonly<Record<string, Scenario>> = {
     },
   },
   'A lost reply': {
+    only: { 'node-redis': ['Socket closed unexpectedly'] },
+    async play({ run, client }) {
+      await run();
+      const isIoredis = client.limitCommands !== undefined;
+      expect(await client.send('INCR', 'count')).toEqual(isIoredis ? 2 : expect.any(Error));
+    },
+  },
+  'A connection reset': {
     async play({ run, client }) {
       await run();
       const isIoredis = client.limitCommands !== undefined;

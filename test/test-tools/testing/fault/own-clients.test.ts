@@ -78,7 +78,6 @@ describe.each(Object.entries(CLIENTS))('on %s', (name, connect) => {
     const warnings = captureWarnings('TIDELOCK_MISSED_FAULT');
     loseReply();
     await clock.advanceUntil(locks.using('order', { waitMs: 600_000 }, loseReply));
-    await clock.advanceAsync(500); // a release doesn't wait for a client that has reported ECONNRESET to reconnect
     expect(servers.at(URL).call('EXISTS', 'lock:{order}')).toBe(0);
     servers.reset();
     expect(warnings).toEqual([]);
