@@ -9,6 +9,7 @@ import type { FaultBudget } from './core/quorum.ts';
 import type { ExtendOptions } from './hold/extend-options.ts';
 import {
   type Backoff,
+  checkLockOption,
   DEFAULT_OPTION_NAMES,
   LOCK_OPTION_NAMES,
   type LockOptions,
@@ -99,11 +100,35 @@ export function parseLockArguments(call: LockCall, args: readonly unknown[]): Lo
       ? {}
       : checkOptionNames(first, LOCK_OPTION_NAMES, 'a lock');
   if (args.length > 1) {
-    // `acquire` and `using` throw for an unknown name after a TTL. The other forms only warn, because they never threw.
-    if (isTtl && call.waitingCall === undefined) checkOptionNames(args[1] ?? {}, LOCK_OPTION_NAMES, 'a lock');
-    for (let i = 1; i < args.length; i++) options = addOptions(call, options, args[i]);
+    // `acquire` and `using` throw for a mistake after a TTL. The other forms only warn, because they never threw.
+    const isStrict = isTtl && call.waitingCall === undefined;
+    if (isStrict) checkOptionNames(args[1] ?? {}, LOCK_OPTION_NAMES, 'a lock');
+    for (let i = 1; i < args.length; i++)
+      options = addOptions(
+        call,
+        options,
+        isStrict && i === 1 ? args[i] : withoutInvalidValues(call, args[i]),
+      );
   }
   return warnOfInapplicableOptions(call, options);
+}
+
+/**
+ * Drops each option with an invalid value, and warns about it. `permits` and `shared` stay, so that the call throws
+ * rather than take another kind of lock, which may not exclude the right callers.
+ */
+function withoutInvalidValues(call: LockCall, options: unknown): unknown {
+  if (typeof options !== 'object' || options === null) return options;
+  const isKept = ([name, value]: [string, unknown]): boolean => {
+    try {
+      if (name !== 'permits' && name !== 'shared') checkLockOption(name, value);
+      return true;
+    } catch (error) {
+      warnOfIgnoredInput(`${call.name} ignores an option: ${(error as Error).message}`);
+      return false;
+    }
+  };
+  return Object.fromEntries(Object.entries(options).filter(isKept));
 }
 
 /** Adds the options of a later argument. If both have an option, the earlier one wins. */

@@ -57,6 +57,10 @@ it.each(['tryAcquire', 'tryUsing'] as const)(
   },
 );
 
+it("throws for invalid permits after a TTL, rather than take a mutex that the semaphore's holders ignore", async () => {
+  await expect(take(createLocks(), 'tryAcquire', [5_000, { permits: '2' }])).rejects.toThrow(RangeError);
+});
+
 it('reads options from the getters of a class, and takes null for a default', async () => {
   class Options {
     get ttlMs() {
@@ -73,6 +77,8 @@ it.each<[Method, readonly unknown[], RegExp]>([
   ['using', [{ renew: false }], /^using always renews .* set maxHoldMs, or use acquire\./],
   ['tryUsing', [{ renew: false }], /^tryUsing always renews .* or use tryAcquire\./],
   ['tryAcquire', [5_000, { limit: 2 }], /^tryAcquire has no option 'limit': did you mean 'permits'/],
+  ['tryAcquire', [5_000, { renew: 'true' }], /^tryAcquire ignores an option: renew must be true or false/],
+  ['using', [{}, { waitMs: '500' }], /^using ignores an option: waitMs must be/],
   ['acquire', [5_000, { ttlMs: 1_000 }], /^acquire got ttlMs twice/],
   ['acquire', [{}, () => {}], /^acquire ignores an extra function argument: use using/],
   ['using', [{}, 5_000], /^using ignores an extra number argument/],
