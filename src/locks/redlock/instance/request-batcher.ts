@@ -21,7 +21,6 @@ import { parseAnswers } from '../core/reply.ts';
 import type { CallArguments, Request } from '../core/request.ts';
 import { type CheckResult, RestartCheck, type RestartPolicy } from '../core/restart-check.ts';
 import type { Scripts } from '../core/script.ts';
-import { runDetached } from '../scheduling/async-context.ts';
 import { EndOfTickQueue } from '../scheduling/end-of-tick-queue.ts';
 import { Backlog, type BacklogEntry } from './backlog.ts';
 import { DEFAULT_LIMITS, type Limits } from './limit.ts';
@@ -187,7 +186,7 @@ export class RequestBatcher {
     this.#queuedRequests = [];
     this.#expectsBatch = batch.length > 1;
     if (!this.#expectsBatch) this.#sendBatch(batch, isInsideSendCall);
-    else runDetached(() => this.#sendGroups(batch, isInsideSendCall));
+    else this.#sendGroups(batch, isInsideSendCall);
   }
 
   /** Makes sure that the server is being probed, if its client is reconnecting. */

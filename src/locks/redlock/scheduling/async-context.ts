@@ -1,6 +1,8 @@
 /**
- * Chooses the async context (AsyncLocalStorage) of work that callers share. A timer or a batch inherits the context of whichever
- * caller started it, so without this, one request's listeners, logs and spans would carry another request's data.
+ * Captures a caller's async context (AsyncLocalStorage). A timer or a batch inherits the context of whichever caller started it,
+ * so without this, one request's listeners, logs and spans would carry another request's data.
+ *
+ * Shared work must stay in some caller's context, because a wrapper may look up its Redis client there.
  */
 import { AsyncResource } from 'node:async_hooks';
 import { EXPLORING_KEY } from '../../../base/debug/exploration.ts';
@@ -13,8 +15,6 @@ export interface AsyncContext {
 const UNCHANGED: AsyncContext = { runInAsyncScope: (callback) => callback() };
 /** On Cloudflare Workers, calls share nothing, and a context can't be entered from another request. */
 const HAS_CONTEXTS = !isCloudflareWorker();
-/** The context in which this module was loaded, which normally belongs to no request. */
-const DETACHED = HAS_CONTEXTS ? new AsyncResource('tidelock') : UNCHANGED;
 
 /** The race explorer tells its callers apart by their contexts, so a change would alter its schedules. */
 const isExploring = (): boolean => Reflect.get(globalThis, EXPLORING_KEY) === true;
@@ -22,9 +22,4 @@ const isExploring = (): boolean => Reflect.get(globalThis, EXPLORING_KEY) === tr
 /** Returns the current context. This runs for every lock call, and `AsyncLocalStorage.snapshot` would also build a function. */
 export function captureContext(): AsyncContext {
   return HAS_CONTEXTS && !isExploring() ? new AsyncResource('tidelock') : UNCHANGED;
-}
-
-/** Calls `callback` in no caller's context. */
-export function runDetached(callback: () => void): void {
-  (isExploring() ? UNCHANGED : DETACHED).runInAsyncScope(callback);
 }

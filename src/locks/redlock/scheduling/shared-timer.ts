@@ -5,7 +5,6 @@
 
 import { type Link, LinkedList } from '../../../base/structs/linked-list.ts';
 import type { Timer, World } from '../../../base/world.ts';
-import { runDetached } from './async-context.ts';
 
 const KEEP_ALIVE_TIMER_OPTIONS = { keepsAlive: true };
 /** How early a timer may fire, as measured by the monotonic clock. */
@@ -89,7 +88,7 @@ export class SharedTimer {
     this.#timer?.cancel();
     this.#wakesAtMs = Math.min(atMs, nowMs + MAX_CHECK_INTERVAL_MS);
     this.#timer = this.#world.setTimer(
-      () => runDetached(() => this.#wake()),
+      () => this.#wake(),
       Math.max(0, this.#wakesAtMs - nowMs),
       KEEP_ALIVE_TIMER_OPTIONS,
     );

@@ -81,7 +81,7 @@ it("the drop-in's abort listeners see their own request", async () => {
   expect(seen.toSorted()).toEqual(NAMES.map((name) => [name, name]));
 });
 
-it("renewals and losses are reported in their own request's context, and no request is sent in another's", async () => {
+it("renewals and losses are reported in their own request's context, and each batch is sent in one of its callers'", async () => {
   const { events, requests, telemetry, createLocks, forEachRequest, advance, engine } = setUp();
   const locks = createLocks({ telemetry });
   await forEachRequest((name) => locks.acquire(name, { renew: true }));
@@ -91,8 +91,18 @@ it("renewals and losses are reported in their own request's context, and no requ
   expect(events.map(([{ kind }]) => kind)).toEqual(expect.arrayContaining(['extension', 'loss']));
   expect(events.filter(([{ resources }, store]) => resources[0] !== store)).toEqual([]);
   const isForeign = ([keys, store]: (typeof requests)[number]) =>
-    store !== undefined && NAMES.some((name) => name !== store && keys.includes(`{${name}}`));
+    NAMES.some((name) => keys.includes(`{${name}}`)) && !keys.includes(`{${store}}`);
   expect(requests.filter(isForeign)).toEqual([]);
+});
+
+it('a client that is looked up in the async context receives batches, renewals and releases', async () => {
+  const { requests, createLocks, forEachRequest, advance } = setUp();
+  const locks = createLocks();
+  const held = await forEachRequest((name) => locks.acquire(name, { renew: true }));
+  await advance(600);
+  await forEachRequest((name) => held[NAMES.indexOf(name)]!.release());
+  expect(requests.filter(([keys]) => keys.includes('{a}') && keys.includes('{b}'))).not.toEqual([]);
+  expect(requests.filter(([, store]) => store === undefined)).toEqual([]);
 });
 
 it('each callback at the end of a tick runs in the context in which it was added', async () => {
