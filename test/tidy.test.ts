@@ -90,6 +90,8 @@ const SHARED_STATE: Readonly<Record<string, string>> = {
     'the counts of the process, which have no effect on engines',
   'client/ioredis/evalsha-command.ts factoriesByCommandClass':
     'a cache with the same result for all clients of a class',
+  'client/ioredis/expected-error.ts filtersByOptions':
+    "one entry for each of the user's clients, held weakly",
   'client/transport/sender.ts transportsWithoutEval': "marks some of the user's clients, held weakly",
   'client/transport/stock-method.ts stockMethods': 'a cache with the same result for all clients of a class',
   'client/bun.ts connectionsByClient': "one entry for each of the user's clients, shared by all locks",

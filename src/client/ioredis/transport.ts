@@ -15,7 +15,6 @@ interface Options {
   readonly autoPipeliningIgnoredCommands?: readonly string[];
   readonly showFriendlyErrorStack?: boolean;
   readonly stringNumbers?: boolean;
-  readonly reconnectOnError?: unknown;
   /** A cluster's options for its nodes. */
   readonly redisOptions?: Options;
 }
@@ -48,7 +47,6 @@ export function ioredisTransport(given: object, sharesRequests = false): Transpo
     connectionFor: ([key]) => connectionOf(client, key),
     findDecodingOption: () =>
       (client.options?.redisOptions ?? client.options)?.stringNumbers ? 'stringNumbers' : undefined,
-    mayReconnectOnError: () => typeof client.options?.reconnectOnError === 'function',
   });
   const Command = commandClassOf(client);
   const dispatch = createDispatcher(client);

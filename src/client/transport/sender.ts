@@ -46,8 +46,6 @@ export interface Transport {
   isWrapped?(command: ScriptCommand, wantsBuffers?: boolean): boolean;
   /** Whether the client may resend a command without `ScriptCall.mayHaveRun` showing it. */
   readonly hidesResends?: boolean;
-  /** Whether an error reply may make the client reconnect, as ioredis's `reconnectOnError` does. */
-  mayReconnectOnError?(): boolean;
   /** Returns the name of a client option that changes the type of numbers or strings in the reply, if one is set. */
   findDecodingOption?(wantsBuffers: boolean): string | undefined;
 }

@@ -166,11 +166,6 @@ function createLibraryFunction<Args extends readonly unknown[], Reply>(
   const { name } = definition;
   const expected = { ...definition, name: stripVersionSuffix(name) ?? name };
   checkKeyCount(expected);
-  // Only a function with this flag runs on a replica, which answers FUNCTION LOAD with READONLY. A client that reconnects on
-  // that error would do so at every call.
-  const mayRunOnReplica = library.source.includes('no-writes');
-  const canLoadAhead = (transport: Transport, wantsBuffers: boolean) =>
-    !transport.isWrapped?.('FCALL', wantsBuffers) && !(mayRunOnReplica && transport.mayReconnectOnError?.());
   const send = async (client: ScriptClient, args: Args, wantsBuffers: boolean): Promise<unknown> => {
     const operands = { ...splitKeysAndArguments(expected, args), wantsBuffers };
     const transport = getTransport(client);
@@ -184,9 +179,9 @@ function createLibraryFunction<Args extends readonly unknown[], Reply>(
     let loadError: unknown;
     for (let loads = 0; ; loads++) {
       try {
-        const reply = canLoadAhead(transport, wantsBuffers)
-          ? await (transport.borrow?.(callOn) ?? callOn(transport, client))
-          : await transport.send('FCALL', name, operands);
+        const reply = transport.isWrapped?.('FCALL', wantsBuffers)
+          ? await transport.send('FCALL', name, operands)
+          : await (transport.borrow?.(callOn) ?? callOn(transport, client));
         return toTypedReply(client, reply, wantsBuffers);
       } catch (error) {
         if (!isMissingFunction(error)) throw withSourcePositions(error, files);
@@ -218,12 +213,13 @@ function loadAhead(client: ScriptClient, connection: Connection | undefined, lib
   if (Reflect.get(globalThis, EXPLORING_KEY) === true) return undefined;
   const load = { wasMissing: false, finished: Promise.resolve() };
   const isNew = (master: Master) => !(master.connection && wasSent(master.connection, library.name));
+  const quietly = (master: Master) => ({ ...master, send: master.sendQuietly ?? master.send });
   const onLoaded = () => {
     load.wasMissing = true;
   };
   // An error only matters if the function is missing. The call then loads the library again, and reports it.
   load.finished = withMasters(client, (masters) =>
-    loadOnMasters(masters.filter(isNew), library, onLoaded),
+    loadOnMasters(masters.filter(isNew).map(quietly), library, onLoaded),
   ).catch(() => {});
   markSent(connection, library.name);
   return load;

@@ -2,6 +2,7 @@
 
 import type { Send } from '../../client/direct-command.ts';
 import { whenResponsive } from '../../client/engine.ts';
+import { withoutReconnectOnError } from '../../client/ioredis/expected-error.ts';
 import { type CallingClient, callOnIoredis } from '../../client/ioredis/transport.ts';
 import {
   bunSenderOf,
@@ -30,6 +31,8 @@ import { isUpstash, sendToUpstash } from '../../client/upstash.ts';
 
 export interface Master {
   readonly send: Send;
+  /** Replaces `send` for a command that is expected to fail, if the client might react to the error. */
+  readonly sendQuietly?: Send;
   readonly connection: Connection | undefined;
 }
 
@@ -56,7 +59,16 @@ export function withMasters<Result>(client: ScriptClient, use: UseMasters<Result
   const ioredis = client as unknown as Ioredis;
   return hasMethod(client, 'nodes')
     ? withIoredisMasters(ioredis, use)
-    : useOne((args) => callOnIoredis(ioredis, args));
+    : use([toIoredisMaster(ioredis, connection)]);
+}
+
+function toIoredisMaster(client: Ioredis, connection: Connection | undefined): Master {
+  const send: Send = (args) => callOnIoredis(client, args);
+  return {
+    connection,
+    send,
+    sendQuietly: (args) => withoutReconnectOnError(client, args.at(-1), () => send(args)),
+  };
 }
 
 /** GLIDE itself sends FUNCTION LOAD and DELETE to every master of a cluster, but LIST to just one. */
@@ -81,11 +93,7 @@ const waitersByCluster = new WeakMap<Ioredis, ((error?: unknown) => void)[]>();
 
 function withIoredisMasters<Result>(cluster: Ioredis, use: UseMasters<Result>): Promise<Result> {
   const useNodes = () =>
-    use(
-      cluster
-        .nodes('master')
-        .map((node) => ({ send: (args) => callOnIoredis(node, args), connection: currentConnection(node) })),
-    );
+    use(cluster.nodes('master').map((node) => toIoredisMaster(node, currentConnection(node))));
   if (cluster.status === 'ready' || cluster.status === 'connect') return useNodes();
   return new Promise((resolve, reject) => {
     const waiters = waitersByCluster.get(cluster) ?? watchDiscovery(cluster);

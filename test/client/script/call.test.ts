@@ -1,8 +1,10 @@
 /** Scripts in pipelines, and functions on replicas. */
 import { createRequire } from 'node:module';
 import { Redis } from 'ioredis';
+import ioredis50 from 'ioredis-5.0';
+import { Redis as Valkey } from 'iovalkey';
 import { createClient, RESP_TYPES } from 'redis';
-import { expect, it, onTestFinished, vi } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { Engine } from '../../../src/index.ts';
 import { defineLibrary, defineScript } from '../../../src/scripts.ts';
 import { freePort } from '../../support/redis/guarded-server.ts';
@@ -37,21 +39,50 @@ it('a transaction returns binary replies in the ways that the manual shows', asy
   expect(await batch.exec()).toEqual([Buffer.of(255)]);
 });
 
-it('a read-only function on a replica causes no error that would make the client reconnect', async () => {
-  const library = defineLibrary({
-    name: 'reads.lua',
-    source:
-      "#!lua name=reads\nredis.register_function{function_name='one', callback=function() return 1 end, flags={'no-writes'}}",
+describe.each([
+  ['ioredis', Redis, false],
+  ['ioredis with auto-pipelining', Redis, true],
+  ['ioredis 5.0', ioredis50 as unknown as typeof Redis, false],
+  ['iovalkey', Valkey as unknown as typeof Redis, false],
+])('functions on %s with reconnectOnError', (_, Client, enableAutoPipelining) => {
+  const libraries = ['one', 'two'].map((name) =>
+    defineLibrary({
+      name: `${name}.lua`,
+      source: `#!lua name=${name}
+        redis.register_function{function_name='read_${name}', callback=function() return 1 end, flags={'no-writes'}}
+        redis.register_function('write_${name}', function(keys) return redis.call('SET', keys[1], 1) end)`,
+    }),
+  );
+  const readAll = (redis: Redis) =>
+    libraries.map((each) => each.defineFunction({ name: `read_${each.name}`, keys: 0 })(redis));
+
+  async function connect(engine: Engine) {
+    const reconnectOnError = vi.fn((_: Error) => false);
+    const redis = new Client(await listen(engine), { reconnectOnError, enableAutoPipelining });
+    onTestFinished(() => redis.disconnect());
+    await redis.ping();
+    reconnectOnError.mockClear();
+    return { redis, reconnectOnError };
+  }
+
+  it('run in order at their first call', async () => {
+    const { redis } = await connect(new Engine());
+    const write = libraries[0]!.defineFunction({ name: 'write_one', keys: 1 });
+    expect(await Promise.all([write(redis, 'k'), redis.get('k')])).toEqual(['OK', '1']);
   });
-  const engine = new Engine();
-  await library.load(engine);
-  const reconnectOnError = vi.fn(() => false);
-  const redis = new Redis(await listen(engine), { reconnectOnError });
-  onTestFinished(() => redis.disconnect());
-  // A replica keeps its data while its master is unreachable.
-  await redis.replicaof('127.0.0.1', await freePort());
-  await expect(redis.set('k', 1)).rejects.toThrow('READONLY');
-  reconnectOnError.mockClear();
-  expect(await library.defineFunction({ name: 'one', keys: 0 })(redis)).toBe(1);
-  expect(reconnectOnError).not.toHaveBeenCalled();
+
+  it.each(['master', 'replica'])(
+    "hide a refused FUNCTION LOAD on a %s from that option, but not the application's errors",
+    async (role) => {
+      const engine = new Engine();
+      for (const library of libraries) await library.load(engine);
+      const { redis, reconnectOnError } = await connect(engine);
+      // A replica keeps its data while its master is unreachable.
+      if (role === 'replica') await redis.replicaof('127.0.0.1', await freePort());
+      const failing = redis.eval("return redis.error_reply('MINE failed')", 0).catch(() => 'failed');
+      expect(await Promise.all([failing, ...readAll(redis)])).toEqual(['failed', 1, 1]);
+      expect(reconnectOnError.mock.calls.map(([{ message }]) => message)).toEqual(['MINE failed']);
+      await expect.poll(() => redis.options.reconnectOnError).toBe(reconnectOnError);
+    },
+  );
 });
