@@ -1,4 +1,4 @@
-/** Limits how often the locks open a new connection to get off a replica, to which the client's address may still lead. */
+/** Limits reconnects that could otherwise repeat in a loop, such as those to get off a replica to which the address still leads. */
 
 const MIN_INTERVAL_MS = 5_000;
 
