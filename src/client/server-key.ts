@@ -6,3 +6,12 @@ import type { Transport } from './transport/sender.ts';
 export async function fetchServerKey(transport: Pick<Transport, 'send'>, key: string): Promise<string> {
   return textOf(await transport.send('EVAL', 'return KEYS[1]', { keys: [key], args: [] })) ?? key;
 }
+
+/** Like `fetchServerKey`, for all keys of a script. */
+export async function fetchServerKeys(
+  transport: Pick<Transport, 'send'>,
+  keys: readonly string[],
+): Promise<readonly string[]> {
+  const reply = await transport.send('EVAL', 'return KEYS', { keys, args: [] });
+  return (reply as readonly unknown[]).map(String);
+}

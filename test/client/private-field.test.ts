@@ -154,20 +154,17 @@ it('the newest node-redis exposes the options of a cluster and of a view', () =>
 });
 
 it.each([
-  ['_execute', 'hidden-reconnects'],
-  ['_self', 'several-databases'],
-])(
-  'a Sentinel client without %s is known to be weaker, and is not used for waitForDisk',
-  (name, weakness) => {
-    const client = createSentinel(SENTINEL_OPTIONS);
-    if (name === '_execute') Reflect.set(client._self, name, undefined);
-    const instance = toInstance(
-      withField(client, name, () => undefined),
-      'one',
-    );
-    expect([instance.weakness, instance.evaluateOnDisk]).toEqual([weakness, undefined]);
-  },
-);
+  ['_execute', 'hidden-reconnects', false],
+  ['_self', 'several-databases', true],
+])('a Sentinel client without %s is known to be weaker', (name, weakness, canWaitForDisk) => {
+  const client = createSentinel(SENTINEL_OPTIONS);
+  if (name === '_execute') Reflect.set(client._self, name, undefined);
+  const instance = toInstance(
+    withField(client, name, () => undefined),
+    'one',
+  );
+  expect([instance.weakness, instance.evaluateOnDisk !== undefined]).toEqual([weakness, canWaitForDisk]);
+});
 
 it('locks warn once of a client that hides its reconnects, unless their options make up for it', async () => {
   const client = new Redis(await listen());

@@ -187,14 +187,6 @@ describe.skipIf(!oracleAvailable)('wrapped clients (needs redis-server)', () => 
     });
   });
 
-  it('waitForDisk refuses a pool whose wrapper rewrites keys, and sends no script to the wrong key', async () => {
-    const server = await startServer();
-    const { client } = await open(CLIENT_ROWS.findLast(({ isPool }) => isPool)!, server.port);
-    const locks = createLocks(rewriteKeys(client, TENANT), { waitForDisk: true });
-    await expect(locks.tryAcquire('job')).rejects.toThrow('rewrites keys');
-    expect(await server.keys('lock:*')).toEqual([]);
-  });
-
   it('tenants whose wrappers share an ioredis client have their own locks', async () => {
     const { client } = await open(CLIENT_ROWS[0]!, (await startServer()).port);
     for (const tenant of ['a:', 'b:'])

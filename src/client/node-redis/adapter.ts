@@ -6,7 +6,7 @@
 import { createServerQueries, fetchRunIdIfFsyncAlways } from '../appendfsync.ts';
 import { guardDirectCommands, type Send } from '../direct-command.ts';
 import type { Instance } from '../instance.ts';
-import { fetchServerKey } from '../server-key.ts';
+import { fetchServerKey, fetchServerKeys } from '../server-key.ts';
 import { createChannelPrefixer, subscriptionMethodsOf } from '../subscriber.ts';
 import { hasMethod } from '../transport/has-method.ts';
 import { rawTransport } from '../transport/raw.ts';
@@ -194,7 +194,7 @@ function clusterInstance(cluster: Cluster, name: string, unwritten: UnwrittenReq
 /** Returns the methods that use one of the connections of a pool or a Sentinel client. */
 function borrowingMethodsOf(owner: NodeRedisClient, transport: Transport): Partial<Instance> {
   return {
-    ...borrowingDiskMethodOf(owner, transport),
+    evaluateOnDisk: borrowingEvaluateOnDisk(owner, transport),
     syncedRun: () =>
       withSingleClient(owner, (client: PlainClient) => fetchRunIdIfFsyncAlways(createSend(client))),
     ...subscriptionMethodsOf(
@@ -208,35 +208,41 @@ function borrowingMethodsOf(owner: NodeRedisClient, transport: Transport): Parti
  * Sends a script and its WAITAOF on one of the connections of a pool or a Sentinel client.
  * @param others the transport of the locks' other scripts
  */
-function borrowingDiskMethodOf(owner: NodeRedisClient, others: Transport): Pick<Instance, 'evaluateOnDisk'> {
-  const { borrow, isWrapped } = nodeRedisTransport(owner, { onBorrow: createReconnectWatcher(owner) });
-  if (borrow === undefined) return {};
-  const methodsByClient = new WeakMap<object, EvaluateOnDisk>();
-  let hasSameKeys = false;
-  return {
-    evaluateOnDisk: async (script, keys, args, wait) => {
-      if (!hasSameKeys && isWrapped?.('EVALSHA')) {
-        await assertSameKey(keys[0] ?? '', others, nodeRedisTransport(unwrapView(owner)));
-        hasSameKeys = true;
-      }
-      return new Promise((resolve, reject) => {
-        borrow((transport, client) => {
-          const method = methodsByClient.get(client) ?? evaluateOnDiskOf(client as PlainClient, transport);
-          methodsByClient.set(client, method);
-          // A Sentinel client must not see the error, or it would repeat the call on a connection that hasn't made the write.
-          return method(script, keys, args, wait).then(resolve, reject);
-        }).catch(reject);
-      });
-    },
+function borrowingEvaluateOnDisk(owner: NodeRedisClient, others: Transport): EvaluateOnDisk {
+  const onBorrow = createReconnectWatcher(owner);
+  const { borrow, isWrapped } = nodeRedisTransport(owner, { onBorrow });
+  if (borrow !== undefined && !isWrapped?.('EVALSHA')) return evaluateOnBorrowed(borrow);
+  // A wrapper or a multi-database client would pick its own connection, so the script is sent as a raw command. That
+  // skips any key prefix or rewriting, so the server is asked for the keys' names, until they turn out to be unchanged.
+  const evaluateRaw = evaluateOnBorrowed((use) =>
+    withSingleClient(unwrapView(owner), (client: PlainClient) => {
+      onBorrow(unwrapView(client));
+      const { connectionFor } = nodeRedisTransport(client);
+      return use(
+        rawTransport((args) => client.sendCommand([...args]), connectionFor),
+        client,
+      );
+    }),
+  );
+  let keepsKeys = false;
+  return async (script, keys, args, wait) => {
+    const serverKeys = keepsKeys ? keys : await fetchServerKeys(others, keys);
+    keepsKeys = serverKeys.every((key, index) => key === keys[index]);
+    return evaluateRaw(script, serverKeys, args, wait);
   };
 }
 
-/** A borrowed connection bypasses a wrapper. If that rewrites keys, a lock would be stored where nobody looks for it. */
-async function assertSameKey(key: string, wrapped: Transport, unwrapped: Transport): Promise<void> {
-  if ((await fetchServerKey(wrapped, key)) !== (await fetchServerKey(unwrapped, key)))
-    throw new Error(
-      "waitForDisk can't send through a wrapper of a pool or Sentinel client, and this one rewrites keys: use keyPrefix instead",
-    );
+function evaluateOnBorrowed(borrow: NonNullable<Transport['borrow']>): EvaluateOnDisk {
+  const methodsByClient = new WeakMap<object, EvaluateOnDisk>();
+  return (...call) =>
+    new Promise((resolve, reject) => {
+      borrow((transport, client) => {
+        const method = methodsByClient.get(client) ?? evaluateOnDiskOf(client as PlainClient, transport);
+        methodsByClient.set(client, method);
+        // A Sentinel client must not see the error, or it would repeat the call on a connection that hasn't made the write.
+        return method(...call).then(resolve, reject);
+      }).catch(reject);
+    });
 }
 
 function evaluateOnDiskOf(client: PlainClient, transport: Transport, send?: Send): EvaluateOnDisk {

@@ -53,7 +53,7 @@ export function unwrapView<Client extends object>(client: Client): Client {
 
 /**
  * Whether a client lacks `_self`, as multi-database clients do, which forward each command to one of several clients. Locks
- * then print a warning, and a pool or Sentinel client doesn't support `waitForDisk`.
+ * then print a warning.
  */
 export function hidesItsClient(client: object): boolean {
   return !isVersion4(client) && typeof internalsOf(client)._self !== 'object';
