@@ -8,12 +8,14 @@ import { beforeEach, expect, it, onTestFinished, vi } from 'vitest';
 import { forgetWarnings } from '../src/base/input/warning.ts';
 import { lua } from '../src/bundler.ts';
 import { Cluster, Engine, manualClock, ReplicaSet } from '../src/index.ts';
+import { checkHistory, renderPage } from '../src/lab.ts';
 import { lintProject, lintScript } from '../src/lint.ts';
 import { explore } from '../src/race.ts';
 import { LockUnavailable, quorumOf, Redlock, redisFence, SqlFence } from '../src/redlock.ts';
 import { defineLibrary, defineScript } from '../src/scripts.ts';
 import { ServersConfig } from '../src/test-tools/testing/servers-config.ts';
 import { tidelock } from '../src/vitest-plugin.ts';
+import { createTwoHoldersHistory } from './support/lab/history-example.ts';
 import { captureWarnings } from './support/warnings.ts';
 
 const PASSWORD = 'hunter2';
@@ -39,6 +41,7 @@ const LOCK = {
 };
 const TRY_LOCK = { option: 'ttlMs', typed: ['ttlMs', 'renew', 'permits'] };
 const LIBRARY = { name: 'jobs.lua', source: '#!lua name=jobs' };
+const HISTORY = createTwoHoldersHistory();
 const withOptions = (required: object, options: object) => ({ ...required, ...options }) as never;
 
 const ENTRIES: Readonly<Record<string, Entry>> = {
@@ -136,6 +139,11 @@ const ENTRIES: Readonly<Record<string, Entry>> = {
   defineFunction: {
     call: (o) => defineLibrary(LIBRARY).defineFunction(withOptions({ name: 'add', keys: 0 }, o)),
     option: 'argNames',
+    warnsOf: ['names'],
+  },
+  renderPage: {
+    call: (o) => renderPage(HISTORY, checkHistory(HISTORY), o),
+    option: 'replayCommand',
     warnsOf: ['names'],
   },
   lintScript: { call: (o) => lintScript('return 1', o), option: 'ignore' },

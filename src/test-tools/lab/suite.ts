@@ -2,7 +2,8 @@
  * The lock-safety suite, which defines one test per guarantee for any test runner. All tests share one time-limited
  * search. A violation fails its test with the smallest run that shows it and a command to reproduce it.
  */
-import { writeFileSync } from 'node:fs';
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { dirname } from 'node:path';
 import { enableCrossCopyInstanceof } from '../../base/error.ts';
 import { checkOptions } from '../../base/option-name.ts';
 import { loadFastCheck } from '../../base/peer/fast-check.ts';
@@ -338,7 +339,9 @@ function writeReport(
   { options: { html }, replayCommand: command }: Suite,
   runs: readonly CheckedRun[],
 ): void {
-  if (html !== undefined) writeFileSync(html, renderReport(runs, { replayCommand: command }));
+  if (html === undefined) return;
+  mkdirSync(dirname(html), { recursive: true });
+  writeFileSync(html, renderReport(runs, { replayCommand: command }));
 }
 
 function globalRunner(): TestRunner {

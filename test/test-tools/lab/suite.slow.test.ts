@@ -158,7 +158,7 @@ describe('lockSafetySuite', () => {
     expect(printed).toMatch(/fail 0/);
   });
 
-  it("prints a command that reproduces a custom library's failure and writes an HTML report", () => {
+  it("prints a command that reproduces a custom library's failure and writes an HTML report, creating its directory", () => {
     const failing = `lockSafetySuite({ ...plainLock({ isSound: false }), name: 'my-locks' }, {
   seeds: 5, shrinkRuns: 20, space: { instances: [1] }, runner: { describe, it },
 });`;
@@ -167,7 +167,7 @@ describe('lockSafetySuite', () => {
       const story = /! Client \d acquires resource \d.*two holders.*/.exec(printed)?.[0];
       const command = /To reproduce: (TIDELOCK_REPLAY=.*)/.exec(printed)?.[1] ?? '';
       expect(command).toContain(basename(file));
-      const repeated = spawnSync(command, {
+      const repeated = spawnSync(command.replace('replay.html', 'missing/replay.html'), {
         shell: true,
         cwd: dirname(file),
         env: environment(),
@@ -175,7 +175,7 @@ describe('lockSafetySuite', () => {
       });
       expect(repeated.stdout).toContain(story);
       expect(repeated.stdout).toMatch(/tests 1\b/);
-      expect(readFileSync(join(dirname(file), 'replay.html'), 'utf8')).toContain('two holders');
+      expect(readFileSync(join(dirname(file), 'missing/replay.html'), 'utf8')).toContain('two holders');
     });
   });
 });

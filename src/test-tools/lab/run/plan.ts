@@ -2,6 +2,7 @@
  * Plans. A plan and a seed fully determine a run. Plans are plain data, so that they can be generated, shrunk and
  * encoded in replay tokens.
  */
+import { checkInteger, checkNumber } from '../../../base/input/option-value.ts';
 import { checkOptions } from '../../../base/option-name.ts';
 import type { AssumptionChanges, Assumptions, GuaranteeLimits } from '../history/event.ts';
 import { TOPOLOGIES, type Topology } from '../instance/deployment.ts';
@@ -365,31 +366,30 @@ export function checkPlan(plan: CompletePlan): void {
   const { instances, clients, workload, faults, network, clocks, healMs, topology = 'single' } = plan;
   if (!TOPOLOGIES.includes(topology))
     throw new RangeError(`topology must be one of ${TOPOLOGIES.join(', ')}`);
-  checkRange('instances', instances, 1, PLAN_LIMITS.instances);
-  checkRange('clients', clients, 1, PLAN_LIMITS.clients);
-  checkRange('rounds', workload.rounds, 0, PLAN_LIMITS.rounds);
-  checkRange('resources', workload.resources, 1, PLAN_LIMITS.rounds);
-  checkRange('callers', workload.callers, 1, PLAN_LIMITS.callers);
-  checkRange('ttlMs', workload.ttlMs, 5, PLAN_LIMITS.ms);
+  checkInteger('instances', instances, 1, PLAN_LIMITS.instances);
+  checkInteger('clients', clients, 1, PLAN_LIMITS.clients);
+  checkInteger('rounds', workload.rounds, 0, PLAN_LIMITS.rounds);
+  checkInteger('resources', workload.resources, 1, PLAN_LIMITS.rounds);
+  checkInteger('callers', workload.callers, 1, PLAN_LIMITS.callers);
+  checkInteger('ttlMs', workload.ttlMs, 5, PLAN_LIMITS.ms);
   for (const name of ['waitMs', 'thinkMs', 'workMs'] as const)
-    checkRange(name, workload[name], 0, PLAN_LIMITS.ms);
-  checkRange('faults', faults.length, 0, PLAN_LIMITS.faults);
-  checkRange('mostUs', network.mostUs, 1, PLAN_LIMITS.ms);
-  checkRange('leastUs', network.leastUs, 1, network.mostUs);
-  checkRange('driftPpm', clocks.driftPpm, 0, PLAN_LIMITS.driftPpm);
-  checkRange('offsetMs', clocks.offsetMs, 0, PLAN_LIMITS.ms);
-  checkRange('healMs', healMs, 0, PLAN_LIMITS.ms);
+    checkInteger(name, workload[name], 0, PLAN_LIMITS.ms);
+  checkInteger('faults', faults.length, 0, PLAN_LIMITS.faults);
+  checkInteger('mostUs', network.mostUs, 1, PLAN_LIMITS.ms);
+  checkInteger('leastUs', network.leastUs, 1, network.mostUs);
+  checkInteger('driftPpm', clocks.driftPpm, 0, PLAN_LIMITS.driftPpm);
+  checkInteger('offsetMs', clocks.offsetMs, 0, PLAN_LIMITS.ms);
+  checkInteger('healMs', healMs, 0, PLAN_LIMITS.ms);
   for (const fault of faults) checkFault(plan, fault);
   const { lateCalls = 0 } = plan;
-  if (typeof lateCalls !== 'number' || !(lateCalls >= 0 && lateCalls <= 1))
-    throw new RangeError(`lateCalls must be a number from 0 to 1, got ${String(lateCalls)}`);
+  checkNumber('lateCalls', lateCalls, 0, 1);
   const { heldUntilReleased = [] } = plan;
   if (!Array.isArray(heldUntilReleased) || !heldUntilReleased.every((call) => LOCK_CALLS.includes(call)))
     throw new RangeError("heldUntilReleased must be an array of 'acquire' and 'using'");
-  checkRange('late', plan.late.length, 0, PLAN_LIMITS.faults);
+  checkInteger('late', plan.late.length, 0, PLAN_LIMITS.faults);
   for (const { nth, byMs } of plan.late) {
-    checkRange('nth of late', nth, 1, PLAN_LIMITS.messages);
-    checkRange('byMs of late', byMs, 1, PLAN_LIMITS.ms);
+    checkInteger('nth of late', nth, 1, PLAN_LIMITS.messages);
+    checkInteger('byMs of late', byMs, 1, PLAN_LIMITS.ms);
   }
 }
 
@@ -417,24 +417,19 @@ function checkFault({ instances, clients, topology = 'single' }: Plan, fault: Fa
   for (const node of nodes)
     if (!isThere(node))
       throw new RangeError(`The ${kind} fault targets ${node}, which does not exist in this plan`);
-  checkRange(`atMs of ${kind}`, fault.atMs, 0, PLAN_LIMITS.ms);
-  if ('forMs' in fault) checkRange(`forMs of ${kind}`, fault.forMs, 0, PLAN_LIMITS.ms);
+  checkInteger(`atMs of ${kind}`, fault.atMs, 0, PLAN_LIMITS.ms);
+  if ('forMs' in fault) checkInteger(`forMs of ${kind}`, fault.forMs, 0, PLAN_LIMITS.ms);
   if ('byMs' in fault)
-    checkRange(
+    checkInteger(
       `byMs of ${kind}`,
       fault.byMs,
       kind === 'slow' || kind === 'lag' ? 0 : -PLAN_LIMITS.ms,
       PLAN_LIMITS.ms,
     );
   if ('driftPpm' in fault)
-    checkRange(`driftPpm of ${kind}`, fault.driftPpm, -PLAN_LIMITS.driftPpm, PLAN_LIMITS.driftPpm);
-  if ('agoMs' in fault) checkRange(`agoMs of ${kind}`, fault.agoMs, 0, PLAN_LIMITS.ms);
-  if ('lagMs' in fault) checkRange(`lagMs of ${kind}`, fault.lagMs, 0, PLAN_LIMITS.ms);
+    checkInteger(`driftPpm of ${kind}`, fault.driftPpm, -PLAN_LIMITS.driftPpm, PLAN_LIMITS.driftPpm);
+  if ('agoMs' in fault) checkInteger(`agoMs of ${kind}`, fault.agoMs, 0, PLAN_LIMITS.ms);
+  if ('lagMs' in fault) checkInteger(`lagMs of ${kind}`, fault.lagMs, 0, PLAN_LIMITS.ms);
   if ('losesMs' in fault && fault.losesMs !== 'all')
-    checkRange(`losesMs of ${kind}`, fault.losesMs, 0, PLAN_LIMITS.ms);
-}
-
-function checkRange(name: string, value: number, min: number, max: number): void {
-  if (!Number.isInteger(value) || value < min || value > max)
-    throw new RangeError(`${name} must be an integer from ${min} to ${max}, got ${String(value)}`);
+    checkInteger(`losesMs of ${kind}`, fault.losesMs, 0, PLAN_LIMITS.ms);
 }

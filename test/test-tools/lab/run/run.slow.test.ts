@@ -95,7 +95,7 @@ describe('a simulated run', () => {
   it('rejects a plan with an out-of-range value', async () => {
     const plan = planOf({ instances: 0 });
     await expect(run({ seed: 1, plan, adapter })).rejects.toThrow(
-      'instances must be an integer from 1 to 9, got 0',
+      'instances must be a whole number from 1 to 9, got 0',
     );
   });
 });

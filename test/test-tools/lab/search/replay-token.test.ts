@@ -66,7 +66,7 @@ describe('a replay token', () => {
     [
       'with an out-of-range value in its plan',
       forged(['x', 'port', 1, { clients: 65 }]),
-      'clients must be an integer from 1 to 64',
+      'clients must be a whole number from 1 to 64',
     ],
     [
       'that decompresses to an excessive size',
@@ -125,7 +125,7 @@ describe('an untrusted plan', () => {
     [
       'a delayed message whose index is 0',
       { late: [{ nth: 0, byMs: 1 }] },
-      'nth of late must be an integer from 1',
+      'nth of late must be a whole number from 1',
     ],
     [
       'a delayed message that has no index',
@@ -137,13 +137,17 @@ describe('an untrusted plan', () => {
     [
       'a fault duration above the limit',
       { faults: [{ ...fault, forMs: 1e9 }] },
-      'forMs of pause must be an integer from 0',
+      'forMs of pause must be a whole number from 0',
     ],
-    ['a clock drift of 100%', { clocks: { driftPpm: 1e6 } }, 'driftPpm must be an integer from 0 to 500000'],
+    [
+      'a clock drift of 100%',
+      { clocks: { driftPpm: 1e6 } },
+      'driftPpm must be a whole number from 0 to 500000',
+    ],
     [
       'a minimum latency above the maximum',
       { network: { leastUs: 9, mostUs: 2 } },
-      'leastUs must be an integer from 1 to 2',
+      'leastUs must be a whole number from 1 to 2',
     ],
   ];
   for (const [what, changes, message] of rows)
