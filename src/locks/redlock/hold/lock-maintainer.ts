@@ -24,7 +24,7 @@ const CONFIRMATIONS_PER_GRACE_PERIOD = 4;
 const MAX_UNANSWERED_POLLS = 8;
 
 /** A copy that a contender's grant has blocked is sent again after this delay, which doubles up to the limit. */
-const FIRST_COPY_RETRY_MS = 20;
+const FIRST_COPY_RETRY_MS = 5;
 const MAX_COPY_RETRY_MS = 1_000;
 /** However many callers in this process wait for a lock, they make it ask the servers at most this often. */
 export const MIN_VERIFY_INTERVAL_MS = 50;

@@ -25,7 +25,11 @@ const CURRENT = { Redlock, DropIn };
 /** A few split votes in a row, each with its backoff. */
 const EXTRA_ROUND_TRIPS = 8;
 const EXTRA_BACKOFF_MS = 40;
-/** A step that is under way when a connection is lost only notices that at its timeout. */
+/**
+ * With these faults, a call may also need one instance timeout: to notice that a connection was lost while it was waiting for a
+ * reply, or to tell a contender from a holder whose other servers it can't reach.
+ */
+const FAULTS_WITH_TIMEOUT: readonly Scenario['fault'][] = ['flapping', 'cut off from some clients'];
 const INSTANCE_TIMEOUT_MS = 200;
 
 const keyOf = <T extends object>(table: T) => fc.constantFrom(...(Object.keys(table) as (keyof T)[]));
@@ -49,7 +53,8 @@ async function checkProgress(version: Version, scenario: Scenario): Promise<void
   const healthy = await runScenario(version, { ...scenario, fault: 'none' });
   const [slowestMs, healthyMs] = [percentile(waitsMs, 0.99), percentile(healthy.waitsMs, 0.99)];
   const extraMs = EXTRA_ROUND_TRIPS * DISTANCES[scenario.distance][1] + EXTRA_BACKOFF_MS;
-  const maxMs = 2 * healthyMs + extraMs + (scenario.fault === 'flapping' ? INSTANCE_TIMEOUT_MS : 0);
+  const maxMs =
+    2 * healthyMs + extraMs + (FAULTS_WITH_TIMEOUT.includes(scenario.fault) ? INSTANCE_TIMEOUT_MS : 0);
   assert(
     slowestMs <= maxMs,
     `the 99th percentile of the wait is ${slowestMs} ms, and ${healthyMs} ms without the fault`,
