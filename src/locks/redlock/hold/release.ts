@@ -2,6 +2,7 @@
  * Releases a lock on every instance that was asked for it, whether or not that instance is believed to hold it. Each
  * instance hands the lock to the first waiter in its queue, or publishes the release if there is none.
  */
+import { isQuorum } from '../core/quorum.ts';
 import type { Request } from '../core/request.ts';
 import {
   countReleased,
@@ -100,11 +101,12 @@ class ClaimRelease implements TimedOperation {
   #maxWaitMs(): number {
     const { settings, safeguards } = this.#context;
     const { isLockValid, nowMs } = this.#params;
+    const isFree = this.#freeInstancesNeeded <= 0;
     const expected = this.#awaitedHealth().filter((health) => health.mayAnswer());
-    if (!isLockValid || this.#freeInstancesNeeded <= 0 || expected.length < this.#freeInstancesNeeded)
+    if (!isLockValid || expected.length < (isFree ? this.#confirmationsNeeded : this.#freeInstancesNeeded))
       return 0;
     if (expected.some((health) => health.isBusyAheadOf(nowMs))) return Number.POSITIVE_INFINITY;
-    return replyTimeoutMs(settings, safeguards.failsFast ? 0 : undefined);
+    return replyTimeoutMs(settings, safeguards.failsFast || isFree ? 0 : undefined);
   }
 
   #onAnswer(answer: unknown, index: number): void {
@@ -119,8 +121,13 @@ class ClaimRelease implements TimedOperation {
 
   #isWorthWaiting(): boolean {
     if (this.#freeInstancesNeeded > 0) return this.#unansweredCount >= this.#freeInstancesNeeded;
+    if (this.#unansweredCount < this.#confirmationsNeeded) return false;
+    // Only `wasHeld` is still open. If most instances are slow, that is the normal state, and no reason to leave it open.
+    const { batchers, quorum } = this.#context;
+    const expected = this.#awaitedHealth().filter((health) => !health.wasUnresponsiveAt(this.#params.nowMs));
     return (
-      this.#awaitedHealth().filter(({ isResponsive }) => isResponsive).length >= this.#confirmationsNeeded
+      expected.length >= this.#confirmationsNeeded ||
+      !isQuorum(quorum, batchers.filter(({ health }) => health.isResponsive).length)
     );
   }
 

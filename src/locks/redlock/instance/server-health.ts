@@ -43,8 +43,8 @@ export class ServerHealth implements TimedOperation {
   readonly #instance: Instance;
   readonly #options: HealthOptions;
   #timedCall: HealthSample | undefined;
-  /** Whether the last timed call timed out, or the last reply was an error. */
-  #isUnresponsive = false;
+  /** Set from a timeout or an error until a timed call is answered in time. */
+  #unresponsiveSinceMs = Number.POSITIVE_INFINITY;
   /** Whether the last vote was a failure or a refusal to grant any lock, as in a grace period. */
   #isRefusing = false;
   /** The first timeout since the last reply. */
@@ -65,7 +65,15 @@ export class ServerHealth implements TimedOperation {
 
   /** Whether the server is expected to answer within the instance timeout. If not, the others needn't wait for it. */
   get isResponsive(): boolean {
-    return !this.#isUnresponsive && !this.#isDisconnected;
+    return this.#unresponsiveSinceMs === Number.POSITIVE_INFINITY && !this.#isDisconnected;
+  }
+
+  /** Whether the server was already unresponsive when a request was made, so that its reply isn't merely late. */
+  wasUnresponsiveAt(requestedAtMs: number): boolean {
+    return (
+      this.#isDisconnected ||
+      (this.#unresponsiveSinceMs <= requestedAtMs && !this.isBusyAheadOf(requestedAtMs))
+    );
   }
 
   /** Whether the server is expected to grant a free lock before the spares are asked. */
@@ -129,7 +137,8 @@ export class ServerHealth implements TimedOperation {
     this.#lagMs = isError ? 0 : nowMs - call.requestedAtMs;
     if (this.#silentSinceMs !== Number.POSITIVE_INFINITY) this.#timedOutAtMs = nowMs;
     this.#silentSinceMs = Number.POSITIVE_INFINITY;
-    if (isError || call === this.#timedCall) this.#isUnresponsive = isError;
+    if (isError) this.#unresponsiveSinceMs = Math.min(this.#unresponsiveSinceMs, nowMs);
+    else if (call === this.#timedCall) this.#unresponsiveSinceMs = Number.POSITIVE_INFINITY;
     if (call === this.#timedCall) this.#stopTiming();
   }
 
@@ -142,7 +151,7 @@ export class ServerHealth implements TimedOperation {
   /** Forgets the timeouts of the previous connection. */
   onReconnect(): void {
     this.#stopTiming();
-    this.#isUnresponsive = false;
+    this.#unresponsiveSinceMs = Number.POSITIVE_INFINITY;
     this.#silentSinceMs = Number.POSITIVE_INFINITY;
     this.#unansweredCount = 0;
     this.#lagMs = 0;
@@ -150,8 +159,8 @@ export class ServerHealth implements TimedOperation {
 
   onDue(): void {
     this.#timedCall = undefined;
-    this.#isUnresponsive = true;
     this.#timedOutAtMs = this.#options.world.monotonicMs();
+    this.#unresponsiveSinceMs = Math.min(this.#unresponsiveSinceMs, this.#timedOutAtMs);
     this.#silentSinceMs = Math.min(this.#silentSinceMs, this.#timedOutAtMs);
     this.#retryAtMs = this.#timedOutAtMs - this.#options.timeoutMs + RETRY_INTERVAL_MS;
   }

@@ -38,7 +38,11 @@ export class WakeFlag implements Waker {
 export function sleep(world: Timers, ms: number, cancellation?: Cancellation, waker?: Waker): Promise<void> {
   if (cancellation?.isCancelled === true || ms <= 0) return Promise.resolve();
   return new Promise((resolve) => {
+    let isFinished = false;
+    // One signal can cancel this sleep and, through another call, also fire its waker.
     const finish = () => {
+      if (isFinished) return;
+      isFinished = true;
       timer?.cancel();
       stopListening?.();
       forget?.();

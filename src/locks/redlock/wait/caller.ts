@@ -143,6 +143,7 @@ export class Caller implements TurnHolder, WaitLimits {
    */
   backoffMs(): number {
     const { world } = this.context.settings;
+    if (this.splitVotes.retriesAtOnce) return 0;
     const attempt = this.splitVotes.count || this.attempts;
     return retryDelayMs(this.options.retry, attempt, () => world.random()) + this.splitVotes.extraDelayMs();
   }

@@ -27,6 +27,7 @@ export class SplitVotes {
   #sightings: ReadonlyMap<string, Sighting> | undefined;
   #roundTripMs = 0;
   #goesFirst = false;
+  #hadGrant = true;
 
   constructor(context: QuorumContext, ttlMs: number) {
     this.#context = context;
@@ -42,10 +43,21 @@ export class SplitVotes {
     return length > 0 && length <= quorum.mayBeSilent && expectsAnswer && settings.world.isManual !== true;
   }
 
+  /** Whether the round only asked the wrong instances: one refused, another failed, and nothing was granted. */
+  get retriesAtOnce(): boolean {
+    return this.count === 1 && !this.#hadGrant;
+  }
+
+  /** Whether the last round was a split vote, after which this contender goes first. */
+  get hasWonTieBreak(): boolean {
+    return this.count > 0 && this.#goesFirst;
+  }
+
   /** Records a lost round. */
   recordRound(runner: RoundRunner, verdicts: readonly Verdict[]): void {
     const first = verdicts.find(({ kind }) => kind === 'granted' || kind === 'held');
-    const goesFirst = first?.kind === 'granted' || countOf(verdicts, 'granted') === 0;
+    this.#hadGrant = countOf(verdicts, 'granted') > 0;
+    const goesFirst = first?.kind === 'granted' || !this.#hadGrant;
     this.record(this.#isSplit(runner, verdicts), runner.lastAnswerMs, goesFirst);
   }
 

@@ -79,3 +79,13 @@ it("releases a lock without waiting for a silent server once it can't block a qu
   expect(network.nowMs - startMs).toBeLessThan(5);
   expect((await network.run(other.tryAcquire('job')))?.isHeld).toBe(true);
 });
+
+it.each([[[0]], [[1]], [[2]], [[0, 1, 2]]])(
+  'finds out whether a lock was held if the servers %j are only late with the release',
+  async (late) => {
+    const { network, locks, setState } = await startQuorum();
+    const lock = await network.run(locks.acquire('job'));
+    for (const server of late) setState(server, 'slow');
+    expect((await network.run(lock.release())).wasHeld).toBe(true);
+  },
+);

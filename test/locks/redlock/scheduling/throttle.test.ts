@@ -42,6 +42,32 @@ it('rejects a call in a burst as soon as its signal aborts, or the locks are clo
   await network.run(closing);
 });
 
+it('keeps working after one signal has aborted a whole burst', async () => {
+  const { network, locks } = await startThrottled();
+  const caller = new AbortController();
+  const aborted = Promise.allSettled(
+    times(30, (index) => locks.acquire(`row${index}`, { signal: caller.signal })),
+  );
+  caller.abort();
+  await network.run(aborted);
+  expect(
+    await network.run(Promise.all(times(30, (index) => locks.using(`row${index}`, {}, () => index)))),
+  ).toHaveLength(30);
+});
+
+it('refuses each of a steady stream of calls for a full semaphore within a few round trips', async () => {
+  const { network, instance } = startBusyServer(0);
+  const locks = new Redlock([instance], { world: network.world });
+  await network.run(Promise.all(times(3, () => locks.acquire('api', { permits: 3 }))));
+  const tookMs = times(200, async (index) => {
+    await network.sleep(index / 4);
+    const startMs = network.nowMs;
+    expect(await locks.tryAcquire('api', { permits: 3 })).toBeUndefined();
+    return network.nowMs - startMs;
+  });
+  expect(Math.max(...(await network.run(Promise.all(tookMs))))).toBeLessThan(3);
+});
+
 it("doesn't make a burst wait out an outage one part after another", async () => {
   const { network, locks } = await startThrottled();
   network.links[0]![0]!.setState('silent');

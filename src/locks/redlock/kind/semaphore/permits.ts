@@ -98,7 +98,8 @@ export class Permits {
 
   /** Finds the permits that are free on a quorum. Concurrent calls share one request. */
   scan(): Promise<void> {
-    this.#free = [];
+    // Calls that don't wait scan independently, and must not take the last result away from each other.
+    if (this.#waits) this.#free = [];
     this.#scanning ??= this.#readTtls().then((seen) => {
       const { votes } = this.#services.context.quorum;
       const freeInMs = this.#slots.map(

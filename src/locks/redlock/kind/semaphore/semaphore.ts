@@ -31,6 +31,8 @@ import { Permits } from './permits.ts';
 const MAX_SCANS = 3;
 /** After this many refusals in a row, the caller waits or gives up, although that scan has found more slots. */
 const MAX_REFUSALS = 128;
+/** How many times the winner of a tie-break asks for the same permit again, before it looks for another. */
+const MAX_IMMEDIATE_RETRIES = 3;
 
 export class SemaphoreKind extends GroupKind {
   readonly #permits: Permits;
@@ -72,6 +74,9 @@ export class SemaphoreKind extends GroupKind {
     this.#refusal = undefined;
     if (this.#heldBack?.grant !== undefined) return true;
     if (this.isOutOfTime) return false;
+    // If all contenders scanned after a split vote, they would find the same permit at the same time, and split again.
+    const { hasWonTieBreak, count } = this.caller.splitVotes;
+    if (refusal !== undefined && hasWonTieBreak && count <= MAX_IMMEDIATE_RETRIES) return true;
     const mayRetryAtOnce =
       refusal !== undefined && ((await this.#findOtherPermit(refusal)) || (await this.#subscribe(refusal)));
     this.caller.cancellation.throwIfCancelled();
@@ -177,8 +182,6 @@ export class SemaphoreKind extends GroupKind {
       if (this.#takeYoungerPermit()) return true;
       await this.#until(scanned);
     }
-    // Another call that doesn't wait may have started the next scan, and so have emptied the list of free permits.
-    while (this.member === undefined && this.#permits.isScanning) await this.#until(this.#scan());
     return this.#takeYoungerPermit() || (this.#refusalCount <= MAX_REFUSALS && this.#takeFreePermit());
   }
 
