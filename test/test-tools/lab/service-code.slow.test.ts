@@ -1,7 +1,7 @@
 /** The code around a service's lock either works in the lab, or leaves the lock untested. It is never the lock's bug. */
 import { existsSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, unlinkSync, writeFileSync } from 'node:fs';
-import { createServer } from 'node:http';
-import type { AddressInfo } from 'node:net';
+import { createServer, get } from 'node:http';
+import { type AddressInfo, connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
@@ -150,7 +150,7 @@ describe('the network', () => {
       'fetch',
       "await new (require('@upstash/redis').Redis)({ url, token: 't', enableAutoPipelining: false }).get('k')",
     ],
-    ['http.get', "try { require('node:http').get(url); } catch {}"],
+    ['http.get', "require('node:http').get(url)"],
   ])("isn't reached with %s in: %s", async (feature, statement) => {
     const realFetch = fetch;
     const { errors } = await check({ head: `const url = '${url}';`, statement, outside: () => fetch(url) });
@@ -158,6 +158,30 @@ describe('the network', () => {
     expect(errors.clean?.message).toContain(`my-lock was not tested: the lab does not simulate ${feature}.`);
     expect(errors.clean?.message).toMatch(/lock\.ts:4:\d+\n(.*\n)*.*Replace the module/);
     expect([connectionCount, fetch]).toEqual([0, realFetch]);
+  });
+
+  it.each([
+    [
+      'a wrapper that retries',
+      'fetch',
+      (real: typeof fetch) => real(url).catch(() => setTimeout(real, 0, url)),
+    ],
+    ['a polyfill', 'HTTP requests', () => new Promise((resolve) => get(url, resolve))],
+    ['a raw socket', 'real sockets', () => void connect(Number(new URL(url).port), '127.0.0.1').end('GET /')],
+  ])("isn't reached if fetch is replaced with %s", async (_, feature, send) => {
+    const real = fetch;
+    vi.stubGlobal('fetch', () => send(real));
+    onTestFinished(() => void vi.unstubAllGlobals());
+    const { errors } = await check({ statement: 'await fetch()' });
+    expect(errors.clean?.message).toContain(`was not tested: the lab does not simulate ${feature}.`);
+    expect(connectionCount).toBe(0);
+  });
+
+  it("isn't needed by a test's own stub of fetch", async () => {
+    using stub = vi.spyOn(globalThis, 'fetch').mockImplementation(async () => Response.json({}));
+    const statement = `await (await fetch('${url}')).json(); await outside()`;
+    expect((await check({ statement, outside: () => fetch(url) })).errors).toEqual({});
+    expect(stub).toHaveBeenCalledWith(url);
   });
 
   it.each(['WebSocket', 'EventSource', 'XMLHttpRequest'])("isn't reached with %s", async (name) => {
@@ -175,6 +199,33 @@ describe('the network', () => {
     const plan = planOf({ instances: 1 });
     await expect(run({ seed: 1, plan, adapter, packages: { directory } })).rejects.toThrow('was not tested');
     await expect(explore({ adapter, directory })).rejects.toThrow('was not tested');
+  });
+
+  it('is available again after a run, but not to a run that could reuse the connection', async () => {
+    const paths: unknown[] = [];
+    server.on('request', (request) => paths.push(request.url));
+    await (await fetch(`${url}/before`)).text();
+    await check({ statement: `await fetch('${url}/during')` });
+    await (await fetch(`${url}/after`)).text();
+    expect(paths).toEqual(['/before', '/after']);
+  });
+});
+
+describe('a lock that catches the error for something that is not simulated', () => {
+  const attempt = "try { require('node:child_process').execSync('git rev-parse HEAD'); } catch";
+
+  it('passes with a warning if it works anyway', async () => {
+    const { errors, warnings } = await check({ head: `${attempt} {}` });
+    expect(errors).toEqual({});
+    expect(warnings.join()).toMatch(/only its fallback was tested.*execSync.*lock\.ts:1/s);
+  });
+
+  it.each([
+    ['goes ahead without a lock', '[resource, resource]'],
+    ['never gets a lock', 'null'],
+  ])('is not tested if it then %s', async (_, result) => {
+    const { errors } = await check({ statement: `${attempt} { return ${result}; }` });
+    expect(errors.exclusion?.message).toMatch(/^my-lock was not tested.*execSync/);
   });
 });
 

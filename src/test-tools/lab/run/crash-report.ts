@@ -14,12 +14,26 @@ export function formatFrames(frames: readonly Frame[]): readonly string[] {
   return frames.map(({ file, line, column }) => `    at ${file}:${line}:${column}`);
 }
 
-/** Reports a gap in the simulation. It shows where the feature was used, and the user's own code that led there. */
-export function createNotTestedError(library: string, { error, frames }: Crash): Error {
+/** Reports a gap in the simulation that leaves a lock untested. */
+export function createNotTestedError(library: string, gap: Crash): Error {
+  const headline = `${library} was not tested: ${gap.error.message}. This is a limit of the lab, not a bug in your lock.`;
+  return new Error(describeGap(headline, gap));
+}
+
+/** Returns the warning for a lock that passed, but only by doing without something that the lab refused. */
+export function describeCaughtRefusal(library: string, gap: Crash): string {
+  return describeGap(
+    `${library} caught an error, so only its fallback was tested: ${gap.error.message}.`,
+    gap,
+  );
+}
+
+/** Shows where the feature was used, and the user's own code that led there. */
+function describeGap(headline: string, { error, frames }: Crash): string {
   const lines = [
-    `${library} was not tested: ${error.message}. This is a limit of the lab, not a bug in your lock.`,
+    headline,
     ...formatFrames(frames.filter(({ file }, depth) => depth === 0 || !isInstalledFile(file))),
     ...(error instanceof NotSimulated ? [error.advice] : []),
   ];
-  return new Error(lines.join('\n'));
+  return lines.join('\n');
 }

@@ -169,6 +169,8 @@ export interface RunResult {
   readonly crash: Crash | undefined;
   /** The first use of real time. The history records it too, but without a stack. */
   readonly realTimeUse: Crash | undefined;
+  /** The first use of something that isn't simulated, if the library caught the error and carried on. */
+  readonly caughtRefusal: Crash | undefined;
   /** The methods that the library looked for, but that the stand-in clients lack. */
   readonly missingMethods: ReadonlySet<string>;
 }
@@ -205,8 +207,8 @@ export async function simulate(request: RunRequest, settings: SimulationSettings
     );
   const simulation = new SimulationRun({ ...request, ...settings, plan });
   const history = await simulation.run();
-  const { crash, realTimeUse, missingMethods } = simulation;
-  return { history, crash, realTimeUse, missingMethods };
+  const { crash, realTimeUse, caughtRefusal, missingMethods } = simulation;
+  return { history, crash, realTimeUse, caughtRefusal, missingMethods };
 }
 
 /** Faults that may roll an instance back to an earlier state of its data. */
@@ -242,6 +244,7 @@ class SimulationRun {
   #startError: unknown;
   #crashError: Error | undefined;
   #refusal: NotSimulated | undefined;
+  #caughtRefusalError: NotSimulated | undefined;
   #realTimeError: NotSimulated | undefined;
 
   constructor(request: CompleteRequest) {
@@ -308,6 +311,10 @@ class SimulationRun {
     return this.#realTimeError && this.#locate(this.#realTimeError);
   }
 
+  get caughtRefusal(): Crash | undefined {
+    return this.#caughtRefusalError && this.#locate(this.#caughtRefusalError);
+  }
+
   #locate(error: Error): Crash {
     const frames = parseFrames(error.stack ?? '');
     return { error, frames: frames.map((frame) => this.#modules.project.mapToSource(frame) ?? frame) };
@@ -319,7 +326,8 @@ class SimulationRun {
     const unwatch = this.#watchForEscapes();
     await this.#runPhases().finally(unwatch);
     const { adapter } = this.#request;
-    if (this.#refusal !== undefined) throw createNotTestedError(adapter.name, this.#locate(this.#refusal));
+    const refusal = this.#refusal ?? (this.#hasStarted ? undefined : this.#caughtRefusalError);
+    if (refusal !== undefined) throw createNotTestedError(adapter.name, this.#locate(refusal));
     if (!this.#hasStarted && this.#startError !== undefined)
       throw createStartError(adapter, this.#startError);
     this.#recorder.write({ kind: 'end' });
@@ -395,8 +403,8 @@ class SimulationRun {
         );
         this.#recordMisbehaviour(name, 'real-time', `it created a real ${kind}, outside the simulation`);
       }),
-      watchForRefusals((error) => void (this.#refusal ??= error)),
-      guardHostGlobals(this.#timeline),
+      watchForRefusals((error) => void (this.#caughtRefusalError ??= error)),
+      guardHostGlobals(this.#timeline, (error) => void (this.#refusal ??= error)),
     ];
     return () => {
       for (const stop of stops) stop();

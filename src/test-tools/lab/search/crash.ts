@@ -3,17 +3,24 @@
  * nothing, so a lock would pass although the rest of its code never ran.
  */
 import type { BasicLock, LabAdapter, Level } from '../adapter/adapter.ts';
+import { checkHistory } from '../check/check-run.ts';
 import type { History } from '../history/history.ts';
 import { type Crash, createNotTestedError, formatFrames } from '../run/crash-report.ts';
 import { type RunRequest, type RunResult, simulate } from '../run/run.ts';
 
 const MAX_STACK_FRAMES = 20;
 
-/** @throws Error if the library has used anything that the lab doesn't simulate, so that the run proves nothing */
+/** @throws Error if the library has used real time, or may have failed only because the lab refused it something */
 export async function simulateOrReportGap(request: RunRequest): Promise<RunResult> {
   const result = await simulate(request);
-  if (result.realTimeUse !== undefined) throw createNotTestedError(request.adapter.name, result.realTimeUse);
+  const gap =
+    result.realTimeUse ?? (result.caughtRefusal && hasFailed(result) ? result.caughtRefusal : undefined);
+  if (gap !== undefined) throw createNotTestedError(request.adapter.name, gap);
   return result;
+}
+
+function hasFailed({ crash, history }: RunResult): boolean {
+  return crash !== undefined || checkHistory(history).violations.some(({ verdict }) => verdict === 'inside');
 }
 
 /** @throws Error if a call of the adapter throws a programming error, or uses something that isn't simulated */

@@ -10,6 +10,7 @@ import type { GuaranteeName } from '../check/guarantee/violation.ts';
 import type { History } from '../history/history.ts';
 import { EnginePool } from '../instance/engine-pool.ts';
 import { type LibraryTally, Tally } from '../report/tally.ts';
+import { type Crash, createNotTestedError, describeCaughtRefusal } from '../run/crash-report.ts';
 import { withLateCalls } from '../run/late-calls.ts';
 import type { Plan } from '../run/plan.ts';
 import { createRequestAtLevel, directoryOf, type PackageOptions, type RunRequest, run } from '../run/run.ts';
@@ -252,6 +253,7 @@ class RandomSearch {
   #seedCount = 0;
   #failingRunCount = 0;
   #crashDescription: string | undefined;
+  #caughtRefusal: Crash | undefined;
   #behaviours: readonly HoldingBehaviour[] | undefined;
   readonly #setupValidator: SetupValidator;
 
@@ -271,14 +273,20 @@ class RandomSearch {
       onRun?.(this.#progress);
       if (stopsAtFirst && this.#findings.size > 0) break;
     }
-    const { problemDescription, warning, limitation } = this.#setupValidator;
+    const { problemDescription, limitation } = this.#setupValidator;
+    const { name } = this.#options.adapter;
+    const refusal = this.#caughtRefusal;
+    if (refusal !== undefined && problemDescription !== undefined) throw createNotTestedError(name, refusal);
+    const warning = [this.#setupValidator.warning, refusal && describeCaughtRefusal(name, refusal)]
+      .filter(Boolean)
+      .join('\n');
     const complaint = this.#crashDescription ?? problemDescription;
     return {
       tally: this.#tally.sum,
       findings: [...this.#findings.values()],
       seconds: this.#elapsedSeconds,
       ...(complaint !== undefined && { complaint }),
-      ...(warning !== undefined && { warning }),
+      ...(warning !== '' && { warning }),
       ...(limitation !== undefined && { limitation }),
     };
   }
@@ -383,11 +391,12 @@ class RandomSearch {
 
   async #runAndCheck(replay: Replay, messages = false): Promise<readonly [History, Verdict]> {
     const request = createRunRequest(this.#options.adapter, replay, this.#packageOptions);
-    const { history, crash, missingMethods } = await simulateOrReportGap({
+    const { history, crash, caughtRefusal, missingMethods } = await simulateOrReportGap({
       ...request,
       pool: this.#pool,
       messages,
     });
+    this.#caughtRefusal ??= caughtRefusal;
     this.#setupValidator.addMissingMethods(missingMethods);
     if (crash !== undefined) this.#crashDescription ??= await describeCrash(request, crash);
     return [history, checkHistory(history)];
