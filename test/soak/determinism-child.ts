@@ -14,6 +14,9 @@ import { planner } from '../../src/test-tools/lab/search/plan-arbitrary.ts';
 import type { CompiledFiles } from '../../src/test-tools/simulation/module-graph.ts';
 import { createProjectWith } from '../support/linked-project.ts';
 
+/** Loading node-redis is a single event, which can exceed the default limit on a busy machine and so change the run. */
+const EVENT_LIMIT_MS = 300_000;
+
 const [levels = '', first = 1, count = 1, order] = process.argv.slice(2);
 const pool = new EnginePool();
 const compiled: CompiledFiles = new Map();
@@ -32,7 +35,7 @@ for (const name of levels.split(',')) {
     level === 'ioredis5' ? ({ client: 'ioredis', directory: ioredis5.directory } as const) : { client };
   const sockets = level === 'port' ? undefined : { ...source, compiled };
   for (const seed of seeds) {
-    const request = { seed, plan: planOf(seed), adapter, pool, messages: true };
+    const request = { seed, plan: planOf(seed), adapter, pool, messages: true, limitMs: EVENT_LIMIT_MS };
     const history = await run({ ...request, ...(sockets !== undefined && { sockets }) });
     console.log(`${name} ${seed} ${hashHistory(history)}`);
   }

@@ -297,10 +297,9 @@ async function runSearch(suite: Suite): Promise<SearchOutcome> {
   for (const text of [warning, result.warning, result.limitation])
     if (text !== undefined) process.emitWarning(text, 'TidelockWarning');
   const seeds = seedCount === 1 ? '1 seed' : `${seedCount} seeds`;
+  const runs = result.tally.runs === 1 ? '1 run' : `${result.tally.runs} runs`;
   const outcome = findings.length === 0 ? 'passed' : 'was tested with';
-  console.info(
-    `${suite.adapter.name} ${outcome} ${seeds} (${result.tally.runs} runs) in ${result.seconds.toFixed(1)} s`,
-  );
+  console.info(`${suite.adapter.name} ${outcome} ${seeds} (${runs}) in ${result.seconds.toFixed(1)} s`);
   return { findings };
 }
 

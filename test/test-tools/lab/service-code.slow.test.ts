@@ -102,6 +102,12 @@ describe('a correct lock passes, and prints nothing, if it uses', () => {
   ])('%s', async (_, head) => expect((await check({ head })).errors).toEqual({}));
 });
 
+it('counts a single seed and run in the singular', async () => {
+  const { adapter, directory } = installService({});
+  const { summary } = await runSuite(adapter, { directory, seeds: 1, lateCalls: false, longOutages: false });
+  expect(summary).toMatch(/^my-lock passed 1 seed \(1 run\) in /);
+});
+
 it('a correct lock passes in a project with node-redis 4', async () => {
   const { adapter, directory } = installService({});
   const packages = join(directory, 'node_modules');
