@@ -77,8 +77,8 @@ export interface GraphOptions {
    */
   readonly loadsMetadataImports?: boolean;
   /**
-   * Leaves the process the real console, standard streams and `WebSocket`. Otherwise, its log output is discarded and
-   * the network classes throw. Processes that share compiled files must agree on this.
+   * Leaves the process the real console, standard streams and XMLHttpRequest. Otherwise, its log output is discarded
+   * and the network classes throw. Processes that share compiled files must agree on this.
    */
   readonly sharesHostIo?: boolean;
 }

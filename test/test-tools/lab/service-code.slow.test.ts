@@ -190,7 +190,22 @@ describe('the network', () => {
     expect(stub).toHaveBeenCalledWith(url);
   });
 
-  it.each(['WebSocket', 'EventSource', 'XMLHttpRequest'])("isn't reached with %s", async (name) => {
+  it.each(['WebSocket', 'EventSource'])("isn't needed by a test's own stub of %s", async (name) => {
+    const stub = vi.fn();
+    vi.stubGlobal(name, stub);
+    onTestFinished(() => void vi.unstubAllGlobals());
+    expect((await check({ statement: `new ${name}('${url}')` })).errors).toEqual({});
+    expect(stub).toHaveBeenCalledWith(url);
+  });
+
+  it("isn't reached with WebSocket", async () => {
+    const { errors } = await check({ statement: `new WebSocket('${url.replace('http', 'ws')}')` });
+    expect(errors.clean?.message).toContain('was not tested: the lab does not simulate WebSocket.');
+    expect(connectionCount).toBe(0);
+  });
+
+  it("isn't reached with XMLHttpRequest", async () => {
+    const name = 'XMLHttpRequest';
     const real = vi.fn();
     vi.stubGlobal(name, real);
     onTestFinished(() => void vi.unstubAllGlobals());

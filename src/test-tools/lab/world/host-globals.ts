@@ -55,12 +55,13 @@ function listTransports(onBlocked: (error: NotSimulated) => void): readonly Dive
     onBlocked(new NotSimulated(`the lab does not simulate ${feature}`, NETWORK_ADVICE));
     return true;
   };
+  const dispatch = (request: unknown) => block(Object(request).upgrade ? 'WebSocket' : 'fetch')();
   function connect(this: Socket): Socket {
     block('real sockets')();
     return Object.assign(this, { connecting: true });
   }
   return [
-    ...findFetchDispatchers().map((target) => ({ target, name: 'dispatch', substitute: block('fetch') })),
+    ...findFetchDispatchers().map((target) => ({ target, name: 'dispatch', substitute: dispatch })),
     // An agent may reuse an open connection.
     { target: Agent.prototype, name: 'addRequest', substitute: block('HTTP requests') },
     { target: Socket.prototype, name: 'connect', substitute: connect },
