@@ -121,6 +121,8 @@ function adaptNodeRedis(client: NodeRedisClient, name: string): Instance {
 }
 
 function adaptIoredis(client: EvalClient, name: string): Instance {
+  // An EmbeddedEngine that was built by hand has no connection to lose.
+  if ('core' in client && !hasMethod(client, 'on')) return ioredisInstance(client, name);
   if (!hasMethod(client, 'on')) return { ...ioredisInstance(client, name), weakness: 'hidden-reconnects' };
   // A wrapper that replaces the methods may rewrite keys. Its restart records are then not those of the client.
   const owner = createMethodChecks(client).isForwarded('EVALSHA') ? findBoundClient(client) : client;
