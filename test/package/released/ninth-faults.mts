@@ -6,6 +6,7 @@ import { Redlock } from 'tidelock/redlock';
 const clock = manualClock({ startMs: new Date('2030-01-01T00:00:00Z') });
 const machine = clock.withRate(1);
 const locks = new Redlock([new Engine({ clock })], { clock: machine });
+console.log(new Date(clock.nowMs()).getUTCFullYear()); // 2030
 const permits = await Promise.all([0, 1, 2].map(() => locks.tryAcquire('api', 5_000, { permits: 2 })));
 console.log(permits.filter(Boolean).length); // 2
 await clock.advanceUntil(machine.suspend(6_000));
