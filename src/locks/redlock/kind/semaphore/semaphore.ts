@@ -44,15 +44,9 @@ export class SemaphoreKind extends GroupKind {
   #hasWaited = false;
 
   constructor(caller: Caller) {
-    const { services, resources, options } = caller;
+    const { resources, options } = caller;
     const names = [`${options.permits} permits of ${resources[0]}`];
-    const shared = options.waitMs > 0 ? CallerGroup.findOpen(services.localQueue, names)?.state : undefined;
-    const permits =
-      options.waitMs === 0
-        ? Permits.startTry(caller, names[0]!)
-        : shared instanceof Permits
-          ? shared
-          : new Permits(caller);
+    const permits = options.waitMs > 0 ? permitsOfGroup(caller, names) : Permits.startTry(caller, names[0]!);
     super(caller, { queue: options.waitMs > 0 ? permitQueueOf(caller, permits) : undefined });
     this.localQueueNames = names;
     this.#permits = permits;
@@ -228,4 +222,10 @@ export class SemaphoreKind extends GroupKind {
   #scan(): Promise<void> {
     return this.#permits.scan().then(() => this.member?.group.admitWaiting());
   }
+}
+
+/** Returns the state of the group that a waiting caller can join, or the state for a new group. */
+function permitsOfGroup(caller: Caller, names: readonly string[]): Permits {
+  const state = CallerGroup.findOpen(caller.services.localQueue, names)?.state;
+  return state instanceof Permits ? state : new Permits(caller);
 }
