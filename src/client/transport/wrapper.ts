@@ -17,7 +17,7 @@ export function findBoundClient<Client extends object>(client: Client): Client {
   return hasMethod(found, 'off') ? (found as Client) : client;
 }
 
-/** Returns an object that can identify a client. Some wrappers wrap every result anew, and theirs can't. */
+/** Returns the object that `read` gives, unless a wrapper creates a new one on each read, which couldn't identify a client. */
 export function readIfStable(read: () => unknown): object | undefined {
   const value = read();
   return typeof value === 'object' && value !== null && value === read() ? value : undefined;

@@ -18,7 +18,7 @@ export interface LockSetup {
 /** How a lock from one kind of call behaves while it is held. */
 export interface HoldingBehaviour {
   readonly call: LockCall;
-  /** What tells the client that the lock has ended: a deadline, a signal that the adapter vouches for, or only the TTL. */
+  /** How the client learns that its lock has ended: from a deadline, from a signal that the adapter guarantees, or only from the TTL. */
   readonly lease: 'deadline' | 'signal' | 'ttl';
   readonly hasSignal: boolean;
   /** Whether the signal aborted, at the latest after the key was deleted. */
