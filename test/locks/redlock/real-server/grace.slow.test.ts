@@ -6,7 +6,7 @@ import { Cluster, Redis } from 'ioredis';
 import { afterEach, describe, expect, it } from 'vitest';
 import { slotOf } from '../../../../src/client/hash-slot.ts';
 import { SlotRecordKeys } from '../../../../src/locks/redlock/core/key.ts';
-import { type LockUnavailable, Redlock } from '../../../../src/redlock.ts';
+import { type LockUnavailable, Redlock, type RedlockOptions } from '../../../../src/redlock.ts';
 import { buildCommandLine } from '../../../support/cli/command-line.ts';
 import { freePort } from '../../../support/redis/guarded-server.ts';
 import { oracleAvailable } from '../../../support/redis/oracle.ts';
@@ -15,6 +15,11 @@ import { until } from '../../../support/until.ts';
 
 const WITHOUT_INFO = ['--user', 'app', 'on', '>secret', '~*', '&*', '+@all', '-@dangerous'];
 const APP = { username: 'app', password: 'secret', enableReadyCheck: false };
+const DEFAULT_GRACE_MS = 10_102;
+/** With these options, a grace period outlasts the test, however slow the machine is. */
+const LONG_GRACE = { maxTtlMs: 600_000 };
+const LONG_GRACE_MS = 606_002;
+const SWEEP_LIMIT_MS = 120_000;
 
 describe.skipIf(!oracleAvailable)('on redis-server (needs redis-server)', () => {
   const ends: (() => unknown)[] = [];
@@ -39,16 +44,16 @@ describe.skipIf(!oracleAvailable)('on redis-server (needs redis-server)', () => 
       (await server.call('CLUSTER', 'INFO')).includes('cluster_state:ok'),
     );
 
-  function locksOn(client: Redis | Cluster): Redlock {
+  function locksOn(client: Redis | Cluster, options?: RedlockOptions): Redlock {
     ends.push(() => client.disconnect());
-    return new Redlock([client.on('error', () => {})]);
+    return new Redlock([client.on('error', () => {})], options);
   }
 
-  /** The cause of the grace period, and whether it is that of a failover. */
-  async function graceOf(locks: Redlock, name = 'job'): Promise<unknown> {
+  /** Returns the cause of the grace period, and whether more than `graceMs` is left of it, as after a failover. */
+  async function graceOf(locks: Redlock, name = 'job', graceMs = DEFAULT_GRACE_MS): Promise<unknown> {
     const { verdicts } = (await locks.tryAcquire(name).catch((error: unknown) => error)) as LockUnavailable;
     const [verdict] = verdicts;
-    return verdict?.kind === 'quarantined' ? [verdict.why, verdict.leftMs > 10_102] : verdict?.kind;
+    return verdict?.kind === 'quarantined' ? [verdict.why, verdict.leftMs > graceMs] : verdict?.kind;
   }
 
   it('the grace period\'s cause is reported as "restarted" on a restarted master and "promoted" on a promoted replica', async () => {
@@ -85,17 +90,16 @@ describe.skipIf(!oracleAvailable)('on redis-server (needs redis-server)', () => 
     await clusterIsUp(server);
     const connect = () => new Cluster([{ host: '127.0.0.1', port: server.port }], { redisOptions: APP });
     const before = connect();
-    const locks = locksOn(before);
+    const locks = locksOn(before, LONG_GRACE);
     for (const name of ['job', 'nightly']) await locks.using(name, () => {});
     await server.call('SAVE');
     before.disconnect();
     await server.restart();
     await clusterIsUp(server);
-    expect(await graceOf(locksOn(connect()))).toEqual(['unsure', true]);
+    expect(await graceOf(locksOn(connect(), LONG_GRACE), 'job', LONG_GRACE_MS)).toEqual(['unsure', true]);
     const record = new SlotRecordKeys('lock:').recordKeyInSlotOf('nightly');
-    await until('the other slot to wait', async () =>
-      (await server.call('HEXISTS', record, 'until')).includes(':1'),
-    );
+    const isQuarantined = async () => (await server.call('HEXISTS', record, 'until')).includes(':1');
+    await until('the other slot to wait', isQuarantined, SWEEP_LIMIT_MS);
   });
 
   it('a cluster that restarts empty also quarantines hash slots that the client has never used', async () => {
@@ -104,16 +108,20 @@ describe.skipIf(!oracleAvailable)('on redis-server (needs redis-server)', () => 
     await clusterIsUp(server);
     const connect = () =>
       new Cluster([{ host: '127.0.0.1', port: server.port }], { clusterRetryStrategy: () => 50 });
-    const locks = locksOn(connect());
+    // Checking all slots takes seconds, and writes no more records once the grace period is over.
+    const locks = locksOn(connect(), LONG_GRACE);
     await locks.using('job', () => {});
     await server.restart();
     await clusterIsUp(server);
     await until('the client to reconnect', async () => Array.isArray(await graceOf(locks)));
-    expect(await graceOf(locks, 'never used')).toEqual(['emptied', false]);
+    expect(await graceOf(locks, 'never used', LONG_GRACE_MS)).toEqual(['emptied', false]);
     // The sweep protects them from new clients too, with records that expire.
     const record = new SlotRecordKeys('lock:').recordKeyInSlotOf('by anyone');
-    await until('the sweep', async () => /^:\d+/.test(await server.call('PTTL', record)));
-    expect(await graceOf(locksOn(connect()), 'by anyone')).toEqual(['emptied', false]);
+    await until('the sweep', async () => /^:\d+/.test(await server.call('PTTL', record)), SWEEP_LIMIT_MS);
+    expect(await graceOf(locksOn(connect(), LONG_GRACE), 'by anyone', LONG_GRACE_MS)).toEqual([
+      'emptied',
+      false,
+    ]);
     expect(await server.call('PTTL', record)).toBe(':-1\r\n');
   });
 
@@ -162,10 +170,7 @@ describe.skipIf(!oracleAvailable)('on redis-server (needs redis-server)', () => 
     await Promise.all([from, to].map(clusterIsUp));
     await until('the nodes to meet', async () => (await from.call('CLUSTER', 'NODES')).includes(toId));
     const connect = () => new Cluster([{ host: '127.0.0.1', port: from.port }]);
-    // The long grace period has not passed yet, however slow the machine is.
-    const client = connect().on('error', () => {});
-    ends.push(() => client.disconnect());
-    await new Redlock([client], { maxTtlMs: 600_000 }).using('job', () => {});
+    await locksOn(connect(), LONG_GRACE).using('job', () => {});
     const slot = String(slotOf('job'));
     await to.call('CLUSTER', 'SETSLOT', slot, 'IMPORTING', fromId);
     await from.call('CLUSTER', 'SETSLOT', slot, 'MIGRATING', toId);
