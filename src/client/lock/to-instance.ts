@@ -71,7 +71,7 @@ export function toInstance(client: LockClient, name: string): Instance {
   if (hasMethod(client, 'evalSha') && hasMethod(client, 'eval'))
     return adaptNodeRedis(client as NodeRedisClient, name);
   if (hasMethod(client, 'evalsha') && hasMethod(client, 'eval'))
-    return adaptIoredis(client as EvalClient, name);
+    return (isHandBuiltEngine(client) ? ioredisInstance : adaptIoredis)(client as EvalClient, name);
   throw new TypeError(
     `${name} is not a supported Redis client: pass an ioredis, node-redis, Bun, GLIDE or Upstash client, an Engine, or a function that runs a script`,
   );
@@ -112,6 +112,11 @@ function createFailingEvaluate(): Instance['evaluate'] {
   };
 }
 
+/** Recognises an `EmbeddedEngine` that isn't an `Engine`. It has no connection to watch. */
+function isHandBuiltEngine(client: object): boolean {
+  return 'core' in client && !hasMethod(client, 'on');
+}
+
 function adaptNodeRedis(client: NodeRedisClient, name: string): Instance {
   if (!hasMethod(client, 'on')) return { ...nodeRedisInstance(client, name), weakness: 'hidden-reconnects' };
   return followSwaps(
@@ -121,8 +126,6 @@ function adaptNodeRedis(client: NodeRedisClient, name: string): Instance {
 }
 
 function adaptIoredis(client: EvalClient, name: string): Instance {
-  // An EmbeddedEngine that was built by hand has no connection to lose.
-  if ('core' in client && !hasMethod(client, 'on')) return ioredisInstance(client, name);
   if (!hasMethod(client, 'on')) return { ...ioredisInstance(client, name), weakness: 'hidden-reconnects' };
   // A wrapper that replaces the methods may rewrite keys. Its restart records are then not those of the client.
   const owner = createMethodChecks(client).isForwarded('EVALSHA') ? findBoundClient(client) : client;
