@@ -159,7 +159,9 @@ export class Redlock {
     // This method isn't `async`, to avoid the cost of a second promise, so synchronous errors are turned into
     // rejections by hand.
     try {
-      return this.#run((locks) => locks.acquire(resources, parseLockArguments(LOCK_CALLS.acquire, args)));
+      return this.#run((locks) =>
+        locks.acquire(resources, parseLockArguments(LOCK_CALLS.acquire, args, locks.context.settings)),
+      );
     } catch (error) {
       return Promise.reject(error);
     }
@@ -193,7 +195,9 @@ export class Redlock {
     resources: string | readonly string[],
     ...args: readonly unknown[]
   ): Promise<Lock | undefined> {
-    return this.#run((locks) => locks.tryAcquire(resources, parseLockArguments(LOCK_CALLS.tryAcquire, args)));
+    return this.#run((locks) =>
+      locks.tryAcquire(resources, parseLockArguments(LOCK_CALLS.tryAcquire, args, locks.context.settings)),
+    );
   }
 
   /**
@@ -230,9 +234,10 @@ export class Redlock {
   ): Promise<T>;
   async using<T>(resources: string | readonly string[], ...args: unknown[]): Promise<T> {
     const callback = checkCallback<T>('using', args.pop());
-    const options = parseLockArguments(LOCK_CALLS.using, args);
     // Awaiting a promise takes fewer microtasks than returning it.
-    return await this.#run((locks) => locks.using(resources, options, callback));
+    return await this.#run((locks) =>
+      locks.using(resources, parseLockArguments(LOCK_CALLS.using, args, locks.context.settings), callback),
+    );
   }
 
   /**
@@ -261,8 +266,10 @@ export class Redlock {
   ): Promise<Outcome<T>>;
   async tryUsing<T>(resources: string | readonly string[], ...args: unknown[]): Promise<Outcome<T>> {
     const callback = checkCallback<T>('tryUsing', args.pop());
-    const options = parseLockArguments(LOCK_CALLS.tryUsing, args);
-    return this.#run((locks) => locks.tryUsing(resources, options, callback));
+    return this.#run((locks) => {
+      const options = parseLockArguments(LOCK_CALLS.tryUsing, args, locks.context.settings);
+      return locks.tryUsing(resources, options, callback);
+    });
   }
 
   /**

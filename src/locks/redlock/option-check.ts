@@ -9,11 +9,12 @@ import type { FaultBudget } from './core/quorum.ts';
 import type { ExtendOptions } from './hold/extend-options.ts';
 import {
   type Backoff,
-  checkLockOption,
   DEFAULT_OPTION_NAMES,
   LOCK_OPTION_NAMES,
   type LockOptions,
   type RedlockOptions,
+  resolveLockOptions,
+  type Settings,
 } from './option.ts';
 
 const EXTEND_OPTION_NAMES = optionNames<ExtendOptions>({ ttlMs: true, minValidityMs: true, signal: true });
@@ -91,7 +92,11 @@ export function checkRedlockOptions(options: RedlockOptions): RedlockOptions {
  * @param args the arguments after the resources, without the callback
  * @throws TypeError for an unknown option
  */
-export function parseLockArguments(call: LockCall, args: readonly unknown[]): LockOptions {
+export function parseLockArguments(
+  call: LockCall,
+  args: readonly unknown[],
+  settings: Settings,
+): LockOptions {
   const first = args[0] as LockOptions | number | undefined;
   const isTtl = typeof first === 'number';
   let options = isTtl
@@ -103,32 +108,37 @@ export function parseLockArguments(call: LockCall, args: readonly unknown[]): Lo
     // `acquire` and `using` throw for a mistake after a TTL. The other forms only warn, because they never threw.
     const isStrict = isTtl && call.waitingCall === undefined;
     if (isStrict) checkOptionNames(args[1] ?? {}, LOCK_OPTION_NAMES, 'a lock');
-    for (let i = 1; i < args.length; i++)
-      options = addOptions(
-        call,
-        options,
-        isStrict && i === 1 ? args[i] : withoutInvalidValues(call, args[i]),
-      );
+    for (let i = 1; i < args.length; i++) {
+      const merged = addOptions(call, options, args[i]);
+      options =
+        isStrict && i === 1 ? merged : withoutInvalidOptions(merged, { call, earlier: options, settings });
+    }
   }
   return warnOfInapplicableOptions(call, options);
 }
 
 /**
- * Drops each option with an invalid value, and warns about it. `permits` and `shared` stay, so that the call throws
- * rather than take another kind of lock, which may not exclude the right callers.
+ * Drops each added option that is invalid or contradicts another, and warns about it.
+ * @throws RangeError or TypeError if the mistake is in an earlier argument, `permits` or `shared`. Dropping those two
+ * would take another kind of lock, which may not exclude the right callers
  */
-function withoutInvalidValues(call: LockCall, options: unknown): unknown {
-  if (typeof options !== 'object' || options === null) return options;
-  const isKept = ([name, value]: [string, unknown]): boolean => {
+function withoutInvalidOptions(
+  merged: LockOptions,
+  { call, earlier, settings }: { call: LockCall; earlier: LockOptions; settings: Settings },
+): LockOptions {
+  const { ttlMs, permits, shared } = merged;
+  let kept = { ...earlier, permits, shared } as LockOptions;
+  resolveLockOptions(settings, kept);
+  // The TTL comes first, because it limits `minValidityMs`.
+  for (const [name, value] of Object.entries({ ttlMs, ...merged }))
     try {
-      if (name !== 'permits' && name !== 'shared') checkLockOption(name, value);
-      return true;
+      const candidate = { ...kept, [name]: value };
+      resolveLockOptions(settings, candidate);
+      kept = candidate;
     } catch (error) {
-      warnOfIgnoredInput(`${call.name} ignores an option: ${(error as Error).message}`);
-      return false;
+      warnOfIgnoredInput(`${call.name} ignores ${name}: ${(error as Error).message}`);
     }
-  };
-  return Object.fromEntries(Object.entries(options).filter(isKept));
+  return kept;
 }
 
 /** Adds the options of a later argument. If both have an option, the earlier one wins. */

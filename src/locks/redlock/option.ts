@@ -414,11 +414,6 @@ export function resolveLockOptions(settings: Settings, options: LockOptions): Re
   return terms;
 }
 
-/** Checks one option's value, apart from any other setting. @throws RangeError or TypeError */
-export function checkLockOption(name: string, value: unknown): void {
-  parseInto({}, { [name]: value }, [name], { maxTtlMs: MAX_DURATION_MS });
-}
-
 /** Replaces the defaults in `values` with the options that are given. `null` selects a default of the Redlock. */
 function parseInto(values: object, options: object, names: readonly string[], limit: TtlLimit): void {
   for (const name of names) {
