@@ -29,6 +29,11 @@ export interface BundleOptions {
   readonly declarations?: boolean;
 }
 
+type Build = (files: readonly string[], onFile: (path: string) => void) => Promise<void>;
+
+/** The failure of `--check`. */
+class StaleOutput extends Error {}
+
 const MODULE_KIND_BY_EXTENSION: ReadonlyMap<string, ModuleKind | 'lua'> = new Map([
   ['.ts', 'types'],
   ['.mts', 'types'],
@@ -41,7 +46,7 @@ export async function bundle(paths: readonly string[], options: BundleOptions): 
   try {
     const write = createOutputWriter(paths, options);
     const list = () => listInputs(paths, options.out);
-    const build = async (files: readonly string[], onFile: (path: string) => void) => {
+    const buildFrom: Build = async (files, onFile) => {
       const inputs = new Set<string>();
       const scripts = await readScripts(files, (path) => {
         inputs.add(path);
@@ -49,12 +54,34 @@ export async function bundle(paths: readonly string[], options: BundleOptions): 
       });
       await write(scripts, inputs);
     };
+    const build = skippingLinksOnError(buildFrom, () => listInputs(paths, options.out, 'lua'));
     if (options.watch)
       await watch({ listInputs: list, build, output: options.out ?? 'the declaration files' });
     else await build(await list(), () => {});
   } catch (error) {
     reportFatalError(describeSystemError(error));
   }
+}
+
+/**
+ * Repeats a failed build without the scripts that were found through symbolic links, because a link may lead to a copy
+ * of a script, or to Lua that isn't for Redis.
+ */
+function skippingLinksOnError(build: Build, listUnlinked: () => Promise<readonly string[]>): Build {
+  return async (files, onFile) => {
+    try {
+      await build(files, onFile);
+    } catch (error) {
+      const unlinked = await listUnlinked().catch(() => files);
+      const linked = files.filter((file) => !unlinked.includes(file));
+      if (linked.length === 0 || error instanceof StaleOutput) throw error;
+      await build(unlinked, onFile);
+      const names = linked.length === 1 ? linked[0] : `${linked[0]} and ${linked.length - 1} more`;
+      console.error(
+        `Warning: skipped the scripts behind symbolic links (${names}): ${describeSystemError(error)}`,
+      );
+    }
+  };
 }
 
 /** Validates the options, and returns the function that writes or checks the output. */
@@ -69,7 +96,7 @@ function createOutputWriter(
     ...(standalone ? ['--standalone'] : []),
   ];
   const stale = (file: string): Error =>
-    new Error(`${file} is not up to date: run tidelock bundle ${args.map(shellQuote).join(' ')}`);
+    new StaleOutput(`${file} is not up to date: run tidelock bundle ${args.map(shellQuote).join(' ')}`);
   if (options.declarations) return (scripts) => writeDeclarations(scripts, check ? stale : undefined);
   if (check && out === undefined) throw new Error('--check requires --out, the file to compare');
   if (options.watch && out === undefined)

@@ -26,12 +26,13 @@ const selectsNamedScript = (argument: string): boolean => parseScriptSelector(ar
 export async function listInputs(
   paths: readonly string[],
   out: string | undefined,
+  selection: 'lua' | 'linked-lua' = 'linked-lua',
 ): Promise<readonly string[]> {
   const others = paths.filter((path) => !selectsNamedScript(path));
   const found =
     paths.length > 0 && others.length === 0
       ? []
-      : await findScripts(others.length === 0 ? ['.'] : others, 'linked-lua');
+      : await findScripts(others.length === 0 ? ['.'] : others, selection);
   // `./lua/a.lua` and `lua/a.lua` are one file.
   const files = [...new Set(found.map(({ path }) => normalize(path).replaceAll('\\', '/')))];
   return [...withoutRepeatedLinks(files), ...paths.filter(selectsNamedScript)].filter(

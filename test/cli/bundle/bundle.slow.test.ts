@@ -468,6 +468,27 @@ it.skipIf(IS_WINDOWS).each<[string, Record<string, string>, Record<string, strin
   expect(await run('app')).toEqual({ code: 0, stdout: expect.stringContaining(code), stderr: '' });
 });
 
+it.skipIf(IS_WINDOWS).each([
+  ['has the name of another', { 'old/a.lua': 'return 2' }, 'out.ts', 'would both be called a'],
+  ["isn't for Redis", { 'old/b.lua': 'return 1 // 2' }, 'out.ts', 'b.lua'],
+  ['would be a second Lua output', { 'old/b.lua': 'return 2' }, 'out.lua', 'found 2 scripts'],
+])('skips a linked script that %s, with a warning', async (_, files, out, reason) => {
+  await write({ 'app/a.lua': 'return 1', ...files });
+  symlinkSync('../old', join(directory, 'app/link'));
+  const stderr = expect.stringMatching(`^Warning: skipped the scripts behind symbolic links .*${reason}`);
+  for (const flags of [[], ['--check']])
+    expect(await run('app', '--out', out, ...flags)).toEqual({ code: 0, stdout: '', stderr });
+  expect(readOutput(out)).toContain('return 1');
+});
+
+it.skipIf(IS_WINDOWS)('--check fails if the output lacks a valid linked script', async () => {
+  await write({ 'app/a.lua': 'return 1', 'old/b.lua': 'return 2' });
+  await run('app', '--out', 'out.ts');
+  symlinkSync('../old', join(directory, 'app/link'));
+  const result = await run('app', '--out', 'out.ts', '--check');
+  expect(result).toMatchObject({ code: 1, stderr: expect.stringContaining('is not up to date') });
+});
+
 it.skipIf(IS_WINDOWS)(
   "prefers the include at a link's target to the one beside the link, as an import does",
   async () => {
