@@ -1,8 +1,8 @@
 /** Keeps passwords out of errors, which applications log and send to error trackers. */
 
-/** Whether a path is really a URL. A scheme of one letter is a drive on Windows. */
+/** Whether a path is really a URL, or its `user:password@host` part. A scheme of one letter is a drive on Windows. */
 export function isUrl(path: string): boolean {
-  return /^[a-z][a-z+]+:\/\//i.test(path);
+  return /^\s*[a-z][a-z+]+:\/\//i.test(path) || /^(?![a-z]:[\\/])[^:\\/]*:.*@/i.test(path);
 }
 
 /** Whether a string contains a URL, or the `user:password@host` part of one. */

@@ -1,5 +1,6 @@
 /** Parses the arguments of `engine.listen`: an options object, or a port and a host as in node:net. */
-import { warnOfNonBooleans } from '../../../base/input/option-value.ts';
+import { mayContainPassword } from '../../../base/input/credentials.ts';
+import { describeWrongValue, warnOfNonBooleans } from '../../../base/input/option-value.ts';
 import { checkOptions, optionNames } from '../../../base/option-name.ts';
 import type { ListenOptions } from '../../network/server.ts';
 
@@ -29,6 +30,9 @@ export function readListenOptions([first = {}, host]: readonly [
     throw new TypeError('engine.listen takes ({ port, host }) or (port, host), and returns a promise');
   if (typeof first === 'number') return { port: first, ...(host !== undefined && { host }) };
   checkOptions(first, LISTEN_OPTION_NAMES, { ownerName: 'engine.listen', aliases: LISTEN_OPTIONS_BY_ALIAS });
+  // Node's own error would print the URL, with its password.
+  if (mayContainPassword(String(first.port)))
+    throw new TypeError(describeWrongValue('port', 'a number', first.port));
   warnOfNonBooleans({ protectedMode: first.protectedMode });
   if (first.http) checkHttpOptions(first);
   return first;
