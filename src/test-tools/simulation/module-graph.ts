@@ -13,7 +13,12 @@ import type { World } from '../../base/world.ts';
 import { findLoggerReplacement } from './builtin/log-output.ts';
 import { NotSimulated } from './builtin/not-simulated.ts';
 import { createProcessEnvironment } from './builtin.ts';
-import { isCommonJsProjectFile, lacksDefaultExport, toModuleNamespace } from './es-module/module-format.ts';
+import {
+  compilesToRequire,
+  getsPlainExports,
+  isCommonJsProjectFile,
+  toModuleNamespace,
+} from './es-module/module-format.ts';
 import { type LoadMethod, packageDirectoryOf } from './es-module/resolve.ts';
 import { IMPORT_META_VARIABLE } from './es-module/translate.ts';
 import { ModuleMocks } from './module-mocks.ts';
@@ -33,6 +38,7 @@ interface CompiledFile {
   readonly isEsModule: boolean;
   /** Whether the file is TypeScript that its project compiles to CommonJS, whatever syntax it is written in. */
   readonly targetsCommonJs: boolean;
+  readonly isCompiledToRequire: boolean;
   readonly metadataImports?: readonly string[];
 }
 
@@ -162,8 +168,8 @@ export class ModuleGraph {
     if (builtin !== undefined) return toModuleNamespace(builtin);
     const { exports, filename } = this.#resolveAndLoad(name, from, 'import');
     if (this.#compiledFiles.get(filename)?.isEsModule === true) return exports;
-    const isRequired =
-      this.#compiledFiles.get(from)?.targetsCommonJs === true && !lacksDefaultExport(exports);
+    const { targetsCommonJs = false, isCompiledToRequire = false } = this.#compiledFiles.get(from) ?? {};
+    const isRequired = targetsCommonJs && getsPlainExports(exports, isCompiledToRequire);
     return isRequired ? exports : toModuleNamespace(exports);
   }
 
@@ -250,6 +256,9 @@ export class ModuleGraph {
         outer: evaluateInThisRealm(source, file + LOADED_COPY_SUFFIX) as ModuleWrapper,
         isEsModule,
         targetsCommonJs,
+        isCompiledToRequire:
+          targetsCommonJs &&
+          compilesToRequire(this.#monitor.runUnmonitored(() => this.#project.compilerOptionsOf(file)).module),
         metadataImports,
       };
       this.#compiledFiles.set(file, compiled);

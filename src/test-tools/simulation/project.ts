@@ -7,7 +7,7 @@
 import { readFileSync } from 'node:fs';
 import { isBuiltin, SourceMap } from 'node:module';
 import { dirname, isAbsolute, resolve } from 'node:path';
-import { createPathsMatcher, type TsConfigResult } from 'get-tsconfig';
+import { createPathsMatcher, type TsConfigJson, type TsConfigResult } from 'get-tsconfig';
 import { isError, tryOrUndefined } from '../../base/error.ts';
 import { detectFileKind } from './es-module/module-format.ts';
 import { isDeclaredDependency, type LoadMethod, resolveModule } from './es-module/resolve.ts';
@@ -72,13 +72,17 @@ export class Project {
       const { isEsModule, loader } = detectFileKind(file);
       const code = readFileSync(file, 'utf8').replace(/^#!.*/, '');
       if (loader === undefined) return { code, isEsModule, hasTopLevelAwait: false, metadataImports: [] };
-      const layers = this.#findTsconfigs(file).map(({ config }) => config.compilerOptions);
-      const compilerOptions = Object.assign({}, ...layers.reverse());
+      const compilerOptions = this.compilerOptionsOf(file);
       return {
         ...this.#explainFailure(file, () => translate(code, { file, loader, compilerOptions })),
         isEsModule,
       };
     });
+  }
+
+  compilerOptionsOf(file: string): TsConfigJson.CompilerOptions {
+    const layers = this.#findTsconfigs(file).map(({ config }) => config.compilerOptions);
+    return Object.assign({}, ...layers.reverse());
   }
 
   /** Maps a position in translated code to its source. Returns undefined for any other code. */

@@ -90,6 +90,24 @@ describe('an ES module in a simulated process', () => {
     expect(run(files).seen).toEqual([1, 2, 3, 4, 'function', true]);
   });
 
+  it.each([
+    ['commonjs', 3],
+    ['NodeNext', 3],
+    ['esnext', { __esModule: true, default: 3 }],
+    [undefined, { __esModule: true, default: 3 }],
+  ])(
+    "gets the default export of compiled CommonJS that TypeScript's `module: %s` gives it",
+    (module, seen) => {
+      const files = {
+        'main.ts': "import flagged from './flagged.cjs'; export const seen = flagged;",
+        'flagged.cjs': 'exports.__esModule = true; exports.default = 3;',
+        'package.json': '{}',
+        'tsconfig.json': JSON.stringify({ compilerOptions: { module } }),
+      };
+      expect(run(files).seen).toEqual(seen);
+    },
+  );
+
   it('uses the simulated clock for timers/promises', async () => {
     const world = new ManualWorld();
     const main = `

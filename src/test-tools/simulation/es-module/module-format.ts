@@ -31,9 +31,17 @@ export function isCommonJsProjectFile(file: string): boolean {
   return ['.ts', '.tsx'].includes(extname(file)) && findNearestPackageJson(file)?.type !== 'module';
 }
 
-/** Whether CommonJS exports were compiled from an ES module without a default export. Node still gives them one. */
-export function lacksDefaultExport(exports: unknown): boolean {
-  return Object(exports).__esModule === true && !('default' in Object(exports));
+/** Whether TypeScript compiles the imports of such a file to `require` calls, given the `module` of its tsconfig.json. */
+export function compilesToRequire(moduleOption: string | undefined): boolean {
+  return /^(commonjs|node)/i.test(moduleOption ?? '');
+}
+
+/**
+ * Whether a CommonJS project file gets CommonJS exports as they are, rather than as Node's `import` presents them. The two
+ * disagree on the default export of a module that was compiled from an ES module, so its tsconfig.json decides that.
+ */
+export function getsPlainExports(exports: unknown, isCompiledToRequire: boolean): boolean {
+  return Object(exports).__esModule !== true || (isCompiledToRequire && 'default' in Object(exports));
 }
 
 /**
