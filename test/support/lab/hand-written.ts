@@ -271,6 +271,17 @@ export const MISTAKEN_LOCKS: readonly (HandWrittenLock & { readonly violates: Gu
     acquire: `return (await redis.set(key, value, 'PX', ttlMs, 'NX').catch(() => 'OK')) && lock;`,
   },
   { name: 'has a heartbeat every three TTLs', violates: 'exclusion', ...watchdog(RENEW, 'ttlMs * 3') },
+  {
+    name: 'has a heartbeat that takes the TTL for seconds',
+    violates: 'exclusion',
+    ...watchdog(RENEW, '(ttlMs * 1000) / 3'),
+  },
+  {
+    name: 'has a fixed TTL of 300 ms, and a heartbeat every three TTLs',
+    violates: 'exclusion',
+    ...watchdog(RENEW),
+    acquire: `ttlMs = 300; ${watchdog(RENEW, '900').acquire}`,
+  },
   { name: 'has a heartbeat once per TTL', violates: 'exclusion', ...watchdog(RENEW, 'ttlMs') },
   {
     name: 'has a heartbeat that stops after one renewal',

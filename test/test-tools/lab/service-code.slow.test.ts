@@ -52,6 +52,15 @@ export const createLock = (redis: any, outside: any) => ({
   return { adapter, directory };
 }
 
+/** Replaces a project's packages with esbuild and the given ones, each an alias of one of ours. */
+function installOnly(directory: string, aliases: Readonly<Record<string, string>>): void {
+  const packages = join(directory, 'node_modules');
+  unlinkSync(packages);
+  mkdirSync(packages);
+  for (const [name, alias] of Object.entries({ esbuild: 'esbuild', ...aliases }))
+    symlinkSync(join(ROOT, 'node_modules', alias), join(packages, name), 'junction');
+}
+
 async function check(service: Service) {
   const { adapter, directory } = installService(service);
   return { directory, ...(await runSuite(adapter, { directory, seeds: 1, lateCalls: false })) };
@@ -110,11 +119,7 @@ it('counts a single seed and run in the singular', async () => {
 
 it('a correct lock passes in a project with node-redis 4', async () => {
   const { adapter, directory } = installService({});
-  const packages = join(directory, 'node_modules');
-  unlinkSync(packages);
-  mkdirSync(packages);
-  symlinkSync(join(ROOT, 'node_modules/redis-4.7'), join(packages, 'redis'), 'junction');
-  symlinkSync(join(ROOT, 'node_modules/esbuild'), join(packages, 'esbuild'), 'junction');
+  installOnly(directory, { redis: 'redis-4.7' });
   const startOn: typeof adapter.startOn = (context) => {
     const [client] = context.clients as { sendCommand(args: string[]): unknown }[];
     const send =
@@ -128,6 +133,19 @@ it('a correct lock passes in a project with node-redis 4', async () => {
     { directory, seeds: 1, lateCalls: false },
   );
   expect(errors).toEqual({});
+});
+
+it('a correct lock passes on ioredis 5, whose client is still reconnecting after a long outage', async () => {
+  const { adapter, directory } = installService({});
+  installOnly(directory, { ioredis: 'ioredis5' });
+  const options = {
+    directory,
+    level: 'socket',
+    seeds: 1,
+    lateCalls: false,
+    space: { instances: [1] },
+  } as const;
+  expect((await runSuite(adapter, options)).errors).toEqual({});
 });
 
 it("prints what the adapter logs after the run, because a test runner's console starts real timers", async () => {
@@ -247,6 +265,11 @@ describe('a lock that catches the error for something that is not simulated', ()
   ])('is not tested if it then %s', async (_, result) => {
     const { errors } = await check({ statement: `${attempt} { return ${result}; }` });
     expect(errors.exclusion?.message).toMatch(/^my-lock was not tested.*execSync/);
+  });
+
+  it('is told of a violation that may have another cause', async () => {
+    const { errors } = await check({ head: `${attempt} {}`, statement: 'await redis.del(resource)' });
+    expect(errors.exclusion?.message).toMatch(/may or may not be a bug in your lock: .*no longer in Redis/);
   });
 });
 

@@ -23,6 +23,7 @@ type AddErrorListener = (event: 'error', listener: () => void) => unknown;
 
 interface Ioredis {
   readonly on: AddErrorListener;
+  readonly status: string;
   disconnect(): void;
 }
 interface IoredisModule {
@@ -65,7 +66,7 @@ const NODE_REDIS_FACTORIES: FactoryByTopology<NodeRedisModule, NodeRedis> = {
 
 interface ClientHandle {
   readonly client: unknown;
-  hasOwnTimer?(): boolean;
+  hasOwnTimer(): boolean;
   close(): void;
 }
 type ClientOpener = (module: unknown, topology: Topology, host: string) => ClientHandle;
@@ -74,7 +75,12 @@ const openIoredis: ClientOpener = (module, topology, host) => {
   const client = IOREDIS_FACTORIES[topology](module as IoredisModule, host);
   // Without a listener, ioredis logs connection errors. They reach the callers as rejections anyway.
   client.on('error', () => {});
-  return { client, close: () => client.disconnect() };
+  return {
+    client,
+    // Version 5 waits two seconds for a socket to close, even if that has closed already.
+    hasOwnTimer: () => client.status !== 'ready',
+    close: () => client.disconnect(),
+  };
 };
 
 const openNodeRedis: ClientOpener = (module, topology, host) => {
@@ -118,7 +124,7 @@ export function openClients(
   const opened = hosts.map((host) => CLIENT_OPENERS[name](module, topology, host));
   return {
     clients: opened.map(({ client }) => client),
-    hasOwnTimer: () => opened.some(({ hasOwnTimer }) => hasOwnTimer?.()),
+    hasOwnTimer: () => opened.some(({ hasOwnTimer }) => hasOwnTimer()),
     close: () => {
       for (const { close } of opened) close();
     },

@@ -20,6 +20,14 @@ export function createNotTestedError(library: string, gap: Crash): Error {
   return new Error(describeGap(headline, gap));
 }
 
+/** Reports a failed run in which the lock had caught a refusal. The lab can't tell whether that caused the failure. */
+export function createInconclusiveError(library: string, gap: Crash, failure: string): Error {
+  const headline =
+    `${library} was not tested: ${gap.error.message}. It caught that error, and the run then failed, ` +
+    `which may or may not be a bug in your lock: ${failure}`;
+  return new Error(describeGap(headline, gap));
+}
+
 /** Returns the warning for a lock that passed, but only by doing without something that the lab refused. */
 export function describeCaughtRefusal(library: string, gap: Crash): string {
   return describeGap(

@@ -5,7 +5,12 @@
 import type { BasicLock, LabAdapter, Level } from '../adapter/adapter.ts';
 import { checkHistory } from '../check/check-run.ts';
 import type { History } from '../history/history.ts';
-import { type Crash, createNotTestedError, formatFrames } from '../run/crash-report.ts';
+import {
+  type Crash,
+  createInconclusiveError,
+  createNotTestedError,
+  formatFrames,
+} from '../run/crash-report.ts';
 import { type RunRequest, type RunResult, simulate } from '../run/run.ts';
 
 const MAX_STACK_FRAMES = 20;
@@ -13,14 +18,17 @@ const MAX_STACK_FRAMES = 20;
 /** @throws Error if the library has used real time, or may have failed only because the lab refused it something */
 export async function simulateOrReportGap(request: RunRequest): Promise<RunResult> {
   const result = await simulate(request);
-  const gap =
-    result.realTimeUse ?? (result.caughtRefusal && hasFailed(result) ? result.caughtRefusal : undefined);
-  if (gap !== undefined) throw createNotTestedError(request.adapter.name, gap);
+  const { realTimeUse, caughtRefusal } = result;
+  if (realTimeUse !== undefined) throw createNotTestedError(request.adapter.name, realTimeUse);
+  if (caughtRefusal === undefined) return result;
+  const failure = describeFailure(result);
+  if (failure !== undefined) throw createInconclusiveError(request.adapter.name, caughtRefusal, failure);
   return result;
 }
 
-function hasFailed({ crash, history }: RunResult): boolean {
-  return crash !== undefined || checkHistory(history).violations.some(({ verdict }) => verdict === 'inside');
+function describeFailure({ crash, history }: RunResult): string | undefined {
+  if (crash !== undefined) return String(crash.error);
+  return checkHistory(history).violations.find(({ verdict }) => verdict === 'inside')?.sentence;
 }
 
 /** @throws Error if a call of the adapter throws a programming error, or uses something that isn't simulated */

@@ -31,11 +31,22 @@ interface ProbeScenario extends Pick<Plan, 'instances' | 'topology'> {
   readonly ttlMs: number;
 }
 
+interface ProbeTiming {
+  readonly minWaitMs: number;
+  /** When the servers' clocks are set back. By default, after half of the TTL. */
+  readonly stepAtMs?: number;
+}
+
+type Observation = Pick<HoldingBehaviour, 'lease' | 'aborts' | 'renewal'>;
+
 /** Leaves a client time to connect and acquire in the first half of a TTL. */
 export const MIN_PROBE_TTL_MS = 1_000;
 /** The probe waits this long for a renewal, and then as long for the signal. It covers intervals of up to a minute. */
 const MIN_WAIT_MS = 70_000;
 const WAIT_TTLS = 5;
+/** A lock that has done nothing is cheap to hold for longer. This covers an interval that mistakes a TTL of 1,000 ms for seconds. */
+const LONG_WAIT_MS = 1_200_000;
+const US_PER_MS = 1_000;
 
 /** Returns the behaviour for `acquire`, and for `using` if the lock has it. A call that got no lock is left out. */
 export async function probeRenewal(
@@ -50,34 +61,53 @@ export async function probeRenewal(
   const behaviours: HoldingBehaviour[] = [];
   for (const call of ['acquire', 'using'] as const) {
     if (call === 'using' && lock?.using === undefined) break;
-    const plan = createProbePlan(scenario, call);
-    const request = createRequestAtLevel({ seed: 1, plan, adapter: observed }, setup);
-    const { history } = await simulate(request, { fixedWorkMs: plan.workload.workMs });
-    const behaviour = readBehaviour(history.events);
+    const behaviour = await probeCall({ ...setup, adapter: observed }, scenario, call);
     if (behaviour)
       behaviours.push({ ...behaviour, call, hasSignal: call === 'using' || lock?.signal !== undefined });
   }
   return behaviours;
 }
 
+/**
+ * Holds one lock. If that seems to have only a TTL, it holds another: for longer, and with the clocks set back right after
+ * the grant, in case the lock's own TTL is shorter than the one that it was asked for.
+ */
+async function probeCall(
+  setup: LockSetup,
+  scenario: ProbeScenario,
+  call: LockCall,
+): Promise<Observation | undefined> {
+  const hold = async (timing: ProbeTiming) => {
+    const plan = createProbePlan(scenario, call, timing);
+    const request = createRequestAtLevel({ seed: 1, plan, adapter: setup.adapter }, setup);
+    return (await simulate(request, { fixedWorkMs: plan.workload.workMs })).history.events;
+  };
+  const events = await hold({ minWaitMs: MIN_WAIT_MS });
+  const first = readBehaviour(events);
+  if (first?.lease !== 'ttl' || isHeldUntilReleased(first)) return first;
+  const grantedAtUs = events.find(({ kind }) => kind === 'granted')?.at ?? 0;
+  // Sentinels and cluster nodes keep talking while the lock is idle, which would take too long to simulate.
+  const minWaitMs = (scenario.topology ?? 'single') === 'single' ? LONG_WAIT_MS : MIN_WAIT_MS;
+  return readBehaviour(await hold({ minWaitMs, stepAtMs: Math.ceil(grantedAtUs / US_PER_MS) + 1 })) ?? first;
+}
+
 /** Sets the servers' clocks back, so that even a late renewal finds its key, and later deletes the key. */
 function createProbePlan(
   { instances, topology = 'single', ttlMs: askedMs }: ProbeScenario,
   call: LockCall,
+  { minWaitMs, stepAtMs }: ProbeTiming,
 ): Plan {
   const ttlMs = Math.max(askedMs, MIN_PROBE_TTL_MS);
-  const waitMs = Math.min(Math.max(WAIT_TTLS * ttlMs, MIN_WAIT_MS), PLAN_LIMITS.ms / 2);
+  const waitMs = Math.min(Math.max(WAIT_TTLS * ttlMs, minWaitMs), PLAN_LIMITS.ms / 2);
   const faults = Array.from({ length: instances }, (_, index): Fault[] => [
-    { kind: 'clock-step', node: `i${index + 1}`, atMs: Math.floor(ttlMs / 2), byMs: -waitMs },
+    { kind: 'clock-step', node: `i${index + 1}`, atMs: stepAtMs ?? Math.floor(ttlMs / 2), byMs: -waitMs },
     { kind: 'flush', node: `i${index + 1}`, atMs: waitMs },
   ]).flat();
   const workload = { rounds: 1, ttlMs, workMs: 2 * waitMs, uses: call === 'using' ? 1 : 0 };
   return planOf({ instances, topology, clients: 1, workload, faults });
 }
 
-function readBehaviour(
-  all: readonly LabEvent[],
-): Pick<HoldingBehaviour, 'lease' | 'aborts' | 'renewal'> | undefined {
+function readBehaviour(all: readonly LabEvent[]): Observation | undefined {
   const grant = all.find((event) => event.kind === 'granted');
   if (grant === undefined) return undefined;
   const leftAtUs = all.find(({ kind }) => kind === 'leave')?.at ?? Number.POSITIVE_INFINITY;
@@ -96,7 +126,7 @@ function readBehaviour(
 }
 
 /** Whether a lock without a deadline is more than a TTL, and so claims to be held for as long as the work takes. */
-export function isHeldUntilReleased({ lease, renewal, aborts }: HoldingBehaviour): boolean {
+export function isHeldUntilReleased({ lease, renewal, aborts }: Observation): boolean {
   return lease === 'ttl' && (renewal !== 'none' || aborts);
 }
 
