@@ -20,6 +20,8 @@ export interface Emitter {
  */
 const DISCONNECT_EVENTS = ['close', 'reconnecting', '-node', 'node-reconnecting', 'client-error'];
 const RECONNECT_EVENTS = ['ready', '+node', 'refresh', 'node-ready', 'topology-change'];
+/** These come before the handshake. */
+const CONNECT_EVENTS = ['connect', 'node-connect'];
 /** node-redis's clusters emit `disconnect` when they are closed. */
 const END_EVENTS = ['end', 'disconnect'];
 /** A multi-database client of node-redis emits these when it has switched servers, or one of its clients has reconnected. */
@@ -42,6 +44,8 @@ export class ConnectionWatch {
   readonly endListeners = new WeakListeners();
   readonly #watchedClients = new WeakSet<Emitter>();
   #isDisconnected = false;
+  /** Whether a lost connection has been replaced, but the client isn't ready yet. */
+  #isInHandshake = false;
   #clock: Clock | undefined;
   #disconnectedAtMs: number | undefined;
 
@@ -59,6 +63,16 @@ export class ConnectionWatch {
   noteReady(): void {
     this.lastError = undefined;
     this.readyListeners.callAll();
+  }
+
+  /**
+   * Call it before a reply is used. node-redis sends its queued commands with the handshake, and may deliver their replies
+   * before it emits `ready`. The locks must know by then that the reply may come from another server.
+   */
+  noteReply(): void {
+    if (!this.#isInHandshake) return;
+    this.#isInHandshake = false;
+    this.reconnectListeners.callAll();
   }
 
   listenTo(client: Emitter, findCloseError?: () => unknown): void {
@@ -83,6 +97,10 @@ export class ConnectionWatch {
     this.#watchedClients.add(client);
     for (const event of [...DISCONNECT_EVENTS, ...SWITCH_EVENTS])
       client.on(event, () => this.#onDisconnected());
+    for (const event of CONNECT_EVENTS)
+      client.on(event, () => {
+        this.#isInHandshake = this.#isDisconnected;
+      });
     for (const event of [...RECONNECT_EVENTS, ...SWITCH_EVENTS]) client.on(event, () => this.#onConnected());
   }
 
@@ -94,6 +112,7 @@ export class ConnectionWatch {
   #onConnected(): void {
     if (!this.#isDisconnected) return;
     this.#isDisconnected = false;
+    this.#isInHandshake = false;
     this.reconnectListeners.callAll();
   }
 }

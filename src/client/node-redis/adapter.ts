@@ -75,13 +75,16 @@ export function nodeRedisInstance(client: NodeRedisClient, name: string): Instan
   const unwritten = new UnwrittenRequests(client);
   const instance = instanceOfKind(client, name, unwritten);
   const isClosed = createIsClosed(unwrapView(client));
+  const watch = watchOf(client);
   return {
     ...instance,
     ...(hidesItsClient(client) && hasMethod(client, 'on') && { weakness: 'several-databases' }),
-    evaluate: (script, keys, args, signal) => {
+    evaluate: async (script, keys, args, signal) => {
       // Notes that the client is open, in case it was connected after this instance was created.
       isClosed();
-      return instance.evaluate(script, keys, args, signal);
+      const reply = await instance.evaluate(script, keys, args, signal);
+      watch.noteReply();
+      return reply;
     },
     maxQueueMs: () => maxQueueMsOf(client),
     isClosed,

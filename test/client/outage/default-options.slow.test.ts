@@ -48,6 +48,30 @@ it('an outage of 4 s costs no renewed lock, and a job runs as soon as it is over
   expect(await Promise.all(seen)).toEqual(pods.map(({ title }) => ({ title, ran: true, lost: 0 })));
 });
 
+// node-redis sends its queued commands with the handshake, and may deliver their replies before it emits `ready`.
+it.concurrent.for(CLIENT_ROWS.filter(({ isCluster }) => !isCluster))(
+  "$title gets no lock that it requested during an outage from a server that it can't identify",
+  async (row, { expect, onTestFinished }) => {
+    const [engine, port] = [new Engine(), await freePort()];
+    engine.call('ACL', 'SETUSER', 'default', '-info', '-object');
+    const server = await engine.listen({ host: HOST, port });
+    const { end, locks } = await openPod(row, port);
+    onTestFinished(async () => {
+      await locks.close().then(end);
+      await engine.close();
+    });
+    await locks.using('warm', () => {});
+    await server.close();
+    await expect(locks.tryAcquire('refused')).rejects.toThrow('could not acquire');
+    const outcome = locks.acquire('job', { waitMs: 60_000 }).then(() => 'granted', String);
+    await sleep(20);
+    await engine.listen({ host: HOST, port });
+    await expect.poll(() => locks.tryAcquire('other').catch(String)).toContain('grace period');
+    await locks.close({ timeoutMs: 0 });
+    expect(await outcome).toContain('the locks are closed');
+  },
+);
+
 describe.skipIf(!oracleAvailable)('while Redis is down (needs redis-server)', () => {
   // node-redis 4 has only `quit()`, which waits for the server whatever is in its queue.
   // A pool's `close()` waits for any connection that it is still opening, so the manual says to destroy a pool.
