@@ -467,7 +467,11 @@ export class RoundRunner implements TimedOperation {
 }
 
 function isSplit(states: readonly InstanceState[]): boolean {
-  return states.some(isHeldByOther) && states.some(({ kind }) => kind === 'granted');
+  return states.some(isHeldByOther) && states.some(hasGranted);
+}
+
+function hasGranted({ kind }: InstanceState): boolean {
+  return kind === 'granted' || kind === 'confirmed' || kind === 'surplus';
 }
 
 function isSpare({ kind }: InstanceState): boolean {

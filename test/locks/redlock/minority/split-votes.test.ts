@@ -51,6 +51,28 @@ it("throws if new contenders keep splitting the votes, because it can't tell whe
   });
 });
 
+it.each(['acquire', 'tryAcquire'] as const)(
+  "%s doesn't wait for a server that freezes between its grant and the raise of its token",
+  async (method) => {
+    const network = new Network(3, [2, 2], 1);
+    const locks = new Redlock(network.connect(), { world: network.world, spareAfterMs: 0 });
+    await network.run(locks.using('warm', () => network.sleep(50)));
+    network.engines[0]!.call('SET', KEY, 'contender@host:1|1', 'PX', 100);
+    network.engines[2]!.call('SET', 'lock:token:{job}', 900_000_000_000_000);
+    const link = network.links[0]![1]!;
+    const { evaluate } = link.instance;
+    let raiseCount = 0;
+    link.instance.evaluate = (script, ...rest) => {
+      if (script.name.startsWith('raise') && ++raiseCount === 1) link.setState('silent');
+      return evaluate(script, ...rest);
+    };
+    const startMs = network.nowMs;
+    expect((await network.run(locks[method]('job')))?.isHeld).toBe(true);
+    expect(raiseCount).toBeGreaterThan(0);
+    expect(network.nowMs - startMs).toBeLessThan(1_000);
+  },
+);
+
 it("copies a lock to a server as soon as a contender's grant there has ended", async () => {
   const { network, locks, plant } = await startQuorum();
   plant(0, 'contender', 100);
