@@ -211,6 +211,8 @@ export class RequestBatcher {
     onLost?: () => void,
   ): Promise<Unsubscribe | undefined> {
     try {
+      // Nobody would close a connection that is opened after the user's client has been closed.
+      if (this.instance.isClosed?.() === true) return undefined;
       return await this.instance.subscribe?.(channel, onMessage, onLost, this.#options.world);
     } catch {
       // Without a subscription, waiting callers retry when the lock should have expired. That is slower, but still
