@@ -24,6 +24,8 @@ export class Permits {
   areShort = false;
   /** How long it will be until the first permit expires that the last scan found taken. */
   nextFreeInMs = MAX_POLL_INTERVAL_MS;
+  /** Whether the last scan found any free permit, although callers may have taken them all since. */
+  hasFoundFree = true;
   /** The permits that these callers have won, but don't use yet. */
   readonly heldBack = new Map<HeldBackPermit, RoundRunner>();
   /** How many calls that don't wait are using this object. */
@@ -107,6 +109,7 @@ export class Permits {
       );
       this.#scanning = undefined;
       this.#free = this.#slots.filter((slot) => freeInMs[slot] === 0);
+      this.hasFoundFree = this.hasFree;
       this.nextFreeInMs = Math.min(MAX_POLL_INTERVAL_MS, ...freeInMs.filter((ms) => ms > 0));
     });
     return this.#scanning;

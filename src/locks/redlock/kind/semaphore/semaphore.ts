@@ -31,6 +31,8 @@ import { Permits } from './permits.ts';
 const MAX_SCANS = 3;
 /** After this many refusals in a row, the caller waits or gives up, although that scan has found more slots. */
 const MAX_REFUSALS = 128;
+/** Limits the delay of a caller that won't wait, while others keep claiming the permits that each scan finds. */
+const MAX_LAST_SCANS = 8;
 /** How many times the winner of a tie-break asks for the same permit again, before it looks for another. */
 const MAX_IMMEDIATE_RETRIES = 3;
 
@@ -176,7 +178,21 @@ export class SemaphoreKind extends GroupKind {
       if (this.#takeYoungerPermit()) return true;
       await this.#until(scanned);
     }
-    return this.#takeYoungerPermit() || (this.#refusalCount <= MAX_REFUSALS && this.#takeFreePermit());
+    if (this.#takeYoungerPermit()) return true;
+    return this.#refusalCount <= MAX_REFUSALS && (this.#takeFreePermit() || this.#scanAgainBeforeGivingUp());
+  }
+
+  /**
+   * A caller that won't wait needs a scan that finds every permit taken. If other callers have merely claimed the free ones,
+   * some may have released theirs since.
+   */
+  async #scanAgainBeforeGivingUp(): Promise<boolean> {
+    if (this.caller.options.waitMs > 0) return false;
+    for (let count = 0; count < MAX_LAST_SCANS && this.#permits.hasFoundFree; count++) {
+      await this.#until(this.#scan());
+      if (this.#takeFreePermit()) return true;
+    }
+    return false;
   }
 
   /** Another permit is unlikely to help after a refusal that isn't due to a holder, so younger callers keep theirs. */
