@@ -108,7 +108,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'the floor of old counters',
-    knownSeed: 22,
+    knownSeed: 99,
     needsManySeeds: true,
     disabledSafeguards: {
       without: {
@@ -135,7 +135,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'the owner’s name in a release',
-    knownSeed: 59,
+    knownSeed: 43,
     disabledSafeguards: {
       without: {
         scripts: editScripts([" and string.sub(holder, 1, #value + 1) == value .. '|'", '', 'unlock']),
@@ -145,7 +145,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'the owner’s name in an extension',
-    knownSeed: 120,
+    knownSeed: 180,
     needsManySeeds: true,
     disabledSafeguards: {
       without: {
