@@ -1,4 +1,4 @@
-/** Tests what faults do to an engine's files, ports, listeners and old masters. table.test.ts covers its clients. */
+/** Tests what faults do to an engine's files, ports, listeners and old masters. table.slow.test.ts covers its clients. */
 import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { connect, createServer } from 'node:net';

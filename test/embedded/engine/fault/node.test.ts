@@ -1,4 +1,4 @@
-/** The nodes of a Cluster and a ReplicaSet restart as a plain engine does. table.test.ts covers their clients. */
+/** The nodes of a Cluster and a ReplicaSet restart as a plain engine does. table.slow.test.ts covers their clients. */
 import { Redis } from 'ioredis';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { Cluster, manualClock, ReplicaSet } from '../../../../src/index.ts';
