@@ -33,12 +33,14 @@ const MISTAKES = [
   },
 ] as const;
 
-/** Returns the NODE_OPTIONS with which a process and its children load the sources with an edit. */
+/** Returns the NODE_OPTIONS with which a process and its children load the sources with an edit, and don't shrink a failure. */
 function toNodeOptions(edit: Edit): string {
   const quote = (path: string) => JSON.stringify(new URL(path, import.meta.url).href);
   const code = `
     import ${quote('../../../../build/runner/register.mjs')};
     import { addHooks } from ${quote('../../../../build/runner/add-hooks.mjs')};
+    import fc from ${JSON.stringify(import.meta.resolve('fast-check'))};
+    fc.configureGlobal({ endOnFailure: true });
     await addHooks(${quote('./edit-hook.ts')}, ${JSON.stringify(edit)});`;
   return `--import=data:text/javascript,${encodeURIComponent(code)}`;
 }
