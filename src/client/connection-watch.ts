@@ -5,9 +5,11 @@
 
 import { errorMonitor } from 'node:events';
 import { isError } from '../base/error.ts';
+import { realQueueMicrotask } from '../base/event-loop.ts';
 import { redactAuthArguments } from '../base/input/credentials.ts';
 import { WeakListeners } from '../base/structs/weak-listeners.ts';
 import type { World } from '../base/world.ts';
+import { hasMethod } from './transport/has-method.ts';
 
 /** The event emitter interface that all client libraries implement. */
 export interface Emitter {
@@ -34,6 +36,8 @@ interface WatchOptions {
   readonly identity?: object;
   /** Returns the error with which the connection has just closed, for a client that may not emit it. */
   readonly findCloseError?: () => unknown;
+  /** Returns the clients of an ioredis cluster's nodes. With a retry strategy of their own, they reconnect unannounced. */
+  readonly listNodes?: () => readonly Emitter[];
 }
 
 export class ConnectionWatch {
@@ -75,7 +79,7 @@ export class ConnectionWatch {
     this.reconnectListeners.callAll();
   }
 
-  listenTo(client: Emitter, findCloseError?: () => unknown): void {
+  listenTo(client: Emitter, { findCloseError, listNodes }: WatchOptions): void {
     // `errorMonitor` doesn't count as a listener, so unhandled errors still crash the process or get logged as usual.
     client.on(errorMonitor, (error) => {
       this.lastError = isError(error)
@@ -88,13 +92,21 @@ export class ConnectionWatch {
     });
     client.on('ready', () => this.noteReady());
     for (const event of END_EVENTS) client.on(event, () => this.endListeners.callAll());
-    this.watchReconnects(client);
+    for (const each of [client, ...(listNodes?.() ?? [])]) this.watchReconnects(each);
+    client.on('+node', (node) => hasMethod(node, 'on') && this.watchReconnects(node as Emitter));
   }
 
-  /** Also accepts the single clients inside a node-redis pool or Sentinel client, which doesn't forward their reconnects. */
+  /** Also accepts the single clients inside a pool, a Sentinel client or a cluster, which may not forward their reconnects. */
   watchReconnects(client: Emitter): void {
     if (this.#watchedClients.has(client)) return;
     this.#watchedClients.add(client);
+    // A new client may replace one that is down. This runs after the request that is being sent, but before its reply.
+    if (this.#isDisconnected) realQueueMicrotask(() => this.#onConnected());
+    // Before node-redis 6.4, a Sentinel client reports no disconnect when it follows a planned failover.
+    client.on(
+      'topology-change',
+      (change) => Object(change).type === 'MASTER_CHANGE' && this.#onDisconnected(),
+    );
     for (const event of [...DISCONNECT_EVENTS, ...SWITCH_EVENTS])
       client.on(event, () => this.#onDisconnected());
     for (const event of CONNECT_EVENTS)
@@ -121,15 +133,12 @@ export class ConnectionWatch {
 const watchesByClient = new WeakMap<object, ConnectionWatch>();
 
 /** If the client has no events, its adapter updates the watch. */
-export function connectionWatchOf(
-  client: object,
-  { identity = client, findCloseError }: WatchOptions = {},
-): ConnectionWatch {
+export function connectionWatchOf(client: object, options: WatchOptions = {}): ConnectionWatch {
+  const { identity = client } = options;
   let watch = watchesByClient.get(identity);
   if (watch !== undefined) return watch;
   watch = new ConnectionWatch();
-  if (typeof (client as Partial<Emitter>).on === 'function')
-    watch.listenTo(client as Emitter, findCloseError);
+  if (hasMethod(client, 'on')) watch.listenTo(client as Emitter, options);
   watchesByClient.set(identity, watch);
   return watch;
 }

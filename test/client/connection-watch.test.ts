@@ -2,7 +2,7 @@
 import { EventEmitter, once } from 'node:events';
 import { Redis } from 'ioredis';
 import { createClient } from 'redis';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { connectionWatchOf } from '../../src/client/connection-watch.ts';
 import { Engine } from '../../src/embedded/engine/engine.ts';
 import type { Server } from '../../src/embedded/network/server.ts';
@@ -99,4 +99,36 @@ it('the views of a node-redis client share one set of listeners', async () => {
   const count = client.listenerCount('ready');
   await new Redlock([client.withTypeMapping({})]).close();
   expect(client.listenerCount('ready')).toBe(count);
+});
+
+describe('a reconnect is announced', () => {
+  function watchEmitter() {
+    const client = new EventEmitter();
+    const watch = connectionWatchOf(client);
+    const listener = vi.fn();
+    watch.reconnectListeners.add(listener);
+    return { client, watch, listener };
+  }
+
+  it.each([
+    [true, 1],
+    [false, 0],
+  ])("for a pool's new connection only if another is down: %s", async (isDown, count) => {
+    const { watch, listener } = watchEmitter();
+    const first = new EventEmitter();
+    watch.watchReconnects(first);
+    if (isDown) first.emit('reconnecting');
+    for (const _ of [1, 2]) watch.watchReconnects(new EventEmitter());
+    await Promise.resolve();
+    expect(listener).toHaveBeenCalledTimes(count);
+  });
+
+  it.each([
+    ['MASTER_CHANGE', 1],
+    ['REPLICA_ADD', 0],
+  ])("for a Sentinel client's %s only if it has a new master", (type, count) => {
+    const { client, listener } = watchEmitter();
+    client.emit('topology-change', { type });
+    expect(listener).toHaveBeenCalledTimes(count);
+  });
 });

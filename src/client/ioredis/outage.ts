@@ -1,5 +1,5 @@
 /** Watches the connection of an ioredis or iovalkey client, ends its back-off early, and removes requests from its offline queue. */
-import { type ConnectionWatch, connectionWatchOf } from '../connection-watch.ts';
+import { type ConnectionWatch, connectionWatchOf, type Emitter } from '../connection-watch.ts';
 import { findBoundClient } from '../transport/wrapper.ts';
 import {
   cancelReconnectTimer,
@@ -26,6 +26,7 @@ export function watchOf(given: object): ConnectionWatch {
   return connectionWatchOf(client, {
     identity: identityOf(given),
     findCloseError: () => socketOf(client)?.errored,
+    listNodes: () => (client as { nodes?(): readonly Emitter[] }).nodes?.() ?? [],
   });
 }
 

@@ -47,7 +47,7 @@ const BUFFER_MAPPING = { [BULK]: Buffer, [STATUS]: Buffer };
 
 interface Hooks {
   readonly withView?: WithView;
-  /** Receives the single client that a pool or a Sentinel client has picked for a call. */
+  /** Receives the single client that a pool, a Sentinel client or a cluster picks for a call. */
   readonly onBorrow?: (single: object) => void;
 }
 
@@ -65,7 +65,10 @@ export function nodeRedisTransport(given: object, hooks: Hooks = {}): Transport 
       findMappingOption(commandOptionsOf(client).typeMapping, wantsBuffers),
   };
   if (isCluster(client))
-    return { ...transport, connectionFor: ([key]) => findNodeConnection(client, key) ?? ownConnection() };
+    return {
+      ...transport,
+      connectionFor: ([key]) => findNodeConnection(client, key, hooks) ?? ownConnection(),
+    };
   if (lendsClients(client) && !hidesItsClient(client)) return withBorrowing(transport, client, hooks);
   return { ...transport, hidesResends: isSentinel(client) || isSentinelLease(client) };
 }
@@ -155,10 +158,16 @@ function findMappingOption(
   return changesTypes ? 'typeMapping' : undefined;
 }
 
-function findNodeConnection(cluster: NodeRedis, key: Operand | undefined): Connection | undefined {
+function findNodeConnection(
+  cluster: NodeRedis,
+  key: Operand | undefined,
+  { onBorrow }: Hooks,
+): Connection | undefined {
   if (key === undefined) return undefined;
   try {
-    return connectionOfNode(cluster.getSlotMaster(slotOfPrefixedKey(key, optionsOf(cluster)?.keyPrefix)));
+    const node = cluster.getSlotMaster(slotOfPrefixedKey(key, optionsOf(cluster)?.keyPrefix));
+    if (node.client !== undefined && hasMethod(node.client, 'on')) onBorrow?.(unwrapView(node.client));
+    return connectionOfNode(node);
   } catch {
     // The cluster doesn't know the slot's master. It reports that itself when it receives the command.
     return undefined;

@@ -7,7 +7,8 @@ import { Engine } from '../../../src/embedded/engine/engine.ts';
 import { startSingleNodeCluster } from '../../../src/embedded/topology/single-node-cluster.ts';
 import { type Lock, Redlock } from '../../../src/redlock.ts';
 import { freePort } from '../../support/redis/guarded-server.ts';
-import { oracleAvailable, requireOracle } from '../../support/redis/oracle.ts';
+import { oracleAvailable, RawConnection, requireOracle } from '../../support/redis/oracle.ts';
+import { until } from '../../support/until.ts';
 import { CLIENT_ROWS, type ClientRow } from '../client-version.ts';
 import { clusterOfOne } from '../cluster-of-one.ts';
 
@@ -69,6 +70,40 @@ it.concurrent.for(CLIENT_ROWS.filter(({ isCluster }) => !isCluster))(
     await expect.poll(() => locks.tryAcquire('other').catch(String)).toContain('grace period');
     await locks.close({ timeoutMs: 0 });
     expect(await outcome).toContain('the locks are closed');
+  },
+);
+
+const nodeRetryRows = CLIENT_ROWS.filter(({ title }) => title.startsWith('a Cluster of')).map(
+  (row): ClientRow => ({
+    ...row,
+    title: `${row.title} with clusterNodeRetryStrategy`,
+    open: (port) => row.open(port, { clusterNodeRetryStrategy: () => 50 }),
+  }),
+);
+
+it
+  .skipIf(!oracleAvailable)
+  .concurrent.for([...CLIENT_ROWS.filter(({ isCluster }) => isCluster), ...nodeRetryRows])(
+  "$title notices the reconnect of a node that it can't identify (needs redis-server)",
+  async (row, { expect, onTestFinished }) => {
+    const server = await clusterOfOne();
+    const admin = await RawConnection.connect(server.port);
+    await admin.call('ACL', 'SETUSER', 'default', '-info', '-object');
+    const { end, locks } = await openPod(row, server.port);
+    onTestFinished(async () => {
+      admin.close();
+      await locks.close({ timeoutMs: 0 }).then(end);
+      await server.stop();
+    });
+    await locks.using('job', () => {});
+    await admin.call('CLIENT', 'KILL', 'TYPE', 'normal');
+    await sleep(100);
+    const outcomes: string[] = [];
+    await until('a grant or a grace period', async () => {
+      outcomes.unshift(await locks.tryAcquire('job').then(() => 'granted', String));
+      return /granted|grace period/.test(outcomes[0]!);
+    });
+    expect(outcomes[0]).toContain('grace period');
   },
 );
 
