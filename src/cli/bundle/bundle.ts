@@ -14,7 +14,7 @@ import {
   type ModuleKind,
   readHeaderDigest,
 } from '../../script-tools/script-module/generate-module.ts';
-import { isSameModule } from '../../script-tools/script-module/generated-module.ts';
+import { isSameModule, listScriptNames } from '../../script-tools/script-module/generated-module.ts';
 import { reportFatalError } from '../terminal/output.ts';
 import { writeOutputFile } from '../terminal/output-file.ts';
 import { writeLuaOutput } from './lua-output.ts';
@@ -54,7 +54,7 @@ export async function bundle(paths: readonly string[], options: BundleOptions): 
       });
       await write(scripts, inputs);
     };
-    const build = skippingLinksOnError(buildFrom, () => listInputs(paths, options.out, 'lua'));
+    const build = skippingLinksOnError(buildFrom, paths, options.out);
     if (options.watch)
       await watch({ listInputs: list, build, output: options.out ?? 'the declaration files' });
     else await build(await list(), () => {});
@@ -65,16 +65,19 @@ export async function bundle(paths: readonly string[], options: BundleOptions): 
 
 /**
  * Repeats a failed build without the scripts that were found through symbolic links, because a link may lead to a copy
- * of a script, or to Lua that isn't for Redis.
+ * of a script, or to Lua that isn't for Redis. But it never removes a script from an existing module that way.
  */
-function skippingLinksOnError(build: Build, listUnlinked: () => Promise<readonly string[]>): Build {
+function skippingLinksOnError(build: Build, paths: readonly string[], out: string | undefined): Build {
   return async (files, onFile) => {
     try {
       await build(files, onFile);
     } catch (error) {
-      const unlinked = await listUnlinked().catch(() => files);
+      const unlinked = await listInputs(paths, out, 'lua').catch(() => files);
       const linked = files.filter((file) => !unlinked.includes(file));
       if (linked.length === 0 || error instanceof StaleOutput) throw error;
+      const found = await readOutput(out);
+      const bundled = new Set(isGenerated(found) ? listScriptNames(found).map((name) => resolve(name)) : []);
+      if (linked.some((file) => bundled.has(resolve(file)))) throw error;
       await build(unlinked, onFile);
       const names = linked.length === 1 ? linked[0] : `${linked[0]} and ${linked.length - 1} more`;
       console.error(
@@ -105,7 +108,7 @@ function createOutputWriter(
   if (kind === 'lua' && standalone)
     throw new Error('--standalone requires a module as --out, such as scripts.ts');
   return async (scripts, inputs) => {
-    const found = out === undefined ? '' : await readFile(out, 'utf8').catch(() => '');
+    const found = await readOutput(out);
     // Releases before 0.3 left libraries out, and their modules still pass --check.
     const isOld = check && isGenerated(found) && readHeaderDigest(found) === undefined;
     const text =
@@ -119,6 +122,10 @@ function createOutputWriter(
     } else if (kind === 'lua') writeLuaOutput(out, text, inputs);
     else if (found !== text) writeOutputFile(out, text, { inputs });
   };
+}
+
+async function readOutput(out: string | undefined): Promise<string> {
+  return out === undefined ? '' : readFile(out, 'utf8').catch(() => '');
 }
 
 function outputKindOf(out: string): ModuleKind | 'lua' {

@@ -481,6 +481,19 @@ it.skipIf(IS_WINDOWS).each([
   expect(readOutput(out)).toContain('return 1');
 });
 
+it.skipIf(IS_WINDOWS).each(['app', './app/', 'absolute'])(
+  'fails for a typo in a linked script that the module already has, given the path %s',
+  async (path) => {
+    await write({ 'app/a.lua': 'return 1', 'old/b.lua': 'return 2' });
+    symlinkSync('../old', join(directory, 'app/link'));
+    const bundle = () => run(path === 'absolute' ? join(directory, 'app') : path, '--out', 'out.ts');
+    await bundle();
+    await write({ 'old/b.lua': 'retrun 2' });
+    expect(await bundle()).toMatchObject({ code: 1, stderr: expect.stringContaining('b.lua') });
+    expect(readOutput('out.ts')).toContain('return 2');
+  },
+);
+
 it.skipIf(IS_WINDOWS)('--check fails if the output lacks a valid linked script', async () => {
   await write({ 'app/a.lua': 'return 1', 'old/b.lua': 'return 2' });
   await run('app', '--out', 'out.ts');
