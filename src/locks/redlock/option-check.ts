@@ -2,6 +2,7 @@
  * Parses the arguments of the lock calls, and checks their option names; option.ts checks the values. For an unknown
  * name, the error suggests the right one. As in other libraries, a number is accepted as the TTL.
  */
+import { tryOrUndefined } from '../../base/error.ts';
 import { warnOfNonBooleans } from '../../base/input/option-value.ts';
 import { warnOfIgnoredInput } from '../../base/input/warning.ts';
 import { checkOptions, optionNames, warnOfUnknownOptions } from '../../base/option-name.ts';
@@ -126,11 +127,11 @@ function withoutInvalidOptions(
   merged: LockOptions,
   { call, earlier, settings }: { call: LockCall; earlier: LockOptions; settings: Settings },
 ): LockOptions {
-  const { ttlMs, permits, shared } = merged;
+  if (tryOrUndefined(() => resolveLockOptions(settings, merged)) !== undefined) return merged;
+  const { permits, shared } = merged;
   let kept = { ...earlier, permits, shared } as LockOptions;
   resolveLockOptions(settings, kept);
-  // The TTL comes first, because it limits `minValidityMs`.
-  for (const [name, value] of Object.entries({ ttlMs, ...merged }))
+  for (const [name, value] of Object.entries(merged))
     try {
       const candidate = { ...kept, [name]: value };
       resolveLockOptions(settings, candidate);

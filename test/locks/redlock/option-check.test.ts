@@ -92,6 +92,11 @@ it.each<[Method, readonly unknown[], RegExp]>([
   ]);
 });
 
+it('an option after a TTL overrides a default that contradicts that TTL', async () => {
+  const locks = createLocks({ minValidityMs: 2_000 });
+  expect(await take(locks, 'tryAcquire', [1_000, { minValidityMs: 100 }])).toBe(988);
+});
+
 it('adopt warns about renew: false only if it has a callback', async () => {
   const warnings = watchWarnings();
   const locks = createLocks();
