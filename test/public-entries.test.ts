@@ -238,6 +238,7 @@ it.each<[string, () => unknown, string]>([
   ['Engine.load without a scheme', () => Engine.load(`app:${PASSWORD}@localhost`), 'cannot read a URL'],
   ['Engine.load with a leading space', () => Engine.load(` ${SECRET_URL}`), 'cannot read a URL'],
   ['listen', () => engine().listen({ port: SECRET_URL as never }), 'port must be a number, got a URL'],
+  ['ReplicaSet.start', () => ReplicaSet.start({ name: SECRET_URL }), 'got a URL'],
   ['Engine.open', () => Engine.open(SECRET_URL as never), 'takes an object'],
   ['Engine.restoreBackup', () => Engine.restoreBackup(SECRET_URL, { dir: 'unused' }), 'cannot read a URL'],
   ['new Engine', () => new Engine(SECRET_URL as never), 'takes an object'],

@@ -1,4 +1,6 @@
 /** The options of a `ReplicaSet`, and their validation. */
+
+import { mayContainPassword } from '../../base/input/credentials.ts';
 import { checkInteger } from '../../base/input/option-value.ts';
 import { checkOptions, optionNames } from '../../base/option-name.ts';
 import type { MonitorSettings } from '../sentinel/monitor/monitor.ts';
@@ -87,7 +89,7 @@ export function readReplicaSetOptions(options: ReplicaSetOptions): ResolvedRepli
   const { quorum = Math.floor(sentinels / 2) + 1, downAfterMs = 100, failoverTimeoutMs = 1000 } = options;
   if (!/^[\w.-]+$/.test(name))
     throw new TypeError(
-      `name may only contain letters, digits, '.', '-' and '_', got ${JSON.stringify(name)}`,
+      `name may only contain letters, digits, '.', '-' and '_', got ${mayContainPassword(name) ? 'a URL' : JSON.stringify(name)}`,
     );
   checkInteger('replicas', replicas, 0, MAX_NODES);
   checkInteger('sentinels', sentinels, 1, MAX_NODES);
