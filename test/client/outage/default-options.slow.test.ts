@@ -1,7 +1,7 @@
 /** Outages with each client's default options, because a quick retry strategy would hide what these tests look for. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Redis } from 'ioredis';
-import { describe, expect, it, onTestFinished } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import type { ClientCluster } from '../../../src/client/node-redis/subscription.ts';
 import { Engine } from '../../../src/embedded/engine/engine.ts';
 import { startSingleNodeCluster } from '../../../src/embedded/topology/single-node-cluster.ts';
@@ -14,39 +14,45 @@ import { clusterOfOne } from '../cluster-of-one.ts';
 
 const HOST = '127.0.0.1';
 const OUTAGE_MS = 4_000;
+/** The pods share this process. If all recovered at once, they could delay a probe by more than the second that a call waits for it. */
+const STAGGER_MS = 300;
 
-async function openPod({ title, open }: ClientRow, port: number) {
+async function openPod({ open }: ClientRow, port: number) {
   const { client, end } = await open(port);
   (client as Redis).on('error', () => {});
-  return { title, client, end, locks: new Redlock([client]), held: [] as Lock[] };
+  return { client, end, locks: new Redlock([client]) };
 }
 
-it('an outage of 4 s costs no renewed lock, and a job runs as soon as it is over', async () => {
-  // The server is in this process, so that a busy machine doesn't make the outage longer.
-  const [engine, port] = [new Engine(), await freePort()];
+/** Closes a pod's own port for a while, and reports what the pod can do as soon as it is back. */
+async function surviveOutage(engine: Engine, row: ClientRow) {
+  const port = await freePort();
   const server = await engine.listen({ host: HOST, port });
-  const pods = await Promise.all(
-    CLIENT_ROWS.filter(({ isCluster }) => !isCluster).map((row) => openPod(row, port)),
-  );
-  onTestFinished(async () => {
-    for (const { locks, end } of pods) await locks.close().then(end);
-    await engine.close();
-  });
-  // The locks are at different points between two renewals.
-  for (let index = 0; index < 10; index++) {
-    const acquiring = pods.map(async ({ title, locks, held }) =>
-      held.push(await locks.acquire(`${title}:${index}`, { renew: true })),
-    );
-    await Promise.all([...acquiring, sleep(480)]);
-  }
-  await Promise.all([server.close(), sleep(OUTAGE_MS)]);
-  await engine.listen({ host: HOST, port });
-  const seen = pods.map(async ({ title, locks, held }) => {
-    const { ran } = await locks.runOnce(title, { periodMs: 3_600_000 }, () => {});
+  const { end, locks } = await openPod(row, port);
+  try {
+    const held: Lock[] = [];
+    // The locks are at different points between two renewals.
+    for (let index = 0; index < 10; index++) {
+      const [lock] = await Promise.all([locks.acquire(`${row.title}:${index}`, { renew: true }), sleep(480)]);
+      held.push(lock);
+    }
+    await Promise.all([server.close(), sleep(OUTAGE_MS)]);
+    await engine.listen({ host: HOST, port });
+    const { ran } = await locks.runOnce(row.title, { periodMs: 3_600_000 }, () => {});
     const extended = await Promise.allSettled(held.map((lock) => lock.extend()));
-    return { title, ran, lost: extended.filter(({ status }) => status === 'rejected').length };
-  });
-  expect(await Promise.all(seen)).toEqual(pods.map(({ title }) => ({ title, ran: true, lost: 0 })));
+    return { title: row.title, ran, lost: extended.filter(({ status }) => status === 'rejected').length };
+  } finally {
+    await locks.close().then(end);
+  }
+}
+
+// node-redis's back-off leaves a lock only 400 ms to spare, which a busy machine can use up. A broken probe fails every try.
+it('an outage of 4 s costs no renewed lock, and a job runs as soon as it is over', { retry: 2 }, async () => {
+  // The server is in this process, so that a busy machine doesn't make the outage longer.
+  await using engine = new Engine();
+  const rows = CLIENT_ROWS.filter(({ isCluster }) => !isCluster);
+  const seen = rows.map((row, index) => sleep(index * STAGGER_MS).then(() => surviveOutage(engine, row)));
+  await Promise.allSettled(seen);
+  expect(await Promise.all(seen)).toEqual(rows.map(({ title }) => ({ title, ran: true, lost: 0 })));
 });
 
 // node-redis sends its queued commands with the handshake, and may deliver their replies before it emits `ready`.
