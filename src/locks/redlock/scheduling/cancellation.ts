@@ -17,8 +17,11 @@ export class Cancellations {
   readonly #callbacks = new Callbacks();
   readonly #bySignal = new WeakMap<AbortSignal, Callbacks>();
   readonly #withoutSignal: Cancellation = new CallCancellation(this, undefined);
-  /** Whether `close` has been called. Don't set it from outside this class. */
-  isClosed = false;
+  #isClosed = false;
+
+  get isClosed(): boolean {
+    return this.#isClosed;
+  }
 
   /** Whether any call is sleeping, or is in a round that it can cancel. */
   get hasWaitingCalls(): boolean {
@@ -31,7 +34,7 @@ export class Cancellations {
 
   /** @throws Error if the Redlock has been closed */
   throwIfClosed(): void {
-    if (this.isClosed) throw this.closedError;
+    if (this.#isClosed) throw this.closedError;
   }
 
   forSignal(signal: AbortSignal | undefined): Cancellation {
@@ -40,7 +43,7 @@ export class Cancellations {
 
   /** Cancels all calls. */
   close(): void {
-    this.isClosed = true;
+    this.#isClosed = true;
     this.interrupt();
   }
 
