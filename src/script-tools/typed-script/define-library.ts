@@ -170,10 +170,9 @@ function createLibraryFunction<Args extends readonly unknown[], Reply>(
     const operands = { ...splitKeysAndArguments(expected, args), wantsBuffers };
     const transport = getTransport(client);
     const callOn = async ({ send, connectionFor }: Transport, owner: object) => {
-      const load = loadAhead(owner as ScriptClient, connectionFor(operands.keys), library);
+      const awaitInstallation = loadAhead(owner as ScriptClient, connectionFor(operands.keys), library);
       const reply = await send('FCALL', name, operands);
-      // The call that installs a library resolves once every master has it. Other calls don't wait for other masters.
-      if (load?.wasMissing) await load.finished;
+      if (awaitInstallation !== undefined) await awaitInstallation(connectionFor(operands.keys));
       return reply;
     };
     let loadError: unknown;
@@ -206,38 +205,46 @@ const isMissingFunction = (error: unknown): boolean => hasMessage(error, 'ERR Fu
 /**
  * Sends the library ahead of the first call on a connection, and to the other masters that haven't received it. FCALL
  * must not wait for the replies, or later commands would overtake it.
+ * @returns a function to await after the call's reply. If the call has installed the library, it waits for every master
  */
 function loadAhead(client: ScriptClient, connection: Connection | undefined, library: ClientLibrary) {
   if (connection === undefined || wasSent(connection, library.name)) return undefined;
   // A schedule and its replay token must not depend on what a connection has sent in earlier schedules.
   if (Reflect.get(globalThis, EXPLORING_KEY) === true) return undefined;
-  const load = { wasMissing: false, finished: Promise.resolve() };
-  const isNew = (master: Master) => !(master.connection && wasSent(master.connection, library.name));
-  const quietly = (master: Master) => ({ ...master, send: master.sendQuietly ?? master.send });
-  const onLoaded = () => {
-    load.wasMissing = true;
-  };
+  let loads: readonly { readonly master: Master; readonly wasMissing: Promise<boolean> }[] = [];
+  const loadIfNew = async (master: Master) =>
+    !(master.connection && wasSent(master.connection, library.name)) &&
+    loadOnMaster({ ...master, send: master.sendQuietly ?? master.send }, library);
   // An error only matters if the function is missing. The call then loads the library again, and reports it.
-  load.finished = withMasters(client, (masters) =>
-    loadOnMasters(masters.filter(isNew).map(quietly), library, onLoaded),
-  ).catch(() => {});
+  const finished = withMasters(client, (masters) => {
+    loads = masters.map((master) => ({ master, wasMissing: loadIfNew(master).catch(() => false) }));
+    return Promise.all(loads.map(({ wasMissing }) => wasMissing));
+  }).catch(() => {});
   markSent(connection, library.name);
-  return load;
+  return async (used: Connection | undefined) => {
+    // The master that ran the call has already answered the load. If the client can't name it, the first answer decides.
+    const own = loads.find(({ master }) => master.connection === used);
+    const answers = (own === undefined ? loads : [own]).map(({ wasMissing }) => wasMissing);
+    if (answers.length > 0 && (await Promise.race(answers))) await finished;
+  };
 }
 
 /** Waits for every master, and then throws the first error. */
-async function loadOnMasters(
-  masters: readonly Master[],
-  { name, source }: ClientLibrary,
-  onLoaded?: () => void,
-): Promise<void> {
-  for (const { connection } of masters) if (connection !== undefined) markSent(connection, name);
-  const results = await Promise.allSettled(
-    masters.map(({ send }) => send(['FUNCTION', 'LOAD', source]).then(onLoaded)),
-  );
-  for (const result of results)
-    if (result.status === 'rejected' && !hasMessage(result.reason, `ERR Library '${name}' already exists`))
-      throw result.reason;
+async function loadOnMasters(masters: readonly Master[], library: ClientLibrary): Promise<void> {
+  const results = await Promise.allSettled(masters.map((master) => loadOnMaster(master, library)));
+  for (const result of results) if (result.status === 'rejected') throw result.reason;
+}
+
+/** Resolves to whether the library was missing. */
+async function loadOnMaster({ send, connection }: Master, { name, source }: ClientLibrary): Promise<boolean> {
+  if (connection !== undefined) markSent(connection, name);
+  try {
+    await send(['FUNCTION', 'LOAD', source]);
+    return true;
+  } catch (error) {
+    if (hasMessage(error, `ERR Library '${name}' already exists`)) return false;
+    throw error;
+  }
 }
 
 async function deleteOtherVersions(send: Send, name: string): Promise<readonly string[]> {

@@ -3,7 +3,7 @@ import { Cluster as IoCluster, Redis } from 'ioredis';
 import { createClient, createCluster } from 'redis';
 import * as redis40 from 'redis-4.0';
 import * as redis47 from 'redis-4.7';
-import { afterAll, beforeEach, expect, it } from 'vitest';
+import { afterAll, beforeEach, expect, it, onTestFinished } from 'vitest';
 import { fromText, toText } from '../../../src/base/bytes.ts';
 import { Cluster, Engine } from '../../../src/index.ts';
 import { makeSandboxes } from '../../../src/script-tools/lint/sandbox/globals.ts';
@@ -83,6 +83,40 @@ it.each<[string, ScriptClient, readonly Engine[]]>([
     expect(await old(client, 'b')).toEqual([1, 'ok']);
   },
 );
+
+/** Holds a connection's replies back until one ends with `last`, so that the client reads them as one chunk. */
+function coalesceReplies({ stream }: Redis, last: string): void {
+  const emit = stream.emit.bind(stream);
+  let replies = '';
+  stream.emit = (event: string, ...args: unknown[]) => {
+    if (event !== 'data') return emit(event, ...args);
+    replies += String(args[0]);
+    if (!replies.endsWith(last)) return true;
+    stream.emit = emit;
+    return emit('data', Buffer.from(replies));
+  };
+}
+
+it.each([
+  ['waits for the other masters if it installs the library', false],
+  ["doesn't wait for the other masters if its own has the library", true],
+])('a call whose reply arrives together with that of the load %s', async (_title, isInstalled) => {
+  const [add, own, client] = [addBy(1), cluster.masterOf('a'), new IoCluster(cluster.addresses)];
+  const others = masters.filter((each) => each !== own.engine);
+  onTestFinished(() => client.disconnect());
+  if (isInstalled) own.engine.call('FUNCTION', 'LOAD', add.library.source);
+  await client.get('a');
+  coalesceReplies(client.nodes('master').find(({ options }) => options.port === own.port)!, 'ok\r\n');
+  for (const other of others) other.stall();
+
+  const call = add(client, 'a');
+  await expect.poll(() => own.engine.call('GET', 'a'), { timeout: 10_000 }).toBe('1');
+  await client.get('a');
+  const early = await Promise.race([call, client.get('a').then(() => 'pending')]);
+  for (const other of others) other.resume();
+  await expect.poll(() => masters.map(countLibraries), { timeout: 10_000 }).toEqual([1, 1, 1]);
+  expect([early, await call]).toEqual([isInstalled ? [1, 'ok'] : 'pending', [1, 'ok']]);
+});
 
 it('loads each version once, however the calls of two versions alternate or overlap', async () => {
   const versions = [addBy(1), addBy(100)];
