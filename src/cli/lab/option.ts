@@ -1,5 +1,6 @@
 /** Parses the lab's command-line options. The error for an invalid value lists the valid ones. */
 import { InvalidArgumentError } from 'commander';
+import { US_PER_MS } from '../../base/clock/time-units.ts';
 import { LIBRARIES, libraryOf } from '../../test-tools/lab/adapter/library.ts';
 import type { AssumptionName } from '../../test-tools/lab/check/guarantee/violation.ts';
 import type { Topology } from '../../test-tools/lab/instance/deployment.ts';
@@ -31,8 +32,6 @@ export interface SearchFlags {
   readonly json?: string;
   readonly junit?: string;
 }
-
-const US_PER_MS = 1_000;
 
 export function parseFaultKinds(list: string): readonly FaultKind[] {
   return splitList(list).map((arg) => parseArgument(arg, names.parseFaultKind));

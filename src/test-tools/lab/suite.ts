@@ -4,6 +4,7 @@
  */
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
+import { MS_PER_S } from '../../base/clock/time-units.ts';
 import { enableCrossCopyInstanceof } from '../../base/error.ts';
 import { checkOptions } from '../../base/option-name.ts';
 import { loadFastCheck } from '../../base/peer/fast-check.ts';
@@ -142,7 +143,6 @@ const DEFAULT_SHRINK_SECONDS = 10;
 const TIMEOUT_MARGIN_MS = 120_000;
 /** The longest delay of a Node timer. A longer timeout would fire at once. */
 const MAX_TIMEOUT_MS = 2 ** 31 - 1;
-const MS_PER_S = 1_000;
 
 /**
  * Defines a test suite for a lock library, with one test per guarantee. All tests share one search.

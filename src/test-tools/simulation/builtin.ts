@@ -19,6 +19,7 @@ import url from 'node:url';
 import util from 'node:util';
 import v8 from 'node:v8';
 import zlib from 'node:zlib';
+import { MS_PER_S, NS_PER_MS } from '../../base/clock/time-units.ts';
 import type { World } from '../../base/world.ts';
 import { createLogStream, createSilentConsole, STDERR_FD, STDOUT_FD } from './builtin/log-output.ts';
 import { createNetworkGlobals } from './builtin/network-globals.ts';
@@ -75,8 +76,6 @@ const PASSTHROUGH_MODULES: Readonly<Record<string, unknown>> = {
   zlib,
 };
 
-const NS_PER_MS = 1e6;
-const MS_PER_S = 1000;
 /** The process ID of every simulated process. The real one would differ between runs. */
 const PID = 1;
 const EXIT_ADVICE =

@@ -1,5 +1,6 @@
 /** Converts a counterexample to a lab history, so that it is described and drawn like any lab run. */
 import { inspect, isDeepStrictEqual } from 'node:util';
+import { US_PER_MS } from '../../../src/base/clock/time-units.ts';
 import type { CheckedViolation, Verdict } from '../../../src/test-tools/lab/check/check-run.ts';
 import type { GuaranteeName } from '../../../src/test-tools/lab/check/guarantee/violation.ts';
 import type { LabEvent } from '../../../src/test-tools/lab/history/event.ts';
@@ -26,8 +27,6 @@ export interface Explanation {
   /** The lab's HTML page. */
   readonly page: string;
 }
-
-const US_PER_MS = 1_000;
 
 /** The lab's guarantee that is closest to each property. It chooses the marks in the picture. */
 const GUARANTEES: Partial<Record<Property, GuaranteeName>> = {

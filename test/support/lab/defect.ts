@@ -3,6 +3,7 @@
  * search space where it can occur. The names come from the original list of these bugs.
  */
 import fc from 'fast-check';
+import { MS_PER_S } from '../../../src/base/clock/time-units.ts';
 import type { LabAdapter } from '../../../src/test-tools/lab/adapter/adapter.ts';
 import { libraryOf } from '../../../src/test-tools/lab/adapter/library.ts';
 import { semaphoreAdapter } from '../../../src/test-tools/lab/adapter/semaphore.ts';
@@ -252,7 +253,6 @@ export interface FoundDefect {
 const pool = new EnginePool();
 const compiled: CompiledFiles = new Map();
 const packages = { directory: import.meta.dirname, compiled };
-const MS_PER_S = 1_000;
 
 /** Tries seeds until the bug is found. @returns undefined if it isn't */
 export async function findDefect(

@@ -4,6 +4,7 @@
  * may be tighter than elsewhere. A plan only counts if the unmodified locks keep the guarantee with it.
  */
 import fc from 'fast-check';
+import { MS_PER_S } from '../../../src/base/clock/time-units.ts';
 import type { RedlockOptions } from '../../../src/locks/redlock/option.ts';
 import type { LabAdapter } from '../../../src/test-tools/lab/adapter/adapter.ts';
 import { type TidelockOptions, tidelockAdapter } from '../../../src/test-tools/lab/adapter/tidelock.ts';
@@ -174,7 +175,6 @@ export interface CaughtMutant {
 }
 
 const pool = new EnginePool();
-const MS_PER_S = 1_000;
 
 /**
  * Tries seeds until the mutant violates an expected guarantee with a plan for which the unmodified locks keep it.

@@ -1,7 +1,5 @@
 /** Formats times that are given in microseconds. */
-
-const US_PER_MS = 1_000;
-const US_PER_S = 1_000_000;
+import { US_PER_MS, US_PER_S } from '../../../base/clock/time-units.ts';
 
 /** Formats a timestamp in seconds, such as `15.600 s`, with six decimals if three would lose precision. */
 export function formatInstant(us: number): string {

@@ -1,7 +1,8 @@
 /** Reads the TTLs that a library really sends. Many locks ignore the one that they are asked for. */
+
+import { MS_PER_S } from '../../../base/clock/time-units.ts';
 import { type LabEvent, NO_EXPIRY_US } from './event.ts';
 
-const MS_PER_S = 1_000;
 /** Two TTLs are the same if they differ by at most this fraction, which allows for clock drift and rounding. */
 const TTL_TOLERANCE = 0.1;
 

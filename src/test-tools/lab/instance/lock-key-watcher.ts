@@ -4,6 +4,8 @@
  *
  * A read lock is a sorted set of readers scored by deadline. Each reader is tracked as a separate key.
  */
+
+import { US_PER_MS } from '../../../base/clock/time-units.ts';
 import type { Effect } from '../../../embedded/core/command/effect.ts';
 import type { LockKeyReader } from '../adapter/adapter.ts';
 import { NO_EXPIRY_US } from '../history/event.ts';
@@ -38,7 +40,6 @@ export interface ResourceHolder {
 /** The sender recorded for writes that no client made, such as evictions. */
 export const NO_SENDER: SendingCall = { client: 'nobody', op: 0 };
 
-const US_PER_MS = 1000;
 /**
  * Maps the names of frequent commands, in upper and lower case, to upper case. This is faster than calling
  * `toUpperCase` on every write.

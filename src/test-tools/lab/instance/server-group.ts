@@ -3,6 +3,7 @@
  * promotions and redirections. All their servers use the clocks of one machine.
  */
 
+import { US_PER_MS } from '../../../base/clock/time-units.ts';
 import type { Core } from '../../../embedded/core/core.ts';
 import type { Engine } from '../../../embedded/engine/engine.ts';
 import { Cluster } from '../../../embedded/topology/cluster.ts';
@@ -19,7 +20,6 @@ const SENTINEL_COUNT = 3;
 /** The ports of the first server and the first sentinel. The others use consecutive ports. */
 const FIRST_PORT = 6379;
 const FIRST_SENTINEL_PORT = 26_379;
-const US_PER_MS = 1000;
 
 export const SENTINEL_PORTS: readonly number[] = range(FIRST_SENTINEL_PORT, SENTINEL_COUNT);
 export const CLUSTER_PORTS: readonly number[] = range(

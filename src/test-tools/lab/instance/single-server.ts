@@ -3,6 +3,8 @@
  * a failover, that replica takes over the address. In a restart, the replica's data stands for what the server had
  * saved to disk.
  */
+
+import { US_PER_MS } from '../../../base/clock/time-units.ts';
 import type { Core } from '../../../embedded/core/core.ts';
 import type { Engine } from '../../../embedded/engine/engine.ts';
 import type { Machine } from '../world/machine.ts';
@@ -20,7 +22,6 @@ export interface SingleServerContext {
 
 /** The port on which the server listens. */
 export const PORT = 6379;
-const US_PER_MS = 1000;
 /** A margin against rounding, so that a write exactly as old as the cutoff is kept. */
 const ROUNDING_MARGIN_MS = 0.0005;
 

@@ -1,9 +1,9 @@
 /** Writes the results of a search as JUnit XML for CI. */
+
+import { US_PER_S } from '../../../base/clock/time-units.ts';
 import { escapeMarkup } from '../../../base/markup/escape.ts';
 import { describeFailure } from './matrix.ts';
 import type { GuaranteeTally, LibraryTally } from './tally.ts';
-
-const US_PER_S = 1e6;
 
 /**
  * Formats search results as JUnit XML, with a test suite per library and a test case per guarantee. A test case only

@@ -4,6 +4,8 @@
  *
  * Every habit draws from one sequence of random numbers, whose order defines the run of a seed.
  */
+
+import { US_PER_MS } from '../../../base/clock/time-units.ts';
 import { isError } from '../../../base/error.ts';
 import { NotSimulated } from '../../simulation/builtin/not-simulated.ts';
 import { isProgrammingError } from '../../simulation/programming-error.ts';
@@ -61,7 +63,6 @@ interface PendingAcquire {
   readonly cancelAbortTimer: () => void;
 }
 
-const US_PER_MS = 1000;
 /**
  * The maximum time that a client works when it deliberately continues past its lock's expiry, as a multiple of the TTL.
  */

@@ -1,5 +1,6 @@
 /** Injects faults. A table defines, for each kind of fault, how it starts, how it ends, and what is recorded. */
 
+import { US_PER_MS } from '../../../base/clock/time-units.ts';
 import type { Recorder } from '../history/recorder.ts';
 import type { Server } from '../instance/server.ts';
 import type { Link } from '../network/link.ts';
@@ -23,7 +24,6 @@ type FaultStarter<Kind extends FaultKind> = (
   targets: FaultTargets,
 ) => (() => void) | undefined;
 
-const US_PER_MS = 1000;
 const PARTS_PER_MILLION = 1_000_000;
 
 const FAULT_STARTERS: { readonly [Kind in FaultKind]: FaultStarter<Kind> } = {

@@ -2,11 +2,12 @@
  * Late calls: pauses that are aimed at a client's calls to its lock. Many mistakes only show if the key expires just
  * before a call, or between two of its commands. A pause at a random time hardly ever hits those few milliseconds.
  */
+
+import { US_PER_MS } from '../../../base/clock/time-units.ts';
 import type { Machine } from '../world/machine.ts';
 import type { SeededRandom } from '../world/random.ts';
 import type { Plan } from './plan.ts';
 
-const US_PER_MS = 1000;
 const LATE_CALL_FRACTION = 0.3;
 const EXTEND_FRACTION = 0.8;
 const MIN_ROUNDS = 12;

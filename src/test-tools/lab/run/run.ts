@@ -3,6 +3,7 @@
  * while faults occur, then ends all faults and lets the clients finish.
  */
 
+import { US_PER_MS } from '../../../base/clock/time-units.ts';
 import { isError } from '../../../base/error.ts';
 import { checkOptions, optionNames } from '../../../base/option-name.ts';
 import { NotSimulated, watchForRefusals } from '../../simulation/builtin/not-simulated.ts';
@@ -127,7 +128,6 @@ const OPTION_NAMES = optionNames<RunRequest>({
   limitMs: true,
 });
 
-const US_PER_MS = 1000;
 /** The Unix time at which runs start. Each machine's wall clock adds its own offset. */
 const RUN_START_UNIX_MS = 1_700_000_000_000;
 const MIN_UPTIME_US = 3_600_000_000;

@@ -4,6 +4,8 @@
  *
  * The search uses iterative deepening on the number of delayed messages, so the first violation found is a minimal one.
  */
+
+import { MS_PER_S, US_PER_MS } from '../../../base/clock/time-units.ts';
 import { checkOptions, optionNames } from '../../../base/option-name.ts';
 import { RealWorld } from '../../../base/world.ts';
 import { type BasicLock, defaultLevelOf, type LabAdapter, type Level } from '../adapter/adapter.ts';
@@ -111,8 +113,6 @@ const DEFAULT_DELAYED_MESSAGE_COUNT = 2;
 const ONE_WAY_DELAY_US = 1_000;
 const TTL_MS = 100;
 const SEED = 1;
-const MS_PER_S = 1_000;
-const US_PER_MS = 1_000;
 /** The scenario for Sentinel and cluster: the first holder works for longer, and a failover happens in the meantime. */
 const FAILOVER_SCENARIO: PlanChanges = {
   faults: [{ kind: 'failover', node: 'i1', atMs: 30, lagMs: 30 }],

@@ -1,4 +1,6 @@
 /** Turns raw random numbers into faults that fit a run's length, its TTL and its assumptions. */
+
+import { US_PER_MS } from '../../../base/clock/time-units.ts';
 import type { AssumptionName } from '../check/guarantee/violation.ts';
 import type { Topology } from '../instance/deployment.ts';
 import type { Fault, FaultKind } from '../run/plan.ts';
@@ -6,7 +8,6 @@ import type { SearchSpace } from './space.ts';
 
 /** The upper bound of raw random numbers, which are scaled to their real range once the run's length is known. */
 export const MAX_RAW_RANDOM = 65_535;
-const US_PER_MS = 1_000;
 export const PARTS_PER_MILLION = 1e6;
 /** A duration that is "about the TTL" differs from the TTL by at most this much. */
 const NEAR_TTL_TOLERANCE_MS = 30;

@@ -1,8 +1,9 @@
 /** Variants of a seed's plan, for situations that random faults are too short or too frequent to create. */
+
+import { US_PER_MS } from '../../../base/clock/time-units.ts';
 import type { Fault, LockCall, Plan } from '../run/plan.ts';
 import { type HoldingBehaviour, isHeldUntilReleased } from './renewal-probe.ts';
 
-const US_PER_MS = 1_000;
 const ROUNDS = 8;
 /** Outlasts the retries of a default client: ioredis 5 rejects a command after about 10 s, and ioredis 6 after 80 s. */
 const OUTAGE_MS = 180_000;

@@ -3,6 +3,8 @@
  * a heartbeat that comes after the key has expired leaves no trace, and the adapter of a plain TTL lock passes `using` a
  * signal too.
  */
+
+import { US_PER_MS } from '../../../base/clock/time-units.ts';
 import type { BasicLock, ClientAdapter, LabAdapter, Level } from '../adapter/adapter.ts';
 import type { LabEvent } from '../history/event.ts';
 import { type Fault, type LockCall, PLAN_LIMITS, type Plan, planOf } from '../run/plan.ts';
@@ -46,7 +48,6 @@ const MIN_WAIT_MS = 70_000;
 const WAIT_TTLS = 5;
 /** A lock that has done nothing is cheap to hold for longer. This covers an interval that mistakes a TTL of 1,000 ms for seconds. */
 const LONG_WAIT_MS = 1_200_000;
-const US_PER_MS = 1_000;
 
 /** Returns the behaviour for `acquire`, and for `using` if the lock has it. A call that got no lock is left out. */
 export async function probeRenewal(

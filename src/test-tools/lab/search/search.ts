@@ -2,6 +2,8 @@
  * The random search: runs a library with one seed after another, each with its own plan, and checks every run. The
  * first violation of each guarantee is shrunk and gets a replay token.
  */
+
+import { MS_PER_S } from '../../../base/clock/time-units.ts';
 import { checkOptions, optionNames } from '../../../base/option-name.ts';
 import { RealWorld } from '../../../base/world.ts';
 import { type BasicLock, defaultLevelOf, type LabAdapter, type Level } from '../adapter/adapter.ts';
@@ -186,7 +188,6 @@ const OPTION_NAMES = optionNames<SearchOptions>({
   signal: true,
 });
 
-const MS_PER_S = 1_000;
 const DEFAULT_SHRINK_SECONDS = 120;
 const SEEDS_PER_OUTAGE = 10;
 

@@ -2,6 +2,8 @@
  * Shrinks a failing plan to a smaller one that still fails: fewer faults, clients, rounds and client behaviours, and
  * shorter, rounder durations. The search is greedy, bounded, and deterministic unless it runs out of time.
  */
+
+import { MS_PER_S } from '../../../base/clock/time-units.ts';
 import { RealWorld } from '../../../base/world.ts';
 import {
   CLIENT_BEHAVIOURS,
@@ -48,7 +50,6 @@ export interface ShrinkResult {
 type ShrinkStrategy = (plan: CompletePlan) => Iterable<CompletePlan>;
 
 const DEFAULT_MAX_SHRINK_RUNS = 500;
-const MS_PER_S = 1_000;
 /**
  * Shrinking keeps at least this many instances, because a violation with fewer instances says nothing about quorums.
  */

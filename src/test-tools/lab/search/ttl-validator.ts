@@ -2,11 +2,11 @@
  * Compares the TTLs that a lock sends with those that it is asked for, over all runs of a search. The checks take a
  * lock's own TTL on trust, so a wrong one would otherwise pass without a word.
  */
+
+import { MS_PER_S, US_PER_MS } from '../../../base/clock/time-units.ts';
 import { formatDuration } from '../history/format-time.ts';
 import type { History } from '../history/history.ts';
 
-const US_PER_MS = 1_000;
-const MS_PER_S = 1_000;
 /** Late calls last up to this many requested TTLs, so they never outlast a key that lives longer. */
 const MAX_TTL_RATIO = 1.5;
 

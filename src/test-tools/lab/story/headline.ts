@@ -1,4 +1,6 @@
 /** Sums up a violation in one short sentence, for pictures. The checker's own sentence has the exact times. */
+
+import { US_PER_MS } from '../../../base/clock/time-units.ts';
 import { isMisbehaviour } from '../check/guarantee/clean.ts';
 import type { GuaranteeName, Violation } from '../check/guarantee/violation.ts';
 import type { LabEvent } from '../history/event.ts';
@@ -15,7 +17,6 @@ interface HeadlineParams {
   readonly duration: string;
 }
 
-const US_PER_MS = 1000;
 const LIST_FORMAT = new Intl.ListFormat('en-GB');
 
 const HEADLINES: Readonly<Record<GuaranteeName, (details: HeadlineParams) => string>> = {

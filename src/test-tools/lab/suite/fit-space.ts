@@ -3,6 +3,8 @@
  * it to seconds. Faults are sized by the TTL, so they would otherwise never outlast such a lock. A heartbeat needs a
  * realistic TTL too, because its interval is often fixed or has a minimum.
  */
+
+import { US_PER_MS } from '../../../base/clock/time-units.ts';
 import { formatDuration } from '../history/format-time.ts';
 import { isSameTtl, listSentTtlsUs } from '../history/sent-ttl.ts';
 import { planOf } from '../run/plan.ts';
@@ -11,7 +13,6 @@ import { type LockSetup, MIN_PROBE_TTL_MS, probeRenewal } from '../search/renewa
 import { createRunRequest } from '../search/search.ts';
 import { resolveSearchSpace, type SpaceChanges, SUITE_ASSUMPTIONS } from '../search/space.ts';
 
-const US_PER_MS = 1_000;
 /** The default time limits and assumptions suit TTLs up to this long. */
 const LONGEST_DEFAULT_TTL_MS = 1_000;
 /** The range of TTLs for which every fault fits into a plan. */

@@ -3,6 +3,8 @@
  * runs on it, and can be running, paused or dead. As in Node, timers use the monotonic clock, so drift and suspension
  * affect them.
  */
+
+import { US_PER_MS } from '../../../base/clock/time-units.ts';
 import { randomHex, type Timer, type World } from '../../../base/world.ts';
 import { DriftingClock } from './drifting-clock.ts';
 import type { ScheduledEvent } from './event-queue.ts';
@@ -10,7 +12,6 @@ import type { SeededRandom } from './random.ts';
 import { removeItem } from './remove-item.ts';
 import type { EventOwner, Timeline } from './timeline.ts';
 
-const US_PER_MS = 1000;
 /** Node rounds shorter delays up to one millisecond. */
 const MIN_DELAY_MS = 1;
 /** The longest timer delay. Node replaces any longer delay with one millisecond. No simulated run lasts this long. */

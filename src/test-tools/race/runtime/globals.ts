@@ -6,6 +6,7 @@ import { AsyncResource } from 'node:async_hooks';
 import crypto from 'node:crypto';
 import timers from 'node:timers';
 import timersPromises from 'node:timers/promises';
+import { NS_PER_MS } from '../../../base/clock/time-units.ts';
 import { EXPLORING_KEY } from '../../../base/debug/exploration.ts';
 import {
   nextTick,
@@ -22,7 +23,6 @@ import { createVirtualCrypto } from '../../simulation/virtual-random.ts';
 import { createVirtualAbortSignal, createVirtualTimers } from '../../simulation/virtual-timer.ts';
 import type { RaceRuntime } from './race-runtime.ts';
 
-const NS_PER_MS = 1_000_000;
 const NS_PER_S = 1_000_000_000n;
 /** A buffer of this size that is filled in place is a pool, from which `nanoid` and `uuid` take the bytes of many IDs. */
 const MIN_RANDOM_POOL_BYTES = 128;

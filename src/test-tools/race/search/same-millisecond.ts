@@ -5,13 +5,14 @@
  * So the serial schedules run again with a millisecond between the calls. That changes timestamps and everything that is
  * computed from them, so only two things are compared: how many items are stored, and the results without their numbers.
  */
+
+import { US_PER_MS } from '../../../base/clock/time-units.ts';
 import { listOutcomeValues, type Outcome } from '../check/outcome.ts';
 import type { SerialOutcomes } from '../check/serial-outcomes.ts';
 import { followPlan, type Runner } from './runner.ts';
 
 /** Enough for every order of four callers. */
 const MAX_SERIAL_ORDERS = 24;
-const MICROS_PER_MS = 1_000;
 /** Matches a word that may be computed from the time: a number, an ID or a signature. An HTTP status is none. */
 const COMPUTED_WORD_PATTERN = /(HTTP \d+|undefined)|[\w.+/=-]{8,}|[\w.+/=-]*\d[\w.+/=-]*/g;
 const STUCK_WARNING =
@@ -37,7 +38,7 @@ export async function findCollision(runner: Runner, serial: SerialOutcomes): Pro
   };
   const isExplained = async (outcome: Outcome) => {
     for (const order of [outcome, ...outcomes]) {
-      const spaced = spacedOutcomes.get(order) ?? (await repeat(order, MICROS_PER_MS));
+      const spaced = spacedOutcomes.get(order) ?? (await repeat(order, US_PER_MS));
       if (spaced === undefined) continue;
       spacedOutcomes.set(order, spaced);
       if (explains(spaced, outcome)) return true;

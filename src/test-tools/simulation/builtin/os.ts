@@ -1,9 +1,10 @@
 /** `node:os` for a simulated process. It returns fixed values, so that a run replays identically on any real computer. */
+
+import { MS_PER_S } from '../../../base/clock/time-units.ts';
 import type { World } from '../../../base/world.ts';
 import { createStubModule } from './stub-modules.ts';
 
 const TOTAL_MEMORY_BYTES = 2 ** 33;
-const MS_PER_S = 1_000;
 
 /** Creates `node:os`. */
 export function createVirtualOs(world: World, hostname = 'lab'): object {

@@ -1,0 +1,6 @@
+/** Conversion factors between units of time. */
+
+export const MS_PER_S = 1_000;
+export const US_PER_MS = 1_000;
+export const US_PER_S = 1_000_000;
+export const NS_PER_MS = 1_000_000;
