@@ -94,14 +94,11 @@ async function runRound(caller: Caller, kind: LockKind): Promise<RoundRunner> {
     context.settings,
     awaitsSlowReplies ? undefined : caller.remainingWaitMs(),
   );
-  const runner = kind.createRound(services.values.next(label), {
-    minValidityMs,
-    cancellation,
-    maxReplyWaitMs,
-  });
+  const value = services.values.next(label);
+  const runner = kind.createRound(value, { minValidityMs, cancellation, maxReplyWaitMs });
   const describe = () => ({ outcome: runner.round.phase, attempt: caller.attempts + 1, token: runner.token });
   const decided = context.reporter.span({ operation: 'round', resources, describe }, () => runner.run());
-  kind.afterRequest?.();
+  kind.afterRequest?.(value);
   await decided;
   return runner;
 }

@@ -7,9 +7,11 @@ import { ExclusiveKind } from './kind/exclusive.ts';
 import { FairKind } from './kind/fair.ts';
 import type { LockKind } from './kind/lock-kind.ts';
 import { MultiResourceKind } from './kind/multi-resource.ts';
-import { ReadLockKind } from './kind/read-lock.ts';
+import { ReaderAllowance, ReadLockKind } from './kind/read-lock.ts';
 import { RetryingKind, type RetryPolicy } from './kind/retrying.ts';
+import { Permits } from './kind/semaphore/permits.ts';
 import { SemaphoreKind } from './kind/semaphore/semaphore.ts';
+import { SharedStates } from './kind/shared-state.ts';
 import { type LockOptions, normalizeResources, resolveLockOptions } from './option.ts';
 import { type AsyncContext, captureContext } from './scheduling/async-context.ts';
 import type { QuorumContext } from './voting/quorum-context.ts';
@@ -59,22 +61,28 @@ export function isPlainMutex({ options, keys }: LockRequest): boolean {
   return !options.shared && options.permits === 0 && !options.fair && keys.length === 1;
 }
 
-/** @param turn the turn that the fast path has taken, which only a plain mutex can have */
-export function createLockKind(
-  caller: Caller,
-  { keys, options, retryPolicy, transferTicket }: LockRequest,
-  turn: Turn | undefined,
-): LockKind {
-  const waits = options.waitMs > 0;
-  if (transferTicket !== undefined) return new AdoptedKind(caller, transferTicket);
-  if (retryPolicy !== undefined) return new RetryingKind(caller, retryPolicy, turn);
-  if (options.permits > 0) return new SemaphoreKind(caller);
-  if (options.shared) return new ReadLockKind(caller);
-  if (options.fair) return new FairKind(caller);
-  if (keys.length > 1 && waits) return new MultiResourceKind(caller);
-  // With `waitForDisk`, don't use the queue, because a lock that a release hands over isn't known to be on disk.
-  const usesQueue = waits && !caller.context.settings.waitForDisk;
-  return new ExclusiveKind(caller, { queue: usesQueue ? mutexQueueOf(caller) : undefined, turn });
+/** Creates the LockKind of each call, and owns the state that concurrent calls share. */
+export class LockKinds {
+  readonly #permits = new SharedStates((caller) => new Permits(caller));
+  readonly #readerAllowances = new SharedStates(() => new ReaderAllowance());
+
+  /** @param turn the turn that the fast path has taken, which only a plain mutex can have */
+  create(
+    caller: Caller,
+    { keys, options, retryPolicy, transferTicket }: LockRequest,
+    turn: Turn | undefined,
+  ): LockKind {
+    const waits = options.waitMs > 0;
+    if (transferTicket !== undefined) return new AdoptedKind(caller, transferTicket);
+    if (retryPolicy !== undefined) return new RetryingKind(caller, retryPolicy, turn);
+    if (options.permits > 0) return new SemaphoreKind(caller, this.#permits);
+    if (options.shared) return new ReadLockKind(caller, this.#readerAllowances);
+    if (options.fair) return new FairKind(caller);
+    if (keys.length > 1 && waits) return new MultiResourceKind(caller);
+    // With `waitForDisk`, don't use the queue, because a lock that a release hands over isn't known to be on disk.
+    const usesQueue = waits && !caller.context.settings.waitForDisk;
+    return new ExclusiveKind(caller, { queue: usesQueue ? mutexQueueOf(caller) : undefined, turn });
+  }
 }
 
 /** @throws RangeError if the resources are in different hash slots */

@@ -18,7 +18,7 @@ import { ReentrantLocks } from './hold/reentrant.ts';
 import { lockScopes } from './hold/scope.ts';
 import { parseTicket } from './hold/ticket.ts';
 import { Lock } from './lock.ts';
-import { createLockKind, isPlainMutex, type LockRequest, parseRequest } from './lock-request.ts';
+import { isPlainMutex, LockKinds, type LockRequest, parseRequest } from './lock-request.ts';
 import { instanceTimeoutOf, type LockOptions, type RedlockOptions, replyTimeoutMs } from './option.ts';
 import { Latch } from './scheduling/latch.ts';
 import { sleep, wakerOf } from './scheduling/sleep.ts';
@@ -66,6 +66,7 @@ interface RunningCallback {
 export class QuorumLocks {
   readonly context: QuorumContext;
   readonly #services: SharedServices;
+  readonly #lockKinds = new LockKinds();
   readonly #heldLocks = new LinkedList<HeldLock>();
   readonly #runningCallbacks = new LinkedList<RunningCallback>();
   readonly #heldLockOwner: HeldLockOwner;
@@ -105,7 +106,6 @@ export class QuorumLocks {
       recovery: new Recovery(context),
       releaseFeed: new ReleaseFeed(context),
       localQueue: new LocalQueue(),
-      triedSemaphores: new Map(),
       outage: new Outage(context),
       onOrphanedGrant: (keys, message, instance) => this.#releaseOrphanedGrant(keys, message, instance),
       cleanUps: new Set(),
@@ -332,7 +332,7 @@ export class QuorumLocks {
       request.calledAtMs ?? fastPath?.lost.lease.since.monotonicMs,
     );
     const run = async () => {
-      const kind = createLockKind(caller, request, fastPath?.turn);
+      const kind = this.#lockKinds.create(caller, request, fastPath?.turn);
       const winningRound = await acquire(caller, kind, fastPath?.lost);
       const { attempts, waitedMs } = caller;
       const acquired = { winningRound, turn: kind.turn, attempts, waitedMs, wasUncontended: false };

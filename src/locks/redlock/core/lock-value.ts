@@ -55,3 +55,11 @@ export function nameOf(value: string): string {
 export function markPermitValue(value: NewValue): NewValue {
   return value.replace('-', '-p') as NewValue;
 }
+
+/**
+ * Derives the value of a caller's reservations (see wait.lua) from that of an attempt. No script reads the prefix. It only keeps
+ * the values distinct, so that releasing one doesn't release the other or block it with a tombstone.
+ */
+export function toReservationValue(value: NewValue): NewValue {
+  return `r${value}` as NewValue;
+}

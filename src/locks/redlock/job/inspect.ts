@@ -1,10 +1,10 @@
 /** Implements `inspect` and `forceRelease`, which operate on locks that the caller doesn't hold. */
 import { checkInteger } from '../../../base/input/option-value.ts';
 import { allPermitKeysOf, keysOf, permitKeysOf, type ResourceKeys } from '../core/key.ts';
-import { hasKeyword } from '../core/reply.ts';
 import { releaseRequest, scanRequest } from '../core/request.ts';
 import { MAX_TOKEN } from '../core/vote.ts';
 import { countReleased } from '../failure/release-vote.ts';
+import { parseScanReply } from '../kind/semaphore/scan-reply.ts';
 import { MAX_DURATION_MS, MAX_PERMITS, normalizeResources } from '../option.ts';
 import type { QuorumLocks } from '../quorum-locks.ts';
 import { askQuorum } from '../voting/ask-all.ts';
@@ -61,9 +61,10 @@ async function findTakenPermits(context: QuorumContext, resource: string): Promi
   try {
     cancellations.throwIfClosed();
     const request = scanRequest(allPermitKeysOf(settings.prefix, resource, MAX_PERMITS));
-    const parse = (answer: unknown) => (hasKeyword(answer, 'permits') ? answer.slice(2) : undefined);
-    const ttls = await askQuorum(context, { resource, action: 'inspect', request, parse });
-    return [...new Array(MAX_PERMITS).keys()].filter((slot) => ttls.some((each) => each[slot] !== '0'));
+    const replies = await askQuorum(context, { resource, action: 'inspect', request, parse: parseScanReply });
+    return [...new Array(MAX_PERMITS).keys()].filter((slot) =>
+      replies.some(({ permits }) => permits[slot]?.kind !== 'free'),
+    );
   } finally {
     inspections.leave();
   }

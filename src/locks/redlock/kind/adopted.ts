@@ -26,11 +26,11 @@ export class AdoptedKind extends ExclusiveKind {
   protected override localQueueNames: readonly string[] = [];
   protected override readonly keepsTurnWhileHeld = false;
   readonly #transferTicket: TransferTicket;
-  #splitVoteCount = 0;
 
   constructor(caller: Caller, ticket: TransferTicket) {
     super(caller);
     this.#transferTicket = ticket;
+    caller.splitVotes.allowRechecks(MAX_SPLIT_VOTE_RETRIES);
   }
 
   protected override buildRequest(value: NewValue): RoundRequest {
@@ -57,8 +57,7 @@ export class AdoptedKind extends ExclusiveKind {
   override onRefused(verdicts: readonly Verdict[]): void {
     const { quorum, settings } = this.context;
     if (verdicts.filter(({ kind }) => kind === 'lost').length < recoveryReadCountOf(quorum)) return;
-    if (verdicts.some(({ kind }) => kind === 'granted') && this.#splitVoteCount++ < MAX_SPLIT_VOTE_RETRIES)
-      return;
+    if (verdicts.some(({ kind }) => kind === 'granted') && this.caller.splitVotes.spendRecheck()) return;
     throw new LockLost({
       resources: this.#transferTicket.resources,
       reason: 'lost',

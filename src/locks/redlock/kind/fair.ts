@@ -61,7 +61,6 @@ export class FairKind extends ExclusiveKind {
   readonly #waiterId: string;
   #queueTicket = 0;
   #firstInQueueSinceMs: number | undefined;
-  #checksLeft = 0;
   #roundTripMs = 0;
 
   constructor(caller: Caller) {
@@ -81,7 +80,8 @@ export class FairKind extends ExclusiveKind {
     caller.cancellation.throwIfCancelled();
     if (isFirst) return true;
     caller.unavailableReason = 'behind';
-    caller.splitVotes.record(this.#checksLeft > 0 && caller.options.waitMs === 0, this.#roundTripMs, false);
+    const isSplit = caller.splitVotes.hasRechecksLeft && caller.options.waitMs === 0;
+    caller.splitVotes.record(isSplit, this.#roundTripMs, false);
     return false;
   }
 
@@ -99,7 +99,7 @@ export class FairKind extends ExclusiveKind {
   }
 
   protected override get maxRetryDelayMs(): number {
-    return this.#checksLeft > 0
+    return this.caller.splitVotes.hasRechecksLeft
       ? Math.min(this.#roundTripMs, QUEUE_RENEW_INTERVAL_MS)
       : QUEUE_RENEW_INTERVAL_MS;
   }
@@ -120,8 +120,11 @@ export class FairKind extends ExclusiveKind {
     const isSettled = positions.every((position) => position.ticket === ticket);
     this.#queueTicket = ticket;
     this.#roundTripMs = this.context.settings.world.monotonicMs() - nowMs;
-    this.#checksLeft = isSettled ? this.#checksLeft - 1 : CHECKS_AFTER_TICKET_RACE;
-    if (!isSettled) positions = await this.#enqueue();
+    if (isSettled) this.caller.splitVotes.spendRecheck();
+    else {
+      this.caller.splitVotes.allowRechecks(CHECKS_AFTER_TICKET_RACE);
+      positions = await this.#enqueue();
+    }
     const { votes } = this.context.quorum;
     const isFirst =
       positions.length < votes || positions.filter(({ aheadCount }) => aheadCount === 0).length >= votes;

@@ -1,7 +1,10 @@
 /** The base of read locks and semaphores, whose callers in one process share a turn (see wait/caller-group.ts). */
-import type { GroupMember } from '../wait/caller-group.ts';
-import type { LocalQueue, TurnHolder } from '../wait/local-queue.ts';
-import { ExclusiveKind } from './exclusive.ts';
+import type { RoundRunner } from '../voting/round-runner.ts';
+import type { Caller } from '../wait/caller.ts';
+import type { CallerGroup, GroupMember } from '../wait/caller-group.ts';
+import type { TurnHolder } from '../wait/local-queue.ts';
+import { ExclusiveKind, type ExclusiveParams } from './exclusive.ts';
+import type { Share } from './shared-state.ts';
 
 export abstract class GroupKind extends ExclusiveKind {
   protected override readonly keepsTurnWhileHeld = false;
@@ -9,10 +12,17 @@ export abstract class GroupKind extends ExclusiveKind {
   protected member: GroupMember | undefined;
   /** Whether another caller led the group when this one last asked. */
   protected isFollower = false;
+  readonly #share: Share<unknown>;
+
+  constructor(caller: Caller, share: Share<unknown>, params?: ExclusiveParams) {
+    super(caller, params);
+    this.#share = share;
+  }
 
   override awaitTurn(): boolean | Promise<boolean> {
-    if (this.caller.options.waitMs === 0) return true;
-    this.member ??= this.joinGroup(this.caller.services.localQueue);
+    const { group } = this.#share;
+    if (group === undefined) return true;
+    this.member ??= this.joinGroup(group);
     const member = this.member;
     const start = () => {
       this.caller.cancellation.throwIfCancelled();
@@ -37,5 +47,13 @@ export abstract class GroupKind extends ExclusiveKind {
     return this.isFollower ? this.caller.services.localQueue.findBlocker(this.localQueueNames) : undefined;
   }
 
-  protected abstract joinGroup(queue: LocalQueue): GroupMember;
+  override onFinished(acquired: RoundRunner | undefined): void {
+    super.onFinished(acquired);
+    if (this.#share.leave()) this.onLastCallerFinished?.(acquired !== undefined);
+  }
+
+  protected abstract joinGroup(group: CallerGroup): GroupMember;
+
+  /** Called if no other caller is using the shared state any more. */
+  protected onLastCallerFinished?(isAcquired: boolean): void;
 }

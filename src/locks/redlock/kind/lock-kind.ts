@@ -14,8 +14,8 @@ export interface LockKind {
   awaitTurn(): boolean | Promise<boolean>;
   /** @param value identifies the holder */
   createRound(value: NewValue, terms: RoundTerms): RoundRunner;
-  /** Called right after a round's requests have been sent. */
-  afterRequest?(): void;
+  /** Called right after a round's requests have been sent, with that round's value. */
+  afterRequest?(value: NewValue): void;
   onRefused?(verdicts: readonly Verdict[]): void;
   /** Waits for an event that may change the result of the next round. Resolves to false if the caller is out of time. */
   awaitRetry(): Promise<boolean>;

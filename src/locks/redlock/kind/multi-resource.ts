@@ -6,7 +6,7 @@
  * its reservations from time to time, and keeps the next ones twice as long.
  */
 
-import type { NewValue } from '../core/lock-value.ts';
+import { type NewValue, toReservationValue } from '../core/lock-value.ts';
 import {
   acquireOrReserveRequest,
   type Claim,
@@ -16,34 +16,35 @@ import {
 import type { Caller } from '../wait/caller.ts';
 import { ExclusiveKind, type RoundRequest } from './exclusive.ts';
 
-const BASE_RESERVATION_MS = 1_000;
+const FIRST_PHASE_MS = 1_000;
+
+/** A caller starts out waiting. Each time `endsAtMs` passes on the monotonic clock, it starts to gather afresh. */
+type Phase = { readonly durationMs: number; readonly endsAtMs: number; readonly ticket: number } & (
+  | { readonly kind: 'waiting' }
+  | { readonly kind: 'gathering'; readonly reservation: Claim }
+);
 
 export class MultiResourceKind extends ExclusiveKind {
-  #queueTicket: number;
-  #reservation: Claim | undefined;
-  #reservationMs = BASE_RESERVATION_MS;
-  #reservedUntilMs: number;
+  #phase: Phase;
 
   constructor(caller: Caller) {
     super(caller);
     const { world } = caller.context.settings;
-    this.#queueTicket = world.nowMicros();
-    this.#reservedUntilMs = world.monotonicMs() + BASE_RESERVATION_MS;
+    this.#phase = {
+      kind: 'waiting',
+      ticket: world.nowMicros(),
+      durationMs: FIRST_PHASE_MS,
+      endsAtMs: world.monotonicMs() + FIRST_PHASE_MS,
+    };
   }
 
   protected override buildRequest(value: NewValue): RoundRequest {
     const { keys, options } = this.caller;
     const nowMs = this.context.settings.world.monotonicMs();
-    if (nowMs >= this.#reservedUntilMs) {
-      this.#giveUpReservations();
-      // Go to the back of the queues, so that those who waited for a reservation get their turn.
-      if (this.#reservation !== undefined) this.#queueTicket = this.context.settings.world.nowMicros();
-      this.#reservation = { resources: keys, value: `r${value}` };
-      this.#reservationMs *= 2;
-      this.#reservedUntilMs = nowMs + this.#reservationMs;
-    }
-    if (this.#reservation === undefined) return super.buildRequest(value);
-    const place = { ticket: this.#queueTicket, reservation: this.#reservation.value };
+    if (nowMs >= this.#phase.endsAtMs) this.#startGathering(value, nowMs);
+    const phase = this.#phase;
+    if (phase.kind === 'waiting') return super.buildRequest(value);
+    const place = { ticket: phase.ticket, reservation: phase.reservation.value };
     return {
       request: acquireOrReserveRequest(
         { resources: keys, value },
@@ -60,11 +61,25 @@ export class MultiResourceKind extends ExclusiveKind {
     if (!isAcquired || this.context.batchers.length > 1) this.#giveUpReservations();
   }
 
+  #startGathering(value: NewValue, nowMs: number): void {
+    this.#giveUpReservations();
+    const last = this.#phase;
+    const durationMs = 2 * last.durationMs;
+    this.#phase = {
+      kind: 'gathering',
+      // After giving reservations up, go to the back of the queues, so that those who waited for them get their turn.
+      ticket: last.kind === 'gathering' ? this.context.settings.world.nowMicros() : last.ticket,
+      reservation: { resources: this.caller.keys, value: toReservationValue(value) },
+      durationMs,
+      endsAtMs: nowMs + durationMs,
+    };
+  }
+
   #giveUpReservations(): void {
-    const claim = this.#reservation;
-    if (claim === undefined) return;
-    const leave = stopReservingRequest(claim, this.#queueTicket);
-    const release = releaseRequest(claim, 'waiters', this.caller.options.ttlMs);
+    if (this.#phase.kind === 'waiting') return;
+    const { reservation, ticket } = this.#phase;
+    const leave = stopReservingRequest(reservation, ticket);
+    const release = releaseRequest(reservation, 'waiters', this.caller.options.ttlMs);
     for (const batcher of this.context.batchers)
       for (const request of [leave, release]) batcher.send(request, () => {});
   }

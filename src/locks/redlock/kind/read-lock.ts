@@ -7,9 +7,11 @@
  * that reserves (see wait.lua). When its turn comes, it gives the reservation up right before it asks for the read lock.
  */
 
-import type { NewValue } from '../core/lock-value.ts';
+import { type NewValue, toReservationValue } from '../core/lock-value.ts';
 import {
   acquireOrReserveRequest,
+  type Claim,
+  type ReleaseAudience,
   type Request,
   readLockRequest,
   releaseRequest,
@@ -20,11 +22,11 @@ import type { Verdict } from '../error.ts';
 import type { AnswerListener } from '../instance/request-batcher.ts';
 import { flushRequests } from '../voting/quorum-context.ts';
 import type { Caller } from '../wait/caller.ts';
-import { CallerGroup, type GroupMember } from '../wait/caller-group.ts';
-import type { LocalQueue } from '../wait/local-queue.ts';
+import type { CallerGroup, GroupMember } from '../wait/caller-group.ts';
 import { passOn } from '../wait/pass-on.ts';
 import type { RoundRequest } from './exclusive.ts';
 import { GroupKind } from './group.ts';
+import type { SharedStates } from './shared-state.ts';
 
 /** The first two refusals come before the reader's first wait. */
 const REFUSALS_BEFORE_RESERVING = 3;
@@ -34,43 +36,52 @@ const RESERVATION_TTL_MS = 1_000;
 const READERS_PER_GRANT = 16;
 
 /** How many more readers of a group may ask without waiting for their turn. */
-class ReaderAllowance {
-  count = Number.POSITIVE_INFINITY;
+export class ReaderAllowance {
+  /** Unlimited until the first refusal. */
+  #count: number | 'unlimited' = 'unlimited';
 
   trySpend(): boolean {
-    if (this.count === 0) return false;
-    this.count--;
+    if (this.#count === 0) return false;
+    if (this.#count !== 'unlimited') this.#count--;
     return true;
   }
+
+  recordRefusal(): void {
+    this.#count = 0;
+  }
+
+  recordGrant(): void {
+    if (this.#count !== 'unlimited') this.#count += READERS_PER_GRANT;
+  }
+}
+
+/** A reader that has joined the writers' queue, on the instances where they wait. */
+interface Reserving {
+  readonly kind: 'reserving';
+  readonly claim: Claim;
+  readonly instances: readonly number[];
 }
 
 export class ReadLockKind extends GroupKind {
   readonly #ticket: number;
-  #allowance = new ReaderAllowance();
+  readonly #allowance: ReaderAllowance;
   #refusalCount = 0;
-  #lastValue = '';
-  #reservation: NewValue | undefined;
-  /** The instances that have the reservation. They are those on which the writers queue. */
-  #instances: readonly number[] = [];
+  #phase: { readonly kind: 'racing' } | Reserving = { kind: 'racing' };
 
-  constructor(caller: Caller) {
-    super(caller);
+  constructor(caller: Caller, allowances: SharedStates<ReaderAllowance>) {
+    const share = allowances.enter(caller, caller.resources);
+    super(caller, share);
+    this.#allowance = share.state;
     this.#ticket = caller.context.settings.world.nowMicros();
   }
 
-  protected joinGroup(queue: LocalQueue): GroupMember {
-    const open = CallerGroup.findOpen(queue, this.localQueueNames);
-    if (open?.state instanceof ReaderAllowance) this.#allowance = open.state;
-    const allowance = this.#allowance;
-    const group = open?.state === allowance ? open : new CallerGroup(queue, this.localQueueNames, allowance);
-    return group.join((isLeader) => allowance.trySpend() || isLeader);
+  protected joinGroup(group: CallerGroup): GroupMember {
+    return group.join((isLeader) => this.#allowance.trySpend() || isLeader);
   }
 
   protected override buildRequest(value: NewValue): RoundRequest {
     const { keys, options } = this.caller;
-    this.#lastValue = value;
-    if (this.#reservation !== undefined)
-      this.#send(releaseRequest({ resources: keys, value: this.#reservation }, 'nobody', RESERVATION_TTL_MS));
+    if (this.#phase.kind === 'reserving') this.#releaseReservation(this.#phase, 'nobody');
     return {
       request: readLockRequest(
         { resources: keys, value, mode: 'shared' },
@@ -81,16 +92,15 @@ export class ReadLockKind extends GroupKind {
   }
 
   /** Doesn't wait for the refusal, because a distant reader would then be out of the queue for most of the time. */
-  afterRequest(): void {
+  afterRequest(value: NewValue): void {
     const { keys } = this.caller;
     if (!this.waiter.isSubscribedToReleases) return;
     if (this.#refusalCount < REFUSALS_BEFORE_RESERVING || keys.length > 1) return;
-    this.#leaveQueue();
-    const reservation = `r${this.#lastValue}` as NewValue;
-    this.#reservation = reservation;
-    this.#instances = this.context.instanceSelector.selectForQueue(keys[0]!.lock);
-    const place = { ticket: this.#ticket, reservation };
-    const claim = { resources: keys, value: reservation };
+    if (this.#phase.kind === 'reserving') this.#leaveQueue(this.#phase);
+    const claim = { resources: keys, value: toReservationValue(value) };
+    const instances = this.context.instanceSelector.selectForQueue(keys[0]!.lock);
+    this.#phase = { kind: 'reserving', claim, instances };
+    const place = { ticket: this.#ticket, reservation: claim.value };
     // The lock may be free although the reader is refused, because a writer is waiting. That writer must then get it.
     const request = acquireOrReserveRequest(
       claim,
@@ -98,7 +108,7 @@ export class ReadLockKind extends GroupKind {
       this.context.tokenHints.highest,
       place,
     );
-    this.#send(request, (answer, instance) => {
+    this.#send(instances, request, (answer, instance) => {
       if (parseVote(answer).kind === 'granted')
         passOn(this.context.batchers[instance], claim, RESERVATION_TTL_MS);
     });
@@ -107,30 +117,25 @@ export class ReadLockKind extends GroupKind {
 
   override onRefused(verdicts: readonly Verdict[]): void {
     if (verdicts.some(({ kind }) => kind === 'held')) this.#refusalCount++;
-    this.#allowance.count = 0;
+    this.#allowance.recordRefusal();
   }
 
   protected override cleanUp(isAcquired: boolean): void {
-    if (isAcquired) this.#allowance.count += READERS_PER_GRANT;
-    if (this.#reservation === undefined) return;
-    this.#leaveQueue();
-    this.#send(
-      releaseRequest(
-        { resources: this.caller.keys, value: this.#reservation },
-        'waiters',
-        RESERVATION_TTL_MS,
-      ),
-    );
+    if (isAcquired) this.#allowance.recordGrant();
+    if (this.#phase.kind === 'racing') return;
+    this.#leaveQueue(this.#phase);
+    this.#releaseReservation(this.#phase, 'waiters');
   }
 
-  #leaveQueue(): void {
-    if (this.#reservation !== undefined)
-      this.#send(
-        stopReservingRequest({ resources: this.caller.keys, value: this.#reservation }, this.#ticket),
-      );
+  #leaveQueue({ claim, instances }: Reserving): void {
+    this.#send(instances, stopReservingRequest(claim, this.#ticket));
   }
 
-  #send(request: Request, listener: AnswerListener = () => {}): void {
-    for (const instance of this.#instances) this.context.batchers[instance]?.send(request, listener);
+  #releaseReservation({ claim, instances }: Reserving, audience: ReleaseAudience): void {
+    this.#send(instances, releaseRequest(claim, audience, RESERVATION_TTL_MS));
+  }
+
+  #send(instances: readonly number[], request: Request, listener: AnswerListener = () => {}): void {
+    for (const instance of instances) this.context.batchers[instance]?.send(request, listener);
   }
 }

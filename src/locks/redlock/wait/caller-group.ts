@@ -11,8 +11,6 @@ import type { LocalQueue, Turn, TurnHolder } from './local-queue.ts';
 
 export class CallerGroup implements TurnHolder {
   readonly resources: readonly string[];
-  /** The members' shared knowledge of the lock, which their LockKind maintains. */
-  readonly state: object;
   readonly #queue: LocalQueue;
   readonly #members = new Set<GroupMember>();
   readonly #emptied = new Latch();
@@ -22,10 +20,9 @@ export class CallerGroup implements TurnHolder {
   waitingCount = 0;
 
   /** Takes a place in the queue. The first member must join in the same tick. */
-  constructor(queue: LocalQueue, resources: readonly string[], state: object) {
+  constructor(queue: LocalQueue, resources: readonly string[]) {
     this.#queue = queue;
     this.resources = resources;
-    this.state = state;
     const turn = queue.tryTakeTurn(resources);
     if (turn !== undefined) this.#startTurn(turn);
     else
@@ -34,12 +31,6 @@ export class CallerGroup implements TurnHolder {
         else later?.leave();
       });
     queue.openGroup(this);
-  }
-
-  /** Returns the group that a new caller for these resources can join without overtaking anyone. */
-  static findOpen(queue: LocalQueue, resources: readonly string[]): CallerGroup | undefined {
-    const group = queue.findOpenGroup(resources);
-    return group instanceof CallerGroup ? group : undefined;
   }
 
   get leader(): GroupMember | undefined {

@@ -43,8 +43,6 @@ export interface SharedServices {
   readonly onOrphanedGrant: (keys: ResourceKeys, message: string, instance: number) => void;
   readonly recovery: Recovery;
   readonly localQueue: LocalQueue;
-  /** The state that concurrent calls share if they ask a semaphore for a permit without waiting. */
-  readonly triedSemaphores: Map<string, object>;
   readonly outage: Outage;
   readonly values: LockValues;
   /** The work that finished calls have left behind, and that `close` waits for. */

@@ -5,7 +5,6 @@
 import { permitKeysOf, type ResourceKeys } from '../../core/key.ts';
 import { nameOf } from '../../core/lock-value.ts';
 import { isQuorum } from '../../core/quorum.ts';
-import { hasKeyword } from '../../core/reply.ts';
 import { releaseRequest, scanRequest } from '../../core/request.ts';
 import { askAll } from '../../voting/ask-all.ts';
 import { flushRequests } from '../../voting/quorum-context.ts';
@@ -14,6 +13,7 @@ import type { Caller, SharedServices } from '../../wait/caller.ts';
 import { passOn } from '../../wait/pass-on.ts';
 import { MAX_POLL_INTERVAL_MS } from '../../wait/retry.ts';
 import type { HeldBackPermit } from './held-back-permit.ts';
+import { parseScanReply } from './scan-reply.ts';
 
 /** In an outage, each attempt abandons a value, but only the first few can have reached the queue. */
 const MAX_ABANDONED = 64;
@@ -28,8 +28,6 @@ export class Permits {
   hasFoundFree = true;
   /** The permits that these callers have won, but don't use yet. */
   readonly heldBack = new Map<HeldBackPermit, RoundRunner>();
-  /** How many calls that don't wait are using this object. */
-  #tryCount = 0;
   readonly #services: SharedServices;
   readonly #resource: string;
   readonly #ttlMs: number;
@@ -49,20 +47,6 @@ export class Permits {
     this.#waits = options.waitMs > 0;
     this.#slots = [...new Array(this.count).keys()];
     this.#free = [...this.#slots];
-  }
-
-  /** Returns the state for a call that doesn't wait, which it shares with concurrent ones until it calls `endTry`. */
-  static startTry(caller: Caller, name: string): Permits {
-    const { triedSemaphores } = caller.services;
-    const shared = triedSemaphores.get(name);
-    const permits = shared instanceof Permits ? shared : new Permits(caller);
-    triedSemaphores.set(name, permits);
-    permits.#tryCount++;
-    return permits;
-  }
-
-  endTry(name: string): void {
-    if (--this.#tryCount === 0) this.#services.triedSemaphores.delete(name);
   }
 
   get hasFree(): boolean {
@@ -115,45 +99,53 @@ export class Permits {
     return this.#scanning;
   }
 
-  /**
-   * Called when the last caller has finished, after which nobody would scan again.
-   * @param mayQuit whether that caller has given up, and may quit its clients before a scan is answered
-   */
-  close(mayQuit: boolean): void {
+  /** Starts a scan in the background, only to release the abandoned permits. */
+  scanForAbandoned(): void {
     if (this.#abandoned.size === 0) return;
-    const { cleanUps, context } = this.#services;
-    if (mayQuit) {
-      const resources = this.#slots.map((slot) => this.keysOf(slot));
-      // The requests with which those values have left the queue must run first.
-      flushRequests(context);
-      for (const value of this.#abandoned.values()) {
-        const request = releaseRequest({ resources, value }, 'sweep', 0);
-        for (const batcher of context.batchers) batcher.send(request, () => {});
-      }
-      return;
-    }
+    const { cleanUps } = this.#services;
     const reading: Promise<unknown> = this.#readTtls().then(() => cleanUps.delete(reading));
     cleanUps.add(reading);
+  }
+
+  /**
+   * Releases every permit under each abandoned value. Unlike a scan, this needs no reply, but it sends four times as many
+   * keys, and does so for each value.
+   */
+  sweepAbandoned(): void {
+    const { context } = this.#services;
+    for (const value of this.#flushAbandoned().values()) {
+      const request = releaseRequest({ resources: this.#allKeys(), value }, 'sweep', 0);
+      for (const batcher of context.batchers) batcher.send(request, () => {});
+    }
+  }
+
+  /** Returns the abandoned values, after sending the requests with which they leave the queue. Those must run first. */
+  #flushAbandoned(): ReadonlyMap<string, string> {
+    const abandoned = new Map(this.#abandoned);
+    if (abandoned.size > 0) flushRequests(this.#services.context);
+    return abandoned;
+  }
+
+  #allKeys(): readonly ResourceKeys[] {
+    return this.#slots.map((slot) => this.keysOf(slot));
   }
 
   /** Resolves to each instance's remaining times of the permits, with 0 for a free one. Releases abandoned permits on the way. */
   async #readTtls(): Promise<readonly (readonly number[])[]> {
     const { context, clientId } = this.#services;
-    const abandoned = new Map(this.#abandoned);
-    // The requests with which those values have left the queue must run first.
-    if (abandoned.size > 0) flushRequests(context);
-    const keys = this.#slots.map((slot) => this.keysOf(slot));
+    const abandoned = this.#flushAbandoned();
     const seen = await askAll(context, {
-      request: scanRequest(keys, this.#waits ? clientId : undefined),
+      request: scanRequest(this.#allKeys(), this.#waits ? clientId : undefined),
       ttlMs: this.#ttlMs,
       parse: (answer, instance) => {
-        if (!hasKeyword(answer, 'permits')) return undefined;
-        if (answer[1] === 'older') this.#services.olderClientSeenAtMs = context.settings.world.monotonicMs();
-        return answer.slice(2).map((word, slot) => {
-          const [leftMs, name = ''] = word.split('=');
-          const value = abandoned.get(name);
+        const reply = parseScanReply(answer);
+        if (reply === undefined) return undefined;
+        if (reply.hasOlderClient) this.#services.olderClientSeenAtMs = context.settings.world.monotonicMs();
+        return reply.permits.map((permit, slot) => {
+          if (permit.kind === 'free') return 0;
+          const value = abandoned.get(permit.ownName ?? '');
           if (value !== undefined) this.release(value, slot, instance);
-          return leftMs === '-1' ? MAX_POLL_INTERVAL_MS : Number(leftMs);
+          return permit.remainingMs ?? MAX_POLL_INTERVAL_MS;
         });
       },
       isEnough: ({ length }) => isQuorum(context.quorum, length),

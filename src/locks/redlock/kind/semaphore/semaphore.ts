@@ -17,12 +17,12 @@ import { graceLeftMs } from '../../failure/advice.ts';
 import { wakerOf } from '../../scheduling/sleep.ts';
 import type { RoundRunner } from '../../voting/round-runner.ts';
 import type { Caller } from '../../wait/caller.ts';
-import { CallerGroup, type GroupMember } from '../../wait/caller-group.ts';
-import type { LocalQueue } from '../../wait/local-queue.ts';
+import type { CallerGroup, GroupMember } from '../../wait/caller-group.ts';
 import { GroupKind } from '../group.ts';
+import type { SharedStates } from '../shared-state.ts';
 import { HeldBackPermit } from './held-back-permit.ts';
 import { PermitEntry, permitQueueOf } from './permit-entry.ts';
-import { Permits } from './permits.ts';
+import type { Permits } from './permits.ts';
 
 /**
  * How many times a caller scans before it waits, because a refusal shows that the last scan is out of date. After that, it
@@ -45,11 +45,12 @@ export class SemaphoreKind extends GroupKind {
   #refusalCount = 0;
   #hasWaited = false;
 
-  constructor(caller: Caller) {
+  constructor(caller: Caller, sharedPermits: SharedStates<Permits>) {
     const { resources, options } = caller;
     const names = [`${options.permits} permits of ${resources[0]}`];
-    const permits = options.waitMs > 0 ? permitsOfGroup(caller, names) : Permits.startTry(caller, names[0]!);
-    super(caller, { queue: options.waitMs > 0 ? permitQueueOf(caller, permits) : undefined });
+    const share = sharedPermits.enter(caller, names);
+    const permits = share.state;
+    super(caller, share, { queue: options.waitMs > 0 ? permitQueueOf(caller, permits) : undefined });
     this.localQueueNames = names;
     this.#permits = permits;
   }
@@ -96,20 +97,18 @@ export class SemaphoreKind extends GroupKind {
     return undefined;
   }
 
-  override onFinished(acquired: RoundRunner | undefined): void {
-    super.onFinished(acquired);
-    if (this.caller.options.waitMs === 0) this.#permits.endTry(this.localQueueNames[0]!);
-    else if (this.member?.group.leader === undefined) this.#permits.close(acquired === undefined);
+  /** Nobody will scan again. A caller that has given up may quit its clients before a last scan is answered. */
+  protected override onLastCallerFinished(isAcquired: boolean): void {
+    if (isAcquired) this.#permits.scanForAbandoned();
+    else this.#permits.sweepAbandoned();
   }
 
   protected override get maxRetryDelayMs(): number {
     return this.#permits.nextFreeInMs;
   }
 
-  protected joinGroup(queue: LocalQueue): GroupMember {
+  protected joinGroup(group: CallerGroup): GroupMember {
     const permits = this.#permits;
-    const open = CallerGroup.findOpen(queue, this.localQueueNames);
-    const group = open?.state === permits ? open : new CallerGroup(queue, this.localQueueNames, permits);
     const member = group.join((isLeader) => {
       this.#slot = undefined;
       if (permits.areShort && !isLeader) return false;
@@ -238,10 +237,4 @@ export class SemaphoreKind extends GroupKind {
   #scan(): Promise<void> {
     return this.#permits.scan().then(() => this.member?.group.admitWaiting());
   }
-}
-
-/** Returns the state of the group that a waiting caller can join, or the state for a new group. */
-function permitsOfGroup(caller: Caller, names: readonly string[]): Permits {
-  const state = CallerGroup.findOpen(caller.services.localQueue, names)?.state;
-  return state instanceof Permits ? state : new Permits(caller);
 }
