@@ -15,7 +15,7 @@ import { APP, run } from './run.ts';
 const RECORDS = fileURLToPath(new URL('released', import.meta.url));
 const PACKAGE = join(APP, 'node_modules/tidelock');
 const CLI = join(PACKAGE, 'dist/cli.js');
-const RELEASES = readdirSync(RECORDS).filter((name) => /^\d/.test(name));
+const RELEASES = readdirSync(RECORDS).filter((name) => /^\d/.test(name) && !name.endsWith('.mts'));
 
 /**
  * Differences in the types that only concern internals, each with the reason. Don't add a real break here: keep
