@@ -6,6 +6,7 @@ import type { ClientCluster } from '../../../src/client/node-redis/subscription.
 import { Engine } from '../../../src/embedded/engine/engine.ts';
 import { startSingleNodeCluster } from '../../../src/embedded/topology/single-node-cluster.ts';
 import { type Lock, Redlock } from '../../../src/redlock.ts';
+import { IS_SOAK } from '../../support/effort.ts';
 import { freePort } from '../../support/redis/guarded-server.ts';
 import { oracleAvailable, RawConnection, requireOracle } from '../../support/redis/oracle.ts';
 import { until } from '../../support/until.ts';
@@ -51,15 +52,17 @@ async function surviveOutage(engine: Engine, row: ClientRow) {
   }
 }
 
-// node-redis's back-off leaves a lock only 400 ms to spare, which a busy machine can use up. A broken probe fails every try.
-it('an outage of 4 s costs no renewed lock, and a job runs as soon as it is over', { retry: 2 }, async () => {
-  // The server is in this process, so that a busy machine doesn't make the outage longer.
-  await using engine = new Engine();
-  const rows = CLIENT_ROWS.filter(({ isCluster }) => !isCluster);
-  const seen = rows.map((row, index) => sleep(index * STAGGER_MS).then(() => surviveOutage(engine, row)));
-  await Promise.allSettled(seen);
-  expect(await Promise.all(seen)).toEqual(rows.map(({ title }) => ({ title, ran: true, lost: 0 })));
-});
+// node-redis's back-off leaves a lock only 400 ms of real time to spare, so only the soak runs this.
+// server-probe.slow.test.ts tests the probes without a deadline.
+if (IS_SOAK)
+  it('an outage of 4 s costs no renewed lock, and a job runs as soon as it is over', async () => {
+    // The server is in this process, so that a busy machine doesn't make the outage longer.
+    await using engine = new Engine();
+    const rows = CLIENT_ROWS.filter(({ isCluster }) => !isCluster);
+    const seen = rows.map((row, index) => sleep(index * STAGGER_MS).then(() => surviveOutage(engine, row)));
+    await Promise.allSettled(seen);
+    expect(await Promise.all(seen)).toEqual(rows.map(({ title }) => ({ title, ran: true, lost: 0 })));
+  });
 
 // node-redis sends its queued commands with the handshake, and may deliver their replies before it emits `ready`.
 it.concurrent.for(CLIENT_ROWS.filter(({ isCluster }) => !isCluster))(
