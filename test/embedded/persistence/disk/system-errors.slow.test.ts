@@ -23,7 +23,7 @@ import { info } from '../aof/simulated-engine.ts';
 import { type FsCall, interceptFs, systemError } from './intercept-fs.ts';
 
 /** Outside a soak run, the seed chooses one in this many calls. Their count varies a little with the lock's checks. */
-const STRIDE = quickOrFull(5, 1);
+const STRIDE = quickOrFull(3, 1);
 /** Every scenario makes more calls than this, unless the interception has stopped working. */
 const MIN_CALLS = 50;
 
