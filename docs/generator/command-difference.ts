@@ -8,7 +8,7 @@ Commands from Redis modules aren't supported, except for [JSON](json.md) and vec
 RedisTimeSeries (\`TS.*\`) and RedisBloom (\`BF.*\`).
 
 tidelock's tests compare each reply byte for byte with redis-server 7.0.15, in both RESP2 and RESP3. Newer commands are compared with
-Redis 8.0 and 8.8, and Valkey 8.1 and 9.1. The JSON commands were [checked differently](json.md#how-this-was-checked).`;
+Redis 8.0 and 8.8, and Valkey 8.1 and 9.1. The JSON commands [aren't compared with a server](json.md#differences-from-redis).`;
 
 export const GENERAL_DIFFERENCES = `Two more differences aren't specific to one command:
 
