@@ -11,7 +11,7 @@ import type { Link } from '../../../base/structs/linked-list.ts';
 import type { Timer } from '../../../base/world.ts';
 import type { Holder } from '../core/holder.ts';
 import { instancesWithoutLock, type Round } from '../core/round.ts';
-import { graceEndIn, isUnavailableVote, parseExtensionVote, parseVote } from '../core/vote.ts';
+import { graceEndIn, parseExtensionVote, parseVote } from '../core/vote.ts';
 import type { Verdict } from '../error.ts';
 import type { AsyncContext } from '../scheduling/async-context.ts';
 import type { QuorumContext } from '../voting/quorum-context.ts';
@@ -80,7 +80,7 @@ export class LockMaintainer implements WatchedLock {
     for (const index of missing)
       this.#context.batchers[index]?.send(request, (answer) => {
         const vote = parseVote(answer);
-        this.#context.batchers[index]?.health.onVote(isUnavailableVote(vote));
+        this.#context.batchers[index]?.health.onVote(vote);
         if (vote.kind === 'granted') this.#lock.onStoredAtInstance(index);
         else if (vote.kind === 'held' && this.#lock.isHeld) this.#retryCopy(index, retryMs);
       });

@@ -28,7 +28,8 @@ import { nameMissingPermission } from './permission.ts';
 import { type ProbeListeners, ProbeSchedule } from './probe-schedule.ts';
 import { ReleaseRetries } from './release-retries.ts';
 import { RequestMerger } from './request-merger.ts';
-import { type HealthOptions, type HealthSample, ServerHealth } from './server-health.ts';
+import { type HealthOptions, ServerHealth } from './server-health.ts';
+import type { HealthSample } from './server-progress.ts';
 import { warnIfSetupsConflict } from './setup.ts';
 import { warnIfClientIsWeak, warnOfEviction, warnOfUnknownServer } from './warning.ts';
 
@@ -364,18 +365,18 @@ export class RequestBatcher {
    */
   #resendBySlot(flight: InFlightCall): void {
     this.#enableSlotRecords();
-    this.#recordReply(flight, false);
+    this.#recordReply(flight, undefined);
     this.#sendGroups(flight.batch);
   }
 
   #completeCall(flight: InFlightCall, reply: unknown): void {
-    this.#recordReply(flight, isError(reply));
+    this.#recordReply(flight, isError(reply) ? reply : undefined);
     this.#deliver(flight.batch, reply);
   }
 
-  #recordReply(flight: InFlightCall, isFailure: boolean): void {
-    this.#backlog.remove(flight.backlogEntry, !isFailure);
-    this.health.onReply(flight, isFailure);
+  #recordReply(flight: InFlightCall, error: Error | undefined): void {
+    this.#backlog.remove(flight.backlogEntry, error === undefined);
+    this.health.onReply(flight, error);
   }
 
   /**

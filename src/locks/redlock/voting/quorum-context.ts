@@ -163,7 +163,7 @@ export function areClientsClosed({ batchers, quorum }: QuorumContext): boolean {
 /** Whether so many clients are reconnecting that no call can succeed until they are back. */
 export function areClientsReconnecting({ batchers, quorum }: QuorumContext): boolean {
   let count = 0;
-  for (let i = 0; i < batchers.length; i++) if (batchers[i]!.instance.isReconnecting?.() === true) count++;
+  for (let i = 0; i < batchers.length; i++) if (batchers[i]!.health.isReconnecting) count++;
   return count > quorum.mayBeSilent;
 }
 

@@ -98,7 +98,7 @@ export class RoundRunner implements TimedOperation {
       (this.#rivals ??= new Map()).set(instance, { ...vote, value: holderValueIn(answer) });
     if (this.#rivals !== undefined && !isUnavailableVote(vote)) this.lastAnswerMs = this.ballot.elapsedMs;
     // During a grace period, a server extends locks but grants none.
-    if (this.#params.request.isAcquisition) this.#healthOf(instance).onVote(isUnavailableVote(vote));
+    if (this.#params.request.isAcquisition) this.#healthOf(instance).onVote(vote);
     this.#countVote(instance, vote, false);
   };
 
