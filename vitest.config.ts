@@ -69,7 +69,8 @@ export default defineConfig(({ mode }) => {
       expect: { poll: { timeout: 30_000 } },
       maxConcurrency: 8,
       isolate: false,
-      execArgv: [...RUN_FROM_SOURCE_FLAGS],
+      // Hundreds of tests simulate a long outage.
+      execArgv: [...RUN_FROM_SOURCE_FLAGS, '--disable-warning=TIDELOCK_OUTAGE'],
       // Node itself loads tests and sources, which then run as fast as they do for users. So there is no `vi.mock`.
       experimental: { viteModuleRunner: false, nodeLoader: false },
     },

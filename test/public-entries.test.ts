@@ -75,7 +75,7 @@ const ENTRIES: Readonly<Record<string, Entry>> = {
   close: {
     call: (o) => locks().close(o),
     option: 'timeoutMs',
-    typed: ['timeoutMs', 'waitForLocks'],
+    typed: ['drainMs', 'timeoutMs', 'waitForLocks'],
     warnsOf: ['names', 'waitForLocks'],
   },
   quorumOf: { call: (o) => quorumOf(5, o), option: 'dataLoss', typed: ['dataLoss'], warnsOf: ['names'] },

@@ -26,6 +26,7 @@ import {
 } from './redlock/option-check.ts';
 import { PerCallLocks } from './redlock/per-call-locks.ts';
 import { type Outcome, QuorumLocks } from './redlock/quorum-locks.ts';
+import type { CloseOptions } from './redlock/shutdown.ts';
 import type { LockCounters } from './redlock/telemetry/event-reporter.ts';
 import type { LockCallback } from './redlock/using.ts';
 import type { LockHolder } from './redlock/voting/holder-query.ts';
@@ -36,20 +37,7 @@ export type TryOptions = Omit<LockOptions, 'waitMs' | 'retry'>;
 /** Options for `adopt`. Here, `ttlMs` defaults to the TTL with which the sender acquired the lock. */
 export type AdoptOptions = Pick<LockOptions, 'ttlMs' | 'waitMs' | 'label' | 'maxHoldMs' | 'signal' | 'renew'>;
 
-/** Options for `close`. */
-export interface CloseOptions {
-  /**
-   * How long `close` waits for running callbacks to finish before it releases their locks anyway, in milliseconds.
-   * @defaultValue `10_000`
-   */
-  readonly timeoutMs?: number;
-  /**
-   * Also waits until you have released the locks from `acquire`, `tryAcquire` and `adopt`. Without it, those are
-   * released at once, and another process can start work that yours hasn't finished. Set it in a SIGTERM handler.
-   * @defaultValue `false`
-   */
-  readonly waitForLocks?: boolean;
-}
+export type { CloseOptions };
 
 const HOLD_OPTION_NAMES = ['ttlMs', 'label', 'maxHoldMs', 'signal'] as const;
 
@@ -314,7 +302,6 @@ export class Redlock {
    * const election = locks.elect('scheduler', async ({ signal }) => {
    *   while (!signal.aborted) await dispatchDueJobs({ signal });
    * });
-   * process.once('SIGTERM', () => election.resign());
    * ```
    */
   elect(name: string, callback: LockCallback<unknown>, options: ElectOptions = {}): Election {
@@ -409,27 +396,31 @@ export class Redlock {
   }
 
   /**
-   * Shuts down gracefully: rejects waiting calls, leaves all elections, and aborts the signal of every lock.
+   * Shuts the locks down. With `drainMs`, it refuses new calls with {@link LockUnavailable} and leaves all elections, but
+   * lets running work and waiting calls finish first. Running callbacks can still take further locks.
    *
-   * Running callbacks keep their locks until they finish or `timeoutMs` has passed, and then all locks are released.
+   * Then it rejects waiting calls, aborts the signal of every lock, and gives the work `timeoutMs` to stop. A lock that is
+   * still in use after that is left to expire with `drainMs`, and released without it. Both print a warning.
+   *
    * Your Redis clients stay open. If you call `close` inside a callback, it waits for all other callbacks, and the
    * shutdown completes when yours returns.
    *
    * @example
    * ```ts
    * process.once('SIGTERM', async () => {
-   *   await locks.close({ waitForLocks: true });
-   *   await redis.quit();
+   *   await locks.close({ drainMs: 20_000, timeoutMs: 5_000 });
+   *   process.exit();
    * });
    * ```
    */
   async close(options?: CloseOptions): Promise<void> {
     warnOfIgnoredCloseOptions(options);
-    const timeoutMs = options?.timeoutMs;
-    await this.#locks.close(
-      timeoutMs === undefined ? undefined : checkInteger('timeoutMs', timeoutMs, 0, MAX_DURATION_MS),
-      options?.waitForLocks === true,
-    );
+    const { drainMs, timeoutMs, waitForLocks } = options ?? {};
+    await this.#locks.close({
+      ...(drainMs !== undefined && { drainMs: checkInteger('drainMs', drainMs, 0, MAX_DURATION_MS) }),
+      ...(timeoutMs !== undefined && { timeoutMs: checkInteger('timeoutMs', timeoutMs, 0, MAX_DURATION_MS) }),
+      waitForLocks: waitForLocks === true,
+    });
   }
 
   /** Calls {@link Redlock.close}, for `await using`. */

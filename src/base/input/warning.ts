@@ -2,11 +2,16 @@
 
 const printedWarnings = new Set<string>();
 
-/** Emits a warning, unless this process has emitted the same message before. docs/errors.md explains each code. */
+/** Emits a warning. docs/errors.md explains each code. */
+export function warn(code: string, message: string): void {
+  process.emitWarning(message, { type: 'TidelockWarning', code });
+}
+
+/** Emits a warning, unless this process has emitted the same message before. */
 export function warnOnce(code: string, message: string): void {
   if (printedWarnings.has(message)) return;
   printedWarnings.add(message);
-  process.emitWarning(message, { type: 'TidelockWarning', code });
+  warn(code, message);
 }
 
 /** Warns about input that has no effect. Use it where throwing would break a call that an earlier release accepted. */

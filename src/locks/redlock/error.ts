@@ -49,6 +49,8 @@ export class LockUnavailable extends Error {
   readonly attempts: number;
   /** True if Redis is working, and another caller holds the lock or is ahead in the queue. False for an outage. */
   readonly isContention: boolean;
+  /** True if `close({ drainMs })` has refused the call. Don't retry it in this process. */
+  readonly isClosing: boolean;
   /**
    * Who held the lock at the last attempt. For a semaphore or a read lock, this is one of the holders. It is undefined in
    * an outage, and if the holder doesn't identify itself, as with the `redlock` package.
@@ -64,6 +66,8 @@ export class LockUnavailable extends Error {
     readonly holder?: BlockingHolder | undefined;
     /** Whether contenders kept splitting the votes, so that it is unknown whether anybody holds the lock. @internal */
     readonly isSplit?: boolean;
+    /** @internal */
+    readonly isClosing?: boolean;
     /** Sentences to append to the message, which say what to do. */
     readonly advice?: readonly string[];
     /** The servers that a new quorum is still waiting for, each with its error. */
@@ -88,6 +92,7 @@ export class LockUnavailable extends Error {
       cause && { cause },
     );
     this.isContention = isContention;
+    this.isClosing = evidence.isClosing ?? false;
     this.holder = holder;
     this.name = 'LockUnavailable';
     this.resources = evidence.resources;
@@ -101,7 +106,7 @@ export class LockUnavailable extends Error {
 /**
  * Why a lock is no longer held.
  *
- * - `'expired'`: its TTL or `maxHoldMs` ran out.
+ * - `'expired'`: its TTL or `maxHoldMs` ran out, or `close({ drainMs })` has left it to expire.
  * - `'lost'`: Redis no longer has it, for example after data loss or `forceRelease`.
  * - `'released'`: you released or transferred it, or called `close()` or `resign()`.
  */
@@ -166,6 +171,7 @@ interface Refusal {
   readonly verdicts: readonly Verdict[];
   readonly quorum: number;
   readonly isSplit?: boolean;
+  readonly isClosing?: boolean;
   readonly action?: string;
 }
 
@@ -179,7 +185,7 @@ export function isContended({ reason, verdicts, quorum, isSplit }: Omit<Refusal,
   return verdicts.some(({ kind }) => kind === 'held') && verdicts.filter(isHealthyVerdict).length >= quorum;
 }
 
-function isHealthyVerdict({ kind }: Verdict): boolean {
+export function isHealthyVerdict({ kind }: Verdict): boolean {
   return kind === 'held' || kind === 'granted' || kind === 'unanswered';
 }
 
@@ -190,6 +196,7 @@ function causeOf(verdict: Verdict): Error | undefined {
 function describeRefusal(refusal: Refusal, isContention: boolean): string {
   const { resources, reason, verdicts, quorum, action = 'acquire' } = refusal;
   const lock = `the lock on ${resources.join(', ')}`;
+  if (refusal.isClosing === true) return `could not ${action} ${lock}: the locks are closed`;
   if (refusal.isSplit === true)
     return `could not find out whether ${lock} is taken, because contenders kept splitting the votes. Try again, or set waitMs`;
   if (reason === 'queued') return `${lock} is held or awaited by other callers in this process`;

@@ -38,8 +38,8 @@ export function parseRequest(
   given: string | readonly string[],
   options: LockOptions,
 ): LockRequest {
-  cancellations.throwIfClosed();
   const resources = normalizeResources(given);
+  cancellations.throwIfClosed(resources);
   const terms = resolveLockOptions(settings, options);
   const { permits } = terms;
   if (permits > 0 && resources.length > 1)

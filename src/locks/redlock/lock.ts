@@ -66,7 +66,7 @@ export class Lock {
   }
 
   /**
-   * Aborts when the lock expires, is lost or is released, and when you call `close()`. Pass it to your I/O, so that the
+   * Aborts when the lock expires, is lost or is released, and when `close()` asks your work to stop. Pass it to your I/O, so that the
    * work stops with the lock. Its `reason` is a {@link LockLost}.
    *
    * Reading this property, or the signal's `aborted` or `reason`, checks the deadline. A signal that you derive with

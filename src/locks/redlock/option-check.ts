@@ -185,7 +185,7 @@ export function warnOfInapplicableOptions(call: LockCall, options: LockOptions):
 export function warnOfIgnoredCloseOptions(options: unknown): void {
   const isLiteral = typeof options === 'object' && options !== null && isObjectLiteral(options);
   if (!isLiteral && !(typeof options === 'number' && options > 0)) return;
-  warnOfUnknownOptions(options, ['timeoutMs', 'waitForLocks'], { ownerName: 'close' });
+  warnOfUnknownOptions(options, ['drainMs', 'timeoutMs', 'waitForLocks'], { ownerName: 'close' });
   warnOfNonBooleans({ waitForLocks: Object(options).waitForLocks });
 }
 

@@ -5,6 +5,7 @@
  */
 import { AsyncLocalStorage } from 'node:async_hooks';
 import type { QuorumLocks } from './quorum-locks.ts';
+import type { CloseOptions } from './shutdown.ts';
 import type { LockCounters } from './telemetry/event-reporter.ts';
 
 /**
@@ -28,7 +29,8 @@ export class PerCallLocks {
     releases: 0,
     held: 0,
   };
-  #isClosed = false;
+  /** Set once `close` has been called. */
+  #closeOptions: CloseOptions | undefined;
 
   constructor(create: () => QuorumLocks) {
     this.#create = create;
@@ -53,7 +55,7 @@ export class PerCallLocks {
     if (enclosing !== undefined) return call(enclosing);
     this.#forgetFinishedCalls();
     const locks = this.#create();
-    if (this.#isClosed) void locks.close();
+    if (this.#closeOptions !== undefined) void locks.close(this.#closeOptions);
     const result = this.#enclosing.run(locks, call, locks);
     this.#calls.set(locks, true);
     // An election isn't a promise, and runs until it is closed.
@@ -61,10 +63,10 @@ export class PerCallLocks {
     return result.finally(() => this.#calls.has(locks) && this.#calls.set(locks, false)) as T;
   }
 
-  async close(...options: Parameters<QuorumLocks['close']>): Promise<void> {
-    this.#isClosed = true;
+  async close(options: CloseOptions): Promise<void> {
+    this.#closeOptions ??= options;
     this.#forgetFinishedCalls();
-    await Promise.all([...this.#calls.keys()].map((locks) => locks.close(...options)));
+    await Promise.all([...this.#calls.keys()].map((locks) => locks.close(options)));
   }
 
   #forgetFinishedCalls(): void {

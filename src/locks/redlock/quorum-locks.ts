@@ -3,7 +3,6 @@
  * docs/locks/lock-internals.md lists in reading order.
  */
 
-import { LinkedList } from '../../base/structs/linked-list.ts';
 import type { Instance } from '../../client/instance.ts';
 import { acquire } from './acquisition.ts';
 import { type KeyLayout, permitKeysOf, type ResourceKeys } from './core/key.ts';
@@ -15,13 +14,11 @@ import { LockUnavailable, type LossReason } from './error.ts';
 import { HeldLock, type HeldLockOwner } from './hold/held-lock.ts';
 import { LockWatcher } from './hold/lock-watcher.ts';
 import { ReentrantLocks } from './hold/reentrant.ts';
-import { lockScopes } from './hold/scope.ts';
 import { parseTicket } from './hold/ticket.ts';
 import { Lock } from './lock.ts';
 import { isPlainMutex, LockKinds, type LockRequest, parseRequest } from './lock-request.ts';
-import { instanceTimeoutOf, type LockOptions, type RedlockOptions, replyTimeoutMs } from './option.ts';
-import { Latch } from './scheduling/latch.ts';
-import { sleep, wakerOf } from './scheduling/sleep.ts';
+import { type LockOptions, type RedlockOptions, replyTimeoutMs } from './option.ts';
+import { type CloseOptions, Shutdown } from './shutdown.ts';
 import type { LockCounters } from './telemetry/event-reporter.ts';
 import { type LockCallback, runWhileHeld, startRenewal, withLockScope } from './using.ts';
 import {
@@ -39,9 +36,6 @@ import { passOn } from './wait/pass-on.ts';
 import { inboxChannelOf } from './wait/queue-entry.ts';
 import { ReleaseFeed } from './wait/release-feed.ts';
 
-/** How long `close` waits for running callbacks by default. */
-const CLOSE_TIMEOUT_MS = 10_000;
-
 /** The result of `tryUsing` and `runOnce`: whether the callback ran, and if so, what it returned. */
 export type Outcome<T> = { readonly ran: true; readonly value: T } | { readonly ran: false };
 
@@ -55,26 +49,14 @@ interface AcquisitionResult {
   readonly wasUncontended: boolean;
 }
 
-/** A call of `using` that has its lock, and hasn't released it yet. */
-interface RunningCallback {
-  readonly held: HeldLock;
-  readonly finished: Latch;
-  /** Opens when the call has finished, or its callback has called `close` and so may be waiting for the others. */
-  readonly finishedOrClosing: Latch;
-}
-
 export class QuorumLocks {
   readonly context: QuorumContext;
+  readonly shutdown: Shutdown;
   readonly #services: SharedServices;
   readonly #lockKinds = new LockKinds();
-  readonly #heldLocks = new LinkedList<HeldLock>();
-  readonly #runningCallbacks = new LinkedList<RunningCallback>();
   readonly #heldLockOwner: HeldLockOwner;
   #reconnectedAtMs = Number.NEGATIVE_INFINITY;
   #reentrantLocks: ReentrantLocks | undefined;
-  #closing: Promise<void> | undefined;
-  /** Resolves when the locks without a callback that `close` waits for have ended. */
-  #nonCallbackLocksEnded: Promise<unknown> | undefined;
   /** Stored in a field, because the instances only hold this listener weakly. */
   readonly #onClientClosed = () => {
     const { cancellations } = this.context;
@@ -112,6 +94,7 @@ export class QuorumLocks {
       olderClientSeenAtMs: Number.NEGATIVE_INFINITY,
       graceEndsAtMs: Number.NEGATIVE_INFINITY,
     };
+    this.shutdown = new Shutdown(this.#services);
     this.#heldLockOwner = {
       watcher: new LockWatcher(context),
       onEnd: (held, reason) => this.#onLockEnded(held, reason),
@@ -135,12 +118,12 @@ export class QuorumLocks {
   }
 
   get counters(): LockCounters {
-    return this.context.reporter.counters(this.#heldLocks.size);
+    return this.context.reporter.counters(this.shutdown.heldLocks.size);
   }
 
   /** Returns the lock with this value, if this object holds it. */
   findHeld(value: string): HeldLock | undefined {
-    return this.#heldLocks.toArray().find((held) => held.value === value);
+    return this.shutdown.heldLocks.toArray().find((held) => held.value === value);
   }
 
   /** @throws LockUnavailable if the lock isn't acquired in time */
@@ -196,6 +179,7 @@ export class QuorumLocks {
     const ttlMs = options.ttlMs ?? Math.min(ticket.ttlMs, settings.maxTtlMs);
     const request = parseRequest(this.context, ticket.resources, { ...options, ttlMs });
     const { prefix, resources, slot } = ticket;
+    this.shutdown.assertAdmitted(resources);
     const keys = slot === undefined ? request.keys : [permitKeysOf(prefix, resources[0]!, slot)];
     return this.#runAcquisition({ ...request, keys, transferTicket: ticket });
   }
@@ -209,37 +193,20 @@ export class QuorumLocks {
     );
   }
 
-  /**
-   * Rejects waiting calls and aborts the signals of all locks. Running callbacks keep their locks until they finish or
-   * `timeoutMs` has passed; then everything is released.
-   * @param waitsForLocks whether locks from `acquire` are waited for too
-   */
-  async close(timeoutMs = CLOSE_TIMEOUT_MS, waitsForLocks = false): Promise<void> {
-    this.#closing ??= this.#shutDown(timeoutMs, waitsForLocks);
-    const enclosing = lockScopes.enclosingLocks();
-    const running = this.#runningCallbacks.toArray();
-    const own = running.filter(({ held }) => enclosing.includes(held));
-    if (own.length === 0) return this.#closing;
-    // The shutdown waits for the caller's own callbacks, so only wait for the rest.
-    for (const call of own) call.finishedOrClosing.open();
-    await Promise.race([
-      this.#closing,
-      Promise.all([
-        ...running.map(({ finishedOrClosing }) => finishedOrClosing.whenOpen),
-        this.#nonCallbackLocksEnded,
-      ]),
-    ]);
+  close(options: CloseOptions = {}): Promise<void> {
+    return this.shutdown.close(options);
   }
 
   /** Acquires a lock. In a burst, the call first waits for the rounds that are ahead of it. */
   #acquire(request: LockRequest, resolve: (lock: Lock | Promise<Lock>) => void): void {
     const { throttle, cancellations, settings } = this.context;
+    this.shutdown.assertAdmitted(request.resources);
     if (!throttle.isFull) {
       this.#start(request, resolve);
       return;
     }
     const { waitMs, awaitsSlowReplies, waitsOutGrace, signal } = request.options;
-    const cancellation = cancellations.forSignal(signal);
+    const cancellation = cancellations.forSignal(signal, request.resources);
     // Only a `waitMs` that the user has chosen limits this wait.
     const isLimited = !awaitsSlowReplies && !waitsOutGrace;
     const delayed = isLimited ? { ...request, calledAtMs: settings.world.monotonicMs() } : request;
@@ -247,11 +214,15 @@ export class QuorumLocks {
       cancellation.throwIfCancelled();
       this.#start(delayed, resolve);
     };
+    this.shutdown.onAcquisitionStarted();
     throttle
       .whenEntered(cancellation, isLimited ? waitMs : undefined)
       .then(start)
       .catch((error: unknown) => resolve(Promise.reject(error)))
-      .then(() => throttle.leave());
+      .then(() => {
+        throttle.leave();
+        this.shutdown.onAcquisitionFinished();
+      });
   }
 
   /**
@@ -265,6 +236,7 @@ export class QuorumLocks {
       return;
     }
     const round = this.#createFirstRound(request);
+    this.shutdown.onAcquisitionStarted();
     round.start(() => {
       if (round.isWon) {
         round.reportRound(request.resources, 1);
@@ -276,10 +248,12 @@ export class QuorumLocks {
             channels,
           ),
         );
+        this.shutdown.onAcquisitionFinished();
       } else {
         // The round failed. Continue in a microtask, so that the requests that undo its partial grants are sent first.
         const begun = { turn, lost: round };
         resolve(Promise.resolve().then(() => this.#runAcquisition(request, begun)));
+        void Promise.resolve().then(() => this.shutdown.onAcquisitionFinished());
       }
     });
   }
@@ -332,11 +306,16 @@ export class QuorumLocks {
       request.calledAtMs ?? fastPath?.lost.lease.since.monotonicMs,
     );
     const run = async () => {
-      const kind = this.#lockKinds.create(caller, request, fastPath?.turn);
-      const winningRound = await acquire(caller, kind, fastPath?.lost);
-      const { attempts, waitedMs } = caller;
-      const acquired = { winningRound, turn: kind.turn, attempts, waitedMs, wasUncontended: false };
-      return this.#createHeldLock(request, acquired, kind.channels);
+      this.shutdown.onAcquisitionStarted();
+      try {
+        const kind = this.#lockKinds.create(caller, request, fastPath?.turn);
+        const winningRound = await acquire(caller, kind, fastPath?.lost);
+        const { attempts, waitedMs } = caller;
+        const acquired = { winningRound, turn: kind.turn, attempts, waitedMs, wasUncontended: false };
+        return this.#createHeldLock(request, acquired, kind.channels);
+      } finally {
+        this.shutdown.onAcquisitionFinished();
+      }
     };
     const { reporter } = this.context;
     if (!reporter.hasSpans) return run();
@@ -380,7 +359,7 @@ export class QuorumLocks {
       asyncContext,
       owner: this.#heldLockOwner,
     });
-    held.ownerLink = this.#heldLocks.add(held);
+    held.ownerLink = this.shutdown.heldLocks.add(held);
     reporter.grants.report(() => {
       const { value, token, remainingMs } = held;
       return { kind: 'grant', resources, value, token, attempts, waitedMs, validityMs: remainingMs };
@@ -390,7 +369,7 @@ export class QuorumLocks {
     if (this.#reconnectedAtMs >= held.askedAtMs) held.maintainer.confirm();
     if (options.renew) held.onEnd(startRenewal(held, held.world));
     if (!cancellations.isClosed) return new Lock(held);
-    return held.release().then(() => Promise.reject(cancellations.closedError));
+    return held.release().then(() => Promise.reject(cancellations.createClosedError(resources)));
   }
 
   /**
@@ -418,23 +397,21 @@ export class QuorumLocks {
         isShared: options.shared ?? false,
       });
     }
-    const call = { held, finished: new Latch(), finishedOrClosing: new Latch() };
-    const link = this.#runningCallbacks.add(call);
+    const link = this.shutdown.runningCallbacks.add({ held, hasCalledClose: false });
     const stop = (options.renew ?? renew) && !lock.isNested ? undefined : startRenewal(held, world);
     try {
       return await runWhileHeld(lock, world, callback);
     } finally {
       stop?.();
       await lock.release();
-      this.#runningCallbacks.remove(link);
-      call.finished.open();
-      call.finishedOrClosing.open();
+      this.shutdown.runningCallbacks.remove(link);
+      this.shutdown.onProgress();
     }
   }
 
   #onLockEnded(held: HeldLock, reason: LossReason): void {
     const { turn } = held.params;
-    if (held.ownerLink !== undefined) this.#heldLocks.remove(held.ownerLink);
+    this.shutdown.onLockEnded(held);
     // The instances that were too slow to be part of the quorum have replied by now, and may need recovery.
     this.#startInstanceRecovery(held.winningRound);
     // If waiters in other processes must go first, `onReleasePublished` ends the turn instead.
@@ -443,7 +420,7 @@ export class QuorumLocks {
 
   #onReconnect(instance: number): void {
     this.#reconnectedAtMs = this.context.settings.world.monotonicMs();
-    const locks = this.#heldLocks.toArray().map(({ maintainer }) => maintainer);
+    const locks = this.shutdown.heldLocks.toArray().map(({ maintainer }) => maintainer);
     this.#heldLockOwner.watcher.onReconnect(instance, locks);
     this.#services.outage.wakeAll();
     this.#services.recovery.onReconnect(instance);
@@ -451,7 +428,7 @@ export class QuorumLocks {
 
   #isInUse(): boolean {
     const { cancellations, sharedTimer } = this.context;
-    return this.#heldLocks.size > 0 || cancellations.hasWaitingCalls || sharedTimer.hasOperations;
+    return this.shutdown.heldLocks.size > 0 || cancellations.hasWaitingCalls || sharedTimer.hasOperations;
   }
 
   /** Releases a lock that an instance has handed over to a caller that is no longer waiting. */
@@ -466,41 +443,6 @@ export class QuorumLocks {
   #startInstanceRecovery(won: RoundRunner): void {
     if (won.hasRefusal)
       void this.#services.recovery.recover(won.verdicts, won.claim.resources[0]?.lock ?? '');
-  }
-
-  async #shutDown(timeoutMs: number, waitsForLocks: boolean): Promise<void> {
-    const { sharedTimer, endOfTick, endOfTurn, batchers, cancellations, renewalCancellations, settings } =
-      this.context;
-    cancellations.close();
-    sharedTimer.cancelAll();
-    this.#services.recovery.close();
-    const held = this.#heldLocks.toArray();
-    const running = this.#runningCallbacks.toArray();
-    const withCallback = new Set(running.map((call) => call.held));
-    const others = waitsForLocks ? held.filter((each) => !withCallback.has(each)) : [];
-    if (running.length + others.length > 0) {
-      this.#nonCallbackLocksEnded = Promise.all(
-        others.map((each) => new Promise<void>((end) => each.onEnd(end))),
-      );
-      for (const each of held) each.askHolderToStop('is about to be released: close() was called');
-      const done = Promise.all([
-        ...running.map(({ finished }) => finished.whenOpen),
-        this.#nonCallbackLocksEnded,
-      ]);
-      await sleep(settings.world, timeoutMs, undefined, wakerOf(done));
-      // The last of them may still be on its way to the servers.
-      await Promise.all(held.map((each) => (each.isHeld ? undefined : each.release())));
-    }
-    renewalCancellations.close();
-    await Promise.all(this.#heldLocks.toArray().map((held) => held.release()));
-    const { cleanUps } = this.#services;
-    const cleanUpMs = cleanUps.size > 0 ? instanceTimeoutOf(settings, settings.ttlMs) : 0;
-    await sleep(settings.world, cleanUpMs, undefined, wakerOf(Promise.all(cleanUps)));
-    this.#services.releaseFeed.close();
-    sharedTimer.fireAll();
-    await Promise.all([endOfTick.whenDrained(), endOfTurn.whenDrained()]); // Flushes the releases queued by the steps above.
-    await Promise.all(batchers.map((batcher) => batcher.close()));
-    sharedTimer.stopIfIdle();
   }
 }
 

@@ -79,7 +79,7 @@ export class HeldLock implements TimedOperation, TurnHolder {
   #onDue: (() => void) | undefined;
   #lossRecord: LossRecord | undefined;
   /** How the holder has given the lock up, if it has. */
-  #givenUpBy: 'release' | 'transfer' | undefined;
+  #givenUpBy: 'release' | 'transfer' | 'abandon' | undefined;
   #releasePromise: Promise<Release> | undefined;
 
   constructor(context: QuorumContext, winningRound: RoundRunner, params: HeldLockParams) {
@@ -176,7 +176,7 @@ export class HeldLock implements TimedOperation, TurnHolder {
     return this.#context.settings.world;
   }
 
-  /** Whether `release` or `transfer` has been called. */
+  /** Whether `release`, `transfer` or `abandon` has been called. */
   get isReleased(): boolean {
     return this.#releasePromise !== undefined;
   }
@@ -258,6 +258,13 @@ export class HeldLock implements TimedOperation, TurnHolder {
     const { resources, value, token, slot } = this;
     const { ttlMs } = this.winningRound.lease;
     return formatTicket({ prefix: this.#context.settings.prefix, resources, value, token, ttlMs, slot });
+  }
+
+  /** Counts the lock as lost, but leaves it on the servers until it expires, because its holder may still be working. */
+  abandon(detail: string): void {
+    this.#givenUpBy = 'abandon';
+    this.#releasePromise = Promise.resolve({ wasHeld: false, verdicts: [] });
+    this.#end('expired', [], undefined, detail);
   }
 
   describeHolder(): BlockingHolder {
@@ -391,7 +398,7 @@ export class HeldLock implements TimedOperation, TurnHolder {
     this.holder.deadline.expire();
     this.#maintainer?.stop();
     this.#context.sharedTimer.delete(this);
-    if (!this.isTransferred) this.winningRound.onLockEnded();
+    if (!this.isTransferred && this.#givenUpBy !== 'abandon') this.winningRound.onLockEnded();
     this.asyncContext.runInAsyncScope(() => {
       this.#notifier?.notify(ending);
       this.params.owner.onEnd(this, reason);

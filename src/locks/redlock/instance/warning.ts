@@ -7,7 +7,7 @@ export function warnOfEviction(instance: string, policy: string): void {
   warnOnce(
     'TIDELOCK_EVICTION',
     `Redis at ${instance} has maxmemory-policy ${policy}. When its memory is full, it can evict a lock that is held, ` +
-      'and two clients will hold that lock. Set maxmemory-policy to noeviction, or keep locks on another server.',
+      'and two clients will hold that lock. Set maxmemory-policy to noeviction, or keep locks on another server if this one is a cache.',
   );
 }
 

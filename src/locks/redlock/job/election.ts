@@ -1,5 +1,6 @@
 /** Leader election: a loop around `using` that campaigns again after every term. */
 
+import { warn } from '../../../base/input/warning.ts';
 import { LockLost, LockUnavailable } from '../error.ts';
 import { lockScopes } from '../hold/scope.ts';
 import type { Lock } from '../lock.ts';
@@ -55,14 +56,18 @@ export class Election {
     const { signal, onError = emitElectionWarning, ...terms } = options;
     const lockOptions = { ...terms, waitMs: CAMPAIGN_TIMEOUT_MS, signal: this.#resignController.signal };
     parseRequest(locks.context, name, lockOptions);
+    if (locks.shutdown.isDraining) throw locks.shutdown.createRefusal([name]);
     this.#locks = locks;
     this.#name = name;
     const resign = () => void this.resign();
     if (signal?.aborted === true) this.#resignController.abort();
     signal?.addEventListener('abort', resign, { once: true });
-    this.#campaignPromise = this.#campaign(callback, lockOptions, onError).finally(() =>
-      signal?.removeEventListener('abort', resign),
-    );
+    const leave = () => this.#leave('close()');
+    locks.shutdown.elections.add(leave);
+    this.#campaignPromise = this.#campaign(callback, lockOptions, onError).finally(() => {
+      signal?.removeEventListener('abort', resign);
+      locks.shutdown.elections.delete(leave);
+    });
   }
 
   /** Whether this process is the leader right now. */
@@ -92,13 +97,12 @@ export class Election {
    *
    * @example
    * ```ts
-   * process.once('SIGTERM', () => election.resign());
+   * await election.resign(); // another process takes over at once
    * ```
    */
   async resign(): Promise<void> {
     const lock = this.#lock;
-    this.#resignController.abort();
-    lock?.held.askHolderToStop('is about to be released: resign() was called');
+    this.#leave('resign()');
     if (lock !== undefined && lockScopes.enclosingLocks().includes(lock.held)) return;
     await sleep(
       this.#locks.context.settings.world,
@@ -106,12 +110,17 @@ export class Election {
       undefined,
       wakerOf(this.#campaignPromise),
     );
-    await lock?.release();
+    if (!this.#locks.shutdown.isDraining) await lock?.release();
   }
 
   /** Calls {@link Election.resign}, for `await using`. */
   async [Symbol.asyncDispose](): Promise<void> {
     await this.resign();
+  }
+
+  #leave(method: string): void {
+    this.#resignController.abort();
+    this.#lock?.held.askHolderToStop(`is about to be released: ${method} was called`);
   }
 
   async #campaign(
@@ -183,8 +192,5 @@ function isAbort(error: unknown): boolean {
 }
 
 function emitElectionWarning(error: unknown): void {
-  process.emitWarning(`leader election: ${error instanceof Error ? error.message : String(error)}`, {
-    type: 'TidelockWarning',
-    code: 'TIDELOCK_ELECTION',
-  });
+  warn('TIDELOCK_ELECTION', `leader election: ${error instanceof Error ? error.message : String(error)}`);
 }

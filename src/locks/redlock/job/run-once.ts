@@ -4,6 +4,8 @@
  * so the lock's next holder sees the new schedule.
  */
 import { checkInteger } from '../../../base/input/option-value.ts';
+import { warn } from '../../../base/input/warning.ts';
+import { MAX_TIMEOUT_MS, type Timer, type World } from '../../../base/world.ts';
 import { textOf } from '../../../client/normalise-reply.ts';
 import { keysOf } from '../core/key.ts';
 import { jobScheduleRequest } from '../core/request.ts';
@@ -12,6 +14,7 @@ import { pauseLeftMs } from '../failure/advice.ts';
 import type { Lock } from '../lock.ts';
 import { type LockOptions, MAX_DURATION_MS, MIN_TTL_MS, resolveLockOptions } from '../option.ts';
 import type { Outcome, QuorumLocks } from '../quorum-locks.ts';
+import { isExploring } from '../scheduling/async-context.ts';
 import { sleep } from '../scheduling/sleep.ts';
 import type { LockCallback } from '../using.ts';
 import { askQuorum } from '../voting/ask-all.ts';
@@ -50,7 +53,12 @@ export async function runOnce<T>(
     if (!(await claimPeriod(locks.context, name, periodMs))) return { ran: false };
     lock.ensureValid();
     lock.signal.throwIfAborted();
-    return { ran: true, value: await callback(lock) };
+    const stopWatching = warnIfOverdue(settings.world, name, periodMs);
+    try {
+      return { ran: true, value: await callback(lock) };
+    } finally {
+      stopWatching();
+    }
   };
   for (let attempt = 1; ; attempt++) {
     try {
@@ -58,15 +66,37 @@ export async function runOnce<T>(
       return outcome.ran ? outcome.value : outcome;
     } catch (error) {
       // Once the lock was held, the schedule may have been advanced, and another attempt would be skipped silently.
-      if (hasHeld || !(error instanceof LockUnavailable) || areClientsClosed(locks.context)) throw error;
+      if (hasHeld || !(error instanceof LockUnavailable)) throw error;
+      if (error.isClosing || areClientsClosed(locks.context)) throw error;
       if (waitMs === undefined && pauseLeftMs(error.verdicts, quorum) > 0)
         limitMs = Math.max(periodMs, MIN_GRACE_WAIT_MS);
       const leftMs = startMs + limitMs - settings.world.monotonicMs();
       if (leftMs <= 0) throw error;
+      locks.outage.warnIfLong(startMs, error.verdicts, () => error);
       const delayMs = retryDelayMs(settings.retry, attempt, () => settings.world.random());
       await sleep(settings.world, Math.min(delayMs, leftMs), cancellations.forSignal(options.signal));
     }
   }
+}
+
+/** Warns of a run that makes all processes skip the job, because to them that looks normal. Returns a function that stops it. */
+function warnIfOverdue(world: World, name: string, periodMs: number): () => void {
+  // Another timer would change the race explorer's schedules.
+  if (isExploring()) return () => {};
+  let timer: Timer;
+  const waitFor = (ms: number) => {
+    const onDue = () =>
+      ms > MAX_TIMEOUT_MS
+        ? waitFor(ms - MAX_TIMEOUT_MS)
+        : warn(
+            'TIDELOCK_SLOW_JOB',
+            `The job ${name} has been running for two periods of ${periodMs} ms, and all processes skip it while this run ` +
+              'holds the lock. Find out why it hangs, and set maxHoldMs to limit a run.',
+          );
+    timer = world.setTimer(onDue, Math.min(ms, MAX_TIMEOUT_MS));
+  };
+  waitFor(2 * periodMs);
+  return () => timer.cancel();
 }
 
 /** Advances the schedule if the job is due, and returns whether it was. @throws LockUnavailable if no quorum answers */

@@ -9,8 +9,9 @@ import type { Verdict } from '../error.ts';
 import { sleep, type Waker, wakerOf } from '../scheduling/sleep.ts';
 import { areClientsClosed, areClientsReconnecting, type QuorumContext } from '../voting/quorum-context.ts';
 import { type RoundParams, RoundRunner, type RoundTerms } from '../voting/round-runner.ts';
+import { askForBlocker, withServerHealth } from '../wait/blocker.ts';
 import type { Caller } from '../wait/caller.ts';
-import { NO_TURN, type Turn } from '../wait/local-queue.ts';
+import { NO_TURN, type Turn, type TurnHolder } from '../wait/local-queue.ts';
 import type { LockQueue } from '../wait/queue-entry.ts';
 import { MAX_POLL_INTERVAL_MS } from '../wait/retry.ts';
 import { Waiter } from '../wait/waiter.ts';
@@ -113,15 +114,27 @@ export class ExclusiveKind implements LockKind {
   }
 
   findBlocker(): ReturnType<LockKind['findBlocker']> {
-    return this.#turn === undefined
-      ? this.caller.services.localQueue.findBlocker(this.localQueueNames)
-      : undefined;
+    const { caller, context } = this;
+    const asksServers = caller.options.waitMs > 0 && this.needsHolderQuery && !areClientsClosed(context);
+    return (asksServers ? askForBlocker : withServerHealth)(caller, this.findLocalBlocker());
   }
 
   onFinished(acquired: RoundRunner | undefined): void {
     this.waiter.close(acquired !== undefined);
     this.cleanUp(acquired !== undefined);
     if (acquired === undefined || !this.keepsTurnWhileHeld) this.turn.leave();
+  }
+
+  /** Whether a caller that gives up must ask who holds the lock. A sharded server's health says little about one hash slot. */
+  protected get needsHolderQuery(): boolean {
+    return this.context.batchers.some(({ isSharded }) => isSharded);
+  }
+
+  /** Returns whoever is ahead of the caller in this process. */
+  protected findLocalBlocker(): TurnHolder | undefined {
+    return this.#turn === undefined
+      ? this.caller.services.localQueue.findBlocker(this.localQueueNames)
+      : undefined;
   }
 
   /** The longest wait before the next round, even if the holder's lock lasts longer. */
@@ -201,7 +214,8 @@ export class ExclusiveKind implements LockKind {
   async #awaitRelease(): Promise<void> {
     const { caller, waiter, retryDelayMs, maxRetryDelayMs } = this;
     // A caller that counts its retries must make them.
-    if (retryDelayMs === undefined && areClientsReconnecting(this.context)) return caller.awaitReconnect();
+    if (retryDelayMs === undefined && areClientsReconnecting(this.context))
+      return caller.awaitReconnect(withServerHealth(caller, undefined));
     const { verdicts, unavailableReason } = caller;
     const isSplit = caller.splitVotes.count > 0;
     const isTaken =

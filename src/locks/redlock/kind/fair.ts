@@ -11,12 +11,9 @@
 import { textOf, toNumber } from '../../../client/normalise-reply.ts';
 import { keysOf, type ResourceKeys } from '../core/key.ts';
 import { queueRequest } from '../core/request.ts';
-import type { LockUnavailable } from '../error.ts';
-import { parseHolder } from '../failure/holder.ts';
 import { askAll } from '../voting/ask-all.ts';
-import { findPossibleHolders } from '../voting/holder-query.ts';
 import type { Caller } from '../wait/caller.ts';
-import { NO_TURN, type TurnHolder } from '../wait/local-queue.ts';
+import { NO_TURN } from '../wait/local-queue.ts';
 import { ExclusiveKind } from './exclusive.ts';
 
 /**
@@ -85,17 +82,9 @@ export class FairKind extends ExclusiveKind {
     return false;
   }
 
-  /** Asks who holds the lock, for a caller that has waited in the queue without requesting it. */
-  override findBlocker(): Promise<TurnHolder> | undefined {
-    const { unavailableReason, options, keys } = this.caller;
-    if (unavailableReason !== 'behind' || options.waitMs === 0) return undefined;
-    return findPossibleHolders(this.context, keys[0]!).then(
-      ([holder]) => ({ describeHolder: () => holder && parseHolder(holder.value, holder.remainingMs) }),
-      ({ verdicts }: LockUnavailable) => ({
-        describeHolder: () => undefined,
-        describeOutage: () => verdicts,
-      }),
-    );
+  /** A caller that has waited in the queue hasn't requested the lock, and so hasn't heard of its holder. */
+  protected override get needsHolderQuery(): boolean {
+    return this.caller.unavailableReason === 'behind' || super.needsHolderQuery;
   }
 
   protected override get maxRetryDelayMs(): number {

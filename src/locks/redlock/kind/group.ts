@@ -43,7 +43,7 @@ export abstract class GroupKind extends ExclusiveKind {
     return true;
   }
 
-  override findBlocker(): TurnHolder | undefined {
+  protected override findLocalBlocker(): TurnHolder | undefined {
     return this.isFollower ? this.caller.services.localQueue.findBlocker(this.localQueueNames) : undefined;
   }
 

@@ -21,7 +21,7 @@ export interface LockKind {
   awaitRetry(): Promise<boolean>;
   /** Returns a won round if the lock has been handed over to the caller while it waited. */
   takeHandedOverLock(): RoundRunner | undefined;
-  /** Returns whoever is ahead of a caller that gives up, unless its own last round shows why it was refused. */
+  /** Returns the holder or the outage that has kept a caller from the lock, once it gives up. */
   findBlocker(): TurnHolder | undefined | Promise<TurnHolder>;
   /** Waits until the caller may use the lock that it has won. Resolves to undefined if it must ask again instead. */
   accept?(won: RoundRunner): Promise<RoundRunner | undefined>;

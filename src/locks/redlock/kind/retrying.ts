@@ -7,7 +7,7 @@
 
 import type { Verdict } from '../error.ts';
 import type { Caller } from '../wait/caller.ts';
-import type { Turn } from '../wait/local-queue.ts';
+import type { Turn, TurnHolder } from '../wait/local-queue.ts';
 import { mutexQueueOf } from '../wait/queue-entry.ts';
 import { MAX_POLL_INTERVAL_MS } from '../wait/retry.ts';
 import { ExclusiveKind } from './exclusive.ts';
@@ -45,6 +45,11 @@ export class RetryingKind extends ExclusiveKind {
       Math.max(this.#retryPolicy.delayMs(), this.#isQueued ? QUEUED_POLL_MS : 0),
       MAX_POLL_INTERVAL_MS,
     );
+  }
+
+  /** The drop-in follows a wait with a last attempt, which tells an outage from contention. */
+  override findBlocker(): TurnHolder | undefined {
+    return this.findLocalBlocker();
   }
 
   override onRefused(verdicts: readonly Verdict[]): void {

@@ -17,7 +17,7 @@ const UNCHANGED: AsyncContext = { runInAsyncScope: (callback) => callback() };
 const HAS_CONTEXTS = !isCloudflareWorker();
 
 /** The race explorer tells its callers apart by their contexts, so a change would alter its schedules. */
-const isExploring = (): boolean => Reflect.get(globalThis, EXPLORING_KEY) === true;
+export const isExploring = (): boolean => Reflect.get(globalThis, EXPLORING_KEY) === true;
 
 /** Returns the current context. This runs for every lock call, and `AsyncLocalStorage.snapshot` would also build a function. */
 export function captureContext(): AsyncContext {

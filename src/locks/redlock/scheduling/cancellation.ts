@@ -13,11 +13,15 @@ export interface Cancellation {
   onCancel(callback: () => void): () => void;
 }
 
+/** Creates the error for a call that is refused because the Redlock has been closed. */
+type ClosedErrorFactory = (resources: readonly string[]) => Error;
+
 export class Cancellations {
   readonly #callbacks = new Callbacks();
   readonly #bySignal = new WeakMap<AbortSignal, Callbacks>();
-  readonly #withoutSignal: Cancellation = new CallCancellation(this, undefined);
+  readonly #withoutSignal: Cancellation = new CallCancellation(this, undefined, []);
   #isClosed = false;
+  #createClosedError: ClosedErrorFactory = () => new Error('the locks are closed');
 
   get isClosed(): boolean {
     return this.#isClosed;
@@ -28,22 +32,25 @@ export class Cancellations {
     return this.#callbacks.size > 0;
   }
 
-  get closedError(): Error {
-    return new Error('the locks are closed');
+  createClosedError(resources: readonly string[]): Error {
+    return this.#createClosedError(resources);
   }
 
   /** @throws Error if the Redlock has been closed */
-  throwIfClosed(): void {
-    if (this.#isClosed) throw this.closedError;
+  throwIfClosed(resources: readonly string[] = []): void {
+    if (this.#isClosed) throw this.#createClosedError(resources);
   }
 
-  forSignal(signal: AbortSignal | undefined): Cancellation {
-    return signal === undefined ? this.#withoutSignal : new CallCancellation(this, signal);
+  /** @param resources the call's resources, for its error */
+  forSignal(signal: AbortSignal | undefined, resources?: readonly string[]): Cancellation {
+    if (signal === undefined && resources === undefined) return this.#withoutSignal;
+    return new CallCancellation(this, signal, resources ?? []);
   }
 
   /** Cancels all calls. */
-  close(): void {
+  close(createError = this.#createClosedError): void {
     this.#isClosed = true;
+    this.#createClosedError = createError;
     this.interrupt();
   }
 
@@ -78,10 +85,12 @@ export class Cancellations {
 class CallCancellation implements Cancellation {
   readonly #cancellations: Cancellations;
   readonly #signal: AbortSignal | undefined;
+  readonly #resources: readonly string[];
 
-  constructor(cancellations: Cancellations, signal: AbortSignal | undefined) {
+  constructor(cancellations: Cancellations, signal: AbortSignal | undefined, resources: readonly string[]) {
     this.#cancellations = cancellations;
     this.#signal = signal;
+    this.#resources = resources;
   }
 
   get isCancelled(): boolean {
@@ -90,7 +99,7 @@ class CallCancellation implements Cancellation {
 
   throwIfCancelled(): void {
     this.#signal?.throwIfAborted();
-    this.#cancellations.throwIfClosed();
+    this.#cancellations.throwIfClosed(this.#resources);
   }
 
   onCancel(callback: () => void): () => void {

@@ -87,6 +87,8 @@ export class Caller implements TurnHolder, WaitLimits {
   readonly #isCampaign: boolean;
   readonly #startMs: number;
   #lastRound: RoundRunner | undefined;
+  /** When the outage in which the caller is waiting began to affect it, on the monotonic clock. */
+  #outageSinceMs: number | undefined;
 
   /** @param startMs the time of the call, if that isn't now */
   constructor(services: SharedServices, params: CallerParams, startMs?: number) {
@@ -95,7 +97,7 @@ export class Caller implements TurnHolder, WaitLimits {
     this.resources = params.resources;
     this.keys = params.keys;
     this.options = params.options;
-    this.cancellation = this.context.cancellations.forSignal(params.options.signal);
+    this.cancellation = this.context.cancellations.forSignal(params.options.signal, params.resources);
     this.splitVotes = new SplitVotes(this.context, params.options.ttlMs);
     this.#isCampaign = params.isCampaign ?? false;
     this.#startMs = startMs ?? this.#nowMs();
@@ -165,8 +167,8 @@ export class Caller implements TurnHolder, WaitLimits {
     this.cancellation.throwIfCancelled();
   }
 
-  async awaitReconnect(): Promise<void> {
-    await this.services.outage.untilReconnected(this);
+  async awaitReconnect(blocker: TurnHolder): Promise<void> {
+    await this.services.outage.untilReconnected(this, () => this.#watchOutage(this.#nowMs(), blocker));
     this.cancellation.throwIfCancelled();
   }
 
@@ -181,6 +183,8 @@ export class Caller implements TurnHolder, WaitLimits {
     this.splitVotes.recordRound(runner, verdicts);
     const graceMs = graceLeftMs(verdicts, this.context.quorum);
     if (graceMs > 0 && graceMs <= MAX_GRACE_WAIT_MS) this.services.graceEndsAtMs = this.#nowMs() + graceMs;
+    if (!this.cancellation.isCancelled && this.remainingWaitMs() > 0)
+      this.#watchOutage(runner.lease.since.monotonicMs);
   }
 
   /** Called if the caller must wait again although it has won a round. */
@@ -238,11 +242,23 @@ export class Caller implements TurnHolder, WaitLimits {
     this.context.reporter.refusals.report(() => ({
       kind: 'refusal',
       resources: this.resources,
-      reason: error instanceof LockUnavailable ? error.reason : 'aborted',
+      reason: error instanceof LockUnavailable && !error.isClosing ? error.reason : 'aborted',
       attempts: this.attempts,
       waitedMs: this.waitedMs,
       verdicts: error instanceof LockUnavailable ? error.verdicts : (this.#lastRound?.verdicts ?? []),
     }));
+  }
+
+  /** Keeps track of how long an outage has held the caller up, so that a long one is reported. */
+  #watchOutage(seenAtMs: number, blocker?: TurnHolder): void {
+    // Replies that keep coming too late for the TTL block a caller as much as an outage does.
+    const verdicts =
+      this.unavailableReason === 'too-late' ? this.verdicts : (blocker ?? this).describeOutage?.();
+    if (verdicts === undefined) this.#outageSinceMs = undefined;
+    else
+      this.services.outage.warnIfLong((this.#outageSinceMs ??= seenAtMs), verdicts, () =>
+        this.createError(blocker),
+      );
   }
 
   #nowMs(): number {

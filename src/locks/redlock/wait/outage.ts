@@ -3,8 +3,9 @@
  * nothing while the clients are reconnecting, and take turns to poll during the grace period that follows.
  */
 
+import { warn } from '../../../base/input/warning.ts';
 import type { Verdict } from '../error.ts';
-import { graceLeftMs } from '../failure/advice.ts';
+import { graceLeftMs, pauseLeftMs } from '../failure/advice.ts';
 import type { Cancellation } from '../scheduling/cancellation.ts';
 import { sleep, type Waker } from '../scheduling/sleep.ts';
 import { areClientsReconnecting, type QuorumContext } from '../voting/quorum-context.ts';
@@ -12,6 +13,11 @@ import { MAX_POLL_INTERVAL_MS } from './retry.ts';
 
 /** A grace period is polled at most this often, to notice an operator who ends it. */
 const MIN_GRACE_POLL_INTERVAL_MS = 100;
+
+/** An outage is reported after this long. A call with the default `waitMs` has thrown by then. */
+const LONG_OUTAGE_MS = 10_000;
+/** The same for a grace period. With default options, a failover and its grace period take less. */
+const LONG_GRACE_PERIOD_MS = 40_000;
 
 /** The limits of one caller's wait. */
 export interface WaitLimits {
@@ -24,13 +30,15 @@ export class Outage implements Waker {
   readonly #wakers = new Set<() => void>();
   #graceEndsAtMs = Number.NEGATIVE_INFINITY;
   #gracePolledAtMs = Number.NEGATIVE_INFINITY;
+  /** When a call was last seen waiting in an outage that has been reported. */
+  #reportedUntilMs: number | undefined;
 
   constructor(context: QuorumContext) {
     this.#context = context;
   }
 
   /** Resolves when enough clients are connected for a quorum, or the caller's wait is over. */
-  async untilReconnected(limits: WaitLimits): Promise<void> {
+  async untilReconnected(limits: WaitLimits, onPoll?: () => void): Promise<void> {
     const { cancellation } = limits;
     // Not every client reports that it has been closed, so check from time to time.
     while (
@@ -38,6 +46,7 @@ export class Outage implements Waker {
       limits.remainingWaitMs() > 0 &&
       !cancellation.isCancelled
     ) {
+      onPoll?.();
       // A pool doesn't report that it has reconnected, so only a probe can end this wait.
       for (const batcher of this.#context.batchers) batcher.probeWhileReconnecting();
       await this.#sleep(Math.min(limits.remainingWaitMs(), MAX_POLL_INTERVAL_MS), cancellation);
@@ -67,6 +76,26 @@ export class Outage implements Waker {
     const leftMs = batchers.some(({ isSharded }) => isSharded) ? 0 : graceLeftMs(verdicts, quorum);
     const nowMs = settings.world.monotonicMs();
     this.#graceEndsAtMs = leftMs === 0 ? Number.NEGATIVE_INFINITY : nowMs + leftMs;
+  }
+
+  /**
+   * Warns if a call keeps waiting in a long outage. All calls that wait in the same outage share one warning.
+   * @param sinceMs when the call first met the outage, on the monotonic clock
+   */
+  warnIfLong(sinceMs: number, verdicts: readonly Verdict[], createError: () => Error): void {
+    const { quorum, settings } = this.#context;
+    const nowMs = settings.world.monotonicMs();
+    const isReported =
+      this.#reportedUntilMs !== undefined && sinceMs <= this.#reportedUntilMs + LONG_OUTAGE_MS;
+    const limitMs = pauseLeftMs(verdicts, quorum) > 0 ? LONG_GRACE_PERIOD_MS : LONG_OUTAGE_MS;
+    if (!isReported && nowMs - sinceMs < limitMs) return;
+    this.#reportedUntilMs = nowMs;
+    if (isReported) return;
+    const seconds = Math.round((nowMs - sinceMs) / 1_000);
+    warn(
+      'TIDELOCK_OUTAGE',
+      `A lock call is still waiting for Redis after ${seconds} s: ${createError().message}`,
+    );
   }
 
   wakeAll(): void {

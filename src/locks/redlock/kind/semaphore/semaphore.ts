@@ -93,7 +93,7 @@ export class SemaphoreKind extends GroupKind {
     caller.cancellation.throwIfCancelled();
     if (heldBack.grant === won && heldBack.claim() === won) return won;
     caller.forgetRound();
-    if (caller.remainingWaitMs() <= 0) throw caller.createError(this.findBlocker());
+    if (caller.remainingWaitMs() <= 0) throw caller.createError(await this.findBlocker());
     return undefined;
   }
 

@@ -1,0 +1,214 @@
+/**
+ * Closes a Redlock, and keeps track of the work that it has to wait for. The steps are:
+ *
+ * 1. Only with `drainMs`: refuse new calls from outside, leave the elections, and let everything else finish.
+ * 2. Reject the waiting calls, abort the signals, and give the work `timeoutMs` to stop. Renewals continue.
+ * 3. Release the remaining locks. With `drainMs`, leave them to expire instead, because their work is still running.
+ * 4. Send what is left, and stop the timers and subscriptions.
+ */
+import { warn } from '../../base/input/warning.ts';
+import { LinkedList } from '../../base/structs/linked-list.ts';
+import { LockUnavailable } from './error.ts';
+import type { HeldLock } from './hold/held-lock.ts';
+import { lockScopes } from './hold/scope.ts';
+import { instanceTimeoutOf } from './option.ts';
+import { Latch } from './scheduling/latch.ts';
+import { sleep, wakerOf } from './scheduling/sleep.ts';
+import type { SharedServices } from './wait/caller.ts';
+
+/** Options for `close`. */
+export interface CloseOptions {
+  /**
+   * How long running work may take to finish before its signals abort, in milliseconds. Set it in a SIGTERM handler.
+   * With this option, `close` also waits for the locks from `acquire`, and doesn't release a lock that is in use.
+   * @defaultValue No draining: the signals abort at once
+   */
+  readonly drainMs?: number;
+  /**
+   * How long running work has to stop after its signals have aborted, in milliseconds. Its locks are then left to expire
+   * if you have set `drainMs`, and released otherwise.
+   * @defaultValue `10_000`
+   */
+  readonly timeoutMs?: number;
+  /**
+   * Also waits until you have released the locks from `acquire`, `tryAcquire` and `adopt`. Otherwise, those are
+   * released at once, and another process can start work that yours hasn't finished. `drainMs` implies it.
+   * @defaultValue `false`
+   */
+  readonly waitForLocks?: boolean;
+}
+
+/** A call of `using` that has its lock, and hasn't released it yet. */
+export interface RunningCallback {
+  readonly held: HeldLock;
+  /** Whether the callback has called `close`, and so may be waiting for the others. */
+  hasCalledClose: boolean;
+}
+
+const DEFAULT_TIMEOUT_MS = 10_000;
+const MAX_NAMES_IN_WARNING = 5;
+
+export class Shutdown {
+  readonly heldLocks = new LinkedList<HeldLock>();
+  readonly runningCallbacks = new LinkedList<RunningCallback>();
+  /** The functions that leave each election. */
+  readonly elections = new Set<() => void>();
+  readonly #services: SharedServices;
+  /** How many calls are waiting for a lock. */
+  #acquisitionCount = 0;
+  /** The options of the first call of `close`. */
+  #options: CloseOptions | undefined;
+  #closed: Promise<void> | undefined;
+  /** The locks that have ended since `close` was called. Their releases may still be on their way to the servers. */
+  readonly #endedLocks: HeldLock[] = [];
+  readonly #conditions: { readonly isMet: () => boolean; readonly latch: Latch }[] = [];
+
+  constructor(services: SharedServices) {
+    this.#services = services;
+  }
+
+  /** Whether `close` has been called with `drainMs`. */
+  get isDraining(): boolean {
+    return this.#options?.drainMs !== undefined;
+  }
+
+  /** @throws LockUnavailable during a drain, unless the call comes from a running callback */
+  assertAdmitted(resources: readonly string[]): void {
+    if (this.isDraining && lockScopes.enclosingLocks().length === 0) throw this.createRefusal(resources);
+  }
+
+  createRefusal(resources: readonly string[]): LockUnavailable {
+    const quorum = this.#services.context.quorum.votes;
+    return new LockUnavailable({
+      resources,
+      reason: 'refused',
+      verdicts: [],
+      quorum,
+      attempts: 0,
+      isClosing: true,
+    });
+  }
+
+  onAcquisitionStarted(): void {
+    this.#acquisitionCount++;
+  }
+
+  onAcquisitionFinished(): void {
+    this.#acquisitionCount--;
+    this.onProgress();
+  }
+
+  onLockEnded(held: HeldLock): void {
+    if (held.ownerLink !== undefined) this.heldLocks.remove(held.ownerLink);
+    if (this.#options !== undefined) this.#endedLocks.push(held);
+    this.onProgress();
+  }
+
+  /** Call it after removing a callback from `runningCallbacks`. */
+  onProgress(): void {
+    for (const { isMet, latch } of this.#conditions) if (isMet()) latch.open();
+  }
+
+  async close(options: CloseOptions): Promise<void> {
+    if (this.#options === undefined) {
+      this.#options = options;
+      // An abort listener may call `close` again before `#run` has returned.
+      let start = (_closed: Promise<void>) => {};
+      this.#closed = new Promise((resolve) => (start = resolve));
+      start(this.#run(options));
+    }
+    const enclosing = lockScopes.enclosingLocks();
+    const own = this.runningCallbacks.toArray().filter(({ held }) => enclosing.includes(held));
+    if (own.length === 0) return this.#closed;
+    // The shutdown waits for the caller's own callbacks, so only wait for the rest.
+    for (const call of own) call.hasCalledClose = true;
+    await Promise.race([this.#closed, this.#until(() => this.#isOnlyClosingLeft())]);
+  }
+
+  async #run({ drainMs, timeoutMs = DEFAULT_TIMEOUT_MS }: CloseOptions): Promise<void> {
+    const { context, recovery } = this.#services;
+    if (drainMs !== undefined) {
+      for (const leave of [...this.elections]) leave();
+      await this.#waitAtMost(drainMs, () => this.#acquisitionCount === 0 && !this.#hasWork);
+    }
+
+    context.cancellations.close(this.isDraining ? (resources) => this.createRefusal(resources) : undefined);
+    context.sharedTimer.cancelAll();
+    recovery.close();
+    if (this.#hasWork) {
+      for (const held of this.heldLocks.toArray())
+        held.askHolderToStop('is about to be released: close() was called');
+      await this.#waitAtMost(timeoutMs, () => !this.#hasWork);
+    }
+
+    context.renewalCancellations.close();
+    this.#giveUpLocksInUse();
+    const locks = [...this.heldLocks.toArray(), ...this.#endedLocks];
+    await Promise.all(
+      locks.filter((held) => held.isReleased || !this.isDraining).map((held) => held.release()),
+    );
+    await this.#stopServices();
+  }
+
+  get #waitsForLocks(): boolean {
+    return this.isDraining || this.#options?.waitForLocks === true;
+  }
+
+  get #hasWork(): boolean {
+    return this.runningCallbacks.size > 0 || (this.#waitsForLocks && this.heldLocks.size > 0);
+  }
+
+  /** Whether all remaining work consists of callbacks that have called `close`. */
+  #isOnlyClosingLeft(): boolean {
+    const running = this.runningCallbacks.toArray();
+    if (!running.every(({ hasCalledClose }) => hasCalledClose)) return false;
+    return (
+      !this.#waitsForLocks ||
+      this.heldLocks.toArray().every((held) => running.some((call) => call.held === held))
+    );
+  }
+
+  #giveUpLocksInUse(): void {
+    const locks = this.#waitsForLocks
+      ? this.heldLocks.toArray()
+      : this.runningCallbacks.toArray().map(({ held }) => held);
+    const inUse = locks.filter(({ isHeld }) => isHeld);
+    if (inUse.length === 0) return;
+    const names = [...new Set(inUse.flatMap(({ resources }) => resources))];
+    const more =
+      names.length > MAX_NAMES_IN_WARNING ? ` and ${names.length - MAX_NAMES_IN_WARNING} more` : '';
+    const consequence = this.isDraining
+      ? 'The lock is left to expire. Exit now, or another process may start the same work beside it.'
+      : 'The lock is released, so another process may start the same work beside it. Use close({ drainMs }) instead.';
+    warn(
+      'TIDELOCK_SHUTDOWN',
+      `close() timed out while work was still running under the lock on ${names.slice(0, MAX_NAMES_IN_WARNING).join(', ')}${more}. ${consequence}`,
+    );
+    // A listener of one lock may release another.
+    if (this.isDraining)
+      for (const held of inUse) if (held.isHeld) held.abandon('was left to expire: close() timed out');
+  }
+
+  async #stopServices(): Promise<void> {
+    const { context, cleanUps, releaseFeed } = this.#services;
+    const { sharedTimer, endOfTick, endOfTurn, batchers, settings } = context;
+    const cleanUpMs = cleanUps.size > 0 ? instanceTimeoutOf(settings, settings.ttlMs) : 0;
+    await sleep(settings.world, cleanUpMs, undefined, wakerOf(Promise.all(cleanUps)));
+    releaseFeed.close();
+    sharedTimer.fireAll();
+    await Promise.all([endOfTick.whenDrained(), endOfTurn.whenDrained()]); // Flushes the releases queued by the steps above.
+    await Promise.all(batchers.map((batcher) => batcher.close()));
+    sharedTimer.stopIfIdle();
+  }
+
+  #waitAtMost(ms: number, isMet: () => boolean): Promise<void> {
+    return sleep(this.#services.context.settings.world, ms, undefined, wakerOf(this.#until(isMet)));
+  }
+
+  #until(isMet: () => boolean): Promise<void> {
+    const latch = new Latch();
+    this.#conditions.push({ isMet, latch });
+    this.onProgress();
+    return latch.whenOpen;
+  }
+}

@@ -1,0 +1,172 @@
+/** Draining with `close({ drainMs })`. */
+import { describe, expect, it } from 'vitest';
+import type { LockOptions } from '../../../src/redlock.ts';
+import { advanceTime, advanceUntilSettled, serviceFixture } from '../../support/redlock/quorum.ts';
+import { captureWarnings } from '../../support/warnings.ts';
+
+const DRAIN = { drainMs: 20_000, timeoutMs: 5_000 };
+const REFUSAL = { name: 'LockUnavailable', isContention: false, isClosing: true, resources: ['job'] };
+const errorOf = (call: Promise<unknown>) => call.catch((error: unknown) => error);
+
+describe.each([1, 3])('a drain on %i servers', (count) => {
+  describe.each<LockOptions>([{}, { fair: true }, { shared: true }, { permits: 1 }, { reentrant: true }])(
+    'with %o',
+    (options) => {
+      const rivalOptions = { ...options, shared: false, waitMs: 60_000 };
+
+      it('lets work finish, with its renewals and inner locks, and then hands the lock on', async () => {
+        const warnings = captureWarnings('TIDELOCK_SHUTDOWN');
+        const { trueClock, pod, pause } = serviceFixture(count);
+        const locks = pod();
+        const work = locks.using('job', options, async (lock) => {
+          await pause(15_000);
+          return locks.using('inner', options, (inner) => [lock.aborted, inner.aborted]);
+        });
+        const closed = locks.close(DRAIN);
+        await advanceTime(trueClock, 0);
+        const { tookMs } = await advanceUntilSettled(
+          trueClock,
+          Promise.all([closed, pod().acquire('job', rivalOptions)]),
+          250,
+        );
+        expect([await work, warnings, locks.counters.losses]).toEqual([[false, false], [], 0]);
+        expect(Math.floor(tookMs / 1_000)).toBe(15);
+      });
+
+      it.each(['using', 'acquire'])(
+        "leaves a lock from %s to expire if its work doesn't stop",
+        async (call) => {
+          const warnings = captureWarnings('TIDELOCK_SHUTDOWN');
+          const { trueClock, pod, pause } = serviceFixture(count);
+          const locks = pod();
+          const work = errorOf(
+            call === 'using'
+              ? locks.using('job', options, () => pause(90_000))
+              : locks
+                  .acquire('job', { ...options, reentrant: false, renew: true })
+                  .then((lock) => pause(26_000).then(() => lock.ensureValid())),
+          );
+          await advanceTime(trueClock, 0);
+          const rival = pod().acquire('job', rivalOptions);
+          expect((await advanceUntilSettled(trueClock, locks.close(DRAIN), 250)).tookMs).toBe(25_000);
+          expect(locks.counters).toMatchObject({ losses: 1, releases: 0, held: 0 });
+          const { value, tookMs } = await advanceUntilSettled(trueClock, rival, 250);
+          expect([value, await work]).toMatchObject([
+            { isHeld: true },
+            { name: 'LockLost', reason: 'expired' },
+          ]);
+          expect(tookMs).toBeGreaterThan(6_000);
+          expect(warnings).toEqual([expect.stringContaining('the lock on job. The lock is left to expire')]);
+        },
+      );
+
+      it.each([
+        [5_000, { isServed: true }],
+        [30_000, REFUSAL],
+      ])(
+        'keeps a waiting call until drainMs has passed, if the lock is free after %i ms',
+        async (holdMs, expected) => {
+          const { trueClock, pod, pause } = serviceFixture(count);
+          const locks = pod();
+          void pod().using('job', rivalOptions, () => pause(holdMs));
+          await advanceTime(trueClock, 0);
+          const calls = [1, 2].map(() =>
+            errorOf(locks.using('job', { ...options, waitMs: 60_000 }, () => ({ isServed: true }))),
+          );
+          const { tookMs } = await advanceUntilSettled(trueClock, locks.close(DRAIN), 250);
+          expect(await Promise.all(calls)).toMatchObject([expected, expected]);
+          expect(Math.floor(tookMs / 1_000) * 1_000).toBe(Math.min(holdMs, DRAIN.drainMs));
+        },
+      );
+    },
+  );
+});
+
+it('refuses every new call from outside, during a drain and after it', async () => {
+  const { pod } = serviceFixture();
+  const locks = pod();
+  const ticket = await (await pod().acquire('job')).transfer();
+  const calls = [
+    () => locks.acquire('job'),
+    () => locks.tryAcquire('job'),
+    () => locks.using('job', () => {}),
+    () => locks.tryUsing('job', () => {}),
+    () => locks.adopt(ticket),
+    () => locks.runOnce('job', { periodMs: 1_000, waitMs: 60_000 }, () => {}),
+    async () => locks.elect('job', () => {}),
+  ];
+  const lock = await locks.acquire('other');
+  const closed = locks.close(DRAIN);
+  for (const call of calls) await expect(call()).rejects.toMatchObject(REFUSAL);
+  await Promise.all([lock.release(), closed]);
+  for (const call of calls) await expect(call()).rejects.toMatchObject(REFUSAL);
+});
+
+it('aborts the signals after drainMs, and releases the lock when its work has stopped', async () => {
+  const { trueClock, node, pod, pause } = serviceFixture();
+  const locks = pod();
+  const work = locks.using('job', async ({ signal }) => {
+    await new Promise((resolve) => signal.addEventListener('abort', resolve));
+    await pause(2_000);
+  });
+  const { tookMs } = await advanceUntilSettled(trueClock, locks.close(DRAIN), 250);
+  await work;
+  expect([tookMs, node.holder('job'), locks.counters.losses]).toEqual([22_000, null, 0]);
+});
+
+it('finishes a whole burst of calls that were made before the drain', async () => {
+  const { trueClock, pod } = serviceFixture();
+  const locks = pod();
+  const calls = Promise.all(
+    Array.from({ length: 3_000 }, (_, i) => locks.using(`job:${i}`, (lock) => lock.aborted)),
+  );
+  await advanceUntilSettled(trueClock, locks.close(DRAIN), 250);
+  expect(new Set(await calls)).toEqual(new Set([false]));
+});
+
+it.each([0, 15_000])(
+  'resigns at once, and keeps the lock for the %i ms that the leader needs to stop',
+  async (stopMs) => {
+    const { trueClock, pod, pause } = serviceFixture();
+    const locks = pod();
+    const election = locks.elect('job', async ({ signal }) => {
+      await new Promise((resolve) => signal.addEventListener('abort', resolve));
+      if (stopMs > 0) await pause(stopMs);
+    });
+    await advanceTime(trueClock, 0);
+    const closed = locks.close(DRAIN);
+    expect(election.isLeader).toBe(false);
+    void election.resign();
+    const { tookMs } = await advanceUntilSettled(trueClock, pod().acquire('job', { waitMs: 60_000 }), 250);
+    await closed;
+    expect(tookMs).toBe(stopMs);
+  },
+);
+
+it('waits for the other callbacks if a callback starts the drain', async () => {
+  const { trueClock, pod, pause } = serviceFixture();
+  const locks = pod();
+  void locks.using('other', () => pause(3_000));
+  await advanceTime(trueClock, 0);
+  expect(
+    await advanceUntilSettled(
+      trueClock,
+      locks.using('job', () => locks.close(DRAIN)),
+      250,
+    ),
+  ).toEqual({ value: undefined, tookMs: 3_000 });
+});
+
+it.each([
+  [2_000, []],
+  [15_000, [expect.stringContaining('the lock on job. The lock is released')]],
+])('without drainMs, only warns if it takes a lock from running work: %i ms', async (workMs, expected) => {
+  const warnings = captureWarnings('TIDELOCK_SHUTDOWN');
+  const { trueClock, node, pod, pause } = serviceFixture();
+  const locks = pod();
+  void errorOf(locks.using('job', () => pause(workMs)));
+  await locks.acquire('cooldown');
+  await advanceTime(trueClock, 0);
+  await advanceUntilSettled(trueClock, locks.close(), 250);
+  expect([warnings, node.holder('job')]).toEqual([expected, null]);
+});

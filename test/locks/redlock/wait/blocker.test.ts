@@ -1,0 +1,157 @@
+/** Whether a call that has waited reports contention or an outage, and the warnings about long waits. */
+import { describe, expect, it } from 'vitest';
+import type { Instance } from '../../../../src/client/instance.ts';
+import type { LockOptions, LockUnavailable, Redlock } from '../../../../src/redlock.ts';
+import {
+  advanceTime,
+  advanceUntilSettled,
+  type Node,
+  serviceFixture,
+} from '../../../support/redlock/quorum.ts';
+import { captureWarnings } from '../../../support/warnings.ts';
+
+const KINDS: readonly [string, readonly string[], LockOptions][] = [
+  ['a mutex', ['{job}'], {}],
+  ['a fair lock', ['{job}'], { fair: true }],
+  ['a read lock', ['{job}'], { shared: true }],
+  ['a semaphore', ['{job}'], { permits: 1 }],
+  ['several resources', ['{job}', '{job}2'], {}],
+];
+const FAULTS = {
+  dead: (node: Node) => void (node.linkBehaviour = () => ({ fault: 'refused' })),
+  frozen: (node: Node) => void (node.linkBehaviour = () => ({ fault: 'request-lost' })),
+  full: (node: Node) => void node.engine.call('CONFIG', 'SET', 'maxmemory', 1),
+  restarted: (node: Node) => node.restartWith('kept'),
+  distant: (node: Node) => void (node.linkBehaviour = () => ({ replyDelayMs: 300 })),
+};
+const ignore = () => {};
+
+describe.each(KINDS)('%s', (_kind, names, options) => {
+  /** Returns the values of `isContention` in a burst of calls, followed by a stream. */
+  async function contend({ trueClock, pause }: ReturnType<typeof serviceFixture>, locks: Redlock) {
+    const calls = [0, 0, 0, 100, 200, 300, 700].map((delayMs) =>
+      pause(delayMs)
+        .then(() => locks.acquire(names, { ...options, waitMs: 2_000 }))
+        .catch((error: LockUnavailable) => error.isContention),
+    );
+    await advanceUntilSettled(trueClock, Promise.all(calls), 50);
+    return [...new Set(await Promise.all(calls))];
+  }
+
+  // The servers, how many are faulty, the fault, who holds the lock, and whether that is contention.
+  it.each<[number, number, keyof typeof FAULTS, string, boolean]>([
+    [1, 1, 'dead', 'nobody', false],
+    [1, 1, 'dead', 'this process', false],
+    [1, 1, 'frozen', 'nobody', false],
+    [1, 1, 'frozen', 'this process', false],
+    [1, 1, 'frozen', 'another process', false],
+    [1, 1, 'full', 'nobody', false],
+    [1, 1, 'restarted', 'nobody', false],
+    [1, 1, 'distant', 'this process', true],
+    [1, 1, 'distant', 'another process', true],
+    [3, 2, 'dead', 'another process', false],
+    [3, 2, 'frozen', 'this process', false],
+    [3, 2, 'frozen', 'nobody', false],
+    [3, 1, 'dead', 'this process', true],
+    [3, 1, 'frozen', 'another process', true],
+  ])(
+    'on %i servers, %i of them %s, and held by %s, has isContention %s',
+    async (count, faulty, fault, holder, expected) => {
+      const fixture = serviceFixture(count);
+      const locks = fixture.pod();
+      await locks.using('warm-up', ignore);
+      if (holder !== 'nobody')
+        await (holder === 'this process' ? locks : fixture.pod()).acquire(names, {
+          ...options,
+          shared: false,
+        });
+      await advanceTime(fixture.trueClock, 100, 50);
+      fixture.nodes.slice(0, faulty).forEach(FAULTS[fault]);
+      expect(await contend(fixture, locks)).toEqual([expected]);
+    },
+  );
+
+  it('reports contention again after an outage has ended', async () => {
+    const fixture = serviceFixture();
+    const locks = fixture.pod();
+    await locks.acquire(names, { ...options, shared: false });
+    FAULTS.dead(fixture.node);
+    await expect(locks.tryAcquire('other')).rejects.toThrow('ECONNREFUSED');
+    fixture.node.linkBehaviour = () => ({});
+    expect(await contend(fixture, locks)).toEqual([true]);
+  });
+
+  it.each([
+    ['{job}', false],
+    ['{other}', true],
+  ])('in a busy cluster whose slot for %s is down, has isContention %s', async (tag, expected) => {
+    const fixture = serviceFixture();
+    let isDown = false;
+    const locks = fixture.pod(
+      {},
+      (instance): Instance => ({
+        ...instance,
+        isCluster: true,
+        evaluate: (script, keys, ...rest) =>
+          isDown && keys.some((key) => key.includes(tag))
+            ? Promise.reject(new Error('CLUSTERDOWN'))
+            : instance.evaluate(script, keys, ...rest),
+      }),
+    );
+    await locks.acquire(names, { ...options, shared: false });
+    isDown = true;
+    for (let ms = 0; ms < 3_000; ms += 50)
+      void fixture
+        .pause(ms)
+        .then(() => locks.tryUsing('other', ignore))
+        .catch(ignore);
+    expect(await contend(fixture, locks)).toEqual([expected]);
+  });
+
+  it.each<[keyof typeof FAULTS, string[]]>([
+    ['dead', ['ECONNREFUSED']],
+    ['frozen', ['no answer within']],
+    ['full', ['OOM']],
+    ['restarted', []],
+  ])('warns at most once while calls wait for a server that is %s', async (fault, causes) => {
+    const warnings = captureWarnings('TIDELOCK_OUTAGE');
+    const { trueClock, node, pod } = serviceFixture();
+    const locks = pod();
+    await locks.using('warm-up', ignore);
+    FAULTS[fault](node);
+    for (const each of [names, names, ['other']])
+      locks.using(each, { ...options, waitMs: Number.POSITIVE_INFINITY }, ignore).catch(ignore);
+    await advanceTime(trueClock, 60_000, 500);
+    expect(warnings).toEqual(causes.map((cause) => expect.stringContaining(cause)));
+  });
+});
+
+it('warns of each long outage, but not of contention or of a call that throws', async () => {
+  const warnings = captureWarnings('TIDELOCK_OUTAGE');
+  const { trueClock, node, pod } = serviceFixture();
+  const locks = pod();
+  const countAfter = async (call: Promise<unknown>) => {
+    await advanceUntilSettled(trueClock, call, 500);
+    await advanceTime(trueClock, 20_000, 5_000);
+    return warnings.length;
+  };
+  await pod().acquire('job', 60_000);
+  expect(await countAfter(locks.acquire('job', { waitMs: 30_000 }))).toBe(0);
+  FAULTS.dead(node);
+  expect(await countAfter(locks.acquire('job'))).toBe(0);
+  expect(await countAfter(locks.acquire('job', { waitMs: 30_000 }))).toBe(1);
+  expect(await countAfter(locks.runOnce('job', { periodMs: 1_000, waitMs: 30_000 }, ignore))).toBe(2);
+});
+
+it.each([
+  [1_900, 0],
+  [25_000, 1],
+])('a runOnce job with a period of a second that takes %i ms gives %i warnings', async (workMs, count) => {
+  const warnings = captureWarnings('TIDELOCK_SLOW_JOB');
+  const { trueClock, pod, pause } = serviceFixture();
+  const run = pod().runOnce('report', { periodMs: 1_000 }, () => pause(workMs));
+  await advanceTime(trueClock, 1_000, 100);
+  expect(await pod().runOnce('report', { periodMs: 1_000 }, ignore)).toEqual({ ran: false });
+  await advanceTime(trueClock, 30_000, 100);
+  expect([await run, warnings.length]).toEqual([{ ran: true, value: undefined }, count]);
+});
