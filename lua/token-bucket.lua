@@ -2,12 +2,16 @@
 -- KEYS[1]  the bucket (a hash with fields tokens and at_ms)
 -- ARGV[1]  capacity, tokens
 -- ARGV[2]  refill rate, tokens per second
--- ARGV[3]  the time of the caller, ms; all callers of one bucket must use one clock
--- ARGV[4]  tokens that this request costs
+-- ARGV[3]  'server' for the clock of Redis. Or a time in ms, but a caller whose clock is ahead then gets most tokens
+-- ARGV[4]  tokens that this request costs, from 0 to the capacity
 -- Returns  {1, tokens left} when it passes, {0, ms to wait until it would} when it does not.
 -- Atomic because reading, refilling and taking are one script.
 local capacity, rate = tonumber(ARGV[1]), tonumber(ARGV[2])
 local now_ms, cost = tonumber(ARGV[3]), tonumber(ARGV[4])
+if ARGV[3] == 'server' then
+  local time = redis.call('TIME')
+  now_ms = time[1] * 1000 + math.floor(time[2] / 1000)
+end
 
 local bucket = redis.call('HMGET', KEYS[1], 'tokens', 'at_ms')
 local tokens = tonumber(bucket[1]) or capacity
