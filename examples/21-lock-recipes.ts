@@ -17,31 +17,33 @@ async function runPod(delayMs: number): Promise<void> {
   const locks = new Redlock([redis]);
 
   // Every pod waits for the migration. The later ones find nothing left to do.
-  await locks.using('migrate', { waitMs: Number.POSITIVE_INFINITY }, async () => {
+  await locks.using('migrate', { waitMs: 600_000 }, async () => {
     if ((await redis.get('schema')) === '2') return;
     done.migrations++;
     await redis.set('schema', 2);
   });
 
-  // The same pattern fills any cache once: look, take the lock, and look again.
-  const accessToken = async () =>
-    (await redis.get('access-token')) ??
-    locks.using('access-token', async () => {
+  // The same pattern fills any cache once: look, take the lock, and look again. The callers in a pod share one refresh.
+  let refreshing: Promise<string> | undefined;
+  const refresh = () =>
+    locks.using('access-token', { waitMs: 30_000, maxHoldMs: 20_000 }, async () => {
       const cached = await redis.get('access-token');
       if (cached !== null) return cached;
       const fresh = `token-${++done.refreshes}`;
       await redis.set('access-token', fresh, 'EX', 3_600);
       return fresh;
     });
+  const accessToken = async () =>
+    (await redis.get('access-token')) ?? (refreshing ??= refresh().finally(() => (refreshing = undefined)));
   await Promise.all([accessToken(), accessToken()]);
 
   // Stands in for node-cron or @Cron(). The pods' timers are apart, and the job is over before the next pod calls.
   for (let tick = 0; tick < 2; tick++) {
     await sleep(tick === 0 ? delayMs : PERIOD_MS);
-    await locks.runOnce('report', { periodMs: PERIOD_MS }, () => done.reports++);
+    await locks.runOnce('report', { periodMs: PERIOD_MS, maxHoldMs: 30_000 }, () => done.reports++);
   }
 
-  await locks.close();
+  await locks.close({ drainMs: 20_000 });
   await redis.quit();
 }
 

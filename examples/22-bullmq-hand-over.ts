@@ -1,6 +1,6 @@
 /**
- * A request handler takes a lock and hands it to a BullMQ job. A second request is refused until the job has finished, and a
- * job that is delivered twice runs once.
+ * A request handler takes a lock and hands it to a BullMQ job. A second request is refused until the job has finished. A job
+ * that is delivered twice runs once, and one that throws or whose worker dies is retried.
  * Run: npm run example -- examples/22-bullmq-hand-over.ts
  */
 import { Queue, Worker } from 'bullmq';
@@ -12,13 +12,21 @@ const engine = new Engine();
 const connect = () => new Redis({ ...engine.ioredis(), maxRetriesPerRequest: null });
 const [api, backend] = [connect(), connect()];
 const [apiLocks, workerLocks] = [new Redlock([api]), new Redlock([backend])];
-const queue = new Queue<{ ticket: string }>('export', { connection: api });
+const queue = new Queue<{ ticket: string }>('export', {
+  connection: api,
+  defaultJobOptions: { attempts: 5, backoff: 10_000 },
+});
 
 async function requestExport(): Promise<string> {
   const { ran } = await apiLocks.tryUsing('export:42', async (lock) => {
     const ticket = await lock.transfer({ ttlMs: 600_000 });
-    // Added twice, to show a duplicate delivery.
-    await queue.addBulk([0, 1].map(() => ({ name: 'export', data: { ticket } })));
+    try {
+      // Added twice, to show a duplicate delivery.
+      await queue.addBulk([0, 1].map(() => ({ name: 'export', data: { ticket } })));
+    } catch (error) {
+      await apiLocks.adopt(ticket, () => {}); // no job will adopt the lock, so take it back and release it
+      throw error;
+    }
   });
   return ran ? '202 Accepted' : '409 Conflict';
 }
@@ -27,10 +35,21 @@ console.log(`first request: ${await requestExport()}, second: ${await requestExp
 
 const worker = new Worker<{ ticket: string }, string>(
   'export',
-  (job) =>
-    workerLocks
-      .adopt(job.data.ticket, () => 'exported')
-      .catch((error: unknown) => (error instanceof LockLost ? 'skipped' : Promise.reject(error))),
+  async ({ data: { ticket } }) => {
+    const lock = await workerLocks.adopt(ticket, { renew: true }).catch((error: unknown) => {
+      if (!(error instanceof LockLost)) throw error;
+      // The ticket has expired, or an earlier attempt has used it. That attempt may have failed.
+      return workerLocks.acquire('export:42', { renew: true, waitMs: 60_000 });
+    });
+    try {
+      if (await backend.exists(`exported:${ticket}`)) return 'skipped';
+      const result = 'exported'; // run the export here, with lock.signal
+      await backend.set(`exported:${ticket}`, 1, 'EX', 86_400);
+      return result;
+    } finally {
+      await lock.release();
+    }
+  },
   { connection: backend },
 );
 const results: string[] = [];

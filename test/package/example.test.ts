@@ -1,9 +1,10 @@
 /** Each example runs on the built package in its own process, and must exit by itself. */
 import { execFile } from 'node:child_process';
+import { once } from 'node:events';
 import { copyFileSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { promisify } from 'node:util';
+import { promisify, stripVTControlCharacters } from 'node:util';
 import { describe, expect, it } from 'vitest';
 import { sampleCases } from '../support/effort.ts';
 import { APP } from './run.ts';
@@ -74,7 +75,7 @@ const EXPECTED: Readonly<Record<string, readonly RegExp[]>> = {
   '18-typed-scripts.ts': [
     /engine: passed, 6 tokens left/,
     /nodeRedis: wait 2000 ms/,
-    /ERR lua\/token-bucket\.lua:20: attempt to compare nil with number/,
+    /ERR lua\/token-bucket\.lua:24: attempt to compare nil with number/,
   ],
   '19-races.ts': [
     /the calls returned \[true, true\]/,
@@ -96,11 +97,32 @@ const EXPECTED: Readonly<Record<string, readonly RegExp[]>> = {
   ],
 };
 
+function runExample(name: string, env: Readonly<Record<string, string>> = {}) {
+  return run(process.execPath, ['--import', 'tsx', `examples/${name}`], {
+    cwd: ROOT,
+    timeout: 100_000,
+    // Omits the `paths` that map the package name to the sources.
+    env: { ...process.env, ...env, TSX_TSCONFIG_PATH: join(ROOT, 'test/package/example.tsconfig.json') },
+  });
+}
+
 describe('the examples', () => {
   it("each have an entry in this test's table of expected outputs", () => {
-    expect(readdirSync(`${ROOT}/examples`).filter((name) => name.endsWith('.ts'))).toEqual(
-      Object.keys(EXPECTED),
-    );
+    expect(readdirSync(`${ROOT}/examples`).filter((name) => name.endsWith('.ts'))).toEqual([
+      ...Object.keys(EXPECTED),
+      '24-service.ts',
+    ]);
+  });
+
+  it('24-service.ts serves requests on its embedded server, also after SIGTERM, and then exits', async () => {
+    const exited = runExample('24-service.ts', { PORT: '0', REDIS_URL: '' });
+    const [output] = await once(exited.child.stdout!, 'data');
+    const url = `http://127.0.0.1:${/port: (\d+)/.exec(stripVTControlCharacters(output))?.[1]}/accounts/ada/top-ups`;
+    const topUp = async (id: number) => (await fetch(`${url}/${id}`, { method: 'PUT' })).json();
+    expect([await topUp(1), await topUp(1)]).toEqual([{ balance: 10 }, { balance: 10 }]);
+    exited.child.kill('SIGTERM');
+    expect(await topUp(2)).toEqual({ balance: 20 });
+    await exited;
   });
 
   it('23-fault-property.ts also works with the fast-check that a new project installs', async () => {
@@ -118,12 +140,7 @@ describe('the examples', () => {
   it.each(sampleCases(Object.entries(EXPECTED), 3))(
     '%s prints its expected output',
     async (name, patterns) => {
-      const { stdout } = await run(process.execPath, ['--import', 'tsx', `examples/${name}`], {
-        cwd: ROOT,
-        timeout: 100_000,
-        // Omits the `paths` that map the package name to the sources.
-        env: { ...process.env, TSX_TSCONFIG_PATH: join(ROOT, 'test/package/example.tsconfig.json') },
-      });
+      const { stdout } = await runExample(name);
       for (const pattern of patterns) expect(stdout).toMatch(pattern);
     },
   );

@@ -257,6 +257,19 @@ const EXAMPLES: Readonly<Record<string, ExploreOptions>> = {
     ),
     finally: async (redis: Redis) => (await redis.get('exports')) === '1',
   },
+  '24-service.ts': {
+    setup: warmUpLocks,
+    ...twice(
+      locked({}, async (redis, lock) => {
+        const fence = redisFence(redis);
+        await fence.enter(lock);
+        const [balance, receipt] = await redis.hmget('account', 'balance', 'receipt');
+        const script = "return redis.call('HSET', KEYS[1], 'balance', ARGV[1], 'receipt', ARGV[1])";
+        if (receipt === null) await fence.eval(lock, script, ['account'], [Number(balance) + 10]);
+      }),
+    ),
+    finally: async (redis: Redis) => (await redis.hget('account', 'balance')) === '10',
+  },
 };
 
 it('has a race test for every file in examples/', () => {

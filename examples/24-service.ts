@@ -1,0 +1,91 @@
+/**
+ * A complete service: an HTTP endpoint behind a lock and a fence, a cron job on one pod, and a shutdown that fits into
+ * Kubernetes's 30 seconds. It uses an embedded server unless you set REDIS_URL, which you must do for more than one pod.
+ * Run: npm run example -- examples/24-service.ts
+ * Try: curl -X PUT localhost:3000/accounts/ada/top-ups/1
+ */
+import { createServer, type IncomingMessage } from 'node:http';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { Redis } from 'ioredis';
+import { Engine } from 'tidelock';
+import { LockUnavailable, Redlock, redisFence } from 'tidelock/redlock';
+
+const { REDIS_URL, HOST = '127.0.0.1', PORT = 3000 } = process.env; // in a container, set HOST=0.0.0.0
+const redis = REDIS_URL ? new Redis(REDIS_URL) : new Redis(new Engine().ioredis());
+redis.on('error', (error) => console.error('Redis:', error.message || error));
+const locks = new Redlock([redis]);
+const fence = redisFence(redis);
+
+// Pass the ID to your payment provider as an idempotency key, because a request may be retried after the charge.
+const charge = (id: string, signal: AbortSignal) => sleep(100, id, { signal }); // your work goes here
+const sendReport = (signal: AbortSignal) => sleep(2_000, undefined, { signal }); // your work goes here
+
+/** Charges a customer for ten credits, and returns the new balance. Repeating an ID changes nothing. */
+function topUp(account: string, id: string): Promise<number> {
+  const key = `app:account:{${account}}`;
+  // Together, these limits let a request finish during a shutdown.
+  return locks.using(key, { waitMs: 5_000, maxHoldMs: 10_000 }, async (lock) => {
+    await fence.enter(lock); // before the first read
+    const [stored, receipt] = await redis.hmget(key, 'balance', `top-up:${id}`);
+    if (receipt !== null) return Number(receipt);
+
+    await charge(`${account}:${id}`, lock.signal);
+    const balance = Number(stored) + 10;
+    // ioredis resends a script whose reply was lost, so this one sets the balance instead of adding to it.
+    const script = "return redis.call('HSET', KEYS[1], 'balance', ARGV[1], ARGV[2], ARGV[1])";
+    await fence.eval(lock, script, [key], [balance, `top-up:${id}`]);
+    return balance;
+  });
+}
+
+async function handle({ method, url = '' }: IncomingMessage): Promise<[status: number, body: object]> {
+  const [, account, id] = /^\/accounts\/([\w-]{1,64})\/top-ups\/([\w-]{1,64})$/.exec(url) ?? [];
+  if (method !== 'PUT' || !account || !id) return [404, { error: 'Not found' }];
+  try {
+    return [200, { balance: await topUp(account, id) }];
+  } catch (error) {
+    if (error instanceof LockUnavailable && error.isContention)
+      return [409, { error: 'The account is busy' }];
+    console.error(error);
+    if (error instanceof LockUnavailable) return [503, { error: 'Try again later' }];
+    // After a lost lock, a stale token or any other error, the work may or may not have committed.
+    return [500, { error: 'Retry with the same ID' }];
+  }
+}
+
+let isStopping = false;
+const server = createServer(async (request, response) => {
+  const [status, body] = await handle(request);
+  // A keep-alive connection would keep sending requests to a pod that is stopping.
+  response.writeHead(status, {
+    'content-type': 'application/json',
+    ...(isStopping && { connection: 'close' }),
+  });
+  response.end(JSON.stringify(body));
+});
+
+// Every pod's timer fires, and one of them sends the report.
+const cron = setInterval(() => {
+  locks
+    .runOnce('report', { periodMs: 60_000, waitMs: 30_000, maxHoldMs: 50_000 }, ({ signal }) =>
+      sendReport(signal),
+    )
+    .catch((error: unknown) => console.error('The report failed:', error));
+}, 60_000);
+
+process.on('SIGTERM', async () => {
+  if (isStopping) return;
+  isStopping = true;
+  const deadline = Date.now() + 22_000;
+  const remainingMs = () => Math.max(0, deadline - Date.now());
+  clearInterval(cron);
+  // Load balancers keep sending requests for a few seconds after SIGTERM.
+  await sleep(5_000);
+  // Finish the open requests first, because they may still need a lock.
+  await Promise.race([new Promise((resolve) => server.close(resolve)), sleep(remainingMs())]);
+  await locks.close({ drainMs: remainingMs(), timeoutMs: 5_000 });
+  // Work that has ignored its signal must not outlive its lock.
+  process.exit();
+});
+
+server.listen(Number(PORT), HOST, () => console.log('Listening on', server.address()));
