@@ -6,8 +6,11 @@ import { tryOrUndefined } from '../../base/error.ts';
 import { describeSystemError } from '../../base/system-error.ts';
 import { readExpanded } from '../../embedded/scripting/include/expand.ts';
 import type { ExpandedScript } from '../../embedded/scripting/include/expanded-script.ts';
-import { isJavaScriptFile, parseScriptSelector } from '../../embedded/scripting/script-selector.ts';
 import type { EmbeddedScript } from '../../script-tools/project/embedded/embedded-script.ts';
+import {
+  isJavaScriptFile,
+  parseScriptSelector,
+} from '../../script-tools/project/embedded/script-selector.ts';
 import { readText } from '../../script-tools/project/file/read-text.ts';
 import { findScripts } from '../../script-tools/project/find-scripts.ts';
 import {

@@ -11,10 +11,10 @@ import { VERSION } from '../../base/package-version.ts';
 import { readExpandedSync } from '../../embedded/scripting/include/expand.ts';
 import type { LineOrigin } from '../../embedded/scripting/include/expanded-script.ts';
 import { sha1Hex } from '../../embedded/scripting/redis-library.ts';
-import { isJavaScriptFile } from '../../embedded/scripting/script-selector.ts';
 import { isLibrary } from '../../embedded/scripting/shebang.ts';
 import { loadScripts } from '../../locks/redlock/core/script.ts';
 import { withGuard } from '../../locks/redlock/fence/guard.ts';
+import { isJavaScriptFile } from '../../script-tools/project/embedded/script-selector.ts';
 import { readAndDecodeQuietly } from '../../script-tools/project/file/read-text.ts';
 import {
   findRedisPackages,

@@ -25,7 +25,6 @@ import {
   locateFile,
   matchFileLines,
 } from '../../embedded/scripting/include/locate-source.ts';
-import { isJavaScriptFile, parseScriptSelector } from '../../embedded/scripting/script-selector.ts';
 import type { EmbeddedScript } from './embedded/embedded-script.ts';
 import {
   buildLuaFilePattern,
@@ -41,8 +40,9 @@ import {
   type ScriptPattern,
   toOriginsByLine,
 } from './embedded/match-script.ts';
-import { isGenerated, isSourceFile, readEmbeddedScripts } from './embedded/read-source-files.ts';
+import { isGenerated, readEmbeddedScripts } from './embedded/read-source-files.ts';
 import { findAllStrings } from './embedded/script-candidate.ts';
+import { isJavaScriptFile, isSourceFile, parseScriptSelector } from './embedded/script-selector.ts';
 import { type SourceModule, SourceModules } from './embedded/source-file.ts';
 import type { DynamicFragment, Fragment } from './embedded/text.ts';
 import { findFiles } from './file/find-files.ts';

@@ -1,6 +1,6 @@
 /** Decides whether a command-line argument names a script or a command. */
 import { statSync } from 'node:fs';
-import { parseScriptSelector } from '../../../embedded/scripting/script-selector.ts';
+import { parseScriptSelector } from '../../../script-tools/project/embedded/script-selector.ts';
 
 /** The execute bits of a file mode. */
 const EXECUTE_BITS = 0o111;

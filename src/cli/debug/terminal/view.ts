@@ -23,8 +23,8 @@ import {
   mapErrorLines,
   originOf,
 } from '../../../embedded/scripting/include/expanded-script.ts';
-import { isJavaScriptFile } from '../../../embedded/scripting/script-selector.ts';
 import { formatReply } from '../../../embedded/wire/format-reply.ts';
+import { isJavaScriptFile } from '../../../script-tools/project/embedded/script-selector.ts';
 
 /** Lines shown before and after the current one. */
 const CONTEXT_LINES = 2;

@@ -18,7 +18,7 @@ import { TextDocument } from 'vscode-languageserver-textdocument';
 import { VERSION } from '../../../base/package-version.ts';
 import { describeSystemError } from '../../../base/system-error.ts';
 import { CONFIG_FILE_NAME } from '../../project/check/config-file.ts';
-import { isSourceFile } from '../../project/embedded/read-source-files.ts';
+import { isSourceFile } from '../../project/embedded/script-selector.ts';
 import type { FilePlace } from '../../project/embedded/text.ts';
 import { CheckQueue } from './check-queue.ts';
 import { codeLenses } from './feature/code-lens.ts';

@@ -3,9 +3,9 @@
  * at run time.
  */
 
-import { isJavaScriptFile } from '../../../embedded/scripting/script-selector.ts';
 import type { CallSite } from '../../lint/rule/missing-argument.ts';
 import { type TokenPosition, textOf } from './declaration.ts';
+import { isJavaScriptFile } from './script-selector.ts';
 import type { SourceModule } from './source-file.ts';
 import type { Token } from './token.ts';
 import { findEnclosingBracket, findItemEnd, indexAfterClosingBracket } from './token-range.ts';

@@ -1,15 +1,9 @@
 /** Reads the scripts that are embedded in the strings of source files. */
 import { basename, dirname } from 'node:path';
-import { isJavaScriptFile } from '../../../embedded/scripting/script-selector.ts';
 import { collectEmbeddedScripts, type EmbeddedScript } from './embedded-script.ts';
-import { languageOf } from './host-language.ts';
 import { createScriptFinder } from './script-candidate.ts';
+import { isSourceFile } from './script-selector.ts';
 import { SourceModule, type SourceModules } from './source-file.ts';
-
-/** Whether a file is application source code, judging by its extension. */
-export function isSourceFile(file: string): boolean {
-  return isJavaScriptFile(file) || languageOf(file) !== undefined;
-}
 
 /** Whether `tidelock bundle` generated a file. Such files are skipped, because their scripts come from other files. */
 export function isGenerated(source: string): boolean {

@@ -1,11 +1,11 @@
 /** Loads the user's source files and the files that they import, each once. */
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname, isAbsolute, join, resolve } from 'node:path';
-import { isJavaScriptFile } from '../../../embedded/scripting/script-selector.ts';
 import { decodeToString, type EditorTextLookup } from '../file/read-text.ts';
 import { type Declarations, findDeclarations } from './declaration.ts';
 import { languageOf, readHostLanguageTokens } from './host-language.ts';
 import { ImportAliases } from './import-alias.ts';
+import { isJavaScriptFile } from './script-selector.ts';
 import { SourceFile } from './text.ts';
 import { readTokens, type Token } from './token.ts';
 

@@ -7,7 +7,7 @@ import {
   type WorkspaceEdit,
 } from 'vscode-languageserver/node';
 import type { Fix } from '../../../lint/diagnostic/fix.ts';
-import { isSourceFile } from '../../../project/embedded/read-source-files.ts';
+import { isSourceFile } from '../../../project/embedded/script-selector.ts';
 import type { FilePlace } from '../../../project/embedded/text.ts';
 import { rangeOf } from '../project/location.ts';
 import type { Project } from '../project/project.ts';

@@ -7,7 +7,8 @@ import { makeSandboxes, type Sandboxes } from '../../../lint/sandbox/globals.ts'
 import { Linters } from '../../../project/check/config-file.ts';
 import { LuaIndex } from '../../../project/check/lua-index.ts';
 import type { EmbeddedScript } from '../../../project/embedded/embedded-script.ts';
-import { isSourceFile, readEmbeddedScripts } from '../../../project/embedded/read-source-files.ts';
+import { readEmbeddedScripts } from '../../../project/embedded/read-source-files.ts';
+import { isSourceFile } from '../../../project/embedded/script-selector.ts';
 import { SourceModules } from '../../../project/embedded/source-file.ts';
 import type { FilePlace } from '../../../project/embedded/text.ts';
 import { type EditorTextLookup, readPreferringEditor } from '../../../project/file/read-text.ts';

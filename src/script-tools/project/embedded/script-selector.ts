@@ -2,6 +2,7 @@
  * Parses `FILE:NAME`, which users write on the command line or in an editor to select a script embedded in a source
  * file.
  */
+import { languageOf } from './host-language.ts';
 
 export interface ScriptSelector {
   readonly file: string;
@@ -11,6 +12,11 @@ export interface ScriptSelector {
 
 /** Whether a file is JavaScript or TypeScript, judged by its extension. */
 export const isJavaScriptFile = (path: string): boolean => /\.[cm]?[jt]sx?$/.test(path);
+
+/** Whether a file is application source code, judging by its extension. */
+export function isSourceFile(file: string): boolean {
+  return isJavaScriptFile(file) || languageOf(file) !== undefined;
+}
 
 /** Splits `src/limit.ts:TAKE` or `src/limit.ts`. Returns undefined unless the file is JavaScript or TypeScript. */
 export function parseScriptSelector(selector: string): ScriptSelector | undefined {
