@@ -4,14 +4,18 @@
  */
 
 import { createHash } from 'node:crypto';
-import { type ByteString, fromText } from '../../base/bytes.ts';
-import { suggestFix } from '../../embedded/portable/explanation.ts';
+import { type ByteString, fromText, toText } from '../../base/bytes.ts';
+import { isFixedByHashTag, suggestFix } from '../../embedded/portable/explanation.ts';
 import {
   findWithWorstVerdict,
   type Prediction,
   predictResponse,
 } from '../../embedded/portable/predict-response.ts';
-import type { RecordedScript, RecordedUse } from '../../embedded/portable/record/usage-recorder.ts';
+import {
+  MAX_GROUPED_KEYS,
+  type RecordedScript,
+  type RecordedUse,
+} from '../../embedded/portable/record/usage-recorder.ts';
 import { addedFeatureRestriction, memberRestriction } from '../../embedded/portable/target/target.ts';
 import type {
   AddedFeature,
@@ -23,6 +27,7 @@ import { createScriptLinter, type ScriptLinter } from '../../script-tools/lint/l
 import { blankCommentsAndStrings } from '../../script-tools/lint/syntax/code-only.ts';
 import { findCommandColumns } from './command-location.ts';
 import { createGuardLookup } from './guarded-line.ts';
+import { planHashTags, type TaggedKey } from './hash-tag.ts';
 
 /** The verdict for each target, keyed by the target's name. */
 export type PredictionsByTarget = ReadonlyMap<string, Prediction>;
@@ -123,17 +128,34 @@ export function findingsOf(scripts: CheckedScripts, locate: ScriptLocator): read
         });
       }
   }
+  const taggedKeys = planHashTags([...scripts.keys()]);
   return [...byPlace.values()].flatMap(({ worstPrediction: _, ...others }) => {
     const rule = mainRuleOf(others.predictions);
     if (rule === undefined) return [];
     const { declaredKeys, key } = others;
     const keys = key === undefined ? declaredKeys : [...declaredKeys.slice(0, 1), key];
+    const fix = describeFix(
+      rule,
+      [...new Set(keys)].flatMap((each) => taggedKeys.get(each) ?? []),
+    );
     const { line, command = '', location } = others;
     const [column, another] = command === '' ? [] : findCommandColumns(location.lineTextAt(line), command);
-    return [
-      { ...others, column: another === undefined ? column : undefined, rule, fix: suggestFix(rule, keys) },
-    ];
+    return [{ ...others, column: another === undefined ? column : undefined, rule, fix }];
   });
+}
+
+const HASH_TAG_RULE =
+  "Put braces around the ID of the user or queue, not around a common prefix. Use a separate call for a key that all of them share, and ARGV for values that aren't keys. To get suggested names, test with two IDs.";
+
+function describeFix(rule: PortabilityRule, keys: readonly TaggedKey[]): string | undefined {
+  const fix = suggestFix(rule);
+  if (!isFixedByHashTag(rule)) return fix;
+  if (keys.length === 0) return `${fix}. ${HASH_TAG_RULE}`;
+  const names = keys.slice(0, 2).map(({ name }) => toText(name));
+  const limit = keys[0]!.isPartlyChecked
+    ? ` (only checked for each script's first ${MAX_GROUPED_KEYS.toLocaleString('en')} keys)`
+    : '';
+  return `${fix}, as in ${names.join(' and ')}${limit}`;
 }
 
 /**

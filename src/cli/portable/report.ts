@@ -51,11 +51,13 @@ const VERDICT_LABELS: Readonly<Record<Verdict, string>> = {
 /** The verdicts that are reported for individual lines. `unknown` is explained once, below the table. */
 const REPORTED_VERDICTS = new Set<Verdict>(['fails', 'some-nodes', 'differs']);
 
+const PREFIX_ADVICE = "give each queue its own prefix, such as '{emails}'";
+
 /** For known packages, the setting that makes their scripts work on targets with hash slots. */
 const HASH_TAG_ADVICE_BY_PACKAGE: Readonly<Record<string, string>> = {
-  bullmq: "set prefix: '{bull}' for the cluster",
-  bull: "set prefix: '{bull}' for the cluster",
-  'bee-queue': "set prefix: '{bq}' for the cluster",
+  bullmq: `${PREFIX_ADVICE} (the queues of a flow share one)`,
+  bull: PREFIX_ADVICE,
+  'bee-queue': PREFIX_ADVICE,
 };
 const TARGETS_WITH_SLOTS = ['cluster', 'memorydb', 'redis-cloud', 'azure-managed-redis', 'envoy'];
 
@@ -114,7 +116,7 @@ const MAX_LISTED_KEYS = 3;
 
 function formatKeys(keys: readonly ByteString[]): string {
   const more = keys.length > MAX_LISTED_KEYS ? ['and others'] : [];
-  return [...keys.slice(0, MAX_LISTED_KEYS).map(toText), ...more].join(', ');
+  return [...keys.slice(0, MAX_LISTED_KEYS).map((key) => toText(key) || '""'), ...more].join(', ');
 }
 
 function formatTargetResponses(finding: Finding): string {

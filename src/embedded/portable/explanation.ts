@@ -1,16 +1,11 @@
 /** The description and the suggested fix for each portability rule. */
-import { type ByteString, toText } from '../../base/bytes.ts';
-import { hashTagOf } from '../../base/cluster/hash-slot.ts';
 import type { PortabilityRule } from './target/target-types.ts';
 
 interface Advice {
   readonly problem: string;
   /** The suggested fix. Undefined if it depends on the script. */
   readonly fix?: string;
-  /**
-   * Set if the fix is to give the keys a common hash tag. The message then shows an example that uses the script's own
-   * keys.
-   */
+  /** Set if the fix is to give the keys a common hash tag. */
   readonly suggestsHashTag?: true;
 }
 
@@ -75,26 +70,10 @@ export function describeRuleProblem(rule: PortabilityRule): string {
   return ADVICE_BY_RULE[rule].problem;
 }
 
-/**
- * Returns the suggested fix for a rule, or undefined if there is no general one. If the fix is to add a hash tag, it
- * includes an example that is built from `keys`.
- */
-export function suggestFix(rule: PortabilityRule, keys: readonly ByteString[] = []): string | undefined {
-  const { fix, suggestsHashTag } = ADVICE_BY_RULE[rule];
-  const example = suggestsHashTag ? suggestHashTaggedNames(keys) : undefined;
-  return example === undefined ? fix : `${fix}, as in ${example}`;
+/** Returns the suggested fix for a rule, or undefined if there is no general one. */
+export function suggestFix(rule: PortabilityRule): string | undefined {
+  return ADVICE_BY_RULE[rule].fix;
 }
 
-/**
- * Suggests names such as `{user:1}` and `{user:1}:refill` for two keys that share a prefix and have no hash tags yet.
- */
-function suggestHashTaggedNames([first, second]: readonly ByteString[]): string | undefined {
-  if (first === undefined || second === undefined) return undefined;
-  const [one, other] = [toText(first), toText(second)];
-  if (hashTagOf(one) !== undefined || hashTagOf(other) !== undefined) return undefined;
-  let length = 0;
-  while (length < one.length && one[length] === other[length]) length++;
-  const common = one.slice(0, length).replace(/[^\p{L}\p{N}]+$/u, '');
-  if (common === '') return undefined;
-  return [one, other].map((name) => `{${common}}${name.slice(common.length)}`).join(' and ');
-}
+export const isFixedByHashTag = (rule: PortabilityRule): boolean =>
+  ADVICE_BY_RULE[rule].suggestsHashTag === true;

@@ -100,7 +100,7 @@ it('the scripts of an npm package share one table row, which names the setting t
   const queue = { ...LIMIT, kind: 'package' as const };
   expect(report('text', 'cluster', { 'bullmq 6.7.0': queue })).toBe(`\
 script        cluster
-bullmq 6.7.0  some nodes  set prefix: '{bull}' for the cluster
+bullmq 6.7.0  some nodes  give each queue its own prefix, such as '{emails}' (the queues of a flow share one)
 
 Not checked, because they did not run: lua/old.lua
 `);
@@ -231,4 +231,12 @@ it.each([
 ])('names the versions that have redis.call(%s) when %s lacks it', (args, target, versions) => {
   const text = report('text', target, { 'new.lua': { source: `return redis.call(${args})`, keys: ['k'] } });
   expect(text).toContain(`fails  it requires ${versions}\n`);
+});
+
+it('explains how to choose a hash tag if no name is safe', () => {
+  const text = report('text', 'cluster', {
+    'a.lua': { source: 'return 1', keys: ['limit:ann', 'limit:all'] },
+  });
+  expect(text).toContain('the same hash tag. Put braces around the ID');
+  expect(text).not.toContain('{');
 });

@@ -37,10 +37,16 @@ export interface RecordedScript {
   readonly source: string;
   readonly flags: readonly string[];
   readonly uses: readonly RecordedUse[];
+  /** The keys that calls used together, and that must therefore share a hash slot. Calls with the same KEYS form one group. */
+  readonly keyGroups: readonly (readonly ByteString[])[];
+  /** Whether `keyGroups` is incomplete, because it reached `MAX_GROUPED_KEYS`. */
+  readonly hasMoreKeys: boolean;
 }
 
 /** The maximum number of keys to keep for each example. */
 const MAX_EXAMPLE_KEYS = 8;
+/** The maximum number of keys to keep in a script's groups. Each new group rewrites the script's file. */
+export const MAX_GROUPED_KEYS = 2000;
 
 /** The recorder's state for one script. */
 export interface ScriptUsageState {
@@ -54,6 +60,8 @@ export interface ScriptUsageState {
    * this to skip repeated calls quickly.
    */
   readonly seenPlainCommandsByLine: (ByteString[] | undefined)[];
+  readonly keyGroups: Map<string, Set<ByteString>>;
+  groupedKeyCount: number;
   hasNewUses: boolean;
 }
 
@@ -68,6 +76,8 @@ export class UsageRecorder implements Probe {
   readonly #currentLineCell = new Float64Array(1);
   readonly #scripts = new Map<string, ScriptUsageState>();
   readonly #onNewUse: () => void;
+  /** The first key that a call without KEYS has used, which stands in for them. */
+  readonly #firstKeys = new WeakMap<ScriptCall, ByteString>();
 
   /** @param onNewUse called whenever a new kind of use is recorded */
   constructor(onNewUse: () => void = () => undefined) {
@@ -99,18 +109,21 @@ export class UsageRecorder implements Probe {
           uses: new Map(),
           seenCallKindBits: 0,
           seenPlainCommandsByLine: [],
+          keyGroups: new Map(),
+          groupedKeyCount: 0,
           hasNewUses: false,
         }),
       );
     return script;
   }
 
-  // Applications call a few scripts very often, so the methods below recognise a repeated use without allocating
-  // memory. That makes them five times as fast.
+  // Applications call a few scripts very often, so the methods below recognise a repeated use of one key without
+  // allocating memory. That makes them five times as fast.
 
   /** Records a script call. */
   addCall(script: ScriptUsageState, call: ScriptCall): void {
     const { length } = call.declared;
+    if (length > 1) this.#groupKeys(script, call, call.declared);
     const kind = 1 << (length < 2 ? length : areInSeveralSlots(call.declared) ? 2 : 3);
     if ((script.seenCallKindBits & kind) !== 0) return;
     script.seenCallKindBits |= kind;
@@ -134,11 +147,27 @@ export class UsageRecorder implements Probe {
     if (seen?.includes(name)) return;
     seen?.push(name);
     const keys = keysOf(command, argv);
+    if (!isPlain && keys.length > 0) this.#groupKeys(script, call, keys);
     this.#addUse(script, call, {
       line,
       command: name,
       touched: rulesTriggeredByCommand(call, { argv, keys }),
     });
+  }
+
+  #groupKeys(script: ScriptUsageState, call: ScriptCall, keys: readonly ByteString[]): void {
+    if (script.groupedKeyCount > MAX_GROUPED_KEYS) return;
+    const first = call.declared[0] ?? this.#firstKeys.get(call) ?? keys[0]!;
+    if (call.declared.length === 0) this.#firstKeys.set(call, first);
+    const id = call.declared.join('\0') || first;
+    const group = script.keyGroups.get(id) ?? new Set([first]);
+    const { size } = group;
+    for (const key of keys) group.add(key);
+    if (group.size === size) return;
+    script.groupedKeyCount += group.size - (script.keyGroups.has(id) ? size : 0);
+    script.keyGroups.set(id, group);
+    script.hasNewUses = true;
+    this.#onNewUse();
   }
 
   #addUse(script: ScriptUsageState, { declared }: ScriptCall, use: Omit<RecordedUse, 'declared'>): void {
@@ -160,7 +189,14 @@ export class UsageRecorder implements Probe {
       if (!script.hasNewUses) return [];
       script.hasNewUses = false;
       const source = Buffer.from(script.source.replace(/^#!.*/, ''), 'latin1').toString();
-      return [[index, { source, flags: script.flags, uses: [...script.uses.values()] }] as const];
+      const keyGroups = [...script.keyGroups.values()].map((group) => [...group]);
+      const hasMoreKeys = script.groupedKeyCount > MAX_GROUPED_KEYS;
+      return [
+        [
+          index,
+          { source, flags: script.flags, uses: [...script.uses.values()], keyGroups, hasMoreKeys },
+        ] as const,
+      ];
     });
   }
 }
