@@ -12,9 +12,9 @@ import {
   REFERENCE_SIZE,
   REPORTED_SIZES,
 } from '../../script-tools/fuzzer/growth-curve.ts';
-import { describeGap } from '../../script-tools/fuzzer/growth-gap.ts';
+import { describeGap, isSearchGap } from '../../script-tools/fuzzer/growth-gap.ts';
+import { findUnreachedLoops } from '../../script-tools/fuzzer/loop/unreached-loop.ts';
 import { describeInputs } from '../../script-tools/fuzzer/replay/growth-input.ts';
-import { findUnreachedLoops } from '../../script-tools/fuzzer/unreached-loop.ts';
 import { SAVED_SCRIPTS_DIRECTORY } from '../../script-tools/project/origin/saved-scripts.ts';
 import { isSavedPath, shortenSavedPath } from '../../script-tools/project/origin/script-name.ts';
 import type { ScriptCost } from './script-cost.ts';
@@ -101,7 +101,7 @@ function listNotes(cost: LocatedCost): readonly string[] {
   const verdict = growths.some(grows) ? 'may grow in other ways too.' : 'growth unknown.';
   return [
     ...gaps
-      .slice(0, 1)
+      .filter((gap, i) => i === 0 || gap === gaps.find(isSearchGap))
       .map((gap) => `${verdict} ${describeGap(gap, (line) => formatOrigin(originOf(line)))}`),
     ...(growths.some(grows) || gaps.length > 0 ? [] : describeUnreachedLoops(cost)),
     ...(failing?.failsAtSize === undefined
@@ -122,12 +122,13 @@ function describeUnreachedLoops({ source, lines, originOf }: LocatedCost): reado
   return [`no call reached the ${loops}, so the script may still grow. Add a test that does.`];
 }
 
-function describeGrowth(growth: Growth, { originOf }: LocatedCost): readonly string[] {
+function describeGrowth(growth: Growth, { originOf, gaps }: LocatedCost): readonly string[] {
   const { curve, causes, isSelfLimiting, failsAtSize = Infinity } = growth;
   const degree = degreeOf(curve);
+  const prefix = degree === 1 && gaps.some(isSearchGap) ? 'at least ' : '';
   const suffix = isSelfLimiting ? ' (kept small)' : '';
   return [
-    degree === 0 ? 'flat' : `${describeDegree(degree)} in ${describeInputs(causes)}${suffix}`,
+    degree === 0 ? 'flat' : `${prefix}${describeDegree(degree)} in ${describeInputs(causes)}${suffix}`,
     ...REPORTED_SIZES.map((size) =>
       size >= failsAtSize ? 'fails' : formatEstimate(estimateMsAt(curve, size)),
     ),

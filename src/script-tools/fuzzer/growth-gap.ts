@@ -15,7 +15,12 @@ export type Gap =
   /** The key was missing, and no command showed its type. */
   | { readonly kind: 'missing-key'; readonly data: string }
   | { readonly kind: 'empty-range'; readonly command: string; readonly line: number }
-  | { readonly kind: 'short-loop'; readonly line: number };
+  | { readonly kind: 'short-loop'; readonly line: number }
+  /** A search in a growing loop never had to pass many members, or never ran. */
+  | { readonly kind: 'short-search' | 'unreached-search'; readonly search: string; readonly line: number };
+
+/** Whether a script that was measured as linear may be quadratic. */
+export const isSearchGap = (gap: Gap): boolean => 'search' in gap;
 
 /** The more fundamental causes come first, because they also explain the later gaps. */
 const KINDS: readonly Gap['kind'][] = [
@@ -72,6 +77,10 @@ export function describeGap(gap: Gap, placeOf: (line: number) => string): string
       return `${gap.data} is missing in your tests, and may be a large collection in production. Add a test in which it exists.`;
     case 'empty-range':
       return `No added member was in the range of ${gap.command} at ${placeOf(gap.line)}. Add a test with a member in that range.`;
+    case 'short-search':
+      return `${gap.search} at ${placeOf(gap.line)} is in a loop that grows, and is quadratic if it has to pass many members. It didn't in any replay. Add a test in which it finds one member behind another that stays in the list.`;
+    case 'unreached-search':
+      return `No test reaches ${gap.search} at ${placeOf(gap.line)}, which is in a loop that grows, and may be quadratic. Add a test that does.`;
     case 'short-loop':
       return `Larger data didn't make the loop at ${placeOf(gap.line)} run longer. Check what limits it, or add a test in which it repeats.`;
   }

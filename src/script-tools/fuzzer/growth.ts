@@ -23,7 +23,8 @@ import {
   type Sample,
 } from './growth-curve.ts';
 import { type Gap, GapLedger } from './growth-gap.ts';
-import { findOpenLoops, hasGrown, hasRun, type LoopEvidence, type OpenLoop } from './open-loop.ts';
+import { findOpenLoops, hasGrown, hasRun, type LoopEvidence, type OpenLoop } from './loop/open-loop.ts';
+import { LoopSearches } from './loop-search.ts';
 import { MAX_STEPS_ON_LARGE_DATA } from './replay/change.ts';
 import { sizeOfCollection } from './replay/enlarge.ts';
 import {
@@ -36,7 +37,7 @@ import {
   isArgumentInput,
   measureInput,
 } from './replay/growth-input.ts';
-import { PLAIN_COPIES, VARIANTS, type Variant } from './replay/member-copy.ts';
+import { MIXED_VARIANTS, PLAIN_COPIES, VARIANTS, type Variant } from './replay/member-copy.ts';
 import { type ExecutedCommand, type Run, ScratchEngine, scriptIdOf } from './replay/scratch-engine.ts';
 import { quote } from './replay/text.ts';
 
@@ -78,6 +79,7 @@ interface Replay extends Sample, Pick<EnlargedCall, 'keys' | 'maxSize'> {
 interface ScriptState {
   readonly ledger: GapLedger;
   readonly loops: readonly OpenLoop[];
+  readonly searches: LoopSearches;
   /** The terms that were still growing at the last size that was measured. */
   readonly unlimitedTerms: Set<string>;
   /** The terms whose inputs have been found, each with its variant. */
@@ -169,10 +171,10 @@ export class GrowthMeter {
     script: Pick<ReplayableCall, 'source' | 'functionName'>,
     testedLines: readonly Pick<LineWork, 'line' | 'command'>[] = [],
   ): readonly Gap[] {
-    const { ledger } = this.#stateOf(script);
+    const { ledger, searches } = this.#stateOf(script);
     for (const { line, command } of testedLines)
       ledger.open(`ran ${line} ${command}`, { kind: 'not-replayed', line });
-    return ledger.gaps;
+    return [...ledger.gaps, ...searches.listGaps(script.source)];
   }
 
   close(): void {
@@ -182,10 +184,11 @@ export class GrowthMeter {
   /** Replays a call on its own data, and opens the gaps that don't concern a single input. */
   #findInputs(call: ReplayableCall, sources: readonly ByteString[]) {
     const scratch = this.#scratchFor(call);
-    const { ledger, loops } = this.#stateOf(call);
+    const { ledger, loops, searches } = this.#stateOf(call);
     scratch.load(call);
     const run = scratch.run(call, MAX_STEPS_ON_LARGE_DATA);
     if (!hasEnded(run)) return undefined;
+    searches.addRun(run.work);
     for (const { line, command } of run.work) ledger.close(`ran ${line} ${command}`);
     for (const { command, line } of run.commands)
       if (command !== undefined && !hasKnownCost(command))
@@ -237,7 +240,24 @@ export class GrowthMeter {
         isWorse(variant) || variant === PLAIN_COPIES ? this.#measureCurve(trial, variant) : undefined;
       if (growth !== undefined) growths.push(growth);
     }
-    return growths;
+    return kind === 'collection' && degreeBySite.get(site) === 1
+      ? [...growths, ...this.#measureMixed(trial)]
+      : growths;
+  }
+
+  /** Looks for work that is only quadratic if the members take different branches. */
+  #measureMixed(trial: GrowthTrial): readonly Growth[] {
+    const listSteepTerms = (curve: Curve | undefined): readonly string[] =>
+      (curve === undefined ? [] : listGrowingTerms(curve)).flatMap(({ id, degree }) =>
+        degree > 1 ? id : [],
+      );
+    const known = new Set(listSteepTerms(this.#screen(trial, PLAIN_COPIES)));
+    return MIXED_VARIANTS.flatMap((variant) => {
+      const ids = listSteepTerms(this.#screen(trial, variant)).filter((id) => !known.has(id));
+      for (const id of ids) known.add(id);
+      const growth = ids.length > 0 ? this.#measureCurve(trial, variant) : undefined;
+      return growth !== undefined && degreeOf(growth.curve) > 1 ? growth : [];
+    });
   }
 
   /** Looks for growth that no input shows alone, and drops inputs one at a time to find those that cause it. */
@@ -279,7 +299,7 @@ export class GrowthMeter {
   /** Returns undefined if the script fails or doesn't end with even a few added members. */
   #measureCurve(trial: GrowthTrial, variant: Variant): Growth | undefined {
     const { call, inputs } = trial;
-    const { ledger, unlimitedTerms, degreeBySite } = this.#stateOf(call);
+    const { ledger, searches, unlimitedTerms, degreeBySite } = this.#stateOf(call);
     const replays: Replay[] = [];
     let failsAtSize: number | undefined;
     let size: number | undefined = Math.max(1, ...inputs.map((each) => each.size));
@@ -296,6 +316,8 @@ export class GrowthMeter {
     const [first, last] = [replays[0], replays.at(-1)];
     if (first === undefined || last === undefined || first === last) return undefined;
     const curve = fitCurve(replays);
+    searches.addRun(last.run.work);
+    searches.addCurve(curve);
     const site = inputs.map((each) => each.site).join();
     degreeBySite.set(site, Math.max(degreeOf(curve), degreeBySite.get(site) ?? 0));
     // Measurements that were cut short can show growth, but not its absence.
@@ -354,6 +376,7 @@ export class GrowthMeter {
     const state = this.#scripts.get(id) ?? {
       ledger: new GapLedger(),
       loops: findOpenLoops(script.source),
+      searches: new LoopSearches(),
       unlimitedTerms: new Set(),
       tracedTerms: new Set(),
       degreeBySite: new Map(),

@@ -346,3 +346,51 @@ describe('growth is unknown, with the reason', () => {
     expect(text).toContain('but no replay did');
   });
 });
+
+describe('a search in a loop, tested with one job', () => {
+  const sweep = (isStalled: string, action = "redis.call('LREM', KEYS[1], 1, id)"): string =>
+    `local function drop(id) return redis.call('lrem', KEYS[1], 1, id) end
+    for _, id in ipairs(redis.call('LRANGE', KEYS[1], 0, -1)) do
+      if ${isStalled} then
+        ${action}
+      end
+    end`;
+  const isDue = "(tonumber(redis.call('HGET', 'due', id)) or 0) < 500";
+  const isUnlocked = "redis.call('EXISTS', 'lock:' .. id) == 0";
+  const isFailed = "redis.call('GET', 'state:' .. id) == 'failed'";
+
+  it.each([
+    [isDue, 'HSET due job1 100'],
+    [isDue, 'HSET due job1 900'],
+    [isUnlocked, 'DEL lock:job1'],
+    [isUnlocked, 'SET lock:job1 worker'],
+    [isFailed, 'SET state:job1 failed'],
+  ])('is quadratic if it runs when %s, after %s', (isStalled, setup) => {
+    expect(profile(sweep(isStalled), ['RPUSH k job1', setup]).verdicts[0]).toBe('quadratic in "k"');
+  });
+
+  it.each([
+    ['No test reaches LREM at a.lua:4', sweep(isFailed)],
+    ['No test reaches LREM at a.lua:1', sweep(isFailed, 'drop(id)')],
+    ['No test reaches the inner loop at a.lua:4', sweep(isFailed, 'for _ in ipairs(ARGV) do end')],
+    ['LREM at a.lua:4 is in a loop that grows', sweep("id:sub(1, 1) == 'j'")],
+  ])('is at least linear, with the note: %s', (note, source) => {
+    const { verdicts, text } = profile(source, ['RPUSH k job1']);
+    expect(verdicts).toEqual(['at least linear in "k"']);
+    expect(text).toContain(note);
+  });
+
+  it.each([
+    [sweep("id:sub(1, 1) == 'j'"), ['RPUSH k other job1']],
+    [
+      "for _, id in ipairs(redis.call('SMEMBERS', 'stalled')) do redis.call('LREM', KEYS[1], 1, id) end",
+      ['RPUSH k job2 job1', 'SADD stalled job1'],
+    ],
+  ])('is quadratic with the second job that the note asks for (%#)', (source, setup) => {
+    expect(profile(source, setup).verdicts[0]).toMatch(/^quadratic/);
+  });
+
+  it("is linear if the loop doesn't call the function that searches", () => {
+    expect(profile(sweep(isFailed, 'return id'), ['RPUSH k job1']).verdicts).toEqual(['linear in "k"']);
+  });
+});

@@ -97,6 +97,7 @@ export class Enlarger {
   readonly #options: CopyOptions;
   readonly #alterer: Alterer;
   readonly #templates: readonly Template[];
+  readonly #templatesByEnd: Readonly<Record<'head' | 'tail', readonly Template[]>>;
 
   /** @param scratch must hold the call's data */
   constructor(scratch: ScratchEngine, collection: EnlargedCollection, options = DEFAULT_COPY_OPTIONS) {
@@ -110,7 +111,7 @@ export class Enlarger {
     const members = listMembers(scratch, key).filter((member) => !namedFields.includes(member));
     const affixes = findAffixes(others, new Set(members));
     const collections = [key, ...others].map((name) => [name, new Set(listMembers(scratch, name))] as const);
-    this.#templates = chooseOriginals(members, variant, templateCount).map((member) => {
+    const own = chooseOriginals(members, variant, templateCount).map((member) => {
       const containing = collections.filter(([, each]) => each.has(member)).map(([name]) => name);
       return {
         name: markUnique(this.#alterer.alterText(member)),
@@ -122,6 +123,11 @@ export class Enlarger {
         }),
       };
     });
+    const plain =
+      variant.onlyAt && new Enlarger(scratch, collection, { ...options, variant: PLAIN_COPIES }).#templates;
+    this.#templates = [...own, ...(plain ?? [])];
+    this.#templatesByEnd =
+      variant.onlyAt === 'head' ? { head: own, tail: plain ?? own } : { head: plain ?? own, tail: own };
   }
 
   #alterValue(key: ByteString, member: ByteString): string {
@@ -138,7 +144,7 @@ export class Enlarger {
   #copyOwnKey(name: ByteString): Value | undefined {
     const { db, engine } = this.#scratch;
     const value = db.peek(name);
-    if (value === undefined) return undefined;
+    if (value === undefined) return this.#options.variant.addsMissingKeys ? 1 : undefined;
     const alter = (text: string) => fillTemplate(this.#alterer.alterText(text), FIRST_COPY_ID);
     if (typeof value !== 'object') return alter(String(value));
     const copy = cloneValue(value);
@@ -176,10 +182,11 @@ export class Enlarger {
     for (let from = start; from < size; ) {
       const to = Math.min(from + BATCH_SIZE, from < middle ? middle : size);
       const entries = new Map(this.collections.map((name) => [name, [] as Entry[]]));
+      const templates = this.#templatesByEnd[from < middle ? 'tail' : 'head'];
       for (let i = from; i < to; i++) {
         // Each end of a list gets the same template at every size, so that a script which reads it takes the same path.
         const { name, valueByCollection, ownKeys } =
-          this.#templates[((i < middle ? middle : size) - 1 - i) % this.#templates.length]!;
+          templates[((i < middle ? middle : size) - 1 - i) % templates.length]!;
         const id = this.#options.firstId + i;
         const copy = fillTemplate(name, id);
         for (const [collection, value] of valueByCollection)

@@ -14,6 +14,10 @@ export interface Variant {
   readonly alteration?: Alteration;
   /** Whether the copies lack the keys of their original, and stay out of the other collections that contain it. */
   readonly isOrphan?: boolean;
+  /** Whether the copies get the keys that the call looks for and their original lacks, such as a job's lock. */
+  readonly addsMissingKeys?: boolean;
+  /** If set, only the copies at this end of a list differ from their original. The other half are plain. */
+  readonly onlyAt?: 'head' | 'tail';
 }
 
 /** Decides the contents of the added members. */
@@ -35,6 +39,14 @@ export const VARIANTS: readonly Variant[] = [
   { originals: 'several', alteration: 'renamed' },
   { originals: 'several', isOrphan: true },
 ];
+
+/** If all members take the same branch, a search finds each at once. With these, it has to pass the half that the loop skips. */
+export const MIXED_VARIANTS: readonly Variant[] = (['head', 'tail'] as const).flatMap((onlyAt) =>
+  [
+    ...VARIANTS.filter(({ alteration, isOrphan }) => alteration ?? isOrphan),
+    { ...PLAIN_COPIES, addsMissingKeys: true },
+  ].map((variant) => ({ ...variant, onlyAt })),
+);
 
 /** The smallest ID of a copy. IDs have nine digits, so they fit in packed strings, and don't look like timestamps. */
 export const FIRST_COPY_ID = 100_000_000;

@@ -17,7 +17,7 @@ import {
   estimateMsAt,
   REFERENCE_SIZE,
 } from '../../fuzzer/growth-curve.ts';
-import { describeGap } from '../../fuzzer/growth-gap.ts';
+import { describeGap, type Gap, isSearchGap } from '../../fuzzer/growth-gap.ts';
 import { describeInputs } from '../../fuzzer/replay/growth-input.ts';
 import { findSlowness } from '../../fuzzer/slow-at-scale.ts';
 import type { GrowthPlot, Input, ProfileResult } from '../protocol.ts';
@@ -43,7 +43,8 @@ export function profileInput(data: Engine, input: Input): ProfileResult | undefi
   for (const { line, ms } of Object.values(profile.lines)) msByLine.set(line, ms + (msByLine.get(line) ?? 0));
   const meter = new GrowthMeter();
   const [growth] = rankGrowths(meter.planTrials(calls).flatMap((trial) => meter.measure(trial) ?? []));
-  const [gap] = meter.listGaps(profile, Object.values(profile.lines));
+  const gaps = meter.listGaps(profile, Object.values(profile.lines));
+  const [gap] = gaps;
   meter.close();
   const isUnknown = gap !== undefined && (growth === undefined || degreeOf(growth.curve) === 0);
   const unknown = isUnknown && `Its growth is unknown. ${describeGap(gap, (line) => `line ${line}`)}`;
@@ -56,18 +57,19 @@ export function profileInput(data: Engine, input: Input): ProfileResult | undefi
     })),
     growth: unknown
       ? { summary: unknown, points: [], limitMs: BUSY_THRESHOLD_MS, fix: undefined }
-      : growth && plotGrowth(growth),
+      : growth && plotGrowth(growth, gaps.find(isSearchGap)),
   };
 }
 
-function plotGrowth(growth: Growth): GrowthPlot {
+function plotGrowth(growth: Growth, searchGap: Gap | undefined): GrowthPlot {
   const { curve, failsAtSize = Infinity } = growth;
   const degree = degreeOf(curve);
   const data = describeInputs(growth.causes);
+  const doubt = searchGap === undefined ? '' : ` ${describeGap(searchGap, (line) => `line ${line}`)}`;
   const trend =
     degree === 0
       ? `Its work doesn't grow with ${data}.`
-      : `Its work is ${describeDegree(degree)} in ${data}, mostly on line ${estimateLines(curve, REFERENCE_SIZE)[0]?.line}.`;
+      : `Its work is ${describeDegree(degree)} in ${data}, mostly on line ${estimateLines(curve, REFERENCE_SIZE)[0]?.line}.${doubt}`;
   return {
     summary:
       failsAtSize === Infinity

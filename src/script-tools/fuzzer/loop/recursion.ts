@@ -2,8 +2,8 @@
  * Finds the functions that may call themselves, directly or through others. A function in a table is known by its field
  * name alone, so two fields with the same name can look like recursion. One that is only passed as an argument is missed.
  */
-import type { Block, Expression, Span, Variable } from '../lint/syntax/tree.ts';
-import { type Node, walk } from '../lint/syntax/walk.ts';
+import type { Block, Expression, Span, Variable } from '../../lint/syntax/tree.ts';
+import { type Node, walk } from '../../lint/syntax/walk.ts';
 
 /** A local variable, or the name of a field. */
 type FunctionName = Variable | string;

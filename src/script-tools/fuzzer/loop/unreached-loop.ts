@@ -1,10 +1,13 @@
 /** Finds the loops that no call has reached. Their work is missing from every measurement. */
-import type { ByteString } from '../../base/bytes.ts';
-import { isLibrary } from '../../embedded/scripting/shebang.ts';
-import { LineIndex } from '../lint/diagnostic/position.ts';
-import type { Statement, Variable } from '../lint/syntax/tree.ts';
-import { walk } from '../lint/syntax/walk.ts';
-import { parseScript } from '../typed-script/signature/signature.ts';
+import type { ByteString } from '../../../base/bytes.ts';
+import { isLibrary } from '../../../embedded/scripting/shebang.ts';
+import { LineIndex } from '../../lint/diagnostic/position.ts';
+import type { Loop, Statement, Variable } from '../../lint/syntax/tree.ts';
+import { type Node, walk } from '../../lint/syntax/walk.ts';
+import { parseScript } from '../../typed-script/signature/signature.ts';
+
+export const isLoop = (node: Node): node is Loop =>
+  node.kind === 'while' || node.kind === 'repeat' || node.kind === 'numbers' || node.kind === 'each';
 
 /** Returns the first line of each outermost loop that the script or library function could run, but hasn't. */
 export function findUnreachedLoops(source: ByteString, linesRun: readonly number[]): readonly number[] {
@@ -22,8 +25,7 @@ export function findUnreachedLoops(source: ByteString, linesRun: readonly number
   const lines: number[] = [];
   let reportedUntil = 0;
   walk(withUsedDefinitions(entryPoints, statements), (node) => {
-    if (node.kind !== 'while' && node.kind !== 'repeat' && node.kind !== 'numbers' && node.kind !== 'each')
-      return;
+    if (!isLoop(node)) return;
     if (node.at < reportedUntil || hasRun(node.at, node.end - 1)) return;
     lines.push(lineOf(node.at));
     reportedUntil = node.end;
@@ -32,7 +34,7 @@ export function findUnreachedLoops(source: ByteString, linesRun: readonly number
 }
 
 /** Adds the top-level statements that define the variables in use. That leaves out unused helpers and a library's other functions. */
-function withUsedDefinitions(
+export function withUsedDefinitions(
   entryPoints: readonly Statement[],
   all: readonly Statement[],
 ): readonly Statement[] {

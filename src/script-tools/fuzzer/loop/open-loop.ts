@@ -3,16 +3,16 @@
  * can't enlarge, such as a stored number or the elapsed time, or may have stopped at the first added member.
  * Recursion is such a loop too.
  */
-import type { ByteString } from '../../base/bytes.ts';
-import type { LineWork } from '../../embedded/scripting/cost/work.ts';
-import { LineIndex } from '../lint/diagnostic/position.ts';
-import type { Span } from '../lint/syntax/tree.ts';
-import { walk } from '../lint/syntax/walk.ts';
-import { parseScript } from '../typed-script/signature/signature.ts';
+import type { ByteString } from '../../../base/bytes.ts';
+import type { LineWork } from '../../../embedded/scripting/cost/work.ts';
+import { LineIndex } from '../../lint/diagnostic/position.ts';
+import type { Span } from '../../lint/syntax/tree.ts';
+import { walk } from '../../lint/syntax/walk.ts';
+import { parseScript } from '../../typed-script/signature/signature.ts';
+import type { LoopRun } from '../replay/loop-probe.ts';
+import type { Run } from '../replay/scratch-engine.ts';
 import { createBoundCheck } from './bounded-value.ts';
 import { findRecursiveFunctions } from './recursion.ts';
-import type { LoopRun } from './replay/loop-probe.ts';
-import type { Run } from './replay/scratch-engine.ts';
 
 interface LineRange {
   readonly firstLine: number;

@@ -1,7 +1,7 @@
 /** Proves that a number only depends on constants and on the lengths of tables, so that a loop up to it hides no growth. */
-import type { Block, Expression, Variable } from '../lint/syntax/tree.ts';
-import { calledName } from '../lint/syntax/tree-index.ts';
-import { walk } from '../lint/syntax/walk.ts';
+import type { Block, Expression, Variable } from '../../lint/syntax/tree.ts';
+import { calledName } from '../../lint/syntax/tree-index.ts';
+import { walk } from '../../lint/syntax/walk.ts';
 
 /** The expressions that give a variable its value. An omitted argument is undefined. */
 type Sources = readonly (Expression | undefined)[];
