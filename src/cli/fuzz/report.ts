@@ -146,18 +146,19 @@ const PREDICTING_RULES: Readonly<Partial<Record<ErrorCause | FuzzRule, readonly 
   'unpack-limit': ['unpack-limit'],
   'lua-error': [...BAD_VALUE_RULES, 'unknown-global', 'unknown-function', 'global-write'],
   'lost-expiry': ['lost-expiry', 'no-expiry', 'persistent-key'],
-  'bad-number': ['lost-digits', 'id-as-number', 'json-round-trip'],
+  // `json-round-trip` also warns that [] becomes {}, which is likelier than a rounded number.
+  'bad-number': ['lost-digits', 'id-as-number'],
   'lost-in-reply': ['lost-in-reply'],
   'endless-loop': ['endless-loop'],
   'slow-at-scale': ['whole-collection', 'slow-command'],
 };
 
-/** Whether a finding demonstrates what the linter suspects, or shows that only an unlikely value empties an array. */
+/** Whether a finding demonstrates what the linter suspects. An unlikely one doesn't, because a likely value may fail too. */
 function supersedes(finding: ReportedFinding, { file, line, severity, rule }: ReportedDiagnostic): boolean {
   if (finding.file !== file || finding.line !== line) return false;
   if (!PREDICTING_RULES[finding.cause ?? finding.rule]?.includes(rule)) return false;
   if (severity === 'error') return finding.severity === 'error';
-  return !finding.isUnlikely || rule === 'empty-list';
+  return !finding.isUnlikely;
 }
 
 function formatWithSameCause(finding: ReportedFinding, all: readonly ReportedFinding[]): string {

@@ -149,13 +149,13 @@ describe('an unusual value', () => {
     expect(await run(call, { strict: true })).toEqual({ ...all, code: 1 });
   });
 
-  it("hides the linter's warning about an array that only it can empty", async () => {
+  it("doesn't hide the linter's warning about an array that it empties", async () => {
     enterProject({
       'a.lua':
         "local ids = {}\nfor i = 1, math.min(tonumber(ARGV[1]), 5) do ids[#ids + 1] = i end\nreturn redis.call('SADD', KEYS[1], unpack(ids))",
     });
     expect((await run(['a.lua 1 k 2'], { all: true })).text).toContain('(empty-list)');
-    expect((await run(['a.lua 1 k 2'])).text).not.toContain('(empty-list)');
+    expect((await run(['a.lua 1 k 2'])).text).toContain('(empty-list)');
   });
 
   it('is tried for null, and is likely if the tests pass it in another call', async () => {
@@ -181,6 +181,17 @@ describe('an unusual value', () => {
         change: 'the JSON field "userId" of "q" is 1000000000000001 instead of 7',
       },
     ]);
+  });
+
+  it("doesn't hide that stored JSON loses its empty arrays", async () => {
+    enterProject({
+      'a.lua': `local job = cjson.decode(redis.call('GET', KEYS[1]) or '{}')
+      job.state = 'done'
+      redis.call('SET', KEYS[1], cjson.encode(job))`,
+    });
+    const { text } = await run(['SET job {"count":7}', 'a.lua 1 job']);
+    expect(text).toContain('(bad-number)');
+    expect(text).toContain('turns [] into {}');
   });
 
   it('is unlikely in a stored counter', async () => {
