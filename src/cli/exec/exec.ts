@@ -30,7 +30,10 @@ export async function exec(
     else if (usesUpstash(process.env)) services.push(await startUpstash(plan.settings));
     const environment = Object.fromEntries(services.flatMap((each) => Object.entries(each.environment)));
     warmUp();
-    const servers = { port: ports, redirect: options.redirect };
+    const servers = {
+      port: ports.some((port) => port !== 0) ? ports : options.port,
+      redirect: options.redirect,
+    };
     process.exitCode = await runTestsWithAdvice(args, environment, { ...child, servers });
   } catch (error) {
     if (!(error instanceof CommandNotStarted)) throw error;

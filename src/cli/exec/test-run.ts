@@ -101,7 +101,7 @@ export async function runTests(
 
 /**
  * Runs a command, and resolves to its exit code. Warns beforehand if the tests could reach another server,
- * and suggests `--port` if they fail while nothing listens on the default port.
+ * and suggests `--port`, unless it was given, if they fail while nothing listens on the default port.
  */
 export async function runTestsWithAdvice(
   args: readonly string[],
@@ -121,7 +121,7 @@ export async function runTestsWithAdvice(
   // A tidelock command inside this one must not repeat the advice.
   const code = await start(args, { ...environment, ...(needsAdvice && { [LOCAL_PORT_ENV]: '0' }) }, options);
   const hasFailed = code > 0 && code <= MAX_TEST_FAILURE_CODE && !options.signal?.aborted;
-  if (needsAdvice && !isInUse && hasFailed && !servers?.redirect)
+  if (needsAdvice && !isInUse && hasFailed && !servers?.redirect && servers?.port === undefined)
     print(
       `If the tests failed because nothing listens on port ${port}, ${adviseFlag(`--port ${port}`, servers)}.`,
     );

@@ -62,6 +62,15 @@ describe.concurrent.each(['exec', 'fuzz', 'coverage', 'profile', 'portable', 'de
     expect((await run([command, ...node('process.exit(1)')], free)).stderr).toContain(`add --port ${free}.`);
   });
 
+  it("doesn't suggest --port if it was given", async () => {
+    const { stdout, stderr } = await run(
+      [command, '--port', '0', ...node('console.log(6 * 7); process.exit(1)')],
+      await findFreePort(),
+    );
+    expect(stdout).toContain('42');
+    expect(stderr).not.toContain('add --port');
+  });
+
   it('runs the scripts of a client with a fixed address on tidelock, with --redirect', async () => {
     const { stdout, stderr } = await run([command, '--redirect', ...runScript(port)]);
     expect(stdout).toContain('reply 1');
