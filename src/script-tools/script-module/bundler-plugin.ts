@@ -12,7 +12,7 @@ export interface RollupPlugin {
   readonly name: string;
 }
 
-/** A plugin for esbuild or tsup. */
+/** A plugin for esbuild, tsup or Bun. */
 export interface EsbuildPlugin {
   readonly name: string;
   setup(build: unknown): void;
@@ -107,7 +107,10 @@ export function createIncludeTrackingPlugin(): RollupPlugin {
 }
 
 interface EsbuildBuild {
-  readonly initialOptions: { readonly absWorkingDir?: string };
+  /** Undefined or empty in Bun. */
+  readonly esbuild?: { readonly version?: string };
+  /** Bun's runtime has the same plugin interface, but lacks this. */
+  readonly initialOptions?: { readonly absWorkingDir?: string };
   onLoad(
     options: { readonly filter: RegExp; readonly namespace: string },
     load: (file: { readonly path: string; readonly suffix: string }) => object | undefined,
@@ -126,9 +129,10 @@ interface EsbuildBuild {
  * ```
  */
 export function luaForEsbuild(options: LuaImportOptions = {}): EsbuildPlugin {
-  const setup = ({ initialOptions, onLoad }: EsbuildBuild): void => {
-    const importer = new LuaImporter(initialOptions.absWorkingDir ?? process.cwd(), options);
-    onLoad({ filter: /\.lua$/, namespace: 'file' }, ({ path, suffix }) => {
+  const setup = (build: EsbuildBuild): void => {
+    const { initialOptions } = build;
+    const importer = new LuaImporter(initialOptions?.absWorkingDir ?? process.cwd(), options);
+    build.onLoad({ filter: /\.lua$/, namespace: 'file' }, ({ path, suffix }) => {
       if (suffix) return undefined;
       const watchFiles = [path];
       try {
@@ -139,6 +143,8 @@ export function luaForEsbuild(options: LuaImportOptions = {}): EsbuildPlugin {
         );
         return { contents, loader: 'js', resolveDir: dirname(path), watchFiles };
       } catch (error) {
+        // Bun ignores `errors`.
+        if (build.esbuild?.version === undefined) throw error;
         // Returned instead of thrown, so that esbuild keeps watching the included files.
         return { errors: [{ text: (error as Error).message }], watchFiles };
       }
