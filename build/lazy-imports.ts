@@ -78,6 +78,12 @@ export const LAZY_PARTS: LazyParts = {
   'cli-coverage-unrun': {
     'embedded/scripting/coverage/empty-coverage.ts': ['script-tools/coverage/project-coverage.ts'],
   },
+  'embedded-script': {
+    'script-tools/project/project.ts': [
+      'script-tools/project/named-script.ts',
+      'script-tools/project/check/check-project.ts',
+    ],
+  },
   'cli-eval-function': { 'cli/eval/remote-function.ts': ['cli/eval/eval.ts'] },
   // Every test file loads `tidelock/jest` or `tidelock/vitest`, but only the configuration needs these.
   'jest-config': {
@@ -134,7 +140,8 @@ export const LAZY_PARTS: LazyParts = {
     'script-tools/project/check/lua-index.ts': ['script-tools/editor/server/project/project.ts'],
     'script-tools/editor/server/project/script.ts': ['script-tools/editor/server/project/project.ts'],
     'script-tools/project/embedded/source-file.ts': ['script-tools/editor/server/project/project.ts'],
-    'script-tools/project/embedded/read-source-files.ts': [
+    'script-tools/project/embedded/read-source-files.ts': ['script-tools/editor/server/project/project.ts'],
+    'script-tools/project/embedded/script-selector.ts': [
       'script-tools/editor/server/server.ts',
       'script-tools/editor/server/project/project.ts',
     ],

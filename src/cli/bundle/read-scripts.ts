@@ -9,7 +9,9 @@ import type { ExpandedScript } from '../../embedded/scripting/include/expanded-s
 import type { EmbeddedScript } from '../../script-tools/project/embedded/embedded-script.ts';
 import {
   isJavaScriptFile,
+  isSourceFile,
   parseScriptSelector,
+  selectsNamedScript,
 } from '../../script-tools/project/embedded/script-selector.ts';
 import { readText } from '../../script-tools/project/file/read-text.ts';
 import { findScripts } from '../../script-tools/project/find-scripts.ts';
@@ -21,9 +23,6 @@ import {
 
 /** Scripts by their path, or by `path:NAME` if they are in a source file. */
 export type ScriptsByName = ReadonlyMap<string, ExpandedScript>;
-
-/** Whether an argument names a script embedded in a source file, such as `src/limit.ts:TAKE`. */
-const selectsNamedScript = (argument: string): boolean => parseScriptSelector(argument)?.name !== undefined;
 
 /** Expands directories and globs, and leaves out the output file. */
 export async function listInputs(
@@ -77,10 +76,13 @@ export async function readScripts(
   for (const file of files) {
     const { file: program = file, name } = parseScriptSelector(file) ?? {};
     onFile(program);
-    if (name !== undefined) addEmbedded(file, requireExactSource(await findEmbeddedScript(program, name)));
-    if (isJavaScriptFile(file))
+    if (name !== undefined) {
+      const script = requireExactSource(await findEmbeddedScript(program, name));
+      // A line number makes a poor name for a function.
+      addEmbedded(script.allNames.includes(name) ? file : `${program}:${script.name || name}`, script);
+    } else if (isSourceFile(file))
       for (const script of await readNamedScripts(file)) addEmbedded(`${file}:${script.name}`, script);
-    if (name !== undefined || isJavaScriptFile(file)) continue;
+    if (isSourceFile(program)) continue;
     const script = await readLinkedScript(file, onFile);
     if (script.includeErrors.length > 0) throw new Error(script.includeErrors.join('\n'));
     scripts.set(file, script);
@@ -119,7 +121,7 @@ async function readLinkedScript(file: string, onFile: (path: string) => void): P
 function requireExactSource(script: EmbeddedScript): EmbeddedScript {
   try {
     return assertNoDynamicFragments(
-      isJavaScriptFile(script.file) ? script.evaluateExactly() : requireSingleLiteral(script),
+      (isJavaScriptFile(script.file) ? script : requireSingleLiteral(script)).evaluateExactly(),
     );
   } catch (error) {
     throw new Error(

@@ -2,7 +2,7 @@
 import { fromText } from '../../base/bytes.ts';
 import { ErrorReply } from '../../base/reply.ts';
 import { isLibrary } from '../../embedded/scripting/shebang.ts';
-import { readNamedScript } from '../../script-tools/project/project.ts';
+import { readNamedScript } from '../../script-tools/project/named-script.ts';
 import type { DataOptions } from '../data/source.ts';
 import type { TestServerOptions } from '../exec/test-run.ts';
 import { percentDecode, splitKeysAndArguments } from '../terminal/script-arguments.ts';

@@ -9,7 +9,7 @@ import { Engine } from '../../embedded/engine/engine.ts';
 import { mapErrorLines } from '../../embedded/scripting/include/expanded-script.ts';
 import { isLibrary } from '../../embedded/scripting/shebang.ts';
 import { formatReply, toResp2Reply } from '../../embedded/wire/format-reply.ts';
-import { readScript } from '../../script-tools/project/file/read-script.ts';
+import { readNamedScript } from '../../script-tools/project/named-script.ts';
 import { connect, type RemoteConnection, type TlsOptions } from '../data/connection.ts';
 import { parseServerOption, type ServerUrl } from '../data/server-url.ts';
 import { seedEngine } from '../data/source.ts';
@@ -43,7 +43,8 @@ export async function runScript(
     throw new Error(
       `--${local} cannot be combined with --url, because it only applies to the temporary server`,
     );
-  const whole = await readScript(file);
+  // A guessed script must not change real data.
+  const whole = await readNamedScript(file, { mayGuess: url === undefined });
   const script = whole.text;
   const reply =
     url === undefined

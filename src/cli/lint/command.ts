@@ -23,7 +23,7 @@ export function addLintCommand(program: Command): void {
     )
     .argument(
       '[paths...]',
-      'Lua files, source files, directories, globs such as "src/**/*.lua", or - for standard input (default: the current directory)',
+      'Lua files, source files, directories, globs such as "src/**/*.lua", a script in a source file such as src/limit.ts:TAKE, or - for standard input (default: the current directory)',
     )
     .addOption(new Option('-f, --format <format>', 'output format').choices(FORMATS).default('text'))
     .option(

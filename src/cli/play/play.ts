@@ -7,8 +7,8 @@ import { describeSystemError } from '../../base/system-error.ts';
 import { isLibrary } from '../../embedded/scripting/shebang.ts';
 import { isLink } from '../../script-tools/playground/page/link.ts';
 import type { Project } from '../../script-tools/playground/protocol.ts';
-import { isSourceFile } from '../../script-tools/project/embedded/script-selector.ts';
-import { readNamedScript } from '../../script-tools/project/project.ts';
+import { parseScriptSelector } from '../../script-tools/project/embedded/script-selector.ts';
+import { readNamedScript } from '../../script-tools/project/named-script.ts';
 import type { DataOptions } from '../data/source.ts';
 import { isScript } from '../debug/target/script-argument.ts';
 import { openEngine } from '../debug/target/target.ts';
@@ -109,7 +109,7 @@ async function resolveScripts(
     others.length === 0
       ? guessSampleInput(text, hasData)
       : { functionName, keys: formatArguments(keys), args: formatArguments(args) };
-  return isSourceFile(argument.replace(/:[\w$#]+$/, ''))
+  return parseScriptSelector(argument) !== undefined
     ? { input: { ...input, script: toText(text) } }
     : { files: new ProjectFiles(argument, hasData), input };
 }

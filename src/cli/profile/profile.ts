@@ -11,10 +11,10 @@ import { PROFILE_DIRECTORY_ENV } from '../../embedded/engine/script/instrumented
 import { type ScriptProfile, ScriptProfiler } from '../../embedded/engine/script/script-profiler.ts';
 import { mapErrorLines, originOf } from '../../embedded/scripting/include/expanded-script.ts';
 import { isLibrary } from '../../embedded/scripting/shebang.ts';
+import { readNamedScript } from '../../script-tools/project/named-script.ts';
 import { saveScripts } from '../../script-tools/project/origin/saved-scripts.ts';
 import { ScriptLocator } from '../../script-tools/project/origin/script-locator.ts';
 import { nameScript, withFunctionName } from '../../script-tools/project/origin/script-name.ts';
-import { readNamedScript } from '../../script-tools/project/project.ts';
 import type { DataOptions } from '../data/source.ts';
 import { isScript } from '../debug/target/script-argument.ts';
 import { openEngine } from '../debug/target/target.ts';

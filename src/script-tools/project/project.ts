@@ -5,10 +5,6 @@
  * ```ts
  * const project = readProject({ root: '.', include: ['lua', 'src'], exclude: [] });
  * project.findSourceFiles(text); // locates a script that the server received: [{ path: 'src/limit.ts', lineMap }]
- *
- * const script = await readNamedScript('src/limit.ts:TAKE'); // or lua/take.lua; returns a ExpandedScript to run
- * originOf(script, 2); // { file: 'src/limit.ts', line: 13 }
- * lineOf(script, { file: 'src/limit.ts', line: 13 }); // 2
  * ```
  */
 
@@ -25,7 +21,7 @@ import {
   locateFile,
   matchFileLines,
 } from '../../embedded/scripting/include/locate-source.ts';
-import type { EmbeddedScript } from './embedded/embedded-script.ts';
+import { type EmbeddedScript, listSelectors, selectScripts } from './embedded/embedded-script.ts';
 import {
   buildLuaFilePattern,
   buildPiecePattern,
@@ -42,12 +38,11 @@ import {
 } from './embedded/match-script.ts';
 import { isGenerated, readEmbeddedScripts } from './embedded/read-source-files.ts';
 import { findAllStrings } from './embedded/script-candidate.ts';
-import { isJavaScriptFile, isSourceFile, parseScriptSelector } from './embedded/script-selector.ts';
+import { isSourceFile, type ScriptSelector } from './embedded/script-selector.ts';
 import { type SourceModule, SourceModules } from './embedded/source-file.ts';
 import type { DynamicFragment, Fragment } from './embedded/text.ts';
 import { findFiles } from './file/find-files.ts';
 import { type MatchedFile, matchFiles } from './file/match-files.ts';
-import { readScript } from './file/read-script.ts';
 import { decodeToString, readText } from './file/read-text.ts';
 
 export interface ProjectFileOptions {
@@ -242,18 +237,18 @@ function groupByFile(
 }
 
 /**
- * Reads the script that the user names: a Lua file, or `FILE:NAME` for a script embedded in a source file. `:NAME` is
- * optional if the file contains only one script.
- *
- * @throws Error with a one-line message if the script can't be found or read
+ * Reads an embedded script in order to run it.
+ * @throws Error with a one-line message if it can't be found, or if its text is a guess and `mayGuess` is false
  */
-export async function readNamedScript(arg: string): Promise<ExpandedScript> {
-  const { file = arg, name } = parseScriptSelector(arg) ?? {};
-  if (!isSourceFile(file)) return readScript(arg);
+export async function readEmbeddedScript(
+  { file, name }: ScriptSelector,
+  mayGuess: boolean,
+): Promise<ExpandedScript> {
   const script = assertNoDynamicFragments(await findEmbeddedScript(file, name));
-  const [guess] = isJavaScriptFile(file) ? script.evaluateExactly().dynamicFragments : [];
-  if (guess !== undefined)
-    console.error(`Warning: ${describeDynamicFragment(guess)}. Using its most likely value.`);
+  const exact = script.evaluateExactly();
+  const [guess] = exact.dynamicFragments;
+  if (guess === undefined || !mayGuess) return assertNoDynamicFragments(exact);
+  console.error(`Warning: ${describeDynamicFragment(guess)}. Using its most likely value.`);
   return script;
 }
 
@@ -264,16 +259,16 @@ export async function readNamedScript(arg: string): Promise<ExpandedScript> {
  */
 export async function findEmbeddedScript(file: string, name: string | undefined): Promise<EmbeddedScript> {
   const scripts = await scriptsIn(file);
-  const shownName = (script: EmbeddedScript): string => script.name || `${script.origins[0]?.line}`;
-  const named = scripts.filter((script) => name === undefined || shownName(script) === name);
-  const [script, another] =
-    named.length > 0 ? named : scripts.filter((each) => each.allNames.includes(name ?? ''));
-  const names = scripts.map((each) => `${file}:${shownName(each)}`);
+  const [script, another] = selectScripts(scripts, name);
+  const listNames = (): string =>
+    listSelectors(scripts)
+      .map((each) => `${file}:${each}`)
+      .join(', ');
   if (scripts.length === 0) throw new Error(`${file} contains no Redis script`);
   if (script === undefined)
-    throw new Error(`${file} has no script named ${name}; it contains ${names.join(', ')}`);
+    throw new Error(`${file} has no script named ${name}; it contains ${listNames()}`);
   if (another !== undefined)
-    throw new Error(`${file} contains several scripts; choose one of ${names.join(', ')}`);
+    throw new Error(`${file} contains several scripts; choose one of ${listNames()}`);
   return script;
 }
 

@@ -14,8 +14,8 @@ import { Engine } from '../../../src/index.ts';
 import { loadScripts } from '../../../src/locks/redlock/core/script.ts';
 import { GrowthMeter } from '../../../src/script-tools/fuzzer/growth.ts';
 import { ScratchEngine } from '../../../src/script-tools/fuzzer/replay/scratch-engine.ts';
+import { readNamedScript } from '../../../src/script-tools/project/named-script.ts';
 import { saveScripts } from '../../../src/script-tools/project/origin/saved-scripts.ts';
-import { readNamedScript } from '../../../src/script-tools/project/project.ts';
 import { Random } from '../../../src/vm/stdlib/random.ts';
 import { IS_WINDOWS } from '../../support/platform.ts';
 import { enterProject, type ProjectFiles } from '../../support/temporary-project.ts';
@@ -391,11 +391,52 @@ it.each([
 it.each([
   '    at buy (src/shop.ts:6:12)',
   'src/shop.ts:1 failed',
-  'other/buy.lua:5: failed',
+  'other/sell.lua:5: failed',
   'lua/buy.lua:50: failed',
 ])("doesn't take %j for a line of a script", async (message) => {
   enterProject(NAMED_FILES);
   expect((await run(message)).code).toBe(2);
+});
+
+const COMMENTED = `-- Sells items.\n${BUY}`;
+const errorIn = (path: string, compat?: 'valkey-9.1'): string =>
+  errorOf(COMMENTED, compat).replaceAll('user_script', path);
+
+it.each<[deployed: string, others: ProjectFiles]>([
+  ['dist/lua/buy.lua', {}],
+  ['dist/lua/buy.lua', { 'dist/lua/buy.lua': COMMENTED }],
+  ['dist/lua/buy.lua', { 'src/admin/buy.lua': COMMENTED, 'a.lua': COMMENTED }],
+  ['/var/task/buy.lua', { 'src/admin/buy.lua': '\n\n\n\n\nreturn KEYS[1]' }],
+  ['..\\build\\scripts\\buy.lua', {}],
+])('finds the source of %s, with and without a SHA1 (%#)', async (deployed, others) => {
+  enterProject({ 'src/lua/buy.lua': COMMENTED, ...others });
+  for (const message of [errorIn(deployed), errorIn(deployed, 'valkey-9.1'), `${deployed}:6: ${ARITHMETIC}`])
+    expect(await run(message)).toEqual({
+      code: 0,
+      text: expect.stringMatching(/^src\/lua\/buy\.lua:6 .*> 6 \| return stock - count/s),
+    });
+});
+
+it('lists the files that a deployed path fits equally well', async () => {
+  enterProject({ 'a/buy.lua': COMMENTED, 'b/buy.lua': `${COMMENTED}\n` });
+  expect(await run(errorIn('dist/buy.lua', 'valkey-9.1'))).toEqual({
+    code: 1,
+    text: expect.stringMatching(/2 scripts fit.*a\/buy\.lua:6.*b\/buy\.lua:6/s),
+  });
+});
+
+it.each([
+  `ERR ${ARITHMETIC} script: ${sha1Of(COMMENTED)}, on @dist/renamed.lua:2.`,
+  `ERR ${ARITHMETIC} script: ${sha1Of(COMMENTED)}, on @user_script:60.`,
+  `dist/buy.lua:2: ${ARITHMETIC}`,
+])('marks no line for %j', async (message) => {
+  enterProject({ 'src/buy.lua': COMMENTED });
+  const { code, text } = await run(message);
+  expect([code, text]).toEqual([
+    1,
+    expect.stringMatching(/^src\/buy\.lua {2}.*No line of this script matches/s),
+  ]);
+  expect(text).not.toMatch(/> \d/);
 });
 
 it('shows the named line of a file that has changed since, and says that it may have moved', async () => {

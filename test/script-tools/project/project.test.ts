@@ -5,7 +5,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { lineOf, originOf } from '../../../src/embedded/scripting/include/expanded-script.ts';
-import { createProjectReader, Project, readNamedScript } from '../../../src/script-tools/project/project.ts';
+import { readNamedScript } from '../../../src/script-tools/project/named-script.ts';
+import { createProjectReader, Project } from '../../../src/script-tools/project/project.ts';
 
 const FILE = `-- Adds, and says so.
 local n = redis.call('INCRBY', KEYS[1], ARGV[1])

@@ -2,11 +2,16 @@
  * Finds the source of each script that the debugged program sends to Redis: a .lua file in the project, or a string in
  * a source file.
  */
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import { toText } from '../../../base/bytes.ts';
 import type { ForwardedCall } from '../../../embedded/engine/script/forwarded-call.ts';
 import type { ExpandedScript } from '../../../embedded/scripting/include/expanded-script.ts';
-import { JAVASCRIPT_FILES } from '../../../script-tools/project/file/find-files.ts';
+import {
+  type EmbeddedScript,
+  selectScripts,
+} from '../../../script-tools/project/embedded/embedded-script.ts';
+import { parseScriptSelector } from '../../../script-tools/project/embedded/script-selector.ts';
+import { JAVASCRIPT_FILES, OTHER_LANGUAGE_FILES } from '../../../script-tools/project/file/find-files.ts';
 import { fillLineOrigins } from '../../../script-tools/project/file/match-files.ts';
 import { type Project, readProject } from '../../../script-tools/project/project.ts';
 import { createPackageScriptMatcher } from './package-script.ts';
@@ -48,7 +53,7 @@ export class CallSources {
   sourceOf({ source, name, kind }: ForwardedCall): CallSource {
     this.#project ??= readProject({
       root: this.#root,
-      include: ['**/*.lua', JAVASCRIPT_FILES],
+      include: ['**/*.lua', JAVASCRIPT_FILES, OTHER_LANGUAGE_FILES],
       exclude: EXCLUDED_GLOBS,
     });
     const text = toText(source);
@@ -69,9 +74,23 @@ export class CallSources {
       includeErrors: [],
       scriptFilterNames: isOutsideProject
         ? [unknown, ...this.#findPackageScriptNames(text)]
-        : scripts.flatMap(({ allNames }) => allNames),
+        : [...scripts.flatMap(({ allNames }) => allNames), ...this.#findSelectors(scripts, files)],
       isOutsideProject,
     };
+  }
+
+  /** Returns the `--script` value if it selects one of these scripts or files, as the argument of any other command would. */
+  #findSelectors(
+    scripts: readonly EmbeddedScript[],
+    files: readonly { readonly path: string }[],
+  ): readonly string[] {
+    const filter = this.#scriptFilter;
+    if (filter === undefined) return [];
+    const { file = filter, name } = parseScriptSelector(filter) ?? {};
+    const wanted = resolve(this.#root, file);
+    if (name === undefined) return files.some(({ path }) => resolve(path) === wanted) ? [filter] : [];
+    const inFile = this.#project?.scripts.filter((each) => resolve(this.#root, each.file) === wanted) ?? [];
+    return selectScripts(inFile, name).some((each) => scripts.includes(each)) ? [filter] : [];
   }
 
   #findPackageScriptNames(text: string): readonly string[] {

@@ -16,7 +16,7 @@ import {
 import { mapErrorLines } from '../../../embedded/scripting/include/expanded-script.ts';
 import { isLibrary } from '../../../embedded/scripting/shebang.ts';
 import { formatReply } from '../../../embedded/wire/format-reply.ts';
-import { readNamedScript } from '../../../script-tools/project/project.ts';
+import { readNamedScript } from '../../../script-tools/project/named-script.ts';
 import { runTests } from '../../exec/test-run.ts';
 import type { DebuggerFrontEnd } from '../application/call-sessions.ts';
 import { runDebugged } from '../application/debug-application.ts';

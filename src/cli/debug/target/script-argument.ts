@@ -1,6 +1,6 @@
 /** Decides whether a command-line argument names a script or a command. */
 import { statSync } from 'node:fs';
-import { parseScriptSelector } from '../../../script-tools/project/embedded/script-selector.ts';
+import { selectsNamedScript } from '../../../script-tools/project/embedded/script-selector.ts';
 
 /** The execute bits of a file mode. */
 const EXECUTE_BITS = 0o111;
@@ -10,7 +10,7 @@ const EXECUTE_BITS = 0o111;
  * executable.
  */
 export function isScript(argument: string): boolean {
-  if (/\.lua$/i.test(argument) || parseScriptSelector(argument)?.name !== undefined) return true;
+  if (/\.lua$/i.test(argument) || selectsNamedScript(argument)) return true;
   const found = statSync(argument, { throwIfNoEntry: false });
   return found !== undefined && !found.isDirectory() && (found.mode & EXECUTE_BITS) === 0;
 }

@@ -2,9 +2,12 @@
 import { resolve } from 'node:path';
 import { checkOptions, optionNames } from '../../../base/option-name.ts';
 import type { LintOptions } from '../../lint/lint.ts';
+import { containsLine } from '../embedded/embedded-script.ts';
 import { LANGUAGES } from '../embedded/host-language.ts';
+import { parseScriptSelector, selectsNamedScript } from '../embedded/script-selector.ts';
 import { readText } from '../file/read-text.ts';
-import { findScripts } from '../find-scripts.ts';
+import { type FoundFile, findScripts } from '../find-scripts.ts';
+import { findEmbeddedScript } from '../project.ts';
 import { type CheckResult, checkFiles } from './check-files.ts';
 import { Linters } from './config-file.ts';
 import { findEnclosingProject } from './enclosing-project.ts';
@@ -113,20 +116,35 @@ export async function checkProject(
     .filter((path) => readEditorText(path) !== undefined)
     .map((path) => ({ path, isNamedExplicitly: true }));
   const onDisk = await findScripts(
-    paths.filter((path) => readEditorText(path) === undefined),
+    paths.filter((path) => readEditorText(path) === undefined && !selectsNamedScript(path)),
     'all',
     (notice) => notices.push(notice),
   );
   const linters = new Linters(settings, '.');
   const stdin = onDisk.some(({ path }) => path === '-') ? await readText('-', 'the script') : undefined;
-  const files = [...inMemory, ...onDisk];
-  const enclosingProject = findEnclosingProject(files.map(({ path }) => path).filter((path) => path !== '-'));
-  const checked = checkFiles(files, {
-    linters,
-    language,
-    readEditorText,
-    stdin,
-    enclosingProject,
-  });
+  const check = (files: readonly FoundFile[]): CheckResult => {
+    const enclosingProject = findEnclosingProject(
+      files.map(({ path }) => path).filter((path) => path !== '-'),
+    );
+    return checkFiles(files, { linters, language, readEditorText, stdin, enclosingProject });
+  };
+  const checked = await checkWithNamedScripts([...inMemory, ...onDisk], paths, check);
   return { ...checked, notices: [...notices, ...linters.warnings()] };
+}
+
+/** For each `FILE:NAME` in `paths`, checks the whole file, so that the script gets its usual diagnostics, and drops the others. */
+async function checkWithNamedScripts(
+  files: readonly FoundFile[],
+  paths: readonly string[],
+  check: (files: readonly FoundFile[]) => CheckResult,
+): Promise<CheckResult> {
+  const selectors = paths.filter(selectsNamedScript).flatMap((path) => parseScriptSelector(path) ?? []);
+  if (selectors.length === 0) return check(files);
+  const scripts = await Promise.all(selectors.map(({ file, name }) => findEmbeddedScript(file, name)));
+  const idOf = ({ file, line }: FileDiagnostic): string => `${resolve(file)}:${line}`;
+  const inFiles = new Set(files.length === 0 ? [] : check(files).diagnostics.map(idOf));
+  const all = check([...files, ...(await findScripts(selectors.map(({ file }) => file)))]);
+  const isSelected = (each: FileDiagnostic): boolean =>
+    inFiles.has(idOf(each)) || scripts.some((script) => containsLine(script, each));
+  return { ...all, diagnostics: all.diagnostics.filter(isSelected) };
 }

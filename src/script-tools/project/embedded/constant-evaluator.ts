@@ -15,6 +15,7 @@ import {
   applyTrim,
   concatenate,
   fileContentsAsValue,
+  markIfTrimmed,
   pickAlternative,
   replacePlaceholder,
   type Scope,
@@ -50,7 +51,7 @@ const MAX_SPREAD_LENGTH = 1000;
 
 /** String methods that are assumed not to change the meaning of a script. */
 const IGNORED_STRING_METHODS =
-  /^(?:trim(?:Start|End|Left|Right|Indent)?|toString|valueOf|normalize|dedent|strip(?:Indent|_heredoc)?|freeze|squish|chomp|replace(?:All)?)$/;
+  /^(?:trim(?:Start|End|Left|Right|Indent)?|toString|valueOf|normalize|dedent|lstrip|strip(?:Indent|_heredoc)?|freeze|squish|chomp|replace(?:All)?)$/;
 /** Recognises regular expression literals that are equivalent to a fixed string, such as `/name/g`. */
 const FIXED_STRING_REGEX_PATTERN = /^\s*\/((?:[\w%@<>{}:#-]|\\\W)+)\/(g?)\s*$/;
 /** Java and C# string builders. The constructor's argument may be a capacity instead of a string. */
@@ -288,7 +289,7 @@ export class ConstantEvaluator {
         ? {
             value: token.isRaw
               ? this.#evaluateString(token, scope)
-              : this.#acceptGuessUnlessExact(this.#evaluateString(token, scope)),
+              : this.#acceptGuessUnlessExact(markIfTrimmed(this.#evaluateString(token, scope), name)),
             nextIndex: at + 1,
           }
         : undefined;
@@ -341,7 +342,10 @@ export class ConstantEvaluator {
       if (value.kind === 'text' && /^replace(?:All)?$/.test(name))
         return { value: this.#evaluateReplace(value.fragments, { tokens, index: at }, scope), nextIndex };
       if (value.kind === 'text' && IGNORED_STRING_METHODS.test(name))
-        return { value: this.#isExact ? applyStringMethod(value, name) : value, nextIndex };
+        return {
+          value: this.#isExact ? applyStringMethod(value, name) : markIfTrimmed(value, name),
+          nextIndex,
+        };
       if (value.kind === 'list' && name === 'filter' && textOf(tokens[at + 2]) === 'Boolean')
         return { value: { kind: 'list', items: value.items.filter((item) => !isFalsy(item)) }, nextIndex };
       if (value.kind === 'list' && name === 'join')
@@ -357,7 +361,7 @@ export class ConstantEvaluator {
       if (value.kind !== 'members') return { value: UNKNOWN, nextIndex: at + 1 };
     }
     if (value.kind === 'text' && IGNORED_STRING_METHODS.test(name))
-      return { value: this.#acceptGuessUnlessExact(value), nextIndex: at + 1 };
+      return { value: this.#acceptGuessUnlessExact(markIfTrimmed(value, name)), nextIndex: at + 1 };
     if (value.kind === 'members') return { value: value.getMember(name), nextIndex: at + 1 };
     // Resolve a class field, as in `this.name` or `Limiter.name`.
     const { sourceModule } = scope;
@@ -470,7 +474,9 @@ export class ConstantEvaluator {
         ? joinConstantPath(items)
         : this.#acceptGuessUnlessExact(joinConstantPath(items));
     if (items.length !== 1 || !PASS_THROUGH_FUNCTIONS.test(name)) return UNKNOWN;
-    return name === 'freeze' || name === 'String' ? first : this.#acceptGuessUnlessExact(first);
+    return name === 'freeze' || name === 'String'
+      ? first
+      : this.#acceptGuessUnlessExact(markIfTrimmed(first, name));
   }
 
   /**

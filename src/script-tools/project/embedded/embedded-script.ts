@@ -3,6 +3,7 @@
  * them, not a separate script.
  */
 
+import { resolve } from 'node:path';
 import { bytes, fromText } from '../../../base/bytes.ts';
 import type { ExpandedScript, LineOrigin } from '../../../embedded/scripting/include/expanded-script.ts';
 import type { CallSite } from '../../lint/rule/missing-argument.ts';
@@ -10,7 +11,8 @@ import { type AssembledScript, assembleScript, type PlaceholderFiller } from './
 import { looksLikeLua } from './lua-text.ts';
 import { evaluateExactly, isAppended, type ScriptCandidate } from './script-candidate.ts';
 import type { SourceModules } from './source-file.ts';
-import type { DynamicFragment, Fragment } from './text.ts';
+import { type DynamicFragment, type Fragment, indexToFileOffset } from './text.ts';
+import { isTrimmed, trimBeforeShebang } from './value.ts';
 
 /** A script that is embedded in the strings of a source file. Its `text` is what the application sends to Redis. */
 export interface EmbeddedScript extends ExpandedScript {
@@ -68,6 +70,7 @@ function mergeScriptCandidates(a: ScriptCandidate, b: ScriptCandidate): ScriptCa
     [a, b].find((each) => each.luaEvidence === 'run')?.luaEvidence ?? a.luaEvidence ?? b.luaEvidence;
   return {
     ...a,
+    fragments: b.fragments.some(isTrimmed) ? b.fragments : a.fragments,
     name: a.name === '' ? b.name : a.name,
     aliases: [...(a.aliases ?? []), b.name],
     luaEvidence,
@@ -110,7 +113,8 @@ function isMessageQuotingScript(
 const fillWithSourceExpression: PlaceholderFiller = ({ expression }) => `\${${expression}}`;
 
 function toEmbeddedScript(text: ScriptCandidate, sourceModules: SourceModules): EmbeddedScript {
-  const { sourceModule, fragments, name, aliases = [], luaEvidence, callSites = [] } = text;
+  const { sourceModule, name, aliases = [], luaEvidence, callSites = [] } = text;
+  const fragments = trimBeforeShebang(text.fragments);
   const { path } = sourceModule.file;
   const assembled = assembleScript(fragments, fillWithSourceExpression);
   const origins = lineOriginsOf(assembled);
@@ -140,5 +144,47 @@ export function lineOriginsOf({ text, positionOf }: AssembledScript): readonly L
     const { file, line: number } = positionOf(start + Math.max(0, line.search(/\S/)));
     start += line.length + 1;
     return { file, line: number };
+  });
+}
+
+/** Whether any part of a script is written on this line of a file. */
+export function containsLine({ fragments }: EmbeddedScript, { file, line }: LineOrigin): boolean {
+  return fragments.some((each) => {
+    const [start, end] =
+      each.kind === 'known'
+        ? [each.start, indexToFileOffset(each, each.value.length)]
+        : [each.offset, each.offset];
+    return (
+      resolve(each.file.path) === resolve(file) &&
+      each.file.positionOf(start).line <= line &&
+      line <= each.file.positionOf(end).line
+    );
+  });
+}
+
+const selectorOf = ({ name, origins }: EmbeddedScript): string => name || `${origins[0]?.line}`;
+
+/** Returns the scripts of one file that the `NAME` in `FILE:NAME` selects: by their own name, another one, or a line. */
+export function selectScripts(
+  scripts: readonly EmbeddedScript[],
+  name: string | undefined,
+): readonly EmbeddedScript[] {
+  if (name === undefined) return scripts;
+  const named = scripts.filter((script) => selectorOf(script) === name);
+  if (named.length > 0) return named;
+  return scripts.filter(
+    (each) => each.allNames.includes(name) || containsLine(each, { file: each.file, line: Number(name) }),
+  );
+}
+
+/** Returns a `NAME` for each script of one file. Scripts that share a name get a line number instead. */
+export function listSelectors(scripts: readonly EmbeddedScript[]): readonly string[] {
+  return scripts.map((script) => {
+    const choices = [selectorOf(script), ...script.origins.map(({ line }) => `${line}`)];
+    const isOwn = (name: string): boolean => {
+      const [only, another] = selectScripts(scripts, name);
+      return only === script && another === undefined;
+    };
+    return choices.find(isOwn) ?? selectorOf(script);
   });
 }

@@ -6,7 +6,7 @@ import { languageOf } from './host-language.ts';
 
 export interface ScriptSelector {
   readonly file: string;
-  /** The script's name, or undefined if only the file was given. */
+  /** The script's name or one of its line numbers, or undefined if only the file was given. */
   readonly name: string | undefined;
 }
 
@@ -18,8 +18,12 @@ export function isSourceFile(file: string): boolean {
   return isJavaScriptFile(file) || languageOf(file) !== undefined;
 }
 
-/** Splits `src/limit.ts:TAKE` or `src/limit.ts`. Returns undefined unless the file is JavaScript or TypeScript. */
+/** Splits `src/limit.ts:TAKE` or `src/limit.ts`. Returns undefined unless the file is source code. */
 export function parseScriptSelector(selector: string): ScriptSelector | undefined {
   const [, file = '', name] = /^(.+?)(?::([\w$#-]+))?$/.exec(selector) ?? [];
-  return isJavaScriptFile(file) ? { file, name } : undefined;
+  return isSourceFile(file) ? { file, name } : undefined;
 }
+
+/** Whether an argument selects one script in a source file, as `src/limit.ts:TAKE` does. */
+export const selectsNamedScript = (argument: string): boolean =>
+  parseScriptSelector(argument)?.name !== undefined;

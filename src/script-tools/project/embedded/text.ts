@@ -77,6 +77,8 @@ export interface ConstantFragment {
   readonly characterOffsets?: readonly number[];
   /** Set if this piece is one of several alternatives, as in `${isFast ? 'a' : 'b'}`, so the actual text may differ. */
   readonly isGuess?: boolean;
+  /** Set if the application removes the whitespace at the start of this piece. */
+  readonly isTrimmed?: boolean;
 }
 
 /** A piece whose value is only known at run time. */

@@ -104,6 +104,32 @@ export function applyTrim(value: Value, method: string): Value {
   return concatenate([parts]);
 }
 
+/** Matches the methods, functions and template tags that remove a string's leading line break. */
+const TRIMS_START_PATTERN = /^(?:trim(?:Start|Left|Indent|Space)?|l?strip|stripIndents?|dedent|outdent)$/i;
+
+/**
+ * Marks a string if `operation` trims its start. The text is unchanged, so that the string and its trimmed form are still
+ * recognised as one script.
+ */
+export function markIfTrimmed(value: Value, operation: string): Value {
+  if (value.kind !== 'text' || !TRIMS_START_PATTERN.test(operation)) return value;
+  const [first, ...others] = value.fragments;
+  return first?.kind === 'known'
+    ? { ...value, fragments: [{ ...first, isTrimmed: true }, ...others] }
+    : value;
+}
+
+export const isTrimmed = (fragment: Fragment): boolean =>
+  fragment.kind === 'known' && fragment.isTrimmed === true;
+
+/** Applies the trimming where it changes a script's meaning: Redis only accepts `#!lua` at the very start. */
+export function trimBeforeShebang(fragments: readonly Fragment[]): readonly Fragment[] {
+  const [first, ...others] = fragments.slice(fragments.findIndex((each) => !isBlank([each])));
+  if (first?.kind !== 'known' || !isTrimmed(fragments[0]!) || !first.value.trimStart().startsWith('#!'))
+    return fragments;
+  return [sliceFragment(first, first.value.indexOf('#!'), first.value.length), ...others];
+}
+
 function isBlank(fragments: readonly Fragment[]): boolean {
   return fragments.every((fragment) => fragment.kind === 'known' && fragment.value.trim() === '');
 }

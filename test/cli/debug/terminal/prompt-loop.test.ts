@@ -12,7 +12,7 @@ import { View } from '../../../../src/cli/debug/terminal/view.ts';
 import { openDebugger } from '../../../../src/embedded/engine/debug/open-debugger.ts';
 import { Engine } from '../../../../src/embedded/engine/engine.ts';
 import { readExpanded } from '../../../../src/embedded/scripting/include/expand.ts';
-import { readNamedScript } from '../../../../src/script-tools/project/project.ts';
+import { readNamedScript } from '../../../../src/script-tools/project/named-script.ts';
 
 const SCRIPT = `local stock = tonumber(redis.call('GET', KEYS[1]))
 if stock < tonumber(ARGV[1]) then

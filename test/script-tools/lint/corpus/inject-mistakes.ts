@@ -8,10 +8,8 @@ import { RULES } from '../../../../src/script-tools/lint/rule-table.ts';
 import { makeSandboxes } from '../../../../src/script-tools/lint/sandbox/globals.ts';
 import { checkFiles } from '../../../../src/script-tools/project/check/check-files.ts';
 import { listHeaderDeclarations } from '../../../../src/script-tools/project/check/fragment.ts';
-import {
-  isSourceFile,
-  readEmbeddedScripts,
-} from '../../../../src/script-tools/project/embedded/read-source-files.ts';
+import { readEmbeddedScripts } from '../../../../src/script-tools/project/embedded/read-source-files.ts';
+import { isSourceFile } from '../../../../src/script-tools/project/embedded/script-selector.ts';
 import { SourceModules } from '../../../../src/script-tools/project/embedded/source-file.ts';
 import { SourceFile } from '../../../../src/script-tools/project/embedded/text.ts';
 import { decodeText, decodeToString } from '../../../../src/script-tools/project/file/read-text.ts';

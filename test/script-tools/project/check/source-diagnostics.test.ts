@@ -257,3 +257,23 @@ it('still reports an unknown command in a script whose variable may be declared 
     unjudged: [expect.stringMatching(/^3:27 partly checked/)],
   });
 });
+
+describe('a #!lua line after a line break', () => {
+  const template = "`\n  #!lua flags=no-writes\n  return redis.call('DEL', KEYS[1])\n`";
+
+  it.each([
+    `const A = ${template}.trim();`,
+    `const A = ${template}.trimStart(); redis.eval(A, 1, 'a');`,
+    `const A = ${template}; redis.eval(A.trim(), 1, 'a');`,
+    `const A = ${template.replace('KEYS[1]', 'KEYS[1] .. "${suffix}"')}.trim();`,
+    `const FIRST = '#!lua', A = ${template.replace('#!lua', '${FIRST}')}.trim();`,
+    `const A = dedent${template};`,
+    `const A = dedent(${template});`,
+  ])('is the first line in %j', (source) => {
+    expect(lint(source).found).toEqual(['3:21 write-in-readonly']);
+  });
+
+  it.each(['', '.trimEnd()'])('is a syntax error if only %j follows the string', (method) => {
+    expect(lint(`redis.eval(${template}${method}, 1, 'a');`).found).toEqual(['2:3 syntax']);
+  });
+});

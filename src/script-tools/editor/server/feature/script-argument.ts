@@ -5,7 +5,7 @@
  */
 
 import { makeSandboxes } from '../../../lint/sandbox/globals.ts';
-import { readNamedScript } from '../../../project/project.ts';
+import { readNamedScript } from '../../../project/named-script.ts';
 import { readSignature } from '../../../typed-script/signature/signature.ts';
 
 /**
