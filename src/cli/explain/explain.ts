@@ -11,7 +11,7 @@ import type { LocatedScript } from '../../script-tools/project/origin/script-loc
 import { reportFatalError } from '../terminal/output.ts';
 import { describeDebugCommand } from './debug-command.ts';
 import { findMeaning, mayRaise } from './meaning.ts';
-import { type CountedMention, isSameFile, MAX_MENTIONS, type Mention } from './mention.ts';
+import { type CountedMention, keepClosestFiles, MAX_MENTIONS, type Mention, ratePath } from './mention.ts';
 import { LogParser } from './parse-log.ts';
 import { describeMissingLog, findLogs, readLogs } from './read-logs.ts';
 import { type Candidate, type LineChecks, ScriptSearch } from './script-search.ts';
@@ -21,6 +21,8 @@ import { explainSlowCall } from './slow-call.ts';
 interface Match extends Candidate {
   readonly script: LocatedScript;
   readonly line: number;
+  /** Whether `line` is the one that failed or is slow, rather than just the start of the script. */
+  readonly isLineMatched: boolean;
 }
 
 const EXIT_NOT_IDENTIFIED = 1;
@@ -105,17 +107,26 @@ const isAnonymous = ({ sha1, functionName, prefix }: Mention): boolean =>
   (sha1 ?? functionName ?? prefix) === undefined;
 
 /** A file and line identify a script, unless the log's SHA1 shows that the server ran another version of it. */
-const isGuess = (mention: Mention, { isFoundByFile }: Match): boolean =>
-  isFoundByFile ? mention.sha1 !== undefined : isAnonymous(mention);
+const isGuess = (mention: Mention, { isFoundByFile, isLineMatched }: Match): boolean =>
+  (mention.line !== undefined && !isLineMatched) ||
+  (isFoundByFile ? mention.sha1 !== undefined : isAnonymous(mention));
 
 const linesOf = (source: ByteString): readonly string[] => toText(source).split(LINE_BREAK);
 
 /** Returns the places that a mention may refer to, each once. */
 function findMatches(mention: Mention, search: ScriptSearch): readonly Match[] {
-  const matches = search.find(mention, createLineChecks(mention)).map((candidate) => {
+  const all = search.find(mention, createLineChecks(mention)).map((candidate) => {
     const script = search.locate(candidate);
-    return { ...candidate, script, line: chooseLine(mention, script) };
+    const line = findFailedLine(mention, script);
+    return {
+      ...candidate,
+      script,
+      line: line ?? findFirstLine(mention, script),
+      isLineMatched: line !== undefined,
+    };
   });
+  const matched = all.filter(({ isLineMatched }) => isLineMatched);
+  const matches = matched.length > 0 ? matched : all;
   const ids = matches.map(
     ({ script, line }) => `${linesOf(script.source)[line - 1]} ${Object.values(script.originOf(line))}`,
   );
@@ -135,20 +146,39 @@ function createLineChecks(mention: Mention): LineChecks {
   };
 }
 
-/** Returns the line of the error, or else the line that registers the function, or the main file's first line of code. */
-function chooseLine(mention: Mention, script: LocatedScript): number {
-  const { line, file, functionName, mayBeOneLineLate, message = '' } = mention;
+/** Returns the script's line that the log names, or undefined if none matches. */
+function findFailedLine(
+  { line, file, mayBeOneLineLate, message = '' }: Mention,
+  script: LocatedScript,
+): number | undefined {
+  if (line === undefined) return undefined;
   const lines = linesOf(script.source);
   const fits = (number: number) => mayRaise(lines[number - 1] ?? '', message);
-  if (line !== undefined && file === undefined)
-    return Math.min(mayBeOneLineLate && !fits(line) && fits(line - 1) ? line - 1 : line, lines.length);
+  if (file === undefined) {
+    const failed = mayBeOneLineLate && !fits(line) && fits(line - 1) ? line - 1 : line;
+    return lines[failed - 1] === undefined ? undefined : failed;
+  }
+  const origins = lines.map((_, i) => ({ ...script.originOf(i + 1), scriptLine: i + 1 }));
+  const closest = keepClosestFiles(
+    file,
+    origins.filter((origin) => origin.line === line),
+  );
+  // A file in another directory may only share the name, so its line must also fit the error.
+  return (
+    closest.find(({ scriptLine }) => fits(scriptLine)) ??
+    closest.find((each) => ratePath(file, each.file) === Infinity)
+  )?.scriptLine;
+}
+
+/** Returns the line that registers the function, or else the main file's first line of code. */
+function findFirstLine({ functionName }: Mention, script: LocatedScript): number {
   const name = functionName && (stripVersionSuffix(functionName) ?? functionName);
   const main = script.origins.at(-1)?.file;
-  const index = lines.findIndex((code, i) => {
-    const origin = script.originOf(i + 1);
-    if (file !== undefined) return origin.line === line && isSameFile(file, origin.file);
-    return name === undefined ? origin.file === main && code.trim() !== '' : i > 0 && code.includes(name);
-  });
+  const index = linesOf(script.source).findIndex((code, i) =>
+    name === undefined
+      ? script.originOf(i + 1).file === main && code.trim() !== ''
+      : i > 0 && code.includes(name),
+  );
   return Math.max(index, 0) + 1;
 }
 
@@ -214,17 +244,20 @@ function formatMatch(
   const { sha1, functionName, message = '', durationMs, count } = mention;
   const slow = durationMs === undefined ? undefined : explainSlowCall(match.source, functionName, root);
   const took = `took ${count > 1 ? 'up to ' : ''}${durationMs?.toLocaleString('en')} ms`;
-  const isLineUnknown = message !== '' && mention.line === undefined;
+  const isLineUnknown = !match.isLineMatched && (message !== '' || mention.line !== undefined);
   const path = toDisplayPath(root, match.target ?? savedScriptPath(match.source));
-  const marked = { ...match, line: slow?.line ?? match.line };
+  const marked = slow?.line === undefined ? match : { ...match, line: slow.line, isLineMatched: true };
+  const place = isLineUnknown
+    ? toDisplayPath(root, match.script.originOf(match.line).file)
+    : formatPlace(marked, root);
   return [
-    `${formatPlace(marked, root)}  ${slow ? took : toText(bytes(message))}`.trimEnd(),
+    `${place}  ${slow ? took : toText(bytes(message))}`.trimEnd(),
     ...(details.length > 0 ? [`  ${details.join(', ')}`] : []),
     ...(sha1 === undefined || match.isFoundByFile ? [`  ${describeDoubt(mention, match)}`] : []),
     ...(mention.mayBeOneLineLate
       ? ['  The line may be off by one, because some versions of Dragonfly count an extra line.']
       : []),
-    ...(isLineUnknown ? ["  The error doesn't say which line failed."] : []),
+    ...(isLineUnknown ? [`  ${describeUnknownLine(mention)}`] : []),
     '',
     // A slow log entry has no line, so only mark one that was measured.
     ...(isLineUnknown || (slow !== undefined && slow.line === undefined)
@@ -254,6 +287,12 @@ function formatPlace({ script, line }: Match, root: string): string {
   return `${toDisplayPath(root, origin.file)}:${origin.line}`;
 }
 
+function describeUnknownLine({ file = 'user_script', line }: Mention): string {
+  return line === undefined
+    ? "The error doesn't say which line failed."
+    : `No line of this script matches the error at ${file}:${line}. Look it up in the deployed file.`;
+}
+
 function describeDoubt({ sha1, functionName, prefix, line }: Mention, { isFoundByFile }: Match): string {
   if (isFoundByFile)
     return sha1 === undefined
@@ -275,7 +314,7 @@ const shorten = (code: string): string =>
   code.length > MAX_CODE_LENGTH ? `${code.slice(0, MAX_CODE_LENGTH)}…` : code;
 
 /** Shows the script's own text, which is easier to read than an escaped string, with the line numbers of its file. */
-function formatExcerpt({ script, line }: Match): readonly string[] {
+function formatExcerpt({ script, line, isLineMatched }: Match): readonly string[] {
   const { file } = script.originOf(line);
   const { origins } = script;
   const isSaved = file === savedScriptPath(script.source);
@@ -287,7 +326,9 @@ function formatExcerpt({ script, line }: Match): readonly string[] {
   const end = near.findLastIndex(
     ({ code, scriptLine }) => code !== '' && script.originOf(scriptLine).file === file,
   );
-  const rows = near.slice(0, end + 1).map((row) => ({ ...row, isMarked: row.scriptLine === line }));
+  const rows = near
+    .slice(0, end + 1)
+    .map((row) => ({ ...row, isMarked: isLineMatched && row.scriptLine === line }));
   const width = String(rows.at(-1)?.line).length;
   return rows.map(({ code, isMarked, line }) =>
     `  ${isMarked ? '>' : ' '} ${String(line).padStart(width)} | ${shorten(code)}`.trimEnd(),

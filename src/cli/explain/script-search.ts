@@ -1,6 +1,6 @@
 /** Searches every place that may contain a script, starting with those that are quickest to read. */
 
-import { dirname, join, normalize, relative, resolve } from 'node:path';
+import { dirname, join, relative, resolve } from 'node:path';
 import enter from '../../../lua/fence/enter.lua';
 import touch from '../../../lua/fence/touch.lua';
 import pause from '../../../lua/locks/operator/pause.lua';
@@ -14,7 +14,6 @@ import { sha1Hex } from '../../embedded/scripting/redis-library.ts';
 import { isLibrary } from '../../embedded/scripting/shebang.ts';
 import { loadScripts } from '../../locks/redlock/core/script.ts';
 import { withGuard } from '../../locks/redlock/fence/guard.ts';
-import { isJavaScriptFile } from '../../script-tools/project/embedded/script-selector.ts';
 import { readAndDecodeQuietly } from '../../script-tools/project/file/read-text.ts';
 import {
   findRedisPackages,
@@ -27,7 +26,7 @@ import {
 import { LocatedScript, ScriptLocator } from '../../script-tools/project/origin/script-locator.ts';
 import type { Project } from '../../script-tools/project/project.ts';
 import { findJoinedScripts, JOINED_SCRIPTS_DESCRIPTION } from './joined-script.ts';
-import { isSameFile, type Mention } from './mention.ts';
+import { keepClosestFiles, type Mention, ratePath } from './mention.ts';
 import { createVersionFinder } from './script-version.ts';
 
 export interface Candidate {
@@ -45,6 +44,8 @@ export interface Candidate {
   readonly isFenced?: boolean;
   /** The file and line of each of its lines, relative to the root. */
   readonly origins?: readonly LineOrigin[];
+  /** Whether it contains the file and line that the log names. */
+  readonly isNamedInLog?: boolean;
   /** Whether only the log's file and line have led to it. */
   readonly isFoundByFile?: boolean;
 }
@@ -162,26 +163,45 @@ export class ScriptSearch {
     if (file === undefined || line === undefined) return this.#findByText(mention, checks);
     const identified =
       (sha1 ?? functionName ?? prefix) === undefined ? [] : this.#findByText(mention, checks);
-    return identified.length > 0 ? identified : this.findByFile(file, line);
+    if (identified.length === 0) return this.findByFile(file, line);
+    // Several files may contain the same script.
+    const [current = []] = this.#readPlaces();
+    const named = this.#findLine(current, { file, line }).find(
+      ({ candidate }) => candidate.source === identified[0]!.source,
+    )?.candidate;
+    return named === undefined || sha1 === undefined
+      ? identified
+      : [{ ...identified[0], ...named, isNamedInLog: true }];
   }
 
-  /** Returns the scripts that contain a line of a file, from the first place that has any. An exact path wins. */
+  /**
+   * Returns the scripts that contain a line of a file. A build may have copied a Lua file to another directory, so the
+   * project's files of that name stand in if the path doesn't exist here, or only leads to a copy of them.
+   */
   findByFile(file: string, line: number): readonly Candidate[] {
-    for (const candidates of this.#readPlaces()) {
-      const found =
-        this.#indexByFileName(candidates)
-          .get(toPositionId({ file, line }))
-          ?.filter((each) => isSameFile(file, each.file)) ?? [];
-      const exact = found.filter((each) => normalize(each.file) === normalize(file));
-      if (found.length > 0)
-        return (exact.length > 0 ? exact : found).map(({ candidate }) => ({
-          ...candidate,
-          isFoundByFile: true,
-        }));
-      // Logs are full of addresses such as example.com:443, which aren't worth reading the packages for.
-      if (!file.endsWith('.lua')) break;
+    const isLua = file.endsWith('.lua');
+    const [current = []] = this.#readPlaces();
+    let found = isLua && !file.includes('node_modules') ? this.#findLine(current, { file, line }) : [];
+    // Logs are full of addresses such as example.com:443, which aren't worth reading the packages for.
+    for (const candidates of isLua ? this.#readPlaces() : [current]) {
+      const atPath = this.#findLine(candidates, { file, line }).filter(
+        (each) => ratePath(file, each.file) === Infinity,
+      );
+      if (atPath.length === 0) continue;
+      const originals = found.filter(({ candidate }) =>
+        atPath.some((copy) => copy.candidate.source === candidate.source),
+      );
+      found = originals.length > 0 ? originals : atPath;
+      break;
     }
-    return [];
+    return found.map(({ candidate }) => ({ ...candidate, isNamedInLog: true, isFoundByFile: true }));
+  }
+
+  #findLine(candidates: readonly Candidate[], position: LineOrigin) {
+    return keepClosestFiles(
+      position.file,
+      this.#indexByFileName(candidates).get(toPositionId(position)) ?? [],
+    );
   }
 
   #indexByFileName(candidates: readonly Candidate[]): PositionIndex {
@@ -247,7 +267,7 @@ export class ScriptSearch {
 
   locate(candidate: Candidate): LocatedScript {
     const { source, packageDirectory } = candidate;
-    if (candidate.isFoundByFile) return locateByOrigins(candidate);
+    if (candidate.isNamedInLog) return locateByOrigins(candidate);
     if (candidate.isOwn) return this.#locator.locate(source);
     if (isSavedVersion(candidate))
       return new LocatedScript(source, this.#locator.project.findSourceFiles(toText(source)));
@@ -325,8 +345,7 @@ export class ScriptSearch {
           ...origin,
           source: text,
           origins: origins.map((each) => ({ file: pathOf(each.file), line: each.line })),
-          target:
-            selector === undefined || !isJavaScriptFile(file) ? undefined : `${pathOf(file)}:${selector}`,
+          target: selector === undefined ? undefined : `${pathOf(file)}:${selector}`,
         };
       });
     return [...files, ...strings];
