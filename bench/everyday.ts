@@ -1,83 +1,88 @@
 /**
- * Claim: typical scripts are fast from their first run. Each run of each script gets a new process, and is compared
- * with the time that redis-server reports for the same calls. Needs the built package. Set NODE_COMPILE_CACHE=DIR to
- * measure first runs with a warm code cache. Run: npm run ts -- bench/everyday.ts [--only bucket]
+ * Claim: typical scripts are fast from their first run. tidelock and redis-server both run as servers, in a new process for each
+ * round, and get the same requests. Needs the built package. Run: npm run ts -- bench/everyday.ts [--only bucket] [--rounds 5]
  */
-import { execFileSync } from 'node:child_process';
 import { parseArgs } from 'node:util';
 import { Redis } from 'ioredis';
 import { EVERYDAY_SCRIPTS, type EverydayScript } from './part/everyday-script.ts';
-import { isInstalled, startRedis } from './part/server-process.ts';
+import {
+  isInstalled,
+  readProcessUsage,
+  type ServerProcess,
+  startRedis,
+  startTidelock,
+} from './part/server-process.ts';
 import { median, printTable, type Row } from './part/table.ts';
 
-/** The duration of the first run and of a warm run, in microseconds. */
+/** In microseconds. */
 interface ScriptTimings {
+  /** The latency of the script's first EVAL. */
   readonly first: number;
+  /** The server's CPU time for one pipelined EVALSHA, on all of its threads. */
   readonly warm: number;
 }
 
-/**
- * The child process: runs another script first, then this one once, then repeatedly until it is warm. Measures CPU
- * time.
- */
-const CHILD_SOURCE = `
-const { source, keys = [], args = [] } = JSON.parse(process.argv[1]);
-const used = () => { const { user, system } = process.cpuUsage(); return user + system; };
-import('./dist/index.js').then(async ({ Engine }) => {
-  const engine = new Engine();
-  const words = args.map((arg) => Buffer.from(arg, 'latin1'));
-  const run = (calls) => {
-    const start = used();
-    for (let i = 0; i < calls; i++) engine.eval(source, keys, words);
-    return (used() - start) / calls;
-  };
-  engine.eval('return 1');
-  const first = run(1);
-  // Most programs wait for something by now, and the package then keeps compiled code if it shall.
-  await new Promise((resolve) => setTimeout(resolve, 150));
-  let calls = 0;
-  for (const end = used() + 800_000; used() < end; calls++) run(1);
-  console.log(JSON.stringify({ first, warm: run(Math.ceil(calls / 3)) }));
-})`;
+/** Both are CPU time of the server. V8 needs about 30,000 calls to optimise a long script. */
+const WARM_UP_SECONDS = 2;
+const MEASURED_SECONDS = 1;
+const PIPELINE_DEPTH = 500;
 
-function measureTidelock(script: EverydayScript): ScriptTimings {
-  return JSON.parse(
-    execFileSync(process.execPath, ['-e', CHILD_SOURCE, JSON.stringify(script)], { encoding: 'utf8' }),
-  );
-}
-
-/** Number of calls averaged for redis-server's warm time. */
-const CALLS = 50;
-
-async function measureRedis(
-  client: Redis,
+async function measure(
+  server: ServerProcess,
   { source, keys = [], args = [] }: EverydayScript,
 ): Promise<ScriptTimings> {
+  const client = new Redis(server.port);
   const tail = [keys.length, ...keys, ...args.map((arg) => Buffer.from(arg, 'latin1'))] as const;
-  const microsOf = async (calls: number): Promise<number> => {
-    await client.config('RESETSTAT');
-    for (let i = 0; i < calls; i++) await client.eval(source, ...tail);
-    return Number(/cmdstat_eval:.*usec_per_call=([\d.]+)/.exec(await client.info('commandstats'))?.[1]);
+  await client.eval('return 1', 0);
+  const startMs = performance.now();
+  await client.eval(source, ...tail);
+  const first = (performance.now() - startMs) * 1_000;
+
+  const sha = String(await client.script('LOAD', source));
+  const runPipeline = async () => {
+    const pipeline = client.pipeline();
+    for (let i = 0; i < PIPELINE_DEPTH; i++) pipeline.evalsha(sha, ...tail);
+    for (const [error] of (await pipeline.exec()) ?? []) if (error) throw error;
   };
-  await client.script('FLUSH');
-  return { first: await microsOf(1), warm: await microsOf(CALLS) };
+  await measureCpuMicros(server, WARM_UP_SECONDS, runPipeline);
+  const warm = (await measureCpuMicros(server, MEASURED_SECONDS, runPipeline)) / PIPELINE_DEPTH;
+  client.disconnect();
+  server.stop();
+  return { first, warm };
 }
 
-const ROUNDS = 5;
-const { values } = parseArgs({ options: { only: { type: 'string', default: '' } } });
+/** Repeats `work` until the server has used this much CPU time, and resolves to the time per repetition. */
+async function measureCpuMicros(
+  { pid }: ServerProcess,
+  seconds: number,
+  work: () => Promise<void>,
+): Promise<number> {
+  const before = readProcessUsage(pid).cpuSeconds;
+  const usedSeconds = () => readProcessUsage(pid).cpuSeconds - before;
+  let count = 0;
+  for (; usedSeconds() < seconds; count++) await work();
+  return (usedSeconds() * 1e6) / count;
+}
+
+// `tidelock serve` would otherwise reuse the code that earlier rounds have compiled.
+process.env.NODE_DISABLE_COMPILE_CACHE = '1';
+const { values } = parseArgs({
+  options: { only: { type: 'string', default: '' }, rounds: { type: 'string', default: '5' } },
+});
 const scriptFilter = new RegExp(values.only);
 
 if (isInstalled('redis-server')) {
-  const server = await startRedis();
-  const client = new Redis(server.port);
   const first: Row[] = [];
   const warm: Row[] = [];
   const row = { unit: 'µs', peerName: 'redis-server', better: 'lower' } as const;
   for (const [what, script] of Object.entries(EVERYDAY_SCRIPTS)) {
     if (!scriptFilter.test(what)) continue;
     const rounds: { readonly ours: ScriptTimings; readonly peer: ScriptTimings }[] = [];
-    for (let i = 0; i < ROUNDS; i++)
-      rounds.push({ ours: measureTidelock(script), peer: await measureRedis(client, script) });
+    for (let i = 0; i < Number(values.rounds); i++)
+      rounds.push({
+        ours: await measure(await startTidelock(), script),
+        peer: await measure(await startRedis(), script),
+      });
     const of = (side: 'ours' | 'peer', run: keyof ScriptTimings): number =>
       median(rounds.map((round) => round[side][run]));
     first.push({
@@ -89,8 +94,6 @@ if (isInstalled('redis-server')) {
     });
     warm.push({ label: what, ours: of('ours', 'warm'), peer: of('peer', 'warm'), ...row, targetRatio: 0.8 });
   }
-  printTable('The first run in a process that has run another script', first);
+  printTable('The first run in a process that has run another script, without caches', first);
   printTable('The same scripts, warm', warm);
-  client.disconnect();
-  server.stop();
 } else console.log('skipped: redis-server is not installed');

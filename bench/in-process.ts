@@ -1,11 +1,10 @@
 /**
  * Claim: after a switch from ioredis-mock, scripts run many times as fast. Plain commands are slower, because they go through
  * the real ioredis. Both sides run the same awaited calls. The synchronous API is listed separately.
- * Run: npm run ts -- bench/in-process.ts
+ * Needs the built package. Run: npm run ts -- bench/in-process.ts
  */
 import { createRequire } from 'node:module';
 import { Redis } from 'ioredis';
-import { Engine } from 'tidelock';
 import {
   type Client,
   COMMANDS_PER_RUN,
@@ -20,6 +19,9 @@ interface ScriptClient extends Client {
   eval(script: string, keys: number, ...args: (string | number)[]): Promise<unknown>;
 }
 
+const { Engine } = (await import(
+  new URL('../dist/index.js', import.meta.url).href
+)) as typeof import('tidelock');
 const Mock = createRequire(import.meta.url)('ioredis-mock') as new () => ScriptClient;
 const mock = new Mock();
 const engine = new Engine();
@@ -31,7 +33,7 @@ const SCRIPTS: Readonly<Record<string, (client: ScriptClient, index: number) => 
   'token bucket': (client, index) => client.eval(TOKEN_BUCKET, 1, 'bucket', 100, 10, index, 1),
 };
 /** The mock builds a Lua state for each EVAL, so it needs far fewer calls to fill a round. */
-const SCRIPT_CALLS = { ours: 2_000, mock: 20 };
+const SCRIPT_CALLS = { ours: 2_000, mock: 100 };
 
 const rows: Row[] = [];
 function addRow(label: string, [ourRate = 0, peer = 0]: readonly number[], targetRatio: number): void {

@@ -9,7 +9,8 @@ import { join } from 'node:path';
 import type { Grid } from './part/table.ts';
 
 const PAGE = 'docs/performance.md';
-const LOCK_LIBRARIES = '^(tidelock($|, `using|, permits|/)|redlock 5[^,]*$|redis-semaphore)';
+const LOCK_LIBRARIES = '^(tidelock($|, `using|, permits|/)|redlock 5|redis-semaphore)';
+const AUTO_PIPELINING = ', auto-pipelining';
 const WARM_WORKLOADS = 'distant|warm|busy';
 const WARM_COLUMNS = columns(['With a round trip', 0, 1], ['On loopback', 1, 1], ['64 names at once', 2, 1]);
 
@@ -21,21 +22,26 @@ interface Table {
 }
 
 const TABLES: Readonly<Record<string, Table>> = {
-  locks: { command: ['lock/single.ts', '3', LOCK_LIBRARIES, '1', WARM_WORKLOADS], build: WARM_COLUMNS },
+  locks: { command: ['lock/single.ts', '3', LOCK_LIBRARIES, '1', WARM_WORKLOADS], build: bestLockRates },
   contention: {
-    command: ['lock/contention.ts', '--one-server', LOCK_LIBRARIES],
-    build: columns(['Locks per second', 0, 1], ['Unfairness', 0, 3], ['Commands per lock', 0, 4]),
+    command: ['lock/contention.ts', '--one-server', `${LOCK_LIBRARIES}(?!.*${AUTO_PIPELINING})`],
+    build: columns(
+      ['Locks per second', 0, 1],
+      ['Unfairness', 0, 3],
+      ['Commands', 0, 4],
+      ['Redis CPU, µs', 0, 5],
+    ),
   },
   saturation: { command: ['lock/saturation.ts'] },
   quorum: {
     command: [
       'lock/single.ts',
       '2',
-      '^(tidelock, `using|redlock 5[^,]*$|redis-semaphore)',
+      '^(tidelock($|, `using)|redlock 5|redis-semaphore)',
       '5',
       WARM_WORKLOADS,
     ],
-    build: WARM_COLUMNS,
+    build: bestLockRates,
   },
   minority: { command: ['lock/minority.ts'] },
   restart: { command: ['lock/restart.ts'] },
@@ -50,10 +56,16 @@ const TABLES: Readonly<Record<string, Table>> = {
         ['First run, redis-server', 0, 2],
       )(grids).map((row, index) => row.map((cell, column) => (index * column === 0 ? cell : asTime(cell)))),
   },
-  mock: { command: ['in-process.ts'], build: comparison(/bucket|GET|SET/) },
+  mock: { command: ['in-process.ts'], build: comparison(/compare|bucket|GET|SET/) },
   server: {
     command: ['server.ts', '--only', '[16] SET$|LRANGE|ZPOPMIN|small|bucket'],
-    build: comparison(/(?<!CPU)$/),
+    build: (grids) => {
+      const cpu = comparison(/CPU$/)(grids);
+      return comparison(/(?<!CPU)$/)(grids).map((row, index) => [
+        ...row,
+        index === 0 ? 'CPU per request' : cpu[index]!.at(-1)!,
+      ]);
+    },
   },
   memory: { command: ['memory.ts'], build: comparison(/./) },
 };
@@ -66,6 +78,21 @@ function columns(...wanted: readonly (readonly [title: string, grid: number, col
       .slice(1)
       .map(([label], row) => [label!, ...wanted.map(([, grid, column]) => grids[grid]![row + 1]![column]!)]),
   ];
+}
+
+/** Gives each peer the better of its rates with and without auto-pipelining. */
+function bestLockRates(grids: readonly Grid[]): Grid {
+  const grid = WARM_COLUMNS(grids);
+  const parseRate = (cell: string) => Number(cell.replaceAll(',', ''));
+  return grid
+    .filter(([label]) => !label!.endsWith(AUTO_PIPELINING))
+    .map(([label, ...rates]) => {
+      const others = grid.find(([other]) => other === label + AUTO_PIPELINING)?.slice(1) ?? rates;
+      return [
+        label!,
+        ...rates.map((rate, at) => (parseRate(others[at]!) > parseRate(rate) ? others[at]! : rate)),
+      ];
+    });
 }
 
 /** Gives a printed number of microseconds, such as `54 k`, its own unit. */

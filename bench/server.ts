@@ -67,7 +67,7 @@ function compare(
   pipeline: number,
   args: readonly string[],
   targetRatio: number,
-  cpuReach?: number,
+  cpuReach = 1,
 ): void {
   if (!ROW_FILTER.test(label)) return;
   const pairs = Array.from(
@@ -89,16 +89,15 @@ function compare(
     better: 'higher',
     targetRatio,
   });
-  if (cpuReach !== undefined)
-    rows.push({
-      label: `${label}, CPU`,
-      ours: of(0, 'cpuMicros'),
-      peer: of(1, 'cpuMicros'),
-      peerName: 'redis-server',
-      unit: 'µs',
-      better: 'lower',
-      targetRatio: cpuReach,
-    });
+  rows.push({
+    label: `${label}, CPU`,
+    ours: of(0, 'cpuMicros'),
+    peer: of(1, 'cpuMicros'),
+    peerName: 'redis-server',
+    unit: 'µs',
+    better: 'lower',
+    targetRatio: cpuReach,
+  });
 }
 
 const SIMPLE_COMMANDS: readonly (readonly [string, readonly string[]])[] = [

@@ -145,8 +145,11 @@ function readReport(path: string): { readonly passed: number; readonly failures:
 async function measure(runner: Runner): Promise<Grid> {
   writeTests(directory, runner, files);
   const setups = REDIS_SETUPS.filter(({ config }) => config in runner.configs);
-  // Warm up the caches of tidelock and the file system. Jest only caches the other files in the first round.
-  for (const setup of setups) await runSuite(runner, setup, ['shop-1.test']);
+  // Warm up the caches. Jest has one for each configuration, so the first setup that uses it runs every file.
+  for (const setup of setups) {
+    const isFirst = setup === setups.find(({ config }) => config === setup.config);
+    await runSuite(runner, setup, isFirst ? [] : ['shop-1.test']);
+  }
   const results = setups.map((setup) => ({ setup, runs: [] as Times[] }));
   for (let round = 0; round < rounds; round++) {
     const first = round % results.length;

@@ -37,7 +37,7 @@ export interface Contender {
 
 export const TTL_MS = 10_000;
 const UNLIMITED_RETRY_COUNT = 1_000_000;
-/** Between 5 and 10 ms, where a library has jitter. */
+/** The mean. redlock's jitter spreads it from 0 to 10 ms. */
 const POLL_MS = 5;
 
 function createTidelockContender(name: string, options: RedlockOptions, kind?: LockOptions): Contender {
@@ -136,6 +136,7 @@ const PEERS: readonly Contender[] = [
   sesamecare,
   universal,
   semaphore,
+  withAutoPipelining(semaphore),
 ];
 export const ALL_CONTENDERS: readonly Contender[] = [TIDELOCK_CONTENDER, CHEAP_LOCK, DROP_IN, ...PEERS];
 

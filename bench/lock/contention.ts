@@ -1,15 +1,17 @@
 /**
  * 16 workers contend for one lock, or for a semaphore's permits, and hold it for a millisecond. Reports locks per second, the worst run, the ratio
- * between the luckiest and the unluckiest worker, and commands per instance for each lock. The workers run once with
+ * between the luckiest and the unluckiest worker, and commands and CPU time per instance for each lock. The workers run once with
  * one shared client, and once with a client and connections each. With irregular arrivals, each worker pauses for a
  * random time after releasing, so that demand roughly matches capacity. `--one-server [PATTERN]` only runs
  * workers with a client each on one server, for the libraries whose names match.
  */
 import { execFileSync } from 'node:child_process';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
+import { Redis } from 'ioredis';
 import { median, printGrid } from '../part/table.ts';
 import { ALL_CONTENDERS, type Contender, PERMITS, SEMAPHORE_CONTENDERS } from './contender.ts';
-import { type ConnectedLibrary, connectLibrary, startServers } from './setup.ts';
+import { type ConnectedLibrary, connectLibrary, readServerMicros, startServers } from './setup.ts';
 
 const THIS_FILE = fileURLToPath(import.meta.url);
 const CONTENDERS = [...ALL_CONTENDERS, ...SEMAPHORE_CONTENDERS];
@@ -28,6 +30,7 @@ interface Run {
   readonly rate: number;
   readonly unfairnessRatio: number;
   readonly commands: number;
+  readonly serverMicros: number;
 }
 
 /** `shared`: all workers have one client. `each`: a client each. `irregular`: the same, with pauses. */
@@ -35,20 +38,25 @@ type ClientSetup = 'shared' | 'each' | 'irregular';
 
 async function measureRun(
   players: readonly ConnectedLibrary[],
-  instances: number,
+  admins: readonly Redis[],
   resource: string,
   setting: ClientSetup,
 ): Promise<Run> {
   const counts = new Array<number>(WORKER_COUNT).fill(0);
   const distinct = new Set(players);
   const sent = () => [...distinct].reduce((all, player) => all + player.commands(), 0);
-  const sentBefore = sent();
+  const readCost = async () => ({
+    commands: sent(),
+    micros: (await Promise.all(admins.map(readServerMicros))).reduce((all, each) => all + each),
+  });
+  const before = await readCost();
+  const costAtEnd = sleep(RUN_MS).then(readCost);
   const endMs = performance.now() + RUN_MS;
   const work = async (index: number) => {
     while (performance.now() < endMs) {
       const letGo = await players[index]!.acquire(resource).catch(() => undefined);
       if (letGo === undefined) continue;
-      if (performance.now() > endMs + GRACE_MS) return void letGo().catch(() => {});
+      if (performance.now() > endMs) return void letGo().catch(() => {});
       counts[index] = (counts[index] ?? 0) + 1;
       await new Promise((resolve) => setTimeout(resolve, HELD_MS));
       await letGo().catch(() => {});
@@ -59,10 +67,13 @@ async function measureRun(
   const patience = new Promise((resolve) => setTimeout(resolve, RUN_MS + GRACE_MS));
   await Promise.race([Promise.all(counts.map((_, index) => work(index))), patience]);
   const total = counts.reduce((all, count) => all + count, 0);
+  const after = await costAtEnd;
+  const perLock = (cost: number) => cost / admins.length / Math.max(MIN_LOCKS_PER_WORKER, total);
   return {
     rate: (total * 1_000) / RUN_MS,
     unfairnessRatio: Math.max(...counts) / Math.max(MIN_LOCKS_PER_WORKER, Math.min(...counts)),
-    commands: (sent() - sentBefore) / instances / Math.max(MIN_LOCKS_PER_WORKER, total),
+    commands: perLock(after.commands - before.commands),
+    serverMicros: perLock(after.micros - before.micros),
   };
 }
 
@@ -82,9 +93,10 @@ async function measureInChildProcess(
   const players = await Promise.all(
     Array.from({ length: WORKER_COUNT }, (_, i) => (setting === 'shared' || i === 0 ? one : open())),
   );
+  const admins = servers.map(({ port }) => new Redis(port));
   const found: Run[] = [];
   for (let run = 0; run < RUNS; run++)
-    found.push(await measureRun(players, ports.length, `hot-${name}-${run}`, setting));
+    found.push(await measureRun(players, admins, `hot-${name}-${run}`, setting));
   return found;
 }
 
@@ -112,9 +124,17 @@ function print(instances: number, setting: ClientSetup, runs: ReadonlyMap<string
       Math.min(...rates).toFixed(0),
       median(found.map(({ unfairnessRatio }) => unfairnessRatio)).toFixed(2),
       median(found.map(({ commands }) => commands)).toFixed(1),
+      median(found.map(({ serverMicros }) => serverMicros)).toFixed(0),
     ];
   });
-  const head = ['library', 'locks/s', `worst of ${RUNS}`, 'luckiest/unluckiest', 'commands per instance'];
+  const head = [
+    'library',
+    'locks/s',
+    `worst of ${RUNS}`,
+    'luckiest/unluckiest',
+    'commands per instance',
+    'server µs',
+  ];
   printGrid(
     `16 workers ${whose} on one resource held 1 ms, ${instances} instances; semaphores have ${PERMITS} permits`,
     [head, ...rows],

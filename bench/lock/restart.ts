@@ -1,5 +1,5 @@
 /**
- * How long a service with one Redis has no locks after a restart or a failover, with default options, and whether a callback
+ * How long a service with one Redis has no locks after a restart or a failover, with default lock options, and whether a callback
  * that was running finishes. All libraries use the same servers at the same time.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -41,7 +41,11 @@ const LIBRARIES: Readonly<Record<string, (client: Client) => Using>> = {
   },
   'redlock 5': (client) => {
     const locks = new Redlock5([client as Redis]);
-    return (name, callback) => locks.using([name], TTL_MS, callback);
+    return (name, callback) =>
+      locks.using([name], TTL_MS, async (signal) => {
+        await callback();
+        signal.throwIfAborted();
+      });
   },
 };
 
@@ -61,7 +65,8 @@ async function createSentinelScenario(isPlanned: boolean): Promise<Scenario> {
   for (const { port } of sentinels)
     await askSentinel(port, 'SENTINEL', 'SET', MASTER_NAME, 'down-after-milliseconds', FAILURE_TIMEOUT_MS);
   return {
-    connect: () => new Redis({ sentinels: [...sentinels], name: MASTER_NAME }),
+    // Without the detector, ioredis keeps writing to the old master, and those renewals are lost.
+    connect: () => new Redis({ sentinels: [...sentinels], name: MASTER_NAME, failoverDetector: true }),
     injectFault: () =>
       isPlanned ? askSentinel(sentinels[0]?.port ?? 0, 'SENTINEL', 'FAILOVER', MASTER_NAME) : master.kill(),
     stop,
@@ -104,7 +109,9 @@ async function observeOutage(
 ): Promise<string> {
   const clients = [scenario.connect(), scenario.connect()].map((client) => client.on('error', () => {}));
   const [holder, prober] = clients.map((client) => LIBRARIES[library]?.(client)) as [Using, Using];
-  const probe = () => prober(`${HASH_TAG}probe of ${library}`, async () => {});
+  let probeCount = 0;
+  // Each probe has a new name, because a lock that a snapshot brings back would block the next ones until it expires.
+  const probe = () => prober(`${HASH_TAG}probe ${probeCount++} of ${library}`, async () => {});
   await probe();
   await sleep(1_000);
   const job = holder(`${HASH_TAG}job of ${library}`, () => sleep(JOB_MS)).then(

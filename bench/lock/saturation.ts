@@ -6,7 +6,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { Redis } from 'ioredis';
 import { printGrid } from '../part/table.ts';
 import { type CreateTake, SEMAPHORES } from './semaphore.ts';
-import { countCommands, startDelayProxy, startServers } from './setup.ts';
+import { countCommands, readServerMicros, startDelayProxy, startServers } from './setup.ts';
 
 interface Workload {
   readonly permits: number;
@@ -28,6 +28,7 @@ const MEASURED_MS = 5_000;
 const WAIT_MS = 60_000;
 
 const [server] = await startServers(1);
+const admin = new Redis(server!.port);
 const portsByRoundTrip = new Map<number, number>();
 for (const ms of new Set(WORKLOADS.flatMap(({ roundTripsMs }) => roundTripsMs)))
   portsByRoundTrip.set(ms, await startDelayProxy(server!.port, ms));
@@ -38,6 +39,8 @@ async function measure(
   name: string,
 ): Promise<string[]> {
   const clients = roundTripsMs.map((ms) => new Redis(portsByRoundTrip.get(ms)!));
+  const count = countCommands(clients);
+  const readCost = async () => ({ commands: count(), micros: await readServerMicros(admin) });
   const startMs = performance.now() + WARM_UP_MS;
   const endMs = startMs + MEASURED_MS;
   const grants = clients.map(() => 0);
@@ -49,15 +52,16 @@ async function measure(
         const release = await take(name);
         const grantedAtMs = performance.now();
         if (grantedAtMs > startMs && grantedAtMs < endMs) grants[index]!++;
-        if (askedAtMs > startMs) longestWaitMs = Math.max(longestWaitMs, grantedAtMs - askedAtMs);
+        // A worker that has starved since the warm-up counts too.
+        if (grantedAtMs > startMs) longestWaitMs = Math.max(longestWaitMs, grantedAtMs - askedAtMs);
         await sleep(holdMs * (0.5 + Math.random()));
         heldMs += Math.max(0, Math.min(performance.now(), endMs) - Math.max(grantedAtMs, startMs));
         await release();
       }
     });
   });
-  const count = await sleep(startMs - performance.now()).then(() => countCommands(clients));
-  const commands = await sleep(endMs - performance.now()).then(count);
+  const before = await sleep(startMs - performance.now()).then(readCost);
+  const after = await sleep(endMs - performance.now()).then(readCost);
   await Promise.all(workers);
   for (const client of clients) client.disconnect();
   const total = grants.reduce((sum, each) => sum + each);
@@ -65,7 +69,8 @@ async function measure(
   return [
     percent(heldMs / permits / MEASURED_MS),
     longestWaitMs.toFixed(0),
-    (commands / total).toFixed(1),
+    ((after.commands - before.commands) / total).toFixed(1),
+    ((after.micros - before.micros) / total).toFixed(0),
     percent(grants.at(-1)! / total),
   ];
 }
@@ -77,13 +82,14 @@ for (const [index, workload] of WORKLOADS.entries()) {
   for (const [name, create] of Object.entries(SEMAPHORES))
     rows.push([title, name, ...(await measure(create, workload, `api-${index}`))]);
 }
-printGrid('Saturated semaphores', [
+printGrid('Saturated semaphores, with the costs per grant', [
   [
     'Permits, clients, hold, round trip',
     'Library',
     'Permits in use',
     'Longest wait, ms',
-    'Commands per grant',
+    'Commands',
+    'Redis CPU, µs',
     "Last client's share",
   ],
   ...rows,

@@ -23,9 +23,17 @@ export function startServers(count: number): Promise<ServerProcess[]> {
 }
 
 /** Starts a proxy that delays each request, and resolves to its port for each server. It exits with this process. */
-export async function startDelayProxies(ports: readonly number[], delayMs: number): Promise<number[]> {
+export async function startDelayProxies(
+  ports: readonly number[],
+  delayMs: number,
+  jitterMs = 0,
+): Promise<number[]> {
   const main = fileURLToPath(new URL('delay-main.ts', import.meta.url));
-  const { stdout } = spawn(process.execPath, [...process.execArgv, main, ...[delayMs, ...ports].map(String)]);
+  const { stdout } = spawn(process.execPath, [
+    ...process.execArgv,
+    main,
+    ...[delayMs, jitterMs, ...ports].map(String),
+  ]);
   return JSON.parse(String(await once(stdout, 'data')));
 }
 
@@ -52,15 +60,24 @@ export async function connectLibrary(
   return { name: contender.name, acquire, clients, commands, close };
 }
 
-/** Returns a function that counts the commands that these clients send from now on. */
+/** Returns a function that counts the commands that these clients send from now on, including on new subscriber connections. */
 export function countCommands(clients: readonly Redis[]): () => number {
   let sent = 0;
-  for (const client of clients) {
+  const watch = (client: Redis): Redis => {
     const send = client.sendCommand.bind(client);
+    const duplicate = client.duplicate.bind(client);
     client.sendCommand = (...call: Parameters<typeof send>) => {
       sent++;
       return send(...call);
     };
-  }
+    return Object.assign(client, { duplicate: (options?: object) => watch(duplicate(options)) });
+  };
+  for (const client of clients) watch(client);
   return () => sent;
+}
+
+/** Resolves to the CPU time that a redis-server has used, in microseconds. */
+export async function readServerMicros(admin: Redis): Promise<number> {
+  const [, system, user] = /used_cpu_sys:(\S+)\s+used_cpu_user:(\S+)/.exec(await admin.info('cpu')) ?? [];
+  return (Number(system) + Number(user)) * 1e6;
 }

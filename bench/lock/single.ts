@@ -12,7 +12,7 @@ import { fileURLToPath } from 'node:url';
 import { Redis } from 'ioredis';
 import { median, printGrid } from '../part/table.ts';
 import { ALL_CONTENDERS, USING_CONTENDER } from './contender.ts';
-import { connectLibrary, startDelayProxies, startServers } from './setup.ts';
+import { connectLibrary, readServerMicros, startDelayProxies, startServers } from './setup.ts';
 
 const CONTENDERS = ALL_CONTENDERS.toSpliced(1, 0, USING_CONTENDER);
 const WORKLOADS = {
@@ -48,10 +48,6 @@ async function prepare(
   const using = contender.createUsing?.(player.clients);
   await using?.('warm', () => {});
   const admin = new Redis(ports[0]!);
-  const serverMicros = async () => {
-    const [, system, user] = /used_cpu_sys:(\S+)\s+used_cpu_user:(\S+)/.exec(await admin.info('cpu')) ?? [];
-    return (Number(system) + Number(user)) * 1e6;
-  };
   const tookMs: number[] = [];
   const { names, warmUps, locks } = WORKLOADS[work];
   let orders = 0;
@@ -72,7 +68,11 @@ async function prepare(
   await run(warmUps);
   return async () => {
     tookMs.length = 0;
-    const [serverBefore, startMs, used] = [await serverMicros(), performance.now(), process.cpuUsage()];
+    const [serverBefore, startMs, used] = [
+      await readServerMicros(admin),
+      performance.now(),
+      process.cpuUsage(),
+    ];
     await run(locks);
     const [elapsedMs, { user, system }, count] = [
       performance.now() - startMs,
@@ -83,7 +83,7 @@ async function prepare(
       rate: (count * 1_000) / elapsedMs,
       p99Ms: tookMs.sort((a, b) => a - b)[Math.floor(count * 0.99)] ?? 0,
       clientMicros: (user + system) / count,
-      serverMicros: ((await serverMicros()) - serverBefore) / count,
+      serverMicros: ((await readServerMicros(admin)) - serverBefore) / count,
     };
   };
 }
