@@ -135,8 +135,9 @@ export class ReplicaSetNode implements WatchedServer {
   /** Makes the server a replica of the given address and disconnects its clients. The sentinels call this. */
   follow({ host, port }: ServerAddress): void {
     this.engine.core.config.replicaof = `${host} ${port}`;
-    this.updateLink();
+    // A sentinel sends REPLICAOF and CLIENT KILL in one transaction, so blocked clients don't receive UNBLOCKED.
     this.disconnectClients();
+    this.updateLink();
   }
 
   /**
@@ -182,7 +183,7 @@ export class ReplicaSetNode implements WatchedServer {
   disconnectClients(): void {
     if (this.#keepsClients) return;
     for (const session of [...this.engine.core.clients.sessions.values()])
-      if (!session.isReplica) session.peer.close({ flush: true });
+      if (!session.isReplica) session.peer.close({ flush: session.waiter === undefined });
   }
 
   /** Lets REPLICAOF reach the other servers of the group without a socket. */

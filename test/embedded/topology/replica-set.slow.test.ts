@@ -51,6 +51,20 @@ describe('ReplicaSet', () => {
     for (const { engine } of group.nodes) expect(engine.call('GET', 'k')).toBe('new');
   });
 
+  it.each([
+    [{}, 'job'],
+    [{ overlapMs: 50 }, 'job'],
+    [{ planned: true }, 'UNBLOCKED'],
+  ])("after failover(%o), ioredis's blocked call gets %s", async (options, expected) => {
+    const group = await start();
+    const redis = new Redis({ ...group.ioredis(), ...FAST_RETRIES }).on('error', () => {});
+    onTestFinished(() => redis.disconnect());
+    const popped = redis.blpop('jobs', 0).then(String, String);
+    await until('BLPOP', () => String(group.master.engine.call('INFO')).includes('blocked_clients:1'));
+    group.failover(options).engine.call('RPUSH', 'jobs', 'job');
+    expect(await popped).toContain(expected);
+  });
+
   it('fails over when a client shuts the master down', async () => {
     const group = await startManual({ password: 'secret' });
     const { master } = group;
