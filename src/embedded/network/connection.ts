@@ -34,6 +34,8 @@ const MAX_UNREAD_OUTPUT_BYTES = 256 * 1024 * 1024;
  * stays in the socket.
  */
 const MAX_WAITING_INPUT_BYTES = 1024 * 1024;
+/** The turns of the event loop between a call on a client in this process and the arrival of its request. */
+const MAX_REQUEST_TRAVEL_TURNS = 3;
 
 /** The reply to a client that connects when `maxclients` is reached. The server then closes the connection. */
 export const TOO_MANY_CLIENTS = '-ERR max number of clients reached\r\n';
@@ -128,7 +130,10 @@ export class Connection implements Peer {
 
   /** Handles input. The bytes may be overwritten after the call. */
   receive(chunk: Buffer, start: number, end: number): void {
-    if (this.#closing || this.#closed || this.isSilent) return;
+    if (this.#closing || this.#closed || this.isSilent) {
+      this.#hasUnreadInput ||= this.#core.stall.isAbandoned;
+      return;
+    }
     if (this.#core.stall.isActive) {
       this.#receiveAfterStall(Buffer.from(chunk.subarray(start, end)));
       return;
@@ -280,15 +285,24 @@ export class Connection implements Peer {
   close({ flush }: { flush: boolean }): void {
     if (!flush) {
       this.#closeSession();
-      // A kernel resets a connection that is closed with unread input (RFC 2525, section 2.17).
-      const isAbrupt = this.#lostReply?.isReset === true || this.#hasUnreadInput;
-      if (isAbrupt && this.#transport.reset !== undefined) this.#transport.reset();
-      else this.#transport.destroy();
+      const { stall } = this.#core;
+      this.#breakTransport(stall.isActive || stall.isAbandoned ? MAX_REQUEST_TRAVEL_TURNS : 0);
       return;
     }
     if (this.#closed) return;
     this.#closing = true;
     if (!this.#running) this.#flushSoon();
+  }
+
+  /**
+   * A kernel resets a connection that is closed with unread input (RFC 2525, section 2.17).
+   * @param turns how long to wait for input that may be on its way
+   */
+  #breakTransport(turns: number): void {
+    const isAbrupt = this.#lostReply?.isReset === true || this.#hasUnreadInput;
+    if (isAbrupt && this.#transport.reset !== undefined) this.#transport.reset();
+    else if (turns > 0) this.#core.world.defer(() => this.#breakTransport(turns - 1));
+    else this.#transport.destroy();
   }
 
   discardRepliesAndClose(): void {

@@ -11,6 +11,8 @@ export interface StallHost {
 
 export class Stall {
   isActive = false;
+  /** Whether the server was stalled when it stopped. */
+  isAbandoned = false;
   readonly #host: StallHost;
   readonly #heldBack: { readonly work: () => void; readonly onAbandon: (() => void) | undefined }[] = [];
 
@@ -39,6 +41,7 @@ export class Stall {
 
   /** Ends the stall without catching up, because the server has stopped. */
   abandon(): void {
+    this.isAbandoned ||= this.isActive;
     for (const { onAbandon } of this.#deactivate()) onAbandon?.();
   }
 

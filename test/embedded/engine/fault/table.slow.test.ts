@@ -205,6 +205,14 @@ for (const way of WAYS)
       expect(errorCodes).toContain('ECONNRESET');
     });
 
+    it('gets no ECONNRESET if it has sent nothing to a stalled server that is killed', async () => {
+      const { server, errorCodes } = await way.start();
+      server.stall();
+      await server.kill();
+      await until('a refusal', () => errorCodes?.includes('ECONNREFUSED') === true);
+      expect(errorCodes).not.toContain('ECONNRESET');
+    });
+
     it('gets no ECONNRESET if the server is killed after it has read every request', async () => {
       const { server, send, errorCodes } = await way.start();
       server.stall();

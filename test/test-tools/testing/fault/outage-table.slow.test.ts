@@ -183,7 +183,7 @@ const SCENARIOS: Readonly<Record<string, Scenario>> = {
   'A crash with unread requests': {
     async play({ run, client }) {
       await run(0);
-      await hangs(client.send('PING'));
+      void client.send('PING');
       await run(1);
     },
   },
