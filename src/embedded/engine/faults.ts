@@ -298,6 +298,8 @@ export class Faults {
     this.#oldMasters.delete(process);
     if (process === this.#demoted) this.#demoted = undefined;
     process.kill();
+    // A stalled server closes its connections a few turns later.
+    if (process.core.stall.isAbandoned) this.#enqueue(untilClientsNotice);
     this.#changeListeners.callAll();
   }
 

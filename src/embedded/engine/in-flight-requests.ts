@@ -22,8 +22,8 @@ export async function answerInFlightRequests({ stats }: Core): Promise<void> {
   }
 }
 
-/** A stalled server takes three turns to close a connection. Its client needs up to six to read that, close and report it. */
-const DISCONNECT_LOOP_TURNS = 9;
+/** A client needs up to this many turns to read the end of its connection, close its socket and report that. */
+const DISCONNECT_LOOP_TURNS = 6;
 
 /**
  * Resolves once the clients in this process have noticed that their connections are closed, and have set their timers to

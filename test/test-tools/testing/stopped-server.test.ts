@@ -178,14 +178,20 @@ it.each(['restart', 'failover'] as const)(
   },
 );
 
-it.each(['kill', 'restart', 'failover', 'stop'] as const)(
-  'a client has set its timer to reconnect when %s() resolves',
-  async (fault) => {
-    vi.useFakeTimers();
-    onTestFinished(() => void vi.useRealTimers());
-    const redis = disconnectAfterTest(new Redis({ host: HOST }));
-    await redis.ping();
-    await servers[fault](HOST);
-    expect(redis.status).toBe('reconnecting');
-  },
-);
+it.each(
+  (['kill', 'restart', 'failover', 'stop'] as const).flatMap(
+    (fault) =>
+      [
+        [fault, 'running'],
+        [fault, 'stalled'],
+      ] as const,
+  ),
+)('a client has set its timer to reconnect when %s() resolves on a %s server', async (fault, state) => {
+  vi.useFakeTimers();
+  onTestFinished(() => void vi.useRealTimers());
+  const redis = disconnectAfterTest(new Redis({ host: HOST }));
+  await redis.ping();
+  if (state === 'stalled') servers.stall(HOST);
+  await servers[fault](HOST);
+  expect(redis.status).toBe('reconnecting');
+});
