@@ -67,7 +67,11 @@ export function wrapInFunction(text: string): string {
   const requires = code
     .replace(LINE_CONTINUATION, '$1')
     .replace(AWAITED_IMPORT, '$1')
-    .replace(LAZY_REQUIRE, (text) => `$later(()=>${text.replace(LAZY_PREFIX, '')})`)
+    .replace(
+      LAZY_REQUIRE,
+      (text) =>
+        `$later(()=>${text.replace(LAZY_PREFIX, '')}${text.includes(`${LAZY_PREFIX}node:`) ? ',true' : ''})`,
+    )
     .replace(/\brequire\("\.\/([^"]+)\.js"\)/g, '$load("$1")');
   return `(function(module,$load,$later){${requires}})`;
 }

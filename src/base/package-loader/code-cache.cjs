@@ -68,7 +68,7 @@ function cacheIn(parent) {
 
   function write() {
     try {
-      mkdirSync(directory, { recursive: true });
+      createDirectory(directory);
       for (const each of unwritten) replace(each);
     } catch {
       // The cache is optional. The next process will simply compile again.
@@ -142,6 +142,12 @@ function asOwnWork(work) {
 function compilerFingerprint() {
   const compiled = new Script('this.a?1:2').createCachedData();
   return `${compiled.toString('hex', 4, 16)}-${compiled.length}`;
+}
+
+/** Throws under mock-fs, which hides this file, and whose directories belong to the test. */
+function createDirectory(directory) {
+  statSync(__filename);
+  mkdirSync(directory, { recursive: true });
 }
 
 /** Replaces a cache file atomically. */

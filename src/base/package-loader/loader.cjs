@@ -30,7 +30,33 @@ function load(name) {
 function read(file) {
   if (codeCache === undefined) codeCache = findCache() ?? null;
   const copy = retained?.get(file);
-  Object.assign(chunks, copy === undefined ? runFromDisk(file) : runRetained(file, copy));
+  Object.assign(chunks, copy === undefined ? bypassMockFs(() => runFromDisk(file)) : runRetained(file, copy));
+}
+
+/** Calls `run`. If that fails while mock-fs hides the disk, calls it again in the way that `mock.bypass` does. */
+function bypassMockFs(run) {
+  try {
+    return run();
+  } catch (error) {
+    const binding = findFsBinding();
+    const mocked = binding?._mockedBinding;
+    if (mocked === undefined) throw error;
+    binding._mockedBinding = undefined;
+    try {
+      return run();
+    } finally {
+      binding._mockedBinding = mocked;
+    }
+  }
+}
+
+function findFsBinding() {
+  try {
+    return process.binding('fs');
+  } catch {
+    // This runtime or its permissions don't allow it, so mock-fs can't work either.
+    return undefined;
+  }
 }
 
 function runFromDisk(file) {
@@ -117,11 +143,12 @@ load.retainFiles = () => {
 
 /**
  * Returns a proxy that loads a module when one of its exports is first read. Each export then becomes an ordinary
- * property.
+ * property, except those of Node's own modules: a test may have stubbed one, and the stub must not outlive the test.
  */
-function later(read) {
+function later(read, isBuiltIn) {
   let found;
-  const get = (_, name) => (module[name] = (found ??= read())[name]);
+  const get = (_, name) =>
+    isBuiltIn ? Object.setPrototypeOf(module, read())[name] : (module[name] = (found ??= read())[name]);
   const module = Object.create(new Proxy({}, { get }));
   return module;
 }

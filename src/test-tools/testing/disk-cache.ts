@@ -15,7 +15,7 @@ import type { CompileCache } from '../../base/script-call.ts';
 declare const __COMPILER_DIGEST__: string | undefined;
 
 // Captured during setup, because tests may spy on these functions or replace them.
-const { mkdirSync, readFileSync, writeFileSync } = fs;
+const { accessSync, mkdirSync, readFileSync, writeFileSync } = fs;
 const { createHash } = crypto;
 
 /** The number of hexadecimal digits in a file's name. */
@@ -64,6 +64,8 @@ export class DiskCache implements CompileCache {
   /** The write needn't be atomic: a process that reads half a file finds the wrong checksum. */
   #write(path: string, entry: Entry): void {
     try {
+      // Throws under mock-fs, whose directories belong to the test.
+      accessSync(process.execPath);
       const payload = serialize(entry);
       mkdirSync(this.#directory, { recursive: true });
       writeFileSync(path, Buffer.concat([payload, hash(payload)]));

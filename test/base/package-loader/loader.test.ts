@@ -1,10 +1,11 @@
 /** Tests the CommonJS chunks that the build generates from esbuild's ES modules, and the loader that runs them. */
+import crypto from 'node:crypto';
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { EOL, tmpdir } from 'node:os';
 import { join, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { rewriteImportsToLoader, wrapInFunction } from '../../../build/chunk.ts';
 
 const LOADER = fileURLToPath(new URL('../../../src/base/package-loader/loader.cjs', import.meta.url));
@@ -54,6 +55,18 @@ it('an import whose path starts with "later:" is loaded lazily, and only once', 
   expect([make(), make()]).toEqual([{ end: EOL }, { end: EOL }]);
   expect(read).toEqual(['main', 'late']);
   expect(make().constructor.name).toBe('Late');
+});
+
+it.each([
+  'import*as crypto from"later:node:crypto";var id=()=>crypto.randomUUID();',
+  'import{randomUUID}from"later:node:crypto";var id=()=>randomUUID();',
+])('a stub of a Node module is not kept after the test has restored it: %s', (text) => {
+  const { id } = loaderOf({ main: `${text}export{id};` }).load('main') as { id(): string };
+  const stub = vi.spyOn(crypto, 'randomUUID').mockReturnValue('0-0-0-0-0');
+  const stubbed = id();
+  stub.mockRestore();
+  stub.mockReturnValue('0-0-0-0-0');
+  expect([stubbed, id().length]).toEqual(['0-0-0-0-0', 36]);
 });
 
 it('a dynamic import() loads a chunk or a package through require', async () => {
