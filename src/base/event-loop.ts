@@ -56,6 +56,12 @@ export function hideElapsedTime(ms: number): void {
  */
 export const hrtime = getUnfakedOriginal(process.hrtime, 'hrtime');
 
+/** Returns `hrtime` in fractional milliseconds. */
+export function realMonotonicMs(): number {
+  const time = hrtime();
+  return time[0] * 1000 + time[1] / 1e6;
+}
+
 /** Blocks the thread, including its event loop. `ms` may be less than one millisecond. */
 export function sleepSync(ms: number): void {
   Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, ms);

@@ -3,7 +3,13 @@
  * simulations can control them. test/tidy.test.ts forbids Date.now, Math.random and setTimeout elsewhere.
  */
 
-import { hrtime, realClearTimeout, realDateNow, realSetImmediate, realSetTimeout } from './event-loop.ts';
+import {
+  realClearTimeout,
+  realDateNow,
+  realMonotonicMs,
+  realSetImmediate,
+  realSetTimeout,
+} from './event-loop.ts';
 import { describeValue } from './input/option-value.ts';
 import { crypto } from './platform/node.ts';
 import { WallClock } from './wall-clock.ts';
@@ -51,7 +57,16 @@ export interface TimerOptions {
    * @defaultValue `false`
    */
   readonly keepsAlive?: boolean;
+  /** Marks a server's background work, which a test must not find among its own fake timers. @internal */
+  readonly isHousekeeping?: boolean;
 }
+
+export const HOUSEKEEPING: TimerOptions = { isHousekeeping: true };
+
+/** Captured, because tests stub it. If it is already a stub, it isn't kept, because the test will restore it. */
+const realRandom = /^function random\(\) \{\s+\[native code\]/.test(String(Math.random))
+  ? Math.random
+  : () => Math.random();
 
 /** The longest delay that Node supports. A longer one would fire immediately. */
 export const MAX_TIMEOUT_MS = 2 ** 31 - 1;
@@ -81,16 +96,16 @@ export class RealWorld implements World {
   }
 
   monotonicMs(): number {
-    const time = hrtime();
-    return time[0] * 1000 + time[1] / 1e6;
+    return realMonotonicMs();
   }
 
   random(): number {
-    return Math.random();
+    return realRandom();
   }
 
   randomName(bytes: number): string {
-    return crypto.randomBytes(bytes).toString('hex');
+    // Tests often stub `randomBytes`, which would give all locks the same value.
+    return crypto.randomFillSync(Buffer.alloc(bytes)).toString('hex');
   }
 
   setTimer(callback: () => void, delayMs: number, options?: TimerOptions): Timer {

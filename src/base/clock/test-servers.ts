@@ -13,3 +13,9 @@ export function listTestServerRunIds(): readonly string[] {
   const servers: { listRunIds?(): readonly string[] } | undefined = Reflect.get(globalThis, SERVERS_KEY);
   return servers?.listRunIds?.() ?? [];
 }
+
+/**
+ * The test servers add a method under this key to a fake clock. It is like `next`, but also stops at their housekeeping,
+ * so the caller must limit how far the time moves.
+ */
+export const BOUNDED_NEXT_KEY = Symbol.for('tidelock.bounded-next');

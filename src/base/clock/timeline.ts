@@ -3,6 +3,7 @@
  * fake timers.
  */
 import { MAX_TIMEOUT_MS, type Timer } from '../world.ts';
+import { BOUNDED_NEXT_KEY } from './test-servers.ts';
 
 export interface Timeline {
   /** The wall clock time at which the timeline began, in milliseconds since the Unix epoch. */
@@ -57,6 +58,7 @@ interface FakeTimers {
   setTimeout(callback: () => void, delayMs: number): unknown;
   clearTimeout(handle: unknown): void;
   next(): void;
+  [BOUNDED_NEXT_KEY]?(): void;
 }
 
 /** Uses the fake timers that are installed, so that one timeline orders the application's timers and tidelock's. */
@@ -91,7 +93,7 @@ export class FakeTimerTimeline implements Timeline {
     const leftMs = Math.max(0, untilMs - this.elapsedMs);
     const end = this.setTimer(() => (hasReachedEnd = leftMs <= MAX_TIMEOUT_MS), leftMs);
     try {
-      this.#fake.next();
+      (this.#fake[BOUNDED_NEXT_KEY] ?? this.#fake.next).call(this.#fake);
     } finally {
       end.cancel();
     }

@@ -42,16 +42,17 @@ class Hash {
   }
 }
 
-function randomBytes(length: number): Buffer {
-  return Buffer.from(globalThis.crypto.getRandomValues(new Uint8Array(length)));
+function randomFillSync(buffer: Buffer): Buffer {
+  buffer.set(globalThis.crypto.getRandomValues(new Uint8Array(buffer.length)));
+  return buffer;
 }
 
 export const crypto = {
-  randomBytes,
+  randomFillSync,
   createHash: (kind: keyof typeof DIGESTS) => new Hash(kind),
   /** Compares HMACs of both inputs, so that the timing doesn't reveal where they differ. */
   timingSafeEqual(a: Uint8Array, b: Uint8Array): boolean {
-    const key = randomBytes(32);
+    const key = randomFillSync(Buffer.alloc(32));
     return Buffer.from(hmac(sha256, key, a)).equals(Buffer.from(hmac(sha256, key, b)));
   },
 };

@@ -8,7 +8,7 @@ import { isRangeError } from '../../base/error.ts';
 import { REPLY_TOO_LARGE } from '../../base/error-reply.ts';
 import { realQueueMicrotask } from '../../base/event-loop.ts';
 import { ErrorReply, Push, type Reply, ReplySequence } from '../../base/reply.ts';
-import type { Timer } from '../../base/world.ts';
+import { HOUSEKEEPING, type Timer } from '../../base/world.ts';
 import { formatClientLine } from '../core/client/client-line.ts';
 import type { Peer, PeerInfo, Session } from '../core/client/session.ts';
 import type { Command } from '../core/command/command.ts';
@@ -480,10 +480,14 @@ export class Connection implements Peer {
       return true;
     }
     if (waitMs !== undefined)
-      this.#outputLimitTimer ??= core.world.setTimer(() => {
-        this.#outputLimitTimer = undefined;
-        this.#enforceOutputLimit();
-      }, waitMs);
+      this.#outputLimitTimer ??= core.world.setTimer(
+        () => {
+          this.#outputLimitTimer = undefined;
+          this.#enforceOutputLimit();
+        },
+        waitMs,
+        HOUSEKEEPING,
+      );
     return false;
   }
 

@@ -7,8 +7,8 @@
  */
 
 import { SERVERS_KEY } from '../../base/clock/test-servers.ts';
+import { currentRealm } from '../intercept/base/test-realm.ts';
 import { createServers, type Servers } from './servers.ts';
-import { currentRealm } from './test-realm.ts';
 
 const globalState = globalThis as { [SERVERS_KEY]?: Servers };
 

@@ -9,9 +9,9 @@
 import { SERVERS_KEY } from '../../base/clock/test-servers.ts';
 import { isRunningUnderTool } from '../../embedded/engine/option/environment.ts';
 import { mainGlobal } from '../intercept/base/realm.ts';
+import { currentRealm } from '../intercept/base/test-realm.ts';
 import type * as WorkerCode from './jest-worker.ts';
 import { bridgeServers } from './realm-bridge.ts';
-import { currentRealm } from './test-realm.ts';
 
 // Jest replaces `createRequire` in its sandboxes. Without `getBuiltinModule` (before Node 20.16), or under a tool that
 // keeps its state in the sandbox, `tidelock/register` creates the servers as usual.

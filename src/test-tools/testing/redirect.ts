@@ -11,11 +11,11 @@ import {
 } from '../intercept/base/registration.ts';
 import type { FindRouter } from '../intercept/base/router.ts';
 import { findRunDirectory } from '../intercept/base/run-directory.ts';
+import { currentRealm, haveTestsEnded } from '../intercept/base/test-realm.ts';
 import { redirectLibraries, redirectLibrariesInJest } from '../intercept/module-hook.ts';
 import { hookSockets } from '../intercept/socket-hook.ts';
 import { joinRun, recordBlocked, StallWatcher, startRun } from './failure-note.ts';
 import { servers } from './global-servers.ts';
-import { currentRealm, haveTestsEnded } from './test-realm.ts';
 import { registerUpstash } from './upstash.ts';
 
 const REDIRECTED_FLAG_KEY = Symbol.for('tidelock.redirected');

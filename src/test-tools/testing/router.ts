@@ -20,13 +20,13 @@ import {
   toHostAndPort,
 } from '../intercept/base/address.ts';
 import type { AddressRouter } from '../intercept/base/router.ts';
+import { haveTestsEnded, type TestRealm } from '../intercept/base/test-realm.ts';
 import { createSentinelCommands, createStandaloneCommands, type NodeAddress } from './client-commands.ts';
 import { createClusterCommands } from './cluster.ts';
 import { recordGuess, recordRefusal, StallWatcher } from './failure-note.ts';
 import type { MissedFaults } from './fault/missed-faults.ts';
 import type { NetworkOutage } from './fault/network-outage.ts';
 import { applyExtraOptions } from './initial-data.ts';
-import { haveTestsEnded, type TestRealm } from './test-realm.ts';
 import { createLocalSocketListener, createSocketPath, type ReopenableListener } from './unix-socket.ts';
 import type { ParentThreadLink } from './worker-thread.ts';
 

@@ -1,5 +1,6 @@
 /** The options of `servers.configure`, and the environment variables that provide their defaults. */
 import { tryOrUndefined } from '../../base/error.ts';
+import { checkOneOf } from '../../base/input/option-value.ts';
 import { checkOptions } from '../../base/option-name.ts';
 import type { EngineOptions } from '../../embedded/engine/option/engine-option.ts';
 import { type Address, createAddressError, normalizeAddress } from '../intercept/base/address.ts';
@@ -30,19 +31,28 @@ export interface ServersOptions extends ServerSettings {
    * @defaultValue `[]`
    */
   readonly passthrough?: readonly Address[];
+  /**
+   * With `'test'`, the servers follow your fake timers and `Date`, so setting a later date expires keys. With `'real'`,
+   * they ignore both, as a real Redis does.
+   *
+   * @defaultValue the value of `TIDELOCK_CLOCK`, or else `'test'`
+   */
+  readonly clock?: 'test' | 'real';
 }
 
+const CLOCKS = ['test', 'real'];
 const SERVER_SETTING_NAMES = ['password', 'databases', 'config', 'replica'];
 
 /** The validated options of `servers.configure`. The methods expect normalized addresses. */
 export class ServersConfig {
+  readonly clock: string;
   readonly #commonSettings: ServerSettings;
   readonly #settingsByAddress: ReadonlyMap<string, ServerSettings> | undefined;
   readonly #passthrough: ReadonlySet<string>;
 
   /** @throws TypeError for an unknown option or an invalid address */
   constructor(options: ServersOptions, environment: NodeJS.ProcessEnv) {
-    checkOptions(options, [...SERVER_SETTING_NAMES, 'addresses', 'passthrough'], {
+    checkOptions(options, [...SERVER_SETTING_NAMES, 'addresses', 'passthrough', 'clock'], {
       ownerName: 'servers.configure',
       aliases: { requirepass: 'password', replicas: 'replica' },
     });
@@ -52,10 +62,12 @@ export class ServersConfig {
     const {
       addresses,
       passthrough = [],
+      clock = checkOneOf('TIDELOCK_CLOCK', environment.TIDELOCK_CLOCK || 'test', CLOCKS),
       ...shared
     } = { ...readOptionsFromEnvironment(variables), ...options };
     for (const [name, list] of Object.entries({ addresses: addresses ?? [], passthrough }))
       if (!Array.isArray(list)) throw new TypeError(`${name} must be an array, such as ['localhost:6379']`);
+    this.clock = checkOneOf('clock', clock, CLOCKS);
     this.#commonSettings = shared;
     this.#settingsByAddress =
       addresses && new Map(addresses.map((each) => [parseAddress(each), extractAddressSettings(each)]));

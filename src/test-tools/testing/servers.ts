@@ -19,16 +19,16 @@ import type { Snapshot } from '../../embedded/engine/snapshot.ts';
 import type { SocketlessOptions } from '../../embedded/network/ioredis-connector.ts';
 import { type Address, normalizeAddress } from '../intercept/base/address.ts';
 import type { StartedCluster, StartedReplicaSet } from '../intercept/base/started-group.ts';
+import { currentRealm, haveTestsEnded, type TestRealm } from '../intercept/base/test-realm.ts';
 import type { NodeAddress } from './client-commands.ts';
+import { TestWorld } from './clock/test-world.ts';
 import { findDiskCache } from './disk-cache.ts';
-import { FakeTimerWorld } from './fake-timer.ts';
 import { readFaultAddress, readFaultArguments } from './fault/fault-argument.ts';
 import { MissedFaults } from './fault/missed-faults.ts';
 import { NetworkOutage, type StopOptions } from './fault/network-outage.ts';
 import { resetGroup, rollBack } from './fault/roll-back.ts';
 import { LocalRouter, WorkerRouter } from './router.ts';
 import { type ServerSettings, ServersConfig, type ServersOptions } from './servers-config.ts';
-import { currentRealm, haveTestsEnded, type TestRealm } from './test-realm.ts';
 import type { ReopenableListener } from './unix-socket.ts';
 import { findParentThreadLink } from './worker-thread.ts';
 
@@ -80,7 +80,8 @@ export class Servers {
   /** Addresses at which an engine has a real TCP listener. */
   readonly #listeningAddresses = new Set<string>();
   readonly #realm: TestRealm;
-  #config: ServersConfig;
+  #knownConfig: ServersConfig | undefined;
+  #world: TestWorld | undefined;
   readonly #listenersByEngine = new Map<Engine, ReopenableListener[]>();
   readonly #outages = new Map<Engine, NetworkOutage>();
   /** @internal */
@@ -96,10 +97,16 @@ export class Servers {
   /** @internal */
   constructor(realm: TestRealm = currentRealm()) {
     this.#realm = realm;
-    this.#config = new ServersConfig({}, realm.global.process.env);
+    // Report an invalid environment variable now, instead of inside a client.
+    new ServersConfig({}, realm.global.process.env);
     this.router = this.#parentLink
       ? new WorkerRouter(this, realm, this.#parentLink)
       : new LocalRouter(this, realm);
+  }
+
+  /** Reads the environment on first use, because the user's setup files run after ours and may set it. */
+  get #config(): ServersConfig {
+    return (this.#knownConfig ??= new ServersConfig({}, this.#realm.global.process.env));
   }
 
   /**
@@ -130,7 +137,7 @@ export class Servers {
       empty.core.origin = engine.core.origin;
       return { engine, settings, blank: empty.snapshot() };
     });
-    this.#config = config;
+    this.#knownConfig = config;
     for (const { engine, settings, blank } of changes) {
       applyConfig(engine.core, { requirepass: settings.password ?? '', ...settings.config });
       engine.supervisor.reconfigure(
@@ -208,6 +215,8 @@ export class Servers {
       for (const session of [...core.clients.sessions.values()])
         if (!session.isReplica) session.peer.close({ flush: false });
     await Promise.all(this.#listenersOf(engine).map((each) => each.close()));
+    // A stalled server closes its connections a few turns later.
+    if (engine.core.stall.isActive) await untilClientsNotice();
     await untilClientsNotice();
   }
 
@@ -345,8 +354,8 @@ export class Servers {
    */
   async release(): Promise<void> {
     this.missedFaults.report();
-    for (const { core } of this.#emptySnapshots.keys())
-      if (core.world instanceof FakeTimerWorld) core.world.close();
+    this.#world?.close();
+    this.#world = undefined;
     const unused = [...this.#emptySnapshots.keys()].filter(({ core }) => core.clients.sessions.size === 0);
     await Promise.all(unused.flatMap((engine) => this.#listenersOf(engine).map((each) => each.close())));
   }
@@ -522,7 +531,8 @@ export class Servers {
   }
 
   #createEngine(settings: ServerSettings): Engine {
-    return new Engine({ world: new FakeTimerWorld(this.#realm), ...this.#optionsFor(settings) });
+    this.#world ??= new TestWorld(this.#realm, () => this.#knownConfig?.clock === 'real');
+    return new Engine({ world: this.#world, ...this.#optionsFor(settings) });
   }
 
   #optionsFor(settings: ServerSettings): EngineOptions {

@@ -22,7 +22,7 @@ export function processSeed(): HashSeed {
 }
 
 function generateSeed(): HashSeed {
-  const words = crypto.randomBytes(8); // The global Web Crypto API is avoided here because it takes 4 ms to load.
+  const words = crypto.randomFillSync(Buffer.alloc(8)); // The global Web Crypto API is avoided here because it takes 4 ms to load.
   return { k0: words.readInt32LE(0), k1: words.readInt32LE(4) };
 }
 

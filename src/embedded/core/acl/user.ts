@@ -163,7 +163,9 @@ export class User {
 }
 
 function hashPassword(password: ByteString): string {
-  return crypto.createHash('sha256').update(password, 'latin1').digest('hex');
+  const data = Buffer.from(password, 'latin1');
+  // Tests may stub `createHash`. `hash` was added in Node 20.12.
+  return crypto.hash?.('sha256', data, 'hex') ?? crypto.createHash('sha256').update(data).digest('hex');
 }
 
 /**

@@ -4,7 +4,7 @@
  * takes at most 25% of the server's time, as in Redis.
  */
 import type { ByteString } from '../../../base/bytes.ts';
-import type { Timer, World } from '../../../base/world.ts';
+import { HOUSEKEEPING, type Timer, type World } from '../../../base/world.ts';
 import type { Database } from '../../keyspace/database.ts';
 import { KeyExpiryIndex } from '../../keyspace/value/key-expiry-index.ts';
 import type { FieldExpiry } from './field-expiry.ts';
@@ -121,9 +121,13 @@ export class ActiveExpiry {
   }
 
   #scheduleNextBatch(ms: number): void {
-    this.#pauseTimer = this.#host.world.setTimer(() => {
-      this.#pauseTimer = undefined;
-      this.run();
-    }, ms);
+    this.#pauseTimer = this.#host.world.setTimer(
+      () => {
+        this.#pauseTimer = undefined;
+        this.run();
+      },
+      ms,
+      HOUSEKEEPING,
+    );
   }
 }

@@ -4,7 +4,7 @@
  * engine without a limit has no Eviction, and doesn't track sizes.
  */
 import type { ByteString } from '../../../base/bytes.ts';
-import type { Timer, World } from '../../../base/world.ts';
+import { HOUSEKEEPING, type Timer, type World } from '../../../base/world.ts';
 import type { Database } from '../../keyspace/database.ts';
 import type { DatasetSize } from '../../keyspace/usage/key-sizes.ts';
 import { deletionCommand, type EffectStream } from '../command/effect.ts';
@@ -130,10 +130,14 @@ export class Eviction {
 
   #scheduleNextRun(): void {
     const { executor, world } = this.#host;
-    this.#resumeTimer ??= world.setTimer(() => {
-      this.#resumeTimer = undefined;
-      executor.runInternalWork(() => this.run());
-    }, 0);
+    this.#resumeTimer ??= world.setTimer(
+      () => {
+        this.#resumeTimer = undefined;
+        executor.runInternalWork(() => this.run());
+      },
+      0,
+      HOUSEKEEPING,
+    );
   }
 }
 

@@ -1,5 +1,5 @@
 /** Cron: runs an engine's background tasks (serverCron in Redis), `hz` times per second while there is work to do. */
-import type { Timer, World } from '../../../base/world.ts';
+import { HOUSEKEEPING, type Timer, type World } from '../../../base/world.ts';
 import type { Stall } from '../client/stall.ts';
 import type { Config } from '../parameter/config.ts';
 
@@ -64,7 +64,7 @@ export class Cron {
   #scheduleTick(ms: number): void {
     this.#timer?.cancel();
     const { world, stall } = this.#host;
-    if (!this.#isClosed) this.#timer = world.setTimer(() => stall.run(() => this.#tick()), ms);
+    if (!this.#isClosed) this.#timer = world.setTimer(() => stall.run(() => this.#tick()), ms, HOUSEKEEPING);
   }
 
   #intervalMs(): number {

@@ -6,7 +6,7 @@ import { type ByteString, bytes, toLower } from '../../../base/bytes.ts';
 import { SYNTAX_ERROR } from '../../../base/error-reply.ts';
 import { ErrorReply, NO_REPLY, OK, type Reply } from '../../../base/reply.ts';
 import { splitArguments } from '../../../base/split-arguments.ts';
-import type { Timer } from '../../../base/world.ts';
+import { HOUSEKEEPING, type Timer } from '../../../base/world.ts';
 import type { Session } from '../../core/client/session.ts';
 import { integerArg, isKeyword } from '../../core/command/argument.ts';
 import type { Outcome } from '../../core/command/outcome.ts';
@@ -335,11 +335,13 @@ export class ConnectedReplicas implements Replicas {
       this.#checkTimer = core.world.setTimer(
         () => core.stall.run(() => this.#checkRemoteReplicas()),
         CHECK_INTERVAL_MS,
+        HOUSEKEEPING,
       );
     else if (isAlone && ttlMs > 0)
       this.#checkTimer = core.world.setTimer(
         () => this.#disableStream(),
         this.#lastReplicaLeftAtMs + ttlMs - core.world.nowMs(),
+        HOUSEKEEPING,
       );
   }
 

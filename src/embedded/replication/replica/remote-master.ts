@@ -4,7 +4,7 @@
  */
 import type { Socket } from 'node:net';
 import { bytes } from '../../../base/bytes.ts';
-import type { Timer } from '../../../base/world.ts';
+import { HOUSEKEEPING, type Timer } from '../../../base/world.ts';
 import { SILENT_PEER } from '../../core/client/session.ts';
 import { readSocketInfo } from '../../core/client/socket-info.ts';
 import type { ServerAddress } from '../../core/port/replication.ts';
@@ -205,15 +205,19 @@ export class RemoteMaster implements MasterLink {
   #heartbeat(): void {
     const { world, config, log, stall } = this.#follower.core;
     this.#heartbeatOrRetryTimer?.cancel();
-    this.#heartbeatOrRetryTimer = world.setTimer(() => {
-      if (stall.isActive) return this.#heartbeat();
-      this.acknowledge();
-      const isSilent = world.nowMs() - this.lastContactAtMs > config['repl-timeout'] * 1000;
-      if (isSilent && this.state !== 'connecting') {
-        log.write('warning', 'MASTER timeout: no data nor PING received...');
-        this.#socket?.destroy();
-      } else this.#heartbeat();
-    }, HEARTBEAT_MS);
+    this.#heartbeatOrRetryTimer = world.setTimer(
+      () => {
+        if (stall.isActive) return this.#heartbeat();
+        this.acknowledge();
+        const isSilent = world.nowMs() - this.lastContactAtMs > config['repl-timeout'] * 1000;
+        if (isSilent && this.state !== 'connecting') {
+          log.write('warning', 'MASTER timeout: no data nor PING received...');
+          this.#socket?.destroy();
+        } else this.#heartbeat();
+      },
+      HEARTBEAT_MS,
+      HOUSEKEEPING,
+    );
   }
 
   #onDisconnect(socket: Socket): void {
@@ -227,6 +231,6 @@ export class RemoteMaster implements MasterLink {
     this.transfer = undefined;
     this.#reportFirstSync(false);
     this.#heartbeatOrRetryTimer?.cancel();
-    this.#heartbeatOrRetryTimer = world.setTimer(() => this.#connect(), HEARTBEAT_MS);
+    this.#heartbeatOrRetryTimer = world.setTimer(() => this.#connect(), HEARTBEAT_MS, HOUSEKEEPING);
   }
 }

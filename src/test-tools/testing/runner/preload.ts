@@ -5,12 +5,12 @@
 import { type Address, normalizeAddress } from '../../intercept/base/address.ts';
 import { findRegistration, registerFallback } from '../../intercept/base/registration.ts';
 import { setRunDirectory } from '../../intercept/base/run-directory.ts';
+import { currentRealm } from '../../intercept/base/test-realm.ts';
 import { redirectLibraries } from '../../intercept/module-hook.ts';
 import { hookSockets } from '../../intercept/socket-hook.ts';
 import { joinRun, recordBlocked, recordRefusal } from '../failure-note.ts';
 import { WorkerRouter } from '../router.ts';
 import { ServersConfig } from '../servers-config.ts';
-import { currentRealm } from '../test-realm.ts';
 import { ParentThreadLink } from '../worker-thread.ts';
 import { passFlagToChildren } from './child-hook.ts';
 

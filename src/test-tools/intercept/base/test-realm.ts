@@ -2,7 +2,7 @@
  * Describes the JavaScript realm in which the tests run. The servers read clocks, timers and environment variables from
  * it, because under Jest their own code may run outside the test file's sandbox (see jest-setup.ts).
  */
-import { findJest, type JestModules } from '../intercept/base/jest-modules.ts';
+import { findJest, type JestModules } from './jest-modules.ts';
 
 export interface TestRealm {
   /** The tests' global object. Read its properties on each use, because tests replace them. */

@@ -1,0 +1,55 @@
+/**
+ * Finds the fake timers that a test has installed. Other replacements of `setTimeout` are spies and stubs, which the
+ * servers ignore.
+ */
+import { createRequire } from 'node:module';
+import nodeTimers from 'node:timers';
+import { promisify } from 'node:util';
+import { realSetTimeout } from '../../../base/event-loop.ts';
+import type { TestRealm } from '../../intercept/base/test-realm.ts';
+
+export interface FakeTimers {
+  /** The same for as long as these fake timers stay installed. */
+  readonly identity: object;
+  /** The object whose methods, such as `tick`, advance the time. */
+  readonly controls?: object;
+  readonly timers: {
+    setTimeout(callback: () => void, delayMs: number): unknown;
+    clearTimeout(handle: never): void;
+  };
+}
+
+/** The clock of @sinonjs/fake-timers, on which the fake timers of Vitest, Jest and Sinon are built. */
+export type SinonClock = FakeTimers['timers'] & {
+  readonly now: number;
+  /** The names of the globals that it fakes. Empty once it is uninstalled. */
+  readonly methods?: readonly string[];
+  hrtime?(): readonly [seconds: number, nanoseconds: number];
+};
+
+/** Each fake refers to its clock, but a spy on top of it hides that. So look at several. */
+const FAKED_GLOBALS = ['setTimeout', 'clearTimeout', 'clearInterval', 'Date'] as const;
+
+/** Returns the installed clock, if it fakes the global called `faked`. */
+export function findSinonClock({ global }: TestRealm, faked: string): SinonClock | undefined {
+  for (const name of FAKED_GLOBALS) {
+    const clock = (global[name] as { readonly clock?: SinonClock } | undefined)?.clock;
+    if (clock?.methods?.includes(faked)) return clock;
+  }
+  return undefined;
+}
+
+export function findFakeTimers(realm: TestRealm): FakeTimers | undefined {
+  const { setTimeout, clearTimeout } = realm.global;
+  const clock = findSinonClock(realm, 'setTimeout');
+  if (clock !== undefined) return { identity: clock, controls: clock, timers: clock };
+  if (setTimeout === realSetTimeout || typeof setTimeout !== 'function') return undefined;
+  const found = { identity: setTimeout, timers: { setTimeout, clearTimeout } };
+  // Jest's legacy fake timers are mock functions. Unlike spies, they can be promisified.
+  if (realm.jest !== undefined)
+    return '_isMockFunction' in setTimeout && promisify.custom in setTimeout ? found : undefined;
+  // Those of node:test also replace the exports of node:timers.
+  if (setTimeout !== nodeTimers.setTimeout) return undefined;
+  const { mock } = createRequire(import.meta.url)('node:test');
+  return mock?.timers && { ...found, controls: Object.getPrototypeOf(mock.timers) };
+}
